@@ -96,11 +96,12 @@ bool read_draw(struct reading *reading, const struct key *key, const struct node
 
 void emit_draw(const struct writing *to, struct text *out)
 {
-	for (const char *at = to->scenario->draw; at && *at; at++)
-		if (*at == '\n')
-			text_add(out, "%s", to->lead);
-		else
-			text_add(out, "%c", *at);
+	for (const char *at = to->scenario->draw; at && *at;) {
+		size_t line = strcspn(++at, "\n"); /* each begins with its break */
+
+		text_add(out, "%s%.*s", to->lead, (int)line, at);
+		at += line;
+	}
 }
 
 json_t *schema_of_draw(const struct key *key)
@@ -186,10 +187,29 @@ static struct node *key_at(struct node *at, const struct node *way)
 	return key;
 }
 
-/* Takes the nth value of a draw, and puts it where the way leads. */
-static void put(struct reading *reading, struct node *root, struct node *way, int nth)
+/* With all that is in it, and without what comes next. */
+static struct node *copy_of(const struct node *node, const struct node *left_out)
 {
-	struct node *key = key_at(root, way), **value = &way->value->first;
+	struct node *copy = new_node(node->kind, node), **end = &copy->first;
+
+	copy->open = node->open;
+	copy->text = node->text ? copy_text(node->text) : NULL;
+	copy->value = node->value ? copy_of(node->value, left_out) : NULL;
+	for (const struct node *item = node->first; item; item = item->next) {
+		if (item == left_out)
+			continue;
+		*end = copy_of(item, left_out);
+		end = &(*end)->next;
+		copy->count++;
+	}
+	return copy;
+}
+
+/* The nth value of a draw, where the way leads. */
+static void put(struct reading *reading, struct node *root, const struct node *way, int nth)
+{
+	const struct node *value = way->value->first;
+	struct node *key = key_at(root, way);
 
 	if (!key) {
 		refuse(reading, way, "\"%s\" leads to no key; accepted: such as cluster.nodes",
@@ -197,46 +217,31 @@ static void put(struct reading *reading, struct node *root, struct node *way, in
 		return;
 	}
 	while (nth--)
-		value = &(*value)->next;
+		value = value->next;
 	tree_free(key->value);
-	key->value = *value;
-	*value = (*value)->next;
-	key->value->next = NULL;
+	key->value = copy_of(value, NULL);
 }
 
-/* The scenario of that tree, with these values of its draws in their places; NULL: it is none. The
- * tree goes. */
-static struct scenario *world_of(const char *path, struct node *root, const int *nth,
+/* The scenario of that tree, with these values of its draws in their places; NULL: it is none. */
+static struct scenario *world_of(const char *path, const struct node *frame, const int *nth,
 				 struct complaints *complaints)
 {
-	struct node **at = &root->first, *draw;
+	const struct node *draw = tree_key(frame, "draw");
+	struct node *root = copy_of(frame, draw);
 	struct reading reading = {NULL, complaints};
 
 	complaints->count = complaints->odd_count = 0;
-	while (strcmp((*at)->text, "draw") != 0)
-		at = &(*at)->next;
-	draw = *at;
-	*at = draw->next;
-	draw->next = NULL;
-	for (struct node *way = draw->value->first; way; way = way->next, nth++)
+	for (const struct node *way = draw->value->first; way; way = way->next, nth++)
 		if (*nth != AS_IT_STANDS)
 			put(&reading, root, way, *nth);
-	tree_free(draw);
 	struct scenario *world = complaints->count ? NULL : scenario_of(path, root, complaints);
 
 	tree_free(root);
 	return world;
 }
 
-static struct scenario *read_world(const char *path, const char *text, size_t size, const int *nth,
-				   struct complaints *complaints)
-{
-	return world_of(path, tree_read(text, size, complaints), nth, complaints);
-}
-
 /* Each value by itself, beside all else as it stands. */
-void check_draws(struct complaints *complaints, const struct node *root, const char *text,
-		 size_t size)
+void check_draws(struct complaints *complaints, const struct node *root)
 {
 	const struct node *draw = tree_find(root, "draw");
 	int nth[MAP_KEYS_MAX], *now = nth;
@@ -247,7 +252,7 @@ void check_draws(struct complaints *complaints, const struct node *root, const c
 		for (*now = 0; *now < (int)way->value->count; ++*now) {
 			struct complaints aside = {0};
 
-			scenario_free(read_world("", text, size, nth, &aside));
+			scenario_free(world_of("", root, nth, &aside));
 			for (unsigned i = 0; i < aside.count; i++)
 				complain(complaints, aside.list[i].line, aside.list[i].column, "%s",
 					 aside.list[i].text);
@@ -276,7 +281,7 @@ static bool is_sound(const struct scenario *world)
 }
 
 /* Some of them do not go together: each in its turn, where it goes with those before it. */
-static struct scenario *read_what_fits(const char *path, const char *text, const int *drawn,
+static struct scenario *read_what_fits(const char *path, const struct node *root, const int *drawn,
 				       unsigned count)
 {
 	struct complaints complaints = {0};
@@ -286,7 +291,7 @@ static struct scenario *read_what_fits(const char *path, const char *text, const
 	for (unsigned i = 0; i < count; i++)
 		taken[i] = AS_IT_STANDS;
 	for (unsigned i = 0; i <= count; i++) { /* at first none, which is the scenario itself */
-		struct scenario *more = read_world(path, text, strlen(text), taken, &complaints);
+		struct scenario *more = world_of(path, root, taken, &complaints);
 
 		if (more && (!world || is_sound(more) || !is_sound(world))) {
 			scenario_free(world);
@@ -318,8 +323,11 @@ struct scenario *scenario_drawn(const struct scenario *scenario, const struct ch
 
 	if (!world || !is_sound(world)) {
 		scenario_free(world);
-		world = read_what_fits(scenario->path, text, drawn, count);
+		world = read_what_fits(scenario->path, root, drawn, count);
 	}
+	tree_free(root);
+	if (world)
+		scenario_rehash(world);
 	free(text);
 	return world;
 }

@@ -316,7 +316,6 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 		scenario_free(scenario);
 		return NULL;
 	}
-	scenario_rehash(scenario);
 	return scenario;
 }
 
@@ -335,13 +334,15 @@ struct scenario *scenario_parse(const char *path, const char *text, size_t size,
 	if (root)
 		scenario = scenario_of(path, root, complaints);
 	if (scenario && scenario->draw)
-		check_draws(complaints, root, text, size);
+		check_draws(complaints, root);
 	tree_free(root);
 	complaints_sort(complaints);
 	if (scenario && complaints->count) {
 		scenario_free(scenario);
 		scenario = NULL;
 	}
+	if (scenario)
+		scenario_rehash(scenario);
 	return scenario;
 }
 

@@ -104,9 +104,9 @@ struct distribution derived_patience(const struct scenario *);
 /* emit.c */
 void scenario_rehash(struct scenario *);
 
-/* read.c: the scenario of a tree; NULL: it complained. */
+/* read.c: the scenario of a tree, without its hash so far; NULL: it complained. */
 struct scenario *scenario_of(const char *path, const struct node *root, struct complaints *);
 /* draw.c: can every value that may be drawn stand where it would? */
-void check_draws(struct complaints *, const struct node *root, const char *text, size_t size);
+void check_draws(struct complaints *, const struct node *root);
 
 #endif
