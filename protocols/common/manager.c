@@ -93,11 +93,17 @@ static bool is_before(const struct branch *other, const struct branch *branch)
 	       clash(other, branch);
 }
 
-static bool is_free(const struct manager *manager, const struct branch *branch)
+/* Mostly he is still there who was before it the last time: in a crowd that spares the search. */
+static bool is_free(const struct manager *manager, struct branch *branch)
 {
-	for (unsigned i = 0; i < BRANCHES; i++)
-		if (manager->branches[i] && is_before(manager->branches[i], branch))
+	for (unsigned i = 0; i < BRANCHES; i++) {
+		unsigned place = (branch->behind + i) % BRANCHES;
+
+		if (manager->branches[place] && is_before(manager->branches[place], branch)) {
+			branch->behind = place;
 			return false;
+		}
+	}
 	return true;
 }
 
@@ -112,7 +118,7 @@ struct branch *manager_in_the_way(const struct manager *manager, const struct br
 
 struct branch *manager_next(const struct manager *manager)
 {
-	for (unsigned i = 0; i < BRANCHES; i++)
+	for (unsigned i = 0; i < BRANCHES && manager->waiting; i++)
 		if (manager->branches[i] && manager->branches[i]->state == BRANCH_WAITING &&
 		    is_free(manager, manager->branches[i]))
 			return manager->branches[i];

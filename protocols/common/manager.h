@@ -49,7 +49,8 @@ struct branch {
 	uint64_t touched, written; /* a bit each for some keys: where none is shared, no key is */
 	void *command;
 	size_t size;
-	unsigned asked; /* in vain, for the outcome */
+	unsigned asked;  /* in vain, for the outcome */
+	unsigned behind; /* the place of whom it last had to wait for */
 };
 
 /* What became of a transaction. */

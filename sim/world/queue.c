@@ -37,9 +37,8 @@ static void sift_up(struct queue *queue, uint32_t at, struct queue_item item)
 static void sift_down(struct queue *queue, uint32_t at, struct queue_item item)
 {
 	for (uint32_t child; (child = 2 * at + 1) < queue->count; at = child) {
-		if (child + 1 < queue->count &&
-		    queue_before(queue->item[child + 1], queue->item[child]))
-			child++;
+		if (child + 1 < queue->count) /* added, for no processor can foresee which it is */
+			child += queue_before(queue->item[child + 1], queue->item[child]);
 		if (!queue_before(queue->item[child], item))
 			break;
 		queue->item[at] = queue->item[child];
