@@ -188,11 +188,11 @@ static bool read_node(struct reading *reading, const struct key *key, const stru
 /* The table's own text, read by the same reader: it cannot be wrong. */
 static void read_fallback(struct reading *reading, const struct key *key, void *base)
 {
-	struct complaints complaints = {0};
+	struct complaints complaints; /* large: to clear it for each key was most of a reading */
 	struct reading aside = {reading->scenario, &complaints};
-	struct node *node;
-	bool read = true;
+	bool read;
 
+	complaints.count = complaints.odd_count = 0;
 	if (!key->fallback || key_derived(key)) {
 		if (key->type == TYPE_OPTIONS)
 			read_options(&aside, key, NULL, base);
@@ -202,9 +202,14 @@ static void read_fallback(struct reading *reading, const struct key *key, void *
 		value_read(key, "", base);
 		return;
 	}
-	node = tree_read(key->fallback, strlen(key->fallback), &complaints);
-	read = node && read_node(&aside, key, node, base);
-	tree_free(node);
+	if (value_types[key->type].parse) {
+		struct node *node = tree_read(key->fallback, strlen(key->fallback), &complaints);
+
+		read = node && read_node(&aside, key, node, base);
+		tree_free(node);
+	} else {
+		read = !value_read(key, key->fallback, base);
+	}
 	if (!read) {
 		fprintf(stderr, "the default \"%s\" of \"%s\" is no value of it\n", key->fallback,
 			key->name);
