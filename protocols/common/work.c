@@ -74,65 +74,60 @@ void job_enter(struct env *env, struct work *work, struct job *job, unsigned pha
 
 /* ---- The coordinator: has all parts executed ------------------------------------------------- */
 
-/* Who keeps a command's keys; `parts`: those that one member keeps. */
-static uint64_t keepers(const struct env *env, const struct work *work, const void *command,
-			size_t size, process_id of, uint64_t *parts)
+/* Who keeps a command's keys. */
+struct keepers {
+	uint64_t who, writers; /* sets */
+	unsigned count;
+	process_id of[PARTS_MAX]; /* each part */
+};
+
+static struct keepers keepers_of(const struct env *env, const struct work *work,
+				 const void *command, size_t size)
 {
-	uint64_t keys[PARTS_MAX], writes, who = 0;
-	unsigned count = env_keys(env, command, size, keys, &writes);
+	uint64_t keys[PARTS_MAX], writes;
+	struct keepers keepers = {.count = env_keys(env, command, size, keys, &writes)};
 
-	*parts = 0;
-	for (unsigned i = 0; i < count; i++) {
-		process_id keeper = work->members[keys[i] % work->member_count];
-
-		who |= (uint64_t)1 << keeper;
-		*parts |= (uint64_t)(keeper == of) << i;
+	for (unsigned i = 0; i < keepers.count; i++) {
+		keepers.of[i] = work->members[keys[i] % work->member_count];
+		keepers.who |= (uint64_t)1 << keepers.of[i];
+		keepers.writers |= (writes >> i & 1) << keepers.of[i];
 	}
-	return who;
+	return keepers;
 }
 
-static uint64_t writers(const struct env *env, const struct work *work, const struct job *job)
-{
-	uint64_t keys[PARTS_MAX], writes, who = 0;
-	unsigned count = env_keys(env, job->command, job->command_size, keys, &writes);
-
-	for (unsigned i = 0; i < count; i++)
-		who |= (writes >> i & 1) << work->members[keys[i] % work->member_count];
-	return who;
-}
-
-static void send_execute(struct env *env, const struct work *work, const struct job *job,
+static void send_execute(struct env *env, const struct job *job, const struct keepers *keepers,
 			 process_id to)
 {
 	struct execute *execute = env_send(env, to, EXECUTE, 0);
 	uint8_t part[COMMAND_MAX];
-	uint64_t parts;
+	uint64_t parts = 0;
 
-	*execute = (struct execute){.txn = job->txn,
-				    .age = job->request,
-				    .who = job->who,
-				    .writers = writers(env, work, job)};
-	keepers(env, work, job->command, job->command_size, to, &parts);
+	*execute = (struct execute){
+		.txn = job->txn, .age = job->request, .who = job->who, .writers = keepers->writers};
+	for (unsigned i = 0; i < keepers->count; i++)
+		parts |= (uint64_t)(keepers->of[i] == to) << i;
 	env_attach(env, execute, 0, 0, part,
 		   env_part(env, job->command, job->command_size, parts, part));
 }
 
 static void execute_all(struct env *env, struct work *work, struct job *job)
 {
+	const struct keepers keepers = keepers_of(env, work, job->command, job->command_size);
+
 	for (unsigned i = 0; i < work->member_count; i++)
 		if (job->who & ~job->heard & (uint64_t)1 << work->members[i])
-			send_execute(env, work, job, work->members[i]);
+			send_execute(env, job, &keepers, work->members[i]);
 	job_wait(env, work, job);
 }
 
 static bool begin_anew(struct env *env, struct work *work, struct job *job)
 {
-	uint64_t txn = txn_name(work->manager.boots, ++work->begun, env_self(env)), parts;
+	uint64_t txn = txn_name(work->manager.boots, ++work->begun, env_self(env));
 	struct job *next = NULL;
 
 	if (job->request && job->restarts < options_of(env)->restarts)
 		next = job_recall(env, work, txn,
-				  keepers(env, work, job->command, job->command_size, 0, &parts));
+				  keepers_of(env, work, job->command, job->command_size).who);
 	if (!next)
 		return false;
 	env_sometimes(env, BEGAN_ANEW);
@@ -169,10 +164,10 @@ void job_answer(struct env *env, struct work *work, struct job *job)
 void work_request(struct env *env, void *state, const struct request *request)
 {
 	struct work *work = state;
-	uint64_t who, parts;
+	uint64_t who;
 
 	if (request->kind > REQUEST_READ ||
-	    (who = keepers(env, work, request->command, request->size, 0, &parts)) & work->dead) {
+	    (who = keepers_of(env, work, request->command, request->size).who) & work->dead) {
 		env_refuse(env, request->id);
 		return;
 	}
