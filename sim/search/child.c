@@ -22,6 +22,8 @@
 
 #include "sim/search/progress.h"
 
+enum { PIPE_ROOM = 1 << 19 };
+
 /* The process's own, as signals are: which end it, and where they are read. */
 static sigset_t interrupting;
 static int signals = -1;
@@ -69,6 +71,8 @@ bool child_start(struct child *child, void (*work)(int to, void *context), void 
 	fflush(NULL);
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return false;
+	/* Children are heard in turn: with room, the others go on while one has a long run. */
+	(void)fcntl(ends[1], F_SETPIPE_SZ, PIPE_ROOM);
 	pid_t parent = getpid(), pid = fork();
 
 	if (pid < 0) {
