@@ -423,8 +423,9 @@ void env_session_over(struct env *, request_id);
 void env_propose(struct env *, group_id, const void *command, size_t size);
 /* Asks a member of a group that this one `asks`, as a client does, and once: what comes back, if
  * anything does, comes as `replied`. An `id` of 0 is replaced by a new one, which no other request
- * ever has, also in the command's head; returns it, for who asks again. protocols/common/client.h
- * has what clients do about silence. */
+ * ever has, also in the command's head; returns it, for who asks again. Who hands a client's
+ * command on leaves its id in the head: then judges know its place, and need not search for one.
+ * protocols/common/client.h has what clients do about silence. */
 request_id env_ask(struct env *, process_id whom, const struct request *);
 /* Fires after a duration drawn from [min, max] on this process's own clock. One timer a (type,
  * key): arming it again moves its deadline. */

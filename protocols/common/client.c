@@ -114,11 +114,11 @@ static struct call **begin(struct env *env, struct client *client, group_id grou
 	if (!share)
 		return NULL;
 	struct call *call = client->calls[free] = env_alloc(env, sizeof(*call));
-	void *command = env_alloc(env, request->size);
+	struct command_head *head = env_alloc(env, request->size);
 
 	*call = (struct call){.tag = tag, .asks = *request, .group = group, .server = NO_PROCESS};
-	call->asks.command = memcpy(command, request->command, request->size);
-	memset(command, 0, sizeof(struct command_head));
+	call->asks.command = memcpy(head, request->command, request->size);
+	*head = (struct command_head){.id = head->id}; /* which tells judges what is handed on */
 	client->waiting++;
 	return &client->calls[free];
 }

@@ -7,8 +7,8 @@
  *
  * The witness: an operation stands where it was first applied, a query right behind the last
  * command that its process had applied; and a read that happened several times, for its client
- * asked again, where he was told its answer. It may lie; linearizability verifies it before it
- * believes it.
+ * asked again, where he was told its answer. What is handed on to another group stands where it
+ * stands there. It may lie; linearizability verifies it before it believes it.
  */
 #include "sim/check/ledger.h"
 
@@ -34,10 +34,35 @@ static bool is_handed_on(const struct world *world, request_id operation)
 	return world->groups[world->group_count - 1].asks && !is_asker(request_client(operation));
 }
 
+static void hand_on(struct world *world, request_id operation, request_id as)
+{
+	struct pages *all = &check_of(world)->handed_on;
+
+	*(request_id *)pages_make(&world->arena, all, request_number(operation)) = as;
+}
+
+/* 0: nobody has. */
+static request_id handed_on_as(struct world *world, request_id operation)
+{
+	const request_id *as = pages_find(&world->arena, &check_of(world)->handed_on,
+					  request_number(operation));
+
+	return as ? *as : 0;
+}
+
+/* The first counts, until an answer says otherwise: a later one may come when all is over. */
+void judged_handed_on(struct world *world, request_id operation, request_id as)
+{
+	if (history_invocation(world, operation) && !handed_on_as(world, operation))
+		hand_on(world, operation, as);
+}
+
 uint64_t check_witness(struct world *world, request_id operation)
 {
-	if (!world->check || is_handed_on(world, operation))
+	if (!world->check)
 		return 0;
+	if (is_handed_on(world, operation))
+		operation = handed_on_as(world, operation);
 	const uint64_t *place = pages_find(&world->arena, &check_of(world)->witnesses,
 					   request_number(operation));
 
@@ -337,8 +362,8 @@ void judged_queried(struct world *world, process_id id, request_id operation)
 			   world_process(world, id)->applied);
 }
 
-void judged_answered(struct world *world, process_id id, request_id operation, uint32_t applied,
-		     uint32_t sent)
+static void place_answered(struct world *world, process_id id, request_id operation,
+			   uint32_t applied, uint32_t sent)
 {
 	const uint64_t *place = pages_find(&world->arena, &check_of(world)->witnesses,
 					   request_number(operation));
@@ -354,8 +379,54 @@ void judged_answered(struct world *world, process_id id, request_id operation, u
 		return;
 	}
 
-	if (!asked || history_operation(app, asked->operation)->reads)
+	if (asked ? history_operation(app, asked->operation)->reads
+		  : !is_asker(request_client(operation)) || only_asks(operation))
 		place_read(world, judged_of(world, id)->ledger, operation, applied);
+}
+
+/* An answer of one group to another. */
+struct heard {
+	request_id request;
+	uint32_t event, applied, sent;
+	process_id from;
+	ref_t earlier;
+};
+
+void judged_heard(struct world *world, process_id from, request_id request, uint32_t applied,
+		  uint32_t sent)
+{
+	struct heard *heard = arena_bump(&world->arena, sizeof(*heard));
+	ref_t *last = &check_of(world)->heard;
+
+	*heard = (struct heard){request, (uint32_t)world->events, applied, sent, from, *last};
+	*last = arena_ref(&world->arena, heard);
+}
+
+/* NULL: none was heard in that event. */
+static const struct heard *heard_in(struct world *world, uint32_t event)
+{
+	for (ref_t at = check_of(world)->heard; at;) {
+		const struct heard *heard = arena_at(&world->arena, at);
+
+		if (heard->event <= event)
+			return heard->event == event ? heard : NULL;
+		at = heard->earlier;
+	}
+	return NULL;
+}
+
+/* Several may have handed a read on: that one counts whose answer has come through. */
+void judged_answered(struct world *world, process_id id, request_id operation, uint32_t applied,
+		     uint32_t sent)
+{
+	const struct heard *heard;
+
+	if (likely(!is_handed_on(world, operation))) {
+		place_answered(world, id, operation, applied, sent);
+	} else if ((heard = heard_in(world, sent)) != NULL) {
+		hand_on(world, operation, heard->request);
+		place_answered(world, heard->from, heard->request, heard->applied, heard->sent);
+	}
 }
 
 /*

@@ -198,6 +198,7 @@ void check_begin(struct world *world, const struct check_setup *setup)
 
 	check->setup = *setup;
 	pages_init(&check->witnesses, sizeof(uint64_t));
+	pages_init(&check->handed_on, sizeof(request_id));
 	check->ledgers = arena_bump(&world->arena, (world->group_count + world->process_count) *
 							   sizeof(struct ledger));
 	check->judged = arena_bump(&world->arena, world->process_count * sizeof(struct judged));
@@ -567,6 +568,8 @@ const struct observer check_observer = {
 	.restored = judged_restored,
 	.queried = judged_queried,
 	.answered = judged_answered,
+	.handed_on = judged_handed_on,
+	.heard = judged_heard,
 	.handled = judged_handled,
 	.left_early = left_early,
 	.term_ahead = judged_term_ahead,

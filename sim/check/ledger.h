@@ -94,6 +94,8 @@ struct check {
 	struct ledger *ledgers; /* by group; then, by process, of members with logs of their own */
 	struct judged *judged;  /* by process */
 	struct pages witnesses; /* uint64_t, the place of each operation, by its number; 0: none */
+	struct pages handed_on; /* request_id, likewise: as which it was asked of another group */
+	ref_t heard;            /* the last answer to such a request: see applied.c */
 	struct commitments *commitments; /* see commitment.c; NULL: no transaction yet */
 	uint64_t checks[JUDGES];
 	uint32_t violated, unknown; /* sets of judges */
@@ -255,6 +257,8 @@ void judged_restored(struct world *, process_id, uint64_t index);
 void judged_queried(struct world *, process_id, request_id operation);
 void judged_answered(struct world *, process_id, request_id operation, uint32_t applied,
 		     uint32_t sent);
+void judged_handed_on(struct world *, request_id operation, request_id as);
+void judged_heard(struct world *, process_id, request_id, uint32_t applied, uint32_t sent);
 void judged_read(struct world *, struct judged *, request_id, uint64_t index);
 /* An operation's place in the order that the ledgers know; of several, the answer will tell. */
 void check_place(struct world *, request_id, uint64_t place);

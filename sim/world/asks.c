@@ -19,6 +19,7 @@ request_id env_ask(struct env *env, process_id whom, const struct request *reque
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
+	const struct observer *observer = world->above->observer;
 	unsigned asker = asker_name(process->id, request->kind == REQUEST_READ);
 	struct request named = *request;
 
@@ -33,6 +34,8 @@ request_id env_ask(struct env *env, process_id whom, const struct request *reque
 	struct command_head *head = (struct command_head *)(message->body +
 							    sizeof(struct request_body));
 
+	if (!request->id && observer && observer->handed_on)
+		observer->handed_on(world, head->id, named.id);
 	head->id = named.id;
 	effect_message(process, message, AFTER_ALL);
 	return named.id;
@@ -50,6 +53,7 @@ static process_id sent_to(struct world *world, process_id from, uint32_t whom)
 void handle_reply(struct process *process, const struct env_message *message)
 {
 	const struct answer_body *body = (const struct answer_body *)message->body;
+	const struct observer *observer = process->world->above->observer;
 	process_id from = (process_id)message->from;
 	struct reply reply = {
 		.id = body->id, .kind = REPLY_ANSWER, .answer = body + 1, .size = body->size};
@@ -59,6 +63,8 @@ void handle_reply(struct process *process, const struct env_message *message)
 		reply.whom = sent_to(process->world, from, body->whom);
 	} else if (message->kind == MESSAGE_REFUSAL) {
 		reply.kind = body->whom == SESSION_OVER ? REPLY_SESSION_OVER : REPLY_REFUSAL;
+	} else if (observer && observer->heard) {
+		observer->heard(process->world, from, body->id, body->whom, message->sent);
 	}
 	process->protocol->replied(&process->env, process->state, from, &reply);
 }

@@ -419,6 +419,11 @@ struct observer {
 	 * event `sent`, its sender had applied all up to `applied`. May be NULL. */
 	void (*answered)(struct world *, process_id, request_id operation, uint32_t applied,
 			 uint32_t sent);
+	/* A command whose head named `operation` is asked of another group `as` that request. May
+	 * be NULL. */
+	void (*handed_on)(struct world *, request_id operation, request_id as);
+	/* Who asked another group hears an answer, the first or not: as `answered`. May be NULL. */
+	void (*heard)(struct world *, process_id, request_id, uint32_t applied, uint32_t sent);
 	/* Its handler has returned, and its effects are out (or died with it): called at least
 	 * where world->ask_when_handled was set meanwhile. */
 	void (*handled)(struct world *, process_id);
