@@ -270,13 +270,16 @@ static int draw_one(const struct choices *choices, const struct node *way)
 				 way->value->count);
 }
 
-/* Do its protocols work with the options that were drawn? */
+/* Do its protocols work with the options and quorums that were drawn? */
 static bool is_sound(const struct scenario *world)
 {
+	struct text apart = {0};
 	bool sound = true;
 
 	for (unsigned i = 0; i < world->group_count; i++)
-		sound &= !world->groups[i].unsound[0];
+		sound &= !world->groups[i].unsound[0] &&
+			 !quorums_apart(world, &world->groups[i], &apart);
+	free(apart.bytes);
 	return sound;
 }
 

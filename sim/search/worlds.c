@@ -12,18 +12,10 @@
 /* ---- What may be drawn ----------------------------------------------------------------------- */
 
 /* By the way to each key; a value that stands there twice comes twice as often. Latencies stay well
- * below time-outs, and the rest is what protocols claim to survive. Where what others answer is
- * handed on, no log tells its judge in which order: so few ask for the same key. Of what does not
- * fit a frame the next row of that way may. */
+ * below time-outs, and the rest is what protocols claim to survive. Of what does not fit a frame
+ * the next row of that way may. */
 static const struct {
-	enum {
-		ANYBODY,
-		ASYNCHRONOUS,
-		SURVIVES_REORDERED_WRITES,
-		SURVIVES_DRIFT,
-		IS_QUICK,
-		ANSWERS_ITSELF
-	} who;
+	enum { ANYBODY, ASYNCHRONOUS, SURVIVES_REORDERED_WRITES, SURVIVES_DRIFT, IS_QUICK } who;
 	const char *way, *values;
 } drawn[] = {
 	{ANYBODY, "network.mode", "[datagram, datagram, datagram, connections]"},
@@ -45,11 +37,12 @@ static const struct {
 	{SURVIVES_DRIFT, "clocks.drift", "[0ppm, 200ppm]"},
 	{ANYBODY, "process.service", "[0s, 0s, exponential(mean=100us)]"},
 	{ANYBODY, "workload.clients", "[1, 3, 6, 6, 12]"},
+	{IS_QUICK, "workload.rate", "[100/s, 100/s, 100/s, 20/s, 200/s]"},
+	{ANYBODY, "workload.rate", "[10/s, 10/s, 30/s, 30/s, 30/s, 100/s]"},
 	{IS_QUICK, "workload.keys", "[1, 3, 8, 20]"},
-	{ANSWERS_ITSELF, "workload.keys", "[8, 16, 16]"},
-	{ANYBODY, "workload.keys", "[32, 64]"},
+	{ANYBODY, "workload.keys", "[8, 16, 16]"},
 	{ANYBODY, "workload.operations", "[0, 0, 0, 30, 100, 300]"},
-	{ANSWERS_ITSELF, "workload.skew", "[uniform, zipf(0.99)]"},
+	{ANYBODY, "workload.skew", "[uniform, zipf(0.99)]"},
 	{ANYBODY, "workload.timeout", "[1s, 1s, 500ms, 3s]"},
 	{ANYBODY, "nemesis",
 	 "[[{every: exponential(mean=600ms)}], [{every: exponential(mean=600ms)}], "
@@ -58,12 +51,11 @@ static const struct {
 };
 enum { DRAWN = sizeof(drawn) / sizeof(drawn[0]) };
 
-/* Transactions get into each other's way, and whoever asks others takes his time: in a crowd they
- * would be busy with that alone. And so would be the judge of registers, which have no log. */
+/* Transactions get into each other's way: in a crowd they would be busy with that alone.
+ * And so would be the judge of registers, which have no log. */
 static bool is_quick(const struct protocol *protocol)
 {
-	return !protocol->own_logs && !protocol->shards && !protocol->replied &&
-	       !protocol->blind_writes_only;
+	return !protocol->own_logs && !protocol->shards && !protocol->blind_writes_only;
 }
 
 /* Do all protocols of the frame? */
@@ -78,9 +70,8 @@ static bool survives(const struct scenario *frame, unsigned who)
 		       : who == SURVIVES_REORDERED_WRITES ? model->survives_reordered_unsynced
 		       : who == SURVIVES_DRIFT
 			       ? model->clock_drift_ppm < 0 || model->clock_drift_ppm >= 200
-		       : who == IS_QUICK       ? is_quick(frame->groups[i].protocol)
-		       : who == ANSWERS_ITSELF ? !frame->groups[i].protocol->replied
-					       : true;
+		       : who == IS_QUICK ? is_quick(frame->groups[i].protocol)
+					 : true;
 	}
 	return all;
 }
@@ -195,6 +186,46 @@ static void draw_options(struct making *making, unsigned group)
 	}
 }
 
+/* ---- The mix --------------------------------------------------------------------------------- */
+
+/* Of the frame's operations `most` has what the others leave. None is left out: who never locks has
+ * nothing to unlock. */
+static void add_mix(const struct scenario *frame, unsigned most, unsigned others,
+		    struct text *values)
+{
+	const struct app *app = frame->groups[frame->workload.group].app;
+	unsigned left = 100;
+
+	text_add(values, values->size ? ", {" : "[{");
+	for (unsigned i = 0; i < operation_count(app); i++)
+		if (frame->workload.weight[i] && i != most) {
+			text_add(values, "%s: %u%%, ", app->operations[i].name, others);
+			left -= others;
+		}
+	text_add(values, "%s: %u%%}", app->operations[most].name, left);
+}
+
+/* In half of the worlds all are asked for alike; in the others, mostly one. */
+static void draw_mix(struct making *making)
+{
+	const uint32_t *weight = making->frame->workload.weight;
+	struct text values = {0};
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
+		count += weight[i] != 0;
+	if (count < 2)
+		return;
+	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
+		if (weight[i]) {
+			add_mix(making->frame, i, 100 / count, &values);
+			add_mix(making->frame, i, 20 / count + 1, &values);
+		}
+	text_add(&values, "]");
+	draw_way(making, "workload.mix", values.bytes);
+	free(values.bytes);
+}
+
 /* ---- Frames ---------------------------------------------------------------------------------- */
 
 /* Takes the scenario. */
@@ -212,11 +243,17 @@ static struct scenario *with_draws(struct scenario *frame, const struct node *sa
 		draw_way(&making, "cluster.nodes",
 			 protocol->needs_all_members ? "[2, 3, 4, 5, 7]"
 						     : "[1, 2, 3, 3, 4, 5, 5, 5, 6, 7]");
+	if (!said && frame->group_count == 1 && protocol->flexible_quorums)
+		draw_way(&making, "cluster.quorums",
+			 "[majorities, majorities, \"sizes(4, 2)\", \"sizes(2, 4)\", \"sizes(3, "
+			 "2)\", "
+			 "\"sizes(3, 1)\", \"sizes(5, 3)\", \"weights(3, 2, 1, 1, 1)\"]");
 	for (unsigned i = 0; i < frame->group_count; i++)
 		draw_options(&making, i);
 	for (unsigned i = 0; i < DRAWN; i++)
 		if (survives(frame, drawn[i].who))
 			draw_way(&making, drawn[i].way, drawn[i].values);
+	draw_mix(&making);
 	if (protocol->changes_voters || protocol->transfers_leadership)
 		draw_way(&making, "workload.voters_change",
 			 "[0s, 0s, exponential(mean=2s), exponential(mean=200ms)]");
@@ -264,10 +301,10 @@ static struct scenario *frame_for(const struct protocol *protocol, const struct 
 		text_add(&text, "scenario: 1\nname: %s-%s\ncluster:\n", protocol->name, app->name);
 		add_cluster(protocol, app, &text);
 		text_add(&text,
-			 "workload: {rate: %u/s, arrival: poisson, keys: 16, parts: %u}\n"
+			 "workload: {rate: 100/s, arrival: poisson, keys: 16, parts: %u}\n"
 			 "run: {duration: 10s, heal: 9s, heal_mode: random, max_events: 2M}\n"
 			 "plots: []\n",
-			 is_quick(protocol) ? 100 : 30, parts);
+			 parts);
 		frame = scenario_parse(protocol->name, text.bytes, text.size, &complaints);
 		free(text.bytes);
 	}
