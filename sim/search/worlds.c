@@ -11,6 +11,19 @@
 
 /* ---- What may be drawn ----------------------------------------------------------------------- */
 
+#define OF_ALL_KINDS                                                                               \
+	"[{every: exponential(mean=600ms)}], [{every: exponential(mean=600ms)}], "                 \
+	"[{every: exponential(mean=200ms), for: \"uniform(50ms, 500ms)\"}], "                      \
+	"[{every: exponential(mean=2s), for: \"uniform(1s, 5s)\"}], []"
+/* Among so many kinds, two of one seldom meet: who is back before anybody has missed him, two steps
+ * of a protocol that both fail, old news that comes behind a cut. */
+#define OF_FEW_KINDS                                                                               \
+	"[{every: exponential(mean=150ms), for: \"uniform(1ms, 20ms)\", choose: {crash: 1}}, "     \
+	"{every: exponential(mean=1s), choose: {partition: 1, slow_disk: 1}}], "                   \
+	"[{every: exponential(mean=150ms), choose: {drop: 1}}], "                                  \
+	"[{every: exponential(mean=300ms), choose: {delay: 2, cut: 1, partition: 1}, swarm: "      \
+	"false}]"
+
 /* By the way to each key; a value that stands there twice comes twice as often. Latencies stay well
  * below time-outs, and the rest is what protocols claim to survive. Of what does not fit a frame
  * the next row of that way may. */
@@ -44,10 +57,8 @@ static const struct {
 	{ANYBODY, "workload.operations", "[0, 0, 0, 30, 100, 300]"},
 	{ANYBODY, "workload.skew", "[uniform, zipf(0.99)]"},
 	{ANYBODY, "workload.timeout", "[1s, 1s, 500ms, 3s]"},
-	{ANYBODY, "nemesis",
-	 "[[{every: exponential(mean=600ms)}], [{every: exponential(mean=600ms)}], "
-	 "[{every: exponential(mean=200ms), for: \"uniform(50ms, 500ms)\"}], "
-	 "[{every: exponential(mean=2s), for: \"uniform(1s, 5s)\"}], []]"},
+	{ASYNCHRONOUS, "nemesis", "[" OF_ALL_KINDS ", " OF_FEW_KINDS "]"},
+	{ANYBODY, "nemesis", "[" OF_ALL_KINDS "]"},
 };
 enum { DRAWN = sizeof(drawn) / sizeof(drawn[0]) };
 
@@ -136,13 +147,24 @@ static int64_t scaled(const struct option *option, int64_t usual, int64_t factor
 	return value < option->min ? option->min : value > option->max ? option->max : value;
 }
 
+static void add_scaled(const struct option *option, const int64_t usual[2], int64_t factor,
+		       struct text *values)
+{
+	int64_t value[2] = {scaled(option, usual[0], factor), scaled(option, usual[1], factor)};
+	struct key key = key_of_option(option);
+
+	key.offset = 0;
+	text_add(values, ", ");
+	value_write(&key, value, values);
+}
+
 static void add_option(const struct option *option, struct text *values)
 {
-	enum { A_WHILE = 200000000 };
+	enum { A_WHILE = 200000000, FEW = 3 };
 	static const int64_t factors[][5] = {{1000, 1000, 300, 3000, 100},   /* of numbers ... */
 					     {1000, 1000, 700, 2000, 1500}}; /* and times */
 	struct key key = key_of_option(option);
-	int64_t usual[2] = {0}, value[2];
+	int64_t usual[2] = {0};
 
 	key.offset = 0;
 	text_add(values, "[%s", option->fallback);
@@ -155,14 +177,14 @@ static void add_option(const struct option *option, struct text *values)
 		text_add(values, "]");
 		return;
 	}
-	if (option->kind == OPT_DURATION && !usual[0]) /* off, unless somebody says how long */
+	if (option->kind == OPT_DURATION && !usual[0]) { /* off, unless somebody says how long */
 		usual[0] = A_WHILE;
-	for (unsigned i = 1; i < sizeof(factors[0]) / sizeof(factors[0][0]); i++) {
-		value[0] = scaled(option, usual[0], factors[option->kind != OPT_COUNT][i]);
-		value[1] = scaled(option, usual[1], factors[option->kind != OPT_COUNT][i]);
-		text_add(values, ", ");
-		value_write(&key, value, values);
+		add_scaled(option, usual, 5000, values);
 	}
+	if (option->kind == OPT_COUNT && usual[0] > 10 * FEW) /* or no short run would reach it */
+		add_scaled(option, (int64_t[2]){FEW}, 1000, values);
+	for (unsigned i = 1; i < sizeof(factors[0]) / sizeof(factors[0][0]); i++)
+		add_scaled(option, usual, factors[option->kind != OPT_COUNT][i], values);
 	text_add(values, "]");
 }
 
