@@ -29,7 +29,8 @@ struct watch {
 	bool asking, everyone_answered;
 	uint64_t asked, answers_before;
 	nanoseconds asking_until;
-	unsigned tries;
+	unsigned tries[OPERATIONS_MAX];
+	bool in_vain;
 	nanoseconds trying_until;
 };
 
@@ -101,7 +102,7 @@ static bool heard_everyone(struct watch *watch)
 
 /* The next of those that can be asked, one after the other; NO_PROCESS: there is nobody. Where each
  * keeps what no other does, nobody else answers for who is gone. */
-static process_id next_server(const struct watch *watch)
+static process_id next_server(const struct watch *watch, unsigned tries)
 {
 	struct world *world = watch->world;
 	const struct group *group = &world->groups[watch->scenario->workload.group];
@@ -111,7 +112,7 @@ static process_id next_server(const struct watch *watch)
 	if (group->protocol->own_logs && !all_can_be_answered(watch))
 		return NO_PROCESS;
 	for (unsigned i = 0; i < count; i++) {
-		process_id id = (process_id)(first + (watch->tries + i) % count);
+		process_id id = (process_id)(first + (tries + i) % count);
 
 		if (faults_core(world) >> id & 1 && world_process(world, id)->status != SILENT)
 			return id;
@@ -143,7 +144,7 @@ static void convict_operation(const struct watch *watch, unsigned operation)
 	}
 	check_violated(world, JUDGE_USEFULNESS, NO_PROCESS,
 		       "%s has never succeeded: asked %u times, refused %u times, answered with "
-		       "\"not done\" %u times, not answered %u times, in the settled cluster too, "
+		       "\"not done\" %u times, left unknown %u times, in the settled cluster too, "
 		       "where one server after the other was asked %d times",
 		       app->operations[operation].name, became[HISTORY_INVOKE],
 		       became[HISTORY_FAIL], became[HISTORY_OK], became[HISTORY_INFO], TRIES);
@@ -158,28 +159,32 @@ static unsigned operations_done(struct world *world, const struct workload_setup
 	return mix - count_bits(workload_undone(world));
 }
 
-/* Whatever has not succeeded under faults is asked for again. False: the answer is not known yet.
- */
+/* Whatever has not succeeded under faults is asked for again, one thing at a time: else they would
+ * be in each other's way. False: the answer is not known yet. */
 static bool tried_everything(struct watch *watch)
 {
 	struct world *world = watch->world;
 	uint32_t undone = workload_undone(world);
-	process_id server = next_server(watch);
 
-	if (!undone || watch->tries > TRIES || server == NO_PROCESS)
+	if (!undone || next_server(watch, 0) == NO_PROCESS)
 		return true;
 	if (world->now < watch->trying_until && workload_open(world))
 		return false;
-	if (watch->tries++ == TRIES) {
-		for (; undone; undone &= undone - 1)
-			convict_operation(watch, lowest_bit(undone));
-		return true;
+	for (uint32_t left = undone; left; left &= left - 1) {
+		unsigned operation = lowest_bit(left), *tries = &watch->tries[operation];
+
+		if (*tries == TRIES)
+			continue;
+		watch->trying_until = watch->asking_until = world->now +
+							    watch->scenario->workload.timeout +
+							    4 * watch->patience;
+		*tries += workload_ask(world, operation, next_server(watch, *tries));
+		return false;
 	}
-	watch->trying_until = watch->asking_until = world->now + watch->scenario->workload.timeout +
-						    4 * watch->patience;
 	for (; undone; undone &= undone - 1)
-		workload_ask(world, lowest_bit(undone), server);
-	return false;
+		convict_operation(watch, lowest_bit(undone));
+	watch->in_vain = true;
+	return true;
 }
 
 /* ---- Is it over? ----------------------------------------------------------------------------- */
@@ -213,7 +218,7 @@ static bool over(struct watch *watch)
 	}
 	if (watch->everyone_answered && !tried_everything(watch))
 		return false;
-	if (watch->tries > TRIES) /* in vain */
+	if (watch->in_vain)
 		return true;
 	if (watch->everyone_answered && watch->state.settled && now >= watch->scenario->duration)
 		return true;

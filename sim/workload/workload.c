@@ -441,14 +441,15 @@ void workload_stop(struct world *world)
 	workload(world)->stopped = true;
 }
 
-/* A client that may begin another operation, and its slot; false: all have one open. */
-static bool idle_client(struct world *world, unsigned *client, uint32_t *index)
+/* From `first` on, a client that may begin another operation, and its slot; false: all have one
+ * open. */
+static bool idle_client(struct world *world, uint64_t first, unsigned *client, uint32_t *index)
 {
 	struct workload *w = workload(world);
 	bool closed = w->setup.arrival == ARRIVAL_CLOSED;
 
 	for (unsigned i = 0; i < w->setup.clients; i++) {
-		*client = (unsigned)((w->counts.invoked + i) % w->setup.clients);
+		*client = (unsigned)((first + i) % w->setup.clients);
 		if (closed && slot_at(world, *client)->id)
 			continue;
 		*index = closed ? *client : take_slot(world);
@@ -462,7 +463,7 @@ bool workload_probe(struct world *world)
 	unsigned client;
 	uint32_t index;
 
-	if (!idle_client(world, &client, &index))
+	if (!idle_client(world, workload(world)->counts.invoked, &client, &index))
 		return false;
 	begin_next(world, client, index);
 	return true;
@@ -489,7 +490,8 @@ bool workload_ask(struct world *world, unsigned operation, process_id server)
 	unsigned client;
 	uint32_t index;
 
-	if (!idle_client(world, &client, &index))
+	/* Always the same: where sessions are few, each other one might find his own over. */
+	if (!idle_client(world, 0, &client, &index))
 		return false;
 	unsigned asked = or_look(w, operation);
 
@@ -497,7 +499,7 @@ bool workload_ask(struct world *world, unsigned operation, process_id server)
 	begin_operation(world, client, index, (uint8_t)asked, server);
 	w->alone = false;
 	w->asked_alone += asked == operation;
-	return true;
+	return asked == operation;
 }
 
 uint32_t workload_undone(const struct world *world)

@@ -62,7 +62,8 @@ void workload_stop(struct world *); /* no more operations begin */
  * False: every client has one open. */
 bool workload_probe(struct world *);
 /* The same of one operation of the app, in a transaction of its own, which that server is asked
- * first; or, every other time, of one that reads what the operation will compare. */
+ * first; or, every other time, of one that reads what the operation will compare. Returns whether
+ * the operation itself was begun. */
 bool workload_ask(struct world *, unsigned operation, process_id server);
 /* Of the mix, the operations that have not succeeded once: a set. */
 uint32_t workload_undone(const struct world *);
