@@ -34,18 +34,27 @@ static bool is_handed_on(const struct world *world, request_id operation)
 	return world->groups[world->group_count - 1].asks && !is_asker(request_client(operation));
 }
 
-static void hand_on(struct world *world, request_id operation, request_id as)
+/* Clients number their requests, and processes theirs. */
+static uint64_t hand_number(request_id request)
+{
+	return 2 * request_number(request) + is_asker(request_client(request));
+}
+
+/* Among processes only as a later request: so no circle closes, whatever a head says. */
+static void hand_on(struct world *world, request_id request, request_id as)
 {
 	struct pages *all = &check_of(world)->handed_on;
 
-	*(request_id *)pages_make(&world->arena, all, request_number(operation)) = as;
+	if (is_asker(request_client(request)) ? request_number(request) < request_number(as)
+					      : history_invocation(world, request) != NULL)
+		*(request_id *)pages_make(&world->arena, all, hand_number(request)) = as;
 }
 
 /* 0: nobody has. */
-static request_id handed_on_as(struct world *world, request_id operation)
+static request_id handed_on_as(struct world *world, request_id request)
 {
 	const request_id *as = pages_find(&world->arena, &check_of(world)->handed_on,
-					  request_number(operation));
+					  hand_number(request));
 
 	return as ? *as : 0;
 }
@@ -53,20 +62,26 @@ static request_id handed_on_as(struct world *world, request_id operation)
 /* The first counts, until an answer says otherwise: a later one may come when all is over. */
 void judged_handed_on(struct world *world, request_id operation, request_id as)
 {
-	if (history_invocation(world, operation) && !handed_on_as(world, operation))
+	if (!handed_on_as(world, operation))
 		hand_on(world, operation, as);
+}
+
+/* In the group that was asked for it under that name; 0: nowhere. */
+static uint64_t own_place(struct world *world, request_id operation)
+{
+	const uint64_t *place = pages_find(&world->arena, &check_of(world)->witnesses,
+					   request_number(operation));
+
+	return place && !is_handed_on(world, operation) ? *place & ~SEVERAL : 0;
 }
 
 uint64_t check_witness(struct world *world, request_id operation)
 {
 	if (!world->check)
 		return 0;
-	if (is_handed_on(world, operation))
-		operation = handed_on_as(world, operation);
-	const uint64_t *place = pages_find(&world->arena, &check_of(world)->witnesses,
-					   request_number(operation));
-
-	return place ? *place & ~SEVERAL : 0;
+	for (request_id as; (as = handed_on_as(world, operation)) != 0;)
+		operation = as;
+	return own_place(world, operation);
 }
 
 void check_place(struct world *world, request_id operation, uint64_t place)
@@ -93,7 +108,7 @@ static void applied_again(struct world *world, const struct judged *judged, uint
 			  request_id operation)
 {
 	const struct group *group = &world->groups[judged->ledger->group];
-	uint64_t before = check_witness(world, operation) >> READS_BITS;
+	uint64_t before = own_place(world, operation) >> READS_BITS;
 
 	if (!group->app || group->carries || judged->ledger->has_a_share ||
 	    group->protocol->asked_again == HAPPENS_ONCE || !before || before == index)
@@ -419,13 +434,13 @@ static const struct heard *heard_in(struct world *world, uint32_t event)
 void judged_answered(struct world *world, process_id id, request_id operation, uint32_t applied,
 		     uint32_t sent)
 {
-	const struct heard *heard;
+	const struct heard *heard = heard_in(world, sent);
 
-	if (likely(!is_handed_on(world, operation))) {
-		place_answered(world, id, operation, applied, sent);
-	} else if ((heard = heard_in(world, sent)) != NULL) {
+	if (heard) {
 		hand_on(world, operation, heard->request);
-		place_answered(world, heard->from, heard->request, heard->applied, heard->sent);
+		judged_answered(world, heard->from, heard->request, heard->applied, heard->sent);
+	} else if (!is_handed_on(world, operation)) {
+		place_answered(world, id, operation, applied, sent);
 	}
 }
 

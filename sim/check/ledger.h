@@ -94,7 +94,7 @@ struct check {
 	struct ledger *ledgers; /* by group; then, by process, of members with logs of their own */
 	struct judged *judged;  /* by process */
 	struct pages witnesses; /* uint64_t, the place of each operation, by its number; 0: none */
-	struct pages handed_on; /* request_id, likewise: as which it was asked of another group */
+	struct pages handed_on; /* request_id: as which a request was asked of another group */
 	ref_t heard;            /* the last answer to such a request: see applied.c */
 	struct commitments *commitments; /* see commitment.c; NULL: no transaction yet */
 	uint64_t checks[JUDGES];

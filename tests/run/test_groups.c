@@ -413,6 +413,29 @@ static void equal_seeds_give_equal_runs(void)
 	theatre = NULL;
 }
 
+#define ROUTED                                                                                     \
+	"cluster:\n"                                                                               \
+	"  - {group: a, protocol: raft, nodes: 3, app: register}\n"                                \
+	"  - {group: b, protocol: multipaxos, nodes: 3, app: register, options: {lease: 200ms}}\n" \
+	"  - {group: asking, protocol: router, nodes: 2, asks: [a, b], app: register}\n"           \
+	"network: {default: {latency: exponential(mean=20ms), loss: 10%, duplicate: 10%}}\n"       \
+	"run: {duration: 4s, heal: 3s}\n"
+
+/* Answers are lost and late: both routers hand a read on, each more than once, and some writes
+ * happen of which no client hears. */
+static void what_is_handed_on_needs_no_search(void)
+{
+	for (uint64_t seed = 1; seed <= 10; seed++) {
+		play(ROUTED, "", seed);
+		EQUAL(result.verdict, HOLDS);
+		CU_ASSERT(result.operations.ok > 0 &&
+			  result.operations.ok < result.operations.invoked);
+		CU_ASSERT(result.linearizability.by_witness);
+	}
+	play(ROUTED, "bugs: [router.fails-over-to-a-stranger]\n", 1);
+	EQUAL(result.check.verdict[JUDGE_LINEARIZABILITY], VIOLATED);
+}
+
 CU_TestInfo groups_tests[] = {
 	{"a fault hits all that share the machine", a_fault_hits_all_that_share_the_machine},
 	{"the leader is that of the group below", the_leader_is_that_of_the_group_below},
@@ -438,5 +461,6 @@ CU_TestInfo groups_tests[] = {
 	 members_without_a_log_owe_each_other_no_state},
 	{"a group is not settled before its base is", a_group_is_not_settled_before_its_base_is},
 	{"equal seeds give equal runs", equal_seeds_give_equal_runs},
+	{"what is handed on needs no search for its order", what_is_handed_on_needs_no_search},
 	CU_TEST_INFO_NULL,
 };
