@@ -203,6 +203,21 @@ static bool takes(const struct protocol *protocol, const struct app_operation *o
 	return !protocol->blind_writes_only || operation->reads || operation->blind;
 }
 
+/* The protocol that does not take it: the group's own, or of one to which it would be handed on.
+ * NULL: all do. A group asks only those before it. */
+static const struct protocol *who_refuses(const struct scenario *scenario,
+					  const struct cluster_group *group, unsigned operation)
+{
+	const struct protocol *who = NULL;
+
+	if (group->protocol && !takes(group->protocol, &group->app->operations[operation]))
+		return group->protocol;
+	for (unsigned i = 0; &scenario->groups[i] < group && !who; i++)
+		if (group->asks >> i & 1 && scenario->groups[i].app == group->app)
+			who = who_refuses(scenario, &scenario->groups[i], operation);
+	return who;
+}
+
 /* Where nobody says what transactions are made of: reads and appends, or reads, writes and cas. */
 static bool suits(const struct scenario *scenario, unsigned operation)
 {
@@ -235,12 +250,12 @@ void equal_shares(struct scenario *scenario)
 	uint32_t left = MIX_WHOLE, *first = NULL;
 
 	for (unsigned i = 0; i < count; i++)
-		taken += takes(group->protocol, &group->app->operations[i]) && suits(scenario, i);
+		taken += !who_refuses(scenario, group, i) && suits(scenario, i);
 	uint32_t share = taken ? MIX_WHOLE / taken : 0;
 
 	for (unsigned i = 0; i < count; i++) {
 		scenario->workload.weight[i] = 0;
-		if (!takes(group->protocol, &group->app->operations[i]) || !suits(scenario, i))
+		if (who_refuses(scenario, group, i) || !suits(scenario, i))
 			continue;
 		first = first ? first : &scenario->workload.weight[i];
 		scenario->workload.weight[i] = share;
@@ -272,11 +287,13 @@ static void read_share(struct reading *reading, const struct key *mix, const str
 	weight += which;
 	if (!read_key(reading, &share, entry->value, weight) || !*weight || !group->protocol)
 		return;
-	if (!takes(group->protocol, &group->app->operations[which]))
+	const struct protocol *who = who_refuses(reading->scenario, group, which);
+
+	if (who)
 		refuse(reading, entry,
 		       "mix: %s takes no \"%s\", whose effect depends on what is there; "
 		       "accepted: reads and blind writes",
-		       group->protocol->name, entry->text);
+		       who->name, entry->text);
 }
 
 bool read_mix(struct reading *reading, const struct key *mix, const struct node *map, void *base)
