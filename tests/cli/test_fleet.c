@@ -9,7 +9,7 @@
 #include "sim/gnu.h"
 #include "tests/cli/shell.h"
 
-/* A run takes milliseconds, and one in six is convicted, of the same thing. */
+/* A run takes milliseconds, and one in five is convicted, of the same thing. */
 #define FUZZ "$ORDEAL fuzz tiny.yaml --bug raft.ignores-log "
 
 /* How short a finding is told depends on who finds it, and on the time that there is for it. */
@@ -72,15 +72,16 @@ static void who_was_killed_three_times_is_shrunk_all_the_same(void)
 	shell_end();
 }
 
-/* As by a machine that has no memory, for a while. */
+/* As by a machine that has no memory, for a while. Too few runs for a look behind first violations:
+ * when that begins depends on how many are convicted by then. */
 static void a_run_whose_process_was_killed_is_tried_anew(void)
 {
-	static const char again[] = FUZZ "--runs 12 --jobs 1 --findings-exit 0 --db a.db --resume ";
+	static const char again[] = FUZZ "--runs 10 --jobs 1 --findings-exit 0 --db a.db --resume ";
 	char line[400];
 
 	begin();
 	EQUAL(shell("sed -i 's/2s, heal: 1500ms/40s, heal: 39s/' tiny.yaml"), 0);
-	EQUAL(shell(FUZZ "--runs 12" TOTALS "> undisturbed.txt"), 0);
+	EQUAL(shell(FUZZ "--runs 10" TOTALS "> undisturbed.txt"), 0);
 	snprintf(line, sizeof(line),
 		 "%s & until test -e found/raft-died-* || ! kill -0 $!; "
 		 "do kill -9 $(cat /proc/$!/task/$!/children); done; wait $!",
@@ -129,7 +130,7 @@ static void a_database_is_for_what_it_was_begun_for(void)
 static void shards_together_are_one_that_did_it_all(void)
 {
 	begin();
-	EQUAL(shell(FUZZ "--runs 1 --findings-exit 0 > first.txt"), 0);
+	EQUAL(shell(FUZZ "--runs 10 --findings-exit 0 > first.txt"), 0);
 	EQUAL(shell("grep '^raft ' first.txt > known"), 0);
 	EQUAL(shell(FUZZ "--runs 300 --known known > alone.txt"), 0);
 	EQUAL(shell(SHARD(1)), 0);

@@ -109,10 +109,31 @@ static void what_does_not_go_together_stays_away(void)
 	forget();
 }
 
+/* Three and two meet among four, and not among five. */
+static void quorums_that_need_not_meet_are_not_drawn(void)
+{
+	unsigned of_four = 0;
+
+	parse("protocol: multipaxos, nodes: 5, app: kv",
+	      "run: {duration: 2s}\n"
+	      "draw: {cluster.nodes: [4, 5], cluster.quorums: [\"sizes(3, 2)\"]}\n");
+	for (uint64_t seed = 1; seed <= 20; seed++) {
+		struct scenario *world = drawn(seed);
+		const struct cluster_group *group = &world->groups[0];
+
+		EQUAL(group->quorums.kind, group->nodes == 4 ? SIZES : MAJORITIES);
+		of_four += group->nodes == 4;
+		scenario_free(world);
+	}
+	CU_ASSERT(of_four > 0 && of_four < 20);
+	forget();
+}
+
 CU_TestInfo draw_tests[] = {
 	{"every value has its turn", every_value_has_its_turn},
 	{"a draw that is taken away moves no other", a_draw_taken_away_moves_no_other},
 	{"the scenario of a run gives it again", the_scenario_of_a_run_gives_it_again},
 	{"what does not go together stays away", what_does_not_go_together_stays_away},
+	{"quorums that need not meet are not drawn", quorums_that_need_not_meet_are_not_drawn},
 	CU_TEST_INFO_NULL,
 };

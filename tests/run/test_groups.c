@@ -413,27 +413,38 @@ static void equal_seeds_give_equal_runs(void)
 	theatre = NULL;
 }
 
-#define ROUTED                                                                                     \
+#define ROUTED(more)                                                                               \
 	"cluster:\n"                                                                               \
 	"  - {group: a, protocol: raft, nodes: 3, app: register}\n"                                \
 	"  - {group: b, protocol: multipaxos, nodes: 3, app: register, options: {lease: 200ms}}\n" \
-	"  - {group: asking, protocol: router, nodes: 2, asks: [a, b], app: register}\n"           \
+	"  - {group: asking, protocol: router, nodes: 2, asks: [a, b], app: register}\n" more      \
 	"network: {default: {latency: exponential(mean=20ms), loss: 10%, duplicate: 10%}}\n"       \
 	"run: {duration: 4s, heal: 3s}\n"
+#define IN_FRONT "  - {group: front, protocol: router, nodes: 2, asks: [asking], app: register}\n"
 
 /* Answers are lost and late: both routers hand a read on, each more than once, and some writes
  * happen of which no client hears. */
 static void what_is_handed_on_needs_no_search(void)
 {
 	for (uint64_t seed = 1; seed <= 10; seed++) {
-		play(ROUTED, "", seed);
+		play(seed % 2 ? ROUTED("") : ROUTED(IN_FRONT), "", seed);
 		EQUAL(result.verdict, HOLDS);
 		CU_ASSERT(result.operations.ok > 0 &&
 			  result.operations.ok < result.operations.invoked);
 		CU_ASSERT(result.linearizability.by_witness);
 	}
-	play(ROUTED, "bugs: [router.fails-over-to-a-stranger]\n", 1);
+	play(ROUTED(""), "bugs: [router.fails-over-to-a-stranger]\n", 1);
 	EQUAL(result.check.verdict[JUDGE_LINEARIZABILITY], VIOLATED);
+}
+
+static void a_router_is_asked_for_what_those_behind_it_take(void)
+{
+	play("cluster:\n"
+	     "  - {group: a, protocol: abd, nodes: 3, app: register}\n"
+	     "  - {group: asking, protocol: router, nodes: 2, asks: [a], app: register}\n",
+	     "run: {duration: 2s}\n", 1);
+	EQUAL(played->workload.weight[REGISTER_CAS], 0);
+	EQUAL(result.verdict, HOLDS);
 }
 
 CU_TestInfo groups_tests[] = {
@@ -462,5 +473,7 @@ CU_TestInfo groups_tests[] = {
 	{"a group is not settled before its base is", a_group_is_not_settled_before_its_base_is},
 	{"equal seeds give equal runs", equal_seeds_give_equal_runs},
 	{"what is handed on needs no search for its order", what_is_handed_on_needs_no_search},
+	{"a router is asked for what those behind it take",
+	 a_router_is_asked_for_what_those_behind_it_take},
 	CU_TEST_INFO_NULL,
 };

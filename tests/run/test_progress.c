@@ -201,6 +201,22 @@ static void who_says_no_to_a_write_that_cannot_fail_is_convicted(void)
 	close_theatres();
 }
 
+/* With one client who asks for one thing at a time; and with many, who lose their sessions. */
+static void each_operation_has_its_own_tries(void)
+{
+	open_theatres();
+	parse("protocol: raft, nodes: 1, app: kv, options: {sessions: 2}",
+	      "workload: {mix: {get: 4%, put: 93%, delete: 1%, append: 1%, cas: 1%}}\n"
+	      "draw: {workload.clients: [1, 12]}\n"
+	      "run: {duration: 1s, heal: 1ms}\n");
+	for (uint64_t seed = 1; seed <= 20; seed++) {
+		run_seed(seed);
+		EQUAL(result.verdict, HOLDS);
+		EQUAL(result.check.checks[JUDGE_USEFULNESS], 5);
+	}
+	close_theatres();
+}
+
 CU_TestInfo progress_tests[] = {
 	{"a majority that is well serves, whatever befalls the others",
 	 a_majority_that_is_well_serves},
@@ -221,5 +237,6 @@ CU_TestInfo usefulness_tests[] = {
 	 what_was_never_tried_is_tried_when_all_is_well},
 	{"who says no to a write that cannot fail is convicted",
 	 who_says_no_to_a_write_that_cannot_fail_is_convicted},
+	{"each operation has its own tries", each_operation_has_its_own_tries},
 	CU_TEST_INFO_NULL,
 };

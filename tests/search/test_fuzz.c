@@ -15,7 +15,7 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 	shell_begin();
 	shell_file("small.yaml", small);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.serves-stale-reads "
-		    "--bug raft.commits-old-terms --runs 30 --junit found.xml"),
+		    "--bug raft.commits-old-terms --runs 60 --junit found.xml"),
 	      1);
 	CONTAINS(shell_out(), "raft commit-rule: a leader counts replicas only for entries of its "
 			      "own term\n  ");
@@ -162,6 +162,21 @@ static void what_a_file_says_stays(void)
 	shell_end();
 }
 
+static void load_quorums_bounds_and_storms_are_drawn(void)
+{
+	static const char *const somewhere[] = {
+		"rate: 20/s",    "rate: 200/s", "transfer: 89%",    "quorums: sizes(",
+		"sessions: 3\n", "lease: 1s",   "choose: {drop: 1}"};
+
+	shell_begin();
+	EQUAL(shell("$ORDEAL fuzz --protocol multipaxos --runs 80 --worlds > worlds && "
+		    "sort -u worlds"),
+	      0);
+	for (unsigned i = 0; i < sizeof(somewhere) / sizeof(somewhere[0]); i++)
+		CONTAINS(shell_out(), somewhere[i]);
+	shell_end();
+}
+
 /* A counter stands on Raft, and is asked; it is Raft that errs. */
 static void who_errs_is_named(void)
 {
@@ -242,6 +257,7 @@ CU_TestInfo fuzz_tests[] = {
 	{"what finds no place is told all the same", what_finds_no_place_is_told_all_the_same},
 	{"who keeps the rules is left alone", who_keeps_the_rules_is_left_alone},
 	{"what a file says stays", what_a_file_says_stays},
+	{"load, quorums, bounds and storms are drawn", load_quorums_bounds_and_storms_are_drawn},
 	{"who errs is named, and not who stands on it", who_errs_is_named},
 	{"where findings have no place it is said at once",
 	 where_findings_have_no_place_it_is_said_at_once},
