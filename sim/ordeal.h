@@ -186,6 +186,9 @@ struct fault_model {
 	 * members: links that are cut; messages that are lost, so cuts too; processes that stand
 	 * still; and whatever is late, so all of these, for what never comes is late. */
 	bool succumbs_to_cuts, succumbs_to_loss, succumbs_to_pauses, succumbs_to_delays;
+	/* Nobody can take the place of some member, of a fixed leader perhaps: `ordeal fuzz` leaves
+	 * nobody dead or cut off for ever. */
+	bool needs_everyone_back;
 };
 
 /*

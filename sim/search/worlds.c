@@ -324,9 +324,9 @@ static struct scenario *frame_for(const struct protocol *protocol, const struct 
 		add_cluster(protocol, app, &text);
 		text_add(&text,
 			 "workload: {rate: 100/s, arrival: poisson, keys: 16, parts: %u}\n"
-			 "run: {duration: 10s, heal: 9s, heal_mode: random, max_events: 2M}\n"
+			 "run: {duration: 10s, heal: 9s, heal_mode: %s, max_events: 2M}\n"
 			 "plots: []\n",
-			 parts);
+			 parts, protocol->survives.needs_everyone_back ? "all" : "random");
 		frame = scenario_parse(protocol->name, text.bytes, text.size, &complaints);
 		free(text.bytes);
 	}

@@ -6,7 +6,7 @@
 
 static void write_a_protocol(void)
 {
-	follow_page("protocols/WRITING.md", 9, 5, 13);
+	follow_page("protocols/WRITING.md", 9, 6, 14);
 	shell_end();
 }
 
