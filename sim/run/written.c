@@ -16,6 +16,21 @@ static struct fault as_scheduled(struct world *world, const struct scenario *sce
 	return fault;
 }
 
+void scenario_keep_seed(struct scenario *scenario, uint64_t seed)
+{
+	unsigned kept = 0;
+
+	scenario->first_seed = scenario->last_seed = seed;
+	for (unsigned i = 0; i < scenario->expectation_count; i++) {
+		struct expectation *expect = &scenario->expect[kept];
+
+		*expect = scenario->expect[i];
+		expect->within_seeds = 1;
+		kept += expect->kind != EXPECT_BASELINE; /* needs several */
+	}
+	scenario->expectation_count = kept;
+}
+
 char *scenario_written(struct world *world, const struct scenario *run, uint64_t seed)
 {
 	struct scenario scenario = *run;
@@ -28,15 +43,7 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 	/* "chaos-7": what is run from its folder shall not take its place. */
 	if (snprintf(name, sizeof(name), "%s-%" PRIu64, scenario.name, seed) < (int)sizeof(name))
 		scenario.name = name;
-	scenario.first_seed = scenario.last_seed = seed;
-	scenario.expectation_count = 0;
-	for (unsigned i = 0; i < run->expectation_count; i++) {
-		struct expectation *expect = &scenario.expect[scenario.expectation_count];
-
-		*expect = run->expect[i];
-		expect->within_seeds = 1;
-		scenario.expectation_count += expect->kind != EXPECT_BASELINE; /* needs several */
-	}
+	scenario_keep_seed(&scenario, seed);
 	for (unsigned i = 0; i < count; i++)
 		faults[i] = faults_drawn_by(world, i) ? as_scheduled(world, run, i)
 						      : *faults_fault(world, i);

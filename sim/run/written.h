@@ -12,4 +12,7 @@
  */
 char *scenario_written(struct world *, const struct scenario *, uint64_t seed);
 
+/* Leaves it this seed, and what one run can be expected to do. For a copy that nobody frees. */
+void scenario_keep_seed(struct scenario *, uint64_t seed);
+
 #endif

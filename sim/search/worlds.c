@@ -6,23 +6,11 @@
 
 #include "protocols/registry.h"
 #include "sim/plugin/plugin.h"
+#include "sim/run/written.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/schema.h"
 
 /* ---- What may be drawn ----------------------------------------------------------------------- */
-
-#define OF_ALL_KINDS                                                                               \
-	"[{every: exponential(mean=600ms)}], [{every: exponential(mean=600ms)}], "                 \
-	"[{every: exponential(mean=200ms), for: \"uniform(50ms, 500ms)\"}], "                      \
-	"[{every: exponential(mean=2s), for: \"uniform(1s, 5s)\"}], []"
-/* Among so many kinds, two of one seldom meet: who is back before anybody has missed him, two steps
- * of a protocol that both fail, old news that comes behind a cut. */
-#define OF_FEW_KINDS                                                                               \
-	"[{every: exponential(mean=150ms), for: \"uniform(1ms, 20ms)\", choose: {crash: 1}}, "     \
-	"{every: exponential(mean=1s), choose: {partition: 1, slow_disk: 1}}], "                   \
-	"[{every: exponential(mean=150ms), choose: {drop: 1}}], "                                  \
-	"[{every: exponential(mean=300ms), choose: {delay: 2, cut: 1, partition: 1}, swarm: "      \
-	"false}]"
 
 /* By the way to each key; a value that stands there twice comes twice as often. Latencies stay well
  * below time-outs, and the rest is what protocols claim to survive. Of what does not fit a frame
@@ -57,8 +45,6 @@ static const struct {
 	{ANYBODY, "workload.operations", "[0, 0, 0, 30, 100, 300]"},
 	{ANYBODY, "workload.skew", "[uniform, zipf(0.99)]"},
 	{ANYBODY, "workload.timeout", "[1s, 1s, 500ms, 3s]"},
-	{ASYNCHRONOUS, "nemesis", "[" OF_ALL_KINDS ", " OF_FEW_KINDS "]"},
-	{ANYBODY, "nemesis", "[" OF_ALL_KINDS "]"},
 };
 enum { DRAWN = sizeof(drawn) / sizeof(drawn[0]) };
 
@@ -248,6 +234,34 @@ static void draw_mix(struct making *making)
 	free(values.bytes);
 }
 
+/* ---- Faults ---------------------------------------------------------------------------------- */
+
+#define OF_ALL_KINDS                                                                               \
+	"[{every: exponential(mean=600ms)}], [{every: exponential(mean=600ms)}], "                 \
+	"[{every: exponential(mean=200ms), for: \"uniform(50ms, 500ms)\"}], "                      \
+	"[{every: exponential(mean=2s), for: \"uniform(1s, 5s)\"}], []"
+/* Among so many kinds, two of one seldom meet: who is back before anybody has missed him, two steps
+ * of a protocol that both fail, old news that comes behind a cut. */
+#define OF_FEW_KINDS                                                                               \
+	"[{every: exponential(mean=150ms), for: \"uniform(1ms, 20ms)\", choose: {crash: 1}}, "     \
+	"{every: exponential(mean=1s), choose: {partition: 1, slow_disk: 1}}], "                   \
+	"[{every: exponential(mean=150ms), choose: {drop: 1}}], "                                  \
+	"[{every: exponential(mean=300ms), choose: {delay: 2, cut: 1, partition: 1}, swarm: "      \
+	"false}]"
+
+static void draw_faults(struct making *making)
+{
+	const struct scenario *frame = making->frame;
+	const struct protocol *protocol = frame->groups[frame->workload.group].protocol;
+
+	if (survives(frame, ASYNCHRONOUS))
+		draw_way(making, "nemesis", "[" OF_ALL_KINDS ", " OF_FEW_KINDS "]");
+	draw_way(making, "nemesis", "[" OF_ALL_KINDS "]"); /* where that did not fit */
+	if (protocol->changes_voters || protocol->transfers_leadership)
+		draw_way(making, "workload.voters_change",
+			 "[0s, 0s, exponential(mean=2s), exponential(mean=200ms)]");
+}
+
 /* ---- Frames ---------------------------------------------------------------------------------- */
 
 /* Takes the scenario. */
@@ -276,9 +290,9 @@ static struct scenario *with_draws(struct scenario *frame, const struct node *sa
 		if (survives(frame, drawn[i].who))
 			draw_way(&making, drawn[i].way, drawn[i].values);
 	draw_mix(&making);
-	if (protocol->changes_voters || protocol->transfers_leadership)
-		draw_way(&making, "workload.voters_change",
-			 "[0s, 0s, exponential(mean=2s), exponential(mean=200ms)]");
+	/* Those of a file would find their victims gone, or be more than anybody survives. */
+	if (!frame->fault_count)
+		draw_faults(&making);
 	struct scenario *drawn_from = with_draw(frame, making.draw.bytes, &complaints);
 
 	free(making.draw.bytes);
@@ -410,7 +424,7 @@ char *world_text(const struct scenario *frame, uint64_t seed)
 	struct scenario *own = scenario_drawn(frame, &(struct choices){.seed = seed});
 	struct scenario world = own ? *own : *frame;
 
-	world.first_seed = world.last_seed = seed;
+	scenario_keep_seed(&world, seed);
 	char *text = scenario_emit(&world);
 
 	scenario_free(own);

@@ -248,6 +248,20 @@ static void who_goes_on_is_as_fast_as_he_is_now(void)
 	free(text);
 }
 
+/* And each of its worlds can be run by itself, though the file has a baseline. */
+static void a_file_with_faults_gets_no_others(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL fuzz \"$HERE\"/scenarios/commit/threepc-crash.yaml --runs 10 "
+		    "--worlds > worlds"),
+	      0);
+	EQUAL(shell("grep -q nemesis worlds"), 1);
+	EQUAL(shell("awk '/^---/ {on = $3 == 1; next} on' worlds > one.yaml && "
+		    "$ORDEAL run one.yaml --no-plots"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo fuzz_tests[] = {
 	{"two bugs at once are both filed, and each once",
 	 two_bugs_at_once_are_both_filed_and_each_once},
@@ -263,5 +277,6 @@ CU_TestInfo fuzz_tests[] = {
 	 where_findings_have_no_place_it_is_said_at_once},
 	{"nothing to fuzz is said", nothing_to_fuzz_is_said},
 	{"who goes on is as fast as he is now", who_goes_on_is_as_fast_as_he_is_now},
+	{"a file with faults gets no others", a_file_with_faults_gets_no_others},
 	CU_TEST_INFO_NULL,
 };
