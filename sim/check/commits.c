@@ -95,7 +95,7 @@ static void commit_durable(struct world *world, const struct judged *judged, ref
 		       entry->index, count_bits(entry->holders), ledger->members,
 		       set_text(entry->holders, set));
 	check_violated(world, JUDGE_COMMIT_DURABLE, judged->id,
-		       "a quorum must, crashed members counted");
+		       "what is committed is on a quorum of disks, crashed members counted");
 }
 
 /* ---- Leader completeness --------------------------------------------------------------------- */

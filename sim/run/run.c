@@ -377,6 +377,8 @@ static bool was_harmed(const struct theatre *theatre, uint32_t *records)
 	return beyond.why != NULL;
 }
 
+static const char given_up[] = "the search for an order was given up at the limit 'configurations'";
+
 static uint64_t configurations(const struct theatre *theatre)
 {
 	uint64_t most = theatre->options->configurations;
@@ -399,7 +401,7 @@ static void judge_linearizability(struct world *world, void *context)
 	linearizable(theatre->room, model, operations, count, configurations(theatre), found);
 	check_count(world, JUDGE_LINEARIZABILITY, found->operations);
 	if (found->verdict == UNKNOWN)
-		check_unknown(world, JUDGE_LINEARIZABILITY, "configurations");
+		check_unknown(world, JUDGE_LINEARIZABILITY, given_up);
 	if (found->verdict != VIOLATED)
 		return;
 	if (was_harmed(theatre, &records)) {
@@ -426,7 +428,7 @@ static void judge_serializability(struct world *world, void *context)
 	serializable(world, app, model, records, configurations(theatre), found);
 	check_count(world, JUDGE_SERIALIZABILITY, found->transactions);
 	if (found->verdict == UNKNOWN)
-		check_unknown(world, JUDGE_SERIALIZABILITY, "configurations");
+		check_unknown(world, JUDGE_SERIALIZABILITY, given_up);
 	if (found->verdict != VIOLATED)
 		return;
 	if (was_harmed(theatre, &records)) {

@@ -308,7 +308,13 @@ bool drop_setting(struct scenario *scenario, unsigned which, unsigned how)
 		derive(scenario);
 		return true;
 	}
-	return set_plainer(scenario, which - 2, how);
+	if (which == 2) {
+		for (unsigned i = 0; i < scenario->group_count; i++)
+			if (scenario->groups[i].protocol->flexible_quorums)
+				scenario->groups[i].quorums = (struct quorums){.kind = MAJORITIES};
+		return true;
+	}
+	return set_plainer(scenario, which - 3, how);
 }
 
 /* ---- Times ----------------------------------------------------------------------------------- */
@@ -399,11 +405,14 @@ bool certain(struct scenario *scenario, unsigned which, unsigned how)
 		return false;
 	struct fault *fault = &scenario->faults[which];
 	const struct fault_kind *kind = &fault_kinds[fault->kind];
-	int64_t before = fault->amount;
+	int64_t before = fault->amount, parts = (int64_t[]){1, 10, 100}[how];
 
-	(void)how;
-	if (kind->amount == AMOUNT_SHARE)
-		fault->amount = kind->amount_max;
+	if (kind->amount != AMOUNT_SHARE)
+		return false;
+	/* Less one, for a round share is rounded itself. */
+	int64_t taken = (before - 1) * parts / kind->amount_max + 1;
+
+	fault->amount = (taken * kind->amount_max + parts / 2) / parts;
 	return fault->amount != before;
 }
 

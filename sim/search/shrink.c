@@ -277,7 +277,7 @@ static bool take_a_round(struct shrinking *at)
 	items = count_of(at, faults_left) + count_of(at, steps_left) + 1;
 	any |= take_each(at, closer, items, 3);
 	any |= take_each(at, shorter, count_of(at, faults_left), 3);
-	any |= take_each(at, certain, count_of(at, faults_left), 1);
+	any |= take_each(at, certain, count_of(at, faults_left), 3);
 	any |= take_each(at, rounder, items, 1);
 	any |= take_each(at, drop_script, count_of(at, steps_left) != 0, 1);
 	return any;
@@ -382,8 +382,12 @@ static void expect_violation(struct scenario *scenario, enum judge of)
 void expect_finding(struct scenario *scenario, enum judge of)
 {
 	expect_violation(scenario, of);
-	if (!scenario->names_bugs && !scenario->expect[0].beyond_model)
-		scenario->expect[0] = (struct expectation){.kind = EXPECT_SAFE};
+	if (scenario->names_bugs || scenario->expect[0].beyond_model)
+		return;
+	scenario->expect[0] = (struct expectation){.kind = EXPECT_SAFE};
+	if (of == JUDGE_LIVENESS || of == JUDGE_LINEARIZABILITY)
+		scenario->expect[scenario->expectation_count++] = (struct expectation){
+			.kind = of == JUDGE_LIVENESS ? EXPECT_LIVE : EXPECT_LINEARIZABLE};
 }
 
 static bool is_expected(const struct scenario *scenario, enum judge of)

@@ -493,7 +493,8 @@ void process_stop(struct world *world, struct process *process, enum status stat
 	world->counters.crashes += how == TRACE_CRASH;
 	world->counters.exits += how == TRACE_EXIT;
 	fingerprint_words(world, (uint64_t)how << 40 | id, process->disk.log_last);
-	trace_process(world, how, process, process->disk.log_last, NULL);
+	trace_process(world, how, process, process->disk.log_last,
+		      process->disk.log_durable < process->disk.log_last ? ", which is torn" : "");
 	if (observer)
 		observer->recovered(world, id, changed_from);
 	if (process->exited && world->above->exited)

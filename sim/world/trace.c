@@ -359,12 +359,13 @@ static void print_process(FILE *out, enum trace_kind kind, endpoint_t id, uint64
 		fprintf(out, "%-18s %s, from write %" PRIu64, "DISK FAILED", text, detail);
 		break;
 	case TRACE_ROT: fprintf(out, "%-18s %s %" PRIu64, "DISK ROTS", text, detail); break;
-	case TRACE_CRASH: fprintf(out, "%-18s its log ends at %" PRIu64, "CRASHED", detail); break;
 	case TRACE_BOOT: fprintf(out, "%-18s %s", "BOOTED", boots[detail]); break;
 	case TRACE_PAUSE: fputs("PAUSED", out); break;
 	case TRACE_SILENT: fputs("FELL SILENT", out); break;
+	case TRACE_CRASH:
 	case TRACE_EXIT:
-		fprintf(out, "%-18s its log ends at %" PRIu64, "ENDED ITSELF", detail);
+		fprintf(out, "%-18s its log ends at %" PRIu64 "%s",
+			kind == TRACE_CRASH ? "CRASHED" : "ENDED ITSELF", detail, text);
 		break;
 	case TRACE_RESUME:
 		fprintf(out, "%-18s %" PRIu64 " messages wait", "RESUMED", detail);
@@ -456,7 +457,7 @@ static void print_record(struct world *world, const struct trace_record *record,
 {
 	process_id who = (process_id)(record->from < CLIENT_FIRST ? record->from : record->to);
 	const struct protocol *protocol = world_protocol(world, who);
-	const char *text = "error";
+	const char *text = record->kind == TRACE_DISK_FAILED ? "error" : "";
 	char from[8], to[8];
 
 	begin_line_at(out, record->time, record->event);

@@ -162,6 +162,41 @@ static void who_convicts_nobody_cannot_be_shrunk(void)
 	shell_end();
 }
 
+static void quorums_go_and_a_share_is_round(void)
+{
+	shell_begin();
+	shell_file("odd.yaml",
+		   "scenario: 1\nname: odd\n"
+		   "cluster: {protocol: synod, nodes: 5, app: decree, quorums: \"sizes(4, 2)\"}\n"
+		   "run: {duration: 1s}\nbugs: [synod.promises-before-durable]\n");
+	EQUAL(shell("$ORDEAL shrink --for 1h odd.yaml"), 0);
+	CU_ASSERT(!strstr(shell_out(), "quorums:"));
+	shell_file("odd.yaml",
+		   "scenario: 1\nname: odd\n"
+		   "cluster: {protocol: raft, nodes: 2, app: register}\n"
+		   "network: {default: {latency: 3ms}}\nworkload: {clients: 0}\n"
+		   "run: {duration: 700ms, heal: 500ms, seeds: 1..40}\n"
+		   "faults: [{at: 0s, drop: n2 <-> n1, type: AppendEntries, share: 75.9389%}]\n"
+		   "bugs: [raft.commits-old-terms]\n");
+	EQUAL(shell("$ORDEAL shrink --for 1h odd.yaml | grep -E 'share: [0-9]+%'"), 0);
+	shell_end();
+}
+
+static void a_record_that_a_crash_tears_is_told(void)
+{
+	shell_begin();
+	shell_file("torn.yaml",
+		   "scenario: 1\nname: torn\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+		   "disk: {sync: 50ms, torn: 100%}\nworkload: {rate: 200/s, arrival: poisson}\n"
+		   "run: {duration: 2s}\nfaults: [{at: 1500ms, crash: all}]\nplots: []\n");
+	EQUAL(shell("$ORDEAL run torn.yaml --trace && grep CRASHED out/latest/trace.txt"), 0);
+	CONTAINS(shell_out(), ", which is torn\n");
+	EQUAL(shell("sed -i 's/100%/0%/' torn.yaml && $ORDEAL run torn.yaml --trace && "
+		    "! grep 'is torn' out/latest/trace.txt"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo shrink_tests[] = {
 	{"a stale read takes two operations and a partition",
 	 a_stale_read_takes_two_operations_and_a_partition},
@@ -176,5 +211,7 @@ CU_TestInfo shrink_tests[] = {
 	{"whom clients ask may go, too", whom_clients_ask_may_go},
 	{"what is left needs the bug", what_is_left_needs_the_bug},
 	{"who convicts nobody cannot be shrunk", who_convicts_nobody_cannot_be_shrunk},
+	{"quorums go, and a share is round", quorums_go_and_a_share_is_round},
+	{"a record that a crash tears is told", a_record_that_a_crash_tears_is_told},
 	CU_TEST_INFO_NULL,
 };
