@@ -240,8 +240,22 @@ static struct scenario *world_of(const char *path, const struct node *frame, con
 	return world;
 }
 
+/* Do its protocols work with the options and quorums that were drawn? */
+static bool is_sound(const struct scenario *world)
+{
+	struct text apart = {0};
+	bool sound = true;
+
+	for (unsigned i = 0; i < world->group_count; i++)
+		sound &= !world->groups[i].unsound[0] &&
+			 !quorums_apart(world, &world->groups[i], &apart);
+	free(apart.bytes);
+	return sound;
+}
+
 /* Each value by itself, beside all else as it stands. */
-void check_draws(struct complaints *complaints, const struct node *root)
+void check_draws(struct complaints *complaints, const struct scenario *frame,
+		 const struct node *root)
 {
 	const struct node *draw = tree_find(root, "draw");
 	int nth[MAP_KEYS_MAX], *now = nth;
@@ -251,8 +265,14 @@ void check_draws(struct complaints *complaints, const struct node *root)
 	for (const struct node *way = draw->first; way; way = way->next, now++) {
 		for (*now = 0; *now < (int)way->value->count; ++*now) {
 			struct complaints aside = {0};
+			struct scenario *world = world_of("", root, nth, &aside);
 
-			scenario_free(world_of("", root, nth, &aside));
+			if (world && !is_sound(world) && is_sound(frame))
+				warn_of(&(struct reading){NULL, complaints}, way,
+					"%s: value %d is unsound beside the rest, and is drawn "
+					"only where other draws mend that",
+					way->text, *now + 1);
+			scenario_free(world);
 			for (unsigned i = 0; i < aside.count; i++)
 				complain(complaints, aside.list[i].line, aside.list[i].column, "%s",
 					 aside.list[i].text);
@@ -268,19 +288,6 @@ static int draw_one(const struct choices *choices, const struct node *way)
 
 	return (int)choose_below(choices, choice_address(CHOICE_WORLD, 0, 0, 0, name),
 				 way->value->count);
-}
-
-/* Do its protocols work with the options and quorums that were drawn? */
-static bool is_sound(const struct scenario *world)
-{
-	struct text apart = {0};
-	bool sound = true;
-
-	for (unsigned i = 0; i < world->group_count; i++)
-		sound &= !world->groups[i].unsound[0] &&
-			 !quorums_apart(world, &world->groups[i], &apart);
-	free(apart.bytes);
-	return sound;
 }
 
 /* Some of them do not go together: each in its turn, where it goes with those before it. */

@@ -6,9 +6,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
-static void warn(const struct reading *, const struct node *, const char *format, ...)
-	printf_like(3, 4);
-static void warn(const struct reading *reading, const struct node *node, const char *format, ...)
+void warn_of(const struct reading *reading, const struct node *node, const char *format, ...)
 {
 	va_list arguments;
 
@@ -54,16 +52,16 @@ static void odd_clients(const struct reading *reading, const struct node *root)
 		return;
 	if (workload->arrival == ARRIVAL_CLOSED && takes_no_time(&workload->think) &&
 	    takes_no_time(&scenario->link.latency) && takes_no_time(&scenario->service))
-		warn(reading, place_in(root, "workload", "think"),
-		     "a closed loop without think, over a network without latency, may ask for "
-		     "ever while no time passes, until run.max_events ends it");
+		warn_of(reading, place_in(root, "workload", "think"),
+			"a closed loop without think, over a network without latency, may ask for "
+			"ever while no time passes, until run.max_events ends it");
 	if (workload->timeout < round_trip) {
 		write_duration(workload->timeout, &timeout);
 		write_duration(round_trip, &trip);
-		warn(reading, place_in(root, "workload", "timeout"),
-		     "workload.timeout is %s, and there and back again takes %s: hardly any "
-		     "operation can succeed",
-		     timeout.bytes, trip.bytes);
+		warn_of(reading, place_in(root, "workload", "timeout"),
+			"workload.timeout is %s, and there and back again takes %s: hardly any "
+			"operation can succeed",
+			timeout.bytes, trip.bytes);
 		free(timeout.bytes);
 		free(trip.bytes);
 	}
@@ -81,10 +79,10 @@ static void odd_voters(const struct reading *reading, const struct node *root)
 	if (takes_no_time(&reading->scenario->voters_change) || !group->protocol)
 		return;
 	if (!group->protocol->changes_voters && !group->protocol->transfers_leadership)
-		warn(reading, place, "voters_change: those of %s never change",
-		     group->protocol->name);
+		warn_of(reading, place, "voters_change: those of %s never change",
+			group->protocol->name);
 	else if (group->quorums.kind != MAJORITIES)
-		warn(reading, place, "voters_change: %s", made_for_voters);
+		warn_of(reading, place, "voters_change: %s", made_for_voters);
 }
 
 /* 0: not known, for it was refused. */
@@ -98,8 +96,8 @@ static void odd_times(const struct reading *reading, const struct node *root)
 	nanoseconds heal = healed_at(reading->scenario);
 
 	if (heal && reading->scenario->warmup >= heal)
-		warn(reading, place_in(root, "run", "warmup"),
-		     "run.warmup lasts until the heal or longer: nothing is measured");
+		warn_of(reading, place_in(root, "run", "warmup"),
+			"run.warmup lasts until the heal or longer: nothing is measured");
 }
 
 static void odd_options(const struct reading *reading, const struct node *root)
@@ -108,16 +106,16 @@ static void odd_options(const struct reading *reading, const struct node *root)
 		const struct cluster_group *group = &reading->scenario->groups[g];
 
 		if (group->unsound[0])
-			warn(reading, place_in(root, "cluster", "options"), "options of %s: %s",
-			     group->protocol->name, group->unsound);
+			warn_of(reading, place_in(root, "cluster", "options"), "options of %s: %s",
+				group->protocol->name, group->unsound);
 		struct text names = {0};
 
 		if (quorums_apart(reading->scenario, group, &names))
-			warn(reading, place_in(root, "cluster", "quorums"),
-			     "quorums: %s of phase 2 share nobody: they can decide differently, "
-			     "and "
-			     "what was chosen is lost",
-			     names.bytes);
+			warn_of(reading, place_in(root, "cluster", "quorums"),
+				"quorums: %s of phase 2 share nobody: they can decide differently, "
+				"and "
+				"what was chosen is lost",
+				names.bytes);
 		free(names.bytes);
 	}
 }
@@ -176,10 +174,11 @@ static void odd_losses(const struct reading *reading, const struct node *root)
 
 		if (!beyond || !scenario_loses(scenario, g))
 			continue;
-		warn(reading, place_in(root, "network", "default"),
-		     "%s does not claim to survive %s, and links between its nodes lose some: what "
-		     "judges find convicts nobody, and makes the verdict unknown",
-		     protocol->name, beyond);
+		warn_of(reading, place_in(root, "network", "default"),
+			"%s does not claim to survive %s, and links between its nodes lose some: "
+			"what "
+			"judges find convicts nobody, and makes the verdict unknown",
+			protocol->name, beyond);
 		break;
 	}
 }
@@ -199,22 +198,23 @@ static void odd_fault(const struct reading *reading, const struct node *node,
 
 		if (!beyond || !may_hit(scenario, fault, g))
 			continue;
-		warn(reading, node,
-		     "%s does not claim to survive %s: what judges find after this fault convicts "
-		     "nobody, and makes the verdict unknown",
-		     protocol->name, beyond);
+		warn_of(reading, node,
+			"%s does not claim to survive %s: what judges find after this fault "
+			"convicts "
+			"nobody, and makes the verdict unknown",
+			protocol->name, beyond);
 		break;
 	}
 	if ((fault->kind == FAULT_ADMIT || fault->kind == FAULT_DISMISS) &&
 	    root_group(scenario)->quorums.kind != MAJORITIES)
-		warn(reading, node, "%s, and this fault will not fire", made_for_voters);
+		warn_of(reading, node, "%s, and this fault will not fire", made_for_voters);
 	if (!fault->lasts || !heal || fault->at + fault->lasts <= heal)
 		return;
 	write_duration(fault->at + fault->lasts, &ends);
 	write_duration(heal, &healed);
-	warn(reading, tree_find(node, "for"),
-	     "for: this fault would last until %s, and the heal at %s ends it", ends.bytes,
-	     healed.bytes);
+	warn_of(reading, tree_find(node, "for"),
+		"for: this fault would last until %s, and the heal at %s ends it", ends.bytes,
+		healed.bytes);
 	free(ends.bytes);
 	free(healed.bytes);
 }
@@ -237,14 +237,14 @@ static void odd_expectations(const struct reading *reading, const struct node *r
 	if (reading->complaints->count) /* what is missed here may have been refused */
 		return;
 	if (scenario->expectation_count == 0)
-		warn(reading, place_in(root, "expect", NULL),
-		     "it expects nothing: only a violation fails it");
+		warn_of(reading, place_in(root, "expect", NULL),
+			"it expects nothing: only a violation fails it");
 	if (buggy && !hunts)
-		warn(reading, place_in(root, "bugs", NULL),
-		     "a bug is on, but no violation is expected");
+		warn_of(reading, place_in(root, "bugs", NULL),
+			"a bug is on, but no violation is expected");
 	if (!buggy && hunts && scenario->names_bugs)
-		warn(reading, place_in(root, "expect", NULL),
-		     "a violation is expected, and the list of bugs is empty: it turns to safe");
+		warn_of(reading, place_in(root, "expect", NULL),
+			"a violation is expected, and the list of bugs is empty: it turns to safe");
 }
 
 void look_for_odd(struct reading *reading, const struct node *root)

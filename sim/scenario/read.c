@@ -339,7 +339,7 @@ struct scenario *scenario_parse(const char *path, const char *text, size_t size,
 	if (root)
 		scenario = scenario_of(path, root, complaints);
 	if (scenario && scenario->draw)
-		check_draws(complaints, root);
+		check_draws(complaints, scenario, root);
 	tree_free(root);
 	complaints_sort(complaints);
 	if (scenario && complaints->count) {

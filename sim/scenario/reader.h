@@ -106,7 +106,10 @@ void scenario_rehash(struct scenario *);
 
 /* read.c: the scenario of a tree, without its hash so far; NULL: it complained. */
 struct scenario *scenario_of(const char *path, const struct node *root, struct complaints *);
+/* odd.c: what is legal there, and probably not meant. */
+void warn_of(const struct reading *, const struct node *, const char *format, ...)
+	printf_like(3, 4);
 /* draw.c: can every value that may be drawn stand where it would? */
-void check_draws(struct complaints *, const struct node *root);
+void check_draws(struct complaints *, const struct scenario *, const struct node *root);
 
 #endif

@@ -325,6 +325,15 @@ static void no_scenario_of_the_tree_is_odd(void)
 	globfree(&found);
 }
 
+static void what_will_not_be_drawn_is_told(void)
+{
+	CONTAINS(warnings("cluster: {protocol: multipaxos, nodes: 5, app: kv}\n"
+			  "run: {duration: 1s}\n"
+			  "draw: {cluster.quorums: [\"sizes(4, 2)\", \"sizes(2, 2)\"]}"),
+		 "cluster.quorums: value 2 is unsound");
+	CU_ASSERT(!strstr(said, "value 1"));
+}
+
 CU_TestInfo odd_tests[] = {
 	{"a warm-up without end and a loop without time are odd", each_oddity_is_said},
 	{"a timeout below a round trip is odd", timeouts_are_held_against_the_network},
@@ -340,5 +349,6 @@ CU_TestInfo odd_tests[] = {
 	{"what was refused is not missed", what_was_refused_is_not_missed},
 	{"no scenario of the tree is odd, but those that mean to be",
 	 no_scenario_of_the_tree_is_odd},
+	{"what will not be drawn is told", what_will_not_be_drawn_is_told},
 	CU_TEST_INFO_NULL,
 };
