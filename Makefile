@@ -319,8 +319,9 @@ fleet: $(BUILD)/ordeal ## the README's array job, on a cluster of Slurm's that i
 	@tests/fleet.sh
 
 ONLY ?=
-bench: $(BUILD)/release/tests/bench foreign ## the figures; ONLY=substring for a part
+bench: $(BUILD)/release/tests/bench $(BUILD)/ordeal foreign ## the figures; ONLY=substring for a part
 	@$< $(BUILD)/bench.tsv $(ONLY)
+	@ORDEAL=$(BUILD)/ordeal tests/searches.sh $(ONLY)
 
 # ---- Tidiness ------------------------------------------------------------------------------------
 
