@@ -162,6 +162,20 @@ static struct node *group_in(struct node *cluster, const char *name)
 	return NULL;
 }
 
+bool way_is_said(const struct node *root, const char *way)
+{
+	char *names = copy_text(way), *rest = NULL;
+	struct node *at = tree_find(root, strtok_r(names, ".", &rest));
+
+	for (char *name; at && (name = strtok_r(NULL, ".", &rest));) {
+		if (at->kind == NODE_LIST && at->count == 1) /* the only group needs no name */
+			at = at->first;
+		at = at->kind == NODE_LIST ? group_in(at, name) : tree_find(at, name);
+	}
+	free(names);
+	return at != NULL;
+}
+
 /* The key to which a way leads from the top; NULL: to none. */
 static struct node *key_at(struct node *at, const struct node *way)
 {

@@ -73,19 +73,6 @@ static bool survives(const struct scenario *frame, unsigned who)
 	return all;
 }
 
-/* Does the file say anything of it, or of what it stands in? */
-static bool is_said(const struct node *root, const char *way)
-{
-	char names[120], *rest = NULL;
-	const struct node *at = root;
-
-	snprintf(names, sizeof(names), "%s", way);
-	for (char *name = strtok_r(names, ".", &rest); name && at;
-	     name = strtok_r(NULL, ".", &rest))
-		at = at->kind == NODE_MAP ? tree_find(at, name) : NULL;
-	return at != NULL;
-}
-
 /* A frame that is being made. */
 struct making {
 	struct scenario *frame;
@@ -111,7 +98,7 @@ static void draw_way(struct making *making, const char *way, const char *values)
 	struct text line = {0};
 
 	text_add(&line, "\n%s: ", way);
-	bool stays = (making->said && is_said(making->said, way)) ||
+	bool stays = (making->said && way_is_said(making->said, way)) ||
 		     (making->draw.bytes && strstr(making->draw.bytes, line.bytes));
 
 	text_add(&line, "%s", values);

@@ -159,6 +159,13 @@ static void what_a_file_says_stays(void)
 	/* The rest is drawn: they are not all alike. */
 	EQUAL(shell("grep 'latency: ' worlds | sort -u | wc -l"), 0);
 	CU_ASSERT(atoi(shell_out()) > 2);
+	/* Of one among several groups as well. */
+	shell_file("two.yaml",
+		   "scenario: 1\nname: two\nrun: {duration: 1s}\ncluster:\n"
+		   "  - {group: log, protocol: raft, nodes: 3, app: none, options: {batch: 7}}\n"
+		   "  - {group: top, protocol: counter, on: log, app: register}\n");
+	EQUAL(shell("$ORDEAL fuzz two.yaml --runs 6 --worlds | grep -c 'batch: 7$'"), 0);
+	EQUAL(atoi(shell_out()), 6);
 	shell_end();
 }
 
