@@ -2,7 +2,7 @@
  * The participant: votes, and does what it is told.
  *
  * From its yes on it can't decide by itself, and where it hears nothing it asks: first the
- * coordinator, and then everybody who takes part (BHG, 7.4, cooperative termination): one who knows
+ * coordinator, and then everybody who writes (BHG, 7.4, cooperative termination): one who knows
  * the outcome tells it, and one who has not voted never will. If all who can be reached are in
  * doubt too, they wait.
  */
@@ -66,14 +66,11 @@ static void tell_outcome(struct env *env, process_id to, uint64_t txn, bool comm
 
 void on_inquiry(struct env *env, void *state, process_id from, const void *body, size_t count)
 {
-	const struct inquiry *inquiry = body;
+	const struct about *inquiry = body;
 	struct work *work = state;
 	const struct branch *branch = manager_branch(&work->manager, inquiry->txn);
 	enum fate outcome = manager_fate(&work->manager, inquiry->txn);
-	/* Who has only read has no record of it: after a crash he can't tell if he has voted. */
-	bool writes = inquiry->writers >> env_self(env) & 1;
-	bool has_not_voted = branch ? branch->state != BRANCH_PREPARED
-				    : outcome == NEVER_VOTED && writes;
+	bool has_not_voted = branch ? branch->state != BRANCH_PREPARED : outcome == NEVER_VOTED;
 
 	(void)count;
 	if (txn_coordinator(inquiry->txn) == env_self(env)) {
@@ -101,13 +98,17 @@ void twopc_in_doubt(struct env *env, struct work *work, struct branch *branch)
 		return;
 	}
 	env_sometimes(env, WAS_IN_DOUBT);
+	/* Who only reads has no record of his vote: after a crash he would take it back, while the
+	 * coordinator counts it. */
+	uint64_t others = BUG(env, ASKS_READERS) ? branch->who : branch->writers;
+
 	if (branch->asked > 1 && options->termination == ASKS_EVERYBODY)
-		whom |= branch->who & ~((uint64_t)1 << env_self(env));
+		whom |= others & ~((uint64_t)1 << env_self(env));
 	for (unsigned i = 0; i < work->member_count; i++)
 		if (whom >> work->members[i] & 1) {
-			struct inquiry *inquiry = env_send(env, work->members[i], INQUIRY, 0);
+			struct about *inquiry = env_send(env, work->members[i], INQUIRY, 0);
 
-			*inquiry = (struct inquiry){branch->txn, branch->writers};
+			inquiry->txn = branch->txn;
 		}
 	branch_wait(env, work, branch, 1);
 	if (options->heuristic == NEVER_GUESSES || branch->by_itself ||

@@ -71,10 +71,8 @@ const struct protocol twopc_protocol = {
 				 .fields = about_fields,
 				 .handle = on_ack},
 			[INQUIRY] = {.name = "Inquiry",
-				     .size = sizeof(struct inquiry),
-				     .fields = (const struct field[]){TELLS(inquiry, txn),
-								      TELLS(inquiry, writers),
-								      {0}},
+				     .size = sizeof(struct about),
+				     .fields = about_fields,
 				     .handle = on_inquiry},
 			{0}},
 	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE, {0}},
@@ -153,6 +151,9 @@ const struct protocol twopc_protocol = {
 				     {"aborts-at-will",
 				      "what all have voted for commits, if nothing fails",
 				      "BHG, 7.3"},
+			     [ASKS_READERS] = {"asks-readers",
+					       "who has only read knows nothing of the outcome",
+					       "MLO, 3"},
 			     {0}},
 	.sometimes =
 		(const struct sometimes[]){

@@ -46,9 +46,6 @@ struct vote {
 struct decision {
 	uint64_t txn, commit;
 };
-struct inquiry {
-	uint64_t txn, writers;
-};
 
 /* Who takes part; what was decided; that all have heard. */
 enum { RECORD_COLLECTING = RECORD_OTHER, RECORD_DECIDED, RECORD_REJECTED, RECORD_END };
@@ -66,6 +63,7 @@ enum {
 	OVERWRITES_DECISION,
 	REVERSES_DECISION,
 	ABORTS_AT_WILL,
+	ASKS_READERS,
 };
 enum { WAS_IN_DOUBT = WORK_SITUATIONS, HEARD_FROM_ANOTHER, GUESSED, TOLD_AGAIN, RECOVERED };
 

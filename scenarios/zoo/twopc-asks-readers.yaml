@@ -1,0 +1,23 @@
+# n1 coordinates, n2 reads, n3 writes. n2 is asked for its vote again when it is back.
+scenario: 1
+name: zoo-twopc-asks-readers
+shows: A member that has only read votes, crashes, and has no record of it. He tells one who is in
+  doubt that all is aborted; then his vote arrives, and the coordinator commits.
+cluster: {protocol: twopc, nodes: 3, app: register, options: {timeout: 100ms..100ms}}
+network:
+  default: {latency: 1ms}
+workload:
+  clients: 1
+  parts: 2
+  script:
+    - {at: 100ms, client: c1, asks: n1, to: read k1 + write k2}
+run: {duration: 2s, heal: 1s}
+faults:
+  - {at: 102500us, delay: n2 -> n1, by: 350ms, for: 800ms}
+  - {at: 150ms, crash: n2, for: 10ms}
+bugs: [twopc.asks-readers]
+expect:
+  - violation: {of: one-decision, within: 1}
+  - linearizable
+  - live
+plots: []
