@@ -321,6 +321,11 @@ void manager_stand_back(struct env *env, const nanoseconds timeout[2], unsigned 
 	env_arm(env, timer, key, timeout[0] / 20, (timeout[1] / 5) << doublings);
 }
 
+bool manager_is_stale(const struct env *env, const nanoseconds timeout[2], nanoseconds asked)
+{
+	return env_now(env) - asked > STALE_AFTER * timeout[1];
+}
+
 /* ---- Boot ------------------------------------------------------------------------------------ */
 
 static void replay(struct env *env, struct manager *manager, const struct manager_record *record,

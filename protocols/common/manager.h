@@ -126,6 +126,10 @@ void manager_drop(struct env *, struct manager *, struct branch *);
  * it was, the later. Where all hurry, none ever gets all of its locks. */
 void manager_stand_back(struct env *, const nanoseconds timeout[2], unsigned doublings,
 			unsigned timer, uint64_t key);
+/* But not so many time-outs after it was asked for: its client is long gone, and a crowd of such
+ * would keep everybody busy long after the last has asked. */
+enum { STALE_AFTER = 64 };
+bool manager_is_stale(const struct env *, const nanoseconds timeout[2], nanoseconds asked);
 /* It votes no, whether there is a branch or not. */
 void manager_refuse(struct env *, struct manager *, uint64_t txn);
 

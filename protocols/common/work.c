@@ -125,13 +125,15 @@ static bool begin_anew(struct env *env, struct work *work, struct job *job)
 	uint64_t txn = txn_name(work->manager.boots, ++work->begun, env_self(env));
 	struct job *next = NULL;
 
-	if (job->request && job->restarts < options_of(env)->restarts)
+	if (job->request && job->restarts < options_of(env)->restarts &&
+	    !manager_is_stale(env, options_of(env)->timeout, job->asked))
 		next = job_recall(env, work, txn,
 				  keepers_of(env, work, job->command, job->command_size).who);
 	if (!next)
 		return false;
 	env_sometimes(env, BEGAN_ANEW);
 	next->request = job->request;
+	next->asked = job->asked;
 	next->command = job->command;
 	next->command_size = job->command_size;
 	next->restarts = job->restarts + 1;
@@ -179,6 +181,7 @@ void work_request(struct env *env, void *state, const struct request *request)
 		return;
 	}
 	job->request = request->id;
+	job->asked = env_now(env);
 	job->command = memcpy(env_alloc(env, request->size), request->command, request->size);
 	job->command_size = request->size;
 	execute_all(env, work, job);

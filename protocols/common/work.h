@@ -22,6 +22,7 @@
 struct job {
 	uint64_t txn;
 	request_id request;        /* 0: nobody waits for an answer any more */
+	nanoseconds asked;         /* when that came */
 	uint64_t who, heard;       /* takes part; has answered in this phase */
 	unsigned phase;            /* WORK_EXECUTING, and then the commit protocol's */
 	unsigned tries;            /* to hear from all in this phase */
@@ -123,7 +124,7 @@ extern const char *const deadlock_names[];
 		{.name = "restarts",                                                               \
 		 .help = "how often a transaction that somebody was in the way of is begun anew, " \
 			 "before "                                                                 \
-			 "its client is told that it was aborted",                                 \
+			 "its client is told that it was aborted; for 64 time-outs at most",       \
 		 .fallback = "100",                                                                \
 		 .kind = OPT_COUNT,                                                                \
 		 .offset = offsetof(struct work_options, restarts),                                \
@@ -170,7 +171,7 @@ unsigned job_rank(const struct job *, process_id);
 void job_enter(struct env *, struct work *, struct job *, unsigned phase);
 void job_wait(struct env *, struct work *, const struct job *);
 /* Tells the client of its decision. But what is aborted, though all apps allow it, is tried again a
- * little later, as a transaction of the same age, until it has been tried often enough. */
+ * little later, as a transaction of the same age, until it has been tried often or long enough. */
 void job_answer(struct env *, struct work *, struct job *);
 
 /* How a member votes when it is asked to, with what it had executed in that many boots: yes is

@@ -88,7 +88,8 @@ static void begin_anew(struct env *env, struct shards *shards, struct job *job)
 {
 	const struct shards_options *options = env_options(env);
 
-	if (job->restarts == options->restarts) {
+	if (job->restarts == options->restarts ||
+	    manager_is_stale(env, options->timeout, job->asked)) {
 		env_refuse(env, job->request);
 		end(env, shards, job);
 		return;
@@ -154,6 +155,7 @@ void shards_request(struct env *env, void *state, const struct request *request)
 
 	*job = (struct job){.txn = next_name(env, shards),
 			    .request = request->id,
+			    .asked = env_now(env),
 			    .command = env_alloc(env, request->size),
 			    .command_size = request->size};
 	memcpy(job->command, request->command, request->size);

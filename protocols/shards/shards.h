@@ -35,6 +35,7 @@ struct job {
 	uint64_t who, heard; /* shards that take part; that have voted for it */
 	bool decides;        /* all have: the log has the word */
 	unsigned tries, restarts;
+	nanoseconds asked; /* when its request came */
 	void *command, *answer;
 	size_t command_size, answer_size;
 };

@@ -315,6 +315,26 @@ static void a_new_log_has_what_was_guessed(void)
 	EQUAL(world_app_digest(at->world, 2), digest);
 }
 
+/* Its key is locked by a member in doubt, who stays so. */
+static void nothing_is_begun_anew_for_ever(void)
+{
+	struct cluster *at = open_presuming(PRESUMES_ABORT);
+
+	options.work.restarts = 1000;
+	options.termination = ASKS_COORDINATOR;
+	cluster_ask_parts(at, 0, WRITE, keys, 2, 7);
+	cluster_run(at, 5 * MS);
+	world_cut(at->world, 0, 2);
+	request_id id = cluster_ask_parts(at, 3, WRITE, keys + 1, 1, 8);
+
+	cluster_run(at, 100 * MS * STALE_AFTER);
+	CU_ASSERT_PTR_NULL(cluster_told(at, id));
+	cluster_run(at, 2000 * MS);
+	CU_ASSERT_FATAL(cluster_told(at, id) != NULL);
+	EQUAL(cluster_told(at, id)->kind, MESSAGE_REFUSAL);
+	EQUAL(cluster_see(at, 3, "coordinates"), 0);
+}
+
 CU_TestInfo twopc_tests[] = {
 	{"commits and reads cost what the textbook says",
 	 commits_and_reads_cost_what_the_textbook_says},
@@ -328,5 +348,6 @@ CU_TestInfo twopc_tests[] = {
 	{"a new log has what is voted on", a_new_log_has_what_is_voted_on},
 	{"what concerns nobody is over", what_concerns_nobody_is_over},
 	{"a new log has what was guessed", a_new_log_has_what_was_guessed},
+	{"nothing is begun anew for ever", nothing_is_begun_anew_for_ever},
 	CU_TEST_INFO_NULL,
 };
