@@ -643,7 +643,8 @@ extern const struct model model_consensus;
 /*
  * Judged when the handler has returned. Those marked "promise" bind only once every write of their
  * handler, and of those before it, is durable, wherever in the handler they stand: a crash before
- * that takes them back, and that is legal.
+ * that takes them back, and that is legal. Each may stand before or after the message that it
+ * tells of: no crash lets that leave untold.
  */
 void env_observe(struct env *, enum observation, uint64_t a, uint64_t b, uint64_t c,
 		 const void *command, size_t size);

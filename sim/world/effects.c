@@ -520,12 +520,13 @@ void handler_may_end(struct process *process, handler_call *call, const void *wi
 }
 
 /* It dies before one of its effects: those before happen, those from there on never do. Where it
- * has read rot, none does; where it has ended itself, all do. */
+ * has read rot, none does; where it has ended itself, all do. But an observation is no deed: it may
+ * tell of a message before it, and judges must know what others hear. */
 static void die_in_handler(struct world *world, struct process *process)
 {
 	struct outside *outside = world->outside;
 	uint32_t count = outside->effect_count, before = 0;
-	bool silent = outside->way_out == TAKEN && !process->crash_armed;
+	bool silent = outside->way_out == TAKEN && !process->crash_armed, sent = false;
 
 	process->exited = outside->way_out == EXITED && !process->crash_armed;
 	if (process->exited)
@@ -537,11 +538,15 @@ static void die_in_handler(struct world *world, struct process *process)
 			count + 1);
 	outside->way_out = SHUT;
 
-	for (uint32_t i = 0; i < before; i++)
-		carry_out(world, process, &outside->effects[i]);
-	for (uint32_t i = before; i < count; i++)
-		if (outside->effects[i].kind == EFFECT_MESSAGE)
-			message_free(world, message_at(world, outside->effects[i].message));
+	for (uint32_t i = 0; i < count; i++) {
+		const struct effect *effect = &outside->effects[i];
+
+		sent |= i < before && effect->kind == EFFECT_MESSAGE;
+		if (i < before || (sent && effect->kind == EFFECT_OBSERVE))
+			carry_out(world, process, effect);
+		else if (effect->kind == EFFECT_MESSAGE)
+			message_free(world, message_at(world, effect->message));
+	}
 	if (silent || process->exited)
 		process_stop(world, process, silent ? SILENT : DOWN);
 	else

@@ -296,8 +296,8 @@ static void a_crash_falls_before_a_chosen_effect_and_none_from_there_on_happens(
 		EQUAL(play_disk(0)->log_last, issued[at]);
 		world_restart(play.world, 0);
 		play_run(S);
-		EQUAL(play_count("n1.elected(1)"), at > 2);
-		EQUAL(play_count("n1.elected(2)"), at > 6);
+		EQUAL(play_count("n1.elected(1)"), at > 0); /* for a message has left */
+		EQUAL(play_count("n1.elected(2)"), at > 0);
 		EQUAL(play_count("n2<1@1000"), at > 0);
 		EQUAL(play_count("n2<2@1000"), at > 7);
 		EQUAL(play_count("tick"), 0);
@@ -508,6 +508,30 @@ static void too_many_elements_are_the_protocols_failure(void)
 	EQUAL(play_run(S), RAN_FAILED);
 }
 
+static void observe_around_a_send(struct env *env)
+{
+	env_arm(env, TICK, 0, 5 * MS, 5 * MS);
+	env_observe(env, SAW_LEADER_ELECTED, 1, 0, 0, NULL, 0);
+	play_send(env, 1, PLAIN, 1);
+	env_observe(env, SAW_LEADER_ELECTED, 2, 0, 0, NULL, 0);
+}
+
+static void who_dies_having_sent_is_known_for_what_he_said(void)
+{
+	for (unsigned at = 0; at <= 4; at++) {
+		play_prepare();
+		play_override(CHOICE_CRASH, 0, 0, 0, 1, 1);
+		play_override(CHOICE_CRASH, 0, 1, 0, 1, at);
+		play_begin();
+		world_crash(play.world, 0);
+		play_act(0, observe_around_a_send);
+		play_run(S);
+		EQUAL(play_count("n1.elected(1)"), at > 1);
+		EQUAL(play_count("n2<1"), at > 2);
+		EQUAL(play_count("n1.elected(2)"), at > 2);
+	}
+}
+
 CU_TestInfo effects_tests[] = {
 	{"a send waits for all writes of its handler, those after it too",
 	 a_send_waits_for_all_writes_of_its_handler},
@@ -554,5 +578,7 @@ CU_TestInfo effects_tests[] = {
 	 a_failed_assertion_ends_the_run_at_once},
 	{"too many elements are the protocol's failure",
 	 too_many_elements_are_the_protocols_failure},
+	{"who dies having sent is known for what he said",
+	 who_dies_having_sent_is_known_for_what_he_said},
 	CU_TEST_INFO_NULL,
 };
