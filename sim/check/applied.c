@@ -84,6 +84,14 @@ uint64_t check_witness(struct world *world, request_id operation)
 	return own_place(world, operation);
 }
 
+bool check_knows_an_order(struct world *world)
+{
+	for (size_t i = 0; i < history_count(world); i++)
+		if (check_witness(world, history_at(world, i)->id) >> READS_BITS)
+			return true;
+	return false;
+}
+
 void check_place(struct world *world, request_id operation, uint64_t place)
 {
 	uint64_t *known = operation ? witness_make(world, operation) : NULL;

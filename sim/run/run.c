@@ -379,11 +379,16 @@ static bool was_harmed(const struct theatre *theatre, uint32_t *records)
 
 static const char given_up[] = "the search for an order was given up at the limit 'configurations'";
 
-static uint64_t configurations(const struct theatre *theatre)
+/* Where ledgers know an order, a search begins only when that has failed. Where they know none,
+ * the innocent need it as well. */
+static uint64_t configurations(struct theatre *theatre)
 {
-	uint64_t most = theatre->options->configurations;
+	const struct run_options *options = theatre->options;
+	struct world *world = theatre_world(theatre);
 
-	return most ? most : CONFIGURATIONS_MAX;
+	if (options->on_suspicion && !check_convicted(world) && !check_knows_an_order(world))
+		return CONFIGURATIONS_MAX;
+	return options->configurations ? options->configurations : CONFIGURATIONS_MAX;
 }
 
 /* The model may be a plug-in's: what it does wrong ends this, as it ends a run. */

@@ -37,6 +37,7 @@ struct run_options {
 	nanoseconds duration_max; /* where not 0: the run ends there, unless it ends before */
 	uint64_t events_max;      /* where not 0: after so many, likewise */
 	uint64_t configurations;  /* where not 0: in place of CONFIGURATIONS_MAX */
+	bool on_suspicion;        /* ... but only where there is a reason to doubt the history */
 	bool unjudged;            /* no judges at all: to show that they change nothing */
 	struct course *notes;     /* what this run is, for ... */
 	struct course *held_to;   /* ... another: where they part, that one ends, convicted */

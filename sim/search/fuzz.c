@@ -174,6 +174,7 @@ static void work(int to, void *context)
 	for (uint64_t run = shift->first; !options->runs || run < options->runs;
 	     run += (uint64_t)options->jobs * options->shards) {
 		struct run_options how = {.seed = seed_of_run(options, run),
+					  .on_suspicion = true,
 					  .digests = look_at_event,
 					  .digests_context = &look,
 					  .goes_on = hear_violation,

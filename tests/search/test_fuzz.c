@@ -269,6 +269,22 @@ static void a_file_with_faults_gets_no_others(void)
 	shell_end();
 }
 
+/* Registers have no log, and hundreds of operations are open at once. */
+static void a_hard_history_that_nobody_suspects_is_judged_to_its_end(void)
+{
+	shell_begin();
+	shell_file("crowd.yaml", "scenario: 1\n"
+				 "name: crowd\n"
+				 "cluster: {protocol: abd, nodes: 5, app: kv}\n"
+				 "workload: {rate: 100/s, operations: 0, arrival: poisson}\n"
+				 "run: {duration: 10s, heal: 9s, heal_mode: random}\n");
+	EQUAL(shell("$ORDEAL fuzz crowd.yaml --seed 2306 --runs 1 --worlds > said"), 0);
+	EQUAL(shell("sed '1d; /^1 runs/,$d' said > one.yaml && $ORDEAL run one.yaml --no-plots && "
+		    "awk '/\"configurations\"/ && $2 > 200000' out/crowd/seed*/*.json | grep ."),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo fuzz_tests[] = {
 	{"two bugs at once are both filed, and each once",
 	 two_bugs_at_once_are_both_filed_and_each_once},
@@ -285,5 +301,7 @@ CU_TestInfo fuzz_tests[] = {
 	{"nothing to fuzz is said", nothing_to_fuzz_is_said},
 	{"who goes on is as fast as he is now", who_goes_on_is_as_fast_as_he_is_now},
 	{"a file with faults gets no others", a_file_with_faults_gets_no_others},
+	{"a hard history that nobody suspects is judged to its end",
+	 a_hard_history_that_nobody_suspects_is_judged_to_its_end},
 	CU_TEST_INFO_NULL,
 };
