@@ -83,7 +83,8 @@ const struct protocol shards_protocol = {
 		(const struct option[]){
 			{.name = "restarts",
 			 .help = "how often a transaction that another was in the way of is begun "
-				 "anew, before its client is told that it was aborted",
+				 "anew, before its client is told that it was aborted; for 64 "
+				 "time-outs at most",
 			 .fallback = "100",
 			 .kind = OPT_COUNT,
 			 .offset = offsetof(struct shards_options, restarts),
