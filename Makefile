@@ -133,7 +133,7 @@ ROOT     := $(shell [ "$$(id -u)" = 0 ] || command -v sudo || echo false)
 INSTALL  := apt-get install -y --no-install-recommends
 
 # Any gnuplot will do, and none: then there are no pictures.
-packages gnuplot libraft-dev:
+packages gnuplot libraft-dev sqlite3:
 	@lacking=$$(for p in $(PACKAGES); do \
 		dpkg-query -W -f='$${Status}' $$p 2>/dev/null | grep -q 'ok installed' || \
 			echo $$p; \
@@ -153,6 +153,8 @@ packages gnuplot libraft-dev:
 gnuplot: | packages
 libraft-dev: | gnuplot
 libraft-dev: private PACKAGES := libraft-dev
+sqlite3: | libraft-dev
+sqlite3: private PACKAGES := sqlite3
 
 $(BUILD): | packages
 	@echo "building, once"
@@ -319,6 +321,7 @@ fleet: $(BUILD)/ordeal ## the README's array job, on a cluster of Slurm's that i
 	@tests/fleet.sh
 
 ONLY ?=
+bench: | sqlite3
 bench: $(BUILD)/release/tests/bench $(BUILD)/ordeal foreign ## the figures; ONLY=substring for a part
 	@$< $(BUILD)/bench.tsv $(ONLY)
 	@ORDEAL=$(BUILD)/ordeal tests/searches.sh $(ONLY)
@@ -341,4 +344,4 @@ help: ## list the tasks
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | \
 		awk -F '\t' '{printf "  make %-9s %s\n", $$1, $$2}'
 
-.PHONY: all asan fuzzers foreign packages libraft-dev demo test unit determinism canary accused zoo held baselines msan soak mutants fleet bench tidy clean help
+.PHONY: all asan fuzzers foreign packages libraft-dev sqlite3 demo test unit determinism canary accused zoo held baselines msan soak mutants fleet bench tidy clean help

@@ -1,18 +1,43 @@
 #!/bin/bash
 # The figures of searches, for `make bench`: the command itself measures them. An argument names a
-# part, as it does for bench.c. RUNS=1000000 is the long form of search.swarm.
+# part, as it does for bench.c. RUNS=1000000 is the long form of search.swarm and search.loaded;
+# with KEEP=folder these go on where they were stopped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 ordeal=${ORDEAL:-$PWD/build/ordeal} zoo=$PWD/scenarios/zoo only=${1:-}
-place=$(mktemp -d)
-trap 'rm -rf "$place"' EXIT
+place=${KEEP:-$(mktemp -d)}
+mkdir -p "$place"
+[ "${KEEP:-}" ] || trap 'rm -rf "$place"' EXIT
 
 # Nobody is convicted where no bug is on; and a merge objects where a run is not what it was.
-swarm() {
-	"$ordeal" fuzz --runs "${RUNS:-10000}" --db "$place/all.db" --found out/found | grep -v '^  checks'
-	"$ordeal" fuzz --runs 10000 --db "$place/again.db" --found out/found >/dev/null
-	"$ordeal" merge "$place/all.db" "$place/again.db" >/dev/null
-	echo "nothing is violated or unknown; 10000 runs are the same again"
+# Arguments: a name, its share of all runs in percent, and files, if any.
+acquitted() {
+	local fuzz=("$ordeal" fuzz "${@:3}" --found out/found --resume) db=$place/$1
+
+	"${fuzz[@]}" --runs $((${RUNS:-10000} * $2 / 100)) --db "$db.db" | grep -v '^  checks'
+	"${fuzz[@]}" --runs $((100 * $2)) --db "$db-again.db" >/dev/null
+	"$ordeal" merge "$db.db" "$db-again.db" >/dev/null
+	echo "$1: nothing is violated or unknown; $((100 * $2)) runs are the same again"
+}
+swarm() { acquitted all 100; }
+
+# The same worlds, but each has 100 operations a second to its end. Transactions crowd at that rate
+# and cost seven times as much: with an eighth of the runs they have half of the time.
+loaded() {
+	local name kind
+
+	mkdir -p "$place"/{transactions,replicas}
+	"$ordeal" fuzz --runs 1 --db "$place/frames.db" --resume --found out/found >/dev/null
+	for frame in $(sqlite3 "$place/frames.db" 'SELECT frame FROM frames'); do
+		sqlite3 "$place/frames.db" "SELECT scenario FROM frames WHERE frame = $frame" |
+			sed -e 's|\(workload.rate:\).*|\1 [100/s]|' \
+				-e 's|\(workload.operations:\).*|\1 [0]|' >"$place/frame"
+		name=$(sed -n 's/^name: //p' "$place/frame")
+		[[ $name =~ pc-|commit-|shards- ]] && kind=transactions || kind=replicas
+		mv "$place/frame" "$place/$kind/$name.yaml"
+	done
+	acquitted transactions 12 "$place"/transactions/*
+	acquitted replicas 88 "$place"/replicas/*
 }
 
 # Within 100 million events: a minute of one core, in drawn worlds.
@@ -45,7 +70,7 @@ killed() {
 	echo "killed 200 times in $runs runs: the totals of one that was left alone"
 }
 
-for part in swarm zoo worlds guided killed; do
+for part in swarm loaded zoo worlds guided killed; do
 	if [[ search.$part == *"$only"* ]]; then
 		echo "== search.$part"
 		$part
