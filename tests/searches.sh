@@ -22,7 +22,7 @@ acquitted() {
 swarm() { acquitted all 100; }
 
 # The same worlds, but each has 100 operations a second to its end. Transactions crowd at that rate
-# and cost seven times as much: with an eighth of the runs they have half of the time.
+# and cost seven times as much: with 6% of the runs they have a third of the time.
 loaded() {
 	local name kind
 
@@ -36,8 +36,8 @@ loaded() {
 		[[ $name =~ pc-|commit-|shards- ]] && kind=transactions || kind=replicas
 		mv "$place/frame" "$place/$kind/$name.yaml"
 	done
-	acquitted transactions 12 "$place"/transactions/*
-	acquitted replicas 88 "$place"/replicas/*
+	acquitted transactions 6 "$place"/transactions/*
+	acquitted replicas 94 "$place"/replicas/*
 }
 
 # Within 100 million events: a minute of one core, in drawn worlds.
