@@ -13,11 +13,13 @@ mkdir -p "$place"
 # Arguments: a name, its share of all runs in percent, and files, if any.
 acquitted() {
 	local fuzz=("$ordeal" fuzz "${@:3}" --found out/found --resume) db=$place/$1
+	local runs=$((${RUNS:-10000} * $2 / 100))
+	local again=$((runs < 100 * $2 ? runs : 100 * $2))
 
-	"${fuzz[@]}" --runs $((${RUNS:-10000} * $2 / 100)) --db "$db.db" | grep -v '^  checks'
-	"${fuzz[@]}" --runs $((100 * $2)) --db "$db-again.db" >/dev/null
+	"${fuzz[@]}" --runs $runs --db "$db.db" | grep -v '^  checks'
+	"${fuzz[@]}" --runs $again --db "$db-again.db" >/dev/null
 	"$ordeal" merge "$db.db" "$db-again.db" >/dev/null
-	echo "$1: nothing is violated or unknown; $((100 * $2)) runs are the same again"
+	echo "$1: nothing is violated or unknown; $again runs are the same again"
 }
 swarm() { acquitted all 100; }
 
