@@ -425,7 +425,7 @@ static void begin_pass(struct search *search, uint32_t beam)
 }
 
 /* False: no configuration is left. */
-static bool pass(struct search *search, struct opinion *opinion)
+static bool pass(struct search *search, const struct folded *folded, struct opinion *opinion)
 {
 	const struct object *object = search->object;
 	uint32_t returns = 0;
@@ -437,10 +437,10 @@ static bool pass(struct search *search, struct opinion *opinion)
 			open_call(search, event >> 1);
 			continue;
 		}
+		opinion->reached = folded->reached[returns++];
 		process_return(search, event >> 1, time);
 		if (!search->now.count)
 			return false;
-		opinion->reached = ++returns;
 		paths_tidy(search);
 	}
 	search_order(search, opinion);
@@ -450,17 +450,21 @@ static bool pass(struct search *search, struct opinion *opinion)
 void engine_search(struct room *room, const struct object *object, uint64_t budget,
 		   struct opinion *opinion)
 {
+	struct folded folded;
+
+	opinion->engine = ENGINE_SEARCH;
+	fold(room, object, &folded);
 	struct search search = {.room = room,
-				.object = object,
+				.object = &folded.object,
 				.budget = budget,
 				.configurations = &opinion->configurations,
 				.work = &opinion->work};
 	struct room_mark mark = room_marked(room);
 
-	opinion->engine = ENGINE_SEARCH;
 	for (uint32_t beam = BEAM_FIRST;; beam *= BEAM_FACTOR) {
 		begin_pass(&search, beam);
-		if (pass(&search, opinion)) {
+		if (pass(&search, &folded, opinion)) {
+			unfold(room, object, &folded, opinion);
 			opinion->legality = LEGAL;
 			return;
 		}

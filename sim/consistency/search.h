@@ -1,6 +1,7 @@
 /*
- * The parts of the search: states (states.c), configurations and frontiers (frontier.c), and the
- * orders that led to them (paths.c). search.c says what it is about.
+ * The parts of the search: what it is spared (fold.c), states (states.c), configurations and
+ * frontiers (frontier.c), and the orders that led to them (paths.c). search.c says what it is
+ * about.
  */
 #ifndef SIM_CONSISTENCY_SEARCH_H
 #define SIM_CONSISTENCY_SEARCH_H
@@ -111,6 +112,18 @@ static inline void search_works(struct search *search, uint64_t words)
 		room_spent(search->room, spent_patience);
 }
 uint32_t search_value(const struct search *, uint64_t value);
+
+/* fold.c */
+struct folded {
+	struct object object;
+	uint32_t *whole;    /* by call: its number in the whole */
+	uint32_t *follower; /* by call of the whole: a reader that follows at once, or NO_NUMBER */
+	uint32_t *reached;  /* by return: how many of the whole came before it */
+};
+/* An object that is legal just if the whole is; where a prefix of it is, so is the whole's. */
+void fold(struct room *, const struct object *whole, struct folded *);
+/* Makes the opinion's order of the folded object one of the whole. */
+void unfold(struct room *, const struct object *whole, const struct folded *, struct opinion *);
 
 /* states.c */
 void states_begin(struct search *);

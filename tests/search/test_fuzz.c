@@ -1,7 +1,7 @@
 /* Fuzzing: worlds within what is claimed convict nobody innocent, and each bug is filed once. */
 #include "sim/gnu.h"
 #include "sim/search/progress.h"
-#include "tests/cli/shell.h"
+#include "tests/plugin/outsiders.h"
 #include "tests/tests.h"
 
 static const char small[] = "scenario: 1\n"
@@ -269,17 +269,24 @@ static void a_file_with_faults_gets_no_others(void)
 	shell_end();
 }
 
-/* Registers have no log, and hundreds of operations are open at once. */
+/* It has no log, and among dozens of open operations are deletes, and cas that fail. */
 static void a_hard_history_that_nobody_suspects_is_judged_to_its_end(void)
 {
-	shell_begin();
+	outsiders_begin();
 	shell_file("crowd.yaml", "scenario: 1\n"
 				 "name: crowd\n"
-				 "cluster: {protocol: abd, nodes: 5, app: kv}\n"
-				 "workload: {rate: 100/s, operations: 0, arrival: poisson}\n"
-				 "run: {duration: 10s, heal: 9s, heal_mode: random}\n");
-	EQUAL(shell("$ORDEAL fuzz crowd.yaml --seed 2306 --runs 1 --worlds > said"), 0);
-	EQUAL(shell("sed '1d; /^1 runs/,$d' said > one.yaml && $ORDEAL run one.yaml --no-plots && "
+				 "cluster: {protocol: instant, nodes: 1, app: kv}\n"
+				 "network: {default: {latency: 'uniform(1ms, 20ms)'}}\n"
+				 "workload: {clients: 100, operations: 4000, keys: 1,\n"
+				 "  mix: {get: 30%, put: 30%, delete: 20%, cas: 20%}}\n"
+				 "run: {duration: 2s}\n"
+				 "faults: []\n");
+	EQUAL(shell("cc -shared -fPIC -I\"$ORDEAL_TREE\" instant.c -o instant.so"), 0);
+	EQUAL(shell("$ORDEAL fuzz crowd.yaml --plugin instant.so --seed 1 --runs 1 --worlds > "
+		    "said"),
+	      0);
+	EQUAL(shell("sed '1d; /^1 runs/,$d' said > one.yaml && "
+		    "$ORDEAL run one.yaml --plugin instant.so --no-plots && "
 		    "awk '/\"configurations\"/ && $2 > 200000' out/crowd/seed*/*.json | grep ."),
 	      0);
 	shell_end();
