@@ -275,6 +275,36 @@ static bool suffice(struct core *core)
 	return judge_known(core) == ILLEGAL;
 }
 
+/*
+ * The search names no suspects, and in a crowd it costs too much to leave out all but a few. But
+ * mostly the accused has read what was written once, known to be there, and then overwritten.
+ */
+static void suspect_stale_read(struct core *core, uint32_t accused)
+{
+	const struct call *calls = core->object->calls, *read = &calls[accused];
+	uint32_t there = accused, writes = 0;
+
+	if (!core->object->is_register || read->kind != CALL_READ)
+		return;
+	for (uint32_t i = 0; i < accused; i++) {
+		if (calls[i].value != read->value || calls[i].kind == CALL_MISS)
+			continue;
+		writes += calls[i].kind == CALL_WRITE;
+		if (calls[i].returned < calls[there].returned)
+			there = i;
+	}
+	for (uint32_t i = there; i < accused && writes == 1; i++) {
+		if (calls[i].kind != CALL_WRITE || calls[i].invoked < calls[there].returned ||
+		    calls[i].returned > read->invoked)
+			continue;
+		const uint32_t three[] = {there, i, accused};
+
+		core->suspects = room_grown(core->room, three, 3, 3, sizeof(uint32_t));
+		core->suspect_count = 3;
+		return;
+	}
+}
+
 /* All that had returned when the history became illegal. */
 static void suspect_all(struct core *core, uint32_t before)
 {
@@ -319,7 +349,9 @@ void find_core(struct room *room, const struct object *object, uint64_t budget,
 			    .suspects = opinion->calls,
 			    .suspect_count = opinion->count};
 
-	if (!opinion->count || !suffice(&core)) {
+	if (!core.suspect_count)
+		suspect_stale_read(&core, accused);
+	if (!core.suspect_count || !suffice(&core)) {
 		suspect_all(&core, opinion->reached);
 		take_history(&core);
 		/* That they suffice was seen; of what is given, it is seen again. */

@@ -488,6 +488,34 @@ static void the_verifier_says_no(void)
 	room_close(room);
 }
 
+/* As when a partition heals. What is deleted is made many times, so zones can't tell. */
+static void crowds_that_put_and_delete_are_judged_in_few_steps(void)
+{
+	struct recipe recipe = {.model = &model_kv,
+				.clients = 200,
+				.operations = 2000,
+				.keys = 1,
+				.weights = {1, 1, 1}};
+	const struct judge_limits limits = {.configurations = 10000, .core = true};
+	struct pcg32 pcg = pcg32_seeded(1, 3);
+	struct room *room = room_open();
+	struct finding finding;
+
+	for (recipe.unknown = 0; recipe.unknown <= 40; recipe.unknown += 10) {
+		struct made made = make_history(&recipe, &pcg);
+
+		judge(room, recipe.model, &made.history, &limits, &finding);
+		EQUAL(finding.legality, LEGAL);
+		CU_ASSERT_STRING_EQUAL(finding.engine, "search");
+		CU_ASSERT(swap_reads(&made, recipe.model, 10, &pcg));
+		judge(room, recipe.model, &made.history, &limits, &finding);
+		EQUAL(finding.legality, ILLEGAL);
+		EQUAL(finding.core_count, 3); /* written, overwritten, read */
+		made_free(&made);
+	}
+	room_close(room);
+}
+
 CU_TestInfo judge_tests[] = {
 	{"each engine decides what it is for, and its cores are as small as can be", engines},
 	{"who runs out of memory or of configurations says so, and a warm room asks for no more",
@@ -505,5 +533,7 @@ CU_TestInfo judge_tests[] = {
 	{"cores are illegal, and legal without any one of them", cores_hold},
 	{"long histories of queues and sets are judged as by what must not occur in them",
 	 as_the_patterns_say},
+	{"crowds that put and delete are judged in few steps",
+	 crowds_that_put_and_delete_are_judged_in_few_steps},
 	CU_TEST_INFO_NULL,
 };
