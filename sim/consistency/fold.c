@@ -62,10 +62,13 @@ static struct origin *find_origins(struct room *room, const struct object *whole
 	return origins;
 }
 
-static void fold_readers(struct room *room, const struct object *whole, struct span *spans,
+/* False: all is as it was. */
+static bool fold_readers(struct room *room, const struct object *whole, struct span *spans,
 			 uint32_t *follower)
 {
+	struct room_mark mark = room_marked(room);
 	struct numbering values;
+	bool any = false;
 
 	numbering_begin(&values, room);
 	const struct origin *origins = find_origins(room, whole, &values);
@@ -80,6 +83,7 @@ static void fold_readers(struct room *room, const struct object *whole, struct s
 
 		if (origin->makers != 1 || origin->there_by < host->invoked)
 			continue;
+		any = true;
 		if (read->invoked > origin->there_by) {
 			spans[i].returned = read->invoked;
 		} else if (read->invoked < origin->next_miss) {
@@ -91,6 +95,8 @@ static void fold_readers(struct room *room, const struct object *whole, struct s
 			follower[origin->maker] = i;
 		}
 	}
+	room_release(room, mark);
+	return any;
 }
 
 static void list_events(const struct object *whole, struct span *spans, struct folded *folded)
@@ -120,28 +126,34 @@ static void list_events(const struct object *whole, struct span *spans, struct f
 
 void fold(struct room *room, const struct object *whole, struct folded *folded)
 {
-	folded->object = *whole;
-	folded->object.calls = room_take(room, whole->count, sizeof(struct call));
-	folded->object.events = room_take(room, whole->event_count, sizeof(uint32_t));
-	folded->whole = room_take(room, whole->count, sizeof(uint32_t));
-	folded->follower = room_take(room, whole->count, sizeof(uint32_t));
-	folded->reached = room_take(room, whole->returns, sizeof(uint32_t));
+	*folded = (struct folded){.object = *whole};
+	if (!whole->is_register)
+		return;
 	struct room_mark mark = room_marked(room);
 	struct span *spans = room_take(room, whole->count, sizeof(*spans));
+	uint32_t *follower = room_take(room, whole->count, sizeof(uint32_t));
 
 	for (uint32_t i = 0; i < whole->count; i++) {
 		spans[i] = (struct span){whole->calls[i].invoked, whole->calls[i].returned, i, 0};
-		folded->follower[i] = NO_NUMBER;
+		follower[i] = NO_NUMBER;
 	}
-	if (whole->is_register)
-		fold_readers(room, whole, spans, folded->follower);
+	if (!fold_readers(room, whole, spans, follower)) {
+		room_release(room, mark);
+		return;
+	}
+	folded->follower = follower;
+	folded->object.calls = room_take(room, whole->count, sizeof(struct call));
+	folded->object.events = room_take(room, whole->event_count, sizeof(uint32_t));
+	folded->whole = room_take(room, whole->count, sizeof(uint32_t));
+	folded->reached = room_take(room, whole->returns, sizeof(uint32_t));
 	list_events(whole, spans, folded);
-	room_release(room, mark);
 }
 
 void unfold(struct room *room, const struct object *whole, const struct folded *folded,
 	    struct opinion *opinion)
 {
+	if (!folded->whole)
+		return;
 	uint32_t *order = room_take(room, whole->count, sizeof(uint32_t));
 	size_t count = 0;
 

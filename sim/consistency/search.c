@@ -437,7 +437,8 @@ static bool pass(struct search *search, const struct folded *folded, struct opin
 			open_call(search, event >> 1);
 			continue;
 		}
-		opinion->reached = folded->reached[returns++];
+		opinion->reached = folded->reached ? folded->reached[returns] : returns;
+		returns++;
 		process_return(search, event >> 1, time);
 		if (!search->now.count)
 			return false;

@@ -115,8 +115,8 @@ uint32_t search_value(const struct search *, uint64_t value);
 
 /* fold.c */
 struct folded {
-	struct object object;
-	uint32_t *whole;    /* by call: its number in the whole */
+	struct object object; /* the whole itself where nothing folds; then the rest is NULL */
+	uint32_t *whole;      /* by call: its number in the whole */
 	uint32_t *follower; /* by call of the whole: a reader that follows at once, or NO_NUMBER */
 	uint32_t *reached;  /* by return: how many of the whole came before it */
 };
