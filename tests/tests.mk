@@ -1,6 +1,7 @@
 # Tests, linters and measurements. The top-level Makefile includes this file; see tests/README.md.
 
-PROGRAMS := tests/bench/main.c tests/soak.c tests/fingerprints.c tests/agreement.c tests/mutants.c
+PROGRAMS := tests/bench/main.c tests/soak.c tests/fingerprints.c tests/agreement.c \
+	    tests/mutants/list.c
 BENCH    := $(wildcard tests/bench/*.c)
 # Test code that the programs use too.
 SHARED   := $(addprefix tests/consistency/,histories.c agreement.c figures.c patterns.c) \
@@ -298,22 +299,20 @@ soak: $(COMPARED:%=$(BUILD)/%/tests/fingerprints) ## run the long tests; CHAOS=r
 	@diff --from-file $(COMPARED:%=$(BUILD)/soak-%.txt)
 	@cat $(BUILD)/soak-gcc.txt
 
-# Mutants face the scenarios that name a protocol of their directory, or all if none does. The
-# chaos scenarios come first, because they detect the most.
-PROTOCOL ?= raft
-SAMPLE   ?= 50
-SEED     ?= 1
-NAMED     = $(shell sed -n 's/^\t\.name = "\(.*\)",$$/\1/p' protocols/$(PROTOCOL)/*.c)
-RELEVANT  = $(or $(shell grep -lw $(patsubst %,-e 'protocol: %',$(PROTOCOL) $(NAMED)) \
-		$(CORRECT) $(ZOO)),$(CORRECT))
-
-# Each mutant is linked with the other protocol objects into a shared library.
-$(BUILD)/gcc/protocols/%.o: FILE_FLAGS := -fPIC -fno-semantic-interposition
-$(BUILD)/gcc/tests/mutants: LIBS += -rdynamic
-mutants: $(BUILD)/gcc/tests/mutants ## run mutation tests of a protocol; PROTOCOL=raft SAMPLE=50
-	@$< $(SAMPLE) $(SEED) 'gcc $(LANGUAGE) -O2 -fPIC' $(BUILD)/gcc \
-		$(or $(AT),$(wildcard protocols/$(PROTOCOL)/*.c)) -- \
-		$(filter $(CHAOTIC),$(RELEVANT)) $(filter-out $(CHAOTIC),$(RELEVANT))
+# See "Mutation testing" in tests/README.md. The coverage build shows which lines the runs reach.
+SAMPLE ?= 100
+SEED   ?= 1
+LIMIT  ?= 20
+JOBS   ?= $(shell nproc)
+MODE   ?= new
+TABLE  ?= out/mutants/seed-$(SEED).csv
+mutants: $(BUILD)/gcc/ordeal $(BUILD)/gcc/tests/mutants/list ## fuzz mutants of the protocols; PROTOCOL=raft
+	@$(MAKE) -s $(BUILD)/ordeal-coverage COVERAGE_BASE=gcc
+	@python3 -B tests/mutants/main.py --protocol='$(PROTOCOL)' --at='$(AT)' --sample='$(SAMPLE)' \
+		--seed='$(SEED)' --limit='$(LIMIT)' --jobs='$(JOBS)' --mode='$(MODE)' \
+		--table='$(TABLE)' --variant=$(BUILD)/gcc --coverage=$(BUILD)/ordeal-coverage \
+		--compile='gcc $(LANGUAGE) -O2' --libraries='$(LIBS) $(LDLIBS)' \
+		$(gcc_OBJECTS) $(BUILD)/gcc/$(MAIN:.c=.o)
 
 fleet: $(BUILD)/ordeal ## test the manual's Slurm recipe on this machine
 	@tests/fleet.sh

@@ -288,19 +288,31 @@ static size_t choice(struct source *source, size_t at, bool *acts)
 	return is(source, next, "else") ? statement(source, next + 1, acts) : next;
 }
 
+/* Returns whether the statement at `at` is an observation, a measurement or an assertion. */
+static bool only_reports(const struct source *source, size_t at)
+{
+	static const char *const prefixes[] = {"env_sometimes", "env_note(",     "env_observe",
+					       "env_measure",   "env_stopwatch", "env_report",
+					       "ORDEAL_REPORT", "ORDEAL_ASSERT"};
+
+	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+		if (!strncmp(source->text + source->tokens[at].from, prefixes[i],
+			     strlen(prefixes[i])))
+			return true;
+	return false;
+}
+
 /* One that ends with a semicolon. */
 static size_t simple(struct source *source, size_t at, bool *acts)
 {
-	static const char *const ends[] = {";", NULL}, *const speaks[] = {"env_sometimes",
-									  "env_note", "env_observe",
-									  "ORDEAL_ASSERT", NULL};
+	static const char *const ends[] = {";", NULL};
 	size_t end = find(source, at, source->token_count, ends);
 	bool declares = is_word(source, at) &&
 			(is_word(source, at + 1) ||
 			 (is(source, at + 1, "*") && is_word(source, at + 2)));
 	bool answers = is(source, at, "return") && end > at + 1;
 
-	if (is_one_of(source, at, speaks) || is(source, at + 1, "void"))
+	if (only_reports(source, at) || is(source, at + 1, "void"))
 		return end + 1;
 	expression(source, at, end);
 	if (!answers && !declares)
@@ -367,31 +379,9 @@ size_t mutations_of(const char *text, struct mutation **found)
 	return source.count;
 }
 
-unsigned mutation_line(const char *text, const struct mutation *mutation)
-{
-	unsigned line = 1;
-
-	for (size_t i = 0; i < mutation->from; i++)
-		line += text[i] == '\n';
-	return line;
-}
-
 void mutation_write(const char *text, const struct mutation *mutation, FILE *out)
 {
 	fwrite(text, 1, mutation->from, out);
 	fputs(mutation->by, out);
 	fputs(text + mutation->to, out);
-}
-
-void mutation_show(const char *name, const char *text, const struct mutation *mutation, FILE *out)
-{
-	size_t from = mutation->from, to = mutation->to;
-
-	while (from && text[from - 1] != '\n')
-		from--;
-	from += strspn(text + from, "\t");
-	to += strcspn(text + to, "\n");
-	fprintf(out, "%s:%u:\n  - %.*s\n  + %.*s%s%.*s\n", name, mutation_line(text, mutation),
-		(int)(to - from), text + from, (int)(mutation->from - from), text + from,
-		mutation->by, (int)(to - mutation->to), text + mutation->to);
 }

@@ -1,10 +1,8 @@
 /*
- * Mutations of a C source: each changes one statement or one condition of one function, as a slip
- * of its author would have.
+ * Mutations of a C source. Each one changes one statement or condition of one function.
  *
- * They are found in the text itself, which clang-format has brought into regular form: a function's
- * body stands between braces at the beginning of a line. What only speaks (observations, notes,
- * assertions) and what only planted bugs reach is no rule of the protocol, and stays as it is.
+ * The source must be formatted by clang-format: the braces of a function body start their lines.
+ * Observations, measurements, assertions, inspectors and the code of planted bugs are not mutated.
  */
 #ifndef TESTS_PROTOCOLS_MUTATIONS_H
 #define TESTS_PROTOCOLS_MUTATIONS_H
@@ -19,11 +17,7 @@ struct mutation {
 
 /* All mutations of `text`, in its order; their number. The array is the caller's to free. */
 size_t mutations_of(const char *text, struct mutation **);
-/* The line where it begins, from 1. */
-unsigned mutation_line(const char *text, const struct mutation *);
 /* The whole text, with that one made. */
 void mutation_write(const char *text, const struct mutation *, FILE *);
-/* Its place, and the lines that it changes, as they were and as they are. */
-void mutation_show(const char *name, const char *text, const struct mutation *, FILE *);
 
 #endif
