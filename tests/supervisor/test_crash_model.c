@@ -350,6 +350,42 @@ static void test_failed_sync(void)
 	EQUAL(byte_at(file, 0), 'a');
 }
 
+/* Appends to two pages, and fails to sync them. */
+static struct inode *fail_to_sync_append(enum files_model model)
+{
+	struct inode *file = start_file(model);
+
+	fill(file, 0, 100, 'a');
+	sync_inode(file);
+	fill(file, 100, DISK_PAGE, 'b');
+	content_sync_failed(&file->content, disk.sequence);
+	return file;
+}
+
+static void test_failed_sync_of_append(void)
+{
+	for (uint64_t seed = 0; seed < SEEDS; seed++) {
+		struct inode *file = fail_to_sync_append(FILES_ORDERED);
+
+		if (seed % 2)
+			crash_process();
+		if (seed % 3 == 1)
+			fill(file, file->content.size, 1, 'c');
+		cut_power(seed);
+		CU_ASSERT(file->content.size >= 100);
+		for (int64_t at = 0; at < file->content.size; at += 50)
+			CU_ASSERT_NOT_EQUAL(byte_at(file, at), 0);
+	}
+
+	/* A second attempt makes the size durable, but not the data. */
+	struct inode *file = fail_to_sync_append(FILES_JOURNALED);
+
+	sync_inode(file);
+	cut_power(0);
+	EQUAL(file->content.size, 100 + DISK_PAGE);
+	EQUAL(byte_at(file, 100), 0);
+}
+
 /* Appends to three pages, syncs one byte of the second, and overwrites the start of the third. */
 static unsigned sync_the_second_page(enum files_model model, uint64_t seed)
 {
@@ -487,6 +523,7 @@ CU_TestInfo crash_model_tests[] = {
 	{"a process crash keeps writes, but does not make them durable", test_process_crash},
 	{"Linux writes changes back after 35 seconds", test_writeback},
 	{"a later sync does not cover the pages of a failed one", test_failed_sync},
+	{"a failed sync does not make a file's size durable", test_failed_sync_of_append},
 	{"a sync of a range covers only its pages", test_range_sync},
 	{"stores through a mapping are volatile until a sync of their range", test_mapped_stores},
 	{"a full disk fails only the writes that need space", test_errors},

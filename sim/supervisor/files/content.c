@@ -120,13 +120,21 @@ int content_allocate(struct content *content, int64_t from, int64_t to)
 	return 0;
 }
 
+static void sync_size(struct content *content, uint64_t sequence)
+{
+	if (sequence > content->size_synced)
+		content->size_synced = sequence;
+}
+
 static void forget_written_back(struct content *content)
 {
 	struct undo_log *log = &content->log;
 
 	while (log->first < log->count &&
-	       disk_written_back(content->disk, log->changes[log->first].time))
+	       disk_written_back(content->disk, log->changes[log->first].time)) {
+		sync_size(content, log->changes[log->first].sequence);
 		undo_drop_oldest(log);
+	}
 }
 
 /* Moves the earlier writes in `source` that touch the pages of [from, to) to the start of the log.
@@ -134,13 +142,16 @@ static void forget_written_back(struct content *content)
 static size_t prepend(struct content *content, struct undo_log *source, int64_t from, int64_t to)
 {
 	struct undo_log *log = &content->log;
-	/* Their effect on the size is durable, or a later change in the log covers it. */
 	int64_t size = log->first < log->count ? log->changes[log->first].old_size : content->size;
 	size_t before = log->count - log->first;
 
 	undo_move(log, source, from, to);
-	for (size_t i = log->first; i < log->count - before; i++)
+	/* The loss of a write restores its earlier size, unless a later size is durable. */
+	for (size_t i = log->count - before; i-- > log->first;) {
+		if (log->changes[i].sequence > content->size_synced)
+			size = lesser(size, log->changes[i].old_size);
 		log->changes[i].old_size = size;
+	}
 	return log->count - log->first - before;
 }
 
@@ -278,6 +289,7 @@ void content_synced(struct content *content, uint64_t sequence)
 {
 	struct undo_log *log = &content->log;
 
+	sync_size(content, sequence);
 	while (log->first < log->count && log->changes[log->first].sequence <= sequence)
 		undo_drop_oldest(log);
 }
@@ -297,6 +309,8 @@ static void take_writes(struct content *content, uint64_t sequence, struct undo_
 	     undo_drop_oldest(log))
 		if (log->changes[log->first].kind == UNDO_WRITE)
 			undo_split(target, &log->changes[log->first]);
+		else
+			sync_size(content, log->changes[log->first].sequence);
 }
 
 void content_range_synced(struct content *content, uint64_t sequence, struct range range)
@@ -305,6 +319,7 @@ void content_range_synced(struct content *content, uint64_t sequence, struct ran
 
 	assert(range.from < range.to);
 	take_writes(content, sequence, &writes);
+	sync_size(content, sequence);
 	undo_move(&durable, &writes, range.from, range.to);
 	prepend(content, &writes, 0, INT64_MAX);
 	undo_clear(&durable);

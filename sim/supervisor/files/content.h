@@ -21,6 +21,8 @@ struct content {
 	struct undo_log log;
 	/* Writes that a failed sync has marked clean, split at pages. No sync covers them. */
 	struct undo_log abandoned;
+	uint64_t
+		size_synced; /* The effect on the size is durable for the changes up to this one. */
 	/* While a writable mapping may exist: a copy without the stores that the log lacks. */
 	int shadow;
 };

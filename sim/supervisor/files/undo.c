@@ -84,7 +84,10 @@ void undo_split(struct undo_log *log, struct undo *change)
 				    .sequence = change->sequence,
 				    .time = change->time,
 				    .from = at,
-				    .to = lesser(change->to, next_multiple(at, DISK_PAGE))};
+				    .to = lesser(change->to, next_multiple(at, DISK_PAGE)),
+				    .old_size = change->old_size};
+		if (at > change->from)
+			part.old_size = greater(part.old_size, at);
 		while (next < change->piece_count && change->pieces[next].offset < part.to)
 			add_piece(&part, change->pieces[next++]);
 		undo_append(log, &part);
