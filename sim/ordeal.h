@@ -407,7 +407,43 @@ enum observation {
 	SAW_LOOKUP_SERVED,
 	/* An acceptor votes in a fast ballot, or pre-accepts a value. Arguments: slot, ballot;
 	 * `command` is the value. A promise. See enum ballot_rules. */
-	SAW_FAST_ACCEPTED
+	SAW_FAST_ACCEPTED,
+	/*
+	 * The observations below report the evidence for a decision, so that a checker detects a
+	 * bug before it does damage. Reporting them never changes a run. A node in their arguments
+	 * must belong to the reporting node's group.
+	 */
+	/* A leader believes that a follower has durably stored its log up to an index. Arguments:
+	 * the follower, the index, and the leader's term. Any sample of its beliefs will do. */
+	SAW_FOLLOWER_MATCHED,
+	/* A leader believes that a follower has durably stored every committed entry, and so may
+	 * succeed it. Arguments: the follower, and the leader's term. */
+	SAW_FOLLOWER_CAUGHT_UP,
+	/* The node sends a response that may confirm reads: it still accepts a leader. Arguments:
+	 * the leader, and its term. */
+	SAW_LEADER_ACKNOWLEDGED,
+	/* A leader relies on such responses for a read. Arguments: the request, and its term. */
+	SAW_READ_CONFIRMED,
+	/*
+	 * The node promises to support no other leader for some time. Arguments: the holder of the
+	 * lease, its term, and the nanoseconds on the node's own clock. At a boot, the holder is
+	 * NO_PROCESS, and the time is how long the node waits for promises that it may have made.
+	 */
+	SAW_LEASE_PROMISED,
+	/* A leader relies on its lease for a read. Arguments: its term, and the nanoseconds on its
+	 * own clock for which the lease remains valid, or 0 if it does not compute them. */
+	SAW_LEASE_USED,
+	/* The node responds to one phase of a round; a coordinator that counts itself does too.
+	 * Arguments: the coordinator, any number that names the round, and the phase. */
+	SAW_ROUND_ANSWERED,
+	/* The coordinator ends that phase. Arguments: the round, the phase, and the number of nodes
+	 * that it needs. With 0, the phase is an enum quorum_phase, and needs such a quorum. */
+	SAW_QUORUM_COUNTED,
+	/* A candidate requests votes or pre-votes with the end of its log. Argument: the term. */
+	SAW_VOTES_REQUESTED,
+	/* The node grants such a request, because it considers the candidate's log at least as up
+	 * to date as its own (Raft, 5.4.1). Arguments: the candidate, and the requested term. */
+	SAW_CANDIDATE_ENDORSED
 };
 /*
  * Deprecated observations of release 08a0b99. SAW_CONFIG_ADOPTED only adds a note to the trace; use

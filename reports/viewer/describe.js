@@ -4,7 +4,9 @@ import { inspectorText, stateAt, windowAt } from "./nodes.js";
 
 const ROUTINE_OBSERVATIONS = new Set([
   "appended", "commit-advanced", "read-served", "accepted", "proposed", "chosen", "locked",
-  "unlocked", "lease-held", "txn-begun", "txn-voted", "txn-decided",
+  "unlocked", "lease-held", "txn-begun", "txn-voted", "txn-decided", "follower-matched",
+  "leader-acknowledged", "read-confirmed", "lease-promised", "lease-used", "round-answered",
+  "quorum-counted", "votes-requested", "candidate-endorsed",
 ]);
 const ROUTINE_KINDS = new Set(["deliver", "lost", "timer", "write", "sync", "state"]);
 const ENVELOPE = new Set([

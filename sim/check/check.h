@@ -47,7 +47,10 @@ struct judge_kind {
 	const char
 		*unexercised; /* The reason for "not exercised", unless check_skipped() gave one. */
 	bool sometimes;       /* It must hold in some run of a search, and is never violated. */
-	const char *limits;   /* Its exemptions and limits, in Markdown; NULL if it has none. */
+	/* It checks the evidence for a decision, which may fail long before any damage. It never
+	 * makes a run inconclusive, and a scenario that expects another violation turns it off. */
+	bool checks_evidence;
+	const char *limits; /* Its exemptions and limits, in Markdown; NULL if it has none. */
 };
 /* The first `judge_count` rows are valid. Only judge_add() changes either. */
 extern struct judge_kind judges[JUDGES];
@@ -72,7 +75,7 @@ struct fact {
 enum { FACTS_MAX = 4, FACT_TEXT_MAX = 640, FACT_VALUE_MAX = 256 };
 struct told_fact {
 	struct fact fact;
-	char what[FACT_TEXT_MAX]; /* "voted for n2 in term 4" */
+	char what[FACT_TEXT_MAX];   /* "voted for n2 in term 4" */
 	char value[FACT_VALUE_MAX]; /* See check_fact_value(). Usually empty. */
 };
 
@@ -91,8 +94,8 @@ struct violation {
 	unsigned fact_count;         /* those that clash, in the order in which they happened */
 	struct told_fact fact[FACTS_MAX];
 	unsigned newest_fact; /* The index of the fact that was added last. */
-	request_id request;  /* The operation that got no response, or 0. */
-	nanoseconds invoked; /* The time of its invocation. */
+	request_id request;   /* The operation that got no response, or 0. */
+	nanoseconds invoked;  /* The time of its invocation. */
 };
 
 struct check_result {
@@ -119,6 +122,7 @@ struct check_setup {
 	 * `stop_on` would end it: for who wants to know what comes behind it. May be NULL. */
 	bool (*goes_on)(void *context, const struct violation *);
 	void *goes_on_context;
+	struct checker_set turned_off; /* Among the checkers with `checks_evidence`. */
 };
 
 extern const struct observer check_observer;

@@ -56,6 +56,11 @@ const char *const observation_names[OBSERVATION_LIMIT] = {
 	NAMED(IN_SYNC_CHANGED),  NAMED(INSTANCE_REGISTERED),
 	NAMED(LOOKUP_STARTED),   NAMED(INSTANCE_LISTED),
 	NAMED(LOOKUP_SERVED),    NAMED(FAST_ACCEPTED),
+	NAMED(FOLLOWER_MATCHED), NAMED(FOLLOWER_CAUGHT_UP),
+	NAMED(READ_CONFIRMED),   NAMED(LEADER_ACKNOWLEDGED),
+	NAMED(LEASE_PROMISED),   NAMED(LEASE_USED),
+	NAMED(ROUND_ANSWERED),   NAMED(QUORUM_COUNTED),
+	NAMED(VOTES_REQUESTED),  NAMED(CANDIDATE_ENDORSED),
 };
 
 /* ---- Begin ----------------------------------------------------------------------------------- */
@@ -280,6 +285,10 @@ static void speak(struct world *world, struct violation *violation, const char *
 		     violation->rule_id != RULE_HEURISTIC_DAMAGE;
 	bool keep = check->violations == 0 || (stops && !check->first_stops);
 
+	if (excuse && judges[judge].checks_evidence) {
+		checker_set_add(&check->voided, judge);
+		return;
+	}
 	write_sentence(violation, rule, arguments);
 	add_citation(world, violation);
 	bool goes_on = !excuse && setup->goes_on &&
@@ -443,6 +452,17 @@ static void discount_inapplicable(struct world *world)
 		}
 }
 
+/* A checker whose violation was ignored must not hold. */
+static void discount_voided(struct check *check)
+{
+	for (unsigned i = 0; !checker_set_is_empty(check->voided) && i < judge_count; i++) {
+		if (!checker_set_has(check->voided, i))
+			continue;
+		check->checks[i] = 0;
+		check->skipped[i] = "a fault outside the fault model invalidated the evidence";
+	}
+}
+
 void check_result(struct world *world, struct check_result *result)
 {
 	struct check *check = world->check;
@@ -461,6 +481,7 @@ void check_result(struct world *world, struct check_result *result)
 	check->checks[JUDGE_NO_HIDDEN_STATE] = world->counters.statics_watched;
 	check->checks[JUDGE_NO_STORM] = world->events;
 	discount_inapplicable(world);
+	discount_voided(check);
 	for (unsigned i = 0; i < judge_count; i++) {
 		result->verdict[i] = verdict_of(check, i);
 		/* The comparison that failed is a check too. */

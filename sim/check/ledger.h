@@ -151,6 +151,7 @@ struct check {
 	void (*custom_between_events)(struct world *);
 	uint64_t checks[JUDGES];
 	struct checker_set violated, unknown;
+	struct checker_set voided; /* Their evidence failed outside the fault model. */
 	uint32_t violations, excused;
 	bool first_stops;             /* the violation below is one on which the run stops */
 	struct violation first, next; /* next: its facts are being told */
@@ -292,6 +293,12 @@ void failed_writes_report(struct world *, process_id);
 void judged_voters(struct world *, const struct judged *, struct voters);
 /* Returns the voters of an index or slot according to SAW_VOTERS_CHANGED. */
 struct voters ledger_voters(const struct world *, const struct ledger *, uint64_t index);
+/* Returns the voters by which the node decides now: its active configuration if the protocol reports
+ * those, or else the voters of the index after the last one that it has applied. */
+struct voters voters_of_node(const struct world *, const struct judged *);
+/* Is `set` a quorum of voters_of_node(), or of the voters of any index up to `index`? */
+bool voters_ever_held(const struct world *, const struct judged *, uint64_t index,
+		      enum quorum_phase, uint64_t set);
 /* Do they hold a quorum of those who decide at that index, or in that slot? */
 bool ledger_is_quorum(const struct world *, const struct ledger *, uint64_t index,
 		      enum quorum_phase, uint64_t set);

@@ -2,6 +2,7 @@
 #include "sim/check/monitor.h"
 
 #include "sim/check/ledger.h"
+#include "sim/world/guard/contract.h"
 
 /* A monitor in one run. */
 struct monitor_instance {
@@ -33,6 +34,22 @@ void monitor_add(struct world *world, const struct monitor *monitor)
 		*end = arena_bump(&world->arena, sizeof(**end));
 		**end = (struct subscription){handler, instance, NULL};
 	}
+}
+
+bool monitor_has_evidence(const struct world *world, enum judge checker, uint64_t observations)
+{
+	struct check *check = check_of(world);
+	bool declared = false;
+
+	assert(judges[checker].checks_evidence);
+	for (unsigned i = 0; i < world->group_count; i++)
+		for (uint64_t left = observations; left; left &= left - 1)
+			declared |= protocol_observes(world->groups[i].protocol,
+						      (enum observation)lowest_bit(left));
+	if (!declared || !checker_set_has(check->setup.turned_off, checker))
+		return declared;
+	check->skipped[checker] = "the scenario expects a violation of another checker";
+	return false;
 }
 
 void monitor_publish(struct world *world, const struct monitor_event *event)

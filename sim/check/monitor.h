@@ -86,6 +86,10 @@ struct monitor {
  * the run. */
 void monitor_add(struct world *world, const struct monitor *monitor);
 
+/* For `applies` of a checker with `checks_evidence`: returns true if a group's protocol declares
+ * one of the `observations`, a set, and the scenario has not turned the checker off. */
+bool monitor_has_evidence(const struct world *world, enum judge checker, uint64_t observations);
+
 /* Passes an event to its subscribers. Does nothing if the checkers are disabled. */
 void monitor_publish(struct world *world, const struct monitor_event *event);
 

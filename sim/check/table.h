@@ -1103,6 +1103,97 @@ CHECKER(ISOLATION, "isolation",
 RULE(FORBIDDEN_ANOMALY, ISOLATION, "forbidden-anomaly",
 	"The transactions have an anomaly that the declared isolation level forbids.")
 
+CHECKER(FOLLOWER_MATCH, "follower-match",
+	.rule = "A follower has durably stored the entries that its leader believes it has.",
+	.source = "Raft, Figure 2, matchIndex",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(FOLLOWER_MATCHED) | HEARS(FOLLOWER_CAUGHT_UP),
+	.checks_evidence = true,
+	.unexercised = "no leader reported a follower's progress (SAW_FOLLOWER_MATCHED)",
+	.limits = "The checker reads the follower's disk. An entry that the follower has removed "
+		  "still counts if the follower has entered a later term, if the protocol reports "
+		  "no terms, or if the group has lost state, because the acknowledgement may be in "
+		  "flight. `SAW_FOLLOWER_CAUGHT_UP` is not checked after a later leader has taken "
+		  "over.")
+RULE(FALSE_MATCH_INDEX, FOLLOWER_MATCH, "false-match-index",
+	"A leader believed that a follower had stored an entry that the follower lacked.")
+RULE(NOT_CAUGHT_UP, FOLLOWER_MATCH, "not-caught-up",
+	"A leader considered a follower caught up although it lacked a committed entry.")
+MONITOR(follower_match_monitor)
+
+CHECKER(READ_CONFIRMATION, "read-confirmation",
+	.rule = "A leader confirms a read only after a quorum has acknowledged its term since the "
+		"read was invoked.",
+	.source = "Ongaro's thesis, 6.4",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(LEADER_ACKNOWLEDGED) | HEARS(READ_CONFIRMED),
+	.checks_evidence = true,
+	.unexercised = "no confirmation of a client's read was reported (SAW_READ_CONFIRMED)",
+	.limits = "The leader counts itself. An acknowledgement of an earlier round counts if it was "
+		  "sent after the invocation, because it proves the same. A read is not checked if "
+		  "another group sent it, or if the leader has activated a configuration since its "
+		  "invocation. Without `SAW_CONFIG_ACTIVATED`, a quorum of earlier voters is "
+		  "accepted.")
+RULE(READ_UNCONFIRMED, READ_CONFIRMATION, "read-unconfirmed",
+	"A leader confirmed a read without acknowledgements that a quorum sent after its invocation.")
+MONITOR(read_confirmation_monitor)
+
+CHECKER(LEASE_PROMISE, "lease-promise",
+	.rule = "A lease ends before the promises of a quorum do, and a node keeps its promise, even "
+		"across a restart.",
+	.source = "Ongaro's thesis, 6.4.1",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(LEASE_PROMISED) | HEARS(LEASE_USED),
+	.excused_by = EXCUSED_BY_ANY_FAULT,
+	.checks_evidence = true,
+	.unexercised = "no promise for a lease was reported (SAW_LEASE_PROMISED)",
+	.limits = "A lease must be safe for the worst clock drift that the protocol declares, or for "
+		  "the current drift if it declares any drift. A promise binds only while the "
+		  "holder's `SAW_LEASE_HELD` is valid, so a leader may release it for a transfer. "
+		  "Without that observation, it binds until the holder steps down or crashes, or a "
+		  "later leader is elected. A node that only learns need not wait after a boot. "
+		  "Leases for which successors wait are not compared with promises.")
+RULE(VOTED_DURING_PROMISE, LEASE_PROMISE, "voted-during-promise",
+	"A node supported a later term while its promise to a lease holder was running.")
+RULE(PROMISE_FORGOTTEN, LEASE_PROMISE, "promise-forgotten",
+	"A restarted node did not wait for the end of its promise to a lease holder.")
+RULE(LEASE_OUTLASTS_PROMISES, LEASE_PROMISE, "lease-outlasts-promises",
+	"A lease could last longer than the promises of any quorum.")
+RULE(EXPIRED_LEASE_USED, LEASE_PROMISE, "expired-lease-used",
+	"A leader relied on a lease that had ended.")
+MONITOR(lease_promises_monitor)
+
+CHECKER(QUORUM_RESPONSES, "quorum-responses",
+	.rule = "A coordinator ends a phase only after enough distinct nodes have responded to that "
+		"phase of that round.",
+	.source = "sim/ordeal.h",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(ROUND_ANSWERED) | HEARS(QUORUM_COUNTED),
+	.checks_evidence = true,
+	.unexercised = "no quorum was reported (SAW_QUORUM_COUNTED)",
+	.limits = "A response counts from the handler that sends it, even if it is lost. Rounds with "
+		  "the same coordinator and number share their responses. If the voters have "
+		  "changed, a quorum of any earlier voters is accepted too.")
+RULE(QUORUM_NOT_REACHED, QUORUM_RESPONSES, "quorum-not-reached",
+	"A coordinator counted a node twice, or a response that no node had sent in that phase.")
+MONITOR(quorum_responses_monitor)
+
+CHECKER(ELECTION_RESTRICTION, "election-restriction",
+	.rule = "A node grants a vote or a pre-vote only to a candidate whose log is at least as up "
+		"to date as its own.",
+	.source = "Raft, 5.4.1; Ongaro's thesis, 9.6",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(VOTES_REQUESTED) | HEARS(CANDIDATE_ENDORSED),
+	.checks_evidence = true,
+	.unexercised = "no comparison of logs was reported (SAW_CANDIDATE_ENDORSED)",
+	.limits = "The checker compares the voter's durable log with the best log with which the "
+		  "candidate requested votes for that term. A grant is not checked after a leader "
+		  "of that or a later term has been elected. A wrong pre-vote harms only liveness, "
+		  "but is a violation too.")
+RULE(STALE_CANDIDATE_ENDORSED, ELECTION_RESTRICTION, "stale-candidate-endorsed",
+	"A node granted a vote or a pre-vote to a candidate whose log was behind its own.")
+MONITOR(election_restriction_monitor)
+
 /* clang-format on */
 
 #undef CHECKER

@@ -87,3 +87,28 @@ uint64_t voters_shadow_digest(const struct world *world, const struct ledger *le
 	}
 	return digest;
 }
+
+struct voters voters_of_node(const struct world *world, const struct judged *judged)
+{
+	const struct ledger *ledger = group_ledger(world, judged->ledger);
+
+	return ledger->configurations ? judged->configuration
+				      : ledger_voters(world, ledger, judged->applied + 1);
+}
+
+bool voters_ever_held(const struct world *world, const struct judged *judged, uint64_t index,
+		      enum quorum_phase phase, uint64_t set)
+{
+	const struct ledger *ledger = group_ledger(world, judged->ledger);
+	const struct group *group = &world->groups[ledger->group];
+	struct voters voters = voters_of_node(world, judged);
+
+	if (voters_hold(group, &voters, phase, set))
+		return true;
+	for (; index; index = voters.from ? voters.from - 1 : 0) {
+		voters = ledger_voters(world, ledger, index);
+		if (voters_hold(group, &voters, phase, set))
+			return true;
+	}
+	return false;
+}

@@ -40,6 +40,9 @@ static uint64_t app_digest(struct world *world, process_id node)
 static void observed(struct world *world, process_id node, enum observation what, uint64_t a,
 		     uint64_t b, uint64_t c, uint64_t digest)
 {
+	/* Exploration does not cover the checkers of evidence. */
+	if (observation_is_evidence(what))
+		return;
 	recorder_of(world)->saw_lease |= what == SAW_LEASE_HELD && b != 0;
 	RECORD(observed, what, a, b, what == SAW_APPENDED ? 0 : c, digest);
 }

@@ -340,6 +340,28 @@ static void see(struct world *world, struct process *process, uint32_t what, uin
 		world->above->observer->observed(world, process->id, what, a, b, c, digest);
 }
 
+/* Ends the run if an observation's arguments are out of range. */
+static void check_arguments(struct env *env, enum observation what, uint64_t a, uint64_t b,
+			    uint64_t c, size_t size)
+{
+	const struct process *process = process_of(env);
+	const struct group *group = &process->world->groups[process->group];
+
+	if (what == SAW_BLOCK_WRITTEN)
+		ORDEAL_ASSERT(env, b >= 1 && b <= FRAGMENTS_MAX);
+	if (what == SAW_FRAGMENT_ENCODED)
+		ORDEAL_ASSERT(env, b < FRAGMENTS_MAX && c == size);
+	if (what == SAW_QUORUM_COUNTED && c == 0 && b >= PHASES)
+		fail_run(process->world, FAILURE_API_MISUSE, "observation",
+			 "reported SAW_QUORUM_COUNTED without a size, which needs PHASE_1 (0) or "
+			 "PHASE_2 (1) as the phase");
+	if (observation_names_peer(what) && a - group->first >= group->count &&
+	    !(what == SAW_LEASE_PROMISED && a == NO_PROCESS))
+		fail_run(process->world, FAILURE_API_MISUSE, "observation",
+			 "reported an observation about node ID %llu, which is not in its group",
+			 (unsigned long long)a);
+}
+
 /* What it says of its log is seen at once, as of a log that the kernel keeps: the rest of its
  * handler may rest on it. */
 void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b, uint64_t c,
@@ -360,10 +382,8 @@ void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b,
 		what = (enum observation)effect->what;
 	}
 	ORDEAL_ASSERT(env, observation_exists(what));
-	if (unlikely(what == SAW_BLOCK_WRITTEN))
-		ORDEAL_ASSERT(env, b >= 1 && b <= FRAGMENTS_MAX);
-	if (unlikely(what == SAW_FRAGMENT_ENCODED))
-		ORDEAL_ASSERT(env, b < FRAGMENTS_MAX && c == size);
+	if (unlikely(what >= SAW_BLOCK_WRITTEN))
+		check_arguments(env, what, a, b, c, size);
 	if (is_in_term(what) && a > process->term)
 		process->term = a;
 	effect->digest = told_digest(process->world, command, size);
@@ -593,14 +613,20 @@ void handler_may_end(struct process *process, handler_call *call, const void *wi
 	outside->way_out = SHUT;
 }
 
-/* Counts the effects before which a node can crash. Reports are excluded, so that adding one to a
+/* A node can crash before any effect but a report or evidence, so that adding one of those to a
  * protocol changes no run. */
+static bool is_crash_point(const struct effect *effect)
+{
+	return effect->kind != EFFECT_REPORT &&
+	       !(effect->kind == EFFECT_OBSERVE && observation_is_evidence(effect->what));
+}
+
 static uint32_t crash_points(const struct outside *outside)
 {
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < outside->effect_count; i++)
-		count += outside->effects[i].kind != EFFECT_REPORT;
+		count += is_crash_point(&outside->effects[i]);
 	return count;
 }
 
@@ -628,10 +654,10 @@ static void die_in_handler(struct world *world, struct process *process)
 	for (uint32_t i = 0, position = 0; i < outside->effect_count; i++) {
 		const struct effect *effect = &outside->effects[i];
 
-		if (effect->kind == EFFECT_REPORT) {
+		if (!is_crash_point(effect)) {
 			if (sent || (position <= before && !reads_rot))
 				carry_out(world, process, effect);
-			else
+			else if (effect->kind == EFFECT_REPORT)
 				report_free(world, arena_at(&world->arena, (ref_t)effect->c));
 			continue;
 		}

@@ -131,6 +131,8 @@ static const struct timer_type timers[] = {{0}};
 bool court_own_logs, court_is_a_shard;
 enum ballot_rules court_ballots;
 unsigned court_fast_quorum;
+const unsigned *court_observes;
+int32_t court_drift_ppm;
 static unsigned fast_quorum(const void *options, unsigned voters)
 {
 	(void)options, (void)voters;
@@ -168,6 +170,8 @@ struct world *court_watched(unsigned members, const struct observer *observer, u
 	if (!theatre || !world)
 		abort();
 	court.own_logs = court_own_logs;
+	court.observes = court_observes ? court_observes : observes;
+	court.survives.clock_drift_ppm = court_drift_ppm;
 	court.shards = court_is_a_shard;
 	court.ballots = (uint8_t)court_ballots;
 	court.fast_quorum = court_fast_quorum ? fast_quorum : NULL;

@@ -38,6 +38,9 @@ extern bool court_is_a_shard;    /* or they are a shard together */
 /* The ballot rules of the next courts, and the size of their fast quorums. */
 extern enum ballot_rules court_ballots;
 extern unsigned court_fast_quorum;
+/* The `observes` of the next courts, or NULL for the usual ones; and their declared clock drift. */
+extern const unsigned *court_observes;
+extern int32_t court_drift_ppm;
 
 /* Up and judged; the run goes on after a violation. */
 struct world *court_open(unsigned members);

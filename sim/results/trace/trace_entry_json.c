@@ -325,6 +325,16 @@ static const struct observation_format {
 	[SAW_INSTANCE_LISTED] = {"instance-listed", {"operation", "revision", "key"}, {AS_REQUEST}},
 	[SAW_LOOKUP_SERVED] = {"lookup-served", {"operation", "revision"}, {AS_REQUEST}},
 	[SAW_FAST_ACCEPTED] = {"fast-accepted", {"slot", "ballot"}, {0}},
+	[SAW_FOLLOWER_MATCHED] = {"follower-matched", {"follower", "index", "term"}, {AS_NODE}},
+	[SAW_FOLLOWER_CAUGHT_UP] = {"follower-caught-up", {"follower", "term"}, {AS_NODE}},
+	[SAW_LEADER_ACKNOWLEDGED] = {"leader-acknowledged", {"leader", "term"}, {AS_NODE}},
+	[SAW_READ_CONFIRMED] = {"read-confirmed", {"operation", "term"}, {AS_REQUEST}},
+	[SAW_LEASE_PROMISED] = {"lease-promised", {"holder", "term", "remaining_ns"}, {AS_NODE}},
+	[SAW_LEASE_USED] = {"lease-used", {"term", "remaining_ns"}, {0}},
+	[SAW_ROUND_ANSWERED] = {"round-answered", {"coordinator", "round", "phase"}, {AS_NODE}},
+	[SAW_QUORUM_COUNTED] = {"quorum-counted", {"round", "phase", "needed"}, {0}},
+	[SAW_VOTES_REQUESTED] = {"votes-requested", {"term"}, {0}},
+	[SAW_CANDIDATE_ENDORSED] = {"candidate-endorsed", {"candidate", "term"}, {AS_NODE}},
 };
 _Static_assert(sizeof(observation_formats) / sizeof(observation_formats[0]) == OBSERVATION_LIMIT,
 	       "every observation has a format");

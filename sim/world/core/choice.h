@@ -15,12 +15,26 @@
 #include "sim/world/core/distribution.h"
 
 /* One more than the last value of enum observation: the size of arrays indexed by it. */
-enum { OBSERVATION_LIMIT = SAW_FAST_ACCEPTED + 1 };
+enum { OBSERVATION_LIMIT = SAW_CANDIDATE_ENDORSED + 1 };
 
 /* False for the list terminator OBSERVATION_COUNT and for values that this build lacks. */
 static inline bool observation_exists(unsigned value)
 {
 	return value < OBSERVATION_LIMIT && value != OBSERVATION_COUNT;
+}
+
+/* True if the observation reports the evidence for a decision, and so must not change a run. */
+static inline bool observation_is_evidence(unsigned value)
+{
+	return value >= SAW_FOLLOWER_MATCHED && value <= SAW_CANDIDATE_ENDORSED;
+}
+
+/* True if the observation's first argument is a member of the reporting node's group. */
+static inline bool observation_names_peer(unsigned value)
+{
+	return value == SAW_FOLLOWER_MATCHED || value == SAW_FOLLOWER_CAUGHT_UP ||
+	       value == SAW_LEADER_ACKNOWLEDGED || value == SAW_LEASE_PROMISED ||
+	       value == SAW_ROUND_ANSWERED || value == SAW_CANDIDATE_ENDORSED;
 }
 
 /* What is chosen. Those marked (time) are durations; they stay with the seed unless a source says

@@ -134,10 +134,14 @@ bool topic_handler_reacted(const struct world *world)
 {
 	const struct outside *outside = world->outside;
 
-	for (uint32_t i = 0; i < outside->effect_count; i++)
-		if (outside->effects[i].kind != EFFECT_ARM &&
-		    outside->effects[i].kind != EFFECT_DISARM &&
-		    outside->effects[i].kind != EFFECT_REPORT)
+	for (uint32_t i = 0; i < outside->effect_count; i++) {
+		const struct effect *effect = &outside->effects[i];
+
+		if (effect->kind == EFFECT_OBSERVE && observation_is_evidence(effect->what))
+			continue;
+		if (effect->kind != EFFECT_ARM && effect->kind != EFFECT_DISARM &&
+		    effect->kind != EFFECT_REPORT)
 			return true;
+	}
 	return false;
 }

@@ -356,6 +356,16 @@ static void print_observation(FILE *out, const struct trace_entry *entry)
 		[SAW_INSTANCE_LISTED] = {"lookup", " at revision", " lists key"},
 		[SAW_LOOKUP_SERVED] = {"served lookup", " at revision"},
 		[SAW_FAST_ACCEPTED] = {"fast-accepted slot", ", ballot"},
+		[SAW_FOLLOWER_MATCHED] = {"matched follower", " up to", ", term"},
+		[SAW_FOLLOWER_CAUGHT_UP] = {"considers caught up", ", term"},
+		[SAW_LEADER_ACKNOWLEDGED] = {"acknowledged leader", ", term"},
+		[SAW_READ_CONFIRMED] = {"confirmed read", ", term"},
+		[SAW_LEASE_PROMISED] = {"promised a lease to", ", term", ", remaining ns"},
+		[SAW_LEASE_USED] = {"used its lease for term", ", remaining ns"},
+		[SAW_ROUND_ANSWERED] = {"responded to", ", round", ", phase"},
+		[SAW_QUORUM_COUNTED] = {"counted a quorum for round", ", phase", ", size"},
+		[SAW_VOTES_REQUESTED] = {"requested votes for term"},
+		[SAW_CANDIDATE_ENDORSED] = {"endorsed the log of", ", term"},
 	};
 	const char *const *label = labels[entry->head.subtype];
 	char name[8];
@@ -364,8 +374,16 @@ static void print_observation(FILE *out, const struct trace_entry *entry)
 	if (entry->head.subtype == SAW_VOTED)
 		fprintf(out, "voted in term %" PRIu64 " for %s", entry->arguments[0],
 			endpoint_name((endpoint_t)entry->arguments[1], name));
-	for (unsigned i = 0; i < 3 && label[i]; i++)
-		fprintf(out, "%s %" PRIu64, label[i], entry->arguments[i]);
+	for (unsigned i = 0; i < 3 && label[i]; i++) {
+		uint64_t value = entry->arguments[i];
+
+		if (i == 0 && observation_names_peer(entry->head.subtype))
+			fprintf(out, "%s %s", label[i],
+				value == NO_PROCESS ? "an unknown node"
+						    : endpoint_name((endpoint_t)value, name));
+		else
+			fprintf(out, "%s %" PRIu64, label[i], value);
+	}
 	if (entry->name)
 		fprintf(out, ", value %s", entry->name);
 }

@@ -1,0 +1,95 @@
+/*
+ * The read-confirmation checker: before a leader serves a read, a quorum acknowledges its term
+ * after the read was invoked (Ongaro's thesis, 6.4, step 3).
+ *
+ * The thesis starts a new round of heartbeats. The checker needs no round numbers, because it knows
+ * when each acknowledgement was sent. A read that joins a running round, or counts an old response,
+ * therefore fails even if no other leader exists.
+ */
+#include "sim/check/ledger.h"
+#include "sim/workload/history.h"
+
+#include <inttypes.h>
+
+struct acknowledgement {
+	uint64_t term;
+	uint32_t event;
+};
+
+struct read_confirmation {
+	/* By leader, and then by node: the latest one. NULL until the leader is acknowledged. */
+	struct acknowledgement *latest[PROCESSES_MAX];
+	uint32_t reconfigured[PROCESSES_MAX]; /* By node: the event of its latest configuration. */
+};
+
+static bool applies(const struct world *world)
+{
+	return monitor_has_evidence(world, JUDGE_READ_CONFIRMATION,
+				    UINT64_C(1) << SAW_READ_CONFIRMED);
+}
+
+static void on_acknowledged(struct world *world, void *state, const struct monitor_event *event)
+{
+	struct acknowledgement **latest = &((struct read_confirmation *)state)->latest[event->a];
+
+	/* A node that has entered a later term cannot vouch for this leader. */
+	if (judged_of(world, event->node)->term > event->b)
+		return;
+	if (!*latest)
+		*latest = arena_bump(&world->arena, world->process_count * sizeof(**latest));
+	(*latest)[event->node] = (struct acknowledgement){event->b, (uint32_t)world->events};
+}
+
+static void on_reconfigured(struct world *world, void *state, const struct monitor_event *event)
+{
+	((struct read_confirmation *)state)->reconfigured[event->node] = (uint32_t)world->events;
+}
+
+/* Returns the nodes that have acknowledged the term since the event. A node that has acknowledged a
+ * later term of the same leader may have done so too. */
+static uint64_t acknowledged_since(const struct world *world, const struct acknowledgement *latest,
+				   uint64_t term, uint64_t since)
+{
+	uint64_t nodes = 0;
+
+	for (unsigned id = 0; latest && id < world->process_count; id++)
+		if (latest[id].term >= term && latest[id].event > since)
+			nodes |= (uint64_t)1 << id;
+	return nodes;
+}
+
+static void on_confirmed(struct world *world, void *state, const struct monitor_event *event)
+{
+	const struct read_confirmation *confirmation = state;
+	const struct history_record *invocation = history_invocation(world, event->a);
+	const struct judged *leader = judged_of(world, event->node);
+	char time[TIME_TEXT_MAX], set[SET_TEXT_MAX];
+
+	if (!invocation || confirmation->reconfigured[leader->id] >= invocation->event)
+		return;
+	uint64_t others = acknowledged_since(world, confirmation->latest[leader->id], event->b,
+					     invocation->event);
+	uint64_t last_index = leader->ledger->configurations ? 0 : leader->applied;
+
+	check_count(world, JUDGE_READ_CONFIRMATION, 1);
+	if (voters_ever_held(world, leader, last_index, PHASE_2,
+			     others | (uint64_t)1 << leader->id))
+		return;
+	check_fact_now(world, leader->id,
+		       "confirmed a read, invoked at %s, although %s%s had acknowledged its term "
+		       "%" PRIu64 " since then",
+		       time_text(invocation->time, time), others ? "only " : "",
+		       set_text(others, set), event->b);
+	check_report(world, RULE_READ_UNCONFIRMED, leader->id,
+		     "a quorum must acknowledge the leader after the read was invoked");
+}
+
+static const struct monitor_handler handlers[] = {
+	{SAW_LEADER_ACKNOWLEDGED, on_acknowledged},
+	{SAW_CONFIG_ACTIVATED, on_reconfigured},
+	{SAW_READ_CONFIRMED, on_confirmed},
+	{0},
+};
+
+const struct monitor read_confirmation_monitor = {
+	.state_size = sizeof(struct read_confirmation), .handlers = handlers, .applies = applies};
