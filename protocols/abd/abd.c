@@ -203,6 +203,32 @@ static void finish(struct env *env, struct abd *abd, struct operation *operation
 	abd->open--;
 }
 
+/* Returns the kind of quorum that a phase needs. */
+static enum quorum_phase quorum_of(enum phase phase)
+{
+	return phase == QUERYING ? PHASE_1 : PHASE_2;
+}
+
+static void report_response(struct env *env, process_id coordinator, request_id operation,
+			    enum phase phase)
+{
+	env_observe(env, SAW_ROUND_ANSWERED, coordinator, operation, quorum_of(phase), NULL, 0);
+}
+
+/* The coordinator always counts itself. */
+static void report_quorum(struct env *env, const struct abd *abd, const struct operation *operation,
+			  enum phase phase)
+{
+	report_response(env, abd->self, operation->request, phase);
+	env_observe(env, SAW_QUORUM_COUNTED, operation->request, quorum_of(phase), 0, NULL, 0);
+}
+
+static void finish_storing(struct env *env, struct abd *abd, struct operation *operation)
+{
+	report_quorum(env, abd, operation, STORING);
+	finish(env, abd, operation);
+}
+
 /* Its own answer is there first: what it holds is looked at when the phase ends, and what it stores
  * is durable before anybody else hears of it. */
 static bool begin_phase(struct env *env, struct abd *abd, struct operation *operation,
@@ -250,6 +276,7 @@ static void choose(struct env *env, struct abd *abd, struct operation *operation
 {
 	struct holding own = held_of(env, operation->key);
 
+	report_quorum(env, abd, operation, QUERYING);
 	if (operation->reads) {
 		size_t size;
 		const void *answer = env_query(env, operation->command, operation->command_size,
@@ -266,7 +293,7 @@ static void choose(struct env *env, struct abd *abd, struct operation *operation
 		write_above(env, abd, operation, own.tag);
 	}
 	if (begin_phase(env, abd, operation, STORING))
-		finish(env, abd, operation);
+		finish_storing(env, abd, operation);
 }
 
 static struct operation *operation_named(struct abd *abd, request_id request, enum phase phase)
@@ -381,6 +408,7 @@ static void on_query(struct env *env, void *state, process_id from, const void *
 	reply->operation = query->operation;
 	reply->key = query->key;
 	reply->tag = own.tag;
+	report_response(env, from, query->operation, QUERYING);
 	if (query->with_value && own.tag)
 		env_attach(env, reply, query->key, own.tag, own.command, own.size);
 }
@@ -425,6 +453,7 @@ static void on_store(struct env *env, void *state, process_id from, const void *
 	ack->operation = store->operation;
 	ack->key = store->key;
 	ack->tag = store->tag;
+	report_response(env, from, store->operation, STORING);
 }
 
 static void on_store_ack(struct env *env, void *state, process_id from, const void *body,
@@ -436,7 +465,7 @@ static void on_store_ack(struct env *env, void *state, process_id from, const vo
 
 	(void)count;
 	if (operation && ack->tag >= operation->tag && heard(env, abd, operation, from))
-		finish(env, abd, operation);
+		finish_storing(env, abd, operation);
 }
 
 /* ---- Timer handlers -------------------------------------------------------------------------- */
@@ -550,7 +579,7 @@ const struct protocol abd_protocol = {
 				 "requests as busy",
 			 .min = 1, .max = 4096},
 			{0}},
-	.observes = (const unsigned[]){OBSERVATION_COUNT},
+	.observes = (const unsigned[]){SAW_ROUND_ANSWERED, SAW_QUORUM_COUNTED, OBSERVATION_COUNT},
 	.bugs =
 		(const struct bug[]){
 			[NO_WRITE_BACK] =

@@ -316,7 +316,7 @@ const struct protocol dynamo_protocol = {
 						 {"stand_in_reads", see_stand_in_reads, NULL},
 						 {0}},
 	.options = options,
-	.observes = (const unsigned[]){OBSERVATION_COUNT},
+	.observes = (const unsigned[]){SAW_ROUND_ANSWERED, SAW_QUORUM_COUNTED, OBSERVATION_COUNT},
 	.bugs = bugs,
 	.sometimes = coverage_points,
 	.fuzz_scenarios = fuzz_scenarios,

@@ -435,6 +435,7 @@ static void read_at_once(struct env *env, const struct multipaxos *paxos,
 	const void *answer = env_query(env, request->command, request->size, &size);
 
 	env_sometimes(env, READ_BY_LEASE);
+	paxos_report_lease(env, paxos);
 	env_observe(env, SAW_READ_SERVED, request->id, paxos->executed, 0, NULL, 0);
 	env_reply_after(env, 0, request->id, answer, size);
 }

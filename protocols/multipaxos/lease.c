@@ -12,10 +12,24 @@
  */
 #include "protocols/multipaxos/multipaxos.h"
 
+/* Reports for how long this node refuses to promise a ballot. */
+static void report_grant(struct env *env, const struct multipaxos *paxos, process_id holder)
+{
+	const struct multipaxos_options *options = env_options(env);
+
+	if (!options->lease)
+		return;
+	nanoseconds remaining = paxos->granted - env_now(env);
+
+	env_observe(env, SAW_LEASE_PROMISED, holder, paxos->promised,
+		    remaining > 0 ? (uint64_t)remaining : 0, NULL, 0);
+}
+
 void paxos_lease_boots(struct env *env, struct multipaxos *paxos, enum boot boot)
 {
 	if (boot != BOOT_FIRST && !BUG(env, FORGETS_LEASE))
 		paxos_grant(env, paxos, NO_PROCESS); /* as if it had been at the last moment */
+	report_grant(env, paxos, NO_PROCESS);
 }
 
 /* A leader that knows nothing of a change of acceptors yet may be elected by the old ones: it is
@@ -28,6 +42,8 @@ bool paxos_grant(struct env *env, struct multipaxos *paxos, process_id leader)
 		return false;
 	paxos->holder = leader;
 	paxos->granted = env_now(env) + options->lease;
+	if (leader != NO_PROCESS)
+		report_grant(env, paxos, leader);
 	return true;
 }
 
@@ -52,10 +68,9 @@ nanoseconds paxos_lease_clock(const struct env *env)
 	return BUG(env, LEASE_BY_WALL_CLOCK) ? env_wall(env) : env_now(env);
 }
 
-static bool has_lease(struct env *env, const struct multipaxos *paxos)
+/* Returns the leader, and the nodes that have granted a heartbeat that it sent after `since`. */
+static uint64_t granted_since(const struct multipaxos *paxos, nanoseconds since)
 {
-	const struct multipaxos_options *options = env_options(env);
-	nanoseconds since = paxos_lease_clock(env) - surely(options->lease);
 	uint64_t granted = (uint64_t)1 << paxos->self;
 
 	for (unsigned i = 0; i < paxos->member_count; i++) {
@@ -64,7 +79,32 @@ static bool has_lease(struct env *env, const struct multipaxos *paxos)
 		if (answered && answered > since)
 			granted |= (uint64_t)1 << paxos->members[i];
 	}
-	return env_is_quorum(env, PHASE_2, paxos->acceptors.set, granted);
+	return granted;
+}
+
+static bool has_lease(struct env *env, const struct multipaxos *paxos)
+{
+	const struct multipaxos_options *options = env_options(env);
+	nanoseconds since = paxos_lease_clock(env) - surely(options->lease);
+
+	return env_is_quorum(env, PHASE_2, paxos->acceptors.set, granted_since(paxos, since));
+}
+
+void paxos_report_lease(struct env *env, const struct multipaxos *paxos)
+{
+	const struct multipaxos_options *options = env_options(env);
+	nanoseconds since = paxos_lease_clock(env) - surely(options->lease), start = since;
+
+	/* The lease runs from the latest heartbeat that a quorum has granted. */
+	for (unsigned i = 0; i < paxos->member_count; i++) {
+		nanoseconds sent = paxos->answered[paxos->members[i]];
+
+		if (sent && sent > start &&
+		    env_is_quorum(env, PHASE_2, paxos->acceptors.set,
+				  granted_since(paxos, sent - 1)))
+			start = sent;
+	}
+	env_observe(env, SAW_LEASE_USED, paxos->ballot, (uint64_t)(start - since), 0, NULL, 0);
 }
 
 bool paxos_may_read(struct env *env, const struct multipaxos *paxos)

@@ -270,6 +270,8 @@ void paxos_lease_boots(struct env *, struct multipaxos *, enum boot);
 bool paxos_grant(struct env *, struct multipaxos *, process_id leader);
 /* May it promise him nothing yet? */
 bool paxos_is_bound(struct env *, const struct multipaxos *, process_id candidate);
+/* Reports that the leader relies on its lease, and for how long that remains valid. */
+void paxos_report_lease(struct env *, const struct multipaxos *);
 /* Nobody else can lead now, and nothing is chosen that this leader has not executed. */
 bool paxos_may_read(struct env *, const struct multipaxos *);
 

@@ -181,6 +181,10 @@ void raft_request_votes(struct env *env, const struct raft *raft, unsigned type,
 	struct request_vote request = {term, env_log_last(env), last_log_term(env, raft)};
 	uint64_t others = raft_all_voters(&raft->config) & ~raft_bit(raft->self);
 
+	/* A wrong vote soon violates leader completeness, but a wrong pre-vote rarely does damage.
+	 * Both use the same comparison of logs, so only pre-votes are reported as evidence. */
+	if (type == PRE_VOTE)
+		env_observe(env, SAW_VOTES_REQUESTED, term, 0, 0, NULL, 0);
 	for (; others; others &= others - 1) {
 		struct request_vote *m = env_send(env, raft_first(others), type, 0);
 

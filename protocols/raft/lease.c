@@ -29,6 +29,18 @@ static void set_lease(struct env *env, struct raft *raft, nanoseconds until)
 		    NULL, 0);
 }
 
+void raft_report_promise(struct env *env, const struct raft *raft, process_id holder)
+{
+	const struct raft_options *options = env_options(env);
+
+	if (options->reads != READS_LEASE)
+		return;
+	nanoseconds remaining = raft->leader_alive_until - env_now(env);
+
+	env_observe(env, SAW_LEASE_PROMISED, holder, raft->term,
+		    remaining > 0 ? (uint64_t)remaining : 0, NULL, 0);
+}
+
 void raft_extend_lease(struct env *env, struct raft *raft, nanoseconds sent)
 {
 	const struct raft_options *options = env_options(env);

@@ -44,6 +44,8 @@ void raft_on_pre_vote(struct env *env, void *state, process_id from, const void 
 	struct pre_vote_reply *reply = env_send(env, from, PRE_VOTE_REPLY, 0);
 
 	*reply = (struct pre_vote_reply){raft->term, m->term, granted};
+	if (granted)
+		env_observe(env, SAW_CANDIDATE_ENDORSED, from, m->term, 0, NULL, 0);
 	if (leader_alive)
 		env_sometimes(env, PRE_VOTE_DENIED);
 }

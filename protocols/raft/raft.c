@@ -75,6 +75,7 @@ void raft_on_boot(struct env *env, void *state, enum boot boot)
 	/* Thesis 6.4.1: it may have extended a lease just before the crash. */
 	if (options->reads == READS_LEASE && boot != BOOT_FIRST && !BUG(env, RESTART_FORGETS_LEASE))
 		raft_note_leader_alive(env, raft);
+	raft_report_promise(env, raft, NO_PROCESS);
 	/* A disk that reorders may have kept an entry and lost the term that it came in. */
 	uint64_t last_term = raft_term_at(env, raft, env_log_last(env));
 

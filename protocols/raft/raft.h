@@ -457,6 +457,8 @@ uint64_t raft_term_at(struct env *, const struct raft *, uint64_t index);
 /* Is there an intact entry with this index and term in the log? */
 bool raft_log_has(struct env *, uint64_t index, uint64_t term);
 void raft_remove_suffix(struct env *, struct raft *, uint64_t first_removed);
+/* Reports the follower's match index to the checkers. */
+void raft_report_match(struct env *, const struct raft *, const struct follower *);
 /* Recomputes the leader's peers from the configuration, and starts to probe the new ones. */
 void raft_update_peers(struct env *, struct raft *);
 /* Tells the leader, after all earlier writes are durable, that the logs match up to `match`. */
@@ -539,6 +541,8 @@ void raft_on_read_index_reply(struct env *, void *state, process_id, const void 
 
 /* ---- lease.c --------------------------------------------------------------------------------- */
 
+/* Reports for how long this server refuses to vote. At a boot, `holder` is NO_PROCESS. */
+void raft_report_promise(struct env *, const struct raft *, process_id holder);
 /* A quorum has acknowledged the round that the leader sent at the time `sent`. */
 void raft_extend_lease(struct env *, struct raft *, nanoseconds sent);
 void raft_revoke_lease(struct env *, struct raft *);

@@ -47,6 +47,14 @@ static uint64_t first_of_term(struct env *env, const struct raft *raft, uint64_t
 	return low;
 }
 
+/* A leader reports a match index only when it sets it up or acts on it. In the steady state, the
+ * checkers see its effect on the commit index. */
+void raft_report_match(struct env *env, const struct raft *raft, const struct follower *follower)
+{
+	env_observe(env, SAW_FOLLOWER_MATCHED, raft->members[follower - raft->followers],
+		    follower->match, raft->term, NULL, 0);
+}
+
 /* ---- Transitions: a leader sends ------------------------------------------------------------- */
 
 /* With no entries it is a heartbeat, and asks whether the follower's log agrees so far. */
@@ -126,6 +134,7 @@ void raft_update_peers(struct env *env, struct raft *raft)
 			follower->match = old_match < env_log_last(env) ? old_match
 									: env_log_last(env);
 		probe_from(follower, env_log_last(env) + 1); /* Figure 2: last log index + 1 */
+		raft_report_match(env, raft, follower);
 	}
 	raft->peers = peers;
 }
@@ -414,8 +423,10 @@ static void accepted(struct env *env, struct raft *raft, struct follower *follow
 		follower->next = index + 1;
 	/* It may be a heartbeat that was answered, and the probe with its entries lost. But once a
 	 * heartbeat: whose disk takes nothing says again and again what was known already. */
-	if (follower->probing && (news || follower->asked))
+	if (follower->probing && (news || follower->asked)) {
 		follower->flying_count = 0;
+		raft_report_match(env, raft, follower);
+	}
 	follower->asked = false;
 	follower->probing &= !news;
 	while (follower->flying_count > 0 &&
@@ -443,6 +454,7 @@ static uint64_t next_after_conflict(struct env *env, const struct raft *raft,
 static void refused(struct env *env, const struct raft *raft, struct follower *follower,
 		    const struct append_entries_reply *m)
 {
+	raft_report_match(env, raft, follower);
 	/* Of a message whose place has been settled since, by another reply. */
 	if (m->refused <= follower->match || m->refused >= follower->next)
 		return;

@@ -291,7 +291,11 @@ static const unsigned observes[] = {SAW_TERM_ENTERED,    SAW_VOTED,
 				    SAW_COMMIT_ADVANCED, SAW_READ_SERVED,
 				    SAW_VOTERS_CHANGED,  SAW_CONFIG_ACTIVATED,
 				    SAW_SNAPSHOT_TAKEN,  SAW_SNAPSHOT_RESTORED,
-				    SAW_LEASE_HELD,      OBSERVATION_COUNT};
+				    SAW_LEASE_HELD,      SAW_FOLLOWER_MATCHED,
+				    SAW_READ_CONFIRMED,  SAW_LEADER_ACKNOWLEDGED,
+				    SAW_LEASE_PROMISED,  SAW_LEASE_USED,
+				    SAW_VOTES_REQUESTED, SAW_CANDIDATE_ENDORSED,
+				    OBSERVATION_COUNT};
 
 static const struct rule rules[] = {
 	{"election-safety", "Raft, 5.2"},
@@ -310,6 +314,10 @@ static const struct rule rules[] = {
 	{"exactly-once", "Ongaro's thesis (2014), 6.3"},
 	{"leader-lease", "Ongaro's thesis (2014), 6.4.1"},
 	{"fresh-read", "Ongaro's thesis (2014), 6.4"},
+	{"follower-match", "Raft, Figure 2, matchIndex"},
+	{"read-confirmation", "Ongaro's thesis (2014), 6.4"},
+	{"lease-promise", "Ongaro's thesis (2014), 6.4.1"},
+	{"election-restriction", "Raft, 5.4.1"},
 	{0},
 };
 

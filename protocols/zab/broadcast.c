@@ -163,6 +163,9 @@ void zab_on_ping(struct env *env, void *state, process_id from, const void *body
 	(void)count;
 	if (is_synchronized_with(env, zab, from, message->epoch)) {
 		zab_acknowledge(env, zab, message->round, message->sent > env_log_last(env));
+		if (zab->options->sync)
+			env_observe(env, SAW_LEADER_ACKNOWLEDGED, from, zab->epochs.accepted, 0,
+				    NULL, 0);
 		learn_commit(env, zab, message->commit);
 		zab_serve_reads(env, zab);
 	} else if (zab->role == ZAB_FOLLOWING && from == zab->leader &&

@@ -101,6 +101,8 @@ void zab_complete_syncs(struct env *env, struct zab *zab)
 
 	for (; sync && sync->awaited <= zab->confirmed_round;
 	     sync = dequeue(env, &zab->syncs, NULL)) {
+		env_observe(env, SAW_READ_CONFIRMED, sync->request, zab->epochs.accepted, 0, NULL,
+			    0);
 		if (sync->origin == zab->self)
 			set_sync_index(zab, sync->request, zab->commit);
 		else

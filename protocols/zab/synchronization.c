@@ -267,6 +267,8 @@ void zab_on_ack_new_leader(struct env *env, void *state, process_id from, const 
 		return;
 	follower->phase = ZAB_SYNCHRONIZED;
 	send_window_acknowledge(&follower->window, message->index, 0);
+	env_observe(env, SAW_FOLLOWER_MATCHED, from, follower->window.match, zab->epochs.accepted,
+		    NULL, 0);
 	follower->window.next = follower->window.match + 1;
 	follower->window.size = (uint64_t)zab->options->window;
 	if (zab->role == ZAB_PROSPECTIVE) {

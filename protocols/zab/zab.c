@@ -157,6 +157,8 @@ static void leader_tick(struct env *env, struct zab *zab)
 		else if (zab->role == ZAB_LEADER && follower->phase != ZAB_DISCOVERY)
 			follower->phase = ZAB_CONNECTING;
 		repeat_step(env, zab, zab_first(left));
+		env_observe(env, SAW_FOLLOWER_MATCHED, zab_first(left), follower->window.match,
+			    zab->epochs.accepted, NULL, 0);
 	}
 	if (zab->role != ZAB_LEADER)
 		return;
@@ -301,9 +303,10 @@ static const struct option options[] = {
 };
 
 static const unsigned observes[] = {
-	SAW_TERM_ENTERED,    SAW_VOTED,       SAW_LEADER_ELECTED, SAW_LEADER_STEPPED_DOWN,
-	SAW_COMMIT_ADVANCED, SAW_READ_SERVED, SAW_SNAPSHOT_TAKEN, SAW_SNAPSHOT_RESTORED,
-	SAW_BROADCAST,       SAW_DELIVERED,   OBSERVATION_COUNT};
+	SAW_TERM_ENTERED,    SAW_VOTED,        SAW_LEADER_ELECTED,   SAW_LEADER_STEPPED_DOWN,
+	SAW_COMMIT_ADVANCED, SAW_READ_SERVED,  SAW_SNAPSHOT_TAKEN,   SAW_SNAPSHOT_RESTORED,
+	SAW_BROADCAST,       SAW_DELIVERED,    SAW_FOLLOWER_MATCHED, SAW_LEADER_ACKNOWLEDGED,
+	SAW_READ_CONFIRMED,  OBSERVATION_COUNT};
 
 static const struct rule rules[] = {
 	{"election-safety", "Zab, discovery"},

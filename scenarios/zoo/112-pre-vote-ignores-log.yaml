@@ -18,5 +18,6 @@ faults:
 bugs: [raft.pre-vote-ignores-log]
 expect:
   - violation: {of: progress, within: 20}
+  - violation: {of: election-restriction, within: 20}
   - linearizable
   - live

@@ -16,5 +16,6 @@ faults:
 bugs: [raft.counts-old-confirmations]
 expect:
   - violation: {of: fresh-read, within: 10}
+  - violation: {of: read-confirmation, within: 10}
   - linearizable
   - live

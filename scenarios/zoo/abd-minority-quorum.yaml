@@ -13,6 +13,7 @@ faults:
 bugs: [abd.minority-quorum]
 expect:
   - violation: {of: linearizability, within: 3}
+  - violation: {of: quorum-responses, within: 3}
   - linearizable
   - live
 plots: [latency]

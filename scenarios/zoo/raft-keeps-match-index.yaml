@@ -17,5 +17,6 @@ faults:
 bugs: [raft.keeps-match-index]
 expect:
   - violation: {of: convergence, within: 10}
+  - violation: {of: follower-match, within: 10}
   - linearizable
   - live

@@ -14,5 +14,6 @@ faults:
 bugs: [raft.restart-forgets-lease]
 expect:
   - violation: {of: leader-lease, within: 10}
+  - violation: {of: lease-promise, within: 10}
   - linearizable
   - live
