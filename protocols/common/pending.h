@@ -13,11 +13,14 @@
 struct waiting {
 	uint64_t index, term;
 	request_id request;
+	uint32_t older; /* The next link of its hash chain. */
 };
 
 struct pending { /* zeroed: empty */
 	struct waiting *ring;
-	uint32_t first, count, capacity;
+	uint32_t *buckets; /* `capacity` hash chains, or NULL while the ring is small. */
+	uint32_t first;    /* The position of the oldest request. It wraps only in `ring`. */
+	uint32_t count, capacity;
 };
 
 void pending_add(struct env *, struct pending *, uint64_t index, uint64_t term, request_id);

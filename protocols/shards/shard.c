@@ -46,15 +46,6 @@ void shards_wait(struct env *env, unsigned timer, uint64_t txn, unsigned tries)
 		options->timeout[1] << doublings);
 }
 
-static struct proposal **proposal_of(struct shards *shards, const struct shards_record *record)
-{
-	struct proposal **at = &shards->proposals;
-
-	while (*at && ((*at)->txn != record->txn || (*at)->type != record->type))
-		at = &(*at)->next;
-	return at;
-}
-
 static bool may_be_lost(const struct env *env, const struct shards *shards,
 			const struct proposal *proposal)
 {
@@ -68,16 +59,15 @@ static bool may_be_lost(const struct env *env, const struct shards *shards,
 void shards_propose(struct env *env, struct shards *shards, const struct shards_record *record,
 		    const void *part, size_t size)
 {
-	struct proposal *proposal = *proposal_of(shards, record);
+	struct proposal *proposal = txn_list_find(&shards->proposals, record->txn, record->type);
 	uint8_t bytes[COMMAND_MAX];
 
 	if (proposal && !may_be_lost(env, shards, proposal))
 		return;
 	if (!proposal) {
 		proposal = env_alloc(env, sizeof(*proposal));
-		*proposal = (struct proposal){
-			.next = shards->proposals, .type = record->type, .txn = record->txn};
-		shards->proposals = proposal;
+		proposal->entry = (struct txn_entry){.txn = record->txn, .type = record->type};
+		txn_list_insert(env, &shards->proposals, NULL, &proposal->entry);
 	} else if (proposal->tries < DOUBLINGS) {
 		proposal->tries++;
 	}
@@ -92,7 +82,7 @@ void shards_propose(struct env *env, struct shards *shards, const struct shards_
 static void proposal_applied(struct env *env, struct shards *shards,
 			     const struct shards_record *record)
 {
-	struct proposal **place = proposal_of(shards, record), *applied = *place;
+	struct proposal *applied = txn_list_find(&shards->proposals, record->txn, record->type);
 
 	if (!applied)
 		return;
@@ -101,8 +91,7 @@ static void proposal_applied(struct env *env, struct shards *shards,
 	shards->lag -= shards->lag / 8;
 	if (shards->lag < lag)
 		shards->lag = lag;
-	*place = applied->next;
-	env_free(env, applied);
+	txn_list_delete(env, &shards->proposals, &applied->entry);
 }
 
 void shards_send_outcome(struct env *env, process_id to, uint64_t txn, bool commit)
@@ -135,18 +124,14 @@ static void send_ack(struct env *env, process_id to, uint64_t txn)
 
 /* ---- Decisions of this shard's log ----------------------------------------------------------- */
 
-static struct decision **decision_of(struct shards *shards, uint64_t txn)
+static struct decision *decision_of(const struct shards *shards, uint64_t txn)
 {
-	struct decision **at = &shards->decisions;
-
-	while (*at && (*at)->txn != txn)
-		at = &(*at)->next;
-	return at;
+	return txn_list_find(&shards->decisions, txn, DECIDED);
 }
 
 enum fate shards_decision(struct shards *shards, uint64_t txn)
 {
-	const struct decision *decision = *decision_of(shards, txn);
+	const struct decision *decision = decision_of(shards, txn);
 
 	if (decision)
 		return decision->commit ? COMMITTED : ABORTED;
@@ -167,15 +152,15 @@ static bool is_open(struct shards *shards, uint64_t txn, bool *commit)
 /* To all who have not heard of it; when all have, to the log. */
 static void tell(struct env *env, struct shards *shards, struct decision *decision)
 {
+	uint64_t txn = decision->entry.txn;
+
 	for (unsigned i = 0; i < shards->count; i++)
 		if (decision->left >> i & 1)
-			shards_send_outcome(env, shards->contact[i], decision->txn,
-					    decision->commit);
+			shards_send_outcome(env, shards->contact[i], txn, decision->commit);
 	if (!decision->left)
-		shards_propose(env, shards,
-			       &(struct shards_record){.type = ENDED, .txn = decision->txn}, NULL,
-			       0);
-	shards_wait(env, TELL, decision->txn, decision->tries++);
+		shards_propose(env, shards, &(struct shards_record){.type = ENDED, .txn = txn},
+			       NULL, 0);
+	shards_wait(env, TELL, txn, decision->tries++);
 }
 
 /* ---- What the log says ----------------------------------------------------------------------- */
@@ -263,8 +248,8 @@ static void apply_decided(struct env *env, struct shards *shards,
 	struct decision *decision = env_alloc(env, sizeof(*decision));
 
 	*decision = (struct decision){
-		.next = shards->decisions, .txn = record->txn, .left = others, .commit = commit};
-	shards->decisions = decision;
+		.entry = {.txn = record->txn, .type = DECIDED}, .left = others, .commit = commit};
+	txn_list_insert(env, &shards->decisions, NULL, &decision->entry);
 	if (record->by == env_self(env) && shards->manager.boots)
 		tell(env, shards, decision);
 	else
@@ -273,13 +258,12 @@ static void apply_decided(struct env *env, struct shards *shards,
 
 static void apply_ended(struct env *env, struct shards *shards, uint64_t txn)
 {
-	struct decision **place = decision_of(shards, txn), *ended = *place;
+	struct decision *ended = decision_of(shards, txn);
 
 	if (!ended)
 		return;
 	env_disarm(env, TELL, txn);
-	*place = ended->next;
-	env_free(env, ended);
+	txn_list_delete(env, &shards->decisions, &ended->entry);
 }
 
 void shards_applied(struct env *env, void *state, group_id group, uint64_t index,
@@ -353,7 +337,7 @@ void shards_on_ack(struct env *env, void *state, process_id from, const void *bo
 {
 	struct shards *shards = state;
 	const struct about *about = body;
-	struct decision *decision = *decision_of(shards, about->txn);
+	struct decision *decision = decision_of(shards, about->txn);
 	unsigned shard = shard_of(env, shards, from);
 
 	(void)count;
@@ -405,7 +389,7 @@ void shards_in_doubt(struct env *env, void *state, uint64_t txn)
 void shards_tell(struct env *env, void *state, uint64_t txn)
 {
 	struct shards *shards = state;
-	struct decision *decision = *decision_of(shards, txn);
+	struct decision *decision = decision_of(shards, txn);
 
 	if (!decision)
 		return; /* A snapshot has ended it: see restore_decisions(). */

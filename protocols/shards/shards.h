@@ -13,6 +13,7 @@
  *               own shard, and answers
  *   shard.c     what each record of the log does, on all members alike; and who tells a decision,
  *               or asks for one, if the gateway is gone
+ *   txn_list.c  finds the decision or the proposal of a transaction
  *   snapshot.c  saves and restores that state, so that the log can be compacted
  *
  * The main invariant: of a transaction that all have voted for, the first decision in the log of
@@ -26,6 +27,7 @@
 #define PROTOCOLS_SHARDS_SHARDS_H
 
 #include "protocols/common/manager.h"
+#include "protocols/shards/txn_list.h"
 
 /* ---- State ----------------------------------------------------------------------------------- */
 
@@ -43,9 +45,9 @@ struct job {
 
 /* Stands in this shard's log, and other shards take part. Gone when all of them have heard. */
 struct decision {
-	struct decision *next;
-	uint64_t txn, left; /* shards that have not heard of it, as far as this member knows */
-	unsigned tries;     /* to tell them */
+	struct txn_entry entry; /* Its type is DECIDED. */
+	uint64_t left;          /* shards that have not heard of it, as far as this member knows */
+	unsigned tries;         /* to tell them */
 	bool commit;
 	bool needs_timer; /* It comes from a snapshot, and its TELL timer is not armed yet. */
 };
@@ -54,8 +56,7 @@ struct decision {
  * turn there. Who then says it again and again fills the log with that alone, so it is proposed
  * once more only when twice the time has passed. */
 struct proposal {
-	struct proposal *next;
-	uint64_t type, txn;
+	struct txn_entry entry;
 	nanoseconds last; /* when it was proposed */
 	unsigned tries;
 };
@@ -66,8 +67,8 @@ enum { JOBS = 8, SHARDS_MAX = 16 };
 struct shards {
 	/* As the log has it, on each member alike. */
 	struct manager manager; /* but for its `boots`: the index of the record of its own boot */
-	struct decision *decisions;
-	struct proposal *proposals;
+	struct txn_list decisions; /* struct decision, the latest first. */
+	struct txn_list proposals; /* struct proposal */
 	nanoseconds lag; /* from a proposal until the log says it, at most, of late */
 
 	uint64_t boot; /* what that record says, for it to be known */

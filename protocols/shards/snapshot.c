@@ -49,8 +49,9 @@ size_t shards_image(const struct env *env, const void *state, void *bytes)
 
 		size = put(bytes, size, &saved, sizeof(saved));
 	}
-	for (const struct decision *it = shards->decisions; it; it = it->next) {
-		struct saved_decision saved = {it->txn, it->left, it->commit};
+	for (const struct txn_entry *it = shards->decisions.first; it; it = it->next) {
+		const struct decision *decision = (const struct decision *)it;
+		struct saved_decision saved = {it->txn, decision->left, decision->commit};
 
 		size = put(bytes, size, &saved, sizeof(saved));
 		header.decisions++;
@@ -102,14 +103,16 @@ static void arm_restored_decisions(struct env *env, void *state, void *argument)
 	unsigned armed = 0;
 
 	(void)argument;
-	for (struct decision *it = shards->decisions; it; it = it->next) {
-		if (!it->needs_timer)
+	for (struct txn_entry *it = shards->decisions.first; it; it = it->next) {
+		struct decision *decision = (struct decision *)it;
+
+		if (!decision->needs_timer)
 			continue;
 		if (armed++ == BACKLOG_BATCH) {
 			env_later(env, arm_restored_decisions, NULL);
 			return;
 		}
-		it->needs_timer = false;
+		decision->needs_timer = false;
 		shards_wait(env, TELL, it->txn, 2);
 	}
 }
@@ -119,23 +122,23 @@ static void arm_restored_decisions(struct env *env, void *state, void *argument)
 static void restore_decisions(struct env *env, struct shards *shards, const char *at,
 			      uint64_t count)
 {
-	for (unsigned dropped = 0; shards->decisions; dropped++) {
-		struct decision *old = shards->decisions;
+	struct txn_list *decisions = &shards->decisions;
 
-		shards->decisions = old->next;
+	for (unsigned dropped = 0; decisions->first; dropped++) {
 		if (dropped < BACKLOG_BATCH)
-			env_disarm(env, TELL, old->txn);
-		env_free(env, old);
+			env_disarm(env, TELL, decisions->first->txn);
+		txn_list_delete(env, decisions, decisions->first);
 	}
-	for (struct decision **end = &shards->decisions; count--; end = &(*end)->next) {
+	while (count--) {
+		struct decision *decision = env_alloc(env, sizeof(*decision));
 		struct saved_decision saved;
 
 		at = get(at, &saved, sizeof(saved));
-		*end = env_alloc(env, sizeof(**end));
-		**end = (struct decision){.txn = saved.txn,
-					  .left = saved.left,
-					  .commit = saved.commit != 0,
-					  .needs_timer = true};
+		*decision = (struct decision){.entry = {.txn = saved.txn, .type = DECIDED},
+					      .left = saved.left,
+					      .commit = saved.commit != 0,
+					      .needs_timer = true};
+		txn_list_insert(env, decisions, decisions->last, &decision->entry);
 	}
 	arm_restored_decisions(env, shards, NULL);
 }
@@ -183,12 +186,8 @@ static void add_branches(struct env *env, struct manager *manager, const char *a
 /* Their records may have been skipped, so nothing else would free them. */
 static void forget_proposals(struct env *env, struct shards *shards)
 {
-	while (shards->proposals) {
-		struct proposal *old = shards->proposals;
-
-		shards->proposals = old->next;
-		env_free(env, old);
-	}
+	while (shards->proposals.first)
+		txn_list_delete(env, &shards->proposals, shards->proposals.first);
 }
 
 void shards_restore(struct env *env, void *state, uint64_t index, const void *bytes, size_t size)

@@ -5,6 +5,7 @@
 #include "protocols/apps/keyed.h"
 #include "protocols/common/pending.h"
 #include "protocols/common/table.h"
+#include "protocols/shards/txn_list.h"
 #include "sim/world/core/pcg.h"
 #include "sim/world/guard/internal.h"
 
@@ -379,13 +380,55 @@ static void pending_requests_agree_with_a_plain_list(void)
 			same = same && taken == (what == 1 ? 0 : next.request);
 		} else {
 			index += 1 + pcg32_next(&pcg) % 2;
-			twin[count++] = (struct waiting){index, i / 100, i};
+			twin[count++] = (struct waiting){index, i / 100, i, 0};
 			pending_add(env_of(&stage.audit), &pending, index, i / 100, i);
 		}
 		same = same && pending.count == count - first;
+		request_id asked = i - pcg32_next(&pcg) % (2 * (count - first) + 2) % i;
+		bool waits = false;
+
+		for (uint64_t at = count; at > first && twin[at - 1].request >= asked; at--)
+			waits |= twin[at - 1].request == asked;
+		same = same && pending_has(&pending, asked) == waits;
 	}
 	CU_ASSERT(same);
 	CU_ASSERT(pending.capacity > 16); /* it had to grow */
+}
+
+static void a_list_of_transactions_agrees_with_a_plain_array(void)
+{
+	enum { TYPES = 2, ENTRIES = 600 };
+	struct txn_entry *twin[ENTRIES] = {0};
+	struct txn_list list = {0};
+	struct pcg32 pcg = pcg32_seeded(6, 1);
+	uint32_t count = 0, linked = 0;
+	bool same = true;
+
+	stage_open(app_named("register"));
+	struct env *env = env_of(&stage.audit);
+
+	for (unsigned i = 0; i < STEPS; i++) {
+		uint32_t key = pcg32_below(&pcg, i < ENTRIES ? i + 1 : ENTRIES);
+
+		same = same && txn_list_find(&list, key / TYPES, key % TYPES) == twin[key];
+		if (twin[key]) {
+			txn_list_delete(env, &list, twin[key]);
+			twin[key] = NULL;
+			count--;
+			continue;
+		}
+		twin[key] = env_alloc(env, sizeof(struct txn_entry));
+		*twin[key] = (struct txn_entry){.txn = key / TYPES, .type = key % TYPES};
+		txn_list_insert(env, &list, i % 2 ? list.last : NULL, twin[key]);
+		same = same && (i % 2 ? list.last : list.first) == twin[key];
+		count++;
+	}
+	for (const struct txn_entry *it = list.first; it; it = it->next, linked++)
+		same = same && it == (it->next ? it->next->previous : list.last);
+	CU_ASSERT(same);
+	EQUAL(linked, count);
+	EQUAL(list.count, count);
+	CU_ASSERT(list.bucket_count >= count);
 }
 
 static void tables_of_protocols_and_apps_are_sound(void)
@@ -439,6 +482,8 @@ CU_TestInfo apps_tests[] = {
 	 equal_states_have_equal_digests_whatever_the_path},
 	{"the table agrees with a plain array", the_table_agrees_with_a_plain_array},
 	{"pending requests agree with a plain list", pending_requests_agree_with_a_plain_list},
+	{"a list of transactions agrees with a plain array",
+	 a_list_of_transactions_agrees_with_a_plain_array},
 	{"tables of protocols and apps are sound", tables_of_protocols_and_apps_are_sound},
 	CU_TEST_INFO_NULL,
 };

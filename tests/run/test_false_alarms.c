@@ -147,13 +147,10 @@ static void restore_and_count(struct env *env, void *state, uint64_t index, cons
 			      size_t size)
 {
 	const struct shards *shards = state;
-	unsigned count = 0;
 
 	shards_restore(env, state, index, bytes, size);
-	for (const struct decision *it = shards->decisions; it; it = it->next)
-		count++;
-	if (count > most_restored)
-		most_restored = count;
+	if (shards->decisions.count > most_restored)
+		most_restored = shards->decisions.count;
 }
 
 static void a_shard_restores_a_backlog_of_decisions(void)
@@ -171,7 +168,7 @@ static void a_shard_restores_a_backlog_of_decisions(void)
 	for (unsigned id = FIRST_MEMBER; id < FIRST_MEMBER + 3; id++) {
 		const struct shards *shards = theatre_world(here)->processes[id].state;
 
-		CU_ASSERT_PTR_NULL(shards->decisions);
+		CU_ASSERT_PTR_NULL(shards->decisions.first);
 	}
 	close_theatres();
 }
