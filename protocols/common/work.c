@@ -75,11 +75,7 @@ void job_end(struct env *env, struct work *work, struct job *job)
 
 unsigned job_rank(const struct job *job, process_id id)
 {
-	unsigned rank = 0;
-
-	for (process_id other = 0; other < id; other++)
-		rank += job->who >> other & 1;
-	return rank;
+	return (unsigned)__builtin_popcountll(job->who & (((uint64_t)1 << id) - 1));
 }
 
 /* Arms a timer for `times` timeouts. */

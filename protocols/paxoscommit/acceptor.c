@@ -77,11 +77,10 @@ static void tell(struct env *env, process_id to, unsigned type, uint64_t txn, ba
 	struct accepted *accepted = (struct accepted *)(told + 1);
 
 	*told = (struct phase_b){txn, ballot};
-	for (process_id manager = 0; manager < PROCESSES_MAX; manager++) {
+	for (uint64_t left = memory->has; left; left &= left - 1) {
+		process_id manager = first_in(left);
 		unsigned rank = rank_in(memory->who, manager);
 
-		if (!(memory->has >> manager & 1))
-			continue;
 		*accepted = (struct accepted){instance_of(txn, manager), memory->of[rank].ballot,
 					      memory->of[rank].vote};
 		if (memory->waits >> manager & 1)
@@ -104,12 +103,11 @@ static void refuse(struct env *env, process_id leader, uint64_t txn, ballot_t pr
 static void promise(struct env *env, const struct phase_a *asked, struct memory *memory)
 {
 	memory->promised = asked->ballot;
-	for (process_id manager = 0; manager < PROCESSES_MAX; manager++)
-		if (memory->who >> manager & 1) {
-			uint64_t instance = instance_of(asked->txn, manager);
+	for (uint64_t left = memory->who; left; left &= left - 1) {
+		uint64_t instance = instance_of(asked->txn, first_in(left));
 
-			env_observe(env, SAW_PROMISED, instance, instance, asked->ballot, NULL, 0);
-		}
+		env_observe(env, SAW_PROMISED, instance, instance, asked->ballot, NULL, 0);
+	}
 }
 
 /* ---- Message handlers ------------------------------------------------------------------------ */

@@ -76,9 +76,8 @@ static void look(struct env *env, struct paxoscommit *self, struct job *job)
 	unsigned missing = 0;
 	bool aborted = false;
 
-	for (process_id manager = 0; manager < PROCESSES_MAX; manager++) {
-		if (!(job->who >> manager & 1))
-			continue;
+	for (uint64_t left = job->who; left; left &= left - 1) {
+		process_id manager = first_in(left);
 		unsigned rank = job_rank(job, manager);
 
 		if (BUG(env, COMMITS_WITHOUT_ONE) && job->who >> manager == 1)
@@ -90,10 +89,11 @@ static void look(struct env *env, struct paxoscommit *self, struct job *job)
 	}
 	if (!aborted && missing)
 		return;
-	for (process_id manager = 0; manager < PROCESSES_MAX; manager++) {
+	for (uint64_t left = job->who; left; left &= left - 1) {
+		process_id manager = first_in(left);
 		unsigned rank = job_rank(job, manager);
 
-		if (job->who >> manager & 1 && is_quorum(env, self, leading->of[rank].acceptors))
+		if (is_quorum(env, self, leading->of[rank].acceptors))
 			env_observe(env, SAW_CHOSEN, instance_of(job->txn, manager),
 				    leading->ballot, 0, &leading->of[rank].vote,
 				    sizeof(leading->of[rank].vote));
@@ -141,10 +141,9 @@ static void ask(struct env *env, struct paxoscommit *self, const struct job *job
 		struct value *value = (struct value *)(asks + 1);
 
 		*asks = (struct phase_a){job->txn, job->who, leading->ballot};
-		for (process_id manager = 0; proposes && manager < PROCESSES_MAX; manager++)
-			if (job->who >> manager & 1)
-				*value++ = (struct value){instance_of(job->txn, manager),
-							  leading->of[job_rank(job, manager)].vote};
+		for (uint64_t left = proposes ? job->who : 0; left; left &= left - 1)
+			*value++ = (struct value){instance_of(job->txn, first_in(left)),
+						  leading->of[job_rank(job, first_in(left))].vote};
 	}
 }
 

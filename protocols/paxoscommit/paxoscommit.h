@@ -33,11 +33,15 @@ static inline process_id manager_of(uint64_t instance)
 /* Its place among those who take part. */
 static inline unsigned rank_in(uint64_t who, process_id manager)
 {
-	unsigned rank = 0;
+	uint64_t lower = manager < PROCESSES_MAX ? who & (((uint64_t)1 << manager) - 1) : who;
 
-	for (process_id other = 0; other < manager; other++)
-		rank += who >> other & 1;
-	return rank;
+	return (unsigned)__builtin_popcountll(lower);
+}
+
+/* Returns the lowest member of a set that is not empty. */
+static inline process_id first_in(uint64_t set)
+{
+	return (process_id)__builtin_ctzll(set);
 }
 
 /* ---- State: what a crash takes --------------------------------------------------------------- */
