@@ -12,6 +12,7 @@
 #include "sim/world/guard/zones.h"
 #include "sim/world/measure.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/timer_index.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/internal.h"
 
@@ -76,43 +77,59 @@ static struct timer *timer_at(const struct world *world, ref_t ref)
 	return arena_at(&world->arena, ref);
 }
 
-/* The timer of that type and key; NULL where there is none, or, with `make`, a new one. */
+static never_inline struct timer *add_timer(struct world *world, struct process *process,
+					    uint32_t type, uint64_t key)
+{
+	struct timer *timer = world_take(world, sizeof(*timer));
+
+	timer->process = process->id;
+	timer->type = (uint8_t)type;
+	timer->key = key;
+	timer->queued = -1;
+	timer->next = process->timers[type];
+	process->timers[type] = arena_ref(&world->arena, timer);
+	timer_index_add(&world->arena, timer);
+	return timer;
+}
+
+/* Returns the timer of that type and key. If there is none, returns NULL, or with `make` reuses the
+ * oldest unarmed timer or adds one. */
 static struct timer *find_timer(struct world *world, struct process *process, uint32_t type,
 				uint64_t key, bool make)
 {
-	ref_t *first = &process->timers[type];
+	ref_t first = process->timers[type];
 	struct timer *spare = NULL;
 
-	if (likely(*first && timer_at(world, *first)->key == key))
-		return timer_at(world, *first);
-	ref_t *cached = &world->timer_cache[(key + 67u * process->id + 331u * type) % TIMER_CACHE];
-	struct timer *hit = *cached ? timer_at(world, *cached) : NULL;
-
-	if (hit && hit->key == key && hit->type == type && hit->process == process->id)
-		return hit;
-	for (ref_t ref = *first; ref; ref = timer_at(world, ref)->next) {
+	if (likely(first && timer_at(world, first)->key == key))
+		return timer_at(world, first);
+	if (first && timer_at(world, first)->index) {
+		spare = timer_index_find(&world->arena, timer_at(world, first), key);
+		if (spare || !make)
+			return spare;
+		spare = timer_index_reuse(&world->arena, timer_at(world, first), key);
+		return spare ? spare : add_timer(world, process, type, key);
+	}
+	for (ref_t ref = first; ref; ref = timer_at(world, ref)->next) {
 		struct timer *timer = timer_at(world, ref);
 
-		if (timer->key == key) {
-			*cached = ref;
+		if (timer->key == key)
 			return timer;
-		}
 		if (!timer->armed)
-			spare = timer; /* whatever still waits for it in the queue */
+			spare = timer; /* It may still have an item in the queue. */
 	}
 	if (!make)
 		return NULL;
-	if (!spare) {
-		spare = world_take(world, sizeof(*spare));
-		spare->process = process->id;
-		spare->type = (uint8_t)type;
-		spare->queued = -1;
-		spare->next = *first;
-		*first = arena_ref(&world->arena, spare);
-	}
+	if (!spare)
+		return add_timer(world, process, type, key);
 	spare->key = key;
-	*cached = arena_ref(&world->arena, spare);
 	return spare;
+}
+
+static void disarm(const struct world *world, struct timer *timer)
+{
+	timer->armed = false;
+	if (unlikely(timer->index))
+		timer_index_note_unarmed(&world->arena, timer);
 }
 
 /* Sees to it that the timer has an item in the queue no later than its deadline. */
@@ -186,7 +203,7 @@ void process_disarm(struct world *world, struct process *process, const struct e
 	struct timer *timer = find_timer(world, process, effect->what, effect->a, false);
 
 	if (timer)
-		timer->armed = false;
+		disarm(world, timer);
 }
 
 static void fire(struct process *process, const void *with)
@@ -211,7 +228,7 @@ bool process_timer(struct world *world, struct timer *timer, uint32_t sequence)
 		timer_queue(world, process, timer);
 		return false;
 	}
-	timer->armed = false;
+	disarm(world, timer);
 	world->counters.timers++;
 	fingerprint_words(world,
 			  (uint64_t)ITEM_TIMER << 32 | (uint64_t)process->id << 8 | timer->type,
@@ -253,8 +270,8 @@ void process_queue_timers(struct world *world, struct process *process)
 
 static void forget_timer(struct world *world, struct process *process, struct timer *timer)
 {
-	(void)world, (void)process;
-	timer->armed = false;
+	(void)process;
+	disarm(world, timer);
 }
 
 void world_clock_drift(struct world *world, process_id id, int32_t ppm)

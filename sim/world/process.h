@@ -30,6 +30,8 @@ struct timer {
 	uint32_t armed_in; /* The event that last armed it. */
 	uint8_t process, type;
 	bool armed, drawn;
+	uint32_t ordinal; /* The number of older timers in its list. */
+	ref_t index;      /* See timer_index.h; 0 in a short list. */
 };
 
 /* What a type of message says of its sender. */

@@ -33,8 +33,6 @@ struct trace_record { /* one event, in 32 bytes: the last of them are always at 
 	uint8_t kind, type, unused[6];
 };
 
-enum { TIMER_CACHE = 1024 };
-
 struct world { /* stands at the arena's start */
 	struct arena arena;
 	nanoseconds now;
@@ -123,8 +121,8 @@ struct world { /* stands at the arena's start */
 	struct blocks *blocks;     /* See blocks.c; NULL until a protocol reports a block. */
 	bool measures_closed;      /* The final reads have begun, so samples no longer count. */
 	struct trace_record ring[TRACE_RING];
-	/* Recently used timers, by a hash of node, type and key. It saves searches of lists. */
-	ref_t timer_cache[TIMER_CACHE];
+	uint64_t *changed_links; /* A set of indexes into `links`: see world_link_note_change(). */
+	uint64_t scanned;        /* See world_count_scan(). */
 	nanoseconds delay_max;   /* See world_bound_delays(). 0: no bound. */
 	uint64_t snapshot_bytes; /* Of all snapshots that nodes have taken or stored. */
 	uint64_t interrupt_work; /* See world_interrupt_at(). */

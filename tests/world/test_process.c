@@ -1,4 +1,5 @@
 /* Processes: what a pause holds back, what service costs, timers on drifting clocks, memory. */
+#include "sim/world/core/pcg.h"
 #include "tests/world/stage.h"
 
 static void begin(void)
@@ -160,6 +161,60 @@ static void service_times_are_drawn(void)
 }
 
 /* ---- Timers ---------------------------------------------------------------------------------- */
+
+enum { TIMER_KEYS = 700, KEY_SHIFT = 40 };
+static nanoseconds deadlines[TIMER_KEYS]; /* 0: not armed. */
+
+static void expect_deadline(struct env *env, unsigned type, uint64_t key)
+{
+	(void)env, (void)type;
+	EQUAL(play.world->now, deadlines[key >> KEY_SHIFT]);
+	deadlines[key >> KEY_SHIFT] = 0;
+}
+
+static unsigned count_timers(process_id id, unsigned type)
+{
+	unsigned count = 0;
+
+	for (ref_t ref = world_process(play.world, id)->timers[type]; ref; count++)
+		ref = ((const struct timer *)arena_at(&play.world->arena, ref))->next;
+	return count;
+}
+
+/* The list grows through several sizes of its index, and only while all of its timers are armed. */
+static void many_timers_agree_with_a_table_of_deadlines(void)
+{
+	struct pcg32 pcg = pcg32_seeded(7, 1);
+	unsigned most_armed = 0;
+
+	play_prepare();
+	play.quiet = true;
+	play.script.timer = expect_deadline;
+	play_begin();
+	memset(deadlines, 0, sizeof(deadlines));
+	for (unsigned step = 1; step <= 10000; step++) {
+		uint64_t slot = pcg32_below(&pcg, TIMER_KEYS);
+		nanoseconds after = 1 + pcg32_below(&pcg, 1000) * US;
+		unsigned armed = 0;
+
+		deadlines[slot] = pcg32_below(&pcg, 4) ? play.world->now + after : 0;
+		if (deadlines[slot]) {
+			arm(0, TICK, slot << KEY_SHIFT, after);
+		} else {
+			env_disarm(play_enter(0), TICK, slot << KEY_SHIFT);
+			play_leave();
+		}
+		for (unsigned i = 0; i < TIMER_KEYS; i++)
+			armed += deadlines[i] != 0;
+		most_armed = armed > most_armed ? armed : most_armed;
+		play_run(step * US);
+	}
+	play_run(S);
+	for (unsigned i = 0; i < TIMER_KEYS; i++)
+		EQUAL(deadlines[i], 0);
+	CU_ASSERT(most_armed > 128);
+	EQUAL(count_timers(0, TICK), most_armed);
+}
 
 static void a_timer_armed_for_ever_never_fires(void)
 {
@@ -668,6 +723,8 @@ CU_TestInfo process_tests[] = {
 	{"a change of drift moves timers under way", a_change_of_drift_moves_timers_under_way},
 	{"a drift that changes in a pause counts after it",
 	 a_drift_that_changes_in_a_pause_counts_after_it},
+	{"many timers agree with a table of deadlines",
+	 many_timers_agree_with_a_table_of_deadlines},
 	{"the first moment that reads a time is found",
 	 the_first_moment_that_reads_a_time_is_found},
 	{"the wall clock steps, and timers don't mind",
