@@ -79,25 +79,31 @@ static uint64_t key_at(struct world *world, const struct disk *disk, uint32_t pl
 	return ((struct cell *)arena_at(&world->arena, disk->cells[place]))->key;
 }
 
+/* A binary search that starts at the last cell. Keys are distinct, so the distance between two keys
+ * bounds the distance between their cells. Every other step tries that bound, which is exact if the
+ * keys are consecutive, as in the slots of a log. */
 uint32_t cell_position(struct world *world, const struct disk *disk, uint64_t key)
 {
-	uint32_t high = disk->cell_count;
-	uint64_t last = high ? key_at(world, disk, high - 1) : 0, behind = last - key;
+	uint32_t low = 0, high = disk->cell_count, probe = high - 1;
+	bool tried_bound = false;
 
-	if (!high || key > last)
-		return high;
-	/* Slots of a log have no gaps, mostly: then it is here, and else further on. */
-	uint32_t low = behind < high ? high - 1 - (uint32_t)behind : 0;
-
-	if (key_at(world, disk, low) == key)
-		return low;
 	while (low < high) {
-		uint32_t middle = (low + high) / 2;
+		uint64_t found = key_at(world, disk, probe);
+		bool below = found < key, bounded;
 
-		if (key_at(world, disk, middle) < key)
-			low = middle + 1;
-		else
-			high = middle;
+		if (found == key)
+			return probe;
+		if (below) {
+			bounded = key - found < high - probe;
+			high = bounded ? probe + (uint32_t)(key - found) : high;
+			low = probe + 1;
+		} else {
+			bounded = found - key <= probe - low;
+			low = bounded ? probe - (uint32_t)(found - key) : low;
+			high = probe;
+		}
+		tried_bound = bounded && !tried_bound;
+		probe = !tried_bound ? (low + high) / 2 : below ? high - 1 : low;
 	}
 	return low;
 }

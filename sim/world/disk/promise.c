@@ -121,6 +121,14 @@ static bool names(const struct promising *part, uint64_t number)
 	return false;
 }
 
+/* Returns whether tells_of() can be true. A FIELD_TERM reports a term. */
+static bool is_promise(const struct effect *saw)
+{
+	return saw->what == SAW_VOTED || saw->what == SAW_PROMISED ||
+	       saw->what == SAW_FAST_ACCEPTED || saw->what == SAW_ACCEPTED ||
+	       saw->what == SAW_TXN_VOTED || saw->what == SAW_TXN_DECIDED;
+}
+
 /* Does it tell of what its handler observed? An acknowledgement of slot 3 says nothing of slot 4,
  * which was accepted along with it. */
 static bool tells_of(const struct promising *part, const struct effect *saw)
@@ -132,29 +140,63 @@ static bool tells_of(const struct promising *part, const struct effect *saw)
 	case SAW_ACCEPTED: return names(part, saw->a) && names(part, saw->b);
 	case SAW_TXN_VOTED:
 	case SAW_TXN_DECIDED: return names(part, saw->a);
-	default: return false; /* a term is told by a FIELD_TERM */
+	default: return false;
 	}
 }
 
-static ticket_t write_of_part(const struct world *world, struct process *process,
-			      const struct promising *part)
+static ticket_t write_of_fields(const struct world *world, struct disk *disk,
+				const struct promising *part)
 {
-	struct outside *outside = world->outside;
-	struct disk *disk = &process->disk;
 	ticket_t write = 0;
 
 	for (const struct field *field = part->fields; field && field->name; field++) {
-		uint64_t value = value_of(part, field);
-
 		if (field->kind == FIELD_DURABLE_INDEX)
-			write = later(write, write_of_log(world, disk, value));
+			write = later(write, write_of_log(world, disk, value_of(part, field)));
 		else if (field->kind == FIELD_DURABLE_CELL)
-			write = later(write, write_of_cell(disk, value));
+			write = later(write, write_of_cell(disk, value_of(part, field)));
 	}
+	return write;
+}
+
+struct elements {
+	const struct message_type *type;
+	const uint8_t *first;
+	uint32_t count;
+	uint32_t matched; /* The last one that named an observation. */
+};
+
+static struct promising element_at(const struct elements *elements, uint32_t position)
+{
+	return (struct promising){elements->type->element_fields,
+				  elements->first + (size_t)position * elements->type->element};
+}
+
+/* Elements and observations usually have the same order, so the search resumes where it ended. */
+static bool any_tells_of(struct elements *elements, const struct effect *saw)
+{
+	for (uint32_t i = 0; i < elements->count; i++) {
+		uint32_t position = (elements->matched + i) % elements->count;
+		struct promising element = element_at(elements, position);
+
+		if (tells_of(&element, saw)) {
+			elements->matched = position;
+			return true;
+		}
+	}
+	return false;
+}
+
+static ticket_t write_of_observations(const struct world *world, const struct process *process,
+				      const struct promising *fixed, struct elements *elements)
+{
+	const struct outside *outside = world->outside;
+	ticket_t write = 0;
+
 	for (uint32_t i = 0; i < outside->effect_count; i++) {
 		const struct effect *saw = &outside->effects[i];
 
-		if (saw->kind == EFFECT_OBSERVE && tells_of(part, saw))
+		if (saw->kind == EFFECT_OBSERVE && is_promise(saw) &&
+		    (tells_of(fixed, saw) || any_tells_of(elements, saw)))
 			write = later(write, write_of_promise(world, process, saw->what, saw->a,
 							      saw->b, saw->c));
 	}
@@ -183,13 +225,18 @@ ticket_t promised_write(const struct world *world, struct process *process,
 		return process->disk.ticket;
 	const struct message_type *type = &process->protocol->messages[message->type];
 	struct promising part = {type->fields, message->body};
-	ticket_t write = write_of_part(world, process, &part);
+	struct elements elements = {
+		.type = type,
+		.first = message->body + type->size,
+		.count = decode_payload(type) ? 0 : decode_element_count(type, message)};
+	ticket_t write = later(write_of_fields(world, &process->disk, &part),
+			       write_of_observations(world, process, &part, &elements));
 
 	if (process->tells[message->type].term_at)
 		write = later(write, write_of_term(world, process, message_term(process, message)));
-	part = (struct promising){type->element_fields, message->body + type->size};
-	for (uint32_t left = decode_payload(type) ? 0 : decode_element_count(type, message); left;
-	     left--, part.at += type->element)
-		write = later(write, write_of_part(world, process, &part));
+	for (uint32_t i = 0; i < elements.count; i++) {
+		part = element_at(&elements, i);
+		write = later(write, write_of_fields(world, &process->disk, &part));
+	}
 	return write;
 }
