@@ -10,15 +10,18 @@
  */
 static nanoseconds free_time(const struct world *world, nanoseconds time)
 {
-	for (uint32_t i = 0; i < queue_positions(&world->queue);) {
-		struct queue_item item = queue_at(&world->queue, i++);
+	for (;; time += 64) {
+		uint64_t taken = 0; /* Bit i stands for time + i. */
 
-		if (item.ref != QUEUE_NO_ITEM && item.time == time) {
-			time++;
-			i = 0;
+		for (uint32_t i = 0; i < queue_positions(&world->queue); i++) {
+			struct queue_item item = queue_at(&world->queue, i);
+
+			if (item.ref != QUEUE_NO_ITEM && item.time >= time && item.time - time < 64)
+				taken |= (uint64_t)1 << (item.time - time);
 		}
+		if (~taken)
+			return time + lowest_bit(~taken);
 	}
-	return time;
 }
 
 /* The follow-up is dropped if all slots are in use. */
@@ -101,19 +104,19 @@ void compound_ended(struct world *world, unsigned number)
 
 void compound_end_all(struct world *world, unsigned nemesis)
 {
-	for (unsigned i = 0; i < faults_count(world); i++) {
-		struct fault_entry *entry = fault_entry(world, i);
+	struct fault_entry *entry;
 
+	for (unsigned at = 0; (entry = faults_next_active(world, &at));) {
 		/* A fault without a duration is a permanent crash. */
-		if (entry->place != FAULTS_MAX + nemesis || entry->state.state != FAULT_ACTIVE ||
-		    !entry->fault->lasts || entry->ends_early)
+		if (entry->place != FAULTS_MAX + nemesis || !entry->fault->lasts ||
+		    entry->ends_early)
 			continue;
 		nanoseconds time = free_time(world, world->now + 1);
 
 		if (time >= entry->state.began + entry->fault->lasts)
 			continue;
 		entry->ends_early = time;
-		faults_schedule_end(world, time, i);
+		faults_schedule_end(world, time, at - 1);
 	}
 }
 

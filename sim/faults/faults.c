@@ -115,18 +115,38 @@ unsigned faults_drawn_by(const struct world *world, unsigned number)
 	return nemesis ? (unsigned)(nemesis - faults->setup.nemeses) + 1 : 0;
 }
 
-const struct fault_entry *next_active(const struct world *world, enum fault_number kind,
-				      unsigned *at)
+struct fault_entry *faults_next_active(const struct world *world, unsigned *at)
 {
 	const struct faults *faults = world->faults;
 
-	while (*at < faults->count) {
-		const struct fault_entry *entry = fault_entry(world, (*at)++);
+	for (; *at < faults->count; *at += 64 - *at % 64) {
+		uint64_t later = faults->active[*at / 64] >> *at % 64;
 
-		if (entry->fault->kind == kind && entry->state.state == FAULT_ACTIVE)
-			return entry;
+		if (later) {
+			*at += lowest_bit(later) + 1;
+			return fault_entry(world, *at - 1);
+		}
 	}
 	return NULL;
+}
+
+const struct fault_entry *next_active(const struct world *world, enum fault_number kind,
+				      unsigned *at)
+{
+	const struct fault_entry *entry = faults_next_active(world, at);
+
+	while (entry && entry->fault->kind != kind)
+		entry = faults_next_active(world, at);
+	return entry;
+}
+
+static void set_active(struct world *world, unsigned number, bool active)
+{
+	struct faults *faults = world->faults;
+	uint64_t *word = &faults->active[number / 64], bit = (uint64_t)1 << number % 64;
+
+	assert(active == (fault_entry(world, number)->state.state == FAULT_ACTIVE));
+	*word = active ? *word | bit : *word & ~bit;
 }
 
 const char *faults_beyond(const struct world *world, group_id group, enum claim claim,
@@ -205,6 +225,7 @@ void faults_end(struct world *world, unsigned number)
 	assert(entry->state.state == FAULT_ACTIVE);
 	entry->state.state = FAULT_OVER;
 	entry->state.ended = world->now;
+	set_active(world, number, false);
 	tell(world, number, HISTORY_FAULT_ENDS);
 	if (fault_kinds[entry->fault->kind].end)
 		fault_kinds[entry->fault->kind].end(world, entry->fault, entry->hit);
@@ -234,10 +255,12 @@ static bool fire(struct world *world, unsigned number)
 			entry->beyond[group][claim] = budget_beyond(world, entry, (group_id)group,
 								    claim);
 	entry->state = (struct fault_state){.state = FAULT_ACTIVE, .began = world->now};
+	set_active(world, number, true);
 	for (unsigned part = 0; part < fault->part_count; part++)
 		join(&entry->state.hit, &entry->hit[part]);
 	if (!kind->begin(world, fault, entry->hit)) {
 		entry->state = (struct fault_state){.state = FAULT_WAITING};
+		set_active(world, number, false);
 		return false;
 	}
 	budget_note(world, entry);

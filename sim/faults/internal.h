@@ -16,7 +16,8 @@ struct fault_entry {
 	struct fault_state state;
 	/* By group: what lies beyond that claim of its protocol; or NULL. */
 	const char *(*beyond)[CLAIMS];
-	const struct fault_entry *next_on_links; /* See faults.on_links. */
+	struct fault_entry *next_on_links; /* See faults.on_links. */
+	uint8_t dropped_sorts[GROUPS_MAX]; /* Of a drop, by sender: 1 + message_sort(), or 0. */
 	uint32_t record;           /* where the history says that it began */
 	uint32_t ordinal;          /* of the choices of whom it hits ... */
 	unsigned place;            /* ... and their place */
@@ -62,7 +63,8 @@ struct faults {
 	struct pages entries; /* ref_t of struct fault_entry: the scheduled ones first */
 	unsigned count;
 	/* The active faults that change the properties of links, in order. */
-	const struct fault_entry *on_links;
+	struct fault_entry *on_links;
+	uint64_t active[FAULTS_OF_A_RUN_MAX / 64]; /* The numbers of the active faults. */
 	int32_t drift[PROCESSES_MAX];        /* of each clock, in ppm, with no fault on it */
 	uint64_t damaged;                    /* lost or rotten disks, not known to be repaired */
 	uint64_t repaired_at[PROCESSES_MAX]; /* the index that it must have applied by then */
@@ -122,6 +124,9 @@ uint64_t set_choose(struct world *, address_t address, uint64_t set, unsigned co
 /* ---- Between the files ----------------------------------------------------------------------- */
 
 /* faults.c */
+/* Returns the first active fault whose number is at least `*at`, and sets `*at` to its number plus
+ * one. Returns NULL if there is none. */
+struct fault_entry *faults_next_active(const struct world *, unsigned *at);
 void faults_end(struct world *, unsigned number); /* of an active one */
 /* Starts a copy of the fault, and records it if it has a target. Returns whether it has. `place`,
  * `ordinal` and `repetition` are those of struct fault_entry. */

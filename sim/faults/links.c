@@ -22,6 +22,7 @@ bool on_links_from_to(struct world *world, const struct endpoint_set *from,
 		     b = b == last ? ENDPOINTS : set_next(to, b + 1u))
 			if (a != b && world_link(world, a, b)) {
 				change(world, a, b);
+				world_count_scan(world, 1);
 				any = true;
 			}
 	return any;
@@ -47,19 +48,23 @@ static bool hits_link(const struct fault_entry *entry, endpoint_t from, endpoint
 }
 
 /* Each protocol has numbers of its own for what its members send; clients send what all know. */
-static void drop_type(struct world *world, endpoint_t from, struct link *link, const char *type,
-		      probability_t share)
+static void drop_type(struct world *world, struct fault_entry *entry, endpoint_t from,
+		      struct link *link)
 {
-	const struct protocol *protocol = from < CLIENT_FIRST
-						  ? world_protocol(world, (process_id)from)
-						  : world->groups[0].protocol;
-	unsigned sort = message_sort_named(protocol, type);
+	_Static_assert(MESSAGE_SORTS < UINT8_MAX, "`dropped_sorts` holds every sort");
+	group_id group = from < CLIENT_FIRST ? world_process(world, (process_id)from)->group : 0;
+	uint8_t *known = &entry->dropped_sorts[group];
+
+	if (!*known)
+		*known = (uint8_t)(1 + message_sort_named(world->groups[group].protocol,
+							  entry->fault->type));
+	unsigned sort = *known - 1U;
 
 	if (sort == MESSAGE_SORTS)
 		return;
 	probability_t *drops = world_wire_drops(world, world_wire(world, link));
 
-	drops[sort] = either(drops[sort], share);
+	drops[sort] = either(drops[sort], (probability_t)entry->fault->amount);
 }
 
 static void bend_wire(struct wire *wire, const struct fault *fault)
@@ -82,9 +87,10 @@ static void bend_wire(struct wire *wire, const struct fault *fault)
 		wire->stretch = fault->amount;
 }
 
-static void bend_by(struct world *world, const struct fault *fault, endpoint_t from,
+static void bend_by(struct world *world, struct fault_entry *entry, endpoint_t from,
 		    struct link *link)
 {
+	const struct fault *fault = entry->fault;
 	probability_t share = (probability_t)fault->amount;
 
 	switch (fault->kind) {
@@ -95,7 +101,7 @@ static void bend_by(struct world *world, const struct fault *fault, endpoint_t f
 			link->duplicate = either(link->duplicate, share);
 		break;
 	case FAULT_REORDER: link->reorder = either(link->reorder, share); break;
-	case FAULT_DROP: drop_type(world, from, link, fault->type, share); break;
+	case FAULT_DROP: drop_type(world, entry, from, link); break;
 	default: bend_wire(world_wire(world, link), fault); break;
 	}
 }
@@ -106,10 +112,11 @@ static void bend_link(struct world *world, endpoint_t from, endpoint_t to)
 	struct link *link = world_link(world, from, to);
 
 	world_link_reset(world, link);
-	for (const struct fault_entry *entry = faults->on_links; entry;
-	     entry = entry->next_on_links)
+	for (struct fault_entry *entry = faults->on_links; entry; entry = entry->next_on_links) {
+		world_count_scan(world, 1);
 		if (hits_link(entry, from, to))
-			bend_by(world, entry->fault, from, link);
+			bend_by(world, entry, from, link);
+	}
 }
 
 /* Recomputes the links that the fault hits from all active faults. Returns whether it hits any. */
@@ -117,17 +124,15 @@ static bool update_links(struct world *world, const struct fault *fault,
 			 const struct endpoint_set *hit)
 {
 	struct faults *faults = world->faults;
+	struct fault_entry **end = &faults->on_links, *entry;
 
-	faults->on_links = NULL;
-	for (unsigned i = faults->count; i-- > 0;) {
-		struct fault_entry *entry = fault_entry(world, i);
-
-		if (entry->state.state != FAULT_ACTIVE ||
-		    fault_kinds[entry->fault->kind].begin != begin_bend)
-			continue;
-		entry->next_on_links = faults->on_links;
-		faults->on_links = entry;
+	for (unsigned at = 0; (entry = faults_next_active(world, &at));) {
+		if (fault_kinds[entry->fault->kind].begin == begin_bend) {
+			*end = entry;
+			end = &entry->next_on_links;
+		}
 	}
+	*end = NULL;
 	return on_links(world, fault, hit, bend_link);
 }
 

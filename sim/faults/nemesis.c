@@ -489,11 +489,17 @@ bool nemeses_glance(struct world *world)
 	uint32_t glance = faults->glances++;
 	unsigned number = glance % faults->setup.nemesis_count;
 	address_t strikes = draw_address(number, DRAW_STRIKES, 0, glance);
+	bool injects = is_news(world) && faults->nemeses[number].kinds &&
+		       choose_chance(&world->choices, strikes, PROBABILITY_ONE / ONE_IN);
+	nanoseconds skipped = 0;
 
-	faults_schedule_glance(world, world->now + EVERY);
-	return is_news(world) && faults->nemeses[number].kinds &&
-	       choose_chance(&world->choices, strikes, PROBABILITY_ONE / ONE_IN) &&
-	       draw_fault(world, number, faults->nemeses[number].draws++);
+	/* Nothing changes before the next queued item, unless a choice source reorders the queue. */
+	if (!injects && !world->choices.source && world->queue.count &&
+	    queue_next_time(&world->queue) > world->now)
+		skipped = (queue_next_time(&world->queue) - world->now - 1) / EVERY;
+	faults->glances += (uint32_t)skipped;
+	faults_schedule_glance(world, world->now + (skipped + 1) * EVERY);
+	return injects && draw_fault(world, number, faults->nemeses[number].draws++);
 }
 
 void nemeses_begin(struct world *world)

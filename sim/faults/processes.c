@@ -16,15 +16,11 @@ bool on_processes(struct world *world, const struct endpoint_set *hit, process_c
 
 bool faults_hold(struct world *world, process_id id, uint64_t kinds)
 {
-	const struct faults *faults = world->faults;
+	const struct fault_entry *entry;
 
-	for (unsigned i = 0; i < faults->count; i++) {
-		const struct fault_entry *entry = fault_entry(world, i);
-
-		if (kinds >> entry->fault->kind & 1 && entry->state.state == FAULT_ACTIVE &&
-		    set_has(&entry->hit[0], id))
+	for (unsigned at = 0; (entry = faults_next_active(world, &at));)
+		if (kinds >> entry->fault->kind & 1 && set_has(&entry->hit[0], id))
 			return true;
-	}
 	return false;
 }
 

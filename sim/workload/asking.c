@@ -242,6 +242,7 @@ static void session_opened(struct world *world, unsigned client, process_id by, 
 		return;
 	w->clients[client].session = session;
 	w->clients[client].server = by;
+	world_count_scan(world, w->open);
 	for (uint32_t at = w->oldest; at != NOBODY; at = slot_at(world, at)->newer)
 		if (slot_at(world, at)->client == client && in_session(w, slot_at(world, at)))
 			ask(world, at, by);
@@ -256,6 +257,7 @@ never_inline void session_over(struct world *world, uint32_t told)
 	uint32_t next;
 
 	w->clients[client].session = 0;
+	world_count_scan(world, w->open);
 	for (uint32_t at = w->oldest; at != NOBODY; at = next) {
 		const struct slot *slot = slot_at(world, at);
 
@@ -330,6 +332,9 @@ never_inline void disconnected(struct world *world, unsigned client,
 			hear_no_more(world, index, server, false);
 		return;
 	}
+	if (!w->clients[client].open)
+		return;
+	world_count_scan(world, w->open);
 	for (uint32_t at = w->oldest; at != NOBODY; at = next) {
 		next = slot_at(world, at)->newer;
 		if (slot_at(world, at)->client == client)

@@ -236,6 +236,8 @@ void world_mend(struct world *, endpoint_t from, endpoint_t to); /* takes one cu
 bool world_link_repeats(const struct world *, const struct link *);
 /* All but its cuts becomes what the setup says. */
 void world_link_reset(struct world *, struct link *);
+/* Includes the link in the next world_links_changed(). world_link_reset() calls this. */
+void world_link_note_change(struct world *, const struct link *);
 /* Links that were reset have been bent as they shall be now: what waits in them moves at their
  * speed of now. `mended`: a fault has ended, and what it held up on a connection comes soon. */
 void world_links_changed(struct world *, bool mended);
@@ -266,6 +268,13 @@ enum { SNAPSHOT_BYTES_PER_EVENT = 256 };
 static inline uint64_t world_work(const struct world *world)
 {
 	return world->events + world->snapshot_bytes / SNAPSHOT_BYTES_PER_EVENT;
+}
+/* Like world_work(), but it also counts observations, log records in messages and scans. */
+uint64_t world_cost(const struct world *);
+/* Adds a scan of this many links, queued items or open operations to world_cost(). */
+static inline void world_count_scan(struct world *world, uint64_t items)
+{
+	world->scanned += items;
 }
 /* Makes world_run() stop after the event with which world_work() reaches `work`. 0 cancels this.
  * The caller must then call world_take_interrupt(). */

@@ -252,7 +252,7 @@ static void change(struct world *world, uint64_t bandwidth, nanoseconds slower)
 
 	world_wire(world, link)->bandwidth = bandwidth;
 	link->slower = slower;
-	link->changed = true;
+	world_link_note_change(world, link);
 	world_links_changed(world, mended);
 }
 

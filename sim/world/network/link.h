@@ -18,7 +18,6 @@ struct link {          /* directed */
 	uint32_t lost;           /* messages that it lost, for whatever reason */
 	nanoseconds delivered;   /* when it last delivered anything; -1: never */
 	uint32_t delivered_sort; /* message_sort of that */
-	bool changed;            /* and what is under way on it does not know it yet */
 	bool connecting; /* A connection attempt will fail, and its sender has not been told yet. */
 };
 

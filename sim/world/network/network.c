@@ -232,6 +232,13 @@ bool world_link_repeats(const struct world *world, const struct link *link)
 	       (link->setup && link->setup <= world->setup->link_count);
 }
 
+void world_link_note_change(struct world *world, const struct link *link)
+{
+	size_t index = (size_t)(link - world->links);
+
+	world->changed_links[index / 64] |= (uint64_t)1 << index % 64;
+}
+
 void world_link_reset(struct world *world, struct link *link)
 {
 	const struct link_setup *setup = link_setup(world, link);
@@ -240,7 +247,7 @@ void world_link_reset(struct world *world, struct link *link)
 	link->duplicate = world_link_repeats(world, link) ? setup->duplicate : 0;
 	link->reorder = setup->reorder;
 	link->slower = setup->distance;
-	link->changed = true;
+	world_link_note_change(world, link);
 	if (!link->wire && !(setup->corrupt | setup->alter | setup->bandwidth))
 		return;
 	struct wire *wire = world_wire(world, link);
@@ -289,7 +296,9 @@ void network_init(struct world *world)
 {
 	size_t n = world->process_count, clients = world->client_count;
 	size_t between = n * n, with_clients = 2 * clients * n;
+	size_t changed_bytes = (between + with_clients + 63) / 64 * sizeof(uint64_t);
 
+	world->changed_links = arena_bump(&world->arena, changed_bytes);
 	world->links = arena_bump(&world->arena, (between + with_clients) * sizeof(struct link));
 	world->client_links = world->links + between;
 	world->ordinals = arena_bump(&world->arena,
@@ -301,8 +310,8 @@ void network_init(struct world *world)
 	for (size_t i = 0; i < between + with_clients; i++) {
 		world_link_reset(world, &world->links[i]);
 		world->links[i].delivered = -1;
-		world->links[i].changed = false;
 	}
+	memset(world->changed_links, 0, changed_bytes);
 }
 
 /* ---- Sending --------------------------------------------------------------------------------- */
@@ -598,6 +607,7 @@ static void lose_behind(struct world *world, const struct env_message *message)
 
 	if (!world->setup->connections || message->lost || message->place >= link->broken_place)
 		return;
+	world_count_scan(world, queue_size(&world->queue));
 	for (uint32_t i = 0; i < queue_positions(&world->queue); i++) {
 		uint32_t ref = queue_at(&world->queue, i).ref;
 
@@ -741,6 +751,7 @@ void network_break(struct world *world, endpoint_t from, endpoint_t to)
 				     ? queue_positions(&world->queue)
 				     : 0;
 
+	world_count_scan(world, positions ? 2 * (uint64_t)queue_size(&world->queue) : 0);
 	for (uint32_t i = 0; i < positions; i++)
 		flying += in_flight(world, queue_at(&world->queue, i).ref, from, to,
 				    link->broken_place);
@@ -808,7 +819,7 @@ void world_heal(struct world *world)
 
 		link->loss = link->duplicate = link->reorder = 0;
 		link->slower = link_setup(world, link)->distance;
-		link->changed = true;
+		world_link_note_change(world, link);
 		if (link->wire)
 			wire_heal(world, arena_at(&world->arena, link->wire));
 	}

@@ -125,6 +125,13 @@ static nanoseconds due_now(struct world *world, struct link *link, struct env_me
 	return due;
 }
 
+static bool has_changed(const struct world *world, const struct link *link)
+{
+	size_t index = (size_t)(link - world->links);
+
+	return world->changed_links[index / 64] >> index % 64 & 1;
+}
+
 static bool is_on_changed_link(void *context, struct queue_item item)
 {
 	struct world *world = context;
@@ -134,9 +141,10 @@ static bool is_on_changed_link(void *context, struct queue_item item)
 	const struct env_message *message = message_at(world, item.ref);
 
 	if (message->kind == MESSAGE_BROKEN)
-		return world_link(world, message->from, message->to)->changed &&
+		return has_changed(world, world_link(world, message->from, message->to)) &&
 		       world_link(world, message->to, message->from)->connecting;
-	return !message->arrived && !message->lost && world->links[message->link].changed;
+	return !message->arrived && !message->lost &&
+	       has_changed(world, &world->links[message->link]);
 }
 
 /* The report of a failed connection waits behind the peer's messages, and its recipient cannot send
@@ -149,14 +157,11 @@ static nanoseconds failure_due(struct world *world, const struct env_message *re
 	return last < world->now ? world->now : last < due ? last : due;
 }
 
-void world_links_changed(struct world *world, bool mended)
+static void reschedule_messages(struct world *world, bool mended)
 {
 	struct queue affected;
-	struct link *end = world->client_links + 2 * world->client_count * world->process_count;
 
-	for (struct link *link = world->links; link < end; link++)
-		if (link->changed)
-			link->last = 0;
+	world_count_scan(world, queue_size(&world->queue));
 	queue_init(&world->arena, &affected);
 	queue_extract(&world->arena, &world->queue, &affected, is_on_changed_link, world);
 	while (affected.count) { /* In their order, which a connection must keep. */
@@ -171,15 +176,37 @@ void world_links_changed(struct world *world, bool mended)
 		queue_insert(&world->arena, &world->queue, item);
 	}
 	queue_free(&world->arena, &affected);
-	for (struct link *link = world->links; link < end; link++) {
-		struct wire *wire = link->changed ? wire_of(world, link) : NULL;
+}
 
-		link->changed = false;
-		if (!wire)
-			continue;
-		wire->free = rescaled(world, wire, wire->free);
-		wire->pace = wire->bandwidth;
-		late_release(world, link, wire);
+void world_links_changed(struct world *world, bool mended)
+{
+	size_t nodes = world->process_count;
+	size_t words = (nodes * (nodes + 2 * (size_t)world->client_count) + 63) / 64;
+	/* Without connections, only a new bandwidth affects the messages in flight. */
+	bool affects_messages = world->setup->connections;
+
+	for (size_t word = 0; word < words; word++) {
+		for (uint64_t left = world->changed_links[word]; left; left &= left - 1) {
+			struct link *link = &world->links[64 * word + lowest_bit(left)];
+			const struct wire *wire = wire_of(world, link);
+
+			link->last = 0;
+			affects_messages |= wire && wire->pace != wire->bandwidth;
+		}
+	}
+	if (affects_messages)
+		reschedule_messages(world, mended);
+	for (size_t word = 0; word < words; word++) {
+		for (uint64_t *left = &world->changed_links[word]; *left; *left &= *left - 1) {
+			struct link *link = &world->links[64 * word + lowest_bit(*left)];
+			struct wire *wire = wire_of(world, link);
+
+			if (!wire)
+				continue;
+			wire->free = rescaled(world, wire, wire->free);
+			wire->pace = wire->bandwidth;
+			late_release(world, link, wire);
+		}
 	}
 }
 
