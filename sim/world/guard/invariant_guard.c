@@ -42,13 +42,14 @@ static void begin_question(struct world *world)
 void invariant_guard_begin(struct invariant_guard *guard, struct world *world, const char *name,
 			   group_id group)
 {
-	assert(world->outside->foreign);
 	assert(!world->outside->in_handler);
 	guard->world = world;
 	guard->group = group;
 	guard->lent = 0;
 	guard->block_count = 0;
 	guard->options_digest = digest_options(guard);
+	guard->was_foreign = world->outside->foreign;
+	world->outside->foreign = true;
 	world->outside->invariant = name;
 	begin_question(world);
 }
@@ -81,9 +82,14 @@ static void check_memory(struct invariant_guard *guard)
 
 void invariant_guard_end(struct invariant_guard *guard)
 {
+	struct outside *outside = guard->world->outside;
+
 	check_memory(guard);
 	question_answered(guard->world);
-	guard->world->outside->invariant = NULL;
+	outside->invariant = NULL;
+	outside->foreign = guard->was_foreign;
+	if (!outside->foreign)
+		outside->effects_max = EFFECTS_MAX;
 }
 
 void *invariant_guard_allocate(struct world *world, size_t size)

@@ -1,7 +1,8 @@
 /*
  * The guard around a callback of a custom invariant. A callback that crashes, hangs, has an effect,
  * or writes to memory that it may only read ends the run with a protocol crash that names the
- * invariant. The run must be `foreign` (struct setup).
+ * invariant. The run is `foreign` (struct setup) for that time, so that a built-in protocol with
+ * invariants does not pay for guards around its handlers.
  */
 #ifndef SIM_WORLD_INVARIANT_GUARD_H
 #define SIM_WORLD_INVARIANT_GUARD_H
@@ -14,6 +15,7 @@ enum { INVARIANT_GUARD_BLOCKS = 8 };
 struct invariant_guard {
 	struct world *world;
 	group_id group;
+	bool was_foreign;
 	uint64_t options_digest;
 	uint64_t lent; /* The nodes whose state the callback has received. */
 	uint64_t digests[PROCESSES_MAX];
