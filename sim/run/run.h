@@ -45,6 +45,7 @@ struct run_options {
 	struct choice_source *source;
 	void (*digests)(void *context, uint64_t event, uint64_t digest);
 	void *digests_context;
+	uint32_t digests_every; /* A power of two, or 0: other events may skip `digests`. */
 	/* See struct check_setup. */
 	bool (*goes_on)(void *context, const struct violation *);
 	void *goes_on_context;

@@ -125,6 +125,7 @@ struct outside {
 	uint32_t notes;    /* ... and how many it has */
 	void (*digests)(void *, uint64_t, uint64_t);
 	void *digests_context;
+	uint64_t digests_mask; /* An event is skipped if its number has one of these bits. */
 	void (*deliveries)(void *, const struct env_message *);
 	void *deliveries_context;
 	jmp_buf silence; /* where a handler ends that has read rot */
@@ -271,7 +272,8 @@ void process_memory_free(struct world *, struct process *);
 static inline void fingerprint(struct world *world, const void *bytes, size_t size)
 {
 	world->digest = XXH3_64bits_withSeed(bytes, size, world->digest);
-	if (unlikely(world->outside->digests != NULL))
+	if (unlikely(world->outside->digests != NULL) &&
+	    !(world->events & world->outside->digests_mask))
 		world->outside->digests(world->outside->digests_context, world->events,
 					world->digest);
 }

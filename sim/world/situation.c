@@ -1,18 +1,15 @@
-/* What a cluster is like: see situation.h. */
-#include "sim/world/kernel.h" /* first: it has its own use for names of xxhash.h */
+/* See situation.h. Fuzzing calls this very often, so it avoids the layers of world_inspect(). */
+#include "sim/world/kernel.h" /* It configures xxhash.h, and so comes first. */
 
+#include "sim/world/guard/internal.h"
 #include "sim/world/situation.h"
 
-/* Behind whoever is furthest: not at all, or by how much in orders. */
-static uint64_t behind(uint64_t most, uint64_t value)
+/* The inspector `leader` names a node, and an abstract state has no names. */
+static bool is_abstract(const struct inspector *inspector)
 {
-	return most == value ? 0 : most - value == 1 ? 1 : 2;
-}
+	const char *name = inspector->name;
 
-/* Who is named says nothing of what it is like. */
-static bool is_of_kind(const struct inspector *inspector)
-{
-	return inspector->name[0] != 'l' || strcmp(inspector->name, "leader") != 0;
+	return name[0] != 'l' || name[1] != 'e' || strcmp(name, "leader") != 0;
 }
 
 /* An insertion sort: a group has few members. */
@@ -28,34 +25,48 @@ static void sort_values(uint64_t *list, unsigned count)
 	}
 }
 
-/* What each member says, by name where the inspector has names, and else beside the others. */
-static void ask_all(struct world *world, group_id group, const struct inspector *inspector,
-		    uint64_t list[PROCESSES_MAX])
+/* Stores the inspector's value on each member, or 0 if the member is down. Returns the highest. */
+static uint64_t inspect_members(struct world *world, const struct group *group,
+				const struct inspector *inspector, uint64_t values[PROCESSES_MAX])
 {
-	const struct group *of = &world->groups[group];
-	uint64_t said[PROCESSES_MAX], most = 0;
+	const bool guarded = world->outside->foreign || !world->outside->escapes;
+	struct process *member = &world->processes[group->first];
+	uint64_t highest = 0;
 
-	for (unsigned i = 0; i < of->count; i++) {
-		said[i] = world_inspect_by(world, (process_id)(of->first + i), inspector, 0);
-		most = said[i] > most ? said[i] : most;
+	for (unsigned i = 0; i < group->count; i++, member++) {
+		if (unlikely(guarded))
+			values[i] = world_inspect_by(world, member->id, inspector, 0);
+		else
+			values[i] = process_lives(member)
+					    ? inspector->get(&member->env, member->state)
+					    : 0;
+		highest = values[i] > highest ? values[i] : highest;
 	}
-	for (unsigned i = 0; i < of->count; i++)
-		list[i] = list[i] * 11 + (inspector->values ? said[i] : behind(most, said[i]));
+	return highest;
 }
 
-static uint64_t situation_of(struct world *world, group_id group)
+/* A named value counts as it is. A number counts as 0, 1, or 2 or more below the highest. */
+static uint64_t group_state(struct world *world, const struct group *group)
 {
-	const struct inspector *inspector = world->groups[group].protocol->inspectors;
-	unsigned count = world->groups[group].count;
-	uint64_t list[PROCESSES_MAX] = {0};
+	const struct inspector *inspector = group->protocol->inspectors;
+	const unsigned count = group->count;
+	uint64_t members[PROCESSES_MAX], values[PROCESSES_MAX];
 
 	for (unsigned i = 0; i < count; i++)
-		list[i] = world->processes[world->groups[group].first + i].status;
-	for (; inspector && inspector->name; inspector++)
-		if (is_of_kind(inspector))
-			ask_all(world, group, inspector, list);
-	sort_values(list, count);
-	return XXH3_64bits(list, count * sizeof(list[0]));
+		members[i] = world->processes[group->first + i].status;
+	for (; inspector && inspector->name; inspector++) {
+		if (!is_abstract(inspector))
+			continue;
+		uint64_t highest = inspect_members(world, group, inspector, values);
+
+		for (unsigned i = 0; i < count; i++) {
+			uint64_t lag = highest - values[i] < 2 ? highest - values[i] : 2;
+
+			members[i] = members[i] * 11 + (inspector->values ? values[i] : lag);
+		}
+	}
+	sort_values(members, count);
+	return XXH3_64bits(members, count * sizeof(members[0]));
 }
 
 uint32_t situation(struct world *world)
@@ -63,6 +74,6 @@ uint32_t situation(struct world *world)
 	uint64_t all[GROUPS_MAX] = {0};
 
 	for (unsigned i = 0; i < world->group_count; i++)
-		all[i] = situation_of(world, (group_id)i);
+		all[i] = group_state(world, &world->groups[i]);
 	return (uint32_t)(XXH3_64bits(all, sizeof(all)) % SITUATIONS);
 }

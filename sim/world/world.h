@@ -428,6 +428,8 @@ unsigned world_causes(struct world *, uint32_t event, uint32_t by[CAUSES_MAX]);
 /* Where not NULL, every event's digest goes here: to find where two runs part. */
 void world_digests_to(struct world *, void (*take)(void *context, uint64_t event, uint64_t digest),
 		      void *context);
+/* Until the next world_digests_to(), only every n-th event has that call. `n` is a power of two. */
+void world_digests_every(struct world *, uint32_t n);
 /* Calls `observe` before each message is handled, until it is replaced by NULL. */
 void world_deliveries_to(struct world *, void (*observe)(void *context, const struct env_message *),
 			 void *context);

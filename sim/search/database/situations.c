@@ -27,7 +27,8 @@ void situations_close(struct situations *situations)
 	munmap(situations, sizeof(*situations));
 }
 
-bool situations_meet(struct situations *situations, uint32_t found)
+/* Returns whether the state is new. */
+static bool meet(struct situations *situations, uint32_t found)
 {
 	uint64_t bit = (uint64_t)1 << found % 64, *word = &situations->met[found % SITUATIONS / 64];
 	bool new = !(*word & bit);
@@ -43,7 +44,7 @@ unsigned situations_add(struct situations *situations, uint32_t *met, unsigned c
 
 	situations->before[situations->runs++ % LATELY] = situations->count;
 	for (unsigned i = 0; i < count; i++)
-		if (situations_meet(situations, met[i]))
+		if (meet(situations, met[i]))
 			met[new ++] = met[i];
 	return new;
 }

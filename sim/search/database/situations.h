@@ -11,7 +11,6 @@
 struct situations;
 struct situations *situations_open(void);
 void situations_close(struct situations *);
-bool situations_meet(struct situations *, uint32_t situation); /* is it new? */
 /* What a run has met, which ends with that: leaves those in the list that are new, and returns how
  * many. */
 unsigned situations_add(struct situations *, uint32_t *met, unsigned count);

@@ -37,6 +37,13 @@ void world_digests_to(struct world *world,
 {
 	world->outside->digests = take;
 	world->outside->digests_context = context;
+	world->outside->digests_mask = 0;
+}
+
+void world_digests_every(struct world *world, uint32_t n)
+{
+	assert(n != 0 && (n & (n - 1)) == 0);
+	world->outside->digests_mask = n - 1;
 }
 
 void world_deliveries_to(struct world *world,
