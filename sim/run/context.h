@@ -60,6 +60,11 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
 	return declared == CONSISTENCY_SEQUENTIAL ? JUDGE_SEQUENTIAL : JUDGE_CONVERGENCE;
 }
 
+/* fault_phase.c: runs until `until`, or heals early because a budget is spent or a guided run has
+ * stopped reaching new coverage points. Returns whether it healed early. Call it inside
+ * world_enter(). */
+bool run_fault_phase(struct theatre *, nanoseconds until);
+
 /* read_back.c: runs the final reads in the settled cluster. Call it inside world_enter(). */
 void run_read_back(struct theatre *);
 

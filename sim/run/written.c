@@ -59,7 +59,7 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 		scenario.voters_change = scenario.voters_replace = (struct distribution){0};
 		scenario.voters_change_on_election = 0;
 		scenario.strategy.guided = false;
-		scenario.heal_events = 0;
+		scenario.heal_events = scenario.heal_cost = 0;
 	}
 	if (external_run_diagnostics()->inputs)
 		scenario.host_files = external_run_diagnostics()->inputs;

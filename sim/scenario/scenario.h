@@ -150,6 +150,7 @@ struct scenario {
 	enum heal_mode heal_mode;
 	uint64_t max_events;
 	uint64_t heal_events; /* The heal comes early after this many events. 0 means never. */
+	uint64_t heal_cost;   /* The same for the estimated cost: see run_cost(). */
 	bool safety_only;     /* The liveness checkers report nothing. */
 	bool probe_leaders;   /* After the heal, each leader gets a request at once. */
 	/* If not 0, bounds every delay after the heal, and the cluster may be overloaded before. */

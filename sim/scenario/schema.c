@@ -571,6 +571,10 @@ const struct key schema[] = {
 	{IN_RUN, "heal_events", TYPE_COUNT, OF(heal_events), 0, UINT32_MAX, "0",
 		"The run heals early once it has had about this many events. Every 256 bytes of "
 		"snapshots count as one event. 0 means no limit.", NULL, 0},
+	{IN_RUN, "heal_cost", TYPE_COUNT, OF(heal_cost), 0, UINT32_MAX, "0",
+		"The run heals early once it has cost about as much CPU time as this many plain "
+		"events. The cost is computed from the run's events, observations, operations, "
+		"faults and bytes, so it is the same on every machine. 0 means no limit.", NULL, 0},
 	{IN_RUN, "delay_after_heal", TYPE_DURATION, OF(delay_after_heal), 0, HOUR, "0s",
 		"After the heal, no message, fsync or wait for a node's processor takes longer "
 		"than this. Use it to check that an overloaded cluster recovers. Responses are "

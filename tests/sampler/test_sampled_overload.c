@@ -274,6 +274,81 @@ static void heal_events_counts_the_bytes_of_snapshots(void)
 	close_theatres();
 }
 
+static void heal_cost_ends_a_burst_of_events(void)
+{
+	char rest[400];
+
+	open_theatres();
+	parse(TRANSFERS, NO_DELAYS "run: {duration: 1s, heal_cost: 30K}\n");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
+	CU_ASSERT(run_cost(theatre_world(here)) >= 30000 && run_cost(theatre_world(here)) < 40000);
+	const struct run_result early = result;
+
+	snprintf(rest, sizeof(rest), "%srun: {duration: %lldns}\n", NO_DELAYS,
+		 (long long)early.healed);
+	parse(TRANSFERS, rest);
+	run_seed(1);
+	EQUAL(result.fingerprint, early.fingerprint);
+	close_theatres();
+}
+
+static uint64_t events_within_cost(const char *cluster)
+{
+	parse(cluster, "workload: {clients: 4, keys: 2000, mix: {put: 100%}, think: 0s}\n"
+		       "run: {duration: 1h, heal_cost: 100K}\n");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(run_cost(theatre_world(here)) >= 100000);
+	return result.events;
+}
+
+static void heal_cost_allows_fewer_events_if_they_are_expensive(void)
+{
+	open_theatres();
+	uint64_t plain = events_within_cost("protocol: raft, nodes: 3, app: kv");
+
+	CU_ASSERT(plain < 100000);
+	CU_ASSERT(events_within_cost("protocol: raft, nodes: 3, app: kv, options: {snapshot: 1}") <
+		  plain * 2 / 3);
+	close_theatres();
+}
+
+/* The run continues after an early heal, and is checked like any other. */
+static void an_early_heal_keeps_the_liveness_check(void)
+{
+	open_theatres();
+	parse(raft3, "run: {duration: 1h, heal_cost: 1}\n");
+	run_seed(1);
+	CU_ASSERT(result.healed < 1000 * MILLISECOND);
+	EQUAL(result.verdict, HOLDS);
+	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
+	replace();
+	changed.request = ignore_request;
+	run_seed(1);
+	EQUAL(result.check.verdict[JUDGE_LIVENESS], VIOLATED);
+	close_theatres();
+}
+
+/* A cut loses 30,000 queued requests. Each loss used to scan the whole queue. */
+static void a_broken_connection_scans_its_backlog_a_few_times(void)
+{
+	open_theatres();
+	parse("protocol: raft, nodes: 3, app: kv",
+	      "network: {mode: connections, default: {latency: 1ms}}\n"
+	      "workload: {clients: 1, rate: 40000/s, arrival: constant, operations: 30000,\n"
+	      "  timeout: 5s, patience: 0s, mix: {get: 100%}}\n"
+	      "run: {duration: 4s, safety_only: true}\n"
+	      "faults: [{at: 0s, delay: clients -> all, by: 1s, for: 3s},\n"
+	      "  {at: 900ms, cut: clients -> all, for: 2s}]\n");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(theatre_world(here)->scanned > 30000);
+	CU_ASSERT(theatre_world(here)->scanned < 30 * result.events);
+	close_theatres();
+}
+
 /* With N operations, each node may write N snapshots that hold up to N responses. */
 static void a_burst_is_short_if_every_operation_causes_a_snapshot(void)
 {
@@ -321,6 +396,12 @@ CU_TestInfo sampled_overload_tests[] = {
 	 the_operator_stops_before_the_limit_on_faults},
 	{"heal_events ends a burst of events", heal_events_ends_a_burst_of_events},
 	{"heal_events counts the bytes of snapshots", heal_events_counts_the_bytes_of_snapshots},
+	{"heal_cost ends a burst of events", heal_cost_ends_a_burst_of_events},
+	{"heal_cost allows fewer events if they are expensive",
+	 heal_cost_allows_fewer_events_if_they_are_expensive},
+	{"an early heal keeps the liveness check", an_early_heal_keeps_the_liveness_check},
+	{"a broken connection scans its backlog a few times",
+	 a_broken_connection_scans_its_backlog_a_few_times},
 	{"a burst is short if every operation causes a snapshot",
 	 a_burst_is_short_if_every_operation_causes_a_snapshot},
 	{"a fixed rate of membership changes bounds the length",

@@ -322,7 +322,7 @@ void storm_look(struct world *world)
 		look_at_messages(world);
 	if (by_events || by_memory)
 		look_again(world);
-	if (world->interrupt_work && world_work(world) >= world->interrupt_work)
+	if (world->interrupt_work && world_work(world) >= world->interrupt_work && !world->stop)
 		world->stop = world->interrupted = true;
 }
 
@@ -343,6 +343,18 @@ bool world_take_interrupt(struct world *world)
 		world->stop = world->interrupted = false;
 	world_interrupt_at(world, 0);
 	return interrupted;
+}
+
+uint64_t world_cost(const struct world *world)
+{
+	enum { SCANNED_PER_EVENT = 32 };
+	uint64_t cost = world_work(world) + world->scanned / SCANNED_PER_EVENT +
+			world->counters.record_bytes / SNAPSHOT_BYTES_PER_EVENT;
+
+	/* Evidence does not count, so that adding it to a protocol changes no run. */
+	for (unsigned i = 0; i < OBSERVATION_LIMIT; i++)
+		cost += observation_is_evidence(i) ? 0 : world->observed[i];
+	return cost;
 }
 
 void world_count_snapshot(struct world *world, size_t bytes)

@@ -72,7 +72,7 @@ workload:
   starts: 2.25s
   value_size: 1KB
 run: {duration: 1.5h, warmup: 61s, heal: 80m, heal_mode: core, heal_events: 9000,
-  delay_after_heal: 1ms, safety_only: true, probe_leaders: true,
+  heal_cost: 14000, delay_after_heal: 1ms, safety_only: true, probe_leaders: true,
       guided: true, max_events: 12345, seeds: 7}
 faults:
   - {at: 1ns, crash: [n1, leader, follower, random], for: 3s}
