@@ -57,6 +57,7 @@ struct scenario *bench_raft_scenario(const char *nodes, const char *workload, co
 void bench_availability(struct theatre *theatre);
 void bench_exploration(void);
 void bench_external(void);
+void bench_fuzzing(void);
 void bench_histories(void);
 void bench_isolation(void);
 void bench_models(void);

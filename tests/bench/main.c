@@ -118,6 +118,7 @@ int main(int argc, char **argv)
 	bench_servers();
 	bench_maelstrom();
 	bench_exploration();
+	bench_fuzzing();
 	struct theatre *theatre = theatre_open(ARENA_BASE);
 
 	if (!theatre)
