@@ -72,12 +72,13 @@ static bool draw(struct folder *folder, const struct finished *run, char note[PL
 	enum plots_outcome outcome = PLOTS_FAILED;
 	bool convicted = run->record->result.check.violated;
 	uint32_t plots = (uint32_t)run->scenario->plots | (uint32_t)convicted << PLOT_MESSAGES;
+	struct world *world = maelstrom_is_recorded(run->scenario) ? NULL : run->world;
 	char why[RECORDED_WHY_MAX];
 	struct recorded recorded;
 
 	if (!run->record->result.ended && say) {
 		fputs("no plots: the run ended at time 0\n", say);
-	} else if (recorded_read(folder->now, &recorded, why)) {
+	} else if (recorded_read(folder->now, world, &recorded, why)) {
 		outcome = plots_draw(folder, &recorded, plots, run->column, say);
 		recorded_free(&recorded);
 	} else if (say) {

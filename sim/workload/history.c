@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 const struct app_operation history_transactions[2] = {{.name = "txn"},
 						      {.name = "txn", .reads = true}};
@@ -175,10 +176,44 @@ void kept_values_close(struct kept_values *values)
 struct writer {
 	struct world *world;
 	const struct app *app;
-	FILE *out;
+	struct text *out;
 	const struct fault_words *fault;
 	struct kept_values *kept;
 };
+
+/* The usual lines are written without printf(), which would take as long as the simulation. */
+static inline char *room_for(struct text *text, size_t size)
+{
+	return likely(text->size + size < text->capacity) ? text->bytes + text->size
+							  : text_reserve(text, size);
+}
+
+static always_inline void put(const struct writer *writer, const char *string)
+{
+	size_t size = strlen(string);
+
+	memcpy(room_for(writer->out, size), string, size);
+	writer->out->size += size;
+}
+
+static void put_number(const struct writer *writer, uint64_t number)
+{
+	enum { DIGITS_MAX = 20 };
+	char digits[2 * DIGITS_MAX] = {0}, *first = digits + DIGITS_MAX;
+
+	do
+		*--first = (char)('0' + number % 10);
+	while (number /= 10);
+	memcpy(room_for(writer->out, DIGITS_MAX), first, DIGITS_MAX); /* A fixed size is faster. */
+	writer->out->size += (size_t)(digits + DIGITS_MAX - first);
+}
+
+static void flush_text(struct text *text, FILE *out)
+{
+	if (text->size)
+		fwrite(text->bytes, 1, text->size, out);
+	text->size = 0;
+}
 
 /* 0 is nothing; a long value is its list of numbers; one that nobody ever read, its digest. */
 static void write_value(const struct writer *writer, uint64_t value)
@@ -186,23 +221,28 @@ static void write_value(const struct writer *writer, uint64_t value)
 	size_t count = 0;
 	const uint64_t *numbers = kept_value(writer->kept, value, &count);
 
-	for (size_t i = 0; i < count; i++)
-		fprintf(writer->out, "%s%" PRIu64, i ? "," : "[", numbers[i]);
+	for (size_t i = 0; i < count; i++) {
+		put(writer, i ? "," : "[");
+		put_number(writer, numbers[i]);
+	}
 	if (numbers)
-		fputs("]", writer->out);
+		put(writer, "]");
 	else if (!value)
-		fputs("null", writer->out);
+		put(writer, "null");
 	else if (value <= UINT32_MAX)
-		fprintf(writer->out, "%" PRIu64, value);
+		put_number(writer, value);
 	else
-		fprintf(writer->out, "\"#%016" PRIx64 "\"", value);
+		text_add(writer->out, "\"#%016" PRIx64 "\"", value);
 }
 
 void history_write_value(struct world *world, uint64_t value, FILE *out)
 {
-	struct writer writer = {.world = world, .out = out, .kept = kept_values_open(world)};
+	struct text text = {0};
+	struct writer writer = {.world = world, .out = &text, .kept = kept_values_open(world)};
 
 	write_value(&writer, value);
+	flush_text(&text, out);
+	free(text.bytes);
 	kept_values_close(writer.kept);
 }
 
@@ -211,9 +251,9 @@ static void write_list(const struct writer *writer, uint64_t value)
 {
 	bool number = value && value <= UINT32_MAX;
 
-	fputs(number ? "[" : "", writer->out);
+	put(writer, number ? "[" : "");
 	write_value(writer, value);
-	fputs(number ? "]" : "", writer->out);
+	put(writer, number ? "]" : "");
 }
 
 static bool of_lists(const struct writer *writer)
@@ -234,21 +274,21 @@ static void write_part(const struct writer *writer, const struct told *part, boo
 	enum model_act act = writer->app->model->operations[part->operation].act;
 
 	if (operation->reads || operation->compares) {
-		fprintf(writer->out, "[\"r\",\"k%" PRIu64 "\",", part->key);
+		text_add(writer->out, "[\"r\",\"k%" PRIu64 "\",", part->key);
 		if (!answered)
-			fputs("null", writer->out);
+			put(writer, "null");
 		else if (of_lists(writer))
 			write_list(writer, part->result);
 		else
 			write_value(writer, operation->reads ? part->result : part->expected);
-		fputs(operation->reads ? "]" : "],", writer->out);
+		put(writer, operation->reads ? "]" : "],");
 	}
 	if (operation->reads)
 		return;
-	fprintf(writer->out, "[\"%s\",\"k%" PRIu64 "\",", act == ACT_APPEND ? "append" : "w",
-		part->key);
+	text_add(writer->out, "[\"%s\",\"k%" PRIu64 "\",", act == ACT_APPEND ? "append" : "w",
+		 part->key);
 	write_value(writer, part->value);
-	fputs("]", writer->out);
+	put(writer, "]");
 }
 
 /* Of a bank: {"from":1,"to":4,"amount":7}, and balances {"0":100,"1":93}. */
@@ -260,15 +300,15 @@ static void write_accounts(const struct writer *writer, const struct history_rec
 	if (!reads) {
 		const struct told *second = history_part(writer->world, record, 1);
 
-		fprintf(writer->out,
-			"{\"from\":%" PRIu64 ",\"to\":%" PRIu64 ",\"amount\":%" PRId64 "}",
-			first->key, second->key, (int64_t)second->value);
+		text_add(writer->out,
+			 "{\"from\":%" PRIu64 ",\"to\":%" PRIu64 ",\"amount\":%" PRId64 "}",
+			 first->key, second->key, (int64_t)second->value);
 		return;
 	}
 	for (uint64_t i = 0; i < record->value; i++)
-		fprintf(writer->out, "%s\"%" PRIu64 "\":%" PRId64, i ? "," : "{", first[i].key,
-			(int64_t)first[i].result);
-	fputs("}", writer->out);
+		text_add(writer->out, "%s\"%" PRIu64 "\":%" PRId64, i ? "," : "{", first[i].key,
+			 (int64_t)first[i].result);
+	put(writer, "}");
 }
 
 /* The conditions of a rejected transaction: [key, expected value] or [account, amount]. */
@@ -276,23 +316,23 @@ static void write_conditions(const struct writer *writer, const struct history_r
 {
 	const char *separator = "";
 
-	fputs(",\"conditions\":[", writer->out);
+	put(writer, ",\"conditions\":[");
 	for (uint64_t i = 0; i < record->value; i++) {
 		const struct told *part = history_part(writer->world, record, i);
 
 		if (!conditions_include(writer->world, part))
 			continue;
 		if (writer->app->model->operations[part->operation].act == ACT_ADD) {
-			fprintf(writer->out, "%s[%" PRIu64 ",%" PRIu64, separator, part->key,
-				0 - part->value);
+			text_add(writer->out, "%s[%" PRIu64 ",%" PRIu64, separator, part->key,
+				 0 - part->value);
 		} else {
-			fprintf(writer->out, "%s[\"k%" PRIu64 "\",", separator, part->key);
+			text_add(writer->out, "%s[\"k%" PRIu64 "\",", separator, part->key);
 			write_value(writer, part->expected);
 		}
-		fputs("]", writer->out);
+		put(writer, "]");
 		separator = ",";
 	}
-	fputs("]", writer->out);
+	put(writer, "]");
 }
 
 static void write_transaction(const struct writer *writer, const struct history_record *record)
@@ -301,17 +341,17 @@ static void write_transaction(const struct writer *writer, const struct history_
 	bool answered = record->type == HISTORY_OK && !record->refused;
 
 	if (operation->parts && operation->reads && !answered)
-		fputs("null", writer->out);
+		put(writer, "null");
 	else if (operation->parts)
 		write_accounts(writer, record, operation->reads);
 	for (uint64_t i = 0; !operation->parts && i < record->value; i++) {
-		fputs(i ? "," : "[", writer->out);
+		put(writer, i ? "," : "[");
 		write_part(writer, history_part(writer->world, record, i), answered);
 	}
 	if (!operation->parts)
-		fputs("]", writer->out);
+		put(writer, "]");
 	if (record->refused)
-		fputs(",\"result\":false", writer->out);
+		put(writer, ",\"result\":false");
 }
 
 static void write_operation(const struct writer *writer, const struct history_record *record)
@@ -321,13 +361,18 @@ static void write_operation(const struct writer *writer, const struct history_re
 	bool transaction = writer->world->setup->parts;
 	struct told told = history_told(record);
 
-	/* What is refused as a whole did not happen. */
-	fprintf(writer->out, "\"process\":%" PRIu32 ",\"type\":\"%s\",\"f\":\"%s\",",
-		record->process, types[transaction && told.refused ? HISTORY_FAIL : record->type],
-		operation->name);
-	if (!transaction)
-		fprintf(writer->out, "\"key\":\"k%" PRIu64 "\",", told.key);
-	fputs("\"value\":", writer->out);
+	put(writer, "\"process\":");
+	put_number(writer, record->process);
+	put(writer, ",\"type\":\"");
+	/* A transaction that is rejected as a whole did not happen. */
+	put(writer, types[transaction && told.refused ? HISTORY_FAIL : record->type]);
+	put(writer, "\",\"f\":\"");
+	put(writer, operation->name);
+	if (!transaction) {
+		put(writer, "\",\"key\":\"k");
+		put_number(writer, told.key);
+	}
+	put(writer, "\",\"value\":");
 	if (transaction) {
 		write_transaction(writer, record);
 		return;
@@ -337,49 +382,57 @@ static void write_operation(const struct writer *writer, const struct history_re
 		return;
 	}
 	if (operation->compares) {
-		fputs("[", writer->out);
+		put(writer, "[");
 		write_value(writer, told.expected);
-		fputs(",", writer->out);
+		put(writer, ",");
 	}
 	write_value(writer, told.value);
 	if (operation->compares)
-		fputs("]", writer->out);
+		put(writer, "]");
 	if (told.answered && (told.refused || (!operation->blind && !told.matched)))
-		fputs(",\"result\":false", writer->out);
+		put(writer, ",\"result\":false");
 }
 
-/* As traces call them, so that what is read here is found there. */
+/* The names are those of endpoint_name(), so that they can be found in a trace. */
 static void write_names(const struct writer *writer, const struct history_record *record)
 {
-	char client[8], server[8];
-
-	fprintf(writer->out, ",\"operation\":%" PRIu64 ",\"client\":\"%s\"",
-		request_number(record->id),
-		endpoint_name((endpoint_t)(CLIENT_FIRST + request_client(record->id)), client));
-	if (record->type == HISTORY_OK || record->type == HISTORY_FAIL)
-		fprintf(writer->out, ",\"server\":\"%s\"", endpoint_name(record->server, server));
+	put(writer, ",\"operation\":");
+	put_number(writer, request_number(record->id));
+	put(writer, ",\"client\":\"c");
+	put_number(writer, request_client(record->id) + 1);
+	if (record->type == HISTORY_OK || record->type == HISTORY_FAIL) {
+		assert(record->server < CLIENT_FIRST);
+		put(writer, "\",\"server\":\"n");
+		put_number(writer, record->server + 1U);
+	}
+	put(writer, "\"");
 }
 
 static void write_fault(const struct writer *writer, const struct history_record *record)
 {
 	char name[8], text[FAULT_TEXT_MAX];
 
-	fprintf(writer->out,
+	text_add(
+		writer->out,
 		"\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"%s\",\"phase\":\"%s\",\"value\":"
 		"[",
 		writer->fault->name(record->operation),
 		record->type == HISTORY_FAULT_BEGINS ? "begin" : "end");
 	for (uint64_t hit = record->key; hit; hit &= hit - 1)
-		fprintf(writer->out, "%s\"%s\"", hit == record->key ? "" : ",",
-			endpoint_name((endpoint_t)lowest_bit(hit), name));
-	fprintf(writer->out, "],\"what\":\"%s\"",
-		writer->fault->describe(writer->world, record->process, text));
+		text_add(writer->out, "%s\"%s\"", hit == record->key ? "" : ",",
+			 endpoint_name((endpoint_t)lowest_bit(hit), name));
+	text_add(writer->out, "],\"what\":\"%s\"",
+		 writer->fault->describe(writer->world, record->process, text));
 }
 
 void history_write_fault(struct world *world, const struct fault_words *fault,
 			 const struct history_record *record, FILE *out)
 {
-	write_fault(&(struct writer){.world = world, .out = out, .fault = fault}, record);
+	struct text text = {0};
+
+	write_fault(&(struct writer){.world = world, .out = &text, .fault = fault}, record);
+	flush_text(&text, out);
+	free(text.bytes);
 }
 
 /* The first event also carries the format version and the initial state. */
@@ -389,37 +442,46 @@ static void write_optional_fields(const struct writer *writer, size_t index)
 	const struct bank_rules *bank = conditions_bank_rules(writer->world);
 
 	if (record->final)
-		fputs(",\"final\":true", writer->out);
+		put(writer, ",\"final\":true");
 	if (writer->world->setup->parts && conditions_failed(writer->world, record))
 		write_conditions(writer, record);
 	if (index == 0)
-		fputs(",\"ordeal_history\":1", writer->out);
+		put(writer, ",\"ordeal_history\":1");
 	if (index == 0 && bank->has_initial_balance)
-		fprintf(writer->out, ",\"initial_balance\":%" PRId64, bank->initial_balance);
+		text_add(writer->out, ",\"initial_balance\":%" PRId64, bank->initial_balance);
 }
 
 void history_write(struct world *world, const struct app *app, const struct fault_words *fault,
 		   FILE *out)
 {
+	enum { FLUSH_BYTES = 1 << 16 };
+	struct text text = {0};
 	struct writer writer = {.world = world,
 				.app = app,
-				.out = out,
+				.out = &text,
 				.fault = fault,
 				.kept = kept_values_open(world)};
 
 	for (size_t i = 0; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
-		fprintf(out, "{\"index\":%zu,", i);
+		put(&writer, "{\"index\":");
+		put_number(&writer, i);
+		put(&writer, ",");
 		if (record->type <= HISTORY_INFO) {
 			write_operation(&writer, record);
 			write_names(&writer, record);
 		} else {
 			write_fault(&writer, record);
 		}
-		fprintf(out, ",\"time\":%" PRId64, record->time);
+		put(&writer, ",\"time\":");
+		put_number(&writer, (uint64_t)record->time);
 		write_optional_fields(&writer, i);
-		fputs("}\n", out);
+		put(&writer, "}\n");
+		if (text.size >= FLUSH_BYTES)
+			flush_text(&text, out);
 	}
+	flush_text(&text, out);
+	free(text.bytes);
 	kept_values_close(writer.kept);
 }

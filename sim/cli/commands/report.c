@@ -225,7 +225,7 @@ static int draw_run(const char *path, const struct settings *settings, struct se
 	struct recorded run;
 	struct folder folder;
 
-	if (!recorded_read(path, &run, why))
+	if (!recorded_read(path, NULL, &run, why))
 		return complain_of("%s", why);
 	uint32_t plots = settings->plots ? settings->plots & plots_possible(&run)
 					 : plots_possible(&run);

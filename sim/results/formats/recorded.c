@@ -565,13 +565,24 @@ static bool read_load(struct reader *reader)
 
 /* ---- The whole ------------------------------------------------------------------------------- */
 
-bool recorded_read(const char *folder, struct recorded *to, char why[RECORDED_WHY_MAX])
+static bool read_calls(struct reader *reader, struct world *world)
+{
+	struct recorded *to = reader->to;
+
+	if (!world)
+		return read_lines(reader, "history.jsonl", take_call);
+	to->calls = calls_of(world, to->deadline, to->ended, &to->count);
+	return true;
+}
+
+bool recorded_read(const char *folder, struct world *world, struct recorded *to,
+		   char why[RECORDED_WHY_MAX])
 {
 	struct reader reader = {folder, to, why};
 
 	*to = (struct recorded){.ended = 0};
 	why[0] = '\0';
-	if (read_verdict(&reader) && read_lines(&reader, "history.jsonl", take_call) &&
+	if (read_verdict(&reader) && read_calls(&reader, world) &&
 	    read_table(&reader, "metrics.csv", "nnnnnnn", take_bucket) &&
 	    read_table(&reader, "series.csv", "nttttt", take_state) && read_load(&reader) &&
 	    (!is_there(&reader, "transactions.csv") ||

@@ -106,8 +106,10 @@ struct recorded {
 
 /* Reads verdict.json, history.jsonl, metrics.csv, series.csv and, where they are there,
  * transactions.csv, messages.jsonl, load.csv and utilization.csv of a run's folder. Returns false
- * with a message if one is invalid; nothing needs to be freed then. */
-bool recorded_read(const char *folder, struct recorded *, char why[RECORDED_WHY_MAX]);
+ * with a message if one is invalid; nothing needs to be freed then. If the run is still in
+ * memory, `world` may provide the history, which saves parsing it. Otherwise `world` is NULL. */
+bool recorded_read(const char *folder, struct world *world, struct recorded *,
+		   char why[RECORDED_WHY_MAX]);
 void recorded_free(struct recorded *);
 /* "raft-calm", "raft-calm with raft.votes-twice" */
 enum { RECORDED_LABEL_MAX = RECORDED_NAME_MAX + RECORDED_BUGS_MAX + 8 };

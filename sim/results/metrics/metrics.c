@@ -48,24 +48,26 @@ struct timed_call *calls_of(struct world *world, nanoseconds timeout, nanosecond
 			    size_t *count)
 {
 	size_t records = history_count(world);
-	struct timed_call *calls = memory_checked(calloc(records + 1, sizeof(*calls)));
-	size_t *call_of = memory_checked(calloc(records + 1, sizeof(*call_of)));
+	struct timed_call *calls = memory_checked(malloc((records + 1) * sizeof(*calls)));
+	uint32_t *call_of = memory_checked(malloc((records + 1) * sizeof(*call_of)));
+	const struct history_record *history = history_at(world, 0);
 
 	*count = 0;
 	for (size_t i = 0; i < records; i++) {
-		const struct history_record *record = history_at(world, i);
+		const struct history_record *record = &history[i];
 
 		if (record->final)
 			continue;
 		if (record->type == HISTORY_INVOKE) {
-			call_of[i] = *count;
+			call_of[i] = (uint32_t)*count;
 			calls[(*count)++] = (struct timed_call){
 				.invoked = record->time,
 				.ended = ended,
 				.outcome = HISTORY_INFO,
 				.client = request_client(record->id),
 				.operation = record->operation};
-		} else if (record->type < HISTORY_FAULT_BEGINS) {
+		} else if (record->type < HISTORY_FAULT_BEGINS &&
+			   !history[record->invocation].final) {
 			struct timed_call *call = &calls[call_of[record->invocation]];
 
 			call->ended = record->time;
@@ -85,33 +87,48 @@ static int by_time(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+/* Sorts by the byte at `shift`, and keeps the order of values in which it is equal. */
+static void sort_by_byte(const nanoseconds *from, nanoseconds *to, size_t count, unsigned shift)
+{
+	enum { DIGITS = 256 };
+	size_t next[DIGITS] = {0}, before = 0;
+
+	for (size_t i = 0; i < count; i++)
+		next[(uint8_t)(from[i] >> shift)]++;
+	for (unsigned digit = 0; digit < DIGITS; digit++) {
+		size_t these = next[digit];
+
+		next[digit] = before;
+		before += these;
+	}
+	for (size_t i = 0; i < count; i++)
+		to[next[(uint8_t)(from[i] >> shift)]++] = from[i];
+}
+
 /* Each latency is sorted for the run, its bucket, its region and its type, so a long list gets a
  * radix sort, with one pass for each byte up to the highest one in which values differ. */
 void latencies_sort(nanoseconds *latency, size_t count)
 {
-	enum { RADIX_SORTED_MIN = 48, DIGITS = 256 };
+	enum { RADIX_SORTED_MIN = 48 };
 	uint64_t differing = 0;
 
 	if (count < RADIX_SORTED_MIN) {
 		qsort(latency, count, sizeof(*latency), by_time);
 		return;
 	}
-	nanoseconds *copy = memory_checked(malloc(count * sizeof(*copy)));
+	nanoseconds *copy = memory_checked(malloc(count * sizeof(*copy))), *sorted = latency;
 
 	for (size_t i = 0; i < count; i++)
 		differing |= (uint64_t)(latency[i] ^ latency[0]);
 	assert(latency[0] >= 0 && differing <= INT64_MAX);
 	for (unsigned shift = 0; differing; shift += 8, differing >>= 8) {
-		size_t next[DIGITS + 1] = {0};
+		nanoseconds *other = sorted == latency ? copy : latency;
 
-		memcpy(copy, latency, count * sizeof(*copy));
-		for (size_t i = 0; i < count; i++)
-			next[(uint8_t)(copy[i] >> shift) + 1]++;
-		for (unsigned digit = 1; digit < DIGITS; digit++)
-			next[digit] += next[digit - 1];
-		for (size_t i = 0; i < count; i++)
-			latency[next[(uint8_t)(copy[i] >> shift)]++] = copy[i];
+		sort_by_byte(sorted, other, count, shift);
+		sorted = other;
 	}
+	if (sorted != latency)
+		memcpy(latency, sorted, count * sizeof(*latency));
 	free(copy);
 }
 
@@ -302,23 +319,45 @@ static double slide(struct window *window, nanoseconds start, double worst)
 				 window->end - window->first));
 }
 
+/* Skips to the calls from `start` on, without visiting those in between. */
+static void jump(struct window *window, nanoseconds start)
+{
+	size_t first = invoked_before(window->measured, start);
+
+	window->first = first > window->first ? first : window->first;
+	window->end = first > window->end ? first : window->end;
+}
+
 /*
- * The worst ratio over all windows of a width that lie within the measured time. As a window
- * slides, its ratio changes only where a call has just entered or just left it: these places, and
- * the first window, are all that need be looked at. A shorter measured time is one window.
+ * The worst ratio over all windows of a width that lie within the measured time. A shorter measured
+ * time is one window. As a window slides, its ratio changes only where a call enters or leaves it,
+ * and it is 1 unless that call is within the width of an unsuccessful one.
  */
 static double worst_window(const struct measured *measured, const size_t *ok, nanoseconds width)
 {
-	size_t first = measured->first, end = measured->end;
+	const struct timed_call *calls = measured->calls;
+	size_t first = measured->first, end = measured->end, next = first;
 	struct window entered = {measured, ok, width, first, first}, left = entered;
-	double worst;
 
 	if (measured->until - measured->from < width)
 		return ratio(ok[end] - ok[first], end - first);
-	worst = slide(&entered, measured->from, NAN);
-	for (size_t i = first; i < end; i++) {
-		worst = slide(&entered, measured->calls[i].invoked - width + 1, worst);
-		worst = slide(&left, measured->calls[i].invoked + 1, worst);
+	double worst = slide(&entered, measured->from,
+			     invoked_before(measured, measured->until) > first ? 1 : NAN);
+
+	for (size_t failed = first; failed < end && ok[end] - ok[failed] < end - failed; failed++) {
+		if (calls[failed].success)
+			continue;
+		nanoseconds at = calls[failed].invoked;
+
+		if (next < end && calls[next].invoked < at - width) {
+			next = invoked_before(measured, at - width);
+			jump(&entered, at - 2 * width);
+			jump(&left, at - width);
+		}
+		for (; next < end && calls[next].invoked <= at + width; next++) {
+			worst = slide(&entered, calls[next].invoked - width + 1, worst);
+			worst = slide(&left, calls[next].invoked + 1, worst);
+		}
 	}
 	return worst;
 }
@@ -830,10 +869,10 @@ static void longest_silence(const struct measured *measured, struct metrics *met
 {
 	nanoseconds last = measured->from, *silence = metrics->silence;
 	size_t records = history_count(measured->world);
+	const struct history_record *history = history_at(measured->world, 0);
 
 	for (size_t i = 0; i <= records; i++) {
-		const struct history_record *record = i < records ? history_at(measured->world, i)
-								  : NULL;
+		const struct history_record *record = i < records ? &history[i] : NULL;
 		nanoseconds now = record ? record->time : measured->until;
 
 		if ((record && record->type != HISTORY_OK) || now < last)

@@ -37,7 +37,7 @@ static bool add_run(const char *path, bool tabled, bool pools, struct compared *
 	struct pooled pooled;
 	bool first = !compared->run.ended;
 
-	if (!recorded_read(path, &run, why))
+	if (!recorded_read(path, NULL, &run, why))
 		return false;
 	bool same = first || !strcmp(run.scenario, compared->run.scenario);
 

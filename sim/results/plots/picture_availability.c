@@ -10,20 +10,33 @@ struct slice {
 	double invoked, completed; /* Per second. Only successes count as completed. */
 };
 
-static struct slice slice_at(const struct recorded *run, unsigned first)
+/* Counts the successes by the bucket in which they ended. */
+static void count_successes(const struct recorded *run, unsigned successes[BUCKETS_MAX])
+{
+	for (size_t i = 0; i < run->count && run->bucket_count; i++) {
+		const struct timed_call *call = &run->calls[i];
+		nanoseconds bucket = call->ended / run->width;
+
+		if (bucket >= run->bucket_count)
+			bucket = run->bucket_count - 1;
+		successes[bucket] += call->success &&
+				     call->ended < bucket_end(run, (unsigned)bucket);
+	}
+}
+
+static struct slice slice_at(const struct recorded *run, const unsigned *successes, unsigned first)
 {
 	unsigned last = first + slice_buckets(run, SLICE_WANTS) - 1, invoked = 0, completed = 0;
 
 	if (last >= run->bucket_count)
 		last = run->bucket_count - 1;
-	for (unsigned i = first; i <= last; i++)
+	for (unsigned i = first; i <= last; i++) {
 		invoked += run->buckets[i].invoked;
+		completed += successes[i];
+	}
 	nanoseconds from = first * run->width, to = bucket_end(run, last);
 	double length = to > from ? seconds(to - from) : 1;
 
-	for (size_t i = 0; i < run->count; i++)
-		completed += run->calls[i].success && run->calls[i].ended >= from &&
-			     run->calls[i].ended < to;
 	return (struct slice){from, to, invoked / length, completed / length};
 }
 
@@ -79,14 +92,16 @@ void availability_data(const struct show *show, FILE *out)
 	const struct recorded *run = show->run;
 	nanoseconds busy[2];
 	struct slice slice = {0};
+	unsigned successes[BUCKETS_MAX] = {0};
 
+	count_successes(run, successes);
 	write_faults(show, out);
 	write_avoidable(run, out);
 	write_shares(run, out);
 	begin_block(out, "rates", "from (s), invoked (1/s), successful by completion time (1/s)");
 	busy_time(run, busy);
 	for (unsigned i = 0; i < run->bucket_count; i += slice_buckets(run, SLICE_WANTS)) {
-		struct slice next = slice_at(run, i);
+		struct slice next = slice_at(run, successes, i);
 
 		if (next.to <= busy[0] || next.from >= busy[1])
 			continue;
@@ -103,13 +118,15 @@ void availability_sizes(const struct show *show, FILE *out)
 	const struct recorded *run = show->run;
 	bool avoidable = false, failed = false;
 	double most = 1;
+	unsigned successes[BUCKETS_MAX] = {0};
 
+	count_successes(run, successes);
 	for (unsigned i = 0; i < run->bucket_count; i++) {
 		avoidable |= was_avoidable(run, i);
 		failed |= run->buckets[i].ok < run->buckets[i].invoked;
 	}
 	for (unsigned i = 0; i < run->bucket_count; i += slice_buckets(run, SLICE_WANTS)) {
-		struct slice slice = slice_at(run, i);
+		struct slice slice = slice_at(run, successes, i);
 
 		most = fmax(most, fmax(slice.invoked, slice.completed));
 	}
