@@ -65,9 +65,10 @@ struct machine_model {
 	bool reachable; /* After a process crash, it still handles messages from other nodes. */
 	bool own_files; /* The program keeps the data. The simulated disk only times its syncs. */
 	bool upgrades;  /* It has a second version. */
-	/* It is a program for Maelstrom. Clients reach it without delay, its messages to itself
-	 * cross the network, and the payload of a message starts with the name of its type. */
-	bool maelstrom;
+	bool maelstrom; /* It is a program for Maelstrom. */
+	bool local_clients;      /* Clients reach it without delay or loss. */
+	bool loopback_on_link;   /* A node's messages to itself cross the network. */
+	bool named_payloads;     /* The payload of a message starts with the name of its type. */
 	uint64_t avoided_faults; /* The set of enum fault_number that no nemesis injects. */
 };
 

@@ -304,7 +304,7 @@ void network_init(struct world *world)
 	world->ordinals = arena_bump(&world->arena,
 				     (between * world->type_count + with_clients * MESSAGE_KINDS) *
 					     sizeof(uint32_t));
-	for (size_t i = 0; world->setup->groups[0].machine.maelstrom && i < with_clients; i++)
+	for (size_t i = 0; world->setup->groups[0].machine.local_clients && i < with_clients; i++)
 		world->client_links[i].setup = LINK_LOCAL;
 	place_links(world);
 	for (size_t i = 0; i < between + with_clients; i++) {
@@ -516,7 +516,8 @@ void network_send(struct world *world, struct env_message *message)
 {
 	ref_t ref = arena_ref(&world->arena, message);
 
-	if (message->from == message->to && !world->setup->groups[0].machine.maelstrom) {
+	if (message->from == message->to &&
+	    !world_machine_model(world, (process_id)message->to)->loopback_on_link) {
 		message->arrived = true;
 		message->incarnation = world_process(world, (process_id)message->to)->incarnation;
 		world_push(world, world->now, ref);

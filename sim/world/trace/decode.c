@@ -104,7 +104,7 @@ void decode_message(const struct world *world, const struct env_message *message
 	decoded->name = type->name;
 	decoded->payload = message->body + type->size;
 	decoded->payload_size = decode_element_count(type, message) * type->element;
-	if (!world->setup->groups[message->group].machine.maelstrom || type->size)
+	if (!world->setup->groups[message->group].machine.named_payloads || type->size)
 		return;
 	const uint8_t *space = memchr(decoded->payload, ' ', decoded->payload_size);
 
