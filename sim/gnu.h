@@ -13,6 +13,14 @@
 	__attribute__((format(printf, format_at, arguments_at)))
 #define always_inline inline __attribute__((always_inline))
 #define never_inline  __attribute__((noinline))
+/* Marks a function that an ordinary event never calls, so that its callers optimize other paths. */
+#define seldom_called __attribute__((cold))
+/* Marks the definition of an exported function that link-time optimization should inline. */
+#ifdef __clang__ /* It has a high limit for all functions: see sim/packaging/lto.sh. */
+#define link_inline
+#else
+#define link_inline always_inline
+#endif
 /* Looks at memory that AddressSanitizer has fenced off: between a plug-in's variables, say. */
 #define looks_anywhere __attribute__((no_sanitize("address")))
 
@@ -40,6 +48,14 @@ enum { SANITIZED = 0 };
 
 __extension__ typedef unsigned __int128 uint128_t;
 __extension__ typedef __int128 int128_t;
+
+/* Returns dividend / divisor, for a positive divisor. A 128-bit division is a slow library call. */
+static inline int128_t divide_wide(int128_t dividend, int64_t divisor)
+{
+	if (likely(dividend == (int64_t)dividend))
+		return (int64_t)dividend / divisor;
+	return dividend / divisor;
+}
 
 /* Floor of log2; x is not 0. */
 static inline unsigned log2_of(uint64_t x)

@@ -131,15 +131,17 @@ extern const struct observer check_observer;
 void check_begin(struct world *, const struct check_setup *);
 /* A fact of the violation that is told next: what its process did, in words that follow its name.
  * At most FACTS_MAX of them. */
-void check_fact(struct world *, const struct fact *, const char *what, ...) printf_like(3, 4);
+seldom_called void check_fact(struct world *, const struct fact *, const char *what, ...)
+	printf_like(3, 4);
 /* The same of what it does at this very event. */
-void check_fact_now(struct world *, process_id, const char *what, ...) printf_like(3, 4);
+seldom_called void check_fact_now(struct world *, process_id, const char *what, ...)
+	printf_like(3, 4);
 /* Attaches the command with this digest to the fact that was added last. Only a traced run has the
  * commands (sim/world/trace/values.h), so they are not part of the violation's sentence. */
-void check_fact_value(struct world *, uint64_t digest);
+seldom_called void check_fact_value(struct world *, uint64_t digest);
 /* The same for a log record of a node's group. */
 struct log_record;
-void check_fact_record(struct world *, process_id, const struct log_record *);
+seldom_called void check_fact_record(struct world *, process_id, const struct log_record *);
 /* Takes back what was objected to in this event, which may be a mere consequence of what is found
  * now: its handler wrote where it must not. */
 void check_forget(struct world *, uint64_t event);

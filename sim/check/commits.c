@@ -236,7 +236,8 @@ static const struct log_record *record_before(struct world *world, ref_t last, u
 }
 
 /* Does its log up to `index` hold what is committed there? Convicts where it does not. */
-static bool agrees(struct world *world, struct judged *judged, uint64_t index, uint64_t up_to)
+static inline bool agrees(struct world *world, struct judged *judged, uint64_t index,
+			  uint64_t up_to)
 {
 	struct ledger *ledger = judged->ledger;
 	ref_t committed = position_at(world, ledger, index)->committed;

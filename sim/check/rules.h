@@ -44,8 +44,8 @@ void check_request(struct world *world, request_id request, nanoseconds invoked)
  * the facts passed to check_fact(), followed by `format`, which must be a static string. Stops the
  * run if the rule's checker is in `stop_on`. Does not count a check.
  */
-void check_report(struct world *world, enum rule_id rule, process_id process, const char *format,
-		  ...) printf_like(4, 5);
+seldom_called void check_report(struct world *world, enum rule_id rule, process_id process,
+				const char *format, ...) printf_like(4, 5);
 
 /* The same for a custom invariant. `message` is copied. */
 void check_report_custom(struct world *world, enum judge checker, enum rule_id rule,

@@ -67,7 +67,7 @@ static nanoseconds backed_off(const struct workload *w, nanoseconds wait, unsign
 	enum { DEFAULT_MAX = 4000 };
 	uint32_t limit = w->setup.patience_max ? w->setup.patience_max : DEFAULT_MAX;
 	uint32_t factor = 1000u << retries;
-	int128_t longer = (int128_t)wait * (factor < limit ? factor : limit) / 1000;
+	int128_t longer = divide_wide((int128_t)wait * (factor < limit ? factor : limit), 1000);
 
 	return longer < DURATION_MAX ? (nanoseconds)longer : DURATION_MAX;
 }

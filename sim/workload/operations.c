@@ -240,8 +240,8 @@ size_t write_command(struct world *world, uint32_t index, struct command *comman
 }
 
 /* What the app says that this is, and, with an answer, what came of it. */
-static void tell(struct world *world, unsigned operation, const void *command, size_t command_size,
-		 const void *answer, size_t size, struct told *told)
+static inline void tell(struct world *world, unsigned operation, const void *command,
+			size_t command_size, const void *answer, size_t size, struct told *told)
 {
 	const struct workload *w = workload(world);
 
@@ -323,8 +323,8 @@ static const struct part *answer_to(const void *answer, size_t size, uint32_t pl
 }
 
 /* Of a transaction, which may have been answered that nothing of it was done. */
-static void note_parts(struct world *world, uint32_t index, enum history_type type,
-		       const void *answer, size_t size)
+static never_inline void note_parts(struct world *world, uint32_t index, enum history_type type,
+				    const void *answer, size_t size)
 {
 	struct workload *w = workload(world);
 	const struct slot *slot = slot_at(world, index);

@@ -70,7 +70,7 @@ static void check_call(struct env *env, unsigned point)
 			 "used buggify point %u, which is not in the protocol's table", point);
 }
 
-bool env_buggify(struct env *env, unsigned point)
+static never_inline bool decide(struct env *env, unsigned point)
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
@@ -88,4 +88,11 @@ bool env_buggify(struct env *env, unsigned point)
 	env_note(env, "buggify: %s", process->protocol->buggify[point].name);
 	report_activity(world, process->id, ACTIVITY_BUGGIFY, point);
 	return true;
+}
+
+link_inline bool env_buggify(struct env *env, unsigned point)
+{
+	const struct process *process = process_of(env);
+
+	return unlikely(process->buggify || process->world->outside->foreign) && decide(env, point);
 }

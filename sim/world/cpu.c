@@ -34,7 +34,7 @@ static uint32_t time_factor(const struct cpu *cpu)
 
 static nanoseconds scaled(nanoseconds duration, uint32_t numerator, uint32_t denominator)
 {
-	int128_t result = (int128_t)duration * numerator / denominator;
+	int128_t result = divide_wide((int128_t)duration * numerator, denominator);
 
 	return result < DURATION_MAX ? (nanoseconds)result : DURATION_MAX;
 }

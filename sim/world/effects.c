@@ -32,16 +32,12 @@ static struct effect *effect_add(const struct env *env, enum effect_kind kind)
 	return effect;
 }
 
-/* Each row of a protocol's tables begins with its name, and the last has none. What is in the tree
- * keeps to its own. */
-static void must_have_row(struct env *env, const void *table, size_t size, unsigned row,
-			  const char *what)
+/* Each row of a protocol's tables begins with its name, and the last has none. */
+static never_inline void check_row(struct world *world, const void *table, size_t size,
+				   unsigned row, const char *what)
 {
-	struct world *world = process_of(env)->world;
 	const char *name = NULL;
 
-	if (likely(!world->outside->foreign))
-		return;
 	for (unsigned i = 0; table && i <= row; i++) {
 		memcpy(&name, (const char *)table + i * size, sizeof(name));
 		if (!name)
@@ -50,6 +46,14 @@ static void must_have_row(struct env *env, const void *table, size_t size, unsig
 	if (!name)
 		fail_run(world, FAILURE_API_MISUSE, "table-index",
 			 "%s %u, which is not in the protocol's table", what, row);
+}
+
+/* Only plug-ins and external programs are checked. */
+static inline void must_have_row(struct env *env, const void *table, size_t size, unsigned row,
+				 const char *what)
+{
+	if (unlikely(process_of(env)->world->outside->foreign))
+		check_row(process_of(env)->world, table, size, row, what);
 }
 
 /* ---- Messages and answers -------------------------------------------------------------------- */
@@ -65,7 +69,7 @@ void effect_message(struct process *process, struct env_message *message, ticket
 
 /* Beyond its own group: whoever speaks another protocol would read the message as one of its own.
  */
-static void must_speak_it(struct process *process, process_id to, const char *type)
+static never_inline void must_speak_it(struct process *process, process_id to, const char *type)
 {
 	struct world *world = process->world;
 	char name[8];
@@ -321,8 +325,8 @@ static bool is_promise(uint32_t what)
 	return promises >> what & 1;
 }
 
-static void see(struct world *world, struct process *process, uint32_t what, uint64_t a, uint64_t b,
-		uint64_t c, uint64_t digest)
+static inline void see(struct world *world, struct process *process, uint32_t what, uint64_t a,
+		       uint64_t b, uint64_t c, uint64_t digest)
 {
 	world->observed[what]++;
 	report_activity(world, process->id, ACTIVITY_OBSERVED, what);
@@ -454,7 +458,7 @@ struct env *env_current(void)
 	return current_env;
 }
 
-void handler_enter(struct world *world, struct process *process)
+link_inline void handler_enter(struct world *world, struct process *process)
 {
 	struct outside *outside = world->outside;
 
@@ -492,7 +496,8 @@ static bool may_claim_too_much(const struct disk *disk, const struct env_message
 	return index > (disk->ticket > disk->durable ? disk->log_last : disk->log_durable);
 }
 
-static void carry_message(struct world *world, struct process *process, struct env_message *message)
+static always_inline void carry_message(struct world *world, struct process *process,
+					struct env_message *message)
 {
 	const struct disk *disk = &process->disk;
 	struct telling tells = {0};
@@ -521,8 +526,8 @@ static void carry_message(struct world *world, struct process *process, struct e
 				.after = message->after});
 }
 
-static void carry_observation(struct world *world, struct process *process,
-			      const struct effect *effect)
+static inline void carry_observation(struct world *world, struct process *process,
+				     const struct effect *effect)
 {
 	const struct observer *observer = world->above->observer;
 	bool promise = is_promise(effect->what);
@@ -545,7 +550,8 @@ static void carry_observation(struct world *world, struct process *process,
 	process_saw(world, process, effect->what, effect->a, effect->b, effect->c, effect->digest);
 }
 
-static void carry_out(struct world *world, struct process *process, const struct effect *effect)
+static always_inline void carry_out(struct world *world, struct process *process,
+				    const struct effect *effect)
 {
 	switch ((enum effect_kind)effect->kind) {
 	case EFFECT_MESSAGE:
@@ -563,12 +569,19 @@ static void carry_out(struct world *world, struct process *process, const struct
 	}
 }
 
+/* The copy of carry_out() for unusual handlers. Only handler_end() has it inline. */
+static never_inline void carry_out_one(struct world *world, struct process *process,
+				       const struct effect *effect)
+{
+	carry_out(world, process, effect);
+}
+
 void effects_flush(struct world *world, struct process *process)
 {
 	struct outside *outside = world->outside;
 
 	for (uint32_t i = 0; i < outside->effect_count; i++)
-		carry_out(world, process, &outside->effects[i]);
+		carry_out_one(world, process, &outside->effects[i]);
 	outside->effect_count = outside->before_write = 0;
 }
 
@@ -633,7 +646,7 @@ static uint32_t crash_points(const struct outside *outside)
 /* It dies before one of its effects: those before happen, those from there on never do. Where it
  * has read rot, none does; where it has ended itself, all do. But an observation is no deed: it may
  * tell of a message before it, and judges must know what others hear. */
-static void die_in_handler(struct world *world, struct process *process)
+static never_inline void die_in_handler(struct world *world, struct process *process)
 {
 	struct outside *outside = world->outside;
 	uint32_t count = crash_points(outside), before = 0;
@@ -656,14 +669,14 @@ static void die_in_handler(struct world *world, struct process *process)
 
 		if (!is_crash_point(effect)) {
 			if (sent || (position <= before && !reads_rot))
-				carry_out(world, process, effect);
+				carry_out_one(world, process, effect);
 			else if (effect->kind == EFFECT_REPORT)
 				report_free(world, arena_at(&world->arena, (ref_t)effect->c));
 			continue;
 		}
 		sent |= position < before && effect->kind == EFFECT_MESSAGE;
 		if (position < before || (sent && effect->kind == EFFECT_OBSERVE))
-			carry_out(world, process, effect);
+			carry_out_one(world, process, effect);
 		else if (effect->kind == EFFECT_MESSAGE)
 			message_free(world, message_at(world, effect->message));
 		position++;

@@ -20,13 +20,14 @@
 
 /* ---- Clocks ---------------------------------------------------------------------------------- */
 
-nanoseconds clock_local(const struct clock *clock, nanoseconds true_time)
+link_inline nanoseconds clock_local(const struct clock *clock, nanoseconds true_time)
 {
 	nanoseconds passed = true_time - clock->true_at;
 
 	if (likely(clock->ppm == 0))
 		return clock->local_at + passed;
-	return clock->local_at + (nanoseconds)((int128_t)passed * (MILLION + clock->ppm) / MILLION);
+	return clock->local_at +
+	       (nanoseconds)divide_wide((int128_t)passed * (MILLION + clock->ppm), MILLION);
 }
 
 nanoseconds clock_true(const struct clock *clock, nanoseconds local)
@@ -35,9 +36,10 @@ nanoseconds clock_true(const struct clock *clock, nanoseconds local)
 
 	if (likely(clock->ppm == 0))
 		return clock->true_at + ahead;
-	int128_t rate = MILLION + clock->ppm;
+	int64_t rate = MILLION + clock->ppm;
 
-	return clock->true_at + (nanoseconds)(((int128_t)ahead * MILLION + rate - 1) / rate);
+	return clock->true_at +
+	       (nanoseconds)divide_wide((int128_t)ahead * MILLION + rate - 1, rate);
 }
 
 nanoseconds env_now(const struct env *env)
@@ -308,7 +310,7 @@ static struct env_message *list_take(struct world *world, ref_t *first)
 	return message;
 }
 
-static always_inline void take_request(struct process *process, const struct env_message *message)
+static void take_request(struct process *process, const struct env_message *message)
 {
 	const struct request_body *body = (const struct request_body *)message->body;
 	const struct app *app = process->world->groups[process->group].app;
@@ -341,17 +343,8 @@ static void take_call(struct process *process, const struct env_message *message
 	call.function(&process->env, process->state, call.argument);
 }
 
-static void take_message(struct process *process, const void *with)
+static never_inline void take_other(struct process *process, const struct env_message *message)
 {
-	const struct env_message *message = with;
-
-	if (likely(message->kind == MESSAGE_PROTOCOL)) {
-		const struct message_type *type = &process->protocol->messages[message->type];
-
-		type->handle(&process->env, process->state, (process_id)message->from,
-			     message->body, decode_element_count(type, message));
-		return;
-	}
 	if (message->kind == MESSAGE_REQUEST || message->kind == MESSAGE_PROPOSAL)
 		take_request(process, message);
 	else if (message->kind == MESSAGE_CALL)
@@ -363,6 +356,20 @@ static void take_message(struct process *process, const void *with)
 						(process_id)message->from);
 	else
 		handle_reply(process, message);
+}
+
+static inline void take_message(struct process *process, const void *with)
+{
+	const struct env_message *message = with;
+
+	if (message->kind != MESSAGE_PROTOCOL) {
+		take_other(process, message);
+		return;
+	}
+	const struct message_type *type = &process->protocol->messages[message->type];
+
+	type->handle(&process->env, process->state, (process_id)message->from, message->body,
+		     decode_element_count(type, message));
 }
 
 /* In place of who must be silent: "not now". */
@@ -398,7 +405,8 @@ bool process_take_inbox(struct world *world, struct process *process)
 	return deliver(world, process, list_take(world, &process->inbox_first));
 }
 
-bool process_receive(struct world *world, struct process *process, struct env_message *message)
+link_inline bool process_receive(struct world *world, struct process *process,
+				 struct env_message *message)
 {
 	if (unlikely(process->status == PAUSED || process->blocked)) {
 		/* What its own machine hands it takes no room in a socket. */

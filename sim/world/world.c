@@ -286,7 +286,7 @@ static bool sync_due(struct world *world, uint32_t ref)
 	return true;
 }
 
-static bool crash_due(struct world *world, uint32_t ref)
+static never_inline bool crash_due(struct world *world, uint32_t ref)
 {
 	struct process *process = world_process(world, ref >> ITEM_BITS & (PROCESSES_MAX - 1));
 	uint32_t incarnation = ref >> (ITEM_BITS + 6);
@@ -318,11 +318,11 @@ static void keep_order(struct world *world, struct queue_item *chosen)
 	}
 }
 
-static struct queue_item next_item(struct world *world)
+static never_inline struct queue_item next_item(struct world *world)
 {
 	uint32_t count = queue_size(&world->queue);
 
-	if (likely(world->choices.source == NULL) || count == 1)
+	if (world->choices.source == NULL || count == 1)
 		return queue_pop(&world->arena, &world->queue);
 	uint64_t said = choice_ask(&world->choices,
 				   choice_address(CHOICE_NEXT, 0, 0, 0, (uint32_t)world->events),
@@ -337,29 +337,30 @@ static struct queue_item next_item(struct world *world)
 }
 
 /* Returns whether it was an event. */
-static bool happen(struct world *world, struct queue_item item)
+static always_inline bool happen(struct world *world, struct queue_item item)
 {
-	ref_t at = item.ref & ~(uint32_t)(ARENA_ALIGN - 1);
+	enum item_kind kind = item.ref % ARENA_ALIGN;
+	bool event;
 
 	if (item.time > world->now)
 		world->now = item.time;
 	world->events++;
-	bool event = false;
-
-	switch ((enum item_kind)(item.ref % ARENA_ALIGN)) {
-	case ITEM_MESSAGE: event = network_deliver(world, message_at(world, at)); break;
-	case ITEM_TIMER:
-		event = process_timer(world, arena_at(&world->arena, at), item.sequence);
-		break;
-	case ITEM_SYNC: event = sync_due(world, item.ref); break;
-	case ITEM_FLOOR: event = floor_due(world, item.ref); break;
-	case ITEM_CRASH: event = crash_due(world, item.ref); break;
-	case ITEM_UNBLOCK:
+	if (kind == ITEM_MESSAGE)
+		event = network_deliver(world, message_at(world, item.ref));
+	else if (kind == ITEM_SYNC)
+		event = sync_due(world, item.ref);
+	else if (kind == ITEM_FLOOR)
+		event = floor_due(world, item.ref);
+	else if (kind == ITEM_TIMER)
+		event = process_timer(world, arena_at(&world->arena, item.ref - ITEM_TIMER),
+				      item.sequence);
+	else if (kind == ITEM_CRASH)
+		event = crash_due(world, item.ref);
+	else
 		event = blocking_due(world, &world->processes[item.ref >> ITEM_BITS],
 				     item.sequence);
-		break;
-	}
-	world->events -= !event;
+	if (!event)
+		world->events--;
 	return event;
 }
 
@@ -380,7 +381,19 @@ bool world_step(struct world *world)
 	return false;
 }
 
-static void run_until(struct world *world, nanoseconds until)
+/* Returns false if no item is due by `until`. */
+static inline bool take_item(struct world *world, nanoseconds until, struct queue_item *item)
+{
+	if (likely(queue_is_ready(&world->queue, until) && !world->choices.source))
+		*item = queue_pop(&world->arena, &world->queue);
+	else if (world->queue.count && queue_next_time(&world->queue) <= until)
+		*item = next_item(world);
+	else
+		return false;
+	return true;
+}
+
+static never_inline void run_until(struct world *world, nanoseconds until)
 {
 	const bool watched = world_tracing(world) || world->checks_between_events;
 	const bool stopped = world->stop;
@@ -389,8 +402,8 @@ static void run_until(struct world *world, nanoseconds until)
 	if (world->stop && !stopped)
 		return;
 	world->outside->looping = true;
-	while (world->queue.count && queue_next_time(&world->queue) <= until) {
-		happen(world, next_item(world));
+	for (struct queue_item item; take_item(world, until, &item);) {
+		happen(world, item);
 		if (unlikely(watched))
 			between_events(world);
 		if (unlikely(world->stop))
@@ -467,7 +480,7 @@ const struct inspector *find_inspector(const struct protocol *protocol, const ch
 	const struct inspector *inspector = protocol->inspectors;
 
 	for (; inspector && inspector->name; inspector++)
-		if (!strcmp(inspector->name, name))
+		if (inspector->name[0] == name[0] && !strcmp(inspector->name, name))
 			return inspector;
 	return NULL;
 }

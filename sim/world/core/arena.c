@@ -65,7 +65,6 @@ void pages_init(struct pages *pages, uint32_t element)
 	*pages = (struct pages){
 		.shift = (uint8_t)log2_of(PAGE_BYTES / element),
 		.width = (uint8_t)log2_of(element),
-		.mask = (uint16_t)(PAGE_BYTES / element - 1),
 	};
 }
 

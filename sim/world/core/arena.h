@@ -37,7 +37,7 @@ struct arena {                        /* stands at its own base */
  */
 struct arena *arena_open(uintptr_t base, uint64_t limit);
 /* Makes room for `size` more bytes. Calls `full` at the limit, out_of_memory() if mapping fails. */
-void arena_grow(struct arena *, uint64_t size);
+seldom_called void arena_grow(struct arena *, uint64_t size);
 void arena_close(struct arena *);
 void arena_reset(struct arena *); /* forgets every block */
 
@@ -120,7 +120,6 @@ struct pages {
 	uint32_t capacity; /* of the directory */
 	uint8_t shift;     /* log2 of the elements a page */
 	uint8_t width;     /* log2 of an element's bytes */
-	uint16_t mask;     /* elements a page, less one */
 };
 
 void pages_init(struct pages *, uint32_t element);
@@ -129,12 +128,17 @@ void pages_grow(struct arena *, struct pages *, uint64_t index);
 void pages_drop_below(struct arena *, struct pages *, uint64_t index);
 void pages_free(struct arena *, struct pages *);
 
+/* Returns the element, which is on the given page. */
+static inline void *pages_on(const struct arena *arena, const struct pages *pages, uint64_t page,
+			     uint64_t index)
+{
+	return (char *)arena_at(arena, pages->page[page]) + (index << pages->width) % PAGE_BYTES;
+}
+
 /* The element, which must have been made by pages_make. */
 static inline void *pages_at(const struct arena *arena, const struct pages *pages, uint64_t index)
 {
-	ref_t page = pages->page[index >> pages->shift];
-
-	return (char *)arena_at(arena, page) + ((index & pages->mask) << pages->width);
+	return pages_on(arena, pages, (index << pages->width) / PAGE_BYTES, index);
 }
 
 /* The element, or NULL where pages_make never made its page. */
@@ -142,7 +146,9 @@ static inline void *pages_find(const struct arena *arena, const struct pages *pa
 {
 	uint64_t page = index >> pages->shift;
 
-	return page < pages->capacity && pages->page[page] ? pages_at(arena, pages, index) : NULL;
+	if (page >= pages->capacity || !pages->page[page])
+		return NULL;
+	return pages_on(arena, pages, page, index);
 }
 
 /* The element, zeroed where it is new. */
@@ -152,7 +158,7 @@ static inline void *pages_make(struct arena *arena, struct pages *pages, uint64_
 
 	if (unlikely(page >= pages->capacity || !pages->page[page]))
 		pages_grow(arena, pages, index);
-	return pages_at(arena, pages, index);
+	return pages_on(arena, pages, page, index);
 }
 
 #endif

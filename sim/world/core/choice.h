@@ -148,8 +148,8 @@ static inline uint32_t choose_below(const struct choices *choices, address_t add
 	return pcg32_below(&pcg, bound);
 }
 
-static inline nanoseconds choose_duration(const struct choices *choices, address_t address,
-					  const struct distribution *distribution)
+static always_inline nanoseconds choose_duration(const struct choices *choices, address_t address,
+						 const struct distribution *distribution)
 {
 	if (unlikely(choices->source != NULL))
 		return choose_duration_asked(choices, address, distribution);

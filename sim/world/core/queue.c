@@ -39,7 +39,8 @@ void queue_free(struct arena *arena, struct queue *queue)
 }
 
 /* Returns a copy of the array with twice the capacity, and frees the array. */
-static void *doubled(struct arena *arena, void *array, uint32_t *capacity, size_t element)
+static never_inline void *doubled(struct arena *arena, void *array, uint32_t *capacity,
+				  size_t element)
 {
 	size_t bytes = *capacity * element;
 	void *larger = arena_take(arena, 2 * bytes);
@@ -253,7 +254,8 @@ static inline void refill(struct arena *arena, struct queue *queue)
 
 /* ---- The whole queue ------------------------------------------------------------------------- */
 
-void queue_insert(struct arena *arena, struct queue *queue, struct queue_item item)
+static never_inline void insert_anywhere(struct arena *arena, struct queue *queue,
+					 struct queue_item item)
 {
 	if (unlikely(!queue->nodes_used && queue->count >= QUEUE_SORTED))
 		wheel_start(arena, queue);
@@ -261,6 +263,14 @@ void queue_insert(struct arena *arena, struct queue *queue, struct queue_item it
 		wheel_insert(arena, queue, item);
 	else
 		front_insert(arena, queue, item);
+}
+
+void queue_insert(struct arena *arena, struct queue *queue, struct queue_item item)
+{
+	if (likely(item.time > queue->horizon && queue->wheel->first_free))
+		wheel_insert(arena, queue, item);
+	else
+		insert_anywhere(arena, queue, item);
 }
 
 struct queue_item queue_pop_slowly(struct arena *arena, struct queue *queue)

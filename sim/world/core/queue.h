@@ -108,6 +108,12 @@ static inline struct queue_item queue_pop(struct arena *arena, struct queue *que
 	return queue->item[--queue->count];
 }
 
+/* Returns true if queue_pop() is fast, and its item is due by `until`. */
+static inline bool queue_is_ready(const struct queue *queue, nanoseconds until)
+{
+	return !queue->heap && queue->count > 1 && queue->item[queue->count - 1].time <= until;
+}
+
 static inline nanoseconds queue_next_time(const struct queue *queue)
 {
 	return queue->heap ? queue->item[0].time : queue->item[queue->count - 1].time;

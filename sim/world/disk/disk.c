@@ -28,7 +28,7 @@ void disk_init(struct world *world, struct disk *disk)
 
 /* ---- Writes on their way --------------------------------------------------------------------- */
 
-static void waiting_grow(struct world *world, struct disk *disk)
+static never_inline void waiting_grow(struct world *world, struct disk *disk)
 {
 	uint32_t capacity = disk->waiting_capacity ? 2 * disk->waiting_capacity : FIRST_WAITING;
 	struct disk_write *ring = arena_take(&world->arena, capacity * sizeof(*ring));
@@ -42,7 +42,8 @@ static void waiting_grow(struct world *world, struct disk *disk)
 	disk->waiting_capacity = capacity;
 }
 
-struct disk_write *write_begin(struct process *process, enum write_kind kind, uint64_t key)
+link_inline struct disk_write *write_begin(struct process *process, enum write_kind kind,
+					   uint64_t key)
 {
 	struct world *world = process->world;
 	struct outside *outside = world->outside;
@@ -67,7 +68,7 @@ static nanoseconds slowed(const struct disk *disk, nanoseconds took)
 {
 	if (likely(disk->slower == 0))
 		return took;
-	int128_t slow = (int128_t)took * disk->slower / 1000;
+	int128_t slow = divide_wide((int128_t)took * disk->slower, 1000);
 
 	return slow < DURATION_MAX ? (nanoseconds)slow : DURATION_MAX;
 }
@@ -99,7 +100,7 @@ void disk_transfer(struct world *world, struct process *process, uint64_t bytes)
 	disk->busy_until = cost_queued_until(world, disk->busy_until, took);
 }
 
-static void sync_at(struct world *world, struct process *process, nanoseconds due)
+static inline void sync_at(struct world *world, struct process *process, nanoseconds due)
 {
 	process->disk.sync_due = due;
 	world_push(world, due,
@@ -107,7 +108,7 @@ static void sync_at(struct world *world, struct process *process, nanoseconds du
 }
 
 /* Starts a sync of all issued writes and returns the time at which it ends. */
-static nanoseconds start_sync(struct world *world, struct process *process)
+static always_inline nanoseconds start_sync(struct world *world, struct process *process)
 {
 	struct disk *disk = &process->disk;
 	nanoseconds took = slowed(
@@ -162,7 +163,8 @@ static void settle_up_to(struct world *world, struct disk *disk, ticket_t ticket
 	while (disk->really < ticket) {
 		struct disk_write *write = waiting_at(disk, 0);
 
-		write_settle(world, disk, write);
+		if (write->kind != WRITE_APPEND) /* An append keeps nothing for its undo. */
+			write_settle(world, disk, write);
 		disk->waiting_first = (disk->waiting_first + 1) & (disk->waiting_capacity - 1);
 		disk->waiting_count--;
 		disk->really++;
@@ -409,8 +411,8 @@ static bool undo_failed(struct world *world, struct process *process, ticket_t f
 	return true;
 }
 
-static void disk_fails(struct world *world, struct process *process, ticket_t failed,
-		       enum disk_error error)
+static never_inline void disk_fails(struct world *world, struct process *process, ticket_t failed,
+				    enum disk_error error)
 {
 	trace_process(world, TRACE_DISK_FAILED, process, failed, error);
 	if (!undo_failed(world, process, failed, error)) {
@@ -423,7 +425,7 @@ static void disk_fails(struct world *world, struct process *process, ticket_t fa
 		disk_tell_failed(world, process);
 }
 
-static void complete_sync(struct world *world, struct process *process)
+static always_inline void complete_sync(struct world *world, struct process *process)
 {
 	struct disk *disk = &process->disk;
 	const struct observer *observer = world->above->observer;

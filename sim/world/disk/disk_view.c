@@ -116,23 +116,41 @@ ticket_t env_log_discard(struct env *env, uint64_t last_discarded)
 	return disk->ticket;
 }
 
-enum record env_log_read(const struct env *env, uint64_t index, struct record_view *view)
+static inline struct record_view view_of(struct world *world, const struct log_slot *slot,
+					 uint64_t index)
+{
+	const struct log_record *record = world_record(world, slot->record);
+
+	return (struct record_view){.index = index,
+				    .term = record->term,
+				    .command = record->size ? record->command : NULL,
+				    .size = record->size,
+				    .tag = record->tag};
+}
+
+/* Also handles a missing or damaged record, and the shorter view of an old plug-in. */
+static never_inline enum record read_any(const struct env *env, const struct log_slot *slot,
+					 uint64_t index, struct record_view *view)
+{
+	struct process *process = process_of(env);
+
+	if (slot && slot->state == WHOLE) {
+		view_store(process, view, view_of(process->world, slot, index));
+		return WHOLE;
+	}
+	view_store(process, view, (struct record_view){.index = index});
+	return slot ? disk_damaged(env, slot->state) : ABSENT;
+}
+
+link_inline enum record env_log_read(const struct env *env, uint64_t index,
+				     struct record_view *view)
 {
 	struct process *process = process_of(env);
 	struct log_slot *slot = disk_slot(process->world, &process->disk, index);
 
-	view_store(process, view, (struct record_view){.index = index});
-	if (!slot)
-		return ABSENT;
-	if (slot->state != WHOLE)
-		return disk_damaged(env, slot->state);
-	struct log_record *record = world_record(process->world, slot->record);
-
-	view->term = record->term;
-	view->command = record->size ? record->command : NULL;
-	view->size = record->size;
-	if (likely(!process->legacy))
-		view->tag = record->tag;
+	if (unlikely(!slot || slot->state != WHOLE || process->legacy))
+		return read_any(env, slot, index, view);
+	*view = view_of(process->world, slot, index);
 	return WHOLE;
 }
 

@@ -9,7 +9,7 @@
 #include "sim/world/reports.h"
 #include "sim/world/trace/internal.h"
 
-void held_add(struct world *world, struct process *process, const struct held *what)
+link_inline void held_add(struct world *world, struct process *process, const struct held *what)
 {
 	struct held *held = arena_take_part(&world->arena, sizeof(*held), 0);
 	ref_t ref = arena_ref(&world->arena, held);

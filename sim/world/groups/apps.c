@@ -44,7 +44,7 @@ static void app_end(struct world *world, uint64_t is, uint64_t most, const char 
 	}
 }
 
-static size_t apply(struct process *process, const void *command, size_t size, void *answer)
+static inline size_t apply(struct process *process, const void *command, size_t size, void *answer)
 {
 	struct world *world = process->world;
 	const struct app *app = world->groups[process->group].app;
@@ -75,8 +75,8 @@ static size_t query_part(struct process *process, const void *command, size_t si
 }
 
 /* All of a transaction, or nothing: then there was no such operation. */
-static size_t apply_all(struct process *process, const void *command, size_t size, void *answer,
-			request_id *operation)
+static always_inline size_t apply_all(struct process *process, const void *command, size_t size,
+				      void *answer, request_id *operation)
 {
 	if (likely(!parts_in_group(process->world, process->group)))
 		return apply(process, command, size, answer);

@@ -33,7 +33,7 @@ ref_t *message_records(struct world *, struct env_message *);
 void message_digest_records(struct world *, struct env_message *);
 
 /* The message is handled now, by a process or a client. */
-static inline void message_delivered(struct world *world, struct env_message *message)
+static always_inline void message_delivered(struct world *world, struct env_message *message)
 {
 	world->counters.delivered++;
 	caused_by(world, message->sent);

@@ -29,30 +29,50 @@ const char *endpoint_name(endpoint_t endpoint, char *text)
 
 /* ---- Messages -------------------------------------------------------------------------------- */
 
-struct env_message *message_new(struct world *world, enum message_kind kind, endpoint_t from,
-				endpoint_t to, size_t size)
+/* Most bodies get the same room, so that taking, clearing and freeing one needs no branch. */
+#define SMALL_MESSAGE (sizeof(struct env_message) + BODY_ROOM_MIN)
+
+static always_inline struct env_message *message_take(struct world *world, size_t room, size_t zone)
 {
-	size_t zone = world->outside->zone;
-	/* Most bodies get the same size, so that clearing one needs no unpredictable branch. */
-	size_t room = size <= BODY_ROOM_MIN ? BODY_ROOM_MIN : (size + 15) / 16 * 16;
 	size_t whole = sizeof(struct env_message) + room + zone;
 	struct env_message *message = arena_take_part(&world->arena, whole, 0);
+	size_t half = sizeof(*message) / 2;
 
-	memset(message, 0, sizeof(*message));
+	/* gcc would clear more than 80 bytes with a slow string instruction. */
+	memset(message, 0, half);
+	memset((char *)message + half, 0, half);
 	memset(message->body, 0, BODY_ROOM_MIN);
-	if (unlikely(size > BODY_ROOM_MIN))
-		memset(message->body + BODY_ROOM_MIN, 0, room - BODY_ROOM_MIN);
-
+	memset(message->body + BODY_ROOM_MIN, 0, room - BODY_ROOM_MIN);
 	message->allocated = (uint32_t)whole;
+	return message;
+}
+
+/* For a long body, or one that needs a red zone. */
+static never_inline struct env_message *message_take_large(struct world *world, size_t size)
+{
+	size_t zone = world->outside->zone;
+	struct env_message *message = message_take(
+		world, size <= BODY_ROOM_MIN ? BODY_ROOM_MIN : (size + 15) / 16 * 16, zone);
+
+	if (zone) {
+		zone_close(message->body + size);
+		backtrace_note_allocation(world, message->body);
+	}
+	return message;
+}
+
+link_inline struct env_message *message_new(struct world *world, enum message_kind kind,
+					    endpoint_t from, endpoint_t to, size_t size)
+{
+	struct env_message *message = likely(size <= BODY_ROOM_MIN && !world->outside->zone)
+					      ? message_take(world, BODY_ROOM_MIN, 0)
+					      : message_take_large(world, size);
+
 	message->size = (uint32_t)size;
 	message->from = from;
 	message->to = to;
 	message->kind = (uint8_t)kind;
 	message->sent = (uint32_t)world->events;
-	if (unlikely(zone)) {
-		zone_close(message->body + size);
-		backtrace_note_allocation(world, message->body);
-	}
 	return message;
 }
 
@@ -105,7 +125,7 @@ void message_digest_records(struct world *world, struct env_message *message)
 						      world_record(world, records[i]));
 }
 
-void message_free(struct world *world, struct env_message *message)
+static never_inline void release_records(struct world *world, struct env_message *message)
 {
 	ref_t *records = message_records(world, message);
 
@@ -113,8 +133,17 @@ void message_free(struct world *world, struct env_message *message)
 		record_release(world, world_record(world, records[i]));
 	if (message->records)
 		arena_give(&world->arena, records, record_capacity(message) * sizeof(ref_t));
+}
+
+link_inline void message_free(struct world *world, struct env_message *message)
+{
+	if (message->record_count | message->records)
+		release_records(world, message);
 	permit(message, message->allocated);
-	arena_give(&world->arena, message, message->allocated);
+	if (likely(message->allocated == SMALL_MESSAGE))
+		arena_give(&world->arena, message, SMALL_MESSAGE);
+	else
+		arena_give(&world->arena, message, message->allocated);
 }
 
 /* The same once more, as the network may do. */
@@ -164,33 +193,31 @@ nanoseconds world_round_trip(struct world *world, endpoint_t a, endpoint_t b)
 	       distribution_typical(&back->latency);
 }
 
-/* Where a link's counters of messages begin, and the link itself. */
-static struct link *find_link(struct world *world, endpoint_t from, endpoint_t to,
-			      uint32_t *ordinals)
+/* Returns the index of a link, of which at least one end is a node. Stores the index of the link's
+ * first message counter in `ordinals`. */
+static inline uint32_t link_index(const struct world *world, endpoint_t from, endpoint_t to,
+				  uint32_t *ordinals)
 {
 	unsigned n = world->process_count, clients = world->client_count;
 
-	*ordinals = 0;
 	if (from < CLIENT_FIRST && to < CLIENT_FIRST) {
-		unsigned i = from * n + to;
-
-		*ordinals = i * world->type_count;
-		return &world->links[i];
+		*ordinals = (from * n + to) * world->type_count;
+		return from * n + to;
 	}
-	if (from >= CLIENT_FIRST && to >= CLIENT_FIRST)
-		return NULL;
 	unsigned i = from >= CLIENT_FIRST ? (unsigned)(from - CLIENT_FIRST) * n + to
 					  : clients * n + from * clients + (to - CLIENT_FIRST);
 
 	*ordinals = n * n * world->type_count + i * MESSAGE_KINDS;
-	return &world->client_links[i];
+	return n * n + i;
 }
 
 struct link *world_link(struct world *world, endpoint_t from, endpoint_t to)
 {
 	uint32_t ordinals;
 
-	return find_link(world, from, to, &ordinals);
+	if (from >= CLIENT_FIRST && to >= CLIENT_FIRST)
+		return NULL;
+	return &world->links[link_index(world, from, to, &ordinals)];
 }
 
 uint64_t world_node_messages(const struct world *world)
@@ -316,7 +343,8 @@ void network_init(struct world *world)
 
 /* ---- Sending --------------------------------------------------------------------------------- */
 
-static nanoseconds latency(struct world *world, const struct link *link, address_t address)
+static always_inline nanoseconds latency(struct world *world, const struct link *link,
+					 address_t address)
 {
 	const struct link_setup *setup = link_setup(world, link);
 	nanoseconds took = choose_duration(&world->choices, address, &setup->latency);
@@ -340,20 +368,31 @@ void network_lose(struct world *world, struct link *link, struct env_message *me
 	message_free(world, message);
 }
 
+/* Returns the delay of a message whose first transmission on a connection was lost. */
+static never_inline nanoseconds retransmission_time(struct world *world, const struct link *link,
+						    address_t base)
+{
+	struct pcg32 pcg = choice_pcg(&world->choices, of_kind(base, CHOICE_LOSS));
+	nanoseconds delay = 0;
+	bool lost = true;
+
+	pcg32_next(&pcg); /* This number has decided the first loss. */
+	for (unsigned i = 0; lost && i < RETRANSMITS_MAX; i++) {
+		delay += distribution_draw(&world->setup->retransmit, &pcg);
+		world->counters.lost++;
+		lost = pcg32_next(&pcg) < link->loss;
+	}
+	return delay;
+}
+
 /* Of a FIFO connection: a loss costs a retransmission, and nobody overtakes. */
 static void send_connected(struct world *world, struct link *link, struct env_message *message,
 			   address_t base, nanoseconds waits)
 {
-	struct pcg32 pcg = choice_pcg(&world->choices, of_kind(base, CHOICE_LOSS));
 	nanoseconds due = world->now + waits + latency(world, link, of_kind(base, CHOICE_LATENCY));
-	bool lost = accident(world, base, CHOICE_LOSS, link->loss);
 
-	pcg32_next(&pcg); /* that one is spent */
-	for (unsigned i = 0; lost && i < RETRANSMITS_MAX; i++) {
-		due += distribution_draw(&world->setup->retransmit, &pcg);
-		world->counters.lost++;
-		lost = pcg32_next(&pcg) < link->loss;
-	}
+	if (unlikely(accident(world, base, CHOICE_LOSS, link->loss)))
+		due += retransmission_time(world, link, base);
 	if (due < link->last)
 		due = link->last;
 	link->last = due;
@@ -454,8 +493,8 @@ static void tell_sender(struct world *world, const struct env_message *message)
 /* A node's attempt to connect over a cut link takes time, so that a node which reconnects at once
  * does not stop the clock. Its further messages are lost with the same attempt, even if the link
  * heals meanwhile, because a connection has no gaps. A client backs off by itself. */
-static void fail_to_connect(struct world *world, struct link *link,
-			    const struct env_message *message)
+static never_inline void fail_to_connect(struct world *world, struct link *link,
+					 const struct env_message *message)
 {
 	enum { ATTEMPTS_PER_TIMEOUT = 32 };
 
@@ -533,10 +572,11 @@ void network_send(struct world *world, struct env_message *message)
 			world->above->observer->left_early(world, sender, message, message->needed);
 	}
 	uint32_t ordinals;
-	struct link *link = find_link(world, message->from, message->to, &ordinals);
+	uint32_t index = link_index(world, message->from, message->to, &ordinals);
+	struct link *link = &world->links[index];
 	bool protocol = message->kind == MESSAGE_PROTOCOL;
 
-	message->link = (uint32_t)(link - world->links);
+	message->link = index;
 	bool between = message->from < CLIENT_FIRST && message->to < CLIENT_FIRST;
 	uint32_t slot = protocol  ? message->type
 			: between ? world->type_count - 1 - (MESSAGE_PROPOSAL - message->kind)
@@ -602,7 +642,7 @@ static bool in_flight(const struct world *world, uint32_t ref, endpoint_t from, 
 /* A connection loses a suffix of its messages. If a message of a broken connection is lost on
  * arrival, this marks the later ones as lost. A marked message needs no scan of the queue, because
  * the rest of its connection was marked with it. */
-static void lose_behind(struct world *world, const struct env_message *message)
+static never_inline void lose_behind(struct world *world, const struct env_message *message)
 {
 	const struct link *link = &world->links[message->link];
 
@@ -628,7 +668,7 @@ static bool is_deaf(const struct process *process, const struct env_message *mes
 	       (process->status == SILENT && message->kind != MESSAGE_REQUEST);
 }
 
-bool network_deliver(struct world *world, struct env_message *message)
+link_inline bool network_deliver(struct world *world, struct env_message *message)
 {
 	struct link *link = NULL;
 

@@ -7,14 +7,16 @@
 /* ---- trace.c --------------------------------------------------------------------------------- */
 
 /* The slow paths of the inline functions below. */
-void trace_emit_message(struct world *, enum trace_kind, const struct env_message *);
-void trace_emit_timer(struct world *, const struct timer *);
-void trace_emit_process(const struct process *, enum trace_kind, uint64_t number, unsigned subtype);
-void trace_emit_write(const struct process *, enum trace_write_kind, uint64_t key, size_t size);
+seldom_called void trace_emit_message(struct world *, enum trace_kind, const struct env_message *);
+seldom_called void trace_emit_timer(struct world *, const struct timer *);
+seldom_called void trace_emit_process(const struct process *, enum trace_kind, uint64_t number,
+				      unsigned subtype);
+seldom_called void trace_emit_write(const struct process *, enum trace_write_kind, uint64_t key,
+				    size_t size);
 /* Lets the sinks sample the state of the nodes. */
 void trace_between_events(struct world *);
-void trace_saw(struct world *, const struct process *, uint32_t what, uint64_t a, uint64_t b,
-	       uint64_t c, uint64_t digest);
+seldom_called void trace_saw(struct world *, const struct process *, uint32_t what, uint64_t a,
+			     uint64_t b, uint64_t c, uint64_t digest);
 
 static inline void trace_ring(struct world *world, enum trace_kind kind, unsigned from, unsigned to,
 			      unsigned type, uint64_t detail)
@@ -69,7 +71,7 @@ static inline void trace_write(const struct process *process, enum trace_write_k
 
 /* ---- cause.c --------------------------------------------------------------------------------- */
 
-void cause_note(struct world *, uint32_t by);
+seldom_called void cause_note(struct world *, uint32_t by);
 /* This event would not be without that one. */
 static inline void caused_by(struct world *world, uint32_t event)
 {
