@@ -104,22 +104,51 @@ static void sample_process(struct series *series, struct world *world, process_i
 	*last = record;
 	series->changed = true;
 	series->recorded |= (uint64_t)1 << id;
+	series->steady &= ~((uint64_t)1 << id);
+	if (record.status == UP && !world->setup->foreign && !world->setup->closely)
+		series->steady |= (uint64_t)1 << id;
 	memcpy(records_append(world, RECORDS_SERIES, sizeof(record)), &record, sizeof(record));
 }
 
-void series_sample(struct series *series, struct world *world)
+static never_inline void record_changes(struct series *series, struct world *world)
 {
 	bool links_changed = series->cuts_seen != world->cut_changes;
 	uint64_t left = links_changed ? first_bits(world->process_count) : world->touched;
 
 	series->changed = false;
 	series->cuts_seen = world->cut_changes;
-	world->touched = 0;
 	for (; left; left &= left - 1)
 		sample_process(series, world, (process_id)lowest_bit(left), links_changed);
 	if (series->changed)
 		failover_update(&series->failover, series->sampled_at, series->sampled_event);
-	series->status_changed = 0;
+}
+
+static inline uint64_t inspect(const struct inspector *inspector, struct process *process)
+{
+	return inspector ? inspector->get(&process->env, process->state) : 0;
+}
+
+/* Recognizes the usual event, which has run one node and left its role and term unchanged. */
+static inline bool is_unchanged(const struct series *series, struct world *world, uint64_t touched)
+{
+	if (!touched)
+		return true;
+	if (touched & (touched - 1) || !(touched & series->steady))
+		return false;
+	struct process *process = world_process(world, (process_id)lowest_bit(touched));
+	const struct series_record *last = &series->last[process->id];
+
+	return process->status == UP &&
+	       inspect(series->term[process->group], process) == last->term &&
+	       (uint8_t)inspect(series->role[process->group], process) == last->role;
+}
+
+link_inline void series_sample(struct series *series, struct world *world)
+{
+	if (unlikely(series->cuts_seen != world->cut_changes ||
+		     !is_unchanged(series, world, world->touched)))
+		record_changes(series, world);
+	world->touched = series->status_changed = 0;
 	series->sampled_event = world->events;
 	series->sampled_at = world->now;
 }

@@ -7,6 +7,7 @@
 struct series {
 	struct series_record last[PROCESSES_MAX]; /* The latest record of each process. */
 	uint64_t recorded;                        /* Processes that have a record. */
+	uint64_t steady; /* Processes that were last up, and whose inspectors need no guard. */
 	uint64_t status_changed; /* Processes whose change of status is complete but unrecorded. */
 	uint32_t cuts_seen;      /* world->cut_changes at the last sample. */
 	nanoseconds sampled_at;  /* Time of the last sample. */
