@@ -100,6 +100,25 @@ $(BUILD)/digest.c: $(SOURCES) $(HEADERS) $(PLOTS) | $(BUILD)/configured
 $(BUILD)/ordeal: $(BUILD)/release/ordeal
 	@cp $< $@.new && mv $@.new $@
 
+# ---- Profile-guided build ------------------------------------------------------------------------
+
+# pgo.sh builds this variant twice, with different PROFILE flags. Cold objects need no profile.
+$(eval $(call variant,pgo,$$(CC),$$(WERROR) $$(PROFILE) $$(CPPFLAGS) $$(CFLAGS),$$(LDFLAGS)))
+COLD_OBJECTS := $(filter $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%), \
+		$(release_OBJECTS))
+$(BUILD)/pgo/program: $(COLD_OBJECTS) $(BUILD)/release/$(MAIN:.c=.o) $(PROFILE_HOOKS) \
+		$(filter-out $(COLD_OBJECTS:$(BUILD)/release/%=$(BUILD)/pgo/%),$(pgo_OBJECTS))
+	@$(pgo_LINK) $(PROFILE_LINK)
+
+PGO = CC='$(CC)' LDFLAGS='$(LDFLAGS)' LTO='$(LTO)' sim/packaging/pgo.sh
+$(BUILD)/ordeal-pgo: $(COLD_OBJECTS) $(GENERATED:%=$(BUILD)/%) sim/packaging/pgo.sh
+	@MAKE='$(MAKE)' $(PGO) build $(BUILD)/pgo
+	@cp $(BUILD)/pgo/program $@.new && mv $@.new $@
+
+pgo: ## build a faster command with profile-guided optimization, build/ordeal-pgo
+	@$(PGO) check
+	@$(MAKE) $(BUILD)/ordeal-pgo
+
 # ---- Dependencies --------------------------------------------------------------------------------
 
 DEPENDENCIES = CC='$(CC)' CPPFLAGS='$(CPPFLAGS)' PKG_CONFIG='$(PKG_CONFIG)' \
@@ -163,17 +182,19 @@ docs: $(BUILD)/ordeal ## refresh the generated tables of the manual
 # ---- Installing ----------------------------------------------------------------------------------
 
 INSTALLER = VERSION=$(VERSION) sim/packaging/install.sh
+PROGRAM   = $(BUILD)/ordeal
 
-install: $(BUILD)/ordeal ## install under PREFIX (default /usr/local); DESTDIR stages the files
+install: $(PROGRAM) ## install under PREFIX (default /usr/local); DESTDIR stages the files
 	@$(INSTALLER) install '$(DESTDIR)' '$(PREFIX)' $<
 
 uninstall: ## remove the files that make install created
 	@$(INSTALLER) uninstall '$(DESTDIR)' '$(PREFIX)'
 
-deb: ## build a Debian package in build/
+deb: ## build a Debian package of the profile-guided command in build/
 	@$(DEPENDENCIES) install build viewer deb
-	@$(MAKE) all
-	@VERSION=$(VERSION) sim/packaging/deb.sh $(BUILD)/ordeal $(BUILD)
+	@program=$(BUILD)/ordeal-pgo; \
+	$(PGO) check || { program=$(BUILD)/ordeal; echo "packaging the default build instead"; }; \
+	$(MAKE) $$program && VERSION=$(VERSION) sim/packaging/deb.sh $$program $(BUILD)
 
 include tests/tests.mk
 
@@ -185,5 +206,5 @@ help: ## list the targets
 		awk -F '\t' '{printf "  make %-10s %s\n", $$1, $$2}'
 
 .DELETE_ON_ERROR:
-.PHONY: all deps servers adapters foreign coverage demo examples figures docs install uninstall deb clean \
-	help FORCE
+.PHONY: all pgo deps servers adapters foreign coverage demo examples figures docs install uninstall \
+	deb clean help FORCE
