@@ -69,8 +69,6 @@ $(foreach name,release gcc dev san msan fuzzers,$(eval $(call test_programs,$(na
 
 # An LTO link takes longer than compiling its sources again. The variant nolto therefore recompiles
 # the release build's LTO objects, shares the others, and runs its suites with the release command.
-COLD_OBJECTS := $(filter $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%), \
-		$(release_OBJECTS))
 $(eval $(call variant,nolto,$$(CC),$$(WERROR) $$(CPPFLAGS) $$(CFLAGS:-O3=-O2) -fno-lto,$$(LDFLAGS)))
 nolto_OBJECTS := $(COLD_OBJECTS) \
 		 $(filter-out $(COLD_OBJECTS:$(BUILD)/release/%=$(BUILD)/nolto/%),$(nolto_OBJECTS))
@@ -320,11 +318,18 @@ fleet: $(BUILD)/ordeal ## test the manual's Slurm recipe on this machine
 $(BUILD)/maelstrom/store: tests/maelstrom/programs/store.c
 	@mkdir -p $(@D) && $(CC) -O2 -D_GNU_SOURCE -o $@ $< -ljansson
 
+INSTRUCTIONS = CC='$(CC)' FLAGS='$(strip $(CPPFLAGS) $(CFLAGS) $(if $(LTO),,-fno-lto))' \
+	       tests/bench/instructions.sh
+
+bench-update: $(BUILD)/ordeal ## record the instructions per event that make bench enforces
+	@$(INSTRUCTIONS) update $<
+
 bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server
 	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
 		$(BUILD)/release/tests/bench/main
 	@$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY)
+	@$(INSTRUCTIONS) check $(BUILD)/ordeal $(BUILD)/bench.tsv $(ONLY)
 	@tests/bench/leaderless.sh $(BUILD)/ordeal $(BUILD)/bench.tsv $(ONLY)
 	@ORDEAL=$(BUILD)/ordeal node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY)
 	@ORDEAL=$(BUILD)/ordeal tests/searches.sh $(ONLY)
@@ -332,4 +337,4 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 .PHONY: test-adapters test-deps all-deps test test-all steps ci-steps all-steps canary zoo-off \
 	regressions third-party $(SCENARIO_STEPS) manual determinism determinism-foreign \
 	$(FINGERPRINTS) $(FINGERPRINTS:%=%-foreign) baselines lint lint-steps tidy asan fuzzers zoo \
-	msan soak mutants fleet bench browser server-scenarios
+	msan soak mutants fleet bench bench-update browser server-scenarios

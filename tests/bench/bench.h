@@ -55,6 +55,7 @@ struct scenario *bench_raft_scenario(const char *nodes, const char *workload, co
 
 /* The groups of benchmarks, each in the file of its name. */
 void bench_availability(struct theatre *theatre);
+void bench_command(void);
 void bench_exploration(void);
 void bench_external(void);
 void bench_fuzzing(void);

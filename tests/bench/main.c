@@ -119,6 +119,7 @@ int main(int argc, char **argv)
 	bench_maelstrom();
 	bench_exploration();
 	bench_fuzzing();
+	bench_command();
 	struct theatre *theatre = theatre_open(ARENA_BASE);
 
 	if (!theatre)
