@@ -571,7 +571,33 @@ static void zipf_draws_reach_the_first_key_and_the_last(void)
 	EQUAL(zipf_draw(&zipf, &zeros), 0); /* the last draw that is still its own */
 }
 
+static void a_ranked_draw_selects_among_plain_draws(void)
+{
+	static const struct quantiles points = {
+		3, {{0, 1000}, {PROBABILITY_ONE / 2, 5000}, {PROBABILITY_ONE, 900000}}};
+
+	for (unsigned round = 0; round < 200 * DISTRIBUTIONS; round++) {
+		struct distribution shape = {round % DISTRIBUTIONS, 1000000, 7000000,
+					     PROBABILITY_ONE / 3};
+		struct pcg32 plain = {round, 1}, ranked = plain;
+		unsigned rank = round / DISTRIBUTIONS % DISTRIBUTION_RANKS, shorter = 0, equal = 0;
+
+		if (shape.kind == EMPIRICAL)
+			shape.share = (uintptr_t)&points;
+		nanoseconds selected = distribution_draw_ranked(&shape, &ranked, rank);
+
+		for (unsigned i = 0; i < DISTRIBUTION_RANKS; i++) {
+			nanoseconds sample = distribution_draw(&shape, &plain);
+
+			shorter += sample < selected;
+			equal += sample == selected;
+		}
+		CU_ASSERT(shorter <= rank && rank < shorter + equal);
+	}
+}
+
 CU_TestInfo distribution_tests[] = {
+	{"a ranked draw selects among plain draws", a_ranked_draw_selects_among_plain_draws},
 	{"every constant of the tables is right to a unit",
 	 every_constant_of_the_tables_is_right_to_a_unit},
 	{"every logarithm and power of the tables is right to a unit",

@@ -82,6 +82,11 @@ static inline nanoseconds distribution_draw(const struct distribution *distribut
 	return distribution_draw_shaped(distribution, pcg);
 }
 
+/* Samples DISTRIBUTION_RANKS durations, and returns the one of that rank. Rank 0 is the shortest.
+ */
+enum { DISTRIBUTION_RANKS = 8 };
+nanoseconds distribution_draw_ranked(const struct distribution *, struct pcg32 *, unsigned rank);
+
 /* The 99th percentile: what a latency is capped at once a run has healed. */
 nanoseconds distribution_p99(const struct distribution *);
 
