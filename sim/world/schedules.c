@@ -23,8 +23,7 @@ const struct schedule_told schedules[SCHEDULES] = {
 	[SCHEDULE_STARVES] = {"messages to one node are slow, and all others are fast", NULL},
 };
 
-/* So many latencies are drawn for a message, and the quickest has rank 0. */
-enum { RANKS = 8 };
+enum { RANKS = DISTRIBUTION_RANKS };
 enum { RUN_MESSAGES_LOG2 = 16 }; /* of long runs: a turning point may be anywhere in them */
 
 static unsigned from_of(address_t address)
@@ -51,17 +50,8 @@ static uint64_t latency_of_rank(const struct scheduler *scheduler, address_t add
 	const struct link *link = world_link(world, (endpoint_t)from_of(address),
 					     (endpoint_t)to_of(address));
 	struct pcg32 pcg = choice_pcg(&world->choices, address);
-	nanoseconds drawn[RANKS];
 
-	for (unsigned i = 0; i < RANKS; i++) {
-		nanoseconds took = distribution_draw(&link_setup(world, link)->latency, &pcg);
-		unsigned at = i;
-
-		for (; at > 0 && drawn[at - 1] > took; at--)
-			drawn[at] = drawn[at - 1];
-		drawn[at] = took;
-	}
-	return (uint64_t)drawn[rank];
+	return (uint64_t)distribution_draw_ranked(&link_setup(world, link)->latency, &pcg, rank);
 }
 
 static bool is_turning_point(const struct scheduler *scheduler, unsigned *which)
@@ -129,13 +119,12 @@ static uint64_t ask_starves(struct choice_source *source, address_t address, uin
 
 /* ---- Which accidents there are --------------------------------------------------------------- */
 
+static const uint64_t accidents = (uint64_t)1 << CHOICE_LOSS | (uint64_t)1 << CHOICE_DUPLICATE |
+				  (uint64_t)1 << CHOICE_REORDER | (uint64_t)1 << CHOICE_CORRUPT |
+				  (uint64_t)1 << CHOICE_DISK | (uint64_t)1 << CHOICE_TORN;
+
 static uint64_t ask_swarm(struct choice_source *source, address_t address, uint64_t bound)
 {
-	static const uint64_t accidents = (uint64_t)1 << CHOICE_LOSS |
-					  (uint64_t)1 << CHOICE_DUPLICATE |
-					  (uint64_t)1 << CHOICE_REORDER |
-					  (uint64_t)1 << CHOICE_CORRUPT |
-					  (uint64_t)1 << CHOICE_DISK | (uint64_t)1 << CHOICE_TORN;
 	const struct scheduler *scheduler = (const struct scheduler *)source;
 	unsigned kind = (unsigned)(address >> 58);
 
@@ -160,6 +149,7 @@ struct choice_source *schedule_begin(struct scheduler *scheduler, enum schedule 
 		[SCHEDULE_STARVES] = ask_starves,
 	};
 	struct pcg32 pcg = choice_pcg(&world->choices, choice_address(CHOICE_NEXT, 0, 0, 0, 0));
+	uint64_t decided = schedule == SCHEDULE_SWARM ? accidents : (uint64_t)1 << CHOICE_LATENCY;
 
 	if (schedule == SCHEDULE_RANDOM)
 		return then;
@@ -167,7 +157,8 @@ struct choice_source *schedule_begin(struct scheduler *scheduler, enum schedule 
 		.source = {.ask = ask[schedule],
 			   .then = then,
 			   .counts = &scheduler->counts,
-			   .counts_size = sizeof(scheduler->counts)},
+			   .counts_size = sizeof(scheduler->counts),
+			   .ignored_kinds = then ? 0 : ~decided},
 		.world = world,
 		.starved = (process_id)pcg32_below(&pcg, world->process_count),
 	};

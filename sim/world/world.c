@@ -318,11 +318,16 @@ static void keep_order(struct world *world, struct queue_item *chosen)
 	}
 }
 
+static bool order_is_chosen(const struct world *world)
+{
+	return choice_is_asked(&world->choices, choice_address(CHOICE_NEXT, 0, 0, 0, 0));
+}
+
 static never_inline struct queue_item next_item(struct world *world)
 {
 	uint32_t count = queue_size(&world->queue);
 
-	if (world->choices.source == NULL || count == 1)
+	if (!order_is_chosen(world) || count == 1)
 		return queue_pop(&world->arena, &world->queue);
 	uint64_t said = choice_ask(&world->choices,
 				   choice_address(CHOICE_NEXT, 0, 0, 0, (uint32_t)world->events),
@@ -384,7 +389,7 @@ bool world_step(struct world *world)
 /* Returns false if no item is due by `until`. */
 static inline bool take_item(struct world *world, nanoseconds until, struct queue_item *item)
 {
-	if (likely(queue_is_ready(&world->queue, until) && !world->choices.source))
+	if (likely(queue_is_ready(&world->queue, until) && !order_is_chosen(world)))
 		*item = queue_pop(&world->arena, &world->queue);
 	else if (world->queue.count && queue_next_time(&world->queue) <= until)
 		*item = next_item(world);

@@ -108,7 +108,16 @@ struct choice_source {
 	struct choice_source *then; /* asked where this one leaves it to the seed; or NULL */
 	void *counts; /* what asking changes: a snapshot keeps it, and going back brings it back */
 	size_t counts_size;
+	/* The set of kinds that this source and those after it leave to the seed, unheard. */
+	uint64_t ignored_kinds;
 };
+
+/* Returns true if a source must be asked about the choices of the address's kind. */
+static inline bool choice_is_asked(const struct choices *choices, address_t address)
+{
+	return unlikely(choices->source != NULL) &&
+	       !(choices->source->ignored_kinds >> (address >> 58) & 1);
+}
 
 static inline struct pcg32 choice_pcg(const struct choices *choices, address_t address)
 {
@@ -129,7 +138,7 @@ nanoseconds choose_duration_asked(const struct choices *, address_t, const struc
 static inline bool choose_chance(const struct choices *choices, address_t address,
 				 probability_t chance)
 {
-	if (unlikely(choices->source != NULL))
+	if (choice_is_asked(choices, address))
 		return choose_chance_asked(choices, address, chance);
 	if (!chance)
 		return false;
@@ -141,7 +150,7 @@ static inline bool choose_chance(const struct choices *choices, address_t addres
 static inline uint32_t choose_below(const struct choices *choices, address_t address,
 				    uint32_t bound)
 {
-	if (unlikely(choices->source != NULL) && bound > 1)
+	if (choice_is_asked(choices, address) && bound > 1)
 		return (uint32_t)choose_below_asked(choices, address, bound);
 	struct pcg32 pcg = choice_pcg(choices, address);
 
@@ -151,7 +160,7 @@ static inline uint32_t choose_below(const struct choices *choices, address_t add
 static always_inline nanoseconds choose_duration(const struct choices *choices, address_t address,
 						 const struct distribution *distribution)
 {
-	if (unlikely(choices->source != NULL))
+	if (choice_is_asked(choices, address))
 		return choose_duration_asked(choices, address, distribution);
 	if (distribution->kind == CONSTANT)
 		return distribution->a;

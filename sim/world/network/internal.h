@@ -83,7 +83,8 @@ static inline address_t of_kind(address_t address, enum choice_kind kind)
 static inline bool accident(const struct world *world, address_t address, enum choice_kind kind,
 			    probability_t chance)
 {
-	if (likely(!chance && (!world->choices.source || world->healed)))
+	if (likely(!chance &&
+		   (!choice_is_asked(&world->choices, of_kind(0, kind)) || world->healed)))
 		return false;
 	return choose_chance(&world->choices, of_kind(address, kind), chance);
 }
