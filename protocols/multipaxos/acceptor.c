@@ -53,8 +53,11 @@ ballot_t paxos_vote_in(const struct env *env, uint64_t slot, struct value *value
 
 ticket_t paxos_vote(struct env *env, uint64_t slot, ballot_t ballot, struct value value)
 {
+	struct value replaced;
 	struct vote vote;
 
+	/* A vote of a higher ballot may be a chosen value that this node has learned. */
+	ORDEAL_ASSERT(env, ballot >= paxos_vote_in(env, slot, &replaced));
 	vote.ballot = ballot;
 	if (value.size)
 		memcpy(vote.command, value.command, value.size);

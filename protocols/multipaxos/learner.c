@@ -20,6 +20,8 @@ void paxos_execute_next(struct env *env, struct multipaxos *paxos)
 	size_t size;
 
 	ORDEAL_ASSERT(env, ballot != 0);
+	/* Followers take a leader's `executed` to mean that its own proposals were chosen. */
+	ORDEAL_ASSERT(env, paxos->role != LEADER || ballot <= paxos->ballot);
 	env_observe(env, SAW_CHOSEN, slot, ballot, 0, value.command, value.size);
 	struct value command = paxos_change_executed(env, paxos, value);
 	const void *answer = sessions_apply(env, &paxos->sessions, (uint64_t)options->sessions,
@@ -50,7 +52,7 @@ static void continue_learning(struct env *env, void *state, void *argument)
 
 void paxos_learn(struct env *env, struct multipaxos *paxos, ballot_t ballot, uint64_t up_to)
 {
-	uint64_t batch_end = paxos->executed + BACKLOG_BATCH;
+	uint64_t start = paxos->executed;
 
 	while (paxos->executed < up_to) {
 		struct value value;
@@ -58,7 +60,8 @@ void paxos_learn(struct env *env, struct multipaxos *paxos, ballot_t ballot, uin
 
 		if (own != ballot && !(BUG(env, TRUSTS_OLD_VOTE) && own))
 			return;
-		if (paxos->executed == batch_end) {
+		if (paxos->executed == start + BACKLOG_BATCH ||
+		    (paxos->executed > start && env_buggify(env, SHORT_EXECUTION))) {
 			if (!paxos->backlog_ballot)
 				env_later(env, continue_learning, NULL);
 			paxos->backlog_ballot = ballot;

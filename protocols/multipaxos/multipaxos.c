@@ -155,6 +155,9 @@ static const struct buggify_point buggify_points[] = {
 	[LEADER_BUSY] = {"leader-busy",
 			 "Makes the leader turn a request away, as if its window were full.", true},
 	[EXPIRE_LEASE] = {"expire-lease", "Treats a valid lease as expired for one read.", false},
+	[SHORT_EXECUTION] = {"short-execution",
+			     "Makes a follower execute the next chosen slot in a later handler.",
+			     false},
 	{0},
 };
 

@@ -212,6 +212,7 @@ enum paxos_buggify {
 	STEP_DOWN,
 	LEADER_BUSY,
 	EXPIRE_LEASE,
+	SHORT_EXECUTION,
 };
 
 /* ---- acceptor.c ------------------------------------------------------------------------------ */

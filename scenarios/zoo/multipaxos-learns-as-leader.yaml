@@ -1,7 +1,8 @@
 scenario: 1
 name: zoo-multipaxos-learns-as-leader
 shows: A stale Multi-Paxos leader executes values chosen by a later leader. They arrive in a delayed
-  catch-up response. Its followers then treat its own proposals for those slots as chosen.
+  catch-up response. Its followers would treat its own proposals for those slots as chosen, but
+  an assertion fails first.
 cluster: {protocol: multipaxos, nodes: 5, app: kv}
 network:
   default: {latency: "uniform(1ms, 3ms)"}
@@ -17,7 +18,7 @@ faults:
   - {at: 3s, partition: [[n5], [n1, n3, n4]], for: 2s}
 bugs: [multipaxos.learns-as-leader]
 expect:
-  - violation: {of: agreement, within: 20}
+  - violation: {of: protocol-crashed, within: 20}
   - linearizable
   - live
 plots: []
