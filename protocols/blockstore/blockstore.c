@@ -202,6 +202,8 @@ static const struct buggify_point buggify[] = {
 				false},
 	[BS_BUGGIFY_READ_PARITY] = {"read-parity", "A reader prefers the last slot of a block.",
 				    true},
+	[BS_BUGGIFY_SHORT_REPORT] = {"short-report", "One part of a block report lists two blocks.",
+				     true},
 	{0},
 };
 

@@ -228,9 +228,9 @@ static void send_report(struct env *env, struct blockstore *bs)
 	struct bs_entry entries[BS_ENTRIES_MAX];
 	struct bs_replica replica;
 	uint64_t block = env_cell_next(env, bs->report_from);
-	size_t count = 0;
+	size_t count = 0, most = env_buggify(env, BS_BUGGIFY_SHORT_REPORT) ? 2 : BS_ENTRIES_MAX;
 
-	for (; block != UINT64_MAX && count < BS_ENTRIES_MAX; block = next_block(env, block))
+	for (; block != UINT64_MAX && count < most; block = next_block(env, block))
 		if (load(env, bs, block, &replica, VERIFY_HEADER) == REPLICA_INTACT)
 			entries[count++] = (struct bs_entry){
 				block, 2 * replica.stamp + (replica.packets == bs_all_packets(bs))};

@@ -31,7 +31,7 @@ enum store_operation {
 	STORE_WRITE = REGISTER_WRITE, /* Sets `key` to `value`; ephemeral if `lease` is not 0. */
 	STORE_CAS = REGISTER_CAS,     /* The same, if the key's value is `expected`. */
 	STORE_DELETE,
-	STORE_LIST,       /* Returns the first ENTRIES_MAX entries from `key` to `last`. */
+	STORE_LIST,       /* Returns `value` (0: ENTRIES_MAX) entries from `key` to `last`. */
 	STORE_SYNC,       /* Returns only the revision. */
 	STORE_GRANT,      /* Creates a lease with a TTL of `value` nanoseconds. */
 	STORE_KEEP_ALIVE, /* Restarts the TTL of `lease`. */

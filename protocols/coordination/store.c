@@ -121,14 +121,15 @@ static void erase(struct entry_list *list, uint64_t at, uint64_t count)
 
 /* ---- Reads ----------------------------------------------------------------------------------- */
 
-static void list_keys(const struct store *store, uint64_t first, uint64_t last,
+static void list_keys(const struct store *store, uint64_t first, uint64_t last, uint64_t limit,
 		      struct store_response *response, void *answer)
 {
 	const struct entry_list *keys = &store->lists[KEYS];
 
+	if (!limit || limit > ENTRIES_MAX)
+		limit = ENTRIES_MAX;
 	for (uint64_t at = lower_bound(keys, first);
-	     at < keys->count && keys->entries[at].key <= last && response->count < ENTRIES_MAX;
-	     at++)
+	     at < keys->count && keys->entries[at].key <= last && response->count < limit; at++)
 		add_entry(response, answer, &keys->entries[at]);
 }
 
@@ -161,9 +162,9 @@ static size_t query(struct env *env, const void *state, const void *bytes, size_
 	struct store_response response = {.revision = store->revision};
 
 	if (command.operation == STORE_READ)
-		list_keys(store, command.key, command.key, &response, answer);
+		list_keys(store, command.key, command.key, 1, &response, answer);
 	else if (command.operation == STORE_LIST)
-		list_keys(store, command.key, command.last, &response, answer);
+		list_keys(store, command.key, command.last, command.value, &response, answer);
 	else if (command.operation == STORE_WATCH)
 		list_changes(store, &command, &response, answer);
 	else
@@ -216,7 +217,7 @@ static void write_key(struct env *env, struct store *store, const struct store_c
 		response->status = STORE_NO_LEASE;
 	} else if (!comparison_holds(command, current)) {
 		response->status = STORE_MISMATCH;
-		list_keys(store, change.key, change.key, response, answer);
+		list_keys(store, change.key, change.key, 1, response, answer);
 	} else if (current || change.value) {
 		change = change_key(env, store, change);
 		add_entry(response, answer, &change);

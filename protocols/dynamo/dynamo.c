@@ -328,6 +328,10 @@ const struct protocol dynamo_protocol = {
 			[DYNAMO_BUGGIFY_SINGLE_HINT] = {"single-hint",
 							"A Handoff message carries one object.",
 							false},
+			[DYNAMO_BUGGIFY_SHORT_REPAIR] = {"short-repair",
+							 "Anti-entropy starts a new Repair message "
+							 "before the last is full.",
+							 false},
 			{0}},
 	.metrics =
 		(const struct protocol_metric[]){

@@ -67,6 +67,10 @@ static bool fetch(struct env *env, const struct epaxos *epaxos, process_id from,
 
 	if (!count)
 		return false;
+	if (count > 1 && env_buggify(env, SHORT_FETCH)) {
+		count = 1;
+		is_full = true;
+	}
 	struct fetch *request = env_send_after(env, 0, from, FETCH, count);
 
 	request->is_full = is_full;

@@ -195,6 +195,7 @@ static const struct buggify_point buggify_points[] = {
 	[CHECKPOINT_NOW] = {"checkpoint-now", "Takes a checkpoint before one is due.", false},
 	[PACK_NOW] = {"pack-now", "Packs executed instances into a block although no peer lags.",
 		      false},
+	[SHORT_FETCH] = {"short-fetch", "Fetches only one of the missing instances.", true},
 	{0},
 };
 

@@ -263,8 +263,12 @@ void zab_deliver(struct env *env, struct zab *zab, uint64_t index)
 
 	if (index <= log->applied)
 		return;
-	if (index > log->applied + BACKLOG_BATCH) {
-		index = log->applied + BACKLOG_BATCH;
+	uint64_t batch = index > log->applied + 1 && env_buggify(env, ZAB_SHORT_DELIVERY)
+				 ? 1
+				 : BACKLOG_BATCH;
+
+	if (index > log->applied + batch) {
+		index = log->applied + batch;
 		if (!zab->delivery_scheduled)
 			env_later(env, continue_delivery, NULL);
 		zab->delivery_scheduled = true;

@@ -357,6 +357,9 @@ static const struct buggify_point buggify[] = {
 				"A follower redirects a write instead of forwarding it.", false},
 	[ZAB_RECONNECT] = {"reconnect",
 			   "A follower leaves a healthy leader and starts an election.", true},
+	[ZAB_SHORT_DELIVERY] = {"short-delivery",
+				"A node delivers one transaction, and the rest in a later handler.",
+				false},
 	{0},
 };
 
