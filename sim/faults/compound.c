@@ -4,11 +4,7 @@
  */
 #include "sim/faults/internal.h"
 
-/*
- * Returns the first time from `time` on at which no event is queued. In a saved scenario, a fault
- * precedes all other events of its nanosecond, so it must do so in the original run too.
- */
-static nanoseconds free_time(const struct world *world, nanoseconds time)
+nanoseconds compound_free_time(const struct world *world, nanoseconds time)
 {
 	for (;; time += 64) {
 		uint64_t taken = 0; /* Bit i stands for time + i. */
@@ -39,7 +35,7 @@ static void enqueue(struct world *world, struct follow_up follow_up)
 	nanoseconds wait = choose_duration(
 		&world->choices, draw_address(follow_up.nemesis, DRAW_WAIT, 0, follow_up.draw),
 		&nemesis->wait);
-	nanoseconds time = free_time(world, world->now + (wait ? wait : 1));
+	nanoseconds time = compound_free_time(world, world->now + (wait ? wait : 1));
 
 	if (time > nemesis->between[1])
 		return;
@@ -69,6 +65,10 @@ bool compound_start(struct world *world, unsigned nemesis, uint32_t draw, uint64
 	const struct faults *faults = world->faults;
 	const struct nemesis *setup = &faults->setup.nemeses[nemesis];
 
+	if (setup->pattern) {
+		pattern_start(world, nemesis, draw, nodes);
+		return false;
+	}
 	if (!nemesis_inject(world, nemesis, draw, faults->nemeses[nemesis].kinds, nodes))
 		return false;
 	if (setup->burst > 1)
@@ -102,22 +102,28 @@ void compound_ended(struct world *world, unsigned number)
 						  .fault = number});
 }
 
+void compound_end_early(struct world *world, unsigned number)
+{
+	struct fault_entry *entry = fault_entry(world, number);
+
+	/* A fault without a duration is a permanent crash. */
+	if (entry->state.state != FAULT_ACTIVE || !entry->fault->lasts || entry->ends_early)
+		return;
+	nanoseconds time = compound_free_time(world, world->now + 1);
+
+	if (time >= entry->state.began + entry->fault->lasts)
+		return;
+	entry->ends_early = time;
+	faults_schedule_end(world, time, number);
+}
+
 void compound_end_all(struct world *world, unsigned nemesis)
 {
-	struct fault_entry *entry;
+	const struct fault_entry *entry;
 
-	for (unsigned at = 0; (entry = faults_next_active(world, &at));) {
-		/* A fault without a duration is a permanent crash. */
-		if (entry->place != FAULTS_MAX + nemesis || !entry->fault->lasts ||
-		    entry->ends_early)
-			continue;
-		nanoseconds time = free_time(world, world->now + 1);
-
-		if (time >= entry->state.began + entry->fault->lasts)
-			continue;
-		entry->ends_early = time;
-		faults_schedule_end(world, time, at - 1);
-	}
+	for (unsigned at = 0; (entry = faults_next_active(world, &at));)
+		if (entry->place == FAULTS_MAX + nemesis)
+			compound_end_early(world, at - 1);
 }
 
 /* The first fault's nodes, or else either all other nodes or 0 for the nemesis's own target. */
@@ -157,6 +163,7 @@ static bool repeat(struct world *world, const struct follow_up *next)
 
 	faults_as_scheduled(world, next->fault, &fault);
 	fault.at = world->now;
+	fault.lasts = 0;
 	return nemesis_fire(world, next->nemesis, next->draw, &fault,
 			    fault_entry(world, next->fault)->repetition + 1);
 }

@@ -105,7 +105,7 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 	if (entry->state.state == FAULT_WAITING || entry->state.state == FAULT_NEVER_FIRED)
 		return text;
 	say_amount(&to, kind, entry->fault->amount);
-	if (kind->typed || entry->fault->kind == FAULT_BUGGIFY)
+	if (entry->fault->type)
 		say(&to, " %s", entry->fault->type);
 	for (unsigned part = 0; part < entry->fault->part_count; part++) {
 		if (part == 0)

@@ -20,7 +20,8 @@ enum action {
 	ACTION_GLANCE,
 	ACTION_FAILURE,
 	ACTION_ELECTED,
-	ACTION_FOLLOW_UP
+	ACTION_FOLLOW_UP,
+	ACTION_STEP
 };
 
 _Static_assert(FAULTS_MAX + NEMESES_MAX + OPERATORS_MAX <= 1 << 10, "both are places of choices");
@@ -304,6 +305,11 @@ void faults_schedule_follow_up(struct world *world, nanoseconds time, unsigned s
 	schedule(world, time, ACTION_FOLLOW_UP, slot);
 }
 
+void faults_schedule_step(struct world *world, nanoseconds time, unsigned nemesis)
+{
+	schedule(world, time, ACTION_STEP, nemesis);
+}
+
 void faults_schedule_glance(struct world *world, nanoseconds time)
 {
 	schedule(world, time, ACTION_GLANCE, 0);
@@ -316,7 +322,10 @@ void faults_elected(struct world *world, process_id leader)
 {
 	const struct faults *faults = world->faults;
 
-	if (!faults || world_process(world, leader)->group != faults->setup.group)
+	if (!faults)
+		return;
+	patterns_elected(world, leader);
+	if (world_process(world, leader)->group != faults->setup.group)
 		return;
 	for (unsigned i = 0; i < faults->setup.nemesis_count; i++)
 		if (faults->setup.nemeses[i].after_election && faults->nemeses[i].kinds)
@@ -390,6 +399,7 @@ bool faults_due(struct world *world, uint32_t argument)
 	case ACTION_FAILURE: return !faults->healed && failure_due(world, number);
 	case ACTION_ELECTED: return !faults->healed && nemesis_after_election(world, number);
 	case ACTION_FOLLOW_UP: return !faults->healed && compound_due(world, number);
+	case ACTION_STEP: return !faults->healed && pattern_due(world, number);
 	case ACTION_HEAL: break;
 	}
 	if (faults->healed)

@@ -139,7 +139,7 @@ struct fault {
 	/* What the kind's `amount` says: nanoseconds, a probability_t, thousandths, ppm, an index,
 	 * a count or bytes a second. */
 	int64_t amount;
-	const char *type; /* The message type of a `drop`, or the point of a `buggify`. */
+	const char *type; /* The message type, or the point of a `buggify`. NULL if there is none. */
 	/* Unless it is CONSTANT, each run samples `at` or `lasts` from its distribution. Until
 	 * then, that member holds the distribution's minimum, and `lasts` at least 1. */
 	struct distribution at_distribution, lasts_distribution;
@@ -162,6 +162,7 @@ struct fault_kind {
 	unsigned parts_min;                              /* of FAULT_ON_PARTS */
 	enum fault_needs needs;
 	bool typed;          /* takes `type:`, the name of a message */
+	bool optional_type;  /* It accepts `type:`, and affects all messages without that key. */
 	bool datagrams;      /* a connection does no such thing */
 	bool spares_clients; /* a nemesis leaves their links alone: see kinds.c */
 	bool lasts;          /* takes `for:`; a clock's jump does not */
@@ -224,6 +225,18 @@ struct trigger {
 enum amounts { AMOUNTS_USUAL, AMOUNTS_WIDE };
 extern const char *const amounts_names[]; /* By enum amounts. Ends with NULL. */
 
+/* A sequence of faults that a nemesis injects in place of a single one: see patterns.c. */
+enum fault_pattern {
+	PATTERN_NONE,
+	PATTERN_REELECTION,
+	PATTERN_LATE_MESSAGE,
+	PATTERN_UNACKNOWLEDGED,
+	PATTERN_QUICK_RESTART,
+	PATTERN_RESTART_IN_FLIGHT,
+	FAULT_PATTERNS
+};
+extern const char *const fault_pattern_names[]; /* By enum fault_pattern. Ends with NULL. */
+
 struct nemesis {
 	struct distribution every;    /* from one draw to the next, in fair weather */
 	nanoseconds between[2];       /* the first may fire, and the last */
@@ -242,6 +255,7 @@ struct nemesis {
 	uint32_t burst, repeat, limit;
 	probability_t same_target, single_link, split_clients;
 	uint32_t amounts; /* enum amounts */
+	uint32_t pattern; /* enum fault_pattern */
 };
 
 /* What of such a fault a protocol does not claim to survive, in words: "a wiped disk"; NULL:

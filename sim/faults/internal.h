@@ -17,7 +17,7 @@ struct fault_entry {
 	/* By group: what lies beyond that claim of its protocol; or NULL. */
 	const char *(*beyond)[CLAIMS];
 	struct fault_entry *next_on_links; /* See faults.on_links. */
-	uint8_t dropped_sorts[GROUPS_MAX]; /* Of a drop, by sender: 1 + message_sort(), or 0. */
+	uint8_t typed_sorts[GROUPS_MAX]; /* Of `type`, by sender: 1 + message_sort(), or 0. */
 	uint32_t record;           /* where the history says that it began */
 	uint32_t ordinal;          /* of the choices of whom it hits ... */
 	unsigned place;            /* ... and their place */
@@ -45,6 +45,18 @@ struct follow_up {
 };
 enum { FOLLOW_UPS_MAX = 64 };
 
+/* One pass of a nemesis through its pattern: see patterns.c. */
+enum { EPISODE_SLOTS = 4 };
+struct episode {
+	bool running;
+	bool awaits_election;
+	uint8_t step, variant; /* The next step in the pattern's table, and the variant. */
+	group_id group;
+	nanoseconds due;               /* The time of the next step. Other events are outdated. */
+	uint64_t first, partners;      /* The nodes in these roles, with their whole machines. */
+	unsigned slots[EPISODE_SLOTS]; /* 1 + the number of a fault that it has to end, or 0. */
+};
+
 /* What a nemesis has drawn so far. */
 struct nemesis_state {
 	uint64_t kinds;     /* that take part in this run */
@@ -54,6 +66,7 @@ struct nemesis_state {
 	uint32_t draws;
 	uint32_t injected;
 	struct watch after, until;
+	struct episode episode;
 };
 
 enum { MET_MAX = 64 };
@@ -136,6 +149,7 @@ bool faults_fire_now(struct world *, unsigned place, uint32_t ordinal, uint32_t 
 void faults_add_scheduled(struct world *, const struct fault *);
 void faults_schedule_end(struct world *, nanoseconds time, unsigned number);
 void faults_schedule_follow_up(struct world *, nanoseconds time, unsigned slot);
+void faults_schedule_step(struct world *, nanoseconds time, unsigned nemesis);
 void faults_schedule_failure(struct world *, nanoseconds time, unsigned number);
 void faults_schedule_draw(struct world *, nanoseconds time, unsigned nemesis);
 void faults_schedule_glance(struct world *, nanoseconds time);
@@ -170,9 +184,22 @@ bool nemesis_after_election(struct world *, unsigned nemesis);
  * Returns whether the fault has started. */
 bool nemesis_inject(struct world *, unsigned nemesis, uint32_t draw, uint64_t kinds,
 		    uint64_t nodes);
-/* Samples the duration of the fault and starts it. Returns whether it has started. */
+/* Starts the fault, with a sampled duration if it has none. Returns whether it has started. */
 bool nemesis_fire(struct world *, unsigned nemesis, uint32_t draw, struct fault *,
 		  uint32_t repetition);
+
+/* Adds the clients to the parts of a fault that has the shape FAULT_ON_PARTS. */
+void nemesis_place_clients(struct world *, unsigned nemesis, uint32_t draw, struct fault *);
+/* Sets the fault's `type` to a message type of its links. Returns false if they carry none. */
+bool nemesis_sample_type(struct world *, unsigned nemesis, uint32_t draw, struct fault *);
+
+/* patterns.c */
+/* Starts the nemesis's pattern unless it is running. `nodes` has its first node, or is 0. */
+void pattern_start(struct world *, unsigned nemesis, uint32_t draw, uint64_t nodes);
+/* Performs the next step. Returns whether a fault has started. */
+bool pattern_due(struct world *, unsigned nemesis);
+/* Continues the patterns that wait for an election in the leader's group. */
+void patterns_elected(struct world *, process_id leader);
 
 /* amounts.c */
 /* Samples the fault's amount. Returns false if the fault model allows none. */
@@ -185,7 +212,12 @@ void triggers_arm_after(struct world *, unsigned nemesis, uint32_t draw);
 void triggers_arm_until(struct world *, unsigned nemesis, uint32_t draw);
 
 /* compound.c */
-/* As nemesis_inject(), and schedules the rest of the burst. */
+/* Returns the first time from `time` on at which no event is queued. In a saved scenario, a fault
+ * precedes all other events of its nanosecond, so it must do so in the original run too. */
+nanoseconds compound_free_time(const struct world *, nanoseconds time);
+/* Ends a fault right after the current event, unless it is permanent or ends by then. */
+void compound_end_early(struct world *, unsigned number);
+/* As nemesis_inject(), and schedules the rest of the burst. Or starts the nemesis's pattern. */
 bool compound_start(struct world *, unsigned nemesis, uint32_t draw, uint64_t nodes);
 /* The nemesis's `after` event has occurred on the node. */
 void compound_triggered(struct world *, unsigned nemesis, process_id node);
@@ -253,7 +285,8 @@ enum draw {
 	DRAW_CLIENT_PART,
 	DRAW_WIDE_AMOUNT,
 	DRAW_POINT,
-	DRAW_POINT_SHARE
+	DRAW_POINT_SHARE,
+	DRAW_PATTERN
 };
 static inline address_t draw_address(unsigned nemesis, enum draw what, unsigned type,
 				     uint32_t ordinal)

@@ -404,6 +404,7 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 			.help = "Holds each datagram with probability `share`, and delivers it "
 				"when the fault ends.",
 			.shape = FAULT_ON_LINKS,
+			.optional_type = true,
 			.needs = NEEDS_DELAY,
 			.amount = AMOUNT_SHARE,
 			.amount_key = "share",
@@ -421,6 +422,7 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 			  .help = "Records each datagram with probability `share`, and delivers it "
 				  "a second time when the fault ends.",
 			  .shape = FAULT_ON_LINKS,
+			  .optional_type = true,
 			  .needs = NEEDS_DELAY,
 			  .amount = AMOUNT_SHARE,
 			  .amount_key = "share",

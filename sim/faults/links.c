@@ -48,17 +48,22 @@ static bool hits_link(const struct fault_entry *entry, endpoint_t from, endpoint
 }
 
 /* Each protocol has numbers of its own for what its members send; clients send what all know. */
-static void drop_type(struct world *world, struct fault_entry *entry, endpoint_t from,
-		      struct link *link)
+static unsigned sort_sent_by(struct world *world, struct fault_entry *entry, endpoint_t from)
 {
-	_Static_assert(MESSAGE_SORTS < UINT8_MAX, "`dropped_sorts` holds every sort");
+	_Static_assert(MESSAGE_SORTS < UINT8_MAX, "`typed_sorts` holds every sort");
 	group_id group = from < CLIENT_FIRST ? world_process(world, (process_id)from)->group : 0;
-	uint8_t *known = &entry->dropped_sorts[group];
+	uint8_t *known = &entry->typed_sorts[group];
 
 	if (!*known)
 		*known = (uint8_t)(1 + message_sort_named(world->groups[group].protocol,
 							  entry->fault->type));
-	unsigned sort = *known - 1U;
+	return *known - 1U;
+}
+
+static void drop_type(struct world *world, struct fault_entry *entry, endpoint_t from,
+		      struct link *link)
+{
+	unsigned sort = sort_sent_by(world, entry, from);
 
 	if (sort == MESSAGE_SORTS)
 		return;
@@ -67,16 +72,28 @@ static void drop_type(struct world *world, struct fault_entry *entry, endpoint_t
 	drops[sort] = either(drops[sort], (probability_t)entry->fault->amount);
 }
 
+/* Overlapping faults of one kind share the link's list, with their types and shares combined. */
+static void keep_late(struct world *world, struct fault_entry *entry, endpoint_t from,
+		      struct link *link)
+{
+	const struct fault *fault = entry->fault;
+	unsigned sort = fault->type ? sort_sent_by(world, entry, from) : 0;
+
+	if (sort == MESSAGE_SORTS)
+		return;
+	struct wire *wire = world_wire(world, link);
+	struct late_list *list = fault->kind == FAULT_HOLD ? &wire->held : &wire->replayed;
+
+	list->chance = either(list->chance, (probability_t)fault->amount);
+	list->sorts |= fault->type ? (uint64_t)1 << sort : UINT64_MAX;
+}
+
 static void bend_wire(struct wire *wire, const struct fault *fault)
 {
 	probability_t share = (probability_t)fault->amount;
 	uint64_t bandwidth = (uint64_t)fault->amount;
 
-	if (fault->kind == FAULT_HOLD)
-		wire->held.chance = either(wire->held.chance, share);
-	else if (fault->kind == FAULT_REPLAY)
-		wire->replayed.chance = either(wire->replayed.chance, share);
-	else if (fault->kind == FAULT_CORRUPT)
+	if (fault->kind == FAULT_CORRUPT)
 		wire->corrupt = either(wire->corrupt, share);
 	else if (fault->kind == FAULT_CORRUPT_UNDETECTED)
 		wire->alter = either(wire->alter, share);
@@ -102,6 +119,8 @@ static void bend_by(struct world *world, struct fault_entry *entry, endpoint_t f
 		break;
 	case FAULT_REORDER: link->reorder = either(link->reorder, share); break;
 	case FAULT_DROP: drop_type(world, entry, from, link); break;
+	case FAULT_HOLD:
+	case FAULT_REPLAY: keep_late(world, entry, from, link); break;
 	default: bend_wire(world_wire(world, link), fault); break;
 	}
 }

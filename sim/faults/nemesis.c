@@ -197,7 +197,7 @@ static bool spares_clients(const struct world *world)
 }
 
 /* Clients keep all their links, are in one of the parts, or are split among the parts. */
-static void place_clients(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
+void nemesis_place_clients(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
 {
 	const struct faults *faults = world->faults;
 
@@ -219,7 +219,7 @@ static void aim_at_parts(struct world *world, unsigned number, uint32_t draw, st
 		fault->part[0] = (struct target){0};
 		fault->part_count = 0;
 		line_up(world, number, draw, fault);
-		place_clients(world, number, draw, fault);
+		nemesis_place_clients(world, number, draw, fault);
 		return;
 	}
 	if (takes_all(&fault->part[0]))
@@ -228,7 +228,7 @@ static void aim_at_parts(struct world *world, unsigned number, uint32_t draw, st
 	for (unsigned part = 1; part + 1 < fault->part_count; part++)
 		add_item(&fault->part[part], TARGET_RANDOM_MINORITY, 0);
 	add_item(&fault->part[fault->part_count - 1], TARGET_REST, 0);
-	place_clients(world, number, draw, fault);
+	nemesis_place_clients(world, number, draw, fault);
 }
 
 /* Its links to all others, to clients too or not; one way, the other, or both. */
@@ -362,18 +362,11 @@ static unsigned remove_unused(const struct world *world, const char **types, uns
 	return kept;
 }
 
-/* Of what passes there; false where nothing does. */
-static bool draw_type(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
+bool nemesis_sample_type(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
 {
 	const char *types[GROUPS_MAX * MESSAGE_TYPES_MAX + MESSAGE_KINDS];
 	unsigned count = 0;
 
-	if (fault->kind == FAULT_BUGGIFY) {
-		fault->type = buggify_random_point(world, draw_address(number, DRAW_TYPE, 0, draw));
-		return fault->type != NULL;
-	}
-	if (!fault_kinds[fault->kind].typed)
-		return true;
 	for (unsigned group = 0; group < world->group_count && fault_meets(fault, 0); group++)
 		count = message_names_add(world->groups[group].protocol, types, count);
 	count = remove_unused(world, types, count);
@@ -388,6 +381,16 @@ static bool draw_type(struct world *world, unsigned number, uint32_t draw, struc
 	return true;
 }
 
+/* Samples the message type or the buggify point if the kind requires one. */
+static bool draw_type(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
+{
+	if (fault->kind == FAULT_BUGGIFY) {
+		fault->type = buggify_random_point(world, draw_address(number, DRAW_TYPE, 0, draw));
+		return fault->type != NULL;
+	}
+	return !fault_kinds[fault->kind].typed || nemesis_sample_type(world, number, draw, fault);
+}
+
 bool nemesis_fire(struct world *world, unsigned number, uint32_t draw, struct fault *fault,
 		  uint32_t repetition)
 {
@@ -398,7 +401,7 @@ bool nemesis_fire(struct world *world, unsigned number, uint32_t draw, struct fa
 
 	if (nemesis->limit && state->injected == nemesis->limit)
 		return false;
-	if (fault_kinds[fault->kind].lasts && ends)
+	if (fault_kinds[fault->kind].lasts && ends && !fault->lasts)
 		fault->lasts = 1 + choose_duration(&world->choices,
 						   draw_address(number, DRAW_LASTS, 0, draw),
 						   &nemesis->lasts);

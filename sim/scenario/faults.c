@@ -30,7 +30,7 @@ static const char *name_key(const struct fault_kind *kind)
 {
 	if (kind == &fault_kinds[FAULT_BUGGIFY])
 		return "point";
-	return kind && kind->typed ? type_key : NULL;
+	return kind && (kind->typed || kind->optional_type) ? type_key : NULL;
 }
 
 /* The entry's one key that says what breaks; NULL: complained. */
@@ -336,7 +336,7 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 	bool whom = read_whom(reading, what->value, kind, fault);
 
 	read_amount(reading, map, what, kind, fault);
-	if (kind->typed && whom)
+	if (whom && (kind->typed || (kind->optional_type && tree_find(map, type_key))))
 		read_type(reading, map, what, fault);
 	if (fault->kind == FAULT_BUGGIFY)
 		read_point(reading, map, what, fault);
@@ -401,7 +401,7 @@ static void write_fault(const struct fault *fault, struct text *out)
 	write_timing(fault->at, &fault->at_distribution, out);
 	text_add(out, ", %s: ", kind->name);
 	write_whom(fault, kind->shape, out);
-	if (name_key(kind))
+	if (name_key(kind) && fault->type)
 		text_add(out, ", %s: %s", name_key(kind), fault->type);
 	if (kind->amount != AMOUNT_NONE && fault->amount != kind->amount_fallback) {
 		text_add(out, ", %s: ", amount.name);

@@ -324,10 +324,10 @@ static json_t *of_fault(const struct fault_kind *kind)
 			      "A buggify point of the protocol (`ordeal list buggify`)."));
 		json_array_append_new(required, json_string("point"));
 	}
-	if (kind->typed) {
+	if (kind->typed || kind->optional_type)
 		put(properties, "type", of_sorts());
+	if (kind->typed)
 		json_array_append_new(required, json_string("type"));
-	}
 	return entry;
 }
 

@@ -117,6 +117,26 @@ static void check_between(struct reading *reading, const struct node *node,
 	free(accepted.bytes);
 }
 
+/* A pattern chooses its own targets, and ends its own faults. */
+static void check_pattern(struct reading *reading, const struct node *map,
+			  const struct nemesis *nemesis)
+{
+	const struct {
+		const char *key;
+		bool used;
+	} excluded[] = {{"target", nemesis->target.count != 0},
+			{"until", nemesis->until.kind != TRIGGER_NONE},
+			{"burst", nemesis->burst > 1},
+			{"repeat", nemesis->repeat != 0}};
+
+	for (size_t i = 0; nemesis->pattern && i < sizeof(excluded) / sizeof(excluded[0]); i++)
+		if (excluded[i].used)
+			refuse(reading, tree_key(map, excluded[i].key),
+			       "\"%s\" cannot be combined with \"pattern\"; remove one of them, or "
+			       "use two nemeses",
+			       excluded[i].key);
+}
+
 bool read_nemeses(struct reading *reading, const struct key *key, const struct node *list,
 		  void *base)
 {
@@ -131,6 +151,7 @@ bool read_nemeses(struct reading *reading, const struct key *key, const struct n
 			continue;
 		read_section(reading, IN_NEMESIS, item, item, nemesis);
 		check_between(reading, tree_find(item, "between"), nemesis);
+		check_pattern(reading, item, nemesis);
 	}
 	return true;
 }

@@ -104,11 +104,11 @@ static void write_parameters(const struct fault_kind *kind, const char *mark, st
 	if (kind == &fault_kinds[FAULT_BUGGIFY])
 		text_add(out, "%spoint%s (required): a buggify point of the protocol. ", mark,
 			 mark);
-	if (kind->typed)
+	if (kind->typed || kind->optional_type)
 		text_add(out,
-			 "%stype%s (required): a message type of the protocol, or request, answer, "
+			 "%stype%s (%s): a message type of the protocol, or request, answer, "
 			 "redirect, refusal or proposal. ",
-			 mark, mark);
+			 mark, mark, kind->typed ? "required" : "default: all types");
 	if (kind->amount == AMOUNT_NONE)
 		return;
 	text_add(out, "%s%s%s (%s", mark, kind->amount_key, mark,

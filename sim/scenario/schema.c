@@ -671,6 +671,9 @@ const struct key schema[] = {
 	{IN_NEMESIS, "split_clients", TYPE_PROBABILITY, AT(struct nemesis, split_clients), CHANCE,
 		"0%", "Probability that a `partition`, `bridge`, `ring` or `chain` divides the "
 		"clients among its parts.", NULL, 0},
+	{IN_NEMESIS, "pattern", TYPE_CHOICE, AT(struct nemesis, pattern), ANY, "none",
+		"Each attempt starts this sequence of faults, unless the previous one is still "
+		"running. `for` and `wait` are its long and short pauses.", fault_pattern_names, 0},
 
 	{IN_SCENARIO, "buggify", TYPE_PROBABILITY, OF(buggify), CHANCE, "0%",
 		"Probability that a run enables a buggify point (`ordeal list buggify`) on all nodes "

@@ -33,7 +33,7 @@ static void faults_page(void)
 
 static void nemesis_page(void)
 {
-	follow_page("sim/docs/nemesis.md", 4, 0, 0);
+	follow_page("sim/docs/nemesis.md", 5, 0, 0);
 	EQUAL(shell("$ORDEAL lint *.yaml"), 0);
 	CU_ASSERT(!strstr(shell_out(), "warning"));
 	EQUAL(shell("$ORDEAL run *.yaml --quiet --no-plots"), 0);

@@ -4,10 +4,12 @@
  */
 #include "sim/world/network/internal.h"
 
-static bool should_keep(const struct world *world, const struct late_list *list, address_t address,
-			enum choice_kind kind)
+_Static_assert(MESSAGE_SORTS <= 64, "a late list has one bit for each sort");
+
+static bool should_keep(const struct world *world, const struct late_list *list,
+			const struct env_message *message, address_t address, enum choice_kind kind)
 {
-	return list->chance && list->count < LATE_MESSAGES_MAX &&
+	return list->sorts >> message_sort(message) & 1 && list->count < LATE_MESSAGES_MAX &&
 	       accident(world, address, kind, list->chance);
 }
 
@@ -28,12 +30,12 @@ bool late_take(struct world *world, struct link *link, struct env_message *messa
 {
 	struct wire *wire = arena_at(&world->arena, link->wire);
 
-	if (should_keep(world, &wire->replayed, address, CHOICE_REPLAY) &&
+	if (should_keep(world, &wire->replayed, message, address, CHOICE_REPLAY) &&
 	    world_link_repeats(world, link) && network_may_duplicate(world, link, message)) {
 		keep(world, &wire->replayed, message_copy(world, message));
 		world->counters.duplicated++;
 	}
-	if (!should_keep(world, &wire->held, address, CHOICE_HOLD))
+	if (!should_keep(world, &wire->held, message, address, CHOICE_HOLD))
 		return false;
 	keep(world, &wire->held, message);
 	world->counters.reordered++;

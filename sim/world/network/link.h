@@ -25,6 +25,7 @@ struct link {          /* directed */
 enum { LATE_MESSAGES_MAX = 1024 }; /* Further messages are not kept. */
 struct late_list {
 	probability_t chance; /* That a message is kept. The list is delivered once this is 0. */
+	uint64_t sorts;       /* The set of message_sort() values to which `chance` applies. */
 	ref_t first, last;
 	uint32_t count, released;
 };

@@ -44,6 +44,7 @@ void wire_heal(struct world *world, struct wire *wire)
 	wire->corrupt = wire->alter = 0;
 	wire->stretch = 0;
 	wire->held.chance = wire->replayed.chance = 0;
+	wire->held.sorts = wire->replayed.sorts = 0;
 	if (!wire->drops)
 		return;
 	arena_give(&world->arena, arena_at(&world->arena, wire->drops),

@@ -1,0 +1,465 @@
+/*
+ * Fault patterns: sequences of faults that follow a cluster through its elections.
+ *
+ * Independent faults rarely form such a sequence. A pattern is a table of steps. One pass through
+ * it is an episode, which samples its nodes and one of the table's variants. Each step is an event
+ * of its own and injects at most one ordinary fault, so a scenario that lists those faults gives
+ * the same run. A step whose fault is outside the fault model is skipped.
+ */
+#include "sim/faults/internal.h"
+#include "sim/world/guard/contract.h"
+
+const char *const fault_pattern_names[] = {[PATTERN_NONE] = "none",
+					   [PATTERN_REELECTION] = "reelection",
+					   [PATTERN_LATE_MESSAGE] = "late_message",
+					   [PATTERN_UNACKNOWLEDGED] = "unacknowledged",
+					   [PATTERN_QUICK_RESTART] = "quick_restart",
+					   [PATTERN_RESTART_IN_FLIGHT] = "restart_in_flight",
+					   [FAULT_PATTERNS] = NULL};
+
+/* ---- The tables ------------------------------------------------------------------------------ */
+
+enum step_action {
+	FINISH,     /* Ends the episode and its faults. */
+	INJECT,     /* Injects `kind` between or on the roles. */
+	CHANGE,     /* Injects one of the nemesis's own kinds, on the role `from`. */
+	END,        /* Ends the fault in `slot`. */
+	RECAST,     /* Gives the roles to the current leader and its followers. */
+	WAIT_SHORT, /* For the nemesis's `wait`. */
+	WAIT_BRIEF, /* For a random fraction of a quarter of its `for`. */
+	WAIT_SOME,  /* For a random fraction of its `for`. */
+	WAIT_LONG,  /* For its `for`. */
+	WAIT_ELECTION,
+};
+
+enum role {
+	ANY,       /* In a CHANGE: a random role. */
+	FIRST,     /* The leader at the start of the episode. Without leaders, a random node. */
+	PARTNERS,  /* Some followers. In a large group, they and FIRST are a minority. */
+	MINORITY,  /* FIRST, and PARTNERS if the other nodes can do without them. */
+	OTHERS,    /* All nodes except FIRST and PARTNERS. */
+	PEERS,     /* All nodes except FIRST. */
+	FOLLOWERS, /* Those of PEERS that are in the group. */
+	SUCCESSOR, /* The current leader, unless that is FIRST. */
+	ALL_NODES,
+};
+
+/* Variants, as bits. A step without any belongs to all of them. */
+enum { A = 1, B = 2, C = 4, D = 8, VARIANTS = 4 };
+
+struct step {
+	enum step_action action;
+	enum fault_number kind;
+	enum role from, to;
+	unsigned slot;    /* Of an INJECT: the place of its fault, until an END or FINISH. */
+	unsigned only;    /* The variants that perform the step. */
+	unsigned percent; /* The probability that they do. 0 means always. */
+	unsigned share;   /* The `share` of a hold or a replay in percent. 0 means all messages. */
+	bool typed;       /* The fault affects one random message type. */
+	bool both_ways;
+};
+
+/* clang-format off */
+
+/* The leader is deposed while it is with some followers. It rejoins, and they stay behind. Then it
+ * is elected again, or one of them is. In C and D, its old messages reach them late. */
+static const struct step reelection[] = {
+	{INJECT, FAULT_HOLD, .from = FIRST, .to = PARTNERS, .slot = 2, .only = C | D, .share = 40},
+	{INJECT, FAULT_HOLD, .from = PARTNERS, .to = FIRST, .slot = 3, .only = C | D, .share = 50},
+	{WAIT_SOME, .only = C | D},
+	{INJECT, FAULT_PARTITION, .from = MINORITY},
+	{CHANGE, .from = ANY, .percent = 25},
+	{.action = WAIT_ELECTION}, {.action = WAIT_SOME}, {.action = WAIT_SHORT},
+	{INJECT, FAULT_CUT, .from = PARTNERS, .to = OTHERS, .slot = 1, .both_ways = true},
+	{.action = END}, {WAIT_SOME, .only = A | B}, {.action = WAIT_BRIEF},
+	{END, .slot = 3}, {.action = WAIT_SHORT}, {.action = WAIT_SHORT}, {END, .slot = 2},
+	{.action = WAIT_SOME},
+	{INJECT, FAULT_TRANSFER, .from = FIRST, .only = A},
+	{INJECT, FAULT_ISOLATE, .from = SUCCESSOR, .only = B | C | D},
+	{END, .slot = 1, .only = B | C | D},
+	{INJECT, FAULT_BRIDGE, .from = FIRST, .slot = 2, .only = B | C},
+	{INJECT, FAULT_BRIDGE, .from = PARTNERS, .slot = 2, .only = D},
+	{.action = WAIT_ELECTION}, {.action = WAIT_SHORT},
+	{CHANGE, .from = ANY, .percent = 40},
+	{.action = WAIT_SOME},
+	{.action = FINISH},
+};
+
+/* Some messages are kept during one to three failovers. They arrive when a deposed leader has just
+ * got its links back, or in B when its successor has just been elected. */
+static const struct step late_message[] = {
+	{INJECT, FAULT_HOLD, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = A, .share = 30, .typed = true},
+	{INJECT, FAULT_HOLD, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = B, .share = 5},
+	{INJECT, FAULT_REPLAY, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = C, .typed = true},
+	{INJECT, FAULT_REPLAY, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = D, .share = 40},
+	{.action = WAIT_SOME},
+	{INJECT, FAULT_PARTITION, .from = MINORITY},
+	{.action = WAIT_ELECTION}, {.action = WAIT_SOME}, {END, .percent = 85}, {.action = WAIT_SOME}, {.action = END},
+	{.action = RECAST},
+	{INJECT, FAULT_PARTITION, .from = MINORITY, .only = B | D},
+	{WAIT_ELECTION, .only = B | D}, {WAIT_SOME, .only = B | D}, {.action = END}, {WAIT_SOME, .only = B | D},
+	{.action = RECAST},
+	{INJECT, FAULT_PARTITION, .from = MINORITY},
+	{.action = WAIT_ELECTION},
+	{.action = WAIT_SHORT}, {WAIT_SOME, .only = A | C | D},
+	{INJECT, FAULT_CUT, .from = PARTNERS, .to = OTHERS, .slot = 1, .percent = 60, .both_ways = true},
+	{.action = END}, {END, .slot = 2},
+	{.action = WAIT_SOME},
+	{.action = FINISH},
+};
+
+/* The cluster changes while a node waits for acknowledgements. In A and B they are late, in C the
+ * requests are, and in D one type of message is. Then the node may be deposed before they arrive. */
+static const struct step unacknowledged[] = {
+	{INJECT, FAULT_HOLD, .from = PEERS, .to = FIRST, .slot = 2, .only = A | B},
+	{INJECT, FAULT_HOLD, .from = FIRST, .to = PEERS, .slot = 2, .only = C},
+	{INJECT, FAULT_HOLD, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = D, .typed = true},
+	{.action = WAIT_SHORT}, {WAIT_SOME, .percent = 40},
+	{CHANGE, .from = ANY, .only = A | C | D},
+	{.action = WAIT_SHORT}, {WAIT_SOME, .only = A | D, .percent = 50},
+	{END, .slot = 2, .only = A, .percent = 60},
+	{INJECT, FAULT_CUT, .from = FIRST, .to = PEERS, .slot = 1, .only = A | B | D},
+	{INJECT, FAULT_PARTITION, .from = FIRST, .only = B},
+	{CHANGE, .from = FIRST, .only = B, .percent = 60},
+	{.action = WAIT_ELECTION}, {WAIT_SHORT, .percent = 50},
+	{CHANGE, .from = ANY, .only = B | C | D, .percent = 60},
+	{.action = WAIT_SOME},
+	{.action = END}, {END, .slot = 2},
+	{WAIT_SOME, .percent = 50}, {.action = WAIT_SHORT},
+	{.action = FINISH},
+};
+
+/* Followers restart at once, and the leader cannot remind them of their promises. Except in D, some
+ * of them have been campaigning, and their requests arrive right after the restart. */
+static const struct step quick_restart[] = {
+	{INJECT, FAULT_CUT, .from = FIRST, .to = PARTNERS, .slot = 1, .only = A | B | C},
+	{INJECT, FAULT_HOLD, .from = PARTNERS, .to = OTHERS, .slot = 2, .only = A | B},
+	{WAIT_LONG, .only = A | B | C}, {WAIT_SOME, .only = A | B | C},
+	{INJECT, FAULT_PARTITION, .from = FIRST},
+	{INJECT, FAULT_POWER_CUT, .from = OTHERS, .only = A | C, .percent = 85},
+	{INJECT, FAULT_POWER_CUT, .from = FOLLOWERS, .only = D},
+	{CHANGE, .from = FIRST, .only = B},
+	{.action = WAIT_SHORT},
+	{END, .slot = 2},
+	{.action = WAIT_ELECTION}, {.action = WAIT_LONG},
+	{.action = FINISH},
+};
+
+/* A node restarts while its messages are in flight, or in C and D while messages to it are. */
+static const struct step restart_in_flight[] = {
+	{INJECT, FAULT_HOLD, .from = FIRST, .to = PARTNERS, .only = A | B},
+	{INJECT, FAULT_HOLD, .from = PEERS, .to = FIRST, .only = C},
+	{INJECT, FAULT_REPLAY, .from = PEERS, .to = FIRST, .only = D},
+	{.action = WAIT_SHORT}, {WAIT_SOME, .percent = 60},
+	{INJECT, FAULT_POWER_CUT, .from = FIRST},
+	{.action = WAIT_SHORT}, {.action = WAIT_SOME}, {WAIT_LONG, .only = B},
+	{.action = FINISH},
+};
+
+/* clang-format on */
+
+static const struct step *const tables[FAULT_PATTERNS] = {
+	[PATTERN_REELECTION] = reelection,
+	[PATTERN_LATE_MESSAGE] = late_message,
+	[PATTERN_UNACKNOWLEDGED] = unacknowledged,
+	[PATTERN_QUICK_RESTART] = quick_restart,
+	[PATTERN_RESTART_IN_FLIGHT] = restart_in_flight};
+
+/* ---- Roles ----------------------------------------------------------------------------------- */
+
+/* The state of one step. */
+struct turn {
+	struct world *world;
+	unsigned number; /* Of the nemesis. */
+	const struct nemesis *nemesis;
+	struct episode *episode;
+	uint32_t draw;
+};
+
+enum { CHOOSE_GROUP, CHOOSE_FIRST, CHOOSE_COUNT, CHOOSE_PARTNERS, CHOOSE_VARIANT, CHOOSE_STEP };
+
+static struct turn turn_of(struct world *world, unsigned number, uint32_t draw)
+{
+	struct faults *faults = world->faults;
+
+	return (struct turn){world, number, &faults->setup.nemeses[number],
+			     &faults->nemeses[number].episode, draw};
+}
+
+static address_t address_of(const struct turn *turn, unsigned choice)
+{
+	return draw_address(turn->number, DRAW_PATTERN, choice, turn->draw * PROCESSES_MAX);
+}
+
+static uint32_t below(const struct turn *turn, unsigned choice, uint32_t bound)
+{
+	return choose_below(&turn->world->choices, address_of(turn, choice), bound);
+}
+
+static bool has_elections(const struct turn *turn)
+{
+	return protocol_observes(turn->world->groups[turn->episode->group].protocol,
+				 SAW_LEADER_ELECTED);
+}
+
+static uint64_t leader_set(const struct turn *turn)
+{
+	process_id leader = world_leader(turn->world, turn->episode->group);
+
+	return leader == NO_PROCESS ? 0 : (uint64_t)1 << leader;
+}
+
+/* Chooses FIRST, unless `first` names it, and PARTNERS. Returns false if there is no leader. */
+static bool cast(const struct turn *turn, uint64_t first)
+{
+	struct world *world = turn->world;
+	struct episode *episode = turn->episode;
+	uint64_t members = world_members(world, episode->group);
+	unsigned minority = world_minority(world, episode->group);
+
+	if (!first)
+		first = has_elections(turn)
+				? leader_set(turn)
+				: set_choose(world, address_of(turn, CHOOSE_FIRST), members, 1);
+	if (!first)
+		return false;
+	unsigned count = minority > 2 ? 1 + below(turn, CHOOSE_COUNT, minority - 1) : 1;
+
+	episode->first = set_machines(world, first);
+	episode->partners = set_machines(world, set_choose(world, address_of(turn, CHOOSE_PARTNERS),
+							   members & ~episode->first, count));
+	return true;
+}
+
+static uint64_t nodes_of(const struct turn *turn, enum role role)
+{
+	struct world *world = turn->world;
+	const struct episode *episode = turn->episode;
+	uint64_t peers = set_everyone(world) & ~episode->first;
+	uint64_t both = episode->first | episode->partners;
+
+	switch (role) {
+	case FIRST: return episode->first;
+	case PARTNERS: return episode->partners;
+	case MINORITY:
+		return world_can_decide(world, episode->group, set_everyone(world) & ~both)
+			       ? both
+			       : episode->first;
+	case OTHERS: return peers & ~episode->partners;
+	case PEERS: return peers;
+	case FOLLOWERS: return peers & world_members(world, episode->group);
+	case SUCCESSOR: return peers & leader_set(turn);
+	case ALL_NODES: return set_everyone(world);
+	case ANY: break;
+	}
+	return 0;
+}
+
+/* ---- Faults ---------------------------------------------------------------------------------- */
+
+static void add_nodes(struct target *target, uint64_t nodes)
+{
+	for (; nodes; nodes &= nodes - 1)
+		target->item[target->count++] = (struct target_item){TARGET_ENDPOINT,
+								     (endpoint_t)lowest_bit(nodes)};
+}
+
+/* Gives each other machine a part of its own, so that only `nodes` can reach a quorum. */
+static void add_spokes(const struct turn *turn, uint64_t nodes, struct fault *fault)
+{
+	uint64_t left = set_everyone(turn->world) & ~nodes;
+
+	for (unsigned i = 0; left; i++) {
+		uint64_t machine = set_machines(turn->world, left & -left);
+
+		add_nodes(&fault->part[1 + i % (FAULT_PARTS_MAX - 1)], machine);
+		fault->part_count += fault->part_count < FAULT_PARTS_MAX;
+		left &= ~machine;
+	}
+}
+
+/* Returns false if the cluster has no nodes for some part of the fault. */
+static bool aim(const struct turn *turn, const struct step *step, struct fault *fault)
+{
+	uint64_t from = nodes_of(turn, step->from), to = nodes_of(turn, step->to);
+
+	if (step->kind == FAULT_POWER_CUT)
+		from &= world_members(turn->world, turn->episode->group);
+	if (step->kind == FAULT_PARTITION)
+		to = set_everyone(turn->world) & ~from;
+	fault->part_count = to ? 2 : 1;
+	add_nodes(&fault->part[0], from);
+	add_nodes(&fault->part[1], to);
+	if (step->kind == FAULT_BRIDGE)
+		add_spokes(turn, from, fault);
+	if (!from || fault->part_count < fault_kinds[step->kind].parts_min)
+		return false;
+	if (step->kind == FAULT_PARTITION)
+		nemesis_place_clients(turn->world, turn->number, turn->draw, fault);
+	return to || fault_kinds[step->kind].shape != FAULT_ON_LINKS;
+}
+
+static nanoseconds sample_pause(const struct turn *turn, const struct distribution *pause)
+{
+	return choose_duration(&turn->world->choices,
+			       draw_address(turn->number, DRAW_WAIT, 0, turn->draw), pause);
+}
+
+/* Connections cannot hold messages, but a delay of all of them has a similar effect. */
+static void hold_by_delay(const struct turn *turn, const struct step *step, struct fault *fault)
+{
+	if (step->kind != FAULT_HOLD || !turn->world->setup->connections || step->share ||
+	    step->typed)
+		return;
+	fault->kind = FAULT_DELAY;
+	fault->amount = 1 + sample_pause(turn, &turn->nemesis->lasts) %
+				    fault_kinds[FAULT_DELAY].amount_max;
+}
+
+static bool inject(const struct turn *turn, const struct step *step)
+{
+	const nanoseconds until_ended = INT64_C(1000) * 3600 * 1000000000; /* The longest run. */
+	const struct fault_kind *kind = &fault_kinds[step->kind];
+	struct world *world = turn->world;
+	const struct faults *faults = world->faults;
+	struct fault fault = {.kind = step->kind,
+			      .at = world->now,
+			      .amount = kind->amount_fallback,
+			      .both_ways = step->both_ways};
+
+	if (step->share)
+		fault.amount = ((int64_t)PROBABILITY_ONE * step->share + 50) / 100;
+	hold_by_delay(turn, step, &fault);
+	if (!(budget_kinds(world, turn->nemesis) >> fault.kind & 1) || !aim(turn, step, &fault) ||
+	    (step->typed && !nemesis_sample_type(world, turn->number, turn->draw, &fault)) ||
+	    (fault_asks_leader(step->kind) && turn->episode->group != faults->setup.group))
+		return false;
+	bool ends_itself = !kind->lasts || step->kind == FAULT_POWER_CUT;
+
+	if (kind->lasts)
+		fault.lasts = ends_itself ? 1 + sample_pause(turn, &turn->nemesis->wait) / 8
+					  : until_ended;
+	if (!nemesis_fire(world, turn->number, turn->draw, &fault, 0))
+		return false;
+	if (!ends_itself) {
+		assert(!turn->episode->slots[step->slot]);
+		turn->episode->slots[step->slot] = faults_count(world);
+	}
+	return true;
+}
+
+static void end_slot(const struct turn *turn, unsigned slot)
+{
+	assert(slot < EPISODE_SLOTS);
+	unsigned *fault = &turn->episode->slots[slot];
+
+	if (*fault)
+		compound_end_early(turn->world, *fault - 1);
+	*fault = 0;
+}
+
+/* ---- Steps ----------------------------------------------------------------------------------- */
+
+static void continue_after(const struct turn *turn, nanoseconds pause)
+{
+	struct world *world = turn->world;
+
+	turn->episode->due = compound_free_time(world, world->now + (pause ? pause : 1));
+	faults_schedule_step(world, turn->episode->due, turn->number);
+}
+
+/* Returns the time until the next step. */
+static nanoseconds pause_of(const struct turn *turn, enum step_action action)
+{
+	enum { FRACTIONS = 64, PAUSES_PER_ELECTION = 3 };
+	const struct nemesis *nemesis = turn->nemesis;
+
+	switch (action) {
+	case WAIT_SHORT: return sample_pause(turn, &nemesis->wait);
+	case WAIT_BRIEF:
+	case WAIT_SOME:
+		return sample_pause(turn, &nemesis->lasts) / FRACTIONS *
+		       (1 +
+			below(turn, CHOOSE_COUNT, FRACTIONS / (action == WAIT_BRIEF ? 4U : 1U)));
+	case WAIT_LONG: return sample_pause(turn, &nemesis->lasts);
+	case WAIT_ELECTION:
+		return sample_pause(turn, &nemesis->lasts) *
+		       (has_elections(turn) ? PAUSES_PER_ELECTION : 1);
+	default: return 0;
+	}
+}
+
+static bool is_taken(const struct turn *turn, const struct step *step)
+{
+	if (step->only && !(step->only >> turn->episode->variant & 1))
+		return false;
+	return !step->percent || below(turn, CHOOSE_STEP, 100) < step->percent;
+}
+
+void pattern_start(struct world *world, unsigned nemesis, uint32_t draw, uint64_t nodes)
+{
+	const struct faults *faults = world->faults;
+	const struct turn turn = turn_of(world, nemesis, draw);
+	uint64_t groups = faults->setup.groups | (uint64_t)1 << faults->setup.group;
+
+	if (turn.episode->running)
+		return;
+	*turn.episode = (struct episode){
+		.variant = (uint8_t)below(&turn, CHOOSE_VARIANT, VARIANTS),
+		.group = nodes ? world_process(world, (process_id)lowest_bit(nodes))->group
+			       : (group_id)lowest_bit(set_choose(
+					 world, address_of(&turn, CHOOSE_GROUP), groups, 1))};
+	turn.episode->running = cast(&turn, nodes);
+	if (turn.episode->running)
+		continue_after(&turn, 0);
+}
+
+bool pattern_due(struct world *world, unsigned nemesis)
+{
+	struct faults *faults = world->faults;
+	struct nemesis_state *state = &faults->nemeses[nemesis];
+	struct episode *episode = &state->episode;
+	const struct step *step;
+	struct turn turn;
+	bool fired = false;
+
+	if (!episode->running || world->now != episode->due)
+		return false;
+	do {
+		turn = turn_of(world, nemesis, state->draws++);
+		step = &tables[turn.nemesis->pattern][episode->step++];
+	} while (!is_taken(&turn, step));
+	episode->awaits_election = step->action == WAIT_ELECTION;
+	if (step->action == FINISH || world->now > turn.nemesis->between[1]) {
+		for (unsigned slot = 0; slot < EPISODE_SLOTS; slot++)
+			end_slot(&turn, slot);
+		episode->running = episode->awaits_election = false;
+		return false;
+	}
+	if (step->action == INJECT)
+		fired = inject(&turn, step);
+	else if (step->action == CHANGE)
+		fired = nemesis_inject(world, nemesis, turn.draw, state->kinds,
+				       nodes_of(&turn, step->from));
+	else if (step->action == END)
+		end_slot(&turn, step->slot);
+	else if (step->action == RECAST)
+		cast(&turn, 0);
+	continue_after(&turn, pause_of(&turn, step->action));
+	return fired;
+}
+
+void patterns_elected(struct world *world, process_id leader)
+{
+	const struct faults *faults = world->faults;
+
+	for (unsigned i = 0; i < faults->setup.nemesis_count; i++) {
+		const struct turn turn = turn_of(world, i, 0);
+
+		if (!turn.episode->awaits_election ||
+		    turn.episode->group != world_process(world, leader)->group)
+			continue;
+		turn.episode->awaits_election = false;
+		continue_after(&turn, 0);
+	}
+}

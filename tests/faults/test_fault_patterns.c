@@ -1,0 +1,250 @@
+/* The nemesis's fault patterns, and holds of one message type, in whole runs. */
+#include "sim/faults/internal.h"
+#include "sim/run/written.h"
+#include "tests/cli/shell.h"
+#include "tests/run/stage.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define MS INT64_C(1000000)
+
+static const char raft5[] = "protocol: raft, nodes: 5, app: kv";
+
+static struct world *world(void)
+{
+	return theatre_world(here);
+}
+
+/* `more` has further keys of the scenario, and `keys` those of the nemesis. */
+static void parse_pattern(const char *cluster, const char *pattern, const char *keys,
+			  const char *more)
+{
+	char text[500];
+
+	snprintf(text, sizeof(text),
+		 "run: {duration: 6s}\nworkload: {clients: 3, rate: 20/s, arrival: poisson}\n%s"
+		 "nemesis: [{every: 200ms, weather: steady, swarm: false, pattern: %s,\n"
+		 "  for: 'uniform(300ms, 600ms)', wait: 'uniform(0s, 5ms)', %s}]\n",
+		 more, pattern, keys);
+	parse(cluster, text);
+}
+
+static unsigned count_faults(enum fault_number kind)
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < faults_count(world()); i++)
+		count += faults_fault(world(), i)->kind == kind;
+	return count;
+}
+
+/* The scenario that the last run saves must give the same run without a nemesis. */
+static void check_reproduction(uint64_t seed)
+{
+	struct complaints complaints;
+	char *text = scenario_written(world(), scenario, seed);
+	struct scenario *saved = scenario_parse("saved", text, strlen(text), &complaints);
+	struct run_result again;
+
+	free(text);
+	CU_ASSERT_PTR_NOT_NULL_FATAL(saved);
+	EQUAL(saved->nemesis_count, 0);
+	run_scenario(elsewhere, saved, &(struct run_options){.seed = seed}, &again);
+	EQUAL(again.fingerprint, result.fingerprint);
+	scenario_free(saved);
+}
+
+static void every_pattern_holds_and_reproduces_as_scheduled_faults(void)
+{
+	static const char *const clusters[] = {raft5, "protocol: multipaxos, nodes: 3, app: kv",
+					       "protocol: abd, nodes: 3, app: register"};
+
+	open_theatres();
+	for (unsigned pattern = PATTERN_NONE + 1; pattern < FAULT_PATTERNS; pattern++)
+		for (uint64_t seed = 1; seed <= 6; seed++) {
+			parse_pattern(clusters[seed % 3], fault_pattern_names[pattern],
+				      "choose: {crash: 1}",
+				      seed > 3 ? "network: {mode: connections}\n" : "");
+			run_seed(seed);
+			EQUAL(result.verdict, HOLDS);
+			CU_ASSERT(faults_count(world()) >= 2);
+			CU_ASSERT(seed <= 3 || count_faults(FAULT_HOLD) == 0);
+			check_reproduction(seed);
+		}
+	close_theatres();
+}
+
+static void reelection_favours_a_node_of_the_deposed_minority(void)
+{
+	unsigned bridged = 0;
+
+	open_theatres();
+	parse_pattern(raft5, "reelection", "choose: {clock_jump: 1}", "");
+	for (uint64_t seed = 1; seed <= 8; seed++) {
+		run_seed(seed);
+		CU_ASSERT(world()->observed[SAW_LEADER_ELECTED] >= 3);
+		uint64_t minority = 0;
+
+		for (unsigned i = 0; i < faults_count(world()); i++) {
+			enum fault_number kind = faults_fault(world(), i)->kind;
+			uint64_t first = faults_part(world(), i, 0)->processes;
+
+			if (kind == FAULT_PARTITION) {
+				minority = first;
+				EQUAL(count_bits(minority), 2);
+			} else if (kind == FAULT_BRIDGE) {
+				bridged++;
+				CU_ASSERT(first && !(first & ~minority));
+			}
+		}
+	}
+	CU_ASSERT(bridged >= 4);
+	close_theatres();
+}
+
+static void a_late_message_is_kept_across_two_failovers(void)
+{
+	open_theatres();
+	parse_pattern(raft3, "late_message", "choose: {crash: 1}", "");
+	for (uint64_t seed = 1; seed <= 6; seed++) {
+		run_seed(seed);
+		const struct fault_state *keeping = faults_state(world(), 0);
+		enum fault_number kind = faults_fault(world(), 0)->kind;
+		unsigned failovers = 0;
+
+		CU_ASSERT(kind == FAULT_HOLD || kind == FAULT_REPLAY);
+		for (unsigned i = 1; i < faults_count(world()); i++)
+			failovers += faults_fault(world(), i)->kind == FAULT_PARTITION &&
+				     faults_state(world(), i)->began < keeping->ended;
+		CU_ASSERT(failovers >= 2);
+	}
+	close_theatres();
+}
+
+static void the_cluster_changes_while_acknowledgements_are_held(void)
+{
+	unsigned changes = 0;
+
+	open_theatres();
+	parse_pattern(raft3, "unacknowledged", "choose: {pause: 1}", "");
+	for (uint64_t seed = 1; seed <= 6; seed++) {
+		run_seed(seed);
+		EQUAL(faults_fault(world(), 0)->kind, FAULT_HOLD);
+		changes += faults_fault(world(), 1)->kind == FAULT_PAUSE;
+		CU_ASSERT(faults_state(world(), 1)->began < faults_state(world(), 0)->ended);
+	}
+	CU_ASSERT(changes >= 2);
+	close_theatres();
+}
+
+static void a_quick_restart_is_short_and_within_the_fault_model(void)
+{
+	open_theatres();
+	parse_pattern(raft3, "quick_restart", "choose: {pause: 1}", "");
+	run_seed(1);
+	CU_ASSERT(count_faults(FAULT_POWER_CUT) > 0);
+	for (unsigned i = 0; i < faults_count(world()); i++)
+		if (faults_fault(world(), i)->kind == FAULT_POWER_CUT)
+			CU_ASSERT(faults_fault(world(), i)->lasts < MS);
+
+	/* Three-phase commit tolerates neither restarts nor partitions. */
+	parse_pattern("protocol: threepc, nodes: 3, app: bank", "quick_restart",
+		      "choose: {crash: 1}", "");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	EQUAL(faults_count(world()), count_faults(FAULT_CRASH));
+	close_theatres();
+}
+
+static void a_node_restarts_while_messages_are_kept(void)
+{
+	open_theatres();
+	parse_pattern(raft3, "restart_in_flight", "choose: {pause: 1}", "");
+	for (uint64_t seed = 1; seed <= 6; seed++) {
+		run_seed(seed);
+		const struct fault_state *keeping = faults_state(world(), 0);
+		const struct fault_state *restart = faults_state(world(), 1);
+
+		EQUAL(faults_fault(world(), 1)->kind, FAULT_POWER_CUT);
+		EQUAL(count_bits(restart->hit.processes & keeping->hit.processes), 1);
+		CU_ASSERT(keeping->began < restart->began && restart->ended < keeping->ended);
+	}
+	close_theatres();
+}
+
+static void a_hold_with_a_type_spares_other_messages(void)
+{
+	static const char *const types[] = {"RequestVote", "AppendEntries"};
+	char text[200];
+
+	open_theatres();
+	for (unsigned i = 0; i < 2; i++) {
+		snprintf(text, sizeof(text),
+			 "run: {duration: 2s}\n"
+			 "faults: [{at: 1s, hold: leader -> rest, type: %s, for: 900ms}]\n",
+			 types[i]);
+		parse(raft3, text);
+		run_seed(1);
+		EQUAL(result.verdict, HOLDS);
+		EQUAL(world()->observed[SAW_LEADER_ELECTED], 1 + i);
+		check_reproduction(1);
+	}
+	close_theatres();
+}
+
+/* A counter does not tolerate the removal of the log node below it. */
+static void voters_below_a_layer_do_not_change(void)
+{
+	shell_begin();
+	shell_file("a.yaml",
+		   "scenario: 1\nname: a\nrun: {duration: 3s, seeds: 1..4}\ncluster:\n"
+		   "- {group: log, protocol: raft, nodes: 3, app: none, options: {membership: "
+		   "joint}}\n"
+		   "- {group: top, protocol: counter, on: log, app: register}\n"
+		   "nemesis: [{every: 100ms, weather: steady, choose: {reconfigure: 1}}]\n");
+	EQUAL(shell("$ORDEAL run a.yaml --no-plots --jobs 1"), 0);
+	shell_end();
+}
+
+static void invalid_patterns_and_types_are_refused(void)
+{
+	static const char *const cases[][2] = {
+		{"nemesis: [{every: 1s, pattern: reelection, target: leader}]",
+		 "\"target\" cannot be combined with \"pattern\""},
+		{"nemesis: [{every: 1s, pattern: reelection, until: rare}]", "\"until\" cannot"},
+		{"nemesis: [{every: 1s, pattern: reelection, burst: 2}]", "\"burst\" cannot"},
+		{"nemesis: [{every: 1s, pattern: reelection, repeat: 1}]", "\"repeat\" cannot"},
+		{"nemesis: [{every: 1s, pattern: chaos}]", "late_message"},
+		{"faults: [{at: 1s, replay: n1 -> n2, type: Gossip}]", "AppendEntries"}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct complaints complaints;
+		char text[300];
+
+		snprintf(text, sizeof(text),
+			 "scenario: 1\nname: bad\ncluster: {%s}\nrun: {duration: 2s}\n%s\n", raft3,
+			 cases[i][0]);
+		CU_ASSERT_PTR_NULL(scenario_parse("bad", text, strlen(text), &complaints));
+		EQUAL(complaints.count, 1);
+		CONTAINS(complaints.list[0].text, cases[i][1]);
+	}
+}
+
+CU_TestInfo fault_patterns_tests[] = {
+	{"every pattern holds, and reproduces as scheduled faults",
+	 every_pattern_holds_and_reproduces_as_scheduled_faults},
+	{"reelection favours a node of the deposed minority",
+	 reelection_favours_a_node_of_the_deposed_minority},
+	{"a late message is kept across two failovers",
+	 a_late_message_is_kept_across_two_failovers},
+	{"the cluster changes while acknowledgements are held",
+	 the_cluster_changes_while_acknowledgements_are_held},
+	{"a quick restart is short, and within the fault model",
+	 a_quick_restart_is_short_and_within_the_fault_model},
+	{"a node restarts while messages are kept", a_node_restarts_while_messages_are_kept},
+	{"a hold with a type spares other messages", a_hold_with_a_type_spares_other_messages},
+	{"voters below a layer do not change", voters_below_a_layer_do_not_change},
+	{"invalid patterns and types are refused", invalid_patterns_and_types_are_refused},
+	CU_TEST_INFO_NULL,
+};
