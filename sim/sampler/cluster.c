@@ -22,6 +22,8 @@ static unsigned sample_size(struct sample *sample, const struct protocol *protoc
 						  25, [LARGE] = 14, [HUGE] = 1)
 				    : SAMPLE_PICK(sample, 0, 12, 10, 60, 6, 10, 0, 1, [LARGE] = 1);
 
+	if (sample->light && size > 5 && sample_chance(sample, 70))
+		size = 3;
 	if (size >= LARGE)
 		size = (unsigned)(size == LARGE ? sample_log(sample, 8, 16)
 						: sample_log(sample, 17, PROCESSES_MAX));

@@ -2,7 +2,8 @@
  * Samples the sources of faults: nemeses, independent failures and membership requests.
  *
  * Most nemeses use only a few fault kinds, so that faults of those kinds are frequent enough to
- * coincide. Three patterns have nemeses of their own: failovers, quick restarts and outages.
+ * coincide. Failovers, quick restarts, outages and the patterns of sim/faults/patterns.c have
+ * nemeses of their own.
  */
 #include "sim/sampler/internal.h"
 #include "sim/world/groups/declarations.h"
@@ -283,6 +284,67 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 	}
 }
 
+/* A change may have to replicate a few hundred entries, in batches that the options limit. */
+static bool changes_slowly(const struct sample *sample)
+{
+	const struct option_counts *counts = &sample->counts;
+	int64_t entries = 256 * sample_clamp(counts->growth, 1, 1000);
+	int64_t rounds = entries / (counts->smallest[0] * counts->smallest[1]);
+
+	return rounds > 16 * scenario_patience(&sample->scenario) / sample->round;
+}
+
+/* The other kinds that a pattern injects are mostly those that change a node's state or role. */
+static void sample_pattern_kinds(struct sample *sample, struct nemesis *nemesis,
+				 const unsigned *weights)
+{
+	const struct cluster_group *group = root_group(&sample->scenario);
+	struct declarations declared = declarations_resolve(group->protocol, group_options(group));
+	bool majorities = group->quorums.kind == MAJORITIES;
+	bool layered = asked_group(&sample->scenario)->on; /* A layer has a fault model too. */
+	unsigned changes[FAULT_KINDS];
+
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+		changes[kind] = weights[kind] *
+				(fault_kinds[kind].shape == FAULT_ON_PROCESSES ? 3 : 1);
+	changes[FAULT_TRANSFER] = declared.transfers_leadership && !layered ? 40 : 0;
+	/* Like the requests of sample_membership(), these must not overload a run unnoticed. */
+	if (declared.changes_voters && majorities && !layered &&
+	    sample_is_free(sample, &sample->scenario.voters_change) &&
+	    (sample->overloaded || !changes_slowly(sample))) {
+		changes[FAULT_ADMIT] = changes[FAULT_REPLACE] = 10;
+		changes[FAULT_DISMISS] = changes[FAULT_RECONFIGURE] = 30;
+	}
+	for (unsigned count = 1 + SAMPLE_PICK(sample, 45, 35, 20); count; count--)
+		nemesis->weight[sample_weighted(sample, changes, FAULT_KINDS)]++;
+}
+
+static void sample_pattern(struct sample *sample, const unsigned *weights)
+{
+	unsigned led = sample_has_elections(&sample->scenario);
+	unsigned restarts = weights[FAULT_POWER_CUT] != 0;
+	struct nemesis *nemesis = sample_add_nemesis(sample);
+	nanoseconds pause = sample_log(sample, sample->recovery * 2 / 3, sample->recovery * 2);
+	nanoseconds gap = sample_log(sample, sample->round / 2, 2 * sample->round);
+
+	pause = sample_clamp(pause, MILLISECOND, HOUR);
+	nemesis->pattern = SAMPLE_PICK(
+		sample, [PATTERN_REELECTION] = 6 * led, [PATTERN_LATE_MESSAGE] = 2 + 3 * led,
+		[PATTERN_UNACKNOWLEDGED] = 6 + 3 * led,
+		[PATTERN_QUICK_RESTART] = (1 + led) * restarts,
+		[PATTERN_RESTART_IN_FLIGHT] = (5 - 3 * led) * restarts);
+	nemesis->target.count = 0;
+	nemesis->every = every(sample_log(sample, pause / 4, pause));
+	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
+	nemesis->wait = (struct distribution){UNIFORM, 0, sample_clamp(gap, 1, pause), 0};
+	nemesis->split_clients = sample_chance(sample, 80) ? PROBABILITY_ONE : 0;
+	if ((nemesis->pattern == PATTERN_UNACKNOWLEDGED ||
+	     nemesis->pattern == PATTERN_RESTART_IN_FLIGHT) &&
+	    sample_chance(sample, led ? 25 : 60))
+		nemesis->after.kind = sample_chance(sample, 70) ? TRIGGER_SENT : TRIGGER_RARE;
+	sample_pattern_kinds(sample, nemesis, weights);
+}
+
 /* Without restarts, a run can afford only a few crashes. They should come late, when the protocol
  * is at work, and between the messages of one step. */
 static void sample_final_crashes(struct sample *sample)
@@ -312,14 +374,16 @@ static void sample_outage(struct sample *sample, const unsigned *weights)
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		lasting[kind] = fault_kinds[kind].lasts && kind != FAULT_POWER_CUT ? weights[kind]
 										   : 0;
-	lasting[FAULT_CUT] *= 3;
-	lasting[FAULT_SLOW_DISK] *= 3;
+	bool partial = sample->light && sample_chance(sample, 70);
+
+	lasting[FAULT_CUT] *= partial ? 20 : 3;
+	lasting[FAULT_SLOW_DISK] *= partial ? 30 : 3;
 	lasting[FAULT_CLOCK_JUMP] = weights[FAULT_CLOCK_JUMP];
 	for (unsigned i = 0; i < count; i++) {
 		struct nemesis *nemesis = sample_add_nemesis(sample);
 		bool precedes = i > 0 && sample_chance(sample, 50);
 
-		if (i == 0 && has_leader(scenario) && sample_chance(sample, 50))
+		if (i == 0 && has_leader(scenario) && sample_chance(sample, partial ? 70 : 50))
 			nemesis->target = (struct target){1, {{TARGET_LEADER, 0}}};
 		nemesis->every = (struct distribution){.a = precedes ? start / 2 : start};
 		nemesis->between[1] = sample_clamp(2 * start, 0, scenario->heal);
@@ -353,16 +417,6 @@ static void sample_failures(struct sample *sample)
 	failures.up = every(up);
 	failures.down = every(sample_log(sample, sample->timeout / 8, sample->recovery * 3));
 	scenario->failures = failures;
-}
-
-/* A change may have to replicate a few hundred entries, in batches that the options limit. */
-static bool changes_slowly(const struct sample *sample)
-{
-	const struct option_counts *counts = &sample->counts;
-	int64_t entries = 256 * sample_clamp(counts->growth, 1, 1000);
-	int64_t rounds = entries / (counts->smallest[0] * counts->smallest[1]);
-
-	return rounds > 16 * scenario_patience(&sample->scenario) / sample->round;
 }
 
 static void sample_membership(struct sample *sample)
@@ -405,7 +459,7 @@ void sample_faults(struct sample *sample)
 	/* Many sources of faults together can keep the cluster from doing anything. */
 	bool focused = sample_chance(sample, 45);
 
-	if (!focused || sample_chance(sample, 30))
+	if (!focused || sample_chance(sample, sample->light ? 60 : 30))
 		sample_membership(sample);
 	if (sample->shape != LOAD_OUTAGE && sample_chance(sample, focused ? 30 : 60))
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));
@@ -424,8 +478,14 @@ void sample_faults(struct sample *sample)
 	}
 	if (!focused && !sample->cost.boot && sample_chance(sample, 8))
 		sample_failures(sample);
-	if (has_leader(scenario) && sample_chance(sample, focused ? 65 : 30))
+	/* A pattern needs cuts, and time for several failovers. */
+	if (sample->light && weights[FAULT_CUT] && sample_chance(sample, focused ? 65 : 25)) {
+		sample_pattern(sample, weights);
+		if (focused && sample_chance(sample, 70))
+			return;
+	} else if (has_leader(scenario) && sample_chance(sample, focused ? 65 : 30)) {
 		sample_failovers(sample, weights);
+	}
 	if (sample_chance(sample, 30))
 		sample_restarts(sample, weights);
 	unsigned count = focused ? !scenario->nemesis_count : SAMPLE_PICK(sample, 3, 30, 38, 22, 7);

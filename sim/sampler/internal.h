@@ -41,6 +41,9 @@ struct sample {
 	/* The run may get extreme delays, costs and timeouts. Confining them to a quarter of the
 	 * runs leaves the others for the liveness checkers. */
 	bool harsh;
+	/* The run has a small cluster, few operations and a small budget. Most bugs need a few
+	 * faults in the right order, and operations cause most events. */
+	bool light;
 
 	/* Set by sample_cluster(). */
 	struct cluster_cost cost;
@@ -132,6 +135,9 @@ nanoseconds sample_longest_round(const struct sample *sample);
 
 /* environment.c: returns whether the nodes of some group are clients of another group. */
 bool sample_has_asking_group(const struct scenario *scenario);
+
+/* sample.c: returns whether some group elects a leader. */
+bool sample_has_elections(const struct scenario *scenario);
 
 /* faults.c: adds a nemesis without kinds or times. */
 struct nemesis *sample_add_nemesis(struct sample *sample);

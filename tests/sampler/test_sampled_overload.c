@@ -364,7 +364,7 @@ static void a_burst_is_short_if_every_operation_causes_a_snapshot(void)
 	struct scenario *frame = frame_read(path, &(struct setting_list){0}, &complaints);
 
 	CU_ASSERT_FATAL(frame != NULL);
-	for (unsigned seed = 0; seed < 5000; seed++) {
+	for (unsigned seed = 0; seed < 20000; seed++) {
 		struct sample *sample = sample_new(frame, frame, seed);
 		const struct workload_setup *workload = &sample_scenario(sample)->workload;
 

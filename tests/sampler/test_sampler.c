@@ -120,6 +120,39 @@ static void samples_reach_the_extremes(void)
 	close_frames();
 }
 
+/* Returns the percentage of samples with a small budget, and adds their patterns to a set. */
+static unsigned percent_light(const char *protocol, unsigned *patterns)
+{
+	enum { SAMPLES = 1000, LIGHT_EVENTS = 8000 };
+	unsigned light = 0;
+
+	open_frames(protocol);
+	for (unsigned seed = 0; seed < SAMPLES; seed++) {
+		struct sample *sample = sample_new(frames[0], frames[0], seed);
+		const struct scenario *s = sample_scenario(sample);
+
+		light += s->heal_events <= LIGHT_EVENTS;
+		for (unsigned i = 0; i < s->nemesis_count; i++)
+			*patterns |= 1U << s->nemeses[i].pattern;
+		sample_free(sample);
+	}
+	close_frames();
+	return 100 * light / SAMPLES;
+}
+
+static void most_runs_are_light_and_patterns_suit_the_protocol(void)
+{
+	unsigned elected = 0, leaderless = 0, synchronous = 0;
+	unsigned light = percent_light("raft", &elected);
+
+	CU_ASSERT(light > 80 && light < 95);
+	CU_ASSERT(percent_light("abd", &leaderless) < light);
+	percent_light("threepc", &synchronous);
+	EQUAL(elected, (1U << FAULT_PATTERNS) - 1);
+	EQUAL(leaderless, elected & ~(1U << PATTERN_REELECTION));
+	EQUAL(synchronous, 1U << PATTERN_NONE);
+}
+
 static void a_synchronous_protocol_gets_a_timely_network(void)
 {
 	open_frames("threepc");
@@ -326,6 +359,8 @@ static void a_layered_group_needs_only_the_quorum_of_its_log(void)
 CU_TestInfo sampler_tests[] = {
 	{"the text of a sample gives the same run", the_text_of_a_sample_gives_the_same_run},
 	{"samples reach the extremes", samples_reach_the_extremes},
+	{"most runs are light, and patterns suit the protocol",
+	 most_runs_are_light_and_patterns_suit_the_protocol},
 	{"a synchronous protocol gets a timely network",
 	 a_synchronous_protocol_gets_a_timely_network},
 	{"samples stay within what can be decided", samples_stay_within_what_can_be_decided},
