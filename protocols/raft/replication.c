@@ -454,7 +454,8 @@ static uint64_t next_after_conflict(struct env *env, const struct raft *raft,
 static void refused(struct env *env, const struct raft *raft, struct follower *follower,
 		    const struct append_entries_reply *m)
 {
-	raft_report_match(env, raft, follower);
+	if (m->refused <= follower->match)
+		raft_report_match(env, raft, follower);
 	/* Of a message whose place has been settled since, by another reply. */
 	if (m->refused <= follower->match || m->refused >= follower->next)
 		return;
