@@ -198,6 +198,29 @@ static bool read_node(struct reading *reading, const struct key *key, const stru
 	return (parse ? parse : read_scalar)(reading, key, node, base);
 }
 
+struct parsed_default {
+	struct parsed_default *next;
+	char *text;
+	struct node *tree;
+};
+
+/* Returns the tree of a key's default, or NULL if it is invalid. The trees are kept until the
+ * process ends, because a scenario with `draw` is read again for each run. */
+static const struct node *default_tree(const char *text, struct complaints *complaints)
+{
+	static struct parsed_default *parsed;
+
+	for (const struct parsed_default *known = parsed; known; known = known->next)
+		if (!strcmp(known->text, text))
+			return known->tree;
+	struct parsed_default *added = array_new(1, sizeof(*added));
+
+	*added = (struct parsed_default){parsed, copy_text(text),
+					 tree_read(text, strlen(text), complaints)};
+	parsed = added;
+	return added->tree;
+}
+
 /* The table's own text, read by the same reader: it cannot be wrong. */
 static void read_fallback(struct reading *reading, const struct key *key, void *base)
 {
@@ -221,10 +244,9 @@ static void read_fallback(struct reading *reading, const struct key *key, void *
 		return;
 	}
 	if (value_types[key->type].parse) {
-		struct node *node = tree_read(key->fallback, strlen(key->fallback), &complaints);
+		const struct node *node = default_tree(key->fallback, &complaints);
 
 		read = node && read_node(&aside, key, node, base);
-		tree_free(node);
 	} else {
 		read = !value_read(key, key->fallback, base);
 	}

@@ -16,6 +16,7 @@
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/frames.h"
 #include "sim/world/guard/contract.h"
+#include "sim/world/guard/guard.h"
 
 /* clang-format off */
 static const char *const alone[] = {"cluster: {protocol: $self, app: $app}", NULL};
@@ -285,7 +286,7 @@ static bool is_selected(const struct protocol *protocol, const char *name)
 	       plugin_attaches_to(protocol);
 }
 
-int frames_add(const char *protocol, struct scenario *frames[FRAMES_MAX], unsigned count)
+static int add_templates(const char *protocol, struct scenario *frames[FRAMES_MAX], unsigned count)
 {
 	struct frame_list list = {frames, count};
 
@@ -298,4 +299,13 @@ int frames_add(const char *protocol, struct scenario *frames[FRAMES_MAX], unsign
 				return -1;
 			}
 	return (int)list.count;
+}
+
+int frames_add(const char *protocol, struct scenario *frames[FRAMES_MAX], unsigned count)
+{
+	guard_open();
+	int total = add_templates(protocol, frames, count);
+
+	guard_close();
+	return total;
 }

@@ -8,6 +8,7 @@
 #include "sim/world/groups/declarations.h"
 #include "sim/world/groups/layers.h"
 #include "sim/world/guard/contract.h"
+#include "sim/world/guard/guard.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/trace/internal.h"

@@ -246,6 +246,7 @@ bool guard_call(void (*call)(void *context), void *context, char *how)
 
 	assert(!guard.lone && !guard.run);
 	guard_open();
+	guard.within = NULL; /* An earlier call may have had the same address. */
 	guard.lone = &lone;
 	bool returned = setjmp(lone.escape) == 0;
 

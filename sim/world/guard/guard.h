@@ -9,6 +9,11 @@
 
 enum { GUARD_HOW_MAX = 320 };
 
+/* Install and remove the signal handlers. Calls nest, and every open world holds one. A caller can
+ * put a pair around many calls of guard_call(), each of which would make 17 system calls. */
+void guard_open(void);
+void guard_close(void);
+
 /* False: it did not return. `how` (GUARD_HOW_MAX bytes) then says what it did: "died of ...". */
 bool guard_call(void (*call)(void *context), void *context, char *how);
 

@@ -39,9 +39,6 @@ const char *value_name(const struct inspector *, uint64_t value);
 
 /* ---- guard.c --------------------------------------------------------------------------------- */
 
-/* Of every open world; the first and the last count. */
-void guard_open(void);
-void guard_close(void);
 /* The world whose handlers are guarded from now on; returns the one before. */
 struct world *guard_run(struct world *);
 /* Runs `body`, which calls protocol code that an untraced run would not call. Returns false if that
