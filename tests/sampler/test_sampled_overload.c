@@ -331,7 +331,7 @@ static void an_early_heal_keeps_the_liveness_check(void)
 	close_theatres();
 }
 
-/* A cut loses 30,000 queued requests. Each loss used to scan the whole queue. */
+/* A cut loses 30,000 queued requests. A scan of the queue for each would be quadratic. */
 static void a_broken_connection_scans_its_backlog_a_few_times(void)
 {
 	open_theatres();
