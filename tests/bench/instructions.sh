@@ -16,8 +16,9 @@ values=${VALUES:-$here/instructions.tsv}
 folder=$(mktemp -d)
 trap 'rm -r "$folder"' EXIT
 
+CC=${CC:-cc}
 # shellcheck disable=SC2086 # CC may hold several words.
-platform="$(${CC:=cc} -dumpmachine) $(printf '#ifndef __clang__\ngcc\n#endif\n__VERSION__\n' |
+platform="$($CC -dumpmachine) $(printf '#ifndef __clang__\ngcc\n#endif\n__VERSION__\n' |
 	$CC -E -P -x c - | tr -d '"' | xargs) ${FLAGS-}"
 
 # Prints the instructions of all processes of the command, divided by the events of its run. The
