@@ -7,10 +7,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 # These files hold checkers and planted bugs, not the rules of a protocol.
-EXCLUDED_FILES = {"invariants.c", "monitor.c", "bugs.c"}
-# These callbacks describe a protocol to the simulator, or generate its workload.
-DECLARATION = re.compile(
-    r"\.(?:declare|draw|fewest_serving|patience|tolerates|undersized|unsound) = (\w+),")
+EXCLUDED_FILES = {"invariants.c", "bugs.c"}
+# These callbacks describe a protocol to the simulator, generate its workload, or are part of the
+# checkers. A mistake in a checker is either undetectable or a false alarm.
+DECLARATION = re.compile(r"\.(?:declare|digest|draw|fewest_serving|patience|step|tell|tolerates|"
+                         r"undersized|unsound) = (\w+)[,}]")
 FUNCTION_HEADER = re.compile(r"^\w[^;{}=]*?(\w+)\([^;{}]*\)\n\{$", re.MULTILINE)
 PROTOCOL_NAME = re.compile(
     r'^const struct protocol \w+ = \{$.*?\.name = "(\w+)"', re.MULTILINE | re.DOTALL)

@@ -13,6 +13,8 @@ from fuzzing import Baseline, Crash, Failure, Finding, Search
 from population import Mutant, Protocols
 
 Row = dict[str, str]
+# The unmodified protocols only supply evidence about survivors, so they get less CPU time.
+BASELINE_SECONDS_MAX = 3.0
 
 
 @dataclass(frozen=True)
@@ -84,7 +86,8 @@ class Trials:
             if protocols not in self._baselines:
                 self._baselines[protocols] = Baseline(
                     self._build.coverage_program, protocols,
-                    self._scratch / f"baseline-{len(self._baselines)}", self._limit)
+                    self._scratch / f"baseline-{len(self._baselines)}",
+                    min(self._limit, BASELINE_SECONDS_MAX))
         baseline = self._baselines[protocols]
         differs = [fingerprint != baseline.fingerprints[run]
                    for run, fingerprint in search.fingerprints().items()

@@ -299,7 +299,11 @@ static bool only_reports(const struct source *source, size_t at)
 		if (!strncmp(source->text + source->tokens[at].from, prefixes[i],
 			     strlen(prefixes[i])))
 			return true;
-	return false;
+	/* A function such as zab_assert_invariants() consists of assertions. */
+	const struct token *name = &source->tokens[at];
+
+	return is(source, at + 1, "(") && memmem(source->text + name->from, name->to - name->from,
+						 "_assert_", strlen("_assert_"));
 }
 
 /* One that ends with a semicolon. */

@@ -64,6 +64,7 @@ static void test_talk(void)
 {
 	BECOMES("env_observe(env, SAW_VOTED, a + 1, b, 0, NULL, 0);", "");
 	BECOMES("ORDEAL_ASSERT(env, a < b);", "");
+	BECOMES("zab_assert_invariants(env, a + 1);", "");
 	BECOMES("env_measure(env, LAG, a - b);", "");
 	BECOMES("if (a) env_stopwatch_clear(env, a + 1);", "");
 	BECOMES("ORDEAL_REPORT(env, VOTED, a + 1);", "");
