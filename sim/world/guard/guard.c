@@ -135,13 +135,14 @@ static void on_deadly(int signal, siginfo_t *info, void *context)
 		raise(signal);
 }
 
-/* One event takes so long, in ordeal's own code, that what it works on must be broken; where
- * plug-ins may have broken it. */
+/* Returns true if the simulator's own code has spent so long on one event that a protocol must have
+ * corrupted its memory. An external node cannot do that, and its events may take any time. */
 static bool is_stuck(void)
 {
 	const struct world *world = guard.run;
 
-	if (!world || !world->outside->looping || !world->setup->static_count ||
+	if (!world || !world->outside->looping ||
+	    (world->setup->external && !world->setup->static_count) ||
 	    world->events != guard.event) {
 		guard.event = world ? world->events : 0;
 		guard.stuck_ticks = 0;
