@@ -26,8 +26,7 @@ struct proposal {
 	struct asking asking;
 };
 
-enum { UNDER_WAY = 64 };  /* proposals at once; who asks for more is told "not now" */
-enum { SESSIONS = 1000 }; /* that are kept */
+enum { UNDER_WAY = 64 }; /* proposals at once; who asks for more is told "not now" */
 struct counter {
 	struct sessions sessions;
 	struct proposal proposals[UNDER_WAY];
@@ -38,6 +37,7 @@ struct counter {
 
 struct counter_options {
 	nanoseconds retry[2]; /* least, most */
+	int64_t sessions;
 };
 
 enum { RETRY };
@@ -132,6 +132,7 @@ static void on_request(struct env *env, void *state, const struct request *reque
 static void on_applied(struct env *env, void *state, group_id group, uint64_t index,
 		       const void *command, size_t size)
 {
+	const struct counter_options *options = env_options(env);
 	struct counter *counter = state;
 	request_id operation = size ? operation_of(command) : 0;
 	struct proposal *proposal = operation ? proposal_of(counter, operation) : NULL;
@@ -142,8 +143,8 @@ static void on_applied(struct env *env, void *state, group_id group, uint64_t in
 	if (BUG(env, COUNTS_TWICE) && !sessions_opens(command, size))
 		answer = env_apply(env, index, command, size, &size);
 	else
-		answer = sessions_apply(env, &counter->sessions, SESSIONS, index, command, size,
-					&size);
+		answer = sessions_apply(env, &counter->sessions, (uint64_t)options->sessions, index,
+					command, size, &size);
 	if (counter->sessions.repeated)
 		env_sometimes(env, APPLIED_AGAIN);
 
@@ -229,6 +230,10 @@ const struct protocol counter_protocol = {
 			 .help = "minimum time before a command is proposed again; the wait grows "
 				 "to at most 16 times this value if responses are slow",
 			 .min = MILLISECOND, .max = 3600000 * MILLISECOND},
+			{OPTION(struct counter_options, sessions, OPT_COUNT, "1000"),
+			 .help = "maximum client sessions; a new session beyond this limit evicts "
+				 "the least recently used one",
+			 .min = 8, .max = SESSIONS_MAX},
 			{0}},
 	.observes = (const unsigned[]){OBSERVATION_COUNT},
 	.bugs =
