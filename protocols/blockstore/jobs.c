@@ -59,6 +59,7 @@ void bs_job_end(struct env *env, struct blockstore *bs, struct bs_job *job)
 	bs->waiting--;
 	while (bs->jobs_used && bs->jobs[bs->jobs_used - 1].kind == BS_JOB_FREE)
 		bs->jobs_used--;
+	ORDEAL_ASSERT(env, bs->waiting <= bs->jobs_used);
 }
 
 static void send_call(struct env *env, struct blockstore *bs, struct bs_job *job)
@@ -78,6 +79,7 @@ static void send_call(struct env *env, struct blockstore *bs, struct bs_job *job
 void bs_job_call(struct env *env, struct blockstore *bs, struct bs_job *job,
 		 enum bs_command_type command)
 {
+	ORDEAL_ASSERT(env, command != BS_CLOSE || bs_count(job->done) == bs->layout.width);
 	job->command = command;
 	job->call = 0;
 	job->asking = (struct asking){0};

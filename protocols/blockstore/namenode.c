@@ -126,6 +126,16 @@ static const struct bug bugs[] = {
 	{0},
 };
 
+static const struct buggify_point buggify[] = {
+	[NAMENODE_BUGGIFY_ASSUME_DEAD] = {"assume-dead",
+					  "The leader plans as if a live data node were dead.",
+					  true},
+	[NAMENODE_BUGGIFY_SHORT_RECORD] = {"short-record",
+					   "A plan, or a list of missing fragments, has one entry.",
+					   true},
+	{0},
+};
+
 static const struct sometimes coverage_points[] = {
 	[NAMENODE_BLOCK_ABANDONED] = {"the lease of an open block ended"},
 	[NAMENODE_REPLICA_MISSING] = {"a block report lacked a fragment"},
@@ -167,6 +177,7 @@ const struct protocol namenode_protocol = {
 	.observes = (const unsigned[]){SAW_BLOCK_PLACED, SAW_BLOCK_DELETED, OBSERVATION_COUNT},
 	.bugs = bugs,
 	.sometimes = coverage_points,
+	.buggify = buggify,
 	.fuzz_scenarios = bs_fuzz_scenarios,
 	.metrics = (const struct protocol_metric[]){[NAMENODE_METRIC_LOST_FILES] = {"lost_files",
 										    METRIC_NUMBER,

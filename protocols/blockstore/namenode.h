@@ -29,6 +29,7 @@ enum namenode_coverage {
 	NAMENODE_RESTORED,
 };
 enum namenode_metric { NAMENODE_METRIC_LOST_FILES };
+enum namenode_buggify { NAMENODE_BUGGIFY_ASSUME_DEAD, NAMENODE_BUGGIFY_SHORT_RECORD };
 
 /* The value of an entry of BS_PLAN is action << 16 | slot << 8 | node. */
 enum bs_action {
@@ -98,6 +99,11 @@ const struct bs_block *namespace_apply(struct env *env, struct namenode *names,
 size_t namespace_image(const struct env *env, const void *state, void *bytes);
 void namespace_restore(struct env *env, void *state, uint64_t index, const void *bytes,
 		       size_t size);
+
+/* invariants.c */
+/* Asserts that the block's slots have different nodes in service, and stamps in the right order. */
+void namespace_assert_block(struct env *env, const struct namenode *names,
+			    const struct bs_block *block);
 
 /* placement.c */
 /* Returns a candidate in the rack that has the fewest of the nodes `used`, or NO_PROCESS if there

@@ -6,6 +6,8 @@
  */
 #include "protocols/blockstore/namenode.h"
 
+#include "protocols/common/invariants.h"
+
 #include <string.h>
 
 /* ---- Blocks ---------------------------------------------------------------------------------- */
@@ -91,6 +93,7 @@ static void slots_changed(struct env *env, struct namenode *names, struct bs_blo
 			block->targets |= bs_bit(slot->target);
 	}
 	names->degraded += is_degraded(names, block);
+	namespace_assert_block(env, names, block);
 	env_observe(env, SAW_BLOCK_PLACED, block->id, names->head.index, staying, NULL, 0);
 	/* The running stopwatches are the set of lost blocks, which all name nodes share. */
 	if (bs_count(block->holders) < layout->k)
@@ -103,8 +106,8 @@ static void slots_changed(struct env *env, struct namenode *names, struct bs_blo
 
 /* Gives an open block a new generation stamp, and a node for each slot whose node is not in `keep`.
  * Suspected nodes are used only if there are no others. */
-static void build_pipeline(const struct namenode *names, struct bs_block *block, uint64_t keep,
-			   uint64_t avoid)
+static void build_pipeline(struct env *env, const struct namenode *names, struct bs_block *block,
+			   uint64_t keep, uint64_t avoid)
 {
 	const struct bs_layout *layout = &names->head.layout;
 	uint64_t usable = layout->nodes & ~names->head.leaving;
@@ -120,6 +123,8 @@ static void build_pipeline(const struct namenode *names, struct bs_block *block,
 						block->holders, names->head.index);
 		block->holders |= bs_bit(slot->holder);
 	}
+	ORDEAL_ASSERT(env, block->writer != NO_PROCESS);
+	namespace_assert_block(env, names, block);
 }
 
 /* The first fragment stays on the writer's node. */
@@ -134,7 +139,8 @@ static struct bs_block *create(struct env *env, struct namenode *names,
 	for (unsigned i = 0; i < names->head.layout.width; i++)
 		block->slots[i].holder = block->slots[i].target = NO_PROCESS;
 	block->slots[0].holder = block->writer;
-	build_pipeline(names, block, bs_bit(block->writer) & ~names->head.leaving, command->avoid);
+	build_pipeline(env, names, block, bs_bit(block->writer) & ~names->head.leaving,
+		       command->avoid);
 	return block;
 }
 
@@ -150,6 +156,7 @@ static void set_file(struct env *env, struct namenode *names, uint64_t key, uint
 
 static void close_block(struct env *env, struct namenode *names, struct bs_block *block)
 {
+	ORDEAL_ASSERT(env, block->writer != NO_PROCESS);
 	block->writer = NO_PROCESS;
 	for (unsigned i = 0; i < names->head.layout.width; i++)
 		block->slots[i].confirmed = names->head.index;
@@ -282,7 +289,7 @@ const struct bs_block *namespace_apply(struct env *env, struct namenode *names,
 	case BS_LOOKUP: return namespace_find(names, table_get(&names->files, command->key));
 	case BS_RECOVER:
 		if (current)
-			build_pipeline(names, block,
+			build_pipeline(env, names, block,
 				       block->holders & ~command->avoid & ~names->head.leaving,
 				       command->avoid);
 		return block;
@@ -350,4 +357,5 @@ void namespace_restore(struct env *env, void *state, uint64_t index, const void 
 			*table_at(env, &names->files, block->key) = block->id;
 		env_sometimes(env, NAMENODE_RESTORED);
 	}
+	image_assert_restored(env, names, namespace_image, bytes, size, size);
 }

@@ -51,8 +51,14 @@ void reply_queue_send(struct env *env, struct reply_queue *queue, request_id req
 	if (!queue->first && queue->sent < BACKLOG_BATCH) {
 		queue->sent++;
 		send_now(env, request, answer, size);
-		return;
+	} else {
+		reply_queue_defer(env, queue, request, answer, size);
 	}
+}
+
+void reply_queue_defer(struct env *env, struct reply_queue *queue, request_id request,
+		       const void *answer, size_t size)
+{
 	struct queued_reply *reply = env_alloc(env, sizeof(*reply) + (answer ? size : 0));
 
 	reply->request = request;

@@ -24,5 +24,8 @@ struct reply_queue {
  */
 void reply_queue_send(struct env *env, struct reply_queue *queue, request_id request,
 		      const void *answer, size_t size);
+/* The same, but a later handler always sends the response. */
+void reply_queue_defer(struct env *env, struct reply_queue *queue, request_id request,
+		       const void *answer, size_t size);
 
 #endif

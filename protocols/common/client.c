@@ -82,8 +82,12 @@ static void ask(struct env *env, struct client *client, struct call **place, pro
 	struct command_head *head = (struct command_head *)(uintptr_t)call->asks.command;
 
 	if (in_session(env, client, call)) {
+		/* All attempts of a write are in one session, or it could take effect twice. */
+		ORDEAL_ASSERT(env, client->at[call->group].session != 0);
+		ORDEAL_ASSERT(env, !call->id || head->session == client->at[call->group].session);
 		head->session = client->at[call->group].session;
 		head->settled = settled(client, call->group);
+		ORDEAL_ASSERT(env, !call->id || head->settled <= call->id);
 	}
 	call->server = server;
 	call->turned_away = false;

@@ -27,6 +27,7 @@ static void request_lease(struct env *env, struct agent *agent, enum store_opera
 {
 	const struct agent_options *options = env_options(env);
 
+	ORDEAL_ASSERT(env, !agent->lease_pending); /* The TTL counts from `lease_sent`. */
 	agent->lease_pending = true;
 	agent->lease_operation = (uint8_t)operation;
 	agent->lease_sent = env_now(env);

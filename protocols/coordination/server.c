@@ -7,6 +7,7 @@
  */
 #include <string.h>
 
+#include "protocols/common/invariants.h"
 #include "protocols/common/log_timers.h"
 #include "protocols/common/sessions.h"
 #include "protocols/coordination/watchers.h"
@@ -14,6 +15,7 @@
 /* ---- State ----------------------------------------------------------------------------------- */
 
 enum { PROPOSALS_MAX = 64, SESSIONS_KEPT = 10000 };
+enum { UNKNOWN_SESSION = 1 }; /* No session has this name, because no entry has the index 0. */
 
 /* A request that waits for its log entry. */
 struct proposal {
@@ -38,7 +40,7 @@ struct server_options {
 };
 
 enum { TIMER_RETRY, TIMER_LEASE };
-enum { BUGGIFY_BUSY, BUGGIFY_PROPOSE_TWICE, BUGGIFY_DROP_WATCHERS };
+enum { BUGGIFY_BUSY, BUGGIFY_PROPOSE_TWICE, BUGGIFY_DROP_WATCHERS, BUGGIFY_LOSE_SESSION };
 enum { BUG_DEPOSED_LEADER_EXPIRES, BUG_NO_TAKEOVER, BUG_KEY_OUTLIVES_LEASE };
 enum {
 	COVER_DUPLICATE,
@@ -107,6 +109,9 @@ static void submit(struct env *env, struct server *server, const struct request 
 	memcpy(&proposal->request, request->command, request->size);
 	proposal->size = request->size;
 	proposal->request.command.history = (uint32_t)options->history;
+	if (request->kind == REQUEST_WRITE && proposal->request.head.session &&
+	    env_buggify(env, BUGGIFY_LOSE_SESSION))
+		proposal->request.head.session = UNKNOWN_SESSION;
 	if (BUG(env, BUG_KEY_OUTLIVES_LEASE))
 		proposal->request.command.flags |= STORE_IGNORE_LEASE;
 	propose(env, server, proposal);
@@ -293,8 +298,9 @@ static void on_restore(struct env *env, void *state, uint64_t index, const void 
 	struct server *server = state;
 
 	server->applied = index;
-	size = log_timers_restore(env, &server->leases, bytes);
-	sessions_restore(env, &server->sessions, (const char *)bytes + size);
+	sessions_restore(env, &server->sessions,
+			 (const char *)bytes + log_timers_restore(env, &server->leases, bytes));
+	image_assert_restored(env, server, image, bytes, size, size);
 	if (server->leases.count)
 		env_sometimes(env, COVER_RESTORED_LEASES);
 	if (server->watchers.count)
@@ -435,6 +441,9 @@ const struct protocol coordination_protocol = {
 			[BUGGIFY_DROP_WATCHERS] =
 				{"drop-watchers",
 				 "A server forgets its watchers instead of notifying them.", true},
+			[BUGGIFY_LOSE_SESSION] = {"lose-session",
+						  "A write fails as if its session were evicted.",
+						  true},
 			{0}},
 	.fuzz_scenarios = (const char *const[]){SERVICE_GROUPS, LOCK_CLUSTER, REGISTRY_CLUSTER,
 						CONFIG_CLUSTER, NULL},

@@ -46,6 +46,7 @@ static void start_epoch_if_due(struct env *env, struct dht *dht, const struct dh
 		env_sometimes(env, DHT_GROUP_JOINED);
 	if (config->groups & ~controller->wanted)
 		env_sometimes(env, DHT_GROUP_LEFT);
+	ORDEAL_ASSERT(env, !controller->pending);
 	config->epoch++;
 	config->complete = 0;
 	config->previous = config->groups;

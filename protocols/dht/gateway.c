@@ -59,13 +59,17 @@ static void forward(struct env *env, struct dht *dht, struct dht_job *job)
 
 static void end_job(struct env *env, struct dht *dht, struct dht_job *job)
 {
+	group_id group = job->group;
+
 	env_disarm(env, DHT_RETRY_TIMER, timer_key(dht, job));
 	env_free(env, job->command);
-	dht->peers[job->group].jobs--;
+	dht->peers[group].jobs--;
 	dht->waiting--;
 	*job = (struct dht_job){0};
 	while (dht->jobs_used && !dht->jobs[dht->jobs_used - 1].request)
 		dht->jobs_used--;
+	ORDEAL_ASSERT(env, dht->waiting <= dht->jobs_used);
+	ORDEAL_ASSERT(env, dht->peers[group].jobs <= dht->waiting);
 }
 
 /* With a `request` of 0, returns a free job. Returns NULL if there is none. */

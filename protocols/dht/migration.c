@@ -39,6 +39,7 @@ static void observe_slot(struct env *env, const struct dht_store *store, enum ob
 
 static void acquire_slot(struct env *env, struct dht_store *store, uint64_t number)
 {
+	ORDEAL_ASSERT(env, !store->slots[number].serving || BUG(env, DHT_BUG_TAKES_SLOT_EARLY));
 	store->status.slots += !store->slots[number].serving;
 	store->slots[number].serving = true;
 	store->slots[number].acquired = store->config.epoch;
@@ -218,6 +219,7 @@ void dht_apply_chunk(struct env *env, struct dht *dht, const struct dht_record *
 			send_fetches(env, store, dht_bit(source));
 		return;
 	}
+	ORDEAL_ASSERT(env, transfer->size == chunk.total);
 	install_transfer(env, store, transfer);
 	buffer_free(env, transfer);
 	store->status.awaited &= ~dht_bit(source);

@@ -4,6 +4,8 @@
  */
 #include "protocols/dht/dht.h"
 
+#include "protocols/common/invariants.h"
+
 static size_t put(char *bytes, size_t at, const void *part, size_t size)
 {
 	if (bytes && size)
@@ -82,4 +84,5 @@ void dht_restore(struct env *env, void *state, uint64_t index, const void *bytes
 		buffer_take(env, &slot->sessions, &at);
 	}
 	dht_learn_routes(env, dht, &store->config);
+	image_assert_restored(env, dht, dht_image, bytes, size, size);
 }

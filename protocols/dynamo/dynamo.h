@@ -236,4 +236,12 @@ void dynamo_on_tree(struct env *env, void *state, process_id from, const void *b
 void dynamo_on_handoff_timer(struct env *env, void *state, uint64_t key);
 void dynamo_on_anti_entropy_timer(struct env *env, void *state, uint64_t key);
 
+/* ---- invariants.c ---------------------------------------------------------------------------- */
+
+/* Asserts that the vector and the versions are sorted, and that the vector covers each version. */
+void dynamo_assert_object(struct env *env, const struct dynamo *dynamo,
+			  const struct object *object);
+/* Asserts that `merged` has seen all writes of `other`, and keeps none that `other` superseded. */
+void dynamo_assert_merged(struct env *env, const struct object *merged, const struct object *other);
+
 #endif

@@ -201,6 +201,7 @@ void dynamo_save(struct env *env, struct dynamo *dynamo, struct dynamo_record *r
 
 	if (digest == record->digest)
 		return;
+	dynamo_assert_object(env, dynamo, &record->object);
 	toggle_in_trees(env, dynamo, record, record->digest);
 	toggle_in_trees(env, dynamo, record, digest);
 	update_app(env, dynamo, record);
@@ -220,6 +221,7 @@ void dynamo_merge(struct env *env, struct dynamo *dynamo, uint64_t key, const st
 							  : (struct object_version){0};
 
 	object_merge(object, other, dynamo->siblings);
+	dynamo_assert_merged(env, object, other);
 	if (BUG(env, DYNAMO_BUG_DROPS_SIBLINGS) && object->version_count > 1) {
 		object->version_count = 1;
 		object->versions[0] = own;

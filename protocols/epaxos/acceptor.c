@@ -191,6 +191,7 @@ void epaxos_on_prepare(struct env *env, void *state, process_id from, const void
 	if (!instance)
 		return;
 	epaxos_promise(env, epaxos, instance, header->ballot);
+	epaxos_assert_saved(env, epaxos, instance);
 	const struct instance_record *record = instance->record;
 	struct value vote = record->status == NO_VOTE ? (struct value){0}
 						      : value_of(epaxos, record);
@@ -278,6 +279,8 @@ void epaxos_on_validate(struct env *env, void *state, process_id from, const voi
 		set_initial(epaxos, instance->record, value.deps);
 		epaxos_save(env, epaxos, instance);
 	}
+	ORDEAL_ASSERT(env, instance->record->has_initial);
+	epaxos_assert_saved(env, epaxos, instance);
 	size_t rivals = find_rivals(env, epaxos, instance, NULL);
 	bool refuted = rivals == SIZE_MAX;
 	struct validate_ok *reply = env_send(env, from, VALIDATE_OK, refuted ? 0 : rivals);

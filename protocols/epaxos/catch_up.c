@@ -99,6 +99,7 @@ void epaxos_on_tick(struct env *env, void *state, uint64_t key)
 	const struct epaxos_options *options = env_options(env);
 	struct epaxos *epaxos = state;
 
+	epaxos_assert_invariants(env, epaxos);
 	for (unsigned sent = 0; sent < STATUS_FANOUT && sent + 1 < epaxos->size; sent++) {
 		do
 			epaxos->next_peer = (epaxos->next_peer + 1) % epaxos->size;

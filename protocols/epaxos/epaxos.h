@@ -465,4 +465,9 @@ void epaxos_note_checkpoint(struct epaxos *, unsigned column, const uint32_t *pr
 extern const struct invariant_event_type epaxos_events[];
 extern const struct invariant epaxos_invariants[];
 
+/* Asserts that the indexes of the columns, the checkpoint and the counters agree. */
+void epaxos_assert_invariants(struct env *, const struct epaxos *);
+/* Asserts that the instance's cell has its ballots, its status and its initial dependencies. */
+void epaxos_assert_saved(struct env *, const struct epaxos *, const struct instance *);
+
 #endif

@@ -1,6 +1,6 @@
 /*
- * The custom invariants of EPaxos. They detect a bug when it is first made, which is long before
- * two replicas diverge.
+ * The assertions and the custom invariants of EPaxos. They detect a bug when it is first made,
+ * which is long before two replicas diverge.
  *
  * A monitor remembers only the latest HISTORY instances, so its memory is bounded in long runs.
  */
@@ -15,6 +15,46 @@ enum {
 
 #define INSTANCE_FORMAT "%u.%u"
 #define INSTANCE(id)    column_of(id) + 1, (unsigned)index_of(id)
+
+/* ---- Assertions of one replica --------------------------------------------------------------- */
+
+void epaxos_assert_invariants(struct env *env, const struct epaxos *epaxos)
+{
+	ORDEAL_ASSERT(env, epaxos->requests <= epaxos->instances);
+	for (unsigned number = 0; number < epaxos->size; number++) {
+		const struct column *column = &epaxos->columns[number];
+		const struct instance *next = instance_at(column, column->chosen + 1);
+
+		ORDEAL_ASSERT(env, epaxos->checkpoint.durable[number] <= column->executed);
+		ORDEAL_ASSERT(env, column->executed <= column->chosen);
+		ORDEAL_ASSERT(env, column->chosen <= column->highest);
+		ORDEAL_ASSERT(env, column->executed <= column->highest_executed);
+		ORDEAL_ASSERT(env, !next || !next->chosen);
+	}
+}
+
+void epaxos_assert_saved(struct env *env, const struct epaxos *epaxos,
+			 const struct instance *instance)
+{
+	const struct instance_record *record = instance->record;
+	const void *cell;
+	size_t size;
+	enum record found = env_cell_get(env, instance->id, &cell, &size);
+	const struct instance_record *saved = cell;
+
+	ORDEAL_ASSERT(env, found == WHOLE);
+	ORDEAL_ASSERT(env, saved->promised == record->promised);
+	ORDEAL_ASSERT(env, saved->voted == record->voted);
+	ORDEAL_ASSERT(env, saved->status == record->status);
+	ORDEAL_ASSERT(env, saved->has_initial == record->has_initial);
+	ORDEAL_ASSERT(env, memcmp(saved->data, record->data, epaxos->vector_size) == 0);
+	if (record->status == PRE_ACCEPTED)
+		ORDEAL_ASSERT(env, record->has_initial);
+	if (record->has_initial)
+		ORDEAL_ASSERT(env, saved->size != 0);
+}
+
+/* ---- Origins of events ----------------------------------------------------------------------- */
 
 /* The parts of an event that a violation shows. */
 struct origin {

@@ -88,6 +88,8 @@ void epaxos_enter(struct env *env, struct epaxos *epaxos, struct instance *insta
 
 void epaxos_propose(struct env *env, struct epaxos *epaxos, struct instance *instance)
 {
+	ORDEAL_ASSERT(env, instance->round->phase != ACCEPTING); /* A ballot has one value. */
+	ORDEAL_ASSERT(env, instance->round->ballot == instance->record->promised);
 	instance->round->phase = ACCEPTING;
 	epaxos_observe(env, epaxos, SAW_PROPOSED, instance->id, instance->round->ballot,
 		       round_value(epaxos, instance));

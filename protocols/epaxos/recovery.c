@@ -147,6 +147,8 @@ static bool try_to_decide(struct env *env, struct epaxos *epaxos, struct instanc
 	const struct round *round = instance->round;
 	bool is_known = true;
 
+	/* A rival may be known to any one member of the quorum. */
+	ORDEAL_ASSERT(env, process_count(round->replied) >= epaxos->majority);
 	for (size_t i = 0; i < round->rival_count; i++) {
 		enum outcome outcome = examine(env, epaxos, instance, round->rivals[i]);
 

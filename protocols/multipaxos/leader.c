@@ -110,6 +110,8 @@ static void prepare_others(struct env *env, const struct multipaxos *paxos)
 /* Where the last try was not refused, the same ballot does. */
 static void campaign(struct env *env, struct multipaxos *paxos)
 {
+	ORDEAL_ASSERT(env, paxos->role != LEADER);
+	ORDEAL_ASSERT(env, !paxos->only_learns);
 	if (paxos->role != CANDIDATE || paxos->ballot < paxos->heard_of ||
 	    env_buggify(env, NEW_BALLOT)) {
 		paxos->ballot = ballot_above(env, paxos->heard_of);
@@ -408,6 +410,8 @@ static void lead(struct env *env, struct multipaxos *paxos)
 
 static void promised_by(struct env *env, struct multipaxos *paxos, process_id acceptor)
 {
+	ORDEAL_ASSERT(env, paxos->role != FOLLOWER);
+	ORDEAL_ASSERT(env, paxos->ballot == paxos->promised);
 	paxos->supporters |= (uint64_t)1 << acceptor;
 	if (paxos->role == LEADER)
 		propose_found(env, paxos);

@@ -35,6 +35,7 @@ static void restore(struct env *env, struct multipaxos *paxos)
 
 static void drop_votes(struct env *env, struct multipaxos *paxos)
 {
+	ORDEAL_ASSERT(env, paxos->snapshot >= paxos->dropped);
 	paxos->dropped = paxos->snapshot;
 	env_cell_drop(env, 1, paxos->dropped);
 }

@@ -23,7 +23,10 @@ static void apply_next(struct env *env, struct pb *pb)
 
 	if (!request)
 		return;
-	reply_queue_send(env, &pb->replies, request, answer, size);
+	if (env_buggify(env, PB_DEFER_RESPONSE))
+		reply_queue_defer(env, &pb->replies, request, answer, size);
+	else
+		reply_queue_send(env, &pb->replies, request, answer, size);
 	if (!answer) {
 		env_sometimes(env, PB_SESSION_EXPIRED);
 		return;

@@ -80,6 +80,7 @@ static void on_durable(struct env *env, void *state, ticket_t ticket)
 	bool installed = epoch_log_on_durable(env, &pb->log, ticket, RETAINED_ENTRIES) &
 			 EPOCH_LOG_INSTALLED;
 
+	ORDEAL_ASSERT(env, installed || pb->log.snapshot_index <= pb->commit);
 	note_snapshot(pb);
 	if (installed)
 		env_sometimes(env, PB_SNAPSHOT_INSTALLED);
@@ -129,6 +130,7 @@ static void on_tick(struct env *env, void *state, uint64_t key)
 	struct pb *pb = state;
 
 	(void)key;
+	pb_assert_invariants(env, pb);
 	env_arm(env, PB_TICK, 0, pb->options->heartbeat, pb->options->heartbeat);
 	if (pb->role == PB_PRIMARY)
 		pb_primary_tick(env, pb);
@@ -372,6 +374,9 @@ static const struct buggify_point buggify[] = {
 			    "The primary removes a healthy backup from the in-sync replicas.",
 			    true},
 	[PB_TAKE_OVER] = {"take-over", "A backup replaces a healthy primary.", true},
+	[PB_DEFER_RESPONSE] = {"defer-response",
+			       "The primary queues a response, as it does after a long backlog.",
+			       false},
 	{0},
 };
 

@@ -32,7 +32,7 @@ struct pb_options {
 enum pb_message { PB_REPLICATE, PB_TRUNCATE, PB_SNAPSHOT, PB_ACK, PB_STATUS };
 enum pb_timer { PB_TICK, PB_VIEW_RETRY };
 enum pb_metric { PB_LOST_WRITES };
-enum pb_buggify { PB_SNAPSHOT_NOW, PB_DROP_BACKUP, PB_TAKE_OVER };
+enum pb_buggify { PB_SNAPSHOT_NOW, PB_DROP_BACKUP, PB_TAKE_OVER, PB_DEFER_RESPONSE };
 
 enum pb_bug {
 	PB_SPLIT_BRAIN,
@@ -263,5 +263,10 @@ void pb_apply(struct env *env, struct pb *pb, uint64_t commit, uint64_t applied)
 /* Undoes the applied entries that are no longer in the log. */
 void pb_undo_removed(struct env *env, struct pb *pb);
 void pb_on_request(struct env *env, void *state, const struct request *request);
+
+/* ---- invariants.c ---------------------------------------------------------------------------- */
+
+/* Asserts that the role, the views and the snapshots agree. Call it between steps. */
+void pb_assert_invariants(struct env *env, const struct pb *pb);
 
 #endif

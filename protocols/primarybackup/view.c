@@ -115,6 +115,7 @@ static void ask(struct env *env, struct pb *pb, enum request_tag tag, uint64_t v
 /* The in-sync replicas stay the same. The new primary removes the old one when it can. */
 void pb_request_takeover(struct env *env, struct pb *pb)
 {
+	ORDEAL_ASSERT(env, pb->in_sync & pb_bit(pb->self) || BUG(env, PB_PROMOTES_STALE_BACKUP));
 	ask(env, pb, TAKEOVER,
 	    own_view(pb, (pb_epoch(pb) + 1) << PB_EPOCH_SHIFT, pb->in_sync | pb_bit(pb->self)));
 }

@@ -156,6 +156,9 @@ static bool has_won(struct env *env, const struct raft *raft)
 
 static void count_vote(struct env *env, struct raft *raft, process_id from)
 {
+	/* Votes and pre-votes share `supporters`, so a node collects only one kind at a time. */
+	ORDEAL_ASSERT(env, raft->role == CANDIDATE);
+	ORDEAL_ASSERT(env, !raft->pre_voting);
 	raft->supporters |= raft_bit(from); /* A set, because the network may repeat a reply. */
 	raft->grants++;
 	if (has_won(env, raft))

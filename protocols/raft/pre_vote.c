@@ -11,6 +11,8 @@
 
 static void count_pre_vote(struct env *env, struct raft *raft, process_id from)
 {
+	ORDEAL_ASSERT(env, raft->role == FOLLOWER);
+	ORDEAL_ASSERT(env, raft->pre_voting);
 	raft->supporters |= raft_bit(from);
 	if (raft_is_quorum(raft, raft->supporters))
 		raft_start_election(env, raft, REQUEST_VOTE);

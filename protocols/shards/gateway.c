@@ -76,6 +76,7 @@ static void prepare_all(struct env *env, const struct shards *shards, struct job
 static void tell_all(struct env *env, const struct shards *shards, const struct job *job,
 		     bool commit)
 {
+	ORDEAL_ASSERT(env, commit || !job->decides); /* The log may commit a proposed decision. */
 	for (unsigned i = 0; i < shards->count; i++)
 		if (job->who >> i & 1)
 			shards_send_outcome(env, shards->contact[i], job->txn, commit);
@@ -138,6 +139,7 @@ void gateway_restored(struct env *env, struct shards *shards)
 
 static void decide(struct env *env, struct shards *shards, struct job *job)
 {
+	ORDEAL_ASSERT(env, job->heard == job->who);
 	shards_propose(env, shards,
 		       &(struct shards_record){.type = DECIDED,
 					       .txn = job->txn,

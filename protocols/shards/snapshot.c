@@ -8,6 +8,7 @@
 #include "protocols/shards/shards.h"
 
 #include "protocols/common/backlog.h"
+#include "protocols/common/invariants.h"
 
 #include <string.h>
 
@@ -198,12 +199,16 @@ void shards_restore(struct env *env, void *state, uint64_t index, const void *by
 	const char *decisions = outcomes + OUTCOMES * sizeof(struct saved_outcome);
 	const char *branches = decisions + header.decisions * sizeof(struct saved_decision);
 
-	(void)index, (void)size;
+	(void)index;
 	drop_decided_branches(env, &shards->manager, branches, header.branches);
 	add_branches(env, &shards->manager, branches, header.branches);
 	restore_outcomes(&shards->manager, &header, outcomes);
+	manager_assert_invariants(env, &shards->manager);
 	restore_decisions(env, shards, decisions, header.decisions);
 	forget_proposals(env, shards);
+	/* The branches may have other places on this member. */
+	image_assert_restored(env, shards, shards_image, bytes, size,
+			      (size_t)(branches - (const char *)bytes));
 	gateway_restored(env, shards);
 	env_sometimes(env, SNAPSHOT_RESTORED);
 }

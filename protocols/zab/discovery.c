@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-enum { EPOCHS_CELL };
-
 /* ---- State ----------------------------------------------------------------------------------- */
 
 static void report_promise(struct env *env, const struct zab *zab)
@@ -24,7 +22,7 @@ void zab_load_epochs(struct env *env, struct zab *zab)
 	size_t size;
 
 	zab->epochs = (struct zab_epochs){.promised_to = NO_PROCESS};
-	if (env_cell_get(env, EPOCHS_CELL, &value, &size) != WHOLE)
+	if (env_cell_get(env, ZAB_EPOCHS_CELL, &value, &size) != WHOLE)
 		return;
 	memcpy(&zab->epochs, value, sizeof(zab->epochs));
 	report_promise(env, zab); /* A crash may have kept the write and lost the report. */
@@ -32,11 +30,12 @@ void zab_load_epochs(struct env *env, struct zab *zab)
 
 ticket_t zab_save_epochs(struct env *env, const struct zab *zab)
 {
-	return env_cell_put(env, EPOCHS_CELL, &zab->epochs, sizeof(zab->epochs));
+	return env_cell_put(env, ZAB_EPOCHS_CELL, &zab->epochs, sizeof(zab->epochs));
 }
 
 static ticket_t promise(struct env *env, struct zab *zab, uint64_t epoch, process_id leader)
 {
+	ORDEAL_ASSERT(env, epoch > zab->epochs.accepted);
 	zab->epochs.accepted = epoch;
 	zab->epochs.promised_to = leader;
 	ticket_t ticket = zab_save_epochs(env, zab);
@@ -89,6 +88,7 @@ static void count_follower(struct env *env, struct zab *zab, process_id from, ui
 
 void zab_lead(struct env *env, struct zab *zab)
 {
+	ORDEAL_ASSERT(env, zab->role == ZAB_LOOKING);
 	zab->role = ZAB_PROSPECTIVE;
 	zab->leader = zab->self;
 	zab->supporters = zab->highest_epoch = 0;

@@ -136,7 +136,9 @@ static void leave_role(struct env *env, struct zab *zab)
 void zab_look(struct env *env, struct zab *zab)
 {
 	leave_role(env, zab);
-	if (!zab->resting)
+	if (!zab->resting && env_buggify(env, ZAB_LEAD_UNELECTED))
+		zab_lead(env, zab);
+	else if (!zab->resting)
 		reconsider(env, zab, zab->others);
 	env_arm(env, ZAB_TICK, 0, zab->options->tick, zab->options->tick);
 }

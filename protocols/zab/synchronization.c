@@ -81,6 +81,9 @@ void zab_synchronize(struct env *env, struct zab *zab, process_id to)
 
 void zab_begin_synchronization(struct env *env, struct zab *zab)
 {
+	ORDEAL_ASSERT(env, zab->phase == ZAB_DISCOVERY);
+	ORDEAL_ASSERT(env, zab_is_quorum(zab, zab->supporters));
+	ORDEAL_ASSERT(env, zab->awaited_write <= zab->durable); /* The leader's own promise. */
 	zab->phase = ZAB_SYNCHRONIZING;
 	zab->supporters = 0;
 	zab->history_end = env_log_last(env);
@@ -98,6 +101,8 @@ void zab_count_synchronized(struct env *env, struct zab *zab, process_id from)
 	zab->supporters |= zab_bit(from);
 	if (!(zab->supporters & zab_bit(zab->self)) || !zab_is_quorum(zab, zab->supporters))
 		return;
+	ORDEAL_ASSERT(env, zab->phase == ZAB_SYNCHRONIZING);
+	zab_assert_epoch_adopted(env, zab);
 	zab->role = ZAB_LEADER;
 	zab->phase = ZAB_BROADCAST;
 	zab->watched_since = env_now(env);
@@ -139,9 +144,11 @@ static ticket_t adopt_epoch(struct env *env, struct zab *zab)
 void zab_continue_saving(struct env *env, struct zab *zab)
 {
 	if (zab->phase == ZAB_SAVING_HISTORY) {
+		ORDEAL_ASSERT(env, zab->awaited_write <= zab->durable);
 		zab->phase = ZAB_SAVING_EPOCH;
 		zab->awaited_write = adopt_epoch(env, zab);
 	} else if (zab->phase == ZAB_SAVING_EPOCH) {
+		zab_assert_epoch_adopted(env, zab);
 		zab->phase = ZAB_SYNCHRONIZED;
 		acknowledge_new_leader(env, zab, env_log_durable(env));
 	}
@@ -251,6 +258,8 @@ void zab_on_new_leader(struct env *env, void *state, process_id from, const void
 	zab->awaited_write = zab->log.last_write == EPOCH_LOG_UNKNOWN_WRITE
 				     ? zab_save_epochs(env, zab)
 				     : zab->log.last_write;
+	ORDEAL_ASSERT(env, zab->awaited_write > zab->durable ||
+				   env_log_durable(env) == env_log_last(env));
 	if (zab->awaited_write <= zab->durable)
 		zab_continue_saving(env, zab);
 }

@@ -179,6 +179,7 @@ static void on_tick(struct env *env, void *state, uint64_t key)
 	struct zab *zab = state;
 
 	(void)key;
+	zab_assert_invariants(env, zab);
 	env_arm(env, ZAB_TICK, 0, zab->options->tick, zab->options->tick);
 	if (zab_leads(zab))
 		leader_tick(env, zab);
@@ -196,6 +197,7 @@ static void on_timeout(struct env *env, void *state, uint64_t key)
 	nanoseconds remaining = zab->leader_heard + limit - env_now(env);
 
 	(void)key;
+	zab_assert_invariants(env, zab);
 	if (remaining > options->sync_timeout)
 		remaining = options->sync_timeout;
 	if (zab->role == ZAB_PROSPECTIVE) {
@@ -360,6 +362,8 @@ static const struct buggify_point buggify[] = {
 	[ZAB_SHORT_DELIVERY] = {"short-delivery",
 				"A node delivers one transaction, and the rest in a later handler.",
 				false},
+	[ZAB_LEAD_UNELECTED] = {"lead-unelected",
+				"A node starts discovery without winning an election.", true},
 	{0},
 };
 
