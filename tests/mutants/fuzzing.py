@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any, Callable, Optional, Sequence
 
 POLL_SECONDS = 0.1
-EXPECTED_STATUSES = {0, 1, 3, 130}
+# With status 70, a run has ended its worker. That run is a finding like any other.
+EXPECTED_STATUSES = {0, 1, 3, 70, 130}
 
 # Set after an interrupt or an error. All searches then stop.
 cancelled = threading.Event()

@@ -53,13 +53,14 @@ def read_source(path: Path) -> str:
 
 
 def mutants_of(path: Path, lister: Path) -> list[Mutant]:
-    """Returns the mutants of one file, except those in declarations and custom invariants."""
+    """Returns the mutants of one file, except those in declarations and invariants."""
     text = read_source(path)
     declarations = {name for sibling in path.parent.glob("*.c")
                     for name in DECLARATION.findall(read_source(sibling))}
     excluded = [range(header.end(), text.index("\n}", header.end()))
                 for header in FUNCTION_HEADER.finditer(text)
-                if header[1] in declarations or "invariant_context" in header[0]]
+                if header[1] in declarations or "_assert_" in header[1]
+                or "invariant_context" in header[0]]
     listing = subprocess.run([lister], input=text, encoding="latin-1", stdout=subprocess.PIPE,
                              check=True).stdout
     rows = (line.split("\t") for line in listing.splitlines())
