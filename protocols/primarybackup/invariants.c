@@ -8,6 +8,7 @@ static void assert_primary(struct env *env, const struct pb *pb)
 {
 	uint64_t proposed = pb->proposed % ((uint64_t)1 << PB_PRIMARY_SHIFT) << pb->first_member;
 
+	ORDEAL_ASSERT(env, pb->view != 0);
 	ORDEAL_ASSERT(env, pb_primary(pb) == pb->self);
 	ORDEAL_ASSERT(env, pb->in_sync & pb_bit(pb->self));
 	if (pb->proposed) {

@@ -44,7 +44,7 @@ def select_mutants(arguments: argparse.Namespace, protocols: Protocols) -> list[
     places = arguments.at.split()
     for name in [] if places else arguments.protocol.split():
         if not protocols.files_of(name):
-            raise Failure(f"PROTOCOL={name}: expected a built-in protocol or a folder in protocols/")
+            raise Failure(f"PROTOCOL={name}: expected a built-in protocol or a folder of them")
         places += map(str, protocols.files_of(name))
     mutants = []
     for place in dict.fromkeys(places or map(str, protocols.files)):
