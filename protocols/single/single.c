@@ -14,6 +14,7 @@
 
 enum role { RECOVERING, LEADER };
 enum { BOOT_COUNT }; /* the key of its only cell */
+enum { BUGGIFY_BUSY };
 
 struct single {
 	enum role role;
@@ -90,7 +91,7 @@ static void on_request(struct env *env, void *state, const struct request *reque
 {
 	struct single *single = state;
 
-	if (single->role != LEADER) {
+	if (single->role != LEADER || env_buggify(env, BUGGIFY_BUSY)) {
 		env_redirect(env, request->id, env_self(env)); /* not now */
 	} else if (request->kind == REQUEST_READ) {
 		size_t size;
@@ -161,4 +162,7 @@ const struct protocol single_protocol = {
 				       SAW_READ_SERVED, OBSERVATION_COUNT},
 	.bugs = (const struct bug[]){{0}},
 	.sometimes = (const struct sometimes[]){{0}},
+	.buggify = (const struct buggify_point[]){
+		[BUGGIFY_BUSY] = {"busy", "Turns a request away, as it does during recovery.", true},
+		{0}},
 };

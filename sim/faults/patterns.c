@@ -90,8 +90,8 @@ static const struct step reelection[] = {
 static const struct step late_message[] = {
 	{INJECT, FAULT_HOLD, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = A, .share = 30, .typed = true},
 	{INJECT, FAULT_HOLD, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = B, .share = 5},
-	{INJECT, FAULT_REPLAY, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = C, .typed = true},
-	{INJECT, FAULT_REPLAY, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = D, .share = 40},
+	{INJECT, FAULT_REPLAY, .from = ALL_NODES, .to = ALL_NODES, .slot = 2, .only = C | D, .typed = true},
+	{INJECT, FAULT_REPLAY, .from = ALL_NODES, .to = ALL_NODES, .slot = 3, .only = C | D, .typed = true},
 	{.action = WAIT_SOME},
 	{INJECT, FAULT_PARTITION, .from = MINORITY},
 	{.action = WAIT_ELECTION}, {.action = WAIT_SOME}, {END, .percent = 85}, {.action = WAIT_SOME}, {.action = END},
@@ -103,7 +103,7 @@ static const struct step late_message[] = {
 	{.action = WAIT_ELECTION},
 	{.action = WAIT_SHORT}, {WAIT_SOME, .only = A | C | D},
 	{INJECT, FAULT_CUT, .from = PARTNERS, .to = OTHERS, .slot = 1, .percent = 60, .both_ways = true},
-	{.action = END}, {END, .slot = 2},
+	{.action = END}, {END, .slot = 2}, {END, .slot = 3},
 	{.action = WAIT_SOME},
 	{.action = FINISH},
 };

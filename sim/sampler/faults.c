@@ -249,6 +249,18 @@ static void sample_failovers(struct sample *sample, const unsigned *weights)
 	}
 }
 
+/* Cuts the power of one node or of all, within a few syncs after a rare kind of write. */
+static void interrupt_writes(struct sample *sample, struct nemesis *nemesis)
+{
+	nanoseconds syncs = distribution_p99(&sample->scenario.disk.sync) *
+			    sample_log(sample, 1, 4);
+
+	nemesis->after.kind = TRIGGER_WROTE;
+	nemesis->wait = (struct distribution){UNIFORM, 0,
+					      sample_clamp(sample_round(syncs), 1, HOUR), 0};
+	nemesis->weight[FAULT_POWER_CUT] = 2;
+}
+
 /* Restarts nodes so quickly that their peers do not notice. */
 static void sample_restarts(struct sample *sample, const unsigned *weights)
 {
@@ -268,7 +280,7 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 
 	switch (SAMPLE_PICK(sample, [AS_SAMPLED] = led ? 2 : 6, [FOLLOWER] = 2 * led,
 			    [FOLLOWERS] = 3 * led * (root_group(&sample->scenario)->nodes > 2),
-			    [AT_EVENT] = 4)) {
+			    [AT_EVENT] = sample->scenario.server ? 4 : 8)) {
 	case FOLLOWER: nemesis->target = (struct target){1, {{TARGET_FOLLOWER, 0}}}; break;
 	case FOLLOWERS:
 		nemesis->target = (struct target){2, {{TARGET_FOLLOWER, 0}, {TARGET_FOLLOWER, 0}}};
@@ -279,6 +291,8 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 		nemesis->target.count = 0;
 		nemesis->after.kind = sample_chance(sample, 50) ? TRIGGER_ANY : TRIGGER_WROTE;
 		nemesis->wait = sample_wait(sample);
+		if (!sample->scenario.server && sample_chance(sample, 50))
+			interrupt_writes(sample, nemesis);
 		break;
 	default: break;
 	}
@@ -324,12 +338,12 @@ static void sample_pattern(struct sample *sample, const unsigned *weights)
 	unsigned led = sample_has_elections(&sample->scenario);
 	unsigned restarts = weights[FAULT_POWER_CUT] != 0;
 	struct nemesis *nemesis = sample_add_nemesis(sample);
-	nanoseconds pause = sample_log(sample, sample->recovery * 2 / 3, sample->recovery * 2);
+	nanoseconds pause = sample_log(sample, sample->recovery / 2, sample->recovery * 3 / 2);
 	nanoseconds gap = sample_log(sample, sample->round / 2, 2 * sample->round);
 
 	pause = sample_clamp(pause, MILLISECOND, HOUR);
 	nemesis->pattern = SAMPLE_PICK(
-		sample, [PATTERN_REELECTION] = 6 * led, [PATTERN_LATE_MESSAGE] = 2 + 3 * led,
+		sample, [PATTERN_REELECTION] = 6 * led, [PATTERN_LATE_MESSAGE] = 2 + 6 * led,
 		[PATTERN_UNACKNOWLEDGED] = 6 + 3 * led,
 		[PATTERN_QUICK_RESTART] = (1 + led) * restarts,
 		[PATTERN_RESTART_IN_FLIGHT] = (5 - 3 * led) * restarts);
@@ -465,6 +479,8 @@ void sample_faults(struct sample *sample)
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));
 	if (!sample_is_free(sample, scenario->nemeses) || !list_kinds(scenario, weights))
 		return;
+	if (!scenario->server) /* One corruption rarely hits a record that is read again. */
+		weights[FAULT_ROT] *= 3;
 	if (sample->stalls && sample_checks_progress(sample))
 		weights[FAULT_CUT] = weights[FAULT_BRIDGE] = weights[FAULT_RING] =
 			weights[FAULT_CHAIN] = 0;
