@@ -53,11 +53,8 @@ ballot_t paxos_vote_in(const struct env *env, uint64_t slot, struct value *value
 
 ticket_t paxos_vote(struct env *env, uint64_t slot, ballot_t ballot, struct value value)
 {
-	struct value replaced;
 	struct vote vote;
 
-	/* A vote of a higher ballot may be a chosen value that this node has learned. */
-	ORDEAL_ASSERT(env, ballot >= paxos_vote_in(env, slot, &replaced));
 	vote.ballot = ballot;
 	if (value.size)
 		memcpy(vote.command, value.command, value.size);
@@ -148,9 +145,11 @@ void paxos_on_accept(struct env *env, void *state, process_id from, const void *
 		ballot_t voted = paxos_vote_in(env, record.index, &own);
 
 		if (voted < accept->ballot ||
-		    (BUG(env, FORGETS_LEARNED) && voted != accept->ballot))
+		    (BUG(env, FORGETS_LEARNED) && voted != accept->ballot)) {
+			paxos_assert_replaceable(env, record.index, voted, accept->ballot);
 			paxos_vote(env, record.index, accept->ballot,
 				   (struct value){record.command, record.size});
+		}
 		env_observe(env, SAW_ACCEPTED, record.index, accept->ballot, 0, record.command,
 			    record.size);
 		slot[slots++].slot = record.index;

@@ -20,8 +20,7 @@ void paxos_execute_next(struct env *env, struct multipaxos *paxos)
 	size_t size;
 
 	ORDEAL_ASSERT(env, ballot != 0);
-	/* Followers take a leader's `executed` to mean that its own proposals were chosen. */
-	ORDEAL_ASSERT(env, paxos->role != LEADER || ballot <= paxos->ballot);
+	paxos_assert_executable(env, paxos, slot, ballot);
 	env_observe(env, SAW_CHOSEN, slot, ballot, 0, value.command, value.size);
 	struct value command = paxos_change_executed(env, paxos, value);
 	const void *answer = sessions_apply(env, &paxos->sessions, (uint64_t)options->sessions,

@@ -185,6 +185,8 @@ const struct protocol multipaxos_protocol = {
 	.unsound = unsound,
 	.declare = declare,
 	.compacts_under_layers = true,
+	.events = paxos_events,
+	.invariants = paxos_invariants,
 	.messages = messages,
 	.timers = (const struct timer_type[]){[ELECTION] = {"election", paxos_on_election},
 					      [BEAT] = {"heartbeat", paxos_on_beat},

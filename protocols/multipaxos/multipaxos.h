@@ -313,4 +313,16 @@ struct value paxos_command_of(const struct request *, struct change *);
 /* The next slot is executed: what of its value is for the app. */
 struct value paxos_change_executed(struct env *, struct multipaxos *, struct value);
 
+/* ---- invariants.c ---------------------------------------------------------------------------- */
+
+extern const struct invariant_event_type paxos_events[];
+extern const struct invariant paxos_invariants[];
+
+/* Checks that a proposal of `ballot` may replace the slot's vote of ballot `voted`, which is 0 if
+ * the slot has none. */
+void paxos_assert_replaceable(struct env *, uint64_t slot, ballot_t voted, ballot_t ballot);
+/* Checks that the node may execute the slot's vote of ballot `voted`. */
+void paxos_assert_executable(struct env *, const struct multipaxos *, uint64_t slot,
+			     ballot_t voted);
+
 #endif

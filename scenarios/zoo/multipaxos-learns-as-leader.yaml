@@ -1,8 +1,7 @@
 scenario: 1
 name: zoo-multipaxos-learns-as-leader
 shows: A stale Multi-Paxos leader executes values chosen by a later leader. They arrive in a delayed
-  catch-up response. Its followers would treat its own proposals for those slots as chosen, but
-  an assertion fails first.
+  catch-up response. Its followers then treat its own proposals for those slots as chosen.
 cluster: {protocol: multipaxos, nodes: 5, app: kv}
 network:
   default: {latency: "uniform(1ms, 3ms)"}
@@ -18,7 +17,8 @@ faults:
   - {at: 3s, partition: [[n5], [n1, n3, n4]], for: 2s}
 bugs: [multipaxos.learns-as-leader]
 expect:
-  - violation: {of: protocol-crashed, within: 20}
+  - violation: {of: agreement, within: 20}
+  - violation: {of: ballots-ordered, within: 20}
   - linearizable
   - live
 plots: []

@@ -1,8 +1,10 @@
-/* Every planted bug of a built-in protocol has a scenario in scenarios/zoo. */
+/* Every planted bug of a built-in protocol has a scenario in scenarios/zoo, and keeps the
+ * violations that earlier releases expect. */
 #include "tests/tests.h"
 
 #include "protocols/registry.h"
 #include "sim/scenario/scenario.h"
+#include "tests/cli/shell.h"
 
 #include <glob.h>
 
@@ -50,7 +52,25 @@ static void every_planted_bug_has_a_zoo_scenario(void)
 	EQUAL(missing, 0);
 }
 
+/* The canary shows that today's scenarios have the violations that they expect. A new assertion may
+ * end a run before the violation that a released scenario expects, and would need a change here. */
+static void no_expected_violation_of_a_release_is_dropped(void)
+{
+#define LIST "grep -o 'violation: {of: [a-z-]*' scenarios/zoo/*.yaml | sort"
+	shell_begin();
+	EQUAL(shell("tar -xzf \"$HERE\"/tests/compat/samples/96aba79/scenarios.tar.gz && " LIST
+		    " >old.txt && test -s old.txt && (cd \"$HERE\" && " LIST ") >new.txt"),
+	      0);
+	EQUAL(shell("comm -23 old.txt new.txt"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "");
+	EQUAL(shell("\"$ORDEAL\" run scenarios/zoo/multipaxos-learns-as-leader.yaml --no-plots"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo zoo_coverage_tests[] = {
 	{"every planted bug has a zoo scenario", every_planted_bug_has_a_zoo_scenario},
+	{"no expected violation of a release is dropped",
+	 no_expected_violation_of_a_release_is_dropped},
 	CU_TEST_INFO_NULL,
 };

@@ -1,0 +1,51 @@
+/*
+ * The custom invariant of Multi-Paxos. It detects a wrong value when a node stores or executes it,
+ * which is several faults before two replicas diverge. Unlike ORDEAL_ASSERT, it lets a scenario
+ * that expects this divergence continue.
+ *
+ * A node reports an event only if two ballots meet in one slot, which a stable leader never causes.
+ */
+#include "protocols/multipaxos/multipaxos.h"
+
+#include <inttypes.h>
+
+enum { VOTE_REPLACED, LEADER_EXECUTED };
+
+void paxos_assert_replaceable(struct env *env, uint64_t slot, ballot_t voted, ballot_t ballot)
+{
+	if (voted)
+		ORDEAL_REPORT(env, VOTE_REPLACED, slot, voted, ballot);
+}
+
+void paxos_assert_executable(struct env *env, const struct multipaxos *paxos, uint64_t slot,
+			     ballot_t voted)
+{
+	if (paxos->role == LEADER && voted != paxos->ballot)
+		ORDEAL_REPORT(env, LEADER_EXECUTED, slot, voted, paxos->ballot);
+}
+
+/* A vote of a higher ballot may be a chosen value that the node has learned. Followers take a
+ * leader's `executed` to mean that its own proposals were chosen. */
+static void check_ballots(struct invariant_context *context, const struct invariant_event *event)
+{
+	uint64_t slot = event->fields[0], voted = event->fields[1], ballot = event->fields[2];
+
+	invariant_assert(context, voted <= ballot,
+			 "in slot %" PRIu64 ", %s of ballot %" PRIu64
+			 " %s a value of ballot %" PRIu64,
+			 slot, event->type == VOTE_REPLACED ? "a proposal" : "the leader", ballot,
+			 event->type == VOTE_REPLACED ? "replaced" : "executed", voted);
+}
+
+const struct invariant_event_type paxos_events[] = {
+	[VOTE_REPLACED] = {.name = "vote_replaced", .fields = {"slot", "voted", "ballot"}},
+	[LEADER_EXECUTED] = {.name = "leader_executed", .fields = {"slot", "voted", "ballot"}},
+	{0},
+};
+
+const struct invariant paxos_invariants[] = {
+	{.name = "ballots-ordered",
+	 .summary = "No proposal replaces a value of a higher ballot, and no leader executes one.",
+	 .on_event = check_ballots},
+	{0},
+};
