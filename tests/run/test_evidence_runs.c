@@ -26,6 +26,47 @@ static void evidence_fails_before_any_damage(void)
 	close_theatres();
 }
 
+#define PAXOS_LEASES                                                                               \
+	"protocol: multipaxos, nodes: 3, app: register, "                                          \
+	"options: {lease: 400ms, election_timeout: 100ms..130ms}"
+#define LATE_REPLIES "{at: 1s, delay: rest -> leader, by: 90ms, for: 500ms}"
+
+/* Each scenario holds without its bug. */
+static void each_lease_rule_detects_a_planted_bug(void)
+{
+	static const struct {
+		const char *cluster, *faults, *bug;
+		enum rule_id rule;
+	} cases[] = {
+		{LEASES, "{at: 1s, cut: leader -> follower, for: 600ms}", "raft.votes-during-lease",
+		 RULE_VOTED_DURING_PROMISE},
+		{LEASES, LATE_REPLIES, "raft.lease-starts-at-reply", RULE_LEASE_OUTLASTS_PROMISES},
+		{LEASES,
+		 "{at: 1s, cut: rest -> leader, for: 700ms}, {at: 1s, pause: leader, for: 600ms}",
+		 "raft.lease-ignores-pause", RULE_EXPIRED_LEASE_USED},
+		{PAXOS_LEASES, LATE_REPLIES, "multipaxos.counts-from-answer",
+		 RULE_LEASE_OUTLASTS_PROMISES},
+	};
+	char more[400];
+
+	open_theatres();
+	for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(cases[0]); i++) {
+		bool planted = i % 2;
+
+		snprintf(more, sizeof(more),
+			 "run: {duration: 2s}\nfaults: [%s]\nbugs: [%s]\n"
+			 "workload: {clients: 30, arrival: poisson, rate: 100/s,\n"
+			 "  mix: {read: 100%%}}\n",
+			 cases[i / 2].faults, planted ? cases[i / 2].bug : "");
+		parse(cases[i / 2].cluster, more);
+		run_seed(1);
+		EQUAL(result.check.verdict[JUDGE_LEASE_PROMISE], planted ? VIOLATED : HOLDS);
+		if (planted)
+			EQUAL(result.check.first.rule_id, cases[i / 2].rule);
+	}
+	close_theatres();
+}
+
 static void expecting_another_violation_turns_the_checker_off(void)
 {
 #define EXPECTS "expect:\n  - violation: {of: leader-lease, within: 1}\n"
@@ -142,6 +183,7 @@ static void an_external_node_reports_evidence(void)
 
 CU_TestInfo evidence_runs_tests[] = {
 	{"evidence fails before any damage", evidence_fails_before_any_damage},
+	{"each lease rule detects a planted bug", each_lease_rule_detects_a_planted_bug},
 	{"expecting another violation turns the checker off",
 	 expecting_another_violation_turns_the_checker_off},
 	{"a fault outside the model voids the evidence",
