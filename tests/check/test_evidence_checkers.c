@@ -155,6 +155,21 @@ static void a_read_may_have_been_confirmed_by_earlier_voters(void)
 	court_acquits(confirms(world), JUDGE_READ_CONFIRMATION);
 }
 
+/* n1 has committed a change from five voters to n1, n2 and n3 up to `commit`, and applied nothing.
+ */
+static struct world *shrinks(struct world *world, uint64_t commit)
+{
+	court_says(world, N1, SAW_VOTERS_CHANGED, 3, 1 << N1 | 1 << N2 | 1 << N3, 0);
+	judged_of(world, N1)->commit = commit;
+	return world;
+}
+
+static void a_read_may_be_confirmed_by_committed_voters(void)
+{
+	court_acquits(confirms(shrinks(with_read(), 2)), JUDGE_READ_CONFIRMATION);
+	court_expect(confirms(shrinks(with_read(), 1)), RULE_READ_UNCONFIRMED, N1);
+}
+
 /* ---- lease-promise --------------------------------------------------------------------------- */
 
 /* n2 has promised one second, and n1 has reported a lease of this length. */
@@ -237,6 +252,36 @@ static void a_promise_survives_a_restart(void)
 	court_restarts(world, N2);
 	court_says(world, N2, SAW_PROMISED, 1, UINT64_MAX, 2);
 	court_expect(world, RULE_VOTED_DURING_PROMISE, N2);
+}
+
+/* The holder runs phase 1 again without giving up its lease. */
+static void a_holder_may_raise_its_ballot(void)
+{
+	for (uint64_t ballot = 2; ballot <= 3; ballot++) {
+		struct world *world = with_lease(SECOND);
+
+		court_says(world, N1, SAW_PROMISED, 1, UINT64_MAX, 2);
+		court_says(world, N2, SAW_PROMISED, 1, UINT64_MAX, ballot);
+		court_expect(world, ballot == 2 ? RULE_NONE : RULE_VOTED_DURING_PROMISE, N2);
+	}
+	struct world *world = with_lease(SECOND / 2);
+
+	court_says(world, N2, SAW_LEASE_PROMISED, N1, 2, SECOND);
+	court_says(world, N1, SAW_LEASE_HELD, 1, SECOND / 2, 0);
+	court_acquits(world, JUDGE_LEASE_PROMISE);
+}
+
+static void a_lease_may_rest_on_committed_voters(void)
+{
+	static const unsigned observes[] = {SAW_LEASE_HELD, SAW_LEASE_PROMISED, OBSERVATION_COUNT};
+
+	for (uint64_t commit = 1; commit <= 2; commit++) {
+		struct world *world = shrinks(open_with(5, observes), commit);
+
+		court_says(world, N2, SAW_LEASE_PROMISED, N1, 1, SECOND);
+		court_says(world, N1, SAW_LEASE_HELD, 1, SECOND, 0);
+		court_expect(world, commit == 2 ? RULE_NONE : RULE_LEASE_OUTLASTS_PROMISES, N1);
+	}
 }
 
 static void only_a_valid_lease_may_be_used(void)
@@ -330,6 +375,17 @@ static void the_log_of_the_request_is_compared_with_the_durable_log(void)
 	court_expect(endorses(world), RULE_STALE_CANDIDATE_ENDORSED, N2);
 }
 
+/* Pre-votes repeat a term, and the candidate's log may have grown since the last round. */
+static void a_candidate_may_endorse_itself_before_it_requests_votes(void)
+{
+	struct world *world = campaigns("a", "1");
+
+	court_log(world, N1, "b", "1");
+	court_says(world, N1, SAW_CANDIDATE_ENDORSED, N1, 3, 0);
+	court_says(world, N1, SAW_VOTES_REQUESTED, 3, 0, 0);
+	court_acquits(endorses(world), JUDGE_ELECTION_RESTRICTION);
+}
+
 CU_TestInfo evidence_checkers_tests[] = {
 	{"a match index must be true on the follower's disk",
 	 a_match_index_must_be_true_on_the_followers_disk},
@@ -354,5 +410,11 @@ CU_TestInfo evidence_checkers_tests[] = {
 	 logs_are_compared_by_term_and_then_by_index},
 	{"the log of the request is compared with the durable log",
 	 the_log_of_the_request_is_compared_with_the_durable_log},
+	{"a read may be confirmed by committed voters",
+	 a_read_may_be_confirmed_by_committed_voters},
+	{"a holder may raise its ballot", a_holder_may_raise_its_ballot},
+	{"a lease may rest on committed voters", a_lease_may_rest_on_committed_voters},
+	{"a candidate may endorse itself before it requests votes",
+	 a_candidate_may_endorse_itself_before_it_requests_votes},
 	CU_TEST_INFO_NULL,
 };

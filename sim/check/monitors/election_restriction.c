@@ -64,8 +64,11 @@ static void on_endorsed(struct world *world, void *state, const struct monitor_e
 	ref_t ref = ref_map_get(&((struct election_restriction *)state)->candidacies[event->a],
 				event->b);
 
+	/* A candidate may endorse itself before it reports this round's request. */
+	if (!ref || event->a == voter->id)
+		return;
 	/* A node may repeat its vote after the winner has extended its log. */
-	if (!ref || voter->ledger->own_logs || voter->ledger->last_elected.term >= event->b)
+	if (voter->ledger->own_logs || voter->ledger->last_elected.term >= event->b)
 		return;
 	const struct candidacy *candidacy = arena_at(&world->arena, ref);
 	ref_t own = voter_last_entry(world, voter);

@@ -24,6 +24,7 @@ struct promise {
 struct lease_promises {
 	/* By holder, and then by node: the latest one. NULL until the holder gets a promise. */
 	struct promise *latest[PROCESSES_MAX];
+	uint64_t ballot[PROCESSES_MAX]; /* By node: the latest ballot that it has promised. */
 	bool any; /* Until a node promises, no clock is read: exploration would notice that. */
 };
 
@@ -63,7 +64,8 @@ static bool lease_may_run(const struct world *world, process_id id, uint64_t ter
 }
 
 /* Finds a promise by `node` that is broken if, from `when` on its clock, the node supports `term`.
- * If there is one, records it as a fact and returns it. A promise to `exempt` is ignored. */
+ * If there is one, records it as a fact and returns it. A promise to `exempt` is ignored.
+ * Ballots do not name their owner, so a holder that has promised the ballot counts as its owner. */
 static const struct promise *find_broken(struct world *world, const struct lease_promises *promises,
 					 process_id node, nanoseconds when, uint64_t term,
 					 uint64_t exempt)
@@ -75,7 +77,7 @@ static const struct promise *find_broken(struct world *world, const struct lease
 			continue;
 		const struct promise *promise = &promises->latest[holder][node];
 
-		if (!promise->until || promise->term >= term)
+		if (!promise->until || promise->term >= term || promises->ballot[holder] == term)
 			continue;
 		check_count(world, JUDGE_LEASE_PROMISE, 1);
 		if (promise->until - ROUNDING <= when ||
@@ -128,10 +130,12 @@ static void on_promised(struct world *world, void *state, const struct monitor_e
 /* Handles a vote, and the promise of a ballot. */
 static void on_supported(struct world *world, void *state, const struct monitor_event *event)
 {
-	const struct lease_promises *promises = state;
+	struct lease_promises *promises = state;
 	bool votes = event->kind == SAW_VOTED;
 	uint64_t term = votes ? event->a : event->c;
 
+	if (!votes)
+		promises->ballot[event->node] = term;
 	if (!promises->any || (votes && event->b == NO_PROCESS))
 		return;
 	nanoseconds now = local_time(world, event->node);
@@ -166,7 +170,7 @@ static uint64_t bound_nodes(const struct world *world, const struct promise *lat
 	int128_t slowest = worst_rate(world, holder, -1);
 
 	for (process_id id = 0; latest && id < world->process_count; id++) {
-		if (!latest[id].until || latest[id].term != term)
+		if (!latest[id].until || latest[id].term < term)
 			continue;
 		int128_t left = (int128_t)latest[id].until - local_time(world, id) + ROUNDING;
 
@@ -176,19 +180,28 @@ static uint64_t bound_nodes(const struct world *world, const struct promise *lat
 	return nodes;
 }
 
+/* Without SAW_CONFIG_ACTIVATED, a leader may adopt new voters when it commits or applies them. */
+static bool is_quorum(const struct world *world, const struct judged *holder, uint64_t nodes)
+{
+	const struct ledger *ledger = group_ledger(world, holder->ledger);
+	struct voters voters = voters_of_node(world, holder);
+
+	return voters_hold(&world->groups[ledger->group], &voters, PHASE_2, nodes) ||
+	       (!ledger->configurations && holder->commit > holder->applied &&
+		ledger_is_quorum(world, ledger, holder->commit + 1, PHASE_2, nodes));
+}
+
 static void check_lease(struct world *world, const struct lease_promises *promises, process_id id,
 			uint64_t term, uint64_t remaining)
 {
-	const struct judged *holder = judged_of(world, id);
 	char set[SET_TEXT_MAX];
 
 	if (!reports(world, id, SAW_LEASE_PROMISED))
 		return;
-	struct voters voters = voters_of_node(world, holder);
 	uint64_t bound = bound_nodes(world, promises->latest[id], id, term, remaining);
 
 	check_count(world, JUDGE_LEASE_PROMISE, 1);
-	if (voters_hold(&world->groups[holder->ledger->group], &voters, PHASE_2, bound))
+	if (is_quorum(world, judged_of(world, id), bound))
 		return;
 	check_fact_now(world, id,
 		       "relied on a lease for term %" PRIu64 " with %" PRIu64

@@ -69,7 +69,9 @@ static void on_confirmed(struct world *world, void *state, const struct monitor_
 		return;
 	uint64_t others = acknowledged_since(world, confirmation->latest[leader->id], event->b,
 					     invocation->event);
-	uint64_t last_index = leader->ledger->configurations ? 0 : leader->applied;
+	/* A leader may adopt new voters when it commits them, before it applies them. */
+	uint64_t known = leader->commit > leader->applied ? leader->commit + 1 : leader->applied;
+	uint64_t last_index = leader->ledger->configurations ? 0 : known;
 
 	check_count(world, JUDGE_READ_CONFIRMATION, 1);
 	if (voters_ever_held(world, leader, last_index, PHASE_2,
