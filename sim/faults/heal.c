@@ -118,7 +118,7 @@ static bool old_voters_can_go(struct world *world)
 		if (process->status == UP && process->applied + 1 < voters->from)
 			return false;
 	}
-	return voters_settled(world);
+	return voters_settled(world) && voters_have_stored(world);
 }
 
 /* If configurations take effect when appended, any node may hold the one that prevails. Leaving

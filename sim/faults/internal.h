@@ -88,6 +88,10 @@ struct faults {
 	uint64_t asked_for;                  /* the voters to be, as asked last ... */
 	unsigned asks;                       /* ... and how many requests may still be granted */
 	unsigned spare_then;                 /* see voters_spare */
+	/* The limit before the latest request, and `from` of the latest voters for which
+	 * voters_have_stored() was true. */
+	unsigned spare_before;
+	uint64_t stored_from;
 	bool healed;
 	uint32_t glances;      /* of a guided run: at the situation that it is in ... */
 	uint64_t met[MET_MAX]; /* ... and those that it has been in, a bit each */
@@ -351,6 +355,9 @@ fault_begin begin_admit, begin_dismiss, begin_transfer;
 bool voters_request(struct world *, uint64_t voters);
 /* Has all come about that was asked for? */
 bool voters_settled(struct world *);
+/* Returns whether a quorum of the voters would still know the state at their change after a
+ * restart. Until then, the group may need the earlier voters. */
+bool voters_have_stored(struct world *);
 /* So many may be missing, now and whatever comes about of what was asked for. */
 unsigned voters_spare(struct world *, group_id);
 /* Those of a set who could lead in the leader's place. */

@@ -3,6 +3,7 @@
  * leader, once; whether and when that is done is for the protocol to say.
  */
 #include "sim/faults/internal.h"
+#include "sim/world/disk/disk_writes.h"
 
 /* What was asked for in vain may be granted later, before or behind what was asked for last: of
  * several requests nobody knows when the last one is over. */
@@ -16,12 +17,57 @@ bool voters_settled(struct world *world)
 	return !faults->asks;
 }
 
+static bool snapshot_covers(const struct world *world, ref_t snapshot, uint64_t index)
+{
+	const struct snapshot_block *block = arena_at(&world->arena, snapshot);
+
+	return snapshot && block->index >= index;
+}
+
+/* A node applies a snapshot before it is durable. Any other applied state counts as stored, because
+ * a protocol may keep it in cells. */
+static bool has_stored(const struct world *world, struct process *process, uint64_t index)
+{
+	struct disk *disk = &process->disk;
+
+	if (disk->log_durable >= index)
+		return true;
+	for (uint32_t i = 0; i < disk->waiting_count; i++)
+		if (waiting_at(disk, i)->kind == WRITE_SNAPSHOT)
+			return snapshot_covers(world, waiting_at(disk, i)->before, index);
+	return snapshot_covers(world, disk->snapshot, index) ||
+	       (process->status != DOWN && process->applied >= index);
+}
+
+bool voters_have_stored(struct world *world)
+{
+	struct faults *faults = world->faults;
+	const struct group *group = &world->groups[faults->setup.group];
+	const struct voters *voters = &group->voters;
+	uint64_t stored = 0;
+
+	if (!faults->asked_for || voters->from <= 1 || voters->from == faults->stored_from)
+		return true;
+	for (uint64_t left = voters->set | voters->also; left; left &= left - 1)
+		if (has_stored(world, world_process(world, (process_id)lowest_bit(left)),
+			       voters->from - 1))
+			stored |= left & -left;
+	if (!voters_hold(group, voters, PHASE_2, stored))
+		return false;
+	faults->stored_from = voters->from;
+	return true;
+}
+
 unsigned voters_spare(struct world *world, group_id id)
 {
 	const struct faults *faults = world->faults;
 	unsigned spare = world_spare(world, id);
 
-	if (id != faults->setup.group || voters_settled(world) || spare < faults->spare_then)
+	if (id != faults->setup.group)
+		return spare;
+	if (!voters_have_stored(world) && faults->spare_before < spare)
+		spare = faults->spare_before;
+	if (voters_settled(world) || spare < faults->spare_then)
 		return spare;
 	return faults->spare_then;
 }
@@ -39,6 +85,7 @@ bool voters_request(struct world *world, uint64_t voters)
 		return false;
 	unsigned spare = quorums_spare(group->quorums, PHASE_1, voters >> group->first);
 
+	faults->spare_before = voters_spare(world, faults->setup.group);
 	if (voters_settled(world) || spare < faults->spare_then)
 		faults->spare_then = spare;
 	faults->asks++;

@@ -93,6 +93,23 @@ static void a_failed_connection_recovers_when_a_delay_ends(void)
 	close_theatres();
 }
 
+/* The two old voters can spare no disk, so the corruption is outside the fault model. */
+static void a_change_of_voters_counts_after_it_is_stored(void)
+{
+	open_theatres();
+	load("new-voter-loses-snapshot", NULL);
+	run_seed(scenario->first_seed);
+	EQUAL(result.verdict, UNKNOWN);
+	CU_ASSERT_PTR_NOT_NULL(strstr(result.check.unknown[JUDGE_LIVENESS], "corrupt disks"));
+	/* With a working disk, n3 stores the snapshot, and the new voters can spare n2. */
+	load("new-voter-loses-snapshot", SETTINGS("faults.3.full_disk=n1", "faults.3.for=1ms"));
+	run_seed(scenario->first_seed);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(faults_beyond(theatre_world(here), 0, CLAIM_LIVE, UINT64_MAX,
+				&(nanoseconds){0}) == NULL);
+	close_theatres();
+}
+
 static void unknown_appends_to_a_full_list_need_no_search(void)
 {
 	open_theatres();
@@ -270,6 +287,8 @@ CU_TestInfo false_alarms_tests[] = {
 	 a_late_reply_to_a_repeated_read_needs_no_search},
 	{"a failed connection recovers when a delay ends",
 	 a_failed_connection_recovers_when_a_delay_ends},
+	{"a change of voters counts after it is stored",
+	 a_change_of_voters_counts_after_it_is_stored},
 	{"unknown appends to a full list need no search",
 	 unknown_appends_to_a_full_list_need_no_search},
 	CU_TEST_INFO_NULL,
