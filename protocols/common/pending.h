@@ -13,7 +13,8 @@
 struct waiting {
 	uint64_t index, term;
 	request_id request;
-	uint32_t older; /* The next link of its hash chain. */
+	uint32_t older;  /* The next link of its hash chain. */
+	uint32_t unused; /* Exploration hashes a node's memory, so the struct has no padding. */
 };
 
 struct pending { /* zeroed: empty */

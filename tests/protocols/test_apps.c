@@ -380,7 +380,7 @@ static void pending_requests_agree_with_a_plain_list(void)
 			same = same && taken == (what == 1 ? 0 : next.request);
 		} else {
 			index += 1 + pcg32_next(&pcg) % 2;
-			twin[count++] = (struct waiting){index, i / 100, i, 0};
+			twin[count++] = (struct waiting){index, i / 100, i, 0, 0};
 			pending_add(env_of(&stage.audit), &pending, index, i / 100, i);
 		}
 		same = same && pending.count == count - first;
