@@ -8,6 +8,7 @@
 #include "sim/world/disk/blocks.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/groups/internal.h"
+#include "sim/world/guard/contract.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/reports.h"
@@ -344,7 +345,8 @@ static inline void see(struct world *world, struct process *process, uint32_t wh
 		world->above->observer->observed(world, process->id, what, a, b, c, digest);
 }
 
-/* Ends the run if an observation's arguments are out of range. */
+/* Ends the run if an observation's arguments are out of range, or if a user's protocol reports
+ * evidence that it has not declared. */
 static void check_arguments(struct env *env, enum observation what, uint64_t a, uint64_t b,
 			    uint64_t c, size_t size)
 {
@@ -355,6 +357,11 @@ static void check_arguments(struct env *env, enum observation what, uint64_t a, 
 		ORDEAL_ASSERT(env, b >= 1 && b <= FRAGMENTS_MAX);
 	if (what == SAW_FRAGMENT_ENCODED)
 		ORDEAL_ASSERT(env, b < FRAGMENTS_MAX && c == size);
+	if (unlikely(process->world->outside->foreign) && observation_is_evidence(what) &&
+	    !protocol_observes(group->protocol, what))
+		fail_run(process->world, FAILURE_API_MISUSE, "observation",
+			 "reported evidence that its `observes` does not list, so the checker of "
+			 "that evidence may not run");
 	if (what == SAW_QUORUM_COUNTED && c == 0 && b >= PHASES)
 		fail_run(process->world, FAILURE_API_MISUSE, "observation",
 			 "reported SAW_QUORUM_COUNTED without a size, which needs PHASE_1 (0) or "

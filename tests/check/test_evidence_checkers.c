@@ -327,6 +327,8 @@ static void a_quorum_consists_of_distinct_responders_to_one_phase(void)
 		court_expect(counts(needed, N3, N1, 6, PHASE_1), RULE_QUORUM_NOT_REACHED, N1);
 		court_expect(counts(needed, N3, N1, 7, PHASE_2), RULE_QUORUM_NOT_REACHED, N1);
 	}
+	court_convicts(counts(0, N2, N1, 7, PHASE_1), JUDGE_QUORUM_RESPONSES, N1,
+		       "counted a quorum in PHASE_1 of round 7");
 	court_expect(counts(3, N3, N1, 7, PHASE_1), RULE_QUORUM_NOT_REACHED, N1);
 }
 

@@ -181,6 +181,19 @@ static void an_external_node_reports_evidence(void)
 	shell_end();
 }
 
+static void undeclared_evidence_is_an_error(void)
+{
+	shell_begin();
+	EQUAL(shell("from=\"$HERE\"/tests/plugin/outside; "
+		    "sed s/NAME/barren/ \"$from\"/trial.yaml >trial.yaml && "
+		    "sed 's/env, SAW_LEADER_ELECTED/env, SAW_VOTES_REQUESTED/' \"$from\"/barren.c "
+		    ">barren.c && cc -shared -fPIC -I\"$HERE\" -o barren.so barren.c"),
+	      0);
+	EQUAL(shell("\"$ORDEAL\" run trial.yaml --plugin ./barren.so --no-plots"), 1);
+	CONTAINS(shell_out(), "`observes`");
+	shell_end();
+}
+
 CU_TestInfo evidence_runs_tests[] = {
 	{"evidence fails before any damage", evidence_fails_before_any_damage},
 	{"each lease rule detects a planted bug", each_lease_rule_detects_a_planted_bug},
@@ -191,5 +204,6 @@ CU_TestInfo evidence_runs_tests[] = {
 	{"arguments out of range are an error", arguments_out_of_range_are_an_error},
 	{"reporting evidence changes no run", reporting_evidence_changes_no_run},
 	{"an external node reports evidence", an_external_node_reports_evidence},
+	{"undeclared evidence is an error", undeclared_evidence_is_an_error},
 	CU_TEST_INFO_NULL,
 };

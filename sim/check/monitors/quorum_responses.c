@@ -41,7 +41,7 @@ static void on_counted(struct world *world, void *state, const struct monitor_ev
 				phase_key(event->node, event->a, event->b));
 	uint64_t responders = ref ? *(const uint64_t *)arena_at(&world->arena, ref) : 0;
 	uint64_t needed = event->c;
-	char set[SET_TEXT_MAX], quorum[48] = "a quorum";
+	char set[SET_TEXT_MAX], counted[80];
 
 	check_count(world, JUDGE_QUORUM_RESPONSES, 1);
 	if (needed ? count_bits(responders) >= needed
@@ -49,12 +49,14 @@ static void on_counted(struct world *world, void *state, const struct monitor_ev
 				      (enum quorum_phase)event->b, responders))
 		return;
 	if (needed)
-		snprintf(quorum, sizeof(quorum), "%" PRIu64 " responses", needed);
+		snprintf(counted, sizeof(counted), "%" PRIu64 " responses in phase %" PRIu64,
+			 needed, event->b);
+	else
+		snprintf(counted, sizeof(counted), "a quorum in %s",
+			 event->b == PHASE_1 ? "PHASE_1" : "PHASE_2");
 	check_fact_now(world, event->node,
-		       "counted %s in phase %" PRIu64 " of round %" PRIu64
-		       ", although %s%s had responded to it",
-		       quorum, event->b, event->a, responders ? "only " : "",
-		       set_text(responders, set));
+		       "counted %s of round %" PRIu64 ", although %s%s had responded to it",
+		       counted, event->a, responders ? "only " : "", set_text(responders, set));
 	check_report(world, RULE_QUORUM_NOT_REACHED, event->node,
 		     "a quorum must consist of distinct nodes that responded to the same request");
 }
