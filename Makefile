@@ -16,7 +16,9 @@ VERSION    := $(shell sed -n 's/.*ORDEAL_RELEASE "\(.*\)"/\1/p' sim/base/version
 COMMA      := ,
 
 MODULES     := yaml-0.1 jansson sqlite3 zlib libisal libxxhash
-LANGUAGE    := -std=c11 -D_GNU_SOURCE -I. $(shell $(PKG_CONFIG) --cflags $(MODULES) 2>/dev/null)
+# Without XXH_FORCE_MEMORY_ACCESS, xxHash reads its input in a way that breaks strict aliasing.
+LANGUAGE    := -std=c11 -D_GNU_SOURCE -DXXH_FORCE_MEMORY_ACCESS=0 -I. \
+	       $(shell $(PKG_CONFIG) --cflags $(MODULES) 2>/dev/null)
 WARNINGS    := -Wall -Wextra -Wconversion -Wshadow -pedantic
 # xxHash is used as a header only.
 LIBS        := $(shell $(PKG_CONFIG) --libs $(filter-out libxxhash,$(MODULES)) 2>/dev/null || \
