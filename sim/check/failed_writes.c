@@ -4,6 +4,9 @@
  * A failed write withdraws the promises that waited for it. The node may make such a promise again
  * only with a new write. If it reports the promise while no write is pending, and the checkers have
  * never seen that promise become durable, then the promise is on no disk.
+ *
+ * That does not follow for a promise whose write was once pending at a crash. The write may have
+ * reached the disk unobserved, so a later failure does not withdraw the promise.
  */
 #include "sim/check/ledger.h"
 #include "sim/consistency/consistency.h"
@@ -16,7 +19,14 @@ static uint64_t promise_key(enum observation what, uint64_t a, uint64_t b)
 void judged_withdrawn(struct world *world, process_id id, enum observation what, uint64_t a,
 		      uint64_t b)
 {
-	ref_map_put(&world->arena, &judged_of(world, id)->withdrawn, promise_key(what, a, b), 1);
+	struct judged *judged = judged_of(world, id);
+	enum status status = world->processes[id].status;
+	uint64_t key = promise_key(what, a, b);
+
+	if (status == DOWN || status == SILENT)
+		ref_map_put(&world->arena, &judged->interrupted, key, 1);
+	else if (!ref_map_get(&judged->interrupted, key))
+		ref_map_put(&world->arena, &judged->withdrawn, key, 1);
 }
 
 void judged_unwritten(struct world *world, process_id id, enum observation what, uint64_t a,

@@ -115,6 +115,8 @@ struct judged {
 	ref_t votes;             /* struct term_fact, the highest term first */
 	uint64_t highest_ballot; /* promised or accepted for any single slot */
 	ref_t promises;          /* of ballots, for many slots at once: see ballots.c */
+	/* The set of promises whose write was pending at a crash: see failed_writes.c. */
+	struct ref_map interrupted;
 	/* Of this incarnation. */
 	struct ref_map withdrawn; /* The set of promises whose write failed: see failed_writes.c. */
 	bool repeats_withdrawn;   /* The current observation repeats one of them without a write. */

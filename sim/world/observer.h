@@ -52,7 +52,7 @@ struct observer {
 	/* A message left before `needed` was durable, on which what it promises rests; UINT64_MAX:
 	 * nothing that its sender wrote ever makes it true. */
 	void (*left_early)(struct world *, process_id, const struct env_message *, ticket_t needed);
-	/* A promise that was never `observed`: the write that it rests on has failed. */
+	/* A promise was never `observed`: its write has failed, or the process has just stopped. */
 	void (*withdrawn)(struct world *, process_id, enum observation, uint64_t a, uint64_t b);
 	/* A promise is said, before it is `observed`, and its process has no write under way: what
 	 * it rests on must be on the disk already. */

@@ -82,6 +82,29 @@ static void a_rewrite_may_survive_a_crash(void)
 	}
 }
 
+/* The first write may have survived the crash, so the failure of the second proves nothing. */
+static void a_write_before_a_crash_may_outlast_a_failed_one(void)
+{
+	const struct promise other = {SAW_VOTED, 6, N3, 0};
+
+	for (unsigned i = 0; i < PROMISES; i++) {
+		struct world *world = court_open(3);
+
+		issue_write(world, &promises[i]);
+		court_restarts(world, N1);
+		write_and_sync(world, &promises[i], true);
+		repeat_without_write(world, &promises[i]);
+		court_expect(world, RULE_NONE, NO_PROCESS);
+
+		world = court_open(3);
+		issue_write(world, &other);
+		court_restarts(world, N1);
+		write_and_sync(world, &promises[i], true);
+		repeat_without_write(world, &promises[i]);
+		court_expect(world, RULE_SENT_AFTER_FAILED_WRITE, N1);
+	}
+}
+
 /* The promise is durable, and is first reported while an unrelated write is pending. */
 static void an_unrelated_failure_does_not_withdraw_a_promise(void)
 {
@@ -125,6 +148,8 @@ CU_TestInfo failed_writes_tests[] = {
 	{"a promise with one successful write may be repeated",
 	 a_promise_with_one_successful_write_may_be_repeated},
 	{"a rewrite may survive a crash", a_rewrite_may_survive_a_crash},
+	{"a write before a crash may outlast a failed one",
+	 a_write_before_a_crash_may_outlast_a_failed_one},
 	{"an unrelated failure does not withdraw a promise",
 	 an_unrelated_failure_does_not_withdraw_a_promise},
 	{"acknowledging a failed append is a violation",

@@ -342,7 +342,8 @@ static void withdrawn(struct world *world, process_id id, enum observation what,
 		      uint64_t b)
 {
 	(void)world, (void)what, (void)b;
-	tell(".withdrawn(%" PRIu64 ")", id, a);
+	if (world_process(world, id)->status == UP) /* The log shows a crash anyway. */
+		tell(".withdrawn(%" PRIu64 ")", id, a);
 }
 
 static void unwritten(struct world *world, process_id id, enum observation what, uint64_t a,

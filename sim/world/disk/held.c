@@ -92,11 +92,11 @@ void held_release(struct world *world, struct process *process, ticket_t durable
 	}
 }
 
-/* From 0 on: a crash, and what was under way may be on the disk all the same. Else a write failed,
- * and is undone. */
+/* `from` is the write that failed and is undone. It is 0 for a crash, after which the pending
+ * writes may or may not be on the disk. */
 void held_drop(struct world *world, struct process *process, ticket_t from)
 {
-	const struct observer *observer = from ? world->above->observer : NULL;
+	const struct observer *observer = world->above->observer;
 	ref_t *at = &process->held_first;
 
 	process->held_last = 0;
@@ -114,7 +114,7 @@ void held_drop(struct world *world, struct process *process, ticket_t from)
 			message_free(world, message_at(world, held->message));
 		else if (held->what == HELD_REPORT)
 			report_free(world, arena_at(&world->arena, (ref_t)held->c));
-		else if (observer && held->first >= from) /* Its own handler's writes failed. */
+		else if (observer && held->first >= from) /* Its own handler's writes are lost. */
 			observer->withdrawn(world, process->id, held->what, held->a, held->b);
 		if (!held->message && held->what == SAW_APPENDED)
 			record_release(world, world_record(world, (ref_t)held->c));
