@@ -262,6 +262,7 @@ struct placement_state {
 	struct stores stores;
 	struct ref_map converged; /* struct converged_key, by the app's key. */
 	uint64_t stand_in_reads;  /* count_stand_in_reads() before the final reads. */
+	uint64_t corrupt;         /* The nodes whose disks were still corrupt at that time. */
 };
 
 #define NOT_REPORTED UINT64_MAX
@@ -292,6 +293,8 @@ static void record_converged(struct world *world, struct placement_state *placem
 		return;
 	}
 	placement->stand_in_reads = count_stand_in_reads(world, &placement->stores);
+	for (process_id id = 0; id < world->process_count; id++)
+		placement->corrupt |= (uint64_t)world_disk_rotten(world, id) << id;
 	for (uint32_t key = 0; final_reads_next_written(world, &key); key++) {
 		struct key_state state = stores_read(world, &placement->stores, key);
 
@@ -348,6 +351,9 @@ static void check_final_reads(struct world *world, const struct placement_state 
 		    now.value.result != converged->value)
 			continue;
 		read->bypassed_replicas = read->result != converged->value;
+		/* A replica may find out only now that its copy of the value is corrupt. */
+		if (read->bypassed_replicas && now.replicas & placement->corrupt)
+			continue;
 		if (read->result == converged->value) {
 			right_reads += read->result != 0;
 		} else if (now.on_all_nodes || only_replicas) {

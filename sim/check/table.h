@@ -962,11 +962,11 @@ CHECKER(CONVERGED_READS, "converged-reads",
 	.needs_settling = true,
 	.unexercised = "no final read of a weakly consistent store was compared with its replicas",
 	.limits = "Needs `replicas_of` or a shared log. Not exercised under linearizability, which "
-		  "implies it, or if the heal left out a running node of the store. If a node is "
-		  "not a replica of a key, it may answer in place of one, unless the inspector "
-		  "`stand_in_reads` rules that out. Reads of such keys are then a violation only "
-		  "if at least four are wrong and none returns a stored value. After any other "
-		  "wrong read, the checker is not exercised.")
+		  "implies it, or if the heal left out a running node of the store. It skips a key "
+		  "if a replica's disk is still corrupt. A node that is not a replica of a key may "
+		  "answer in place of one, unless the inspector `stand_in_reads` rules that out. "
+		  "Reads of such keys are then a violation only if at least four are wrong and none "
+		  "returns a stored value. After any other wrong read, the checker is not exercised.")
 RULE(FINAL_READ_DIFFERS, CONVERGED_READS, "final-read-differs",
 	"A final read did not return the value on which the replicas had converged.")
 

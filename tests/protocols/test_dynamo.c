@@ -457,6 +457,27 @@ static void only_a_stand_in_excuses_a_wrong_final_read(void)
 	close_theatres();
 }
 
+/* Nothing reads n2's record of k3 before the final reads, so anti-entropy cannot repair it. */
+static void a_final_read_may_discover_a_corrupt_record(void)
+{
+	open_theatres();
+	storage_parse("cluster: {protocol: dynamo, nodes: 2, app: register,\n"
+		      "  options: {n: 2, r: 1, w: 1}}\n"
+		      "network: {default: {latency: 3ms}}\n"
+		      "workload: {clients: 2, keys: 4,\n"
+		      "  script: [{at: 0s, client: c2, asks: n2, to: write k3}]}\n"
+		      "run: {duration: 5ms}\nfaults: [{at: 5ms, rot: n2}]\n");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	struct world *world = theatre_world(here);
+	unsigned misses = 0;
+
+	for (size_t i = 0; i < history_count(world); i++)
+		misses += history_at(world, i)->bypassed_replicas;
+	EQUAL(misses, 1);
+	close_theatres();
+}
+
 CU_TestInfo dynamo_tests[] = {
 	{"only concurrent versions become siblings", only_concurrent_versions_become_siblings},
 	{"replicas converge after any sequence of merges", replicas_converge_after_any_merges},
@@ -483,5 +504,6 @@ CU_TestInfo dynamo_tests[] = {
 	 a_router_may_spread_keys_over_several_stores},
 	{"only a stand-in excuses a wrong final read", only_a_stand_in_excuses_a_wrong_final_read},
 	{"unsupported workloads are refused", unsupported_workloads_are_refused},
+	{"a final read may discover a corrupt record", a_final_read_may_discover_a_corrupt_record},
 	CU_TEST_INFO_NULL,
 };
