@@ -110,6 +110,17 @@ static void a_change_of_voters_counts_after_it_is_stored(void)
 	close_theatres();
 }
 
+/* If the copies move into the past, the queue loses its order, and so does the layered protocol. */
+static void a_new_bandwidth_does_not_move_replayed_messages(void)
+{
+	open_theatres();
+	load("replay-on-slow-link", NULL);
+	run_seed(scenario->first_seed);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(theatre_world(here)->counters.duplicated > 0);
+	close_theatres();
+}
+
 static void unknown_appends_to_a_full_list_need_no_search(void)
 {
 	open_theatres();
@@ -289,6 +300,8 @@ CU_TestInfo false_alarms_tests[] = {
 	 a_failed_connection_recovers_when_a_delay_ends},
 	{"a change of voters counts after it is stored",
 	 a_change_of_voters_counts_after_it_is_stored},
+	{"a new bandwidth does not move replayed messages",
+	 a_new_bandwidth_does_not_move_replayed_messages},
 	{"unknown appends to a full list need no search",
 	 unknown_appends_to_a_full_list_need_no_search},
 	CU_TEST_INFO_NULL,

@@ -52,6 +52,9 @@ static void release(struct world *world, const struct link *link, struct late_li
 						 ++list->released);
 
 		list->first = message->next;
+		/* It no longer waits for the link, so a new bandwidth must not move its arrival. */
+		if (message->at > world->now)
+			message->at = world->now;
 		world_push(world,
 			   world->now + link->slower +
 				   choose_duration(&world->choices, address | SECOND_DURATION,

@@ -174,6 +174,7 @@ static void reschedule_messages(struct world *world, bool mended)
 		else
 			item.time = due_now(world, &world->links[message->link], message, item.time,
 					    mended);
+		assert(item.time >= world->now);
 		queue_insert(&world->arena, &world->queue, item);
 	}
 	queue_free(&world->arena, &affected);
