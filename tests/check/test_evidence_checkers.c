@@ -28,7 +28,8 @@ static void pass(struct world *world, nanoseconds time)
 static struct world *with_logs(void)
 {
 	static const unsigned observes[] = {SAW_TERM_ENTERED, SAW_COMMIT_ADVANCED,
-					    SAW_FOLLOWER_MATCHED, OBSERVATION_COUNT};
+					    SAW_FOLLOWER_CAUGHT_UP, SAW_FOLLOWER_MATCHED,
+					    OBSERVATION_COUNT};
 	struct world *world = open_with(3, observes);
 
 	court_log(world, N1, "abc", "113");
@@ -101,7 +102,8 @@ static void a_follower_that_has_caught_up_stores_the_committed_entries(void)
 /* Five nodes. n2 acknowledged the leader before the read was invoked, and n3 afterwards. */
 static struct world *with_read(void)
 {
-	static const unsigned observes[] = {SAW_READ_CONFIRMED, OBSERVATION_COUNT};
+	static const unsigned observes[] = {SAW_LEADER_ACKNOWLEDGED, SAW_READ_CONFIRMED,
+					    OBSERVATION_COUNT};
 	struct world *world = open_with(5, observes);
 
 	court_says(world, N2, SAW_LEADER_ACKNOWLEDGED, N1, 2, 0);
@@ -175,7 +177,8 @@ static void a_read_may_be_confirmed_by_committed_voters(void)
 /* n2 has promised one second, and n1 has reported a lease of this length. */
 static struct world *with_lease(uint64_t length)
 {
-	static const unsigned observes[] = {SAW_LEASE_HELD, SAW_LEASE_PROMISED, OBSERVATION_COUNT};
+	static const unsigned observes[] = {SAW_LEASE_HELD, SAW_LEASE_PROMISED, SAW_LEASE_USED,
+					    OBSERVATION_COUNT};
 	struct world *world = open_with(3, observes);
 
 	court_says(world, N2, SAW_LEASE_PROMISED, N1, 1, SECOND);
@@ -273,7 +276,8 @@ static void a_holder_may_raise_its_ballot(void)
 
 static void a_lease_may_rest_on_committed_voters(void)
 {
-	static const unsigned observes[] = {SAW_LEASE_HELD, SAW_LEASE_PROMISED, OBSERVATION_COUNT};
+	static const unsigned observes[] = {SAW_LEASE_HELD, SAW_LEASE_PROMISED, SAW_LEASE_USED,
+					    OBSERVATION_COUNT};
 
 	for (uint64_t commit = 1; commit <= 2; commit++) {
 		struct world *world = shrinks(open_with(5, observes), commit);
@@ -286,7 +290,8 @@ static void a_lease_may_rest_on_committed_voters(void)
 
 static void only_a_valid_lease_may_be_used(void)
 {
-	static const unsigned unreported[] = {SAW_LEASE_PROMISED, OBSERVATION_COUNT};
+	static const unsigned unreported[] = {SAW_LEASE_PROMISED, SAW_LEASE_USED,
+					      OBSERVATION_COUNT};
 
 	for (nanoseconds late = 0; late <= 1; late++) {
 		struct world *world = with_lease(SECOND / 2);
@@ -308,7 +313,8 @@ static void only_a_valid_lease_may_be_used(void)
 static struct world *counts(uint64_t needed, process_id node, process_id coordinator,
 			    uint64_t round, uint64_t phase)
 {
-	static const unsigned observes[] = {SAW_QUORUM_COUNTED, OBSERVATION_COUNT};
+	static const unsigned observes[] = {SAW_ROUND_ANSWERED, SAW_QUORUM_COUNTED,
+					    OBSERVATION_COUNT};
 	struct world *world = open_with(3, observes);
 
 	court_says(world, N2, SAW_ROUND_ANSWERED, N1, 7, PHASE_1);
@@ -337,7 +343,8 @@ static void a_quorum_consists_of_distinct_responders_to_one_phase(void)
 /* n2 has "ab" of term 1. n1 requests votes for term 3 with this log. */
 static struct world *campaigns(const char *letters, const char *terms)
 {
-	static const unsigned observes[] = {SAW_CANDIDATE_ENDORSED, OBSERVATION_COUNT};
+	static const unsigned observes[] = {SAW_VOTES_REQUESTED, SAW_CANDIDATE_ENDORSED,
+					    OBSERVATION_COUNT};
 	struct world *world = open_with(3, observes);
 
 	court_log(world, N2, "ab", "11");
