@@ -1,14 +1,18 @@
 /* counter: one group on another, driven by hand: machines, proposals, what is told from below. */
 #include "tests/protocols/cluster.h"
 
-static const nanoseconds retry[2] = {200 * MS, 200 * MS};
+/* The layout of struct counter_options. */
+static const struct {
+	nanoseconds retry[2];
+	int64_t sessions;
+} options = {{200 * MS, 200 * MS}, 1000};
 
 /* The members of the base are the first, those of the counter the rest. */
 static void put_counter_on_top(struct setup *setup)
 {
 	setup->groups[1] = setup->groups[0];
 	setup->groups[1].protocol = protocol_named("counter");
-	setup->groups[1].options = retry;
+	setup->groups[1].options = &options;
 	setup->groups[1].on = 1;
 	setup->groups[0].app = NULL;
 	setup->group_count = 2;
