@@ -117,18 +117,19 @@ static uint64_t ask_starves(struct choice_source *source, address_t address, uin
 			       to_of(address) == scheduler->starved ? RANKS - 1 : 0);
 }
 
-/* ---- Which accidents there are --------------------------------------------------------------- */
+/* ---- Which random faults there are ----------------------------------------------------------- */
 
-static const uint64_t accidents = (uint64_t)1 << CHOICE_LOSS | (uint64_t)1 << CHOICE_DUPLICATE |
-				  (uint64_t)1 << CHOICE_REORDER | (uint64_t)1 << CHOICE_CORRUPT |
-				  (uint64_t)1 << CHOICE_DISK | (uint64_t)1 << CHOICE_TORN;
+static const uint64_t fault_choices = (uint64_t)1 << CHOICE_LOSS | (uint64_t)1 << CHOICE_DUPLICATE |
+				      (uint64_t)1 << CHOICE_REORDER |
+				      (uint64_t)1 << CHOICE_CORRUPT | (uint64_t)1 << CHOICE_DISK |
+				      (uint64_t)1 << CHOICE_TORN;
 
 static uint64_t ask_swarm(struct choice_source *source, address_t address, uint64_t bound)
 {
 	const struct scheduler *scheduler = (const struct scheduler *)source;
 	unsigned kind = (unsigned)(address >> 58);
 
-	if (bound != 2 || !(accidents >> kind & 1))
+	if (bound != 2 || !(fault_choices >> kind & 1))
 		return CHOICE_LEFT_TO_SEED;
 	struct pcg32 pcg = choice_pcg(
 		&scheduler->world->choices,
@@ -149,7 +150,8 @@ struct choice_source *schedule_begin(struct scheduler *scheduler, enum schedule 
 		[SCHEDULE_STARVES] = ask_starves,
 	};
 	struct pcg32 pcg = choice_pcg(&world->choices, choice_address(CHOICE_NEXT, 0, 0, 0, 0));
-	uint64_t decided = schedule == SCHEDULE_SWARM ? accidents : (uint64_t)1 << CHOICE_LATENCY;
+	uint64_t decided = schedule == SCHEDULE_SWARM ? fault_choices
+						      : (uint64_t)1 << CHOICE_LATENCY;
 
 	if (schedule == SCHEDULE_RANDOM)
 		return then;

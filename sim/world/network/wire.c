@@ -158,7 +158,7 @@ static nanoseconds failure_due(struct world *world, const struct env_message *re
 	return last < world->now ? world->now : last < due ? last : due;
 }
 
-static void reschedule_messages(struct world *world, bool mended)
+static void reschedule_messages(struct world *world, bool fault_ended)
 {
 	struct queue affected;
 
@@ -173,7 +173,7 @@ static void reschedule_messages(struct world *world, bool mended)
 			item.time = failure_due(world, message, item.time);
 		else
 			item.time = due_now(world, &world->links[message->link], message, item.time,
-					    mended);
+					    fault_ended);
 		assert(item.time >= world->now);
 		queue_insert(&world->arena, &world->queue, item);
 	}
