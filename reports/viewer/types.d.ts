@@ -1,7 +1,7 @@
 // The data of a page, and the parts of d3 and of the browser that TypeScript 4.8 does not declare.
 // Times are simulated nanoseconds. Endpoints number nodes from 0 and clients from 64.
 
-/** A record of trace.jsonl (sim/docs/trace-format.md), or one of those in README.md. */
+/** A record of trace.jsonl (sim/docs/reference/trace-format.md), or one of those in README.md. */
 interface TraceRecord {
   kind: string;
   event: number;

@@ -6,6 +6,7 @@
 # A part starts with the line "<!-- generated: ordeal ARGUMENTS -->" and ends with the line
 # "<!-- end generated -->". The output of that command replaces the lines between them.
 # After "<!-- generated: modules -->", the text comes from sim/modules.tsv instead.
+# After "<!-- generated: scenario keys -->", it is `ordeal list keys` without the protocols' options.
 # With --check, no page is changed, and the exit status is 1 if a page is out of date.
 set -euf
 ordeal=$1
@@ -26,6 +27,11 @@ module_table() {
 	}' "$(dirname "$0")/../modules.tsv"
 }
 
+scenario_keys() {
+	"$ordeal" list keys --markdown </dev/null |
+		awk '/^[^|]/ { skip = /^### cluster.options for / } !skip'
+}
+
 status=0
 for page; do
 	inside=false
@@ -41,6 +47,10 @@ for page; do
 			;;
 		'<!-- generated: modules -->')
 			module_table
+			inside=true
+			;;
+		'<!-- generated: scenario keys -->')
+			scenario_keys
 			inside=true
 			;;
 		esac

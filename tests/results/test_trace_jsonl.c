@@ -1,4 +1,4 @@
-/* trace.jsonl, as a program that follows sim/docs/trace-format.md reads it. */
+/* trace.jsonl, as a program that follows sim/docs/reference/trace-format.md reads it. */
 #include <jansson.h>
 
 #include "sim/world/trace/decode.h"

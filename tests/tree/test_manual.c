@@ -88,19 +88,29 @@ static void installed_links_resolve(void)
 		       "broken_links .\n");
 }
 
-/* A bookmark or a script may name any of these pages, which release 1.2.0 installed. */
+/*
+ * A bookmark or a script may name any of these pages, which release 1.3.0 installed. A page that
+ * moves leaves a short one behind, which links to the new place.
+ */
 static void released_pages_remain(void)
 {
-	expect_silence("for page in architecture benchmarks checkers clusters commands \\\n"
-		       "  compatibility coordination cost-model external-nodes faults fuzzing \\\n"
-		       "  getting-started glossary histories libraft metrics papers plugin-api \\\n"
-		       "  protocols scenarios storage studies sweeps testing-a-library \\\n"
-		       "  trace-format viewer writing-a-protocol zoo; do\n"
-		       "  [ -s sim/docs/$page.md ] || echo \"missing: $page.md\"\n"
-		       "done\n");
+	expect_silence(
+		"for page in architecture benchmarks checkers clusters commands \\\n"
+		"  commit-protocols compatibility coordination cost-model exploring \\\n"
+		"  external-nodes faults fuzzing getting-started glossary gray-failures \\\n"
+		"  histories invariants layered-protocols leaderless libraft maelstrom \\\n"
+		"  metrics nemesis output-files papers plots plugin-api protocols \\\n"
+		"  replication-protocols scenarios servers slow-nodes storage-studies \\\n"
+		"  storage studies sweeps testing-a-library trace-format viewer wide-area \\\n"
+		"  workloads writing-a-protocol zoo; do\n"
+		"  [ -s sim/docs/$page.md ] || echo \"missing: $page.md\"\n"
+		"done\n");
 }
 
-/* Follows links from the README through the pages of the manual, and through no other file. */
+/*
+ * Follows links from the README through the pages of the manual, and through no other file.
+ * They must reach every page, except those that have moved, which they must not reach.
+ */
 static void every_page_is_reachable(void)
 {
 	expect_silence(
@@ -112,7 +122,10 @@ static void every_page_is_reachable(void)
 		"  done\n"
 		"}\n"
 		"visit README.md\n"
-		"find sim/docs -name '*.md' | grep -vxFf $T/seen | sed 's/^/not reachable: /'\n");
+		"grep -rl --include='*.md' '^This page has moved to ' sim/docs >$T/moved\n"
+		"grep -xFf $T/seen $T/moved | sed 's/^/moved, but still linked: /'\n"
+		"find sim/docs -name '*.md' | grep -vxF -f $T/seen -f $T/moved |\n"
+		"  sed 's/^/not reachable: /'\n");
 }
 
 /* Split a longer guide by the reader's task, or move its tables to sim/docs/reference. */
@@ -153,7 +166,7 @@ CU_TestInfo manual_tests[] = {
 	{"the link check reports missing files, images and headings", broken_links_are_reported},
 	{"every link in a Markdown file resolves", links_resolve},
 	{"every link in the installed manual resolves", installed_links_resolve},
-	{"every page of release 1.2.0 keeps its name", released_pages_remain},
+	{"every page of release 1.3.0 keeps its name", released_pages_remain},
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
 	{"no guide has more than 3,500 words", guides_are_short},
 	{"every image is used, and a documented command regenerates it",

@@ -1,5 +1,5 @@
 /* The JSON form of one trace entry. Its names are part of a stored format, which
- * sim/docs/trace-format.md specifies: add names, but never change one. */
+ * sim/docs/reference/trace-format.md specifies: add names, but never change one. */
 #ifndef SIM_RESULTS_TRACE_ENTRY_JSON_H
 #define SIM_RESULTS_TRACE_ENTRY_JSON_H
 

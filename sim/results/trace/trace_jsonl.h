@@ -1,4 +1,4 @@
-/* The sink that writes trace.jsonl, as specified in sim/docs/trace-format.md. */
+/* The sink that writes trace.jsonl, as specified in sim/docs/reference/trace-format.md. */
 #ifndef SIM_RESULTS_TRACE_JSONL_H
 #define SIM_RESULTS_TRACE_JSONL_H
 
