@@ -101,13 +101,13 @@ struct judged {
 	struct pages log;              /* ref_t of entries, by index: the log in its own view */
 	uint64_t first, last, durable; /* indexes; empty where first > last */
 	ref_t tip;                     /* the entry at last, or the root */
+	ref_t was_tip;                 /* The tip before the last truncation, or 0. */
 	process_id id;
 	uint8_t doubts;            /* set of enum doubt */
 	bool tells_log;            /* its protocol keeps it itself */
 	uint64_t truncated, ahead; /* the indexes that they are about */
 	uint64_t lost, lost_to;    /* the first and the last that it should not have removed */
 	uint64_t was_durable;      /* before it truncated last */
-	uint64_t was_last;         /* The end of its log before the last truncation. */
 	uint64_t truncated_in;     /* the event */
 	uint64_t forgot;           /* the last durable entry that a crash or a wipe took */
 	/* What it promised binds it for ever, over crashes and lost disks too. */

@@ -259,7 +259,7 @@ void judged_truncated(struct world *world, process_id id, uint64_t first_removed
 		doubt(world, judged, DOUBT_TRUNCATED);
 	}
 	judged->was_durable = judged->durable;
-	judged->was_last = judged->last;
+	judged->was_tip = judged->tip;
 	judged->truncated_in = world->events;
 	if (unlikely(first_removed <= judged->kept)) {
 		judged->lost = first_removed;

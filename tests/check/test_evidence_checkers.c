@@ -71,14 +71,15 @@ static void only_a_later_term_or_a_lost_disk_explains_a_removed_entry(void)
 		court_expect(matches(world, N2, 2), term == 3 ? RULE_FALSE_MATCH_INDEX : RULE_NONE,
 			     N1);
 	}
-	for (unsigned i = 0; i < 4; i++) { /* The entry's write is pending, or was never issued. */
+	/* No write is pending, or that of another entry, or that of the leader's entry. */
+	for (unsigned i = 0; i < 6; i++) {
 		struct world *world = with_logs();
 
-		if (i % 2)
-			court_appends(world, N2, 3, 'c');
-		court_says(world, N2, SAW_TERM_ENTERED, 3 + i / 2, 0, 0);
+		if (i % 3)
+			court_appends(world, N2, 1 + i % 3, i % 3 == 2 ? 'c' : 'y');
+		court_says(world, N2, SAW_TERM_ENTERED, 3 + i / 3, 0, 0);
 		court_truncates(world, N2, 2);
-		court_expect(matches(world, N2, 3), i == 3 ? RULE_NONE : RULE_FALSE_MATCH_INDEX,
+		court_expect(matches(world, N2, 3), i == 5 ? RULE_NONE : RULE_FALSE_MATCH_INDEX,
 			     N1);
 	}
 	for (uint64_t index = 2; index <= 3; index++) {

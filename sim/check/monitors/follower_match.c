@@ -45,8 +45,8 @@ static bool has_stored(struct world *world, const struct judged *follower, ref_t
 	if (entry->ever_held >> follower->id & 1 && (lost || may_truncate))
 		return true;
 	/* An entry whose write was pending at a truncation can still become durable before it. */
-	if (may_truncate && entry->index > follower->was_durable &&
-	    entry->index <= follower->was_last)
+	if (may_truncate && follower->was_tip && entry->index > follower->was_durable &&
+	    entry_holds(world, follower->was_tip, ref))
 		return true;
 	ref_t committed = position_at(world, follower->ledger, entry->index)->committed;
 
