@@ -294,7 +294,7 @@ static void a_crash_is_blamed_on_the_plug_in(void)
 
 static void manual_page(void)
 {
-	follow_page("sim/docs/sweeps.md", 2, 5, 5);
+	follow_page("sim/docs/sweeps.md", 3, 8, 15);
 	shell_end();
 }
 

@@ -7,7 +7,7 @@
 static void examples_run(void)
 {
 	follow_page("sim/docs/metrics.md", 1, 1, 2);
-	follow_page("sim/docs/plots.md", 2, 4, 11);
+	follow_page("sim/docs/reference/plots.md", 1, 1, 2);
 }
 
 /* Between them, these runs write every file and every optional key. */

@@ -3,7 +3,6 @@
 
 #include "sim/results/metrics/metrics.h"
 #include "sim/scenario/network/rtt_tables.h"
-#include "tests/plugin/page.h"
 #include "tests/results/fixture.h"
 #include "tests/tests.h"
 
@@ -471,12 +470,6 @@ static void raft_predicts_the_latency_of_etcd(void)
 	shell_end();
 }
 
-static void the_page_runs(void)
-{
-	follow_page("sim/docs/wide-area.md", 2, 2, 4);
-	shell_end();
-}
-
 CU_TestInfo wide_area_tests[] = {
 	{"clients use the nearest or a named server", clients_use_the_nearest_or_a_named_server},
 	{"a client leaves a failed server and returns to it",
@@ -503,7 +496,6 @@ CU_TestInfo wide_area_tests[] = {
 	{"each region's median is within 2% of the closed form", the_study_matches_its_closed_form},
 	{"the built-in Raft predicts etcd's latency within 10% (TEST_ALL)",
 	 raft_predicts_the_latency_of_etcd},
-	{"the commands of Wide-area networks print what it shows", the_page_runs},
 	{"the released columns of runs.csv keep their positions",
 	 released_columns_keep_their_positions},
 	CU_TEST_INFO_NULL,

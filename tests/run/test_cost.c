@@ -221,8 +221,10 @@ static void a_value_size_without_effect_is_reported(void)
 
 static void manual_page(void)
 {
-	follow_page("sim/docs/cost-model.md", 2, 1, 1);
-	EQUAL(shell("$ORDEAL run saturated.yaml --quiet --no-plots"), 0);
+	follow_page("sim/docs/cost-model.md", 8, 3, 5);
+	EQUAL(shell("$ORDEAL run *.yaml --quiet --no-plots"), 0);
+	follow_page("sim/docs/reference/csv-files.md", 2, 1, 1);
+	EQUAL(shell("$ORDEAL run day.yaml --quiet --no-plots"), 0);
 	shell_end();
 }
 
@@ -234,6 +236,6 @@ CU_TestInfo cost_tests[] = {
 	{"a snapshot transfer sends every value", a_snapshot_transfer_sends_every_value},
 	{"values are found at any offset", values_are_found_at_any_offset},
 	{"a value size without effect is reported", a_value_size_without_effect_is_reported},
-	{"the examples in cost-model.md work", manual_page},
+	{"the examples in cost-model.md and csv-files.md work", manual_page},
 	CU_TEST_INFO_NULL,
 };

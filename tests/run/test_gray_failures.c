@@ -7,7 +7,6 @@
 #include "sim/world/world.h"
 #include "tests/cli/shell.h"
 #include "tests/plugin/outsiders.h"
-#include "tests/plugin/page.h"
 
 #define US INT64_C(1000)
 #define MS INT64_C(1000000)
@@ -438,15 +437,6 @@ static void captions_name_the_build_that_simulated(void)
 	shell_end();
 }
 
-static void examples_run(void)
-{
-	follow_page("sim/docs/workloads.md", 6, 1, 1);
-	EQUAL(shell("$ORDEAL run *.yaml --quiet --no-plots"), 0);
-	follow_page("sim/docs/gray-failures.md", 2, 0, 0);
-	EQUAL(shell("$ORDEAL run *.yaml --quiet --no-plots"), 0);
-	shell_end();
-}
-
 CU_TestInfo gray_failures_tests[] = {
 	{"a node's own costs replace the common ones, key by key", a_node_has_its_own_costs},
 	{"a node's options apply, and a quorum waits for its slowest disk",
@@ -474,6 +464,5 @@ CU_TestInfo gray_failures_tests[] = {
 	{"the load plot is made from the saved tables", the_load_plot_comes_from_the_saved_tables},
 	{"a caption names the build that simulated its data",
 	 captions_name_the_build_that_simulated},
-	{"the examples of the pages on workloads and gray failures run", examples_run},
 	CU_TEST_INFO_NULL,
 };

@@ -142,7 +142,8 @@ static void every_image_is_used_and_has_a_command(void)
 {
 	expect_silence(
 		"for image in reports/story/*.svg; do\n"
-		"  grep -rqF \"$image)\" README.md sim/docs || echo \"not used: $image\"\n"
+		"  grep -rqF \"$image)\" README.md sim/docs scenarios ||\n"
+		"    echo \"not used: $image\"\n"
 		"  name=$(basename $image .svg | sed 's/^raft-election-.*/raft-election-*/')\n"
 		"  tr ' /.;' '\\n' <reports/README.md | grep -qxF \"$name\" ||\n"
 		"    echo \"no command: $image\"\n"

@@ -487,7 +487,7 @@ const struct command report_command = {
 		"The SPEC of `--plot` is one of: `METRIC vs PARAMETER`, `METRIC vs METRIC`, "
 		"`cdf METRIC`, `heatmap METRIC vs PARAMETER by PARAMETER` and `diff METRIC by "
 		"PARAMETER`. Add `by PARAMETER` for a curve per value, and `where PARAMETER=VALUE` "
-		"to select runs. The manual's page metrics.md lists the metrics and options.\n\n"
+		"to select runs. The manual's page sweeps.md describes plots and options.\n\n"
 		"With `--compare`, one plot shows the tail latency of all seeds of each result, "
 		"and the p99 "
 		"latency and the availability of each seed. Differences from the first result are "
