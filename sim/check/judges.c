@@ -20,6 +20,7 @@ unsigned judge_count = JUDGES_BUILTIN;
 
 struct judge_kind judges[JUDGES] = {
 #define CHECKER(id, ...) {.name = __VA_ARGS__},
+#include "sim/base/cut.h"
 #include "sim/check/table.h"
 };
 
@@ -175,7 +176,7 @@ static void add_fact(struct world *world, const struct fact *fact, const char *w
 	next->newest_fact = place;
 	next->fact[place].fact = *fact;
 	next->fact[place].value[0] = '\0';
-	vsnprintf(next->fact[place].what, FACT_TEXT_MAX, what, arguments);
+	cut_vformat(next->fact[place].what, FACT_TEXT_MAX, what, arguments);
 }
 
 void check_fact(struct world *world, const struct fact *fact, const char *what, ...)
@@ -239,7 +240,9 @@ static void write_sentence(struct violation *violation, const char *rule, va_lis
 		length += (size_t)snprintf(text + length, SENTENCE_MAX - length, ": ");
 	violation->rule = rule;
 	if (length < SENTENCE_MAX)
-		vsnprintf(text + length, SENTENCE_MAX - length, rule, arguments);
+		length += (size_t)vsnprintf(text + length, SENTENCE_MAX - length, rule, arguments);
+	if (length >= SENTENCE_MAX)
+		cut_mark(text, SENTENCE_MAX);
 }
 
 /* Where the accused's own paper has that rule: " (Raft, 5.2)". */

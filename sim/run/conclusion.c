@@ -1,4 +1,5 @@
 /* Combines the checkers' verdicts into the verdict of the run, with the reason if it is unknown. */
+#include "sim/base/cut.h"
 #include "sim/check/invariants/monitors.h"
 #include "sim/check/ledger.h"
 #include "sim/external/external.h"
@@ -88,7 +89,7 @@ static bool explain_limit(const struct world *world, struct run_result *result, 
 	if (!limit)
 		return false;
 	if (error) {
-		snprintf(result->reason, sizeof(result->reason), "%s", error);
+		cut_format(result->reason, sizeof(result->reason), "%s", error);
 		set_reason_id(result, "external-program", id);
 		return true;
 	}
@@ -115,8 +116,8 @@ static bool explain_checker(struct theatre *theatre)
 		cause = theatre->history_reason_id;
 	else if (checker >= JUDGES_BUILTIN && !result->check.excused)
 		cause = "delays-shortened"; /* See run_await_invariants(). */
-	snprintf(result->reason, sizeof(result->reason), "%s: %s", judges[checker].name,
-		 result->check.unknown[checker]);
+	cut_format(result->reason, sizeof(result->reason), "%s: %s", judges[checker].name,
+		   result->check.unknown[checker]);
 	set_reason_id(result, judges[checker].name, cause);
 	return true;
 }

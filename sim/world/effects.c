@@ -6,6 +6,7 @@
  * that come after it in its handler.
  */
 #include "sim/world/disk/blocks.h"
+#include "sim/base/cut.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/contract.h"
@@ -440,7 +441,7 @@ void env_note(struct env *env, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(text, sizeof(text), format, arguments);
+	cut_vformat(text, sizeof(text), format, arguments);
 	va_end(arguments);
 	trace_note(process->world, process->id == NO_PROCESS ? ENDPOINTS : process->id, text);
 }

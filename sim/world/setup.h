@@ -69,6 +69,7 @@ struct machine_model {
 	bool local_clients;      /* Clients reach it without delay or loss. */
 	bool loopback_on_link;   /* A node's messages to itself cross the network. */
 	bool named_payloads;     /* The payload of a message starts with the name of its type. */
+	bool numbered_from_zero; /* It calls n1 "n0": see sim/base/node_names.h. */
 	uint64_t avoided_faults; /* The set of enum fault_number that no nemesis injects. */
 };
 
@@ -120,6 +121,7 @@ struct whereabouts {
 	bool in_handler;      /* in the last of them */
 	const char *function; /* that is asked, and is no handler; NULL: none */
 	uintptr_t stack;      /* where the last of them had its variables */
+	nanoseconds now;      /* A recent simulated time, for the progress line. */
 };
 /* A run has ended its process there, or right after that handler; done again, it fails there, and
  * `how` is told. */

@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <stdarg.h>
 
+#include "sim/base/cut.h"
 #include "sim/check/invariants/internal.h"
 #include "sim/check/invariants/monitors.h"
 #include "sim/world/reports.h"
@@ -39,7 +40,7 @@ bool invariant_assert(struct invariant_context *context, bool condition, const c
 	if (!is_first_failure || call->monitor->invariant->kind == INVARIANT_SOMETIMES)
 		return condition;
 	va_start(arguments, format);
-	vsnprintf(call->message, sizeof(call->message), format, arguments);
+	cut_vformat(call->message, sizeof(call->message), format, arguments);
 	va_end(arguments);
 	for (char *at = call->message; *at; at++)
 		if (iscntrl((unsigned char)*at))

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 
+#include "sim/base/cut.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/world/trace/decode.h"
@@ -83,6 +84,10 @@ static void write_line(struct trace_sink *sink, struct world *world,
 	line.length = spool->length < TRACE_DESCRIPTION_MAX ? (uint16_t)spool->length
 							    : TRACE_DESCRIPTION_MAX - 1;
 	memcpy(line.description, spool->text, line.length);
+	if (spool->length > line.length) {
+		cut_mark(line.description, TRACE_DESCRIPTION_MAX);
+		line.length = (uint16_t)strnlen(line.description, line.length);
+	}
 	hold_or_store(spool, world, &line);
 }
 

@@ -14,6 +14,7 @@
  * return.
  */
 #include "sim/world/guard/guard.h"
+#include "sim/base/cut.h"
 #include "sim/world/guard/backtrace.h"
 
 #include <dlfcn.h>
@@ -156,6 +157,8 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 	const void *within = under_way(&call);
 
 	(void)info, (void)context;
+	if (guard.run)
+		guard.run->outside->here->now = guard.run->now;
 	if (!within || within != guard.within || call != guard.call) {
 		guard.within = within;
 		guard.call = call;
@@ -282,6 +285,7 @@ void handler_guard(struct world *world)
 	outside->calls++;
 	outside->here->handlers++;
 	outside->here->in_handler = true;
+	outside->here->now = world->now;
 	outside->here->stack = (uintptr_t)__builtin_frame_address(0);
 	die_as_before(world);
 	library_enter(world, outside->current);
@@ -515,7 +519,7 @@ _Noreturn void fail_run(struct world *world, enum failure_kind kind, const char 
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(how, sizeof(how), format, arguments);
+	cut_vformat(how, sizeof(how), format, arguments);
 	va_end(arguments);
 	if (outside->probing)
 		longjmp(outside->escape, RAN_FAILED);

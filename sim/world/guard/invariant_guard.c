@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 
+#include "sim/base/cut.h"
 #include "sim/world/guard/guard.h"
 #include "sim/world/guard/internal.h"
 
@@ -141,7 +142,7 @@ void invariant_guard_fail(struct invariant_guard *guard, enum failure_kind kind,
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(how, sizeof(how), format, arguments);
+	cut_vformat(how, sizeof(how), format, arguments);
 	va_end(arguments);
 	fail_run(guard->world, kind, detail, "%s", how);
 }

@@ -1,0 +1,131 @@
+/* See log_line.h. */
+#include "sim/base/log_line.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <string.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* In order of falling severity. Those of Redis, and of C++ and Rust, are whole phrases. */
+static const struct {
+	const char *text;
+	enum severity severity;
+} keywords[] = {
+	{"' is not true", SEVERITY_ASSERTION},
+	{"guru meditation", SEVERITY_ASSERTION},
+	{"panic", SEVERITY_FATAL},
+	{"fatal", SEVERITY_FATAL},
+	{"assert", SEVERITY_FATAL},
+	{"check failed", SEVERITY_FATAL},
+	{"terminate called", SEVERITY_FATAL},
+	{"crashed by signal", SEVERITY_FATAL},
+	{"error", SEVERITY_ERROR},
+	{"exception", SEVERITY_ERROR},
+	{"critical", SEVERITY_ERROR},
+	{"[crit]", SEVERITY_ERROR},
+	{"[emerg]", SEVERITY_ERROR},
+	{"[err]", SEVERITY_ERROR},
+	{"fail", SEVERITY_WARNING},
+	{"cannot", SEVERITY_WARNING},
+	{"can't", SEVERITY_WARNING},
+	{"could not", SEVERITY_WARNING},
+	{"unable", SEVERITY_WARNING},
+	{"invalid", SEVERITY_WARNING},
+	{"corrupt", SEVERITY_WARNING},
+	{"bad ", SEVERITY_WARNING},
+};
+
+/* The lists have a space before and after each word. */
+static const char low_levels[] = " trace debug info note notice warn warning ";
+static const char omitted_words[] =
+	" err error fatal crit critical panic abort aborting exit exiting failed "
+	"jan feb mar apr may jun jul aug sep oct nov dec mon tue wed thu fri sat sun am pm "
+	"ns us ms ";
+
+static bool is_listed(const char *list, const char *word, size_t length)
+{
+	for (const char *at = list; at[1]; at = strchr(at + 1, ' '))
+		if (strncasecmp(at + 1, word, length) == 0 && at[1 + length] == ' ')
+			return true;
+	return false;
+}
+
+/* A word includes its inner punctuation, so that a UUID or a file name with a number is one word.
+ */
+static size_t word_length(const char *text)
+{
+	size_t length = 0;
+
+	for (size_t i = 0;; i++) {
+		if (isalnum((unsigned char)text[i]) || (unsigned char)text[i] >= 0x80)
+			length = i + 1;
+		else if (!length || !text[i] || !strchr("_-.", text[i]))
+			return length;
+	}
+}
+
+/* Returns true if a level such as INFO precedes `end`, as in "INFO retrying after an error". */
+static bool has_low_level(const char *line, const char *end)
+{
+	for (size_t length; line < end; line += length ? length : 1) {
+		length = word_length(line);
+		if (length && is_listed(low_levels, line, length))
+			return true;
+	}
+	return false;
+}
+
+/* Recognizes the frames of Python, Java, JavaScript, Ruby, Rust, Go and the sanitizers. */
+static bool is_frame(const char *line)
+{
+	static const char *const starts[] = {"File \"", "at ", "from "};
+	const char *text = line + strspn(line, " \t");
+
+	for (size_t i = 0; text > line && i < COUNT(starts); i++)
+		if (strncmp(text, starts[i], strlen(starts[i])) == 0)
+			return true;
+	return !*text || strncmp(line, "\t/", 2) == 0 ||
+	       (*text == '#' && isdigit((unsigned char)text[1]));
+}
+
+enum severity log_line_severity(const char *line)
+{
+	char lower[LOG_LINE_EXAMINED + 1];
+	size_t size = strnlen(line, LOG_LINE_EXAMINED);
+
+	if (is_frame(line))
+		return SEVERITY_FRAME;
+	for (size_t i = 0; i < size; i++)
+		lower[i] = (char)tolower((unsigned char)line[i]);
+	lower[size] = '\0';
+	for (size_t i = 0; i < COUNT(keywords); i++) {
+		const char *found = strstr(lower, keywords[i].text);
+
+		if (found)
+			return has_low_level(lower, found) ? SEVERITY_WARNING
+							   : keywords[i].severity;
+	}
+	return SEVERITY_ROUTINE;
+}
+
+/* A word of the letters a to f may be a hexadecimal number. */
+static bool is_stable(const char *word, size_t length)
+{
+	return length > 1 && strcspn(word, "0123456789") >= length &&
+	       strspn(word, "abcdefABCDEF") < length && !is_listed(omitted_words, word, length);
+}
+
+void log_line_words(const char *line, char words[LOG_LINE_EXAMINED + 2])
+{
+	for (size_t at = 0, length; line[at]; at += length ? length : 1) {
+		length = word_length(line + at);
+		if (at + length > LOG_LINE_EXAMINED)
+			break;
+		if (is_stable(line + at, length)) {
+			*words++ = ' ';
+			words = mempcpy(words, line + at, length);
+		}
+	}
+	*words = '\0';
+}

@@ -1,0 +1,28 @@
+/* Classifies the lines that programs log. Finding IDs depend on both functions, so a change of
+ * their results changes IDs that users have stored. */
+#ifndef SIM_BASE_LOG_LINE_H
+#define SIM_BASE_LOG_LINE_H
+
+#include <stddef.h>
+
+enum severity {
+	SEVERITY_FRAME, /* A line of a stack trace, or an empty one. */
+	SEVERITY_ROUTINE,
+	SEVERITY_WARNING, /* Also a failure that is not called an error: "cannot open x". */
+	SEVERITY_ERROR,
+	SEVERITY_FATAL,
+	SEVERITY_ASSERTION, /* The expression that follows a generic heading of a fatal error. */
+	SEVERITIES
+};
+
+/* Only this many bytes of a line are examined. */
+enum { LOG_LINE_EXAMINED = 600 };
+
+/* Estimates the severity of a line from its keywords, in any case and at any indentation. */
+enum severity log_line_severity(const char *line);
+
+/* Stores the words that identify a line's message, with a space before each. It omits punctuation,
+ * log levels, and all that may differ between runs: numbers, addresses, times and node names. */
+void log_line_words(const char *line, char words[LOG_LINE_EXAMINED + 2]);
+
+#endif
