@@ -5,6 +5,7 @@
  * something was looked at. The first sentence is kept, that of a judge on which the run stops
  * before any other.
  */
+#include "sim/base/cut.h"
 #include "sim/check/ledger.h"
 #include "sim/transactions/levels.h"
 #include "sim/world/guard/contract.h"
@@ -20,7 +21,6 @@ unsigned judge_count = JUDGES_BUILTIN;
 
 struct judge_kind judges[JUDGES] = {
 #define CHECKER(id, ...) {.name = __VA_ARGS__},
-#include "sim/base/cut.h"
 #include "sim/check/table.h"
 };
 
