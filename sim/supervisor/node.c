@@ -252,6 +252,7 @@ static bool start_servers(struct supervised_node *node)
 	if (node->client_config)
 		node->clients = clients_new(
 			node->machine, &(struct clients_setup){.config = node->client_config,
+							       .redirects = &node->host->redirects,
 							       .node = node->number,
 							       .node_count = node->boot.node_count,
 							       .lists = holds_lists(node),

@@ -21,9 +21,10 @@ struct host {
 	json_t *unsupported;  /* Maps each unsupported call of the run to its first caller. */
 	bool throttled;       /* A machine of this run was slowed although it made progress. */
 	struct maelstrom_run *maelstrom; /* NULL unless the run has programs for Maelstrom. */
-	bool any_ready;                  /* Some node has become ready in this run. */
-	bool any_value;                  /* A read of this run has returned a well-formed value. */
-	bool ever_ready;                 /* Or in an earlier one. It only suppresses a warning. */
+	struct client_redirects redirects;
+	bool any_ready;  /* Some node has become ready in this run. */
+	bool any_value;  /* A read of this run has returned a well-formed value. */
+	bool ever_ready; /* Or in an earlier one. It only suppresses a warning. */
 };
 
 /* A command that the supervisor has started. */

@@ -219,6 +219,7 @@ static void end_run(struct supervisor *supervisor, const json_t *event)
 		node_end(&supervisor->nodes[i]);
 	report_run(supervisor);
 	maelstrom_end_run(host);
+	client_redirects_clear(&host->redirects);
 	json_object_clear(host->unsupported);
 	host->leader_term = 0;
 	host->first_write = 0;
@@ -311,5 +312,6 @@ int supervisor_main(void)
 	free(line);
 	for (unsigned i = 0; i < NODES_MAX; i++)
 		node_end(&supervisor.nodes[i]);
+	client_redirects_clear(&supervisor.host.redirects);
 	return STATUS_HELD;
 }

@@ -1,6 +1,7 @@
 /* The clients of unmodified servers: their configuration, and their histories. */
 #include "sim/base/text_buffer.h"
 #include "sim/supervisor/clients/clients.h"
+#include "sim/supervisor/clients/location.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -41,7 +42,7 @@ static int run_server(const char *server, const char *client, const char *app, u
 
 static int run_store(const char *mode, const char *client, const char *app)
 {
-	char server[80];
+	char server[200];
 
 	snprintf(server, sizeof(server), "command: ./store %s, ports: {client: 8080}", mode);
 	return run_server(server, client, app, 2);
@@ -76,6 +77,166 @@ static void test_http(void)
 	begin();
 	check_both_apps(server, HTTP(READ WRITE CAS("expected")), 2);
 	check_both_apps(server, HTTP(READ WRITE CAS("version")), 2);
+	shell_end();
+}
+
+/* The examples of RFC 3986, section 5.4, and then authorities. */
+static void test_locations(void)
+{
+	static const struct {
+		const char *reference, *path, *host;
+		unsigned port;
+	} cases[] = {{"g", "/b/c/g", "", 0},
+		     {"./g", "/b/c/g", "", 0},
+		     {"g/", "/b/c/g/", "", 0},
+		     {"/g", "/g", "", 0},
+		     {"//g", "/", "g", 80},
+		     {"?y", "/b/c/d;p?y", "", 0},
+		     {"#s", "/b/c/d;p?q", "", 0},
+		     {"g?y#s", "/b/c/g?y", "", 0},
+		     {".", "/b/c/", "", 0},
+		     {"..", "/b/", "", 0},
+		     {"../g", "/b/g", "", 0},
+		     {"../..", "/", "", 0},
+		     {"../../../g", "/g", "", 0},
+		     {"/./g", "/g", "", 0},
+		     {"..g", "/b/c/..g", "", 0},
+		     {"./g/.", "/b/c/g/", "", 0},
+		     {"g;x=1/../y", "/b/c/y", "", 0},
+		     {"g?y/../x", "/b/c/g?y/../x", "", 0},
+		     {"/a?to=http://n2/", "/a?to=http://n2/", "", 0},
+		     {"HTTP://me:x@n2:81?a b", "/?a%20b", "n2", 81},
+		     {"http://[::1]:81/a//b", "/a//b", "::1", 81},
+		     {"http://[::1]", "/", "::1", 80},
+		     {"http://n2:/a", "/a", "n2", 80},
+		     {"http://n2:65536/a", "/a", "n2", 0},
+		     {"https://n2:81/a", "/a", "n2", 0}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct location location = location_resolve(cases[i].reference, "/b/c/d;p?q");
+
+		CU_ASSERT_STRING_EQUAL(location.path.bytes, cases[i].path);
+		CU_ASSERT_STRING_EQUAL(location.host, cases[i].host);
+		EQUAL(location.port, cases[i].port);
+		free(location.path.bytes);
+	}
+}
+
+/* Runs templates whose paths the store redirects. `read` and `write` are further keys. */
+static int run_moved(const char *redirect, const char *read, const char *write, unsigned nodes)
+{
+	char server[200], client[400];
+
+	snprintf(server, sizeof(server), "command: './store moved %s', ports: {client: 8080}",
+		 redirect);
+	snprintf(client, sizeof(client),
+		 HTTP("read: {path: '/old/{{key}}', value: 'value=([0-9]*)', version: "
+		      "'version=([0-9]+)', %s}, write: {path: '/old/{{key}}', body: '{{value}}', "
+		      "%s}, "
+		      "cas: {path: '/old/{{key}}?version={{version}}', body: '{{value}}', %s}"),
+		 read, write, write);
+	return run_server(server, client, "register", nodes);
+}
+
+static bool is_logged(const char *pattern)
+{
+	char command[200];
+
+	snprintf(command, sizeof(command), "grep -q '%s' out/latest/node-log.txt", pattern);
+	return shell(command) == 0;
+}
+
+static void test_redirects(void)
+{
+	static const struct {
+		const char *redirect, *read, *write, *logged;
+		unsigned nodes;
+	} cases[] = {{"308 /kv/", "", "", "8080 PUT /kv/1?version=", 1},
+		     {"307 ../kv/", "", "", "8080 PUT /kv/1 ", 1},
+		     {"307 //localhost:8081/kv/", "", "", "8081 PUT /kv/1?version=", 1},
+		     {"307 http://n1:8081/{{node}}/kv/", "", "", "8081 .* /n2/kv/", 2},
+		     {"308 http://n1/{{node}}/kv/", "", "", "8080 .* /n2/kv/", 2},
+		     {"301 /kv/", "", "refused: ^301", "8080 PUT /kv/1 ", 1},
+		     {"302 http://n1:8081/{{node}}/kv/", "", "refused: ^302", "8081 .* /n2/kv/", 2},
+		     {"303 /kv/", "method: POST", "refused: ^303", "8080 GET /kv/1 ", 1}};
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		EQUAL(run_moved(cases[i].redirect, cases[i].read, cases[i].write, cases[i].nodes),
+		      0);
+		EQUAL(count_records("\"type\":\"info\""), 0);
+		CU_ASSERT(is_logged(cases[i].logged));
+	}
+	shell_end();
+}
+
+static void test_unusable_redirects(void)
+{
+	begin();
+	EQUAL(run_moved("301 /kv/", "", "", 1), 3);
+	CONTAINS(shell_out(), "Location /kv/");
+	EQUAL(run_moved("308 https://n1/kv/", "", "", 1), 3);
+	CONTAINS(shell_out(), "Location https://n1/kv/");
+	EQUAL(run_moved("307 /old/0", "", "", 1), 3);
+	CONTAINS(shell_out(), "Location /old/0");
+	shell_end();
+}
+
+static void test_redirect_after_write(void)
+{
+	static const char repeats[] =
+		"grep -o 'executed.*' out/latest/node-log.txt | sort | uniq -d";
+	char server[80];
+
+	begin();
+	for (int status = 301; status <= 303; status++) {
+		snprintf(server, sizeof(server), "command: ./store after %d, ports: {client: 8080}",
+			 status);
+		EQUAL(run_server(server,
+				 HTTP(READ
+				      "write: {path: '/kv/{{key}}', body: '{{value}}', ok: ^30}, "
+				      "cas: {path: '/kv/{{key}}?version={{version}}', "
+				      "body: '{{value}}', ok: ^30}"),
+				 "register", 1),
+		      0);
+		EQUAL(count_records("\"type\":\"info\""), 0);
+		/* Without a pattern, no write is confirmed, and none is repeated. */
+		CU_ASSERT(run_server(server, HTTP(READ WRITE CAS("version")), "register", 1) != 0);
+		CONTAINS(shell_out(), "Location /kv/");
+		CU_ASSERT(status == 301 || count_records("\"type\":\"info\"") > 0);
+		CU_ASSERT(is_logged("executed"));
+		shell(repeats);
+		CU_ASSERT_STRING_EQUAL(shell_out(), "");
+	}
+	shell_end();
+}
+
+static void test_redis_ports(void)
+{
+	static const struct {
+		const char *response, *keys;
+		unsigned nodes;
+	} cases[] = {{"-MOVED 1 10.0.0.1:8081,", "", 2},
+		     {"-MOVED 1 :8081,", "", 1},
+		     {"-MOVED 1 ::1:8081,", "", 1},
+		     {"-ASK 1 n1:8081,", "", 2},
+		     {"*5,$5,slave,$2,n1,:8081,$9,connected,:0,", "", 2},
+		     {"*2,$2,n1,$4,8081,", "master_name: main, sentinel_port: 8082", 2}};
+	char scenario[500];
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		snprintf(scenario, sizeof(scenario),
+			 "scenario: 1\nname: s\ncluster: {nodes: %u}\nrun: {duration: 300ms}\n"
+			 "workload: {clients: 4, rate: 100/s, arrival: poisson, mix: {read: 50%%, "
+			 "write: 50%%}}\n"
+			 "server: {command: [./store, redis, '%s'], ports: {client: 8080}, "
+			 "timeout: 100ms, split_reads: false, client: {type: redis, %s}}\n",
+			 cases[i].nodes, cases[i].response, cases[i].keys);
+		shell_file("s.yaml", scenario);
+		EQUAL(shell("$ORDEAL run s.yaml --jobs 1 --no-plots"), 0);
+		EQUAL(count_records("\"type\":\"(info|fail)\""), 0);
+	}
 	shell_end();
 }
 
@@ -258,6 +419,11 @@ static void test_configuration(void)
 CU_TestInfo server_clients_tests[] = {
 	{"an invalid client names its key and what is accepted", test_configuration},
 	{"HTTP templates perform every operation, and follow redirects", test_http},
+	{"Location is resolved as in RFC 3986", test_locations},
+	{"the HTTP client follows the node, port and path of a redirect", test_redirects},
+	{"the report quotes a redirect that cannot be followed", test_unusable_redirects},
+	{"a redirect with 301, 302 or 303 does not repeat a write", test_redirect_after_write},
+	{"the Redis client follows the ports of its redirects", test_redis_ports},
 	{"an error leaves a write's outcome unknown", test_unknown_outcomes},
 	{"a wrong template makes the run inconclusive, and the response is quoted",
 	 test_wrong_templates},

@@ -70,6 +70,7 @@ bool connection_dial(struct connection *connection, unsigned node, uint16_t port
 	client_set_text(&connection->input, "", 0);
 	connection->output.size = 0;
 	connection->ended = false;
+	connection->port = port;
 	connection->file = net_connect(connection->clients->machine, node, port);
 	if (!connection->file)
 		return false;
@@ -81,7 +82,7 @@ bool connection_dial(struct connection *connection, unsigned node, uint16_t port
 
 enum step_result connection_open(struct connection *connection)
 {
-	uint16_t port = connection_config(connection)->port;
+	uint16_t port = connection->port;
 
 	if (connection_dial(connection, connection->clients->setup.node, port))
 		return STEP_READY;
@@ -176,19 +177,9 @@ enum step_result step_explain(struct connection *connection, enum step_result re
 	return result;
 }
 
-enum step_result step_redirect(struct connection *connection, const char *host)
-{
-	int node = net_find_node(connection->clients->machine, host);
-
-	if (node < 0)
-		return step_explain(connection, STEP_DECLINED,
-				    "redirected to %s, which is not in the cluster", host);
-	connection->clients->redirect_to = (unsigned)node;
-	return STEP_DECLINED;
-}
-
 static void free_operation(struct operation *operation)
 {
+	route_clear(&operation->route);
 	free(operation->value.bytes);
 	free(operation->expected.bytes);
 	free(operation->found.bytes);
@@ -241,6 +232,28 @@ enum read_mode operation_read_mode(const struct operation *operation)
 						   : READS_LINEARIZABLE;
 }
 
+enum client_op operation_first_step(const struct clients *clients,
+				    const struct operation *operation)
+{
+	const struct client_config *config = clients->setup.config;
+	enum client_op op = operation->request.op;
+
+	if (op == CLIENT_DELETE && !config->native[op])
+		return CLIENT_PUT; /* Of the empty value. */
+	if (!config->native[op] || (op == CLIENT_CAS && config->cas_needs_version))
+		return CLIENT_GET;
+	return op;
+}
+
+/* Returns whether the connection leads to a port that may get the operation's current step. */
+static bool has_right_port(const struct connection *connection, const struct operation *operation)
+{
+	const struct client_config *config = connection_config(connection);
+
+	return operation->route.port ? connection->port == operation->route.port
+				     : config->keeps_port || connection->port == config->port;
+}
+
 static void send_step(struct operation *operation)
 {
 	struct connection *connection = operation->connection;
@@ -248,7 +261,8 @@ static void send_step(struct operation *operation)
 	bool has_stray_input = connection->input.size && !is_program(connection->clients);
 
 	connection->clients->woken = true;
-	if (connection->single_use || connection->ended || has_stray_input) {
+	if (connection->single_use || connection->ended || has_stray_input ||
+	    !has_right_port(connection, operation)) {
 		/* The operation continues on a new connection. */
 		connection->operation = NULL;
 		operation->connection = NULL;
@@ -263,6 +277,8 @@ static void start_step(struct operation *operation, enum client_op step)
 {
 	operation->step = step;
 	operation->phase = 0;
+	operation->hops = 0;
+	route_clear(&operation->route);
 	send_step(operation);
 }
 
@@ -371,14 +387,22 @@ static int64_t deadline_from_now(const struct clients *clients)
 static void assign(struct clients *clients, struct operation *operation)
 {
 	const struct client_config *config = clients->setup.config;
-	struct connection *connection = clients->connections;
+	struct connection *connection = clients->connections, *other_port = NULL;
 	bool is_new = false;
 
-	while (connection && connection->operation)
-		connection = connection->next;
+	for (; connection; connection = connection->next) {
+		if (connection->operation)
+			continue;
+		if (has_right_port(connection, operation))
+			break;
+		other_port = connection;
+	}
+	if (!connection && other_port && clients->connection_count == config->connections_max)
+		close_connection(other_port);
 	if (!connection && clients->connection_count < config->connections_max) {
 		connection = array_new(1, sizeof(*connection));
 		connection->clients = clients;
+		connection->port = operation->route.port ? operation->route.port : config->port;
 		connection->next = clients->connections;
 		client_set_text(&connection->input, "", 0);
 		clients->connections = connection;
@@ -457,15 +481,6 @@ struct clients *clients_new(struct machine *machine, const struct clients_setup 
 	return clients;
 }
 
-static enum client_op first_step(const struct client_config *config, enum client_op op)
-{
-	if (op == CLIENT_DELETE && !config->native[op])
-		return CLIENT_PUT; /* Of the empty value. */
-	if (!config->native[op] || (op == CLIENT_CAS && config->cas_needs_version))
-		return CLIENT_GET;
-	return op;
-}
-
 void clients_request(struct clients *clients, const struct client_request *request)
 {
 	struct operation *operation = array_new(1, sizeof(*operation));
@@ -474,7 +489,8 @@ void clients_request(struct clients *clients, const struct client_request *reque
 	operation->request = *request;
 	operation->request.expected = NULL;
 	operation->deadline = deadline_from_now(clients);
-	operation->step = first_step(clients->setup.config, request->op);
+	operation->step = operation_first_step(clients, operation);
+	redirect_arrive(clients, operation);
 	client_set_text(&operation->value, "", 0);
 	client_set_text(&operation->expected, "", 0);
 	client_set_text(&operation->found, "", 0);

@@ -64,8 +64,16 @@ void client_config_free(struct client_config *config);
 /* Whether these clients can perform the operation. */
 bool client_config_supports(const struct client_config *config, enum client_op op);
 
+/* The redirects between the nodes of one run that have not been followed yet. It starts zeroed. */
+struct client_redirects {
+	struct client_redirect *first;
+};
+/* Frees the redirects at the end of a run. */
+void client_redirects_clear(struct client_redirects *redirects);
+
 struct clients_setup {
 	const struct client_config *config; /* Must outlive the clients. */
+	struct client_redirects *redirects; /* Shared by all nodes. */
 	unsigned node, node_count;
 	bool lists;      /* Whether keys hold lists (the app `kv`) and not registers. */
 	int64_t timeout; /* Nanoseconds after which an operation's outcome is unknown. */

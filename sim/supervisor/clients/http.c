@@ -19,8 +19,7 @@ void http_send(struct connection *connection, const char *method, const char *pa
 	}
 	if (!has_host)
 		text_add(out, "Host: %s:%u\r\n",
-			 net_node_name(connection->clients->setup.node, host),
-			 connection_config(connection)->port);
+			 net_node_name(connection->clients->setup.node, host), connection->port);
 	if (body->size || strcmp(method, "GET") != 0)
 		text_add(out, "Content-Length: %zu\r\n", body->size);
 	text_add(out, "\r\n");
@@ -40,7 +39,10 @@ static bool find_field(const char *head, const char *end, const char *name, char
 			continue;
 		line += length + 1;
 		line += strspn(line, " \t");
-		snprintf(value, capacity, "%.*s", (int)strcspn(line, "\r\n"), line);
+		length = strcspn(line, "\r\n");
+		while (length && strchr(" \t", line[length - 1]))
+			length--;
+		snprintf(value, capacity, "%.*s", (int)length, line);
 		return true;
 	}
 	return false;
@@ -98,16 +100,14 @@ static enum step_result read_body(struct connection *connection, const char **at
 static void read_fields(struct connection *connection, const char *end,
 			struct http_response *response)
 {
-	const char *head = connection->input.bytes, *host;
+	const char *head = connection->input.bytes;
 	char field[256];
 
 	if (head[strlen("HTTP/1.")] == '0' ||
 	    (find_field(head, end, "Connection", field, sizeof(field)) &&
 	     strcasestr(field, "close")))
 		connection->single_use = true;
-	if (find_field(head, end, "Location", field, sizeof(field)) && (host = strstr(field, "//")))
-		snprintf(response->redirect, sizeof(response->redirect), "%.*s",
-			 (int)strcspn(host + 2, ":/?"), host + 2);
+	find_field(head, end, "Location", response->location, sizeof(response->location));
 }
 
 enum step_result http_receive(struct connection *connection, struct http_response *response)

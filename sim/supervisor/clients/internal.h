@@ -23,6 +23,7 @@ struct client_config {
 	json_t *mapping;
 	const struct client_protocol *protocol;
 	uint16_t port;
+	bool keeps_port; /* After a redirect, later operations may use the other port too. */
 	unsigned connections_max; /* For each node. */
 	bool native[CLIENT_OPS];  /* The protocol has this step. */
 	bool cas_needs_version;   /* Its CAS compares the version from a GET, and not the value. */
@@ -36,6 +37,14 @@ struct client_config {
 /* The names of the operations in scenarios: "read", "write", "cas", "append" and "delete". */
 extern const char *const client_op_names[CLIENT_OPS];
 
+/* Where a redirect has sent a step. A member that is zero leaves the request as configured. */
+struct route {
+	uint16_t port;
+	char *path;        /* HTTP: the path and the query. */
+	bool is_see_other; /* HTTP: the request is a GET without a body. */
+	bool is_ask;       /* Redis: ASKING precedes the command. */
+};
+
 /* A stored value is text. A register holds "12", a list "12,13,", and "" means no value. The
  * members of type `struct text` always hold a string. */
 struct operation {
@@ -48,6 +57,8 @@ struct operation {
 	struct text found, version;  /* The results of the latest GET. */
 	bool in_doubt;               /* The current step may have changed the store. */
 	int phase;                   /* For the protocol. It is 0 at the start of each step. */
+	struct route route;          /* Of the current step. The operation owns the path. */
+	unsigned hops; /* The redirects that the current step has followed within this node. */
 };
 
 struct connection {
@@ -57,6 +68,7 @@ struct connection {
 	struct file *file;           /* A socket, or the standard input of a program. */
 	struct process *process;     /* Of a program that has not ended. */
 	struct waiter waiter;
+	uint16_t port;
 	struct text input, output;
 	bool ended;      /* No more input will arrive. */
 	bool ready;      /* The handshake is over. */
@@ -139,7 +151,7 @@ static inline const struct client_config *connection_config(const struct connect
 }
 /* Replaces the connection's socket. Returns false if the port is local and closed. */
 bool connection_dial(struct connection *connection, unsigned node, uint16_t port);
-/* An `open` function that dials the configured port and needs no handshake. */
+/* An `open` function that dials the connection's `port` and needs no handshake. */
 enum step_result connection_open(struct connection *connection);
 /* Removes the first `size` bytes of the input. */
 void connection_consume(struct connection *connection, size_t size);
@@ -148,19 +160,40 @@ void clients_wake(struct clients *clients);
 /* Records why a step has this result, and returns it. Any text may be formatted. */
 enum step_result step_explain(struct connection *connection, enum step_result result,
 			      const char *format, ...) printf_like(3, 4);
-/* Returns STEP_DECLINED for the node with this name or address, if it is in the cluster. */
-enum step_result step_redirect(struct connection *connection, const char *host);
+/* Returns the step with which the operation starts on a node. */
+enum client_op operation_first_step(const struct clients *clients,
+				    const struct operation *operation);
 /* Returns the mode of the current GET. The GET of a CAS or an append is always linearizable. */
 enum read_mode operation_read_mode(const struct operation *operation);
 /* Replaces the contents of a text. */
 void client_set_text(struct text *text, const void *bytes, size_t size);
 
+/* ---- redirects.c ---- */
+
+/* The most redirects that one step follows within a node. */
+enum { REDIRECT_HOPS_MAX = 5 };
+
+/* Frees the path, and zeroes the route. */
+void route_clear(struct route *route);
+/* Returns the node with this name or address, or -1. */
+int redirect_find_node(const struct connection *connection, const char *host);
+/* Sends the connection's step, which was not executed, to a node, and returns its result. `node` is
+ * -1 outside the cluster. `route` is copied, and is NULL if the response only names a node.
+ * `response` describes the redirect, and ends with its target. */
+enum step_result redirect_follow(struct connection *connection, int node, const struct route *route,
+				 const char *response);
+/* Gives a new operation the route with which another node has sent it here, if any. */
+void redirect_arrive(struct clients *clients, struct operation *operation);
+
 /* ---- http.c ---- */
+
+/* RFC 9110, section 4.1, recommends support for URIs of 8,000 bytes. */
+enum { HTTP_LOCATION_MAX = 8192 };
 
 struct http_response {
 	int status;
-	struct text body;  /* Always a string. The caller frees it. */
-	char redirect[64]; /* The host in `Location`, or "". */
+	struct text body;                 /* Always a string. The caller frees it. */
+	char location[HTTP_LOCATION_MAX]; /* The field `Location`, or "". */
 };
 
 /* Appends a request to the output. `headers` is a JSON object of strings, or NULL. */

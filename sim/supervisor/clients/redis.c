@@ -9,10 +9,10 @@
 
 #define SENTINEL_TIMEOUT (200 * MILLISECOND)
 
-enum { ITEMS_KEPT = 2, ITEM_SIZE = 64, NESTING_MAX = 4 };
+enum { ITEMS_KEPT = 3, ITEM_SIZE = 64, NESTING_MAX = 4 };
 
 /* The response that a connection expects. */
-enum phase { FROM_SENTINEL, TO_AUTH, TO_ROLE, TO_COMMAND, TO_WAIT };
+enum phase { FROM_SENTINEL, TO_AUTH, TO_ROLE, TO_ASKING, TO_COMMAND, TO_WAIT };
 
 /* The bits of a connection's `status`: how the Sentinels so far have failed. */
 enum { NAME_UNKNOWN = 1, SENTINEL_SILENT = 2 };
@@ -22,9 +22,9 @@ static const char cas_script[] =
 	"redis.call('SET', KEYS[1], ARGV[2]) return 1";
 
 /* The errors with which processCommand() rejects a command before executing it. */
-static const char *const rejections[] = {"READONLY ", "LOADING ",    "MASTERDOWN ", "NOREPLICAS ",
-					 "MISCONF ",  "BUSY ",       "OOM ",        "TRYAGAIN ",
-					 "ASK ",      "CLUSTERDOWN "};
+static const char *const rejections[] = {"READONLY ",   "LOADING ",  "MASTERDOWN ",
+					 "NOREPLICAS ", "MISCONF ",  "BUSY ",
+					 "OOM ",        "TRYAGAIN ", "CLUSTERDOWN "};
 
 static bool configure(struct client_config *config, struct client_config_error *error)
 {
@@ -40,6 +40,7 @@ static bool configure(struct client_config *config, struct client_config_error *
 	    !config_read_number(mapping, "wait_replicas", 0, NET_NODES_MAX, &config->wait_replicas,
 				error))
 		return false;
+	config->keeps_port = true;
 	config->sentinel_port = (uint16_t)sentinel_port;
 	if (json_object_get(mapping, "sentinel_port") && !config->master_name)
 		return config_reject(error, NULL, "sentinel_port",
@@ -117,6 +118,20 @@ static enum step_result explain(struct connection *connection, enum step_result 
 	return step_explain(connection, result, "%.*s", (int)reply->size, reply->text);
 }
 
+/* An empty host is the responding server's own. A port that is not valid counts as absent. */
+static enum step_result redirect(struct connection *connection, const char *kind, const char *host,
+				 const char *port)
+{
+	unsigned long number = strtoul(port, NULL, 10);
+	struct route route = {.port = (uint16_t)number, .is_ask = strcmp(kind, "ASK") == 0};
+	char quote[3 * ITEM_SIZE];
+
+	snprintf(quote, sizeof(quote), "%s names %s:%s", kind, host, port);
+	return redirect_follow(connection,
+			       redirect_find_node(connection, *host ? host : "localhost"),
+			       number && number <= UINT16_MAX ? &route : NULL, quote);
+}
+
 /* ---- The handshake ---- */
 
 static enum step_result greet_server(struct connection *connection, uint16_t port)
@@ -159,10 +174,9 @@ static enum step_result query_next_sentinel(struct connection *connection)
 
 static enum step_result open_connection(struct connection *connection)
 {
-	const struct client_config *config = connection_config(connection);
-
-	return config->master_name ? query_next_sentinel(connection)
-				   : greet_server(connection, config->port);
+	return connection_config(connection)->master_name && !connection->operation->route.port
+		       ? query_next_sentinel(connection)
+		       : greet_server(connection, connection->port);
 }
 
 static enum step_result follow_sentinel(struct connection *connection, const struct reply *reply)
@@ -175,8 +189,8 @@ static enum step_result follow_sentinel(struct connection *connection, const str
 	}
 	if (reply->type != '*' || reply->number != 2)
 		return explain(connection, STEP_BROKEN, reply);
-	if (net_find_node(clients->machine, reply->items[0]) != (int)clients->setup.node)
-		return step_redirect(connection, reply->items[0]);
+	if (redirect_find_node(connection, reply->items[0]) != (int)clients->setup.node)
+		return redirect(connection, "Sentinel", reply->items[0], reply->items[1]);
 	return greet_server(connection, (uint16_t)strtoul(reply->items[1], NULL, 10));
 }
 
@@ -190,7 +204,7 @@ static enum step_result check_role(struct connection *connection, const struct r
 		return explain(connection, is_error(reply, "NOAUTH") ? STEP_BROKEN : STEP_DECLINED,
 			       reply);
 	if (strcmp(reply->items[0], "slave") == 0 && !connection_config(connection)->master_name)
-		return step_redirect(connection, reply->items[1]);
+		return redirect(connection, "ROLE", reply->items[1], reply->items[2]);
 	return step_explain(connection, STEP_DECLINED, "the role is %s", reply->items[0]);
 }
 
@@ -202,7 +216,9 @@ static void send_request(struct connection *connection, struct operation *operat
 	char key[24];
 
 	snprintf(key, sizeof(key), "k%" PRIu64, operation->request.key);
-	connection->phase = TO_COMMAND;
+	connection->phase = operation->route.is_ask ? TO_ASKING : TO_COMMAND;
+	if (operation->route.is_ask)
+		send_words(connection, 1, "ASKING");
 	switch (operation->step) {
 	case CLIENT_GET: send_words(connection, 2, "GET", key); break;
 	case CLIENT_PUT: send_words(connection, 3, "SET", key, value); break;
@@ -216,10 +232,16 @@ static void send_request(struct connection *connection, struct operation *operat
 
 static enum step_result interpret_error(struct connection *connection, const struct reply *reply)
 {
-	char host[ITEM_SIZE];
+	char address[ITEM_SIZE], *colon;
 
-	if (is_error(reply, "MOVED ") && sscanf(reply->text, "MOVED %*s %63[^:\r]", host) == 1)
-		return step_redirect(connection, host);
+	/* For example "MOVED 3999 10.0.0.2:6380". An IPv6 address has no brackets. */
+	if ((is_error(reply, "MOVED ") || is_error(reply, "ASK ")) &&
+	    sscanf(reply->text, "%*s %*s %63[^\r]", address) == 1 &&
+	    (colon = strrchr(address, ':'))) {
+		*colon = '\0';
+		return redirect(connection, is_error(reply, "ASK ") ? "ASK" : "MOVED", address,
+				colon + 1);
+	}
 	for (size_t i = 0; i < sizeof(rejections) / sizeof(*rejections); i++)
 		if (is_error(reply, rejections[i]))
 			return explain(connection, STEP_DECLINED, reply);
@@ -264,6 +286,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 		connection->phase = TO_ROLE;
 		return reply->type == '-' ? explain(connection, STEP_BROKEN, reply) : STEP_PENDING;
 	case TO_ROLE: return check_role(connection, reply);
+	case TO_ASKING: connection->phase = TO_COMMAND; return STEP_PENDING;
 	case TO_WAIT:
 		if (reply->type == ':' &&
 		    reply->number >= (long)connection_config(connection)->wait_replicas)

@@ -1,8 +1,10 @@
 /* The client type `http`: a request template and response patterns for each operation. */
 #include <regex.h>
+#include <strings.h>
 
 #include "sim/base/encoding.h"
 #include "sim/supervisor/clients/internal.h"
+#include "sim/supervisor/clients/location.h"
 
 enum pattern {
 	PATTERN_OK,
@@ -252,15 +254,25 @@ static bool configure(struct client_config *config, struct client_config_error *
 
 /* ---- Requests and responses ---- */
 
+/* Sets `path` to the path and query of the operation's current request. */
+static void request_path(const struct operation *operation, struct text *path)
+{
+	if (operation->route.path)
+		client_set_text(path, operation->route.path, strlen(operation->route.path));
+	else
+		expand(connection_config(operation->connection)->templates[operation->step]->path,
+		       operation, true, path);
+}
+
 static void send_request(struct connection *connection, struct operation *operation)
 {
 	const struct client_config *config = connection_config(connection);
 	const struct http_template *template = config->templates[operation->step];
 	struct text path = {0}, body = {0};
 
-	expand(template->path, operation, true, &path);
-	expand(template->body, operation, false, &body);
-	http_send(connection, template->method, path.bytes,
+	request_path(operation, &path);
+	expand(operation->route.is_see_other ? "" : template->body, operation, false, &body);
+	http_send(connection, operation->route.is_see_other ? "GET" : template->method, path.bytes,
 		  json_object_get(config->mapping, "headers"), &body);
 	free(path.bytes);
 	free(body.bytes);
@@ -300,6 +312,70 @@ static enum step_result take_value(struct connection *connection, struct operati
 	return STEP_DONE;
 }
 
+/* The host in the configured field `Host` is another name of the node. */
+static int location_node(const struct connection *connection, const struct location *location)
+{
+	json_t *headers = json_object_get(connection_config(connection)->mapping, "headers"),
+	       *value;
+	size_t length = strlen(location->host);
+	int node = redirect_find_node(connection, location->host);
+	bool is_here = !location->has_host;
+	const char *name;
+
+	json_object_foreach (headers, name, value) {
+		const char *host = json_string_value(value);
+
+		is_here |= node < 0 && strcasecmp(name, "Host") == 0 &&
+			   strcspn(host, ":") == length &&
+			   strncasecmp(host, location->host, length) == 0;
+	}
+	return is_here ? (int)connection->clients->setup.node : node;
+}
+
+/* Handles a redirect (RFC 9110, section 15.4). `may_repeat` is false if the request is a write that
+ * the server may have executed. */
+static enum step_result follow(struct connection *connection, struct operation *operation,
+			       const struct http_response *response, bool may_repeat)
+{
+	struct text path = {0}, quote = {0};
+	enum step_result result;
+
+	request_path(operation, &path);
+	text_add(&quote, "%d with Location %.150s", response->status, response->location);
+	struct location location = location_resolve(response->location, path.bytes);
+	int node = location_node(connection, &location);
+	bool is_here = node == (int)connection->clients->setup.node;
+	struct route route = {
+		.port = location.has_host ? location.port : connection->port,
+		.path = location.path.bytes,
+		.is_see_other = operation->route.is_see_other ||
+				(response->status == 303 && operation->step == CLIENT_GET)};
+	bool is_same = is_here && route.port == connection->port &&
+		       strcmp(route.path, path.bytes) == 0 &&
+		       route.is_see_other == operation->route.is_see_other;
+
+	if (location.has_host && strcmp(route.path, "/") == 0) /* It only names a server. */
+		route = (struct route){.port = route.port};
+	/* Every write would meet a permanent redirect within the node again. */
+	if (!may_repeat)
+		result = step_explain(
+			connection, is_here && response->status == 301 ? STEP_BROKEN : STEP_UNKNOWN,
+			"%s may follow the execution of a %s; let `ok` or `refused` match it",
+			quote.bytes, client_op_names[operation->step]);
+	else if (is_here && !route.port)
+		result = step_explain(connection, STEP_BROKEN, "%s; accepted: a valid http: URL",
+				      quote.bytes);
+	else if (is_here && operation->hops == REDIRECT_HOPS_MAX)
+		result = step_explain(connection, STEP_BROKEN, "%s follows %d other redirects",
+				      quote.bytes, REDIRECT_HOPS_MAX);
+	else
+		result = redirect_follow(connection, node, is_same ? NULL : &route, quote.bytes);
+	free(location.path.bytes);
+	free(quote.bytes);
+	free(path.bytes);
+	return result;
+}
+
 /* `subject` is the status, a space and the body. */
 static enum step_result interpret(struct connection *connection, struct operation *operation,
 				  const struct http_response *response, const char *subject)
@@ -307,16 +383,18 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	const struct http_template *template =
 		connection_config(connection)->templates[operation->step];
 	int status = response->status;
+	/* Only these two demand the same request again. The others may follow its execution. */
+	bool is_unexecuted = status == 307 || status == 308;
+	bool is_redirect = *response->location &&
+			   (is_unexecuted || (status >= 301 && status <= 303));
 
 	if (operation->step == CLIENT_GET) {
 		client_set_text(&operation->found, "", 0);
 		client_set_text(&operation->version, "", 0);
 	}
-	if (*response->redirect &&
-	    (status == 301 || status == 302 || status == 307 || status == 308))
-		return step_redirect(connection, response->redirect);
-	if (matches(template, PATTERN_REFUSED, subject, NULL))
-		return step_explain(connection, STEP_DECLINED, "%s", subject);
+	if ((is_redirect && is_unexecuted) || matches(template, PATTERN_REFUSED, subject, NULL))
+		return is_redirect ? follow(connection, operation, response, true)
+				   : step_explain(connection, STEP_DECLINED, "%s", subject);
 	if (matches(template, PATTERN_MISSING, subject, NULL))
 		return STEP_DONE;
 	if (matches(template, PATTERN_MISMATCH, subject, NULL))
@@ -324,6 +402,8 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (matches(template, PATTERN_OK, subject, NULL))
 		return operation->step == CLIENT_GET ? take_value(connection, operation, subject)
 						     : STEP_DONE;
+	if (is_redirect)
+		return follow(connection, operation, response, operation->step == CLIENT_GET);
 	if (status == 401 || status == 404 || status == 405)
 		return step_explain(connection, STEP_BROKEN,
 				    "check the request of `%s`, or let `refused` match: %s",
