@@ -11,23 +11,31 @@ static void the_examples_run(void)
 	shell_end();
 	follow_page("sim/docs/replication-protocols.md", 1, 1, 2);
 	shell_end();
-	follow_page("sim/docs/layered-protocols.md", 1, 1, 2);
+	follow_page("sim/docs/commit-protocols.md", 1, 1, 2);
 	shell_end();
 }
 
-/* The page's fault model table is not generated, so a new protocol could be missing from it. */
-static void every_protocol_has_a_documented_fault_model(void)
+/* The page's table comes from this list, which also has the declarations of plug-ins. */
+static void fault_models_are_listed(void)
 {
 	shell_begin();
-	EQUAL(shell("sed -n '/^## Declared fault models/,/^## Retry/s/^| \\([^|]*\\).*/\\1/p'"
-		    " \"$HERE/sim/docs/protocols.md\""),
+	EQUAL(shell("sed 's/[.]clock_drift_ppm = -1/.succumbs_to_loss = true, .clock_drift_ppm = "
+		    "50/'"
+		    " \"$HERE/sim/cli/template/protocol.c\" >lossless.c &&"
+		    " cc -shared -fPIC -I\"$HERE\" -I\"$HERE/sim\" lossless.c -o lossless.so &&"
+		    " $ORDEAL list fault-models --markdown --plugin ./lossless.so"),
 	      0);
 	for (size_t i = 0; protocols[i] && !registry_brought(protocols[i]); i++) {
 		char name[64];
 
-		CU_ASSERT(snprintf(name, sizeof(name), "`%s`", protocols[i]->name) > 0);
+		CU_ASSERT(snprintf(name, sizeof(name), "| `%s` |", protocols[i]->name) > 0);
 		CONTAINS(shell_out(), name);
 	}
+	CONTAINS(shell_out(), "| `multipaxos` | crash and restart | yes | node only learns | "
+			      "node stops | no | any |");
+	CONTAINS(shell_out(), "| `threepc` | permanent crashes only | no | no | no | no | 10% |");
+	CONTAINS(shell_out(), "| `primary-backup` | crash and restart, if unsynced writes are lost "
+			      "in order | only delay, pause | no | no | no | 50 ppm |");
 	shell_end();
 }
 
@@ -55,7 +63,7 @@ static void the_limit_on_sessions_names_every_protocol_with_the_option(void)
 		    "  /^. `sessions` / { sub(/:/, \"\", name); print \"`\" name \"`\" }' >names\n"
 		    "test -s names"),
 	      0);
-	EQUAL(shell("grep -F '| client sessions |' \"$HERE/sim/docs/protocols.md\" |\n"
+	EQUAL(shell("grep -F '| client sessions |' \"$HERE/sim/docs/reference/limits.md\" |\n"
 		    "  cut -d '|' -f 2 | grep -o '`[a-z0-9]*`' | grep -vxFf - names"),
 	      1);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
@@ -64,8 +72,7 @@ static void the_limit_on_sessions_names_every_protocol_with_the_option(void)
 
 CU_TestInfo protocols_page_tests[] = {
 	{"the examples run", the_examples_run},
-	{"every protocol has a documented fault model",
-	 every_protocol_has_a_documented_fault_model},
+	{"the declared fault models are listed", fault_models_are_listed},
 	{"the introduction counts and links every protocol",
 	 the_introduction_counts_and_links_every_protocol},
 	{"the limit on sessions names every protocol with the option",

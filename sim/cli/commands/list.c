@@ -356,6 +356,7 @@ static const struct {
 	{"apps", "the replicated state machines and their operations", list_apps},
 	{"workloads", "the arrival processes and key distributions of clients", list_workloads},
 	{"faults", "the faults that a scenario can inject", list_faults},
+	{"fault-models", "the faults that each protocol tolerates", list_fault_models},
 	{"checkers", "the checkers and their invariants; `judges` is an alias", list_checkers},
 	{"rules", "the violations that checkers report, as named in finding IDs", list_rules},
 	{"bugs", "the planted bugs that `--bug` enables", list_bugs},
@@ -420,7 +421,7 @@ static void explain_kinds(FILE *out)
 {
 	fputs("\nKinds:\n", out);
 	for (size_t i = 0; i < KINDS; i++)
-		fprintf(out, "  %-11s %s\n", kinds[i].name, kinds[i].description);
+		fprintf(out, "  %-12s %s\n", kinds[i].name, kinds[i].description);
 }
 
 static const char *const examples[] = {

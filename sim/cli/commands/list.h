@@ -10,4 +10,7 @@ const char *list_kind_name(size_t index);
 /* Prints the limits of a run, of a scenario and of input files to stdout. */
 void list_limits(enum text_format format);
 
+/* Prints the fault model in each protocol's table to stdout, before any option adjusts it. */
+void list_fault_models(enum text_format format);
+
 #endif
