@@ -8,12 +8,17 @@
 #include "sim/workload/pauses.h"
 #include "sim/world/world.h"
 
-enum { IDLE_PATIENCES = 10, POLLS_PER_PATIENCE = 4 };
+enum {
+	IDLE_PATIENCES = 10,
+	POLLS_PER_PATIENCE = 4,
+	HARMLESS_DELAYS_PER_PATIENCE = 100,
+	HARMLESS_DRIFT_PPM = 100000,
+};
 
 void held_note_disturbance(struct theatre *theatre)
 {
-	theatre->disturbance = (struct held_disturbance){theatre->world->now,
-							 tracking_losses(theatre->world)};
+	theatre->disturbance.time = theatre->world->now;
+	theatre->disturbance.losses = tracking_losses(theatre->world);
 }
 
 /* The clients of a server close their connection at the timeout, and see no later response. */
@@ -42,11 +47,83 @@ static nanoseconds aftermath(const struct scenario *scenario, const struct fault
 	return sync < DURATION_MAX ? (nanoseconds)sync : DURATION_MAX;
 }
 
-/* Returns the time since which every node has run undisturbed, or INT64_MAX if that is not so. */
-static nanoseconds healthy_since(const struct theatre *theatre)
+/* Returns whether the fault is too mild to delay a response by several protocol timeouts. */
+static bool is_harmless(const struct scenario *scenario, const struct fault *fault)
+{
+	switch (fault->kind) {
+	case FAULT_DUPLICATE:
+	case FAULT_LYING_SYNC: return true;
+	case FAULT_CLOCK_DRIFT:
+		return fault->amount >= -HARMLESS_DRIFT_PPM && fault->amount <= HARMLESS_DRIFT_PPM;
+	case FAULT_DELAY:
+		return fault->amount <= scenario_patience(scenario) / HARMLESS_DELAYS_PER_PATIENCE;
+	default: return false;
+	}
+}
+
+/* Returns the time at which the disks of these nodes finish their work so far. */
+static nanoseconds disks_idle_at(struct world *world, uint64_t nodes)
+{
+	nanoseconds idle = 0;
+
+	for (; nodes; nodes &= nodes - 1) {
+		const struct process *node = world_process(world, (process_id)lowest_bit(nodes));
+
+		idle = node->disk.busy_until > idle ? node->disk.busy_until : idle;
+		idle = node->disk.sync_due > idle ? node->disk.sync_due : idle;
+		idle = node->blocked_until > idle ? node->blocked_until : idle;
+	}
+	return idle;
+}
+
+/* Returns the time until which a fault may have delayed a response, or INT64_MAX if it still may.
+ */
+static nanoseconds hinders_until(const struct theatre *theatre, unsigned number)
 {
 	struct world *world = theatre->world;
-	nanoseconds since = theatre->disturbance.time;
+	const struct fault_state *state = faults_state(world, number);
+
+	if (state->state != FAULT_ACTIVE && state->state != FAULT_OVER)
+		return 0;
+	const struct fault *fault = faults_fault(world, number);
+
+	if (is_harmless(theatre->scenario, fault))
+		return 0;
+	nanoseconds until = state->state == FAULT_ACTIVE
+				    ? INT64_MAX
+				    : state->ended + aftermath(theatre->scenario, fault);
+
+	if (fault->kind != FAULT_SLOW_DISK)
+		return faults_had_effect(world, number) ? until : 0;
+	nanoseconds idle = disks_idle_at(world, state->hit.processes);
+
+	return idle < until ? idle : until;
+}
+
+/* Returns the time since which no fault has hindered the cluster, or INT64_MAX if one does. */
+static nanoseconds unhindered_since(const struct theatre *theatre)
+{
+	nanoseconds since = 0;
+
+	for (unsigned i = 0; i < faults_count(theatre->world); i++) {
+		nanoseconds until = hinders_until(theatre, i);
+
+		since = until > since ? until : since;
+	}
+	return since;
+}
+
+/* The next request may meet a fault that had no part in the pause, so the faults are read now. */
+static void note_end_of_pause(struct world *world)
+{
+	theatre_of(world)->disturbance.unhindered = unhindered_since(theatre_of(world));
+}
+
+/* Returns the time since which every node has run undisturbed, or INT64_MAX if that is not so.
+ * `unhindered` is a result of unhindered_since(). */
+static nanoseconds healthy_since(const struct theatre *theatre, nanoseconds unhindered)
+{
+	struct world *world = theatre->world;
 	bool healed = theatre->result->healed != 0;
 
 	if (tracking_losses(world) != theatre->disturbance.losses ||
@@ -56,19 +133,7 @@ static nanoseconds healthy_since(const struct theatre *theatre)
 	for (unsigned id = 0; id < world->process_count; id++)
 		if (world_process(world, (process_id)id)->status != UP)
 			return INT64_MAX;
-	for (unsigned i = 0; i < faults_count(world); i++) {
-		const struct fault_state *state = faults_state(world, i);
-
-		if (state->state == FAULT_ACTIVE)
-			return INT64_MAX;
-		if (state->state != FAULT_OVER)
-			continue;
-		nanoseconds over = state->ended +
-				   aftermath(theatre->scenario, faults_fault(world, i));
-
-		since = over > since ? over : since;
-	}
-	return since;
+	return unhindered > theatre->disturbance.time ? unhindered : theatre->disturbance.time;
 }
 
 /* Returns whether the operation is open or has timed out. Otherwise it has had a response. */
@@ -90,7 +155,7 @@ static void check_released(struct world *world, const struct released_operation 
 {
 	struct theatre *theatre = theatre_of(world);
 	const struct history_record *invocation = history_invocation(world, released->id);
-	nanoseconds since = healthy_since(theatre);
+	nanoseconds since = healthy_since(theatre, theatre->disturbance.unhindered);
 	char text[STALL_TEXT_MAX];
 
 	if (!invocation || since > released->resumed - idle_time(theatre->scenario) ||
@@ -118,7 +183,8 @@ static bool send_next_request(struct world *world)
 	const struct theatre *theatre = theatre_of(world);
 	struct open_operation oldest;
 
-	return healthy_since(theatre) <= world->now - idle_time(theatre->scenario) &&
+	return healthy_since(theatre, unhindered_since(theatre)) <=
+		       world->now - idle_time(theatre->scenario) &&
 	       workload_waiting(world, &oldest, 1) && oldest.operation < OPERATIONS_MAX &&
 	       tracking_invoke(world, request_client(oldest.id), oldest.operation, oldest.server);
 }
@@ -128,6 +194,7 @@ void held_begin(struct theatre *theatre)
 	const struct scenario *scenario = theatre->scenario;
 	struct pause_watch watch = {.least = idle_time(scenario),
 				    .prompt = scenario_patience(scenario),
+				    .ends = note_end_of_pause,
 				    .released = check_released};
 
 	theatre->disturbance = (struct held_disturbance){0};
@@ -155,7 +222,7 @@ bool held_after_heal(struct theatre *theatre)
 		workload_freshest(world) < workload_counts(world)->invoked)) {
 		nanoseconds idle_since = world->now - idle_time(scenario);
 
-		if (healthy_since(theatre) <= idle_since &&
+		if (healthy_since(theatre, unhindered_since(theatre)) <= idle_since &&
 		    pauses_last_traffic(world) <= idle_since)
 			break;
 		if (!liveness_advance(world, patience / POLLS_PER_PATIENCE + 1,

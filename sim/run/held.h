@@ -10,7 +10,8 @@
 /* The last disturbance of the cluster: a fault's event, an election or a change of status. */
 struct held_disturbance {
 	nanoseconds time;
-	uint64_t losses; /* See tracking_losses(). */
+	uint64_t losses;        /* See tracking_losses(). */
+	nanoseconds unhindered; /* No fault had an effect from then to the end of the last pause. */
 };
 
 void held_note_disturbance(struct theatre *);

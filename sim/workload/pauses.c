@@ -3,7 +3,7 @@
 
 void pauses_watch(struct world *world, const struct pause_watch *watch)
 {
-	assert(watch->least > 0 && watch->prompt > 0 && watch->released);
+	assert(watch->least > 0 && watch->prompt > 0 && watch->ends && watch->released);
 	workload(world)->pauses.watch = *watch;
 	if (watch->idle)
 		schedule(world, world->now + watch->least, DUE_PAUSE, 0);
@@ -31,6 +31,7 @@ never_inline void pauses_note_request(struct world *world, const struct slot *sl
 	uint64_t server = (uint64_t)1 << slot->server;
 
 	if (world->now - pauses->last_traffic >= pauses->watch.least) {
+		pauses->watch.ends(world);
 		pauses->resumed = world->now;
 		pauses->next_operation = workload(world)->counts.invoked;
 		pauses->unasked = first_bits(world->process_count);

@@ -19,6 +19,7 @@ struct pause_watch {
 	/* The longest time to the response, from the end of the pause or from the next request to
 	 * the responding server. */
 	nanoseconds prompt;
+	void (*ends)(struct world *); /* It is called before the request that ends a pause. */
 	void (*released)(struct world *, const struct released_operation *);
 	/* Unless it is NULL, it is called at intervals of `prompt` before the heal while a pause
 	 * has lasted for `least` and an operation is open. It returns whether it invoked another.

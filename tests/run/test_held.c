@@ -48,6 +48,47 @@ static void a_response_that_waits_for_a_slow_disk_holds(void)
 	shell_end();
 }
 
+/* Each fault lasts until the heal. */
+static void only_a_fault_that_can_explain_the_wait_hides_it(void)
+{
+	static const struct {
+		bool hides;
+		const char *fault;
+	} cases[] = {
+		{false, "slow_disk: n1, times: 2"},
+		{false, "slow_disk: n2, times: 10000"},
+		{false, "slow_cpu: n2"},
+		{false, "write_error: n2"},
+		{false, "full_disk: n2"},
+		{false, "lying_sync: n2"},
+		{false, "clock_drift: n1, ppm: -5000ppm"},
+		{false, "clock_jump: n2, by: 10m"},
+		{false, "cut: n1 -> n2"},
+		{false, "loss: n1 -> n2, share: 50%"},
+		{false, "delay: n2 -> n1, by: 1m"},
+		{false, "delay: c1 -> n1, by: 1ms"},
+		{true, "delay: c1 -> n1, by: 20ms"},
+		{true, "clock_drift: n1, ppm: -500000ppm"},
+	};
+	char line[400];
+
+	begin_with_plugin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(line, sizeof(line),
+			 "sed 's/nodes: 1/nodes: 2/; s/^faults: ./&{at: 2s, %s}, /' held.yaml "
+			 "> more.yaml && " RUN
+			 "more.yaml --plugin ./holding.so --bug holding.waits-for-request",
+			 cases[i].fault);
+		CU_ASSERT(shell(line) != 2);
+		bool hidden = !strstr(shell_out(), "request-held");
+
+		if (hidden != cases[i].hides)
+			printf("\n  with %s:\n%s%s", cases[i].fault, shell_out(), shell_err());
+		EQUAL(hidden, cases[i].hides);
+	}
+	shell_end();
+}
+
 static void the_quiet_period_exposes_a_request_that_is_held_at_the_heal(void)
 {
 	static const char run[] = RUN "held.yaml --plugin ./holding.so --bug "
@@ -107,6 +148,8 @@ CU_TestInfo held_tests[] = {
 	 a_response_that_waits_for_the_next_request_is_violated},
 	{"a response that waits for a slow disk holds",
 	 a_response_that_waits_for_a_slow_disk_holds},
+	{"only a fault that can explain the wait hides it",
+	 only_a_fault_that_can_explain_the_wait_hides_it},
 	{"the quiet period exposes a request that is held at the heal",
 	 the_quiet_period_exposes_a_request_that_is_held_at_the_heal},
 	{"sampled faults and quiet periods expose a held request",
