@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "sim/check/rules.h"
+#include "sim/external/rejections.h"
 #include "sim/run/liveness.h"
 #include "sim/world/world.h"
 
@@ -19,6 +20,7 @@ enum {
 	ROUNDS = 7, /* Round r > 1 follows a pause of 2^(r - 2) protocol timeouts. */
 	ROUNDS_FOR_WARNING = 3,
 	EXPIRED_SESSIONS = 2, /* A request may meet that of its client and that of a router. */
+	ASKS_MAX = 2,         /* workload_ask() invokes a read before each comparison. */
 	QUOTED_MAX = 3,       /* The number of responses in a report. */
 };
 _Static_assert(QUOTED_MAX *(RESPONSE_TEXT_MAX + 2) < SENTENCE_MAX, "the responses fit");
@@ -33,6 +35,7 @@ struct service {
 	uint64_t servers;                 /* The available servers. */
 	uint64_t members;                 /* Those that must respond. */
 	uint64_t responded;               /* Those that have responded to some request. */
+	uint64_t hung_up;                 /* Those that have closed a connection instead. */
 	uint64_t serving[OPERATIONS_MAX]; /* Those through which an operation type has succeeded. */
 	unsigned requests[OPERATIONS_MAX];
 	/* The last failed request of each type that was sent to each server first. */
@@ -84,7 +87,7 @@ static const struct tracked_operation *repeat(struct service *service, unsigned 
 	bool quiet = service->round % 2 == 0 || service->responses->scenario->server;
 	bool invoked = false;
 
-	while (!invoked) {
+	for (unsigned asks = 0; asks < ASKS_MAX && !invoked; asks++) {
 		assert(!workload_open(world));
 		tracking_begin(world, liveness_available(world), quiet);
 		invoked = other_key ? workload_ask(world, operation, server)
@@ -92,6 +95,7 @@ static const struct tracked_operation *repeat(struct service *service, unsigned 
 		if (!responses_finish_request(service->responses))
 			return NULL;
 	}
+	assert(invoked);
 	return tracking_operation(world, 0);
 }
 
@@ -107,6 +111,26 @@ static bool has_succeeded(const struct service *service, unsigned operation,
 	return true;
 }
 
+/* Returns the responders that only closed the connection. The client of an unmodified server
+ * reports that like an error. With nodes missing, it may be the only way for a server to refuse. */
+static uint64_t hung_up_on(const struct service *service, const struct tracked_operation *request)
+{
+	static const char closed[] = "the connection was closed"; /* From clients.c. */
+	uint64_t servers = 0;
+
+	if (!service->responses->scenario->server || !liveness_all_available(service->world))
+		return 0;
+	for (uint64_t left = request->responders; left; left &= left - 1) {
+		process_id server = (process_id)lowest_bit(left);
+		const char *words = rejections_find(request->id, server);
+
+		if (words && strcmp(words, closed) == 0 &&
+		    !(request->succeeded && server == request->server))
+			servers |= left & -left;
+	}
+	return servers;
+}
+
 /* Returns whether the check continues. */
 static bool try_server(struct service *service, unsigned operation, process_id server)
 {
@@ -118,8 +142,11 @@ static bool try_server(struct service *service, unsigned operation, process_id s
 
 		if (!request)
 			return false;
+		uint64_t hung_up = hung_up_on(service, request);
+
 		service->requests[operation]++;
-		service->responded |= request->responders;
+		service->hung_up |= hung_up;
+		service->responded |= request->responders & ~hung_up;
 		if (has_succeeded(service, operation, request))
 			service->serving[operation] |= request->responders >> request->server & 1
 							       ? (uint64_t)1 << request->entry
@@ -168,10 +195,12 @@ static void report_silent(const struct service *service, process_id server)
 	stall_capture(service->world, responses->result->healed, responses->stall);
 	stall_blame(service->world, responses->scenario,
 		    &service->failed[server][lowest_bit(service->mix)], responses->stall, text);
-	check_report(service->world, RULE_REQUEST_DROPPED, NO_PROCESS,
-		     "%s responded to no request in %d rounds in a healthy, idle cluster, such as "
-		     "%s: a server may refuse or redirect, but it must respond",
-		     endpoint_name(server, name), ROUNDS, text);
+	check_report(
+		service->world, RULE_REQUEST_DROPPED, NO_PROCESS,
+		"%s %sresponded to no request in %d rounds in a healthy, idle cluster, such as "
+		"%s: a server may refuse or redirect, but it must respond",
+		endpoint_name(server, name),
+		service->hung_up >> server & 1 ? "closed its connections, and " : "", ROUNDS, text);
 }
 
 static void report_operation(const struct service *service, unsigned operation)
@@ -236,6 +265,10 @@ static bool conclude(const struct service *service)
 	uint64_t silent = service->members & ~service->responded;
 	bool useful = true;
 
+	/* If no server responds, those that hang up may lack a quorum. `usefulness` reports that.
+	 */
+	if (!service->responded)
+		silent &= ~service->hung_up;
 	if (silent) {
 		report_silent(service, (process_id)lowest_bit(silent));
 		return false;

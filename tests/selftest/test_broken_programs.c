@@ -16,7 +16,9 @@
 	"script: [{at: 700ms, client: c1, asks: n1, to: write k0}]}\n"                             \
 	"run: {duration: 31s, heal: 30s}\n"
 
-enum { NODES = 3, LASTING_MS = 1000000000, PASSING_MS = 1000, SAMPLED = 2, ALL = 18 };
+enum { NODES = 3, SAMPLED = 2, ALL = 18 };
+/* A flaw ends before the heal, in the service check, or never. */
+enum { PASSING_MS = 1000, LATE_MS = 15000, LASTING_MS = 1000000000 };
 
 static const struct kind {
 	const char *name;
@@ -24,7 +26,7 @@ static const struct kind {
 	const char *lacks;          /* The flaws and operations that it cannot express. */
 } kinds[] = {
 	{"external node", "cluster: {nodes: 3, app: register, exec: 'python3 stalling_node.py ",
-	 "'}\n", "errs cas"},
+	 "'}\n", "errs closes cas"},
 	{"server", "cluster: {nodes: 3}\nserver:\n  command: ./stalling_server ",
 	 " {{id}}\n  name: store\n  ports: {client: 8000}\n  timeout: 100ms\n  client:\n"
 	 "    type: http\n"
@@ -34,7 +36,7 @@ static const struct kind {
 	 ""},
 	{"Maelstrom program",
 	 "cluster: {nodes: 3}\nmaelstrom:\n  workload: lin-kv\n  command: ./stalling_maelstrom ",
-	 "\n  faults: [partition, kill]\n", "circles"},
+	 "\n  faults: [partition, kill]\n", "circles closes"},
 };
 
 enum scope {
@@ -42,6 +44,7 @@ enum scope {
 	ONE_NODE,      /* Every operation, at any one node. */
 	ONE_FOLLOWER,  /* The same, but not at n1, which has the data. */
 	EVERYTHING,
+	BYSTANDER, /* The same, while a harmless fault is active on another node. */
 };
 
 static const struct design {
@@ -60,6 +63,7 @@ static const struct design {
 	{"drops", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
 	{"holds", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
 	{"drops", ONE_NODE, LASTING_MS, LOAD(""), SERVICE},
+	{"closes", ONE_NODE, LASTING_MS, LOAD(""), SERVICE},
 	{"refuses", ONE_FOLLOWER, LASTING_MS, LOAD(""), NULL},
 	{"errs", ONE_FOLLOWER, LASTING_MS, LOAD(""), NULL},
 	{"refuses", ONE_FOLLOWER, LASTING_MS, LOAD(", every_node_serves: true"), SERVICE},
@@ -69,6 +73,10 @@ static const struct design {
 	{"errs", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"circles", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"drops", EVERYTHING, PASSING_MS, LOAD(""), NULL},
+	{"closes", EVERYTHING, PASSING_MS, LOAD(""), NULL},
+	{"closes", ONE_FOLLOWER, LATE_MS, LOAD(""), NULL},
+	{"none", BYSTANDER, LASTING_MS, ONE_REQUEST, NULL},
+	{"holds", BYSTANDER, PASSING_MS, ONE_REQUEST, "responsiveness"},
 };
 
 /* Returns whether the checker that the summary names is one of `checkers`. */
@@ -88,6 +96,10 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 	static const char *const operations[] = {"write", "read", "cas"};
 	static const char *const faults[] = {"", "{at: 100ms, crash: n3, for: 100ms}",
 					     "{at: 100ms, isolate: n2, for: 100ms}"};
+	static const char *const harmless[] = {"{at: 0s, slow_disk: n3, times: 100}",
+					       "{at: 0s, delay: n2 -> n3, by: 1ms}"};
+	const char *fault = design->scope == BYSTANDER ? harmless[number % COUNT(harmless)]
+						       : faults[number / NODES % COUNT(faults)];
 	const char *operation = operations[number % (strstr(kind->lacks, "cas") ? 2 : 3)];
 	char node[8] = "all", text[2000];
 
@@ -98,7 +110,7 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 	snprintf(text, sizeof(text), "scenario: 1\nname: s\n%s%s %s %s 600 %u%s%sfaults: [%s]\n",
 		 kind->before, design->flaw, node,
 		 design->scope == ONE_OPERATION ? operation : "all", design->until_ms, kind->after,
-		 design->load, faults[number / NODES % COUNT(faults)]);
+		 design->load, fault);
 	shell_file("s.yaml", text);
 	snprintf(text, sizeof(text),
 		 "PYTHONPATH=$HERE/protocols/external/python:$HERE/sim/cli/template/python "

@@ -73,6 +73,8 @@ static void serve(char **words, const struct request *request)
 		respond(request, 500, "out of order");
 	else if (strcmp(flaw, "circles") == 0)
 		redirect(request, node % 3 + 1);
+	else if (strcmp(flaw, "closes") == 0)
+		shutdown(request->socket, SHUT_RDWR);
 	else if (strcmp(flaw, "holds") == 0)
 		held = *request;
 	else if (strcmp(flaw, "drops") != 0)
