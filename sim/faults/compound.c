@@ -1,6 +1,6 @@
 /*
- * Follow-up faults of a nemesis: the fault after a trigger, the rest of a `burst`, and the
- * repetitions of a fault that has ended. Each one waits in a slot until it is due.
+ * Follow-up faults of a nemesis: the fault after a trigger, the rest of a `burst` or of a ring of
+ * cuts, and the repetitions of a fault that has ended. Each one waits in a slot until it is due.
  */
 #include "sim/faults/internal.h"
 
@@ -35,7 +35,8 @@ static void enqueue(struct world *world, struct follow_up follow_up)
 	nanoseconds wait = choose_duration(
 		&world->choices, draw_address(follow_up.nemesis, DRAW_WAIT, 0, follow_up.draw),
 		&nemesis->wait);
-	nanoseconds time = compound_free_time(world, world->now + (wait ? wait : 1));
+	bool waits = wait && follow_up.cause != FOLLOWS_CUT;
+	nanoseconds time = compound_free_time(world, world->now + (waits ? wait : 1));
 
 	if (time > nemesis->between[1])
 		return;
@@ -88,6 +89,18 @@ void compound_triggered(struct world *world, unsigned nemesis, process_id node)
 
 	enqueue(world,
 		(struct follow_up){.cause = FOLLOWS_TRIGGER, .nemesis = nemesis, .nodes = nodes});
+}
+
+void compound_add_cut(struct world *world, uint64_t senders, process_id receiver)
+{
+	const struct fault_entry *first = latest_fault(world);
+
+	assert(first->fault->kind == FAULT_CUT && drawn_by(world, first));
+	enqueue(world, (struct follow_up){.cause = FOLLOWS_CUT,
+					  .nemesis = first->place - FAULTS_MAX,
+					  .fault = faults_count(world) - 1,
+					  .nodes = senders,
+					  .receiver = receiver});
 }
 
 void compound_ended(struct world *world, unsigned number)
@@ -168,6 +181,16 @@ static bool repeat(struct world *world, const struct follow_up *next)
 			    fault_entry(world, next->fault)->repetition + 1);
 }
 
+/* It does not count towards the nemesis's `limit`. */
+static bool add_cut(struct world *world, const struct follow_up *next)
+{
+	struct fault fault = shapes_cut(world, next->nodes, next->receiver);
+
+	fault.lasts = faults_fault(world, next->fault)->lasts;
+	return faults_fire_now(world, FAULTS_MAX + next->nemesis, next->draw * PROCESSES_MAX, 0,
+			       &fault);
+}
+
 bool compound_due(struct world *world, unsigned slot)
 {
 	struct faults *faults = world->faults;
@@ -177,6 +200,7 @@ bool compound_due(struct world *world, unsigned slot)
 	switch (next.cause) {
 	case FOLLOWS_TRIGGER: return compound_start(world, next.nemesis, next.draw, next.nodes);
 	case FOLLOWS_IN_BURST: return continue_burst(world, next);
+	case FOLLOWS_CUT: return add_cut(world, &next);
 	case FOLLOWS_END: break;
 	}
 	return repeat(world, &next);

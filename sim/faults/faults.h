@@ -225,6 +225,10 @@ struct trigger {
 enum amounts { AMOUNTS_USUAL, AMOUNTS_WIDE };
 extern const char *const amounts_names[]; /* By enum amounts. Ends with NULL. */
 
+/* How a nemesis's partitions divide the nodes: see shapes.c. */
+enum shapes { SHAPES_TARGET, SHAPES_JEPSEN };
+extern const char *const shapes_names[]; /* By enum shapes. Ends with NULL. */
+
 /* A sequence of faults that a nemesis injects in place of a single one: see patterns.c. */
 enum fault_pattern {
 	PATTERN_NONE,
@@ -256,6 +260,7 @@ struct nemesis {
 	probability_t same_target, single_link, split_clients;
 	uint32_t amounts; /* enum amounts */
 	uint32_t pattern; /* enum fault_pattern */
+	uint32_t shapes;  /* enum shapes */
 };
 
 /* What of such a fault a protocol does not claim to survive, in words: "a wiped disk"; NULL:

@@ -37,13 +37,14 @@ struct watch {
 
 /* A fault that a nemesis is about to inject: see compound.c. */
 struct follow_up {
-	enum { FOLLOWS_TRIGGER, FOLLOWS_IN_BURST, FOLLOWS_END } cause;
+	enum { FOLLOWS_TRIGGER, FOLLOWS_IN_BURST, FOLLOWS_END, FOLLOWS_CUT } cause;
 	unsigned nemesis;
 	uint32_t draw;
 	uint32_t remaining; /* Faults of the burst, including this one. */
 	uint64_t nodes;     /* Its target, or 0 for the nemesis's own. */
 	uint64_t kinds;     /* The kinds that the burst has used. */
 	unsigned fault;     /* The number of the fault to repeat. */
+	process_id receiver; /* With FOLLOWS_CUT: it stops hearing `nodes`. */
 };
 enum { FOLLOW_UPS_MAX = 64 };
 
@@ -211,6 +212,12 @@ bool pattern_due(struct world *, unsigned nemesis);
 /* Continues the patterns that wait for an election in the leader's group. */
 void patterns_elected(struct world *, process_id leader);
 
+/* shapes.c */
+/* Injects a partition of one of Jepsen's shapes. Returns whether it has started. */
+bool shapes_inject(struct world *world, unsigned nemesis, uint32_t draw);
+/* Returns a `cut` of the links from the senders to the receiver. It starts now. */
+struct fault shapes_cut(const struct world *world, uint64_t senders, process_id receiver);
+
 /* amounts.c */
 /* Samples the fault's amount. Returns false if the fault model allows none. */
 bool amounts_sample_wide(struct world *, unsigned nemesis, uint32_t draw, struct fault *);
@@ -233,6 +240,8 @@ bool compound_start(struct world *, unsigned nemesis, uint32_t draw, uint64_t no
 void compound_triggered(struct world *, unsigned nemesis, process_id node);
 /* Its `until` event has occurred. */
 void compound_end_all(struct world *, unsigned nemesis);
+/* The latest fault is a nemesis's `cut`. Adds one of the same duration, right after this event. */
+void compound_add_cut(struct world *world, uint64_t senders, process_id receiver);
 /* A fault has ended, and may be repeated. */
 void compound_ended(struct world *, unsigned number);
 /* Injects the follow-up in that slot. Returns whether a fault has started. */
@@ -296,7 +305,8 @@ enum draw {
 	DRAW_WIDE_AMOUNT,
 	DRAW_POINT,
 	DRAW_POINT_SHARE,
-	DRAW_PATTERN
+	DRAW_PATTERN,
+	DRAW_SHAPE
 };
 static inline address_t draw_address(unsigned nemesis, enum draw what, unsigned type,
 				     uint32_t ordinal)

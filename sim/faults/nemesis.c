@@ -416,9 +416,12 @@ bool nemesis_fire(struct world *world, unsigned number, uint32_t draw, struct fa
 bool nemesis_inject(struct world *world, unsigned number, uint32_t draw, uint64_t kinds,
 		    uint64_t nodes)
 {
+	const struct faults *faults = world->faults;
 	struct fault fault = {.at = world->now};
 
 	fault.kind = draw_kind(world, number, kinds, DRAW_KIND, draw);
+	if (fault.kind == FAULT_PARTITION && faults->setup.nemeses[number].shapes == SHAPES_JEPSEN)
+		return shapes_inject(world, number, draw);
 	aim(world, number, draw, nodes, &fault);
 	return draw_type(world, number, draw, &fault) && draw_amount(world, number, draw, &fault) &&
 	       nemesis_fire(world, number, draw, &fault, 0);

@@ -6,6 +6,7 @@
  * nobody. Its disk can be wiped all the same.
  */
 #include "sim/faults/internal.h"
+#include "sim/workload/restart.h"
 
 bool on_processes(struct world *world, const struct endpoint_set *hit, process_change *change)
 {
@@ -39,7 +40,11 @@ void faults_release(struct world *world, process_id id)
 	/* A crash that waits for its next handler falls now, or it would never have happened. */
 	if (world_process(world, id)->crash_armed)
 		world_crash_now(world, id);
+	bool was_down = world_process(world, id)->status == DOWN;
+
 	world_restart(world, id);
+	if (was_down)
+		workload_node_restarted(world, id);
 	if (faults_hold(world, id, 1u << FAULT_PAUSE))
 		world_pause(world, id);
 }

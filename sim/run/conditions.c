@@ -22,6 +22,8 @@ static const struct {
 	[CONDITION_NEEDS_FASTER_NETWORK] = {"needs-faster-network", "invariant",
 					    "held only on a faster network", true},
 	[CONDITION_NOT_SERVED] = {"not-served", "warning", "of nodes that do not serve", false},
+	[CONDITION_LATE_SUCCESS] = {"late-success", "operation type",
+				    "succeeded only after the heal", true},
 };
 
 const char *condition_id(enum condition_kind kind)

@@ -25,6 +25,9 @@ enum condition_kind {
 	 */
 	CONDITION_NEEDS_FASTER_NETWORK,
 	CONDITION_NOT_SERVED, /* The subject lists the servers that refuse an operation type. */
+	/* The subject is an operation type that was tried before the heal, and `count` the runs in
+	 * which it succeeded then. It applies only while that is 0. */
+	CONDITION_LATE_SUCCESS,
 	CONDITION_KINDS
 };
 

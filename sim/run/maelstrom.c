@@ -91,6 +91,49 @@ static bool check_first_successes(struct theatre *theatre)
 	return true;
 }
 
+/* The sets of operation types in the test itself, without the retries after the heal. */
+struct outcomes {
+	uint32_t tried, succeeded;
+};
+
+static struct outcomes outcomes_so_far(struct world *world)
+{
+	struct outcomes outcomes = {0};
+
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+
+		if (record->type == HISTORY_INVOKE)
+			outcomes.tried |= history_operation_set(world, record);
+		else if (record->type == HISTORY_OK)
+			outcomes.succeeded |= history_operation_set(world, record);
+	}
+	return outcomes;
+}
+
+/* Maelstrom does not pass a test in which a type of operation was tried and never succeeded. A
+ * script may consist of operations that a correct program refuses. */
+static void note_late_successes(struct theatre *theatre, struct outcomes test)
+{
+	const struct scenario *scenario = theatre->scenario;
+	char reason[REASON_MAX];
+
+	for (uint32_t left = test.tried; left && !scenario->workload.script_count;
+	     left &= left - 1) {
+		const char *name = asked_group(scenario)->app->operations[lowest_bit(left)].name;
+		bool succeeded = test.succeeded >> lowest_bit(left) & 1;
+
+		conditions_note(&theatre->result->conditions, CONDITION_LATE_SUCCESS, name,
+				succeeded);
+		if (succeeded || !maelstrom_requires_success(scenario))
+			continue;
+		snprintf(reason, sizeof(reason),
+			 "no %s succeeded during the test, only after it; try a longer time limit",
+			 name);
+		check_unknown(theatre->world, JUDGE_USEFULNESS, reason);
+	}
+}
+
 static bool check_servers(struct theatre *theatre)
 {
 	return service_check(&(struct responses){.world = theatre->world,
@@ -114,12 +157,17 @@ bool maelstrom_await_service(struct theatre *theatre)
 
 	if (!exemption && !liveness_all_available(world))
 		exemption = "the heal did not restore every node";
-	if (!exemption)
-		return check_first_successes(theatre) &&
-		       (maelstrom_workload_of(scenario)->final || check_servers(theatre));
-	check_skipped(world, JUDGE_USEFULNESS, exemption);
-	check_skipped(world, JUDGE_RESPONSIVENESS, exemption);
-	return true;
+	if (exemption) {
+		check_skipped(world, JUDGE_USEFULNESS, exemption);
+		check_skipped(world, JUDGE_RESPONSIVENESS, exemption);
+		return true;
+	}
+	struct outcomes test = outcomes_so_far(world);
+
+	if (!check_first_successes(theatre))
+		return false;
+	note_late_successes(theatre, test);
+	return maelstrom_workload_of(scenario)->final || check_servers(theatre);
 }
 
 /* ---- Final reads ----------------------------------------------------------------------------- */

@@ -20,6 +20,9 @@ static void sample_load(struct sample *sample, const struct maelstrom_workload *
 	int64_t per_second = sample_log(sample, 40, 1000) * SECOND / scenario->heal;
 	int64_t per_node = sample_log(sample, 1, 4);
 
+	if (maelstrom_clients_per_node(scenario))
+		per_node = sample_clamp(maelstrom_clients_per_node(scenario), 1,
+					CLIENTS_MAX / scenario_nodes(scenario));
 	if (scenario->workload.script_count || !scenario->workload.clients)
 		return;
 	if (!sample_names_endpoints(sample))
@@ -39,6 +42,8 @@ static void sample_nemesis(struct sample *sample, uint64_t kinds)
 	nanoseconds length = sample_log(sample, SECOND, 12 * SECOND);
 	int64_t count = sample_log(sample, 2, 6);
 	bool minority = scenario_nodes(scenario) > 2 && sample_chance(sample, 70);
+	/* Of an odd number of nodes, the largest minority is as large as Jepsen's half. */
+	bool jepsen = sample_chance(sample, scenario_nodes(scenario) % 2 ? 50 : 100);
 	struct nemesis *nemesis = &scenario->nemeses[scenario->nemesis_count++];
 
 	*nemesis = (struct nemesis){
@@ -50,6 +55,7 @@ static void sample_nemesis(struct sample *sample, uint64_t kinds)
 		.weather = WEATHER_STEADY,
 		.until_count = 1,
 		.burst = 1,
+		.shapes = jepsen && kinds >> FAULT_PARTITION & 1 ? SHAPES_JEPSEN : SHAPES_TARGET,
 		.same_target = PROBABILITY_ONE};
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		nemesis->weight[kind] = kinds >> kind & 1 ? kind == FAULT_PARTITION ? 3 : 1 : 0;

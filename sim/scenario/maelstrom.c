@@ -64,6 +64,18 @@ bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault faul
 	return settings_number(section_of(scenario), "faults") >> fault & 1;
 }
 
+bool maelstrom_requires_success(const struct scenario *scenario)
+{
+	assert(section_of(scenario));
+	return json_is_true(json_object_get(section_of(scenario), "require_success"));
+}
+
+unsigned maelstrom_clients_per_node(const struct scenario *scenario)
+{
+	assert(section_of(scenario));
+	return (unsigned)settings_number(section_of(scenario), "clients_per_node");
+}
+
 /* ---- Reading --------------------------------------------------------------------------------- */
 
 bool read_maelstrom_faults(struct reading *reading, const struct key *key, const struct node *node,

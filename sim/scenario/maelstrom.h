@@ -29,6 +29,9 @@ const struct maelstrom_workload *maelstrom_workload_of(const struct scenario *sc
 bool maelstrom_is_recorded(const struct scenario *scenario);
 /* Returns whether `maelstrom.faults` lists the fault. The scenario must have the section. */
 bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault fault);
+/* These return the keys `require_success` and `clients_per_node` of that section. */
+bool maelstrom_requires_success(const struct scenario *scenario);
+unsigned maelstrom_clients_per_node(const struct scenario *scenario);
 
 /* ---- For the reader -------------------------------------------------------------------------- */
 

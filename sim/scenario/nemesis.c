@@ -127,7 +127,8 @@ static void check_pattern(struct reading *reading, const struct node *map,
 	} excluded[] = {{"target", nemesis->target.count != 0},
 			{"until", nemesis->until.kind != TRIGGER_NONE},
 			{"burst", nemesis->burst > 1},
-			{"repeat", nemesis->repeat != 0}};
+			{"repeat", nemesis->repeat != 0},
+			{"shapes", nemesis->shapes != SHAPES_TARGET}};
 
 	for (size_t i = 0; nemesis->pattern && i < sizeof(excluded) / sizeof(excluded[0]); i++)
 		if (excluded[i].used)

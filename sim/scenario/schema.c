@@ -300,6 +300,12 @@ const struct key schema[] = {
 		"The neighbours that the workload `broadcast` suggests.", maelstrom_topology_names, 0},
 	{IN_MAELSTROM, "writes_per_key", TYPE_COUNT, IN_JSON, 1, 4096, "16",
 		"`kafka` and the workloads of transactions replace a key after this many writes.", NULL, 0},
+	{IN_MAELSTROM, "clients_per_node", TYPE_COUNT, IN_JSON, 0, CLIENTS_MAX, "0",
+		"Fuzzing uses this many clients for each node, unless `workload.clients` is set. With "
+		"0, it samples the number.", NULL, 0},
+	{IN_MAELSTROM, "require_success", TYPE_FLAG, IN_JSON, ANY, "false",
+		"A run is inconclusive if an operation type was tried before the heal, and succeeded "
+		"only after it.", NULL, 0},
 	{IN_MAELSTROM, "first_node", TYPE_COUNT, IN_JSON, 0, 1, "0",
 		"The number in the first `node_id`. With 0, Ordeal's n1 is the program's n0.",
 		NULL, 0},
@@ -693,6 +699,9 @@ const struct key schema[] = {
 	{IN_NEMESIS, "pattern", TYPE_CHOICE, AT(struct nemesis, pattern), ANY, "none",
 		"Each attempt starts this sequence of faults, unless the previous one is still "
 		"running. `for` and `wait` are its long and short pauses.", fault_pattern_names, 0},
+	{IN_NEMESIS, "shapes", TYPE_CHOICE, AT(struct nemesis, shapes), ANY, "target",
+		"`target`: a `partition` separates the target from the rest. `jepsen`: it has one of "
+		"the four shapes of Jepsen's nemesis, on random nodes.", shapes_names, 0},
 
 	{IN_SCENARIO, "buggify", TYPE_PROBABILITY, OF(buggify), CHANCE, "0%",
 		"Probability that a run enables a buggify point (`ordeal list buggify`) on all nodes "

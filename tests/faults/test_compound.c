@@ -250,6 +250,84 @@ static void clients_are_split_and_single_links_are_hit(void)
 	close_theatres();
 }
 
+enum { SHAPE_NODES_MAX = 9 };
+
+/* Applies the faults that start together with fault `*number`, and advances that number. `hears`
+ * gets the set of nodes whose messages reach each node. */
+static void apply_shape(unsigned *number, unsigned nodes, uint64_t hears[SHAPE_NODES_MAX])
+{
+	const struct fault_state *first = state(*number);
+
+	for (unsigned i = 0; i < nodes; i++)
+		hears[i] = first_bits(nodes);
+	for (; *number < faults_count(world()) && state(*number)->began < first->began + MS;
+	     ++*number) {
+		const struct fault_entry *entry = fault_entry(world(), *number);
+		unsigned parts = entry->fault->part_count;
+
+		EQUAL(entry->state.ended - entry->state.began, first->ended - first->began);
+		for (unsigned part = entry->fault->kind == FAULT_CUT; part < parts; part++) {
+			uint64_t heard = entry->hit[part].processes;
+
+			if (entry->fault->kind == FAULT_CUT)
+				heard = ~entry->hit[0].processes;
+			if (entry->fault->kind == FAULT_RING)
+				heard |= entry->hit[(part + 1) % parts].processes |
+					 entry->hit[(part + parts - 1) % parts].processes;
+			for (uint64_t left = entry->hit[part].processes; left; left &= left - 1)
+				hears[lowest_bit(left)] &= heard;
+		}
+	}
+}
+
+/* Returns the size of the smaller side of a split, or 0 for a ring of majorities. */
+static unsigned classify_shape(unsigned nodes, const uint64_t hears[SHAPE_NODES_MAX])
+{
+	unsigned least = nodes, one_way = 0;
+	bool split = true;
+
+	for (unsigned i = 0; i < nodes; i++) {
+		least = count_bits(hears[i]) < least ? count_bits(hears[i]) : least;
+		split &= hears[i] == hears[0] || hears[i] == (first_bits(nodes) & ~hears[0]);
+		for (unsigned j = 0; j < nodes; j++)
+			one_way += hears[i] >> j & 1 && !(hears[j] >> i & 1);
+	}
+	EQUAL(one_way, !split && nodes == 3 ? 3 : 0);
+	if (!split)
+		EQUAL(least, nodes / 2 + 1);
+	return split ? least : 0;
+}
+
+/* The expected sizes are those of `grudge` in jepsen.nemesis.combined. */
+static void jepsen_shapes_are_splits_and_rings_of_majorities(void)
+{
+	char cluster[80];
+
+	open_theatres();
+	for (unsigned nodes = 2; nodes <= SHAPE_NODES_MAX; nodes++) {
+		unsigned expected = 1U << 1 | 1U << nodes / 2, seen = 0;
+		uint64_t hears[SHAPE_NODES_MAX];
+
+		expected |= nodes > 2 ? 1U | 1U << (nodes - 1) / 3 : 0;
+		snprintf(cluster, sizeof(cluster), "nodes: %u, app: kv, protocol: raft", nodes);
+		parse(cluster,
+		      NEMESIS "every: 17003us, for: 5ms, choose: {partition: 1}, limit: 80, "
+			      "shapes: jepsen}]\nworkload: {clients: 1, think: 100ms}");
+		run_seed(nodes);
+		EQUAL(result.verdict, HOLDS);
+		unsigned shapes = 0;
+
+		for (unsigned number = 0; number < faults_count(world()); shapes++) {
+			apply_shape(&number, nodes, hears);
+			seen |= 1U << classify_shape(nodes, hears);
+		}
+		EQUAL(shapes, 80);
+		EQUAL(seen, expected);
+		check_reproduction(nodes);
+	}
+	close_theatres();
+}
+
 static void wide_amounts_reach_the_extremes_within_the_model(void)
 {
 	int64_t least[FAULT_KINDS] = {0}, most[FAULT_KINDS] = {0};
@@ -344,5 +422,7 @@ CU_TestInfo compound_tests[] = {
 	 progress_is_not_required_of_voters_that_were_removed},
 	{"compound faults reproduce exactly", compound_faults_reproduce_exactly},
 	{"an invalid event is refused", an_invalid_event_is_refused},
+	{"`shapes: jepsen` gives Jepsen's splits and rings of majorities",
+	 jepsen_shapes_are_splits_and_rings_of_majorities},
 	CU_TEST_INFO_NULL,
 };

@@ -234,6 +234,16 @@ static bool is_incomplete(const struct fuzz *result)
 			complain_of("%s", result->findings[i].sentence);
 			return true;
 		}
+	for (unsigned i = 0; i < result->conditions.count; i++) {
+		const struct condition *condition = &result->conditions.list[i];
+
+		if (condition->kind == CONDITION_LATE_SUCCESS && condition_applies(condition) &&
+		    result->status == STATUS_HELD) {
+			complain_of("inconclusive: no %s succeeded before the heal in any run",
+				    condition->subject);
+			return true;
+		}
+	}
 	return result->abandoned && !result->runs;
 }
 

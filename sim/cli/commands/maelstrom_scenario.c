@@ -17,6 +17,7 @@ enum { SECONDS_LONGEST = 3600 }; /* Between two operations. */
 /* Without a delay, an operation would end before any other could begin. Maelstrom's pipes and
  * threads take some time too. */
 #define LATENCY_LEAST_MS 0.5
+#define KIND(name)       (UINT64_C(1) << FAULT_##name)
 
 static unsigned node_count(const struct maelstrom_options *options)
 {
@@ -26,6 +27,11 @@ static unsigned node_count(const struct maelstrom_options *options)
 static double time_limit(const struct maelstrom_options *options)
 {
 	return options->time_limit > 0 ? options->time_limit : TIME_LIMIT;
+}
+
+static bool samples_clients_with_nodes(const struct maelstrom_options *options)
+{
+	return options->fuzzing && options->per_node && !options->nodes;
 }
 
 /* Appends `before` and a duration, rounded to microseconds. */
@@ -90,6 +96,10 @@ static void add_program(const struct maelstrom_options *options, struct text *ou
 		text_add(out, "  topology: %s\n", options->topology);
 	if (options->writes_per_key)
 		text_add(out, "  writes_per_key: %u\n", options->writes_per_key);
+	if (samples_clients_with_nodes(options))
+		text_add(out, "  clients_per_node: %u\n", options->concurrency);
+	if (!options->fuzzing)
+		text_add(out, "  require_success: true\n");
 	if (options->first_node)
 		text_add(out, "  first_node: 1\n");
 	add_environment(out);
@@ -147,7 +157,8 @@ static void add_workload(const struct maelstrom_options *options, struct text *o
 	double timeout = options->latency > 100 ? options->latency / 100 : 1;
 
 	text_add(out, "workload:\n");
-	if (options->concurrency || !options->fuzzing || rate <= 0)
+	if ((options->concurrency && !samples_clients_with_nodes(options)) || !options->fuzzing ||
+	    rate <= 0)
 		text_add(out, "  clients: %u\n", rate > 0 ? clients : 0);
 	if (rate > 0 && (options->rate > 0 || !options->fuzzing))
 		add_rate(rate, out);
@@ -170,10 +181,17 @@ static void add_fault_choice(const struct maelstrom_options *options, uint64_t k
 			     double interval, struct text *out)
 {
 	const char *separator = "    choose: {";
+	double longest = 2 * interval;
 
-	add_seconds(out, "    for: uniform(0s, ", 2 * interval);
+	/* The first crash is in the first half of the test, so its node restarts during the test.
+	 */
+	if (kinds & (KIND(CRASH) | KIND(POWER_CUT)) && longest > time_limit(options) / 2)
+		longest = time_limit(options) / 2;
+	add_seconds(out, "    for: uniform(0s, ", longest);
 	text_add(out, ")\n    target: %s\n    swarm: false\n    weather: steady\n",
 		 node_count(options) > 2 ? "random_minority" : "random");
+	if (kinds & KIND(PARTITION))
+		text_add(out, "    shapes: jepsen\n");
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		if (kinds >> kind & 1) {
 			text_add(out, "%s%s: %d", separator, fault_name(kind),
@@ -195,6 +213,7 @@ static void add_nemeses(const struct maelstrom_options *options, struct text *ou
 	for (unsigned fault = 0; fault < MAELSTROM_FAULTS; fault++)
 		if (options->faults >> fault & 1)
 			kinds |= maelstrom_fault_kinds(fault, node_count(options));
+	kinds &= ~KIND(RING); /* It is one of the shapes of a partition. */
 	if (!kinds)
 		return;
 	add_seconds(out, "nemesis:\n  - every: uniform(0s, ", first);
@@ -228,7 +247,7 @@ char *maelstrom_scenario_text(const struct maelstrom_options *options)
 	text_add(&out, "%s\nscenario: 1\nname: %s\n", FILE_MAELSTROM_SCENARIO_MARKER,
 		 options->workload);
 	add_program(options, &out);
-	if (options->nodes || options->per_node || !options->fuzzing)
+	if (options->nodes || !options->fuzzing)
 		text_add(&out, "cluster:\n  nodes: %u\n", node_count(options));
 	add_network(options, &out);
 	add_workload(options, &out);

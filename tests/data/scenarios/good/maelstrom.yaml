@@ -7,6 +7,8 @@ maelstrom:
   faults: [partition, kill]
   topology: tree4
   writes_per_key: 8
+  clients_per_node: 2
+  require_success: true
   first_node: 1
   env: {LOG: debug}
   poll_interval: 5ms
