@@ -157,7 +157,7 @@ CHECKER(EXACTLY_ONCE, "exactly-once",
 	.unexercised = "no write was applied in a way that could reveal a repetition",
 	.limits = "Not exercised if the protocol declares `HAPPENS_ONCE` and the app is `decree` "
 		  "or a plug-in's own app, because these apps may filter duplicates themselves. "
-		  "Without log indexes, [other limits](../leaderless.md#limits) apply.")
+		  "Without log indexes, [other limits](plugin-apps.md#limits-for-index-0) apply.")
 RULE(EXECUTED_TWICE, EXACTLY_ONCE, "executed-twice",
 	"A write was executed at two indexes, or twice on one replica's state.")
 
@@ -235,7 +235,7 @@ CHECKER(ONE_VALUE_PER_BALLOT, "one-value-per-ballot",
 	.part_of = PART_OF_SAFE,
 	.hears = HEARS(PROPOSED) | HEARS(ACCEPTED) | HEARS(FAST_ACCEPTED),
 	.unexercised = "no value was reported (SAW_PROPOSED, SAW_ACCEPTED)",
-	.limits = "In a [fast ballot](../leaderless.md#ballot-rules), different acceptors may vote "
+	.limits = "In a [fast ballot](../plugin-api.md#ballot-rules), different acceptors may vote "
 		  "for different values.")
 RULE(TWO_VALUES_IN_BALLOT, ONE_VALUE_PER_BALLOT, "two-values-in-ballot",
 	"Two values were proposed or accepted in the same ballot.")
@@ -250,7 +250,7 @@ CHECKER(SHOWS_SAFE, "shows-safe",
 	.limits = "Not exercised unless the protocol declares `SAW_PROMISED`, `SAW_PROPOSED` and "
 		  "`SAW_ACCEPTED`. A promise for a higher ballot also counts towards the quorum "
 		  "for a lower ballot. Ballot 0 needs no promises. The declared [ballot "
-		  "rules](../leaderless.md#ballot-rules) define which values are safe.")
+		  "rules](../plugin-api.md#ballot-rules) define which values are safe.")
 RULE(PROPOSED_WITHOUT_QUORUM, SHOWS_SAFE, "proposed-without-quorum",
 	"A value was proposed before a quorum had promised the ballot.")
 RULE(UNSAFE_PROPOSAL, SHOWS_SAFE, "unsafe-proposal",
@@ -267,7 +267,7 @@ CHECKER(AGREEMENT, "agreement",
 		  "`SAW_ACCEPTED`. A protocol that sets `needs_all_members` must also declare "
 		  "`SAW_PROMISED` and `SAW_PROPOSED` for this check. Ordeal does not check that "
 		  "the quorums of successive configurations overlap. Other [ballot "
-		  "rules](../leaderless.md#ballot-rules) add fast quorums, or let a slot choose a "
+		  "rules](../plugin-api.md#ballot-rules) add fast quorums, or let a slot choose a "
 		  "sequence of values.")
 RULE(TWO_VALUES_CHOSEN, AGREEMENT, "two-values-chosen",
 	"Two values were chosen for the same slot.")
@@ -944,7 +944,7 @@ CHECKER(REPLICA_AGREEMENT, "replica-agreement",
 		  "or dropped a key since they booted. Under eventual consistency, such nodes are "
 		  "compared only after the heal has restored them. Without log indexes, each key "
 		  "is also [compared after each "
-		  "write](../leaderless.md#execution-without-log-indexes).")
+		  "write](../plugin-api.md#execution-without-log-indexes).")
 RULE(STATES_DIFFER_AT_INDEX, REPLICA_AGREEMENT, "states-differ-at-index",
 	"Two replicas had different states at the same applied index.")
 RULE(STATE_DIFFERS_FROM_LOG, REPLICA_AGREEMENT, "state-differs-from-log",

@@ -22,7 +22,8 @@ manifest=$data/installed-files
 data_files() {
 	find LICENSE README.md sim/docs sim/cli/template protocols/common protocols/foreign \
 		protocols/coordination/coordination.h protocols/servers \
-		protocols/external reports/story reports/blocked reports/viewer.png reports/viewer/examples scenarios tests/foreign/logbook -type f \
+		protocols/external reports/story reports/blocked reports/viewer.png reports/viewer/examples scenarios \
+		tests/foreign/logbook tests/plugin/outside/caspaxos.c -type f \
 		\( -name README.md -o ! -path 'scenarios/foreign/*' ! -path 'scenarios/external/*' \) \
 		! -path '*/__pycache__/*' ! -name generate.sh ! -name '*.so' | LC_ALL=C sort
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Fuzzes two leaderless protocols, and Raft for comparison. Fails on a finding or an inconclusive
 # run, or below half of Raft's speed: in runs per CPU second for the example of
-# sim/docs/leaderless.md, and in events per CPU second for `epaxos`.
+# sim/docs/plugin-api.md, and in events per CPU second for `epaxos`.
 # Usage: leaderless.sh ORDEAL FILE.tsv [TEXT]. It appends to the file. TEXT selects benchmarks.
 set -eu
 
@@ -53,8 +53,7 @@ wanted() {
 }
 
 if wanted leaderless; then
-	awk '/^```/ { inside = /^```c caspaxos.c/; next } inside' "$root/sim/docs/leaderless.md" >caspaxos.c
-	cc -O2 -shared -fPIC -I"$root" -o caspaxos.so caspaxos.c
+	cc -O2 -shared -fPIC -I"$root" -o caspaxos.so "$root/tests/plugin/outside/caspaxos.c"
 	compare leaderless runs 5000 --plugin ./caspaxos.so
 fi
 if wanted fuzz_epaxos; then

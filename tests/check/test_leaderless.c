@@ -132,13 +132,13 @@ static void an_eventually_consistent_replica_may_await_its_repair(void)
 	shell_end();
 }
 
-/* The tutorial's proposer gives up if it is overtaken in phase 2. This one retries instead. */
+/* The example's proposer gives up if it is overtaken in phase 2. This one retries instead. */
 static void a_retry_in_a_rewritable_slot_is_detected(void)
 {
 	begin(NULL, "");
-	EQUAL(shell("extract() { awk \"/^\\`\\`\\`/ { inside = /$1/; next } inside\" "
-		    "\"$HERE\"/sim/docs/leaderless.md >$1; }; extract caspaxos.c; extract "
-		    "caspaxos.yaml; "
+	EQUAL(shell("awk '/^```/ { inside = /caspaxos.yaml/; next } inside' "
+		    "\"$HERE\"/sim/docs/plugin-api.md >caspaxos.yaml && "
+		    "cp \"$HERE\"/tests/plugin/outside/caspaxos.c . && "
 		    "cc -shared -fPIC -I\"$HERE\" -o plugin.so caspaxos.c"),
 	      0);
 	EQUAL(run("caspaxos", ""), 0);
