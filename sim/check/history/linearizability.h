@@ -47,8 +47,8 @@ size_t operations_of(struct world *, struct linearizability_room *, struct opera
 size_t operations_within(struct world *, struct linearizability_room *, struct history_scope,
 			 struct operation **);
 
-/* Of a violation: the record that asked for an operation which was refused, and which explains it
- * if it happened; or NO_RECORD. */
+/* Returns the invocation of a refused operation that explains a violation by having taken effect,
+ * or NO_RECORD. A write qualifies only if a read shows its value, and no other write has that. */
 uint32_t refused_and_done(struct world *, struct linearizability_room *, const struct model *,
 			  const struct linearizability *);
 
