@@ -7,14 +7,17 @@
  *     sent       for each key, the client's highest offset that it has not polled yet
  *     latest     the number of its latest poll or assignment
  *
- * The shared memory has the highest known offset of each key, up to which the final polls read.
+ * The shared memory has these:
+ *
+ *     highest    for each key, the highest known offset, up to which the final polls read
+ *     unpolled   for each key, the highest sent offset if no client has polled that far
  *
  * The simulator does not report timeouts here, so a response may arrive after the client has moved
  * on. Only the latest poll or assignment may change the positions; an earlier one fails.
  */
 #include "sim/maelstrom/workload.h"
 
-enum { SEND, POLL, ASSIGN };
+enum { SEND, POLL, ASSIGN, CATCH_UP };
 enum { KEY_TEXT_MAX = 24 };
 
 static const char *key_text(const struct maelstrom_call *call, char text[KEY_TEXT_MAX])
@@ -23,12 +26,17 @@ static const char *key_text(const struct maelstrom_call *call, char text[KEY_TEX
 	return text;
 }
 
-/* Returns the object `name` in the client's memory, and creates it if necessary. */
+/* Returns the object `name` in `memory`, and creates it if necessary. */
+static json_t *member(json_t *memory, const char *name)
+{
+	if (!json_object_get(memory, name))
+		json_object_set_new(memory, name, json_object());
+	return json_object_get(memory, name);
+}
+
 static json_t *remembered(const struct maelstrom_call *call, const char *name)
 {
-	if (!json_object_get(call->memory, name))
-		json_object_set_new(call->memory, name, json_object());
-	return json_object_get(call->memory, name);
+	return member(call->memory, name);
 }
 
 static json_int_t offset_in(const json_t *offsets, const char *key)
@@ -65,10 +73,10 @@ static json_t *invocation(const struct maelstrom_call *call)
 
 	if (call->operation == SEND)
 		return json_pack("{s:[[s s I]]}", "value", "send", key_text(call, key),
-				 (json_int_t)call->value);
+				 maelstrom_number(call->value));
 	if (call->operation == POLL)
 		return json_pack("{s:[[s]]}", "value", "poll");
-	return json_pack("{s:[s]}", "value", key_text(call, key));
+	return json_pack("{s:s, s:[s]}", "f", "assign", "value", key_text(call, key));
 }
 
 /* ---- Requests -------------------------------------------------------------------------------- */
@@ -103,17 +111,20 @@ static json_t *keys_of(json_t *object)
 	return keys;
 }
 
-/* A client subscribes to the operation's key, and to those in which it has not caught up with its
- * own sends. It starts at offset 0, as Maelstrom's client does whatever the committed offset is. */
+/* A client assigns itself the operation's key, and those with unpolled sends: its own, or any for
+ * CATCH_UP. It starts at offset 0, as Maelstrom's client does whatever the committed offset is. */
 static json_t *next_positions(const struct maelstrom_call *call)
 {
 	const json_t *old = call->final ? NULL : remembered(call, "positions");
+	json_t *others = call->final                   ? member(call->shared, "highest")
+			 : call->operation == CATCH_UP ? member(call->shared, "unpolled")
+						       : remembered(call, "sent");
 	json_t *positions = json_object(), *value;
 	char text[KEY_TEXT_MAX];
 	const char *key = key_text(call, text);
 
 	json_object_set_new(positions, key, json_integer(offset_in(old, key)));
-	json_object_foreach (call->final ? call->shared : remembered(call, "sent"), key, value)
+	json_object_foreach (others, key, value)
 		json_object_set_new(positions, key, json_integer(offset_in(old, key)));
 	return positions;
 }
@@ -124,7 +135,7 @@ static json_t *request(struct maelstrom_call *call)
 
 	if (call->operation == SEND)
 		return json_pack("{s:s, s:s, s:I}", "type", "send", "key", key_text(call, key),
-				 "msg", (json_int_t)call->value);
+				 "msg", maelstrom_number(call->value));
 	if (call->step)
 		return json_pack("{s:s, s:o}", "type", "commit_offsets", "offsets",
 				 highest_offsets(polled_messages(call)));
@@ -150,9 +161,10 @@ static enum maelstrom_outcome on_sent(struct maelstrom_call *call, json_t *body)
 	if (!read_offset(json_object_get(body, "offset"), &offset))
 		return reject(call, "an integer \"offset\"");
 	raise_offset(remembered(call, "sent"), key_text(call, key), offset);
-	raise_offset(call->shared, key, offset);
+	raise_offset(member(call->shared, "highest"), key, offset);
+	raise_offset(member(call->shared, "unpolled"), key, offset);
 	call->result = json_pack("{s:[[s s [I I]]]}", "value", "send", key, offset,
-				 (json_int_t)call->value);
+				 maelstrom_number(call->value));
 	return MAELSTROM_OK;
 }
 
@@ -185,7 +197,7 @@ static json_int_t count_unseen(const struct maelstrom_call *call)
 	json_int_t count = 0;
 	const char *key;
 
-	json_object_foreach (call->shared, key, highest)
+	json_object_foreach (member(call->shared, "highest"), key, highest)
 		count += offset_in(remembered(call, "positions"), key) <=
 			 json_integer_value(highest);
 	return count;
@@ -194,14 +206,16 @@ static json_int_t count_unseen(const struct maelstrom_call *call)
 static enum maelstrom_outcome advance(struct maelstrom_call *call)
 {
 	json_t *offsets = highest_offsets(polled_messages(call)), *offset;
-	json_t *sent = remembered(call, "sent");
+	json_t *sent = remembered(call, "sent"), *unpolled = member(call->shared, "unpolled");
 	const char *key;
 
 	json_object_foreach (offsets, key, offset) {
 		raise_offset(remembered(call, "positions"), key, json_integer_value(offset) + 1);
-		raise_offset(call->shared, key, json_integer_value(offset));
+		raise_offset(member(call->shared, "highest"), key, json_integer_value(offset));
 		if (offset_in(sent, key) <= json_integer_value(offset))
 			json_object_del(sent, key);
+		if (offset_in(unpolled, key) <= json_integer_value(offset))
+			json_object_del(unpolled, key);
 	}
 	json_decref(offsets);
 	if (call->final && count_unseen(call))
@@ -249,22 +263,25 @@ static enum maelstrom_outcome response(struct maelstrom_call *call, json_t *body
 		return on_sent(call, body);
 	if (!is_latest(call))
 		return MAELSTROM_FAILED;
-	if (call->operation == ASSIGN)
+	if (call->operation != POLL)
 		return on_listed(call, body);
 	return call->step ? advance(call) : on_polled(call, body);
 }
 
 /* Polls and assignments change the client's positions, so they are not declared as reads: after a
- * timeout, their outcome is unknown. */
+ * timeout, their outcome is unknown. Assignments are twice as frequent as in Maelstrom, so that the
+ * clients of a short test poll the keys that are being written. */
 const struct maelstrom_workload maelstrom_kafka = {
 	.name = "kafka",
 	.operations = (const struct app_operation[]){[SEND] = {.name = "send", .blind = true},
 						     [POLL] = {.name = "poll"},
 						     [ASSIGN] = {.name = "assign"},
+						     [CATCH_UP] = {.name = "catch-up"},
 						     {0}},
-	.mix = "{send: 45%, poll: 45%, assign: 10%}",
+	.mix = "{send: 48.5%, poll: 48.5%, assign: 2%, catch-up: 1%}",
 	.keys = 4,
 	.rotates_keys = true,
+	.values = {.kind = VALUES_PER_KEY},
 	.before_final = "assign",
 	.final = "poll",
 	.request = request,

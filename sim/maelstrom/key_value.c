@@ -2,7 +2,8 @@
  * The workloads lin-kv, txn-list-append and txn-rw-register, on the apps `register` and `kv`.
  *
  * A result is a boolean for a write or a compare-and-set, and an integer for a read, in which 0
- * means no value. That of a transaction is one array: each part's length, followed by its numbers.
+ * means no value and VALUE_ZERO means 0. That of a transaction is one array: each part's length,
+ * followed by its numbers.
  */
 #include <string.h>
 
@@ -30,14 +31,14 @@ static bool read_value(const json_t *value, json_int_t *number)
 
 static json_t *register_request(struct maelstrom_call *call)
 {
-	json_int_t key = (json_int_t)call->key, value = (json_int_t)call->value;
+	json_int_t key = (json_int_t)call->key, value = maelstrom_number(call->value);
 
 	if (call->operation == REGISTER_READ)
 		return json_pack("{s:s, s:I}", "type", "read", "key", key);
 	if (call->operation == REGISTER_WRITE)
 		return json_pack("{s:s, s:I, s:I}", "type", "write", "key", key, "value", value);
 	return json_pack("{s:s, s:I, s:I, s:I}", "type", "cas", "key", key, "from",
-			 (json_int_t)call->expected, "to", value);
+			 maelstrom_number(call->expected), "to", value);
 }
 
 static enum maelstrom_outcome register_response(struct maelstrom_call *call, json_t *body)
@@ -47,8 +48,10 @@ static enum maelstrom_outcome register_response(struct maelstrom_call *call, jso
 
 	if (call->operation != REGISTER_READ)
 		return succeed(call, json_true());
+	if (maelstrom_integer(value, &number) && number == 0)
+		return succeed(call, json_integer(VALUE_ZERO));
 	if (!json_is_null(value) && !read_value(value, &number))
-		return reject(call, "a \"value\" that a client has written (a positive integer)");
+		return reject(call, "a \"value\" that a client has written (an integer from 0)");
 	return succeed(call, json_integer(number));
 }
 
@@ -64,13 +67,17 @@ static enum maelstrom_outcome register_error(struct maelstrom_call *call, json_i
 	return maelstrom_code_is_definite(code) ? MAELSTROM_FAILED : MAELSTROM_UNKNOWN;
 }
 
-const struct maelstrom_workload maelstrom_lin_kv = {.name = "lin-kv",
-						    .app = "register",
-						    .mix = "{read: 50%, write: 25%, cas: 25%}",
-						    .keys = 4,
-						    .request = register_request,
-						    .response = register_response,
-						    .error = register_error};
+/* Jepsen's generator has the values 0 to 4, and replaces a key after 20 processes have used it. */
+const struct maelstrom_workload maelstrom_lin_kv = {
+	.name = "lin-kv",
+	.app = "register",
+	.mix = "{read: 50%, write: 25%, cas: 25%}",
+	.keys = 4,
+	.values = {.kind = VALUES_REPEATED, .small = 5, .unknown_limit = 12},
+	.request = register_request,
+	.response = register_response,
+	.error = register_error,
+};
 
 /* ---- Transactions ---------------------------------------------------------------------------- */
 
@@ -195,6 +202,7 @@ const struct maelstrom_workload maelstrom_txn_list_append = {.name = "txn-list-a
 							     .transactions = true,
 							     .mix = "{get: 50%, append: 50%}",
 							     .keys = 10,
+							     .values = {.kind = VALUES_PER_KEY},
 							     .request = list_append_request,
 							     .response = list_append_response};
 
@@ -203,5 +211,6 @@ const struct maelstrom_workload maelstrom_txn_rw_register = {.name = "txn-rw-reg
 							     .transactions = true,
 							     .mix = "{read: 50%, write: 50%}",
 							     .keys = 10,
+							     .values = {.kind = VALUES_PER_KEY},
 							     .request = rw_register_request,
 							     .response = rw_register_response};

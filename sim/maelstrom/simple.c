@@ -24,7 +24,7 @@ static json_t *without_argument(const struct maelstrom_call *call)
 
 static json_t *echo_payload(const struct maelstrom_call *call)
 {
-	return json_sprintf("Please echo %" JSON_INTEGER_FORMAT, (json_int_t)call->value);
+	return json_sprintf("Please echo %" JSON_INTEGER_FORMAT, maelstrom_number(call->value));
 }
 
 static json_t *echo_invocation(const struct maelstrom_call *call)
@@ -47,6 +47,7 @@ static enum maelstrom_outcome echo_response(struct maelstrom_call *call, json_t 
 const struct maelstrom_workload maelstrom_echo = {
 	.name = "echo",
 	.operations = (const struct app_operation[]){{.name = "echo"}, {0}},
+	.values = {.kind = VALUES_REPEATED, .small = 128},
 	.request = echo_request,
 	.response = echo_response,
 	.invocation = echo_invocation,
@@ -72,6 +73,9 @@ const struct maelstrom_workload maelstrom_unique_ids = {
 };
 
 /* ---- Sets ------------------------------------------------------------------------------------ */
+
+/* Maelstrom counts all elements from 0. */
+enum { COUNTED_ELEMENTS = 16 };
 
 static const struct app_operation add_and_read[] = {
 	[UPDATE] = {.name = "add", .blind = true}, [READ] = {.name = "read", .reads = true}, {0}};
@@ -102,7 +106,7 @@ static enum maelstrom_outcome set_response(struct maelstrom_call *call, json_t *
 
 static json_t *set_invocation(const struct maelstrom_call *call)
 {
-	return update_invocation(call, (json_int_t)call->value);
+	return update_invocation(call, maelstrom_number(call->value));
 }
 
 static json_t *broadcast_setup(const json_t *settings, json_t *node_ids)
@@ -115,7 +119,7 @@ static json_t *broadcast_setup(const json_t *settings, json_t *node_ids)
 
 static json_t *broadcast_request(struct maelstrom_call *call)
 {
-	return update_request(call, "broadcast", "message", (json_int_t)call->value);
+	return update_request(call, "broadcast", "message", maelstrom_number(call->value));
 }
 
 static enum maelstrom_outcome broadcast_response(struct maelstrom_call *call, json_t *body)
@@ -130,6 +134,7 @@ const struct maelstrom_workload maelstrom_broadcast = {
 						     [READ] = {.name = "read", .reads = true},
 						     {0}},
 	.final = "read",
+	.values = {.kind = VALUES_FROM_ZERO, .small = COUNTED_ELEMENTS},
 	.setup = broadcast_setup,
 	.request = broadcast_request,
 	.response = broadcast_response,
@@ -138,7 +143,7 @@ const struct maelstrom_workload maelstrom_broadcast = {
 
 static json_t *g_set_request(struct maelstrom_call *call)
 {
-	return update_request(call, "add", "element", (json_int_t)call->value);
+	return update_request(call, "add", "element", maelstrom_number(call->value));
 }
 
 static enum maelstrom_outcome g_set_response(struct maelstrom_call *call, json_t *body)
@@ -150,6 +155,7 @@ const struct maelstrom_workload maelstrom_g_set = {
 	.name = "g-set",
 	.operations = add_and_read,
 	.final = "read",
+	.values = {.kind = VALUES_FROM_ZERO, .small = COUNTED_ELEMENTS},
 	.request = g_set_request,
 	.response = g_set_response,
 	.invocation = set_invocation,

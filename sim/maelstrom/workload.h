@@ -13,6 +13,7 @@
 #include <jansson.h>
 
 #include "sim/ordeal.h"
+#include "sim/world/core/value.h"
 
 /* The codes of doc/protocol.md that Ordeal sends or interprets. */
 enum maelstrom_code {
@@ -34,8 +35,9 @@ bool maelstrom_code_is_definite(json_int_t code);
 struct maelstrom_call {
 	unsigned operation; /* An index into the workload's operations. */
 	uint64_t key;
-	uint64_t value;    /* Positive, and unique in the run. */
-	uint64_t expected; /* Of a compare-and-set. It is positive. */
+	/* Both may be VALUE_ZERO. An operation that writes no value has a unique one. */
+	uint64_t value;
+	uint64_t expected; /* Of a compare-and-set. */
 	unsigned client;   /* From 0. */
 	bool final;        /* It is a final read. */
 
@@ -72,6 +74,7 @@ struct maelstrom_workload {
 	const char *final;
 	const char *before_final; /* Each client invokes it before `final`. May be NULL. */
 	bool rotates_keys;        /* A key is replaced after `writes_per_key` blind writes. */
+	struct value_policy values;
 
 	/* Returns the body of a request that follows `init`, or NULL. May be NULL. `settings` is
 	 * the scenario's section `maelstrom`, and `node_ids` an array of strings. */
@@ -93,6 +96,12 @@ extern const struct maelstrom_workload *const maelstrom_workloads[];
 extern const char *const maelstrom_workload_names[];
 /* Returns NULL if there is no such workload. */
 const struct maelstrom_workload *maelstrom_workload_named(const char *name);
+
+/* Returns the number that a request has for a call's `value` or `expected`. */
+static inline json_int_t maelstrom_number(uint64_t value)
+{
+	return (json_int_t)value_to_number(value);
+}
 
 /* Reads a JSON number without a fraction. Some encoders write 100 as 100.0 or 1e2. */
 bool maelstrom_integer(const json_t *value, json_int_t *integer);

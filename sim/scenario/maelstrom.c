@@ -203,6 +203,8 @@ void maelstrom_defaults(struct reading *reading, const struct node *root)
 		return;
 	scenario->workload.bound_clients = true;
 	scenario->workload.repeats_keys = true;
+	scenario->workload.bursts = true;
+	scenario->workload.values = workload->values;
 	if (workload->transactions || workload->rotates_keys)
 		scenario->workload.writes_per_key = (uint32_t)settings_number(section_of(scenario),
 									      "writes_per_key");

@@ -229,8 +229,8 @@ static void write_value(const struct writer *writer, uint64_t value)
 		put(writer, "]");
 	else if (!value)
 		put(writer, "null");
-	else if (value <= UINT32_MAX)
-		put_number(writer, value);
+	else if (value_to_number(value) <= UINT32_MAX)
+		put_number(writer, value_to_number(value));
 	else
 		text_add(writer->out, "\"#%016" PRIx64 "\"", value);
 }

@@ -112,12 +112,18 @@ struct pauses {
 struct key_slot {
 	uint32_t key;
 	uint32_t appends; /* Invoked on this key. */
+	uint32_t unknown; /* Its writes with an unknown outcome, if its values repeat. */
 };
 
 struct key_rotation {
 	struct key_slot *slots; /* By the scenario's key. NULL if this workload does not rotate. */
 	uint64_t appends;       /* Invoked in the whole run. */
 	uint32_t key_end;       /* One more than the highest key in use. */
+};
+
+struct values {
+	struct pages counts;     /* uint32_t by key: the writes that were numbered. */
+	uint32_t script_highest; /* The highest number that the script names, or 0. */
 };
 
 struct workload {
@@ -139,7 +145,7 @@ struct workload {
 	uint64_t *seen;
 
 	struct pages slots; /* struct slot */
-	struct pages parts; /* struct parts_drawn, by slot, where operations have several */
+	struct pages parts; /* struct parts_drawn by slot, with transactions or a value policy. */
 	uint64_t *taken;    /* of an open loop: the set of slots with an open operation */
 	uint32_t slots_made, first_free; /* words of `taken` before the latter are full */
 	struct pages slot_of;            /* uint16_t, by number of operation */
@@ -168,6 +174,7 @@ struct workload {
 	struct pattern *pattern; /* NULL unless workload_has_pattern(). */
 	struct rate_cursor rate_cursor;
 	struct pauses pauses;
+	struct values values;
 };
 
 static inline struct workload *workload(const struct world *world)
@@ -208,6 +215,11 @@ bool workload_invoke_alone(struct world *, unsigned client, unsigned operation, 
 			   process_id server);
 /* Records that the operation has had a response, in case it is a probe. */
 void workload_note_response(struct workload *, request_id);
+
+/* ---- bursts.c -------------------------------------------------------------------------------- */
+
+/* Schedules the arrival that is due at `next_arrival`, for that time or for now. */
+void bursts_schedule_arrival(struct world *);
 
 /* ---- conditions.c ---------------------------------------------------------------------------- */
 
@@ -258,10 +270,20 @@ void placement_note_response(struct world *, unsigned client, process_id server)
 
 /* ---- key_rotation.c -------------------------------------------------------------------------- */
 
-/* Enables rotation if the workload is generated and consists of list-append transactions. */
+/* Enables rotation if the workload is generated and needs it. */
 void key_rotation_begin(struct world *);
 /* Returns the key that an operation uses in place of the sampled `key`, and counts an append. */
 uint32_t key_rotation_map(struct workload *, uint32_t key, unsigned operation);
+/* Counts a write with an unknown outcome, and replaces its key at the value policy's limit. */
+void key_rotation_note_unknown(struct workload *, uint32_t key);
+
+/* ---- values.c -------------------------------------------------------------------------------- */
+
+void values_begin(struct workload *);
+/* Returns whether most values of this key are small and random. */
+bool values_repeat(const struct workload *, uint32_t key);
+/* Applies the value policy to `fresh` and `seen`. Call it once for each part of an operation. */
+void values_choose(struct world *, const struct slot *, struct drawn *);
 
 /* ---- operations.c: what is asked, and what came of it ---------------------------------------- */
 

@@ -6,6 +6,8 @@
  * ROTATION_START appends, so a shorter run uses exactly the keys that its scenario names.
  * `writes_per_key` replaces both numbers, and also applies to registers and to the
  * blind writes of a workload without transactions.
+ *
+ * A key whose values repeat is replaced after too many unknown outcomes: see struct value_policy.
  */
 #include "sim/workload/internal.h"
 
@@ -28,11 +30,28 @@ void key_rotation_begin(struct world *world)
 
 	w->rotation.key_end = w->setup.keys;
 	if (w->setup.script_count ||
-	    !(w->setup.writes_per_key || (w->setup.parts && writes_only_appends(w))))
+	    !(w->setup.writes_per_key || (w->setup.parts && writes_only_appends(w)) ||
+	      (w->setup.values.unknown_limit && values_repeat(w, 0))))
 		return;
 	w->rotation.slots = world_take(world, w->setup.keys * sizeof(*w->rotation.slots));
 	for (uint32_t key = 0; key < w->setup.keys; key++)
 		w->rotation.slots[key] = (struct key_slot){.key = key};
+}
+
+static void replace_key(struct key_rotation *rotation, struct key_slot *slot)
+{
+	if (rotation->key_end < KEYS_MAX)
+		*slot = (struct key_slot){.key = rotation->key_end++};
+}
+
+void key_rotation_note_unknown(struct workload *w, uint32_t key)
+{
+	for (uint32_t i = 0; w->setup.values.unknown_limit && i < w->setup.keys; i++) {
+		struct key_slot *slot = &w->rotation.slots[i];
+
+		if (slot->key == key && ++slot->unknown >= w->setup.values.unknown_limit)
+			replace_key(&w->rotation, slot);
+	}
 }
 
 uint32_t key_rotation_map(struct workload *w, uint32_t key, unsigned operation)
@@ -46,12 +65,13 @@ uint32_t key_rotation_map(struct workload *w, uint32_t key, unsigned operation)
 	if (w->app->operations[operation].reads ||
 	    (!w->setup.parts && !w->app->operations[operation].blind))
 		return slot->key;
-	bool full = w->setup.writes_per_key ? slot->appends >= w->setup.writes_per_key
-					    : rotation->appends >= ROTATION_START &&
-						      slot->appends >= APPENDS_PER_KEY;
+	bool full = w->setup.writes_per_key
+			    ? slot->appends >= w->setup.writes_per_key
+			    : w->setup.parts && rotation->appends >= ROTATION_START &&
+				      slot->appends >= APPENDS_PER_KEY;
 
-	if (full && rotation->key_end < KEYS_MAX)
-		*slot = (struct key_slot){.key = rotation->key_end++};
+	if (full)
+		replace_key(rotation, slot);
 	slot->appends++;
 	rotation->appends++;
 	return slot->key;

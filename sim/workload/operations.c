@@ -19,9 +19,10 @@ struct parts_drawn {
 	uint32_t count, unused;
 	struct {
 		uint64_t seen;
+		uint64_t value; /* Chosen by values.c. If it is 0, the part has its unique value. */
 		uint32_t key, operation;
 	} part[PARTS_MAX];
-	uint8_t room[512 - 8 - PARTS_MAX * 16]; /* up to a power of two, for its pages */
+	uint8_t room[512 - 8 - PARTS_MAX * 24]; /* up to a power of two, for its pages */
 };
 _Static_assert(sizeof(struct parts_drawn) == 512, "as said");
 
@@ -145,6 +146,45 @@ static void draw_parts(struct world *world, struct slot *slot, struct parts_draw
 		slot->operation = slot->reads ? OPERATION_READS : OPERATION_TRANSACTION;
 }
 
+/* Values are told apart by their operation's number, and of a transaction by their part's. */
+enum { PARTS_A_NUMBER = 100 };
+
+static struct drawn drawn_part(const struct workload *w, const struct slot *slot,
+			       const struct parts_drawn *parts, unsigned i)
+{
+	uint64_t number = request_number(slot->id);
+	unsigned kind = parts->part[i].operation;
+	uint64_t unique = !w->setup.parts || w->app->operations[kind].parts
+				  ? number
+				  : number * PARTS_A_NUMBER + i;
+
+	return (struct drawn){.operation = kind,
+			      .key = parts->part[i].key,
+			      .fresh = parts->part[i].value ? parts->part[i].value : unique,
+			      .seen = parts->part[i].seen,
+			      .part = i};
+}
+
+/* The slot has no room for a value, so a single operation is stored like a transaction. */
+static never_inline void draw_values(struct world *world, uint32_t index)
+{
+	struct workload *w = workload(world);
+	const struct slot *slot = slot_at(world, index);
+	struct parts_drawn *parts = pages_make(&world->arena, &w->parts, index);
+
+	if (!w->setup.parts)
+		*parts = (struct parts_drawn){
+			.count = 1,
+			.part = {{.seen = slot->seen, .key = slot->key, .operation = slot->operation}}};
+	for (unsigned i = 0; i < parts->count; i++) {
+		struct drawn drawn = drawn_part(w, slot, parts, i);
+
+		values_choose(world, slot, &drawn);
+		parts->part[i].value = drawn.fresh;
+		parts->part[i].seen = drawn.seen;
+	}
+}
+
 void draw_keys(struct world *world, uint32_t index)
 {
 	struct workload *w = workload(world);
@@ -154,34 +194,16 @@ void draw_keys(struct world *world, uint32_t index)
 	if (unlikely(w->rotation.slots != NULL) && !w->setup.parts)
 		slot->key = key_rotation_map(w, slot->key, slot->operation);
 	slot->seen = last_seen(w, slot->key);
-	/* Maelstrom's `cas` cannot expect the absence of a value, so it expects one that is new. */
-	if (unlikely(w->setup.bound_clients) && !slot->seen)
-		slot->seen = request_number(slot->id);
 	slot->reads = w->app->operations[slot->operation].reads;
 	if (unlikely(w->setup.parts))
 		draw_parts(world, slot, pages_make(&world->arena, &w->parts, index));
 	else if (!slot->reads)
 		final_reads_note_write(world, slot->key);
+	if (unlikely(w->setup.values.kind != VALUES_UNIQUE))
+		draw_values(world, index);
 }
 
 /* ---- In the app's words ---------------------------------------------------------------------- */
-
-/* Values are told apart by their operation's number, and of a transaction by their part's. */
-enum { PARTS_A_NUMBER = 100 };
-
-static struct drawn drawn_part(const struct workload *w, const struct slot *slot,
-			       const struct parts_drawn *parts, unsigned i)
-{
-	uint64_t number = request_number(slot->id);
-	unsigned kind = parts->part[i].operation;
-
-	return (struct drawn){.operation = kind,
-			      .key = parts->part[i].key,
-			      .fresh = w->app->operations[kind].parts ? number
-								      : number * PARTS_A_NUMBER + i,
-			      .seen = parts->part[i].seen,
-			      .part = i};
-}
 
 static size_t write_part(struct world *world, const struct slot *slot,
 			 const struct parts_drawn *parts, unsigned i, void *command)
@@ -201,6 +223,8 @@ struct drawn workload_recorded_part(struct world *world, const struct history_re
 	parts.part[part].key = (uint32_t)told->key;
 	parts.part[part].operation = told->operation;
 	parts.part[part].seen = told->expected;
+	if (workload(world)->setup.values.kind != VALUES_UNIQUE)
+		parts.part[part].value = told->value;
 	return drawn_part(workload(world), &(struct slot){.id = record->id}, &parts, part);
 }
 
@@ -236,6 +260,8 @@ size_t write_command(struct world *world, uint32_t index, struct command *comman
 	if (unlikely(w->setup.parts))
 		return write_parts(world, slot, pages_at(&world->arena, &w->parts, index),
 				   command->bytes);
+	if (unlikely(w->setup.values.kind != VALUES_UNIQUE))
+		drawn = drawn_part(w, slot, pages_at(&world->arena, &w->parts, index), 0);
 	return world_app_draw(world, w->setup.group, &drawn, command->bytes);
 }
 

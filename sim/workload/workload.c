@@ -1,10 +1,10 @@
 /*
  * The clients of a run: they draw operations, ask, follow redirects, and give up at the deadline.
  *
- * An operation has a number, from 1 upward over all clients, which is also the value that it
- * writes: unique, and easy to find in a trace. While it is open it has a slot, and the slot a
- * process number: at most one open operation a process, as Jepsen has it. An operation's command is
- * a pure function of what was drawn, so it is written anew whenever it is needed and kept nowhere.
+ * Operations are numbered from 1 across all clients. The number is also the written value, unless
+ * values.c chooses one. An open operation has a slot, and the slot has a process number: as in
+ * Jepsen, a process has at most one open operation. A command depends only on the sampled
+ * arguments, so it is encoded again whenever it is needed.
  * All operations have the same time to live: deadlines come in the order of invocation, and one
  * queued item, for the oldest open operation, is enough.
  *
@@ -256,6 +256,8 @@ void end_operation(struct world *world, uint32_t index, enum history_type type, 
 
 	note_operation(world, index, type, answer, size);
 	unlist(world, slot);
+	if (type == HISTORY_INFO && !slot->reads && values_repeat(w, slot->key))
+		key_rotation_note_unknown(w, slot->key);
 	if (type == HISTORY_INFO)
 		slot->process = w->next_process++;
 	/* If a script overlaps a client's operations, only the latest one continues its process. */
@@ -326,7 +328,11 @@ static void next_arrival(struct world *world)
 		w->next_arrival += gap;
 	else if ((w->next_arrival = rate_cursor_advance(&w->rate_cursor, (uint64_t)gap)) < 0)
 		return;
-	schedule(world, w->next_arrival, DUE_ARRIVAL, (uint32_t)(w->arrivals % w->setup.clients));
+	if (unlikely(w->setup.bursts) && w->setup.arrival == ARRIVAL_POISSON)
+		bursts_schedule_arrival(world);
+	else
+		schedule(world, w->next_arrival, DUE_ARRIVAL,
+			 (uint32_t)(w->arrivals % w->setup.clients));
 	w->arrivals++;
 }
 
@@ -589,6 +595,7 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 	pages_init(&w->final.unread, sizeof(bool));
 	begin_parts(w);
 	placement_begin(world);
+	values_begin(w);
 	key_rotation_begin(world);
 	if (!setup->clients || !w->weights)
 		return;

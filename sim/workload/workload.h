@@ -12,6 +12,7 @@
 #define SIM_WORKLOAD_WORKLOAD_H
 
 #include "sim/workload/history.h"
+#include "sim/world/core/value.h"
 
 enum { OPERATIONS_MAX = 16, OPEN_OPERATIONS_MAX = 65536, KEYS_MAX = 65536 };
 
@@ -20,15 +21,18 @@ enum { PROBES_MAX = 256 };
 enum arrival { ARRIVAL_CLOSED, ARRIVAL_CONSTANT, ARRIVAL_POISSON };
 extern const char *const arrival_names[]; /* "closed", "constant", "poisson"; ended by NULL */
 
+struct script_part {
+	uint32_t key, operation;  /* The operation is the app's. */
+	uint32_t value, expected; /* 1 + the number that the script names, or 0 if it names none. */
+};
+
 /* One operation that somebody has written down, and nobody draws. */
 struct script_step {
 	nanoseconds at;
 	uint16_t client;
 	process_id server; /* that is asked first */
 	uint8_t count;     /* of parts; 1: it is no transaction */
-	struct {
-		uint32_t key, operation; /* of the app */
-	} part[PARTS_MAX];
+	struct script_part part[PARTS_MAX];
 };
 
 /* A point of a rate that varies over time. The rate is 0 before the first point. */
@@ -91,6 +95,9 @@ struct workload_setup {
 	/* The scenario keys of the same names. */
 	optional_probability conflicts, locality;
 	probability_t inserts, read_modify_write;
+	struct value_policy values;
+	/* Poisson arrivals go to random clients, and some coincide: see bursts.c. */
+	bool bursts;
 };
 
 /* Returns true if the workload needs patterns.c, which constrains its keys, clients and parts. */
@@ -153,6 +160,12 @@ unsigned workload_waiting(struct world *, struct open_operation *, unsigned most
 const struct workload_counts *workload_counts(struct world *);
 /* At the end of a run: every open operation becomes unknown, in order of invocation. */
 void workload_end(struct world *);
+
+/* Returns whether the policy chooses a value for this operation, and a script may name one. */
+bool workload_writes_value(const struct value_policy *, bool transactions,
+			   const struct app_operation *);
+/* Returns the part of a script's step that repeats an invocation, or one part of it. */
+struct script_part workload_script_part(const struct world *, const struct told *);
 
 /* For struct above. */
 bool workload_due(struct world *, uint32_t argument);

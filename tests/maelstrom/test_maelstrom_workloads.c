@@ -118,6 +118,51 @@ static void a_consumer_commits_and_ignores_late_polls(void)
 	json_decref(assign.shared);
 }
 
+static void a_consumer_catches_up_with_other_producers(void)
+{
+	const struct maelstrom_workload *kafka = maelstrom_workload_named("kafka");
+	struct maelstrom_call send = {
+		.key = 7, .value = 1, .memory = json_object(), .shared = json_object()};
+	struct maelstrom_call assign = {
+		.operation = 2, .key = 1, .memory = json_object(), .shared = send.shared};
+	struct maelstrom_call catch_up = assign, poll = assign;
+
+	catch_up.operation = 3;
+	poll.operation = 1;
+	EQUAL(respond("kafka", &send, "{'offset':0}"), MAELSTROM_OK);
+	expect_json(kafka->request(&assign), "{'type':'list_committed_offsets','keys':['1']}");
+	expect_json(kafka->request(&catch_up),
+		    "{'type':'list_committed_offsets','keys':['1','7']}");
+	EQUAL(respond("kafka", &catch_up, "{'offsets':{}}"), MAELSTROM_OK);
+	expect_json(kafka->request(&poll), "{'type':'poll','offsets':{'1':0,'7':0}}");
+	EQUAL(respond("kafka", &poll, "{'msgs':{'7':[[0,1]]}}"), MAELSTROM_CONTINUE);
+	poll.step++;
+	EQUAL(respond("kafka", &poll, "{}"), MAELSTROM_OK);
+	expect_json(kafka->request(&catch_up), "{'type':'list_committed_offsets','keys':['1']}");
+	json_decref(send.result);
+	json_decref(catch_up.result);
+	json_decref(poll.result);
+	json_decref(send.memory);
+	json_decref(assign.memory);
+	json_decref(send.shared);
+}
+
+/* The counts are within three standard deviations of 500. */
+static void bursts_keep_the_rate(void)
+{
+	workloads_begin();
+	for (int clients = 1; clients <= 6; clients += 5) {
+		char options[80];
+
+		snprintf(options, sizeof(options), "--concurrency %d --time-limit 10", clients);
+		EQUAL(workloads_test("echo", false, options), 0);
+		EQUAL(shell("n=$(grep -c invoke out/latest/history.jsonl); "
+			    "test $n -gt 433 && test $n -lt 567"),
+		      0);
+	}
+	shell_end();
+}
+
 /* On a line of three nodes, a message needs 200 ms from one end to the other. */
 static void stable_latencies_follow_the_topology(void)
 {
@@ -187,6 +232,8 @@ CU_TestInfo maelstrom_workloads_tests[] = {
 	{"a malformed response names its field", a_malformed_response_names_its_field},
 	{"a consumer commits its polls, and ignores late ones",
 	 a_consumer_commits_and_ignores_late_polls},
+	{"a consumer catches up with other producers", a_consumer_catches_up_with_other_producers},
+	{"bursts keep the rate", bursts_keep_the_rate},
 	{"stable latencies follow the topology", stable_latencies_follow_the_topology},
 	{"kafka replaces its keys, and finally polls them all",
 	 kafka_replaces_keys_and_polls_them_all},

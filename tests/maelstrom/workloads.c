@@ -12,7 +12,7 @@ void workloads_begin(void)
 	      0);
 }
 
-int workloads_test(const char *workload, bool broken, const char *options)
+int workloads_test_flaw(const char *workload, const char *flaw, const char *options)
 {
 	char line[700];
 
@@ -20,6 +20,11 @@ int workloads_test(const char *workload, bool broken, const char *options)
 		 "rm -rf out; $ORDEAL maelstrom test -w %s --bin ./node --node-count 3 "
 		 "--time-limit 2 "
 		 "--rate 50 --jobs 1 --no-plots %s -- %s %s",
-		 workload, options, workload, broken ? "broken" : "");
+		 workload, options, workload, flaw);
 	return shell(line);
+}
+
+int workloads_test(const char *workload, bool broken, const char *options)
+{
+	return workloads_test_flaw(workload, broken ? "broken" : "", options);
 }

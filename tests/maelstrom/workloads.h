@@ -9,5 +9,7 @@ void workloads_begin(void);
 /* Tests ./node on three nodes for 2 s at 50 requests per second. `options` may override these.
  * Returns the exit status. */
 int workloads_test(const char *workload, bool broken, const char *options);
+/* Tests ./node with a flaw that programs/workloads.c lists. Otherwise like workloads_test(). */
+int workloads_test_flaw(const char *workload, const char *flaw, const char *options);
 
 #endif

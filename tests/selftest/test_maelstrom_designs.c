@@ -37,6 +37,28 @@ static void a_broken_design_is_violated(void)
 	for_each_workload(try_broken);
 }
 
+static void try_values(const struct maelstrom_workload *workload)
+{
+	static const char *const designs[][5] = {
+		[VALUES_REPEATED] = {"falsy", "once", "narrow", "defaults"},
+		[VALUES_PER_KEY] = {"global", "narrow"}};
+
+	CU_ASSERT_PTR_NOT_NULL(designs[workload->values.kind][0]);
+	for (const char *const *design = designs[workload->values.kind]; *design; design++) {
+		EQUAL(store_test("-w %s --node-count 1 --rate 200 --test-count 20 %s",
+				 workload->name, *design),
+		      1);
+		CONTAINS(shell_out(), workload->transactions ? "violated strict-serializability"
+							     : "violated linearizability");
+		EQUAL(shell("$ORDEAL check out/latest/history.jsonl"), 1);
+	}
+}
+
+static void a_flaw_for_some_values_is_violated(void)
+{
+	for_each_workload(try_values);
+}
+
 static void try_neutral_changes(const struct maelstrom_workload *workload)
 {
 	static const char *const changes[] = {
@@ -72,6 +94,7 @@ static void all_outputs_agree(void)
 
 CU_TestInfo maelstrom_designs_tests[] = {
 	{"a broken design is violated in each workload", a_broken_design_is_violated},
+	{"a flaw for 0, repeated or large values is violated", a_flaw_for_some_values_is_violated},
 	{"the correct design holds under neutral changes", the_correct_design_holds},
 	{"all outputs agree on each operation, and `check` on the verdict", all_outputs_agree},
 	CU_TEST_INFO_NULL,

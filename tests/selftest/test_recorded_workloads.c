@@ -33,6 +33,26 @@ static void a_broken_design_is_violated(void)
 	for_each_workload(try_broken);
 }
 
+/* Each kind of values has small ones and large ones. */
+static void try_values(const char *workload)
+{
+	static const char *const flaws[][3] = {[VALUES_FROM_ZERO] = {"falsy", "narrow"},
+					       [VALUES_PER_KEY] = {"once", "narrow"},
+					       [VALUES_REPEATED] = {"once"}};
+
+	for (const char *const *flaw = flaws[maelstrom_workload_named(workload)->values.kind];
+	     *flaw; flaw++) {
+		EQUAL(workloads_test_flaw(workload, *flaw, "--node-count 1"), 1);
+		CONTAINS(shell_out(), "violated workload-property");
+		EQUAL(shell(CHECK), 1);
+	}
+}
+
+static void a_flaw_for_some_values_is_violated(void)
+{
+	for_each_workload(try_values);
+}
+
 static void try_neutral_changes(const char *workload)
 {
 	static const char *const changes[] = {
@@ -72,6 +92,7 @@ static void all_outputs_agree(void)
 
 CU_TestInfo recorded_workloads_tests[] = {
 	{"a broken design is violated in each workload", a_broken_design_is_violated},
+	{"a flaw for 0, repeated or large values is violated", a_flaw_for_some_values_is_violated},
 	{"the correct design holds under neutral changes", the_correct_design_holds},
 	{"all outputs agree on each operation, and `check` on the verdict", all_outputs_agree},
 	CU_TEST_INFO_NULL,

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "sim/world/core/value.h"
 #include "sim/world/trace/decode.h"
 
 const char *trace_kind_name(unsigned kind)
@@ -197,12 +198,12 @@ static void write_command(struct json_stream *json, const struct decoded_command
 		if (!part->lacks_key)
 			stream_u64(json, "key", part->key);
 		if (part->operation->compares)
-			stream_u64(json, "expected", part->expected);
+			stream_u64(json, "expected", value_to_number(part->expected));
 		if (part->adds) {
 			snprintf(increment, sizeof(increment), "%" PRId64, (int64_t)part->value);
 			stream_text(json, "increment", increment);
 		} else if (!part->operation->reads && !part->lacks_value) {
-			stream_u64(json, "value", part->value);
+			stream_u64(json, "value", value_to_number(part->value));
 		}
 		stream_close(json, '}');
 	}

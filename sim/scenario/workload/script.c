@@ -1,17 +1,64 @@
 /* `workload.script`: operations one by one, as {at: 1.2s, client: c1, asks: n2, to: write k3}. */
 #include "sim/base/array.h"
+#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/types.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { SCRIPT_MAX = 50000 };
+enum { SCRIPT_MAX = 50000, SCRIPT_VALUE_MAX = 999999999 };
 
 static const char between[] = " + "; /* parts of a transaction */
 
 /* ---- Reading --------------------------------------------------------------------------------- */
 
-/* "write k3"; false where it is none. */
+/* If `*text` starts with `prefix` and a valid number, skips both and returns 1 + the number.
+ * Otherwise returns 0. */
+static uint32_t scan_value(const char **text, const char *prefix)
+{
+	if (strncmp(*text, prefix, strlen(prefix)) != 0)
+		return 0;
+	const char *digits = *text + strlen(prefix);
+	size_t length = strspn(digits, "0123456789");
+	unsigned long number = strtoul(digits, NULL, 10);
+
+	if (!length || number > SCRIPT_VALUE_MAX)
+		return 0;
+	*text = digits + length;
+	return (uint32_t)number + 1;
+}
+
+/* Reads the text after the key: " = 3", " = 3 if 0" or nothing. */
+static bool read_values(struct reading *reading, const struct node *node, const char *text,
+			struct script_part *part)
+{
+	const struct maelstrom_workload *workload = maelstrom_workload_of(reading->scenario);
+	const struct app_operation *operation =
+		&asked_group(reading->scenario)->app->operations[part->operation];
+
+	if (!*text)
+		return true;
+	if (!workload ||
+	    !workload_writes_value(&workload->values, workload->transactions, operation)) {
+		refuse(reading, node,
+		       "to: a script cannot set the value of %s in this workload; accepted: \"%s "
+		       "k%u\"",
+		       operation->name, operation->name, part->key);
+		return false;
+	}
+	const unsigned least = workload->transactions; /* Their reads of 0 mean no value. */
+
+	part->value = scan_value(&text, " = ");
+	part->expected = operation->compares ? scan_value(&text, " if ") : 0;
+	if (part->value > least && !*text)
+		return true;
+	refuse(reading, node, "to: invalid value; accepted: \"%s k%u = N%s\", with N from %u to %d",
+	       operation->name, part->key, operation->compares ? " if N" : "", least,
+	       SCRIPT_VALUE_MAX);
+	return false;
+}
+
+/* Reads a part such as "write k3" or "write k3 = 0". Returns false after an error. */
 static bool read_part(struct reading *reading, const struct node *node, const char *text,
 		      size_t size, struct script_step *step)
 {
@@ -29,11 +76,11 @@ static bool read_part(struct reading *reading, const struct node *node, const ch
 	while (which < count && (strlen(app->operations[which].name) != (size_t)name ||
 				 strncmp(part, app->operations[which].name, (size_t)name) != 0))
 		which++;
-	if (which < count && sscanf(part + name, " k%u%n", &key, &end) == 1 && !part[name + end] &&
+	if (which < count && sscanf(part + name, " k%u%n", &key, &end) == 1 &&
+	    (!part[name + end] || strncmp(part + name + end, " =", 2) == 0) &&
 	    key < scenario->workload.keys && step->count < PARTS_MAX) {
-		step->part[step->count].operation = which;
-		step->part[step->count++].key = key;
-		return true;
+		step->part[step->count] = (struct script_part){.key = key, .operation = which};
+		return read_values(reading, node, part + name + end, &step->part[step->count++]);
 	}
 	for (unsigned i = 0; i < count; i++)
 		text_add(&accepted, "%s%s", i ? ", " : "", app->operations[i].name);
@@ -117,9 +164,16 @@ void script_write_parts(const struct scenario *scenario, const struct script_ste
 {
 	const struct app *app = asked_group(scenario)->app;
 
-	for (unsigned i = 0; i < step->count; i++)
-		text_add(out, "%s%s k%u", i ? between : "",
-			 app->operations[step->part[i].operation].name, step->part[i].key);
+	for (unsigned i = 0; i < step->count; i++) {
+		const struct script_part *part = &step->part[i];
+
+		text_add(out, "%s%s k%u", i ? between : "", app->operations[part->operation].name,
+			 part->key);
+		if (part->value)
+			text_add(out, " = %u", part->value - 1);
+		if (part->expected)
+			text_add(out, " if %u", part->expected - 1);
+	}
 }
 
 static void write_step(const struct scenario *scenario, const struct script_step *step,

@@ -430,9 +430,10 @@ static void write_script(struct world *world, struct scenario *scenario)
 					     .client = (uint16_t)request_client(record->id),
 					     .server = record->server,
 					     .count = 1};
-		step->part[0].key = (uint32_t)record->key;
-		step->part[0].operation = record->operation;
 		if (!world->setup->parts) {
+			struct told told = history_told(record);
+
+			step->part[0] = workload_script_part(world, &told);
 			if (record->key >= workload->keys) /* It was inserted. */
 				workload->keys = (unsigned)record->key + 1;
 			continue;
@@ -440,8 +441,7 @@ static void write_script(struct world *world, struct scenario *scenario)
 		for (step->count = 0; step->count < record->value; step->count++) {
 			const struct told *part = history_part(world, record, step->count);
 
-			step->part[step->count].key = (uint32_t)part->key;
-			step->part[step->count].operation = part->operation;
+			step->part[step->count] = workload_script_part(world, part);
 			if (part->key >= workload->keys) /* It replaces a retired key. */
 				workload->keys = (unsigned)part->key + 1;
 		}

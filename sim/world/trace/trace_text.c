@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "sim/base/text.h"
+#include "sim/world/core/value.h"
 #include "sim/world/trace/decode.h"
 
 static const char *const legend[] = {
@@ -43,6 +44,7 @@ void world_trace_legend(FILE *out, const char *before)
 
 void trace_print_value(FILE *out, const char *before, uint64_t value)
 {
+	value = value_to_number(value);
 	fprintf(out, value > UINT32_MAX ? "%s#%016" PRIx64 : "%s%" PRIu64, before, value);
 }
 

@@ -8,6 +8,20 @@
  *   synced    Like primary, and the first node syncs each change to its disk before it responds.
  *   unsynced  Broken by a power cut: like synced, without the fsync.
  *   lin-kv, seq-kv, lww-kv   Passes each request of lin-kv to that service. Only lin-kv is correct.
+ *
+ * These designs are like primary, and broken only for some values:
+ *
+ *   falsy      It does not store the value 0.
+ *   defaults   A `cas` treats a missing key as if it had the value 0.
+ *   narrow     It stores only the lowest byte of a value.
+ *   once       It ignores a value that the key has had before.
+ *   global     It ignores a value that any key has had before.
+ *
+ * These refuse their first requests:
+ *
+ *   obeys      It executes them all the same.
+ *   fussy      It does not, but each `cas` fails.
+ *   eager      It does not, but each `cas` of an existing key succeeds.
  */
 #include <jansson.h>
 #include <stdbool.h>
@@ -16,10 +30,11 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { KEY_DOES_NOT_EXIST = 20, PRECONDITION_FAILED = 22, KEY_BYTES = 24 };
+enum { UNAVAILABLE = 11, KEY_DOES_NOT_EXIST = 20, PRECONDITION_FAILED = 22 };
+enum { KEY_BYTES = 24, REFUSED_REQUESTS = 40 };
 
 static const char *design;
-static json_t *self, *nodes, *values, *forwarded;
+static json_t *self, *nodes, *values, *forwarded, *written;
 static FILE *journal;
 
 static bool is(const json_t *text, const char *expected)
@@ -58,10 +73,36 @@ static const char *key_text(const json_t *key, char text[KEY_BYTES])
 	return text;
 }
 
+/* Returns whether the design ignores a value because it has been written before. */
+static bool is_duplicate(const char *key, const json_t *value)
+{
+	char name[2 * KEY_BYTES];
+
+	snprintf(name, sizeof(name), "%s %" JSON_INTEGER_FORMAT, is_design("once") ? key : "",
+		 json_integer_value(value));
+	const bool known = json_object_get(written, name) != NULL;
+
+	json_object_set_new(written, name, json_true());
+	return known && (is_design("once") || is_design("global"));
+}
+
+/* Returns a new reference. */
+static json_t *stored(const json_t *number)
+{
+	return json_integer(json_integer_value(number) & (is_design("narrow") ? 0xff : -1));
+}
+
+/* Takes `value`. */
 static void store(const char *key, json_t *value, json_t *changes)
 {
 	json_object_set(values, key, value);
-	json_object_set(changes, key, value);
+	json_object_set_new(changes, key, value);
+}
+
+static void store_number(const char *key, const json_t *number, json_t *changes)
+{
+	if ((json_integer_value(number) || !is_design("falsy")) && !is_duplicate(key, number))
+		store(key, stored(number), changes);
 }
 
 static json_t *execute_transaction(json_t *transaction, json_t *changes)
@@ -77,13 +118,12 @@ static json_t *execute_transaction(json_t *transaction, json_t *changes)
 		if (is(json_array_get(part, 0), "r")) {
 			json_array_set(part, 2, current ? current : json_null());
 		} else if (is(json_array_get(part, 0), "w")) {
-			store(key, json_array_get(part, 2), changes);
-		} else {
+			store_number(key, json_array_get(part, 2), changes);
+		} else if (!is_duplicate(key, json_array_get(part, 2))) {
 			json_t *list = current ? json_copy(current) : json_array();
 
-			json_array_append(list, json_array_get(part, 2));
+			json_array_append_new(list, stored(json_array_get(part, 2)));
 			store(key, list, changes);
-			json_decref(list);
 		}
 	}
 	return json_pack("{s:s, s:O}", "type", "txn_ok", "txn", transaction);
@@ -98,16 +138,20 @@ static json_t *execute(const json_t *body, json_t *changes)
 	if (is(type, "txn"))
 		return execute_transaction(json_object_get(body, "txn"), changes);
 	if (is(type, "write")) {
-		store(key, json_object_get(body, "value"), changes);
+		store_number(key, json_object_get(body, "value"), changes);
 		return json_pack("{s:s}", "type", "write_ok");
 	}
+	if (is_design("defaults") && !current && is(type, "cas") &&
+	    !json_integer_value(json_object_get(body, "from")))
+		current = json_object_get(body, "from");
 	if (!current)
 		return json_pack("{s:s, s:i}", "type", "error", "code", KEY_DOES_NOT_EXIST);
 	if (is(type, "read"))
 		return json_pack("{s:s, s:O}", "type", "read_ok", "value", current);
-	if (!json_equal(current, json_object_get(body, "from")))
+	if (is_design("fussy") ||
+	    (!json_equal(current, json_object_get(body, "from")) && !is_design("eager")))
 		return json_pack("{s:s, s:i}", "type", "error", "code", PRECONDITION_FAILED);
-	store(key, json_object_get(body, "to"), changes);
+	store_number(key, json_object_get(body, "to"), changes);
 	return json_pack("{s:s}", "type", "cas_ok");
 }
 
@@ -166,12 +210,26 @@ static void call_service(json_t *request)
 	json_decref(service);
 }
 
+static void refuse(json_t *request)
+{
+	json_t *changes = json_object();
+
+	if (is_design("obeys"))
+		json_decref(execute(json_object_get(request, "body"), changes));
+	json_decref(changes);
+	reply(request, json_pack("{s:s, s:i}", "type", "error", "code", UNAVAILABLE));
+}
+
 static void handle_request(json_t *request)
 {
+	static unsigned count;
 	json_t *body = json_object_get(request, "body"), *primary = json_array_get(nodes, 0);
 
 	if (strstr(design, "-kv")) {
 		call_service(request);
+	} else if ((is_design("obeys") || is_design("fussy") || is_design("eager")) &&
+		   count++ < REFUSED_REQUESTS) {
+		refuse(request);
 	} else if (json_equal(self, primary) || is_design("local") ||
 		   (is_design("cached") && only_reads(body))) {
 		json_t *changes = json_object(), *response = execute(body, changes);
@@ -214,6 +272,7 @@ int main(int argc, char **argv)
 	design = argc > 1 ? argv[1] : "primary";
 	values = json_object();
 	forwarded = json_array();
+	written = json_object();
 	if (strstr(design, "synced"))
 		recover();
 	while (getline(&line, &capacity, stdin) > 0) {

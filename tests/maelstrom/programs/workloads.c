@@ -9,9 +9,18 @@
  *   g-counter   All nodes share one total, and merging takes its maximum.
  *   pn-counter  A node has one total for increments and decrements, and merging takes its maximum.
  *   kafka       Each node has its own logs. In the correct design, the first node has them all.
+ *
+ * Other second arguments select a flaw that only some requests reveal:
+ *
+ *   falsy       A set does not store the element 0.
+ *   once        `echo` and `send` take a value that they have seen before for a retry, even if it
+ *               had another key.
+ *   narrow      A set or a log stores only the lowest 6 bits of a value.
+ *   racy        `generate` runs in a thread, which logs between reading and writing the counter.
  */
 #include <jansson.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -26,12 +35,12 @@ enum {
 	INPUT_BYTES = 1 << 20
 };
 
-static const char *workload;
+static const char *workload, *flaw;
 static bool broken;
 static json_t *self, *nodes, *neighbours;
 /* A set maps the text of each element to the element. A counter maps names to totals. Kafka maps
  * keys to arrays of messages. */
-static json_t *state, *committed;
+static json_t *state, *committed, *responses;
 
 static bool is(const json_t *text, const char *expected)
 {
@@ -41,6 +50,18 @@ static bool is(const json_t *text, const char *expected)
 static bool runs(const char *name)
 {
 	return strcmp(workload, name) == 0;
+}
+
+static bool has_flaw(const char *name)
+{
+	return strcmp(flaw, name) == 0;
+}
+
+static json_t *stored(json_t *value)
+{
+	if (has_flaw("narrow"))
+		json_integer_set(value, json_integer_value(value) & 0x3f);
+	return value;
 }
 
 static json_int_t integer_in(const json_t *object, const char *key)
@@ -88,8 +109,10 @@ static void add_element(json_t *element)
 {
 	char name[NAME_BYTES];
 
+	if (has_flaw("falsy") && !json_integer_value(element))
+		return;
 	snprintf(name, sizeof(name), "%" JSON_INTEGER_FORMAT, json_integer_value(element));
-	json_t *set = json_pack("{s:O}", name, element);
+	json_t *set = json_pack("{s:O}", name, stored(element));
 
 	merge(set);
 	json_decref(set);
@@ -132,8 +155,13 @@ static json_t *append_message(const json_t *body)
 	if (!json_object_get(state, key))
 		json_object_set_new(state, key, json_array());
 	json_t *log = json_object_get(state, key);
+	char name[NAME_BYTES];
 
-	json_array_append(log, json_object_get(body, "msg"));
+	snprintf(name, sizeof(name), "%" JSON_INTEGER_FORMAT, integer_in(body, "msg"));
+	if (has_flaw("once") && json_object_get(responses, name))
+		return json_pack("{s:I}", "offset", integer_in(responses, name));
+	json_object_set_new(responses, name, json_integer((json_int_t)json_array_size(log)));
+	json_array_append(log, stored(json_object_get(body, "msg")));
 	return json_pack("{s:I}", "offset", (json_int_t)json_array_size(log) - 1);
 }
 
@@ -174,6 +202,9 @@ static json_t *echo(json_t *payload)
 {
 	if (broken && json_string_length(payload) > ECHO_BYTES)
 		return json_pack("{s:s#}", "echo", json_string_value(payload), ECHO_BYTES);
+	if (has_flaw("once") && json_object_get(responses, json_string_value(payload)))
+		return json_pack("{s:s}", "echo", "the same");
+	json_object_set_new(responses, json_string_value(payload), json_true());
 	return json_pack("{s:O}", "echo", payload);
 }
 
@@ -218,6 +249,24 @@ static json_t *execute(const json_t *body)
 	return json_object();
 }
 
+/* Takes the request. */
+static void *generate_in_thread(void *request)
+{
+	static int count;
+	const int id = count;
+
+	fprintf(stderr, "generating %d\n", id);
+	count = id + 1;
+	flockfile(stdout);
+	send_message(self, json_object_get(request, "src"),
+		     json_pack("{s:s, s:i, s:I}", "type", "generate_ok", "id", id, "in_reply_to",
+			       integer_in(json_object_get(request, "body"), "msg_id")));
+	fflush(stdout);
+	funlockfile(stdout);
+	json_decref(request);
+	return NULL;
+}
+
 static void receive(const json_t *message)
 {
 	json_t *source = json_object_get(message, "src"), *body = json_object_get(message, "body");
@@ -227,6 +276,13 @@ static void receive(const json_t *message)
 		if (broken && runs("g-set"))
 			json_object_clear(state);
 		merge(json_object_get(body, "state"));
+		return;
+	}
+	if (has_flaw("racy") && is(type, "generate")) {
+		pthread_t thread;
+
+		if (pthread_create(&thread, NULL, generate_in_thread, json_deep_copy(message)) == 0)
+			pthread_detach(thread);
 		return;
 	}
 	if (runs("kafka") && !broken && self && !json_equal(self, json_array_get(nodes, 0))) {
@@ -273,7 +329,9 @@ static long long now_ms(void)
 int main(int argc, char **argv)
 {
 	workload = argc > 1 ? argv[1] : "";
-	broken = argc > 2 && strcmp(argv[2], "broken") == 0;
+	flaw = argc > 2 ? argv[2] : "";
+	broken = has_flaw("broken");
+	responses = json_object();
 	state = json_object();
 	committed = json_object();
 	const bool gossips = !runs("kafka") && !(broken && runs("broadcast"));
