@@ -134,7 +134,7 @@ static size_t read_key(struct env *env, const struct request *request, void *res
 	uint8_t saved[BYTES_MAX];
 	size_t size, saved_size = 0;
 
-	if (design.flaw == FLAW_READS_INITIAL) {
+	if (design.flaw == FLAW_READS_INITIAL || design.flaw == FLAW_MISREADS_AND_STOPS) {
 		const void *exported = env_key_export(env, request->keys[0], &saved_size);
 
 		if (saved_size)
@@ -154,7 +154,7 @@ static bool denies_service(struct env *env, const struct request *request)
 {
 	if (env_now(env) < ONSET_NS)
 		return false;
-	if (has_backup_flaw(env, FLAW_BACKUP_IGNORES))
+	if (has_backup_flaw(env, FLAW_BACKUP_IGNORES) || design.flaw == FLAW_MISREADS_AND_STOPS)
 		return true;
 	if (request->kind == REQUEST_READ)
 		return false;

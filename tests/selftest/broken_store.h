@@ -24,7 +24,8 @@ enum store_flaw {
 	FLAW_CYCLES_WRITES,    /* The nodes redirect writes to each other. */
 	FLAW_FAILS_WRITES,     /* Every write gets an error whose outcome is unknown. */
 	FLAW_DROPS_WRITES,
-	FLAW_BACKUP_IGNORES, /* The last node responds to no client. */
+	FLAW_BACKUP_IGNORES,     /* The last node responds to no client. */
+	FLAW_MISREADS_AND_STOPS, /* FLAW_READS_INITIAL, and later no node responds. */
 	STORE_FLAWS
 };
 

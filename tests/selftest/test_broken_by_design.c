@@ -94,6 +94,11 @@ static const char *excuse_ignored_clients(const struct store_case *each)
 					: excuse_no_service(each);
 }
 
+static const char *excuse_stale_and_stopped(const struct store_case *each)
+{
+	return allows_stale_reads(each) ? excuse_no_service(each) : NULL;
+}
+
 static const char *never_excused(const struct store_case *each)
 {
 	(void)each;
@@ -133,6 +138,8 @@ static const struct flaw {
 	[FLAW_FAILS_WRITES] = {"begins to fail writes", excuse_no_service, "usefulness"},
 	[FLAW_DROPS_WRITES] = {"begins to drop writes", excuse_no_service, "usefulness"},
 	[FLAW_BACKUP_IGNORES] = {"has a backup that ignores clients", excuse_ignored_clients, ""},
+	[FLAW_MISREADS_AND_STOPS] = {"reads the initial value, and then stops",
+				     excuse_stale_and_stopped, "liveness linearizability"},
 };
 
 /* ---- One case -------------------------------------------------------------------------------- */
@@ -173,7 +180,12 @@ static const char *flaw_error(const struct store_case *each)
 		return "it crashed";
 	if (flaw->excuse(each))
 		return NULL;
-	return result.verdict == VIOLATED ? NULL : "it is not violated";
+	if (result.verdict != VIOLATED)
+		return "it is not violated";
+	if (each->design.flaw == FLAW_MISREADS_AND_STOPS && !allows_stale_reads(each) &&
+	    judges[result.check.first.judge].part_of == PART_OF_LIVE)
+		return "the liveness violation hides the wrong reads";
+	return NULL;
 }
 
 /* Runs a case, and returns true if its result is right. */

@@ -11,10 +11,12 @@
 #define LOAD(run)                                                                                  \
 	"workload: {clients: 3, rate: 20/s, arrival: poisson, keys: 2, timeout: 500ms, "           \
 	"mix: {read: 40%, write: 40%, cas: 20%}}\nrun: {duration: 2s, heal: 1500ms" run "}\n"
-#define ONE_REQUEST                                                                                \
+#define ONE_REQUEST(run)                                                                           \
 	"workload: {clients: 1, keys: 1, timeout: 20s, patience: 0s, "                             \
 	"script: [{at: 700ms, client: c1, asks: n1, to: write k0}]}\n"                             \
-	"run: {duration: 31s, heal: 30s}\n"
+	"run: {" run "}\n"
+#define LONG_PAUSE ONE_REQUEST("duration: 31s, heal: 30s")
+#define QUIET_HEAL ONE_REQUEST("duration: 1s, quiet_after_heal: true")
 
 enum { NODES = 3, SAMPLED = 2, ALL = 18 };
 /* A flaw ends before the heal, in the service check, or never. */
@@ -56,7 +58,7 @@ static const struct design {
 } designs[] = {
 	{"none", EVERYTHING, LASTING_MS, LOAD(""), NULL},
 	{"none", EVERYTHING, LASTING_MS, LOAD(", every_node_serves: true"), NULL},
-	{"none", EVERYTHING, LASTING_MS, ONE_REQUEST, NULL},
+	{"none", EVERYTHING, LASTING_MS, LONG_PAUSE, NULL},
 	{"refuses", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
 	{"errs", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
 	{"circles", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
@@ -68,15 +70,16 @@ static const struct design {
 	{"errs", ONE_FOLLOWER, LASTING_MS, LOAD(""), NULL},
 	{"refuses", ONE_FOLLOWER, LASTING_MS, LOAD(", every_node_serves: true"), SERVICE},
 	{"errs", ONE_FOLLOWER, LASTING_MS, LOAD(", every_node_serves: true"), SERVICE},
-	{"holds", EVERYTHING, PASSING_MS, ONE_REQUEST, "responsiveness"},
+	{"holds", EVERYTHING, PASSING_MS, LONG_PAUSE, "responsiveness"},
+	{"holds", EVERYTHING, PASSING_MS, QUIET_HEAL, "responsiveness"},
 	{"refuses", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"errs", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"circles", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"drops", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"closes", EVERYTHING, PASSING_MS, LOAD(""), NULL},
 	{"closes", ONE_FOLLOWER, LATE_MS, LOAD(""), NULL},
-	{"none", BYSTANDER, LASTING_MS, ONE_REQUEST, NULL},
-	{"holds", BYSTANDER, PASSING_MS, ONE_REQUEST, "responsiveness"},
+	{"none", BYSTANDER, LASTING_MS, LONG_PAUSE, NULL},
+	{"holds", BYSTANDER, PASSING_MS, LONG_PAUSE, "responsiveness"},
 };
 
 /* Returns whether the checker that the summary names is one of `checkers`. */
