@@ -107,7 +107,6 @@ static void the_quiet_period_exposes_a_request_that_is_held_at_the_heal(void)
 static void sampled_faults_and_quiet_periods_expose_it(void)
 {
 	begin_with_plugin();
-	/* About one run in 400 detects the bug. */
 	EQUAL(shell("\"$ORDEAL\" fuzz --plugin ./holding.so --bug holding.waits-for-request "
 		    "--set cluster.nodes=1 --set cluster.app=register --set disk.sync=10ms "
 		    "--set 'workload.mix={write: 100%}' --runs 5000 --fail-fast --jobs 1 "
