@@ -38,6 +38,7 @@ export function runContents({ verdict, description, groups, clientCount }) {
   const facts = [
     ["Description", verdict.shows],
     ["Cluster", groups.map((group) => `${group.protocol} × ${group.nodes.length}`).join(", ")],
+    ["Node names", verdict.first_node === 0 && "n1 is the program's n0"],
     ["Clients", formatCount(clientCount)],
     ["Planted bugs", verdict.bugs.join(", ")],
     ["Length", `${formatCounted(verdict.events, "event")}, ${formatDuration(verdict.ended)}`],

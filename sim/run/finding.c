@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/check/rules.h"
+#include "sim/world/guard/crash.h"
 
 enum { PLAIN_SUBJECT_MAX = 24 };
 
@@ -39,8 +40,13 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 	copy_name(key->rule, rule);
 	snprintf(key->subject, SUBJECT_MAX, "%.*s", SUBJECT_MAX - 1, subject);
 	size_t length = name_length(key->subject);
+	const char *cause = strchr(key->subject, CRASH_CAUSE_SEPARATOR);
 
-	if (key->subject[length] || length > PLAIN_SUBJECT_MAX)
+	if (cause)
+		snprintf(suffix, sizeof(suffix), "/%08" PRIx32 ".%08" PRIx32,
+			 (uint32_t)XXH3_64bits(key->subject, (size_t)(cause - key->subject)),
+			 finding_hash(cause + 1));
+	else if (key->subject[length] || length > PLAIN_SUBJECT_MAX)
 		snprintf(suffix, sizeof(suffix), "/%08" PRIx32, finding_hash(key->subject));
 	else if (length)
 		snprintf(suffix, sizeof(suffix), "/%.*s", PLAIN_SUBJECT_MAX, key->subject);
@@ -61,6 +67,16 @@ bool finding_key_parse(struct finding_key *key, const char *id)
 		return false;
 	finding_key_set(key, protocol, checker, rule, rest ? rest : "");
 	return strcmp(key->id, id) == 0;
+}
+
+bool finding_matches(const struct finding_key *stored, const struct finding_key *key)
+{
+	size_t length = strlen(stored->id);
+
+	if (strncmp(stored->id, key->id, length) != 0)
+		return false;
+	return !key->id[length] || (key->id[length] == '.' && stored->subject[0] &&
+				    strcmp(key->checker, judges[JUDGE_PROTOCOL_CRASHED].name) == 0);
 }
 
 /* NO_PROCESS selects the group that clients talk to. */

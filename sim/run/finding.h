@@ -18,6 +18,7 @@ struct finding_key {
 	/* These three are safe in file names: other bytes are replaced with underscores. */
 	char protocol[FINDING_NAME_MAX], checker[FINDING_NAME_MAX], rule[FINDING_NAME_MAX];
 	/* Separates findings of one rule. The ID has a short word as it is, and a hash otherwise.
+	 * The end of a server may have two hashes, OLD.NEW: that of release 1.3.0, and its cause.
 	 */
 	char subject[SUBJECT_MAX];
 };
@@ -29,6 +30,9 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 /* Fills `key` from an ID. The subject becomes the ID's fourth part, which may be a hash. Returns
  * false if the syntax is wrong. The names need not exist in this build. */
 bool finding_key_parse(struct finding_key *key, const char *id);
+
+/* Returns true if an ID that a user has stored is that of `key`, or was so in release 1.3.0. */
+bool finding_matches(const struct finding_key *stored, const struct finding_key *key);
 
 /* Identifies a violation. `scenario` is the scenario as it ran, with its random values chosen. */
 void finding_of_violation(const struct scenario *scenario, const struct violation *violation,

@@ -27,6 +27,7 @@
 #include "sim/results/io/digest.h"
 #include "sim/results/plots/tail.h"
 #include "sim/search/perform.h"
+#include "sim/search/unfinished.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 
@@ -189,17 +190,26 @@ static bool start_child(struct crew *crew, struct child *child, void (*work)(int
 	return false;
 }
 
+/* `whereabouts` is the index of those of `worker`. */
+static struct unfinished unfinished_of(const struct crew *crew, struct child *worker,
+				       unsigned whereabouts, uint64_t seed)
+{
+	return (struct unfinished){crew->scenario, crew->options, seed, worker,
+				   &crew->whereabouts[whereabouts]};
+}
+
 /* Waits for a run that writes a folder. Ends it and the campaign if it overruns --for. */
-static bool finishes_in_time(struct crew *crew, struct child *child, uint64_t seed)
+static bool finishes_in_time(struct crew *crew, const struct unfinished *run)
 {
 	int64_t ends = crew->options->ends, now = wall_ms();
+	int64_t deadline = ends ? (ends > now ? ends : now) + GRACE_MS : INT64_MAX;
 
-	if (!ends || child_speaks(child, (ends > now ? ends : now) + GRACE_MS))
+	if (unfinished_await(run, &crew->progress, deadline) || !ends)
 		return true;
-	child_kill(child);
+	unfinished_stop(run, &crew->progress);
 	complain_of("%s: seed %" PRIu64
 		    " was stopped %d s after the time given by --for, and has no result folder",
-		    crew->scenario->name, seed, GRACE_MS / 1000);
+		    crew->scenario->name, run->seed, GRACE_MS / 1000);
 	stop(crew, crew->campaign->runs ? STATUS_HELD : STATUS_INCONCLUSIVE);
 	return false;
 }
@@ -342,6 +352,7 @@ static bool keep_run(struct crew *crew, uint64_t seed, const struct run_record *
 			    .whereabouts = &crew->whereabouts[JOBS_MAX],
 			    .died = before != NULL,
 			    .known = known};
+	const struct unfinished run = unfinished_of(crew, &child, JOBS_MAX, seed);
 
 	if (before && (before->looked || (before->of <= 0 && in_foreign_code(before)))) {
 		ending_text(before, how);
@@ -359,7 +370,7 @@ static bool keep_run(struct crew *crew, uint64_t seed, const struct run_record *
 		folder_discard(&folder);
 		return false;
 	}
-	if (!start_child(crew, &child, keep_work, &keep) || !finishes_in_time(crew, &child, seed)) {
+	if (!start_child(crew, &child, keep_work, &keep) || !finishes_in_time(crew, &run)) {
 		folder_discard(&folder);
 		return false;
 	}
@@ -374,7 +385,7 @@ static bool keep_run(struct crew *crew, uint64_t seed, const struct run_record *
 		folder_discard(&folder);
 		return unexplained(crew, seed, before, NULL);
 	case HEARD_INTERRUPT:
-		child_kill(&child);
+		unfinished_stop(&run, &crew->progress);
 		stop(crew, STATUS_INTERRUPTED);
 		break;
 	case HEARD_NOTHING_MORE: {
@@ -418,14 +429,17 @@ static struct failure_set failure_set_union(struct failure_set a, struct failure
 	return a;
 }
 
-/* The same judge convicts them, or they miss the same. */
+/* Two runs are alike if they violate the same checker or miss the same expectations. Servers must
+ * also have crashed for the same cause. */
 static bool alike(const struct scenario *scenario, const struct run_record *a,
 		  const struct run_record *b)
 {
 	const struct check_result *x = &a->result.check, *y = &b->result.check;
 
 	if (x->violated || y->violated)
-		return x->violated && y->violated && x->first.judge == y->first.judge;
+		return x->violated && y->violated && x->first.judge == y->first.judge &&
+		       (!scenario->server || x->first.judge != JUDGE_PROTOCOL_CRASHED ||
+			!strcmp(x->first.subject, y->first.subject));
 	return !strcmp(record_verdict(scenario, a), record_verdict(scenario, b)) &&
 	       !strcmp(a->result.reason_id, b->result.reason_id) &&
 	       failure_set_equal(failure_set_of(scenario, a), failure_set_of(scenario, b));
@@ -540,13 +554,17 @@ static void run_in_bulk(struct crew *crew)
 	for (uint64_t i = 1; i < campaign->planned && !crew->ended && !time_is_over(crew); i++) {
 		unsigned which = (unsigned)((i - 1) % crew->worker_count);
 		uint64_t seed = campaign->first + i;
+		int64_t ends = crew->options->ends;
+		struct unfinished run = unfinished_of(crew, &crew->workers[which], which, seed);
 
-		if (crew->options->ends &&
-		    !child_speaks(&crew->workers[which], crew->options->ends))
+		if (!unfinished_await(&run, &crew->progress, ends ? ends : INT64_MAX) && ends)
 			break;
 		switch (child_read(&crew->workers[which], crew->letter, sizeof(*crew->letter))) {
 		case HEARD: merge(crew, seed); break;
-		case HEARD_INTERRUPT: stop(crew, STATUS_INTERRUPTED); break;
+		case HEARD_INTERRUPT:
+			unfinished_stop(&run, &crew->progress);
+			stop(crew, STATUS_INTERRUPTED);
+			break;
 		case HEARD_NOTHING_MORE:
 			worker_died(crew, which, seed);
 			if (!crew->ended)

@@ -148,26 +148,6 @@ static void match_roles(struct supervised_node *node, const char *line)
 	}
 }
 
-/* Words with digits are mostly times, addresses and IDs, which differ from run to run. */
-static void note_cause(struct node_program *program, const char *line)
-{
-	static const char *const keywords[] = {"panic", "fatal", "assert"};
-	const char *at = NULL;
-	size_t used = 0;
-
-	for (size_t i = 0; !at && i < sizeof(keywords) / sizeof(keywords[0]); i++)
-		at = strcasestr(line, keywords[i]);
-	while (at && *at) {
-		size_t length = strcspn(at, " \t");
-
-		if (used + length + 1 >= sizeof(program->cause))
-			break;
-		if (strcspn(at, "0123456789") >= length)
-			used += (size_t)sprintf(program->cause + used, " %.*s", (int)length, at);
-		at += length + strspn(at + length, " \t");
-	}
-}
-
 void log_line(void *context, const char *line, size_t size)
 {
 	struct node_program *program = context;
@@ -190,8 +170,7 @@ void log_line(void *context, const char *line, size_t size)
 	}
 	free(shown.bytes);
 	missing_note_line(program, line);
-	if (!program->cause[0])
-		note_cause(program, line);
+	crash_log_add(&program->log, line, node->now);
 	if (!node->running || !node->installed || program == &node->client_program)
 		return;
 	match_roles(node, line);

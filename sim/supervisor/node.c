@@ -324,10 +324,23 @@ static void describe_cause(const struct exit_cause *cause, int status, char *tex
 			 cause->disk_error_age / MILLISECOND);
 }
 
+static void report_end(const struct node_program *program, const char *end,
+		       const char *circumstances)
+{
+	struct text sentence = {0}, finding = {0};
+
+	text_add(&sentence, "ran %s, which %s%s", program->name, end, circumstances);
+	text_add(&finding, "%.40s %s", program->name, end);
+	crash_log_describe(&program->log, program->status, program->node->now, &sentence, &finding);
+	effect_with_text("panic", finding.bytes, "%s", sentence.bytes);
+	free(sentence.bytes);
+	free(finding.bytes);
+}
+
 /* Returns false if the node has stopped. */
 static bool handle_end(struct supervised_node *node, const struct node_program *program)
 {
-	char end[64], finding[sizeof(end) + 2 * NODE_CAUSE_MAX];
+	char end[64];
 	struct exit_cause cause = exits_find_cause(node);
 	char circumstances[NODE_CAUSE_MAX];
 
@@ -355,10 +368,7 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 				 program->name, end, cause.unsupported->program,
 				 cause.unsupported->name);
 	} else {
-		snprintf(finding, sizeof(finding), "%.40s %s%s%s", program->name, end,
-			 program->cause[0] ? ":" : "", program->cause);
-		effect_with_text("panic", finding, "ran %s, which %s%s", program->name, end,
-				 circumstances);
+		report_end(program, end, circumstances);
 	}
 	return false;
 }

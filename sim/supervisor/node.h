@@ -2,6 +2,7 @@
 #ifndef SIM_SUPERVISOR_NODE_H
 #define SIM_SUPERVISOR_NODE_H
 
+#include "sim/supervisor/crash_log.h"
 #include "sim/supervisor/files/files.h"
 #include "sim/supervisor/kernel/machine.h"
 #include "sim/supervisor/settings.h"
@@ -35,8 +36,7 @@ struct node_program {
 	bool ended;
 	int status; /* As wait() reports it. */
 	struct process *process;
-	/* The first words of its first fatal log line, without numbers. They identify a crash. */
-	char cause[NODE_CAUSE_MAX];
+	struct crash_log log;
 	char missing[NODE_MISSING_MAX]; /* The last file that it did not find: see missing.h. */
 	int64_t missing_at;
 };

@@ -155,6 +155,8 @@ char *settings_declarations(json_t *settings)
 	json_array_append_new(json_object_get(hello, "inspectors"),
 			      json_string("awaits_readiness"));
 	json_object_update(hello, json_object_get(settings, "declarations"));
+	json_object_set(json_object_get(hello, "maelstrom"), "first_node",
+			json_object_get(json_object_get(settings, "maelstrom"), "first_node"));
 	char *line = memory_checked(json_dumps(hello, JSON_COMPACT));
 
 	json_decref(hello);

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "sim/check/rules.h"
+#include "sim/external/client_errors.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/formats/stall.h"
@@ -462,6 +463,7 @@ void verdict_write(FILE *out, const struct finished *run)
 	json_object_set(root, "results", external_run_diagnostics()->lists);
 	json_object_set(root, "inputs", external_run_diagnostics()->inputs);
 	put(root, "conditions", conditions_json(&result->conditions));
+	put(root, "client_errors", client_errors_json());
 	/* Doubles to six digits: what differs beyond that is arithmetic, not the run. */
 	json_dumpf(root, out, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
 	fputc('\n', out);

@@ -13,7 +13,9 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/external/external.h"
 #include "sim/results/io/json.h"
+#include "sim/results/trace/circumstances.h"
 #include "sim/results/trace/ignored.h"
 
 enum { LINES = EVIDENCE_EVENTS_MAX, NODE_FAULTS_MAX = 4, OBSERVATIONS_MAX = 4 /* per event */ };
@@ -90,7 +92,7 @@ struct selection {
 	bool reported;                                 /* The violation's own line has been read. */
 };
 
-static void append(struct evidence *evidence, const struct trace_line *line)
+void evidence_append(struct evidence *evidence, const struct trace_line *line)
 {
 	evidence->lines = array_reserve(evidence->lines, evidence->count, 1,
 					sizeof(*evidence->lines));
@@ -184,7 +186,7 @@ static void collect_chains(struct world *world, const struct violation *violatio
 
 	while (trace_spool_read(spool, &line))
 		if (line.head.event <= selection.last && select_line(&selection, &line.head))
-			append(evidence, &line);
+			evidence_append(evidence, &line);
 }
 
 /* ---- The last messages ----------------------------------------------------------------------- */
@@ -216,13 +218,13 @@ static void collect_last_messages(FILE *spool, struct evidence *evidence)
 
 	while (trace_spool_read(spool, &line))
 		if (line.head.kind == TRACE_FRAME)
-			append(evidence, &line);
+			evidence_append(evidence, &line);
 		else if (trace_is_message(&line.head) && line.head.from < CLIENT_FIRST &&
 			 line.head.to < CLIENT_FIRST)
 			*slot_of(slots, &line.head) = line;
 	for (unsigned i = 0; i < LINES; i++)
 		if (slots[i].position)
-			append(evidence, &slots[i]);
+			evidence_append(evidence, &slots[i]);
 }
 
 /* ---- The messages of one operation ----------------------------------------------------------- */
@@ -265,26 +267,24 @@ static void collect_request(const struct violation *violation, FILE *spool,
 			   line.head.from < CLIENT_FIRST &&
 			   (caused_by_selected(own, kept, &line.head) ||
 			    caused_by_selected(evidence->lines, evidence->count, &line.head))) {
-			append(evidence, &line);
+			evidence_append(evidence, &line);
 		}
 	}
 	for (size_t i = 0; i < own_count && i < LINES; i++)
-		append(evidence, &own[i]);
+		evidence_append(evidence, &own[i]);
 }
 
 /* ---- The evidence ---------------------------------------------------------------------------- */
 
-/* Adds the ignored messages, sorts all lines and removes duplicates. */
-static void complete(struct evidence *evidence, const struct violation *violation, FILE *spool)
+/* Adds lines, sorts all of them and removes duplicates. */
+static void merge(struct evidence *evidence, const struct trace_line *lines, size_t count)
 {
-	struct trace_line ignored[IGNORED_LINES_MAX];
-	unsigned count = ignored_select(violation, spool, ignored);
 	size_t kept = 0;
 
-	for (unsigned i = 0; i < count; i++)
-		append(evidence, &ignored[i]);
+	for (size_t i = 0; i < count; i++)
+		evidence_append(evidence, &lines[i]);
 	if (evidence->count)
-		qsort(evidence->lines, evidence->count, sizeof(ignored[0]), by_position);
+		qsort(evidence->lines, evidence->count, sizeof(*lines), by_position);
 	for (size_t i = 0; i < evidence->count; i++)
 		if (!kept || evidence->lines[i].position != evidence->lines[kept - 1].position)
 			evidence->lines[kept++] = evidence->lines[i];
@@ -295,6 +295,7 @@ struct evidence evidence_collect(struct world *world, const struct violation *vi
 				 FILE *spool)
 {
 	struct evidence evidence = {0};
+	struct trace_line ignored[IGNORED_LINES_MAX];
 
 	rewind(spool);
 	if (violation->request)
@@ -303,7 +304,7 @@ struct evidence evidence_collect(struct world *world, const struct violation *vi
 		collect_chains(world, violation, spool, &evidence);
 	else
 		collect_last_messages(spool, &evidence);
-	complete(&evidence, violation, spool);
+	merge(&evidence, ignored, ignored_select(violation, spool, ignored));
 	return evidence;
 }
 
@@ -311,6 +312,16 @@ bool evidence_contains(const struct evidence *evidence, const struct trace_line 
 {
 	return evidence->count &&
 	       bsearch(line, evidence->lines, evidence->count, sizeof(*line), by_position);
+}
+
+/* The one timer of a supervised machine says nothing about its program. */
+static bool is_supervisor_timer(struct world *world, const struct trace_head *head)
+{
+	if (head->kind != TRACE_TIMER)
+		return false;
+	const char *command = external_command(world_protocol(world, (process_id)head->from));
+
+	return command && !command[0];
 }
 
 json_t *led_to_json(struct world *world, const struct violation *violation, const char *path)
@@ -322,8 +333,17 @@ json_t *led_to_json(struct world *world, const struct violation *violation, cons
 		return lines;
 	struct evidence evidence = evidence_collect(world, violation, spool);
 
+	if (world->setup->external) {
+		struct evidence more = circumstances_select(world, violation, &evidence, spool);
+
+		merge(&evidence, more.lines, more.count);
+		free(more.lines);
+	}
 	for (size_t i = 0; i < evidence.count; i++) {
 		char text[2 * TRACE_DESCRIPTION_MAX] = "";
+
+		if (is_supervisor_timer(world, &evidence.lines[i].head))
+			continue;
 		FILE *out = memory_checked(fmemopen(text, sizeof(text), "w"));
 
 		trace_line_print(&evidence.lines[i], out);

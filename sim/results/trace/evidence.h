@@ -27,9 +27,11 @@ struct evidence {
 /* Selects the evidence from the spool of the run that `world` has just finished. */
 struct evidence evidence_collect(struct world *world, const struct violation *violation,
 				 FILE *spool);
+void evidence_append(struct evidence *evidence, const struct trace_line *line);
 /* Returns true if `line`, read from the same spool, is part of the evidence. */
 bool evidence_contains(const struct evidence *evidence, const struct trace_line *line);
-/* Returns the evidence as a new array of text lines; empty if there is no spool at `path`. */
+/* Returns the evidence as a new array of text lines; empty if there is no spool at `path`. For an
+ * external program, it includes the lines of circumstances.h. */
 json_t *led_to_json(struct world *world, const struct violation *violation, const char *path);
 
 #endif

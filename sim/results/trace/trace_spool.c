@@ -77,6 +77,8 @@ static void write_line(struct trace_sink *sink, struct world *world,
 		line.request = decode_request_id(entry->message);
 		line.random_loss = is_random_loss(world, entry);
 	}
+	if (entry->head.kind == TRACE_FAULT_BEGIN || entry->head.kind == TRACE_FAULT_END)
+		line.fault = (unsigned)entry->number;
 	rewind(spool->formatter);
 	trace_print_description(world, entry, spool->formatter);
 	if (fflush(spool->formatter) != 0 || ferror(spool->formatter))

@@ -22,6 +22,7 @@ struct trace_line {
 	struct trace_head head;
 	uint64_t position;  /* Of the entry in the trace, from 1. */
 	request_id request; /* Of a request or reply; otherwise 0. */
+	unsigned fault;     /* The number of a fault that begins or ends. */
 	struct topic topic;
 	uint8_t reaction; /* enum trace_reaction */
 	uint16_t length;  /* Of the description, in bytes. */

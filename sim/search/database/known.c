@@ -197,7 +197,7 @@ void known_free(struct known_findings *known)
 static bool entry_matches(const struct known_entry *entry, const struct finding_key *key)
 {
 	if (entry->kind == BY_ID)
-		return strcmp(entry->key.id, key->id) == 0;
+		return finding_matches(&entry->key, key);
 	if (entry->kind == BY_LEGACY_SIGNATURE)
 		return legacy_signature_matches(&entry->key, key);
 	return strcmp(entry->key.checker, key->checker) == 0 &&

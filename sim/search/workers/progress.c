@@ -64,6 +64,19 @@ void progress_show(struct progress *progress, const char *name, uint64_t done, u
 	progress->shown = progress->terminal;
 }
 
+void progress_show_run(struct progress *progress, const char *name, uint64_t seed, double seconds)
+{
+	int64_t now = wall_ms();
+
+	if (!progress->terminal || !is_due(progress, now))
+		return;
+	fprintf(stderr, "\r\033[K%s: seed %" PRIu64 " is at %.3f s of simulated time", name, seed,
+		seconds);
+	fflush(stderr);
+	progress->last = now;
+	progress->shown = true;
+}
+
 void progress_end(struct progress *progress)
 {
 	if (progress->shown)

@@ -17,6 +17,8 @@ enum failure_kind {
 };
 
 enum { CRASH_SUBJECT_MAX = 320 };
+/* In the subject of a server's end, this byte precedes the words of the cause. */
+#define CRASH_CAUSE_SEPARATOR '\x1F'
 
 struct protocol_crash {
 	enum failure_kind kind;

@@ -1,0 +1,253 @@
+/* See circumstances.h. Each kind of line has a limit, and a note marks the omitted ones. */
+#include "sim/results/trace/circumstances.h"
+
+#include <string.h>
+
+#include "sim/base/text.h"
+#include "sim/external/external.h"
+#include "sim/faults/faults.h"
+
+enum { FAULTS_SHOWN = 4, LOSSES_SHOWN = 3, DROPS_SHOWN = 2, CONSEQUENCES_MAX = 256 };
+
+/* In order of falling relevance. */
+enum relevance { ACTIVE, POWER_CUT, BETWEEN, UNRELATED };
+
+struct search {
+	struct world *world;
+	const struct violation *violation;
+	const struct evidence *evidence;
+	nanoseconds first, last; /* Of the cited events. */
+	unsigned faults[FAULTS_SHOWN], fault_count;
+	unsigned omitted_faults;
+	struct evidence result;
+};
+
+/* Adds a note in the place of `line`. */
+static void add_note(struct search *search, struct trace_line line, const char *text)
+{
+	line.head.kind = TRACE_NOTE;
+	line.head.from = ENDPOINTS;
+	line.length = (uint16_t)snprintf(line.description, sizeof(line.description), "%s", text);
+	evidence_append(&search->result, &line);
+}
+
+/* ---- Faults ---------------------------------------------------------------------------------- */
+
+/* Returns the i-th cited time: the violation, its facts, and the requests and responses of the
+ * evidence. Returns the violation's time for other lines. */
+static nanoseconds cited_time(const struct search *search, size_t i)
+{
+	const struct violation *violation = search->violation;
+
+	if (i < violation->fact_count)
+		return violation->fact[i].fact.time;
+	i -= violation->fact_count;
+	return i < search->evidence->count && search->evidence->lines[i].request
+		       ? search->evidence->lines[i].head.time
+		       : violation->time;
+}
+
+static size_t cited_count(const struct search *search)
+{
+	return search->violation->fact_count + search->evidence->count + 1;
+}
+
+static bool has_begun(const struct search *search, unsigned fault)
+{
+	const struct fault_state *state = faults_state(search->world, fault);
+
+	return (state->state == FAULT_ACTIVE || state->state == FAULT_OVER) &&
+	       state->began <= search->last;
+}
+
+static bool is_power_cut(const struct search *search, unsigned fault)
+{
+	return faults_fault(search->world, fault)->kind == FAULT_POWER_CUT;
+}
+
+/* Returns the latest fault, or else faults_count(). Unless `node` is NO_PROCESS, only power cuts of
+ * that node count. */
+static unsigned latest_fault(const struct search *search, process_id node)
+{
+	unsigned count = faults_count(search->world), latest = count;
+
+	for (unsigned i = 0; i < count; i++) {
+		const struct fault_state *state = faults_state(search->world, i);
+
+		if (has_begun(search, i) &&
+		    (node == NO_PROCESS ||
+		     (is_power_cut(search, i) && state->hit.processes >> node & 1)) &&
+		    (latest == count || state->began >= faults_state(search->world, latest)->began))
+			latest = i;
+	}
+	return latest;
+}
+
+static enum relevance relevance_of(const struct search *search, unsigned fault)
+{
+	const struct fault_state *state = faults_state(search->world, fault);
+
+	if (!has_begun(search, fault))
+		return UNRELATED;
+	for (size_t i = 0; i < cited_count(search); i++)
+		if (state->began <= cited_time(search, i) &&
+		    (state->state == FAULT_ACTIVE || cited_time(search, i) <= state->ended))
+			return ACTIVE;
+	if (state->began < search->first)
+		return UNRELATED;
+	return is_power_cut(search, fault) ? POWER_CUT : BETWEEN;
+}
+
+static bool is_chosen(const struct search *search, unsigned fault)
+{
+	for (unsigned i = 0; i < search->fault_count; i++)
+		if (search->faults[i] == fault)
+			return true;
+	return false;
+}
+
+static void choose(struct search *search, unsigned fault)
+{
+	if (fault == faults_count(search->world) || is_chosen(search, fault))
+		return;
+	if (search->fault_count < FAULTS_SHOWN)
+		search->faults[search->fault_count++] = fault;
+	else
+		search->omitted_faults++;
+}
+
+/* A node may fail long after a power cut has damaged its files. */
+static void choose_faults(struct search *search)
+{
+	if (search->violation->process != NO_PROCESS)
+		choose(search, latest_fault(search, search->violation->process));
+	for (enum relevance relevance = ACTIVE; relevance < UNRELATED; relevance++)
+		for (unsigned i = 0; i < faults_count(search->world); i++)
+			if (relevance_of(search, i) == relevance)
+				choose(search, i);
+	if (!search->fault_count)
+		choose(search, latest_fault(search, NO_PROCESS));
+}
+
+static void select_faults(struct search *search, FILE *spool)
+{
+	struct trace_line line;
+	char note[64];
+
+	rewind(spool);
+	while (trace_spool_read(spool, &line) && line.head.time <= search->last) {
+		if (line.head.kind != TRACE_FAULT_BEGIN && line.head.kind != TRACE_FAULT_END)
+			continue;
+		if (is_chosen(search, line.fault)) {
+			evidence_append(&search->result, &line);
+		} else if (search->omitted_faults &&
+			   relevance_of(search, line.fault) != UNRELATED) {
+			snprintf(note, sizeof(note), "%u more fault%s omitted",
+				 search->omitted_faults, plural(search->omitted_faults));
+			add_note(search, line, note);
+			search->omitted_faults = 0;
+		}
+	}
+}
+
+/* ---- Lost writes ----------------------------------------------------------------------------- */
+
+/* A node describes its losses in notes, in the event of the power cut. */
+static bool is_loss(const struct search *search, const struct trace_head *head)
+{
+	for (size_t i = 0; head->kind == TRACE_NOTE && i < search->result.count; i++) {
+		const struct trace_line *line = &search->result.lines[i];
+
+		if (line->head.kind == TRACE_FAULT_BEGIN && line->head.event == head->event &&
+		    is_power_cut(search, line->fault) && head->from < PROCESSES_MAX)
+			return true;
+	}
+	return false;
+}
+
+static void select_losses(struct search *search, FILE *spool)
+{
+	struct trace_line line;
+	uint32_t event = 0;
+	unsigned count = 0;
+
+	rewind(spool);
+	while (trace_spool_read(spool, &line) && line.head.time <= search->last) {
+		if (!is_loss(search, &line.head))
+			continue;
+		count = line.head.event == event ? count + 1 : 1;
+		event = line.head.event;
+		if (count <= LOSSES_SHOWN)
+			evidence_append(&search->result, &line);
+		else if (count == LOSSES_SHOWN + 1)
+			add_note(search, line, "further losses are in " EXTERNAL_LOG_FILE);
+	}
+}
+
+/* ---- Dropped messages ------------------------------------------------------------------------ */
+
+static bool is_cited_node(const struct violation *violation, endpoint_t node)
+{
+	for (unsigned i = 0; i < violation->fact_count; i++)
+		if (violation->fact[i].fact.process == node)
+			return true;
+	return false;
+}
+
+static bool contains(const uint32_t *events, unsigned count, uint32_t event)
+{
+	while (count)
+		if (events[--count] == event)
+			return true;
+	return false;
+}
+
+/* Selects the first dropped messages that a cited request has caused, directly or through other
+ * nodes. With `to_cited`, only those to the node of a fact count. Returns their number. */
+static unsigned select_drops(struct search *search, FILE *spool, bool to_cited)
+{
+	uint32_t consequences[CONSEQUENCES_MAX];
+	unsigned count = 0, drops = 0;
+	struct trace_line line;
+
+	rewind(spool);
+	while (drops <= DROPS_SHOWN && trace_spool_read(spool, &line) &&
+	       line.head.time <= search->last) {
+		const struct trace_head *head = &line.head;
+		bool is_cited = evidence_contains(search->evidence, &line);
+
+		if (!trace_is_message(head) || head->to >= CLIENT_FIRST ||
+		    !((is_cited && line.request) || contains(consequences, count, head->cause)))
+			continue;
+		if (head->kind == TRACE_DELIVER && count < CONSEQUENCES_MAX)
+			consequences[count++] = head->event;
+		if (head->kind != TRACE_LOST || is_cited ||
+		    (to_cited && !is_cited_node(search->violation, head->to)))
+			continue;
+		if (drops++ < DROPS_SHOWN)
+			evidence_append(&search->result, &line);
+		else
+			add_note(search, line, "further dropped messages omitted");
+	}
+	return drops;
+}
+
+struct evidence circumstances_select(struct world *world, const struct violation *violation,
+				     const struct evidence *evidence, FILE *spool)
+{
+	struct search search = {.world = world,
+				.violation = violation,
+				.evidence = evidence,
+				.first = violation->time,
+				.last = violation->time};
+
+	for (size_t i = 0; i < cited_count(&search); i++)
+		if (cited_time(&search, i) < search.first)
+			search.first = cited_time(&search, i);
+	choose_faults(&search);
+	select_faults(&search, spool);
+	select_losses(&search, spool);
+	if (!select_drops(&search, spool, true))
+		select_drops(&search, spool, false);
+	return search.result;
+}

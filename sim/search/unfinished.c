@@ -1,0 +1,64 @@
+/* See unfinished.h. */
+#include "sim/search/unfinished.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/clock.h"
+#include "sim/base/status.h"
+#include "sim/external/external.h"
+
+enum { UPDATE_MS = 250 };
+
+static double simulated_seconds(const struct unfinished *run)
+{
+	return (double)run->whereabouts->now / 1e9;
+}
+
+bool unfinished_await(const struct unfinished *run, struct progress *progress, int64_t ends)
+{
+	for (int64_t next; progress->terminal && (next = wall_ms() + UPDATE_MS) < ends;) {
+		if (child_speaks(run->worker, next))
+			return true;
+		if (wall_ms() < next) /* The deadline of child_set_deadline() has passed. */
+			return false;
+		progress_show_run(progress, run->scenario->name, run->seed, simulated_seconds(run));
+	}
+	return child_speaks(run->worker, ends);
+}
+
+/* Returns false, with the error in `folder`. */
+static bool write_log(const struct unfinished *run, const struct text *log, struct folder *folder)
+{
+	struct text path = {0};
+
+	text_add(&path, "%s/%s/interrupted", run->options->out, run->options->place);
+	FILE *file = folder_open(folder, path.bytes) ? folder_file(folder, EXTERNAL_LOG_FILE)
+						     : NULL;
+
+	free(path.bytes);
+	if (!file)
+		return false;
+	fwrite(log->bytes, 1, log->size, file);
+	fprintf(file, "[seed %" PRIu64 " was stopped at %.3f s of simulated time]\n", run->seed,
+		simulated_seconds(run));
+	return folder_close(folder, file, EXTERNAL_LOG_FILE);
+}
+
+void unfinished_stop(const struct unfinished *run, struct progress *progress)
+{
+	struct text log = {0};
+	struct folder folder;
+
+	if (run->options->out)
+		external_worker_take_log(run->worker->pid, &log);
+	child_kill(run->worker);
+	progress_end(progress);
+	if (log.size && write_log(run, &log, &folder))
+		complain_of("%s: seed %" PRIu64 " was stopped at %.3f s of simulated time; its log "
+			    "is %s/" EXTERNAL_LOG_FILE,
+			    run->scenario->name, run->seed, simulated_seconds(run), folder.path);
+	else if (log.size)
+		complain_of("%s", folder.error);
+	free(log.bytes);
+}

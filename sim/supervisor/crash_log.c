@@ -1,0 +1,164 @@
+/*
+ * See crash_log.h. The cause is the most severe of the recent lines. Among fatal lines the first
+ * one counts, because a dump follows it. Among the others the last one counts, because a program
+ * survives most errors.
+ */
+#define XXH_INLINE_ALL
+#include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
+
+#include "sim/supervisor/crash_log.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+
+#include "sim/base/cut.h"
+#include "sim/base/node_names.h"
+
+#define SECOND INT64_C(1000000000)
+/* A line is recent for RECENT_NS. One of the last FINAL_LINES stays so during a slow shutdown. A
+ * routine line explains only an exit that follows it at once. */
+#define RECENT_NS   SECOND
+#define SHUTDOWN_NS (10 * SECOND)
+#define AT_ONCE_NS  (SECOND / 100)
+enum { FINAL_LINES = 4 };
+
+/* Longer words are replaced with a hash, so that the subject of the finding is not cut. */
+enum { PLAIN_WORDS_MAX = 60 };
+
+static bool is_recent(const struct crash_log *log, enum severity severity, int64_t now)
+{
+	const struct crash_log_line *line = &log->lines[severity];
+	bool is_final = log->count - line->number < FINAL_LINES;
+
+	return line->number && now - line->time <= (severity == SEVERITY_ROUTINE ? AT_ONCE_NS
+						    : is_final                   ? SHUTDOWN_NS
+										 : RECENT_NS);
+}
+
+/* Returns false for a line such as "[ERROR] Aborting". */
+static bool has_words(const char *line)
+{
+	char words[LOG_LINE_EXAMINED + 2];
+
+	log_line_words(line, words);
+	return words[0] != '\0';
+}
+
+/* Stored IDs depend on every detail of this function. */
+static void note_first_fatal(struct crash_log *log, const char *line)
+{
+	static const char *const keywords[] = {"panic", "fatal", "assert"};
+	const char *at = NULL;
+	size_t used = 0;
+
+	for (size_t i = 0; !at && i < sizeof(keywords) / sizeof(keywords[0]); i++)
+		at = strcasestr(line, keywords[i]);
+	while (at && *at) {
+		size_t length = strcspn(at, " \t");
+
+		if (used + length + 1 >= sizeof(log->first_fatal))
+			break;
+		if (strcspn(at, "0123456789") >= length)
+			used += (size_t)sprintf(log->first_fatal + used, " %.*s", (int)length, at);
+		at += length + strspn(at + length, " \t");
+	}
+}
+
+static bool replaces(const struct crash_log *log, enum severity severity, const char *line,
+		     int64_t now)
+{
+	if (severity == SEVERITY_ROUTINE || !is_recent(log, severity, now))
+		return true;
+	return severity < SEVERITY_FATAL ? has_words(line) : !has_words(log->lines[severity].text);
+}
+
+/* Rust and C++ print the message on the line after the heading. */
+static bool is_heading(const char *line)
+{
+	return line[strlen(line) - 1] == ':' || strstr(line, "terminate called after");
+}
+
+void crash_log_add(struct crash_log *log, const char *line, int64_t now)
+{
+	enum severity severity = log_line_severity(line);
+	struct crash_log_line *kept = &log->lines[log->continued ? log->continued : severity];
+	char joined[sizeof(kept->text)];
+
+	if (!log->first_fatal[0])
+		note_first_fatal(log, line);
+	if (severity == SEVERITY_FRAME)
+		return;
+	log->count++;
+	line += strspn(line, " \t");
+	if (log->continued) {
+		cut_format(joined, sizeof(joined), "%s %s", kept->text, line);
+		memcpy(kept->text, joined, sizeof(joined));
+		log->continued = SEVERITY_FRAME;
+	} else if (replaces(log, severity, line, now)) {
+		cut_format(kept->text, sizeof(kept->text), "%s", line);
+		kept->number = log->count;
+		kept->time = now;
+		if (severity == SEVERITY_FATAL && is_heading(line))
+			log->continued = severity;
+	}
+}
+
+/* Returns the severity of the cause, or SEVERITY_FRAME if there is none. A program does not expect
+ * a signal other than its own SIGABRT, so only a handler's line can explain one. */
+static enum severity find_cause(const struct crash_log *log, int status, int64_t now)
+{
+	enum severity least = WIFEXITED(status)             ? SEVERITY_ROUTINE
+			      : WTERMSIG(status) == SIGABRT ? SEVERITY_WARNING
+							    : SEVERITY_FATAL;
+	enum severity wordless = SEVERITY_FRAME;
+
+	for (enum severity severity = SEVERITIES - 1; severity >= least; severity--) {
+		if (!is_recent(log, severity, now) || (wordless && severity == SEVERITY_ROUTINE))
+			continue;
+		if (has_words(log->lines[severity].text))
+			return severity;
+		wordless = wordless ? wordless : severity;
+	}
+	return wordless;
+}
+
+/* Without a cause, this quotes the last line that is stored. */
+static void quote(const struct crash_log *log, enum severity cause, struct text *sentence)
+{
+	const struct crash_log_line *line = &log->lines[cause];
+
+	for (unsigned i = 0; !cause && i < SEVERITIES; i++)
+		if (log->lines[i].number > line->number)
+			line = &log->lines[i];
+	if (!line->number)
+		return;
+	char *text = node_names_protect(line->text);
+
+	text_add(sentence, "; last %s: %s", cause > SEVERITY_ROUTINE ? "error" : "output", text);
+	free(text);
+}
+
+void crash_log_describe(const struct crash_log *log, int status, int64_t now, struct text *sentence,
+			struct text *finding)
+{
+	assert(WIFEXITED(status) || WIFSIGNALED(status));
+	enum severity cause = find_cause(log, status, now);
+	char words[LOG_LINE_EXAMINED + 2], earlier_words[LOG_LINE_EXAMINED + 2];
+
+	quote(log, cause, sentence);
+	text_add(finding, "%s%s", log->first_fatal[0] ? ":" : "", log->first_fatal);
+	log_line_words(log->lines[cause].text, words);
+	log_line_words(log->first_fatal, earlier_words);
+	if (words[0] && strcmp(words, earlier_words) == 0)
+		return;
+	text_add(finding, "\n(%d)", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+	if (strlen(words) <= PLAIN_WORDS_MAX)
+		text_add(finding, "%s", words);
+	else
+		text_add(finding, " %016" PRIx64, (uint64_t)XXH3_64bits(words, strlen(words)));
+}

@@ -1,0 +1,38 @@
+/* Finds the log line that explains the end of a program, and derives the finding ID from it. */
+#ifndef SIM_SUPERVISOR_CRASH_LOG_H
+#define SIM_SUPERVISOR_CRASH_LOG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "sim/base/log_line.h"
+#include "sim/base/text_buffer.h"
+
+enum { CRASH_LOG_FATAL_MAX = 80 };
+
+/* The lines of one program that may explain its end. It starts zeroed. */
+struct crash_log {
+	struct crash_log_line {
+		char text[LOG_LINE_EXAMINED + 1];
+		uint64_t number; /* From 1. It is 0 if there is no line. */
+		int64_t time;
+	} lines[SEVERITIES];
+	uint64_t count; /* Of the lines so far, without those of stack traces. */
+	enum severity
+		continued; /* The next line completes this one, unless it is SEVERITY_FRAME. */
+	/* The start of the first fatal line. It was the only cause in the IDs of release 1.3.0. */
+	char first_fatal[CRASH_LOG_FATAL_MAX];
+};
+
+/* Takes note of a line that the program has logged at `now`, in nanoseconds. */
+void crash_log_add(struct crash_log *log, const char *line, int64_t now);
+
+/*
+ * Describes a program that has ended at `now`, with the `status` of wait(). Both arguments name the
+ * program and its end already. `sentence` gets a quotation of the log. `finding` gets the cause; a
+ * newline separates the subject of release 1.3.0 from the words that refine it.
+ */
+void crash_log_describe(const struct crash_log *log, int status, int64_t now, struct text *sentence,
+			struct text *finding);
+
+#endif

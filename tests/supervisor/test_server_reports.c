@@ -1,0 +1,200 @@
+/* Reports on unmodified servers: finding IDs, quoted logs, faults, and unfinished runs. */
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+#define RUN "$ORDEAL run s.yaml --jobs 1 --no-plots "
+/* Runs the scenario, and prints the report without its line breaks. */
+#define RUN_JOINED RUN "> report; status=$?; tr -s ' \\n' '  ' < report; exit $status"
+
+enum { ID_MAX = 100 };
+
+/* Writes a scenario of one node without clients, which runs a script of sh. */
+static void write_server(const char *script, const char *rest)
+{
+	char text[2000];
+
+	snprintf(text, sizeof(text), "#!/bin/sh\n%s\n", script);
+	shell_file("start", text);
+	snprintf(text, sizeof(text),
+		 "scenario: 1\nname: s\nserver: {command: sh ./start, file_system: ordered}\n"
+		 "cluster: {nodes: 1}\nworkload: {clients: 0}\nexpect: [safe]\n%s\n",
+		 rest ? rest : "run: {duration: 20s, safety_only: true}");
+	shell_file("s.yaml", text);
+	EQUAL(shell("sed -i \"s|\\./start|$PWD/start|\" s.yaml"), 0);
+}
+
+static void id_of(const char *script, char id[ID_MAX])
+{
+	write_server(script, NULL);
+	EQUAL(shell(RUN_JOINED), 1);
+	const char *line = strstr(shell_out(), "finding: ");
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(line);
+	EQUAL(sscanf(line, "finding: %99s", id), 1);
+}
+
+/* Each row is one cause: two scripts that must share an ID, and a part of the first headline. */
+static void each_cause_has_one_id(void)
+{
+	static const char *const causes[][3] = {
+		{"echo '  12:00:01 [ERROR] n1: lease 7f3a of 10.0.0.1:80 is lost'; "
+		 "echo '  [INFO] leaving after an error'; exit 1",
+		 "echo '[ERROR] n3 is slow'; echo '  3:15:59 [ERROR] n2: lease beef of 10.0.0.2:81 "
+		 "is "
+		 "lost'; sleep 3; echo '  [INFO] leaving'; exit 1",
+		 "last error: `12:00:01 [ERROR]"},
+		{"echo '[ERROR] the index is empty'; echo '[ERROR] Aborting'; exit 1",
+		 "echo 'fatal-warnings: off'; sleep 11; echo '[ERROR] the index is empty'; exit 1",
+		 "last error: [ERROR] the index is empty"},
+		{"echo '=== ASSERTION FAILED ==='; echo \"==> a.c:1 'slot' is not true\"; seq 300; "
+		 "exit 1",
+		 "echo '=== ASSERTION FAILED ==='; echo \"==> a.c:9 'slot' is not true\"; exit 1",
+		 "'slot' is not true"},
+		{"echo '=== ASSERTION FAILED ==='; echo \"==> a.c:1 'link' is not true\"; exit 1",
+		 NULL, "'link' is not true"},
+		{"echo \"thread 'main' panicked at a.rs:2:5:\"; echo 'no quorum'; exit 1", NULL,
+		 "a.rs:2:5: no quorum"},
+		{"echo \"thread 'main' panicked at a.rs:2:5:\"; echo 'no log'; exit 1", NULL,
+		 "a.rs:2:5: no log"},
+		{"echo '9:M 01 Jan 2026 # Bad file format'; exit 1",
+		 "echo '7:S 31 Dec 2025 # Bad file format'; exit 1", "Bad file format"},
+		{"echo 'no such table'; exit 1", NULL, "last output: no such table"},
+		{"exit 1", "echo 'tick'; sleep 1; exit 1", "status 1 (event"},
+		{"exit 3", NULL, "status 3 (event"},
+		{"kill -SEGV $$", "echo 'error: a peer is down'; kill -SEGV $$", "SIGSEGV (event"},
+	};
+	enum { CAUSES = sizeof(causes) / sizeof(causes[0]) };
+	char ids[CAUSES][ID_MAX], other[ID_MAX];
+
+	REQUIRE("supervisor");
+	shell_begin();
+	for (unsigned i = 0; i < CAUSES; i++) {
+		id_of(causes[i][0], ids[i]);
+		CONTAINS(shell_out(), causes[i][2]);
+		for (unsigned earlier = 0; earlier < i; earlier++)
+			CU_ASSERT_STRING_NOT_EQUAL(ids[i], ids[earlier]);
+		if (!causes[i][1])
+			continue;
+		id_of(causes[i][1], other);
+		CONTAINS(other, strchr(ids[i], '.'));
+	}
+	shell_end();
+}
+
+/* The IDs in this test are those that release 1.3.0 prints. */
+static void released_ids_keep_matching(void)
+{
+	static const char fuzz[] =
+		"$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1 --known "
+		"known";
+	char first[ID_MAX], second[ID_MAX];
+
+	REQUIRE("supervisor");
+	shell_begin();
+	id_of("echo 'panic: index 7 is lost'; exit 2", first);
+	CU_ASSERT_STRING_EQUAL(first, "server/protocol-crashed/program-exited/466741fd");
+	id_of("echo '[ERROR] one'; exit 1", first);
+	id_of("echo '[ERROR] two'; exit 1", second);
+	shell_file("known", "server/protocol-crashed/program-exited/79e60aad\n");
+	EQUAL(shell(fuzz), 0);
+	CONTAINS(shell_out(), second);
+	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=1,2 --jobs 1 --no-plots --known "
+		    "known"),
+	      0);
+	shell_file("known", second);
+	EQUAL(shell(fuzz), 0);
+	shell_file("known", first);
+	EQUAL(shell(fuzz), 1);
+	shell_end();
+}
+
+static void seeds_with_different_causes_are_listed_apart(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_server(
+		"n=$(od -An -N1 -tu1 /dev/urandom); [ $n -lt 128 ] && echo \"error: low $n\" || "
+		"echo \"error: high $n\"; exit 1",
+		"run: {duration: 1s, seeds: 1..8}");
+	EQUAL(shell(RUN "| grep -c finding:"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
+	shell_end();
+}
+
+static void errors_precede_a_long_dump(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_server("printf 'error: %0700d\\n' 0; seq 30; exit 1", NULL);
+	EQUAL(shell(RUN_JOINED), 1);
+	CONTAINS(shell_out(), "000... (event");
+	shell_end();
+}
+
+static void a_power_cut_is_named_with_its_losses(void)
+{
+	static const char script[] = "if [ -e a ]; then for i in $(seq 20); do sleep 0.1; done; "
+				     "echo 'error: torn'; exit 1; "
+				     "fi; touch a b c d e f g h; sync; for f in a b c d e f g h; "
+				     "do seq 3000 > $f; done; "
+				     "exec sleep 100";
+
+	REQUIRE("supervisor");
+	shell_begin();
+	write_server(script, "run: {duration: 9s}\nfaults: [{at: 1s, power_cut: n1, for: 100ms}]");
+	EQUAL(shell(RUN_JOINED), 1);
+	CONTAINS(shell_out(), "fault begins: power_cut n1");
+	CONTAINS(shell_out(), "unsynced sector writes in /node/");
+	CONTAINS(shell_out(), "further losses are in node-log.txt");
+	CONTAINS(shell_text("out/latest/trace.txt"), "CRASHED            power cut\n");
+	EQUAL(shell("sed -i s/power_cut/crash/ s.yaml; " RUN_JOINED), 1);
+	CONTAINS(shell_out(), "fault begins: crash n1");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "lost"));
+	CONTAINS(shell_text("out/latest/trace.txt"), "CRASHED            process killed\n");
+	shell_end();
+}
+
+/* Interrupts a run once the terminal shows that it has passed one second. */
+static const char interrupter[] =
+	"import os, pty, re, signal, subprocess, sys\n"
+	"master, terminal = pty.openpty()\n"
+	"signal.signal(signal.SIGINT, signal.default_int_handler)\n"
+	"run = subprocess.Popen(sys.argv[1:], stderr=terminal)\n"
+	"os.close(terminal)\n"
+	"shown = b''\n"
+	"while not re.search(rb'seed 1 is at [1-9][0-9.]* s of simulated time', shown):\n"
+	"    shown += os.read(master, 4096)\n"
+	"run.send_signal(signal.SIGINT)\n"
+	"status = run.wait()\n"
+	"print(os.read(master, 4096).decode())\n"
+	"sys.exit(status)\n";
+
+static void a_long_run_shows_progress_and_keeps_its_log(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_server("echo starting; while sleep 0.1; do echo replaying; done",
+		     "run: {duration: 100h}");
+	shell_file("interrupt.py", interrupter);
+	EQUAL(shell("python3 interrupt.py " RUN), 130);
+	CONTAINS(shell_out(), "out/s/interrupted/node-log.txt");
+	const char *log = shell_text("out/s/interrupted/node-log.txt");
+
+	CONTAINS(log, " n1 starting\n");
+	CONTAINS(log, " n1 replaying\n[seed 1 was stopped at ");
+	EQUAL(shell("ls -A out/s"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "interrupted\n");
+	shell_end();
+}
+
+CU_TestInfo server_reports_tests[] = {
+	{"each cause of an exit has one finding ID", each_cause_has_one_id},
+	{"the finding IDs of release 1.3.0 keep matching", released_ids_keep_matching},
+	{"seeds with different causes are listed apart",
+	 seeds_with_different_causes_are_listed_apart},
+	{"error lines precede a long dump, and each cut is marked", errors_precede_a_long_dump},
+	{"a power cut is named with its losses", a_power_cut_is_named_with_its_losses},
+	{"a long run shows progress, and keeps its log after an interrupt",
+	 a_long_run_shows_progress_and_keeps_its_log},
+	CU_TEST_INFO_NULL,
+};
