@@ -259,6 +259,18 @@ static const struct {
 
 /* ---- Nodes ----------------------------------------------------------------------------------- */
 
+/* A node with its own files has no log index. Its entry names the kind of crash instead. */
+static void print_stop(FILE *out, const struct trace_entry *entry)
+{
+	const char *label = entry->head.kind == TRACE_CRASH ? "CRASHED" : "EXITED";
+
+	if (!entry->name)
+		fprintf(out, "%-18s log ends at %" PRIu64 "%s", label, entry->number,
+			entry->head.subtype ? " (torn write)" : "");
+	else
+		fprintf(out, entry->name[0] ? "%-18s %s" : "%s%s", label, entry->name);
+}
+
 static void print_node_event(FILE *out, const struct trace_entry *entry)
 {
 	static const char *const boots[] = {"first", "restart", "with an empty disk"};
@@ -280,11 +292,7 @@ static void print_node_event(FILE *out, const struct trace_entry *entry)
 	case TRACE_PAUSE: fputs("PAUSED", out); break;
 	case TRACE_SILENT: fputs("FELL SILENT", out); break;
 	case TRACE_CRASH:
-	case TRACE_EXIT:
-		fprintf(out, "%-18s log ends at %" PRIu64 "%s",
-			kind == TRACE_CRASH ? "CRASHED" : "EXITED", number,
-			subtype ? " (torn write)" : "");
-		break;
+	case TRACE_EXIT: print_stop(out, entry); break;
 	case TRACE_RESUME:
 		fprintf(out, "%-18s %" PRIu64 " message%s waiting", "RESUMED", number,
 			plural(number));
