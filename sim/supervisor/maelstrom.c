@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/cut.h"
 #include "sim/maelstrom/message.h"
 #include "sim/maelstrom/services.h"
 #include "sim/supervisor/effects.h"
@@ -37,10 +38,13 @@ static const char *type_of(const json_t *body)
 
 void maelstrom_reject(struct supervised_node *node, const char *expectation, const char *line)
 {
+	char quoted[QUOTED_MAX];
+
 	if (node->maelstrom->failed)
 		return;
 	node->maelstrom->failed = true;
-	effect_with_text("log", NULL, "[stdout] %.*s", QUOTED_MAX, line);
+	effect_with_text("log", NULL, "[stdout] %s",
+			 cut_format(quoted, sizeof(quoted), "%s", line));
 	effect_with_text("panic", expectation, "sent a malformed message: expected %s",
 			 expectation);
 	effect_bytes("data", line, strnlen(line, QUOTED_MAX));

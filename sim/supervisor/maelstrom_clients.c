@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/cut.h"
 #include "sim/maelstrom/message.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/maelstrom.h"
@@ -125,9 +126,9 @@ static void add_error(const json_t *body)
 	const char *words = json_string_value(json_object_get(body, "text"));
 	char text[ERROR_BYTES];
 
-	snprintf(text, sizeof(text), "error %" JSON_INTEGER_FORMAT "%s%.200s",
-		 json_integer_value(json_object_get(body, "code")), words ? ": " : "",
-		 words ? words : "");
+	cut_format(text, sizeof(text), "error %" JSON_INTEGER_FORMAT "%s%s",
+		   json_integer_value(json_object_get(body, "code")), words ? ": " : "",
+		   words ? words : "");
 	effect_text("text", text, strlen(text));
 }
 

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <stdarg.h>
 
+#include "sim/base/cut.h"
 #include "sim/supervisor/clients/internal.h"
 
 enum { DETAIL_MAX = 300, READ_SIZE = 4096, INPUT_MAX = 16 << 20 };
@@ -168,7 +169,7 @@ enum step_result step_explain(struct connection *connection, enum step_result re
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(line, sizeof(line), format, arguments);
+	cut_vformat(line, sizeof(line), format, arguments);
 	va_end(arguments);
 	for (char *at = line; *at; at++)
 		if (*at < ' ' || *at > '~')
@@ -290,9 +291,11 @@ static void finish_get(struct clients *clients, struct operation *operation)
 	if (!parse_values(operation->found.bytes, &values, &response.value_count) ||
 	    strlen(operation->found.bytes) != operation->found.size ||
 	    (!clients->setup.lists && response.value_count > 1)) {
+		char value[100];
+
 		step_explain(operation->connection, STEP_BROKEN,
-			     "a read returned \"%.100s\", which no client has written",
-			     operation->found.bytes);
+			     "a read returned \"%s\", which no client has written",
+			     cut_format(value, sizeof(value), "%s", operation->found.bytes));
 		response = (struct client_response){.outcome = CLIENT_CORRUPT};
 	}
 	response.values = values;

@@ -128,7 +128,7 @@ enum step_result http_receive(struct connection *connection, struct http_respons
 			result = read_body(connection, &at, response);
 	}
 	if (result == STEP_BROKEN)
-		return step_explain(connection, result, "the response is not HTTP/1.1: %.100s",
+		return step_explain(connection, result, "the response is not HTTP/1.1: %s",
 				    input->bytes);
 	if (result == STEP_PENDING)
 		return result;

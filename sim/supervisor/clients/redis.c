@@ -305,7 +305,7 @@ static enum step_result receive(struct connection *connection, struct operation 
 	bool from_sentinel = connection->phase == FROM_SENTINEL;
 
 	if (result == STEP_BROKEN)
-		return step_explain(connection, result, "the response is not RESP2: %.100s", start);
+		return step_explain(connection, result, "the response is not RESP2: %s", start);
 	if (result == STEP_PENDING && from_sentinel &&
 	    (connection->ended ||
 	     machine_now(connection->clients->machine) >= connection->wake_at)) {

@@ -341,7 +341,7 @@ static enum step_result follow(struct connection *connection, struct operation *
 	enum step_result result;
 
 	request_path(operation, &path);
-	text_add(&quote, "%d with Location %.150s", response->status, response->location);
+	text_add(&quote, "%d with Location %s", response->status, response->location);
 	struct location location = location_resolve(response->location, path.bytes);
 	int node = location_node(connection, &location);
 	bool is_here = node == (int)connection->clients->setup.node;

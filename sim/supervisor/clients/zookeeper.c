@@ -233,7 +233,7 @@ static enum step_result receive(struct connection *connection, struct operation 
 
 	if (size > FRAME_MAX)
 		return step_explain(connection, STEP_BROKEN,
-				    "the response is not in ZooKeeper's protocol: %.100s",
+				    "the response is not in ZooKeeper's protocol: %s",
 				    connection->input.bytes);
 	if (reader.overrun || reader.left < size)
 		return STEP_PENDING;
