@@ -168,7 +168,7 @@ static enum maelstrom_outcome on_sent(struct maelstrom_call *call, json_t *body)
 	return MAELSTROM_OK;
 }
 
-/* Maelstrom's schema accepts null in place of an array. Here it is also an empty object. */
+/* Maelstrom's schema accepts null in place of an array. Ordeal also reads it as an empty object. */
 static bool are_valid_messages(json_t *messages)
 {
 	json_t *pairs;
@@ -284,6 +284,10 @@ const struct maelstrom_workload maelstrom_kafka = {
 	.values = {.kind = VALUES_PER_KEY},
 	.before_final = "assign",
 	.final = "poll",
+	.results = MAELSTROM_RESULTS({"send_ok", "offset", MAELSTROM_INTEGERS},
+				     {"poll_ok", "msgs", MAELSTROM_OBJECT},
+				     {"list_committed_offsets_ok", "offsets", MAELSTROM_OBJECT}),
+	.keeps_client = "list_committed_offsets",
 	.request = request,
 	.response = response,
 	.invocation = invocation,

@@ -74,6 +74,8 @@ const struct maelstrom_workload maelstrom_lin_kv = {
 	.mix = "{read: 50%, write: 25%, cas: 25%}",
 	.keys = 4,
 	.values = {.kind = VALUES_REPEATED, .small = 5, .unknown_limit = 12},
+	.results = MAELSTROM_RESULTS({"read_ok", "value", MAELSTROM_INTEGERS}),
+	.keeps_client = MAELSTROM_EVERY_TYPE,
 	.request = register_request,
 	.response = register_response,
 	.error = register_error,
@@ -197,20 +199,28 @@ static enum maelstrom_outcome rw_register_response(struct maelstrom_call *call, 
 	return transaction_response(call, body, "w", false);
 }
 
-const struct maelstrom_workload maelstrom_txn_list_append = {.name = "txn-list-append",
-							     .app = "kv",
-							     .transactions = true,
-							     .mix = "{get: 50%, append: 50%}",
-							     .keys = 10,
-							     .values = {.kind = VALUES_PER_KEY},
-							     .request = list_append_request,
-							     .response = list_append_response};
+const struct maelstrom_workload maelstrom_txn_list_append = {
+	.name = "txn-list-append",
+	.app = "kv",
+	.transactions = true,
+	.mix = "{get: 50%, append: 50%}",
+	.keys = 10,
+	.values = {.kind = VALUES_PER_KEY},
+	.results = MAELSTROM_RESULTS({"txn_ok", "txn", MAELSTROM_INTEGERS}),
+	.keeps_client = MAELSTROM_EVERY_TYPE,
+	.request = list_append_request,
+	.response = list_append_response,
+};
 
-const struct maelstrom_workload maelstrom_txn_rw_register = {.name = "txn-rw-register",
-							     .app = "register",
-							     .transactions = true,
-							     .mix = "{read: 50%, write: 50%}",
-							     .keys = 10,
-							     .values = {.kind = VALUES_PER_KEY},
-							     .request = rw_register_request,
-							     .response = rw_register_response};
+const struct maelstrom_workload maelstrom_txn_rw_register = {
+	.name = "txn-rw-register",
+	.app = "register",
+	.transactions = true,
+	.mix = "{read: 50%, write: 50%}",
+	.keys = 10,
+	.values = {.kind = VALUES_PER_KEY},
+	.results = MAELSTROM_RESULTS({"txn_ok", "txn", MAELSTROM_INTEGERS}),
+	.keeps_client = MAELSTROM_EVERY_TYPE,
+	.request = rw_register_request,
+	.response = rw_register_response,
+};

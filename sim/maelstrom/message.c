@@ -80,12 +80,22 @@ json_t *maelstrom_json_parse(const char *text, size_t size)
 json_t *maelstrom_message_parse(const char *line, size_t size, const char **expectation)
 {
 	json_t *message = maelstrom_json_parse(line, size);
+	const json_t *body = json_object_get(message, "body");
 
+	if (json_is_object(message) && (!body || json_is_null(body)))
+		json_object_set_new(message, "body", json_object());
 	*expectation = missing_part(message);
 	if (!*expectation)
 		return message;
 	json_decref(message);
 	return NULL;
+}
+
+bool maelstrom_is_large_integer(const json_t *value)
+{
+	static const char prefix[] = "\001integer";
+
+	return json_is_string(value) && !strncmp(json_string_value(value), prefix, strlen(prefix));
 }
 
 void maelstrom_json_write(struct text *out, const json_t *value, bool sorted)

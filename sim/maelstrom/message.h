@@ -10,9 +10,12 @@
 /* Parses an object or an array, which the caller releases, or returns NULL. An integer beyond 64
  * signed bits becomes a string, which maelstrom_json_write() turns back into that integer. */
 json_t *maelstrom_json_parse(const char *text, size_t size);
-/* Likewise for a message. If the line is malformed, `*expectation` becomes a static description of
- * the missing part. */
+/* Likewise for a message. An absent or null body becomes an empty object, as in Maelstrom. If the
+ * line is malformed, `*expectation` becomes a static description of the missing part. */
 json_t *maelstrom_message_parse(const char *line, size_t size, const char **expectation);
+
+/* Returns whether `value` stands for an integer beyond 64 signed bits. */
+bool maelstrom_is_large_integer(const json_t *value);
 
 /* Appends compact JSON. With `sorted`, equal values give equal text. */
 void maelstrom_json_write(struct text *out, const json_t *value, bool sorted);

@@ -73,6 +73,14 @@ static json_t *member(const json_t *body, const char *name)
 	return value ? value : json_null();
 }
 
+/* Any value but null and false counts as true, as in Clojure. */
+static bool creates_key(const json_t *body)
+{
+	const json_t *flag = member(body, "create_if_not_exists");
+
+	return has_type(body, "cas") && !json_is_null(flag) && !json_is_false(flag);
+}
+
 static json_t *error_body(int code, json_t *text)
 {
 	return json_pack("{s:s, s:i, s:o}", "type", "error", "code", code, "text", text);
@@ -96,14 +104,12 @@ static json_t *mismatch(const json_t *current, const json_t *expected)
  * store, which is a part of `body`, or NULL. */
 static json_t *execute_on(const json_t *body, json_t *current, json_t **written)
 {
-	bool creates = has_type(body, "cas") && json_is_true(member(body, "create_if_not_exists"));
-
 	*written = NULL;
 	if (has_type(body, "write")) {
 		*written = member(body, "value");
 		return json_pack("{s:s}", "type", "write_ok");
 	}
-	if (!current && !creates)
+	if (!current && !creates_key(body))
 		return error_body(MAELSTROM_KEY_DOES_NOT_EXIST, json_string("key does not exist"));
 	if (has_type(body, "read"))
 		return json_pack("{s:s, s:O}", "type", "read_ok", "value", current);
@@ -210,6 +216,14 @@ const char *maelstrom_service_expectation(const char *service, const json_t *bod
 	if (has_type(body, "read") || has_type(body, "write") || has_type(body, "cas"))
 		return NULL;
 	return "the \"type\" read, write or cas";
+}
+
+const char *maelstrom_service_caveat(const char *service, const json_t *body)
+{
+	return !strcmp(service, "lww-kv") && creates_key(body)
+		       ? "Maelstrom's lww-kv ignores \"create_if_not_exists\", and responds with "
+			 "error 20"
+		       : NULL;
 }
 
 json_t *maelstrom_service_execute(struct maelstrom_services *services, const char *service,

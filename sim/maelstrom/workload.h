@@ -50,7 +50,8 @@ struct maelstrom_call {
 	const char *expectation; /* Set with MAELSTROM_MALFORMED, such as "an integer \"id\"". */
 };
 
-#define MAELSTROM_UNSEEN "unseen"
+#define MAELSTROM_UNSEEN     "unseen"
+#define MAELSTROM_EVERY_TYPE "*"
 
 enum maelstrom_outcome {
 	MAELSTROM_OK,       /* `result` is set; see `response`. */
@@ -59,6 +60,17 @@ enum maelstrom_outcome {
 	MAELSTROM_CONTINUE, /* Call `request` again, with the next `step`. */
 	MAELSTROM_MALFORMED
 };
+
+/* The one member that Maelstrom's schema has in a response, besides its type and IDs. */
+struct maelstrom_result {
+	const char *type, *member;
+	enum {
+		MAELSTROM_ANY,
+		MAELSTROM_INTEGERS, /* All numbers in it are integers. */
+		MAELSTROM_OBJECT    /* Likewise, and it is an object. */
+	} shape;
+};
+#define MAELSTROM_RESULTS(...) ((const struct maelstrom_result[]){__VA_ARGS__, {0}})
 
 struct maelstrom_workload {
 	const char *name;
@@ -75,6 +87,10 @@ struct maelstrom_workload {
 	const char *before_final; /* Each client invokes it before `final`. May be NULL. */
 	bool rotates_keys;        /* A key is replaced after `writes_per_key` blind writes. */
 	struct value_policy values;
+	const struct maelstrom_result *results; /* Ended by a NULL type. */
+	/* The requests after whose timeout Maelstrom keeps its client, and so accepts a late
+	 * response: one type, or MAELSTROM_EVERY_TYPE. NULL if there are none. */
+	const char *keeps_client;
 
 	/* Returns the body of a request that follows `init`, or NULL. May be NULL. `settings` is
 	 * the scenario's section `maelstrom`, and `node_ids` an array of strings. */

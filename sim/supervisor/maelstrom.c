@@ -12,6 +12,7 @@
 #include "sim/base/array.h"
 #include "sim/base/cut.h"
 #include "sim/maelstrom/message.h"
+#include "sim/maelstrom/schema.h"
 #include "sim/maelstrom/services.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/kernel/file.h"
@@ -24,6 +25,7 @@
 enum {
 	TYPE_LENGTH_MAX = 40,
 	QUOTED_MAX = 4000,
+	WARNINGS_MAX = 16,
 	IDLE_POLLS = 3,             /* Empty polls in a row that show that a program is idle. */
 	POLLS_PER_TURN = 2,         /* They include one whole iteration of its loop. */
 	POLLING_SLEEP_MAX = 2000000 /* A program that sleeps for longer is not polling. */
@@ -48,6 +50,25 @@ void maelstrom_reject(struct supervised_node *node, const char *expectation, con
 	effect_with_text("panic", expectation, "sent a malformed message: expected %s",
 			 expectation);
 	effect_bytes("data", line, strnlen(line, QUOTED_MAX));
+}
+
+void maelstrom_warn(struct supervised_node *node, json_t *sentences)
+{
+	json_t *warnings = node->host->maelstrom->warnings;
+
+	for (size_t i = 0; i < json_array_size(sentences); i++) {
+		const char *sentence = json_string_value(json_array_get(sentences, i));
+
+		if (json_object_get(warnings, sentence) ||
+		    json_object_size(warnings) > WARNINGS_MAX)
+			continue;
+		json_object_set_new(warnings, sentence, json_true());
+		effect_with_text("warn", NULL, "%s",
+				 json_object_size(warnings) > WARNINGS_MAX
+					 ? "further warnings about messages are omitted"
+					 : sentence);
+	}
+	json_decref(sentences);
 }
 
 const char *maelstrom_check_response(const json_t *body, const char *request_type)
@@ -129,19 +150,22 @@ static void send_setup(struct supervised_node *node, json_t *body, json_int_t id
 	free(line.bytes);
 }
 
-static void on_setup_response(struct supervised_node *node, const json_t *body, const char *line)
+static void on_setup_response(struct supervised_node *node, json_t *body, const char *line)
 {
 	const struct maelstrom_run *run = node->host->maelstrom;
 	struct maelstrom_node *state = node->maelstrom;
 	json_int_t id = settings_number(state->setup, "msg_id"), replied;
 	char expectation[2 * TYPE_LENGTH_MAX];
-
-	if (!state->setup)
-		return;
 	bool is_reply = maelstrom_integer(json_object_get(body, "in_reply_to"), &replied);
 
-	if (is_reply && replied > 0 && replied < id)
+	if (!state->setup || (is_reply && replied > 0 && replied < id)) {
+		/* Maelstrom sends the set-up from another client, which stays open. */
+		if (!run->workload->setup || (is_reply && replied == 1))
+			maelstrom_warn(node,
+				       json_pack("[s]", "Maelstrom rejects a second message to the "
+							"client that sent `init`"));
 		return;
+	}
 	snprintf(expectation, sizeof(expectation),
 		 "the \"type\" %s_ok and \"in_reply_to\":%" JSON_INTEGER_FORMAT,
 		 type_of(state->setup), id);
@@ -150,6 +174,7 @@ static void on_setup_response(struct supervised_node *node, const json_t *body, 
 		maelstrom_reject(node, expectation, line);
 		return;
 	}
+	maelstrom_warn(node, maelstrom_schema_check_response(run->workload, body));
 	json_t *next = id == 1 && run->workload->setup
 			       ? run->workload->setup(run->settings, run->node_ids)
 			       : NULL;
@@ -192,7 +217,28 @@ static bool find_node(const struct maelstrom_run *run, const char *name, unsigne
 	return *number < json_array_size(run->node_ids);
 }
 
-/* A node may forward a client's request with its `src` unchanged. */
+/* Maelstrom's services log a message that they do not understand, and send no response. */
+static void send_to_service(struct supervised_node *node, const char *service, json_t *message,
+			    const char *line)
+{
+	const json_t *body = json_object_get(message, "body");
+	const char *expectation = maelstrom_service_expectation(service, body);
+	const char *caveat = maelstrom_service_caveat(service, body);
+
+	if (caveat)
+		maelstrom_warn(node, json_pack("[s]", caveat));
+	if (!expectation) {
+		send_message(node->number, maelstrom_message_types[MAELSTROM_TO_SERVICE], message);
+		return;
+	}
+	effect_with_text("note", NULL, "%s ignores %.400s", service, line);
+	maelstrom_warn(node,
+		       json_pack("[o]", json_sprintf("%s ignored a message of the type \"%s\", "
+						     "as in Maelstrom; it accepts %s",
+						     service, type_of(body), expectation)));
+}
+
+/* A node may forward a message of a client or a service with its `src` unchanged. */
 static void route(struct supervised_node *node, json_t *message, const char *line)
 {
 	const struct maelstrom_run *run = node->host->maelstrom;
@@ -200,7 +246,11 @@ static void route(struct supervised_node *node, json_t *message, const char *lin
 	json_t *body = json_object_get(message, "body");
 	unsigned number;
 
-	if (!find_node(run, source, &number) && !maelstrom_name_scan(source, 'c', &number)) {
+	maelstrom_warn(node, maelstrom_schema_check_message(message));
+	if (maelstrom_name_scan(source, 'c', &number) && number)
+		maelstrom_clients_check_name(node, number - 1);
+	if (!find_node(run, source, &number) && !maelstrom_name_scan(source, 'c', &number) &&
+	    !maelstrom_is_service(source)) {
 		maelstrom_reject(node, "the \"node_id\" of `init` in \"src\"", line);
 	} else if (find_node(run, dest, &number)) {
 		send_message(number, maelstrom_message_types[MAELSTROM_TO_NODE], message);
@@ -212,10 +262,8 @@ static void route(struct supervised_node *node, json_t *message, const char *lin
 			on_setup_response(node, body, line);
 	} else if (!maelstrom_is_service(dest)) {
 		maelstrom_reject(node, "a node, a client or a service in \"dest\"", line);
-	} else if (maelstrom_service_expectation(dest, body)) {
-		maelstrom_reject(node, maelstrom_service_expectation(dest, body), line);
 	} else {
-		send_message(node->number, maelstrom_message_types[MAELSTROM_TO_SERVICE], message);
+		send_to_service(node, dest, message, line);
 	}
 }
 
@@ -225,8 +273,12 @@ static void on_output(void *context, const char *line, size_t size)
 	struct maelstrom_node *state = node->maelstrom;
 	const char *expectation;
 
-	if (!state || state->failed || strspn(line, " \t\r") == size)
+	if (!state || state->failed)
 		return;
+	if (strspn(line, " \t\r") == size) {
+		maelstrom_warn(node, json_pack("[s]", "Maelstrom rejects a blank line on stdout"));
+		return;
+	}
 	if (size >= CONSOLE_LINE_MAX) {
 		state->failed = true;
 		effect_with_text("inconclusive", "event-size",
@@ -362,6 +414,7 @@ static struct maelstrom_run *begin_run(const struct supervised_node *node)
 	run->workload = maelstrom_workload_named(settings_text(run->settings, "workload"));
 	run->services = maelstrom_services_new(node->boot.seed);
 	run->node_ids = json_array();
+	run->warnings = json_object();
 	assert(run->workload);
 	for (unsigned i = 0; i < node->boot.node_count; i++)
 		json_array_append_new(
@@ -439,5 +492,6 @@ void maelstrom_end_run(struct host *host)
 	maelstrom_clients_free(run);
 	maelstrom_services_free(run->services);
 	json_decref(run->node_ids);
+	json_decref(run->warnings);
 	free(run);
 }

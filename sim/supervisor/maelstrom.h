@@ -17,6 +17,7 @@ struct maelstrom_run {
 	struct maelstrom_services *services;
 	struct maelstrom_client *clients;
 	size_t client_count;
+	json_t *warnings;     /* Its keys are the warnings so far. */
 	json_int_t delivered; /* The number of messages that programs have received. */
 };
 
@@ -46,6 +47,8 @@ bool maelstrom_receive(struct supervised_node *node, const char *type, const cha
 void maelstrom_send_request(struct supervised_node *node, const char *client, json_t *body);
 /* Ends the run, because the program has written `line` in place of `expectation`. */
 void maelstrom_reject(struct supervised_node *node, const char *expectation, const char *line);
+/* Reports each sentence of an array as a warning, at most once in a run. Takes `sentences`. */
+void maelstrom_warn(struct supervised_node *node, json_t *sentences);
 /* Returns NULL if `body` has the type of a response to `request_type`, or is an error.
  * Otherwise describes the missing part, in a text that is valid until the next call. */
 const char *maelstrom_check_response(const json_t *body, const char *request_type);
@@ -61,6 +64,8 @@ void maelstrom_clients_invoke(struct supervised_node *node, const json_t *event,
 /* Handles a message to the client with this number, from 0. */
 void maelstrom_clients_receive(struct supervised_node *node, unsigned number, json_t *body,
 			       const char *line);
+/* Warns and returns false unless the client with this number has sent a request. */
+bool maelstrom_clients_check_name(struct supervised_node *node, unsigned number);
 void maelstrom_clients_free(struct maelstrom_run *run);
 
 #endif

@@ -9,14 +9,18 @@
 #include "sim/base/array.h"
 #include "sim/base/cut.h"
 #include "sim/maelstrom/message.h"
+#include "sim/maelstrom/schema.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/maelstrom.h"
+
+#define CLIENT_TIMEOUT INT64_C(5000000000) /* Maelstrom's default, in nanoseconds. */
 
 enum { TYPE_BYTES = 32, ERROR_BYTES = 240 };
 
 /* A request that has been sent. */
 struct exchange {
 	uint64_t id; /* Of the simulator's operation; 0 after the response. */
+	int64_t sent_at;
 	bool reads;
 	char type[TYPE_BYTES];
 	struct maelstrom_call call;
@@ -60,6 +64,7 @@ static void send_request(struct supervised_node *node, struct exchange exchange)
 
 	snprintf(exchange.type, sizeof(exchange.type), "%s", settings_text(body, "type"));
 	snprintf(name, sizeof(name), "c%u", exchange.call.client + 1);
+	exchange.sent_at = node->now;
 	client->exchanges = array_reserve(client->exchanges, client->exchange_count, 1,
 					  sizeof(exchange));
 	client->exchanges[client->exchange_count++] = exchange;
@@ -158,9 +163,16 @@ static enum maelstrom_outcome interpret(const struct maelstrom_workload *workloa
 static void complete(struct supervised_node *node, struct exchange exchange, json_t *body,
 		     const char *line)
 {
-	enum maelstrom_outcome outcome = interpret(node->host->maelstrom->workload, &exchange,
-						   body);
+	const struct maelstrom_workload *workload = node->host->maelstrom->workload;
+	json_t *objections = maelstrom_check_response(body, exchange.type)
+				     ? NULL
+				     : maelstrom_schema_check_response(workload, body);
+	enum maelstrom_outcome outcome = interpret(workload, &exchange, body);
 
+	if (outcome == MAELSTROM_MALFORMED)
+		json_decref(objections);
+	else
+		maelstrom_warn(node, objections);
 	if (outcome == MAELSTROM_CONTINUE) {
 		exchange.call.step++;
 		send_request(node, exchange);
@@ -182,18 +194,40 @@ static void complete(struct supervised_node *node, struct exchange exchange, jso
 	release(&exchange);
 }
 
+bool maelstrom_clients_check_name(struct supervised_node *node, unsigned number)
+{
+	const struct maelstrom_run *run = node->host->maelstrom;
+
+	if (number < run->client_count && run->clients[number].exchange_count)
+		return true;
+	maelstrom_warn(node, json_pack("[s]", "a message names a client that has sent no request; "
+					      "Maelstrom rejects it if there is no such client"));
+	return false;
+}
+
+/* In some workloads, Maelstrom replaces a client after a timeout, and removes its name. */
+static void warn_of_late_response(struct supervised_node *node, const char *type)
+{
+	const char *kept = node->host->maelstrom->workload->keeps_client;
+
+	if (kept && (!strcmp(kept, MAELSTROM_EVERY_TYPE) || !strcmp(kept, type)))
+		return;
+	maelstrom_warn(
+		node, json_pack("[o]", json_sprintf("Maelstrom rejects a response to `%s` after "
+						    "the timeout, because it has closed the client",
+						    type)));
+}
+
 /* Like Maelstrom, a client ignores messages that it does not wait for. But a message that looks
  * like the awaited response, and lacks only `in_reply_to`, is a mistake. */
 void maelstrom_clients_receive(struct supervised_node *node, unsigned number, json_t *body,
 			       const char *line)
 {
-	const struct maelstrom_run *run = node->host->maelstrom;
-	const struct maelstrom_client *client = number < run->client_count ? &run->clients[number]
-									   : NULL;
 	json_int_t id = 0;
 
-	if (!client || !client->exchange_count)
+	if (!maelstrom_clients_check_name(node, number))
 		return;
+	const struct maelstrom_client *client = &node->host->maelstrom->clients[number];
 	const struct exchange *last = &client->exchanges[client->exchange_count - 1];
 	bool is_known = maelstrom_integer(json_object_get(body, "in_reply_to"), &id) && id > 0 &&
 			(uint64_t)id <= client->exchange_count;
@@ -204,6 +238,8 @@ void maelstrom_clients_receive(struct supervised_node *node, unsigned number, js
 		return;
 	struct exchange exchange = client->exchanges[id - 1];
 
+	if ((uint64_t)id < client->exchange_count && node->now - exchange.sent_at > CLIENT_TIMEOUT)
+		warn_of_late_response(node, exchange.type);
 	client->exchanges[id - 1].id = 0;
 	complete(node, exchange, body, line);
 }

@@ -143,8 +143,6 @@ static void malformed_messages_are_quoted(void)
 		{"echo '{\"src\":\"n0\",\"body\":{}}'", "a string \"dest\"", "\"body\":{}"},
 		{"echo '{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{}}'", "in \"dest\"", "\"n1\""},
 		{"echo '{\"src\":\"\",\"dest\":\"n0\",\"body\":{}}'", "in \"src\"", "\"src\":\"\""},
-		{"echo '{\"src\":\"n0\",\"dest\":\"lin-kv\",\"body\":{\"type\":\"get\"}}'",
-		 "read, write or cas", "\"get\""},
 		{"echo '{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\"}}'",
 		 "\"in_reply_to\":1", "\"init_ok\""},
 		{"", "did not send init_ok within 10 s", "flushed"},
