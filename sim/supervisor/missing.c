@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 
 #include "sim/base/path.h"
 #include "sim/supervisor/effects.h"
@@ -83,6 +84,23 @@ void missing_note_line(struct node_program *program, const char *line)
 	free(path);
 }
 
+/* `env`, shells and the dynamic loader exit with these statuses if they cannot run a program. */
+static bool report_failed_launch(const struct node_program *program)
+{
+	enum { NOT_EXECUTABLE = 126, NOT_FOUND = 127 };
+	const struct supervised_node *node = program->node;
+	int status = WIFEXITED(program->status) ? WEXITSTATUS(program->status) : 0;
+
+	if (!node->installed || node->ready || node->has_restarted ||
+	    (status != NOT_EXECUTABLE && status != NOT_FOUND))
+		return false;
+	effect_with_text("error", NULL,
+			 "cannot start %s: it exited with status %d, so an interpreter, a command "
+			 "or a library is %s",
+			 program->name, status, status == NOT_FOUND ? "missing" : "not executable");
+	return true;
+}
+
 bool missing_report(const struct node_program *program)
 {
 	const struct supervised_node *node = program->node;
@@ -92,7 +110,7 @@ bool missing_report(const struct node_program *program)
 	if (!program->missing[0] || node->now - program->missing_at > EXIT_WITHIN ||
 	    files_exists(node->files, program->missing) ||
 	    (has_served && is_private(node, program->missing)))
-		return false;
+		return report_failed_launch(program);
 	effect_with_text(
 		"error", NULL, "cannot start %s: %s does not exist; %s", program->name,
 		program->missing,

@@ -8,7 +8,7 @@
 /* Remembers a log line that reports the absence of a file which the scenario names. */
 void missing_note_line(struct node_program *program, const char *line);
 /* Call it after the program has failed. Returns true, after adding the effect `error`, if such a
- * line has just preceded the failure. */
+ * line has just preceded the failure, or if the first boot ends with the status 126 or 127. */
 bool missing_report(const struct node_program *program);
 
 #endif

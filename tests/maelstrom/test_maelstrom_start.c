@@ -1,41 +1,30 @@
 /* The start of a Maelstrom test, and the nodes that answer no final read. */
 #include "tests/cli/shell.h"
+#include "tests/maelstrom/script.h"
 #include "tests/tests.h"
-
-/* A node in sh. It runs the function `handle` for each request, and then responds with $members. */
-static const char program[] =
-	"#!/bin/sh\n"
-	"started=$(date +%%s%%6N)\n"
-	"handle() { %s\n}\n"
-	"while read -r line; do\n"
-	"  rest=${line#*'\"src\":\"'}; src=${rest%%%%'\"'*}\n"
-	"  rest=${line#*'\"dest\":\"'}; me=${rest%%%%'\"'*}\n"
-	"  rest=${line#*'\"type\":\"'}; type=${rest%%%%'\"'*}\n"
-	"  rest=${line#*'\"msg_id\":'}; id=${rest%%%%[,\\}]*}\n"
-	"  members=; handle || continue\n"
-	"  printf '{\"src\":\"%%s\",\"dest\":\"%%s\",\"body\":{\"type\":\"%%s_ok\",%%s"
-	"\"in_reply_to\":%%s}}\\n' $me $src $type \"$members\" $id\n"
-	"done\n";
-
-static int test_node(const char *handler, const char *options)
-{
-	char text[1500];
-
-	snprintf(text, sizeof(text), program, handler);
-	shell_file("node", text);
-	snprintf(text, sizeof(text),
-		 "chmod +x node; RUST_LOG=debug $ORDEAL maelstrom test --bin node --node-count 2 "
-		 "--rate 10 --time-limit 2 --jobs 1 --no-plots %s",
-		 options);
-	return shell(text);
-}
 
 static void a_missing_interpreter_is_no_violation(void)
 {
+	static const char *const cases[][2] = {
+		{"#!/usr/bin/env no-such\n", "\"no-such\" is not in PATH"},
+		{"#!/usr/bin/env -S no-such run\n", "\"no-such\" is not in PATH"},
+		{"#! /usr/bin/env -Sno-such\n", "\"no-such\" is not in PATH"},
+		{"#!/usr/bin/env -S A=1 no-such\n", "is missing"},
+		{"#!/usr/bin/env -S -u A 'no-such'\n", "is missing"},
+		{"#!/usr/bin/env --split-string=/no/such\n", "is missing"},
+		{"#!/usr/bin/env sh -e\n", "is missing"},
+		{"#!/usr/bin/env sh\r\n", "is missing"},
+		{"#!/no/such\n", "cannot start"},
+		{"#!/bin/sh\nexec no-such -jar node.jar\n", "no-such: not found"},
+		{"#!/bin/sh\nexec /etc/passwd\n", "is not executable"}};
+
 	shell_begin();
-	shell_file("node", "#!/usr/bin/env no-such-interpreter\n");
-	EQUAL(shell("chmod +x node; $ORDEAL maelstrom test --bin node"), 2);
-	CONTAINS(shell_err(), "\"no-such-interpreter\" is not in PATH");
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		shell_file("node", cases[i][0]);
+		EQUAL(shell("chmod +x node; $ORDEAL maelstrom test --bin node --jobs 1"), 2);
+		CONTAINS(shell_err(), cases[i][1]);
+	}
+	EQUAL(script_test("[ $type = init ] || exit 127", "-w echo"), 1);
 	shell_file("node", "#!/usr/bin/env -S sh -e\nexit 5\n");
 	EQUAL(shell("chmod +x node; $ORDEAL maelstrom test --bin node --jobs 1 --no-plots"), 1);
 	shell_end();
@@ -44,9 +33,10 @@ static void a_missing_interpreter_is_no_violation(void)
 static void nodes_differ_in_process_id_and_starting_time(void)
 {
 	shell_begin();
-	EQUAL(test_node("members=\"\\\"id\\\":[$$,$((n += 1))],\"", "-w unique-ids"), 0);
-	EQUAL(test_node("members=\"\\\"id\\\":[$started,$((n += 1))],\"", "-w unique-ids"), 0);
-	EQUAL(test_node("members=\"\\\"id\\\":[\\\"$RUST_LOG\\\",$((n += 1))],\"", "-w unique-ids"),
+	EQUAL(script_test("members=\"\\\"id\\\":[$$,$((n += 1))],\"", "-w unique-ids"), 0);
+	EQUAL(script_test("members=\"\\\"id\\\":[$started,$((n += 1))],\"", "-w unique-ids"), 0);
+	EQUAL(script_test("members=\"\\\"id\\\":[\\\"$RUST_LOG\\\",$((n += 1))],\"",
+			  "-w unique-ids"),
 	      1);
 	CONTAINS(shell_out(), "debug");
 	shell_end();
@@ -61,7 +51,7 @@ static void clients_wait_for_every_node(void)
 				    "out/latest/history.jsonl";
 
 	shell_begin();
-	EQUAL(test_node(slow, "-w unique-ids --availability total --time-limit 7"), 0);
+	EQUAL(script_test(slow, "-w unique-ids --availability total --time-limit 7"), 0);
 	EQUAL(shell(early), 1);
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {nodes: 2}\nrun: {duration: 7s}\n"
 			     "maelstrom: {command: ./node, workload: unique-ids}\n"
@@ -79,11 +69,11 @@ static void clients_wait_for_every_node(void)
 static void held_messages_follow_the_topology(void)
 {
 	shell_begin();
-	test_node("echo $me got $type >&2; case $type$me in initn1) sleep 1;; hello*) return 1;; "
-		  "topologyn0) echo "
-		  "'{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{\"type\":\"hello\"}}';; "
-		  "esac",
-		  "-w broadcast --rate 0");
+	script_test("echo $me got $type >&2; case $type$me in initn1) sleep 1;; hello*) return 1;; "
+		    "topologyn0) echo "
+		    "'{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{\"type\":\"hello\"}}';; "
+		    "esac",
+		    "-w broadcast --rate 0");
 	EQUAL(shell("sed -n 's/.*n1 got //p' out/latest/node-log.txt"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "init\ntopology\nhello\n");
 	shell_end();
@@ -93,11 +83,12 @@ static void held_messages_follow_the_topology(void)
 static void a_node_without_a_final_read_does_not_pass(void)
 {
 	shell_begin();
-	EQUAL(test_node("[ $me = n1 -a $type != init ] && { echo '{\"src\":\"n1\",\"dest\":\"'$src"
-			"'\",\"body\":{\"type\":\"error\",\"code\":11,\"in_reply_to\":'$id'}}'; "
-			"return 1; }; [ $type = add ] && { rest=${line#*'\"delta\":'}; "
-			"sum=$((sum + ${rest%%,*})); }; members=\"\\\"value\\\":${sum:-0},\"",
-			"-w g-counter"),
+	EQUAL(script_test(
+		      "[ $me = n1 -a $type != init ] && { echo '{\"src\":\"n1\",\"dest\":\"'$src"
+		      "'\",\"body\":{\"type\":\"error\",\"code\":11,\"in_reply_to\":'$id'}}'; "
+		      "return 1; }; [ $type = add ] && { rest=${line#*'\"delta\":'}; "
+		      "sum=$((sum + ${rest%%,*})); }; members=\"\\\"value\\\":${sum:-0},\"",
+		      "-w g-counter"),
 	      3);
 	CONTAINS(shell_out(), "no final read of c2 succeeded");
 	shell_end();

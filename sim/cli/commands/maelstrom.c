@@ -20,7 +20,7 @@
 #include "sim/scenario/directory.h"
 #include "sim/transactions/levels.h"
 
-enum { PASSED_MAX = 16, SECONDS_MAX = 3600000 };
+enum { PASSED_MAX = 16, SECONDS_MAX = 3600000, INTERPRETER_MAX = 64 };
 
 struct settings {
 	struct maelstrom_options options;
@@ -298,18 +298,31 @@ static int check_program(const char *path)
 	return STATUS_GO_ON;
 }
 
-/* A missing interpreter would look like a crash of the program. A version manager's shim is a shell
- * script that starts hundreds of processes for each boot. */
+/* Finds the command that the script's first line passes to `env`. The supervisor reports a missing
+ * interpreter in any other form, such as one with further options or quotes. */
+static bool read_interpreter(const char *program, char name[INTERPRETER_MAX])
+{
+	char line[256] = "";
+	FILE *file = fopen(program, "re");
+
+	if (!file)
+		return false;
+	bool has_line = fgets(line, sizeof(line), file);
+
+	fclose(file);
+	return has_line &&
+	       (sscanf(line, "#! /usr/bin/env -S %63s", name) == 1 ||
+		sscanf(line, "#! /usr/bin/env %63s", name) == 1) &&
+	       name[0] != '-' && !strpbrk(name, "/=$'\"\\");
+}
+
+/* A version manager's shim is a shell script that starts hundreds of processes for each boot. */
 static int check_interpreter(const char *program)
 {
-	char name[64] = "";
-	FILE *file = fopen(program, "re");
+	char name[INTERPRETER_MAX] = "";
 	const char *at = getenv("PATH");
-	bool found = !file || !at || fscanf(file, "#! /usr/bin/env %63s", name) != 1 ||
-		     name[0] == '-' || strpbrk(name, "/=");
+	bool found = !at || !read_interpreter(program, name);
 
-	if (file)
-		fclose(file);
 	for (; !found && *(at += strspn(at, ":")); at += strcspn(at, ":")) {
 		struct text path = {0};
 
