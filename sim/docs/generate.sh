@@ -5,8 +5,13 @@
 #
 # A part starts with the line "<!-- generated: ordeal ARGUMENTS -->" and ends with the line
 # "<!-- end generated -->". The output of that command replaces the lines between them.
-# After "<!-- generated: modules -->", the text comes from sim/modules.tsv instead.
-# After "<!-- generated: scenario keys -->", it is `ordeal list keys` without the protocols' options.
+# These names may take the place of "ordeal ARGUMENTS":
+#
+#     modules         The table in sim/modules.tsv.
+#     commands        The summary of each command in `ordeal help`.
+#     scenario keys   `ordeal list keys`, without the protocols' options.
+#     top-level keys  The first sentence about each top-level key.
+#
 # With --check, no page is changed, and the exit status is 1 if a page is out of date.
 set -euf
 ordeal=$1
@@ -32,6 +37,29 @@ scenario_keys() {
 		awk '/^[^|]/ { skip = /^### cluster.options for / } !skip'
 }
 
+top_level_keys() {
+	printf '| key | contents |\n|---|---|\n'
+	scenario_keys | sed -n '/^### Top level/,/^### /p' |
+		awk -F ' [|] ' '/^[|] `/ { sub(/\. .*/, ".", $2); print $1 " | " $2 " |" }'
+}
+
+# In `ordeal help`, a summary is the lower-case text after the usage. Indented lines continue it.
+command_table() {
+	printf '| command | task |\n|---|---|\n'
+	"$ordeal" help </dev/null | awk -v q='`' '
+		name && /^    / { sub(/^ +/, ""); summary = summary (summary ? " " : "") $0; next }
+		name {
+			printf "| [%s](reference/commands.md#ordeal-%s) | %s |\n", q name q, name, summary
+			name = ""
+		}
+		/^Examples:/ { done = 1 }
+		!done && /^  ordeal [a-z]/ {
+			name = $2
+			sub(/^  ordeal [a-z]+/, "")
+			summary = match($0, / [a-z]+,? [a-z]/) ? substr($0, RSTART + 1) : ""
+		}'
+}
+
 status=0
 for page; do
 	inside=false
@@ -47,6 +75,14 @@ for page; do
 			;;
 		'<!-- generated: modules -->')
 			module_table
+			inside=true
+			;;
+		'<!-- generated: commands -->')
+			command_table
+			inside=true
+			;;
+		'<!-- generated: top-level keys -->')
+			top_level_keys
 			inside=true
 			;;
 		'<!-- generated: scenario keys -->')

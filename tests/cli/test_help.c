@@ -167,7 +167,7 @@ static void bash_completes_words(void)
 
 static void manual_page_commands_work(void)
 {
-	follow_page("sim/docs/commands.md", 0, 2, 8);
+	follow_page("sim/docs/commands.md", 0, 1, 6);
 	shell_end();
 }
 
