@@ -6,7 +6,9 @@
 
 static void fuzzing_page(void)
 {
-	follow_page("sim/docs/fuzzing.md", 1, 7, 30);
+	follow_page("sim/docs/fuzzing.md", 1, 6, 30);
+	shell_end();
+	follow_page("sim/docs/reference/output-files.md", 0, 1, 2);
 	shell_end();
 }
 
