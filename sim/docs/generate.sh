@@ -7,7 +7,6 @@
 # "<!-- end generated -->". The output of that command replaces the lines between them.
 # These names may take the place of "ordeal ARGUMENTS":
 #
-#     modules         The table in sim/modules.tsv.
 #     commands        The summary of each command in `ordeal help`.
 #     scenario keys   `ordeal list keys`, without the protocols' options.
 #     top-level keys  The first sentence about each top-level key.
@@ -23,14 +22,6 @@ if [ "${1-}" = --check ]; then
 fi
 fresh=$(mktemp)
 trap 'rm -f "$fresh"' EXIT
-
-module_table() {
-	printf '| module | purpose | may use |\n|---|---|---|\n'
-	awk -F '\t' -v q='`' '/^[a-z]/ {
-		gsub(/ /, q ", " q, $2)
-		printf "| %s | %s | %s |\n", q $1 q, $4, $2 == "-" ? "" : q $2 q
-	}' "$(dirname "$0")/../modules.tsv"
-}
 
 scenario_keys() {
 	"$ordeal" list keys --markdown </dev/null |
@@ -71,10 +62,6 @@ for page; do
 			arguments=${line#'<!-- generated: ordeal '}
 			# shellcheck disable=SC2086 # The marker holds several arguments.
 			"$ordeal" ${arguments%' -->'} </dev/null
-			inside=true
-			;;
-		'<!-- generated: modules -->')
-			module_table
 			inside=true
 			;;
 		'<!-- generated: commands -->')
