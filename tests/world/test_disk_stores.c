@@ -196,6 +196,30 @@ static void cells_come_back_when_their_writes_are_undone(void)
 	}
 }
 
+static void one_call_drops_more_cells_than_a_handler_has_effects(void)
+{
+	enum { EACH = EFFECTS_MAX / 4, LAST = 5 * EACH };
+
+	begin();
+	for (uint64_t first = 1; first <= LAST; first += EACH) {
+		struct env *writer = play_enter(0);
+
+		for (uint64_t key = first; key < first + EACH; key++)
+			put(writer, key, "a");
+		play_leave();
+	}
+	play_run(S);
+	struct env *env = play_enter(0);
+	ticket_t before = env_log_ticket(env);
+
+	EQUAL(env_cell_drop(env, 2, LAST), before + LAST - 1);
+	put(env, 7, "after");
+	play_leave();
+	play_run(2 * S);
+	crash_and_restart(0);
+	CELLS(0, "1=a 7=after");
+}
+
 /* ---- The snapshot ---------------------------------------------------------------------------- */
 
 static void a_snapshot_is_staged_in_pieces_and_committed_as_a_whole(void)
@@ -400,6 +424,8 @@ CU_TestInfo disk_stores_tests[] = {
 	 cells_are_put_read_in_order_of_their_keys_and_dropped},
 	{"cells come back when their writes are undone",
 	 cells_come_back_when_their_writes_are_undone},
+	{"one call drops more cells than a handler has effects",
+	 one_call_drops_more_cells_than_a_handler_has_effects},
 	{"a snapshot is staged in pieces and committed as a whole",
 	 a_snapshot_is_staged_in_pieces_and_committed_as_a_whole},
 	{"the old snapshot stays until the new one is durable",

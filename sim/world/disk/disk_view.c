@@ -239,10 +239,18 @@ ticket_t env_cell_drop(struct env *env, uint64_t first, uint64_t last)
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
+	struct outside *outside = world->outside;
+	const uint32_t start = outside->effect_count;
 
 	for (uint64_t key; (key = env_cell_next(env, first)) <= last && key != UINT64_MAX;) {
 		ref_t before = cell_exchange(world, &process->disk, key, 0);
 
+		/* The limit on effects detects endless loops, and a large range is not one. An
+		 * effect issues all writes up to its ticket, so it can replace the previous one. */
+		if (outside->effect_count > EFFECTS_MAX / 2 && outside->effect_count > start + 1) {
+			outside->effect_count--;
+			assert(outside->effects[outside->effect_count].a == process->disk.ticket);
+		}
 		write_begin(process, WRITE_CELL, key)->before = before;
 		trace_write(process, TRACE_CELL_DROP, key, 0);
 		if (unlikely(world->blocks != NULL))
