@@ -9,8 +9,10 @@
 #include "protocols/registry.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/print/summary.h"
 #include "sim/results/html/html_report.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
@@ -101,9 +103,13 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	size_t size = 0;
 	FILE *out = memory_checked(open_memstream(&text, &size));
 	const char *rule = strstr(finding->title, ": ");
+	char *sentence = node_names_translate(
+		finding->known && rule ? rule + 2 : finding->sentence,
+		options->frame_count == 1 && summary_counts_from_zero(options->frames[0]));
 
 	fputs("  ", out);
-	text_wrap(out, 2, 2, finding->known && rule ? rule + 2 : finding->sentence);
+	text_wrap(out, 2, 2, sentence);
+	free(sentence);
 	if (finding->path[0]) {
 		fputs("  reproduce: ", out);
 		write_command(out, shell_run, finding->path, options->check_budget);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
@@ -37,6 +38,11 @@ char *again_text(const struct campaign_options *options, uint64_t seed)
 		     options->replay + strlen("ordeal"), seed) < 0)
 		out_of_memory();
 	return text;
+}
+
+bool summary_counts_from_zero(const struct scenario *scenario)
+{
+	return external_machine_model(scenario->groups[0].protocol).numbered_from_zero;
 }
 
 static json_t *verdict_of(const char *folder)
@@ -78,6 +84,16 @@ static void draft_print(struct draft *draft, FILE *out, unsigned indent)
 
 	while (rest && *rest)
 		text_wrap(out, 0, indent, strsep(&rest, "\n"));
+	free(text);
+}
+
+/* Prints the draft with the program's names for the nodes, and frees it. */
+static void draft_print_translated(struct draft *draft, FILE *out, bool from_zero)
+{
+	char *text = draft_end(draft), *translated = node_names_translate(text, from_zero);
+
+	fputs(translated, out);
+	free(translated);
 	free(text);
 }
 
@@ -153,7 +169,7 @@ static void print_last_output(FILE *out, const char *folder, const char *node)
 
 /* Prints the stalled operations, the values and the trace lines that the run's verdict.json holds.
  */
-static void print_events(FILE *out, const char *folder, bool violated)
+static void print_events(FILE *out, const char *folder, bool violated, bool from_zero)
 {
 	json_t *verdict = verdict_of(folder);
 	const json_t *lines = json_object_get(json_object_get(verdict, "violation"), "led_to");
@@ -161,24 +177,30 @@ static void print_events(FILE *out, const char *folder, bool violated)
 	const json_t *violation = json_object_get(verdict, "violation");
 	const char *checker = json_string_value(json_object_get(violation, "judge"));
 	const char *node = json_string_value(json_object_get(violation, "process"));
-	struct draft draft;
-	FILE *events = draft_begin(&draft);
+	struct draft draft, part;
+	FILE *events = draft_begin(&draft), *named = draft_begin(&part);
 
 	if (stall)
-		stall_print(events, stall);
+		stall_print(named, stall);
 	if (violated)
-		print_values(events,
-			     json_object_get(json_object_get(verdict, "violation"), "facts"));
-	if (violated && node && checker && !strcmp(checker, judges[JUDGE_PROTOCOL_CRASHED].name))
-		print_last_output(events, folder, node);
+		print_values(named, json_object_get(violation, "facts"));
+	draft_print_translated(&part, events, from_zero);
+	if (violated && node && checker && !strcmp(checker, judges[JUDGE_PROTOCOL_CRASHED].name)) {
+		char *name = node_names_translate(node, from_zero);
+
+		print_last_output(events, folder, name);
+		free(name);
+	}
 	if (violated && json_array_size(lines))
 		fprintf(events, "    %s:\n",
 			json_object_get(stall, "unanswered")
 				? "messages of the unanswered operation"
 			: stall ? "last messages between the nodes"
 				: "events that led to it");
+	named = draft_begin(&part);
 	for (size_t i = 0; violated && i < json_array_size(lines); i++)
-		fprintf(events, "    | %s\n", json_string_value(json_array_get(lines, i)));
+		fprintf(named, "    | %s\n", json_string_value(json_array_get(lines, i)));
+	draft_print_translated(&part, events, from_zero);
 	draft_print(&draft, out, TRACE_INDENT);
 	json_decref(verdict);
 }
@@ -204,13 +226,15 @@ static void print_trace_limit(FILE *out, const char *folder)
 }
 
 static void print_evidence(FILE *out, const struct campaign_options *options,
-			   const struct noted *noted)
+			   const struct noted *noted, bool from_zero)
 {
 	const struct check_result *check = &noted->record.result.check;
 	char folder[FOLDER_PATH_MAX], path[FOLDER_PATH_MAX + 32];
 
 	folder_of(folder, options, noted->seed);
-	print_events(out, folder, check->violated);
+	print_events(out, folder, check->violated, from_zero);
+	if (from_zero)
+		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON files\n", out);
 	snprintf(path, sizeof(path), "%s/" VIEWER_FILE, folder);
 	if (access(path, F_OK) == 0)
 		fprintf(out, "    viewer: %s\n", path);
@@ -258,7 +282,8 @@ static void print_cause(FILE *out, const struct scenario *scenario, const struct
 {
 	const struct check_result *check = &noted->record.result.check;
 	const char *verdict = record_verdict(scenario, &noted->record);
-	const char *reason = record_reason(scenario, &noted->record);
+	char *reason = node_names_translate(record_reason(scenario, &noted->record),
+					    summary_counts_from_zero(scenario));
 	int column = fprintf(out, "  seed %" PRIu64 " ", noted->seed);
 
 	if (check->violated) {
@@ -271,6 +296,7 @@ static void print_cause(FILE *out, const struct scenario *scenario, const struct
 		column += fprintf(out, "missed an expectation: ");
 	}
 	text_wrap(out, (unsigned)column, DETAIL_INDENT, reason);
+	free(reason);
 }
 
 static void print_failure(FILE *out, const struct scenario *scenario,
@@ -303,7 +329,7 @@ static void print_failures(FILE *out, const struct scenario *scenario,
 		print_failure(out, scenario, options, noted);
 		print_alike(out, campaign, i);
 		if (noted->kept && !(violated && explained))
-			print_evidence(out, options, noted);
+			print_evidence(out, options, noted, summary_counts_from_zero(scenario));
 		explained |= violated;
 		printed += noted->alike;
 	}
@@ -977,8 +1003,12 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	if (detail == SUMMARY_VERBOSE && scenario->shows && scenario->shows[0])
 		print_row(out, "scenario:", "%s", scenario->shows);
 	print_runs(out, options, campaign);
-	if (campaign->died < campaign->runs)
-		print_totals(out, scenario, options, campaign, detail);
+	if (campaign->died < campaign->runs) {
+		struct draft totals;
+
+		print_totals(draft_begin(&totals), scenario, options, campaign, detail);
+		draft_print_translated(&totals, out, summary_counts_from_zero(scenario));
+	}
 	print_files(out, options, campaign);
 	if (options->inspect || options->cores)
 		print_inspection(out, options, campaign);

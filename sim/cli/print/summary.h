@@ -28,6 +28,8 @@ void summary_cases(struct reports *, const struct scenario *, const struct campa
 void folder_of(char folder[FOLDER_PATH_MAX], const struct campaign_options *, uint64_t seed);
 /* The command that gives a run again, the way this one was called. Malloced. */
 char *again_text(const struct campaign_options *, uint64_t seed);
+/* Returns whether the scenario's program calls its first node n0. Printed text then does too. */
+bool summary_counts_from_zero(const struct scenario *);
 enum fulfilment expectation_over_all(const struct scenario *, const struct campaign *, unsigned i);
 /* "99.2% succeeded (at worst, seed 7)", or ""; into `text`, which is returned. */
 enum { BECAUSE_MAX = BASELINE_WHY_MAX + 40 };

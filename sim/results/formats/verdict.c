@@ -464,6 +464,8 @@ void verdict_write(FILE *out, const struct finished *run)
 	json_object_set(root, "inputs", external_run_diagnostics()->inputs);
 	put(root, "conditions", conditions_json(&result->conditions));
 	put(root, "client_errors", client_errors_json());
+	if (external_machine_model(scenario->groups[0].protocol).numbered_from_zero)
+		put_count(root, "first_node", 0);
 	/* Doubles to six digits: what differs beyond that is arithmetic, not the run. */
 	json_dumpf(root, out, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
 	fputc('\n', out);

@@ -2,7 +2,10 @@
 #include "sim/world/trace/trace_text.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
+#include "sim/base/memory.h"
+#include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/world/core/value.h"
 #include "sim/world/trace/decode.h"
@@ -478,11 +481,35 @@ void trace_print_description(struct world *world, const struct trace_entry *entr
 		fputc((unsigned char)*at < ' ' ? ' ' : *at, out);
 }
 
-void trace_print_line(struct world *world, const struct trace_entry *entry, FILE *out)
+static void print_line(struct world *world, const struct trace_entry *entry, FILE *out)
 {
 	trace_print_prefix(&entry->head, out);
 	trace_print_description(world, entry, out);
 	fputc('\n', out);
+}
+
+static void print_line_from_zero(struct world *world, const struct trace_entry *entry, FILE *out)
+{
+	char *text = NULL;
+	size_t size = 0;
+	FILE *line = memory_checked(open_memstream(&text, &size));
+
+	print_line(world, entry, line);
+	if (fclose(line) != 0)
+		out_of_memory();
+	char *translated = node_names_translate(text, true);
+
+	fputs(translated, out);
+	free(translated);
+	free(text);
+}
+
+void trace_print_line(struct world *world, const struct trace_entry *entry, FILE *out)
+{
+	if (world->setup && world->setup->groups[0].machine.numbered_from_zero)
+		print_line_from_zero(world, entry, out);
+	else
+		print_line(world, entry, out);
 }
 
 void trace_collapse_spaces(char *text)

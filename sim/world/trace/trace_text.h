@@ -4,7 +4,8 @@
 
 #include "sim/world/trace/trace.h"
 
-/* Prints one line of trace.txt: the prefix, the description and a newline. */
+/* Prints one line of trace.txt: the prefix, the description and a newline. It has the
+ * program's names for the nodes. */
 void trace_print_line(struct world *world, const struct trace_entry *entry, FILE *out);
 
 /* Prints the time, event and endpoints, and the type of a request or answer. */
