@@ -121,8 +121,10 @@ char *result_folder_history(const char *folder)
 
 	read_options(folder, &options);
 	/* In some versions of Maelstrom, only history.txt has the results of the final polls. */
-	if (!strcmp(options.workload, "kafka"))
-		names[0] = "history.txt";
+	if (!strcmp(options.workload, "kafka")) {
+		names[1] = "history.txt";
+		names[2] = "history.edn";
+	}
 	for (size_t i = 0; !path && i < 2 * sizeof(names) / sizeof(names[0]); i++)
 		path = file_in(folder, names[i / 2], i % 2 ? ".gz" : "");
 	return path;

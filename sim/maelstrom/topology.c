@@ -60,6 +60,9 @@ json_t *maelstrom_topology(const char *name, json_t *node_ids)
 {
 	json_t *topology = json_object();
 
+	/* Maelstrom's line of one node omits that node. */
+	if (json_array_size(node_ids) == 1 && !strcmp(name, "line"))
+		return topology;
 	for (size_t node = 0; node < json_array_size(node_ids); node++)
 		json_object_set_new(topology, json_string_value(json_array_get(node_ids, node)),
 				    neighbours_of(name, node_ids, node));

@@ -91,7 +91,7 @@ bool sample_maelstrom(struct sample *sample)
 	if (!workload)
 		return false;
 	scenario->strategy.mixed = false;
-	if (!sample_names_endpoints(sample))
+	if (!sample_names_endpoints(sample) && !maelstrom_named_nodes(scenario))
 		SAMPLE_SET(sample, groups[0].nodes, SAMPLE_PICK(sample, 0, 0, 1, 4, 1, 4));
 	if (sample_length_is_free(sample))
 		scenario->duration = scenario->heal = sample_uniform(sample, 5, 20) * SECOND;

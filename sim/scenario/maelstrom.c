@@ -5,6 +5,7 @@
 
 #include "protocols/registry.h"
 #include "sim/base/array.h"
+#include "sim/maelstrom/node_ids.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/supervisor/settings.h"
@@ -76,6 +77,12 @@ unsigned maelstrom_clients_per_node(const struct scenario *scenario)
 	return (unsigned)settings_number(section_of(scenario), "clients_per_node");
 }
 
+unsigned maelstrom_named_nodes(const struct scenario *scenario)
+{
+	assert(section_of(scenario));
+	return (unsigned)json_array_size(json_object_get(section_of(scenario), "node_ids"));
+}
+
 /* ---- Reading --------------------------------------------------------------------------------- */
 
 bool read_maelstrom_faults(struct reading *reading, const struct key *key, const struct node *node,
@@ -87,6 +94,30 @@ bool read_maelstrom_faults(struct reading *reading, const struct key *key, const
 	as_set.width = sizeof(set);
 	return read_set(reading, &as_set, node, &set) &&
 	       json_object_set_new(base, key->name, json_integer((json_int_t)set)) == 0;
+}
+
+bool read_maelstrom_node_ids(struct reading *reading, const struct key *key,
+			     const struct node *node, void *base)
+{
+	char shown[QUOTE_MAX];
+
+	if (!expect_like(reading, key->name, node, NODE_LIST, "a list such as [east, west]"))
+		return false;
+	json_t *ids = json_array();
+
+	json_object_set_new(base, key->name, ids);
+	for (const struct node *item = node->first; item; item = item->next) {
+		if (!expect_like(reading, key->name, item, NODE_TEXT, "a name"))
+			return false;
+		const char *problem = maelstrom_node_ids_add(ids, item->text);
+
+		if (problem) {
+			refuse(reading, item, "%s: the name \"%s\" %s", key->name,
+			       quote(item->text, shown), problem);
+			return false;
+		}
+	}
+	return true;
 }
 
 /* Returns the settings of a section `server` that has only a command. */
@@ -226,7 +257,12 @@ void maelstrom_check(struct reading *reading, const struct node *root)
 	const struct scenario *scenario = reading->scenario;
 	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
 	const struct app_operation *operations = asked_group(scenario)->app->operations;
+	unsigned names = maelstrom_named_nodes(scenario);
 
+	if (names && names < scenario_nodes(scenario))
+		refuse(reading, place_in(root, "maelstrom", "node_ids"),
+		       "node_ids: the list has %u of %u nodes; accepted: a name for each node",
+		       names, scenario_nodes(scenario));
 	if (workload->transactions != (scenario->workload.parts != 0))
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: the workload %s has %s transactions; accepted: %s", workload->name,

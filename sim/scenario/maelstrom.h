@@ -32,10 +32,12 @@ bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault faul
 /* These return the keys `require_success` and `clients_per_node` of that section. */
 bool maelstrom_requires_success(const struct scenario *scenario);
 unsigned maelstrom_clients_per_node(const struct scenario *scenario);
+/* Returns the length of its key `node_ids`, or 0 without that key. */
+unsigned maelstrom_named_nodes(const struct scenario *scenario);
 
 /* ---- For the reader -------------------------------------------------------------------------- */
 
-parts_reader read_maelstrom, read_maelstrom_faults;
+parts_reader read_maelstrom, read_maelstrom_faults, read_maelstrom_node_ids;
 /* Completes the supervisor's settings and the group's app, as a part of server_adopt(). */
 void maelstrom_adopt(struct reading *reading, const struct node *map, struct cluster_group *group);
 /* Sets the workload's defaults. Does nothing without the section. */

@@ -298,7 +298,7 @@ const struct key schema[] = {
 		maelstrom_fault_names, 0},
 	{IN_MAELSTROM, "topology", TYPE_CHOICE, IN_JSON, ANY, "grid",
 		"The neighbours that the workload `broadcast` suggests.", maelstrom_topology_names, 0},
-	{IN_MAELSTROM, "writes_per_key", TYPE_COUNT, IN_JSON, 1, 4096, "16",
+	{IN_MAELSTROM, "writes_per_key", TYPE_COUNT, IN_JSON, 1, INT32_MAX, "16",
 		"`kafka` and the workloads of transactions replace a key after this many writes.", NULL, 0},
 	{IN_MAELSTROM, "clients_per_node", TYPE_COUNT, IN_JSON, 0, CLIENTS_MAX, "0",
 		"Fuzzing uses this many clients for each node, unless `workload.clients` is set. With "
@@ -309,6 +309,8 @@ const struct key schema[] = {
 	{IN_MAELSTROM, "first_node", TYPE_COUNT, IN_JSON, 0, 1, "0",
 		"The number in the first `node_id`. With 0, Ordeal's n1 is the program's n0.",
 		NULL, 0},
+	{IN_MAELSTROM, "node_ids", TYPE_MAELSTROM_NODE_IDS, NOWHERE, "(consecutive, from `first_node`)",
+		"The program's names for n1, n2 and so on. There must be one for each node.", NULL, 0},
 	{IN_MAELSTROM, "env", TYPE_SERVER_ENV, NOWHERE, "(none)",
 		"Environment variables, in addition to PATH, HOME, USER, LANG and TZ.", NULL, 0},
 	{IN_MAELSTROM, "poll_interval", TYPE_DURATION, IN_JSON, 0, S, "10ms",

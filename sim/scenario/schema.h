@@ -90,6 +90,7 @@ enum type {
 	TYPE_PLUGINS,
 	TYPE_MAELSTROM,
 	TYPE_MAELSTROM_FAULTS,
+	TYPE_MAELSTROM_NODE_IDS,
 	TYPE_NOT_YET, /* known, and refused: the help says what there is instead */
 	TYPES
 };

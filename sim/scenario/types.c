@@ -186,6 +186,8 @@ const struct value_type value_types[TYPES] = {
 		.parse = read_maelstrom, .emit = emit_maelstrom, .schema = schema_of_section},
 	[TYPE_MAELSTROM_FAULTS] = {"a list of faults: ", .limits = NAMES, .part = TYPE_CHOICE,
 		.parse = read_maelstrom_faults, .schema = schema_of_set},
+	[TYPE_MAELSTROM_NODE_IDS] = {"a list of names",
+		.parse = read_maelstrom_node_ids, .schema = schema_of_server_nodes},
 	[TYPE_NOT_YET] = {.accepts = "nothing"},
 };
 

@@ -12,6 +12,7 @@
 #include "sim/base/array.h"
 #include "sim/base/cut.h"
 #include "sim/maelstrom/message.h"
+#include "sim/maelstrom/node_ids.h"
 #include "sim/maelstrom/schema.h"
 #include "sim/maelstrom/services.h"
 #include "sim/supervisor/effects.h"
@@ -211,10 +212,10 @@ static void send_message(unsigned to, const char *kind, json_t *message)
 
 static bool find_node(const struct maelstrom_run *run, const char *name, unsigned *number)
 {
-	if (!maelstrom_name_scan(name, 'n', number))
-		return false;
-	*number -= (unsigned)settings_number(run->settings, "first_node");
-	return *number < json_array_size(run->node_ids);
+	int index = maelstrom_node_ids_find(run->node_ids, name);
+
+	*number = (unsigned)index;
+	return index >= 0;
 }
 
 /* Maelstrom's services log a message that they do not understand, and send no response. */
@@ -413,14 +414,14 @@ static struct maelstrom_run *begin_run(const struct supervised_node *node)
 	run->settings = json_object_get(node->host->settings, "maelstrom");
 	run->workload = maelstrom_workload_named(settings_text(run->settings, "workload"));
 	run->services = maelstrom_services_new(node->boot.seed);
-	run->node_ids = json_array();
+	run->node_ids = maelstrom_node_ids_from(
+		(unsigned)settings_number(run->settings, "first_node"), node->boot.node_count);
 	run->warnings = json_object();
 	assert(run->workload);
-	for (unsigned i = 0; i < node->boot.node_count; i++)
-		json_array_append_new(
-			run->node_ids,
-			json_sprintf("n%u",
-				     i + (unsigned)settings_number(run->settings, "first_node")));
+	json_t *named = json_object_get(run->settings, "node_ids");
+
+	for (size_t i = 0; i < json_array_size(named) && i < node->boot.node_count; i++)
+		json_array_set(run->node_ids, i, json_array_get(named, i));
 	return run;
 }
 

@@ -24,7 +24,7 @@ int store_test(const char *format, ...)
 	va_end(arguments);
 	snprintf(line, sizeof(line),
 		 "$ORDEAL maelstrom test --bin ./store --node-count 3 --time-limit 2 --rate 50 "
-		 "--jobs 1 --no-plots %s",
+		 "--jobs 1 --no-plots --store results %s",
 		 options);
 	return shell(line);
 }

@@ -49,7 +49,7 @@ static void options_become_a_scenario(void)
 		      "--seed 7 --test-count 2 --nemesis partition --nemesis-interval 0.5 "
 		      "--topology tree4 --availability 0.1 --log-stderr"),
 	      0);
-	CONTAINS(shell_err(), "n3 n2 is one of 3 nodes");
+	CONTAINS(shell_err(), "n2 n2 is one of 3 nodes");
 	for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
 		CONTAINS(shell_text("out/lin-kv.yaml"), expected[i]);
 	EQUAL(shell("cp out/lin-kv/runs.csv first.csv; $ORDEAL run out/lin-kv.yaml --no-plots && "
@@ -76,7 +76,7 @@ static void bad_options_are_refused(void)
 					       {"--rate nan", "expected a number"},
 					       {"--time-limit 20s", "without a unit"},
 					       {"--availability 2", "expected total"},
-					       {"--nodes n1,n3", "consecutive"},
+					       {"--max-writes-per-key -1", "whole number"},
 					       {"--consistency-models strong", "read-committed"},
 					       {"--for 1m", "--test-count"},
 					       {"--bin missing", "No such file"},
@@ -89,7 +89,8 @@ static void bad_options_are_refused(void)
 		EQUAL(store_test("%s", cases[i][0]), 2);
 		CONTAINS(shell_err(), cases[i][1]);
 	}
-	EQUAL(shell("$ORDEAL maelstrom serve"), 2);
+	EQUAL(shell("$ORDEAL maelstrom analyze"), 2);
+	CONTAINS(shell_err(), "ordeal check store/latest");
 	CU_ASSERT_STRING_EQUAL(shell_text("mine.yaml"), "mine\n");
 	EQUAL(shell("test -e out"), 1);
 	shell_end();
@@ -116,6 +117,8 @@ static void the_section_is_validated(void)
 					       {"cluster.app=kv", "determines the app"},
 					       {"workload.parts=0", "only transactions"},
 					       {"workload.mix={put: 100%}", "no operation \"put\""},
+					       {"maelstrom.node_ids=[a, a]", "occurs twice"},
+					       {"maelstrom.node_ids=[a/b]", "letters, digits"},
 					       {"server.command=x", "remove one of them"}};
 	char line[200];
 
@@ -219,7 +222,7 @@ static void traces_show_types_and_bodies(void)
 	EQUAL(store_test("--time-limit 0.3 --log-net-send"), 0);
 	EQUAL(shell("grep -F '\"type\":\"replicate\"' out/latest/trace.jsonl"), 0);
 	CONTAINS(shell_out(), "\"payload_utf8\":\"{\\\"src\\\":\\\"n0\\\"");
-	CONTAINS(shell_text("out/latest/trace.txt"), "n1  -> n2  replicate ");
+	CONTAINS(shell_text("out/latest/trace.txt"), "n0  -> n1  replicate ");
 	CONTAINS(shell_text("out/latest/trace.txt"), "\"type\":\"write_ok\"");
 	shell_end();
 }

@@ -27,6 +27,30 @@ static void an_even_split_finds_a_quorum_of_half(void)
 	shell_end();
 }
 
+static void the_first_partition_may_start_with_the_first_request(void)
+{
+	char line[400];
+	unsigned early = 0, late = 0;
+
+	begin();
+	for (unsigned seed = 1; seed <= 8; seed++) {
+		snprintf(line, sizeof(line),
+			 TEST
+			 "--node-count 4 --time-limit 4 --rate 10 --nemesis partition --seed %u "
+			 "clock > summary; grep -n -m1 nemesis out/latest/history.jsonl",
+			 seed);
+		EQUAL(shell(line), 0);
+		long position = strtol(shell_out(), NULL, 10);
+
+		CU_ASSERT(position > 1);
+		early += position <= 3;
+		late += position > 10;
+	}
+	CU_ASSERT(early > 0);
+	CU_ASSERT(late > 0);
+	shell_end();
+}
+
 static void a_success_after_the_test_is_no_pass(void)
 {
 	begin();
@@ -91,6 +115,8 @@ static void fuzzing_samples_nodes_and_multiplies_clients(void)
 
 CU_TestInfo maelstrom_nemesis_tests[] = {
 	{"an even split exposes a quorum of half the nodes", an_even_split_finds_a_quorum_of_half},
+	{"the first partition may start with the first request",
+	 the_first_partition_may_start_with_the_first_request},
 	{"an operation that succeeds only after the test makes it inconclusive",
 	 a_success_after_the_test_is_no_pass},
 	{"fuzzing needs a success before the heal in one run", fuzzing_needs_a_success_in_one_run},

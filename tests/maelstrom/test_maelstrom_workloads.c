@@ -41,6 +41,10 @@ static void topologies_are_those_of_maelstrom(void)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
 		expect_json(maelstrom_topology(rows[i][0], nodes), rows[i][1]);
 	json_decref(nodes);
+	nodes = parse("['a']");
+	expect_json(maelstrom_topology("line", nodes), "{}");
+	expect_json(maelstrom_topology("grid", nodes), "{'a':[]}");
+	json_decref(nodes);
 }
 
 static enum maelstrom_outcome respond(const char *workload, struct maelstrom_call *call,

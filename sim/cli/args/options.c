@@ -8,7 +8,7 @@
 
 #include "sim/cli/args/cli.h"
 
-enum { FLAGS_MAX = 32, FLAG_BASE = 256 };
+enum { FLAGS_MAX = 48, FLAG_BASE = 256 };
 
 static size_t flag_names(const struct command *command, const char *names[FLAGS_MAX + 1])
 {

@@ -14,8 +14,10 @@
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/maelstrom_scenario.h"
+#include "sim/cli/commands/maelstrom_nodes.h"
+#include "sim/cli/commands/maelstrom_store.h"
 #include "sim/external/external.h"
+#include "sim/results/html/viewer_page.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/directory.h"
 #include "sim/transactions/levels.h"
@@ -24,7 +26,8 @@ enum { PASSED_MAX = 16, SECONDS_MAX = 3600000, INTERPRETER_MAX = 64 };
 
 struct settings {
 	struct maelstrom_options options;
-	const char *out, *scenario;
+	struct maelstrom_nodes nodes;
+	const char *out, *store, *scenario;
 	const char *jobs, *fuzz_time, *runs; /* These are passed on unchanged. */
 	uint64_t seed;
 	unsigned test_count;
@@ -113,32 +116,28 @@ static bool take_nodes(void *target, const char *value, char complaint[COMPLAINT
 	return take_bounded(target, value, PROCESSES_MAX, complaint);
 }
 
-static bool take_node_names(void *context, const char *value, char complaint[COMPLAINT_MAX])
+static bool take_node(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {
-	struct maelstrom_options *options = &((struct settings *)context)->options;
-	char name[16];
-
-	options->first_node = value[0] && value[1] == '1';
-	options->named_nodes = 0;
-	snprintf(complaint, COMPLAINT_MAX,
-		 "expected up to %d consecutive names from n0 or n1, such as n1,n2,n3",
-		 PROCESSES_MAX);
-	for (const char *at = value; *(at += strspn(at, ", ")); at += strlen(name)) {
-		snprintf(name, sizeof(name), "n%u", options->first_node + options->named_nodes++);
-		if (strcspn(at, ", ") != strlen(name) || strncmp(at, name, strlen(name)) != 0)
-			return false;
-	}
-	return options->named_nodes > 0 && options->named_nodes <= PROCESSES_MAX;
+	(void)complaint;
+	text_add(target, "%s,", value);
+	return true;
 }
 
-static bool take_keys(void *target, const char *value, char complaint[COMPLAINT_MAX])
+static bool take_nothing(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {
-	return take_bounded(target, value, KEYS_MAX, complaint);
+	(void)target, (void)value, (void)complaint;
+	return true;
 }
 
-static bool take_length(void *target, const char *value, char complaint[COMPLAINT_MAX])
+/* Maelstrom accepts any positive number, and a huge one means that there is no limit. */
+static bool take_limit(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {
-	return take_bounded(target, value, PARTS_MAX, complaint);
+	bool digits = value[strspn(value, "0123456789")] == '\0';
+	unsigned long long number = digits ? strtoull(value, NULL, 10) : 0;
+
+	snprintf(complaint, COMPLAINT_MAX, "expected a whole number from 1");
+	*(unsigned *)target = number < INT32_MAX ? (unsigned)number : INT32_MAX;
+	return number > 0;
 }
 
 static bool take_count(void *target, const char *value, char complaint[COMPLAINT_MAX])
@@ -179,11 +178,6 @@ static bool take_seconds(void *target, const char *value, char complaint[COMPLAI
 	return take_real(target, value, 0.001, SECONDS_MAX, complaint);
 }
 
-static bool take_interval(void *target, const char *value, char complaint[COMPLAINT_MAX])
-{
-	return take_real(target, value, 0.001, 1200, complaint);
-}
-
 static bool take_latency(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {
 	return take_real(target, value, 0, 60000, complaint);
@@ -213,6 +207,10 @@ static bool take_seed(void *context, const char *value, char complaint[COMPLAINT
 #define NAME_OPTION(parser, member)  FLAG_PARSER(parser, const char *, options.member)
 #define COUNT_OPTION(parser, member) FLAG_PARSER(parser, unsigned, options.member)
 #define REAL_OPTION(parser, member)  FLAG_PARSER(parser, double, options.member)
+#define IGNORED(name, argument)                                                                    \
+	{                                                                                          \
+		name, argument, "ignored; it is an option of Jepsen", .parse = take_nothing        \
+	}
 
 static const struct flag flags[] = {
 	{"bin", "FILE", "the program that each node runs",
@@ -222,7 +220,11 @@ static const struct flag flags[] = {
 	{"node-count", "N", "run the nodes n0 to n(N-1) (default: the five nodes n1 to n5)",
 	 COUNT_OPTION(take_nodes, nodes)},
 	{"nodes", "NAMES", "the nodes, such as n1,n2,n3; --node-count overrides this",
-	 .parse = take_node_names},
+	 PARSE_TEXT(nodes.list)},
+	{"node", "NAME", "add this node; -n is a short form",
+	 FLAG_PARSER(take_node, struct text, nodes.singles)},
+	{"nodes-file", "FILE", "add the nodes in FILE, one on each line",
+	 .at = offsetof(struct settings, nodes.file)},
 	{"concurrency", "N", "the number of clients; 2n means two for each node (default: 1n)",
 	 .parse = take_concurrency},
 	{"time-limit", "SECONDS",
@@ -242,7 +244,7 @@ static const struct flag flags[] = {
 	 COUNT_OPTION(take_faults, faults)},
 	{"nemesis-interval", "SECONDS",
 	 "the mean length of a fault, and of the time between two faults (default: 10)",
-	 REAL_OPTION(take_interval, nemesis_interval)},
+	 REAL_OPTION(take_seconds, nemesis_interval)},
 	{"topology", "NAME",
 	 "the topology for `broadcast`: grid, line, total, tree, tree2, tree3 or tree4 (default: "
 	 "grid)",
@@ -253,11 +255,12 @@ static const struct flag flags[] = {
 	 "a comma-separated list of the isolation levels that transactions must meet (default: "
 	 "strict-serializable)",
 	 COUNT_OPTION(take_levels, levels)},
-	{"key-count", "N", "the number of keys in use at a time", COUNT_OPTION(take_keys, keys)},
+	{"key-count", "N", "the number of keys in use at a time", COUNT_OPTION(take_limit, keys)},
 	{"max-txn-length", "N", "the most operations in a transaction (default: 4)",
-	 COUNT_OPTION(take_length, transaction_length)},
-	{"max-writes-per-key", "N", "transactions replace a key after N writes (default: 16)",
-	 COUNT_OPTION(take_count, writes_per_key)},
+	 COUNT_OPTION(take_limit, transaction_length)},
+	{"max-writes-per-key", "N",
+	 "kafka and transactions replace a key after N writes (default: 16)",
+	 COUNT_OPTION(take_limit, writes_per_key)},
 	{"test-count", "N", "test N consecutive seeds, and stop at the first failure (default: 1)",
 	 FLAG_PARSER(take_count, unsigned, test_count)},
 	{"log-stderr", NULL, "print the nodes' stderr after the test; node-log.txt always has it",
@@ -275,9 +278,22 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, scenario)},
 	{"out", "DIR", "write the results into DIR (default: out)",
 	 .at = offsetof(struct settings, out)},
+	{"store", "DIR", "write a test's results.edn and node logs into DIR (default: store)",
+	 .at = offsetof(struct settings, store)},
 	{"no-plots", NULL, "skip the plots of a test", .at = offsetof(struct settings, no_plots)},
 	{"json", NULL, "print the result of a test as one JSON document, as `run` does",
 	 .at = offsetof(struct settings, json)},
+	IGNORED("username", "NAME"),
+	IGNORED("password", "TEXT"),
+	IGNORED("ssh-private-key", "FILE"),
+	IGNORED("strict-host-key-checking", NULL),
+	IGNORED("no-ssh", NULL),
+	IGNORED("leave-db-running", NULL),
+	IGNORED("logging-json", NULL),
+	{"host", "HOST", "ignored, like its short form -b; it belongs to Maelstrom's `serve`",
+	 .parse = take_nothing},
+	{"port", "N", "ignored, like its short form -p; it belongs to Maelstrom's `serve`",
+	 .parse = take_nothing},
 	{.name = NULL},
 };
 
@@ -352,9 +368,11 @@ static void warn_of_dashes(const struct maelstrom_options *options)
 
 static int check_mode(const struct settings *settings, const char *mode)
 {
+	if (mode && !strcmp(mode, "analyze"))
+		return complain_of("to check a stored test, run: ordeal check store/latest");
 	if (!mode || (strcmp(mode, "test") != 0 && strcmp(mode, "fuzz") != 0))
-		return complain_of("maelstrom needs `test` or `fuzz` as its first argument; see: "
-				   "ordeal help maelstrom");
+		return complain_of("maelstrom needs `test`, `fuzz` or `serve` as its first "
+				   "argument; see: ordeal help maelstrom");
 	if (!settings->options.fuzzing && (settings->fuzz_time || settings->runs))
 		return complain_of(
 			"--for and --runs apply to `maelstrom fuzz`; accepted for a test: "
@@ -365,6 +383,36 @@ static int check_mode(const struct settings *settings, const char *mode)
 		return complain_of("`maelstrom fuzz` samples the times of faults; remove "
 				   "--nemesis-interval");
 	return STATUS_GO_ON;
+}
+
+static void reduce(unsigned *value, unsigned most, const char *option)
+{
+	if (*value <= most)
+		return;
+	*value = most;
+	complain_of("note: --%s is reduced to its limit of %u", option, most);
+}
+
+static void reduce_to_limits(struct maelstrom_options *options)
+{
+	enum { INTERVAL_MAX = 1200 };
+
+	reduce(&options->keys, KEYS_MAX, "key-count");
+	reduce(&options->transaction_length, PARTS_MAX, "max-txn-length");
+	if (options->nemesis_interval <= INTERVAL_MAX)
+		return;
+	options->nemesis_interval = INTERVAL_MAX;
+	complain_of("note: --nemesis-interval is reduced to its limit of %d", INTERVAL_MAX);
+}
+
+/* Jepsen's generator for lin-kv gives each key two clients for each node. */
+static void warn_of_concurrency(const struct maelstrom_options *options, unsigned nodes)
+{
+	unsigned clients = options->concurrency * (options->per_node ? nodes : 1);
+
+	if (!options->fuzzing && !strcmp(options->workload, "lin-kv") &&
+	    (!clients || clients % (2 * nodes)))
+		complain_of("note: Maelstrom runs lin-kv only with --concurrency 2n, 4n and so on");
 }
 
 /* A file for fuzzing lacks required keys, so this checks the scenario of a test. */
@@ -463,15 +511,39 @@ static void print_log(const char *out)
 	free(path.bytes);
 }
 
+static void print_scenario(const struct maelstrom_options *options, const char *path)
+{
+	printf("scenario: %s\n", path);
+	if (options->node_ids)
+		printf("Reports number the nodes in the given order: n1 is the program's %s.\n",
+		       json_string_value(json_array_get(options->node_ids, 0)));
+	putchar('\n');
+}
+
+static int run_and_store(const struct settings *settings, const char *path)
+{
+	struct maelstrom_store store = {.folder = settings->store,
+					.out = settings->out,
+					.workload = settings->options.workload,
+					.node_ids = settings->nodes.ids,
+					.first_node = settings->options.first_node};
+
+	maelstrom_store_begin(&store);
+	int status = delegate(settings, path);
+
+	fflush(stdout);
+	maelstrom_store_write(&store, gravest(status, external_error_status()));
+	if (settings->log_stderr && status != STATUS_UNUSABLE)
+		print_log(settings->out);
+	return status;
+}
+
 static int test_program(struct settings *settings)
 {
 	struct maelstrom_options *options = &settings->options;
 	struct text path = {0};
 
-	if (options->nodes || (options->fuzzing && !options->named_nodes))
-		options->first_node = 0;
-	else
-		options->nodes = options->named_nodes;
+	reduce_to_limits(options);
 	options->first_seed = settings->seed;
 	options->last_seed = settings->seed + settings->test_count - 1;
 	if (settings->scenario)
@@ -483,54 +555,103 @@ static int test_program(struct settings *settings)
 
 	if (status == STATUS_GO_ON)
 		status = write_scenario(options, path.bytes);
-	if (status == STATUS_GO_ON && !settings->json)
-		printf("scenario: %s\n%s\n", path.bytes,
-		       options->first_node
-			       ? ""
-			       : "Reports count nodes from 1: n1 is the program's n0.\n");
-	fflush(stdout);
-	if (status == STATUS_GO_ON)
-		status = delegate(settings, path.bytes);
-	if (settings->log_stderr && !options->fuzzing && status != STATUS_UNUSABLE)
-		print_log(settings->out);
+	if (status == STATUS_GO_ON) {
+		warn_of_concurrency(options, (unsigned)json_array_size(settings->nodes.ids));
+		if (!settings->json)
+			print_scenario(options, path.bytes);
+		fflush(stdout);
+		status = options->fuzzing ? delegate(settings, path.bytes)
+					  : run_and_store(settings, path.bytes);
+	}
 	free(path.bytes);
 	return status;
 }
 
-static int run_maelstrom(int argc, char **argv)
+/* Maelstrom's `serve` starts a web server for the results. */
+static int name_viewer(const char *out)
 {
-	static char long_form[] = "--workload";
-	struct settings settings = {.options = {.workload = "lin-kv",
-						.rate = -1,
-						.latency = -1,
-						.availability = -1,
-						.first_node = 1},
-				    .out = "out",
-				    .seed = 1,
-				    .test_count = 1};
-	int at = 0;
+	struct text latest = {0}, page = {0};
 
-	for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
-		if (strcmp(argv[i], "-w") == 0)
-			argv[i] = long_form;
-	int status = command_read_options(&maelstrom_command, argc, argv, &settings, &at);
+	text_add(&latest, "%s/latest", out);
+	text_add(&page, "%s/" VIEWER_FILE, latest.bytes);
+	puts("Ordeal needs no web server, because the viewer of a test is one HTML file.");
+	if (access(page.bytes, F_OK) != 0) {
+		fputs("A failed test has one. Repeat any other test with --log-net-send, and then "
+		      "run:\n  ",
+		      stdout);
+		shell_as_called(stdout, "ordeal report --viewer");
+		shell_word(stdout, latest.bytes);
+		putchar('\n');
+	}
+	printf("Open it in a browser: %s\n", page.bytes);
+	free(latest.bytes);
+	free(page.bytes);
+	return STATUS_HELD;
+}
+
+static int run_mode(struct settings *settings, int argc, char **argv)
+{
+	int at = 0, status = command_read_options(&maelstrom_command, argc, argv, settings, &at);
 
 	if (status != STATUS_GO_ON)
 		return status;
 	const char *mode = at < argc ? argv[at] : NULL;
 
-	settings.options.fuzzing = mode && strcmp(mode, "fuzz") == 0;
-	status = check_mode(&settings, mode);
+	if (mode && !strcmp(mode, "serve"))
+		return name_viewer(settings->out);
+	settings->options.fuzzing = mode && strcmp(mode, "fuzz") == 0;
+	status = check_mode(settings, mode);
 	if (status == STATUS_GO_ON)
-		status = check_program(settings.options.bin);
+		status = maelstrom_nodes_resolve(&settings->nodes, &settings->options);
 	if (status == STATUS_GO_ON)
-		status = check_interpreter(settings.options.bin);
+		status = check_program(settings->options.bin);
+	if (status == STATUS_GO_ON)
+		status = check_interpreter(settings->options.bin);
 	if (status != STATUS_GO_ON)
 		return status;
-	settings.options.arguments = argv + at + 1;
-	settings.options.argument_count = argc - at - 1;
-	warn_of_dashes(&settings.options);
-	return test_program(&settings);
+	settings->options.arguments = argv + at + 1;
+	settings->options.argument_count = argc - at - 1;
+	warn_of_dashes(&settings->options);
+	return test_program(settings);
+}
+
+/* Returns a new word, in which a short option such as -w or -wecho has its long form. */
+static char *long_form(const char *word)
+{
+	static const char *const names[][2] = {
+		{"-w", "--workload"}, {"-n", "--node"}, {"-b", "--host"}, {"-p", "--port"}};
+	struct text text = {0};
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		if (!strncmp(word, names[i][0], 2)) {
+			text_add(&text, "%s%s%s", names[i][1], word[2] ? "=" : "", word + 2);
+			return text.bytes;
+		}
+	return copy_text(word);
+}
+
+static int run_maelstrom(int argc, char **argv)
+{
+	struct settings settings = {
+		.options = {.workload = "lin-kv", .rate = -1, .latency = -1, .availability = -1},
+		.out = "out",
+		.store = "store",
+		.seed = 1,
+		.test_count = 1};
+	char **words = (char **)array_new((size_t)argc + 1, sizeof(*words));
+	bool is_option = true;
+
+	for (int i = 0; i < argc; i++) {
+		is_option &= strcmp(argv[i], "--") != 0;
+		words[i] = is_option ? long_form(argv[i]) : copy_text(argv[i]);
+	}
+	int status = run_mode(&settings, argc, words);
+
+	for (int i = 0; i < argc; i++)
+		free(words[i]);
+	free((void *)words);
+	maelstrom_nodes_free(&settings.nodes);
+	return status;
 }
 
 static const char *const examples[] = {
@@ -554,15 +675,17 @@ static const struct command_status statuses[] = {
 };
 const struct command maelstrom_command = {
 	.name = "maelstrom",
-	.usage = "maelstrom test|fuzz --bin FILE [OPTION...] [-- ARGUMENT...]",
+	.usage = "maelstrom test|fuzz|serve --bin FILE [OPTION...] [-- ARGUMENT...]",
 	.summary = "test an unmodified program for Jepsen's Maelstrom",
 	.what = "Runs a program that was written for Maelstrom, deterministically and in simulated "
 		"time. The program gets each ARGUMENT.\n\n"
 		"`test` accepts the options of `maelstrom test`. It writes the equivalent scenario "
-		"and runs it. `ordeal run`, `fuzz`, `shrink` and `sweep` accept that file.\n\n"
+		"and runs it. `ordeal run`, `fuzz`, `shrink` and `sweep` accept that file. Like "
+		"Maelstrom, it also writes results.edn and node-logs into store/latest.\n\n"
 		"`fuzz` keeps the options that you give, and samples the node count, concurrency, "
 		"time limit, rate, latency, key count and the times of faults. It injects only the "
 		"faults of --nemesis. It stops at the first failure, and minimizes it.\n\n"
+		"`serve` starts no web server. It names the viewer of the latest test.\n\n"
 		"The program runs with your permissions, so use only programs that you trust.\n",
 	.examples = examples,
 	.flags = flags,

@@ -79,6 +79,15 @@ static void add_environment(struct text *out)
 	}
 }
 
+static void add_node_ids(const json_t *ids, struct text *out)
+{
+	for (size_t i = 0; i < json_array_size(ids); i++) {
+		text_add(out, "%s", i ? ", " : "  node_ids: [");
+		tree_write_text(json_string_value(json_array_get(ids, i)), out);
+	}
+	text_add(out, "%s", ids ? "]\n" : "");
+}
+
 static void add_program(const struct maelstrom_options *options, struct text *out)
 {
 	const char *separator = "  faults: [";
@@ -102,6 +111,7 @@ static void add_program(const struct maelstrom_options *options, struct text *ou
 		text_add(out, "  require_success: true\n");
 	if (options->first_node)
 		text_add(out, "  first_node: 1\n");
+	add_node_ids(options->node_ids, out);
 	add_environment(out);
 }
 
@@ -201,6 +211,22 @@ static void add_fault_choice(const struct maelstrom_options *options, uint64_t k
 	text_add(out, "}\n");
 }
 
+/* Maelstrom's first partition starts with the first request, and never before `init`. Here it does
+ * so in half of the runs. In the others, the cluster first works without a fault. */
+static void add_first_time(const struct maelstrom_options *options, uint64_t kinds, double latest,
+			   struct text *out)
+{
+	bool has_requests = options->rate < 0 || options->rate > 0;
+
+	if (kinds == KIND(PARTITION) && has_requests && latest > 0.001) {
+		add_seconds(out, "  - every: empirical(p0=1ms, p50=1ms, p100=", latest);
+		text_add(out, ")\n    after: received request\n    limit: 1\n");
+	} else {
+		add_seconds(out, "  - every: uniform(0s, ", latest);
+		text_add(out, ")\n    limit: 1\n");
+	}
+}
+
 /* A fault and the pause after it each last one interval on average. The first fault has a nemesis
  * of its own, so that even a short test has one. */
 static void add_nemeses(const struct maelstrom_options *options, struct text *out)
@@ -216,8 +242,8 @@ static void add_nemeses(const struct maelstrom_options *options, struct text *ou
 	kinds &= ~KIND(RING); /* It is one of the shapes of a partition. */
 	if (!kinds)
 		return;
-	add_seconds(out, "nemesis:\n  - every: uniform(0s, ", first);
-	text_add(out, ")\n    limit: 1\n");
+	text_add(out, "nemesis:\n");
+	add_first_time(options, kinds, first, out);
 	add_fault_choice(options, kinds, interval, out);
 	if (first / 2 + interval >= time_limit(options))
 		return;

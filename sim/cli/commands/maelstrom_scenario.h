@@ -12,7 +12,8 @@ struct maelstrom_options {
 	char *const *arguments;
 	int argument_count;
 	unsigned nodes, keys, transaction_length, writes_per_key;
-	unsigned named_nodes, first_node; /* The length of --nodes, and its first number. */
+	unsigned first_node;    /* The number in the first name: 0 or 1. */
+	const json_t *node_ids; /* The names, if they are not consecutive. */
 	unsigned concurrency;
 	bool per_node;                       /* `concurrency` is multiplied by the node count. */
 	unsigned faults;                     /* A set of enum maelstrom_fault. */

@@ -10,6 +10,7 @@ maelstrom:
   clients_per_node: 2
   require_success: true
   first_node: 1
+  node_ids: [a, b, c, d, e]
   env: {LOG: debug}
   poll_interval: 5ms
 cluster: {nodes: 5}
