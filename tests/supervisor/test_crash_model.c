@@ -412,6 +412,26 @@ static void test_range_sync(void)
 	EQUAL(outcomes(sync_the_second_page, FILES_ORDERED), 1 << 3);
 }
 
+/* XFS leaves both states. */
+static void test_idle_syncs(void)
+{
+	struct inode *file = start_file(FILES_JOURNALED);
+	struct sync_request beyond = {{DISK_PAGE, (int64_t)2 * DISK_PAGE}, .data_only = true};
+
+	fill(file, 0, 100, 'a');
+	journal_sync_finish(file, journal_sync_start(file, beyond));
+	cut_power(0);
+	EQUAL(file->content.size, 0);
+	fill(file, 0, 100, 'a');
+	sync_inode(file);
+	create(disk.root, "other", S_IFREG);
+	EQUAL(content_zero(&file->content, 0, 50, true), 0);
+	journal_sync_finish(file,
+			    journal_sync_start(file, (struct sync_request){.data_only = true}));
+	cut_power(0);
+	CU_ASSERT_PTR_NULL(inode_entry(disk.root, "other"));
+}
+
 static void test_mapped_stores(void)
 {
 	struct inode *file = start_file(FILES_POSIX);
@@ -445,6 +465,18 @@ static void test_errors(void)
 	CU_ASSERT_FALSE(disk.limit_reached);
 	EQUAL(content_allocate(content, 0, (int64_t)DISK_PAGES * DISK_PAGE + 1), -ENOSPC);
 	CU_ASSERT_TRUE(disk.limit_reached);
+}
+
+static void test_punch_after_store(void)
+{
+	struct inode *file = start_file(FILES_JOURNALED);
+
+	fill(file, 0, DISK_PAGE, 'a');
+	EQUAL(content_watch(&file->content), 0);
+	memory_file_write(file->content.fd, "b", 1, 0);
+	EQUAL(content_zero(&file->content, 0, DISK_PAGE, true), 0);
+	disk.error = ENOSPC;
+	EQUAL(content_write(&file->content, "c", 1, 0), -ENOSPC);
 }
 
 static void test_preallocation_is_free(void)
@@ -528,8 +560,10 @@ CU_TestInfo crash_model_tests[] = {
 	{"a later sync does not cover the pages of a failed one", test_failed_sync},
 	{"a failed sync does not make a file's size durable", test_failed_sync_of_append},
 	{"a sync of a range covers only its pages", test_range_sync},
+	{"a sync of clean pages, or after a punch within a page, commits nothing", test_idle_syncs},
 	{"stores through a mapping are volatile until a sync of their range", test_mapped_stores},
 	{"a full disk fails only the writes that need space", test_errors},
+	{"a punch also frees a page with a store that is not synced", test_punch_after_store},
 	{"a preallocated file costs only its written pages", test_preallocation_is_free},
 	{"synced changes are forgotten", test_logs_stay_short},
 	{"a power cut reports its losses", test_loss_report},

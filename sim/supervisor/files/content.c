@@ -185,7 +185,7 @@ static void log_change(struct content *content, struct undo change, int fd)
 	change.old_size = content->size;
 	if (!content->logged)
 		return;
-	if (change.kind != UNDO_WRITE)
+	if (change.kind == UNDO_RESIZE)
 		content->last_layout_change = change.sequence;
 	forget_written_back(content);
 	readopt(content, change.from, change.to);
@@ -284,12 +284,16 @@ int content_zero(struct content *content, int64_t from, int64_t to, bool punch)
 
 	if (error)
 		return error;
+	/* This allocates the pages of stores, so it precedes the punch. */
+	content_capture(content, from, lesser(to, content->size));
+	int64_t before = content->pages.total;
 	if (punch)
 		change_pages(content, ranges_remove, pages_up_to(from), to / DISK_PAGE);
+	if (content->pages.total != before)
+		content->last_layout_change = ++content->disk->sequence;
 	to = lesser(to, content->size);
 	if (from >= to)
 		return 0;
-	content_capture(content, from, to);
 	log_change(content, (struct undo){.kind = UNDO_ZERO, .from = from, .to = to}, content->fd);
 	memory_file_zero(content->fd, from, to);
 	if (content->shadow >= 0)
@@ -411,9 +415,14 @@ void content_range_synced(struct content *content, uint64_t sequence, struct ran
 
 	assert(range.from < range.to);
 	take_writes(content, sequence, &writes);
-	raise_old_sizes(&writes, range.to);
-	raise_old_sizes(&content->abandoned, range.to);
 	undo_move(&durable, &writes, range.from, range.to);
+	/* Only a page that is written back extends the file on the disk. */
+	int64_t end = 0;
+	for (size_t i = durable.first; i < durable.count; i++)
+		end = greater(end,
+			      lesser(pages_up_to(durable.changes[i].to) * DISK_PAGE, range.to));
+	raise_old_sizes(&writes, end);
+	raise_old_sizes(&content->abandoned, end);
 	prepend(content, &writes, 0, INT64_MAX);
 	undo_clear(&durable);
 	undo_clear(&writes);

@@ -101,7 +101,7 @@ static void change_file(void)
 	long from = random_offset(), size = random_size(from);
 
 	dprintf(1, "from %ld, size %ld: ", from, size);
-	switch (fd < 0 ? -1 : below(14)) {
+	switch (fd < 0 ? -1 : below(15)) {
 	case -1: SHOW(fd); break;
 	case 0:
 	case 1:
@@ -115,6 +115,7 @@ static void change_file(void)
 	case 9: SHOW(fdatasync(fd)); break;
 	case 10: store_and_sync(fd, from); break;
 	case 11: SHOW(sync_file_range(fd, from, size, WRITE_BACK)); break;
+	case 12: SHOW(fallocate(fd, FALLOC_FL_ZERO_RANGE, from, size)); break;
 	default: SHOW(sync_file_range(fd, 0, 0, WRITE_BACK));
 	}
 	close(fd);
@@ -125,9 +126,10 @@ static void change_name(void)
 	const char *from = random_file(), *to = random_file();
 
 	dprintf(1, "from %s, to %s: ", from, to);
-	switch (below(4)) {
+	switch (below(5)) {
 	case 0: SHOW(link(from, to)); break;
 	case 1: SHOW(unlink(from)); break;
+	case 2: SHOW(renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE)); break;
 	default: SHOW(rename(from, to));
 	}
 }
