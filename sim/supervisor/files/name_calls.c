@@ -294,6 +294,12 @@ static bool is_within(const struct inode *inode, const struct inode *ancestor)
 	return inode && inode == ancestor;
 }
 
+/* A directory that gets another parent must be writable, because its entry ".." changes. */
+static bool may_move(const struct inode *inode, const struct inode *parent)
+{
+	return !S_ISDIR(inode->mode) || inode->parent == parent || inode_permits(inode, W_OK) == 0;
+}
+
 static int may_rename(const struct path *from, const struct path *to, unsigned flags)
 {
 	bool exchange = flags & RENAME_EXCHANGE;
@@ -314,14 +320,18 @@ static int may_rename(const struct path *from, const struct path *to, unsigned f
 		return -EINVAL;
 	if (is_within(from->directory, to->inode))
 		return exchange ? -EINVAL : -ENOTEMPTY;
+	if (to->inode == from->inode && inode_writable(from->directory))
+		return 0;
 	int error = may_remove(from);
 	if (error || (error = to->inode ? may_remove(to) : may_change(to->directory, false)))
 		return error;
-	if (!to->inode || exchange || to->inode == from->inode)
-		return 0;
-	if (S_ISDIR(from->inode->mode) != S_ISDIR(to->inode->mode))
+	bool replaces = to->inode && !exchange;
+	if (replaces && S_ISDIR(from->inode->mode) != S_ISDIR(to->inode->mode))
 		return S_ISDIR(to->inode->mode) ? -EISDIR : -ENOTDIR;
-	return to->inode->entry_count > 0 ? -ENOTEMPTY : 0;
+	if (!may_move(from->inode, to->directory) ||
+	    (exchange && !may_move(to->inode, from->directory)))
+		return -EACCES;
+	return replaces && to->inode->entry_count > 0 ? -ENOTEMPTY : 0;
 }
 
 static long call_renameat2(struct task *task, const uint64_t *a)

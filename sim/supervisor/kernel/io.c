@@ -1,4 +1,5 @@
 /* The calls that read and write through a file's operations. */
+#include <stdlib.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -168,16 +169,51 @@ static long sys_sendfile(struct task *task, const uint64_t *arguments)
 		    (struct copy_end){arguments[0], 0}, arguments[3]);
 }
 
+/* Returns the offset at which one side of a copy starts, or -errno. */
+static int64_t start_of(struct task *task, struct copy_end end)
+{
+	int64_t offset;
+
+	if (!end.address)
+		return seek(task, end.descriptor, 0, SEEK_CUR);
+	long error = read_offset(task, end.address, &offset);
+
+	return error ? error : offset;
+}
+
+/* Whether a copy would write to a range that it reads. Within one file, it also limits `size` to
+ * the bytes that exist now. */
+static bool overlaps(struct task *task, struct copy_end from, struct copy_end to, uint64_t *size)
+{
+	struct stat source = {0}, target = {0};
+
+	file_stat(task_file(task, from.descriptor), &source);
+	file_stat(task_file(task, to.descriptor), &target);
+	if (source.st_dev != target.st_dev || source.st_ino != target.st_ino)
+		return false;
+	int64_t first = start_of(task, from), second = start_of(task, to);
+
+	if (first < 0 || second < 0 || first >= source.st_size)
+		return false;
+	if (*size > (uint64_t)(source.st_size - first))
+		*size = (uint64_t)(source.st_size - first);
+	return (uint64_t)llabs(first - second) < *size;
+}
+
 static long sys_copy_file_range(struct task *task, const uint64_t *arguments)
 {
-	struct file *target = task_file(task, arguments[2]);
+	struct copy_end from = {arguments[0], arguments[1]}, to = {arguments[2], arguments[3]};
+	struct file *source = task_file(task, from.descriptor),
+		    *target = task_file(task, to.descriptor);
+	uint64_t size = arguments[4];
 
-	if ((unsigned)arguments[5] || (target && !target->operations->seekable))
-		return -EINVAL;
-	if (target && target->flags & O_APPEND)
+	if (!source || !target)
 		return -EBADF;
-	return copy(task, (struct copy_end){arguments[0], arguments[1]},
-		    (struct copy_end){arguments[2], arguments[3]}, arguments[4]);
+	if ((unsigned)arguments[5] || !target->operations->seekable)
+		return -EINVAL;
+	if (!allows(source, false) || !allows(target, true) || target->flags & O_APPEND)
+		return -EBADF;
+	return overlaps(task, from, to, &size) ? -EINVAL : copy(task, from, to, size);
 }
 
 /* Go copies between sockets with splice(), and falls back to read() after EINVAL, but not ENOSYS.

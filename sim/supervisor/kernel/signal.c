@@ -129,6 +129,19 @@ static uint64_t deliverable(const struct task *task)
 	return (task->state->pending.set | shared) & accepted_by(task);
 }
 
+void task_discard_ignored_signals(struct task *task)
+{
+	siginfo_t info;
+
+	for (uint64_t set = deliverable(task) & ~task->state->awaited; set; set &= set - 1) {
+		int signal = (int)lowest_bit(set) + 1;
+
+		while (disposition_of(task->process, signal) == SIGNAL_IGNORED &&
+		       task_take_signal(task, signal_bit(signal), &info))
+			continue;
+	}
+}
+
 bool task_interrupted(const struct task *task)
 {
 	for (uint64_t set = deliverable(task); set; set &= set - 1)

@@ -94,6 +94,8 @@ bool task_interrupted(const struct task *task);
 /* Replaces the signal mask for the rest of the call, as ppoll() does. Does nothing if `address` is
  * 0. Returns 0, -EINVAL or -EFAULT. */
 long task_use_signal_mask(struct task *task, uint64_t address, uint64_t size);
+/* Drops the pending signals that are ignored and that the thread's mask no longer blocks. */
+void task_discard_ignored_signals(struct task *task);
 /* Sends the thread a signal from itself, such as SIGPIPE. */
 void task_raise(struct task *task, int signal);
 /* For signalfd: the signals that are pending for the thread or its process. */

@@ -217,6 +217,19 @@ static struct pipe *pipe_new(void)
 	return pipe;
 }
 
+/* Neither end has an edge for an event that concerns only the other. */
+static void wake_end(struct waiter *waiter, unsigned events)
+{
+	const struct file *file = waiter->context;
+
+	if (!reads(file->flags))
+		events &= ~(unsigned)READABLE;
+	if (!writes(file->flags))
+		events &= ~(unsigned)WRITABLE;
+	if (events)
+		net_wake_file(waiter, events);
+}
+
 static struct file *open_end(struct machine *machine, struct pipe *pipe, int flags)
 {
 	struct pipe_end *end = array_new(1, sizeof(*end));
@@ -225,7 +238,7 @@ static struct file *open_end(struct machine *machine, struct pipe *pipe, int fla
 
 	end->pipe = pipe;
 	end->writer_opens_for_hangup = pipe->writer_opens + !pipe->writers;
-	end->waiter = (struct waiter){.wake = net_wake_file, .context = file};
+	end->waiter = (struct waiter){.wake = wake_end, .context = file};
 	if (!pipe->serial)
 		pipe->serial = file->serial;
 	pipe->readers += reads(flags);

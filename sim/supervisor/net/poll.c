@@ -22,10 +22,13 @@ static long read_timeout(struct task *task, uint64_t address, int64_t unit, stru
 }
 
 /* Whether a call that found `ready` descriptors returns now. As on Linux, a signal interrupts a
- * call that found none even if its timeout is zero. */
+ * call that found none even if its timeout is zero, and an ignored one is dropped. */
 static bool is_finished(struct task *task, long ready, const struct timeout *timeout)
 {
-	return ready || (task_now(task) >= timeout->deadline && !task_interrupted(task));
+	if (ready)
+		return true;
+	task_discard_ignored_signals(task);
+	return task_now(task) >= timeout->deadline && !task_interrupted(task);
 }
 
 static long report_time_left(struct task *task, long result, const struct timeout *timeout)

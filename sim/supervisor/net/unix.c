@@ -316,7 +316,8 @@ static long receive_stream(struct socket *socket, struct message *message)
 	size_t start = io->done;
 
 	if (!socket->received.first) {
-		if (socket->error && !start)
+		/* As on Linux, a read that has some bytes and wants more discards the error. */
+		if (socket->error)
 			return socket_take_error(socket);
 		return socket->read_shut ? 0 : -EAGAIN;
 	}

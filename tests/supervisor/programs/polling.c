@@ -98,6 +98,17 @@ static void triggers(void)
 	SHOW(ready(epoll));
 }
 
+static void no_edge_for_a_writer(void)
+{
+	int epoll = epoll_create1(0), ends[2];
+
+	SHOW(pipe(ends));
+	SHOW(watch(epoll, EPOLL_CTL_ADD, ends[1], EPOLLIN | EPOLLOUT | EPOLLET));
+	SHOW(ready(epoll));
+	SHOW(write(ends[1], "x", 1));
+	SHOW(ready(epoll));
+}
+
 static void interest_list(void)
 {
 	int epoll = epoll_create(1), outer = epoll_create(1), first = eventfd(1, 0);
@@ -143,6 +154,12 @@ static void signal_masks(void)
 	raise(SIGUSR1);
 	SHOW(epoll_pwait(epoll_create(1), &event, 1, -1, &none));
 	SHOW(caught);
+	/* SIGURG is ignored by default. */
+	sigaddset(&blocked, SIGURG);
+	sigprocmask(SIG_BLOCK, &blocked, NULL);
+	raise(SIGURG);
+	SHOW(ppoll(NULL, 0, &(struct timespec){0, 0}, &none));
+	SHOW(sigpending(&blocked) == 0 && sigismember(&blocked, SIGURG));
 }
 
 int main(void)
@@ -150,6 +167,7 @@ int main(void)
 	polling();
 	selecting();
 	triggers();
+	no_edge_for_a_writer();
 	interest_list();
 	signal_masks();
 	return 0;

@@ -40,6 +40,18 @@ static void half_close(void)
 	SHOW(transfer(pair[1], pair[0]));
 }
 
+/* A read that returns some bytes, and would have waited for more, discards the error. */
+static void reset_after_data(int flags)
+{
+	int pair[2];
+
+	socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+	SHOW(write(pair[0], "x", 1) + write(pair[1], "y", 1));
+	close(pair[1]);
+	SHOW(recv(pair[0], buffer, 2, flags));
+	SHOW(recv(pair[0], buffer, 2, flags));
+}
+
 static long pass(int socket, int descriptor)
 {
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))] = {0};
@@ -137,6 +149,8 @@ int main(void)
 	pair_of(SOCK_SEQPACKET);
 	pair_of(SOCK_DGRAM);
 	half_close();
+	reset_after_data(0);
+	reset_after_data(MSG_WAITALL);
 	passing();
 	named(&name, sizeof(name));
 	SHOW(stat("socket", &status) == 0 && S_ISSOCK(status.st_mode));
