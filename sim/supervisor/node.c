@@ -47,6 +47,16 @@ static int64_t uptime(const struct supervised_node *node)
 
 /* ---- Callbacks of the other modules ---------------------------------------------------------- */
 
+/* The port is granted with a warning, because released scenarios rely on that. */
+static bool on_closed_port(struct machine *machine, uint16_t port)
+{
+	const struct supervised_node *node = machine->config.host;
+
+	if (!node->host->closed_port)
+		node->host->closed_port = port;
+	return false;
+}
+
 static void on_packet(struct machine *machine, const struct net_packet *packet)
 {
 	const char *type = net_packet_names[packet->kind];
@@ -509,7 +519,8 @@ static void power_on(struct supervised_node *node)
 						    .seed = node->boot.seed,
 						    .split_reads = json_is_true(json_object_get(
 							    node->settings, "split_reads")),
-						    .send = on_packet});
+						    .send = on_packet,
+						    .refuses_closed_port = on_closed_port});
 	files_boot(node->files, node->machine);
 }
 

@@ -21,6 +21,7 @@ struct host {
 	int64_t first_write;  /* When a server first acknowledged a write, or 0. */
 	json_t *unsupported;  /* Maps each unsupported call of the run to its first caller. */
 	bool throttled;       /* A machine of this run was slowed although it made progress. */
+	uint16_t closed_port; /* The first port that Linux would have refused to bind, or 0. */
 	struct maelstrom_run *maelstrom; /* NULL unless the run has programs for Maelstrom. */
 	struct client_redirects redirects;
 	bool any_ready;  /* Some node has become ready in this run. */

@@ -198,6 +198,13 @@ static void report_run(struct supervisor *supervisor)
 			"%s was throttled: a node transferred data in over a million calls "
 			"without waiting, so further calls took up to 128 us each",
 			name);
+	if (host->closed_port)
+		effect_with_text(
+			"warn", NULL,
+			"%s bound port %u again while a closed connection still used it. On "
+			"Linux, this fails with EADDRINUSE for up to 60 s: set SO_REUSEADDR "
+			"before each bind()",
+			name, host->closed_port);
 	if (!kernel_traps_cpuid())
 		effect_with_text("result", "host_limits",
 				 "this host's CPU lacks cpuid_fault, so it cannot always hide "
@@ -223,6 +230,7 @@ static void end_run(struct supervisor *supervisor, const json_t *event)
 	json_object_clear(host->unsupported);
 	host->leader_term = 0;
 	host->first_write = 0;
+	host->closed_port = 0;
 	host->any_ready = host->any_leader = host->any_value = host->throttled = false;
 }
 

@@ -69,6 +69,12 @@ static void drop_packet(struct machine *machine, const struct net_packet *packet
 	(void)machine, (void)packet;
 }
 
+static bool refuse_like_linux(struct machine *machine, uint16_t port)
+{
+	(void)machine, (void)port;
+	return true;
+}
+
 static bool start(struct host *host, const struct supervised *run)
 {
 	static const char *const environment[] = {"PATH=/usr/local/bin:/usr/bin:/bin",
@@ -82,8 +88,10 @@ static bool start(struct host *host, const struct supervised *run)
 	for (const char *const *argument = run->arguments; *argument; argument++)
 		if (**argument == '/')
 			files_expose(host->files, *argument);
-	net_boot(host->machine,
-		 &(struct net_setup){.node_count = 1, .seed = run->seed, .send = drop_packet});
+	net_boot(host->machine, &(struct net_setup){.node_count = 1,
+						    .seed = run->seed,
+						    .send = drop_packet,
+						    .refuses_closed_port = refuse_like_linux});
 	files_boot(host->files, host->machine);
 	process = process_start(host->machine,
 				&(struct process_config){.arguments = run->arguments,

@@ -67,6 +67,20 @@ static void test_crashes(void)
 	shell_end();
 }
 
+static void test_closed_port(void)
+{
+	static const char warning[] = "peer bound port 7000 again while a closed connection";
+
+	begin();
+	run_peers("idle", "faults: [{at: 2s, crash: n1, for: 1s}]", 1);
+	CONTAINS(shell_err(), warning);
+	run_peers("idle", "  env: {REUSE: \"1\"}\nfaults: [{at: 2s, crash: n1, for: 1s}]", 1);
+	CU_ASSERT(!strstr(shell_err(), warning));
+	run_peers("idle", "faults: [{at: 2s, power_cut: n1, for: 1s}]", 1);
+	CU_ASSERT(!strstr(shell_err(), warning));
+	shell_end();
+}
+
 static void test_timeouts(void)
 {
 	static const char cut[] = "faults: [{at: 2500ms, cut: n1 <-> n2, for: 9s}]";
@@ -120,6 +134,7 @@ CU_TestInfo server_network_tests[] = {
 	{"a stream survives loss, duplication, reordering and cuts", test_stream},
 	{"a crash closes a connection like kill -9, and a power cut resets it after a write",
 	 test_crashes},
+	{"a restart without SO_REUSEADDR causes a warning", test_closed_port},
 	{"only keep-alive or a user timeout ends a stalled connection", test_timeouts},
 	{"a slow reader blocks the writer, and reads may be short", test_buffers},
 	{"delayed acknowledgements stall no small buffer and no short user timeout",

@@ -1,7 +1,9 @@
 /* The addresses and ports of TCP and UDP sockets. An IPv6 socket also serves IPv4 by default. */
 #include <stddef.h>
 
-#include "sim/supervisor/net/socket.h"
+#include "sim/supervisor/net/tcp.h"
+
+#define TIME_WAIT (60 * SECOND)
 
 enum { EPHEMERAL_FIRST = 32768, EPHEMERAL_COUNT = 28232 };
 
@@ -56,38 +58,93 @@ void inet_make_name(int domain, const struct endpoint *endpoint, struct socket_n
 	}
 }
 
-static bool covers(const struct socket *socket, const struct address *address)
+struct binding inet_binding(const struct socket *socket)
 {
-	const struct address *own = &socket->local.address;
+	return (struct binding){socket->local, socket_option(socket, OPTION_IPV6_ONLY),
+				socket_option(socket, OPTION_REUSE_ADDRESS),
+				socket_option(socket, OPTION_REUSE_PORT)};
+}
 
+static bool covers(const struct binding *binding, const struct endpoint *endpoint)
+{
+	const struct address *own = &binding->local.address, *address = &endpoint->address;
+
+	if (binding->local.port != endpoint->port)
+		return false;
 	if (!address_is_any(own))
 		return address_equal(own, address);
 	if (address_is_ipv4(own))
 		return address_is_ipv4(address);
-	return !address_is_ipv4(address) || !socket_option(socket, OPTION_IPV6_ONLY);
+	return !address_is_ipv4(address) || !binding->ipv6_only;
 }
 
 bool inet_accepts(const struct socket *socket, const struct endpoint *destination)
 {
-	return socket->local.port == destination->port && covers(socket, &destination->address);
+	struct binding binding = inet_binding(socket);
+
+	return covers(&binding, destination);
 }
 
-static bool both_set(const struct socket *a, const struct socket *b, enum socket_option option)
+static bool excludes(const struct binding *holder, bool listening, const struct binding *wanted)
 {
-	return socket_option(a, option) && socket_option(b, option);
+	return (covers(holder, &wanted->local) || covers(wanted, &holder->local)) &&
+	       !(holder->reuse_port && wanted->reuse_port) &&
+	       !(holder->reuse_address && wanted->reuse_address && !listening);
+}
+
+void inet_enter_time_wait(struct net *net, const struct binding *binding)
+{
+	int64_t now = machine_now(net->machine);
+	size_t kept = 0;
+
+	for (size_t i = 0; i < net->time_wait_count; i++) {
+		const struct binding *old = &net->time_waits[i].binding;
+		bool same = covers(old, &binding->local) &&
+			    old->reuse_address == binding->reuse_address &&
+			    old->reuse_port == binding->reuse_port;
+
+		if (!same && net->time_waits[i].until > now)
+			net->time_waits[kept++] = net->time_waits[i];
+	}
+	net->time_waits = array_reserve(net->time_waits, kept, 1, sizeof(*net->time_waits));
+	net->time_waits[kept] = (struct time_wait){*binding, now + TIME_WAIT};
+	net->time_wait_count = kept + 1;
+}
+
+/* Whether a connection that its program has closed still occupies the endpoint. */
+static bool is_closing(const struct net *net, const struct binding *wanted)
+{
+	for (const struct connection *other = net->connections; other; other = other->next)
+		if (!other->socket && other->state == OPEN && other->has_fixed_port &&
+		    excludes(&other->binding, false, wanted))
+			return true;
+	for (size_t i = 0; i < net->time_wait_count; i++)
+		if (net->time_waits[i].until > machine_now(net->machine) &&
+		    excludes(&net->time_waits[i].binding, false, wanted))
+			return true;
+	return false;
+}
+
+/* A connection that has ended releases its port, unless bind() has named that port. */
+static bool holds_port(const struct socket *socket)
+{
+	return socket->port_chosen || !socket->connection || socket->connection->state != CLOSED;
 }
 
 bool inet_conflicts(const struct socket *socket)
 {
-	for (const struct socket *other = socket->net->sockets; other; other = other->next) {
-		if (other == socket || other->family != socket->family ||
-		    !(inet_accepts(other, &socket->local) || inet_accepts(socket, &other->local)))
-			continue;
-		if (!both_set(socket, other, OPTION_REUSE_PORT) &&
-		    (!both_set(socket, other, OPTION_REUSE_ADDRESS) || other->listening))
+	struct net *net = socket->net;
+	struct binding wanted = inet_binding(socket);
+
+	for (const struct socket *other = net->sockets; other; other = other->next) {
+		struct binding holder = inet_binding(other);
+
+		if (other != socket && other->family == socket->family && holds_port(other) &&
+		    excludes(&holder, other->listening, &wanted))
 			return true;
 	}
-	return false;
+	return socket->family == &tcp_family && socket->port_chosen && is_closing(net, &wanted) &&
+	       net->setup.refuses_closed_port(net->machine, wanted.local.port);
 }
 
 bool inet_choose_port(struct socket *socket)
@@ -129,12 +186,13 @@ long inet_bind(struct socket *socket, struct task *task, const struct socket_nam
 	    (address_is_ipv4(&wanted.address) && socket_option(socket, OPTION_IPV6_ONLY)))
 		return -EINVAL;
 	socket->local = wanted;
+	socket->port_chosen = wanted.port != 0;
 	if (!inet_choose_port(socket) || inet_conflicts(socket)) {
 		socket->local = before;
+		socket->port_chosen = false;
 		return -EADDRINUSE;
 	}
 	socket->address_chosen = !address_is_any(&wanted.address);
-	socket->port_chosen = wanted.port != 0;
 	return 0;
 }
 

@@ -97,12 +97,26 @@ struct packet_queue {
 	struct packet *first, *last;
 };
 
+/* A local endpoint that a socket or a connection occupies, and its options for sharing it. */
+struct binding {
+	struct endpoint local;
+	bool ipv6_only, reuse_address, reuse_port;
+};
+
+/* Stands for all connections in TIME-WAIT that have this binding. */
+struct time_wait {
+	struct binding binding;
+	int64_t until;
+};
+
 struct net {
 	struct machine *machine;
 	struct net_setup setup;
 	struct pcg32 random;
 	struct socket *sockets;         /* Newest first. */
 	struct connection *connections; /* Newest first. */
+	struct time_wait *time_waits;
+	size_t time_wait_count;
 	struct pipe *named_pipes;
 	struct packet_queue outgoing, loopback;
 	struct connection *first_due, *last_due; /* Remote connections that may have to send. */

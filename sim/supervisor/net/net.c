@@ -218,6 +218,7 @@ void net_shutdown(struct machine *machine)
 	for (struct packet *packet;
 	     (packet = take_packet(&net->outgoing)) || (packet = take_packet(&net->loopback));)
 		free_packet(packet);
+	free(net->time_waits);
 	free(net);
 	machine->extension[extension] = NULL;
 }

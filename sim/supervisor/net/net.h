@@ -49,6 +49,9 @@ struct net_setup {
 	uint64_t seed;    /* Of this boot. It selects ports, sequence numbers and short reads. */
 	bool split_reads; /* Whether a read of a TCP socket may return only part of the data. */
 	void (*send)(struct machine *machine, const struct net_packet *packet);
+	/* Is called if Linux would refuse a port because of a closed connection, as in TIME-WAIT.
+	 * Returns whether to refuse it. */
+	bool (*refuses_closed_port)(struct machine *machine, uint16_t port);
 };
 
 /* Registers the module's system calls with the kernel module. Call it once. */

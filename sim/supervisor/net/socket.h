@@ -160,7 +160,10 @@ void inet_make_name(int domain, const struct endpoint *endpoint, struct socket_n
 long inet_bind(struct socket *socket, struct task *task, const struct socket_name *name);
 /* Gives an unbound socket a free port. Returns false if there is none. */
 bool inet_choose_port(struct socket *socket);
-/* Whether another socket keeps this one from using its local endpoint. */
+struct binding inet_binding(const struct socket *socket);
+/* Keeps the binding of a connection that has ended for the duration of TIME-WAIT. */
+void inet_enter_time_wait(struct net *net, const struct binding *binding);
+/* Whether another socket or a closed connection keeps this one from using its local endpoint. */
 bool inet_conflicts(const struct socket *socket);
 /* Finds the source address for a destination. Returns 0 or -errno. */
 long inet_source(const struct socket *socket, const struct address *to, struct address *source);

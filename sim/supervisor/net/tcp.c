@@ -442,6 +442,7 @@ static void receive_syn(struct net *net, const struct segment *segment)
 	} else if (listener->waiting_count <= listener->backlog && node >= 0) {
 		connection = create(net, &segment->destination, &segment->source, (unsigned)node);
 		connection->state = SYN_RECEIVED;
+		connection->has_fixed_port = true;
 		connection->serves_locally = is_local(connection);
 		connection->peer_id = segment->source_id;
 		note_segment(connection, segment);
@@ -531,6 +532,7 @@ static void take_payload(struct connection *connection, const struct segment *se
 	}
 	if (segment->flags & SEGMENT_FIN && !connection->fin_received) {
 		connection->fin_received = true;
+		connection->closed_first = connection->fin_queued;
 		if (connection->socket)
 			connection->socket->read_shut = true;
 		wake(connection, READABLE | POLLRDHUP | POLLHUP);
@@ -564,7 +566,7 @@ static int reset_error(const struct connection *connection)
 		return ECONNREFUSED;
 	if (!connection->fin_received)
 		return ECONNRESET;
-	/* A peer that has finished rejects a repeated FIN, as it keeps no TIME-WAIT state. */
+	/* A peer that has finished rejects a repeated FIN, as TIME-WAIT only occupies its port. */
 	return connection->fin_queued ? 0 : EPIPE;
 }
 
@@ -590,6 +592,10 @@ static void receive_when_open(struct connection *connection, const struct segmen
 	}
 	if (connection->acknowledge_at != TIME_NEVER)
 		send_flags(connection, 0);
+	if (connection->socket)
+		connection->binding = inet_binding(connection->socket);
+	if (connection->closed_first && connection->has_fixed_port)
+		inet_enter_time_wait(connection->net, &connection->binding);
 	finish(connection, 0);
 }
 
@@ -634,11 +640,13 @@ void tcp_open(struct socket *socket, unsigned peer_node)
 	assert(!socket->connection);
 	socket->connection = connection;
 	connection->socket = socket;
+	connection->has_fixed_port = socket->port_chosen;
 	send_syn(connection);
 }
 
 void tcp_detach(struct connection *connection, bool abort)
 {
+	connection->binding = inet_binding(connection->socket);
 	connection->socket->connection = NULL;
 	connection->socket = NULL;
 	if (abort || connection->unread.size || connection->state != OPEN) {

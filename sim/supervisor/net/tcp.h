@@ -4,7 +4,7 @@
 
 #include "sim/supervisor/net/socket.h"
 
-/* A connection stays open until both FINs are acknowledged. There is no TIME-WAIT state. */
+/* A connection stays open until both FINs are acknowledged. inet.c has its TIME-WAIT state. */
 enum connection_state { SYN_SENT, SYN_RECEIVED, OPEN, CLOSED };
 
 /* One end of a connection. It outlives its socket until its last byte is acknowledged. */
@@ -15,6 +15,8 @@ struct connection {
 		*socket; /* NULL before the handshake of a listener ends, and after close(). */
 	enum connection_state state;
 	struct endpoint local, remote;
+	bool has_fixed_port;    /* A listener or bind() has given it the local port. */
+	struct binding binding; /* Of its socket, once that is closed. */
 	unsigned peer_node;
 	uint64_t id, peer_id;
 	bool serves_locally; /* A listener has accepted it from a client on the same machine. */
@@ -34,7 +36,8 @@ struct connection {
 	struct early_segment *early; /* Segments beyond a gap, in order of offset. */
 	uint64_t received, received_acknowledged, advertised_end;
 	bool fin_received;
-	size_t announced; /* Unread bytes that the program knows of. No short read hides them. */
+	bool closed_first; /* Its FIN was queued before the peer's arrived. */
+	size_t announced;  /* Unread bytes that the program knows of. No short read hides them. */
 	int64_t acknowledge_at, heard_at, peer_timestamp, orphaned_at;
 	unsigned keepalive_probes;
 };

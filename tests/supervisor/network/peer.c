@@ -36,6 +36,7 @@ static int bind_any(int type)
 	union name name = {.ipv6 = {.sin6_family = AF_INET6, .sin6_port = htons(PORT)}};
 	int descriptor = socket(AF_INET6, type, 0);
 
+	set_option(descriptor, SOL_SOCKET, SO_REUSEADDR, getenv("REUSE") != NULL);
 	return bind(descriptor, &name.any, sizeof(name)) ? -1 : descriptor;
 }
 

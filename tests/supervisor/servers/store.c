@@ -240,6 +240,7 @@ int main(int argc, char **argv)
 	directory = checked(open(".", O_RDONLY));
 	/* After a process crash, the files may hold unsynced values, which no client may read. */
 	checked(syncfs(directory));
+	checked(setsockopt(watched[0].fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)));
 	checked(bind(watched[0].fd, (struct sockaddr *)&address, sizeof(address)));
 	checked(listen(watched[0].fd, CONNECTIONS));
 	for (;;) {
