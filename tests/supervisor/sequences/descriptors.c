@@ -46,7 +46,7 @@ void call_write(int fd)
 	       vector ? "v" : "", fd, size);
 }
 
-static void call_close(int fd)
+void call_close(int fd)
 {
 	report(close(fd), "close(%d)", fd);
 }
@@ -66,11 +66,9 @@ static void call_get_flags(int fd)
 
 static void call_available(int fd)
 {
-	struct stat status;
 	int count = 0;
 
-	if (fstat(fd, &status) != 0 || !S_ISDIR(status.st_mode))
-		report(ioctl(fd, FIONREAD, &count) ? -1 : count, "FIONREAD(%d)", fd);
+	report(ioctl(fd, FIONREAD, &count) ? -1 : count, "FIONREAD(%d)", fd);
 }
 
 static void call_poll(int fd)
@@ -85,9 +83,6 @@ static void call_select(int fd)
 {
 	fd_set sets[3];
 
-	/* Linux ignores a closed descriptor that lies beyond its table. */
-	if (fcntl(fd, F_GETFD) < 0)
-		return;
 	for (size_t i = 0; i < COUNT(sets); i++) {
 		FD_ZERO(&sets[i]);
 		FD_SET(fd, &sets[i]);
@@ -96,7 +91,6 @@ static void call_select(int fd)
 	report(count, "select(%d) [%d %d]", fd, FD_ISSET(fd, &sets[0]), FD_ISSET(fd, &sets[1]));
 }
 
-/* Edges are left out, because Linux reports spurious ones that differ between versions. */
 static void call_epoll(int fd)
 {
 	static int epoll = -1;
@@ -115,6 +109,37 @@ static void call_epoll(int fd)
 	for (int i = 0; i < count; i++)
 		ready[events[i].data.fd - FIRST_SLOT] |= events[i].events;
 	report(count, "epoll_wait() [%#x %#x %#x %#x]", ready[0], ready[1], ready[2], ready[3]);
+}
+
+/* Returns the events of an open descriptor, and stores the number of its unread bytes. */
+static unsigned readiness(int fd, int *unread)
+{
+	struct pollfd watched = {fd, POLLIN | POLLOUT | POLLRDHUP, 0};
+
+	must(poll(&watched, 1, 0));
+	ioctl(fd, FIONREAD, unread);
+	return (unsigned)watched.revents;
+}
+
+/* A call that adds an event or input must cause an edge. Linux also reports spurious edges, which
+ * differ between versions, so those are not printed. */
+static void watch_edge(int fd)
+{
+	int epoll = (int)must(epoll_create1(0)), copy = dup(fd), earlier = 0, unread = 0;
+	struct epoll_event event = {EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET, {0}};
+
+	if (epoll_ctl(epoll, EPOLL_CTL_ADD, copy, &event) == 0) {
+		unsigned before = readiness(copy, &earlier);
+		epoll_wait(epoll, &event, 1, 0);
+		random_step(fd ^ (int)ONE_OF(0, 1, 1, 1));
+		if (readiness(copy, &unread) & ~before || unread > earlier) {
+			event.events = 0;
+			epoll_wait(epoll, &event, 1, 0);
+			note("the edge of %d has %#x", fd, event.events);
+		}
+	}
+	close(copy);
+	close(epoll);
 }
 
 void kill_peer(int fd)
@@ -174,7 +199,8 @@ static void start_peer(int fd)
 const struct call descriptor_calls[] = {{10, call_read}, {10, call_write},    {1, call_close},
 					{1, call_dup},   {1, call_get_flags}, {2, call_available},
 					{6, call_poll},  {1, call_select},    {3, call_epoll},
-					{2, start_peer}, {2, kill_peer},      {0, NULL}};
+					{8, watch_edge}, {2, start_peer},     {2, kill_peer},
+					{0, NULL}};
 
 /* ---- Pipes ---- */
 

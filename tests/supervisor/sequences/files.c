@@ -84,6 +84,7 @@ static void call_ftruncate(int fd)
 	report(ftruncate(fd, size), "ftruncate(%d, %ld)", fd, size);
 }
 
+/* tmpfs lacks FALLOC_FL_ZERO_RANGE, so only file_changes.c uses that. */
 static void call_fallocate(int fd)
 {
 	int mode = (int)ONE_OF(0, FALLOC_FL_KEEP_SIZE, FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE);
@@ -112,17 +113,17 @@ static void set_append(int fd)
 	report(fcntl(fd, F_SETFL, flags), "F_SETFL(%d, %#o)", fd, (unsigned)flags);
 }
 
-/* A copy within one file depends on the size of the kernel's buffer. */
+/* Within one file, the result of sendfile() depends on the pages that Linux shares. */
 static void call_copy(int fd)
 {
 	int source = random_slot();
-	size_t size = 1 + random_size();
+	size_t size = random_size();
 	off_t offset = random_offset(), *from = below(2) ? &offset : NULL;
 	struct stat first, second;
 	bool range = below(2);
 
-	if (fstat(fd, &first) != 0 || fstat(source, &second) != 0 || first.st_ino == second.st_ino)
-		return;
+	if (fstat(fd, &first) == 0 && fstat(source, &second) == 0 && first.st_ino == second.st_ino)
+		range = true;
 	long done = range ? copy_file_range(source, from, fd, NULL, size, 0)
 			  : sendfile(fd, source, from, size);
 	report(done, "%s(%d to %d, %zu) [%ld]", range ? "copy_file_range" : "sendfile", source, fd,
@@ -161,18 +162,18 @@ static void on_fault(int signal, siginfo_t *info, void *context)
 	siglongjmp(after_fault, 1);
 }
 
-/* Reads or writes one byte. Between the end of a file and that of its page, a store is undefined.
- */
+/* Reads or writes one byte. A store between the end of a file and that of its page lasts only until
+ * Linux writes the page back, so there is none. */
 static void access_mapping(int fd, volatile char *mapping, off_t offset, bool stores)
 {
 	struct sigaction action = {.sa_sigaction = on_fault, .sa_flags = SA_SIGINFO};
 	struct stat status;
 
 	must(fstat(fd, &status));
-	if (offset >= status.st_size && offset / PAGE * PAGE < status.st_size)
+	if (stores && offset >= status.st_size && offset / PAGE * PAGE < status.st_size)
 		offset = status.st_size - 1;
 	sigaction(SIGBUS, &action, NULL);
-	note("%s at %ld", stores ? "store" : "load", offset);
+	note("%s(%d, %ld)", stores ? "store" : "load", fd, offset);
 	if (sigsetjmp(after_fault, 1))
 		return;
 	if (stores)
@@ -283,10 +284,12 @@ static void call_rename(int fd)
 	long result = renameat2(AT_FDCWD, from, AT_FDCWD, to, flags);
 
 	(void)fd;
-	/* If a slash causes one of two errors, versions of Linux differ in which they return. */
-	if (ends_in_slash(from) || ends_in_slash(to))
-		errno = EINVAL;
-	report(flags ? result : either_error(result), "rename(%s, %s, %u)", from, to, flags);
+	if (!flags)
+		either_error(result);
+	/* If a slash and an ancestor both cause an error, versions of Linux differ in the first. */
+	if ((ends_in_slash(from) || ends_in_slash(to)) && (errno == EINVAL || errno == ENOTEMPTY))
+		errno = ENOTDIR;
+	report(result, "rename(%s, %s, %u)", from, to, flags);
 }
 
 static void call_link(int fd)
@@ -322,11 +325,10 @@ static void inspect_path(int fd)
 	report_status(fstatat(fd, path, &status, 0), &status, path);
 }
 
-/* The owner keeps all permissions, so that the results are the same for root. */
 static void change_path(int fd)
 {
 	const char *path = random_path();
-	mode_t mode = 0700 | below(0100);
+	mode_t mode = (mode_t)ONE_OF(0700 | below(0100), below(01000));
 	off_t size = below(100);
 
 	(void)fd;

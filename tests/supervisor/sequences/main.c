@@ -4,12 +4,14 @@
  * Runs the sequences with the seeds FIRST to LAST, each in a new process and a new folder. On
  * Linux, `full-disk` fills the file system of the working directory, so give it one of its own.
  */
-#include <ftw.h>
+#include <dirent.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "sequence.h"
@@ -120,28 +122,44 @@ void step(const struct call *calls, int fd)
 		family->settle();
 }
 
+void random_step(int fd)
+{
+	const struct call *calls = NULL;
+
+	while (!calls)
+		calls = family->calls[below(COUNT(family->calls))];
+	step(calls, fd);
+}
+
 static void run_sequence(void)
 {
 	must(prctl(PR_SET_PDEATHSIG, SIGKILL));
 	must(chdir("sequence"));
+	/* Without capabilities, permissions also apply to root. */
+	must(syscall(SYS_capset, &(struct __user_cap_header_struct){_LINUX_CAPABILITY_VERSION_3, 0},
+		     (struct __user_cap_data_struct[2]){{0}}));
 	handle_signal(SIGPIPE);
 	family->begin();
-	for (int i = 0; i < STEPS; i++) {
-		const struct call *calls = NULL;
-		while (!calls)
-			calls = family->calls[below(COUNT(family->calls))];
-		step(calls, random_slot());
-	}
+	for (int i = 0; i < STEPS; i++)
+		random_step(random_slot());
 	kill_peer(-1);
 	if (family->end)
 		family->end();
 	_exit(0);
 }
 
-static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
+/* Removes a file, or a directory with its contents, whatever their permissions are. */
+static void remove_tree(int parent, const char *name)
 {
-	(void)status, (void)type, (void)place;
-	return remove(path);
+	if (unlinkat(parent, name, 0) == 0)
+		return;
+	must(fchmodat(parent, name, 0700, 0));
+	DIR *directory = fdopendir((int)must(openat(parent, name, O_DIRECTORY | O_NOFOLLOW)));
+	for (const struct dirent *entry; (entry = readdir(directory));)
+		if (entry->d_name[0] != '.')
+			remove_tree(dirfd(directory), entry->d_name);
+	closedir(directory);
+	must(unlinkat(parent, name, AT_REMOVEDIR));
 }
 
 /* Removes the differences that a process inherits. On one CPU, loopback packets stay in order. */
@@ -164,9 +182,9 @@ static void normalize_process(void)
 
 int main(int argc, char **argv)
 {
-	static const struct family *const ordinary[] = {&file_family,  &name_family, &pipe_family,
-							&unix_family,  &tcp_family,  &udp_family,
-							&signal_family};
+	static const struct family *const ordinary[] = {
+		&file_family, &name_family, &pipe_family,   &unix_family,
+		&tcp_family,  &udp_family,  &signal_family, &restart_family};
 
 	if (argc != 5)
 		return 2;
@@ -190,7 +208,7 @@ int main(int argc, char **argv)
 		must(waitpid(child, &status, 0));
 		note("status %#x", status & ~WCOREFLAG);
 		must(write(STDOUT_FILENO, transcript->text, transcript->size));
-		must(nftw("sequence", remove_entry, 8, FTW_DEPTH | FTW_PHYS));
+		remove_tree(AT_FDCWD, "sequence");
 		if (WIFEXITED(status) && WEXITSTATUS(status) != 0)
 			return 1;
 	}

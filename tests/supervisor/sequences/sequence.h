@@ -37,7 +37,7 @@ struct family {
 };
 
 extern const struct family file_family, name_family, full_disk_family, pipe_family, unix_family,
-	tcp_family, udp_family, signal_family;
+	tcp_family, udp_family, signal_family, restart_family;
 
 /* ---- main.c ---- */
 
@@ -63,6 +63,8 @@ long must(long result);
 void put_in_slot(long fd, int slot);
 /* Makes one random call of a list, and waits for its effects. */
 void step(const struct call *calls, int fd);
+/* The same, with one of the lists of the sequence's family. */
+void random_step(int fd);
 
 /* ---- descriptors.c ---- */
 
@@ -75,6 +77,7 @@ extern const struct call *peer_calls;
 size_t random_size(void);
 void call_read(int fd);
 void call_write(int fd);
+void call_close(int fd);
 void kill_peer(int fd);
 
 /* ---- signals.c ---- */

@@ -4,6 +4,7 @@
  */
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -110,9 +111,11 @@ static void call_recvmsg(int fd)
 static void call_shutdown(int fd)
 {
 	int how = (int)ONE_OF(SHUT_RD, SHUT_WR, SHUT_WR, SHUT_RDWR);
+	struct address peer = {.size = sizeof(struct sockaddr_un)};
 
-	/* Versions of Linux differ in the error of a write after this and a disconnection. */
-	if (domain == AF_UNIX && type == SOCK_DGRAM)
+	/* Without a peer, a later write has two errors, and versions of Linux differ in the first.
+	 */
+	if (domain == AF_UNIX && type == SOCK_DGRAM && getpeername(fd, &peer.any, &peer.size) != 0)
 		how = SHUT_RD;
 	report(shutdown(fd, how), "shutdown(%d, %d)", fd, how);
 }
@@ -173,10 +176,23 @@ static void connect_in_vain(int fd)
 	report(connect_to(fd, address_of(target)), "connect(%d) without a listener", fd);
 }
 
+/* Closing a listener resets the connections in its queue. That of TCP never fills, because a client
+ * then repeats its SYN after a second of real time. */
+static void replace_listener(int fd)
+{
+	int next = bound(new_socket());
+	int backlog = domain == AF_UNIX ? (int)ONE_OF(0, 1, 64) : 64;
+
+	(void)fd;
+	if (listener)
+		close(listener);
+	listener = next;
+	report(listen(listener, backlog), "a new listener with a backlog of %d", backlog);
+}
+
 static void begin_connections(void)
 {
-	listener = bound(new_socket());
-	must(listen(listener, 64));
+	replace_listener(-1);
 	connect_pair(FIRST_SLOT);
 	connect_pair(FIRST_SLOT + 2);
 }
@@ -190,8 +206,9 @@ static void reset_at_close(int fd)
 }
 
 static const struct call tcp_calls[] = {
-	{1, call_connect},   {1, call_accept}, {1, connect_pair}, {1, connect_in_vain},
-	{1, reset_at_close}, {8, call_write},  {8, call_read},    {0, NULL}};
+	{1, call_connect},    {1, call_accept},    {1, connect_pair},
+	{1, connect_in_vain}, {1, reset_at_close}, {1, replace_listener},
+	{8, call_write},      {8, call_read},      {0, NULL}};
 
 static void begin_tcp(void)
 {
@@ -201,6 +218,70 @@ static void begin_tcp(void)
 
 const struct family tcp_family = {
 	"TCP", begin_tcp, {descriptor_calls, socket_calls, tcp_calls}, await_packets, NULL};
+
+/* ---- The port of a server that restarts ---- */
+
+static struct address server_address;
+
+/* Returns a socket with random options for sharing its port. */
+static int sharing(int fd)
+{
+	int address = (int)below(2), port = below(4) == 0;
+
+	must(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &address, sizeof(address)));
+	must(setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &port, sizeof(port)));
+	note("SO_REUSEADDR %d, SO_REUSEPORT %d", address, port);
+	return fd;
+}
+
+/* Closes the listener if there is one, and otherwise tries to start another on the same port. */
+static void stop_or_start(int fd)
+{
+	if (listener >= 0) {
+		report(close(listener), "close(listener)");
+		listener = -1;
+		return;
+	}
+	fd = sharing(new_socket());
+	if (report(bind(fd, &server_address.any, server_address.size), "bind()") == 0 &&
+	    report(listen(fd, 64), "listen()") == 0)
+		listener = fd;
+	else
+		close(fd);
+}
+
+static void connect_if_listening(int fd)
+{
+	if (listener >= 0)
+		connect_pair(fd);
+}
+
+/*
+ * The server has a loopback address that no other process uses. A socket at a second such address
+ * keeps its port from programs that bind to all addresses.
+ */
+static void begin_restarts(void)
+{
+	uint32_t own = INADDR_LOOPBACK + 2 * (uint32_t)getpid();
+	struct address address = {.inet = {AF_INET, 0, {htonl(own)}, {0}},
+				  .size = sizeof(struct sockaddr_in)};
+
+	begin_inet(SOCK_STREAM);
+	listener = new_socket();
+	must(bind(listener, &address.any, address.size));
+	address = server_address = address_of(listener);
+	address.inet.sin_addr.s_addr = htonl(own + 1);
+	must(bind(new_socket(), &address.any, address.size));
+	must(listen(sharing(listener), 64));
+	connect_pair(FIRST_SLOT);
+}
+
+static const struct call restart_calls[] = {
+	{8, stop_or_start},  {2, connect_if_listening}, {6, call_close}, {2, call_shutdown},
+	{1, reset_at_close}, {2, call_write},           {2, call_read},  {0, NULL}};
+
+const struct family restart_family = {
+	"restarts", begin_restarts, {restart_calls}, await_packets, NULL};
 
 /* ---- UDP ---- */
 
@@ -270,6 +351,7 @@ static void connect_unix(int fd)
 					   {1, call_accept},
 					   {1, connect_in_vain},
 					   {1, call_socketpair},
+					   {1, replace_listener},
 					   {0, NULL}},
 		     fd);
 }
@@ -279,13 +361,29 @@ union rights {
 	char bytes[CMSG_SPACE(sizeof(int))];
 };
 
+/* The read end of the pipe whose write end was passed last. It shows when that end is closed. */
+static int witness = -1;
+
+static void poll_witness(void)
+{
+	if (witness >= 0 && poll(&(struct pollfd){witness, POLLIN, 0}, 1, 0) == 1) {
+		note("the passed descriptor is closed");
+		close(witness);
+		witness = -1;
+	}
+}
+
 /* Passes no socket, because Linux collects cycles of them at a time of its own choice. */
 static void send_descriptor(int fd)
 {
 	union rights rights = {.header = {CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS}};
 	struct iovec part = {NULL, random_size()};
-	int passed = (int)must(open("/dev/null", O_RDONLY));
+	int ends[2];
 
+	close(witness);
+	must(pipe(ends));
+	witness = ends[0];
+	int passed = ends[1];
 	part.iov_base = random_bytes(part.iov_len);
 	memcpy(CMSG_DATA(&rights.header), &passed, sizeof(passed));
 	report(sendmsg(fd, &(struct msghdr){NULL, 0, &part, 1, &rights, sizeof(rights), 0}, 0),
@@ -331,5 +429,8 @@ static void begin_unix(void)
 	call_socketpair(FIRST_SLOT + 2);
 }
 
-const struct family unix_family = {
-	"Unix sockets", begin_unix, {descriptor_calls, socket_calls, unix_calls}, NULL, NULL};
+const struct family unix_family = {"Unix sockets",
+				   begin_unix,
+				   {descriptor_calls, socket_calls, unix_calls},
+				   poll_witness,
+				   NULL};
