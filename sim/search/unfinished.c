@@ -39,7 +39,8 @@ static bool write_log(const struct unfinished *run, const struct text *log, stru
 	free(path.bytes);
 	if (!file)
 		return false;
-	fwrite(log->bytes, 1, log->size, file);
+	if (log->size)
+		fwrite(log->bytes, 1, log->size, file);
 	fprintf(file, "[seed %" PRIu64 " was stopped at %.3f s of simulated time]\n", run->seed,
 		simulated_seconds(run));
 	return folder_close(folder, file, EXTERNAL_LOG_FILE);
@@ -54,11 +55,14 @@ void unfinished_stop(const struct unfinished *run, struct progress *progress)
 		external_worker_take_log(run->worker->pid, &log);
 	child_kill(run->worker);
 	progress_end(progress);
-	if (log.size && write_log(run, &log, &folder))
+	/* The user of a silent server still learns how far it came. */
+	bool keeps = log.size || (run->options->out && run->scenario->server);
+
+	if (keeps && write_log(run, &log, &folder))
 		complain_of("%s: seed %" PRIu64 " was stopped at %.3f s of simulated time; its log "
 			    "is %s/" EXTERNAL_LOG_FILE,
 			    run->scenario->name, run->seed, simulated_seconds(run), folder.path);
-	else if (log.size)
+	else if (keeps)
 		complain_of("%s", folder.error);
 	free(log.bytes);
 }

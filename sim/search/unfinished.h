@@ -18,8 +18,8 @@ struct unfinished {
  * time on a terminal. */
 bool unfinished_await(const struct unfinished *run, struct progress *progress, int64_t ends);
 
-/* Kills the worker. If its nodes have logged anything, writes that to the folder `interrupted`
- * beside the scenario's results, and prints the path or an error to stderr. */
+/* Kills the worker. If its nodes are servers or have logged anything, writes their log to the
+ * folder `interrupted` beside the scenario's results, and prints the path or an error to stderr. */
 void unfinished_stop(const struct unfinished *run, struct progress *progress);
 
 #endif

@@ -184,6 +184,9 @@ static void a_long_run_shows_progress_and_keeps_its_log(void)
 	CONTAINS(log, " n1 replaying\n[seed 1 was stopped at ");
 	EQUAL(shell("ls -A out/s"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "interrupted\n");
+	write_server("while sleep 0.1; do :; done", "run: {duration: 100h}");
+	EQUAL(shell("rm -r out && python3 interrupt.py " RUN), 130);
+	CONTAINS(shell_text("out/s/interrupted/node-log.txt"), "[seed 1 was stopped at ");
 	shell_end();
 }
 
