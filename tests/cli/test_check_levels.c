@@ -259,7 +259,23 @@ static void stale_reads_of_registers_are_serializable(void)
 	shell_end();
 }
 
+/* Reduced from a history of MariaDB 10.11 at "repeatable read". */
+static void the_manual_gives_a_level_that_mysql_meets(void)
+{
+	shell_begin();
+	shell_file("h.edn", BOTH("[:r 7 []] [:append 8 2] [:r 8 [1 2]] [:r 7 []]",
+				 "[:append 7 1] [:append 8 1]"));
+	EQUAL(shell("$ORDEAL check --level monotonic-atomic-view h.edn"), 1);
+	EQUAL(shell("level=$(grep '^| \"repeatable read\" in MySQL' "
+		    "\"$HERE/sim/docs/reference/isolation-levels.md\" | cut -d'|' -f3 | tr -d '` "
+		    "') "
+		    "&& $ORDEAL check --level \"$level\" h.edn"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo check_levels_tests[] = {
+	{"the manual gives a level that MySQL meets", the_manual_gives_a_level_that_mysql_meets},
 	{"each example holds exactly at its levels", each_example_holds_exactly_at_its_levels},
 	{"a repeated element need not be the reader's own",
 	 a_repeated_element_need_not_be_the_readers_own},
