@@ -18,6 +18,7 @@
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/kernel/identity.h"
+#include "sim/world/core/pcg.h"
 
 #define SETUP_TIMEOUT INT64_C(10000000000) /* Maelstrom's limit for `init`. */
 /* The sender of `init` and of a workload's set-up. The workload's clients start at c1. */
@@ -27,6 +28,8 @@ enum {
 	TYPE_LENGTH_MAX = 40,
 	QUOTED_MAX = 4000,
 	WARNINGS_MAX = 16,
+	GATHER_REQUESTS_ONE_IN = 2,
+	GATHER_MESSAGES_ONE_IN = 8,
 	IDLE_POLLS = 3,             /* Empty polls in a row that show that a program is idle. */
 	POLLS_PER_TURN = 2,         /* They include one whole iteration of its loop. */
 	POLLING_SLEEP_MAX = 2000000 /* A program that sleeps for longer is not polling. */
@@ -102,6 +105,17 @@ static void write_input(struct maelstrom_node *state, struct text *lines)
 	note_activity(state);
 }
 
+/* A program would handle each line before the next one arrives, because it computes in no time. So
+ * it sometimes gets the CPU a nanosecond late, and then finds all lines of this instant together.
+ * The choice depends only on the time, so that minimization keeps it. */
+static void gather_input(struct supervised_node *node, uint32_t one_in)
+{
+	struct pcg32 random = pcg32_seeded(node->boot.seed, (uint64_t)node->now);
+
+	if (node->ready && !pcg32_below(&random, one_in))
+		node->maelstrom->gathers_at = node->now;
+}
+
 /* Appends a line of input. `message` is a JSON object that has members, but no "id". */
 static void add_line(struct supervised_node *node, struct text *lines, const char *message,
 		     size_t size)
@@ -130,6 +144,7 @@ void maelstrom_send_request(struct supervised_node *node, const char *client, js
 {
 	add_request(node, &node->maelstrom->held_requests, client, body);
 	json_decref(body);
+	gather_input(node, GATHER_REQUESTS_ONE_IN);
 	if (node->ready)
 		write_input(node->maelstrom, &node->maelstrom->held_requests);
 }
@@ -345,6 +360,7 @@ bool maelstrom_receive(struct supervised_node *node, const char *type, const cha
 		return true;
 	}
 	add_line(node, &state->held_messages, line, size);
+	gather_input(node, GATHER_MESSAGES_ONE_IN);
 	if (state->has_sent)
 		write_input(state, &state->held_messages);
 	return true;
@@ -385,6 +401,8 @@ int64_t maelstrom_compute(struct supervised_node *node, int64_t limit)
 	int64_t deadline = machine_now(machine);
 	bool idle = state->yielded_at == node->now;
 
+	if (state->gathers_at == node->now)
+		return deadline + 1;
 	while (state->yielded_at != node->now) {
 		size_t effects = effect_count();
 		int64_t now = machine_now(machine);
@@ -455,6 +473,7 @@ bool maelstrom_start(struct node_program *program, json_t *command)
 	distinguish_node(node);
 	program->name = "the program";
 	node->maelstrom = state;
+	state->gathers_at = -1;
 	state->id = json_string_value(json_array_get(ids, node->number));
 	state->input = console_create(node->machine, NULL, NULL);
 	send_setup(

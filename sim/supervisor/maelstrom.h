@@ -31,6 +31,7 @@ struct maelstrom_node {
 	struct text held_messages, held_requests; /* Lines that wait for the initialization. */
 	uint64_t polls;     /* console_empty_polls() at the last input or output. */
 	int64_t yielded_at; /* The time of the event in which it lost the CPU, or -1. */
+	int64_t gathers_at; /* The time at which it waits for further input, or -1. */
 	bool failed;        /* The program has violated the protocol. */
 };
 

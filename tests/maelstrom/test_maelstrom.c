@@ -311,7 +311,8 @@ static void a_failure_is_minimized(void)
 	store_begin();
 	EQUAL(store_test("--latency 100 --rate 20 --key-count 1 --test-count 5 cached"), 1);
 	EQUAL(shell("$ORDEAL shrink out/lin-kv.yaml --jobs 1 > small.yaml"), 0);
-	EQUAL(shell("grep -E 'minimized from [0-9]{3,} to [12]?[0-9] events' small.yaml"), 0);
+	EQUAL(shell("grep -E 'minimized from [0-9]{3,} to [123]?[0-9] events' small.yaml"), 0);
+	EQUAL(shell("test $(grep -c '^ *- {at:' small.yaml) -le 2"), 0);
 	CONTAINS(shell_text("small.yaml"), "nodes: 2");
 	EQUAL(shell("$ORDEAL run small.yaml --no-plots"), 1);
 	CONTAINS(shell_out(), "violated linearizability");

@@ -79,6 +79,23 @@ static void held_messages_follow_the_topology(void)
 	shell_end();
 }
 
+/* For each request, the first node sends two messages. The log has the event that handles each. */
+static void messages_sometimes_arrive_together(void)
+{
+	shell_begin();
+	EQUAL(script_test("m='{\"src\":\"n0\",\"dest\":\"n1\",\"body\":{\"type\":\"hi\"}}'; "
+			  "case $type$me in hi*) echo hi >&2; return 1;; "
+			  "generaten0) printf '%s\\n' $m $m;; esac; "
+			  "members=\"\\\"id\\\":\\\"$me$((n += 1))\\\",\"",
+			  "-w unique-ids --rate 30 --concurrency 1"),
+	      0);
+	EQUAL(shell("grep -o '#[0-9]*' out/latest/node-log.txt | uniq -c | sed 's/#.*//' | "
+		    "sort -u | xargs"),
+	      0);
+	CONTAINS(shell_out(), "1 2");
+	shell_end();
+}
+
 /* Only the first node accepts adds, and the second one refuses reads too. */
 static void a_node_without_a_final_read_does_not_pass(void)
 {
@@ -100,6 +117,7 @@ CU_TestInfo maelstrom_start_tests[] = {
 	 nodes_differ_in_process_id_and_starting_time},
 	{"clients wait until every node is initialized", clients_wait_for_every_node},
 	{"messages that waited for init follow the topology", held_messages_follow_the_topology},
+	{"messages of one instant sometimes arrive together", messages_sometimes_arrive_together},
 	{"a node that answers no final read does not pass",
 	 a_node_without_a_final_read_does_not_pass},
 	CU_TEST_INFO_NULL,

@@ -167,6 +167,22 @@ static void bursts_keep_the_rate(void)
 	shell_end();
 }
 
+static void requests_reach_a_node_together(void)
+{
+	static const char options[] = "--node-count 1 --concurrency 4n --rate 200";
+
+	workloads_begin();
+	for (int seed = 1; seed <= 3; seed++) {
+		char line[100];
+
+		snprintf(line, sizeof(line), "%s --seed %d", options, seed);
+		EQUAL(workloads_test_flaw("unique-ids", "racy", line), 1);
+		CONTAINS(shell_out(), "duplicate-id");
+	}
+	EQUAL(workloads_test_flaw("unique-ids", "racy", "--node-count 1 --concurrency 1"), 0);
+	shell_end();
+}
+
 /* On a line of three nodes, a message needs 200 ms from one end to the other. */
 static void stable_latencies_follow_the_topology(void)
 {
@@ -238,6 +254,7 @@ CU_TestInfo maelstrom_workloads_tests[] = {
 	 a_consumer_commits_and_ignores_late_polls},
 	{"a consumer catches up with other producers", a_consumer_catches_up_with_other_producers},
 	{"bursts keep the rate", bursts_keep_the_rate},
+	{"requests reach a node together, and expose a race", requests_reach_a_node_together},
 	{"stable latencies follow the topology", stable_latencies_follow_the_topology},
 	{"kafka replaces its keys, and finally polls them all",
 	 kafka_replaces_keys_and_polls_them_all},
