@@ -81,8 +81,9 @@ void end_lying_sync(struct world *world, const struct fault *fault, const struct
 
 /* ---- Rotten ---------------------------------------------------------------------------------- */
 
-/* Where nothing is durable yet, there is nothing to rot, and the fault waits. What rots is chosen
- * by the moment, so that it is the same whether the fault was drawn or scheduled. */
+/* The fault waits until some data is durable. The time selects the data, so that a sampled fault
+ * and its scheduled copy corrupt the same record. On a node that keeps its own files, the fault
+ * fires and changes nothing. */
 bool begin_rot(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
 	uint32_t moment = (uint32_t)(world->now / 1000);
@@ -92,8 +93,11 @@ bool begin_rot(struct world *world, const struct fault *fault, const struct endp
 	for (uint64_t left = hit->processes; left; left &= left - 1) {
 		process_id id = (process_id)lowest_bit(left);
 
-		any |= record ? world_disk_rot(world, id, STORE_LOG, record)
-			      : world_disk_rot_any(world, id, 0, moment);
+		if (world_machine_model(world, id)->own_files)
+			any = true;
+		else
+			any |= record ? world_disk_rot(world, id, STORE_LOG, record)
+				      : world_disk_rot_any(world, id, 0, moment);
 	}
 	return any;
 }

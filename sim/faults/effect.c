@@ -4,11 +4,12 @@
  * Most faults only change how later messages, syncs or calls are treated. For each such kind, a
  * count of the affected events is read at the start and at the end of the fault. Some counts
  * include events with other causes. A fault is therefore never wrongly said to have had no effect,
- * but an overlapping fault can hide that it had none.
+ * but an overlapping fault can hide that it had none. Verdicts rely on this, because a fault
+ * without an effect explains no violation.
  */
 #include "sim/faults/internal.h"
 
-static uint64_t traffic_from_to(struct world *world, const struct endpoint_set *from,
+static uint64_t traffic_from_to(const struct world *world, const struct endpoint_set *from,
 				const struct endpoint_set *to)
 {
 	uint64_t sum = 0;
@@ -23,7 +24,7 @@ static uint64_t traffic_from_to(struct world *world, const struct endpoint_set *
 	return sum;
 }
 
-static uint64_t traffic(struct world *world, const struct fault_entry *entry)
+static uint64_t traffic(const struct world *world, const struct fault_entry *entry)
 {
 	const struct endpoint_set *hit = entry->hit;
 
@@ -32,12 +33,12 @@ static uint64_t traffic(struct world *world, const struct fault_entry *entry)
 }
 
 /* Changes whenever a target's disk, or its processor, starts or completes some work. */
-static uint64_t node_work(struct world *world, const struct fault_entry *entry)
+static uint64_t node_work(const struct world *world, const struct fault_entry *entry)
 {
 	uint64_t sum = 0;
 
 	for (uint64_t left = entry->hit[0].processes; left; left &= left - 1) {
-		const struct process *node = world_process(world, (process_id)lowest_bit(left));
+		const struct process *node = &world->processes[lowest_bit(left)];
 
 		if (entry->fault->kind == FAULT_SLOW_DISK)
 			sum += node->disk.issued + node->disk.syncs + node->disk.durable;
@@ -48,7 +49,8 @@ static uint64_t node_work(struct world *world, const struct fault_entry *entry)
 }
 
 /* Stores the count for the fault's kind. Returns false if the fault has an effect in any case. */
-static bool count_affected(struct world *world, const struct fault_entry *entry, uint64_t *count)
+static bool count_affected(const struct world *world, const struct fault_entry *entry,
+			   uint64_t *count)
 {
 	const struct counters *counters = &world->counters;
 	bool own_files = false;
@@ -79,7 +81,11 @@ static bool count_affected(struct world *world, const struct fault_entry *entry,
 	case FAULT_FULL_DISK: /* A program with its own files fails the writes itself. */
 		*count = counters->failed_syncs;
 		return !own_files;
-	case FAULT_ROT: *count = 0; return own_files;
+	case FAULT_ROT:
+		*count = 0;
+		for (unsigned i = 0; i < world->group_count; i++)
+			*count += world->groups[i].damaged.count;
+		break;
 	case FAULT_BUGGIFY: *count = counters->buggified; break;
 	case FAULT_CLOCK_JUMP: *count = counters->wall_reads; break;
 	case FAULT_LYING_SYNC:
@@ -92,12 +98,55 @@ static bool count_affected(struct world *world, const struct fault_entry *entry,
 	return true;
 }
 
-void faults_watch_effect(struct world *world, struct fault_entry *entry)
+static bool has_backlog(struct world *world, const struct endpoint_set *from,
+			const struct endpoint_set *to)
 {
-	entry->had_effect = !count_affected(world, entry, &entry->affected_before);
+	for (endpoint_t a = set_next(from, 0); a < ENDPOINTS; a = set_next(from, a + 1U)) {
+		for (endpoint_t b = set_next(to, 0); b < ENDPOINTS; b = set_next(to, b + 1U)) {
+			const struct link *link = world_link(world, a, b);
+			const struct wire *wire = link && link->wire
+							  ? arena_at(&world->arena, link->wire)
+							  : NULL;
+
+			if (wire && wire->free > world->now)
+				return true;
+		}
+	}
+	return false;
 }
 
-static bool has_affected(struct world *world, const struct fault_entry *entry)
+static bool is_busy(const struct world *world, const struct process *node, enum fault_number kind)
+{
+	if (kind == FAULT_SLOW_CPU)
+		return node->busy_until > world->now || node->cpu.queued;
+	return node->disk.syncing || node->disk.busy_until > world->now ||
+	       node->blocked == BLOCKED_IN_SYNC;
+}
+
+/* Returns whether a starting fault slows work that is under way, which changes no count. */
+static bool slows_current_work(struct world *world, const struct fault_entry *entry)
+{
+	const struct endpoint_set *hit = entry->hit;
+	enum fault_number kind = entry->fault->kind;
+
+	if (kind == FAULT_BANDWIDTH)
+		return has_backlog(world, &hit[0], &hit[1]) ||
+		       (entry->fault->both_ways && has_backlog(world, &hit[1], &hit[0]));
+	if (kind != FAULT_SLOW_DISK && kind != FAULT_SLOW_CPU)
+		return false;
+	for (uint64_t left = hit->processes; left; left &= left - 1)
+		if (is_busy(world, &world->processes[lowest_bit(left)], kind))
+			return true;
+	return false;
+}
+
+void faults_watch_effect(struct world *world, struct fault_entry *entry)
+{
+	entry->had_effect = !count_affected(world, entry, &entry->affected_before) ||
+			    slows_current_work(world, entry);
+}
+
+static bool has_affected(const struct world *world, const struct fault_entry *entry)
 {
 	uint64_t count = 0;
 
@@ -110,9 +159,8 @@ void faults_record_effect(struct world *world, struct fault_entry *entry)
 	entry->had_effect = has_affected(world, entry);
 }
 
-bool faults_had_effect(struct world *world, unsigned number)
+bool faults_entry_had_effect(const struct world *world, const struct fault_entry *entry)
 {
-	const struct fault_entry *entry = fault_entry(world, number);
 	enum fault_number kind = entry->fault->kind;
 	/* A later read sees the new time, and a later crash loses the writes. */
 	bool outlasts = kind == FAULT_CLOCK_JUMP || kind == FAULT_LYING_SYNC;
@@ -121,4 +169,9 @@ bool faults_had_effect(struct world *world, unsigned number)
 	if (entry->state.state == FAULT_OVER && !outlasts)
 		return entry->had_effect;
 	return has_affected(world, entry);
+}
+
+bool faults_had_effect(struct world *world, unsigned number)
+{
+	return faults_entry_had_effect(world, fault_entry(world, number));
 }

@@ -172,6 +172,8 @@ static inline const struct nemesis *drawn_by(const struct world *world,
 /* effect.c: called right before the `begin` and the `end` of a fault. */
 void faults_watch_effect(struct world *, struct fault_entry *);
 void faults_record_effect(struct world *, struct fault_entry *);
+/* As faults_had_effect(). */
+bool faults_entry_had_effect(const struct world *, const struct fault_entry *);
 
 /* timing.c */
 /* Returns entry `index` of the setup's list with its times sampled, or NULL if it would start after

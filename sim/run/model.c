@@ -1,6 +1,6 @@
 /*
  * A protocol declares the faults that it survives (struct fault_model). A violation is inconclusive
- * if another fault has occurred that can affect the violated property.
+ * if another fault has had an effect, and can affect the violated property.
  *
  * A fault in one group also excuses the groups that are layered on it or send requests to it, and
  * its sibling shards. sim/faults/budget.c decides whether an injected fault is outside the model.
@@ -46,6 +46,19 @@ static uint64_t kinds_with(unsigned effects)
 	return kinds;
 }
 
+/* Whether a fault of this kind has destroyed stored data in the group of one of these nodes. */
+static bool has_destroyed_data(const struct world *world, enum fault_number kind, uint64_t nodes)
+{
+	for (; nodes; nodes &= nodes - 1) {
+		group_id id = world->processes[lowest_bit(nodes)].group;
+		const struct group *group = &world->groups[id];
+
+		if (kind == FAULT_LYING_SYNC ? group->betrayed.count : group->damaged.count)
+			return true;
+	}
+	return false;
+}
+
 /* Whether this process itself may have lost state that it relied on. */
 static bool may_have_lost_state(const struct world *world, process_id id)
 {
@@ -60,7 +73,8 @@ static bool may_have_lost_state(const struct world *world, process_id id)
 		enum fault_number kind = faults_fault(world, i)->kind;
 
 		if ((kind == FAULT_WIPE || kind == FAULT_ROT || kind == FAULT_LYING_SYNC) &&
-		    faults_state(world, i)->hit.processes & process->machine)
+		    has_destroyed_data(world, kind,
+				       faults_state(world, i)->hit.processes & process->machine))
 			return true;
 	}
 	return false;
@@ -178,14 +192,15 @@ static void add_group(struct query *query, group_id id)
 {
 	const struct group *group = &query->world->groups[id];
 	const struct fault_model *survives = &group->declared->survives;
+	const struct counters *counters = &query->world->counters;
 
 	add_faults(query, id, query->effects & ~(unsigned)CLOCK_RATE, INT64_MAX);
 	if (query->effects & ASYNCHRONY &&
 	    (survives->succumbs_to_loss || survives->succumbs_to_delays) &&
-	    scenario_loses(query->scenario, id))
+	    scenario_loses(query->scenario, id) && (counters->lost || counters->corrupted))
 		add(query, "lost messages", 0, INT64_MAX);
 	if (query->effects & ASYNCHRONY && group->declared->succumbs_to_duplicates &&
-	    scenario_duplicates(query->scenario))
+	    scenario_duplicates(query->scenario) && counters->duplicated)
 		add(query, "duplicated messages", 0, INT64_MAX);
 	add_drift(query, id);
 	if (query->effects & FALSE_INPUT && group->altered.count && !survives->survives_corruption)

@@ -138,6 +138,16 @@ static void test_garbage(void)
 	shell_end();
 }
 
+/* The fault `rot` changes no file of a server. */
+static void test_rot_excuses_nothing(void)
+{
+	begin();
+	expect(VIOLATED, "overwrite", "no-file-sync",
+	       POWER_CUTS " --set 'faults=[{at: 1ms, rot: n1}]'");
+	expect(VIOLATED, "overwrite", "late-garbage", "--set 'faults=[{at: 1ms, rot: n1}]'");
+	shell_end();
+}
+
 CU_TestInfo server_disk_tests[] = {
 	{"a power cut exposes a missing fsync of a file, and a crash does not", test_file_sync},
 	{"a rename needs a sync of the file and of the directory", test_directory_sync},
@@ -151,4 +161,5 @@ CU_TestInfo server_disk_tests[] = {
 	{"retrying a failed fsync loses data, and exiting does not", test_retried_sync},
 	{"an upgrade that misreads the old files is detected", test_upgrade},
 	{"a corrupt value is a violation once the client has read a proper one", test_garbage},
+	{"rot without an effect excuses no violation", test_rot_excuses_nothing},
 	CU_TEST_INFO_NULL};

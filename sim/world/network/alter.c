@@ -130,7 +130,7 @@ static void alter_record(struct world *world, struct env_message *message, addre
 	message_digest_records(world, message);
 }
 
-void message_alter(struct world *world, struct env_message *message, address_t address)
+bool message_alter(struct world *world, struct env_message *message, address_t address)
 {
 	const struct message_type *type =
 		&world->groups[message->group].protocol->messages[message->type];
@@ -139,7 +139,7 @@ void message_alter(struct world *world, struct env_message *message, address_t a
 	unsigned record = message->record_count ? OF_A_RECORD : 0;
 
 	if (!(fixed + element + record))
-		return;
+		return false;
 	unsigned n = choose_below(&world->choices, address, fixed + element + record);
 
 	if (n < fixed) {
@@ -153,4 +153,5 @@ void message_alter(struct world *world, struct env_message *message, address_t a
 	} else {
 		alter_record(world, message, address, n - fixed - element);
 	}
+	return true;
 }

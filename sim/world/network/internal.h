@@ -64,8 +64,8 @@ void late_release(struct world *, const struct link *, struct wire *);
 bool wire_take(struct world *, struct link *, struct env_message *, address_t address,
 	       nanoseconds *waits);
 void wire_heal(struct world *, struct wire *);
-/* One thing that it says becomes false. */
-void message_alter(struct world *, struct env_message *, address_t address);
+/* Changes one field of the message. Returns false if it has none. */
+bool message_alter(struct world *, struct env_message *, address_t address);
 
 /* ---- Accidents of messages ------------------------------------------------------------------- */
 

@@ -264,8 +264,8 @@ bool wire_take(struct world *world, struct link *link, struct env_message *messa
 					  &world->setup->retransmit);
 	}
 	if (message->kind == MESSAGE_PROTOCOL &&
-	    accident(world, address, CHOICE_ALTER, wire ? wire->alter : 0)) {
-		message_alter(world, message, of_kind(address, CHOICE_FALSEHOOD));
+	    accident(world, address, CHOICE_ALTER, wire ? wire->alter : 0) &&
+	    message_alter(world, message, of_kind(address, CHOICE_FALSEHOOD))) {
 		world->counters.altered++;
 		harm_note(world, &world->groups[message->group].altered);
 		trace_message(world, TRACE_ALTERED, message);
