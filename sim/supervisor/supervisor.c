@@ -103,6 +103,18 @@ static void on_request(struct supervised_node *node, const json_t *event)
 	free(expected);
 }
 
+/* The fields of a packet repeat parts of its header. If the network has altered one, the packet is
+ * lost like any other with an altered header. */
+static bool has_intact_fields(const json_t *event, const void *packet, size_t size)
+{
+	const json_t *fields = json_object_get(event, "fields");
+
+	return !json_array_size(fields) ||
+	       net_header_matches(packet, size, integer_of(json_array_get(fields, 0)),
+				  integer_of(json_array_get(fields, 1)),
+				  integer_of(json_array_get(fields, 2)));
+}
+
 static void on_message(struct supervised_node *node, const json_t *event)
 {
 	size_t size;
@@ -110,7 +122,7 @@ static void on_message(struct supervised_node *node, const json_t *event)
 
 	if (node->maelstrom && maelstrom_receive(node, settings_text(event, "type"), packet, size))
 		node_run(node);
-	else
+	else if (has_intact_fields(event, packet, size))
 		node_receive(node, (unsigned)integer(event, "from"), packet, size);
 	free(packet);
 }

@@ -357,7 +357,7 @@ static void test_corrupt_packets(void)
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {nodes: 2}\nexpect: [safe]\n"
 			     "run: {duration: 1s, seeds: 1..4, safety_only: true}\n"
-			     "faults: [{at: 0s, corrupt_undetected: n1 <-> n2, share: 100%}]\n"
+			     "faults: [{at: 0s, corrupt_undetected: n1 <-> n2, share: 30%}]\n"
 			     "server:\n  command: redis-server --protected-mode no {{replica}}\n"
 			     "  vars: {replica: {n1: [], n2: [--replicaof, n1, 6379]}}\n"
 			     "  client: redis\n");

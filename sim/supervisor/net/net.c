@@ -113,6 +113,17 @@ static uint64_t header_checksum(const char *bytes, size_t size)
 	return checksum;
 }
 
+bool net_header_matches(const void *bytes, size_t size, uint64_t source_port,
+			uint64_t destination_port, uint64_t payload_size)
+{
+	struct segment first;
+
+	assert(size >= sizeof(first));
+	memcpy(&first, bytes, sizeof(first));
+	return first.source.port == source_port && first.destination.port == destination_port &&
+	       first.size == payload_size;
+}
+
 void net_receive(struct machine *machine, unsigned from, const void *bytes, size_t size)
 {
 	struct net *net = net_of(machine);

@@ -60,6 +60,10 @@ void net_register(void);
 /* Gives a machine its network, before its first process starts. `setup` is copied. */
 void net_boot(struct machine *machine, const struct net_setup *setup);
 
+/* Returns whether the bytes of a packet have these members of its struct net_packet. */
+bool net_header_matches(const void *bytes, size_t size, uint64_t source_port,
+			uint64_t destination_port, uint64_t payload_size);
+
 /* Delivers the bytes of a packet from the node `from`. Run the machine afterwards. */
 void net_receive(struct machine *machine, unsigned from, const void *bytes, size_t size);
 
