@@ -21,7 +21,8 @@ static const struct {
 					    false},
 	[CONDITION_NEEDS_FASTER_NETWORK] = {"needs-faster-network", "invariant",
 					    "held only on a faster network", true},
-	[CONDITION_NOT_SERVED] = {"not-served", "warning", "of nodes that do not serve", false},
+	[CONDITION_NOT_SERVED] = {"not-served", "run",
+				  "had nodes that did not serve an operation type", false},
 	[CONDITION_LATE_SUCCESS] = {"late-success", "operation type",
 				    "succeeded only after the heal", true},
 };
