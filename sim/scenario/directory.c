@@ -116,11 +116,17 @@ static char *choose(const struct node *root, const char *file)
 	return best;
 }
 
+static bool names_plugin_path(const struct node *root)
+{
+	const struct node *protocol = tree_find(tree_find(root, "cluster"), "protocol");
+
+	return protocol && protocol->kind == NODE_TEXT && strchr(protocol->text, '/');
+}
+
 /* --plugin, or a path in `protocol`, selects another build of the protocol. */
 static bool has_other_plugin(const struct node *root)
 {
-	const struct node *protocol = tree_find(tree_find(root, "cluster"), "protocol");
-	bool found = protocol && protocol->kind == NODE_TEXT && strchr(protocol->text, '/');
+	bool found = names_plugin_path(root);
 
 	for (unsigned i = 0; plugin_path(i); i++)
 		found |= !plugin_is_named(i);
@@ -132,8 +138,11 @@ static void load_plugins(struct reading *reading, const struct node *root)
 	const struct node *list = tree_find(root, "plugins");
 	char why[PLUGIN_WHY_MAX];
 
-	if (!list || !expect_few(reading, "plugins", list, NODE_LIST, PLUGINS_MAX) ||
-	    has_other_plugin(root))
+	if (!list || !expect_few(reading, "plugins", list, NODE_LIST, PLUGINS_MAX))
+		return;
+	if (list->count && names_plugin_path(root))
+		warn_of(reading, list, "plugins does not apply: cluster.protocol names a plug-in");
+	if (has_other_plugin(root))
 		return;
 	for (const struct node *item = list->first; item; item = item->next) {
 		if (!expect_kind(reading, "plugins", item, NODE_TEXT))

@@ -279,7 +279,8 @@ static void odd_fault(const struct reading *reading, const struct node *node,
 		const struct protocol *protocol = scenario->groups[g].protocol;
 		const char *beyond = group_excludes(scenario, &scenario->groups[g], fault);
 
-		if (!beyond || !may_hit(scenario, fault, g))
+		if (!beyond || !may_hit(scenario, fault, g) ||
+		    (!reading->complaints->count && ignored_faults(scenario) >> fault->kind & 1))
 			continue;
 		warn_of(reading, node,
 			"the fault model of %s excludes %s, so a violation after this fault may be "

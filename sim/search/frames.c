@@ -36,20 +36,6 @@ unsigned frames_for_bugs(const struct scenario *scenario, struct scenario *frame
 	return count > 0 ? (unsigned)count : 0;
 }
 
-/* Gives a required key a value, which the sampler replaces. */
-static void add_default(struct node *root, char *path, char *text)
-{
-	struct node key = {NODE_TEXT, .line = 1, .column = 1, .text = path};
-
-	if (root->kind != NODE_MAP || tree_path_find(root, key.text))
-		return;
-	struct node *value = tree_path_make(root, &key, &(struct complaints){0});
-
-	key.text = text;
-	if (value)
-		tree_assign(value, &key);
-}
-
 struct scenario *frame_read(const char *path, const struct setting_list *list,
 			    struct complaints *complaints)
 {
@@ -62,9 +48,10 @@ struct scenario *frame_read(const char *path, const struct setting_list *list,
 	if (root && complaints->count == syntax_errors) {
 		struct node *fixed = tree_copy(root, NULL);
 
-		add_default(root, (char[]){"run.duration"}, (char[]){"10s"});
+		/* The sampler replaces the values of these required keys. */
+		tree_path_default(root, "run.duration", "10s");
 		if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
-			add_default(root, (char[]){"cluster.nodes"}, (char[]){"5"});
+			tree_path_default(root, "cluster.nodes", "5");
 		frame = scenario_from_tree(path, root, complaints);
 		if (frame)
 			sampler_attach(frame, fixed, NULL, false);

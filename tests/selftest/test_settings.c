@@ -4,8 +4,9 @@
  * the setting. If a warning says that it does not apply, the runs must be equal.
  *
  * A seeded sample runs, or all cases if TEST_ALL is set. ONLY_SETTING=TEXT,... selects the cases
- * whose key contains one of the texts.
+ * whose key contains one of the texts, and +TEXT the repeated cases whose settings contain it.
  */
+#include <inttypes.h>
 #include <unistd.h>
 
 #include "protocols/common/mix.h"
@@ -17,25 +18,51 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-enum { SYSTEMS = 5, CASES_MAX = 1000, SAMPLE_SEED = 1, SAMPLE_ONE_IN = 40, SAMPLED_SEEDS = 60 };
+enum { SYSTEMS = 5, CASES_MAX = 2000, SAMPLE_SEED = 1, SAMPLE_ONE_IN = 40, SAMPLED_SEEDS = 60 };
 
 /* ---- The cases ------------------------------------------------------------------------------- */
 
 static struct setting_case {
 	const char *key, *value, *context, *output;
+	const char *disabler; /* In a repeated case, the settings that may disable its key. */
 	unsigned tries, refusals;
 } cases[CASES_MAX];
 static unsigned case_count, systems_tried, brief_faults;
 static struct input case_file;
 
 /* Returns the next field of a line without its spaces, or "" if there is none. */
-static const char *next_field(char **line)
+static char *next_field(char **line)
 {
+	static char none[1];
 	char *field = *line ? strsep(line, "|") : NULL;
 
 	for (size_t end = field ? strlen(field) : 0; end && field[end - 1] == ' '; end--)
 		field[end - 1] = '\0';
-	return field ? field + strspn(field, " ") : "";
+	return field ? field + strspn(field, " ") : none;
+}
+
+static bool starts_with(const char *text, const char *start)
+{
+	return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* Repeats each earlier case whose key starts with one of the prefixes. */
+static void repeat_cases(char *prefixes, const char *disabler)
+{
+	unsigned earlier = case_count;
+
+	for (char *prefix; (prefix = strsep(&prefixes, " "));) {
+		unsigned before = case_count;
+
+		for (unsigned i = 0; i < earlier; i++) {
+			if (cases[i].disabler || !starts_with(cases[i].key, prefix))
+				continue;
+			CU_ASSERT_FATAL(case_count < CASES_MAX);
+			cases[case_count] = cases[i];
+			cases[case_count++].disabler = disabler;
+		}
+		CU_ASSERT(case_count > before);
+	}
 }
 
 static void read_cases(void)
@@ -46,6 +73,12 @@ static void read_cases(void)
 	for (char *rest = case_file.text, *line; (line = strsep(&rest, "\n"));) {
 		if (!*line || *line == '#')
 			continue;
+		if (*line == '+') {
+			char *prefixes = next_field(&line) + 1;
+
+			repeat_cases(prefixes, next_field(&line));
+			continue;
+		}
 		CU_ASSERT_FATAL(case_count < CASES_MAX);
 		struct setting_case *added = &cases[case_count++];
 
@@ -62,11 +95,6 @@ static const struct setting_case *case_named(const char *key)
 		if (strcmp(cases[i].key, key) == 0)
 			return &cases[i];
 	return NULL;
-}
-
-static bool starts_with(const char *text, const char *start)
-{
-	return strncmp(text, start, strlen(start)) == 0;
 }
 
 /* ---- Completeness ---------------------------------------------------------------------------- */
@@ -175,13 +203,14 @@ static const struct system maelstrom = {
 	"maelstrom",
 	"M=$HERE/tests/maelstrom/programs; cc -D_GNU_SOURCE $M/store.c -o store -ljansson && "
 	"cc -D_GNU_SOURCE $M/workloads.c -o recorded -ljansson && cc $D/witness.c -o witness && "
+	"cc -I$HERE $M/../../selftest/programs/stalling_maelstrom.c -o stalling -ljansson && "
 	"cp $D/maelstrom.sh .",
 	COMMON "cluster: {nodes: 3}\nmaelstrom:\n  command: ./maelstrom.sh store synced\n"
 	       "  faults: [partition, kill, power-cut, pause, clock, loss, duplicate]\n",
 	false};
 static const struct system exploration = {
 	"explore", "cc -shared -fPIC -I$HERE $HERE/sim/cli/template/protocol.c -o p.so",
-	"scenario: 1\nname: s\nrun: {duration: 300ms}\nworkload: {clients: 3}\n"
+	"scenario: 1\nname: s\nworkload: {clients: 3}\n"
 	"cluster: {protocol: ./p.so, nodes: 3, app: register}\n",
 	true};
 
@@ -209,6 +238,12 @@ static void add_setting(struct settings *settings, const char *path, const char 
 	settings->list[i] = text.bytes;
 }
 
+static void free_settings(struct settings *settings)
+{
+	while (settings->count)
+		free(settings->list[--settings->count]);
+}
+
 static void add_context(struct settings *settings, const struct system *system, const char *context)
 {
 	char *copy = copy_text(context);
@@ -221,8 +256,6 @@ static void add_context(struct settings *settings, const struct system *system, 
 		}
 		if (starts_with(part, "only "))
 			settings->elsewhere |= strcmp(part + strlen("only "), system->name) != 0;
-		else if (starts_with(part, "not "))
-			settings->elsewhere |= strcmp(part + strlen("not "), system->name) == 0;
 		else if (*part == '@')
 			add_context(settings, system, case_named(part)->value);
 		else
@@ -277,9 +310,15 @@ static uint64_t sample(const struct settings *settings)
 		for (const char *at = disk ? disk : strstr(text, "\nworkload:"); at && *at; at++)
 			digest = digest * 31 + (unsigned char)*at;
 		scenario_free(scenario_parse("s.yaml", text, strlen(text), &complaints));
-		for (unsigned i = 0; i < complaints.odd_count; i++)
-			CU_ASSERT(!strstr(complaints.odd[i].text, "does not apply") &&
-				  !strstr(complaints.odd[i].text, "has no effect"));
+		for (unsigned i = 0; i < complaints.odd_count; i++) {
+			const char *warning = complaints.odd[i].text;
+			bool ignored = strstr(warning, "does not apply") ||
+				       strstr(warning, "has no effect");
+
+			if (ignored)
+				printf("\n  sample %" PRIu64 ": %s", seed, warning);
+			CU_ASSERT(!ignored);
+		}
 		free(text);
 	}
 	CU_ASSERT(chdir(here) == 0);
@@ -337,6 +376,28 @@ static bool exploration_warns(const char *key)
 	return found;
 }
 
+/* Returns whether a warning says that a section with the key does not apply. */
+static bool section_is_reported(const char *key)
+{
+	const char *messages = shell_text("after.err");
+	char warning[200];
+
+	for (const char *dot = key; (dot = strchr(dot + 1, '.'));) {
+		snprintf(warning, sizeof(warning), " %.*s does not apply", (int)(dot - key), key);
+		if (strstr(messages, warning))
+			return true;
+	}
+	return false;
+}
+
+static const char *flaw_of_label(const struct setting_case *tried, bool differs)
+{
+	if (differs)
+		return "the label changes the run";
+	return strstr(shell_text("out/latest/scenario.yaml"), tried->value) ? NULL
+									    : "the label is lost";
+}
+
 /* Returns what is wrong with the outcome of a case, or NULL. */
 static const char *flaw(const struct system *system, struct setting_case *tried,
 			struct settings *settings)
@@ -347,7 +408,8 @@ static const char *flaw(const struct system *system, struct setting_case *tried,
 
 	while (name > tried->key && name[-1] != '.' && name[-1] != ' ')
 		name--;
-	snprintf(key, sizeof(key), "%s|%s|%s", getenv("T"), tried->context, output);
+	snprintf(key, sizeof(key), "%s|%s|%s|%s", getenv("T"), tried->context, output,
+		 tried->disabler ? tried->disabler : "");
 	if (strcmp(key, cached) != 0)
 		run(system, settings, output, "before");
 	memcpy(cached, key, strlen(key) + 1);
@@ -364,6 +426,10 @@ static const char *flaw(const struct system *system, struct setting_case *tried,
 
 	if (system->explores)
 		return differs || exploration_warns(tried->key) ? NULL : "it is ignored";
+	if (strcmp(output, "label") == 0)
+		return flaw_of_label(tried, differs);
+	if (section_is_reported(tried->key))
+		return differs && !*output ? "it has an effect despite the warning" : NULL;
 	if (differs && is_reported("does not apply|ha[sd] no effect", name))
 		return strcmp(output, "partial") == 0 ? NULL
 						      : "it has an effect despite the warning";
@@ -392,18 +458,19 @@ static void try_case(const struct system *system, struct setting_case *tried)
 	struct settings settings = {0};
 
 	add_context(&settings, system, tried->context);
+	add_context(&settings, system, tried->disabler ? tried->disabler : "");
 	const char *wrong = settings.elsewhere ? NULL : flaw(system, tried, &settings);
 
-	if (!wrong && !settings.elsewhere)
+	if (!wrong && !settings.elsewhere && !tried->disabler)
 		wrong = flaw_of_brief_fault(system, tried, &settings);
 	if (wrong) {
 		shell("cat after.err; diff before after | head -4 | cut -c-200");
-		printf("\n  %s, %s = %s: %s\n%s", system->name, tried->key, tried->value, wrong,
-		       shell_out());
+		printf("\n  %s, %s = %s%s%s: %s\n%s", system->name, tried->key, tried->value,
+		       tried->disabler ? " after " : "", tried->disabler ? tried->disabler : "",
+		       wrong, shell_out());
 	}
 	CU_ASSERT_PTR_NULL(wrong);
-	while (settings.count)
-		free(settings.list[--settings.count]);
+	free_settings(&settings);
 }
 
 static bool is_selected(unsigned number)
@@ -415,13 +482,22 @@ static bool is_selected(unsigned number)
 			 mix_after(SAMPLE_SEED + systems_tried, number) % SAMPLE_ONE_IN == 0);
 
 	while (only && (part = strsep(&rest, ",")))
-		selected |= strstr(cases[number].key, part) != NULL;
+		selected |= strstr(cases[number].key, part) ||
+			    (cases[number].disabler && *part == '+' &&
+			     strstr(cases[number].disabler, part + 1));
 	free(copy);
 	return selected && cases[number].key[0] != '@';
 }
 
 static void try_cases(const struct system *system)
 {
+	/* Fuzzing must not sample the keys that these settings disable. */
+	static const char *const frames[] = {"cluster.protocol=raft ; run.duration=20s",
+					     "@script",
+					     "workload={clients: 0}",
+					     "run.safety_only=true",
+					     "disk.crash=keep",
+					     "workload.patience=0s"};
 	char line[1000];
 
 	read_cases();
@@ -435,6 +511,13 @@ static void try_cases(const struct system *system)
 	EQUAL(shell("test -s before && cmp before after"), 0);
 	CU_ASSERT_STRING_EQUAL(system->explores ? "" : shell_text("before.err"), "");
 	CU_ASSERT(sample(&(struct settings){0}) != 0);
+	for (unsigned i = 0; system == &plugin && i < sizeof(frames) / sizeof(frames[0]); i++) {
+		struct settings settings = {0};
+
+		add_context(&settings, system, frames[i]);
+		CU_ASSERT(sample(&settings) != 0);
+		free_settings(&settings);
+	}
 	systems_tried++;
 	for (unsigned i = 0; i < case_count; i++)
 		if (is_selected(i))
@@ -467,6 +550,43 @@ static void try_exploration(void)
 	try_cases(&exploration);
 }
 
+/* Returns whether a case has the key, and is for this system. */
+static bool is_tried(const char *key, const struct system *system)
+{
+	bool tried = false;
+
+	for (unsigned i = 0; i < case_count && !tried; i++) {
+		struct settings settings = {0};
+
+		if (strcmp(cases[i].key, key) != 0)
+			continue;
+		add_context(&settings, system, cases[i].context);
+		tried = !settings.elsewhere;
+		free_settings(&settings);
+	}
+	return tried;
+}
+
+/* The section `server` or `maelstrom` makes a scenario one of that system. */
+static void every_key_is_tried_on_every_system(void)
+{
+	static const struct system *const systems[SYSTEMS] = {&plugin, &external, &server,
+							      &maelstrom, &exploration};
+
+	read_cases();
+	for (unsigned i = 0; i < case_count * SYSTEMS; i++) {
+		const struct system *system = systems[i % SYSTEMS];
+		const char *key = cases[i / SYSTEMS].key;
+
+		if (*key == '@' || (starts_with(key, "server.") && system != &server) ||
+		    (starts_with(key, "maelstrom.") && system != &maelstrom))
+			continue;
+		if (!is_tried(key, system))
+			printf("\n  %s has no case for the system %s", key, system->name);
+		CU_ASSERT(is_tried(key, system));
+	}
+}
+
 /* A misspelled case would be refused everywhere, and test nothing. */
 static void some_system_accepts_each_case(void)
 {
@@ -477,7 +597,7 @@ static void some_system_accepts_each_case(void)
 		bool refused = cases[i].refusals == cases[i].tries;
 		bool expected = strcmp(cases[i].output, "refused") == 0;
 
-		if (!cases[i].tries)
+		if (!cases[i].tries || cases[i].disabler)
 			continue;
 		if (refused != expected)
 			printf("\n  %s = %s is %s", cases[i].key, cases[i].value,
@@ -488,6 +608,7 @@ static void some_system_accepts_each_case(void)
 
 CU_TestInfo settings_tests[] = {
 	{"every key and fault has a case", every_key_and_fault_has_a_case},
+	{"every key is tried on every system", every_key_is_tried_on_every_system},
 	{"no setting is silently ignored with a plug-in", try_plugin},
 	{"no setting is silently ignored with an external node", try_external},
 	{"no setting is silently ignored with a server", try_server},

@@ -14,7 +14,6 @@
 #include "sim/cli/print/explored.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/scenario/directory.h"
-#include "sim/scenario/ignored/ignored.h"
 #include "sim/search/campaign.h"
 #include "sim/search/workers/progress.h"
 
@@ -283,17 +282,8 @@ static int report(struct settings *settings, struct explored *explored)
 	return gravest(status, verdict == EXPLORE_VIOLATED ? STATUS_VIOLATED : STATUS_HELD);
 }
 
-static void warn_of_ignored_keys(const struct scenario *scenario)
-{
-	struct text keys = {0};
-
-	ignored_by_exploration(scenario, &keys);
-	if (keys.size)
-		complain_of("warning: exploration ignores %s", keys.bytes);
-	free(keys.bytes);
-}
-
-static int explore_scenario(struct settings *settings, struct scenario *scenario)
+static int explore_scenario(struct settings *settings, struct scenario *scenario,
+			    const struct text *ignored)
 {
 	const struct protocol *protocol = scenario->groups[scenario->workload.group].protocol;
 	int status = bug_list_enable(&settings->bugs, scenario);
@@ -306,7 +296,8 @@ static int explore_scenario(struct settings *settings, struct scenario *scenario
 		return status;
 	struct exploration *result = array_new(1, sizeof(*result));
 
-	warn_of_ignored_keys(scenario);
+	if (ignored->size)
+		complain_of("warning: exploration ignores %s", ignored->bytes);
 	explore_with_progress(scenario, settings, result);
 	struct explored explored = {.scenario = scenario,
 				    .result = result,
@@ -351,11 +342,14 @@ static int run_explore(int argc, char **argv)
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON) {
+		struct text ignored = {0};
 		struct scenario *scenario =
-			at < argc ? scenario_of_file(argv[at], &settings.set, NULL)
-				  : explore_target(settings.protocol, &settings.set);
+			at < argc ? explore_file(argv[at], &settings.set, &ignored)
+				  : explore_target(settings.protocol, &settings.set, &ignored);
 
-		status = scenario ? explore_scenario(&settings, scenario) : STATUS_UNUSABLE;
+		status = scenario ? explore_scenario(&settings, scenario, &ignored)
+				  : STATUS_UNUSABLE;
+		free(ignored.bytes);
 		scenario_free(scenario);
 	}
 	setting_list_free(&settings.set);

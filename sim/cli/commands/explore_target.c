@@ -1,12 +1,15 @@
 /* See explore_target.h. The frames of `ordeal fuzz` tell which apps a protocol can run. */
 #include "sim/cli/commands/explore_target.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "protocols/registry.h"
 #include "sim/cli/args/cli.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/shipped.h"
 #include "sim/external/external.h"
+#include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/frames.h"
@@ -78,7 +81,7 @@ static void write_cluster(const struct cluster_group *group, const struct settin
 
 	if (protocol->members_max && protocol->members_max < nodes)
 		nodes = protocol->members_max;
-	text_add(text, "scenario: 1\nname: explore\nrun: {duration: 10s}\ncluster: {protocol: ");
+	text_add(text, "scenario: 1\nname: explore\ncluster: {protocol: ");
 	tree_write_text(protocol->name, text);
 	text_add(text, ", nodes: %u, app: ", nodes);
 	tree_write_text(group->app->name, text);
@@ -87,11 +90,54 @@ static void write_cluster(const struct cluster_group *group, const struct settin
 		add_default_mix(group->app, text);
 }
 
-static struct scenario *target_of(const struct scenario *frame, const struct setting_list *settings)
+/* Reads a scenario from a tree and the settings. Exploration needs no `run.duration`. */
+static struct scenario *read_target_tree(const char *path, struct node *root,
+					 const struct setting_list *settings,
+					 struct complaints *complaints, struct text *ignored)
+{
+	unsigned syntax_errors = complaints->count;
+	struct scenario *scenario = NULL;
+
+	if (root)
+		settings_apply(root, settings->settings, settings->count, complaints);
+	if (root && root->kind == NODE_MAP && complaints->count == syntax_errors) {
+		if (tree_key(root, "sweep"))
+			text_add(ignored, "sweep");
+		if (tree_path_find(root, "run.duration"))
+			text_add(ignored, "%srun.duration", ignored->size ? ", " : "");
+		tree_path_default(root, "run.duration", "10s");
+	}
+	if (complaints->count == syntax_errors)
+		scenario = scenario_from_tree(path, root, complaints);
+	setting_name_origins(settings, complaints);
+	if (scenario)
+		ignored_by_exploration(scenario, complaints, ignored);
+	return scenario;
+}
+
+struct scenario *explore_file(const char *argument, const struct setting_list *settings,
+			      struct text *ignored)
+{
+	char *path = shipped_resolve_scenario(argument);
+	struct complaints complaints = {0};
+
+	if (!path)
+		return NULL;
+	struct node *root = scenario_read_tree(path, &complaints);
+	struct scenario *scenario = read_target_tree(path, root, settings, &complaints, ignored);
+
+	if (!scenario)
+		scenario_print_errors(path, &complaints, settings);
+	tree_free(root);
+	free(path);
+	return scenario;
+}
+
+static struct scenario *target_of(const struct scenario *frame, const struct setting_list *settings,
+				  struct text *ignored)
 {
 	const char *name = asked_group(frame)->protocol->name;
 	struct complaints complaints = {0};
-	struct scenario *scenario = NULL;
 	struct text text = {0};
 
 	if (frame->group_count > 1) {
@@ -102,12 +148,8 @@ static struct scenario *target_of(const struct scenario *frame, const struct set
 	}
 	write_cluster(asked_group(frame), settings, &text);
 	struct node *root = tree_read(text.bytes, text.size, &complaints);
+	struct scenario *scenario = read_target_tree(name, root, settings, &complaints, ignored);
 
-	if (root)
-		settings_apply(root, settings->settings, settings->count, &complaints);
-	if (!complaints.count)
-		scenario = scenario_from_tree(name, root, &complaints);
-	setting_name_origins(settings, &complaints);
 	for (unsigned i = 0; i < complaints.count; i++)
 		complaints.list[i].line = 0; /* The user cannot see the generated text. */
 	complaints.odd_count = 0;
@@ -118,7 +160,8 @@ static struct scenario *target_of(const struct scenario *frame, const struct set
 	return scenario;
 }
 
-struct scenario *explore_target(const char *protocol, const struct setting_list *settings)
+struct scenario *explore_target(const char *protocol, const struct setting_list *settings,
+				struct text *ignored)
 {
 	struct scenario *frames[FRAMES_MAX];
 
@@ -129,7 +172,7 @@ struct scenario *explore_target(const char *protocol, const struct setting_list 
 	}
 	int count = frames_add(protocol, frames, 0);
 	const struct scenario *frame = best_frame(frames, count, protocol);
-	struct scenario *scenario = frame ? target_of(frame, settings) : NULL;
+	struct scenario *scenario = frame ? target_of(frame, settings, ignored) : NULL;
 
 	while (count > 0)
 		scenario_free(frames[--count]);

@@ -1,11 +1,19 @@
-/* The cluster that `ordeal explore` checks if its command line names no scenario. */
+/*
+ * The scenario that `ordeal explore` checks. Both functions apply `settings`, and write the keys
+ * that exploration ignores to the empty text `ignored`. They return NULL after printing an error.
+ */
 #ifndef SIM_CLI_EXPLORE_TARGET_H
 #define SIM_CLI_EXPLORE_TARGET_H
 
+#include "sim/base/text_buffer.h"
 #include "sim/scenario/setting.h"
 
-/* Returns a scenario with three nodes of the protocol and its simplest app, changed by `settings`.
- * A NULL name selects the protocol of the plug-ins. Returns NULL after printing an error. */
-struct scenario *explore_target(const char *protocol, const struct setting_list *settings);
+/* Reads the file or shipped scenario that `argument` names. It may omit `run.duration`. */
+struct scenario *explore_file(const char *argument, const struct setting_list *settings,
+			      struct text *ignored);
+/* Returns a scenario with three nodes of the protocol and its simplest app. A NULL name selects
+ * the protocol of the plug-ins. */
+struct scenario *explore_target(const char *protocol, const struct setting_list *settings,
+				struct text *ignored);
 
 #endif

@@ -332,6 +332,7 @@ void explored_print_json(FILE *out, const struct explored *explored)
 	put_count(root, "checker_states", result->checker_states);
 	put_count(root, "memory_bytes", result->memory);
 	put(root, "cpu_seconds", json_real(explored->cpu_seconds));
+	put_text(root, "scenario", explored->scenario->name);
 	json_dumpf(root, out, JSON_INDENT(2) | JSON_REAL_PRECISION(3));
 	fputc('\n', out);
 	json_decref(root);

@@ -11,6 +11,8 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/scenario/maelstrom.h"
+
 const char *const fulfilment_names[] = {"met", "not judged", "unknown", "unmet"};
 
 struct found {
@@ -203,8 +205,8 @@ static void by_availability(const struct expectation *expect, const struct metri
 	finding->when = metrics->silence[1];
 }
 
-static void by_heal(const struct expectation *expect, const struct run_result *result,
-		    struct found *finding)
+static void by_heal(const struct scenario *scenario, const struct expectation *expect,
+		    const struct run_result *result, struct found *finding)
 {
 	char text[DURATION_TEXT_MAX];
 
@@ -212,6 +214,9 @@ static void by_heal(const struct expectation *expect, const struct run_result *r
 		find(finding, NOT_JUDGED, "the violation ended the run");
 	} else if (!result->healed) {
 		find(finding, UNSETTLED, "the run ended before the heal");
+	} else if (maelstrom_workload_of(scenario)) {
+		find(finding, result->check.violated ? NOT_JUDGED : UNSETTLED,
+		     "a program for Maelstrom need not settle after the heal; use after: fault");
 	} else if (!result->settled) {
 		find(finding, UNMET, "the cluster had not recovered when the run ended");
 	} else {
@@ -357,9 +362,9 @@ static void by_selection(const struct expectation *expect, const struct metrics 
 }
 
 /* `index` is the expectation's place in the scenario. */
-static void judge_expectation(const struct expectation *expect, unsigned index,
-			      const struct run_result *result, const struct metrics *metrics,
-			      struct found *finding)
+static void judge_expectation(const struct scenario *scenario, const struct expectation *expect,
+			      unsigned index, const struct run_result *result,
+			      const struct metrics *metrics, struct found *finding)
 {
 	switch (expect->kind) {
 	case EXPECT_SAFE: by_judges(result, checkers_in(PART_OF_SAFE), finding); break;
@@ -378,7 +383,7 @@ static void judge_expectation(const struct expectation *expect, unsigned index,
 		break;
 	case EXPECT_RECOVERS:
 		if (expect->after == AFTER_HEAL)
-			by_heal(expect, result, finding);
+			by_heal(scenario, expect, result, finding);
 		else
 			by_outages(expect, metrics, finding);
 		break;
@@ -412,7 +417,7 @@ static void judge_violation(const struct scenario *scenario, const struct expect
 
 		if (expect->of != (uint32_t)figure->kind - EXPECT_FIGURE + JUDGES)
 			continue;
-		judge_expectation(figure, i, result, metrics, &missed);
+		judge_expectation(scenario, figure, i, result, metrics, &missed);
 		if (missed.outcome == UNMET) {
 			finding->when = missed.when;
 			return; /* what was measured says why */
@@ -459,7 +464,7 @@ void judge_run(const struct scenario *scenario, const struct run_result *result,
 		else if (expect.kind == EXPECT_VIOLATION)
 			judge_violation(scenario, &expect, result, metrics, &finding);
 		else
-			judge_expectation(&expect, i, result, metrics, &finding);
+			judge_expectation(scenario, &expect, i, result, metrics, &finding);
 		if (scenario->step_count && !strcmp(judgement->why[i], cut_short))
 			snprintf(judgement->why[i], sizeof(judgement->why[i]),
 				 "the run ended with its steps");

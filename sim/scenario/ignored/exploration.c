@@ -6,14 +6,27 @@
 
 #include "sim/base/memory.h"
 
-/* Exploration uses these keys and all keys below them, or refuses them. `run.duration` is required,
- * and a description has no effect on any command. */
-static const char *const used[] = {
-	"scenario",        "name",           "shows",         "directory",
-	"plugins",         "bugs",           "server",        "maelstrom",
-	"per_node",        "cluster",        "disk.crash",    "disk.torn",
-	"workload.mix",    "workload.parts", "workload.keys", "workload.isolation",
-	"workload.script", "run.duration",   "expect",        NULL};
+/* Exploration uses these keys and all keys below them, or refuses them. For `run.duration`, see
+ * ignored.h. */
+static const char *const used[] = {"scenario",
+				   "name",
+				   "directory",
+				   "plugins",
+				   "bugs",
+				   "server",
+				   "maelstrom",
+				   "per_node",
+				   "cluster",
+				   "disk.crash",
+				   "disk.torn",
+				   "workload.mix",
+				   "workload.parts",
+				   "workload.keys",
+				   "workload.isolation",
+				   "workload.script",
+				   "run.duration",
+				   "expect",
+				   NULL};
 
 static void add_name(struct text *keys, const char *name)
 {
@@ -46,6 +59,8 @@ static void add_partly_used(const struct scenario *scenario, const struct node *
 	const struct cluster_group *group = &scenario->groups[0];
 	const struct fault_model *survives = &group->protocol->survives;
 
+	if (tree_find(tree_find(root, "cluster"), "group"))
+		add_name(keys, "cluster.group");
 	if (group->leader)
 		add_name(keys, "cluster.leader");
 	if (group->servers && group->servers != group->nodes)
@@ -66,19 +81,34 @@ static void add_partly_used(const struct scenario *scenario, const struct node *
 	}
 }
 
-void ignored_by_exploration(const struct scenario *scenario, struct text *keys)
+/* A used key is ignored too if it applies to no run of the scenario. */
+static void add_disabled(const struct complaints *complaints, struct text *keys)
+{
+	char start[100];
+
+	for (const char *const *name = used; *name; name++) {
+		snprintf(start, sizeof(start), "%s does not apply", *name);
+		for (unsigned i = 0; i < complaints->odd_count; i++)
+			if (strstr(complaints->odd[i].text, start) &&
+			    !(keys->size && strstr(keys->bytes, *name)))
+				add_name(keys, *name);
+	}
+}
+
+void ignored_by_exploration(const struct scenario *scenario, const struct complaints *complaints,
+			    struct text *keys)
 {
 	/* The canonical text has only the keys that differ from their defaults. */
 	char *text = scenario_emit(scenario);
-	struct complaints *complaints = memory_checked(calloc(1, sizeof(*complaints)));
-	struct node *root = tree_read(text, strlen(text), complaints);
+	struct complaints *errors = memory_checked(calloc(1, sizeof(*errors)));
+	struct node *root = tree_read(text, strlen(text), errors);
 
-	assert(keys->size == 0);
 	if (root) { /* Otherwise exploration refuses the scenario. */
 		add_unused(root, "", keys);
 		add_partly_used(scenario, root, keys);
+		add_disabled(complaints, keys);
 	}
 	tree_free(root);
-	free(complaints);
+	free(errors);
 	free(text);
 }

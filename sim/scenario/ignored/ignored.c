@@ -1,10 +1,11 @@
-/* See ignored.h. A key or fault that no row of `exemptions` names applies to every system. */
+/* See ignored.h. A key or fault that no row of `by_system` names applies to every system. */
 #include "sim/scenario/ignored/ignored.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/external/external.h"
+#include "sim/scenario/ignored/exemption.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/server.h"
 #include "sim/world/guard/contract.h"
@@ -15,6 +16,14 @@ static bool has_own_files(const struct scenario *scenario)
 {
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		if (!external_machine_model(scenario->groups[i].protocol).own_files)
+			return false;
+	return true;
+}
+
+static bool has_external_nodes(const struct scenario *scenario)
+{
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		if (!scenario->groups[i].exec)
 			return false;
 	return true;
 }
@@ -33,25 +42,37 @@ static bool has_no_buggify_points(const struct scenario *scenario)
 	return true;
 }
 
-static bool has_no_leader(const struct scenario *scenario)
+static bool runs_in_process(const struct scenario *scenario)
 {
-	for (unsigned i = 0; i < scenario->group_count; i++) {
-		const struct protocol *protocol = scenario->groups[i].protocol;
-
-		if (protocol_observes(protocol, SAW_LEADER_ELECTED) ||
-		    external_is_placeholder(protocol))
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		if (scenario->groups[i].exec)
 			return false;
-		for (const struct inspector *each = protocol->inspectors; each && each->name;
-		     each++)
-			if (strcmp(each->name, "role") == 0)
-				return false;
-	}
+	return !is_supervised(scenario);
+}
+
+static bool reports_no_elections(const struct scenario *scenario)
+{
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		if (protocol_observes(scenario->groups[i].protocol, SAW_LEADER_ELECTED) ||
+		    external_is_placeholder(scenario->groups[i].protocol))
+			return false;
 	return true;
 }
 
-static bool skips_liveness(const struct scenario *scenario)
+static bool has_no_leader(const struct scenario *scenario)
 {
-	return scenario->safety_only;
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		for (const struct inspector *each = scenario->groups[i].protocol->inspectors;
+		     each && each->name; each++)
+			if (strcmp(each->name, "role") == 0)
+				return false;
+	return reports_no_elections(scenario);
+}
+
+static bool cannot_settle(const struct scenario *scenario, unsigned item)
+{
+	return maelstrom_workload_of(scenario) && item < scenario->expectation_count &&
+	       scenario->expect[item].after == AFTER_HEAL;
 }
 
 static bool has_bound_clients(const struct scenario *scenario)
@@ -97,61 +118,67 @@ static bool has_sentinel(const struct scenario *scenario)
 
 /* ---- The table ------------------------------------------------------------------------------- */
 
-struct ignored_key {
-	enum section section;
-	const char *name;
-	const char *member; /* If not NULL, a key of the mapping that is this key's value. */
-	const char *only;   /* If not NULL, the other values apply. */
-	const char *unless; /* A value that is accurate, like the default. May be NULL. */
-};
-
-#define KEYS(...) ((const struct ignored_key[]){__VA_ARGS__, {0}})
-#define KEY(in, named)                                                                             \
-	{                                                                                          \
-		.section = IN_##in, .name = (named)                                                \
-	}
 #define CLIENT_KEY(named)                                                                          \
 	{                                                                                          \
 		.section = IN_SERVER, .name = "client", .member = (named)                          \
 	}
 #define KIND(name) (UINT64_C(1) << FAULT_##name)
 
-static const struct exemption {
-	bool (*applies)(const struct scenario *scenario);
-	const char *reason;
-	const struct ignored_key *keys;
-	uint64_t faults;
-} exemptions[] = {
-	{has_own_files, "the program keeps its own files",
+static const struct exemption by_system[] = {
+	{has_own_files, .reason = "the program keeps its own files",
 	 KEYS(KEY(DISK, "bandwidth"), KEY(NODE_DISK, "bandwidth"), KEY(DISK, "torn"),
 	      {IN_DISK, "crash", .only = "reorder"}),
-	 KIND(ROT)},
-	{is_supervised, "the program gets each value as a short number",
-	 KEYS(KEY(WORKLOAD, "value_size")), 0},
-	{has_no_buggify_points, "the protocol has no buggify points",
-	 KEYS(KEY(SCENARIO, "buggify")), KIND(BUGGIFY)},
-	{has_bound_clients, "a client of Maelstrom stays with one node",
-	 KEYS(KEY(WORKLOAD, "server")), 0},
-	{has_no_leader, "the nodes report no leader", KEYS(KEY(RUN, "probe_leaders")), 0},
-	{skips_liveness, "run.safety_only is set", KEYS(KEY(RUN, "every_node_serves")), 0},
-	{has_no_topology, "this workload suggests no neighbours", KEYS(KEY(MAELSTROM, "topology")),
-	 0},
-	{has_no_keys, "this workload has no keys",
-	 KEYS({IN_WORKLOAD, "keys", .unless = "1"}, KEY(WORKLOAD, "skew")), 0},
-	{keeps_its_keys, "this workload never replaces a key",
-	 KEYS(KEY(MAELSTROM, "writes_per_key")), 0},
-	{has_client_program, "a client program chooses its own port", KEYS(CLIENT_KEY("port")), 0},
-	{has_sentinel, "Sentinel names the master's port", KEYS(CLIENT_KEY("port")), 0},
-};
-enum { EXEMPTIONS = sizeof(exemptions) / sizeof(exemptions[0]) };
+	 .faults = KIND(ROT)},
+	{has_external_nodes, .reason = "Ordeal removes a torn entry before an external node boots",
+	 KEYS(KEY(DISK, "torn"))},
+	{is_supervised, .reason = "the program gets each value as a short number",
+	 KEYS(KEY(WORKLOAD, "value_size"))},
+	{runs_in_process, .reason = "only an external program reports the files that it uses",
+	 KEYS(KEY(SCENARIO, "host_files"))},
+	{has_no_buggify_points, .reason = "the protocol has no buggify points",
+	 KEYS(KEY(SCENARIO, "buggify")), .faults = KIND(BUGGIFY)},
+	{has_bound_clients, .reason = "a client of Maelstrom stays with one node",
+	 KEYS(KEY(WORKLOAD, "server"))},
+	{has_no_leader, .reason = "the nodes report no leader", KEYS(KEY(RUN, "probe_leaders"))},
+	{reports_no_elections, .reason = "the nodes report no elections",
+	 KEYS(KEY(ELECTIONS, "max"))},
+	{.applies_to_item = cannot_settle,
+	 .reason = "a program for Maelstrom need not settle after the heal; use after: fault",
+	 KEYS(KEY(RECOVERS, "within"))},
+	{has_no_topology, .reason = "this workload suggests no neighbours",
+	 KEYS(KEY(MAELSTROM, "topology"))},
+	{has_no_keys, .reason = "this workload has no keys",
+	 KEYS({IN_WORKLOAD, "keys", .unless = "1"}, KEY(WORKLOAD, "skew"))},
+	{keeps_its_keys, .reason = "this workload never replaces a key",
+	 KEYS(KEY(MAELSTROM, "writes_per_key"))},
+	{has_client_program, .reason = "a client program chooses its own port",
+	 KEYS(CLIENT_KEY("port"))},
+	{has_sentinel, .reason = "Sentinel names the master's port", KEYS(CLIENT_KEY("port"))},
+	{.reason = NULL}};
+
+/* Returns the row of both tables that follows `row`, or the first one after NULL. */
+static const struct exemption *next_row(const struct exemption *row)
+{
+	enum { SYSTEM_ROWS = sizeof(by_system) / sizeof(by_system[0]) - 1 };
+
+	row = row ? row + 1 : by_system;
+	if (row == &by_system[SYSTEM_ROWS])
+		return disabled_keys;
+	return row->reason ? row : NULL;
+}
+
+static bool may_apply(const struct exemption *row, const struct scenario *scenario)
+{
+	return !row->applies || row->applies(scenario);
+}
 
 uint64_t ignored_faults(const struct scenario *scenario)
 {
 	uint64_t kinds = 0;
 
-	for (unsigned i = 0; i < EXEMPTIONS; i++)
-		if (exemptions[i].faults && exemptions[i].applies(scenario))
-			kinds |= exemptions[i].faults;
+	for (const struct exemption *row = by_system; row->reason; row++)
+		if (row->faults && row->applies(scenario))
+			kinds |= row->faults;
 	return kinds;
 }
 
@@ -160,7 +187,7 @@ uint64_t ignored_faults(const struct scenario *scenario)
 struct warning {
 	const struct reading *reading;
 	const struct ignored_key *key;
-	const char *reason;
+	const struct exemption *row;
 	char path[64]; /* Such as "per_node.NODE.disk.bandwidth". */
 };
 
@@ -177,30 +204,46 @@ static bool is_ignored_value(const struct ignored_key *key, const struct node *v
 	       !is_text(value, key_named(key->section, key->name)->fallback);
 }
 
+/* If several rows name a key, only the first one gives a warning. */
 static void warn_of_value(const struct warning *warning, const struct node *value)
 {
+	const struct complaints *complaints = warning->reading->complaints;
 	const char *only = warning->key->only;
+	char start[100];
 
-	warn_of(warning->reading, value, "%s%s%s does not apply: %s", warning->path,
-		only ? ": " : "", only ? only : "", warning->reason);
+	snprintf(start, sizeof(start), "%s%s%s does not apply", warning->path, only ? ": " : "",
+		 only ? only : "");
+	for (const struct complaint *odd = complaints->odd;
+	     odd < complaints->odd + complaints->odd_count; odd++)
+		if (odd->line == value->line && odd->column == value->column &&
+		    strncmp(odd->text, start, strlen(start)) == 0)
+			return;
+	warn_of(warning->reading, value, "%s: %s", start, warning->row->reason);
 }
 
-/* Follows `path` from `node`, through every item of a list and every node of `per_node`. */
+/* Follows `path` from `node`, through the items of a list and every node of `per_node`. */
 static void warn_below(const struct warning *warning, const struct node *node, const char *path)
 {
 	size_t length = strcspn(path, ".");
 	bool any = strncmp(path, "NODE.", strlen("NODE.")) == 0;
+	const struct exemption *row = warning->row;
+	unsigned index = 0;
 
 	if (!*path) {
 		if (is_ignored_value(warning->key, node))
 			warn_of_value(warning, node);
 		return;
 	}
-	for (const struct node *item = node->first; item; item = item->next)
-		if (node->kind == NODE_LIST)
+	for (const struct node *item = node->first; item; item = item->next, index++) {
+		if (node->kind != NODE_LIST) {
+			if (any || (strncmp(item->text, path, length) == 0 && !item->text[length]))
+				warn_below(warning, item->value,
+					   path + length + (path[length] == '.'));
+		} else if (row->applies ||
+			   row->applies_to_item(warning->reading->scenario, index)) {
 			warn_below(warning, item, path);
-		else if (any || (strncmp(item->text, path, length) == 0 && !item->text[length]))
-			warn_below(warning, item->value, path + length + (path[length] == '.'));
+		}
+	}
 }
 
 static void warn_of_key(struct warning *warning, const struct node *root)
@@ -215,7 +258,7 @@ static void warn_of_key(struct warning *warning, const struct node *root)
 	warn_below(warning, root, warning->path);
 	const struct node *drawn = tree_find(tree_find(root, "draw"), warning->path);
 
-	if (drawn && !key->only)
+	if (drawn && !key->only && warning->row->applies)
 		warn_of_value(warning, drawn);
 }
 
@@ -238,28 +281,36 @@ static void warn_of_faults(const struct reading *reading, const struct exemption
 void ignored_warn(const struct reading *reading, const struct node *root)
 {
 	assert(!reading->complaints->count);
-	for (const struct exemption *each = exemptions; each < exemptions + EXEMPTIONS; each++) {
-		if (!each->applies(reading->scenario))
+	for (const struct exemption *row = NULL; (row = next_row(row));) {
+		if (!may_apply(row, reading->scenario))
 			continue;
-		for (const struct ignored_key *key = each->keys; key->name; key++)
-			warn_of_key(&(struct warning){reading, key, each->reason, ""}, root);
-		warn_of_faults(reading, each, tree_find(root, "faults"), NULL);
-		warn_of_faults(reading, each, tree_find(root, "nemesis"), "choose");
+		for (const struct ignored_key *key = row->keys; key->name; key++)
+			warn_of_key(&(struct warning){reading, key, row, ""}, root);
+		warn_of_faults(reading, row, tree_find(root, "faults"), NULL);
+		warn_of_faults(reading, row, tree_find(root, "nemesis"), "choose");
 	}
 }
 
 /* ---- Sampled scenarios ----------------------------------------------------------------------- */
 
-static void restore_key(const struct ignored_key *ignored, struct scenario *sampled,
-			const struct scenario *base)
+/* Returns the key if it is a plain member of struct scenario, or else NULL. */
+static const struct key *plain_key(const struct ignored_key *ignored)
 {
-	/* The keys of these sections are members of struct scenario. */
 	const uint64_t sections = 1U << IN_SCENARIO | 1U << IN_DISK | 1U << IN_WORKLOAD |
 				  1U << IN_RUN;
 	const struct key *key = key_named(ignored->section, ignored->name);
+	bool plain = key->type < TYPE_SECTION || key->type == TYPE_MIX;
+
+	return plain && sections >> ignored->section & 1 ? key : NULL;
+}
+
+static void restore_key(const struct ignored_key *ignored, struct scenario *sampled,
+			const struct scenario *base)
+{
+	const struct key *key = plain_key(ignored);
 	struct text value = {0};
 
-	if (!(sections >> ignored->section & 1) || key->type >= TYPE_SECTION)
+	if (!key)
 		return;
 	if (ignored->only)
 		value_write(key, sampled, &value);
@@ -268,10 +319,33 @@ static void restore_key(const struct ignored_key *ignored, struct scenario *samp
 	free(value.bytes);
 }
 
+static void reset_key(const struct exemption *row, const struct ignored_key *ignored,
+		      struct scenario *scenario)
+{
+	const struct key *key = key_named(ignored->section, ignored->name);
+
+	if (plain_key(ignored))
+		value_read(key, key->fallback, scenario);
+	for (unsigned i = 0; key->section == IN_NEMESIS && i < scenario->nemesis_count; i++)
+		if (row->applies_to_item(scenario, i))
+			value_read(key, key->fallback, &scenario->nemeses[i]);
+}
+
 void ignored_restore(struct scenario *sampled, const struct scenario *base)
 {
-	for (const struct exemption *each = exemptions; each < exemptions + EXEMPTIONS; each++)
-		for (const struct ignored_key *key = each->keys; key->name && each->applies(base);
-		     key++)
-			restore_key(key, sampled, base);
+	struct distribution *patience = &sampled->workload.patience, usual = derived_patience(base);
+
+	for (const struct exemption *row = NULL; (row = next_row(row));) {
+		for (const struct ignored_key *key = row->keys;
+		     key->name && may_apply(row, sampled); key++) {
+			if (row->resettable)
+				reset_key(row, key, sampled);
+			else if (row->applies)
+				restore_key(key, sampled, base);
+		}
+	}
+	/* The default depends on the latencies, which have been sampled. */
+	if (!sampled->workload.clients && patience->kind == usual.kind && patience->a == usual.a &&
+	    patience->b == usual.b)
+		patience->a = -1;
 }

@@ -1,5 +1,6 @@
 /*
- * The keys and faults that do not apply to some kinds of system under test, or to exploration.
+ * The keys and faults that do not apply to some kinds of system under test or to exploration, and
+ * the keys that another key disables.
  * The suite `settings` compares these tables with the behaviour of real runs.
  */
 #ifndef SIM_SCENARIO_IGNORED_H
@@ -7,17 +8,20 @@
 
 #include "sim/scenario/reader.h"
 
-/* Warns of each key and fault of a valid scenario that does not apply to its system. */
+/* Warns of each key and fault of a valid scenario that does not apply. */
 void ignored_warn(const struct reading *reading, const struct node *root);
 
 /* Returns the set of enum fault_number that cannot affect the scenario's system. */
 uint64_t ignored_faults(const struct scenario *scenario);
 
-/* Gives each key of `sampled` that does not apply to its system the value that it has in `base`. */
+/* Undoes the sampling of each key that does not apply to `sampled`, which is a sample of `base`.
+ * Call derive() afterwards. */
 void ignored_restore(struct scenario *sampled, const struct scenario *base);
 
-/* Writes the keys that the scenario sets and exploration ignores to an empty text, separated by
- * commas. The text stays empty if there are none. */
-void ignored_by_exploration(const struct scenario *scenario, struct text *keys);
+/* Appends the keys that the scenario sets and exploration ignores to a list that is separated by
+ * commas. It omits `run.duration`, which every scenario has, and `sweep`, which none keeps.
+ * `complaints` has the scenario's warnings. */
+void ignored_by_exploration(const struct scenario *scenario, const struct complaints *complaints,
+			    struct text *keys);
 
 #endif

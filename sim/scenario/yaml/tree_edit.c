@@ -334,3 +334,19 @@ struct node *tree_path_make(struct node *root, const struct node *key,
 	return walk_path(&(struct walk){.path = key->text, .key = key, .complaints = complaints},
 			 root);
 }
+
+void tree_path_default(struct node *root, const char *path, const char *text)
+{
+	const struct node start = {.line = 1, .column = 1};
+
+	if (root->kind != NODE_MAP || tree_path_find(root, path))
+		return;
+	struct node *key = tree_new(NODE_TEXT, path, &start);
+	struct node *scalar = tree_new(NODE_TEXT, text, &start);
+	struct node *value = tree_path_make(root, key, &(struct complaints){0});
+
+	if (value)
+		tree_assign(value, scalar);
+	tree_free(scalar);
+	tree_free(key);
+}

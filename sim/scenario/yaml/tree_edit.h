@@ -35,6 +35,8 @@ struct node *tree_path_find(struct node *root, const char *path);
  * nodes get the line and column of `key`. Returns NULL after adding an error to `complaints`. */
 struct node *tree_path_make(struct node *root, const struct node *key,
 			    struct complaints *complaints);
+/* Sets the value at `path` to the scalar `text`, unless it has one or `root` is no mapping. */
+void tree_path_default(struct node *root, const char *path, const char *text);
 
 /* Appends the text of a NODE_TEXT with its final newlines. */
 void tree_exact_text(const struct node *node, struct text *out);

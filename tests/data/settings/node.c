@@ -1,7 +1,8 @@
 /*
  * An external node that appends each of its events to the file `seen`. n1 serves the clients from
  * memory. On each tick, a node writes to its log and to a cell, syncs, and pings the next node.
- * The argument is the protocol's name. With `refuses`, the other nodes do not redirect to n1.
+ * The argument is the protocol's name. With `refuses`, the other nodes do not redirect to n1. With
+ * `elects`, every node claims to lead term 1.
  */
 #include <stdbool.h>
 #include <stdio.h>
@@ -47,6 +48,7 @@ static void boot(struct node *node)
 
 	*node = (struct node){.last_index = occurrences(event, strchr(event, 0), "\"index\":"),
 			      .members = 1 + occurrences(members, strchr(members, ']'), ",")};
+	printf("{\"do\":\"input\",\"name\":\"%s/witness\",\"text\":\"0\"},", getenv("PWD"));
 	arm();
 }
 
@@ -79,12 +81,14 @@ static void request(long self, bool refuses)
 int main(int count, char **arguments)
 {
 	FILE *seen = fopen("seen", "ae");
+	bool elects = count > 1 && strcmp(arguments[1], "elects") == 0;
 
 	if (!seen || !fgets(event, sizeof(event), stdin))
 		return 1;
 	printf("{\"version\":1,\"name\":\"%s\",\"timeout\":50000000,\"messages\":[\"Ping\"],"
-	       "\"timers\":[\"tick\"],\"survives\":{\"needs_everyone_back\":true}}\n",
-	       count > 1 ? arguments[1] : "node");
+	       "\"timers\":[\"tick\"],\"survives\":{\"needs_everyone_back\":true}%s}\n",
+	       count > 1 ? arguments[1] : "node",
+	       elects ? ",\"observes\":[\"leader_elected\"]" : "");
 	while (fflush(seen) == 0 && fflush(stdout) == 0 && fgets(event, sizeof(event), stdin)) {
 		long self = strtol(strstr(event, "\"node\":") + strlen("\"node\":"), NULL, 10);
 
@@ -92,6 +96,8 @@ int main(int count, char **arguments)
 		putchar('[');
 		if (is("boot"))
 			boot(&nodes[self]);
+		else if (is("timer") && elects)
+			printf("{\"do\":\"observe\",\"type\":\"leader_elected\",\"fields\":[1]}");
 		else if (is("timer"))
 			tick(&nodes[self], self);
 		else if (is("request"))
