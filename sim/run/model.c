@@ -32,7 +32,7 @@ static enum fault_effect effect_of(enum fault_number kind)
 	case NEEDS_WIPE:
 	case NEEDS_DETECTED_ROT:
 	case NEEDS_MORE: return STATE_LOSS;
-	default: return fault_between(kind) ? ASYNCHRONY : FALSE_INPUT;
+	default: return fault_between(kind) || kind == FAULT_DUPLICATE ? ASYNCHRONY : FALSE_INPUT;
 	}
 }
 
