@@ -494,6 +494,9 @@ static const char *hit_three_for(nanoseconds lasts, enum fault_number kind, bool
 	trial_begin(&trial);
 	all_have_applied(&trial, 10);
 	for (unsigned i = 0; i < 3; i++) {
+		trial_play(&trial, (i + 1) * S + 50 * MS);
+		/* These nodes write nothing, but a full disk counts only if a write fails. */
+		trial.world->counters.failed_syncs += kind == FAULT_FULL_DISK;
 		trial_play(&trial, (i + 1) * S + 500 * MS);
 		if (repaired)
 			all_have_applied(&trial, 10);

@@ -89,7 +89,7 @@ static void timeouts_are_held_against_the_network(void)
 	CU_ASSERT_STRING_EQUAL(
 		warnings(SINGLE "run: {duration: 10s}\nnetwork: {default: {latency: 10ms}}\n"
 				"workload: {timeout: 19ms, clients: 0}"),
-		"");
+		"workload.timeout does not apply: there are no clients\n");
 }
 
 static void protocols_speak_for_their_options(void)
