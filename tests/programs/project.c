@@ -27,8 +27,8 @@ static const char responder[] =
 	"    print(json.dumps(reply), flush=True)\n";
 
 #define PYTHON_FILES                                                                               \
-	"mkdir lib && echo 'X = 1' >lib/helper.py && cp ../responder.py . && "                     \
-	"/usr/bin/python3 -m compileall -q lib"
+	"mkdir -p v1/lib && ln -s v1/lib lib && echo 'X = 1' >lib/helper.py && "                   \
+	"cp ../responder.py . && /usr/bin/python3 -m compileall -q v1"
 
 const struct project projects[] = {
 	{"server",
@@ -38,7 +38,7 @@ const struct project projects[] = {
 	 "server: {command: 'sh {{cwd}}/start.sh {{cwd}}/conf {{cwd}}/server'}\n"
 	 "cluster: {nodes: 1}\n" NO_CLIENTS,
 	 "--set server.env.BROKEN=1",
-	 {"start.sh", "server", "conf/a.sh"}},
+	 {"start.sh", "server", "conf/", "conf/a.sh"}},
 	{"client program",
 	 PYTHON_FILES,
 	 "server:\n  command: sleep 1000\n  client: {type: program, operations: [read, write], "
@@ -53,15 +53,16 @@ const struct project projects[] = {
 	 "maelstrom: {command: '/usr/bin/python3 -S {{cwd}}/responder.py', workload: echo}\n"
 	 "cluster: {nodes: 1}\n" ONE_CLIENT "run: {duration: 1s}\n",
 	 "--set maelstrom.env.BROKEN=1",
-	 {"responder.py", "lib/helper.py"}},
+	 {"responder.py", "lib", "lib/helper.py"}},
 	{"external node",
 	 "cp $HERE/sim/cli/template/python/node.py $HERE/protocols/external/python/ordeal.py . && "
-	 "echo 'exec /usr/bin/python3 -S node.py' >start.sh",
+	 "mkdir PATH && cp /bin/sh PATH && echo 'int x;' | cc -shared -o libx.so -xc - && "
+	 "echo 'x=x; LD_PRELOAD=./lib$x.so exec /usr/bin/python3 -S node.py' >start.sh",
 	 "cluster: {exec: sh start.sh 2>>errors.txt, nodes: 3, app: register}\n"
 	 "workload: {clients: 2, rate: 10/s, arrival: poisson}\nrun: {duration: 1s}\n",
 	 "--bug replicated-log.no-fsync --set 'disk.sync=200ms' "
 	 "--set 'faults=[{at: 900ms, power_cut: all, for: 50ms}]' --set run.heal=1s",
-	 {"start.sh", "node.py", "ordeal.py"}},
+	 {"start.sh", "PATH/sh", "libx.so", "node.py", "ordeal.py"}},
 	{"plug-in",
 	 "cc -shared -fPIC -I$HERE -o protocol.so $HERE/sim/cli/template/protocol.c",
 	 "cluster: {protocol: ./protocol.so, nodes: 3, app: register}\n"

@@ -12,8 +12,8 @@ struct project {
 	const char *keys;    /* Of s.yaml. They name the program by relative paths. */
 	const char *failing; /* Options with which a run is violated. */
 	/* The files of the program, from the one that the scenario names to a module that only the
-	 * program itself names. The list ends with NULL. */
-	const char *files[4];
+	 * program itself names. Folders and links count too. The list ends with NULL. */
+	const char *files[6];
 };
 
 /* The last one has the kind NULL. */

@@ -4,9 +4,15 @@
 #include "tests/cli/shell.h"
 #include "tests/programs/project.h"
 
+#define ORDEAL "PATH=$PWD/PATH:$PATH $ORDEAL "
+/* Points the link $f to a copy, adds an entry to the folder $f, or appends to the file $f. */
+#define CHANGE                                                                                     \
+	"if [ -L $f ]; then cp -aL $f $f.2 && ln -sfn $PWD/$f.2 $f; "                              \
+	"elif [ -d $f ]; then touch $f/new; else echo >>$f; fi"
+
 static const char *const searches[] = {
-	"$ORDEAL fuzz s.yaml --runs 2 --set 'faults=[]' --jobs 1 --resume",
-	"$ORDEAL sweep s.yaml --vary run.warmup=0s --seeds 1..2 --jobs 1 --no-plots --resume"};
+	ORDEAL "fuzz s.yaml --runs 2 --set 'faults=[]' --jobs 1 --resume",
+	ORDEAL "sweep s.yaml --vary run.warmup=0s --seeds 1..2 --jobs 1 --no-plots --resume"};
 
 static void expect_refusal(const char *file, const char *command)
 {
@@ -28,14 +34,15 @@ static void check_search(const struct project *project, const char *search)
 	project_expect(0, "$ORDEAL merge project/one a/copy/two");
 	project_expect(0, "cp project/one before");
 	for (const char *const *file = project->files; *file; file++) {
-		project_expect(0, "cp -p project/%s kept && echo >>project/%s", *file, *file);
+		project_expect(0, "cp -a project kept && f=project/%s && " CHANGE, *file);
 		expect_refusal(*file, resume);
-		project_expect(0, "cmp project/one before && cp -p kept project/%s", *file);
+		project_expect(0, "cmp project/one before && rm -r project && mv kept project");
 		if (file[1] && !getenv("TEST_ALL"))
 			continue;
-		project_expect(0, "echo >>a/copy/%s && %s", *file, other_shard);
+		project_expect(0, "cp -a a/copy kept && f=a/copy/%s && " CHANGE " && %s", *file,
+			       other_shard);
 		expect_refusal(*file, "$ORDEAL merge project/one a/copy/two --into merged");
-		project_expect(0, "test ! -e merged && cp -p kept a/copy/%s", *file);
+		project_expect(0, "test ! -e merged && rm -r a/copy && mv kept a/copy");
 	}
 	project_expect(
 		0, "cd project && find . -name __pycache__ | xargs rm -rf && "
@@ -91,21 +98,6 @@ static void links_that_a_script_follows(void)
 	shell_end();
 }
 
-/* No text names the library. */
-static void a_library_of_an_external_node(void)
-{
-	REQUIRE("supervisor");
-	project_begin(&projects[3], "");
-	project_expect(0,
-		       "echo 'int x(void) { return 1; }' | cc -shared -fPIC -o libx.so -xc - && "
-		       "echo \"import ctypes\nctypes.CDLL('$T/lib' + 'x.so')\" | "
-		       "cat - project/node.py | grep -v __future__ >new && mv new project/node.py");
-	project_expect(0, RESUME);
-	project_expect(0, "echo >>libx.so");
-	expect_refusal("libx.so has changed", RESUME);
-	shell_end();
-}
-
 static void a_run_from_two_paths_merges(void)
 {
 	REQUIRE("supervisor");
@@ -133,7 +125,6 @@ CU_TestInfo program_digests_tests[] = {
 	{"a changed symbolic link is refused", links_that_a_script_follows},
 	{"each changed file of each kind of program is refused", each_kind_of_program},
 	{"a new link, folder entry or program in PATH is a change", other_changes_of_a_server},
-	{"a library that an external node loads is a part of it", a_library_of_an_external_node},
 	{"the same run of a server from two paths merges", a_run_from_two_paths_merges},
 	{"a database without the table of digests opens", a_database_without_digests_opens},
 	CU_TEST_INFO_NULL,

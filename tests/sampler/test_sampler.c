@@ -2,6 +2,7 @@
 #include "sim/sampler/sampler.h"
 
 #include "protocols/registry.h"
+#include "sim/sampler/internal.h"
 #include "sim/search/frames.h"
 #include "sim/world/world.h"
 #include "tests/plugin/outsiders.h"
@@ -151,6 +152,27 @@ static void most_runs_are_light_and_patterns_suit_the_protocol(void)
 	EQUAL(elected, (1U << FAULT_PATTERNS) - 1);
 	EQUAL(leaderless, elected & ~(1U << PATTERN_REELECTION));
 	EQUAL(synchronous, 1U << PATTERN_NONE);
+}
+
+/* Without a leader to probe, only a quiet period exposes a request that is held at the heal. */
+static void each_protocol_gets_quiet_periods(void)
+{
+	enum { SAMPLES = 100 };
+
+	open_frames(NULL);
+	for (int i = 0; i < frame_count; i++) {
+		unsigned quiet = 0;
+
+		for (unsigned seed = 0; seed < SAMPLES; seed++) {
+			struct sample *sample = sample_new(frames[i], frames[i], seed);
+
+			quiet += sample_scenario(sample)->quiet_after_heal;
+			sample_free(sample);
+		}
+		CU_ASSERT(quiet > (sample_has_elections(frames[i]) ? SAMPLES / 10 : SAMPLES / 2));
+		CU_ASSERT(quiet < SAMPLES);
+	}
+	close_frames();
 }
 
 static void a_synchronous_protocol_gets_a_timely_network(void)
@@ -361,6 +383,7 @@ CU_TestInfo sampler_tests[] = {
 	{"samples reach the extremes", samples_reach_the_extremes},
 	{"most runs are light, and patterns suit the protocol",
 	 most_runs_are_light_and_patterns_suit_the_protocol},
+	{"each protocol gets quiet periods after the heal", each_protocol_gets_quiet_periods},
 	{"a synchronous protocol gets a timely network",
 	 a_synchronous_protocol_gets_a_timely_network},
 	{"samples stay within what can be decided", samples_stay_within_what_can_be_decided},

@@ -152,10 +152,14 @@ static size_t read_key(struct env *env, const struct request *request, void *res
 /* Returns whether a flaw keeps the node from serving the request. */
 static bool denies_service(struct env *env, const struct request *request)
 {
+	uint8_t result[BYTES_MAX];
+
 	if (env_now(env) < ONSET_NS)
 		return false;
 	if (has_backup_flaw(env, FLAW_BACKUP_IGNORES) || design.flaw == FLAW_MISREADS_AND_STOPS)
 		return true;
+	if (design.flaw == FLAW_BACKUPS_DROP)
+		return env_self(env) == member(env, request->kind == REQUEST_READ ? 1 : 2);
 	if (request->kind == REQUEST_READ)
 		return false;
 	switch (design.flaw) {
@@ -165,6 +169,9 @@ static bool denies_service(struct env *env, const struct request *request)
 		env_redirect(env, request->id, member(env, env_self(env) == member(env, 0)));
 		return true;
 	case FLAW_FAILS_WRITES: env_session_over(env, request->id); return true;
+	case FLAW_REJECTS_WRITES:
+		env_reply(env, request->id, result, keyed_answer(result, false));
+		return true;
 	default: return design.flaw == FLAW_DROPS_WRITES;
 	}
 }

@@ -26,6 +26,8 @@ enum store_flaw {
 	FLAW_DROPS_WRITES,
 	FLAW_BACKUP_IGNORES,     /* The last node responds to no client. */
 	FLAW_MISREADS_AND_STOPS, /* FLAW_READS_INITIAL, and later no node responds. */
+	FLAW_REJECTS_WRITES,     /* The result of every write says that it was not done. */
+	FLAW_BACKUPS_DROP,       /* One backup drops reads, which it may, and the other writes. */
 	STORE_FLAWS
 };
 

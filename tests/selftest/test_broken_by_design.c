@@ -140,6 +140,8 @@ static const struct flaw {
 	[FLAW_BACKUP_IGNORES] = {"has a backup that ignores clients", excuse_ignored_clients, ""},
 	[FLAW_MISREADS_AND_STOPS] = {"reads the initial value, and then stops",
 				     excuse_stale_and_stopped, "liveness linearizability"},
+	[FLAW_REJECTS_WRITES] = {"begins to reject writes", excuse_no_service, "usefulness"},
+	[FLAW_BACKUPS_DROP] = {"has backups that drop requests", excuse_ignored_clients, ""},
 };
 
 /* ---- One case -------------------------------------------------------------------------------- */

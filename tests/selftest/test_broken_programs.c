@@ -26,19 +26,20 @@ static const struct kind {
 	const char *name;
 	const char *before, *after; /* The scenario, around the arguments of the program. */
 	const char *lacks;          /* The flaws and operations that it cannot express. */
+	int first_node;             /* The number of the first node in reports. */
 } kinds[] = {
 	{"external node", "cluster: {nodes: 3, app: register, exec: 'python3 stalling_node.py ",
-	 "'}\n", "errs closes cas"},
+	 "'}\n", "errs closes cas", 1},
 	{"server", "cluster: {nodes: 3}\nserver:\n  command: ./stalling_server ",
 	 " {{id}}\n  name: store\n  ports: {client: 8000}\n  timeout: 100ms\n  client:\n"
 	 "    type: http\n"
 	 "    read: {path: '/read/{{key}}', refused: '^503'}\n"
 	 "    write: {path: '/write/{{key}}/{{value}}', refused: '^503'}\n"
 	 "    cas: {path: '/cas/{{key}}/{{value}}/{{expected}}', refused: '^503'}\n",
-	 ""},
+	 "", 1},
 	{"Maelstrom program",
 	 "cluster: {nodes: 3}\nmaelstrom:\n  workload: lin-kv\n  command: ./stalling_maelstrom ",
-	 "\n  faults: [partition, kill]\n", "circles closes"},
+	 "\n  faults: [partition, kill]\n", "circles closes", 0},
 };
 
 enum scope {
@@ -122,6 +123,13 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 	int status = shell(text);
 	bool right = design->violates ? status == 1 && violated_one_of(design->violates) : !status;
 
+	/* A pass names the follower that does not serve, and no other node. */
+	if (!design->violates && design->until_ms == LASTING_MS) {
+		snprintf(text, sizeof(text), "not serve (n%ld)",
+			 strtol(node, NULL, 10) - 1 + kind->first_node);
+		right &= design->scope == ONE_FOLLOWER ? strstr(shell_out(), text) != NULL
+						       : !strstr(shell_out(), "not serve");
+	}
 	if (!right)
 		printf("\n  this %s should %s in seed %u:\n%s%s%s", kind->name,
 		       design->violates ? "be violated" : "hold", number, shell_text("s.yaml"),

@@ -1,15 +1,19 @@
 /*
  * Self-test: a custom invariant passes only on the scenario's own network, and a pass names each
  * invariant that made no assertion. The protocol of ping.c finishes if and only if a round trip is
- * shorter than its interval. Its invariant `on-crash` asserts if and only if a node crashes.
+ * shorter than its interval. Its invariant `on-crash` asserts if and only if a node crashes,
+ * and `on-vote` never does.
  */
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
+#define RUN  "$ORDEAL run ping.yaml --plugin ./ping.so --jobs 1 --no-plots"
+#define FUZZ "$ORDEAL fuzz ping.yaml --plugin ./ping.so --jobs 1 --runs 30 --shrink-budget 1"
+
 enum { INTERVAL_MS = 100, SAMPLED = 12, ALL = 120 };
 
-/* Returns true if the result is right. */
-static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes)
+/* Returns true if the result is right. Fuzzing adds crashes of its own. */
+static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuzzes)
 {
 	char text[400];
 
@@ -20,9 +24,13 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes)
 		 "disk: {crash: keep}\nexpect: [safe, live]\nfaults: [%s]\n",
 		 there_ms, back_ms, crashes ? "{at: 10ms, crash: n2, for: 10ms}" : "");
 	shell_file("ping.yaml", text);
-	int status = shell("$ORDEAL run ping.yaml --plugin ./ping.so --no-plots --jobs 1");
-	bool names_idle = strstr(shell_out(), "on-crash") != NULL;
-	bool right = there_ms + back_ms < INTERVAL_MS ? status == 0 && names_idle == !crashes
+	int status = shell(fuzzes ? FUZZ : RUN);
+	bool names_idle = strstr(shell_out(), "on-vote") &&
+			  (fuzzes || !strstr(shell_out(), "on-crash") == crashes);
+	/* A search that always shortened the latency cannot tell whether it had to. */
+	bool undecided = fuzzes && status == 3 &&
+			 strstr(shell_out(), "after fuzzing had shortened");
+	bool right = there_ms + back_ms < INTERVAL_MS ? (status == 0 || undecided) && names_idle
 						      : status == 1 || status == 3;
 
 	if (!right)
@@ -40,7 +48,9 @@ static void a_pass_agrees_with_the_round_trip_and_the_faults(void)
 	      0);
 	/* The sum is odd, so that no round trip ties with the interval. */
 	for (unsigned i = 0; i < cases; i++)
-		wrong += !run_case(1 + 2 * (i * 17 % 53), 2 + 2 * (i * 29 % 47), i % 2);
+		for (unsigned fuzzes = 0; fuzzes < 2; fuzzes++)
+			wrong += !run_case(1 + 2 * (i * 17 % 53), 2 + 2 * (i * 29 % 47), i % 2,
+					   fuzzes);
 	EQUAL(wrong, 0);
 	shell_end();
 }

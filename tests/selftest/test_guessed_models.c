@@ -17,13 +17,17 @@ enum { CALLS = 4, NAME_SIZE = 32 };
 
 static const struct family {
 	const char *strict;
-	const char *first; /* Every history begins with this call. */
+	const char *first; /* Every history begins with these calls. */
 	const char *calls[CALLS];
 } families[] = {
 	{"register",
 	 DO(write, "{:value 5 :version 0}"),
 	 {DO(write, "{:value 6 :version 0}"), CALL(read, "nil", "{:value 5 :version 0}"),
 	  CALL(read, "nil", "{:value 5 :version 1}"), CALL(read, "nil", "{:value 6 :version 2}")}},
+	{"versioned-kv",
+	 CALL(put, "5", "{:version 1}") CALL(put, "6", "{:version 2}"),
+	 {CALL(put, "7", "{:version 3}"), CALL(put, "8", "{:version 4}"),
+	  CALL(get, "nil", "{:value 6 :version 2}"), CALL(get, "nil", "{:value 7 :version 3}")}},
 	{"fenced-lock",
 	 CALL(acquire, "{:client 1}", "5"),
 	 {CALL(acquire, "{:client 1}", "6"), DO(release, "4"), DO(release, "5"), DO(release, "6")}},

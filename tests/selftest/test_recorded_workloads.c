@@ -53,6 +53,17 @@ static void a_flaw_for_some_values_is_violated(void)
 	for_each_workload(try_values);
 }
 
+static void try_stopping(const char *workload)
+{
+	EQUAL(workloads_test_flaw(workload, "stops", "--node-count 1"), 1);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "protocol-crashed"));
+}
+
+static void a_node_that_stops_serving_is_violated(void)
+{
+	for_each_workload(try_stopping);
+}
+
 static void try_neutral_changes(const char *workload)
 {
 	static const char *const changes[] = {
@@ -93,6 +104,7 @@ static void all_outputs_agree(void)
 CU_TestInfo recorded_workloads_tests[] = {
 	{"a broken design is violated in each workload", a_broken_design_is_violated},
 	{"a flaw for 0, repeated or large values is violated", a_flaw_for_some_values_is_violated},
+	{"a node that stops serving is violated", a_node_that_stops_serving_is_violated},
 	{"the correct design holds under neutral changes", the_correct_design_holds},
 	{"all outputs agree on each operation, and `check` on the verdict", all_outputs_agree},
 	CU_TEST_INFO_NULL,

@@ -16,6 +16,7 @@
  *   once        `echo` and `send` take a value that they have seen before for a retry, even if it
  *               had another key.
  *   narrow      A set or a log stores only the lowest 6 bits of a value.
+ *   stops       A node ignores every request but `read` and `poll` after its 40th.
  *   racy        `generate` runs in a thread, which logs between reading and writing the counter.
  */
 #include <jansson.h>
@@ -31,12 +32,14 @@ enum {
 	GOSSIP_MS = 500,
 	ECHO_BYTES = 13,
 	POLL_MESSAGES = 3,
+	STOPS_AFTER = 40,
 	NAME_BYTES = 48,
 	INPUT_BYTES = 1 << 20
 };
 
 static const char *workload, *flaw;
 static bool broken;
+static unsigned requests;
 static json_t *self, *nodes, *neighbours;
 /* A set maps the text of each element to the element. A counter maps names to totals. Kafka maps
  * keys to arrays of messages. */
@@ -278,6 +281,8 @@ static void receive(const json_t *message)
 		merge(json_object_get(body, "state"));
 		return;
 	}
+	if (has_flaw("stops") && ++requests > STOPS_AFTER && !is(type, "read") && !is(type, "poll"))
+		return;
 	if (has_flaw("racy") && is(type, "generate")) {
 		pthread_t thread;
 
