@@ -386,8 +386,9 @@ static int64_t deadline_from_now(const struct clients *clients)
 	return timeout < TIME_NEVER - now ? now + timeout : TIME_NEVER;
 }
 
-/* Gives a waiting operation an idle or a new connection, if there may be one. */
-static void assign(struct clients *clients, struct operation *operation)
+/* Gives a waiting operation an idle or a new connection. Returns false if all connections are busy
+ * and there may be no more. */
+static bool assign(struct clients *clients, struct operation *operation)
 {
 	const struct client_config *config = clients->setup.config;
 	struct connection *connection = clients->connections, *other_port = NULL;
@@ -413,7 +414,7 @@ static void assign(struct clients *clients, struct operation *operation)
 		is_new = true;
 	}
 	if (!connection)
-		return;
+		return false;
 	connection->operation = operation;
 	operation->connection = connection;
 	/* A program gets the whole timeout, so that it is not killed for the time in the queue. */
@@ -421,6 +422,7 @@ static void assign(struct clients *clients, struct operation *operation)
 		operation->deadline = deadline_from_now(clients);
 	clients->woken = true;
 	handle(clients, operation, is_new ? config->protocol->open(connection) : STEP_READY);
+	return true;
 }
 
 static void time_out(struct clients *clients, struct operation *operation)
@@ -452,6 +454,8 @@ static void on_alarm(struct alarm *alarm)
 	struct clients *clients = alarm->context;
 
 	do {
+		bool all_busy = false; /* Avoids a search of the connections for each operation. */
+
 		clients->woken = false;
 		for (struct connection *connection = clients->connections, *next; connection;
 		     connection = next) {
@@ -461,10 +465,12 @@ static void on_alarm(struct alarm *alarm)
 		for (struct operation *operation = clients->operations, *next; operation;
 		     operation = next) {
 			next = operation->next;
-			if (machine_now(clients->machine) >= operation->deadline)
+			if (machine_now(clients->machine) >= operation->deadline) {
+				all_busy &= !operation->connection;
 				time_out(clients, operation);
-			else if (!operation->connection)
-				assign(clients, operation);
+			} else if (!operation->connection && !all_busy) {
+				all_busy = !assign(clients, operation);
+			}
 		}
 	} while (clients->woken);
 	alarm_set(alarm, clients->machine, next_deadline(clients));
