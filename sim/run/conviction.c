@@ -10,8 +10,10 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/check/history/refusal.h"
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
+#include "sim/external/rejections.h"
 #include "sim/workload/history.h"
 
 enum { VALUE_MAX = 36, NAMED_MAX = 2, OPERATION_MAX = 140 };
@@ -61,17 +63,34 @@ static struct fact fact_of(const struct history_record *record)
 	return (struct fact){record->time, record->event, record->server, {0}};
 }
 
-/* The completion of an operation, or its invocation if a limit cut the history short. */
-static const struct history_record *outcome_of(struct world *world, uint32_t invocation)
+/* Returns the index of an operation's completion, or `invocation` if the history was cut short. */
+static uint32_t outcome_index(struct world *world, uint32_t invocation)
 {
-	for (size_t i = invocation + 1; i < history_count(world); i++) {
+	for (uint32_t i = invocation + 1; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
 		if (record->type != HISTORY_INVOKE && record->type <= HISTORY_INFO &&
 		    record->invocation == invocation)
-			return record;
+			return i;
 	}
-	return history_at(world, invocation);
+	return invocation;
+}
+
+static const struct history_record *outcome_of(struct world *world, uint32_t invocation)
+{
+	return history_at(world, outcome_index(world, invocation));
+}
+
+static void add_refusal_fact(struct world *world, const struct app *app, uint32_t invocation,
+			     const char *suffix)
+{
+	const struct history_record *refusal = outcome_of(world, invocation);
+	const char *error = rejections_find(refusal->id, refusal->server);
+	struct fact fact = fact_of(refusal);
+	char text[OPERATION_MAX];
+
+	check_fact(world, &fact, "refused %s%s%s%s%s", operation_text(world, app, refusal, text),
+		   error ? " (" : "", error ? error : "", error ? ")" : "", suffix);
 }
 
 static void tell_answer(struct world *world, const struct app *app, uint32_t invocation)
@@ -84,9 +103,7 @@ static void tell_answer(struct world *world, const struct app *app, uint32_t inv
 
 	operation_text(world, app, told, text);
 	time_text(asked->time, time);
-	if (told->type == HISTORY_FAIL)
-		check_fact(world, &fact, "refused %s, which took effect anyway", text);
-	else if (operation->reads)
+	if (operation->reads)
 		check_fact(world, &fact, "completed %s, invoked at %s, with result %s", text, time,
 			   value_text(world, told->result, value));
 	else if (operation->compares && !told->matched)
@@ -101,9 +118,12 @@ void convict_history(struct world *world, const struct app *app,
 {
 	char more[VALUE_MAX + 64] = "", value[VALUE_MAX];
 	unsigned told = 0;
+	bool has_suspect = found->refused != NO_RECORD && found->stuck_count;
 
-	if (found->refused != NO_RECORD && found->stuck_count) {
-		tell_answer(world, app, found->refused);
+	if (has_suspect &&
+	    refusal_evidence(world, app->model, outcome_index(world, found->refused),
+			     outcome_index(world, found->stuck[0])) == REFUSAL_CERTAIN) {
+		add_refusal_fact(world, app, found->refused, ", which took effect anyway");
 		tell_answer(world, app, found->stuck[0]);
 		check_report(
 			world, RULE_REFUSED_TOOK_EFFECT, NO_PROCESS,
@@ -112,10 +132,16 @@ void convict_history(struct world *world, const struct app *app,
 	}
 	for (; told < found->stuck_count && told <= NAMED_MAX; told++)
 		tell_answer(world, app, found->stuck[told]);
+	if (has_suspect)
+		add_refusal_fact(world, app, found->refused, "");
 	if (world->groups[world->group_count - 1].declared->consistency != CONSISTENCY_LINEARIZABLE)
 		snprintf(more, sizeof(more),
 			 "; the scenario demands more than the protocol promises with these "
 			 "options");
+	else if (has_suspect)
+		snprintf(more, sizeof(more),
+			 ", unless the refused operation %" PRIu64 " took effect",
+			 request_number(history_at(world, found->refused)->id));
 	else if (found->core_count > told)
 		snprintf(more, sizeof(more), "; the counterexample has %zu more operation(s)",
 			 found->core_count - told);

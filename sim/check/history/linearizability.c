@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/check/history/refusal.h"
 
 struct linearizability_room {
 	struct room *room;
@@ -197,65 +198,6 @@ static uint32_t answer_of(struct world *world, uint32_t invocation)
 	return at;
 }
 
-static enum model_act act_of(const struct model *model, const struct history_record *record)
-{
-	return model->operations ? model->operations[record->operation].act : ACT_OTHER;
-}
-
-static bool sets_value(const struct model *model, const struct history_record *record)
-{
-	return act_of(model, record) == ACT_WRITE || act_of(model, record) == ACT_CAS;
-}
-
-/* Returns the first record after `write` began in which a read returns its value, or NO_RECORD. */
-static uint32_t first_read_of(struct world *world, const struct model *model,
-			      const struct history_record *write)
-{
-	for (uint32_t i = write->invocation; i < history_count(world); i++) {
-		const struct history_record *record = history_at(world, i);
-
-		if (record->type == HISTORY_OK && record->key == write->key &&
-		    act_of(model, record) == ACT_READ && record->result == write->value)
-			return i;
-	}
-	return NO_RECORD;
-}
-
-/* Counts the operations that began before the record `end` and may have set the value of `write`. */
-static uint32_t count_writers(struct world *world, const struct model *model,
-			      const struct history_record *write, uint32_t end)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < history_count(world); i++) {
-		const struct history_record *record = history_at(world, i);
-
-		if (record->type > HISTORY_FAIL || record->key != write->key ||
-		    record->value != write->value || !sets_value(model, record))
-			continue;
-		if (record->type == HISTORY_INVOKE)
-			count += i < end;
-		else if (record->type == HISTORY_FAIL ||
-			 (act_of(model, record) == ACT_CAS && !record->matched))
-			count -= record->invocation < end;
-	}
-	return count;
-}
-
-/* Almost any write would explain a wrong comparison, and any write of the same value a stale read.
- * So a refused write is suspected only if a read has shown a value that has no other source. */
-static bool has_evidence(struct world *world, const struct model *model,
-			 const struct history_record *refusal, uint32_t answer)
-{
-	if (!sets_value(model, refusal))
-		return true;
-	uint32_t read = act_of(model, history_at(world, answer)) == ACT_CAS
-				? first_read_of(world, model, refusal)
-				: answer;
-
-	return read != NO_RECORD && !count_writers(world, model, refusal, read);
-}
-
 uint32_t refused_and_done(struct world *world, struct linearizability_room *room,
 			  const struct model *model, const struct linearizability *found)
 {
@@ -270,7 +212,7 @@ uint32_t refused_and_done(struct world *world, struct linearizability_room *room
 
 		if (record->type == HISTORY_FAIL && record->key == found->key &&
 		    record->invocation < answer && ++tried &&
-		    has_evidence(world, model, record, answer) &&
+		    refusal_evidence(world, model, (uint32_t)i, answer) != REFUSAL_NOT_SEEN &&
 		    explains(world, room, model, found->key, answer + 1, record->invocation))
 			return record->invocation;
 	}

@@ -48,7 +48,7 @@ size_t operations_within(struct world *, struct linearizability_room *, struct h
 			 struct operation **);
 
 /* Returns the invocation of a refused operation that explains a violation by having taken effect,
- * or NO_RECORD. A write qualifies only if a read shows its value, and no other write has that. */
+ * or NO_RECORD. A write qualifies only if a client has seen its value: see refusal.h. */
 uint32_t refused_and_done(struct world *, struct linearizability_room *, const struct model *,
 			  const struct linearizability *);
 
