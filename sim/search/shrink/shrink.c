@@ -928,6 +928,34 @@ static void keep_within_input(struct shrinking *at)
 	}
 }
 
+/* The reader warns about a fault that would outlast the heal, so this ends such faults there. */
+static void end_faults_by_the_heal(struct shrinking *at)
+{
+	struct scenario *scenario = parse(at->shrunk->text);
+	const nanoseconds heal = scenario->heal ? scenario->heal : scenario->duration;
+	struct convicted is = {0};
+	bool changed = false;
+
+	for (unsigned i = 0; i < scenario->fault_count; i++) {
+		struct fault *fault = &scenario->faults[i];
+
+		if (fault->at <= heal && fault->at + fault->lasts > heal &&
+		    !fault_has_random_timing(fault)) {
+			fault->lasts = heal - fault->at;
+			changed = true;
+		}
+	}
+	struct candidate candidate = {scenario_emit(scenario), .seeds = 1,
+				      .check_budget = at->options->check_budget};
+
+	scenario_free(scenario);
+	if (changed && trials(&candidate, 1, &TRIAL_UNLIMITED, at->shrunk->finding.id, &is) == 0 &&
+	    is.events <= at->shrunk->is.events)
+		go_back(at, candidate.text, is);
+	else
+		free(candidate.text);
+}
+
 static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 			const struct shrink_options *options, struct shrunk *shrunk)
 {
@@ -959,6 +987,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 			;
 	while (!at.over && (at.luck *= 4) <= LUCK_MOST && is_rare(&at));
 	keep_within_input(&at);
+	end_faults_by_the_heal(&at);
 	free(at.fallback);
 	shrunk->whole = !at.over;
 	if (!at.expected)
