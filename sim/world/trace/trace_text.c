@@ -71,7 +71,10 @@ static void print_part(FILE *out, const struct decoded_part *part)
 	if (!part->lacks_key)
 		fprintf(out, " k%" PRIu64, part->key);
 	if (part->operation->compares) {
-		trace_print_value(out, ": ", part->expected);
+		if (part->expected)
+			trace_print_value(out, ": ", part->expected);
+		else
+			fputs(": null", out);
 		trace_print_value(out, " -> ", part->value);
 	} else if (part->adds) {
 		fprintf(out, " %+" PRId64, (int64_t)part->value);
