@@ -154,6 +154,126 @@ static void a_power_cut_is_named_with_its_losses(void)
 	shell_end();
 }
 
+/* A node for lin-kv. It refuses the writes that its argument numbers, but executes them. It ignores
+ * the value 9, and responds to it only after the next request. */
+static const char faulty_node[] =
+	"import json, sys\n"
+	"open('data', 'w').write('x' * 40000)\n"
+	"store, writes, held = {}, 0, []\n"
+	"for line in sys.stdin:\n"
+	"    request = json.loads(line)\n"
+	"    body = request['body']\n"
+	"    reply = {'type': body['type'] + '_ok', 'in_reply_to': body['msg_id']}\n"
+	"    if body['type'] == 'read':\n"
+	"        reply['value'] = store.get(body['key'])\n"
+	"    if body['type'] == 'write':\n"
+	"        writes += 1\n"
+	"        print('warning: slow write', writes, file=sys.stderr)\n"
+	"        if body['value'] != 9:\n"
+	"            store[body['key']] = body['value']\n"
+	"        if str(writes) in sys.argv:\n"
+	"            print('error: no leader', file=sys.stderr)\n"
+	"            reply.update(type='error', code=11, text='try later')\n"
+	"    held.append({'src': request['dest'], 'dest': request['src'], 'body': reply})\n"
+	"    while held and body.get('value') != 9:\n"
+	"        print(json.dumps(held.pop(0)), flush=True)\n";
+
+/* Writes a scenario for that node. Each operation has a client of its own. The last is NULL. */
+static void write_faulty_node(const char *refused, const char *faults,
+			      const char *const *operations)
+{
+	char text[2000];
+	int size = snprintf(
+		text, sizeof(text),
+		"scenario: 1\nname: s\nmaelstrom: {command: /usr/bin/python3 -S "
+		"./node.py %s, workload: lin-kv, faults: [kill, power-cut]}\n"
+		"cluster: {nodes: 1}\n"
+		"run: {duration: 3s}\nfaults: [%s]\nworkload:\n  clients: 6\n  script:\n",
+		refused, faults);
+
+	for (int i = 0; operations[i]; i++)
+		size += snprintf(text + size, sizeof(text) - (size_t)size,
+				 "    - {at: 2%d00ms, client: c%d, asks: n1, to: %s}\n", i, i + 1,
+				 operations[i]);
+	shell_file("node.py", faulty_node);
+	shell_file("s.yaml", text);
+	EQUAL(shell("sed -i \"s|\\./node|$PWD/node|\" s.yaml"), 0);
+}
+
+#define FAULTY_NODE(refused, faults, ...)                                                          \
+	write_faulty_node(refused, faults, (const char *const[]){__VA_ARGS__, NULL})
+
+static void every_violation_quotes_the_errors(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	FAULTY_NODE("1", "", "write k0 = 2", "write k1 = 3", "read k0", "write k1 = 4");
+	EQUAL(shell(RUN_JOINED), 1);
+	CONTAINS(shell_out(), "write k0 = 2 (error 11: try later), which took effect anyway");
+	CONTAINS(shell_out(), " s: error: no leader | n0 at 2.1");
+	CONTAINS(shell_out(), " s: warning: slow write 2 most frequent");
+	CONTAINS(shell_out(), "clients got: | error 11: try later (1 time)");
+	CONTAINS(shell_out(), "refusal operation 1: error 11: try later");
+	write_server("echo 'error: one'; for w in north south east west up; do echo \"WARN $w\"; "
+		     "done; seq 20; exit 1",
+		     NULL);
+	EQUAL(shell(RUN_JOINED), 1);
+	CONTAINS(shell_out(), " s: error: one | n1 at ");
+	CONTAINS(shell_out(), " s: WARN up last lines of n1");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "south"));
+	shell_end();
+}
+
+static void a_refused_write_of_a_repeated_value_is_a_suspect(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	FAULTY_NODE("3", "", "write k0 = 2", "write k0 = 3", "write k0 = 2", "read k0");
+	EQUAL(shell(RUN_JOINED), 1);
+	CONTAINS(shell_out(), "n0 refused c3's operation 3, write k0 = 2 (error 11: try later)");
+	CONTAINS(shell_out(), "unless the refused operation 3 took effect");
+	CONTAINS(shell_out(), "linearizability/not-linearizable");
+	FAULTY_NODE("1", "", "write k0 = 2", "write k0 = 2", "write k0 = 9", "write k1 = 1",
+		    "read k0");
+	EQUAL(shell(RUN_JOINED), 1);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "refused"));
+	shell_end();
+}
+
+static void an_earlier_loss_and_the_cited_requests_are_shown(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	FAULTY_NODE("", "{at: 500ms, power_cut: n1, for: 10ms}, {at: 1s, crash: n1, for: 10ms}",
+		    "write k0 = 9", "write k1 = 1", "read k0");
+	EQUAL(shell(RUN_JOINED), 1);
+	CONTAINS(shell_out(), "fault begins: power_cut n0");
+	CONTAINS(shell_out(), "n0 notes: lost ");
+	CONTAINS(shell_out(), "request operation 1: write k0 = 9");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "operation 2"));
+	shell_end();
+}
+
+static void fuzz_prints_the_circumstances(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_server("[ -e a ] && { echo 'warning: a is short'; echo 'fatal: torn'; exit 1; }; "
+		     "touch a; sync; seq 9000 > a; exec sleep 100",
+		     "run: {duration: 9s, heal: 2s}\nfaults: [{at: 1s, power_cut: n1, for: 5s}]");
+	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1"), 1);
+	CONTAINS(shell_out(), "\n  fault: ");
+	CONTAINS(shell_out(), " s: warning: a is short\n  log of n1 at ");
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "would last"));
+	FAULTY_NODE("1 2 3 4 5 6 7 8 9", "", "write k0 = 2", "read k0");
+	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 3 --fail-fast --jobs 1 --shrink-budget 1"), 1);
+	CONTAINS(shell_out(), "\n  client error: error 11: try later (");
+	CONTAINS(shell_out(), "minimized");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "liveness"));
+	shell_end();
+}
+
 /* Interrupts a run once the terminal shows that it has passed one second. */
 static const char interrupter[] =
 	"import os, pty, re, signal, subprocess, sys\n"
@@ -197,6 +317,13 @@ CU_TestInfo server_reports_tests[] = {
 	 seeds_with_different_causes_are_listed_apart},
 	{"error lines precede a long dump, and each cut is marked", errors_precede_a_long_dump},
 	{"a power cut is named with its losses", a_power_cut_is_named_with_its_losses},
+	{"every violation quotes the errors of nodes and clients",
+	 every_violation_quotes_the_errors},
+	{"a refused write of a repeated value is a suspect",
+	 a_refused_write_of_a_repeated_value_is_a_suspect},
+	{"an earlier loss and the cited requests are shown",
+	 an_earlier_loss_and_the_cited_requests_are_shown},
+	{"fuzz prints the circumstances of a finding", fuzz_prints_the_circumstances},
 	{"a long run shows progress, and keeps its log after an interrupt",
 	 a_long_run_shows_progress_and_keeps_its_log},
 	CU_TEST_INFO_NULL,

@@ -1,6 +1,7 @@
 /* What fuzzing has found: see found.h. */
 #include "sim/cli/print/found.h"
 
+#include <dirent.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +13,9 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/print/program_errors.h"
 #include "sim/cli/print/summary.h"
+#include "sim/external/external.h"
 #include "sim/results/html/html_report.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
@@ -88,11 +91,44 @@ static void write_size(FILE *out, const struct fuzz_options *options, const stru
 	else if (finding->whole)
 		fprintf(out, "  minimized to %" PRIu64 " event%s\n", finding->events,
 			plural(finding->events));
+	else if (!finding->inconclusive)
+		fprintf(out, "  not fully minimized: %" PRIu64 " event%s\n", finding->events,
+			plural(finding->events));
 	if (finding->steps > READABLE && !finding->whole && !finding->inconclusive) {
 		fputs("  minimize further: ", out);
 		write_command(out, shell_shrink, finding->path, options->check_budget);
 		fputs(" > small.yaml\n", out);
 	}
+}
+
+/* The results of found/x.yaml are in found/x/seed-N, if there was time to write them. */
+static void write_circumstances(FILE *out, const struct found *finding, bool from_zero)
+{
+	char folder[FINDING_PATH_MAX + NAME_MAX + 2], *text = NULL;
+	size_t size = 0, length = strlen(finding->path) - strlen(".yaml");
+
+	snprintf(folder, sizeof(folder), "%.*s", (int)length, finding->path);
+	DIR *directory = opendir(folder);
+
+	if (!directory)
+		return;
+	FILE *lines = memory_checked(open_memstream(&text, &size));
+
+	for (const struct dirent *entry; (entry = readdir(directory));) {
+		const char *name = entry->d_name;
+
+		if (strncmp(name, "seed-", strlen("seed-")) != 0 || strstr(name, "-before"))
+			continue;
+		snprintf(folder + length, sizeof(folder) - length, "/%s", name);
+		program_errors_print_brief(lines, folder, from_zero);
+		break;
+	}
+	closedir(directory);
+	if (fclose(lines) != 0)
+		out_of_memory();
+	for (char *rest = text; rest && *rest;)
+		text_wrap(out, 0, 4, strsep(&rest, "\n"));
+	free(text);
 }
 
 /* The indented lines below a finding's heading. The caller frees them. */
@@ -103,14 +139,15 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	size_t size = 0;
 	FILE *out = memory_checked(open_memstream(&text, &size));
 	const char *rule = strstr(finding->title, ": ");
-	char *sentence = node_names_translate(
-		finding->known && rule ? rule + 2 : finding->sentence,
-		options->frame_count == 1 && summary_counts_from_zero(options->frames[0]));
+	bool from_zero = options->frame_count == 1 && summary_counts_from_zero(options->frames[0]);
+	char *sentence = node_names_translate(finding->known && rule ? rule + 2 : finding->sentence,
+					      from_zero);
 
 	fputs("  ", out);
 	text_wrap(out, 2, 2, sentence);
 	free(sentence);
 	if (finding->path[0]) {
+		write_circumstances(out, finding, from_zero);
 		fputs("  reproduce: ", out);
 		write_command(out, shell_run, finding->path, options->check_budget);
 		fputc('\n', out);
@@ -293,6 +330,15 @@ static void print_index(const struct fuzz *fuzz)
 	}
 }
 
+/* Maelstrom's workloads do not use the liveness checker. */
+static bool is_maelstrom(const struct fuzz_options *options)
+{
+	for (unsigned i = 0; i < options->frame_count; i++)
+		if (!external_machine_model(options->frames[i]->groups[0].protocol).maelstrom)
+			return false;
+	return options->frame_count > 0;
+}
+
 void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		 const char *other_build, bool verbose)
 {
@@ -311,7 +357,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	       fuzz->situations, fuzz->lately, recent, plural(recent));
 	print_coverage_points(options, fuzz, !other_build, verbose);
 	print_checkers(fuzz, verbose);
-	if (fuzz->runs)
+	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !is_maelstrom(options)))
 		printf("  liveness      checked in %" PRIu64 " of %" PRIu64 " run%s (%" PRIu64
 		       "%%)\n",
 		       fuzz->judged[JUDGE_LIVENESS], fuzz->runs, plural(fuzz->runs),

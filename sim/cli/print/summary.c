@@ -15,6 +15,7 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/print/program_errors.h"
 #include "sim/external/external.h"
 #include "sim/results/formats/stall.h"
 #include "sim/results/formats/writers.h"
@@ -139,34 +140,6 @@ static void print_values(FILE *out, const json_t *facts)
 	}
 }
 
-/* Prints the last lines that a node wrote to the run's log, if there is one. */
-static void print_last_output(FILE *out, const char *folder, const char *node)
-{
-	enum { LINES = 10 };
-	char path[FOLDER_PATH_MAX + 16], name[8], *line = NULL, *last[LINES] = {NULL};
-	size_t capacity = 0, count = 0;
-
-	snprintf(path, sizeof(path), "%s/" EXTERNAL_LOG_FILE, folder);
-	FILE *file = fopen(path, "re");
-
-	if (!file)
-		return;
-	for (int end = 0; getline(&line, &capacity, file) > 0;)
-		if (sscanf(line, "%*s %*s %7s%n", name, &end) == 1 && !strcmp(name, node)) {
-			free(last[count % LINES]);
-			line[strcspn(line, "\n")] = '\0';
-			last[count++ % LINES] = copy_text(line + end);
-		}
-	if (count)
-		fprintf(out, "    last lines of %s in " EXTERNAL_LOG_FILE ":\n", node);
-	for (size_t i = count > LINES ? count - LINES : 0; i < count; i++) {
-		fprintf(out, "    |%s\n", last[i % LINES]);
-		free(last[i % LINES]);
-	}
-	free(line);
-	fclose(file);
-}
-
 /* Prints the stalled operations, the values and the trace lines that the run's verdict.json holds.
  */
 static void print_events(FILE *out, const char *folder, bool violated, bool from_zero)
@@ -175,8 +148,6 @@ static void print_events(FILE *out, const char *folder, bool violated, bool from
 	const json_t *lines = json_object_get(json_object_get(verdict, "violation"), "led_to");
 	const json_t *stall = json_object_get(verdict, "stall");
 	const json_t *violation = json_object_get(verdict, "violation");
-	const char *checker = json_string_value(json_object_get(violation, "judge"));
-	const char *node = json_string_value(json_object_get(violation, "process"));
 	struct draft draft, part;
 	FILE *events = draft_begin(&draft), *named = draft_begin(&part);
 
@@ -185,12 +156,6 @@ static void print_events(FILE *out, const char *folder, bool violated, bool from
 	if (violated)
 		print_values(named, json_object_get(violation, "facts"));
 	draft_print_translated(&part, events, from_zero);
-	if (violated && node && checker && !strcmp(checker, judges[JUDGE_PROTOCOL_CRASHED].name)) {
-		char *name = node_names_translate(node, from_zero);
-
-		print_last_output(events, folder, name);
-		free(name);
-	}
 	if (violated && json_array_size(lines))
 		fprintf(events, "    %s:\n",
 			json_object_get(stall, "unanswered")
@@ -203,6 +168,17 @@ static void print_events(FILE *out, const char *folder, bool violated, bool from
 	draft_print_translated(&part, events, from_zero);
 	draft_print(&draft, out, TRACE_INDENT);
 	json_decref(verdict);
+}
+
+static void print_program_errors(FILE *out, const struct campaign_options *options,
+				 const struct noted *noted, bool from_zero)
+{
+	char folder[FOLDER_PATH_MAX];
+	struct draft draft;
+
+	folder_of(folder, options, noted->seed);
+	program_errors_print(draft_begin(&draft), folder, from_zero);
+	draft_print(&draft, out, TRACE_INDENT);
 }
 
 static void print_trace_limit(FILE *out, const char *folder)
@@ -328,6 +304,9 @@ static void print_failures(FILE *out, const struct scenario *scenario,
 			continue;
 		print_failure(out, scenario, options, noted);
 		print_alike(out, campaign, i);
+		if (noted->kept)
+			print_program_errors(out, options, noted,
+					     summary_counts_from_zero(scenario));
 		if (noted->kept && !(violated && explained))
 			print_evidence(out, options, noted, summary_counts_from_zero(scenario));
 		explained |= violated;

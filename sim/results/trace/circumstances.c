@@ -1,6 +1,7 @@
 /* See circumstances.h. Each kind of line has a limit, and a note marks the omitted ones. */
 #include "sim/results/trace/circumstances.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/text.h"
@@ -8,6 +9,7 @@
 #include "sim/faults/faults.h"
 
 enum { FAULTS_SHOWN = 4, LOSSES_SHOWN = 3, DROPS_SHOWN = 2, CONSEQUENCES_MAX = 256 };
+enum { FEW_REQUESTS = 8, TIMEOUTS_SHOWN = 2 };
 
 /* In order of falling relevance. */
 enum relevance { ACTIVE, POWER_CUT, BETWEEN, UNRELATED };
@@ -29,6 +31,70 @@ static void add_note(struct search *search, struct trace_line line, const char *
 	line.head.from = ENDPOINTS;
 	line.length = (uint16_t)snprintf(line.description, sizeof(line.description), "%s", text);
 	evidence_append(&search->result, &line);
+}
+
+/* ---- Requests -------------------------------------------------------------------------------- */
+
+static bool is_request(const struct trace_line *line)
+{
+	return line->head.kind == TRACE_DELIVER && line->head.subtype == MESSAGE_REQUEST;
+}
+
+/* Returns true if the line is a response, and a fact of the violation. */
+static bool is_cited_response(const struct violation *violation, const struct trace_line *line)
+{
+	for (unsigned i = 0; line->request && i < violation->fact_count; i++)
+		if (violation->fact[i].fact.event == line->head.event)
+			return line->head.kind == TRACE_DELIVER && line->head.to >= CLIENT_FIRST;
+	return false;
+}
+
+/* Returns the index of the response to the line's operation, or responses->count. */
+static size_t response_to(const struct evidence *responses, const struct trace_line *line)
+{
+	size_t i = 0;
+
+	while (i < responses->count && responses->lines[i].request != line->request)
+		i++;
+	return i;
+}
+
+/* A violation of linearizability cites its operations. Other violations may depend on any, so all
+ * requests are selected if they are few. */
+struct evidence circumstances_requests(const struct violation *violation, struct evidence *evidence,
+				       FILE *spool)
+{
+	const bool only_cited = violation->judge == JUDGE_LINEARIZABILITY && violation->fact_count;
+	struct evidence responses = {0}, result = {0};
+	struct trace_line line, cited[FACTS_MAX] = {0};
+	size_t kept = 0;
+
+	for (size_t i = 0; i < evidence->count && responses.count < FACTS_MAX; i++)
+		if (is_cited_response(violation, &evidence->lines[i]))
+			evidence_append(&responses, &evidence->lines[i]);
+	for (size_t i = 0; i < evidence->count; i++)
+		if (!only_cited || !evidence->lines[i].request ||
+		    response_to(&responses, &evidence->lines[i]) < responses.count)
+			evidence->lines[kept++] = evidence->lines[i];
+	evidence->count = kept;
+	rewind(spool);
+	while (trace_spool_read(spool, &line) && line.head.time <= violation->time) {
+		size_t i = response_to(&responses, &line);
+
+		if (is_request(&line) && !only_cited && result.count <= FEW_REQUESTS)
+			evidence_append(&result, &line);
+		if (is_request(&line) && i < responses.count &&
+		    line.head.to == responses.lines[i].head.from &&
+		    line.position < responses.lines[i].position)
+			cited[i] = line;
+	}
+	if (result.count > FEW_REQUESTS || !violation->fact_count)
+		result.count = 0;
+	for (size_t i = 0; i < responses.count; i++)
+		if (cited[i].position)
+			evidence_append(&result, &cited[i]);
+	free(responses.lines);
+	return result;
 }
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
@@ -116,9 +182,33 @@ static void choose(struct search *search, unsigned fault)
 		search->omitted_faults++;
 }
 
-/* A node may fail long after a power cut has damaged its files. */
-static void choose_faults(struct search *search)
+/* A node describes its losses in notes, in the event of the power cut. */
+static bool is_node_note(const struct trace_head *head)
 {
+	return head->kind == TRACE_NOTE && head->from < PROCESSES_MAX;
+}
+
+/* Returns the last power cut before the cited events that lost data, or else faults_count(). */
+static unsigned earlier_loss(const struct search *search, FILE *spool)
+{
+	unsigned latest = faults_count(search->world);
+	uint32_t noted = UINT32_MAX;
+	struct trace_line line;
+
+	rewind(spool);
+	while (trace_spool_read(spool, &line) && line.head.time <= search->first)
+		if (is_node_note(&line.head))
+			noted = line.head.event;
+		else if (line.head.kind == TRACE_FAULT_BEGIN && line.head.event == noted &&
+			 is_power_cut(search, line.fault))
+			latest = line.fault;
+	return latest;
+}
+
+/* A node may fail long after a power cut has damaged its files. */
+static void choose_faults(struct search *search, FILE *spool)
+{
+	choose(search, earlier_loss(search, spool));
 	if (search->violation->process != NO_PROCESS)
 		choose(search, latest_fault(search, search->violation->process));
 	for (enum relevance relevance = ACTIVE; relevance < UNRELATED; relevance++)
@@ -152,14 +242,13 @@ static void select_faults(struct search *search, FILE *spool)
 
 /* ---- Lost writes ----------------------------------------------------------------------------- */
 
-/* A node describes its losses in notes, in the event of the power cut. */
 static bool is_loss(const struct search *search, const struct trace_head *head)
 {
-	for (size_t i = 0; head->kind == TRACE_NOTE && i < search->result.count; i++) {
+	for (size_t i = 0; is_node_note(head) && i < search->result.count; i++) {
 		const struct trace_line *line = &search->result.lines[i];
 
 		if (line->head.kind == TRACE_FAULT_BEGIN && line->head.event == head->event &&
-		    is_power_cut(search, line->fault) && head->from < PROCESSES_MAX)
+		    is_power_cut(search, line->fault))
 			return true;
 	}
 	return false;
@@ -207,6 +296,7 @@ static bool contains(const uint32_t *events, unsigned count, uint32_t event)
 static unsigned select_drops(struct search *search, FILE *spool, bool to_cited)
 {
 	uint32_t consequences[CONSEQUENCES_MAX];
+	bool has_input[PROCESSES_MAX] = {false}; /* A program may read it at its next timer. */
 	unsigned count = 0, drops = 0;
 	struct trace_line line;
 
@@ -216,11 +306,18 @@ static unsigned select_drops(struct search *search, FILE *spool, bool to_cited)
 		const struct trace_head *head = &line.head;
 		bool is_cited = evidence_contains(search->evidence, &line);
 
-		if (!trace_is_message(head) || head->to >= CLIENT_FIRST ||
+		if (head->kind == TRACE_TIMER && has_input[head->from] &&
+		    count < CONSEQUENCES_MAX) {
+			consequences[count++] = head->event;
+			has_input[head->from] = false;
+		}
+		if (!trace_is_message(head) || head->to >= PROCESSES_MAX ||
 		    !((is_cited && line.request) || contains(consequences, count, head->cause)))
 			continue;
-		if (head->kind == TRACE_DELIVER && count < CONSEQUENCES_MAX)
+		if (head->kind == TRACE_DELIVER && count < CONSEQUENCES_MAX) {
 			consequences[count++] = head->event;
+			has_input[head->to] = true;
+		}
 		if (head->kind != TRACE_LOST || is_cited ||
 		    (to_cited && !is_cited_node(search->violation, head->to)))
 			continue;
@@ -230,6 +327,22 @@ static unsigned select_drops(struct search *search, FILE *spool, bool to_cited)
 			add_note(search, line, "further dropped messages omitted");
 	}
 	return drops;
+}
+
+/* ---- Timeouts -------------------------------------------------------------------------------- */
+
+/* The supervisor's clients note a timeout, which is not among the errors of client_errors.h. */
+static void select_timeouts(struct search *search, FILE *spool)
+{
+	struct trace_line last[TIMEOUTS_SHOWN], line;
+	size_t count = 0;
+
+	rewind(spool);
+	while (trace_spool_read(spool, &line) && line.head.time <= search->last)
+		if (is_node_note(&line.head) && strstr(line.description, "client: no response"))
+			last[count++ % TIMEOUTS_SHOWN] = line;
+	for (size_t i = 0; i < count && i < TIMEOUTS_SHOWN; i++)
+		evidence_append(&search->result, &last[i]);
 }
 
 struct evidence circumstances_select(struct world *world, const struct violation *violation,
@@ -244,10 +357,11 @@ struct evidence circumstances_select(struct world *world, const struct violation
 	for (size_t i = 0; i < cited_count(&search); i++)
 		if (cited_time(&search, i) < search.first)
 			search.first = cited_time(&search, i);
-	choose_faults(&search);
+	choose_faults(&search, spool);
 	select_faults(&search, spool);
 	select_losses(&search, spool);
 	if (!select_drops(&search, spool, true))
 		select_drops(&search, spool, false);
+	select_timeouts(&search, spool);
 	return search.result;
 }

@@ -1,9 +1,15 @@
 /* Selects the trace lines that show how the environment contributed to a violation: the faults
- * around its events, the writes that a power cut lost, and dropped messages. */
+ * around its events, the writes that a power cut lost, dropped messages and clients' timeouts. */
 #ifndef SIM_RESULTS_CIRCUMSTANCES_H
 #define SIM_RESULTS_CIRCUMSTANCES_H
 
 #include "sim/results/trace/evidence.h"
+
+/* A program's event may follow from any earlier one, so its causal chain can have the wrong
+ * request. Returns the requests that `evidence` should have, like circumstances_select(). Removes
+ * those that are known to be unrelated, and their responses. */
+struct evidence circumstances_requests(const struct violation *violation, struct evidence *evidence,
+				       FILE *spool);
 
 /* Reads the spool from its start, and returns lines to add to `evidence`, in no particular order.
  * The caller frees `lines`. */

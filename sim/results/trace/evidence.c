@@ -314,10 +314,11 @@ bool evidence_contains(const struct evidence *evidence, const struct trace_line 
 	       bsearch(line, evidence->lines, evidence->count, sizeof(*line), by_position);
 }
 
-/* The one timer of a supervised machine says nothing about its program. */
-static bool is_supervisor_timer(struct world *world, const struct trace_head *head)
+/* The one timer of a supervised machine, and the numbers of its disk writes, say nothing about its
+ * program. */
+static bool is_supervisor_detail(struct world *world, const struct trace_head *head)
 {
-	if (head->kind != TRACE_TIMER)
+	if (head->kind != TRACE_TIMER && head->kind != TRACE_SYNC)
 		return false;
 	const char *command = external_command(world_protocol(world, (process_id)head->from));
 
@@ -334,15 +335,18 @@ json_t *led_to_json(struct world *world, const struct violation *violation, cons
 	struct evidence evidence = evidence_collect(world, violation, spool);
 
 	if (world->setup->external) {
-		struct evidence more = circumstances_select(world, violation, &evidence, spool);
+		struct evidence more = circumstances_requests(violation, &evidence, spool);
 
+		merge(&evidence, more.lines, more.count);
+		free(more.lines);
+		more = circumstances_select(world, violation, &evidence, spool);
 		merge(&evidence, more.lines, more.count);
 		free(more.lines);
 	}
 	for (size_t i = 0; i < evidence.count; i++) {
 		char text[2 * TRACE_DESCRIPTION_MAX] = "";
 
-		if (is_supervisor_timer(world, &evidence.lines[i].head))
+		if (is_supervisor_detail(world, &evidence.lines[i].head))
 			continue;
 		FILE *out = memory_checked(fmemopen(text, sizeof(text), "w"));
 

@@ -6,6 +6,7 @@
 #include "sim/base/cut.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
+#include "sim/external/rejections.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/trace_text.h"
 
@@ -65,6 +66,17 @@ static void hold_or_store(struct trace_spool *spool, struct world *world,
 		store(spool, line);
 }
 
+/* Returns the text with which an external program explained a redirect or a refusal, or NULL. */
+static const char *error_of(const struct trace_line *line)
+{
+	const struct trace_head *head = &line->head;
+
+	return head->kind == TRACE_DELIVER && (head->subtype == MESSAGE_REFUSAL ||
+					       head->subtype == MESSAGE_REDIRECT)
+		       ? rejections_find(line->request, (process_id)head->from)
+		       : NULL;
+}
+
 static void write_line(struct trace_sink *sink, struct world *world,
 		       const struct trace_entry *entry)
 {
@@ -81,6 +93,8 @@ static void write_line(struct trace_sink *sink, struct world *world,
 		line.fault = (unsigned)entry->number;
 	rewind(spool->formatter);
 	trace_print_description(world, entry, spool->formatter);
+	if (error_of(&line))
+		fprintf(spool->formatter, ": %s", error_of(&line));
 	if (fflush(spool->formatter) != 0 || ferror(spool->formatter))
 		out_of_memory();
 	line.length = spool->length < TRACE_DESCRIPTION_MAX ? (uint16_t)spool->length

@@ -1,0 +1,213 @@
+/* See program_errors.h. All text comes from the files of the run. */
+#include "sim/cli/print/program_errors.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/cut.h"
+#include "sim/base/log_line.h"
+#include "sim/base/memory.h"
+#include "sim/base/node_names.h"
+#include "sim/base/text.h"
+#include "sim/check/check.h"
+#include "sim/external/external.h"
+
+enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
+enum { BRIEF_FAULTS_SHOWN = 4, BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
+
+struct log_error {
+	char node[8], text[QUOTE_MAX], words[LOG_LINE_EXAMINED + 2];
+	int64_t time_us;
+	size_t node_line; /* The number of lines of the crashed node before it, if it is one. */
+	bool is_warning;
+};
+
+struct run_files {
+	json_t *verdict, *violation;
+	char *crashed;          /* The program's name of the node that crashed, or NULL. */
+	char *tail[TAIL_SHOWN]; /* A ring of that node's last lines. */
+	size_t tail_count;
+	struct log_error errors[LOG_ERRORS_SHOWN + 1]; /* Distinct ones, the oldest first. */
+	unsigned error_count, error_limit;
+};
+
+/* ---- Reading --------------------------------------------------------------------------------- */
+
+/* An error replaces its earlier instance. In a full list, the oldest warning is dropped first. */
+static void add_error(struct run_files *run, const struct log_error *error)
+{
+	unsigned dropped = 0, count = run->error_count;
+
+	run->errors[count] = *error;
+	while (strcmp(run->errors[dropped].node, error->node) != 0 ||
+	       strcmp(run->errors[dropped].words, error->words) != 0)
+		dropped++;
+	if (dropped == count && count < run->error_limit) {
+		run->error_count++;
+		return;
+	}
+	if (dropped == count) {
+		for (dropped = 0; dropped <= count && !run->errors[dropped].is_warning;)
+			dropped++;
+		dropped = dropped > count ? 0 : dropped;
+	}
+	memmove(&run->errors[dropped], &run->errors[dropped + 1],
+		(count - dropped) * sizeof(*error));
+}
+
+static void read_line(struct run_files *run, const char *line)
+{
+	const json_t *end_ns = json_object_get(run->violation, "time");
+	struct log_error error = {.node_line = SIZE_MAX};
+	char *rest;
+	int start = 0;
+
+	error.time_us = strtoll(line, &rest, 10) * 1000000;
+	if (*rest != '.' || sscanf(rest, "%*s %*s %7s%n", error.node, &start) != 1)
+		return;
+	error.time_us += strtol(rest + 1, NULL, 10);
+	const char *text = rest + start;
+	enum severity severity = log_line_severity(text + (*text == ' '));
+
+	if (run->crashed && !strcmp(error.node, run->crashed)) {
+		error.node_line = run->tail_count++;
+		free(run->tail[error.node_line % TAIL_SHOWN]);
+		run->tail[error.node_line % TAIL_SHOWN] = copy_text(text);
+	}
+	if ((json_is_integer(end_ns) && error.time_us > json_integer_value(end_ns) / 1000) ||
+	    severity == SEVERITY_FRAME ||
+	    (severity == SEVERITY_ROUTINE && !strcasestr(text, "warn")))
+		return;
+	error.is_warning = severity < SEVERITY_ERROR;
+	cut_format(error.text, sizeof(error.text), "%s", text);
+	log_line_words(text, error.words);
+	add_error(run, &error);
+}
+
+/* Returns false if the run had no external program. Otherwise the caller calls free_files(). */
+static bool read_files(struct run_files *run, const char *folder, bool from_zero)
+{
+	char path[PATH_MAX], *line = NULL;
+	size_t capacity = 0;
+
+	snprintf(path, sizeof(path), "%s/verdict.json", folder);
+	run->verdict = json_load_file(path, 0, NULL);
+	run->violation = json_object_get(run->verdict, "violation");
+	const char *checker = json_string_value(json_object_get(run->violation, "judge"));
+	const char *node = json_string_value(json_object_get(run->violation, "process"));
+
+	snprintf(path, sizeof(path), "%s/" EXTERNAL_LOG_FILE, folder);
+	FILE *log = fopen(path, "re");
+
+	if (!log && !json_object_get(run->verdict, "inputs") &&
+	    !json_object_get(run->verdict, "client_errors")) {
+		json_decref(run->verdict);
+		return false;
+	}
+	if (node && checker && !strcmp(checker, judges[JUDGE_PROTOCOL_CRASHED].name))
+		run->crashed = node_names_translate(node, from_zero);
+	while (log && getline(&line, &capacity, log) > 0) {
+		line[strcspn(line, "\n")] = '\0';
+		read_line(run, line);
+	}
+	free(line);
+	if (log)
+		fclose(log);
+	return true;
+}
+
+static void free_files(struct run_files *run)
+{
+	for (unsigned i = 0; i < TAIL_SHOWN; i++)
+		free(run->tail[i]);
+	free(run->crashed);
+	json_decref(run->verdict);
+}
+
+/* ---- Printing -------------------------------------------------------------------------------- */
+
+static void print_log_error(FILE *out, const char *before, const struct log_error *error)
+{
+	fprintf(out, "%s%s at %" PRId64 ".%03" PRId64 " s:%s\n", before, error->node,
+		error->time_us / 1000000, error->time_us / 1000 % 1000, error->text);
+}
+
+static void print_client_errors(FILE *out, const char *before, const json_t *errors, size_t limit)
+{
+	for (size_t i = 0; i < limit && i < json_array_size(errors); i++) {
+		const json_t *error = json_array_get(errors, i);
+		const char *text = json_string_value(json_object_get(error, "text"));
+		uint64_t count = (uint64_t)json_integer_value(json_object_get(error, "count"));
+
+		fprintf(out, "%s%s (%" PRIu64 " time%s)\n", before, text ? text : "other errors",
+			count, plural(count));
+	}
+}
+
+void program_errors_print(FILE *out, const char *folder, bool from_zero)
+{
+	struct run_files run = {.error_limit = LOG_ERRORS_SHOWN};
+	const char *heading = "    last errors and warnings in " EXTERNAL_LOG_FILE ":\n";
+
+	if (!read_files(&run, folder, from_zero))
+		return;
+	const json_t *errors = json_object_get(run.verdict, "client_errors");
+	size_t first = run.tail_count > TAIL_SHOWN ? run.tail_count - TAIL_SHOWN : 0;
+
+	for (unsigned i = 0; i < run.error_count; i++) {
+		if (run.errors[i].node_line != SIZE_MAX && run.errors[i].node_line >= first)
+			continue;
+		fputs(heading, out);
+		heading = "";
+		print_log_error(out, "    | ", &run.errors[i]);
+	}
+	if (run.tail_count)
+		fprintf(out, "    last lines of %s in " EXTERNAL_LOG_FILE ":\n", run.crashed);
+	for (size_t i = first; i < run.tail_count; i++)
+		fprintf(out, "    |%s\n", run.tail[i % TAIL_SHOWN]);
+	if (errors)
+		fputs("    most frequent errors that clients got:\n", out);
+	print_client_errors(out, "    | ", errors, CLIENT_ERRORS_SHOWN);
+	free_files(&run);
+}
+
+/* Prints the faults and the lost writes among the violation's events. */
+static void print_faults(FILE *out, const json_t *events, bool from_zero)
+{
+	static const char begins[] = "## fault begins: ", notes[] = " notes:";
+	unsigned count = 0;
+
+	for (size_t i = 0; i < json_array_size(events) && count <= BRIEF_FAULTS_SHOWN; i++) {
+		const char *event = json_string_value(json_array_get(events, i));
+		char *line = node_names_translate(event ? event : "", from_zero), *rest;
+		const char *fault = strstr(line, begins), *loss = strstr(line, " notes: lost ");
+		long seconds = strtol(line, &rest, 10);
+
+		if ((fault || loss) && count++ == BRIEF_FAULTS_SHOWN)
+			fputs("  fault: the replay shows more\n", out);
+		else if (fault)
+			fprintf(out, "  fault: %s at %ld%.4s s\n", fault + strlen(begins), seconds,
+				rest);
+		else if (loss)
+			fprintf(out, "  power cut at %ld%.4s s:%s\n", seconds, rest,
+				loss + strlen(notes));
+		free(line);
+	}
+}
+
+void program_errors_print_brief(FILE *out, const char *folder, bool from_zero)
+{
+	struct run_files run = {.error_limit = BRIEF_LOG_ERRORS_SHOWN};
+
+	if (!read_files(&run, folder, from_zero))
+		return;
+	print_faults(out, json_object_get(run.violation, "led_to"), from_zero);
+	for (unsigned i = 0; i < run.error_count; i++)
+		print_log_error(out, "  log of ", &run.errors[i]);
+	print_client_errors(out, "  client error: ", json_object_get(run.verdict, "client_errors"),
+			    BRIEF_CLIENT_ERRORS_SHOWN);
+	free_files(&run);
+}

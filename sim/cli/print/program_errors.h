@@ -1,0 +1,16 @@
+/* Prints what an external program has reported in a run: its log, and the errors of its clients. */
+#ifndef SIM_CLI_PRINT_PROGRAM_ERRORS_H
+#define SIM_CLI_PRINT_PROGRAM_ERRORS_H
+
+#include <stdbool.h>
+#include <stdio.h>
+
+/* Prints the last errors and warnings up to the violation, the last lines of a crashed node, and
+ * the clients' most frequent errors. `folder` has the results of one run. The output is empty if
+ * the run had no external program. The caller wraps the lines. */
+void program_errors_print(FILE *out, const char *folder, bool from_zero);
+
+/* Prints a few of these lines for a list of findings, after the faults and lost writes. */
+void program_errors_print_brief(FILE *out, const char *folder, bool from_zero);
+
+#endif
