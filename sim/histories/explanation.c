@@ -338,11 +338,11 @@ static bool stood_at_first(const struct asking *asking, const struct datum *valu
 	       (asking->model == &model_kv && value->kind >= DATUM_STRING && !value->size);
 }
 
-/* Who had written what the stuck read returned: nobody, or only operations that failed. */
+/* Describes the source of the stuck read's value, if there is none or the latest one failed. */
 static void find_source(const struct asking *asking, const struct recorded_call *read, char *source,
 			size_t size)
 {
-	const struct recorded_call *failed = NULL;
+	const struct recorded_call *failed = NULL, *other = NULL;
 
 	source[0] = '\0';
 	if (stood_at_first(asking, &read->told) ||
@@ -357,11 +357,19 @@ static void find_source(const struct asking *asking, const struct recorded_call 
 		if (call->key != read->key || call->invoked > read->returned ||
 		    !wrote(asking, call, read))
 			continue;
-		if (call->answer != ANSWER_FAIL)
-			return;
-		failed = call;
+		if (call->answer == ANSWER_FAIL)
+			failed = call;
+		else
+			other = call;
 	}
-	if (failed)
+	if (other && (!failed || other->invoked > failed->returned))
+		return;
+	if (other)
+		snprintf(source, size,
+			 "the operation on line %u, which failed (line %u), wrote the returned value "
+			 "too",
+			 failed->invoked_line, failed->returned_line);
+	else if (failed)
 		snprintf(source, size,
 			 "the returned value was written only by the operation on line %u, which "
 			 "failed (line %u)",

@@ -233,10 +233,14 @@ static void a_refused_write_of_a_repeated_value_is_a_suspect(void)
 	CONTAINS(shell_out(), "n0 refused c3's operation 3, write k0 = 2 (error 11: try later)");
 	CONTAINS(shell_out(), "unless the refused operation 3 took effect");
 	CONTAINS(shell_out(), "linearizability/not-linearizable");
+	EQUAL(shell("$ORDEAL check out/latest/history.jsonl"), 1);
+	CONTAINS(shell_out(), "line 5, which failed (line 6), wrote the returned value too");
 	FAULTY_NODE("1", "", "write k0 = 2", "write k0 = 2", "write k0 = 9", "write k1 = 1",
 		    "read k0");
 	EQUAL(shell(RUN_JOINED), 1);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "refused"));
+	EQUAL(shell("$ORDEAL check out/latest/history.jsonl"), 1);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "which failed"));
 	shell_end();
 }
 
