@@ -275,9 +275,11 @@ static long call_unlinkat(struct task *task, const uint64_t *a)
 		return -EISDIR;
 	if (!path.directory)
 		return !path.name[0] ? -EBUSY : path.name[1] ? -ENOTEMPTY : -EINVAL;
+	if (!directory && path.slash && inode_writable(path.directory))
+		return S_ISDIR(path.inode->mode) ? -EISDIR : -ENOTDIR;
 	if ((error = may_remove(&path)))
 		return error;
-	if (!S_ISDIR(path.inode->mode) && (directory || path.slash))
+	if (!S_ISDIR(path.inode->mode) && directory)
 		return -ENOTDIR;
 	if (S_ISDIR(path.inode->mode) && !directory)
 		return -EISDIR;

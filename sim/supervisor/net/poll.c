@@ -27,8 +27,10 @@ static bool is_finished(struct task *task, long ready, const struct timeout *tim
 {
 	if (ready)
 		return true;
+	if (task_interrupted(task))
+		return false;
 	task_discard_ignored_signals(task);
-	return task_now(task) >= timeout->deadline && !task_interrupted(task);
+	return task_now(task) >= timeout->deadline;
 }
 
 static long report_time_left(struct task *task, long result, const struct timeout *timeout)
