@@ -432,6 +432,39 @@ static void test_idle_syncs(void)
 	CU_ASSERT_PTR_NULL(inode_entry(disk.root, "other"));
 }
 
+static unsigned sync_before_a_gap(enum files_model model, uint64_t seed)
+{
+	struct inode *file = start_file(model);
+
+	fill(file, 0, 100, 'a');
+	sync_inode(file);
+	fill(file, (int64_t)2 * DISK_PAGE, 1, 'b');
+	fill(file, 0, 200, 'c');
+	journal_sync_finish(file, journal_sync_start(file, (struct sync_request){{0, 200}, true}));
+	cut_power(seed);
+	EQUAL(byte_at(file, 0), 'c');
+	return file->content.size < 200;
+}
+
+static unsigned allocate_in_a_gap(enum files_model model, uint64_t seed)
+{
+	struct inode *file = start_file(model);
+
+	fill(file, DISK_PAGE, 1, 'a');
+	content_record_size(&file->content, 100);
+	cut_power(seed);
+	return file->content.size == 100;
+}
+
+/* ext4 leaves both states. */
+static void test_sizes_in_a_gap(void)
+{
+	EQUAL(outcomes(sync_before_a_gap, FILES_JOURNALED), 3);
+	EQUAL(outcomes(sync_before_a_gap, FILES_ORDERED), 1);
+	EQUAL(outcomes(allocate_in_a_gap, FILES_JOURNALED), 3);
+	EQUAL(outcomes(allocate_in_a_gap, FILES_ORDERED), 1);
+}
+
 static void test_mapped_stores(void)
 {
 	struct inode *file = start_file(FILES_POSIX);
@@ -561,6 +594,7 @@ CU_TestInfo crash_model_tests[] = {
 	{"a failed sync does not make a file's size durable", test_failed_sync_of_append},
 	{"a sync of a range covers only its pages", test_range_sync},
 	{"a sync of clean pages, or after a punch within a page, commits nothing", test_idle_syncs},
+	{"a file may end within the gap before an unsynced write", test_sizes_in_a_gap},
 	{"stores through a mapping are volatile until a sync of their range", test_mapped_stores},
 	{"a full disk fails only the writes that need space", test_errors},
 	{"a punch also frees a page with a store that is not synced", test_punch_after_store},

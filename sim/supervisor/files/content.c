@@ -132,6 +132,20 @@ int content_allocate(struct content *content, int64_t from, int64_t to)
 	return error;
 }
 
+void content_record_size(struct content *content, int64_t size)
+{
+	struct undo_log *log = &content->log;
+
+	for (size_t i = log->count; i-- > log->first;) {
+		struct undo *change = &log->changes[i];
+		if (change->old_size >= size)
+			continue;
+		if (change->kind == UNDO_WRITE && size < change->to)
+			change->recorded_size = size;
+		return;
+	}
+}
+
 static void sync_size(struct content *content, uint64_t sequence)
 {
 	if (sequence > content->size_synced)
@@ -402,11 +416,25 @@ static void take_writes(struct content *content, uint64_t sequence, struct undo_
 	}
 }
 
-/* Keeps the loss of a write in `log` from making the file smaller than `size`. */
-static void raise_old_sizes(struct undo_log *log, int64_t size)
+/*
+ * Keeps the loss of a write in `log` from cutting off the `durable` writes. Like ext4, it ignores a
+ * write that extended nothing and ends in the last page of the earlier size.
+ */
+static void raise_old_sizes(struct undo_log *log, const struct undo_log *durable)
 {
-	for (size_t i = log->first; i < log->count; i++)
-		log->changes[i].old_size = greater(log->changes[i].old_size, size);
+	int64_t written = 0, extended = 0;
+
+	for (size_t i = durable->first; i < durable->count; i++) {
+		const struct undo *change = &durable->changes[i];
+		written = greater(written, change->to);
+		if (change->to > change->old_size)
+			extended = greater(extended, change->to);
+	}
+	for (size_t i = log->first; i < log->count; i++) {
+		int64_t size = greater(log->changes[i].old_size, extended);
+		log->changes[i].old_size = pages_up_to(written) > pages_up_to(size) ? written
+										    : size;
+	}
 }
 
 void content_range_synced(struct content *content, uint64_t sequence, struct range range)
@@ -416,13 +444,8 @@ void content_range_synced(struct content *content, uint64_t sequence, struct ran
 	assert(range.from < range.to);
 	take_writes(content, sequence, &writes);
 	undo_move(&durable, &writes, range.from, range.to);
-	/* Only a page that is written back extends the file on the disk. */
-	int64_t end = 0;
-	for (size_t i = durable.first; i < durable.count; i++)
-		end = greater(end,
-			      lesser(pages_up_to(durable.changes[i].to) * DISK_PAGE, range.to));
-	raise_old_sizes(&writes, end);
-	raise_old_sizes(&content->abandoned, end);
+	raise_old_sizes(&writes, &durable);
+	raise_old_sizes(&content->abandoned, &durable);
 	prepend(content, &writes, 0, INT64_MAX);
 	undo_clear(&durable);
 	undo_clear(&writes);

@@ -47,6 +47,9 @@ long content_write(struct content *content, const void *bytes, size_t size, int6
 int content_resize(struct content *content, int64_t size);
 /* Reserves space for [from, to). The size is unchanged. */
 int content_allocate(struct content *content, int64_t from, int64_t to);
+/* Lets a power cut leave this size, if an unsynced write has extended the file beyond it. ext4
+ * stores the end of an allocated range as the size. */
+void content_record_size(struct content *content, int64_t size);
 /* Zeroes [from, to), and frees the pages within it if `punch` is set. The size is unchanged. */
 int content_zero(struct content *content, int64_t from, int64_t to, bool punch);
 

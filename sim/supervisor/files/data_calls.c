@@ -201,6 +201,8 @@ static long call_fallocate(struct task *task, const uint64_t *a)
 		return -EFBIG;
 	error = mode ? content_zero(&inode->content, from, from + size, punch)
 		     : content_allocate(&inode->content, from, from + size);
+	if (!error && !keep_size)
+		content_record_size(&inode->content, from + size);
 	return error ? error
 		     : resize(inode, greater(inode->content.size, keep_size ? 0 : from + size));
 }

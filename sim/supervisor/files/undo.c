@@ -103,6 +103,8 @@ void undo_split(struct undo_log *log, struct undo *change)
 				    .old_size = change->old_size};
 		if (at > change->from)
 			part.old_size = greater(part.old_size, at);
+		if (change->recorded_size > part.old_size && change->recorded_size < part.to)
+			part.recorded_size = change->recorded_size;
 		if (change->layout_end == next_multiple(at, DISK_PAGE))
 			part.layout_end = change->layout_end;
 		while (next < change->piece_count && change->pieces[next].offset < part.to)
@@ -226,6 +228,8 @@ static void select_points(struct cut *cut, const struct disk *disk)
 						     : lesser(torn->from, torn->old_size);
 	int64_t tear = (int64_t)random_point(&random, (size_t)start, (size_t)torn->to - 1);
 	tear -= tear % DISK_SECTOR;
+	if (torn->recorded_size && disk->model != FILES_ORDERED && pcg32_below(&random, 2))
+		tear = torn->recorded_size;
 	cut->tear = tear > start ? tear : 0;
 }
 

@@ -23,6 +23,7 @@ struct undo {
 	int64_t time, from, to, old_size;
 	/* Of a write: the end of the last page that it allocated or extended, or 0. */
 	int64_t layout_end;
+	int64_t recorded_size;     /* Of a write: see content_record_size(), or 0. */
 	struct undo_piece *pieces; /* In order. The bytes outside them were zero. */
 	size_t piece_count;
 };
