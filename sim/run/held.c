@@ -100,10 +100,11 @@ static nanoseconds hinders_until(const struct theatre *theatre, unsigned number)
 	return idle < until ? idle : until;
 }
 
-/* Returns the time since which no fault has hindered the cluster, or INT64_MAX if one does. */
+/* Returns the time since which no fault has hindered the cluster, or INT64_MAX if one does. A
+ * message or an fsync that takes longer than a protocol timeout counts like a fault. */
 static nanoseconds unhindered_since(const struct theatre *theatre)
 {
-	nanoseconds since = 0;
+	nanoseconds since = theatre->world->long_delays.until;
 
 	for (unsigned i = 0; i < faults_count(theatre->world); i++) {
 		nanoseconds until = hinders_until(theatre, i);
@@ -198,6 +199,7 @@ void held_begin(struct theatre *theatre)
 				    .released = check_released};
 
 	theatre->disturbance = (struct held_disturbance){0};
+	theatre->world->long_delays = (struct long_delays){.above = watch.prompt};
 	if (clients_hang_up(scenario) && scenario->workload.timeout > watch.least)
 		watch.idle = send_next_request;
 	if (!scenario->safety_only && !theatre->stepped && watch.prompt)

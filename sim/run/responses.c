@@ -195,7 +195,8 @@ static void check_overdue(struct responses *responses, bool alone)
 	char text[STALL_TEXT_MAX];
 
 	tracking_follow_elections(world, 0); /* An election must not replace `overdue`. */
-	if (!tracking_lossless(world) || !send_next_request(responses, overdue))
+	if (!tracking_lossless(world) || world->long_delays.until > overdue->sent ||
+	    !send_next_request(responses, overdue))
 		return;
 	responses->reported = overdue->succeeded || obligation;
 	responses->dropped = !responses->reported;

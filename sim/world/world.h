@@ -124,6 +124,9 @@ struct world { /* stands at the arena's start */
 	uint64_t *changed_links; /* A set of indexes into `links`: see world_link_note_change(). */
 	uint64_t scanned;        /* See world_count_scan(). */
 	nanoseconds delay_max;   /* See world_bound_delays(). 0: no bound. */
+	struct long_delays {     /* See world_note_delay(). */
+		nanoseconds above, until;
+	} long_delays;
 	uint64_t snapshot_bytes; /* Of all snapshots that nodes have taken or stored. */
 	uint64_t interrupt_work; /* See world_interrupt_at(). */
 	bool interrupted;        /* `stop` was set for that reason alone. */
@@ -258,6 +261,14 @@ static inline nanoseconds world_bounded(struct world *world, nanoseconds due)
 		return due;
 	world->counters.shortened++;
 	return world->now + world->delay_max;
+}
+/* Takes note of a message or an fsync that ends at `due`, and returns that time.
+ * `long_delays.until` is the latest end of those that take more than `long_delays.above`. */
+static inline nanoseconds world_note_delay(struct world *world, nanoseconds due)
+{
+	if (unlikely(due - world->now > world->long_delays.above) && due > world->long_delays.until)
+		world->long_delays.until = due;
+	return due;
 }
 /* Returns the longest time that a message, a disk or a processor needs for its current work. */
 nanoseconds world_longest_delay(struct world *);

@@ -48,6 +48,29 @@ static void a_response_that_waits_for_a_slow_disk_holds(void)
 	shell_end();
 }
 
+/* Without any fault, each delay ends right after the first request after the heal. */
+static void a_response_that_waits_for_a_long_delay_holds(void)
+{
+	static const char *const delays[] = {
+		"disk: {sync: \"bimodal(1ms, 27050ms, share=0.9%)\"}",
+		"network: {default: {latency: \"bimodal(1ms, 27050ms, share=0.9%)\"}}",
+		"network: {links: [{from: n1, to: c1, reorder: 100%, held_back: 27050ms}]}",
+		"network: {links: [{from: c1, to: n1, reorder: 100%, held_back: 27050ms}]}",
+	};
+	char line[400];
+
+	begin_with_plugin();
+	for (size_t i = 0; i < sizeof(delays) / sizeof(delays[0]); i++) {
+		snprintf(line, sizeof(line),
+			 "sed '/^disk/d; s/^faults: .*/%s/' held.yaml > late.yaml && " RUN
+			 "late.yaml --plugin ./holding.so --seeds 1..200",
+			 delays[i]);
+		CU_ASSERT(shell(line) != 2);
+		CU_ASSERT_PTR_NULL(strstr(shell_out(), "request-held"));
+	}
+	shell_end();
+}
+
 /* Each fault lasts until the heal. */
 static void only_a_fault_that_can_explain_the_wait_hides_it(void)
 {
@@ -147,6 +170,8 @@ CU_TestInfo held_tests[] = {
 	 a_response_that_waits_for_the_next_request_is_violated},
 	{"a response that waits for a slow disk holds",
 	 a_response_that_waits_for_a_slow_disk_holds},
+	{"a response that waits for a long delay holds",
+	 a_response_that_waits_for_a_long_delay_holds},
 	{"only a fault that can explain the wait hides it",
 	 only_a_fault_that_can_explain_the_wait_hides_it},
 	{"the quiet period exposes a request that is held at the heal",

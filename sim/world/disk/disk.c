@@ -119,7 +119,7 @@ static always_inline nanoseconds start_sync(struct world *world, struct process 
 
 	disk->syncing = disk->issued;
 	disk->syncing_by = disk->issued_by;
-	return world_bounded(world, start + took);
+	return world_note_delay(world, world_bounded(world, start + took));
 }
 
 void disk_begin_sync(struct world *world, struct process *process)

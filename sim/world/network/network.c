@@ -409,7 +409,7 @@ static void send_connected(struct world *world, struct link *link, struct env_me
 		due = link->last;
 	link->last = due;
 	message->place = ++link->place;
-	world_push(world, due, arena_ref(&world->arena, message));
+	world_push(world, world_note_delay(world, due), arena_ref(&world->arena, message));
 }
 
 /* Workload clients use one ID for all attempts of an operation. If servers do not deduplicate, a
@@ -440,7 +440,7 @@ static void send_datagram(struct world *world, struct link *link, struct env_mes
 					&link_setup(world, link)->held_back);
 		world->counters.reordered++;
 	}
-	world_push(world, due + took, arena_ref(&world->arena, message));
+	world_push(world, world_note_delay(world, due + took), arena_ref(&world->arena, message));
 	if (accident(world, base, CHOICE_DUPLICATE, link->duplicate) &&
 	    network_may_duplicate(world, link, message)) {
 		nanoseconds again = latency(world, link,
@@ -607,11 +607,13 @@ void network_send(struct world *world, struct env_message *message)
 	if (message->record_count)
 		world->counters.record_bytes += cost_message_record_bytes(world, message);
 	if (likely(!(link->loss | link->reorder | link->duplicate | link->wire | link->cuts) &&
-		   !world->choices.source && !world->setup->connections))
-		world_push(world, world->now + latency(world, link, of_kind(base, CHOICE_LATENCY)),
-			   ref);
-	else
+		   !world->choices.source && !world->setup->connections)) {
+		nanoseconds took = latency(world, link, of_kind(base, CHOICE_LATENCY));
+
+		world_push(world, world_note_delay(world, world->now + took), ref);
+	} else {
 		send_with_accidents(world, link, message, base);
+	}
 }
 
 struct env_message *request_new(struct world *world, enum message_kind kind, endpoint_t from,
