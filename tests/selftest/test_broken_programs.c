@@ -125,10 +125,12 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 
 	/* A pass names the follower that does not serve, and no other node. */
 	if (!design->violates && design->until_ms == LASTING_MS) {
-		snprintf(text, sizeof(text), "not serve (n%ld)",
+		const char *condition = strstr(shell_out(), "had nodes that");
+
+		snprintf(text, sizeof(text), "(n%ld)",
 			 strtol(node, NULL, 10) - 1 + kind->first_node);
-		right &= design->scope == ONE_FOLLOWER ? strstr(shell_out(), text) != NULL
-						       : !strstr(shell_out(), "not serve");
+		right &= design->scope == ONE_FOLLOWER ? condition && strstr(condition, text)
+						       : !condition;
 	}
 	if (!right)
 		printf("\n  this %s should %s in seed %u:\n%s%s%s", kind->name,
