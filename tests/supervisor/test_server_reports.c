@@ -278,6 +278,31 @@ static void fuzz_prints_the_circumstances(void)
 	shell_end();
 }
 
+/* The server accepts connections, and exits without a response. */
+static void the_events_show_timeouts_and_missing_values(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	shell_file("mute.py", "import socket, sys, time\n"
+			      "listener = socket.create_server(('', 8080))\n"
+			      "time.sleep(5)\n"
+			      "sys.exit(1)\n");
+	shell_file(
+		"s.yaml",
+		"scenario: 1\nname: s\nserver:\n"
+		"  command: /usr/bin/python3 -S ./mute.py\n"
+		"  ports: {client: 8080}\n  timeout: 1s\n"
+		"  client: {type: http, read: {path: '/{{key}}'},\n"
+		"    write: {path: '/{{key}}', body: '{{value}}'},\n"
+		"    cas: {path: '/{{key}}?{{expected}}', body: '{{value}}'}}\n"
+		"cluster: {nodes: 1, app: register}\nrun: {duration: 9s}\n"
+		"workload: {clients: 1, script: [{at: 1s, client: c1, asks: n1, to: cas k0}]}\n");
+	EQUAL(shell("sed -i \"s|\\./mute|$PWD/mute|\" s.yaml; " RUN_JOINED), 1);
+	CONTAINS(shell_out(), "n1 notes: client: no response within the timeout");
+	CONTAINS(shell_text("out/latest/trace.txt"), "cas k0: null -> 1\n");
+	shell_end();
+}
+
 /* Interrupts a run once the terminal shows that it has passed one second. */
 static const char interrupter[] =
 	"import os, pty, re, signal, subprocess, sys\n"
@@ -328,6 +353,8 @@ CU_TestInfo server_reports_tests[] = {
 	{"an earlier loss and the cited requests are shown",
 	 an_earlier_loss_and_the_cited_requests_are_shown},
 	{"fuzz prints the circumstances of a finding", fuzz_prints_the_circumstances},
+	{"the events show timeouts, and a missing value as null",
+	 the_events_show_timeouts_and_missing_values},
 	{"a long run shows progress, and keeps its log after an interrupt",
 	 a_long_run_shows_progress_and_keeps_its_log},
 	CU_TEST_INFO_NULL,
