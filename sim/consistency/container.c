@@ -230,10 +230,7 @@ static void place_staying_elements(struct container *container)
 
 void engine_container(struct room *room, const struct object *object, struct opinion *opinion)
 {
-	const bool is_stack = object->model == &model_stack;
-
-	if (!is_stack && !model_is_unordered(object->model))
-		return;
+	const bool is_stack = object->traits->collection == COLLECTION_STACK;
 	struct container container = {
 		.room = room,
 		.object = object,

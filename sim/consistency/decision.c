@@ -45,8 +45,6 @@ static bool all_were_told(const struct object *object, uint64_t value)
 
 void engine_decision(struct room *room, const struct object *object, struct opinion *opinion)
 {
-	if (object->model != &model_consensus)
-		return;
 	uint32_t first = first_answered(object);
 
 	opinion->engine = ENGINE_DECISION;

@@ -126,8 +126,40 @@ static inline bool call_returned(const struct call *call)
 
 enum { STATE_WORDS = 4 }; /* of a model's state */
 
+/* The structure that holds the elements of a model whose state has no fixed size. */
+enum collection {
+	COLLECTION_NONE,
+	COLLECTION_SET,
+	COLLECTION_QUEUE,
+	COLLECTION_STACK,
+	COLLECTION_BAG
+};
+
+struct object;
+struct opinion;
+
+/* The checker's half of a model's row. Any member may be 0. The table is in models.c. */
+struct model_traits {
+	const struct model *model;
+	/* Runs before the general search, and may leave the object undecided. */
+	void (*engine)(struct room *, const struct object *, struct opinion *);
+	/* Sets the kind and the values of a call, in place of the operation's `act`. Returns false
+	 * if the call has no effect and no result. */
+	bool (*lower)(const struct told *, bool returned, struct call *);
+	enum collection collection;
+	bool windowed; /* In the first pass of the search, unknown outcomes expire. */
+};
+
+/* Returns the default row, which is all zero, for a model without a row, such as a plug-in's. */
+const struct model_traits *model_traits(const struct model *);
+
+bool lower_set(const struct told *, bool returned, struct call *);
+bool lower_mutex(const struct told *, bool returned, struct call *);
+bool lower_versioned(const struct told *, bool returned, struct call *);
+
 struct object {
 	const struct model *model;
+	const struct model_traits *traits;
 	const struct history *history;
 	struct call *calls; /* by invocation */
 	uint32_t count;
@@ -156,7 +188,7 @@ static inline bool step_call(const struct object *object, uint64_t *state, const
 /* Can it be followed from state to state? Not a queue, nor a set that is read as a whole. */
 static inline bool has_states(const struct object *object)
 {
-	return object->is_register || (object->model->step && object->model != &model_set);
+	return object->is_register || (object->model->step && !object->traits->collection);
 }
 
 /* What an engine says of one object. An engine that can't tell leaves it UNDECIDED. */

@@ -226,7 +226,7 @@ void engine_inclusion(struct room *room, const struct object *object, struct opi
 	struct growth growth = {.room = room, .object = object, .opinion = opinion};
 	size_t count;
 
-	if (object->model != &model_set || object->is_register)
+	if (object->is_register)
 		return;
 	numbering_begin(&growth.numbers, room);
 	if (!enter_adds(&growth))

@@ -58,20 +58,8 @@ static void ask_engines(struct room *room, const struct object *object, struct o
 		engine_witness(room, object, opinion);
 	if (opinion->legality == UNDECIDED)
 		engine_zones(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_queue(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_inclusion(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_decision(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_container(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_semaphore(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_owners(room, object, opinion);
-	if (opinion->legality == UNDECIDED)
-		engine_versioned(room, object, opinion);
+	if (opinion->legality == UNDECIDED && object->traits->engine)
+		object->traits->engine(room, object, opinion);
 	if (opinion->legality == UNDECIDED)
 		engine_search(room, object, opinion);
 }
@@ -354,7 +342,7 @@ static void judge_history(struct judging *judging, const struct model *model)
 	judging->order = room_take(judging->room, history->count, sizeof(uint32_t));
 	if (judge_by_witness(judging, model))
 		return;
-	judging->parts = model == &model_set;
+	judging->parts = model_traits(model)->collection == COLLECTION_SET;
 	if (judging->parts)
 		judging->timed = room_take(judging->room, history->count, sizeof(struct sortable));
 	split(judging->room, model, history, NULL, &objects);

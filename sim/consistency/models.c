@@ -447,6 +447,31 @@ const struct model *const models[] = {
 	&model_semaphore,       &model_consensus,     NULL,
 };
 
+static const struct model_traits traits[] = {
+	{&model_consensus, .engine = engine_decision},
+	{&model_versioned_kv, .engine = engine_versioned, .lower = lower_versioned},
+	{&model_revisioned_kv, .engine = engine_versioned, .lower = lower_versioned},
+	{&model_set, .engine = engine_inclusion, .lower = lower_set, .collection = COLLECTION_SET},
+	{&model_queue, .engine = engine_queue, .collection = COLLECTION_QUEUE},
+	{&model_unordered_queue, .engine = engine_container, .collection = COLLECTION_BAG},
+	{&model_total_queue, .engine = engine_container, .collection = COLLECTION_BAG},
+	{&model_stack, .engine = engine_container, .collection = COLLECTION_STACK},
+	{&model_mutex, .lower = lower_mutex},
+	{&model_owned_mutex, .engine = engine_owners, .windowed = true},
+	{&model_reentrant_lock, .engine = engine_owners, .windowed = true},
+	{&model_semaphore, .engine = engine_semaphore},
+	{0},
+};
+
+const struct model_traits *model_traits(const struct model *model)
+{
+	const struct model_traits *row = traits;
+
+	while (row->model && row->model != model)
+		row++;
+	return row;
+}
+
 const struct model *model_named(const char *name)
 {
 	for (const struct model *const *model = models; *model; model++)

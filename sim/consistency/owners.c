@@ -70,8 +70,6 @@ static void take_event(struct owners *owners, uint32_t call, bool returns)
 
 void engine_owners(struct room *room, const struct object *object, struct opinion *opinion)
 {
-	if (!model_has_owners(object->model))
-		return;
 	for (uint32_t i = 0; i < object->count; i++)
 		if (!object_told(object, i)->value)
 			return; /* Any client may have invoked it. */

@@ -486,7 +486,7 @@ void engine_queue(struct room *room, const struct object *object, struct opinion
 {
 	struct queue queue = {.room = room, .object = object, .opinion = opinion};
 
-	if (object->model != &model_queue || !number_elements(&queue))
+	if (!number_elements(&queue))
 		return;
 	opinion->engine = ENGINE_QUEUE;
 	if (!enter_calls(&queue))

@@ -496,7 +496,7 @@ void engine_search(struct room *room, const struct object *object, struct opinio
 				.work = &opinion->work};
 	struct room_mark mark = room_marked(room);
 
-	search.window = model_has_owners(object->model) ? WINDOW : 0;
+	search.window = object->traits->windowed ? WINDOW : 0;
 	for (uint32_t beam = BEAM_FIRST;; beam *= BEAM_FACTOR) {
 		begin_pass(&search, beam);
 		if (pass(&search, &folded, opinion)) {

@@ -44,7 +44,7 @@ static bool has_refusals(const struct object *object)
 
 void engine_semaphore(struct room *room, const struct object *object, struct opinion *opinion)
 {
-	if (object->model != &model_semaphore || has_refusals(object))
+	if (has_refusals(object))
 		return;
 	struct pending pending[2] = {{0}};
 	bool *placed = room_zeroed(room, object->count, sizeof(bool));

@@ -23,11 +23,13 @@ static bool lower_cas(struct call *call, bool returned, bool matched)
 	return returned || call->kind == CALL_CAS;
 }
 
-static bool lower_set(const struct told *told, bool returned, struct call *call)
+bool lower_set(const struct told *told, bool returned, struct call *call)
 {
 	unsigned operation = told->operation;
 	bool adds = operation == SET_ADD || operation == SET_INSERT;
 
+	if (operation == SET_READ)
+		return returned;
 	call->expected = !adds;
 	call->value = adds;
 	if (operation == SET_INSERT || operation == SET_DELETE) {
@@ -40,24 +42,28 @@ static bool lower_set(const struct told *told, bool returned, struct call *call)
 	return returned || call->kind == CALL_WRITE;
 }
 
+bool lower_mutex(const struct told *told, bool returned, struct call *call)
+{
+	call->expected = told->operation == LOCK_RELEASE;
+	call->value = 1 - call->expected;
+	return lower_cas(call, returned, told->matched);
+}
+
+bool lower_versioned(const struct told *told, bool returned, struct call *call)
+{
+	(void)call;
+	return returned || told->operation != VERSIONED_GET;
+}
+
 /* An operation in the words of calls: all but positions. False: it says nothing. */
-static bool lower(const struct model *model, const struct told *told, bool returned,
-		  struct call *call)
+static bool lower(const struct model *model, const struct model_traits *traits,
+		  const struct told *told, bool returned, struct call *call)
 {
 	call->kind = CALL_OTHER;
 	call->value = told->value;
 	call->expected = told->expected;
-	if (model == &model_set && told->operation == SET_READ)
-		return returned;
-	if (model == &model_set)
-		return lower_set(told, returned, call);
-	if (model_has_versions(model) && told->operation == VERSIONED_GET)
-		return returned;
-	if (model == &model_mutex) {
-		call->expected = told->operation == LOCK_RELEASE;
-		call->value = 1 - call->expected;
-		return lower_cas(call, returned, told->matched);
-	}
+	if (traits->lower)
+		return traits->lower(told, returned, call);
 	switch (model->operations ? model->operations[told->operation].act : ACT_OTHER) {
 	case ACT_READ:
 		call->kind = CALL_READ;
@@ -81,7 +87,7 @@ bool loosened(const struct object *object, const struct call *call, struct call 
 
 	*loose = *call;
 	loose->returned = NEVER_RETURNED;
-	bool says = lower(object->model, told, false, loose);
+	bool says = lower(object->model, object->traits, told, false, loose);
 
 	if (call->kind == CALL_OTHER) /* of a set that is read as a whole */
 		loose->kind = CALL_OTHER;
@@ -93,6 +99,7 @@ bool loosened(const struct object *object, const struct call *call, struct call 
 struct splitting {
 	struct room *room;
 	const struct model *model;
+	const struct model_traits *traits;
 	const struct history *history;
 	const uint64_t *known;
 	struct numbering keys, parts; /* objects; and, of a set, its elements in them */
@@ -116,7 +123,7 @@ static uint32_t object_of(struct splitting *splitting, const struct told *told,
 {
 	uint64_t key = number_of(&splitting->keys, told->key);
 
-	if (splitting->model != &model_set)
+	if (splitting->traits->collection != COLLECTION_SET)
 		return (uint32_t)key;
 	uint64_t element = splitting->whole[key] ? UINT32_MAX : number_of(elements, told->value);
 
@@ -145,7 +152,7 @@ static void assign_objects(struct splitting *splitting)
 	struct call call;
 
 	numbering_begin(&splitting->keys, splitting->room);
-	if (splitting->model == &model_set) {
+	if (splitting->traits->collection == COLLECTION_SET) {
 		numbering_begin(&splitting->parts, splitting->room);
 		numbering_begin(&elements, splitting->room);
 		find_whole_reads(splitting);
@@ -155,7 +162,8 @@ static void assign_objects(struct splitting *splitting)
 		uint32_t returned = returned_at(splitting, i);
 
 		splitting->object[i] = NO_NUMBER;
-		if (!lower(splitting->model, &operation->told, returned != NEVER_RETURNED, &call))
+		if (!lower(splitting->model, splitting->traits, &operation->told,
+			   returned != NEVER_RETURNED, &call))
 			continue;
 		splitting->object[i] = object_of(splitting, &operation->told, &elements);
 		if (operation->invoked > splitting->last)
@@ -169,7 +177,7 @@ static void assign_objects(struct splitting *splitting)
 static void make_objects(struct splitting *splitting, struct objects *objects)
 {
 	const struct history *history = splitting->history;
-	bool parts = splitting->model == &model_set;
+	bool parts = splitting->traits->collection == COLLECTION_SET;
 	struct room *room = splitting->room;
 
 	objects->count = parts ? splitting->parts.count : splitting->keys.count;
@@ -187,6 +195,7 @@ static void make_objects(struct splitting *splitting, struct objects *objects)
 		struct object *object = &objects->object[i];
 
 		object->model = splitting->model;
+		object->traits = splitting->traits;
 		object->history = history;
 		object->is_register = true;
 		object->calls = room_take(room, object->count, sizeof(struct call));
@@ -213,8 +222,8 @@ static void take_event(struct splitting *splitting, struct objects *objects, uin
 	call = &object->calls[splitting->number[i]];
 	*call = (struct call){
 		.invoked = object->event_count, .returned = NEVER_RETURNED, .index = i};
-	lower(splitting->model, &operation->told, returned_at(splitting, i) != NEVER_RETURNED,
-	      call);
+	lower(splitting->model, splitting->traits, &operation->told,
+	      returned_at(splitting, i) != NEVER_RETURNED, call);
 	if (splitting->whole && splitting->whole[number_of(&splitting->keys, operation->told.key)])
 		call->kind = CALL_OTHER; /* its elements can't be told apart */
 	object->is_register &= call->kind != CALL_OTHER;
@@ -280,6 +289,7 @@ void split(struct room *room, const struct model *model, const struct history *h
 	struct splitting splitting = {
 		.room = room, .model = model, .history = history, .known = known};
 
+	splitting.traits = model_traits(model);
 	splitting.object = room_take(room, history->count, sizeof(uint32_t));
 	splitting.number = room_take(room, history->count, sizeof(uint32_t));
 	assign_objects(&splitting);

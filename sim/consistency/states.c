@@ -256,19 +256,19 @@ static bool set_step(struct search *search, uint32_t state, const struct call *c
 
 void states_begin(struct search *search)
 {
-	const struct model *model = search->object->model;
+	const enum collection collection = search->object->traits->collection;
 
 	if (search->object->is_register)
 		return;
-	if (model_is_unordered(model))
+	if (collection == COLLECTION_BAG)
 		search->state_scratch = room_take(search->room, search->object->count,
 						  sizeof(uint64_t));
-	if (model == &model_set)
+	if (collection == COLLECTION_SET)
 		number_elements(search);
-	else if (model_is_container(model))
+	else if (collection)
 		search->state_width = QUEUE_WORDS;
 	else
-		search->state_width = (uint32_t)(model->state_size + 7) / 8;
+		search->state_width = (uint32_t)(search->object->model->state_size + 7) / 8;
 	search->state_count = 0;
 	search->state_room = STATES_FIRST / 2;
 	more_states(search);
@@ -277,18 +277,16 @@ void states_begin(struct search *search)
 
 bool states_step(struct search *search, uint32_t state, const struct call *call, uint32_t *next)
 {
-	const struct model *model = search->object->model;
 	uint64_t words[STATE_WORDS] = {0};
 
 	room_charge(search->room, STEPS_MODEL + STEPS_WORD * (uint64_t)search->state_width);
-	if (model == &model_queue)
-		return queue_step(search, state, call, next);
-	if (model == &model_stack)
-		return stack_step(search, state, call, next);
-	if (model_is_unordered(model))
-		return unordered_step(search, state, call, next);
-	if (model == &model_set)
-		return set_step(search, state, call, next);
+	switch (search->object->traits->collection) {
+	case COLLECTION_QUEUE: return queue_step(search, state, call, next);
+	case COLLECTION_STACK: return stack_step(search, state, call, next);
+	case COLLECTION_BAG: return unordered_step(search, state, call, next);
+	case COLLECTION_SET: return set_step(search, state, call, next);
+	case COLLECTION_NONE: break;
+	}
 	memcpy(words, words_of(search, state), search->state_width * sizeof(uint64_t));
 	if (!step_call(search->object, words, call))
 		return false;

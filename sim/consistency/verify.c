@@ -9,6 +9,7 @@
 
 /* One object's sequential life. */
 struct life {
+	enum collection collection;
 	uint64_t state[STATE_WORDS];
 	struct numbering elements; /* of a set: which are there */
 	bool *there;
@@ -17,14 +18,14 @@ struct life {
 	uint32_t latest;    /* invocation of all that was placed */
 };
 
-static struct life new_life(struct room *room, const struct model *model, size_t count)
+static struct life new_life(struct room *room, enum collection collection, size_t count)
 {
-	struct life life = {.latest = 0};
+	struct life life = {.collection = collection};
 
-	if (model == &model_set) {
+	if (collection == COLLECTION_SET) {
 		numbering_begin(&life.elements, room);
 		life.there = room_zeroed(room, count, sizeof(bool));
-	} else if (model == &model_queue || model == &model_stack) {
+	} else if (collection == COLLECTION_QUEUE || collection == COLLECTION_STACK) {
 		life.queue = room_take(room, count, sizeof(uint64_t));
 	}
 	return life;
@@ -128,14 +129,13 @@ static bool lives(struct life *life, const struct model *model, const struct his
 		return false; /* it was over before one that stands before it began */
 	if (life->latest < operation->invoked)
 		life->latest = operation->invoked;
-	if (model == &model_set)
-		return set_lives(life, history, &operation->told);
-	if (model == &model_queue)
-		return queue_lives(life, &operation->told);
-	if (model == &model_stack)
-		return stack_lives(life, &operation->told);
-	if (model_is_unordered(model))
-		return true; /* See unordered_queue_lives(). */
+	switch (life->collection) {
+	case COLLECTION_SET: return set_lives(life, history, &operation->told);
+	case COLLECTION_QUEUE: return queue_lives(life, &operation->told);
+	case COLLECTION_STACK: return stack_lives(life, &operation->told);
+	case COLLECTION_BAG: return true; /* See unordered_queue_lives(). */
+	case COLLECTION_NONE: break;
+	}
 	return model->step(life->state, &operation->told);
 }
 
@@ -170,6 +170,7 @@ static size_t key_run_length(const struct history *history, const uint32_t *orde
 bool replay(struct room *room, const struct model *model, const struct history *history,
 	    const uint32_t *order, size_t count)
 {
+	const enum collection collection = model_traits(model)->collection;
 	struct room_mark mark = room_marked(room);
 	bool holds = complete(room, history, order, count);
 	struct numbering keys;
@@ -184,12 +185,11 @@ bool replay(struct room *room, const struct model *model, const struct history *
 		if (key != current && key != before)
 			return false; /* an object's operations stand together */
 		if (key != current) {
-			size_t length = model == &model_set || model_is_container(model)
-						? key_run_length(history, order + i, count - i)
-						: 0;
+			size_t length = collection ? key_run_length(history, order + i, count - i)
+						   : 0;
 
-			life = new_life(room, model, length);
-			holds = !model_is_unordered(model) ||
+			life = new_life(room, collection, length);
+			holds = collection != COLLECTION_BAG ||
 				unordered_queue_lives(room, history, order + i, length);
 		}
 		current = key;

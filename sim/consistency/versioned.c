@@ -477,7 +477,7 @@ void engine_versioned(struct room *room, const struct object *object, struct opi
 				    .counted = object->model == &model_versioned_kv,
 				    .certain = true};
 
-	if (!model_has_versions(object->model) || !applies(&versions))
+	if (!applies(&versions))
 		return;
 	opinion->engine = ENGINE_VERSIONS;
 	versions.next = room_take(room, object->count, sizeof(uint32_t));
