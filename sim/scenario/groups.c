@@ -265,7 +265,8 @@ static void check_served(struct reading *reading, const struct node *map,
 	if (!group->app || serves(protocol, group->app))
 		return;
 	for (unsigned i = 0; apps[i]; i++)
-		if (serves(protocol, apps[i]))
+		if (serves(protocol, apps[i]) ||
+		    server_could_serve(reading->scenario, group, apps[i]))
 			text_add(&accepted, "%s%s", accepted.size ? ", " : "", apps[i]->name);
 	refuse(reading, place(map, "app"), "app: %s does not support \"%s\"%s; accepted: %s",
 	       protocol->name, group->app->name,
@@ -456,7 +457,10 @@ const char *group_excludes(const struct scenario *scenario, const struct cluster
 	if (!group->protocol)
 		return NULL;
 	struct protocol declared = declarations_apply(group->protocol, group_options(group));
+	int32_t most_drift = declared.survives.clock_drift_ppm;
 
+	if (fault->kind == FAULT_CLOCK_DRIFT && most_drift > 0 && llabs(fault->amount) > most_drift)
+		return "clock drift above the declared bound";
 	return fault_beyond(fault, &declared, scenario->disk.crash, scenario->connections);
 }
 

@@ -54,6 +54,13 @@ static bool may_adopt(struct reading *reading, const struct node *map)
 	return reading->complaints->count == errors;
 }
 
+bool server_could_serve(const struct scenario *scenario, const struct cluster_group *group,
+			const struct app *app)
+{
+	return group->is_server && !scenario->server->maelstrom &&
+	       (app == app_named("register") || app == app_named("kv"));
+}
+
 void server_adopt(struct reading *reading, const struct node *map, struct cluster_group *group)
 {
 	const struct server *server = reading->scenario->server;
@@ -148,9 +155,6 @@ static void check_operations(struct reading *reading, const struct node *root,
 				       "a "
 				       "workload.mix without it",
 				       app->operations[i].name);
-	if (scenario->workload.parts)
-		refuse(reading, place_in(root, "workload", "parts"),
-		       "parts: the clients of a server have no transactions; accepted: 0");
 }
 
 static void check_client(struct reading *reading, const struct node *root)

@@ -28,6 +28,9 @@ schema_maker schema_of_server_command, schema_of_server_commands, schema_of_serv
 /* server.c */
 /* Gives the only group the protocol of the server, before the group's keys are read from `map`. */
 void server_adopt(struct reading *reading, const struct node *map, struct cluster_group *group);
+/* Returns whether the group is a server that `cluster.app` can give this app. */
+bool server_could_serve(const struct scenario *scenario, const struct cluster_group *group,
+			const struct app *app);
 /* Reports the errors that depend on other sections, and faults that need a server. */
 void server_check(struct reading *reading, const struct node *root);
 /* Accepts NULL. */

@@ -40,6 +40,18 @@ static const char *warnings(const char *lines)
 	"cluster: {protocol: raft, nodes: 3, app: kv, options: {" options "}}\n"                   \
 	"run: {duration: 10s}"
 
+#define DRIFT(lease, ppm)                                                                          \
+	"cluster: {protocol: multipaxos, nodes: 3, app: kv, options: {lease: " lease "}}\n"        \
+	"run: {duration: 2s}\nfaults: [{at: 500ms, clock_drift: n2, ppm: " ppm ", for: 500ms}]"
+
+static void a_drift_is_compared_with_the_declared_bound(void)
+{
+	CONTAINS(warnings(DRIFT("200ms", "500000ppm")), "excludes clock drift above");
+	CONTAINS(warnings(DRIFT("200ms", "-100001ppm")), "excludes clock drift above");
+	CU_ASSERT_STRING_EQUAL(warnings(DRIFT("200ms", "100000ppm")), "");
+	CU_ASSERT_STRING_EQUAL(warnings(DRIFT("0s", "500000ppm")), "");
+}
+
 static void each_oddity_is_said(void)
 {
 	CONTAINS(warnings("cluster: {protocol: multipaxos, nodes: 5, voters: 4, app: kv, quorums: "
@@ -366,6 +378,8 @@ static void what_will_not_be_drawn_is_told(void)
 }
 
 CU_TestInfo odd_tests[] = {
+	{"a drift is compared with the declared bound",
+	 a_drift_is_compared_with_the_declared_bound},
 	{"a warm-up without end and a loop without time are odd", each_oddity_is_said},
 	{"a timeout below a round trip is odd", timeouts_are_held_against_the_network},
 	{"a protocol speaks for options that cannot work", protocols_speak_for_their_options},
