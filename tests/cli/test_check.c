@@ -108,8 +108,8 @@ static void a_spent_budget_is_unknown(void)
 	      0);
 	EQUAL(shell("$ORDEAL check --budget 1MB open.txt"), 3);
 	CONTAINS(shell_out(), "open.txt: unknown\n");
-	CONTAINS(shell_out(), "raise it with --budget");
-	EQUAL(shell("$ORDEAL check --budget 1MB open.txt good.txt"), 3);
+	CONTAINS(shell_out(), "raise it with --memory");
+	EQUAL(shell("$ORDEAL check --memory 1MB open.txt good.txt"), 3);
 	EQUAL(shell("$ORDEAL check --budget 1MB open.txt wrong.txt"), 1);
 	shell_end();
 }

@@ -88,7 +88,7 @@ static void file_limits_are_true(void)
 	CONTAINS(shell_out(), "history file              1 GiB:");
 	CONTAINS(shell_out(), "memory                    1 GiB:");
 	CONTAINS(shell_out(), "known-failures file       16 MiB:");
-	EQUAL(shell("$ORDEAL help --markdown | grep -cE '`--(max-size|budget) .*default: 1GiB'"),
+	EQUAL(shell("$ORDEAL help --markdown | grep -cE '`--(max-size|memory) .*default: 1GiB'"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
 	EQUAL(shell("yes '# a comment of exactly 32 bytes' | head -c 16777216 >known && "

@@ -306,6 +306,24 @@ static void fuzzing_stays_within_the_named_faults(void)
 	shell_end();
 }
 
+static void fuzzing_has_the_options_of_ordeal_fuzz(void)
+{
+#define FUZZ                                                                                       \
+	"$ORDEAL maelstrom fuzz --bin store --nemesis kill --runs 20 --jobs 1 --node-count 1 "     \
+	"--rate 2 "
+	store_begin();
+	EQUAL(shell(FUZZ "--found saved --junit found.xml --json primary > found.json"), 1);
+	EQUAL(shell("ls saved/*.yaml && grep -c '<failure' found.xml"), 0);
+	EQUAL(shell("python3 -c 'import json; print(json.load(open(\"found.json\"))"
+		    "[\"findings\"][0][\"finding\"])' > known"),
+	      0);
+	EQUAL(shell(FUZZ "--known known --junit - primary"), 0);
+	CU_ASSERT(strncmp(shell_out(), "<?xml", strlen("<?xml")) == 0);
+	EQUAL(store_test("--known known primary"), 2);
+	shell_end();
+#undef FUZZ
+}
+
 static void a_failure_is_minimized(void)
 {
 	store_begin();
@@ -320,6 +338,7 @@ static void a_failure_is_minimized(void)
 }
 
 CU_TestInfo maelstrom_tests[] = {
+	{"fuzzing has the options of ordeal fuzz", fuzzing_has_the_options_of_ordeal_fuzz},
 	{"the options become a scenario, which gives the same runs", options_become_a_scenario},
 	{"bad options are refused, and nothing is written", bad_options_are_refused},
 	{"sweep starts the program, and lint and report do not",

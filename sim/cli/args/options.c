@@ -3,12 +3,13 @@
  *
  * This file sees nothing of the simulator: getopt.h and the contract both have a `struct option`.
  */
+#include <assert.h>
 #include <getopt.h>
 #include <string.h>
 
 #include "sim/cli/args/cli.h"
 
-enum { FLAGS_MAX = 48, FLAG_BASE = 256 };
+enum { FLAGS_MAX = 64, FLAG_BASE = 256 };
 
 static size_t flag_names(const struct command *command, const char *names[FLAGS_MAX + 1])
 {
@@ -101,6 +102,7 @@ int options_read(const struct command *command, int argc, char **argv, void *set
 					       command->flags[count].argument ? required_argument
 									      : no_argument,
 					       NULL, FLAG_BASE + (int)count};
+	assert(!command->flags[count].name);
 	table[count] = (struct option){"help", no_argument, NULL, 'h'};
 	opterr = 0;
 	optind = 1;

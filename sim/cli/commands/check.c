@@ -161,10 +161,11 @@ static const struct flag flags[] = {
 	 "zero "
 	 "value that the first reads agree on)",
 	 .parse = take_initial},
-	{"budget", "SIZE",
+	{"memory", "SIZE",
 	 "memory limit of the checker, such as 500MB; if it is reached, the verdict is unknown "
 	 "(default: 1GiB)",
 	 PARSE_SIZE(check.memory)},
+	{"budget", "SIZE", "the same as --memory", PARSE_SIZE(check.memory)},
 	{"check-budget", "N",
 	 "work limit for each history, in units of about 1 ms of CPU (default: 5000)",
 	 PARSE_WORK_BUDGET(check.budget_units)},

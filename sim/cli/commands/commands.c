@@ -6,10 +6,19 @@
 #include "sim/cli/commands/help.h"
 
 const struct command *const commands[] = {
-	&init_command,      &run_command,     &sweep_command,  &fuzz_command,
-	&merge_command,     &explore_command, &shrink_command, &zoo_command,
-	&maelstrom_command, &check_command,   &lint_command,   &list_command,
-	&schema_command,    &report_command,  &help_command,   NULL};
+	&init_command, &run_command,    &maelstrom_command, &check_command,
+	&lint_command, &fuzz_command,   &explore_command,   &shrink_command,
+	&zoo_command,  &sweep_command,  &merge_command,     &report_command,
+	&list_command, &schema_command, &help_command,      NULL};
+
+const char *command_heading(const struct command *command)
+{
+	return command == &init_command    ? "Test"
+	       : command == &fuzz_command  ? "Search"
+	       : command == &sweep_command ? "Results"
+	       : command == &list_command  ? "Reference"
+					   : NULL;
+}
 
 static size_t command_names(const char **names)
 {

@@ -11,6 +11,9 @@ extern const struct command fuzz_command, explore_command, merge_command, shrink
 /* All subcommands, in the order of --help. Ended by NULL. */
 extern const struct command *const commands[];
 
+/* Returns the heading of the group of commands that starts with this one, or NULL. */
+const char *command_heading(const struct command *command);
+
 /* Returns the subcommand `name`. Returns NULL after printing an error if there is none. */
 const struct command *command_named(const char *name);
 

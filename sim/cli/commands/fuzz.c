@@ -37,7 +37,7 @@ struct settings {
 	int64_t budget_ms;
 	const char *known, *database;
 	const char *lcov; /* The tracefile; NULL without --coverage. */
-	bool resumes, verbose, coverage;
+	bool resumes, verbose, coverage, json;
 	int findings_exit; /* -1: it says what was found */
 	struct reports reports;
 };
@@ -286,11 +286,11 @@ static void warn_of_few_runs(const struct settings *settings, const struct fuzz 
 			    each * options->jobs);
 }
 
-static int search(struct settings *settings)
+static int search(struct settings *settings, struct fuzz *result)
 {
 	struct fuzz_options *options = &settings->fuzz;
 	struct reports *reports = &settings->reports;
-	static struct fuzz result;
+	bool prints_text = !settings->json && !reports_printed(reports);
 
 	known_warn_unmatchable(options->known);
 	if (!settings->budget_ms && !options->runs)
@@ -306,23 +306,22 @@ static int search(struct settings *settings)
 			return gravest(status, reports_end(reports));
 		}
 	}
-	fuzz(options, &result);
+	fuzz(options, result);
 	database_end(options->database);
-	result.status = gravest(result.status, write_index(options, &result));
-	if (options->shards == 1 && result.status == STATUS_HELD)
-		sometimes_add_findings(options, &result);
-	if (!reports_printed(reports) && (result.finding_count || !external_error_status()))
-		print_found(options, &result, NULL, settings->verbose);
+	result->status = gravest(result->status, write_index(options, result));
+	if (options->shards == 1 && result->status == STATUS_HELD)
+		sometimes_add_findings(options, result);
+	if (prints_text && (result->finding_count || !external_error_status()))
+		print_found(options, result, NULL, settings->verbose);
 	if (settings->lcov)
-		result.status = gravest(
-			result.status,
-			coverage_report_end(settings->lcov, !reports_printed(reports)));
+		result->status = gravest(result->status,
+					 coverage_report_end(settings->lcov, prints_text));
 	known_report_unused(options->known);
-	warn_of_few_runs(settings, &result);
-	if (!reports->allow_unknown && is_incomplete(&result))
-		result.status = gravest(result.status, STATUS_INCONCLUSIVE);
-	int found = report_found(reports, options, &result);
-	int status = gravest(result.status, reports_end(reports));
+	warn_of_few_runs(settings, result);
+	if (!reports->allow_unknown && is_incomplete(result))
+		result->status = gravest(result->status, STATUS_INCONCLUSIVE);
+	int found = report_found(reports, options, result);
+	int status = gravest(result->status, reports_end(reports));
 
 	if (found == STATUS_HELD || found == STATUS_DEFECT || settings->findings_exit < 0)
 		return gravest(status, found);
@@ -331,6 +330,7 @@ static int search(struct settings *settings)
 
 static int run_fuzz(int argc, char **argv)
 {
+	static struct fuzz result;
 	struct settings settings = {.fuzz = {.seed = 1,
 					     .jobs = jobs_here(),
 					     .found = "found",
@@ -355,9 +355,12 @@ static int run_fuzz(int argc, char **argv)
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)
-		status = reports_begin(&settings.reports, settings.fuzz.tells);
-	if (status == STATUS_GO_ON)
-		status = search(&settings);
+		status = reports_begin(&settings.reports, settings.fuzz.tells + settings.json);
+	if (status == STATUS_GO_ON) {
+		status = search(&settings, &result);
+		if (settings.json)
+			found_print_json(&settings.fuzz, &result, status);
+	}
 	known_free(settings.fuzz.known);
 	setting_list_free(&settings.set);
 	return status;
@@ -415,6 +418,8 @@ static const struct flag flags[] = {
 	{"lcov", "FILE", "like --coverage, but write the lcov tracefile to FILE",
 	 .at = offsetof(struct settings, lcov)},
 	FOUND_VERBOSE_FLAG,
+	{"json", NULL, "print the totals and the findings as one JSON document instead",
+	 .at = offsetof(struct settings, json)},
 	{"check-budget", "N",
 	 CHECK_BUDGET_HELP ". Without this flag, fuzzing lowers the limit to 100 if the order in "
 			   "which the nodes applied the operations is known, and to 5 if the run "

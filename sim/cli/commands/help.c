@@ -108,8 +108,10 @@ void help_overview(FILE *out)
 	char term[TEXT_COLUMNS], flag_text[HELP_FLAG_TEXT_MAX];
 
 	print_reflowed(out, 0, help_introduction);
-	fputs("\nUsage:\n", out);
+	fputs("\nUsage: ordeal COMMAND [ARGUMENT...]\n", out);
 	for (size_t i = 0; commands[i]; i++) {
+		if (command_heading(commands[i]))
+			fprintf(out, "\n%s:\n", command_heading(commands[i]));
 		snprintf(term, sizeof(term), "ordeal %s", commands[i]->usage);
 		print_entry(out, term, SUMMARY_COLUMN, commands[i]->summary);
 	}

@@ -164,7 +164,7 @@ void list_limits(enum text_format format)
 	       "A longer run keeps the events around its violation, also in `run.html`.\n",
 	       TRACE_EVENTS_MAX, TRACE_BYTES_MAX / MIB);
 	printf("A paused node queues up to %d messages and drops the rest.\n", INBOX_MAX);
-	printf("`ordeal check` has a default work budget of %d units; its `--budget` sets the "
+	printf("`ordeal check` has a default work budget of %d units; its `--memory` sets the "
 	       "memory limit.\n",
 	       CHECK_BUDGET_FILE);
 }

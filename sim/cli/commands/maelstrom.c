@@ -16,6 +16,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/maelstrom_nodes.h"
 #include "sim/cli/commands/maelstrom_store.h"
+#include "sim/cli/print/found.h"
 #include "sim/external/external.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/folder.h"
@@ -28,7 +29,9 @@ struct settings {
 	struct maelstrom_options options;
 	struct maelstrom_nodes nodes;
 	const char *out, *store, *scenario;
-	const char *jobs, *fuzz_time, *runs; /* These are passed on unchanged. */
+	/* These are passed on unchanged. */
+	const char *jobs, *fuzz_time, *runs, *known, *found;
+	struct reports reports;
 	uint64_t seed;
 	unsigned test_count;
 	bool has_seed, log_stderr, trace, no_plots, json;
@@ -281,8 +284,12 @@ static const struct flag flags[] = {
 	{"store", "DIR", "write a test's results.edn and node logs into DIR (default: store)",
 	 .at = offsetof(struct settings, store)},
 	{"no-plots", NULL, "skip the plots of a test", .at = offsetof(struct settings, no_plots)},
-	{"json", NULL, "print the result of a test as one JSON document, as `run` does",
+	{"json", NULL, "print the result as one JSON document, as `run` or `fuzz` does",
 	 .at = offsetof(struct settings, json)},
+	{"found", "DIR", "save the finding of `fuzz` in DIR (default: the folder of --out)",
+	 .at = offsetof(struct settings, found)},
+	KNOWN_FLAG,
+	REPORT_FLAGS,
 	IGNORED("username", "NAME"),
 	IGNORED("password", "TEXT"),
 	IGNORED("ssh-private-key", "FILE"),
@@ -377,8 +384,8 @@ static int check_mode(const struct settings *settings, const char *mode)
 		return complain_of(
 			"--for and --runs apply to `maelstrom fuzz`; accepted for a test: "
 			"--time-limit and --test-count");
-	if (settings->options.fuzzing && settings->json)
-		return complain_of("--json applies to `maelstrom test`");
+	if (!settings->options.fuzzing && (settings->known || settings->found))
+		return complain_of("--known and --found apply to `maelstrom fuzz`");
 	if (settings->options.fuzzing && settings->options.nemesis_interval > 0)
 		return complain_of("`maelstrom fuzz` samples the times of faults; remove "
 				   "--nemesis-interval");
@@ -476,7 +483,13 @@ static int delegate(const struct settings *settings, const char *path)
 
 	snprintf(seed, sizeof(seed), "%" PRIu64, settings->seed);
 	pass(&arguments, command->name);
-	pass_option(&arguments, fuzzing ? "--found" : "--out", settings->out);
+	pass_option(&arguments, fuzzing ? "--found" : "--out",
+		    settings->found ? settings->found : settings->out);
+	pass_option(&arguments, "--known", settings->known);
+	pass_option(&arguments, "--junit", settings->reports.path[REPORT_JUNIT]);
+	pass_option(&arguments, "--tap", settings->reports.path[REPORT_TAP]);
+	if (settings->reports.allow_unknown)
+		pass(&arguments, "--allow-unknown");
 	pass_option(&arguments, "--jobs", settings->jobs);
 	pass_option(&arguments, "--runs", settings->runs);
 	if (fuzzing) {
@@ -484,7 +497,7 @@ static int delegate(const struct settings *settings, const char *path)
 			    settings->fuzz_time || settings->runs ? settings->fuzz_time : "10m");
 		pass_option(&arguments, "--seed", settings->has_seed ? seed : NULL);
 	}
-	pass(&arguments, fuzzing ? "--fail-fast" : "--stop-on-violation");
+	pass(&arguments, "--fail-fast");
 	if (settings->trace && !fuzzing)
 		pass(&arguments, "--trace");
 	if (settings->no_plots && !fuzzing)
@@ -557,7 +570,7 @@ static int test_program(struct settings *settings)
 		status = write_scenario(options, path.bytes);
 	if (status == STATUS_GO_ON) {
 		warn_of_concurrency(options, (unsigned)json_array_size(settings->nodes.ids));
-		if (!settings->json)
+		if (!settings->json && !reports_printed(&settings->reports))
 			print_scenario(options, path.bytes);
 		fflush(stdout);
 		status = options->fuzzing ? delegate(settings, path.bytes)

@@ -146,8 +146,10 @@ static const struct flag flags[] = {
 	 "scenarios. With --seed N, start at seed N. When the time is up, unfinished runs are "
 	 "discarded, but a run that is writing its results gets 10 s more",
 	 PARSE_DURATION(budget_ms)},
-	{"stop-on-violation", NULL,
+	{"fail-fast", NULL,
 	 "skip a scenario's remaining seeds after a violation or an unmet expectation",
+	 .at = offsetof(struct settings, campaign.stop_on_violation)},
+	{"stop-on-violation", NULL, "the same as --fail-fast",
 	 .at = offsetof(struct settings, campaign.stop_on_violation)},
 	{"jobs", "N",
 	 "use N worker processes (default: one per available CPU); the results are the same for "
@@ -599,7 +601,7 @@ static const char *const examples[] = {
 	"run a scenario with two settings changed",
 	"ordeal run raft/leader-crash-loop --seed 7 --until 12345 --inspect n2",
 	"stop after event 12345 and print the state of node n2",
-	"ordeal run raft/chaos --for 10m --seed 20261121 --stop-on-violation",
+	"ordeal run raft/chaos --for 10m --seed 20261121 --fail-fast",
 	"run consecutive seeds for ten minutes, or until the first failure",
 	NULL,
 };

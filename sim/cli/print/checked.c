@@ -76,7 +76,7 @@ static void print_key(FILE *out, const struct file_check *checked)
 static void print_limit(FILE *out, const struct file_check *checked, const char *limit)
 {
 	if (limit == check_limit_memory)
-		fputs("  the memory limit was reached; raise it with --budget SIZE\n", out);
+		fputs("  the memory limit was reached; raise it with --memory SIZE\n", out);
 	else if (limit == check_limit_inference)
 		fputs("  this level cannot be decided, because the values that were read do not "
 		      "identify their writers\n",

@@ -33,6 +33,9 @@ bool found_was_killed(const struct found *);
  * build that did the runs, or NULL if this one did. */
 void print_found(const struct fuzz_options *, const struct fuzz *, const char *other_build,
 		 bool verbose);
+/* Prints the totals and the findings as one JSON document. `status` is the command's exit status.
+ */
+void found_print_json(const struct fuzz_options *, const struct fuzz *, int status);
 /* Adds a case for each finding; returns what they come to. */
 int report_found(struct reports *, const struct fuzz_options *, const struct fuzz *);
 

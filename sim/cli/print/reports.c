@@ -35,9 +35,9 @@ static FILE *open_report(struct reports *reports, unsigned format)
 	return folder_may_replace(folder, path, kind) ? file_begin(folder, path) : NULL;
 }
 
-int reports_begin(struct reports *reports, bool json)
+int reports_begin(struct reports *reports, int documents)
 {
-	if (json + printed(reports, REPORT_JUNIT) + printed(reports, REPORT_TAP) > 1)
+	if (documents + printed(reports, REPORT_JUNIT) + printed(reports, REPORT_TAP) > 1)
 		return complain_of("only one of these can write to standard output: --json, "
 				   "--worlds, --junit -, --tap -");
 	if (reports->path[REPORT_JUNIT] && reports->path[REPORT_TAP] &&

@@ -36,8 +36,9 @@ struct reports {
 
 /* Is one of them printed, so that nothing else may be? */
 bool reports_printed(const struct reports *);
-/* STATUS_GO_ON, or complained about. `json`: a document is printed already. */
-int reports_begin(struct reports *, bool json);
+/* Opens the reports. `documents` is the number of other outputs that need stdout for themselves.
+ * Returns STATUS_GO_ON, or STATUS_UNUSABLE after printing an error. */
+int reports_begin(struct reports *, int documents);
 void reports_add(struct reports *, const struct one_case *);
 /* An error: of `group`, not all could be run or judged, and it ended with this status. It says what
  * was complained about last. */

@@ -1,0 +1,85 @@
+/* The document of `ordeal fuzz --json`. See found.h. */
+#include <stdlib.h>
+
+#include "sim/base/memory.h"
+#include "sim/cli/print/found.h"
+#include "sim/results/formats/writers.h"
+#include "sim/results/io/json.h"
+#include "sim/search/shrink/shrink.h"
+
+enum { DOCUMENT_VERSION = 1 };
+
+static void put_scenario(json_t *object, const struct found *finding, uint64_t check_budget)
+{
+	char *command = NULL;
+	size_t size = 0;
+	FILE *out = memory_checked(open_memstream(&command, &size));
+
+	found_print_command(out, finding->path, check_budget);
+	if (fclose(out) != 0)
+		out_of_memory();
+	put_text(object, "scenario", finding->path);
+	put_text(object, "reproduce", command);
+	put_count(object, "events", finding->events);
+	put(object, "steps", finding->steps < UNTOLD ? json_integer(finding->steps) : json_null());
+	put(object, "minimal", json_boolean(finding->whole));
+	free(command);
+}
+
+static json_t *finding_json(const struct found *finding, uint64_t check_budget)
+{
+	json_t *object = json_object();
+
+	put_text(object, "finding", finding->key.id);
+	put_text(object, "protocol", finding->key.protocol);
+	put_text(object, "checker", finding->key.checker);
+	put_text(object, "rule", finding->key.rule);
+	put_text(object, "verdict",
+		 finding->died           ? "died"
+		 : finding->inconclusive ? "unknown"
+					 : "violated");
+	put(object, "known", json_boolean(finding->known));
+	put_text(object, "message", finding->sentence);
+	put_count(object, "runs", finding->runs);
+	put_count(object, "first_run", finding->first);
+	if (finding->path[0])
+		put_scenario(object, finding, check_budget);
+	return object;
+}
+
+static json_t *checkers_json(const struct fuzz *fuzz)
+{
+	json_t *object = json_object();
+
+	for (unsigned i = 0; i < judge_count; i++)
+		if (fuzz->checks[i])
+			put(object, judges[i].name,
+			    json_pack("{s:I, s:I}", "checks", (json_int_t)fuzz->checks[i], "runs",
+				      (json_int_t)fuzz->judged[i]));
+	return object;
+}
+
+void found_print_json(const struct fuzz_options *options, const struct fuzz *fuzz, int status)
+{
+	json_t *document = json_object(), *findings = json_array();
+
+	assert(fuzz->finding_count <= FINDINGS_MAX);
+	for (unsigned i = 0; i < fuzz->finding_count; i++)
+		json_array_append_new(findings,
+				      finding_json(&fuzz->findings[i], options->check_budget));
+	put_count(document, "version", DOCUMENT_VERSION);
+	put(document, "status", json_integer(status));
+	put_count(document, "runs", fuzz->runs);
+	put_count(document, "events", fuzz->events);
+	put(document, "simulated", json_integer(fuzz->simulated));
+	put_count(document, "operations", fuzz->operations);
+	put_count(document, "succeeded", fuzz->answered);
+	put_count(document, "faults", fuzz->faults);
+	put_count(document, "states", fuzz->situations);
+	put(document, "checkers", checkers_json(fuzz));
+	put(document, "conditions", conditions_json(&fuzz->conditions));
+	put(document, "findings", findings);
+	json_dumpf(document, stdout, JSON_INDENT(2));
+	putchar('\n');
+	json_decref(document);
+}
