@@ -9,6 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/histories/file_check.h"
 #include "sim/histories/models/containers.h"
+#include "sim/histories/models/history_model.h"
 
 const char *const caveat_ids[CAVEATS] = {
 	[CAVEAT_NO_EVIDENCE] = "no-evidence",
@@ -55,27 +56,15 @@ static bool follows_change(const struct key_evidence *key, uint32_t invoked)
 	return key->changed && key->changed_at < invoked;
 }
 
-/* Returns true if the result of an operation depends on the object's state. */
-static bool observes(const struct model *model, const char *name)
-{
-	static const char *const blind[] = {"write",  "put",     "append", "add",
-					    "remove", "enqueue", "push"};
-
-	for (size_t i = 0; i < sizeof(blind) / sizeof(blind[0]); i++)
-		if (!strcmp(name, blind[i]))
-			return false;
-	return (model != &model_kv && !model_has_versions(model)) || strcmp(name, "delete") != 0;
-}
-
 /* Returns true if the operation writes or returns something other than the initial state. */
-static bool shows_change(const struct model *model, const char *name, const struct told *told)
+static bool shows_change(const struct model *model, unsigned parts, const struct told *told)
 {
-	const unsigned parts = operation_parts(model, name);
+	const struct model_family *family = history_model_of(model)->family;
 
 	if (model_is_lock(model))
 		return true;
-	if (model_has_versions(model))
-		return !told->refused && told->value;
+	if (family->shows_change)
+		return family->shows_change(told);
 	if (parts & ALL_OF_IT)
 		return told->value != 0;
 	return (parts & TELLS && told->result) || (!told->refused && told->value);
@@ -85,6 +74,7 @@ static bool object_has_evidence(const struct file_check *checked)
 {
 	const struct history *history = &checked->object.history;
 	const struct model *model = checked->subject.model;
+	const bool has_versions = history_model_of(model)->family->has_versions;
 	const size_t count = (size_t)checked->recording.keys.count + checked->object.keys.count + 1;
 	struct key_evidence *keys = memory_checked(calloc(count, sizeof(*keys)));
 	bool found = false;
@@ -97,14 +87,15 @@ static bool object_has_evidence(const struct file_check *checked)
 		assert(told->key < count);
 		if (!told->answered)
 			continue;
-		found = (observes(model, name) ||
-			 (model_has_versions(model) && told->result != NO_VERSION)) &&
+		const unsigned parts = operation_parts(model, name);
+
+		found = (!(parts & BLIND) || (has_versions && told->result != NO_VERSION)) &&
 			follows_change(&keys[told->key], operation->invoked);
 		/* Competing proposals and lock requests constrain each other even if they overlap.
 		 */
 		found |= keys[told->key].changed &&
 			 (!strcmp(name, "propose") || !strcmp(name, "acquire"));
-		if (shows_change(model, name, told))
+		if (shows_change(model, parts, told))
 			note_change(&keys[told->key], operation->returned);
 	}
 	free(keys);

@@ -13,7 +13,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/histories/models/causes.h"
-#include "sim/histories/models/versioned_operations.h"
+#include "sim/histories/models/history_model.h"
 
 /* Operations that are judged anew, all in all: an explanation must not take longer than a verdict.
  */
@@ -77,7 +77,7 @@ void call_label(const struct recording *recording, const struct model *model,
 	}
 	if (call->answer == ANSWER_OK &&
 	    (parts & TELLS ||
-	     (call->told.kind != DATUM_NIL && (model_has_versions(model) || model_has_owners(model))))) {
+	     (call->told.kind != DATUM_NIL && (history_model_of(model)->family->shows_results || model_has_owners(model))))) {
 		fputs(" -> ", out);
 		datum_print(out, &call->told);
 	}
@@ -94,6 +94,7 @@ struct asking {
 	struct room *room;
 	const struct recording *recording;
 	const struct model *model;
+	const struct history_model *row;
 	struct object_history *object;
 	const struct finding *finding; /* of which the core is read */
 	struct operation *operations;  /* room for all of them */
@@ -218,14 +219,14 @@ static void forget_others(struct asking *asking)
 	}
 }
 
-static void try_versions(struct asking *asking, struct shown *shown)
+static void try_results(struct asking *asking, struct shown *shown)
 {
 	const struct history past = {asking->operations, asking->count, NULL};
 	struct told *told = &asking->operations[asking->read].told;
 	const struct told actual = *told;
-	struct versioned_result results[ANSWERS_MAX];
-	unsigned count = versioned_results(asking->recording, asking->object, &past, asking->read,
-					   results, ANSWERS_MAX);
+	struct possible_result results[ANSWERS_MAX];
+	unsigned count = asking->row->family->results(asking->recording, asking->object, &past,
+						      asking->read, results, ANSWERS_MAX);
 
 	for (unsigned i = 0; i < count && asking->left >= asking->count; i++) {
 		*told = results[i].told;
@@ -238,8 +239,8 @@ static void try_versions(struct asking *asking, struct shown *shown)
 
 static void try_answers(struct asking *asking, bool known, struct shown *shown)
 {
-	if (model_has_versions(asking->model)) {
-		try_versions(asking, shown);
+	if (asking->row->family->results) {
+		try_results(asking, shown);
 		return;
 	}
 	struct datum list[ANSWERS_MAX] = {{.kind = DATUM_TRUE}, {.kind = DATUM_FALSE}};
@@ -261,9 +262,9 @@ static struct datum said_by(const struct asking *asking, const struct operation 
 {
 	unsigned parts = parts_of_call(asking->recording, asking->model, call);
 
-	if (model_has_versions(asking->model) && call->told.kind != DATUM_NIL)
+	if (asking->row->family->results && call->told.kind != DATUM_NIL)
 		return call->told;
-	if (model_has_versions(asking->model) || says_yes_or_no(asking->model, parts, &read->told))
+	if (asking->row->family->results || says_yes_or_no(asking->model, parts, &read->told))
 		return (struct datum){.kind = call->untrue ? DATUM_FALSE : DATUM_TRUE};
 	if (asking->model == &model_counter)
 		return (struct datum){.kind = DATUM_NUMBER, .number = call->told.number};
@@ -286,7 +287,7 @@ static void ask_read(struct asking *asking, const struct operation *read, struct
 static bool can_be_asked(const struct model *model, const struct told *told, unsigned parts,
 			 bool stuck)
 {
-	if (model_has_versions(model) || says_yes_or_no(model, parts, told))
+	if (history_model_of(model)->family->results || says_yes_or_no(model, parts, told))
 		return stuck;
 	return parts & TELLS && !(parts & ALL_OF_IT) && model != &model_fenced_lock;
 }
@@ -522,6 +523,7 @@ void explain(struct room *room, const struct recording *recording, const struct 
 	struct asking asking = {.room = room,
 				.recording = recording,
 				.model = model,
+				.row = history_model_of(model),
 				.object = object,
 				.finding = finding,
 				.budget = budget,

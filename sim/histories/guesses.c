@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/models/version_shapes.h"
 
 /* Checks the history under another model. Returns false if its operations do not fit that model. */
@@ -18,7 +19,8 @@ static bool check_as(struct room *room, const struct file_check *checked,
 	other->path = checked->path;
 	other->recording = checked->recording; /* Borrowed. */
 	other->recording.permits = found->permits;
-	if (other->recording.plain_calls && !model_has_versions(found->subject.model)) {
+	if (other->recording.plain_calls &&
+	    !history_model_of(found->subject.model)->family->has_versions) {
 		other->recording.calls = other->recording.plain_calls;
 		versions_ignore(&other->recording);
 	}
@@ -79,10 +81,10 @@ static const char *find_rival(const struct file_check *checked, struct subject *
 {
 	const struct recording *recording = &checked->recording;
 	const struct subject *guess = &checked->subject;
+	const struct history_model *row = history_model_of(guess->model);
 
-	if (model_has_versions(guess->model) && versions_may_be_data(recording) &&
-	    subject_guess_plain(recording, rival))
-		return "each map holds a value and the version of its key";
+	if (row->rival)
+		return row->rival(recording, rival);
 	if (guess->model == &model_owned_mutex && subject_guess_plain(recording, rival) &&
 	    rival->model == &model_fenced_lock)
 		return "a release need not present the token of its acquire";

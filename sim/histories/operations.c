@@ -15,33 +15,30 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/histories/models/containers.h"
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/models/locks.h"
 #include "sim/histories/models/version_shapes.h"
-#include "sim/histories/models/versioned_operations.h"
 
 enum { SEARCHED_MAX = 1 << 28 }; /* bytes of answers, for what may have been seen */
 
 /* ---- What an operation takes and tells ------------------------------------------------------- */
 
-static const struct {
-	const char *name;
-	unsigned parts;
-} meanings[] = {
+static const struct operation_meaning meanings[] = {
 	{"read", TELLS},
 	{"get", TELLS},
-	{"write", TAKES},
-	{"put", TAKES},
+	{"write", TAKES | BLIND},
+	{"put", TAKES | BLIND},
 	{"cas", COMPARES},
-	{"append", TAKES | APPENDS},
-	{"add", TAKES},
-	{"remove", TAKES},
+	{"append", TAKES | APPENDS | BLIND},
+	{"add", TAKES | BLIND},
+	{"remove", TAKES | BLIND},
 	{"insert", TAKES},
 	{"delete", TAKES},
 	{"contains", TAKES},
 	{"add-and-get", TAKES | TELLS},
-	{"enqueue", TAKES},
+	{"enqueue", TAKES | BLIND},
 	{"dequeue", TELLS},
-	{"push", TAKES},
+	{"push", TAKES | BLIND},
 	{"pop", TELLS},
 	{"drain", TELLS | ALL_OF_IT},
 	{"put-if", TAKES},
@@ -52,12 +49,17 @@ static const struct {
 
 unsigned operation_parts(const struct model *model, const char *name)
 {
+	const struct history_model *row = history_model_of(model);
+
 	if (model_is_lock(model) && model != &model_fenced_lock)
 		return 0;
 	if (model == &model_set && !strcmp(name, "read"))
 		return TELLS | ALL_OF_IT;
-	if ((model == &model_kv || model_has_versions(model)) && !strcmp(name, "delete"))
-		return 0;
+	if (model == &model_kv && !strcmp(name, "delete"))
+		return BLIND;
+	for (const struct operation_meaning *own = row->meanings; own && own->name; own++)
+		if (!strcmp(own->name, name))
+			return own->parts;
 	for (size_t i = 0; i < sizeof(meanings) / sizeof(meanings[0]); i++)
 		if (!strcmp(meanings[i].name, name))
 			return meanings[i].parts;
@@ -160,6 +162,7 @@ bool number_of_answer(struct object_history *object, const struct model *model,
 struct conversion {
 	const struct recording *recording;
 	const struct model *model;
+	const struct model_family *family;
 	struct object_history *object;
 	struct trouble *trouble;
 	bool tuples; /* keys stand in the values */
@@ -285,9 +288,9 @@ static bool take_call(struct conversion *conversion, const struct recorded_call 
 	if (conversion->operations[call->name].index < 0)
 		return no_such_operation(conversion, call);
 	told->operation = (unsigned)conversion->operations[call->name].index;
-	if (model_has_versions(conversion->model)) {
-		const char *problem = versioned_take_call(conversion->recording, operation->source,
-							  conversion->object, told);
+	if (conversion->family->convert) {
+		const char *problem = conversion->family->convert(
+			conversion->recording, operation->source, conversion->object, told);
 
 		return !problem || nonsense(conversion, call, false, problem);
 	}
@@ -387,9 +390,11 @@ bool keys_in_values(const struct recording *recording, const struct model *model
 /* Some models accept the names of their relatives too. */
 static int operation_index(const struct model *model, const char *name)
 {
+	const struct model_family *family = history_model_of(model)->family;
+
 	if (model_is_container(model))
 		return container_operation(name);
-	return model_has_versions(model) ? versioned_operation(name) : model_operation(model, name);
+	return family->operation ? family->operation(name) : model_operation(model, name);
 }
 
 /* What each name of the recording is in the model. */
@@ -436,10 +441,12 @@ static bool has_cas(const struct recording *recording)
 
 void operations_prepare(struct recording *recording, const struct model *model)
 {
-	if (model_has_versions(model))
-		versions_normalize(recording);
-	else
+	const struct model_family *family = history_model_of(model)->family;
+
+	if (!family->has_versions)
 		versions_ignore(recording);
+	if (family->normalize)
+		family->normalize(recording);
 	if (model_is_lock(model))
 		locks_normalize(recording);
 	if (model_is_container(model))
@@ -451,6 +458,7 @@ bool operations_of_calls(const struct recording *recording, const struct model *
 {
 	struct conversion conversion = {.recording = recording,
 					.model = model,
+					.family = history_model_of(model)->family,
 					.object = object,
 					.trouble = trouble,
 					.tuples = keys_in_values(recording, model)};
@@ -484,8 +492,8 @@ bool operations_of_calls(const struct recording *recording, const struct model *
 	free(conversion.met);
 	if (good && model_is_lock(model))
 		locks_complete(recording, model, object);
-	if (good && model_has_versions(model))
-		versioned_complete(recording, model, object);
+	if (good && conversion.family->complete)
+		good = conversion.family->complete(recording, model, object, trouble);
 	if (good && model_is_container(model))
 		good = containers_expand(recording, model, object, trouble);
 	return good;

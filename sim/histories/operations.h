@@ -10,7 +10,10 @@ enum part {
 	TELLS = 2,     /* a value */
 	COMPARES = 4,  /* takes two: what it expects, and what it writes */
 	APPENDS = 8,   /* a string to a string */
-	ALL_OF_IT = 16 /* tells all elements */
+	ALL_OF_IT = 16, /* tells all elements */
+	BLIND = 32,     /* Its result does not depend on the state. */
+	YES_OR_NO = 64, /* Its result is true or false. */
+	DEFERRED = 128  /* The family's `complete` converts its values. */
 };
 unsigned operation_parts(const struct model *, const char *name);
 

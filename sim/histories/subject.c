@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/models/locks.h"
 #include "sim/histories/models/version_shapes.h"
 
@@ -104,9 +105,11 @@ static bool tells(const struct recording *recording, const char *name, enum datu
 
 static bool fits_shape(const struct recording *recording, const struct model *model)
 {
+	const struct history_model *row = history_model_of(model);
+
 	if (model == &model_counter)
 		return !tells(recording, "read", DATUM_LIST, DATUM_SET);
-	if (model_has_versions(model))
+	if (row->family->has_versions)
 		return false; /* See versions_detect(). */
 	if (model == &model_mutex)
 		return !tells(recording, "acquire", DATUM_NUMBER, DATUM_NUMBER);

@@ -5,13 +5,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/histories/models/history_model.h"
+
 static const struct alternative alternatives[] = {
-	{"versioned-kv", "revisioned-kv", "versions may skip numbers", false},
-	{"versioned-kv", "kv", "the versions do not matter", false},
-	{"versioned-kv", "cas-register", "the versions do not matter", false},
-	{"revisioned-kv", "versioned-kv", "each key counts its own versions", false},
-	{"revisioned-kv", "kv", "the revisions do not matter", false},
-	{"revisioned-kv", "cas-register", "the revisions do not matter", false},
 	{"counter", "g-counter", "reads may be stale", true},
 	{"counter", "pn-counter", "reads may be stale", true},
 	{"set", "g-set", "reads may be stale", true},
@@ -35,7 +31,10 @@ static const struct alternative alternatives[] = {
 
 const struct alternative *alternative_next(const char *guessed, const struct alternative *previous)
 {
-	const struct alternative *next = previous ? previous + 1 : alternatives;
+	const struct model_family *family = history_model_of(model_named(guessed))->family;
+	const struct alternative *first = family->alternatives ? family->alternatives
+							       : alternatives;
+	const struct alternative *next = previous ? previous + 1 : first;
 
 	while (next->guessed && strcmp(next->guessed, guessed) != 0)
 		next++;

@@ -8,20 +8,7 @@
 #include <string.h>
 
 #include "sim/histories/models/containers.h"
-#include "sim/histories/models/version_shapes.h"
-
-struct cause {
-	const struct recording *recording;
-	const struct object_history *object;
-	const struct operation *stuck;
-	char *text;
-	size_t size;
-};
-
-static unsigned line_of(const struct cause *cause, const struct operation *operation)
-{
-	return cause->recording->calls[operation->source].invoked_line;
-}
+#include "sim/histories/models/history_model.h"
 
 static void describe_loss(const struct cause *cause)
 {
@@ -34,12 +21,12 @@ static void describe_loss(const struct cause *cause)
 	if (lost.count == 1)
 		snprintf(cause->text, cause->size,
 			 "the element %.40s, added on line %u, was never returned", element,
-			 line_of(cause, lost.first));
+			 cause_line(cause, lost.first));
 	else
 		snprintf(cause->text, cause->size,
 			 "%zu acknowledged elements were never returned; the first is %.40s, added "
 			 "on line %u",
-			 lost.count, element, line_of(cause, lost.first));
+			 lost.count, element, cause_line(cause, lost.first));
 	free(element);
 }
 
@@ -89,7 +76,7 @@ static void describe_delivery(const struct cause *cause, bool from_drain)
 	if (added && returned >= added) {
 		snprintf(cause->text, cause->size,
 			 "the element %.40s was already returned on line %u", element,
-			 line_of(cause, earlier));
+			 cause_line(cause, earlier));
 		append_losses(cause);
 	} else if (!added && from_drain) {
 		snprintf(cause->text, cause->size,
@@ -135,37 +122,14 @@ static void describe_holders(const struct cause *cause)
 					 i           ? ", "
 					 : count > 1 ? "not yet released: the acquires on lines "
 						     : "not yet released: the acquire on line ",
-					 line_of(cause, holders[i]));
-}
-
-/* Names a put-if whose ErrMaybe rules out the version that a later operation found. */
-static void describe_uncertain_write(const struct cause *cause)
-{
-	const struct history *history = &cause->object->history;
-	const struct told *stuck = &cause->stuck->told;
-	const uint64_t found = stuck->operation == VERSIONED_GET ? stuck->result : stuck->expected;
-
-	if (stuck->operation != VERSIONED_GET &&
-	    (stuck->operation != VERSIONED_PUT_IF || !stuck->matched))
-		return;
-	for (size_t i = 0; i < history->count; i++) {
-		const struct operation *other = &history->operations[i];
-
-		if (cause->recording->versioned[other->source].maybe &&
-		    other->told.key == stuck->key && other->told.expected == found &&
-		    other->returned < cause->stuck->invoked)
-			snprintf(cause->text, cause->size,
-				 "the put on line %u returned ErrMaybe, so the key had left that "
-				 "version; record a timeout as an unknown outcome instead",
-				 line_of(cause, other));
-	}
+					 cause_line(cause, holders[i]));
 }
 
 void cause_describe(const struct recording *recording, const struct model *model,
 		    const struct object_history *object, const struct operation *stuck, char *text,
 		    size_t size)
 {
-	const struct cause cause = {recording, object, stuck, text, size};
+	const struct cause cause = {recording, model, object, stuck, text, size};
 	const struct recorded_call *call = &recording->calls[stuck->source];
 	const struct told *told = &stuck->told;
 
@@ -175,8 +139,6 @@ void cause_describe(const struct recording *recording, const struct model *model
 		describe_delivery(&cause, recorded_call_is(recording, call, "drain"));
 	else if (model_is_lock(model) && told->operation == LOCK_ACQUIRE && told->matched)
 		describe_holders(&cause);
-	else if (model == &model_revisioned_kv && call->key && !told->key)
-		snprintf(text, size, "each write must get a new, greater revision, on any key");
-	else if (model_has_versions(model))
-		describe_uncertain_write(&cause);
+	else if (history_model_of(model)->family->describe)
+		history_model_of(model)->family->describe(&cause);
 }

@@ -11,12 +11,18 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/histories/models/versioned_operations.h"
 #include "sim/histories/record_fields.h"
 
 static const struct datum nil = {.kind = DATUM_NIL};
 
 enum pairs { PAIRS_NONE, PAIRS_PLAIN, PAIRS_KEYED };
+
+int versioned_operation(const char *name)
+{
+	if (!strcmp(name, "read"))
+		return VERSIONED_GET;
+	return !strcmp(name, "write") ? VERSIONED_PUT : model_operation(&model_versioned_kv, name);
+}
 
 /* The parts of one call, before the file's conventions are known. */
 struct parts {

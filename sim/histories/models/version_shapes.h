@@ -17,6 +17,9 @@ struct versioned_call {
 	bool malformed;              /* One of its versions is not an integer. */
 };
 
+/* Returns the enum versioned_operation of a name, or -1. "read" and "write" are accepted too. */
+int versioned_operation(const char *name);
+
 /* Returns the model of a history whose operations have versions, or NULL. */
 const struct model *versions_detect(const struct recording *recording);
 

@@ -1,18 +1,9 @@
-/* See versioned_operations.h. */
-#include "sim/histories/models/versioned_operations.h"
-
+/* The models of keys with versions. versions_normalize() has rewritten their calls. */
 #include <assert.h>
-#include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/models/version_shapes.h"
-
-int versioned_operation(const char *name)
-{
-	if (!strcmp(name, "read"))
-		return VERSIONED_GET;
-	return !strcmp(name, "write") ? VERSIONED_PUT : model_operation(&model_versioned_kv, name);
-}
 
 /* As in kv, an empty string is the value of a missing key. */
 static uint64_t value_number(struct object_history *object, const struct datum *value)
@@ -20,8 +11,8 @@ static uint64_t value_number(struct object_history *object, const struct datum *
 	return value->kind == DATUM_STRING && !value->size ? 0 : names_of(&object->values, value);
 }
 
-const char *versioned_take_call(const struct recording *recording, uint32_t call,
-				struct object_history *object, struct told *told)
+static const char *convert(const struct recording *recording, uint32_t call,
+			   struct object_history *object, struct told *told)
 {
 	assert(recording->versioned);
 	const struct versioned_call *versioned = &recording->versioned[call];
@@ -47,7 +38,7 @@ const char *versioned_take_call(const struct recording *recording, uint32_t call
 		return "a delete with an expected version is not supported";
 	}
 	told->value = value_number(object, value);
-	if (versioned->maybe) { /* See versioned_complete(). */
+	if (versioned->maybe) { /* See complete(). */
 		told->matched = false;
 		told->refused = true;
 	}
@@ -67,14 +58,21 @@ static bool has_store_revision(const struct recording *recording, const struct m
 	return model == &model_revisioned_kv && recording->keys.count >= 2;
 }
 
-void versioned_complete(const struct recording *recording, const struct model *model,
-			struct object_history *object)
+/*
+ * Adds the operations that the calls imply:
+ * - A put-if that returned ErrMaybe is a write with an unknown outcome, and also a refusal: by its
+ *   response, the key has another version than it expected.
+ * - Revisions increase across keys too, so each completed write is copied to one further object.
+ */
+static bool complete(const struct recording *recording, const struct model *model,
+		     struct object_history *object, struct trouble *trouble)
 {
 	const struct history *history = &object->history;
 	const bool compares_keys = has_store_revision(recording, model, history);
 	struct operation *list = array_new(2 * history->count + 1, sizeof(*list));
 	size_t count = 0;
 
+	(void)trouble;
 	for (size_t i = 0; i < history->count; i++) {
 		const struct told *told = &history->operations[i].told;
 		struct operation copy = history->operations[i];
@@ -95,6 +93,7 @@ void versioned_complete(const struct recording *recording, const struct model *m
 		list[count++] = copy;
 	}
 	object_history_replace(object, recording, list, count);
+	return true;
 }
 
 /* ---- Other results --------------------------------------------------------------------------- */
@@ -103,7 +102,7 @@ struct candidates {
 	const struct recording *recording;
 	struct object_history *object;
 	const struct told *told;
-	struct versioned_result *results;
+	struct possible_result *results;
 	unsigned count, most;
 };
 
@@ -130,21 +129,22 @@ static void add_state(struct candidates *candidates, uint64_t value, uint64_t ve
 	const struct datum *shown = value ? &object->values.data[value - 1] : &nil;
 
 	if (candidates->count < candidates->most)
-		candidates->results[candidates->count++] = (struct versioned_result){
+		candidates->results[candidates->count++] = (struct possible_result){
 			versions_datum(candidates->recording, &object->pool, reads ? shown : NULL,
 				       told.result),
 			told};
 }
 
-unsigned versioned_results(const struct recording *recording, struct object_history *object,
-			   const struct history *past, size_t at, struct versioned_result *results,
-			   unsigned most)
+/* The candidates come from the versions that other operations show. */
+static unsigned list_results(const struct recording *recording, struct object_history *object,
+			     const struct history *past, size_t at, struct possible_result *results,
+			     unsigned most)
 {
 	const struct told *told = &past->operations[at].told;
 	struct candidates candidates = {recording, object, told, results, 0, most};
 
 	if (told->operation == VERSIONED_PUT_IF || told->operation == VERSIONED_CAS) {
-		results[0] = (struct versioned_result){
+		results[0] = (struct possible_result){
 			{.kind = told->matched ? DATUM_FALSE : DATUM_TRUE}, *told};
 		results[0].told.matched = !told->matched;
 		results[0].told.result = NO_VERSION;
@@ -166,3 +166,82 @@ unsigned versioned_results(const struct recording *recording, struct object_hist
 	}
 	return candidates.count;
 }
+
+/* ---- Causes ---------------------------------------------------------------------------------- */
+
+/* Names a put-if whose ErrMaybe rules out the version that a later operation found. */
+static void describe_uncertain_write(const struct cause *cause)
+{
+	const struct history *history = &cause->object->history;
+	const struct told *stuck = &cause->stuck->told;
+	const uint64_t found = stuck->operation == VERSIONED_GET ? stuck->result : stuck->expected;
+
+	if (stuck->operation != VERSIONED_GET &&
+	    (stuck->operation != VERSIONED_PUT_IF || !stuck->matched))
+		return;
+	for (size_t i = 0; i < history->count; i++) {
+		const struct operation *other = &history->operations[i];
+
+		if (cause->recording->versioned[other->source].maybe &&
+		    other->told.key == stuck->key && other->told.expected == found &&
+		    other->returned < cause->stuck->invoked)
+			snprintf(cause->text, cause->size,
+				 "the put on line %u returned ErrMaybe, so the key had left that "
+				 "version; record a timeout as an unknown outcome instead",
+				 cause_line(cause, other));
+	}
+}
+
+static void describe(const struct cause *cause)
+{
+	if (cause->model == &model_revisioned_kv &&
+	    cause->recording->calls[cause->stuck->source].key && !cause->stuck->told.key)
+		snprintf(cause->text, cause->size,
+			 "each write must get a new, greater revision, on any key");
+	else
+		describe_uncertain_write(cause);
+}
+
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+static bool shows_change(const struct told *told)
+{
+	return !told->refused && told->value;
+}
+
+static const char *find_rival(const struct recording *recording, struct subject *rival)
+{
+	if (!versions_may_be_data(recording) || !subject_guess_plain(recording, rival))
+		return NULL;
+	return "each map holds a value and the version of its key";
+}
+
+static const struct alternative alternatives[] = {
+	{"versioned-kv", "revisioned-kv", "versions may skip numbers", false},
+	{"versioned-kv", "kv", "the versions do not matter", false},
+	{"versioned-kv", "cas-register", "the versions do not matter", false},
+	{"revisioned-kv", "versioned-kv", "each key counts its own versions", false},
+	{"revisioned-kv", "kv", "the revisions do not matter", false},
+	{"revisioned-kv", "cas-register", "the revisions do not matter", false},
+	{0},
+};
+
+static const struct model_family versions = {
+	.has_versions = true,
+	.shows_results = true,
+	.alternatives = alternatives,
+	.normalize = versions_normalize,
+	.operation = versioned_operation,
+	.convert = convert,
+	.complete = complete,
+	.shows_change = shows_change,
+	.describe = describe,
+	.results = list_results,
+};
+static const struct operation_meaning meanings[] = {{"delete", BLIND}, {0}};
+
+const struct history_model versioned_models[] = {
+	{&model_versioned_kv, &versions, .meanings = meanings, .rival = find_rival},
+	{&model_revisioned_kv, &versions, .meanings = meanings, .rival = find_rival},
+	{0},
+};

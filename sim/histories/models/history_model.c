@@ -1,0 +1,17 @@
+/* See history_model.h. */
+#include "sim/histories/models/history_model.h"
+
+static const struct history_model *const families[] = {versioned_models};
+enum { FAMILIES = sizeof(families) / sizeof(families[0]) };
+
+const struct history_model *history_model_of(const struct model *model)
+{
+	static const struct model_family plain_family;
+	static const struct history_model general = {.family = &plain_family};
+
+	for (size_t i = 0; i < FAMILIES; i++)
+		for (const struct history_model *row = families[i]; row->model; row++)
+			if (row->model == model)
+				return row;
+	return &general;
+}

@@ -1,0 +1,82 @@
+/*
+ * The table of history models. Each model has one row, in the file of its family, and the rest of
+ * this module reads that row. A member that is 0 or NULL selects the general behaviour.
+ * tests/README.md has the steps to add a model.
+ */
+#ifndef SIM_HISTORIES_HISTORY_MODEL_H
+#define SIM_HISTORIES_HISTORY_MODEL_H
+
+#include "sim/histories/models/alternatives.h"
+#include "sim/histories/operations.h"
+
+/* A violation, and the buffer for one sentence about its cause. */
+struct cause {
+	const struct recording *recording;
+	const struct model *model;
+	const struct object_history *object;
+	const struct operation *stuck; /* The first operation whose response has no valid order. */
+	char *text;
+	size_t size;
+};
+
+static inline unsigned cause_line(const struct cause *cause, const struct operation *operation)
+{
+	return cause->recording->calls[operation->source].invoked_line;
+}
+
+/* A result that an operation might have had, for people and for the checker. */
+struct possible_result {
+	struct datum shown;
+	struct told told;
+};
+
+/* The code and data that related models share. */
+struct model_family {
+	bool has_versions;  /* Calls have versions, and only versions_detect() selects the model. */
+	bool shows_results; /* A label includes each result that is not nil. */
+	const struct alternative *alternatives; /* Ends with a row of zeros. */
+
+	/* Rewrites the calls once, before they are converted. */
+	void (*normalize)(struct recording *);
+	/* Returns the index of an operation, or -1. It may accept the names of related models. */
+	int (*operation)(const char *name);
+	/* Converts one call in place of the general code. Returns NULL, or why it is invalid. */
+	const char *(*convert)(const struct recording *, uint32_t call, struct object_history *,
+			       struct told *);
+	/* Edits the converted operations. Returns false with `trouble` if a call is invalid. */
+	bool (*complete)(const struct recording *, const struct model *, struct object_history *,
+			 struct trouble *trouble);
+
+	/* Returns true if the operation shows that its key left the initial state. */
+	bool (*shows_change)(const struct told *);
+	/* Writes the cause of a violation, or leaves the text unchanged. */
+	void (*describe)(const struct cause *);
+	/* Stores at most `most` results that operation `at` of `past` might have had, and returns
+	 * their number. Their data belong to the object history. */
+	unsigned (*results)(const struct recording *, struct object_history *,
+			    const struct history *past, size_t at, struct possible_result *,
+			    unsigned most);
+};
+
+struct operation_meaning {
+	const char *name;
+	unsigned parts; /* A set of enum part. */
+};
+
+struct history_model {
+	const struct model *model;
+	const struct model_family *family; /* Required. */
+	/* Adds to and overrides the meanings in operations.c. Ends with a row of zeros. */
+	const struct operation_meaning *meanings;
+	/* Finds a model that fits as well as this guess, but rejects other histories. Returns the
+	 * assumption that only the guess makes, or NULL if there is no such model. */
+	const char *(*rival)(const struct recording *, struct subject *rival);
+};
+
+/* The rows of each family's file. Each array ends with a row of zeros. */
+extern const struct history_model versioned_models[];
+
+/* Returns the row of a model. For NULL or a plug-in's model, returns the default row. */
+const struct history_model *history_model_of(const struct model *);
+
+#endif
