@@ -61,8 +61,6 @@ static bool shows_change(const struct model *model, unsigned parts, const struct
 {
 	const struct model_family *family = history_model_of(model)->family;
 
-	if (model_is_lock(model))
-		return true;
 	if (family->shows_change)
 		return family->shows_change(told);
 	if (parts & ALL_OF_IT)

@@ -77,7 +77,7 @@ void call_label(const struct recording *recording, const struct model *model,
 	}
 	if (call->answer == ANSWER_OK &&
 	    (parts & TELLS ||
-	     (call->told.kind != DATUM_NIL && (history_model_of(model)->family->shows_results || model_has_owners(model))))) {
+	     (call->told.kind != DATUM_NIL && history_model_of(model)->family->shows_results))) {
 		fputs(" -> ", out);
 		datum_print(out, &call->told);
 	}
@@ -108,7 +108,7 @@ static bool says_yes_or_no(const struct model *model, unsigned parts, const stru
 {
 	const char *name = model->operations[told->operation].name;
 
-	return parts & COMPARES || (model_is_lock(model) && model != &model_fenced_lock) ||
+	return parts & (COMPARES | YES_OR_NO) ||
 	       (model == &model_set &&
 		(!strcmp(name, "contains") || !strcmp(name, "insert") || !strcmp(name, "delete")));
 }
@@ -289,7 +289,8 @@ static bool can_be_asked(const struct model *model, const struct told *told, uns
 {
 	if (history_model_of(model)->family->results || says_yes_or_no(model, parts, told))
 		return stuck;
-	return parts & TELLS && !(parts & ALL_OF_IT) && model != &model_fenced_lock;
+	return parts & TELLS && !(parts & ALL_OF_IT) &&
+	       history_model_of(model)->values != VALUES_TOKENS;
 }
 
 static void ask_reads(struct asking *asking, struct explanation *explanation,

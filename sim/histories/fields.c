@@ -4,6 +4,7 @@
  */
 #include "sim/histories/fields.h"
 
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/models/version_fields.h"
 #include "sim/histories/models/version_shapes.h"
 #include "sim/histories/operations.h"
@@ -119,7 +120,8 @@ static void check_for_any_value(const struct recording *recording, const struct 
 
 		if (call->asked.kind != DATUM_NIL || call->told.kind != DATUM_NIL)
 			return;
-		if (!line && call->answer != ANSWER_FAIL && subject->model != &model_fenced_lock &&
+		if (!line && call->answer != ANSWER_FAIL &&
+		    history_model_of(subject->model)->values != VALUES_TOKENS &&
 		    parts_used(recording, subject, call) & TAKES)
 			line = call->invoked_line;
 	}

@@ -9,7 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/histories/envelope.h"
 #include "sim/histories/guesses.h"
-#include "sim/histories/models/locks.h"
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/records.h"
 #include "sim/histories/result_folder.h"
 #include "sim/histories/shorthand.h"
@@ -145,18 +145,18 @@ static bool find_subject(struct file_check *checked, const struct file_check_opt
 static bool prepare_model(struct file_check *checked, const struct file_check_options *options,
 			  struct file_check_error *error)
 {
-	if (options->permits && !checked->model_given && model_is_lock(checked->subject.model))
-		subject_named(locks_model_with_permits(&checked->recording)->name,
-			      &checked->subject);
-	const struct model *model = checked->subject.model;
+	const struct model_family *family = history_model_of(checked->subject.model)->family;
 
-	if (options->permits && checked->subject.name && model != &model_semaphore &&
-	    model != &model_reentrant_lock)
+	if (options->permits && !checked->model_given && family->with_permits)
+		subject_named(family->with_permits(&checked->recording)->name, &checked->subject);
+	const struct history_model *row = history_model_of(checked->subject.model);
+
+	if (options->permits && checked->subject.name && row->permits == PERMITS_UNUSABLE)
 		return fail(error, FILE_CHECK_PERMITS_UNUSABLE);
-	if (!options->permits && model == &model_semaphore)
+	if (!options->permits && row->permits == PERMITS_REQUIRED)
 		return fail(error, FILE_CHECK_PERMITS_MISSING);
 	checked->recording.permits = options->permits;
-	operations_prepare(&checked->recording, model);
+	operations_prepare(&checked->recording, checked->subject.model);
 	return true;
 }
 

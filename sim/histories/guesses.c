@@ -85,9 +85,6 @@ static const char *find_rival(const struct file_check *checked, struct subject *
 
 	if (row->rival)
 		return row->rival(recording, rival);
-	if (guess->model == &model_owned_mutex && subject_guess_plain(recording, rival) &&
-	    rival->model == &model_fenced_lock)
-		return "a release need not present the token of its acquire";
 	if (guess->model || guess->workload)
 		return NULL;
 	subject_named(transaction_models[TRANSACTION_RW_REGISTER], rival);
@@ -156,7 +153,8 @@ static bool is_worth_trying(const struct file_check *checked, const struct subje
 
 	if (other->may_overdraw) /* Allowing overdrafts helps only if they are the one anomaly. */
 		return finding->found_count == 1 && finding->found[0].kind == ANOMALY_OVERDRAWN;
-	if (other->model == &model_semaphore) /* It takes several checks. */
+	if (history_model_of(other->model)->permits ==
+	    PERMITS_REQUIRED) /* It takes several checks. */
 		return !checked->other_model_count;
 	if (other->workload && checked->subject.model == &model_counter)
 		return has_decrements(&checked->recording) ==
@@ -178,7 +176,7 @@ static void try_alternatives(struct room *room, struct file_check *checked,
 		if ((undecided && !alternative->implied) ||
 		    !is_worth_trying(checked, &found.subject))
 			continue;
-		if (found.subject.model == &model_semaphore)
+		if (history_model_of(found.subject.model)->permits == PERMITS_REQUIRED)
 			legality = find_permits(room, checked, options, &found) ? LEGAL : ILLEGAL;
 		else if (!check_as(room, checked, options, &found, &legality))
 			continue;

@@ -16,7 +16,6 @@
 #include "sim/base/memory.h"
 #include "sim/histories/models/containers.h"
 #include "sim/histories/models/history_model.h"
-#include "sim/histories/models/locks.h"
 #include "sim/histories/models/version_shapes.h"
 
 enum { SEARCHED_MAX = 1 << 28 }; /* bytes of answers, for what may have been seen */
@@ -51,8 +50,8 @@ unsigned operation_parts(const struct model *model, const char *name)
 {
 	const struct history_model *row = history_model_of(model);
 
-	if (model_is_lock(model) && model != &model_fenced_lock)
-		return 0;
+	if (row->yes_or_no)
+		return YES_OR_NO;
 	if (model == &model_set && !strcmp(name, "read"))
 		return TELLS | ALL_OF_IT;
 	if (model == &model_kv && !strcmp(name, "delete"))
@@ -117,7 +116,7 @@ static uint64_t hash_of_string(const struct datum *datum, uint64_t *shift)
 
 static bool calculates(const struct model *model)
 {
-	return model == &model_counter || model == &model_fenced_lock;
+	return model == &model_counter || history_model_of(model)->values == VALUES_TOKENS;
 }
 
 /* Where something stood at first, that is 0, and nothing is a value like others. */
@@ -447,8 +446,6 @@ void operations_prepare(struct recording *recording, const struct model *model)
 		versions_ignore(recording);
 	if (family->normalize)
 		family->normalize(recording);
-	if (model_is_lock(model))
-		locks_normalize(recording);
 	if (model_is_container(model))
 		containers_normalize(recording);
 }
@@ -490,8 +487,6 @@ bool operations_of_calls(const struct recording *recording, const struct model *
 	object->history = (struct history){object->operations, count, object->elements};
 	free(conversion.operations);
 	free(conversion.met);
-	if (good && model_is_lock(model))
-		locks_complete(recording, model, object);
 	if (good && conversion.family->complete)
 		good = conversion.family->complete(recording, model, object, trouble);
 	if (good && model_is_container(model))

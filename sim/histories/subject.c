@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "sim/histories/models/history_model.h"
-#include "sim/histories/models/locks.h"
 #include "sim/histories/models/version_shapes.h"
 
 /* ---- Names ----------------------------------------------------------------------------------- */
@@ -111,9 +110,9 @@ static bool fits_shape(const struct recording *recording, const struct model *mo
 		return !tells(recording, "read", DATUM_LIST, DATUM_SET);
 	if (row->family->has_versions)
 		return false; /* See versions_detect(). */
-	if (model == &model_mutex)
-		return !tells(recording, "acquire", DATUM_NUMBER, DATUM_NUMBER);
-	return true;
+	return !row->never_returns.operation ||
+	       !tells(recording, row->never_returns.operation, row->never_returns.kind,
+		      row->never_returns.other);
 }
 
 /* ---- Transactions ---------------------------------------------------------------------------- */
@@ -223,7 +222,11 @@ bool subject_guess(const struct recording *recording, struct subject *subject,
 	if (has(recording, "transfer") ||
 	    (!has(recording, "write") && tells(recording, "read", DATUM_MAP, DATUM_MAP)))
 		return subject_named(transaction_models[TRANSACTION_BANK], subject);
-	if (fits_names(recording, &model_owned_mutex) && locks_have_owners(recording))
-		return subject_named(model_owned_mutex.name, subject);
+	for (const struct model *const *model = models; *model; model++) {
+		const struct history_model *row = history_model_of(*model);
+
+		if (row->preferred && fits_names(recording, *model) && row->preferred(recording))
+			return subject_named((*model)->name, subject);
+	}
 	return subject_guess_plain(recording, subject) || nothing_fits(recording, trouble);
 }

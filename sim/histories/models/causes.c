@@ -86,45 +86,6 @@ static void describe_delivery(const struct cause *cause, bool from_drain)
 	free(element);
 }
 
-/* Lists the completed acquires whose processes had not yet begun a release. */
-static void describe_holders(const struct cause *cause)
-{
-	enum { HOLDERS_MAX = 8 };
-	const struct history *history = &cause->object->history;
-	const struct operation *holders[HOLDERS_MAX];
-	unsigned count = 0;
-
-	for (size_t i = 0; i < history->count; i++) {
-		const struct operation *other = &history->operations[i];
-		unsigned at = count;
-
-		if (other->told.key != cause->stuck->told.key || other->told.refused ||
-		    other->invoked > cause->stuck->returned)
-			continue;
-		if (other->told.operation == LOCK_ACQUIRE) {
-			if (other->returned < cause->stuck->returned && count == HOLDERS_MAX)
-				return;
-			if (other->returned < cause->stuck->returned)
-				holders[count++] = other;
-			continue;
-		}
-		while (at > 0 && holders[at - 1]->process != other->process)
-			at--;
-		/* Another process may release a lock, or take over from a crashed one. */
-		for (at = at ? at : 1; at < count; at++)
-			holders[at - 1] = holders[at];
-		count -= count > 0;
-	}
-	size_t used = 0;
-
-	for (unsigned i = 0; i < count && used < cause->size; i++)
-		used += (size_t)snprintf(cause->text + used, cause->size - used, "%s%u",
-					 i           ? ", "
-					 : count > 1 ? "not yet released: the acquires on lines "
-						     : "not yet released: the acquire on line ",
-					 cause_line(cause, holders[i]));
-}
-
 void cause_describe(const struct recording *recording, const struct model *model,
 		    const struct object_history *object, const struct operation *stuck, char *text,
 		    size_t size)
@@ -137,8 +98,6 @@ void cause_describe(const struct recording *recording, const struct model *model
 		describe_loss(&cause);
 	else if (model_is_container(model) && told->operation == QUEUE_DEQUEUE)
 		describe_delivery(&cause, recorded_call_is(recording, call, "drain"));
-	else if (model_is_lock(model) && told->operation == LOCK_ACQUIRE && told->matched)
-		describe_holders(&cause);
 	else if (history_model_of(model)->family->describe)
 		history_model_of(model)->family->describe(&cause);
 }

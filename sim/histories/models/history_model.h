@@ -35,6 +35,8 @@ struct model_family {
 	bool has_versions;  /* Calls have versions, and only versions_detect() selects the model. */
 	bool shows_results; /* A label includes each result that is not nil. */
 	const struct alternative *alternatives; /* Ends with a row of zeros. */
+	/* Returns the model that --permits selects without --model. */
+	const struct model *(*with_permits)(const struct recording *);
 
 	/* Rewrites the calls once, before they are converted. */
 	void (*normalize)(struct recording *);
@@ -68,13 +70,27 @@ struct history_model {
 	const struct model_family *family; /* Required. */
 	/* Adds to and overrides the meanings in operations.c. Ends with a row of zeros. */
 	const struct operation_meaning *meanings;
+	enum {
+		VALUES_OPAQUE, /* They are only compared. */
+		VALUES_TOKENS  /* Numbers that the system chooses, and that an argument may omit. */
+	} values;
+	enum { PERMITS_UNUSABLE, PERMITS_OPTIONAL, PERMITS_REQUIRED } permits;
+	bool yes_or_no; /* Operations have no values, and either succeed or are refused. */
+
+	/* Detection skips the model if this operation returns one of these two kinds of value. */
+	struct {
+		const char *operation;
+		enum datum_kind kind, other;
+	} never_returns;
+	/* Returns true to select the model before others that also have all the operations. */
+	bool (*preferred)(const struct recording *);
 	/* Finds a model that fits as well as this guess, but rejects other histories. Returns the
 	 * assumption that only the guess makes, or NULL if there is no such model. */
 	const char *(*rival)(const struct recording *, struct subject *rival);
 };
 
 /* The rows of each family's file. Each array ends with a row of zeros. */
-extern const struct history_model versioned_models[];
+extern const struct history_model versioned_models[], lock_models[];
 
 /* Returns the row of a model. For NULL or a plug-in's model, returns the default row. */
 const struct history_model *history_model_of(const struct model *);

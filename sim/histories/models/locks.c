@@ -1,15 +1,15 @@
 /*
- * See locks.h. The owner of a lock is the process, unless the history names clients. Jepsen's
- * Hazelcast tests name the client only in a successful response, and repeat one unique ID as the
- * argument of a client's invocations. An operation without a response therefore takes its client
- * from another one of the same process or with the same ID. Otherwise any client may be its owner.
+ * The models of locks and semaphores. The owner of a lock is the process, unless the history names
+ * clients. Jepsen's Hazelcast tests name the client only in a successful response, and repeat one
+ * unique ID as the argument of a client's invocations. An operation without a response therefore
+ * takes its client from another one of the same process or with the same ID. Otherwise any client
+ * may be its owner.
  */
-#include "sim/histories/models/locks.h"
-
 #include <assert.h>
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/record_fields.h"
 
 static const struct datum *either_member(const struct datum *map, const char *name,
@@ -33,7 +33,8 @@ static uint32_t process_number(struct names *names, const struct recorded_call *
 	return names_of(names, &(struct datum){.kind = DATUM_NUMBER, .number = call->process});
 }
 
-bool locks_have_owners(const struct recording *recording)
+/* Returns true if a value names its client, as in {:client "n1", :fence 3}. */
+static bool names_owners(const struct recording *recording)
 {
 	for (uint32_t i = 0; i < recording->count; i++)
 		if (named_client(&recording->calls[i]))
@@ -42,7 +43,7 @@ bool locks_have_owners(const struct recording *recording)
 }
 
 /* Hazelcast's tests acquire a lock that they hold only if it is meant to be reentrant. */
-const struct model *locks_model_with_permits(const struct recording *recording)
+static const struct model *with_permits(const struct recording *recording)
 {
 	bool *holds = array_new((size_t)recording->count + 1, sizeof(bool)); /* By process. */
 	struct names processes = {0};
@@ -58,10 +59,11 @@ const struct model *locks_model_with_permits(const struct recording *recording)
 	}
 	names_free(&processes);
 	free(holds);
-	return nested && locks_have_owners(recording) ? &model_reentrant_lock : &model_semaphore;
+	return nested && names_owners(recording) ? &model_reentrant_lock : &model_semaphore;
 }
 
-void locks_normalize(struct recording *recording)
+/* Marks each acquire or release that returned false as refused. */
+static void normalize(struct recording *recording)
 {
 	for (uint32_t i = 0; i < recording->count; i++) {
 		struct recorded_call *call = &recording->calls[i];
@@ -117,11 +119,14 @@ static uint64_t token_of(const struct recorded_call *call)
 									 : 0;
 }
 
-static void find_owners(const struct recording *recording, struct object_history *object)
+/* Adds the owners, the tokens and the limit on nested acquires. */
+static bool complete_owned(const struct recording *recording, const struct model *model,
+			   struct object_history *object, struct trouble *trouble)
 {
 	struct clients clients = {
 		.of_alias = array_new(2 * (size_t)recording->count + 1, sizeof(uint32_t))};
 
+	(void)trouble;
 	for (uint32_t i = 0; i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];
 
@@ -137,22 +142,119 @@ static void find_owners(const struct recording *recording, struct object_history
 		struct told *told = &object->operations[i].told;
 		const struct recorded_call *call = &recording->calls[object->operations[i].source];
 
+		told->expected = model == &model_owned_mutex ? 1 : recording->permits;
 		told->value = owner_of(&clients, object, call);
 		told->result = told->operation == LOCK_ACQUIRE ? token_of(call) : 0;
 	}
 	names_free(&clients.aliases);
 	free(clients.of_alias);
+	return true;
 }
 
-void locks_complete(const struct recording *recording, const struct model *model,
-		    struct object_history *object)
+static bool complete_anonymous(const struct recording *recording, const struct model *model,
+			       struct object_history *object, struct trouble *trouble)
 {
-	assert(model_is_lock(model));
-	assert(model != &model_semaphore || recording->permits > 0);
+	(void)trouble;
+	assert(history_model_of(model)->permits != PERMITS_REQUIRED || recording->permits > 0);
 	for (size_t i = 0; i < object->history.count; i++)
-		object->operations[i].told.expected = model == &model_owned_mutex
-							      ? 1
-							      : recording->permits;
-	if (model_has_owners(model))
-		find_owners(recording, object);
+		object->operations[i].told.expected = recording->permits;
+	return true;
 }
+
+/* Lists the completed acquires whose processes had not yet begun a release. */
+static void describe_holders(const struct cause *cause)
+{
+	enum { HOLDERS_MAX = 8 };
+	const struct history *history = &cause->object->history;
+	const struct operation *holders[HOLDERS_MAX];
+	unsigned count = 0;
+
+	if (cause->stuck->told.operation != LOCK_ACQUIRE || !cause->stuck->told.matched)
+		return;
+	for (size_t i = 0; i < history->count; i++) {
+		const struct operation *other = &history->operations[i];
+		unsigned at = count;
+
+		if (other->told.key != cause->stuck->told.key || other->told.refused ||
+		    other->invoked > cause->stuck->returned)
+			continue;
+		if (other->told.operation == LOCK_ACQUIRE) {
+			if (other->returned < cause->stuck->returned && count == HOLDERS_MAX)
+				return;
+			if (other->returned < cause->stuck->returned)
+				holders[count++] = other;
+			continue;
+		}
+		while (at > 0 && holders[at - 1]->process != other->process)
+			at--;
+		/* Another process may release a lock, or take over from a crashed one. */
+		for (at = at ? at : 1; at < count; at++)
+			holders[at - 1] = holders[at];
+		count -= count > 0;
+	}
+	size_t used = 0;
+
+	for (unsigned i = 0; i < count && used < cause->size; i++)
+		used += (size_t)snprintf(cause->text + used, cause->size - used, "%s%u",
+					 i           ? ", "
+					 : count > 1 ? "not yet released: the acquires on lines "
+						     : "not yet released: the acquire on line ",
+					 cause_line(cause, holders[i]));
+}
+
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+static bool shows_change(const struct told *told)
+{
+	(void)told;
+	return true;
+}
+
+static const char *find_rival(const struct recording *recording, struct subject *rival)
+{
+	if (!subject_guess_plain(recording, rival) || rival->model != &model_fenced_lock)
+		return NULL;
+	return "a release need not present the token of its acquire";
+}
+
+static const struct alternative alternatives[] = {
+	{"mutex", "reentrant-lock", "the holder may acquire the lock again", false},
+	{"mutex", "semaphore", "several clients may hold it", false},
+	{"fenced-lock", "reentrant-lock", "the holder may acquire the lock again", false},
+	{"fenced-lock", "mutex", "the results are not fencing tokens", false},
+	{"fenced-lock", "semaphore", "several clients may hold it", false},
+	{"owned-mutex", "reentrant-lock", "the holder may acquire the lock again", false},
+	{"owned-mutex", "fenced-lock", "any client may release the lock", false},
+	{"owned-mutex", "mutex", "owners and fencing tokens do not matter", false},
+	{"owned-mutex", "semaphore", "several clients may hold it", false},
+	{0},
+};
+
+static const struct model_family anonymous_locks = {
+	.alternatives = alternatives,
+	.with_permits = with_permits,
+	.normalize = normalize,
+	.complete = complete_anonymous,
+	.shows_change = shows_change,
+	.describe = describe_holders,
+};
+static const struct model_family owned_locks = {
+	.shows_results = true,
+	.alternatives = alternatives,
+	.with_permits = with_permits,
+	.normalize = normalize,
+	.complete = complete_owned,
+	.shows_change = shows_change,
+	.describe = describe_holders,
+};
+
+const struct history_model lock_models[] = {
+	{&model_mutex, &anonymous_locks, .yes_or_no = true,
+	 .never_returns = {"acquire", DATUM_NUMBER, DATUM_NUMBER}},
+	{&model_fenced_lock, &anonymous_locks, .values = VALUES_TOKENS},
+	{&model_semaphore, &anonymous_locks, .yes_or_no = true, .permits = PERMITS_REQUIRED},
+	{&model_owned_mutex, &owned_locks, .yes_or_no = true, .preferred = names_owners,
+	 .rival = find_rival},
+	{&model_reentrant_lock, &owned_locks, .yes_or_no = true, .permits = PERMITS_OPTIONAL},
+	{0},
+};
