@@ -17,15 +17,18 @@
 enum { DATE_MAX = 64 };
 #define LOG_FOLDER "node-logs"
 
-/* A test replaces the link, so the link's inode shows whether the test has kept a run. */
-static ino_t latest_link(const char *out)
+/* A test replaces the link if it keeps a run. The inode alone does not show that, because the file
+ * system may reuse its number. */
+static uint64_t latest_link(const char *out)
 {
 	char *path = path_join(out, "latest");
 	struct stat status;
 	bool exists = lstat(path, &status) == 0;
 
 	free(path);
-	return exists ? status.st_ino : 0;
+	return exists ? status.st_ino ^ ((uint64_t)status.st_ctim.tv_sec * 1000000000 +
+					 (uint64_t)status.st_ctim.tv_nsec)
+		      : 0;
 }
 
 void maelstrom_store_begin(struct maelstrom_store *store)

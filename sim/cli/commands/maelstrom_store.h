@@ -11,14 +11,14 @@
 #define SIM_CLI_MAELSTROM_STORE_H
 
 #include <jansson.h>
-#include <sys/types.h>
+#include <stdint.h>
 
 struct maelstrom_store {
 	const char *folder, *out; /* Of --store and --out. */
 	const char *workload;
 	const json_t *node_ids;
-	unsigned first_node;  /* The number of the first node in the run's log. */
-	ino_t earlier_latest; /* The link out/latest before the test; 0 if there was none. */
+	unsigned first_node;     /* The number of the first node in the run's log. */
+	uint64_t earlier_latest; /* Identifies the link out/latest before the test; 0 if absent. */
 };
 
 /* Call it before the test, with all members but the last one set. */
