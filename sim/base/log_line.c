@@ -2,6 +2,7 @@
 #include "sim/base/log_line.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -89,6 +90,40 @@ static bool is_frame(const char *line)
 	       (*text == '#' && isdigit((unsigned char)text[1]));
 }
 
+const char *log_line_memory_error(const char *line)
+{
+	static const char heap[] = "a corruption of the heap", sanitizer[] = "a sanitizer's report";
+	/* The patterns are those of fnmatch(). The first match counts. */
+	static const char *const reports[][2] = {
+		{"*ERROR: AddressSanitizer: ABRT*", NULL},
+		{"*ERROR: *AddressSanitizer: *", sanitizer},
+		{"*WARNING: MemorySanitizer: *", sanitizer},
+		{"*WARNING: ThreadSanitizer: heap-use-after-free*", sanitizer},
+		{"*panic*: runtime error: *", NULL},
+		{"*.[ch]*:*[0-9]: runtime error: *", sanitizer},
+		{"*(): Cannot allocate memory", NULL},
+		{"free(): *", heap},
+		{"malloc*(): *", heap},
+		{"realloc(): *", heap},
+		{"m*map_chunk(): *", heap},
+		{"*double free or corruption (*", heap},
+		{"corrupted size vs. prev_size*", heap},
+		{"corrupted double-linked list*", heap},
+		{"Fatal glibc error: malloc*", heap},
+		{"*Attempt to free invalid pointer*", heap},
+		{"* detected [*][*][*]: terminated", "a buffer overflow"},
+		{"[[]signal SIG*",
+		 "a memory fault"}, /* A panic of Go that has not been recovered. */
+	};
+	char start[LOG_LINE_EXAMINED + 1];
+
+	*(char *)mempcpy(start, line, strnlen(line, LOG_LINE_EXAMINED)) = '\0';
+	for (size_t i = 0; i < COUNT(reports); i++)
+		if (fnmatch(reports[i][0], start, 0) == 0)
+			return reports[i][1];
+	return NULL;
+}
+
 enum severity log_line_severity(const char *line)
 {
 	char lower[LOG_LINE_EXAMINED + 1];
@@ -96,6 +131,8 @@ enum severity log_line_severity(const char *line)
 
 	if (is_frame(line))
 		return SEVERITY_FRAME;
+	if (log_line_memory_error(line))
+		return SEVERITY_FATAL;
 	for (size_t i = 0; i < size; i++)
 		lower[i] = (char)tolower((unsigned char)line[i]);
 	lower[size] = '\0';

@@ -1,4 +1,4 @@
-/* Classifies the lines that programs log. Finding IDs depend on both functions, so a change of
+/* Classifies the lines that programs log. Finding IDs depend on these functions, so a change of
  * their results changes IDs that users have stored. */
 #ifndef SIM_BASE_LOG_LINE_H
 #define SIM_BASE_LOG_LINE_H
@@ -20,6 +20,10 @@ enum { LOG_LINE_EXAMINED = 600 };
 
 /* Estimates the severity of a line from its keywords, in any case and at any indentation. */
 enum severity log_line_severity(const char *line);
+
+/* If a runtime reports a memory error in this line, returns a constant name for it, such as "a
+ * sanitizer's report". Otherwise returns NULL. A leak is no such error. */
+const char *log_line_memory_error(const char *line);
 
 /* Stores the words that identify a line's message, with a space before each. It omits punctuation,
  * log levels, and all that may differ between runs: numbers, addresses, times and node names. */

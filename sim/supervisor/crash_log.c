@@ -87,8 +87,13 @@ void crash_log_add(struct crash_log *log, const char *line, int64_t now)
 {
 	enum severity severity = log_line_severity(line);
 	struct crash_log_line *kept = &log->lines[log->continued ? log->continued : severity];
+	const char *memory_error = log_line_memory_error(line);
 	char joined[sizeof(kept->text)];
 
+	if (memory_error) {
+		log->memory_error = memory_error;
+		log->memory_error_at = now;
+	}
 	if (!log->first_fatal[0])
 		note_first_fatal(log, line);
 	if (severity == SEVERITY_FRAME)
@@ -125,6 +130,11 @@ static enum severity find_cause(const struct crash_log *log, int status, int64_t
 		wordless = wordless ? wordless : severity;
 	}
 	return wordless;
+}
+
+bool crash_log_explains(const struct crash_log *log, int64_t now)
+{
+	return find_cause(log, W_EXITCODE(1, 0), now) != SEVERITY_FRAME;
 }
 
 /* Without a cause, this quotes the last line that is stored. */

@@ -20,12 +20,17 @@ struct crash_log {
 	uint64_t count; /* Of the lines so far, without those of stack traces. */
 	enum severity
 		continued; /* The next line completes this one, unless it is SEVERITY_FRAME. */
+	const char *memory_error; /* The latest result of log_line_memory_error(), or NULL. */
+	int64_t memory_error_at;
 	/* The start of the first fatal line. It was the only cause in the IDs of release 1.3.0. */
 	char first_fatal[CRASH_LOG_FATAL_MAX];
 };
 
 /* Takes note of a line that the program has logged at `now`, in nanoseconds. */
 void crash_log_add(struct crash_log *log, const char *line, int64_t now);
+
+/* Whether a line may explain an exit at `now`. */
+bool crash_log_explains(const struct crash_log *log, int64_t now);
 
 /*
  * Describes a program that has ended at `now`, with the `status` of wait(). Both arguments name the

@@ -4,11 +4,16 @@
  * a memory fault.
  */
 #include <assert.h>
+#include <sys/wait.h>
 
 #include "sim/supervisor/node.h"
 
 /* A program that has made this many calls after an unsupported one can do without it. */
 enum { CALLS_TO_GIVE_UP = 200 };
+/* The status of a Go program that panics, and the most time that it needs to print its stacks. */
+enum { PANIC_STATUS = W_EXITCODE(2, 0), PANIC_NS = 100000000 };
+/* The status of a script whose command has aborted. */
+enum { ABORT_STATUS = W_EXITCODE(128 + SIGABRT, 0) };
 
 /* The time for which a server that gives up may go on serving. */
 static int64_t grace_period(const struct supervised_node *node)
@@ -16,34 +21,55 @@ static int64_t grace_period(const struct supervised_node *node)
 	return settings_number(node->settings, "exit_within");
 }
 
-/* Whether the shutdown that ends now can have started at `time`. It may wait for one timeout. */
+/* A shutdown may also wait for one timeout. */
+static int64_t longest_shutdown(const struct supervised_node *node)
+{
+	return grace_period(node) + settings_number(node->settings, "timeout");
+}
+
+/* Whether the shutdown that ends now can have started at `time`. */
 static bool is_recent(const struct supervised_node *node, int64_t time)
 {
 	return time >= node->started_at &&
-	       machine_now(node->machine) - time <=
-		       grace_period(node) + settings_number(node->settings, "timeout");
+	       machine_now(node->machine) - time <= longest_shutdown(node);
 }
 
-/* Returns a time before `started_at` if the programs have met no error. */
-static int64_t latest_disk_error(const struct supervised_node *node)
+/* Whether a memory fault has just preceded the end of a process. The process may be a child of the
+ * program, such as a server below its start script. A SIGBUS that reports a full disk to a handler
+ * is a disk error. */
+static bool has_recent_fault(const struct node_program *program)
 {
-	int64_t time = files_error_seen(node->files) ? files_error_time(node->files) : 0;
+	const struct memory_fault *fault = &program->node->machine->last_fault;
 
-	return time > node->sync_failed_at ? time : node->sync_failed_at;
+	if (fault->signal == SIGBUS && fault->time == program->disk_errors.latest_sigbus &&
+	    fault->time < fault->ended_at)
+		return false;
+	return is_recent(program->node, fault->left_handler ? fault->time : fault->ended_at);
 }
 
-/* Returns the signal of a memory fault that has just ended a process of the node, or 0. The process
- * may be a child of the program, such as a server below its start script. */
-static int recent_fault(const struct supervised_node *node)
+/* Whether the program seems to have recovered from that fault. */
+static bool has_recovered(const struct node_program *program)
 {
-	const struct memory_fault *fault = &node->machine->last_fault;
+	const struct machine *machine = program->node->machine;
+	const struct memory_fault *fault = &machine->last_fault;
+	const struct files_errors *errors = &program->disk_errors;
+	bool in_error_path = errors->first <= fault->time &&
+			     is_recent(program->node, errors->first);
+	bool is_unlogged_panic = program->status == PANIC_STATUS && !program->log.first_fatal[0] &&
+				 fault->ended_at - fault->time <= PANIC_NS;
 
-	if (!fault->left_handler)
-		return is_recent(node, fault->ended_at) ? fault->signal : 0;
-	/* A program that went on to meet a disk error had recovered from the fault. */
-	return is_recent(node, fault->time) && latest_disk_error(node) <= fault->time
-		       ? fault->signal
-		       : 0;
+	if (!fault->left_handler || is_unlogged_panic)
+		return false;
+	return machine->ended_responded_at > fault->time ||
+	       (errors->latest > fault->time && !in_error_path);
+}
+
+/* The C library aborts after a double free, and its message is lost if stderr is on a full disk. */
+static bool is_silent_abort(const struct node_program *program)
+{
+	return (program->status == ABORT_STATUS ||
+		(WIFSIGNALED(program->status) && WTERMSIG(program->status) == SIGABRT)) &&
+	       !crash_log_explains(&program->log, program->node->now);
 }
 
 /* Returns a call that has just failed for the first time in this run, or NULL. */
@@ -59,19 +85,31 @@ static const struct unsupported_call *recent_unsupported(const struct supervised
 	return latest;
 }
 
-struct exit_cause exits_find_cause(const struct supervised_node *node)
+struct exit_cause exits_find_cause(const struct node_program *program)
 {
-	assert(node->machine);
-	assert(node->started_at > 0);
-	struct exit_cause cause = {recent_fault(node), TIME_NEVER, false, NULL};
-	int64_t error_at = latest_disk_error(node);
+	const struct supervised_node *node = program->node;
 
-	if (error_at >= node->started_at)
+	assert(program->ended);
+	assert(node->started_at > 0);
+	struct exit_cause cause = {.disk_error_age = TIME_NEVER};
+	int64_t error_at = program->disk_errors.latest;
+	bool faulted = has_recent_fault(program);
+
+	if (error_at)
 		cause.disk_error_age = machine_now(node->machine) - error_at;
-	if (cause.fault_signal)
+	if (faulted && !has_recovered(program))
+		cause.fault_signal = node->machine->last_fault.signal;
+	else if (node->now - program->log.memory_error_at <= longest_shutdown(node))
+		cause.memory_error = program->log.memory_error;
+	if (cause.fault_signal || cause.memory_error)
 		return cause;
 	cause.excused = is_recent(node, error_at) &&
 			node->machine->ended_responded_at - error_at <= grace_period(node);
-	cause.unsupported = cause.excused ? NULL : recent_unsupported(node);
+	if (!cause.excused)
+		cause.unsupported = recent_unsupported(node);
+	else if (faulted)
+		cause.doubt = "a signal handler caught one shortly before the exit";
+	else if (is_silent_abort(program))
+		cause.doubt = "it aborted without a message on stdout or stderr";
 	return cause;
 }

@@ -328,6 +328,8 @@ static void describe_cause(const struct exit_cause *cause, int status, char *tex
 	if (cause->fault_signal &&
 	    !(WIFSIGNALED(status) && WTERMSIG(status) == cause->fault_signal))
 		snprintf(text, room, " after a SIG%s", sigabbrev_np(cause->fault_signal));
+	else if (cause->memory_error)
+		snprintf(text, room, " after %s", cause->memory_error);
 	else if (!cause->fault_signal && cause->disk_error_age != TIME_NEVER)
 		snprintf(text, room,
 			 ", %" PRId64 " ms after a disk error (too late for server.exit_within)",
@@ -351,7 +353,7 @@ static void report_end(const struct node_program *program, const char *end,
 static bool handle_end(struct supervised_node *node, const struct node_program *program)
 {
 	char end[64];
-	struct exit_cause cause = exits_find_cause(node);
+	struct exit_cause cause = exits_find_cause(program);
 	char circumstances[NODE_CAUSE_MAX];
 
 	describe_end(program->status, end, sizeof(end));
@@ -370,6 +372,11 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 			"foreground",
 			program->name);
 	} else if (cause.excused) {
+		if (cause.doubt)
+			effect_with_text("warn", NULL,
+					 "an exit of %s after a disk error was excused, but it may "
+					 "hide a memory fault: %s",
+					 program->name, cause.doubt);
 		node_process_crash(node);
 		effect_with_text("exit", NULL, "%s %s after a disk error", program->name, end);
 	} else if (cause.unsupported) {
@@ -383,15 +390,18 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 	return false;
 }
 
-/* Returns false if the node has stopped. */
+/* Returns false if the node has stopped. The first end counts, since it may cause the others. */
 static bool check_programs(struct supervised_node *node)
 {
+	const struct node_program *first = NULL;
+
 	if (host_limits_report(node))
 		return false;
 	for (unsigned i = 0; i < node->program_count; i++)
-		if (node->programs[i].ended)
-			return handle_end(node, &node->programs[i]);
-	return true;
+		if (node->programs[i].ended &&
+		    (!first || node->programs[i].ended_at < first->ended_at))
+			first = &node->programs[i];
+	return !first || handle_end(node, first);
 }
 
 static void check_port(struct supervised_node *node)
@@ -504,7 +514,6 @@ static void power_on(struct supervised_node *node)
 	char name[NET_TEXT_MAX];
 	int last_id = sample_boot(node);
 
-	node->sync_failed_at = 0;
 	node->machine = machine_create(
 		&(struct machine_config){.hostname = net_node_name(node->number, name),
 					 .seed = node->boot.seed,
@@ -600,8 +609,6 @@ void node_sync_done(struct supervised_node *node, enum files_sync_result result)
 {
 	if (!node->installed)
 		result = FILES_SYNCED;
-	if (result == FILES_SYNC_IO_ERROR)
-		node->sync_failed_at = machine_now(node->machine);
 	files_sync_done(node->files, result);
 	run(node);
 }

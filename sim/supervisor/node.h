@@ -35,7 +35,9 @@ struct node_program {
 	const char *name; /* For messages. */
 	bool labelled;    /* Its log lines begin with its name. */
 	bool ended;
-	int status; /* As wait() reports it. */
+	int status;       /* As wait() reports it. */
+	int64_t ended_at; /* On the machine's clock. */
+	struct files_errors disk_errors;
 	struct process *process;
 	struct crash_log log;
 	char missing[NODE_MISSING_MAX]; /* The last file that it did not find: see missing.h. */
@@ -77,8 +79,7 @@ struct supervised_node {
 	unsigned program_count, setup_step;
 	bool running, ready;
 	bool disk_full;
-	/* On the machine's clock: the start of the programs, and the latest failure of a sync. */
-	int64_t started_at, sync_failed_at;
+	int64_t started_at; /* Of the programs, on the machine's clock. */
 	enum server_role role;
 	uint64_t term;
 	bool term_logged; /* The line that set the role has named the term. */
@@ -104,14 +105,16 @@ void node_end(struct supervised_node *node);
 /* exits.c */
 
 struct exit_cause {
-	int fault_signal; /* Of a memory fault that has ended a process, or 0. */
-	/* The time since the programs last met an injected disk error, or TIME_NEVER. */
+	int fault_signal;         /* Of a memory fault that has ended a process, or 0. */
+	const char *memory_error; /* Names a memory error that the log reports, or is NULL. */
+	/* The time since the program last met an injected disk error, or TIME_NEVER. */
 	int64_t disk_error_age;
-	bool excused;                               /* That error explains the end. */
+	bool excused;      /* That error explains the end. */
+	const char *doubt; /* Why an excused end may be a memory fault, or NULL. */
 	const struct unsupported_call *unsupported; /* It explains the end, or is NULL. */
 };
-/* Call it when a program has ended, before the machine runs again. */
-struct exit_cause exits_find_cause(const struct supervised_node *node);
+/* Call it when the program has ended, before the machine runs again. */
+struct exit_cause exits_find_cause(const struct node_program *program);
 
 /* programs.c */
 

@@ -182,6 +182,7 @@ static void on_ended(struct process *process, void *context)
 	struct node_program *program = context;
 
 	program->ended = true;
+	program->ended_at = machine_now(process->machine);
 	program->status = process->status;
 	program->process = NULL;
 }
@@ -228,7 +229,9 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 	program->process = process_start(node->machine, &config);
 	int error = errno;
 
-	if (!program->process)
+	if (program->process)
+		files_record_errors(program->process, &program->disk_errors);
+	else
 		report_failure(program, path, error);
 	file_release(console);
 	free(path);

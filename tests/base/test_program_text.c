@@ -84,11 +84,34 @@ static void log_lines_have_a_severity_and_stable_words(void)
 	}
 }
 
+static void reports_of_memory_errors_are_recognized(void)
+{
+	static const char *const errors[] = {
+		"==7==ERROR: AddressSanitizer: heap-use-after-free on address 0x602000000011",
+		"a.c:3:9: runtime error: index 4 out of bounds for type 'int [4]'",
+		"free(): double free detected in tcache 2",
+		"munmap_chunk(): invalid pointer",
+		"*** stack smashing detected ***: terminated",
+		"[signal SIGSEGV: segmentation violation code=0x1 addr=0x0 pc=0x4]"};
+	static const char *const others[] = {
+		"==7==ERROR: LeakSanitizer: detected memory leaks",
+		"SUMMARY: AddressSanitizer: 1 byte(s) leaked in 1 allocation(s).",
+		"==7==ERROR: AddressSanitizer: ABRT on unknown address 0x03e8",
+		"http: panic serving a.cluster:80: runtime error: invalid memory address",
+		"malloc(): Cannot allocate memory"};
+
+	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
+		CU_ASSERT_PTR_NOT_NULL(log_line_memory_error(errors[i]));
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		CU_ASSERT_PTR_NULL(log_line_memory_error(others[i]));
+}
+
 CU_TestInfo program_text_tests[] = {
 	{"only a truncation is marked", only_a_truncation_is_marked},
 	{"node names are translated outside quotations",
 	 node_names_are_translated_outside_quotations},
 	{"a protected line survives translation", a_protected_line_survives_translation},
 	{"log lines have a severity and stable words", log_lines_have_a_severity_and_stable_words},
+	{"reports of memory errors are recognized", reports_of_memory_errors_are_recognized},
 	CU_TEST_INFO_NULL,
 };

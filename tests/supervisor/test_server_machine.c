@@ -140,6 +140,35 @@ static void a_handled_fault_is_not_excused(void)
 	expect_violation("./machine disk-error fault-abort", "ended by SIGABRT after a SIGSEGV");
 	expect_violation("./machine disk-error fault-panic", "status 2 after a SIGSEGV");
 	expect_violation("./machine in-child disk-error fault", "status 139 after a SIGSEGV");
+	expect_violation("./machine disk-error fault-jump write exit", "status 2 after a SIGSEGV");
+	expect_violation("./machine disk-error trap", "ended by SIGILL");
+	expect_violation("./machine hole", "ended by SIGBUS");
+	shell_end();
+}
+
+static void a_reported_memory_error_is_not_excused(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	expect_violation("./machine disk-error double-free", "after a corruption of the heap");
+	expect_excused("[sh, -c, 'exec {{cwd}}/machine disk-error double-free 2>log']", FULL_DISK);
+	CONTAINS(shell_err(), "may hide a memory fault: it aborted without a message");
+	shell_end();
+}
+
+static void only_its_own_disk_error_excuses_a_program(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	EQUAL(run("./machine 1100 exit",
+		  "  processes: [{name: other, command: ./machine disk-error}]\n" FULL_DISK),
+	      1);
+	CONTAINS(shell_out(), "at 1.1");
+	expect_excused("./machine in-child disk-error exit", FULL_DISK);
+	/* The server ends because the other program has closed the pipe. */
+	expect_excused("[sh, -c, 'mkfifo pipe; read line <pipe']",
+		       "  processes: [{name: other, command: [sh, -c, 'sleep 0.1; "
+		       "exec {{cwd}}/machine disk-error exit 3>pipe']}]\n" FULL_DISK);
 	shell_end();
 }
 
@@ -151,7 +180,9 @@ static void a_panic_of_go_is_not_excused(void)
 	EQUAL(shell("go build -o panic \"$HERE/tests/supervisor/servers/panic.go\""), 0);
 	expect_violation("./panic nil", "status 2 after a SIGSEGV");
 	expect_violation("[sh, -c, 'exec {{cwd}}/panic nil 2>log']", "status 2 after a SIGSEGV");
+	expect_violation("./panic cleanup", "status 2 after a memory fault");
 	expect_excused("./panic error", FULL_DISK);
+	expect_excused("./panic routine", FULL_DISK);
 	shell_end();
 }
 
@@ -161,6 +192,9 @@ static void a_survived_fault_is_no_cause(void)
 	begin();
 	expect_excused("./machine disk-error fault-repair exit", FULL_DISK);
 	expect_excused("./machine fault-jump disk-error exit", FULL_DISK);
+	CONTAINS(shell_err(), "may hide a memory fault: a signal handler");
+	expect_excused("./machine hole-handled", FULL_DISK);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "memory fault"));
 	expect_excused("./machine disk-error fault-generated", FULL_DISK);
 	shell_end();
 }
@@ -297,6 +331,10 @@ CU_TestInfo server_machine_tests[] = {
 	 endless_work_is_throttled_with_a_warning},
 	{"a disk error excuses no memory fault that a handler or a parent hides",
 	 a_handled_fault_is_not_excused},
+	{"a disk error excuses no memory error that the C library reports",
+	 a_reported_memory_error_is_not_excused},
+	{"a disk error excuses only the program that has met it",
+	 only_its_own_disk_error_excuses_a_program},
 	{"a disk error excuses a panic of Go, but not a nil dereference",
 	 a_panic_of_go_is_not_excused},
 	{"a fault that the server survives does not change an excused exit",

@@ -25,6 +25,8 @@ struct request {
 	struct file *file, *counter; /* `counter` is an eventfd, or NULL. */
 	struct io_event event;
 	uint64_t ticket; /* Of its sync. */
+	/* Those of the process that has submitted the sync. */
+	struct files_errors *errors;
 	struct waiter waiter;
 };
 
@@ -110,6 +112,7 @@ static void check_sync(struct waiter *waiter, unsigned events)
 	(void)events;
 	if (!sync_collect(&node_files(request->file->machine)->syncs, request->ticket, &result))
 		return;
+	node_files(request->file->machine)->disk.errors = request->errors;
 	result = open_file_sync_result(request->file->data, result);
 	if (result)
 		request->event.res = result;
@@ -178,6 +181,7 @@ static void perform(struct request *request, const struct iocb *block, struct io
 		complete(request);
 		return;
 	}
+	request->errors = inode->disk->errors;
 	request->ticket = sync_enqueue(file->machine, inode, sync);
 	request->waiter = (struct waiter){.wake = check_sync, .context = request};
 	wait_queue_add(&node_files(file->machine)->syncs.waiters, &request->waiter);

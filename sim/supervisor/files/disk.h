@@ -16,11 +16,12 @@ enum {
 
 struct disk {
 	enum files_model model;
-	int64_t now;     /* Simulated time, in nanoseconds. */
-	int64_t wall;    /* The node's wall clock, for time stamps. */
-	int error;       /* See files_set_error(). */
-	bool error_seen; /* See files_error_seen(). */
-	int64_t error_seen_at;
+	int64_t now;    /* Simulated time, in nanoseconds. */
+	int64_t wall;   /* The node's wall clock, for time stamps. */
+	int64_t uptime; /* The machine's monotonic clock. */
+	int error;      /* See files_set_error(). */
+	/* Those of the running process, or NULL. */
+	struct files_errors *errors;
 	bool exhausted; /* A call has met the current error, so a full disk has no page left. */
 	/* Counts the changes of `error`, and those of the holes in mapped files on a full disk. */
 	uint64_t hole_changes;
@@ -39,11 +40,20 @@ struct disk {
 	uint64_t inodes_created;
 };
 
+/* Records that the running process has met an injected error. */
+static inline void disk_note_error(struct disk *disk)
+{
+	if (!disk->errors)
+		return;
+	disk->errors->latest = disk->uptime;
+	if (!disk->errors->first)
+		disk->errors->first = disk->uptime;
+}
+
 /* Returns the injected error, negated, for a call that fails with it. */
 static inline int disk_fail(struct disk *disk)
 {
-	disk->error_seen = true;
-	disk->error_seen_at = disk->now;
+	disk_note_error(disk);
 	disk->exhausted = true;
 	return -disk->error;
 }

@@ -28,6 +28,7 @@ struct files *node_files(const struct machine *machine)
 
 	assert(files);
 	files->disk.now = machine_now(machine) + files->clock_offset;
+	files->disk.uptime = machine_now(machine);
 	files->disk.wall = machine_now(machine) + machine_realtime_offset(machine);
 	return files;
 }
@@ -45,6 +46,7 @@ static void process_created(struct process *process, struct process *parent, con
 	struct path path;
 
 	state->directory = parent ? node_process(parent)->directory : root;
+	state->errors = parent ? node_process(parent)->errors : NULL;
 	state->umask = parent ? node_process(parent)->umask : S_IWGRP | S_IWOTH;
 	for (size_t i = 0; i < 2 && !parent && texts[i]; i++)
 		if (path_walk(state->directory, NULL, texts[i], PATH_FOLLOW, &path) == 0 &&
@@ -68,6 +70,12 @@ static void process_ended(struct process *process)
 	inode_release(node_process(process)->directory);
 	free(node_process(process));
 	process->extension[extension] = NULL;
+}
+
+static void task_resuming(struct task *task)
+{
+	node_files(task->machine)->disk.errors = node_process(task->process)->errors;
+	holes_protect(task);
 }
 
 static int open_program(struct process *process, int directory, const char *text,
@@ -94,7 +102,7 @@ void files_register(void)
 	static const struct kernel_extension callbacks = {.process_created = process_created,
 							  .process_executed = process_lost_memory,
 							  .process_ended = process_ended,
-							  .task_resuming = holes_protect,
+							  .task_resuming = task_resuming,
 							  .task_faulted = holes_classify_fault,
 							  .open_program = open_program};
 	struct rlimit limit;
@@ -149,7 +157,6 @@ void files_free(struct files *files)
 
 void files_boot(struct files *files, struct machine *machine)
 {
-	files->disk.error_seen = false;
 	/* The same machine's clock has run on. A new one's continues from the latest change. */
 	if (machine->extension[extension] != files)
 		files->clock_offset = files->disk.now - machine_now(machine);
@@ -214,15 +221,9 @@ void files_set_error(struct files *files, int error)
 	files->disk.hole_changes++;
 }
 
-bool files_error_seen(const struct files *files)
+void files_record_errors(struct process *process, struct files_errors *errors)
 {
-	return files->disk.error_seen;
-}
-
-int64_t files_error_time(const struct files *files)
-{
-	assert(files->disk.error_seen);
-	return files->disk.error_seen_at - files->clock_offset;
+	node_process(process)->errors = errors;
 }
 
 void files_process_crash(struct files *files)

@@ -17,6 +17,7 @@
 
 struct files;
 struct machine;
+struct process;
 
 /* The path of every node's private folder. */
 #define FILES_HOME "/node"
@@ -79,10 +80,14 @@ void files_sync_all(struct files *files);
 /* Sets the error of later changes to the disk. ENOSPC fails those that need more space, EIO fails
  * all of them, and 0 ends the fault. It lasts across crashes. */
 void files_set_error(struct files *files, int error);
-/* Whether a program has met that error since files_boot(): in a failed call, or in statfs(). */
-bool files_error_seen(const struct files *files);
-/* If one has, returns the latest such time on the machine's monotonic clock. */
-int64_t files_error_time(const struct files *files);
+
+/* When a program has met injected errors: in a failed call or sync, in statfs(), or as a SIGBUS.
+ * The times are on the machine's monotonic clock, and 0 means never. */
+struct files_errors {
+	int64_t first, latest, latest_sigbus;
+};
+/* Records the errors of a new process and of its descendants. `errors` must outlive them. */
+void files_record_errors(struct process *process, struct files_errors *errors);
 
 /* Call one of the next three after killing the node's processes. Each drops the unfinished syncs.
  * A process crash keeps all changes, and unsynced ones remain unsynced. */

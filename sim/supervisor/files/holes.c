@@ -80,6 +80,7 @@ void holes_classify_fault(struct task *task, siginfo_t *fault)
 {
 	const struct ranges *holes = &node_process(task->process)->protected_holes;
 	int64_t address = (int64_t)(uintptr_t)fault->si_addr;
+	struct disk *disk = &node_files(task->machine)->disk;
 	size_t count;
 
 	if (fault->si_signo != SIGSEGV || fault->si_code != SEGV_ACCERR ||
@@ -92,7 +93,9 @@ void holes_classify_fault(struct task *task, siginfo_t *fault)
 			continue;
 		fault->si_signo = SIGBUS;
 		fault->si_code = BUS_ADRERR;
-		disk_fail(&node_files(task->machine)->disk);
+		disk_fail(disk);
+		if (disk->errors)
+			disk->errors->latest_sigbus = disk->uptime;
 	}
 	free(mappings);
 }

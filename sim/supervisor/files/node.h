@@ -17,6 +17,7 @@ struct files {
 struct process_files {
 	struct inode *directory; /* The working directory. */
 	mode_t umask;
+	struct files_errors *errors; /* See files_record_errors(). It may be NULL. */
 	struct async_context *contexts;
 	struct ranges protected_holes; /* Addresses; see holes.h. */
 	uint64_t hole_changes;         /* Those of the disk that `protected_holes` reflects. */

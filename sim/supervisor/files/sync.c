@@ -80,8 +80,11 @@ long sync_wait(struct task *task)
 	struct sync_queue *queue = &node_files(task->machine)->syncs;
 	long result;
 
-	if (sync_collect(queue, task->call.progress[1], &result))
+	if (sync_collect(queue, task->call.progress[1], &result)) {
+		if (result)
+			disk_note_error(&node_files(task->machine)->disk);
 		return result;
+	}
 	task_wait_on(task, &queue->waiters);
 	return task_block(task, TIME_NEVER, BLOCK_UNINTERRUPTIBLE);
 }

@@ -6,8 +6,7 @@
  *   does not return                      a crash report             yes
  *   returns to the faulting instruction  a collector's barrier      no
  *   leaves a fault in generated code     a null check of the JVM    no
- *   leaves it, and status 2 follows      a panic in Go              yes
- *   leaves it otherwise                  siglongjmp()               unless the program recovered
+ *   leaves it otherwise                  a panic in Go, longjmp()   see ../exits.c
  */
 #include <sys/wait.h>
 
@@ -16,12 +15,11 @@
 /* The offset of the instruction pointer in a `ucontext_t`, and the most stack that a handler uses.
  */
 enum { FRAME_INSTRUCTION_OFFSET = 168, HANDLER_STACK_MAX = 1 << 20 };
-/* The status of a Go program that panics, and the most time that it needs to print its stacks. */
-enum { PANIC_STATUS = W_EXITCODE(2, 0), PANIC_NS = 100000000 };
 
 static bool is_memory_fault(int signal)
 {
-	return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE;
+	return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL ||
+	       signal == SIGTRAP;
 }
 
 void fault_enter_handler(struct task *task, int signal, uint64_t instruction)
@@ -31,8 +29,12 @@ void fault_enter_handler(struct task *task, int signal, uint64_t instruction)
 	/* A crash report may cause further faults while it reads the stack. */
 	if (!is_memory_fault(signal) || (fault->thread && task_find(task->machine, fault->thread)))
 		return;
+	/* A fault that the process has survived before is routine, and keeps its first time. */
+	bool repeats = fault->signal == signal && fault->instruction == instruction &&
+		       signal != SIGBUS;
+
 	*fault = (struct handled_fault){.signal = signal,
-					.time = task_now(task),
+					.time = repeats ? fault->time : task_now(task),
 					.instruction = instruction,
 					.thread = task->id,
 					.context = task->state->tracee.registers.rdx};
@@ -68,8 +70,7 @@ void fault_note_end(struct process *process, int status)
 		   (fault->thread || !address_is_anonymous(process, fault->instruction))) {
 		ended.signal = fault->signal;
 		ended.time = fault->time;
-		ended.left_handler = !fault->thread && (status != PANIC_STATUS ||
-							ended.ended_at - fault->time > PANIC_NS);
+		ended.left_handler = !fault->thread;
 	}
 	if (ended.signal)
 		machine->last_fault = ended;

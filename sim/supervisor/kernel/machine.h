@@ -44,7 +44,7 @@ struct machine_config {
 	void *host;             /* For the host's own use. */
 };
 
-/* A SIGSEGV, SIGBUS or SIGFPE that preceded the end of a process. Times are monotonic. */
+/* A signal of a faulting instruction that preceded the end of a process. Times are monotonic. */
 struct memory_fault {
 	int signal;
 	int64_t time, ended_at;

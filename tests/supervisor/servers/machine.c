@@ -31,9 +31,9 @@ static void describe(void)
 }
 
 /* The tests fill the disk from 500 ms to 1.5 s. After the restart, the server only sleeps. */
-static void meet_disk_error(void)
+static void meet_disk_error(unsigned delay_s)
 {
-	sleep(1);
+	sleep(delay_s);
 	if (write(open("data", O_WRONLY | O_CREAT, 0600), "x", 1) == 1)
 		pause();
 }
@@ -78,6 +78,28 @@ static void fault(void (*handler)(int, siginfo_t *, void *))
 	handle_fault(handler);
 	if (!sigsetjmp(recovery, 1))
 		*guarded = 1;
+}
+
+/* The tests fill the disk before the store. */
+static void store_into_hole(void (*handler)(int))
+{
+	int fd = open("sparse", O_RDWR | O_CREAT, 0600);
+
+	if (ftruncate(fd, PAGE) < 0)
+		abort();
+	volatile char *hole = mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+
+	signal(SIGBUS, handler);
+	sleep(1);
+	*hole = 1;
+}
+
+static void free_twice(void)
+{
+	char *volatile block = malloc(1);
+
+	free(block);
+	free(block);
 }
 
 /* As the JVM does for a null check. */
@@ -153,7 +175,9 @@ static void run_step(const char *step)
 	if (!strcmp(step, "describe"))
 		describe();
 	else if (!strcmp(step, "disk-error"))
-		meet_disk_error();
+		meet_disk_error(1);
+	else if (!strcmp(step, "write"))
+		meet_disk_error(0);
 	else if (!strcmp(step, "fault-abort"))
 		fault(on_fault_abort);
 	else if (!strcmp(step, "fault-panic"))
@@ -166,6 +190,14 @@ static void run_step(const char *step)
 		fault_in_generated_code();
 	else if (!strcmp(step, "fault"))
 		*(volatile char *)NULL = 1;
+	else if (!strcmp(step, "trap"))
+		__builtin_trap();
+	else if (!strcmp(step, "double-free"))
+		free_twice();
+	else if (!strcmp(step, "hole"))
+		store_into_hole(SIG_DFL);
+	else if (!strcmp(step, "hole-handled"))
+		store_into_hole(_exit);
 	else if (!strcmp(step, "in-child") && fork())
 		_exit(child_status());
 	else if (!strcmp(step, "random"))

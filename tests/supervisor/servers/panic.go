@@ -16,10 +16,21 @@ func survive() {
 
 func main() {
 	survive()
+	if os.Args[1] == "cleanup" {
+		defer func() {
+			time.Sleep(time.Second)
+			_ = os.WriteFile("state", []byte("x"), 0o600)
+		}()
+		*missing = 1
+	}
 	time.Sleep(time.Second)
 	if err := os.WriteFile("data", []byte("x"), 0o600); err != nil {
-		if os.Args[1] == "nil" {
+		switch os.Args[1] {
+		case "nil":
 			*missing = 1
+		case "routine":
+			survive()
+			os.Exit(1)
 		}
 		panic(err)
 	}
