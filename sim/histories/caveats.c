@@ -8,7 +8,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/histories/file_check.h"
-#include "sim/histories/models/containers.h"
 #include "sim/histories/models/history_model.h"
 
 const char *const caveat_ids[CAVEATS] = {
@@ -150,29 +149,6 @@ static void check_evidence(const struct file_check *checked, struct trouble *cav
 		     : "no read with a result starts after a change of its key has completed");
 }
 
-/* Jepsen's total-queue checker would count these elements as lost. */
-static void check_deliveries(const struct file_check *checked, struct trouble *caveat)
-{
-	const struct recording *recording = &checked->recording;
-	bool expects_all = checked->subject.model == &model_total_queue;
-
-	if (!model_is_container(checked->subject.model))
-		return;
-	for (uint32_t i = 0; i < recording->operations.count; i++)
-		expects_all |= datum_says(&recording->operations.data[i], "drain");
-	if (!expects_all)
-		return;
-	const struct undelivered found = containers_undelivered(&checked->object, NULL);
-
-	if (found.count)
-		warn(caveat, recording->calls[found.first->source].invoked_line,
-		     "this element was never returned (%zu in all); the pass assumes that it is "
-		     "still stored, or that an operation with an unknown outcome took it%s",
-		     found.count,
-		     checked->subject.model == &model_total_queue ? ""
-								  : "; see --model total-queue");
-}
-
 /* Jepsen's checker `stats` requires one success of each kind of operation. */
 static void check_successes(const struct recording *recording, struct trouble *caveat)
 {
@@ -310,6 +286,8 @@ static void check_skipped_lines(const struct recording *recording, struct troubl
 void caveats_find(const struct file_check *checked, const struct file_check_options *options,
 		  struct trouble caveats[CAVEATS])
 {
+	const struct model_family *family = history_model_of(checked->subject.model)->family;
+
 	assert(checked->recording.count > 0);
 	memset(caveats, 0, CAVEATS * sizeof(*caveats));
 	check_evidence(checked, &caveats[CAVEAT_NO_EVIDENCE]);
@@ -320,7 +298,9 @@ void caveats_find(const struct file_check *checked, const struct file_check_opti
 	if (checked->maelstrom_test)
 		check_successes(&checked->recording, &caveats[CAVEAT_NEVER_SUCCEEDED]);
 	caveats[CAVEAT_ASSUMED_MEANING] = checked->recording.assumption;
-	check_deliveries(checked, &caveats[CAVEAT_UNDELIVERED]);
+	if (family->check_deliveries)
+		family->check_deliveries(&checked->recording, checked->subject.model,
+					 &checked->object, &caveats[CAVEAT_UNDELIVERED]);
 	check_order(&checked->recording, options->order, caveats);
 	check_skipped_lines(&checked->recording, &caveats[CAVEAT_SKIPPED_LINE]);
 }

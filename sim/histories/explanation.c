@@ -12,7 +12,6 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
-#include "sim/histories/models/causes.h"
 #include "sim/histories/models/history_model.h"
 
 /* Operations that are judged anew, all in all: an explanation must not take longer than a verdict.
@@ -350,7 +349,7 @@ static void find_source(const struct asking *asking, const struct recorded_call 
 	if (stood_at_first(asking, &read->told) ||
 	    parts_of_call(asking->recording, asking->model, read) != TELLS ||
 	    (asking->model != &model_register && asking->model != &model_cas_register &&
-	     asking->model != &model_kv && !model_is_container(asking->model)) ||
+	     asking->model != &model_kv && !asking->row->returns_written) ||
 	    keys_in_values(asking->recording, asking->model))
 		return;
 	for (uint32_t i = 0; i < asking->recording->count; i++) {
@@ -542,8 +541,10 @@ void explain(struct room *room, const struct recording *recording, const struct 
 		if (explanation->shown[i].stuck) {
 			find_source(&asking, explanation->shown[i].call, explanation->source,
 				    sizeof(explanation->source));
-			cause_describe(recording, model, object, operations[i], explanation->source,
-				       sizeof(explanation->source));
+			if (asking.row->family->describe)
+				asking.row->family->describe(&(struct cause){
+					recording, model, object, operations[i],
+					explanation->source, sizeof(explanation->source)});
 		}
 	ask_reads(&asking, explanation, operations);
 	free(asking.operations);

@@ -14,7 +14,6 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
-#include "sim/histories/models/containers.h"
 #include "sim/histories/models/history_model.h"
 #include "sim/histories/models/version_shapes.h"
 
@@ -39,7 +38,7 @@ static const struct operation_meaning meanings[] = {
 	{"dequeue", TELLS},
 	{"push", TAKES | BLIND},
 	{"pop", TELLS},
-	{"drain", TELLS | ALL_OF_IT},
+	{"drain", TELLS | ALL_OF_IT | DEFERRED},
 	{"put-if", TAKES},
 	{"acquire", TELLS},
 	{"release", TAKES},
@@ -293,8 +292,8 @@ static bool take_call(struct conversion *conversion, const struct recorded_call 
 
 		return !problem || nonsense(conversion, call, false, problem);
 	}
-	if (model_is_container(conversion->model) && told->operation == QUEUE_DRAIN)
-		return true; /* See containers_expand(). */
+	if (parts & DEFERRED)
+		return true;
 	if (parts & (TAKES | COMPARES)) {
 		if (!take_asked(conversion, call, parts, told))
 			return false;
@@ -391,8 +390,6 @@ static int operation_index(const struct model *model, const char *name)
 {
 	const struct model_family *family = history_model_of(model)->family;
 
-	if (model_is_container(model))
-		return container_operation(name);
 	return family->operation ? family->operation(name) : model_operation(model, name);
 }
 
@@ -446,8 +443,6 @@ void operations_prepare(struct recording *recording, const struct model *model)
 		versions_ignore(recording);
 	if (family->normalize)
 		family->normalize(recording);
-	if (model_is_container(model))
-		containers_normalize(recording);
 }
 
 bool operations_of_calls(const struct recording *recording, const struct model *model,
@@ -489,8 +484,6 @@ bool operations_of_calls(const struct recording *recording, const struct model *
 	free(conversion.met);
 	if (good && conversion.family->complete)
 		good = conversion.family->complete(recording, model, object, trouble);
-	if (good && model_is_container(model))
-		good = containers_expand(recording, model, object, trouble);
 	return good;
 }
 

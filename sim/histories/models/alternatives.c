@@ -11,11 +11,6 @@ static const struct alternative alternatives[] = {
 	{"counter", "g-counter", "reads may be stale", true},
 	{"counter", "pn-counter", "reads may be stale", true},
 	{"set", "g-set", "reads may be stale", true},
-	{"queue", "unordered-queue", "elements may come in any order", true},
-	{"queue", "total-queue", "elements may be repeated, reordered or still undelivered", false},
-	{"unordered-queue", "total-queue", "elements may be repeated or late", false},
-	{"stack", "queue", "the oldest element comes first", false},
-	{"stack", "unordered-queue", "elements may come in any order", false},
 	{"bank", "overdraft-bank", "balances may be negative", false},
 	{NULL, NULL, NULL, false},
 };

@@ -1,19 +1,18 @@
 /*
- * See containers.h. A drain is not atomic: it dequeues until the container is empty. It becomes one
- * dequeue for each element, and one that finds nothing. These are concurrent with each other, which
- * allows more orders than the drain had. If no other event falls within the drain, they keep the
- * order of its result instead.
+ * The models of queues and stacks. A drain is not atomic: it dequeues until the container is empty.
+ * It becomes one dequeue for each element, and one that finds nothing. These are concurrent with
+ * each other, which allows more orders than the drain had. If no other event falls within the
+ * drain, they keep the order of its result instead.
  */
-#include "sim/histories/models/containers.h"
-
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/histories/models/history_model.h"
 #include "sim/histories/record.h"
 
-int container_operation(const char *name)
+/* Each container accepts both sets of names: "push" means "enqueue". */
+static int container_operation(const char *name)
 {
 	const int index = model_operation(&model_queue, name);
 
@@ -31,7 +30,8 @@ static bool means_empty(const struct datum *result)
 	       (result->kind == DATUM_NUMBER && result->number == -1) || !strcmp(plain, "empty");
 }
 
-void containers_normalize(struct recording *recording)
+/* Reads a result such as "empty", -1 or "timeout" by its meaning, unless it is also an element. */
+static void normalize(struct recording *recording)
 {
 	struct names elements = {0};
 
@@ -229,12 +229,12 @@ static void expand(struct expansion *expansion, const struct operation *operatio
 		append(expansion, *operation);
 }
 
-bool containers_expand(const struct recording *recording, const struct model *model,
-		       struct object_history *object, struct trouble *trouble)
+/* Replaces each drain by dequeues. For total-queue, removes the unconstrained operations. */
+static bool complete(const struct recording *recording, const struct model *model,
+		     struct object_history *object, struct trouble *trouble)
 {
 	const size_t count = object->history.count;
 
-	assert(model_is_container(model));
 	for (size_t i = 0; i < count; i++) {
 		const struct told *told = &object->operations[i].told;
 		const struct recorded_call *call = &recording->calls[object->operations[i].source];
@@ -263,8 +263,17 @@ bool containers_expand(const struct recording *recording, const struct model *mo
 	return true;
 }
 
-struct undelivered containers_undelivered(const struct object_history *object,
-					  const struct operation *later)
+/* ---- Lost and repeated elements -------------------------------------------------------------- */
+
+/* The acknowledged enqueues whose elements no operation returns. */
+struct undelivered {
+	size_t count;
+	const struct operation *first; /* NULL if the count is 0. */
+};
+
+/* Finds those that completed before `later` began, on its key. If `later` is NULL, finds all. */
+static struct undelivered find_undelivered(const struct object_history *object,
+					   const struct operation *later)
 {
 	const struct history *history = &object->history;
 	uint32_t *deliveries = array_new(history->count + 1, sizeof(*deliveries));
@@ -296,3 +305,143 @@ struct undelivered containers_undelivered(const struct object_history *object,
 	free(deliveries);
 	return found;
 }
+
+/* Jepsen's total-queue checker would count these elements as lost. */
+static void check_deliveries(const struct recording *recording, const struct model *model,
+			     const struct object_history *object, struct trouble *caveat)
+{
+	const bool total = model == &model_total_queue;
+	bool expects_all = total;
+
+	for (uint32_t i = 0; i < recording->operations.count; i++)
+		expects_all |= datum_says(&recording->operations.data[i], "drain");
+	if (!expects_all)
+		return;
+	const struct undelivered found = find_undelivered(object, NULL);
+
+	if (!found.count)
+		return;
+	*caveat = (struct trouble){.line = recording->calls[found.first->source].invoked_line,
+				   .column = 1};
+	snprintf(caveat->text, sizeof(caveat->text),
+		 "this element was never returned (%zu in all); the pass assumes that it is "
+		 "still stored, or that an operation with an unknown outcome took it%s",
+		 found.count, total ? "" : "; see --model total-queue");
+}
+
+static void describe_loss(const struct cause *cause)
+{
+	const struct undelivered lost = find_undelivered(cause->object, cause->stuck);
+
+	if (!lost.count)
+		return;
+	char *element = datum_format(&cause->recording->calls[lost.first->source].asked);
+
+	if (lost.count == 1)
+		snprintf(cause->text, cause->size,
+			 "the element %.40s, added on line %u, was never returned", element,
+			 cause_line(cause, lost.first));
+	else
+		snprintf(cause->text, cause->size,
+			 "%zu acknowledged elements were never returned; the first is %.40s, added "
+			 "on line %u",
+			 lost.count, element, cause_line(cause, lost.first));
+	free(element);
+}
+
+/* A duplicate is often allowed, and must not hide the elements that a later drain misses. */
+static void append_losses(const struct cause *cause)
+{
+	const struct recording *recording = cause->recording;
+	const struct history *history = &cause->object->history;
+	const struct operation *drain = NULL;
+	const size_t used = strlen(cause->text);
+
+	for (size_t i = 0; i < history->count; i++) {
+		const struct operation *other = &history->operations[i];
+
+		if (other->told.answered && other->told.key == cause->stuck->told.key &&
+		    recorded_call_is(recording, &recording->calls[other->source], "drain"))
+			drain = other;
+	}
+	const size_t lost = drain ? find_undelivered(cause->object, drain).count : 0;
+
+	if (lost)
+		snprintf(cause->text + used, cause->size - used,
+			 "; also, %zu %s never returned (see --model total-queue)", lost,
+			 lost == 1 ? "element was" : "elements were");
+}
+
+static void describe_delivery(const struct cause *cause, bool from_drain)
+{
+	const struct history *history = &cause->object->history;
+	const struct operation *stuck = cause->stuck, *earlier = NULL;
+	size_t added = 0, returned = 0;
+
+	for (size_t i = 0; i < history->count; i++) {
+		const struct operation *other = &history->operations[i];
+
+		if (other->told.key != stuck->told.key || other->invoked > stuck->returned)
+			continue;
+		added += other->told.operation == QUEUE_ENQUEUE &&
+			 other->told.value == stuck->told.result;
+		if (other->told.result == stuck->told.result && other->returned < stuck->returned) {
+			returned++;
+			earlier = other;
+		}
+	}
+	char *element = datum_format(&cause->object->values.data[stuck->told.result - 1]);
+
+	if (added && returned >= added) {
+		snprintf(cause->text, cause->size,
+			 "the element %.40s was already returned on line %u", element,
+			 cause_line(cause, earlier));
+		append_losses(cause);
+	} else if (!added && from_drain) {
+		snprintf(cause->text, cause->size,
+			 "no operation that can have succeeded had added the element %.40s",
+			 element);
+	}
+	free(element);
+}
+
+/* The minimal counterexample is often large: an element is lost only if every dequeue returned
+ * another one. The sentence names the operations that matter. */
+static void describe(const struct cause *cause)
+{
+	const struct recorded_call *call = &cause->recording->calls[cause->stuck->source];
+	const struct told *told = &cause->stuck->told;
+
+	if (told->operation == QUEUE_DEQUEUE && !told->result)
+		describe_loss(cause);
+	else if (told->operation == QUEUE_DEQUEUE)
+		describe_delivery(cause, recorded_call_is(cause->recording, call, "drain"));
+}
+
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+static const struct alternative alternatives[] = {
+	{"queue", "unordered-queue", "elements may come in any order", true},
+	{"queue", "total-queue", "elements may be repeated, reordered or still undelivered", false},
+	{"unordered-queue", "total-queue", "elements may be repeated or late", false},
+	{"stack", "queue", "the oldest element comes first", false},
+	{"stack", "unordered-queue", "elements may come in any order", false},
+	{0},
+};
+
+static const struct model_family containers = {
+	.alternatives = alternatives,
+	.normalize = normalize,
+	.operation = container_operation,
+	.complete = complete,
+	.check_deliveries = check_deliveries,
+	.describe = describe,
+};
+
+const struct history_model container_models[] = {
+	{&model_queue, &containers, .returns_written = true},
+	{&model_unordered_queue, &containers, .returns_written = true},
+	{&model_total_queue, &containers, .returns_written = true},
+	{&model_stack, &containers, .returns_written = true},
+	{0},
+};

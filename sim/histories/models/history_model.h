@@ -51,6 +51,9 @@ struct model_family {
 
 	/* Returns true if the operation shows that its key left the initial state. */
 	bool (*shows_change)(const struct told *);
+	/* After a pass, fills `caveat` if an element was never returned. */
+	void (*check_deliveries)(const struct recording *, const struct model *,
+				 const struct object_history *, struct trouble *caveat);
 	/* Writes the cause of a violation, or leaves the text unchanged. */
 	void (*describe)(const struct cause *);
 	/* Stores at most `most` results that operation `at` of `past` might have had, and returns
@@ -75,7 +78,8 @@ struct history_model {
 		VALUES_TOKENS  /* Numbers that the system chooses, and that an argument may omit. */
 	} values;
 	enum { PERMITS_UNUSABLE, PERMITS_OPTIONAL, PERMITS_REQUIRED } permits;
-	bool yes_or_no; /* Operations have no values, and either succeed or are refused. */
+	bool yes_or_no;       /* Operations have no values, and either succeed or are refused. */
+	bool returns_written; /* Each value that is read must have been written. */
 
 	/* Detection skips the model if this operation returns one of these two kinds of value. */
 	struct {
@@ -90,7 +94,7 @@ struct history_model {
 };
 
 /* The rows of each family's file. Each array ends with a row of zeros. */
-extern const struct history_model versioned_models[], lock_models[];
+extern const struct history_model versioned_models[], lock_models[], container_models[];
 
 /* Returns the row of a model. For NULL or a plug-in's model, returns the default row. */
 const struct history_model *history_model_of(const struct model *);
