@@ -103,13 +103,9 @@ struct asking {
 };
 
 /* Is its answer a yes or a no? */
-static bool says_yes_or_no(const struct model *model, unsigned parts, const struct told *told)
+static bool says_yes_or_no(unsigned parts)
 {
-	const char *name = model->operations[told->operation].name;
-
-	return parts & (COMPARES | YES_OR_NO) ||
-	       (model == &model_set &&
-		(!strcmp(name, "contains") || !strcmp(name, "insert") || !strcmp(name, "delete")));
+	return parts & (COMPARES | YES_OR_NO);
 }
 
 static bool could_return(struct asking *asking, const struct datum *answer)
@@ -247,7 +243,7 @@ static void try_answers(struct asking *asking, bool known, struct shown *shown)
 
 	if (asking->model == &model_counter)
 		count = sums(asking, list);
-	else if (!says_yes_or_no(asking->model, parts, &asking->operations[asking->read].told))
+	else if (!says_yes_or_no(parts))
 		count = candidates(asking, known, list);
 	for (unsigned i = 0; i < count; i++)
 		if (could_return(asking, &list[i]))
@@ -256,14 +252,13 @@ static void try_answers(struct asking *asking, bool known, struct shown *shown)
 }
 
 /* Its answer, in the words of those that it could have had. */
-static struct datum said_by(const struct asking *asking, const struct operation *read,
-			    const struct recorded_call *call)
+static struct datum said_by(const struct asking *asking, const struct recorded_call *call)
 {
 	unsigned parts = parts_of_call(asking->recording, asking->model, call);
 
 	if (asking->row->family->results && call->told.kind != DATUM_NIL)
 		return call->told;
-	if (asking->row->family->results || says_yes_or_no(asking->model, parts, &read->told))
+	if (asking->row->family->results || says_yes_or_no(parts))
 		return (struct datum){.kind = call->untrue ? DATUM_FALSE : DATUM_TRUE};
 	if (asking->model == &model_counter)
 		return (struct datum){.kind = DATUM_NUMBER, .number = call->told.number};
@@ -272,7 +267,7 @@ static struct datum said_by(const struct asking *asking, const struct operation 
 
 static void ask_read(struct asking *asking, const struct operation *read, struct shown *shown)
 {
-	shown->said = said_by(asking, read, shown->call);
+	shown->said = said_by(asking, shown->call);
 	asking->count = past_of(&asking->object->history, read, asking->operations, &asking->read);
 	try_answers(asking, false, shown);
 	if (shown->answer_count || !shown->stuck)
@@ -283,13 +278,11 @@ static void ask_read(struct asking *asking, const struct operation *read, struct
 
 /* Sets have too many possible answers, and locks tell tokens. Who only says yes or no changes
  * something, too: he is asked where he has no place. */
-static bool can_be_asked(const struct model *model, const struct told *told, unsigned parts,
-			 bool stuck)
+static bool can_be_asked(const struct history_model *row, unsigned parts, bool stuck)
 {
-	if (history_model_of(model)->family->results || says_yes_or_no(model, parts, told))
+	if (row->family->results || says_yes_or_no(parts))
 		return stuck;
-	return parts & TELLS && !(parts & ALL_OF_IT) &&
-	       history_model_of(model)->values != VALUES_TOKENS;
+	return parts & TELLS && !(parts & ALL_OF_IT) && row->values != VALUES_TOKENS;
 }
 
 static void ask_reads(struct asking *asking, struct explanation *explanation,
@@ -304,8 +297,7 @@ static void ask_reads(struct asking *asking, struct explanation *explanation,
 		struct shown *shown = &explanation->shown[i];
 		unsigned parts = parts_of_call(asking->recording, asking->model, shown->call);
 
-		if (can_be_asked(asking->model, &operations[i]->told, parts, shown->stuck) &&
-		    operations[i]->returned <= end)
+		if (can_be_asked(asking->row, parts, shown->stuck) && operations[i]->returned <= end)
 			ask_read(asking, operations[i], shown);
 	}
 }

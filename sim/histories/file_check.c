@@ -81,9 +81,9 @@ static void find_order(struct file_check *checked, const struct file_check_optio
 static const struct workload_checker *eventual_checker(const struct file_check *checked)
 {
 	const struct model *model = checked->subject.model;
-	const struct workload_checker *checker = model == &model_set       ? &checker_of_g_set
-						 : model == &model_counter ? &checker_of_pn_counter
-									   : NULL;
+	const struct workload_checker *checker = model == &model_counter
+							 ? &checker_of_pn_counter
+							 : history_model_of(model)->eventual;
 
 	return checker && (!checked->recording.count ||
 			   workload_checker_fits(checker, &checked->recording))

@@ -51,8 +51,6 @@ unsigned operation_parts(const struct model *model, const char *name)
 
 	if (row->yes_or_no)
 		return YES_OR_NO;
-	if (model == &model_set && !strcmp(name, "read"))
-		return TELLS | ALL_OF_IT;
 	if (model == &model_kv && !strcmp(name, "delete"))
 		return BLIND;
 	for (const struct operation_meaning *own = row->meanings; own && own->name; own++)

@@ -10,7 +10,6 @@
 static const struct alternative alternatives[] = {
 	{"counter", "g-counter", "reads may be stale", true},
 	{"counter", "pn-counter", "reads may be stale", true},
-	{"set", "g-set", "reads may be stale", true},
 	{"bank", "overdraft-bank", "balances may be negative", false},
 	{NULL, NULL, NULL, false},
 };

@@ -80,6 +80,7 @@ struct history_model {
 	enum { PERMITS_UNUSABLE, PERMITS_OPTIONAL, PERMITS_REQUIRED } permits;
 	bool yes_or_no;       /* Operations have no values, and either succeed or are refused. */
 	bool returns_written; /* Each value that is read must have been written. */
+	const struct workload_checker *eventual; /* The checker for --level eventual. */
 
 	/* Detection skips the model if this operation returns one of these two kinds of value. */
 	struct {
@@ -94,7 +95,8 @@ struct history_model {
 };
 
 /* The rows of each family's file. Each array ends with a row of zeros. */
-extern const struct history_model versioned_models[], lock_models[], container_models[];
+extern const struct history_model versioned_models[], lock_models[], container_models[],
+	set_models[];
 
 /* Returns the row of a model. For NULL or a plug-in's model, returns the default row. */
 const struct history_model *history_model_of(const struct model *);
