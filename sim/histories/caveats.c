@@ -198,7 +198,8 @@ static void check_initial_value(const struct file_check *checked, struct trouble
 	}
 	/* A kv store does not distinguish an empty value from a missing one. */
 	if (checked->start_given || start->kind == DATUM_NIL ||
-	    (subject->model == &model_kv && !checked->object.start_number))
+	    (history_model_of(subject->model)->values == VALUES_STRINGS &&
+	     !checked->object.start_number))
 		return;
 	char *text = datum_format(start);
 

@@ -133,7 +133,7 @@ static bool leaves(const struct asking *asking, const struct recorded_call *call
 		*value = call->asked.items[1];
 	else if (parts & TAKES && !(parts & APPENDS))
 		*value = call->asked;
-	else if (parts & TELLS && asking->model == &model_kv && call->answer == ANSWER_OK)
+	else if (parts & TELLS && asking->row->values == VALUES_STRINGS && call->answer == ANSWER_OK)
 		*value = call->told; /* a string that somebody found there */
 	else
 		return false;
@@ -164,33 +164,6 @@ static unsigned candidates(const struct asking *asking, bool known, struct datum
 		if (leaves(asking, call, &value) && !is_among(&value, list, count))
 			list[count++] = value;
 	}
-	return count;
-}
-
-/* Of a counter: what was certainly added, with what may have been. */
-static unsigned sums(const struct asking *asking, struct datum list[ANSWERS_MAX])
-{
-	const struct operation *read = &asking->operations[asking->read];
-	unsigned count = 1;
-
-	list[0] = (struct datum){.kind = DATUM_NUMBER, .number = (int64_t)read->told.value};
-	if (asking->object->start.kind == DATUM_NUMBER)
-		list[0].number += asking->object->start.number;
-	for (unsigned certain = 2; certain-- > 0;)
-		for (size_t i = 0; i < asking->count; i++) {
-			const struct operation *operation = &asking->operations[i];
-			struct datum sum = {.kind = DATUM_NUMBER};
-			int64_t added = (int64_t)operation->told.value;
-
-			if (operation == read || (operation->returned < read->invoked) != certain)
-				continue;
-			list[0].number += certain ? added : 0;
-			for (unsigned at = count; !certain && at-- > 0 && count < ANSWERS_MAX;) {
-				sum.number = list[at].number + added;
-				if (!is_among(&sum, list, count))
-					list[count++] = sum;
-			}
-		}
 	return count;
 }
 
@@ -238,11 +211,13 @@ static void try_answers(struct asking *asking, bool known, struct shown *shown)
 		try_results(asking, shown);
 		return;
 	}
+	const struct history past = {asking->operations, asking->count, NULL};
 	struct datum list[ANSWERS_MAX] = {{.kind = DATUM_TRUE}, {.kind = DATUM_FALSE}};
 	unsigned parts = parts_of_call(asking->recording, asking->model, shown->call), count = 2;
 
-	if (asking->model == &model_counter)
-		count = sums(asking, list);
+	if (asking->row->read_values)
+		count = asking->row->read_values(asking->object, &past, asking->read, list,
+						 ANSWERS_MAX);
 	else if (!says_yes_or_no(parts))
 		count = candidates(asking, known, list);
 	for (unsigned i = 0; i < count; i++)
@@ -260,7 +235,7 @@ static struct datum said_by(const struct asking *asking, const struct recorded_c
 		return call->told;
 	if (asking->row->family->results || says_yes_or_no(parts))
 		return (struct datum){.kind = call->untrue ? DATUM_FALSE : DATUM_TRUE};
-	if (asking->model == &model_counter)
+	if (asking->row->values == VALUES_NUMBERS)
 		return (struct datum){.kind = DATUM_NUMBER, .number = call->told.number};
 	return call->told;
 }
@@ -328,7 +303,7 @@ static bool wrote(const struct asking *asking, const struct recorded_call *call,
 static bool stood_at_first(const struct asking *asking, const struct datum *value)
 {
 	return datum_equal(value, &asking->object->start) || value->kind == DATUM_NIL ||
-	       (asking->model == &model_kv && value->kind >= DATUM_STRING && !value->size);
+	       (asking->row->values == VALUES_STRINGS && value->kind >= DATUM_STRING && !value->size);
 }
 
 /* Describes the source of the stuck read's value, if there is none or the latest one failed. */
@@ -340,9 +315,7 @@ static void find_source(const struct asking *asking, const struct recorded_call 
 	source[0] = '\0';
 	if (stood_at_first(asking, &read->told) ||
 	    parts_of_call(asking->recording, asking->model, read) != TELLS ||
-	    (asking->model != &model_register && asking->model != &model_cas_register &&
-	     asking->model != &model_kv && !asking->row->returns_written) ||
-	    keys_in_values(asking->recording, asking->model))
+	    !asking->row->returns_written || keys_in_values(asking->recording, asking->model))
 		return;
 	for (uint32_t i = 0; i < asking->recording->count; i++) {
 		const struct recorded_call *call = &asking->recording->calls[i];

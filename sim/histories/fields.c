@@ -132,7 +132,8 @@ static void check_keys(const struct recording *recording, const struct subject *
 		       struct trouble warnings[FIELD_WARNINGS])
 {
 	bool in_values = !subject->model || keys_in_values(recording, subject->model);
-	bool expected = recording->keys.count || subject->model == &model_kv;
+	bool expected = recording->keys.count ||
+			history_model_of(subject->model)->values == VALUES_STRINGS;
 
 	for (uint32_t i = 0; i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];

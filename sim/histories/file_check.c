@@ -80,10 +80,7 @@ static void find_order(struct file_check *checked, const struct file_check_optio
 /* Returns the checker of eventual consistency for a set or counter with only add and read. */
 static const struct workload_checker *eventual_checker(const struct file_check *checked)
 {
-	const struct model *model = checked->subject.model;
-	const struct workload_checker *checker = model == &model_counter
-							 ? &checker_of_pn_counter
-							 : history_model_of(model)->eventual;
+	const struct workload_checker *checker = history_model_of(checked->subject.model)->eventual;
 
 	return checker && (!checked->recording.count ||
 			   workload_checker_fits(checker, &checked->recording))

@@ -51,8 +51,6 @@ unsigned operation_parts(const struct model *model, const char *name)
 
 	if (row->yes_or_no)
 		return YES_OR_NO;
-	if (model == &model_kv && !strcmp(name, "delete"))
-		return BLIND;
 	for (const struct operation_meaning *own = row->meanings; own && own->name; own++)
 		if (!strcmp(own->name, name))
 			return own->parts;
@@ -111,9 +109,9 @@ static uint64_t hash_of_string(const struct datum *datum, uint64_t *shift)
 	return hash;
 }
 
-static bool calculates(const struct model *model)
+static bool calculates(const struct history_model *row)
 {
-	return model == &model_counter || history_model_of(model)->values == VALUES_TOKENS;
+	return row->values == VALUES_NUMBERS || row->values == VALUES_TOKENS;
 }
 
 /* Where something stood at first, that is 0, and nothing is a value like others. */
@@ -131,11 +129,13 @@ static uint64_t since_start(const struct object_history *object, uint64_t number
 bool number_of_value(struct object_history *object, const struct model *model,
 		     const struct datum *datum, uint64_t *number)
 {
-	if (model == &model_kv) {
+	const struct history_model *row = history_model_of(model);
+
+	if (row->values == VALUES_STRINGS) {
 		*number = since_start(object, hash_of_string(datum, NULL));
 		return true;
 	}
-	if (!calculates(model)) {
+	if (!calculates(row)) {
 		*number = since_start(object, names_of(&object->values, datum));
 		return true;
 	}
@@ -358,7 +358,7 @@ bool keys_in_values(const struct recording *recording, const struct model *model
 {
 	bool reads = false, keyed_cas = false, plain_cas = false;
 
-	if (model != &model_register && model != &model_cas_register)
+	if (!history_model_of(model)->keys_in_values)
 		return false;
 	for (uint32_t i = 0; i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];
@@ -446,20 +446,21 @@ void operations_prepare(struct recording *recording, const struct model *model)
 bool operations_of_calls(const struct recording *recording, const struct model *model,
 			 struct object_history *object, struct trouble *trouble)
 {
+	const struct history_model *row = history_model_of(model);
 	struct conversion conversion = {.recording = recording,
 					.model = model,
-					.family = history_model_of(model)->family,
+					.family = row->family,
 					.object = object,
 					.trouble = trouble,
 					.tuples = keys_in_values(recording, model)};
-	bool strings = model == &model_kv && !has_cas(recording), good = true;
+	bool strings = row->values == VALUES_STRINGS && !has_cas(recording), good = true;
 	size_t count = 0, effort = SEARCHED_MAX;
 
 	*object = (struct object_history){.start = recording->start};
 	object->operations = malloc((recording->count + 1) * sizeof(*object->operations));
 	if (!object->operations)
 		out_of_memory();
-	if (!calculates(model))
+	if (!calculates(row))
 		number_of_value(object, model, &object->start, &object->start_number);
 	find_operations(&conversion);
 	for (uint32_t i = 0; good && i < recording->count; i++) {

@@ -106,8 +106,6 @@ static bool fits_shape(const struct recording *recording, const struct model *mo
 {
 	const struct history_model *row = history_model_of(model);
 
-	if (model == &model_counter)
-		return !tells(recording, "read", DATUM_LIST, DATUM_SET);
 	if (row->family->has_versions)
 		return false; /* See versions_detect(). */
 	return !row->never_returns.operation ||

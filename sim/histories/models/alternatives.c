@@ -7,9 +7,8 @@
 
 #include "sim/histories/models/history_model.h"
 
-static const struct alternative alternatives[] = {
-	{"counter", "g-counter", "reads may be stale", true},
-	{"counter", "pn-counter", "reads may be stale", true},
+/* The alternatives to the models of objects are in the files of their families. */
+static const struct alternative of_transactions[] = {
 	{"bank", "overdraft-bank", "balances may be negative", false},
 	{NULL, NULL, NULL, false},
 };
@@ -18,7 +17,7 @@ const struct alternative *alternative_next(const char *guessed, const struct alt
 {
 	const struct model_family *family = history_model_of(model_named(guessed))->family;
 	const struct alternative *first = family->alternatives ? family->alternatives
-							       : alternatives;
+							       : of_transactions;
 	const struct alternative *next = previous ? previous + 1 : first;
 
 	while (next->guessed && strcmp(next->guessed, guessed) != 0)

@@ -1,8 +1,8 @@
 /* See history_model.h. */
 #include "sim/histories/models/history_model.h"
 
-static const struct history_model *const families[] = {versioned_models, lock_models,
-						       container_models, set_models};
+static const struct history_model *const families[] = {
+	versioned_models, lock_models, container_models, set_models, register_models};
 enum { FAMILIES = sizeof(families) / sizeof(families[0]) };
 
 const struct history_model *history_model_of(const struct model *model)

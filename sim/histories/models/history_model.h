@@ -74,12 +74,15 @@ struct history_model {
 	/* Adds to and overrides the meanings in operations.c. Ends with a row of zeros. */
 	const struct operation_meaning *meanings;
 	enum {
-		VALUES_OPAQUE, /* They are only compared. */
-		VALUES_TOKENS  /* Numbers that the system chooses, and that an argument may omit. */
+		VALUES_OPAQUE,  /* They are only compared. */
+		VALUES_STRINGS, /* They can be appended to, and an empty one equals nil. */
+		VALUES_NUMBERS, /* The model calculates with them. */
+		VALUES_TOKENS /* Numbers that the system chooses, and that an argument may omit. */
 	} values;
 	enum { PERMITS_UNUSABLE, PERMITS_OPTIONAL, PERMITS_REQUIRED } permits;
 	bool yes_or_no;       /* Operations have no values, and either succeed or are refused. */
 	bool returns_written; /* Each value that is read must have been written. */
+	bool keys_in_values;  /* A value may be a pair [key value]. */
 	const struct workload_checker *eventual; /* The checker for --level eventual. */
 
 	/* Detection skips the model if this operation returns one of these two kinds of value. */
@@ -92,11 +95,14 @@ struct history_model {
 	/* Finds a model that fits as well as this guess, but rejects other histories. Returns the
 	 * assumption that only the guess makes, or NULL if there is no such model. */
 	const char *(*rival)(const struct recording *, struct subject *rival);
+	/* Like `results`, for a read that returns one value. The default is the latest writes. */
+	unsigned (*read_values)(const struct object_history *, const struct history *past,
+				size_t at, struct datum *, unsigned most);
 };
 
 /* The rows of each family's file. Each array ends with a row of zeros. */
 extern const struct history_model versioned_models[], lock_models[], container_models[],
-	set_models[];
+	set_models[], register_models[];
 
 /* Returns the row of a model. For NULL or a plug-in's model, returns the default row. */
 const struct history_model *history_model_of(const struct model *);
