@@ -130,11 +130,13 @@ static void call_copy(int fd)
 	       size, from ? offset : -1);
 }
 
+/* Makes several calls, because a failed conversion shows its effect only in the fourth. */
 static void call_flock(int fd)
 {
-	int operation = (int)ONE_OF(LOCK_SH, LOCK_EX, LOCK_UN);
-
-	report(flock(fd, operation | LOCK_NB), "flock(%d, %d)", fd, operation);
+	for (unsigned i = 1 + below(16); i > 0; i--, fd = random_slot()) {
+		int operation = (int)ONE_OF(LOCK_SH, LOCK_SH, LOCK_EX, LOCK_EX, LOCK_UN);
+		report(flock(fd, operation | LOCK_NB), "flock(%d, %d)", fd, operation);
+	}
 }
 
 /* If several locks conflict, F_GETLK may return any of them. */
