@@ -17,15 +17,6 @@
 enum queue_operation { QUEUE_ENQUEUE, QUEUE_DEQUEUE, QUEUE_DRAIN };
 extern const struct model model_unordered_queue, model_total_queue, model_stack;
 
-static inline bool model_is_unordered(const struct model *model)
-{
-	return model == &model_unordered_queue || model == &model_total_queue;
-}
-static inline bool model_is_container(const struct model *model)
-{
-	return model == &model_queue || model == &model_stack || model_is_unordered(model);
-}
-
 /* ---- Locks ----------------------------------------------------------------------------------- */
 
 /*
@@ -36,16 +27,6 @@ static inline bool model_is_container(const struct model *model)
  */
 enum lock_operation { LOCK_ACQUIRE, LOCK_RELEASE };
 extern const struct model model_semaphore, model_owned_mutex, model_reentrant_lock;
-
-static inline bool model_has_owners(const struct model *model)
-{
-	return model == &model_owned_mutex || model == &model_reentrant_lock;
-}
-static inline bool model_is_lock(const struct model *model)
-{
-	return model == &model_mutex || model == &model_fenced_lock || model == &model_semaphore ||
-	       model_has_owners(model);
-}
 
 /* ---- Keys with versions ---------------------------------------------------------------------- */
 
@@ -64,10 +45,5 @@ enum versioned_operation {
 };
 #define NO_VERSION UINT64_MAX
 extern const struct model model_versioned_kv, model_revisioned_kv;
-
-static inline bool model_has_versions(const struct model *model)
-{
-	return model == &model_versioned_kv || model == &model_revisioned_kv;
-}
 
 #endif

@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/histories/file_check.h"
+#include "tests/consistency/families.h"
 
 enum { CLIENTS = 10, UNKNOWN_ONE_IN = 200, PERMITS = 3, ACCOUNTS = 8, TEXT_MAX = 96 };
 

@@ -2,7 +2,7 @@
  * Compares the checker with a brute-force twin on small random histories of containers, locks and
  * keys with versions. The twin tries every order, and has its own sequential models.
  */
-#include "sim/consistency/models.h"
+#include "tests/consistency/families.h"
 #include "tests/tests.h"
 
 enum { OPERATIONS_MAX = 9, REVISION_MAX = 3 * OPERATIONS_MAX, CLIENTS = 3 };
