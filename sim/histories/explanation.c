@@ -303,7 +303,8 @@ static bool wrote(const struct asking *asking, const struct recorded_call *call,
 static bool stood_at_first(const struct asking *asking, const struct datum *value)
 {
 	return datum_equal(value, &asking->object->start) || value->kind == DATUM_NIL ||
-	       (asking->row->values == VALUES_STRINGS && value->kind >= DATUM_STRING && !value->size);
+	       (asking->row->values == VALUES_STRINGS && value->kind >= DATUM_STRING &&
+		!value->size);
 }
 
 /* Describes the source of the stuck read's value, if there is none or the latest one failed. */

@@ -57,7 +57,7 @@ unsigned operation_parts(const struct model *model, const char *name)
 	for (size_t i = 0; i < sizeof(meanings) / sizeof(meanings[0]); i++)
 		if (!strcmp(meanings[i].name, name))
 			return meanings[i].parts;
-	return 0;
+	return model ? 0 : history_model_any_parts(name); /* The readers have no model yet. */
 }
 
 /* ---- Values become numbers ------------------------------------------------------------------- */

@@ -107,4 +107,7 @@ extern const struct history_model versioned_models[], lock_models[], container_m
 /* Returns the row of a model. For NULL or a plug-in's model, returns the default row. */
 const struct history_model *history_model_of(const struct model *);
 
+/* Returns the parts that the first row with such a meaning gives to an operation, or 0. */
+unsigned history_model_any_parts(const char *name);
+
 #endif
