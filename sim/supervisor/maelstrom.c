@@ -42,6 +42,14 @@ static const char *type_of(const json_t *body)
 	return type ? type : "";
 }
 
+/* A finding ID is a hash of the expectation, so a reworded one needs its released text here. */
+static const char *released_text(const char *expectation)
+{
+	if (strcmp(expectation, "a \"value\" that a client has written (an integer from 0)") == 0)
+		return "a \"value\" that a client has written (a positive integer)";
+	return expectation;
+}
+
 void maelstrom_reject(struct supervised_node *node, const char *expectation, const char *line)
 {
 	char quoted[QUOTED_MAX];
@@ -51,8 +59,8 @@ void maelstrom_reject(struct supervised_node *node, const char *expectation, con
 	node->maelstrom->failed = true;
 	effect_with_text("log", NULL, "[stdout] %s",
 			 cut_format(quoted, sizeof(quoted), "%s", line));
-	effect_with_text("panic", expectation, "sent a malformed message: expected %s",
-			 expectation);
+	effect_with_text("panic", released_text(expectation),
+			 "sent a malformed message: expected %s", expectation);
 	effect_bytes("data", line, strnlen(line, QUOTED_MAX));
 }
 

@@ -166,6 +166,11 @@ static void malformed_messages_are_quoted(void)
 			 "txn-list-append", "get k0"),
 	      1);
 	CONTAINS(shell_out(), "null or arrays");
+	/* Release 1.3.0 printed this ID with another text. */
+	EQUAL(run_script(INIT_OK RESPOND("\"type\":\"read_ok\",\"in_reply_to\":1,\"value\":\"x\""),
+			 "lin-kv", "read k0"),
+	      1);
+	CONTAINS(shell_text("out/latest/verdict.json"), "api-misuse/02ba9ebf");
 	shell_end();
 }
 
