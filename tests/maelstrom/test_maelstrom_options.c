@@ -29,6 +29,17 @@ static void every_option_of_maelstrom_is_accepted(void)
 	CONTAINS(shell_err(), "--max-txn-length is reduced to its limit of 16");
 	CONTAINS(shell_err(), "--key-count is reduced");
 	CONTAINS(shell_err(), "--nemesis-interval is reduced");
+	EQUAL(store_test("--nemesis partition --nemesis-interval 1/2 --availability 1/100 "
+			 "--scenario ratio.yaml"),
+	      0);
+	EQUAL(store_test("--nemesis partition --nemesis-interval 0.5 --availability 0.01 "
+			 "--scenario decimal.yaml"),
+	      0);
+	EQUAL(shell("sed -i '/^#/d; /^name:/d' ratio.yaml decimal.yaml; cmp ratio.yaml decimal.yaml"),
+	      0);
+	for (const char *const *bad = (const char *const[]){"1/0", "1/", "/2", "1/2/3", "3/2", NULL};
+	     *bad; bad++)
+		EQUAL(store_test("--availability %s", *bad), 2);
 	EQUAL(store_test("--concurrency 3n"), 0);
 	CONTAINS(shell_err(), "lin-kv only with --concurrency 2n");
 	EQUAL(store_test("--concurrency 12"), 0);

@@ -171,6 +171,13 @@ static bool take_real(double *target, const char *value, double least, double mo
 	char *end;
 
 	*target = strtod(value, &end);
+	/* Maelstrom reads Clojure's numbers, which include ratios such as 1/2. */
+	if (end != value && *end == '/' && !end[1 + strspn(end + 1, "0123456789")]) {
+		double divisor = strtod(end + 1, NULL);
+
+		*target = divisor > 0 ? *target / divisor : least - 1;
+		end += strlen(end);
+	}
 	snprintf(complaint, COMPLAINT_MAX, "expected a number from %g to %.0f, without a unit",
 		 least, most);
 	return end != value && !*end && *target >= least && *target <= most;
