@@ -197,8 +197,12 @@ static bool find_start(struct file_check *checked, const struct file_check_optio
 	if (options->initial_given || !possible ||
 	    (checked->subject.workload && !checked->subject.model))
 		return true;
-	/* In Jepsen and Maelstrom, the keys of [key value] pairs start as nil. */
-	if (checked->recording.keys_from_pairs ||
+	bool is_bank = !checked->subject.model && checked->subject.transactions == TRANSACTION_BANK;
+
+	/* Keys start as nil in Ordeal's own histories, and in [key value] pairs of Jepsen and
+	 * Maelstrom. A bank's history states its balances. */
+	if ((checked->recording.fields.is_simulated && !is_bank) ||
+	    checked->recording.keys_from_pairs ||
 	    keys_in_values(&checked->recording, checked->subject.model))
 		checked->start_declined = start_of_reads(&checked->recording, &checked->subject);
 	else
