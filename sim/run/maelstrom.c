@@ -96,18 +96,28 @@ struct outcomes {
 	uint32_t tried, succeeded;
 };
 
-static struct outcomes outcomes_so_far(struct world *world)
+/* A mismatch is no success, as in Maelstrom. But if every comparison of a test had one, the program
+ * had no chance to succeed, and only the service check can find fault with it. */
+static struct outcomes outcomes_so_far(struct world *world, const struct app *app)
 {
 	struct outcomes outcomes = {0};
+	uint32_t mismatched = 0, unsuccessful = 0;
 
 	for (size_t i = 0; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
 		if (record->type == HISTORY_INVOKE)
 			outcomes.tried |= history_operation_set(world, record);
-		else if (record->type == HISTORY_OK)
+		else if (record->type == HISTORY_FAIL || record->type == HISTORY_INFO)
+			unsuccessful |= history_operation_set(world, record);
+		else if (record->type != HISTORY_OK)
+			continue;
+		else if (history_operation(app, record->operation)->compares && !record->matched)
+			mismatched |= history_operation_set(world, record);
+		else
 			outcomes.succeeded |= history_operation_set(world, record);
 	}
+	outcomes.succeeded |= mismatched & ~unsuccessful;
 	return outcomes;
 }
 
@@ -162,7 +172,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 		check_skipped(world, JUDGE_RESPONSIVENESS, exemption);
 		return true;
 	}
-	struct outcomes test = outcomes_so_far(world);
+	struct outcomes test = outcomes_so_far(world, asked_group(scenario)->app);
 
 	if (!check_first_successes(theatre))
 		return false;

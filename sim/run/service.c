@@ -5,12 +5,15 @@
  * Later rounds repeat the requests that have shown nothing yet. Their pauses add up to more than
  * the bound for settling, because Ordeal cannot see the elections of every system.
  *
+ * A comparison that fails does not show that one can write, so it is repeated with the key's value.
+ *
  * The simulation is the same with and without checkers.
  */
 #include "sim/run/service.h"
 
 #include <string.h>
 
+#include "sim/base/cut.h"
 #include "sim/check/rules.h"
 #include "sim/external/rejections.h"
 #include "sim/run/liveness.h"
@@ -32,6 +35,7 @@ struct service {
 	const struct app *app;
 	unsigned round;
 	uint32_t mix;                     /* The set of the workload's operation types. */
+	uint32_t unmatched;               /* Those that compare, until one had the key's value. */
 	uint64_t servers;                 /* The available servers. */
 	uint64_t members;                 /* Those that must respond. */
 	uint64_t responded;               /* Those that have responded to some request. */
@@ -58,9 +62,14 @@ static uint64_t members_among(struct world *world, group_id id, uint64_t servers
 /* ---- Requests -------------------------------------------------------------------------------- */
 
 /* The app may reject an operation because of its state, so one acceptance in the run is enough. */
-static bool works(const struct service *service, unsigned operation)
+static bool is_accepted(const struct service *service, unsigned operation)
 {
 	return service->serving[operation] && !(workload_undone(service->world) >> operation & 1);
+}
+
+static bool works(const struct service *service, unsigned operation)
+{
+	return is_accepted(service, operation) && !(service->unmatched >> operation & 1);
 }
 
 static bool is_needed(const struct service *service, unsigned operation, process_id server)
@@ -80,10 +89,11 @@ static bool is_needed(const struct service *service, unsigned operation, process
  * server may not: its client hangs up, so only this shows that it holds every request. Other keys
  * are a last resort, because a write to them could hide a lost write. */
 static const struct tracked_operation *repeat(struct service *service, unsigned operation,
-					      process_id server)
+					      process_id server, bool same_key)
 {
 	struct world *world = service->world;
-	bool other_key = !works(service, operation) || service->round >= ROUNDS_FOR_WARNING;
+	bool other_key = !same_key &&
+			 (!works(service, operation) || service->round >= ROUNDS_FOR_WARNING);
 	bool quiet = service->round % 2 == 0 || service->responses->scenario->server;
 	bool invoked = false;
 
@@ -99,16 +109,70 @@ static const struct tracked_operation *repeat(struct service *service, unsigned 
 	return tracking_operation(world, 0);
 }
 
+static const struct history_record *last_record(struct world *world, request_id id)
+{
+	size_t count = history_count(world);
+
+	while (count > 1 && history_at(world, count - 1)->id != id)
+		count--;
+	assert(history_at(world, count - 1)->id == id);
+	return history_at(world, count - 1);
+}
+
 /* No state of the app justifies the rejection of a blind write. */
 static bool has_succeeded(const struct service *service, unsigned operation,
 			  const struct tracked_operation *request)
 {
-	if (!request->succeeded || !service->app->operations[operation].blind)
-		return request->succeeded;
-	for (size_t i = history_count(service->world); i-- > 0;)
-		if (history_at(service->world, i)->id == request->id)
-			return !history_at(service->world, i)->refused;
-	return true;
+	return request->succeeded && !(service->app->operations[operation].blind &&
+				       last_record(service->world, request->id)->refused);
+}
+
+static bool has_matched(struct world *world, const struct tracked_operation *request)
+{
+	const struct history_record *record = last_record(world, request->id);
+
+	return record->operation < OPERATION_TRANSACTION ? record->matched
+							 : history_part(world, record, 0)->matched;
+}
+
+/* Returns an operation after which the client knows a key's value, or else `comparison`. A write is
+ * best, because a read may be stale, and not every client can expect that a key has no value. */
+static unsigned preparation_for(const struct service *service, unsigned comparison)
+{
+	const struct app_operation *operations = service->app->operations;
+	unsigned read = comparison;
+
+	for (unsigned i = 0; operations[i].name; i++) {
+		if (operations[i].blind && works(service, i))
+			return i;
+		if (operations[i].reads && !operations[i].parts && read == comparison)
+			read = i;
+	}
+	return read;
+}
+
+/* Returns NULL if the run has ended. A mismatch with the key's known value is left to the checkers
+ * of consistency, and so is one in the last round. */
+static const struct tracked_operation *send_request(struct service *service, unsigned operation,
+						    process_id server)
+{
+	bool prepares = service->round && is_accepted(service, operation) &&
+			!works(service, operation);
+	bool accepts_mismatch = service->round == ROUNDS - 1;
+	const struct tracked_operation *request;
+
+	if (prepares) {
+		request = repeat(service, preparation_for(service, operation), server, true);
+		if (!request)
+			return NULL;
+		accepts_mismatch |= request->succeeded;
+	}
+	request = service->round ? repeat(service, operation, server, prepares)
+				 : responses_check_request(service->responses, operation, server);
+	if (request && request->succeeded &&
+	    (accepts_mismatch || has_matched(service->world, request)))
+		service->unmatched &= ~(1u << operation);
+	return request;
 }
 
 /* Returns the responders that only closed the connection. The client of an unmodified server
@@ -135,10 +199,7 @@ static uint64_t hung_up_on(const struct service *service, const struct tracked_o
 static bool try_server(struct service *service, unsigned operation, process_id server)
 {
 	for (unsigned expired = 0; expired <= EXPIRED_SESSIONS; expired++) {
-		const struct tracked_operation *request =
-			service->round
-				? repeat(service, operation, server)
-				: responses_check_request(service->responses, operation, server);
+		const struct tracked_operation *request = send_request(service, operation, server);
 
 		if (!request)
 			return false;
@@ -203,6 +264,29 @@ static void report_silent(const struct service *service, process_id server)
 		service->hung_up >> server & 1 ? "closed its connections, and " : "", ROUNDS, text);
 }
 
+/* An HTTP redirect that no pattern matches may be a correct server's response to a write. If one of
+ * `servers` sent that, this makes the run inconclusive and returns true. */
+static bool lacks_pattern(const struct service *service, unsigned operation, uint64_t servers)
+{
+	static const char redirect[] = " with Location "; /* From templates.c. */
+	char reason[REASON_MAX];
+
+	for (; servers && service->responses->scenario->server; servers &= servers - 1) {
+		const struct tracked_operation *request =
+			&service->failed[lowest_bit(servers)][operation];
+		const char *words = request->rejection == REJECTION_UNKNOWN
+					    ? rejections_find(request->id, request->rejected_by)
+					    : NULL;
+
+		if (!words || !strstr(words, redirect))
+			continue;
+		check_unknown(service->world, JUDGE_USEFULNESS,
+			      cut_format(reason, sizeof(reason), "%s", words));
+		return true;
+	}
+	return false;
+}
+
 static void report_operation(const struct service *service, unsigned operation)
 {
 	const char *name = service->app->operations[operation].name;
@@ -220,8 +304,9 @@ static void report_operation(const struct service *service, unsigned operation)
 	}
 	check_subject(service->world, "%s", name);
 	check_report(service->world, RULE_NEVER_SUCCEEDS, NO_PROCESS,
-		     "%s never succeeded%s: %u requests were sent one at a time to %s%s", name,
+		     "%s never succeeded%s%s: %u requests were sent one at a time to %s%s", name,
 		     workload_undone(service->world) >> operation & 1 ? "" : " after the heal",
+		     is_accepted(service, operation) ? ", except to report a mismatch" : "",
 		     service->requests[operation], set_text(service->servers, servers), responses);
 }
 
@@ -249,6 +334,8 @@ static bool check_members(const struct service *service)
 					1);
 			return false;
 		}
+		if (lacks_pattern(service, operation, refusing))
+			continue;
 		check_subject(service->world, "%s", name);
 		check_report(service->world, RULE_NODE_DOES_NOT_SERVE, NO_PROCESS,
 			     "%s did not succeed through %s in %d rounds, although "
@@ -275,7 +362,8 @@ static bool conclude(const struct service *service)
 	}
 	for (uint32_t types = service->mix; types; types &= types - 1) {
 		check_count(service->world, JUDGE_USEFULNESS, 1);
-		if (works(service, lowest_bit(types)))
+		if (works(service, lowest_bit(types)) ||
+		    lacks_pattern(service, lowest_bit(types), service->servers))
 			continue;
 		report_operation(service, lowest_bit(types));
 		useful = false;
@@ -303,6 +391,8 @@ bool service_check(struct responses *responses)
 		service.mix |= (uint32_t)(workload->weight[i] != 0) << i;
 	if (!service.mix)
 		return true;
+	for (unsigned i = 0; service.app->operations[i].name; i++)
+		service.unmatched |= (uint32_t)service.app->operations[i].compares << i;
 	service.members = members_among(world, workload->group, service.servers);
 	service.failed = world_take(world, world->process_count * sizeof(*service.failed));
 	responses->dropped = false;

@@ -143,6 +143,8 @@ struct workload {
 	struct client_placement *placements; /* By client. NULL unless a placement is set. */
 	/* By key, the last value that anybody was told: a cas that expects it is worth trying. */
 	uint64_t *seen;
+	/* The same for the last key beyond `setup.keys` whose value was seen. Only probes use it. */
+	uint64_t extra_key, extra_seen;
 
 	struct pages slots; /* struct slot */
 	struct pages parts; /* struct parts_drawn by slot, with transactions or a value policy. */

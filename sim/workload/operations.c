@@ -103,10 +103,12 @@ static uint32_t other_key(const struct workload *w, const struct parts_drawn *pa
 	return key;
 }
 
-/* Only a compare-and-set needs the last value. It is not kept for rotated or inserted keys. */
+/* Only a compare-and-set needs the last value. See `seen` and `extra_seen`. */
 static uint64_t last_seen(const struct workload *w, uint32_t key)
 {
-	return key < w->setup.keys ? w->seen[key] : 0;
+	if (key < w->setup.keys)
+		return w->seen[key];
+	return w->alone && key == w->extra_key ? w->extra_seen : 0;
 }
 
 static void draw_parts(struct world *world, struct slot *slot, struct parts_drawn *parts)
@@ -321,12 +323,18 @@ static void see(struct world *world, const struct told *told, const void *answer
 	if (operation->reads && told->result > UINT32_MAX && size > sizeof(uint64_t) &&
 	    size % sizeof(uint64_t) == 0)
 		history_keep_value(world, told->result, answer, size);
-	if (told->key >= w->setup.keys) /* See last_seen(). */
+	bool returns = operation->reads || operation->tells;
+
+	if (!returns && !operation->blind && !(operation->compares && told->matched))
 		return;
-	if (operation->reads || operation->tells)
-		w->seen[told->key] = told->result;
-	else if (operation->blind || (operation->compares && told->matched))
-		w->seen[told->key] = told->value;
+	uint64_t value = returns ? told->result : told->value;
+
+	if (told->key < w->setup.keys) {
+		w->seen[told->key] = value;
+	} else {
+		w->extra_key = told->key;
+		w->extra_seen = value;
+	}
 }
 
 static void answered(struct world *world, const struct told *told, const void *answer, size_t size)

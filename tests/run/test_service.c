@@ -83,6 +83,36 @@ static void one_operation_type_that_stops_working_is_violated(void)
 	close_theatres();
 }
 
+/* With one client and one key, a `cas` has a mismatch if it directly follows an append. */
+static void fails_matches(struct env *env, void *state, const struct request *request)
+{
+	enum { APPEND = 3, CAS };
+	struct world *world = theatre_world(here);
+	const struct history_record *invocation = history_invocation(world, request->id);
+	size_t count = history_count(world);
+
+	if (invocation && invocation->operation == CAS &&
+	    (count < 2 || history_at(world, count - 2)->operation != APPEND))
+		env_session_over(env, request->id);
+	else
+		original->request(env, state, request);
+}
+
+static void a_mismatch_does_not_show_that_cas_works(void)
+{
+	open_theatres();
+	prepare("protocol: raft, nodes: 1, app: kv",
+		"clients: 1, think: 20ms, keys: 1, mix: {put: 20%, append: 40%, cas: 40%}", "", "");
+	changed.request = original->request;
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	changed.request = fails_matches;
+	run_seed(1);
+	expect_rule(RULE_NEVER_SUCCEEDS);
+	CONTAINS(result.check.first.sentence, "except to report a mismatch");
+	close_theatres();
+}
+
 static void an_operation_type_may_recover_within_the_bound(void)
 {
 	open_theatres();
@@ -253,6 +283,7 @@ static void a_lost_write_is_reported_before_a_liveness_violation(void)
 CU_TestInfo service_tests[] = {
 	{"one operation type that stops working is violated",
 	 one_operation_type_that_stops_working_is_violated},
+	{"a mismatch does not show that `cas` works", a_mismatch_does_not_show_that_cas_works},
 	{"an operation type may recover within the bound",
 	 an_operation_type_may_recover_within_the_bound},
 	{"a node that never responds is violated in every seed",

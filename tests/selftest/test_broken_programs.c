@@ -29,7 +29,7 @@ static const struct kind {
 	int first_node;             /* The number of the first node in reports. */
 } kinds[] = {
 	{"external node", "cluster: {nodes: 3, app: register, exec: 'python3 stalling_node.py ",
-	 "'}\n", "errs closes cas", 1},
+	 "'}\n", "errs closes unconfirmed cas", 1},
 	{"server", "cluster: {nodes: 3}\nserver:\n  command: ./stalling_server ",
 	 " {{id}}\n  name: store\n  ports: {client: 8000}\n  timeout: 100ms\n  client:\n"
 	 "    type: http\n"
@@ -39,7 +39,7 @@ static const struct kind {
 	 "", 1},
 	{"Maelstrom program",
 	 "cluster: {nodes: 3}\nmaelstrom:\n  workload: lin-kv\n  command: ./stalling_maelstrom ",
-	 "\n  faults: [partition, kill]\n", "circles closes", 0},
+	 "\n  faults: [partition, kill]\n", "circles closes unconfirmed", 0},
 };
 
 enum scope {
@@ -65,6 +65,7 @@ static const struct design {
 	{"circles", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
 	{"drops", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
 	{"holds", ONE_OPERATION, LASTING_MS, LOAD(""), SERVICE},
+	{"unconfirmed", EVERYTHING, LASTING_MS, LOAD(""), "usefulness"},
 	{"drops", ONE_NODE, LASTING_MS, LOAD(""), SERVICE},
 	{"closes", ONE_NODE, LASTING_MS, LOAD(""), SERVICE},
 	{"refuses", ONE_FOLLOWER, LASTING_MS, LOAD(""), NULL},

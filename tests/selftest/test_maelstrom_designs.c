@@ -54,6 +54,49 @@ static void try_values(const struct maelstrom_workload *workload)
 	}
 }
 
+/* Runs `design` on one node of lin-kv with these keys of `workload`. */
+static int run_workload(const char *design, const char *keys)
+{
+	char text[400];
+
+	snprintf(text, sizeof(text),
+		 "scenario: 1\nname: s\nmaelstrom: {command: ./store %s, workload: lin-kv}\n"
+		 "cluster: {nodes: 1}\nrun: {duration: 1s}\nworkload: {clients: 1, %s}\n",
+		 design, keys);
+	shell_file("s.yaml", text);
+	return shell("$ORDEAL run s.yaml --jobs 1 --no-plots");
+}
+
+static void a_mismatch_is_neither_a_success_nor_a_flaw(void)
+{
+	store_begin();
+	/* With one key, the unknown outcomes replace it before the heal. */
+	for (unsigned keys = 1; keys <= 4; keys += 3) {
+		EQUAL(store_test("--key-count %u --rate 200 --concurrency 2n throws", keys), 1);
+		CONTAINS(shell_out(), "usefulness/never-succeeds/cas");
+		CONTAINS(shell_text("results/latest/results.edn"), ":cas\n   {:valid? false");
+	}
+	EQUAL(store_test("--concurrency 2n hesitates"), 3);
+	CONTAINS(shell_out(), "no cas succeeded during the test");
+	/* No key ever has a value, or none has the expected one during the test. */
+	EQUAL(run_workload("primary", "think: 50ms, mix: {read: 50%, cas: 50%}"), 0);
+	EQUAL(run_workload("primary", "think: 50ms, keys: 60000"), 0);
+	EQUAL(run_workload("throws", "think: 50ms, keys: 60000"), 1);
+	shell_end();
+}
+
+/* Only the initial value 0 would explain this history. */
+static void check_does_not_infer_the_initial_value(void)
+{
+	store_begin();
+	EQUAL(run_workload("defaults",
+			   "keys: 1, script: [{at: 1ms, client: c1, asks: n1, to: cas k0 = 1 if 0}]"),
+	      1);
+	EQUAL(shell("$ORDEAL check out/latest"), 1);
+	EQUAL(shell("$ORDEAL check out/latest --initial 0"), 0);
+	shell_end();
+}
+
 static void a_flaw_for_some_values_is_violated(void)
 {
 	for_each_workload(try_values);
@@ -95,6 +138,9 @@ static void all_outputs_agree(void)
 CU_TestInfo maelstrom_designs_tests[] = {
 	{"a broken design is violated in each workload", a_broken_design_is_violated},
 	{"a flaw for 0, repeated or large values is violated", a_flaw_for_some_values_is_violated},
+	{"a mismatch of `cas` is neither a success nor a flaw",
+	 a_mismatch_is_neither_a_success_nor_a_flaw},
+	{"`check` does not infer the initial value", check_does_not_infer_the_initial_value},
 	{"the correct design holds under neutral changes", the_correct_design_holds},
 	{"all outputs agree on each operation, and `check` on the verdict", all_outputs_agree},
 	CU_TEST_INFO_NULL,

@@ -201,7 +201,7 @@ static void test_redirect_after_write(void)
 		      0);
 		EQUAL(count_records("\"type\":\"info\""), 0);
 		/* Without a pattern, no write is confirmed, and none is repeated. */
-		CU_ASSERT(run_server(server, HTTP(READ WRITE CAS("version")), "register", 1) != 0);
+		EQUAL(run_server(server, HTTP(READ WRITE CAS("version")), "register", 1), 3);
 		CONTAINS(shell_out(), "Location /kv/");
 		CU_ASSERT(status == 301 || count_records("\"type\":\"info\"") > 0);
 		CU_ASSERT(is_logged("executed"));

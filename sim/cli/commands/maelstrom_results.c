@@ -64,22 +64,29 @@ static void write_counts(FILE *out, bool valid, struct counts counts, int indent
 		counts.failed, indent, "", counts.all - counts.ok - counts.failed);
 }
 
+/* A `cas` with a mismatch counts as failed, as in Maelstrom. */
 static void write_stats(FILE *out, const struct recording *history)
 {
 	uint32_t names = history->operations.count;
 	struct counts *by_name = array_new(names + 1, sizeof(*by_name));
+	struct counts total = {.all = history->count};
 	bool valid = true;
 
 	for (const struct recorded_call *call = history->calls;
 	     history->count && call < history->calls + history->count; call++) {
+		bool ok = call->answer == ANSWER_OK && !call->untrue;
+		bool failed = call->answer == ANSWER_FAIL || (call->answer == ANSWER_OK && !ok);
+
 		by_name[call->name].all++;
-		by_name[call->name].ok += call->answer == ANSWER_OK;
-		by_name[call->name].failed += call->answer == ANSWER_FAIL;
+		by_name[call->name].ok += ok;
+		by_name[call->name].failed += failed;
+		total.ok += ok;
+		total.failed += failed;
 	}
 	for (uint32_t name = 1; name <= names; name++)
 		valid &= by_name[name].ok || !by_name[name].all;
 	fputs(" :stats\n ", out);
-	write_counts(out, valid, (struct counts){history->count, history->ok, history->failed}, 2);
+	write_counts(out, valid, total, 2);
 	fputs(",\n  :by-f\n  {", out);
 	const char *separator = "";
 

@@ -17,6 +17,11 @@
  *   once       It ignores a value that the key has had before.
  *   global     It ignores a value that any key has had before.
  *
+ * These are like primary, except for a `cas` that matches:
+ *
+ *   throws     It gets an error whose outcome is unknown.
+ *   hesitates  It is refused in the first 2 s.
+ *
  * These refuse their first requests:
  *
  *   obeys      It executes them all the same.
@@ -28,14 +33,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { UNAVAILABLE = 11, KEY_DOES_NOT_EXIST = 20, PRECONDITION_FAILED = 22 };
+enum { UNAVAILABLE = 11, CRASH = 13, KEY_DOES_NOT_EXIST = 20, PRECONDITION_FAILED = 22 };
 enum { KEY_BYTES = 24, REFUSED_REQUESTS = 40 };
 
 static const char *design;
 static json_t *self, *nodes, *values, *forwarded, *written;
 static FILE *journal;
+static time_t started;
 
 static bool is(const json_t *text, const char *expected)
 {
@@ -151,6 +158,9 @@ static json_t *execute(const json_t *body, json_t *changes)
 	if (is_design("fussy") ||
 	    (!json_equal(current, json_object_get(body, "from")) && !is_design("eager")))
 		return json_pack("{s:s, s:i}", "type", "error", "code", PRECONDITION_FAILED);
+	if (is_design("throws") || (is_design("hesitates") && time(NULL) < started + 2))
+		return json_pack("{s:s, s:i}", "type", "error", "code",
+				 is_design("throws") ? CRASH : UNAVAILABLE);
 	store_number(key, json_object_get(body, "to"), changes);
 	return json_pack("{s:s}", "type", "cas_ok");
 }
@@ -270,6 +280,7 @@ int main(int argc, char **argv)
 	size_t capacity = 0;
 
 	design = argc > 1 ? argv[1] : "primary";
+	started = time(NULL);
 	values = json_object();
 	forwarded = json_array();
 	written = json_object();

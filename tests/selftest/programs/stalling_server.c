@@ -21,6 +21,7 @@ struct request {
 
 static long node, values[KEYS];
 static struct request held = {.socket = -1};
+static bool confirms_cas = true;
 
 static void respond(const struct request *request, int status, const char *body)
 {
@@ -54,7 +55,7 @@ static void execute(const struct request *request)
 
 	if (matches)
 		*stored = value;
-	respond(request, matches ? 200 : 409, "");
+	respond(request, !matches ? 409 : *rest && !confirms_cas ? 500 : 200, "");
 }
 
 static void serve(char **words, const struct request *request)
@@ -67,6 +68,7 @@ static void serve(char **words, const struct request *request)
 	if (held.socket >= 0)
 		execute(&held);
 	held.socket = -1;
+	confirms_cas = strcmp(flaw, "unconfirmed") != 0;
 	if (strcmp(flaw, "refuses") == 0)
 		respond(request, 503, "read-only");
 	else if (strcmp(flaw, "errs") == 0)
