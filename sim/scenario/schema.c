@@ -10,6 +10,8 @@
 #include <string.h>
 
 #include "sim/external/external.h"
+#include "sim/supervisor/clients/defaults.h"
+#include "sim/supervisor/net/net.h"
 #include "sim/world/schedules.h"
 #include "sim/transactions/levels.h"
 
@@ -54,6 +56,17 @@ const char *const section_names[SECTIONS] = {
 	[IN_SERVER_ROLES] = "server.roles",
 	[IN_SERVER_SURVIVES] = "server.survives",
 	[IN_SERVER_COST] = "server.cost",
+	[IN_CLIENT] = "server.client",
+	[IN_HTTP] = "server.client for http",
+	[IN_HTTP_READ] = "server.client.read for http",
+	[IN_HTTP_WRITE] = "server.client.write for http",
+	[IN_HTTP_CAS] = "server.client.cas for http",
+	[IN_HTTP_APPEND] = "server.client.append for http",
+	[IN_HTTP_DELETE] = "server.client.delete for http",
+	[IN_ETCD] = "server.client for etcd",
+	[IN_REDIS] = "server.client for redis",
+	[IN_ZOOKEEPER] = "server.client for zookeeper",
+	[IN_PROGRAM] = "server.client for program",
 	[IN_MAELSTROM] = "maelstrom",
 	[IN_AVAILABILITY] = "expect.availability",
 	[IN_RECOVERS] = "expect.recovers",
@@ -114,6 +127,30 @@ const struct expectation_form expectation_forms[EXPECTATION_KINDS] = {
 };
 
 static const char *const file_system_names[] = {"journaled", "posix", "ordered", NULL};
+static const char *const client_types[] = {"http", "etcd", "redis", "zookeeper", "program", NULL};
+static const char *const client_operations[] = {"read", "write", "cas", "append", "delete", NULL};
+static const char *const etcd_reads[] = {"linearizable", "serializable", NULL};
+static const char *const zookeeper_reads[] = {"linearizable", "sync", "local", NULL};
+static const char *const http_encodings[] = {"text", "base64", NULL};
+
+#define CLIENT_PORT(section, otherwise) \
+	{section, "port", TYPE_CLIENT_NUMBER, IN_JSON, 1, UINT16_MAX, \
+		"(`server.ports.client`, or else " otherwise ")", "The server's port.", NULL, 0}
+
+/* The keys that every operation of the client `http` has. */
+#define HTTP_REQUEST(section, method) \
+	{section, "method", TYPE_CLIENT_TEXT, NOWHERE, method, "The request's method.", NULL, 0}, \
+	{section, "path", TYPE_CLIENT_TEXT, NOWHERE, NULL, \
+		"The request's path and query, with placeholders.", NULL, 0}, \
+	{section, "body", TYPE_CLIENT_TEXT, NOWHERE, "(none)", \
+		"The request's body, with placeholders.", NULL, 0}, \
+	{section, "ok", TYPE_CLIENT_PATTERN, NOWHERE, DEFAULT_OK_PATTERN, \
+		"The operation has succeeded.", NULL, 0}, \
+	{section, "refused", TYPE_CLIENT_PATTERN, NOWHERE, "(none)", \
+		"The server has certainly not executed the request.", NULL, 0}
+#define HTTP_MISSING(section) \
+	{section, "missing", TYPE_CLIENT_PATTERN, NOWHERE, DEFAULT_MISSING_PATTERN, \
+		"The key has no value.", NULL, 0}
 static const char *const mode_names[] = {"datagram", "connections", NULL};
 static const char *const crash_names[] = {[CRASH_LOSE_UNSYNCED] = "lose_unsynced",
 					  [CRASH_REORDER] = "reorder",
@@ -230,7 +267,72 @@ const struct key schema[] = {
 		"The node has started an election.", NULL, 0},
 	{IN_SERVER, "client", TYPE_SERVER_CLIENT, NOWHERE, "(required if there are clients)",
 		"How operations reach the server: `etcd`, `redis`, `zookeeper`, `http` or "
-		"`program`, with the keys of that type.", NULL, 0},
+		"`program`, with the keys of that type.", NULL, IN_CLIENT},
+	{IN_CLIENT, "type", TYPE_CLIENT_CHOICE, IN_JSON, ANY, NULL,
+		"The client's protocol, which determines its other keys.", client_types, 0},
+	CLIENT_PORT(IN_HTTP, "required"),
+	{IN_HTTP, "headers", TYPE_CLIENT_HEADERS, NOWHERE, "(none)",
+		"Header fields for all requests.", NULL, 0},
+	{IN_HTTP, "read", TYPE_CLIENT_REQUEST, NOWHERE, NULL,
+		"The request that reads a key.", NULL, IN_HTTP_READ},
+	HTTP_REQUEST(IN_HTTP_READ, DEFAULT_READ_METHOD),
+	HTTP_MISSING(IN_HTTP_READ),
+	{IN_HTTP_READ, "value", TYPE_CLIENT_PATTERN, NOWHERE,
+		"(the whole body, without surrounding white space)",
+		"The first group is the value.", NULL, 0},
+	{IN_HTTP_READ, "version", TYPE_CLIENT_PATTERN, NOWHERE, "(none)",
+		"The first group is the key's version.", NULL, 0},
+	{IN_HTTP_READ, "encoding", TYPE_CLIENT_CHOICE, IN_JSON, ANY, DEFAULT_ENCODING,
+		"The encoding of the value in the response.", http_encodings, 0},
+	{IN_HTTP, "write", TYPE_CLIENT_REQUEST, NOWHERE, NULL,
+		"The request that stores a value.", NULL, IN_HTTP_WRITE},
+	HTTP_REQUEST(IN_HTTP_WRITE, DEFAULT_WRITE_METHOD),
+	{IN_HTTP, "cas", TYPE_CLIENT_REQUEST, NOWHERE, "(none)",
+		"The request that stores a value if the key has the expected value or version.",
+		NULL, IN_HTTP_CAS},
+	HTTP_REQUEST(IN_HTTP_CAS, DEFAULT_CAS_METHOD),
+	{IN_HTTP_CAS, "mismatch", TYPE_CLIENT_PATTERN, NOWHERE, DEFAULT_MISMATCH_PATTERN,
+		"The comparison failed.", NULL, 0},
+	{IN_HTTP, "append", TYPE_CLIENT_REQUEST, NOWHERE, "(a `read` and a `cas`)",
+		"The request that appends to a value.", NULL, IN_HTTP_APPEND},
+	HTTP_REQUEST(IN_HTTP_APPEND, DEFAULT_APPEND_METHOD),
+	{IN_HTTP, "delete", TYPE_CLIENT_REQUEST, NOWHERE, "(a `write` of the empty text)",
+		"The request that removes a value.", NULL, IN_HTTP_DELETE},
+	HTTP_REQUEST(IN_HTTP_DELETE, DEFAULT_DELETE_METHOD),
+	HTTP_MISSING(IN_HTTP_DELETE),
+	CLIENT_PORT(IN_ETCD, DEFAULT_ETCD_PORT),
+	{IN_ETCD, "reads", TYPE_CLIENT_CHOICE, IN_JSON, ANY, DEFAULT_READS,
+		"`linearizable`: etcd's default read. `serializable`: the node reads its own "
+		"state, so expect stale reads.", etcd_reads, 0},
+	CLIENT_PORT(IN_REDIS, DEFAULT_REDIS_PORT),
+	{IN_REDIS, "password", TYPE_CLIENT_TEXT, NOWHERE, "(none)",
+		"The password for `AUTH`. It is not sent to Sentinels.", NULL, 0},
+	{IN_REDIS, "master_name", TYPE_CLIENT_TEXT, NOWHERE, "(none)",
+		"The name under which Sentinel monitors the master. It enables Sentinel.", NULL, 0},
+	{IN_REDIS, "sentinel_port", TYPE_CLIENT_NUMBER, IN_JSON, 1, UINT16_MAX,
+		DEFAULT_SENTINEL_PORT,
+		"The port of the Sentinels. Any of the nodes may run one. It needs `master_name`.",
+		NULL, 0},
+	{IN_REDIS, "wait_replicas", TYPE_CLIENT_NUMBER, IN_JSON, 0, NET_NODES_MAX,
+		DEFAULT_WAIT_REPLICAS,
+		"If positive, each write is followed by `WAIT`. With fewer replicas, the outcome "
+		"is unknown.", NULL, 0},
+	CLIENT_PORT(IN_ZOOKEEPER, DEFAULT_ZOOKEEPER_PORT),
+	{IN_ZOOKEEPER, "reads", TYPE_CLIENT_CHOICE, IN_JSON, ANY, DEFAULT_READS,
+		"`linearizable`: a write to the root znode precedes the read, in the same session. "
+		"`sync`: `sync` precedes the read. It involves no quorum, so a replaced leader can "
+		"serve a stale read. `local`: a plain read, so expect stale reads.",
+		zookeeper_reads, 0},
+	{IN_PROGRAM, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
+		"The client program. It runs under the supervisor, with the server's environment.",
+		NULL, 0},
+	{IN_PROGRAM, "processes", TYPE_CLIENT_NUMBER, IN_JSON, 1, 64, DEFAULT_PROCESSES,
+		"The most processes on one node. Further operations wait.", NULL, 0},
+	{IN_PROGRAM, "operations", TYPE_CLIENT_CHOICES, NOWHERE, "[read, write, cas]",
+		"The operations that the program implements. `read` and `write` are required.",
+		client_operations, 0},
+	{IN_PROGRAM, "port", TYPE_CLIENT_UNUSED, NOWHERE, "(none)",
+		"It has no effect, because the program opens its own connections.", NULL, 0},
 	{IN_SERVER, "timeout", TYPE_DURATION, IN_JSON, MS, HOUR / 2, "2s",
 		"The server's longest timeout, such as its maximum election timeout. The "
 		"liveness checkers allow multiples of it.", NULL, 0},

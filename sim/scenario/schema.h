@@ -85,6 +85,14 @@ enum type {
 	TYPE_SERVER_PATTERN,
 	TYPE_SERVER_NODES,
 	TYPE_SERVER_CLIENT,
+	TYPE_CLIENT_NUMBER, /* This and the next seven may contain placeholders. */
+	TYPE_CLIENT_CHOICE,
+	TYPE_CLIENT_CHOICES,
+	TYPE_CLIENT_TEXT,
+	TYPE_CLIENT_PATTERN,
+	TYPE_CLIENT_HEADERS,
+	TYPE_CLIENT_REQUEST,
+	TYPE_CLIENT_UNUSED,
 	TYPE_HOST_FILES,
 	TYPE_DIRECTORY,
 	TYPE_PLUGINS,
@@ -120,7 +128,18 @@ enum section {
 	IN_SERVER_ROLES,
 	IN_SERVER_SURVIVES,
 	IN_SERVER_COST,
-	IN_MAELSTROM, /* Likewise. */
+	IN_CLIENT, /* This and the next ten are checked for each node: see client/client.c. */
+	IN_HTTP,
+	IN_HTTP_READ,
+	IN_HTTP_WRITE,
+	IN_HTTP_CAS,
+	IN_HTTP_APPEND,
+	IN_HTTP_DELETE,
+	IN_ETCD,
+	IN_REDIS,
+	IN_ZOOKEEPER,
+	IN_PROGRAM,
+	IN_MAELSTROM, /* It is read into JSON, like IN_SERVER. */
 	IN_AVAILABILITY, /* of struct expectation, and so the next two */
 	IN_RECOVERS,
 	IN_LATENCY,
@@ -131,6 +150,10 @@ enum section {
 	IN_HOLDS,
 	SECTIONS
 };
+static inline bool section_is_of_client(enum section section)
+{
+	return section >= IN_CLIENT && section <= IN_PROGRAM;
+}
 /* A step of a script, as it stands there. */
 struct script_said {
 	nanoseconds at;

@@ -7,6 +7,7 @@
 #include "protocols/registry.h"
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
+#include "sim/scenario/client/client.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/supervisor/placeholders.h"
@@ -167,6 +168,8 @@ static void check_client(struct reading *reading, const struct node *root)
 	if (!client && scenario->workload.clients)
 		refuse_missing(reading, key_named(IN_SERVER, "client"), server->tree);
 	for (unsigned node = 0; client && node < scenario_nodes(scenario); node++) {
+		if (!server_client_check(reading, client, node))
+			return;
 		struct client_config *config = settings_client(server->settings, node,
 							       scenario_nodes(scenario), &error);
 

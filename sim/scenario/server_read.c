@@ -384,7 +384,7 @@ static json_t *any_of(struct reading *reading, const char *what, const struct no
 		       : text_of(reading, what, node);
 }
 
-/* The clients' module validates the keys: see server_check(). */
+/* The values may contain placeholders, so server_client_check() validates them later. */
 bool read_server_client(struct reading *reading, const struct key *key, const struct node *node,
 			void *base)
 {
@@ -431,7 +431,9 @@ bool read_server_pattern(struct reading *reading, const struct key *key, const s
 
 	if (!expect_typed(reading, key, node, NODE_TEXT))
 		return false;
-	if (!node->text[0] || strlen(node->text) > PATTERN_MAX ||
+	/* A client's pattern may have any length. An empty one replaces the default by none. */
+	if ((key->type != TYPE_CLIENT_PATTERN &&
+	     (!node->text[0] || strlen(node->text) > PATTERN_MAX)) ||
 	    !settings_compile_pattern(node->text, &compiled, why, sizeof(why))) {
 		refuse(reading, node, "%s: \"%s\" is invalid (%s); accepted: %s", key->name,
 		       quote(node->text, shown), why, value_types[key->type].accepts);

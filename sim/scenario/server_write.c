@@ -155,7 +155,6 @@ json_t *schema_of_server_nodes(const struct key *key)
 
 json_t *schema_of_server_mapping(const struct key *key)
 {
-	return key->type == TYPE_SERVER_CLIENT
-		       ? json_any_of(json_typed("string"), json_typed("object"))
-		       : json_typed("object");
+	(void)key;
+	return json_typed("object");
 }

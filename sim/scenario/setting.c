@@ -59,7 +59,8 @@ static const char *section_with_key(const char *name, const char *path)
 		const char *section = section_names[key->section];
 
 		if (key->section == IN_SCENARIO || strstr(section, ".NODE") ||
-		    strcmp(key->name, name) != 0 || (path && !setting_is_within(path, section)))
+		    section_is_of_client(key->section) || strcmp(key->name, name) != 0 ||
+		    (path && !setting_is_within(path, section)))
 			continue;
 		if (key->section < IN_SERVER || key->section > IN_MAELSTROM)
 			return section;

@@ -130,6 +130,8 @@ static const char *unit_of_zero(enum type type)
 	case TYPE_NAME:
 	case TYPE_TEXT:
 	case TYPE_CHOICE:
+	case TYPE_CLIENT_NUMBER:
+	case TYPE_CLIENT_CHOICE:
 	case TYPE_JUDGE: return NULL;
 	default: return "";
 	}

@@ -1,5 +1,6 @@
 /* The table of types of values, and what every value can be asked by way of it. */
 #include "sim/scenario/types.h"
+#include "sim/scenario/client/client.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/network/placement.h"
@@ -176,7 +177,23 @@ const struct value_type value_types[TYPES] = {
 	[TYPE_SERVER_NODES] = {"a list such as [n1, n2]",
 		.parse = read_server_nodes, .schema = schema_of_server_nodes},
 	[TYPE_SERVER_CLIENT] = {"a client's type, or a mapping such as {type: etcd}",
-		.parse = read_server_client, .schema = schema_of_server_mapping},
+		.parse = read_server_client, .schema = schema_of_client},
+	[TYPE_CLIENT_NUMBER] = {"a whole number", .limits = BOUNDS,
+		.read = read_client_number, .write = write_count, .schema = schema_of_client_number},
+	[TYPE_CLIENT_CHOICE] = {"one of ", .limits = NAMES,
+		.read = read_client_choice, .write = write_choice, .schema = schema_of_client_choice},
+	[TYPE_CLIENT_CHOICES] = {"a list of operations: ", .limits = NAMES,
+		.part = TYPE_CLIENT_CHOICE,
+		.parse = read_client_choices, .schema = schema_of_client_choices},
+	[TYPE_CLIENT_TEXT] = {"text", .parse = read_client_text, .schema = schema_of_client_text},
+	[TYPE_CLIENT_PATTERN] = {"a POSIX extended regular expression",
+		.parse = read_server_pattern, .schema = schema_of_client_text},
+	[TYPE_CLIENT_HEADERS] = {"a mapping of names to text",
+		.parse = read_client_headers, .schema = schema_of_client_headers},
+	[TYPE_CLIENT_REQUEST] = {"a mapping",
+		.parse = read_server_section, .schema = schema_of_section},
+	[TYPE_CLIENT_UNUSED] = {"anything",
+		.parse = read_client_unused, .schema = schema_of_client_unused},
 	[TYPE_HOST_FILES] = {"a list, in which each item is a digest, a space and a path",
 		.parse = read_host_files, .emit = emit_host_files, .schema = schema_of_server_nodes},
 	[TYPE_DIRECTORY] = {"the path of a folder, or a list of them",

@@ -408,7 +408,8 @@ static void every_key_is_in_everything(void)
 				 !strcmp(key->name, "steps") ||
 				 !strcmp(key->name, "conflicts") || !strcmp(key->name, "locality") ||
 				 key->section == IN_RATE_POINT || !strcmp(key->name, "exec") ||
-				 !strcmp(key->name, "plugins");
+				 !strcmp(key->name, "plugins") ||
+				 section_is_of_client(key->section);
 		char name[40];
 
 		snprintf(name, sizeof(name), "%s:", key->name);

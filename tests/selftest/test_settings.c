@@ -14,7 +14,6 @@
 #include "sim/base/status.h"
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/search/frames.h"
-#include "sim/supervisor/clients/clients.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -99,11 +98,6 @@ static const struct setting_case *case_named(const char *key)
 
 /* ---- Completeness ---------------------------------------------------------------------------- */
 
-static const char *const operations[CLIENT_OPS] = {"read", "write", "cas", "append", "delete"};
-static const char *const paths[CLIENT_OPS] = {"/{{key}}", "/{{key}}/{{value}}",
-					      "/{{key}}/{{value}}/{{expected}}",
-					      "/{{key}}/{{value}}", "/{{key}}"};
-
 static void require_case(const char *prefix, const char *name)
 {
 	char key[200];
@@ -114,59 +108,37 @@ static void require_case(const char *prefix, const char *name)
 	CU_ASSERT_PTR_NOT_NULL(case_named(key));
 }
 
-/* Requires a case for each key that a client accepts, and for the keys of its operations. An error
- * lists the keys, so that the test has no list of its own. */
-static void require_client_cases(const char *type, const char *operation)
+/* Writes the start of the names of a section's cases. Those of "server.client.read for http" start
+ * with "server.client.http.read.". */
+static void case_prefix(enum section section, char *prefix, size_t room)
 {
-	json_t *unknown = json_pack("{s:i}", "?", 1);
-	json_t *mapping = json_pack("{s:s, s:i}", "type", type, "port", 1);
-	struct client_config_error error;
-	char prefix[100];
+	const char *name = section_names[section], *type = strstr(name, " for ");
+	const char *below = type ? name + strlen("server.client") : NULL;
 
-	for (unsigned op = 0; operation && op < CLIENT_OPS; op++)
-		json_object_set_new(mapping, operations[op], json_pack("{s:s}", "path", paths[op]));
-	json_object_update_new(operation ? json_object_get(mapping, operation) : mapping, unknown);
-	CU_ASSERT_FATAL(!client_config_new(mapping, &error) && strstr(error.text, "; use "));
-	json_decref(mapping);
-	snprintf(prefix, sizeof(prefix), "server.client.%s.%s%s", type, operation ? operation : "",
-		 operation ? "." : "");
-	for (char *rest = strstr(error.text, "; use ") + strlen("; use "), *name;
-	     (name = strsep(&rest, ", "));) {
-		bool is_operation = false;
-
-		for (unsigned op = 0; op < CLIENT_OPS; op++)
-			is_operation |= strcmp(name, operations[op]) == 0;
-		if (is_operation)
-			require_client_cases(type, name);
-		else if (*name)
-			require_case(prefix, name);
-	}
+	if (section == IN_SCENARIO)
+		prefix[0] = '\0';
+	else if (type)
+		snprintf(prefix, room, "server.client.%s%.*s.", type + strlen(" for "),
+			 (int)(type - below), below);
+	else
+		snprintf(prefix, room, "%s.", name);
 }
 
 static void every_key_and_fault_has_a_case(void)
 {
-	json_t *no_type = json_object();
-	struct client_config_error error;
 	char prefix[100];
 
 	read_cases();
 	for (const struct key *key = schema; key->name; key++) {
-		bool top = key->section == IN_SCENARIO;
-
-		snprintf(prefix, sizeof(prefix), "%s%s", top ? "" : section_names[key->section],
-			 top ? "" : ".");
+		case_prefix(key->section, prefix, sizeof(prefix));
+		/* The case of `server.client` changes its `type`. */
 		if (key->type != TYPE_SECTION && key->type != TYPE_SERVER_SECTION &&
-		    key->type != TYPE_SERVER && key->type != TYPE_MAELSTROM)
+		    key->type != TYPE_SERVER && key->type != TYPE_MAELSTROM &&
+		    key->type != TYPE_CLIENT_REQUEST && key->section != IN_CLIENT)
 			require_case(prefix, key->name);
 	}
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		require_case("fault ", fault_name(kind));
-	CU_ASSERT_FATAL(!client_config_new(no_type, &error) && strstr(error.text, "one of "));
-	json_decref(no_type);
-	for (char *rest = strstr(error.text, "one of ") + strlen("one of "), *type;
-	     (type = strsep(&rest, ", "));)
-		if (*type)
-			require_client_cases(type, NULL);
 }
 
 /* ---- The systems ----------------------------------------------------------------------------- */

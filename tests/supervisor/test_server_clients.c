@@ -1,6 +1,6 @@
 /* The clients of unmodified servers: their configuration, and their histories. */
 #include "sim/base/text_buffer.h"
-#include "sim/supervisor/clients/clients.h"
+#include "sim/scenario/scenario.h"
 #include "sim/supervisor/clients/location.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
@@ -375,49 +375,90 @@ static void test_etcd(void)
 	shell_end();
 }
 
+/* Reads a scenario whose client starts in line 8. The caller frees the result. */
+static struct scenario *parse_client(const char *client, struct complaints *complaints)
+{
+	struct text text = {0};
+
+	text_add(&text,
+		 "scenario: 1\nname: s\ncluster: {nodes: 3}\n"
+		 "workload: {mix: {read: 50%%, write: 50%%}}\nrun: {duration: 1s}\n"
+		 "server: {command: s, vars: {kind: etcd, both: [read, write], p: {n3: x, default: "
+		 "1}},\n"
+		 "  client:\n  %s}\n",
+		 client);
+	struct scenario *scenario = scenario_parse("s.yaml", text.bytes, text.size, complaints);
+
+	free(text.bytes);
+	return scenario;
+}
+
 static void test_configuration(void)
 {
 	static const struct {
-		const char *mapping, *key, *text;
+		const char *client;
+		unsigned line;
+		const char *text;
 	} cases[] = {
-		{"{}", "", "`type` must be one of"},
-		{"{'type':'etcd','reads':'sync'}", "reads", "linearizable, serializable"},
-		{"{'type':'etcd','password':'x'}", "password", "use port, reads"},
-		{"{'type':'redis','port':'65536'}", "port", "from 1 to 65535"},
-		{"{'type':'redis','sentinel_port':1}", "sentinel_port", "needs `master_name`"},
-		{"{'type':'program'}", "", "needs `command`"},
-		{"{'type':'program','command':['x'],'operations':['read']}", "operations", "write"},
-		{"{'type':'http'}", "", "needs `port`"},
-		{"{'type':'http','port':1}", "", "needs `read` and `write`"},
-		{"{'type':'http','port':1,'headers':{'A':'b\\nc'}}", "headers.A", "one line"},
-		{"{'type':'http','port':1,'headers':{'A':'{{version}}'}}", "headers.A", "only in"},
-		{"{'type':'http','port':1,'read':{'refused':'5\\\\d'}}", "read.refused", "[0-9]"},
-		{"{'type':'http','port':1,'read':{'path':'/k'}}", "read", "needs {{key}}"},
-		{"{'type':'http','port':1,'read':{'path':'/a b'}}", "read", "no spaces"},
-		{"{'type':'http','port':1,'read':{'ok':'('}}", "read.ok", "regular expression"},
-		{"{'type':'http','port':1,'read':{'value':'x'}}", "read.value", "needs a group"},
-		{"{'type':'http','port':1,'read':{'mismatch':'x'}}", "read.mismatch", "not apply"},
-		{"{'type':'http','port':1,'read':{'path':'/{{key}}'},'write':{'path':'/{{key}}'}}",
-		 "write", "needs {{value}}"}};
+		{"{}", 8, "missing the required key \"type\"; accepted: one of http, etcd"},
+		{"Etcd", 8, "did you mean \"etcd\"?"},
+		{"redsi", 8, "did you mean \"redis\"?"},
+		{"{type: etcd,\n  reads: sync}", 9, "linearizable, serializable"},
+		{"{type: etcd,\n  reads: Serializable}", 9, "did you mean \"serializable\"?"},
+		{"{type: etcd,\n  password: x}", 9,
+		 "server.client for etcd; accepted: port, reads"},
+		{"{type: redis,\n  pasword: x}", 9, "did you mean \"password\"?"},
+		{"{type: redis,\n  password: [x]}", 9, "found a list; accepted: text"},
+		{"{type: redis,\n  port: 65536}", 9, "from 1 to 65535"},
+		{"{type: redis,\n  port: 6K}", 9, "digits alone"},
+		{"{type: redis,\n  port: 6_379}", 9, "digits alone"},
+		{"{type: redis,\n  port: '{{p}}'}", 9, "port: \"x\" is"},
+		{"{type: redis,\n  sentinel_port: 1}", 9, "needs `master_name`"},
+		{"program", 8, "missing the required key \"command\""},
+		{"{type: program, command: x,\n  operations: [read]}", 9, "read and write"},
+		{"{type: program, command: x,\n  operations: [raed]}", 9, "did you mean \"read\"?"},
+		{HTTP(READ WRITE), 8, "needs `port`"},
+		{HTTP(READ "port: 1"), 8, "missing the required key \"write\""},
+		{HTTP(READ WRITE "port: 1,\n  headers: {A: \"b\\nc\"}"), 9, "one line"},
+		{HTTP(READ WRITE "port: 1,\n  headers: {A: '{{version}}'}"), 9, "only in"},
+		{HTTP(WRITE "port: 1, read: {path: /k,\n  refused: '5\\d'}"), 9, "[0-9]"},
+		{HTTP(WRITE "port: 1,\n  read: {path: /k}"), 9, "needs {{key}}"},
+		{HTTP(WRITE "port: 1,\n  read: {path: /a b}"), 9, "no spaces"},
+		{HTTP(WRITE "port: 1, read: {path: /k,\n  ok: (}"), 9, "regular expression"},
+		{HTTP(WRITE "port: 1, read: {path: /k,\n  value: x}"), 9, "needs a group"},
+		{HTTP(WRITE "port: 1, read: {path: /k,\n  mismatch: x}"), 9, "unknown key"},
+		{HTTP(READ "port: 1,\n  write: {path: '/{{key}}'}"), 9, "needs {{value}}"}};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		struct client_config_error error = {"", ""};
-		char *text = copy_text(cases[i].mapping);
+		struct complaints complaints;
 
-		for (char *quote = text; (quote = strchr(quote, '\''));)
-			*quote = '"';
-		json_t *mapping = json_loads(text, 0, NULL);
+		CU_ASSERT_PTR_NULL(parse_client(cases[i].client, &complaints));
+		EQUAL(complaints.count, 1);
+		EQUAL(complaints.list[0].line, cases[i].line);
+		CONTAINS(complaints.list[0].text, cases[i].text);
+	}
+}
 
-		CU_ASSERT_PTR_NULL(client_config_new(mapping, &error));
-		CU_ASSERT_STRING_EQUAL(error.key, cases[i].key);
-		CONTAINS(error.text, cases[i].text);
-		json_decref(mapping);
-		free(text);
+static void test_unusual_values(void)
+{
+	static const char *const clients[] = {
+		"'{{kind}}'", "{type: '{{kind}}', port: '237{{id}}'}",
+		"{type: redis, port: '06379', password: 1.50, master_name: true}",
+		"{type: program, command: x, operations: ['{{both}}'], port: [unused]}",
+		HTTP(WRITE "port: 1, read: {path: '/{{key}}', missing: '', ok: 200}")};
+
+	for (size_t i = 0; i < sizeof(clients) / sizeof(*clients); i++) {
+		struct complaints complaints;
+		struct scenario *scenario = parse_client(clients[i], &complaints);
+
+		CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+		scenario_free(scenario);
 	}
 }
 
 CU_TestInfo server_clients_tests[] = {
 	{"an invalid client names its key and what is accepted", test_configuration},
+	{"a client's values may be placeholders, or look like other types", test_unusual_values},
 	{"HTTP templates perform every operation, and follow redirects", test_http},
 	{"Location is resolved as in RFC 3986", test_locations},
 	{"the HTTP client follows the node, port and path of a redirect", test_redirects},

@@ -129,7 +129,7 @@ static void errors_name_the_line_and_the_cause(void)
 		{"  command: s\n  name: raft", "", 5, "is the name of another protocol"},
 		{"  command: s\n  processes: [{name: a, command: b, nodes: [n4]}]", "", 5,
 		 "the cluster has no node n4"},
-		{"  command: s\n  client:\n    type: etcd\n    port: x", "", 7, "client.port: "},
+		{"  command: s\n  client:\n    type: etcd\n    port: x", "", 7, "port: \"x\" is"},
 		{"  command: s", "faults: [{at: 1s, upgrade: n1}]", 9, "have no second version"},
 	};
 

@@ -58,7 +58,8 @@ struct client_config_error {
 };
 
 /* Reads the scenario's `client` mapping, in which any scalar may be a string. Returns NULL and
- * fills `error` if it is invalid. The result keeps a reference to `mapping`. */
+ * fills `error` if its values do not fit together. It accepts a mapping that violates the schema,
+ * but the result must then start no clients. The result keeps a reference to `mapping`. */
 struct client_config *client_config_new(json_t *mapping, struct client_config_error *error);
 void client_config_free(struct client_config *config);
 /* Whether these clients can perform the operation. */

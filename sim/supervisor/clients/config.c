@@ -1,4 +1,8 @@
-/* Reads and checks the `client` mapping of a scenario. */
+/*
+ * Turns the `client` mapping of a scenario into a client's configuration. The scenario's reader
+ * validates each key and value against the schema. The clients check only that the values together
+ * describe requests that they can send.
+ */
 #include <stdarg.h>
 
 #include "sim/supervisor/clients/internal.h"
@@ -23,110 +27,46 @@ bool config_reject(struct client_config_error *error, const char *parent, const 
 	return false;
 }
 
-bool config_check_keys(json_t *mapping, const char *parent, const char *const *keys,
-		       struct client_config_error *error)
+const char *config_text(json_t *mapping, const char *key, const char *fallback)
 {
-	const char *key;
-	json_t *value;
+	const char *text = json_string_value(json_object_get(mapping, key));
 
-	json_object_foreach (mapping, key, value) {
-		struct text accepted = {0};
-		bool known = !parent && strcmp(key, "type") == 0;
-
-		for (size_t i = 0; keys[i]; i++) {
-			known |= strcmp(key, keys[i]) == 0;
-			text_add(&accepted, "%s%s", i ? ", " : "", keys[i]);
-		}
-		if (!known)
-			config_reject(error, parent, key, "`%s` does not apply here; use %s", key,
-				      accepted.bytes);
-		free(accepted.bytes);
-		if (!known)
-			return false;
-	}
-	return true;
+	return text ? text : fallback;
 }
 
-bool config_read_text(json_t *mapping, const char *parent, const char *key, const char **text,
-		      struct client_config_error *error)
+unsigned config_number(json_t *mapping, const char *key, const char *fallback)
 {
 	json_t *value = json_object_get(mapping, key);
 
-	if (value && !json_is_string(value))
-		return config_reject(error, parent, key, "`%s` must be text", key);
-	if (value)
-		*text = json_string_value(value);
-	return true;
+	if (json_is_integer(value))
+		return (unsigned)json_integer_value(value);
+	return (unsigned)strtoul(config_text(mapping, key, fallback), NULL, 10);
 }
 
-bool config_read_number(json_t *mapping, const char *key, unsigned least, unsigned most,
-			unsigned *number, struct client_config_error *error)
+enum read_mode config_read_mode(json_t *mapping)
 {
-	json_t *value = json_object_get(mapping, key);
-	const char *text = json_string_value(value);
-	long long parsed = json_is_integer(value) ? json_integer_value(value) : -1;
+	const char *name = config_text(mapping, "reads", DEFAULT_READS);
 
-	if (!value)
-		return true;
-	if (text && *text && !text[strspn(text, "0123456789")])
-		parsed = strtoll(text, NULL, 10);
-	if (parsed < least || parsed > most)
-		return config_reject(error, NULL, key, "`%s` must be a whole number from %u to %u",
-				     key, least, most);
-	*number = (unsigned)parsed;
-	return true;
-}
-
-bool config_read_port(struct client_config *config, unsigned usual,
-		      struct client_config_error *error)
-{
-	if (!config_read_number(config->mapping, "port", 1, UINT16_MAX, &usual, error))
-		return false;
-	config->port = (uint16_t)usual;
-	return usual || config_reject(error, NULL, "", "this client needs `port`");
-}
-
-bool config_read_mode(struct client_config *config, unsigned accepted,
-		      struct client_config_error *error)
-{
-	static const char *const names[] = {"linearizable", "serializable", "sync", "local"};
-	const char *name = names[READS_LINEARIZABLE];
-	struct text choices = {0};
-	bool found = false;
-
-	if (!config_read_text(config->mapping, NULL, "reads", &name, error))
-		return false;
-	for (unsigned mode = 0; mode < sizeof(names) / sizeof(*names); mode++) {
-		if (!(accepted >> mode & 1))
-			continue;
-		text_add(&choices, "%s%s", choices.size ? ", " : "", names[mode]);
-		if (strcmp(name, names[mode]) == 0) {
-			config->reads = (enum read_mode)mode;
-			found = true;
-		}
-	}
-	if (!found)
-		config_reject(error, NULL, "reads", "for %s, `reads` must be one of %s",
-			      config->protocol->name, choices.bytes);
-	free(choices.bytes);
-	return found;
+	if (strcmp(name, "serializable") == 0)
+		return READS_SERIALIZABLE;
+	if (strcmp(name, "sync") == 0)
+		return READS_SYNC;
+	return strcmp(name, "local") == 0 ? READS_LOCAL : READS_LINEARIZABLE;
 }
 
 struct client_config *client_config_new(json_t *mapping, struct client_config_error *error)
 {
 	struct client_config *config = array_new(1, sizeof(*config));
-	const char *type = json_string_value(json_object_get(mapping, "type"));
+	const char *type = config_text(mapping, "type", "");
 
 	config->mapping = json_incref(mapping);
 	config->connections_max = CONNECTIONS_MAX;
-	for (size_t i = 0; type && i < sizeof(protocols) / sizeof(*protocols); i++)
+	for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++)
 		if (strcmp(type, protocols[i]->name) == 0)
 			config->protocol = protocols[i];
 	if (!config->protocol)
-		config_reject(error, NULL, type ? "type" : "",
-			      "`type` must be one of http, etcd, redis, zookeeper, program");
-	else if (config_check_keys(mapping, NULL, config->protocol->keys, error) &&
-		 config->protocol->configure(config, error))
+		config_reject(error, NULL, "type", "there is no such client");
+	else if (config->protocol->configure(config, error))
 		return config;
 	client_config_free(config);
 	return NULL;

@@ -12,8 +12,10 @@ static bool configure(struct client_config *config, struct client_config_error *
 {
 	config->native[CLIENT_GET] = config->native[CLIENT_PUT] = true;
 	config->native[CLIENT_CAS] = config->native[CLIENT_DELETE] = true;
-	return config_read_port(config, 2379, error) &&
-	       config_read_mode(config, 1 << READS_LINEARIZABLE | 1 << READS_SERIALIZABLE, error);
+	(void)error;
+	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ETCD_PORT);
+	config->reads = config_read_mode(config->mapping);
+	return true;
 }
 
 static void add_key(struct text *body, const struct operation *operation)
@@ -131,7 +133,6 @@ static enum step_result receive(struct connection *connection, struct operation 
 }
 
 const struct client_protocol etcd_protocol = {.name = "etcd",
-					      .keys = (const char *const[]){"port", "reads", NULL},
 					      .configure = configure,
 					      .open = connection_open,
 					      .send = send_request,

@@ -14,6 +14,7 @@
 
 #include "sim/base/array.h"
 #include "sim/supervisor/clients/clients.h"
+#include "sim/supervisor/clients/defaults.h"
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/net/net.h"
 
@@ -108,7 +109,6 @@ struct clients {
 
 struct client_protocol {
 	const char *name;
-	const char *const *keys; /* Its keys in the configuration other than `type`, then NULL. */
 	/* Completes the configuration, or returns false. */
 	bool (*configure)(struct client_config *config, struct client_config_error *error);
 	/* Opens a connection. Returns STEP_PENDING after starting a handshake, or STEP_READY. */
@@ -128,20 +128,11 @@ extern const struct client_protocol http_protocol, etcd_protocol, redis_protocol
 /* Fills in the error for the key `parent`.`key`, and returns false. `parent` may be NULL. */
 bool config_reject(struct client_config_error *error, const char *parent, const char *key,
 		   const char *format, ...) printf_like(4, 5);
-/* Checks that a mapping has only the `keys`, which end with NULL, or `type` at the top level. */
-bool config_check_keys(json_t *mapping, const char *parent, const char *const *keys,
-		       struct client_config_error *error);
-/* Each reads an optional key, and leaves the result unchanged if the key is absent. */
-bool config_read_text(json_t *mapping, const char *parent, const char *key, const char **text,
-		      struct client_config_error *error);
-bool config_read_number(json_t *mapping, const char *key, unsigned least, unsigned most,
-			unsigned *number, struct client_config_error *error);
-/* Reads `port`. If `usual` is 0, the key is required. */
-bool config_read_port(struct client_config *config, unsigned usual,
-		      struct client_config_error *error);
-/* Reads `reads`. Bit N of `accepted` is set if the protocol has the mode N. */
-bool config_read_mode(struct client_config *config, unsigned accepted,
-		      struct client_config_error *error);
+/* Each returns the value of a key, or `fallback` if the key is absent or of another type. */
+const char *config_text(json_t *mapping, const char *key, const char *fallback);
+unsigned config_number(json_t *mapping, const char *key, const char *fallback);
+/* Returns the value of `reads`. */
+enum read_mode config_read_mode(json_t *mapping);
 
 /* ---- clients.c ---- */
 

@@ -11,8 +11,6 @@
 /* After a process has failed to initialize, no other starts for this long. */
 #define RESTART_DELAY (500 * MILLISECOND)
 
-enum { PROCESSES_DEFAULT = 2, PROCESSES_MAX = 64 };
-
 /* Maelstrom's definite errors. Every other code leaves the outcome unknown. */
 enum {
 	NODE_NOT_FOUND = 1,
@@ -26,37 +24,23 @@ enum {
 	TXN_CONFLICT = 30
 };
 
-static bool read_operations(struct client_config *config, struct client_config_error *error)
+static bool configure(struct client_config *config, struct client_config_error *error)
 {
 	json_t *names = json_object_get(config->mapping, "operations");
 
+	config->connections_max = config_number(config->mapping, "processes", DEFAULT_PROCESSES);
 	if (!names) {
 		config->native[CLIENT_GET] = config->native[CLIENT_PUT] = true;
 		config->native[CLIENT_CAS] = true;
 	}
 	for (size_t i = 0; i < json_array_size(names); i++) {
 		const char *name = json_string_value(json_array_get(names, i));
-		size_t op = 0;
 
-		while (op < CLIENT_OPS && (!name || strcmp(name, client_op_names[op]) != 0))
-			op++;
-		if (op == CLIENT_OPS)
-			return config_reject(error, NULL, "operations",
-					     "an operation is read, write, cas, append or delete");
-		config->native[op] = true;
+		for (size_t op = 0; name && op < CLIENT_OPS; op++)
+			config->native[op] |= strcmp(name, client_op_names[op]) == 0;
 	}
 	return (config->native[CLIENT_GET] && config->native[CLIENT_PUT]) ||
 	       config_reject(error, NULL, "operations", "`operations` must list read and write");
-}
-
-static bool configure(struct client_config *config, struct client_config_error *error)
-{
-	config->connections_max = PROCESSES_DEFAULT;
-	if (!json_object_get(config->mapping, "command"))
-		return config_reject(error, NULL, "", "a client of this type needs `command`");
-	return config_read_number(config->mapping, "processes", 1, PROCESSES_MAX,
-				  &config->connections_max, error) &&
-	       read_operations(config, error);
 }
 
 /* ---- The process ---- */
@@ -272,10 +256,8 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return result;
 }
 
-const struct client_protocol program_protocol = {
-	.name = "program",
-	.keys = (const char *const[]){"command", "processes", "operations", "port", NULL},
-	.configure = configure,
-	.open = start_process,
-	.send = send_request,
-	.receive = receive};
+const struct client_protocol program_protocol = {.name = "program",
+						 .configure = configure,
+						 .open = start_process,
+						 .send = send_request,
+						 .receive = receive};

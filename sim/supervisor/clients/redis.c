@@ -29,19 +29,16 @@ static const char *const rejections[] = {"READONLY ",   "LOADING ",  "MASTERDOWN
 static bool configure(struct client_config *config, struct client_config_error *error)
 {
 	json_t *mapping = config->mapping;
-	unsigned sentinel_port = 26379;
 
 	for (size_t op = 0; op < CLIENT_OPS; op++)
 		config->native[op] = true;
-	if (!config_read_port(config, 6379, error) ||
-	    !config_read_text(mapping, NULL, "password", &config->password, error) ||
-	    !config_read_text(mapping, NULL, "master_name", &config->master_name, error) ||
-	    !config_read_number(mapping, "sentinel_port", 1, UINT16_MAX, &sentinel_port, error) ||
-	    !config_read_number(mapping, "wait_replicas", 0, NET_NODES_MAX, &config->wait_replicas,
-				error))
-		return false;
+	config->port = (uint16_t)config_number(mapping, "port", DEFAULT_REDIS_PORT);
 	config->keeps_port = true;
-	config->sentinel_port = (uint16_t)sentinel_port;
+	config->password = config_text(mapping, "password", NULL);
+	config->master_name = config_text(mapping, "master_name", NULL);
+	config->sentinel_port = (uint16_t)config_number(mapping, "sentinel_port",
+							DEFAULT_SENTINEL_PORT);
+	config->wait_replicas = config_number(mapping, "wait_replicas", DEFAULT_WAIT_REPLICAS);
 	if (json_object_get(mapping, "sentinel_port") && !config->master_name)
 		return config_reject(error, NULL, "sentinel_port",
 				     "`sentinel_port` needs `master_name`");
@@ -321,11 +318,8 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return result;
 }
 
-const struct client_protocol redis_protocol = {
-	.name = "redis",
-	.keys = (const char *const[]){"port", "password", "master_name", "sentinel_port",
-				      "wait_replicas", NULL},
-	.configure = configure,
-	.open = open_connection,
-	.send = send_request,
-	.receive = receive};
+const struct client_protocol redis_protocol = {.name = "redis",
+					       .configure = configure,
+					       .open = open_connection,
+					       .send = send_request,
+					       .receive = receive};

@@ -20,21 +20,16 @@ static const char *const pattern_keys[PATTERNS] = {"ok",      "missing", "mismat
 
 /* The default of each pattern, for each operation. */
 static const char *const default_patterns[CLIENT_OPS][PATTERNS] = {
-	[CLIENT_GET] = {"^2", "^404", NULL, NULL, "^... [[:space:]]*(.*[^[:space:]])?", NULL},
-	[CLIENT_PUT] = {"^2"},
-	[CLIENT_CAS] = {"^2", NULL, "^(409|412)"},
-	[CLIENT_APPEND] = {"^2"},
-	[CLIENT_DELETE] = {"^2", "^404"}};
+	[CLIENT_GET] = {DEFAULT_OK_PATTERN, DEFAULT_MISSING_PATTERN, NULL, NULL,
+			"^... [[:space:]]*(.*[^[:space:]])?", NULL},
+	[CLIENT_PUT] = {DEFAULT_OK_PATTERN},
+	[CLIENT_CAS] = {DEFAULT_OK_PATTERN, NULL, DEFAULT_MISMATCH_PATTERN},
+	[CLIENT_APPEND] = {DEFAULT_OK_PATTERN},
+	[CLIENT_DELETE] = {DEFAULT_OK_PATTERN, DEFAULT_MISSING_PATTERN}};
 
-static const char *const template_keys[CLIENT_OPS][10] = {
-	[CLIENT_GET] = {"method", "path", "body", "ok", "missing", "refused", "value", "version",
-			"encoding"},
-	[CLIENT_PUT] = {"method", "path", "body", "ok", "refused"},
-	[CLIENT_CAS] = {"method", "path", "body", "ok", "mismatch", "refused"},
-	[CLIENT_APPEND] = {"method", "path", "body", "ok", "refused"},
-	[CLIENT_DELETE] = {"method", "path", "body", "ok", "missing", "refused"}};
-
-static const char *const default_methods[CLIENT_OPS] = {"GET", "PUT", "PUT", "POST", "DELETE"};
+static const char *const default_methods[CLIENT_OPS] = {DEFAULT_READ_METHOD, DEFAULT_WRITE_METHOD,
+							DEFAULT_CAS_METHOD, DEFAULT_APPEND_METHOD,
+							DEFAULT_DELETE_METHOD};
 
 enum placeholder {
 	PLACEHOLDER_KEY,
@@ -138,23 +133,13 @@ static bool read_patterns(struct http_template *template, json_t *mapping, enum 
 			  struct client_config_error *error)
 {
 	for (size_t i = 0; i < PATTERNS; i++) {
-		const char *text = default_patterns[op][i], *name = client_op_names[op];
-		char reason[100];
+		const char *text = config_text(mapping, pattern_keys[i], default_patterns[op][i]);
+		const char *name = client_op_names[op];
 
-		if (!config_read_text(mapping, name, pattern_keys[i], &text, error))
-			return false;
 		if (!text || !*text)
 			continue;
-		if (strstr(text, "\\d") && !strstr(text, "\\\\d"))
-			return config_reject(error, name, pattern_keys[i],
-					     "POSIX expressions have no \\d; accepted: [0-9]");
-		int status = regcomp(&template->patterns[i], text, REG_EXTENDED);
-
-		if (status) {
-			regerror(status, &template->patterns[i], reason, sizeof(reason));
-			return config_reject(error, name, pattern_keys[i],
-					     "not a POSIX extended regular expression: %s", reason);
-		}
+		if (regcomp(&template->patterns[i], text, REG_EXTENDED) != 0)
+			return config_reject(error, name, pattern_keys[i], "cannot compile it");
 		template->has[i] = true;
 		if (i >= PATTERN_VALUE && !template->patterns[i].re_nsub)
 			return config_reject(error, name, pattern_keys[i],
@@ -172,26 +157,21 @@ static bool is_one_word(const char *text)
 static bool read_template(struct client_config *config, enum client_op op,
 			  struct client_config_error *error)
 {
-	const char *name = client_op_names[op], *encoding = "text";
+	const char *name = client_op_names[op];
 	json_t *mapping = json_object_get(config->mapping, name);
 
-	if (!mapping)
-		return op > CLIENT_PUT ||
-		       config_reject(error, NULL, "", "an http client needs `read` and `write`");
+	if (!mapping && op > CLIENT_PUT)
+		return true;
 	struct http_template *template = config->templates[op] = array_new(1, sizeof(*template));
+	const char *encoding = config_text(mapping, "encoding", DEFAULT_ENCODING);
 
-	*template = (struct http_template){.method = default_methods[op], .path = "", .body = ""};
-	config->native[op] = true;
-	if (!config_check_keys(mapping, name, template_keys[op], error) ||
-	    !config_read_text(mapping, name, "method", &template->method, error) ||
-	    !config_read_text(mapping, name, "path", &template->path, error) ||
-	    !config_read_text(mapping, name, "body", &template->body, error) ||
-	    !config_read_text(mapping, name, "encoding", &encoding, error) ||
-	    !read_patterns(template, mapping, op, error))
-		return false;
+	template->method = config_text(mapping, "method", default_methods[op]);
+	template->path = config_text(mapping, "path", "");
+	template->body = config_text(mapping, "body", "");
 	template->is_base64 = strcmp(encoding, "base64") == 0;
-	if (!template->is_base64 && strcmp(encoding, "text") != 0)
-		return config_reject(error, name, "encoding", "`encoding` must be text or base64");
+	config->native[op] = true;
+	if (!read_patterns(template, mapping, op, error))
+		return false;
 	if (!is_one_word(template->method))
 		return config_reject(error, name, "method",
 				     "`method` must be one word, such as PUT");
@@ -215,8 +195,6 @@ static bool check_headers(json_t *headers, struct client_config_error *error)
 	const char *name;
 	json_t *value;
 
-	if (headers && !json_is_object(headers))
-		return config_reject(error, NULL, "headers", "`headers` must be a mapping");
 	json_object_foreach (headers, name, value) {
 		const char *text = json_string_value(value);
 
@@ -234,8 +212,10 @@ static bool check_headers(json_t *headers, struct client_config_error *error)
 
 static bool configure(struct client_config *config, struct client_config_error *error)
 {
-	if (!config_read_port(config, 0, error) ||
-	    !check_headers(json_object_get(config->mapping, "headers"), error))
+	config->port = (uint16_t)config_number(config->mapping, "port", "0");
+	if (!config->port)
+		return config_reject(error, NULL, "", "this client needs `port`");
+	if (!check_headers(json_object_get(config->mapping, "headers"), error))
 		return false;
 	for (enum client_op op = 0; op < CLIENT_OPS; op++)
 		if (!read_template(config, op, error))
@@ -429,11 +409,8 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return result;
 }
 
-const struct client_protocol http_protocol = {
-	.name = "http",
-	.keys = (const char *const[]){"port", "headers", "read", "write", "cas", "append", "delete",
-				      NULL},
-	.configure = configure,
-	.open = connection_open,
-	.send = send_request,
-	.receive = receive};
+const struct client_protocol http_protocol = {.name = "http",
+					      .configure = configure,
+					      .open = connection_open,
+					      .send = send_request,
+					      .receive = receive};

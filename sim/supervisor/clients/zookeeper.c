@@ -29,9 +29,10 @@ static bool configure(struct client_config *config, struct client_config_error *
 {
 	config->native[CLIENT_GET] = config->native[CLIENT_PUT] = config->native[CLIENT_CAS] = true;
 	config->cas_needs_version = true;
-	return config_read_port(config, 2181, error) &&
-	       config_read_mode(
-		       config, 1 << READS_LINEARIZABLE | 1 << READS_SYNC | 1 << READS_LOCAL, error);
+	(void)error;
+	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ZOOKEEPER_PORT);
+	config->reads = config_read_mode(config->mapping);
+	return true;
 }
 
 /* ---- Requests ---- */
@@ -246,10 +247,8 @@ static enum step_result receive(struct connection *connection, struct operation 
 			      : result;
 }
 
-const struct client_protocol zookeeper_protocol = {
-	.name = "zookeeper",
-	.keys = (const char *const[]){"port", "reads", NULL},
-	.configure = configure,
-	.open = open_session,
-	.send = send_request,
-	.receive = receive};
+const struct client_protocol zookeeper_protocol = {.name = "zookeeper",
+						   .configure = configure,
+						   .open = open_session,
+						   .send = send_request,
+						   .receive = receive};
