@@ -149,6 +149,8 @@ json_t *schema_of_server_ports(const struct key *key)
 
 json_t *schema_of_server_nodes(const struct key *key)
 {
+	if (key->type == TYPE_MAELSTROM_NODE_IDS)
+		return array_of(scalar());
 	return array_of(key->type == TYPE_HOST_FILES ? json_typed("string")
 						     : json_matching("n[1-9][0-9]*"));
 }
