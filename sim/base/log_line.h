@@ -3,6 +3,7 @@
 #ifndef SIM_BASE_LOG_LINE_H
 #define SIM_BASE_LOG_LINE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 enum severity {
@@ -21,12 +22,21 @@ enum { LOG_LINE_EXAMINED = 600 };
 /* Estimates the severity of a line from its keywords, in any case and at any indentation. */
 enum severity log_line_severity(const char *line);
 
+/* Whether the line has a level below that of an error, such as INFO. */
+bool log_line_has_low_level(const char *line);
+/* Whether the line only announces an exit, as "[ERROR] Aborting" or "shutting down" does. */
+bool log_line_is_farewell(const char *line);
+
 /* If a runtime reports a memory error in this line, returns a constant name for it, such as "a
  * sanitizer's report". Otherwise returns NULL. A leak is no such error. */
 const char *log_line_memory_error(const char *line);
 
 /* Stores the words that identify a line's message, with a space before each. It omits punctuation,
- * log levels, and all that may differ between runs: numbers, addresses, times and node names. */
+ * log levels, and all that may differ between runs: numbers, addresses, times, node names and
+ * most temporary names. */
 void log_line_words(const char *line, char words[LOG_LINE_EXAMINED + 2]);
+/* Stores the names of the function and file in a line of a stack trace, without folders. Returns
+ * false if the line has none, or if they belong to the runtime of the language. */
+bool log_line_frame_words(const char *line, char words[LOG_LINE_EXAMINED + 2]);
 
 #endif

@@ -1,7 +1,7 @@
 /*
  * See crash_log.h. The cause is the most severe of the recent lines. Among fatal lines the first
  * one counts, because a dump follows it. Among the others the last one counts, because a program
- * survives most errors.
+ * survives most errors. For that reason, a line right before the exit also precedes an old error.
  */
 #define XXH_INLINE_ALL
 #include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
@@ -35,9 +35,22 @@ static bool is_recent(const struct crash_log *log, enum severity severity, int64
 	const struct crash_log_line *line = &log->lines[severity];
 	bool is_final = log->count - line->number < FINAL_LINES;
 
-	return line->number && now - line->time <= (severity == SEVERITY_ROUTINE ? AT_ONCE_NS
-						    : is_final                   ? SHUTDOWN_NS
-										 : RECENT_NS);
+	if (severity == SEVERITY_ROUTINE && !line->announced)
+		return line->number && now - line->time <= AT_ONCE_NS;
+	return line->number &&
+	       now - line->time <= (is_final || line->announced ? SHUTDOWN_NS : RECENT_NS);
+}
+
+/* Whether a line is so close to the exit that it precedes older lines of a higher severity. */
+static bool is_immediate(const struct crash_log *log, enum severity severity, int64_t now)
+{
+	const struct crash_log_line *line = &log->lines[severity];
+
+	if (!is_recent(log, severity, now) ||
+	    (severity < SEVERITY_ERROR && log_line_has_low_level(line->text)))
+		return false;
+	return severity >= SEVERITY_FATAL || line->announced ||
+	       now - line->time <= (severity == SEVERITY_ERROR ? RECENT_NS : AT_ONCE_NS);
 }
 
 /* Returns false for a line such as "[ERROR] Aborting". */
@@ -46,7 +59,7 @@ static bool has_words(const char *line)
 	char words[LOG_LINE_EXAMINED + 2];
 
 	log_line_words(line, words);
-	return words[0] != '\0';
+	return words[0] != '\0' && !log_line_is_farewell(line);
 }
 
 /* Stored IDs depend on every detail of this function. */
@@ -72,7 +85,7 @@ static void note_first_fatal(struct crash_log *log, const char *line)
 static bool replaces(const struct crash_log *log, enum severity severity, const char *line,
 		     int64_t now)
 {
-	if (severity == SEVERITY_ROUTINE || !is_recent(log, severity, now))
+	if (!is_recent(log, severity, now))
 		return true;
 	return severity < SEVERITY_FATAL ? has_words(line) : !has_words(log->lines[severity].text);
 }
@@ -83,12 +96,65 @@ static bool is_heading(const char *line)
 	return line[strlen(line) - 1] == ':' || strstr(line, "terminate called after");
 }
 
+/* A stack trace belongs to the last few lines, unless they have one. */
+static void set_site(struct crash_log *log, uint64_t site, int64_t now)
+{
+	for (struct crash_log_line *line = log->lines; line < log->lines + SEVERITIES; line++)
+		if (line->number && !line->site && log->count - line->number <= FINAL_LINES &&
+		    now - line->time <= RECENT_NS)
+			line->site = site;
+}
+
+/* Returns false if the line is not part of a stack trace. */
+static bool add_frame(struct crash_log *log, const char *line, enum severity severity, int64_t now)
+{
+	const char *text = line + strspn(line, " \t");
+	char words[LOG_LINE_EXAMINED + 2];
+	uint64_t site = severity == SEVERITY_FRAME && log_line_frame_words(line, words)
+				? XXH3_64bits(words, strlen(words))
+				: 0;
+
+	if (text > line && strncmp(text, "File \"", strlen("File \"")) == 0) {
+		log->traceback = site ? TRACEBACK_AT_SITE : TRACEBACK_ELSEWHERE;
+		log->traceback_site = site ? site : log->traceback_site;
+	} else if (text > line && log->traceback) {
+		if (log->traceback == TRACEBACK_AT_SITE)
+			log->traceback_site ^= XXH3_64bits(text, strlen(text));
+		log->traceback = TRACEBACK_ELSEWHERE;
+	} else if (severity == SEVERITY_FRAME) {
+		set_site(log, site, now);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+static void add_message(struct crash_log *log, const char *line, enum severity severity,
+			int64_t now)
+{
+	struct crash_log_line *kept = &log->lines[log->continued ? log->continued : severity];
+	char joined[sizeof(kept->text)];
+
+	if (log_line_is_farewell(line))
+		for (enum severity other = SEVERITY_ROUTINE; other < SEVERITIES; other++)
+			log->lines[other].announced |= is_immediate(log, other, now);
+	log->count++;
+	if (log->continued) {
+		cut_format(joined, sizeof(joined), "%s %s", kept->text, line);
+		memcpy(kept->text, joined, sizeof(joined));
+		log->continued = SEVERITY_FRAME;
+	} else if (replaces(log, severity, line, now)) {
+		*kept = (struct crash_log_line){.number = log->count, .time = now};
+		cut_format(kept->text, sizeof(kept->text), "%s", line);
+		if (severity == SEVERITY_FATAL && is_heading(line))
+			log->continued = severity;
+	}
+}
+
 void crash_log_add(struct crash_log *log, const char *line, int64_t now)
 {
 	enum severity severity = log_line_severity(line);
-	struct crash_log_line *kept = &log->lines[log->continued ? log->continued : severity];
-	const char *memory_error = log_line_memory_error(line);
-	char joined[sizeof(kept->text)];
+	const char *memory_error = severity == SEVERITY_FATAL ? log_line_memory_error(line) : NULL;
 
 	if (memory_error) {
 		log->memory_error = memory_error;
@@ -96,32 +162,27 @@ void crash_log_add(struct crash_log *log, const char *line, int64_t now)
 	}
 	if (!log->first_fatal[0])
 		note_first_fatal(log, line);
-	if (severity == SEVERITY_FRAME)
+	if (add_frame(log, line, severity, now))
 		return;
-	log->count++;
-	line += strspn(line, " \t");
-	if (log->continued) {
-		cut_format(joined, sizeof(joined), "%s %s", kept->text, line);
-		memcpy(kept->text, joined, sizeof(joined));
-		log->continued = SEVERITY_FRAME;
-	} else if (replaces(log, severity, line, now)) {
-		cut_format(kept->text, sizeof(kept->text), "%s", line);
-		kept->number = log->count;
-		kept->time = now;
-		if (severity == SEVERITY_FATAL && is_heading(line))
-			log->continued = severity;
-	}
+	if (log->traceback && severity < SEVERITY_ERROR)
+		severity = SEVERITY_ERROR;
+	add_message(log, line + strspn(line, " \t"), severity, now);
+	set_site(log, log->traceback_site, now);
+	log->traceback = TRACEBACK_NONE;
+	log->traceback_site = 0;
 }
 
 /* Returns the severity of the cause, or SEVERITY_FRAME if there is none. A program does not expect
  * a signal other than its own SIGABRT, so only a handler's line can explain one. */
 static enum severity find_cause(const struct crash_log *log, int status, int64_t now)
 {
-	enum severity least = WIFEXITED(status)             ? SEVERITY_ROUTINE
-			      : WTERMSIG(status) == SIGABRT ? SEVERITY_WARNING
-							    : SEVERITY_FATAL;
+	enum severity least = WIFEXITED(status) || WTERMSIG(status) == SIGABRT ? SEVERITY_ROUTINE
+									       : SEVERITY_FATAL;
 	enum severity wordless = SEVERITY_FRAME;
 
+	for (enum severity severity = SEVERITIES - 1; severity >= least; severity--)
+		if (is_immediate(log, severity, now) && has_words(log->lines[severity].text))
+			return severity;
 	for (enum severity severity = SEVERITIES - 1; severity >= least; severity--) {
 		if (!is_recent(log, severity, now) || (wordless && severity == SEVERITY_ROUTINE))
 			continue;
@@ -158,17 +219,19 @@ void crash_log_describe(const struct crash_log *log, int status, int64_t now, st
 {
 	assert(WIFEXITED(status) || WIFSIGNALED(status));
 	enum severity cause = find_cause(log, status, now);
+	uint64_t site = log->lines[cause].site;
 	char words[LOG_LINE_EXAMINED + 2], earlier_words[LOG_LINE_EXAMINED + 2];
 
 	quote(log, cause, sentence);
 	text_add(finding, "%s%s", log->first_fatal[0] ? ":" : "", log->first_fatal);
 	log_line_words(log->lines[cause].text, words);
 	log_line_words(log->first_fatal, earlier_words);
-	if (words[0] && strcmp(words, earlier_words) == 0)
+	if (!site && words[0] && strcmp(words, earlier_words) == 0)
 		return;
 	text_add(finding, "\n(%d)", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
-	if (strlen(words) <= PLAIN_WORDS_MAX)
+	if (!site && strlen(words) <= PLAIN_WORDS_MAX)
 		text_add(finding, "%s", words);
 	else
-		text_add(finding, " %016" PRIx64, (uint64_t)XXH3_64bits(words, strlen(words)));
+		text_add(finding, " %016" PRIx64,
+			 (uint64_t)XXH3_64bits(words, strlen(words)) ^ site);
 }

@@ -16,10 +16,15 @@ struct crash_log {
 		char text[LOG_LINE_EXAMINED + 1];
 		uint64_t number; /* From 1. It is 0 if there is no line. */
 		int64_t time;
+		uint64_t site;  /* A hash of the innermost frame of its stack trace, or 0. */
+		bool announced; /* A line such as "shutting down" has followed it closely. */
 	} lines[SEVERITIES];
 	uint64_t count; /* Of the lines so far, without those of stack traces. */
 	enum severity
 		continued; /* The next line completes this one, unless it is SEVERITY_FRAME. */
+	/* Python prints the frames, each with its source line, before the exception. */
+	enum { TRACEBACK_NONE, TRACEBACK_AT_SITE, TRACEBACK_ELSEWHERE } traceback;
+	uint64_t traceback_site;
 	const char *memory_error; /* The latest result of log_line_memory_error(), or NULL. */
 	int64_t memory_error_at;
 	/* The start of the first fatal line. It was the only cause in the IDs of release 1.3.0. */

@@ -73,6 +73,12 @@ static void log_lines_have_a_severity_and_stable_words(void)
 		{"cannot open /data/000012.wal at 0xdead", SEVERITY_WARNING,
 		 " cannot open data at"},
 		{"  File \"a.py\", line 3, in fatal", SEVERITY_FRAME, " File a.py line in"},
+		{"E0101 00:00:01.5 log.cc:9] torn", SEVERITY_ERROR, " log.cc torn"},
+		{"I0101 00:00:01.5 log.cc:9] no error", SEVERITY_WARNING, " log.cc no"},
+		{"no tmpkwzqhrbd tmp.QwErTyUiOp wal-xKqPzrTb snap.abcDef", SEVERITY_ROUTINE, " no"},
+		{"raft.Commit raft.StepDown io.IOException ERR_CLOSED", SEVERITY_ERROR,
+		 " raft.Commit raft.StepDown io.IOException ERR_CLOSED"},
+		{"log.Write(): failed (5)", SEVERITY_WARNING, " log.Write"},
 		{"ready", SEVERITY_ROUTINE, " ready"},
 	};
 	char words[LOG_LINE_EXAMINED + 2];

@@ -6,6 +6,20 @@
 /* Runs the scenario, and prints the report without its line breaks. */
 #define RUN_JOINED RUN "> report; status=$?; tr -s ' \\n' '  ' < report; exit $status"
 
+/* In each trace, a frame of the runtime is nearer to the error than that of the program. */
+#define GO_PANIC(frame)                                                                            \
+	"printf 'panic: nil\\n\\ngoroutine 7 [running]:\\npanic({0x1, 0x2})\\n"                    \
+	"\\t/go/src/runtime/panic.go:8 +0x1\\n" frame "\\n\\t/a/main.go:6\\n'; exit 2"
+#define PYTHON_ERROR(folder, function, source)                                                     \
+	"printf 'Traceback (most recent call last):\\n  File \"" folder                            \
+	"/a.py\", line 3, in " function "\\n    " source                                           \
+	"\\n  File \"/usr/lib/python3/os.py\", line 9, in get\\n"                                  \
+	"    raise KeyError(key)\\nKeyError: 3\\n'; exit 1"
+#define JAVA_ERROR(method)                                                                         \
+	"printf 'java.lang.IllegalStateException\\n\\tat "                                         \
+	"java.base/java.util.List.get(List.java:1)"                                                \
+	"\\n\\tat " method "(Log.java:2)\\n'; exit 1"
+
 enum { ID_MAX = 100 };
 
 /* Writes a scenario of one node without clients, which runs a script of sh. */
@@ -58,7 +72,27 @@ static void each_cause_has_one_id(void)
 		 "a.rs:2:5: no log"},
 		{"echo '9:M 01 Jan 2026 # Bad file format'; exit 1",
 		 "echo '7:S 31 Dec 2025 # Bad file format'; exit 1", "Bad file format"},
-		{"echo 'no such table'; exit 1", NULL, "last output: no such table"},
+		{"echo 'no such table'; exit 1",
+		 "echo 'retry failed'; sleep 2; echo 'no such table'; exit 1",
+		 "last output: no such table"},
+		{"echo 'no such row'; echo 'Server is shutting down'; sleep 2; exit 1",
+		 "echo 'ERROR n2 is down'; sleep 2; echo 'no such row'; echo '[ERROR] Aborting'; "
+		 "exit 1",
+		 "last output: no such row"},
+		{"echo 'no such row'; kill -ABRT $$", NULL, "last output: no such row"},
+		{"echo 'ERROR n2 is down'; echo 'F0101 00:00:02.1 wal.cc:10] torn page'; exit 1",
+		 "echo 'F0101 00:00:09.1 wal.cc:10] torn page'; exit 1", "torn page"},
+		{"echo 'ERROR no snap.qXbTrw'; exit 1", "echo 'ERROR no snap.a8Kd0e'; exit 1",
+		 "snap.qXbTrw"},
+		{GO_PANIC("main.(*T).compact(0xc0)"), GO_PANIC("main.(*T).compact(0xd8)"), "nil"},
+		{GO_PANIC("main.applyV1(...)"), NULL, "nil"},
+		{GO_PANIC("main.applyV2(...)"), NULL, "nil"},
+		{PYTHON_ERROR("/a", "apply", "f(x)"), PYTHON_ERROR("/b", "apply", "f(x)"),
+		 "KeyError"},
+		{PYTHON_ERROR("/a", "vote", "f(x)"), NULL, "KeyError"},
+		{PYTHON_ERROR("/a", "vote", "fatal(x)"), NULL, "KeyError"},
+		{JAVA_ERROR("Log.apply"), NULL, "IllegalStateException"},
+		{JAVA_ERROR("Log.trim"), NULL, "IllegalStateException"},
 		{"exit 1", "echo 'tick'; sleep 1; exit 1", "status 1 (event"},
 		{"exit 3", NULL, "status 3 (event"},
 		{"kill -SEGV $$", "echo 'error: a peer is down'; kill -SEGV $$", "SIGSEGV (event"},
