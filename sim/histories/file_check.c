@@ -186,7 +186,8 @@ static bool find_start(struct file_check *checked, const struct file_check_optio
 	if (options->initial_given && checked->subject.name && !possible)
 		return fail(error, FILE_CHECK_INITIAL_UNUSABLE);
 	if (options->initial_given &&
-	    (checked->subject.model == &model_counter || checked->subject.workload) &&
+	    (history_model_of(checked->subject.model)->initial == INITIAL_OFFSET ||
+	     checked->subject.workload) &&
 	    options->initial.kind != DATUM_NUMBER)
 		return fail(error, FILE_CHECK_INITIAL_NOT_COUNT);
 	if (options->initial_given && !checked->subject.model &&

@@ -148,7 +148,7 @@ bool number_of_answer(struct object_history *object, const struct model *model,
 {
 	bool good = number_of_value(object, model, datum, number);
 
-	if (model == &model_counter && object->start.kind == DATUM_NUMBER)
+	if (history_model_of(model)->initial == INITIAL_OFFSET && object->start.kind == DATUM_NUMBER)
 		*number -= (uint64_t)object->start.number;
 	return good;
 }

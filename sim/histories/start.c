@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/histories/models/history_model.h"
 
 enum { PLAIN = 5 }; /* values that a start may have */
 static const struct datum plain[PLAIN] = {
@@ -126,9 +127,10 @@ bool start_can_be_said(const struct recording *recording, const struct subject *
 		       subject->workload == &checker_of_pn_counter;
 	if (!subject->model)
 		return subject->transactions != TRANSACTION_LIST_APPEND;
-	if (subject->model != &model_kv)
-		return subject->model == &model_register || subject->model == &model_cas_register ||
-		       subject->model == &model_counter;
+	const struct history_model *row = history_model_of(subject->model);
+
+	if (row->initial == INITIAL_EMPTY || row->values != VALUES_STRINGS)
+		return row->initial != INITIAL_EMPTY;
 	for (uint32_t i = 0; i < recording->operations.count; i++)
 		if (datum_says(&recording->operations.data[i], "append") ||
 		    datum_says(&recording->operations.data[i], "delete"))
@@ -195,7 +197,8 @@ static bool nil_refutes(const struct firsts *firsts, unsigned candidate)
 static bool equals_nil(const struct subject *subject, const struct datum *value)
 {
 	if (subject->model)
-		return subject->model == &model_kv && value->kind >= DATUM_STRING;
+		return history_model_of(subject->model)->values == VALUES_STRINGS &&
+		       value->kind >= DATUM_STRING;
 	return subject->transactions == TRANSACTION_MULTI_REGISTER && value->kind == DATUM_NUMBER;
 }
 
@@ -205,7 +208,8 @@ struct datum start_of_reads(const struct recording *recording, const struct subj
 
 	if (!subject->model && subject->transactions == TRANSACTION_BANK)
 		return recording->fields.initial_balance;
-	if (!start_can_be_said(recording, subject) || subject->model == &model_counter)
+	if (!start_can_be_said(recording, subject) ||
+	    history_model_of(subject->model)->initial == INITIAL_OFFSET)
 		return plain[0]; /* who counts from elsewhere must say so */
 	struct firsts firsts = find_firsts(recording, subject);
 

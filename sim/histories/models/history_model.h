@@ -79,6 +79,11 @@ struct history_model {
 		VALUES_NUMBERS, /* The model calculates with them. */
 		VALUES_TOKENS /* Numbers that the system chooses, and that an argument may omit. */
 	} values;
+	enum {
+		INITIAL_EMPTY,    /* --initial is an error. */
+		INITIAL_INFERRED, /* Without --initial, the first reads show it. */
+		INITIAL_OFFSET    /* 0, or the number of --initial, which each result includes. */
+	} initial;
 	enum { PERMITS_UNUSABLE, PERMITS_OPTIONAL, PERMITS_REQUIRED } permits;
 	bool yes_or_no;       /* Operations have no values, and either succeed or are refused. */
 	bool returns_written; /* Each value that is read must have been written. */

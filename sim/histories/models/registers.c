@@ -45,11 +45,14 @@ static const struct model_family registers = {.alternatives = alternatives};
 static const struct operation_meaning kv_meanings[] = {{"delete", BLIND}, {0}};
 
 const struct history_model register_models[] = {
-	{&model_register, &registers, .returns_written = true, .keys_in_values = true},
-	{&model_cas_register, &registers, .returns_written = true, .keys_in_values = true},
+	{&model_register, &registers, .initial = INITIAL_INFERRED, .returns_written = true,
+	 .keys_in_values = true},
+	{&model_cas_register, &registers, .initial = INITIAL_INFERRED, .returns_written = true,
+	 .keys_in_values = true},
 	{&model_kv, &registers, .meanings = kv_meanings, .values = VALUES_STRINGS,
-	 .returns_written = true},
-	{&model_counter, &registers, .values = VALUES_NUMBERS, .eventual = &checker_of_pn_counter,
-	 .never_returns = {"read", DATUM_LIST, DATUM_SET}, .read_values = list_sums},
+	 .initial = INITIAL_INFERRED, .returns_written = true},
+	{&model_counter, &registers, .values = VALUES_NUMBERS, .initial = INITIAL_OFFSET,
+	 .eventual = &checker_of_pn_counter, .never_returns = {"read", DATUM_LIST, DATUM_SET},
+	 .read_values = list_sums},
 	{0},
 };
