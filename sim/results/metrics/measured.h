@@ -1,0 +1,62 @@
+/* The calls and the interval of a run that are measured, and the steps of metrics_of_world(). */
+#ifndef SIM_RESULTS_METRICS_MEASURED_H
+#define SIM_RESULTS_METRICS_MEASURED_H
+
+#include <math.h>
+
+#include "sim/results/metrics/metrics.h"
+#include "sim/world/world.h"
+
+enum { THRESHOLD_PERCENT = 95, RECOVERED_BUCKETS = 3 };
+static const nanoseconds second = 1000000000;
+
+struct interval {
+	nanoseconds from, to;
+};
+
+/* What is measured: calls by invocation, from the end of the warm-up to the end of arrivals. */
+struct measured {
+	struct world *world;
+	const struct scenario *scenario;
+	const struct run_result *result;
+	nanoseconds from, until;
+	struct timed_call *calls;
+	size_t count;
+	size_t first, end;       /* of them: invoked after the warm-up, and up to the heal */
+	struct interval *faulty; /* disjoint, in order */
+	unsigned faulty_count;
+};
+
+static inline nanoseconds overlap(nanoseconds a, nanoseconds b, nanoseconds from, nanoseconds to)
+{
+	nanoseconds start = a > from ? a : from, end = b < to ? b : to;
+
+	return end > start ? end - start : 0;
+}
+
+static inline double ratio(uint64_t part, uint64_t whole)
+{
+	return whole ? (double)part / (double)whole : NAN;
+}
+
+/* calls.c */
+size_t successes(const struct timed_call *calls, size_t count);
+
+/* availability.c */
+bool fired(const struct fault_state *state);
+nanoseconds fault_end(const struct measured *measured, const struct fault_state *state);
+void faulty_time(struct measured *measured);
+bool under_fault(const struct measured *measured, nanoseconds time);
+void fill_buckets(const struct measured *measured, struct metrics *metrics);
+bool bucket_good(const struct bucket *bucket);
+double good_slices(const struct measured *measured, const struct metrics *metrics);
+size_t invoked_before(const struct measured *measured, nanoseconds time);
+void windowed(const struct measured *measured, struct metrics *metrics);
+
+/* outages.c */
+void list_outages(const struct measured *measured, struct metrics *metrics);
+
+/* servable.c */
+void sweep_series(const struct measured *measured, struct metrics *metrics);
+
+#endif

@@ -1,0 +1,150 @@
+/* The outage and the recovery that follow each fault. */
+#include "sim/results/metrics/measured.h"
+
+#include <stdlib.h>
+
+#include "sim/base/memory.h"
+
+/* The periods in which a varying rate is 0 and no operation is open. No client can notice an
+ * outage then. */
+struct idle_periods {
+	struct interval *list;
+	unsigned count;
+};
+
+static struct idle_periods find_idle_periods(const struct measured *measured)
+{
+	const struct rate_point *points = measured->scenario->workload.rate_points;
+	unsigned count = measured->scenario->workload.rate_point_count;
+	struct idle_periods idle = {memory_checked(calloc(count + 1, sizeof(*idle.list))), 0};
+	nanoseconds drained = 0;
+	size_t call = 0;
+
+	for (unsigned next = 0; count && next <= count; next++) { /* The segment ends at `next`. */
+		bool is_last = next == count;
+		nanoseconds from = next ? points[next - 1].at : 0;
+		nanoseconds to = !is_last && points[next].at < measured->until ? points[next].at
+									       : measured->until;
+
+		if ((next && points[next - 1].interval) ||
+		    (!is_last && points[next].ramp && points[next].interval))
+			continue;
+		for (; call < measured->count && measured->calls[call].invoked < to; call++)
+			if (measured->calls[call].ended > drained)
+				drained = measured->calls[call].ended;
+		idle.list[idle.count++] = (struct interval){drained > from ? drained : from, to};
+	}
+	return idle;
+}
+
+/* Returns the time from `from` to `to`, without the idle periods. */
+static nanoseconds loaded_time(const struct idle_periods *idle, nanoseconds from, nanoseconds to)
+{
+	nanoseconds time = to - from;
+
+	for (unsigned i = 0; i < idle->count; i++)
+		time -= overlap(idle->list[i].from, idle->list[i].to, from, to);
+	return time;
+}
+
+/* Returns the time of the last success at or before `time`, or `time` if there is none. */
+static nanoseconds last_success(const struct measured *measured, nanoseconds time)
+{
+	nanoseconds last = -1, deadline = measured->scenario->workload.timeout;
+
+	for (size_t i = invoked_before(measured, time + 1);
+	     i && measured->calls[i - 1].invoked + deadline > last; i--) {
+		const struct timed_call *call = &measured->calls[i - 1];
+
+		if (call->success && call->ended <= time && call->ended > last)
+			last = call->ended;
+	}
+	return last < 0 ? time : last;
+}
+
+/* Returns the end of the outage of a fault that began at `began`: INT64_MAX if it never ends, and
+ * -1 if the workload had finished. Idle time before the probes after the heal is not an outage. */
+static nanoseconds outage_end(const struct measured *measured, nanoseconds began)
+{
+	size_t first = invoked_before(measured, began);
+	nanoseconds next = INT64_MAX, drained = -1;
+
+	for (size_t i = first; i < measured->count && measured->calls[i].invoked < next; i++)
+		if (measured->calls[i].success && measured->calls[i].ended < next)
+			next = measured->calls[i].ended;
+	if (first < measured->end)
+		return next;
+	/* The workload invoked nothing more, so only its open operations can observe the fault. */
+	for (size_t i = invoked_before(measured, began - measured->scenario->workload.timeout);
+	     i < measured->end; i++) {
+		const struct timed_call *call = &measured->calls[i];
+
+		if (call->ended <= began)
+			continue;
+		if (!call->success || call->ended > measured->until)
+			return next;
+		drained = call->ended > drained ? call->ended : drained;
+	}
+	return drained;
+}
+
+static nanoseconds recovery(const struct measured *measured, const struct metrics *metrics,
+			    const struct idle_periods *idle, nanoseconds end)
+{
+	unsigned in_a_row = 0, start = 0;
+	bool any = false;
+
+	for (unsigned i = (unsigned)(end / metrics->width); i < metrics->bucket_count; i++) {
+		const struct bucket *bucket = &metrics->buckets[i];
+
+		if (!bucket->invoked)
+			continue;
+		any = true;
+		if (!bucket_good(bucket))
+			in_a_row = 0;
+		else if (++in_a_row == 1)
+			start = i;
+		if (in_a_row == RECOVERED_BUCKETS)
+			break;
+	}
+	if (in_a_row) { /* three, or all that there were */
+		nanoseconds from = start * metrics->width;
+
+		return from > end ? loaded_time(idle, end, from) : 0;
+	}
+	if (!any && measured->result->settled >= end)
+		return loaded_time(idle, end, measured->result->settled);
+	return -1;
+}
+
+void list_outages(const struct measured *measured, struct metrics *metrics)
+{
+	unsigned count = faults_count(measured->world);
+	struct idle_periods idle = find_idle_periods(measured);
+
+	metrics->outages = memory_checked(calloc(count + 1, sizeof(*metrics->outages)));
+	metrics->outage = metrics->outage_censored = -1;
+	for (unsigned i = 0; i < count; i++) {
+		const struct fault_state *state = faults_state(measured->world, i);
+
+		if (!fired(state))
+			continue;
+		nanoseconds end = outage_end(measured, state->began);
+		bool observed = end >= 0, ended = observed && end != INT64_MAX;
+		nanoseconds lasted = loaded_time(&idle, last_success(measured, state->began),
+						 ended ? end : metrics_end(measured->result));
+
+		if (observed && lasted > metrics->outage)
+			metrics->outage = lasted;
+		if (observed)
+			metrics->outage_censored = metrics->outage_censored > 0 || !ended;
+		metrics->outages[metrics->outage_count++] = (struct outage){
+			.fault = i,
+			.observed = observed,
+			.lasted = ended ? lasted : -1,
+			.recovered_after = recovery(measured, metrics, &idle,
+						    fault_end(measured, state)),
+		};
+	}
+	free(idle.list);
+}

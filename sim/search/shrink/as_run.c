@@ -1,0 +1,178 @@
+/* Converts a run to a scenario that lists its faults and operations, and expects its finding. */
+#include "sim/search/shrink/shrinking.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/memory.h"
+#include "sim/run/written.h"
+#include "sim/scenario/promises.h"
+#include "sim/world/world.h"
+
+/* What clients have asked, one by one. */
+void write_script(struct world *world, struct scenario *scenario)
+{
+	struct workload_setup *workload = &scenario->workload;
+
+	workload->script = calloc(history_count(world) + 1, sizeof(*workload->script));
+	workload->script_count = 0;
+	workload->arrival = ARRIVAL_CLOSED;
+	workload->interval = 0;
+	workload->rate_point_count = 0;
+	if (!workload->script)
+		out_of_memory();
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+		struct script_step *step = &workload->script[workload->script_count];
+
+		if (record->type != HISTORY_INVOKE || record->time >= scenario->heal)
+			continue;
+		workload->script_count++;
+		*step = (struct script_step){.at = record->time,
+					     .client = (uint16_t)request_client(record->id),
+					     .server = record->server,
+					     .count = 1};
+		if (!world->setup->parts) {
+			struct told told = history_told(record);
+
+			step->part[0] = workload_script_part(world, &told);
+			if (record->key >= workload->keys) /* It was inserted. */
+				workload->keys = (unsigned)record->key + 1;
+			continue;
+		}
+		for (step->count = 0; step->count < record->value; step->count++) {
+			const struct told *part = history_part(world, record, step->count);
+
+			step->part[step->count] = workload_script_part(world, part);
+			if (part->key >= workload->keys) /* It replaces a retired key. */
+				workload->keys = (unsigned)part->key + 1;
+		}
+	}
+}
+
+/* Appends an expectation. The entry keeps its strings, which scenario_free() releases. */
+static struct expectation *add_expectation(struct scenario *scenario, enum expectation_kind kind)
+{
+	struct expectation *expect = &scenario->expect[scenario->expectation_count++];
+
+	*expect = (struct expectation){.kind = kind,
+				       .file = expect->file,
+				       .region = expect->region,
+				       .operation = expect->operation};
+	return expect;
+}
+
+static void expect_violation(struct scenario *scenario, enum judge of)
+{
+	bool beyond_model = scenario_counts(scenario, of);
+
+	scenario->expectation_count = 0;
+	struct expectation *expect = add_expectation(scenario, EXPECT_VIOLATION);
+
+	expect->of = of;
+	expect->within_seeds = 1;
+	expect->beyond_model = beyond_model;
+	scenario->names_bugs = scenario_buggy(scenario);
+}
+
+void expect_finding(struct scenario *scenario, enum judge of)
+{
+	expect_violation(scenario, of);
+	if (scenario->names_bugs || scenario->expect[0].beyond_model)
+		return;
+	scenario->expectation_count = 0;
+	add_expectation(scenario, EXPECT_SAFE);
+	bool live = of == JUDGE_LIVENESS || of == JUDGE_RESPONSIVENESS;
+
+	if (of == JUDGE_ISOLATION)
+		add_expectation(scenario, EXPECT_CONSISTENT);
+	if (live || of == JUDGE_LINEARIZABILITY ||
+	    (of == JUDGE_SERIALIZABILITY && promises_may_be_weak(scenario)))
+		add_expectation(scenario, live ? EXPECT_LIVE : EXPECT_LINEARIZABLE);
+}
+
+static bool is_expected(const struct scenario *scenario, enum judge of)
+{
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		if (scenario->expect[i].kind == EXPECT_VIOLATION && scenario->expect[i].of == of)
+			return !scenario->names_bugs;
+	return false;
+}
+
+/* Returns the text of a sampled scenario that expects this violation from this seed. Returns NULL
+ * if its faults are all listed. */
+static char *sampled_text(const struct scenario *run, uint64_t seed, enum judge checker)
+{
+	struct scenario copy = *run;
+
+	if (!run->nemesis_count && !failures_enabled(&run->failures))
+		return NULL;
+	copy.first_seed = copy.last_seed = seed;
+	copy.plots = 0;
+	expect_violation(&copy, checker);
+	return scenario_emit(&copy);
+}
+
+/* Returns true if one run of the candidate has the finding. This is not charged to the budget. */
+bool reproduces(const struct candidate *candidate, struct shrunk *shrunk)
+{
+	struct trial_limits unlimited = TRIAL_UNLIMITED;
+
+	return trials(candidate, 1, &unlimited, shrunk->finding.id, &shrunk->is) == 0;
+}
+
+/* The scenario of the run, with what it drew. */
+bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed)
+{
+	const char *expected = at->options->finding_id;
+	struct shrunk *shrunk = at->shrunk;
+	struct theatre *theatre = theatre_open(ARENA_BASE);
+	struct run_options how = {.seed = seed, .check_budget = at->options->check_budget};
+	static struct run_result result;
+	struct scenario *written = NULL;
+
+	if (!theatre)
+		out_of_memory();
+	convict(theatre, scenario, &how, &result, &shrunk->finding);
+	if (result.check.violated && (!expected || !strcmp(expected, shrunk->finding.id))) {
+		char *text = scenario_written(theatre_world(theatre), theatre_scenario(theatre),
+					      seed);
+
+		written = parse(text);
+		free(text);
+		at->sampled = sampled_text(theatre_scenario(theatre), seed,
+					   result.check.first.judge);
+	}
+	theatre_close(theatre);
+	if (!written)
+		return false;
+	at->expected = !expected && is_expected(written, result.check.first.judge);
+	expect_violation(written, result.check.first.judge);
+	written->plots = 0;
+	struct candidate candidate = {scenario_emit(written), .seeds = 1,
+				      .check_budget = how.check_budget};
+	bool found = reproduces(&candidate, shrunk);
+
+	/* If the listed faults give another run, the duration and the load can still be reduced. */
+	if (at->sampled && (!found || shrunk->is.events > result.events)) {
+		char *listed = candidate.text;
+
+		candidate.text = memory_checked(strdup(at->sampled));
+		if (reproduces(&candidate, shrunk)) {
+			found = true;
+			free(listed);
+		} else {
+			free(candidate.text);
+			candidate.text = listed;
+		}
+	}
+
+	candidate.needs_bug = true;
+	at->needs_bug = bugs_left(written) && reproduces(&candidate, shrunk);
+	scenario_free(written);
+	shrunk->was = shrunk->is;
+	shrunk->text = candidate.text;
+	if (!found)
+		free(shrunk->text);
+	return found;
+}

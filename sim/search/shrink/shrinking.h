@@ -1,0 +1,86 @@
+/* The state of one minimization, and the functions that its phases share. */
+#ifndef SIM_SEARCH_SHRINK_SHRINKING_H
+#define SIM_SEARCH_SHRINK_SHRINKING_H
+
+#include <string.h>
+
+#include "sim/search/shrink/changes.h"
+#include "sim/search/shrink/shrink.h"
+#include "sim/search/workers/progress.h"
+#include "sim/world/world.h"
+
+enum { LUCK_MOST = 256, LONG = 1000 /* events */, READABLE = 12 /* steps */ };
+/* The coarse phase ends at COARSE_EVENTS. It comes first for a run above COARSE_FIRST_EVENTS, and
+ * otherwise only if no short script of operations is found. */
+enum { COARSE_EVENTS = 20000, COARSE_FIRST_EVENTS = 100000 };
+enum { MILLISECOND = 1000000 };
+
+struct shrinking {
+	const struct shrink_options *options;
+	struct shrunk *shrunk;
+	struct progress progress;
+	unsigned luck;  /* so many times as many seeds has each candidate */
+	bool needs_bug; /* a planted one: without it nobody is convicted */
+	bool expected;  /* somebody looks for that in a protocol as it is */
+	bool over;      /* The time or the budget is used up, or the user interrupted. */
+	bool coarse;    /* The coarse phase is in progress. */
+	bool must_save; /* A candidate counts only if it has clearly fewer events. */
+	struct trial_limits limits;
+	char *sampled;   /* The scenario before its faults were listed; NULL if it samples none. */
+	bool slow;       /* The cluster is slow. */
+	bool big_steps;  /* The first phase for a slow cluster is in progress. */
+	bool bounded;    /* No candidate may have more events than the input. */
+	uint64_t budget; /* The work that was available at the start. */
+	/* The latest scenario that had no more events than the input. */
+	char *fallback;
+	struct convicted fallback_result;
+};
+
+struct change {
+	change_maker *make;
+	unsigned which, how;
+};
+
+static inline struct scenario *parse(const char *text)
+{
+	struct complaints complaints;
+
+	return scenario_parse("shrunk", text, strlen(text), &complaints);
+}
+
+/* candidates.c */
+void update_fallback(struct shrinking *at);
+unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned count);
+unsigned take(struct shrinking *at, const struct change *list, unsigned count);
+
+/* rounds.c */
+bool take_each(struct shrinking *at, change_maker *make, unsigned count, unsigned ways);
+unsigned faults_left(const struct scenario *scenario);
+unsigned steps_left(const struct scenario *scenario);
+unsigned bugs_left(const struct scenario *scenario);
+unsigned members_left(const struct scenario *scenario);
+unsigned count_of(const struct shrinking *at, unsigned (*left)(const struct scenario *));
+bool take_from_list(struct shrinking *at, change_maker *make,
+		    unsigned (*left)(const struct scenario *), unsigned parts);
+bool take_the_crowd(struct shrinking *at);
+bool take_a_round(struct shrinking *at);
+void go_back(struct shrinking *at, char *text, struct convicted is);
+void take_chance(struct shrinking *at);
+
+/* as_run.c */
+void write_script(struct world *world, struct scenario *scenario);
+bool reproduces(const struct candidate *candidate, struct shrunk *shrunk);
+bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed);
+
+/* long_runs.c */
+unsigned heal_ms(const struct scenario *scenario);
+unsigned startup_ms(const struct scenario *scenario);
+void cut_after_violation(struct shrinking *at);
+bool take_saving(struct shrinking *at, const struct change *list, unsigned count);
+void shorten_long_run(struct shrinking *at);
+
+/* slow_nodes.c */
+void take_kinds_of_steps(struct shrinking *at);
+void take_big_steps(struct shrinking *at);
+
+#endif

@@ -1,0 +1,71 @@
+/* The first phase for slow nodes, in which each candidate gets one run. */
+#include "sim/search/shrink/shrinking.h"
+
+#include <limits.h>
+
+#include "sim/search/shrink/changes.h"
+#include "sim/search/shrink/coarse.h"
+
+/* Moves the heal as early as a few runs allow. The run is the same until the new heal. */
+static void truncate_run(struct shrinking *at)
+{
+	enum { BISECTIONS = 3 };
+	const unsigned before = count_of(at, heal_ms);
+	unsigned too_early = 0;
+
+	cut_after_violation(at);
+	if (count_of(at, heal_ms) < before)
+		return;
+	for (unsigned i = 0; i < BISECTIONS && !at->over; i++) {
+		unsigned heal = count_of(at, heal_ms), middle = too_early + (heal - too_early) / 2;
+
+		if (take(at, &(struct change){coarse_cut_time, middle, heal - middle}, 1) != 0)
+			too_early = middle;
+	}
+}
+
+static unsigned first_fault_ms(const struct scenario *scenario)
+{
+	nanoseconds first = scenario->heal;
+
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		if (scenario->faults[i].at < first)
+			first = scenario->faults[i].at;
+	return first / MILLISECOND < INT_MAX ? (unsigned)(first / MILLISECOND) : INT_MAX;
+}
+
+/* Removes the time between the start of the cluster and its first fault, if that is much. */
+static void skip_to_first_fault(struct shrinking *at)
+{
+	unsigned start = count_of(at, startup_ms), first = count_of(at, first_fault_ms);
+
+	if (first > start && first - start > count_of(at, heal_ms) / 4 && !at->over)
+		take_saving(at, &(struct change){coarse_cut_time, start, first - start}, 1);
+}
+
+/* A failure usually needs only one key, and only some types of operation. */
+void take_kinds_of_steps(struct shrinking *at)
+{
+	enum { KEY_BITS = 16 };
+
+	take_each(at, coarse_drop_keys, KEY_BITS, 2);
+	take_each(at, coarse_drop_operation, OPERATIONS_MAX, 1);
+}
+
+/* Truncates the run, drops faults and halves the load, with one run for each candidate. */
+void take_big_steps(struct shrinking *at)
+{
+	enum { FAULT_PARTS = 8 };
+	const struct change halve[] = {{coarse_reduce_load, COARSE_RATE, 2},
+				       {coarse_reduce_load, COARSE_CLIENTS, 2}};
+
+	at->big_steps = true;
+	truncate_run(at);
+	if (take_from_list(at, drop_faults, faults_left, FAULT_PARTS))
+		cut_after_violation(at);
+	skip_to_first_fault(at);
+	for (size_t i = 0; i < sizeof(halve) / sizeof(halve[0]); i++)
+		while (!at->over && take_saving(at, &halve[i], 1))
+			;
+	at->big_steps = false;
+}
