@@ -11,8 +11,8 @@
 #include "sim/supervisor/net/net.h"
 
 #define LETTERS_AND_DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
-/* The only key of a literal text. No variable or environment variable can have this name. */
-#define LITERAL "="
+/* The only key of a literal text. No variable, file or header can have this name. */
+#define LITERAL ""
 
 enum { NAME_MAX_LENGTH = 80, DEPTH_MAX = 8, WORK_MAX = 4 << 20, LOOKUP_WORK = 16 };
 

@@ -445,6 +445,7 @@ static void test_unusual_values(void)
 		"'{{kind}}'", "{type: '{{kind}}', port: '237{{id}}'}",
 		"{type: redis, port: '06379', password: 1.50, master_name: true}",
 		"{type: program, command: x, operations: ['{{both}}'], port: [unused]}",
+		HTTP(READ WRITE "port: 1, headers: {=: x}"),
 		HTTP(WRITE "port: 1, read: {path: '/{{key}}', missing: '', ok: 200}")};
 
 	for (size_t i = 0; i < sizeof(clients) / sizeof(*clients); i++) {
