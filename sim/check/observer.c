@@ -196,15 +196,15 @@ static void failed(struct world *world, process_id id, const char *what,
 	};
 	bool is_server = id != NO_PROCESS && world_machine_model(world, id)->own_files &&
 			 (crash->kind == FAILURE_EXIT || crash->kind == FAILURE_SIGNAL);
+	const char *rule = world->setup->groups[0].machine.protocol_rule;
 
 	if (crash->strayed)
 		check_forget(world, world->events);
 	check_subject(world, "%s", crash->subject);
 	report_now(world, rules[crash->kind], id, what,
 		   is_server ? "a server must not crash or exit"
-		   : world->setup->groups[0].machine.maelstrom
-			   ? "a program must follow Maelstrom's protocol"
-			   : "protocol code must not crash, hang or misuse the API");
+		   : rule    ? rule
+			     : "protocol code must not crash, hang or misuse the API");
 }
 
 static void hid(struct world *world, process_id id, const char *variable)

@@ -190,12 +190,6 @@ static void split_clients(struct world *world, unsigned number, uint32_t draw, s
 	}
 }
 
-/* Maelstrom's faults never separate a client from its node. */
-static bool spares_clients(const struct world *world)
-{
-	return world->setup->groups[0].machine.maelstrom;
-}
-
 /* Clients keep all their links, are in one of the parts, or are split among the parts. */
 void nemesis_place_clients(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
 {
@@ -209,7 +203,7 @@ void nemesis_place_clients(struct world *world, unsigned number, uint32_t draw, 
 	uint32_t part = choose_below(&world->choices, draw_address(number, DRAW_CLIENTS, 0, draw),
 				     2 * fault->part_count);
 
-	if (part < fault->part_count && !spares_clients(world))
+	if (part < fault->part_count && !world->setup->groups[0].machine.spares_clients)
 		add_item(&fault->part[part], TARGET_CLIENTS, 0);
 }
 
@@ -248,7 +242,7 @@ static void aim_at_links(struct world *world, unsigned number, uint32_t draw, st
 	} else {
 		add_item(others, takes_all(&fault->part[0]) ? TARGET_ALL : TARGET_REST, 0);
 		if (choose_below(&world->choices, draw_address(number, DRAW_CLIENTS, 0, draw), 2) &&
-		    !fault_kinds[fault->kind].spares_clients && !spares_clients(world))
+		    !fault_kinds[fault->kind].spares_clients && !world->setup->groups[0].machine.spares_clients)
 			add_item(others, TARGET_CLIENTS, 0);
 	}
 	fault->both_ways = way == BOTH;

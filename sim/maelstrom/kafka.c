@@ -278,6 +278,8 @@ const struct maelstrom_workload maelstrom_kafka = {
 						     [ASSIGN] = {.name = "assign"},
 						     [CATCH_UP] = {.name = "catch-up"},
 						     {0}},
+	.sends_key = 1U << SEND | 1U << ASSIGN | 1U << CATCH_UP,
+	.sends_value = 1U << SEND,
 	.mix = "{send: 48.5%, poll: 48.5%, assign: 2%, catch-up: 1%}",
 	.keys = 4,
 	.rotates_keys = true,

@@ -136,6 +136,7 @@ const struct maelstrom_workload maelstrom_broadcast = {
 								 .blind = true},
 						     [READ] = {.name = "read", .reads = true},
 						     {0}},
+	.sends_value = 1U << UPDATE,
 	.final = "read",
 	.values = {.kind = VALUES_FROM_ZERO, .small = COUNTED_ELEMENTS},
 	.results = MAELSTROM_RESULTS({"read_ok", "messages", MAELSTROM_INTEGERS}),
@@ -159,6 +160,7 @@ static enum maelstrom_outcome g_set_response(struct maelstrom_call *call, json_t
 const struct maelstrom_workload maelstrom_g_set = {
 	.name = "g-set",
 	.operations = add_and_read,
+	.sends_value = 1U << UPDATE,
 	.final = "read",
 	.values = {.kind = VALUES_FROM_ZERO, .small = COUNTED_ELEMENTS},
 	.results = MAELSTROM_RESULTS({"read_ok", "value", MAELSTROM_INTEGERS}),

@@ -78,6 +78,8 @@ struct maelstrom_workload {
 	bool transactions;
 	/* Of a recorded workload: its operations, ended by a NULL name. Set `name` and `reads`. */
 	const struct app_operation *operations;
+	/* Likewise: the sets of operations whose requests contain the call's key, and its value. */
+	uint32_t sends_key, sends_value;
 	const char *mix; /* The value of `workload.mix`, or NULL for equal percentages. */
 	unsigned keys;   /* The default of --key-count. 0 means 1. */
 	/* Of a recorded workload: the operation that every client invokes once, 10 s after the

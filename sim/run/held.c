@@ -2,6 +2,7 @@
 #include "sim/run/held.h"
 
 #include "sim/check/rules.h"
+#include "sim/external/external.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/run/responses.h"
@@ -24,7 +25,8 @@ void held_note_disturbance(struct theatre *theatre)
 /* The clients of a server close their connection at the timeout, and see no later response. */
 static bool clients_hang_up(const struct scenario *scenario)
 {
-	return scenario->server && !maelstrom_workload_of(scenario);
+	return scenario->server &&
+	       !external_machine_model(scenario->groups[0].protocol).patient_clients;
 }
 
 /* A server's protocol timeout includes seconds for TCP's retransmissions, so fewer are enough. */

@@ -159,7 +159,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
 
-	check_skipped(world, JUDGE_LIVENESS, "Maelstrom does not require it");
+	check_skipped(world, JUDGE_LIVENESS, world_machine_model(world, 0)->no_deadlines);
 	if (!await_operations(theatre) ||
 	    (world->now < scenario->duration && !advance(theatre, scenario->duration - world->now)))
 		return false;

@@ -326,9 +326,8 @@ void safety_phase(struct world *world, const struct scenario *scenario, nanoseco
 {
 	nanoseconds patience = scenario_patience(scenario);
 	nanoseconds bound = progress_window(scenario);
-	const char *exempt = world_machine_model(world, 0)->maelstrom
-				     ? "Maelstrom does not require it"
-				     : scenario_overload_reason(scenario);
+	const char *no_deadlines = world_machine_model(world, 0)->no_deadlines;
+	const char *exempt = no_deadlines ? no_deadlines : scenario_overload_reason(scenario);
 	const char *limit;
 
 	if (exempt)

@@ -78,14 +78,14 @@ void run_read_back(struct theatre *theatre)
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
 	struct run_result *result = theatre->result;
-	/* Maelstrom sets no deadline for recovery, so its programs may leave keys unread. */
-	bool maelstrom = world_machine_model(world, 0)->maelstrom;
+	/* Without a deadline for recovery, keys may remain unread. */
+	bool lenient = world_machine_model(world, 0)->no_deadlines != NULL;
 	const struct final_reads_progress *progress = final_reads_begin(
-		world, maelstrom ? scenario->workload.timeout : liveness_response_time(scenario));
+		world, lenient ? scenario->workload.timeout : liveness_response_time(scenario));
 	uint64_t servers = liveness_servers(world, scenario);
 	bool required = progress->in_mix && liveness_serves_all_keys(world, scenario) &&
-			!scenario->safety_only && !maelstrom;
-	unsigned futile = 0, futile_most = required ? FUTILE_ROUNDS : maelstrom ? 2 : 1;
+			!scenario->safety_only && !lenient;
+	unsigned futile = 0, futile_most = required ? FUTILE_ROUNDS : lenient ? 2 : 1;
 	bool repeats = false;
 
 	result->final_reads.keys = result->final_reads.unread = progress->keys;

@@ -65,12 +65,20 @@ struct machine_model {
 	bool reachable; /* After a process crash, it still handles messages from other nodes. */
 	bool own_files; /* The program keeps the data. The simulated disk only times its syncs. */
 	bool upgrades;  /* It has a second version. */
-	bool maelstrom; /* It is a program for Maelstrom. */
 	bool local_clients;      /* Clients reach it without delay or loss. */
 	bool loopback_on_link;   /* A node's messages to itself cross the network. */
 	bool named_payloads;     /* The payload of a message starts with the name of its type. */
 	bool numbered_from_zero; /* It calls n1 "n0": see sim/base/node_names.h. */
-	uint64_t avoided_faults; /* The set of enum fault_number that no nemesis injects. */
+	bool spares_clients;     /* By default, no nemesis separates a client from its node. */
+	bool patient_clients;    /* Its clients keep their connection after a timeout. */
+	bool notes_messages;     /* It writes a note for each message from or to a client. */
+	bool counts_messages;    /* It has the metrics of messages per invocation. */
+	bool implies_app;        /* Its workload determines the app. */
+	/* The sets of the app's operations whose requests omit the key, and the value. */
+	uint32_t unsent_keys, unsent_values;
+	uint64_t avoided_faults;   /* The set of enum fault_number that no nemesis injects. */
+	const char *no_deadlines;  /* Why progress and recovery have no deadline, or NULL. */
+	const char *protocol_rule; /* The rule that a malformed message violates, or NULL. */
 };
 
 struct group_setup {

@@ -1,6 +1,7 @@
 /* Checks the includes and linked symbols of all modules against the table sim/modules.tsv. */
 #include "tests/tests.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <limits.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 #include "sim/base/input.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/tool.h"
+#include "sim/maelstrom/workload.h"
 #include "tests/tree/sources.h"
 
 enum { MODULES_MAX = 100, FILE_SIZE_MAX = 1 << 22, FOLDER_FILES_MAX = 52 };
@@ -348,11 +350,69 @@ static void lint_exemptions_name_existing_files(void)
 	free(input.text);
 }
 
+/* Replaces the comments of C code with spaces. Strings remain. */
+static void blank_comments(char *code)
+{
+	for (char *at = code; *at; at++) {
+		if (*at == '"' || *at == '\'') {
+			for (char quote = *at++; *at != quote; at += 1 + (*at == '\\'))
+				CU_ASSERT_FATAL(*at);
+		} else if (at[0] == '/' && at[1] == '*') {
+			char *end = strstr(at + 2, "*/");
+
+			CU_ASSERT_FATAL(end != NULL);
+			memset(at, ' ', (size_t)(end + 2 - at));
+		}
+	}
+}
+
+/* Returns a workload's name that is a string in the code, or "maelstrom" if the code has that word
+ * anywhere, or NULL. It changes the code. */
+static const char *named_workload(char *code)
+{
+	char quoted[64];
+
+	blank_comments(code);
+	for (char *at = code; *at; at++)
+		*at = (char)tolower((unsigned char)*at);
+	for (const char *const *name = maelstrom_workload_names; *name; name++) {
+		snprintf(quoted, sizeof(quoted), "\"%s\"", *name);
+		if (strstr(code, quoted))
+			return *name;
+	}
+	return strstr(code, "maelstrom") ? "maelstrom" : NULL;
+}
+
+static void check_no_workload(const char *path)
+{
+	struct input input;
+
+	if (!strcmp(path, "sim/check/table.h")) /* It has the help texts of the checkers. */
+		return;
+	CU_ASSERT_FATAL(input_read(path, FILE_SIZE_MAX, &input));
+	const char *name = named_workload(input.text);
+
+	if (name)
+		reject(path, "must test a property of struct machine_model, and not name", name);
+	free(input.text);
+}
+
+static void the_core_names_no_workload(void)
+{
+	CU_ASSERT(named_workload((char[]){"is('\"', \"/*\", \"kafka\");"}) != NULL);
+	CU_ASSERT(named_workload((char[]){"return machine.maelstrom;"}) != NULL);
+	CU_ASSERT(named_workload((char[]){"/* Maelstrom's \"kafka\" */ broadcast();"}) == NULL);
+	CU_ASSERT(sources_visit("sim/world", check_no_workload) > 0);
+	CU_ASSERT(sources_visit("sim/faults", check_no_workload) > 0);
+	CU_ASSERT(sources_visit("sim/check", check_no_workload) > 0);
+}
+
 CU_TestInfo modules_tests[] = {
 	{"the table of modules forbids wrong dependencies", the_table_forbids_dependencies},
 	{"includes follow the table", includes_follow_the_table},
 	{"linked symbols follow the table, and no function is unreferenced",
 	 symbols_follow_the_table},
+	{"the core names no workload", the_core_names_no_workload},
 	{"folders are small and have a README", folders_are_small_and_have_a_readme},
 	{"every file that is exempt from the linters exists", lint_exemptions_name_existing_files},
 	CU_TEST_INFO_NULL,

@@ -330,11 +330,11 @@ static void print_index(const struct fuzz *fuzz)
 	}
 }
 
-/* Maelstrom's workloads do not use the liveness checker. */
-static bool is_maelstrom(const struct fuzz_options *options)
+/* Without deadlines, the liveness checker does not apply. */
+static bool lacks_deadlines(const struct fuzz_options *options)
 {
 	for (unsigned i = 0; i < options->frame_count; i++)
-		if (!external_machine_model(options->frames[i]->groups[0].protocol).maelstrom)
+		if (!external_machine_model(options->frames[i]->groups[0].protocol).no_deadlines)
 			return false;
 	return options->frame_count > 0;
 }
@@ -357,7 +357,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	       fuzz->situations, fuzz->lately, recent, plural(recent));
 	print_coverage_points(options, fuzz, !other_build, verbose);
 	print_checkers(fuzz, verbose);
-	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !is_maelstrom(options)))
+	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !lacks_deadlines(options)))
 		printf("  liveness      checked in %" PRIu64 " of %" PRIu64 " run%s (%" PRIu64
 		       "%%)\n",
 		       fuzz->judged[JUDGE_LIVENESS], fuzz->runs, plural(fuzz->runs),

@@ -80,10 +80,10 @@ static bool explains_violation(const struct violation *violation, const struct e
 	return event == violation->event;
 }
 
-/* A program for Maelstrom has a note for each message from or to a client. Returns false for the
- * notes of the start-up and of unrelated operations. Reduces any other message to its body. */
-static bool keep_maelstrom_note(const struct violation *violation, const struct evidence *evidence,
-				struct trace_line *line)
+/* For a program with `notes_messages`. Returns false for the notes of the start-up and of unrelated
+ * operations. Reduces any other message to its body. */
+static bool keep_message_note(const struct violation *violation, const struct evidence *evidence,
+			      struct trace_line *line)
 {
 	char *message = strchr(line->description, '{');
 
@@ -117,8 +117,9 @@ static void print_timeline(struct world *world, const struct violation *violatio
 	while (trace_spool_read(spool, &line)) {
 		if (!is_notable(&line, &listed) && !evidence_contains(&evidence, &line))
 			continue;
-		if (line.head.kind == TRACE_NOTE && world->setup->groups[0].machine.maelstrom &&
-		    !keep_maelstrom_note(violation, &evidence, &line))
+		if (line.head.kind == TRACE_NOTE &&
+		    world->setup->groups[0].machine.notes_messages &&
+		    !keep_message_note(violation, &evidence, &line))
 			continue;
 		if (line.head.kind == TRACE_FRAME && line.head.subtype == 0)
 			add_call_site(sentence, &line);

@@ -182,21 +182,11 @@ struct decoder {
 	struct decoded_command *command;
 };
 
-/* In a recorded workload of Maelstrom, the key and the value only select the request, and most
- * requests contain neither. See sim/maelstrom/recorded.c. */
-static void hide_unsent_arguments(const struct app *app, struct decoded_part *part)
-{
-	const bool is_log = !strcmp(app->name, "kafka");
-	const bool is_set = !strcmp(app->name, "broadcast") || !strcmp(app->name, "g-set");
-
-	part->lacks_key = !is_log || !strcmp(part->operation->name, "poll");
-	part->lacks_value = is_log ? strcmp(part->operation->name, "send") != 0 : !is_set;
-}
-
 static void add_part(struct world *world, const struct decoder *decoder, const void *bytes,
 		     size_t size)
 {
 	const struct app *app = world->groups[decoder->group].app;
+	const struct machine_model *machine = &world->setup->groups[decoder->group].machine;
 	struct decoded_command *command = decoder->command;
 	struct told told = {0};
 	unsigned operations = 0;
@@ -214,10 +204,9 @@ static void add_part(struct world *world, const struct decoder *decoder, const v
 		.expected = told.expected,
 		.adds = app->model && app->model->operations &&
 			app->model->operations[told.operation].act == ACT_ADD,
+		.lacks_key = machine->unsent_keys >> told.operation & 1,
+		.lacks_value = machine->unsent_values >> told.operation & 1,
 	};
-	if (world->setup->groups[decoder->group].machine.maelstrom && app->model &&
-	    !strcmp(app->model->name, "recorded"))
-		hide_unsent_arguments(app, &command->parts[command->part_count - 1]);
 }
 
 static void add_parts(struct world *world, void *context)
