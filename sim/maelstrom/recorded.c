@@ -7,7 +7,7 @@
 
 #include "sim/maelstrom/workload.h"
 
-enum { WORKLOADS_MAX = 16 };
+enum { WORKLOADS_MAX = 32 };
 
 struct command {
 	uint64_t operation, key, value;

@@ -3,25 +3,23 @@
 
 #include "sim/maelstrom/workload.h"
 
-extern const struct maelstrom_workload maelstrom_lin_kv, maelstrom_txn_list_append,
-	maelstrom_txn_rw_register, maelstrom_echo, maelstrom_unique_ids, maelstrom_broadcast,
-	maelstrom_g_set, maelstrom_g_counter, maelstrom_pn_counter, maelstrom_kafka;
+#define APP_WORKLOAD(id, name)      extern const struct maelstrom_workload maelstrom_##id;
+#define RECORDED_WORKLOAD(id, name) extern const struct maelstrom_workload maelstrom_##id;
+#include "sim/maelstrom/table.h"
 
-const struct maelstrom_workload *const maelstrom_workloads[] = {&maelstrom_lin_kv,
-								&maelstrom_txn_list_append,
-								&maelstrom_txn_rw_register,
-								&maelstrom_echo,
-								&maelstrom_unique_ids,
-								&maelstrom_broadcast,
-								&maelstrom_g_set,
-								&maelstrom_g_counter,
-								&maelstrom_pn_counter,
-								&maelstrom_kafka,
-								NULL};
+const struct maelstrom_workload *const maelstrom_workloads[] = {
+#define APP_WORKLOAD(id, name)      &maelstrom_##id,
+#define RECORDED_WORKLOAD(id, name) &maelstrom_##id,
+#include "sim/maelstrom/table.h"
+	NULL,
+};
+
 const char *const maelstrom_workload_names[] = {
-	"lin-kv", "txn-list-append", "txn-rw-register", "echo",  "unique-ids", "broadcast",
-	"g-set",  "g-counter",       "pn-counter",      "kafka", NULL};
-_Static_assert(sizeof(maelstrom_workloads) == sizeof(maelstrom_workload_names), "one name each");
+#define APP_WORKLOAD(id, name)      name,
+#define RECORDED_WORKLOAD(id, name) name,
+#include "sim/maelstrom/table.h"
+	NULL,
+};
 
 const struct maelstrom_workload *maelstrom_workload_named(const char *name)
 {

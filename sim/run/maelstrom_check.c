@@ -14,19 +14,10 @@ _Static_assert((int)STABLE_LATENCIES == (int)WORKLOAD_QUANTILES, "one latency fo
 
 enum { NS_PER_MS = 1000000 };
 
-static enum rule_id rule_of(enum workload_anomaly anomaly)
-{
-	switch (anomaly) {
-	case WORKLOAD_WRONG_ECHO:
-	case WORKLOAD_MISSING_ECHO: return RULE_NOT_ECHOED;
-	case WORKLOAD_DUPLICATE_ID: return RULE_ID_NOT_UNIQUE;
-	case WORKLOAD_UNEXPECTED_ELEMENT:
-	case WORKLOAD_MISSING_ELEMENT: return RULE_WRONG_ELEMENTS;
-	case WORKLOAD_WRONG_FINAL_COUNT:
-	case WORKLOAD_IMPOSSIBLE_COUNT: return RULE_WRONG_COUNT;
-	default: return RULE_LOG_ANOMALY;
-	}
-}
+static const enum rule_id anomaly_rules[WORKLOAD_ANOMALIES] = {
+#define ANOMALY(id, name, rule) RULE_##rule,
+#include "sim/maelstrom/table.h"
+};
 
 /* Line n of the history is record n - 1. */
 static void state_fact(struct world *world, const struct app *app, const struct recorded_call *call)
@@ -54,7 +45,7 @@ static void report(struct theatre *theatre, const struct workload_finding *findi
 		state_fact(world, app, violation->other);
 	state_fact(world, app, violation->call);
 	check_subject(world, "%s", workload_anomaly_names[finding->first]);
-	check_report(world, rule_of(finding->first), NO_PROCESS, "%s (%s)", violation->text,
+	check_report(world, anomaly_rules[finding->first], NO_PROCESS, "%s (%s)", violation->text,
 		     workload_anomaly_names[finding->first]);
 }
 

@@ -1,4 +1,4 @@
-/* The table of checkers, their detection, and the verdict. See checker.h. */
+/* The choice of a checker, and the verdict. See checker.h. */
 #include "sim/histories/workloads/internal.h"
 
 #include <assert.h>
@@ -10,31 +10,16 @@
 #include "sim/base/text_buffer.h"
 
 const char *const workload_anomaly_names[WORKLOAD_ANOMALIES] = {
-	[WORKLOAD_WRONG_ECHO] = "wrong-echo",
-	[WORKLOAD_MISSING_ECHO] = "missing-echo",
-	[WORKLOAD_DUPLICATE_ID] = "duplicate-id",
-	[WORKLOAD_UNEXPECTED_ELEMENT] = "unexpected-element",
-	[WORKLOAD_MISSING_ELEMENT] = "missing-element",
-	[WORKLOAD_WRONG_FINAL_COUNT] = "wrong-final-count",
-	[WORKLOAD_IMPOSSIBLE_COUNT] = "impossible-count",
-	[WORKLOAD_INCONSISTENT_OFFSETS] = "inconsistent-offsets",
-	[WORKLOAD_DUPLICATE_MESSAGE] = "duplicate",
-	[WORKLOAD_UNEXPECTED_MESSAGE] = "unexpected-message",
-	[WORKLOAD_ABORTED_READ] = "G1a",
-	[WORKLOAD_LOST_WRITE] = "lost-write",
-	[WORKLOAD_NONMONOTONIC_SEND] = "nonmonotonic-send",
-	[WORKLOAD_NONMONOTONIC_POLL] = "nonmonotonic-poll",
-	[WORKLOAD_POLL_SKIP] = "poll-skip",
-	[WORKLOAD_INTERNAL_NONMONOTONIC_POLL] = "int-nonmonotonic-poll",
-	[WORKLOAD_INTERNAL_POLL_SKIP] = "int-poll-skip",
-	[WORKLOAD_UNSEEN] = "unseen",
+#define ANOMALY(id, name, rule) name,
+#include "sim/maelstrom/table.h"
 };
 
 const unsigned workload_quantiles[WORKLOAD_QUANTILES] = {0, 50, 95, 99, 100};
 
 const struct workload_checker *const workload_checkers[] = {
-	&checker_of_echo,      &checker_of_unique_ids, &checker_of_broadcast, &checker_of_g_set,
-	&checker_of_g_counter, &checker_of_pn_counter, &checker_of_kafka,     NULL,
+#define RECORDED_WORKLOAD(id, name) &checker_of_##id,
+#include "sim/maelstrom/table.h"
+	NULL,
 };
 
 /* ---- Choosing a checker ---------------------------------------------------------------------- */

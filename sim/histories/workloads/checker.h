@@ -11,27 +11,11 @@
 #include "sim/histories/recording.h"
 
 enum workload_anomaly {
-	WORKLOAD_WRONG_ECHO,
-	WORKLOAD_MISSING_ECHO,
-	WORKLOAD_DUPLICATE_ID,
-	WORKLOAD_UNEXPECTED_ELEMENT,
-	WORKLOAD_MISSING_ELEMENT,
-	WORKLOAD_WRONG_FINAL_COUNT,
-	WORKLOAD_IMPOSSIBLE_COUNT,
-	WORKLOAD_INCONSISTENT_OFFSETS,
-	WORKLOAD_DUPLICATE_MESSAGE,
-	WORKLOAD_UNEXPECTED_MESSAGE,
-	WORKLOAD_ABORTED_READ,
-	WORKLOAD_LOST_WRITE,
-	WORKLOAD_NONMONOTONIC_SEND,
-	WORKLOAD_NONMONOTONIC_POLL,
-	WORKLOAD_POLL_SKIP,
-	WORKLOAD_INTERNAL_NONMONOTONIC_POLL,
-	WORKLOAD_INTERNAL_POLL_SKIP,
-	WORKLOAD_UNSEEN,
+#define ANOMALY(id, name, rule) WORKLOAD_##id,
+#include "sim/maelstrom/table.h"
 	WORKLOAD_ANOMALIES
 };
-/* Stable identifiers. Those of the kafka workload are Jepsen's. */
+/* Stable identifiers. */
 extern const char *const workload_anomaly_names[WORKLOAD_ANOMALIES];
 
 enum { WORKLOAD_STATISTICS_MAX = 6, WORKLOAD_QUANTILES = 5 };
@@ -77,8 +61,8 @@ struct workload_checker {
 
 /* Ended by NULL. */
 extern const struct workload_checker *const workload_checkers[];
-extern const struct workload_checker checker_of_echo, checker_of_unique_ids, checker_of_broadcast,
-	checker_of_g_set, checker_of_g_counter, checker_of_pn_counter, checker_of_kafka;
+#define RECORDED_WORKLOAD(id, name) extern const struct workload_checker checker_of_##id;
+#include "sim/maelstrom/table.h"
 
 /* Returns NULL if there is none. */
 const struct workload_checker *workload_checker_named(const char *name);

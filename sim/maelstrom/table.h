@@ -1,0 +1,62 @@
+/*
+ * The table of workloads and their anomalies. tests/README.md lists the steps to add a workload.
+ *
+ *     APP_WORKLOAD(id, name)       lists `maelstrom_id`, whose app has the checkers
+ *     RECORDED_WORKLOAD(id, name)  lists `maelstrom_id` and its checker `checker_of_id`
+ *     ANOMALY(ID, name, RULE)      defines WORKLOAD_ID, which violates a rule of sim/check/table.h
+ *
+ * Released names never change. If a history has several anomalies, the first row is reported.
+ * To expand the table, define any of the three macros and include this file.
+ */
+#ifndef APP_WORKLOAD
+#define APP_WORKLOAD(id, name)
+#endif
+#ifndef RECORDED_WORKLOAD
+#define RECORDED_WORKLOAD(id, name)
+#endif
+#ifndef ANOMALY
+#define ANOMALY(id, name, rule)
+#endif
+
+/* clang-format off */
+
+APP_WORKLOAD(lin_kv, "lin-kv")
+APP_WORKLOAD(txn_list_append, "txn-list-append")
+APP_WORKLOAD(txn_rw_register, "txn-rw-register")
+
+RECORDED_WORKLOAD(echo, "echo")
+ANOMALY(WRONG_ECHO, "wrong-echo", NOT_ECHOED)
+ANOMALY(MISSING_ECHO, "missing-echo", NOT_ECHOED)
+
+RECORDED_WORKLOAD(unique_ids, "unique-ids")
+ANOMALY(DUPLICATE_ID, "duplicate-id", ID_NOT_UNIQUE)
+
+RECORDED_WORKLOAD(broadcast, "broadcast")
+RECORDED_WORKLOAD(g_set, "g-set")
+ANOMALY(UNEXPECTED_ELEMENT, "unexpected-element", WRONG_ELEMENTS)
+ANOMALY(MISSING_ELEMENT, "missing-element", WRONG_ELEMENTS)
+
+RECORDED_WORKLOAD(g_counter, "g-counter")
+RECORDED_WORKLOAD(pn_counter, "pn-counter")
+ANOMALY(WRONG_FINAL_COUNT, "wrong-final-count", WRONG_COUNT)
+ANOMALY(IMPOSSIBLE_COUNT, "impossible-count", WRONG_COUNT)
+
+/* These anomalies have Jepsen's names. */
+RECORDED_WORKLOAD(kafka, "kafka")
+ANOMALY(INCONSISTENT_OFFSETS, "inconsistent-offsets", LOG_ANOMALY)
+ANOMALY(DUPLICATE_MESSAGE, "duplicate", LOG_ANOMALY)
+ANOMALY(UNEXPECTED_MESSAGE, "unexpected-message", LOG_ANOMALY)
+ANOMALY(ABORTED_READ, "G1a", LOG_ANOMALY)
+ANOMALY(LOST_WRITE, "lost-write", LOG_ANOMALY)
+ANOMALY(NONMONOTONIC_SEND, "nonmonotonic-send", LOG_ANOMALY)
+ANOMALY(NONMONOTONIC_POLL, "nonmonotonic-poll", LOG_ANOMALY)
+ANOMALY(POLL_SKIP, "poll-skip", LOG_ANOMALY)
+ANOMALY(INTERNAL_NONMONOTONIC_POLL, "int-nonmonotonic-poll", LOG_ANOMALY)
+ANOMALY(INTERNAL_POLL_SKIP, "int-poll-skip", LOG_ANOMALY)
+ANOMALY(UNSEEN, "unseen", LOG_ANOMALY)
+
+/* clang-format on */
+
+#undef APP_WORKLOAD
+#undef RECORDED_WORKLOAD
+#undef ANOMALY
