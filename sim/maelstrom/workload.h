@@ -99,8 +99,8 @@ struct maelstrom_workload {
 	json_t *(*setup)(const json_t *settings, json_t *node_ids);
 	/* Returns a new body with `type`. The caller adds `msg_id`. */
 	json_t *(*request)(struct maelstrom_call *call);
-	/* Interprets a response of the type TYPE_ok. In a recorded workload, `result` is an object
-	 * with the members of the completion that differ from the invocation, usually "value". */
+	/* Interprets a response of the type TYPE_ok. In a recorded workload, `result` is NULL if
+	 * the completion repeats the invocation. Otherwise it is an object with "value". */
 	enum maelstrom_outcome (*response)(struct maelstrom_call *call, json_t *body);
 	/* Interprets an error. If it is NULL, a definite error is MAELSTROM_FAILED. */
 	enum maelstrom_outcome (*error)(struct maelstrom_call *call, json_int_t code);

@@ -6,7 +6,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/rules.h"
-#include "sim/external/external.h"
 #include "sim/maelstrom/message.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
@@ -202,7 +201,7 @@ static bool has_finished(struct world *world, size_t first, unsigned client)
 
 	if (!record)
 		return false;
-	const char *text = external_run_result(request_number(record->id));
+	const char *text = history_result(world, record->id);
 	json_t *result = maelstrom_json_parse(text, strlen(text));
 	bool finished = !json_object_get(result, MAELSTROM_UNSEEN);
 
@@ -280,8 +279,9 @@ void maelstrom_read_back(struct theatre *theatre)
 
 /* ---- The history ----------------------------------------------------------------------------- */
 
-static json_t *operation_json(const struct maelstrom_workload *workload,
-			      const struct history_record *record)
+/* Returns a new object with the members of a record's line, up to the value of its invocation. */
+static json_t *invocation_json(const struct maelstrom_workload *workload,
+			       const struct history_record *record)
 {
 	static const char *const types[] = {"invoke", "ok", "fail", "info"};
 	const struct maelstrom_call call = {.operation = record->operation,
@@ -292,34 +292,59 @@ static json_t *operation_json(const struct maelstrom_workload *workload,
 	json_t *line = json_pack("{s:I, s:s, s:s}", "process", (json_int_t)record->process, "type",
 				 types[record->type], "f",
 				 workload->operations[record->operation].name);
-	char name[8];
 
 	json_object_update_new(line, workload->invocation(&call));
-	if (record->type == HISTORY_OK) {
-		const char *result = external_run_result(request_number(record->id));
-
-		assert(result);
-		json_object_update_new(line, maelstrom_json_parse(result, strlen(result)));
-	}
-	json_object_set_new(line, "operation",
-			    json_integer((json_int_t)request_number(record->id)));
-	json_object_set_new(
-		line, "client",
-		json_string(endpoint_name((endpoint_t)(CLIENT_FIRST + call.client), name)));
-	if (record->type == HISTORY_OK || record->type == HISTORY_FAIL)
-		json_object_set_new(line, "server",
-				    json_string(endpoint_name(record->server, name)));
-	if (record->final)
-		json_object_set_new(line, "final", json_true());
 	return line;
 }
 
-void maelstrom_result_print(const struct maelstrom_workload *workload,
+/* Writes a compact JSON object without its braces. */
+static void write_members(const char *object, FILE *out)
+{
+	fwrite(object + 1, 1, strlen(object) - strlen("{}"), out);
+}
+
+/* A result can be long, so its text is copied. The checker is the only one to parse it. */
+static void write_operation(struct world *world, const struct maelstrom_workload *workload,
+			    const struct history_record *record, FILE *out)
+{
+	const char *result = record->type == HISTORY_OK ? history_result(world, record->id) : "{}";
+	json_t *line = invocation_json(workload, record);
+	struct text text = {0};
+	char name[8];
+
+	assert(result);
+	bool has_value = strcmp(result, "{}") != 0;
+
+	if (has_value)
+		json_object_del(line, "value");
+	maelstrom_json_write(&text, line, false);
+	write_members(text.bytes, out);
+	if (has_value) {
+		fputc(',', out);
+		write_members(result, out);
+	}
+	fprintf(out, ",\"operation\":%" PRIu64 ",\"client\":\"%s\"",
+		(uint64_t)request_number(record->id),
+		endpoint_name((endpoint_t)(CLIENT_FIRST + request_client(record->id)), name));
+	if (record->type == HISTORY_OK || record->type == HISTORY_FAIL)
+		fprintf(out, ",\"server\":\"%s\"", endpoint_name(record->server, name));
+	if (record->final)
+		fputs(",\"final\":true", out);
+	free(text.bytes);
+	json_decref(line);
+}
+
+void maelstrom_result_print(struct world *world, const struct maelstrom_workload *workload,
 			    const struct history_record *record, FILE *out)
 {
 	enum { ELEMENTS_SHOWN = 8, BYTES_SHOWN = 60 };
 	const struct app_operation *operation = &workload->operations[record->operation];
-	json_t *line = operation_json(workload, record), *value = json_object_get(line, "value");
+	const char *result = history_result(world, record->id);
+	json_t *line = invocation_json(workload, record);
+
+	assert(result);
+	json_object_update_new(line, maelstrom_json_parse(result, strlen(result)));
+	json_t *value = json_object_get(line, "value");
 	char *text = memory_checked(
 		json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII));
 
@@ -340,28 +365,20 @@ void maelstrom_history_write(struct world *world, const struct maelstrom_workloa
 			     FILE *out)
 {
 	static const struct fault_words words = {fault_name, faults_describe};
-	struct text text = {0};
 
 	assert(!workload->app);
 	for (size_t i = 0; i < final_reads_history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
 		fprintf(out, "{\"index\":%zu,", i);
-		if (record->type <= HISTORY_INFO) {
-			json_t *line = operation_json(workload, record);
-
-			text.size = 0;
-			maelstrom_json_write(&text, line, false);
-			fwrite(text.bytes + 1, 1, text.size - 2, out); /* Without the braces. */
-			json_decref(line);
-		} else {
+		if (record->type <= HISTORY_INFO)
+			write_operation(world, workload, record, out);
+		else
 			history_write_fault(world, &words, record, out);
-		}
 		fprintf(out, ",\"time\":%" PRId64, record->time);
 		if (i == 0)
 			fprintf(out, ",\"ordeal_history\":1,\"maelstrom_workload\":\"%s\"",
 				workload->name);
 		fputs("}\n", out);
 	}
-	free(text.bytes);
 }

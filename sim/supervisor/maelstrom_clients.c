@@ -8,7 +8,6 @@
 
 #include "sim/base/array.h"
 #include "sim/base/cut.h"
-#include "sim/maelstrom/message.h"
 #include "sim/maelstrom/schema.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/maelstrom.h"
@@ -104,28 +103,6 @@ void maelstrom_clients_invoke(struct supervised_node *node, const json_t *event,
 
 /* ---- Responses ------------------------------------------------------------------------------- */
 
-static void add_result(const json_t *result)
-{
-	size_t count = json_array_size(result);
-	uint64_t *numbers = array_new(count + 1, sizeof(*numbers));
-	struct text text = {0};
-
-	if (json_is_array(result)) {
-		for (size_t i = 0; i < count; i++)
-			numbers[i] = (uint64_t)json_integer_value(json_array_get(result, i));
-		effect_integers("list", numbers, count);
-	} else if (json_is_integer(result)) {
-		effect_integer("value", (uint64_t)json_integer_value(result));
-	} else if (json_is_boolean(result)) {
-		effect_flag("ok", json_is_true(result));
-	} else if (result) {
-		maelstrom_json_write(&text, result, false);
-		effect_bytes("data", text.bytes, text.size);
-	}
-	free(text.bytes);
-	free(numbers);
-}
-
 static void add_error(const json_t *body)
 {
 	const char *words = json_string_value(json_object_get(body, "text"));
@@ -181,16 +158,13 @@ static void complete(struct supervised_node *node, struct exchange exchange, jso
 	if (outcome == MAELSTROM_MALFORMED) {
 		assert(exchange.call.expectation);
 		maelstrom_reject(node, exchange.call.expectation, line);
+	} else if (outcome == MAELSTROM_OK) {
+		node_reply(exchange.id, exchange.call.result);
 	} else {
-		effect_begin(outcome == MAELSTROM_OK                         ? "reply"
-			     : outcome == MAELSTROM_FAILED || exchange.reads ? "refuse"
-									     : "abandon");
+		effect_begin(outcome == MAELSTROM_FAILED || exchange.reads ? "refuse" : "abandon");
 		effect_integer("id", exchange.id);
-		if (outcome != MAELSTROM_OK)
-			add_error(body);
+		add_error(body);
 	}
-	if (outcome == MAELSTROM_OK)
-		add_result(exchange.call.result);
 	release(&exchange);
 }
 

@@ -3,6 +3,8 @@
  * then sets the simulator's timer to the machine's next deadline.
  */
 #include "sim/supervisor/node.h"
+#include "sim/base/array.h"
+#include "sim/maelstrom/message.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -94,19 +96,52 @@ static void reject(const char *action, const struct client_response *response)
 		effect_text("text", response->detail, strlen(response->detail));
 }
 
+void node_reply(uint64_t id, const json_t *result)
+{
+	size_t count = json_array_size(result);
+	uint64_t *numbers = array_new(count + 1, sizeof(*numbers));
+	struct text text = {0};
+
+	effect_begin("reply");
+	effect_integer("id", id);
+	if (json_is_array(result)) {
+		for (size_t i = 0; i < count; i++)
+			numbers[i] = (uint64_t)json_integer_value(json_array_get(result, i));
+		effect_integers("list", numbers, count);
+	} else if (json_is_integer(result)) {
+		effect_integer("value", (uint64_t)json_integer_value(result));
+	} else if (json_is_boolean(result)) {
+		effect_flag("ok", json_is_true(result));
+	} else if (result) {
+		maelstrom_json_write(&text, result, false);
+		effect_bytes("data", text.bytes, text.size);
+	}
+	free(text.bytes);
+	free(numbers);
+}
+
+static json_t *result_of(const struct supervised_node *node, const struct client_response *response)
+{
+	if (response->op != CLIENT_GET)
+		return json_boolean(response->ok);
+	if (!holds_lists(node))
+		return json_integer(response->value_count ? (json_int_t)response->values[0] : 0);
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < response->value_count; i++)
+		json_array_append_new(list, json_integer((json_int_t)response->values[i]));
+	return list;
+}
+
 static void reply(const struct supervised_node *node, const struct client_response *response)
 {
+	json_t *result = result_of(node, response);
+
 	if (response->op != CLIENT_GET && !node->host->first_write)
 		node->host->first_write = node->now;
 	node->host->any_value |= response->op == CLIENT_GET && response->value_count;
-	effect_begin("reply");
-	effect_integer("id", response->id);
-	if (response->op != CLIENT_GET)
-		effect_flag("ok", response->ok);
-	else if (holds_lists(node))
-		effect_integers("list", response->values, response->value_count);
-	else
-		effect_integer("value", response->value_count ? response->values[0] : 0);
+	node_reply(response->id, result);
+	json_decref(result);
 }
 
 static void give_up(const struct client_response *response)

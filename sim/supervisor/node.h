@@ -92,6 +92,9 @@ struct supervised_node {
 void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, bool disk_full);
 void node_boot(struct supervised_node *node, const struct node_boot *boot);
 void node_request(struct supervised_node *node, const struct client_request *request);
+/* Adds the effect `reply` for a request that has succeeded. `result` is a boolean, an integer, an
+ * array of integers, the object of a recorded workload, or NULL. */
+void node_reply(uint64_t id, const json_t *result);
 void node_receive(struct supervised_node *node, unsigned from, const void *bytes, size_t size);
 /* Lets the machine compute, after the caller has given it input. */
 void node_run(struct supervised_node *node);

@@ -69,6 +69,31 @@ uint32_t history_operation_set(struct world *world, const struct history_record 
 	return set;
 }
 
+/* ---- Results in JSON ------------------------------------------------------------------------- */
+
+void history_keep_result(struct world *world, request_id id, const char *text, size_t size)
+{
+	size_t offset = records_size(world, RECORDS_RESULTS);
+
+	if (!offset)
+		pages_init(&world->results, sizeof(uint32_t));
+	if (history_result(world, id))
+		return;
+	memcpy(records_append(world, RECORDS_RESULTS, size + 1), text, size);
+	uint32_t *entry = pages_make(&world->arena, &world->results, request_number(id));
+
+	*entry = (uint32_t)offset + 1;
+}
+
+const char *history_result(struct world *world, request_id id)
+{
+	if (!records_size(world, RECORDS_RESULTS))
+		return NULL;
+	const uint32_t *entry = pages_find(&world->arena, &world->results, request_number(id));
+
+	return entry && *entry ? records_at(world, RECORDS_RESULTS, *entry - 1) : NULL;
+}
+
 /* ---- Long values ----------------------------------------------------------------------------- */
 
 enum { KEPT_LATELY = 16 };

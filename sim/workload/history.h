@@ -117,6 +117,12 @@ struct kept_values *kept_values_open(struct world *);
 const uint64_t *kept_value(const struct kept_values *, uint64_t digest, size_t *count);
 void kept_values_close(struct kept_values *);
 
+/* Copies the JSON text of an operation's result, which may be longer than an answer. If a client
+ * has sent its request twice, the first result stays. */
+void history_keep_result(struct world *world, request_id id, const char *text, size_t size);
+/* Returns that text as a string, or NULL if there is none. The world owns it. */
+const char *history_result(struct world *world, request_id id);
+
 /* A value in the words of the history: 7, null, [1,2]. */
 void history_write_value(struct world *, uint64_t value, FILE *out);
 

@@ -13,6 +13,7 @@ enum {
 	RECORDS_SERIES,
 	RECORDS_CAUSES,
 	RECORDS_CLIENT_SETS, /* struct client_set, of RECORDS_SERIES */
+	RECORDS_RESULTS,     /* Strings: see history_keep_result(). */
 	RECORDS_KINDS
 };
 enum { RECORDS_MAX = 1 << 30, IMAGE_MAX = 1 << 28 }; /* bytes of each kind; of an app's image */

@@ -136,6 +136,8 @@ struct world { /* stands at the arena's start */
 		struct pages records; /* uint32_t by operation number: 1 + its record, or 0. */
 		size_t scanned;
 	} invocations;
+	/* uint32_t by operation number: 1 + its offset in RECORDS_RESULTS, or 0. */
+	struct pages results;
 };
 
 /* Why world_run returned. */
