@@ -29,16 +29,32 @@ static bool read_value(const json_t *value, json_int_t *number)
 
 /* ---- lin-kv ---------------------------------------------------------------------------------- */
 
+/* Takes over `value` and `expected`. */
+static json_t *key_request(const struct maelstrom_call *call, json_t *value, json_t *expected)
+{
+	static const char *const types[] = {[REGISTER_READ] = "read",
+					    [REGISTER_WRITE] = "write",
+					    [REGISTER_CAS] = "cas",
+					    [CLIENT_KV_APPEND] = "append",
+					    [CLIENT_KV_DELETE] = "delete"};
+	json_t *body = json_pack("{s:s, s:I}", "type", types[call->operation], "key",
+				 (json_int_t)call->key);
+
+	if (call->operation == REGISTER_CAS) {
+		json_object_set(body, "from", expected);
+		json_object_set(body, "to", value);
+	} else if (call->operation == REGISTER_WRITE || call->operation == CLIENT_KV_APPEND) {
+		json_object_set(body, "value", value);
+	}
+	json_decref(value);
+	json_decref(expected);
+	return body;
+}
+
 static json_t *register_request(struct maelstrom_call *call)
 {
-	json_int_t key = (json_int_t)call->key, value = maelstrom_number(call->value);
-
-	if (call->operation == REGISTER_READ)
-		return json_pack("{s:s, s:I}", "type", "read", "key", key);
-	if (call->operation == REGISTER_WRITE)
-		return json_pack("{s:s, s:I, s:I}", "type", "write", "key", key, "value", value);
-	return json_pack("{s:s, s:I, s:I, s:I}", "type", "cas", "key", key, "from",
-			 maelstrom_number(call->expected), "to", value);
+	return key_request(call, json_integer(maelstrom_number(call->value)),
+			   json_integer(maelstrom_number(call->expected)));
 }
 
 static enum maelstrom_outcome register_response(struct maelstrom_call *call, json_t *body)
@@ -79,6 +95,52 @@ const struct maelstrom_workload maelstrom_lin_kv = {
 	.request = register_request,
 	.response = register_response,
 	.error = register_error,
+};
+
+/* ---- The dialect of client programs ---------------------------------------------------------- */
+
+static json_t *client_request(struct maelstrom_call *call)
+{
+	return key_request(call, json_incref(call->stored_value),
+			   json_incref(call->stored_expected));
+}
+
+static enum maelstrom_outcome client_response(struct maelstrom_call *call, json_t *body)
+{
+	json_t *value = json_object_get(body, "value");
+	bool valid = call->lists ? json_is_array(value) : json_is_integer(value);
+
+	if (call->operation != REGISTER_READ)
+		return succeed(call, json_true());
+	for (size_t i = 0; i < json_array_size(value); i++)
+		valid &= json_is_integer(json_array_get(value, i));
+	if (valid || json_is_null(value))
+		return succeed(call, json_incref(value));
+	return reject(call, call->lists ? "a \"value\" that is null or an array of integers"
+					: "a \"value\" that is null or an integer");
+}
+
+/* Unlike in lin-kv, a compare-and-set can expect that the key has no value. */
+static enum maelstrom_outcome client_error(struct maelstrom_call *call, json_int_t code)
+{
+	bool creates = call->operation == REGISTER_CAS && json_is_null(call->stored_expected);
+
+	if (creates && code == MAELSTROM_KEY_ALREADY_EXISTS)
+		return succeed(call, json_false());
+	if (code != MAELSTROM_KEY_DOES_NOT_EXIST)
+		return register_error(call, code);
+	if (call->operation == REGISTER_READ)
+		return succeed(call, json_null());
+	if (call->operation == CLIENT_KV_DELETE)
+		return succeed(call, json_true());
+	return creates ? MAELSTROM_FAILED : register_error(call, code);
+}
+
+const struct maelstrom_workload maelstrom_client_kv = {
+	.name = "client-kv",
+	.request = client_request,
+	.response = client_response,
+	.error = client_error,
 };
 
 /* ---- Transactions ---------------------------------------------------------------------------- */

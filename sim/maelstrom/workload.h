@@ -42,7 +42,11 @@ struct maelstrom_call {
 	bool final;        /* It is a final read. */
 
 	/* The remaining members are not set for `invocation`. */
-	json_t *parts;  /* Of a transaction: an array of [reads, key, value]. */
+	json_t *parts; /* Of a transaction: an array of [reads, key, value]. */
+	/* Of `maelstrom_client_kv`, in place of `value` and `expected`: an integer, an array of
+	 * integers, or null for no value. */
+	json_t *stored_value, *stored_expected;
+	bool lists;     /* Of `maelstrom_client_kv`: a key holds an array. */
 	json_t *memory; /* An object that the client keeps for the whole run. Initially empty. */
 	json_t *shared; /* Likewise, but common to all clients. */
 	unsigned step;  /* The number of earlier requests of this operation. */
@@ -112,6 +116,10 @@ struct maelstrom_workload {
 /* Both end with NULL, and have the same order. */
 extern const struct maelstrom_workload *const maelstrom_workloads[];
 extern const char *const maelstrom_workload_names[];
+/* The dialect of lin-kv that a server's client program speaks. No scenario selects it by name. Its
+ * operations are those of `register`, and two more. The result of a read is a stored value. */
+extern const struct maelstrom_workload maelstrom_client_kv;
+enum { CLIENT_KV_APPEND = REGISTER_CAS + 1, CLIENT_KV_DELETE };
 /* Returns NULL if there is no such workload. */
 const struct maelstrom_workload *maelstrom_workload_named(const char *name);
 

@@ -1,28 +1,23 @@
 /*
  * The client type `program`: the user's own client. A connection is one process, which reads
  * requests from its standard input and writes responses to its standard output. Each is one line
- * with a message body of Maelstrom's lin-kv workload.
+ * with a message body, which a workload of sim/maelstrom writes and interprets.
  */
 #include <errno.h>
 #include <sys/wait.h>
 
+#include "sim/maelstrom/message.h"
+#include "sim/maelstrom/workload.h"
 #include "sim/supervisor/clients/internal.h"
 
 /* After a process has failed to initialize, no other starts for this long. */
 #define RESTART_DELAY (500 * MILLISECOND)
 
-/* Maelstrom's definite errors. Every other code leaves the outcome unknown. */
-enum {
-	NODE_NOT_FOUND = 1,
-	NOT_SUPPORTED = 10,
-	TEMPORARILY_UNAVAILABLE = 11,
-	MALFORMED_REQUEST = 12,
-	ABORT = 14,
-	KEY_DOES_NOT_EXIST = 20,
-	KEY_ALREADY_EXISTS = 21,
-	PRECONDITION_FAILED = 22,
-	TXN_CONFLICT = 30
-};
+static const struct maelstrom_workload *const workload = &maelstrom_client_kv;
+_Static_assert((int)CLIENT_GET == REGISTER_READ && (int)CLIENT_PUT == REGISTER_WRITE &&
+		       (int)CLIENT_CAS == REGISTER_CAS && (int)CLIENT_APPEND == CLIENT_KV_APPEND &&
+		       (int)CLIENT_DELETE == CLIENT_KV_DELETE,
+	       "a step is an operation of the workload");
 
 static bool configure(struct client_config *config, struct client_config_error *error)
 {
@@ -66,18 +61,18 @@ static void on_end(struct process *process, void *context)
 	clients_wake(connection->clients);
 }
 
-/* Starts a request. The caller adds its other members. */
-static void start_line(struct connection *connection, const char *type)
+/* Sends a request, and releases its body. The line starts with "type" and "msg_id". */
+static void send_body(struct connection *connection, json_t *body)
 {
-	text_add(&connection->output, "{\"type\":\"%s\",\"msg_id\":%" PRIu32, type,
-		 ++connection->sequence);
-}
+	json_t *line = json_pack("{s:O, s:I}", "type", json_object_get(body, "type"), "msg_id",
+				 (json_int_t)++connection->sequence);
 
-static void end_line(struct connection *connection)
-{
-	text_add(&connection->output, "}\n");
+	json_object_update_new(line, body);
+	maelstrom_json_write(&connection->output, line, false);
+	text_add(&connection->output, "\n");
 	console_input(connection->file, connection->output.bytes, connection->output.size);
 	connection->output.size = 0;
+	json_decref(line);
 }
 
 static enum step_result start_process(struct connection *connection)
@@ -100,14 +95,13 @@ static enum step_result start_process(struct connection *connection)
 	if (!connection->process)
 		return step_explain(connection, STEP_BROKEN, "cannot start the client program: %s",
 				    strerror(error));
-	start_line(connection, "init");
-	text_add(&connection->output, ",\"node_id\":\"%s\",\"node_ids\":[",
-		 net_node_name(clients->setup.node, name));
+	json_t *nodes = json_array();
+
 	for (unsigned node = 0; node < clients->setup.node_count; node++)
-		text_add(&connection->output, "%s\"%s\"", node ? "," : "",
-			 net_node_name(node, name));
-	text_add(&connection->output, "]");
-	end_line(connection);
+		json_array_append_new(nodes, json_string(net_node_name(node, name)));
+	send_body(connection,
+		  json_pack("{s:s, s:s, s:o}", "type", "init", "node_id",
+			    net_node_name(clients->setup.node, name), "node_ids", nodes));
 	return STEP_PENDING;
 }
 
@@ -125,72 +119,73 @@ static enum step_result explain_exit(struct connection *connection)
 
 /* ---- Requests and responses ---- */
 
-/* Adds a stored value: an array for a list, a number for a register, or null. */
-static void add_value(struct connection *connection, const char *name, const struct text *value)
+/* Converts a stored value to a new array, or to its only integer. No value becomes null. */
+static json_t *stored_to_json(const struct text *stored, bool as_array)
 {
-	if (!value->size)
-		text_add(&connection->output, ",\"%s\":null", name);
-	else if (connection->clients->setup.lists) /* Without the last comma. */
-		text_add(&connection->output, ",\"%s\":[%.*s]", name, (int)value->size - 1,
-			 value->bytes);
-	else
-		text_add(&connection->output, ",\"%s\":%s", name, value->bytes);
+	struct text text = {0};
+
+	if (!stored->size)
+		return json_null();
+	text_add(&text, "[%.*s]", (int)stored->size - (stored->bytes[stored->size - 1] == ','),
+		 stored->bytes);
+	json_t *list = maelstrom_json_parse(text.bytes, text.size);
+	json_t *value = json_incref(as_array ? list : json_array_get(list, 0));
+
+	assert(value);
+	json_decref(list);
+	free(text.bytes);
+	return value;
+}
+
+static void stored_from_json(struct text *stored, const json_t *value)
+{
+	if (json_is_integer(value))
+		text_add(stored, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+	for (size_t i = 0; i < json_array_size(value); i++)
+		text_add(stored, "%" JSON_INTEGER_FORMAT ",",
+			 json_integer_value(json_array_get(value, i)));
+}
+
+/* Describes the operation's current step. The caller passes the result to call_free(). */
+static struct maelstrom_call call_new(const struct connection *connection,
+				      const struct operation *operation)
+{
+	bool lists = connection->clients->setup.lists;
+
+	return (struct maelstrom_call){
+		.operation = operation->step,
+		.key = operation->request.key,
+		.stored_value = stored_to_json(&operation->value,
+					       lists && operation->step != CLIENT_APPEND),
+		.stored_expected = stored_to_json(&operation->expected, lists),
+		.lists = lists};
+}
+
+static void call_free(struct maelstrom_call *call)
+{
+	json_decref(call->stored_value);
+	json_decref(call->stored_expected);
+	json_decref(call->result);
 }
 
 static void send_request(struct connection *connection, struct operation *operation)
 {
-	start_line(connection, client_op_names[operation->step]);
-	text_add(&connection->output, ",\"key\":%" PRIu64, operation->request.key);
-	if (operation->step == CLIENT_PUT)
-		add_value(connection, "value", &operation->value);
-	if (operation->step == CLIENT_APPEND)
-		text_add(&connection->output, ",\"value\":%" PRIu64, operation->request.value);
-	if (operation->step == CLIENT_CAS) {
-		add_value(connection, "from", &operation->expected);
-		add_value(connection, "to", &operation->value);
-	}
-	end_line(connection);
+	struct maelstrom_call call = call_new(connection, operation);
+
+	send_body(connection, workload->request(&call));
+	call_free(&call);
 }
 
-static bool take_value(const struct connection *connection, const json_t *value, struct text *found)
+/* Handles an error that says nothing about the key. */
+static enum step_result explain_error(struct connection *connection, json_int_t code,
+				      const char *line)
 {
-	bool lists = connection->clients->setup.lists;
-	size_t count = lists ? json_array_size(value) : 1;
+	enum step_result result = maelstrom_code_is_definite(code) ? STEP_REFUSED : STEP_UNKNOWN;
 
-	if (!value || json_is_null(value))
-		return value != NULL;
-	for (size_t i = 0; i < count; i++) {
-		const json_t *item = lists ? json_array_get(value, i) : value;
-
-		if (!json_is_integer(item))
-			return false;
-		text_add(found, "%" JSON_INTEGER_FORMAT "%s", json_integer_value(item),
-			 lists ? "," : "");
-	}
-	return !lists || json_is_array(value);
-}
-
-static enum step_result interpret_error(struct connection *connection,
-					const struct operation *operation, json_int_t code,
-					const char *line)
-{
-	enum step_result result = STEP_UNKNOWN;
-	bool is_cas = connection->ready && operation->step == CLIENT_CAS;
-
-	if (connection->ready && code == KEY_DOES_NOT_EXIST &&
-	    (operation->step == CLIENT_GET || operation->step == CLIENT_DELETE))
-		return STEP_DONE;
-	if (is_cas &&
-	    (code == PRECONDITION_FAILED ||
-	     code == (operation->expected.size ? KEY_DOES_NOT_EXIST : KEY_ALREADY_EXISTS)))
-		return STEP_MISMATCH;
-	if (code == NOT_SUPPORTED || code == MALFORMED_REQUEST)
+	if (code == MAELSTROM_NOT_SUPPORTED || code == MAELSTROM_MALFORMED_REQUEST)
 		result = STEP_BROKEN;
-	else if (code == NODE_NOT_FOUND || code == TEMPORARILY_UNAVAILABLE)
+	else if (code == MAELSTROM_NODE_NOT_FOUND || code == MAELSTROM_TEMPORARILY_UNAVAILABLE)
 		result = STEP_DECLINED;
-	else if (code == ABORT || code == TXN_CONFLICT ||
-		 (code >= KEY_DOES_NOT_EXIST && code <= PRECONDITION_FAILED))
-		result = STEP_REFUSED;
 	return step_explain(connection, result, "%s", line);
 }
 
@@ -200,11 +195,30 @@ static enum step_result reject_line(struct connection *connection, const char *e
 	return step_explain(connection, STEP_BROKEN, "expected %s, got %s", expected, line);
 }
 
+/* Lets the workload interpret a response. `code` is NULL unless the response is an error. */
+static enum step_result complete_step(struct connection *connection, struct operation *operation,
+				      json_t *body, const json_int_t *code, const char *line)
+{
+	struct maelstrom_call call = call_new(connection, operation);
+	enum maelstrom_outcome outcome = code ? workload->error(&call, *code)
+					      : workload->response(&call, body);
+	enum step_result result = json_is_false(call.result) ? STEP_MISMATCH : STEP_DONE;
+
+	if (outcome == MAELSTROM_OK)
+		stored_from_json(&operation->found, call.result);
+	else if (code)
+		result = explain_error(connection, *code, line);
+	else
+		result = reject_line(connection, call.expectation, line);
+	call_free(&call);
+	return result;
+}
+
 static enum step_result interpret(struct connection *connection, struct operation *operation,
-				  const json_t *body, const char *line)
+				  json_t *body, const char *line)
 {
 	const char *type = json_string_value(json_object_get(body, "type"));
-	const json_t *code = json_object_get(body, "code");
+	json_int_t code = json_integer_value(json_object_get(body, "code"));
 	char success[16], expected[64];
 
 	snprintf(success, sizeof(success), "%s_ok",
@@ -215,23 +229,17 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (json_integer_value(json_object_get(body, "in_reply_to")) != connection->sequence)
 		return reject_line(connection, expected, line);
 	client_set_text(&operation->found, "", 0);
-	if (strcmp(type, "error") == 0)
-		return json_is_integer(code) ? interpret_error(connection, operation,
-							       json_integer_value(code), line)
-					     : reject_line(connection, "an integer \"code\"", line);
+	if (strcmp(type, "error") == 0) {
+		if (!json_is_integer(json_object_get(body, "code")))
+			return reject_line(connection, "an integer \"code\"", line);
+		return connection->ready ? complete_step(connection, operation, body, &code, line)
+					 : explain_error(connection, code, line);
+	}
 	snprintf(expected, sizeof(expected), "the type \"%s\" or \"error\"", success);
 	if (strcmp(type, success) != 0)
 		return reject_line(connection, expected, line);
-	if (!connection->ready)
-		return STEP_READY;
-	if (operation->step == CLIENT_GET &&
-	    !take_value(connection, json_object_get(body, "value"), &operation->found))
-		return reject_line(connection,
-				   connection->clients->setup.lists
-					   ? "a \"value\" that is null or an array of integers"
-					   : "a \"value\" that is null or an integer",
-				   line);
-	return STEP_DONE;
+	return connection->ready ? complete_step(connection, operation, body, NULL, line)
+				 : STEP_READY;
 }
 
 static enum step_result receive(struct connection *connection, struct operation *operation)
