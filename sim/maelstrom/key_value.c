@@ -105,17 +105,36 @@ static json_t *client_request(struct maelstrom_call *call)
 			   json_incref(call->stored_expected));
 }
 
+/* Returns a new copy of a stored value whose numbers are JSON integers, or NULL if it is invalid.
+ */
+static json_t *read_stored(const json_t *value, bool is_list)
+{
+	json_int_t number;
+
+	if (json_is_null(value))
+		return json_null();
+	if (!is_list)
+		return maelstrom_integer(value, &number) ? json_integer(number) : NULL;
+	json_t *list = json_is_array(value) ? json_array() : NULL;
+
+	for (size_t i = 0; i < json_array_size(value); i++) {
+		if (!maelstrom_integer(json_array_get(value, i), &number)) {
+			json_decref(list);
+			return NULL;
+		}
+		json_array_append_new(list, json_integer(number));
+	}
+	return list;
+}
+
 static enum maelstrom_outcome client_response(struct maelstrom_call *call, json_t *body)
 {
-	json_t *value = json_object_get(body, "value");
-	bool valid = call->lists ? json_is_array(value) : json_is_integer(value);
-
 	if (call->operation != REGISTER_READ)
 		return succeed(call, json_true());
-	for (size_t i = 0; i < json_array_size(value); i++)
-		valid &= json_is_integer(json_array_get(value, i));
-	if (valid || json_is_null(value))
-		return succeed(call, json_incref(value));
+	json_t *value = read_stored(json_object_get(body, "value"), call->lists);
+
+	if (value)
+		return succeed(call, value);
 	return reject(call, call->lists ? "a \"value\" that is null or an array of integers"
 					: "a \"value\" that is null or an integer");
 }

@@ -92,6 +92,24 @@ static void a_malformed_response_names_its_field(void)
 	}
 }
 
+static void both_dialects_of_lin_kv_read_whole_numbers(void)
+{
+	const struct maelstrom_workload *dialects[] = {maelstrom_workload_named("lin-kv"),
+						       &maelstrom_client_kv};
+	json_t *whole = parse("{'value':7.0}"), *fraction = parse("{'value':7.5}");
+
+	for (size_t i = 0; i < sizeof(dialects) / sizeof(dialects[0]); i++) {
+		struct maelstrom_call call = {.operation = REGISTER_READ};
+
+		EQUAL(dialects[i]->response(&call, fraction), MAELSTROM_MALFORMED);
+		EQUAL(dialects[i]->response(&call, whole), MAELSTROM_OK);
+		EQUAL(json_integer_value(call.result), 7);
+		json_decref(call.result);
+	}
+	json_decref(whole);
+	json_decref(fraction);
+}
+
 static void a_consumer_commits_and_ignores_late_polls(void)
 {
 	const struct maelstrom_workload *kafka = maelstrom_workload_named("kafka");
@@ -250,6 +268,7 @@ static void reports_show_real_arguments_and_results(void)
 CU_TestInfo maelstrom_workloads_tests[] = {
 	{"the topologies are those of Maelstrom", topologies_are_those_of_maelstrom},
 	{"a malformed response names its field", a_malformed_response_names_its_field},
+	{"both dialects of lin-kv read 7.0 as 7", both_dialects_of_lin_kv_read_whole_numbers},
 	{"a consumer commits its polls, and ignores late ones",
 	 a_consumer_commits_and_ignores_late_polls},
 	{"a consumer catches up with other producers", a_consumer_catches_up_with_other_producers},

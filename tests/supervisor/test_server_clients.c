@@ -312,6 +312,8 @@ static void test_program(void)
 {
 	begin();
 	check_both_apps("command: ./store, ports: {client: 8080}", PROGRAM(""), 1);
+	/* Some encoders write 7 as 7.0. */
+	check_both_apps("command: ./store, ports: {client: 8080}", PROGRAM("reals"), 1);
 	/* Two processes serve 36 operations before both have failed. */
 	EQUAL(run_store("", PROGRAM("exits"), "register"), 0);
 	CU_ASSERT(count_records("\"type\":\"ok\"") > 45);

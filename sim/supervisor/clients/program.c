@@ -218,7 +218,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 				  json_t *body, const char *line)
 {
 	const char *type = json_string_value(json_object_get(body, "type"));
-	json_int_t code = json_integer_value(json_object_get(body, "code"));
+	json_int_t code, id;
 	char success[16], expected[64];
 
 	snprintf(success, sizeof(success), "%s_ok",
@@ -226,11 +226,12 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (!type)
 		return reject_line(connection, "a JSON object with \"type\"", line);
 	snprintf(expected, sizeof(expected), "\"in_reply_to\":%" PRIu32, connection->sequence);
-	if (json_integer_value(json_object_get(body, "in_reply_to")) != connection->sequence)
+	if (!maelstrom_integer(json_object_get(body, "in_reply_to"), &id) ||
+	    id != connection->sequence)
 		return reject_line(connection, expected, line);
 	client_set_text(&operation->found, "", 0);
 	if (strcmp(type, "error") == 0) {
-		if (!json_is_integer(json_object_get(body, "code")))
+		if (!maelstrom_integer(json_object_get(body, "code"), &code))
 			return reject_line(connection, "an integer \"code\"", line);
 		return connection->ready ? complete_step(connection, operation, body, &code, line)
 					 : explain_error(connection, code, line);

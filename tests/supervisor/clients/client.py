@@ -46,6 +46,8 @@ def main(mode: str) -> None:
             sys.exit(1)
         if mode == "hangs" and request["msg_id"] >= 20 and request["type"] == "read":
             time.sleep(3600)
+        if mode == "reals":
+            response = json.loads(json.dumps(response), parse_int=float)
         print(json.dumps(response), flush=True)
 
 
