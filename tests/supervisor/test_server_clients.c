@@ -444,7 +444,8 @@ static void test_configuration(void)
 static void test_unusual_values(void)
 {
 	static const char *const clients[] = {
-		"'{{kind}}'", "{type: '{{kind}}', port: '237{{id}}'}",
+		"'{{kind}}'",
+		"{type: '{{kind}}', port: '237{{id}}'}",
 		"{type: redis, port: '06379', password: 1.50, master_name: true}",
 		"{type: program, command: x, operations: ['{{both}}'], port: [unused]}",
 		HTTP(READ WRITE "port: 1, headers: {=: x}"),
