@@ -62,8 +62,8 @@ static const struct {
 	 " strdup strndup asprintf vasprintf getline sbrk brk obstack_* _Zn* _Zd* "},
 	{"stdio", "use env_note to write to the trace",
 	 " *printf put* puts fput* fwrite fread fopen* fdopen freopen* fclose fflush fseek* ftell*"
-	 " *scanf get* fget* ungetc perror stdout stdin stderr setvbuf setbuf open_memstream"
-	 " fileno feof ferror rewind __overflow __uflow "},
+	 " *scanf getc getc_* getchar* gets fget* ungetc perror stdout stdin stderr setvbuf setbuf"
+	 " open_memstream fileno feof ferror rewind __overflow __uflow "},
 	{"locales", "results depend on the locale, so compare bytes instead",
 	 " setlocale localeconv strcoll* strxfrm* toupper tolower is* __ctype_* strcasecmp*"
 	 " strncasecmp* strerror* strto* ato* wc* mb* "},

@@ -154,6 +154,9 @@ static void only_a_run_starts_the_server(void)
 	EQUAL(shell("$ORDEAL lint s.yaml"), 0);
 	EQUAL(shell(RUN), 2);
 	CONTAINS(shell_err(), "cannot start server: no-such-program: No such file");
+	EQUAL(shell("$ORDEAL shrink s.yaml --jobs 1"), 2);
+	CONTAINS(shell_err(), "cannot start server");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "no violation"));
 	write_script("true", "  setup: [[sh, -c, 'echo no space; exit 4']]", "");
 	EQUAL(shell(RUN), 2);
 	CONTAINS(shell_err(), "command 1 of server.setup exited with status 4");

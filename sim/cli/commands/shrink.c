@@ -9,6 +9,7 @@
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/consistency/budget.h"
+#include "sim/external/external.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
@@ -92,6 +93,8 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 		return STATUS_INCONCLUSIVE;
 	if (found)
 		return fflush(stdout) ? complain_of("cannot write the scenario") : STATUS_HELD;
+	if (external_error_status()) /* main() prints the program's error. */
+		return external_error_status();
 	if (first == last)
 		return complain_of("%s: no violation in seed %" PRIu64 "%s", path, first,
 				   of_figures(scenario));
