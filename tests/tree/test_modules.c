@@ -121,6 +121,7 @@ static void the_table_forbids_dependencies(void)
 	CU_ASSERT(may_use("protocols/raft/raft.c", "protocols/common/mix.h"));
 	CU_ASSERT(may_use("protocols/registry.c", "protocols/raft/table.c"));
 	CU_ASSERT_FALSE(may_use("sim/world/world.c", "sim/check/check.h"));
+	CU_ASSERT_FALSE(may_use("sim/run/run.c", "sim/histories/workloads/internal.h"));
 	CU_ASSERT_FALSE(may_use("sim/world/world.c", "sim/consistency/consistency.h"));
 	CU_ASSERT_FALSE(may_use("sim/world/core/quorum.c", "sim/world/world.h"));
 	CU_ASSERT_FALSE(may_use("sim/check/check.c", "sim/faults/faults.h"));
