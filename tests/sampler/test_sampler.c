@@ -161,16 +161,17 @@ static void each_protocol_gets_quiet_periods(void)
 
 	open_frames(NULL);
 	for (int i = 0; i < frame_count; i++) {
-		unsigned quiet = 0;
+		unsigned quiet = 0, live = 0; /* The key does not apply with `safety_only`. */
 
 		for (unsigned seed = 0; seed < SAMPLES; seed++) {
 			struct sample *sample = sample_new(frames[i], frames[i], seed);
 
+			live += !sample_scenario(sample)->safety_only;
 			quiet += sample_scenario(sample)->quiet_after_heal;
 			sample_free(sample);
 		}
-		CU_ASSERT(quiet > (sample_has_elections(frames[i]) ? SAMPLES / 10 : SAMPLES / 2));
-		CU_ASSERT(quiet < SAMPLES);
+		CU_ASSERT(quiet > (sample_has_elections(frames[i]) ? live / 10 : live / 2));
+		CU_ASSERT(quiet < live);
 	}
 	close_frames();
 }
