@@ -1,0 +1,585 @@
+/* The totals in the text summary: runs, expectations, checkers, metrics, faults and files. */
+#include "sim/cli/print/summary_parts.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/status.h"
+#include "sim/base/text.h"
+#include "sim/results/io/digest.h"
+
+/* Says whether the runs reached the point that --until names. */
+static void print_until(FILE *out, const struct campaign_options *options,
+			const struct campaign *campaign)
+{
+	bool many = campaign->runs > 1;
+
+	if (!options->until_text) /* A scenario's `steps` also cut a run short. */
+		return;
+	if (campaign->cut_short && many)
+		fprintf(out, "; %" PRIu64 " cut short", campaign->cut_short);
+	else if (campaign->cut_short)
+		fprintf(out, "; cut short");
+	if (campaign->cut_short)
+		fprintf(out, " by --until %s", options->until_text);
+	if (campaign->ended_before && many)
+		fprintf(out, "; %" PRIu64, campaign->ended_before);
+	else if (campaign->ended_before)
+		fputs("; it", out);
+	if (campaign->ended_before)
+		fprintf(out, " ended before --until %s", options->until_text);
+}
+
+void print_runs(FILE *out, const struct campaign_options *options,
+		const struct campaign *campaign)
+{
+	char time[DURATION_TEXT_MAX];
+	struct draft draft;
+	FILE *row = draft_begin(&draft);
+
+	if (campaign->runs == 1)
+		fprintf(row, "seed %" PRIu64, campaign->first);
+	else
+		fprintf(row, "%" PRIu64 ", seeds %" PRIu64 "..%" PRIu64, campaign->runs,
+			campaign->first, campaign->first + campaign->runs - 1);
+	if (campaign->runs < campaign->planned)
+		fprintf(row, " (of %" PRIu64 ")", campaign->planned);
+	fprintf(row, ": %" PRIu64 " event%s in %s of simulated time", campaign->events,
+		plural(campaign->events), duration_text(campaign->simulated, time));
+	if (campaign->died)
+		fprintf(row, "; %" PRIu64 " died", campaign->died);
+	print_until(row, options, campaign);
+	draft_print_row(&draft, out, campaign->runs == 1 ? "run:" : "runs:");
+}
+
+enum fulfilment expectation_over_all(const struct scenario *scenario,
+				     const struct campaign *campaign, unsigned i)
+{
+	const struct campaign_expectation *found = &campaign->expectation[i];
+	enum fulfilment worst = found->judged ? found->worst : NOT_JUDGED;
+
+	/* What no run of a hunt brought about is missing from all of them together. */
+	if (judged_expectation(scenario, i).kind == EXPECT_VIOLATION && worst != MET &&
+	    !campaign->out_of_memory && !campaign->cut_short &&
+	    campaign->status != STATUS_INTERRUPTED)
+		return UNMET;
+	return worst;
+}
+
+const char *expectation_because(const struct scenario *scenario, const struct campaign *campaign,
+				unsigned i, char text[BECAUSE_MAX])
+{
+	const struct campaign_expectation *found = &campaign->expectation[i];
+	size_t size = 0;
+
+	text[0] = '\0';
+	if (expectation_over_all(scenario, campaign, i) != found->worst || !found->why[0])
+		return text;
+	size = (size_t)snprintf(text, BECAUSE_MAX, "%s", found->why);
+	if (campaign->runs > 1 && scenario->expect[i].kind != EXPECT_BASELINE)
+		snprintf(text + size, BECAUSE_MAX - size, " (%sseed %" PRIu64 ")",
+			 found->badness != 0 ? "at worst, " : "", found->seed);
+	return text;
+}
+
+/* The JSON value "not judged" is released, but the text says "not checked". */
+static const char *outcome_text(enum fulfilment outcome)
+{
+	return outcome == NOT_JUDGED ? "not checked" : fulfilment_names[outcome];
+}
+
+static void print_expectation_table(FILE *out, const struct scenario *scenario,
+				    const struct campaign *campaign)
+{
+	char text[EXPECTATION_TEXT_MAX], because[BECAUSE_MAX];
+
+	for (unsigned i = 0; i < scenario->expectation_count; i++) {
+		const struct expectation expect = judged_expectation(scenario, i);
+
+		expectation_because(scenario, campaign, i, because);
+		print_row(out, i ? "" : "expected:", "%-34s %s%s%s",
+			  expectation_text(&expect, text),
+			  outcome_text(expectation_over_all(scenario, campaign, i)),
+			  because[0] ? ": " : "", because);
+	}
+}
+
+/* Like expectation_text(), but `holds: {of: NAME}` is only NAME. */
+static void describe_expectation(const struct expectation *expect, char text[EXPECTATION_TEXT_MAX])
+{
+	static const char prefix[] = "holds: {of: ";
+	char yaml[EXPECTATION_TEXT_MAX];
+	const char *start = expectation_text(expect, yaml);
+	size_t length = strlen(start);
+
+	if (strncmp(start, prefix, strlen(prefix)) == 0) {
+		start += strlen(prefix);
+		length = strcspn(start, "}");
+	}
+	snprintf(text, EXPECTATION_TEXT_MAX, "%.*s", (int)length, start);
+}
+
+/* Names the expectations that were met in one row, and gives the reason for each other one. A
+ * scenario that expects a violation never checks its other expectations, so they are left out. */
+static void print_expectations(FILE *out, const struct scenario *scenario,
+			       const struct campaign *campaign)
+{
+	static const char *const labels[] = {
+		[NOT_JUDGED] = "not checked:", [UNSETTLED] = "inconclusive:", [UNMET] = "unmet:"};
+	char text[EXPECTATION_TEXT_MAX], because[BECAUSE_MAX];
+	const char *separator = "";
+	struct draft draft;
+	FILE *met = draft_begin(&draft);
+
+	for (unsigned i = 0; i < scenario->expectation_count; i++) {
+		const struct expectation expect = judged_expectation(scenario, i);
+		enum fulfilment outcome = expectation_over_all(scenario, campaign, i);
+
+		describe_expectation(&expect, text);
+		expectation_because(scenario, campaign, i, because);
+		if (outcome == MET) {
+			fprintf(met, "%s%s", separator, text);
+			separator = ", ";
+			/* Names the metrics that improved or were not compared. */
+			if (expect.kind == EXPECT_BASELINE && because[0])
+				print_row(out, "baseline:", "%s", because);
+		} else if (!scenario_hunts(scenario) || expect.kind == EXPECT_VIOLATION) {
+			print_row(out, labels[outcome], "%s%s%s", text, because[0] ? ": " : "",
+				  because);
+		}
+	}
+	draft_print_row(&draft, out, "met:");
+}
+
+enum verdict judge_over_all(const struct campaign *campaign, unsigned judge)
+{
+	static const enum verdict order[] = {VIOLATED, UNKNOWN, HOLDS};
+
+	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++)
+		if (campaign->verdicts[judge][order[i]])
+			return order[i];
+	return NOT_EXERCISED;
+}
+
+/* Prints why checkers are UNKNOWN or NOT_EXERCISED: one row per reason, with its checkers. */
+static void print_checker_reasons(FILE *out, const struct campaign *campaign, enum verdict verdict)
+{
+	const char(*reasons)[REASON_MAX] = verdict == UNKNOWN ? campaign->unknown_reason
+							      : campaign->skip_reason;
+	const char *label = verdict == UNKNOWN ? "unknown:" : "not exercised:";
+	struct checker_set left = checker_set_empty();
+
+	for (unsigned i = 0; i < judge_count; i++)
+		if (verdict == UNKNOWN ? campaign->verdicts[i][UNKNOWN] > 0
+				       : judge_over_all(campaign, i) == verdict)
+			checker_set_add(&left, i);
+	for (unsigned first = 0; first < judge_count; first++) {
+		struct draft draft;
+
+		if (!checker_set_has(left, first))
+			continue;
+		FILE *row = draft_begin(&draft);
+
+		fputs(judges[first].name, row);
+		for (unsigned i = first + 1; i < judge_count; i++) {
+			if (!checker_set_has(left, i) || strcmp(reasons[first], reasons[i]) != 0)
+				continue;
+			fprintf(row, ", %s", judges[i].name);
+			checker_set_remove(&left, i);
+		}
+		fprintf(row, "%s%s", reasons[first][0] ? ": " : "", reasons[first]);
+		draft_print_row(&draft, out, label);
+		label = "";
+	}
+}
+
+static void print_checker(FILE *out, const struct campaign *campaign, unsigned checker)
+{
+	enum verdict verdict = judge_over_all(campaign, checker);
+	const uint64_t *runs = campaign->verdicts[checker];
+	struct draft draft;
+	FILE *row = draft_begin(&draft);
+
+	fprintf(row, "%-22s %-9s %12" PRIu64 " check%s", judges[checker].name,
+		verdict_names[verdict], campaign->checks[checker],
+		plural(campaign->checks[checker]));
+	if (verdict != HOLDS && campaign->runs > 1)
+		fprintf(row, ", in %" PRIu64 " of %" PRIu64 " run%s", runs[verdict], campaign->runs,
+			plural(campaign->runs));
+	else if (runs[NOT_EXERCISED])
+		fprintf(row, "; not exercised in %" PRIu64 " of %" PRIu64 " run%s",
+			runs[NOT_EXERCISED], campaign->runs, plural(campaign->runs));
+	draft_print_row(&draft, out, "");
+}
+
+/* Violated and unknown checkers are named at every level of detail. */
+static void print_checkers(FILE *out, const struct campaign *campaign, bool verbose)
+{
+	static const enum verdict order[] = {VIOLATED, UNKNOWN, HOLDS, NOT_EXERCISED};
+	unsigned count[VIOLATED + 1] = {0};
+	const char *separator = "";
+	struct draft draft;
+	FILE *row = draft_begin(&draft);
+
+	for (unsigned i = 0; i < judge_count; i++)
+		count[judge_over_all(campaign, i)]++;
+	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
+		if (!count[order[i]])
+			continue;
+		fprintf(row, "%s%u %s", separator, count[order[i]],
+			order[i] == HOLDS ? "passed" : verdict_names[order[i]]);
+		separator = ", ";
+	}
+	fputs(verbose ? "" : " (--verbose lists them)", row);
+	draft_print_row(&draft, out, "checkers:");
+	for (unsigned i = 0; i < judge_count; i++) {
+		enum verdict verdict = judge_over_all(campaign, i);
+
+		if (verdict == VIOLATED || (verbose && verdict != NOT_EXERCISED))
+			print_checker(out, campaign, i);
+	}
+	print_checker_reasons(out, campaign, UNKNOWN);
+	if (verbose)
+		print_checker_reasons(out, campaign, NOT_EXERCISED);
+}
+
+/* Returns the lowest value of a metric in any run, or NAN. */
+static double tally_lowest(const struct tally *tally, unsigned metric)
+{
+	double lowest = NAN;
+
+	for (size_t i = 0; i < tally->count; i++)
+		lowest = fmin(lowest, tally->run[i][metric]);
+	return lowest;
+}
+
+/* Truncates instead of rounding, so that only a complete success reads as 100%. */
+static double percent(double fraction)
+{
+	return floor(fraction * 10000 + 1e-6) / 100;
+}
+
+static void print_protocol_metric(FILE *row, const struct metric_column *column, double value)
+{
+	char text[DURATION_TEXT_MAX];
+
+	fprintf(row, "%s ", column->name);
+	if (column->unit == METRIC_DURATION)
+		fputs(duration_text((nanoseconds)value, text), row);
+	else if (column->unit == METRIC_FRACTION)
+		fprintf(row, "%.4g%%", 100 * value);
+	else
+		fprintf(row, "%.*f%s", value == floor(value) ? 0 : 2, value,
+			column->unit == METRIC_BYTES ? "B" : "");
+}
+
+/* Prints the metrics that the protocols define: medians over `tally`, or `first` if it is NULL. */
+static void print_protocol_metrics(FILE *out, const struct tally *tally,
+				   const struct protocol_metrics *first, const char *scope)
+{
+	const struct metric_columns *columns = tally ? &tally->protocol : &first->columns;
+	const char *separator = "";
+	struct draft draft;
+	FILE *row = draft_begin(&draft);
+
+	for (unsigned i = 0; i < columns->count; i++) {
+		double value = tally ? tally_median(tally, RUN_FIGURES + i).value
+				     : first->values[i];
+
+		if (isnan(value))
+			continue;
+		fputs(separator, row);
+		print_protocol_metric(row, &columns->list[i], value);
+		separator = ", ";
+	}
+	fputs(separator[0] ? scope : "", row);
+	draft_print_row(&draft, out, "metrics:");
+}
+
+/* Prints a row for each class of a dimension that has several: medians over `tally`, or `first` if
+ * it is NULL. */
+static void print_classes(FILE *out, const struct tally *tally, const struct metrics *first,
+			  enum dimension dimension)
+{
+	const struct class_list *classes = tally ? &tally->classes : &first->breakdown.classes;
+	const char *label = dimension == DIMENSION_REGION ? "by region:" : "by operation:";
+	char p50[DURATION_TEXT_MAX], p99[DURATION_TEXT_MAX];
+
+	for (unsigned i = 0; i < classes->count && class_list_count(classes, dimension) > 1; i++) {
+		struct class_values values = first->breakdown.values[i];
+
+		for (unsigned metric = 0; tally && metric < CLASS_METRICS; metric++)
+			values.of[metric] = tally_class_median(tally, i, metric).value;
+		if (classes->list[i].dimension != dimension || isnan(values.of[CLASS_P50]))
+			continue;
+		print_row(out, label, "%s: p50 %s, p99 %s, availability %.2f%%",
+			  classes->list[i].name,
+			  latency_text((nanoseconds)values.of[CLASS_P50], first->deadline, p50),
+			  latency_text((nanoseconds)values.of[CLASS_P99], first->deadline, p99),
+			  percent(values.of[CLASS_AVAILABILITY]));
+		label = "";
+	}
+}
+
+/* Prints nothing if no read was stale and no write was lost. */
+static void print_staleness(FILE *out, const struct tally *tally, const struct metrics *first,
+			    const char *scope)
+{
+	double stale = tally ? tally_median(tally, FIGURE_STALE_READS).value : first->stale_reads;
+	double age = tally ? tally_median(tally, FIGURE_STALE_AGE).value : (double)first->stale_age;
+	double lost = tally ? tally_median(tally, FIGURE_LOST_KEYS).value
+			    : (double)first->lost_keys;
+	char text[DURATION_TEXT_MAX];
+
+	if (stale > 0)
+		print_row(out, "stale reads:", "%.2f%%, mean age %s%s", percent(stale),
+			  latency_text((nanoseconds)age, INT64_MAX, text), scope);
+	if (lost > 0)
+		print_row(out, "lost writes:", "in %g key(s)%s", lost, scope);
+}
+
+/* Prints nothing unless the nodes are programs for Maelstrom. */
+static void print_messages(FILE *out, const struct tally *tally, const struct metrics *first,
+			   const char *scope)
+{
+	double all = tally ? tally_median(tally, FIGURE_MESSAGES_PER_INVOCATION).value
+			   : first->messages_per_invocation;
+	double servers = tally ? tally_median(tally, FIGURE_SERVER_MESSAGES).value
+			       : first->server_messages_per_invocation;
+
+	if (isfinite(all))
+		print_row(out, "msgs-per-op:", "%.2f between servers, %.2f in all%s", servers, all,
+			  scope);
+}
+
+/* Prints nothing unless the workload is one of Maelstrom's sets. */
+static void print_stable_latencies(FILE *out, const struct tally *tally, const struct metrics *first,
+				   const char *scope)
+{
+	const double ms = 1e6;
+	double p50 = tally ? tally_median(tally, FIGURE_STABLE_P50).value : (double)first->stable_p50;
+	double p95 = tally ? tally_median(tally, FIGURE_STABLE_P95).value : (double)first->stable_p95;
+	double p99 = tally ? tally_median(tally, FIGURE_STABLE_P99).value : (double)first->stable_p99;
+	double max = tally ? tally_median(tally, FIGURE_STABLE_MAX).value : (double)first->stable_max;
+
+	if (p50 >= 0)
+		print_row(out, "stable after:", "p50 %.0fms, p95 %.0fms, p99 %.0fms, max %.0fms%s",
+			  p50 / ms, p95 / ms, p99 / ms, max / ms, scope);
+}
+
+/* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
+static void print_metrics(FILE *out, const struct campaign_options *options,
+			  const struct campaign *campaign, bool verbose)
+{
+	const struct metrics *first = &campaign->sample.metrics;
+	const struct tally *tally = options->tally;
+	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX], scope[48] = "";
+	double availability = first->availability, lowest = 0;
+	double p50 = figure_value(first, &run_figures[FIGURE_P50]);
+	double p99 = figure_value(first, &run_figures[FIGURE_P99]);
+	bool medians = tally && campaign->runs > 1;
+
+	if (medians) {
+		availability = tally_median(tally, FIGURE_AVAILABILITY).value;
+		lowest = tally_lowest(tally, FIGURE_AVAILABILITY);
+		p50 = tally_median(tally, FIGURE_P50).value;
+		p99 = tally_median(tally, FIGURE_P99).value;
+		snprintf(scope, sizeof(scope), " (median over runs)");
+	} else if (campaign->sample.died) {
+		return;
+	} else if (campaign->runs > 1) {
+		snprintf(scope, sizeof(scope), " (seed %" PRIu64 " only)", campaign->first);
+	}
+	if (isfinite(availability) && medians)
+		print_row(out, "availability:", "%.2f%%%s, lowest %.2f%%", percent(availability),
+			  scope, percent(lowest));
+	else if (isfinite(availability))
+		print_row(out, "availability:", "%.2f%%%s", percent(availability), scope);
+	if (isfinite(p50) && isfinite(p99))
+		print_row(out, "latency:", "p50 %s, p99 %s%s",
+			  latency_text((nanoseconds)p50, first->deadline, p50_text),
+			  latency_text((nanoseconds)p99, first->deadline, p99_text), scope);
+	print_messages(out, medians ? tally : NULL, first, scope);
+	print_stable_latencies(out, medians ? tally : NULL, first, scope);
+	print_classes(out, medians ? tally : NULL, first, DIMENSION_REGION);
+	if (verbose)
+		print_classes(out, medians ? tally : NULL, first, DIMENSION_OPERATION);
+	print_staleness(out, medians ? tally : NULL, first, scope);
+	print_protocol_metrics(out, medians ? tally : NULL, &first->protocol, scope);
+}
+
+static void print_operations(FILE *out, const struct campaign *campaign)
+{
+	const struct workload_counts *operations = &campaign->operations;
+	const struct metrics *sample = &campaign->sample.metrics;
+	char slowest[DURATION_TEXT_MAX];
+
+	if (!operations->invoked)
+		return;
+	print_row(out, "operations:",
+		  "%" PRIu64 " invoked: %" PRIu64 " ok (%.2f%%), %" PRIu64 " failed, %" PRIu64
+		  " unknown%s",
+		  operations->invoked, operations->ok,
+		  percent((double)operations->ok / (double)operations->invoked), operations->failed,
+		  operations->unknown, campaign->cut_short ? " or still in progress" : "");
+	if (campaign->runs == 1 && sample->max >= 0)
+		print_row(out, "max latency:", "%s",
+			  latency_text(sample->max, sample->deadline, slowest));
+	if (campaign->runs == 1 && isfinite(sample->messages_per_operation))
+		print_row(out, "cost:", "%.1f messages and %.1f forced writes per operation",
+			  sample->messages_per_operation, sample->forced_writes_per_operation);
+}
+
+/* Prints the facts that only some protocols and runs have. */
+static void print_incidents(FILE *out, const struct campaign *campaign)
+{
+	const struct metrics *sample = &campaign->sample.metrics;
+	char longest[DURATION_TEXT_MAX];
+
+	if (campaign->final_keys_unread)
+		print_row(out, "final reads:",
+			  "%" PRIu64 " of %" PRIu64 " written keys could not be read",
+			  campaign->final_keys_unread, campaign->final_keys);
+	if (campaign->runs == 1 && sample->blocked_longest >= 0)
+		print_row(out, "in doubt:", "the longest wait for a commit decision was %s",
+			  duration_text(sample->blocked_longest, longest));
+	if (campaign->runs == 1 && sample->wrong_guesses)
+		print_row(out, "heuristics:",
+			  "%" PRId64 " heuristic decision%s contradicted the final decision",
+			  sample->wrong_guesses, plural((uint64_t)sample->wrong_guesses));
+}
+
+static void print_conditions(FILE *out, const struct conditions *conditions, bool verbose)
+{
+	struct text text = {0};
+
+	conditions_describe(conditions, verbose, &text);
+	if (text.size)
+		print_row(out, "conditions:", "%s", text.bytes);
+	free(text.bytes);
+}
+
+static void print_faults(FILE *out, const struct scenario *scenario,
+			 const struct campaign *campaign)
+{
+	struct draft draft;
+
+	if (!scenario->fault_count && !scenario->nemesis_count &&
+	    !failures_enabled(&scenario->failures))
+		return;
+	FILE *row = draft_begin(&draft);
+
+	fprintf(row, "%" PRIu64 " fired", campaign->faults_fired);
+	if (campaign->faults_drawn)
+		fprintf(row, " (%" PRIu64 " from a nemesis)", campaign->faults_drawn);
+	if (campaign->faults_never_fired)
+		fprintf(row, ", %" PRIu64 " never fired", campaign->faults_never_fired);
+	draft_print_row(&draft, out, "faults:");
+}
+
+/* Prints which nodes a partial heal restored, for a single run. */
+static void print_heal(FILE *out, const struct scenario *scenario,
+		       const struct campaign_options *options, const struct campaign *campaign)
+{
+	char folder[FOLDER_PATH_MAX];
+
+	if (campaign->runs > 1 || scenario->heal_mode == HEAL_ALL)
+		return;
+	folder_of(folder, options, campaign->latest);
+	json_t *verdict = verdict_of(folder);
+	const json_t *heal = json_object_get(verdict, "heal");
+	const char *what = json_string_value(json_object_get(heal, "what"));
+
+	if (what)
+		print_row(out, "heal:", "%s", what);
+	json_decref(verdict);
+}
+
+/* Lists the failed results that another build or scenario left for this seed. */
+static void print_earlier_results(FILE *out, const char *folder)
+{
+	char before[FOLDER_BEFORE_MAX];
+	json_t *verdict;
+
+	for (unsigned nth = 1;; nth++) {
+		folder_before(before, folder, nth);
+		if (!(verdict = verdict_of(before)))
+			return;
+		const char *what = json_string_value(json_object_get(verdict, "verdict"));
+		const char *build = json_string_value(json_object_get(verdict, "build"));
+
+		if (what && build)
+			print_row(out, "earlier:", "%s: %s, in build %s%s%s", before, what, build,
+				  strcmp(build, build_digest) != 0 ? "; this is build " : "",
+				  strcmp(build, build_digest) != 0 ? build_digest : "");
+		json_decref(verdict);
+	}
+}
+
+/* Names the plots that exist in `folder`, or says why there are none. */
+static void print_plots(FILE *out, const struct campaign *campaign, const char *folder)
+{
+	char path[FOLDER_PATH_MAX + 64];
+	const char *separator = "";
+	struct draft draft;
+	FILE *row = draft_begin(&draft);
+
+	for (unsigned i = 0; i < PLOTS; i++) {
+		snprintf(path, sizeof(path), "%s/%s.svg", folder, plot_names[i]);
+		if (access(path, F_OK) != 0)
+			continue;
+		fprintf(row, "%s%s.svg", separator, plot_names[i]);
+		separator = " ";
+	}
+	snprintf(path, sizeof(path), "%s/../tail.svg", folder);
+	if (separator[0] && campaign->runs > 1 && access(path, F_OK) == 0)
+		fputs(" ../tail.svg", row);
+	fputs(separator[0] ? " (also as .png and .pdf)" : "", row);
+	if (campaign->plots[0])
+		fprintf(row, "%s%s", separator[0] ? "; " : "", campaign->plots);
+	draft_print_row(&draft, out, "plots:");
+}
+
+void print_files(FILE *out, const struct campaign_options *options,
+		 const struct campaign *campaign)
+{
+	char folder[FOLDER_PATH_MAX];
+
+	if (!campaign->kept)
+		return;
+	folder_of(folder, options, campaign->latest);
+	fprintf(out, "  %-*s%s%s\n", VALUE_COLUMN - 2, "results:", folder,
+		campaign->runs > 1 ? " and ../runs.csv" : "");
+	print_earlier_results(out, folder);
+	print_plots(out, campaign, folder);
+}
+
+void print_totals(FILE *out, const struct scenario *scenario,
+		  const struct campaign_options *options, const struct campaign *campaign,
+		  enum summary_detail detail)
+{
+	bool verbose = detail == SUMMARY_VERBOSE;
+
+	if (verbose)
+		print_expectation_table(out, scenario, campaign);
+	else
+		print_expectations(out, scenario, campaign);
+	print_checkers(out, campaign, verbose);
+	if (verbose || !campaign->violated)
+		print_conditions(out, &campaign->conditions, verbose);
+	if (detail == SUMMARY_FAILURES)
+		return;
+	/* A violation usually ends its run, so the metrics would describe only a part of it. */
+	if (verbose || !campaign->violated)
+		print_metrics(out, options, campaign, verbose);
+	if (verbose)
+		print_operations(out, campaign);
+	print_incidents(out, campaign);
+	if (verbose || campaign->faults_never_fired)
+		print_faults(out, scenario, campaign);
+	if (verbose)
+		print_heal(out, scenario, options, campaign);
+}
