@@ -156,7 +156,7 @@ static void the_store_destroys_nothing(void)
 		    "ln -s unique-ids/1 store/current"),
 	      0);
 	EQUAL(script_test(IDS, "-w unique-ids"), 0);
-	CONTAINS(shell_err(), "store/latest is not updated");
+	CONTAINS(shell_err(), "cannot write store/latest: it exists");
 	CU_ASSERT_STRING_EQUAL(shell_text("store/latest/results.edn"), "a\n");
 	CU_ASSERT_STRING_EQUAL(shell_text("store/unique-ids/1/results.edn"), "b\n");
 	CONTAINS(shell_text("store/current/results.edn"), ":valid? true}");

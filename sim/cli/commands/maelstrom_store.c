@@ -1,12 +1,10 @@
 /* See maelstrom_store.h. */
 #include "sim/cli/commands/maelstrom_store.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "sim/base/path.h"
 #include "sim/base/status.h"
@@ -93,7 +91,7 @@ static void write_logs(const struct maelstrom_store *store, struct folder *folde
 	char *logs = path_join(folder->now, LOG_FOLDER);
 
 	assert(count <= PROCESSES_MAX);
-	(void)mkdir(logs, 0777); /* folder_file() reports a failure. */
+	(void)folder_open(&(struct folder){0}, logs); /* folder_file() reports a failure. */
 	free(logs);
 	for (size_t i = 0; i < count; i++) {
 		text_add(&names[i], LOG_FOLDER "/%s.log",
@@ -162,14 +160,10 @@ static bool commit(struct folder *folder, char date[DATE_MAX])
 
 static void point(const char *folder, const char *name, const char *target)
 {
-	char *link = path_join(folder, name);
-	struct stat status;
+	struct folder link = {0};
 
-	if (lstat(link, &status) == 0 && !S_ISLNK(status.st_mode))
-		complain_of("warning: %s is not updated, because it is no symbolic link", link);
-	else if ((unlink(link) != 0 && errno != ENOENT) || symlink(target, link) != 0)
-		complain_of("warning: cannot write %s: %s", link, strerror(errno));
-	free(link);
+	if (!file_link(&link, folder, name, target))
+		complain_of("warning: %s", link.error);
 }
 
 void maelstrom_store_write(const struct maelstrom_store *store, int status)

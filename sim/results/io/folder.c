@@ -342,26 +342,31 @@ void folder_discard(struct folder *folder)
 	remove_surroundings(folder);
 }
 
-bool folder_point_latest(struct folder *folder, const char *out, const char *place, uint64_t seed)
+bool file_link(struct folder *folder, const char *parent, const char *name, const char *target)
 {
 	char link[FOLDER_PATH_MAX], fresh[FOLDER_PATH_MAX];
 	struct stat there;
 
-	if (!surroundings(folder, out, place) ||
-	    !path_of(folder, folder->path, "%s/seed-%" PRIu64, place, seed) ||
-	    !path_of(folder, link, "%s/latest", out) ||
-	    !path_of(folder, fresh, "%s/.latest-%ld", out, (long)getpid()))
+	if (!path_of(folder, link, "%s/%s", parent, name) ||
+	    !path_of(folder, fresh, "%s/.%s-%ld", parent, name, (long)getpid()))
 		return false;
 	if (lstat(link, &there) == 0 && !S_ISLNK(there.st_mode))
 		return refuse_other_kind(folder, link, "a symbolic link");
 	unlink(fresh);
-	if (symlink(folder->path, fresh) != 0)
+	if (symlink(target, fresh) != 0)
 		return refuse(folder, link);
 	if (rename(fresh, link) == 0)
 		return true;
 	refuse(folder, link);
 	unlink(fresh);
 	return false;
+}
+
+bool folder_point_latest(struct folder *folder, const char *out, const char *place, uint64_t seed)
+{
+	return surroundings(folder, out, place) &&
+	       path_of(folder, folder->path, "%s/seed-%" PRIu64, place, seed) &&
+	       file_link(folder, out, "latest", folder->path);
 }
 
 /* Beside its place, the file at `path`. */

@@ -57,6 +57,8 @@ void file_discard(struct folder *, FILE *);
 
 /* Renames a file or directory to a name that the caller has found to be free. */
 bool file_move(struct folder *, const char *from, const char *to);
+/* Creates the symbolic link `parent`/`name`, or replaces one. It replaces no other kind of file. */
+bool file_link(struct folder *, const char *parent, const char *name, const char *target);
 /* Flushes a stream. Returns false and sets errno if this or any earlier write has failed. */
 bool file_flush(FILE *);
 /* Returns an empty file in memory, for writing and reading, or NULL. */
