@@ -350,6 +350,10 @@ const struct key schema[] = {
 	{IN_SERVER, "split_reads", TYPE_FLAG, IN_JSON, ANY, "true",
 		"Whether a read from a TCP socket sometimes returns only a part of the data.",
 		NULL, 0},
+	{IN_SERVER, "time_wait", TYPE_FLAG, IN_JSON, ANY, "false",
+		"Whether `bind` without `SO_REUSEADDR` fails while a closed connection uses the port, "
+		"as on Linux. Otherwise it only causes a warning. In fuzzing, the default is true.",
+		NULL, 0},
 	{IN_SERVER, "survives", TYPE_SERVER_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The server's fault model. Fuzzing and nemeses inject no other faults.",
 		NULL, IN_SERVER_SURVIVES},

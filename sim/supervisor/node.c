@@ -49,14 +49,14 @@ static int64_t uptime(const struct supervised_node *node)
 
 /* ---- Callbacks of the other modules ---------------------------------------------------------- */
 
-/* The port is granted with a warning, because released scenarios rely on that. */
+/* Released scenarios rely on getting the port, so only `time_wait` refuses it. */
 static bool on_closed_port(struct machine *machine, uint16_t port)
 {
 	const struct supervised_node *node = machine->config.host;
 
 	if (!node->host->closed_port)
 		node->host->closed_port = port;
-	return false;
+	return json_is_true(json_object_get(node->settings, "time_wait"));
 }
 
 static void on_packet(struct machine *machine, const struct net_packet *packet)

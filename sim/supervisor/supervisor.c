@@ -215,7 +215,8 @@ static void report_run(struct supervisor *supervisor)
 			"warn", NULL,
 			"%s bound port %u again while a closed connection still used it. On "
 			"Linux, this fails with EADDRINUSE for up to 60 s: set SO_REUSEADDR "
-			"before each bind()",
+			"before each bind(). The key server.time_wait selects whether it fails "
+			"here",
 			name, host->closed_port);
 	if (!kernel_traps_cpuid())
 		effect_with_text("result", "host_limits",

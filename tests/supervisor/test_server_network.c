@@ -67,6 +67,10 @@ static void test_crashes(void)
 	shell_end();
 }
 
+#define FUZZ_PEERS                                                                                 \
+	"$ORDEAL fuzz peers.yaml --runs 1 --jobs 1 --shrink-budget 1 --set 'nemesis=[]' "          \
+	"--set 'network.default={latency: 1ms}' --set run.safety_only=true"
+
 static void test_closed_port(void)
 {
 	static const char warning[] = "peer bound port 7000 again while a closed connection";
@@ -74,8 +78,14 @@ static void test_closed_port(void)
 	begin();
 	run_peers("idle", "faults: [{at: 2s, crash: n1, for: 1s}]", 1);
 	CONTAINS(shell_err(), warning);
+	EQUAL(shell("$ORDEAL run peers.yaml --no-plots --set server.time_wait=true"), 1);
+	EQUAL(shell(FUZZ_PEERS), 1);
+	CONTAINS(shell_out(), "protocol-crashed");
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
+	EQUAL(shell(FUZZ_PEERS " --set server.time_wait=false"), 0);
 	run_peers("idle", "  env: {REUSE: \"1\"}\nfaults: [{at: 2s, crash: n1, for: 1s}]", 1);
 	CU_ASSERT(!strstr(shell_err(), warning));
+	EQUAL(shell(FUZZ_PEERS), 0);
 	run_peers("idle", "faults: [{at: 2s, power_cut: n1, for: 1s}]", 1);
 	CU_ASSERT(!strstr(shell_err(), warning));
 	shell_end();
@@ -134,7 +144,7 @@ CU_TestInfo server_network_tests[] = {
 	{"a stream survives loss, duplication, reordering and cuts", test_stream},
 	{"a crash closes a connection like kill -9, and a power cut resets it after a write",
 	 test_crashes},
-	{"a restart without SO_REUSEADDR causes a warning", test_closed_port},
+	{"a restart without SO_REUSEADDR causes a warning, and fails in fuzzing", test_closed_port},
 	{"only keep-alive or a user timeout ends a stalled connection", test_timeouts},
 	{"a slow reader blocks the writer, and reads may be short", test_buffers},
 	{"delayed acknowledgements stall no small buffer and no short user timeout",

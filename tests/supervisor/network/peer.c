@@ -37,7 +37,9 @@ static int bind_any(int type)
 	int descriptor = socket(AF_INET6, type, 0);
 
 	set_option(descriptor, SOL_SOCKET, SO_REUSEADDR, getenv("REUSE") != NULL);
-	return bind(descriptor, &name.any, sizeof(name)) ? -1 : descriptor;
+	if (bind(descriptor, &name.any, sizeof(name)))
+		exit(1);
+	return descriptor;
 }
 
 static int meet(int is_server)

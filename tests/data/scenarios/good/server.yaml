@@ -31,6 +31,7 @@ server:
   shortest_timeout: 1s
   file_system: posix
   split_reads: false
+  time_wait: true
   exit_within: 1s
   survives:
     restart: true
