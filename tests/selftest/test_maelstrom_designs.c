@@ -89,8 +89,9 @@ static void a_mismatch_is_neither_a_success_nor_a_flaw(void)
 static void check_does_not_infer_the_initial_value(void)
 {
 	store_begin();
-	EQUAL(run_workload("defaults",
-			   "keys: 1, script: [{at: 1ms, client: c1, asks: n1, to: cas k0 = 1 if 0}]"),
+	EQUAL(run_workload(
+		      "defaults",
+		      "keys: 1, script: [{at: 1ms, client: c1, asks: n1, to: cas k0 = 1 if 0}]"),
 	      1);
 	EQUAL(shell("$ORDEAL check out/latest"), 1);
 	EQUAL(shell("$ORDEAL check out/latest --initial 0"), 0);
