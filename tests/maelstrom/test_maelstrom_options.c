@@ -35,9 +35,11 @@ static void every_option_of_maelstrom_is_accepted(void)
 	EQUAL(store_test("--nemesis partition --nemesis-interval 0.5 --availability 0.01 "
 			 "--scenario decimal.yaml"),
 	      0);
-	EQUAL(shell("sed -i '/^#/d; /^name:/d' ratio.yaml decimal.yaml; cmp ratio.yaml decimal.yaml"),
+	EQUAL(shell("sed -i '/^#/d; /^name:/d' ratio.yaml decimal.yaml; cmp ratio.yaml "
+		    "decimal.yaml"),
 	      0);
-	for (const char *const *bad = (const char *const[]){"1/0", "1/", "/2", "1/2/3", "3/2", NULL};
+	for (const char *const *bad =
+		     (const char *const[]){"1/0", "1/", "/2", "1/2/3", "3/2", NULL};
 	     *bad; bad++)
 		EQUAL(store_test("--availability %s", *bad), 2);
 	EQUAL(store_test("--concurrency 3n"), 0);

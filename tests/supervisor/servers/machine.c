@@ -99,7 +99,7 @@ static void free_twice(void)
 	char *volatile block = malloc(1);
 
 	free(block);
-	free(block);
+	free(block); /* NOLINT(clang-analyzer-unix.Malloc): this is the planted error. */
 }
 
 /* As the JVM does for a null check. */
