@@ -32,6 +32,7 @@ double bench_rate_with_children(uint64_t (*work)(void))
 	pid_t child = fork();
 
 	if (child == 0) {
+		bench_failed = false; /* An earlier benchmark may have set it. */
 		count = work();
 		fflush(stdout);
 		_exit(bench_failed || write(ends[1], &count, sizeof(count)) != sizeof(count));
