@@ -48,10 +48,11 @@ struct scenario *frame_read(const char *path, const struct setting_list *list,
 	if (root && complaints->count == syntax_errors) {
 		struct node *fixed = tree_copy(root, NULL);
 
-		/* The sampler replaces the values of the two required keys. */
+		/* The sampler replaces the values of these two required keys. */
 		tree_path_default(root, "run.duration", "10s");
 		if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
 			tree_path_default(root, "cluster.nodes", "5");
+		/* Only fuzzing refuses a port in TIME-WAIT by default. Findings save the key. */
 		if (root->kind == NODE_MAP && tree_find(root, "server"))
 			tree_path_default(root, "server.time_wait", "true");
 		frame = scenario_from_tree(path, root, complaints);
