@@ -4,6 +4,7 @@
 #include "sim/base/encoding.h"
 
 #define EXACT_IN_DOUBLE (UINT64_C(1) << 53)
+enum { ESCAPE_BYTES_MAX = 6 };
 
 static void add_decimal(struct text *out, uint64_t value, bool quoted)
 {
@@ -53,30 +54,55 @@ void json_add_name(struct text *out, const char *prefix, const char *name)
 	json_add_raw(out, "\"");
 }
 
-void json_add_string(struct text *out, const char *prefix, const char *text, size_t size)
+/* Appends the replacement for a byte that cannot stand for itself in a string. */
+static char *put_escape(char *to, unsigned char byte, bool for_html)
 {
-	static const char special[] = "\"\\\n\r\t", letters[] = "\"\\nrt";
+	static const char special[] = "\"\\\n\r\t", letters[] = "\"\\nrt",
+			  hex[] = "0123456789abcdef";
+	const char *found = memchr(special, byte, sizeof(special) - 1);
 
-	json_add_raw(out, prefix);
-	char *start = text_reserve(out, 2 * size + 2), *to = start;
+	if (found && (!for_html || byte >= ' '))
+		return mempcpy(to, (char[]){'\\', letters[found - special]}, 2);
+	if (!for_html)
+		return mempcpy(to, "?", 1);
+	if (byte >= 0x80)
+		return mempcpy(to, "\\ufffd", ESCAPE_BYTES_MAX);
+	return mempcpy(to, (char[]){'\\', 'u', '0', '0', hex[byte >> 4], hex[byte & 15]},
+		       ESCAPE_BYTES_MAX);
+}
+
+static void add_string(struct text *out, const char *text, size_t size, bool for_html)
+{
+	char *start = text_reserve(out, (for_html ? ESCAPE_BYTES_MAX : 2) * size + 2), *to = start;
 
 	*to++ = '"';
 	for (size_t at = 0, length; at < size; at += length ? length : 1) {
-		bool plain = text[at] >= ' ' && text[at] <= '~' && text[at] != '"' &&
-			     text[at] != '\\';
-		const char *escaped = plain ? NULL : memchr(special, text[at], sizeof(special) - 1);
+		unsigned char byte = (unsigned char)text[at];
 
-		length = plain || escaped ? 1 : text_character(text + at, size - at);
-		if (plain)
+		if (byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\' &&
+		    (byte != '<' || !for_html)) {
 			*to++ = text[at];
-		else if (escaped)
-			to = mempcpy(to, (char[]){'\\', letters[escaped - special]}, 2);
-		else
-			to = length ? mempcpy(to, text + at, length) : mempcpy(to, "?", 1);
+			length = 1;
+			continue;
+		}
+		length = byte < 0x80 ? 0 : text_character(text + at, size - at);
+		to = length ? mempcpy(to, text + at, length) : put_escape(to, byte, for_html);
 	}
 	*to++ = '"';
 	*to = '\0';
 	out->size += (size_t)(to - start);
+}
+
+void json_add_string(struct text *out, const char *prefix, const char *text, size_t size)
+{
+	json_add_raw(out, prefix);
+	add_string(out, text, size, false);
+}
+
+void json_add_html_string(struct text *out, const char *prefix, const char *text)
+{
+	json_add_raw(out, prefix);
+	add_string(out, text, strlen(text), true);
 }
 
 void json_add_base64(struct text *out, const char *prefix, const void *bytes, size_t size)

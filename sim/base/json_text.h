@@ -11,7 +11,8 @@
 /* Appends text that is JSON already, such as punctuation. */
 static inline void json_add_raw(struct text *out, const char *text)
 {
-	text_append(out, text, strlen(text));
+	if (*text)
+		text_append(out, text, strlen(text));
 }
 
 /* Each of these appends `prefix` and then a JSON value. */
@@ -26,6 +27,9 @@ void json_add_id(struct text *out, const char *prefix, uint64_t value);
 void json_add_name(struct text *out, const char *prefix, const char *name);
 /* Writes any `size` bytes as a string. Each byte that text_character() rejects becomes '?'. */
 void json_add_string(struct text *out, const char *prefix, const char *text, size_t size);
+/* Writes a string that is safe inside an HTML script element. Control characters are kept as
+ * escapes, and each other byte that text_character() rejects becomes U+FFFD. */
+void json_add_html_string(struct text *out, const char *prefix, const char *text);
 void json_add_base64(struct text *out, const char *prefix, const void *bytes, size_t size);
 /* Writes an array of `count` 8-byte integers, which need not be aligned. */
 void json_add_integers(struct text *out, const char *prefix, const void *values, size_t count);
