@@ -7,9 +7,12 @@
 # "<!-- end generated -->". The output of that command replaces the lines between them.
 # These names may take the place of "ordeal ARGUMENTS":
 #
+#     checkers           `ordeal list checker-reference`, without the usual values.
 #     commands           The summary of each command in `ordeal help`.
-#     command reference  `ordeal help --markdown`, which describes a shared option only once.
+#     command reference  `ordeal help --markdown`, with the shared parts only once.
 #     faults             `ordeal list faults`, with short types.
+#     planted bugs       `ordeal list bugs`, without the protocols' papers.
+#     protocol options   `ordeal list protocols`, with each description only once.
 #     scenario keys      `ordeal list keys`, with short types and without the protocols' options.
 #     top-level keys     The first sentence about each top-level key.
 #
@@ -25,19 +28,67 @@ fi
 fresh=$(mktemp)
 trap 'rm -f "$fresh"' EXIT
 
-# Removes the examples that every value of a type repeats. "Value syntax" in scenario-keys.md has them.
+# Names each type briefly. "Value syntax" in scenario-keys.md defines the types, with examples.
 short_types() {
 	sed -E 's/(a duration|a percentage|a factor|a size|a bandwidth|per million),? such as (150ms, 3s or 1h|0\.1%|20x|64KB or 1MB|10MB\/s|50ppm)/\1/g
 		s/a percentage, from 0% to 100%/a percentage/g
+		s/([|:]) (a whole number|a duration|a percentage|a factor|a size|a bandwidth|parts per million), from /\1 /g
 		s/a name of ASCII letters, digits, - and _ that starts with a letter or digit/a name/
 		s/a program and its arguments, as text or as a list of words/a command/
+		s/a POSIX extended regular expression/a pattern/
+		s/\| true or false \|/| boolean |/
+		s/\| one line of text, /| text, /
 		s/\| (nodes|parts|links), such as [^|]*\|/| \1 |/'
 }
 
+# The page's introduction defines `share`, `type` and "instantaneous".
+fault_reference() {
+	"$ordeal" list faults --markdown </dev/null | short_types |
+		sed -E 's/: 0\.00000002% to 100%//
+			s/: a message type of the protocol, or [a-z, ]*//
+			s/Instantaneous: takes no .for.\./Instantaneous./'
+}
+
+# Prints one table for all operations of the HTTP client, which have mostly the same keys.
+merge_http_operations() {
+	awk -v q='`' '
+		/^### server\.client\.[a-z]+ for http/ {
+			split($0, words, /[. ]/)
+			operation = q words[4] q
+			operations++
+			next
+		}
+		operation && /^###/ {
+			print "### server.client.OPERATION for http\n"
+			print "| key | description | type | default | operations |\n|---|---|---|---|---|"
+			for (i = 1; i <= rows; i++)
+				print row[i], (uses[row[i]] == operations ? "all" : users[row[i]]), "|"
+			print ""
+			operation = ""
+		}
+		operation && /^[|] `/ {
+			if (!uses[$0]++) {
+				# Rows of the same key stay together.
+				for (at = rows; at > 0 && index(row[at], "| " $2 " ") != 1; at--)
+					continue
+				for (i = ++rows; at && i > at + 1; i--)
+					row[i] = row[i - 1]
+				row[i] = $0
+			}
+			users[$0] = users[$0] (users[$0] ? ", " : "") operation
+		}
+		!operation'
+}
+
 scenario_keys() {
-	"$ordeal" list keys --markdown </dev/null | short_types |
+	"$ordeal" list keys --markdown </dev/null | short_types | merge_http_operations |
 		sed -E 's/one of election-safety, [^|]*(availability, [^|]*)\|/a [checker](checkers.md), or one of \1|/
-			s/one of election-safety, [^|]*\|/a [checker](checkers.md) |/' |
+			s/one of election-safety, [^|]*\|/a [checker](checkers.md) |/
+			s/a list of isolation levels: [^|]*\|/a list of [levels](isolation-levels.md#levels) |/
+			s/\| none \(required\) \|/| required |/
+			s/\| the defaults of its keys \|/| |/
+			s/\| n1 to n64, or c1 to c8192 \|/| a node or client |/
+			/^A distribution is one of/,$d' |
 		awk '/^[^|]/ { skip = /^### cluster.options for / }
 			/or else network.default [|]$/ { shared = 1; next }
 			shared {
@@ -48,15 +99,101 @@ scenario_keys() {
 			!skip'
 }
 
+# The page's introduction gives the usual values. A checker's only rule is the negation of its
+# invariant, so its name is enough.
+checker_reference() {
+	"$ordeal" list checker-reference </dev/null |
+		sed -E '/^- Source: sim\/ordeal\.h$/d
+			/^- Part of: .expect: safe.$/d
+			/^- Can be explained by: any fault except clock drift$/d
+			/^- Exemptions and limits: none$/d' |
+		awk -v RS= '
+			/^- / { list = $0; next }
+			list && /^[|] rule / && split($0, lines, "\n") == 3 {
+				split(lines[3], cells, " ")
+				$0 = list "\n- Rule: " cells[2]
+				list = ""
+			}
+			list { print list "\n"; list = "" }
+			{ print $0 "\n" }'
+}
+
+planted_bugs() {
+	"$ordeal" list bugs --markdown </dev/null | sed "s/Ongaro's thesis (2014),/thesis,/" |
+		awk -v RS= '
+			/^Planted bugs of / { $0 = "## " substr($4, 1, length($4) - 1) }
+			{ print $0 "\n" }'
+}
+
+# The page's introduction explains how `retry` grows.
+protocol_options() {
+	"$ordeal" list protocols --markdown </dev/null |
+		sed 's/; the wait grows to at most 16 times this value if responses are slow//' |
+		awk -F ' [|] ' -v q='`' '
+			/^Options of / { protocol = substr($0, 12, length($0) - 12); $0 = "## " protocol }
+			protocol && /^[|] `/ && length($2) > 60 {
+				if (($1, $2) in first)
+					$0 = $1 " | as in [" q first[$1, $2] q "](#" first[$1, $2] ") | " $3
+				else
+					first[$1, $2] = protocol
+			}
+			{ print }'
+}
+
+# Omits the text that the page's introduction or a command's guide has, and the descriptions of the
+# examples, which repeat those of their options.
+command_sections() {
+	"$ordeal" help --markdown </dev/null |
+		sed -E '/^\| .(70|130). \| (internal error in Ordeal|interrupted) \|$/d' |
+		awk -v RS= '
+			BEGIN {
+				guide["run"] = "[Output files](output-files.md)"
+				guide["maelstrom"] = "[Testing Maelstrom programs](../maelstrom.md)"
+				guide["check"] = "[Checking histories](../histories.md)"
+				guide["fuzz"] = "[Fuzzing](../fuzzing.md)"
+				guide["explore"] = "[Exhaustive exploration](../exploring.md)"
+			}
+			/^## / { command = $3; paragraph = 0 }
+			/^[|] example [|]/ {
+				command = ""
+				sub(/^[^`]*`/, "")
+				gsub(/` [|] [^\n]*(\n[|] `)?/, "\n")
+				$0 = "```\n" $0 "```"
+			}
+			command in guide && ++paragraph == 3 { $0 = $0 "\nSee " guide[command] "." }
+			command in guide && paragraph > 3 { next }
+			/^(A scenario that|If .*) names a plug-in, / { next }
+			/^[|] exit status / && !/\n[|] `[^02]/ { next }
+			{ print $0 "\n" }'
+}
+
+# Moves each option that three commands describe alike to a table of shared options, and joins the
+# ignored options into one row.
 command_reference() {
-	"$ordeal" help --markdown </dev/null | awk -F ' [|] ' -v q='`' '
-		/^## ordeal / { command = substr($0, 11) }
-		/^[|] `--/ && $0 in first {
-			printf "%s | as for [%s](#ordeal-%s) |\n", $1, q first[$0] q, first[$0]
-			next
-		}
-		/^[|] `--/ && length($2) > 60 { first[$0] = command }
-		{ print }'
+	command_sections | awk -F ' [|] ' '
+		{ line[NR] = $0; option[NR] = substr($1, 3) }
+		/^[|] `--/ && ++uses[$0] == 3 { table = table "\n" $0 }
+		END {
+			for (i = 1; i <= NR; i++) {
+				if (uses[line[i]] >= 3) {
+					shared = shared (shared ? ", " : "") option[i]
+				} else if (line[i] ~ /ignored; it is an option of Jepsen/) {
+					ignored = ignored (ignored ? ", " : "") option[i]
+				} else if (line[i] == "| option | description |") {
+					heading = line[i] "\n" line[i + 1] "\n"
+					i++
+				} else if (line[i] == "" && shared) {
+					if (ignored)
+						print "| " ignored " | ignored; they are options of Jepsen |"
+					print (heading ? "" : "\n") "[Shared options](#shared-options): " shared "\n"
+					shared = ignored = heading = ""
+				} else {
+					print heading line[i]
+					heading = ""
+				}
+			}
+			print "## Shared options\n\n| option | description |\n|---|---|" table
+		}'
 }
 
 top_level_keys() {
@@ -88,9 +225,12 @@ generate() {
 		# shellcheck disable=SC2086 # The marker holds several arguments.
 		"$ordeal" ${1#ordeal } </dev/null
 		;;
+	checkers) checker_reference ;;
 	commands) command_table ;;
 	'command reference') command_reference ;;
-	faults) "$ordeal" list faults --markdown </dev/null | short_types ;;
+	faults) fault_reference ;;
+	'planted bugs') planted_bugs ;;
+	'protocol options') protocol_options ;;
 	'scenario keys') scenario_keys ;;
 	'top-level keys') top_level_keys ;;
 	*)
