@@ -231,6 +231,10 @@ const struct key schema[] = {
 		"Files that exist before the first boot. A relative path starts in the node's "
 		"private folder. A file that starts with `#!` is executable. Placeholders are not "
 		"replaced in `{literal: TEXT}`.", NULL, 0},
+	{IN_SERVER, "seed", TYPE_SERVER_COMMANDS, NOWHERE, "(none)",
+		"Commands that prepare data once for all nodes and runs, such as `initdb`. Each "
+		"must exit with status 0. Every node starts with a durable copy of their files.",
+		NULL, 0},
 	{IN_SERVER, "setup", TYPE_SERVER_COMMANDS, NOWHERE, "(none)",
 		"Commands that run in order before a node's first boot. Each must exit with "
 		"status 0. Their writes are durable.", NULL, 0},

@@ -210,8 +210,8 @@ static void check_upgrades(struct reading *reading, const struct node *root)
 
 void server_check(struct reading *reading, const struct node *root)
 {
-	static const char *const expanded[] = {"vars",  "command",   "upgrade", "env",
-					       "files", "processes", "setup",   "client"};
+	static const char *const expanded[] = {"vars",      "command", "upgrade", "env",   "files",
+					       "processes", "seed",    "setup",   "client"};
 	const struct server *server = reading->scenario->server;
 	unsigned errors = reading->complaints->count;
 

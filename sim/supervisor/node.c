@@ -20,11 +20,10 @@
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/placeholders.h"
+#include "sim/supervisor/seed.h"
 #include "sim/world/core/pcg.h"
 
 #define SECOND INT64_C(1000000000)
-/* The wall clock at time 0 of the simulation: 2026-01-01 00:00 UTC. */
-#define EPOCH (INT64_C(1767225600) * SECOND)
 
 /* A machine's clock runs ahead of the simulator's by at most this many nanoseconds. */
 enum { SLICE = 500000 };
@@ -248,6 +247,7 @@ void node_end(struct supervised_node *node)
 {
 	power_off(node);
 	files_free(node->files);
+	seed_release(node->seed);
 	if (node->client_config)
 		client_config_free(node->client_config);
 	json_decref(node->settings);
@@ -331,16 +331,6 @@ static bool start_next(struct supervised_node *node)
 
 /* ---- Running --------------------------------------------------------------------------------- */
 
-static void describe_end(int status, char *text, size_t room)
-{
-	const char *signal = WIFSIGNALED(status) ? sigabbrev_np(WTERMSIG(status)) : NULL;
-
-	if (WIFSIGNALED(status))
-		snprintf(text, room, "was ended by SIG%s", signal ? signal : "RT");
-	else
-		snprintf(text, room, "exited with status %d", WEXITSTATUS(status));
-}
-
 /* Returns whether a process lives that the supervisor has not started and that has no parent. */
 static bool has_orphan(const struct supervised_node *node)
 {
@@ -391,7 +381,7 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 	struct exit_cause cause = exits_find_cause(program);
 	char circumstances[NODE_CAUSE_MAX];
 
-	describe_end(program->status, end, sizeof(end));
+	programs_describe_end(program->status, end, sizeof(end));
 	describe_cause(&cause, program->status, circumstances, sizeof(circumstances));
 	if (!node->installed && program->status == 0)
 		return start_next(node);
@@ -497,7 +487,7 @@ void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, b
 	if (!node->machine)
 		return;
 	machine_advance(node->machine, uptime(node));
-	machine_set_realtime_offset(node->machine, EPOCH + wall - uptime(node));
+	machine_set_realtime_offset(node->machine, NODE_EPOCH + wall - uptime(node));
 }
 
 /* The scenario reader has checked the placeholders and the client. */
@@ -520,6 +510,9 @@ static bool configure(struct supervised_node *node, unsigned node_count)
 				 node->settings ? error.text : scope.why);
 		return false;
 	}
+	if (json_object_get(settings, "seed") &&
+	    !(node->seed = seed_acquire(node->host, settings, node_count)))
+		return false;
 	while (strcmp(files_model_names[model], settings_text(settings, "file_system")) != 0)
 		model++;
 	node->files = files_new(&(struct files_setup){.model = model, .sync = on_sync});
@@ -553,7 +546,7 @@ static void power_on(struct supervised_node *node)
 		&(struct machine_config){.hostname = net_node_name(node->number, name),
 					 .seed = node->boot.seed,
 					 .monotonic_ns = uptime(node),
-					 .realtime_ns = EPOCH + node->wall,
+					 .realtime_ns = NODE_EPOCH + node->wall,
 					 .spin_limit_ms = node->host->spin_limit_ms,
 					 .call_log = node->host->calls,
 					 .host = node});
@@ -587,7 +580,7 @@ void node_boot(struct supervised_node *node, const struct node_boot *boot)
 	if (!node->installed) {
 		files_set_error(node->files, 0);
 		files_wipe(node->files);
-		if (!programs_install(node))
+		if (!programs_install(node) || (node->seed && !seed_install(node->seed, node)))
 			return;
 	}
 	if (node->machine)

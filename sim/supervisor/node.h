@@ -7,6 +7,9 @@
 #include "sim/supervisor/kernel/machine.h"
 #include "sim/supervisor/settings.h"
 
+/* The wall clock at time 0 of the simulation, in nanoseconds: 2026-01-01 00:00 UTC. */
+#define NODE_EPOCH INT64_C(1767225600000000000)
+
 enum { NODE_PROGRAMS_MAX = 18, NODE_CAUSE_MAX = 80, NODE_MISSING_MAX = 300 };
 
 /* The state of a run that all nodes share. */
@@ -40,6 +43,8 @@ struct node_program {
 	struct files_errors disk_errors;
 	struct process *process;
 	struct crash_log log;
+	/* Receives its output in place of log_line(), unless it is NULL. */
+	void (*output)(void *program, const char *line, size_t size);
 	char missing[NODE_MISSING_MAX]; /* The last file that it did not find: see missing.h. */
 	int64_t missing_at;
 };
@@ -63,7 +68,8 @@ struct supervised_node {
 	json_t *settings; /* With this node's placeholders replaced. */
 	struct client_config *client_config;
 	struct files *files;
-	bool installed; /* The set-up commands have finished. */
+	struct seed *seed; /* NULL without the key `seed`. */
+	bool installed;    /* The set-up commands have finished. */
 	bool has_restarted;
 	int last_id; /* Of the processes and threads of earlier machines. */
 
@@ -124,6 +130,11 @@ struct exit_cause exits_find_cause(const struct node_program *program);
 /* Writes the configuration files, and makes the host files that the commands name visible. Returns
  * false after adding the effect `error`. */
 bool programs_install(struct supervised_node *node);
+/* Writes the configuration files again whose text differs from that in the settings `other`. It
+ * fails likewise. */
+bool programs_write_files(struct supervised_node *node, const json_t *other);
+/* Describes a status of wait(), as in "exited with status 1". */
+void programs_describe_end(int status, char *text, size_t room);
 /* Starts `command` with the server's environment and `env`, which may be NULL. `client` is NULL,
  * or has its stdin, its stdout and optionally a callback. Returns NULL, with errno set, after
  * adding the effect `error`. */

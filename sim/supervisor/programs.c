@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/base/array.h"
@@ -82,14 +83,22 @@ static void expose_program(struct files *files, const char *program)
 bool programs_install(struct supervised_node *node)
 {
 	char *directory = placeholders_directory(node->host->settings);
-	const char *path;
-	json_t *contents;
 
 	if (directory)
 		files_expose(node->files, directory);
 	free(directory);
 	expose_named_files(node->files, node->settings);
+	return programs_write_files(node, NULL);
+}
+
+bool programs_write_files(struct supervised_node *node, const json_t *other)
+{
+	const char *path;
+	json_t *contents;
+
 	json_object_foreach (json_object_get(node->settings, "files"), path, contents) {
+		if (json_equal(contents, json_object_get(json_object_get(other, "files"), path)))
+			continue;
 		const char *text = json_string_value(contents);
 		int error = files_put(node->files, path, text, json_string_length(contents),
 				      strncmp(text, "#!", 2) == 0 ? 0755 : 0644);
@@ -187,6 +196,16 @@ static void on_ended(struct process *process, void *context)
 	program->process = NULL;
 }
 
+void programs_describe_end(int status, char *text, size_t room)
+{
+	const char *signal = WIFSIGNALED(status) ? sigabbrev_np(WTERMSIG(status)) : NULL;
+
+	if (WIFSIGNALED(status))
+		snprintf(text, room, "was ended by SIG%s", signal ? signal : "RT");
+	else
+		snprintf(text, room, "exited with status %d", WEXITSTATUS(status));
+}
+
 static void report_failure(const struct node_program *program, const char *path, int error)
 {
 	effect_with_text(
@@ -213,7 +232,8 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 	const char **arguments = strings_of(command), **environment = strings_of(variables);
 	char *path = find_program(node, arguments[0],
 				  json_object_get(shared, "PATH") || json_object_get(env, "PATH"));
-	struct file *console = console_create(node->machine, log_line, program);
+	struct file *console = console_create(
+		node->machine, program->output ? program->output : log_line, program);
 	struct process_config config = {
 		.streams = {console, console}, .ended = on_ended, .context = program};
 

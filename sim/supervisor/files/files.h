@@ -99,6 +99,13 @@ void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct tex
 /* Empties the writable folders. The host then repeats its calls of files_put(). */
 void files_wipe(struct files *files);
 
+/* Prepares a file system for files_copy(), after its processes have been killed. It must not change
+ * afterwards. */
+void files_freeze(struct files *files);
+/* Adds a durable copy of the frozen disk `original`, which must outlive the copy. Directories are
+ * merged, and other files are replaced. Call it while the node has no process. */
+void files_copy(struct files *files, const struct files *original);
+
 /* Whether a write has failed because the node's files reached the supervisor's own limits. The run
  * is then inconclusive. */
 bool files_limit_reached(const struct files *files);
@@ -108,9 +115,14 @@ struct files_input {
 	const char *path;
 	uint64_t digest; /* XXH3 of the contents. */
 	bool executed;
+	bool is_link; /* A symbolic link, whose contents are its target. */
 };
 /* Returns the inputs of all nodes since the last call, sorted by path, and their number in `count`.
  * The array is valid until the next call. A file is hashed again only after it has changed. */
 const struct files_input *files_take_inputs(size_t *count);
+/* Whether an input that files_take_inputs() has returned still has the same contents. */
+bool files_input_is_current(const struct files_input *taken);
+/* Makes the next files_take_inputs() return such an input again. */
+void files_repeat_input(const struct files_input *taken);
 
 #endif

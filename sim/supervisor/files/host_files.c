@@ -206,8 +206,34 @@ const struct files_input *files_take_inputs(size_t *count)
 		if (!input->is_link && input->path[strlen(input->path) - 1] != '/')
 			update_digest(input);
 		taken[(*count)++] = (struct files_input){input->path, input->digest,
-							 input->executed};
+							 input->executed, input->is_link};
 		input->opened = input->executed = input->is_link = false;
 	}
 	return taken;
+}
+
+/* A listing cannot change while Ordeal runs: see listing.h. */
+bool files_input_is_current(const struct files_input *taken)
+{
+	char target[KERNEL_PATH_MAX];
+
+	if (taken->is_link) {
+		ssize_t size = readlink(taken->path, target, sizeof(target));
+
+		return size > 0 && XXH3_64bits(target, (size_t)size) == taken->digest;
+	}
+	struct input *input = input_of(taken->path);
+
+	if (taken->path[strlen(taken->path) - 1] != '/')
+		update_digest(input);
+	return input->digest == taken->digest;
+}
+
+void files_repeat_input(const struct files_input *taken)
+{
+	struct input *input = input_of(taken->path);
+
+	input->opened = true;
+	input->executed |= taken->executed;
+	input->is_link |= taken->is_link;
 }

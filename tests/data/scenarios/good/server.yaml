@@ -13,6 +13,7 @@ server:
 
       exec store "$@"
     conf/id: "{{index}}"
+  seed: store --generate-keys
   setup: [store --format, [sh, -c, "echo {{dir}} >path"]]
   processes:
     - {name: agent, command: agent, upgrade: agent-2, env: {PORT: "{{ports.peer}}"}, nodes: [n1, n3]}
