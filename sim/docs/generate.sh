@@ -99,8 +99,8 @@ scenario_keys() {
 			!skip'
 }
 
-# The page's introduction gives the usual values. A checker's only rule is the negation of its
-# invariant, so its name is enough.
+# The page's introduction gives the usual values. Up to three rules mostly negate the clauses of their
+# checker's invariant, so their names are enough.
 checker_reference() {
 	"$ordeal" list checker-reference </dev/null |
 		sed -E '/^- Source: sim\/ordeal\.h$/d
@@ -109,9 +109,12 @@ checker_reference() {
 			/^- Exemptions and limits: none$/d' |
 		awk -v RS= '
 			/^- / { list = $0; next }
-			list && /^[|] rule / && split($0, lines, "\n") == 3 {
-				split(lines[3], cells, " ")
-				$0 = list "\n- Rule: " cells[2]
+			list && /^[|] rule / && (count = split($0, lines, "\n")) <= 5 {
+				$0 = list "\n- Rule" (count > 3 ? "s:" : ":")
+				for (i = 3; i <= count; i++) {
+					split(lines[i], cells, " ")
+					$0 = $0 " " cells[2] (i < count ? "," : "")
+				}
 				list = ""
 			}
 			list { print list "\n"; list = "" }
