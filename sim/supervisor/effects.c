@@ -3,13 +3,15 @@
 
 #include <assert.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/json_text.h"
+#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
+#include "sim/base/packed.h"
 
-/* The limits of the wire protocol. Messages take 4/3 of their size. */
+/* The limits of the wire protocol. */
 enum { EFFECTS_MAX = 16384, REPLY_BYTES_MAX = 16 << 20 };
 
 static struct text reply;
@@ -17,43 +19,49 @@ static size_t count;
 
 void effect_begin(const char *action)
 {
-	json_add_name(&reply, count++ ? "},{\"do\":" : "{\"do\":", action);
+	count++;
+	packed_add_text(&reply, "do", action);
 }
 
-static void begin_member(const char *name)
+static void add_member(enum packed_kind kind, const char *name, const void *bytes, size_t size)
 {
 	assert(count);
-	json_add_name(&reply, ",", name);
+	packed_add(&reply, kind, name, bytes, size);
 }
 
 void effect_integer(const char *name, uint64_t value)
 {
-	begin_member(name);
-	json_add_integer(&reply, ":", value);
+	add_member(PACKED_INTEGER, name, &value, sizeof(value));
 }
 
 void effect_integers(const char *name, const uint64_t *values, size_t value_count)
 {
-	begin_member(name);
-	json_add_integers(&reply, ":", values, value_count);
+	add_member(PACKED_INTEGERS, name, values, value_count * sizeof(*values));
 }
 
 void effect_flag(const char *name, bool value)
 {
-	begin_member(name);
-	json_add_bool(&reply, ":", value);
+	add_member(PACKED_FLAG, name, &(uint64_t){value}, sizeof(uint64_t));
 }
 
 void effect_bytes(const char *name, const void *bytes, size_t size)
 {
-	begin_member(name);
-	json_add_base64(&reply, ":", bytes, size);
+	add_member(PACKED_BYTES, name, bytes, size);
 }
 
 void effect_text(const char *name, const char *text, size_t size)
 {
-	begin_member(name);
-	json_add_string(&reply, ":", text, size);
+	add_member(PACKED_TEXT, name, text, size);
+	char *copy = reply.bytes + reply.size - size - 1;
+
+	for (size_t at = 0; at < size;) {
+		bool plain = text[at] >= ' ' && text[at] <= '~';
+		size_t length = plain ? 1 : text_character(text + at, size - at);
+
+		if (!length)
+			copy[at++] = '?';
+		at += length;
+	}
 }
 
 void effect_with_text(const char *action, const char *name, const char *format, ...)
@@ -84,20 +92,20 @@ size_t effect_size(void)
 	return reply.size;
 }
 
-bool effects_send(FILE *out)
+void effects_clear(void)
 {
-	if (count > EFFECTS_MAX || reply.size + sizeof("[}]") > REPLY_BYTES_MAX) {
-		reply.size = count = 0;
+	reply.size = count = 0;
+}
+
+const struct text *effects_finish(void)
+{
+	if (count > EFFECTS_MAX || reply.size > REPLY_BYTES_MAX) {
+		effects_clear();
 		effect_with_text(
 			"inconclusive", "event-size",
 			"produced more output in one event than the supervisor's limit of %d "
 			"messages or %d MiB",
-			EFFECTS_MAX, REPLY_BYTES_MAX / 4 * 3 >> 20);
+			EFFECTS_MAX, REPLY_BYTES_MAX >> 20);
 	}
-	fputc('[', out);
-	if (count)
-		fwrite(reply.bytes, 1, reply.size, out);
-	fputs(count ? "}]\n" : "]\n", out);
-	reply.size = count = 0;
-	return fflush(out) == 0;
+	return &reply;
 }

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "sim/gnu.h"
+#include "sim/base/text_buffer.h"
 
 /* Starts an effect. The next five functions add a member to it. */
 void effect_begin(const char *action);
@@ -25,8 +25,10 @@ void effect_with_text(const char *action, const char *name, const char *format, 
 size_t effect_count(void);
 /* Returns the bytes of the reply so far. */
 size_t effect_size(void);
-/* Writes the reply as one line, and starts a new one. Returns false if that fails. A reply that
- * exceeds a limit of the wire protocol becomes the effect `inconclusive`. */
-bool effects_send(FILE *out);
+/* Starts a new reply. */
+void effects_clear(void);
+/* Returns the reply as packed members (sim/base/packed.h), in which each "do" starts an effect. A
+ * reply that exceeds a limit of the wire protocol becomes the effect `inconclusive`. */
+const struct text *effects_finish(void);
 
 #endif

@@ -5,6 +5,7 @@
 #ifndef SIM_SUPERVISOR_MAELSTROM_H
 #define SIM_SUPERVISOR_MAELSTROM_H
 
+#include "sim/base/packed.h"
 #include "sim/maelstrom/workload.h"
 #include "sim/supervisor/node.h"
 
@@ -60,7 +61,7 @@ void maelstrom_end_run(struct host *host);
 /* maelstrom_clients.c */
 
 /* Handles a `request` event. */
-void maelstrom_clients_invoke(struct supervised_node *node, const json_t *event,
+void maelstrom_clients_invoke(struct supervised_node *node, struct packed event,
 			      const struct client_request *request);
 /* Handles a message to the client with this number, from 0. */
 void maelstrom_clients_receive(struct supervised_node *node, unsigned number, json_t *body,

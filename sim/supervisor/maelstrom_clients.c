@@ -71,11 +71,24 @@ static void send_request(struct supervised_node *node, struct exchange exchange)
 	maelstrom_send_request(node, name, body);
 }
 
-void maelstrom_clients_invoke(struct supervised_node *node, const json_t *event,
+/* Returns NULL if the operation is no transaction. */
+static json_t *parts_of(struct packed event)
+{
+	const struct packed_member triples = packed_find(event, "parts");
+	json_t *parts = triples.kind ? json_array() : NULL;
+
+	for (size_t i = 0; i < packed_count(triples); i += 3)
+		json_array_append_new(parts, json_pack("[III]", (json_int_t)packed_at(triples, i),
+						       (json_int_t)packed_at(triples, i + 1),
+						       (json_int_t)packed_at(triples, i + 2)));
+	return parts;
+}
+
+void maelstrom_clients_invoke(struct supervised_node *node, struct packed event,
 			      const struct client_request *request)
 {
 	struct maelstrom_run *run = node->host->maelstrom;
-	unsigned client = (unsigned)settings_number(event, "client");
+	unsigned client = (unsigned)packed_integer(event, "client");
 
 	if (!run->shared_memory)
 		run->shared_memory = json_object();
@@ -85,13 +98,13 @@ void maelstrom_clients_invoke(struct supervised_node *node, const json_t *event,
 		run->clients[run->client_count++] = (struct maelstrom_client){
 			.memory = json_object()};
 	}
-	struct maelstrom_call call = {.operation = (unsigned)settings_number(event, "operation"),
+	struct maelstrom_call call = {.operation = (unsigned)packed_integer(event, "operation"),
 				      .key = request->key,
 				      .value = request->value,
 				      .expected = request->expected[0],
 				      .client = client,
-				      .final = json_is_true(json_object_get(event, "final")),
-				      .parts = json_incref(json_object_get(event, "parts")),
+				      .final = packed_integer(event, "final"),
+				      .parts = parts_of(event),
 				      .memory = run->clients[client].memory,
 				      .shared = run->shared_memory};
 

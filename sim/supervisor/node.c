@@ -548,7 +548,7 @@ static void power_on(struct supervised_node *node)
 					 .monotonic_ns = uptime(node),
 					 .realtime_ns = NODE_EPOCH + node->wall,
 					 .spin_limit_ms = node->host->spin_limit_ms,
-					 .call_log = node->host->calls,
+					 .call_log = &node->host->calls,
 					 .host = node});
 	machine_skip_ids(node->machine, last_id);
 	net_boot(node->machine, &(struct net_setup){.node = node->number,

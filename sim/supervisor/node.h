@@ -15,7 +15,7 @@ enum { NODE_PROGRAMS_MAX = 18, NODE_CAUSE_MAX = 80, NODE_MISSING_MAX = 300 };
 /* The state of a run that all nodes share. */
 struct host {
 	json_t *settings;
-	FILE *calls; /* Receives the call log of every machine. */
+	struct text calls; /* The call log of the current event. */
 	unsigned spin_limit_ms;
 	regex_t roles[SERVER_ROLES], ready;
 	bool has_role[SERVER_ROLES], has_ready;

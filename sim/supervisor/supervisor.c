@@ -8,8 +8,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/encoding.h"
-#include "sim/base/memory.h"
+#include "sim/base/packed.h"
 #include "sim/base/status.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/files/listing.h"
@@ -18,84 +17,50 @@
 #include "sim/supervisor/node.h"
 
 enum { EVENTS_DESCRIPTOR = 3, REPLIES_DESCRIPTOR = 4, LISTINGS_DESCRIPTOR = 5, NODES_MAX = 64 };
-enum { CALL_LOG_MAX = 4 << 20, REPLY_BUFFER_BYTES = 1 << 16 };
+enum { REPLY_BUFFER_BYTES = 1 << 16 };
 
 struct supervisor {
 	struct host host;
 	struct supervised_node nodes[NODES_MAX];
 	const char *refusal; /* Why programs cannot be traced, or NULL. */
 	int64_t latest;      /* The latest time of the run. */
-	char *call_log;
-	size_t call_log_size;
 };
 
-/* ---- Members of events ----------------------------------------------------------------------- */
-
-static uint64_t integer_of(const json_t *value)
+static bool has_text(struct packed event, const char *name, const char *text)
 {
-	return json_is_string(value) ? strtoull(json_string_value(value), NULL, 10)
-				     : (uint64_t)json_integer_value(value);
-}
-
-static uint64_t integer(const json_t *event, const char *name)
-{
-	return integer_of(json_object_get(event, name));
-}
-
-static bool flag(const json_t *event, const char *name)
-{
-	return json_is_true(json_object_get(event, name));
-}
-
-static bool has_text(const json_t *event, const char *name, const char *text)
-{
-	return settings_text(event, name) && strcmp(settings_text(event, name), text) == 0;
-}
-
-/* Decodes a base64 member. The result ends with a zero byte, and the caller frees it. */
-static char *bytes(const json_t *event, const char *name, size_t *size)
-{
-	char *text = copy_text(settings_text(event, name));
-
-	*size = strlen(text);
-	bool valid = base64_decode(text, size);
-
-	assert(valid);
-	text[*size] = '\0';
-	return text;
+	return strcmp(packed_find(event, name).bytes, text) == 0;
 }
 
 /* ---- Events of one node ---------------------------------------------------------------------- */
 
-static void on_boot(struct supervised_node *node, const json_t *event)
+static void on_boot(struct supervised_node *node, struct packed event)
 {
 	node_boot(node,
-		  &(struct node_boot){.node_count = (unsigned)json_array_size(
-					      json_object_get(event, "members")),
-				      .seed = integer(event, "seed"),
-				      .wiped = has_text(event, "reason", "wiped"),
-				      .upgraded = flag(event, "upgraded"),
-				      .client_timeout = (int64_t)integer(event, "client_timeout")});
+		  &(struct node_boot){
+			  .node_count = (unsigned)packed_count(packed_find(event, "members")),
+			  .seed = packed_integer(event, "seed"),
+			  .wiped = has_text(event, "reason", "wiped"),
+			  .upgraded = packed_integer(event, "upgraded"),
+			  .client_timeout = (int64_t)packed_integer(event, "client_timeout")});
 }
 
-static void on_request(struct supervised_node *node, const json_t *event)
+static void on_request(struct supervised_node *node, struct packed event)
 {
-	const json_t *list = json_object_get(event, "expected_list");
-	uint64_t *expected = array_new(json_array_size(list) + 1, sizeof(*expected));
-	struct client_request request = {.id = integer(event, "id"),
-					 .op = flag(event, "read")               ? CLIENT_GET
+	const struct packed_member list = packed_find(event, "expected_list");
+	uint64_t *expected = array_new(packed_count(list) + 1, sizeof(*expected));
+	struct client_request request = {.id = packed_integer(event, "id"),
+					 .op = packed_integer(event, "read")     ? CLIENT_GET
 					       : has_text(event, "op", "cas")    ? CLIENT_CAS
 					       : has_text(event, "op", "append") ? CLIENT_APPEND
 					       : has_text(event, "op", "delete") ? CLIENT_DELETE
 										 : CLIENT_PUT,
-					 .key = integer(event, "key"),
-					 .value = integer(event, "value"),
+					 .key = packed_integer(event, "key"),
+					 .value = packed_integer(event, "value"),
 					 .expected = expected};
 
-	expected[0] = integer(event, "expected");
-	request.expected_count = list ? json_array_size(list) : expected[0] != 0;
-	for (size_t i = 0; i < json_array_size(list); i++)
-		expected[i] = integer_of(json_array_get(list, i));
+	expected[0] = packed_integer(event, "expected");
+	request.expected_count = list.kind ? packed_count(list) : expected[0] != 0;
+	memcpy(expected, list.bytes, list.size);
 	if (node->maelstrom)
 		maelstrom_clients_invoke(node, event, &request);
 	else
@@ -105,58 +70,58 @@ static void on_request(struct supervised_node *node, const json_t *event)
 
 /* The fields of a packet repeat parts of its header. If the network has altered one, the packet is
  * lost like any other with an altered header. */
-static bool has_intact_fields(const json_t *event, const void *packet, size_t size)
+static bool has_intact_fields(struct packed event, struct packed_member packet)
 {
-	const json_t *fields = json_object_get(event, "fields");
+	const struct packed_member fields = packed_find(event, "fields");
 
-	return !json_array_size(fields) ||
-	       net_header_matches(packet, size, integer_of(json_array_get(fields, 0)),
-				  integer_of(json_array_get(fields, 1)),
-				  integer_of(json_array_get(fields, 2)));
+	return !fields.size || net_header_matches(packet.bytes, packet.size, packed_at(fields, 0),
+						  packed_at(fields, 1), packed_at(fields, 2));
 }
 
-static void on_message(struct supervised_node *node, const json_t *event)
+static void on_message(struct supervised_node *node, struct packed event)
 {
-	size_t size;
-	char *packet = bytes(event, "data", &size);
+	const struct packed_member packet = packed_find(event, "data");
 
-	if (node->maelstrom && maelstrom_receive(node, settings_text(event, "type"), packet, size))
+	if (node->maelstrom &&
+	    maelstrom_receive(node, packed_find(event, "type").bytes, packet.bytes, packet.size))
 		node_run(node);
-	else if (has_intact_fields(event, packet, size))
-		node_receive(node, (unsigned)integer(event, "from"), packet, size);
-	free(packet);
+	else if (has_intact_fields(event, packet))
+		node_receive(node, (unsigned)packed_integer(event, "from"), packet.bytes,
+			     packet.size);
 }
 
-static void on_timer(struct supervised_node *node, const json_t *event)
+static void on_timer(struct supervised_node *node, struct packed event)
 {
 	(void)event;
 	node_wake(node);
 }
 
-static void on_durable(struct supervised_node *node, const json_t *event)
+static void on_durable(struct supervised_node *node, struct packed event)
 {
 	node_sync_done(node, has_text(event, "outcome", "failed") ? FILES_SYNC_IO_ERROR
 			     : has_text(event, "outcome", "lied") ? FILES_SYNC_LIED
 								  : FILES_SYNCED);
 }
 
-static void on_crash(struct supervised_node *node, const json_t *event)
+static void on_crash(struct supervised_node *node, struct packed event)
 {
 	if (has_text(event, "kind", "process"))
 		node_process_crash(node);
 	else
-		node_power_cut(node, flag(event, "keeps_unsynced"), integer(event, "seed"));
+		node_power_cut(node, packed_integer(event, "keeps_unsynced"),
+			       packed_integer(event, "seed"));
 }
 
-static void handle_node_event(struct supervisor *supervisor, const json_t *event)
+static void handle_node_event(struct supervisor *supervisor, struct packed event)
 {
 	static const struct {
 		const char *name;
-		void (*handle)(struct supervised_node *node, const json_t *event);
+		void (*handle)(struct supervised_node *node, struct packed event);
 	} handlers[] = {{"timer", on_timer},     {"message", on_message}, {"request", on_request},
 			{"durable", on_durable}, {"boot", on_boot},       {"crash", on_crash}};
-	uint64_t number = integer(event, "node");
-	int64_t now = (int64_t)integer(event, "now");
+	uint64_t number = packed_integer(event, "node");
+	int64_t now = (int64_t)packed_integer(event, "now");
+	const char *name = packed_find(event, "event").bytes;
 
 	assert(number < NODES_MAX);
 	if (supervisor->refusal) {
@@ -164,27 +129,27 @@ static void handle_node_event(struct supervisor *supervisor, const json_t *event
 		return;
 	}
 	supervisor->latest = now;
-	node_begin_event(&supervisor->nodes[number], now, (int64_t)integer(event, "wall"),
-			 flag(event, "disk_full"));
+	node_begin_event(&supervisor->nodes[number], now, (int64_t)packed_integer(event, "wall"),
+			 packed_integer(event, "disk_full"));
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++)
-		if (has_text(event, "event", handlers[i].name))
+		if (strcmp(name, handlers[i].name) == 0) {
 			handlers[i].handle(&supervisor->nodes[number], event);
+			return;
+		}
 }
 
 /* ---- The end of a run ------------------------------------------------------------------------ */
 
-static void dump_nodes(struct supervisor *supervisor, const json_t *event)
+static void dump_nodes(struct supervisor *supervisor, struct packed event)
 {
-	const json_t *inspected = json_object_get(event, "inspect");
-	const json_t *cores = json_object_get(event, "cores");
-	size_t size;
-	char *folder = cores ? bytes(event, "folder", &size) : NULL;
+	const struct packed_member inspected = packed_find(event, "inspect");
+	const struct packed_member cores = packed_find(event, "cores");
 
-	for (size_t i = 0; i < json_array_size(inspected); i++)
-		dump_stacks(&supervisor->nodes[integer_of(json_array_get(inspected, i))]);
-	for (size_t i = 0; i < json_array_size(cores); i++)
-		dump_cores(&supervisor->nodes[integer_of(json_array_get(cores, i))], folder);
-	free(folder);
+	for (size_t i = 0; i < packed_count(inspected); i++)
+		dump_stacks(&supervisor->nodes[packed_at(inspected, i)]);
+	for (size_t i = 0; i < packed_count(cores); i++)
+		dump_cores(&supervisor->nodes[packed_at(cores, i)],
+			   packed_find(event, "folder").bytes);
 }
 
 static void report_run(struct supervisor *supervisor)
@@ -230,7 +195,7 @@ static void report_run(struct supervisor *supervisor)
 						 : "nothing listened on server.ports.client");
 }
 
-static void end_run(struct supervisor *supervisor, const json_t *event)
+static void end_run(struct supervisor *supervisor, struct packed event)
 {
 	struct host *host = &supervisor->host;
 
@@ -257,13 +222,16 @@ static unsigned spin_limit_ms(void)
 	return seconds ? (unsigned)(strtod(seconds, NULL) * 500) : 5000;
 }
 
-static void start(struct supervisor *supervisor, const json_t *hello, FILE *replies)
+/* The hello event and its reply are JSON text. */
+static const struct text *start(struct supervisor *supervisor, const char *event, size_t size)
 {
+	static struct text declarations;
 	struct host *host = &supervisor->host;
+	json_t *hello = json_loadb(event, size, 0, NULL);
 
+	assert(hello);
 	host->settings = json_incref(json_object_get(hello, "settings"));
-	host->calls = memory_checked(
-		open_memstream(&supervisor->call_log, &supervisor->call_log_size));
+	json_decref(hello);
 	host->unsupported = json_object();
 	host->spin_limit_ms = spin_limit_ms();
 	log_prepare(host);
@@ -274,23 +242,54 @@ static void start(struct supervisor *supervisor, const json_t *hello, FILE *repl
 		files_register();
 		net_register();
 	}
-	char *declarations = settings_declarations(host->settings);
-
-	fprintf(replies, "%s\n", declarations);
-	fflush(replies);
-	free(declarations);
+	declarations.bytes = settings_declarations(host->settings);
+	declarations.size = strlen(declarations.bytes);
+	return &declarations;
 }
 
-static void add_calls(struct supervisor *supervisor)
+static struct supervisor the_supervisor;
+
+/* Handles one event and returns its reply, which is valid until the next call. The first event is
+ * the hello, in JSON. Later events and replies are packed (sim/base/packed.h). */
+static const struct text *supervisor_handle(const char *bytes, size_t size)
 {
-	fflush(supervisor->host.calls);
-	if (supervisor->call_log_size) {
+	const struct packed event = {bytes, size};
+	struct text *calls = &the_supervisor.host.calls;
+
+	if (!the_supervisor.host.settings)
+		return start(&the_supervisor, bytes, size);
+	effects_clear();
+	if (has_text(event, "event", "end"))
+		end_run(&the_supervisor, event);
+	else
+		handle_node_event(&the_supervisor, event);
+	if (calls->size) {
 		effect_begin("calls");
-		effect_text("text", supervisor->call_log,
-			    supervisor->call_log_size < CALL_LOG_MAX ? supervisor->call_log_size
-								     : CALL_LOG_MAX);
+		effect_bytes("text", calls->bytes, calls->size);
 	}
-	rewind(supervisor->host.calls);
+	calls->size = 0;
+	return effects_finish();
+}
+
+static bool read_frame(FILE *in, struct text *frame)
+{
+	uint32_t size;
+
+	frame->size = 0;
+	if (fread(&size, sizeof(size), 1, in) != 1)
+		return false;
+	frame->size = fread(text_reserve(frame, size), 1, size, in);
+	return frame->size == size;
+}
+
+static bool write_frame(FILE *out, const struct text *frame)
+{
+	const uint32_t size = (uint32_t)frame->size;
+
+	fwrite(&size, sizeof(size), 1, out);
+	if (size)
+		fwrite(frame->bytes, 1, size, out);
+	return fflush(out) == 0;
 }
 
 static FILE *open_stream(int descriptor, const char *mode)
@@ -300,13 +299,10 @@ static FILE *open_stream(int descriptor, const char *mode)
 
 int supervisor_main(void)
 {
-	static struct supervisor supervisor;
 	static char reply_buffer[REPLY_BUFFER_BYTES];
 	FILE *events = open_stream(EVENTS_DESCRIPTOR, "r");
 	FILE *replies = open_stream(REPLIES_DESCRIPTOR, "w");
-	char *line = NULL;
-	size_t capacity = 0;
-	bool connected = true;
+	struct text event = {0};
 
 	if (!events || !replies)
 		return complain_of(
@@ -314,25 +310,12 @@ int supervisor_main(void)
 			"has the section `server`");
 	listing_share(LISTINGS_DESCRIPTOR);
 	setvbuf(replies, reply_buffer, _IOFBF, sizeof(reply_buffer));
-	for (ssize_t size; connected && (size = getline(&line, &capacity, events)) > 0;) {
-		json_t *event = json_loadb(line, (size_t)size, 0, NULL);
-
-		assert(event);
-		if (!supervisor.host.settings) {
-			start(&supervisor, event, replies);
-		} else {
-			if (has_text(event, "event", "end"))
-				end_run(&supervisor, event);
-			else
-				handle_node_event(&supervisor, event);
-			add_calls(&supervisor);
-			connected = effects_send(replies);
-		}
-		json_decref(event);
-	}
-	free(line);
+	while (read_frame(events, &event) &&
+	       write_frame(replies, supervisor_handle(event.bytes, event.size)))
+		;
+	free(event.bytes);
 	for (unsigned i = 0; i < NODES_MAX; i++)
-		node_end(&supervisor.nodes[i]);
-	client_redirects_clear(&supervisor.host.redirects);
+		node_end(&the_supervisor.nodes[i]);
+	client_redirects_clear(&the_supervisor.host.redirects);
 	return STATUS_HELD;
 }

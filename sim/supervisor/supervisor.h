@@ -2,8 +2,8 @@
 #ifndef SIM_SUPERVISOR_SUPERVISOR_H
 #define SIM_SUPERVISOR_SUPERVISOR_H
 
-/* Reads events from descriptor 3 and replies on descriptor 4, until the input ends. Returns the
- * exit status. The process must do nothing else. */
+/* Reads events from descriptor 3 and replies on descriptor 4, until the input ends. Each follows
+ * its size, a uint32_t. Returns the exit status. The process must do nothing else. */
 int supervisor_main(void);
 
 #endif

@@ -6,6 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/memory.h"
+#include "sim/base/system_calls.h"
 #include "sim/supervisor/files/files.h"
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/net/net.h"
@@ -136,12 +138,23 @@ static void describe_end(struct host *host)
 		text_add(&host->out, "unsupported: %s\n", call->name);
 }
 
+static void write_call_log(const char *path, const struct text *log)
+{
+	FILE *file = memory_checked(fopen(path, "w"));
+	struct text lines = {0};
+
+	call_log_to_text(&lines, log->bytes, log->size);
+	fwrite(lines.bytes, 1, lines.size, file);
+	fclose(file);
+	free(lines.bytes);
+}
+
 /* Runs in the child. Prints the digest and the transcript. */
 static void supervise(const struct supervised *run, FILE *report)
 {
 	const char *refusal = kernel_start();
 	struct host host = {0};
-	FILE *log = run->call_log ? fopen(run->call_log, "w") : NULL;
+	struct text log = {0};
 
 	if (refusal) {
 		fprintf(report, "%0*dfailure: %s\n", DIGEST_DIGITS, 0, refusal);
@@ -154,7 +167,7 @@ static void supervise(const struct supervised *run, FILE *report)
 							       .monotonic_ns = START_NS,
 							       .realtime_ns = REALTIME_NS,
 							       .spin_limit_ms = run->spin_limit_ms,
-							       .call_log = log,
+							       .call_log = &log,
 							       .host = &host});
 	if (start(&host, run)) {
 		if (run->event) {
@@ -171,8 +184,9 @@ static void supervise(const struct supervised *run, FILE *report)
 	files_free(host.files);
 	machine_destroy(host.machine);
 	free(host.out.bytes);
-	if (log)
-		fclose(log);
+	if (run->call_log)
+		write_call_log(run->call_log, &log);
+	free(log.bytes);
 }
 
 char *supervised_run(const struct supervised *run, uint64_t *digest)

@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 
 #include "sim/base/array.h"
+#include "sim/base/system_calls.h"
 #include "sim/supervisor/kernel/constants.h"
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/kernel/tracee.h"
@@ -239,8 +240,6 @@ void digest_bytes(struct machine *machine, const void *bytes, size_t size);
 void call_record(struct task *task, long result);
 /* Records the delivery of a signal, with the address at which it interrupts the thread. */
 void signal_record(struct task *task, int signal);
-/* Returns the name of a call, or NULL for an unknown number. */
-const char *call_name(int number);
 
 /* memory.c. Like task_write(), for bytes that may differ between runs and stay out of the digest.
  */

@@ -40,7 +40,7 @@ struct machine_config {
 	uint64_t seed;
 	int64_t monotonic_ns, realtime_ns; /* The first readings of the two clocks. */
 	unsigned spin_limit_ms; /* Real CPU time without a call that counts as a spin. 0: 10 s. */
-	FILE *call_log;         /* Receives one line per call, or NULL. Not closed. */
+	struct text *call_log;  /* Receives up to 4 MiB of struct logged_call, or is NULL. */
 	void *host;             /* For the host's own use. */
 };
 
