@@ -1,10 +1,14 @@
-/* See log_line.h. */
+/* See log_line.h. Every logged line passes through here, so searches use strstr() on a copy in
+ * lower case: strcasestr(), strncasecmp() and fnmatch() are many times slower. */
 #include "sim/base/log_line.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "sim/base/memory.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -42,6 +46,7 @@ static const struct {
 };
 
 /* The lists have a space before and after each word. */
+enum { LISTED_WORD_MAX = 20 };
 static const char low_levels[] = " trace debug info note notice warn warning ";
 static const char omitted_words[] =
 	" err error fatal crit critical panic abort aborting exit exiting failed "
@@ -52,12 +57,37 @@ static const char farewell_words[] =
 	"stopped closing leaving terminating quitting bye goodbye ";
 static const char filler_words[] = " down is now the server node process complete ";
 
+/* Stores `size` bytes in lower case and a terminator. Returns the address of the terminator. */
+static char *put_lower(char *to, const char *text, size_t size)
+{
+	for (size_t i = 0; i < size; i++)
+		to[i] = (char)(text[i] >= 'A' && text[i] <= 'Z' ? text[i] - 'A' + 'a' : text[i]);
+	to[size] = '\0';
+	return to + size;
+}
+
+const char *log_line_find(const char *line, const char *const *phrases, size_t count)
+{
+	const size_t size = strlen(line);
+	char *lower = memory_checked(malloc(size + 1));
+	const char *found = NULL;
+
+	put_lower(lower, line, size);
+	for (size_t i = 0; !found && i < count; i++)
+		found = strstr(lower, phrases[i]);
+	found = found ? line + (found - lower) : NULL;
+	free(lower);
+	return found;
+}
+
 static bool is_listed(const char *list, const char *word, size_t length)
 {
-	for (const char *at = list; at[1]; at = strchr(at + 1, ' '))
-		if (strncasecmp(at + 1, word, length) == 0 && at[1 + length] == ' ')
-			return true;
-	return false;
+	char key[LISTED_WORD_MAX + sizeof("  ")] = " ";
+
+	if (length > LISTED_WORD_MAX)
+		return false;
+	*put_lower(key + 1, word, length) = ' ';
+	return strstr(list, key) != NULL;
 }
 
 /* A word includes its inner punctuation, so that a UUID or a file name with a number is one word.
@@ -128,6 +158,17 @@ static bool is_frame(const char *line)
 	       (*text == '#' && isdigit((unsigned char)text[1]));
 }
 
+/* Like fnmatch(), which is called only if the line has the pattern's first literal text. */
+static bool matches(const char *pattern, const char *line, size_t size)
+{
+	const char *literal = pattern + (*pattern == '*');
+	const size_t length = strcspn(literal, "*[?");
+
+	return (literal > pattern ? memmem(line, size, literal, length) != NULL
+				  : strncmp(line, literal, length) == 0) &&
+	       fnmatch(pattern, line, 0) == 0;
+}
+
 const char *log_line_memory_error(const char *line)
 {
 	static const char heap[] = "a corruption of the heap", sanitizer[] = "a sanitizer's report";
@@ -154,10 +195,11 @@ const char *log_line_memory_error(const char *line)
 		 "a memory fault"}, /* A panic of Go that has not been recovered. */
 	};
 	char start[LOG_LINE_EXAMINED + 1];
+	const size_t size = strnlen(line, LOG_LINE_EXAMINED);
 
-	*(char *)mempcpy(start, line, strnlen(line, LOG_LINE_EXAMINED)) = '\0';
+	*(char *)mempcpy(start, line, size) = '\0';
 	for (size_t i = 0; i < COUNT(reports); i++)
-		if (fnmatch(reports[i][0], start, 0) == 0)
+		if (matches(reports[i][0], start, size))
 			return reports[i][1];
 	return NULL;
 }
@@ -165,10 +207,8 @@ const char *log_line_memory_error(const char *line)
 static enum severity keyword_severity(const char *line)
 {
 	char lower[LOG_LINE_EXAMINED + 1] = "";
-	size_t size = strnlen(line, LOG_LINE_EXAMINED);
 
-	for (size_t i = 0; i < size; i++)
-		lower[i] = (char)tolower((unsigned char)line[i]);
+	put_lower(lower, line, strnlen(line, LOG_LINE_EXAMINED));
 	for (size_t i = 0; i < COUNT(keywords); i++) {
 		const char *found = strstr(lower, keywords[i].text);
 
@@ -222,16 +262,29 @@ static bool is_stable(const char *word, size_t length)
 	       !is_temporary(word, length);
 }
 
+/* Moves `*at` to the next word that identifies the message. Returns its length, or 0 at the end. */
+static size_t next_stable_word(const char *line, size_t *at)
+{
+	for (size_t length; line[*at]; *at += length ? length : 1) {
+		length = word_length(line + *at);
+		if (*at + length > LOG_LINE_EXAMINED)
+			break;
+		if (is_stable(line + *at, length))
+			return length;
+	}
+	return 0;
+}
+
+bool log_line_has_words(const char *line)
+{
+	return next_stable_word(line, &(size_t){0}) != 0;
+}
+
 void log_line_words(const char *line, char words[LOG_LINE_EXAMINED + 2])
 {
-	for (size_t at = 0, length; line[at]; at += length ? length : 1) {
-		length = word_length(line + at);
-		if (at + length > LOG_LINE_EXAMINED)
-			break;
-		if (is_stable(line + at, length)) {
-			*words++ = ' ';
-			words = mempcpy(words, line + at, length);
-		}
+	for (size_t at = 0, length; (length = next_stable_word(line, &at)); at += length) {
+		*words++ = ' ';
+		words = mempcpy(words, line + at, length);
 	}
 	*words = '\0';
 }
@@ -247,6 +300,8 @@ bool log_line_is_farewell(const char *line)
 			farewells++;
 		else if (is_stable(line + at, length) && !is_listed(low_levels, line + at, length))
 			others += !is_listed(filler_words, line + at, length);
+		if (others > 1)
+			return false;
 	}
 	return farewells && others <= (keyword_severity(line) == SEVERITY_ROUTINE ? 1u : 0u);
 }

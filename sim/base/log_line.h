@@ -19,6 +19,10 @@ enum severity {
 /* Only this many bytes of a line are examined. */
 enum { LOG_LINE_EXAMINED = 600 };
 
+/* Returns the place of the first of the lower-case `phrases` that the whole line has in any case,
+ * or NULL. */
+const char *log_line_find(const char *line, const char *const *phrases, size_t count);
+
 /* Estimates the severity of a line from its keywords, in any case and at any indentation. */
 enum severity log_line_severity(const char *line);
 
@@ -35,6 +39,8 @@ const char *log_line_memory_error(const char *line);
  * log levels, and all that may differ between runs: numbers, addresses, times, node names and
  * most temporary names. */
 void log_line_words(const char *line, char words[LOG_LINE_EXAMINED + 2]);
+/* Whether log_line_words() would store a word. */
+bool log_line_has_words(const char *line);
 /* Stores the names of the function and file in a line of a stack trace, without folders. Returns
  * false if the line has none, or if they belong to the runtime of the language. */
 bool log_line_frame_words(const char *line, char words[LOG_LINE_EXAMINED + 2]);

@@ -56,21 +56,16 @@ static bool is_immediate(const struct crash_log *log, enum severity severity, in
 /* Returns false for a line such as "[ERROR] Aborting". */
 static bool has_words(const char *line)
 {
-	char words[LOG_LINE_EXAMINED + 2];
-
-	log_line_words(line, words);
-	return words[0] != '\0' && !log_line_is_farewell(line);
+	return log_line_has_words(line) && !log_line_is_farewell(line);
 }
 
 /* Stored IDs depend on every detail of this function. */
 static void note_first_fatal(struct crash_log *log, const char *line)
 {
 	static const char *const keywords[] = {"panic", "fatal", "assert"};
-	const char *at = NULL;
+	const char *at = log_line_find(line, keywords, sizeof(keywords) / sizeof(keywords[0]));
 	size_t used = 0;
 
-	for (size_t i = 0; !at && i < sizeof(keywords) / sizeof(keywords[0]); i++)
-		at = strcasestr(line, keywords[i]);
 	while (at && *at) {
 		size_t length = strcspn(at, " \t");
 

@@ -19,10 +19,7 @@ static bool reports_absence(const char *line)
 					      "could not open", "does not exist",  "enoent",
 					      "unable to open", "unable to access"};
 
-	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
-		if (strcasestr(line, phrases[i]))
-			return true;
-	return false;
+	return log_line_find(line, phrases, sizeof(phrases) / sizeof(phrases[0])) != NULL;
 }
 
 /* The absence of a node's own file can be a server's bug, if the server has run before. */
