@@ -39,6 +39,7 @@ static void note_conditions(struct theatre *theatre)
 
 	conditions_note(conditions, CONDITION_EXIT_EXCUSED, "", world->counters.exits);
 	conditions_note(conditions, CONDITION_DELAY_SHORTENED, "", world->counters.shortened);
+	conditions_note(conditions, CONDITION_ENDED_ON_RECOVERY, "", result->ended_on_recovery);
 	for (unsigned i = JUDGES_BUILTIN; i < judge_count; i++)
 		if (checker_set_has(invariants, i) && !judges[i].sometimes &&
 		    (!violated || result->check.checks[i]))

@@ -25,6 +25,8 @@ static const struct {
 				  "had nodes that did not serve an operation type", false},
 	[CONDITION_LATE_SUCCESS] = {"late-success", "operation type",
 				    "succeeded only after the heal", true},
+	[CONDITION_ENDED_ON_RECOVERY] = {"ended-on-recovery", "run",
+					 "ended without the full wait after the heal", false},
 };
 
 const char *condition_id(enum condition_kind kind)

@@ -28,6 +28,7 @@ enum condition_kind {
 	/* The subject is an operation type that was tried before the heal, and `count` the runs in
 	 * which it succeeded then. It applies only while that is 0. */
 	CONDITION_LATE_SUCCESS,
+	CONDITION_ENDED_ON_RECOVERY, /* See `run.end_on_recovery`. */
 	CONDITION_KINDS
 };
 

@@ -11,6 +11,7 @@
 #include "sim/base/text.h"
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
+#include "sim/run/recovery.h"
 #include "sim/run/service.h"
 
 enum {
@@ -313,8 +314,36 @@ bool liveness_advance(struct world *world, nanoseconds duration, nanoseconds unt
 	return !cut && !world->stop;
 }
 
-bool liveness_phase(struct world *world, const struct scenario *scenario, nanoseconds until,
-		    struct run_result *result, struct stall *stall)
+/* Checks the state of a cluster that recovery_await() has found to be recovered. */
+static void conclude_on_recovery(struct world *world, const struct scenario *scenario,
+				 struct run_result *result)
+{
+	static const char reason[] = "run.end_on_recovery ended the run before this check";
+
+	result->ended_on_recovery = true;
+	for (unsigned i = 0; i < judge_count; i++)
+		if (i == JUDGE_LIVENESS || judges[i].needs_settling)
+			check_skipped(world, (enum judge)i, reason);
+	check_final_state(&(struct watch){
+		.world = world, .scenario = scenario, .result = result, .state.settled = true});
+}
+
+/* With `run.safety_only`, the wait serves only the final reads. An overloaded cluster may never
+ * settle, and a program that has never served a request has no write to lose. */
+static bool is_futile(const struct watch *watch, uint64_t events_most)
+{
+	struct world *world = watch->world;
+	const struct scenario *scenario = watch->scenario;
+
+	if (!scenario->safety_only)
+		return false;
+	return world->events > events_most ||
+	       (world->setup->external && !watch->answered && !workload_counts(world)->ok &&
+		world->now >= scenario->duration + liveness_response_time(scenario));
+}
+
+static bool await_settling(struct world *world, const struct scenario *scenario, nanoseconds until,
+			   struct run_result *result, struct stall *stall)
 {
 	nanoseconds patience = scenario_patience(scenario);
 	nanoseconds poll = patience < PROBES_A_PATIENCE ? 1 : patience / PROBES_A_PATIENCE;
@@ -348,8 +377,7 @@ bool liveness_phase(struct world *world, const struct scenario *scenario, nanose
 			return false;
 		watch.deadline += world->now - before; /* The clients could not retry meanwhile. */
 		look(&watch);
-		/* An overloaded cluster may never settle, and waiting for it is expensive. */
-		watch.violated |= scenario->safety_only && world->events > events_most;
+		watch.violated |= is_futile(&watch, events_most);
 	} while (!over(&watch));
 	if (!watch.violated && (world->stop || result->cut_short))
 		return false;
@@ -361,4 +389,20 @@ bool liveness_phase(struct world *world, const struct scenario *scenario, nanose
 		check_skipped(world, JUDGE_USEFULNESS, responses_exemption(world, scenario));
 	check_final_state(&watch);
 	return !world->stop && !watch.violated && !workload_open(world);
+}
+
+bool liveness_phase(struct world *world, const struct scenario *scenario, nanoseconds until,
+		    struct run_result *result, struct stall *stall)
+{
+	/* Under a weaker consistency, only a settled cluster reveals a lost write. */
+	if (scenario->end_on_recovery && result->consistency == CONSISTENCY_LINEARIZABLE) {
+		if (recovery_await(world, scenario, until, 2 * world->events + SETTLING_EVENTS,
+				   result)) {
+			conclude_on_recovery(world, scenario, result);
+			return !world->stop;
+		}
+		if (world->stop || result->cut_short)
+			return false;
+	}
+	return await_settling(world, scenario, until, result, stall);
 }

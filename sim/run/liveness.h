@@ -15,7 +15,7 @@ enum {
  * settle, and checks liveness. Unless `until` is 0, the run is cut short at that time. The caller
  * sets `healed` in the result. This sets `settled`, and describes a violation in the stall. The
  * simulation is the same with and without checkers. Returns whether the cluster is settled and idle,
- * so that the final reads can begin.
+ * so that the final reads can begin. With `run.end_on_recovery`, a recovered cluster is enough.
  */
 bool liveness_phase(struct world *, const struct scenario *, nanoseconds until, struct run_result *,
 		    struct stall *);

@@ -128,6 +128,7 @@ struct run_result {
 	uint64_t events, fingerprint;
 	nanoseconds ended, healed, settled; /* 0: not */
 	bool cut_short;                     /* it ended where the options say, before its own end */
+	bool ended_on_recovery;             /* `run.end_on_recovery` skipped the liveness checks. */
 	uint64_t leader_changes;
 	unsigned faults_fired, faults_drawn, faults_never_fired; /* drawn: of those fired */
 	struct failover failover;

@@ -373,7 +373,8 @@ void drop_unchecked_liveness(struct scenario *scenario)
 	for (unsigned i = 0; i < scenario->expectation_count; i++) {
 		struct expectation expect = scenario->expect[i];
 
-		if (scenario->safety_only && expect.kind == EXPECT_LIVE)
+		if ((scenario->safety_only || scenario->end_on_recovery) &&
+		    expect.kind == EXPECT_LIVE)
 			continue;
 		scenario->expect[i] = scenario->expect[kept];
 		scenario->expect[kept++] = expect;

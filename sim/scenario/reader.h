@@ -122,7 +122,7 @@ const struct node *place_in(const struct node *root, const char *section, const 
 bool expects(const struct scenario *, enum expectation_kind);
 /* odd.c: what is legal and probably not meant. Also where a key was refused: its default stands. */
 void look_for_odd(struct reading *, const struct node *root);
-/* Removes the expectation `live` if `run.safety_only` is set. */
+/* Removes the expectation `live` if `run.safety_only` or `run.end_on_recovery` is set. */
 void drop_unchecked_liveness(struct scenario *);
 /* Derived defaults. */
 void derive(struct scenario *);

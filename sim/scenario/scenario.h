@@ -158,6 +158,7 @@ struct scenario {
 	bool probe_leaders;   /* After the heal, each leader gets a request at once. */
 	/* After the heal, clients send nothing for a while if a request has no response. */
 	bool quiet_after_heal;
+	bool end_on_recovery;   /* The final reads begin once each restored server responds. */
 	bool every_node_serves; /* After the heal, operations must succeed through each server. */
 	/* If not 0, bounds every delay after the heal, and the cluster may be overloaded before. */
 	nanoseconds delay_after_heal;

@@ -42,6 +42,11 @@ struct campaign_options {
 	 * Without `trace`, a bound adds these events to a partial trace (trace_plan.h). */
 	uint64_t trace_first, trace_end;
 	bool few_processes; /* See struct external_run. */
+	/* If `events` is not 0, another process has performed the only run, which passed. One close
+	 * execution with the same result then shows that it is deterministic. */
+	struct {
+		uint64_t events, fingerprint;
+	} passed;
 };
 
 /* A run that is worth a second look. */

@@ -19,6 +19,7 @@
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/plugin/coverage.h"
+#include "sim/plugin/plugin.h"
 #include "sim/run/run.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/exec.h"
@@ -48,7 +49,7 @@ struct fuzzing {
 	struct pool pool;
 	struct fuzz_pending *pending; /* One for each worker. */
 	struct progress progress;
-	bool restart_checked; /* A passing run with a restart was repeated, apart from run 1. */
+	bool restart_checked; /* A passing run with a restart was repeated. */
 };
 
 static void work(void *context, int to, uint64_t first, unsigned worker)
@@ -62,17 +63,23 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 
 /* ---- Findings -------------------------------------------------------------------------------- */
 
-/* Repeats a plug-in's run as `ordeal run` does: twice, with memory checks, and watching where its
- * process ends. Returns false if that was cancelled and the worker's report cannot stand in. */
+/* Repeats a run of user code as `ordeal run` does: twice, with memory checks, and watching where
+ * its process ends. The fingerprint of a supervised program covers its system calls, so one
+ * repetition of a passing run is enough if it agrees with the worker's. Returns false if that was
+ * cancelled and the worker's report cannot stand in. */
 static bool examine(const struct fuzz_options *options, uint64_t run, struct fuzz_report *report)
 {
 	const uint64_t seed = fuzz_run_seed(options, run);
-	const struct campaign_options how = {.first = seed,
-					     .last = seed,
-					     .jobs = 1,
-					     .replay = "",
-					     .few_processes = !report->failure_count,
-					     .check_budget = options->check_budget};
+	const bool once = !report->failure_count && !plugin_path(0) &&
+			  fuzz_run_frame(options, run)->server;
+	const struct campaign_options how = {
+		.first = seed,
+		.last = seed,
+		.jobs = 1,
+		.replay = "",
+		.few_processes = !report->failure_count,
+		.passed = {once ? report->events : 0, report->fingerprint},
+		.check_budget = options->check_budget};
 	char *text = world_text(fuzz_run_frame(options, run), seed);
 	static struct campaign campaign;
 	struct complaints complaints;
@@ -98,7 +105,8 @@ static bool examine(const struct fuzz_options *options, uint64_t run, struct fuz
 
 /* Returns whether a passing run of user code is repeated, to check that it is deterministic. Each
  * repetition of an external program starts processes, so it gets fewer. One of them must have a
- * restart, because no other run exposes a variable that survives a crash. */
+ * restart, because no other run exposes a variable that survives a crash. For a server, which keeps
+ * only its files, that may be the first run. */
 static bool is_spot_checked(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
 	enum { FIRST = 10, EVERY = 100 };
@@ -106,6 +114,8 @@ static bool is_spot_checked(struct fuzzing *at, uint64_t run, const struct fuzz_
 
 	if (!exec_group(fuzz_run_frame(at->options, run)))
 		return of_frame < FIRST || of_frame % EVERY == 0;
+	if (!run && fuzz_run_frame(at->options, run)->server)
+		at->restart_checked = report->restarted;
 	if (run && !at->restart_checked && (report->restarted || run == FIRST - 1)) {
 		at->restart_checked = report->restarted;
 		return true;
@@ -113,11 +123,12 @@ static bool is_spot_checked(struct fuzzing *at, uint64_t run, const struct fuzz_
 	return of_frame ? of_frame % EVERY == 0 : run == 0;
 }
 
-/* User code is also examined after a new failure, and after it has ended its process. */
+/* User code is also examined after a new failure, and after it has ended its process. Only a
+ * plug-in can have damaged a worker that has confirmed its violation. */
 static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
 	const char *id = report->failures[0].key.id;
-	bool news = report->failure_count;
+	bool news = report->failure_count && (plugin_path(0) || !report->confirmed);
 
 	for (unsigned i = 0; i < at->fuzz->finding_count; i++)
 		news &= strcmp(at->fuzz->findings[i].key.id, id) != 0;

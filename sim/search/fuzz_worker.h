@@ -27,6 +27,7 @@ struct fuzz_report {
 	bool died;            /* The process died, and no plug-in is known to be the cause. */
 	bool deadly;          /* A plug-in ended the process. */
 	bool restarted;       /* A node booted more than once. */
+	bool confirmed;       /* A second execution had the same violation and fingerprint. */
 	unsigned state_count; /* This many uint32_t abstract states follow the report. */
 };
 

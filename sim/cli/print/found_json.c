@@ -79,6 +79,7 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put(document, "checkers", checkers_json(fuzz));
 	put(document, "conditions", conditions_json(&fuzz->conditions));
 	put(document, "findings", findings);
+	put_count(document, "full_waits", fuzz->judged[JUDGE_LIVENESS]);
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

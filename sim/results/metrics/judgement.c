@@ -217,6 +217,8 @@ static void by_heal(const struct scenario *scenario, const struct expectation *e
 	} else if (maelstrom_workload_of(scenario)) {
 		find(finding, result->check.violated ? NOT_JUDGED : UNSETTLED,
 		     "a program for Maelstrom need not settle after the heal; use after: fault");
+	} else if (result->ended_on_recovery) {
+		find(finding, UNSETTLED, "run.end_on_recovery ended the run before it had settled");
 	} else if (!result->settled) {
 		find(finding, UNMET, "the cluster had not recovered when the run ended");
 	} else {

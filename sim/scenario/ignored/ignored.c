@@ -75,6 +75,11 @@ static bool cannot_settle(const struct scenario *scenario, unsigned item)
 	       scenario->expect[item].after == AFTER_HEAL;
 }
 
+static bool is_for_maelstrom(const struct scenario *scenario)
+{
+	return maelstrom_workload_of(scenario) != NULL;
+}
+
 static bool has_bound_clients(const struct scenario *scenario)
 {
 	return scenario->workload.bound_clients;
@@ -140,6 +145,8 @@ static const struct exemption by_system[] = {
 	{has_bound_clients, .reason = "a client of Maelstrom stays with one node",
 	 KEYS(KEY(WORKLOAD, "server"))},
 	{has_no_leader, .reason = "the nodes report no leader", KEYS(KEY(RUN, "probe_leaders"))},
+	{is_for_maelstrom, .reason = "a program for Maelstrom need not settle after the heal",
+	 KEYS(KEY(RUN, "end_on_recovery"))},
 	{reports_no_elections, .reason = "the nodes report no elections",
 	 KEYS(KEY(ELECTIONS, "max"))},
 	{.applies_to_item = cannot_settle,

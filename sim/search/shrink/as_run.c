@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/written.h"
 #include "sim/scenario/promises.h"
+#include "sim/scenario/reader.h"
 #include "sim/world/world.h"
 
 /* What clients have asked, one by one. */
@@ -89,6 +90,7 @@ void expect_finding(struct scenario *scenario, enum judge of)
 	if (live || of == JUDGE_LINEARIZABILITY ||
 	    (of == JUDGE_SERIALIZABILITY && promises_may_be_weak(scenario)))
 		add_expectation(scenario, live ? EXPECT_LIVE : EXPECT_LINEARIZABLE);
+	drop_unchecked_liveness(scenario);
 }
 
 static bool is_expected(const struct scenario *scenario, enum judge of)

@@ -73,7 +73,8 @@ workload:
   value_size: 1KB
 run: {duration: 1.5h, warmup: 61s, heal: 80m, heal_mode: core, heal_events: 9000,
   heal_cost: 14000, delay_after_heal: 1ms, safety_only: true, probe_leaders: true,
-      quiet_after_heal: true, every_node_serves: true, guided: true, max_events: 12345, seeds: 7}
+      quiet_after_heal: true, every_node_serves: true, end_on_recovery: true,
+      guided: true, max_events: 12345, seeds: 7}
 faults:
   - {at: 1ns, crash: [n1, leader, follower, random], for: 3s}
   - {at: "uniform(2s, 3s)", pause: random_minority}
