@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/external/external.h"
+#include "sim/external/memo.h"
 #include "sim/run/written.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
@@ -111,6 +113,8 @@ static char *sampled_text(const struct scenario *run, uint64_t seed, enum judge 
 		return NULL;
 	copy.first_seed = copy.last_seed = seed;
 	copy.plots = 0;
+	if (external_run_diagnostics()->inputs)
+		copy.host_files = external_run_diagnostics()->inputs;
 	expect_violation(&copy, checker);
 	return scenario_emit(&copy);
 }
@@ -135,7 +139,9 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 
 	if (!theatre)
 		out_of_memory();
-	convict(theatre, scenario, &how, &result, &shrunk->finding);
+	run_candidate(theatre, scenario, &how, expected, &result, &shrunk->finding);
+	if (is_divergence(shrunk->finding.id))
+		memo_close();
 	if (result.check.violated && (!expected || !strcmp(expected, shrunk->finding.id))) {
 		char *text = scenario_written(theatre_world(theatre), theatre_scenario(theatre),
 					      seed);

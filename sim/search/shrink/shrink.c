@@ -22,6 +22,7 @@
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
+#include "sim/external/memo.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/trace/timeline.h"
 #include "sim/scenario/cost.h"
@@ -269,9 +270,12 @@ static void shrink_there(int to, void *context)
 	struct shrunk shrunk;
 
 	trials_keep_workers(exec_group(task->scenario) && !plugin_path(0));
+	if (task->scenario->server)
+		memo_open(MEMO_BYTES);
 	bool reproduced = shrink_here(task->scenario, task->seed, task->options, &shrunk);
 
 	trials_keep_workers(false);
+	memo_close();
 	if (child_ran_out_of_memory())
 		_Exit(MEMORY_EXIT_STATUS);
 	if (reproduced && child_tell(to, &shrunk, sizeof(shrunk)) &&

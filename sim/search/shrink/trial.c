@@ -9,6 +9,7 @@
 #include "sim/base/clock.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
+#include "sim/external/memo.h"
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/exec.h"
@@ -80,29 +81,22 @@ bool takes_closer_look(const struct run_result *result, struct run_options *how,
 	return true;
 }
 
-void convict(struct theatre *theatre, const struct scenario *scenario, struct run_options *how,
-	     struct run_result *result, struct finding_key *finding)
+bool is_divergence(const char *finding_id)
 {
+	return strstr(finding_id, rule_table[RULE_RUNS_DIVERGE].id) != NULL;
+}
+
+void run_candidate(struct theatre *theatre, const struct scenario *scenario,
+			  struct run_options *how, const char *finding_id,
+			  struct run_result *result, struct finding_key *finding)
+{
+	const bool repeats = plugin_path(0) || !exec_group(scenario) || !finding_id ||
+			     is_divergence(finding_id);
 	struct course first;
 
 	do
 		run_scenario(theatre, scenario, how, result);
-	while (takes_closer_look(result, how, &first));
-	finding_of_run(theatre_scenario(theatre), result, finding);
-}
-
-/* Like convict(). The second run of an external program starts a process for each boot and can
- * reveal only nondeterminism, so it is skipped if the search is for another finding. */
-static void run_candidate(struct theatre *theatre, const struct scenario *scenario,
-			  struct run_options *how, const char *finding_id,
-			  struct run_result *result, struct finding_key *finding)
-{
-	if (plugin_path(0) || !exec_group(scenario) ||
-	    strstr(finding_id, rule_table[RULE_RUNS_DIVERGE].id)) {
-		convict(theatre, scenario, how, result, finding);
-		return;
-	}
-	run_scenario(theatre, scenario, how, result);
+	while (repeats && takes_closer_look(result, how, &first));
 	finding_of_run(theatre_scenario(theatre), result, finding);
 }
 
@@ -252,6 +246,7 @@ unsigned trials(const struct candidate *list, unsigned count, struct trial_limit
 	const unsigned jobs = limits->jobs < TRIALS_MAX ? limits->jobs : TRIALS_MAX;
 	const int64_t ends = limits->ends;
 
+	memo_make_room();
 	for (i = 0; i < count && found == count && limits->work && wall_ms() < ends &&
 		    !child_work_cancelled();
 	     i++) {

@@ -40,9 +40,13 @@ struct convicted {
  * it broke a rule, or do otherwise each time. */
 bool takes_closer_look(const struct run_result *, struct run_options *how, struct course *first);
 
-/* Runs the scenario, again with memory checks if needed, and identifies its failure. */
-void convict(struct theatre *, const struct scenario *, struct run_options *, struct run_result *,
-	     struct finding_key *finding);
+/* Runs the scenario, again with memory checks if needed, and identifies its failure. The second run
+ * of an external program can reveal only nondeterminism, so it is skipped if the search is for
+ * another finding. `finding_id` is NULL if the finding is not known yet. */
+void run_candidate(struct theatre *theatre, const struct scenario *scenario, struct run_options *how,
+		   const char *finding_id, struct run_result *result, struct finding_key *finding);
+/* Whether the finding is that two runs of one seed differ. */
+bool is_divergence(const char *finding_id);
 
 /* While `keep` is true, trials() reuses its workers, so that an external program is not started for
  * each candidate. Every call ends the workers that were kept. */
