@@ -26,10 +26,13 @@ LIBS        := $(shell $(PKG_CONFIG) --libs $(filter-out libxxhash,$(MODULES)) 2
 	       -Wl,--dynamic-list=sim/plugin/exports.list
 # Some toolchains have iconv in a separate library.
 LIBS        += $(if $(filter /%,$(shell $(CC) -print-file-name=libiconv.so 2>/dev/null)),-liconv)
+# The in-process supervisor needs these as static libraries. Without them, servers run under ptrace.
+IMAGE_LIBS  := $(shell $(PKG_CONFIG) --libs jansson zlib 2>/dev/null || echo -ljansson -lz) -lm
 
 MAIN      := sim/cli/main.c
+IMAGE_MAIN := sim/supervisor/image_main.c
 SOURCES   := $(sort $(wildcard sim/*/*.c sim/*/*/*.c protocols/*.c protocols/*/*.c))
-SOURCES   := $(filter-out protocols/foreign/% sim/cli/template/%,$(SOURCES))
+SOURCES   := $(filter-out protocols/foreign/% sim/cli/template/% $(IMAGE_MAIN),$(SOURCES))
 HEADERS   := $(sort $(wildcard sim/*.h sim/*/*.h sim/*/*/*.h protocols/*.h protocols/*/*.h))
 PLOTS     := $(sort $(wildcard reports/*.gp))
 MANUAL    := $(sort $(wildcard sim/docs/*.md sim/docs/reference/*.md))
@@ -55,7 +58,12 @@ $(BUILD)/$(1)/%.o: %.c | $(BUILD)/configured
 $(GENERATED:%.c=$(BUILD)/$(1)/%.o): $(BUILD)/$(1)/%.o: $(BUILD)/%.c
 	@mkdir -p $$(@D)
 	@$$($(1)_COMPILE) -c -o $$@ $$<
-$(BUILD)/$(1)/ordeal: $$($(1)_OBJECTS) $(BUILD)/$(1)/$(MAIN:.c=.o) sim/plugin/exports.list
+$(BUILD)/$(1)/image.o: $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $$($(1)_OBJECTS) sim/packaging/image.sh
+	@CC='$(2)' LINK_FLAGS='$(3) $(4)' LIBRARIES='$$(IMAGE_LIBS)' \
+		sim/packaging/image.sh $$@ $$(filter %.o,$$^)
+$(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $(BUILD)/$(1)/sim/supervisor/carrier/switch.o: FILE_FLAGS = -fno-lto
+$(BUILD)/$(1)/ordeal: $$($(1)_OBJECTS) $(BUILD)/$(1)/$(MAIN:.c=.o) $(BUILD)/$(1)/image.o \
+		sim/plugin/exports.list
 	@$$($(1)_LINK)
 .PRECIOUS: $(BUILD)/$(1)/%.o
 -include $$(shell find $(BUILD)/$(1) -name '*.d' 2>/dev/null)
@@ -72,7 +80,7 @@ $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%.o): \
 	FILE_FLAGS = -fno-lto $(if $(filter -O3,$(CFLAGS)),-O2)
 
 # The release build starts over if the compiler or its flags change.
-$(release_OBJECTS) $(BUILD)/release/$(MAIN:.c=.o): $(BUILD)/release.flags
+$(release_OBJECTS) $(patsubst %.c,$(BUILD)/release/%.o,$(MAIN) $(IMAGE_MAIN)): $(BUILD)/release.flags
 $(BUILD)/release.flags: FORCE | $(BUILD)/configured
 	@echo $(RELEASE_FLAGS) | cmp -s - $@ || \
 		{ echo $(RELEASE_FLAGS) > $@; echo "building Ordeal $(VERSION) with $(CC)"; }
@@ -94,7 +102,7 @@ $(BUILD)/viewer.c: $(wildcard reports/viewer/*.*) $(BUILD)/d3.state
 	@reports/viewer/embed.sh $(D3) > $@
 
 # The build ID is a digest of the sources. It does not depend on the compiler or on git.
-$(BUILD)/digest.c: $(SOURCES) $(HEADERS) $(PLOTS) | $(BUILD)/configured
+$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(HEADERS) $(PLOTS) | $(BUILD)/configured
 	@printf '#include "sim/results/io/digest.h"\nconst char build_digest[] = "%s";\n' \
 		$$(sha256sum $^ | sha256sum | cut -c 1-16) > $@
 
@@ -109,11 +117,13 @@ $(eval $(call variant,pgo,$$(CC),$$(WERROR) $$(PROFILE) $$(CPPFLAGS) $$(CFLAGS),
 COLD_OBJECTS := $(filter $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%), \
 		$(release_OBJECTS))
 $(BUILD)/pgo/program: $(COLD_OBJECTS) $(BUILD)/release/$(MAIN:.c=.o) $(PROFILE_HOOKS) \
+		$(BUILD)/release/image.o \
 		$(filter-out $(COLD_OBJECTS:$(BUILD)/release/%=$(BUILD)/pgo/%),$(pgo_OBJECTS))
 	@$(pgo_LINK) $(PROFILE_LINK)
 
 PGO = CC='$(CC)' LDFLAGS='$(LDFLAGS)' LTO='$(LTO)' sim/packaging/pgo.sh
-$(BUILD)/ordeal-pgo: $(COLD_OBJECTS) $(GENERATED:%=$(BUILD)/%) sim/packaging/pgo.sh
+$(BUILD)/ordeal-pgo: $(COLD_OBJECTS) $(BUILD)/release/image.o \
+		$(GENERATED:%=$(BUILD)/%) sim/packaging/pgo.sh
 	@MAKE='$(MAKE)' $(PGO) build $(BUILD)/pgo
 	@cp $(BUILD)/pgo/program $@.new && mv $@.new $@
 

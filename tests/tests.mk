@@ -45,6 +45,7 @@ $(PROGRAMS:%.c=$(BUILD)/$(1)/%) $(BUILD)/$(1)/tests/fuzzers/target: \
 		%: %.o $$($(1)_OBJECTS) $$(SHARED:%.c=$(BUILD)/$(1)/%.o)
 	@$$($(1)_LINK)
 $(BUILD)/$(1)/tests/bench/main: $(BENCH:%.c=$(BUILD)/$(1)/%.o)
+$(BUILD)/$(1)/unit $(BUILD)/$(1)/tests/bench/main: $(BUILD)/$(2)/image.o
 $(BUILD)/$(1)/tests/main.o: $(BUILD)/suites.h
 $(BUILD)/$(1)/tests/main.o: private LANGUAGE += -I$(BUILD)
 

@@ -10,6 +10,8 @@
 #include "sim/base/array.h"
 #include "sim/base/packed.h"
 #include "sim/base/status.h"
+#include "sim/supervisor/carrier/carrier.h"
+#include "sim/supervisor/carrier/image.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/files/listing.h"
 #include "sim/supervisor/maelstrom.h"
@@ -297,9 +299,17 @@ static FILE *open_stream(int descriptor, const char *mode)
 	return fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 ? fdopen(descriptor, mode) : NULL;
 }
 
+static _Noreturn void serve_mailbox(void)
+{
+	for (struct text event = carriers_receive();;)
+		event = carriers_exchange(supervisor_handle(event.bytes, event.size));
+}
+
 int supervisor_main(void)
 {
 	static char reply_buffer[REPLY_BUFFER_BYTES];
+
+	image_enter();
 	FILE *events = open_stream(EVENTS_DESCRIPTOR, "r");
 	FILE *replies = open_stream(REPLIES_DESCRIPTOR, "w");
 	struct text event = {0};
@@ -312,7 +322,8 @@ int supervisor_main(void)
 	setvbuf(replies, reply_buffer, _IOFBF, sizeof(reply_buffer));
 	while (read_frame(events, &event) &&
 	       write_frame(replies, supervisor_handle(event.bytes, event.size)))
-		;
+		if (carriers_enabled())
+			serve_mailbox();
 	free(event.bytes);
 	for (unsigned i = 0; i < NODES_MAX; i++)
 		node_end(&the_supervisor.nodes[i]);

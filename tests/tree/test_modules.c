@@ -254,7 +254,8 @@ static bool is_public(const char *name)
 		CU_ASSERT_FATAL(input_read("sim/plugin/exports.list", FILE_SIZE_MAX, &exports));
 	snprintf(line, sizeof(line), "\t%s;", name);
 	return path_starts_with(name, "env_") || path_starts_with(name, "__") ||
-	       !strcmp(name, "main") || strstr(exports.text, line);
+	       path_starts_with(name, "_dl_") || !strcmp(name, "main") ||
+	       strstr(exports.text, line);
 }
 
 static bool is_tested(const char *function)

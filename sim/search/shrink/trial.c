@@ -70,6 +70,12 @@ static uint64_t run_work(const struct scenario *scenario, const struct run_optio
 bool takes_closer_look(const struct run_result *result, struct run_options *how,
 		       struct course *first)
 {
+	if (how->held_to && result->check.verdict[JUDGE_NOT_DETERMINISTIC] == VIOLATED &&
+	    external_excuse_divergence()) {
+		how->closely = false;
+		how->held_to = NULL;
+		return true;
+	}
 	/* A crash is repeated too: it may follow a memory error that also overwrote the counters.
 	 */
 	if (how->closely || result->verdict != VIOLATED || !external_user_code_loaded() ||

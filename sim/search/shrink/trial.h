@@ -37,7 +37,8 @@ struct convicted {
 
 /* After a run: does it take a closer look? Then `how` is set for one that is held to the first, and
  * it is to be run once more. What speaks against a plug-in does: it may have broken memory before
- * it broke a rule, or do otherwise each time. */
+ * it broke a rule, or do otherwise each time. If external_excuse_divergence() voids both runs,
+ * `how` is set for the first one again. */
 bool takes_closer_look(const struct run_result *, struct run_options *how, struct course *first);
 
 /* Runs the scenario, again with memory checks if needed, and identifies its failure. The second run

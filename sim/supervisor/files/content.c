@@ -18,7 +18,7 @@ void content_init(struct content *content, struct disk *disk, bool logged)
 static void close_file(int *fd)
 {
 	if (*fd >= 0)
-		close(*fd);
+		memory_file_close(*fd);
 	*fd = -1;
 }
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
+#include "sim/supervisor/carrier/carrier.h"
 #include "sim/supervisor/files/calls.h"
 #include "sim/supervisor/files/holes.h"
 #include "sim/supervisor/files/memory_file.h"
@@ -30,6 +31,7 @@ static struct reader reader_open(const struct process *process)
 {
 	char path[32];
 
+	carrier_go_home();
 	snprintf(path, sizeof(path), "/proc/%d/maps", process->host_id);
 	return (struct reader){.list = fopen(path, "re")};
 }
@@ -98,8 +100,12 @@ void mapping_list(const struct process *process, struct text *out)
 
 	while (reader_next(&reader)) {
 		const struct inode *inode = mapped_inode(&reader, disk);
-		if (strcmp(reader.path, "[vsyscall]") == 0)
+		bool supervisors = strstr(reader.path, "/memfd:" REGION_NAME) == reader.path;
+		if (strcmp(reader.path, "[vsyscall]") == 0 ||
+		    (supervisors && region_overlaps(reader.from, 1)))
 			continue;
+		if (supervisors) /* The vDSO, whose offset depends on the kind of supervisor. */
+			reader.offset = 0;
 		text_add(out, "%08" PRIx64 "-%08" PRIx64 " %s %08" PRIx64 " %s ", reader.from,
 			 reader.to, reader.permissions, reader.offset,
 			 reader.number ? "fe:00 1" : "00:00 0");

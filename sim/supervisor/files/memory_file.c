@@ -6,9 +6,11 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/supervisor/carrier/reopen.h"
 
 /* Descriptors that stay free for the rest of the supervisor. */
 enum { SPARE_DESCRIPTORS = 128 };
@@ -20,9 +22,16 @@ static _Noreturn void fail(void)
 	out_of_memory();
 }
 
+static int64_t call(long number, int fd, uint64_t first, uint64_t second, uint64_t third)
+{
+	return reopen_call(number, fd, O_RDWR, (uint64_t[]){first, second, third});
+}
+
 int memory_file_new(void)
 {
 	struct rlimit limit;
+
+	carrier_go_home();
 	int fd = memfd_create(MEMORY_FILE_NAME, MFD_CLOEXEC);
 
 	if (fd < 0 || getrlimit(RLIMIT_NOFILE, &limit) != 0 ||
@@ -32,9 +41,14 @@ int memory_file_new(void)
 	return -1;
 }
 
+void memory_file_close(int fd)
+{
+	reopen_close(fd);
+}
+
 void memory_file_read(int fd, void *bytes, size_t size, int64_t offset)
 {
-	ssize_t done = pread(fd, bytes, size, offset);
+	int64_t done = call(SYS_pread64, fd, (uintptr_t)bytes, size, (uint64_t)offset);
 
 	if (done < 0)
 		fail();
@@ -43,20 +57,20 @@ void memory_file_read(int fd, void *bytes, size_t size, int64_t offset)
 
 void memory_file_write(int fd, const void *bytes, size_t size, int64_t offset)
 {
-	if (pwrite(fd, bytes, size, offset) != (ssize_t)size)
+	if (call(SYS_pwrite64, fd, (uintptr_t)bytes, size, (uint64_t)offset) != (int64_t)size)
 		fail();
 }
 
 void memory_file_resize(int fd, int64_t size)
 {
-	if (ftruncate(fd, size) != 0)
+	if (call(SYS_ftruncate, fd, (uint64_t)size, 0, 0) != 0)
 		fail();
 }
 
 void memory_file_zero(int fd, int64_t from, int64_t to)
 {
-	if (from < to &&
-	    fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, from, to - from) != 0)
+	if (from < to && call(SYS_fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+			      (uint64_t)from, (uint64_t)(to - from)) != 0)
 		fail();
 }
 
@@ -64,7 +78,7 @@ int64_t memory_file_skip_hole(int fd, int64_t from, int64_t to)
 {
 	if (from >= to)
 		return to;
-	int64_t data = lseek(fd, from, SEEK_DATA);
+	int64_t data = call(SYS_lseek, fd, (uint64_t)from, SEEK_DATA, 0);
 	if (data < 0)
 		return errno == ENXIO ? to : from;
 	return data < to ? data : to;
@@ -72,7 +86,7 @@ int64_t memory_file_skip_hole(int fd, int64_t from, int64_t to)
 
 int64_t memory_file_skip_data(int fd, int64_t from)
 {
-	int64_t hole = lseek(fd, from, SEEK_HOLE);
+	int64_t hole = call(SYS_lseek, fd, (uint64_t)from, SEEK_HOLE, 0);
 
 	if (hole <= from)
 		fail();

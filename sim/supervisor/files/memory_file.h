@@ -11,6 +11,8 @@
 
 /* Returns a descriptor, or -1 if the supervisor has too many. */
 int memory_file_new(void);
+/* Use it in place of close(). */
+void memory_file_close(int fd);
 /* Bytes beyond the end read as zero. */
 void memory_file_read(int fd, void *bytes, size_t size, int64_t offset);
 void memory_file_write(int fd, const void *bytes, size_t size, int64_t offset);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
+#include "sim/supervisor/carrier/reopen.h"
 #include "sim/supervisor/files/host_files.h"
 #include "sim/supervisor/files/locks.h"
 #include "sim/supervisor/files/memory_file.h"
@@ -48,7 +49,8 @@ static long read_chunk(struct file *file, struct io *io, int64_t offset)
 	if (inode_writable(open->inode))
 		return (long)content_read(&open->inode->content, chunk, size, offset);
 	if (open->host_fd >= 0) {
-		long done = pread(open->host_fd, chunk, size, offset);
+		long done = reopen_call(SYS_pread64, open->host_fd, O_RDONLY,
+					(uint64_t[]){(uintptr_t)chunk, size, (uint64_t)offset});
 		return done < 0 ? -errno : done;
 	}
 	if (offset == 0 || !open->snapshot.bytes) {
@@ -221,7 +223,7 @@ static void file_free(struct file *file)
 	locks_release(open->inode, file);
 	inode_release(open->inode);
 	if (open->host_fd >= 0)
-		close(open->host_fd);
+		reopen_close(open->host_fd);
 	free(open->snapshot.bytes);
 	free(open);
 }

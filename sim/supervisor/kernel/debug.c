@@ -9,7 +9,9 @@
 #include <unistd.h>
 
 #include "sim/base/input.h"
+#include "sim/base/own_traps.h"
 #include "sim/base/tool.h"
+#include "sim/supervisor/carrier/reopen.h"
 #include "sim/supervisor/kernel/internal.h"
 
 enum { PROC_FILE_BYTES_MAX = 64 << 20, CORE_CHUNK_BYTES = 256 * 1024 };
@@ -274,13 +276,13 @@ static bool append_stacks(struct process *process, struct text *out)
 	} else {
 		snprintf(program, sizeof(program), "/proc/%d/exe",
 			 process->tasks->state->tracee.thread);
-		kernel_descriptor_path(host_fd, core_path, sizeof(core_path));
-		instruction_trap_in_supervisor(false);
+		reopen_path(host_fd, core_path, sizeof(core_path));
+		own_traps_set(false);
 		output = tool_output((const char *[]){
 			"gdb", "-batch", "-nx", "-iex", "set auto-load off", "-iex",
 			"set debuginfod enabled off", "-ex",
 			"thread apply all -ascending -c backtrace 64", program, core_path, NULL});
-		instruction_trap_in_supervisor(true);
+		own_traps_set(true);
 		stacks = output ? strstr(output, "\nThread ") : NULL;
 		text_add(out, "%s\n",
 			 stacks   ? stacks

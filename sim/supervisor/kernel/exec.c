@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "sim/supervisor/kernel/carried.h"
 #include "sim/supervisor/kernel/internal.h"
 
 enum {
@@ -242,16 +243,18 @@ static bool prepare_stack(struct task *task, const char *path)
 static bool prepare_image(struct task *task, const char *path)
 {
 	struct tracee *tracee = &task->state->tracee;
-	long address = tracee_first_call(tracee, SYS_mmap,
-					 (uint64_t[]){0, sizeof(struct shared_memory),
-						      PROT_READ | PROT_WRITE | PROT_EXEC,
-						      MAP_SHARED, TRACEE_SHARED_FD, 0});
+	long address = tracee_first_call(
+		tracee, SYS_mmap,
+		(uint64_t[]){0, sizeof(struct shared_memory), PROT_READ | PROT_WRITE | PROT_EXEC,
+			     MAP_SHARED, TRACEE_SHARED_FD, task->machine->state->shared_offset});
 
 	if (address < 0)
 		return false;
 	task->process->state->shared_address = (uint64_t)address;
 	tracee->syscall_address = (uint64_t)address + vdso_syscall_offset();
 	tracee_return(tracee, 0);
+	if (tracee->carrier)
+		carried_map_region(tracee);
 	instruction_trap_cpuid(task);
 	return prepare_stack(task, path);
 }

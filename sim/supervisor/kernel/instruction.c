@@ -4,10 +4,9 @@
  * and some instructions. Of those, `rdrand`, `rdseed` and `rdpid` also fault once patch.c has
  * replaced them.
  */
-#include <sys/prctl.h>
-#include <ucontext.h>
 #include <unistd.h>
 
+#include "sim/base/own_traps.h"
 #include "sim/supervisor/kernel/internal.h"
 
 #if KERNEL_SUPPORTED
@@ -106,34 +105,22 @@ static bool emulate_patched(struct task *task)
 	return true;
 }
 
-enum instruction { OTHER, CPUID, RDTSC, RDTSCP };
-
-/* `code` has 2 bytes, or 3 if it begins with 0f 01. */
-static enum instruction decode(const unsigned char *code)
-{
-	if (code[0] != 0x0f)
-		return OTHER;
-	if (code[1] == 0x01)
-		return code[2] == 0xf9 ? RDTSCP : OTHER;
-	return code[1] == 0xa2 ? CPUID : code[1] == 0x31 ? RDTSC : OTHER;
-}
-
 bool instruction_emulate(struct task *task)
 {
 	struct tracee *tracee = &task->state->tracee;
 	struct registers *registers = &tracee->registers;
 	unsigned char code[3] = {0};
-	enum instruction instruction;
+	enum trapped_instruction instruction;
 
 	if (tracee->fault.si_signo == SIGILL)
 		return emulate_patched(task);
 	if (tracee->fault.si_signo != SIGSEGV || tracee->fault.si_code != SI_KERNEL)
 		return false;
 	task_read(task, registers->rip, code, sizeof(code)); /* It may stop at the end of a page. */
-	instruction = decode(code);
-	if (instruction == OTHER)
+	instruction = trapped_instruction_at(code);
+	if (instruction == TRAPPED_OTHER)
 		return false;
-	if (instruction == CPUID) {
+	if (instruction == TRAPPED_CPUID) {
 		struct cpuid id = read_cpuid((uint32_t)registers->rax, (uint32_t)registers->rcx);
 
 		registers->rax = id.eax;
@@ -143,84 +130,10 @@ bool instruction_emulate(struct task *task)
 	} else {
 		registers->rax = (uint32_t)task_now(task);
 		registers->rdx = (uint64_t)task_now(task) >> 32;
-		if (instruction == RDTSCP)
+		if (instruction == TRAPPED_RDTSCP)
 			registers->rcx = 0; /* The CPU's number. */
 	}
-	registers->rip += instruction == RDTSCP ? 3 : 2;
+	registers->rip += instruction == TRAPPED_RDTSCP ? 3 : 2;
 	tracee->changed = true;
 	return true;
-}
-
-/*
- * Linux reprograms the processor whenever it switches between a thread for which these instructions
- * fault and one for which they do not. In a virtual machine, that triples the cost of a call. They
- * therefore fault in the supervisor too, whose handler performs the few that its libraries use.
- */
-static struct sigaction previous_action;
-
-static void set_own_traps(bool traps)
-{
-	prctl(PR_SET_TSC, traps ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
-	syscall(SYS_arch_prctl, ARCH_SET_CPUID, (long)!traps);
-}
-
-#if KERNEL_SUPPORTED
-static void perform_own(enum instruction instruction, greg_t *registers)
-{
-	unsigned a = (unsigned)registers[REG_RAX], b, c = (unsigned)registers[REG_RCX], d;
-
-	set_own_traps(false);
-	if (instruction == CPUID) {
-		__cpuid_count(a, c, a, b, c, d);
-		registers[REG_RBX] = b;
-	} else {
-		uint64_t ticks = instruction == RDTSC ? __builtin_ia32_rdtsc()
-						      : __builtin_ia32_rdtscp(&c);
-
-		a = (unsigned)ticks;
-		d = (unsigned)(ticks >> 32);
-	}
-	set_own_traps(true);
-	registers[REG_RAX] = a;
-	registers[REG_RDX] = d;
-	if (instruction != RDTSC)
-		registers[REG_RCX] = c;
-	registers[REG_RIP] += instruction == RDTSCP ? 3 : 2;
-}
-#endif
-
-static void own_fault(int signal, siginfo_t *info, void *context)
-{
-#if KERNEL_SUPPORTED
-	greg_t *registers = ((ucontext_t *)context)->uc_mcontext.gregs;
-	enum instruction instruction = info->si_code == SI_KERNEL
-					       ? decode((void *)registers[REG_RIP])
-					       : OTHER;
-	int saved_errno = errno;
-
-	if (instruction != OTHER) {
-		perform_own(instruction, registers);
-		errno = saved_errno;
-		return;
-	}
-#endif
-	(void)context;
-	sigaction(signal, &previous_action, NULL); /* A real fault now repeats. */
-	if (info->si_code <= 0)
-		raise(signal);
-}
-
-void instruction_trap_in_supervisor(bool traps)
-{
-	struct sigaction action = {.sa_sigaction = own_fault, .sa_flags = SA_SIGINFO | SA_ONSTACK};
-	static bool trapping;
-
-	if (traps == trapping)
-		return;
-	trapping = traps;
-	if (traps)
-		sigaction(SIGSEGV, &action, &previous_action);
-	set_own_traps(traps);
-	if (!traps)
-		sigaction(SIGSEGV, &previous_action, NULL);
 }

@@ -61,7 +61,8 @@ struct shared_memory {
 
 struct machine_state {
 	struct shared_memory *shared;
-	int shared_fd;
+	int shared_fd; /* The memory file that has `shared` at `shared_offset`. */
+	uint64_t shared_offset;
 	size_t scratch_used;
 	struct pcg32 schedule, entropy;
 	int64_t tick_phase;  /* Seeded, so that machines do not tick together. */
@@ -210,8 +211,6 @@ static inline int64_t time_add(int64_t time, int64_t span)
 
 /* start.c. The list ends with NULL. */
 const struct kernel_extension *const *kernel_extensions(void);
-/* Writes the path under which a program can reopen a descriptor of the supervisor. */
-void kernel_descriptor_path(int host_fd, char *path, size_t capacity);
 
 /* machine.c */
 void machine_fail(struct machine *machine, const char *format, ...) printf_like(2, 3);
@@ -266,8 +265,6 @@ uint64_t vdso_syscall_offset(void);
 
 /* instruction.c. Makes `cpuid` fault in a new image, if the processor can. */
 void instruction_trap_cpuid(struct task *task);
-/* Makes the same instructions fault in the supervisor, or stops that. Children inherit it. */
-void instruction_trap_in_supervisor(bool traps);
 /* Returns true if the fault came from `rdtsc`, `rdtscp`, `cpuid` or a patched instruction, which is
  * now done. */
 bool instruction_emulate(struct task *task);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/own_traps.h"
 #include "sim/supervisor/kernel/internal.h"
 
 enum {
@@ -35,14 +36,32 @@ static void map_shared_memory(struct machine_state *state)
 {
 	void *memory = MAP_FAILED;
 
-	state->shared_fd = memfd_create("ordeal-vdso", MFD_CLOEXEC);
+	state->shared_fd = memfd_create(REGION_NAME, MFD_CLOEXEC);
 	if (state->shared_fd >= 0 && !ftruncate(state->shared_fd, sizeof(*state->shared)))
 		memory = mmap(NULL, sizeof(*state->shared), PROT_READ | PROT_WRITE, MAP_SHARED,
 			      state->shared_fd, 0);
 	if (memory == MAP_FAILED)
 		out_of_memory();
 	state->shared = memory;
-	vdso_build(state->shared->vdso);
+}
+
+/* Every carrier must reach the memory, so it is part of the heap. */
+static void allocate_shared_memory(struct machine_state *state)
+{
+	state->shared = memory_checked(aligned_alloc(PAGE_BYTES, sizeof(*state->shared)));
+	state->shared_fd = REGION_DESCRIPTOR;
+	state->shared_offset = (uintptr_t)state->shared - REGION_ADDRESS;
+	memset(state->shared, 0, offsetof(struct shared_memory, scratch));
+}
+
+static void free_shared_memory(struct machine_state *state)
+{
+	if (carriers_enabled()) {
+		free(state->shared);
+		return;
+	}
+	munmap(state->shared, sizeof(*state->shared));
+	close(state->shared_fd);
 }
 
 void machine_reseed(struct machine *machine, uint64_t seed)
@@ -65,12 +84,13 @@ struct machine *machine_create(const struct machine_config *config)
 	machine_reseed(machine, config->seed);
 	state->tick_phase = pcg32_below(&state->schedule, TIMER_TICK_NS);
 	state->last_id = FIRST_ID - 1;
-	map_shared_memory(state);
+	(carriers_enabled() ? allocate_shared_memory : map_shared_memory)(state);
+	vdso_build(state->shared->vdso);
 	state->shared->now = config->monotonic_ns;
 	state->shared->realtime_offset = config->realtime_ns - config->monotonic_ns;
 	machine_count++;
 	tracee_pin(true);
-	instruction_trap_in_supervisor(true);
+	own_traps_set(true);
 	return machine;
 }
 
@@ -94,8 +114,7 @@ void machine_destroy(struct machine *machine)
 	while (state->alarm_count)
 		alarm_cancel(state->alarms[state->alarm_count - 1]);
 	wait_queue_close(&state->signals);
-	munmap(state->shared, sizeof(*state->shared));
-	close(state->shared_fd);
+	free_shared_memory(state);
 	for (size_t i = 0; i < state->unsupported_count; i++) {
 		free(state->unsupported[i].name);
 		free(state->unsupported[i].program);
@@ -109,7 +128,7 @@ void machine_destroy(struct machine *machine)
 	free(machine);
 	/* Between runs, Linux may move the supervisor away from a CPU that others need. */
 	tracee_pin(--machine_count > 0);
-	instruction_trap_in_supervisor(machine_count > 0);
+	own_traps_set(machine_count > 0);
 }
 
 /* ---- Clocks and randomness ---- */
@@ -270,11 +289,16 @@ static int64_t call_cost(struct machine_state *state)
 static enum tracee_stop run_thread(struct task *task)
 {
 	struct shared_memory *shared = task->machine->state->shared;
+	struct carrier *carrier = task->state->tracee.carrier;
 	int64_t start = shared->now;
 	enum tracee_stop stop;
 
 	shared->trap_at = start + CLOCK_READINGS_PER_TRAP * CLOCK_COST_NS;
 	task->state->passing = false;
+	if (carrier) {
+		carrier->shown_id = task->process->id;
+		memcpy(carrier->shown_name, task->name, sizeof(carrier->shown_name));
+	}
 	stop = tracee_run(&task->state->tracee, task->machine->config.spin_limit_ms);
 	shared->now += call_cost(task->machine->state);
 	task->state->cpu_ns += shared->now - start;

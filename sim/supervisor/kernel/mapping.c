@@ -5,6 +5,7 @@
  */
 #include <sys/mman.h>
 
+#include "sim/supervisor/carrier/reopen.h"
 #include "sim/supervisor/kernel/internal.h"
 
 /* Values of `memory_key.device` that no real device has. */
@@ -84,7 +85,7 @@ long task_borrow(struct task *task, int host_fd, int access)
 {
 	char path[64] = {0};
 
-	kernel_descriptor_path(host_fd, path, sizeof(path));
+	reopen_path(host_fd, path, sizeof(path));
 	long result = task_real_call(
 		task, SYS_openat,
 		(uint64_t[CALL_ARGUMENTS]){(uint64_t)AT_FDCWD,

@@ -10,13 +10,7 @@ enum { STRING_FIRST_READ = 256, IO_BATCH = 64 };
 static long transfer(struct task *task, bool writes, void *bytes, size_t size,
 		     const struct iovec *remote, size_t count)
 {
-	struct iovec local = {bytes, size};
-	pid_t thread = task->state->tracee.thread;
-
-	if (!size)
-		return 0;
-	return (writes ? process_vm_writev : process_vm_readv)(thread, &local, 1, remote, count,
-							       0) == (ssize_t)size
+	return !size || tracee_copy(&task->state->tracee, writes, bytes, size, remote, count)
 		       ? 0
 		       : -EFAULT;
 }

@@ -9,7 +9,6 @@
  */
 #include <elf.h>
 #include <sys/mman.h>
-#include <sys/ptrace.h>
 #include <unistd.h>
 
 #include "sim/supervisor/kernel/internal.h"
@@ -116,17 +115,15 @@ const struct patches *patches_find(int host_fd)
 	return &scanned->patches;
 }
 
-/* Only ptrace can write to a read-only mapping. */
 static void patch(struct task *task, uint64_t address)
 {
-	long thread = task->state->tracee.thread;
 	uint64_t offset = address % sizeof(uint64_t), word = 0;
 	uint8_t *opcode = (uint8_t *)&word + offset;
 
 	if (task_read(task, address - offset, &word, sizeof(word)) || *opcode != OPCODE_RANDOM)
 		return;
 	*opcode = OPCODE_PATCHED;
-	syscall(SYS_ptrace, (long)PTRACE_POKETEXT, thread, address - offset, word);
+	tracee_poke(&task->state->tracee, address - offset, word);
 }
 
 void patches_apply_to_program(struct task *task, const struct patches *patches)

@@ -99,6 +99,7 @@ void task_free(struct task *task)
 	if (task->state->vfork_child)
 		task->state->vfork_child->state->vfork_parent = NULL;
 	task->machine->state->task_count--;
+	tracee_release(&task->state->tracee);
 	free(task->state->pending.entries);
 	free(task->state);
 	free(task);

@@ -2,13 +2,13 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "sim/supervisor/carrier/reopen.h"
 #include "sim/supervisor/kernel/internal.h"
 
 #define IN_CONTAINER                                                                               \
 	"In Docker or Podman, start the container with `--security-opt seccomp=unconfined`."
 
 static const struct kernel_extension *extensions[KERNEL_EXTENSIONS_MAX + 1];
-static char own_id[16]; /* As /proc shows it, which may differ from getpid() in a container. */
 
 static const char *const spawn_messages[] = {
 	[SPAWN_FORK] =
@@ -46,11 +46,6 @@ const struct kernel_extension *const *kernel_extensions(void)
 	return extensions;
 }
 
-void kernel_descriptor_path(int host_fd, char *path, size_t capacity)
-{
-	snprintf(path, capacity, "/proc/%s/fd/%d", own_id, host_fd);
-}
-
 /* Starts a tracee and reads its memory, as every run will. Returns NULL or the refusal. */
 static const char *probe(void)
 {
@@ -66,8 +61,9 @@ static const char *probe(void)
 	close(shared_fd);
 	if (failure)
 		return spawn_messages[failure <= SPAWN_SECCOMP ? failure : SPAWN_FORK];
-	if (task_read(&task, (uintptr_t)own_id, &byte, 1))
+	if (task_read(&task, (uintptr_t)extensions, &byte, 1))
 		failure = SPAWN_PTRACE;
+	tracee_release(&state.tracee);
 	kill(state.tracee.process, SIGKILL);
 	tracee_reap(state.tracee.process);
 	return spawn_messages[failure];
@@ -87,7 +83,7 @@ const char *kernel_start(void)
 		       "that architecture's system calls. Use an x86-64 computer or virtual "
 		       "machine. "
 		       "Plug-ins and external nodes work here.";
-	if (readlink("/proc/self", own_id, sizeof(own_id) - 1) <= 0)
+	if (!reopen_path(0, NULL, 0))
 		return "running a server needs /proc. Mount it with `mount -t proc proc /proc`.";
 	tracee_setup();
 	refusal = probe();

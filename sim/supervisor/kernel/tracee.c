@@ -18,10 +18,10 @@
 #include <unistd.h>
 
 #include "sim/base/host_limit.h"
+#include "sim/supervisor/carrier/switch.h"
+#include "sim/supervisor/kernel/carried.h"
 #include "sim/supervisor/kernel/internal.h"
 
-/* PTRACE_GETREGS and PTRACE_SETREGS, which not every architecture declares. */
-enum { GET_REGISTERS = 12, SET_REGISTERS = 13 };
 enum { CALL_EXIT_SIGNAL = SIGTRAP | 0x80, WATCHDOG_PERIOD_US = 250000, STATUS_LOST = 0 };
 
 static int memory_limit = -1; /* RLIMIT_AS or RLIMIT_DATA, if one of them is set. */
@@ -70,6 +70,8 @@ static void reap_lost_threads(void)
 
 static void watchdog_tick(int signal)
 {
+	if (carrier_is_away())
+		return;
 	int saved_errno = errno;
 
 	(void)signal;
@@ -90,7 +92,8 @@ static void watchdog_tick(int signal)
 void tracee_setup(void)
 {
 	struct sigaction tick = {.sa_handler = watchdog_tick, .sa_flags = SA_RESTART};
-	struct sigaction child = {.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP};
+	struct sigaction child = {.sa_handler = SIG_DFL,
+				  .sa_flags = carriers_enabled() ? 0 : SA_NOCLDSTOP};
 	struct itimerval period = {{0, WATCHDOG_PERIOD_US}, {0, WATCHDOG_PERIOD_US}};
 	struct rlimit files;
 	sigset_t alarm_only;
@@ -240,8 +243,17 @@ static bool stopped_by_fault(struct tracee *tracee, int status)
 	       tracee->fault.si_code > 0;
 }
 
+/* Must precede each ptrace request that is not part of a longer sequence. */
+static void seize(struct tracee *tracee)
+{
+	if (tracee->carrier)
+		carried_seize(tracee);
+}
+
 enum tracee_stop tracee_run(struct tracee *tracee, unsigned spin_limit_ms)
 {
+	if (tracee->carrier)
+		return carried_run(tracee, spin_limit_ms);
 	store_registers(tracee);
 	watchdog.limit_ms = spin_limit_ms;
 	watchdog.fired = false;
@@ -280,6 +292,25 @@ void tracee_restart(struct tracee *tracee, int number)
 	tracee->registers.rip -= SYSCALL_INSTRUCTION_BYTES;
 }
 
+/* ---- Memory ---- */
+
+bool tracee_copy(struct tracee *tracee, bool writes, void *bytes, size_t size,
+		 const struct iovec *remote, size_t count)
+{
+	struct iovec local = {bytes, size};
+
+	if (tracee->carrier && carried_copy(tracee, writes, bytes, remote, count))
+		return true;
+	return (writes ? process_vm_writev : process_vm_readv)(tracee->thread, &local, 1, remote,
+							       count, 0) == (ssize_t)size;
+}
+
+void tracee_poke(struct tracee *tracee, uint64_t address, uint64_t word)
+{
+	seize(tracee);
+	trace(PTRACE_POKETEXT, tracee->thread, address, word);
+}
+
 /* ---- Real calls ---- */
 
 static void set_arguments(struct registers *registers, const uint64_t arguments[CALL_ARGUMENTS])
@@ -297,6 +328,7 @@ static bool enter_call(struct tracee *tracee, int number, const uint64_t argumen
 {
 	struct registers registers = tracee->registers;
 
+	seize(tracee);
 	if (tracee->stop == STOP_LOST)
 		return false;
 	if (tracee->stop != STOP_CALL) {
@@ -341,14 +373,28 @@ static long leave_call(struct tracee *tracee)
 
 void tracee_complete(struct tracee *tracee)
 {
+	const struct registers before = tracee->registers;
+
 	assert(tracee->stop == STOP_CALL);
+	seize(tracee);
+	store_registers(tracee);
 	leave_call(tracee);
 	load_registers(tracee);
+	if (tracee->carrier && tracee->stop != STOP_LOST && before.orig_rax == SYS_rt_sigreturn)
+		carried_restore_altstack(tracee, before.rsp);
+}
+
+static long call_under_ptrace(struct tracee *tracee, int number,
+			      const uint64_t arguments[CALL_ARGUMENTS])
+{
+	return enter_call(tracee, number, arguments) ? leave_call(tracee) : -ESRCH;
 }
 
 long tracee_call(struct tracee *tracee, int number, const uint64_t arguments[CALL_ARGUMENTS])
 {
-	return enter_call(tracee, number, arguments) ? leave_call(tracee) : -ESRCH;
+	if (tracee->carrier && tracee->carrier->has_region && tracee->stop != STOP_LOST)
+		return carried_call(tracee, number, arguments);
+	return call_under_ptrace(tracee, number, arguments);
 }
 
 long tracee_first_call(struct tracee *tracee, int number, const uint64_t arguments[CALL_ARGUMENTS])
@@ -371,7 +417,11 @@ long tracee_clone(struct tracee *tracee, const uint64_t arguments[CALL_ARGUMENTS
 	long id;
 
 	assert(tracee->stop == STOP_CALL);
-	id = tracee_call(tracee, SYS_clone, arguments);
+	if (tracee->carrier && thread) {
+		carried_add_thread(child, tracee, arguments);
+		return 0;
+	}
+	id = call_under_ptrace(tracee, SYS_clone, arguments);
 	if (id < 0)
 		return id;
 	*child = (struct tracee){.process = thread ? tracee->process : (pid_t)id,
@@ -381,6 +431,8 @@ long tracee_clone(struct tracee *tracee, const uint64_t arguments[CALL_ARGUMENTS
 	if (await(child) == STATUS_LOST)
 		return -ESRCH;
 	load_registers(child);
+	if (tracee->carrier)
+		carried_add_process(child, tracee, arguments[0]);
 	set_arguments(&child->registers, (uint64_t[]){parent->rdi, parent->rsi, parent->rdx,
 						      parent->r10, parent->r8, parent->r9});
 	tracee_return(child, 0);
@@ -389,6 +441,7 @@ long tracee_clone(struct tracee *tracee, const uint64_t arguments[CALL_ARGUMENTS
 
 long tracee_execute(struct tracee *tracee, const uint64_t arguments[CALL_ARGUMENTS])
 {
+	seize(tracee);
 	pid_t group = getpgid(tracee->process);
 	long result = -ESRCH;
 	int status = 0;
@@ -414,6 +467,8 @@ long tracee_execute(struct tracee *tracee, const uint64_t arguments[CALL_ARGUMEN
 		return result;
 	}
 	tracee->thread = tracee->process;
+	if (tracee->carrier)
+		carried_note_executed(tracee);
 	result = leave_call(tracee);
 	load_registers(tracee);
 	return result;
@@ -427,10 +482,17 @@ void tracee_exit(struct tracee *tracee)
 			continue;
 }
 
+void tracee_release(struct tracee *tracee)
+{
+	if (tracee->carrier)
+		carried_release(tracee);
+}
+
 bool tracee_is_child(pid_t process)
 {
 	siginfo_t info;
 
+	carrier_go_home();
 	return !waitid(P_PID, (id_t)process, &info, WEXITED | WNOHANG | WNOWAIT | __WALL);
 }
 
@@ -438,6 +500,8 @@ void tracee_reap(pid_t thread)
 {
 	int status = 0;
 
+	carrier_go_home();
+	carrier_free(thread);
 	while (waitpid(thread, &status, __WALL) < 0 ? errno == EINTR : WIFSTOPPED(status))
 		continue;
 }
@@ -446,6 +510,9 @@ bool tracee_enter_handler(struct tracee *tracee, const siginfo_t *info)
 {
 	int status;
 
+	if (tracee->carrier)
+		carried_install_altstack(tracee);
+	seize(tracee);
 	store_registers(tracee);
 	if (tracee->stop != STOP_FAULT) { /* Only a signal's stop can be turned into a delivery. */
 		syscall(SYS_tgkill, tracee->process, tracee->thread, SIGURG);
@@ -467,7 +534,36 @@ bool tracee_enter_handler(struct tracee *tracee, const siginfo_t *info)
 	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1), BPF_STMT(BPF_RET | BPF_K, action)
 #define ALLOW(number) RETURN_IF(number, SECCOMP_RET_ALLOW)
 
-/* Traps every call, except those that change only the caller's private memory and never block. */
+static bool install_program(struct sock_filter *filter, unsigned short length)
+{
+	/* Without the flag, older kernels slow the program with speculation barriers. */
+	return !prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) &&
+	       !syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
+			&(struct sock_fprog){length, filter});
+}
+
+/* Traps every call that does not come from the gate of switch.h. */
+static bool install_carrier_filter(void)
+{
+	const uint32_t low_word = offsetof(struct seccomp_data, instruction_pointer);
+	struct sock_filter filter[] = {
+		LOAD(arch),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, low_word + 4),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, REGION_ADDRESS >> 32, 0, 4),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, low_word),
+		BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, (uint32_t)(uintptr_t)switch_gate, 0, 2),
+		BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, (uint32_t)(uintptr_t)switch_gate_end, 1, 0),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+	};
+
+	return install_program(filter, sizeof(filter) / sizeof(*filter));
+}
+
+/* Traps every call, except those that change only the caller's private memory and never block.
+ * carried.c has the same list. */
 static bool install_filter(void)
 {
 	const unsigned growth = memory_limit < 0 ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE | WATCHED;
@@ -488,12 +584,8 @@ static bool install_filter(void)
 		RETURN_IF(MAP_ANONYMOUS, growth),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
 	};
-	struct sock_fprog program = {sizeof(filter) / sizeof(*filter), filter};
 
-	/* Without the flag, older kernels slow the program with speculation barriers. */
-	return !prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) &&
-	       !syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW,
-			&program);
+	return install_program(filter, sizeof(filter) / sizeof(*filter));
 }
 
 /* Runs in the child. It returns only on failure: the supervisor replaces its last call. */
@@ -527,22 +619,43 @@ static enum spawn_failure become_tracee(pid_t supervisor, int shared_fd)
 	kill(getpid(), SIGSTOP);
 	if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV))
 		return SPAWN_TSC;
-	if (install_filter())
+	if (carriers_enabled() ? install_carrier_filter() : install_filter())
 		syscall(SYS_getpid);
 	return SPAWN_SECCOMP;
+}
+
+static int start_carrier(void *supervisor)
+{
+	return (int)become_tracee((pid_t)(intptr_t)supervisor, REGION_DESCRIPTOR);
+}
+
+/* Returns the child's ID, or -1. A carrier needs another stack, because it shares this one. */
+static pid_t start_child(int shared_fd)
+{
+	static _Alignas(64) char stack[1 << 16];
+
+	carrier_go_home();
+	pid_t supervisor = getpid();
+
+	if (carriers_enabled())
+		return clone(start_carrier, stack + sizeof(stack), SIGCHLD,
+			     (void *)(intptr_t)supervisor);
+	pid_t child = fork();
+
+	if (!child)
+		_exit((int)become_tracee(supervisor, shared_fd));
+	return child;
 }
 
 enum spawn_failure tracee_spawn(struct tracee *tracee, int shared_fd)
 {
 	const uint64_t options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD |
 				 PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEEXEC;
-	pid_t supervisor = getpid(), child = fork();
+	pid_t child = start_child(shared_fd);
 	int status = 0;
 
 	if (child < 0)
 		return SPAWN_FORK;
-	if (!child)
-		_exit((int)become_tracee(supervisor, shared_fd));
 	*tracee = (struct tracee){.process = child, .thread = child, .stop = STOP_CALL};
 	for (;;) {
 		if (waitpid(child, &status, __WALL) < 0) {
@@ -559,5 +672,7 @@ enum spawn_failure tracee_spawn(struct tracee *tracee, int shared_fd)
 	}
 	load_registers(tracee);
 	tracee->syscall_address = tracee->registers.rip - SYSCALL_INSTRUCTION_BYTES;
+	if (carriers_enabled())
+		carried_add_process(tracee, NULL, 0);
 	return SPAWN_OK;
 }

@@ -1,24 +1,21 @@
 /*
- * One real thread under ptrace. It is always stopped, except inside the functions here.
+ * One thread of a traced program. It is always stopped, except inside the functions here. It is
+ * either a real thread under ptrace, or runs on a carrier (see carried.h).
  *
  * The real state of a tracee is kept trivial, and the rest of the module emulates the difference:
  * its signal mask is empty, its parent is the supervisor, and its only descriptor is the machine's
- * shared memory.
+ * shared memory. A carrier also has those of reopen.h.
  */
 #ifndef SIM_SUPERVISOR_KERNEL_TRACEE_H
 #define SIM_SUPERVISOR_KERNEL_TRACEE_H
 
 #include <sys/types.h>
+#include <sys/uio.h>
 
+#include "sim/supervisor/carrier/carrier.h"
 #include "sim/supervisor/kernel/task.h"
 
-enum { TRACEE_SHARED_FD = 0, TRACEE_STACK_BYTES = 8 << 20, SYSCALL_INSTRUCTION_BYTES = 2 };
-
-/* The `struct user_regs_struct` of x86-64, so that the module compiles on any architecture. */
-struct registers {
-	uint64_t r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi;
-	uint64_t orig_rax, rip, cs, eflags, rsp, ss, fs_base, gs_base, ds, es, fs, gs;
-};
+enum { TRACEE_SHARED_FD = 0, TRACEE_STACK_BYTES = 8 << 20 };
 
 enum tracee_stop {
 	STOP_CALL,    /* Before a call, which runs if the thread is resumed as it is. */
@@ -35,6 +32,11 @@ struct tracee {
 	bool changed;               /* They differ from the real ones. */
 	uint64_t syscall_address;   /* Of a `syscall` instruction, for injected calls. */
 	siginfo_t fault;            /* For STOP_FAULT. */
+
+	struct carrier *carrier; /* NULL for a real thread, which has none of the following. */
+	struct vectors *vectors;
+	stack_t altstack;             /* Zero if the thread has none. */
+	const struct call_site *site; /* Of its latest call, or NULL. */
 };
 
 /* Starts the watchdog, and prepares the supervisor's own signals and limits. */
@@ -58,6 +60,15 @@ enum spawn_failure {
 };
 /* Forks a traced copy of the supervisor, and stops it before a call. */
 enum spawn_failure tracee_spawn(struct tracee *tracee, int shared_fd);
+
+/* Frees the memory of a tracee, before its process is reaped. */
+void tracee_release(struct tracee *tracee);
+
+/* Copies `size` bytes from or to `count` ranges of the program. Returns false after a fault. */
+bool tracee_copy(struct tracee *tracee, bool writes, void *bytes, size_t size,
+		 const struct iovec *remote, size_t count);
+/* Writes a word, even to a read-only private mapping. */
+void tracee_poke(struct tracee *tracee, uint64_t address, uint64_t word);
 
 /* Runs the thread to its next call or fault, or until it has used `spin_limit_ms` of CPU time. */
 enum tracee_stop tracee_run(struct tracee *tracee, unsigned spin_limit_ms);
