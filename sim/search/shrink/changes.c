@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/scenario/cost.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/schema.h"
@@ -280,6 +281,10 @@ static void to_default(const struct key *key, void *base)
 	/* Without the bound, overload alone could cause the same violation. */
 	if (key->offset == offsetof(struct scenario, delay_after_heal) &&
 	    expects_timing_violation(scenario))
+		return;
+	/* Without it, every later candidate would be longer. */
+	if (key->offset == offsetof(struct scenario, end_on_recovery) &&
+	    cluster_cost_of(scenario).slow && !expects_timing_violation(scenario))
 		return;
 	if (is_plain(key, (const void *)((const char *)base + key->offset)))
 		return;

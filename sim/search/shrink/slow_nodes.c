@@ -6,6 +6,24 @@
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/coarse.h"
 
+static bool end_on_recovery(struct scenario *scenario, unsigned which, unsigned how)
+{
+	(void)which;
+	(void)how;
+	scenario->end_on_recovery = true;
+	return !scenario->safety_only;
+}
+
+/* The wait for liveness is most of a short run, and a violation of safety rarely needs it. */
+static void shorten_settling(struct shrinking *at)
+{
+	const struct convicted *is = &at->shrunk->is;
+
+	if (judges[is->violation.judge].part_of != PART_OF_LIVE &&
+	    is->ended / MILLISECOND > count_of(at, heal_ms))
+		take_saving(at, &(struct change){end_on_recovery, 0, 0}, 1);
+}
+
 /* Moves the heal as early as a few runs allow. The run is the same until the new heal. */
 static void truncate_run(struct shrinking *at)
 {
@@ -61,6 +79,7 @@ void take_big_steps(struct shrinking *at)
 
 	at->big_steps = true;
 	truncate_run(at);
+	shorten_settling(at);
 	if (take_from_list(at, drop_faults, faults_left, FAULT_PARTS))
 		cut_after_violation(at);
 	skip_to_first_fault(at);

@@ -152,7 +152,7 @@ static void try_candidate(struct theatre *theatre, const struct work *work, stru
 		word->alike = !result.cut_short && !strcmp(finding.id, work->finding_id);
 		word->convicted = (struct convicted){options.seed, result.events,
 						     result.check.first,
-						     trial_run_work(scenario, &result)};
+						     trial_run_work(scenario, &result), result.ended};
 		options.closely = false;
 		options.held_to = NULL;
 		if (word->alike && work->candidate->needs_bug) {

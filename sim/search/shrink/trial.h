@@ -33,6 +33,7 @@ struct convicted {
 	uint64_t events; /* of the run */
 	struct violation violation;
 	uint64_t work; /* Of the run without its checks, at the declared costs. */
+	nanoseconds ended;
 };
 
 /* After a run: does it take a closer look? Then `how` is set for one that is held to the first, and
