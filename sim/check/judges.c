@@ -108,6 +108,15 @@ static void ledger_begin(struct world *world, struct ledger *ledger, group_id id
 	ledger->tells_step_downs = protocol_observes(group->protocol, SAW_LEADER_STEPPED_DOWN);
 }
 
+struct check_texts *check_texts(struct world *world)
+{
+	struct check *check = world->check;
+
+	if (!check->texts)
+		check->texts = arena_bump(&world->arena, sizeof(*check->texts));
+	return check->texts;
+}
+
 void check_begin(struct world *world, const struct check_setup *setup)
 {
 	struct check *check = arena_bump(&world->arena, sizeof(*check));
@@ -167,7 +176,7 @@ void judge_add(const struct judge_kind *checker)
 static void add_fact(struct world *world, const struct fact *fact, const char *what,
 		     va_list arguments)
 {
-	struct violation *next = &check_of(world)->next;
+	struct violation *next = &check_texts(world)->next;
 	unsigned place = next->fact_count++;
 
 	assert(place < FACTS_MAX);
@@ -207,7 +216,7 @@ void check_fact_value(struct world *world, uint64_t digest)
 
 	if (!world->check || !world_tracing(world))
 		return;
-	struct violation *next = &check_of(world)->next;
+	struct violation *next = &check_texts(world)->next;
 
 	assert(next->newest_fact < next->fact_count);
 	trace_value_text(world, digest, next->fact[next->newest_fact].value);
@@ -307,7 +316,7 @@ static void speak(struct world *world, struct violation *violation, const char *
 		return;
 	}
 	if (keep) {
-		check->first = *violation;
+		check_texts(world)->first = *violation;
 		check->first_stops = stops;
 	}
 	checker_set_add(&check->violated, judge);
@@ -320,7 +329,7 @@ void check_subject(struct world *world, const char *format, ...)
 
 	va_start(arguments, format);
 	if (world->check)
-		vsnprintf(check_of(world)->next.subject, SUBJECT_MAX, format, arguments);
+		vsnprintf(check_texts(world)->next.subject, SUBJECT_MAX, format, arguments);
 	va_end(arguments);
 }
 
@@ -328,8 +337,8 @@ void check_request(struct world *world, request_id request, nanoseconds invoked)
 {
 	if (!world->check)
 		return;
-	check_of(world)->next.request = request;
-	check_of(world)->next.invoked = invoked;
+	check_texts(world)->next.request = request;
+	check_texts(world)->next.invoked = invoked;
 }
 
 void check_report(struct world *world, enum rule_id rule, process_id process, const char *format,
@@ -340,7 +349,7 @@ void check_report(struct world *world, enum rule_id rule, process_id process, co
 
 	if (!check)
 		return; /* the checkers are disabled */
-	struct violation *next = &check->next;
+	struct violation *next = &check_texts(world)->next;
 
 	if (rule < RULE_COUNT)
 		next->judge = rule_table[rule].checker;
@@ -367,7 +376,7 @@ void check_report_custom(struct world *world, enum judge checker, enum rule_id r
 			 process_id process, const char *message)
 {
 	assert(checker >= JUDGES_BUILTIN && rule >= RULE_COUNT);
-	check_of(world)->next.judge = checker;
+	check_texts(world)->next.judge = checker;
 	check_report(world, rule, process, "%s", message);
 }
 
@@ -375,7 +384,7 @@ void check_forget(struct world *world, uint64_t event)
 {
 	struct check *check = world->check;
 
-	if (!check || !check->violations || check->first.event != event)
+	if (!check || !check->violations || check->texts->first.event != event)
 		return;
 	check->violated = checker_set_empty();
 	check->violations = 0;
@@ -389,7 +398,7 @@ void check_unknown(struct world *world, enum judge judge, const char *reason)
 	if (!check)
 		return;
 	if (!checker_set_has(check->unknown, judge))
-		snprintf(check->reason[judge], REASON_MAX, "%s", reason);
+		snprintf(check_texts(world)->reason[judge], REASON_MAX, "%s", reason);
 	checker_set_add(&check->unknown, judge);
 }
 
@@ -494,10 +503,12 @@ void check_result(struct world *world, struct check_result *result)
 		check->checks[i] += result->verdict[i] == VIOLATED && !check->checks[i];
 	}
 	memcpy(result->checks, check->checks, sizeof(result->checks));
-	memcpy(result->unknown, check->reason, sizeof(result->unknown));
+	const struct check_texts *texts = check_texts(world);
+
+	memcpy(result->unknown, texts->reason, sizeof(result->unknown));
 	explain_unexercised(world, result);
 	result->violated = check->violations != 0;
-	result->first = check->first;
+	result->first = texts->first;
 	result->violations = check->violations;
 	result->excused = check->excused;
 }

@@ -135,6 +135,12 @@ struct judged {
 	struct lease lease;
 };
 
+/* The large parts of struct check, which only a violation or an unknown verdict needs. */
+struct check_texts {
+	struct violation first, next; /* `next` collects the facts of the coming report. */
+	char reason[JUDGES][REASON_MAX];
+};
+
 struct check {
 	struct check_setup setup;
 	struct ledger *ledgers; /* by group; then, by process, of members with logs of their own */
@@ -156,11 +162,14 @@ struct check {
 	struct checker_set violated, unknown;
 	struct checker_set voided; /* Their evidence failed outside the fault model. */
 	uint32_t violations, excused;
-	bool first_stops;             /* the violation below is one on which the run stops */
-	struct violation first, next; /* next: its facts are being told */
-	char reason[JUDGES][REASON_MAX];
+	bool first_stops;             /* The first violation stops the run. */
+	struct check_texts *texts;    /* NULL until check_texts() is called. */
 	const char *skipped[JUDGES]; /* see check_skipped() */
 };
+
+/* Returns the texts, and allocates them in the arena on the first call. That call must be inside
+ * world_enter(), because the arena may be full. */
+struct check_texts *check_texts(struct world *world);
 
 static inline struct check *check_of(const struct world *world)
 {

@@ -162,7 +162,7 @@ static void require_verdicts(struct explorer *explorer)
 		    !checker_set_has(explorer->applicable, i))
 			continue;
 		snprintf(explorer->failure, EXPLORE_TEXT_MAX, "%s has no verdict: %s",
-			 judges[i].name, check->reason[i]);
+			 judges[i].name, check->texts->reason[i]);
 		search_abort(explorer, SEARCH_FAILED);
 	}
 }

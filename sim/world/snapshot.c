@@ -47,12 +47,15 @@ struct checked_memory {
 	uint32_t block_debt[PROCESSES_MAX];
 };
 
+enum { CACHE_LINE_BYTES = 64 };
+
 struct snapshot {
 	struct snapshot *next;
 	struct checked_memory checked; /* Only in a run with red zones. */
 	struct tail tails[RECORDS_KINDS];
 	size_t size;
-	char arena[]; /* and what the choice source counts */
+	/* And what the choice source counts. A copy between aligned addresses is faster. */
+	_Alignas(CACHE_LINE_BYTES) char arena[];
 };
 
 /* What of their state sources change in a run goes back with the run. */
@@ -112,8 +115,9 @@ struct snapshot *world_snapshot(struct world *world)
 	if (world->setup->external)
 		return NULL;
 	size_t size = world->arena.used;
+	size_t lines = (sizeof(struct snapshot) + size + sources_size(world)) / CACHE_LINE_BYTES + 1;
 	struct snapshot *snapshot = memory_checked(
-		malloc(sizeof(*snapshot) + size + sources_size(world)));
+		aligned_alloc(CACHE_LINE_BYTES, lines * CACHE_LINE_BYTES));
 
 	assert(!world->outside->in_handler);
 	memset(snapshot, 0, sizeof(*snapshot));

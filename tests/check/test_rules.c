@@ -56,9 +56,9 @@ static void a_subject_applies_to_one_violation(void)
 	check_of(world)->setup.stop_on = checker_set_of(JUDGE_VOTE_ONCE);
 	check_subject(world, "put");
 	check_report(world, RULE_NEVER_SUCCEEDS, NO_PROCESS, "first");
-	CU_ASSERT_STRING_EQUAL(check_of(world)->first.subject, "put");
+	CU_ASSERT_STRING_EQUAL(check_texts(world)->first.subject, "put");
 	check_report(world, RULE_DOUBLE_VOTE, N1, "second");
-	CU_ASSERT_STRING_EQUAL(check_of(world)->first.subject, "");
+	CU_ASSERT_STRING_EQUAL(check_texts(world)->first.subject, "");
 	court_close(world);
 }
 
