@@ -15,7 +15,7 @@
 
 enum { REPLAY_WORK = 16 }; /* A replay takes about as long as this many states. */
 enum { POLL_STATES = 4096, POLL_REPLAYS = 128 }; /* The intervals at which limits are checked. */
-enum { FIRST_VISITED = 1 << 12 };
+enum { FIRST_VISITED = 1 << 12, FIRST_VERIFIED = 1 << 15 };
 
 static size_t state_size(const struct search *search, size_t messages)
 {
@@ -269,16 +269,31 @@ static void push_initial_states(struct search *search, unsigned seed)
 
 /* ---- The search ------------------------------------------------------------------------------ */
 
-static void search_once(struct search *search)
+/* A wrong drop spoils the rest of a search, so drops are verified each time the states have
+ * doubled, and at the end. Returns false if the search must be repeated. */
+static bool verify_drops(struct search *search)
+{
+	bool is_due = search->visited_count >= 2 * search->verified_count + FIRST_VERIFIED;
+
+	if (!search->drops || (search->next_level.size && !is_due))
+		return true;
+	search->verified_count = search->visited_count;
+	return stale_verify(search->explorer, poll_limits, search);
+}
+
+/* Returns false if the search must be repeated. */
+static bool search_once(struct search *search)
 {
 	struct explore_completed *completed = &search->result->completed;
 	unsigned seeds = search->explorer->model->reads_cluster_id ? MODEL_CLUSTER_IDS : 1;
 
 	if (search->visited)
 		memset(search->visited, 0, search->visited_capacity * sizeof(*search->visited));
-	search->visited_count = search->link_count = 0;
+	search->visited_count = search->verified_count = search->link_count = 0;
+	search->next_level.size = 0;
 	completed->transitions = completed->depth = 0;
 	stale_forget_drops(search->explorer);
+	memset(search->leaving, 0, sizeof(search->leaving));
 	add_link(search, 0, 0);
 	for (unsigned seed = 1; seed <= seeds; seed++)
 		push_initial_states(search, seed);
@@ -300,8 +315,10 @@ static void search_once(struct search *search)
 			expand(search, state);
 			at += state_size(search, state->message_count);
 		}
+		if (!verify_drops(search))
+			return false;
 		if (!search->next_level.size)
-			return;
+			return true;
 	}
 }
 
@@ -331,9 +348,8 @@ static enum search_end search_until_verified(struct search *search)
 	case SEARCH_MODEL_CHANGED: return SEARCH_MODEL_CHANGED;
 	default: return SEARCH_FAILED;
 	}
-	do
-		search_once(search);
-	while (search->drops && !stale_verify(search->explorer, poll_limits, search));
+	while (!search_once(search))
+		;
 	check_memory_limit(search, 0);
 	return SEARCH_COMPLETE;
 }

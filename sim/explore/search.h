@@ -25,6 +25,14 @@ struct successor {
 	uint32_t move, checkers;
 };
 
+/* The sum of the digests of the messages that become stale if a node enters a state. */
+struct leaving {
+	uint64_t
+		key; /* The sum of the digests of the node state and of the messages to the node. */
+	uint64_t digests;
+};
+enum { LEAVING_CACHED = 1 << 13 };
+
 struct search {
 	struct explorer *explorer;
 	struct search_result *result;
@@ -35,17 +43,21 @@ struct search {
 
 	uint64_t *visited;
 	size_t visited_capacity, visited_count;
+	size_t verified_count; /* The number of states at the last verification of the drops. */
 	struct parent_link *links;
 	size_t link_count;
 	struct text level, next_level;
 	size_t level_peak, next_level_peak; /* The bytes of each that have ever been used. */
 
-	const struct state *state; /* The one that is being expanded. */
-	uint64_t checkers_key;     /* Its part of the keys of `checker_memo`. */
+	const struct state *state;           /* The one that is being expanded. */
+	uint64_t checkers_key;               /* Its part of the keys of `checker_memo`. */
+	uint64_t inboxes[EXPLORE_NODES_MAX]; /* The sum of the digests of its messages, by receiver.
+					      */
 	struct successor *successors;
 	size_t successor_count, successor_capacity;
 	uint32_t deliveries[INPUT_ARGUMENT + 1]; /* The first move of each of its messages. */
 	bool present[INPUT_ARGUMENT + 1];        /* By message. */
+	struct leaving leaving[LEAVING_CACHED];  /* A cache, by the low bits of the key. */
 };
 
 static inline const uint16_t *messages_of(const struct search *search, const struct state *state)

@@ -2,9 +2,9 @@
  * Drops stale messages, so that states that differ only in such messages are one state.
  *
  * A message is stale in a node state if its delivery has no effect there, nor in any state that the
- * node can reach from there. A search assumes this of each message that has no effect now. After
- * the search, the assumption is verified on the graph of the node's moves. The search counts as
- * complete only if no dropped message turns out to be live.
+ * node can reach from there. A search assumes this of each message that has no effect now. During
+ * and after the search, the assumption is verified on the graph of the node's moves. The search
+ * starts over if a dropped message turns out to be live.
  */
 #include <stdlib.h>
 

@@ -103,27 +103,51 @@ static inline bool leaves(struct search *search, const struct move *move, uint32
 	       stale_drops(search->explorer, move->node, move->to, message);
 }
 
+static never_inline uint64_t sum_leaving(struct search *search, const struct move *move,
+					 uint32_t consumed)
+{
+	const uint16_t *messages = messages_of(search, search->state);
+	uint64_t digests = 0;
+
+	for (unsigned i = 0; i < search->state->message_count; i++) {
+		if (messages[i] == consumed)
+			consumed = 0;
+		else if (leaves(search, move, messages[i]))
+			digests += search->explorer->messages[messages[i]].digest;
+	}
+	return digests;
+}
+
+/* Returns the sum of the digests of the messages that a move makes stale. Neighbouring states
+ * differ in few nodes, so the result is usually cached. */
+static inline uint64_t leaving_digests(struct search *search, const struct move *move,
+				       uint32_t consumed)
+{
+	const struct explorer *explorer = search->explorer;
+
+	if (!search->drops || move->to == move->from)
+		return 0;
+	uint64_t key = explorer->node_states[move->to].digest + search->inboxes[move->node] -
+		       (consumed ? explorer->messages[consumed].digest : 0);
+	struct leaving *cached = &search->leaving[key % LEAVING_CACHED];
+
+	if (cached->key != key || !(explorer->reductions & REDUCE_MEMOIZE))
+		*cached = (struct leaving){key, sum_leaving(search, move, consumed)};
+	return cached->digests;
+}
+
 /* Returns the change of the hash by the messages that join and leave the network. The move is a
  * copy, because stale_drops() may compute further moves. */
 static uint64_t network_change(struct search *search, const struct move *move)
 {
 	struct explorer *explorer = search->explorer;
-	const uint16_t *messages = messages_of(search, search->state);
 	uint32_t consumed = consumes(search, move) ? move->input : 0;
 	uint64_t change = consumed ? -explorer->messages[consumed].digest : 0;
 
 	for (uint32_t i = move->sent; i < move->sent + move->sent_count; i++)
 		if (joins(search, explorer->sent[i]))
 			change += explorer->messages[explorer->sent[i]].digest;
-	if (!search->drops || move->to == move->from)
-		return change;
-	for (unsigned i = 0; i < search->state->message_count; i++) {
-		if (messages[i] == consumed)
-			consumed = 0;
-		else if (leaves(search, move, messages[i]))
-			change -= explorer->messages[messages[i]].digest;
-	}
-	return change;
+	return change - leaving_digests(search, move, consumed);
 }
 
 /* Adds the successor by one move. Returns true if the move only adds messages. */
@@ -213,7 +237,7 @@ uint16_t successors_messages(struct search *search, const struct move *move, uin
 	const uint16_t *old_end = old + search->state->message_count;
 	uint32_t consumed = consumes(search, move) ? move->input : 0;
 	uint32_t sent = move->sent, sent_end = sent + move->sent_count;
-	bool drops = search->drops && move->to != move->from;
+	bool drops = leaving_digests(search, move, consumed) != 0;
 	uint16_t count = 0;
 
 	while (old < old_end || sent < sent_end) {
@@ -276,6 +300,8 @@ static bool find_deliveries(struct search *search, unsigned movers, unsigned *co
 				continue;
 			search->successor_count = 0;
 		}
+		table_prefetch(&explorer->checker_memo,
+			       explorer->moves[id].events + search->checkers_key);
 		search->deliveries[(*count)++] = id;
 	}
 	return false;
@@ -369,6 +395,18 @@ static bool add_boot_work(struct search *search)
 	return booting;
 }
 
+static void sum_inboxes(struct search *search)
+{
+	const uint16_t *messages = messages_of(search, search->state);
+
+	memset(search->inboxes, 0, sizeof(search->inboxes));
+	for (unsigned i = 0; i < search->state->message_count; i++) {
+		const struct message *message = &search->explorer->messages[messages[i]];
+
+		search->inboxes[message->to] += message->digest;
+	}
+}
+
 /* Swapping two nodes that are not `distinct` leaves the state as it is, so one of them suffices. */
 void successors_list(struct search *search)
 {
@@ -377,6 +415,7 @@ void successors_list(struct search *search)
 
 	search->checkers_key = digest_mix(0, state->checkers);
 	search->successor_count = 0;
+	sum_inboxes(search);
 	if (add_boot_work(search) || find_deliveries(search, movers, &deliveries))
 		return;
 	for (unsigned i = 0; i < deliveries; i++)

@@ -22,10 +22,21 @@ void table_close(struct table *table);
 /* Inserts or replaces a value, which must not be 0. Entries may move. */
 struct table_entry *table_put(struct table *table, uint64_t key, uint32_t value);
 
+/* Returns the index at which the search for a key starts. */
+static inline size_t table_home(const struct table *table, uint64_t key)
+{
+	return key * UINT64_C(0x9E3779B97F4A7C15) >> table->shift;
+}
+
+static inline void table_prefetch(const struct table *table, uint64_t key)
+{
+	__builtin_prefetch(&table->entries[table_home(table, key)]);
+}
+
 /* Returns the key's entry, or a free entry if the key is absent. */
 static inline struct table_entry *table_find(const struct table *table, uint64_t key)
 {
-	size_t at = key * UINT64_C(0x9E3779B97F4A7C15) >> table->shift;
+	size_t at = table_home(table, key);
 
 	while (table->entries[at].key != key && table->entries[at].value)
 		at = (at + 1) & (table->capacity - 1);

@@ -179,6 +179,21 @@ static void check_reductions(const char *const (*rows)[2], size_t count)
 	shell_end();
 }
 
+/* The count is that of a search that verifies its drops only at the end, and visits each state
+ * twice. */
+static void a_wrong_drop_ends_a_search_early(void)
+{
+	shell_begin();
+	expect(EXPLORE "--protocol raft --requests 1 --timeouts 2", 0, ": 261412 states");
+	const char *visited = strstr(shell_out(), "visited ");
+
+	CU_ASSERT_FATAL(visited != NULL);
+	long count = strtol(visited + strlen("visited "), NULL, 10);
+
+	CU_ASSERT(count > 261412 && count < 400000);
+	shell_end();
+}
+
 static void each_reduction_keeps_the_verdict(void)
 {
 	static const char *const rows[][2] = {
@@ -318,6 +333,7 @@ CU_TestInfo explore_tests[] = {
 	{"each reduction keeps the verdict", each_reduction_keeps_the_verdict},
 	{"each reduction keeps the verdict of larger models (TEST_ALL)",
 	 each_reduction_keeps_the_verdict_of_larger_models},
+	{"a wrong drop ends a search early", a_wrong_drop_ends_a_search_early},
 	{"every kind of state counts", every_kind_of_state_counts},
 	{"an unconfirmed candidate is inconclusive", an_unconfirmed_candidate_is_inconclusive},
 	{"the declared fault model limits the search", the_declared_fault_model_limits_the_search},
