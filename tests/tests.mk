@@ -332,7 +332,7 @@ bench-update: $(BUILD)/ordeal ## record the instructions per event that make ben
 	@$(INSTRUCTIONS) update $<
 
 bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
-	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server
+	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper
 	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
 		$(BUILD)/release/tests/bench/main
 	@$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY)

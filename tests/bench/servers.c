@@ -1,13 +1,19 @@
-/* Speed of unmodified servers, and its growth with the length of a run. */
+/* Speed of unmodified servers: single runs, their growth with time, fuzzing and minimization. */
 #include "tests/bench/bench.h"
 
+#include <jansson.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 
 #include "sim/external/external.h"
 
-#define SCENARIO "scenarios/servers/etcd-chaos.yaml"
+#define SCENARIO    "scenarios/servers/etcd-chaos.yaml"
+#define SHRINK_NAME "servers.minimize.etcd"
 
 enum { ROUNDS = 2, SHORT_SECONDS = 30, LONG_SECONDS = 300, SPEED_LEAST = 10, GROWTH_MOST = 12 };
+enum { SHRINK_SECONDS_MOST = 30, SHRINK_STEPS_MOST = 10 };
 
 static struct {
 	unsigned seconds;
@@ -74,8 +80,117 @@ static void report(const char *name, bool restarts)
 	}
 }
 
+/* ---- Whole commands -------------------------------------------------------------------------- */
+
+struct search {
+	const char *name, *arguments;
+	double runs_least;   /* Per CPU minute, including the repetitions that check determinism. */
+	double seconds_most; /* Simulated time per run, which is the same on every machine. */
+};
+
+static const struct search searches[] = {
+	{"servers.fuzz.etcd", "scenarios/servers/etcd.yaml --runs 12", 45, 25},
+	{"servers.fuzz.zookeeper", "scenarios/servers/zookeeper.yaml --seed 2 --runs 3", 4, 25},
+};
+
+static const struct search *search;
+
+/* The caller passes the stream to finish_ordeal(). Exits after an error. */
+static FILE *start_ordeal(const char *command, const char *arguments)
+{
+	char line[256];
+
+	snprintf(line, sizeof(line), "exec build/ordeal %s --jobs 1 %s", command, arguments);
+	if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0)
+		exit(70);
+	FILE *output = popen(line, "r"); /* NOLINT(cert-env33-c): the texts are constants. */
+
+	if (!output)
+		exit(70);
+	return output;
+}
+
+/* Returns whether the command succeeded. Ordeal may kill a worker that has finished its runs. The
+ * CPU time of that worker's servers counts only if this process adopts them and waits for them. */
+static bool finish_ordeal(FILE *output)
+{
+	int status = pclose(output);
+
+	while (wait(NULL) > 0)
+		;
+	return status == 0;
+}
+
+/* Returns the number of runs. */
+static uint64_t run_search(void)
+{
+	FILE *output = start_ordeal("fuzz --json --found build/bench-found", search->arguments);
+	json_t *summary = json_loadf(output, 0, NULL);
+	double runs = json_number_value(json_object_get(summary, "runs"));
+	double seconds = json_number_value(json_object_get(summary, "simulated")) / 1e9;
+
+	json_decref(summary);
+	if (!finish_ordeal(output) || runs < 1) {
+		printf("%s: DID NOT PASS\n", search->name);
+		bench_failed = true;
+	} else if (seconds > runs * search->seconds_most) {
+		printf("%s: TOO LONG: %.1f simulated s per run; accepted: at most %.0f\n",
+		       search->name, seconds / runs, search->seconds_most);
+		bench_failed = true;
+	}
+	return (uint64_t)runs;
+}
+
+static void report_search(void)
+{
+	if (!bench_wanted(search->name))
+		return;
+	double rate = 60 * bench_rate_with_children(run_search);
+
+	bench_report(search->name, rate, "runs per CPU minute");
+	if (rate < search->runs_least) {
+		printf("%s: TOO SLOW; accepted: at least %.0f\n", search->name, search->runs_least);
+		bench_failed = true;
+	}
+}
+
+/* Minimizes a stale read, and returns 1. The result must list its operations, and few of them. */
+static uint64_t run_minimization(void)
+{
+	FILE *output = start_ordeal("shrink", "tests/bench/scenarios/etcd_stale_read.yaml");
+	unsigned steps = 0;
+	char line[256];
+
+	while (fgets(line, sizeof(line), output))
+		steps += strstr(line, "- at: ") || strstr(line, "- {at: ");
+	if (!finish_ordeal(output) || steps == 0 || steps > SHRINK_STEPS_MOST) {
+		printf(SHRINK_NAME ": DID NOT PASS: %u faults and operations; accepted: 1 to %d\n",
+		       steps, SHRINK_STEPS_MOST);
+		bench_failed = true;
+	}
+	return 1;
+}
+
+static void report_minimization(void)
+{
+	double rate = bench_wanted(SHRINK_NAME) ? bench_rate_with_children(run_minimization) : 0;
+
+	if (rate <= 0)
+		return;
+	bench_report(SHRINK_NAME, 1 / rate, "CPU seconds");
+	if (1 / rate > SHRINK_SECONDS_MOST) {
+		printf(SHRINK_NAME ": TOO SLOW; accepted: at most %d\n", SHRINK_SECONDS_MOST);
+		bench_failed = true;
+	}
+}
+
 void bench_servers(void)
 {
 	report("servers.etcd", false);
 	report("servers.etcd.restarts", true);
+	for (size_t i = 0; i < sizeof(searches) / sizeof(searches[0]); i++) {
+		search = &searches[i];
+		report_search();
+	}
+	report_minimization();
 }

@@ -274,6 +274,23 @@ static void a_limit_of_the_host_is_inconclusive(void)
 	shell_end();
 }
 
+/* One repetition reveals the difference, and two more locate it. */
+static void fuzzing_names_the_first_differing_call(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	write_scenario("./machine random-generated", "");
+	int status = shell(RUN);
+
+	CU_ASSERT(status == 1 || status == 3); /* It is 3 on a host without cpuid_fault. */
+	if (status == 1) {
+		EQUAL(shell("$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1"), 1);
+		CONTAINS(shell_out(), "not-deterministic");
+		CONTAINS(shell_out(), "the first differing call is");
+	}
+	shell_end();
+}
+
 /* Compares the length of each instruction in the files with that which objdump finds. */
 static void compare_lengths(const char *files)
 {
@@ -348,6 +365,7 @@ CU_TestInfo server_machine_tests[] = {
 	{"rdrand, rdseed and rdpid follow the seed", random_instructions_repeat},
 	{"std::random_device repeats without cpuid_fault", the_random_device_repeats},
 	{"a divergence without cpuid_fault is inconclusive", a_limit_of_the_host_is_inconclusive},
+	{"fuzzing names the first differing call", fuzzing_names_the_first_differing_call},
 	{"instruction lengths match objdump", lengths_match_objdump},
 	{"instruction lengths in four libraries match objdump (TEST_ALL)",
 	 lengths_of_vector_code_match_objdump},
