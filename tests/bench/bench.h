@@ -35,6 +35,8 @@ extern bool bench_failed;
 bool bench_wanted(const char *name);
 /* Prints one result, and adds it to the output file. */
 void bench_report(const char *name, double value, const char *unit);
+/* Reports a result, and sets bench_failed if it is above `limit`. */
+void bench_report_at_most(const char *name, double value, const char *unit, double limit);
 /* Returns the CPU time of this thread, in seconds. */
 double bench_cpu_seconds(void);
 /* Calls `work` in a child process. Returns its result per CPU second of that process and all its

@@ -26,6 +26,15 @@ void bench_report(const char *name, double value, const char *unit)
 	fflush(stdout);
 }
 
+void bench_report_at_most(const char *name, double value, const char *unit, double limit)
+{
+	bench_report(name, value, unit);
+	if (value <= limit)
+		return;
+	printf("%s: EXCEEDS THE LIMIT OF %g\n", name, limit);
+	bench_failed = true;
+}
+
 double bench_cpu_seconds(void)
 {
 	struct timespec now;

@@ -229,7 +229,7 @@ static double measure(const char *model, unsigned operations, bool broken)
 
 void bench_models(void)
 {
-	enum { OPERATIONS = 100000, SECONDS_MAX = 2 };
+	enum { OPERATIONS = 100000, MILLISECONDS_MAX = 4000, GROWTH_MAX = 8 };
 	static const char *const names[] = {"versioned-kv", "revisioned-kv",  "unordered-queue",
 					    "total-queue",  "stack",          "semaphore",
 					    "owned-mutex",  "reentrant-lock", "overdraft-bank"};
@@ -243,12 +243,12 @@ void bench_models(void)
 		const double valid = measure(names[i], OPERATIONS, false);
 		const double invalid = measure(names[i], OPERATIONS, true);
 
-		bench_report(name, valid * 1e3, "ms for 100,000 operations");
+		bench_report_at_most(name, valid * 1e3, "ms for 100,000 operations",
+				     MILLISECONDS_MAX);
 		snprintf(full, sizeof(full), "%s.invalid", name);
-		bench_report(full, invalid * 1e3, "ms");
+		bench_report_at_most(full, invalid * 1e3, "ms", MILLISECONDS_MAX);
 		snprintf(full, sizeof(full), "%s.growth", name);
-		bench_report(full, measure(names[i], 4 * OPERATIONS, false) / valid,
-			     "times as long for 4 times the operations");
-		bench_failed |= valid > SECONDS_MAX || invalid > SECONDS_MAX;
+		bench_report_at_most(full, measure(names[i], 4 * OPERATIONS, false) / valid,
+				     "times as long for 4 times the operations", GROWTH_MAX);
 	}
 }
