@@ -148,6 +148,23 @@ static void test_rot_excuses_nothing(void)
 	shell_end();
 }
 
+/* The working directory appears in the node's private /tmp, below new parent folders. */
+static void test_working_directory(void)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+			     "server: {command: [sh, -c, 'touch f; ls -i f; exec sleep 1000']}\n"
+			     "run: {duration: 1s, safety_only: true}\nexpect: [safe]\n");
+	EQUAL(shell("top=$(mktemp -d /tmp/ordeal-XXXXXX) && mkdir -p $top/a/b && "
+		    "for place in $top $top/a/b; do cp s.yaml $place && cd $place && "
+		    "\"$ORDEAL\" run s.yaml --no-plots > /dev/null 2>&1 && "
+		    "grep -h '^  \"fingerprint\"' out/s/seed-1/verdict.json; "
+		    "done | uniq -c; rm -r $top"),
+	      0);
+	CONTAINS(shell_out(), "2   \"fingerprint\"");
+	shell_end();
+}
+
 CU_TestInfo server_disk_tests[] = {
 	{"a power cut exposes a missing fsync of a file, and a crash does not", test_file_sync},
 	{"a rename needs a sync of the file and of the directory", test_directory_sync},
@@ -162,4 +179,5 @@ CU_TestInfo server_disk_tests[] = {
 	{"an upgrade that misreads the old files is detected", test_upgrade},
 	{"a corrupt value is a violation once the client has read a proper one", test_garbage},
 	{"rot without an effect excuses no violation", test_rot_excuses_nothing},
+	{"a run does not depend on the depth of the working directory", test_working_directory},
 	CU_TEST_INFO_NULL};

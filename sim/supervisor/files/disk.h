@@ -38,6 +38,7 @@ struct disk {
 	struct inode *root;
 	struct inode *inodes; /* All of them, newest first. */
 	uint64_t inodes_created;
+	uint64_t parents_created; /* Folders that only lead to an exposed file of the host. */
 };
 
 /* Records that the running process has met an injected error. */

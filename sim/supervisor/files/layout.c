@@ -251,13 +251,21 @@ static bool is_hidden(const char *path)
 	return hidden;
 }
 
+/* The new parent folders have inode numbers of their own. Otherwise the numbers of the node's files,
+ * and with them the whole run, would depend on where Ordeal was started. */
 static void expose(struct disk *disk, const char *path)
 {
+	const uint64_t created = disk->inodes_created, first_parent = UINT64_C(1) << 51;
+	const struct inode *newest = disk->inodes;
 	struct path found;
 
 	if (is_hidden(path) && find_entry(disk, path, &found) == 0 &&
 	    inode_writable(found.directory) && !(found.inode && found.inode->host_path))
 		host_files_attach(found.directory, found.name, path);
+	for (struct inode *inode = disk->inodes; inode != newest; inode = inode->older)
+		if (!inode->host_path)
+			inode->number = first_parent + disk->parents_created++;
+	disk->inodes_created = created;
 }
 
 void layout_expose(struct disk *disk, const char *path)
