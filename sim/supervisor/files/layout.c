@@ -251,8 +251,8 @@ static bool is_hidden(const char *path)
 	return hidden;
 }
 
-/* The new parent folders have inode numbers of their own. Otherwise the numbers of the node's files,
- * and with them the whole run, would depend on where Ordeal was started. */
+/* The new parent folders have inode numbers of their own. Otherwise the numbers of the node's
+ * files, and with them the whole run, would depend on where Ordeal was started. */
 static void expose(struct disk *disk, const char *path)
 {
 	const uint64_t created = disk->inodes_created, first_parent = UINT64_C(1) << 51;
