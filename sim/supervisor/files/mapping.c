@@ -93,21 +93,31 @@ struct mapping *mapping_find_shared(const struct process *process, size_t *count
 	return list;
 }
 
+/* The list must not depend on the kind of supervisor. Its own mappings are therefore hidden, and
+ * anonymous neighbours are joined even if only one of them has huge pages. */
 void mapping_list(const struct process *process, struct text *out)
 {
 	const struct disk *disk = &node_files(process->machine)->disk;
-	struct reader reader = reader_open(process);
+	struct reader reader = reader_open(process), previous = {0};
+	size_t line_start = out->size;
 
 	while (reader_next(&reader)) {
 		const struct inode *inode = mapped_inode(&reader, disk);
 		bool supervisors = strstr(reader.path, "/memfd:" REGION_NAME) == reader.path;
+		bool anonymous = !reader.number && !*reader.path;
+
 		if (strcmp(reader.path, "[vsyscall]") == 0 ||
 		    (supervisors && region_overlaps(reader.from, 1)))
 			continue;
-		if (supervisors) /* The vDSO, whose offset depends on the kind of supervisor. */
-			reader.offset = 0;
+		if (anonymous && previous.to == reader.from &&
+		    strcmp(previous.permissions, reader.permissions) == 0) {
+			reader.from = previous.from;
+			out->size = line_start;
+		}
+		line_start = out->size;
+		previous = anonymous ? reader : (struct reader){0};
 		text_add(out, "%08" PRIx64 "-%08" PRIx64 " %s %08" PRIx64 " %s ", reader.from,
-			 reader.to, reader.permissions, reader.offset,
+			 reader.to, reader.permissions, supervisors ? 0 : reader.offset,
 			 reader.number ? "fe:00 1" : "00:00 0");
 		if (inode)
 			inode_path(inode, out);

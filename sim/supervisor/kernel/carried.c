@@ -13,6 +13,7 @@
 #define ALTSTACK_AUTODISARM (1u << 31)
 #define ADDRESSES_TAKEN     "a program uses the addresses of the supervisor"
 
+enum { HUGE_PAGE_BYTES = 2 << 20 };
 enum { ALTSTACK_BYTES_MIN = 2048, FRAME_ALTSTACK_OFFSET = 16, ARCH_REQUEST_FEATURE = 0x1023 };
 
 /* ---- Threads and processes ---- */
@@ -209,6 +210,13 @@ void carried_restore_altstack(struct tracee *tracee, uint64_t frame)
 
 /* ---- Running ---- */
 
+/* Go and the JVM grow their heaps with such mappings. Huge pages save most of their page faults. */
+static bool commits_heap(const uint64_t mmap_arguments[CALL_ARGUMENTS])
+{
+	return mmap_arguments[1] >= HUGE_PAGE_BYTES && mmap_arguments[2] & PROT_WRITE &&
+	       (mmap_arguments[3] & (MAP_FIXED | MAP_NORESERVE)) == MAP_FIXED;
+}
+
 /* Performs the stopped call if the filter of tracee.c allows it under ptrace, so that the rest of
  * the supervisor never sees it. */
 static bool perform_quietly(struct tracee *tracee)
@@ -237,7 +245,11 @@ static bool perform_quietly(struct tracee *tracee)
 	case SYS_brk: break;
 	default: return false;
 	}
-	tracee_return(tracee, carried_call(tracee, number, arguments));
+	long result = carried_call(tracee, number, arguments);
+
+	if (number == SYS_mmap && result > 0 && commits_heap(arguments))
+		GATE(SYS_madvise, arguments[0], arguments[1], MADV_HUGEPAGE);
+	tracee_return(tracee, result);
 	return true;
 }
 

@@ -161,9 +161,13 @@ static void take_addresses(char **arguments)
 
 static void list_mappings(char **arguments)
 {
-	FILE *maps = fopen("/proc/self/maps", "r");
+	const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
+	char *heap = mmap(NULL, 8 * MIB, PROT_READ | PROT_WRITE, flags, -1, 0);
 
 	(void)arguments;
+	require(mmap(heap, 4 * MIB, PROT_READ | PROT_WRITE, flags | MAP_FIXED, -1, 0) == heap);
+	FILE *maps = fopen("/proc/self/maps", "r");
+
 	for (int byte; (byte = getc(maps)) != EOF;)
 		putchar(byte);
 }
