@@ -33,6 +33,7 @@ struct run_options {
 	uint64_t seed;
 	bool sparse_checks;             /* See struct setup. */
 	bool closely;                   /* for a second look: see struct setup */
+	bool follows_pass;              /* That look has no failure to confirm under ptrace. */
 	FILE *trace;                    /* NULL: none */
 	struct trace_sink *trace_sinks; /* Receive the typed trace; or NULL. */
 	nanoseconds duration_max;       /* where not 0: the run ends there, unless it ends before */

@@ -181,7 +181,8 @@ static void write_intrusive(const char *action, const char *duration)
 
 static void unusual_programs_need_no_fallback(void)
 {
-	static const char *const actions[] = {"jump", "rewrite", "threads", "maps", "files"};
+	static const char *const actions[] = {"jump", "rewrite", "threads",
+					      "maps", "files",   "pointers"};
 
 	REQUIRE("supervisor");
 	begin_intrusive();

@@ -21,6 +21,7 @@ struct carrier {
 	pid_t id;        /* 0 if the entry is free. */
 	bool stopped;    /* Under ptrace. Otherwise it runs, or is parked. */
 	bool has_region; /* False from execve() until the caller has mapped the region. */
+	bool in_program; /* False until the first execve(), whose arguments lie in the region. */
 	/* If it is stopped: where its real vector registers belong, or NULL. */
 	struct vectors *loaded;
 	stack_t altstack; /* The real signal stack. `ss_flags` is -1 if that is unknown. */

@@ -32,6 +32,7 @@ void carried_add_process(struct tracee *child, const struct tracee *parent, uint
 	if (!parent)
 		return;
 	child->site = parent->site;
+	child->carrier->in_program = true;
 	child->carrier->files = parent->carrier->files;
 	if (!(clone_flags & CLONE_VM))
 		child->altstack = parent->altstack;
@@ -58,6 +59,7 @@ void carried_note_executed(struct tracee *tracee)
 	tracee->carrier->altstack = (stack_t){.ss_flags = SS_DISABLE};
 	tracee->carrier->files = (struct carrier_files){0};
 	tracee->carrier->has_region = false;
+	tracee->carrier->in_program = true;
 }
 
 void carried_map_region(struct tracee *tracee)
@@ -100,6 +102,14 @@ void carried_seize(struct tracee *tracee)
 }
 
 /* ---- Memory and real calls ---- */
+
+bool carried_hides(const struct tracee *tracee, const struct iovec *remote, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (unlikely(region_overlaps((uintptr_t)remote[i].iov_base, remote[i].iov_len)))
+			return tracee->carrier->in_program;
+	return false;
+}
 
 bool carried_copy(struct tracee *tracee, bool writes, char *bytes, const struct iovec *remote,
 		  size_t count)

@@ -21,6 +21,8 @@ void carried_release(struct tracee *tracee);
 /* Like tracee_run() and tracee_call(). The call must not be clone() or execve(). */
 enum tracee_stop carried_run(struct tracee *tracee, unsigned spin_limit_ms);
 long carried_call(struct tracee *tracee, int number, const uint64_t arguments[CALL_ARGUMENTS]);
+/* Whether a range is in the region, which must seem unmapped to the program. */
+bool carried_hides(const struct tracee *tracee, const struct iovec *remote, size_t count);
 /* Returns false if the caller must copy with a system call, for example after a fault. */
 bool carried_copy(struct tracee *tracee, bool writes, char *bytes, const struct iovec *remote,
 		  size_t count);

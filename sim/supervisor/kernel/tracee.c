@@ -299,6 +299,8 @@ bool tracee_copy(struct tracee *tracee, bool writes, void *bytes, size_t size,
 {
 	struct iovec local = {bytes, size};
 
+	if (tracee->carrier && carried_hides(tracee, remote, count))
+		return false;
 	if (tracee->carrier && carried_copy(tracee, writes, bytes, remote, count))
 		return true;
 	return (writes ? process_vm_writev : process_vm_readv)(tracee->thread, &local, 1, remote,

@@ -1,5 +1,6 @@
 /* A server that does one thing which the in-process supervisor could get wrong, and then idles. It
  * is correct under ptrace, and exits with status 1 if it sees anything unexpected. */
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <setjmp.h>
@@ -159,6 +160,19 @@ static void take_addresses(char **arguments)
 		wanted);
 }
 
+static void pass_pointers(char **arguments)
+{
+	int zeros = open("/dev/zero", O_RDONLY);
+
+	(void)arguments;
+	for (int i = 0; i < REPEATS; i++) {
+		require(read(zeros, REGION + PAGE, PAGE) == -1 && errno == EFAULT);
+		require(read(zeros, (char *)PAGE, PAGE) == -1 && errno == EFAULT);
+		require(access(REGION, F_OK) == -1 && errno == EFAULT);
+		require(access(SLOTS, F_OK) == -1 && errno == EFAULT);
+	}
+}
+
 static void list_mappings(char **arguments)
 {
 	const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
@@ -210,7 +224,8 @@ int main(int count, char **arguments)
 		       {"checksum", check_own_code}, {"rewrite", rewrite_code},
 		       {"threads", switch_threads},  {"disarm", disarm},
 		       {"take", take_addresses},     {"maps", list_mappings},
-		       {"files", replace_files},     {"spin", spin}};
+		       {"files", replace_files},     {"spin", spin},
+		       {"pointers", pass_pointers}};
 
 	for (size_t i = 0; count > 1 && i < sizeof(actions) / sizeof(*actions); i++)
 		if (strcmp(arguments[1], actions[i].name) == 0)
