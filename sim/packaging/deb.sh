@@ -36,6 +36,11 @@ copyright() {
 		${CC:-cc} ${CPPFLAGS-} $(${PKG_CONFIG:-pkg-config} --cflags libxxhash 2>/dev/null) -E -x c - |
 		sed -n 's/^# [0-9]* "\(.*xxhash[.]h\)".*/\1/p' | sed -n 1p)
 	sed -n '1d; /\*\//q; s/^ \* \{0,1\}//p' "$header"
+	printf '\nIts supervisor of servers includes the following static libraries.\n'
+	for package in libc6-dev libjansson-dev zlib1g-dev; do
+		printf '\n%s, under the following terms.\n\n' "$package"
+		cat "/usr/share/doc/$package/copyright" 2>/dev/null || echo 'See that package.'
+	done
 	d3=$(reports/viewer/embed.sh "${D3:-/usr/share/nodejs}" --licenses)
 	[ -z "$d3" ] ||
 		printf '\nThe trace viewer includes parts of d3, under the following terms.\n\n%s\n' "$d3"

@@ -12,7 +12,7 @@
 #define SCENARIO    "scenarios/servers/etcd-chaos.yaml"
 #define SHRINK_NAME "servers.minimize.etcd"
 
-enum { ROUNDS = 2, SHORT_SECONDS = 30, LONG_SECONDS = 300, SPEED_LEAST = 10, GROWTH_MOST = 12 };
+enum { ROUNDS = 2, SHORT_SECONDS = 30, LONG_SECONDS = 300, SPEED_LEAST = 18, GROWTH_MOST = 12 };
 enum { SHRINK_SECONDS_MOST = 30, SHRINK_STEPS_MOST = 10 };
 
 static struct {

@@ -539,6 +539,7 @@ static void the_first_differing_call_is_named(void)
 	write_program("", "{\"do\":\"calls\",\"text\":\"open = 3\\ngetpid = '$$'\\nexit\"}", "");
 	EQUAL(shell(RUN), 1);
 	CONTAINS(shell_out(), "violated not-deterministic");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "ptrace"));
 	CONTAINS(shell_out(), "the first differing call is [getpid = ");
 	shell_end();
 }

@@ -199,6 +199,7 @@ static void conflicts_fall_back(void)
 	static const char *const cases[][2] = {
 		{"take low", "uses the addresses of the supervisor"},
 		{"take high", "uses the addresses of the supervisor"},
+		{"reserve", "uses the addresses of the supervisor"},
 		{"disarm", "SS_AUTODISARM"},
 		{"checksum", "could not be repeated exactly"}};
 

@@ -103,7 +103,7 @@ void image_enter(void)
 	    (uint64_t)status.st_size != REGION_BYTES)
 		return;
 	if (!switch_supported())
-		decline("this computer lacks FSGSBASE (Linux 5.9) or XSAVE", "");
+		decline("this computer lacks FSGSBASE (Linux 5.9) or XSAVEOPT", "");
 	char *region = mmap((void *)(uintptr_t)REGION_ADDRESS, (size_t)REGION_BYTES,
 			    PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED | MAP_FIXED_NOREPLACE,
 			    REGION_DESCRIPTOR, 0);

@@ -22,8 +22,9 @@ enum {
 	REGION_STACK_END = 120 << 20,
 	REGION_HEAP = 128 << 20
 };
-/* Programs map REGION_SLOTS a second time, where a jump with a 32-bit address reaches it. */
-enum { SLOTS_ADDRESS = 0x1f0000, SLOTS_BYTES = 0x10000 };
+/* Programs map REGION_SLOTS a second time, where a jump with a 32-bit address reaches it. Programs
+ * can read it, so it lies as far from a null pointer as possible. */
+enum { SLOTS_ADDRESS = 0x7ff40000, SLOTS_BYTES = 0x10000 };
 
 /* The supervisor inherits the region as this descriptor. Without it, the supervisor uses ptrace. */
 enum { REGION_DESCRIPTOR = 9 };

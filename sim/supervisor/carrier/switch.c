@@ -19,11 +19,12 @@ static_assert(SIGUSR2 == 12, "and this number");
 
 bool switch_supported(void)
 {
-	enum { HAS_FSGSBASE = 2 };
+	enum { HAS_FSGSBASE = 2, LEAF_XSAVE = 0xd };
 	unsigned a, b, c, d;
 
 	return getauxval(AT_HWCAP2) & HAS_FSGSBASE && __get_cpuid(1, &a, &b, &c, &d) &&
-	       c & bit_OSXSAVE;
+	       c & bit_OSXSAVE && __get_cpuid_count(LEAF_XSAVE, 1, &a, &b, &c, &d) &&
+	       a & bit_XSAVEOPT;
 }
 
 /* clang-format off */
@@ -74,7 +75,7 @@ FUNCTION(switch_call)
 	"rdfsbase %rax; mov %rax, 168(%r11); rdgsbase %rax; mov %rax, 176(%r11);"
 	"mov " VECTORS ", %rdi;"
 FUNCTION(switch_enter)
-	"test %rdi, %rdi; jz 1f;" SELECT_VECTORS "xsave64 (%rdi);"
+	"test %rdi, %rdi; jz 1f;" SELECT_VECTORS "xsaveopt64 (%rdi);"
 	"1: mov " THREAD_POINTER ", %rax; wrfsbase %rax; ldmxcsr default_mxcsr(%rip);"
 FUNCTION(switch_resume)
 	"mov " STACK ", %rsp; pop %r15; pop %r14; pop %r13; pop %r12; pop %rbx; pop %rbp; ret;"

@@ -147,12 +147,30 @@ static bool touches_region(int number, const uint64_t *arguments)
 	       region_overlaps(arguments[0], arguments[1]);
 }
 
+/* Whether the region may have changed the result of a call that left the address to Linux. */
+static bool met_region(int number, const uint64_t *arguments, long result)
+{
+	const uint64_t huge = UINT64_C(1) << 40;
+
+	if (number == SYS_brk)
+		return result <= SLOTS_ADDRESS && arguments[0] >= SLOTS_ADDRESS - PAGE_BYTES;
+	if (number != SYS_mmap || arguments[0])
+		return false;
+	if (result < 0)
+		return result == -ENOMEM && arguments[1] >= huge;
+	return (uint64_t)result > UINT32_MAX && (uint64_t)result < REGION_ADDRESS;
+}
+
 long carried_call(struct tracee *tracee, int number, const uint64_t arguments[CALL_ARGUMENTS])
 {
 	if (touches_region(number, arguments))
 		carriers_decline(ADDRESSES_TAKEN);
 	carrier_go_to(tracee->carrier);
-	return switch_gate(number, arguments);
+	long result = switch_gate(number, arguments);
+
+	if (met_region(number, arguments, result))
+		carriers_decline(ADDRESSES_TAKEN);
+	return result;
 }
 
 /* ---- Signal stacks, of which the real thread has only one ---- */

@@ -15,7 +15,7 @@
 
 /* As in sim/supervisor/carrier/region.h. */
 #define REGION ((char *)0x567000000000)
-#define SLOTS  ((char *)0x1f0000)
+#define SLOTS  ((char *)0x7ff40000)
 enum { MIB = 1 << 20, PAGE = 4096, REPEATS = 3 };
 
 static void require(int fact)
@@ -160,6 +160,13 @@ static void take_addresses(char **arguments)
 		wanted);
 }
 
+static void reserve_everything(char **arguments)
+{
+	(void)arguments;
+	for (size_t size = (size_t)1 << 46; size >= (size_t)1 << 40; size /= 2)
+		printf("%p\n", mmap(NULL, size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+}
+
 static void pass_pointers(char **arguments)
 {
 	int zeros = open("/dev/zero", O_RDONLY);
@@ -225,7 +232,7 @@ int main(int count, char **arguments)
 		       {"threads", switch_threads},  {"disarm", disarm},
 		       {"take", take_addresses},     {"maps", list_mappings},
 		       {"files", replace_files},     {"spin", spin},
-		       {"pointers", pass_pointers}};
+		       {"pointers", pass_pointers},  {"reserve", reserve_everything}};
 
 	for (size_t i = 0; count > 1 && i < sizeof(actions) / sizeof(*actions); i++)
 		if (strcmp(arguments[1], actions[i].name) == 0)
