@@ -1,7 +1,6 @@
 /* See seed.h. */
 #include "sim/supervisor/seed.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,8 +10,9 @@
 #include "sim/supervisor/host_limits.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/placeholders.h"
+#include "sim/supervisor/seed_cache.h"
 
-enum { CACHE_SIZE = 4, OUTPUT_LINES = 30, OUTPUT_LINE_BYTES = 1000 };
+enum { OUTPUT_LINES = 30, OUTPUT_LINE_BYTES = 1000 };
 /* The wall clock starts early, so that the time stamps of the files are in the past of a run. */
 enum { DURATION_MAX_S = 120, HEAD_START_S = 3600, UPTIME_S = 100, RANDOM_SEED = 1 };
 enum { SLICE_NS = 500000 };
@@ -23,10 +23,8 @@ struct inputs {
 };
 
 struct seed {
-	unsigned references;
 	json_t *settings; /* All that the commands can see: `seed`, `files` and `env` of n1. */
-	struct inputs inputs;
-	struct files *files;
+	struct files_archive archive;
 };
 
 /* The machine that runs the commands. */
@@ -38,9 +36,6 @@ struct preparation {
 	char lines[OUTPUT_LINES][OUTPUT_LINE_BYTES]; /* A ring with the end of the output. */
 	size_t line_count;
 };
-
-static struct seed *cache[CACHE_SIZE]; /* The oldest is replaced first. */
-static unsigned cache_next;
 
 /* ---- Host files ------------------------------------------------------------------------------ */
 
@@ -61,14 +56,6 @@ static void repeat_inputs(const struct inputs *inputs)
 {
 	for (size_t i = 0; i < inputs->count; i++)
 		files_repeat_input(&inputs->list[i]);
-}
-
-static bool inputs_are_current(const struct inputs *inputs)
-{
-	for (size_t i = 0; i < inputs->count; i++)
-		if (!files_input_is_current(&inputs->list[i]))
-			return false;
-	return true;
 }
 
 static void free_inputs(struct inputs *inputs)
@@ -151,6 +138,8 @@ static void report_failure(const struct preparation *preparation, size_t step)
 {
 	const struct machine *machine = preparation->node.machine;
 	const struct unsupported_call *call = machine_unsupported(machine, 0);
+	const json_t *commands = json_object_get(preparation->node.settings, "seed");
+	const char *name = json_string_value(json_array_get(json_array_get(commands, step), 0));
 	size_t count = preparation->line_count;
 	char end[NODE_CAUSE_MAX];
 
@@ -163,8 +152,8 @@ static void report_failure(const struct preparation *preparation, size_t step)
 	else
 		snprintf(end, sizeof(end), "did not end within %d simulated seconds",
 			 DURATION_MAX_S);
-	effect_with_text("error", NULL, "command %zu of server.seed %s%s%s%s", step + 1, end,
-			 machine->failure ? machine->failure : "",
+	effect_with_text("error", NULL, "command %zu of server.seed (%.40s) %s%s%s%s", step + 1,
+			 name, end, machine->failure ? machine->failure : "",
 			 call ? "; it used the unsupported call " : "", call ? call->name : "");
 }
 
@@ -192,18 +181,17 @@ static bool run_commands(struct preparation *preparation)
 	return true;
 }
 
-/* Fills `seed->files`. Processes that the commands have left behind are killed. */
-static bool prepare(struct seed *seed, const struct host *host)
+/* Fills `files`. Processes that the commands have left behind are killed. */
+static bool prepare(struct files *files, json_t *settings, const struct host *host)
 {
 	struct preparation *preparation = array_new(1, sizeof(*preparation));
 	struct supervised_node *node = &preparation->node;
 
-	seed->files = files_new(&(struct files_setup){.sync = on_sync});
 	preparation->host = (struct host){.settings = host->settings,
 					  .spin_limit_ms = host->spin_limit_ms};
 	node->host = &preparation->host;
-	node->settings = seed->settings;
-	node->files = seed->files;
+	node->settings = settings;
+	node->files = files;
 	bool done = programs_install(node);
 
 	if (done) {
@@ -212,44 +200,44 @@ static bool prepare(struct seed *seed, const struct host *host)
 		machine_kill(node->machine);
 		net_shutdown(node->machine);
 		machine_destroy(node->machine);
-		files_freeze(seed->files);
 	}
 	free(preparation);
 	return done;
 }
 
-/* ---- The cache ------------------------------------------------------------------------------- */
+/* ---- Seeds ----------------------------------------------------------------------------------- */
 
-static struct seed *create(const struct host *host, json_t *settings)
+/* Runs the commands, and adds their files to the cache under `key`. */
+static bool create(struct seed *seed, const char *key, const struct host *host)
 {
-	struct seed *seed = array_new(1, sizeof(*seed));
 	struct inputs of_run = take_inputs();
+	struct files *files = files_new(&(struct files_setup){.sync = on_sync});
+	bool done = prepare(files, seed->settings, host);
+	struct inputs inputs = take_inputs();
 
-	seed->references = 1;
-	seed->settings = json_incref(settings);
-	bool done = prepare(seed, host);
-
-	seed->inputs = take_inputs();
+	if (done && !seed_cache_add(key, inputs.list, inputs.count, files, &seed->archive)) {
+		effect_with_text("error", NULL, "server.seed: too many files are open");
+		done = false;
+	}
+	files_free(files);
 	repeat_inputs(&of_run);
+	repeat_inputs(&inputs);
 	free_inputs(&of_run);
-	if (done)
-		return seed;
-	seed_release(seed);
-	return NULL;
+	free_inputs(&inputs);
+	return done;
 }
 
-static struct seed *find_or_create(const struct host *host, json_t *settings)
+/* The directory counts, because relative commands start from it. The caller frees the text. */
+static char *key_for(const json_t *settings, const struct host *host)
 {
-	unsigned slot = 0;
+	char *directory = placeholders_directory(host->settings);
+	char *json = memory_checked(json_dumps(settings, JSON_COMPACT));
+	struct text key = {0};
 
-	while (slot < CACHE_SIZE && !(cache[slot] && json_equal(cache[slot]->settings, settings)))
-		slot++;
-	if (slot == CACHE_SIZE)
-		slot = cache_next++ % CACHE_SIZE;
-	else if (inputs_are_current(&cache[slot]->inputs))
-		return cache[slot];
-	seed_release(cache[slot]);
-	return cache[slot] = create(host, settings);
+	text_add(&key, "%s %s", json, directory ? directory : "");
+	free(json);
+	free(directory);
+	return key.bytes;
 }
 
 struct seed *seed_acquire(const struct host *host, json_t *settings, unsigned node_count)
@@ -259,34 +247,34 @@ struct seed *seed_acquire(const struct host *host, json_t *settings, unsigned no
 				 "files", json_object_get(settings, "files"), "env",
 				 json_object_get(settings, "env"));
 	json_t *expanded = placeholders_expand(&scope, used);
-	struct seed *seed = expanded ? find_or_create(host, expanded) : NULL;
 
-	if (!expanded)
-		effect_with_text("error", NULL, "server: %s", scope.why);
-	json_decref(expanded);
 	json_decref(used);
-	if (!seed)
+	if (!expanded) {
+		effect_with_text("error", NULL, "server: %s", scope.why);
 		return NULL;
-	seed->references++;
-	repeat_inputs(&seed->inputs);
-	return seed;
+	}
+	struct seed seed = {.settings = expanded};
+	char *key = key_for(expanded, host);
+	bool ready = seed_cache_find(key, &seed.archive) || create(&seed, key, host);
+
+	free(key);
+	if (ready)
+		return memcpy(array_new(1, sizeof(seed)), &seed, sizeof(seed));
+	json_decref(expanded);
+	return NULL;
 }
 
 void seed_release(struct seed *seed)
 {
 	if (!seed)
 		return;
-	assert(seed->references > 0);
-	if (--seed->references > 0)
-		return;
-	files_free(seed->files);
-	free_inputs(&seed->inputs);
+	seed_cache_release();
 	json_decref(seed->settings);
 	free(seed);
 }
 
 bool seed_install(const struct seed *seed, struct supervised_node *node)
 {
-	files_copy(node->files, seed->files);
+	files_unpack(node->files, seed->archive);
 	return programs_write_files(node, seed->settings);
 }

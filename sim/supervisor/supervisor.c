@@ -17,8 +17,15 @@
 #include "sim/supervisor/maelstrom.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/node.h"
+#include "sim/supervisor/seed_cache.h"
 
-enum { EVENTS_DESCRIPTOR = 3, REPLIES_DESCRIPTOR = 4, LISTINGS_DESCRIPTOR = 5, NODES_MAX = 64 };
+enum {
+	EVENTS_DESCRIPTOR = 3,
+	REPLIES_DESCRIPTOR = 4,
+	LISTINGS_DESCRIPTOR = 5,
+	SEEDS_DESCRIPTOR = 6
+};
+enum { NODES_MAX = 64 };
 enum { REPLY_BUFFER_BYTES = 1 << 16 };
 
 struct supervisor {
@@ -319,6 +326,7 @@ int supervisor_main(void)
 			"this command is internal; use `ordeal run` with a scenario that "
 			"has the section `server`");
 	listing_share(LISTINGS_DESCRIPTOR);
+	seed_cache_share(SEEDS_DESCRIPTOR);
 	setvbuf(replies, reply_buffer, _IOFBF, sizeof(reply_buffer));
 	while (read_frame(events, &event) &&
 	       write_frame(replies, supervisor_handle(event.bytes, event.size)))

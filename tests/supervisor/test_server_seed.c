@@ -1,9 +1,14 @@
 /* The key `server.seed`: commands that prepare the data of all nodes once. */
 #include "tests/tests.h"
 
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/seed.h"
+#include "sim/supervisor/seed_cache.h"
 #include "tests/cli/shell.h"
 
 #define RUN "$ORDEAL run s.yaml --jobs 1 --no-plots "
@@ -82,11 +87,13 @@ static void a_run_does_not_depend_on_the_cache(void)
 static void failures_are_errors(void)
 {
 	static const char *const cases[][2] = {
-		{"exit 4", "command 2 of server.seed exited with status 4"},
-		{"kill -SEGV $$", "command 2 of server.seed was ended by SIGSEGV"},
-		{"sleep 121", "command 2 of server.seed did not end within 120 simulated seconds"},
-		{"mkfifo p; cat p", "command 2 of server.seed did not end within 120"},
-		{"while :; do :; done", "command 2 of server.seed cannot continue: spin loop"}};
+		{"exit 4", "command 2 of server.seed (sh) exited with status 4"},
+		{"kill -SEGV $$", "command 2 of server.seed (sh) was ended by SIGSEGV"},
+		{"sleep 121",
+		 "command 2 of server.seed (sh) did not end within 120 simulated seconds"},
+		{"mkfifo p; cat p", "command 2 of server.seed (sh) did not end within 120"},
+		{"while :; do :; done",
+		 "command 2 of server.seed (sh) cannot continue: spin loop"}};
 	char seed[100];
 
 	REQUIRE("supervisor");
@@ -103,43 +110,68 @@ static void failures_are_errors(void)
 	shell_end();
 }
 
+/* Returns whether the commands had to run, which makes the cache's file grow. */
+static bool prepares(const struct host *host, unsigned node_count, int cache)
+{
+	off_t size = lseek(cache, 0, SEEK_END);
+	struct seed *seed = seed_acquire(host, host->settings, node_count);
+
+	CU_ASSERT_PTR_NOT_NULL(seed);
+	seed_release(seed);
+	return lseek(cache, 0, SEEK_END) > size;
+}
+
 static void the_cache_follows_all_inputs(void)
 {
 	REQUIRE("supervisor");
 	shell_begin();
 	shell_file("input", "1");
 	EQUAL(shell("ln -s input link; echo 3 >other; printf %s \"$T\""), 0);
-	json_t *settings = json_pack("{s:[[s s s+]]}", "seed", "/bin/cat", "/etc/passwd",
-				     shell_out(), "/link");
-	struct host host = {.settings = settings};
-	struct seed *seeds[6];
+	struct host host = {.settings = json_pack("{s:[[s s s+]] s:{s:s}}", "seed", "/bin/cat",
+						  "/etc/passwd", shell_out(), "/link", "env",
+						  "COUNT", "{{nodes}}")};
+	int cache = memfd_create("seeds", 0), status = 1;
 	size_t first_count, cached_count;
+	pid_t other = fork(); /* Another supervisor prepares the first data. */
 
-	CU_ASSERT_PTR_NULL_FATAL(kernel_start());
+	CU_ASSERT_PTR_NULL(kernel_start());
 	files_register();
 	net_register();
-	json_object_set_new(settings, "env", json_pack("{s:s}", "COUNT", "{{nodes}}"));
-	seeds[0] = seed_acquire(&host, settings, 3);
-	seeds[1] = seed_acquire(&host, settings, 5);
-	seeds[2] = seed_acquire(&host, settings, 3);
+	seed_cache_share(cache);
+	if (other == 0)
+		_exit(!prepares(&host, 3, cache));
+	EQUAL(waitpid(other, &status, 0), other);
+	EQUAL(status, 0);
+	CU_ASSERT(!prepares(&host, 3, cache));
+	CU_ASSERT(prepares(&host, 5, cache));
+	CU_ASSERT(!prepares(&host, 3, cache));
 	shell_file("input", "22");
-	seeds[3] = seed_acquire(&host, settings, 3);
+	CU_ASSERT(prepares(&host, 3, cache));
 	EQUAL(shell("ln -sf other link"), 0);
-	seeds[4] = seed_acquire(&host, settings, 3);
+	CU_ASSERT(prepares(&host, 3, cache));
 	files_take_inputs(&first_count);
-	seeds[5] = seed_acquire(&host, settings, 3);
+	CU_ASSERT(!prepares(&host, 3, cache));
 	files_take_inputs(&cached_count);
 	CU_ASSERT(cached_count >= 3);               /* The program, the link and its target. */
 	CU_ASSERT(cached_count == first_count - 1); /* The former target is no input. */
 	EQUAL(effect_count(), 0);
-	CU_ASSERT(seeds[1] != seeds[0]);
-	CU_ASSERT(seeds[2] == seeds[0]);
-	CU_ASSERT(seeds[3] != seeds[2]);
-	CU_ASSERT(seeds[4] != seeds[3]);
-	CU_ASSERT(seeds[5] == seeds[4]);
-	for (size_t i = 0; i < sizeof(seeds) / sizeof(seeds[0]); i++)
-		seed_release(seeds[i]);
-	json_decref(settings);
+	json_decref(host.settings);
+	shell_end();
+}
+
+/* The texts of both scenarios are equal. */
+static void scenarios_in_two_folders_share_nothing(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario("true", "echo has $(cat f)", "");
+	EQUAL(shell("for d in a b; do mkdir $d; printf '#!/bin/sh\\necho %s >f' $d >$d/make; "
+		    "chmod +x $d/make; sed \"s,/bin/true,./make,; s/^name: s/name: $d/\" s.yaml "
+		    ">$d.yaml; echo \"directory: $d\" >>$d.yaml; done; "
+		    "$ORDEAL run a.yaml b.yaml --jobs 1 --no-plots"),
+	      0);
+	CONTAINS(shell_text("out/a/seed-1/node-log.txt"), "has a\n");
+	CONTAINS(shell_text("out/b/seed-1/node-log.txt"), "has b\n");
 	shell_end();
 }
 
@@ -149,5 +181,6 @@ CU_TestInfo server_seed_tests[] = {
 	{"a run does not depend on the cache", a_run_does_not_depend_on_the_cache},
 	{"a command that fails or hangs is an error with its output", failures_are_errors},
 	{"the commands run again only if an input has changed", the_cache_follows_all_inputs},
+	{"scenarios in two folders share no data", scenarios_in_two_folders_share_nothing},
 	CU_TEST_INFO_NULL,
 };

@@ -18,7 +18,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/print/summary.h"
 #include "sim/consistency/budget.h"
-#include "sim/external/listings.h"
+#include "sim/external/shared_files.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/json.h"
 #include "sim/run/finding.h"

@@ -11,8 +11,12 @@
 
 void content_init(struct content *content, struct disk *disk, bool logged)
 {
-	*content = (struct content){
-		.disk = disk, .logged = logged, .counted = true, .fd = -1, .shadow = -1};
+	*content = (struct content){.disk = disk,
+				    .logged = logged,
+				    .counted = true,
+				    .fd = -1,
+				    .borrowed.fd = -1,
+				    .shadow = -1};
 }
 
 static void close_file(int *fd)
@@ -38,23 +42,6 @@ void content_free(struct content *content)
 	close_file(&content->shadow);
 }
 
-static void copy_original(struct content *content)
-{
-	static unsigned char chunk[16 * DISK_PAGE];
-	int source = content->original->fd;
-
-	for (int64_t at = 0;
-	     (at = memory_file_skip_hole(source, at, content->size)) < content->size;)
-		for (int64_t end = memory_file_skip_data(source, at); at < end;) {
-			int64_t size = lesser(sizeof(chunk), end - at);
-
-			memory_file_read(source, chunk, (size_t)size, at);
-			memory_file_write(content->fd, chunk, (size_t)size, at);
-			at += size;
-		}
-	content->original = NULL;
-}
-
 /* Creates a memory file of the content's size in `fd`, unless it exists. Returns 0 or -errno. */
 static int open_file(struct content *content, int *fd)
 {
@@ -68,8 +55,11 @@ static int open_file(struct content *content, int *fd)
 		return -ENOSPC;
 	}
 	memory_file_resize(*fd, content->size);
-	if (fd == &content->fd && content->original)
-		copy_original(content);
+	if (fd == &content->fd && content->borrowed.fd >= 0) {
+		memory_file_copy(*fd, 0, content->borrowed.fd, content->borrowed.offset,
+				 content->size);
+		content->borrowed.fd = -1;
+	}
 	if (fd == &content->fd && fstat(*fd, &status) == 0)
 		content->real_number = status.st_ino;
 	return 0;
@@ -87,8 +77,11 @@ size_t content_read(const struct content *content, void *bytes, size_t size, int
 	if (offset >= content->size)
 		return 0;
 	size = (size_t)lesser((int64_t)size, content->size - offset);
-	memory_file_read(content->original ? content->original->fd : content->fd, bytes, size,
-			 offset);
+	if (content->borrowed.fd >= 0)
+		memory_file_read(content->borrowed.fd, bytes, size,
+				 content->borrowed.offset + offset);
+	else
+		memory_file_read(content->fd, bytes, size, offset);
 	return size;
 }
 
@@ -109,31 +102,15 @@ static void change_pages(struct content *content,
 		content->disk->hole_changes++;
 }
 
-void content_copy(struct content *content, const struct content *original)
+void content_borrow(struct content *content, int fd, int64_t offset, int64_t size,
+		    const struct ranges *pages)
 {
 	assert(content->fd < 0);
-	assert(!original->original);
-	content->original = original->size > 0 ? original : NULL;
-	content->size = original->size;
-	for (size_t i = 0; i < original->pages.count; i++)
-		change_pages(content, ranges_add, original->pages.list[i].from,
-			     original->pages.list[i].to);
-}
-
-void content_compact(struct content *content)
-{
-	static const unsigned char zeros[16 * DISK_PAGE];
-	static unsigned char chunk[sizeof(zeros)];
-
-	assert(content->shadow < 0);
-	for (int64_t at = 0;
-	     (at = memory_file_skip_hole(content->fd, at, content->size)) < content->size;
-	     at += (int64_t)sizeof(chunk)) {
-		memory_file_read(content->fd, chunk, sizeof(chunk), at);
-		if (memcmp(chunk, zeros, sizeof(chunk)) == 0)
-			memory_file_zero(content->fd, at,
-					 lesser(at + (int64_t)sizeof(chunk), content->size));
-	}
+	content->borrowed.fd = size > 0 ? fd : -1;
+	content->borrowed.offset = offset;
+	content->size = size;
+	for (size_t i = 0; i < pages->count; i++)
+		change_pages(content, ranges_add, pages->list[i].from, pages->list[i].to);
 }
 
 /* Checks that the file can change up to the offset `to`. */

@@ -16,8 +16,10 @@ struct content {
 	bool counted;         /* Whether its pages count against the disk's capacity. */
 	int fd;               /* The memory file, or -1 while none is needed. */
 	uint64_t real_number; /* The inode number of `fd` on the host. */
-	/* Holds the bytes while `fd` is -1, or is NULL. See content_copy(). */
-	const struct content *original;
+	struct {
+		int fd; /* The memory file that holds the bytes instead of `fd`, or -1. */
+		int64_t offset;
+	} borrowed;
 	int64_t size;
 	struct ranges pages; /* The allocated ones. */
 	struct undo_log log;
@@ -35,11 +37,10 @@ struct content {
 void content_init(struct content *content, struct disk *disk, bool logged);
 void content_free(struct content *content);
 void content_set_counted(struct content *content, bool counted);
-/* Makes a new content a durable copy of `original`, which must outlive it and no longer change. The
- * bytes are copied only when the file is first changed, mapped or executed. */
-void content_copy(struct content *content, const struct content *original);
-/* Frees the memory of pages that hold only zeros. No process may map the file. */
-void content_compact(struct content *content);
+/* Gives a new content the durable bytes at `offset` in a memory file, which must outlive it and no
+ * longer change there. They are copied only when the file is first changed, mapped or executed. */
+void content_borrow(struct content *content, int fd, int64_t offset, int64_t size,
+		    const struct ranges *pages);
 
 /* Returns the descriptor of the memory file, which the content owns, or -errno. */
 int content_descriptor(struct content *content);

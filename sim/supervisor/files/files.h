@@ -99,12 +99,18 @@ void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct tex
 /* Empties the writable folders. The host then repeats its calls of files_put(). */
 void files_wipe(struct files *files);
 
-/* Prepares a file system for files_copy(), after its processes have been killed. It must not change
- * afterwards. */
-void files_freeze(struct files *files);
-/* Adds a durable copy of the frozen disk `original`, which must outlive the copy. Directories are
- * merged, and other files are replaced. Call it while the node has no process. */
-void files_copy(struct files *files, const struct files *original);
+/* A stored disk. */
+struct files_archive {
+	int fd;               /* A memory file, which the archive does not own. */
+	int64_t index_offset; /* The index is the archive's last part. */
+	size_t index_bytes;
+};
+/* Stores the disk from `offset` on, which is a multiple of 4096 at or beyond the end of the memory
+ * file. Call it after the node's processes have been killed. */
+struct files_archive files_archive(struct files *files, int fd, int64_t offset);
+/* Adds a durable copy of a stored disk, which must outlive the copy. Directories are merged, and
+ * other files are replaced. Call it while the node has no process. */
+void files_unpack(struct files *files, struct files_archive archive);
 
 /* Whether a write has failed because the node's files reached the supervisor's own limits. The run
  * is then inconclusive. */
@@ -120,7 +126,7 @@ struct files_input {
 /* Returns the inputs of all nodes since the last call, sorted by path, and their number in `count`.
  * The array is valid until the next call. A file is hashed again only after it has changed. */
 const struct files_input *files_take_inputs(size_t *count);
-/* Whether an input that files_take_inputs() has returned still has the same contents. */
+/* Whether an input that a supervisor of this command has taken still has the same contents. */
 bool files_input_is_current(const struct files_input *taken);
 /* Makes the next files_take_inputs() return such an input again. */
 void files_repeat_input(const struct files_input *taken);

@@ -222,10 +222,11 @@ bool files_input_is_current(const struct files_input *taken)
 
 		return size > 0 && XXH3_64bits(target, (size_t)size) == taken->digest;
 	}
+	if (taken->path[strlen(taken->path) - 1] == '/')
+		return true;
 	struct input *input = input_of(taken->path);
 
-	if (taken->path[strlen(taken->path) - 1] != '/')
-		update_digest(input);
+	update_digest(input);
 	return input->digest == taken->digest;
 }
 
@@ -234,6 +235,7 @@ void files_repeat_input(const struct files_input *taken)
 	struct input *input = input_of(taken->path);
 
 	input->opened = true;
+	input->digest = taken->digest;
 	input->executed |= taken->executed;
 	input->is_link |= taken->is_link;
 }

@@ -5,7 +5,6 @@
 #include "sim/supervisor/files/listing.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
@@ -14,12 +13,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/supervisor/files/memory_file.h"
+
 static int shared = -1;
 static struct text pairs; /* A copy of the start of the shared file. */
 
 void listing_share(int descriptor)
 {
-	if (fcntl(descriptor, F_GET_SEALS) >= 0 && fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0)
+	if (memory_file_inherit(descriptor))
 		shared = descriptor;
 }
 
@@ -100,12 +101,6 @@ static void read_directory(const char *directory, struct text *out)
 
 /* ---- The shared file ------------------------------------------------------------------------- */
 
-static void set_lock(short type)
-{
-	while (fcntl(shared, F_SETLKW, &(struct flock){.l_type = type}) != 0 && errno == EINTR)
-		;
-}
-
 /* Copies the new pairs. An incomplete last one, from a writer that was killed, is removed. */
 static bool read_pairs(void)
 {
@@ -125,7 +120,7 @@ static void store_listing(const char *path)
 {
 	struct text pair = {0};
 
-	set_lock(F_WRLCK);
+	memory_file_lock(shared, F_WRLCK);
 	if (read_pairs() && !next_value(path, &(size_t){0})) {
 		text_append(&pair, path, strlen(path) + 1);
 		read_directory(path, &pair);
@@ -133,7 +128,7 @@ static void store_listing(const char *path)
 		if (pwrite(shared, pair.bytes, pair.size, (off_t)pairs.size) > 0)
 			read_pairs();
 	}
-	set_lock(F_UNLCK);
+	memory_file_lock(shared, F_UNLCK);
 	free(pair.bytes);
 }
 

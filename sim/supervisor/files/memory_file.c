@@ -11,6 +11,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/supervisor/carrier/reopen.h"
+#include "sim/supervisor/files/ranges.h"
 
 /* Descriptors that stay free for the rest of the supervisor. */
 enum { SPARE_DESCRIPTORS = 128 };
@@ -41,6 +42,18 @@ int memory_file_new(void)
 	return -1;
 }
 
+bool memory_file_inherit(int fd)
+{
+	return fcntl(fd, F_GET_SEALS) >= 0 && fcntl(fd, F_SETFD, FD_CLOEXEC) == 0;
+}
+
+void memory_file_lock(int fd, short type)
+{
+	carrier_go_home();
+	while (fcntl(fd, F_SETLKW, &(struct flock){.l_type = type}) != 0 && errno == EINTR)
+		;
+}
+
 void memory_file_close(int fd)
 {
 	reopen_close(fd);
@@ -65,6 +78,24 @@ void memory_file_resize(int fd, int64_t size)
 {
 	if (call(SYS_ftruncate, fd, (uint64_t)size, 0, 0) != 0)
 		fail();
+}
+
+void memory_file_copy(int to, int64_t to_offset, int from, int64_t from_offset, int64_t size)
+{
+	enum { CHUNK = 1 << 16 };
+	static const unsigned char zeros[CHUNK];
+	static unsigned char chunk[CHUNK];
+	const int64_t end = from_offset + size;
+
+	for (int64_t at = from_offset; (at = memory_file_skip_hole(from, at, end)) < end;) {
+		size_t count = (size_t)lesser(CHUNK,
+					      lesser(memory_file_skip_data(from, at), end) - at);
+
+		memory_file_read(from, chunk, count, at);
+		if (memcmp(chunk, zeros, count) != 0)
+			memory_file_write(to, chunk, count, to_offset + at - from_offset);
+		at += (int64_t)count;
+	}
 }
 
 void memory_file_zero(int fd, int64_t from, int64_t to)
