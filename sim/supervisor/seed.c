@@ -211,15 +211,19 @@ static bool prepare(struct files *files, json_t *settings, const struct host *ho
 static bool create(struct seed *seed, const char *key, const struct host *host)
 {
 	struct inputs of_run = take_inputs();
-	struct files *files = files_new(&(struct files_setup){.sync = on_sync});
+	struct text lookups = {0};
+	struct files *files = files_new(
+		&(struct files_setup){.sync = on_sync, .lookups = &lookups});
 	bool done = prepare(files, seed->settings, host);
 	struct inputs inputs = take_inputs();
 
-	if (done && !seed_cache_add(key, inputs.list, inputs.count, files, &seed->archive)) {
+	if (done &&
+	    !seed_cache_add(key, &lookups, inputs.list, inputs.count, files, &seed->archive)) {
 		effect_with_text("error", NULL, "server.seed: too many files are open");
 		done = false;
 	}
 	files_free(files);
+	free(lookups.bytes);
 	repeat_inputs(&of_run);
 	repeat_inputs(&inputs);
 	free_inputs(&of_run);

@@ -22,7 +22,8 @@ struct head {
 	int64_t end; /* Where the next entry starts. It is 0 after the last one. */
 	int64_t index_offset;
 	size_t index_bytes;
-	/* The key follows the index. It has the settings, and each input with its path after it. */
+	/* The key follows the index. It has the settings, the lookups, an empty string, and each
+	 * input with its path after it. */
 	size_t key_bytes;
 };
 
@@ -62,6 +63,9 @@ static bool use_key(const char *key, size_t size, const char *settings)
 	const char *inputs = key + strlen(key) + 1, *end = key + size;
 	bool valid = strcmp(key, settings) == 0;
 
+	for (; valid && *inputs; inputs += strlen(inputs) + 1)
+		valid = files_lookup_is_current(inputs);
+	inputs++;
 	for (const char *at = inputs; valid && at < end;) {
 		struct files_input input = take_input(&at);
 
@@ -125,8 +129,9 @@ static int file_for_new_entry(void)
 	return private_file;
 }
 
-bool seed_cache_add(const char *settings, const struct files_input *inputs, size_t count,
-		    struct files *files, struct files_archive *archive)
+bool seed_cache_add(const char *settings, const struct text *lookups,
+		    const struct files_input *inputs, size_t count, struct files *files,
+		    struct files_archive *archive)
 {
 	const int fd = file_for_new_entry();
 	struct text key = {0};
@@ -135,6 +140,9 @@ bool seed_cache_add(const char *settings, const struct files_input *inputs, size
 	if (fd < 0)
 		return false;
 	text_append(&key, settings, strlen(settings) + 1);
+	if (lookups->size > 0)
+		text_append(&key, lookups->bytes, lookups->size);
+	text_append(&key, "", 1);
 	for (size_t i = 0; i < count; i++) {
 		text_append(&key, &inputs[i], sizeof(*inputs));
 		text_append(&key, inputs[i].path, strlen(inputs[i].path) + 1);

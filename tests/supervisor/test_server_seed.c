@@ -154,6 +154,15 @@ static void the_cache_follows_all_inputs(void)
 	files_take_inputs(&cached_count);
 	CU_ASSERT(cached_count >= 3);               /* The program, the link and its target. */
 	CU_ASSERT(cached_count == first_count - 1); /* The former target is no input. */
+	json_decref(host.settings);
+
+	/* PATH makes the test's folder visible. */
+	host.settings = json_pack("{s:[[s s s]] s:{s:s}}", "seed", "/bin/sh", "-c",
+				  "test -f $PATH/option; true", "env", "PATH", getenv("T"));
+	CU_ASSERT(prepares(&host, 1, cache));
+	CU_ASSERT(!prepares(&host, 1, cache));
+	shell_file("option", "");
+	CU_ASSERT(prepares(&host, 1, cache));
 	EQUAL(effect_count(), 0);
 	json_decref(host.settings);
 	shell_end();

@@ -38,6 +38,7 @@ struct disk {
 	struct inode *root;
 	struct inode *inodes; /* All of them, newest first. */
 	uint64_t inodes_created;
+	struct text *lookups;     /* See struct files_setup. */
 	uint64_t parents_created; /* Folders that only lead to an exposed file of the host. */
 };
 

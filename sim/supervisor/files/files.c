@@ -129,7 +129,8 @@ struct files *files_new(const struct files_setup *setup)
 
 	assert(setup->model < FILES_MODELS);
 	files->setup = *setup;
-	files->disk = (struct disk){.model = setup->model, .wall = INODE_FIXED_TIME};
+	files->disk = (struct disk){
+		.model = setup->model, .wall = INODE_FIXED_TIME, .lookups = setup->lookups};
 	layout_create(&files->disk);
 	return files;
 }

@@ -36,6 +36,9 @@ struct files_setup {
 	enum files_model model;
 	/* Starts a sync. The calling thread waits until the host calls files_sync_done(). */
 	void (*sync)(struct machine *machine);
+	/* Unless it is NULL, receives one string for each host path that is looked up, whether it
+	 * exists or not. Each ends with a zero byte. */
+	struct text *lookups;
 };
 
 /* Registers the module's system calls with the kernel module. Call it once. */
@@ -128,6 +131,8 @@ struct files_input {
 const struct files_input *files_take_inputs(size_t *count);
 /* Whether an input that a supervisor of this command has taken still has the same contents. */
 bool files_input_is_current(const struct files_input *taken);
+/* Whether a string of `files_setup.lookups` still describes the type and size of its path. */
+bool files_lookup_is_current(const char *lookup);
 /* Makes the next files_take_inputs() return such an input again. */
 void files_repeat_input(const struct files_input *taken);
 

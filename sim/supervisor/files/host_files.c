@@ -34,12 +34,46 @@ static void add_path(struct text *path, const struct inode *directory, const cha
 
 static void note_link(const char *path, const char *target, size_t size);
 
+/* Appends the mode, the size and the path, with a final zero byte. */
+static void describe_lookup(struct text *out, const char *path)
+{
+	struct stat status;
+
+	if (lstat(path, &status) != 0)
+		status = (struct stat){0};
+	text_add(out, "%o,%jd %s", status.st_mode,
+		 (intmax_t)(S_ISREG(status.st_mode) ? status.st_size : 0), path);
+	text_append(out, "", 1);
+}
+
+static void note_lookup(struct text *lookups, const char *path)
+{
+	const size_t before = lookups->size;
+
+	describe_lookup(lookups, path);
+	if (memmem(lookups->bytes, before, lookups->bytes + before, lookups->size - before))
+		lookups->size = before;
+}
+
+bool files_lookup_is_current(const char *lookup)
+{
+	struct text now = {0};
+
+	describe_lookup(&now, strchr(lookup, ' ') + 1);
+	bool same = strcmp(now.bytes, lookup) == 0;
+
+	free(now.bytes);
+	return same;
+}
+
 struct inode *host_files_attach(struct inode *directory, const char *name, const char *path)
 {
 	struct stat status;
 	char target[KERNEL_PATH_MAX];
 	ssize_t size = 0;
 
+	if (directory->disk->lookups)
+		note_lookup(directory->disk->lookups, path);
 	if (lstat(path, &status) != 0 ||
 	    (S_ISLNK(status.st_mode) && (size = readlink(path, target, sizeof(target))) <= 0))
 		return NULL;
