@@ -7,6 +7,10 @@
 #include "sim/results/formats/pooled.h"
 #include "sim/search/campaign.h"
 
+/* A divergence that external_excuse_divergence() has voided may still have been the server's, and
+ * may be rare. The run is then compared with this many repetitions under ptrace. */
+enum { REPEATS_AFTER_DIVERGENCE = 5 };
+
 struct letter {
 	char unwritten[FOLDER_ERROR_MAX]; /* why its folder is not whole; "": it is */
 	char plots[PLOTS_NOTE_MAX];

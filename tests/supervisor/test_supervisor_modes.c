@@ -254,6 +254,45 @@ static void fuzzing_reports_no_difference(void)
 	shell_end();
 }
 
+/* The server spins only if it finds its code patched. */
+static void fuzzing_confirms_an_inconclusive_run(void)
+{
+	REQUIRE("supervisor");
+	begin_intrusive();
+	write_server("sh -c \"{{cwd}}/intrusive checksum || {{cwd}}/intrusive spin\"", "10ms");
+	EQUAL(shell("ORDEAL_EXEC_TIMEOUT=0.4 $ORDEAL fuzz s.yaml --runs 2 --jobs 1 "
+		    "--set 'faults=[]' --shrink-budget 1"),
+	      0);
+	if (!SANITIZED)
+		CONTAINS(shell_err(), FELL_BACK);
+	EQUAL(shell("sed -i 's/checksum/spin/' s.yaml && ORDEAL_EXEC_TIMEOUT=0.2 "
+		    "$ORDEAL fuzz s.yaml --runs 2 --jobs 1 --set 'faults=[]' --shrink-budget 1"),
+	      3);
+	CONTAINS(shell_out(), "seen in 2 of 2 runs");
+	shell_end();
+}
+
+/* Five repetitions miss a coin with probability 1/32, so chance fails this once in 10^6 runs. */
+static void a_fallback_does_not_hide_nondeterminism(void)
+{
+	static const char *const commands[] = {
+		RUN "s.yaml --seed 1",
+		"$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --set 'faults=[]' --shrink-budget 1"};
+	const unsigned count = getenv("TEST_ALL") ? 24 : 4;
+	const unsigned misses_most = getenv("TEST_ALL") ? 8 : 3;
+	unsigned misses = 0;
+
+	REQUIRE("supervisor");
+	if (SANITIZED) /* There is no fallback. */
+		return;
+	begin_intrusive();
+	write_intrusive("coin", "10ms");
+	for (unsigned i = 0; i < count; i++)
+		misses += shell(commands[i % 2]) == 0;
+	CU_ASSERT(misses <= misses_most);
+	shell_end();
+}
+
 static void a_spin_is_reported(void)
 {
 	REQUIRE("supervisor");
@@ -335,6 +374,8 @@ CU_TestInfo supervisor_modes_tests[] = {
 	{"a program that conflicts with the supervisor runs under ptrace", conflicts_fall_back},
 	{"stray writes into the supervisor give no finding", stray_writes_give_no_finding},
 	{"fuzzing does not blame a server for a difference", fuzzing_reports_no_difference},
+	{"fuzzing confirms an inconclusive run", fuzzing_confirms_an_inconclusive_run},
+	{"a fallback does not hide nondeterminism", a_fallback_does_not_hide_nondeterminism},
 	{"a spin loop is reported", a_spin_is_reported},
 	{"no server outlives a killed Ordeal", no_server_outlives_ordeal},
 	{"a server that is killed from outside is inconclusive", a_killed_server_is_inconclusive},
