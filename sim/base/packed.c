@@ -55,14 +55,19 @@ static inline struct packed_member take(struct packed *rest)
 			total++;
 		member.size = total;
 	} else {
-		assert(rest->size > HEAD_BYTES);
+		if (rest->size <= HEAD_BYTES)
+			return absent;
+		const size_t name_size = (unsigned char)head[HEAD_NAME_SIZE];
+
 		memcpy(&size, head + HEAD_VALUE_SIZE, sizeof(size));
+		total = HEAD_BYTES + name_size + size + 1;
+		if (!*head || (unsigned char)*head >= PACKED_JSON || !name_size ||
+		    total > rest->size || head[HEAD_BYTES + name_size - 1] || head[total - 1])
+			return absent;
 		member = (struct packed_member){(enum packed_kind)head[HEAD_KIND],
-						head + HEAD_BYTES,
-						head + HEAD_BYTES + head[HEAD_NAME_SIZE], size};
-		total = (size_t)(member.bytes - head) + size + 1;
+						head + HEAD_BYTES, head + HEAD_BYTES + name_size,
+						size};
 	}
-	assert(total <= rest->size);
 	*rest = (struct packed){head + total, rest->size - total};
 	return member;
 }
@@ -77,6 +82,7 @@ struct packed_member packed_find(struct packed object, const char *name)
 	while (object.size) {
 		struct packed_member member = take(&object);
 
+		assert(member.kind);
 		if (member.name[0] == name[0] && strcmp(member.name, name) == 0)
 			return member;
 	}
@@ -120,6 +126,7 @@ void packed_to_json(struct text *out, struct packed object)
 	while (object.size) {
 		struct packed_member member = take(&object);
 
+		assert(member.kind);
 		if (member.kind == PACKED_JSON)
 			text_append(out, member.bytes, member.size);
 		else

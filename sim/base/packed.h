@@ -67,7 +67,8 @@ static inline void packed_add_text(struct text *out, const char *name, const cha
 	packed_add(out, PACKED_TEXT, name, text, strlen(text));
 }
 
-/* Removes the first member from `rest` and returns it. At the end, it returns an absent member. */
+/* Removes the first member from `rest` and returns it. At the end or at malformed bytes,
+ * it returns an absent member and removes nothing. The other functions need well-formed bytes. */
 struct packed_member packed_take(struct packed *rest);
 /* Returns the first member of this name. An absent member has an empty string of bytes. */
 struct packed_member packed_find(struct packed object, const char *name);
