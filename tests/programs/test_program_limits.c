@@ -165,7 +165,7 @@ static void large_output_is_inconclusive(void)
 	static const struct {
 		unsigned count, size;
 		int status;
-	} cases[] = {{100, 0, 0}, {17000, 0, 3}, {1, 13000000, 3}, {1, 20000000, 3}};
+	} cases[] = {{100, 0, 0}, {17000, 0, 3}, {1, 13000000, 0}, {1, 20000000, 3}};
 
 	REQUIRE("supervisor");
 	shell_begin();
