@@ -213,6 +213,20 @@ static char *story(struct shrunk *shrunk, uint64_t check_budget)
 	return timeline;
 }
 
+/* A program can tell that it has been forked, for example from /proc/self/maps. So if a candidate
+ * has resumed from a checkpoint, the result must also fail in a run from the start. */
+static bool holds_without_checkpoints(struct shrinking *at)
+{
+	const struct candidate candidate = {at->shrunk->text, .seeds = 1,
+					    .check_budget = at->options->check_budget};
+
+	if (!memo_counts().skipped)
+		return true;
+	memo_distrust();
+	memo_close();
+	return reproduces(&candidate, at->shrunk) || child_work_cancelled();
+}
+
 static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 			const struct shrink_options *options, struct shrunk *shrunk)
 {
@@ -246,6 +260,11 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	keep_within_input(&at);
 	end_faults_by_the_heal(&at);
 	free(at.fallback);
+	if (!holds_without_checkpoints(&at)) {
+		progress_end(&at.progress);
+		free(shrunk->text);
+		return shrink_here(scenario, seed, options, shrunk);
+	}
 	shrunk->whole = !at.over;
 	if (!at.expected)
 		expect_outcome(&at);
@@ -271,7 +290,7 @@ static void shrink_there(int to, void *context)
 
 	trials_keep_workers(exec_group(task->scenario) && !plugin_path(0));
 	if (task->scenario->server)
-		memo_open(MEMO_BYTES);
+		memo_open(MEMO_BYTES, MEMO_CHECKPOINT_SPACING);
 	bool reproduced = shrink_here(task->scenario, task->seed, task->options, &shrunk);
 
 	trials_keep_workers(false);
