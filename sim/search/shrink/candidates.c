@@ -23,15 +23,47 @@ static bool is_new_scenario(const char *text, const char *before)
 	return differs;
 }
 
+void free_spare(struct shrinking *at)
+{
+	if (at->spare)
+		scenario_free(at->spare);
+	free(at->spare_text);
+	at->spare = NULL;
+	at->spare_text = NULL;
+}
+
+/* Returns the current scenario, which the caller frees. */
+static struct scenario *take_spare(struct shrinking *at)
+{
+	struct scenario *scenario = NULL;
+
+	if (at->spare && strcmp(at->spare_text, at->shrunk->text) == 0) {
+		scenario = at->spare;
+		at->spare = NULL;
+	}
+	free_spare(at);
+	return scenario ? scenario : parse(at->shrunk->text);
+}
+
 /* Returns NULL if the change has no effect, is invalid, or lengthens the settings. */
-static char *changed(const struct shrinking *at, const struct change *change)
+static char *changed(struct shrinking *at, const struct change *change)
 {
 	const char *before = at->shrunk->text;
-	struct scenario *scenario = parse(before);
+	struct scenario *scenario = take_spare(at);
+	static unsigned char original[sizeof(*scenario)];
+
+	memcpy(original, scenario, sizeof(original));
 	char *text = change->make(scenario, change->which, change->how) ? scenario_emit(scenario)
 									: NULL;
 
-	scenario_free(scenario);
+	/* Most settings are absent. Parsing again for each of them would take most of a round. */
+	if (change->make == drop_setting && (!text || strcmp(text, before) == 0) &&
+	    memcmp(original, scenario, sizeof(original)) == 0) {
+		at->spare = scenario;
+		at->spare_text = copy_text(before);
+	} else {
+		scenario_free(scenario);
+	}
 	if (text &&
 	    (change->make != drop_setting || text_line_count(text) <= text_line_count(before)) &&
 	    is_new_scenario(text, before))

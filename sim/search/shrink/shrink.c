@@ -260,6 +260,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	keep_within_input(&at);
 	end_faults_by_the_heal(&at);
 	free(at.fallback);
+	free_spare(&at);
 	if (!holds_without_checkpoints(&at)) {
 		progress_end(&at.progress);
 		free(shrunk->text);

@@ -34,6 +34,9 @@ struct shrinking {
 	/* The latest scenario that had no more events than the input. */
 	char *fallback;
 	struct convicted fallback_result;
+	/* A parsed scenario that a change has left as it was, and its text. Both may be NULL. */
+	struct scenario *spare;
+	char *spare_text;
 };
 
 struct change {
@@ -49,6 +52,7 @@ static inline struct scenario *parse(const char *text)
 }
 
 /* candidates.c */
+void free_spare(struct shrinking *at);
 void update_fallback(struct shrinking *at);
 unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned count);
 unsigned take(struct shrinking *at, const struct change *list, unsigned count);
