@@ -230,7 +230,7 @@ static void save_checkpoint(const struct supervisor *supervisor, uint64_t id)
 
 	for (unsigned i = 0; i < NODES_MAX; i++)
 		machines[i] = supervisor->nodes[i].machine;
-	checkpoint_save(id, machines, NODES_MAX, LISTINGS_DESCRIPTOR);
+	checkpoint_save(id, machines, NODES_MAX, SEEDS_DESCRIPTOR);
 }
 
 /* The reply is empty after a success. */

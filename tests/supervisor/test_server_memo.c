@@ -197,6 +197,31 @@ static void the_result_fails_without_the_memory(void)
 	shell_end();
 }
 
+/* The program aborts after a restart. It also does if the in-process supervisor has patched it. */
+static void the_result_fails_under_ptrace(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	shell_file("s.c", "#include <stdlib.h>\n#include <string.h>\n#include <unistd.h>\n"
+			  "int main(void) { char code[16]; memcpy(code, getppid, 16); sleep(2);\n"
+			  "for (int i = 0; i < 3; i++) getppid();\n"
+			  "if (memcmp(code, getppid, 16)) abort();\n"
+			  "pause(); }\n");
+	shell_file(
+		"s.yaml",
+		"scenario: 1\nname: s\nserver:\n  command: [sh, -c, 'test -e f && kill -ABRT $$; "
+		": >f; exec {{cwd}}/s']\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+		"faults: [{at: 1s, crash: n1, for: 100ms}]\nrun: {duration: 3s}\n");
+	EQUAL(shell("cc -w -o s s.c && $ORDEAL shrink s.yaml --jobs 1 --shrink-budget 2000 "
+		    ">1.yaml"),
+	      0);
+	if (!SANITIZED && !getenv("ORDEAL_SUPERVISOR"))
+		CONTAINS(shell_err(), "ran under ptrace");
+	CONTAINS(shell_text("1.yaml"), "crash: n1");
+	EQUAL(shell("ORDEAL_SUPERVISOR=ptrace $ORDEAL run 1.yaml --no-plots"), 1);
+	shell_end();
+}
+
 CU_TestInfo server_memo_tests[] = {
 	{"runs keep their fingerprints, and a repeated one is not executed", runs_are_unchanged},
 	{"the start of an earlier run is not executed", a_truncated_run_is_not_executed},
@@ -206,5 +231,7 @@ CU_TestInfo server_memo_tests[] = {
 	{"after a reply has differed, no run uses the memory", a_different_reply_ends_the_trust},
 	{"the minimized scenario fails, and does not depend on the number of workers",
 	 the_result_fails_without_the_memory},
+	{"a failure that needs the in-process supervisor is no result",
+	 the_result_fails_under_ptrace},
 	CU_TEST_INFO_NULL,
 };

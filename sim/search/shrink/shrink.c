@@ -23,6 +23,7 @@
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
+#include "sim/external/mode.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/trace/timeline.h"
 #include "sim/scenario/cost.h"
@@ -213,18 +214,23 @@ static char *story(struct shrunk *shrunk, uint64_t check_budget)
 	return timeline;
 }
 
-/* A program can tell that it has been forked, for example from /proc/self/maps. So if a candidate
- * has resumed from a checkpoint, the result must also fail in a run from the start. */
-static bool holds_without_checkpoints(struct shrinking *at)
+/* A program can notice the in-process supervisor or the fork of a checkpoint, so a candidate may
+ * have failed only because of them. The result must also fail in a whole run under ptrace. */
+static bool is_confirmed(const struct shrinking *at)
 {
-	const struct candidate candidate = {at->shrunk->text, .seeds = 1,
-					    .check_budget = at->options->check_budget};
+	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
+	struct scenario *scenario = parse(at->shrunk->text);
+	struct run_options options = {.seed = scenario->first_seed,
+				      .closely = true,
+				      .check_budget = at->options->check_budget,
+				      .reduced_budget = CHECK_BUDGET_REDUCED};
+	static struct run_result result;
+	struct finding_key finding;
 
-	if (!memo_counts().skipped)
-		return true;
-	memo_distrust();
-	memo_close();
-	return reproduces(&candidate, at->shrunk) || child_work_cancelled();
+	run_candidate(theatre, scenario, &options, at->shrunk->finding.id, &result, &finding);
+	theatre_close(theatre);
+	scenario_free(scenario);
+	return strcmp(finding.id, at->shrunk->finding.id) == 0;
 }
 
 static bool shrink_here(const struct scenario *scenario, uint64_t seed,
@@ -261,7 +267,9 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	end_faults_by_the_heal(&at);
 	free(at.fallback);
 	free_spare(&at);
-	if (!holds_without_checkpoints(&at)) {
+	if (scenario->server && mode_allows_in_process() && !is_divergence(shrunk->finding.id) &&
+	    !child_work_cancelled() && !is_confirmed(&at)) {
+		mode_fall_back("a minimized scenario failed only with the in-process supervisor");
 		progress_end(&at.progress);
 		free(shrunk->text);
 		return shrink_here(scenario, seed, options, shrunk);

@@ -181,14 +181,14 @@ static bool is_memory_file(DIR *list, int number)
 	       strcmp(target, prefix) == 0;
 }
 
-static bool save_descriptors(struct checkpoint *checkpoint, int shared_fd)
+static bool save_descriptors(struct checkpoint *checkpoint, int shared_fd_max)
 {
 	DIR *list = opendir("/proc/self/fd");
 	bool saved = list != NULL;
 
 	for (int number; saved && (number = next_descriptor(list)) >= 0;)
 		saved = save_descriptor(checkpoint, number,
-					number != REGION_DESCRIPTOR && number != shared_fd &&
+					number != REGION_DESCRIPTOR && number > shared_fd_max &&
 						is_memory_file(list, number));
 	if (list)
 		closedir(list);
@@ -311,9 +311,9 @@ static bool save_process(struct checkpoint *checkpoint, struct process *process)
 
 /* The region comes last, because the other steps change it. */
 static bool save(struct checkpoint *checkpoint, struct machine *const *machines, size_t count,
-		 int shared_fd)
+		 int shared_fd_max)
 {
-	if (!save_descriptors(checkpoint, shared_fd))
+	if (!save_descriptors(checkpoint, shared_fd_max))
 		return false;
 	for (size_t i = 0; i < count; i++)
 		for (struct process *process = machines[i] ? machines[i]->processes : NULL; process;
@@ -328,7 +328,7 @@ static bool save(struct checkpoint *checkpoint, struct machine *const *machines,
 	return checkpoint->process_count > 0 && bytes_of(checkpoint) <= all->bytes_max;
 }
 
-void checkpoint_save(uint64_t id, struct machine *const *machines, size_t count, int shared_fd)
+void checkpoint_save(uint64_t id, struct machine *const *machines, size_t count, int shared_fd_max)
 {
 	assert(carriers_enabled());
 	carrier_go_home();
@@ -340,7 +340,7 @@ void checkpoint_save(uint64_t id, struct machine *const *machines, size_t count,
 		return;
 	checkpoint->id = id;
 	checkpoint->store = (struct store){(char *)(checkpoint + 1), 0, all->bytes_max};
-	if (save(checkpoint, machines, count, shared_fd))
+	if (save(checkpoint, machines, count, shared_fd_max))
 		add(checkpoint);
 	else
 		discard(checkpoint);
