@@ -87,8 +87,10 @@ static bool check_chain(struct scenario *scenario, uint64_t seed, unsigned cuts,
 
 	EQUAL(expected.verdict, HOLDS);
 	memo_open(MEMO_BYTES, spacing);
-	for (uint64_t cut = 0; (cut += 1 + pcg32_below(&random, step_max)) < expected.events;)
+	for (uint64_t cut = 0; (cut += 1 + pcg32_below(&random, step_max)) < expected.events;) {
 		run(scenario, seed, cut);
+		run(scenario, seed + 1, cut % 4 + 1); /* It reuses the memory of the machines. */
+	}
 	EQUAL(run(scenario, seed, 0).fingerprint, expected.fingerprint);
 	struct memo_counts counts = memo_counts();
 

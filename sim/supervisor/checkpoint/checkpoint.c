@@ -377,6 +377,20 @@ static bool restore_memory(const struct checkpoint *checkpoint)
 	return restored;
 }
 
+/* A later checkpoint may only map a file that `restored` has open. It could not undo a change of
+ * that file's size. */
+static void discard_dependents(const struct checkpoint *restored)
+{
+	for (size_t i = all->count; i-- > 0;) {
+		bool depends = false;
+
+		for (size_t k = 0; all->list[i] != restored && k < all->list[i]->mapping_count; k++)
+			depends |= has_contents(restored, all->list[i]->mappings[k].inode);
+		if (depends)
+			discard_at(i);
+	}
+}
+
 bool checkpoint_restore(uint64_t id)
 {
 	struct frozen copies[PROCESSES_PER_CHECKPOINT];
@@ -394,6 +408,7 @@ bool checkpoint_restore(uint64_t id)
 		return false;
 	}
 	checkpoint->last_use = ++all->uses;
+	discard_dependents(checkpoint);
 	frozen_prepare_thaw();
 	if (!restore_memory(checkpoint))
 		carriers_decline("this computer could not restore a checkpoint");

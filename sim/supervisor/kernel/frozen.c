@@ -2,7 +2,9 @@
 #include "sim/supervisor/kernel/frozen.h"
 
 #include <sched.h>
+#include <sys/ptrace.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "sim/base/own_traps.h"
 #include "sim/supervisor/kernel/internal.h"
@@ -53,8 +55,15 @@ bool frozen_create(struct frozen *copy, struct process *process)
 	/* Afterwards the registers of all threads are in the supervisor's memory. */
 	carrier_seize(tracee->carrier, tracee->vectors);
 	tracee->carrier->loaded = NULL;
-	return frozen_copy(copy, &(struct frozen){process->host_id, tracee->syscall_address,
-						  tracee->registers});
+	/* Calls use the instruction at which it has stopped, in the supervisor's code. The usual
+	 * one is in the machine's vDSO, whose memory is reused after the run. */
+	struct frozen original = {.id = process->host_id};
+
+	if (syscall(SYS_ptrace, (long)GET_REGISTERS, (long)original.id, 0L, &original.registers))
+		return false;
+	original.syscall_address = original.registers.rip - SYSCALL_INSTRUCTION_BYTES;
+	assert(region_contains(original.syscall_address));
+	return frozen_copy(copy, &original);
 }
 
 void frozen_kill(const struct frozen *frozen)
