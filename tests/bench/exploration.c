@@ -5,6 +5,8 @@
 #include "sim/explore/explore.h"
 #include "tests/bench/bench.h"
 
+enum { RATE_LEAST = 120000 }; /* States per CPU second. */
+
 struct exploration_benchmark {
 	const char *name, *cluster, *workload;
 	unsigned reductions;
@@ -53,6 +55,11 @@ static void measure(const struct exploration_benchmark *benchmark)
 		report(benchmark->name, "rate", states / seconds, "distinct states per CPU second");
 		report(benchmark->name, "memory", (double)result->memory / states,
 		       "bytes per state");
+		if (states / seconds < RATE_LEAST) {
+			printf("%s: TOO SLOW; accepted: at least %d states/s\n", benchmark->name,
+			       RATE_LEAST);
+			bench_failed = true;
+		}
 	} else {
 		printf("%s DID NOT PASS: %s %s\n", benchmark->name, result->reason,
 		       result->violation.sentence);

@@ -7,7 +7,7 @@
 
 #define NAME "maelstrom.lin-kv"
 
-enum { ROUNDS = 3, SPEED_LEAST = 10 };
+enum { ROUNDS = 3, SPEED_LEAST = 60 };
 
 /* Returns the simulated microseconds. */
 static uint64_t run_store(void)

@@ -39,17 +39,16 @@ static void write_server(const char *command, const char *duration)
 	free(text.bytes);
 }
 
-/* Runs a scenario in both modes, and asserts that it holds with equal fingerprints and logs. Leaves
+/* Runs a scenario in both modes, and asserts that it holds with equal results for each seed. Leaves
  * the warnings of the in-process mode in shell_out(), on one line. */
 static void compare_modes(const char *arguments)
 {
 	const char *const modes[] = {"ptrace", FAST};
 
 	for (unsigned i = 0; i < 2; i++) {
-		int status = shell_with(
-			"rm -rf out; ORDEAL_SUPERVISOR=%s " RUN "%s 2> warnings && "
-			"grep -h '^  \"fingerprint\"' out/*/*/verdict.json > %u.txt",
-			modes[i], arguments, i);
+		int status = shell_with("rm -rf out; ORDEAL_SUPERVISOR=%s " RUN "%s 2> warnings && "
+					"cat out/*/runs.csv > %u.txt",
+					modes[i], arguments, i);
 
 		if (status)
 			printf("\n%s: %s%s", arguments, shell_out(), shell_text("warnings"));
