@@ -157,7 +157,7 @@ static void report_search(void)
 /* Minimizes a stale read, and returns 1. The result must list its operations, and few of them. */
 static uint64_t run_minimization(void)
 {
-	FILE *output = start_ordeal("shrink", "tests/bench/scenarios/etcd_stale_read.yaml");
+	FILE *output = start_ordeal("shrink", "tests/bench/etcd_stale_read.yaml");
 	unsigned steps = 0;
 	char line[256];
 
