@@ -234,7 +234,9 @@ const struct files_input *files_take_inputs(size_t *count)
 	free(taken);
 	taken = array_new(input_count, sizeof(*taken));
 	*count = 0;
-	for (struct input *input = inputs; input < inputs + input_count; input++) {
+	for (size_t i = 0; i < input_count; i++) {
+		struct input *input = &inputs[i];
+
 		if (!input->opened)
 			continue;
 		if (!input->is_link && input->path[strlen(input->path) - 1] != '/')
