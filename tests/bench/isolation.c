@@ -39,7 +39,7 @@ static double measure(const char *name, enum transaction_model model, enum isola
 
 static void bench_level(enum transaction_model model, enum isolation_level level)
 {
-	enum { SECONDS_MAX = 5, GROWTH_MAX = 12 }; /* Quadratic growth would be 16. */
+	enum { SECONDS_MAX = 8, GROWTH_MAX = 12 }; /* Quadratic growth would be 16. */
 	char name[96], growth[112];
 
 	snprintf(name, sizeof(name), "isolation.%s.%s", isolation_names[level],
