@@ -17,10 +17,9 @@ static bool end_on_recovery(struct scenario *scenario, unsigned which, unsigned 
 /* The wait for liveness is most of a short run, and a violation of safety rarely needs it. */
 static void shorten_settling(struct shrinking *at)
 {
-	const struct convicted *is = &at->shrunk->is;
+	const bool about_safety = judges[at->shrunk->is.violation.judge].part_of != PART_OF_LIVE;
 
-	if (judges[is->violation.judge].part_of != PART_OF_LIVE &&
-	    is->ended / MILLISECOND > count_of(at, heal_ms))
+	if (about_safety && at->shrunk->is.ended / MILLISECOND > count_of(at, heal_ms))
 		take_saving(at, &(struct change){end_on_recovery, 0, 0}, 1);
 }
 
