@@ -140,7 +140,7 @@ deps: ## install what make, plots and the viewer need (Debian and Ubuntu; elsewh
 	@$(DEPENDENCIES) install build plots viewer
 
 servers: ## install the programs of scenarios/servers, without starting a service
-	@$(DEPENDENCIES) install etcd-server redis zookeeper raftkv
+	@$(DEPENDENCIES) install etcd-server redis zookeeper postgres galera raftkv
 	@$(MAKE) $(BUILD)/servers/raftkv
 
 # ---- Third-party libraries as plug-ins -----------------------------------------------------------

@@ -122,7 +122,8 @@ all-steps: export TEST_ALL := 1
 all-steps: ZOO_SEEDS := 1..20
 all-steps: ANALYSIS :=
 all-steps: ONCE := --once
-all-steps: $(SERVERS:.yaml=)
+# Debian has no Consul, so its scenario runs only where the program is installed.
+all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
@@ -149,6 +150,8 @@ server-scenarios: $(addprefix scenarios/servers/,etcd-chaos redis-sentinel zooke
 $(filter scenarios/servers/etcd%,$(SERVERS:.yaml=)): private REQUIRE := etcd-server
 $(filter scenarios/servers/redis%,$(SERVERS:.yaml=)): private REQUIRE := redis
 $(filter scenarios/servers/zookeeper%,$(SERVERS:.yaml=)): private REQUIRE := zookeeper
+$(filter scenarios/servers/postgres%,$(SERVERS:.yaml=)): private REQUIRE := postgres
+$(filter scenarios/servers/galera%,$(SERVERS:.yaml=)): private REQUIRE := galera
 $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): private REQUIRE := raftkv
 $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): test-raftkv
 
