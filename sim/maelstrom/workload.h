@@ -1,5 +1,6 @@
 /*
- * Maelstrom's workloads: the message bodies of each operation, and the meaning of the responses.
+ * The workloads of servers and of programs for Maelstrom: the message bodies of each operation, and
+ * the meaning of the responses.
  *
  * The simulator's clients choose the time, the operation and the key, so that scripts and
  * minimization work as for any protocol. The supervisor then calls `request` and `response`.
@@ -52,6 +53,16 @@ struct maelstrom_call {
 	unsigned step;  /* The number of earlier requests of this operation. */
 	json_t *result; /* Set by `response`, and owned by the call. It lasts between steps. */
 	const char *expectation; /* Set with MAELSTROM_MALFORMED, such as "an integer \"id\"". */
+
+	/* The remaining members are set only on a server. */
+	/* An object that lasts as long as the connection or client process. Initially empty. */
+	json_t *session;
+	json_t *settings; /* The scenario's `client` mapping. Its scalars are strings. */
+	unsigned node;    /* From 0. */
+	/* The history's process. It changes after an operation with an unknown outcome, such as one
+	 * whose result was lost on the way to the client. */
+	uint32_t process;
+	int64_t now; /* The simulated time in nanoseconds. */
 };
 
 #define MAELSTROM_UNSEEN     "unseen"
@@ -97,11 +108,17 @@ struct maelstrom_workload {
 	/* The requests after whose timeout Maelstrom keeps its client, and so accepts a late
 	 * response: one type, or MAELSTROM_EVERY_TYPE. NULL if there are none. */
 	const char *keeps_client;
+	bool servers_only; /* Maelstrom has no such workload. */
+	/* On a server: the set of operations that use their client's own connection or process on
+	 * the node. It survives errors, but not a timeout or a crash. */
+	uint32_t own_connection;
+	int64_t timeout; /* If not 0, a server's default of `workload.timeout`, in nanoseconds. */
 
 	/* Returns the body of a request that follows `init`, or NULL. May be NULL. `settings` is
 	 * the scenario's section `maelstrom`, and `node_ids` an array of strings. */
 	json_t *(*setup)(const json_t *settings, json_t *node_ids);
-	/* Returns a new body with `type`. The caller adds `msg_id`. */
+	/* Returns a new body with `type`. The caller adds `msg_id`. On a server, it is called again
+	 * for the same step if the connection has to be replaced. */
 	json_t *(*request)(struct maelstrom_call *call);
 	/* Interprets a response of the type TYPE_ok. In a recorded workload, `result` is NULL if
 	 * the completion repeats the invocation. Otherwise it is an object with "value". */
@@ -122,6 +139,12 @@ extern const struct maelstrom_workload maelstrom_client_kv;
 enum { CLIENT_KV_APPEND = REGISTER_CAS + 1, CLIENT_KV_DELETE };
 /* Returns NULL if there is no such workload. */
 const struct maelstrom_workload *maelstrom_workload_named(const char *name);
+
+/* Interprets an error with `workload->error`, or else by whether its code is definite. */
+enum maelstrom_outcome maelstrom_interpret_error(const struct maelstrom_workload *workload,
+						 struct maelstrom_call *call, json_int_t code);
+/* Releases the call's references to `parts`, `memory` and `result`, and to the stored values. */
+void maelstrom_call_release(struct maelstrom_call *call);
 
 /* Returns the number that a request has for a call's `value` or `expected`. */
 static inline json_int_t maelstrom_number(uint64_t value)

@@ -45,6 +45,23 @@ bool maelstrom_code_is_definite(json_int_t code)
 	}
 }
 
+enum maelstrom_outcome maelstrom_interpret_error(const struct maelstrom_workload *workload,
+						 struct maelstrom_call *call, json_int_t code)
+{
+	if (workload->error)
+		return workload->error(call, code);
+	return maelstrom_code_is_definite(code) ? MAELSTROM_FAILED : MAELSTROM_UNKNOWN;
+}
+
+void maelstrom_call_release(struct maelstrom_call *call)
+{
+	json_decref(call->parts);
+	json_decref(call->memory);
+	json_decref(call->result);
+	json_decref(call->stored_value);
+	json_decref(call->stored_expected);
+}
+
 bool maelstrom_integer(const json_t *value, json_int_t *integer)
 {
 	const double exact_most = 9007199254740992.0; /* 2^53 */

@@ -22,7 +22,7 @@ static void write_history(FILE *file, const struct finished *run)
 	const struct scenario *scenario = run->scenario;
 
 	if (maelstrom_is_recorded(scenario))
-		maelstrom_history_write(run->world, maelstrom_workload_of(scenario), file);
+		maelstrom_history_write(run->world, scenario_workload(scenario), file);
 	else
 		history_write(run->world, scenario->groups[scenario->workload.group].app, &words, file);
 }

@@ -254,9 +254,11 @@ static bool invoke_everywhere(struct theatre *theatre, const char *name)
 void maelstrom_read_back(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
 	struct world *world = theatre->world;
-	nanoseconds recovered = theatre->result->healed + RECOVERY;
+	bool is_server = !maelstrom_workload_of(scenario);
+	nanoseconds recovered = is_server ? world->now + scenario_patience(scenario)
+					  : theatre->result->healed + RECOVERY;
 
 	if (workload->app)
 		run_read_back(theatre);
@@ -273,7 +275,7 @@ void maelstrom_read_back(struct theatre *theatre)
 	require_final_reads(theatre, first, workload->final);
 	/* An earlier check could make the nodes repair a loss that Maelstrom would report. */
 	final_reads_end_history(world);
-	if (liveness_all_available(world))
+	if (!is_server && liveness_all_available(world))
 		check_servers(theatre);
 }
 

@@ -93,7 +93,7 @@ static void conclude(struct theatre *theatre, const struct workload_finding *fin
 
 void maelstrom_check_history(struct theatre *theatre)
 {
-	const struct maelstrom_workload *workload = maelstrom_workload_of(theatre->scenario);
+	const struct maelstrom_workload *workload = scenario_workload(theatre->scenario);
 	const struct workload_checker *checker = workload_checker_named(workload->name);
 	struct recording recording;
 	struct workload_finding finding;

@@ -12,7 +12,8 @@
 
 #define KIND(name) (UINT64_C(1) << FAULT_##name)
 
-enum { TRANSACTION_LENGTH = 4 }; /* The default of Maelstrom's --max-txn-length. */
+/* The defaults of Maelstrom's --max-txn-length and --max-writes-per-key. */
+enum { TRANSACTION_LENGTH = 4, WRITES_PER_KEY = 16 };
 
 const char *const maelstrom_fault_names[MAELSTROM_FAULTS + 1] = {
 	[MAELSTROM_PARTITION] = "partition", [MAELSTROM_KILL] = "kill",
@@ -52,9 +53,16 @@ const struct maelstrom_workload *maelstrom_workload_of(const struct scenario *sc
 	return section ? maelstrom_workload_named(settings_text(section, "workload")) : NULL;
 }
 
+const struct maelstrom_workload *scenario_workload(const struct scenario *scenario)
+{
+	if (!scenario->server || scenario->server->maelstrom)
+		return maelstrom_workload_of(scenario);
+	return settings_workload(scenario->server->settings);
+}
+
 bool maelstrom_is_recorded(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
 
 	return workload && !workload->app;
 }
@@ -188,16 +196,29 @@ static json_int_t avoided_faults(const struct scenario *scenario)
 	return (json_int_t)avoided;
 }
 
+void maelstrom_adopt_app(struct reading *reading, const struct node *map,
+			 struct cluster_group *group)
+{
+	const struct maelstrom_workload *workload = scenario_workload(reading->scenario);
+
+	if (tree_key(map, "app"))
+		refuse(reading, tree_key(map, "app"),
+		       "app: %s.workload determines the app; remove this key",
+		       section_of(reading->scenario) ? "maelstrom" : "server");
+	group->app = workload->app ? app_named(workload->app) : maelstrom_recorded_app(workload);
+}
+
 void maelstrom_adopt(struct reading *reading, const struct node *map, struct cluster_group *group)
 {
 	enum { TIMEOUT_NS = 1000000000 };
 	const struct scenario *scenario = reading->scenario;
 	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
 
-	if (tree_key(map, "app"))
-		refuse(reading, tree_key(map, "app"),
-		       "app: maelstrom.workload determines the app; remove this key");
-	group->app = workload->app ? app_named(workload->app) : maelstrom_recorded_app(workload);
+	if (workload->servers_only)
+		refuse(reading, tree_find(scenario->server->tree, "workload"),
+		       "workload: Maelstrom has no workload %s; accepted: it in server.workload",
+		       workload->name);
+	maelstrom_adopt_app(reading, map, group);
 	json_object_set_new(scenario->server->settings, "declarations",
 			    json_pack("{s:s, s:s, s:s, s:i, s:[s s s], s:o, s:{s:s, s:I}}",
 				      "summary", "a program for Maelstrom", "state_machine",
@@ -224,23 +245,47 @@ static void replace_liveness(struct scenario *scenario)
 	}
 }
 
+static void set_maelstrom_defaults(struct scenario *scenario, const struct node *root)
+{
+	scenario->workload.bound_clients = scenario->workload.serial_clients = true;
+	scenario->workload.bursts = true;
+	if (!tree_find(root, "expect"))
+		replace_liveness(scenario);
+}
+
+/* A client of a recorded workload may have a state, such as a position in a log. */
+static void set_server_defaults(struct scenario *scenario, const struct node *given)
+{
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+
+	scenario->workload.serial_clients = !workload->app;
+	if (!tree_find(given, "keys"))
+		scenario->workload.keys = workload->keys ? workload->keys : 1;
+	if (workload->timeout && !tree_find(given, "timeout"))
+		scenario->workload.timeout = workload->timeout;
+}
+
 void maelstrom_defaults(struct reading *reading, const struct node *root)
 {
 	struct scenario *scenario = reading->scenario;
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const json_t *section = section_of(scenario);
 	const struct node *given = tree_find(root, "workload");
 
 	if (!workload)
 		return;
-	scenario->workload.bound_clients = true;
-	scenario->workload.repeats_keys = true;
-	scenario->workload.bursts = true;
+	if (section)
+		set_maelstrom_defaults(scenario, root);
+	else
+		set_server_defaults(scenario, given);
 	scenario->workload.values = workload->values;
-	if (workload->transactions || workload->rotates_keys)
-		scenario->workload.writes_per_key = (uint32_t)settings_number(section_of(scenario),
-									      "writes_per_key");
-	if (!tree_find(root, "expect"))
-		replace_liveness(scenario);
+	if (!tree_find(given, "repeats_keys"))
+		scenario->workload.repeats_keys = true;
+	if ((workload->transactions || workload->rotates_keys) &&
+	    !tree_find(given, "writes_per_key"))
+		scenario->workload.writes_per_key = section ? (uint32_t)settings_number(
+								      section, "writes_per_key")
+							    : WRITES_PER_KEY;
 	if (workload->transactions && !tree_find(given, "parts"))
 		scenario->workload.parts = TRANSACTION_LENGTH;
 	if (workload->mix && !tree_find(given, "mix")) {
@@ -255,9 +300,9 @@ void maelstrom_defaults(struct reading *reading, const struct node *root)
 void maelstrom_check(struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
 	const struct app_operation *operations = asked_group(scenario)->app->operations;
-	unsigned names = maelstrom_named_nodes(scenario);
+	unsigned names = section_of(scenario) ? maelstrom_named_nodes(scenario) : 0;
 
 	if (names && names < scenario_nodes(scenario))
 		refuse(reading, place_in(root, "maelstrom", "node_ids"),

@@ -25,7 +25,9 @@ uint64_t maelstrom_fault_kinds(enum maelstrom_fault fault, unsigned nodes);
 
 /* Returns NULL unless the scenario has a valid section `maelstrom`. */
 const struct maelstrom_workload *maelstrom_workload_of(const struct scenario *scenario);
-/* Returns whether the scenario has such a workload, and it is a recorded one. */
+/* Returns the workload of that section or of the section `server`, or NULL if there is none. */
+const struct maelstrom_workload *scenario_workload(const struct scenario *scenario);
+/* Returns whether that workload is a recorded one. */
 bool maelstrom_is_recorded(const struct scenario *scenario);
 /* Returns whether `maelstrom.faults` lists the fault. The scenario must have the section. */
 bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault fault);
@@ -40,9 +42,12 @@ unsigned maelstrom_named_nodes(const struct scenario *scenario);
 parts_reader read_maelstrom, read_maelstrom_faults, read_maelstrom_node_ids;
 /* Completes the supervisor's settings and the group's app, as a part of server_adopt(). */
 void maelstrom_adopt(struct reading *reading, const struct node *map, struct cluster_group *group);
-/* Sets the workload's defaults. Does nothing without the section. */
+/* Gives the group the app of scenario_workload(), and rejects the key `app` in `map`. */
+void maelstrom_adopt_app(struct reading *reading, const struct node *map,
+			 struct cluster_group *group);
+/* Sets the defaults of scenario_workload(), if there is one. */
 void maelstrom_defaults(struct reading *reading, const struct node *root);
-/* Reports the keys of other sections that do not fit the workload. */
+/* Reports the keys of other sections that do not fit scenario_workload(). */
 void maelstrom_check(struct reading *reading, const struct node *root);
 
 #endif

@@ -58,8 +58,23 @@ static bool may_adopt(struct reading *reading, const struct node *map)
 bool server_could_serve(const struct scenario *scenario, const struct cluster_group *group,
 			const struct app *app)
 {
-	return group->is_server && !scenario->server->maelstrom &&
+	return group->is_server && !scenario->server->maelstrom && !scenario_workload(scenario) &&
 	       (app == app_named("register") || app == app_named("kv"));
+}
+
+/* Stores the client's default workload in the settings. Returns whether there is a workload. */
+static bool adopt_workload(struct reading *reading, const struct node *map,
+			   struct cluster_group *group)
+{
+	json_t *settings = reading->scenario->server->settings;
+	const char *implied = tree_key(map, "app") ? NULL : settings_default_workload(settings);
+
+	if (implied && !settings_workload(settings))
+		json_object_set_new(settings, "workload", json_string(implied));
+	if (!settings_workload(settings))
+		return false;
+	maelstrom_adopt_app(reading, map, group);
+	return true;
 }
 
 void server_adopt(struct reading *reading, const struct node *map, struct cluster_group *group)
@@ -73,6 +88,8 @@ void server_adopt(struct reading *reading, const struct node *map, struct cluste
 	group->app = app_named("register");
 	if (!server->settings || !may_adopt(reading, map))
 		return;
+	if (!server->maelstrom && adopt_workload(reading, map, group))
+		lists = group->app == app_named("kv");
 	json_object_set_new(server->settings, "app", json_string(lists ? "kv" : "register"));
 	if (reading->scenario->directory)
 		json_object_set_new(server->settings, "directory",
@@ -181,7 +198,7 @@ static void check_client(struct reading *reading, const struct node *root)
 			       error.key, error.text);
 			return;
 		}
-		if (node == 0)
+		if (node == 0 && !scenario_workload(scenario))
 			check_operations(reading, root, config);
 		client_config_free(config);
 	}
@@ -232,8 +249,8 @@ void server_check(struct reading *reading, const struct node *root)
 			return;
 	}
 	check_node_names(reading, server->tree);
-	if (server->maelstrom)
+	if (scenario_workload(reading->scenario))
 		maelstrom_check(reading, root);
-	else if (reading->complaints->count == errors)
+	if (!server->maelstrom && reading->complaints->count == errors)
 		check_client(reading, root);
 }

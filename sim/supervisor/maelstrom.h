@@ -13,7 +13,6 @@
 struct maelstrom_run {
 	const json_t *settings; /* The scenario's section. */
 	const struct maelstrom_workload *workload;
-	json_t *shared_memory; /* Of all clients; NULL before the first operation. */
 	json_t *node_ids;
 	struct maelstrom_services *services;
 	struct maelstrom_client *clients;

@@ -26,16 +26,9 @@ struct exchange {
 };
 
 struct maelstrom_client {
-	json_t *memory;
 	struct exchange *exchanges; /* By `msg_id` - 1. */
 	size_t exchange_count;
 };
-
-static void release(struct exchange *exchange)
-{
-	json_decref(exchange->call.parts);
-	json_decref(exchange->call.result);
-}
 
 void maelstrom_clients_free(struct maelstrom_run *run)
 {
@@ -44,12 +37,10 @@ void maelstrom_clients_free(struct maelstrom_run *run)
 
 		for (size_t j = 0; j < client->exchange_count; j++)
 			if (client->exchanges[j].id)
-				release(&client->exchanges[j]);
+				maelstrom_call_release(&client->exchanges[j].call);
 		free(client->exchanges);
-		json_decref(client->memory);
 	}
 	free(run->clients);
-	json_decref(run->shared_memory);
 }
 
 /* ---- Requests -------------------------------------------------------------------------------- */
@@ -71,43 +62,17 @@ static void send_request(struct supervised_node *node, struct exchange exchange)
 	maelstrom_send_request(node, name, body);
 }
 
-/* Returns NULL if the operation is no transaction. */
-static json_t *parts_of(struct packed event)
-{
-	const struct packed_member triples = packed_find(event, "parts");
-	json_t *parts = triples.kind ? json_array() : NULL;
-
-	for (size_t i = 0; i < packed_count(triples); i += 3)
-		json_array_append_new(parts, json_pack("[III]", (json_int_t)packed_at(triples, i),
-						       (json_int_t)packed_at(triples, i + 1),
-						       (json_int_t)packed_at(triples, i + 2)));
-	return parts;
-}
-
 void maelstrom_clients_invoke(struct supervised_node *node, struct packed event,
 			      const struct client_request *request)
 {
 	struct maelstrom_run *run = node->host->maelstrom;
-	unsigned client = (unsigned)packed_integer(event, "client");
+	struct maelstrom_call call = calls_read(&node->host->call_memory, event, false);
 
-	if (!run->shared_memory)
-		run->shared_memory = json_object();
-	while (run->client_count <= client) {
+	while (run->client_count <= call.client) {
 		run->clients = array_reserve(run->clients, run->client_count, 1,
 					     sizeof(*run->clients));
-		run->clients[run->client_count++] = (struct maelstrom_client){
-			.memory = json_object()};
+		run->clients[run->client_count++] = (struct maelstrom_client){0};
 	}
-	struct maelstrom_call call = {.operation = (unsigned)packed_integer(event, "operation"),
-				      .key = request->key,
-				      .value = request->value,
-				      .expected = request->expected[0],
-				      .client = client,
-				      .final = packed_integer(event, "final"),
-				      .parts = parts_of(event),
-				      .memory = run->clients[client].memory,
-				      .shared = run->shared_memory};
-
 	send_request(node, (struct exchange){.id = request->id,
 					     .reads = request->op == CLIENT_GET,
 					     .call = call});
@@ -145,9 +110,7 @@ static enum maelstrom_outcome interpret(const struct maelstrom_workload *workloa
 				 exchange->type);
 		return MAELSTROM_UNKNOWN;
 	}
-	if (workload->error)
-		return workload->error(&exchange->call, code);
-	return maelstrom_code_is_definite(code) ? MAELSTROM_FAILED : MAELSTROM_UNKNOWN;
+	return maelstrom_interpret_error(workload, &exchange->call, code);
 }
 
 static void complete(struct supervised_node *node, struct exchange exchange, json_t *body,
@@ -178,7 +141,7 @@ static void complete(struct supervised_node *node, struct exchange exchange, jso
 		effect_integer("id", exchange.id);
 		add_error(body);
 	}
-	release(&exchange);
+	maelstrom_call_release(&exchange.call);
 }
 
 bool maelstrom_clients_check_name(struct supervised_node *node, unsigned number)

@@ -121,6 +121,8 @@ void node_reply(uint64_t id, const json_t *result)
 
 static json_t *result_of(const struct supervised_node *node, const struct client_response *response)
 {
+	if (response->call)
+		return json_incref(response->call->result);
 	if (response->op != CLIENT_GET)
 		return json_boolean(response->ok);
 	if (!holds_lists(node))
@@ -184,9 +186,9 @@ static void on_response(struct machine *machine, const struct client_response *r
 static struct process *on_spawn(struct machine *machine, const struct process_config *config)
 {
 	struct supervised_node *node = node_of(machine);
-	json_t *command = json_object_get(json_object_get(node->settings, "client"), "command");
 
-	return programs_start(&node->client_program, command, NULL, config);
+	return programs_start(&node->client_program, client_config_command(node->client_config),
+			      NULL, config);
 }
 
 /* ---- Stopping -------------------------------------------------------------------------------- */
@@ -302,6 +304,7 @@ static bool start_servers(struct supervised_node *node)
 							       .node_count = node->boot.node_count,
 							       .lists = holds_lists(node),
 							       .timeout = node->boot.client_timeout,
+							       .clock_origin = node->clock_origin,
 							       .respond = on_response,
 							       .spawn = on_spawn});
 	return true;

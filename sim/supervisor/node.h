@@ -2,6 +2,7 @@
 #ifndef SIM_SUPERVISOR_NODE_H
 #define SIM_SUPERVISOR_NODE_H
 
+#include "sim/supervisor/calls.h"
 #include "sim/supervisor/crash_log.h"
 #include "sim/supervisor/files/files.h"
 #include "sim/supervisor/kernel/machine.h"
@@ -27,6 +28,7 @@ struct host {
 	uint16_t closed_port; /* The first port that Linux would have refused to bind, or 0. */
 	struct maelstrom_run *maelstrom; /* NULL unless the run has programs for Maelstrom. */
 	struct client_redirects redirects;
+	struct call_memory call_memory;
 	bool any_ready;  /* Some node has become ready in this run. */
 	bool any_value;  /* A read of this run has returned a well-formed value. */
 	bool ever_ready; /* Or in an earlier one. It only suppresses a warning. */

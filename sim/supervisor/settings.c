@@ -24,6 +24,22 @@ bool settings_compile_pattern(const char *pattern, regex_t *compiled, char *why,
 	return !error;
 }
 
+const struct maelstrom_workload *settings_workload(const json_t *settings)
+{
+	return maelstrom_workload_named(settings_text(settings, "workload"));
+}
+
+const char *settings_default_workload(json_t *settings)
+{
+	struct placeholder_scope scope = {settings, 0, NET_NODES_MAX, true, ""};
+	json_t *written = json_object_get(json_object_get(settings, "client"), "type");
+	json_t *type = written ? placeholders_expand(&scope, written) : NULL;
+	const char *name = client_default_workload(json_string_value(type));
+
+	json_decref(type);
+	return name;
+}
+
 struct client_config *settings_client(json_t *settings, unsigned node, unsigned node_count,
 				      struct client_config_error *error)
 {
@@ -38,7 +54,8 @@ struct client_config *settings_client(json_t *settings, unsigned node, unsigned 
 	}
 	if (port && !json_object_get(mapping, "port") && !json_object_get(mapping, "command"))
 		json_object_set(mapping, "port", port);
-	struct client_config *config = client_config_new(mapping, error);
+	struct client_config *config = client_config_new(mapping, settings_workload(settings),
+							 error);
 
 	json_decref(mapping);
 	return config;
@@ -52,7 +69,8 @@ static bool supports_cas(json_t *settings)
 	struct client_config *config = json_object_get(settings, "client")
 					       ? settings_client(settings, 0, NET_NODES_MAX, &error)
 					       : NULL;
-	bool supported = !config || client_config_supports(config, CLIENT_CAS);
+	bool supported = !config || settings_workload(settings) ||
+			 client_config_supports(config, CLIENT_CAS);
 
 	if (config)
 		client_config_free(config);
@@ -117,6 +135,18 @@ static void declare_roles(json_t *settings, json_t *hello)
 	regfree(&compiled);
 }
 
+/* A recorded workload has its own checker, in place of those of consistency. */
+static void declare_workload(json_t *settings, json_t *hello)
+{
+	const struct maelstrom_workload *workload = settings_workload(settings);
+
+	if (!workload)
+		return;
+	json_object_set_new(hello, "workload", json_string(workload->name));
+	if (!workload->app)
+		json_object_set_new(hello, "consistency", json_string("eventual"));
+}
+
 static json_t *fault_model(json_t *settings)
 {
 	json_t *model = json_copy(json_object_get(settings, "survives"));
@@ -154,6 +184,7 @@ char *settings_declarations(json_t *settings)
 		json_object_set_new(hello, "inspectors", json_array());
 	json_array_append_new(json_object_get(hello, "inspectors"),
 			      json_string("awaits_readiness"));
+	declare_workload(settings, hello);
 	json_object_update(hello, json_object_get(settings, "declarations"));
 	json_object_set(json_object_get(hello, "maelstrom"), "first_node",
 			json_object_get(json_object_get(settings, "maelstrom"), "first_node"));

@@ -32,6 +32,11 @@ char *settings_declarations(json_t *settings);
 struct client_config *settings_client(json_t *settings, unsigned node, unsigned node_count,
 				      struct client_config_error *error);
 
+/* Returns the workload that the key `workload` names, or NULL. */
+const struct maelstrom_workload *settings_workload(const json_t *settings);
+/* Returns the name of the workload that the client's type implies, or NULL. */
+const char *settings_default_workload(json_t *settings);
+
 /* Compiles a log pattern. Returns false, with the cause in `why`, if it is invalid. */
 bool settings_compile_pattern(const char *pattern, regex_t *compiled, char *why, size_t room);
 

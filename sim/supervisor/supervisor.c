@@ -71,10 +71,18 @@ static void on_request(struct supervised_node *node, struct packed event)
 	expected[0] = packed_integer(event, "expected");
 	request.expected_count = list.kind ? packed_count(list) : expected[0] != 0;
 	memcpy(expected, list.bytes, list.size);
-	if (node->maelstrom)
+	if (node->maelstrom) {
 		maelstrom_clients_invoke(node, event, &request);
-	else
+	} else if (settings_workload(node->settings)) {
+		struct maelstrom_call call = calls_read(&node->host->call_memory, event, true);
+
+		request.call = &call;
+		request.client_count = (unsigned)packed_integer(event, "clients");
 		node_request(node, &request);
+		maelstrom_call_release(&call);
+	} else {
+		node_request(node, &request);
+	}
 	free(expected);
 }
 
@@ -215,6 +223,7 @@ static void end_run(struct supervisor *supervisor, struct packed event)
 	report_run(supervisor);
 	maelstrom_end_run(host);
 	client_redirects_clear(&host->redirects);
+	calls_clear(&host->call_memory);
 	json_object_clear(host->unsupported);
 	host->leader_term = 0;
 	host->first_write = 0;

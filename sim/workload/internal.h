@@ -57,7 +57,7 @@ struct sent_request {
 
 struct client {
 	uint32_t begun, open;
-	uint32_t next_process; /* With `bound_clients`: its idle process plus 1, or 0 if it has none. */
+	uint32_t next_process; /* With `serial_clients`: its idle process plus 1, or 0 if it has none. */
 	process_id server; /* that it would ask; NO_PROCESS: it has no idea */
 	uint64_t session;  /* 0: it has none */
 	request_id opener; /* the operation that asks for one, for all that are open */

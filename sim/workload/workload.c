@@ -138,21 +138,21 @@ static process_id next_member(uint64_t set, process_id id)
 	return (process_id)lowest_bit(later ? later : set);
 }
 
-/* As in Jepsen, a process is one client's sequence of operations on one node, so that session
- * guarantees apply to it. Returns the node. A script or a probe names its own nodes. */
+/* As in Jepsen, a process is one client's sequence of operations, so that session guarantees apply
+ * to it. Returns the node, which is fixed for a bound client. A script or a probe names its own. */
 static never_inline process_id bind_operation(struct workload *w, struct slot *slot, process_id server)
 {
 	struct client *client = &w->clients[slot->client];
 	process_id bound = (process_id)(w->server_first + slot->client % w->server_count);
 
-	slot->detached = w->alone && server != NO_PROCESS && server != bound;
+	slot->detached = w->setup.bound_clients && w->alone && server != NO_PROCESS && server != bound;
 	if (slot->detached) {
 		slot->process = w->next_process++;
 		return server;
 	}
 	slot->process = client->next_process ? client->next_process - 1 : w->next_process++;
 	client->next_process = 0;
-	if ((w->step && !w->final.active) || w->setup.random_server)
+	if (!w->setup.bound_clients || (w->step && !w->final.active) || w->setup.random_server)
 		return server;
 	return bound;
 }
@@ -173,7 +173,7 @@ static void begin_operation(struct world *world, unsigned client, uint32_t index
 			      .client = (uint16_t)client,
 			      .operation = operation};
 	draw_keys(world, index);
-	if (unlikely(w->setup.bound_clients))
+	if (unlikely(w->setup.serial_clients))
 		server = bind_operation(w, slot, server);
 	slot->server = server != NO_PROCESS ? server : any_server(world, slot, NO_PROCESS);
 	if (unlikely(w->probe_servers) && server == NO_PROCESS)
@@ -261,7 +261,7 @@ void end_operation(struct world *world, uint32_t index, enum history_type type, 
 	if (type == HISTORY_INFO)
 		slot->process = w->next_process++;
 	/* If a script overlaps a client's operations, only the latest one continues its process. */
-	else if (unlikely(w->setup.bound_clients) && !slot->detached &&
+	else if (unlikely(w->setup.serial_clients) && !slot->detached &&
 		 slot->ordinal == w->clients[slot->client].begun)
 		w->clients[slot->client].next_process = slot->process + 1;
 	if (unlikely(w->pattern != NULL) && write_after_read(world, index, slot->id, type))
@@ -385,7 +385,7 @@ static bool arrive(struct world *world, uint32_t client)
 		begin_next(world, client, client);
 		return true;
 	}
-	bool begins = !unlikely(w->setup.bound_clients) || find_free_client(w, &client);
+	bool begins = !unlikely(w->setup.serial_clients) || find_free_client(w, &client);
 
 	if (begins)
 		begin_next(world, client, take_slot(world));

@@ -84,6 +84,9 @@ struct workload_setup {
 	 * open operation. An arrival is dropped if all clients are busy. No operation begins
 	 * before the nodes are ready; see workload_awaits_servers(). */
 	bool bound_clients;
+	/* A client has at most one open operation, and a process belongs to one client. It is
+	 * required by `bound_clients`. */
+	bool serial_clients;
 	bool repeats_keys;       /* Several parts of a transaction may have the same key. */
 	uint32_t writes_per_key; /* If not 0, a key is replaced after this many writes. */
 	bool random_server; /* Each operation starts at a random server, not at the last one used.

@@ -57,7 +57,7 @@ static void print_result(const struct finished *run, uint32_t event, FILE *out)
 		return;
 	if (maelstrom_is_recorded(scenario)) {
 		fputs(": ", out);
-		maelstrom_result_print(world, maelstrom_workload_of(scenario), record, out);
+		maelstrom_result_print(world, scenario_workload(scenario), record, out);
 		return;
 	}
 	const struct app_operation *operation = &app->operations[record->operation];

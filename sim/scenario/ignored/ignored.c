@@ -94,7 +94,7 @@ static bool has_no_topology(const struct scenario *scenario)
 
 static bool has_no_keys(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
 
 	return workload && !workload->keys;
 }

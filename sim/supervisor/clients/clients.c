@@ -101,7 +101,7 @@ void connection_consume(struct connection *connection, size_t size)
 
 static bool is_program(const struct clients *clients)
 {
-	return clients->setup.config->protocol == &program_protocol;
+	return clients->setup.config->protocol->runs_program;
 }
 
 /* Writes the output and reads the input of a socket, as far as that is possible now. */
@@ -135,6 +135,8 @@ static void free_connection(struct connection *connection)
 	hang_up(connection);
 	free(connection->input.bytes);
 	free(connection->output.bytes);
+	json_decref(connection->state);
+	json_decref(connection->session);
 	free(connection);
 }
 
@@ -147,7 +149,6 @@ static void close_connection(struct connection *connection)
 	while (*link != connection)
 		link = &(*link)->next;
 	*link = connection->next;
-	clients->connection_count--;
 	if (!connection->file || !is_program(clients)) {
 		free_connection(connection);
 		return;
@@ -181,6 +182,8 @@ enum step_result step_explain(struct connection *connection, enum step_result re
 static void free_operation(struct operation *operation)
 {
 	route_clear(&operation->route);
+	maelstrom_call_release(&operation->call);
+	json_decref(operation->body);
 	free(operation->value.bytes);
 	free(operation->expected.bytes);
 	free(operation->found.bytes);
@@ -188,7 +191,7 @@ static void free_operation(struct operation *operation)
 	free(operation);
 }
 
-/* Reports the outcome and frees the operation. Its connection stays open only if it is done. */
+/* Reports the outcome and frees the operation. A pooled socket stays open only if it is done. */
 static void finish(struct clients *clients, struct operation *operation,
 		   struct client_response response)
 {
@@ -199,6 +202,7 @@ static void finish(struct clients *clients, struct operation *operation,
 	       response.outcome == CLIENT_TIMED_OUT || response.outcome == CLIENT_BROKEN);
 	response.id = operation->request.id;
 	response.op = operation->request.op;
+	response.call = operation->request.call;
 	response.to = clients->redirect_to;
 	response.detail = clients->detail.size ? clients->detail.bytes : NULL;
 	clients->setup.respond(clients->machine, &response);
@@ -215,7 +219,7 @@ static void finish(struct clients *clients, struct operation *operation,
 	connection->idle_since = machine_now(clients->machine);
 	/* A program that has responded is idle. A server may have changed its role. */
 	if (!connection->ready || connection->single_use ||
-	    (response.outcome != CLIENT_DONE && !is_program(clients)))
+	    (response.outcome != CLIENT_DONE && !is_program(clients) && !connection->owner))
 		close_connection(connection);
 }
 
@@ -239,6 +243,8 @@ enum client_op operation_first_step(const struct clients *clients,
 	const struct client_config *config = clients->setup.config;
 	enum client_op op = operation->request.op;
 
+	if (config->workload)
+		return op;
 	if (op == CLIENT_DELETE && !config->native[op])
 		return CLIENT_PUT; /* Of the empty value. */
 	if (!config->native[op] || (op == CLIENT_CAS && config->cas_needs_version))
@@ -255,14 +261,19 @@ static bool has_right_port(const struct connection *connection, const struct ope
 				     : config->keeps_port || connection->port == config->port;
 }
 
+/* Bytes that precede a request are not its response. But a program's lines have IDs, and a client's
+ * own connection may carry notifications. */
+static bool has_stray_input(const struct connection *connection)
+{
+	return connection->input.size && !is_program(connection->clients) && !connection->owner;
+}
+
 static void send_step(struct operation *operation)
 {
 	struct connection *connection = operation->connection;
-	/* Bytes that precede a request are not its response. A program's lines have IDs instead. */
-	bool has_stray_input = connection->input.size && !is_program(connection->clients);
 
 	connection->clients->woken = true;
-	if (connection->single_use || connection->ended || has_stray_input ||
+	if (connection->single_use || connection->ended || has_stray_input(connection) ||
 	    !has_right_port(connection, operation)) {
 		/* The operation continues on a new connection. */
 		connection->operation = NULL;
@@ -271,7 +282,10 @@ static void send_step(struct operation *operation)
 		return;
 	}
 	operation->in_doubt = operation->step != CLIENT_GET;
-	connection_config(connection)->protocol->send(connection, operation);
+	if (operation->request.call)
+		body_send(connection, operation);
+	else
+		connection_config(connection)->protocol->send(connection, operation);
 }
 
 static void start_step(struct operation *operation, enum client_op step)
@@ -309,7 +323,9 @@ static void after_step(struct clients *clients, struct operation *operation, boo
 	enum client_op op = operation->request.op;
 	const struct text *found = &operation->found;
 
-	if (op == CLIENT_GET) {
+	if (operation->request.call) {
+		finish_as(clients, operation, CLIENT_DONE);
+	} else if (op == CLIENT_GET) {
 		finish_get(clients, operation);
 	} else if (operation->step == CLIENT_GET && op == CLIENT_APPEND) {
 		client_set_text(&operation->expected, found->bytes, found->size);
@@ -333,11 +349,19 @@ static void handle(struct clients *clients, struct operation *operation, enum st
 {
 	if (result != STEP_PENDING && result != STEP_UNKNOWN && result != STEP_BROKEN)
 		operation->in_doubt = false;
+	/* Another node would repeat the earlier steps of a workload's operation. */
+	if (operation->call.step && operation->step != CLIENT_GET &&
+	    (result == STEP_DECLINED || result == STEP_UNKNOWN ||
+	     (result == STEP_REFUSED && !operation->connection->ready))) {
+		operation->in_doubt = true;
+		result = STEP_UNKNOWN;
+	}
 	switch (result) {
 	case STEP_PENDING: break;
 	case STEP_READY:
+		if (!operation->connection->ready)
+			operation->connection->wake_at = 0;
 		operation->connection->ready = true;
-		operation->connection->wake_at = 0;
 		send_step(operation);
 		break;
 	case STEP_AGAIN: send_step(operation); break;
@@ -355,20 +379,45 @@ static void handle(struct clients *clients, struct operation *operation, enum st
 
 /* ---- The event loop ---- */
 
+static bool has_idle_function(const struct connection *connection)
+{
+	return connection->owner && connection_config(connection)->protocol->idle;
+}
+
+static void serve_idle(struct connection *connection)
+{
+	int64_t now = machine_now(connection->clients->machine);
+
+	if (has_idle_function(connection) &&
+	    (connection->input.size || (connection->wake_at && connection->wake_at <= now))) {
+		size_t unread = connection->input.size, unsent = connection->output.size;
+
+		connection_config(connection)->protocol->idle(connection);
+		assert(!connection->wake_at || connection->wake_at > now || connection->single_use);
+		if (connection->input.size != unread || connection->output.size != unsent) {
+			connection->clients->woken = true;
+			return;
+		}
+	}
+	if (connection->ended || connection->single_use || has_stray_input(connection) ||
+	    (connection->idle_ns && now - connection->idle_since >= connection->idle_ns))
+		close_connection(connection);
+}
+
 static void serve(struct clients *clients, struct connection *connection)
 {
+	const struct client_protocol *protocol = clients->setup.config->protocol;
 	struct operation *operation = connection->operation;
-	int64_t now = machine_now(clients->machine);
 
 	exchange(connection);
 	if (!operation) {
-		if (connection->ended || (connection->input.size && !is_program(clients)) ||
-		    (connection->idle_ns && now - connection->idle_since >= connection->idle_ns))
-			close_connection(connection);
+		serve_idle(connection);
 		return;
 	}
 	size_t unread = connection->input.size;
-	enum step_result result = clients->setup.config->protocol->receive(connection, operation);
+	enum step_result result = operation->request.call
+					  ? protocol->receive_body(connection, operation)
+					  : protocol->receive(connection, operation);
 
 	if (connection->input.size != unread) /* Another response may follow. */
 		clients->woken = true;
@@ -386,35 +435,60 @@ static int64_t deadline_from_now(const struct clients *clients)
 	return timeout < TIME_NEVER - now ? now + timeout : TIME_NEVER;
 }
 
-/* Gives a waiting operation an idle or a new connection. Returns false if all connections are busy
- * and there may be no more. */
+/* Returns the `owner` of the connection that the operation needs. */
+static unsigned owner_of(const struct clients *clients, const struct operation *operation)
+{
+	const struct maelstrom_workload *workload = clients->setup.config->workload;
+
+	return workload && workload->own_connection >> operation->call.operation & 1
+		       ? operation->call.client + 1
+		       : 0;
+}
+
+static struct connection *add_connection(struct clients *clients, const struct operation *operation)
+{
+	struct connection *connection = array_new(1, sizeof(*connection));
+
+	connection->clients = clients;
+	connection->port = operation->route.port ? operation->route.port
+						 : clients->setup.config->port;
+	connection->owner = owner_of(clients, operation);
+	connection->state = json_object();
+	connection->session = json_object();
+	connection->next = clients->connections;
+	client_set_text(&connection->input, "", 0);
+	clients->connections = connection;
+	return connection;
+}
+
+/* Gives a waiting operation an idle or a new connection. Returns false if all connections that it
+ * could use are busy and there may be no more. */
 static bool assign(struct clients *clients, struct operation *operation)
 {
 	const struct client_config *config = clients->setup.config;
 	struct connection *connection = clients->connections, *other_port = NULL;
-	bool is_new = false;
+	unsigned owner = owner_of(clients, operation), count = 0;
+	unsigned most = owner                     ? 1
+			: config->connections_max ? config->connections_max
+						  : operation->request.client_count;
 
+	assert(most > 0);
 	for (; connection; connection = connection->next) {
-		if (connection->operation)
+		count += connection->owner == owner;
+		if (connection->operation || connection->owner != owner)
 			continue;
 		if (has_right_port(connection, operation))
 			break;
 		other_port = connection;
 	}
-	if (!connection && other_port && clients->connection_count == config->connections_max)
-		close_connection(other_port);
-	if (!connection && clients->connection_count < config->connections_max) {
-		connection = array_new(1, sizeof(*connection));
-		connection->clients = clients;
-		connection->port = operation->route.port ? operation->route.port : config->port;
-		connection->next = clients->connections;
-		client_set_text(&connection->input, "", 0);
-		clients->connections = connection;
-		clients->connection_count++;
-		is_new = true;
-	}
-	if (!connection)
+	bool is_new = !connection;
+
+	if (is_new && count == most && !other_port)
 		return false;
+	if (is_new && count == most)
+		close_connection(other_port);
+	if (is_new)
+		connection = add_connection(clients, operation);
 	connection->operation = operation;
 	operation->connection = connection;
 	/* A program gets the whole timeout, so that it is not killed for the time in the queue. */
@@ -446,6 +520,11 @@ static int64_t next_deadline(const struct clients *clients)
 		if (wake_at && wake_at < next)
 			next = wake_at;
 	}
+	for (const struct connection *connection = clients->connections; connection;
+	     connection = connection->next)
+		if (has_idle_function(connection) && connection->wake_at &&
+		    connection->wake_at < next)
+			next = connection->wake_at;
 	return next;
 }
 
@@ -468,6 +547,8 @@ static void on_alarm(struct alarm *alarm)
 			if (machine_now(clients->machine) >= operation->deadline) {
 				all_busy &= !operation->connection;
 				time_out(clients, operation);
+			} else if (!operation->connection && owner_of(clients, operation)) {
+				assign(clients, operation);
 			} else if (!operation->connection && !all_busy) {
 				all_busy = !assign(clients, operation);
 			}
@@ -497,6 +578,13 @@ void clients_request(struct clients *clients, const struct client_request *reque
 
 	operation->request = *request;
 	operation->request.expected = NULL;
+	assert(!request->call == !clients->setup.config->workload);
+	if (request->call) {
+		operation->call = *request->call;
+		operation->request.call = &operation->call;
+		json_incref(operation->call.parts);
+		json_incref(operation->call.memory);
+	}
 	operation->deadline = deadline_from_now(clients);
 	operation->step = operation_first_step(clients, operation);
 	redirect_arrive(clients, operation);
@@ -512,7 +600,7 @@ void clients_request(struct clients *clients, const struct client_request *reque
 	while (*link)
 		link = &(*link)->next;
 	*link = operation;
-	if (client_config_supports(clients->setup.config, request->op)) {
+	if (request->call || client_config_supports(clients->setup.config, request->op)) {
 		clients_wake(clients);
 		return;
 	}

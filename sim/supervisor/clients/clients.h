@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "sim/maelstrom/workload.h"
 #include "sim/supervisor/kernel/machine.h"
 
 struct clients;
@@ -27,6 +28,10 @@ struct client_request {
 	uint64_t value;           /* Of PUT, CAS and APPEND. */
 	const uint64_t *expected; /* Of CAS. A key without a value has the empty list. */
 	size_t expected_count;
+	/* Set if the configuration has a workload. `op` is then GET for a read, and else arbitrary.
+	 */
+	const struct maelstrom_call *call;
+	unsigned client_count; /* Likewise: the number of the run's clients. */
 };
 
 enum client_outcome {
@@ -47,6 +52,7 @@ struct client_response {
 	bool ok;                /* Of a done operation: false if the comparison of a CAS failed. */
 	const uint64_t *values; /* Of a done GET. Empty if the key has no value. */
 	size_t value_count;
+	const struct maelstrom_call *call; /* Of a workload, or NULL. It has the result instead. */
 	unsigned to;
 	const char *detail; /* One line for the trace, or NULL. */
 };
@@ -58,10 +64,16 @@ struct client_config_error {
 };
 
 /* Reads the scenario's `client` mapping, in which any scalar may be a string. Returns NULL and
- * fills `error` if its values do not fit together. It accepts a mapping that violates the schema,
- * but the result must then start no clients. The result keeps a reference to `mapping`. */
-struct client_config *client_config_new(json_t *mapping, struct client_config_error *error);
+ * fills `error` if its values do not fit together, or do not fit `workload`, which may be NULL. It
+ * accepts a mapping that violates the schema, but the result must then start no clients. The result
+ * keeps a reference to `mapping`. */
+struct client_config *client_config_new(json_t *mapping, const struct maelstrom_workload *workload,
+					struct client_config_error *error);
 void client_config_free(struct client_config *config);
+/* Returns the words of the client program's command, or NULL for a built-in client. */
+json_t *client_config_command(const struct client_config *config);
+/* Returns the name of the workload that a client type implies, or NULL. Accepts NULL. */
+const char *client_default_workload(const char *type);
 /* Whether these clients can perform the operation. */
 bool client_config_supports(const struct client_config *config, enum client_op op);
 
@@ -76,8 +88,9 @@ struct clients_setup {
 	const struct client_config *config; /* Must outlive the clients. */
 	struct client_redirects *redirects; /* Shared by all nodes. */
 	unsigned node, node_count;
-	bool lists;      /* Whether keys hold lists (the app `kv`) and not registers. */
-	int64_t timeout; /* Nanoseconds after which an operation's outcome is unknown. */
+	bool lists;           /* Whether keys hold lists (the app `kv`) and not registers. */
+	int64_t timeout;      /* Nanoseconds after which an operation's outcome is unknown. */
+	int64_t clock_origin; /* The machine's clock minus the simulated time. */
 	/* Called once for each request, possibly within clients_request(), unless the clients are
 	 * freed first. The response is valid during the call. */
 	void (*respond)(struct machine *machine, const struct client_response *response);

@@ -54,22 +54,60 @@ enum read_mode config_read_mode(json_t *mapping)
 	return strcmp(name, "local") == 0 ? READS_LOCAL : READS_LINEARIZABLE;
 }
 
-struct client_config *client_config_new(json_t *mapping, struct client_config_error *error)
+static const struct client_protocol *protocol_named(const char *type)
+{
+	for (size_t i = 0; type && i < sizeof(protocols) / sizeof(*protocols); i++)
+		if (strcmp(type, protocols[i]->name) == 0)
+			return protocols[i];
+	return NULL;
+}
+
+const char *client_default_workload(const char *type)
+{
+	const struct client_protocol *protocol = protocol_named(type);
+
+	return protocol ? protocol->default_workload : NULL;
+}
+
+static bool check_workload(const struct client_config *config, struct client_config_error *error)
+{
+	const char *const *names = config->protocol->workloads;
+	struct text accepted = {0};
+
+	if (!config->workload)
+		return true;
+	for (size_t i = 0; names && names[i]; i++)
+		if (strcmp(names[i], config->workload->name) == 0)
+			return true;
+	text_add(&accepted, "the type program, or no server.workload");
+	for (size_t i = 0; names && names[i]; i++)
+		text_add(&accepted, "%s%s", i ? ", " : ", or one of ", names[i]);
+	config_reject(error, NULL, "type", "%s cannot run the workload %s; accepted: %s",
+		      config->protocol->name, config->workload->name, accepted.bytes);
+	free(accepted.bytes);
+	return false;
+}
+
+struct client_config *client_config_new(json_t *mapping, const struct maelstrom_workload *workload,
+					struct client_config_error *error)
 {
 	struct client_config *config = array_new(1, sizeof(*config));
-	const char *type = config_text(mapping, "type", "");
 
 	config->mapping = json_incref(mapping);
+	config->workload = workload;
 	config->connections_max = CONNECTIONS_MAX;
-	for (size_t i = 0; i < sizeof(protocols) / sizeof(*protocols); i++)
-		if (strcmp(type, protocols[i]->name) == 0)
-			config->protocol = protocols[i];
+	config->protocol = protocol_named(config_text(mapping, "type", NULL));
 	if (!config->protocol)
 		config_reject(error, NULL, "type", "there is no such client");
-	else if (config->protocol->configure(config, error))
+	else if (check_workload(config, error) && config->protocol->configure(config, error))
 		return config;
 	client_config_free(config);
 	return NULL;
+}
+
+json_t *client_config_command(const struct client_config *config)
+{
+	return config->command;
 }
 
 void client_config_free(struct client_config *config)
@@ -79,6 +117,8 @@ void client_config_free(struct client_config *config)
 	for (size_t op = 0; op < CLIENT_OPS; op++)
 		http_template_free(config->templates[op]);
 	json_decref(config->mapping);
+	json_decref(config->command);
+	json_decref(config->init);
 	free(config);
 }
 

@@ -2,7 +2,8 @@
  * The interface between clients.c, which owns operations and connections, and the protocols.
  *
  * A connection serves one operation at a time. An operation is a series of steps, each of which is
- * one of the five client operations. For example, an append to etcd is a GET and a CAS.
+ * one of the five client operations. For example, an append to etcd is a GET and a CAS. With a
+ * workload, each step is instead a message body, which the workload writes: see bodies.c.
  */
 #ifndef SIM_SUPERVISOR_CLIENTS_INTERNAL_H
 #define SIM_SUPERVISOR_CLIENTS_INTERNAL_H
@@ -23,11 +24,16 @@ enum read_mode { READS_LINEARIZABLE, READS_SERIALIZABLE, READS_SYNC, READS_LOCAL
 struct client_config {
 	json_t *mapping;
 	const struct client_protocol *protocol;
+	const struct maelstrom_workload *workload; /* NULL for the five client operations. */
+	/* Of a program, and owned: its command, and further members of `init`, which may be NULL.
+	 */
+	json_t *command, *init;
 	uint16_t port;
 	bool keeps_port; /* After a redirect, later operations may use the other port too. */
-	unsigned connections_max; /* For each node. */
-	bool native[CLIENT_OPS];  /* The protocol has this step. */
-	bool cas_needs_version;   /* Its CAS compares the version from a GET, and not the value. */
+	/* For each node, without the clients' own connections. 0 means the number of clients. */
+	unsigned connections_max;
+	bool native[CLIENT_OPS]; /* The protocol has this step. */
+	bool cas_needs_version;  /* Its CAS compares the version from a GET, and not the value. */
 	enum read_mode reads;
 	const char *password, *master_name; /* NULL if absent. */
 	uint16_t sentinel_port;
@@ -60,6 +66,8 @@ struct operation {
 	int phase;                   /* For the protocol. It is 0 at the start of each step. */
 	struct route route;          /* Of the current step. The operation owns the path. */
 	unsigned hops; /* The redirects that the current step has followed within this node. */
+	struct maelstrom_call call; /* Of a workload. */
+	json_t *body;               /* Likewise: the request of the current step. */
 };
 
 struct connection {
@@ -79,6 +87,9 @@ struct connection {
 	int64_t idle_since;
 	int phase, status; /* For the protocol. */
 	uint32_t sequence; /* For the protocol. */
+	json_t *state;     /* For the protocol: an object, initially empty. */
+	json_t *session;   /* For the workload: likewise. */
+	unsigned owner;    /* 1 + the only client that uses it, or 0 if it is in the pool. */
 };
 
 enum step_result {
@@ -99,7 +110,6 @@ struct clients {
 	struct operation *operations;   /* Oldest first. */
 	struct connection *connections; /* Open ones. */
 	struct connection *retired;     /* Closed, but the callbacks of a program refer to them. */
-	unsigned connection_count;
 	struct alarm alarm;
 	bool woken;
 	int64_t next_start;   /* No program starts before this time. */
@@ -118,6 +128,19 @@ struct client_protocol {
 	/* Consumes a response from `input`. The connection has an operation. If it has ended,
 	 * STEP_PENDING means that the response is lost. */
 	enum step_result (*receive)(struct connection *connection, struct operation *operation);
+	bool runs_program; /* A connection is a process, and not a socket. */
+
+	/* The names of the workloads that it serves, ended by NULL. It may be NULL. */
+	const char *const *workloads;
+	const char *default_workload; /* Applies without `server.workload` and `cluster.app`. */
+	/* With a workload, these replace `send` and `receive`. The request is `operation->body`. A
+	 * response is reported with step_respond() or step_fail(), and never with STEP_DONE. */
+	void (*send_body)(struct connection *connection, struct operation *operation);
+	enum step_result (*receive_body)(struct connection *connection,
+					 struct operation *operation);
+	/* Serves a client's own connection between operations, if it has input or `wake_at` has
+	 * come. It must then advance `wake_at`. If it is NULL, the input is kept. */
+	void (*idle)(struct connection *connection);
 };
 
 extern const struct client_protocol http_protocol, etcd_protocol, redis_protocol,
@@ -158,6 +181,19 @@ enum client_op operation_first_step(const struct clients *clients,
 enum read_mode operation_read_mode(const struct operation *operation);
 /* Replaces the contents of a text. */
 void client_set_text(struct text *text, const void *bytes, size_t size);
+
+/* ---- bodies.c ---- */
+
+/* Sends the request for the current step of a workload's operation. */
+void body_send(struct connection *connection, struct operation *operation);
+/* Passes a successful response to the workload, and returns the step's result. Takes `body`, to
+ * which it adds the `type` if necessary. */
+enum step_result step_respond(struct connection *connection, json_t *body);
+/* The same for an error with one of Maelstrom's codes. The text is for the trace. */
+enum step_result step_fail(struct connection *connection, json_int_t code, const char *format, ...)
+	printf_like(3, 4);
+/* Returns the result of a step after an error that has no special meaning in the workload. */
+enum step_result step_result_of_code(json_int_t code);
 
 /* ---- redirects.c ---- */
 

@@ -13,17 +13,24 @@
 /* After a process has failed to initialize, no other starts for this long. */
 #define RESTART_DELAY (500 * MILLISECOND)
 
-static const struct maelstrom_workload *const workload = &maelstrom_client_kv;
 _Static_assert((int)CLIENT_GET == REGISTER_READ && (int)CLIENT_PUT == REGISTER_WRITE &&
 		       (int)CLIENT_CAS == REGISTER_CAS && (int)CLIENT_APPEND == CLIENT_KV_APPEND &&
 		       (int)CLIENT_DELETE == CLIENT_KV_DELETE,
-	       "a step is an operation of the workload");
+	       "a step is an operation of maelstrom_client_kv");
 
-static bool configure(struct client_config *config, struct client_config_error *error)
+static bool program_configure(struct client_config *config, struct client_config_error *error)
 {
 	json_t *names = json_object_get(config->mapping, "operations");
+	bool one_per_client = config->workload && config->workload->transactions;
 
-	config->connections_max = config_number(config->mapping, "processes", DEFAULT_PROCESSES);
+	config->connections_max = config_number(config->mapping, "processes",
+						one_per_client ? "0" : DEFAULT_PROCESSES);
+	if (!config->command)
+		config->command = json_incref(json_object_get(config->mapping, "command"));
+	if (config->workload)
+		return !names || config_reject(error, NULL, "operations",
+					       "server.workload determines the operations; remove "
+					       "this key");
 	if (!names) {
 		config->native[CLIENT_GET] = config->native[CLIENT_PUT] = true;
 		config->native[CLIENT_CAS] = true;
@@ -75,10 +82,28 @@ static void send_body(struct connection *connection, json_t *body)
 	json_decref(line);
 }
 
-static enum step_result start_process(struct connection *connection)
+static json_t *init_body(const struct connection *connection)
+{
+	const struct clients_setup *setup = &connection->clients->setup;
+	json_t *nodes = json_array();
+	char name[NET_TEXT_MAX];
+
+	for (unsigned node = 0; node < setup->node_count; node++)
+		json_array_append_new(nodes, json_string(net_node_name(node, name)));
+	json_t *body = json_pack("{s:s, s:s, s:o}", "type", "init", "node_id",
+				 net_node_name(setup->node, name), "node_ids", nodes);
+
+	if (setup->config->workload)
+		json_object_set_new(body, "workload", json_string(setup->config->workload->name));
+	if (connection->owner)
+		json_object_set_new(body, "client", json_integer(connection->owner - 1));
+	json_object_update(body, setup->config->init);
+	return body;
+}
+
+static enum step_result program_open(struct connection *connection)
 {
 	struct clients *clients = connection->clients;
-	char name[NET_TEXT_MAX];
 
 	if (machine_now(clients->machine) < clients->next_start)
 		return STEP_DECLINED;
@@ -95,13 +120,7 @@ static enum step_result start_process(struct connection *connection)
 	if (!connection->process)
 		return step_explain(connection, STEP_BROKEN, "cannot start the client program: %s",
 				    strerror(error));
-	json_t *nodes = json_array();
-
-	for (unsigned node = 0; node < clients->setup.node_count; node++)
-		json_array_append_new(nodes, json_string(net_node_name(node, name)));
-	send_body(connection,
-		  json_pack("{s:s, s:s, s:o}", "type", "init", "node_id",
-			    net_node_name(clients->setup.node, name), "node_ids", nodes));
+	send_body(connection, init_body(connection));
 	return STEP_PENDING;
 }
 
@@ -146,7 +165,7 @@ static void stored_from_json(struct text *stored, const json_t *value)
 			 json_integer_value(json_array_get(value, i)));
 }
 
-/* Describes the operation's current step. The caller passes the result to call_free(). */
+/* Describes the operation's current step. The caller releases the result. */
 static struct maelstrom_call call_new(const struct connection *connection,
 				      const struct operation *operation)
 {
@@ -161,32 +180,20 @@ static struct maelstrom_call call_new(const struct connection *connection,
 		.lists = lists};
 }
 
-static void call_free(struct maelstrom_call *call)
-{
-	json_decref(call->stored_value);
-	json_decref(call->stored_expected);
-	json_decref(call->result);
-}
-
-static void send_request(struct connection *connection, struct operation *operation)
+static void program_send(struct connection *connection, struct operation *operation)
 {
 	struct maelstrom_call call = call_new(connection, operation);
 
-	send_body(connection, workload->request(&call));
-	call_free(&call);
+	send_body(connection, maelstrom_client_kv.request(&call));
+	maelstrom_call_release(&call);
 }
 
-/* Handles an error that says nothing about the key. */
-static enum step_result explain_error(struct connection *connection, json_int_t code,
-				      const char *line)
+static void program_send_body(struct connection *connection, struct operation *operation)
 {
-	enum step_result result = maelstrom_code_is_definite(code) ? STEP_REFUSED : STEP_UNKNOWN;
+	json_t *body = json_copy(operation->body);
 
-	if (code == MAELSTROM_NOT_SUPPORTED || code == MAELSTROM_MALFORMED_REQUEST)
-		result = STEP_BROKEN;
-	else if (code == MAELSTROM_NODE_NOT_FOUND || code == MAELSTROM_TEMPORARILY_UNAVAILABLE)
-		result = STEP_DECLINED;
-	return step_explain(connection, result, "%s", line);
+	json_object_set_new(body, "client", json_integer(operation->call.client));
+	send_body(connection, body);
 }
 
 static enum step_result reject_line(struct connection *connection, const char *expected,
@@ -195,23 +202,32 @@ static enum step_result reject_line(struct connection *connection, const char *e
 	return step_explain(connection, STEP_BROKEN, "expected %s, got %s", expected, line);
 }
 
-/* Lets the workload interpret a response. `code` is NULL unless the response is an error. */
+/* Interprets the response to one of the five operations. `code` is NULL unless it is an error. */
 static enum step_result complete_step(struct connection *connection, struct operation *operation,
 				      json_t *body, const json_int_t *code, const char *line)
 {
 	struct maelstrom_call call = call_new(connection, operation);
-	enum maelstrom_outcome outcome = code ? workload->error(&call, *code)
-					      : workload->response(&call, body);
+	enum maelstrom_outcome outcome = code ? maelstrom_client_kv.error(&call, *code)
+					      : maelstrom_client_kv.response(&call, body);
 	enum step_result result = json_is_false(call.result) ? STEP_MISMATCH : STEP_DONE;
 
 	if (outcome == MAELSTROM_OK)
 		stored_from_json(&operation->found, call.result);
 	else if (code)
-		result = explain_error(connection, *code, line);
+		result = step_explain(connection, step_result_of_code(*code), "%s", line);
 	else
 		result = reject_line(connection, call.expectation, line);
-	call_free(&call);
+	maelstrom_call_release(&call);
 	return result;
+}
+
+static const char *request_type(const struct connection *connection,
+				const struct operation *operation)
+{
+	if (!connection->ready)
+		return "init";
+	return operation->body ? json_string_value(json_object_get(operation->body, "type"))
+			       : client_op_names[operation->step];
 }
 
 static enum step_result interpret(struct connection *connection, struct operation *operation,
@@ -219,10 +235,10 @@ static enum step_result interpret(struct connection *connection, struct operatio
 {
 	const char *type = json_string_value(json_object_get(body, "type"));
 	json_int_t code, id;
-	char success[16], expected[64];
+	bool has_workload = connection_config(connection)->workload != NULL;
+	char success[48], expected[96];
 
-	snprintf(success, sizeof(success), "%s_ok",
-		 connection->ready ? client_op_names[operation->step] : "init");
+	snprintf(success, sizeof(success), "%s_ok", request_type(connection, operation));
 	if (!type)
 		return reject_line(connection, "a JSON object with \"type\"", line);
 	snprintf(expected, sizeof(expected), "\"in_reply_to\":%" PRIu32, connection->sequence);
@@ -233,17 +249,20 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (strcmp(type, "error") == 0) {
 		if (!maelstrom_integer(json_object_get(body, "code"), &code))
 			return reject_line(connection, "an integer \"code\"", line);
-		return connection->ready ? complete_step(connection, operation, body, &code, line)
-					 : explain_error(connection, code, line);
+		return connection->ready && !has_workload
+			       ? complete_step(connection, operation, body, &code, line)
+			       : step_fail(connection, code, "%s", line);
 	}
 	snprintf(expected, sizeof(expected), "the type \"%s\" or \"error\"", success);
 	if (strcmp(type, success) != 0)
 		return reject_line(connection, expected, line);
-	return connection->ready ? complete_step(connection, operation, body, NULL, line)
-				 : STEP_READY;
+	if (!connection->ready)
+		return STEP_READY;
+	return has_workload ? step_respond(connection, json_incref(body))
+			    : complete_step(connection, operation, body, NULL, line);
 }
 
-static enum step_result receive(struct connection *connection, struct operation *operation)
+static enum step_result program_receive(struct connection *connection, struct operation *operation)
 {
 	struct clients *clients = connection->clients;
 	char *line = connection->input.bytes, *end = memchr(line, '\n', connection->input.size);
@@ -266,7 +285,11 @@ static enum step_result receive(struct connection *connection, struct operation 
 }
 
 const struct client_protocol program_protocol = {.name = "program",
-						 .configure = configure,
-						 .open = start_process,
-						 .send = send_request,
-						 .receive = receive};
+						 .configure = program_configure,
+						 .open = program_open,
+						 .send = program_send,
+						 .receive = program_receive,
+						 .runs_program = true,
+						 .workloads = maelstrom_workload_names,
+						 .send_body = program_send_body,
+						 .receive_body = program_receive};

@@ -63,7 +63,7 @@ static void send_words(struct connection *connection, int count, ...)
 	connection->clients->woken = true;
 }
 
-struct reply {
+struct redis_reply {
 	char type;        /* One of + - : $ and *. */
 	long number;      /* The integer, or the length. -1 stands for null. */
 	const char *text; /* In the input. */
@@ -72,7 +72,8 @@ struct reply {
 };
 
 /* Parses the reply at `*at`, and moves `*at` past it. */
-static enum step_result parse(const char **at, const char *end, unsigned depth, struct reply *reply)
+static enum step_result parse(const char **at, const char *end, unsigned depth,
+			      struct redis_reply *reply)
 {
 	const char *line_end = memmem(*at, (size_t)(end - *at), "\r\n", 2);
 
@@ -80,10 +81,10 @@ static enum step_result parse(const char **at, const char *end, unsigned depth, 
 		return STEP_PENDING;
 	if (!**at || !strchr("+-:$*", **at) || depth > NESTING_MAX)
 		return STEP_BROKEN;
-	*reply = (struct reply){.type = **at,
-				.number = strtol(*at + 1, NULL, 10),
-				.text = *at + 1,
-				.size = (size_t)(line_end - *at - 1)};
+	*reply = (struct redis_reply){.type = **at,
+				      .number = strtol(*at + 1, NULL, 10),
+				      .text = *at + 1,
+				      .size = (size_t)(line_end - *at - 1)};
 	*at = line_end + 2;
 	if (reply->type == '$') {
 		reply->text = *at;
@@ -93,7 +94,7 @@ static enum step_result parse(const char **at, const char *end, unsigned depth, 
 		*at += reply->number >= 0 ? reply->size + 2 : 0;
 	}
 	for (long i = 0; reply->type == '*' && i < reply->number; i++) {
-		struct reply item;
+		struct redis_reply item;
 		enum step_result result = parse(at, end, depth + 1, &item);
 
 		if (result != STEP_DONE)
@@ -104,13 +105,13 @@ static enum step_result parse(const char **at, const char *end, unsigned depth, 
 	return STEP_DONE;
 }
 
-static bool is_error(const struct reply *reply, const char *prefix)
+static bool is_error(const struct redis_reply *reply, const char *prefix)
 {
 	return reply->type == '-' && strncmp(reply->text, prefix, strlen(prefix)) == 0;
 }
 
 static enum step_result explain(struct connection *connection, enum step_result result,
-				const struct reply *reply)
+				const struct redis_reply *reply)
 {
 	return step_explain(connection, result, "%.*s", (int)reply->size, reply->text);
 }
@@ -176,7 +177,8 @@ static enum step_result open_connection(struct connection *connection)
 		       : greet_server(connection, connection->port);
 }
 
-static enum step_result follow_sentinel(struct connection *connection, const struct reply *reply)
+static enum step_result follow_sentinel(struct connection *connection,
+					const struct redis_reply *reply)
 {
 	const struct clients *clients = connection->clients;
 
@@ -191,7 +193,7 @@ static enum step_result follow_sentinel(struct connection *connection, const str
 	return greet_server(connection, (uint16_t)strtoul(reply->items[1], NULL, 10));
 }
 
-static enum step_result check_role(struct connection *connection, const struct reply *reply)
+static enum step_result check_role(struct connection *connection, const struct redis_reply *reply)
 {
 	/* A compatible server may lack ROLE. Its other errors will recur for the command. */
 	if (reply->type == '-' ? !connection_config(connection)->master_name
@@ -227,7 +229,8 @@ static void send_request(struct connection *connection, struct operation *operat
 	}
 }
 
-static enum step_result interpret_error(struct connection *connection, const struct reply *reply)
+static enum step_result interpret_error(struct connection *connection,
+					const struct redis_reply *reply)
 {
 	char address[ITEM_SIZE], *colon;
 
@@ -249,7 +252,8 @@ static enum step_result interpret_error(struct connection *connection, const str
 }
 
 static enum step_result interpret_command(struct connection *connection,
-					  struct operation *operation, const struct reply *reply)
+					  struct operation *operation,
+					  const struct redis_reply *reply)
 {
 	static const char types[CLIENT_OPS + 1] = "$+:::";
 	unsigned replicas = connection_config(connection)->wait_replicas;
@@ -276,7 +280,7 @@ static enum step_result interpret_command(struct connection *connection,
 }
 
 static enum step_result interpret(struct connection *connection, struct operation *operation,
-				  const struct reply *reply)
+				  const struct redis_reply *reply)
 {
 	switch ((enum phase)connection->phase) {
 	case TO_AUTH:
@@ -297,7 +301,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 static enum step_result receive(struct connection *connection, struct operation *operation)
 {
 	const char *start = connection->input.bytes, *at = start;
-	struct reply reply;
+	struct redis_reply reply;
 	enum step_result result = parse(&at, start + connection->input.size, 0, &reply);
 	bool from_sentinel = connection->phase == FROM_SENTINEL;
 

@@ -1,0 +1,106 @@
+/*
+ * The steps of a workload's operations. The workload writes each request as a message body, and
+ * interprets the response. A protocol only carries bodies to the server and back, so a workload is
+ * the same for client programs and for built-in clients.
+ */
+#include <stdarg.h>
+
+#include "sim/base/cut.h"
+#include "sim/maelstrom/message.h"
+#include "sim/supervisor/clients/internal.h"
+
+enum { ERROR_TEXT_MAX = 300 };
+
+/* Returns the call of the connection's operation, with the members that depend on the moment. */
+static struct maelstrom_call *current_call(const struct connection *connection)
+{
+	const struct clients *clients = connection->clients;
+	struct maelstrom_call *call = &connection->operation->call;
+
+	assert(clients->setup.config->workload);
+	call->session = connection->session;
+	call->settings = clients->setup.config->mapping;
+	call->node = clients->setup.node;
+	call->now = machine_now(clients->machine) - clients->setup.clock_origin;
+	return call;
+}
+
+void body_send(struct connection *connection, struct operation *operation)
+{
+	const struct client_config *config = connection_config(connection);
+
+	if (!operation->body || !operation->phase) {
+		json_decref(operation->body);
+		operation->body = config->workload->request(current_call(connection));
+	}
+	assert(json_is_string(json_object_get(operation->body, "type")));
+	config->protocol->send_body(connection, operation);
+}
+
+static enum step_result result_of(struct operation *operation, enum maelstrom_outcome outcome)
+{
+	switch (outcome) {
+	case MAELSTROM_OK: return STEP_DONE;
+	case MAELSTROM_FAILED: return STEP_REFUSED;
+	case MAELSTROM_UNKNOWN: return STEP_UNKNOWN;
+	case MAELSTROM_MALFORMED: return STEP_BROKEN;
+	case MAELSTROM_CONTINUE: break;
+	}
+	operation->call.step++;
+	operation->phase = 0;
+	return STEP_AGAIN;
+}
+
+enum step_result step_respond(struct connection *connection, json_t *body)
+{
+	const struct maelstrom_workload *workload = connection_config(connection)->workload;
+	struct operation *operation = connection->operation;
+	const char *type = json_string_value(json_object_get(operation->body, "type"));
+
+	assert(json_is_object(body));
+	if (!json_object_get(body, "type"))
+		json_object_set_new(body, "type", json_sprintf("%s_ok", type));
+	enum step_result result = result_of(operation,
+					    workload->response(current_call(connection), body));
+
+	if (result == STEP_BROKEN) {
+		struct text line = {0};
+
+		maelstrom_json_write(&line, body, false);
+		step_explain(connection, result, "expected %s, got %s", operation->call.expectation,
+			     line.bytes);
+		free(line.bytes);
+	}
+	json_decref(body);
+	return result;
+}
+
+enum step_result step_result_of_code(json_int_t code)
+{
+	if (code == MAELSTROM_NOT_SUPPORTED || code == MAELSTROM_MALFORMED_REQUEST)
+		return STEP_BROKEN;
+	if (code == MAELSTROM_NODE_NOT_FOUND || code == MAELSTROM_TEMPORARILY_UNAVAILABLE)
+		return STEP_DECLINED;
+	return maelstrom_code_is_definite(code) ? STEP_REFUSED : STEP_UNKNOWN;
+}
+
+enum step_result step_fail(struct connection *connection, json_int_t code, const char *format, ...)
+{
+	const struct maelstrom_workload *workload = connection_config(connection)->workload;
+	struct operation *operation = connection->operation;
+	enum step_result result = step_result_of_code(code);
+	char text[ERROR_TEXT_MAX];
+	va_list arguments;
+
+	/* Another node would start again with the first step. */
+	if (connection->ready && result != STEP_BROKEN &&
+	    (result != STEP_DECLINED || operation->call.step))
+		result = result_of(operation, maelstrom_interpret_error(
+						      workload, current_call(connection), code));
+	if (result == STEP_DONE || result == STEP_AGAIN)
+		return result;
+	va_start(arguments, format);
+	cut_vformat(text, sizeof(text), format, arguments);
+	va_end(arguments);
+	return step_explain(connection, result, "%s", text);
+}
