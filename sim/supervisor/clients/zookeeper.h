@@ -22,14 +22,6 @@ struct zk_session {
 
 /* ---- Requests. Each has the next `connection->sequence` as its ID. ---- */
 
-void zk_put_int(struct text *out, int32_t value);
-void zk_put_long(struct text *out, int64_t value);
-void zk_put_string(struct text *out, const char *text);
-/* Returns a request header, followed by `path` unless that is NULL. */
-struct text zk_start_request(struct connection *connection, int32_t op, const char *path);
-/* Sends a record after its length, and frees it. */
-void zk_send_frame(struct connection *connection, struct text *frame);
-
 /* Sends the first record of a connection, which creates or resumes a session. */
 void zk_send_connect(struct connection *connection, const struct zk_session *session);
 void zk_send_create(struct connection *connection, const char *path, const char *data,
@@ -57,7 +49,6 @@ struct zk_reply {
 /* Returns the next `size` bytes, or NULL if the record is shorter. */
 const char *zk_take(struct zk_reader *reader, size_t size);
 int32_t zk_take_int(struct zk_reader *reader);
-int64_t zk_take_long(struct zk_reader *reader);
 /* Replaces `text` with a string or a buffer. Null becomes "". */
 void zk_take_text(struct zk_reader *reader, struct text *text);
 /* Reads the response to zk_send_connect(). `last_zxid` is 0. */
