@@ -3,10 +3,12 @@
  * messages are those of etcdserver/etcdserverpb/rpc.proto, in which bytes are base64 and defaults
  * are omitted.
  */
-#include "sim/base/encoding.h"
-#include "sim/supervisor/clients/internal.h"
+#include "sim/supervisor/clients/etcd.h"
 
-enum { FAILED_PRECONDITION = 9 }; /* A status code of gRPC. */
+#include "sim/base/encoding.h"
+#include "sim/base/memory.h"
+
+enum { NOT_FOUND = 5, FAILED_PRECONDITION = 9, OUT_OF_RANGE = 11 }; /* Status codes of gRPC. */
 
 static bool configure(struct client_config *config, struct client_config_error *error)
 {
@@ -17,6 +19,122 @@ static bool configure(struct client_config *config, struct client_config_error *
 	config->reads = config_read_mode(config->mapping);
 	return true;
 }
+
+/* ---- The gateway ---- */
+
+json_t *etcd_bytes(const char *text)
+{
+	struct text encoded = {0};
+
+	client_set_text(&encoded, "", 0);
+	base64_append(&encoded, text, strlen(text));
+	json_t *string = json_string(encoded.bytes);
+
+	free(encoded.bytes);
+	return string;
+}
+
+char *etcd_text(const json_t *object, const char *name)
+{
+	const char *encoded = json_string_value(json_object_get(object, name));
+	char *text = copy_text(encoded ? encoded : "");
+	size_t size = strlen(text);
+
+	if (!base64_decode(text, &size) || memchr(text, '\0', size)) {
+		free(text);
+		return NULL;
+	}
+	text[size] = '\0';
+	return text;
+}
+
+json_int_t etcd_integer(const json_t *object, const char *name)
+{
+	const json_t *field = json_object_get(object, name);
+
+	return json_is_string(field) ? strtoll(json_string_value(field), NULL, 10)
+				     : json_integer_value(field);
+}
+
+json_int_t etcd_revision(const json_t *body)
+{
+	return etcd_integer(json_object_get(body, "header"), "revision");
+}
+
+void etcd_post(struct connection *connection, const char *path, json_t *body)
+{
+	struct text text = {0};
+	char *bytes = memory_checked(json_dumps(body, JSON_COMPACT));
+
+	client_set_text(&text, bytes, strlen(bytes));
+	http_send(connection, "POST", path, NULL, &text);
+	free(text.bytes);
+	free(bytes);
+	json_decref(body);
+}
+
+bool etcd_error_says(const json_t *body, const char *words)
+{
+	const char *message = json_string_value(json_object_get(body, "message"));
+
+	return message && strstr(message, words);
+}
+
+static enum step_result classify(struct connection *connection,
+				 const struct http_response *response, const json_t *body)
+{
+	const char *message = json_string_value(json_object_get(body, "message"));
+	json_int_t code = etcd_integer(body, "code");
+
+	if (response->status == 200 && json_object_get(body, "header"))
+		return STEP_DONE;
+	/* These errors of etcd itself have the same statuses as a wrong path or missing
+	 * credentials. An example is "not capable" during a start. */
+	bool is_from_etcd = code == FAILED_PRECONDITION || code == OUT_OF_RANGE ||
+			    (code == NOT_FOUND && etcd_error_says(body, "etcdserver: "));
+
+	if ((response->status == 404 || response->status == 400) && !is_from_etcd)
+		return step_explain(connection, STEP_BROKEN,
+				    "no JSON gateway without TLS or authentication: %d %s",
+				    response->status, response->body.bytes);
+	/* processInternalRaftRequestOnce() returns this error before it proposes anything. Other
+	 * errors, even "no leader", can follow a proposal that commits later. */
+	if (message && strcmp(message, "etcdserver: too many requests") == 0)
+		return step_explain(connection, STEP_DECLINED, "%s", message);
+	return step_explain(connection, STEP_UNKNOWN, "%d %s", response->status,
+			    message ? message : response->body.bytes);
+}
+
+/* A stream wraps each message in "result" or "error". */
+static json_t *parse_body(const struct text *text)
+{
+	json_t *whole = json_loadb(text->bytes, text->size, JSON_DISABLE_EOF_CHECK, NULL);
+	json_t *inner = json_object_get(whole, "result");
+
+	if (!inner)
+		inner = json_object_get(whole, "error");
+	if (!json_is_object(inner))
+		return whole;
+	json_incref(inner);
+	json_decref(whole);
+	return inner;
+}
+
+enum step_result etcd_receive(struct connection *connection, json_t **body)
+{
+	struct http_response response;
+	enum step_result result = http_receive(connection, &response);
+
+	*body = NULL;
+	if (result == STEP_DONE) {
+		*body = parse_body(&response.body);
+		result = classify(connection, &response, *body);
+	}
+	free(response.body.bytes);
+	return result;
+}
+
+/* ---- Registers and lists ---- */
 
 static void add_key(struct text *body, const struct operation *operation)
 {
@@ -88,47 +206,17 @@ static enum step_result take_value(struct connection *connection, struct operati
 	return STEP_DONE;
 }
 
-static enum step_result interpret(struct connection *connection, struct operation *operation,
-				  const struct http_response *response, const json_t *body)
-{
-	const char *message = json_string_value(json_object_get(body, "message"));
-
-	if (response->status == 200 && json_object_get(body, "header")) {
-		if (operation->step == CLIENT_GET)
-			return take_value(connection, operation, body);
-		bool succeeded = json_is_true(json_object_get(body, "succeeded"));
-
-		return operation->step != CLIENT_CAS || succeeded ? STEP_DONE : STEP_MISMATCH;
-	}
-	/* The gateway also reports FailedPrecondition as 400, as for "not capable" during a start.
-	 */
-	bool is_temporary = json_integer_value(json_object_get(body, "code")) ==
-			    FAILED_PRECONDITION;
-
-	if (response->status == 404 || (response->status == 400 && !is_temporary))
-		return step_explain(connection, STEP_BROKEN,
-				    "no JSON gateway without TLS or authentication: %d %s",
-				    response->status, response->body.bytes);
-	/* processInternalRaftRequestOnce() returns this error before it proposes anything. Other
-	 * errors, even "no leader", can follow a proposal that commits later. */
-	if (message && strcmp(message, "etcdserver: too many requests") == 0)
-		return step_explain(connection, STEP_DECLINED, "%s", message);
-	return step_explain(connection, STEP_UNKNOWN, "%d %s", response->status,
-			    message ? message : response->body.bytes);
-}
-
 static enum step_result receive(struct connection *connection, struct operation *operation)
 {
-	struct http_response response;
-	enum step_result result = http_receive(connection, &response);
+	json_t *body;
+	enum step_result result = etcd_receive(connection, &body);
 
-	if (result == STEP_DONE) {
-		json_t *body = json_loadb(response.body.bytes, response.body.size, 0, NULL);
-
-		result = interpret(connection, operation, &response, body);
-		json_decref(body);
-	}
-	free(response.body.bytes);
+	if (result == STEP_DONE && operation->step == CLIENT_GET)
+		result = take_value(connection, operation, body);
+	else if (result == STEP_DONE && operation->step == CLIENT_CAS &&
+		 !json_is_true(json_object_get(body, "succeeded")))
+		result = STEP_MISMATCH;
+	json_decref(body);
 	return result;
 }
 

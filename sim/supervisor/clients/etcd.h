@@ -1,0 +1,27 @@
+/* Requests to etcd's JSON gateway, which the files of the client type `etcd` share. */
+#ifndef SIM_SUPERVISOR_CLIENTS_ETCD_H
+#define SIM_SUPERVISOR_CLIENTS_ETCD_H
+
+#include "sim/supervisor/clients/internal.h"
+
+/* ---- etcd.c ---- */
+
+/* Appends a request to the output, and releases `body`. */
+void etcd_post(struct connection *connection, const char *path, json_t *body);
+/* Consumes a whole response. STEP_DONE means that it is no error; that of a stream is unwrapped.
+ * For an error, `*body` may have its "message". The caller releases `*body`, which may be NULL. */
+enum step_result etcd_receive(struct connection *connection, json_t **body);
+/* Returns whether the "message" of an error contains `words`. */
+bool etcd_error_says(const json_t *body, const char *words);
+
+/* Returns a new JSON string for a field of the type `bytes`. */
+json_t *etcd_bytes(const char *text);
+/* Returns a field of the type `bytes` as a string, which the caller frees. It is empty if the
+ * field is absent, and NULL if it is not base64 or contains a zero byte. */
+char *etcd_text(const json_t *object, const char *name);
+/* Returns a field of the type `int64`, which is 0 if it is absent. */
+json_int_t etcd_integer(const json_t *object, const char *name);
+/* Returns the revision in the header of a response. */
+json_int_t etcd_revision(const json_t *body);
+
+#endif
