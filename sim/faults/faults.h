@@ -35,7 +35,7 @@ struct target {
 	unsigned count;
 	struct target_item {
 		uint16_t kind; /* enum target_kind */
-		endpoint_t endpoint;
+		endpoint_t endpoint; /* For a role: 1 + the group that the target names, or 0. */
 	} item[TARGET_ITEMS_MAX];
 };
 

@@ -179,6 +179,17 @@ static void keep_every_group(struct world *world)
 	}
 }
 
+/* Returns the group of which only a quorum is restored. Among servers, that may be any group. */
+static group_id reduced_group(struct world *world)
+{
+	const struct faults *faults = world->faults;
+
+	if (world->group_count == 1 || !world->setup->groups[0].machine.own_files)
+		return faults->setup.group;
+	return (group_id)choose_below(&world->choices, choice_address(CHOICE_CORE, 0, 0, 6, 0),
+				      world->group_count);
+}
+
 static bool heals_a_core(struct world *world)
 {
 	const struct faults *faults = world->faults;
@@ -204,7 +215,7 @@ void faults_heal(struct world *world)
 	faults->gone_since = world->now;
 	faults->core &= ~faults->gone;
 	if (heals_a_core(world)) {
-		faults->core = old_voters_can_go(world) ? choose_core(world, faults->setup.group)
+		faults->core = old_voters_can_go(world) ? choose_core(world, reduced_group(world))
 							: choose_core_during_change(world);
 		keep_every_group(world);
 		faults->dead |= choose_dead(world, faults->core);

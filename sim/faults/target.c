@@ -208,7 +208,9 @@ static bool resolve_item(struct world *world, struct fault_entry *entry, unsigne
 	case TARGET_REST: filled = set_everyone(world) & ~taken; break;
 	default:
 		filled = fill_role(
-			world, group_meant(world, entry, target->kind),
+			world,
+			target->endpoint ? (group_id)(target->endpoint - 1)
+					 : group_meant(world, entry, target->kind),
 			(enum target_kind)target->kind, taken,
 			choice_address(CHOICE_TARGET, entry->place, part, item, entry->ordinal));
 	}

@@ -21,14 +21,16 @@ static const unsigned extra_weight[FAULT_KINDS] = {
 
 static bool has_leader(const struct scenario *scenario)
 {
-	return protocol_observes(root_group(scenario)->protocol, SAW_LEADER_ELECTED);
+	return scenario->server
+		       ? sample_has_elections(scenario)
+		       : protocol_observes(root_group(scenario)->protocol, SAW_LEADER_ELECTED);
 }
 
 static bool is_survived(const struct scenario *scenario, const struct fault *fault)
 {
 	for (unsigned i = 0; i < scenario->group_count; i++)
-		if ((&scenario->groups[i] == root_group(scenario) || fault_between(fault->kind) ||
-		     fault->lasts) &&
+		if ((&scenario->groups[i] == group_for_fault(scenario, fault) ||
+		     fault_between(fault->kind) || fault->lasts) &&
 		    group_excludes(scenario, &scenario->groups[i], fault))
 			return false;
 	return true;

@@ -8,7 +8,11 @@
 
 static struct machine_model server_machine(const struct scenario *scenario)
 {
-	return external_machine_model(root_group(scenario)->protocol);
+	struct machine_model machine = external_machine_model(root_group(scenario)->protocol);
+
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		machine.upgrades |= external_machine_model(scenario->groups[i].protocol).upgrades;
+	return machine;
 }
 
 void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT_KINDS])

@@ -117,6 +117,8 @@ bool emit_key(const struct scenario *scenario, const struct key *key, const void
 	struct text written = {0};
 	char below[16];
 
+	if (key->type == TYPE_APP && scenario->server && base != asked_group(scenario))
+		return false; /* This group of servers has no clients. */
 	if (type->emit) {
 		snprintf(below, sizeof(below), "%s  ", lead);
 		type->emit(&(struct writing){scenario, key, base, below}, &written);

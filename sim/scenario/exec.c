@@ -101,8 +101,10 @@ void exec_apply_selection(struct node *root)
 
 const struct cluster_group *exec_group(const struct scenario *scenario)
 {
+	if (asked_group(scenario)->is_server) /* The supervisor's hello reply describes this one. */
+		return asked_group(scenario);
 	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (scenario->groups[i].exec || scenario->groups[i].is_server)
+		if (scenario->groups[i].exec)
 			return &scenario->groups[i];
 	return NULL;
 }

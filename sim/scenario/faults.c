@@ -363,20 +363,21 @@ bool read_faults(struct reading *reading, const struct key *key, const struct no
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
-static void write_whom(const struct fault *fault, enum fault_shape shape, struct text *out)
+static void write_whom(const struct scenario *scenario, const struct fault *fault,
+		       enum fault_shape shape, struct text *out)
 {
 	if (shape == FAULT_ON_LINKS) {
-		write_sides(fault, out);
+		write_sides(scenario, fault, out);
 		return;
 	}
 	if (shape == FAULT_ON_PROCESSES) {
-		write_target(&fault->part[0], out);
+		write_target(scenario, &fault->part[0], out);
 		return;
 	}
 	text_add(out, "[");
 	for (unsigned i = 0; i < fault->part_count; i++) {
 		text_add(out, i ? ", " : "");
-		write_target(&fault->part[i], out);
+		write_target(scenario, &fault->part[i], out);
 	}
 	text_add(out, "]");
 }
@@ -392,7 +393,8 @@ static void write_timing(nanoseconds fixed, const struct distribution *sampled, 
 	text_add(out, "\"");
 }
 
-static void write_fault(const struct fault *fault, struct text *out)
+static void write_fault(const struct scenario *scenario, const struct fault *fault,
+			struct text *out)
 {
 	const struct fault_kind *kind = &fault_kinds[fault->kind];
 	struct key amount = key_of_amount(kind);
@@ -400,7 +402,7 @@ static void write_fault(const struct fault *fault, struct text *out)
 	text_add(out, "{at: ");
 	write_timing(fault->at, &fault->at_distribution, out);
 	text_add(out, ", %s: ", kind->name);
-	write_whom(fault, kind->shape, out);
+	write_whom(scenario, fault, kind->shape, out);
 	if (name_key(kind) && fault->type)
 		text_add(out, ", %s: %s", name_key(kind), fault->type);
 	if (kind->amount != AMOUNT_NONE && fault->amount != kind->amount_fallback) {
@@ -418,6 +420,6 @@ void emit_faults(const struct writing *to, struct text *out)
 {
 	for (unsigned i = 0; i < to->scenario->fault_count; i++) {
 		text_add(out, "%s- ", to->lead);
-		write_fault(&to->scenario->faults[i], out);
+		write_fault(to->scenario, &to->scenario->faults[i], out);
 	}
 }

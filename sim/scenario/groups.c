@@ -121,6 +121,8 @@ void emit_asks(const struct writing *to, struct text *out)
 {
 	const struct cluster_group *group = to->base;
 
+	if (group->is_server)
+		return;
 	for (unsigned i = 0; i < to->scenario->group_count; i++)
 		if (group->asks >> i & 1)
 			text_add(out, "%s%s", out->size ? ", " : "[", to->scenario->groups[i].name);
@@ -327,7 +329,7 @@ static void check_group(struct reading *reading, const struct node *map,
 		refuse(reading, place(map, "protocol"),
 		       "%s must be layered on another group; add \"on\": GROUP",
 		       group->protocol->name);
-	if (group->protocol && group->asks)
+	if (group->protocol && group->asks && !group->is_server)
 		check_asked(reading, map, group);
 	else if (group->protocol && group->protocol->replied)
 		refuse(reading, place(map, "protocol"),
@@ -464,6 +466,15 @@ const char *group_excludes(const struct scenario *scenario, const struct cluster
 	return fault_beyond(fault, &declared, scenario->disk.crash, scenario->connections);
 }
 
+const struct cluster_group *group_for_fault(const struct scenario *scenario,
+					    const struct fault *fault)
+{
+	for (unsigned i = 0; scenario->server && i < scenario->group_count; i++)
+		if (!group_excludes(scenario, &scenario->groups[i], fault))
+			return &scenario->groups[i];
+	return root_group(scenario);
+}
+
 /* A protocol may be a stranger's: it may crash, and it may not return. */
 static void ask_protocol(struct reading *reading, const struct node *map,
 			 struct cluster_group *group)
@@ -527,8 +538,6 @@ static void read_group(struct reading *reading, const struct node *map, struct c
 	unsigned complaints = reading->complaints->count;
 	if (!tree_find(map, "nodes") && !tree_find(map, "on"))
 		refuse_missing(reading, key_named(IN_CLUSTER, "nodes"), map);
-	if (reading->scenario->server)
-		server_adopt(reading, map, group);
 	read_section(reading, IN_CLUSTER, map, map, group);
 	if (group->on && !group->nodes)
 		group->nodes = reading->scenario->groups[group->on - 1].nodes;
@@ -553,9 +562,14 @@ void read_cluster(struct reading *reading, const struct node *node)
 	scenario->workload.group = (group_id)(scenario->group_count - 1);
 	const struct node *map = list ? node->first : node;
 
+	server_read_groups(reading, map);
+	if (scenario->server)
+		server_adopt(reading, map);
 	for (unsigned i = 0; i < scenario->group_count; i++, map = map->next)
 		if (expect_section(reading, "cluster", map, IN_CLUSTER))
 			read_group(reading, map, &scenario->groups[i]);
+	if (scenario->server) /* The clients' group may depend on every other one. */
+		asked_group(scenario)->asks = first_bits(scenario->group_count - 1);
 	if (scenario_nodes(scenario) > PROCESSES_MAX)
 		refuse(reading, node,
 		       "cluster: the groups have %u nodes in total; accepted: at most %d",

@@ -222,6 +222,9 @@ json_t *schema_of_round_trips(const struct key *key)
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
+/* Such as shards.leader. */
+#define A_GROUP_TARGET "[A-Za-z0-9_.-]+[.](all|leader|follower|random|random_m(in|aj)ority)"
+
 /* May that role stand where processes are meant? */
 static bool is_process(unsigned role)
 {
@@ -236,7 +239,8 @@ static json_t *of_whom(bool processes)
 		if (!processes || is_process(i))
 			menu_add(&roles, target_names[i], NULL);
 	json_t *one = json_any_of(menu_end(&roles),
-				  json_matching(processes ? "n[1-9][0-9]?" : AN_ENDPOINT));
+				  json_matching(processes ? "n[1-9][0-9]?|" A_GROUP_TARGET
+							  : AN_ENDPOINT "|" A_GROUP_TARGET));
 	json_t *many = list_of(one);
 
 	put(many, "minItems", json_integer(1));
@@ -249,7 +253,7 @@ static json_t *of_link_expression(void)
 {
 	struct text side = {0}, pattern = {0};
 
-	text_add(&side, "(" AN_ENDPOINT);
+	text_add(&side, "(" AN_ENDPOINT "|" A_GROUP_TARGET);
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		text_add(&side, "|%s", target_names[i]);
 	text_add(&side, ")");
@@ -423,7 +427,11 @@ json_t *schema_of_set(const struct key *key)
 
 json_t *schema_of_section(const struct key *key)
 {
-	return key->inner == IN_CLUSTER ? of_cluster(key) : of_section_keys(key->inner);
+	json_t *made = key->inner == IN_CLUSTER ? of_cluster(key) : of_section_keys(key->inner);
+
+	if (key->inner == IN_SERVER) /* The command may be in the shared section or in a group. */
+		put(made, "required", json_array());
+	return made;
 }
 
 /* "Number of nodes. Accepted: a whole number, from 1 to 64. Default: 5." */
@@ -485,9 +493,10 @@ static json_t *of_section_keys(enum section section)
 /* A scenario without a server needs an app, and a protocol or a command, in each group. */
 static json_t *require_protocol(void)
 {
-	json_t *group = json_pack("{s:s, s:[s], s:[{s:[s]}, {s:[s]}]}", "type", "object",
-				  "required", "app", "anyOf", "required", "protocol", "required",
-				  "exec");
+	json_t *group = json_any_of(
+		json_pack("{s:s, s:[s], s:[{s:[s]}, {s:[s]}]}", "type", "object", "required", "app",
+			  "anyOf", "required", "protocol", "required", "exec"),
+		json_pack("{s:s, s:[s]}", "type", "object", "required", "server"));
 
 	return json_pack("[{s:[s]}, {s:[s]}, {s:{s:o}}]", "required", "server", "required", "maelstrom", "properties", "cluster",
 			 json_any_of(list_of(group), json_incref(group)));

@@ -21,7 +21,7 @@ static bool may_be_drawn(struct reading *reading, const struct node *entry, unsi
 		const struct cluster_group *group = &scenario->groups[g];
 
 		if (!group->protocol ||
-		    (group != root_group(scenario) && !fault_between(fault.kind)))
+		    (group != group_for_fault(scenario, &fault) && !fault_between(fault.kind)))
 			continue;
 		protocol = group->protocol;
 		beyond = group_excludes(scenario, group, &fault);
@@ -98,7 +98,7 @@ void emit_hit(const struct writing *to, struct text *out)
 	const struct target *target = (const void *)((const char *)to->base + to->key->offset);
 
 	if (target->count)
-		write_target(target, out);
+		write_target(to->scenario, target, out);
 }
 
 static void check_between(struct reading *reading, const struct node *node,

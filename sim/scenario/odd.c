@@ -176,7 +176,7 @@ static void odd_options(const struct reading *reading, const struct node *root)
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
-/* Roles are those of the group that is led. */
+/* A role without a group refers to the group that is led, or to any group of servers. */
 static bool may_be_of(const struct scenario *scenario, const struct target *target, unsigned g)
 {
 	unsigned first = first_node(scenario, g);
@@ -188,8 +188,10 @@ static bool may_be_of(const struct scenario *scenario, const struct target *targ
 		if (item->kind == TARGET_ENDPOINT
 			    ? item->endpoint >= first &&
 				      item->endpoint - first < scenario->groups[g].nodes
-			    : all || (!is_client(item) &&
-				      root_group(scenario) == &scenario->groups[g]))
+		    : item->endpoint ? item->endpoint == g + 1
+				     : all || (!is_client(item) &&
+					       (scenario->server ||
+						root_group(scenario) == &scenario->groups[g])))
 			return true;
 	}
 	return false;

@@ -52,6 +52,9 @@ bool group_recheck(struct scenario *, struct cluster_group *);
 struct cluster_group *asked_group(const struct scenario *);
 /* That one, or what it stands on at the bottom. */
 const struct cluster_group *root_group(const struct scenario *);
+/* The group whose fault model decides whether a nemesis may use a fault on nodes. That is the root
+ * group or, among servers, any group that survives the fault. */
+const struct cluster_group *group_for_fault(const struct scenario *, const struct fault *);
 unsigned scenario_nodes(const struct scenario *); /* over all groups; 0: not known */
 
 /* cluster.c: a group's, and what depends on its protocol and app */
@@ -68,8 +71,8 @@ bool serves(const struct protocol *, const struct app *);
 bool names_target(const char *text); /* n3, c1 or a role, in whatever cluster */
 bool read_target(struct reading *, const struct node *, struct target *);
 bool read_link_expression(struct reading *, const struct node *, struct fault *);
-void write_target(const struct target *, struct text *);
-void write_sides(const struct fault *, struct text *);
+void write_target(const struct scenario *, const struct target *, struct text *);
+void write_sides(const struct scenario *, const struct fault *, struct text *);
 bool sound_parts(struct reading *, const struct node *, const struct fault *, enum fault_shape);
 
 /* groups.c: a group's first process. */

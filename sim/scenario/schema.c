@@ -215,8 +215,8 @@ const struct key schema[] = {
 		"`cluster.protocol` replace this list.", NULL, 0},
 
 	{IN_SCENARIO, "server", TYPE_SERVER, OF(server), ANY, "(none)",
-		"An unmodified Linux program that runs on every node. It makes `cluster.protocol` "
-		"and `cluster.app` optional.", NULL, IN_SERVER},
+		"An unmodified Linux program that runs on every node, unless a group has its own "
+		"`server`. It makes `cluster.protocol` and `cluster.app` optional.", NULL, IN_SERVER},
 	{IN_SERVER, "name", TYPE_NAME, IN_JSON, 1, 40, "server",
 		"Name of the system, which prefixes the IDs of findings.", NULL, 0},
 	{IN_SERVER, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
@@ -445,6 +445,10 @@ const struct key schema[] = {
 	{IN_CLUSTER, "protocol", TYPE_PROTOCOL, AT(struct cluster_group, protocol), ANY, NULL,
 		"The protocol under test (`ordeal list protocols`). A value that contains a "
 		"slash is the path of a plug-in, relative to `directory`.", NULL, 0},
+	{IN_CLUSTER, "server", TYPE_SERVER, AT(struct cluster_group, is_server), ANY, "(none)",
+		"The keys of the section `server` that differ for this group. A group adds entries "
+		"to `env`, `files`, `vars`, `ports`, `commands`, `survives` and `cost`, and "
+		"replaces all other keys.", NULL, IN_SERVER},
 	{IN_CLUSTER, "nodes", TYPE_COUNT, AT(struct cluster_group, nodes), 1, PROCESSES_MAX,
 		"(the size of the `on` group; required without `on`)",
 		"Number of nodes.", NULL, 0},

@@ -5,9 +5,13 @@
 #include "sim/scenario/types.h"
 
 struct server {
-	struct node *tree; /* The section as it was written. */
-	json_t *settings;  /* See sim/supervisor/settings.h. NULL if the section is invalid. */
+	struct node *tree; /* The section as it was written. Empty if only groups have one. */
+	json_t *settings;  /* See sim/supervisor/settings.h. NULL if a section is invalid. */
 	bool maelstrom;    /* It is the section `maelstrom`: see maelstrom.h. */
+	struct server_group {
+		struct node *written; /* The group's own `server`, or NULL. */
+		struct node *merged;  /* `tree` with those keys. Not NULL if there are settings. */
+	} groups[SCENARIO_GROUPS_MAX];
 };
 
 /* server_read.c: the rows of types.c. The base of a key inside the section is a JSON object. */
@@ -25,9 +29,13 @@ schema_maker schema_of_server_command, schema_of_server_commands, schema_of_serv
 	schema_of_server_files, schema_of_server_ports, schema_of_server_nodes,
 	schema_of_server_mapping;
 
+/* server_groups.c: reads the settings of all groups, whose mappings start at `first`. It creates
+ * the scenario's `server` if only groups have that key, and does nothing without any server. */
+void server_read_groups(struct reading *reading, const struct node *first);
+
 /* server.c */
-/* Gives the only group the protocol of the server, before the group's keys are read from `map`. */
-void server_adopt(struct reading *reading, const struct node *map, struct cluster_group *group);
+/* Then gives each group the protocol of its server, before the groups' other keys are read. */
+void server_adopt(struct reading *reading, const struct node *first);
 /* Returns whether the group is a server that `cluster.app` can give this app. */
 bool server_could_serve(const struct scenario *scenario, const struct cluster_group *group,
 			const struct app *app);

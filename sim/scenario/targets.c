@@ -1,5 +1,6 @@
 /*
- * Whom a fault hits, as text: `n3`, `[n1, c2]`, `leader`, and of links `n1 + n2 -> rest`.
+ * Whom a fault hits, as text: `n3`, `[n1, c2]`, `leader`, `shards.leader`, and of links `n1 + n2 ->
+ * rest`.
  */
 #include "sim/scenario/reader.h"
 
@@ -25,6 +26,15 @@ bool names_target(const char *text)
 	return !value_read(&endpoint_key, text, &endpoint);
 }
 
+static bool any_has_leader(const struct scenario *scenario)
+{
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		if (!scenario->groups[i].protocol ||
+		    protocol_has_leader(scenario->groups[i].protocol))
+			return true;
+	return false;
+}
+
 /* A leader that no group has, neither the one that clients talk to nor what it stands on, would be
  * waited for in vain. */
 static bool has_role(const struct scenario *scenario, unsigned kind)
@@ -33,6 +43,8 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 
 	if (kind != TARGET_LEADER)
 		return true;
+	if (group->is_server)
+		return any_has_leader(scenario);
 	while (group->protocol && !protocol_has_leader(group->protocol)) {
 		if (group->on)
 			group = &scenario->groups[group->on - 1];
@@ -58,6 +70,10 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (has_role(scenario, i))
 			text_add(&accepted, ", %s", target_names[i]);
+	for (unsigned i = 0; scenario->server && scenario->group_count > 1 &&
+			     i < scenario->group_count && scenario->groups[i].name;
+	     i++)
+		text_add(&accepted, ", %s.ROLE", scenario->groups[i].name);
 	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s; accepted: %s%s",
 	       quote(text, shown), lacks_leader ? ", because its protocol has no leader" : "",
 	       accepted.bytes,
@@ -72,17 +88,71 @@ static bool exists(const struct scenario *scenario, endpoint_t endpoint)
 	       (endpoint < CLIENT_FIRST && !scenario_nodes(scenario));
 }
 
+static bool has_room(struct reading *reading, const struct node *node, const struct target *target,
+		     unsigned items)
+{
+	if (target->count + items <= TARGET_ITEMS_MAX)
+		return true;
+	refuse(reading, node, "too many targets; accepted: at most %d, or a role such as all",
+	       TARGET_ITEMS_MAX);
+	return false;
+}
+
+/* Returns the group of a text such as shards.leader, or NULL. */
+static const struct cluster_group *group_named_by(const struct scenario *scenario, const char *text)
+{
+	const char *dot = strrchr(text, '.');
+
+	for (unsigned i = 0; dot && i < scenario->group_count; i++) {
+		const char *name = scenario->groups[i].name;
+
+		if (name && strlen(name) == (size_t)(dot - text) &&
+		    strncmp(name, text, strlen(name)) == 0)
+			return &scenario->groups[i];
+	}
+	return NULL;
+}
+
+/* GROUP.all becomes the list of the group's nodes. */
+static bool add_role_of_group(struct reading *reading, const struct node *node, const char *role,
+			      const struct cluster_group *group, struct target *target)
+{
+	const unsigned index = (unsigned)(group - reading->scenario->groups);
+	const bool led = !group->protocol || protocol_has_leader(group->protocol);
+	unsigned kind = led ? TARGET_LEADER : TARGET_FOLLOWER;
+	char shown[QUOTE_MAX];
+
+	while (kind <= TARGET_ALL && strcasecmp(target_names[kind], role) != 0)
+		kind++;
+	if (kind > TARGET_ALL) {
+		refuse(reading, node,
+		       "the group %s has no role \"%s\"; accepted: %sfollower, random, "
+		       "random_minority, random_majority, all",
+		       group->name, quote(role, shown), led ? "leader, " : "");
+		return false;
+	}
+	if (!has_room(reading, node, target, kind == TARGET_ALL ? group->nodes : 1))
+		return false;
+	if (kind != TARGET_ALL)
+		target->item[target->count++] = (struct target_item){(uint16_t)kind,
+								     (endpoint_t)(index + 1)};
+	for (unsigned i = 0; kind == TARGET_ALL && i < group->nodes; i++)
+		target->item[target->count++] = (struct target_item){
+			TARGET_ENDPOINT, (endpoint_t)(first_node(reading->scenario, index) + i)};
+	return true;
+}
+
 static bool add_item(struct reading *reading, const struct node *node, const char *text,
 		     struct target *target)
 {
+	const struct cluster_group *group = group_named_by(reading->scenario, text);
 	struct target_item *item = &target->item[target->count];
 
-	if (target->count == TARGET_ITEMS_MAX) {
-		refuse(reading, node,
-		       "too many targets; accepted: at most %d, or a role such as all",
-		       TARGET_ITEMS_MAX);
+	if (group)
+		return add_role_of_group(reading, node, strrchr(text, '.') + 1, group, target);
+	if (!has_room(reading, node, target, 1))
 		return false;
-	}
+	item->endpoint = 0;
 	item->kind = TARGET_ENDPOINT;
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (!strcasecmp(target_names[i], text))
@@ -121,7 +191,7 @@ bool read_target(struct reading *reading, const struct node *node, struct target
 static bool read_side(struct reading *reading, const struct node *node, const char *from,
 		      const char *to, struct target *target)
 {
-	char name[QUOTE_MAX];
+	char name[2 * SCENARIO_NAME_MAX];
 	bool more = true;
 
 	while (more) {
@@ -181,8 +251,7 @@ static const char *item_name(const struct target_item *item, char *name)
 
 static bool same(const struct target_item *a, const struct target_item *b)
 {
-	return a->kind == b->kind &&
-	       (a->kind == TARGET_ENDPOINT ? a->endpoint == b->endpoint : !repeats(a->kind));
+	return a->kind == b->kind && a->endpoint == b->endpoint && !repeats(a->kind);
 }
 
 /* Do the two overlap for certain? Of links only within a side: `n1 -> all` is meant so. */
@@ -271,28 +340,35 @@ bool sound_parts(struct reading *reading, const struct node *node, const struct 
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
-static void write_items(const struct target *target, const char *between, struct text *out)
+static void write_items(const struct scenario *scenario, const struct target *target,
+			const char *between, struct text *out)
 {
 	char name[8];
 
-	for (unsigned i = 0; i < target->count; i++)
-		text_add(out, "%s%s", i ? between : "", item_name(&target->item[i], name));
+	for (unsigned i = 0; i < target->count; i++) {
+		const struct target_item *item = &target->item[i];
+
+		text_add(out, "%s", i ? between : "");
+		if (item->kind != TARGET_ENDPOINT && item->endpoint)
+			text_add(out, "%s.", scenario->groups[item->endpoint - 1].name);
+		text_add(out, "%s", item_name(item, name));
+	}
 }
 
-void write_target(const struct target *target, struct text *out)
+void write_target(const struct scenario *scenario, const struct target *target, struct text *out)
 {
 	if (target->count == 1) {
-		write_items(target, "", out);
+		write_items(scenario, target, "", out);
 		return;
 	}
 	text_add(out, "[");
-	write_items(target, ", ", out);
+	write_items(scenario, target, ", ", out);
 	text_add(out, "]");
 }
 
-void write_sides(const struct fault *fault, struct text *out)
+void write_sides(const struct scenario *scenario, const struct fault *fault, struct text *out)
 {
-	write_items(&fault->part[0], " + ", out);
+	write_items(scenario, &fault->part[0], " + ", out);
 	text_add(out, " %s ", fault->both_ways ? both_arrow : arrow);
-	write_items(&fault->part[1], " + ", out);
+	write_items(scenario, &fault->part[1], " + ", out);
 }

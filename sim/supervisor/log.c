@@ -20,21 +20,21 @@ static bool compile(const char *pattern, regex_t *compiled)
 	return pattern && settings_compile_pattern(pattern, compiled, why, sizeof(why));
 }
 
-void log_prepare(struct host *host)
+void log_prepare(struct host_group *group)
 {
-	json_t *roles = json_object_get(host->settings, "roles");
+	json_t *roles = json_object_get(group->settings, "roles");
 
 	for (unsigned role = 0; role < SERVER_ROLES; role++)
-		host->has_role[role] = compile(settings_text(roles, server_role_names[role]),
-					       &host->roles[role]);
-	host->has_ready = compile(settings_text(host->settings, "ready"), &host->ready);
+		group->has_role[role] = compile(settings_text(roles, server_role_names[role]),
+						&group->roles[role]);
+	group->has_ready = compile(settings_text(group->settings, "ready"), &group->ready);
 }
 
 /* The fields follow the inspectors of settings_declarations(). */
 void log_set_role(struct supervised_node *node, enum server_role role)
 {
 	uint64_t fields[] = {role, node->term, !node->ready};
-	size_t skipped = node->host->has_role[ROLE_LEADER] ? 0 : 2;
+	size_t skipped = node->group->has_role[ROLE_LEADER] ? 0 : 2;
 
 	node->role = role;
 	effect_begin("status");
@@ -48,17 +48,17 @@ void log_set_role(struct supervised_node *node, enum server_role role)
  */
 void log_follow_leader(struct supervised_node *node)
 {
-	const struct host *host = node->host;
-	bool unseen_end = !host->has_role[ROLE_FOLLOWER];
+	const struct host_group *group = node->group;
+	bool unseen_end = !group->has_role[ROLE_FOLLOWER];
 
-	if (node->role == ROLE_LEADER && unseen_end && node->term < host->leader_term)
+	if (node->role == ROLE_LEADER && unseen_end && node->term < group->leader_term)
 		log_set_role(node, ROLE_FOLLOWER);
 	bool follows = node->role == ROLE_FOLLOWER || (node->role == ROLE_CANDIDATE && unseen_end);
 
-	if (!follows || node->term == host->leader_term ||
-	    (node->term_logged && node->term > host->leader_term))
+	if (!follows || node->term == group->leader_term ||
+	    (node->term_logged && node->term > group->leader_term))
 		return;
-	node->term = host->leader_term;
+	node->term = group->leader_term;
 	log_set_role(node, node->role);
 }
 
@@ -66,11 +66,11 @@ void log_follow_leader(struct supervised_node *node)
 void log_check_leader_pattern(const struct supervised_node *node)
 {
 	enum { LOG_DELAY_TIMEOUTS = 10 };
-	const struct host *host = node->host;
+	const struct host_group *group = node->group;
 
-	if (host->has_role[ROLE_LEADER] && !host->any_leader && host->first_write &&
-	    node->now - host->first_write >
-		    LOG_DELAY_TIMEOUTS * settings_number(host->settings, "timeout"))
+	if (group->has_role[ROLE_LEADER] && !group->any_leader && node->host->first_write &&
+	    node->now - node->host->first_write >
+		    LOG_DELAY_TIMEOUTS * settings_number(group->settings, "timeout"))
 		effect_with_text("inconclusive", "roles",
 				 "belongs to a cluster that acknowledges writes, but no log line "
 				 "has matched server.roles.leader");
@@ -78,7 +78,7 @@ void log_check_leader_pattern(const struct supervised_node *node)
 
 void log_set_ready(struct supervised_node *node)
 {
-	node->ready = node->host->any_ready = true;
+	node->ready = node->group->any_ready = true;
 	effect_with_text("note", NULL, "ready for requests");
 	log_set_role(node, node->role == ROLE_STARTING ? ROLE_FOLLOWER : node->role);
 }
@@ -107,15 +107,15 @@ static bool read_term(const char *line, const regmatch_t *groups, size_t count, 
  * leader that repeats its line has not been elected again. */
 static void note_leader(struct supervised_node *node, bool has_term, uint64_t term)
 {
-	struct host *host = node->host;
+	struct host_group *group = node->group;
 
 	if (node->role == ROLE_LEADER && (!has_term || term == node->term))
 		return;
-	node->term = has_term ? term : host->leader_term + 1;
+	node->term = has_term ? term : group->leader_term + 1;
 	node->term_logged = has_term;
-	if (node->term > host->leader_term)
-		host->leader_term = node->term;
-	host->any_leader = true;
+	if (node->term > group->leader_term)
+		group->leader_term = node->term;
+	group->any_leader = true;
 	log_set_role(node, ROLE_LEADER);
 	effect_begin("observe");
 	effect_text("type", "leader_elected", strlen("leader_elected"));
@@ -125,16 +125,16 @@ static void note_leader(struct supervised_node *node, bool has_term, uint64_t te
 static void match_roles(struct supervised_node *node, const char *line)
 {
 	enum { GROUPS = 10 };
-	struct host *host = node->host;
+	struct host_group *group = node->group;
 	regmatch_t groups[GROUPS];
 
 	for (unsigned role = ROLE_LEADER + 1; role-- > 0;) {
-		if (!host->has_role[role] ||
-		    regexec(&host->roles[role], line, GROUPS, groups, 0) != 0)
+		if (!group->has_role[role] ||
+		    regexec(&group->roles[role], line, GROUPS, groups, 0) != 0)
 			continue;
 		/* Logged terms cannot be compared with those that note_leader() makes up. */
 		uint64_t term = node->term;
-		bool has_term = host->roles[ROLE_LEADER].re_nsub &&
+		bool has_term = group->roles[ROLE_LEADER].re_nsub &&
 				read_term(line, groups, GROUPS, &term);
 
 		if (role == ROLE_LEADER) {
@@ -174,7 +174,7 @@ void log_line(void *context, const char *line, size_t size)
 	if (!node->running || !node->installed || program == &node->client_program)
 		return;
 	match_roles(node, line);
-	if (!node->ready && node->host->has_ready &&
-	    regexec(&node->host->ready, line, 0, NULL, 0) == 0)
+	if (!node->ready && node->group->has_ready &&
+	    regexec(&node->group->ready, line, 0, NULL, 0) == 0)
 		log_set_ready(node);
 }

@@ -253,7 +253,8 @@ void node_end(struct supervised_node *node)
 	if (node->client_config)
 		client_config_free(node->client_config);
 	json_decref(node->settings);
-	*node = (struct supervised_node){.host = node->host, .number = node->number};
+	*node = (struct supervised_node){
+		.host = node->host, .group = node->group, .number = node->number};
 }
 
 /* ---- Starting the programs ------------------------------------------------------------------- */
@@ -288,6 +289,8 @@ static bool start_server(struct supervised_node *node, json_t *process)
 static bool start_servers(struct supervised_node *node)
 {
 	json_t *processes = json_object_get(node->settings, "processes");
+	const struct node_range peers = settings_peers(node->host->settings, node->number,
+						       node->boot.node_count);
 
 	files_set_error(node->files, node->disk_full ? ENOSPC : 0);
 	if (!start_server(node, node->settings))
@@ -301,7 +304,8 @@ static bool start_servers(struct supervised_node *node)
 			node->machine, &(struct clients_setup){.config = node->client_config,
 							       .redirects = &node->host->redirects,
 							       .node = node->number,
-							       .node_count = node->boot.node_count,
+							       .first_node = peers.first,
+							       .node_count = peers.count,
 							       .lists = holds_lists(node),
 							       .timeout = node->boot.client_timeout,
 							       .clock_origin = node->clock_origin,
@@ -393,7 +397,7 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 	if (!node->installed) {
 		effect_with_text("error", NULL, "command %u of server.setup %s", node->setup_step,
 				 end);
-	} else if (program->status == 0 && !node->host->any_ready && has_orphan(node)) {
+	} else if (program->status == 0 && !node->group->any_ready && has_orphan(node)) {
 		effect_with_text(
 			"error", NULL,
 			"%s went into the background; accepted: a command that stays in the "
@@ -436,7 +440,7 @@ static void check_port(struct supervised_node *node)
 {
 	int64_t port = settings_number(json_object_get(node->settings, "ports"), "client");
 
-	if (!node->ready && node->installed && !node->host->has_ready && !node->maelstrom &&
+	if (!node->ready && node->installed && !node->group->has_ready && !node->maelstrom &&
 	    (!port || net_is_listening(node->machine, (uint16_t)port)))
 		log_set_ready(node);
 }
@@ -496,11 +500,12 @@ void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, b
 /* The scenario reader has checked the placeholders and the client. */
 static bool configure(struct supervised_node *node, unsigned node_count)
 {
-	json_t *settings = node->host->settings, *own = json_copy(settings);
-	struct placeholder_scope scope = {settings, node->number, node_count, true, ""};
+	json_t *settings = node->group->settings, *own = json_copy(settings);
+	struct placeholder_scope scope = {node->host->settings, node->number, node_count, true, ""};
 	struct client_config_error error = {"", ""};
 	enum files_model model = 0;
 
+	json_object_del(own, "groups");
 	json_object_del(own, "ready");
 	json_object_del(own, "roles");
 	json_object_del(own, "vars");
@@ -514,7 +519,7 @@ static bool configure(struct supervised_node *node, unsigned node_count)
 		return false;
 	}
 	if (json_object_get(settings, "seed") &&
-	    !(node->seed = seed_acquire(node->host, settings, node_count)))
+	    !(node->seed = seed_acquire(node->host, node->number, node_count)))
 		return false;
 	while (strcmp(files_model_names[model], settings_text(settings, "file_system")) != 0)
 		model++;

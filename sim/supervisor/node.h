@@ -13,15 +13,23 @@
 
 enum { NODE_PROGRAMS_MAX = 18, NODE_CAUSE_MAX = 80, NODE_MISSING_MAX = 300 };
 
-/* The state of a run that all nodes share. */
-struct host {
-	json_t *settings;
-	struct text calls; /* The call log of the current event. */
-	unsigned spin_limit_ms;
+/* The state that the nodes of one group share. */
+struct host_group {
+	json_t *settings; /* Borrowed from those of the host. */
 	regex_t roles[SERVER_ROLES], ready;
 	bool has_role[SERVER_ROLES], has_ready;
 	uint64_t leader_term; /* The highest term of any leader so far. */
 	bool any_leader;      /* Some log line of this run has matched the leader's pattern. */
+	bool any_ready;       /* Some node has become ready in this run. */
+	bool ever_ready;      /* Or in an earlier one. It only suppresses a warning. */
+};
+
+/* The state of a run that all nodes share. */
+struct host {
+	json_t *settings;
+	struct host_group *groups; /* One for each group of the settings. */
+	struct text calls; /* The call log of the current event. */
+	unsigned spin_limit_ms;
 	int64_t first_write;  /* When a server first acknowledged a write, or 0. */
 	json_t *unsupported;  /* Maps each unsupported call of the run to its first caller. */
 	bool throttled;       /* A machine of this run was slowed although it made progress. */
@@ -29,9 +37,7 @@ struct host {
 	struct maelstrom_run *maelstrom; /* NULL unless the run has programs for Maelstrom. */
 	struct client_redirects redirects;
 	struct call_memory call_memory;
-	bool any_ready;  /* Some node has become ready in this run. */
-	bool any_value;  /* A read of this run has returned a well-formed value. */
-	bool ever_ready; /* Or in an earlier one. It only suppresses a warning. */
+	bool any_value; /* A read of this run has returned a well-formed value. */
 };
 
 /* A command that the supervisor has started. */
@@ -53,15 +59,16 @@ struct node_program {
 
 /* The members of a `boot` event. */
 struct node_boot {
-	unsigned node_count;
+	unsigned node_count; /* Over all groups. */
 	uint64_t seed;
 	bool wiped, upgraded;
 	int64_t client_timeout;
 };
 
-/* Starts zeroed, except for `host` and `number`. */
+/* Starts zeroed, except for `host`, `group` and `number`. */
 struct supervised_node {
 	struct host *host;
+	struct host_group *group;
 	unsigned number;
 	int64_t now, wall; /* Of the current event. */
 	bool log_cut;      /* The current event has more log lines than a reply can hold. */
@@ -145,8 +152,8 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 
 /* log.c */
 
-/* Compiles the patterns of `host->settings`. */
-void log_prepare(struct host *host);
+/* Compiles the patterns of `group->settings`. */
+void log_prepare(struct host_group *group);
 /* A console_line, whose context is a struct node_program. */
 void log_line(void *context, const char *line, size_t size);
 void log_set_role(struct supervised_node *node, enum server_role role);

@@ -9,6 +9,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/supervisor/files/files.h"
 #include "sim/supervisor/net/net.h"
+#include "sim/supervisor/settings.h"
 
 #define LETTERS_AND_DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 /* The only key of a literal text. No variable, file or header can have this name. */
@@ -70,6 +71,12 @@ bool placeholders_name_is_free(const char *name)
 	       (find_name(name, client_names) < 0 || strcmp(name, "version") == 0);
 }
 
+bool placeholders_group_name_is_free(const char *name)
+{
+	return placeholders_name_is_free(name) && !(name[0] >= '0' && name[0] <= '9') &&
+	       strcmp(name, "first") != 0 && find_name(name, client_names) < 0;
+}
+
 /* Returns the length of the placeholder at `text` and copies its name, or returns 0. */
 static size_t scan_placeholder(const char *text, char name[NAME_MAX_LENGTH + 1])
 {
@@ -88,6 +95,11 @@ static size_t scan_placeholder(const char *text, char name[NAME_MAX_LENGTH + 1])
 /* ---- Values ---------------------------------------------------------------------------------- */
 
 static json_t *items_of(struct expansion *expansion, unsigned node, json_t *value);
+
+static struct node_range peers_of(const struct expansion *expansion, unsigned node)
+{
+	return settings_peers(expansion->scope->settings, node, expansion->scope->node_count);
+}
 
 static json_t *one_item(json_t *string)
 {
@@ -124,14 +136,15 @@ char *placeholders_directory(const json_t *settings)
 static json_t *builtin(struct expansion *expansion, unsigned node, int index)
 {
 	enum { NODE, ID, INDEX, ADDRESS, NODES, DIRECTORY };
+	const struct node_range peers = peers_of(expansion, node);
 	char text[NET_TEXT_MAX];
 
 	switch (index) {
 	case NODE: return one_item(json_string(net_node_name(node, text)));
-	case ID: return one_item(json_sprintf("%u", node + 1));
-	case INDEX: return one_item(json_sprintf("%u", node));
+	case ID: return one_item(json_sprintf("%u", node - peers.first + 1));
+	case INDEX: return one_item(json_sprintf("%u", node - peers.first));
 	case ADDRESS: return one_item(json_string(net_node_address(node, text)));
-	case NODES: return one_item(json_sprintf("%u", expansion->scope->node_count));
+	case NODES: return one_item(json_sprintf("%u", peers.count));
 	case DIRECTORY: return one_item(json_string(FILES_HOME));
 	default: break;
 	}
@@ -143,14 +156,15 @@ static json_t *builtin(struct expansion *expansion, unsigned node, int index)
 	return items;
 }
 
-/* Evaluates `each` or `others` of a variable. */
+/* Evaluates `each` or `others` of a variable, over the nodes of one group. */
 static json_t *over_nodes(struct expansion *expansion, unsigned self, json_t *variable)
 {
 	json_t *each = json_object_get(variable, "each"), *items = json_array();
 	const char *separator = json_string_value(json_object_get(variable, "join"));
+	const struct node_range peers = peers_of(expansion, self);
 	struct text joined = {0};
 
-	for (unsigned node = 0; node < expansion->scope->node_count; node++) {
+	for (unsigned node = peers.first; node < peers.first + peers.count; node++) {
 		if (!each && node == self)
 			continue;
 		json_t *own = items_of(expansion, node,
@@ -181,47 +195,87 @@ static json_t *variable_items(struct expansion *expansion, unsigned node, const 
 		return over_nodes(expansion, node, variable);
 	json_t *own = json_object_get(variable, net_node_name(node, text));
 
+	if (!own && node == peers_of(expansion, node).first)
+		own = json_object_get(variable, "first");
 	own = own ? own : json_object_get(variable, "default");
 	return own ? items_of(expansion, node, own)
 		   : fail(expansion, "{{%s}} has no value for %s; add the key %s or default", name,
 			  text, text);
 }
 
-static json_t *fail_unknown(struct expansion *expansion, const char *name)
+static json_t *fail_unknown(struct expansion *expansion, json_t *settings, const char *name)
 {
+	const char *key, *group = settings_text(settings, "group");
 	struct text accepted = {0};
-	const char *key;
 	json_t *value;
 
-	json_object_foreach (json_object_get(expansion->scope->settings, "vars"), key, value)
+	json_object_foreach (json_object_get(settings, "vars"), key, value)
 		text_add(&accepted, "%s, ", key);
-	json_object_foreach (json_object_get(expansion->scope->settings, "ports"), key, value)
+	json_object_foreach (json_object_get(settings, "ports"), key, value)
 		text_add(&accepted, "ports.%s, ", key);
 	for (unsigned i = 0; expansion->scope->in_client && client_names[i]; i++)
 		text_add(&accepted, "%s, ", client_names[i]);
 	for (unsigned i = 0; builtin_names[i]; i++)
 		text_add(&accepted, "%s, ", builtin_names[i]);
-	fail(expansion,
-	     "unknown placeholder {{%s}}; accepted: %.240sor one of another node, such as "
-	     "n1.address",
-	     name, accepted.bytes);
+	if (group)
+		fail(expansion,
+		     "unknown placeholder {{%s}} in the group %s; accepted: %.180sgroup, or one of "
+		     "another node or group, such as %s.address",
+		     name, group, accepted.bytes,
+		     settings_text(settings_of_group(expansion->scope->settings, 0), "group"));
+	else
+		fail(expansion,
+		     "unknown placeholder {{%s}}; accepted: %.240sor one of another node, such as "
+		     "n1.address",
+		     name, accepted.bytes);
 	free(accepted.bytes);
+	return NULL;
+}
+
+/* If `name` starts with a node, a group or `first`, and then a dot, sets `node` to that node or to
+ * the group's first one, and returns the rest. Otherwise returns NULL. */
+static const char *scan_owner(const struct expansion *expansion, const char *name, unsigned *node)
+{
+	json_t *settings = expansion->scope->settings;
+	const char *dot = strchr(name, '.');
+	unsigned named;
+
+	if (!dot)
+		return NULL;
+	if (placeholders_scan_node(name, &named) == dot) {
+		*node = named;
+		return dot + 1;
+	}
+	if (find_name(name, (const char *const[]){"first", NULL}) == 0) {
+		*node = peers_of(expansion, *node).first;
+		return dot + 1;
+	}
+	for (unsigned i = 0; i < settings_group_count(settings); i++) {
+		const json_t *group = settings_of_group(settings, i);
+
+		if (find_name(name, (const char *const[]){settings_text(group, "group"), NULL}) < 0)
+			continue;
+		*node = (unsigned)settings_number(group, "first_node");
+		return dot + 1;
+	}
 	return NULL;
 }
 
 static json_t *look_up(struct expansion *expansion, unsigned node, const char *name)
 {
-	json_t *settings = expansion->scope->settings;
+	json_t *settings = settings_of_node(expansion->scope->settings, node);
 	json_t *variable = json_object_get(json_object_get(settings, "vars"), name);
-	unsigned other;
-	const char *rest = placeholders_scan_node(name, &other);
+	unsigned owner = node;
+	const char *rest = scan_owner(expansion, name, &owner);
 
-	if (rest && *rest == '.' && other >= expansion->scope->node_count)
+	if (rest && owner >= expansion->scope->node_count)
 		return fail(expansion,
 			    "{{%s}} names a node that does not exist; accepted: n1 to n%u", name,
 			    expansion->scope->node_count);
-	if (rest && *rest == '.')
-		return look_up(expansion, other, rest + 1);
+	if (rest)
+		return look_up(expansion, owner, rest);
+	if (!variable && !strcmp(name, "group") && json_object_get(settings, name))
+		return one_item(json_incref(json_object_get(settings, name)));
 	if (expansion->scope->in_client && !variable && find_name(name, client_names) >= 0)
 		return one_item(json_sprintf("{{%s}}", name));
 	if (!strchr(name, '.') && find_name(name, builtin_names) >= 0)
@@ -234,7 +288,7 @@ static json_t *look_up(struct expansion *expansion, unsigned node, const char *n
 	if (port)
 		return one_item(json_sprintf("%d", (int)json_integer_value(port)));
 	if (!variable)
-		return fail_unknown(expansion, name);
+		return fail_unknown(expansion, settings, name);
 	if (expansion->depth == DEPTH_MAX)
 		return fail(expansion,
 			    "{{%s}} refers to itself, or variables are nested more than %d deep",

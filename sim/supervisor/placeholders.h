@@ -11,8 +11,8 @@
 enum { PLACEHOLDER_WHY_MAX = 400 };
 
 struct placeholder_scope {
-	json_t *settings; /* See settings.h. Only `vars`, `ports` and `directory` are used. */
-	unsigned node, node_count;
+	json_t *settings;          /* Of the whole cluster: see settings.h. */
+	unsigned node, node_count; /* Over all groups. */
 	bool in_client; /* Keeps {{key}} and the other placeholders that the client replaces. */
 	char why[PLACEHOLDER_WHY_MAX]; /* The cause of the last failure. */
 };
@@ -32,6 +32,8 @@ char *placeholders_directory(const json_t *settings);
 
 /* Returns whether a variable may have this name. */
 bool placeholders_name_is_free(const char *name);
+/* Returns whether a group may have this name, which is the prefix in {{GROUP.NAME}}. */
+bool placeholders_group_name_is_free(const char *name);
 
 /* If `text` starts with a node's name, such as n2, sets its number from 0 and returns the rest.
  * Otherwise returns NULL. */

@@ -23,7 +23,8 @@ struct inputs {
 };
 
 struct seed {
-	json_t *settings; /* All that the commands can see: `seed`, `files` and `env` of n1. */
+	json_t *settings; /* All that the commands can see: `seed`, `files` and `env`. */
+	unsigned node;    /* The first node of the group, whose name and texts the machine has. */
 	struct files_archive archive;
 };
 
@@ -102,13 +103,14 @@ static void power_on(struct preparation *preparation)
 	char name[NET_TEXT_MAX];
 
 	node->machine = machine_create(
-		&(struct machine_config){.hostname = net_node_name(0, name),
+		&(struct machine_config){.hostname = net_node_name(node->number, name),
 					 .seed = RANDOM_SEED,
 					 .monotonic_ns = UPTIME_S * SECOND,
 					 .realtime_ns = NODE_EPOCH - HEAD_START_S * SECOND,
 					 .spin_limit_ms = node->host->spin_limit_ms,
 					 .host = preparation});
-	net_boot(node->machine, &(struct net_setup){.node_count = 1,
+	net_boot(node->machine, &(struct net_setup){.node = node->number,
+						    .node_count = node->number + 1,
 						    .seed = RANDOM_SEED,
 						    .send = drop_packet,
 						    .refuses_closed_port = refuses_closed_port});
@@ -182,7 +184,7 @@ static bool run_commands(struct preparation *preparation)
 }
 
 /* Fills `files`. Processes that the commands have left behind are killed. */
-static bool prepare(struct files *files, json_t *settings, const struct host *host)
+static bool prepare(struct files *files, const struct seed *seed, const struct host *host)
 {
 	struct preparation *preparation = array_new(1, sizeof(*preparation));
 	struct supervised_node *node = &preparation->node;
@@ -190,7 +192,8 @@ static bool prepare(struct files *files, json_t *settings, const struct host *ho
 	preparation->host = (struct host){.settings = host->settings,
 					  .spin_limit_ms = host->spin_limit_ms};
 	node->host = &preparation->host;
-	node->settings = settings;
+	node->number = seed->node;
+	node->settings = seed->settings;
 	node->files = files;
 	bool done = programs_install(node);
 
@@ -214,7 +217,7 @@ static bool create(struct seed *seed, const char *key, const struct host *host)
 	struct text lookups = {0};
 	struct files *files = files_new(
 		&(struct files_setup){.sync = on_sync, .lookups = &lookups});
-	bool done = prepare(files, seed->settings, host);
+	bool done = prepare(files, seed, host);
 	struct inputs inputs = take_inputs();
 
 	if (done &&
@@ -232,21 +235,23 @@ static bool create(struct seed *seed, const char *key, const struct host *host)
 }
 
 /* The directory counts, because relative commands start from it. The caller frees the text. */
-static char *key_for(const json_t *settings, const struct host *host)
+static char *key_for(const struct seed *seed, const struct host *host)
 {
 	char *directory = placeholders_directory(host->settings);
-	char *json = memory_checked(json_dumps(settings, JSON_COMPACT));
+	char *json = memory_checked(json_dumps(seed->settings, JSON_COMPACT));
 	struct text key = {0};
 
-	text_add(&key, "%s %s", json, directory ? directory : "");
+	text_add(&key, "%u %s %s", seed->node, json, directory ? directory : "");
 	free(json);
 	free(directory);
 	return key.bytes;
 }
 
-struct seed *seed_acquire(const struct host *host, json_t *settings, unsigned node_count)
+struct seed *seed_acquire(const struct host *host, unsigned node, unsigned node_count)
 {
-	struct placeholder_scope scope = {settings, 0, node_count, false, ""};
+	const json_t *settings = settings_of_node(host->settings, node);
+	const unsigned first = settings_peers(host->settings, node, node_count).first;
+	struct placeholder_scope scope = {host->settings, first, node_count, false, ""};
 	json_t *used = json_pack("{s:O, s:O*, s:O*}", "seed", json_object_get(settings, "seed"),
 				 "files", json_object_get(settings, "files"), "env",
 				 json_object_get(settings, "env"));
@@ -257,8 +262,8 @@ struct seed *seed_acquire(const struct host *host, json_t *settings, unsigned no
 		effect_with_text("error", NULL, "server: %s", scope.why);
 		return NULL;
 	}
-	struct seed seed = {.settings = expanded};
-	char *key = key_for(expanded, host);
+	struct seed seed = {.settings = expanded, .node = first};
+	char *key = key_for(&seed, host);
 	bool ready = seed_cache_find(key, &seed.archive) || create(&seed, key, host);
 
 	free(key);

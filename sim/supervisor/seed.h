@@ -8,10 +8,10 @@
 
 #include "sim/supervisor/node.h"
 
-/* Returns the files for `settings`, whose placeholders have not been replaced. The commands run
+/* Returns the files for the group of `node`, in a cluster of `node_count` nodes. The commands run
  * unless the cache has their result for the same texts and the same host files. Those host files
  * count as inputs of the current run. Returns NULL after adding an effect that ends the run. */
-struct seed *seed_acquire(const struct host *host, json_t *settings, unsigned node_count);
+struct seed *seed_acquire(const struct host *host, unsigned node, unsigned node_count);
 /* Call it after freeing the file systems that have a copy. Accepts NULL. */
 void seed_release(struct seed *seed);
 

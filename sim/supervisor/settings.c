@@ -1,6 +1,7 @@
 /* See settings.h. */
 #include "sim/supervisor/settings.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,13 +32,55 @@ const struct maelstrom_workload *settings_workload(const json_t *settings)
 
 const char *settings_default_workload(json_t *settings)
 {
-	struct placeholder_scope scope = {settings, 0, NET_NODES_MAX, true, ""};
+	struct placeholder_scope scope = {settings,
+					  (unsigned)settings_number(settings, "first_node"),
+					  NET_NODES_MAX, true, ""};
 	json_t *written = json_object_get(json_object_get(settings, "client"), "type");
 	json_t *type = written ? placeholders_expand(&scope, written) : NULL;
 	const char *name = client_default_workload(json_string_value(type));
 
 	json_decref(type);
 	return name;
+}
+
+unsigned settings_group_count(const json_t *settings)
+{
+	return (unsigned)json_array_size(json_object_get(settings, "groups")) + 1;
+}
+
+json_t *settings_of_group(json_t *settings, unsigned group)
+{
+	json_t *earlier = json_array_get(json_object_get(settings, "groups"), group);
+
+	assert(group < settings_group_count(settings));
+	return earlier ? earlier : settings;
+}
+
+unsigned settings_group_of_node(const json_t *settings, unsigned node)
+{
+	const json_t *earlier = json_object_get(settings, "groups");
+	unsigned group = 0;
+
+	for (int64_t end = 0; group < json_array_size(earlier); group++) {
+		end += settings_number(json_array_get(earlier, group), "group_size");
+		if (node < end)
+			break;
+	}
+	return group;
+}
+
+json_t *settings_of_node(json_t *settings, unsigned node)
+{
+	return settings_of_group(settings, settings_group_of_node(settings, node));
+}
+
+struct node_range settings_peers(json_t *settings, unsigned node, unsigned node_count)
+{
+	const json_t *group = settings_of_node(settings, node);
+	const unsigned size = (unsigned)settings_number(group, "group_size");
+
+	return (struct node_range){(unsigned)settings_number(group, "first_node"),
+				   size ? size : node_count};
 }
 
 struct client_config *settings_client(json_t *settings, unsigned node, unsigned node_count,
@@ -66,8 +109,10 @@ struct client_config *settings_client(json_t *settings, unsigned node, unsigned 
 static bool supports_cas(json_t *settings)
 {
 	struct client_config_error error;
+	const unsigned first = (unsigned)settings_number(settings, "first_node");
 	struct client_config *config = json_object_get(settings, "client")
-					       ? settings_client(settings, 0, NET_NODES_MAX, &error)
+					       ? settings_client(settings, first, NET_NODES_MAX,
+								 &error)
 					       : NULL;
 	bool supported = !config || settings_workload(settings) ||
 			 client_config_supports(config, CLIENT_CAS);

@@ -5,6 +5,9 @@
  * node numbers from 0, and the scalars of `client` are strings. If the scenario has a
  * `directory`, so do the settings: see placeholders_directory().
  *
+ * In a cluster of several groups, these are the settings of the last group, and `groups` is an
+ * array with those of the earlier ones. Each then has `group`, `first_node` and `group_size`.
+ *
  * For the section `maelstrom`, the settings have that section as a member. They also have
  * `declarations`, whose members replace those of the hello reply.
  */
@@ -24,7 +27,20 @@ extern const char *const server_role_names[SERVER_ROLES];
 enum { MAELSTROM_TO_NODE, MAELSTROM_TO_SERVICE, MAELSTROM_FROM_SERVICE, MAELSTROM_MESSAGE_TYPES };
 extern const char *const maelstrom_message_types[MAELSTROM_MESSAGE_TYPES];
 
-/* Returns the supervisor's hello reply, as one line without a newline. The caller frees it. */
+/* The number of groups, and the settings of one of them, which the caller borrows. */
+unsigned settings_group_count(const json_t *settings);
+json_t *settings_of_group(json_t *settings, unsigned group);
+/* The group that has a node, and the settings of that group. */
+unsigned settings_group_of_node(const json_t *settings, unsigned node);
+json_t *settings_of_node(json_t *settings, unsigned node);
+
+struct node_range {
+	unsigned first, count;
+};
+/* Returns the nodes of the group that has `node`, in a cluster of `node_count` nodes. */
+struct node_range settings_peers(json_t *settings, unsigned node, unsigned node_count);
+
+/* Returns the hello reply for one group, as one line without a newline. The caller frees it. */
 char *settings_declarations(json_t *settings);
 
 /* Returns the configuration of one node's client, which the caller frees. Returns NULL and fills

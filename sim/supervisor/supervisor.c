@@ -45,13 +45,17 @@ static bool has_text(struct packed event, const char *name, const char *text)
 
 static void on_boot(struct supervised_node *node, struct packed event)
 {
-	node_boot(node,
-		  &(struct node_boot){
-			  .node_count = (unsigned)packed_count(packed_find(event, "members")),
-			  .seed = packed_integer(event, "seed"),
-			  .wiped = has_text(event, "reason", "wiped"),
-			  .upgraded = packed_integer(event, "upgraded"),
-			  .client_timeout = (int64_t)packed_integer(event, "client_timeout")});
+	/* The event lists only the node's own group. */
+	const struct node_range last = settings_peers(
+		node->host->settings, NODES_MAX,
+		(unsigned)packed_count(packed_find(event, "members")));
+
+	node_boot(node, &(struct node_boot){.node_count = last.first + last.count,
+					    .seed = packed_integer(event, "seed"),
+					    .wiped = has_text(event, "reason", "wiped"),
+					    .upgraded = packed_integer(event, "upgraded"),
+					    .client_timeout = (int64_t)packed_integer(
+						    event, "client_timeout")});
 }
 
 static void on_request(struct supervised_node *node, struct packed event)
@@ -170,9 +174,26 @@ static void dump_nodes(struct supervisor *supervisor, struct packed event)
 			   packed_find(event, "folder").bytes);
 }
 
-static void report_run(struct supervisor *supervisor)
+/* Warns if the group has never become ready, and clears its state for the next run. */
+static void end_group(const struct supervisor *supervisor, struct host_group *group)
 {
 	enum { READY_WITHIN_TIMEOUTS = 20 };
+	const char *name = settings_text(group->settings, "group");
+
+	group->ever_ready |= group->any_ready;
+	if (!group->ever_ready && !supervisor->host.maelstrom &&
+	    supervisor->latest >
+		    READY_WITHIN_TIMEOUTS * settings_number(group->settings, "timeout"))
+		effect_with_text("warn", NULL, "no node of %s became ready in a run: %s",
+				 name ? name : settings_text(group->settings, "name"),
+				 group->has_ready ? "no log line matched server.ready"
+						  : "nothing listened on server.ports.client");
+	group->leader_term = 0;
+	group->any_ready = group->any_leader = false;
+}
+
+static void report_run(struct supervisor *supervisor)
+{
 	struct host *host = &supervisor->host;
 	const char *name = settings_text(host->settings, "name"), *call;
 	size_t count;
@@ -205,12 +226,6 @@ static void report_run(struct supervisor *supervisor)
 		effect_with_text("result", "host_limits",
 				 "this host's CPU lacks cpuid_fault, so it cannot always hide "
 				 "rdrand and rdseed");
-	host->ever_ready |= host->any_ready;
-	if (!host->ever_ready && !host->maelstrom &&
-	    supervisor->latest > READY_WITHIN_TIMEOUTS * settings_number(host->settings, "timeout"))
-		effect_with_text("warn", NULL, "no node of %s became ready in a run: %s", name,
-				 host->has_ready ? "no log line matched server.ready"
-						 : "nothing listened on server.ports.client");
 }
 
 static void end_run(struct supervisor *supervisor, struct packed event)
@@ -221,14 +236,15 @@ static void end_run(struct supervisor *supervisor, struct packed event)
 	for (unsigned i = 0; i < NODES_MAX; i++)
 		node_end(&supervisor->nodes[i]);
 	report_run(supervisor);
+	for (unsigned i = 0; i < settings_group_count(host->settings); i++)
+		end_group(supervisor, &host->groups[i]);
 	maelstrom_end_run(host);
 	client_redirects_clear(&host->redirects);
 	calls_clear(&host->call_memory);
 	json_object_clear(host->unsupported);
-	host->leader_term = 0;
 	host->first_write = 0;
 	host->closed_port = 0;
-	host->any_ready = host->any_leader = host->any_value = host->throttled = false;
+	host->any_value = host->throttled = false;
 }
 
 /* ---- Checkpoints ----------------------------------------------------------------------------- */
@@ -271,9 +287,16 @@ static const struct text *start(struct supervisor *supervisor, const char *event
 	json_decref(hello);
 	host->unsupported = json_object();
 	host->spin_limit_ms = spin_limit_ms();
-	log_prepare(host);
+	host->groups = array_new(settings_group_count(host->settings), sizeof(*host->groups));
+	for (unsigned i = 0; i < settings_group_count(host->settings); i++) {
+		host->groups[i].settings = settings_of_group(host->settings, i);
+		log_prepare(&host->groups[i]);
+	}
 	for (unsigned i = 0; i < NODES_MAX; i++)
-		supervisor->nodes[i] = (struct supervised_node){.host = host, .number = i};
+		supervisor->nodes[i] = (struct supervised_node){
+			.host = host,
+			.group = &host->groups[settings_group_of_node(host->settings, i)],
+			.number = i};
 	supervisor->refusal = kernel_start();
 	if (!supervisor->refusal) {
 		files_register();

@@ -69,15 +69,16 @@ void effect_message(struct process *process, struct env_message *message, ticket
 	effect_add(&process->env, EFFECT_MESSAGE)->message = arena_ref(&world->arena, message);
 }
 
-/* Beyond its own group: whoever speaks another protocol would read the message as one of its own.
- */
+/* A node of another protocol would misread the message. All servers send the same packets. */
 static never_inline void must_speak_it(struct process *process, process_id to, const char *type)
 {
 	struct world *world = process->world;
 	char name[8];
 
 	ORDEAL_ASSERT(&process->env, to < world->process_count);
-	if (world_protocol(world, to) != process->protocol)
+	if (world_protocol(world, to) != process->protocol &&
+	    !(world_machine_model(world, to)->own_files &&
+	      world_machine_model(world, process->id)->own_files))
 		fail_run(world, FAILURE_API_MISUSE, "recipient",
 			 "sent %.40s to %s, which runs another protocol (%.40s)", type,
 			 endpoint_name(to, name), world_protocol(world, to)->name);

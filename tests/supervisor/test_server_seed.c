@@ -114,7 +114,7 @@ static void failures_are_errors(void)
 static bool prepares(const struct host *host, unsigned node_count, int cache)
 {
 	off_t size = lseek(cache, 0, SEEK_END);
-	struct seed *seed = seed_acquire(host, host->settings, node_count);
+	struct seed *seed = seed_acquire(host, 0, node_count);
 
 	CU_ASSERT_PTR_NOT_NULL(seed);
 	seed_release(seed);

@@ -19,6 +19,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/supervisor/placeholders.h"
+#include "sim/supervisor/settings.h"
 
 enum { SCRIPT_BYTES_MAX = 1 << 20, DEPTH_MAX = 32, FILES_MAX = 4096 };
 
@@ -284,17 +285,18 @@ static void add_settings(struct program_files *files, const char *directory, jso
 				     !strcmp(key, "setup"));
 }
 
-/* The files of the first node suffice, because runs report those of the others. */
-static void add_server(struct program_files *files, const struct external_program *program,
-		       const char *directory)
+/* The files of a group's first node suffice, because runs report those of the others. */
+static void add_group(struct program_files *files, json_t *settings, unsigned index,
+		      const char *directory)
 {
-	json_t *hello = json_loads(program->hello_event, 0, NULL);
-	json_t *settings = json_object_get(hello, "settings");
+	json_t *group = settings_of_group(settings, index), *member;
+	const unsigned first = (unsigned)settings_number(group, "first_node");
 	const char *key;
-	json_t *member;
 
-	json_object_foreach (settings, key, member) {
-		struct placeholder_scope scope = {settings, 0, 1, true, ""};
+	json_object_foreach (group, key, member) {
+		if (!strcmp(key, "groups"))
+			continue;
+		struct placeholder_scope scope = {settings, first, first + 1, true, ""};
 		json_t *own = json_pack("{s:O}", key, member), *expanded = NULL;
 
 		/* A placeholder can name a later node, or a variable that the last one lacks. */
@@ -304,6 +306,16 @@ static void add_server(struct program_files *files, const struct external_progra
 		json_decref(expanded);
 		json_decref(own);
 	}
+}
+
+static void add_server(struct program_files *files, const struct external_program *program,
+		       const char *directory)
+{
+	json_t *hello = json_loads(program->hello_event, 0, NULL);
+	json_t *settings = json_object_get(hello, "settings");
+
+	for (unsigned i = 0; i < settings_group_count(settings); i++)
+		add_group(files, settings, i, directory);
 	json_decref(hello);
 }
 

@@ -218,6 +218,9 @@ bool drop_member(struct scenario *scenario, unsigned which, unsigned how)
 		first += scenario->groups[group++].nodes;
 	if (group == scenario->group_count)
 		return false;
+	/* The nodes of later groups would get other names, which a server's files may contain. */
+	if (scenario->server && group + 1 < scenario->group_count)
+		return false;
 	unsigned member = which - first, root = group;
 
 	while (scenario->groups[root].on)

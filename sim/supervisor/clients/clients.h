@@ -87,7 +87,8 @@ void client_redirects_clear(struct client_redirects *redirects);
 struct clients_setup {
 	const struct client_config *config; /* Must outlive the clients. */
 	struct client_redirects *redirects; /* Shared by all nodes. */
-	unsigned node, node_count;
+	unsigned node;
+	unsigned first_node, node_count; /* The nodes of its group. */
 	bool lists;           /* Whether keys hold lists (the app `kv`) and not registers. */
 	int64_t timeout;      /* Nanoseconds after which an operation's outcome is unknown. */
 	int64_t clock_origin; /* The machine's clock minus the simulated time. */

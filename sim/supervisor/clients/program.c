@@ -88,7 +88,8 @@ static json_t *init_body(const struct connection *connection)
 	json_t *nodes = json_array();
 	char name[NET_TEXT_MAX];
 
-	for (unsigned node = 0; node < setup->node_count; node++)
+	for (unsigned node = setup->first_node; node < setup->first_node + setup->node_count;
+	     node++)
 		json_array_append_new(nodes, json_string(net_node_name(node, name)));
 	json_t *body = json_pack("{s:s, s:s, s:o}", "type", "init", "node_id",
 				 net_node_name(setup->node, name), "node_ids", nodes);

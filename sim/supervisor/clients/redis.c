@@ -153,8 +153,9 @@ static enum step_result query_next_sentinel(struct connection *connection)
 	const struct client_config *config = connection_config(connection);
 
 	while (connection->sequence < clients->setup.node_count) {
-		unsigned node = (clients->setup.node + connection->sequence++) %
-				clients->setup.node_count;
+		unsigned first = clients->setup.first_node;
+		unsigned node = first + (clients->setup.node - first + connection->sequence++) %
+						clients->setup.node_count;
 
 		if (!connection_dial(connection, node, config->sentinel_port))
 			continue;

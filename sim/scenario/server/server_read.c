@@ -117,22 +117,19 @@ bool read_server_section(struct reading *reading, const struct key *key, const s
 	       store(base, key->name, server_read_section(reading, key->inner, node));
 }
 
+/* The keys are read with the cluster, by server_read_groups(). */
 bool read_server(struct reading *reading, const struct key *key, const struct node *node,
 		 void *base)
 {
-	struct scenario *scenario = base;
-	unsigned errors = reading->complaints->count;
+	struct scenario *scenario = reading->scenario;
 
+	(void)base;
+	if (key->section == IN_CLUSTER)
+		return true;
 	scenario->server = array_new(1, sizeof(*scenario->server));
-	if (!expect_section(reading, key->name, node, IN_SERVER))
-		return false;
-	json_t *settings = server_read_section(reading, IN_SERVER, node);
-
-	scenario->server->tree = tree_copy(node, NULL);
-	if (reading->complaints->count == errors)
-		scenario->server->settings = json_incref(settings);
-	json_decref(settings);
-	return true;
+	if (expect_section(reading, key->name, node, IN_SERVER))
+		scenario->server->tree = tree_copy(node, NULL);
+	return scenario->server->tree != NULL;
 }
 
 static json_t *process_of(struct reading *reading, const char *what, const struct node *node)
@@ -343,7 +340,8 @@ static bool is_key_of_variable(const struct node *variable, const struct node *e
 	const char *rest = placeholders_scan_node(entry->text, &node);
 
 	if (!each && !others)
-		return (rest && !*rest) || !strcmp(entry->text, "default");
+		return (rest && !*rest) || !strcmp(entry->text, "first") ||
+		       !strcmp(entry->text, "default");
 	if (!strcmp(entry->text, "join"))
 		return entry->value->kind == NODE_TEXT;
 	return !strcmp(entry->text, each ? "each" : "others");

@@ -54,23 +54,29 @@ static void write_entry(const struct node *entry, int indent, struct text *out)
 	free(exact.bytes);
 }
 
-static void write_section(const struct server *server, enum section section, struct text *out)
+static void write_section(const struct writing *to, const struct node *tree, struct text *out)
 {
-	if (!server || server->maelstrom != (section == IN_MAELSTROM))
-		return;
-	for (const struct key *key = NULL; (key = key_next(section, key));)
-		if (tree_key(server->tree, key->name))
-			write_entry(tree_key(server->tree, key->name), 2, out);
+	for (const struct key *key = NULL; (key = key_next(to->key->inner, key));)
+		if (tree_key(tree, key->name))
+			write_entry(tree_key(tree, key->name), (int)strlen(to->lead) - 1, out);
 }
 
 void emit_server(const struct writing *to, struct text *out)
 {
-	write_section(to->scenario->server, IN_SERVER, out);
+	const struct server *server = to->scenario->server;
+	const struct cluster_group *group = to->key->section == IN_CLUSTER ? to->base : NULL;
+
+	if (server && !server->maelstrom)
+		write_section(to,
+			      group ? server->groups[group - to->scenario->groups].written
+				    : server->tree,
+			      out);
 }
 
 void emit_maelstrom(const struct writing *to, struct text *out)
 {
-	write_section(to->scenario->server, IN_MAELSTROM, out);
+	if (to->scenario->server && to->scenario->server->maelstrom)
+		write_section(to, to->scenario->server->tree, out);
 }
 
 /* Paths below the scenario's directory are relative, so that they stay valid if it moves. */
