@@ -32,12 +32,13 @@ IMAGE_LIBS  := $(shell $(PKG_CONFIG) --libs jansson zlib 2>/dev/null || echo -lj
 MAIN      := sim/cli/main.c
 IMAGE_MAIN := sim/supervisor/image_main.c
 SOURCES   := $(sort $(wildcard sim/*/*.c sim/*/*/*.c protocols/*.c protocols/*/*.c))
-SOURCES   := $(filter-out protocols/foreign/% sim/cli/template/% $(IMAGE_MAIN),$(SOURCES))
+SQL_CLIENT := $(filter sim/sql/%,$(SOURCES))
+SOURCES   := $(filter-out protocols/foreign/% sim/cli/template/% $(IMAGE_MAIN) $(SQL_CLIENT),$(SOURCES))
 HEADERS   := $(sort $(wildcard sim/*.h sim/*/*.h sim/*/*/*.h protocols/*.h protocols/*/*.h))
 PLOTS     := $(sort $(wildcard reports/*.gp))
 MANUAL    := $(sort $(wildcard sim/docs/*.md sim/docs/reference/*.md))
 SCENARIOS := $(sort $(wildcard scenarios/*/*.yaml))
-GENERATED := plots.c digest.c viewer.c
+GENERATED := plots.c digest.c viewer.c sql_client.c
 # Directories of sim/ whose code runs before or after a simulation. They gain little from LTO.
 COLD      := base cli histories plugin results scenario search transactions
 
@@ -101,8 +102,20 @@ $(BUILD)/d3.state: FORCE | $(BUILD)/configured
 $(BUILD)/viewer.c: $(wildcard reports/viewer/*.*) $(BUILD)/d3.state
 	@reports/viewer/embed.sh $(D3) > $@
 
+# So is the program of the client types `postgres` and `mysql`. It runs under the supervisor, where
+# the runtimes of sanitizers and profilers cannot.
+$(BUILD)/sql-client: $(SQL_CLIENT) sim/base/text_buffer.c sim/base/memory.c sim/sql/driver.h \
+		| $(BUILD)/configured
+	@$(CC) $(LANGUAGE) $(WARNINGS) $(WERROR) $(CPPFLAGS) -s -o $@ $(filter %.c,$^) \
+		$(filter-out -fsanitize% --coverage -fprofile%,$(CFLAGS) $(LDFLAGS)) \
+		$(shell $(PKG_CONFIG) --libs jansson 2>/dev/null || echo -ljansson) -ldl
+$(BUILD)/sql_client.c: $(BUILD)/sql-client
+	@{ echo '#include "sim/supervisor/clients/sql.h"'; echo 'const unsigned char sql_program[] = {'; \
+	   od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g'; \
+	   echo '}; const size_t sql_program_size = sizeof(sql_program);'; } > $@
+
 # The build ID is a digest of the sources. It does not depend on the compiler or on git.
-$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(HEADERS) $(PLOTS) | $(BUILD)/configured
+$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT) $(HEADERS) $(PLOTS) | $(BUILD)/configured
 	@printf '#include "sim/results/io/digest.h"\nconst char build_digest[] = "%s";\n' \
 		$$(sha256sum $^ | sha256sum | cut -c 1-16) > $@
 

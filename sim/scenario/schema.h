@@ -85,10 +85,11 @@ enum type {
 	TYPE_SERVER_PATTERN,
 	TYPE_SERVER_NODES,
 	TYPE_SERVER_CLIENT,
-	TYPE_CLIENT_NUMBER, /* This and the next seven may contain placeholders. */
+	TYPE_CLIENT_NUMBER, /* This and the next eight may contain placeholders. */
 	TYPE_CLIENT_CHOICE,
 	TYPE_CLIENT_CHOICES,
 	TYPE_CLIENT_TEXT,
+	TYPE_CLIENT_TEXTS,
 	TYPE_CLIENT_PATTERN,
 	TYPE_CLIENT_HEADERS,
 	TYPE_CLIENT_REQUEST,
@@ -128,7 +129,7 @@ enum section {
 	IN_SERVER_ROLES,
 	IN_SERVER_SURVIVES,
 	IN_SERVER_COST,
-	IN_CLIENT, /* This and the next ten are checked for each node: see client/client.c. */
+	IN_CLIENT, /* Up to IN_PROGRAM, these are checked for each node: see client/client.c. */
 	IN_HTTP,
 	IN_HTTP_READ,
 	IN_HTTP_WRITE,
@@ -138,6 +139,8 @@ enum section {
 	IN_ETCD,
 	IN_REDIS,
 	IN_ZOOKEEPER,
+	IN_POSTGRES,
+	IN_MYSQL,
 	IN_PROGRAM,
 	IN_MAELSTROM, /* It is read into JSON, like IN_SERVER. */
 	IN_AVAILABILITY, /* of struct expectation, and so the next two */

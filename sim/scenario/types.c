@@ -186,6 +186,8 @@ const struct value_type value_types[TYPES] = {
 		.part = TYPE_CLIENT_CHOICE,
 		.parse = read_client_choices, .schema = schema_of_client_choices},
 	[TYPE_CLIENT_TEXT] = {"text", .parse = read_client_text, .schema = schema_of_client_text},
+	[TYPE_CLIENT_TEXTS] = {"text, or a list of texts",
+		.parse = read_client_texts, .schema = schema_of_client_texts},
 	[TYPE_CLIENT_PATTERN] = {"a POSIX extended regular expression",
 		.parse = read_server_pattern, .schema = schema_of_client_text},
 	[TYPE_CLIENT_HEADERS] = {"a mapping of names to text",

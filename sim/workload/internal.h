@@ -177,6 +177,7 @@ struct workload {
 	struct rate_cursor rate_cursor;
 	struct pauses pauses;
 	struct values values;
+	struct pages statement_pauses; /* By number of operation; see statement_pauses.c. */
 };
 
 static inline struct workload *workload(const struct world *world)
@@ -278,6 +279,12 @@ void key_rotation_begin(struct world *);
 uint32_t key_rotation_map(struct workload *, uint32_t key, unsigned operation);
 /* Counts a write with an unknown outcome, and replaces its key at the value policy's limit. */
 void key_rotation_note_unknown(struct workload *, uint32_t key);
+
+/* ---- statement_pauses.c ---------------------------------------------------------------------- */
+
+void statement_pauses_begin(struct workload *);
+/* Chooses the pauses of a new transaction with `count` parts. */
+void statement_pauses_choose(struct world *, const struct slot *, unsigned count);
 
 /* ---- values.c -------------------------------------------------------------------------------- */
 

@@ -142,6 +142,7 @@ static void draw_parts(struct world *world, struct slot *slot, struct parts_draw
 		if (!operations[parts->part[i].operation].reads)
 			final_reads_note_write(world, key);
 	}
+	statement_pauses_choose(world, slot, count);
 	if (w->rotation.slots) /* A stall report names this key. */
 		slot->key = parts->part[0].key;
 	if (!operations[first].parts)

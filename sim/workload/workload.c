@@ -596,6 +596,7 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 	begin_parts(w);
 	placement_begin(world);
 	values_begin(w);
+	statement_pauses_begin(w);
 	key_rotation_begin(world);
 	if (!setup->clients || !w->weights)
 		return;

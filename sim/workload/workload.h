@@ -24,6 +24,7 @@ extern const char *const arrival_names[]; /* "closed", "constant", "poisson"; en
 struct script_part {
 	uint32_t key, operation;  /* The operation is the app's. */
 	uint32_t value, expected; /* 1 + the number that the script names, or 0 if it names none. */
+	uint32_t pause_us;        /* The client waits this long before the part. */
 };
 
 /* One operation that somebody has written down, and nobody draws. */
@@ -33,6 +34,7 @@ struct script_step {
 	process_id server; /* that is asked first */
 	uint8_t count;     /* of parts; 1: it is no transaction */
 	struct script_part part[PARTS_MAX];
+	uint32_t commit_pause_us; /* The client waits this long after the last part. */
 };
 
 /* A point of a rate that varies over time. The rate is 0 before the first point. */
@@ -101,6 +103,9 @@ struct workload_setup {
 	struct value_policy values;
 	/* Poisson arrivals go to random clients, and some coincide: see bursts.c. */
 	bool bursts;
+	/* With this probability, a client waits before each part and before the commit. */
+	probability_t pause_probability;
+	struct distribution pause;
 };
 
 /* Returns true if the workload needs patterns.c, which constrains its keys, clients and parts. */
@@ -118,6 +123,9 @@ struct workload_counts {
 
 /* Takes its memory in the world's arena and schedules the first arrivals. */
 void workload_begin(struct world *, const struct workload_setup *);
+/* Returns the microseconds that the client waits before each of a transaction's N parts, and at
+ * index N before its commit. Returns NULL if it never waits. The world owns the array. */
+const uint32_t *workload_statement_pauses(struct world *, request_id);
 void workload_stop(struct world *); /* no more operations begin */
 /* One more operation of a client that has none open, even after the stop: is anybody answered?
  * False: every client has one open. */

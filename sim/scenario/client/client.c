@@ -140,6 +140,18 @@ bool read_client_text(struct reading *reading, const struct key *key, const stru
 	return expect_text(reading, key->name, node);
 }
 
+bool read_client_texts(struct reading *reading, const struct key *key, const struct node *node,
+		       void *base)
+{
+	bool valid = true;
+
+	if (node->kind != NODE_LIST)
+		return read_client_text(reading, key, node, base);
+	for (const struct node *item = node->first; valid && item; item = item->next)
+		valid = expect_text(reading, key->name, item);
+	return valid;
+}
+
 bool read_client_headers(struct reading *reading, const struct key *key, const struct node *node,
 			 void *base)
 {
@@ -208,6 +220,13 @@ json_t *schema_of_client_text(const struct key *key)
 {
 	(void)key;
 	return json_pack("{s:[s s s s]}", "type", "string", "number", "boolean", "null");
+}
+
+json_t *schema_of_client_texts(const struct key *key)
+{
+	return json_any_of(schema_of_client_text(key),
+			   json_pack("{s:s, s:o}", "type", "array", "items",
+				     schema_of_client_text(key)));
 }
 
 json_t *schema_of_client_headers(const struct key *key)
