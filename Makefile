@@ -33,6 +33,7 @@ MAIN      := sim/cli/main.c
 IMAGE_MAIN := sim/supervisor/image_main.c
 SOURCES   := $(sort $(wildcard sim/*/*.c sim/*/*/*.c protocols/*.c protocols/*/*.c))
 SQL_CLIENT := $(filter sim/sql/%,$(SOURCES))
+SQL_SHARED := sim/base/text_buffer.c sim/base/memory.c
 SOURCES   := $(filter-out protocols/foreign/% sim/cli/template/% $(IMAGE_MAIN) $(SQL_CLIENT),$(SOURCES))
 HEADERS   := $(sort $(wildcard sim/*.h sim/*/*.h sim/*/*/*.h protocols/*.h protocols/*/*.h))
 PLOTS     := $(sort $(wildcard reports/*.gp))
@@ -63,6 +64,8 @@ $(BUILD)/$(1)/image.o: $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $$($(1)_OBJECTS) sim/pa
 	@CC='$(2)' LINK_FLAGS='$(3) $(4)' LIBRARIES='$$(IMAGE_LIBS)' \
 		sim/packaging/image.sh $$@ $$(filter %.o,$$^)
 $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $(BUILD)/$(1)/sim/supervisor/carrier/switch.o: FILE_FLAGS = -fno-lto
+$(BUILD)/$(1)/sql-client: $(SQL_CLIENT:%.c=$(BUILD)/$(1)/%.o) $(SQL_SHARED:%.c=$(BUILD)/$(1)/%.o)
+	@$$($(1)_LINK)
 $(BUILD)/$(1)/ordeal: $$($(1)_OBJECTS) $(BUILD)/$(1)/$(MAIN:.c=.o) $(BUILD)/$(1)/image.o \
 		sim/plugin/exports.list
 	@$$($(1)_LINK)
@@ -104,8 +107,7 @@ $(BUILD)/viewer.c: $(wildcard reports/viewer/*.*) $(BUILD)/d3.state
 
 # So is the program of the client types `postgres` and `mysql`. It runs under the supervisor, where
 # the runtimes of sanitizers and profilers cannot.
-$(BUILD)/sql-client: $(SQL_CLIENT) sim/base/text_buffer.c sim/base/memory.c sim/sql/driver.h \
-		| $(BUILD)/configured
+$(BUILD)/sql-client: $(SQL_CLIENT) $(SQL_SHARED) sim/sql/driver.h | $(BUILD)/configured
 	@$(CC) $(LANGUAGE) $(WARNINGS) $(WERROR) $(CPPFLAGS) -s -o $@ $(filter %.c,$^) \
 		$(filter-out -fsanitize% --coverage -fprofile%,$(CFLAGS) $(LDFLAGS)) \
 		$(shell $(PKG_CONFIG) --libs jansson 2>/dev/null || echo -ljansson) -ldl

@@ -44,6 +44,8 @@ struct maelstrom_call {
 
 	/* The remaining members are not set for `invocation`. */
 	json_t *parts; /* Of a transaction: an array of [reads, key, value]. */
+	/* The microseconds to wait before each of its parts and before its commit, or NULL. */
+	json_t *pauses_us;
 	/* Of `maelstrom_client_kv`, in place of `value` and `expected`: an integer, an array of
 	 * integers, or null for no value. */
 	json_t *stored_value, *stored_expected;

@@ -56,6 +56,7 @@ enum maelstrom_outcome maelstrom_interpret_error(const struct maelstrom_workload
 void maelstrom_call_release(struct maelstrom_call *call)
 {
 	json_decref(call->parts);
+	json_decref(call->pauses_us);
 	json_decref(call->memory);
 	json_decref(call->result);
 	json_decref(call->stored_value);

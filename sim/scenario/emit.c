@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/types.h"
 
 /* ---- Is it the default? ---------------------------------------------------------------------- */
@@ -72,6 +73,10 @@ static bool is_derived(const struct scenario *scenario, const struct key *key, c
 		const struct distribution *said = &scenario->workload.patience;
 
 		equal = said->kind == usual.kind && said->a == usual.a && said->b == usual.b;
+	} else if (key->offset == offsetof(struct scenario, workload.repeats_keys)) {
+		equal = scenario->workload.repeats_keys == (scenario_workload(scenario) != NULL);
+	} else if (key->offset == offsetof(struct scenario, workload.writes_per_key)) {
+		equal = scenario->workload.writes_per_key == maelstrom_writes_per_key(scenario);
 	} else if (key->type == TYPE_SEEDS) {
 		equal = scenario->first_seed == 1 && scenario->last_seed == derived_seeds(scenario);
 	} else if (key->type == TYPE_DURATION) {

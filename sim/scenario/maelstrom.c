@@ -265,6 +265,40 @@ static void set_server_defaults(struct scenario *scenario, const struct node *gi
 		scenario->workload.timeout = workload->timeout;
 }
 
+uint32_t maelstrom_writes_per_key(const struct scenario *scenario)
+{
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const json_t *section = section_of(scenario);
+
+	if (!workload || !(workload->transactions || workload->rotates_keys))
+		return 0;
+	return section ? (uint32_t)settings_number(section, "writes_per_key") : WRITES_PER_KEY;
+}
+
+bool maelstrom_has_statements(const struct scenario *scenario)
+{
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+
+	return workload && workload->transactions && !section_of(scenario);
+}
+
+void maelstrom_check_generator(struct reading *reading, const struct node *root)
+{
+	const struct scenario *scenario = reading->scenario;
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const uint32_t usual = maelstrom_writes_per_key(scenario);
+
+	if (scenario->workload.repeats_keys != (workload != NULL) &&
+	    !(workload && workload->transactions))
+		refuse(reading, place_in(root, "workload", "repeats_keys"),
+		       "repeats_keys: it needs the transactions of a server or a Maelstrom program; "
+		       "remove this key");
+	if (scenario->workload.writes_per_key != usual && (!usual || section_of(scenario)))
+		refuse(reading, place_in(root, "workload", "writes_per_key"), "writes_per_key: %s",
+		       usual ? "set maelstrom.writes_per_key instead"
+			     : "it needs a server's workload that replaces keys; remove this key");
+}
+
 void maelstrom_defaults(struct reading *reading, const struct node *root)
 {
 	struct scenario *scenario = reading->scenario;
@@ -281,11 +315,8 @@ void maelstrom_defaults(struct reading *reading, const struct node *root)
 	scenario->workload.values = workload->values;
 	if (!tree_find(given, "repeats_keys"))
 		scenario->workload.repeats_keys = true;
-	if ((workload->transactions || workload->rotates_keys) &&
-	    !tree_find(given, "writes_per_key"))
-		scenario->workload.writes_per_key = section ? (uint32_t)settings_number(
-								      section, "writes_per_key")
-							    : WRITES_PER_KEY;
+	if (!tree_find(given, "writes_per_key"))
+		scenario->workload.writes_per_key = maelstrom_writes_per_key(scenario);
 	if (workload->transactions && !tree_find(given, "parts"))
 		scenario->workload.parts = TRANSACTION_LENGTH;
 	if (workload->mix && !tree_find(given, "mix")) {

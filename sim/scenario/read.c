@@ -411,6 +411,7 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 			if (!tree_find(root, "expect"))
 				drop_unchecked_liveness(scenario);
 			check_sound(&reading, root);
+			maelstrom_check_generator(&reading, root);
 			server_check(&reading, root);
 		}
 		look_for_odd(&reading, root);

@@ -129,7 +129,10 @@ const struct expectation_form expectation_forms[EXPECTATION_KINDS] = {
 };
 
 static const char *const file_system_names[] = {"journaled", "posix", "ordered", NULL};
-static const char *const client_types[] = {"http", "etcd", "redis", "zookeeper", "program", NULL};
+static const char *const client_types[] = {"http", "etcd", "redis", "zookeeper", "program",
+					   "postgres", "mysql", NULL};
+static const char *const sql_levels[] = {"serializable", "repeatable-read", "read-committed",
+					 "read-uncommitted", NULL};
 static const char *const client_operations[] = {"read", "write", "cas", "append", "delete", NULL};
 static const char *const etcd_reads[] = {"linearizable", "serializable", NULL};
 static const char *const zookeeper_reads[] = {"linearizable", "sync", "local", NULL};
@@ -138,6 +141,28 @@ static const char *const http_encodings[] = {"text", "base64", NULL};
 #define CLIENT_PORT(section, otherwise) \
 	{section, "port", TYPE_CLIENT_NUMBER, IN_JSON, 1, UINT16_MAX, \
 		"(`server.ports.client`, or else " otherwise ")", "The server's port.", NULL, 0}
+
+/* The keys of the clients `postgres` and `mysql`. */
+#define SQL_KEYS(section, port, options, conflict) \
+	CLIENT_PORT(section, port), \
+	{section, "isolation", TYPE_CLIENT_CHOICE, IN_JSON, ANY, DEFAULT_ISOLATION, \
+		"The isolation level that the client requests.", sql_levels, 0}, \
+	{section, "connect", TYPE_CLIENT_TEXT, NOWHERE, "(none)", options, NULL, 0}, \
+	{section, "processes", TYPE_CLIENT_NUMBER, IN_JSON, 1, 64, \
+		"(the number of clients; with `cluster.app`, " DEFAULT_SQL_PROCESSES ")", \
+		"The most connections to one node. Further operations wait.", NULL, 0}, \
+	{section, "session", TYPE_CLIENT_TEXTS, NOWHERE, "(none)", \
+		"Statements that run after connecting.", NULL, 0}, \
+	{section, "create", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_CREATE, \
+		"Statements that run if the table does not exist.", NULL, 0}, \
+	{section, "read", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_READ, \
+		"Returns a key's integers in the first column, in one row or several.", NULL, 0}, \
+	{section, "append", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_APPEND(conflict), \
+		"Appends an integer to a list.", NULL, 0}, \
+	{section, "write", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_WRITE(conflict), \
+		"Stores a value.", NULL, 0}, \
+	{section, "cas", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_CAS(conflict), \
+		"A compare-and-set. It has failed if its last statement matches no row.", NULL, 0}
 
 /* The keys that every operation of the client `http` has. */
 #define HTTP_REQUEST(section, method) \
@@ -272,8 +297,8 @@ const struct key schema[] = {
 	{IN_SERVER_ROLES, "candidate", TYPE_SERVER_PATTERN, NOWHERE, "(none)",
 		"The node has started an election.", NULL, 0},
 	{IN_SERVER, "client", TYPE_SERVER_CLIENT, NOWHERE, "(required if there are clients)",
-		"How operations reach the server: `etcd`, `redis`, `zookeeper`, `http` or "
-		"`program`, with the keys of that type.", NULL, IN_CLIENT},
+		"How operations reach the server: `etcd`, `redis`, `zookeeper`, `postgres`, "
+		"`mysql`, `http` or `program`, with the keys of that type.", NULL, IN_CLIENT},
 	{IN_CLIENT, "type", TYPE_CLIENT_CHOICE, IN_JSON, ANY, NULL,
 		"The client's protocol, which determines its other keys.", client_types, 0},
 	CLIENT_PORT(IN_HTTP, "required"),
@@ -329,6 +354,11 @@ const struct key schema[] = {
 		"`sync`: `sync` precedes the read. It involves no quorum, so a replaced leader can "
 		"serve a stale read. `local`: a plain read, so expect stale reads.",
 		zookeeper_reads, 0},
+	SQL_KEYS(IN_POSTGRES, DEFAULT_POSTGRES_PORT,
+		"A connection string of libpq, such as `user=app dbname=test`.", POSTGRES_CONFLICT),
+	SQL_KEYS(IN_MYSQL, DEFAULT_MYSQL_PORT,
+		"A connection string of MariaDB Connector/C, such as `user=app;database=test`.",
+		MYSQL_CONFLICT),
 	{IN_PROGRAM, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
 		"The client program. It runs under the supervisor, with the server's environment.",
 		NULL, 0},
@@ -641,10 +671,21 @@ const struct key schema[] = {
 		"`read_modify_write`.",
 		NULL, 0},
 	{IN_WORKLOAD, "parts", TYPE_COUNT, OF(workload.parts), 0, PARTS_MAX, "0",
-		"Maximum number of operations in a transaction, each on a different key. 0 "
+		"Maximum number of operations in a transaction. 0 "
 		"disables transactions, unless the state machine has its own. A commit protocol, "
 		"or a declared isolation level, uses 2 if the key is omitted.",
 		NULL, 0},
+	{IN_WORKLOAD, "repeats_keys", TYPE_FLAG, OF(workload.repeats_keys), ANY,
+		"(true for the workloads of servers and Maelstrom programs)",
+		"Whether several operations of a transaction may use the same key.", NULL, 0},
+	{IN_WORKLOAD, "writes_per_key", TYPE_COUNT, OF(workload.writes_per_key), 0, INT32_MAX,
+		"(16 for a server's transactions and `kafka`)",
+		"A new key replaces a key after this many writes. 0 disables this.", NULL, 0},
+	{IN_WORKLOAD, "pause", TYPE_DISTRIBUTION, OF(workload.pause), TO_AN_HOUR, "0s",
+		"How long a server's client waits before a statement of a transaction, including "
+		"the commit.", NULL, 0},
+	{IN_WORKLOAD, "pause_probability", TYPE_PROBABILITY, OF(workload.pause_probability), CHANCE,
+		"100%", "Probability that a statement gets a `pause`.", NULL, 0},
 	{IN_WORKLOAD, "isolation", TYPE_LEVELS, OF(isolation), ANY, "[]",
 		"Isolation levels that the transactions must satisfy, in place of the protocol's "
 		"declaration. It has no effect without transactions.",
@@ -688,7 +729,7 @@ const struct key schema[] = {
 		"The client that invokes the operation, such as c1.", NULL, 0},
 	{IN_STEP, "asks", TYPE_ENDPOINT, AT(struct script_said, server), ANY, NULL,
 		"The node that receives the first request, such as n1.", NULL, 0},
-	{IN_STEP, "to", TYPE_TEXT, AT(struct script_said, to), 1, 400, NULL,
+	{IN_STEP, "to", TYPE_TEXT, AT(struct script_said, to), 1, 1000, NULL,
 		"Operation and key, such as `write k3`. Join the parts of a transaction with ` "
 		"+ `.", NULL, 0},
 

@@ -24,6 +24,7 @@ enum { FUNCTION, KEY, VALUE };               /* The items of a part of a transac
 struct client {
 	json_t *config;
 	const struct sql_driver *driver;
+	bool lists; /* A key holds a list, and not one integer. */
 	bool connected;
 	struct sql_result result; /* Of the latest statement. */
 	const char *source;       /* The scenario's key that has that statement, or NULL. */
@@ -182,8 +183,7 @@ static enum sql_status read_key(struct client *client, json_t *key, json_t **val
 {
 	enum sql_status status = execute_key(client, "read", json_pack("{s:O}", "key", key));
 
-	*value = parse_cells(&client->result.cells,
-			     json_is_true(json_object_get(client->config, "lists")));
+	*value = parse_cells(&client->result.cells, client->lists);
 	return status;
 }
 
@@ -302,6 +302,7 @@ static int serve(struct client *client, const json_t *request, json_t *response)
 static int initialize(struct client *client, const json_t *request)
 {
 	client->config = json_incref(json_object_get(request, "sql"));
+	client->lists = json_is_true(json_object_get(request, "lists"));
 	client->driver = strcmp(text_of(client->config, "type"), sql_mysql.name) == 0
 				 ? &sql_mysql
 				 : &sql_postgres;

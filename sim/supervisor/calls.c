@@ -23,6 +23,17 @@ static json_t *parts_of(struct packed event)
 	return parts;
 }
 
+/* Returns NULL if the client never waits. */
+static json_t *pauses_of(struct packed event)
+{
+	const struct packed_member numbers = packed_find(event, "pauses_us");
+	json_t *pauses = numbers.kind ? json_array() : NULL;
+
+	for (size_t i = 0; i < packed_count(numbers); i++)
+		json_array_append_new(pauses, json_integer((json_int_t)packed_at(numbers, i)));
+	return pauses;
+}
+
 /* Returns a new reference. A node may still work on an operation that its client has given up. */
 static json_t *isolate(struct client_memory *client, uint64_t id)
 {
@@ -60,6 +71,7 @@ struct maelstrom_call calls_read(struct call_memory *memory, struct packed event
 		.final = packed_integer(event, "final"),
 		.process = (uint32_t)packed_integer(event, "process"),
 		.parts = parts_of(event),
+		.pauses_us = pauses_of(event),
 		.memory = isolates ? isolate(client, packed_integer(event, "id"))
 				   : json_incref(client->object),
 		.shared = memory->shared};

@@ -176,6 +176,9 @@ static void on_response(struct machine *machine, const struct client_response *r
 	case CLIENT_REDIRECTED: reject("redirect", response); break;
 	case CLIENT_UNKNOWN: reject("abandon", response); break;
 	case CLIENT_TIMED_OUT: break;
+	case CLIENT_UNUSABLE:
+		effect_with_text("error", NULL, "cannot start the client: %s", response->detail);
+		break;
 	case CLIENT_BROKEN:
 		if (!missing_report(&node_of(machine)->client_program))
 			give_up(response);

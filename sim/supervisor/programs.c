@@ -1,5 +1,6 @@
 /* Finds and starts a node's commands, and writes their configuration files. */
 #include <errno.h>
+#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -15,6 +16,8 @@
 #include "sim/supervisor/placeholders.h"
 
 #define DEFAULT_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+/* Debian keeps these programs out of PATH, so that several versions can be installed. */
+#define VERSIONED_PATH "/usr/lib/postgresql/*/bin"
 
 /* ---- Host files ------------------------------------------------------------------------------ */
 
@@ -80,6 +83,20 @@ static void expose_program(struct files *files, const char *program)
 	free(path);
 }
 
+static bool install_client(struct supervised_node *node)
+{
+	if (!node->client_config)
+		return true;
+	struct client_executable client = client_config_executable(node->client_config);
+	int error = client.path ? files_put(node->files, client.path, client.bytes, client.size, 0755)
+				: 0;
+
+	if (error)
+		effect_with_text("error", NULL, "server.client: cannot create %s: %s", client.path,
+				 strerror(-error));
+	return !error;
+}
+
 bool programs_install(struct supervised_node *node)
 {
 	char *directory = placeholders_directory(node->host->settings);
@@ -88,7 +105,7 @@ bool programs_install(struct supervised_node *node)
 		files_expose(node->files, directory);
 	free(directory);
 	expose_named_files(node->files, node->settings);
-	return programs_write_files(node, NULL);
+	return install_client(node) && programs_write_files(node, NULL);
 }
 
 bool programs_write_files(struct supervised_node *node, const json_t *other)
@@ -133,13 +150,34 @@ static char *host_program(const struct host *host, const char *directory, int le
 	return NULL;
 }
 
+/* Returns the host's path with the highest version that matches, or NULL. The caller frees it. */
+static char *newest_match(const char *directory, const char *name)
+{
+	struct text pattern = {0};
+	const char *newest = NULL;
+	glob_t matches = {0};
+
+	text_add(&pattern, "%s/%s", directory, name);
+	glob(pattern.bytes, GLOB_NOSORT, NULL, &matches);
+	for (size_t i = 0; i < matches.gl_pathc; i++)
+		if (!newest || strverscmp(matches.gl_pathv[i], newest) > 0)
+			newest = matches.gl_pathv[i];
+	char *found = newest ? copy_text(newest) : NULL;
+
+	globfree(&matches);
+	free(pattern.bytes);
+	return found;
+}
+
 /* A relative path names a file of the node, or else one below the scenario's directory. A bare
  * name is first searched in Ordeal's PATH, unless the scenario sets one. The caller frees it. */
 static char *find_program(struct supervised_node *node, const char *name, bool has_path)
 {
 	char *found = NULL;
 
-	if (name[0] == '/')
+	if (name[0] == '/' && strchr(name, '*') && !files_exists(node->files, name))
+		found = newest_match("", name + 1);
+	else if (name[0] == '/')
 		found = copy_text(name);
 	else if (strchr(name, '/') && !files_exists(node->files, name))
 		found = host_program(node->host, "", 0, name);
@@ -150,6 +188,8 @@ static char *find_program(struct supervised_node *node, const char *name, bool h
 		found = host_program(node->host, at, length, name);
 		at += length;
 	}
+	if (!found && !has_path && !strchr(name, '/'))
+		found = newest_match(VERSIONED_PATH, name);
 	if (found)
 		expose_program(node->files, found);
 	return found ? found : copy_text(name);

@@ -192,6 +192,21 @@ static void declare_workload(json_t *settings, json_t *hello)
 		json_object_set_new(hello, "consistency", json_string("eventual"));
 }
 
+static void declare_isolation(json_t *settings, json_t *hello)
+{
+	const struct maelstrom_workload *workload = settings_workload(settings);
+	struct client_config_error error;
+
+	if (!workload || !workload->transactions || !json_object_get(settings, "client"))
+		return;
+	struct client_config *config = settings_client(settings, 0, NET_NODES_MAX, &error);
+	const char *level = config ? client_config_isolation(config) : NULL;
+
+	if (level)
+		json_object_set_new(hello, "isolation", json_string(level));
+	client_config_free(config);
+}
+
 static json_t *fault_model(json_t *settings)
 {
 	json_t *model = json_copy(json_object_get(settings, "survives"));
@@ -230,6 +245,7 @@ char *settings_declarations(json_t *settings)
 	json_array_append_new(json_object_get(hello, "inspectors"),
 			      json_string("awaits_readiness"));
 	declare_workload(settings, hello);
+	declare_isolation(settings, hello);
 	json_object_update(hello, json_object_get(settings, "declarations"));
 	json_object_set(json_object_get(hello, "maelstrom"), "first_node",
 			json_object_get(json_object_get(settings, "maelstrom"), "first_node"));

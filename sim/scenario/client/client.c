@@ -15,7 +15,8 @@
 #include "sim/supervisor/placeholders.h"
 
 /* In the order of the choices of `type`. */
-static const enum section type_sections[] = {IN_HTTP, IN_ETCD, IN_REDIS, IN_ZOOKEEPER, IN_PROGRAM};
+static const enum section type_sections[] = {IN_HTTP,    IN_ETCD,     IN_REDIS, IN_ZOOKEEPER,
+					     IN_PROGRAM, IN_POSTGRES, IN_MYSQL};
 
 enum { CLIENT_TYPES = sizeof(type_sections) / sizeof(*type_sections) };
 

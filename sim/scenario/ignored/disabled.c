@@ -36,6 +36,12 @@ static bool never_retries(const struct scenario *scenario)
 	       !is_drawn(scenario, "workload.patience");
 }
 
+static bool never_pauses(const struct scenario *scenario)
+{
+	return distribution_is_zero(&scenario->workload.pause) &&
+	       !is_drawn(scenario, "workload.pause");
+}
+
 static bool has_no_transactions(const struct scenario *scenario)
 {
 	return !scenario_parts(scenario) && !is_drawn(scenario, "workload.parts") &&
@@ -164,6 +170,8 @@ static bool has_unlimited_links(const struct scenario *scenario)
 #define SERVICE_KEYS                                                                               \
 	KEY(RUN, "every_node_serves"), KEY(RUN, "probe_leaders"), KEY(RUN, "quiet_after_heal"),    \
 		KEY(MAELSTROM, "require_success")
+#define GENERATOR_KEYS                                                                             \
+	KEY(WORKLOAD, "writes_per_key"), KEY(WORKLOAD, "pause"), KEY(WORKLOAD, "pause_probability")
 #define TIMING_KEYS                                                                                \
 	KEY(WORKLOAD, "think"), KEY(WORKLOAD, "rate"), KEY(WORKLOAD, "arrival"),                   \
 		KEY(WORKLOAD, "starts")
@@ -191,9 +199,13 @@ const struct exemption disabled_keys[] = {
 	{has_no_clients, .reason = "there are no clients",
 	 KEYS(SERVICE_KEYS, TIMING_KEYS, CLIENT_KEYS, KEY(WORKLOAD, "keys"), KEY(WORKLOAD, "mix"),
 	      KEY(WORKLOAD, "parts"), KEY(WORKLOAD, "timeout"), KEY(WORKLOAD, "value_size"),
-	      KEY(RUN, "end_on_recovery"))},
+	      KEY(RUN, "end_on_recovery"), GENERATOR_KEYS, KEY(WORKLOAD, "repeats_keys"))},
 	{has_script, .reason = "workload.script has the time and the server of each operation",
 	 KEYS(TIMING_KEYS, SERVER_KEY)},
+	{has_script, .reason = "workload.script has the keys and the pauses of each operation",
+	 KEYS(GENERATOR_KEYS)},
+	{never_pauses, .reason = "workload.pause is 0s", KEYS(KEY(WORKLOAD, "pause_probability")),
+	 .resettable = true},
 	{skips_liveness, .reason = "run.safety_only is set", KEYS(SERVICE_KEYS),
 	 .resettable = true},
 	{never_retries, .reason = "workload.patience is 0s", KEYS(KEY(WORKLOAD, "patience_max")),

@@ -104,6 +104,11 @@ static bool keeps_its_keys(const struct scenario *scenario)
 	return !scenario->workload.writes_per_key;
 }
 
+static bool has_no_statements(const struct scenario *scenario)
+{
+	return !maelstrom_has_statements(scenario);
+}
+
 static const json_t *client_member(const struct scenario *scenario, const char *name)
 {
 	const json_t *settings = scenario->server ? scenario->server->settings : NULL;
@@ -158,6 +163,8 @@ static const struct exemption by_system[] = {
 	 KEYS({IN_WORKLOAD, "keys", .unless = "1"}, KEY(WORKLOAD, "skew"))},
 	{keeps_its_keys, .reason = "this workload never replaces a key",
 	 KEYS(KEY(MAELSTROM, "writes_per_key"))},
+	{has_no_statements, .reason = "only a server's transactions have statements",
+	 KEYS(KEY(WORKLOAD, "pause"), KEY(WORKLOAD, "pause_probability"))},
 	{has_client_program, .reason = "a client program chooses its own port",
 	 KEYS(CLIENT_KEY("port"))},
 	{has_sentinel, .reason = "Sentinel names the master's port", KEYS(CLIENT_KEY("port"))},

@@ -9,6 +9,7 @@
 enum { SCRIPT_MAX = 50000, SCRIPT_VALUE_MAX = 999999999 };
 
 static const char between[] = " + "; /* parts of a transaction */
+static const char pause_word[] = "pause ";
 
 /* ---- Reading --------------------------------------------------------------------------------- */
 
@@ -92,6 +93,48 @@ static bool read_part(struct reading *reading, const struct node *node, const ch
 	return false;
 }
 
+/* Reads the duration of an item such as "pause 12ms". It is kept in `commit_pause_us` until the
+ * next part. Returns false after an error. */
+static bool read_pause(struct reading *reading, const struct node *node, const char *text,
+		       size_t size, struct script_step *step)
+{
+	const nanoseconds microsecond = 1000, hour = INT64_C(3600000000000);
+	char word[32] = "";
+	nanoseconds pause;
+
+	if (size < sizeof(word))
+		memcpy(word, text, size);
+	if (!maelstrom_has_statements(reading->scenario)) {
+		refuse(reading, node, "to: only a server's transactions can pause; remove the pause");
+		return false;
+	}
+	if (read_duration(word, &pause) || pause < 0 || pause > hour || pause % microsecond ||
+	    step->commit_pause_us) {
+		refuse(reading, node,
+		       "to: invalid pause; accepted: one item such as \"pause 12ms\" before or after "
+		       "an operation, in whole microseconds and at most 1h");
+		return false;
+	}
+	step->commit_pause_us = (uint32_t)(pause / microsecond);
+	return true;
+}
+
+static bool read_item(struct reading *reading, const struct node *node, const char *text,
+		      size_t size, struct script_step *step)
+{
+	const size_t word = strlen(pause_word);
+	bool is_only = !step->count && !text[size];
+
+	if (size >= word && strncmp(text, pause_word, word) == 0 && !is_only &&
+	    scenario_workload(reading->scenario))
+		return read_pause(reading, node, text + word, size - word, step);
+	if (!read_part(reading, node, text, size, step))
+		return false;
+	step->part[step->count - 1].pause_us = step->commit_pause_us;
+	step->commit_pause_us = 0;
+	return true;
+}
+
 void script_read_parts(struct reading *reading, const struct node *node, const char *text,
 		       struct script_step *step)
 {
@@ -99,7 +142,7 @@ void script_read_parts(struct reading *reading, const struct node *node, const c
 
 	do {
 		next = strstr(text, between);
-		if (!read_part(reading, node, text, next ? (size_t)(next - text) : strlen(text),
+		if (!read_item(reading, node, text, next ? (size_t)(next - text) : strlen(text),
 			       step))
 			return;
 		text = next ? next + strlen(between) : NULL;
@@ -159,6 +202,15 @@ bool read_script(struct reading *reading, const struct key *key, const struct no
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
+static void write_pause(const char *before, uint32_t pause_us, const char *after, struct text *out)
+{
+	if (!pause_us)
+		return;
+	text_add(out, "%s%s", before, pause_word);
+	write_duration((nanoseconds)pause_us * 1000, out);
+	text_add(out, "%s", after);
+}
+
 void script_write_parts(const struct scenario *scenario, const struct script_step *step,
 			struct text *out)
 {
@@ -167,13 +219,15 @@ void script_write_parts(const struct scenario *scenario, const struct script_ste
 	for (unsigned i = 0; i < step->count; i++) {
 		const struct script_part *part = &step->part[i];
 
-		text_add(out, "%s%s k%u", i ? between : "", app->operations[part->operation].name,
-			 part->key);
+		text_add(out, "%s", i ? between : "");
+		write_pause("", part->pause_us, between, out);
+		text_add(out, "%s k%u", app->operations[part->operation].name, part->key);
 		if (part->value)
 			text_add(out, " = %u", part->value - 1);
 		if (part->expected)
 			text_add(out, " if %u", part->expected - 1);
 	}
+	write_pause(between, step->commit_pause_us, "", out);
 }
 
 static void write_step(const struct scenario *scenario, const struct script_step *step,

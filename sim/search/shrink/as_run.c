@@ -8,6 +8,7 @@
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
 #include "sim/run/written.h"
+#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
 #include "sim/world/world.h"
@@ -22,6 +23,9 @@ void write_script(struct world *world, struct scenario *scenario)
 	workload->arrival = ARRIVAL_CLOSED;
 	workload->interval = 0;
 	workload->rate_point_count = 0;
+	workload->pause = (struct distribution){.kind = CONSTANT};
+	workload->pause_probability = PROBABILITY_ONE;
+	workload->writes_per_key = maelstrom_writes_per_key(scenario);
 	if (!workload->script)
 		out_of_memory();
 	for (size_t i = 0; i < history_count(world); i++) {
@@ -43,10 +47,14 @@ void write_script(struct world *world, struct scenario *scenario)
 				workload->keys = (unsigned)record->key + 1;
 			continue;
 		}
+		const uint32_t *pauses = workload_statement_pauses(world, record->id);
+
+		step->commit_pause_us = pauses ? pauses[record->value] : 0;
 		for (step->count = 0; step->count < record->value; step->count++) {
 			const struct told *part = history_part(world, record, step->count);
 
 			step->part[step->count] = workload_script_part(world, part);
+			step->part[step->count].pause_us = pauses ? pauses[step->count] : 0;
 			if (part->key >= workload->keys) /* It replaces a retired key. */
 				workload->keys = (unsigned)part->key + 1;
 		}

@@ -374,6 +374,7 @@ static void handle(struct clients *clients, struct operation *operation, enum st
 			  operation->in_doubt ? CLIENT_UNKNOWN : CLIENT_REDIRECTED);
 		break;
 	case STEP_BROKEN: finish_as(clients, operation, CLIENT_BROKEN); break;
+	case STEP_UNUSABLE: finish_as(clients, operation, CLIENT_UNUSABLE); break;
 	}
 }
 
@@ -583,6 +584,7 @@ void clients_request(struct clients *clients, const struct client_request *reque
 		operation->call = *request->call;
 		operation->request.call = &operation->call;
 		json_incref(operation->call.parts);
+		json_incref(operation->call.pauses_us);
 		json_incref(operation->call.memory);
 	}
 	operation->deadline = deadline_from_now(clients);

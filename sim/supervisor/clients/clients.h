@@ -42,6 +42,7 @@ enum client_outcome {
 	CLIENT_UNKNOWN,    /* An error, after which it may take effect at any time. */
 	CLIENT_TIMED_OUT,  /* The same without a response from the server. */
 	CLIENT_BROKEN,     /* The response cannot be understood. End the run with `detail`. */
+	CLIENT_UNUSABLE,   /* The host lacks a library. End the command with `detail`. */
 	CLIENT_CORRUPT /* A GET has returned bytes that no client writes. `detail` quotes them. */
 };
 
@@ -55,6 +56,13 @@ struct client_response {
 	const struct maelstrom_call *call; /* Of a workload, or NULL. It has the result instead. */
 	unsigned to;
 	const char *detail; /* One line for the trace, or NULL. */
+};
+
+/* A client program that is part of Ordeal. The host must put it into the node's file system. */
+struct client_executable {
+	const char *path; /* NULL if the client has none. */
+	const void *bytes;
+	size_t size;
 };
 
 /* Why a configuration is invalid. */
@@ -72,6 +80,9 @@ struct client_config *client_config_new(json_t *mapping, const struct maelstrom_
 void client_config_free(struct client_config *config);
 /* Returns the words of the client program's command, or NULL for a built-in client. */
 json_t *client_config_command(const struct client_config *config);
+struct client_executable client_config_executable(const struct client_config *config);
+/* Returns the name of the isolation level that the server promises to this client, or NULL. */
+const char *client_config_isolation(const struct client_config *config);
 /* Returns the name of the workload that a client type implies, or NULL. Accepts NULL. */
 const char *client_default_workload(const char *type);
 /* Whether these clients can perform the operation. */

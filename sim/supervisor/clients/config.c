@@ -12,7 +12,8 @@ enum { CONNECTIONS_MAX = 256 };
 const char *const client_op_names[CLIENT_OPS] = {"read", "write", "cas", "append", "delete"};
 
 static const struct client_protocol *const protocols[] = {
-	&http_protocol, &etcd_protocol, &redis_protocol, &zookeeper_protocol, &program_protocol};
+	&http_protocol,     &etcd_protocol,  &redis_protocol,  &zookeeper_protocol,
+	&postgres_protocol, &mysql_protocol, &program_protocol};
 
 bool config_reject(struct client_config_error *error, const char *parent, const char *key,
 		   const char *format, ...)
@@ -108,6 +109,16 @@ struct client_config *client_config_new(json_t *mapping, const struct maelstrom_
 json_t *client_config_command(const struct client_config *config)
 {
 	return config->command;
+}
+
+struct client_executable client_config_executable(const struct client_config *config)
+{
+	return config->executable;
+}
+
+const char *client_config_isolation(const struct client_config *config)
+{
+	return config->isolation;
 }
 
 void client_config_free(struct client_config *config)

@@ -22,4 +22,23 @@
 #define DEFAULT_MISSING_PATTERN  "^404"
 #define DEFAULT_MISMATCH_PATTERN "^(409|412)"
 
+#define DEFAULT_POSTGRES_PORT "5432"
+#define DEFAULT_MYSQL_PORT    "3306"
+#define DEFAULT_ISOLATION     "serializable"
+#define DEFAULT_SQL_PROCESSES "8"
+
+#define DEFAULT_SQL_CREATE "CREATE TABLE IF NOT EXISTS kv (k int PRIMARY KEY, v text)"
+#define DEFAULT_SQL_READ   "SELECT v FROM kv WHERE k = {{key}}"
+/* A row is inserted or updated. `conflict` is the server's clause for an upsert. */
+#define SQL_UPSERT(conflict, inserted, updated)                                                    \
+	"INSERT INTO kv VALUES ({{key}}, " inserted ") " conflict " v = " updated
+#define DEFAULT_SQL_APPEND(conflict)                                                               \
+	SQL_UPSERT(conflict, "'{{value}},'", "CONCAT(kv.v, '{{value}},')")
+#define DEFAULT_SQL_WRITE(conflict) SQL_UPSERT(conflict, "'{{value}}'", "'{{value}}'")
+#define DEFAULT_SQL_CAS(conflict)                                                                  \
+	SQL_UPSERT(conflict, "''", "kv.v")                                                         \
+	"; UPDATE kv SET v = '{{value}}' WHERE k = {{key}} AND v = '{{expected}}'"
+#define POSTGRES_CONFLICT "ON CONFLICT (k) DO UPDATE SET"
+#define MYSQL_CONFLICT    "ON DUPLICATE KEY UPDATE"
+
 #endif

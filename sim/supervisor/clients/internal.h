@@ -28,6 +28,8 @@ struct client_config {
 	/* Of a program, and owned: its command, and further members of `init`, which may be NULL.
 	 */
 	json_t *command, *init;
+	struct client_executable executable;
+	const char *isolation; /* The level that the client requests, as Ordeal names it, or NULL. */
 	uint16_t port;
 	bool keeps_port; /* After a redirect, later operations may use the other port too. */
 	/* For each node, without the clients' own connections. 0 means the number of clients. */
@@ -101,7 +103,8 @@ enum step_result {
 	STEP_DECLINED, /* Nothing has happened. The client should try the node `redirect_to`. */
 	STEP_REFUSED,  /* Nothing has happened, and the operation has failed. */
 	STEP_UNKNOWN,
-	STEP_BROKEN /* The configuration or the server is wrong. */
+	STEP_BROKEN,  /* The configuration or the server is wrong. */
+	STEP_UNUSABLE /* The client cannot start on this host. */
 };
 
 struct clients {
@@ -144,7 +147,7 @@ struct client_protocol {
 };
 
 extern const struct client_protocol http_protocol, etcd_protocol, redis_protocol,
-	zookeeper_protocol, program_protocol;
+	zookeeper_protocol, postgres_protocol, mysql_protocol, program_protocol;
 
 /* ---- config.c ---- */
 
@@ -194,6 +197,13 @@ enum step_result step_fail(struct connection *connection, json_int_t code, const
 	printf_like(3, 4);
 /* Returns the result of a step after an error that has no special meaning in the workload. */
 enum step_result step_result_of_code(json_int_t code);
+
+/* ---- program.c: the members of `program_protocol`, for the clients that are programs too ---- */
+
+enum step_result program_open(struct connection *connection);
+void program_send(struct connection *connection, struct operation *operation);
+void program_send_body(struct connection *connection, struct operation *operation);
+enum step_result program_receive(struct connection *connection, struct operation *operation);
 
 /* ---- redirects.c ---- */
 

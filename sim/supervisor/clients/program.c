@@ -98,11 +98,13 @@ static json_t *init_body(const struct connection *connection)
 		json_object_set_new(body, "workload", json_string(setup->config->workload->name));
 	if (connection->owner)
 		json_object_set_new(body, "client", json_integer(connection->owner - 1));
+	if (setup->config->init)
+		json_object_set_new(body, "lists", json_boolean(setup->lists));
 	json_object_update(body, setup->config->init);
 	return body;
 }
 
-static enum step_result program_open(struct connection *connection)
+enum step_result program_open(struct connection *connection)
 {
 	struct clients *clients = connection->clients;
 
@@ -181,7 +183,7 @@ static struct maelstrom_call call_new(const struct connection *connection,
 		.lists = lists};
 }
 
-static void program_send(struct connection *connection, struct operation *operation)
+void program_send(struct connection *connection, struct operation *operation)
 {
 	struct maelstrom_call call = call_new(connection, operation);
 
@@ -189,11 +191,13 @@ static void program_send(struct connection *connection, struct operation *operat
 	maelstrom_call_release(&call);
 }
 
-static void program_send_body(struct connection *connection, struct operation *operation)
+void program_send_body(struct connection *connection, struct operation *operation)
 {
 	json_t *body = json_copy(operation->body);
 
 	json_object_set_new(body, "client", json_integer(operation->call.client));
+	if (operation->call.pauses_us)
+		json_object_set(body, "pauses_us", operation->call.pauses_us);
 	send_body(connection, body);
 }
 
@@ -250,6 +254,8 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (strcmp(type, "error") == 0) {
 		if (!maelstrom_integer(json_object_get(body, "code"), &code))
 			return reject_line(connection, "an integer \"code\"", line);
+		if (connection_config(connection)->executable.path)
+			line = config_text(body, "text", line);
 		return connection->ready && !has_workload
 			       ? complete_step(connection, operation, body, &code, line)
 			       : step_fail(connection, code, "%s", line);
@@ -263,7 +269,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 			    : complete_step(connection, operation, body, NULL, line);
 }
 
-static enum step_result program_receive(struct connection *connection, struct operation *operation)
+enum step_result program_receive(struct connection *connection, struct operation *operation)
 {
 	struct clients *clients = connection->clients;
 	char *line = connection->input.bytes, *end = memchr(line, '\n', connection->input.size);
