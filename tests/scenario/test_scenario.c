@@ -375,27 +375,23 @@ static void other_readers_know_on_for_a_key(void)
 
 static void every_key_is_in_everything(void)
 {
-	size_t size;
-	char *text = text_of(GOOD "/everything.yaml", &size);
-	struct complaints complaints;
-	struct scenario *scenario = scenario_read(GOOD "/everything.yaml", &complaints);
+	static const char *const paths[] = {GOOD "/everything.yaml", GOOD "/server.yaml",
+					    GOOD "/maelstrom.yaml", GOOD "/sql.yaml"};
+	struct text all = {0};
 
-	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
-	struct scenario *server = scenario_read(GOOD "/server.yaml", &complaints);
+	for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+		struct complaints complaints;
+		struct scenario *scenario = scenario_read(paths[i], &complaints);
 
-	CU_ASSERT_PTR_NOT_NULL_FATAL(server);
-	struct scenario *maelstrom = scenario_read(GOOD "/maelstrom.yaml", &complaints);
+		CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+		char *text = scenario_emit(scenario);
 
-	CU_ASSERT_PTR_NOT_NULL_FATAL(maelstrom);
-	char *parts[] = {scenario_emit(scenario), scenario_emit(server), scenario_emit(maelstrom)};
-	char *canonical;
+		text_add(&all, "%s", text);
+		free(text);
+		scenario_free(scenario);
+	}
+	char *canonical = all.bytes;
 
-	CU_ASSERT_FATAL(asprintf(&canonical, "%s%s%s", parts[0], parts[1], parts[2]) > 0);
-	free(parts[2]);
-	scenario_free(maelstrom);
-	free(parts[0]);
-	free(parts[1]);
-	scenario_free(server);
 	for (const struct key *key = schema; key->name; key++) {
 		/* Those contradict something else in that file. */
 		bool elsewhere = key->section == IN_VIOLATION || key->section == IN_HOLDS ||
@@ -422,8 +418,6 @@ static void every_key_is_in_everything(void)
 		if (!fault_kinds[i].datagrams && i != FAULT_JOIN && i != FAULT_LEAVE)
 			CONTAINS(canonical, fault_kinds[i].name);
 	free(canonical);
-	scenario_free(scenario);
-	free(text);
 }
 
 static void values_stand_where_they_should(void)
