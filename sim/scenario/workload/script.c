@@ -147,7 +147,8 @@ void script_read_parts(struct reading *reading, const struct node *node, const c
 			return;
 		text = next ? next + strlen(between) : NULL;
 	} while (text);
-	if (step->count > 1 && !scenario_parts(reading->scenario))
+	if (step->count > 1 && !scenario_parts(reading->scenario) &&
+	    !maelstrom_has_statements(reading->scenario))
 		refuse(reading, node,
 		       "to: this workload has no transactions; set workload.parts: %u",
 		       step->count);

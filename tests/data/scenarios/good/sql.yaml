@@ -5,3 +5,4 @@ server:
   client: {type: postgres, session: [SET lock_timeout = 100, SET work_mem = 1024]}
 cluster: {nodes: 1}
 workload: {keys: 5, repeats_keys: false, writes_per_key: 3, pause: 2ms, pause_probability: 30%}
+run: {duration: 5s}
