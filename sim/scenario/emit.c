@@ -105,9 +105,12 @@ static bool is_default(const struct scenario *scenario, const struct key *key, c
 
 /* ---- The walk -------------------------------------------------------------------------------- */
 
-/* With a declared isolation level, an omitted `parts` is not 0. */
+/* With a declared isolation level, an omitted `parts` is not 0. A server's workload has its own
+ * defaults too. */
 static bool must_state(const struct scenario *scenario, const struct key *key)
 {
+	if (key == key_named(IN_WORKLOAD, "keys") || key == key_named(IN_WORKLOAD, "timeout"))
+		return scenario_workload(scenario) && !maelstrom_workload_of(scenario);
 	if (key != key_named(IN_WORKLOAD, "parts"))
 		return false;
 	const struct protocol *protocol = scenario->groups[scenario->workload.group].protocol;
