@@ -1197,6 +1197,17 @@ MONITOR(election_restriction_monitor)
 RULE(NODE_DOES_NOT_SERVE, USEFULNESS, "node-does-not-serve",
 	"With `run.every_node_serves`, an operation type did not succeed through some server.")
 
+RULE(REVISION_ANOMALY, WORKLOAD_PROPERTY, "revision-anomaly",
+	"A revision decreased or named two writes, or a read contradicted the revisions.")
+RULE(WATCH_REORDERED, WORKLOAD_PROPERTY, "watch-reordered",
+	"A client's watch delivered a change twice or out of order.")
+RULE(WATCH_INVENTED, WORKLOAD_PROPERTY, "watch-invented",
+	"A client's watch delivered a change that did not happen to its keys.")
+RULE(WATCH_INCOMPLETE, WORKLOAD_PROPERTY, "watch-incomplete",
+	"A client's watch skipped a change, or split a revision.")
+RULE(WATCH_ABANDONED, WORKLOAD_PROPERTY, "watch-abandoned",
+	"A client's watch was cancelled without cause, or did not catch up after the heal.")
+
 /* clang-format on */
 
 #undef CHECKER

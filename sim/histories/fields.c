@@ -66,8 +66,8 @@ static unsigned parts_used(const struct recording *recording, const struct subje
 		datum_name(&recording->operations.data[call->name - 1], name, sizeof(name));
 	if (subject->model)
 		return operation_parts(subject->model, name);
-	if (subject->workload && !strcmp(name, "crash"))
-		return 0;
+	if (subject->workload && (subject->workload->needs_name || !strcmp(name, "crash")))
+		return 0; /* Such a checker rejects a missing value itself. */
 	if (subject->workload && !strcmp(name, "generate"))
 		return TELLS;
 	if (subject->workload || subject->transactions == TRANSACTION_BANK)

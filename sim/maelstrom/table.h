@@ -55,6 +55,20 @@ ANOMALY(INTERNAL_NONMONOTONIC_POLL, "int-nonmonotonic-poll", LOG_ANOMALY)
 ANOMALY(INTERNAL_POLL_SKIP, "int-poll-skip", LOG_ANOMALY)
 ANOMALY(UNSEEN, "unseen", LOG_ANOMALY)
 
+/* A watch that goes back in time may also be cancelled or skip a change, so that comes first. */
+RECORDED_WORKLOAD(revisions, "revisions")
+RECORDED_WORKLOAD(watches, "watches")
+RECORDED_WORKLOAD(lossy_watches, "lossy-watches")
+ANOMALY(REVISION_DECREASED, "revision-decreased", REVISION_ANOMALY)
+ANOMALY(REVISION_CONFLICT, "revision-conflict", REVISION_ANOMALY)
+ANOMALY(WRONG_READ, "wrong-read", REVISION_ANOMALY)
+ANOMALY(WATCH_OUT_OF_ORDER, "watch-out-of-order", WATCH_REORDERED)
+ANOMALY(WRONG_EVENT, "watch-wrong-event", WATCH_INVENTED)
+ANOMALY(WATCH_GAP, "watch-gap", WATCH_INCOMPLETE)
+ANOMALY(PARTIAL_REVISION, "partial-revision", WATCH_INCOMPLETE)
+ANOMALY(WRONG_CANCELLATION, "wrong-cancellation", WATCH_ABANDONED)
+ANOMALY(WATCH_STALLED, "watch-stalled", WATCH_ABANDONED)
+
 /* clang-format on */
 
 #undef APP_WORKLOAD

@@ -15,7 +15,7 @@ static void for_each_workload(void (*test)(const char *workload))
 {
 	workloads_begin();
 	for (size_t i = 0; maelstrom_workloads[i]; i++)
-		if (!maelstrom_workloads[i]->app)
+		if (!maelstrom_workloads[i]->app && !maelstrom_workloads[i]->servers_only)
 			test(maelstrom_workloads[i]->name);
 	shell_end();
 }

@@ -61,7 +61,7 @@ const struct workload_checker *workload_checker_guess(const struct recording *re
 	if (workload_checker_fits(&checker_of_g_set, recording))
 		return NULL;
 	for (const struct workload_checker *const *checker = workload_checkers; *checker; checker++)
-		if (workload_checker_fits(*checker, recording))
+		if (!(*checker)->needs_name && workload_checker_fits(*checker, recording))
 			return *checker;
 	return NULL;
 }

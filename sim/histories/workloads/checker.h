@@ -55,6 +55,7 @@ struct workload_checker {
 	 * history without a violation is undecided. */
 	const char *const *operations;
 	unsigned essential;
+	bool needs_name; /* Other histories have its operations too, so it is never guessed. */
 	const char *passed, *violated; /* The verdicts. */
 	bool (*check)(struct workload_check *check);
 };

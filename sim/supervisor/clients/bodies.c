@@ -104,3 +104,14 @@ enum step_result step_fail(struct connection *connection, json_int_t code, const
 	va_end(arguments);
 	return step_explain(connection, result, "%s", text);
 }
+
+json_t *client_number_or_text(const char *text)
+{
+	json_t *value = json_loads(text, JSON_DECODE_ANY, NULL);
+
+	if (json_is_integer(value))
+		return value;
+	json_decref(value);
+	value = json_string(text);
+	return value ? value : json_string("bytes that are not UTF-8");
+}

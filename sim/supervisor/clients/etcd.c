@@ -40,12 +40,13 @@ char *etcd_text(const json_t *object, const char *name)
 	char *text = copy_text(encoded ? encoded : "");
 	size_t size = strlen(text);
 
-	if (!base64_decode(text, &size) || memchr(text, '\0', size)) {
-		free(text);
-		return NULL;
+	if (base64_decode(text, &size)) {
+		text[size] = '\0';
+		if (strlen(text) == size)
+			return text;
 	}
-	text[size] = '\0';
-	return text;
+	free(text);
+	return NULL;
 }
 
 json_int_t etcd_integer(const json_t *object, const char *name)
@@ -105,8 +106,7 @@ static enum step_result classify(struct connection *connection,
 			    message ? message : response->body.bytes);
 }
 
-/* A stream wraps each message in "result" or "error". */
-static json_t *parse_body(const struct text *text)
+json_t *etcd_parse(const struct text *text)
 {
 	json_t *whole = json_loadb(text->bytes, text->size, JSON_DISABLE_EOF_CHECK, NULL);
 	json_t *inner = json_object_get(whole, "result");
@@ -127,7 +127,7 @@ enum step_result etcd_receive(struct connection *connection, json_t **body)
 
 	*body = NULL;
 	if (result == STEP_DONE) {
-		*body = parse_body(&response.body);
+		*body = etcd_parse(&response.body);
 		result = classify(connection, &response, *body);
 	}
 	free(response.body.bytes);
@@ -220,8 +220,30 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return result;
 }
 
-const struct client_protocol etcd_protocol = {.name = "etcd",
-					      .configure = configure,
-					      .open = connection_open,
-					      .send = send_request,
-					      .receive = receive};
+/* ---- Workloads ---- */
+
+static void send_body(struct connection *connection, struct operation *operation)
+{
+	if (body_is(operation->body, "txn"))
+		etcd_txn_send(connection, operation);
+	else
+		etcd_watch_send(connection, operation);
+}
+
+static enum step_result receive_body(struct connection *connection, struct operation *operation)
+{
+	return body_is(operation->body, "txn") ? etcd_txn_receive(connection, operation)
+					       : etcd_watch_receive(connection, operation);
+}
+
+const struct client_protocol etcd_protocol = {
+	.name = "etcd",
+	.configure = configure,
+	.open = connection_open,
+	.send = send_request,
+	.receive = receive,
+	.workloads = (const char *const[]){"txn-list-append", "txn-rw-register", "revisions",
+					   "watches", NULL},
+	.send_body = send_body,
+	.receive_body = receive_body,
+};

@@ -11,6 +11,8 @@ void etcd_post(struct connection *connection, const char *path, json_t *body);
 /* Consumes a whole response. STEP_DONE means that it is no error; that of a stream is unwrapped.
  * For an error, `*body` may have its "message". The caller releases `*body`, which may be NULL. */
 enum step_result etcd_receive(struct connection *connection, json_t **body);
+/* Returns a new response, without the "result" or "error" in which a stream wraps it; or NULL. */
+json_t *etcd_parse(const struct text *text);
 /* Returns whether the "message" of an error contains `words`. */
 bool etcd_error_says(const json_t *body, const char *words);
 
@@ -23,5 +25,12 @@ char *etcd_text(const json_t *object, const char *name);
 json_int_t etcd_integer(const json_t *object, const char *name);
 /* Returns the revision in the header of a response. */
 json_int_t etcd_revision(const json_t *body);
+
+/* ---- etcd_txn.c and etcd_watch.c: `send_body` and `receive_body` for their workloads ---- */
+
+void etcd_txn_send(struct connection *connection, struct operation *operation);
+enum step_result etcd_txn_receive(struct connection *connection, struct operation *operation);
+void etcd_watch_send(struct connection *connection, struct operation *operation);
+enum step_result etcd_watch_receive(struct connection *connection, struct operation *operation);
 
 #endif

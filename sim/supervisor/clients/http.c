@@ -48,22 +48,34 @@ static bool find_field(const char *head, const char *end, const char *name, char
 	return false;
 }
 
+/* Appends the chunk at `*at`, and moves `*at` past it. After the last chunk, whose `*size` is 0,
+ * `*at` is the end of its line. */
+static enum step_result read_chunk(const char **at, const char *end, struct text *body,
+				   size_t *size)
+{
+	const char *line_end = memmem(*at, (size_t)(end - *at), "\r\n", 2);
+	char *digits_end;
+
+	if (!line_end)
+		return STEP_PENDING;
+	*size = strtoul(*at, &digits_end, 16);
+	if (digits_end == *at || *size > INT32_MAX)
+		return STEP_BROKEN;
+	if (*size && (size_t)(end - line_end) < *size + 4)
+		return STEP_PENDING;
+	text_append(body, line_end + 2, *size);
+	*at = *size ? line_end + *size + 4 : line_end;
+	return STEP_DONE;
+}
+
 /* Appends the chunks that start at `*at`, and moves `*at` past them and their trailer. */
 static enum step_result read_chunks(const char **at, const char *end, struct text *body)
 {
 	for (size_t size = 1; size;) {
-		const char *line_end = memmem(*at, (size_t)(end - *at), "\r\n", 2);
-		char *digits_end;
+		enum step_result result = read_chunk(at, end, body, &size);
 
-		if (!line_end)
-			return STEP_PENDING;
-		size = strtoul(*at, &digits_end, 16);
-		if (digits_end == *at || size > INT32_MAX)
-			return STEP_BROKEN;
-		if (size && (size_t)(end - line_end) < size + 4)
-			return STEP_PENDING;
-		text_append(body, line_end + 2, size);
-		*at = size ? line_end + size + 4 : line_end;
+		if (result != STEP_DONE)
+			return result;
 	}
 	const char *trailer_end = memmem(*at, (size_t)(end - *at), "\r\n\r\n", 4);
 
@@ -135,4 +147,35 @@ enum step_result http_receive(struct connection *connection, struct http_respons
 	read_fields(connection, head_end, response);
 	connection_consume(connection, (size_t)(at - input->bytes));
 	return response->status < 200 ? STEP_PENDING : STEP_DONE; /* 1xx precedes the response. */
+}
+
+bool http_receive_stream_head(struct connection *connection)
+{
+	static const char status[] = "HTTP/1.1 200";
+	const struct text *input = &connection->input;
+	const char *head_end = memmem(input->bytes, input->size, "\r\n\r\n", 4);
+	char field[64];
+
+	if (!head_end || strncmp(input->bytes, status, strlen(status)) != 0 ||
+	    !find_field(input->bytes, head_end, "Transfer-Encoding", field, sizeof(field)))
+		return false;
+	connection_consume(connection, (size_t)(head_end + 4 - input->bytes));
+	return true;
+}
+
+enum step_result http_receive_line(struct connection *connection, struct text *line)
+{
+	const struct text *input = &connection->input;
+	const char *at = input->bytes;
+	enum step_result result;
+	size_t size = 0;
+
+	do
+		result = read_chunk(&at, input->bytes + input->size, line, &size);
+	while (result == STEP_DONE && size && line->bytes[line->size - 1] != '\n');
+	if (result == STEP_BROKEN)
+		return step_explain(connection, result, "the response has no valid chunk: %s", at);
+	if (result == STEP_DONE)
+		connection_consume(connection, (size_t)(at - input->bytes));
+	return result;
 }

@@ -187,6 +187,10 @@ void client_set_text(struct text *text, const void *bytes, size_t size);
 
 /* ---- bodies.c ---- */
 
+static inline bool body_is(const json_t *body, const char *type)
+{
+	return strcmp(json_string_value(json_object_get(body, "type")), type) == 0;
+}
 /* Sends the request for the current step of a workload's operation. */
 void body_send(struct connection *connection, struct operation *operation);
 /* Passes a successful response to the workload, and returns the step's result. Takes `body`, to
@@ -197,6 +201,8 @@ enum step_result step_fail(struct connection *connection, json_int_t code, const
 	printf_like(3, 4);
 /* Returns the result of a step after an error that has no special meaning in the workload. */
 enum step_result step_result_of_code(json_int_t code);
+/* Returns a new JSON integer for a stored number, and a string for any other stored text. */
+json_t *client_number_or_text(const char *text);
 
 /* ---- program.c: the members of `program_protocol`, for the clients that are programs too ---- */
 
@@ -238,6 +244,13 @@ void http_send(struct connection *connection, const char *method, const char *pa
 	       const struct text *body);
 /* Returns STEP_DONE after it has consumed a whole response, STEP_PENDING or STEP_BROKEN. */
 enum step_result http_receive(struct connection *connection, struct http_response *response);
+/* Consumes the head of a successful response with chunks. Returns false, and consumes nothing, if
+ * the input does not start with such a head. */
+bool http_receive_stream_head(struct connection *connection);
+/* After that head: consumes the chunks up to the next one that ends a line, and appends them to
+ * `line`, which the caller frees. The end of the stream gives an empty line. Returns STEP_DONE,
+ * STEP_BROKEN, or STEP_PENDING without consuming anything. */
+enum step_result http_receive_line(struct connection *connection, struct text *line);
 
 /* ---- templates.c ---- */
 

@@ -105,8 +105,19 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return zk_receive(connection, connection->ready ? read_reply : read_session);
 }
 
-const struct client_protocol zookeeper_protocol = {.name = "zookeeper",
-						   .configure = configure,
-						   .open = open_session,
-						   .send = send_request,
-						   .receive = receive};
+static enum step_result receive_body(struct connection *connection, struct operation *operation)
+{
+	return connection->ready ? zk_watch_receive(connection, operation)
+				 : zk_receive(connection, read_session);
+}
+
+const struct client_protocol zookeeper_protocol = {
+	.name = "zookeeper",
+	.configure = configure,
+	.open = open_session,
+	.send = send_request,
+	.receive = receive,
+	.workloads = (const char *const[]){"lossy-watches", NULL},
+	.send_body = zk_watch_send,
+	.receive_body = receive_body,
+};

@@ -8,6 +8,7 @@
 #include "sim/supervisor/clients/internal.h"
 
 enum { ZK_CREATE = 1, ZK_GET_DATA = 4, ZK_SET_DATA = 5, ZK_SYNC = 9, ZK_CLOSE_SESSION = -11 };
+enum { ZK_DELETE = 2, ZK_EXISTS = 3, ZK_SET_WATCHES = 101 };
 enum { ZK_NO_NODE = -101, ZK_NO_AUTH = -102, ZK_BAD_VERSION = -103, ZK_NODE_EXISTS = -110 };
 enum zk_create_mode { ZK_PERSISTENT = 0, ZK_EPHEMERAL = 1, ZK_EPHEMERAL_SEQUENTIAL = 3 };
 enum { ZK_ANY_VERSION = -1, ZK_PASSWORD_SIZE = 16 };
@@ -21,6 +22,14 @@ struct zk_session {
 };
 
 /* ---- Requests. Each has the next `connection->sequence` as its ID. ---- */
+
+void zk_put_int(struct text *out, int32_t value);
+void zk_put_long(struct text *out, int64_t value);
+void zk_put_string(struct text *out, const char *text);
+/* Returns a request header, followed by `path` unless that is NULL. */
+struct text zk_start_request(struct connection *connection, int32_t op, const char *path);
+/* Sends a record after its length, and frees it. */
+void zk_send_frame(struct connection *connection, struct text *frame);
 
 /* Sends the first record of a connection, which creates or resumes a session. */
 void zk_send_connect(struct connection *connection, const struct zk_session *session);
@@ -49,6 +58,7 @@ struct zk_reply {
 /* Returns the next `size` bytes, or NULL if the record is shorter. */
 const char *zk_take(struct zk_reader *reader, size_t size);
 int32_t zk_take_int(struct zk_reader *reader);
+int64_t zk_take_long(struct zk_reader *reader);
 /* Replaces `text` with a string or a buffer. Null becomes "". */
 void zk_take_text(struct zk_reader *reader, struct text *text);
 /* Reads the response to zk_send_connect(). `last_zxid` is 0. */
@@ -63,5 +73,10 @@ enum step_result zk_receive(struct connection *connection,
 						     struct zk_reader *reader));
 /* Returns the result of a step that got an unexpected error. */
 enum step_result zk_explain_error(struct connection *connection, int32_t error);
+
+/* ---- zookeeper_watch.c: `send_body` and `receive_body` for lossy-watches, in a session ---- */
+
+void zk_watch_send(struct connection *connection, struct operation *operation);
+enum step_result zk_watch_receive(struct connection *connection, struct operation *operation);
 
 #endif

@@ -7,14 +7,14 @@ enum { ALL_PERMISSIONS = 31, FRAME_MAX = 1 << 24 };
 
 /* ---- Requests ---- */
 
-static void zk_put_int(struct text *out, int32_t value)
+void zk_put_int(struct text *out, int32_t value)
 {
 	uint32_t big_endian = htonl((uint32_t)value);
 
 	text_append(out, &big_endian, sizeof(big_endian));
 }
 
-static void zk_put_long(struct text *out, int64_t value)
+void zk_put_long(struct text *out, int64_t value)
 {
 	zk_put_int(out, (int32_t)(uint32_t)((uint64_t)value >> 32));
 	zk_put_int(out, (int32_t)(uint32_t)value);
@@ -26,13 +26,12 @@ static void put_bytes(struct text *out, const char *bytes, size_t size)
 	text_append(out, bytes, size);
 }
 
-static void zk_put_string(struct text *out, const char *text)
+void zk_put_string(struct text *out, const char *text)
 {
 	put_bytes(out, text, strlen(text));
 }
 
-/* Returns a request header, followed by `path` unless that is NULL. */
-static struct text zk_start_request(struct connection *connection, int32_t op, const char *path)
+struct text zk_start_request(struct connection *connection, int32_t op, const char *path)
 {
 	struct text frame = {0};
 
@@ -43,8 +42,7 @@ static struct text zk_start_request(struct connection *connection, int32_t op, c
 	return frame;
 }
 
-/* Sends a record after its length, and frees it. */
-static void zk_send_frame(struct connection *connection, struct text *frame)
+void zk_send_frame(struct connection *connection, struct text *frame)
 {
 	put_bytes(&connection->output, frame->bytes, frame->size);
 	free(frame->bytes);
@@ -130,7 +128,7 @@ int32_t zk_take_int(struct zk_reader *reader)
 	return (int32_t)ntohl(big_endian);
 }
 
-static int64_t zk_take_long(struct zk_reader *reader)
+int64_t zk_take_long(struct zk_reader *reader)
 {
 	uint64_t high = (uint32_t)zk_take_int(reader);
 

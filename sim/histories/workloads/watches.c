@@ -1,0 +1,388 @@
+/*
+ * The checkers of the workloads watches and lossy-watches. The guarantees of watches are those of
+ * "etcd API guarantees", Watch APIs; and those of lossy-watches are from the "ZooKeeper
+ * Programmer's Guide", ZooKeeper Watches.
+ *
+ * Each poll states the position of its watch, and is checked by itself against the known changes.
+ * The anomalies include the rules of the checker watch-order, under the same names. Its monitor
+ * cannot be used here, because it needs the service to report every change before its delivery.
+ */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/array.h"
+#include "sim/histories/record_fields.h"
+#include "sim/histories/workloads/revisions.h"
+
+/* The time for which the final polls of a watch must lack a change. */
+#define STALL_NS INT64_C(5000000000)
+
+struct watches {
+	struct revisions revisions;
+	bool *split; /* By change: a notification has had only other changes of its revision. */
+	/* The compactions that did not fail, by invocation. Each has the highest revision that it
+	 * or an earlier one may have compacted. */
+	struct changes compactions;
+	bool knows_compactions; /* The history has all of them. */
+	uint64_t events, cancellations;
+};
+
+/* A watch during one poll. */
+struct cursor {
+	struct watches *watches;
+	const struct recorded_call *call;
+	struct poll poll; /* `after` advances with each notification. */
+};
+
+static struct workload_violation *report(const struct cursor *cursor, enum workload_anomaly anomaly,
+					 const struct change *other)
+{
+	return workload_report(cursor->watches->revisions.check, anomaly, cursor->call,
+			       other ? other->witness : NULL);
+}
+
+static bool is_watched(const struct cursor *cursor, const struct change *change)
+{
+	return change->key >= cursor->poll.first && change->key <= cursor->poll.last;
+}
+
+/* Returns the first change of the watched keys after the cursor, up to `revision`; or NULL. */
+static const struct change *next_change(const struct cursor *cursor, int64_t revision)
+{
+	const struct revisions *revisions = &cursor->watches->revisions;
+	const struct changes *changes = &revisions->by_revision;
+
+	for (size_t i = revisions_first_after(revisions, cursor->poll.after);
+	     i < changes->count && changes->items[i].revision <= revision; i++)
+		if (is_watched(cursor, &changes->items[i]))
+			return &changes->items[i];
+	return NULL;
+}
+
+/* Moves the cursor up to a revision without delivering anything. */
+static void pass(struct cursor *cursor, int64_t revision)
+{
+	const struct change *missed = next_change(cursor, revision);
+	struct workload_violation *violation;
+
+	if (missed && (violation = report(cursor, WORKLOAD_WATCH_GAP, missed)))
+		workload_describe(violation,
+				  "a watch advanced from revision %" PRId64
+				  " past revision %" PRId64 " without %s",
+				  cursor->poll.after, revision, change_text_of(missed).text);
+	if (revision > cursor->poll.after)
+		cursor->poll.after = revision;
+}
+
+/* ---- Events ---------------------------------------------------------------------------------- */
+
+static void report_order(const struct cursor *cursor, const struct change *event)
+{
+	struct workload_violation *violation = report(cursor, WORKLOAD_WATCH_OUT_OF_ORDER, NULL);
+
+	if (violation)
+		workload_describe(violation,
+				  "a watch that was already past revision %" PRId64 " delivered %s",
+				  cursor->poll.after, change_text_of(event).text);
+}
+
+/* Returns the index of the known change with the event's revision and key, or SIZE_MAX. */
+static size_t index_of(const struct revisions *revisions, const struct change *event)
+{
+	for (size_t i = revisions_first_after(revisions, event->revision);
+	     i-- > 0 && revisions->by_revision.items[i].revision == event->revision;)
+		if (revisions->by_revision.items[i].key == event->key)
+			return i;
+	return SIZE_MAX;
+}
+
+/* Returns the index of the event's key in the request of its writer, or -1 if that is unknown. */
+static int64_t place_in_request(const struct revisions *revisions, const struct change *event)
+{
+	size_t index = index_of(revisions, event);
+	const struct recorded_call *writer = index == SIZE_MAX
+						     ? NULL
+						     : revisions->by_revision.items[index].writer;
+
+	for (uint32_t i = 0; writer && i < writer->asked.size; i++)
+		if (writer->asked.items[i].items[0].number == event->key)
+			return i;
+	return -1;
+}
+
+static bool has_key(const struct datum *events, size_t count, int64_t key)
+{
+	for (size_t i = 0; i < count; i++)
+		if (revisions_read_event(&events[i], NULL).key == key)
+			return true;
+	return false;
+}
+
+/* The `count` events have one revision, which follows the cursor. */
+static void check_whole_revision(struct cursor *cursor, const struct datum *events, size_t count)
+{
+	const struct revisions *revisions = &cursor->watches->revisions;
+	const int64_t revision = revisions_read_event(events, NULL).revision;
+	int64_t previous_place = -1;
+	struct workload_violation *violation;
+
+	assert(revision > cursor->poll.after);
+	pass(cursor, revision - 1);
+	cursor->poll.after = revision;
+	for (size_t i = 0; i < count; i++) {
+		const struct change event = revisions_read_event(&events[i], NULL);
+		int64_t place = place_in_request(revisions, &event);
+
+		if (has_key(events, i, event.key) || (place >= 0 && place < previous_place))
+			report_order(cursor, &event);
+		previous_place = place;
+	}
+	for (size_t i = revisions_first_after(revisions, revision - 1);
+	     i < revisions_first_after(revisions, revision); i++) {
+		const struct change *change = &revisions->by_revision.items[i];
+
+		if (!is_watched(cursor, change) || has_key(events, count, change->key))
+			continue;
+		cursor->watches->split[i] = true;
+		if ((violation = report(cursor, WORKLOAD_PARTIAL_REVISION, change)))
+			workload_describe(violation,
+					  "a notification has a part of a revision, but not %s",
+					  change_text_of(change).text);
+	}
+}
+
+static void check_strict_events(struct cursor *cursor, const struct datum *events)
+{
+	for (uint32_t first = 0, end = 0; first < events->size; first = end) {
+		const struct change event = revisions_read_event(&events->items[first], NULL);
+		size_t index = index_of(&cursor->watches->revisions, &event);
+
+		while (end < events->size &&
+		       revisions_read_event(&events->items[end], NULL).revision == event.revision)
+			end++;
+		if (event.revision > cursor->poll.after)
+			check_whole_revision(cursor, &events->items[first], end - first);
+		else if (event.revision < cursor->poll.after || index == SIZE_MAX ||
+			 !cursor->watches->split[index]) /* Else it is already reported. */
+			report_order(cursor, &event);
+	}
+}
+
+static void check_lossy_event(struct cursor *cursor, const struct change *event)
+{
+	const bool is_absent = event->value->kind == DATUM_NIL;
+	const struct change *present = is_absent ? revisions_find_presence(
+							   &cursor->watches->revisions, event->key,
+							   event->revision, cursor->call)
+						 : NULL;
+	struct workload_violation *violation;
+
+	if (present && (violation = report(cursor, WORKLOAD_WRONG_EVENT, present)))
+		workload_describe(violation,
+				  "a watch found no key at revision %" PRId64 ", despite %s",
+				  event->revision, change_text_of(present).text);
+	if (is_absent ? event->revision < cursor->poll.after
+		      : event->revision <= cursor->poll.after)
+		report_order(cursor, event);
+	else
+		cursor->poll.after = event->revision;
+}
+
+static void check_events(struct cursor *cursor, const struct datum *events)
+{
+	struct workload_violation *violation;
+
+	cursor->watches->events += events->size;
+	for (uint32_t i = 0; i < events->size; i++) {
+		const struct change event = revisions_read_event(&events->items[i], NULL);
+
+		if (!is_watched(cursor, &event) &&
+		    (violation = report(cursor, WORKLOAD_WRONG_EVENT, NULL)))
+			workload_describe(
+				violation,
+				"a watch of the keys %" PRId64 " to %" PRId64 " delivered %s",
+				cursor->poll.first, cursor->poll.last, change_text_of(&event).text);
+		if (cursor->watches->revisions.lossy)
+			check_lossy_event(cursor, &event);
+	}
+	if (!cursor->watches->revisions.lossy)
+		check_strict_events(cursor, events);
+}
+
+/* ---- Compactions ----------------------------------------------------------------------------- */
+
+/* Without the operation, the server may compact by itself. An operator's command may always. */
+static void find_compactions(struct watches *watches)
+{
+	const struct recording *recording = watches->revisions.check->recording;
+	struct changes *list = &watches->compactions;
+	int64_t highest = 0;
+
+	for (uint32_t i = 0; i < recording->count; i++) {
+		const struct recorded_call *call = &recording->calls[i];
+		bool is_exact = call->answer == ANSWER_OK && call->told.kind == DATUM_NUMBER;
+
+		if (!recorded_call_is(recording, call, "compact"))
+			continue;
+		watches->knows_compactions = true;
+		if (call->answer == ANSWER_FAIL)
+			continue;
+		if (!is_exact || call->told.number > highest)
+			highest = is_exact ? call->told.number : INT64_MAX;
+		list->items = array_reserve(list->items, list->count, 1, sizeof(*list->items));
+		list->items[list->count++] = (struct change){.revision = highest, .witness = call};
+	}
+	for (uint32_t i = 0; i < recording->disturbance_count; i++)
+		if (datum_says(&recording->disturbances[i].name, "run"))
+			watches->knows_compactions = false;
+}
+
+static bool may_be_compacted(const struct cursor *cursor, int64_t revision)
+{
+	const struct changes *list = &cursor->watches->compactions;
+
+	for (size_t i = list->count; i-- > 0;)
+		if (list->items[i].witness->invoked < cursor->call->returned)
+			return list->items[i].revision >= revision;
+	return false;
+}
+
+/* A compaction at `revision` discards only the changes before it. */
+static void check_cancellation(struct cursor *cursor, int64_t revision)
+{
+	bool is_needless = revision <= cursor->poll.after || revision - 1 == cursor->poll.after;
+	struct workload_violation *violation;
+
+	cursor->watches->cancellations++;
+	if (!is_needless &&
+	    (!cursor->watches->knows_compactions || may_be_compacted(cursor, revision)))
+		return;
+	if ((violation = report(cursor, WORKLOAD_WRONG_CANCELLATION, NULL)))
+		workload_describe(violation,
+				  "a watch that was past revision %" PRId64
+				  " was cancelled for a compaction at revision %" PRId64 ", %s",
+				  cursor->poll.after, revision,
+				  is_needless ? "which keeps all later changes"
+					      : "which no client had requested");
+}
+
+/* ---- Polls ----------------------------------------------------------------------------------- */
+
+/* Returns false if the watch was cancelled. */
+static bool check_poll(struct cursor *cursor)
+{
+	for (uint32_t i = 0; i < cursor->poll.notifications->size; i++) {
+		const struct datum *notification = &cursor->poll.notifications->items[i];
+		const struct datum *progress = record_member(notification, "progress");
+		const struct datum *compacted = record_member(notification, "compacted");
+
+		cursor->watches->revisions.check->finding->comparisons++;
+		if (progress && progress->kind == DATUM_NUMBER) {
+			pass(cursor, progress->number);
+		} else if (compacted && compacted->kind == DATUM_NUMBER) {
+			check_cancellation(cursor, compacted->number);
+			return false;
+		} else {
+			check_events(cursor, record_member(notification, "events"));
+		}
+	}
+	return true;
+}
+
+/* The latest final polls of one watch that all lack the same change. */
+struct stall {
+	const struct recorded_call *since, *until;
+	const struct change *missed;
+};
+
+static void note_stall(const struct cursor *cursor, bool is_open, struct stall *stall)
+{
+	const struct change *missed = is_open ? next_change(cursor, INT64_MAX) : NULL;
+
+	if (missed != stall->missed)
+		stall->since = cursor->call;
+	stall->until = cursor->call;
+	stall->missed = missed && missed->witness->returned < cursor->call->invoked ? missed : NULL;
+}
+
+static void check_stall(struct watches *watches, const struct stall *stall)
+{
+	if (!stall->missed)
+		return;
+	const int64_t start = stall->since->invoked_time, end = stall->until->invoked_time;
+	const bool is_timed = start != INT64_MIN && end != INT64_MIN;
+	struct workload_violation *violation;
+
+	if (is_timed && (end < start || (uint64_t)end - (uint64_t)start < STALL_NS))
+		return;
+	if ((violation = workload_report(watches->revisions.check, WORKLOAD_WATCH_STALLED,
+					 stall->until, stall->missed->witness)))
+		workload_describe(violation, "the final polls of a watch never delivered %s",
+				  change_text_of(stall->missed).text);
+}
+
+static void check_polls(struct watches *watches)
+{
+	const struct recording *recording = watches->revisions.check->recording;
+	struct stall *stalls = array_new((size_t)recording->count + 1, sizeof(*stalls));
+	struct names ids = {0};
+
+	for (uint32_t i = 0; i < recording->count; i++) {
+		struct cursor cursor = {.watches = watches, .call = &recording->calls[i]};
+
+		if (!revisions_read_poll(&watches->revisions, cursor.call, &cursor.poll))
+			continue;
+		bool is_open = check_poll(&cursor);
+		const struct datum id = {.kind = DATUM_NUMBER, .number = cursor.poll.watch};
+
+		if (cursor.call->final)
+			note_stall(&cursor, is_open, &stalls[names_of(&ids, &id)]);
+	}
+	for (uint32_t number = 1; number <= ids.count; number++)
+		check_stall(watches, &stalls[number]);
+	names_free(&ids);
+	free(stalls);
+}
+
+static bool check_watches(struct workload_check *check)
+{
+	const bool lossy = check->checker == &checker_of_lossy_watches;
+	struct watches watches = {.revisions = {.check = check, .lossy = lossy}};
+	bool valid = revisions_check(&watches.revisions);
+
+	if (valid) {
+		watches.split = array_new(watches.revisions.by_revision.count + 1, sizeof(bool));
+		find_compactions(&watches);
+		check->finding->comparisons = 0; /* A pass needs a notification. */
+		check_polls(&watches);
+		workload_statistic(check, "events", watches.events);
+		workload_statistic(check, "cancellations", watches.cancellations);
+		workload_verified(check,
+				  lossy ? "the watches fired for their changes, in order"
+					: "the watches delivered each change once, in order");
+	}
+	revisions_free(&watches.revisions);
+	free(watches.compactions.items);
+	free(watches.split);
+	return valid;
+}
+
+const struct workload_checker checker_of_watches = {
+	.name = "watches",
+	.operations = (const char *const[]){"write", "delete", "read", "batch", "compact", "watch",
+					    "poll", NULL},
+	.needs_name = true,
+	.passed = "valid",
+	.violated = "invalid",
+	.check = check_watches,
+};
+
+const struct workload_checker checker_of_lossy_watches = {
+	.name = "lossy-watches",
+	.operations = (const char *const[]){"write", "delete", "read", "watch", "poll", NULL},
+	.needs_name = true,
+	.passed = "valid",
+	.violated = "invalid",
+	.check = check_watches,
+};
