@@ -249,6 +249,12 @@ const struct key schema[] = {
 	{IN_SERVER, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
 		"The server. It runs without a shell, in the node's private folder, and must stay "
 		"in the foreground.", NULL, 0},
+	{IN_SERVER, "first_boot", TYPE_SERVER_ARGUMENTS, NOWHERE, "(none)",
+		"Arguments that are appended to `command` until the node has been ready once. "
+		"They do not return after a `wipe`.", NULL, 0},
+	{IN_SERVER, "join_boot", TYPE_SERVER_ARGUMENTS, NOWHERE, "(none)",
+		"Arguments that are appended to `command` after a `wipe` or an `admit`, until the "
+		"node is ready.", NULL, 0},
 	{IN_SERVER, "upgrade", TYPE_SERVER_COMMAND, NOWHERE, "(none)",
 		"The command that replaces `command` after the fault `upgrade`.", NULL, 0},
 	{IN_SERVER, "env", TYPE_SERVER_ENV, NOWHERE, "(none)",

@@ -163,6 +163,8 @@ const struct value_type value_types[TYPES] = {
 		.parse = read_server_command, .schema = schema_of_server_command},
 	[TYPE_SERVER_COMMANDS] = {"a command, or a list of commands",
 		.parse = read_server_commands, .schema = schema_of_server_commands},
+	[TYPE_SERVER_ARGUMENTS] = {"arguments, as text or as a list of words",
+		.parse = read_server_command, .schema = schema_of_server_command},
 	[TYPE_SERVER_ENV] = {"a mapping of names to text",
 		.parse = read_server_env, .schema = schema_of_server_texts},
 	[TYPE_SERVER_FILES] = {"a mapping of paths to contents",

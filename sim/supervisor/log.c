@@ -78,7 +78,8 @@ void log_check_leader_pattern(const struct supervised_node *node)
 
 void log_set_ready(struct supervised_node *node)
 {
-	node->ready = node->group->any_ready = true;
+	node->ready = node->has_been_ready = node->group->any_ready = true;
+	node->joins = false;
 	effect_with_text("note", NULL, "ready for requests");
 	log_set_role(node, node->role == ROLE_STARTING ? ROLE_FOLLOWER : node->role);
 }

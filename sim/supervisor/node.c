@@ -285,8 +285,14 @@ static bool start_server(struct supervised_node *node, json_t *process)
 					 .labelled = !is_main};
 	if (json_object_get(process, "maelstrom"))
 		return maelstrom_start(program, json_object_get(process, "command"));
-	return programs_start(program, upgrade ? upgrade : json_object_get(process, "command"),
-			      is_main ? NULL : json_object_get(process, "env"), NULL) != NULL;
+	json_t *command = json_copy(upgrade ? upgrade : json_object_get(process, "command"));
+
+	if (node->joins || !node->has_been_ready)
+		json_array_extend(command, json_object_get(process, node->joins ? "join_boot"
+										: "first_boot"));
+	programs_start(program, command, is_main ? NULL : json_object_get(process, "env"), NULL);
+	json_decref(command);
+	return program->process != NULL;
 }
 
 static bool start_servers(struct supervised_node *node)
@@ -583,6 +589,7 @@ void node_boot(struct supervised_node *node, const struct node_boot *boot)
 		return;
 	node->boot = *boot;
 	node->installed &= !boot->wiped;
+	node->joins |= boot->wiped && node->has_been_ready;
 	node->setup_step = 0;
 	node->term = 0;
 	node->term_logged = false;

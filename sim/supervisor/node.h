@@ -80,6 +80,8 @@ struct supervised_node {
 	struct seed *seed; /* NULL without the key `seed`. */
 	bool installed;    /* The set-up commands have finished. */
 	bool has_restarted;
+	bool has_been_ready; /* At any time of the run. */
+	bool joins;          /* It has not been ready since it joined with an empty disk. */
 	int last_id; /* Of the processes and threads of earlier machines. */
 
 	/* These last until a power cut. */

@@ -277,8 +277,9 @@ static void check_upgrades(struct reading *reading, const struct node *root)
 /* Returns false after an error. */
 static bool check_texts(struct reading *reading, unsigned group)
 {
-	static const char *const expanded[] = {"command",   "upgrade", "env",   "files",
-					       "processes", "seed",    "setup", "client"};
+	static const char *const expanded[] = {"command",    "upgrade",  "env",   "files",
+					       "processes",  "seed",     "setup", "client",
+					       "first_boot", "join_boot"};
 	const struct scenario *scenario = reading->scenario;
 	const struct server_group *sections = &scenario->server->groups[group];
 	const unsigned errors = reading->complaints->count;
