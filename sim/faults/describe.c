@@ -107,6 +107,9 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 	say_amount(&to, kind, entry->fault->amount);
 	if (entry->fault->type)
 		say(&to, " %s", entry->fault->type);
+	if (entry->fault->command)
+		say(&to, entry->fault->command->words ? " \"%s\"" : " %s",
+		    entry->fault->command->label);
 	for (unsigned part = 0; part < entry->fault->part_count; part++) {
 		if (part == 0)
 			say(&to, " ");

@@ -21,7 +21,9 @@ enum action {
 	ACTION_FAILURE,
 	ACTION_ELECTED,
 	ACTION_FOLLOW_UP,
-	ACTION_STEP
+	ACTION_STEP,
+	ACTION_COMMANDS,
+	ACTION_OPERATOR
 };
 
 _Static_assert(FAULTS_MAX + NEMESES_MAX + OPERATORS_MAX <= 1 << 10, "both are places of choices");
@@ -250,7 +252,9 @@ static bool fire(struct world *world, unsigned number)
 
 	if (!faults_resolve(world, entry))
 		return false;
-	if (drawn_by(world, entry) && !budget_trim(world, entry))
+	if (drawn_by(world, entry) && (commands_preparing(world) || !budget_trim(world, entry)))
+		return false;
+	if (fault->kind == FAULT_RUN && !commands_trim(world, entry))
 		return false;
 	for (unsigned group = 0; group < world->group_count; group++)
 		for (enum claim claim = 0; claim < CLAIMS; claim++)
@@ -317,6 +321,16 @@ void faults_schedule_glance(struct world *world, nanoseconds time)
 	schedule(world, time, ACTION_GLANCE, 0);
 }
 
+void faults_schedule_commands(struct world *world)
+{
+	schedule(world, world->now, ACTION_COMMANDS, 0);
+}
+
+void faults_schedule_operator(struct world *world, nanoseconds time)
+{
+	schedule(world, time, ACTION_OPERATOR, 0);
+}
+
 /* In ns. A scheduled copy of a fault at the very time of the election would precede the election. */
 enum { REACTION_TIME = 1000 };
 
@@ -368,7 +382,12 @@ enum { RESTARTS_AFTER = 100000000 }; /* ns: as service managers have it that are
 
 void faults_exited(struct world *world, process_id id)
 {
-	schedule(world, world->now + RESTARTS_AFTER, ACTION_RESTART, id);
+	const struct faults *faults = world->faults;
+	/* A server that has been removed may exit again after each restart. */
+	nanoseconds pause = membership_in_transit(world, id) ? faults->setup.patience / 2
+							     : RESTARTS_AFTER;
+
+	schedule(world, world->now + pause, ACTION_RESTART, id);
 }
 
 static bool start_again(struct world *world, process_id id)
@@ -402,6 +421,8 @@ bool faults_due(struct world *world, uint32_t argument)
 	case ACTION_ELECTED: return !faults->healed && nemesis_after_election(world, number);
 	case ACTION_FOLLOW_UP: return !faults->healed && compound_due(world, number);
 	case ACTION_STEP: return !faults->healed && pattern_due(world, number);
+	case ACTION_COMMANDS: commands_deliver(world); return true;
+	case ACTION_OPERATOR: return commands_poll(world);
 	case ACTION_HEAL: break;
 	}
 	if (faults->healed)

@@ -124,7 +124,14 @@ enum fault_number {
 	FAULT_LEAVE,
 	FAULT_UPGRADE,
 	FAULT_SLOW_CPU,
+	FAULT_RUN,
 	FAULT_KINDS
+};
+
+/* A command of the fault `run`. It lives as long as the process. */
+struct command_line {
+	const char *label; /* A name of `server.commands`, or else the start of the words. */
+	const char *words; /* A JSON array of strings. NULL if `label` is a name. */
 };
 
 /* One scheduled fault. */
@@ -140,6 +147,7 @@ struct fault {
 	 * a count or bytes a second. */
 	int64_t amount;
 	const char *type; /* The message type, or the point of a `buggify`. NULL if there is none. */
+	const struct command_line *command; /* Only a `run` has one. */
 	/* Unless it is CONSTANT, each run samples `at` or `lasts` from its distribution. Until
 	 * then, that member holds the distribution's minimum, and `lasts` at least 1. */
 	struct distribution at_distribution, lasts_distribution;
@@ -261,6 +269,7 @@ struct nemesis {
 	uint32_t amounts; /* enum amounts */
 	uint32_t pattern; /* enum fault_pattern */
 	uint32_t shapes;  /* enum shapes */
+	const struct command_line *command; /* For `run`. If NULL, each fault samples one. */
 };
 
 /* What of such a fault a protocol does not claim to survive, in words: "a wiped disk"; NULL:
@@ -312,6 +321,8 @@ struct faults_setup {
 	const struct failures *failures; /* May be NULL. Must outlive the run. */
 	nanoseconds horizon;             /* No sampled fault starts after this time. */
 	probability_t buggify;           /* That a buggify point is enabled for the whole run. */
+	/* By group; NULL unless its nodes are unmodified servers. See commands.h. */
+	const struct command_table *commands[GROUPS_MAX];
 };
 
 /* At most so many in one run: our bound. */
@@ -360,7 +371,8 @@ const char *faults_beyond(const struct world *, group_id, enum claim, uint64_t k
 			  nanoseconds *since);
 /* Those that have lost something for certain, and have not caught up: see budget.c. */
 uint64_t faults_damaged(struct world *);
-/* Processes that the heal left whole and connected; all of them before a heal. */
+/* The nodes that the heal left whole and connected, or all before a heal. It omits those of
+ * membership_outsiders(). */
 uint64_t faults_core(struct world *);
 /* Those that it left down for ever, and those that it left alive and cut off: nobody before it. */
 uint64_t faults_dead(struct world *);

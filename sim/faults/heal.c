@@ -54,7 +54,7 @@ static uint64_t gone_for_good(struct world *world)
 		    !world_declared(world, process->id)->survives.survives_restart)
 			gone |= left & -left;
 	}
-	return set_machines(world, gone);
+	return set_machines(world, gone & ~membership_absent(world));
 }
 
 /* Of those outside the core, the ones that die; the others are cut off alive, if their protocol
@@ -195,6 +195,9 @@ static bool heals_a_core(struct world *world)
 	const struct faults *faults = world->faults;
 	address_t address = choice_address(CHOICE_CORE, 0, 0, 3, 0);
 
+	/* Ordeal cannot see which servers have learned of a membership change. */
+	if (commands_preparing(world) || membership_has_changed(world))
+		return false;
 	if (!old_voters_can_go(world) &&
 	    !protocol_observes(world->groups[faults->setup.group].protocol, SAW_CONFIG_ACTIVATED))
 		return false;
@@ -248,7 +251,7 @@ uint64_t faults_core(struct world *world)
 {
 	const struct faults *faults = world->faults;
 
-	return faults->core;
+	return faults->core & ~membership_outsiders(world);
 }
 
 uint64_t faults_dead(struct world *world)

@@ -8,6 +8,7 @@
 #ifndef SIM_FAULTS_INTERNAL_H
 #define SIM_FAULTS_INTERNAL_H
 
+#include "sim/faults/commands.h"
 #include "sim/faults/faults.h"
 #include "sim/world/world.h"
 
@@ -105,6 +106,8 @@ struct faults {
 	struct activity_counts *activity; /* By group: see triggers.c. */
 	struct follow_up *follow_ups;     /* FOLLOW_UPS_MAX slots, or NULL. */
 	uint64_t follow_ups_used;         /* The set of slots in use. */
+	struct commands *commands;        /* NULL without unmodified servers. */
+	struct membership *membership;    /* NULL unless commands change the members. */
 };
 
 static inline struct fault_entry *fault_entry(const struct world *world, unsigned number)
@@ -160,6 +163,8 @@ void faults_schedule_step(struct world *, nanoseconds time, unsigned nemesis);
 void faults_schedule_failure(struct world *, nanoseconds time, unsigned number);
 void faults_schedule_draw(struct world *, nanoseconds time, unsigned nemesis);
 void faults_schedule_glance(struct world *, nanoseconds time);
+void faults_schedule_commands(struct world *);
+void faults_schedule_operator(struct world *, nanoseconds time);
 /* The nemesis that drew it; NULL: it was scheduled. */
 static inline const struct nemesis *drawn_by(const struct world *world,
 					     const struct fault_entry *entry)
@@ -254,6 +259,42 @@ bool compound_due(struct world *, unsigned slot);
 void buggify_begin(struct world *);
 /* Returns the name of a random point of the cluster, or NULL if it has none. */
 const char *buggify_random_point(struct world *, address_t);
+
+/* commands.c */
+const struct command_table *commands_table(const struct world *, group_id);
+/* Starts the queued executions. */
+void commands_deliver(struct world *);
+/* Schedules commands_poll(), unless it is scheduled. That returns whether the operator has acted. */
+void commands_wake(struct world *);
+bool commands_poll(struct world *);
+/* Returns those of the nodes that are up and ready. */
+uint64_t commands_ready_nodes(struct world *, uint64_t nodes);
+/* Returns the current members that match the command's `target`. */
+uint64_t commands_allowed_nodes(struct world *, group_id, const struct named_command *);
+/* Sets the command of a nemesis's `run`, and its target unless it is `aimed`. Returns false if no
+ * node can run one. */
+bool commands_sample(struct world *, unsigned nemesis, uint32_t draw, bool aimed, struct fault *);
+/* Removes the targets of a `run` that cannot or may not run it. Returns whether one is left. */
+bool commands_trim(struct world *, struct fault_entry *);
+bool begin_run(struct world *, const struct fault *, const struct endpoint_set *hit);
+
+/* membership.c */
+/* A nemesis leaves this many members. A single server may never recover from a failed `admit`. */
+enum { SERVERS_FEWEST = 2 };
+void membership_begin(struct world *);
+bool membership_uses_commands(const struct world *);
+/* Returns the servers that stay down, because they are no members. */
+uint64_t membership_absent(const struct world *);
+bool membership_changing(const struct world *);
+/* Returns whether any change has begun in this run. */
+bool membership_has_changed(const struct world *);
+/* Both return false if the operator cannot start now. */
+bool membership_request(struct world *, uint64_t voters);
+bool membership_transfer(struct world *, process_id heir);
+/* Returns false if this membership fault or transfer needs a command with COMMAND_SCHEDULED. */
+bool membership_is_sampled(const struct world *, enum fault_number);
+/* Continues the current change, or abandons it. Returns whether it has acted. */
+bool membership_poll(struct world *, bool gives_up);
 
 /* budget.c */
 /* Leaves of those hit whom the model lets be hit. False: nobody. */

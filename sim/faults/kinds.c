@@ -479,6 +479,13 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 		 .opt_in = true,
 		 .begin = begin_slowdown,
 		 .end = end_slowdown},
+	/* commands.c */
+	[FAULT_RUN] = {.name = "run",
+		       .help = "Starts an operator's `command` on the node of a server. The "
+			       "command may fail.",
+		       .shape = FAULT_ON_PROCESSES,
+		       .opt_in = true,
+		       .begin = begin_run},
 };
 
 const char *fault_name(unsigned kind)

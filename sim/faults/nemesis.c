@@ -419,6 +419,10 @@ bool nemesis_inject(struct world *world, unsigned number, uint32_t draw, uint64_
 	if (fault.kind == FAULT_PARTITION && faults->setup.nemeses[number].shapes == SHAPES_JEPSEN)
 		return shapes_inject(world, number, draw);
 	aim(world, number, draw, nodes, &fault);
+	if (fault.kind == FAULT_RUN &&
+	    !commands_sample(world, number, draw,
+			     nodes || faults->setup.nemeses[number].target.count, &fault))
+		return false;
 	return draw_type(world, number, draw, &fault) && draw_amount(world, number, draw, &fault) &&
 	       nemesis_fire(world, number, draw, &fault, 0);
 }

@@ -29,7 +29,7 @@ bool faults_keep_down(struct world *world, process_id id)
 {
 	const struct faults *faults = world->faults;
 
-	return faults->dead >> id & 1 ||
+	return (faults->dead | membership_absent(world)) >> id & 1 ||
 	       faults_hold(world, id, 1u << FAULT_CRASH | 1u << FAULT_WIPE | 1u << FAULT_POWER_CUT);
 }
 

@@ -21,14 +21,14 @@ static uint64_t all_members(const struct world *world)
 	return world_members(world, faults->setup.group);
 }
 
-/* The running non-voters whose disks are intact. */
+/* The running non-voters whose disks are intact, and the servers that are ready to start. */
 static uint64_t spare_nodes(struct world *world)
 {
 	const struct voters *voters = &changing_group(world)->voters;
 	uint64_t spares = all_members(world) & ~voters->set & ~voters->also &
 			  ~faults_damaged(world);
 
-	for (uint64_t left = spares; left; left &= left - 1)
+	for (uint64_t left = spares & ~membership_absent(world); left; left &= left - 1)
 		if (world->processes[lowest_bit(left)].status != UP)
 			spares &= ~(left & -left);
 	return spares;
@@ -124,7 +124,8 @@ bool replacement_trim(struct world *world, const struct fault_entry *entry, uint
 	}
 	unsigned involved = count_bits(impaired & (voters | current->set | current->also));
 
-	if (count_bits(voters) < changing_group(world)->protocol->members_min)
+	if (count_bits(voters) < changing_group(world)->protocol->members_min ||
+	    (membership_uses_commands(world) && count_bits(voters) < SERVERS_FEWEST))
 		return false;
 	return voters && voters != current->set && 2 * involved < count_bits(voters) &&
 	       2 * involved < count_bits(current->set);

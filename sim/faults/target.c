@@ -110,7 +110,8 @@ static uint64_t live(const struct world *world, uint64_t set)
 static uint64_t fill_role(struct world *world, group_id group, enum target_kind role,
 			  uint64_t taken, address_t address)
 {
-	uint64_t members = world_members(world, group), free = members & ~taken;
+	uint64_t members = world_members(world, group) & ~membership_absent(world);
+	uint64_t free = members & ~taken;
 	unsigned minority = world_minority(world, group);
 	process_id leader = world_leader(world, group);
 	uint64_t leaders = leader == NO_PROCESS ? 0 : (uint64_t)1 << leader;

@@ -14,7 +14,7 @@ bool voters_settled(struct world *world)
 
 	if (faults->asks == 1 && faults->asked_for == voters->set && !voters->also)
 		faults->asks = 0;
-	return !faults->asks;
+	return !faults->asks && !membership_changing(world);
 }
 
 static bool snapshot_covers(const struct world *world, ref_t snapshot, uint64_t index)
@@ -80,6 +80,8 @@ bool voters_request(struct world *world, uint64_t voters)
 
 	if (voters == group->voters.set)
 		return true; /* it is so already */
+	if (membership_uses_commands(world))
+		return membership_request(world, voters);
 	/* Any other quorums are made for certain voters. */
 	if (leader == NO_PROCESS || !voters || group->quorums->kind != MAJORITIES)
 		return false;
@@ -132,6 +134,8 @@ bool begin_transfer(struct world *world, const struct fault *fault, const struct
 		return false;
 	process_id heir = (process_id)lowest_bit(set);
 
+	if (commands_performing(commands_table(world, faults->setup.group), PERFORMS_TRANSFER))
+		return membership_transfer(world, heir);
 	world_ask(world, world_leader(world, faults->setup.group), REQUEST_TRANSFER, &heir,
 		  sizeof(heir));
 	return true;

@@ -3,6 +3,7 @@
 #include "sim/check/invariants/monitors.h"
 #include "sim/check/ledger.h"
 #include "sim/external/external.h"
+#include "sim/faults/commands.h"
 #include "sim/run/context.h"
 #include "sim/sampler/sampler.h"
 #include "sim/world/guard/storm.h"
@@ -54,6 +55,12 @@ static void note_conditions(struct theatre *theatre)
 		if (has_fired(faults_state(world, i)) && !faults_had_effect(world, i))
 			conditions_note(conditions, CONDITION_FAULT_WITHOUT_EFFECT,
 					fault_name(faults_fault(world, i)->kind), 1);
+	conditions_note(conditions, CONDITION_MEMBERSHIP_UNKNOWN, "", membership_abandoned(world));
+	for (const struct command_run *run = commands_latest(world); run; run = run->earlier)
+		if ((!violated || run->state == RUN_SUCCEEDED) &&
+		    conditions_entry(conditions, CONDITION_COMMAND_FAILS, run->line.label))
+			conditions_note(conditions, CONDITION_COMMAND_FAILS, run->line.label,
+					run->state == RUN_SUCCEEDED);
 }
 
 /* Faults, steps and the fuzzer's sampled timeouts are meant to change the election. */

@@ -27,6 +27,9 @@ static const struct {
 				    "succeeded only after the heal", true},
 	[CONDITION_ENDED_ON_RECOVERY] = {"ended-on-recovery", "run",
 					 "ended without the full wait after the heal", false},
+	[CONDITION_COMMAND_FAILS] = {"command-never-succeeded", "command", "never succeeded", true},
+	[CONDITION_MEMBERSHIP_UNKNOWN] = {"membership-unknown", "membership change",
+					  "never completed", false},
 };
 
 const char *condition_id(enum condition_kind kind)

@@ -29,6 +29,10 @@ enum condition_kind {
 	 * which it succeeded then. It applies only while that is 0. */
 	CONDITION_LATE_SUCCESS,
 	CONDITION_ENDED_ON_RECOVERY, /* See `run.end_on_recovery`. */
+	/* The subject is an operator's command that has started, and `count` its successes. It
+	 * applies only while that is 0. */
+	CONDITION_COMMAND_FAILS,
+	CONDITION_MEMBERSHIP_UNKNOWN, /* The operator has given up on a membership change. */
 	CONDITION_KINDS
 };
 

@@ -6,6 +6,7 @@
  *
  * Invariant: a run that heals early at time T equals the run of the same scenario with `heal: T`.
  */
+#include "sim/faults/commands.h"
 #include "sim/run/context.h"
 #include "sim/run/progress.h"
 #include "sim/world/world.h"
@@ -114,8 +115,9 @@ bool run_fault_phase(struct theatre *theatre, nanoseconds until)
 			     world->events - covered_at >= EVENTS_WITHOUT_NEW_COVERAGE;
 		bool spent = is_over_budget(world, scenario);
 
-		if (stale || (spent && world->now > scenario->workload.starts &&
-			      world->now > scenario->warmup)) {
+		if (!commands_preparing(world) &&
+		    (stale || (spent && world->now > scenario->workload.starts &&
+			       world->now > scenario->warmup))) {
 			heal_now(theatre);
 			return true;
 		}

@@ -11,6 +11,7 @@
 #include "sim/base/text.h"
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
+#include "sim/faults/commands.h"
 #include "sim/run/recovery.h"
 #include "sim/run/service.h"
 
@@ -57,6 +58,9 @@ static void look(struct watch *watch)
 		workload_probe(world); /* silence is no proof of life */
 	check_settled(world, watch->scenario->workload.group, faults_core(world),
 		      workload_open(world), &watch->state);
+	if (watch->state.settled && commands_busy(world))
+		watch->state = (struct unsettled){.rule_id = RULE_OPERATIONS_PENDING,
+						  .why = "an operator's command is still running"};
 	if (world->observed[SAW_LEADER_ELECTED] != watch->elections) {
 		watch->elections = world->observed[SAW_LEADER_ELECTED];
 		watch->calm = 0;
@@ -80,7 +84,8 @@ uint64_t liveness_available(struct world *world)
 
 bool liveness_all_available(struct world *world)
 {
-	return liveness_available(world) == first_bits(world->process_count);
+	return liveness_available(world) ==
+	       (first_bits(world->process_count) & ~membership_outsiders(world));
 }
 
 uint64_t liveness_servers(struct world *world, const struct scenario *scenario)

@@ -6,6 +6,7 @@
  */
 #include "sim/run/recovery.h"
 
+#include "sim/faults/commands.h"
 #include "sim/run/liveness.h"
 #include "sim/scenario/reader.h"
 #include "sim/workload/tracking.h"
@@ -46,7 +47,7 @@ static bool is_settled(const struct recovery *recovery)
 
 	check_settled(world, recovery->scenario->workload.group, faults_core(world),
 		      recovery->scenario->server ? 0 : workload_open(world), &state);
-	return state.settled;
+	return state.settled && !commands_busy(world);
 }
 
 /* Returns a read of the mix if it has one, because a write could hide a lost write. */
@@ -108,6 +109,7 @@ static bool run_round(struct recovery *recovery)
 			return false;
 	} while (++polls < ROUND_POLLS_MOST && tracking_oldest_waiting(recovery->world));
 	note_responses(recovery, serving);
+	recovery->missing &= ~membership_outsiders(recovery->world);
 	return recovery->missing != missing || advance(recovery, FUTILE_ROUND_POLLS);
 }
 

@@ -70,7 +70,9 @@ static void sample_members(struct sample *sample, unsigned index)
 	int64_t voters_least = sample_clamp(group->nodes / 3 + 1 - (group->nodes == 3),
 					    protocol->members_min, PROCESSES_MAX);
 
-	if (protocol->changes_voters && group->nodes > voters_least && sample_chance(sample, 45))
+	/* The configuration of a server may list all nodes. */
+	if (protocol->changes_voters && !group->is_server && group->nodes > voters_least &&
+	    sample_chance(sample, 45))
 		SAMPLE_SET(sample, groups[index].voters,
 			   (unsigned)sample_uniform(sample, voters_least, group->nodes - 1));
 	/* A membership change could remove every node that clients contact. */

@@ -4,6 +4,7 @@
  */
 #include "sim/external/external.h"
 #include "sim/sampler/internal.h"
+#include "sim/scenario/server/commands.h"
 #include "sim/world/guard/contract.h"
 
 static struct machine_model server_machine(const struct scenario *scenario)
@@ -31,6 +32,7 @@ void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT
 		weights[FAULT_DUPLICATE] = weights[FAULT_REPLAY] = weights[FAULT_CORRUPT] = 0;
 		weights[FAULT_DROP] = weights[FAULT_DROP] != 0;
 	}
+	weights[FAULT_RUN] = commands_are_sampled(scenario) ? 8 : 0;
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		if (machine.avoided_faults >> kind & 1)
 			weights[kind] = 0;
@@ -95,6 +97,26 @@ static void sample_rolling_upgrade(struct sample *sample)
 	nemesis->weight[FAULT_UPGRADE] = 1;
 }
 
+/* In some runs, another fault hits the node while its command is running, or just before. */
+static void sample_commands(struct sample *sample, const unsigned weights[FAULT_KINDS])
+{
+	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 2, 12));
+	unsigned others[FAULT_KINDS];
+
+	nemesis->target.count = 0;
+	nemesis->weight[FAULT_RUN] = 3;
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+		others[kind] = fault_kinds[kind].shape == FAULT_ON_PROCESSES ? weights[kind] : 0;
+	if (!sample_chance(sample, 50))
+		return;
+	nanoseconds wait = sample_log(sample, MILLISECOND, sample->timeout / 2 + MILLISECOND);
+
+	nemesis->weight[sample_weighted(sample, others, FAULT_KINDS)] += 1;
+	nemesis->burst = 2;
+	nemesis->limit *= 2;
+	nemesis->wait = (struct distribution){UNIFORM, 0, sample_round(wait), 0};
+}
+
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS])
 {
 	const struct machine_model machine = server_machine(&sample->scenario);
@@ -103,4 +125,6 @@ void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KI
 		sample_cuts_after_responses(sample);
 	if (machine.upgrades && sample_chance(sample, 75))
 		sample_rolling_upgrade(sample);
+	if (weights[FAULT_RUN] && sample_chance(sample, 75))
+		sample_commands(sample, weights);
 }

@@ -3,6 +3,7 @@
  * of faults (sim/faults), so that a new kind needs no word here.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/server/commands.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
 #include "sim/world/guard/contract.h"
@@ -25,11 +26,13 @@ static bool is_amount(const struct fault_kind *kind, const char *name)
 
 static const char type_key[] = "type";
 
-/* The key that fills `type` of struct fault, or NULL if the kind takes none. */
+/* The key that fills `type` or `command` of struct fault, or NULL if the kind takes none. */
 static const char *name_key(const struct fault_kind *kind)
 {
 	if (kind == &fault_kinds[FAULT_BUGGIFY])
 		return "point";
+	if (kind == &fault_kinds[FAULT_RUN])
+		return "command";
 	return kind && (kind->typed || kind->optional_type) ? type_key : NULL;
 }
 
@@ -340,6 +343,8 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 		read_type(reading, map, what, fault);
 	if (fault->kind == FAULT_BUGGIFY)
 		read_point(reading, map, what, fault);
+	if (fault->kind == FAULT_RUN)
+		commands_read_fault(reading, map, what, fault);
 	if (fault->kind == FAULT_CORRUPT_UNDETECTED && whom && !fault_meets(fault, 0))
 		refuse(reading, what->value,
 		       "corrupt_undetected does not apply to client links; accepted: links between "
@@ -405,6 +410,10 @@ static void write_fault(const struct scenario *scenario, const struct fault *fau
 	write_whom(scenario, fault, kind->shape, out);
 	if (name_key(kind) && fault->type)
 		text_add(out, ", %s: %s", name_key(kind), fault->type);
+	if (fault->command) {
+		text_add(out, ", command: ");
+		commands_write(fault->command, out);
+	}
 	if (kind->amount != AMOUNT_NONE && fault->amount != kind->amount_fallback) {
 		text_add(out, ", %s: ", amount.name);
 		value_write(&amount, fault, out);

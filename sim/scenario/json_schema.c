@@ -328,6 +328,12 @@ static json_t *of_fault(const struct fault_kind *kind)
 			      "A buggify point of the protocol (`ordeal list buggify`)."));
 		json_array_append_new(required, json_string("point"));
 	}
+	if (kind == &fault_kinds[FAULT_RUN]) {
+		put(properties, "command", of_key(key_named(IN_NEMESIS, "command")));
+		put(json_object_get(properties, "command"), "description",
+		    json_string("A name from server.commands, or a program and its arguments."));
+		json_array_append_new(required, json_string("command"));
+	}
 	if (kind->typed || kind->optional_type)
 		put(properties, "type", of_sorts());
 	if (kind->typed)

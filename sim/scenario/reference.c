@@ -1,5 +1,6 @@
 /* The references of scenario keys and faults, printed from the tables that the reader uses. */
 #include "sim/scenario/reader.h"
+#include "sim/scenario/types.h"
 
 #include "protocols/registry.h"
 
@@ -104,6 +105,9 @@ static void write_parameters(const struct fault_kind *kind, const char *mark, st
 	if (kind == &fault_kinds[FAULT_BUGGIFY])
 		text_add(out, "%spoint%s (required): a buggify point of the protocol. ", mark,
 			 mark);
+	if (kind == &fault_kinds[FAULT_RUN])
+		text_add(out, "%scommand%s (required): %s. ", mark, mark,
+			 value_types[TYPE_OPERATOR_COMMAND].accepts);
 	if (kind->typed || kind->optional_type)
 		text_add(out,
 			 "%stype%s (%s): a message type of the protocol, or request, answer, "

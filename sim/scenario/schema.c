@@ -4,6 +4,7 @@
  * A row is {section, name, type, where, bounds, default, meaning}. A default of NULL means that the
  * key must be said; one in parentheses is words, and derived once all else is read.
  */
+#include "sim/faults/commands.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/schema.h"
 
@@ -53,6 +54,7 @@ const char *const section_names[SECTIONS] = {
 	[IN_OVERRIDE] = "overrides",
 	[IN_SERVER] = "server",
 	[IN_SERVER_PROCESS] = "server.processes",
+	[IN_SERVER_COMMAND] = "server.commands.NAME",
 	[IN_SERVER_ROLES] = "server.roles",
 	[IN_SERVER_SURVIVES] = "server.survives",
 	[IN_SERVER_COST] = "server.cost",
@@ -284,6 +286,24 @@ const struct key schema[] = {
 		"Further environment variables of this process.", NULL, 0},
 	{IN_SERVER_PROCESS, "nodes", TYPE_SERVER_NODES, NOWHERE, "(all nodes)",
 		"The nodes on which the process runs.", NULL, 0},
+	{IN_SERVER, "commands", TYPE_OPERATOR_COMMANDS, NOWHERE, "(none)",
+		"An operator's commands, such as a compaction. They run on a node, beside its "
+		"server.", NULL, IN_SERVER_COMMAND},
+	{IN_SERVER_COMMAND, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
+		"The program and its arguments. The status 0 means success.", NULL, 0},
+	{IN_SERVER_COMMAND, "when", TYPE_CHOICE, IN_JSON, ANY, "any",
+		"`any`: it is safe at any time, so fuzzing and nemeses sample it. `scheduled`: it "
+		"runs only if the scenario requests it. `ready`: it runs once all nodes are ready, "
+		"and clients wait for its success.", command_when_names, 0},
+	{IN_SERVER_COMMAND, "target", TYPE_OPERATOR_TARGET, NOWHERE, "(random)",
+		"The nodes on which Ordeal may start it. A fault in `faults` names its own.",
+		NULL, 0},
+	{IN_SERVER_COMMAND, "performs", TYPE_CHOICE, IN_JSON, ANY, "none",
+		"The fault that the command carries out for the node `{{member.node}}`: it adds a "
+		"member, removes one, or makes it the leader.", command_task_names, 0},
+	{IN_SERVER_COMMAND, "timeout", TYPE_DURATION, IN_JSON, MS, HOUR,
+		"(5 times `server.timeout`)",
+		"The time after which the command is killed, and has failed.", NULL, 0},
 	{IN_SERVER, "vars", TYPE_SERVER_VARS, NOWHERE, "(none)",
 		"Further placeholders. A value can be the same on all nodes, differ between nodes, "
 		"or list all nodes.", NULL, 0},
@@ -829,6 +849,9 @@ const struct key schema[] = {
 		"fault)",
 		"The nodes that the faults affect. A network fault applies between these nodes "
 		"and the rest.", NULL, 0},
+	{IN_NEMESIS, "command", TYPE_OPERATOR_COMMAND, AT(struct nemesis, command), ANY,
+		"(a random entry of `server.commands` with `when: any`)",
+		"The command of the fault `run`.", NULL, 0},
 	{IN_NEMESIS, "swarm", TYPE_FLAG, AT(struct nemesis, swarm), ANY, "true",
 		"Swarm testing: each run uses a random, non-empty subset of the fault kinds.",
 		NULL, 0},

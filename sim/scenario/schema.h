@@ -128,8 +128,9 @@ enum section {
 	IN_NEMESIS, /* of struct nemesis */
 	IN_FAILURES,
 	IN_OVERRIDE, /* of struct override_said */
-	IN_SERVER,   /* This and the next four are read into JSON: see server_read.c. */
+	IN_SERVER,   /* This and the next five are read into JSON: see server_read.c. */
 	IN_SERVER_PROCESS,
+	IN_SERVER_COMMAND,
 	IN_SERVER_ROLES,
 	IN_SERVER_SURVIVES,
 	IN_SERVER_COST,

@@ -1,6 +1,7 @@
 /* The table of types of values, and what every value can be asked by way of it. */
 #include "sim/scenario/types.h"
 #include "sim/scenario/client/client.h"
+#include "sim/scenario/server/commands.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/network/placement.h"
@@ -165,12 +166,19 @@ const struct value_type value_types[TYPES] = {
 		.parse = read_server_commands, .schema = schema_of_server_commands},
 	[TYPE_SERVER_ARGUMENTS] = {"arguments, as text or as a list of words",
 		.parse = read_server_command, .schema = schema_of_server_command},
+	[TYPE_OPERATOR_COMMANDS] = {"a mapping of names to commands, or to mappings with a `command`",
+		.parse = read_operator_commands, .schema = schema_of_operator_commands},
+	[TYPE_OPERATOR_TARGET] = {"random, leader, follower, all, member, a node or a list of nodes",
+		.parse = read_operator_target, .schema = schema_of_operator_target},
+	[TYPE_OPERATOR_COMMAND] = {"a name from server.commands, or a program and its arguments",
+		.parse = read_operator_command, .emit = emit_operator_command,
+		.schema = schema_of_server_command},
 	[TYPE_SERVER_ENV] = {"a mapping of names to text",
 		.parse = read_server_env, .schema = schema_of_server_texts},
 	[TYPE_SERVER_FILES] = {"a mapping of paths to contents",
 		.parse = read_server_files, .schema = schema_of_server_files},
 	[TYPE_SERVER_VARS] = {"a mapping of names to text, a list, {each: TEXT, join: TEXT}, "
-		"{others: TEXT, join: TEXT} or {n1: TEXT, default: TEXT}",
+		"the same with others or members, or {n1: TEXT, default: TEXT}",
 		.parse = read_server_vars, .schema = schema_of_server_mapping},
 	[TYPE_SERVER_PORTS] = {"a mapping such as {client: 2379, peer: 2380}",
 		.parse = read_server_ports, .schema = schema_of_server_ports},

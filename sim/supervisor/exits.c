@@ -103,6 +103,8 @@ struct exit_cause exits_find_cause(const struct node_program *program)
 		cause.memory_error = program->log.memory_error;
 	if (cause.fault_signal || cause.memory_error)
 		return cause;
+	cause.deliberate = WIFEXITED(program->status) && program->status != ABORT_STATUS &&
+			   !(program->status == PANIC_STATUS && program->log.first_fatal[0]);
 	cause.excused = is_recent(node, error_at) &&
 			node->machine->ended_responded_at - error_at <= grace_period(node);
 	if (!cause.excused)

@@ -149,9 +149,8 @@ static void match_roles(struct supervised_node *node, const char *line)
 	}
 }
 
-void log_line(void *context, const char *line, size_t size)
+void log_show(const struct node_program *program, const char *line, size_t size)
 {
-	struct node_program *program = context;
 	struct supervised_node *node = program->node;
 	struct text shown = {0};
 
@@ -170,6 +169,14 @@ void log_line(void *context, const char *line, size_t size)
 		effect_with_text("log", NULL, "[further lines of this event are omitted]");
 	}
 	free(shown.bytes);
+}
+
+void log_line(void *context, const char *line, size_t size)
+{
+	struct node_program *program = context;
+	struct supervised_node *node = program->node;
+
+	log_show(program, line, size);
 	missing_note_line(program, line);
 	crash_log_add(&program->log, line, node->now);
 	if (!node->running || !node->installed || program == &node->client_program)

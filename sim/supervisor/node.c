@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "sim/supervisor/commands.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/host_limits.h"
 #include "sim/supervisor/kernel/identity.h"
@@ -201,6 +202,7 @@ static void kill_processes(struct supervised_node *node)
 	node->running = node->ready = false;
 	maelstrom_stop(node);
 	machine_kill(node->machine);
+	node_commands_clear(node);
 	clients_free(node->clients);
 	node->clients = NULL;
 }
@@ -412,6 +414,10 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 			"%s went into the background; accepted: a command that stays in the "
 			"foreground",
 			program->name);
+	} else if (node->in_transit && cause.deliberate) {
+		node_process_crash(node);
+		effect_with_text("exit", NULL, "%s %s during a membership change", program->name,
+				 end);
 	} else if (cause.excused) {
 		if (cause.doubt)
 			effect_with_text("warn", NULL,
@@ -436,12 +442,15 @@ static bool check_programs(struct supervised_node *node)
 {
 	const struct node_program *first = NULL;
 
-	if (host_limits_report(node))
+	if (host_limits_report(node) || !node_commands_check(node))
 		return false;
 	for (unsigned i = 0; i < node->program_count; i++)
 		if (node->programs[i].ended &&
 		    (!first || node->programs[i].ended_at < first->ended_at))
 			first = &node->programs[i];
+	/* A command that removes its own node must be able to report its success. */
+	if (first && node->in_transit && node_commands_deadline(node) != TIME_NEVER)
+		return true;
 	return !first || handle_end(node, first);
 }
 
@@ -487,10 +496,20 @@ static void run(struct supervised_node *node)
 	check_port(node);
 	log_follow_leader(node);
 	log_check_leader_pattern(node);
-	set_timer(node, deadline);
+	set_timer(node, deadline < node_commands_deadline(node) ? deadline
+								: node_commands_deadline(node));
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
+
+uint64_t node_set_of(struct packed_member list)
+{
+	uint64_t set = 0;
+
+	for (size_t i = 0; i < packed_count(list); i++)
+		set |= UINT64_C(1) << packed_at(list, i);
+	return set;
+}
 
 void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, bool disk_full)
 {
@@ -506,25 +525,38 @@ void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, b
 	machine_set_realtime_offset(node->machine, NODE_EPOCH + wall - uptime(node));
 }
 
-/* The scenario reader has checked the placeholders and the client. */
-static bool configure(struct supervised_node *node, unsigned node_count)
+/* Replaces the placeholders, some of which depend on the current members. */
+static bool expand_settings(struct supervised_node *node, const struct node_boot *boot)
 {
-	json_t *settings = node->group->settings, *own = json_copy(settings);
-	struct placeholder_scope scope = {node->host->settings, node->number, node_count, true, ""};
-	struct client_config_error error = {"", ""};
-	enum files_model model = 0;
+	json_t *settings = placeholders_with_members(node->host->settings, boot->members, -1);
+	json_t *own = json_copy(node->group->settings);
+	struct placeholder_scope scope = {settings, node->number, boot->node_count, true, ""};
 
 	json_object_del(own, "groups");
 	json_object_del(own, "ready");
 	json_object_del(own, "roles");
 	json_object_del(own, "vars");
+	json_object_del(own, "commands");
+	json_decref(node->settings);
 	node->settings = placeholders_expand(&scope, own);
 	json_decref(own);
+	json_decref(settings);
+	if (!node->settings)
+		effect_with_text("error", NULL, "server: %s", scope.why);
+	return node->settings != NULL;
+}
+
+/* The scenario reader has checked the client. */
+static bool configure(struct supervised_node *node, unsigned node_count)
+{
+	json_t *settings = node->group->settings;
+	struct client_config_error error = {"", ""};
+	enum files_model model = 0;
+
 	if (json_object_get(settings, "client"))
 		node->client_config = settings_client(settings, node->number, node_count, &error);
-	if (!node->settings || error.text[0]) {
-		effect_with_text("error", NULL, "server: %s",
-				 node->settings ? error.text : scope.why);
+	if (error.text[0]) {
+		effect_with_text("error", NULL, "server: %s", error.text);
 		return false;
 	}
 	if (json_object_get(settings, "seed") &&
@@ -585,11 +617,13 @@ void node_boot(struct supervised_node *node, const struct node_boot *boot)
 	if (node->running || !node->installed || boot->wiped)
 		power_off(node);
 	node->has_restarted = node->files != NULL;
+	if ((!node->files || (boot->wiped && boot->members)) && !expand_settings(node, boot))
+		return;
 	if (!node->files && !configure(node, boot->node_count))
 		return;
 	node->boot = *boot;
 	node->installed &= !boot->wiped;
-	node->joins |= boot->wiped && node->has_been_ready;
+	node->joins |= boot->joins || (boot->wiped && node->has_been_ready);
 	node->setup_step = 0;
 	node->term = 0;
 	node->term_logged = false;

@@ -2,6 +2,7 @@
 #ifndef SIM_SUPERVISOR_NODE_H
 #define SIM_SUPERVISOR_NODE_H
 
+#include "sim/base/packed.h"
 #include "sim/supervisor/calls.h"
 #include "sim/supervisor/crash_log.h"
 #include "sim/supervisor/files/files.h"
@@ -62,6 +63,8 @@ struct node_boot {
 	unsigned node_count; /* Over all groups. */
 	uint64_t seed;
 	bool wiped, upgraded;
+	bool joins;       /* An operator has admitted the node. */
+	uint64_t members; /* The current ones, or 0 for all nodes. */
 	int64_t client_timeout;
 };
 
@@ -71,6 +74,7 @@ struct supervised_node {
 	struct host_group *group;
 	unsigned number;
 	int64_t now, wall; /* Of the current event. */
+	bool in_transit;   /* It is joining or leaving the cluster, so its server may exit. */
 	bool log_cut;      /* The current event has more log lines than a reply can hold. */
 
 	/* These last for the run. */
@@ -93,6 +97,7 @@ struct supervised_node {
 	struct clients *clients;
 	struct maelstrom_node *maelstrom; /* NULL unless a program for Maelstrom is running. */
 	struct node_program programs[NODE_PROGRAMS_MAX], client_program;
+	struct node_command *commands; /* See commands.h. */
 	unsigned program_count, setup_step;
 	bool running, ready;
 	bool disk_full;
@@ -105,6 +110,8 @@ struct supervised_node {
 
 /* node.c. Each function handles one event, and adds its effects to the reply. */
 
+/* Returns the node numbers of an event's member as a set. */
+uint64_t node_set_of(struct packed_member list);
 /* Must precede each of the others. */
 void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, bool disk_full);
 void node_boot(struct supervised_node *node, const struct node_boot *boot);
@@ -129,6 +136,7 @@ struct exit_cause {
 	const char *memory_error; /* Names a memory error that the log reports, or is NULL. */
 	/* The time since the program last met an injected disk error, or TIME_NEVER. */
 	int64_t disk_error_age;
+	bool deliberate;   /* The program has exited by itself, without a panic. */
 	bool excused;      /* That error explains the end. */
 	const char *doubt; /* Why an excused end may be a memory fault, or NULL. */
 	const struct unsupported_call *unsupported; /* It explains the end, or is NULL. */
@@ -141,6 +149,8 @@ struct exit_cause exits_find_cause(const struct node_program *program);
 /* Writes the configuration files, and makes the host files that the commands name visible. Returns
  * false after adding the effect `error`. */
 bool programs_install(struct supervised_node *node);
+/* Makes the host files visible that the words of a further command name. */
+void programs_expose(struct supervised_node *node, json_t *words);
 /* Writes the configuration files again whose text differs from that in the settings `other`. It
  * fails likewise. */
 bool programs_write_files(struct supervised_node *node, const json_t *other);
@@ -158,6 +168,8 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 void log_prepare(struct host_group *group);
 /* A console_line, whose context is a struct node_program. */
 void log_line(void *context, const char *line, size_t size);
+/* Passes a line on, but derives nothing from it. */
+void log_show(const struct node_program *program, const char *line, size_t size);
 void log_set_role(struct supervised_node *node, enum server_role role);
 /* Infers the changes of role and term that the node's log does not show. Call it after each run. */
 void log_follow_leader(struct supervised_node *node);

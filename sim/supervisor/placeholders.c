@@ -74,7 +74,7 @@ bool placeholders_name_is_free(const char *name)
 bool placeholders_group_name_is_free(const char *name)
 {
 	return placeholders_name_is_free(name) && !(name[0] >= '0' && name[0] <= '9') &&
-	       strcmp(name, "first") != 0 && find_name(name, client_names) < 0;
+	       strcmp(name, "first") != 0 && strcmp(name, "member") != 0 && find_name(name, client_names) < 0;
 }
 
 /* Returns the length of the placeholder at `text` and copies its name, or returns 0. */
@@ -126,6 +126,16 @@ json_t *placeholders_literal(const char *text)
 	return json_pack("{s:o}", LITERAL, json_string_nocheck(text));
 }
 
+json_t *placeholders_with_members(json_t *settings, uint64_t members, int member)
+{
+	json_t *copy = json_copy(settings);
+
+	json_object_set_new(copy, "members", json_integer((json_int_t)members));
+	if (member >= 0)
+		json_object_set_new(copy, "member", json_integer(member));
+	return copy;
+}
+
 char *placeholders_directory(const json_t *settings)
 {
 	const json_t *directory = json_object_get(json_object_get(settings, "directory"), LITERAL);
@@ -156,16 +166,21 @@ static json_t *builtin(struct expansion *expansion, unsigned node, int index)
 	return items;
 }
 
-/* Evaluates `each` or `others` of a variable, over the nodes of one group. */
+/* Evaluates `each`, `others` or `members` of a variable, over the nodes of one group. */
 static json_t *over_nodes(struct expansion *expansion, unsigned self, json_t *variable)
 {
-	json_t *each = json_object_get(variable, "each"), *items = json_array();
+	json_t *listed = json_object_get(variable, "members"), *items = json_array();
+	json_t *each = listed ? listed : json_object_get(variable, "each");
+	uint64_t members = (uint64_t)json_integer_value(
+		json_object_get(expansion->scope->settings, "members"));
 	const char *separator = json_string_value(json_object_get(variable, "join"));
 	const struct node_range peers = peers_of(expansion, self);
 	struct text joined = {0};
 
+	if (!listed || !(members >> peers.first & first_bits(peers.count)))
+		members = UINT64_MAX; /* Only the scope's own group has changing members. */
 	for (unsigned node = peers.first; node < peers.first + peers.count; node++) {
-		if (!each && node == self)
+		if ((!each && node == self) || !(members >> node & 1))
 			continue;
 		json_t *own = items_of(expansion, node,
 				       each ? each : json_object_get(variable, "others"));
@@ -191,7 +206,8 @@ static json_t *variable_items(struct expansion *expansion, unsigned node, const 
 
 	if (!json_is_object(variable))
 		return items_of(expansion, node, variable);
-	if (json_object_get(variable, "each") || json_object_get(variable, "others"))
+	if (json_object_get(variable, "each") || json_object_get(variable, "others") ||
+	    json_object_get(variable, "members"))
 		return over_nodes(expansion, node, variable);
 	json_t *own = json_object_get(variable, net_node_name(node, text));
 
@@ -232,7 +248,7 @@ static json_t *fail_unknown(struct expansion *expansion, json_t *settings, const
 	return NULL;
 }
 
-/* If `name` starts with a node, a group or `first`, and then a dot, sets `node` to that node or to
+/* If `name` starts with a node, a group, `first` or `member`, and then a dot, sets `node` to that node or to
  * the group's first one, and returns the rest. Otherwise returns NULL. */
 static const char *scan_owner(const struct expansion *expansion, const char *name, unsigned *node)
 {
@@ -248,6 +264,11 @@ static const char *scan_owner(const struct expansion *expansion, const char *nam
 	}
 	if (find_name(name, (const char *const[]){"first", NULL}) == 0) {
 		*node = peers_of(expansion, *node).first;
+		return dot + 1;
+	}
+	if (find_name(name, (const char *const[]){"member", NULL}) == 0 &&
+	    json_object_get(settings, "member")) {
+		*node = (unsigned)settings_number(settings, "member");
 		return dot + 1;
 	}
 	for (unsigned i = 0; i < settings_group_count(settings); i++) {
@@ -276,6 +297,9 @@ static json_t *look_up(struct expansion *expansion, unsigned node, const char *n
 		return look_up(expansion, owner, rest);
 	if (!variable && !strcmp(name, "group") && json_object_get(settings, name))
 		return one_item(json_incref(json_object_get(settings, name)));
+	if (find_name(name, (const char *const[]){"member", NULL}) == 0 && strchr(name, '.'))
+		return fail(expansion, "{{%s}} is accepted only in a command with the key performs",
+			    name);
 	if (expansion->scope->in_client && !variable && find_name(name, client_names) >= 0)
 		return one_item(json_sprintf("{{%s}}", name));
 	if (!strchr(name, '.') && find_name(name, builtin_names) >= 0)

@@ -7,6 +7,7 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 enum { PLACEHOLDER_WHY_MAX = 400 };
 
@@ -24,6 +25,11 @@ struct placeholder_scope {
  * with spaces. The result is never split at spaces.
  */
 json_t *placeholders_expand(struct placeholder_scope *scope, json_t *value);
+
+/* Returns a new shallow copy of the settings for a scope. In it, the variables of the form
+ * {members: A} list the set `members`, or all nodes if that is 0. {{member.NAME}} describes the node
+ * `member`, unless that is negative. */
+json_t *placeholders_with_members(json_t *settings, uint64_t members, int member);
 
 /* Returns a new value that placeholders_expand() turns into exactly `text`. */
 json_t *placeholders_literal(const char *text);

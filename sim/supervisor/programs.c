@@ -108,6 +108,11 @@ bool programs_install(struct supervised_node *node)
 	return install_client(node) && programs_write_files(node, NULL);
 }
 
+void programs_expose(struct supervised_node *node, json_t *words)
+{
+	expose_named_files(node->files, words);
+}
+
 bool programs_write_files(struct supervised_node *node, const json_t *other)
 {
 	const char *path;

@@ -132,12 +132,45 @@ static bool has_upgrade(json_t *settings)
 	return found;
 }
 
+static bool performs(json_t *settings, const char *task)
+{
+	const char *name;
+	json_t *command;
+
+	json_object_foreach (json_object_get(settings, "commands"), name, command)
+		if (strcmp(settings_text(command, "performs"), task) == 0)
+			return true;
+	return false;
+}
+
+/* The simulator needs no words of a named command. */
+static json_t *commands(json_t *settings)
+{
+	json_t *list = json_array(), *command;
+	const char *name;
+
+	json_object_foreach (json_object_get(settings, "commands"), name, command) {
+		json_t *item = json_copy(command);
+
+		json_object_del(item, "command");
+		json_object_set_new(item, "name", json_string(name));
+		if (!json_object_get(item, "target"))
+			json_object_set_new(item, "target", json_string("random"));
+		json_array_append_new(list, item);
+	}
+	return list;
+}
+
 static json_t *features(json_t *settings)
 {
 	json_t *list = json_pack("[s s s s]", "crash", "reachable_after_crash", "end", "files");
 
 	if (has_upgrade(settings))
 		json_array_append_new(list, json_string("upgrade"));
+	if (performs(settings, "admit") || performs(settings, "dismiss"))
+		json_array_append_new(list, json_string("voters"));
+	if (performs(settings, "transfer"))
+		json_array_append_new(list, json_string("transfer"));
 	if (!supports_cas(settings))
 		json_array_append_new(list, json_string("blind_writes_only"));
 	return list;
@@ -239,6 +272,8 @@ char *settings_declarations(json_t *settings)
 	json_object_set_new(
 		hello, "shortest_timeout",
 		json_integer(shortest ? shortest : settings_number(settings, "timeout") / 2));
+	if (!json_object_get(settings, "maelstrom"))
+		json_object_set_new(hello, "commands", commands(settings));
 	declare_roles(settings, hello);
 	if (!json_object_get(hello, "inspectors"))
 		json_object_set_new(hello, "inspectors", json_array());

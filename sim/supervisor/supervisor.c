@@ -13,6 +13,7 @@
 #include "sim/supervisor/carrier/carrier.h"
 #include "sim/supervisor/carrier/image.h"
 #include "sim/supervisor/checkpoint/checkpoint.h"
+#include "sim/supervisor/commands.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/files/listing.h"
 #include "sim/supervisor/maelstrom.h"
@@ -54,7 +55,9 @@ static void on_boot(struct supervised_node *node, struct packed event)
 					    .seed = packed_integer(event, "seed"),
 					    .wiped = has_text(event, "reason", "wiped"),
 					    .upgraded = packed_integer(event, "upgraded"),
-					    .client_timeout = (int64_t)packed_integer(
+.joins = packed_integer(event, "joins"),
+.members = node_set_of(packed_find(event, "current")),
+.client_timeout = (int64_t)packed_integer(
 						    event, "client_timeout")});
 }
 
@@ -140,7 +143,7 @@ static void handle_node_event(struct supervisor *supervisor, struct packed event
 		const char *name;
 		void (*handle)(struct supervised_node *node, struct packed event);
 	} handlers[] = {{"timer", on_timer},     {"message", on_message}, {"request", on_request},
-			{"durable", on_durable}, {"boot", on_boot},       {"crash", on_crash}};
+			{"durable", on_durable}, {"boot", on_boot},       {"crash", on_crash}, {"command", node_commands_start}};
 	uint64_t number = packed_integer(event, "node");
 	int64_t now = (int64_t)packed_integer(event, "now");
 	const char *name = packed_find(event, "event").bytes;
@@ -151,6 +154,7 @@ static void handle_node_event(struct supervisor *supervisor, struct packed event
 		return;
 	}
 	supervisor->latest = now;
+	supervisor->nodes[number].in_transit = packed_integer(event, "in_transit");
 	node_begin_event(&supervisor->nodes[number], now, (int64_t)packed_integer(event, "wall"),
 			 packed_integer(event, "disk_full"));
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++)

@@ -157,9 +157,29 @@ void ask(struct world *world, uint32_t index, process_id server)
 	world_request(world, slot->client, server, &request);
 }
 
+static never_inline process_id any_member(struct world *world, const struct slot *slot,
+					  process_id except)
+{
+	const struct workload *w = workload(world);
+	uint64_t members = world->groups[w->setup.group].servers & ~w->avoided;
+	uint64_t others = except == NO_PROCESS ? members : members & ~((uint64_t)1 << except);
+
+	members = others ? others : members;
+	for (unsigned skipped = choose_below(
+		     &world->choices,
+		     address(CHOICE_SERVER, slot->client, slot->asked, slot->ordinal),
+		     count_bits(members));
+	     skipped; skipped--)
+		members &= members - 1;
+	return (process_id)lowest_bit(members);
+}
+
 process_id any_server(struct world *world, const struct slot *slot, process_id except)
 {
 	struct workload *w = workload(world);
+
+	if (unlikely(w->avoided))
+		return any_member(world, slot, except);
 	unsigned bound = w->server_count;
 	bool spared = except != NO_PROCESS && except >= w->server_first && bound > 1;
 	unsigned chosen = choose_below(

@@ -137,6 +137,8 @@ struct workload {
 	bool stopped, deadline_queued, look_queued;
 	bool servers_started; /* Of bound clients; see workload_awaits_servers(). */
 	bool driven;          /* See driven.h. */
+	bool held;            /* This and the next member: see operator.h. */
+	uint64_t avoided;
 	uint32_t weights; /* all together */
 	struct zipf zipf;
 	struct client *clients;
@@ -269,6 +271,8 @@ void placement_begin(struct world *);
 void placement_note_silence(struct world *, unsigned client, process_id server);
 /* Call these two only if `placements` is not NULL. The first returns a client's current server. */
 process_id placement_server(struct world *, unsigned client);
+/* Makes the client select its server again. */
+void placement_forget(struct world *, unsigned client);
 void placement_note_response(struct world *, unsigned client, process_id server);
 
 /* ---- key_rotation.c -------------------------------------------------------------------------- */

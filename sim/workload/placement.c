@@ -56,16 +56,21 @@ process_id placement_server(struct world *world, unsigned client)
 	struct workload *w = workload(world);
 	struct client_placement *state = &w->placements[client];
 	const struct placement *placement = &w->setup.placement;
-	uint64_t servers = world->groups[w->setup.group].servers;
+	uint64_t servers = world->groups[w->setup.group].servers & ~w->avoided;
 	unsigned named = placement->of_client ? placement->of_client[client] : placement->server;
 
 	if (state->avoided && (world->now >= state->avoided_until || !(servers & ~state->avoided)))
 		*state = (struct client_placement){.home = NO_PROCESS};
 	if (state->home == NO_PROCESS)
-		state->home = named && !(state->avoided >> (named - 1) & 1)
+		state->home = named && !((state->avoided | w->avoided) >> (named - 1) & 1)
 				      ? (process_id)(named - 1)
 				      : nearest_server(world, client, servers & ~state->avoided);
 	return state->home;
+}
+
+void placement_forget(struct world *world, unsigned client)
+{
+	workload(world)->placements[client].home = NO_PROCESS;
 }
 
 void placement_note_silence(struct world *world, unsigned client, process_id server)

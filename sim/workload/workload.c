@@ -12,6 +12,7 @@
  * answer nor another client shifts it.
  */
 #include "sim/workload/internal.h"
+#include "sim/workload/operator.h"
 #include "sim/world/measure.h"
 
 #include <assert.h>
@@ -192,10 +193,12 @@ static void begin_operation(struct world *world, unsigned client, uint32_t index
 static process_id first_server(struct world *world, unsigned client)
 {
 	const struct workload *w = workload(world);
+	process_id server = w->setup.random_server ? NO_PROCESS : w->clients[client].server;
 
 	if (unlikely(w->placements != NULL) && !w->stopped)
 		return placement_server(world, client);
-	return w->setup.random_server ? NO_PROCESS : w->clients[client].server;
+	return unlikely(w->avoided) && server != NO_PROCESS && w->avoided >> server & 1 ? NO_PROCESS
+											: server;
 }
 
 /* What comes next in the client's mix, of the server that it knows. */
@@ -375,7 +378,8 @@ static bool arrive(struct world *world, uint32_t client)
 
 	if (over(w))
 		return false;
-	if (unlikely(w->setup.bound_clients) && workload_awaits_servers(world)) {
+	if (unlikely(w->held) ||
+	    (unlikely(w->setup.bound_clients) && workload_awaits_servers(world))) {
 		postpone_arrival(world, client);
 		return false;
 	}
@@ -605,6 +609,20 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 		begin_closed(world);
 	else
 		begin_open(world);
+}
+
+void workload_hold(struct world *world, bool held)
+{
+	workload(world)->held = held;
+}
+
+void workload_avoid(struct world *world, uint64_t nodes)
+{
+	struct workload *w = workload(world);
+
+	w->avoided = world->groups[w->setup.group].servers & ~nodes ? nodes : 0;
+	for (unsigned i = 0; w->placements && i < w->setup.clients; i++)
+		placement_forget(world, i);
 }
 
 void workload_stop(struct world *world)

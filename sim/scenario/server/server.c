@@ -9,6 +9,7 @@
 #include "sim/external/external.h"
 #include "sim/scenario/client/client.h"
 #include "sim/scenario/maelstrom.h"
+#include "sim/scenario/server/commands.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/supervisor/placeholders.h"
 #include "sim/supervisor/settings.h"
@@ -302,6 +303,7 @@ static bool check_texts(struct reading *reading, unsigned group)
 			check_placeholders(reading, group, &scope, expanded[i], node);
 	}
 	check_node_names(reading, group);
+	commands_check_section(reading, group);
 	return reading->complaints->count == errors;
 }
 
@@ -311,6 +313,7 @@ void server_check(struct reading *reading, const struct node *root)
 	unsigned errors = reading->complaints->count;
 
 	check_upgrades(reading, root);
+	commands_check_faults(reading, root);
 	if (!server)
 		return;
 	for (unsigned i = 0; i < reading->scenario->group_count && check_texts(reading, i); i++)

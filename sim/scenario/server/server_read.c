@@ -339,12 +339,12 @@ static bool is_key_of_variable(const struct node *variable, const struct node *e
 	unsigned node;
 	const char *rest = placeholders_scan_node(entry->text, &node);
 
-	if (!each && !others)
+	if (!each && !others && !tree_key(variable, "members"))
 		return (rest && !*rest) || !strcmp(entry->text, "first") ||
 		       !strcmp(entry->text, "default");
 	if (!strcmp(entry->text, "join"))
 		return entry->value->kind == NODE_TEXT;
-	return !strcmp(entry->text, each ? "each" : "others");
+	return !strcmp(entry->text, each ? "each" : others ? "others" : "members");
 }
 
 static json_t *variable_of(struct reading *reading, const char *what, const struct node *node)
@@ -357,8 +357,8 @@ static json_t *variable_of(struct reading *reading, const char *what, const stru
 		if (!is_key_of_variable(node, entry)) {
 			refuse(reading, entry,
 			       "%s: unexpected key \"%s\"; accepted: {each: TEXT, join: TEXT}, "
-			       "{others: TEXT, join: TEXT} or {n1: TEXT, default: TEXT}. Put text "
-			       "that starts with { in quotes",
+			       "the same with others or members, or {n1: TEXT, default: TEXT}. Put "
+			       "text that starts with { in quotes",
 			       what, quote(entry->text, shown));
 			return NULL;
 		}
