@@ -23,7 +23,8 @@ const char *const command_place_names[] = {"random", "leader", "follower", "all"
 struct commands {
 	struct command_run *latest;
 	bool polls, has_queued;
-	/* The command with COMMAND_READY that is next. `group` is beyond the last one afterwards. */
+	/* The command with COMMAND_READY that is next. `group` is beyond the last one afterwards.
+	 */
 	struct preparation {
 		unsigned group, index;
 		uint64_t done; /* The nodes on which it has succeeded. */
@@ -339,8 +340,8 @@ void commands_wake(struct world *world)
 	const struct faults *faults = world->faults;
 
 	if (!faults->commands->polls)
-		faults_schedule_operator(world, world->now + 1 +
-							faults->setup.patience / POLLS_PER_PATIENCE);
+		faults_schedule_operator(
+			world, world->now + 1 + faults->setup.patience / POLLS_PER_PATIENCE);
 	faults->commands->polls = true;
 }
 
@@ -385,6 +386,7 @@ void commands_boot(struct world *world)
 		world_boot(world);
 		return;
 	}
-	for (uint64_t left = set_everyone(world) & ~membership_absent(world); left; left &= left - 1)
+	for (uint64_t left = set_everyone(world) & ~membership_absent(world); left;
+	     left &= left - 1)
 		world_restart(world, (process_id)lowest_bit(left));
 }

@@ -91,9 +91,10 @@ void node_commands_start(struct supervised_node *node, struct packed event)
 {
 	const char *name = packed_find(event, "name").bytes;
 	const struct packed_member own = packed_find(event, "words");
-	json_t *named = own.kind ? NULL
-				 : json_object_get(
-					   json_object_get(node->group->settings, "commands"), name);
+	json_t *named = own.kind
+				? NULL
+				: json_object_get(
+					  json_object_get(node->group->settings, "commands"), name);
 	json_t *written = own.kind ? json_loads(own.bytes, 0, NULL)
 				   : json_incref(json_object_get(named, "command"));
 	struct node_command *command = array_new(1, sizeof(*command));

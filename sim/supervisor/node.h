@@ -29,7 +29,7 @@ struct host_group {
 struct host {
 	json_t *settings;
 	struct host_group *groups; /* One for each group of the settings. */
-	struct text calls; /* The call log of the current event. */
+	struct text calls;         /* The call log of the current event. */
 	unsigned spin_limit_ms;
 	int64_t first_write;  /* When a server first acknowledged a write, or 0. */
 	json_t *unsupported;  /* Maps each unsupported call of the run to its first caller. */
@@ -86,7 +86,7 @@ struct supervised_node {
 	bool has_restarted;
 	bool has_been_ready; /* At any time of the run. */
 	bool joins;          /* It has not been ready since it joined with an empty disk. */
-	int last_id; /* Of the processes and threads of earlier machines. */
+	int last_id;         /* Of the processes and threads of earlier machines. */
 
 	/* These last until a power cut. */
 	struct machine *machine;

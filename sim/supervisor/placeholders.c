@@ -74,7 +74,8 @@ bool placeholders_name_is_free(const char *name)
 bool placeholders_group_name_is_free(const char *name)
 {
 	return placeholders_name_is_free(name) && !(name[0] >= '0' && name[0] <= '9') &&
-	       strcmp(name, "first") != 0 && strcmp(name, "member") != 0 && find_name(name, client_names) < 0;
+	       strcmp(name, "first") != 0 && strcmp(name, "member") != 0 &&
+	       find_name(name, client_names) < 0;
 }
 
 /* Returns the length of the placeholder at `text` and copies its name, or returns 0. */
@@ -248,8 +249,8 @@ static json_t *fail_unknown(struct expansion *expansion, json_t *settings, const
 	return NULL;
 }
 
-/* If `name` starts with a node, a group, `first` or `member`, and then a dot, sets `node` to that node or to
- * the group's first one, and returns the rest. Otherwise returns NULL. */
+/* If `name` starts with a node, a group, `first` or `member`, and then a dot, sets `node` to that
+ * node or to the group's first one, and returns the rest. Otherwise returns NULL. */
 static const char *scan_owner(const struct expansion *expansion, const char *name, unsigned *node)
 {
 	json_t *settings = expansion->scope->settings;

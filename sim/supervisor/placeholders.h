@@ -27,8 +27,8 @@ struct placeholder_scope {
 json_t *placeholders_expand(struct placeholder_scope *scope, json_t *value);
 
 /* Returns a new shallow copy of the settings for a scope. In it, the variables of the form
- * {members: A} list the set `members`, or all nodes if that is 0. {{member.NAME}} describes the node
- * `member`, unless that is negative. */
+ * {members: A} list the set `members`, or all nodes if that is 0. {{member.NAME}} describes the
+ * node `member`, unless that is negative. */
 json_t *placeholders_with_members(json_t *settings, uint64_t members, int member);
 
 /* Returns a new value that placeholders_expand() turns into exactly `text`. */

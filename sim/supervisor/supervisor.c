@@ -55,9 +55,9 @@ static void on_boot(struct supervised_node *node, struct packed event)
 					    .seed = packed_integer(event, "seed"),
 					    .wiped = has_text(event, "reason", "wiped"),
 					    .upgraded = packed_integer(event, "upgraded"),
-.joins = packed_integer(event, "joins"),
-.members = node_set_of(packed_find(event, "current")),
-.client_timeout = (int64_t)packed_integer(
+					    .joins = packed_integer(event, "joins"),
+					    .members = node_set_of(packed_find(event, "current")),
+					    .client_timeout = (int64_t)packed_integer(
 						    event, "client_timeout")});
 }
 
@@ -142,8 +142,13 @@ static void handle_node_event(struct supervisor *supervisor, struct packed event
 	static const struct {
 		const char *name;
 		void (*handle)(struct supervised_node *node, struct packed event);
-	} handlers[] = {{"timer", on_timer},     {"message", on_message}, {"request", on_request},
-			{"durable", on_durable}, {"boot", on_boot},       {"crash", on_crash}, {"command", node_commands_start}};
+	} handlers[] = {{"timer", on_timer},
+			{"message", on_message},
+			{"request", on_request},
+			{"durable", on_durable},
+			{"boot", on_boot},
+			{"crash", on_crash},
+			{"command", node_commands_start}};
 	uint64_t number = packed_integer(event, "node");
 	int64_t now = (int64_t)packed_integer(event, "now");
 	const char *name = packed_find(event, "event").bytes;

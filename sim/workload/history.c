@@ -6,6 +6,7 @@
  * Also the long values: a record of their own, whose numbers stand first and whose description
  * last, so that the newest is found first and nothing but the records themselves is kept.
  */
+#include "sim/base/json_text.h"
 #include "sim/workload/internal.h"
 
 #include <assert.h>
@@ -446,8 +447,9 @@ static void write_fault(const struct writer *writer, const struct history_record
 	for (uint64_t hit = record->key; hit; hit &= hit - 1)
 		text_add(writer->out, "%s\"%s\"", hit == record->key ? "" : ",",
 			 endpoint_name((endpoint_t)lowest_bit(hit), name));
-	text_add(writer->out, "],\"what\":\"%s\"",
-		 writer->fault->describe(writer->world, record->process, text));
+	const char *what = writer->fault->describe(writer->world, record->process, text);
+
+	json_add_string(writer->out, "],\"what\":", what, strlen(what));
 }
 
 void history_write_fault(struct world *world, const struct fault_words *fault,

@@ -11,8 +11,8 @@ typedef void operator_handler(struct env *env, void *state, const void *argument
 void world_operate(struct world *world, process_id node, operator_handler *handler,
 		   const void *argument);
 
-/* Sets the voters of the node's group, which need quorums of both sets unless `also` is 0. The trace
- * attributes the change to `node`. */
+/* Sets the voters of the node's group, which need quorums of both sets unless `also` is 0. The
+ * trace attributes the change to `node`. */
 void world_set_voters(struct world *world, process_id node, uint64_t set, uint64_t also);
 
 #endif

@@ -86,9 +86,11 @@ bool read_operator_commands(struct reading *reading, const struct key *key, cons
 		size_t length = strlen(entry->text);
 		json_t *command = read_entry(reading, entry);
 
-		if (!length || length >= LABEL_BYTES || entry->text[strspn(entry->text, NAME_CHARACTERS)])
+		if (!length || length >= LABEL_BYTES ||
+		    entry->text[strspn(entry->text, NAME_CHARACTERS)])
 			refuse(reading, entry,
-			       "commands: invalid name \"%s\"; accepted: 1 to %d letters, digits, _ "
+			       "commands: invalid name \"%s\"; accepted: 1 to %d letters, digits, "
+			       "_ "
 			       "and -",
 			       quote(entry->text, shown), LABEL_BYTES - 1);
 		check_entry(reading, entry, command, commands);
@@ -178,7 +180,8 @@ void commands_check_section(struct reading *reading, unsigned group)
 
 		if (!has_value(command, "performs", "none") && group != scenario->workload.group)
 			refuse(reading, tree_find(entry->value, "performs"),
-			       "performs: only the last group can change its members or its leader; "
+			       "performs: only the last group can change its members or its "
+			       "leader; "
 			       "move the command there");
 		check_target(reading, entry, settings, command, nodes);
 		for (; members && reading->complaints->count == errors; members &= members - 1) {
@@ -203,7 +206,7 @@ static const struct command_line *keep_line(const json_t *words)
 		struct command_line line;
 		char label[LABEL_BYTES];
 		struct kept *next;
-	} *all;
+	} * all;
 	char *json = memory_checked(json_dumps(words, JSON_COMPACT));
 	struct text joined = {0};
 
@@ -215,7 +218,8 @@ static const struct command_line *keep_line(const json_t *words)
 	struct kept *kept = array_new(1, sizeof(*kept));
 
 	for (size_t i = 0; i < json_array_size(words); i++)
-		text_add(&joined, "%s%s", i ? " " : "", json_string_value(json_array_get(words, i)));
+		text_add(&joined, "%s%s", i ? " " : "",
+			 json_string_value(json_array_get(words, i)));
 	cut_format(kept->label, sizeof(kept->label), "%s", joined.size ? joined.bytes : "");
 	free(joined.bytes);
 	for (char *at = kept->label; *at; at++)
@@ -235,7 +239,8 @@ static const struct named_command *find_named(struct reading *reading, const str
 	char shown[QUOTE_MAX], mean[MEAN_MAX];
 	unsigned count = 0;
 
-	for (unsigned group = 0; node->kind == NODE_TEXT && group < scenario->group_count; group++) {
+	for (unsigned group = 0; node->kind == NODE_TEXT && group < scenario->group_count;
+	     group++) {
 		const struct command_table *table = external_commands(
 			scenario->groups[group].protocol);
 
@@ -343,7 +348,8 @@ static void check_line(struct reading *reading, const struct node *map,
 	json_decref(words);
 }
 
-/* A server may have only one of the two commands. Without either, its fault model has no changes. */
+/* A server may have only one of the two commands. Without either, its fault model has no changes.
+ */
 static void check_change(struct reading *reading, const struct node *map, enum fault_number kind)
 {
 	const struct command_table *table = external_commands(
@@ -385,7 +391,8 @@ static void check_nemesis(struct reading *reading, const struct node *map,
 	if (reading->complaints->count == errors && !nemesis->command &&
 	    !commands_are_sampled(reading->scenario))
 		refuse(reading, tree_find(map, "choose"),
-		       "choose: `run` has no command; accepted: the key \"command\", or an entry of "
+		       "choose: `run` has no command; accepted: the key \"command\", or an entry "
+		       "of "
 		       "server.commands with `when: any`");
 }
 

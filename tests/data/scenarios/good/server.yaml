@@ -5,6 +5,12 @@ directory: ..
 server:
   name: store
   command: ./start.sh --id {{id}} "two words" {{flags}}
+  first_boot: --bootstrap
+  join_boot: [--join, "{{n1.address}}"]
+  commands:
+    compact: store-admin compact
+    create: {command: store-admin create, when: ready, target: [n1, n2], timeout: 20s}
+    add: {command: "store-admin add {{member.address}}", performs: admit}
   upgrade: [store-2, --peers, "{{peers}}"]
   env: {MODE: "test {{node}}"}
   files:
@@ -53,5 +59,9 @@ run: {duration: 30s}
 faults:
   - {at: 5s, upgrade: n1}
   - {at: 10s, upgrade: n1, to: old}
+  - {at: 11s, run: n1, command: compact}
+  - {at: 12s, run: random, command: [sh, -c, "echo '{{node}}', #"]}
+nemesis:
+  - {every: 1s, choose: {run: 1}, command: store-admin flush}
 host_files:
   - 0123456789abcdef /usr/bin/store
