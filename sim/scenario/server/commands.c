@@ -121,6 +121,11 @@ bool read_operator_target(struct reading *reading, const struct key *key, const 
 	return false;
 }
 
+static uint64_t nodes_of(const struct scenario *scenario, unsigned group)
+{
+	return first_bits(scenario->groups[group].nodes) << first_node(scenario, group);
+}
+
 /* Reports the first node of the set on which the placeholders of `words` are invalid. */
 static void check_words(struct reading *reading, const struct node *place, json_t *settings,
 			uint64_t nodes, json_t *words)
@@ -168,7 +173,7 @@ void commands_check_section(struct reading *reading, unsigned group)
 	const struct scenario *scenario = reading->scenario;
 	const struct node *section = tree_find(scenario->server->groups[group].merged, "commands");
 	json_t *settings = settings_of_group(scenario->server->settings, group);
-	uint64_t nodes = first_bits(scenario->groups[group].nodes) << first_node(scenario, group);
+	uint64_t nodes = nodes_of(scenario, group);
 
 	for (const struct node *entry = section ? section->first : NULL; entry;
 	     entry = entry->next) {
@@ -324,6 +329,14 @@ void emit_operator_command(const struct writing *to, struct text *out)
 
 /* ---- Checks of faults and nemeses ------------------------------------------------------------ */
 
+static uint64_t possible_nodes(const struct scenario *scenario, const struct target_item *item)
+{
+	if (item->kind == TARGET_ENDPOINT)
+		return (uint64_t)1 << item->endpoint;
+	return item->endpoint ? nodes_of(scenario, item->endpoint - 1U)
+			      : first_bits(scenario_nodes(scenario));
+}
+
 static void check_line(struct reading *reading, const struct node *map,
 		       const struct command_line *line, const struct target *target)
 {
@@ -339,9 +352,7 @@ static void check_line(struct reading *reading, const struct node *map,
 	if (!line || !line->words)
 		return;
 	for (unsigned i = 0; i < target->count; i++)
-		nodes |= target->item[i].kind == TARGET_ENDPOINT
-				 ? (uint64_t)1 << target->item[i].endpoint
-				 : first_bits(scenario_nodes(scenario));
+		nodes |= possible_nodes(scenario, &target->item[i]);
 	json_t *words = json_loads(line->words, 0, NULL);
 
 	check_words(reading, tree_find(map, "command"), scenario->server->settings, nodes, words);
