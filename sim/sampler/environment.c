@@ -27,6 +27,8 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 	enum { NEGLIGIBLE, SHORT, LONG, EXCESSIVE };
 	nanoseconds timeout = sample->harsh ? sample->timeout : sample_longest_round(sample);
 
+	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
+		return sample_log(sample, timeout / 10000, timeout / 300);
 	if (sample->synchronous)
 		return sample_log(sample, timeout / 500, timeout / 16);
 	switch (SAMPLE_PICK(sample, [NEGLIGIBLE] = 5, [SHORT] = 40, [LONG] = long_weight,
@@ -144,7 +146,8 @@ void sample_latencies(struct sample *sample)
 	if (!needs_datagrams(scenario) && !scenario->server && sample_chance(sample, 20))
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
-	sample_anomalies(sample);
+	if (!sample->contended)
+		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);
 	sample->round = 2 * distribution_p99(&scenario->link.latency) + 2 * slowest_sync(scenario) +

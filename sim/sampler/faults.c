@@ -518,4 +518,6 @@ void sample_faults(struct sample *sample)
 	if (sample->cost.slow)
 		slow_limit_faults(sample);
 	server_sample_faults(sample, weights);
+	if (sample->contended)
+		transactions_delay_faults(sample);
 }

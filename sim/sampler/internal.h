@@ -44,6 +44,8 @@ struct sample {
 	/* The run has a small cluster, few operations and a small budget. Most bugs need a few
 	 * faults in the right order, and operations cause most events. */
 	bool light;
+	/* A server gets many overlapping transactions in a closed loop: see transactions.c. */
+	bool contended;
 
 	/* Set by sample_cluster(). */
 	struct cluster_cost cost;
@@ -149,6 +151,14 @@ void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KI
 
 /* server.c: returns `budget`, or more events if a server's run has high fixed costs. */
 int64_t server_raise_budget(const struct sample *sample, int64_t budget);
+
+/* transactions.c: the first and the last change nothing unless a server runs transactions. The
+ * second samples the clients of a contended run, and returns its budget of events. */
+bool transactions_sample_contention(struct sample *sample);
+int64_t transactions_sample_budget(struct sample *sample);
+void transactions_sample(struct sample *sample, int64_t budget);
+/* transactions.c: moves the sampled nemeses of a contended run to its last quarter. */
+void transactions_delay_faults(struct sample *sample);
 
 /* maelstrom.c: replaces all stages if the nodes are programs for Maelstrom. Otherwise returns
  * false, and changes nothing. */

@@ -635,6 +635,8 @@ void node_boot(struct supervised_node *node, const struct node_boot *boot)
 		if (!programs_install(node) || (node->seed && !seed_install(node->seed, node)))
 			return;
 	}
+	if (!node->machine && !programs_install_client(node))
+		return;
 	if (node->machine)
 		machine_reseed(node->machine, boot->seed);
 	else

@@ -83,7 +83,7 @@ static void expose_program(struct files *files, const char *program)
 	free(path);
 }
 
-static bool install_client(struct supervised_node *node)
+bool programs_install_client(struct supervised_node *node)
 {
 	if (!node->client_config)
 		return true;
@@ -91,6 +91,8 @@ static bool install_client(struct supervised_node *node)
 	int error = client.path ? files_put(node->files, client.path, client.bytes, client.size, 0755)
 				: 0;
 
+	if (client.path && !error)
+		error = files_put(node->files, client.runtime_file, "", 0, 0644);
 	if (error)
 		effect_with_text("error", NULL, "server.client: cannot create %s: %s", client.path,
 				 strerror(-error));
@@ -105,7 +107,7 @@ bool programs_install(struct supervised_node *node)
 		files_expose(node->files, directory);
 	free(directory);
 	expose_named_files(node->files, node->settings);
-	return install_client(node) && programs_write_files(node, NULL);
+	return programs_write_files(node, NULL);
 }
 
 void programs_expose(struct supervised_node *node, json_t *words)

@@ -63,6 +63,8 @@ struct client_executable {
 	const char *path; /* NULL if the client has none. */
 	const void *bytes;
 	size_t size;
+	/* A file whose folder the server expects at each boot, as Debian's package provides it. */
+	const char *runtime_file;
 };
 
 /* Why a configuration is invalid. */

@@ -105,8 +105,9 @@ static bool configure(struct client_config *config, struct client_config_error *
 
 	config->init = json_pack("{s:o}", "sql", sql);
 	config->command = json_pack("[s]", PROGRAM_PATH);
-	config->executable = (struct client_executable){PROGRAM_PATH, sql_program,
-							sql_program_size};
+	config->executable = (struct client_executable){
+		PROGRAM_PATH, sql_program, sql_program_size,
+		is_postgres ? "/run/postgresql/.keep" : "/run/mysqld/.keep"};
 	config->isolation = is_postgres ? level->in_postgres : level->name;
 	config->connections_max = config_number(mapping, "processes",
 						config->workload ? "0" : DEFAULT_SQL_PROCESSES);
