@@ -20,6 +20,7 @@ enum {
 	CALM = PROBES_A_PATIENCE * 3 / 2, /* probes without an election */
 	SEARCH_PATIENCES = 10,            /* After this long, probes go only to restored servers. */
 	SETTLING_EVENTS = 5000,           /* The least that `run.safety_only` waits for. */
+	STARTUP_SYNCS = 5000,             /* The most for which a starting server gets more time. */
 };
 
 struct watch {
@@ -40,6 +41,7 @@ struct watch {
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
 	struct responses responses;
 	bool round_is_quiet; /* The clients' retries were held back in the last round. */
+	uint32_t syncs_at_heal[PROCESSES_MAX];
 	bool service_checked;
 	bool violated;
 };
@@ -347,6 +349,23 @@ static bool is_futile(const struct watch *watch, uint64_t events_most)
 		world->now >= scenario->duration + liveness_response_time(scenario));
 }
 
+/* A server may sync each of its files before it becomes ready. PostgreSQL has about 1,000 of them,
+ * so the time depends on the disk, and not on a timeout. */
+static bool is_syncing_at_startup(const struct watch *watch)
+{
+	struct world *world = watch->world;
+
+	for (process_id id = 0; watch->scenario->server && id < world->process_count; id++) {
+		const struct process *node = world_process(world, id);
+
+		if (node->status == UP && node->disk.syncing &&
+		    node->disk.syncs - watch->syncs_at_heal[id] < STARTUP_SYNCS &&
+		    world_inspect(world, id, "awaits_readiness", 0))
+			return true;
+	}
+	return false;
+}
+
 static bool await_settling(struct world *world, const struct scenario *scenario, nanoseconds until,
 			   struct run_result *result, struct stall *stall)
 {
@@ -370,6 +389,8 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 			      .stall = stall},
 	};
 
+	for (process_id id = 0; id < world->process_count; id++)
+		watch.syncs_at_heal[id] = world_process(world, id)->disk.syncs;
 	responses_begin(&watch.responses);
 	do {
 		/* The polls stay on one grid, however long responses.c has waited. */
@@ -381,6 +402,7 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 		if (!responses_await(&watch.responses))
 			return false;
 		watch.deadline += world->now - before; /* The clients could not retry meanwhile. */
+		watch.deadline += is_syncing_at_startup(&watch) ? poll : 0;
 		look(&watch);
 		watch.violated |= is_futile(&watch, events_most);
 	} while (!over(&watch));

@@ -358,7 +358,8 @@ static void default_to_transactions(struct scenario *scenario, const struct node
 {
 	const struct cluster_group *group = asked_group(scenario);
 
-	if (group->app && !group->app->operations[0].parts &&
+	/* A server has transactions only if its workload has them. */
+	if (!scenario->server && group->app && !group->app->operations[0].parts &&
 	    (protocol_observes(group->protocol, SAW_TXN_BEGUN) || group->protocol->isolation ||
 	     scenario->isolation) &&
 	    !tree_find(tree_find(root, "workload"), "parts"))

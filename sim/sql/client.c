@@ -6,6 +6,7 @@
  * rolls back or disconnects, so the transaction has certainly aborted. After COMMIT was sent, only
  * SQL_ABORTED proves that.
  */
+#include <assert.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <jansson.h>
@@ -208,6 +209,7 @@ static enum sql_status run_parts(struct client *client, const json_t *request, j
 		json_t *part = json_array_get(parts, i), *key = json_array_get(part, KEY);
 		const char *function = json_string_value(json_array_get(part, FUNCTION));
 
+		assert(function);
 		pause_before(request, i);
 		if (strcmp(function, "r") == 0) {
 			status = read_key(client, key, &value);
@@ -255,6 +257,7 @@ static enum sql_status run_transaction(struct client *client, const json_t *requ
 	if (status == SQL_OK)
 		status = run_statements(client, request, response);
 	if (status == SQL_OK && !client->mismatch) {
+		assert(client->connected);
 		client->has_sent_commit = true;
 		status = execute(client, "COMMIT");
 	}
@@ -267,6 +270,8 @@ static enum sql_status run_transaction(struct client *client, const json_t *requ
  * this attempt would look like a read of the next one. */
 static int outcome_of(const struct client *client, enum sql_status status)
 {
+	if (status == SQL_OK)
+		assert(client->has_sent_commit != client->mismatch);
 	if (status == SQL_OK)
 		return client->mismatch ? MAELSTROM_PRECONDITION_FAILED : SUCCESS;
 	if (status == SQL_ABORTED)
@@ -365,6 +370,7 @@ int main(void)
 	while (getline(&line, &capacity, stdin) > 0) {
 		json_t *request = json_loads(line, 0, NULL);
 
+		assert(json_is_object(request));
 		respond(&client, request);
 		json_decref(request);
 	}

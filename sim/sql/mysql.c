@@ -2,6 +2,7 @@
  * The driver for MariaDB Connector/C 3.3, which also connects to MySQL. The declarations follow
  * mysql.h, so that the build does not need it. The names of the errors are those of mysqld_error.h.
  */
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -84,6 +85,7 @@ static enum sql_status read_error(struct sql_result *result)
 
 static enum sql_status execute(const char *statements, struct sql_result *result)
 {
+	assert(connection);
 	int status = my.query(connection, statements);
 
 	if (status != 0)
@@ -126,6 +128,7 @@ static enum sql_status connect_to(const struct sql_target *target, struct sql_re
 	/* In place of the host, the library accepts a list of options. */
 	text_add(&options, "host=127.0.0.1;port=%s;user=root;%s", target->port, target->options);
 	text_add(&statement, "SET SESSION TRANSACTION ISOLATION LEVEL %s", target->isolation);
+	assert(!connection);
 	connection = memory_checked(my.init(NULL));
 	if (my.real_connect(connection, options.bytes, NULL, NULL, NULL, 0, NULL,
 			    CLIENT_FOUND_ROWS | CLIENT_MULTI_STATEMENTS))

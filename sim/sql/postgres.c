@@ -2,6 +2,7 @@
  * The driver for libpq. The declarations follow libpq-fe.h, so that the build does not need it.
  * The error codes are those of appendix A of PostgreSQL's manual.
  */
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -54,16 +55,20 @@ static const struct {
 	{"23505", SQL_ABORTED},  /* unique_violation */
 	{"23P01", SQL_ABORTED},  /* exclusion_violation */
 	{"25006", SQL_REFUSED},  /* read_only_sql_transaction */
-	{"0A000", SQL_REFUSED},  /* feature_not_supported, such as serializable on a standby */
 	{"42P01", SQL_NO_TABLE}, /* undefined_table */
 	{"42P07", SQL_EXISTS},   /* duplicate_table */
 	{"42710", SQL_EXISTS},   /* duplicate_object */
 	{"42", SQL_INVALID},     /* Syntax error or access rule violation */
+	{"0A", SQL_INVALID},     /* Feature not supported */
 	{"22", SQL_INVALID},     /* Data exception */
 };
 
-static enum sql_status classify(const char *code)
+static enum sql_status classify(const char *code, const char *message)
 {
+	/* A standby supports neither serializable transactions nor unlogged tables. */
+	if (strcmp(code, "0A000") == 0 &&
+	    (strstr(message, "hot standby") || strstr(message, "during recovery")))
+		return SQL_REFUSED;
 	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
 		if (strncmp(code, errors[i].code, strlen(errors[i].code)) == 0)
 			return errors[i].status;
@@ -89,7 +94,9 @@ static enum sql_status read_error(const struct pg_result *reply, struct sql_resu
 
 	text_add(&result->error, "%s%s%s", code ? code : "", code ? " " : "",
 		 message ? message : pq.errorMessage(connection));
-	return code && pq.status(connection) == CONNECTION_OK ? classify(code) : SQL_LOST;
+	if (!code || pq.status(connection) != CONNECTION_OK)
+		return SQL_LOST;
+	return classify(code, result->error.bytes);
 }
 
 static enum sql_status read_reply(const char *statements, struct pg_result *reply,
@@ -115,6 +122,7 @@ static enum sql_status read_reply(const char *statements, struct pg_result *repl
 
 static enum sql_status execute(const char *statements, struct sql_result *result)
 {
+	assert(connection);
 	unreplicated = false;
 	struct pg_result *reply = pq.exec(connection, statements);
 	enum sql_status status = read_reply(statements, reply, result);
@@ -144,6 +152,7 @@ static enum sql_status connect_to(const struct sql_target *target, struct sql_re
 				"disable",   target->options, NULL};
 	struct text statement = {0};
 
+	assert(!connection);
 	connection = pq.connectdbParams(keys, values, true);
 	if (pq.status(connection) != CONNECTION_OK) {
 		text_add(&result->error, "%s", pq.errorMessage(connection));

@@ -232,7 +232,8 @@ static void declare_isolation(json_t *settings, json_t *hello)
 
 	if (!workload || !workload->transactions || !json_object_get(settings, "client"))
 		return;
-	struct client_config *config = settings_client(settings, 0, NET_NODES_MAX, &error);
+	const unsigned first = (unsigned)settings_number(settings, "first_node");
+	struct client_config *config = settings_client(settings, first, NET_NODES_MAX, &error);
 	const char *level = config ? client_config_isolation(config) : NULL;
 
 	if (level)
