@@ -17,6 +17,8 @@ static bool configure(struct client_config *config, struct client_config_error *
 	(void)error;
 	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ETCD_PORT);
 	config->reads = config_read_mode(config->mapping);
+	if (config->workload == maelstrom_workload_named("locks"))
+		config->protocol = &etcd_locks_protocol;
 	return true;
 }
 
@@ -243,7 +245,7 @@ const struct client_protocol etcd_protocol = {
 	.send = send_request,
 	.receive = receive,
 	.workloads = (const char *const[]){"txn-list-append", "txn-rw-register", "revisions",
-					   "watches", NULL},
+					   "watches", "locks", NULL},
 	.send_body = send_body,
 	.receive_body = receive_body,
 };

@@ -33,4 +33,9 @@ enum step_result etcd_txn_receive(struct connection *connection, struct operatio
 void etcd_watch_send(struct connection *connection, struct operation *operation);
 enum step_result etcd_watch_receive(struct connection *connection, struct operation *operation);
 
+/* ---- etcd_locks.c ---- */
+
+/* The protocol that replaces `etcd_protocol` in the workload `locks`. */
+extern const struct client_protocol etcd_locks_protocol;
+
 #endif

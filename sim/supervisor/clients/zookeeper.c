@@ -19,6 +19,8 @@ static bool configure(struct client_config *config, struct client_config_error *
 	(void)error;
 	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ZOOKEEPER_PORT);
 	config->reads = config_read_mode(config->mapping);
+	if (config->workload == maelstrom_workload_named("locks"))
+		config->protocol = &zookeeper_locks_protocol;
 	return true;
 }
 
@@ -117,7 +119,7 @@ const struct client_protocol zookeeper_protocol = {
 	.open = open_session,
 	.send = send_request,
 	.receive = receive,
-	.workloads = (const char *const[]){"lossy-watches", NULL},
+	.workloads = (const char *const[]){"lossy-watches", "locks", NULL},
 	.send_body = zk_watch_send,
 	.receive_body = receive_body,
 };

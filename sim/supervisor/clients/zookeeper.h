@@ -38,6 +38,7 @@ void zk_send_create(struct connection *connection, const char *path, const char 
 void zk_send_set_data(struct connection *connection, const char *path, const char *data,
 		      int32_t version);
 void zk_send_get_data(struct connection *connection, const char *path, bool watch);
+void zk_send_close(struct connection *connection);
 /* Sends the request, if any, after which the session's reads have this mode. A session's requests
  * are executed in order, so those reads need not wait for the reply. */
 void zk_send_barrier(struct connection *connection, const char *path, enum read_mode mode);
@@ -78,5 +79,10 @@ enum step_result zk_explain_error(struct connection *connection, int32_t error);
 
 void zk_watch_send(struct connection *connection, struct operation *operation);
 enum step_result zk_watch_receive(struct connection *connection, struct operation *operation);
+
+/* ---- zookeeper_locks.c ---- */
+
+/* The protocol that replaces `zookeeper_protocol` in the workload `locks`. */
+extern const struct client_protocol zookeeper_locks_protocol;
 
 #endif

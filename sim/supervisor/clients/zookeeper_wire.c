@@ -93,6 +93,13 @@ void zk_send_get_data(struct connection *connection, const char *path, bool watc
 	zk_send_frame(connection, &frame);
 }
 
+void zk_send_close(struct connection *connection)
+{
+	struct text frame = zk_start_request(connection, ZK_CLOSE_SESSION, NULL);
+
+	zk_send_frame(connection, &frame);
+}
+
 /* "Consistency Guarantees" in ZooKeeper Internals says that a read is linearizable after a write of
  * the same session, but not after `sync`. */
 void zk_send_barrier(struct connection *connection, const char *path, enum read_mode mode)

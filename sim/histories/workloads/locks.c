@@ -1,0 +1,625 @@
+/*
+ * The checker of the workload `locks`. It applies the rules of the monitors sim/check/monitors/
+ * sessions.c and tokens.c, under their names, to the clients' history. Those monitors know when a
+ * server renews or ends a lease. A history only bounds these times, by invocations and responses.
+ *
+ * Each acquire has a unique owner. Its *hold* is known after the first response that shows this
+ * owner, and has ended after the first response that shows otherwise to a later invocation. One
+ * pass over the events finds both points. sim/docs/reference/server-locks.md states the rules.
+ */
+#include "sim/histories/workloads/internal.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/array.h"
+#include "sim/histories/record_fields.h"
+
+enum { ACQUIRE, RENEW, RELEASE, READ };
+enum { LOCKS_MAX = 1024, NS_PER_MS = 1000000, TTL_MS_MAX = 86400000 };
+/* The rates of a server's clock, in percent. A history does not show `clocks.drift`, which is at
+ * most 10%. Together with faults, the drift is at most 90%. */
+enum { SLOWEST_RATE = 90, FASTEST_RATE = 110, FASTEST_FAULTY_RATE = 190 };
+/* A stable cluster ends a lease within this many TTLs, milliseconds and response times. */
+enum { EXPIRY_TTLS = 2, EXPIRY_MS = 1000, EXPIRY_LATENCIES = 4 };
+#define TIME_MAX (INT64_MAX / 16) /* It keeps sums of times in range. */
+
+struct hold {
+	const struct recorded_call *acquire, *known, *ended;
+	const struct recorded_call *renewed; /* The latest acquire or renewal that has succeeded. */
+	const struct recorded_call *promised; /* The one that set `valid_until`. */
+	const struct hold *floor; /* The lock's `highest` at the invocation of its acquire. */
+	struct hold *next_open;
+	struct hold *fallback; /* If its acquire has no result: the client's hold until then. */
+	int64_t lock, owner, token, ttl_ms;
+	bool granted;        /* Its acquire has succeeded. */
+	int64_t valid_until; /* The lease certainly lasts until this time, unless it is released. */
+	int64_t released_at; /* The invocation of the first release that may have taken effect. */
+	int64_t touched_at;  /* No request with a known outcome restarts its TTL after this time. */
+	uint32_t unknown_requests; /* Each may restart its TTL once, at any time. */
+};
+
+struct lock {
+	struct hold *open;    /* The holds that are known and have not ended. */
+	struct hold *highest; /* The granted hold with the highest token. */
+	struct hold *longest; /* By valid_until(). */
+	struct names tokens;
+	struct hold **by_token;
+};
+
+/* The current period without faults, failed operations and elections. */
+struct stability {
+	unsigned faults;    /* Active ones. */
+	uint32_t disturbed; /* The position of the latest event that ended a period. */
+	uint32_t jumped;    /* The position after the latest jump of a clock. */
+	const struct recorded_call *since; /* Its first read, or NULL. */
+	int64_t slowest;                   /* The longest response time in it. */
+};
+
+struct locks_check {
+	struct workload_check *check;
+	struct names owners, clients;
+	struct hold *holds;      /* By the owner's number in `owners`. */
+	struct hold **of_client; /* By the number in `clients`: the latest hold that it may have. */
+	struct lock locks[LOCKS_MAX];
+	struct stability stability;
+	int64_t longest_ttl_ms;
+	const struct hold *remaining; /* It is in the latest final read, and may still expire. */
+	uint64_t answered, granted;   /* Acquires. */
+	uint64_t renewals, released, expired;
+};
+
+/* ---- Reading the operations ------------------------------------------------------------------ */
+
+static bool number_in(const struct datum *map, const char *name, int64_t least, int64_t most,
+		      int64_t *number)
+{
+	const struct datum *member = record_member(map, name);
+
+	if (!member || member->kind != DATUM_NUMBER)
+		return false;
+	*number = member->number;
+	return *number >= least && *number <= most;
+}
+
+/* Returns NULL if no acquire has this owner. */
+static struct hold *hold_of(const struct locks_check *state, const struct datum *owner)
+{
+	uint32_t number = owner ? names_find(&state->owners, owner) : 0;
+
+	assert(state->holds);
+	return number ? &state->holds[number] : NULL;
+}
+
+static bool read_acquire(struct locks_check *state, const struct recorded_call *call)
+{
+	const struct datum *owner = record_member(&call->asked, "owner");
+	const struct datum *holder = record_member(&call->told, "holder");
+	struct hold hold = {.acquire = call, .renewed = call, .released_at = INT64_MAX};
+
+	if (!number_in(&call->asked, "lock", 0, LOCKS_MAX - 1, &hold.lock) ||
+	    !number_in(&call->asked, "owner", INT64_MIN, INT64_MAX, &hold.owner) ||
+	    !number_in(&call->asked, "ttl", 1, TTL_MS_MAX, &hold.ttl_ms) || hold_of(state, owner))
+		return workload_malformed(state->check, call, false,
+					  "an acquire needs a \"lock\" from 0 to 1023, a unique "
+					  "integer \"owner\", and a \"ttl\" in milliseconds");
+	hold.granted = call->answer == ANSWER_OK && holder && datum_equal(holder, owner);
+	if (call->answer == ANSWER_OK && (!holder || holder->kind != DATUM_NUMBER))
+		return workload_malformed(state->check, call, true,
+					  "the result of an acquire needs an integer \"holder\"");
+	if (hold.granted && (!number_in(&call->told, "token", INT64_MIN, INT64_MAX, &hold.token) ||
+			     !number_in(&call->told, "ttl", 1, TTL_MS_MAX, &hold.ttl_ms)))
+		return workload_malformed(
+			state->check, call, true,
+			"a granted lock needs an integer \"token\", and a \"ttl\" "
+			"in milliseconds");
+	if (hold.granted && hold.ttl_ms > state->longest_ttl_ms)
+		state->longest_ttl_ms = hold.ttl_ms;
+	state->holds[names_of(&state->owners, owner)] = hold;
+	return true;
+}
+
+static bool is_time(int64_t time)
+{
+	return time >= 0 && time <= TIME_MAX;
+}
+
+static bool read_call(struct locks_check *state, const struct recorded_call *call)
+{
+	const unsigned operation = workload_operation(state->check, call);
+	const struct datum *holders = record_member(&call->told, "holders");
+	const struct datum *held = record_member(&call->told, "held");
+
+	if (!is_time(call->invoked_time) ||
+	    (call->answer == ANSWER_OK && !is_time(call->returned_time)))
+		return workload_malformed(state->check, call, is_time(call->invoked_time),
+					  "each event needs a \"time\" in nanoseconds since the "
+					  "start of the test");
+	if (operation == ACQUIRE)
+		return read_acquire(state, call);
+	if (call->answer != ANSWER_OK)
+		return true;
+	if (operation == READ)
+		return (holders && holders->kind == DATUM_LIST && holders->size <= LOCKS_MAX) ||
+		       workload_malformed(state->check, call, true,
+					  "the result of a read needs \"holders\": an owner or "
+					  "null for each lock");
+	return call->told.kind == DATUM_NIL ||
+	       (held && (held->kind == DATUM_TRUE || held->kind == DATUM_FALSE) &&
+		hold_of(state, record_member(&call->told, "owner"))) ||
+	       workload_malformed(state->check, call, true,
+				  "this result must be null, or have a boolean \"held\" and the "
+				  "\"owner\" of an earlier acquire");
+}
+
+static struct hold **client_slot(struct locks_check *state, const struct recorded_call *call)
+{
+	const struct datum client = {.kind = DATUM_NUMBER,
+				     .number = call->client ? call->client : call->process};
+
+	return &state->of_client[names_of(&state->clients, &client)];
+}
+
+static bool says_held(const struct recorded_call *call)
+{
+	const struct datum *held = record_member(&call->told, "held");
+
+	return call->answer == ANSWER_OK && held && held->kind == DATUM_TRUE;
+}
+
+/* ---- The time of a lease --------------------------------------------------------------------- */
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* Returns the earliest time at which a server may end a lease whose TTL began after `start`. */
+static int64_t earliest_expiry(const struct recording *recording, int64_t start, int64_t ttl_ms)
+{
+	int64_t end = start + ttl_ms * NS_PER_MS * 100 / FASTEST_RATE;
+	const int64_t faulty_end = start + ttl_ms * NS_PER_MS * 100 / FASTEST_FAULTY_RATE;
+	int drifts = 0; /* Those that may be active between `start` and `end`. */
+
+	for (uint32_t i = 0; i < recording->disturbance_count; i++) {
+		const struct disturbance *fault = &recording->disturbances[i];
+
+		if (fault->time > end)
+			break;
+		if (datum_says(&fault->name, "clock_jump") && fault->time >= start)
+			end = fault->time;
+		else if (datum_says(&fault->name, "clock_drift"))
+			drifts += !datum_says(&fault->phase, "end") ? 1 : -(fault->time < start);
+	}
+	return drifts > 0 ? earlier(end, faulty_end) : end;
+}
+
+/* The TTL of a successful acquire or renewal begins between its invocation and its response. */
+static void extend(struct locks_check *state, struct hold *hold, const struct recorded_call *call)
+{
+	int64_t until = earliest_expiry(state->check->recording, call->invoked_time, hold->ttl_ms);
+
+	hold->renewed = call;
+	hold->touched_at = later(hold->touched_at, call->returned_time);
+	if (hold->granted && !hold->ended && until > hold->valid_until) {
+		hold->valid_until = until;
+		hold->promised = call;
+	}
+}
+
+static int64_t valid_until(const struct hold *hold)
+{
+	return earlier(hold->valid_until, hold->released_at);
+}
+
+/* Reports `call` if it has shown that a lease was over while it had to be valid. */
+static void check_validity(struct locks_check *state, const struct hold *hold,
+			   const struct recorded_call *call, enum workload_anomaly anomaly)
+{
+	const int64_t left = valid_until(hold) - call->returned_time;
+	struct workload_violation *violation;
+
+	if (left <= 0 ||
+	    !(violation = workload_report(state->check, anomaly, call, hold->promised)))
+		return;
+	workload_describe(
+		violation,
+		"%s lock %" PRId64 " while the lease of owner %" PRId64 " had at least %" PRId64
+		" ms left after the %s on line %u",
+		anomaly == WORKLOAD_LEASES_OVERLAP ? "another owner acquired" : "the holder lost",
+		hold->lock, hold->owner, (hold->valid_until - call->returned_time) / NS_PER_MS,
+		hold->promised == hold->acquire ? "acquire" : "renewal",
+		hold->promised->returned_line);
+}
+
+/* Reports a hold that a read shows although the cluster has had time to end it. */
+static void check_expiry(struct locks_check *state, const struct hold *hold,
+			 const struct recorded_call *read)
+{
+	const struct stability *stability = &state->stability;
+	/* The server chooses the TTL, and an acquire without a response does not show it. */
+	const int64_t ttl_ms = hold->granted ? hold->ttl_ms
+					     : later(hold->ttl_ms, state->longest_ttl_ms);
+	const int64_t limit = (EXPIRY_TTLS * ttl_ms + EXPIRY_MS) * NS_PER_MS * 100 / SLOWEST_RATE +
+			      EXPIRY_LATENCIES * stability->slowest;
+	struct workload_violation *violation;
+
+	if (stability->jumped > hold->renewed->invoked)
+		return;
+	if (read->final)
+		state->remaining = hold;
+	if (!stability->since)
+		return;
+	const int64_t idle = read->invoked_time -
+			     later(hold->touched_at, stability->since->returned_time);
+
+	if (idle / ((int64_t)hold->unknown_requests + 1) > limit &&
+	    (violation = workload_report(state->check, WORKLOAD_NEVER_ENDS, read, hold->renewed)))
+		workload_describe(violation,
+				  "owner %" PRId64 " still held lock %" PRId64 " after %" PRId64
+				  " ms without a renewal in a stable cluster; its TTL is %" PRId64
+				  " ms",
+				  hold->owner, hold->lock, idle / NS_PER_MS, ttl_ms);
+}
+
+/* ---- Observations ---------------------------------------------------------------------------- */
+
+static void report_after_end(struct locks_check *state, const struct hold *hold,
+			     const struct recorded_call *call, enum workload_anomaly anomaly)
+{
+	struct workload_violation *violation;
+
+	if (hold->ended && hold->ended->returned < call->invoked &&
+	    (violation = workload_report(state->check, anomaly, call, hold->ended)))
+		workload_describe(violation,
+				  "owner %" PRId64 " %s lock %" PRId64
+				  ", although its hold had ended by line %u",
+				  hold->owner,
+				  anomaly == WORKLOAD_RESURRECTED ? "renewed its lease of" : "held",
+				  hold->lock, hold->ended->returned_line);
+}
+
+/* Returns the hold that a response shows on a lock, or NULL if it is free or cannot be held so. */
+static struct hold *shown_hold(struct locks_check *state, const struct recorded_call *call,
+			       int64_t lock, const struct datum *owner)
+{
+	struct hold *hold = hold_of(state, owner);
+	struct workload_violation *violation;
+
+	if (owner->kind == DATUM_NIL)
+		return NULL;
+	if (hold && hold->lock == lock && hold->acquire->invoked < call->returned &&
+	    (hold->granted || hold->acquire->answer == ANSWER_UNKNOWN))
+		return hold;
+	if ((violation = workload_report(state->check, WORKLOAD_UNEXPECTED_HOLDER, call,
+					 hold ? hold->acquire : NULL)))
+		workload_describe(violation,
+				  "owner %s held lock %" PRId64 ", which it had not acquired",
+				  workload_text_of(owner).text, lock);
+	return NULL;
+}
+
+/* Takes in the holder of one lock at some time within `call`, and returns its hold or NULL. */
+static struct hold *observe(struct locks_check *state, const struct recorded_call *call,
+			    int64_t lock, const struct datum *owner)
+{
+	struct hold *shown = shown_hold(state, call, lock, owner);
+	struct hold **link = &state->locks[lock].open;
+
+	for (struct hold *hold; (hold = *link);) {
+		const bool follows = hold->known->returned < call->invoked;
+
+		state->check->finding->comparisons += follows;
+		if (!hold->ended && follows && hold != shown) {
+			hold->ended = call;
+			state->expired += hold->released_at > call->returned_time;
+		}
+		if (hold->ended)
+			*link = hold->next_open;
+		else
+			link = &hold->next_open;
+	}
+	if (shown && !shown->known) {
+		shown->known = call;
+		shown->touched_at = later(shown->touched_at, call->returned_time);
+		*link = shown;
+	}
+	if (shown)
+		report_after_end(state, shown, call, WORKLOAD_OUTLIVES_SESSION);
+	return shown;
+}
+
+static void check_token(struct locks_check *state, struct hold *hold)
+{
+	struct lock *lock = &state->locks[hold->lock];
+	const uint32_t count = lock->tokens.count;
+	const uint32_t number = names_of(&lock->tokens,
+					 record_member(&hold->acquire->told, "token"));
+	const bool reused = number <= count;
+	const struct hold *other = reused ? lock->by_token[number - 1] : hold->floor;
+	struct workload_violation *violation;
+
+	if (!reused) {
+		lock->by_token = array_reserve(lock->by_token, count, 1, sizeof(struct hold *));
+		lock->by_token[count] = hold;
+	}
+	if (!lock->highest || hold->token > lock->highest->token)
+		lock->highest = hold;
+	state->check->finding->comparisons += other != NULL;
+	if (other && hold->token <= other->token &&
+	    (violation = workload_report(state->check,
+					 reused ? WORKLOAD_TOKEN_REUSED : WORKLOAD_TOKEN_DECREASED,
+					 hold->acquire, other->acquire)))
+		workload_describe(violation,
+				  "lock %" PRId64 " was granted with the token %" PRId64
+				  ", and on line %u with the token %" PRId64,
+				  hold->lock, hold->token, other->acquire->returned_line,
+				  other->token);
+}
+
+/* ---- Events ---------------------------------------------------------------------------------- */
+
+static void disturb(struct stability *stability, uint32_t position)
+{
+	stability->disturbed = position;
+	stability->since = NULL;
+}
+
+static void on_fault(struct stability *stability, const struct disturbance *fault)
+{
+	disturb(stability, fault->at);
+	if (datum_says(&fault->name, "clock_jump"))
+		stability->jumped = fault->at + 1;
+	if (datum_says(&fault->phase, "begin"))
+		stability->faults++;
+	else if (datum_says(&fault->phase, "end") && stability->faults)
+		stability->faults--;
+}
+
+/* Returns the hold of a successful renewal or release, or NULL if its client had none. */
+static struct hold *target_of(struct locks_check *state, const struct recorded_call *call)
+{
+	return hold_of(state, record_member(&call->told, "owner"));
+}
+
+static void on_acquiring(struct locks_check *state, const struct recorded_call *call)
+{
+	struct hold *hold = hold_of(state, record_member(&call->asked, "owner"));
+	struct hold **latest = client_slot(state, call);
+
+	hold->floor = state->locks[hold->lock].highest;
+	if (hold->granted)
+		extend(state, hold, call);
+	if (call->answer == ANSWER_UNKNOWN)
+		hold->fallback = *latest;
+	if (call->answer == ANSWER_UNKNOWN || hold->granted)
+		*latest = hold;
+}
+
+/* Even a renewal or a release that fails may first resume a session, and so restart its TTL. */
+static void on_updating(struct locks_check *state, const struct recorded_call *call,
+			struct hold *hold)
+{
+	const bool releases = workload_operation(state->check, call) == RELEASE;
+
+	hold->unknown_requests += call->answer != ANSWER_OK;
+	if (releases && call->answer != ANSWER_FAIL)
+		hold->released_at = earlier(hold->released_at, call->invoked_time);
+	if (says_held(call) && releases)
+		hold->touched_at = later(hold->touched_at, call->returned_time);
+	else if (says_held(call))
+		extend(state, hold, call);
+}
+
+/* A request may take effect as soon as it is invoked, so this looks ahead at its outcome. */
+static void on_invocation(struct locks_check *state, const struct recorded_call *call)
+{
+	const unsigned operation = workload_operation(state->check, call);
+
+	if (call->answer != ANSWER_OK)
+		disturb(&state->stability, call->invoked);
+	if (operation == ACQUIRE)
+		on_acquiring(state, call);
+	else if (operation != READ && call->answer != ANSWER_OK)
+		for (struct hold *hold = *client_slot(state, call); hold; hold = hold->fallback)
+			on_updating(state, call, hold);
+	else if (operation != READ && target_of(state, call))
+		on_updating(state, call, target_of(state, call));
+}
+
+static void on_acquired(struct locks_check *state, const struct recorded_call *call)
+{
+	struct hold *hold = hold_of(state, record_member(&call->asked, "owner"));
+
+	observe(state, call, hold->lock, record_member(&call->told, "holder"));
+	state->answered++;
+	if (!hold->granted)
+		return;
+	state->granted++;
+	check_token(state, hold);
+}
+
+static bool same_term(const struct recorded_call *a, const struct recorded_call *b)
+{
+	const struct datum *first = record_member(&a->told, "term");
+	const struct datum *second = record_member(&b->told, "term");
+
+	return first && second ? datum_equal(first, second) : first == second;
+}
+
+static void on_read(struct locks_check *state, const struct recorded_call *call)
+{
+	const struct datum *holders = record_member(&call->told, "holders");
+	struct stability *stability = &state->stability;
+
+	if (stability->since && !same_term(stability->since, call))
+		stability->since = NULL;
+	if (!stability->since && !stability->faults && call->invoked >= stability->disturbed) {
+		stability->since = call;
+		stability->slowest = call->returned_time - call->invoked_time;
+	}
+	if (call->final)
+		state->remaining = NULL;
+	for (uint32_t lock = 0; lock < holders->size; lock++) {
+		const struct hold *hold = observe(state, call, lock, &holders->items[lock]);
+
+		if (hold)
+			check_expiry(state, hold, call);
+	}
+}
+
+/* A server may refuse a renewal or a release before it has removed the lock. ZooKeeper does so
+ * while it closes a session. Such a refusal therefore does not end the hold. */
+static void on_success(struct locks_check *state, const struct recorded_call *call)
+{
+	const unsigned operation = workload_operation(state->check, call);
+	struct hold *hold;
+
+	state->stability.slowest = later(state->stability.slowest,
+					 call->returned_time - call->invoked_time);
+	if (operation == ACQUIRE)
+		on_acquired(state, call);
+	if (operation == READ)
+		on_read(state, call);
+	if (operation == ACQUIRE || operation == READ || !(hold = target_of(state, call)))
+		return;
+	state->check->finding->comparisons++;
+	if (operation == RENEW && says_held(call)) {
+		state->renewals++;
+		report_after_end(state, hold, call, WORKLOAD_RESURRECTED);
+	} else if (operation == RENEW && !hold->ended) {
+		check_validity(state, hold, call, WORKLOAD_EXPIRED_EARLY);
+	} else if (says_held(call) && !hold->ended) {
+		state->released++;
+		hold->ended = call;
+	}
+}
+
+/* Checks two granted holds whose acquires overlap, so that neither ends the other. */
+static void check_concurrent(struct locks_check *state, struct hold *hold)
+{
+	struct hold **longest = &state->locks[hold->lock].longest;
+
+	if (*longest && (*longest)->known->returned > hold->acquire->invoked &&
+	    hold->acquire->returned_time < valid_until(hold))
+		check_validity(state, *longest, hold->acquire, WORKLOAD_LEASES_OVERLAP);
+	if (!*longest || valid_until(hold) > valid_until(*longest))
+		*longest = hold;
+}
+
+/* A renewal that overlaps the end of a hold counts, so this follows all other events. */
+static void check_hold(struct locks_check *state, const struct recorded_call *acquire)
+{
+	struct hold *hold = hold_of(state, record_member(&acquire->asked, "owner"));
+
+	if (!hold->granted)
+		return;
+	assert(hold->known);
+	check_concurrent(state, hold);
+	if (!hold->ended)
+		return;
+	const struct hold *next = workload_operation(state->check, hold->ended) == ACQUIRE
+					  ? hold_of(state,
+						    record_member(&hold->ended->asked, "owner"))
+					  : NULL;
+
+	check_validity(state, hold, hold->ended,
+		       next && next->granted ? WORKLOAD_LEASES_OVERLAP : WORKLOAD_EXPIRED_EARLY);
+}
+
+static void replay(struct locks_check *state)
+{
+	const struct recording *recording = state->check->recording;
+	const struct recorded_call **events = array_new((size_t)recording->events + 1,
+							sizeof(const struct recorded_call *));
+	uint32_t faults = 0;
+
+	for (uint32_t i = 0; i < recording->count; i++) {
+		const struct recorded_call *call = &recording->calls[i];
+
+		events[call->invoked] = call;
+		if (call->answer == ANSWER_OK)
+			events[call->returned] = call;
+	}
+	for (uint32_t at = 0; at < recording->events; at++) {
+		while (faults < recording->disturbance_count &&
+		       recording->disturbances[faults].at <= at)
+			on_fault(&state->stability, &recording->disturbances[faults++]);
+		if (events[at] && events[at]->invoked == at)
+			on_invocation(state, events[at]);
+		else if (events[at])
+			on_success(state, events[at]);
+	}
+	for (uint32_t at = 0; at < recording->events; at++)
+		if (events[at] && events[at]->returned == at &&
+		    workload_operation(state->check, events[at]) == ACQUIRE)
+			check_hold(state, events[at]);
+	free(events);
+}
+
+static void conclude(struct locks_check *state)
+{
+	struct workload_check *check = state->check;
+
+	if (!state->granted)
+		workload_undecided(check, "no lock was granted");
+	/* If every acquire of a run failed, its service check decides whether that is a violation.
+	 */
+	check->finding->lacks_evidence = state->owners.count && !state->answered;
+	if (state->remaining)
+		workload_undecided(check,
+				   "lock %" PRId64 " was still held in the last read, but the "
+				   "cluster had not been stable for long enough to end the lease",
+				   state->remaining->lock);
+	workload_statistic(check, "granted", state->granted);
+	workload_statistic(check, "renewed", state->renewals);
+	workload_statistic(check, "released", state->released);
+	workload_statistic(check, "expired", state->expired);
+	workload_verified(check, "leases last for their TTL and then end, and tokens increase");
+}
+
+static bool check_locks(struct workload_check *check)
+{
+	const size_t count = check->recording->count;
+	struct locks_check *state = array_new(1, sizeof(*state));
+	bool valid = true;
+
+	state->check = check;
+	state->holds = array_new(count + 1, sizeof(*state->holds));
+	state->of_client = array_new(count + 1, sizeof(struct hold *));
+	for (size_t i = 0; valid && i < count; i++)
+		valid = read_call(state, &check->recording->calls[i]);
+	if (valid) {
+		replay(state);
+		conclude(state);
+	}
+	for (size_t i = 0; i < LOCKS_MAX; i++) {
+		names_free(&state->locks[i].tokens);
+		free(state->locks[i].by_token);
+	}
+	names_free(&state->owners);
+	names_free(&state->clients);
+	free(state->holds);
+	free(state->of_client);
+	free(state);
+	return valid;
+}
+
+const struct workload_checker checker_of_locks = {
+	.name = "locks",
+	.operations = (const char *const[]){[ACQUIRE] = "acquire",
+					    [RENEW] = "renew",
+					    [RELEASE] = "release",
+					    [READ] = "read",
+					    NULL},
+	.needs_name = true,
+	.passed = "valid",
+	.violated = "invalid",
+	.check = check_locks,
+};

@@ -1,0 +1,371 @@
+/*
+ * The checker of the workload `locks`: examples at the limits of each rule, and random histories of
+ * a model server, on which a naive comparison of all pairs of operations is the oracle.
+ */
+#include "sim/base/memory.h"
+#include "sim/histories/workloads/checker.h"
+#include "tests/tests.h"
+
+/* Returns the first anomaly, "valid", or the reason why there is no verdict. */
+static const char *verdict_of(const char *history)
+{
+	static char verdict[TROUBLE_MAX];
+	char *text = memory_checked(strdup(history));
+	struct recording recording;
+	struct workload_finding finding;
+	struct trouble trouble;
+
+	CU_ASSERT(recording_read(&recording, FORMAT_EDN, text, strlen(text)));
+	if (!workload_check(&checker_of_locks, &recording, false, &finding, &trouble))
+		snprintf(verdict, sizeof(verdict), "%s", trouble.text);
+	else
+		snprintf(verdict, sizeof(verdict), "%s",
+			 finding.legality == ILLEGAL ? workload_anomaly_names[finding.first]
+			 : finding.legality == LEGAL ? "valid"
+						     : finding.reason);
+	recording_free(&recording);
+	free(text);
+	return verdict;
+}
+
+/* ---- Examples. Times are in milliseconds, and each TTL is 1,100 ms. -------------------------- */
+
+#define EVENT(ms, process, type, f, value)                                                         \
+	"{:time " #ms "000000 :process " #process " :type :" #type " :f :" #f " :value " value "}" \
+	"\n"
+#define CALL(ms, process, type, f, in, out)                                                        \
+	EVENT(ms, process, invoke, f, in) EVENT(ms, process, type, f, out)
+#define WANT(owner)         "{:lock 0 :owner " #owner " :ttl 1100}"
+#define GOT(owner, token)   "{:holder " #owner " :token " #token " :ttl 1100}"
+#define GRANT(ms, n, token) CALL(ms, n, ok, acquire, WANT(n), GOT(n, token))
+#define RENEW(ms, n, held)  CALL(ms, n, ok, renew, "nil", "{:owner " #n " :held " #held "}")
+#define RELEASE(ms, n)      CALL(ms, n, ok, release, "nil", "{:owner " #n " :held true}")
+#define LOST(ms, n, f)      CALL(ms, n, info, f, "nil", "nil")
+#define READ(ms, holder)    CALL(ms, 0, ok, read, "nil", "{:holders [" #holder "]}")
+#define IN_TERM(ms, term)   CALL(ms, 0, ok, read, "nil", "{:holders [1] :term " #term "}")
+#define FAULT(ms, f, phase)                                                                        \
+	"{:time " #ms "000000 :process :nemesis :type :info :f :" #f " :phase :" #phase "}\n"
+#define JUMP(ms)             FAULT(ms, clock_jump, begin) FAULT(ms, clock_jump, end)
+#define FIRST                GRANT(1000, 1, 5)
+#define EXPECT(history, why) CONTAINS(verdict_of(history), why)
+
+static void a_lease_lasts_for_its_ttl(void)
+{
+	EXPECT(FIRST READ(1999, nil), "session-expired-early");
+	EXPECT(FIRST READ(2000, nil), "valid");
+	EXPECT(FIRST RENEW(1999, 1, false), "session-expired-early");
+	EXPECT(FIRST RENEW(1900, 1, true) READ(2899, nil), "session-expired-early");
+	EXPECT(FIRST LOST(1900, 1, renew) READ(2000, nil), "valid");
+	EXPECT(FIRST LOST(1100, 1, release) READ(1200, nil), "valid");
+	EXPECT(FIRST LOST(1100, 2, release) READ(1200, nil), "session-expired-early");
+	EXPECT(FIRST CALL(1100, 1, fail, release, "nil", "nil") READ(1200, nil), "expired-early");
+	EXPECT(FIRST GRANT(1999, 2, 6), "lock-leases-overlap");
+	EXPECT(FIRST RELEASE(1100, 1) GRANT(1200, 2, 6), "valid");
+	EXPECT(EVENT(1000, 2, invoke, acquire, WANT(2))
+		       FIRST EVENT(1500, 2, ok, acquire, GOT(2, 4)),
+	       "lock-leases-overlap");
+}
+
+static void clock_faults_shorten_only_the_leases_that_they_meet(void)
+{
+#define DRIFT(from, to) FAULT(from, clock_drift, begin) FAULT(to, clock_drift, end)
+	EXPECT(FIRST JUMP(1100) READ(1200, nil), "valid");
+	EXPECT(FIRST READ(1200, nil) JUMP(1300), "session-expired-early");
+	EXPECT(FIRST JUMP(1100) RENEW(1150, 1, true) READ(1200, nil), "session-expired-early");
+	EXPECT(FIRST DRIFT(1100, 1200) READ(1579, nil), "valid");
+	EXPECT(FIRST DRIFT(1100, 1200) READ(1578, nil), "session-expired-early");
+	EXPECT(FAULT(900, clock_drift, begin) FIRST READ(1579, nil), "valid");
+	EXPECT(DRIFT(800, 900) FIRST READ(1579, nil), "session-expired-early");
+}
+
+static void a_lease_ends_in_a_stable_cluster(void)
+{
+#define SEEN FIRST READ(1000, 1)
+	EXPECT(SEEN READ(4555, 1), "valid");
+	EXPECT(SEEN READ(4556, 1), "session-never-ends");
+	EXPECT(SEEN RENEW(2000, 1, true) READ(5555, 1), "valid");
+	EXPECT(SEEN RENEW(2500, 1, false) READ(4556, 1), "session-never-ends");
+	EXPECT(FIRST LOST(1000, 1, renew) READ(1000, 1) READ(8111, 1), "valid");
+	EXPECT(FIRST LOST(1000, 1, renew) READ(1000, 1) READ(8112, 1), "session-never-ends");
+	EXPECT(SEEN LOST(2000, 2, read) READ(9000, 1), "valid");
+	EXPECT(FIRST IN_TERM(1000, 2) IN_TERM(9000, 3), "valid");
+	EXPECT(FIRST IN_TERM(1000, 2) IN_TERM(2000, 3) IN_TERM(9000, 3), "session-never-ends");
+	EXPECT(SEEN FAULT(1100, pause, begin) READ(2000, 1) READ(9000, 1), "valid");
+	EXPECT(SEEN FAULT(1100, pause, begin) FAULT(1200, pause, end) READ(2000, 1) READ(9000, 1),
+	       "session-never-ends");
+	EXPECT(SEEN JUMP(1100) READ(2000, 1) READ(9000, 1), "valid");
+	EXPECT(JUMP(900) SEEN READ(9000, 1), "session-never-ends");
+	EXPECT(FIRST CALL(1100, 0, ok, read, "nil :final? true", "{:holders [1]}"),
+	       "lock 0 was still held in the last read");
+}
+
+static void holders_and_tokens_follow_the_grants(void)
+{
+	EXPECT(FIRST READ(1100, 7), "unexpected-holder");
+	EXPECT(FIRST CALL(1100, 2, ok, acquire, WANT(2), "{:holder 1}") READ(3000, 2),
+	       "unexpected-holder");
+	EXPECT(FIRST CALL(1100, 2, info, acquire, WANT(2), "nil") READ(3000, 2), "valid");
+	EXPECT(FIRST RELEASE(1100, 1) READ(1200, 1), "key-outlives-session");
+	EXPECT(FIRST READ(2100, nil) RENEW(2200, 1, true), "session-resurrected");
+	EXPECT(FIRST RENEW(2100, 1, false) READ(2200, 1), "valid");
+	EXPECT(FIRST GRANT(3000, 2, 5), "token-reused");
+	EXPECT(FIRST GRANT(3000, 2, 4), "token-decreased");
+	EXPECT(READ(1000, nil), "no lock was granted");
+}
+
+static void a_malformed_operation_is_an_error(void)
+{
+	EXPECT(FIRST FIRST, "a unique integer \"owner\"");
+	EXPECT(CALL(1, 1, ok, acquire, WANT(1), "{:holder 1}"), "needs an integer \"token\"");
+	EXPECT(CALL(1, 1, ok, acquire, WANT(1), "3"), "needs an integer \"holder\"");
+	EXPECT(CALL(1, 1, ok, read, "nil", "[1]"), "needs \"holders\"");
+	EXPECT(RENEW(1, 1, true), "\"owner\" of an earlier acquire");
+	EXPECT("{:process 0 :type :invoke :f :read}", "each event needs a \"time\"");
+}
+
+/* ---- Random histories of one lock. A tick is 10 ms, and has one event. ----------------------- */
+
+enum { ACQUIRE, RENEW, RELEASE, READ };
+enum { CLIENTS = 3, TICKS = 700, TTL = 55, CERTAIN_TTL = 50, NEVER = 2 * TICKS };
+
+/* An owner is the index of its acquire, and 0 is none. */
+struct call {
+	int operation, client, invoked, returned; /* `returned` is NEVER for an unknown outcome. */
+	int owner, holder, token;
+	bool executed, held;
+};
+
+struct server {
+	uint64_t random;
+	struct call calls[TICKS + 1];
+	int count, open[CLIENTS], hold[CLIENTS];
+	int holder, previous, deadline, tokens;
+	unsigned mistakes; /* Out of 1,000 requests. */
+	FILE *out;
+};
+
+static int sample(struct server *server, int count)
+{
+	server->random = server->random * 6364136223846793005U + 1442695040888963407U;
+	return (int)(server->random >> 33) % count;
+}
+
+static void make_mistake(struct server *server, int now)
+{
+	switch (sample(server, 3)) {
+	case 0: server->deadline = now; break;
+	case 1: server->tokens -= 1 + sample(server, 2); break;
+	default: server->holder = server->previous; server->deadline = now + TTL;
+	}
+}
+
+static void execute(struct server *server, struct call *call, int now)
+{
+	if (sample(server, 1000) < (int)server->mistakes)
+		make_mistake(server, now);
+	if (server->holder && now >= server->deadline) {
+		server->previous = server->holder;
+		server->holder = 0;
+	}
+	if (call->operation == ACQUIRE && !server->holder) {
+		server->holder = call->owner;
+		call->token = ++server->tokens;
+	}
+	call->executed = true;
+	call->holder = server->holder;
+	call->held = call->owner && call->owner == server->holder;
+	if (call->held) /* The clock may be 10% fast. */
+		server->deadline =
+			now + (call->operation == RELEASE ? 0 : CERTAIN_TTL + sample(server, 9));
+	if (call->held && call->operation != RELEASE)
+		server->hold[call->client] = call->owner > server->hold[call->client]
+						     ? call->owner
+						     : server->hold[call->client];
+}
+
+static void write_event(struct server *server, const struct call *call, const char *type, int now)
+{
+	static const char *const names[] = {"acquire", "renew", "release", "read"};
+	const bool ok = strcmp(type, "ok") == 0;
+
+	fprintf(server->out, "{:time %d0000000 :process %d :type :%s :f :%s :value ", now,
+		call->client, type, names[call->operation]);
+	if (call->operation == ACQUIRE)
+		fprintf(server->out, "{:lock 0 :owner %d :ttl %d0 :holder %d :token %d}}\n",
+			call->owner, TTL, call->holder, call->token);
+	else if (ok && call->operation == READ && call->holder)
+		fprintf(server->out, "{:holders [%d]}}\n", call->holder);
+	else if (ok && call->operation == READ)
+		fprintf(server->out, "{:holders [nil]}}\n");
+	else if (ok && call->owner)
+		fprintf(server->out, "{:owner %d :held %s}}\n", call->owner,
+			call->held ? "true" : "false");
+	else
+		fprintf(server->out, "nil}\n");
+}
+
+/* Invokes, executes or completes an operation. One without a response may be executed later. */
+static void step(struct server *server, int now)
+{
+	static const int mix[] = {ACQUIRE, ACQUIRE, RENEW, RENEW, RELEASE, READ, READ};
+	const int client = sample(server, CLIENTS);
+	struct call *call = &server->calls[server->open[client]];
+	struct call *old = &server->calls[sample(server, server->count + 1)];
+
+	if (old != server->calls && !old->executed) {
+		execute(server, old, now);
+	} else if (!server->open[client]) {
+		call = &server->calls[server->open[client] = ++server->count];
+		*call = (struct call){mix[sample(server, 7)], client, now, .returned = NEVER};
+		call->owner = call->operation == ACQUIRE ? server->count
+			      : call->operation == READ  ? 0
+							 : server->hold[client];
+		write_event(server, call, "invoke", now);
+	} else if (sample(server, 12) == 0) {
+		write_event(server, call, "info", now);
+		server->open[client] = 0;
+	} else if (call->executed) {
+		call->returned = now;
+		write_event(server, call, "ok", now);
+		server->open[client] = 0;
+	} else {
+		execute(server, call, now);
+	}
+}
+
+/* ---- The oracle ------------------------------------------------------------------------------ */
+
+#define FOR_CALLS(each)                                                                            \
+	for (const struct call *(each) = server->calls + 1;                                        \
+	     (each) <= server->calls + server->count; (each)++)
+
+static bool observes(const struct call *call)
+{
+	return call->returned != NEVER && (call->operation == ACQUIRE || call->operation == READ);
+}
+
+static bool is_grant(const struct call *call)
+{
+	return call->operation == ACQUIRE && call->returned != NEVER && call->held;
+}
+
+static bool says(const struct call *call, int operation, int owner, bool held)
+{
+	return call->returned != NEVER && call->operation == operation && call->owner == owner &&
+	       call->held == held;
+}
+
+/* Returns the first time at which a client knows that the owner's hold is over. */
+static int end_of(const struct server *server, int owner)
+{
+	int known = NEVER, end = NEVER;
+
+	FOR_CALLS(call)
+	if (observes(call) && call->holder == owner && call->returned < known)
+		known = call->returned;
+	FOR_CALLS(call)
+	if (((observes(call) && call->holder != owner && call->invoked > known) ||
+	     says(call, RELEASE, owner, true)) &&
+	    call->returned < end)
+		end = call->returned;
+	return end;
+}
+
+static bool may_release(const struct server *server, const struct call *release, int owner)
+{
+	const struct call *acquire = &server->calls[owner];
+
+	if (release->operation != RELEASE || release->returned != NEVER)
+		return release->operation == RELEASE && release->owner == owner;
+	FOR_CALLS(call)
+	if (is_grant(call) && call->client == release->client && call > acquire && call < release)
+		return false;
+	return release->client == acquire->client && release > acquire;
+}
+
+static bool must_hold(const struct server *server, int owner, int time)
+{
+	const int end = end_of(server, owner);
+	bool promised = false;
+
+	FOR_CALLS(call)
+	{
+		if (call->invoked < time && may_release(server, call, owner))
+			return false;
+		promised |= (says(call, ACQUIRE, owner, true) || says(call, RENEW, owner, true)) &&
+			    call->invoked < end && call->invoked < time &&
+			    time < call->invoked + CERTAIN_TTL;
+	}
+	return promised && is_grant(&server->calls[owner]);
+}
+
+static bool contradicts(const struct server *server, const struct call *first, int end,
+			const struct call *call)
+{
+	const int owner = first->owner;
+
+	if (call->invoked > end &&
+	    ((observes(call) && call->holder == owner) || says(call, RENEW, owner, true)))
+		return true;
+	if (call->returned <= end && (call->returned == end || says(call, RENEW, owner, false)) &&
+	    call->returned != NEVER && must_hold(server, owner, call->returned))
+		return true;
+	if (!is_grant(first) || !is_grant(call) || call->returned <= first->returned)
+		return false;
+	return call->token == first->token ||
+	       (call->token < first->token && call->invoked > first->returned) ||
+	       (must_hold(server, owner, call->returned) &&
+		must_hold(server, call->owner, call->returned));
+}
+
+static bool is_violated(const struct server *server)
+{
+	FOR_CALLS(first)
+	{
+		const int end = first->operation == ACQUIRE ? end_of(server, first->owner) : 0;
+
+		FOR_CALLS(call)
+		if (first->operation == ACQUIRE && contradicts(server, first, end, call))
+			return true;
+	}
+	return false;
+}
+
+static void the_checker_agrees_with_the_oracle(void)
+{
+	const unsigned seeds = getenv("TEST_ALL") ? 20000 : 1000;
+	unsigned violated = 0;
+
+	for (unsigned seed = 0; seed < seeds; seed++) {
+		struct server server = {.random = seed, .mistakes = seed % 2 ? 12 : 0};
+		char *text = NULL;
+		size_t size = 0;
+
+		server.out = memory_checked(open_memstream(&text, &size));
+		for (int now = 1; now <= TICKS; now++)
+			step(&server, now);
+		fclose(server.out);
+		const char *verdict = verdict_of(text);
+		const bool expected = is_violated(&server);
+
+		if (expected != (strcmp(verdict, "valid") != 0) || (expected && !server.mistakes)) {
+			printf("\n  seed %u: %s", seed, verdict);
+			CU_FAIL("the checker, the oracle and the server disagree");
+		}
+		violated += expected;
+		free(text);
+	}
+	CU_ASSERT(violated > seeds / 10 && violated < seeds / 2);
+}
+
+CU_TestInfo lock_checker_tests[] = {
+	{"a lease lasts for its TTL", a_lease_lasts_for_its_ttl},
+	{"clock faults shorten only the leases that they meet",
+	 clock_faults_shorten_only_the_leases_that_they_meet},
+	{"a lease ends in a stable cluster", a_lease_ends_in_a_stable_cluster},
+	{"holders and tokens follow the grants", holders_and_tokens_follow_the_grants},
+	{"a malformed operation is an error", a_malformed_operation_is_an_error},
+	{"the checker agrees with a naive oracle on random histories",
+	 the_checker_agrees_with_the_oracle},
+	CU_TEST_INFO_NULL,
+};
