@@ -432,7 +432,8 @@ CHECKER(CONVERGENCE, "convergence",
 	.limits = "Learners must converge too. Members that were removed or stopped after data "
 		  "loss are exempt, and so are spare nodes if the protocol has the inspector "
 		  "`learners`. Without a log, only the nodes that learned a chosen value are "
-		  "compared. The replay and the snapshot round trip need `SAW_COMMIT_ADVANCED`.")
+		  "compared. The replay and the snapshot round trip need `SAW_COMMIT_ADVANCED`. "
+		  "The nodes of a server are compared with `server.final_reads: every_node`.")
 RULE(MEMBER_UNAVAILABLE, CONVERGENCE, "member-unavailable",
 	"A member is not running at the end of the run.")
 RULE(APPLIED_INDEXES_DIFFER, CONVERGENCE, "applied-indexes-differ",
@@ -743,7 +744,8 @@ CHECKER(NO_LOST_WRITE, "no-lost-write",
 		  "linearizability. Under eventual consistency, it applies only if fewer "
 		  "than `write_copies` nodes lost data or stay unavailable. If timestamps order "
 		  "the writes, or a disk was damaged, a write may lose to an earlier one within "
-		  "the clock skew. Results of appends are not checked.")
+		  "the clock skew. Results of appends are not checked, except in the transactions "
+		  "of a server with `server.final_reads: every_node`.")
 RULE(WRITE_LOST, NO_LOST_WRITE, "write-lost",
 	"The replicas converged on a value that an acknowledged write had replaced.")
 RULE(DELETE_UNDONE, NO_LOST_WRITE, "delete-undone",

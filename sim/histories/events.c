@@ -328,7 +328,8 @@ static bool take_other(struct events *events, const struct datum *name, struct e
 		event->final = mark.kind == DATUM_TRUE;
 		return good;
 	}
-	if (datum_says(name, "maelstrom_workload"))
+	events->fields.is_of_server |= datum_says(name, "server_workload");
+	if (datum_says(name, "maelstrom_workload") || datum_says(name, "server_workload"))
 		return notation_read(&events->notation, &events->fields.maelstrom_workload);
 	if (datum_says(name, "client"))
 		return take_client(&events->notation, event);

@@ -60,7 +60,8 @@ struct field_summary {
 	unsigned key_case_line;       /* A field such as "Key" was read as "key". */
 	unsigned extra_column_line;   /* Text follows the value of an invoke or ok line. */
 	struct datum initial_balance; /* Of each bank account; nil if not stated. */
-	struct datum maelstrom_workload; /* The name in a history of `ordeal maelstrom`; or nil. */
+	struct datum maelstrom_workload; /* The name in the history of a simulated run; or nil. */
+	bool is_of_server; /* That workload has run on a server, and not on a program for Maelstrom. */
 	unsigned numbered_operation_line; /* A record's operation 0, 1 or 2 was read as get, put or
 					     append. */
 	bool is_simulated;                /* An event has the field "ordeal_history". */

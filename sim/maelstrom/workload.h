@@ -114,7 +114,10 @@ struct maelstrom_workload {
 	/* On a server: the set of operations that use their client's own connection or process on
 	 * the node. It survives errors, but not a timeout or a crash. */
 	uint32_t own_connection;
-	int64_t timeout; /* If not 0, a server's default of `workload.timeout`, in nanoseconds. */
+	/* If not 0, a server's default of `workload.timeout`, and the least that fuzzing samples.
+	 * In nanoseconds. */
+	int64_t timeout;
+	uint32_t optional; /* On a server: the set of operations that some fuzzed runs omit. */
 
 	/* Returns the body of a request that follows `init`, or NULL. May be NULL. `settings` is
 	 * the scenario's section `maelstrom`, and `node_ids` an array of strings. */

@@ -30,6 +30,8 @@ static const struct {
 	[CONDITION_COMMAND_FAILS] = {"command-never-succeeded", "command", "never succeeded", true},
 	[CONDITION_MEMBERSHIP_UNKNOWN] = {"membership-unknown", "membership change",
 					  "never completed", false},
+	[CONDITION_NO_FINAL_READ] = {"no-final-read", "run", "had nodes that served no final read",
+				     false},
 };
 
 const char *condition_id(enum condition_kind kind)

@@ -33,6 +33,7 @@ enum condition_kind {
 	 * applies only while that is 0. */
 	CONDITION_COMMAND_FAILS,
 	CONDITION_MEMBERSHIP_UNKNOWN, /* The operator has given up on a membership change. */
+	CONDITION_NO_FINAL_READ,      /* The subject lists the nodes that refused theirs. */
 	CONDITION_KINDS
 };
 

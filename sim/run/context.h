@@ -36,14 +36,16 @@ struct theatre {
 	const char *history_reason_id; /* Why the history check is inconclusive, or NULL. */
 	uint64_t measured_events;      /* Events before the final reads. */
 	nanoseconds measured_until;    /* Time at which the final reads began. */
-	bool stepped;                  /* A stepper drives the run: see steps.h. */
-	unsigned failed_step;          /* The number of a step that was impossible, or 0. */
-	uint64_t elected_groups;       /* The groups that have elected a leader. */
-	process_id unpreferred;        /* It won a first election against `cluster.leader`. */
-	bool measured;                 /* The result has the counters that metrics use. */
-	bool looked;                   /* run_options.look has been called. */
-	bool parted;                   /* The run has diverged from run_options.held_to. */
-	bool failed;                   /* The protocol crashed, or a handler did not return. */
+	/* 1 + the index of a server's last final read that had not caught up in time, or 0. */
+	size_t lagging_read;
+	bool stepped;            /* A stepper drives the run: see steps.h. */
+	unsigned failed_step;    /* The number of a step that was impossible, or 0. */
+	uint64_t elected_groups; /* The groups that have elected a leader. */
+	process_id unpreferred;  /* It won a first election against `cluster.leader`. */
+	bool measured;           /* The result has the counters that metrics use. */
+	bool looked;             /* run_options.look has been called. */
+	bool parted;             /* The run has diverged from run_options.held_to. */
+	bool failed;             /* The protocol crashed, or a handler did not return. */
 	bool inexcusable; /* The violation being reported is independent of all excusing faults. */
 };
 

@@ -18,13 +18,8 @@
 #define RETRY_DELAY (250 * MILLISECOND)
 /* Maelstrom waits this long between the heal and the final reads. */
 #define RECOVERY (10000 * MILLISECOND)
-/* Maelstrom repeats the final polls of `kafka` for this long, and at about this interval. */
-#define FINAL_DEADLINE (10000 * MILLISECOND)
-#define FINAL_INTERVAL (180 * MILLISECOND)
 /* The time after the heal in which an operation must succeed once. */
 #define SERVICE_DEADLINE (30000 * MILLISECOND)
-
-enum { FINAL_ROUNDS = 5 };
 
 static bool advance(struct theatre *theatre, nanoseconds duration)
 {
@@ -32,8 +27,7 @@ static bool advance(struct theatre *theatre, nanoseconds duration)
 				theatre->result);
 }
 
-/* Each operation ends by its timeout. */
-static bool await_operations(struct theatre *theatre)
+bool maelstrom_await_operations(struct theatre *theatre)
 {
 	while (workload_open(theatre->world))
 		if (!advance(theatre, POLL))
@@ -83,7 +77,7 @@ static bool check_first_successes(struct theatre *theatre)
 		}
 		tracking_invoke(world, turn % theatre->scenario->workload.clients,
 				lowest_bit(undone), NO_PROCESS);
-		if (!await_operations(theatre) ||
+		if (!maelstrom_await_operations(theatre) ||
 		    (workload_undone(world) == undone && !advance(theatre, RETRY_DELAY)))
 			return false;
 	}
@@ -159,7 +153,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 	struct world *world = theatre->world;
 
 	check_skipped(world, JUDGE_LIVENESS, world_machine_model(world, 0)->no_deadlines);
-	if (!await_operations(theatre) ||
+	if (!maelstrom_await_operations(theatre) ||
 	    (world->now < scenario->duration && !advance(theatre, scenario->duration - world->now)))
 		return false;
 	const char *exemption = responses_exemption(world, scenario);
@@ -181,101 +175,22 @@ bool maelstrom_await_service(struct theatre *theatre)
 
 /* ---- Final reads ----------------------------------------------------------------------------- */
 
-/* Returns a client's latest success since the record `first`, or NULL. */
-static const struct history_record *last_success(struct world *world, size_t first, unsigned client)
-{
-	for (size_t i = history_count(world); i-- > first;) {
-		const struct history_record *record = history_at(world, i);
-
-		if (record->type == HISTORY_OK && request_client(record->id) == client)
-			return record;
-	}
-	return NULL;
-}
-
-/* Returns whether a client has completed an operation since the record `first`, with nothing left
- * to read. */
-static bool has_finished(struct world *world, size_t first, unsigned client)
-{
-	const struct history_record *record = last_success(world, first, client);
-
-	if (!record)
-		return false;
-	const char *text = history_result(world, record->id);
-	json_t *result = maelstrom_json_parse(text, strlen(text));
-	bool finished = !json_object_get(result, MAELSTROM_UNSEEN);
-
-	json_decref(result);
-	return finished;
-}
-
-/* A node that answers no final read could hide any loss, so the run must not pass. */
-static void require_final_reads(struct theatre *theatre, size_t first, const char *operation)
-{
-	struct world *world = theatre->world;
-	char client[8], reason[100];
-
-	if (theatre->scenario->safety_only || !liveness_all_available(world))
-		return;
-	for (unsigned i = 0; i < theatre->scenario->workload.clients; i++) {
-		if (last_success(world, first, i))
-			continue;
-		snprintf(reason, sizeof(reason),
-			 "no final %s of %s succeeded, so the state of its node is unknown",
-			 operation, endpoint_name((endpoint_t)(CLIENT_FIRST + i), client));
-		check_unknown(world, JUDGE_WORKLOAD_PROPERTY, reason);
-	}
-}
-
-/* Invokes an operation at each client until it has finished, for FINAL_DEADLINE. Returns false if
- * the run has ended. */
-static bool invoke_everywhere(struct theatre *theatre, const char *name)
-{
-	const struct app_operation *operations = asked_group(theatre->scenario)->app->operations;
-	struct world *world = theatre->world;
-	nanoseconds deadline = world->now + FINAL_DEADLINE;
-	size_t first = history_count(world);
-	unsigned operation = 0;
-
-	while (strcmp(operations[operation].name, name) != 0)
-		operation++;
-	for (unsigned round = 0; round < FINAL_ROUNDS || world->now < deadline; round++) {
-		for (unsigned client = 0; client < theatre->scenario->workload.clients; client++)
-			if (!has_finished(world, first, client))
-				tracking_invoke(world, client, operation, NO_PROCESS);
-		if (!workload_open(world))
-			break;
-		if (!await_operations(theatre) || (round && !advance(theatre, FINAL_INTERVAL)))
-			return false;
-	}
-	return true;
-}
-
 void maelstrom_read_back(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
 	struct world *world = theatre->world;
-	bool is_server = !maelstrom_workload_of(scenario);
-	nanoseconds recovered = is_server ? world->now + scenario_patience(scenario)
-					  : theatre->result->healed + RECOVERY;
+	nanoseconds recovered = theatre->result->healed + RECOVERY;
 
 	if (workload->app)
 		run_read_back(theatre);
 	if (!workload->final || !liveness_servers(world, scenario) ||
-	    (world->now < recovered && !advance(theatre, recovered - world->now)))
+	    (world->now < recovered && !advance(theatre, recovered - world->now)) ||
+	    !recorded_read_bound_nodes(theatre))
 		return;
-	final_reads_begin_custom(world);
-	if (workload->before_final && !invoke_everywhere(theatre, workload->before_final))
-		return;
-	size_t first = history_count(world);
-
-	if (!invoke_everywhere(theatre, workload->final))
-		return;
-	require_final_reads(theatre, first, workload->final);
 	/* An earlier check could make the nodes repair a loss that Maelstrom would report. */
 	final_reads_end_history(world);
-	if (!is_server && liveness_all_available(world))
+	if (liveness_all_available(world))
 		check_servers(theatre);
 }
 
@@ -367,6 +282,7 @@ void maelstrom_history_write(struct world *world, const struct maelstrom_workloa
 			     FILE *out)
 {
 	static const struct fault_words words = {fault_name, faults_describe};
+	const bool is_server = !maelstrom_workload_of(theatre_of(world)->scenario);
 
 	assert(!workload->app);
 	for (size_t i = 0; i < final_reads_history_count(world); i++) {
@@ -379,8 +295,8 @@ void maelstrom_history_write(struct world *world, const struct maelstrom_workloa
 			history_write_fault(world, &words, record, out);
 		fprintf(out, ",\"time\":%" PRId64, record->time);
 		if (i == 0)
-			fprintf(out, ",\"ordeal_history\":1,\"maelstrom_workload\":\"%s\"",
-				workload->name);
+			fprintf(out, ",\"ordeal_history\":1,\"%s_workload\":\"%s\"",
+				is_server ? "server" : "maelstrom", workload->name);
 		fputs("}\n", out);
 	}
 }

@@ -15,6 +15,13 @@ struct history_record;
 bool maelstrom_await_service(struct theatre *theatre);
 /* Performs the workload's final reads. */
 void maelstrom_read_back(struct theatre *theatre);
+/* Waits until no operation is open, which its timeout ensures. Returns false if the run ends. */
+bool maelstrom_await_operations(struct theatre *theatre);
+
+/* recorded_reads.c: the final reads of a recorded workload. For Maelstrom, each client reads on its
+ * own node, and the result is false if the run has ended. */
+bool recorded_read_bound_nodes(struct theatre *theatre);
+void recorded_read_server(struct theatre *theatre);
 
 /* Writes the history of a recorded workload, as JSON Lines in Jepsen's terms. */
 void maelstrom_history_write(struct world *world, const struct maelstrom_workload *workload,

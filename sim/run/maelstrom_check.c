@@ -8,6 +8,7 @@
 #include "sim/check/rules.h"
 #include "sim/histories/workloads/checker.h"
 #include "sim/run/context.h"
+#include "sim/run/liveness.h"
 #include "sim/workload/history.h"
 
 _Static_assert((int)STABLE_LATENCIES == (int)WORKLOAD_QUANTILES, "one latency for each quantile");
@@ -64,6 +65,28 @@ static bool is_premature(struct theatre *theatre, const struct workload_finding 
 	       history_at(theatre->world, call->returned_line - 1)->time == theatre->world->now;
 }
 
+static bool may_lack_final_reads(const struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+
+	return !maelstrom_workload_of(scenario) &&
+	       (scenario->safety_only || !liveness_serves_all_keys(theatre->world, scenario));
+}
+
+/* Another node has returned the missing updates, or else the history would be illegal. */
+static void report_lag(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	const struct history_record *read = history_at(world, theatre->lagging_read - 1);
+
+	check_count(world, JUDGE_CONVERGENCE, 1);
+	check_fact(world, &(struct fact){read->time, read->event, read->server, {0}},
+		   "still lacked updates in the final read on line %zu of the history",
+		   theatre->lagging_read);
+	check_report(world, RULE_FINAL_STATES_DIFFER, NO_PROCESS,
+		     "the nodes of a healed, idle cluster must agree within server.replica_lag");
+}
+
 static void conclude(struct theatre *theatre, const struct workload_finding *finding)
 {
 	struct run_result *result = theatre->result;
@@ -82,8 +105,13 @@ static void conclude(struct theatre *theatre, const struct workload_finding *fin
 			    finding->comparisons ? finding->comparisons : 1);
 	if (finding->legality == ILLEGAL)
 		report(theatre, finding);
+	else if (theatre->lagging_read && !theatre->scenario->safety_only)
+		report_lag(theatre);
 	else if (finding->legality == UNDECIDED && (result->interrupted || result->cut_short))
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
+	else if (finding->legality == UNDECIDED && may_lack_final_reads(theatre))
+		check_skipped(world, JUDGE_WORKLOAD_PROPERTY,
+			      "the cluster did not have to serve the final reads");
 	else if (finding->legality == UNDECIDED && finding->lacks_evidence)
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY,
 			      "too few operations succeeded to show a violation");

@@ -6,6 +6,7 @@
  */
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
+#include "sim/run/replica_reads.h"
 #include "sim/workload/final_reads.h"
 #include "sim/world/world.h"
 
@@ -23,18 +24,28 @@ static bool await_round(struct theatre *theatre, const struct final_reads_progre
 	struct run_result *result = theatre->result;
 	nanoseconds poll = scenario_patience(theatre->scenario) / POLLS_PER_PATIENCE + 1;
 	nanoseconds timeout = liveness_response_time(theatre->scenario), last_success = world->now;
+	uint32_t unread = progress->unread;
 
 	while (progress->readers && (world->now - last_success) / FUTILE_TIMEOUTS < timeout) {
 		bool running = liveness_advance(world, poll, theatre->options->duration_max,
 						result);
 
-		if (progress->unread < result->final_reads.unread)
+		if (progress->unread < unread)
 			last_success = world->now;
-		result->final_reads.unread = progress->unread;
+		unread = progress->unread;
+		if (unread < result->final_reads.unread) /* Keys may be read more than once. */
+			result->final_reads.unread = unread;
 		if (!running)
 			return false;
 	}
 	return !progress->readers;
+}
+
+bool run_read_round(struct theatre *theatre, const struct final_reads_progress *progress,
+		    uint64_t servers)
+{
+	final_reads_start_round(theatre->world, servers, READERS, false);
+	return await_round(theatre, progress);
 }
 
 /* Describes the last operation with an unknown outcome, with its first and last server. */
@@ -108,4 +119,7 @@ void run_read_back(struct theatre *theatre)
 	}
 	if (progress->unread && required && !world->stop && !result->cut_short)
 		report_unread(theatre, progress);
+	else if (!progress->unread && !progress->readers && !world->stop && !result->cut_short &&
+		 replica_reads_wanted(scenario))
+		replica_reads_run(theatre, progress);
 }

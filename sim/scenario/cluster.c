@@ -3,6 +3,7 @@
  * operations of the other.
  */
 #include "sim/base/path.h"
+#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/types.h"
 
 #include "protocols/registry.h"
@@ -352,7 +353,8 @@ void emit_mix(const struct writing *to, struct text *out)
 	struct scenario equal = *scenario;
 
 	equal_shares(&equal);
-	if (!memcmp(equal.workload.weight, weight, sizeof(equal.workload.weight)))
+	if (!memcmp(equal.workload.weight, weight, sizeof(equal.workload.weight)) &&
+	    !(scenario_workload(scenario) && scenario_workload(scenario)->mix))
 		return;
 	for (unsigned i = 0; i < operation_count(app); i++) {
 		if (!weight[i])

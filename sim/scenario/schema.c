@@ -400,6 +400,13 @@ const struct key schema[] = {
 		"(that of the client's type, or else the operations of `cluster.app`)",
 		"The requests that clients send. It replaces `cluster.app`.",
 		maelstrom_workload_names, 0},
+	{IN_SERVER, "final_reads", TYPE_CHOICE, IN_JSON, ANY,
+		"(`every_node` for sets, counters and logs; `any_node` for keys and transactions)",
+		"The nodes that serve the final reads. With `every_node`, they must converge.",
+		(const char *const[]){"any_node", "every_node", NULL}, 0},
+	{IN_SERVER, "replica_lag", TYPE_DURATION, IN_JSON, MS, HOUR, "(30 protocol timeouts)",
+		"The longest time until each node of a healed, idle cluster has every acknowledged "
+		"write.", NULL, 0},
 	{IN_SERVER, "timeout", TYPE_DURATION, IN_JSON, MS, HOUR / 2, "2s",
 		"The server's longest timeout, such as its maximum election timeout. The "
 		"liveness checkers allow multiples of it.", NULL, 0},

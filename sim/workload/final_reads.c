@@ -52,6 +52,22 @@ void final_reads_note_read(struct world *world, uint32_t key)
 	final->progress.unread--;
 }
 
+void final_reads_stop_retries(struct world *world)
+{
+	assert(!workload(world)->open);
+	workload(world)->sent_first = workload(world)->sent_end;
+	workload(world)->least_patience = NEVER;
+}
+
+void final_reads_repeat(struct world *world, uint32_t key)
+{
+	struct final_reader *final = &workload(world)->final;
+
+	assert(state_of(world, key) != UNWRITTEN);
+	final->progress.unread += !is_unread(world, key);
+	*(uint8_t *)pages_at(&world->arena, &final->unread, key) = UNREAD;
+}
+
 /* How much of a key's value an operation returns. */
 enum visibility { NO_VALUE, WRITE_WITH_RESULT, OTHER_READ, WHOLE_VALUE };
 

@@ -34,6 +34,12 @@ size_t final_reads_history_count(const struct world *);
  * it asked in the previous round, which must be over. */
 void final_reads_start_round(struct world *, uint64_t servers, unsigned readers, bool same_servers);
 
+/* From now on, a client that gets no response does not retry on another server. */
+void final_reads_stop_retries(struct world *);
+
+/* Makes the following rounds read a written key again. */
+void final_reads_repeat(struct world *, uint32_t key);
+
 /* Advances `*key` to the lowest key, at least `*key`, that a client has tried to write. Returns
  * false if there is none. */
 bool final_reads_next_written(struct world *world, uint32_t *key);

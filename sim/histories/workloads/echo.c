@@ -28,7 +28,8 @@ static bool has_fault_of_nodes(const struct recording *recording)
 static bool check_echoes(struct workload_check *check)
 {
 	const struct recording *recording = check->recording;
-	const bool must_respond = !has_fault_of_nodes(recording);
+	/* A server has the liveness checks instead. */
+	const bool must_respond = !recording->fields.is_of_server && !has_fault_of_nodes(recording);
 	struct workload_violation *violation;
 
 	for (uint32_t i = 0; i < recording->count; i++) {

@@ -109,6 +109,21 @@ static bool has_no_statements(const struct scenario *scenario)
 	return !maelstrom_has_statements(scenario);
 }
 
+static bool awaits_no_replica(const struct scenario *scenario)
+{
+	const json_t *settings = scenario->server ? scenario->server->settings : NULL;
+	const char *nodes = json_string_value(json_object_get(settings, "final_reads"));
+
+	if (maelstrom_is_recorded(scenario))
+		return !scenario_workload(scenario)->final;
+	return !nodes || strcmp(nodes, "every_node") != 0;
+}
+
+static bool has_no_final_reads(const struct scenario *scenario)
+{
+	return maelstrom_is_recorded(scenario) && !scenario_workload(scenario)->final;
+}
+
 static const json_t *client_member(const struct scenario *scenario, const char *name)
 {
 	const json_t *settings = scenario->server ? scenario->server->settings : NULL;
@@ -165,6 +180,10 @@ static const struct exemption by_system[] = {
 	 KEYS(KEY(MAELSTROM, "writes_per_key"))},
 	{has_no_statements, .reason = "only a server's transactions have statements",
 	 KEYS(KEY(WORKLOAD, "pause"), KEY(WORKLOAD, "pause_probability"))},
+	{has_no_final_reads, .reason = "this workload has no final reads",
+	 KEYS(KEY(SERVER, "final_reads"))},
+	{awaits_no_replica, .reason = "no final read waits for a replica; see server.final_reads",
+	 KEYS(KEY(SERVER, "replica_lag"))},
 	{has_client_program, .reason = "a client program chooses its own port",
 	 KEYS(CLIENT_KEY("port"))},
 	{has_sentinel, .reason = "Sentinel names the master's port", KEYS(CLIENT_KEY("port"))},

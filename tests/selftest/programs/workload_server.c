@@ -32,7 +32,7 @@
 
 #define PORT "7000"
 
-enum { TIMEOUT_US = 80000, FETCH_US = 40000, POLL_MESSAGES = 5, ECHO_BYTES = 13, NAME_BYTES = 32 };
+enum { TIMEOUT_US = 80000, FETCH_US = 250000, POLL_MESSAGES = 5, ECHO_BYTES = 13, NAME_BYTES = 32 };
 enum { UNAVAILABLE = 11, CRASH = 13, NO_KEY = 20, MISMATCH = 22 };
 
 static const char *flaw, *node;
@@ -377,10 +377,9 @@ static int run_client(void)
 		json_t *response = request == init ? json_object() : forward(request, init);
 
 		if (!has_type(response, "error"))
-			json_object_set_new(
-				response, "type",
-				json_sprintf("%s_ok",
-					     json_string_value(json_object_get(request, "type"))));
+			json_object_set_new(response, "type",
+					    json_sprintf("%s_ok", json_string_value(json_object_get(
+									  request, "type"))));
 		json_object_set(response, "in_reply_to", json_object_get(request, "msg_id"));
 		write_line(STDOUT_FILENO, response);
 		json_decref(response);

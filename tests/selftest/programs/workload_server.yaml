@@ -9,6 +9,8 @@ server:
   client: {type: program, command: "./workload_server client {{flaw}}"}
   workload: g-set
   timeout: 200ms
-  survives: {disk_errors: false}
+  survives: {disk_errors: false, needs_everyone_back: true}
 
 cluster: {nodes: 3}
+run: {duration: 800ms}
+plots: [cdf, latency, availability]

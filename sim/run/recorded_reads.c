@@ -1,0 +1,250 @@
+/*
+ * The final reads of a recorded workload.
+ *
+ * Its checker accepts no stale final read. So Maelstrom's clients wait for a fixed time, and a
+ * server's clients first poll the nodes with ordinary reads until those agree.
+ */
+#include "sim/run/maelstrom.h"
+
+#include <string.h>
+
+#include "sim/check/rules.h"
+#include "sim/maelstrom/message.h"
+#include "sim/run/context.h"
+#include "sim/run/liveness.h"
+#include "sim/run/replica_reads.h"
+#include "sim/workload/tracking.h"
+
+#define MILLISECOND INT64_C(1000000)
+/* Maelstrom repeats the final polls of `kafka` for this long, and at about this interval. */
+#define FINAL_DEADLINE (10000 * MILLISECOND)
+#define FINAL_INTERVAL (180 * MILLISECOND)
+
+enum { FINAL_ROUNDS = 5 };
+
+/* Each of the first `count` clients reads once. */
+struct readers {
+	struct theatre *theatre;
+	struct world *world;
+	const struct maelstrom_workload *workload;
+	unsigned count;
+	/* If not 0, client i reads on the member number `offset` + i of this set, cyclically. */
+	uint64_t servers;
+	unsigned offset;
+	size_t first; /* The index of the first record of the current operation. */
+};
+
+static unsigned operation_named(const struct maelstrom_workload *workload, const char *name)
+{
+	unsigned operation = 0;
+
+	while (strcmp(workload->operations[operation].name, name) != 0)
+		operation++;
+	return operation;
+}
+
+/* Returns 1 + the index of a client's latest success since the record `first`, or 0. */
+static size_t last_success(struct world *world, size_t first, unsigned client)
+{
+	for (size_t i = history_count(world); i-- > first;) {
+		const struct history_record *record = history_at(world, i);
+
+		if (record->type == HISTORY_OK && request_client(record->id) == client)
+			return i + 1;
+	}
+	return 0;
+}
+
+/* Returns a new object. `number` is a result of last_success(). */
+static json_t *result_of(struct world *world, size_t number)
+{
+	const char *text = history_result(world, history_at(world, number - 1)->id);
+
+	return maelstrom_json_parse(text, strlen(text));
+}
+
+/* Returns whether a client has completed the current operation, with nothing left to read. */
+static bool has_finished(const struct readers *readers, unsigned client)
+{
+	size_t number = last_success(readers->world, readers->first, client);
+
+	if (!number)
+		return false;
+	json_t *result = result_of(readers->world, number);
+	bool finished = !json_object_get(result, MAELSTROM_UNSEEN);
+
+	json_decref(result);
+	return finished;
+}
+
+/* A client of a server continues on the node that has served it. */
+static process_id node_of(const struct readers *readers, unsigned client)
+{
+	size_t number = last_success(readers->world, readers->first, client);
+	uint64_t servers = readers->servers;
+
+	if (number && !maelstrom_workload_of(readers->theatre->scenario))
+		return history_at(readers->world, number - 1)->server;
+	if (!servers)
+		return NO_PROCESS;
+	for (unsigned skip = (readers->offset + client) % count_bits(servers); skip > 0; skip--)
+		servers &= servers - 1;
+	return (process_id)lowest_bit(servers);
+}
+
+/* Invokes an operation at each client until it has finished, or until the deadline. Returns false
+ * if the run has ended. */
+static bool invoke_everywhere(struct readers *readers, const char *name)
+{
+	struct theatre *theatre = readers->theatre;
+	struct world *world = readers->world;
+	bool is_server = !maelstrom_workload_of(theatre->scenario);
+	nanoseconds deadline = is_server ? replica_wait_begin(theatre).deadline
+					 : world->now + FINAL_DEADLINE;
+
+	readers->first = history_count(world);
+	for (unsigned round = 0; round < FINAL_ROUNDS || world->now < deadline; round++) {
+		for (unsigned client = 0; client < readers->count; client++)
+			if (!has_finished(readers, client))
+				tracking_invoke(world, client,
+						operation_named(readers->workload, name),
+						node_of(readers, client));
+		if (!workload_open(world))
+			break;
+		if (!maelstrom_await_operations(theatre) ||
+		    (round && !liveness_advance(world, FINAL_INTERVAL,
+						theatre->options->duration_max, theatre->result)))
+			return false;
+	}
+	return true;
+}
+
+/* Returns false if the run has ended. */
+static bool read_once(struct readers *readers)
+{
+	const struct maelstrom_workload *workload = readers->workload;
+
+	final_reads_begin_custom(readers->world);
+	return (!workload->before_final || invoke_everywhere(readers, workload->before_final)) &&
+	       invoke_everywhere(readers, workload->final);
+}
+
+/* ---- Maelstrom ------------------------------------------------------------------------------- */
+
+/* A node that answers no final read could hide any loss, so the run must not pass. */
+static void require_final_reads(const struct readers *readers)
+{
+	struct world *world = readers->world;
+	char client[8], reason[100];
+
+	if (readers->theatre->scenario->safety_only || !liveness_all_available(world))
+		return;
+	for (unsigned i = 0; i < readers->count; i++) {
+		if (last_success(world, readers->first, i))
+			continue;
+		snprintf(reason, sizeof(reason),
+			 "no final %s of %s succeeded, so the state of its node is unknown",
+			 readers->workload->final,
+			 endpoint_name((endpoint_t)(CLIENT_FIRST + i), client));
+		check_unknown(world, JUDGE_WORKLOAD_PROPERTY, reason);
+	}
+}
+
+bool recorded_read_bound_nodes(struct theatre *theatre)
+{
+	struct readers readers = {theatre, theatre->world, scenario_workload(theatre->scenario),
+				  .count = theatre->scenario->workload.clients};
+
+	if (!read_once(&readers))
+		return false;
+	require_final_reads(&readers);
+	return true;
+}
+
+/* ---- Servers --------------------------------------------------------------------------------- */
+
+/* Replicas may list the same elements in different orders. */
+static bool look_alike(struct world *world, size_t a, size_t b)
+{
+	json_t *results[] = {result_of(world, a), result_of(world, b)};
+	const json_t *values[] = {json_object_get(results[0], "value"),
+				  json_object_get(results[1], "value")};
+	bool alike = json_is_array(values[0]) || json_is_array(values[1])
+			     ? json_array_size(values[0]) == json_array_size(values[1])
+			     : json_equal(values[0], values[1]);
+
+	json_decref(results[0]);
+	json_decref(results[1]);
+	return alike;
+}
+
+/* Polls the nodes until they agree with each other and with the previous round, or until the
+ * deadline. All nodes may lag alike, so a stated `server.replica_lag` is awaited in full. Returns
+ * whether the final reads can begin. */
+static bool await_agreement(const struct readers *readers, uint64_t servers)
+{
+	struct theatre *theatre = readers->theatre;
+	struct world *world = readers->world;
+	struct replica_wait wait = replica_wait_begin(theatre);
+	unsigned operation = operation_named(readers->workload, readers->workload->final);
+	const bool is_fixed = replica_lag_is_set(theatre->scenario);
+	size_t previous = 0; /* 1 + the index of the latest result. */
+
+	do {
+		uint64_t served = 0;
+		bool agree = previous != 0;
+
+		for (uint64_t left = servers; left && !is_fixed; left &= left - 1) {
+			size_t first = history_count(world);
+
+			tracking_invoke(world, 0, operation, (process_id)lowest_bit(left));
+			if (!maelstrom_await_operations(theatre))
+				return false;
+			size_t number = last_success(world, first, 0);
+
+			if (!number)
+				continue;
+			agree &= !previous || look_alike(world, number, previous);
+			served |= UINT64_C(1) << history_at(world, number - 1)->server;
+			previous = number;
+		}
+		if (agree && served && (served == servers || replica_wait_accepts_refusals(&wait)))
+			return true;
+		if (!replica_wait_pause(theatre, &wait))
+			return false;
+	} while (!wait.is_last);
+	return is_fixed || !theatre->scenario->safety_only;
+}
+
+void recorded_read_server(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	struct world *world = theatre->world;
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	uint64_t servers = liveness_servers(world, scenario), served = 0;
+	struct readers readers = {theatre, world, workload, scenario->workload.clients,
+				  .servers = replica_reads_wanted(scenario) ? servers : 0};
+
+	if (!workload->final || !servers || !readers.count)
+		return;
+	if (readers.servers)
+		final_reads_stop_retries(world);
+	if (workload->operations[operation_named(workload, workload->final)].reads &&
+	    !await_agreement(&readers, servers))
+		return;
+	/* If there are fewer clients than nodes, they read several times. */
+	do {
+		if (!read_once(&readers))
+			return;
+		for (unsigned client = 0; client < readers.count; client++) {
+			size_t number = last_success(world, readers.first, client);
+
+			if (number)
+				served |= UINT64_C(1) << history_at(world, number - 1)->server;
+			if (number && !has_finished(&readers, client))
+				theatre->lagging_read = number;
+		}
+		readers.offset += readers.count;
+	} while (readers.offset < count_bits(readers.servers));
+	replica_reads_note_refusals(theatre, readers.servers & ~served);
+}

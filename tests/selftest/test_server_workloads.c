@@ -1,0 +1,223 @@
+/*
+ * The self-tests for `server.workload`, with programs/workload_server.c. The cases come from the
+ * table of workloads, so a new one fails until that server has a correct and a broken design for
+ * it.
+ */
+#include "sim/maelstrom/workload.h"
+#include "tests/cli/shell.h"
+#include "tests/selftest/outcomes.h"
+#include "tests/tests.h"
+
+#define EVERY_NODE   " --set server.final_reads=every_node"
+#define SHORT_LAG    " --set server.replica_lag=1s"
+#define SERIALIZABLE " --set 'workload.isolation=[serializable]'"
+#define POWER_CUT    " --set 'faults=[{at: 500ms, for: 20ms, power_cut: n1}]'"
+/* A request that has reached n1 at the start of a pause times out, and takes effect later. */
+#define PAUSES                                                                                     \
+	"{at: 100ms, for: 100ms, pause: n1}, {at: 250ms, for: 100ms, pause: n1}, "                 \
+	"{at: 400ms, for: 100ms, pause: n1}"
+#define BUSY " --set workload.clients=6 --set workload.think=2ms"
+#define FAULTS                                                                                     \
+	BUSY " --set 'faults=[" PAUSES ", {at: 520ms, for: 150ms, isolate: n2}, "                  \
+	     "{at: 600ms, for: 20ms, power_cut: n1}, {at: 700ms, for: 50ms, crash: n3}]'"
+#define TIMEOUTS BUSY " --set 'faults=[" PAUSES "]'"
+
+static void begin(void)
+{
+	shell_begin();
+	EQUAL(shell("cc -D_GNU_SOURCE -o workload_server "
+		    "\"$HERE/tests/selftest/programs/workload_server.c\" -ljansson -pthread && "
+		    "cp \"$HERE/tests/selftest/programs/workload_server.yaml\" runs.yaml"),
+	      0);
+}
+
+static void for_each_workload(void (*test)(const struct maelstrom_workload *workload))
+{
+	begin();
+	for (size_t i = 0; maelstrom_workloads[i]; i++)
+		if (!maelstrom_workloads[i]->servers_only)
+			test(maelstrom_workloads[i]);
+	shell_end();
+}
+
+/* Runs a command of Ordeal on the server, and returns the exit status. */
+static int ordeal(const char *command, const char *workload, const char *flaw, const char *options)
+{
+	char line[900];
+
+	snprintf(
+		line, sizeof(line),
+		"rm -rf out found; sed 's/workload: g-set/workload: %s/; s/flaw: none/flaw: %s/%s' "
+		"runs.yaml > s.yaml && PATH= $ORDEAL %s s.yaml%s",
+		workload, flaw, strstr(command, "fuzz") ? "; /^run:/d" : "", command, options);
+	return shell(line);
+}
+
+static int run(const char *workload, const char *flaw, const char *options)
+{
+	return ordeal("run --jobs 1 --no-plots", workload, flaw, options);
+}
+
+static bool is(const struct maelstrom_workload *workload, const char *name)
+{
+	return strcmp(workload->name, name) == 0;
+}
+
+/* ---- Each workload --------------------------------------------------------------------------- */
+
+static void try_correct(const struct maelstrom_workload *workload)
+{
+	EQUAL(run(workload->name, "none", FAULTS EVERY_NODE), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "final read"));
+	EQUAL(shell("grep -q '\"info\".*\"client\"' out/latest/history.jsonl"), 0);
+	EQUAL(shell("$ORDEAL check out/latest"), 0);
+}
+
+static void the_correct_server_holds_under_faults(void)
+{
+	for_each_workload(try_correct);
+}
+
+static void try_lost_write(const struct maelstrom_workload *workload)
+{
+	EQUAL(run(workload->name, is(workload, "echo") ? "cuts" : "unsynced", POWER_CUT SHORT_LAG),
+	      1);
+	CONTAINS(shell_out(), !workload->app           ? "violated workload-property"
+			      : workload->transactions ? "violated strict-serializability"
+						       : "violated linearizability");
+	EQUAL(shell("$ORDEAL check out/latest"), 1);
+}
+
+static void a_lost_write_is_violated(void)
+{
+	for_each_workload(try_lost_write);
+}
+
+static void try_stuck_replica(const struct maelstrom_workload *workload)
+{
+	if (!workload->final && !workload->transactions)
+		return;
+	EQUAL(run(workload->name, "stuck",
+		  workload->transactions ? EVERY_NODE SHORT_LAG SERIALIZABLE
+					 : SHORT_LAG " --set workload.clients=2"),
+	      1);
+	CONTAINS(shell_out(), " n3 ");
+	CONTAINS(shell_out(), workload->transactions || workload->before_final
+				      ? "violated convergence"
+				      : "violated workload-property");
+}
+
+static void a_replica_that_never_catches_up_is_violated(void)
+{
+	for_each_workload(try_stuck_replica);
+}
+
+static void try_fuzzing(const struct maelstrom_workload *workload)
+{
+	if (!getenv("TEST_ALL") && !is(workload, "kafka"))
+		return;
+	EQUAL(ordeal(getenv("TEST_ALL") ? "fuzz --jobs 1 --runs 30" : "fuzz --jobs 1 --runs 3",
+		     workload->name, "none", EVERY_NODE),
+	      0);
+	if (!getenv("TEST_ALL"))
+		return;
+	EQUAL(ordeal("fuzz --jobs 1 --runs 100 --fail-fast", workload->name,
+		     is(workload, "echo") ? "cuts" : "unsynced", SHORT_LAG),
+	      1);
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
+}
+
+static void fuzzing_tells_the_designs_apart(void)
+{
+	for_each_workload(try_fuzzing);
+}
+
+/* ---- Single cases ---------------------------------------------------------------------------- */
+
+static void a_repeated_write_is_violated(void)
+{
+	begin();
+	EQUAL(run("g-counter", "retries", TIMEOUTS SHORT_LAG), 1);
+	CONTAINS(shell_out(), "wrong-final-count");
+	EQUAL(run("kafka", "retries", TIMEOUTS), 1);
+	CONTAINS(shell_out(), "(duplicate)");
+	shell_end();
+}
+
+static void a_lagging_or_refusing_replica_is_no_violation(void)
+{
+	begin();
+	EQUAL(run("txn-list-append", "local", EVERY_NODE SERIALIZABLE " --verbose"), 0);
+	EQUAL(shell("grep -q '\"final\":true' out/latest/history.jsonl"), 0);
+	EQUAL(run("txn-list-append", "local", ""), 1);
+	EQUAL(run("kafka", "local", FAULTS), 0);
+	EQUAL(run("txn-rw-register", "shy", EVERY_NODE SERIALIZABLE), 0);
+	CONTAINS(shell_out(), "final read (n3)");
+	EQUAL(run("g-set", "shy", EVERY_NODE), 0);
+	CONTAINS(shell_out(), "final read (n3)");
+	shell_end();
+}
+
+/* The only transaction precedes the power cut, so a serial order can put the final reads first. */
+static void only_reads_on_every_node_find_a_serializable_loss(void)
+{
+#define ONE_APPEND                                                                                 \
+	POWER_CUT SERIALIZABLE " --set cluster.nodes=1 --set 'workload.script=[{at: 100ms, "       \
+			       "client: c1, asks: n1, to: append k20}]' --set workload.keys=21"
+	begin();
+	EQUAL(run("txn-list-append", "unsynced", ONE_APPEND), 0);
+	EQUAL(run("txn-list-append", "unsynced", ONE_APPEND EVERY_NODE SHORT_LAG), 1);
+	CONTAINS(shell_out(), "violated no-lost-write");
+	shell_end();
+}
+
+static void try_outputs(const char *workload)
+{
+	EQUAL(ordeal("lint", workload, "none",
+		     " && "
+		     "PATH= $ORDEAL run s.yaml --trace --verbose > summary.txt && "
+		     "$ORDEAL report out/latest --viewer"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(outcomes_disagreement(), "");
+}
+
+static void all_outputs_agree(void)
+{
+	begin();
+	try_outputs("kafka");
+	try_outputs("txn-list-append");
+	shell_end();
+}
+
+static void a_mismatch_with_the_workload_is_an_error(void)
+{
+	static const char *const cases[][2] = {
+		{" --set server.client=redis", "redis cannot run the workload g-set"},
+		{" --set cluster.app=kv", "server.workload determines the app"},
+		{" --set workload.parts=2", "the workload g-set has no transactions"},
+		{" --set 'server.client.operations=[read, write]'", "determines the operations"},
+		{" --set server.workload=set", "g-set"}};
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(run("g-set", "none", cases[i][0]), 2);
+		CONTAINS(shell_err(), cases[i][1]);
+	}
+	shell_end();
+}
+
+CU_TestInfo server_workloads_tests[] = {
+	{"the correct server holds under faults", the_correct_server_holds_under_faults},
+	{"a lost write is violated in each workload", a_lost_write_is_violated},
+	{"a replica that never catches up is violated",
+	 a_replica_that_never_catches_up_is_violated},
+	{"fuzzing tells the designs apart", fuzzing_tells_the_designs_apart},
+	{"a repeated write is violated", a_repeated_write_is_violated},
+	{"a lagging or refusing replica is no violation",
+	 a_lagging_or_refusing_replica_is_no_violation},
+	{"only reads on every node find a serializable loss",
+	 only_reads_on_every_node_find_a_serializable_loss},
+	{"all outputs agree on each operation", all_outputs_agree},
+	{"a mismatch with the workload is an error", a_mismatch_with_the_workload_is_an_error},
+	CU_TEST_INFO_NULL,
+};
