@@ -148,6 +148,7 @@ $(THIRD_PARTY:.yaml=): | test-adapters
 
 # .ci/run runs one scenario for each unmodified server, and make test-all runs all of them.
 server-scenarios: $(addprefix scenarios/servers/,etcd-chaos redis-sentinel zookeeper-chaos raftkv-chaos)
+server-scenarios: scenarios/servers/postgres scenarios/servers/galera
 $(filter scenarios/servers/etcd%,$(SERVERS:.yaml=)): private REQUIRE := etcd-server
 $(filter scenarios/servers/redis%,$(SERVERS:.yaml=)): private REQUIRE := redis
 $(filter scenarios/servers/zookeeper%,$(SERVERS:.yaml=)): private REQUIRE := zookeeper

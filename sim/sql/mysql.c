@@ -125,8 +125,10 @@ static enum sql_status connect_to(const struct sql_target *target, struct sql_re
 	struct text options = {0}, statement = {0};
 	enum sql_status status;
 
-	/* In place of the host, the library accepts a list of options. */
-	text_add(&options, "host=127.0.0.1;port=%s;user=root;%s", target->port, target->options);
+	/* In place of the host, the library accepts a list of options. Since version 3.4, it
+	 * requires TLS unless verification is off. */
+	text_add(&options, "host=127.0.0.1;port=%s;user=root;ssl-verify-server-cert=0;%s",
+		 target->port, target->options);
 	text_add(&statement, "SET SESSION TRANSACTION ISOLATION LEVEL %s", target->isolation);
 	assert(!connection);
 	connection = memory_checked(my.init(NULL));

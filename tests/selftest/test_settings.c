@@ -163,7 +163,8 @@ static const struct system external = {
 static const struct system server = {
 	"server",
 	"cc -D_GNU_SOURCE $HERE/tests/supervisor/clients/store.c -o store && "
-	"cc $D/witness.c -o witness",
+	"cc $D/witness.c -o witness && cc -shared -fPIC $HERE/tests/sql/mock/library.c -o "
+	"libpq.so.5 && cp libpq.so.5 libmariadb.so.3",
 	COMMON "cluster: {nodes: 3}\nserver:\n  command: ./store\n  timeout: 50ms\n"
 	       "  split_reads: false\n  ports: {client: 8080}\n"
 	       "  processes: [{name: witness, command: ./witness all}]\n"

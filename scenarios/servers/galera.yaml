@@ -1,0 +1,77 @@
+# The starting point for fuzzing MariaDB with Galera. It leaves the transactions and the faults to the
+# fuzzer.
+#   ordeal fuzz servers/galera
+#   ordeal fuzz servers/galera --set server.vars.flags=--innodb-flush-log-at-trx-commit=0
+#   ordeal fuzz servers/galera --set 'workload.isolation=[strong-snapshot-isolation]'
+scenario: 1
+name: galera
+shows: Three unmodified MariaDB servers with Galera provide snapshot isolation. As a frame for fuzzing, it leaves faults and load to the fuzzer.
+
+server:
+  name: galera
+  seed:
+    - >-
+      mariadb-install-db --defaults-file=/node/my.cnf --wsrep-on=OFF --skip-test-db
+      --auth-root-authentication-method=normal
+    - ./seed.sh
+  setup: cp gvwstate.dat data
+  command: ./start.sh {{flags}}
+  files:
+    my.cnf: |
+      [mariadbd]
+      datadir = /node/data
+      skip_name_resolve
+      binlog_format = ROW
+      innodb_autoinc_lock_mode = 2
+      innodb_buffer_pool_size = 16M
+      innodb_log_file_size = 4M
+      innodb_snapshot_isolation = ON
+      innodb_use_native_aio = OFF
+      wsrep_on = ON
+      wsrep_slave_threads = 4
+      wsrep_provider = /usr/lib/libgalera_smm.so
+      wsrep_cluster_address = gcomm://{{peers}}
+      wsrep_node_address = {{address}}
+      wsrep_provider_options = "gcache.size=4M; pc.wait_prim=no; {{timeouts}}"
+      socket = /tmp/mysql.sock
+    # All nodes start from one cluster state, so that they need no state transfer at first.
+    seed.sh: |
+      #!/bin/sh
+      echo 'SHUTDOWN;' > /tmp/init.sql
+      exec mariadbd --defaults-file=/node/my.cnf --wsrep-new-cluster --init-file=/tmp/init.sql
+    # The last primary component. Galera restores it once all its members run, so that no node has to
+    # bootstrap the cluster. It does the same after a crash of all nodes.
+    gvwstate.dat: |
+      my_uuid: {{uuid}}
+      #vwbeg
+      view_id: 3 {{n1.uuid}} 1
+      bootstrap: 0
+      {{members}}
+      #vwend
+    # Like galera_recovery, it passes the position that InnoDB has recovered.
+    start.sh: |
+      #!/bin/sh
+      set -- mariadbd --defaults-file=/node/my.cnf "$@"
+      grep -q '^seqno: *-1' data/grastate.dat || exec "$@"
+      position=$("$@" --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: *//p')
+      exec "$@" ${position:+--wsrep-start-position=$position}
+  vars:
+    peers: {each: "{{address}}", join: ","}
+    uuid: "0000000{{id}}-0000-1000-8000-00000000000{{id}}"
+    members: {each: "member: {{uuid}} 0", join: "\n"}
+    # A fifth of the defaults.
+    timeouts: >-
+      evs.keepalive_period=PT0.2S; evs.inactive_check_period=PT0.1S; evs.join_retrans_period=PT0.2S;
+      evs.suspect_timeout=PT1S; evs.inactive_timeout=PT3S; evs.install_timeout=PT1.5S
+    flags: []
+  ready: Synchronized with group, ready for connections
+  client: {type: mysql, isolation: repeatable-read}
+  timeout: 3s
+  shortest_timeout: 1s
+  # The quorum is a majority of the last primary component, which may be any of the nodes.
+  survives: {needs_everyone_back: true}
+  cost: {boot: 200ms, event: 300us}
+
+cluster: {nodes: 3}
+workload: {isolation: [snapshot-isolation]}
+run: {duration: 10s}
