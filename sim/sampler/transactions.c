@@ -111,7 +111,8 @@ void transactions_sample(struct sample *sample, int64_t budget)
 	if (sample->contended)
 		sample_closed_loop(sample, budget);
 	else if (sample_chance(sample, 75))
-		sample_pauses(sample, sample_log(sample, sample->interval / 8, 4 * sample->interval));
+		sample_pauses(sample,
+			      sample_log(sample, sample->interval / 8, 4 * sample->interval));
 }
 
 void transactions_delay_faults(struct sample *sample)
@@ -125,7 +126,7 @@ void transactions_delay_faults(struct sample *sample)
 
 		nemesis->between[0] = start;
 		nemesis->between[1] = scenario->heal;
-		nemesis->every.a = sample_round(
-			sample_clamp((scenario->heal - start) / 2, 2 * MILLISECOND, nemesis->every.a));
+		nemesis->every.a = sample_round(sample_clamp((scenario->heal - start) / 2,
+							     2 * MILLISECOND, nemesis->every.a));
 	}
 }

@@ -288,10 +288,11 @@ void maelstrom_check_generator(struct reading *reading, const struct node *root)
 	const struct maelstrom_workload *workload = scenario_workload(scenario);
 	const uint32_t usual = maelstrom_writes_per_key(scenario);
 
-	if (scenario->workload.repeats_keys != (workload != NULL) &&
+	if (tree_find(tree_find(root, "workload"), "repeats_keys") &&
 	    !(workload && workload->transactions))
 		refuse(reading, place_in(root, "workload", "repeats_keys"),
-		       "repeats_keys: it needs the transactions of a server or a Maelstrom program; "
+		       "repeats_keys: it needs the transactions of a server or a Maelstrom "
+		       "program; "
 		       "remove this key");
 	if (scenario->workload.writes_per_key != usual && (!usual || section_of(scenario)))
 		refuse(reading, place_in(root, "workload", "writes_per_key"), "writes_per_key: %s",

@@ -32,14 +32,20 @@ static struct {
 } pq;
 
 #define SYMBOL(name) "PQ" #name, &pq.name
-static const struct sql_symbol symbols[] = {
-	{SYMBOL(connectdbParams)}, {SYMBOL(status)},
-	{SYMBOL(errorMessage)},    {SYMBOL(setNoticeReceiver)},
-	{SYMBOL(exec)},            {SYMBOL(finish)},
-	{SYMBOL(resultStatus)},    {SYMBOL(resultErrorField)},
-	{SYMBOL(cmdStatus)},       {SYMBOL(cmdTuples)},
-	{SYMBOL(ntuples)},         {SYMBOL(getvalue)},
-	{SYMBOL(clear)},           {NULL, NULL}};
+static const struct sql_symbol symbols[] = {{SYMBOL(connectdbParams)},
+					    {SYMBOL(status)},
+					    {SYMBOL(errorMessage)},
+					    {SYMBOL(setNoticeReceiver)},
+					    {SYMBOL(exec)},
+					    {SYMBOL(finish)},
+					    {SYMBOL(resultStatus)},
+					    {SYMBOL(resultErrorField)},
+					    {SYMBOL(cmdStatus)},
+					    {SYMBOL(cmdTuples)},
+					    {SYMBOL(ntuples)},
+					    {SYMBOL(getvalue)},
+					    {SYMBOL(clear)},
+					    {NULL, NULL}};
 
 static struct pg_conn *connection;
 static bool unreplicated; /* The current statement has stopped waiting for a standby. */

@@ -151,7 +151,8 @@ struct exit_cause exits_find_cause(const struct node_program *program);
 bool programs_install(struct supervised_node *node);
 /* Makes the host files visible that the words of a further command name. */
 void programs_expose(struct supervised_node *node, json_t *words);
-/* Writes the files of a client that is part of Ordeal, at each power-on. It fails in the same way. */
+/* Writes the files of a client that is part of Ordeal, at each power-on. It fails in the same way.
+ */
 bool programs_install_client(struct supervised_node *node);
 /* Writes the configuration files again whose text differs from that in the settings `other`. It
  * fails likewise. */

@@ -88,8 +88,9 @@ bool programs_install_client(struct supervised_node *node)
 	if (!node->client_config)
 		return true;
 	struct client_executable client = client_config_executable(node->client_config);
-	int error = client.path ? files_put(node->files, client.path, client.bytes, client.size, 0755)
-				: 0;
+	int error = client.path
+			    ? files_put(node->files, client.path, client.bytes, client.size, 0755)
+			    : 0;
 
 	if (client.path && !error)
 		error = files_put(node->files, client.runtime_file, "", 0, 0644);

@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <unistd.h>
 
+#include "sim/search/shrink/statements.h"
 #include "tests/cli/shell.h"
 
 #define RUN      "$ORDEAL run s.yaml --jobs 1 --no-plots "
@@ -11,7 +12,7 @@
 #define MYSQL    "mysql"
 #define TXN      "\"type\":\"txn\",\"txn\":[[\"r\",1,null],[\"append\",2,7],[\"append\",3,8]]"
 
-enum { OK = 0, ELSEWHERE = 11, INVALID = 12, UNKNOWN = 13, ABORTED = 14, CONFLICT = 30 };
+enum { OK = 0, ELSEWHERE = 11, INVALID = 12, IN_DOUBT = 13, ABORTED = 14, CONFLICT = 30 };
 
 static void begin(void)
 {
@@ -56,20 +57,21 @@ static const struct outcome {
 	{POSTGRES, "COMMIT", "23505", CONFLICT, ""},
 	{POSTGRES, "COMMIT", "23P01", CONFLICT, ""},
 	{POSTGRES, "COMMIT", "ROLLBACK", CONFLICT, ""},
-	{POSTGRES, "COMMIT", "40003", UNKNOWN, ""},
-	{POSTGRES, "COMMIT", "08007", UNKNOWN, ""},
-	{POSTGRES, "COMMIT", "57P01", UNKNOWN, ""},
-	{POSTGRES, "COMMIT", "25006", UNKNOWN, ""},
-	{POSTGRES, "COMMIT", "42P01", UNKNOWN, "APPEND 3 {8}\nCOMMIT\nROLLBACK\n"},
-	{POSTGRES, "COMMIT", "lost", UNKNOWN, "COMMIT\ndisconnect\n"},
-	{POSTGRES, "COMMIT", "WARNING canceling wait for synchronous replication", UNKNOWN, ""},
+	{POSTGRES, "COMMIT", "40003", IN_DOUBT, ""},
+	{POSTGRES, "COMMIT", "08007", IN_DOUBT, ""},
+	{POSTGRES, "COMMIT", "57P01", IN_DOUBT, ""},
+	{POSTGRES, "COMMIT", "25006", IN_DOUBT, ""},
+	{POSTGRES, "COMMIT", "42P01", IN_DOUBT, "APPEND 3 {8}\nCOMMIT\nROLLBACK\n"},
+	{POSTGRES, "COMMIT", "lost", IN_DOUBT, "COMMIT\ndisconnect\n"},
+	{POSTGRES, "COMMIT", "WARNING canceling wait for synchronous replication", IN_DOUBT, ""},
 	{POSTGRES, "COMMIT", "WARNING something else", OK, ""},
 	{POSTGRES, "connect", "lost Connection refused", ELSEWHERE, "connect\ndisconnect\n"},
 	{POSTGRES, "connect", "lost password authentication failed", INVALID, ""},
 	{POSTGRES, "SET a", "42704", INVALID, "SET a\ndisconnect\n"},
 	{POSTGRES, "SET a", "57P01", ELSEWHERE, "SET a\ndisconnect\n"},
 	{POSTGRES, "BEGIN", "lost", ELSEWHERE, "BEGIN\ndisconnect\n"},
-	{POSTGRES, "SELECT 1", "0A000 cannot use serializable mode in a hot standby", ELSEWHERE, ""},
+	{POSTGRES, "SELECT 1", "0A000 cannot use serializable mode in a hot standby", ELSEWHERE,
+	 ""},
 	{POSTGRES, "SELECT 1", "0A000 not implemented", INVALID, ""},
 	{POSTGRES, "SELECT 1", "42601", INVALID, ""},
 	{POSTGRES, "APPEND 2", "25006", ELSEWHERE, "APPEND 2 {7}\nROLLBACK\n"},
@@ -80,10 +82,10 @@ static const struct outcome {
 	{MYSQL, "none", "", OK, "BEGIN\nSELECT 1\nAPPEND 2 {7}\nAPPEND 3 {8}\nCOMMIT\n"},
 	{MYSQL, "COMMIT", "1213", CONFLICT, ""},
 	{MYSQL, "COMMIT", "1020", CONFLICT, ""},
-	{MYSQL, "COMMIT", "1047", UNKNOWN, ""},
-	{MYSQL, "COMMIT", "1180", UNKNOWN, ""},
-	{MYSQL, "COMMIT", "1205", UNKNOWN, ""},
-	{MYSQL, "COMMIT", "2013", UNKNOWN, "COMMIT\ndisconnect\n"},
+	{MYSQL, "COMMIT", "1047", IN_DOUBT, ""},
+	{MYSQL, "COMMIT", "1180", IN_DOUBT, ""},
+	{MYSQL, "COMMIT", "1205", IN_DOUBT, ""},
+	{MYSQL, "COMMIT", "2013", IN_DOUBT, "COMMIT\ndisconnect\n"},
 	{MYSQL, "connect", "2002", ELSEWHERE, "connect\ndisconnect\n"},
 	{MYSQL, "connect", "1130", INVALID, ""},
 	{MYSQL, "BEGIN", "1047", ELSEWHERE, ""},
@@ -168,11 +170,12 @@ static void a_script_pauses_between_statements(void)
 {
 	REQUIRE("supervisor");
 	begin_scenario("{type: postgres, isolation: repeatable-read, session: [SET a, SET b]}",
-		       "network: {default: {latency: 0s}}\nworkload:\n  script:\n"
+		       "network: {default: {latency: 0s}}\nworkload:\n  patience: 0s\n  script:\n"
 		       "    - {at: 100ms, client: c1, asks: n1,\n"
 		       "       to: pause 100ms + get k0 + pause 200ms + get k1 + pause 300ms}");
-	shell(RUN "--until 900ms > /dev/null; "
-		  "awk '/SE|BEGIN|COMMIT/ { printf \"%.1f %s \", $1, $NF }' out/latest/node-log.txt");
+	shell(RUN
+	      "--until 900ms > /dev/null; "
+	      "awk '/SE|BEGIN|COMMIT/ { printf \"%.1f %s \", $1, $NF }' out/latest/node-log.txt");
 	CONTAINS(shell_out(), "0.1 READ 0.1 a 0.1 b 0.1 BEGIN 0.2 0 0.4 1 0.7 COMMIT ");
 	shell_end();
 }
@@ -182,17 +185,44 @@ static void fuzzing_minimizes_transactions(void)
 {
 	REQUIRE("supervisor");
 	begin_scenario("mysql", "");
-	EQUAL(shell("$ORDEAL fuzz s.yaml --jobs 1 --runs 20 --worlds --shrink-budget 1 > worlds"), 1);
+	EQUAL(shell("$ORDEAL fuzz s.yaml --jobs 1 --runs 20 --worlds --shrink-budget 1 > worlds"),
+	      1);
 	EQUAL(shell("for key in parts keys mix writes_per_key pause pause_probability; do "
 		    "[ $(grep \"^  $key:\" worlds | sort -u | wc -l) -ge 3 ] || echo $key; done; "
 		    "grep -q 'repeats_keys: false' worlds"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
-	EQUAL(shell("$ORDEAL shrink found/*isolation*.yaml --jobs 1 > small.yaml"), 0);
-	CONTAINS(shell_text("small.yaml"), "  script:\n");
+	EQUAL(shell("$ORDEAL shrink $(ls found/*.yaml | head -1) --jobs 1 > small.yaml"), 0);
+	EQUAL(shell("[ $(grep -c 'asks:' small.yaml) -le 2 ]"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_text("small.yaml"), "pause"));
 	EQUAL(shell("$ORDEAL run small.yaml --no-plots"), 1);
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
 	shell_end();
+}
+
+static void expect_script(const struct scenario *scenario, const char *expected)
+{
+	char *text = scenario_emit(scenario);
+
+	CONTAINS(text, expected);
+	free(text);
+}
+
+static void statements_are_removed(void)
+{
+	struct complaints complaints;
+	struct scenario *scenario = scenario_read("tests/data/scenarios/good/sql-script.yaml",
+						  &complaints);
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+	expect_script(scenario, "to: pause 2ms + get k0 + append k1 = 1 + pause 1500us}");
+	CU_ASSERT(statements_drop(scenario, 0, 0));
+	CU_ASSERT_FALSE(statements_drop(scenario, 0, 0));
+	CU_ASSERT(statements_simplify_pauses(scenario, 0, 1));
+	expect_script(scenario, "to: pause 2ms + append k1 = 1 + pause 2ms}");
+	CU_ASSERT(statements_simplify_pauses(scenario, 0, 0));
+	expect_script(scenario, "to: append k1 = 1}");
+	scenario_free(scenario);
 }
 
 static void mistakes_are_reported(void)
@@ -213,7 +243,8 @@ static void mistakes_are_reported(void)
 	EQUAL(shell("mkdir empty && touch empty/libpq.so.5"), 0);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		snprintf(line, sizeof(line),
-			 RUN "--set '%s' > all 2>&1; status=$?; tr -s ' \\n' ' ' < all; exit $status",
+			 RUN
+			 "--set '%s' > all 2>&1; status=$?; tr -s ' \\n' ' ' < all; exit $status",
 			 cases[i][0]);
 		EQUAL(shell(line), 2);
 		CONTAINS(shell_out(), cases[i][1]);
@@ -230,7 +261,8 @@ static void a_pattern_selects_the_highest_version(void)
 	REQUIRE("supervisor");
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\nserver: {command: '{{cwd}}/*/server'}\n"
-			     "cluster: {nodes: 1}\nworkload: {clients: 0}\nrun: {duration: 1s}\n");
+			     "cluster: {nodes: 1}\nworkload: {clients: 0}\nrun: {duration: 1s}\n"
+			     "expect: [safe]\n");
 	EQUAL(shell(RUN), 2);
 	EQUAL(shell("mkdir 20; for v in 9.6 15 12; do mkdir $v; "
 		    "printf '#!/bin/sh\\necho version %s\\nexec sleep 1000\\n' $v > $v/server; "
@@ -252,7 +284,7 @@ static void liveness_waits_for_syncs_at_startup(void)
 			       "return write(1, \"up\\n\", 3) && pause(); }\n");
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
 			     "server: {command: ./server 1000 0, ready: up, timeout: 1ms}\n"
-			     "disk: {sync: 50ms}\nrun: {duration: 1s}\n");
+			     "disk: {sync: 50ms}\nrun: {duration: 1s}\nexpect: [safe, live]\n");
 	EQUAL(shell("cc server.c -o server && " RUN), 0);
 	EQUAL(shell(RUN "--set 'server.command=./server 1000 40'"), 1);
 	EQUAL(shell(RUN "--set 'server.command=./server 6000 0'"), 1);
@@ -266,6 +298,7 @@ CU_TestInfo sql_client_tests[] = {
 	{"lists and registers are converted to and from text", values_are_converted},
 	{"a script pauses between statements", a_script_pauses_between_statements},
 	{"fuzzing samples transactions, and minimizes them", fuzzing_minimizes_transactions},
+	{"minimization removes statements and pauses", statements_are_removed},
 	{"wrong keys, statements and libraries are reported", mistakes_are_reported},
 	{"a pattern selects a program's highest version", a_pattern_selects_the_highest_version},
 	{"liveness waits for a limited number of syncs at start-up",

@@ -225,9 +225,9 @@ json_t *schema_of_client_text(const struct key *key)
 
 json_t *schema_of_client_texts(const struct key *key)
 {
-	return json_any_of(schema_of_client_text(key),
-			   json_pack("{s:s, s:o}", "type", "array", "items",
-				     schema_of_client_text(key)));
+	return json_any_of(
+		schema_of_client_text(key),
+		json_pack("{s:s, s:o}", "type", "array", "items", schema_of_client_text(key)));
 }
 
 json_t *schema_of_client_headers(const struct key *key)

@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/choices.h"
+#include "sim/search/shrink/statements.h"
 
 enum { AT_ONCE = 64, ALL = INT_MAX };
 
@@ -119,6 +120,19 @@ bool take_the_crowd(struct shrinking *at)
 	return any;
 }
 
+static bool take_statements(struct shrinking *at)
+{
+	unsigned count = count_of(at, statements_left);
+
+	if (!count)
+		return false;
+	bool any = take_each(at, statements_drop, count, 1);
+
+	any |= take_each(at, statements_simplify_pauses, count_of(at, steps_left),
+			 STATEMENTS_PAUSE_WAYS);
+	return any;
+}
+
 bool take_a_round(struct shrinking *at)
 {
 	enum { SETTINGS = 200, TARGETS = 16 };
@@ -127,6 +141,7 @@ bool take_a_round(struct shrinking *at)
 
 	any |= take_each(at, drop_bug, 1 + count_of(at, bugs_left), 1);
 	any |= take_from_list(at, drop_steps, steps_left, ALL);
+	any |= take_statements(at);
 	any |= take_from_list(at, drop_overrides, overrides_left, ALL);
 	any |= take_each(at, drop_member, count_of(at, members_left), 1);
 	any |= take_each(at, drop_setting, SETTINGS, 2);

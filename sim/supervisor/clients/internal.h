@@ -29,7 +29,8 @@ struct client_config {
 	 */
 	json_t *command, *init;
 	struct client_executable executable;
-	const char *isolation; /* The level that the client requests, as Ordeal names it, or NULL. */
+	const char
+		*isolation; /* The level that the client requests, as Ordeal names it, or NULL. */
 	uint16_t port;
 	bool keeps_port; /* After a redirect, later operations may use the other port too. */
 	/* For each node, without the clients' own connections. 0 means the number of clients. */

@@ -16,9 +16,9 @@ static const char *const placeholders[] = {"{{key}}", "{{value}}", "{{expected}}
 static const struct {
 	const char *key;
 	size_t placeholder_count; /* It needs the first ones, and may use no others. */
-} templates[TEMPLATES] = {[SESSION] = {"session", 0}, [CREATE] = {"create", 0},
-			  [READ] = {"read", 1},       [APPEND] = {"append", 2},
-			  [WRITE] = {"write", 2},     [CAS] = {"cas", 3}};
+} templates[TEMPLATES] = {
+	[SESSION] = {"session", 0}, [CREATE] = {"create", 0}, [READ] = {"read", 1},
+	[APPEND] = {"append", 2},   [WRITE] = {"write", 2},   [CAS] = {"cas", 3}};
 
 #define DEFAULTS(conflict)                                                                         \
 	{                                                                                          \
@@ -80,7 +80,8 @@ static bool check_template(unsigned index, const json_t *statements,
 
 		if (contains(statements, placeholders[i]) != needed)
 			return config_reject(error, NULL, key, "`%s` %s %s", key,
-					     needed ? "must contain" : "cannot use", placeholders[i]);
+					     needed ? "must contain" : "cannot use",
+					     placeholders[i]);
 	}
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (contains(statements, others[i]))
@@ -105,9 +106,9 @@ static bool configure(struct client_config *config, struct client_config_error *
 
 	config->init = json_pack("{s:o}", "sql", sql);
 	config->command = json_pack("[s]", PROGRAM_PATH);
-	config->executable = (struct client_executable){
-		PROGRAM_PATH, sql_program, sql_program_size,
-		is_postgres ? "/run/postgresql/.keep" : "/run/mysqld/.keep"};
+	config->executable = (struct client_executable){PROGRAM_PATH, sql_program, sql_program_size,
+							is_postgres ? "/run/postgresql/.keep"
+								    : "/run/mysqld/.keep"};
 	config->isolation = is_postgres ? level->in_postgres : level->name;
 	config->connections_max = config_number(mapping, "processes",
 						config->workload ? "0" : DEFAULT_SQL_PROCESSES);
