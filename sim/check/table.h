@@ -1216,6 +1216,9 @@ RULE(LEASE_OUTLIVED, WORKLOAD_PROPERTY, "lease-outlived",
 RULE(LOCK_ANOMALY, WORKLOAD_PROPERTY, "lock-anomaly",
 	"A fencing token did not increase, or a lock had a holder that had not acquired it.")
 
+RULE(FINAL_CHECK_FAILED, LIVENESS, "final-check-failed",
+	"A server's command with `when: settled` did not succeed in the settled cluster.")
+
 /* clang-format on */
 
 #undef CHECKER

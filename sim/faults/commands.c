@@ -16,7 +16,7 @@ enum {
 	GIVE_UP_PATIENCES = 15,
 };
 
-const char *const command_when_names[] = {"any", "scheduled", "ready", NULL};
+const char *const command_when_names[] = {"any", "scheduled", "ready", "settled", NULL};
 const char *const command_task_names[] = {"none", "admit", "dismiss", "transfer", NULL};
 const char *const command_place_names[] = {"random", "leader", "follower", "all", "member", NULL};
 
@@ -46,6 +46,11 @@ const struct command_table *commands_table(const struct world *world, group_id g
 	const struct faults *faults = world->faults;
 
 	return faults->setup.commands[group];
+}
+
+bool faults_hit_servers(const struct world *world)
+{
+	return commands_table(world, 0) != NULL;
 }
 
 const struct named_command *commands_performing(const struct command_table *table,

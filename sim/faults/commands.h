@@ -9,7 +9,7 @@
 #include "sim/faults/faults.h"
 
 /* The names of these three enums are the values of the scenario's keys. Each ends with NULL. */
-enum command_when { COMMAND_ANY, COMMAND_SCHEDULED, COMMAND_READY };
+enum command_when { COMMAND_ANY, COMMAND_SCHEDULED, COMMAND_READY, COMMAND_SETTLED };
 extern const char *const command_when_names[];
 enum command_task { PERFORMS_NONE, PERFORMS_ADMIT, PERFORMS_DISMISS, PERFORMS_TRANSFER };
 extern const char *const command_task_names[];
@@ -56,6 +56,9 @@ static inline bool command_is_sampled(const struct named_command *command)
 {
 	return command->when == COMMAND_ANY && command->performs == PERFORMS_NONE;
 }
+
+/* Returns the current members that match the command's `target`. */
+uint64_t commands_allowed_nodes(struct world *, group_id, const struct named_command *);
 
 /* Starts a copy of `run` right after the current event, and returns that copy. */
 const struct command_run *commands_start(struct world *world, struct command_run run);

@@ -184,7 +184,7 @@ static group_id reduced_group(struct world *world)
 {
 	const struct faults *faults = world->faults;
 
-	if (world->group_count == 1 || !world->setup->groups[0].machine.own_files)
+	if (world->group_count == 1 || !faults_hit_servers(world))
 		return faults->setup.group;
 	return (group_id)choose_below(&world->choices, choice_address(CHOICE_CORE, 0, 0, 6, 0),
 				      world->group_count);

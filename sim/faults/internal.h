@@ -262,6 +262,8 @@ const char *buggify_random_point(struct world *, address_t);
 
 /* commands.c */
 const struct command_table *commands_table(const struct world *, group_id);
+/* Returns whether the nodes are unmodified servers. Either all groups are, or none is. */
+bool faults_hit_servers(const struct world *world);
 /* Starts the queued executions. */
 void commands_deliver(struct world *);
 /* Schedules commands_poll(), unless it is scheduled. That returns whether the operator has acted. */
@@ -269,8 +271,6 @@ void commands_wake(struct world *);
 bool commands_poll(struct world *);
 /* Returns those of the nodes that are up and ready. */
 uint64_t commands_ready_nodes(struct world *, uint64_t nodes);
-/* Returns the current members that match the command's `target`. */
-uint64_t commands_allowed_nodes(struct world *, group_id, const struct named_command *);
 /* Sets the command of a nemesis's `run`, and its target unless it is `aimed`. Returns false if no
  * node can run one. */
 bool commands_sample(struct world *, unsigned nemesis, uint32_t draw, bool aimed, struct fault *);

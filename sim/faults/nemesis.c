@@ -153,9 +153,8 @@ static bool takes_all(const struct target *target)
 static void line_up(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
 {
 	const struct faults *faults = world->faults;
-	uint64_t left = world->setup->groups[0].machine.own_files
-				? set_everyone(world)
-				: world_members(world, faults->setup.group);
+	uint64_t left = faults_hit_servers(world) ? set_everyone(world)
+						  : world_members(world, faults->setup.group);
 
 	for (uint32_t place = 0; left; place++) {
 		uint64_t next = set_choose(

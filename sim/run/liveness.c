@@ -12,6 +12,7 @@
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
 #include "sim/faults/commands.h"
+#include "sim/run/final_checks.h"
 #include "sim/run/recovery.h"
 #include "sim/run/service.h"
 
@@ -42,7 +43,7 @@ struct watch {
 	struct responses responses;
 	bool round_is_quiet; /* The clients' retries were held back in the last round. */
 	uint32_t syncs_at_heal[PROCESSES_MAX];
-	bool service_checked;
+	bool commands_checked, service_checked;
 	bool violated;
 };
 
@@ -223,10 +224,29 @@ static void report_unanswered_probe(struct watch *watch)
 					   &unanswered, watch->stall);
 }
 
+/* The final checks precede the last requests, whose failure would be only a symptom. Returns
+ * whether the run continues. */
+static bool check_commands(struct watch *watch)
+{
+	struct world *world = watch->world;
+	const nanoseconds before = world->now;
+
+	watch->commands_checked = true;
+	if (!final_checks_run(world, watch->scenario, watch->responses.until, watch->result)) {
+		watch->violated = check_convicted(world);
+		return false;
+	}
+	watch->deadline += world->now - before;
+	return true;
+}
+
 /* Returns whether there is nothing more to wait for. */
 static bool over(struct watch *watch)
 {
 	const struct run_result *result = watch->result;
+
+	if (result->settled && !watch->commands_checked && !check_commands(watch))
+		return true;
 	nanoseconds now = watch->world->now;
 
 	if (result->settled && !watch->asking)
@@ -425,6 +445,8 @@ bool liveness_phase(struct world *world, const struct scenario *scenario, nanose
 	if (scenario->end_on_recovery && result->consistency == CONSISTENCY_LINEARIZABLE) {
 		if (recovery_await(world, scenario, until, 2 * world->events + SETTLING_EVENTS,
 				   result)) {
+			if (!final_checks_run(world, scenario, until, result))
+				return false;
 			conclude_on_recovery(world, scenario, result);
 			return !world->stop;
 		}

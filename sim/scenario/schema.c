@@ -294,7 +294,11 @@ const struct key schema[] = {
 	{IN_SERVER_COMMAND, "when", TYPE_CHOICE, IN_JSON, ANY, "any",
 		"`any`: it is safe at any time, so fuzzing and nemeses sample it. `scheduled`: it "
 		"runs only if the scenario requests it. `ready`: it runs once all nodes are ready, "
-		"and clients wait for its success.", command_when_names, 0},
+		"and clients wait for its success. `settled`: it is a final check, which must "
+		"succeed on each node after the heal.", command_when_names, 0},
+	{IN_SERVER_COMMAND, "fails_on", TYPE_SERVER_PATTERN, NOWHERE, "(none)",
+		"A line of output that makes the command fail, even with the status 0. The pattern "
+		"`.` forbids all output.", NULL, 0},
 	{IN_SERVER_COMMAND, "target", TYPE_OPERATOR_TARGET, NOWHERE, "(random)",
 		"The nodes on which Ordeal may start it. A fault in `faults` names its own.",
 		NULL, 0},

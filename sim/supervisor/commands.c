@@ -22,6 +22,8 @@ struct node_command {
 	int group;
 	int64_t timeout, deadline;
 	bool last_attempt, timed_out, reported;
+	bool has_pattern, matched; /* `last_line` stays the first line that matches `fails_on`. */
+	regex_t fails_on;
 	char name[NAME_BYTES], last_line[LAST_LINE_BYTES];
 };
 
@@ -29,8 +31,11 @@ static void on_line(void *program, const char *line, size_t size)
 {
 	struct node_command *command = program;
 
-	if (size)
+	if (size && !command->matched) {
 		cut_format(command->last_line, sizeof(command->last_line), "%s", line);
+		command->matched = command->has_pattern &&
+				   regexec(&command->fails_on, line, 0, NULL, 0) == 0;
+	}
 	log_show(&command->program, line, size);
 }
 
@@ -108,6 +113,7 @@ void node_commands_start(struct supervised_node *node, struct packed event)
 		.last_attempt = packed_integer(event, "last_attempt")};
 	node->commands = command;
 	cut_format(command->name, sizeof(command->name), "%s", name);
+	command->has_pattern = log_compile(settings_text(named, "fails_on"), &command->fails_on);
 	if (!command->timeout)
 		command->timeout = DEFAULT_TIMEOUTS * settings_number(node->settings, "timeout");
 	json_t *words = expand(node, event, written);
@@ -151,8 +157,12 @@ static bool conclude(struct node_command *command)
 	if (command->timed_out && status != 0)
 		snprintf(end, sizeof(end), "timed out after %" PRId64 " ms",
 			 command->timeout / MILLISECOND);
-	report(command, status == 0, status == 0 ? "succeeded" : end);
-	return status == 0 || !command->last_attempt;
+	else if (command->matched && status == 0)
+		snprintf(end, sizeof(end), "printed a line that matches fails_on");
+	const bool succeeded = status == 0 && !command->matched;
+
+	report(command, succeeded, succeeded ? "succeeded" : end);
+	return succeeded || !command->last_attempt;
 }
 
 bool node_commands_check(struct supervised_node *node)
@@ -188,6 +198,8 @@ void node_commands_clear(struct supervised_node *node)
 			effect_with_text("log", NULL, "[command] %s stopped with its node",
 					 command->name);
 		node->commands = command->next;
+		if (command->has_pattern)
+			regfree(&command->fails_on);
 		free(command);
 	}
 }

@@ -13,7 +13,7 @@ enum { EFFECTS_WITH_LOG_MAX = 3000, BYTES_WITH_LOG_MAX = 8 << 20 };
 /* With a label and the mark of a cut, it is below the limit of sim/external/diagnostics.c. */
 enum { LINE_BYTES_MAX = 4000 };
 
-static bool compile(const char *pattern, regex_t *compiled)
+bool log_compile(const char *pattern, regex_t *compiled)
 {
 	char why[1];
 
@@ -25,9 +25,9 @@ void log_prepare(struct host_group *group)
 	json_t *roles = json_object_get(group->settings, "roles");
 
 	for (unsigned role = 0; role < SERVER_ROLES; role++)
-		group->has_role[role] = compile(settings_text(roles, server_role_names[role]),
-						&group->roles[role]);
-	group->has_ready = compile(settings_text(group->settings, "ready"), &group->ready);
+		group->has_role[role] = log_compile(settings_text(roles, server_role_names[role]),
+						    &group->roles[role]);
+	group->has_ready = log_compile(settings_text(group->settings, "ready"), &group->ready);
 }
 
 /* The fields follow the inspectors of settings_declarations(). */

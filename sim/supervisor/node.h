@@ -167,6 +167,8 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 
 /* log.c */
 
+/* Compiles a pattern of the settings. Returns false if `pattern` is NULL. */
+bool log_compile(const char *pattern, regex_t *compiled);
 /* Compiles the patterns of `group->settings`. */
 void log_prepare(struct host_group *group);
 /* A console_line, whose context is a struct node_program. */

@@ -157,6 +157,51 @@ static void errors_name_the_cause(void)
 	shell_end();
 }
 
+/* The servers of the group `a` remove their file `dirty` after `seconds`. */
+static int run_final_check(unsigned seconds, const char *check, const char *options)
+{
+	char script[100], keys[200], line[300];
+
+	snprintf(script, sizeof(script), "touch dirty; sleep %u; rm dirty", seconds);
+	snprintf(keys, sizeof(keys), "commands: {clean: {when: settled, %s}}", check);
+	write_scenario(script, keys, "", "");
+	snprintf(line, sizeof(line), RUN "%s", options);
+	return shell(line);
+}
+
+static void a_final_check_must_succeed_in_time(void)
+{
+	static const char listing[] = "command: ls, fails_on: dirty";
+
+	REQUIRE("supervisor");
+	shell_begin();
+	EQUAL(run_final_check(20, listing, ""), 0);
+	CONTAINS(node_log(), "n1 [command] clean printed a line that matches fails_on");
+	CONTAINS(node_log(), "n1 [command] clean succeeded");
+	CONTAINS(node_log(), "n2 [command] clean succeeded");
+	CU_ASSERT_PTR_NULL(strstr(node_log(), "n3 [command]"));
+	EQUAL(run_final_check(50, listing, ""), 1);
+	CONTAINS(shell_text("out/latest/verdict.json"), "final-check-failed");
+	CONTAINS(shell_text("out/latest/verdict.json"), "matches fails_on: dirty");
+	EQUAL(run_final_check(50, "command: test ! -e dirty, target: [n2]", ""), 1);
+	CONTAINS(shell_text("out/latest/verdict.json"), "n2 failed the check clean");
+	CONTAINS(shell_text("out/latest/verdict.json"), "exited with status 1");
+	EQUAL(run_final_check(50, listing, "--set run.safety_only=true --set 'expect=[safe]'"), 0);
+	shell_end();
+}
+
+static void a_short_wait_keeps_the_final_checks(void)
+{
+	REQUIRE("supervisor");
+	begin_with_routers();
+	EQUAL(shell(RUN
+		    "--set run.duration=200ms --set run.end_on_recovery=true --set "
+		    "'cluster.stores.server.commands={c: {command: /bin/false, when: settled}}'"),
+	      1);
+	CONTAINS(shell_text("out/latest/verdict.json"), "store/liveness/final-check-failed");
+	shell_end();
+}
+
 static void routers_serve_through_shards(void)
 {
 	REQUIRE("supervisor");
@@ -188,6 +233,8 @@ CU_TestInfo server_groups_tests[] = {
 	{"a fault's target can name a group", a_target_can_name_a_group},
 	{"a nemesis follows the fault model of each group", a_nemesis_follows_each_fault_model},
 	{"an invalid cluster is an error that names the cause", errors_name_the_cause},
+	{"a final check must succeed on each node in time", a_final_check_must_succeed_in_time},
+	{"run.end_on_recovery keeps the final checks", a_short_wait_keeps_the_final_checks},
 	{"routers in front of shards pass fuzzing", routers_serve_through_shards},
 	{"a bug of the routers is found and minimized",
 	 a_bug_of_the_routers_is_found_and_minimized},

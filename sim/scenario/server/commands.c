@@ -54,7 +54,7 @@ static void check_entry(struct reading *reading, const struct node *entry, const
 			refuse(reading, target, "target: `member` needs the key \"performs\"");
 		return;
 	}
-	if (has_value(command, "when", "ready"))
+	if (has_value(command, "when", "ready") || has_value(command, "when", "settled"))
 		refuse(reading, tree_find(entry->value, "when"),
 		       "when: a command with \"performs\" needs a member to act on; accepted: any, "
 		       "scheduled");
