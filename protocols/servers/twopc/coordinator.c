@@ -9,8 +9,8 @@
  * Invariant: a transaction is committed if and only if its ID is in the decision log. A resolver
  * therefore rolls back each prepared transaction that is neither running nor in the log.
  *
- * The options are mistakes. With --no-sync, a power cut can remove a decision that one shard has
- * obeyed already. With --no-recovery, the transactions of an earlier process stay prepared for
+ * The options are mistakes. With --no-sync, a power cut can remove a decision that the client or a
+ * shard knows already. With --no-recovery, the transactions of an earlier process stay prepared for
  * ever.
  */
 #include <fcntl.h>
@@ -211,7 +211,7 @@ static void *resolve_for_ever(void *host)
 
 struct session {
 	struct link links[SHARDS_MAX];
-	bool involved[SHARDS_MAX]; /* In the current transaction. */
+	bool involved[SHARDS_MAX], prepared[SHARDS_MAX]; /* In the current transaction. */
 };
 
 /* Locks in ascending order, so there is no deadlock. Advisory locks also cover rows that do not
@@ -263,14 +263,10 @@ static void pause_for(unsigned microseconds)
 		usleep(microseconds);
 }
 
-/* Returns whether the transaction has committed. Otherwise it has certainly aborted. */
-static bool run_transaction(struct session *session, struct request *request)
+/* Executes the transaction, and then phase 1. Returns whether every shard has voted to commit. A
+ * shard that has only read votes too, which proves that it has kept its locks. */
+static bool prepare(struct session *session, struct request *request, uint64_t id)
 {
-	struct entry *entry = add_entry((uint64_t)process_number << 32 | ++transaction_count,
-					RUNNING);
-	bool prepared[SHARDS_MAX] = {false};
-
-	memset(session->involved, 0, sizeof(session->involved));
 	bool ok = lock_keys(session, request);
 
 	for (unsigned i = 0; ok && i < request->count; i++) {
@@ -278,25 +274,38 @@ static bool run_transaction(struct session *session, struct request *request)
 		ok = perform(session, &request->parts[i]);
 	}
 	pause_for(request->pauses_us[request->count]);
-
-	/* Phase 1. A shard that has only read votes too, which proves that it kept its locks. */
 	for (unsigned i = 0; ok && i < shard_count; i++)
 		if (session->involved[i])
-			ok = prepared[i] = execute(&session->links[i],
-						   "PREPARE TRANSACTION '%s-%" PRIx64 "'", name,
-						   entry->id);
-	if (ok)
-		log_commit(entry->id);
-	const enum outcome outcome = ok ? COMMITTED : ABORTED;
+			ok = session->prepared[i] = execute(&session->links[i],
+							    "PREPARE TRANSACTION '%s-%" PRIx64 "'",
+							    name, id);
+	return ok;
+}
 
-	/* Phase 2. */
-	for (unsigned i = 0; i < shard_count; i++)
-		if (prepared[i])
-			finish(&session->links[i], entry->id, outcome);
+/* Phase 2. */
+static void announce(struct session *session, uint64_t id, enum outcome outcome)
+{
+	for (unsigned i = 0; i < shard_count; i++) {
+		if (session->prepared[i])
+			finish(&session->links[i], id, outcome);
 		else if (session->involved[i] && !execute(&session->links[i], "ROLLBACK"))
 			disconnect(&session->links[i]);
+		session->involved[i] = session->prepared[i] = false;
+	}
+}
+
+/* The client need not wait for phase 2, because the shards hold their locks until then. */
+static void run_transaction(struct session *session, struct request *request, FILE *client)
+{
+	const uint64_t id = (uint64_t)process_number << 32 | ++transaction_count;
+	struct entry *entry = add_entry(id, RUNNING);
+	const enum outcome outcome = prepare(session, request, id) ? COMMITTED : ABORTED;
+
+	if (outcome == COMMITTED)
+		log_commit(id);
+	request_respond(client, request, outcome == COMMITTED);
+	announce(session, id, outcome);
 	entry->outcome = outcome; /* The resolvers take over. */
-	return ok;
 }
 
 /* ---- The server ------------------------------------------------------------------------------ */
@@ -309,7 +318,7 @@ static void *serve(void *stream)
 	for (unsigned i = 0; i < shard_count; i++)
 		session.links[i].host = hosts[i];
 	while (request_read(stream, &request))
-		request_respond(stream, &request, run_transaction(&session, &request));
+		run_transaction(&session, &request, stream);
 	for (unsigned i = 0; i < shard_count; i++)
 		disconnect(&session.links[i]);
 	fclose(stream);

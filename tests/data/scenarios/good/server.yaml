@@ -10,6 +10,7 @@ server:
   commands:
     compact: store-admin compact
     create: {command: store-admin create, when: ready, target: [n1, n2], timeout: 20s}
+    clean: {command: store-admin locks, when: settled, fails_on: held}
     add: {command: "store-admin add {{member.address}}", performs: admit}
   upgrade: [store-2, --peers, "{{peers}}"]
   env: {MODE: "test {{node}}"}
