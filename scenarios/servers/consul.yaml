@@ -1,6 +1,7 @@
 # The starting point for fuzzing Consul's key-value store.
 #   ordeal fuzz servers/consul
 #   ordeal fuzz servers/consul --set server.vars.reads=stale
+#   ordeal fuzz servers/consul --set server.vars.node_id='[]'
 # Debian has no Consul. Get it from conda-forge, and add it to PATH or set server.vars.consul:
 #   micromamba create -p ~/consul -c conda-forge consul
 #   ordeal run servers/consul --set server.vars.consul=$HOME/consul/bin/consul
@@ -10,9 +11,10 @@ shows: Three unmodified Consul servers without faults. As a frame for fuzzing, i
 
 server:
   name: consul
+  install: micromamba install -c conda-forge consul
   command: >-
     {{consul}} agent -server -node {{node}} -data-dir data -bind {{address}} -client 0.0.0.0
-    -bootstrap-expect {{nodes}} {{join}} -config-file consul.json
+    -bootstrap-expect {{nodes}} {{join}} {{node_id}} -config-file consul.json
   files:
     # Autopilot would remove a server that is down, without Ordeal's knowledge.
     consul.json: |
@@ -21,6 +23,8 @@ server:
   vars:
     consul: consul
     reads: consistent
+    # Consul does not sync a generated ID, and cannot start if a power cut damages it.
+    node_id: -node-id=00000000-0000-0000-0000-00000000000{{id}}
     join: {others: "-retry-join={{address}}"}
   commands:
     snapshot: "{{consul}} snapshot save backup"

@@ -1,13 +1,13 @@
 # etcd with an operator who adds, removes and replaces members, and moves the leadership.
 #   ordeal run servers/etcd-members
 #   ordeal fuzz servers/etcd-members
-# It needs Debian's packages etcd-server and etcd-client, which `make servers` installs.
 scenario: 1
 name: etcd-members
 shows: Three etcd members and a spare, whose membership changes while clients read and write.
 
 server:
   name: etcd
+  install: apt-get install etcd-server etcd-client
   command: >-
     etcd --name {{node}} --data-dir data --initial-cluster {{peers}} {{flags}}
     --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls {{peer_url}}

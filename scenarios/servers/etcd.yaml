@@ -15,6 +15,17 @@ server:
   vars:
     peers: {each: "{{node}}=http://{{address}}:2380", join: ","}
     flags: []
+  files:
+    maintain: |
+      #!/bin/sh
+      export ETCDCTL_API=3
+      command -v etcdctl >/dev/null || { echo "install etcd-client for etcdctl"; exit 1; }
+      [ "$1" = defragment ] && exec etcdctl defrag
+      header=$(etcdctl get any-key --write-out fields) || exit
+      etcdctl compact "$(echo "$header" | sed -n 's/^"Revision" : //p')"
+  commands:
+    compact: ./maintain compact
+    defragment: ./maintain defragment
   ports: {client: 2379}
   ready: ready to serve client requests
   roles:

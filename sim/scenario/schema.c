@@ -251,6 +251,9 @@ const struct key schema[] = {
 	{IN_SERVER, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
 		"The server. It runs without a shell, in the node's private folder, and must stay "
 		"in the foreground.", NULL, 0},
+	{IN_SERVER, "install", TYPE_TEXT, IN_JSON, 1, 200, "(none)",
+		"How to get the programs, such as `apt-get install etcd-server`. The error for a "
+		"missing program quotes it. Ordeal never runs it.", NULL, 0},
 	{IN_SERVER, "first_boot", TYPE_SERVER_ARGUMENTS, NOWHERE, "(none)",
 		"Arguments that are appended to `command` until the node has been ready once. "
 		"They do not return after a `wipe`.", NULL, 0},

@@ -384,6 +384,11 @@ static void report_end(const struct node_program *program, const char *end,
 {
 	struct text sentence = {0}, finding = {0};
 
+	if (program->labelled && program->status == 0)
+		effect_with_text("warn", NULL,
+				 "%s of server.processes has ended, which counts as a crash; a "
+				 "program that runs once belongs in server.commands",
+				 program->name);
 	text_add(&sentence, "ran %s, which %s%s", program->name, end, circumstances);
 	text_add(&finding, "%.40s %s", program->name, end);
 	crash_log_describe(&program->log, program->status, program->node->now, &sentence, &finding);
@@ -537,6 +542,7 @@ static bool expand_settings(struct supervised_node *node, const struct node_boot
 	json_object_del(own, "roles");
 	json_object_del(own, "vars");
 	json_object_del(own, "commands");
+	json_object_del(own, "install");
 	json_decref(node->settings);
 	node->settings = placeholders_expand(&scope, own);
 	json_decref(own);

@@ -256,11 +256,15 @@ void programs_describe_end(int status, char *text, size_t room)
 
 static void report_failure(const struct node_program *program, const char *path, int error)
 {
-	effect_with_text(
-		"error", NULL, "cannot start %s: %s: %s%s", program->name, path, strerror(error),
-		error == ENOENT ? "; accepted: a program in PATH, a path from the scenario's "
-				  "`directory`, or ./NAME from server.files"
-				: "");
+	const struct supervised_node *node = program->node;
+	const char *install = settings_text(settings_of_node(node->host->settings, node->number), "install");
+	const char *advice = install ? "; to install it: "
+				     : "; accepted: a program in PATH, a path from the scenario's "
+				       "`directory`, or ./NAME from server.files";
+
+	effect_with_text("error", NULL, "cannot start %s: %s: %s%s%s", program->name, path,
+			 strerror(error), error == ENOENT ? advice : "",
+			 error == ENOENT && install ? install : "");
 }
 
 struct process *programs_start(struct node_program *program, json_t *command, json_t *env,

@@ -76,8 +76,8 @@ static void read_scalar(struct reading *reading, const struct key *key, const st
 	} value = {0};
 
 	read_key(reading, key, node, &value);
-	if (key->type == TYPE_NAME) {
-		store(object, key->name, value.text ? json_string(value.text) : NULL);
+	if (key->type == TYPE_NAME || key->type == TYPE_TEXT) {
+		store(object, key->name, value.text && value.text[0] ? json_string(value.text) : NULL);
 		free(value.text);
 	} else if (key->type == TYPE_CHOICE) {
 		store(object, key->name, json_string(key->choices[value.number]));

@@ -5,6 +5,7 @@ directory: ..
 server:
   name: store
   command: ./start.sh --id {{id}} "two words" {{flags}}
+  install: apt-get install store
   first_boot: --bootstrap
   join_boot: [--join, "{{n1.address}}"]
   commands:
