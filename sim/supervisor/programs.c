@@ -257,7 +257,8 @@ void programs_describe_end(int status, char *text, size_t room)
 static void report_failure(const struct node_program *program, const char *path, int error)
 {
 	const struct supervised_node *node = program->node;
-	const char *install = settings_text(settings_of_node(node->host->settings, node->number), "install");
+	const char *install = settings_text(settings_of_node(node->host->settings, node->number),
+					    "install");
 	const char *advice = install ? "; to install it: "
 				     : "; accepted: a program in PATH, a path from the scenario's "
 				       "`directory`, or ./NAME from server.files";

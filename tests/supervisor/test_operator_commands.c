@@ -69,12 +69,12 @@ static void errors_name_the_line_and_the_cause(void)
 		 "did you mean \"compact\"?"},
 		{"{a: b}", "faults: [{at: 1s, run: n1, command: 'b {{c}}'}]", 10, "{{c}}"},
 		{"{a: b}", "faults: [{at: 1s, run: n1, command: b > c}]", 10, "needs a shell"},
-		{"{a: {command: b, performs: admit}}", "faults: [{at: 1s, run: n1, command: a}]", 10,
-		 "use the fault admit"},
+		{"{a: {command: b, performs: admit}}", "faults: [{at: 1s, run: n1, command: a}]",
+		 10, "use the fault admit"},
 		{"{a: {command: b, performs: admit}}", "faults: [{at: 1s, dismiss: n1}]", 10,
 		 "`performs: dismiss`"},
-		{"{a: {command: b, when: scheduled}}", "nemesis: [{every: 1s, choose: {run: 1}}]", 10,
-		 "`run` has no command"},
+		{"{a: {command: b, when: scheduled}}", "nemesis: [{every: 1s, choose: {run: 1}}]",
+		 10, "`run` has no command"},
 		{"{a: b}", "nemesis: [{every: 1s, command: a}]", 10, "never runs a command"},
 	};
 
@@ -97,11 +97,12 @@ static void boot_arguments_follow_the_disk(void)
 {
 	REQUIRE("supervisor");
 	shell_begin();
-	write_scenario("  command: [sh, -c, 'echo boot \"$@\".; sleep 0.2; echo up; sleep 99', sh]\n"
-		       "  ready: ^up\n  first_boot: '{{new}}'\n  join_boot: join\n"
-		       "  vars: {new: {n1: new, default: ''}}\n  survives: {wipe: true}\n",
-		       "faults:\n- {at: 100ms, crash: n1, for: 1ms}\n- {at: 1s, crash: n1, for: 1ms}\n"
-		       "- {at: 2s, wipe: n1, for: 1ms}\n- {at: 2500ms, crash: n1, for: 1ms}");
+	write_scenario(
+		"  command: [sh, -c, 'echo boot \"$@\".; sleep 0.2; echo up; sleep 99', sh]\n"
+		"  ready: ^up\n  first_boot: '{{new}}'\n  join_boot: join\n"
+		"  vars: {new: {n1: new, default: ''}}\n  survives: {wipe: true}\n",
+		"faults:\n- {at: 100ms, crash: n1, for: 1ms}\n- {at: 1s, crash: n1, for: 1ms}\n"
+		"- {at: 2s, wipe: n1, for: 1ms}\n- {at: 2500ms, crash: n1, for: 1ms}");
 	EQUAL(shell(RUN), 0);
 	CU_ASSERT_STRING_EQUAL(logged("n[12] boot"), "n1 boot new.\nn2 boot .\nn1 boot new.\n"
 						     "n1 boot .\nn1 boot join.\nn1 boot .\n");
@@ -112,15 +113,16 @@ static void a_failing_command_is_no_violation(void)
 {
 	REQUIRE("supervisor");
 	shell_begin();
-	write_scenario(SERVER "  commands:\n    greet: echo from {{node}}\n"
-			      "    fail: [sh, -c, exit 3]\n    slow: sleep 0.3\n"
-			      "    hang: {command: [sh, -c, '(sleep 1; echo late) & wait'], "
-			      "timeout: 200ms}\n",
-		       "faults:\n- {at: 100ms, run: [n1, n3], command: greet}\n"
-		       "- {at: 200ms, run: n1, command: fail}\n- {at: 300ms, run: n1, command: hang}\n"
-		       "- {at: 1s, run: n2, command: slow}\n- {at: 1100ms, crash: n2, for: 100ms}\n"
-		       "- {at: 1150ms, run: n2, command: echo restarted}\n"
-		       "- {at: 2900ms, run: n2, command: slow}");
+	write_scenario(
+		SERVER "  commands:\n    greet: echo from {{node}}\n"
+		       "    fail: [sh, -c, exit 3]\n    slow: sleep 0.3\n"
+		       "    hang: {command: [sh, -c, '(sleep 1; echo late) & wait'], "
+		       "timeout: 200ms}\n",
+		"faults:\n- {at: 100ms, run: [n1, n3], command: greet}\n"
+		"- {at: 200ms, run: n1, command: fail}\n- {at: 300ms, run: n1, command: hang}\n"
+		"- {at: 1s, run: n2, command: slow}\n- {at: 1100ms, crash: n2, for: 100ms}\n"
+		"- {at: 1150ms, run: n2, command: echo restarted}\n"
+		"- {at: 2900ms, run: n2, command: slow}");
 	EQUAL(shell(RUN), 0);
 	CONTAINS(shell_out(), "2 commands never succeeded (fail, hang)");
 	CU_ASSERT_STRING_EQUAL(logged("greet: |late$|d: restarted$|exited|timed|stopped|slow succ"),
@@ -139,7 +141,8 @@ static void a_missing_program_is_an_error(void)
 	write_scenario(SERVER "  install: get it here\n",
 		       "faults: [{at: 1s, run: n1, command: no-such-tool x}]");
 	EQUAL(shell(RUN "2>&1 | tr -s ' \\n' ' '"), 0);
-	CONTAINS(shell_out(), "no-such-tool: No such file or directory; to install it: get it here");
+	CONTAINS(shell_out(),
+		 "no-such-tool: No such file or directory; to install it: get it here");
 	EQUAL(shell(RUN), 2);
 	EQUAL(shell(RUN "--set 'faults.1.command=[sh, -c, no-such-tool]'"), 2);
 	CONTAINS(shell_err(), "status 127");
@@ -152,8 +155,9 @@ static void a_command_line_stays_text(void)
 {
 	REQUIRE("supervisor");
 	shell_begin();
-	write_scenario(SERVER, "faults: [{at: 1s, run: n1, command: [echo, \"`touch x` \\\\\\\"</script>"
-			       "\\n%s\"]}]");
+	write_scenario(SERVER,
+		       "faults: [{at: 1s, run: n1, command: [echo, \"`touch x` \\\\\\\"</script>"
+		       "\\n%s\"]}]");
 	EQUAL(shell("$ORDEAL run s.yaml --trace && cp out/latest/scenario.yaml saved.yaml && "
 		    "$ORDEAL report out/latest >/dev/null && ! find . -name x | grep ."),
 	      0);

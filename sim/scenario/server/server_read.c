@@ -77,7 +77,8 @@ static void read_scalar(struct reading *reading, const struct key *key, const st
 
 	read_key(reading, key, node, &value);
 	if (key->type == TYPE_NAME || key->type == TYPE_TEXT) {
-		store(object, key->name, value.text && value.text[0] ? json_string(value.text) : NULL);
+		store(object, key->name,
+		      value.text && value.text[0] ? json_string(value.text) : NULL);
 		free(value.text);
 	} else if (key->type == TYPE_CHOICE) {
 		store(object, key->name, json_string(key->choices[value.number]));

@@ -194,9 +194,8 @@ static _Noreturn void serve(bool is_first)
 
 static void call(const char *host, const char *request)
 {
-	const struct sockaddr_in address = {.sin_family = AF_INET,
-					    .sin_port = htons(PORT),
-					    .sin_addr = {inet_addr(host)}};
+	const struct sockaddr_in address = {
+		.sin_family = AF_INET, .sin_port = htons(PORT), .sin_addr = {inet_addr(host)}};
 	int server = checked(socket(AF_INET, SOCK_STREAM, 0));
 
 	checked(connect(server, (const struct sockaddr *)&address, sizeof(address)));
