@@ -1,6 +1,6 @@
 /*
  * The workloads revisions, watches and lossy-watches: a store whose changes have revisions, and
- * watches of its keys. sim/docs/reference/watch-workloads.md has the messages.
+ * watches of its keys. sim/docs/reference/server-watches.md has the messages.
  *
  * A client has one watch on each node that it has used. A *position* is an object with the watch's
  * ID "watch", its keys "first" and "last", and the revision "after" which it must continue. The
@@ -436,6 +436,7 @@ const struct maelstrom_workload maelstrom_revisions = {
 	.sends_key = ~(1U << COMPACT),
 	.sends_value = ~(1U << DELETE | 1U << READ),
 	.mix = "{write: 30%, delete: 20%, read: 30%, batch: 15%, compact: 5%}",
+	.optional = 1U << BATCH | 1U << COMPACT,
 	.keys = 4,
 	.final = "read",
 	.request = strict_request,
@@ -455,6 +456,7 @@ const struct maelstrom_workload maelstrom_watches = {
 	.sends_value = ~(1U << DELETE | 1U << READ),
 	.mix = "{write: 25%, delete: 12%, read: 10%, batch: 12%, compact: 2%, watch: 4%, poll: "
 	       "35%}",
+	.optional = 1U << BATCH | 1U << COMPACT | 1U << WATCH,
 	.keys = 4,
 	.final = "poll",
 	.request = strict_request,
@@ -475,6 +477,7 @@ const struct maelstrom_workload maelstrom_lossy_watches = {
 	.sends_key = ~0U,
 	.sends_value = ~(1U << DELETE | 1U << READ),
 	.mix = "{write: 30%, delete: 10%, read: 10%, watch: 5%, poll: 45%}",
+	.optional = 1U << LOSSY_WATCH,
 	.keys = 2,
 	.final = "poll",
 	.request = lossy_request,

@@ -229,10 +229,14 @@ void recorded_read_server(struct theatre *theatre)
 		return;
 	if (readers.servers)
 		final_reads_stop_retries(world);
-	if (workload->operations[operation_named(workload, workload->final)].reads &&
+	const unsigned final = operation_named(workload, workload->final);
+
+	/* Maelstrom's reads must not lag. The other workloads mark a lag with MAELSTROM_UNSEEN. */
+	if (workload->operations[final].reads && !workload->servers_only &&
 	    !await_agreement(&readers, servers))
 		return;
-	/* If there are fewer clients than nodes, they read several times. */
+	/* If there are fewer clients than nodes, they read several times. A client's own
+	 * connections each have a state, so it then reads on every node. */
 	do {
 		if (!read_once(&readers))
 			return;
@@ -244,7 +248,7 @@ void recorded_read_server(struct theatre *theatre)
 			if (number && !has_finished(&readers, client))
 				theatre->lagging_read = number;
 		}
-		readers.offset += readers.count;
+		readers.offset += workload->own_connection >> final & 1 ? 1 : readers.count;
 	} while (readers.offset < count_bits(readers.servers));
 	replica_reads_note_refusals(theatre, readers.servers & ~served);
 }

@@ -1,0 +1,101 @@
+/* The self-tests for revisions, watches and lossy-watches, with programs/watch_server.c. */
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+#define RUN "run --jobs 1 --no-plots --set run.duration=800ms"
+#define FAULTS                                                                                     \
+	" --set 'faults=[{at: 150ms, for: 120ms, pause: n1}, {at: 400ms, for: 20ms, power_cut: "   \
+	"n1}, {at: 600ms, for: 50ms, crash: n1}]'"
+
+static void begin(void)
+{
+	shell_begin();
+	EQUAL(shell("cc -D_GNU_SOURCE -o watch_server "
+		    "\"$HERE/tests/selftest/programs/watch_server.c\" -ljansson"),
+	      0);
+}
+
+/* Runs a command of Ordeal on the server, and returns the exit status. */
+static int ordeal(const char *command, const char *workload, const char *flaw)
+{
+	char line[900];
+
+	snprintf(line, sizeof(line),
+		 "rm -rf out found; sed 's/workload: watches/workload: %s/; s/client none/client "
+		 "%s/' \"$HERE/tests/selftest/programs/watch_server.yaml\" > s.yaml && "
+		 "PATH= $ORDEAL %s s.yaml",
+		 workload, flaw, command);
+	return shell(line);
+}
+
+static void the_correct_server_holds_under_faults(void)
+{
+	static const char *const cases[][2] = {{"revisions", "none"},
+					       {"watches", "none"},
+					       {"lossy-watches", "none"},
+					       {"lossy-watches", "skips"}};
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(ordeal(RUN FAULTS " --verbose", cases[i][0], cases[i][1]), 0);
+		shell_file("summary.txt", shell_out());
+		EQUAL(shell("grep -E 'workload-property +holds' summary.txt"), 0);
+		EQUAL(shell("grep '\"type\":\"info\".*\"client\"' out/latest/history.jsonl"), 0);
+		EQUAL(shell("$ORDEAL check out/latest"), 0);
+		CONTAINS(shell_out(), cases[i][0]);
+		CU_ASSERT_STRING_EQUAL(shell_err(), "");
+	}
+	shell_end();
+}
+
+static void each_flaw_has_its_anomaly(void)
+{
+	static const struct {
+		const char *workload, *flaw, *anomaly;
+	} cases[] = {
+		{"revisions", "unsynced", "revision-decreased"},
+		{"revisions", "reuses", "revision-conflict"},
+		{"revisions", "stale", "wrong-read"},
+		{"watches", "repeats", "watch-out-of-order"},
+		{"watches", "leaks", "watch-wrong-event"},
+		{"watches", "skips", "watch-gap"},
+		{"watches", "splits", "partial-revision"},
+		{"watches", "cancels", "wrong-cancellation"},
+		{"watches", "stalls", "watch-stalled"},
+		{"lossy-watches", "repeats", "watch-out-of-order"},
+		{"lossy-watches", "silent", "watch-gap"},
+		{"lossy-watches", "stalls", "watch-stalled"},
+	};
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(ordeal(strcmp(cases[i].flaw, "unsynced") == 0 ? RUN FAULTS : RUN,
+			     cases[i].workload, cases[i].flaw),
+		      1);
+		CONTAINS(shell_out(), "violated workload-property");
+		EQUAL(shell("$ORDEAL check out/latest"), 1);
+		CONTAINS(shell_out(), cases[i].anomaly);
+	}
+	shell_end();
+}
+
+static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
+{
+	begin();
+	EQUAL(ordeal(getenv("TEST_ALL") ? "fuzz --jobs 1 --runs 60" : "fuzz --jobs 1 --runs 3",
+		     "watches", "none"),
+	      0);
+	if (getenv("TEST_ALL")) {
+		EQUAL(ordeal("fuzz --jobs 1 --runs 20 --fail-fast", "watches", "repeats"), 1);
+		CONTAINS(shell_out(), "minimized");
+	}
+	shell_end();
+}
+
+CU_TestInfo watch_workloads_tests[] = {
+	{"the correct server holds under faults", the_correct_server_holds_under_faults},
+	{"each flaw is violated with its anomaly", each_flaw_has_its_anomaly},
+	{"fuzzing passes the correct server, and minimizes a flaw",
+	 fuzzing_passes_the_correct_server_and_minimizes_a_flaw},
+	CU_TEST_INFO_NULL,
+};
