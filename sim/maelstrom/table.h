@@ -72,13 +72,15 @@ ANOMALY(WATCH_STALLED, "watch-stalled", WATCH_ABANDONED)
 /* These have the names of the rules for the built-in coordination service, where there is one. */
 RECORDED_WORKLOAD(locks, "locks")
 ANOMALY(UNEXPECTED_HOLDER, "unexpected-holder", LOCK_ANOMALY)
-ANOMALY(OUTLIVES_SESSION, "key-outlives-session", LEASE_OUTLIVED)
-ANOMALY(RESURRECTED, "session-resurrected", LEASE_OUTLIVED)
 ANOMALY(EXPIRED_EARLY, "session-expired-early", LEASE_CUT_SHORT)
 ANOMALY(LEASES_OVERLAP, "lock-leases-overlap", LEASE_CUT_SHORT)
+ANOMALY(OUTLIVES_SESSION, "key-outlives-session", LEASE_OUTLIVED)
 ANOMALY(TOKEN_REUSED, "token-reused", LOCK_ANOMALY)
 ANOMALY(TOKEN_DECREASED, "token-decreased", LOCK_ANOMALY)
 ANOMALY(NEVER_ENDS, "session-never-ends", LEASE_OUTLIVED)
+/* A deposed leader can cause these two without harm to any lock, so they must hide no other. */
+ANOMALY(RESURRECTED, "session-resurrected", LEASE_OUTLIVED)
+ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
 
 /* clang-format on */
 

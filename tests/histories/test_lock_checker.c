@@ -53,7 +53,7 @@ static void a_lease_lasts_for_its_ttl(void)
 {
 	EXPECT(FIRST READ(1999, nil), "session-expired-early");
 	EXPECT(FIRST READ(2000, nil), "valid");
-	EXPECT(FIRST RENEW(1999, 1, false), "session-expired-early");
+	EXPECT(FIRST RENEW(1999, 1, false), "renewal-refused");
 	EXPECT(FIRST RENEW(1900, 1, true) READ(2899, nil), "session-expired-early");
 	EXPECT(FIRST LOST(1900, 1, renew) READ(2000, nil), "valid");
 	EXPECT(FIRST LOST(1100, 1, release) READ(1200, nil), "valid");

@@ -23,7 +23,7 @@ static void each_flaw_is_violated(void)
 		{"revives", "session-resurrected"}, {"caches", "key-outlives-session"},
 		{"phantom", "unexpected-holder"},   {"coarse", "token-reused"},
 		{"rewinds", "token-decreased"},     {"immortal", "session-never-ends"},
-		{"sluggish", "session-never-ends"}};
+		{"sluggish", "session-never-ends"}, {"denies", "renewal-refused"}};
 	char line[200];
 
 	begin();

@@ -228,14 +228,16 @@ static void check_validity(struct locks_check *state, const struct hold *hold,
 	if (left <= 0 ||
 	    !(violation = workload_report(state->check, anomaly, call, hold->promised)))
 		return;
-	workload_describe(
-		violation,
-		"%s lock %" PRId64 " while the lease of owner %" PRId64 " had at least %" PRId64
-		" ms left after the %s on line %u",
-		anomaly == WORKLOAD_LEASES_OVERLAP ? "another owner acquired" : "the holder lost",
-		hold->lock, hold->owner, (hold->valid_until - call->returned_time) / NS_PER_MS,
-		hold->promised == hold->acquire ? "acquire" : "renewal",
-		hold->promised->returned_line);
+	workload_describe(violation,
+			  "%s lock %" PRId64 " while the lease of owner %" PRId64
+			  " had at least %" PRId64 " ms left after the %s on line %u",
+			  anomaly == WORKLOAD_LEASES_OVERLAP    ? "another owner acquired"
+			  : anomaly == WORKLOAD_RENEWAL_REFUSED ? "the server refused to renew"
+								: "the holder lost",
+			  hold->lock, hold->owner,
+			  (hold->valid_until - call->returned_time) / NS_PER_MS,
+			  hold->promised == hold->acquire ? "acquire" : "renewal",
+			  hold->promised->returned_line);
 }
 
 /* Reports a hold that a read shows although the cluster has had time to end it. */
@@ -494,7 +496,7 @@ static void on_success(struct locks_check *state, const struct recorded_call *ca
 		state->renewals++;
 		report_after_end(state, hold, call, WORKLOAD_RESURRECTED);
 	} else if (operation == RENEW && !hold->ended) {
-		check_validity(state, hold, call, WORKLOAD_EXPIRED_EARLY);
+		check_validity(state, hold, call, WORKLOAD_RENEWAL_REFUSED);
 	} else if (says_held(call) && !hold->ended) {
 		state->released++;
 		hold->ended = call;

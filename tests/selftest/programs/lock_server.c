@@ -13,6 +13,7 @@
  *     steals     Every tenth acquire takes the lock from its holder.
  *     careless   A release frees the lock even if another owner holds it by now.
  *     revives    A renewal succeeds after the lease has ended.
+ *     denies     Every tenth renewal is refused, although the lease is valid.
  *     caches     Every other read repeats the result of the previous one.
  *     phantom    A read shows the latest owner that has tried to acquire a held lock.
  *     coarse     The token is the time in units of 4 s.
@@ -119,6 +120,7 @@ static json_t *read_holders(void)
 
 static json_t *execute(const json_t *request)
 {
+	static unsigned renewals;
 	const char *type = json_string_value(json_object_get(request, "type"));
 	struct lock *lock = &state.locks[integer_in(request, "lock")];
 
@@ -134,6 +136,8 @@ static json_t *execute(const json_t *request)
 		lock->held &= !held && !has_flaw("careless");
 		return json_pack("{s:b}", "held", held);
 	}
+	if (has_flaw("denies") && ++renewals % 10 == 0)
+		return json_pack("{s:b}", "held", false);
 	if (held && !has_flaw("deaf"))
 		restart_timer(lock);
 	return json_pack("{s:b}", "held", held || has_flaw("revives"));
