@@ -131,6 +131,8 @@ void maelstrom_check_history(struct theatre *theatre)
 	FILE *out = memory_checked(open_memstream(&text, &size));
 
 	assert(checker);
+	if (checker->limits_wait)
+		theatre->lagging_read = 0;
 	maelstrom_history_write(theatre->world, workload, out);
 	if (fclose(out) != 0)
 		out_of_memory();

@@ -61,9 +61,23 @@ static void the_correct_design_holds(void)
 	shell_end();
 }
 
+static void clock_faults_cause_no_violation(void)
+{
+	begin();
+	shell_file("faults", "clocks: {drift: 100000ppm}\n"
+			     "faults:\n"
+			     "  - {at: 1s, clock_drift: n1, ppm: 500000ppm, for: 4s}\n"
+			     "  - {at: 6s, clock_jump: n1, by: 1m}\n"
+			     "  - {at: 9s, clock_jump: n1, by: -1h}\n");
+	EQUAL(shell("cat faults >> lock_server.yaml; " RUN "--set server.vars.flaw=wall"), 0);
+	EQUAL(shell("tail -1 out/latest/history.jsonl | grep unseen"), 0);
+	shell_end();
+}
+
 CU_TestInfo lock_servers_tests[] = {
 	{"each flaw is violated, with its anomaly", each_flaw_is_violated},
 	{"a run without a grant does not pass", a_run_without_a_grant_does_not_pass},
 	{"the correct design holds under faults", the_correct_design_holds},
+	{"clock faults cause no violation on a correct server", clock_faults_cause_no_violation},
 	CU_TEST_INFO_NULL,
 };

@@ -55,7 +55,8 @@ struct workload_checker {
 	 * history without a violation is undecided. */
 	const char *const *operations;
 	unsigned essential;
-	bool needs_name; /* Other histories have its operations too, so it is never guessed. */
+	bool needs_name;  /* Other histories have its operations too, so it is never guessed. */
+	bool limits_wait; /* It decides how long final reads may show the member "unseen". */
 	const char *passed, *violated; /* The verdicts. */
 	bool (*check)(struct workload_check *check);
 };

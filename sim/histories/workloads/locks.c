@@ -621,6 +621,7 @@ const struct workload_checker checker_of_locks = {
 					    [READ] = "read",
 					    NULL},
 	.needs_name = true,
+	.limits_wait = true,
 	.passed = "valid",
 	.violated = "invalid",
 	.check = check_locks,

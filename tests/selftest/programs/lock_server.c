@@ -8,6 +8,7 @@
  * full TTL again. The client relays each request to n1, on a connection of its own.
  *
  *     none       The design is correct.
+ *     wall       It is correct too, but measures TTLs with the wall clock.
  *     hasty      A lease lasts for three quarters of its TTL.
  *     deaf       A renewal is acknowledged, but does not extend the lease.
  *     steals     Every tenth acquire takes the lock from its holder.
@@ -67,7 +68,7 @@ static json_int_t now_ms(void)
 {
 	struct timespec now;
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
+	clock_gettime(has_flaw("wall") ? CLOCK_REALTIME : CLOCK_MONOTONIC, &now);
 	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
 }
 
