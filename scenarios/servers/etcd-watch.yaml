@@ -27,8 +27,8 @@ server:
       experimental-watch-progress-notify-interval: 1000000000 # nanoseconds
   vars:
     peers: {each: "{{node}}=http://{{address}}:2380", join: ","}
-    snapshot_count: 10
-    catch_up: 5
+    snapshot_count: 5
+    catch_up: 2
   ports: {client: 2379}
   ready: ready to serve client requests
   roles:
@@ -40,4 +40,6 @@ server:
   timeout: 2s
 
 cluster: {nodes: 3}
+# Writes must continue while some clients wait for an unreachable node.
+workload: {clients: 8, rate: 25/s, arrival: poisson, timeout: 1s}
 run: {duration: 15s}
