@@ -3,16 +3,20 @@
  *
  *     APP_WORKLOAD(id, name)       lists `maelstrom_id`, whose app has the checkers
  *     RECORDED_WORKLOAD(id, name)  lists `maelstrom_id` and its checker `checker_of_id`
+ *     SERVER_WORKLOAD(id, name)    is a RECORDED_WORKLOAD that has `servers_only`
  *     ANOMALY(ID, name, RULE)      defines WORKLOAD_ID, which violates a rule of sim/check/table.h
  *
  * Released names never change. If a history has several anomalies, the first row is reported.
- * To expand the table, define any of the three macros and include this file.
+ * To expand the table, define any of these macros and include this file.
  */
 #ifndef APP_WORKLOAD
 #define APP_WORKLOAD(id, name)
 #endif
 #ifndef RECORDED_WORKLOAD
 #define RECORDED_WORKLOAD(id, name)
+#endif
+#ifndef SERVER_WORKLOAD
+#define SERVER_WORKLOAD(id, name) RECORDED_WORKLOAD(id, name)
 #endif
 #ifndef ANOMALY
 #define ANOMALY(id, name, rule)
@@ -56,9 +60,9 @@ ANOMALY(INTERNAL_POLL_SKIP, "int-poll-skip", LOG_ANOMALY)
 ANOMALY(UNSEEN, "unseen", LOG_ANOMALY)
 
 /* A watch that goes back in time may also be cancelled or skip a change, so that comes first. */
-RECORDED_WORKLOAD(revisions, "revisions")
-RECORDED_WORKLOAD(watches, "watches")
-RECORDED_WORKLOAD(lossy_watches, "lossy-watches")
+SERVER_WORKLOAD(revisions, "revisions")
+SERVER_WORKLOAD(watches, "watches")
+SERVER_WORKLOAD(lossy_watches, "lossy-watches")
 ANOMALY(REVISION_DECREASED, "revision-decreased", REVISION_ANOMALY)
 ANOMALY(REVISION_CONFLICT, "revision-conflict", REVISION_ANOMALY)
 ANOMALY(WRONG_READ, "wrong-read", REVISION_ANOMALY)
@@ -70,7 +74,7 @@ ANOMALY(WRONG_CANCELLATION, "wrong-cancellation", WATCH_ABANDONED)
 ANOMALY(WATCH_STALLED, "watch-stalled", WATCH_ABANDONED)
 
 /* These have the names of the rules for the built-in coordination service, where there is one. */
-RECORDED_WORKLOAD(locks, "locks")
+SERVER_WORKLOAD(locks, "locks")
 ANOMALY(UNEXPECTED_HOLDER, "unexpected-holder", LOCK_ANOMALY)
 ANOMALY(EXPIRED_EARLY, "session-expired-early", LEASE_CUT_SHORT)
 ANOMALY(LEASES_OVERLAP, "lock-leases-overlap", LEASE_CUT_SHORT)
@@ -86,4 +90,5 @@ ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
 
 #undef APP_WORKLOAD
 #undef RECORDED_WORKLOAD
+#undef SERVER_WORKLOAD
 #undef ANOMALY

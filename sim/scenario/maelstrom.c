@@ -214,10 +214,7 @@ void maelstrom_adopt(struct reading *reading, const struct node *map, struct clu
 	const struct scenario *scenario = reading->scenario;
 	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
 
-	if (workload->servers_only)
-		refuse(reading, tree_find(scenario->server->tree, "workload"),
-		       "workload: Maelstrom has no workload %s; accepted: it in server.workload",
-		       workload->name);
+	assert(!workload->servers_only);
 	maelstrom_adopt_app(reading, map, group);
 	json_object_set_new(scenario->server->settings, "declarations",
 			    json_pack("{s:s, s:s, s:s, s:i, s:[s s s], s:o, s:{s:s, s:I}}",

@@ -135,6 +135,12 @@ static const char *const client_types[] = {"http", "etcd", "redis", "zookeeper",
 					   "postgres", "mysql", NULL};
 static const char *const sql_levels[] = {"serializable", "repeatable-read", "read-committed",
 					 "read-uncommitted", NULL};
+static const char *const workloads_of_maelstrom[] = {
+#define APP_WORKLOAD(id, name)      name,
+#define RECORDED_WORKLOAD(id, name) name,
+#define SERVER_WORKLOAD(id, name)
+#include "sim/maelstrom/table.h"
+	NULL};
 static const char *const client_operations[] = {"read", "write", "cas", "append", "delete", NULL};
 static const char *const etcd_reads[] = {"linearizable", "serializable", NULL};
 static const char *const zookeeper_reads[] = {"linearizable", "sync", "local", NULL};
@@ -479,7 +485,7 @@ const struct key schema[] = {
 		"The program and its arguments. It runs without a shell, in the node's private "
 		"folder.", NULL, 0},
 	{IN_MAELSTROM, "workload", TYPE_CHOICE, IN_JSON, ANY, "lin-kv",
-		"The requests that clients send.", maelstrom_workload_names, 0},
+		"The requests that clients send.", workloads_of_maelstrom, 0},
 	{IN_MAELSTROM, "faults", TYPE_MAELSTROM_FAULTS, NOWHERE, "(none)",
 		"The program's fault model. Fuzzing and nemeses inject no other faults.",
 		maelstrom_fault_names, 0},

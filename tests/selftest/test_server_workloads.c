@@ -31,11 +31,24 @@ static void begin(void)
 	      0);
 }
 
+static bool is(const struct maelstrom_workload *workload, const char *name)
+{
+	return strcmp(workload->name, name) == 0;
+}
+
+/* Without TEST_ALL, there is one workload for each kind of final reads. */
+static bool is_selected(const struct maelstrom_workload *workload)
+{
+	return getenv("TEST_ALL") || is(workload, "txn-list-append") || is(workload, "g-set") ||
+	       is(workload, "kafka");
+}
+
+/* The workloads with `servers_only` have their own suites. */
 static void for_each_workload(void (*test)(const struct maelstrom_workload *workload))
 {
 	begin();
 	for (size_t i = 0; maelstrom_workloads[i]; i++)
-		if (!maelstrom_workloads[i]->servers_only)
+		if (!maelstrom_workloads[i]->servers_only && is_selected(maelstrom_workloads[i]))
 			test(maelstrom_workloads[i]);
 	shell_end();
 }
@@ -56,11 +69,6 @@ static int ordeal(const char *command, const char *workload, const char *flaw, c
 static int run(const char *workload, const char *flaw, const char *options)
 {
 	return ordeal("run --jobs 1 --no-plots", workload, flaw, options);
-}
-
-static bool is(const struct maelstrom_workload *workload, const char *name)
-{
-	return strcmp(workload->name, name) == 0;
 }
 
 /* ---- Each workload --------------------------------------------------------------------------- */
@@ -206,6 +214,16 @@ static void a_mismatch_with_the_workload_is_an_error(void)
 	shell_end();
 }
 
+static void maelstrom_offers_only_its_own_workloads(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL maelstrom test -w none --bin /bin/true"), 2);
+	for (size_t i = 0; maelstrom_workloads[i]; i++)
+		EQUAL(strstr(shell_err(), maelstrom_workloads[i]->name) == NULL,
+		      maelstrom_workloads[i]->servers_only);
+	shell_end();
+}
+
 CU_TestInfo server_workloads_tests[] = {
 	{"the correct server holds under faults", the_correct_server_holds_under_faults},
 	{"a lost write is violated in each workload", a_lost_write_is_violated},
@@ -219,5 +237,6 @@ CU_TestInfo server_workloads_tests[] = {
 	 only_reads_on_every_node_find_a_serializable_loss},
 	{"all outputs agree on each operation", all_outputs_agree},
 	{"a mismatch with the workload is an error", a_mismatch_with_the_workload_is_an_error},
+	{"Maelstrom offers only its own workloads", maelstrom_offers_only_its_own_workloads},
 	CU_TEST_INFO_NULL,
 };

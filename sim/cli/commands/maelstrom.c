@@ -21,6 +21,7 @@
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/directory.h"
+#include "sim/scenario/schema.h"
 #include "sim/transactions/levels.h"
 
 enum { PASSED_MAX = 16, SECONDS_MAX = 3600000, INTERPRETER_MAX = 64 };
@@ -65,7 +66,7 @@ static bool take_name(const char **target, const char *value, const char *const 
 
 static bool take_workload(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {
-	return take_name(target, value, maelstrom_workload_names, complaint);
+	return take_name(target, value, key_named(IN_MAELSTROM, "workload")->choices, complaint);
 }
 
 static bool take_topology(void *target, const char *value, char complaint[COMPLAINT_MAX])
