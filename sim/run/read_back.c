@@ -120,6 +120,7 @@ void run_read_back(struct theatre *theatre)
 	if (progress->unread && required && !world->stop && !result->cut_short)
 		report_unread(theatre, progress);
 	else if (!progress->unread && !progress->readers && !world->stop && !result->cut_short &&
-		 replica_reads_wanted(scenario))
+		 (replica_reads_wanted(scenario) ||
+		  (scenario->server && !lenient && world->setup->parts)))
 		replica_reads_run(theatre, progress);
 }

@@ -122,7 +122,7 @@ static void collect_reads(struct replica_reads *reads, size_t first)
 
 	for (size_t number = first + 1; number <= history_count(world); number++) {
 		const struct history_record *record = history_at(world, number - 1);
-		struct key_reads *key = record->type == HISTORY_OK
+		struct key_reads *key = record->type == HISTORY_OK && record->final
 						? find_key(reads, read_of(world, number).key)
 						: NULL;
 
@@ -218,6 +218,20 @@ static void settle_keys(struct replica_reads *reads, bool accepts_refusals)
 	reads->key_count = kept;
 }
 
+/* Keeps only the keys whose ordinary final read lacks an acknowledged write. */
+static void keep_stale_keys(struct replica_reads *reads)
+{
+	size_t kept = 0;
+
+	collect_reads(reads, 0);
+	find_lost_writes(reads);
+	for (size_t i = 0; i < reads->key_count; i++)
+		if (reads->keys[i].lost)
+			reads->keys[kept++] = reads->keys[i];
+	check_count(reads->world, JUDGE_NO_LOST_WRITE, reads->key_count - kept);
+	reads->key_count = kept;
+}
+
 /* ---- The verdict ----------------------------------------------------------------------------- */
 
 static void state_fact(struct world *world, uint32_t number, const char *action, uint32_t key)
@@ -260,6 +274,10 @@ void replica_reads_run(struct theatre *theatre, const struct final_reads_progres
 	for (uint32_t key = 0; final_reads_next_written(world, &key); key++)
 		reads.keys[reads.key_count++].key = key;
 	assert(reads.key_count == progress->keys);
+	if (!replica_reads_wanted(theatre->scenario))
+		keep_stale_keys(&reads);
+	if (!reads.key_count)
+		return;
 	final_reads_stop_retries(world);
 	while (read_everywhere(&reads, progress)) {
 		settle_keys(&reads, replica_wait_accepts_refusals(&wait));

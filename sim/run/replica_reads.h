@@ -10,7 +10,8 @@ bool replica_reads_wanted(const struct scenario *scenario);
 /* Returns whether a scenario with the section `server` has the key `replica_lag`. */
 bool replica_lag_is_set(const struct scenario *scenario);
 
-/* Reads every written key on each available node, and checks that they converge. The ordinary final
+/* Reads keys on each available node, and checks that they converge: all written keys if that is
+ * wanted, and else those whose final read has lacked an acknowledged write. The ordinary final
  * reads must be over. */
 void replica_reads_run(struct theatre *theatre, const struct final_reads_progress *progress);
 

@@ -155,8 +155,8 @@ static void a_repeated_write_is_violated(void)
 static void a_lagging_or_refusing_replica_is_no_violation(void)
 {
 	begin();
-	EQUAL(run("txn-list-append", "local", EVERY_NODE SERIALIZABLE " --verbose"), 0);
-	EQUAL(shell("grep -q '\"final\":true' out/latest/history.jsonl"), 0);
+	EQUAL(run("txn-list-append", "local", EVERY_NODE SERIALIZABLE), 0);
+	EQUAL(run("txn-list-append", "local", SERIALIZABLE), 0);
 	EQUAL(run("txn-list-append", "local", ""), 1);
 	EQUAL(run("kafka", "local", FAULTS), 0);
 	EQUAL(run("txn-rw-register", "shy", EVERY_NODE SERIALIZABLE), 0);
@@ -167,14 +167,14 @@ static void a_lagging_or_refusing_replica_is_no_violation(void)
 }
 
 /* The only transaction precedes the power cut, so a serial order can put the final reads first. */
-static void only_reads_on_every_node_find_a_serializable_loss(void)
+static void a_serializable_loss_is_violated(void)
 {
 #define ONE_APPEND                                                                                 \
 	POWER_CUT SERIALIZABLE " --set cluster.nodes=1 --set 'workload.script=[{at: 100ms, "       \
 			       "client: c1, asks: n1, to: append k20}]' --set workload.keys=21"
 	begin();
-	EQUAL(run("txn-list-append", "unsynced", ONE_APPEND), 0);
-	EQUAL(run("txn-list-append", "unsynced", ONE_APPEND EVERY_NODE SHORT_LAG), 1);
+	EQUAL(run("txn-list-append", "none", ONE_APPEND), 0);
+	EQUAL(run("txn-list-append", "unsynced", ONE_APPEND SHORT_LAG), 1);
 	CONTAINS(shell_out(), "violated no-lost-write");
 	shell_end();
 }
@@ -233,8 +233,7 @@ CU_TestInfo server_workloads_tests[] = {
 	{"a repeated write is violated", a_repeated_write_is_violated},
 	{"a lagging or refusing replica is no violation",
 	 a_lagging_or_refusing_replica_is_no_violation},
-	{"only reads on every node find a serializable loss",
-	 only_reads_on_every_node_find_a_serializable_loss},
+	{"a serializable loss is violated", a_serializable_loss_is_violated},
 	{"all outputs agree on each operation", all_outputs_agree},
 	{"a mismatch with the workload is an error", a_mismatch_with_the_workload_is_an_error},
 	{"Maelstrom offers only its own workloads", maelstrom_offers_only_its_own_workloads},

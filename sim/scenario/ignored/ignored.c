@@ -116,7 +116,7 @@ static bool awaits_no_replica(const struct scenario *scenario)
 
 	if (maelstrom_is_recorded(scenario))
 		return !scenario_workload(scenario)->final;
-	return !nodes || strcmp(nodes, "every_node") != 0;
+	return !scenario->workload.parts && (!nodes || strcmp(nodes, "every_node") != 0);
 }
 
 static bool has_no_final_reads(const struct scenario *scenario)
