@@ -9,6 +9,7 @@ shows: Three unmodified MariaDB servers with Galera provide snapshot isolation. 
 
 server:
   name: galera
+  install: apt-get install mariadb-server galera-4
   seed:
     - >-
       mariadb-install-db --defaults-file=/node/my.cnf --wsrep-on=OFF --skip-test-db
@@ -68,8 +69,9 @@ server:
   client: {type: mysql, isolation: repeatable-read}
   timeout: 3s
   shortest_timeout: 1s
-  # The quorum is a majority of the last primary component, which may be any of the nodes.
-  survives: {needs_everyone_back: true}
+  # The quorum is a majority of the last primary component, which may be any of the nodes. After a
+  # disk error, a node leaves the cluster and needs an operator.
+  survives: {needs_everyone_back: true, disk_errors: false}
   cost: {boot: 200ms, event: 300us}
 
 cluster: {nodes: 3}

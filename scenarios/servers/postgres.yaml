@@ -9,6 +9,7 @@ shows: One unmodified PostgreSQL server runs serializable transactions. As a fra
 
 server:
   name: postgres
+  install: apt-get install postgresql
   seed: "{{bin}}/initdb -D data -U postgres -A trust --no-sync --no-locale --wal-segsize=1"
   command: >-
     {{bin}}/postgres -D data --unix_socket_directories= --shared_buffers=8MB
