@@ -27,6 +27,8 @@ server:
     node_id: -node-id=00000000-0000-0000-0000-00000000000{{id}}
     join: {others: "-retry-join={{address}}"}
   commands:
+    # Unlike a running cluster, the bootstrap needs all servers, so faults wait for its end.
+    await-bootstrap: {command: "{{consul}} kv put bootstrapped yes", when: ready}
     snapshot: "{{consul}} snapshot save backup"
   ports: {client: 8500}
   roles:
