@@ -160,7 +160,10 @@ $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): test-raftkv
 # A scenario that needs optional dependencies is a step of its own, named after its file.
 SCENARIO_STEPS := $(THIRD_PARTY:.yaml=) $(EXTERNAL:.yaml=) $(SERVERS:.yaml=)
 $(SCENARIO_STEPS): $(BUILD)/ordeal
-	@$(STEP) $(BUILD)/ordeal run $@.yaml --quiet --no-plots --out $(BUILD)/$@
+	@$(STEP) $(BUILD)/ordeal run $@.yaml --quiet --no-plots --out $(BUILD)/$@ $(SETTINGS)
+# After a compaction, a watch of etcd 3.4.23 can miss a deletion.
+scenarios/servers/etcd-watch: private SETTINGS := \
+	--set 'workload.mix={write: 25%, delete: 15%, read: 10%, batch: 15%, watch: 5%, poll: 30%}'
 
 # The file system and its crash model agree with ext4 and XFS. This suite needs root.
 real-disks: private REQUIRE := disks

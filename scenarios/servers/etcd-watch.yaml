@@ -1,4 +1,5 @@
-# The starting point for fuzzing etcd's revisions and watches.
+# The starting point for fuzzing etcd's revisions and watches. On etcd 3.4.23, even a run without
+# faults can lose an event after a compaction: see sim/docs/reference/server-findings.md.
 #   ordeal fuzz servers/etcd-watch
 #   ordeal fuzz servers/etcd-watch --set server.workload=revisions
 #   ordeal fuzz servers/etcd-watch --set server.workload=txn-list-append
@@ -8,6 +9,7 @@ shows: Clients write, delete, compact and watch keys on three unmodified etcd se
 
 server:
   name: etcd
+  install: apt-get install etcd-server
   command: etcd --config-file etcd.yaml
   # A follower gets a snapshot if it lags by more than `catch_up` entries. etcd's default is 5,000.
   # Version 3.4 has no flag for this setting, and 3.5 has renamed it, so the file has both names.

@@ -2,10 +2,10 @@
  * The workloads revisions, watches and lossy-watches: a store whose changes have revisions, and
  * watches of its keys. sim/docs/reference/server-watches.md has the messages.
  *
- * A client has one watch on each node that it has used. A *position* is an object with the watch's
- * ID "watch", its keys "first" and "last", and the revision "after" which it must continue. The
- * result of a poll repeats the position before it, so the history can be checked even if other
- * results were lost.
+ * A client has one watch on each node that it has used. A *position* is an object with the ID
+ * "watch", its keys "first" and "last", and the revision "after" which it must continue.
+ * "delivered" is that revision without progress notifications. The result of a poll repeats the
+ * position before it, so the history can be checked even if other results were lost.
  *
  *     session  "position" of the open watch, and the "request" that is opening one
  *     memory   "position" of the client's latest result on any node, from which it resumes
@@ -141,6 +141,7 @@ static json_t *watch_request(struct maelstrom_call *call, bool lossy)
 	json_object_del(call->session, "position");
 	json_object_update(body, position);
 	json_object_del(body, "watch");
+	json_object_del(body, "delivered");
 	json_object_set_new(position, "watch", json_integer(maelstrom_number(call->value)));
 	json_object_set_new(call->session, "request", position);
 	return body;
@@ -265,6 +266,7 @@ static enum maelstrom_outcome on_opened(struct maelstrom_call *call, const json_
 			return reject(call, "an integer \"revision\"");
 		json_object_set_new(position, "after", json_integer(revision));
 	}
+	json_object_set_new(position, "delivered", json_integer(number_in(position, "after")));
 	json_object_set(call->session, "position", position);
 	json_object_set_new(call->memory, "position", json_copy(position));
 	json_object_del(call->session, "request");
@@ -287,6 +289,7 @@ static json_t *read_events(const json_t *events, json_t *position)
 			return NULL;
 		}
 		raise_number(position, "after", revision);
+		raise_number(position, "delivered", revision);
 		json_array_append_new(list, json_pack("[I I o]", revision, key,
 						      stored_value(json_array_get(event, 2))));
 	}

@@ -21,7 +21,8 @@
 #define READ(revision, value, modified)                                                            \
 	CALL(ok, read, "1", "{:revision " #revision " :value " #value " :modified " #modified "}")
 #define POLLED(after, notifications)                                                               \
-	"{:watch 1 :first 1 :last 2 :after " #after " :notifications [" notifications "]}"
+	"{:watch 1 :first 1 :last 2 :after " #after " :delivered " #after                          \
+	" :notifications [" notifications "]}"
 #define POLL(after, notifications) CALL(ok, poll, "nil", POLLED(after, notifications))
 #define FINAL_POLL(seconds, after)                                                                 \
 	EVENT(0, invoke, poll, "nil", ":final? true :time " #seconds "000000000")                  \
@@ -96,6 +97,9 @@ static void watches_keep_their_promises(void)
 		{"watches", WRITE(7, 2) POLL(9, EVENTS("[2 1 7]")), 1, "watch-out-of-order"},
 		{"watches", COMPACT(5) POLL(3, "{:compacted 5}"), 0, "cancellations: 1"},
 		{"watches", COMPACT(5) POLL(4, "{:compacted 5}"), 1, "keeps all later"},
+		{"watches", COMPACT(5) POLL(1, "{:progress 5} {:compacted 5}"), 0, ": valid"},
+		{"watches", WRITE(7, 4) COMPACT(5) POLL(1, EVENTS("[4 1 7]") "{:compacted 5}"), 1,
+		 "keeps all later"},
 		{"watches", COMPACT(4) POLL(1, "{:compacted 5}") COMPACT(5), 1, "no client had"},
 		{"watches", UNKNOWN(1, compact, "nil") POLL(1, "{:compacted 5}"), 0, ": valid"},
 		{"watches", POLL(1, "{:compacted 5}"), 0, "history: valid"},

@@ -275,6 +275,7 @@ static bool read_read(struct revisions *revisions, const struct recorded_call *c
 bool revisions_read_poll(const struct revisions *revisions, const struct recorded_call *call,
 			 struct poll *poll)
 {
+	read_number(&call->told, "delivered", &poll->delivered);
 	poll->notifications = member(&call->told, "notifications", DATUM_LIST);
 	return call->answer == ANSWER_OK && poll->notifications &&
 	       recorded_call_is(revisions->check->recording, call, "poll") &&

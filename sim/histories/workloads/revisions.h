@@ -39,6 +39,8 @@ struct revisions {
 /* The parts of a poll's result. */
 struct poll {
 	int64_t watch, first, last, after;
+	int64_t delivered; /* The revision of the watch's start or latest event; 0 if not recorded.
+			    */
 	const struct datum *notifications;
 };
 

@@ -197,6 +197,8 @@ static void check_events(struct cursor *cursor, const struct datum *events)
 	for (uint32_t i = 0; i < events->size; i++) {
 		const struct change event = revisions_read_event(&events->items[i], NULL);
 
+		if (event.revision > cursor->poll.delivered)
+			cursor->poll.delivered = event.revision;
 		if (!is_watched(cursor, &event) &&
 		    (violation = report(cursor, WORKLOAD_WRONG_EVENT, NULL)))
 			workload_describe(
@@ -248,10 +250,12 @@ static bool may_be_compacted(const struct cursor *cursor, int64_t revision)
 	return false;
 }
 
-/* A compaction at `revision` discards only the changes before it. */
+/* A compaction at `revision` discards only the changes before it. Progress notifications do not
+ * count, because etcd promises only that a watch can continue after its last event. */
 static void check_cancellation(struct cursor *cursor, int64_t revision)
 {
-	bool is_needless = revision <= cursor->poll.after || revision - 1 == cursor->poll.after;
+	const int64_t delivered = cursor->poll.delivered;
+	bool is_needless = revision <= delivered || revision - 1 == delivered;
 	struct workload_violation *violation;
 
 	cursor->watches->cancellations++;
@@ -262,7 +266,7 @@ static void check_cancellation(struct cursor *cursor, int64_t revision)
 		workload_describe(violation,
 				  "a watch that was past revision %" PRId64
 				  " was cancelled for a compaction at revision %" PRId64 ", %s",
-				  cursor->poll.after, revision,
+				  delivered, revision,
 				  is_needless ? "which keeps all later changes"
 					      : "which no client had requested");
 }
