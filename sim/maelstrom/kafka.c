@@ -252,7 +252,10 @@ static enum maelstrom_outcome on_listed(struct maelstrom_call *call, json_t *bod
 		return reject(call, "an object \"offsets\" that maps keys to integers");
 	json_t *positions = next_positions(call);
 
-	call->result = json_pack("{s:o}", "value", keys_of(positions));
+	/* A server must keep its logs, so the history states where the final polls start. */
+	call->result = json_pack("{s:o}", "value",
+				 call->final && call->session ? json_copy(positions)
+							      : keys_of(positions));
 	json_object_set_new(call->memory, "positions", positions);
 	return MAELSTROM_OK;
 }

@@ -152,6 +152,16 @@ static void a_repeated_write_is_violated(void)
 	shell_end();
 }
 
+/* Each message is polled, so only the final polls from offset 0 show the loss. */
+static void a_log_that_loses_its_start_is_violated(void)
+{
+	begin();
+	EQUAL(run("kafka", "trims", ""), 1);
+	CONTAINS(shell_out(), "from offset 0 and got offset 1 first");
+	EQUAL(shell("$ORDEAL check out/latest"), 1);
+	shell_end();
+}
+
 static void a_lagging_or_refusing_replica_is_no_violation(void)
 {
 	begin();
@@ -226,6 +236,7 @@ static void maelstrom_offers_only_its_own_workloads(void)
 
 CU_TestInfo server_workloads_tests[] = {
 	{"the correct server holds under faults", the_correct_server_holds_under_faults},
+	{"a log that loses its start is violated", a_log_that_loses_its_start_is_violated},
 	{"a lost write is violated in each workload", a_lost_write_is_violated},
 	{"a replica that never catches up is violated",
 	 a_replica_that_never_catches_up_is_violated},

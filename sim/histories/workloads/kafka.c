@@ -1,10 +1,11 @@
 /*
  * Append-only logs, as jepsen.tests.kafka checks them for Maelstrom: without transactions or
- * subscriptions. The anomalies have Jepsen's names. There are three differences:
+ * subscriptions. The anomalies have Jepsen's names. There are four differences:
  *
  * - A polled message that no client had sent is a violation. Jepsen throws an exception.
  * - A failed poll may have advanced its client, so the next poll may skip messages.
  * - A message is `unseen` only if a poll after the last send should have returned it.
+ * - After an assignment to offset 0, a poll must not skip the first messages of a log.
  */
 #include "sim/histories/workloads/kafka.h"
 
@@ -23,6 +24,7 @@ struct sighting {
 struct position {
 	struct sighting sent, polled;
 	uint32_t assignment, failed_polls;
+	bool rewound; /* The process was assigned to offset 0. */
 };
 
 struct process {
@@ -161,6 +163,23 @@ static void check_send_order(struct kafka_check *kafka, struct position *positio
 				  before.call->returned_line, slot_of(kafka, before)->offset);
 }
 
+/* `first` is the first message that a process has polled after an assignment to offset 0. */
+static void check_log_start(struct kafka_check *kafka, struct sighting first)
+{
+	const struct kafka_slot *slot = slot_of(kafka, first);
+	const uint32_t previous = slot->rank ? kafka->log.slots_by_rank[slot->rank - 1] : 0;
+	struct workload_violation *violation;
+
+	if (previous && kafka->log.slots[previous].key == slot->key &&
+	    (violation = workload_report(kafka->check, WORKLOAD_POLL_SKIP, first.call,
+					 kafka->by_slot[previous].call)))
+		workload_describe(violation,
+				  "a client polled key %s from offset 0 and got offset %" PRId64
+				  " first, although offset %" PRId64 " has a message",
+				  key_text(kafka, slot->key).text, slot->offset,
+				  kafka->log.slots[previous].offset);
+}
+
 static void check_poll_order(struct kafka_check *kafka, const struct process *process,
 			     struct position *position, struct sighting now)
 {
@@ -174,6 +193,8 @@ static void check_poll_order(struct kafka_check *kafka, const struct process *pr
 	position->failed_polls = process->failed_polls;
 	if (!highest->call || slot_of(kafka, now)->rank > slot_of(kafka, *highest)->rank)
 		*highest = now;
+	if (!before.call && position->rewound && !may_skip)
+		check_log_start(kafka, now);
 	if (!before.call)
 		return;
 	const struct kafka_slot *from = slot_of(kafka, before), *to = slot_of(kafka, now);
@@ -205,6 +226,7 @@ static void take_assign(struct kafka_check *kafka, uint32_t index)
 	const uint32_t number = process_number(kafka, call);
 	struct process *process = &kafka->processes[number];
 	const uint32_t *first = &kafka->log.first_entry[index];
+	const bool rewinds = kafka_assign_rewinds(call);
 
 	if (call->answer == ANSWER_FAIL)
 		return;
@@ -216,6 +238,13 @@ static void take_assign(struct kafka_check *kafka, uint32_t index)
 				 1]
 			.assignment = process->assignment + 1;
 	process->assignment++;
+	for (uint32_t i = first[0]; i < first[1] && rewinds; i++) {
+		struct position *position = position_of(kafka, number, kafka->log.entries[i].key);
+
+		position->polled = (struct sighting){0};
+		position->failed_polls = process->failed_polls;
+		position->rewound = true;
+	}
 	process->assign = call->answer == ANSWER_OK ? call : NULL;
 	process->last_poll = NULL;
 }

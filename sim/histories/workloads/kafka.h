@@ -45,6 +45,10 @@ struct kafka_log {
 bool kafka_log_read(struct workload_check *check, struct kafka_log *log);
 void kafka_log_free(struct kafka_log *log);
 
+/* Returns whether the result of an assignment maps each key to offset 0. Its client then polls the
+ * logs from their first messages. */
+bool kafka_assign_rewinds(const struct recorded_call *assign);
+
 /* Numbers the distinct pairs from 1. */
 static inline uint32_t kafka_pair_number(struct names *numbers, uint32_t first, uint32_t second)
 {

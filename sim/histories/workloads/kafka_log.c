@@ -157,9 +157,27 @@ static bool read_poll(struct workload_check *check, struct kafka_log *log,
 				  "offsets");
 }
 
+bool kafka_assign_rewinds(const struct recorded_call *assign)
+{
+	const struct datum *offsets = &assign->told;
+
+	if (assign->answer != ANSWER_OK || offsets->kind != DATUM_MAP)
+		return false;
+	for (uint32_t i = 1; i < offsets->size; i += 2)
+		if (offsets->items[i].kind != DATUM_NUMBER || offsets->items[i].number != 0)
+			return false;
+	return offsets->size > 0;
+}
+
 static bool read_assign(struct workload_check *check, struct kafka_log *log,
 			const struct recorded_call *call)
 {
+	if (kafka_assign_rewinds(call)) {
+		for (uint32_t i = 0; i < call->told.size; i += 2)
+			append(log,
+			       (struct kafka_entry){.key = key_number(log, &call->told.items[i])});
+		return true;
+	}
 	/* Ordeal's client chooses some of the keys only when it has the response. */
 	const struct datum *keys = call->told.kind == DATUM_LIST ? &call->told : &call->asked;
 

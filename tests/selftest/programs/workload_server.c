@@ -16,6 +16,7 @@
  *     skips     Like `local`, and n3 does not apply every fourth update.
  *     stuck     Like `local`, and n3 stops fetching after its fifth update.
  *     shy       Like `local`, and n3 refuses reads.
+ *     trims     A log loses its first message once a poll has returned it with a later one.
  *     cuts      An echo is truncated.
  */
 #include <fcntl.h>
@@ -179,8 +180,11 @@ static json_t *poll_logs(json_t *offsets)
 
 		for (size_t i = (size_t)json_integer_value(offset);
 		     i < json_array_size(log) && json_array_size(pairs) < POLL_MESSAGES; i++)
-			json_array_append_new(
-				pairs, json_pack("[I O]", (json_int_t)i, json_array_get(log, i)));
+			if (!json_is_null(json_array_get(log, i)))
+				json_array_append_new(pairs, json_pack("[I O]", (json_int_t)i,
+								       json_array_get(log, i)));
+		if (has_flaw("trims") && !json_integer_value(offset) && json_array_size(pairs) > 1)
+			json_array_set_new(log, 0, json_null());
 		json_object_set_new(messages, key, pairs);
 	}
 	return json_pack("{s:o}", "msgs", messages);
