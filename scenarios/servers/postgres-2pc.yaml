@@ -19,6 +19,7 @@ cluster:
     nodes: 3
     server:
       name: postgres
+      install: apt-get install postgresql
       files:
         hba.conf: host all all all trust
       env: {PGHOST: localhost, PGUSER: postgres}
@@ -45,6 +46,7 @@ cluster:
     nodes: 1
     server:
       name: coordinator
+      install: apt-get install gcc libc6-dev libpq5
       env: {PATH: /usr/bin:/bin}
       seed: cc -pthread -o coordinator {{cwd}}/coordinator.c {{cwd}}/requests.c -l:libpq.so.5
       command: ./coordinator {{flags}} {{shards.hosts}}
