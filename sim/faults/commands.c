@@ -356,6 +356,8 @@ bool commands_poll(struct world *world)
 
 	while (commands_preparing(world) && prepare(world))
 		acted = true;
+	if (is_late(world, GIVE_UP_PATIENCES)) /* Probes then show whether the cluster is live. */
+		workload_hold(world, false);
 	commands_of(world)->polls = false;
 	if (commands_preparing(world) || membership_changing(world))
 		commands_wake(world);

@@ -2,10 +2,12 @@
 #include "sim/base/cut.h"
 #include "sim/check/invariants/monitors.h"
 #include "sim/check/ledger.h"
+#include "sim/external/commands.h"
 #include "sim/external/external.h"
 #include "sim/faults/commands.h"
 #include "sim/run/context.h"
 #include "sim/sampler/sampler.h"
+#include "sim/workload/history.h"
 #include "sim/world/guard/storm.h"
 
 static bool has_fired(const struct fault_state *state)
@@ -28,6 +30,49 @@ static void count_faults(struct theatre *theatre)
 
 _Static_assert(FAULT_KINDS + 2 * CUSTOM_CHECKERS_MAX + CONDITION_KINDS <= CONDITIONS_MAX,
 	       "the conditions of any runs fit in one list");
+
+/* The clients wait for the preparation. If that outlasts the faults, only probes are checked. */
+static void note_late_clients(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	const struct app_operation *operations = asked_group(theatre->scenario)->app->operations;
+	bool is_early = false;
+
+	for (size_t i = 0; !is_early && i < history_count(world); i++)
+		is_early = history_at(world, i)->type == HISTORY_INVOKE &&
+			   history_at(world, i)->time < theatre->result->healed;
+	for (unsigned i = 0; operations[i].name; i++)
+		if (theatre->scenario->workload.weight[i] &&
+		    conditions_entry(&theatre->result->conditions, CONDITION_LATE_SUCCESS,
+				     operations[i].name))
+			conditions_note(&theatre->result->conditions, CONDITION_LATE_SUCCESS,
+					operations[i].name, is_early);
+}
+
+/* A final check does not start if no node matches its target. */
+static void note_required_commands(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	bool prepares = false;
+
+	for (group_id group = 0; group < scenario->group_count; group++) {
+		const struct command_table *table = external_commands(
+			scenario->groups[group].protocol);
+
+		for (unsigned i = 0; table && i < table->count; i++) {
+			const struct named_command *command = &table->list[i];
+
+			prepares |= command->when == COMMAND_READY;
+			if (command->when == COMMAND_SETTLED &&
+			    conditions_entry(&theatre->result->conditions, CONDITION_COMMAND_FAILS,
+					     command->line.label))
+				conditions_note(&theatre->result->conditions,
+						CONDITION_COMMAND_FAILS, command->line.label, 0);
+		}
+	}
+	if (prepares && scenario->workload.clients)
+		note_late_clients(theatre);
+}
 
 /* A violation ends a run early, so such a run does not show that a fault or invariant is idle. */
 static void note_conditions(struct theatre *theatre)
@@ -56,6 +101,8 @@ static void note_conditions(struct theatre *theatre)
 			conditions_note(conditions, CONDITION_FAULT_WITHOUT_EFFECT,
 					fault_name(faults_fault(world, i)->kind), 1);
 	conditions_note(conditions, CONDITION_MEMBERSHIP_UNKNOWN, "", membership_abandoned(world));
+	if (!violated && !theatre->scenario->safety_only)
+		note_required_commands(theatre);
 	for (const struct command_run *run = commands_latest(world); run; run = run->earlier)
 		if ((!violated || run->state == RUN_SUCCEEDED) &&
 		    conditions_entry(conditions, CONDITION_COMMAND_FAILS, run->line.label))

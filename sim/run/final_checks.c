@@ -93,6 +93,10 @@ bool final_checks_run(struct world *world, const struct scenario *scenario, nano
 				      .deadline = world->now +
 						  LIVENESS_SETTLE_PATIENCES * patience};
 
+	if (commands_preparing(world) && !scenario->safety_only)
+		check_unknown(world, JUDGE_LIVENESS,
+			      "the cluster was never prepared, because no ready node matched the "
+			      "target of a command with `when: ready`");
 	for (group_id group = 0; !scenario->safety_only && group < scenario->group_count; group++) {
 		const struct command_table *table = external_commands(
 			scenario->groups[group].protocol);

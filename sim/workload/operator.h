@@ -4,7 +4,7 @@
 
 #include "sim/world/observer.h"
 
-/* While the clients are held, the workload invokes no operation. Probes are not affected. */
+/* While the clients are held, they invoke no operation, and no probe either. */
 void workload_hold(struct world *world, bool held);
 /* Clients choose none of these nodes, unless no other server is left. A redirect or a script may
  * still name them. */

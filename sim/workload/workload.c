@@ -630,14 +630,14 @@ void workload_stop(struct world *world)
 	workload(world)->stopped = true;
 }
 
-/* From `first` on, a client that may begin another operation, and its slot; false: all have one
- * open. */
+/* Finds a client that may begin another operation, starting at `first`, and its slot. Returns false
+ * if all have an open operation, or are held. */
 static bool idle_client(struct world *world, uint64_t first, unsigned *client, uint32_t *index)
 {
 	struct workload *w = workload(world);
 	bool closed = w->setup.arrival == ARRIVAL_CLOSED;
 
-	for (unsigned i = 0; i < w->setup.clients; i++) {
+	for (unsigned i = 0; i < w->setup.clients && !w->held; i++) {
 		*client = (unsigned)((first + i) % w->setup.clients);
 		if (closed && slot_at(world, *client)->id)
 			continue;

@@ -221,6 +221,35 @@ static void clients_wait_for_the_preparation(void)
 	shell_end();
 }
 
+static void probes_wait_for_a_late_preparation(void)
+{
+	REQUIRE("supervisor");
+	build_owner();
+	EQUAL(shell("$ORDEAL run owner.yaml --no-plots --set run.duration=300ms "
+		    "--set 'server.commands={a: {command: sleep 2, when: ready, timeout: 3s}}' "
+		    "--set cluster.voters=null"),
+	      0);
+	CONTAINS(shell_out(), "succeeded only after the heal");
+	EQUAL(shell("head -1 out/latest/history.jsonl | sed 's/.*\"time\"://; s/[^0-9].*//' | "
+		    "awk '{exit !($1 >= 2e9)}'"),
+	      0);
+	shell_end();
+}
+
+static void a_command_without_a_target_is_reported(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario(SERVER "  roles: {leader: boot}\n"
+			      "  commands: {a: {command: echo, when: ready, target: follower}}\n",
+		       "");
+	EQUAL(shell(RUN "--set cluster.nodes=1"), 3);
+	CONTAINS(shell_out(), "never prepared");
+	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled"), 0);
+	CONTAINS(shell_out(), "1 command never succeeded (a)");
+	shell_end();
+}
+
 static void members_join_leave_and_rejoin(void)
 {
 	REQUIRE("supervisor");
@@ -356,6 +385,10 @@ CU_TestInfo operator_commands_tests[] = {
 	{"a command line stays text in all results", a_command_line_stays_text},
 	{"a nemesis respects `when` and `target`", a_nemesis_respects_when_and_target},
 	{"clients and nemeses wait for the preparation", clients_wait_for_the_preparation},
+	{"probes wait for a preparation that ends after the heal",
+	 probes_wait_for_a_late_preparation},
+	{"a command whose target matches no node is reported",
+	 a_command_without_a_target_is_reported},
 	{"members join, leave and rejoin with an empty disk", members_join_leave_and_rejoin},
 	{"a change is repeated until it succeeds", a_change_is_repeated_until_it_succeeds},
 	{"only a leaving member may exit", only_a_leaving_member_may_exit},
