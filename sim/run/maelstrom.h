@@ -31,5 +31,8 @@ void maelstrom_result_print(struct world *world, const struct maelstrom_workload
 			    const struct history_record *record, FILE *out);
 /* Checks that history for the workload's property, and stores its stable latencies. */
 void maelstrom_check_history(struct theatre *theatre);
+/* Returns whether that check would find no violation if the operations from the record `first` on
+ * were the final reads. It reports nothing. */
+bool maelstrom_accepts_as_final(struct theatre *theatre, size_t first);
 
 #endif

@@ -119,25 +119,39 @@ static void conclude(struct theatre *theatre, const struct workload_finding *fin
 		check_unknown(world, JUDGE_WORKLOAD_PROPERTY, finding->reason);
 }
 
+/* Returns false if a program's value is nested too deeply for the reader. In either case, the
+ * caller frees the recording, and then `*text`. */
+static bool read_history(struct theatre *theatre, struct recording *recording, char **text)
+{
+	size_t size = 0;
+	FILE *out = memory_checked(open_memstream(text, &size));
+
+	maelstrom_history_write(theatre->world, scenario_workload(theatre->scenario), out);
+	if (fclose(out) != 0)
+		out_of_memory();
+	return recording_read(recording, FORMAT_JSONL, *text, size);
+}
+
+static const struct workload_checker *checker_of(const struct theatre *theatre)
+{
+	const char *name = scenario_workload(theatre->scenario)->name;
+	const struct workload_checker *checker = workload_checker_named(name);
+
+	assert(checker);
+	return checker;
+}
+
 void maelstrom_check_history(struct theatre *theatre)
 {
-	const struct maelstrom_workload *workload = scenario_workload(theatre->scenario);
-	const struct workload_checker *checker = workload_checker_named(workload->name);
+	const struct workload_checker *checker = checker_of(theatre);
 	struct recording recording;
 	struct workload_finding finding;
 	struct trouble trouble;
 	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	assert(checker);
 	if (checker->limits_wait)
 		theatre->lagging_read = 0;
-	maelstrom_history_write(theatre->world, workload, out);
-	if (fclose(out) != 0)
-		out_of_memory();
-	/* A program can return a value that is nested too deeply for the reader. */
-	if (!recording_read(&recording, FORMAT_JSONL, text, size))
+	if (!read_history(theatre, &recording, &text))
 		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, recording.trouble.text);
 	else if (!workload_check(checker, &recording, true, &finding, &trouble))
 		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, trouble.text);
@@ -145,4 +159,24 @@ void maelstrom_check_history(struct theatre *theatre)
 		conclude(theatre, &finding);
 	recording_free(&recording);
 	free(text);
+}
+
+bool maelstrom_accepts_as_final(struct theatre *theatre, size_t first)
+{
+	struct recording recording;
+	struct workload_finding finding;
+	struct trouble trouble;
+	char *text = NULL;
+	bool rejects = false;
+
+	if (read_history(theatre, &recording, &text)) {
+		for (uint32_t i = 0; i < recording.count; i++)
+			recording.calls[i].final = recording.calls[i].invoked_line > first;
+		rejects = workload_check(checker_of(theatre), &recording, true, &finding,
+					 &trouble) &&
+			  finding.legality == ILLEGAL;
+	}
+	recording_free(&recording);
+	free(text);
+	return !rejects;
 }

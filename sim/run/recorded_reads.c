@@ -2,7 +2,7 @@
  * The final reads of a recorded workload.
  *
  * Its checker accepts no stale final read. So Maelstrom's clients wait for a fixed time, and a
- * server's clients first poll the nodes with ordinary reads until those agree.
+ * server's clients first poll the nodes with ordinary reads until those are up to date.
  */
 #include "sim/run/maelstrom.h"
 
@@ -179,22 +179,23 @@ static bool look_alike(struct world *world, size_t a, size_t b)
 }
 
 /* Polls the nodes until they agree with each other and with the previous round, or until the
- * deadline. All nodes may lag alike, so a stated `server.replica_lag` is awaited in full. Returns
- * whether the final reads can begin. */
+ * deadline. Nodes that lag can have equal sums or sizes, so the checker must also accept the round
+ * as final reads. Returns whether the final reads can begin. */
 static bool await_agreement(const struct readers *readers, uint64_t servers)
 {
 	struct theatre *theatre = readers->theatre;
 	struct world *world = readers->world;
 	struct replica_wait wait = replica_wait_begin(theatre);
 	unsigned operation = operation_named(readers->workload, readers->workload->final);
-	const bool is_fixed = replica_lag_is_set(theatre->scenario);
 	size_t previous = 0; /* 1 + the index of the latest result. */
+	bool agree;
 
 	do {
+		const size_t round_start = history_count(world);
 		uint64_t served = 0;
-		bool agree = previous != 0;
 
-		for (uint64_t left = servers; left && !is_fixed; left &= left - 1) {
+		agree = previous != 0;
+		for (uint64_t left = servers; left; left &= left - 1) {
 			size_t first = history_count(world);
 
 			tracking_invoke(world, 0, operation, (process_id)lowest_bit(left));
@@ -208,12 +209,51 @@ static bool await_agreement(const struct readers *readers, uint64_t servers)
 			served |= UINT64_C(1) << history_at(world, number - 1)->server;
 			previous = number;
 		}
-		if (agree && served && (served == servers || replica_wait_accepts_refusals(&wait)))
+		agree &= served && (served == servers || replica_wait_accepts_refusals(&wait));
+		if (agree && maelstrom_accepts_as_final(theatre, round_start))
 			return true;
 		if (!replica_wait_pause(theatre, &wait))
 			return false;
 	} while (!wait.is_last);
-	return is_fixed || !theatre->scenario->safety_only;
+	return agree || !theatre->scenario->safety_only;
+}
+
+/* Reads each written key, starting at `node`. It gives up if a read keeps failing. Returns false if
+ * the run has ended. */
+static bool read_keys(const struct readers *readers, unsigned operation, process_id node)
+{
+	struct world *world = readers->world;
+	unsigned failures = 0;
+
+	for (uint32_t key = 0; failures < FINAL_ROUNDS && final_reads_next_written(world, &key);) {
+		size_t first = history_count(world);
+
+		final_reads_invoke(world, operation, key, node);
+		if (!maelstrom_await_operations(readers->theatre))
+			return false;
+		if (last_success(world, first, 0))
+			key++;
+		else
+			failures++;
+	}
+	return true;
+}
+
+/* A store can lose a value although it keeps its revision, and its watches deliver the change. */
+static void read_keys_everywhere(const struct readers *readers)
+{
+	const struct maelstrom_workload *workload = readers->workload;
+	unsigned read = 0;
+
+	while (workload->operations[read].name && !workload->operations[read].reads)
+		read++;
+	if (!workload->operations[read].name || !(workload->sends_key >> read & 1))
+		return;
+	if (!readers->servers)
+		read_keys(readers, read, NO_PROCESS);
+	for (uint64_t left = readers->servers; left; left &= left - 1)
+		if (!read_keys(readers, read, (process_id)lowest_bit(left)))
+			return;
 }
 
 void recorded_read_server(struct theatre *theatre)
@@ -251,4 +291,6 @@ void recorded_read_server(struct theatre *theatre)
 		readers.offset += workload->own_connection >> final & 1 ? 1 : readers.count;
 	} while (readers.offset < count_bits(readers.servers));
 	replica_reads_note_refusals(theatre, readers.servers & ~served);
+	if (workload->servers_only)
+		read_keys_everywhere(&readers);
 }

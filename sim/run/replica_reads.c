@@ -57,11 +57,6 @@ bool replica_reads_wanted(const struct scenario *scenario)
 	return choice ? strcmp(choice, "every_node") == 0 : maelstrom_is_recorded(scenario);
 }
 
-bool replica_lag_is_set(const struct scenario *scenario)
-{
-	return replica_lag_key(scenario) != 0;
-}
-
 struct replica_wait replica_wait_begin(const struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;

@@ -7,8 +7,6 @@
 
 /* Returns whether `server.final_reads` is `every_node`, explicitly or by default. */
 bool replica_reads_wanted(const struct scenario *scenario);
-/* Returns whether a scenario with the section `server` has the key `replica_lag`. */
-bool replica_lag_is_set(const struct scenario *scenario);
 
 /* Reads keys on each available node, and checks that they converge: all written keys if that is
  * wanted, and else those whose final read has lacked an acknowledged write. The ordinary final

@@ -117,6 +117,12 @@ void final_reads_begin_custom(struct world *world)
 		workload(world)->clients[i].next_process = 0;
 }
 
+void final_reads_invoke(struct world *world, unsigned operation, uint32_t key, process_id server)
+{
+	assert(workload(world)->final.active && !workload(world)->open);
+	workload_invoke_alone(world, 0, operation, key, server);
+}
+
 void final_reads_end_history(struct world *world)
 {
 	assert(!workload(world)->open);

@@ -90,9 +90,10 @@ static void try_lost_write(const struct maelstrom_workload *workload)
 {
 	EQUAL(run(workload->name, is(workload, "echo") ? "cuts" : "unsynced", POWER_CUT SHORT_LAG),
 	      1);
-	CONTAINS(shell_out(), !workload->app           ? "violated workload-property"
-			      : workload->transactions ? "violated strict-serializability"
-						       : "violated linearizability");
+	CONTAINS(shell_out(), !workload->app                    ? "violated workload-property"
+			      : is(workload, "txn-list-append") ? "violated no-lost-write"
+			      : workload->transactions          ? "violated strict-serializability"
+								: "violated linearizability");
 	EQUAL(shell("$ORDEAL check out/latest"), 1);
 }
 
@@ -169,6 +170,8 @@ static void a_lagging_or_refusing_replica_is_no_violation(void)
 	EQUAL(run("txn-list-append", "local", SERIALIZABLE), 0);
 	EQUAL(run("txn-list-append", "local", ""), 1);
 	EQUAL(run("kafka", "local", FAULTS), 0);
+	EQUAL(run("g-set", "caches", " --set cluster.nodes=1"), 0);
+	EQUAL(run("pn-counter", "caches", " --set cluster.nodes=1"), 0);
 	EQUAL(run("txn-rw-register", "shy", EVERY_NODE SERIALIZABLE), 0);
 	CONTAINS(shell_out(), "final read (n3)");
 	EQUAL(run("g-set", "shy", EVERY_NODE), 0);

@@ -12,6 +12,7 @@
  *     unsynced   The log is not synced, so a power cut lowers the revision.
  *     reuses     Every fifth write reports the revision of the previous one.
  *     stale      A read ignores the latest revision.
+ *     forgets    Keys 0 to 2 lose their values after the first second, but the revision stays.
  *     repeats    A watch repeats its last revision in the next poll.
  *     leaks      A watch delivers the changes of all keys.
  *     skips      A watch delivers only the latest revision of each poll. In lossy-watches, that
@@ -28,9 +29,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { REUSE_EVERY = 5, STALL_REVISION = 20 };
+enum { REUSE_EVERY = 5, STALL_REVISION = 20, FORGOTTEN_KEYS = 3, RUN_START_S = 1767225600 };
 
 static const char *flaw;
 static int log_file;
@@ -122,6 +124,8 @@ static json_t *read_key(json_int_t key)
 	json_int_t modified = current_revision() - has_flaw("stale");
 	json_t *value = value_at(key, &modified);
 
+	if (has_flaw("forgets") && key < FORGOTTEN_KEYS && time(NULL) > RUN_START_S)
+		value = json_null();
 	return json_pack("{s:I, s:O, s:I}", "revision", current_revision(), "value", value,
 			 "modified", modified);
 }

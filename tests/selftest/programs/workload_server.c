@@ -17,6 +17,7 @@
  *     stuck     Like `local`, and n3 stops fetching after its fifth update.
  *     shy       Like `local`, and n3 refuses reads.
  *     trims     A log loses its first message once a poll has returned it with a later one.
+ *     caches    A node repeats its result for a set or counter for 5 s, which is correct.
  *     cuts      An echo is truncated.
  */
 #include <fcntl.h>
@@ -29,11 +30,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #define PORT "7000"
 
 enum { TIMEOUT_US = 80000, FETCH_US = 250000, POLL_MESSAGES = 5, ECHO_BYTES = 13, NAME_BYTES = 32 };
+enum { CACHE_SECONDS = 5 };
 enum { UNAVAILABLE = 11, CRASH = 13, NO_KEY = 20, MISMATCH = 22 };
 
 static const char *flaw, *node;
@@ -215,6 +218,19 @@ static json_t *read_all(const json_t *workload)
 	return json_pack("{s:I}", "value", total);
 }
 
+static json_t *read_cache(const json_t *workload)
+{
+	static json_t *cache;
+	static time_t expiry;
+
+	if (!has_flaw("caches") || time(NULL) >= expiry) {
+		json_decref(cache);
+		cache = read_all(workload);
+		expiry = time(NULL) + CACHE_SECONDS;
+	}
+	return json_deep_copy(cache);
+}
+
 static json_t *execute(const json_t *request)
 {
 	const char *echo = json_string_value(json_object_get(request, "echo"));
@@ -232,7 +248,7 @@ static json_t *execute(const json_t *request)
 	if (has_type(request, "generate"))
 		return json_pack("{s:I}", "id", ++total);
 	if (has_type(request, "read"))
-		return read_all(json_object_get(request, "workload"));
+		return read_cache(json_object_get(request, "workload"));
 	if (has_type(request, "list_committed_offsets"))
 		return json_pack("{s:{}}", "offsets");
 	total += json_integer_value(json_object_get(request, "delta"));
