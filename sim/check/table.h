@@ -745,7 +745,7 @@ CHECKER(NO_LOST_WRITE, "no-lost-write",
 		  "than `write_copies` nodes lost data or stay unavailable. If timestamps order "
 		  "the writes, or a disk was damaged, a write may lose to an earlier one within "
 		  "the clock skew. Results of appends are not checked, except in the transactions "
-		  "of a server with `server.final_reads: every_node`.")
+		  "of a server.")
 RULE(WRITE_LOST, NO_LOST_WRITE, "write-lost",
 	"The replicas converged on a value that an acknowledged write had replaced.")
 RULE(DELETE_UNDONE, NO_LOST_WRITE, "delete-undone",

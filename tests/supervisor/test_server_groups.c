@@ -144,11 +144,12 @@ static void errors_name_the_cause(void)
 		{"cluster.a.server.processes=[{name: p, command: p, nodes: [n3]}]",
 		 "the group a has no node n3; accepted: n1 to n2"},
 		{"faults=[{at: 1ms, crash: a.leader}]", "the group a has no role \"leader\""},
+		{"faults=[{at: 1ms, run: a.all, command: own}]", "group has no command \"own\""},
 		{"faults=[{at: 1ms, crash: c.all}]", "a.ROLE, b.ROLE"}};
 	char line[200];
 
 	shell_begin();
-	write_scenario("true", "", "vars: {z: 1}", "");
+	write_scenario("true", "", "vars: {z: 1}, commands: {own: 'true'}", "");
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		snprintf(line, sizeof(line), RUN "--set \"%s\"", cases[i][0]);
 		EQUAL(shell(line), 2);

@@ -332,9 +332,28 @@ void emit_operator_command(const struct writing *to, struct text *out)
 static uint64_t possible_nodes(const struct scenario *scenario, const struct target_item *item)
 {
 	if (item->kind == TARGET_ENDPOINT)
-		return (uint64_t)1 << item->endpoint;
+		return item->endpoint < PROCESSES_MAX ? (uint64_t)1 << item->endpoint : 0;
 	return item->endpoint ? nodes_of(scenario, item->endpoint - 1U)
 			      : first_bits(scenario_nodes(scenario));
+}
+
+/* Reports a named command that none of the target's groups has. */
+static void check_owner(struct reading *reading, const struct node *map,
+			const struct command_line *line, uint64_t nodes)
+{
+	const struct scenario *scenario = reading->scenario;
+
+	for (unsigned group = 0; group < scenario->group_count; group++) {
+		const json_t *settings = settings_of_group(scenario->server->settings, group);
+
+		if (nodes & nodes_of(scenario, group) &&
+		    json_object_get(json_object_get(settings, "commands"), line->label))
+			return;
+	}
+	refuse(reading, tree_find(map, "command"),
+	       "command: the target's group has no command \"%s\"; accepted: a target in a group "
+	       "that has it",
+	       line->label);
 }
 
 static void check_line(struct reading *reading, const struct node *map,
@@ -349,10 +368,14 @@ static void check_line(struct reading *reading, const struct node *map,
 		       "scenario with the section `server`");
 		return;
 	}
-	if (!line || !line->words)
+	if (!line)
 		return;
 	for (unsigned i = 0; i < target->count; i++)
 		nodes |= possible_nodes(scenario, &target->item[i]);
+	if (!line->words) {
+		check_owner(reading, map, line, nodes);
+		return;
+	}
 	json_t *words = json_loads(line->words, 0, NULL);
 
 	check_words(reading, tree_find(map, "command"), scenario->server->settings, nodes, words);
