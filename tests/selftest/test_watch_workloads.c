@@ -56,6 +56,7 @@ static void each_flaw_has_its_anomaly(void)
 		{"revisions", "unsynced", "revision-decreased"},
 		{"revisions", "reuses", "revision-conflict"},
 		{"revisions", "stale", "wrong-read"},
+		{"revisions", "redeletes", "wrong-read"},
 		{"revisions", "forgets", "wrong-read"},
 		{"watches", "forgets", "wrong-read"},
 		{"watches", "repeats", "watch-out-of-order"},

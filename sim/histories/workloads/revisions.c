@@ -511,15 +511,51 @@ static void explain_deletions(struct revisions *revisions)
 
 /* ---- Reads and real time --------------------------------------------------------------------- */
 
+/* Returns whether a write with an unknown outcome may have set the key before `call` returned. */
+static bool may_be_rewritten(const struct revisions *revisions, int64_t key,
+			     const struct recorded_call *call)
+{
+	static const struct datum least = {.kind = DATUM_NUMBER, .number = INT64_MIN};
+	const struct changes *requested = &revisions->requested;
+	size_t i = rank(requested, (struct change){.key = key, .value = &least}, order_by_value,
+			false);
+
+	for (; i < requested->count && requested->items[i].key == key; i++)
+		if (requested->items[i].witness->answer == ANSWER_UNKNOWN &&
+		    requested->items[i].witness->invoked < call->returned)
+			return true;
+	return false;
+}
+
+/* A deletion that removed a key has read its presence. */
+static void check_presence(struct revisions *revisions, const struct change *deletion)
+{
+	if (deletion->revision <= 0)
+		return;
+	const struct change *latest = latest_change(revisions, deletion->key,
+						    deletion->revision - 1);
+	struct workload_violation *violation;
+
+	if (latest && is_deletion(latest) &&
+	    !may_be_rewritten(revisions, deletion->key, deletion->witness) &&
+	    (violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, deletion->witness,
+					 latest->witness)))
+		workload_describe(violation,
+				  "a deletion in revision %" PRId64 " found its key, despite %s",
+				  deletion->revision, change_text_of(latest).text);
+}
+
 /* A deletion that found no key has read its absence. */
-static void check_absences(struct revisions *revisions, const struct recorded_call *call,
-			   int64_t revision)
+static void check_deletions(struct revisions *revisions, const struct recorded_call *call,
+			    int64_t revision)
 {
 	for (uint32_t i = 0; i < call->asked.size; i++) {
 		struct change request = change_of_pair(&call->asked.items[i], revision, call);
 		const struct change *present;
 		struct workload_violation *violation;
 
+		if (is_deletion(&request) && may_delete(call, request.key))
+			check_presence(revisions, &request);
 		if (is_deletion(&request) && !may_delete(call, request.key) &&
 		    (present = revisions_find_presence(revisions, request.key, revision, call)) &&
 		    (violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, call,
@@ -622,7 +658,7 @@ static void check_calls(struct revisions *revisions, const struct change *firsts
 		if (reads)
 			check_read(revisions, call, revisions->highest[i]);
 		if (writes)
-			check_absences(revisions, call, revisions->highest[i]);
+			check_deletions(revisions, call, revisions->highest[i]);
 		if ((reads || writes || firsts[i].writer) && highest_calls[call->invoked])
 			check_order(revisions, call, &firsts[i], highest_calls[call->invoked]);
 	}

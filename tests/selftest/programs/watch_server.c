@@ -13,6 +13,7 @@
  *     reuses     Every fifth write reports the revision of the previous one.
  *     stale      A read ignores the latest revision.
  *     forgets    Keys 0 to 2 lose their values after the first second, but the revision stays.
+ *     redeletes  A deletion finds its key even if it has been deleted.
  *     repeats    A watch repeats its last revision in the next poll.
  *     leaks      A watch delivers the changes of all keys.
  *     skips      A watch delivers only the latest revision of each poll. In lossy-watches, that
@@ -141,7 +142,8 @@ static json_t *change_keys(json_t *changes)
 
 		if (!json_is_null(json_array_get(change, 1)))
 			continue;
-		deleted = !json_is_null(value_at(key_of(change), &revision));
+		deleted = !json_is_null(value_at(key_of(change), &revision)) ||
+			  has_flaw("redeletes");
 		if (!deleted)
 			json_array_remove(changes, i);
 	}
