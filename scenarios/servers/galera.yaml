@@ -49,13 +49,21 @@ server:
       bootstrap: 0
       {{members}}
       #vwend
-    # Like galera_recovery, it passes the position that InnoDB has recovered.
+    # Like Debian's service, it passes the position that InnoDB has recovered. It also restarts a node
+    # that aborts on purpose because its donor has left. Any other exit is a violation.
     start.sh: |
-      #!/bin/sh
-      set -- mariadbd --defaults-file=/node/my.cnf "$@"
-      grep -q '^seqno: *-1' data/grastate.dat || exec "$@"
-      position=$("$@" --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: *//p')
-      exec "$@" ${position:+--wsrep-start-position=$position}
+      #!/bin/bash
+      set -o pipefail
+      server=(mariadbd --defaults-file=/node/my.cnf "$@")
+      position=
+      if grep -q '^seqno: *-1' data/grastate.dat; then
+        position=$("${server[@]}" --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: *//p')
+      fi
+      "${server[@]}" ${position:+--wsrep-start-position=$position} 2>&1 | tee /run/server.log
+      status=$?
+      grep -qi 'need to abort' /run/server.log || exit $status
+      sleep 1
+      exec "$0" "$@"
   vars:
     peers: {each: "{{address}}", join: ","}
     uuid: "0000000{{id}}-0000-1000-8000-00000000000{{id}}"
