@@ -146,9 +146,10 @@ third-party: $(THIRD_PARTY:.yaml=)
 $(THIRD_PARTY:.yaml=): private REQUIRE := libraft
 $(THIRD_PARTY:.yaml=): | test-adapters
 
-# .ci/run runs one scenario for each unmodified server, and make test-all runs all of them.
+# .ci/run runs a scenario for each unmodified server, and make test-all runs all of them.
 server-scenarios: $(addprefix scenarios/servers/,etcd-chaos redis-sentinel zookeeper-chaos raftkv-chaos)
-server-scenarios: scenarios/servers/postgres scenarios/servers/galera
+server-scenarios: $(addprefix scenarios/servers/,postgres galera postgres-2pc etcd-members)
+server-scenarios: scenarios/servers/zookeeper-locks zookeeper-watches
 $(filter scenarios/servers/etcd%,$(SERVERS:.yaml=)): private REQUIRE := etcd-server
 $(filter scenarios/servers/redis%,$(SERVERS:.yaml=)): private REQUIRE := redis
 $(filter scenarios/servers/zookeeper%,$(SERVERS:.yaml=)): private REQUIRE := zookeeper
@@ -164,6 +165,11 @@ $(SCENARIO_STEPS): $(BUILD)/ordeal
 # After a compaction, a watch of etcd 3.4.23 can miss a deletion.
 scenarios/servers/etcd-watch: private SETTINGS := \
 	--set 'workload.mix={write: 25%, delete: 15%, read: 10%, batch: 15%, watch: 5%, poll: 30%}'
+
+zookeeper-watches: private REQUIRE := zookeeper
+zookeeper-watches: $(BUILD)/ordeal
+	@$(STEP) $< run servers/zookeeper --set server.workload=lossy-watches --set workload.think=50ms \
+		--quiet --no-plots --out $(BUILD)/$@
 
 # The file system and its crash model agree with ext4 and XFS. This suite needs root.
 real-disks: private REQUIRE := disks
@@ -352,4 +358,4 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 .PHONY: test-adapters test-deps all-deps test test-all steps ci-steps all-steps canary zoo-off \
 	regressions third-party $(SCENARIO_STEPS) manual determinism determinism-foreign \
 	$(FINGERPRINTS) $(FINGERPRINTS:%=%-foreign) baselines lint lint-steps tidy asan fuzzers zoo \
-	msan soak mutants fleet bench bench-update browser server-scenarios real-disks
+	msan soak mutants fleet bench bench-update browser server-scenarios zookeeper-watches real-disks

@@ -2,7 +2,6 @@
 # faults can lose an event after a compaction: see sim/docs/reference/server-findings.md.
 #   ordeal fuzz servers/etcd-watch
 #   ordeal fuzz servers/etcd-watch --set server.workload=revisions
-#   ordeal fuzz servers/etcd-watch --set server.workload=txn-list-append
 scenario: 1
 name: etcd-watch
 shows: Clients write, delete, compact and watch keys on three unmodified etcd servers, which take frequent snapshots.

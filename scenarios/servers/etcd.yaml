@@ -2,6 +2,7 @@
 #   ordeal fuzz servers/etcd
 #   ordeal fuzz servers/etcd --set server.vars.flags=--unsafe-no-fsync
 #   ordeal fuzz servers/etcd --set server.client.reads=serializable
+#   ordeal fuzz servers/etcd --set server.workload=txn-list-append
 scenario: 1
 name: etcd
 shows: Three unmodified etcd servers without faults. As a frame for fuzzing, it leaves faults and load to the fuzzer.

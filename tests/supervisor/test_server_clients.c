@@ -377,6 +377,38 @@ static void test_etcd(void)
 	shell_end();
 }
 
+/* The mix of `watches` omits `compact`, after which etcd 3.4.23 can miss a deletion. */
+static void test_etcd_workloads(void)
+{
+	static const struct {
+		const char *workload, *settings, *evidence;
+	} cases[] = {{"txn-list-append", "", "\"ok\".*\"r\",\"k[0-9]+\",.[0-9]+,"},
+		     {"txn-rw-register", "", "\"ok\".*\"r\",\"k[0-9]+\",[0-9]"},
+		     {"revisions", "", "\"ok\".*\"compact\""},
+		     {"watches",
+		      ", mix: {write: 20%, delete: 10%, batch: 20%, watch: 5%, poll: 45%}",
+		      "\"events\":..[0-9]"},
+		     {"locks", "", "\"held\":true"}};
+	char text[600];
+
+	REQUIRE("etcd-server");
+	shell_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(text, sizeof(text),
+			 "scenario: 1\nname: s\ncluster: {nodes: 1}\nrun: {duration: 1s}\n"
+			 "workload: {clients: 4, rate: 100/s, arrival: poisson%s}\n"
+			 "server: {command: etcd --election-timeout 50 --heartbeat-interval 10,\n"
+			 "  ready: ready to serve client, timeout: 100ms, client: {type: etcd},\n"
+			 "  workload: %s}\n",
+			 cases[i].settings, cases[i].workload);
+		shell_file("s.yaml", text);
+		EQUAL(shell("$ORDEAL run s.yaml --jobs 1 --no-plots"), 0);
+		CU_ASSERT(count_records(cases[i].evidence) > 0);
+		EQUAL(count_records("\"type\":\"info\""), 0);
+	}
+	shell_end();
+}
+
 /* Reads a scenario whose client starts in line 8. The caller frees the result. */
 static struct scenario *parse_client(const char *client, struct complaints *complaints)
 {
@@ -481,4 +513,5 @@ CU_TestInfo server_clients_tests[] = {
 	{"the Redis client tries the next Sentinel if one does not know the name", test_sentinel},
 	{"undetected corruption of packets does not break TCP", test_corrupt_packets},
 	{"the etcd client performs every operation", test_etcd},
+	{"the etcd client runs each of its workloads", test_etcd_workloads},
 	CU_TEST_INFO_NULL};
