@@ -34,7 +34,7 @@ enum { UPTIME_MIN_S = 10, FIRST_UPTIME_MAX_S = 10 * 24 * 3600, REBOOT_UPTIME_MAX
 enum { SHARED_UPTIME_S = 1000 };
 /* A boot skips up to this many process IDs. */
 enum { SKIPPED_IDS_MAX = 1000 };
-enum { BOOT_STREAM = 0x626F6F74 };
+enum { BOOT_STREAM = 0x626F6F74, START_STREAM = 0x73746172 };
 
 static struct supervised_node *node_of(const struct machine *machine)
 {
@@ -616,6 +616,16 @@ static void power_on(struct supervised_node *node)
 	files_boot(node->files, node->machine);
 }
 
+/* Programs such as etcd seed their random numbers with the time. If two nodes started in the same
+ * nanosecond, they would choose the same election timeouts for ever. */
+static void delay_start(struct supervised_node *node)
+{
+	struct pcg32 random = pcg32_seeded(node->boot.seed, START_STREAM + node->number);
+
+	if (!json_object_get(node->settings, "maelstrom"))
+		machine_advance(node->machine, uptime(node) + pcg32_below(&random, SLICE / 2));
+}
+
 /* After a process crash, the programs start on the same machine. A set-up that a crash has
  * interrupted starts again on an empty disk, and on a new machine. */
 void node_boot(struct supervised_node *node, const struct node_boot *boot)
@@ -647,6 +657,7 @@ void node_boot(struct supervised_node *node, const struct node_boot *boot)
 		machine_reseed(node->machine, boot->seed);
 	else
 		power_on(node);
+	delay_start(node);
 	node->started_at = machine_now(node->machine);
 	node->running = true;
 	log_set_role(node, ROLE_STARTING);

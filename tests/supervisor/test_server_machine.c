@@ -99,6 +99,18 @@ static void nodes_have_their_own_clocks_and_ids(void)
 	shell_end();
 }
 
+/* Programs that seed their random numbers with the time would otherwise all choose alike. */
+static void nodes_start_at_different_times(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario("[sh, -c, 'date +started.%N; exec sleep 100']", "");
+	EQUAL(shell(RUN " --set cluster.nodes=5"), 0);
+	EQUAL(shell("grep -o 'started[.].*' out/latest/node-log.txt | sort -u | wc -l"), 0);
+	EQUAL(strtol(shell_out(), NULL, 10), 5);
+	shell_end();
+}
+
 static void a_long_boot_is_not_throttled(void)
 {
 	REQUIRE("supervisor");
@@ -343,6 +355,7 @@ CU_TestInfo server_machine_tests[] = {
 	{"a crash keeps boot_id, shared memory and the clock, and no process ID repeats",
 	 only_a_power_cut_replaces_the_machine},
 	{"each node has its own uptime and process IDs", nodes_have_their_own_clocks_and_ids},
+	{"nodes that boot together start at different times", nodes_start_at_different_times},
 	{"a boot that makes progress is not throttled", a_long_boot_is_not_throttled},
 	{"endless work is throttled, with a warning (TEST_ALL)",
 	 endless_work_is_throttled_with_a_warning},
