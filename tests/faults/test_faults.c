@@ -78,14 +78,21 @@ static void check_history(struct stage *stage, enum fault_number kind, nanosecon
 	EQUAL(over->time, ends);
 }
 
+/* test_fault_targets.c, test_servers.c and test_operator_commands.c have the other kinds. */
+static bool suits_any_protocol(unsigned kind)
+{
+	return !fault_asks_leader(kind) && !fault_changes_groups(kind) && kind != FAULT_UPGRADE &&
+	       kind != FAULT_RUN;
+}
+
 static void each_kind(void)
 {
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
 		struct stage stage;
 		bool lasts = fault_kinds[kind].lasts;
 
-		if (fault_asks_leader(kind) || fault_changes_groups(kind) || kind == FAULT_UPGRADE)
-			continue; /* See test_fault_targets.c and test_servers.c. */
+		if (!suits_any_protocol(kind))
+			continue;
 		stage_open(&stage);
 		any_fault(&stage, kind);
 		stage_begin(&stage);
@@ -116,7 +123,7 @@ static void each_kind_until_heal(void)
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
 		struct stage stage;
 
-		if (fault_asks_leader(kind) || fault_changes_groups(kind) || kind == FAULT_UPGRADE)
+		if (!suits_any_protocol(kind))
 			continue;
 		stage_open(&stage);
 		any_fault(&stage, kind);
