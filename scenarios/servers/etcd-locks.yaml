@@ -6,6 +6,7 @@ shows: On three unmodified etcd servers, leases last for their TTL and then end,
 
 server:
   name: etcd
+  install: apt-get install etcd-server
   command: >-
     etcd --name {{node}} --data-dir data --initial-cluster {{peers}} {{flags}}
     --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://{{address}}:2380

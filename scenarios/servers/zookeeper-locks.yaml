@@ -6,6 +6,7 @@ shows: On three unmodified ZooKeeper servers, sessions last for their TTL and th
 
 server:
   name: zookeeper
+  install: apt-get install zookeeper default-jre-headless
   # Starting a JVM is most of a run's cost. On the boot class path, ZooKeeper's classes load
   # without verification, and without a search through Jetty's and Netty's archives.
   command: >-

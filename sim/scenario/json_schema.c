@@ -9,6 +9,7 @@
 #include "sim/scenario/json_schema.h"
 
 #include "protocols/registry.h"
+#include "sim/maelstrom/workload.h"
 #include "sim/scenario/network/rtt_tables.h"
 
 #include <stdlib.h>
@@ -122,19 +123,31 @@ static json_t *of_cluster(const struct key *key)
 			 "group", group);
 }
 
-/* Operations of every app: which of them this app has is left to the reader. */
+/* `kind` says what `owner` is. `operations` may be NULL. */
+static void put_operations(json_t *properties, const struct key *key,
+			   const struct app_operation *operations, const char *owner,
+			   const char *kind)
+{
+	for (; operations && operations->name; operations++) {
+		json_t *share = of_part(key);
+
+		put(share, "description",
+		    json_sprintf("Percentage of this operation of the %s %s.", owner, kind));
+		put(properties, operations->name, share);
+	}
+}
+
+/* Accepts the operations of all workloads and apps. The scenario reader checks which apply. */
 json_t *schema_of_mix(const struct key *key)
 {
 	json_t *properties = json_object();
-	for (unsigned i = 0; apps[i]; i++)
-		for (const struct app_operation *of = apps[i]->operations; of && of->name; of++) {
-			json_t *made = of_part(key);
 
-			put(made, "description",
-			    json_sprintf("Percentage of this operation of the %s state machine.",
-					 apps[i]->name));
-			put(properties, of->name, made);
-		}
+	for (unsigned i = 0; maelstrom_workloads[i]; i++)
+		put_operations(properties, key, maelstrom_workloads[i]->operations,
+			       maelstrom_workloads[i]->name, "workload");
+	for (unsigned i = 0; apps[i]; i++)
+		put_operations(properties, key, apps[i]->operations, apps[i]->name,
+			       "state machine");
 	return json_any_of(closed_object(properties, json_array()), json_matching("ycsb-[abcdf]"));
 }
 

@@ -127,7 +127,7 @@ static void correct_programs_get_no_warning(void)
 {
 	workloads_begin();
 	for (const struct maelstrom_workload *const *row = maelstrom_workloads; *row; row++)
-		if (!(*row)->app) {
+		if (!(*row)->app && !(*row)->servers_only) {
 			EQUAL(workloads_test((*row)->name, false, ""), 0);
 			CU_ASSERT_STRING_EQUAL(shell_err(), "");
 		}

@@ -3,6 +3,8 @@ name: sql
 server:
   command: postgres -D data
   client: {type: postgres, session: [SET lock_timeout = 100, SET work_mem = 1024]}
+  final_reads: every_node
+  replica_lag: 2s
 cluster: {nodes: 1}
 workload: {keys: 5, repeats_keys: false, writes_per_key: 3, pause: 2ms, pause_probability: 30%}
 run: {duration: 5s}
