@@ -50,7 +50,8 @@ server:
       {{members}}
       #vwend
     # Like Debian's service, it passes the position that InnoDB has recovered. It also restarts a node
-    # that aborts on purpose because its donor has left. Any other exit is a violation.
+    # that aborts on purpose because its donor has left, or that the watchdog kills. Any other exit is
+    # a violation.
     start.sh: |
       #!/bin/bash
       set -o pipefail
@@ -59,11 +60,31 @@ server:
       if grep -q '^seqno: *-1' data/grastate.dat; then
         position=$("${server[@]}" --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: *//p')
       fi
-      "${server[@]}" ${position:+--wsrep-start-position=$position} 2>&1 | tee /run/server.log
+      "${server[@]}" ${position:+--wsrep-start-position=$position} 2>&1 |
+        tee /run/server.log >(./watchdog.sh)
       status=$?
-      grep -qi 'need to abort' /run/server.log || exit $status
+      [ $status = 137 ] || grep -qi 'need to abort' /run/server.log || exit $status
       sleep 1
       exec "$0" "$@"
+    # Crashes can leave no primary component, and Galera then needs an operator. If all nodes stay in
+    # one non-primary component for 5 s, each restarts with the first gvwstate.dat. Galera restores
+    # that component only with all nodes, and from the most advanced state. `pc.bootstrap` is no
+    # alternative: a restarted server accepts no connection before it is in a primary component.
+    watchdog.sh: |
+      #!/bin/bash
+      exec < <(grep --line-buffered -oE 'as process [0-9]+|memb_num = [0-9]+|Received NON-PRIMARY')
+      while read -r $timeout line; status=$?; [ $status = 0 ]; do
+        timeout=
+        case $line in
+          as*) server=${line##* } ;;
+          memb_num*) members=${line##* } ;;
+          *) [ "$members" = {{nodes}} ] && timeout=-t5 ;;
+        esac
+      done
+      [ $status -gt 128 ] || exit 0
+      echo 'watchdog: all nodes are non-primary; restarting with the first gvwstate.dat'
+      kill -KILL $server
+      ln -f gvwstate.dat data
   vars:
     peers: {each: "{{address}}", join: ","}
     uuid: "0000000{{id}}-0000-1000-8000-00000000000{{id}}"
