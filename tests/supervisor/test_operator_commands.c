@@ -258,8 +258,11 @@ static void members_join_leave_and_rejoin(void)
 			       "echo {{member.node}} to {{list}}"),
 		       "faults: [{at: 500ms, replace: n1}, {at: 1s, reconfigure: [n1, n4]}]");
 	EQUAL(shell(RUN SPARE), 0);
-	CU_ASSERT_STRING_EQUAL(logged("boot| (add|remove): "),
-			       "n1 boot .\nn2 boot .\nn3 boot .\nn2 remove: n1 from n1+n2+n3\n"
+	/* The first members start in a random order. */
+	EQUAL(shell("grep -o 'n. boot [.]$' " LOG " | sort"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "n1 boot .\nn2 boot .\nn3 boot .\n");
+	CU_ASSERT_STRING_EQUAL(logged("boot join| (add|remove): "),
+			       "n2 remove: n1 from n1+n2+n3\n"
 			       "n2 add: n4 to n2+n3\nn4 boot join n2+n3+n4.\n"
 			       "n3 remove: n2 from n2+n3+n4\nn3 add: n1 to n3+n4\n"
 			       "n1 boot join n1+n3+n4.\nn1 remove: n3 from n1+n3+n4\n");
