@@ -254,6 +254,9 @@ static const struct bug bugs[] = {
 						"Cassandra manual, Tombstones"},
 	[DYNAMO_BUG_PURGES_ONCE] = {"purges-once", "a node purges expired tombstones periodically",
 				    "Cassandra manual, Tombstones"},
+	[DYNAMO_BUG_DROPS_CHANGED_HINT] =
+		{"drops-changed-hint",
+		 "a hint is kept if its record changed after the handoff was sent", "Dynamo, 4.6"},
 	{0},
 };
 
