@@ -21,7 +21,7 @@ nanoseconds compound_free_time(const struct world *world, nanoseconds time)
 }
 
 /* The follow-up is dropped if all slots are in use. */
-static void enqueue(struct world *world, struct follow_up follow_up)
+static void enqueue_from(struct world *world, struct follow_up follow_up, nanoseconds earliest)
 {
 	struct faults *faults = world->faults;
 	const struct nemesis *nemesis = &faults->setup.nemeses[follow_up.nemesis];
@@ -36,13 +36,18 @@ static void enqueue(struct world *world, struct follow_up follow_up)
 		&world->choices, draw_address(follow_up.nemesis, DRAW_WAIT, 0, follow_up.draw),
 		&nemesis->wait);
 	bool waits = wait && follow_up.cause != FOLLOWS_CUT;
-	nanoseconds time = compound_free_time(world, world->now + (waits ? wait : 1));
+	nanoseconds time = compound_free_time(world, earliest + (waits ? wait - 1 : 0));
 
 	if (time > nemesis->between[1])
 		return;
 	faults->follow_ups[slot] = follow_up;
 	faults->follow_ups_used |= (uint64_t)1 << slot;
 	faults_schedule_follow_up(world, time, slot);
+}
+
+static void enqueue(struct world *world, struct follow_up follow_up)
+{
+	enqueue_from(world, follow_up, world->now + 1);
 }
 
 /* The nodes that a fault is about. Of a link fault, these are the smaller side. */
@@ -82,13 +87,17 @@ bool compound_start(struct world *world, unsigned nemesis, uint32_t draw, uint64
 	return true;
 }
 
-void compound_triggered(struct world *world, unsigned nemesis, process_id node)
+void compound_triggered(struct world *world, unsigned nemesis, process_id node,
+			nanoseconds earliest)
 {
 	const struct faults *faults = world->faults;
 	uint64_t nodes = faults->setup.nemeses[nemesis].target.count ? 0 : (uint64_t)1 << node;
 
-	enqueue(world,
-		(struct follow_up){.cause = FOLLOWS_TRIGGER, .nemesis = nemesis, .nodes = nodes});
+	assert(earliest > world->now);
+	enqueue_from(
+		world,
+		(struct follow_up){.cause = FOLLOWS_TRIGGER, .nemesis = nemesis, .nodes = nodes},
+		earliest);
 }
 
 void compound_add_cut(struct world *world, uint64_t senders, process_id receiver)

@@ -80,6 +80,7 @@ void faults_begin(struct world *world, const struct faults_setup *setup)
 	buggify_begin(world);
 	failures_begin(world);
 	nemeses_begin(world);
+	points_begin(world);
 	triggers_begin(world);
 	if (setup->heal)
 		schedule(world, setup->heal, ACTION_HEAL, 0);

@@ -41,6 +41,42 @@ struct target {
 
 bool is_client(const struct target_item *); /* or all of them */
 
+/* ---- Triggers -------------------------------------------------------------------------------- */
+
+/* From TRIGGER_SENT to TRIGGER_RESTART, the order is that of enum activity. */
+enum trigger_kind {
+	TRIGGER_NONE,
+	TRIGGER_RARE, /* Any event, with a probability that falls as its type recurs. */
+	TRIGGER_ANY,  /* One random type among those that have occurred. */
+	TRIGGER_SENT,
+	TRIGGER_RECEIVED,
+	TRIGGER_TIMER,
+	TRIGGER_OBSERVED,
+	TRIGGER_REACHED,
+	TRIGGER_BUGGIFY,
+	TRIGGER_WROTE,
+	TRIGGER_RESTART,
+	TRIGGER_KINDS
+};
+extern const char *const trigger_names[]; /* By enum trigger_kind. Ends with NULL. */
+
+enum { POINT_TEXT_MAX = 128, TRIGGER_TYPES = 64, TRIGGER_NTH_MAX = 1000000000 };
+
+/* An event that starts or ends faults. It owns no memory, and may be copied. */
+struct trigger {
+	uint32_t kind; /* enum trigger_kind */
+	bool before;   /* The fault precedes the event. See trigger_allows_before(). */
+	/* The event's type, such as "RequestVote", borrowed from the protocol. If it is NULL, each
+	 * attempt selects one of the types of that kind that have occurred. */
+	const char *name;
+	uint64_t types[GROUPS_MAX]; /* By group: the set of types with that name. */
+};
+
+/* Returns whether a fault can be placed right before the event. */
+bool trigger_allows_before(const struct trigger *);
+/* Returns the name of one type of event, below TRIGGER_TYPES, or NULL if the protocol has none. */
+const char *trigger_type_name(const struct protocol *, enum trigger_kind, unsigned type);
+
 /* ---- The table ------------------------------------------------------------------------------- */
 
 enum fault_shape {
@@ -204,32 +240,6 @@ bool fault_is_benign_buggify(const struct world *, const struct fault *);
 enum weather { WEATHER_CHANGING, WEATHER_STEADY };
 extern const char *const weather_names[]; /* "changing", "steady"; ended by NULL */
 
-/* From TRIGGER_SENT to TRIGGER_RESTART, the order is that of enum activity. */
-enum trigger_kind {
-	TRIGGER_NONE,
-	TRIGGER_RARE, /* Any event, with a probability that falls as its type recurs. */
-	TRIGGER_ANY,  /* One random type among those that have occurred. */
-	TRIGGER_SENT,
-	TRIGGER_RECEIVED,
-	TRIGGER_TIMER,
-	TRIGGER_OBSERVED,
-	TRIGGER_REACHED,
-	TRIGGER_BUGGIFY,
-	TRIGGER_WROTE,
-	TRIGGER_RESTART,
-	TRIGGER_KINDS
-};
-extern const char *const trigger_names[]; /* By enum trigger_kind. Ends with NULL. */
-
-/* An event that starts or ends the faults of a nemesis. */
-struct trigger {
-	uint32_t kind; /* enum trigger_kind */
-	/* The event's type, such as "RequestVote", borrowed from the protocol. If it is NULL, each
-	 * attempt selects one of the types of that kind that have occurred. */
-	const char *name;
-	uint64_t types[GROUPS_MAX]; /* By group: the set of types with that name. */
-};
-
 enum amounts { AMOUNTS_USUAL, AMOUNTS_WIDE };
 extern const char *const amounts_names[]; /* By enum amounts. Ends with NULL. */
 
@@ -261,8 +271,8 @@ struct nemesis {
 	bool planned;                 /* no accident: an operator asks, and all may be well */
 	probability_t after_election; /* That it also injects a fault right after an election. */
 	/* The scenario keys of the same names. Zero disables each of them. */
-	struct trigger after, until;
-	uint32_t until_count;
+	struct trigger after, until; /* `after` also stores the key `before`. */
+	uint32_t nth, until_count;
 	struct distribution wait;
 	uint32_t burst, repeat, limit;
 	probability_t same_target, single_link, split_clients;
@@ -323,6 +333,7 @@ struct faults_setup {
 	probability_t buggify;           /* That a buggify point is enabled for the whole run. */
 	/* By group; NULL unless its nodes are unmodified servers. See commands.h. */
 	const struct command_table *commands[GROUPS_MAX];
+	bool counts_points; /* See points.h. */
 };
 
 /* At most so many in one run: our bound. */
@@ -343,6 +354,8 @@ void faults_exited(struct world *, process_id);
 void faults_elected(struct world *, process_id);
 /* For `activity` of struct above: a nemesis may be waiting for this event. */
 void faults_activity(struct world *, process_id, enum activity, unsigned type);
+/* For `approaching` of struct above: a nemesis may be waiting to precede this message. */
+void faults_approaching(struct world *, process_id, unsigned sort, nanoseconds arrival);
 /* Ends every fault, restarts and resumes who is down, mends every cut; with HEAL_CORE only a random
  * quorum of the group is made whole and mutually connected, and the rest stays dead or cut off.
  * HEAL_RANDOM draws one of the two. */

@@ -104,6 +104,7 @@ struct faults {
 	unsigned failure_count;
 	uint64_t replaced; /* The voters that a `replace` or `reconfigure` was to remove. */
 	struct activity_counts *activity; /* By group: see triggers.c. */
+	struct census *census;            /* NULL unless the run counts points. */
 	struct follow_up *follow_ups;     /* FOLLOW_UPS_MAX slots, or NULL. */
 	uint64_t follow_ups_used;         /* The set of slots in use. */
 	struct commands *commands;        /* NULL without unmodified servers. */
@@ -235,6 +236,10 @@ void triggers_begin(struct world *);
 void triggers_arm_after(struct world *, unsigned nemesis, uint32_t draw);
 void triggers_arm_until(struct world *, unsigned nemesis, uint32_t draw);
 
+/* points.c */
+void points_begin(struct world *);
+void points_count(struct world *, group_id, enum activity, unsigned type);
+
 /* compound.c */
 /* Returns the first time from `time` on at which no event is queued. In a saved scenario, a fault
  * precedes all other events of its nanosecond, so it must do so in the original run too. */
@@ -243,8 +248,9 @@ nanoseconds compound_free_time(const struct world *, nanoseconds time);
 void compound_end_early(struct world *, unsigned number);
 /* As nemesis_inject(), and schedules the rest of the burst. Or starts the nemesis's pattern. */
 bool compound_start(struct world *, unsigned nemesis, uint32_t draw, uint64_t nodes);
-/* The nemesis's `after` event has occurred on the node. */
-void compound_triggered(struct world *, unsigned nemesis, process_id node);
+/* The nemesis's trigger has fired on the node. The fault starts at `earliest`, which is in the
+ * future, or after the nemesis's `wait`. */
+void compound_triggered(struct world *, unsigned nemesis, process_id node, nanoseconds earliest);
 /* Its `until` event has occurred. */
 void compound_end_all(struct world *, unsigned nemesis);
 /* The latest fault is a nemesis's `cut`. Adds one of the same duration, right after this event. */

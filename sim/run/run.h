@@ -65,6 +65,7 @@ struct run_options {
 	uint64_t node_inspect, node_cores;
 	const char *node_folder;
 	bool few_processes; /* See struct external_run. */
+	bool counts_points; /* For points_of_run() of sim/faults/points.h. It changes no result. */
 };
 
 /* A change in what a process is, for the lanes of the leaders' picture. */

@@ -105,6 +105,7 @@ struct nemesis *sample_add_nemesis(struct sample *sample)
 
 	*nemesis = (struct nemesis){.target = sample_target(sample),
 				    .weather = WEATHER_STEADY,
+				    .nth = 1,
 				    .until_count = 1,
 				    .burst = 1,
 				    .same_target = PROBABILITY_ONE};

@@ -53,6 +53,7 @@ static void sample_nemesis(struct sample *sample, uint64_t kinds)
 		.lasts = {.kind = UNIFORM, .a = length / 2, .b = length},
 		.target = {1, {{minority ? TARGET_RANDOM_MINORITY : TARGET_RANDOM, 0}}},
 		.weather = WEATHER_STEADY,
+		.nth = 1,
 		.until_count = 1,
 		.burst = 1,
 		.shapes = jepsen && kinds >> FAULT_PARTITION & 1 ? SHAPES_JEPSEN : SHAPES_TARGET,

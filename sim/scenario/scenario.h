@@ -253,6 +253,10 @@ void scenario_reference(FILE *, enum text_format);
 /* The JSON Schema of the language, for editors. */
 void scenario_schema(FILE *);
 
+/* Reads a value of `after`, such as "sent RequestVote", for the scenario's cluster. Returns false,
+ * and changes nothing, if it is invalid. */
+bool trigger_parse(const struct scenario *, const char *text, struct trigger *);
+
 /* "3s", "150ms", "1h": false where it is none. Also used for the command line. */
 bool parse_duration(const char *text, nanoseconds *);
 

@@ -886,6 +886,10 @@ const struct key schema[] = {
 	{IN_NEMESIS, "after", TYPE_TRIGGER, AT(struct nemesis, after), ANY, "(none)",
 		"Each attempt waits for this event. Without `target`, the fault affects the node on "
 		"which the event occurred.", NULL, 0},
+	{IN_NEMESIS, "before", TYPE_TRIGGER, AT(struct nemesis, after), ANY, "(none)",
+		"Like `after`, but the fault starts right before the event.", NULL, 0},
+	{IN_NEMESIS, "nth", TYPE_COUNT, AT(struct nemesis, nth), 1, TRIGGER_NTH_MAX, "1",
+		"Each attempt waits for the Nth event that matches `after` or `before`.", NULL, 0},
 	{IN_NEMESIS, "until", TYPE_TRIGGER, AT(struct nemesis, until), ANY, "(none)",
 		"This event, on any node, ends the nemesis's active faults before `for` has passed.",
 		NULL, 0},

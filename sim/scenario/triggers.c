@@ -1,45 +1,63 @@
-/* The keys `after` and `until` of a nemesis: `rare`, `restart`, `sent RequestVote` and so on. */
+/* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/scenario/types.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { EVENT_TYPES = 64, EVENT_NAMES_MAX = GROUPS_MAX * EVENT_TYPES };
-
-/* By enum trace_write_kind. */
-static const char *const write_names[EVENT_TYPES] = {
-	"log_truncate", "log_discard", "cell_put", "cell_drop", "snapshot_stage", "snapshot_commit",
-};
-
-/* Each row of a protocol's table starts with its name. Returns NULL beyond the end. */
-static const char *row_name(const void *table, size_t row_size, unsigned row)
+/* The name of one type of event in the protocol, or NULL if it has no such type. */
+static const char *event_name(const struct protocol *protocol, enum trigger_kind kind,
+			      unsigned type)
 {
-	const char *name = NULL;
-
-	for (unsigned i = 0; table && i <= row && (i == 0 || name); i++)
-		memcpy((void *)&name, (const char *)table + i * row_size, sizeof(name));
-	return name;
+	if (kind != TRIGGER_OBSERVED)
+		return trigger_type_name(protocol, kind, type);
+	return observation_exists(type) && protocol_observes(protocol, type)
+		       ? observation_names[type] + strlen("SAW_")
+		       : NULL;
 }
 
-/* The name of one type of event in the protocol, or NULL if it has no such type. */
-static const char *event_name(const struct protocol *protocol, unsigned kind, unsigned type)
+/* Returns the kind that the first word names, or TRIGGER_KINDS. Sets `rest` to the other words. */
+static enum trigger_kind split_kind(const char *text, const char **rest)
 {
-	switch (kind) {
-	case TRIGGER_SENT:
-	case TRIGGER_RECEIVED:
-		return type < MESSAGE_SORTS ? message_sort_name(protocol, type) : NULL;
-	case TRIGGER_TIMER: return row_name(protocol->timers, sizeof(struct timer_type), type);
-	case TRIGGER_REACHED: return row_name(protocol->sometimes, sizeof(struct sometimes), type);
-	case TRIGGER_BUGGIFY:
-		return row_name(protocol->buggify, sizeof(struct buggify_point), type);
-	case TRIGGER_OBSERVED:
-		return observation_exists(type) && protocol_observes(protocol, type)
-			       ? observation_names[type] + strlen("SAW_")
-			       : NULL;
-	case TRIGGER_WROTE: return write_names[type];
-	default: return NULL;
+	size_t length = strcspn(text, " ");
+	unsigned kind = 0;
+
+	while (kind < TRIGGER_KINDS && (strncmp(trigger_names[kind], text, length) != 0 ||
+					trigger_names[kind][length] != '\0'))
+		kind++;
+	*rest = text + length + strspn(text + length, " ");
+	return (enum trigger_kind)kind;
+}
+
+/* Finds the named event in every group. */
+static bool find_types(const struct scenario *scenario, const char *wanted, struct trigger *trigger)
+{
+	for (unsigned group = 0; group < scenario->group_count; group++) {
+		const struct protocol *protocol = scenario->groups[group].protocol;
+
+		if (!protocol)
+			return true; /* The reader has reported that error. */
+		for (unsigned type = 0; type < TRIGGER_TYPES; type++) {
+			const char *name = event_name(protocol, trigger->kind, type);
+
+			if (name && strcmp(name, wanted) == 0) {
+				trigger->name = name;
+				trigger->types[group] |= (uint64_t)1 << type;
+			}
+		}
 	}
+	return trigger->name != NULL;
+}
+
+bool trigger_parse(const struct scenario *scenario, const char *text, struct trigger *trigger)
+{
+	const char *rest;
+	struct trigger parsed = {.kind = split_kind(text, &rest)};
+
+	if (parsed.kind == TRIGGER_KINDS || (*rest && !find_types(scenario, rest, &parsed)))
+		return false;
+	*trigger = parsed;
+	return true;
 }
 
 static unsigned add_name(const char **names, unsigned count, const char *name)
@@ -51,61 +69,79 @@ static unsigned add_name(const char **names, unsigned count, const char *name)
 	return count + 1;
 }
 
-/* Finds the named event in every group. `node` is a copy whose text is the name. */
-static bool read_event_name(struct reading *reading, const struct key *key, const struct node *node,
-			    struct trigger *trigger)
+/* `node` is a copy whose text is the unknown name. */
+static void refuse_event_name(struct reading *reading, const struct key *key,
+			      const struct node *node, enum trigger_kind kind)
 {
 	const struct scenario *scenario = reading->scenario;
-	const char *names[EVENT_NAMES_MAX];
+	const char *names[GROUPS_MAX * TRIGGER_TYPES];
 	unsigned count = 0;
 
-	for (unsigned group = 0; group < scenario->group_count; group++) {
-		const struct protocol *protocol = scenario->groups[group].protocol;
-
-		if (!protocol)
-			return true; /* That error has been reported. */
-		for (unsigned type = 0; type < EVENT_TYPES; type++) {
-			const char *name = event_name(protocol, trigger->kind, type);
+	for (unsigned group = 0; group < scenario->group_count; group++)
+		for (unsigned type = 0; type < TRIGGER_TYPES; type++) {
+			const char *name = event_name(scenario->groups[group].protocol, kind, type);
 
 			if (name)
 				count = add_name(names, count, name);
-			if (name && strcmp(name, node->text) == 0) {
-				trigger->name = name;
-				trigger->types[group] |= (uint64_t)1 << type;
-			}
 		}
-	}
-	if (!count)
+	if (count)
+		refuse_name(reading, "event name", node, names, count);
+	else
 		refuse(reading, node,
 		       "%s: this cluster has no named \"%s\" events; remove the name", key->name,
-		       trigger_names[trigger->kind]);
-	else if (!trigger->name)
-		refuse_name(reading, "event name", node, names, count);
-	return trigger->name != NULL;
+		       trigger_names[kind]);
 }
 
+/* Explains why trigger_parse() has failed. */
+static void refuse_trigger(struct reading *reading, const struct key *key, const struct node *node)
+{
+	const char *rest;
+	enum trigger_kind kind = split_kind(node->text, &rest);
+	struct node word = *node;
+
+	word.text = copy_text(kind == TRIGGER_KINDS ? node->text : rest);
+	if (kind == TRIGGER_KINDS) {
+		word.text[strcspn(word.text, " ")] = '\0';
+		refuse_name(reading, "event", &word, trigger_names, TRIGGER_KINDS);
+	} else {
+		refuse_event_name(reading, key, &word, kind);
+	}
+	free(word.text);
+}
+
+static bool is_before(const struct key *key)
+{
+	return strcmp(key->name, "before") == 0;
+}
+
+/* `after` and `before` share their storage. */
 bool read_trigger(struct reading *reading, const struct key *key, const struct node *node,
 		  void *base)
 {
-	struct trigger trigger = {0};
+	struct trigger trigger, *stored = (void *)((char *)base + key->offset);
 
 	if (!expect_like(reading, key->name, node, NODE_TEXT, value_types[key->type].accepts))
 		return false;
-	size_t length = strcspn(node->text, " ");
-	struct node word = *node;
-
-	word.text = copy_text(node->text);
-	word.text[length] = '\0';
-	while (trigger.kind < TRIGGER_KINDS && strcmp(trigger_names[trigger.kind], word.text) != 0)
-		trigger.kind++;
-	if (trigger.kind == TRIGGER_KINDS)
-		refuse_name(reading, "event", &word, trigger_names, TRIGGER_KINDS);
-	free(word.text);
-	word.text = node->text + length + strspn(node->text + length, " ");
-	if (trigger.kind == TRIGGER_KINDS ||
-	    (*word.text && !read_event_name(reading, key, &word, &trigger)))
+	if (!trigger_parse(reading->scenario, node->text, &trigger)) {
+		refuse_trigger(reading, key, node);
 		return false;
-	memcpy((char *)base + key->offset, &trigger, sizeof(trigger));
+	}
+	if (trigger.kind == TRIGGER_NONE)
+		return true;
+	trigger.before = is_before(key);
+	if (trigger.before && !trigger_allows_before(&trigger)) {
+		refuse(reading, node,
+		       "before: a fault cannot precede \"%s\", because that event is not known in "
+		       "advance; accepted: received TYPE",
+		       node->text);
+		return false;
+	}
+	if (stored->kind && stored->before != trigger.before) {
+		refuse(reading, node,
+		       "\"before\" cannot be combined with \"after\"; remove one of them");
+		return false;
+	}
+	*stored = trigger;
 	return true;
 }
 
@@ -115,7 +151,7 @@ void emit_trigger(const struct writing *to, struct text *out)
 	const struct key as_text = {.section = to->key->section, .type = TYPE_TEXT};
 	struct text text = {0};
 
-	if (trigger->kind == TRIGGER_NONE)
+	if (trigger->kind == TRIGGER_NONE || trigger->before != is_before(to->key))
 		return;
 	text_add(&text, "%s", trigger_names[trigger->kind]);
 	if (trigger->name)

@@ -110,6 +110,9 @@ struct above {
 	void (*elected)(struct world *, process_id);
 	/* Called only if world->reports_activity is set, possibly within a handler. */
 	void (*activity)(struct world *, process_id, enum activity, unsigned type);
+	/* Under the same condition: a message is on its way to the node, and is due at `arrival`.
+	 */
+	void (*approaching)(struct world *, process_id, unsigned sort, nanoseconds arrival);
 };
 
 #endif

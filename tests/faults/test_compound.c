@@ -1,5 +1,6 @@
 /* Triggers, bursts, repetitions, power cuts and late messages, in whole runs. */
 #include "sim/faults/internal.h"
+#include "sim/faults/points.h"
 #include "sim/run/written.h"
 #include "tests/run/stage.h"
 
@@ -90,6 +91,50 @@ static void every_kind_of_event_can_trigger_a_fault(void)
 	EQUAL(result.faults_drawn, 1);
 	EQUAL(state(3)->began, state(1)->ended + 1);
 	EQUAL(state(3)->hit.processes, 1);
+	close_theatres();
+}
+
+static void a_fault_can_precede_the_nth_message(void)
+{
+	open_theatres();
+	run_raft(NEMESIS "every: 1ms, after: received request, nth: 3, limit: 1, for: 50ms, "
+			 "choose: {clock_jump: 1}}]",
+		 1);
+	struct fault_state after = *state(0);
+
+	run_raft(NEMESIS "every: 1ms, before: received request, nth: 3, limit: 1, for: 50ms, "
+			 "choose: {pause: 1}}]",
+		 1);
+	EQUAL(state(0)->began, after.began - 2);
+	EQUAL(state(0)->hit.processes, after.hit.processes);
+	check_reproduction(1);
+	close_theatres();
+}
+
+static void counting_points_changes_no_run(void)
+{
+	static struct point_count points[POINTS_MAX];
+	struct run_result counted;
+	struct trigger trigger;
+	unsigned found = 0;
+
+	open_theatres();
+	run_raft("run: {duration: 3s, heal: 2s}\nfaults: [{at: 1s, power_cut: all, for: 5ms}]", 1);
+	EQUAL(points_of_run(world(), points), 0);
+	run_scenario(elsewhere, scenario, &(struct run_options){.seed = 1, .counts_points = true},
+		     &counted);
+	EQUAL(counted.fingerprint, result.fingerprint);
+	EQUAL(counted.events, result.events);
+	unsigned count = points_of_run(theatre_world(elsewhere), points);
+
+	for (const struct point_count *point = points; point < points + count; point++) {
+		CU_ASSERT(trigger_parse(scenario, point->text, &trigger));
+		CU_ASSERT(point->count && point->first <= point->last && point->last <= 2000 * MS);
+		found += !strcmp(point->text, "sent RequestVote");
+		found += !strcmp(point->text, "restart") && point->count == 3 &&
+			 point->first == 1005 * MS;
+	}
+	EQUAL(found, 2);
 	close_theatres();
 }
 
@@ -390,6 +435,9 @@ static void an_invalid_event_is_refused(void)
 		{"until: sent Vote", "\"Vote\" is not a known event name; accepted: RequestVote"},
 		{"after: restart n1", "this cluster has no named \"restart\" events"},
 		{"after: [rare]", "an event such as rare"},
+		{"before: sent Vote, after: none", "\"Vote\" is not a known event name"},
+		{"before: restart", "a fault cannot precede \"restart\""},
+		{"before: received, after: rare", "\"before\" cannot be combined with \"after\""},
 		{"burst: 0", "from 1 to 16"},
 	};
 
@@ -409,6 +457,8 @@ static void an_invalid_event_is_refused(void)
 CU_TestInfo compound_tests[] = {
 	{"a fault follows a named event, on its node", a_fault_follows_a_named_event_on_its_node},
 	{"every kind of event can trigger a fault", every_kind_of_event_can_trigger_a_fault},
+	{"a fault can precede the Nth message", a_fault_can_precede_the_nth_message},
+	{"counting points changes no run", counting_points_changes_no_run},
 	{"a rare trigger ignores the steady state", a_rare_trigger_ignores_the_steady_state},
 	{"an event ends a fault early", an_event_ends_a_fault_early},
 	{"a burst puts different faults on one node", a_burst_puts_different_faults_on_one_node},

@@ -482,7 +482,7 @@ static void values_stand_where_they_should(void)
 	EQUAL(s->links[3].link.distance, 33000000);
 	EQUAL(s->links[3].link.bandwidth, 0);
 	EQUAL(s->links[4].link.bandwidth, 10000000);
-	EQUAL(s->nemesis_count, 4);
+	EQUAL(s->nemesis_count, 5);
 	EQUAL(s->nemeses[0].every.kind, EXPONENTIAL);
 	EQUAL(s->nemeses[0].between[0], 5000000000);
 	EQUAL(s->nemeses[0].between[1], 50000000000);

@@ -115,6 +115,11 @@ static bool has_no_end_event(const struct scenario *scenario, unsigned item)
 	return !scenario->nemeses[item].until.kind;
 }
 
+static bool has_no_trigger(const struct scenario *scenario, unsigned item)
+{
+	return !scenario->nemeses[item].after.kind;
+}
+
 static bool has_no_bursts(const struct scenario *scenario, unsigned item)
 {
 	return scenario->nemeses[item].burst <= 1;
@@ -228,6 +233,8 @@ const struct exemption disabled_keys[] = {
 		     KEY(NEMESIS, "amounts")),
 	NEMESIS_KEYS(has_no_durations, "the faults of this nemesis are instantaneous",
 		     KEY(NEMESIS, "for")),
+	NEMESIS_KEYS(has_no_trigger, "this nemesis has no `after` or `before`",
+		     KEY(NEMESIS, "nth")),
 	NEMESIS_KEYS(has_no_end_event, "this nemesis has no `until`", KEY(NEMESIS, "until_count")),
 	NEMESIS_KEYS(has_no_bursts, "this nemesis has no `burst`", KEY(NEMESIS, "same_target")),
 	NEMESIS_KEYS(never_waits, "this nemesis has no `after`, `burst`, `repeat` or `pattern`",

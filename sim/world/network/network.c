@@ -397,6 +397,16 @@ static never_inline nanoseconds retransmission_time(struct world *world, const s
 	return delay;
 }
 
+static always_inline void push_message(struct world *world, struct env_message *message,
+				       nanoseconds due)
+{
+	world_push(world, world_note_delay(world, due), arena_ref(&world->arena, message));
+	if (unlikely(world->reports_activity) && message->to < CLIENT_FIRST &&
+	    message->kind <= MESSAGE_PROPOSAL)
+		world->above->approaching(world, (process_id)message->to, message_sort(message),
+					  due);
+}
+
 /* Of a FIFO connection: a loss costs a retransmission, and nobody overtakes. */
 static void send_connected(struct world *world, struct link *link, struct env_message *message,
 			   address_t base, nanoseconds waits)
@@ -409,7 +419,7 @@ static void send_connected(struct world *world, struct link *link, struct env_me
 		due = link->last;
 	link->last = due;
 	message->place = ++link->place;
-	world_push(world, world_note_delay(world, due), arena_ref(&world->arena, message));
+	push_message(world, message, due);
 }
 
 /* Workload clients use one ID for all attempts of an operation. If servers do not deduplicate, a
@@ -440,7 +450,7 @@ static void send_datagram(struct world *world, struct link *link, struct env_mes
 					&link_setup(world, link)->held_back);
 		world->counters.reordered++;
 	}
-	world_push(world, world_note_delay(world, due + took), arena_ref(&world->arena, message));
+	push_message(world, message, due + took);
 	if (accident(world, base, CHOICE_DUPLICATE, link->duplicate) &&
 	    network_may_duplicate(world, link, message)) {
 		nanoseconds again = latency(world, link,
@@ -610,7 +620,7 @@ void network_send(struct world *world, struct env_message *message)
 		   !world->choices.source && !world->setup->connections)) {
 		nanoseconds took = latency(world, link, of_kind(base, CHOICE_LATENCY));
 
-		world_push(world, world_note_delay(world, world->now + took), ref);
+		push_message(world, message, world->now + took);
 	} else {
 		send_with_accidents(world, link, message, base);
 	}

@@ -119,6 +119,7 @@ nemesis:
      burst: 2, same_target: 50%, repeat: 1, wait: 1ms, limit: 9, single_link: 5%, split_clients: 5%,
      shapes: jepsen}
   - {every: 3s, pattern: reelection}
+  - {every: 4s, before: received RequestVote, nth: 2}
 buggify: 25%
 failures: {mtbf: "exponential(mean=1h)", mttr: 1m, fault: pause, target: [n1, n2], starts: 1s}
 overrides:
