@@ -13,7 +13,8 @@ SUITES   := $(shell sed -n 's/^CU_TestInfo \(.*\)_tests\[\].*/\1/p' $(TESTS))
 # The scenarios of external nodes have their own rules, in protocols/external/external.mk.
 EXTERNAL    := $(filter scenarios/external/%,$(SCENARIOS))
 SERVERS     := $(filter scenarios/servers/%,$(SCENARIOS))
-SCENARIOS   := $(filter-out $(EXTERNAL) $(SERVERS),$(SCENARIOS))
+SERVER_BUGS := $(filter scenarios/bugs/%,$(SCENARIOS))
+SCENARIOS   := $(filter-out $(EXTERNAL) $(SERVERS) $(SERVER_BUGS),$(SCENARIOS))
 ZOO         := $(filter scenarios/zoo/%,$(SCENARIOS))
 BEYOND      := $(filter scenarios/beyond/%,$(SCENARIOS))
 THIRD_PARTY := $(filter scenarios/foreign/%,$(SCENARIOS))
@@ -125,6 +126,9 @@ all-steps: ANALYSIS :=
 all-steps: ONCE := --once
 # Debian has no Consul, so its scenario runs only where the program is installed.
 all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
+# A scenario in scenarios/bugs needs the version that has the bug. These need Debian 12's etcd.
+ETCD_BUGS := compaction-crash defragment-full-disk retried-read stalled-leader
+all-steps: $(if $(findstring 3.4.23,$(shell etcd --version 2>&1)),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
@@ -159,7 +163,7 @@ $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): private REQUIRE := raftkv
 $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): test-raftkv
 
 # A scenario that needs optional dependencies is a step of its own, named after its file.
-SCENARIO_STEPS := $(THIRD_PARTY:.yaml=) $(EXTERNAL:.yaml=) $(SERVERS:.yaml=)
+SCENARIO_STEPS := $(THIRD_PARTY:.yaml=) $(EXTERNAL:.yaml=) $(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=)
 $(SCENARIO_STEPS): $(BUILD)/ordeal
 	@$(STEP) $(BUILD)/ordeal run $@.yaml --quiet --no-plots --out $(BUILD)/$@ $(SETTINGS)
 # After a compaction, a watch of etcd 3.4.23 can miss a deletion.
