@@ -104,7 +104,8 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 	say(&to, "%s", kind->name);
 	if (entry->state.state == FAULT_WAITING || entry->state.state == FAULT_NEVER_FIRED)
 		return text;
-	say_amount(&to, kind, entry->fault->amount);
+	if (entry->fault->kind != FAULT_ROT || !servers_supervised(world))
+		say_amount(&to, kind, entry->fault->amount);
 	if (entry->fault->type)
 		say(&to, " %s", entry->fault->type);
 	if (entry->fault->command)
@@ -119,6 +120,10 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 			say(&to, " | ");
 		say_set(&to, world, &entry->hit[part]);
 	}
+	if (servers_describe(entry))
+		say(&to, " (%s)", servers_describe(entry));
+	else if (entry->fault->files.pattern[0])
+		say(&to, " (%s)", entry->fault->files.pattern);
 	return text;
 }
 

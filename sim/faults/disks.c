@@ -1,7 +1,7 @@
 /*
- * Disk errors, full disks, lying syncs and rot. The first three are recomputed from all active
- * faults whenever one begins or ends, and error probabilities are independent. Rot stays until the
- * data is overwritten.
+ * Disk errors, full disks, lying and stalled syncs, and rot. Rot stays until the data is
+ * overwritten. The others are recomputed from all active faults whenever one begins or ends, and
+ * error probabilities are independent. Faults of single files go to the supervisor.
  */
 #include "sim/faults/internal.h"
 
@@ -59,6 +59,40 @@ void end_full_disk(struct world *world, const struct fault *fault, const struct 
 	on_processes(world, hit, mend_disk);
 }
 
+/* Only the supervisor models reads. On other nodes, the fault fires and changes nothing. */
+bool begin_read_error(struct world *world, const struct fault *fault,
+		      const struct endpoint_set *hit)
+{
+	(void)fault;
+	return servers_supervised(world) ? servers_inject(world, hit) : hit->processes != 0;
+}
+
+void end_read_error(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
+{
+	begin_read_error(world, fault, hit);
+}
+
+/* ---- Stalled --------------------------------------------------------------------------------- */
+
+static void update_stall(struct world *world, process_id id)
+{
+	world_disk_stalled(world, id, faults_hold(world, id, (uint64_t)1 << FAULT_STALLED_SYNC));
+}
+
+bool begin_stalled_sync(struct world *world, const struct fault *fault,
+			const struct endpoint_set *hit)
+{
+	(void)fault;
+	return servers_supervised(world) ? servers_inject(world, hit)
+					 : on_processes(world, hit, update_stall);
+}
+
+void end_stalled_sync(struct world *world, const struct fault *fault,
+		      const struct endpoint_set *hit)
+{
+	begin_stalled_sync(world, fault, hit);
+}
+
 /* ---- Dishonest ------------------------------------------------------------------------------- */
 
 static void bend_honesty(struct world *world, process_id id)
@@ -82,14 +116,16 @@ void end_lying_sync(struct world *world, const struct fault *fault, const struct
 /* ---- Rotten ---------------------------------------------------------------------------------- */
 
 /* The fault waits until some data is durable. The time selects the data, so that a sampled fault
- * and its scheduled copy corrupt the same record. On a node that keeps its own files, the fault
- * fires and changes nothing. */
+ * and its scheduled copy corrupt the same record. On an external node that keeps its own files,
+ * the fault fires and changes nothing. */
 bool begin_rot(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
 	uint32_t moment = (uint32_t)(world->now / 1000);
 	uint64_t record = (uint64_t)fault->amount;
 	bool any = false;
 
+	if (servers_supervised(world))
+		return servers_inject(world, hit);
 	for (uint64_t left = hit->processes; left; left &= left - 1) {
 		process_id id = (process_id)lowest_bit(left);
 

@@ -40,7 +40,7 @@ static uint64_t node_work(const struct world *world, const struct fault_entry *e
 	for (uint64_t left = entry->hit[0].processes; left; left &= left - 1) {
 		const struct process *node = &world->processes[lowest_bit(left)];
 
-		if (entry->fault->kind == FAULT_SLOW_DISK)
+		if (entry->fault->kind != FAULT_SLOW_CPU)
 			sum += node->disk.issued + node->disk.syncs + node->disk.durable;
 		else
 			sum += 2 * (uint64_t)node->serviced - node->cpu.queued;
@@ -77,6 +77,11 @@ static bool count_affected(const struct world *world, const struct fault_entry *
 	case FAULT_FLAKY: *count = traffic(world, entry); break;
 	case FAULT_SLOW_DISK:
 	case FAULT_SLOW_CPU: *count = node_work(world, entry); break;
+	/* The supervisor reports the effects on files: see faults_affected_file(). */
+	case FAULT_STALLED_SYNC:
+		*count = servers_supervised(world) ? 0 : node_work(world, entry);
+		break;
+	case FAULT_READ_ERROR: *count = 0; break;
 	case FAULT_WRITE_ERROR: *count = counters->failed_syncs; break;
 	case FAULT_FULL_DISK: /* A program with its own files fails the writes itself. */
 		*count = counters->failed_syncs;
@@ -132,7 +137,8 @@ static bool slows_current_work(struct world *world, const struct fault_entry *en
 	if (kind == FAULT_BANDWIDTH)
 		return has_backlog(world, &hit[0], &hit[1]) ||
 		       (entry->fault->both_ways && has_backlog(world, &hit[1], &hit[0]));
-	if (kind != FAULT_SLOW_DISK && kind != FAULT_SLOW_CPU)
+	if (kind != FAULT_SLOW_DISK && kind != FAULT_SLOW_CPU &&
+	    (kind != FAULT_STALLED_SYNC || servers_supervised(world)))
 		return false;
 	for (uint64_t left = hit->processes; left; left &= left - 1)
 		if (is_busy(world, &world->processes[lowest_bit(left)], kind))

@@ -46,6 +46,7 @@ static struct fault_entry *add_entry(struct world *world, const struct fault *fa
 
 	assert(fault->part_count >= 1 && fault->part_count <= FAULT_PARTS_MAX);
 	entry->fault = fault;
+	entry->number = faults->count;
 	entry->beyond = world_take(world, world->group_count * sizeof(*entry->beyond));
 	*(ref_t *)pages_make(&world->arena, &faults->entries,
 			     faults->count++) = arena_ref(&world->arena, entry);

@@ -161,6 +161,9 @@ enum fault_number {
 	FAULT_UPGRADE,
 	FAULT_SLOW_CPU,
 	FAULT_RUN,
+	FAULT_STALLED_SYNC,
+	FAULT_FREEZE,
+	FAULT_READ_ERROR,
 	FAULT_KINDS
 };
 
@@ -168,6 +171,21 @@ enum fault_number {
 struct command_line {
 	const char *label; /* A name of `server.commands`, or else the start of the words. */
 	const char *words; /* A JSON array of strings. NULL if `label` is a name. */
+};
+
+/* The keys with which a fault selects a part of a server's files. */
+enum file_key { FILE_PATTERN, FILE_DAMAGE, FILE_POSITION, FILE_OFFSET, FILE_BIT, FILE_KEYS };
+enum damage { DAMAGE_FLIP, DAMAGE_ZERO, DAMAGE_TRUNCATE, DAMAGES };
+extern const char *const damage_names[]; /* By enum damage. Ends with NULL. */
+enum { FILE_PATTERN_MAX = 200 };
+
+/* The values of those keys. `rot` samples each one that is not given. */
+struct file_selection {
+	uint32_t given; /* A set of enum file_key. */
+	uint32_t damage, bit;
+	probability_t position; /* Among the file's nonzero bytes. */
+	int64_t offset;
+	char pattern[FILE_PATTERN_MAX + 1];
 };
 
 /* One scheduled fault. */
@@ -184,6 +202,7 @@ struct fault {
 	int64_t amount;
 	const char *type; /* The message type, or the point of a `buggify`. NULL if there is none. */
 	const struct command_line *command; /* Only a `run` has one. */
+	struct file_selection files;
 	/* Unless it is CONSTANT, each run samples `at` or `lasts` from its distribution. Until
 	 * then, that member holds the distribution's minimum, and `lasts` at least 1. */
 	struct distribution at_distribution, lasts_distribution;
@@ -205,6 +224,7 @@ struct fault_kind {
 	const char *const *choices;                      /* of AMOUNT_CHOICE, ended by NULL */
 	unsigned parts_min;                              /* of FAULT_ON_PARTS */
 	enum fault_needs needs;
+	unsigned file_keys;  /* It accepts the first N of enum file_key. */
 	bool typed;          /* takes `type:`, the name of a message */
 	bool optional_type;  /* It accepts `type:`, and affects all messages without that key. */
 	bool datagrams;      /* a connection does no such thing */
@@ -385,7 +405,7 @@ const char *faults_beyond(const struct world *, group_id, enum claim, uint64_t k
 /* Those that have lost something for certain, and have not caught up: see budget.c. */
 uint64_t faults_damaged(struct world *);
 /* The nodes that the heal left whole and connected, or all before a heal. It omits those of
- * membership_outsiders(). */
+ * membership_outsiders(), and servers with damaged files unless they lead. */
 uint64_t faults_core(struct world *);
 /* Those that it left down for ever, and those that it left alive and cut off: nobody before it. */
 uint64_t faults_dead(struct world *);

@@ -251,7 +251,7 @@ uint64_t faults_core(struct world *world)
 {
 	const struct faults *faults = world->faults;
 
-	return faults->core & ~membership_outsiders(world);
+	return faults->core & ~membership_outsiders(world) & ~servers_excused(world);
 }
 
 uint64_t faults_dead(struct world *world)

@@ -15,6 +15,8 @@
 struct fault_entry {
 	const struct fault *fault;
 	struct fault_state state;
+	unsigned number;
+	struct file_effect *on_files; /* See servers.c. It may be NULL. */
 	/* By group: what lies beyond that claim of its protocol; or NULL. */
 	const char *(*beyond)[CLAIMS];
 	struct fault_entry *next_on_links; /* See faults.on_links. */
@@ -180,6 +182,19 @@ void faults_watch_effect(struct world *, struct fault_entry *);
 void faults_record_effect(struct world *, struct fault_entry *);
 /* As faults_had_effect(). */
 bool faults_entry_had_effect(const struct world *, const struct fault_entry *);
+
+/* servers.c */
+/* Whether the nodes run under the supervisor, which carries out faults of processes and files. */
+bool servers_supervised(const struct world *);
+/* Starts or ends a fault in the supervisor. `hit` must be the argument of `begin` or `end`. Returns
+ * false if the fault has no node, or if `rot` has found no data. */
+bool servers_inject(struct world *, const struct endpoint_set *hit);
+/* Returns the files and bytes that the fault has affected so far, in words, or NULL. */
+const char *servers_describe(const struct fault_entry *);
+/* Makes a copy of a `rot` name its sampled file and position, so that these stay if it is moved. */
+void servers_pin_damage(const struct fault_entry *, struct fault *copy);
+/* Returns the nodes with damaged files, except for a leader. They need not work. */
+uint64_t servers_excused(struct world *);
 
 /* timing.c */
 /* Returns entry `index` of the setup's list with its times sampled, or NULL if it would start after
@@ -391,8 +406,8 @@ typedef bool fault_begin(struct world *, const struct fault *, const struct endp
 typedef void fault_end(struct world *, const struct fault *, const struct endpoint_set *hit);
 
 /* processes.c */
-fault_begin begin_crash, begin_wipe, begin_pause, begin_power_cut, begin_upgrade;
-fault_end end_crash, end_wipe, end_pause;
+fault_begin begin_crash, begin_wipe, begin_pause, begin_power_cut, begin_upgrade, begin_freeze;
+fault_end end_crash, end_wipe, end_pause, end_freeze;
 /* groups.c */
 fault_begin begin_join, begin_leave;
 /* buggify.c */
@@ -413,7 +428,8 @@ fault_begin begin_slowdown;
 fault_end end_slowdown;
 /* disks.c */
 fault_begin begin_write_error, begin_full_disk, begin_lying_sync, begin_rot;
-fault_end end_write_error, end_full_disk, end_lying_sync;
+fault_begin begin_stalled_sync, begin_read_error;
+fault_end end_write_error, end_full_disk, end_lying_sync, end_stalled_sync, end_read_error;
 /* voters.c */
 fault_begin begin_admit, begin_dismiss, begin_transfer;
 /* Sends REQUEST_VOTERS to the leader. Returns false if the request cannot be made now. */

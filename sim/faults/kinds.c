@@ -150,7 +150,9 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 			 "index; 0 selects a random log record, metadata record or snapshot. If "
 			 "the "
 			 "protocol declares `survives_silent_rot`, a bit of a metadata record "
-			 "flips unnoticed.",
+			 "flips unnoticed. On an unmodified server, it flips a bit of a file, zeroes "
+			 "a block or truncates the file.",
+		 .file_keys = FILE_KEYS,
 		 .shape = FAULT_ON_PROCESSES,
 		 .amount = AMOUNT_COUNT,
 		 .amount_key = "record",
@@ -486,6 +488,48 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 		       .shape = FAULT_ON_PROCESSES,
 		       .opt_in = true,
 		       .begin = begin_run},
+	/* disks.c */
+	[FAULT_STALLED_SYNC] =
+		{.name = "stalled_sync",
+		 .help = "Makes the node's current or next sync last until the fault ends. A "
+			 "server's other threads continue, and so do its syncs of other files.",
+		 .shape = FAULT_ON_PROCESSES,
+		 .needs = NEEDS_DELAY,
+		 .file_keys = 1,
+		 .lasts = true,
+		 .opt_in = true,
+		 .begin = begin_stalled_sync,
+		 .end = end_stalled_sync},
+	/* processes.c */
+	[FAULT_FREEZE] =
+		{.name = "freeze",
+		 .help = "Stops the processes of a server while its kernel keeps running, so TCP "
+			 "accepts connections and acknowledges data. On other nodes, it is a "
+			 "`pause`.",
+		 .shape = FAULT_ON_PROCESSES,
+		 .needs = NEEDS_PAUSE,
+		 .lasts = true,
+		 .opt_in = true,
+		 .begin = begin_freeze,
+		 .end = end_freeze},
+	/* disks.c */
+	[FAULT_READ_ERROR] = {.name = "read_error",
+			      .help = "Fails each read from the disk of a server with probability "
+				      "`share`. The error is EIO.",
+			      .shape = FAULT_ON_PROCESSES,
+			      .amount = AMOUNT_SHARE,
+			      .amount_key = "share",
+			      .amount_fallback = CERTAIN,
+			      .amount_min = 1,
+			      .amount_max = CERTAIN,
+			      .drawn_least = CERTAIN / 20,
+			      .drawn_most = CERTAIN,
+			      .needs = NEEDS_WRITE_ERRORS,
+			      .file_keys = 1,
+			      .lasts = true,
+			      .opt_in = true,
+			      .begin = begin_read_error,
+			      .end = end_read_error},
 };
 
 const char *fault_name(unsigned kind)

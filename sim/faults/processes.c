@@ -1,5 +1,5 @@
 /*
- * What faults do to processes: crash, wipe, pause.
+ * What faults do to processes: crash, wipe, pause, freeze.
  *
  * A process comes back when the last fault that keeps it down ends, and stands still again if one
  * asks for that. Whoever is down already can be neither crashed nor paused: such a fault hits
@@ -33,6 +33,14 @@ bool faults_keep_down(struct world *world, process_id id)
 	       faults_hold(world, id, 1u << FAULT_CRASH | 1u << FAULT_WIPE | 1u << FAULT_POWER_CUT);
 }
 
+/* Without a kernel that could run on, a `freeze` is a `pause`. */
+static bool keeps_paused(struct world *world, process_id id)
+{
+	uint64_t freezes = servers_supervised(world) ? 0 : (uint64_t)1 << FAULT_FREEZE;
+
+	return faults_hold(world, id, 1u << FAULT_PAUSE | freezes);
+}
+
 void faults_release(struct world *world, process_id id)
 {
 	if (faults_keep_down(world, id))
@@ -45,7 +53,7 @@ void faults_release(struct world *world, process_id id)
 	world_restart(world, id);
 	if (was_down)
 		workload_node_restarted(world, id);
-	if (faults_hold(world, id, 1u << FAULT_PAUSE))
+	if (keeps_paused(world, id))
 		world_pause(world, id);
 }
 
@@ -138,7 +146,7 @@ bool begin_pause(struct world *world, const struct fault *fault, const struct en
 
 static void resume_process(struct world *world, process_id id)
 {
-	if (!faults_hold(world, id, 1u << FAULT_PAUSE))
+	if (!keeps_paused(world, id))
 		world_resume(world, id);
 }
 
@@ -146,4 +154,19 @@ void end_pause(struct world *world, const struct fault *fault, const struct endp
 {
 	(void)fault;
 	on_processes(world, hit, resume_process);
+}
+
+bool begin_freeze(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
+{
+	if (!servers_supervised(world))
+		return begin_pause(world, fault, hit);
+	return somebody_lives(world, hit) && servers_inject(world, hit);
+}
+
+void end_freeze(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
+{
+	if (servers_supervised(world))
+		servers_inject(world, hit);
+	else
+		end_pause(world, fault, hit);
 }

@@ -274,4 +274,5 @@ void faults_as_scheduled(const struct world *world, unsigned number, struct faul
 		fault->lasts = entry->ends_early - entry->state.began;
 	for (unsigned part = 0; part < fault->part_count; part++)
 		fault->part[part] = target_of(world, &entry->hit[part]);
+	servers_pin_damage(entry, fault);
 }

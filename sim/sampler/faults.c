@@ -17,7 +17,8 @@ static const unsigned extra_weight[FAULT_KINDS] = {
 	[FAULT_DELAY] = 4,      [FAULT_PARTITION] = 6,   [FAULT_CUT] = 4,
 	[FAULT_PAUSE] = 2,      [FAULT_SLOW_DISK] = 2,   [FAULT_WIPE] = 2,
 	[FAULT_CLOCK_JUMP] = 2, [FAULT_CLOCK_DRIFT] = 1, [FAULT_POWER_CUT] = 2,
-	[FAULT_HOLD] = 3,       [FAULT_REPLAY] = 1};
+	[FAULT_HOLD] = 3,       [FAULT_REPLAY] = 1,      [FAULT_STALLED_SYNC] = 4,
+	[FAULT_FREEZE] = 3,     [FAULT_READ_ERROR] = 1};
 
 static bool has_leader(const struct scenario *scenario)
 {
@@ -221,6 +222,7 @@ static void sample_failovers(struct sample *sample, const unsigned *weights)
 
 	if (!weights[kind])
 		return;
+	kind = server_vary_failover(sample, weights, kind);
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
 	length = sample_clamp(length, MILLISECOND, HOUR);

@@ -147,6 +147,9 @@ struct nemesis *sample_add_nemesis(struct sample *sample);
 /* server.c: changes the weights of fault kinds, and adds nemeses, if the nodes are unmodified
  * servers or have similar features. Other samples are not affected. */
 void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT_KINDS]);
+/* Returns `kind`, or a similar kind that can depose the leader of unmodified servers. */
+unsigned server_vary_failover(struct sample *sample, const unsigned weights[FAULT_KINDS],
+			      unsigned kind);
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS]);
 
 /* server.c: returns `budget`, or more events if a server's run has high fixed costs. */

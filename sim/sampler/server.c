@@ -32,10 +32,24 @@ void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT
 		weights[FAULT_DUPLICATE] = weights[FAULT_REPLAY] = weights[FAULT_CORRUPT] = 0;
 		weights[FAULT_DROP] = weights[FAULT_DROP] != 0;
 	}
+	if (!scenario->server) /* `pause` and `slow_disk` have much the same effect there. */
+		weights[FAULT_FREEZE] = weights[FAULT_STALLED_SYNC] = 0;
+	if (!weights[FAULT_ROT]) /* Few servers claim to cope with a disk that cannot be read. */
+		weights[FAULT_READ_ERROR] = 0;
 	weights[FAULT_RUN] = commands_are_sampled(scenario) ? 8 : 0;
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		if (machine.avoided_faults >> kind & 1)
 			weights[kind] = 0;
+}
+
+unsigned server_vary_failover(struct sample *sample, const unsigned weights[FAULT_KINDS],
+			      unsigned kind)
+{
+	if (kind == FAULT_PAUSE && weights[FAULT_FREEZE] && sample_chance(sample, 60))
+		return FAULT_FREEZE;
+	if (kind == FAULT_DELAY && weights[FAULT_STALLED_SYNC] && sample_chance(sample, 50))
+		return FAULT_STALLED_SYNC;
+	return kind;
 }
 
 /* Only the clients' history reveals a bug, so operations should cost as much as the idle cluster.
@@ -117,6 +131,22 @@ static void sample_commands(struct sample *sample, const unsigned weights[FAULT_
 	nemesis->wait = (struct distribution){UNIFORM, 0, sample_round(wait), 0};
 }
 
+/* A server reads most of its files only at a boot, so the same node also restarts. */
+static void sample_bad_disk(struct sample *sample, const unsigned weights[FAULT_KINDS])
+{
+	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 1, 4));
+	bool fails_reads = weights[FAULT_READ_ERROR] && sample_chance(sample, 20);
+
+	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0}}};
+	nemesis->weight[fails_reads ? FAULT_READ_ERROR : FAULT_ROT] = 8;
+	nemesis->weight[FAULT_CRASH] = 1;
+	nemesis->burst = 2;
+	nemesis->limit *= 2;
+	if (fails_reads) /* The error must outlast the crash. */
+		nemesis->lasts = (struct distribution){UNIFORM, MILLISECOND,
+						       sample_round(sample->recovery), 0};
+}
+
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS])
 {
 	const struct machine_model machine = server_machine(&sample->scenario);
@@ -127,4 +157,7 @@ void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KI
 		sample_rolling_upgrade(sample);
 	if (weights[FAULT_RUN] && sample_chance(sample, 75))
 		sample_commands(sample, weights);
+	if (machine.inject && weights[FAULT_ROT] && weights[FAULT_POWER_CUT] &&
+	    sample_chance(sample, 60))
+		sample_bad_disk(sample, weights);
 }

@@ -24,6 +24,14 @@ static bool is_amount(const struct fault_kind *kind, const char *name)
 	return kind && kind->amount != AMOUNT_NONE && !strcmp(kind->amount_key, name);
 }
 
+static bool is_file_key(const struct fault_kind *kind, const char *name)
+{
+	for (unsigned i = 0; kind && i < kind->file_keys; i++)
+		if (!strcmp(file_keys[i].name, name))
+			return true;
+	return false;
+}
+
 static const char type_key[] = "type";
 
 /* The key that fills `type` or `command` of struct fault, or NULL if the kind takes none. */
@@ -72,6 +80,8 @@ static bool known_keys(struct reading *reading, const struct node *map,
 		more[count++] = kind->amount_key;
 	if (name_key(kind))
 		more[count++] = name_key(kind);
+	for (unsigned i = 0; kind && i < kind->file_keys; i++)
+		more[count++] = file_keys[i].name;
 	for (const struct node *entry = map->first; entry; entry = entry->next) {
 		const struct key *key = key_named(IN_FAULT, entry->text);
 
@@ -79,6 +89,7 @@ static bool known_keys(struct reading *reading, const struct node *map,
 			refuse(reading, entry, "\"%s\" is not implemented; accepted: %s", key->name,
 			       key->help);
 		else if (key || kind_named(entry->text) || is_amount(kind, entry->text) ||
+			 is_file_key(kind, entry->text) ||
 			 (name_key(kind) && !strcmp(entry->text, name_key(kind))))
 			continue;
 		else if (kind && names_target(entry->text))
@@ -147,6 +158,57 @@ static void read_amount(struct reading *reading, const struct node *map, const s
 		refuse(reading, at, "\"%s\" requires the key \"%s\"; accepted: %s", kind->name,
 		       key.name, accepted.bytes);
 		free(accepted.bytes);
+	}
+}
+
+/* ---- Which files ----------------------------------------------------------------------------- */
+
+static bool read_pattern(struct reading *reading, const struct node *node, struct fault *fault)
+{
+	char *pattern = NULL;
+	bool read = read_key(reading, &file_keys[FILE_PATTERN], node, &pattern);
+
+	if (read)
+		snprintf(fault->files.pattern, sizeof(fault->files.pattern), "%s", pattern);
+	free(pattern);
+	return read;
+}
+
+static void read_files(struct reading *reading, const struct node *map,
+		       const struct fault_kind *kind, struct fault *fault)
+{
+	const struct file_selection *files = &fault->files;
+
+	for (unsigned i = 0; i < kind->file_keys; i++) {
+		const char *name = file_keys[i].name;
+		const struct node *node = tree_find(map, name);
+
+		if (node && !reading->scenario->server)
+			refuse(reading, tree_key(map, name),
+			       "%s: only an unmodified server has files; remove this key", name);
+		else if (node && (i == FILE_PATTERN ? read_pattern(reading, node, fault)
+						    : read_key(reading, &file_keys[i], node, fault)))
+			fault->files.given |= 1U << i;
+	}
+	if (files->given >> FILE_OFFSET & files->given >> FILE_POSITION & 1)
+		refuse(reading, tree_key(map, "offset"),
+		       "\"offset\" and \"position\" both select the byte; accepted: one of them");
+	if (files->given >> FILE_BIT & 1 && files->damage != DAMAGE_FLIP)
+		refuse(reading, tree_key(map, "bit"), "\"bit\" requires damage: flip");
+	if (fault->kind == FAULT_ROT && fault->amount && reading->scenario->server)
+		warn_of(reading, tree_key(map, "record"),
+			"record does not apply: a server has files; use the keys file and position");
+}
+
+static void write_files(const struct fault *fault, struct text *out)
+{
+	const char *pattern = fault->files.pattern;
+
+	for (unsigned i = 0; i < FILE_KEYS; i++) {
+		if (!(fault->files.given >> i & 1))
+			continue;
+		text_add(out, ", %s: ", file_keys[i].name);
+		value_write(&file_keys[i], i == FILE_PATTERN ? (const void *)&pattern : fault, out);
 	}
 }
 
@@ -339,6 +401,7 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 	bool whom = read_whom(reading, what->value, kind, fault);
 
 	read_amount(reading, map, what, kind, fault);
+	read_files(reading, map, kind, fault);
 	if (whom && (kind->typed || (kind->optional_type && tree_find(map, type_key))))
 		read_type(reading, map, what, fault);
 	if (fault->kind == FAULT_BUGGIFY)
@@ -418,6 +481,7 @@ static void write_fault(const struct scenario *scenario, const struct fault *fau
 		text_add(out, ", %s: ", amount.name);
 		value_write(&amount, fault, out);
 	}
+	write_files(fault, out);
 	if (fault->lasts) {
 		text_add(out, ", for: ");
 		write_timing(fault->lasts, &fault->lasts_distribution, out);

@@ -347,6 +347,8 @@ static json_t *of_fault(const struct fault_kind *kind)
 		    json_string("A name from server.commands, or a program and its arguments."));
 		json_array_append_new(required, json_string("command"));
 	}
+	for (unsigned i = 0; i < kind->file_keys; i++)
+		put(properties, file_keys[i].name, of_key(&file_keys[i]));
 	if (kind->typed || kind->optional_type)
 		put(properties, "type", of_sorts());
 	if (kind->typed)

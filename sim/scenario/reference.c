@@ -113,6 +113,9 @@ static void write_parameters(const struct fault_kind *kind, const char *mark, st
 			 "%stype%s (%s): a message type of the protocol, or request, answer, "
 			 "redirect, refusal or proposal. ",
 			 mark, mark, kind->typed ? "required" : "default: all types");
+	for (const struct key *each = file_keys; each < file_keys + kind->file_keys; each++)
+		text_add(out, "%s%s%s (servers only; default: %s: %s ", mark, each->name, mark,
+			 each->fallback + 1, each->help);
 	if (kind->amount == AMOUNT_NONE)
 		return;
 	text_add(out, "%s%s%s (%s", mark, kind->amount_key, mark,

@@ -453,8 +453,11 @@ const struct key schema[] = {
 		NULL, 0},
 	{IN_SERVER_SURVIVES, "wipe", TYPE_FLAG, IN_JSON, ANY, "false",
 		"A node recovers from the loss of its disk.", NULL, 0},
+	{IN_SERVER_SURVIVES, "rot", TYPE_FLAG, IN_JSON, ANY, "false",
+		"Files may be damaged on a minority of the nodes. Those may stop, but no "
+		"acknowledged data is lost or corrupted.", NULL, 0},
 	{IN_SERVER_SURVIVES, "disk_errors", TYPE_FLAG, IN_JSON, ANY, "true",
-		"Writes may fail with ENOSPC, and syncs with EIO. The server may exit then.",
+		"Writes may fail with ENOSPC, and syncs and reads with EIO. The server may exit then.",
 		NULL, 0},
 	{IN_SERVER_SURVIVES, "partitions", TYPE_FLAG, IN_JSON, ANY, "true",
 		"Links may be cut.", NULL, 0},
@@ -1105,6 +1108,23 @@ struct key key_of_option(const struct option *option)
 		.choices = option->choices,
 	};
 }
+
+const struct key file_keys[FILE_KEYS] = {
+	[FILE_PATTERN] = {IN_FAULT, "file", TYPE_TEXT, 0, sizeof(char *), 1, FILE_PATTERN_MAX,
+		"(any file)", "A pattern for the files of a server, such as `*.wal`.", NULL, 0},
+	[FILE_DAMAGE] = {IN_FAULT, "damage", TYPE_CHOICE, AT(struct fault, files.damage), ANY,
+		"(random)", "`flip` inverts a bit of the selected byte, `zero` zeroes its 4 KiB "
+		"block, and `truncate` removes it and all later bytes.", damage_names, 0},
+	[FILE_POSITION] = {IN_FAULT, "position", TYPE_PROBABILITY, AT(struct fault, files.position),
+		0, PROBABILITY_ONE, "(random)",
+		"Selects one of the file's nonzero bytes: 0% is the first, and 100% the last.",
+		NULL, 0},
+	[FILE_OFFSET] = {IN_FAULT, "offset", TYPE_COUNT, AT(struct fault, files.offset), 0,
+		INT64_C(1) << 44, "(none)", "Selects the byte at this offset, in place of `position`.",
+		NULL, 0},
+	[FILE_BIT] = {IN_FAULT, "bit", TYPE_COUNT, AT(struct fault, files.bit), 0, 7, "(random)",
+		"The bit to flip. 0 is the least significant one.", NULL, 0},
+};
 
 struct key key_of_amount(const struct fault_kind *kind)
 {

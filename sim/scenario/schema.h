@@ -200,6 +200,8 @@ bool key_required(const struct key *);
 
 struct key key_of_option(const struct option *);
 struct key key_of_amount(const struct fault_kind *);
+/* Members of a struct fault, except that the base of FILE_PATTERN is a `char *`. */
+extern const struct key file_keys[FILE_KEYS];
 static inline bool key_derived(const struct key *key)
 {
 	return key->fallback && key->fallback[0] == '(';

@@ -1,7 +1,7 @@
 /*
  * Finds the cause of a program's end. A server may give up after an injected disk error, or if it
  * needs a call that the supervisor lacks. Either must closely precede the end, and neither excuses
- * a memory fault.
+ * a memory fault. If the fault model has `rot`, a node that has met damage may end in any way.
  */
 #include <assert.h>
 #include <sys/wait.h>
@@ -31,7 +31,8 @@ static int64_t longest_shutdown(const struct supervised_node *node)
 static bool is_recent(const struct supervised_node *node, int64_t time)
 {
 	return time >= node->started_at &&
-	       machine_now(node->machine) - time <= longest_shutdown(node);
+	       machine_now(node->machine) - time - node_faults_delay(node, time) <=
+		       longest_shutdown(node);
 }
 
 /* Whether a memory fault has just preceded the end of a process. The process may be a child of the
@@ -95,6 +96,9 @@ struct exit_cause exits_find_cause(const struct node_program *program)
 	int64_t error_at = program->disk_errors.latest;
 	bool faulted = has_recent_fault(program);
 
+	cause.damaged = files_damage_was_visible(node->files) &&
+			json_is_true(json_object_get(json_object_get(node->settings, "survives"),
+						     "rot"));
 	if (error_at)
 		cause.disk_error_age = machine_now(node->machine) - error_at;
 	if (faulted && !has_recovered(program))

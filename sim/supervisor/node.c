@@ -344,7 +344,11 @@ static bool start_next(struct supervised_node *node)
 	if (!node->installed)
 		files_sync_all(node->files);
 	node->installed = true;
-	return start_servers(node);
+	files_suspend_faults(node->files, false);
+	if (!start_servers(node))
+		return false;
+	node_faults_apply(node);
+	return true;
 }
 
 /* ---- Running --------------------------------------------------------------------------------- */
@@ -397,6 +401,18 @@ static void report_end(const struct node_program *program, const char *end,
 	free(finding.bytes);
 }
 
+/* A restart may repair the damage, or expose it. A node that ends again stays down. */
+static void end_after_damage(struct supervised_node *node, const char *name, const char *end)
+{
+	node_process_crash(node);
+	if (node->faults.damaged_exits++ == 0) {
+		effect_with_text("exit", NULL, "%s %s after damage to a file", name, end);
+		return;
+	}
+	effect_with_text("note", NULL, "%s %s after damage to a file, and stays down", name, end);
+	effect_begin("stop");
+}
+
 /* Returns false if the node has stopped. */
 static bool handle_end(struct supervised_node *node, const struct node_program *program)
 {
@@ -408,6 +424,10 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 	describe_cause(&cause, program->status, circumstances, sizeof(circumstances));
 	if (!node->installed && program->status == 0)
 		return start_next(node);
+	if (cause.damaged) {
+		end_after_damage(node, program->name, end);
+		return false;
+	}
 	if (WIFEXITED(program->status) && program->status != 0 && missing_report(program))
 		return false;
 	if (!node->installed) {
@@ -570,7 +590,8 @@ static bool configure(struct supervised_node *node, unsigned node_count)
 		return false;
 	while (strcmp(files_model_names[model], settings_text(settings, "file_system")) != 0)
 		model++;
-	node->files = files_new(&(struct files_setup){.model = model, .sync = on_sync});
+	node->files = files_new(&(struct files_setup){
+		.model = model, .sync = on_sync, .affected = node_faults_on_affected});
 	return true;
 }
 
@@ -647,7 +668,9 @@ void node_boot(struct supervised_node *node, const struct node_boot *boot)
 	node->client_program = (struct node_program){node, "client", .labelled = true};
 	if (!node->installed) {
 		files_set_error(node->files, 0);
+		files_suspend_faults(node->files, true);
 		files_wipe(node->files);
+		node->faults.damaged_exits = 0;
 		if (!programs_install(node) || (node->seed && !seed_install(node->seed, node)))
 			return;
 	}
@@ -701,6 +724,11 @@ void node_wake(struct supervised_node *node)
 {
 	node->wake_at = TIME_NEVER;
 	run(node);
+}
+
+void node_wake_soon(struct supervised_node *node)
+{
+	set_timer(node, uptime(node));
 }
 
 /* Disk faults do not affect the set-up. */

@@ -68,6 +68,14 @@ struct node_boot {
 	int64_t client_timeout;
 };
 
+/* The state of faults.c. */
+struct node_faults {
+	unsigned freezes, stalls; /* The numbers of active faults. */
+	/* The latest period with either of them, in the time of events. */
+	int64_t delayed_from, delayed_until;
+	unsigned damaged_exits; /* Since the last wipe. */
+};
+
 /* Starts zeroed, except for `host`, `group` and `number`. */
 struct supervised_node {
 	struct host *host;
@@ -87,6 +95,7 @@ struct supervised_node {
 	bool has_been_ready; /* At any time of the run. */
 	bool joins;          /* It has not been ready since it joined with an empty disk. */
 	int last_id;         /* Of the processes and threads of earlier machines. */
+	struct node_faults faults;
 
 	/* These last until a power cut. */
 	struct machine *machine;
@@ -123,11 +132,24 @@ void node_receive(struct supervised_node *node, unsigned from, const void *bytes
 /* Lets the machine compute, after the caller has given it input. */
 void node_run(struct supervised_node *node);
 void node_wake(struct supervised_node *node);
+/* Requests an event that lets the machine compute at once, or at the end of a `pause`. */
+void node_wake_soon(struct supervised_node *node);
 void node_sync_done(struct supervised_node *node, enum files_sync_result result);
 void node_process_crash(struct supervised_node *node);
 void node_power_cut(struct supervised_node *node, bool keeps_unsynced, uint64_t seed);
 /* Ends the node's part in the run, and zeroes it again. */
 void node_end(struct supervised_node *node);
+
+/* faults.c */
+
+/* Handles the event `fault`. No program runs during it. */
+void node_faults_on_event(struct supervised_node *node, struct packed event);
+/* For `affected` of struct files_setup. */
+void node_faults_on_affected(unsigned fault, const char *path);
+/* Applies the active faults to the programs that have just started. */
+void node_faults_apply(struct supervised_node *node);
+/* Returns the time since `since`, on the machine's clock, that a freeze or a stall has taken. */
+int64_t node_faults_delay(const struct supervised_node *node, int64_t since);
 
 /* exits.c */
 
@@ -139,6 +161,7 @@ struct exit_cause {
 	bool deliberate;   /* The program has exited by itself, without a panic. */
 	bool excused;      /* That error explains the end. */
 	const char *doubt; /* Why an excused end may be a memory fault, or NULL. */
+	bool damaged;      /* The server may stop, because it has met a damaged file. */
 	const struct unsupported_call *unsupported; /* It explains the end, or is NULL. */
 };
 /* Call it when the program has ended, before the machine runs again. */

@@ -245,9 +245,11 @@ static json_t *fault_model(json_t *settings)
 {
 	json_t *model = json_copy(json_object_get(settings, "survives"));
 	bool wipe = json_is_true(json_object_get(model, "wipe"));
+	bool rot = json_is_true(json_object_get(model, "rot"));
 	bool drift = json_is_true(json_object_get(model, "clock_drift"));
 
 	json_object_set_new(model, "wipe", json_string(wipe ? "recovers" : "no"));
+	json_object_set_new(model, "rot", json_string(rot ? "falls_silent" : "no"));
 	json_object_set_new(model, "clock_drift_ppm", json_integer(drift ? -1 : 0));
 	json_object_del(model, "clock_drift");
 	json_object_set(model, "reordered_unsynced", json_object_get(model, "lost_unsynced"));

@@ -148,6 +148,7 @@ static void handle_node_event(struct supervisor *supervisor, struct packed event
 			{"durable", on_durable},
 			{"boot", on_boot},
 			{"crash", on_crash},
+			{"fault", node_faults_on_event},
 			{"command", node_commands_start}};
 	uint64_t number = packed_integer(event, "node");
 	int64_t now = (int64_t)packed_integer(event, "now");

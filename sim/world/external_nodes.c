@@ -45,6 +45,14 @@ void world_handler_waits(struct env *env)
 	process_of(env)->world->outside->calls++;
 }
 
+void world_handler_stops_node(struct env *env)
+{
+	struct process *process = process_of(env);
+
+	process->powered = process->falls_silent = true;
+	process->world->ask_when_handled = true;
+}
+
 void world_handler_failed(struct env *env, enum failure_kind kind, const char *detail,
 			  const char *how)
 {

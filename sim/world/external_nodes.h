@@ -22,6 +22,8 @@ bool world_buggify_is_enabled(struct env *env, unsigned point);
 
 /* Restarts the handler's CPU time limit, while the handler waits for another process. */
 void world_handler_waits(struct env *env);
+/* After the handler, the node's programs have ended and are not restarted. Its kernel runs on. */
+void world_handler_stops_node(struct env *env);
 /* Ends the run with `protocol-crashed`. `detail` becomes part of the finding ID. `how` completes
  * the sentence "n1 ...". */
 _Noreturn void world_handler_failed(struct env *env, enum failure_kind kind, const char *detail,

@@ -6,8 +6,8 @@
 
 typedef void operator_handler(struct env *env, void *state, const void *argument);
 
-/* Calls `handler` at once, as a handler of the node. The node must be up, and no handler may be
- * running. */
+/* Calls `handler` at once, as a handler of the node. No handler may be running. The node must be
+ * up, unless `handler` is the `inject` of its machine model. */
 void world_operate(struct world *world, process_id node, operator_handler *handler,
 		   const void *argument);
 

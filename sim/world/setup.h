@@ -62,6 +62,9 @@ enum machine_stop {
 struct machine_model {
 	/* A last handler before the node stops. Without it, every crash is a power cut. */
 	void (*stopping)(struct env *env, void *state, enum machine_stop stop);
+	/* A handler that carries out a struct server_fault (sim/faults/servers.h), even while the
+	 * node is down or paused. Only the supervisor has it. */
+	void (*inject)(struct env *env, void *state, const void *fault);
 	bool reachable; /* After a process crash, it still handles messages from other nodes. */
 	bool own_files; /* The program keeps the data. The simulated disk only times its syncs. */
 	bool upgrades;  /* It has a second version. */

@@ -280,6 +280,8 @@ static bool sync_due(struct world *world, uint32_t ref)
 
 	if (generation != (process->disk.generation & (UINT32_MAX >> (ITEM_BITS + 6))))
 		return false; /* a crash ended this sync */
+	if (unlikely(process->disk.stalled))
+		return false;
 	fingerprint_words(world, (uint64_t)ITEM_SYNC << 32 | process->id, process->disk.syncing);
 	trace_process(world, TRACE_SYNC, process, process->disk.syncing, 0);
 	caused_by(world, process->disk.syncing_by);

@@ -221,6 +221,10 @@ void world_disk_slower(struct world *, process_id, uint32_t times_thousandth);
 void world_disk_failing(struct world *, process_id, probability_t);
 void world_disk_full(struct world *, process_id, bool);
 void world_disk_lying(struct world *, process_id, bool);
+/* While a disk is stalled, its current or next sync does not finish. */
+void world_disk_stalled(struct world *, process_id, bool);
+/* Records that a fault has damaged a file of a server. Only a wipe counts as a repair. */
+void world_disk_note_damaged_file(struct world *, process_id);
 /* Damages the log record of that index, the cell of that key, the snapshot: what reads it is told.
  * False: nothing whole and durable is there. It stays so until it is removed or written anew. */
 bool world_disk_rot(struct world *, process_id, enum store, uint64_t key);

@@ -24,6 +24,28 @@ static void slow_disks_multiply(void)
 	stage_close(&stage);
 }
 
+static void stalled_sync_ends_with_the_last_fault(void)
+{
+	struct stage stage;
+
+	stage_open(&stage);
+	on_process(&stage, FAULT_STALLED_SYNC, 100 * MS, 200 * MS, N1);
+	on_process(&stage, FAULT_STALLED_SYNC, 200 * MS, 200 * MS, N1);
+	on_process(&stage, FAULT_SLOW_DISK, 250 * MS, 100 * MS, N1)->amount = 2000;
+	stage_begin(&stage);
+	play(&stage, 100 * MS);
+	uint64_t stalled = chat(&stage, N1)->synced, other = chat(&stage, N2)->synced;
+
+	play(&stage, 399 * MS);
+	EQUAL(chat(&stage, N1)->synced, stalled);
+	EQUAL(status(&stage, N1), UP);
+	CU_ASSERT(chat(&stage, N2)->synced > other);
+	play(&stage, 400 * MS);
+	CU_ASSERT(chat(&stage, N1)->synced > stalled);
+	CU_ASSERT(faults_had_effect(stage.world, 0));
+	stage_close(&stage);
+}
+
 static void write_errors_kill(void)
 {
 	struct stage stage;
@@ -194,6 +216,7 @@ static void disk_mended_under_crash(void)
 }
 
 CU_TestInfo fault_disks_tests[] = {
+	{"a stalled sync ends with the last fault", stalled_sync_ends_with_the_last_fault},
 	{"slow disks are slow, and slownesses multiply", slow_disks_multiply},
 	{"write errors kill who cannot handle them, until they end", write_errors_kill},
 	{"full disks kill who cannot handle them, until the last has room again", full_disks_kill},

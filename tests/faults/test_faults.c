@@ -29,6 +29,7 @@ static uint64_t shape_of_world(struct stage *stage)
 		shape = shape * 31 + process->disk.failing;
 		shape = shape * 31 + process->disk.full;
 		shape = shape * 31 + process->disk.lying;
+		shape = shape * 31 + process->disk.stalled;
 		for (unsigned j = 0; j < PROCESSES; j++) {
 			struct link *link = world_link(stage->world, (endpoint_t)i, (endpoint_t)j);
 
@@ -78,11 +79,11 @@ static void check_history(struct stage *stage, enum fault_number kind, nanosecon
 	EQUAL(over->time, ends);
 }
 
-/* test_fault_targets.c, test_servers.c and test_operator_commands.c have the other kinds. */
+/* test_fault_targets.c and the suites of tests/supervisor have the other kinds. */
 static bool suits_any_protocol(unsigned kind)
 {
 	return !fault_asks_leader(kind) && !fault_changes_groups(kind) && kind != FAULT_UPGRADE &&
-	       kind != FAULT_RUN;
+	       kind != FAULT_RUN && kind != FAULT_READ_ERROR;
 }
 
 static void each_kind(void)

@@ -16,8 +16,10 @@ static void scenarios_page(void)
 static void faults_page(void)
 {
 	follow_page("sim/docs/faults.md", 13, 3, 8);
-	/* These two need a server, which the suites `servers` and `operator_commands` run. */
-	EQUAL(shell("cat *.yaml; grep -oE 'at: .s, (upgrade|run): n.' $HERE/sim/docs/faults.md"),
+	/* These need a server, which the suites `servers`, `operator_commands` and `server_faults`
+	 * run. */
+	EQUAL(shell("cat *.yaml; "
+		    "grep -oE 'at: .s, (upgrade|run|read_error): n.' $HERE/sim/docs/faults.md"),
 	      0);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
 		char entry[40];

@@ -143,8 +143,9 @@ static void test_rot_excuses_nothing(void)
 {
 	begin();
 	expect(VIOLATED, "overwrite", "no-file-sync",
-	       POWER_CUTS " --set 'faults=[{at: 1ms, rot: n1}]'");
-	expect(VIOLATED, "overwrite", "late-garbage", "--set 'faults=[{at: 1ms, rot: n1}]'");
+	       POWER_CUTS " --set 'faults=[{at: 1ms, rot: n1, file: absent}]'");
+	expect(VIOLATED, "overwrite", "late-garbage",
+	       "--set 'faults=[{at: 1ms, rot: n1, file: absent}]'");
 	shell_end();
 }
 

@@ -33,6 +33,16 @@ static bool is_supervised(const struct scenario *scenario)
 	return scenario->server != NULL;
 }
 
+static bool is_unsupervised(const struct scenario *scenario)
+{
+	return !is_supervised(scenario);
+}
+
+static bool hides_its_files(const struct scenario *scenario)
+{
+	return has_own_files(scenario) && !is_supervised(scenario);
+}
+
 static bool has_no_buggify_points(const struct scenario *scenario)
 {
 	for (unsigned i = 0; i < scenario->group_count; i++)
@@ -152,8 +162,11 @@ static bool has_sentinel(const struct scenario *scenario)
 static const struct exemption by_system[] = {
 	{has_own_files, .reason = "the program keeps its own files",
 	 KEYS(KEY(DISK, "bandwidth"), KEY(NODE_DISK, "bandwidth"), KEY(DISK, "torn"),
-	      {IN_DISK, "crash", .only = "reorder"}),
+	      {IN_DISK, "crash", .only = "reorder"})},
+	{hides_its_files, .reason = "the program keeps its own files", KEYS({0}),
 	 .faults = KIND(ROT)},
+	{is_unsupervised, .reason = "only an unmodified server's reads can fail", KEYS({0}),
+	 .faults = KIND(READ_ERROR)},
 	{has_external_nodes, .reason = "Ordeal removes a torn entry before an external node boots",
 	 KEYS(KEY(DISK, "torn"))},
 	{is_supervised, .reason = "the program gets each value as a short number",

@@ -515,3 +515,66 @@ struct undo_loss content_power_cut(struct content *content, uint64_t seed)
 	undo_clear(log);
 	return loss;
 }
+
+int64_t content_next_on_disk(struct content *content, int64_t from, int64_t to)
+{
+	const struct undo_log *log = &content->log;
+	struct ranges dirty = {0};
+
+	content_capture(content, from, to);
+	for (size_t i = log->first; i < log->count; i++) {
+		const struct undo *change = &log->changes[i];
+
+		if (change->kind != UNDO_RESIZE && !disk_written_back(content->disk, change->time))
+			ranges_add(&dirty, change->from / DISK_PAGE, pages_up_to(change->to));
+	}
+	for (int64_t page = from / DISK_PAGE; from < to; from = ++page * DISK_PAGE)
+		if (ranges_count(&content->pages, page, page + 1) &&
+		    !ranges_count(&dirty, page, page + 1))
+			break;
+	free(dirty.list);
+	return lesser(from, to);
+}
+
+int64_t content_find_nonzero(const struct content *content, uint64_t index, uint64_t *count)
+{
+	unsigned char page[DISK_PAGE];
+
+	*count = 0;
+	for (int64_t at = 0; at < content->size; at += DISK_PAGE) {
+		if (content->fd >= 0)
+			at = memory_file_skip_hole(content->fd, at, content->size);
+		size_t size = content_read(content, page, sizeof(page), at);
+
+		for (size_t i = 0; i < size; i++) {
+			if (page[i] && *count == index)
+				return at + (int64_t)i;
+			*count += page[i] != 0;
+		}
+	}
+	return -1;
+}
+
+void content_corrupt(struct content *content, const void *bytes, size_t size, int64_t offset)
+{
+	const int files[] = {content->fd, content->shadow};
+
+	assert(content->fd >= 0);
+	assert(offset + (int64_t)size <= content->size);
+	content_capture(content, 0, content->size);
+	content_synced(content, content->disk->sequence);
+	undo_clear(&content->abandoned);
+	for (size_t i = 0; i < 2 && files[i] >= 0; i++) {
+		if (bytes)
+			memory_file_write(files[i], bytes, size, offset);
+		else
+			memory_file_resize(files[i], offset);
+	}
+	if (bytes) {
+		change_pages(content, ranges_add, offset / DISK_PAGE,
+			     pages_up_to(offset + (int64_t)size));
+		return;
+	}
+	change_pages(content, ranges_remove, pages_up_to(offset), INT64_MAX);
+	content->size = offset;
+}

@@ -61,6 +61,15 @@ void content_record_size(struct content *content, int64_t size);
 /* Zeroes [from, to), and frees the pages within it if `punch` is set. The size is unchanged. */
 int content_zero(struct content *content, int64_t from, int64_t to, bool punch);
 
+/* Returns the first offset in [from, to) whose page is allocated and not dirty, or `to`. */
+int64_t content_next_on_disk(struct content *content, int64_t from, int64_t to);
+/* Returns the offset of the nonzero byte with this index, or -1. Stores the number of nonzero bytes
+ * before it, or in the whole file, in `count`. */
+int64_t content_find_nonzero(const struct content *content, uint64_t index, uint64_t *count);
+/* Makes all changes durable, and then overwrites existing bytes durably. If `bytes` is NULL, it
+ * truncates the file at `offset` instead. content_descriptor() must have succeeded. */
+void content_corrupt(struct content *content, const void *bytes, size_t size, int64_t offset);
+
 /* Prepares for stores through a shared mapping. Returns 0 or -errno. */
 int content_watch(struct content *content);
 /* Logs the stores through mappings in [from, to). Returns whether it found one. */

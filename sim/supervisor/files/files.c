@@ -11,6 +11,7 @@
 #include "sim/base/array.h"
 #include "sim/supervisor/files/async_io.h"
 #include "sim/supervisor/files/calls.h"
+#include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/holes.h"
 #include "sim/supervisor/files/layout.h"
 #include "sim/supervisor/files/node.h"
@@ -94,6 +95,7 @@ static int open_program(struct process *process, int directory, const char *text
 	inode_path(path.inode, &full);
 	snprintf(resolved, KERNEL_PATH_MAX, "%s", full.bytes);
 	free(full.bytes);
+	damage_note_mapping(node_files(process->machine), path.inode);
 	return open_file_real(path.inode, process, true);
 }
 
@@ -152,6 +154,7 @@ void files_free(struct files *files)
 	for (size_t i = 0; i < files->exposed_count; i++)
 		free(files->exposed[i]);
 	free(files->exposed);
+	file_faults_free(files);
 	free(files->disk.operations);
 	free(files);
 }
@@ -246,6 +249,7 @@ void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct tex
 void files_wipe(struct files *files)
 {
 	remove_everything(files);
+	files->damage_visible = false;
 	layout_create(&files->disk);
 	expose_again(files);
 }

@@ -36,6 +36,8 @@ struct files_setup {
 	enum files_model model;
 	/* Starts a sync. The calling thread waits until the host calls files_sync_done(). */
 	void (*sync)(struct machine *machine);
+	/* Reports the first effect of a stall or a read error, with the fault's ID and the path. */
+	void (*affected)(unsigned fault, const char *path);
 	/* Unless it is NULL, receives one string for each host path that is looked up, whether it
 	 * exists or not. Each ends with a zero byte. */
 	struct text *lookups;
@@ -74,7 +76,7 @@ enum files_sync_result {
 	FILES_SYNC_IO_ERROR, /* EIO */
 	FILES_SYNC_NO_SPACE  /* ENOSPC */
 };
-/* Finishes the oldest unfinished sync. Run the machine afterwards. */
+/* Gives the oldest sync its result. It finishes unless it is stalled. Run the machine afterwards. */
 void files_sync_done(struct files *files, enum files_sync_result result);
 
 /* Makes all changes durable at once, such as those of a setup command that has ended. */
@@ -83,6 +85,35 @@ void files_sync_all(struct files *files);
 /* Sets the error of later changes to the disk. ENOSPC fails those that need more space, EIO fails
  * all of them, and 0 ends the fault. It lasts across crashes. */
 void files_set_error(struct files *files, int error);
+
+/*
+ * Faults of single files. `fault` is an ID, and `pattern` is copied. The empty pattern matches all
+ * files. One without a slash matches a file's name, and any other its path, as in fnmatch(). The
+ * faults last across crashes, until files_end_fault(). Run the machine after that call.
+ */
+/* Stalls one sync: the oldest one in progress, or else the next. Later syncs of its file wait. */
+void files_stall_sync(struct files *files, unsigned fault, const char *pattern);
+/* Fails reads from the disk with EIO. `probability` is in units of 2^-32. */
+void files_fail_reads(struct files *files, unsigned fault, const char *pattern,
+		      uint64_t probability, uint64_t seed);
+void files_end_fault(struct files *files, unsigned fault);
+/* While the faults are suspended, they affect no further call. */
+void files_suspend_faults(struct files *files, bool suspended);
+
+struct files_damage {
+	enum { FILES_FLIP, FILES_ZERO, FILES_TRUNCATE } kind;
+	const char *pattern; /* If it is empty, only files that a program has synced match. */
+	uint32_t choice;     /* Selects one of the matching files. */
+	int64_t offset;      /* Of the byte, or -1 to use `position`. */
+	uint64_t position;   /* Among the file's nonzero bytes, from 0 to 2^32. */
+	unsigned bit;
+};
+/* Damages a file durably, and appends its path and a description. Returns false if no matching file
+ * has such a byte. */
+bool files_damage(struct files *files, const struct files_damage *damage, struct text *path,
+		  struct text *description);
+/* Whether a program may have seen damage since the last wipe. */
+bool files_damage_was_visible(const struct files *files);
 
 /* When a program has met injected errors: in a failed call or sync, in statfs(), or as a SIGBUS.
  * The times are on the machine's monotonic clock, and 0 means never. */

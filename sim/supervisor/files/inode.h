@@ -66,6 +66,9 @@ struct inode {
 	size_t lock_count;
 	struct wait_queue lock_waiters;
 	unsigned sync_errors; /* The number of failed syncs. */
+	/* Whether a program has synced the file, and whether such a sync had writes to cover. */
+	enum { NEVER_SYNCED, SYNCED_UNCHANGED, SYNCED_WRITES } sync_history;
+	bool was_mapped, damaged;
 };
 
 static inline bool inode_writable(const struct inode *inode)

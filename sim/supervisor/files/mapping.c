@@ -11,6 +11,7 @@
 #include "sim/base/array.h"
 #include "sim/supervisor/carrier/carrier.h"
 #include "sim/supervisor/files/calls.h"
+#include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/holes.h"
 #include "sim/supervisor/files/memory_file.h"
 #include "sim/supervisor/files/node.h"
@@ -176,6 +177,7 @@ static long call_mmap(struct task *task, const uint64_t *a)
 		return -ENOMEM;
 	if (shared)
 		holes_unprotect(task);
+	damage_note_mapping(node_files(task->machine), inode);
 	return map_inode(task, file, arguments);
 }
 

@@ -10,6 +10,9 @@ struct files {
 	struct disk disk;
 	int64_t clock_offset; /* `disk.now` minus the monotonic clock of this boot. */
 	struct sync_queue syncs;
+	struct file_fault *faults; /* The active ones: see faults.c. */
+	size_t fault_count;
+	bool faults_suspended, damage_visible;
 	char **exposed; /* The arguments of files_expose(). */
 	size_t exposed_count;
 };

@@ -12,6 +12,7 @@
 
 #include "sim/base/array.h"
 #include "sim/supervisor/carrier/reopen.h"
+#include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/host_files.h"
 #include "sim/supervisor/files/locks.h"
 #include "sim/supervisor/files/memory_file.h"
@@ -38,6 +39,17 @@ static long read_device(const struct file *file, const struct inode *inode, size
 	return (long)size;
 }
 
+static long read_content(struct files *files, struct inode *inode, size_t size, int64_t offset)
+{
+	long readable = files->fault_count ? file_faults_read(files, inode, size, offset)
+					   : (long)size;
+
+	if (readable < 0)
+		return readable;
+	files->damage_visible |= inode->damaged;
+	return (long)content_read(&inode->content, chunk, (size_t)readable, offset);
+}
+
 /* Reads into `chunk`. Returns the number of bytes, or -errno. */
 static long read_chunk(struct file *file, struct io *io, int64_t offset)
 {
@@ -47,7 +59,7 @@ static long read_chunk(struct file *file, struct io *io, int64_t offset)
 	if (S_ISCHR(open->inode->mode))
 		return read_device(file, open->inode, size);
 	if (inode_writable(open->inode))
-		return (long)content_read(&open->inode->content, chunk, size, offset);
+		return read_content(node_files(file->machine), open->inode, size, offset);
 	if (open->host_fd >= 0) {
 		long done = reopen_call(SYS_pread64, open->host_fd, O_RDONLY,
 					(uint64_t[]){(uintptr_t)chunk, size, (uint64_t)offset});

@@ -5,12 +5,16 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/supervisor/files/node.h"
+#include "sim/supervisor/files/faults.h"
 
 struct pending_sync {
 	struct inode *inode; /* NULL for the whole disk. */
 	struct journal_sync covers;
-	int error; /* Of an earlier sync that has abandoned some of the same writes. */
+	uint64_t ticket;
+	int error;      /* Of an earlier sync that has abandoned some of the same writes. */
+	unsigned stall; /* 1 + the ID of the fault that stalls it, or 0. */
+	bool has_result;
+	enum files_sync_result result;
 };
 
 struct failed_sync {
@@ -40,6 +44,16 @@ static void finish_everything(struct disk *disk, struct journal_sync covers)
 void files_sync_all(struct files *files)
 {
 	finish_everything(&files->disk, cover_everything(&files->disk));
+	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older)
+		inode->sync_history = NEVER_SYNCED;
+}
+
+static void note_sync(struct inode *inode)
+{
+	if (inode->content.log.first < inode->content.log.count)
+		inode->sync_history = SYNCED_WRITES;
+	else if (inode->sync_history == NEVER_SYNCED)
+		inode->sync_history = SYNCED_UNCHANGED;
 }
 
 uint64_t sync_enqueue(struct machine *machine, struct inode *inode, struct sync_request request)
@@ -52,14 +66,22 @@ uint64_t sync_enqueue(struct machine *machine, struct inode *inode, struct sync_
 	queue->pending = array_reserve(queue->pending, queue->pending_count, 1,
 				       sizeof(*queue->pending));
 	queue->pending[queue->pending_count++] = (struct pending_sync){
-		.inode = inode ? inode_hold(inode) : NULL, .covers = covers};
+		.inode = inode ? inode_hold(inode) : NULL,
+		.covers = covers,
+		.ticket = ++queue->started,
+		.stall = file_faults_stall(files, inode)};
+	if (inode)
+		note_sync(inode);
 	files->setup.sync(machine);
-	return queue->finished + queue->pending_count;
+	return queue->started;
 }
 
 bool sync_collect(struct sync_queue *queue, uint64_t ticket, long *result)
 {
 	*result = 0;
+	for (size_t i = 0; i < queue->pending_count; i++)
+		if (queue->pending[i].ticket == ticket)
+			return false;
 	for (size_t i = 0; i < queue->failure_count; i++) {
 		if (queue->failures[i].ticket != ticket)
 			continue;
@@ -67,7 +89,7 @@ bool sync_collect(struct sync_queue *queue, uint64_t ticket, long *result)
 		queue->failures[i] = queue->failures[--queue->failure_count];
 		break;
 	}
-	return ticket <= queue->finished;
+	return true;
 }
 
 void sync_start(struct task *task, struct inode *inode, struct sync_request request)
@@ -93,7 +115,7 @@ static void fail(struct sync_queue *queue, const struct pending_sync *sync, int 
 {
 	queue->failures = array_reserve(queue->failures, queue->failure_count, 1,
 					sizeof(*queue->failures));
-	queue->failures[queue->failure_count++] = (struct failed_sync){queue->finished, error};
+	queue->failures[queue->failure_count++] = (struct failed_sync){sync->ticket, error};
 	/* A sync that only repeats an earlier error has written nothing itself. */
 	if (!sync->inode || sync->error)
 		return;
@@ -104,26 +126,78 @@ static void fail(struct sync_queue *queue, const struct pending_sync *sync, int 
 			queue->pending[i].error = error;
 }
 
-void files_sync_done(struct files *files, enum files_sync_result result)
+static void finish(struct files *files, size_t index)
 {
 	struct sync_queue *queue = &files->syncs;
+	struct pending_sync sync = queue->pending[index];
 
-	if (queue->pending_count == 0)
-		return;
-	struct pending_sync sync = queue->pending[0];
-	memmove(queue->pending, queue->pending + 1, --queue->pending_count * sizeof(sync));
-	queue->finished++;
-	int error = result == FILES_SYNC_IO_ERROR   ? EIO
-		    : result == FILES_SYNC_NO_SPACE ? ENOSPC
-						    : sync.error;
+	memmove(queue->pending + index, queue->pending + index + 1,
+		(--queue->pending_count - index) * sizeof(sync));
+	int error = sync.result == FILES_SYNC_IO_ERROR   ? EIO
+		    : sync.result == FILES_SYNC_NO_SPACE ? ENOSPC
+							 : sync.error;
 	if (error)
 		fail(queue, &sync, error);
-	else if (result == FILES_SYNCED && sync.inode)
+	else if (sync.result == FILES_SYNCED && sync.inode)
 		journal_sync_finish(sync.inode, sync.covers);
-	else if (result == FILES_SYNCED)
+	else if (sync.result == FILES_SYNCED)
 		finish_everything(&files->disk, sync.covers);
 	inode_release(sync.inode);
 	wait_queue_wake(&queue->waiters, 0);
+}
+
+/* A sync waits for the earlier ones of its file, and a sync of the whole disk for all of them. */
+static bool can_finish(const struct sync_queue *queue, size_t index)
+{
+	const struct pending_sync *sync = &queue->pending[index];
+
+	for (size_t i = 0; i < index; i++)
+		if (!sync->inode || queue->pending[i].inode == sync->inode)
+			return false;
+	return sync->has_result && !sync->stall;
+}
+
+static void finish_all_that_can(struct files *files)
+{
+	for (size_t i = 0; i < files->syncs.pending_count;) {
+		if (can_finish(&files->syncs, i))
+			finish(files, i);
+		else
+			i++;
+	}
+}
+
+void files_sync_done(struct files *files, enum files_sync_result result)
+{
+	struct sync_queue *queue = &files->syncs;
+	size_t i = 0;
+
+	while (i < queue->pending_count && queue->pending[i].has_result)
+		i++;
+	if (i == queue->pending_count)
+		return;
+	queue->pending[i].has_result = true;
+	queue->pending[i].result = result;
+	finish_all_that_can(files);
+}
+
+void sync_queue_stall(struct files *files)
+{
+	for (size_t i = 0; i < files->syncs.pending_count; i++) {
+		struct pending_sync *sync = &files->syncs.pending[i];
+
+		if (!sync->stall)
+			sync->stall = file_faults_stall(files, sync->inode);
+	}
+}
+
+void sync_queue_release(struct files *files, unsigned fault)
+{
+	for (size_t i = 0; i < files->syncs.pending_count; i++)
+		if (files->syncs.pending[i].stall == 1 + fault)
+			files->syncs.pending[i].stall = 0;
+	sync_queue_stall(files); /* An overlapping fault may still have no sync. */
+	finish_all_that_can(files);
 }
 
 void sync_queue_clear(struct sync_queue *queue)

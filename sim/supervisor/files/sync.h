@@ -1,4 +1,5 @@
-/* Syncs, which take simulated time. The host finishes them in the order in which they started. */
+/* Syncs, which take simulated time. The host gives them their results in the order in which they
+ * started. They finish in that order too, except that syncs of other files pass a stalled one. */
 #ifndef SIM_SUPERVISOR_FILES_SYNC_H
 #define SIM_SUPERVISOR_FILES_SYNC_H
 
@@ -9,7 +10,7 @@
 struct sync_queue {
 	struct pending_sync *pending; /* Oldest first. */
 	size_t pending_count;
-	uint64_t finished;            /* The latest ticket that has finished. */
+	uint64_t started;             /* The latest ticket. */
 	struct failed_sync *failures; /* Those that no thread has collected yet. */
 	size_t failure_count;
 	struct wait_queue waiters;
@@ -31,6 +32,10 @@ uint64_t sync_enqueue(struct machine *machine, struct inode *inode, struct sync_
 bool sync_collect(struct sync_queue *queue, uint64_t ticket, long *result);
 /* Logs the stores through mappings of [from, to). */
 void sync_capture(struct inode *inode, int64_t from, int64_t to);
+/* Lets a new fault stall a sync that is in progress. */
+void sync_queue_stall(struct files *files);
+/* Ends the stall of the fault with this ID, if it has one. */
+void sync_queue_release(struct files *files, unsigned fault);
 /* Forgets all unfinished syncs, and frees the queue's memory. */
 void sync_queue_clear(struct sync_queue *queue);
 

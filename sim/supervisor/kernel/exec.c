@@ -407,7 +407,7 @@ struct process *process_start(struct machine *machine, const struct process_conf
 						      : console_at_end(machine),
 				   false);
 	process->state->ended = config->ended;
-	process->state->context = config->context;
+	process->owner = process->state->context = config->context;
 	return process;
 }
 

@@ -254,6 +254,17 @@ void task_suspend(struct task *task)
 		state->current = NULL;
 }
 
+void machine_freeze(struct machine *machine, const void *owner, bool frozen)
+{
+	for (struct process *process = machine->processes; process; process = process->next) {
+		if (process->owner != owner || process->ended || process->frozen == frozen)
+			continue;
+		process->frozen = frozen;
+		for (struct task *task = process->tasks; task && !frozen; task = task->next)
+			task_wake(task);
+	}
+}
+
 static struct task *choose(struct machine_state *state)
 {
 	if (state->ready_count == 1)
@@ -314,7 +325,7 @@ static void step(struct task *task)
 		process_end(process, process->state->fatal_signal);
 		return;
 	}
-	if (process->state->stopped) {
+	if (process->state->stopped || process->frozen) {
 		task_suspend(task);
 		return;
 	}

@@ -74,6 +74,8 @@ struct process {
 	int host_id;            /* The real process ID. No program may see it. */
 	/* On the monotonic clock: its start, and its latest response to a local client, or 0. */
 	int64_t started_at, responded_at;
+	const void *owner; /* The `context` of the process_config of it or of its ancestor. */
+	bool frozen;       /* See machine_freeze(). */
 	bool ended;
 	int status;          /* As wait() reports it, once `ended` is set. */
 	char *executable;    /* The program's path, as /proc/self/exe shows it. */
@@ -132,6 +134,9 @@ struct machine *machine_create(const struct machine_config *config);
 /* Ends all processes at once, as by SIGKILL, without calling their `ended` callbacks. Their files
  * are released, and System V shared memory stays. The machine can then start new processes. */
 void machine_kill(struct machine *machine);
+/* Stops or continues all processes of an `owner`. Unlike SIGSTOP, it sends no signal and interrupts
+ * no call. Their sockets and timers keep working. */
+void machine_freeze(struct machine *machine, const void *owner, bool frozen);
 /* Derives all further scheduling and entropy from `seed` alone. */
 void machine_reseed(struct machine *machine, uint64_t seed);
 /* Calls machine_kill(), unsets the remaining alarms and frees the machine. */

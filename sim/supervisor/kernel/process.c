@@ -30,6 +30,7 @@ struct task *task_find(const struct machine *machine, int id)
 static void inherit(struct process *child, struct process *parent)
 {
 	child->parent = parent;
+	child->owner = parent->owner;
 	child->group = parent->group;
 	child->session = parent->session;
 	child->executable = copy_text(parent->executable);

@@ -48,6 +48,8 @@ bool blocking_due(struct world *world, struct process *process, uint32_t sequenc
 {
 	if (!process->blocked || sequence != process->unblock_sequence)
 		return false;
+	if (process->blocked == BLOCKED_IN_SYNC && process->disk.stalled)
+		return false;
 	if (process->status == PAUSED) {
 		process->blocked = NOT_BLOCKED; /* world_resume() catches up. */
 		return false;

@@ -302,6 +302,7 @@ void disk_wipe(struct world *world, struct process *process)
 			     .failing = disk->failing,
 			     .full = disk->full,
 			     .lying = disk->lying,
+			     .stalled = disk->stalled,
 			     .ticket = disk->ticket,
 			     .forced = disk->ticket,
 			     .issued = disk->ticket,
@@ -490,11 +491,12 @@ void disk_synced(struct world *world, struct process *process)
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
-/* What is left until then, for a disk that is so many times as slow as it was. */
+/* Returns the new end of work that was to end at `then`, after the slowdown has changed. A stalled
+ * sync may be overdue. */
 static nanoseconds rescaled(const struct world *world, nanoseconds then, uint32_t from, uint32_t to)
 {
 	if (then <= world->now)
-		return then;
+		return world->now;
 	int128_t left = (int128_t)(then - world->now) * (to ? to : 1000) / (from ? from : 1000);
 
 	return world->now + (left < DURATION_MAX ? (nanoseconds)left : DURATION_MAX);
@@ -509,7 +511,8 @@ void world_disk_slower(struct world *world, process_id id, uint32_t times_thousa
 	uint32_t before = disk->slower;
 
 	disk->slower = times_thousandth;
-	disk->busy_until = rescaled(world, disk->busy_until, before, times_thousandth);
+	if (disk->busy_until > world->now)
+		disk->busy_until = rescaled(world, disk->busy_until, before, times_thousandth);
 	if (process->blocked == BLOCKED_IN_SYNC)
 		blocking_schedule(
 			world, process,
@@ -557,6 +560,25 @@ void world_disk_full(struct world *world, process_id id, bool full)
 void world_disk_lying(struct world *world, process_id id, bool lying)
 {
 	world_process(world, id)->disk.lying = lying;
+}
+
+void world_disk_stalled(struct world *world, process_id id, bool stalled)
+{
+	struct disk *disk = &world_process(world, id)->disk;
+	bool ends = disk->stalled && !stalled;
+
+	disk->stalled = stalled;
+	if (ends) /* This schedules the end of the sync again. */
+		world_disk_slower(world, id, disk->slower);
+}
+
+void world_disk_note_damaged_file(struct world *world, process_id id)
+{
+	struct process *process = world_process(world, id);
+
+	assert(world_machine_model(world, id)->own_files);
+	process->disk.damaged_files = true;
+	harm_note(world, &world->groups[process->group].damaged);
 }
 
 /* No write of that kind is on its way there: the view shows what the platter has. */
@@ -648,7 +670,7 @@ bool world_disk_rotten(struct world *world, process_id id)
 	for (uint32_t i = 0; i < disk->waiting_count; i++)
 		if (write_covers_rot(world, waiting_at(disk, i)))
 			return true;
-	return false;
+	return disk->damaged_files;
 }
 
 /* One store is chosen, and where in it the search for something durable begins. */

@@ -101,6 +101,8 @@ struct disk {
 	uint32_t slower;       /* times as slow, in thousandths; 0: as ever */
 	probability_t failing; /* of a sync */
 	bool full, lying;
+	bool stalled;       /* No sync finishes. */
+	bool damaged_files; /* `rot` has changed a file of a server since its last wipe. */
 };
 
 #endif

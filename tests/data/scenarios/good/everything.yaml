@@ -111,6 +111,8 @@ faults:
   - {at: 20s, power_cut: all, for: 1s}
   - {at: 20s, buggify: leader, point: step-down, share: 1%}
   - {at: 8s, slow_cpu: leader, times: 3x}
+  - {at: 8s, stalled_sync: leader, for: 1s}
+  - {at: 9s, freeze: n1, for: 1s}
 nemesis:
   - {every: "exponential(mean=6s)", between: 5s..50s, for: uniform(1s, 5s),
      choose: {crash: 3, pause: 2, clock_jump: 1000}, target: [leader, n3], swarm: false}

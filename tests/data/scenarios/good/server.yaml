@@ -47,6 +47,7 @@ server:
     lost_unsynced: true
     forgets_on_restart: false
     wipe: true
+    rot: true
     disk_errors: false
     partitions: true
     pauses: false
@@ -62,6 +63,10 @@ faults:
   - {at: 5s, upgrade: n1}
   - {at: 10s, upgrade: n1, to: old}
   - {at: 11s, run: n1, command: compact}
+  - {at: 11s, stalled_sync: n1, file: "*.wal", for: 1s}
+  - {at: 11s, read_error: n2, share: 10%, file: "data/[a-z]*", for: 1s}
+  - {at: 11s, rot: n3, file: db, damage: flip, offset: 4096, bit: 0}
+  - {at: 11s, rot: n3, damage: truncate, position: 12.5%}
   - {at: 12s, run: random, command: [sh, -c, "echo '{{node}}', #"]}
 nemesis:
   - {every: 1s, choose: {run: 1}, command: store-admin flush}

@@ -1,0 +1,151 @@
+/*
+ * Passes faults to the supervisor, and records the files that they have affected.
+ *
+ * The random values depend on the node and the time alone, so that a sampled fault and its
+ * scheduled copy have the same effect.
+ */
+#include "sim/faults/servers.h"
+
+#include "sim/base/cut.h"
+#include "sim/faults/internal.h"
+#include "sim/world/operator.h"
+
+const char *const damage_names[] = {
+	[DAMAGE_FLIP] = "flip", [DAMAGE_ZERO] = "zero", [DAMAGE_TRUNCATE] = "truncate", NULL};
+
+struct file_effect {
+	uint64_t nodes;              /* Those that `text` describes. */
+	struct file_selection files; /* Of the latest node. */
+	char text[FAULT_TEXT_MAX];
+};
+
+bool servers_supervised(const struct world *world)
+{
+	return world->setup->groups[0].machine.inject != NULL;
+}
+
+static uint32_t sample(struct world *world, process_id id, enum file_key key, uint32_t bound)
+{
+	enum { PLACE = 1 }; /* The simulated disk uses place 0. */
+
+	return choose_below(
+		&world->choices,
+		choice_address(CHOICE_ROT, id, PLACE, key, (uint32_t)(world->now / 1000)), bound);
+}
+
+static void sample_damage(struct world *world, process_id id, struct file_selection *files)
+{
+	enum { POSITIONS = 1000000 };
+	static const uint32_t damages[] = {DAMAGE_FLIP, DAMAGE_FLIP, DAMAGE_ZERO, DAMAGE_TRUNCATE};
+	uint32_t damage = damages[sample(world, id, FILE_DAMAGE, 4)];
+	uint32_t bit = sample(world, id, FILE_BIT, 8);
+	probability_t position = sample(world, id, FILE_POSITION, POSITIONS) * PROBABILITY_ONE;
+
+	if (!(files->given >> FILE_DAMAGE & 1))
+		files->damage = files->given >> FILE_BIT & 1 ? DAMAGE_FLIP : damage;
+	if (!(files->given >> FILE_BIT & 1))
+		files->bit = bit;
+	if (!(files->given >> FILE_POSITION & 1))
+		files->position = (position + POSITIONS / 2) / POSITIONS;
+}
+
+bool servers_inject(struct world *world, const struct endpoint_set *hit)
+{
+	const char *start = (const char *)hit - offsetof(struct fault_entry, hit);
+	struct fault_entry *entry = fault_entry(
+		world, ((const struct fault_entry *)(const void *)start)->number);
+	bool damages = entry->fault->kind == FAULT_ROT;
+
+	assert(entry->hit == hit);
+	for (uint64_t left = hit->processes; left; left &= left - 1) {
+		process_id id = (process_id)lowest_bit(left);
+		struct file_selection files = entry->fault->files;
+		struct server_fault request = {.fault = entry->fault,
+					       .number = entry->number,
+					       .ends = entry->state.state == FAULT_OVER,
+					       .files = &files};
+
+		if (!request.ends)
+			request.seed = sample(world, id, FILE_PATTERN, UINT32_MAX);
+		if (damages)
+			sample_damage(world, id, &files);
+		world_operate(world, id, world_machine_model(world, id)->inject, &request);
+		if (!damages || !entry->on_files || !(entry->on_files->nodes >> id & 1))
+			continue;
+		world_disk_note_damaged_file(world, id);
+		memcpy(files.pattern, entry->on_files->files.pattern, sizeof(files.pattern));
+		entry->on_files->files = files;
+	}
+	return damages ? entry->on_files != NULL : hit->processes != 0;
+}
+
+/* Returns whether the path is also a pattern that matches only that path. */
+static bool is_plain(const char *path)
+{
+	for (const char *at = path; *at; at++)
+		if (*at < ' ' || *at > '~' || strchr("*?[\\", *at))
+			return false;
+	return strlen(path) <= FILE_PATTERN_MAX;
+}
+
+void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
+			  const char *text)
+{
+	struct fault_entry *entry = fault_entry(world, number);
+	char name[8];
+
+	assert(set_has(&entry->hit[0], node));
+	if (!entry->on_files)
+		entry->on_files = world_take(world, sizeof(*entry->on_files));
+	struct file_effect *effect = entry->on_files;
+	size_t used = strlen(effect->text);
+
+	entry->had_effect = true;
+	if (effect->nodes >> node & 1)
+		return;
+	effect->nodes |= (uint64_t)1 << node;
+	snprintf(effect->files.pattern, sizeof(effect->files.pattern), "%s",
+		 is_plain(path) ? path : "");
+	if (count_bits(entry->hit[0].processes) == 1)
+		cut_format(effect->text, sizeof(effect->text), "%s", text);
+	else if (used + sizeof("; n64: ...") < sizeof(effect->text))
+		cut_format(effect->text + used, sizeof(effect->text) - used, "%s%s: %s",
+			   used ? "; " : "", endpoint_name(node, name), text);
+}
+
+const char *servers_describe(const struct fault_entry *entry)
+{
+	return entry->on_files ? entry->on_files->text : NULL;
+}
+
+/* A position keeps its meaning if minimization shortens the file, unlike an offset. */
+void servers_pin_damage(const struct fault_entry *entry, struct fault *copy)
+{
+	const struct file_effect *effect = entry->on_files;
+
+	if (copy->kind != FAULT_ROT || !effect || count_bits(entry->hit[0].processes) > 1 ||
+	    !effect->files.pattern[0])
+		return;
+	copy->files = effect->files;
+	copy->files.given |= 1U << FILE_PATTERN | 1U << FILE_DAMAGE;
+	if (!(copy->files.given >> FILE_OFFSET & 1))
+		copy->files.given |= 1U << FILE_POSITION;
+	if (copy->files.damage == DAMAGE_FLIP)
+		copy->files.given |= 1U << FILE_BIT;
+}
+
+uint64_t servers_excused(struct world *world)
+{
+	const struct faults *faults = world->faults;
+	uint64_t excused = 0;
+
+	for (uint64_t left = faults->damaged; left; left &= left - 1) {
+		process_id id = (process_id)lowest_bit(left);
+		const struct process *node = world_process(world, id);
+
+		if (node->disk.damaged_files && world_leader(world, node->group) != id &&
+		    world_declared(world, id)->survives.survives_detected_rot == FALLS_SILENT)
+			excused |= left & -left;
+	}
+	return excused;
+}

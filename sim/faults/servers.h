@@ -1,0 +1,21 @@
+/* The faults that the supervisor carries out on the processes and files of a server. */
+#ifndef SIM_FAULTS_SERVERS_H
+#define SIM_FAULTS_SERVERS_H
+
+#include "sim/faults/faults.h"
+
+/* The argument of `inject` in struct machine_model. It is valid during that call. */
+struct server_fault {
+	const struct fault *fault;
+	unsigned number;
+	bool ends;
+	uint32_t seed;                      /* Selects the file of `rot`, and failing reads. */
+	const struct file_selection *files; /* With the sampled values of `rot`. */
+};
+
+/* For the node's handler: the fault with this number has affected the file `path`. `text` says how.
+ * Both are copied. */
+void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
+			  const char *text);
+
+#endif

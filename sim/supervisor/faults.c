@@ -1,0 +1,104 @@
+/* The faults of a node's processes and single files: freeze, stalled_sync, read_error and rot. */
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/supervisor/effects.h"
+#include "sim/supervisor/node.h"
+
+static void report(unsigned fault, const char *path, const char *text)
+{
+	effect_with_text("affected", path, "%s", text);
+	effect_integer("id", fault);
+}
+
+void node_faults_on_affected(unsigned fault, const char *path)
+{
+	report(fault, path, path);
+}
+
+/* Client programs and an operator's commands stand for other computers, so they run on. */
+void node_faults_apply(struct supervised_node *node)
+{
+	for (unsigned i = 0; node->running && i < node->program_count; i++)
+		machine_freeze(node->machine, &node->programs[i], node->faults.freezes > 0);
+}
+
+int64_t node_faults_delay(const struct supervised_node *node, int64_t since)
+{
+	const struct node_faults *faults = &node->faults;
+	int64_t from = since - node->clock_origin;
+	int64_t until = faults->freezes || faults->stalls ? node->now : faults->delayed_until;
+
+	if (from < faults->delayed_from)
+		from = faults->delayed_from;
+	return until > from ? until - from : 0;
+}
+
+static void count_delay(struct supervised_node *node, unsigned *count, bool ends)
+{
+	struct node_faults *faults = &node->faults;
+
+	assert(*count || !ends);
+	if (!faults->freezes && !faults->stalls)
+		faults->delayed_from = node->now;
+	*count = ends ? *count - 1 : *count + 1;
+	faults->delayed_until = node->now;
+}
+
+static void damage(struct supervised_node *node, struct packed event)
+{
+	const char *kind = packed_find(event, "damage").bytes;
+	const struct files_damage request = {
+		.kind = strcmp(kind, "flip") == 0   ? FILES_FLIP
+			: strcmp(kind, "zero") == 0 ? FILES_ZERO
+						    : FILES_TRUNCATE,
+		.pattern = packed_find(event, "file").bytes,
+		.choice = (uint32_t)packed_integer(event, "seed"),
+		.offset = packed_find(event, "offset").kind
+				  ? (int64_t)packed_integer(event, "offset")
+				  : -1,
+		.position = packed_integer(event, "position"),
+		.bit = (unsigned)packed_integer(event, "bit")};
+	struct text path = {0}, description = {0};
+
+	if (files_damage(node->files, &request, &path, &description)) {
+		report((unsigned)packed_integer(event, "id"), path.bytes, description.bytes);
+		effect_with_text("log", NULL, "[rot] %s", description.bytes);
+	}
+	free(path.bytes);
+	free(description.bytes);
+}
+
+static void change_files(struct supervised_node *node, struct packed event, const char *kind)
+{
+	const char *pattern = packed_find(event, "file").bytes;
+	unsigned id = (unsigned)packed_integer(event, "id");
+
+	if (packed_integer(event, "ends"))
+		files_end_fault(node->files, id);
+	else if (strcmp(kind, "stalled_sync") == 0)
+		files_stall_sync(node->files, id, pattern);
+	else if (strcmp(kind, "read_error") == 0)
+		files_fail_reads(node->files, id, pattern, packed_integer(event, "share"),
+				 packed_integer(event, "seed"));
+	else
+		damage(node, event);
+}
+
+void node_faults_on_event(struct supervised_node *node, struct packed event)
+{
+	const char *kind = packed_find(event, "kind").bytes;
+	bool ends = packed_integer(event, "ends");
+
+	if (strcmp(kind, "stalled_sync") == 0)
+		count_delay(node, &node->faults.stalls, ends);
+	if (strcmp(kind, "freeze") == 0) {
+		count_delay(node, &node->faults.freezes, ends);
+		node_faults_apply(node);
+	} else if (node->files) { /* A node that has not joined yet has no disk. */
+		change_files(node, event, kind);
+	}
+	if (ends && node->running)
+		node_wake_soon(node);
+}

@@ -1,0 +1,111 @@
+/*
+ * Damage to a file: the fault `rot`.
+ *
+ * Random damage should hit data on which the server relies. It therefore prefers files whose writes
+ * the server has synced, which leaves out most configuration and log files. It also hits a nonzero
+ * byte, because logs are often preallocated and pages padded.
+ */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/array.h"
+#include "sim/supervisor/files/faults.h"
+
+void damage_note_mapping(struct files *files, struct inode *inode)
+{
+	inode->was_mapped = true;
+	files->damage_visible |= inode->damaged;
+}
+
+bool files_damage_was_visible(const struct files *files)
+{
+	return files->damage_visible;
+}
+
+/* Returns the offset of the byte to damage, or -1 if the file has none. */
+static int64_t select_byte(const struct content *content, const struct files_damage *damage)
+{
+	uint64_t count;
+
+	if (damage->offset >= 0)
+		return damage->offset < content->size ? damage->offset : -1;
+	content_find_nonzero(content, UINT64_MAX, &count);
+	uint64_t index = (uint64_t)((uint128_t)count * damage->position >> 32);
+
+	return count ? content_find_nonzero(content, index - (index == count), &count) : -1;
+}
+
+static void apply(struct content *content, const struct files_damage *damage, int64_t offset,
+		  struct text *description)
+{
+	unsigned char bytes[DISK_PAGE] = {0};
+	int64_t block = offset - offset % DISK_PAGE;
+	int64_t block_size = lesser(DISK_PAGE, content->size - block);
+
+	switch (damage->kind) {
+	case FILES_FLIP:
+		content_read(content, bytes, 1, offset);
+		bytes[0] ^= (unsigned char)(1U << damage->bit);
+		content_corrupt(content, bytes, 1, offset);
+		text_add(description, "flipped bit %u of byte %" PRId64 " of", damage->bit, offset);
+		break;
+	case FILES_ZERO:
+		content_corrupt(content, bytes, (size_t)block_size, block);
+		text_add(description, "zeroed bytes %" PRId64 " to %" PRId64 " of", block,
+			 block + block_size - 1);
+		break;
+	case FILES_TRUNCATE:
+		text_add(description, "cut off bytes %" PRId64 " to %" PRId64 " of", offset,
+			 content->size - 1);
+		content_corrupt(content, NULL, 0, offset);
+		break;
+	}
+}
+
+/* Damages one of the matching files that have at least this `sync_history`. */
+static struct inode *damage_one(struct files *files, const struct files_damage *damage,
+				unsigned history, struct text *description)
+{
+	struct inode **matches = NULL, *damaged = NULL;
+	size_t count = 0;
+
+	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
+		if (inode->volume != VOLUME_DISK || !S_ISREG(inode->mode) || !inode->parent ||
+		    inode->sync_history < history || !file_faults_match(damage->pattern, inode))
+			continue;
+		matches = array_reserve(matches, count, 1, sizeof(*matches));
+		matches[count++] = inode;
+	}
+	for (size_t i = 0; i < count && !damaged; i++) {
+		struct inode *inode = matches[(damage->choice + i) % count];
+		int64_t offset = select_byte(&inode->content, damage);
+
+		if (offset < 0 || content_descriptor(&inode->content) < 0)
+			continue;
+		apply(&inode->content, damage, offset, description);
+		damaged = inode;
+	}
+	free(matches);
+	return damaged;
+}
+
+bool files_damage(struct files *files, const struct files_damage *damage, struct text *path,
+		  struct text *description)
+{
+	assert(damage->bit < 8);
+	if (files->faults_suspended)
+		return false;
+	struct inode *inode = damage_one(files, damage,
+					 *damage->pattern ? NEVER_SYNCED : SYNCED_WRITES, description);
+
+	if (!inode && !*damage->pattern)
+		inode = damage_one(files, damage, SYNCED_UNCHANGED, description);
+	if (!inode)
+		return false;
+	inode->damaged = true;
+	files->damage_visible |= inode->was_mapped || damage->kind == FILES_TRUNCATE;
+	inode_path(inode, path);
+	text_add(description, " %s", path->bytes);
+	return true;
+}

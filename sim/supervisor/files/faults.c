@@ -1,0 +1,139 @@
+/*
+ * Stalled syncs and read errors.
+ *
+ * Linux reports a read error only for a page that it must fetch from the disk. It may have evicted
+ * any clean page, so each of those can fail here. Dirty pages and holes never do.
+ */
+#include "sim/supervisor/files/faults.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/array.h"
+#include "sim/base/memory.h"
+#include "sim/world/core/pcg.h"
+
+struct file_fault {
+	unsigned id;
+	char *pattern;
+	bool stalls;
+	bool had_effect;
+	uint64_t probability; /* Of a read error. */
+	struct pcg32 random;
+};
+
+bool file_faults_match(const char *pattern, const struct inode *inode)
+{
+	struct text path = {0}, full = {0};
+
+	if (!*pattern || !inode)
+		return !*pattern;
+	if (!strchr(pattern, '/'))
+		return inode->name && fnmatch(pattern, inode->name, 0) == 0;
+	inode_path(inode, &path);
+	text_add(&full, "%s%s", *pattern == '/' ? "" : FILES_HOME "/", pattern);
+	bool matches = path.bytes && fnmatch(full.bytes, path.bytes, 0) == 0;
+
+	free(path.bytes);
+	free(full.bytes);
+	return matches;
+}
+
+static void add(struct files *files, struct file_fault fault)
+{
+	files->faults = array_reserve(files->faults, files->fault_count, 1, sizeof(fault));
+	files->faults[files->fault_count++] = fault;
+}
+
+static void report(const struct files *files, struct file_fault *fault, const struct inode *inode)
+{
+	struct text path = {0};
+
+	if (fault->had_effect)
+		return;
+	fault->had_effect = true;
+	if (inode)
+		inode_path(inode, &path);
+	files->setup.affected(fault->id, path.bytes ? path.bytes : "/");
+	free(path.bytes);
+}
+
+void files_stall_sync(struct files *files, unsigned fault, const char *pattern)
+{
+	add(files, (struct file_fault){.id = fault, .pattern = copy_text(pattern), .stalls = true});
+	sync_queue_stall(files);
+}
+
+unsigned file_faults_stall(struct files *files, const struct inode *inode)
+{
+	for (size_t i = 0; i < files->fault_count && !files->faults_suspended; i++) {
+		struct file_fault *fault = &files->faults[i];
+
+		if (fault->stalls && !fault->had_effect && file_faults_match(fault->pattern, inode)) {
+			report(files, fault, inode);
+			return 1 + fault->id;
+		}
+	}
+	return 0;
+}
+
+void files_fail_reads(struct files *files, unsigned fault, const char *pattern,
+		      uint64_t probability, uint64_t seed)
+{
+	add(files, (struct file_fault){.id = fault,
+				       .pattern = copy_text(pattern),
+				       .probability = probability,
+				       .random = pcg32_seeded(seed, 0)});
+}
+
+long file_faults_read(struct files *files, struct inode *inode, size_t size, int64_t offset)
+{
+	int64_t end = lesser(offset + (int64_t)size, inode->content.size);
+
+	if (files->faults_suspended || inode->volume != VOLUME_DISK)
+		return (long)size;
+	for (size_t i = 0; i < files->fault_count; i++) {
+		struct file_fault *fault = &files->faults[i];
+
+		if (fault->stalls || !file_faults_match(fault->pattern, inode))
+			continue;
+		int64_t stored = content_next_on_disk(&inode->content, offset, end);
+
+		if (stored >= end || pcg32_next(&fault->random) >= fault->probability)
+			continue;
+		report(files, fault, inode);
+		if (stored > offset)
+			return (long)(stored - offset);
+		disk_note_error(&files->disk);
+		return -EIO;
+	}
+	return (long)size;
+}
+
+void files_end_fault(struct files *files, unsigned fault)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < files->fault_count; i++) {
+		if (files->faults[i].id == fault)
+			free(files->faults[i].pattern);
+		else
+			files->faults[kept++] = files->faults[i];
+	}
+	files->fault_count = kept;
+	sync_queue_release(files, fault);
+}
+
+void files_suspend_faults(struct files *files, bool suspended)
+{
+	files->faults_suspended = suspended;
+}
+
+void file_faults_free(struct files *files)
+{
+	for (size_t i = 0; i < files->fault_count; i++)
+		free(files->faults[i].pattern);
+	free(files->faults);
+}

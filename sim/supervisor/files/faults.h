@@ -1,0 +1,22 @@
+/* The module's own side of the faults of single files. files.h has the host's side. */
+#ifndef SIM_SUPERVISOR_FILES_FAULTS_H
+#define SIM_SUPERVISOR_FILES_FAULTS_H
+
+#include "sim/supervisor/files/node.h"
+
+/* faults.c */
+
+/* Whether a pattern of files.h matches. `inode` is NULL for the whole disk. */
+bool file_faults_match(const char *pattern, const struct inode *inode);
+/* Returns 1 + the ID of a fault that stalls a sync of `inode`, or 0. Each stalls only one. */
+unsigned file_faults_stall(struct files *files, const struct inode *inode);
+/* Returns how many of the `size` bytes at `offset` can be read, or -EIO if none can. */
+long file_faults_read(struct files *files, struct inode *inode, size_t size, int64_t offset);
+void file_faults_free(struct files *files);
+
+/* damage.c */
+
+/* Records that a program maps or executes the file, and can then read it without a call. */
+void damage_note_mapping(struct files *files, struct inode *inode);
+
+#endif

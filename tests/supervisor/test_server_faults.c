@@ -1,0 +1,192 @@
+/* The faults of a server's processes and single files: freeze, stalled_sync, read_error and rot. */
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+enum { HOLDS = 0, VIOLATED = 1, INCONCLUSIVE = 3 };
+
+static void begin(const char *server)
+{
+	char line[300];
+
+	shell_begin();
+	snprintf(line, sizeof(line),
+		 "s=\"$HERE/tests/supervisor/servers/%s\"; cp \"$s.yaml\" s.yaml && "
+		 "cc -D_GNU_SOURCE -o %s \"$s.c\"",
+		 server, server);
+	EQUAL(shell(line), 0);
+}
+
+static int run(const char *options, const char *faults)
+{
+	char line[1024];
+
+	snprintf(line, sizeof(line),
+		 "\"$ORDEAL\" run s.yaml --jobs 1 --no-plots --stop-on-violation %s "
+		 "--set 'faults=[%s]'",
+		 options, faults);
+	return shell(line);
+}
+
+/* Returns the log of a run that holds. `ordeal run` repeats it under ptrace, and compares both. */
+static const char *observe(const char *options, const char *faults)
+{
+	EQUAL(run(options, faults), HOLDS);
+	return shell_text("out/latest/node-log.txt");
+}
+
+static void test_stalled_sync(void)
+{
+	begin("observer");
+	const char *log = observe("", "{at: 200ms, stalled_sync: n1, file: b, for: 400ms}");
+
+	CONTAINS(log, "a sync of b lasted until 600");
+	CU_ASSERT(!strstr(log, "sync of a"));
+	log = observe("--trace", "{at: 200ms, stalled_sync: n1, for: 400ms}");
+	CU_ASSERT(!strstr(log, "a lasted until 600") != !strstr(log, "b lasted until 600"));
+	CONTAINS(shell_text("out/latest/trace.txt"), "fault ends: stalled_sync n1 (/node/");
+	/* The sync is in progress, and its fault ends while the machine is paused. */
+	CONTAINS(observe("--set disk.sync=90ms", "{at: 50ms, stalled_sync: n1, for: 250ms}, "
+						 "{at: 280ms, pause: n1, for: 40ms}"),
+		 "lasted until 320");
+	shell_end();
+}
+
+#define TWO_NODES                                                                                  \
+	"--set cluster.nodes=2 "                                                                   \
+	"--set 'server.vars.mode={n1: listen, n2: [connect, \"{{n1.address}}\"]}'"
+
+static void test_freeze(void)
+{
+	begin("observer");
+	const char *log = observe(TWO_NODES, "{at: 200ms, freeze: n1, for: 300ms}, "
+					     "{at: 400ms, freeze: n1, for: 200ms}");
+
+	CONTAINS(log, "acknowledged at 300");
+	CONTAINS(log, "continued at 600 with 100 bytes");
+	log = observe(TWO_NODES, "{at: 200ms, pause: n1, for: 400ms}");
+	CONTAINS(log, "acknowledged at 600");
+	CONTAINS(log, "continued at 600 with 0 bytes");
+	/* Children stop too, and so does a program that restarts during the fault. */
+	log = observe("--set 'server.command=[sh, -c, \"(sleep 0.3; echo child) & echo boot; "
+		      "exec sleep 99\"]'",
+		      "{at: 100ms, freeze: n1, for: 300ms}, {at: 500ms, freeze: n1, for: 300ms}, "
+		      "{at: 600ms, crash: n1, for: 10ms}");
+	EQUAL(shell("grep -E '^ +0.40.* child$' out/latest/node-log.txt && "
+		    "grep -E '^ +0.80.* boot$' out/latest/node-log.txt"),
+	      0);
+	shell_end();
+}
+
+static void test_read_error(void)
+{
+	begin("observer");
+	const char *log = observe("--set server.vars.mode=reads", "{at: 200ms, read_error: n1}");
+
+	CONTAINS(log, "hole: 4096\n");
+	CONTAINS(log, "dirty: 4096\n");
+	CONTAINS(log, "clean: -1 EIO\n");
+	CONTAINS(log, "all: 8192\n");
+	CONTAINS(log, "end: 0\n");
+	CONTAINS(log, "mapping: \"synced\"");
+	CONTAINS(observe("--set server.vars.mode=reads",
+			 "{at: 100ms, read_error: n1, for: 100ms}, "
+			 "{at: 200ms, read_error: n1, file: other}"),
+		 "clean: 4096\n");
+	shell_end();
+}
+
+/* Damages a file with a hole, 8 bytes at offset 8192, and zero padding. It then prints the file's
+ * size and its nonzero bytes after a power cut. */
+static const char *damage(const char *keys)
+{
+	char faults[200];
+
+	snprintf(faults, sizeof(faults), "{at: 300ms, rot: n1, %s}, {at: 400ms, power_cut: n1, for: 1ms}",
+		 keys);
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+		   "run: {duration: 1s, seeds: 1..1}\nexpect: [safe]\nserver:\n  timeout: 10ms\n"
+		   "  command: [sh, script]\n  files:\n    script: |\n"
+		   "      test -f data && echo \"$(wc -c <data)/$(tr -d '\\0' <data)/\"\n"
+		   "      printf aaaaaaaa | dd of=data bs=8192 seek=1 status=none\n"
+		   "      truncate -s 20000 data; sync data; echo text >log; exec sleep 99\n");
+	return observe("", faults);
+}
+
+static void test_kinds_of_damage(void)
+{
+	shell_begin();
+	const char *log = damage("position: 50%, bit: 1");
+
+	CONTAINS(log, "[rot] flipped bit 1 of byte 8196 of /node/data");
+	CONTAINS(log, "20000/aaaacaaa/");
+	log = damage("damage: zero");
+	CONTAINS(log, "[rot] zeroed bytes 8192 to 12287 of /node/data");
+	CONTAINS(log, "20000//");
+	log = damage("damage: truncate, position: 100%");
+	CONTAINS(log, "[rot] cut off bytes 8199 to 19999 of /node/data");
+	CONTAINS(log, "8199/aaaaaaa/");
+	CONTAINS(damage("file: \"/node/d*\", offset: 0, bit: 6"), "20000/@aaaaaaaa/");
+	CONTAINS(damage("file: log, damage: zero"), "[rot] zeroed bytes 0 to 4 of /node/log");
+	shell_end();
+}
+
+/* n3 misses the writes, so afterwards a quorum of n1 and n3 depends on the file of n1. */
+#define AROUND(fault)                                                                              \
+	"{at: 0s, isolate: n3, for: 300ms}, {at: 290ms, crash: n1, for: 10ms}, " fault ", "        \
+	"{at: 300ms, isolate: n2, for: 300ms}"
+#define DAMAGE(keys) AROUND("{at: 295ms, rot: n1, " keys "}")
+#define WITH(bug)                                                                                  \
+	"--seeds 1..2 --set run.duration=700ms --set server.vars.bug=" bug " "                     \
+	"--set 'workload={clients: 1, script: [{at: 100ms, client: c1, asks: n1, to: write k0}, "  \
+	"{at: 400ms, client: c1, asks: n3, to: read k0}]}' "
+
+static void test_damaged_node_may_stop(void)
+{
+	begin("replica");
+	EQUAL(run(WITH("none") "--trace", DAMAGE("damage: flip")), HOLDS);
+	CONTAINS(shell_text("out/latest/trace.txt"), "after damage to a file, and stays down");
+	EQUAL(run(WITH("hang"), DAMAGE("damage: zero")), HOLDS);
+	EQUAL(run(WITH("none"), AROUND("{at: 295ms, read_error: n1, for: 50ms}")), HOLDS);
+	EQUAL(run(WITH("none") "--set server.survives.rot=false", DAMAGE("damage: flip")),
+	      INCONCLUSIVE);
+	shell_end();
+}
+
+static void test_damage_must_not_spread(void)
+{
+	begin("replica");
+	EQUAL(run(WITH("no-checksum"), DAMAGE("offset: 9")), VIOLATED);
+	CONTAINS(shell_out(), "linearizab");
+	EQUAL(run(WITH("start-empty"), DAMAGE("damage: truncate")), VIOLATED);
+	CONTAINS(shell_out(), "linearizab");
+	EQUAL(run(WITH("start-empty"), AROUND("{at: 295ms, read_error: n1, for: 50ms}")), VIOLATED);
+	EQUAL(run(WITH("start-empty"), DAMAGE("damage: zero") ", {at: 296ms, rot: n2}"),
+	      INCONCLUSIVE);
+	CONTAINS(shell_out(), "minority");
+	shell_end();
+}
+
+#define CRASHES_ON(node)                                                                           \
+	"--set 'server.processes=[{name: other, nodes: [" node "], command: [sleep, \"0.5\"]}]' "
+
+static void test_unrelated_crash(void)
+{
+	begin("replica");
+	EQUAL(run(WITH("none") CRASHES_ON("n2"), DAMAGE("damage: flip")), VIOLATED);
+	CONTAINS(shell_out(), "n2 ran other");
+	/* n1 has not read the damaged file. */
+	EQUAL(run(WITH("none") CRASHES_ON("n1"), "{at: 300ms, rot: n1, damage: flip}"), VIOLATED);
+	CONTAINS(shell_out(), "n1 ran other");
+	shell_end();
+}
+
+CU_TestInfo server_faults_tests[] = {
+	{"one sync stalls, while syncs of other files finish", test_stalled_sync},
+	{"the kernel of a frozen server responds, and that of a paused one does not", test_freeze},
+	{"only reads from the disk fail", test_read_error},
+	{"rot durably changes the bytes that it names", test_kinds_of_damage},
+	{"a damaged node may stop or hang, if the fault model has rot", test_damaged_node_may_stop},
+	{"serving damaged data or dropping it is a violation", test_damage_must_not_spread},
+	{"damage excuses no unrelated crash", test_unrelated_crash},
+	CU_TEST_INFO_NULL};
