@@ -20,7 +20,21 @@ nanoseconds compound_free_time(const struct world *world, nanoseconds time)
 	}
 }
 
-/* The follow-up is dropped if all slots are in use. */
+void compound_schedule(struct world *world, struct follow_up follow_up, nanoseconds time)
+{
+	struct faults *faults = world->faults;
+
+	if (faults->follow_ups_used == UINT64_MAX)
+		return;
+	if (!faults->follow_ups)
+		faults->follow_ups = world_take(world, FOLLOW_UPS_MAX * sizeof(follow_up));
+	unsigned slot = lowest_bit(~faults->follow_ups_used);
+
+	faults->follow_ups[slot] = follow_up;
+	faults->follow_ups_used |= (uint64_t)1 << slot;
+	faults_schedule_follow_up(world, time, slot);
+}
+
 static void enqueue_from(struct world *world, struct follow_up follow_up, nanoseconds earliest)
 {
 	struct faults *faults = world->faults;
@@ -28,21 +42,15 @@ static void enqueue_from(struct world *world, struct follow_up follow_up, nanose
 
 	if (faults->follow_ups_used == UINT64_MAX)
 		return;
-	if (!faults->follow_ups)
-		faults->follow_ups = world_take(world, FOLLOW_UPS_MAX * sizeof(follow_up));
 	follow_up.draw = faults->nemeses[follow_up.nemesis].draws++;
-	unsigned slot = lowest_bit(~faults->follow_ups_used);
 	nanoseconds wait = choose_duration(
 		&world->choices, draw_address(follow_up.nemesis, DRAW_WAIT, 0, follow_up.draw),
 		&nemesis->wait);
 	bool waits = wait && follow_up.cause != FOLLOWS_CUT;
 	nanoseconds time = compound_free_time(world, earliest + (waits ? wait - 1 : 0));
 
-	if (time > nemesis->between[1])
-		return;
-	faults->follow_ups[slot] = follow_up;
-	faults->follow_ups_used |= (uint64_t)1 << slot;
-	faults_schedule_follow_up(world, time, slot);
+	if (time <= nemesis->between[1])
+		compound_schedule(world, follow_up, time);
 }
 
 static void enqueue(struct world *world, struct follow_up follow_up)
@@ -186,6 +194,7 @@ static bool repeat(struct world *world, const struct follow_up *next)
 	faults_as_scheduled(world, next->fault, &fault);
 	fault.at = world->now;
 	fault.lasts = 0;
+	fault.cue = (struct cue){0};
 	return nemesis_fire(world, next->nemesis, next->draw, &fault,
 			    fault_entry(world, next->fault)->repetition + 1);
 }
@@ -210,6 +219,7 @@ bool compound_due(struct world *world, unsigned slot)
 	case FOLLOWS_TRIGGER: return compound_start(world, next.nemesis, next.draw, next.nodes);
 	case FOLLOWS_IN_BURST: return continue_burst(world, next);
 	case FOLLOWS_CUT: return add_cut(world, &next);
+	case FOLLOWS_POINT: return watches_inject(world, &next);
 	case FOLLOWS_END: break;
 	}
 	return repeat(world, &next);

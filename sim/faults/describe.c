@@ -95,6 +95,31 @@ static void say_amount(struct text *text, const struct fault_kind *kind, int64_t
 	}
 }
 
+/* " before call rename *.snap on n2" */
+static void say_point(struct text *text, const struct world *world, const struct fault_entry *entry)
+{
+	const struct cue *cue = &entry->fault->cue;
+	const struct trigger *trigger = entry->point.nth ? &drawn_by(world, entry)->after
+							 : &cue->trigger;
+	nanoseconds wait = entry->point.nth ? entry->point.wait : cue->wait;
+	char name[8];
+
+	if (!trigger->kind)
+		return;
+	say(text, ",");
+	if (wait)
+		say_duration(text, wait);
+	say(text, " %s %s", trigger->before && !wait ? "before" : "after",
+	    trigger_names[trigger->kind]);
+	if (trigger->name)
+		say(text, " %s", trigger->name);
+	if (*trigger->pattern)
+		say(text, " %s", trigger->pattern);
+	if (entry->state.hit.processes &&
+	    entry->state.hit.processes != UINT64_C(1) << entry->point.node)
+		say(text, " on %s", endpoint_name(entry->point.node, name));
+}
+
 const char *faults_describe(struct world *world, unsigned number, char text[FAULT_TEXT_MAX])
 {
 	const struct fault_entry *entry = fault_entry(world, number);
@@ -102,8 +127,10 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 	struct text to = {text, FAULT_TEXT_MAX};
 
 	say(&to, "%s", kind->name);
-	if (entry->state.state == FAULT_WAITING || entry->state.state == FAULT_NEVER_FIRED)
+	if (entry->state.state == FAULT_WAITING || entry->state.state == FAULT_NEVER_FIRED) {
+		say_point(&to, world, entry);
 		return text;
+	}
 	if (entry->fault->kind != FAULT_ROT || !servers_supervised(world))
 		say_amount(&to, kind, entry->fault->amount);
 	if (entry->fault->type)
@@ -124,6 +151,7 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 		say(&to, " (%s)", servers_describe(entry));
 	else if (entry->fault->files.pattern[0])
 		say(&to, " (%s)", entry->fault->files.pattern);
+	say_point(&to, world, entry);
 	return text;
 }
 

@@ -23,7 +23,8 @@ enum action {
 	ACTION_FOLLOW_UP,
 	ACTION_STEP,
 	ACTION_COMMANDS,
-	ACTION_OPERATOR
+	ACTION_OPERATOR,
+	ACTION_RELEASE
 };
 
 _Static_assert(FAULTS_MAX + NEMESES_MAX + OPERATORS_MAX <= 1 << 10, "both are places of choices");
@@ -56,9 +57,18 @@ static struct fault_entry *add_entry(struct world *world, const struct fault *fa
 void faults_add_scheduled(struct world *world, const struct fault *fault)
 {
 	unsigned number = faults_count(world);
+	struct fault_entry *entry = add_entry(world, fault);
 
-	add_entry(world, fault)->place = number;
-	schedule(world, fault->at, ACTION_BEGIN, number);
+	entry->place = number;
+	entry->matches_left = fault->cue.nth;
+	if (!fault->cue.trigger.kind)
+		faults_schedule_begin(world, fault->at, number);
+}
+
+void faults_schedule_begin(struct world *world, nanoseconds time, unsigned number)
+{
+	fault_entry(world, number)->due = time;
+	schedule(world, time, ACTION_BEGIN, number);
 }
 
 void faults_begin(struct world *world, const struct faults_setup *setup)
@@ -83,6 +93,7 @@ void faults_begin(struct world *world, const struct faults_setup *setup)
 	nemeses_begin(world);
 	points_begin(world);
 	triggers_begin(world);
+	watches_begin(world);
 	if (setup->heal)
 		schedule(world, setup->heal, ACTION_HEAL, 0);
 }
@@ -245,18 +256,24 @@ static void join(struct endpoint_set *all, const struct endpoint_set *part)
 		all->clients[i] |= part->clients[i];
 }
 
-/* False where nobody fills a role, or nothing is there to break. */
+/* Resolves the fault's targets. Returns false if it has none that it may affect. */
+static bool find_targets(struct world *world, struct fault_entry *entry)
+{
+	if (!faults_resolve(world, entry))
+		return false;
+	if (drawn_by(world, entry) && (commands_preparing(world) || !budget_trim(world, entry)))
+		return false;
+	return entry->fault->kind != FAULT_RUN || commands_trim(world, entry);
+}
+
+/* Returns false if the fault has no target, or changes nothing. */
 static bool fire(struct world *world, unsigned number)
 {
 	struct fault_entry *entry = fault_entry(world, number);
 	const struct fault *fault = entry->fault;
 	const struct fault_kind *kind = &fault_kinds[fault->kind];
 
-	if (!faults_resolve(world, entry))
-		return false;
-	if (drawn_by(world, entry) && (commands_preparing(world) || !budget_trim(world, entry)))
-		return false;
-	if (fault->kind == FAULT_RUN && !commands_trim(world, entry))
+	if (!find_targets(world, entry))
 		return false;
 	for (unsigned group = 0; group < world->group_count; group++)
 		for (enum claim claim = 0; claim < CLAIMS; claim++)
@@ -291,11 +308,16 @@ static bool begin_fault(struct world *world, unsigned number)
 		return false;
 	if (fire(world, number))
 		return true;
-	if (world->now - entry->fault->at >= PATIENCES_WAITED * faults->setup.patience)
+	if (world->now - entry->due >= PATIENCES_WAITED * faults->setup.patience)
 		entry->state.state = FAULT_NEVER_FIRED;
 	else
 		schedule(world, world->now + pause, ACTION_BEGIN, number);
 	return false;
+}
+
+void faults_schedule_release(struct world *world, process_id node)
+{
+	schedule(world, world->now, ACTION_RELEASE, node);
 }
 
 void faults_schedule_draw(struct world *world, nanoseconds time, unsigned nemesis)
@@ -370,9 +392,16 @@ bool faults_fire_now(struct world *world, unsigned place, uint32_t ordinal, uint
 	entry->place = place;
 	entry->ordinal = ordinal;
 	entry->repetition = repetition;
-	if (fire(world, faults->count - 1))
+	entry->point = faults->next_point;
+	if (faults->dry_run) {
+		faults->dry_run = find_targets(world, entry) ? DRY_RUN_PASSED : faults->dry_run;
+	} else if (fire(world, faults->count - 1)) {
+		faults->next_point = (struct fired_point){0};
 		return true;
+	}
 	faults->count--;
+	arena_give(&world->arena, (void *)entry->beyond,
+		   world->group_count * sizeof(*entry->beyond));
 	arena_give(&world->arena, entry, entry_bytes(kept));
 	arena_give(&world->arena, kept, sizeof(*kept));
 	return false;
@@ -425,6 +454,7 @@ bool faults_due(struct world *world, uint32_t argument)
 	case ACTION_STEP: return !faults->healed && pattern_due(world, number);
 	case ACTION_COMMANDS: commands_deliver(world); return true;
 	case ACTION_OPERATOR: return commands_poll(world);
+	case ACTION_RELEASE: watches_release(world, (process_id)number); return false;
 	case ACTION_HEAL: break;
 	}
 	if (faults->healed)

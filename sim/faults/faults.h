@@ -56,6 +56,8 @@ enum trigger_kind {
 	TRIGGER_BUGGIFY,
 	TRIGGER_WROTE,
 	TRIGGER_RESTART,
+	TRIGGER_CALL, /* This and the next kind are the points of unmodified servers. */
+	TRIGGER_LOGGED,
 	TRIGGER_KINDS
 };
 extern const char *const trigger_names[]; /* By enum trigger_kind. Ends with NULL. */
@@ -67,9 +69,24 @@ struct trigger {
 	uint32_t kind; /* enum trigger_kind */
 	bool before;   /* The fault precedes the event. See trigger_allows_before(). */
 	/* The event's type, such as "RequestVote", borrowed from the protocol. If it is NULL, each
-	 * attempt selects one of the types of that kind that have occurred. */
+	 * attempt selects one of the types of that kind that have occurred. For TRIGGER_CALL, it is
+	 * the static name of the system call. */
 	const char *name;
-	uint64_t types[GROUPS_MAX]; /* By group: the set of types with that name. */
+	uint64_t types[GROUPS_MAX];   /* By group: the set of types with that name. */
+	char pattern[POINT_TEXT_MAX]; /* Of a server's path or log line; otherwise empty. */
+};
+
+static inline bool trigger_is_server_point(const struct trigger *trigger)
+{
+	return trigger->kind == TRIGGER_CALL || trigger->kind == TRIGGER_LOGGED;
+}
+
+/* The point at which a listed fault of a server starts. All zero if the fault has a fixed time. */
+struct cue {
+	struct trigger trigger;
+	uint32_t nth;        /* Counted from the fault's `at`. */
+	nanoseconds wait;    /* From the point to the fault. */
+	struct target where; /* The nodes that count. If it is empty: those that the fault names. */
 };
 
 /* Returns whether a fault can be placed right before the event. */
@@ -206,6 +223,7 @@ struct fault {
 	/* Unless it is CONSTANT, each run samples `at` or `lasts` from its distribution. Until
 	 * then, that member holds the distribution's minimum, and `lasts` at least 1. */
 	struct distribution at_distribution, lasts_distribution;
+	struct cue cue;
 };
 static inline bool fault_has_random_timing(const struct fault *fault)
 {
@@ -388,7 +406,7 @@ const struct fault_state *faults_state(const struct world *, unsigned number);
 bool faults_had_effect(struct world *, unsigned number);
 /* The nodes and clients in one part of a fault that has fired. */
 const struct endpoint_set *faults_part(const struct world *, unsigned number, unsigned part);
-/* The same fault as a scenario would schedule it: when it fired, and whom it hit, by name. */
+/* The same fault as a scenario would list it: its time or its point, and its targets by name. */
 void faults_as_scheduled(const struct world *, unsigned number, struct fault *);
 /* Which entry of the setup's nemeses drew it, from 1; 0: it was scheduled. */
 unsigned faults_drawn_by(const struct world *, unsigned number);

@@ -12,6 +12,13 @@
 #include "sim/faults/faults.h"
 #include "sim/world/world.h"
 
+/* The point of a server at which a nemesis injects a fault, as a listed fault would state it. */
+struct fired_point {
+	process_id node; /* It is also set for a listed fault. */
+	uint32_t nth;    /* Counted from `since`. 0 if the fault has no such point. */
+	nanoseconds since, wait;
+};
+
 struct fault_entry {
 	const struct fault *fault;
 	struct fault_state state;
@@ -28,6 +35,9 @@ struct fault_entry {
 	nanoseconds ends_early;    /* The time at which `until` ends it, or 0. */
 	uint64_t affected_before;  /* This and the next member belong to effect.c. */
 	bool had_effect;
+	uint32_t matches_left; /* Until the trigger of a listed fault fires. */
+	nanoseconds due;       /* The time of a listed fault's first attempt to start. */
+	struct fired_point point;
 	struct endpoint_set hit[]; /* by part, once it has fired */
 };
 
@@ -40,7 +50,7 @@ struct watch {
 
 /* A fault that a nemesis is about to inject: see compound.c. */
 struct follow_up {
-	enum { FOLLOWS_TRIGGER, FOLLOWS_IN_BURST, FOLLOWS_END, FOLLOWS_CUT } cause;
+	enum { FOLLOWS_TRIGGER, FOLLOWS_IN_BURST, FOLLOWS_END, FOLLOWS_CUT, FOLLOWS_POINT } cause;
 	unsigned nemesis;
 	uint32_t draw;
 	uint32_t remaining; /* Faults of the burst, including this one. */
@@ -48,6 +58,7 @@ struct follow_up {
 	uint64_t kinds;     /* The kinds that the burst has used. */
 	unsigned fault;     /* The number of the fault to repeat. */
 	process_id receiver; /* With FOLLOWS_CUT: it stops hearing `nodes`. */
+	struct fired_point point; /* With FOLLOWS_POINT. */
 };
 enum { FOLLOW_UPS_MAX = 64 };
 
@@ -107,6 +118,9 @@ struct faults {
 	uint64_t replaced; /* The voters that a `replace` or `reconfigure` was to remove. */
 	struct activity_counts *activity; /* By group: see triggers.c. */
 	struct census *census;            /* NULL unless the run counts points. */
+	struct watches *watches;          /* NULL unless a trigger names a point of a server. */
+	struct fired_point next_point;    /* For the next fault that a nemesis starts. */
+	enum { NO_DRY_RUN, DRY_RUN, DRY_RUN_PASSED } dry_run; /* See nemesis_can_inject(). */
 	struct follow_up *follow_ups;     /* FOLLOW_UPS_MAX slots, or NULL. */
 	uint64_t follow_ups_used;         /* The set of slots in use. */
 	struct commands *commands;        /* NULL without unmodified servers. */
@@ -160,6 +174,8 @@ bool faults_fire_now(struct world *, unsigned place, uint32_t ordinal, uint32_t 
 		     const struct fault *);
 /* Adds a fault to the schedule, before any has started. The fault must outlive the run. */
 void faults_add_scheduled(struct world *, const struct fault *);
+void faults_schedule_begin(struct world *, nanoseconds time, unsigned number);
+void faults_schedule_release(struct world *, process_id);
 void faults_schedule_end(struct world *, nanoseconds time, unsigned number);
 void faults_schedule_follow_up(struct world *, nanoseconds time, unsigned slot);
 void faults_schedule_step(struct world *, nanoseconds time, unsigned nemesis);
@@ -218,6 +234,8 @@ bool nemesis_after_election(struct world *, unsigned nemesis);
  * Returns whether the fault has started. */
 bool nemesis_inject(struct world *, unsigned nemesis, uint32_t draw, uint64_t kinds,
 		    uint64_t nodes);
+/* Returns whether nemesis_inject() would find a fault with targets within the fault budget. */
+bool nemesis_can_inject(struct world *, unsigned nemesis, uint32_t draw, uint64_t nodes);
 /* Starts the fault, with a sampled duration if it has none. Returns whether it has started. */
 bool nemesis_fire(struct world *, unsigned nemesis, uint32_t draw, struct fault *,
 		  uint32_t repetition);
@@ -255,7 +273,20 @@ void triggers_arm_until(struct world *, unsigned nemesis, uint32_t draw);
 void points_begin(struct world *);
 void points_count(struct world *, group_id, enum activity, unsigned type);
 
+/* watches.c */
+void watches_begin(struct world *);
+/* Like triggers_arm_after(), for a point of a server. */
+void watches_arm(struct world *, unsigned nemesis, uint32_t draw);
+/* Injects a follow-up with the cause FOLLOWS_POINT. Returns whether a fault has started. */
+bool watches_inject(struct world *, const struct follow_up *);
+/* A fault for which the node has halted has had its turn. */
+void watches_release(struct world *, process_id);
+/* If a nemesis has injected the entry's fault at a point, sets `at` and `cue` of `fault` to it. */
+void watches_list(const struct world *, const struct fault_entry *, struct fault *);
+
 /* compound.c */
+/* Queues a follow-up for this time. It is dropped if all slots are in use. */
+void compound_schedule(struct world *, struct follow_up, nanoseconds time);
 /* Returns the first time from `time` on at which no event is queued. In a saved scenario, a fault
  * precedes all other events of its nanosecond, so it must do so in the original run too. */
 nanoseconds compound_free_time(const struct world *, nanoseconds time);

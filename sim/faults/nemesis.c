@@ -426,6 +426,18 @@ bool nemesis_inject(struct world *world, unsigned number, uint32_t draw, uint64_
 	       nemesis_fire(world, number, draw, &fault, 0);
 }
 
+bool nemesis_can_inject(struct world *world, unsigned number, uint32_t draw, uint64_t nodes)
+{
+	struct faults *faults = world->faults;
+
+	faults->dry_run = DRY_RUN;
+	nemesis_inject(world, number, draw, faults->nemeses[number].kinds, nodes);
+	bool passed = faults->dry_run == DRY_RUN_PASSED;
+
+	faults->dry_run = NO_DRY_RUN;
+	return passed;
+}
+
 /* One injection attempt: now, or after the nemesis's trigger. Returns whether a fault started. */
 static bool draw_fault(struct world *world, unsigned number, uint32_t draw)
 {

@@ -7,17 +7,40 @@ struct tally {
 	nanoseconds first, last;
 };
 
-/* The events of one group. */
 struct census {
-	struct tally events[ACTIVITIES][TRIGGER_TYPES];
+	struct point_count *of_servers; /* POINTS_MAX slots, or NULL without a supervisor. */
+	unsigned server_point_count;
+	struct tally events[][ACTIVITIES][TRIGGER_TYPES]; /* By group. */
 };
 
 void points_begin(struct world *world)
 {
 	struct faults *faults = world->faults;
 
-	if (faults->setup.counts_points)
-		faults->census = world_take(world, world->group_count * sizeof(*faults->census));
+	if (!faults->setup.counts_points)
+		return;
+	faults->census = world_take(world,
+				    sizeof(*faults->census) +
+					    world->group_count * sizeof(*faults->census->events));
+	if (world_machine_model(world, 0)->own_files)
+		faults->census->of_servers = world_take(world,
+							POINTS_MAX * sizeof(struct point_count));
+}
+
+bool points_are_counted(const struct world *world)
+{
+	const struct faults *faults = world->faults;
+
+	return faults && faults->census && !faults->healed;
+}
+
+void points_add_of_server(struct world *world, const struct point_count *point)
+{
+	const struct faults *faults = world->faults;
+	struct census *census = faults->census;
+
+	if (census && census->of_servers && census->server_point_count < POINTS_MAX)
+		census->of_servers[census->server_point_count++] = *point;
 }
 
 void points_count(struct world *world, group_id group, enum activity activity, unsigned type)
@@ -25,7 +48,10 @@ void points_count(struct world *world, group_id group, enum activity activity, u
 	const struct faults *faults = world->faults;
 
 	assert(type < TRIGGER_TYPES);
-	struct tally *tally = &faults->census[group].events[activity][type];
+	/* The packets, timers and writes of a server's node are those of the supervisor. */
+	if (activity != ACTIVITY_RESTART && faults_hit_servers(world))
+		return;
+	struct tally *tally = &faults->census->events[group][activity][type];
 
 	if (!tally->count++)
 		tally->first = world->now;
@@ -78,11 +104,13 @@ unsigned points_of_run(const struct world *world, struct point_count points[POIN
 		for (enum activity activity = 0; activity < ACTIVITIES; activity++)
 			for (unsigned type = 0; type < TRIGGER_TYPES; type++) {
 				const struct tally *tally =
-					&faults->census[group].events[activity][type];
+					&faults->census->events[group][activity][type];
 
 				if (tally->count && write_event(world->groups[group].protocol,
 								activity, type, text))
 					count = add_point(points, count, text, tally);
 			}
+	for (unsigned i = 0; i < faults->census->server_point_count && count < POINTS_MAX; i++)
+		points[count++] = faults->census->of_servers[i];
 	return count;
 }

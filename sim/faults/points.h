@@ -22,4 +22,9 @@ struct point_count {
  * 0 if the run does not count points. */
 unsigned points_of_run(const struct world *, struct point_count points[POINTS_MAX]);
 
+/* For the host of the supervisor, which counts the points of servers itself and reports them after
+ * the run. The first function returns whether points count at this time. */
+bool points_are_counted(const struct world *);
+void points_add_of_server(struct world *, const struct point_count *);
+
 #endif

@@ -275,4 +275,5 @@ void faults_as_scheduled(const struct world *world, unsigned number, struct faul
 	for (unsigned part = 0; part < fault->part_count; part++)
 		fault->part[part] = target_of(world, &entry->hit[part]);
 	servers_pin_damage(entry, fault);
+	watches_list(world, entry, fault);
 }

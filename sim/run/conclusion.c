@@ -180,18 +180,20 @@ static bool explain_checker(struct theatre *theatre)
 static bool explain_unfired_fault(struct world *world, struct run_result *result)
 {
 	const struct fault *first = NULL;
-	char time[TIME_TEXT_MAX];
+	char time[TIME_TEXT_MAX], text[FAULT_TEXT_MAX];
 
 	for (unsigned i = 0; i < faults_count(world); i++)
 		if (faults_state(world, i)->state == FAULT_NEVER_FIRED &&
-		    (!first || faults_fault(world, i)->at < first->at))
+		    (!first || faults_fault(world, i)->at < first->at)) {
 			first = faults_fault(world, i);
+			faults_describe(world, i, text);
+		}
 	if (!first)
 		return false;
-	snprintf(result->reason, sizeof(result->reason),
-		 "%u scheduled fault(s) never fired: %s at %s matched no target",
-		 result->faults_never_fired, fault_name((unsigned)first->kind),
-		 time_text(first->at, time));
+	cut_format(result->reason, sizeof(result->reason),
+		   first->cue.nth ? "%u scheduled fault(s) never fired: %s, counted from %s"
+				  : "%u scheduled fault(s) never fired: %s at %s matched no target",
+		   result->faults_never_fired, text, time_text(first->at, time));
 	set_reason_id(result, "fault-never-fired", fault_name((unsigned)first->kind));
 	return true;
 }

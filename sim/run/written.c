@@ -6,6 +6,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
+#include "sim/faults/watches.h"
 
 /* A fault that was drawn. What the heal cuts short, or would have, lasts until the heal. */
 static struct fault as_scheduled(struct world *world, const struct scenario *scenario,
@@ -14,7 +15,7 @@ static struct fault as_scheduled(struct world *world, const struct scenario *sce
 	struct fault fault;
 
 	faults_as_scheduled(world, number, &fault);
-	if (fault.at + fault.lasts > scenario->heal)
+	if (faults_state(world, number)->began + fault.lasts > scenario->heal)
 		fault.lasts = 0;
 	return fault;
 }
@@ -50,7 +51,7 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 	for (unsigned i = 0; i < count; i++)
 		faults[i] = faults_drawn_by(world, i) ? as_scheduled(world, run, i)
 						      : *faults_fault(world, i);
-	if (count <= FAULTS_MAX) { /* else the nemeses draw them once more */
+	if (count <= FAULTS_MAX && watches_can_be_listed(world)) { /* Otherwise the nemeses stay. */
 		scenario.faults = faults;
 		scenario.fault_count = count;
 		scenario.nemesis_count = 0;

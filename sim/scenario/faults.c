@@ -355,11 +355,11 @@ static void read_times(struct reading *reading, const struct node *map,
 
 	if (at && read_key(reading, key_named(IN_FAULT, "at"), at, fault))
 		fault->at = minimum_of(&fault->at_distribution);
-	if (!at) {
+	if (!at && !tree_find(map, "after") && !tree_find(map, "before")) {
 		refuse(reading, map,
 		       "this fault is missing the required key \"at\"; accepted: a time such as "
 		       "at: 10s");
-	} else if (scenario->duration && fault->at > heal) {
+	} else if (at && scenario->duration && fault->at > heal) {
 		write_duration(heal, &accepted);
 		refuse(reading, at,
 		       "at: \"%s\" is after %s at %s, so the fault would never start; accepted: an "
@@ -373,6 +373,42 @@ static void read_times(struct reading *reading, const struct node *map,
 		       "\"%s\" is instantaneous; remove the key \"for\"", kind->name);
 	else if (lasts)
 		read_lasts(reading, lasts, fault);
+}
+
+static bool names_nodes(const struct target *target)
+{
+	for (unsigned i = 0; i < target->count; i++) {
+		const struct target_item *item = &target->item[i];
+
+		if (item->kind == TARGET_ALL ? item->endpoint || target->count > 1
+					     : item->kind != TARGET_ENDPOINT || is_client(item))
+			return false;
+	}
+	return true;
+}
+
+/* The keys of struct cue. The first two are the trigger. */
+static const char *const cue_keys[] = {"after", "before", "nth", "where", "wait"};
+enum { CUE_TRIGGER_KEYS = 2, CUE_KEYS = sizeof(cue_keys) / sizeof(*cue_keys) };
+
+static void read_cue(struct reading *reading, const struct node *map, struct fault *fault)
+{
+	unsigned complaints = reading->complaints->count;
+
+	for (unsigned i = 0; i < CUE_KEYS && reading->complaints->count == complaints; i++) {
+		const struct node *value = tree_find(map, cue_keys[i]);
+
+		if (value && i >= CUE_TRIGGER_KEYS && !fault->cue.trigger.kind)
+			refuse(reading, tree_key(map, cue_keys[i]),
+			       "\"%s\" requires the key \"after\" or \"before\"", cue_keys[i]);
+		else if (value)
+			read_key(reading, key_named(IN_FAULT, cue_keys[i]), value, fault);
+	}
+	if (fault->cue.trigger.kind && !fault->cue.nth)
+		fault->cue.nth = 1;
+	if (!names_nodes(&fault->cue.where))
+		refuse(reading, tree_find(map, "where"),
+		       "where: roles and clients are not allowed; accepted: all, or node names");
 }
 
 static void read_fault(struct reading *reading, const struct node *map, struct fault *fault)
@@ -398,6 +434,7 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 	}
 	fault->kind = (enum fault_number)(kind - fault_kinds);
 	read_times(reading, map, kind, fault);
+	read_cue(reading, map, fault);
 	bool whom = read_whom(reading, what->value, kind, fault);
 
 	read_amount(reading, map, what, kind, fault);
@@ -467,9 +504,16 @@ static void write_fault(const struct scenario *scenario, const struct fault *fau
 	const struct fault_kind *kind = &fault_kinds[fault->kind];
 	struct key amount = key_of_amount(kind);
 
-	text_add(out, "{at: ");
-	write_timing(fault->at, &fault->at_distribution, out);
-	text_add(out, ", %s: ", kind->name);
+	text_add(out, "{");
+	if (!fault->cue.nth || fault->at || fault->at_distribution.kind != CONSTANT) {
+		text_add(out, "at: ");
+		write_timing(fault->at, &fault->at_distribution, out);
+		text_add(out, ", ");
+	}
+	for (unsigned i = 0; i < CUE_KEYS && fault->cue.nth; i++)
+		if (emit_key(scenario, key_named(IN_FAULT, cue_keys[i]), fault, "", out))
+			text_add(out, ", ");
+	text_add(out, "%s: ", kind->name);
 	write_whom(scenario, fault, kind->shape, out);
 	if (name_key(kind) && fault->type)
 		text_add(out, ", %s: %s", name_key(kind), fault->type);

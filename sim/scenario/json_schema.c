@@ -326,6 +326,9 @@ static json_t *of_fault(const struct fault_kind *kind)
 	put(whom, "description", json_string(kind->help));
 	put(properties, kind->name, whom);
 	json_array_append_new(required, json_string(kind->name));
+	put(entry, "anyOf",
+	    json_pack("[{s:[s]}, {s:[s]}, {s:[s]}]", "required", "at", "required", "after",
+		      "required", "before"));
 	if (!kind->lasts)
 		json_object_del(properties, "for");
 	if (kind->amount != AMOUNT_NONE) {

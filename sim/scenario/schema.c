@@ -842,12 +842,25 @@ const struct key schema[] = {
 
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
 		"Scheduled faults (`ordeal list faults`).", NULL, IN_FAULT},
-	{IN_FAULT, "at", TYPE_DISTRIBUTION, AT(struct fault, at_distribution), 0, 1000 * HOUR, NULL,
+	{IN_FAULT, "at", TYPE_DISTRIBUTION, AT(struct fault, at_distribution), 0, 1000 * HOUR,
+		"(required, or 0s with a trigger)",
 		"Start time of the fault, sampled once per run. A crash may happen up to 10ms "
 		"later, inside a handler. If no node has the target role, the fault waits up to 5 "
 		"times the protocol's longest timeout.", NULL, 0},
 	{IN_FAULT, "for", TYPE_DISTRIBUTION, AT(struct fault, lasts_distribution), 0, 1000 * HOUR,
 		"(until the heal)", "Duration of the fault, sampled once per run.", NULL, 0},
+	{IN_FAULT, "after", TYPE_TRIGGER, AT(struct fault, cue.trigger), ANY, "(none)",
+		"For servers: the fault starts right after this `call` or `logged` event. Events "
+		"count from `at` on.", NULL, 0},
+	{IN_FAULT, "before", TYPE_TRIGGER, AT(struct fault, cue.trigger), ANY, "(none)",
+		"Like `after`, but the fault starts right before the `call`.", NULL, 0},
+	{IN_FAULT, "nth", TYPE_COUNT, AT(struct fault, cue.nth), 1, TRIGGER_NTH_MAX, "1",
+		"The fault waits for the Nth matching event.", NULL, 0},
+	{IN_FAULT, "where", TYPE_TARGET, AT(struct fault, cue.where), ANY,
+		"(the nodes that the fault names, or else all)",
+		"The nodes whose events count: `all` or node names.", NULL, 0},
+	{IN_FAULT, "wait", TYPE_DURATION, AT(struct fault, cue.wait), TO_AN_HOUR, "0s",
+		"Time from the event to the fault.", NULL, 0},
 	{IN_SCENARIO, "nemesis", TYPE_NEMESES, OF(nemeses), ANY, "[]",
 		"Generators of random faults.", NULL, IN_NEMESIS},
 	{IN_NEMESIS, "every", TYPE_DISTRIBUTION, AT(struct nemesis, every), TO_AN_HOUR, NULL,

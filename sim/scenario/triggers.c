@@ -1,5 +1,6 @@
 /* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/scenario/types.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>
@@ -16,17 +17,22 @@ static const char *event_name(const struct protocol *protocol, enum trigger_kind
 		       : NULL;
 }
 
-/* Returns the kind that the first word names, or TRIGGER_KINDS. Sets `rest` to the other words. */
-static enum trigger_kind split_kind(const char *text, const char **rest)
+/* Returns the index of the first word in `names`, or `count`. Sets `rest` to the other words. */
+static unsigned split_word(const char *text, const char *const *names, unsigned count,
+			   const char **rest)
 {
 	size_t length = strcspn(text, " ");
-	unsigned kind = 0;
+	unsigned i = 0;
 
-	while (kind < TRIGGER_KINDS && (strncmp(trigger_names[kind], text, length) != 0 ||
-					trigger_names[kind][length] != '\0'))
-		kind++;
+	while (i < count && (strncmp(names[i], text, length) != 0 || names[i][length] != '\0'))
+		i++;
 	*rest = text + length + strspn(text + length, " ");
-	return (enum trigger_kind)kind;
+	return i;
+}
+
+static enum trigger_kind split_kind(const char *text, const char **rest)
+{
+	return (enum trigger_kind)split_word(text, trigger_names, TRIGGER_KINDS, rest);
 }
 
 /* Finds the named event in every group. */
@@ -49,12 +55,43 @@ static bool find_types(const struct scenario *scenario, const char *wanted, stru
 	return trigger->name != NULL;
 }
 
+/* Returns the system call that the first word names, or NULL. Sets `rest` to the other words. */
+static const char *split_call(const char *text, const char **rest)
+{
+	unsigned call = split_word(text, file_operation_names, FILE_OPERATIONS, rest);
+
+	return call < FILE_OPERATIONS ? file_operation_names[call] : NULL;
+}
+
+static bool is_pattern(const char *text)
+{
+	size_t size = strlen(text);
+
+	for (size_t i = 0; i < size; i++)
+		if ((unsigned char)text[i] < ' ' || text[i] == '\x7f')
+			return false;
+	return size < POINT_TEXT_MAX;
+}
+
+static bool find_point(const struct scenario *scenario, const char *rest, struct trigger *trigger)
+{
+	if (trigger->kind == TRIGGER_CALL)
+		trigger->name = split_call(rest, &rest);
+	if (!scenario->server || !is_pattern(rest))
+		return false;
+	memcpy(trigger->pattern, rest, strlen(rest));
+	return trigger->kind == TRIGGER_CALL ? trigger->name != NULL : *rest != '\0';
+}
+
 bool trigger_parse(const struct scenario *scenario, const char *text, struct trigger *trigger)
 {
 	const char *rest;
 	struct trigger parsed = {.kind = split_kind(text, &rest)};
 
-	if (parsed.kind == TRIGGER_KINDS || (*rest && !find_types(scenario, rest, &parsed)))
+	if (parsed.kind == TRIGGER_KINDS)
+		return false;
+	if (trigger_is_server_point(&parsed) ? !find_point(scenario, rest, &parsed)
+					     : *rest && !find_types(scenario, rest, &parsed))
 		return false;
 	*trigger = parsed;
 	return true;
@@ -92,6 +129,28 @@ static void refuse_event_name(struct reading *reading, const struct key *key,
 		       trigger_names[kind]);
 }
 
+/* `word` is a copy whose text, which this function may change, follows the kind. */
+static void refuse_point(struct reading *reading, const struct key *key, struct node *word,
+			 enum trigger_kind kind)
+{
+	const char *rest;
+
+	if (!reading->scenario->server) {
+		refuse(reading, word,
+		       "%s: only unmodified servers have \"%s\" events; accepted: an event such as "
+		       "sent TYPE or reached NAME",
+		       key->name, trigger_names[kind]);
+	} else if (kind == TRIGGER_CALL && !split_call(word->text, &rest)) {
+		word->text[strcspn(word->text, " ")] = '\0';
+		refuse_name(reading, "file operation", word, file_operation_names, FILE_OPERATIONS);
+	} else {
+		refuse(reading, word,
+		       "%s: the pattern is missing or invalid; accepted: 1 to %d bytes without "
+		       "control characters, in which * stands for any text",
+		       key->name, POINT_TEXT_MAX - 1);
+	}
+}
+
 /* Explains why trigger_parse() has failed. */
 static void refuse_trigger(struct reading *reading, const struct key *key, const struct node *node)
 {
@@ -103,6 +162,8 @@ static void refuse_trigger(struct reading *reading, const struct key *key, const
 	if (kind == TRIGGER_KINDS) {
 		word.text[strcspn(word.text, " ")] = '\0';
 		refuse_name(reading, "event", &word, trigger_names, TRIGGER_KINDS);
+	} else if (kind == TRIGGER_CALL || kind == TRIGGER_LOGGED) {
+		refuse_point(reading, key, &word, kind);
 	} else {
 		refuse_event_name(reading, key, &word, kind);
 	}
@@ -128,11 +189,18 @@ bool read_trigger(struct reading *reading, const struct key *key, const struct n
 	}
 	if (trigger.kind == TRIGGER_NONE)
 		return true;
+	if (key->section == IN_FAULT && !trigger_is_server_point(&trigger)) {
+		refuse(reading, node,
+		       "%s: a listed fault cannot wait for \"%s\"; accepted: call NAME or logged "
+		       "PATTERN for a server, or this event in a nemesis",
+		       key->name, node->text);
+		return false;
+	}
 	trigger.before = is_before(key);
 	if (trigger.before && !trigger_allows_before(&trigger)) {
 		refuse(reading, node,
 		       "before: a fault cannot precede \"%s\", because that event is not known in "
-		       "advance; accepted: received TYPE",
+		       "advance; accepted: received TYPE, or call NAME for a server",
 		       node->text);
 		return false;
 	}
@@ -156,6 +224,8 @@ void emit_trigger(const struct writing *to, struct text *out)
 	text_add(&text, "%s", trigger_names[trigger->kind]);
 	if (trigger->name)
 		text_add(&text, " %s", trigger->name);
+	if (*trigger->pattern)
+		text_add(&text, " %s", trigger->pattern);
 	write_text(&as_text, (const void *)&text.bytes, out);
 	free(text.bytes);
 }

@@ -7,6 +7,7 @@
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/node.h"
+#include "sim/supervisor/points.h"
 
 /* Log lines stop before they fill the reply. */
 enum { EFFECTS_WITH_LOG_MAX = 3000, BYTES_WITH_LOG_MAX = 8 << 20 };
@@ -181,6 +182,7 @@ void log_line(void *context, const char *line, size_t size)
 	crash_log_add(&program->log, line, node->now);
 	if (!node->running || !node->installed || program == &node->client_program)
 		return;
+	points_note_line(node, line);
 	match_roles(node, line);
 	if (!node->ready && node->group->has_ready &&
 	    regexec(&node->group->ready, line, 0, NULL, 0) == 0)

@@ -421,7 +421,7 @@ int64_t maelstrom_compute(struct supervised_node *node, int64_t limit)
 		uint64_t polls = console_empty_polls(state->input);
 
 		idle = interval && polls - state->polls >= IDLE_POLLS;
-		if (deadline > machine_now(machine) || deadline > limit)
+		if (deadline > machine_now(machine) || deadline > limit || machine->halted)
 			break;
 		if (idle && polls - before >= POLLS_PER_TURN)
 			state->yielded_at = node->now;

@@ -21,6 +21,7 @@
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/placeholders.h"
+#include "sim/supervisor/points.h"
 #include "sim/supervisor/seed.h"
 #include "sim/world/core/pcg.h"
 
@@ -635,6 +636,7 @@ static void power_on(struct supervised_node *node)
 						    .send = on_packet,
 						    .refuses_closed_port = on_closed_port});
 	files_boot(node->files, node->machine);
+	points_attach(node);
 }
 
 /* Programs such as etcd seed their random numbers with the time. If two nodes started in the same

@@ -19,6 +19,7 @@
 #include "sim/supervisor/maelstrom.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/node.h"
+#include "sim/supervisor/points.h"
 #include "sim/supervisor/seed_cache.h"
 
 enum {
@@ -161,13 +162,15 @@ static void handle_node_event(struct supervisor *supervisor, struct packed event
 	}
 	supervisor->latest = now;
 	supervisor->nodes[number].in_transit = packed_integer(event, "in_transit");
+	points_begin_event(&supervisor->nodes[number], event);
 	node_begin_event(&supervisor->nodes[number], now, (int64_t)packed_integer(event, "wall"),
 			 packed_integer(event, "disk_full"));
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++)
 		if (strcmp(name, handlers[i].name) == 0) {
 			handlers[i].handle(&supervisor->nodes[number], event);
-			return;
+			break;
 		}
+	points_end_event();
 }
 
 /* ---- The end of a run ------------------------------------------------------------------------ */
@@ -246,6 +249,7 @@ static void end_run(struct supervisor *supervisor, struct packed event)
 	for (unsigned i = 0; i < NODES_MAX; i++)
 		node_end(&supervisor->nodes[i]);
 	report_run(supervisor);
+	points_end_run();
 	for (unsigned i = 0; i < settings_group_count(host->settings); i++)
 		end_group(supervisor, &host->groups[i]);
 	maelstrom_end_run(host);

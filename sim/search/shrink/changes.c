@@ -131,19 +131,23 @@ static unsigned ends(const struct override *override)
 	return kind == CHOICE_TIMER || kind == CHOICE_SYNC ? 1 : 2;
 }
 
-/* False: nobody is left whom it would hit. */
+/* Removes the node from the target. Returns false if the target is empty afterwards. */
+static bool remove_node(struct target *target, unsigned gone)
+{
+	for (unsigned i = target->count; i-- > 0;)
+		if (target->item[i].kind == TARGET_ENDPOINT &&
+		    !renumber(&target->item[i].endpoint, gone))
+			drop_item(target, i);
+	return target->count > 0;
+}
+
+/* Returns false if the fault cannot do without the node. */
 static bool spare_process(struct fault *fault, unsigned gone)
 {
-	for (unsigned part = 0; part < fault->part_count; part++) {
-		struct target *target = &fault->part[part];
-
-		for (unsigned i = target->count; i-- > 0;)
-			if (target->item[i].kind == TARGET_ENDPOINT &&
-			    !renumber(&target->item[i].endpoint, gone))
-				drop_item(target, i);
-		if (!target->count)
+	remove_node(&fault->cue.where, gone);
+	for (unsigned part = 0; part < fault->part_count; part++)
+		if (!remove_node(&fault->part[part], gone))
 			return false;
-	}
 	return true;
 }
 
@@ -441,6 +445,34 @@ bool shorter(struct scenario *scenario, unsigned which, unsigned how)
 		return false;
 	scenario->faults[which].lasts = shortened(scenario->faults[which].lasts, how);
 	return true;
+}
+
+bool simpler_cue(struct scenario *scenario, unsigned which, unsigned how)
+{
+	enum { FIRST_OF_THE_RUN, FIRST, HALF, PREVIOUS, NO_WAIT, ROUND_WAIT, OWN_NODES };
+	_Static_assert(OWN_NODES + 1 == SIMPLER_CUES, "the caller tries every step");
+
+	if (which >= scenario->fault_count || !scenario->faults[which].cue.nth)
+		return false;
+	struct fault *fault = &scenario->faults[which];
+	struct cue *cue = &fault->cue;
+	const struct cue before = *cue;
+	nanoseconds at = fault->at;
+
+	switch (how) {
+	case FIRST_OF_THE_RUN:
+		fault->at = 0;
+		cue->nth = 1;
+		break;
+	case FIRST: cue->nth = 1; break;
+	case HALF: cue->nth -= cue->nth / 2; break;
+	case PREVIOUS: cue->nth -= cue->nth > 1; break;
+	case NO_WAIT: cue->wait = 0; break;
+	case ROUND_WAIT: cue->wait = whole(cue->wait); break;
+	default: cue->where.count = 0; break;
+	}
+	return fault->at != at || cue->nth != before.nth || cue->wait != before.wait ||
+	       cue->where.count != before.where.count;
 }
 
 bool certain(struct scenario *scenario, unsigned which, unsigned how)

@@ -22,6 +22,9 @@ change_maker closer;
 change_maker rounder; /* item `which` and all behind it come with the next whole millisecond */
 change_maker shorter; /* that fault lasts until the heal; or (1, 2) is shorter by a step */
 change_maker certain; /* that fault takes all in place of a share; or tenths, or percents */
+/* That fault's trigger waits for an earlier match, or does without `at`, `wait` or `where`. */
+enum { SIMPLER_CUES = 7 };
+change_maker simpler_cue;
 change_maker rounder_choice; /* that override's duration is whole: in ms; or (1, 2) less so */
 /* Clients and keys that nobody asks are none; or (from 1) few such clients are left, then more:
  * each of them asks once more when all is healed. Without a script they ask half as often; or (1,

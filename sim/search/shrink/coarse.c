@@ -28,10 +28,11 @@ static void cut_faults(struct scenario *scenario, struct interval cut)
 		bool removed = fault->lasts ? length == 0
 					    : fault->at >= cut.from && cut.to == scenario->heal;
 
-		if (removed)
+		/* A fault with a trigger starts at an unknown time after `at`. */
+		if (fault->cue.nth ? fault->at >= cut.from && cut.to == scenario->heal : removed)
 			continue;
 		fault->at = start;
-		fault->lasts = length;
+		fault->lasts = fault->cue.nth ? fault->lasts : length;
 		scenario->faults[kept++] = *fault;
 	}
 	scenario->fault_count = kept;

@@ -17,6 +17,7 @@ struct walk {
 	struct inode *root;
 	struct process *process;
 	unsigned links; /* Followed so far. */
+	bool known_only; /* See PATH_KNOWN. */
 };
 
 static struct inode *lookup(struct inode *directory, struct process *process, const char *name)
@@ -46,7 +47,8 @@ static int step(struct walk *walk, struct inode *directory, const char *name, si
 		return path->inode ? 0 : -ENOENT;
 	} else {
 		path->directory = directory;
-		path->inode = lookup(directory, walk->process, path->name);
+		path->inode = walk->known_only ? inode_entry(directory, path->name)
+					       : lookup(directory, walk->process, path->name);
 	}
 	return 0;
 }
@@ -114,7 +116,7 @@ static int walk_text(struct walk *walk, struct inode *start, const char *text, u
 int path_walk(struct inode *start, struct process *process, const char *text, unsigned flags,
 	      struct path *path)
 {
-	struct walk walk = {start->disk->root, process, 0};
+	struct walk walk = {start->disk->root, process, 0, flags & PATH_KNOWN};
 
 	return walk_text(&walk, start, text, flags, path);
 }

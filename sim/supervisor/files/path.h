@@ -8,10 +8,11 @@
 #include "sim/supervisor/kernel/task.h"
 
 enum path_flags {
-	PATH_FOLLOW = 1,  /* Follow a symbolic link in the last component. */
-	PATH_EMPTY = 2,   /* The empty path names the descriptor itself. */
-	PATH_ENTRY = 4,   /* The entry itself is meant, even if a slash follows its name. */
-	PATH_NO_SLASH = 8 /* A slash after the last name is -EISDIR, as for O_CREAT. */
+	PATH_FOLLOW = 1,   /* Follow a symbolic link in the last component. */
+	PATH_EMPTY = 2,    /* The empty path names the descriptor itself. */
+	PATH_ENTRY = 4,    /* The entry itself is meant, even if a slash follows its name. */
+	PATH_NO_SLASH = 8, /* A slash after the last name is -EISDIR, as for O_CREAT. */
+	PATH_KNOWN = 16    /* Change nothing: look up no host file, and generate no entry. */
 };
 
 /* The result of a resolution. It holds no references, and is valid until the next change. */

@@ -193,6 +193,8 @@ static void finish(struct task *task, long result)
 {
 	struct task_state *state = task->state;
 
+	if (unlikely(task->machine->observer != NULL))
+		task->machine->observer(task, true);
 	leave_call(state);
 	call_record(task, result);
 	if (makes_progress(task->call.number, result))

@@ -339,7 +339,10 @@ static void step(struct task *task)
 	switch (run_thread(task)) {
 	case STOP_CALL:
 		call_begin(task);
-		call_attempt(task);
+		if (unlikely(task->machine->observer != NULL))
+			task->machine->observer(task, false);
+		if (!task->machine->halted)
+			call_attempt(task);
 		break;
 	case STOP_FAULT:
 		NOTIFY_EXTENSIONS(task_faulted, task, &task->state->tracee.fault);
@@ -360,6 +363,8 @@ int64_t machine_run(struct machine *machine, int64_t limit)
 	struct machine_state *state = machine->state;
 
 	while (!machine->failure) {
+		if (unlikely(machine->halted))
+			return machine_now(machine);
 		alarms_ring(machine);
 		if (!state->ready_count) {
 			state->busy_calls = state->progress_calls = 0;

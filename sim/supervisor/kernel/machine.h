@@ -63,6 +63,11 @@ struct machine {
 	struct memory_fault last_fault; /* Its signal is 0 if there was none. */
 	int64_t ended_responded_at;     /* The latest `responded_at` of a process that has ended. */
 	bool throttled;                 /* The machine was slowed although it made progress. */
+	/* The host may set these two. The observer is called before the first attempt of each call,
+	 * and after its last. While `halted` is set, machine_run() runs nothing. If the observer
+	 * sets it before a call, that call has no effect yet. */
+	void (*observer)(struct task *task, bool finished);
+	bool halted;
 	struct machine_state *state;    /* Private. */
 };
 

@@ -30,6 +30,7 @@ struct call {
 	uint64_t arguments[CALL_ARGUMENTS];
 	unsigned attempts;    /* 0 when the handler first runs. */
 	uint64_t progress[2]; /* For the handler. Starts as 0, and is kept while the call blocks. */
+	bool creates;         /* For the machine's observer: the call is about to create a file. */
 };
 
 /* A thread. */

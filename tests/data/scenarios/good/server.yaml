@@ -68,6 +68,8 @@ faults:
   - {at: 11s, rot: n3, file: db, damage: flip, offset: 4096, bit: 0}
   - {at: 11s, rot: n3, damage: truncate, position: 12.5%}
   - {at: 12s, run: random, command: [sh, -c, "echo '{{node}}', #"]}
+  - {at: 13s, before: call rename *.snap, nth: 2, where: n2, wait: 1ms, power_cut: n1, for: 1s}
+  - {after: 'logged a: "b" \ #*', crash: n1, for: 1s}
 nemesis:
   - {every: 1s, choose: {run: 1}, command: store-admin flush}
 host_files:

@@ -1,0 +1,292 @@
+/*
+ * See watches.h. A halt changes the run, so a scenario that lists the run's faults must repeat
+ * every halt. A nemesis's fault therefore keeps its trigger, and a nemesis halts a node only if a
+ * dry run shows that its fault can start.
+ */
+#include "sim/faults/watches.h"
+#include "sim/faults/internal.h"
+
+enum { MILLISECOND = 1000000 };
+
+/* The matches of a nemesis's trigger on one node. */
+struct matches {
+	nanoseconds since, latest; /* The only matches from `since` on were at `latest`. */
+	uint32_t count;            /* Their number. */
+};
+
+/* The current attempt of a nemesis. */
+struct attempt {
+	uint32_t draw;
+	nanoseconds begins, wait;
+	struct matches *matches; /* By node. */
+};
+
+struct watches {
+	struct attempt attempts[NEMESES_MAX + OPERATORS_MAX];
+	uint16_t holds[PROCESSES_MAX]; /* The faults for which each node has halted. */
+	uint64_t listed_halts;         /* The halted nodes whose halt is part of a fault. */
+	bool has_unlisted_halt;
+};
+
+void watches_begin(struct world *world)
+{
+	struct faults *faults = world->faults;
+	const struct faults_setup *setup = &faults->setup;
+	bool used = false;
+
+	for (unsigned i = 0; i < setup->count; i++)
+		used |= trigger_is_server_point(&setup->list[i].cue.trigger);
+	for (unsigned i = 0; i < setup->nemesis_count; i++)
+		used |= trigger_is_server_point(&setup->nemeses[i].after) ||
+			trigger_is_server_point(&setup->nemeses[i].until);
+	if (!used)
+		return;
+	faults->watches = world_take(world, sizeof(*faults->watches));
+	for (unsigned i = 0; i < setup->nemesis_count; i++)
+		faults->watches->attempts[i].matches = world_take(
+			world, world->process_count * sizeof(struct matches));
+}
+
+void watches_arm(struct world *world, unsigned nemesis, uint32_t draw)
+{
+	struct faults *faults = world->faults;
+	const struct nemesis *setup = &faults->setup.nemeses[nemesis];
+	struct attempt *attempt = &faults->watches->attempts[nemesis];
+	struct watch *watch = &faults->nemeses[nemesis].after;
+
+	attempt->draw = draw;
+	attempt->wait = choose_duration(&world->choices, draw_address(nemesis, DRAW_WAIT, 0, draw),
+					&setup->wait);
+	if (watch->remaining)
+		return;
+	watch->remaining = setup->nth ? setup->nth : 1;
+	/* A listed fault would also count the earlier events of this nanosecond. */
+	attempt->begins = world->now + 1;
+	memset(attempt->matches, 0, world->process_count * sizeof(*attempt->matches));
+}
+
+/* ---- The triggers that wait ------------------------------------------------------------------ */
+
+static uint64_t named_nodes(const struct target *target)
+{
+	uint64_t nodes = 0;
+
+	for (unsigned i = 0; i < target->count; i++)
+		if (target->item[i].kind == TARGET_ENDPOINT &&
+		    target->item[i].endpoint < CLIENT_FIRST)
+			nodes |= UINT64_C(1) << target->item[i].endpoint;
+	return nodes;
+}
+
+/* Returns the nodes on which the fault's trigger counts. */
+static uint64_t watched_nodes(const struct fault *fault)
+{
+	uint64_t nodes = named_nodes(&fault->cue.where);
+
+	for (unsigned part = 0; part < fault->part_count && !fault->cue.where.count; part++)
+		nodes |= named_nodes(&fault->part[part]);
+	return nodes ? nodes : UINT64_MAX;
+}
+
+static unsigned add_listed(const struct world *world, process_id node, struct point_watch *watches)
+{
+	const struct faults *faults = world->faults;
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < faults->setup.count && i < faults->count; i++) {
+		const struct fault_entry *entry = fault_entry(world, i);
+		const struct cue *cue = &entry->fault->cue;
+
+		if (entry->matches_left && entry->fault->at <= world->now &&
+		    watched_nodes(entry->fault) >> node & 1)
+			watches[count++] = (struct point_watch){&cue->trigger, entry->matches_left,
+								!cue->wait, WATCH_LISTED, i};
+	}
+	return count;
+}
+
+static uint64_t target_nodes(const struct nemesis *nemesis, process_id node)
+{
+	return nemesis->target.count ? 0 : UINT64_C(1) << node;
+}
+
+/* The steps of a pattern come later, so a pattern needs no halt. */
+static struct point_watch watch_of_attempt(struct world *world, process_id node, unsigned number)
+{
+	const struct faults *faults = world->faults;
+	const struct nemesis *nemesis = &faults->setup.nemeses[number];
+	const struct attempt *attempt = &faults->watches->attempts[number];
+	struct point_watch watch = {&nemesis->after, faults->nemeses[number].after.remaining,
+				    !attempt->wait && !nemesis->pattern, WATCH_AFTER, number};
+
+	if (watch.halts &&
+	    !nemesis_can_inject(world, number, attempt->draw, target_nodes(nemesis, node)))
+		watch.remaining = 0;
+	return watch;
+}
+
+unsigned watches_of_node(struct world *world, process_id node,
+			 struct point_watch watches[WATCHES_MAX])
+{
+	const struct faults *faults = world->faults;
+
+	if (!faults || !faults->watches || faults->healed)
+		return 0;
+	unsigned count = add_listed(world, node, watches);
+
+	for (unsigned i = 0; i < faults->setup.nemesis_count; i++) {
+		const struct nemesis *nemesis = &faults->setup.nemeses[i];
+		const struct nemesis_state *state = &faults->nemeses[i];
+
+		if (state->until.remaining && trigger_is_server_point(&nemesis->until))
+			watches[count++] = (struct point_watch){
+				&nemesis->until, state->until.remaining, false, WATCH_UNTIL, i};
+		if (state->after.remaining && trigger_is_server_point(&nemesis->after) &&
+		    world->now >= faults->watches->attempts[i].begins &&
+		    world->now <= nemesis->between[1])
+			watches[count++] = watch_of_attempt(world, node, i);
+	}
+	return count;
+}
+
+/* ---- Matches --------------------------------------------------------------------------------- */
+
+/*
+ * Minimization shifts the points in time. A fault still meets its point after a shift in either
+ * direction if it starts to count halfway from the previous match. That time is rounded if it can.
+ */
+static nanoseconds counting_start(nanoseconds preferred, nanoseconds now)
+{
+	nanoseconds rounded = (preferred + MILLISECOND - 1) / MILLISECOND * MILLISECOND;
+
+	assert(preferred <= now);
+	return rounded <= now ? rounded : preferred;
+}
+
+static void begin_instant(struct matches *matches, nanoseconds begins, nanoseconds now)
+{
+	if (matches->count && matches->latest == now)
+		return;
+	nanoseconds preferred = matches->count ? now - (now - matches->latest) / 2 : begins;
+
+	*matches = (struct matches){counting_start(preferred, now), now, 0};
+}
+
+static void report_to_nemesis(struct world *world, process_id node, const struct point_watch *watch,
+			      uint32_t count, nanoseconds start)
+{
+	struct faults *faults = world->faults;
+	const struct nemesis *nemesis = &faults->setup.nemeses[watch->number];
+	const struct attempt *attempt = &faults->watches->attempts[watch->number];
+	uint32_t *remaining = &faults->nemeses[watch->number].after.remaining;
+	struct matches *matches = &attempt->matches[node];
+
+	begin_instant(matches, attempt->begins, world->now);
+	if (!watch->remaining || count < watch->remaining) {
+		matches->count += count;
+		*remaining = count < *remaining ? *remaining - count : 1;
+		return;
+	}
+	*remaining = 0;
+	if (start + attempt->wait > nemesis->between[1])
+		return;
+	compound_schedule(world,
+			  (struct follow_up){.cause = FOLLOWS_POINT,
+					     .nemesis = watch->number,
+					     .draw = attempt->draw,
+					     .nodes = target_nodes(nemesis, node),
+					     .point = {node, matches->count + watch->remaining,
+						       matches->since, attempt->wait}},
+			  start + attempt->wait);
+}
+
+static void report_to_listed(struct world *world, process_id node, const struct point_watch *watch,
+			     uint32_t count, nanoseconds start)
+{
+	struct fault_entry *entry = fault_entry(world, watch->number);
+
+	entry->matches_left -= count < entry->matches_left ? count : entry->matches_left;
+	entry->point.node = node;
+	if (!entry->matches_left)
+		faults_schedule_begin(world, start + entry->fault->cue.wait, watch->number);
+}
+
+void watches_report(struct world *world, process_id node, const struct point_watch *watch,
+		    uint32_t count, nanoseconds ahead)
+{
+	struct faults *faults = world->faults;
+	nanoseconds start = world->now + (watch->halts ? 0 : ahead);
+	bool fires = watch->remaining && count >= watch->remaining;
+
+	if (watch->owner == WATCH_LISTED) {
+		report_to_listed(world, node, watch, count, start);
+	} else if (watch->owner == WATCH_AFTER) {
+		report_to_nemesis(world, node, watch, count, start);
+	} else {
+		faults->nemeses[watch->number].until.remaining -= fires ? watch->remaining : count;
+		if (fires)
+			compound_end_all(world, watch->number);
+	}
+	if (!fires || !watch->halts)
+		return;
+	faults->watches->holds[node]++;
+	faults->watches->listed_halts |= (uint64_t)(watch->owner == WATCH_LISTED) << node;
+	faults_schedule_release(world, node);
+}
+
+/* ---- The fault ------------------------------------------------------------------------------- */
+
+bool watches_inject(struct world *world, const struct follow_up *next)
+{
+	struct faults *faults = world->faults;
+	const struct nemesis *nemesis = &faults->setup.nemeses[next->nemesis];
+	unsigned number = faults->count;
+
+	if (!nemesis->pattern)
+		faults->next_point = next->point;
+	bool started = compound_start(world, next->nemesis, next->draw, next->nodes);
+
+	faults->next_point = (struct fired_point){0};
+	if (faults->count > number && !nemesis->pattern && !next->point.wait)
+		faults->watches->listed_halts |= UINT64_C(1) << next->point.node;
+	return started;
+}
+
+void watches_release(struct world *world, process_id node)
+{
+	struct faults *faults = world->faults;
+	struct watches *watches = faults->watches;
+
+	assert(watches->holds[node]);
+	if (--watches->holds[node])
+		return;
+	watches->has_unlisted_halt |= !(watches->listed_halts >> node & 1);
+	watches->listed_halts &= ~(UINT64_C(1) << node);
+}
+
+bool watches_hold(const struct world *world, process_id node)
+{
+	const struct faults *faults = world->faults;
+
+	return faults && faults->watches && faults->watches->holds[node];
+}
+
+bool watches_can_be_listed(const struct world *world)
+{
+	const struct faults *faults = world->faults;
+
+	return !faults || !faults->watches || !faults->watches->has_unlisted_halt;
+}
+
+void watches_list(const struct world *world, const struct fault_entry *entry, struct fault *fault)
+{
+	const struct fired_point *point = &entry->point;
+
+	if (!point->nth)
+		return;
+	fault->at = point->since;
+	fault->cue = (struct cue){
+		.trigger = drawn_by(world, entry)->after, .nth = point->nth, .wait = point->wait};
+	if (watched_nodes(fault) != UINT64_C(1) << point->node)
+		fault->cue.where = (struct target){1, {{TARGET_ENDPOINT, point->node}}};
+}

@@ -1,0 +1,36 @@
+/*
+ * Triggers at the points of unmodified servers, as the host of their supervisor sees them.
+ *
+ * The supervisor matches the points. With each event, it gets the triggers that wait on that node,
+ * and it reports their matches with the reply. To let a fault fall exactly at a point, it halts the
+ * node's threads there, and they stay halted for as long as watches_hold() is true.
+ */
+#ifndef SIM_FAULTS_WATCHES_H
+#define SIM_FAULTS_WATCHES_H
+
+#include "sim/faults/faults.h"
+
+enum { WATCHES_MAX = FAULTS_MAX + 2 * (NEMESES_MAX + OPERATORS_MAX) };
+
+struct point_watch {
+	const struct trigger *trigger;
+	uint32_t remaining; /* It fires at this match of the event. With 0, it only counts. */
+	bool halts;         /* The node halts at that match. */
+	enum { WATCH_LISTED, WATCH_AFTER, WATCH_UNTIL } owner;
+	unsigned number; /* Of the listed fault or of the nemesis. */
+};
+
+/* Stores the triggers that wait for a point on the node, and returns their number. */
+unsigned watches_of_node(struct world *, process_id, struct point_watch watches[WATCHES_MAX]);
+/* One of them has had `count` matches in the current event. If it has fired, the node's own clock
+ * was `ahead` of the simulator's at that point. */
+void watches_report(struct world *, process_id, const struct point_watch *, uint32_t count,
+		    nanoseconds ahead);
+/* Returns whether the node has halted for a fault that has not started yet. */
+bool watches_hold(const struct world *, process_id);
+
+/* Returns false if a node has halted for a nemesis whose fault then failed to start. A list of the
+ * run's faults would omit that halt, and give another run. */
+bool watches_can_be_listed(const struct world *);
+
+#endif

@@ -1,0 +1,242 @@
+/* See points.h. */
+#define XXH_INLINE_ALL
+#include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
+
+#include "sim/supervisor/points.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/array.h"
+#include "sim/supervisor/effects.h"
+#include "sim/supervisor/files/operations.h"
+#include "sim/supervisor/kernel/task.h"
+#include "sim/supervisor/point_text.h"
+
+/* A point's kind is an enum file_operation, or this. */
+enum { LOGGED = FILE_OPERATIONS };
+/* The census keeps POINTS_KEPT points, of which the nodes' first boots may add half. Its report is
+ * shorter, and leaves room for the simulator's own points. */
+enum { POINTS_KEPT = 4096, SLOTS = 2 * POINTS_KEPT, POINTS_REPORTED = 1000 };
+
+struct watch {
+	unsigned kind;
+	const char *pattern;
+	bool before, halts;
+	uint64_t remaining, matches;
+	int64_t ahead; /* The machine's lead over the simulator at the match that has fired it. */
+};
+
+struct point {
+	unsigned kind;
+	char pattern[POINT_PATTERN_BYTES];
+	uint32_t count;
+	int64_t first, last;
+	bool after_boot; /* It has occurred on a node that had been ready. */
+};
+
+static struct {
+	/* Of the current event. */
+	struct watch *watches;
+	size_t watch_count;
+	struct text patterns;
+	unsigned watched_kinds; /* A set. */
+	bool counts, halted;
+
+	struct point *census; /* In the order of first occurrence. */
+	size_t point_count;
+	uint16_t *slots; /* A hash table of 1 + an index into `census`, or NULL. */
+	struct text paths[2];
+} points;
+
+/* ---- The census ------------------------------------------------------------------------------ */
+
+static void count(const struct supervised_node *node, unsigned kind, const char *pattern)
+{
+	size_t slot = XXH3_64bits_withSeed(pattern, strlen(pattern), kind) % SLOTS;
+	struct point *point = NULL;
+
+	if (!points.slots)
+		points.slots = array_new(SLOTS, sizeof(*points.slots));
+	for (; points.slots[slot]; slot = (slot + 1) % SLOTS) {
+		point = &points.census[points.slots[slot] - 1];
+		if (point->kind == kind && strcmp(point->pattern, pattern) == 0)
+			break;
+	}
+	if (!points.slots[slot]) {
+		if (points.point_count >= (node->has_been_ready ? POINTS_KEPT : POINTS_KEPT / 2))
+			return;
+		points.census = array_reserve(points.census, points.point_count, 1, sizeof(*point));
+		point = &points.census[points.point_count++];
+		*point = (struct point){.kind = kind, .first = node->now};
+		memcpy(point->pattern, pattern, strlen(pattern));
+		points.slots[slot] = (uint16_t)points.point_count;
+	}
+	point->count += point->count < UINT32_MAX;
+	point->last = node->now;
+	point->after_boot |= node->has_been_ready;
+}
+
+static void report(const struct point *point)
+{
+	if (point->kind == LOGGED)
+		effect_with_text("point", NULL, "logged %s", point->pattern);
+	else
+		effect_with_text("point", NULL, "call %s %s", file_operation_names[point->kind],
+				 point->pattern);
+	effect_integer("value", point->count);
+	effect_integer("after", (uint64_t)point->first);
+	effect_integer("latest", (uint64_t)point->last);
+}
+
+/* If there are too many points, those of the first boot are left out first, and then log lines. */
+static unsigned rank_of(const struct point *point)
+{
+	return 2u * !point->after_boot + (point->kind == LOGGED);
+}
+
+void points_end_run(void)
+{
+	enum { RANKS = 4 };
+	unsigned reported = 0;
+
+	for (unsigned rank = 0; rank < RANKS; rank++)
+		for (size_t i = 0; i < points.point_count; i++)
+			if (rank_of(&points.census[i]) == rank && reported++ < POINTS_REPORTED)
+				report(&points.census[i]);
+	free(points.census);
+	free(points.slots);
+	points.census = NULL;
+	points.slots = NULL;
+	points.point_count = 0;
+	points.counts = false;
+	points.watch_count = points.watched_kinds = 0;
+}
+
+/* ---- Points ---------------------------------------------------------------------------------- */
+
+static void note_match(struct supervised_node *node, struct watch *watch)
+{
+	if (++watch->matches != watch->remaining)
+		return;
+	watch->ahead = machine_now(node->machine) - (node->clock_origin + node->now);
+	points.halted |= watch->halts;
+	node->machine->halted = points.halted;
+}
+
+void points_note_line(struct supervised_node *node, const char *line)
+{
+	char pattern[POINT_PATTERN_BYTES];
+
+	if (points.counts && point_pattern_of_line(line, pattern))
+		count(node, LOGGED, pattern);
+	for (size_t i = 0; i < points.watch_count; i++)
+		if (points.watches[i].kind == LOGGED &&
+		    point_matches_line(points.watches[i].pattern, line))
+			note_match(node, &points.watches[i]);
+}
+
+/* Set-up commands, clients and an operator's commands are no part of the server. */
+static bool is_server(const struct supervised_node *node, const struct process *process)
+{
+	for (unsigned i = 0; i < node->program_count && node->installed; i++)
+		if (files_errors_of(process) == &node->programs[i].disk_errors)
+			return true;
+	return false;
+}
+
+static void count_call(const struct supervised_node *node, unsigned kind, unsigned path_count)
+{
+	char patterns[2][POINT_PATTERN_BYTES];
+
+	for (unsigned i = 0; i < path_count; i++) {
+		point_pattern_of_path(points.paths[i].bytes, patterns[i]);
+		if (i == 0 || strcmp(patterns[0], patterns[1]) != 0)
+			count(node, kind, patterns[i]);
+	}
+}
+
+static void observe_call(struct task *task, bool finished)
+{
+	struct supervised_node *node = task->machine->config.host;
+	enum file_operation kind = file_operation_of(task);
+	bool counts = points.counts && !finished;
+
+	if (kind == FILE_OPERATIONS || !(counts || points.watched_kinds >> kind & 1) ||
+	    !is_server(node, task->process))
+		return;
+	unsigned path_count = file_operation_paths(task, finished, points.paths);
+
+	if (counts)
+		count_call(node, kind, path_count);
+	for (size_t i = 0; i < points.watch_count; i++) {
+		struct watch *watch = &points.watches[i];
+		bool matches = false;
+
+		if (watch->kind != kind || watch->before == finished)
+			continue;
+		for (unsigned path = 0; path < path_count && !matches; path++)
+			matches = point_matches_path(watch->pattern, points.paths[path].bytes);
+		if (matches)
+			note_match(node, watch);
+	}
+}
+
+/* ---- Events ---------------------------------------------------------------------------------- */
+
+static void read_watches(struct packed event, struct packed_member numbers)
+{
+	const struct packed_member patterns = packed_find(event, "patterns");
+
+	points.patterns.size = 0;
+	text_append(&points.patterns, patterns.bytes, patterns.size);
+	char *rest = points.patterns.bytes;
+
+	for (size_t i = 0; i < packed_count(numbers); i += 3) {
+		const char *name = strsep(&rest, " ");
+		struct watch watch = {.pattern = strsep(&rest, "\n"),
+				      .before = packed_at(numbers, i),
+				      .remaining = packed_at(numbers, i + 1),
+				      .halts = packed_at(numbers, i + 2)};
+
+		assert(watch.pattern);
+		while (watch.kind < LOGGED && strcmp(name, file_operation_names[watch.kind]) != 0)
+			watch.kind++;
+		points.watches = array_reserve(points.watches, points.watch_count, 1,
+					       sizeof(watch));
+		points.watches[points.watch_count++] = watch;
+		points.watched_kinds |= 1u << watch.kind;
+	}
+}
+
+void points_attach(const struct supervised_node *node)
+{
+	node->machine->observer = points.counts || points.watch_count ? observe_call : NULL;
+	node->machine->halted = points.halted;
+}
+
+void points_begin_event(struct supervised_node *node, struct packed event)
+{
+	const struct packed_member numbers = packed_find(event, "watches");
+
+	points.watch_count = points.watched_kinds = 0;
+	points.counts = packed_integer(event, "counts_points");
+	points.halted = packed_integer(event, "halted");
+	if (numbers.size)
+		read_watches(event, numbers);
+	if (node->machine)
+		points_attach(node);
+}
+
+void points_end_event(void)
+{
+	for (size_t i = 0; i < points.watch_count; i++) {
+		if (!points.watches[i].matches)
+			continue;
+		effect_begin("matched");
+		effect_integer("id", i);
+		effect_integer("value", points.watches[i].matches);
+		effect_integer("after", (uint64_t)points.watches[i].ahead);
+	}
+}

@@ -1,0 +1,21 @@
+/*
+ * The points of a server: its operations on the node's own disk, and its log lines. This file
+ * matches them against the triggers of an event, and counts them for the run's census.
+ * sim/external/points.c is the other side.
+ */
+#ifndef SIM_SUPERVISOR_POINTS_H
+#define SIM_SUPERVISOR_POINTS_H
+
+#include "sim/supervisor/node.h"
+
+/* The first call precedes the handling of a node's event. The second adds the effects `matched`. */
+void points_begin_event(struct supervised_node *node, struct packed event);
+void points_end_event(void);
+/* Makes the node's machine report its calls if the event needs them. Call it for a new machine. */
+void points_attach(const struct supervised_node *node);
+/* The server has written a log line. */
+void points_note_line(struct supervised_node *node, const char *line);
+/* Adds the effects `point` with the run's census, and clears it. */
+void points_end_run(void);
+
+#endif
