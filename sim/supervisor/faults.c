@@ -70,14 +70,12 @@ static void damage(struct supervised_node *node, struct packed event)
 	free(description.bytes);
 }
 
-static void change_files(struct supervised_node *node, struct packed event, const char *kind)
+static void begin_on_files(struct supervised_node *node, struct packed event, const char *kind)
 {
 	const char *pattern = packed_find(event, "file").bytes;
 	unsigned id = (unsigned)packed_integer(event, "id");
 
-	if (packed_integer(event, "ends"))
-		files_end_fault(node->files, id);
-	else if (strcmp(kind, "stalled_sync") == 0)
+	if (strcmp(kind, "stalled_sync") == 0)
 		files_stall_sync(node->files, id, pattern);
 	else if (strcmp(kind, "read_error") == 0)
 		files_fail_reads(node->files, id, pattern, packed_integer(event, "share"),
@@ -89,16 +87,19 @@ static void change_files(struct supervised_node *node, struct packed event, cons
 void node_faults_on_event(struct supervised_node *node, struct packed event)
 {
 	const char *kind = packed_find(event, "kind").bytes;
-	bool ends = packed_integer(event, "ends");
+	bool ends = packed_integer(event, "ends"), wakes = false;
 
 	if (strcmp(kind, "stalled_sync") == 0)
 		count_delay(node, &node->faults.stalls, ends);
 	if (strcmp(kind, "freeze") == 0) {
 		count_delay(node, &node->faults.freezes, ends);
 		node_faults_apply(node);
+		wakes = ends;
+	} else if (node->files && ends) {
+		wakes = files_end_fault(node->files, (unsigned)packed_integer(event, "id"));
 	} else if (node->files) { /* A node that has not joined yet has no disk. */
-		change_files(node, event, kind);
+		begin_on_files(node, event, kind);
 	}
-	if (ends && node->running)
+	if (wakes && node->running)
 		node_wake_soon(node);
 }

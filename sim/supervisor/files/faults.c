@@ -112,9 +112,9 @@ long file_faults_read(struct files *files, struct inode *inode, size_t size, int
 	return (long)size;
 }
 
-void files_end_fault(struct files *files, unsigned fault)
+bool files_end_fault(struct files *files, unsigned fault)
 {
-	size_t kept = 0;
+	size_t kept = 0, pending = files->syncs.pending_count;
 
 	for (size_t i = 0; i < files->fault_count; i++) {
 		if (files->faults[i].id == fault)
@@ -124,6 +124,7 @@ void files_end_fault(struct files *files, unsigned fault)
 	}
 	files->fault_count = kept;
 	sync_queue_release(files, fault);
+	return files->syncs.pending_count < pending;
 }
 
 void files_suspend_faults(struct files *files, bool suspended)

@@ -89,14 +89,15 @@ void files_set_error(struct files *files, int error);
 /*
  * Faults of single files. `fault` is an ID, and `pattern` is copied. The empty pattern matches all
  * files. One without a slash matches a file's name, and any other its path, as in fnmatch(). The
- * faults last across crashes, until files_end_fault(). Run the machine after that call.
+ * faults last across crashes, until files_end_fault().
  */
 /* Stalls one sync: the oldest one in progress, or else the next. Later syncs of its file wait. */
 void files_stall_sync(struct files *files, unsigned fault, const char *pattern);
 /* Fails reads from the disk with EIO. `probability` is in units of 2^-32. */
 void files_fail_reads(struct files *files, unsigned fault, const char *pattern,
 		      uint64_t probability, uint64_t seed);
-void files_end_fault(struct files *files, unsigned fault);
+/* Returns whether a sync has finished, so that the machine must run. */
+bool files_end_fault(struct files *files, unsigned fault);
 /* While the faults are suspended, they affect no further call. */
 void files_suspend_faults(struct files *files, bool suspended);
 
