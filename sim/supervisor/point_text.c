@@ -14,41 +14,18 @@ enum { MESSAGE_BYTES = 72, MESSAGE_LETTERS_MIN = 6, HEADER_BYTES_MAX = 400 };
 
 /* ---- Matching -------------------------------------------------------------------------------- */
 
-/* With `partial`, the pattern is treated as if it began and ended with `*`. */
-static bool matches(const char *pattern, const char *text, bool partial)
-{
-	const char *after_star = partial ? pattern : NULL, *star_end = text;
-
-	while (*pattern || (*text && !partial)) {
-		if (*pattern == '*') {
-			after_star = ++pattern;
-			star_end = text;
-		} else if (*text && *pattern == *text) {
-			pattern++;
-			text++;
-		} else if (after_star && *star_end) {
-			pattern = after_star;
-			text = ++star_end;
-		} else {
-			return false;
-		}
-	}
-	return true;
-}
-
-bool point_matches_path(const char *pattern, const char *path)
-{
-	if (!*pattern || matches(pattern, path, false))
-		return true;
-	while (*pattern != '*' && (path = strchr(path, '/')))
-		if (matches(pattern, ++path, false))
-			return true;
-	return false;
-}
-
 bool point_matches_line(const char *pattern, const char *line)
 {
-	return matches(pattern, line, true);
+	while (*pattern) {
+		size_t size = strcspn(pattern, "*");
+
+		line = memmem(line, strlen(line), pattern, size);
+		if (!line)
+			return false;
+		line += size;
+		pattern += size + (pattern[size] == '*');
+	}
+	return true;
 }
 
 /* ---- Words ----------------------------------------------------------------------------------- */
@@ -82,16 +59,22 @@ static bool is_date_word(const char *word, size_t size)
 	return size == 3 && is_upper(*word) && memmem(names, sizeof(names), word, size);
 }
 
-/* mkstemp() ends a name with six random characters. Their case changes more often than that of a
- * name such as "currentEpoch". */
+/* mkstemp() ends a name with six random letters and digits. A word of its own is random if it mixes
+ * inner capitals with other characters. The end of a longer word must also differ from that of
+ * "currentEpoch". */
 static bool ends_randomly(const char *word, size_t size)
 {
-	enum { RANDOM_CHARACTERS = 6, CHANGES_MIN = 3 };
-	unsigned changes = 0;
+	enum { RANDOM_CHARACTERS = 6, CASE_CHANGES_MIN = 3 };
+	unsigned changes = 0, capitals = 0, digits = 0;
 
-	for (size_t i = 1; size >= RANDOM_CHARACTERS && i < RANDOM_CHARACTERS; i++)
+	for (size_t i = 1; size >= RANDOM_CHARACTERS && i < RANDOM_CHARACTERS; i++) {
 		changes += is_upper(word[size - i]) != is_upper(word[size - i - 1]);
-	return changes >= CHANGES_MIN;
+		capitals += is_upper(word[size - i]);
+		digits += is_digit(word[size - i]);
+	}
+	if (size == RANDOM_CHARACTERS)
+		return capitals && (changes || digits);
+	return changes >= CASE_CHANGES_MIN;
 }
 
 /* A hexadecimal number may lack digits. Then it is long, or it is a field such as those of a UUID,
@@ -115,12 +98,10 @@ static size_t constant_part(const char *text, const char *word, size_t size, boo
 {
 	size_t letters = strspn(word, LETTERS);
 
+	if (in_path ? ends_randomly(word, size) : is_date_word(word, size))
+		return 0;
 	if (letters >= size)
-		return is_hex_without_digits(text, word, size, in_path) ||
-				       (in_path ? ends_randomly(word, size)
-						: is_date_word(word, size))
-			       ? 0
-			       : size;
+		return is_hex_without_digits(text, word, size, in_path) ? 0 : size;
 	if (strspn(word, HEX) >= size || letters + strspn(word + letters, DIGITS) < size)
 		return 0;
 	return letters;
@@ -159,7 +140,8 @@ static bool add_text(struct builder *out, const char *text, const char *end)
 
 		while (at + size < end && is_in_word(at[size]))
 			size++;
-		size_t kept = size ? constant_part(text, at, size, out->in_path) : *at != '*';
+		size_t kept = size ? constant_part(text, at, size, out->in_path)
+				   : !strchr(out->in_path ? "*?[\\" : "*", *at);
 
 		if (out->size + kept >= out->limit)
 			return false;

@@ -1,20 +1,14 @@
-/*
- * The patterns of points. In a pattern, `*` stands for any characters, including none and `/`.
- * Every other character stands for itself.
- */
+/* The patterns of points. sim/supervisor/files/pattern.h defines those of paths. */
 #ifndef SIM_SUPERVISOR_POINT_TEXT_H
 #define SIM_SUPERVISOR_POINT_TEXT_H
 
 #include <stdbool.h>
-#include <stddef.h>
 
 /* With "call fdatasync " in front, a derived pattern fits POINT_TEXT_MAX of sim/faults. */
 enum { POINT_PATTERN_BYTES = 112 };
 
-/* Returns whether the pattern matches the whole path, or its end from some component on. An empty
- * pattern matches every path. */
-bool point_matches_path(const char *pattern, const char *path);
-/* Returns whether the pattern matches some part of the line. */
+/* Returns whether the pattern matches some part of the line. `*` stands for any text, and every
+ * other character for itself. */
 bool point_matches_line(const char *pattern, const char *line);
 
 /* Each derives a pattern that matches its input, and also inputs that differ only in numbers, IDs,

@@ -11,6 +11,7 @@
 #include "sim/base/array.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/files/operations.h"
+#include "sim/supervisor/files/pattern.h"
 #include "sim/supervisor/kernel/task.h"
 #include "sim/supervisor/point_text.h"
 
@@ -141,7 +142,7 @@ void points_note_line(struct supervised_node *node, const char *line)
 static bool is_server(const struct supervised_node *node, const struct process *process)
 {
 	for (unsigned i = 0; i < node->program_count && node->installed; i++)
-		if (files_errors_of(process) == &node->programs[i].disk_errors)
+		if (process->owner == &node->programs[i])
 			return true;
 	return false;
 }
@@ -177,7 +178,7 @@ static void observe_call(struct task *task, bool finished)
 		if (watch->kind != kind || watch->before == finished)
 			continue;
 		for (unsigned path = 0; path < path_count && !matches; path++)
-			matches = point_matches_path(watch->pattern, points.paths[path].bytes);
+			matches = file_pattern_matches(watch->pattern, points.paths[path].bytes);
 		if (matches)
 			note_match(node, watch);
 	}

@@ -7,12 +7,12 @@
 #include "sim/supervisor/files/faults.h"
 
 #include <errno.h>
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/supervisor/files/pattern.h"
 #include "sim/world/core/pcg.h"
 
 struct file_fault {
@@ -26,18 +26,14 @@ struct file_fault {
 
 bool file_faults_match(const char *pattern, const struct inode *inode)
 {
-	struct text path = {0}, full = {0};
+	struct text path = {0};
 
 	if (!*pattern || !inode)
 		return !*pattern;
-	if (!strchr(pattern, '/'))
-		return inode->name && fnmatch(pattern, inode->name, 0) == 0;
 	inode_path(inode, &path);
-	text_add(&full, "%s%s", *pattern == '/' ? "" : FILES_HOME "/", pattern);
-	bool matches = path.bytes && fnmatch(full.bytes, path.bytes, 0) == 0;
+	bool matches = file_pattern_matches(pattern, path.bytes);
 
 	free(path.bytes);
-	free(full.bytes);
 	return matches;
 }
 

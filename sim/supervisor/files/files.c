@@ -230,11 +230,6 @@ void files_record_errors(struct process *process, struct files_errors *errors)
 	node_process(process)->errors = errors;
 }
 
-const struct files_errors *files_errors_of(const struct process *process)
-{
-	return node_process(process)->errors;
-}
-
 void files_process_crash(struct files *files)
 {
 	sync_queue_clear(&files->syncs);

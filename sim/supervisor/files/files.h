@@ -123,9 +123,6 @@ struct files_errors {
 };
 /* Records the errors of a new process and of its descendants. `errors` must outlive them. */
 void files_record_errors(struct process *process, struct files_errors *errors);
-/* Returns that record of a process, or NULL. It identifies the program that the host has started.
- */
-const struct files_errors *files_errors_of(const struct process *process);
 
 /* Call one of the next three after killing the node's processes. Each drops the unfinished syncs.
  * A process crash keeps all changes, and unsynced ones remain unsynced. */

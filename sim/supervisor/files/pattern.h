@@ -1,0 +1,13 @@
+/* The file patterns of scenarios, in triggers and in faults. */
+#ifndef SIM_SUPERVISOR_FILES_PATTERN_H
+#define SIM_SUPERVISOR_FILES_PATTERN_H
+
+#include <stdbool.h>
+
+/* Returns whether a shell pattern matches an absolute path. A pattern without a slash applies to
+ * the last component. Any other applies to the whole path, or to its end from some component on,
+ * and its
+ * `*` also matches slashes. An empty pattern matches every path. */
+bool file_pattern_matches(const char *pattern, const char *path);
+
+#endif
