@@ -346,7 +346,7 @@ static void read_lasts(struct reading *reading, const struct node *node, struct 
 }
 
 static void read_times(struct reading *reading, const struct node *map,
-		       const struct fault_kind *kind, struct fault *fault)
+		       const struct fault_kind *kind, bool has_cue, struct fault *fault)
 {
 	const struct scenario *scenario = reading->scenario;
 	nanoseconds heal = scenario->heal ? scenario->heal : scenario->duration;
@@ -355,7 +355,7 @@ static void read_times(struct reading *reading, const struct node *map,
 
 	if (at && read_key(reading, key_named(IN_FAULT, "at"), at, fault))
 		fault->at = minimum_of(&fault->at_distribution);
-	if (!at && !tree_find(map, "after") && !tree_find(map, "before")) {
+	if (!at && !has_cue) {
 		refuse(reading, map,
 		       "this fault is missing the required key \"at\"; accepted: a time such as "
 		       "at: 10s");
@@ -391,7 +391,8 @@ static bool names_nodes(const struct target *target)
 static const char *const cue_keys[] = {"after", "before", "nth", "where", "wait"};
 enum { CUE_TRIGGER_KEYS = 2, CUE_KEYS = sizeof(cue_keys) / sizeof(*cue_keys) };
 
-static void read_cue(struct reading *reading, const struct node *map, struct fault *fault)
+/* Returns whether the fault has a trigger, even an invalid one. */
+static bool read_cue(struct reading *reading, const struct node *map, struct fault *fault)
 {
 	unsigned complaints = reading->complaints->count;
 
@@ -409,6 +410,7 @@ static void read_cue(struct reading *reading, const struct node *map, struct fau
 	if (!names_nodes(&fault->cue.where))
 		refuse(reading, tree_find(map, "where"),
 		       "where: roles and clients are not allowed; accepted: all, or node names");
+	return fault->cue.trigger.kind || reading->complaints->count != complaints;
 }
 
 static void read_fault(struct reading *reading, const struct node *map, struct fault *fault)
@@ -433,8 +435,7 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 		return;
 	}
 	fault->kind = (enum fault_number)(kind - fault_kinds);
-	read_times(reading, map, kind, fault);
-	read_cue(reading, map, fault);
+	read_times(reading, map, kind, read_cue(reading, map, fault), fault);
 	bool whom = read_whom(reading, what->value, kind, fault);
 
 	read_amount(reading, map, what, kind, fault);

@@ -157,7 +157,7 @@ static bool add_text(struct builder *out, const char *text, const char *end)
 
 void point_pattern_of_path(const char *path, char pattern[POINT_PATTERN_BYTES])
 {
-	struct builder out = {pattern, 0, POINT_PATTERN_BYTES - 2, true};
+	struct builder out = {pattern, 0, POINT_PATTERN_BYTES - sizeof("*/*"), true};
 
 	if (strncmp(path, FILES_HOME "/", strlen(FILES_HOME "/")) == 0)
 		path += strlen(FILES_HOME "/");
@@ -165,6 +165,11 @@ void point_pattern_of_path(const char *path, char pattern[POINT_PATTERN_BYTES])
 		add_wildcard(&out);
 	if (!add_text(&out, path, path + strlen(path)))
 		add_wildcard(&out);
+	/* Without a slash, a pattern that was cut short would apply to the last component. */
+	if (strchr(path, '/') && !memchr(pattern, '/', out.size)) {
+		pattern[out.size++] = '/';
+		pattern[out.size++] = '*';
+	}
 	pattern[out.size] = '\0';
 }
 

@@ -438,6 +438,7 @@ static void an_invalid_event_is_refused(void)
 		{"before: sent Vote, after: none", "\"Vote\" is not a known event name"},
 		{"before: restart", "a fault cannot precede \"restart\""},
 		{"before: received, after: rare", "\"before\" cannot be combined with \"after\""},
+		{"after: call rename", "only unmodified servers have \"call\" events"},
 		{"burst: 0", "from 1 to 16"},
 	};
 

@@ -122,6 +122,22 @@ static void all_kinds_of_state_are_restored(void)
 	end();
 }
 
+/* A checkpoint may hold a thread that has halted before its call. */
+static void halts_at_points_are_restored(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	compile_stateful();
+	EQUAL(check_chain(
+		      scenario_of("exec stateful",
+				  "run: {duration: 300ms, safety_only: true}\nnemesis:\n"
+				  "- {every: 10ms, before: call write, for: 20ms, weather: steady, "
+				  "choose: {pause: 1}}\n"),
+		      1, 12, 4096),
+	      has_checkpoints());
+	end();
+}
+
 static void memory_that_fork_changes_gets_no_checkpoint(void)
 {
 	REQUIRE("supervisor");
@@ -207,6 +223,7 @@ static void checkpoints_are_bounded_and_end_with_ordeal(void)
 CU_TestInfo checkpoints_tests[] = {
 	{"threads, forks, files, mappings and shared memory are restored",
 	 all_kinds_of_state_are_restored},
+	{"halts at points are restored", halts_at_points_are_restored},
 	{"a run is unchanged if fork() would wipe some of its memory",
 	 memory_that_fork_changes_gets_no_checkpoint},
 	{"the conformance programs resume anywhere", conformance_programs_resume},

@@ -93,6 +93,8 @@ static void put_by_rename(const char *name, const char *record)
 	checked(write(fd, record, SECTOR));
 	sync_file(fd);
 	close(fd);
+	if (is(bug, "unlink-first"))
+		unlink(name);
 	checked(rename("new", name));
 	sync_directory();
 }
