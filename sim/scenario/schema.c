@@ -922,7 +922,7 @@ const struct key schema[] = {
 		"Number of times that a fault is injected again, on the same nodes, after it ends.",
 		NULL, 0},
 	{IN_NEMESIS, "wait", TYPE_DISTRIBUTION, AT(struct nemesis, wait), TO_AN_HOUR, "0s",
-		"Time from the `after` event to its fault, between the faults of a burst, and from "
+		"Time from the trigger's event to its fault, between the faults of a burst, and from "
 		"the end of a fault to its repetition. It is at least 1ns.", NULL, 0},
 	{IN_NEMESIS, "limit", TYPE_COUNT, AT(struct nemesis, limit), 0, FAULTS_OF_A_RUN_MAX, "0",
 		"Maximum number of faults that this nemesis injects in a run. 0 means no limit.",
