@@ -394,7 +394,10 @@ bool faults_fire_now(struct world *world, unsigned place, uint32_t ordinal, uint
 	entry->repetition = repetition;
 	entry->point = faults->next_point;
 	if (faults->dry_run) {
-		faults->dry_run = find_targets(world, entry) ? DRY_RUN_PASSED : faults->dry_run;
+		/* A ring of three nodes would cut no link. */
+		if (fault->part_count >= fault_kinds[fault->kind].parts_min &&
+		    find_targets(world, entry))
+			faults->dry_run = DRY_RUN_PASSED;
 	} else if (fire(world, faults->count - 1)) {
 		faults->next_point = (struct fired_point){0};
 		return true;

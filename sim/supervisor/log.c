@@ -7,7 +7,7 @@
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/node.h"
-#include "sim/supervisor/points.h"
+#include "sim/supervisor/points/points.h"
 
 /* Log lines stop before they fill the reply. */
 enum { EFFECTS_WITH_LOG_MAX = 3000, BYTES_WITH_LOG_MAX = 8 << 20 };

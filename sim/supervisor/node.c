@@ -21,7 +21,7 @@
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/placeholders.h"
-#include "sim/supervisor/points.h"
+#include "sim/supervisor/points/points.h"
 #include "sim/supervisor/seed.h"
 #include "sim/world/core/pcg.h"
 

@@ -19,7 +19,7 @@
 #include "sim/supervisor/maelstrom.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/node.h"
-#include "sim/supervisor/points.h"
+#include "sim/supervisor/points/points.h"
 #include "sim/supervisor/seed_cache.h"
 
 enum {

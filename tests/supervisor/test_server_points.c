@@ -5,7 +5,7 @@
 #include "sim/faults/points.h"
 #include "sim/run/written.h"
 #include "sim/supervisor/files/pattern.h"
-#include "sim/supervisor/point_text.h"
+#include "sim/supervisor/points/point_text.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"

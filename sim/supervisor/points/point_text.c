@@ -1,5 +1,5 @@
 /* See point_text.h. */
-#include "sim/supervisor/point_text.h"
+#include "sim/supervisor/points/point_text.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* The patterns of points. sim/supervisor/files/pattern.h defines those of paths. */
-#ifndef SIM_SUPERVISOR_POINT_TEXT_H
-#define SIM_SUPERVISOR_POINT_TEXT_H
+#ifndef SIM_SUPERVISOR_POINTS_POINT_TEXT_H
+#define SIM_SUPERVISOR_POINTS_POINT_TEXT_H
 
 #include <stdbool.h>
 

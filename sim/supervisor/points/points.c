@@ -2,7 +2,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
 
-#include "sim/supervisor/points.h"
+#include "sim/supervisor/points/points.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -10,10 +10,10 @@
 
 #include "sim/base/array.h"
 #include "sim/supervisor/effects.h"
-#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/files/pattern.h"
 #include "sim/supervisor/kernel/task.h"
-#include "sim/supervisor/point_text.h"
+#include "sim/supervisor/points/operations.h"
+#include "sim/supervisor/points/point_text.h"
 
 /* A point's kind is an enum file_operation, or this. */
 enum { LOGGED = FILE_OPERATIONS };

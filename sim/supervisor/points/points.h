@@ -3,8 +3,8 @@
  * matches them against the triggers of an event, and counts them for the run's census.
  * sim/external/points.c is the other side.
  */
-#ifndef SIM_SUPERVISOR_POINTS_H
-#define SIM_SUPERVISOR_POINTS_H
+#ifndef SIM_SUPERVISOR_POINTS_POINTS_H
+#define SIM_SUPERVISOR_POINTS_POINTS_H
 
 #include "sim/supervisor/node.h"
 
