@@ -79,7 +79,7 @@ bool servers_inject(struct world *world, const struct endpoint_set *hit)
 	return damages ? entry->on_files != NULL : hit->processes != 0;
 }
 
-/* Returns whether the path is also a pattern that matches only that path. */
+/* Returns whether the path can be written as a pattern without a wildcard. */
 static bool is_plain(const char *path)
 {
 	for (const char *at = path; *at; at++)

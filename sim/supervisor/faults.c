@@ -76,7 +76,7 @@ static void begin_on_files(struct supervised_node *node, struct packed event, co
 	unsigned id = (unsigned)packed_integer(event, "id");
 
 	if (strcmp(kind, "stalled_sync") == 0)
-		files_stall_sync(node->files, id, pattern);
+		files_stall_sync(node->files, node->machine, id, pattern);
 	else if (strcmp(kind, "read_error") == 0)
 		files_fail_reads(node->files, id, pattern, packed_integer(event, "share"),
 				 packed_integer(event, "seed"));

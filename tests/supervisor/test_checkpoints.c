@@ -138,6 +138,22 @@ static void halts_at_points_are_restored(void)
 	end();
 }
 
+static void faults_of_files_and_processes_are_restored(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	EQUAL(check_chain(scenario_of("while sleep 0.02; do echo x >>a; sync a; cat a; done; "
+				      "exec sleep 9",
+				      "run: {duration: 500ms, safety_only: true}\nfaults:\n"
+				      "  - {at: 50ms, stalled_sync: n1, for: 150ms}\n"
+				      "  - {at: 100ms, freeze: n2, for: 150ms}\n"
+				      "  - {at: 280ms, rot: all}\n"
+				      "  - {at: 300ms, read_error: all, share: 50%, for: 150ms}\n"),
+			  1, 10, 1),
+	      has_checkpoints());
+	end();
+}
+
 static void memory_that_fork_changes_gets_no_checkpoint(void)
 {
 	REQUIRE("supervisor");
@@ -221,6 +237,7 @@ static void checkpoints_are_bounded_and_end_with_ordeal(void)
 }
 
 CU_TestInfo checkpoints_tests[] = {
+	{"faults of files and processes are restored", faults_of_files_and_processes_are_restored},
 	{"threads, forks, files, mappings and shared memory are restored",
 	 all_kinds_of_state_are_restored},
 	{"halts at points are restored", halts_at_points_are_restored},

@@ -48,6 +48,11 @@ static void test_stalled_sync(void)
 	CONTAINS(observe("--set disk.sync=90ms", "{at: 50ms, stalled_sync: n1, for: 250ms}, "
 						 "{at: 280ms, pause: n1, for: 40ms}"),
 		 "lasted until 320");
+	/* A sync of the other file is in progress, and must not take the place of the named call. */
+	CONTAINS(observe("--set disk.sync=20ms", "{at: 200ms, before: call fdatasync a, stalled_sync: n1, for: 200ms}, "
+						 "{at: 600ms, before: call fdatasync b, stalled_sync: n1, for: 200ms}"),
+		 "a sync of a lasted until 4");
+	CONTAINS(shell_text("out/latest/node-log.txt"), "a sync of b lasted until 8");
 	shell_end();
 }
 
@@ -67,7 +72,7 @@ static void test_freeze(void)
 	CONTAINS(log, "acknowledged at 600");
 	CONTAINS(log, "continued at 600 with 0 bytes");
 	/* Children stop too, and so does a program that restarts during the fault. */
-	log = observe("--set 'server.command=[sh, -c, \"(sleep 0.3; echo child) & echo boot; "
+	observe("--set 'server.command=[sh, -c, \"(sleep 0.3; echo child) & echo boot; "
 		      "exec sleep 99\"]'",
 		      "{at: 100ms, freeze: n1, for: 300ms}, {at: 500ms, freeze: n1, for: 300ms}, "
 		      "{at: 600ms, crash: n1, for: 10ms}");

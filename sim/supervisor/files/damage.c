@@ -72,7 +72,8 @@ static struct inode *damage_one(struct files *files, const struct files_damage *
 
 	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
 		if (inode->volume != VOLUME_DISK || !S_ISREG(inode->mode) || !inode->parent ||
-		    inode->sync_history < history || !file_faults_match(damage->pattern, inode))
+		    inode->sync_history < history ||
+		    !file_faults_match(damage->pattern, inode))
 			continue;
 		matches = array_reserve(matches, count, 1, sizeof(*matches));
 		matches[count++] = inode;

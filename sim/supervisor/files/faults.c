@@ -8,10 +8,11 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/supervisor/files/open_file.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/files/pattern.h"
 #include "sim/world/core/pcg.h"
 
@@ -20,6 +21,7 @@ struct file_fault {
 	char *pattern;
 	bool stalls;
 	bool had_effect;
+	uint64_t only_file;   /* The inode number of the sync to stall, or 0 for any. */
 	uint64_t probability; /* Of a read error. */
 	struct pcg32 random;
 };
@@ -56,20 +58,54 @@ static void report(const struct files *files, struct file_fault *fault, const st
 	free(path.bytes);
 }
 
-void files_stall_sync(struct files *files, unsigned fault, const char *pattern)
+/* Returns the file that a halted thread is about to sync, or NULL. */
+static const struct inode *file_of_halted_sync(const struct machine *machine)
 {
-	add(files, (struct file_fault){.id = fault, .pattern = copy_text(pattern), .stalls = true});
+	for (struct process *process = machine->processes; process; process = process->next) {
+		for (const struct task *task = process->tasks; task; task = task->next) {
+			enum file_operation operation = file_operation_of(task);
+
+			if ((operation != FILE_FSYNC && operation != FILE_FDATASYNC) ||
+			    task->call.attempts)
+				continue;
+			const struct file *file = descriptor_file(process,
+								  (int)task->call.arguments[0]);
+			const struct inode *inode = file ? open_file_inode(file) : NULL;
+
+			if (inode && inode->volume == VOLUME_DISK)
+				return inode;
+		}
+	}
+	return NULL;
+}
+
+void files_stall_sync(struct files *files, const struct machine *machine, unsigned fault,
+		      const char *pattern)
+{
+	const struct inode *next = machine && machine->halted ? file_of_halted_sync(machine) : NULL;
+	bool is_aimed = next && file_faults_match(pattern, next);
+
+	add(files, (struct file_fault){.id = fault,
+				       .pattern = copy_text(pattern),
+				       .stalls = true,
+				       .only_file = is_aimed ? next->number : 0});
 	sync_queue_stall(files);
+}
+
+static bool can_stall(const struct file_fault *fault, const struct inode *inode)
+{
+	if (!fault->stalls || fault->had_effect)
+		return false;
+	return fault->only_file ? inode && inode->number == fault->only_file
+				: file_faults_match(fault->pattern, inode);
 }
 
 unsigned file_faults_stall(struct files *files, const struct inode *inode)
 {
 	for (size_t i = 0; i < files->fault_count && !files->faults_suspended; i++) {
-		struct file_fault *fault = &files->faults[i];
-
-		if (fault->stalls && !fault->had_effect && file_faults_match(fault->pattern, inode)) {
-			report(files, fault, inode);
-			return 1 + fault->id;
+		if (can_stall(&files->faults[i], inode)) {
+			report(files, &files->faults[i], inode);
+			return 1 + files->faults[i].id;
 		}
 	}
 	return 0;

@@ -87,12 +87,13 @@ void files_sync_all(struct files *files);
 void files_set_error(struct files *files, int error);
 
 /*
- * Faults of single files. `fault` is an ID, and `pattern` is copied. The empty pattern matches all
- * files. One without a slash matches a file's name, and any other its path, as in fnmatch(). The
- * faults last across crashes, until files_end_fault().
+ * Faults of single files. `fault` is an ID, and `pattern` is copied. pattern.h has the rules
+ * for it. The faults last across crashes, until files_end_fault().
  */
-/* Stalls one sync: the oldest one in progress, or else the next. Later syncs of its file wait. */
-void files_stall_sync(struct files *files, unsigned fault, const char *pattern);
+/* Stalls one sync: the one before which `machine` has halted, or else the oldest one in progress,
+ * or else the next. Later syncs of its file wait. `machine` is NULL while the power is off. */
+void files_stall_sync(struct files *files, const struct machine *machine, unsigned fault,
+		      const char *pattern);
 /* Fails reads from the disk with EIO. `probability` is in units of 2^-32. */
 void files_fail_reads(struct files *files, unsigned fault, const char *pattern,
 		      uint64_t probability, uint64_t seed);

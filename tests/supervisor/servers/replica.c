@@ -164,12 +164,16 @@ static void serve_client(int connection, int peers)
 	char text[1024] = "", body[32];
 	const char *end = NULL;
 
-	for (size_t size = 0; !end || (*text == 'P' && !end[4]); end = strstr(text, "\r\n\r\n")) {
+	for (size_t size = 0, expected = 0; !end || strlen(end + 4) < expected;) {
 		ssize_t more = read(connection, text + size, sizeof(text) - 1 - size);
 
 		if (more <= 0)
 			return;
 		size += (size_t)more;
+		end = strstr(text, "\r\n\r\n");
+		const char *length = strcasestr(text, "Content-Length:");
+
+		expected = length ? strtoul(strchr(length, ':') + 1, NULL, 10) : 0;
 	}
 	uint64_t value = strtoull(end + 4, NULL, 10);
 	int status = perform(peers, strtoull(strchr(text, '/') + 1, NULL, 10) % KEYS, &value);

@@ -15,4 +15,5 @@ server:
   survives: {rot: true}
 
 cluster: {nodes: 3}
-run: {duration: 1s}
+workload: {keys: 20}
+run: {duration: 2s}
