@@ -209,7 +209,8 @@ bool servers_inject(struct world *, const struct endpoint_set *hit);
 const char *servers_describe(const struct fault_entry *);
 /* Makes a copy of a `rot` name its sampled file and position, so that these stay if it is moved. */
 void servers_pin_damage(const struct fault_entry *, struct fault *copy);
-/* Returns the nodes with damaged files, except for a leader. They need not work. */
+/* Returns the nodes with damaged files that need not work: those that their group can spare,
+ * except for a leader. */
 uint64_t servers_excused(struct world *);
 
 /* timing.c */

@@ -134,18 +134,52 @@ void servers_pin_damage(const struct fault_entry *entry, struct fault *copy)
 		copy->files.given |= 1U << FILE_BIT;
 }
 
-uint64_t servers_excused(struct world *world)
+/* Returns the nodes of a group that have damaged files, if its fault model lets them stop. */
+static uint64_t may_stop(struct world *world, group_id group)
 {
 	const struct faults *faults = world->faults;
+	uint64_t nodes = faults->damaged & world_members(world, group);
+
+	if (world->groups[group].declared->survives.survives_detected_rot != FALLS_SILENT)
+		return 0;
+	for (uint64_t left = nodes; left; left &= left - 1)
+		if (!world_process(world, (process_id)lowest_bit(left))->disk.damaged_files)
+			nodes &= ~(left & -left);
+	return nodes;
+}
+
+static bool can_spare(struct world *world, group_id group, uint64_t nodes)
+{
+	return !world->groups[group].declared->survives.needs_everyone_back &&
+	       count_bits(nodes & ~replacement_retired(world)) <= voters_spare(world, group);
+}
+
+uint64_t servers_excused(struct world *world)
+{
 	uint64_t excused = 0;
 
-	for (uint64_t left = faults->damaged; left; left &= left - 1) {
-		process_id id = (process_id)lowest_bit(left);
-		const struct process *node = world_process(world, id);
+	for (group_id group = 0; group < world->group_count; group++) {
+		uint64_t nodes = may_stop(world, group);
 
-		if (node->disk.damaged_files && world_leader(world, node->group) != id &&
-		    world_declared(world, id)->survives.survives_detected_rot == FALLS_SILENT)
-			excused |= left & -left;
+		if (!nodes || !can_spare(world, group, nodes))
+			continue;
+		process_id leader = world_leader(world, group);
+
+		excused |= nodes & ~(leader == NO_PROCESS ? 0 : (uint64_t)1 << leader);
 	}
 	return excused;
+}
+
+bool faults_damage_has_stopped_cluster(struct world *world)
+{
+	for (group_id group = 0; group < world->group_count; group++) {
+		uint64_t stopped = may_stop(world, group);
+
+		for (uint64_t left = stopped; left; left &= left - 1)
+			if (world_process(world, (process_id)lowest_bit(left))->status != SILENT)
+				stopped &= ~(left & -left);
+		if (stopped && !can_spare(world, group, stopped))
+			return true;
+	}
+	return false;
 }

@@ -12,6 +12,7 @@
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
 #include "sim/faults/commands.h"
+#include "sim/faults/servers.h"
 #include "sim/run/final_checks.h"
 #include "sim/run/recovery.h"
 #include "sim/run/service.h"
@@ -386,6 +387,20 @@ static bool is_syncing_at_startup(const struct watch *watch)
 	return false;
 }
 
+/* Ends the wait for a cluster that rightly cannot settle. Returns whether this is one. */
+static bool give_up_after_damage(struct watch *watch)
+{
+	static const char reason[] = "a node that the cluster needs has stopped on a damaged file";
+
+	if (!faults_damage_has_stopped_cluster(watch->world))
+		return false;
+	check_skipped(watch->world, JUDGE_LIVENESS, reason);
+	check_skipped(watch->world, JUDGE_USEFULNESS, reason);
+	watch->state = (struct unsettled){0};
+	check_final_state(watch);
+	return true;
+}
+
 static bool await_settling(struct world *world, const struct scenario *scenario, nanoseconds until,
 			   struct run_result *result, struct stall *stall)
 {
@@ -416,6 +431,8 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 		/* The polls stay on one grid, however long responses.c has waited. */
 		if (!liveness_advance(world, poll - (world->now - result->healed) % poll, until,
 				      result))
+			return false;
+		if (give_up_after_damage(&watch))
 			return false;
 		nanoseconds before = world->now;
 

@@ -172,6 +172,37 @@ static void test_damage_must_not_spread(void)
 	shell_end();
 }
 
+#define ALONE(bug)                                                                                 \
+	"--seed 1 --set run.duration=300ms --set cluster.nodes=1 --set server.vars.bug=" bug       \
+	" --set 'expect=[safe, linearizable]'"
+
+static void test_lone_node(void)
+{
+	static const char faults[] = "{at: 200ms, rot: n1, damage: zero}, "
+				     "{at: 200ms, crash: n1, for: 1ms}";
+
+	begin("replica");
+	EQUAL(run(ALONE("none"), faults), HOLDS);
+	CONTAINS(shell_text("out/latest/verdict.json"), "has stopped on a damaged file");
+	EQUAL(run(ALONE("start-empty"), faults), VIOLATED);
+	shell_end();
+}
+
+/* The saved scenario has the sampled damage, and repeats the violation. */
+static void test_fuzzing(void)
+{
+	begin("replica");
+	EQUAL(shell("\"$ORDEAL\" fuzz s.yaml --jobs 1 --runs 200 --fail-fast --shrink-budget 500 "
+		    "--set cluster.nodes=1 --set run.duration=500ms --set workload.clients=1 "
+		    "--set workload.think=10ms --set server.vars.bug=start-empty "
+		    "--set server.survives.disk_errors=false"),
+	      VIOLATED);
+	EQUAL(shell("grep -h 'rot: .*file: .*/node/state.*, damage: .*, position: ' found/*.yaml"),
+	      0);
+	EQUAL(shell("\"$ORDEAL\" run found/*.yaml --no-plots"), VIOLATED);
+	shell_end();
+}
+
 #define CRASHES_ON(node)                                                                           \
 	"--set 'server.processes=[{name: other, nodes: [" node "], command: [sleep, \"0.5\"]}]' "
 
@@ -193,5 +224,7 @@ CU_TestInfo server_faults_tests[] = {
 	{"rot durably changes the bytes that it names", test_kinds_of_damage},
 	{"a damaged node may stop or hang, if the fault model has rot", test_damaged_node_may_stop},
 	{"serving damaged data or dropping it is a violation", test_damage_must_not_spread},
+	{"a lone node may stop, but must not lose data", test_lone_node},
+	{"fuzzing finds a server that drops a damaged file", test_fuzzing},
 	{"damage excuses no unrelated crash", test_unrelated_crash},
 	CU_TEST_INFO_NULL};
