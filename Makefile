@@ -36,7 +36,7 @@ SQL_CLIENT := $(filter sim/sql/%,$(SOURCES))
 SQL_SHARED := sim/base/text_buffer.c sim/base/memory.c
 SOURCES   := $(filter-out protocols/foreign/% sim/cli/template/% $(IMAGE_MAIN) $(SQL_CLIENT),$(SOURCES))
 HEADERS   := $(sort $(wildcard sim/*.h sim/*/*.h sim/*/*/*.h protocols/*.h protocols/*/*.h))
-PLOTS     := $(sort $(wildcard reports/*.gp))
+SCRIPTS   := $(sort $(wildcard reports/*.gp)) sim/results/report/cluster.sh
 MANUAL    := $(sort $(wildcard sim/docs/*.md sim/docs/reference/*.md))
 SCENARIOS := $(sort $(wildcard scenarios/*/*.yaml))
 GENERATED := plots.c digest.c viewer.c sql_client.c
@@ -93,9 +93,9 @@ $(BUILD)/configured:
 	@$(DEPENDENCIES) check build
 	@mkdir -p $(@D) && touch $@
 
-# The gnuplot scripts are compiled into the command.
-$(BUILD)/plots.c: $(PLOTS) reports/embed.awk | $(BUILD)/configured
-	@awk -f reports/embed.awk $(PLOTS) > $@
+# The scripts for gnuplot and for bug reports are compiled into the command.
+$(BUILD)/plots.c: $(SCRIPTS) reports/embed.awk | $(BUILD)/configured
+	@awk -f reports/embed.awk $(SCRIPTS) > $@
 
 # So is the trace viewer, with parts of d3. The timestamp of d3.state changes if d3 is installed.
 D3 ?= /usr/share/nodejs
@@ -117,7 +117,7 @@ $(BUILD)/sql_client.c: $(BUILD)/sql-client
 	   echo '}; const size_t sql_program_size = sizeof(sql_program);'; } > $@
 
 # The build ID is a digest of the sources. It does not depend on the compiler or on git.
-$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT) $(HEADERS) $(PLOTS) | $(BUILD)/configured
+$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT) $(HEADERS) $(SCRIPTS) | $(BUILD)/configured
 	@printf '#include "sim/results/io/digest.h"\nconst char build_digest[] = "%s";\n' \
 		$$(sha256sum $^ | sha256sum | cut -c 1-16) > $@
 

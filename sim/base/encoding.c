@@ -33,6 +33,17 @@ size_t text_character(const char *text, size_t left)
 	return size;
 }
 
+void text_make_printable(char *text)
+{
+	for (size_t left = strlen(text), size; left; text += size, left -= size) {
+		size = text_character(text, left);
+		if (!size || *text == '\n' || *text == '\r') {
+			*text = '?';
+			size = 1;
+		}
+	}
+}
+
 void escape_write(FILE *out, const char *text, const struct escape *escapes)
 {
 	const char *end = text + strlen(text);

@@ -11,6 +11,8 @@
  * 0 for invalid UTF-8 and for characters that YAML, XML or a terminal would not show as text:
  * control characters other than tab and line ends, noncharacters, U+2028, U+2029 and U+FEFF. */
 size_t text_character(const char *text, size_t left);
+/* Replaces each byte that text_character() rejects, and each line end, with "?". */
+void text_make_printable(char *text);
 
 /* A character that has a meaning in an output format, and its escaped form. */
 struct escape {

@@ -11,6 +11,7 @@
 #include "sim/results/formats/writers.h"
 #include "sim/results/html/viewer.h"
 #include "sim/results/plots/plots.h"
+#include "sim/results/report/report.h"
 #include "sim/run/maelstrom.h"
 #include "sim/run/written.h"
 #include "sim/scenario/directory.h"
@@ -125,5 +126,5 @@ bool files_write(struct folder *folder, const struct finished *run, char note[PL
 		if (!folder_close(folder, file, files[i].name))
 			return false;
 	}
-	return write_viewer(folder, run) && (!run->scenario->plots || draw(folder, run, note));
+	return report_write(folder, run) && write_viewer(folder, run) && (!run->scenario->plots || draw(folder, run, note));
 }

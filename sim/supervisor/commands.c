@@ -10,6 +10,7 @@
 #include "sim/base/cut.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/placeholders.h"
+#include "sim/supervisor/recorder.h"
 
 enum { DEFAULT_TIMEOUTS = 5, NAME_BYTES = 48, LAST_LINE_BYTES = 140, END_BYTES = 80 };
 enum { NOT_EXECUTABLE = 126, NOT_FOUND = 127 }; /* The statuses of shells and of the loader. */
@@ -46,6 +47,7 @@ static void report(struct node_command *command, bool succeeded, const char *end
 
 	text_add(&result, "%s%s%s", end, quotes ? ": " : "", quotes ? command->last_line : "");
 	command->reported = true;
+	recorder_ended(&command->program, "command_end", result.bytes);
 	effect_with_text("log", NULL, "[command] %s %s", command->name, end);
 	effect_with_text("note", NULL, "command %s %s", command->name, result.bytes);
 	effect_with_text("command_ended", NULL, "%s", result.bytes);
@@ -87,6 +89,7 @@ static bool start(struct node_command *command, json_t *words)
 	programs_expose(node, words);
 	if (!programs_start(&command->program, words, NULL, NULL))
 		return false;
+	recorder_command(node);
 	command->group = command->program.process->group;
 	command->deadline = machine_now(node->machine) + command->timeout;
 	return true;

@@ -22,6 +22,7 @@
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/placeholders.h"
 #include "sim/supervisor/points/points.h"
+#include "sim/supervisor/recorder.h"
 #include "sim/supervisor/seed.h"
 #include "sim/world/core/pcg.h"
 
@@ -244,6 +245,7 @@ void node_power_cut(struct supervised_node *node, bool keeps_unsynced, uint64_t 
 		files_process_crash(node->files);
 	else
 		files_power_cut(node->files, seed, uptime(node), &losses);
+	recorder_stopped(node, losses.bytes);
 	for (char *rest = losses.bytes, *line; (line = strsep(&rest, "\n")) && *line;) {
 		effect_with_text("log", NULL, "[power cut] %s", line);
 		effect_with_text("note", NULL, "%s", line);
@@ -276,9 +278,32 @@ static bool runs_here(const struct supervised_node *node, json_t *process)
 }
 
 /* `process` is the settings or an item of their `processes`. */
-static bool start_server(struct supervised_node *node, json_t *process)
+static json_t *command_of(const struct supervised_node *node, json_t *process)
 {
 	json_t *upgrade = node->boot.upgraded ? json_object_get(process, "upgrade") : NULL;
+	json_t *command = json_copy(upgrade ? upgrade : json_object_get(process, "command"));
+
+	if (node->joins || !node->has_been_ready)
+		json_array_extend(command, json_object_get(process, node->joins ? "join_boot"
+										: "first_boot"));
+	return command;
+}
+
+json_t *node_server_command(const struct supervised_node *node, unsigned index)
+{
+	json_t *processes = json_object_get(node->settings, "processes");
+	json_t *process = node->settings;
+
+	for (size_t i = 0; index > 0; i++) {
+		process = json_array_get(processes, i);
+		assert(process);
+		index -= runs_here(node, process);
+	}
+	return command_of(node, process);
+}
+
+static bool start_server(struct supervised_node *node, json_t *process)
+{
 	bool is_main = process == node->settings;
 
 	assert(node->program_count < NODE_PROGRAMS_MAX);
@@ -288,11 +313,8 @@ static bool start_server(struct supervised_node *node, json_t *process)
 					 .labelled = !is_main};
 	if (json_object_get(process, "maelstrom"))
 		return maelstrom_start(program, json_object_get(process, "command"));
-	json_t *command = json_copy(upgrade ? upgrade : json_object_get(process, "command"));
+	json_t *command = command_of(node, process);
 
-	if (node->joins || !node->has_been_ready)
-		json_array_extend(command, json_object_get(process, node->joins ? "join_boot"
-										: "first_boot"));
 	programs_start(program, command, is_main ? NULL : json_object_get(process, "env"), NULL);
 	json_decref(command);
 	return program->process != NULL;
@@ -305,12 +327,14 @@ static bool start_servers(struct supervised_node *node)
 						       node->boot.node_count);
 
 	files_set_error(node->files, node->disk_full ? ENOSPC : 0);
+	recorder_starting(node);
 	if (!start_server(node, node->settings))
 		return false;
 	for (size_t i = 0; i < json_array_size(processes); i++)
 		if (runs_here(node, json_array_get(processes, i)) &&
 		    !start_server(node, json_array_get(processes, i)))
 			return false;
+	recorder_started(node);
 	if (node->client_config)
 		node->clients = clients_new(
 			node->machine, &(struct clients_setup){.config = node->client_config,
@@ -425,6 +449,7 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 	describe_cause(&cause, program->status, circumstances, sizeof(circumstances));
 	if (!node->installed && program->status == 0)
 		return start_next(node);
+	recorder_ended(program, "exit", end);
 	if (cause.damaged) {
 		end_after_damage(node, program->name, end);
 		return false;

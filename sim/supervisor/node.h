@@ -137,6 +137,8 @@ void node_wake_soon(struct supervised_node *node);
 void node_sync_done(struct supervised_node *node, enum files_sync_result result);
 void node_process_crash(struct supervised_node *node);
 void node_power_cut(struct supervised_node *node, bool keeps_unsynced, uint64_t seed);
+/* Returns the words with which `programs[index]` would start now, as a new array. */
+json_t *node_server_command(const struct supervised_node *node, unsigned index);
 /* Ends the node's part in the run, and zeroes it again. */
 void node_end(struct supervised_node *node);
 

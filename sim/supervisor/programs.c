@@ -14,6 +14,7 @@
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/node.h"
 #include "sim/supervisor/placeholders.h"
+#include "sim/supervisor/recorder.h"
 
 #define DEFAULT_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 /* Debian keeps these programs out of PATH, so that several versions can be installed. */
@@ -299,6 +300,7 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 	config.environment = environment;
 	config.directory = FILES_HOME;
 	config.streams[STDERR_FILENO] = console;
+	recorder_process(program, arguments, environment);
 	program->process = process_start(node->machine, &config);
 	int error = errno;
 

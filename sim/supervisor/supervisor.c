@@ -20,6 +20,7 @@
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/node.h"
 #include "sim/supervisor/points/points.h"
+#include "sim/supervisor/recorder.h"
 #include "sim/supervisor/seed_cache.h"
 
 enum {
@@ -131,11 +132,13 @@ static void on_durable(struct supervised_node *node, struct packed event)
 
 static void on_crash(struct supervised_node *node, struct packed event)
 {
-	if (has_text(event, "kind", "process"))
+	if (has_text(event, "kind", "process")) {
 		node_process_crash(node);
-	else
+		recorder_stopped(node, NULL);
+	} else {
 		node_power_cut(node, packed_integer(event, "keeps_unsynced"),
 			       packed_integer(event, "seed"));
+	}
 }
 
 static void handle_node_event(struct supervisor *supervisor, struct packed event)
@@ -160,6 +163,7 @@ static void handle_node_event(struct supervisor *supervisor, struct packed event
 		effect_with_text("error", NULL, "%s", supervisor->refusal);
 		return;
 	}
+	recorder_advance(event);
 	supervisor->latest = now;
 	supervisor->nodes[number].in_transit = packed_integer(event, "in_transit");
 	points_begin_event(&supervisor->nodes[number], event);
@@ -213,6 +217,7 @@ static void report_run(struct supervisor *supervisor)
 	const struct files_input *inputs = files_take_inputs(&count);
 	json_t *program;
 
+	recorder_end(inputs, count);
 	for (size_t i = 0; i < count; i++)
 		effect_with_text("input", inputs[i].path, "%016" PRIx64, inputs[i].digest);
 	json_object_foreach (host->unsupported, call, program) {
@@ -246,6 +251,7 @@ static void end_run(struct supervisor *supervisor, struct packed event)
 	struct host *host = &supervisor->host;
 
 	dump_nodes(supervisor, event);
+	recorder_save_failure();
 	for (unsigned i = 0; i < NODES_MAX; i++)
 		node_end(&supervisor->nodes[i]);
 	report_run(supervisor);
@@ -339,6 +345,8 @@ static const struct text *supervisor_handle(const char *bytes, size_t size)
 		save_checkpoint(&the_supervisor, packed_integer(event, "id"));
 	else if (has_text(event, "event", "resume"))
 		resume(packed_integer(event, "id"));
+	else if (has_text(event, "event", "record"))
+		recorder_begin(the_supervisor.nodes, NODES_MAX, event);
 	else
 		handle_node_event(&the_supervisor, event);
 	if (calls->size) {

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "sim/base/shell.h"
 #include "sim/base/status.h"
 #include "sim/base/text.h"
 
@@ -69,8 +70,6 @@ void follow_strategy(struct scenario *, const struct strategy *); /* random: as 
 /* Before the first run. STATUS_GO_ON, or complained about. */
 int watch_interrupts(void);
 
-/* A word behind a blank, quoted where a shell wants it. */
-void shell_word(FILE *, const char *word);
 /* "ordeal run FILE" or "ordeal shrink FILE", and the plug-ins that it takes. */
 void shell_run(FILE *, const char *path);
 void shell_shrink(FILE *, const char *path);

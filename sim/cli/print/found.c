@@ -13,10 +13,11 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
-#include "sim/cli/print/program_errors.h"
 #include "sim/cli/print/summary.h"
 #include "sim/external/external.h"
+#include "sim/results/formats/program_errors.h"
 #include "sim/results/html/html_report.h"
+#include "sim/results/report/report.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/search/database/situations.h"
@@ -104,11 +105,12 @@ static void write_size(FILE *out, const struct fuzz_options *options, const stru
 /* The results of found/x.yaml are in found/x/seed-N, if there was time to write them. */
 static void write_circumstances(FILE *out, const struct found *finding, bool from_zero)
 {
-	char folder[FINDING_PATH_MAX + NAME_MAX + 2], *text = NULL;
+	char folder[FINDING_PATH_MAX + NAME_MAX + 2 + sizeof("/" REPORT_PAGE)], *text = NULL;
 	size_t size = 0, length = strlen(finding->path) - strlen(".yaml");
 
 	snprintf(folder, sizeof(folder), "%.*s", (int)length, finding->path);
 	DIR *directory = opendir(folder);
+	bool has_report = false;
 
 	if (!directory)
 		return;
@@ -121,6 +123,8 @@ static void write_circumstances(FILE *out, const struct found *finding, bool fro
 			continue;
 		snprintf(folder + length, sizeof(folder) - length, "/%s", name);
 		program_errors_print_brief(lines, folder, from_zero);
+		snprintf(folder + length, sizeof(folder) - length, "/%s/" REPORT_PAGE, name);
+		has_report = access(folder, F_OK) == 0;
 		break;
 	}
 	closedir(directory);
@@ -129,6 +133,8 @@ static void write_circumstances(FILE *out, const struct found *finding, bool fro
 	for (char *rest = text; rest && *rest;)
 		text_wrap(out, 0, 4, strsep(&rest, "\n"));
 	free(text);
+	if (has_report)
+		fprintf(out, "  bug report: %s\n", folder);
 }
 
 /* The indented lines below a finding's heading. The caller frees them. */

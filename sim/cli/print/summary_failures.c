@@ -9,11 +9,12 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
-#include "sim/cli/print/program_errors.h"
 #include "sim/external/external.h"
+#include "sim/results/formats/program_errors.h"
 #include "sim/results/formats/stall.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/html/viewer_page.h"
+#include "sim/results/report/report.h"
 
 static void print_values(FILE *out, const json_t *facts)
 {
@@ -99,13 +100,18 @@ static void print_evidence(FILE *out, const struct campaign_options *options,
 	folder_of(folder, options, noted->seed);
 	print_events(out, folder, check->violated, from_zero);
 	if (from_zero)
-		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON files\n", out);
+		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON "
+		      "files\n",
+		      out);
 	snprintf(path, sizeof(path), "%s/" VIEWER_FILE, folder);
 	if (access(path, F_OK) == 0)
 		fprintf(out, "    viewer: %s\n", path);
 	snprintf(path, sizeof(path), "%s/" EXTERNAL_OUTPUT_FILE, folder);
 	if (access(path, F_OK) == 0)
 		fprintf(out, "    program output: %s\n", path);
+	snprintf(path, sizeof(path), "%s/" REPORT_PAGE, folder);
+	if (access(path, F_OK) == 0)
+		fprintf(out, "    bug report: %s\n", path);
 	if (check->violated)
 		fprintf(out, "    trace: %s/trace.txt\n", folder);
 	print_trace_limit(out, folder);

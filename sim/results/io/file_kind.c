@@ -153,6 +153,22 @@ static bool is_run_file_name(const char *name)
 	return false;
 }
 
+/* Whether a directory has only the names that sim/results/report writes. */
+static bool is_bug_report(int parent, const char *name)
+{
+	int descriptor = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	DIR *directory = descriptor >= 0 ? fdopendir(descriptor) : NULL;
+	bool all_known = true;
+
+	if (!directory)
+		return false;
+	for (const struct dirent *entry; all_known && (entry = readdir(directory));)
+		all_known = !fnmatch("@(.|..|report.md|@(run|cluster).sh|@(steps|log).txt|disks)",
+				     entry->d_name, FNM_EXTMATCH);
+	closedir(directory);
+	return all_known;
+}
+
 bool file_is_run_folder(const char *path)
 {
 	struct stat status;
@@ -165,7 +181,8 @@ bool file_is_run_folder(const char *path)
 	for (const struct dirent *entry; all_known && (entry = readdir(directory));) {
 		const char *name = entry->d_name;
 
-		if (!strcmp(name, ".") || !strcmp(name, ".."))
+		if (!strcmp(name, ".") || !strcmp(name, "..") ||
+		    (!strcmp(name, "report") && is_bug_report(dirfd(directory), name)))
 			continue;
 		has_verdict |= !strcmp(name, "verdict.json");
 		all_known = is_run_file_name(name) &&

@@ -116,6 +116,16 @@ bool folder_has_room(struct folder *folder, const char *temporary, const char *n
 	return (file && close_checked(file)) || refuse(folder, place);
 }
 
+bool folder_create_empty(struct folder *folder, const char *name)
+{
+	char path[FOLDER_PATH_MAX];
+
+	if (folder->error[0] || !path_of(folder, path, "%s/%s", folder->now, name))
+		return false;
+	remove_tree(path);
+	return mkdir(path, 0777) == 0 || refuse(folder, folder->path);
+}
+
 void folder_delete_temporary(const char *path)
 {
 	remove_tree(path);

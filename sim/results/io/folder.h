@@ -38,6 +38,8 @@ bool folder_open(struct folder *, const char *path);
 /* A file of the folder; NULL: refused. folder_close tells whether all bytes were taken. */
 FILE *folder_file(struct folder *, const char *name);
 bool folder_close(struct folder *, FILE *, const char *name);
+/* Creates a directory in a folder that is not in place yet, and deletes any earlier one. */
+bool folder_create_empty(struct folder *folder, const char *name);
 /* Returns false and sets `error` if `path` is a file that output of this kind must not replace. */
 bool folder_may_replace(struct folder *, const char *path, enum file_kind);
 /* Moves the folder to its final name. An earlier folder is deleted, or renamed to seed-<n>-before

@@ -39,6 +39,7 @@ struct disk {
 	struct inode *inodes; /* All of them, newest first. */
 	uint64_t inodes_created;
 	struct text *lookups;     /* See struct files_setup. */
+	struct text *lost_writes; /* See files_list_lost_writes(). It may be NULL. */
 	uint64_t parents_created; /* Folders that only lead to an exposed file of the host. */
 };
 

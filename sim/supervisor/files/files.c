@@ -246,6 +246,11 @@ void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct tex
 	expose_again(files);
 }
 
+void files_list_lost_writes(struct files *files, struct text *out)
+{
+	files->disk.lost_writes = out;
+}
+
 void files_wipe(struct files *files)
 {
 	remove_everything(files);

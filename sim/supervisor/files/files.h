@@ -132,6 +132,9 @@ void files_process_crash(struct files *files);
  * is the machine's monotonic clock at the cut. Appends one line to `losses` for each file or
  * directory operation that was affected, unless `losses` is NULL. */
 void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct text *losses);
+/* Makes later power cuts append a line to `out` for each lost or torn write, the newest of a file
+ * first. `out` must outlive them. */
+void files_list_lost_writes(struct files *files, struct text *out);
 /* Empties the writable folders. The host then repeats its calls of files_put(). */
 void files_wipe(struct files *files);
 

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/world/core/pcg.h"
@@ -217,6 +218,16 @@ static void report_loss(const struct inode *inode, struct undo_loss loss, struct
 	text_add(losses, "\n");
 }
 
+/* Puts the file's path before each line of `changes`, which it frees. */
+static void list_lost_writes(const struct inode *inode, struct text changes)
+{
+	for (char *rest = changes.bytes, *line; (line = strsep(&rest, "\n")) && *line;) {
+		inode_path(inode, inode->disk->lost_writes);
+		text_add(inode->disk->lost_writes, ": %s\n", line);
+	}
+	free(changes.bytes);
+}
+
 void journal_power_cut(struct disk *disk, uint64_t seed, struct text *losses)
 {
 	cut_operations(disk, seed, losses);
@@ -228,5 +239,6 @@ void journal_power_cut(struct disk *disk, uint64_t seed, struct text *losses)
 							  seed ? pcg32_next64(&random) | 1 : 0);
 		if (losses)
 			report_loss(inode, loss, losses);
+		list_lost_writes(inode, loss.changes);
 	}
 }

@@ -6,6 +6,7 @@
 #include "sim/supervisor/files/undo.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -268,6 +269,53 @@ static void revert(const struct cut *cut, size_t index, int fd, int64_t limit,
 	}
 }
 
+/* Adds the bytes of [from, to) that the file does not keep of a change. */
+static void find_lost(const struct cut *cut, size_t index, struct range bytes, int64_t size,
+		      struct ranges *lost)
+{
+	for (int64_t at = bytes.from; at < bytes.to; at = next_multiple(at, DISK_SECTOR)) {
+		int64_t end = lesser(bytes.to, next_multiple(at, DISK_SECTOR));
+		int64_t start = is_lost(cut, index, at) ? at : greater(at, size);
+
+		if (start < end)
+			ranges_add(lost, start, end);
+	}
+}
+
+/* Describes a change if a part of it below `limit` is lost. */
+static void describe_loss(const struct cut *cut, size_t index, int64_t limit,
+			  struct undo_loss *loss)
+{
+	const struct undo *change = &cut->changes[index];
+	struct ranges lost = {0};
+
+	if (change->kind == UNDO_RESIZE && index >= cut->size_point)
+		text_add(&loss->changes,
+			 "lost the change of its size from %" PRId64 " to %" PRId64 "\n",
+			 change->old_size, change->from);
+	if (change->kind == UNDO_WRITE)
+		find_lost(cut, index, (struct range){change->from, lesser(change->to, limit)},
+			  loss->size, &lost);
+	for (size_t i = 0; change->kind == UNDO_ZERO && i < change->piece_count; i++) {
+		const struct undo_piece *piece = &change->pieces[i];
+		int64_t end = lesser(piece->offset + (int64_t)piece->size, limit);
+
+		find_lost(cut, index, (struct range){piece->offset, end}, INT64_MAX, &lost);
+	}
+	if (!lost.count)
+		return;
+	const bool torn = lost.total < change->to - change->from;
+
+	text_add(&loss->changes, "%s the %s at offset %" PRId64 ", length %" PRId64,
+		 torn ? "tore" : "lost", change->kind == UNDO_WRITE ? "write" : "zeroing",
+		 change->from, change->to - change->from);
+	for (size_t i = 0; torn && i < lost.count; i++)
+		text_add(&loss->changes, "%s%" PRId64 "-%" PRId64, i ? ", " : "; lost bytes ",
+			 lost.list[i].from, lost.list[i].to - 1);
+	text_add(&loss->changes, "\n");
+	free(lost.list);
+}
+
 struct undo_loss undo_power_cut(const struct undo_log *log, const struct disk *disk, int fd,
 				int64_t size, uint64_t seed)
 {
@@ -287,10 +335,13 @@ struct undo_loss undo_power_cut(const struct undo_log *log, const struct disk *d
 	if (cut.latest < cut.count)
 		cut.removed = undo_truncated_from(disk, cut.changes[cut.latest].from);
 	for (size_t i = cut.count; i-- > 0;) {
-		if (i < cut.latest && truncates(&cut.changes[i]))
+		if (i < cut.latest && truncates(&cut.changes[i])) {
 			limit = lesser(limit, undo_truncated_from(disk, cut.changes[i].from));
-		else
-			revert(&cut, i, fd, limit, &loss);
+			continue;
+		}
+		revert(&cut, i, fd, limit, &loss);
+		if (disk->lost_writes)
+			describe_loss(&cut, i, limit, &loss);
 	}
 	memory_file_resize(fd, loss.size);
 	return loss;

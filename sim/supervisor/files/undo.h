@@ -38,6 +38,8 @@ struct undo_log {
 struct undo_loss {
 	uint64_t sectors, lost_sectors; /* A sector counts once for each write to it. */
 	int64_t old_size, size;
+	/* With `lost_writes` of the disk: a line for each affected change. The caller frees it. */
+	struct text changes;
 };
 
 /* Returns the offset from which a truncation to `size` removes bytes atomically. */

@@ -1,5 +1,5 @@
 /* See program_errors.h. All text comes from the files of the run. */
-#include "sim/cli/print/program_errors.h"
+#include "sim/results/formats/program_errors.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -12,11 +12,13 @@
 #include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
 #include "sim/external/external.h"
 
 enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
 enum { BRIEF_FAULTS_SHOWN = 4, BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
+enum { FATAL_LINES_SHOWN = 16, FATAL_WITHIN_US = 1000000 };
 
 struct log_error {
 	char node[8], text[QUOTE_MAX], words[LOG_LINE_EXAMINED + 2];
@@ -30,6 +32,8 @@ struct run_files {
 	char *crashed;          /* The program's name of the node that crashed, or NULL. */
 	char *tail[TAIL_SHOWN]; /* A ring of that node's last lines. */
 	size_t tail_count;
+	struct text fatal; /* Its lines from the first fatal one on, in its last second. */
+	size_t fatal_line; /* The `node_line` of the first of them. */
 	struct log_error errors[LOG_ERRORS_SHOWN + 1]; /* Distinct ones, the oldest first. */
 	unsigned error_count, error_limit;
 };
@@ -58,6 +62,20 @@ static void add_error(struct run_files *run, const struct log_error *error)
 		(count - dropped) * sizeof(*error));
 }
 
+static void add_fatal_line(struct run_files *run, const struct log_error *line, const char *text,
+			   enum severity severity)
+{
+	const int64_t end_us = json_integer_value(json_object_get(run->violation, "time")) / 1000;
+
+	if (line->time_us < end_us - FATAL_WITHIN_US || line->time_us > end_us ||
+	    (!run->fatal.size && severity < SEVERITY_FATAL))
+		return;
+	if (!run->fatal.size)
+		run->fatal_line = line->node_line;
+	if (line->node_line < run->fatal_line + FATAL_LINES_SHOWN)
+		text_add(&run->fatal, "%.*s\n", QUOTE_MAX, text);
+}
+
 static void read_line(struct run_files *run, const char *line)
 {
 	const json_t *end_ns = json_object_get(run->violation, "time");
@@ -76,6 +94,7 @@ static void read_line(struct run_files *run, const char *line)
 		error.node_line = run->tail_count++;
 		free(run->tail[error.node_line % TAIL_SHOWN]);
 		run->tail[error.node_line % TAIL_SHOWN] = copy_text(text);
+		add_fatal_line(run, &error, text, severity);
 	}
 	if ((json_is_integer(end_ns) && error.time_us > json_integer_value(end_ns) / 1000) ||
 	    severity == SEVERITY_FRAME ||
@@ -123,6 +142,7 @@ static void free_files(struct run_files *run)
 {
 	for (unsigned i = 0; i < TAIL_SHOWN; i++)
 		free(run->tail[i]);
+	free(run->fatal.bytes);
 	free(run->crashed);
 	json_decref(run->verdict);
 }
@@ -171,6 +191,30 @@ void program_errors_print(FILE *out, const char *folder, bool from_zero)
 	if (errors)
 		fputs("    most frequent errors that clients got:\n", out);
 	print_client_errors(out, "    | ", errors, CLIENT_ERRORS_SHOWN);
+	free_files(&run);
+}
+
+void program_errors_print_excerpt(FILE *out, const char *folder)
+{
+	struct run_files run = {.error_limit = LOG_ERRORS_SHOWN};
+
+	if (!read_files(&run, folder, false))
+		return;
+	size_t first = run.tail_count > TAIL_SHOWN ? run.tail_count - TAIL_SHOWN : 0;
+	size_t count = TAIL_SHOWN;
+
+	if (run.fatal.size) {
+		first = run.fatal_line;
+		count = FATAL_LINES_SHOWN;
+	}
+	for (unsigned i = 0; i < run.error_count; i++)
+		if (run.errors[i].node_line < first || run.errors[i].node_line >= first + count)
+			print_log_error(out, "", &run.errors[i]);
+	if (run.tail_count)
+		fprintf(out, "%s before it ended:\n%s", run.crashed,
+			run.fatal.size ? run.fatal.bytes : "");
+	for (size_t i = first; !run.fatal.size && i < run.tail_count; i++)
+		fprintf(out, "%.*s\n", QUOTE_MAX, run.tail[i % TAIL_SHOWN]);
 	free_files(&run);
 }
 

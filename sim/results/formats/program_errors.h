@@ -1,6 +1,6 @@
 /* Prints what an external program has reported in a run: its log, and the errors of its clients. */
-#ifndef SIM_CLI_PRINT_PROGRAM_ERRORS_H
-#define SIM_CLI_PRINT_PROGRAM_ERRORS_H
+#ifndef SIM_RESULTS_PROGRAM_ERRORS_H
+#define SIM_RESULTS_PROGRAM_ERRORS_H
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -9,6 +9,10 @@
  * the clients' most frequent errors. `folder` has the results of one run. The output is empty if
  * the run had no external program. The caller wraps the lines. */
 void program_errors_print(FILE *out, const char *folder, bool from_zero);
+
+/* Prints the last errors and warnings for a bug report, without indentation. For a crashed node, it
+ * adds the start of its fatal error, or else its last lines. */
+void program_errors_print_excerpt(FILE *out, const char *folder);
 
 /* Prints a few of these lines for a list of findings, after the faults and lost writes. */
 void program_errors_print_brief(FILE *out, const char *folder, bool from_zero);

@@ -1,0 +1,10 @@
+/* Quoting for POSIX shells. */
+#ifndef SIM_BASE_SHELL_H
+#define SIM_BASE_SHELL_H
+
+#include <stdio.h>
+
+/* Writes a space and `word`, quoted if a shell would not take it as one literal argument. */
+void shell_word(FILE *out, const char *word);
+
+#endif

@@ -1,0 +1,244 @@
+# shellcheck shell=sh disable=SC2154 # run.sh sets from, node and seconds.
+# Runs a cluster on copies of saved disks, in private namespaces. run.sh describes the cluster.
+# Each node has its own address and its own /node, /tmp, /var/tmp, /run and /dev/shm, in memory.
+# The host's files are read-only, and its network is not reachable. Nothing remains afterwards.
+
+fail() {
+	echo "run.sh: $*" >&2
+	exit 2
+}
+
+# Fills the new directory $root$1 with the node's own files in $disk$1, and links to the host's.
+merge() {
+	mkdir "$root$1" || return
+	if [ -d "$1" ]; then
+		find "$1/" -mindepth 1 -maxdepth 1 -printf '/.host%p\0' |
+			xargs -0 -r ln -s -t "$root$1" || return
+	fi
+	for file in "$disk$1"/* "$disk$1"/.[!.]*; do
+		[ -e "$file" ] || continue
+		file=${file#"$disk"}
+		rm -f "$root$file"
+		if [ "$file" = /var/tmp ]; then
+			mkdir "$root$file"
+		elif [ -d "$disk$file" ]; then
+			merge "$file"
+		else
+			cp -p "$disk$file" "$root$file"
+		fi || return
+	done
+}
+
+# Builds a node's root directory in $root from the host's and from $disk.
+mount_root() {
+	mkdir "$root/.host" && mount --rbind / "$root/.host" || return
+	for top in /*; do
+		if [ -L "$top" ] && [ ! -e "$disk$top" ]; then
+			cp -P "$top" "$root$top"
+		elif [ -d "$top" ] && { [ ! -e "$disk$top" ] || [ "$top" = /dev ]; }; then
+			mkdir "$root$top" && mount --rbind "$top" "$root$top"
+		fi || return
+	done
+	for top in "$disk"/*; do
+		top=${top#"$disk"}
+		case $top in
+		/dev) ;;
+		/node | /tmp | /run) mkdir "$root$top" ;;
+		*) if [ -d "$disk$top" ]; then merge "$top"; else cp -p "$disk$top" "$root"; fi ;;
+		esac || return
+	done
+	for top in /node /tmp /var/tmp; do
+		mount --bind "$disk$top" "$root$top" || return
+	done
+	for top in /run /dev/shm; do
+		mount -t tmpfs memory "$root$top" && cp -a "$disk$top/." "$root$top" || return
+	done
+}
+
+connect() {
+	touch "$work/$1/net" "$work/$1/uts" "$work/$1/ipc" &&
+		unshare --net="$work/$1/net" --uts="$work/$1/uts" --ipc="$work/$1/ipc" hostname "$1" &&
+		ip link add name "$1" type veth peer name eth0 netns "$work/$1/net" &&
+		ip link set dev "$1" master cluster up &&
+		nsenter --net="$work/$1/net" sh -ec "ip address add $2/24 dev eth0
+			ip link set dev eth0 up; ip link set dev lo up
+			(echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start) 2>/dev/null || true"
+}
+
+# machine NODE ADDRESS: creates a node with a copy of its saved disk.
+machine() {
+	root=$work/$1/root disk=$work/$1/disk
+	{
+		mkdir -p "$root" "$disk" && mount -t tmpfs root "$root" &&
+			mount -t tmpfs -o nr_inodes=1m disk "$disk" &&
+			cp -a --no-preserve=ownership "$here/disks/$from/$1/." "$disk" &&
+			mkdir -p "$disk/node" "$disk/tmp" "$disk/var/tmp" "$disk/run/lock" "$disk/dev/shm" &&
+			mount_root && connect "$1" "$2"
+	} || fail "cannot set up $1"
+}
+
+# share NODE PATH: shows a file or directory of the host that a private folder would hide.
+share() {
+	if [ -L "$2" ]; then
+		cp -P "$2" "$work/$1/root$2"
+	elif [ -d "$2" ]; then
+		mkdir "$work/$1/root$2" && mount --rbind "$2" "$work/$1/root$2"
+	elif [ -e "$2" ]; then
+		touch "$work/$1/root$2" && mount --bind "$2" "$work/$1/root$2"
+	else
+		echo "run.sh: $1 may need $2, which this computer lacks" >&2
+	fi
+}
+
+# on NODE COMMAND...: runs a command in a node's /node. The user is not root, as some servers demand.
+on() {
+	on=$work/$1
+	shift
+	nsenter --net="$on/net" --uts="$on/uts" --ipc="$on/ipc" \
+		unshare --user --map-user=1000 --map-group=1000 --root="$on/root" --wd=/node -- "$@"
+}
+
+# server NODE NAME VARIABLE=VALUE... COMMAND...: starts a server in the background.
+server() {
+	echo "== $1: starting $2"
+	rm -f "$work/$1/stopped" "$work/$1/exited"
+	(
+		server=$1 name=$2
+		shift 2
+		on "$server" env -i -- "$@"
+		status=$?
+		[ -e "$work/$server/stopped" ] && exit
+		echo "== $name exited with status $status"
+		touch "$work/$server/exited" "$work/exited"
+	) </dev/null 2>&1 | tee -a "$work/$1/log" | sed -u "s/^/$1| /" &
+}
+
+# stop NODE: like kill -9 of all its processes.
+stop() {
+	echo "== $1: killing its processes"
+	touch "$work/$1/stopped"
+	for process in /proc/[0-9]*; do
+		# shellcheck disable=SC3013 # Linux's shells have -ef.
+		[ "$process/ns/net" -ef "$work/$1/net" ] && kill -9 "${process#/proc/}"
+	done 2>/dev/null
+	sleep 0.2
+	: >"$work/$1/log"
+}
+
+# ready NODE PATTERN PORT: waits for a log line or else for a port. All calls share 30 s.
+ready() {
+	while [ ! -e "$work/$1/exited" ] && [ ! -e "$work/$node/exited" ]; do
+		if [ "$2" ]; then
+			grep -Eqs -e "$2" "$work/$1/log" && return
+		elif [ "$3" = 0 ] || nsenter --net="$work/$1/net" ss -Hltn "sport = :$3" | grep -q .; then
+			return
+		fi
+		if [ $((polls += 1)) -gt 300 ]; then
+			echo "== $1: not ready after 30 s"
+			return
+		fi
+		sleep 0.1
+	done
+}
+
+# operator NODE NAME VARIABLE=VALUE... COMMAND...: runs a command for at most 30 s.
+operator() {
+	echo "== $1: running $2"
+	(
+		operator=$1
+		shift 2
+		on "$operator" timeout 30 env -i -- "$@"
+	) </dev/null 2>&1 | sed -u "s/^/$1| /"
+}
+
+# allocate NODE PATH OFFSET LENGTH: reserves space that the saved file has as a hole.
+allocate() {
+	fallocate --keep-size --offset "$3" --length "$4" "$work/$1/disk$2"
+}
+
+fill_disk() {
+	echo "== $1: the disk is full"
+	# shellcheck disable=SC2046 # Two numbers.
+	set -- "$work/$1/disk" $(df -k --output=used,iused "$work/$1/disk" | tail -n 1)
+	mount -o "remount,size=$2k,nr_inodes=$3" "$1"
+}
+
+free_disk() {
+	echo "== $1: the disk has space again"
+	mount -o remount,size=50%,nr_inodes=1m "$work/$1/disk"
+}
+
+# watch SECONDS: waits, unless the failing node's server has exited.
+watch() {
+	ticks=$(($1 * 10))
+	while [ $((ticks -= 1)) -ge 0 ] && [ ! -e "$work/$node/exited" ]; do
+		sleep 0.1
+	done
+}
+
+isolate() {
+	findmnt -rno TARGET | while read -r target; do
+		target=$(printf '%s\n' "$target" | sed 's/\\x20/ /g')
+		case $target in
+		/proc | /proc/*) ;;
+		*) mount -o remount,bind,ro "$target" 2>/dev/null ;;
+		esac
+	done
+	[ ! -w "$work" ] || fail "cannot make the host's files read-only"
+	{
+		mount -t tmpfs work "$work" && mount --make-unbindable "$work" &&
+			ip link add name cluster type bridge && ip link set dev cluster up
+	} || fail "cannot create the private network"
+	# A saved PID file must not name one of the new processes.
+	(echo 30000 >/proc/sys/kernel/ns_last_pid) 2>/dev/null
+}
+
+# Runs this script again as the first process of new namespaces. All others end with it.
+enter() {
+	for tool in unshare nsenter findmnt mount ip ss hostname; do
+		command -v $tool >/dev/null || fail "$tool is missing; install util-linux and iproute2"
+	done
+	set -- unshare --map-root-user --net --mount --pid --fork --kill-child --mount-proc "$@"
+	unshare --map-root-user --net --mount true ||
+		fail "this user may not create namespaces; try again as root"
+	CLUSTER_WORK=$(mktemp -d) || exit 2
+	export CLUSTER_WORK
+	trap 'rmdir "$CLUSTER_WORK"' EXIT
+	trap 'exit 130' INT TERM
+	"$@"
+	exit
+}
+
+main() {
+	PATH=$PATH:/usr/sbin:/sbin
+	here=$(cd "$(dirname "$0")" && pwd)
+	[ $$ = 1 ] && [ "${CLUSTER_WORK-}" ] || enter sh "$0" "$@"
+	work=$CLUSTER_WORK polls=0
+	trap 'exit 130' INT TERM
+	while [ $# -gt 0 ]; do
+		case $1 in
+		--from) from=${2-} ;;
+		--on) node=${2-} ;;
+		--wait) seconds=${2-} ;;
+		-*) fail "usage: run.sh [--from boot|failure] [--on NODE] [--wait SECONDS] [COMMAND...]" ;;
+		*) break ;;
+		esac
+		[ $# -gt 1 ] || fail "$1 needs a value"
+		shift 2
+	done
+	case $from in boot | failure) ;; *) fail "--from accepts boot and failure" ;; esac
+	case $seconds in '' | 0?* | *[!0-9]*) fail "--wait accepts a whole number of seconds" ;; esac
+	case $node in n[1-9] | n[1-9][0-9]) ;; *) fail "--on accepts a node, such as n1" ;; esac
+	[ -d "$here/disks/$from/$node" ] || fail "disks/$from has no node $node"
+	isolate
+	"from_$from"
+	if [ $# -gt 0 ] && [ ! -e "$work/$node/exited" ]; then
+		echo "== $node: running $*"
+		on "$node" env HOME=/node "$@"
+		echo "== $node: the command exited with status $?"
+	fi
+	watch "$seconds"
+	sleep 0.2 # For the last log lines.
+	[ -e "$work/exited" ] && exit 1
+	echo "== no server has exited"
+}

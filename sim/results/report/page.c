@@ -1,0 +1,282 @@
+/*
+ * Writes report.md. All text of users and servers is in indented code blocks, which no content can
+ * end, except for the server's name in the title, which is escaped.
+ */
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/encoding.h"
+#include "sim/base/memory.h"
+#include "sim/base/shell.h"
+#include "sim/base/version.h"
+#include "sim/check/rules.h"
+#include "sim/faults/faults.h"
+#include "sim/results/formats/program_errors.h"
+#include "sim/results/report/parts.h"
+#include "sim/scenario/reader.h"
+
+enum { LINE_BYTES_MAX = 1000, BLOCK_LINES_MAX = 60, FILE_LINES_MAX = 20 };
+
+typedef void block_writer(FILE *out, const struct report *report);
+
+/* Writes the output of `writer` as a code block, after `heading`. Both are omitted if it is empty.
+ */
+static void write_block(FILE *out, const char *heading, block_writer *writer,
+			const struct report *report)
+{
+	char *text = NULL;
+	size_t size = 0;
+	unsigned count = 0;
+	FILE *block = memory_checked(open_memstream(&text, &size));
+
+	writer(block, report);
+	if (fclose(block) != 0)
+		out_of_memory();
+	if (size)
+		fprintf(out, "\n%s\n\n", heading);
+	for (char *rest = text; rest && *rest && count++ <= BLOCK_LINES_MAX;) {
+		char *line = strsep(&rest, "\n");
+		const bool is_long = strlen(line) > LINE_BYTES_MAX;
+
+		if (is_long)
+			line[LINE_BYTES_MAX] = '\0';
+		text_make_printable(line);
+		fprintf(out, "    %s%s\n", count > BLOCK_LINES_MAX ? "[more lines omitted]" : line,
+			is_long ? "..." : "");
+	}
+	free(text);
+}
+
+static json_t *node_disk(const struct report *report)
+{
+	char name[16];
+
+	snprintf(name, sizeof(name), "n%u", report->node + 1);
+	return json_object_get(report_disks(report, report->set), name);
+}
+
+/* ---- The failure ----------------------------------------------------------------------------- */
+
+static void write_title(FILE *out, const struct report *report)
+{
+	fputs("# ", out);
+	for (const char *at = text_of(node_disk(report), "name"); *at; at++)
+		fprintf(out, ispunct((unsigned char)*at) ? "\\%c" : "%c",
+			iscntrl((unsigned char)*at) ? '?' : *at);
+	if (report->is_crash)
+		fputs(" exits unexpectedly\n", out);
+	else if (report->is_outage)
+		fputs(" does not recover\n", out);
+	else
+		fprintf(out, " violates %s\n", judges[report->violation->judge].name);
+	fputs("\nOrdeal " ORDEAL_RELEASE " found this by running the unmodified programs on a "
+	      "simulated network and disk.\nYou do not need Ordeal to examine it.\n",
+	      out);
+}
+
+static void write_observed(FILE *out, const struct report *report)
+{
+	const struct violation *violation = report->violation;
+	char time[TIME_TEXT_MAX];
+
+	for (unsigned i = 0; i < violation->fact_count; i++)
+		fprintf(out, "%s: n%u %s\n", time_text(violation->fact[i].fact.time, time),
+			violation->fact[i].fact.process + 1u, violation->fact[i].what);
+	if (violation->judge == JUDGE_LINEARIZABILITY && violation->fact_count)
+		fputs("No order of the operations on this key explains these results.\n", out);
+	else
+		text_wrap(out, 0, 0, violation->sentence);
+}
+
+static void write_log(FILE *out, const struct report *report)
+{
+	program_errors_print_excerpt(out, report->folder);
+}
+
+static void write_failure(FILE *out, const struct report *report)
+{
+	fprintf(out, "\n## Expected\n\n%s\n",
+		report->is_crash ? "The server keeps running, and starts again after a crash."
+		: report->is_outage
+			? "After the faults have ended, the cluster serves requests again."
+			: judges[report->violation->judge].rule);
+	write_block(
+		out,
+		report->violation->fact_count
+			? "## Observed\n\nThe nodes are n1, n2, ..., the clients c1, c2, ..., and "
+			  "the keys k0, k1, ..."
+			: "## Observed",
+		write_observed, report);
+	write_block(out, "From `log.txt`:", write_log, report);
+}
+
+/* ---- The configuration ----------------------------------------------------------------------- */
+
+static void write_configuration(FILE *out, const struct report *report)
+{
+	const json_t *programs = json_object_get(node_disk(report), "programs");
+	const char *name;
+	json_t *value;
+
+	json_object_foreach (json_object_get(node_disk(report), "env"), name, value)
+		fprintf(out, "$ export %s=%s\n", name, json_string_value(value));
+	for (size_t i = 0; i < json_array_size(programs); i++) {
+		const json_t *words = json_object_get(json_array_get(programs, i), "words");
+
+		fputc('$', out);
+		for (size_t k = 0; k < json_array_size(words); k++)
+			shell_word(out, json_string_value(json_array_get(words, k)));
+		fputc('\n', out);
+	}
+	json_object_foreach (json_object_get(node_disk(report), "files"), name, value) {
+		const char *rest = json_string_value(value);
+
+		fprintf(out, "--- %s, as it was installed\n", name);
+		for (unsigned i = 0; *rest && i <= FILE_LINES_MAX; i++) {
+			int length = (int)strcspn(rest, "\n");
+
+			fprintf(out, i < FILE_LINES_MAX ? "%.*s\n" : "[more lines omitted]\n",
+				length, rest);
+			rest += length + (rest[length] == '\n');
+		}
+	}
+}
+
+static void write_setup(FILE *out, const struct report *report)
+{
+	const unsigned nodes = scenario_nodes(report->run->scenario);
+	char heading[200];
+
+	write_block(out, "## Version", versions_write, report);
+	snprintf(heading, sizeof(heading),
+		 "## Configuration\n\nThe cluster has %u node%s. This is n%u, at %s, in the "
+		 "directory "
+		 "`/node`:",
+		 nodes, plural(nodes), report->node + 1, text_of(node_disk(report), "address"));
+	write_block(out, heading, write_configuration, report);
+}
+
+/* ---- The steps ------------------------------------------------------------------------------- */
+
+static void write_steps(FILE *out, const struct report *report)
+{
+	steps_write(out, report, true);
+}
+
+/* The help of these faults describes plug-ins, or omits the effect on a server. */
+static const char *const fault_meanings[FAULT_KINDS] = {
+	[FAULT_CRASH] = "Like kill -9. Unsynced writes survive.",
+	[FAULT_POWER_CUT] = "The machine loses power, and some writes that were not synced.",
+	[FAULT_PAUSE] = "The whole machine is suspended.",
+	[FAULT_FULL_DISK] = "Writes that need space fail with ENOSPC.",
+	[FAULT_WRITE_ERROR] = "fsync fails with EIO.",
+	[FAULT_SLOW_DISK] = "fsync takes this many times as long.",
+	[FAULT_ISOLATE] = "The node cannot reach the other nodes.",
+	[FAULT_RUN] = "An operator runs a command."};
+
+static void write_fault_meanings(FILE *out, const struct report *report)
+{
+	struct world *world = report->run->world;
+	bool explained[FAULT_KINDS] = {false};
+
+	for (unsigned i = 0; i < faults_count(world); i++) {
+		const struct fault_state *state = faults_state(world, i);
+		const enum fault_number kind = faults_fault(world, i)->kind;
+
+		if (explained[kind] ||
+		    (state->state != FAULT_ACTIVE && state->state != FAULT_OVER) ||
+		    state->began > report->violation->time)
+			continue;
+		explained[kind] = true;
+		fprintf(out, "%s: %s\n", fault_kinds[kind].name,
+			fault_meanings[kind] ? fault_meanings[kind] : fault_kinds[kind].help);
+	}
+}
+
+/* ---- The reproduction ------------------------------------------------------------------------ */
+
+/* Commands that read the key kN with the server's own tool, by the type of Ordeal's client. */
+static const struct {
+	const char *client, *before_port, *before_key;
+} readers[] = {{"etcd", "etcdctl --endpoints 127.0.0.1:", " get k"},
+	       {"redis", "redis-cli -p ", " get k"},
+	       {"zookeeper", "/usr/share/zookeeper/bin/zkCli.sh -server 127.0.0.1:", " get /k"}};
+
+/* A read shows a wrong value, and gives a server a request on which it may crash or hang. */
+static void write_command(FILE *out, const struct report *report)
+{
+	const char *client = text_of(node_disk(report), "client");
+	const bool has_key = report->violation->judge == JUDGE_LINEARIZABILITY;
+	const int64_t port = number_of(node_disk(report), "port");
+
+	fputs("sh run.sh", out);
+	for (size_t i = 0; i < sizeof(readers) / sizeof(readers[0]); i++)
+		if (client && port && (has_key || report->is_outage) &&
+		    strcmp(client, readers[i].client) == 0)
+			fprintf(out, " %s%" PRId64 "%s%" PRIu64, readers[i].before_port, port,
+				readers[i].before_key,
+				has_key ? (uint64_t)report->run->record->result.linearizability.key
+					: 0);
+	fputc('\n', out);
+}
+
+static void write_differences(FILE *out, const struct report *report)
+{
+	static const char *const sets[] = {RECORDER_BOOT, RECORDER_FAILURE, RECORDER_OTHER_BOOTS};
+	const char *node;
+	json_t *disk;
+
+	for (size_t set = 0; set < sizeof(sets) / sizeof(sets[0]); set++)
+		json_object_foreach (report_disks(report, sets[set]), node, disk) {
+			const json_t *lines = json_object_get(disk, "differences");
+
+			for (size_t i = 0; i < json_array_size(lines); i++)
+				fprintf(out, RECORDER_DISKS "/%s/%s%s\n", sets[set], node,
+					json_string_value(json_array_get(lines, i)));
+		}
+}
+
+static void write_reproduction(FILE *out, const struct report *report)
+{
+	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
+	const bool from_boot = strcmp(report->set, RECORDER_BOOT) == 0;
+	char time[TIME_TEXT_MAX];
+
+	write_block(out, "## Reproduce\n\nIn the folder of this page, on Linux:", write_command,
+		    report);
+	fprintf(out,
+		"\nThis starts the real servers on a copy of `disks/%s`, in private namespaces, "
+		"and "
+		"runs its\narguments on n%u. It needs `unshare` and `ip`, but no root. %s\n\n",
+		report->set, report->node + 1,
+		from_boot
+			? "It repeats later kills, restarts,\ncommands and full disks, but no "
+			  "other "
+			  "faults and no client requests."
+			: "It shows the state that the\nfailure has left, and repeats no faults.");
+	if (json_object_get(boot, "node"))
+		fprintf(out, "- `disks/boot`: all nodes' files when %s restarted at %s.\n",
+			text_of(boot, "node"), time_text(number_of(boot, "time"), time));
+	else
+		fputs("- `disks/boot`: each node's files at its only start.\n", out);
+	fprintf(out, "- `disks/failure`: all nodes' files at the failure, at %s.\n",
+		time_text(report->violation->time, time));
+	if (json_object_size(report_disks(report, RECORDER_OTHER_BOOTS)))
+		fputs("- `disks/other-boots`: other nodes' files at their own last restarts.\n",
+		      out);
+	write_block(out, "**These files differ from the originals:**", write_differences, report);
+}
+
+void page_write(FILE *out, const struct report *report)
+{
+	write_title(out, report);
+	write_failure(out, report);
+	write_setup(out, report);
+	write_block(out,
+		    "## Steps\n\nTimes are in seconds. `steps.txt` also lists each lost write.",
+		    write_steps, report);
+	write_block(out, "The faults mean:", write_fault_meanings, report);
+	write_reproduction(out, report);
+}

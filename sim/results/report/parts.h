@@ -1,0 +1,50 @@
+/* The parts of a bug report. sim/supervisor/recorder.h defines the members of the record. */
+#ifndef SIM_RESULTS_REPORT_PARTS_H
+#define SIM_RESULTS_REPORT_PARTS_H
+
+#include "sim/results/formats/writers.h"
+#include "sim/supervisor/recorder.h"
+
+enum { MILLISECOND = 1000000, SECOND = 1000000000 }; /* In nanoseconds. */
+
+struct report {
+	const struct finished *run;
+	const struct violation *violation;
+	const char *folder; /* Of the run, with verdict.json and the log. */
+	json_t *record;
+	bool is_crash;
+	bool is_outage;  /* A crash, or a violation of liveness. */
+	const char *set; /* The disks that show the failure best: RECORDER_BOOT or _FAILURE. */
+	unsigned node;   /* The node that shows it. */
+};
+
+/* Return a string or an integer member, or NULL or 0 if it is absent. */
+static inline const char *text_of(const json_t *object, const char *key)
+{
+	return json_string_value(json_object_get(object, key));
+}
+static inline int64_t number_of(const json_t *object, const char *key)
+{
+	return json_integer_value(json_object_get(object, key));
+}
+
+/* Returns the borrowed object `disks` of a set. */
+static inline json_t *report_disks(const struct report *report, const char *set)
+{
+	return json_object_get(json_object_get(report->record, set), "disks");
+}
+
+/* The lines of cluster.sh, ended by NULL. The build generates them. */
+extern const char *const script_cluster[];
+
+/* page.c: report.md. */
+void page_write(FILE *out, const struct report *report);
+/* script.c: run.sh. */
+void script_write(FILE *out, const struct report *report);
+/* steps.c: the faults and their effects in order, one per line. `brief` omits the single lost
+ * writes, and the middle of a long list. */
+void steps_write(FILE *out, const struct report *report, bool brief);
+/* versions.c: a line for each package or other program that the servers consist of. */
+void versions_write(FILE *out, const struct report *report);
+
+#endif

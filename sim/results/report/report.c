@@ -1,0 +1,132 @@
+/* See report.h. Decides which saved disks show the failure, and lists the report's files. */
+#include "sim/results/report/report.h"
+
+#include <stdlib.h>
+
+#include "sim/base/path.h"
+#include "sim/external/external.h"
+#include "sim/external/recording.h"
+#include "sim/results/report/parts.h"
+#include "sim/scenario/server.h"
+
+/* A process records one run at a time. */
+static struct recording recording;
+
+void report_record_next_run(struct folder *folder, const struct scenario *scenario,
+			    const struct check_result *earlier)
+{
+	if (!earlier->violated || earlier->first.judge == JUDGE_NOT_DETERMINISTIC ||
+	    !scenario->server || scenario->server->maelstrom ||
+	    !folder_create_empty(folder, REPORT_FOLDER))
+		return;
+	char *path = path_join(folder->now, REPORT_FOLDER);
+
+	free((char *)recording.folder);
+	recording = (struct recording){realpath(path, NULL), earlier->first.time,
+				       earlier->first.process};
+	free(path);
+	if (recording.folder)
+		external_record_next_run(&recording);
+}
+
+/* A crash or an outage needs the steps after the boot. Wrong data is in the disks of the boot only
+ * if the operations that show it began earlier. */
+static void choose_disks(struct report *report)
+{
+	const struct violation *violation = report->violation;
+	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
+	const bool spans_boot = json_object_get(boot, "node") &&
+				(!violation->fact_count ||
+				 violation->fact[0].fact.time <= number_of(boot, "time"));
+	const char *name;
+	json_t *disk;
+	char suspect[8];
+
+	report->is_crash = violation->judge == JUDGE_PROTOCOL_CRASHED;
+	report->is_outage = report->is_crash || judges[violation->judge].part_of == PART_OF_LIVE;
+	report->set = report->is_outage || spans_boot ? RECORDER_BOOT : RECORDER_FAILURE;
+	if (!json_object_size(report_disks(report, report->set)))
+		report->set = RECORDER_BOOT;
+	report->node = violation->process == NO_PROCESS && violation->fact_count
+			       ? violation->fact[violation->fact_count - 1].fact.process
+			       : violation->process;
+	snprintf(suspect, sizeof(suspect), "n%u", (report->node + 1) % 1000);
+	if (json_object_get(report_disks(report, report->set), suspect))
+		return;
+	report->node = 0; /* Clients contact the last group. */
+	json_object_foreach (report_disks(report, report->set), name, disk)
+		if (strtoul(name + 1, NULL, 10) > report->node)
+			report->node = (unsigned)strtoul(name + 1, NULL, 10) - 1;
+}
+
+static void write_library(FILE *out, const struct report *report)
+{
+	(void)report;
+	for (const char *const *line = script_cluster; *line; line++)
+		fputs(*line, out);
+}
+
+static void write_steps(FILE *out, const struct report *report)
+{
+	steps_write(out, report, false);
+}
+
+static void write_log(FILE *out, const struct report *report)
+{
+	const struct text *log = &external_run_diagnostics()->log;
+
+	(void)report;
+	fputs("# Each line has the time in seconds, a sequence number and the node.\n", out);
+	if (log->size)
+		fwrite(log->bytes, 1, log->size, out);
+}
+
+/* sim/results/io/file_kind.c knows these names too. */
+static const struct {
+	const char *name;
+	void (*write)(FILE *out, const struct report *report);
+} files[] = {{REPORT_PAGE, page_write},
+	     {REPORT_FOLDER "/run.sh", script_write},
+	     {REPORT_FOLDER "/cluster.sh", write_library},
+	     {REPORT_FOLDER "/steps.txt", write_steps},
+	     {REPORT_FOLDER "/log.txt", write_log}};
+
+static bool write_files(struct folder *folder, const struct report *report)
+{
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+		FILE *file = folder_file(folder, files[i].name);
+
+		if (!file)
+			return false;
+		files[i].write(file, report);
+		if (!folder_close(folder, file, files[i].name))
+			return false;
+	}
+	return true;
+}
+
+bool report_write(struct folder *folder, const struct finished *run)
+{
+	const struct check_result *check = &run->record->result.check;
+	struct report report = {.run = run, .violation = &check->first, .folder = folder->now};
+	bool written = true;
+
+	if (!recording.folder)
+		return true;
+	char *path = path_join(recording.folder, RECORDER_FILE);
+
+	report.record = json_load_file(path, 0, NULL);
+	remove(path);
+	if (json_object_size(report_disks(&report, RECORDER_BOOT)) && check->violated &&
+	    check->first.judge != JUDGE_NOT_DETERMINISTIC && check->first.time == recording.time) {
+		choose_disks(&report);
+		written = write_files(folder, &report);
+	} else {
+		folder_delete_temporary(recording.folder);
+	}
+	json_decref(report.record);
+	free(path);
+	free((char *)recording.folder);
+	recording.folder = NULL;
+	return written;
+}

@@ -1,0 +1,135 @@
+/* Merges the simulator's faults with the supervisor's steps, by time. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/array.h"
+#include "sim/base/encoding.h"
+#include "sim/faults/faults.h"
+#include "sim/results/report/parts.h"
+
+enum { BRIEF_FIRST = 5, BRIEF_LAST = 25, BRIEF_LOSSES = 4 };
+
+/* At one instant, a fault ends before the next begins, and both precede their effects. */
+enum step_kind { FAULT_ENDS, FAULT_BEGINS, NODE_STEP };
+
+struct moment {
+	nanoseconds time;
+	enum step_kind kind;
+	unsigned number; /* Of the fault, or of the record's step. */
+};
+
+struct steps {
+	struct moment *list;
+	size_t count;
+};
+
+static void add(struct steps *steps, const struct report *report, struct moment step)
+{
+	if (step.time > report->violation->time)
+		return;
+	steps->list = array_reserve(steps->list, steps->count, 1, sizeof(step));
+	steps->list[steps->count++] = step;
+}
+
+static int by_time(const void *left, const void *right)
+{
+	const struct moment *a = left, *b = right;
+
+	if (a->time != b->time)
+		return a->time < b->time ? -1 : 1;
+	if (a->kind != b->kind)
+		return a->kind < b->kind ? -1 : 1;
+	return a->number < b->number ? -1 : a->number > b->number;
+}
+
+static struct steps collect(const struct report *report)
+{
+	struct world *world = report->run->world;
+	const json_t *recorded = json_object_get(report->record, "steps");
+	struct steps steps = {0};
+
+	for (unsigned i = 0; i < faults_count(world); i++) {
+		const struct fault_state *state = faults_state(world, i);
+
+		if (state->state == FAULT_ACTIVE || state->state == FAULT_OVER)
+			add(&steps, report, (struct moment){state->began, FAULT_BEGINS, i});
+		if (state->state == FAULT_OVER && state->ended > state->began &&
+		    fault_kinds[faults_fault(world, i)->kind].lasts)
+			add(&steps, report, (struct moment){state->ended, FAULT_ENDS, i});
+	}
+	for (unsigned i = 0; i < json_array_size(recorded); i++) {
+		const json_t *step = json_array_get(recorded, i);
+
+		if (strcmp(text_of(step, "type"), "disk") != 0) /* It repeats a fault. */
+			add(&steps, report, (struct moment){number_of(step, "time"), NODE_STEP, i});
+	}
+	if (steps.count)
+		qsort(steps.list, steps.count, sizeof(*steps.list), by_time);
+	return steps;
+}
+
+static void write_lines(FILE *out, const json_t *lines, size_t limit)
+{
+	for (size_t i = 0; i < json_array_size(lines) && i < limit; i++)
+		fprintf(out, "%14s%s\n", "", json_string_value(json_array_get(lines, i)));
+	if (json_array_size(lines) > limit)
+		fprintf(out, "%14s(%zu more in steps.txt)\n", "", json_array_size(lines) - limit);
+}
+
+static void describe_node_step(struct text *line, const json_t *step)
+{
+	const char *type = text_of(step, "type");
+	const json_t *words = json_object_get(json_object_get(step, "program"), "words");
+
+	text_add(line, "%s ", text_of(step, "node"));
+	if (strcmp(type, "start") == 0)
+		text_add(line, "%s",
+			 json_is_true(json_object_get(step, "empty")) ? "starts with an empty disk"
+			 : json_is_true(json_object_get(step, "first")) ? "starts"
+									: "restarts");
+	else if (strcmp(type, "stop") == 0)
+		text_add(line, "stops");
+	else if (strcmp(type, "command") == 0)
+		text_add(line, "runs:");
+	else
+		text_add(line, "reports: %s", text_of(step, "text"));
+	for (size_t i = 0; i < json_array_size(words); i++)
+		text_add(line, " %s", json_string_value(json_array_get(words, i)));
+}
+
+static void write_step(FILE *out, const struct report *report, struct moment step, bool brief)
+{
+	const json_t *recorded = step.kind == NODE_STEP
+					 ? json_array_get(json_object_get(report->record, "steps"),
+							  step.number)
+					 : NULL;
+	char fault[FAULT_TEXT_MAX];
+	struct text line = {0};
+
+	if (recorded)
+		describe_node_step(&line, recorded);
+	else
+		text_add(&line, "%s: %s", step.kind == FAULT_BEGINS ? "inject" : "end of",
+			 faults_describe(report->run->world, step.number, fault));
+	text_make_printable(line.bytes);
+	fprintf(out, "%3" PRId64 ".%06" PRId64 "  %s\n", step.time / SECOND,
+		step.time % SECOND / 1000, line.bytes);
+	free(line.bytes);
+	write_lines(out, json_object_get(recorded, "lost"), brief ? BRIEF_LOSSES : SIZE_MAX);
+	if (!brief)
+		write_lines(out, json_object_get(recorded, "writes"), SIZE_MAX);
+}
+
+void steps_write(FILE *out, const struct report *report, bool brief)
+{
+	struct steps steps = collect(report);
+
+	for (size_t i = 0; i < steps.count; i++)
+		if (!brief || i < BRIEF_FIRST || i + BRIEF_LAST >= steps.count)
+			write_step(out, report, steps.list[i], brief);
+		else if (i == BRIEF_FIRST)
+			fprintf(out, "%12s(%zu more in steps.txt)\n", "",
+				steps.count - BRIEF_FIRST - BRIEF_LAST);
+	free(steps.list);
+}
