@@ -181,7 +181,8 @@ isolate() {
 		target=$(printf '%s\n' "$target" | sed 's/\\x20/ /g')
 		case $target in
 		/proc | /proc/*) ;;
-		*) mount -o remount,bind,ro "$target" 2>/dev/null ;;
+		*) mount -o remount,bind,ro "$target" 2>/dev/null || [ ! -w "$target" ] ||
+			echo "run.sh: warning: $target stays writable" >&2 ;;
 		esac
 	done
 	[ ! -w "$work" ] || fail "cannot make the host's files read-only"

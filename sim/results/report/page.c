@@ -80,14 +80,17 @@ static void write_observed(FILE *out, const struct report *report)
 {
 	const struct violation *violation = report->violation;
 	char time[TIME_TEXT_MAX];
+	const bool is_register = violation->judge == JUDGE_LINEARIZABILITY;
 
+	if (!violation->fact_count || !(is_register || report->is_crash)) {
+		text_wrap(out, 0, 0, violation->sentence); /* It includes the facts. */
+		return;
+	}
 	for (unsigned i = 0; i < violation->fact_count; i++)
 		fprintf(out, "%s: n%u %s\n", time_text(violation->fact[i].fact.time, time),
 			violation->fact[i].fact.process + 1u, violation->fact[i].what);
-	if (violation->judge == JUDGE_LINEARIZABILITY && violation->fact_count)
+	if (is_register)
 		fputs("No order of the operations on this key explains these results.\n", out);
-	else
-		text_wrap(out, 0, 0, violation->sentence);
 }
 
 static void write_log(FILE *out, const struct report *report)
@@ -98,17 +101,17 @@ static void write_log(FILE *out, const struct report *report)
 static void write_failure(FILE *out, const struct report *report)
 {
 	fprintf(out, "\n## Expected\n\n%s\n",
-		report->is_crash ? "The server keeps running, and starts again after a crash."
+		report->is_crash
+			? "The server does not exit by itself, also when it restarts after a fault."
 		: report->is_outage
 			? "After the faults have ended, the cluster serves requests again."
 			: judges[report->violation->judge].rule);
-	write_block(
-		out,
-		report->violation->fact_count
-			? "## Observed\n\nThe nodes are n1, n2, ..., the clients c1, c2, ..., and "
-			  "the keys k0, k1, ..."
-			: "## Observed",
-		write_observed, report);
+	write_block(out,
+		    report->is_crash
+			    ? "## Observed"
+			    : "## Observed\n\nNodes are n1, n2, ..., clients c1, c2, ..., and keys "
+			      "k0, k1, ...\n`history.jsonl` has all client operations.",
+		    write_observed, report);
 	write_block(out, "From `log.txt`:", write_log, report);
 }
 
@@ -197,28 +200,32 @@ static void write_fault_meanings(FILE *out, const struct report *report)
 
 /* ---- The reproduction ------------------------------------------------------------------------ */
 
-/* Commands that read the key kN with the server's own tool, by the type of Ordeal's client. */
+/* The server's own tool, by the type of Ordeal's client. The port follows `tool`, and the number of
+ * the key follows `read`. */
 static const struct {
-	const char *client, *before_port, *before_key;
-} readers[] = {{"etcd", "etcdctl --endpoints 127.0.0.1:", " get k"},
-	       {"redis", "redis-cli -p ", " get k"},
-	       {"zookeeper", "/usr/share/zookeeper/bin/zkCli.sh -server 127.0.0.1:", " get /k"}};
+	const char *client, *tool, *read, *write;
+} tools[] = {{"etcd", "etcdctl --endpoints 127.0.0.1:", "get k", "put probe 1"},
+	     {"redis", "redis-cli --no-raw -p ", "get k", "set probe 1"},
+	     {"zookeeper", "/usr/share/zookeeper/bin/zkCli.sh -server 127.0.0.1:", "get /k",
+	      "create /probe 1"}};
 
-/* A read shows a wrong value, and gives a server a request on which it may crash or hang. */
+/* A read shows a wrong value. A write shows an outage, and may be what a crash waits for. */
 static void write_command(FILE *out, const struct report *report)
 {
 	const char *client = text_of(node_disk(report), "client");
-	const bool has_key = report->violation->judge == JUDGE_LINEARIZABILITY;
 	const int64_t port = number_of(node_disk(report), "port");
+	const uint64_t key = report->run->record->result.linearizability.key;
 
 	fputs("sh run.sh", out);
-	for (size_t i = 0; i < sizeof(readers) / sizeof(readers[0]); i++)
-		if (client && port && (has_key || report->is_outage) &&
-		    strcmp(client, readers[i].client) == 0)
-			fprintf(out, " %s%" PRId64 "%s%" PRIu64, readers[i].before_port, port,
-				readers[i].before_key,
-				has_key ? (uint64_t)report->run->record->result.linearizability.key
-					: 0);
+	for (size_t i = 0; client && port && i < sizeof(tools) / sizeof(tools[0]); i++) {
+		if (strcmp(client, tools[i].client) != 0)
+			continue;
+		if (report->is_outage)
+			fprintf(out, " %s%" PRId64 " %s", tools[i].tool, port, tools[i].write);
+		else if (report->violation->judge == JUDGE_LINEARIZABILITY)
+			fprintf(out, " %s%" PRId64 " %s%" PRIu64, tools[i].tool, port,
+				tools[i].read, key);
+	}
 	fputc('\n', out);
 }
 

@@ -81,6 +81,19 @@ static void write_log(FILE *out, const struct report *report)
 		fwrite(log->bytes, 1, log->size, out);
 }
 
+static void copy_history(FILE *out, const struct report *report)
+{
+	char *path = path_join(report->folder, "history.jsonl");
+	FILE *history = fopen(path, "re");
+	char block[BUFSIZ];
+
+	for (size_t size; history && (size = fread(block, 1, sizeof(block), history));)
+		fwrite(block, 1, size, out);
+	if (history)
+		fclose(history);
+	free(path);
+}
+
 /* sim/results/io/file_kind.c knows these names too. */
 static const struct {
 	const char *name;
@@ -89,7 +102,8 @@ static const struct {
 	     {REPORT_FOLDER "/run.sh", script_write},
 	     {REPORT_FOLDER "/cluster.sh", write_library},
 	     {REPORT_FOLDER "/steps.txt", write_steps},
-	     {REPORT_FOLDER "/log.txt", write_log}};
+	     {REPORT_FOLDER "/log.txt", write_log},
+	     {REPORT_FOLDER "/history.jsonl", copy_history}};
 
 static bool write_files(struct folder *folder, const struct report *report)
 {

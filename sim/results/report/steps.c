@@ -82,7 +82,7 @@ static void describe_node_step(struct text *line, const json_t *step)
 	const char *type = text_of(step, "type");
 	const json_t *words = json_object_get(json_object_get(step, "program"), "words");
 
-	text_add(line, "%s ", text_of(step, "node"));
+	text_add(line, text_of(step, "text") ? "%s: " : "%s ", text_of(step, "node"));
 	if (strcmp(type, "start") == 0)
 		text_add(line, "%s",
 			 json_is_true(json_object_get(step, "empty")) ? "starts with an empty disk"
@@ -93,7 +93,7 @@ static void describe_node_step(struct text *line, const json_t *step)
 	else if (strcmp(type, "command") == 0)
 		text_add(line, "runs:");
 	else
-		text_add(line, "reports: %s", text_of(step, "text"));
+		text_add(line, "%s", text_of(step, "text"));
 	for (size_t i = 0; i < json_array_size(words); i++)
 		text_add(line, " %s", json_string_value(json_array_get(words, i)));
 }
