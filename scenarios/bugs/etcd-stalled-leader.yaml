@@ -26,7 +26,6 @@ server:
   timeout: 2s
 
 cluster: {nodes: 3}
-disk: {sync: 2ms}
 workload:
   clients: 2
   script:
@@ -43,6 +42,6 @@ run: {duration: 13s, safety_only: true}
 
 faults:
   - {at: 4s, run: n2, command: n2-leads}
-  - {at: 5500ms, slow_disk: n2, times: 3000x, for: 6s}
+  - {at: 5500ms, stalled_sync: n2, for: 6s}
 expect:
   - violation: {of: workload-property, within: 3}
