@@ -349,6 +349,7 @@ const struct protocol dynamo_protocol = {
 							"one tombstone.",
 							false},
 			{0}},
+	.events = dynamo_events,
 	.invariants = dynamo_invariants,
 	.metrics =
 		(const struct protocol_metric[]){

@@ -249,6 +249,9 @@ void dynamo_on_anti_entropy_timer(struct env *env, void *state, uint64_t key);
 
 /* ---- invariants.c ---------------------------------------------------------------------------- */
 
+enum { DYNAMO_EVENT_HANDOFF_STORED, DYNAMO_EVENT_HINT_DROPPED };
+
+extern const struct invariant_event_type dynamo_events[];
 extern const struct invariant dynamo_invariants[];
 
 /* Asserts that the vector and the versions are sorted, and that the vector covers each version. */

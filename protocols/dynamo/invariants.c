@@ -4,6 +4,8 @@
  */
 #include "protocols/dynamo/dynamo.h"
 
+#include "protocols/common/mix.h"
+
 #include <string.h>
 
 /* ---- Objects --------------------------------------------------------------------------------- */
@@ -184,6 +186,38 @@ static void check_purges(struct invariant_context *context)
 	}
 }
 
+enum { STORED_BITS = 1 << 16 };
+
+/*
+ * The state is a Bloom filter of the objects that each replica has stored from a Handoff, so its
+ * size does not depend on the run's length. A collision can hide a violation, but not cause one.
+ */
+static void check_hints(struct invariant_context *context, const struct invariant_event *event)
+{
+	bool is_stored = event->type == DYNAMO_EVENT_HANDOFF_STORED;
+	uint64_t key = event->fields[0], digest = event->fields[1];
+	unsigned replica = is_stored ? event->node : (unsigned)event->fields[2];
+	unsigned bit = (unsigned)(mix_after(mix_after(mix(replica), key), digest) % STORED_BITS);
+	uint64_t *word = (uint64_t *)context->state + bit / 64;
+
+	if (is_stored)
+		*word |= dynamo_bit(bit % 64);
+	else
+		invariant_assert(context, *word >> bit % 64 & 1,
+				 "n%u deleted its hint of k%llu for n%u, but no handoff has made "
+				 "that version of the record durable there",
+				 event->node + 1U, (unsigned long long)key, replica + 1);
+}
+
+const struct invariant_event_type dynamo_events[] = {
+	[DYNAMO_EVENT_HANDOFF_STORED] = {.name = "handoff_stored",
+					 .fields = {"key", "digest"},
+					 .durable = true},
+	[DYNAMO_EVENT_HINT_DROPPED] = {.name = "hint_dropped",
+				       .fields = {"key", "digest", "replica"}},
+	{0},
+};
+
 const struct invariant dynamo_invariants[] = {
 	{.name = "trees-agree",
 	 .summary = "Replicas end with the same siblings, tombstones and version vectors.",
@@ -194,5 +228,10 @@ const struct invariant dynamo_invariants[] = {
 	 .kind = INVARIANT_EVENTUALLY,
 	 .state_size = PROCESSES_MAX * sizeof(uint64_t),
 	 .check = check_purges},
+	{.name = "hints-delivered",
+	 .summary = "A node deletes a hint only after its replica has stored the current record.",
+	 .events = "handoff_stored hint_dropped",
+	 .on_event = check_hints,
+	 .state_size = STORED_BITS / 8},
 	{0},
 };

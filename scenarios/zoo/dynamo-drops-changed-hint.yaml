@@ -13,5 +13,5 @@ faults:
   - {at: 0s, delay: n1 -> rest, by: 300ms, for: 2s}
 bugs: [dynamo.drops-changed-hint]
 expect:
-  - violation: {of: no-lost-write, within: 3}
+  - violation: {of: hints-delivered, within: 3}
 plots: []
