@@ -73,7 +73,7 @@ machine() {
 			mount -t tmpfs -o nr_inodes=1m disk "$disk" &&
 			cp -a --no-preserve=ownership "$here/disks/$from/$1/." "$disk" &&
 			mkdir -p "$disk/node" "$disk/tmp" "$disk/var/tmp" "$disk/run/lock" "$disk/dev/shm" &&
-			mount_root && connect "$1" "$2"
+			mount_root && mount -o remount,bind,ro "$root" && connect "$1" "$2"
 	} || fail "cannot set up $1"
 }
 
@@ -156,16 +156,22 @@ allocate() {
 	fallocate --keep-size --offset "$3" --length "$4" "$work/$1/disk$2"
 }
 
+# resize_disk NODE SIZE FILES. The disk's current options name a user of the host, so mount ignores them.
+resize_disk() {
+	mount --options-mode ignore -o "remount,size=$2,nr_inodes=$3" "$work/$1/disk" ||
+		fail "cannot resize the disk of $1"
+}
+
 fill_disk() {
 	echo "== $1: the disk is full"
 	# shellcheck disable=SC2046 # Two numbers.
-	set -- "$work/$1/disk" $(df -k --output=used,iused "$work/$1/disk" | tail -n 1)
-	mount -o "remount,size=$2k,nr_inodes=$3" "$1"
+	set -- "$1" $(df -k --output=used,iused "$work/$1/disk" | tail -n 1)
+	resize_disk "$1" "$(($2 > 0 ? $2 : 1))k" "$3"
 }
 
 free_disk() {
 	echo "== $1: the disk has space again"
-	mount -o remount,size=50%,nr_inodes=1m "$work/$1/disk"
+	resize_disk "$1" 50% 1m
 }
 
 # watch SECONDS: waits, unless the failing node's server has exited.

@@ -200,32 +200,42 @@ static void write_fault_meanings(FILE *out, const struct report *report)
 
 /* ---- The reproduction ------------------------------------------------------------------------ */
 
-/* The server's own tool, by the type of Ordeal's client. The port follows `tool`, and the number of
- * the key follows `read`. */
-static const struct {
-	const char *client, *tool, *read, *write;
-} tools[] = {{"etcd", "etcdctl --endpoints 127.0.0.1:", "get k", "put probe 1"},
-	     {"redis", "redis-cli --no-raw -p ", "get k", "set probe 1"},
-	     {"zookeeper", "/usr/share/zookeeper/bin/zkCli.sh -server 127.0.0.1:", "get /k",
-	      "create /probe 1"}};
+/* The server's own tool, by the type of Ordeal's client. The port follows `command`, and the number
+ * of the key follows `read`. `dump` shows all keys, and replaces a member that is NULL. */
+static const struct tool {
+	const char *client, *command;
+	int64_t default_port;
+	const char *dump, *read, *write;
+} tools[] = {{"etcd", "etcdctl --endpoints 127.0.0.1:", 2379, "get --prefix '' --write-out fields",
+	      "get k", "put probe 1"},
+	     {"redis", "redis-cli --no-raw -p ", 6379, "keys '*'", "get k", "set probe 1"},
+	     {"zookeeper", "/usr/share/zookeeper/bin/zkCli.sh -server 127.0.0.1:", 2181, "ls -R /",
+	      "get /k", "create /probe 1"},
+	     {"postgres", "pg_dump -h 127.0.0.1 -U postgres -p ", 5432, "--data-only", NULL, NULL}};
 
 /* A read shows a wrong value. A write shows an outage, and may be what a crash waits for. */
+static void write_tool(FILE *out, const struct report *report, const struct tool *tool)
+{
+	const int64_t port = number_of(node_disk(report), "port");
+
+	fprintf(out, " %s%" PRId64 " ", tool->command, port ? port : tool->default_port);
+	if (report->is_outage && tool->write)
+		fputs(tool->write, out);
+	else if (report->violation->judge == JUDGE_LINEARIZABILITY && tool->read)
+		fprintf(out, "%s%" PRIu64, tool->read,
+			(uint64_t)report->run->record->result.linearizability.key);
+	else
+		fputs(tool->dump, out);
+}
+
 static void write_command(FILE *out, const struct report *report)
 {
 	const char *client = text_of(node_disk(report), "client");
-	const int64_t port = number_of(node_disk(report), "port");
-	const uint64_t key = report->run->record->result.linearizability.key;
 
 	fputs("sh run.sh", out);
-	for (size_t i = 0; client && port && i < sizeof(tools) / sizeof(tools[0]); i++) {
-		if (strcmp(client, tools[i].client) != 0)
-			continue;
-		if (report->is_outage)
-			fprintf(out, " %s%" PRId64 " %s", tools[i].tool, port, tools[i].write);
-		else if (report->violation->judge == JUDGE_LINEARIZABILITY)
-			fprintf(out, " %s%" PRId64 " %s%" PRIu64, tools[i].tool, port,
-				tools[i].read, key);
-	}
+	for (size_t i = 0; client && i < sizeof(tools) / sizeof(tools[0]); i++)
+		if (strcmp(client, tools[i].client) == 0)
+			write_tool(out, report, &tools[i]);
 	fputc('\n', out);
 }
 
@@ -282,7 +292,8 @@ void page_write(FILE *out, const struct report *report)
 	write_failure(out, report);
 	write_setup(out, report);
 	write_block(out,
-		    "## Steps\n\nTimes are in seconds. `steps.txt` also lists each lost write.",
+		    "## Steps\n\nTimes are in seconds. A long history is reduced to the operations "
+		    "that show the failure.\n`steps.txt` also lists each lost write.",
 		    write_steps, report);
 	write_block(out, "The faults mean:", write_fault_meanings, report);
 	write_reproduction(out, report);

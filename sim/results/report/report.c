@@ -29,15 +29,15 @@ void report_record_next_run(struct folder *folder, const struct scenario *scenar
 		external_record_next_run(&recording);
 }
 
-/* A crash or an outage needs the steps after the boot. Wrong data is in the disks of the boot only
- * if the operations that show it began earlier. */
+/* A crash or an outage needs the steps after the boot. A read is wrong on the disks of the boot
+ * only if the operations that it contradicts came earlier: later writes would be missing anyway. */
 static void choose_disks(struct report *report)
 {
 	const struct violation *violation = report->violation;
 	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
-	const bool spans_boot = json_object_get(boot, "node") &&
-				(!violation->fact_count ||
-				 violation->fact[0].fact.time <= number_of(boot, "time"));
+	const bool spans_boot = json_object_get(boot, "node") && violation->fact_count > 1 &&
+				violation->fact[violation->fact_count - 2].fact.time <=
+					number_of(boot, "time");
 	const char *name;
 	json_t *disk;
 	char suspect[8];

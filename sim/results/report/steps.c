@@ -1,27 +1,31 @@
-/* Merges the simulator's faults with the supervisor's steps, by time. */
+/* Merges the simulator's faults, the supervisor's steps and client operations, by time. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/cut.h"
 #include "sim/base/encoding.h"
+#include "sim/base/path.h"
 #include "sim/faults/faults.h"
 #include "sim/results/report/parts.h"
 
 enum { BRIEF_FIRST = 5, BRIEF_LAST = 25, BRIEF_LOSSES = 4 };
+enum { FEW_OPERATIONS = 12, VALUE_BYTES_MAX = 120 };
 
 /* At one instant, a fault ends before the next begins, and both precede their effects. */
-enum step_kind { FAULT_ENDS, FAULT_BEGINS, NODE_STEP };
+enum step_kind { FAULT_ENDS, FAULT_BEGINS, NODE_STEP, OPERATION };
 
 struct moment {
 	nanoseconds time;
 	enum step_kind kind;
-	unsigned number; /* Of the fault, or of the record's step. */
+	unsigned number; /* Of the fault, of the record's step, or of the operation. */
 };
 
 struct steps {
 	struct moment *list;
 	size_t count;
+	json_t *operations; /* Their descriptions. */
 };
 
 static void add(struct steps *steps, const struct report *report, struct moment step)
@@ -43,12 +47,105 @@ static int by_time(const void *left, const void *right)
 	return a->number < b->number ? -1 : a->number > b->number;
 }
 
+/* ---- Client operations ----------------------------------------------------------------------- */
+
+static void add_value(struct text *text, const json_t *value)
+{
+	char *json = json_is_null(value) ? NULL : json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
+	char shown[VALUE_BYTES_MAX];
+
+	if (!json)
+		return;
+	cut_format(shown, sizeof(shown), "%s",
+		   json_is_string(value) ? json_string_value(value) : json);
+	text_add(text, " %s", shown);
+	free(json);
+}
+
+/* The arguments are lines of history.jsonl. */
+static json_t *describe_operation(const json_t *invocation, const json_t *completion)
+{
+	const char *type = text_of(completion, "type"), *server = text_of(completion, "server");
+	const json_t *argument = json_object_get(invocation, "value");
+	const json_t *result = json_object_get(completion, "value");
+	struct text text = {0};
+
+	text_add(&text, "%s%s%s:", text_of(completion, "client"), server ? " via " : "",
+		 server ? server : "");
+	add_value(&text, json_object_get(completion, "f"));
+	add_value(&text, json_object_get(completion, "key"));
+	add_value(&text, argument);
+	text_add(&text, " -> %s", strcmp(type, "info") == 0 ? "outcome unknown" : type);
+	if (strcmp(type, "ok") == 0 && json_is_null(result) && json_is_null(argument))
+		text_add(&text, " null");
+	else if (strcmp(type, "ok") == 0 && !json_equal(argument, result))
+		add_value(&text, result);
+	text_make_printable(text.bytes);
+	json_t *description = json_string(text.bytes);
+
+	free(text.bytes);
+	return description;
+}
+
+static bool is_cited(const struct violation *violation, nanoseconds time)
+{
+	for (unsigned i = 0; i < violation->fact_count; i++)
+		if (violation->fact[i].fact.time == time)
+			return true;
+	return false;
+}
+
+/* Adds each operation at its completion. Returns their number, including those that `only_cited`
+ * omits. */
+static size_t add_operations(struct steps *steps, const struct report *report, bool only_cited)
+{
+	char *path = path_join(report->folder, "history.jsonl"), *line = NULL, id[24];
+	FILE *history = fopen(path, "re");
+	json_t *open = json_object();
+	size_t capacity = 0, count = 0;
+
+	while (history && getline(&line, &capacity, history) > 0) {
+		json_t *entry = json_loads(line, 0, NULL);
+		const nanoseconds time = number_of(entry, "time");
+		const char *type = text_of(entry, "client") ? text_of(entry, "type") : NULL;
+
+		snprintf(id, sizeof(id), "%" PRId64, number_of(entry, "operation"));
+		if (type && strcmp(type, "invoke") == 0) {
+			json_object_set(open, id, entry);
+		} else if (type && time <= report->violation->time) {
+			count++;
+			if (!only_cited || is_cited(report->violation, time)) {
+				add(steps, report,
+				    (struct moment){time, OPERATION,
+						    (unsigned)json_array_size(steps->operations)});
+				json_array_append_new(
+					steps->operations,
+					describe_operation(json_object_get(open, id), entry));
+			}
+			json_object_del(open, id);
+		}
+		json_decref(entry);
+	}
+	if (history)
+		fclose(history);
+	json_decref(open);
+	free(line);
+	free(path);
+	return count;
+}
+
+/* ---- The list -------------------------------------------------------------------------------- */
+
 static struct steps collect(const struct report *report)
 {
 	struct world *world = report->run->world;
 	const json_t *recorded = json_object_get(report->record, "steps");
-	struct steps steps = {0};
+	struct steps steps = {.operations = json_array()};
 
+	if (add_operations(&steps, report, true) <= FEW_OPERATIONS) {
+		steps.count = 0;
+		add_operations(&steps, report, false);
+	}
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const struct fault_state *state = faults_state(world, i);
 
@@ -98,7 +195,8 @@ static void describe_node_step(struct text *line, const json_t *step)
 		text_add(line, " %s", json_string_value(json_array_get(words, i)));
 }
 
-static void write_step(FILE *out, const struct report *report, struct moment step, bool brief)
+static void write_step(FILE *out, const struct report *report, const json_t *operations,
+		       struct moment step, bool brief)
 {
 	const json_t *recorded = step.kind == NODE_STEP
 					 ? json_array_get(json_object_get(report->record, "steps"),
@@ -109,6 +207,8 @@ static void write_step(FILE *out, const struct report *report, struct moment ste
 
 	if (recorded)
 		describe_node_step(&line, recorded);
+	else if (step.kind == OPERATION)
+		text_add(&line, "%s", json_string_value(json_array_get(operations, step.number)));
 	else
 		text_add(&line, "%s: %s", step.kind == FAULT_BEGINS ? "inject" : "end of",
 			 faults_describe(report->run->world, step.number, fault));
@@ -127,9 +227,10 @@ void steps_write(FILE *out, const struct report *report, bool brief)
 
 	for (size_t i = 0; i < steps.count; i++)
 		if (!brief || i < BRIEF_FIRST || i + BRIEF_LAST >= steps.count)
-			write_step(out, report, steps.list[i], brief);
+			write_step(out, report, steps.operations, steps.list[i], brief);
 		else if (i == BRIEF_FIRST)
 			fprintf(out, "%12s(%zu more in steps.txt)\n", "",
 				steps.count - BRIEF_FIRST - BRIEF_LAST);
+	json_decref(steps.operations);
 	free(steps.list);
 }
