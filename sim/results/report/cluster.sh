@@ -219,7 +219,9 @@ enter() {
 main() {
 	PATH=$PATH:/usr/sbin:/sbin
 	here=$(cd "$(dirname "$0")" && pwd)
-	[ $$ = 1 ] && [ "${CLUSTER_WORK-}" ] || enter sh "$0" "$@"
+	if [ $$ != 1 ] || [ -z "${CLUSTER_WORK-}" ]; then
+		enter sh "$0" "$@"
+	fi
 	work=$CLUSTER_WORK polls=0
 	trap 'exit 130' INT TERM
 	while [ $# -gt 0 ]; do

@@ -128,8 +128,8 @@ static void note_allocated(struct copy *copy, const struct ranges *pages,
 			json_array_append_new(
 				copy->allocated,
 				json_pack("[s, I, I]", copy->path.bytes,
-					  (json_int_t)(range.from * DISK_PAGE),
-					  (json_int_t)((range.to - range.from) * DISK_PAGE)));
+					  (json_int_t)range.from * DISK_PAGE,
+					  ((json_int_t)range.to - range.from) * DISK_PAGE));
 	}
 }
 
