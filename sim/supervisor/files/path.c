@@ -16,7 +16,7 @@ enum { LINKS_MAX = 40 };
 struct walk {
 	struct inode *root;
 	struct process *process;
-	unsigned links; /* Followed so far. */
+	unsigned links;  /* Followed so far. */
 	bool known_only; /* See PATH_KNOWN. */
 };
 
