@@ -22,6 +22,8 @@ struct theatre *theatre_open(uintptr_t base);
 void theatre_close(struct theatre *);
 /* Returns the cost of a run that has begun, in the units of `run.heal_cost`. */
 uint64_t run_cost(struct world *world);
+/* Returns the set of the targets of the last run's aim at which a fault was injected. */
+unsigned theatre_targets_hit(const struct theatre *theatre);
 struct world *theatre_world(struct theatre *); /* of the last run; good until the next */
 /* As it was run, with all that was drawn for it: likewise. */
 const struct scenario *theatre_scenario(const struct theatre *);

@@ -473,7 +473,7 @@ static void sample_membership(struct sample *sample)
 void sample_faults(struct sample *sample)
 {
 	struct scenario *scenario = &sample->scenario;
-	unsigned weights[FAULT_KINDS];
+	unsigned *weights = sample->fault_weights;
 
 	/* Scheduled faults could find their targets down, or exceed the fault model with others. */
 	if (scenario->fault_count || failures_enabled(&scenario->failures))

@@ -2,6 +2,7 @@
 #ifndef SIM_SAMPLER_INTERNAL_H
 #define SIM_SAMPLER_INTERNAL_H
 
+#include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/reader.h"
@@ -68,6 +69,11 @@ struct sample {
 	enum load_shape shape;
 	nanoseconds interval; /* The mean time between operations, estimated for a closed loop. */
 	nanoseconds busy[2];  /* The period in which clients invoke operations. */
+
+	/* Set by sample_faults(): the weight of each kind that a nemesis may choose. All are 0 if
+	 * the frame fixes the faults. */
+	unsigned fault_weights[FAULT_KINDS];
+	unsigned aimed_nemeses[AIM_TARGETS_MAX]; /* See sample_aimed_nemesis(). */
 
 	/* A correct protocol may be too slow for the liveness checkers, unless delays get short. */
 	bool overloaded;
@@ -143,6 +149,9 @@ bool sample_has_elections(const struct scenario *scenario);
 
 /* faults.c: adds a nemesis without kinds or times. */
 struct nemesis *sample_add_nemesis(struct sample *sample);
+
+/* aim.c: adds a nemesis for each target, unless the frame fixes the faults. */
+void aim_sample_faults(struct sample *sample, const struct aim *aim);
 
 /* server.c: changes the weights of fault kinds, and adds nemeses, if the nodes are unmodified
  * servers or have similar features. Other samples are not affected. */

@@ -179,6 +179,7 @@ struct scenario {
 	char *draw; /* The `draw` section as text, one line per key. NULL if there is none. */
 	/* Set only in a frame of `ordeal fuzz`; see sim/sampler/sampler.h. It is not emitted. */
 	struct sampling *sampling;
+	const struct aim *aim;  /* Borrowed. Set only in a copy of a frame; see sim/sampler/aim.h. */
 	struct node *draw_tree; /* The same section as it was read. */
 
 	bool names_bugs; /* it has a list of them, be it empty */

@@ -252,10 +252,11 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 	return how;
 }
 
-bool file_finding(const struct fuzz_options *options, struct found *finding)
+bool file_finding(const struct fuzz_options *options, const struct scenario *aimed,
+		  struct found *finding)
 {
 	const struct found before = *finding;
-	struct scenario frame = *options->frames[finding->frame];
+	struct scenario frame = *aimed;
 	int64_t left = options->ends ? options->ends - wall_ms() : INT64_MAX;
 	const struct shrink_options how = shrink_limits(options, finding);
 	bool first = !finding->path[0], shrinks = !finding->inconclusive && left > 0;

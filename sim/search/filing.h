@@ -11,11 +11,11 @@
 
 enum { FILED_MOST = 3 }; /* times, for smaller runs of the same */
 
-/* Shrinks the run of its seed, and files what is left, or the world as it was drawn where that
- * convicts nobody again, or there is no time. What another search has filed there in fewer words
- * stays; what is no witness any more steps aside, to found/<name>-before.yaml. False: the machine
- * does not write it; then it is told on standard error. */
-bool file_finding(const struct fuzz_options *, struct found *);
+/* Minimizes the finding's run, whose frame from aiming_frame() is `aimed`, and saves the result. If
+ * the run does not fail again, or time is up, saves its sampled scenario instead. A smaller scenario
+ * from another search stays. One that no longer fails is renamed to found/<name>-before.yaml.
+ * Returns false, after printing an error, if the file cannot be written. */
+bool file_finding(const struct fuzz_options *, const struct scenario *aimed, struct found *);
 
 /* Writes the result folder of a saved finding that has none, because it was not minimized or time
  * ran out. Skips a run that kills the simulator, which leaves no trace, and a very long one.

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/run/written.h"
+#include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/spelling.h"
@@ -128,7 +129,8 @@ struct scenario *frame_with_settings(const struct scenario *frame, const struct 
 
 char *world_text(const struct scenario *frame, uint64_t seed)
 {
-	struct scenario *drawn = scenario_drawn(frame, &(struct choices){.seed = seed});
+	struct scenario *drawn = scenario_drawn(
+		frame, &(struct choices){.seed = aim_stage_seed(frame, seed, STAGE_OUTLINE)});
 	const struct scenario *base = drawn ? drawn : frame;
 	struct sample *sample = sample_new(frame, base, seed);
 	struct scenario scenario = sample ? *sample_scenario(sample) : *base;

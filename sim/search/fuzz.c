@@ -4,6 +4,8 @@
  * Runs are dealt to workers in turn and heard in turn, so that what is found, and in which order,
  * does not depend on how many there are. A worker goes on while its reports wait; one that dies
  * loses the run that it was at, which is a finding as well, and a new one takes over behind it.
+ *
+ * The workers start anew for each round of sim/search/aiming, and so inherit its corpus.
  */
 #include "sim/search/fuzz.h"
 
@@ -46,7 +48,11 @@ struct fuzzing {
 	struct situations *situations;
 	uint32_t met[FUZZ_STATES_MAX]; /* The abstract states of the last report. */
 	struct fuzz_report *report;    /* Receives the next report. */
+	struct point_count points[POINTS_MAX]; /* Those of the last report. */
+	struct aiming *aiming;
 	struct pool pool;
+	uint64_t pool_end; /* The workers stop before this run. */
+	bool learns_only;  /* They perform learning runs of other shards. */
 	struct fuzz_pending *pending; /* One for each worker. */
 	struct progress progress;
 	bool restart_checked; /* A passing run with a restart was repeated. */
@@ -57,8 +63,23 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 	struct fuzzing *at = context;
 
 	coverage_begin_worker(worker);
-	fuzz_worker_main(to, &(struct fuzz_assignment){at->options, first, at->situations,
-						       &at->pending[worker]});
+	fuzz_worker_main(to, &(struct fuzz_assignment){
+				     .options = at->options,
+				     .aiming = at->aiming,
+				     .first = first,
+				     .step = (uint64_t)at->pool.jobs * at->pool.shards,
+				     .end = at->pool_end,
+				     .learns_only = at->learns_only,
+				     .situations = at->situations,
+				     .pending = &at->pending[worker]});
+}
+
+static void start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool learns_only)
+{
+	at->pool.shards = learns_only ? 1 : at->options->shards;
+	at->pool_end = end;
+	at->learns_only = learns_only;
+	pool_start(&at->pool, first);
 }
 
 /* ---- Findings -------------------------------------------------------------------------------- */
@@ -67,8 +88,9 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
  * its process ends. The fingerprint of a supervised program covers its system calls, so one
  * repetition of a passing run is enough if it agrees with the worker's. Returns false if that was
  * cancelled and the worker's report cannot stand in. */
-static bool examine(const struct fuzz_options *options, uint64_t run, struct fuzz_report *report)
+static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report)
 {
+	const struct fuzz_options *options = at->options;
 	const uint64_t seed = fuzz_run_seed(options, run);
 	const bool once = !report->failure_count && !plugin_path(0) &&
 			  fuzz_run_frame(options, run)->server;
@@ -80,7 +102,7 @@ static bool examine(const struct fuzz_options *options, uint64_t run, struct fuz
 		.few_processes = !report->failure_count,
 		.passed = {once ? report->events : 0, report->fingerprint},
 		.check_budget = options->check_budget};
-	char *text = world_text(fuzz_run_frame(options, run), seed);
+	char *text = world_text(aiming_frame(at->aiming, run), seed);
 	static struct campaign campaign;
 	struct complaints complaints;
 	struct scenario *world = scenario_parse("world", text, strlen(text), &complaints);
@@ -245,6 +267,14 @@ static bool has_failed(const struct fuzzing *at)
 	return false;
 }
 
+/* Passes the last report on to the aiming. Returns false if the database fails. */
+static bool learn(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
+{
+	aiming_add_result(at->aiming, run, &report->aiming, at->points);
+	return !at->options->database || !aiming_learns_from(at->aiming, run) ||
+	       database_add_profile(at->options->database, run);
+}
+
 /* Once it counts, there is time to file what it found. */
 static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
@@ -262,12 +292,13 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 
 	add(at, run, report);
 	performed.situation_count = situations_add(at->situations, at->met, report->state_count);
-	bool stored = !at->options->database || database_add(at->options->database, &performed);
+	bool stored = learn(at, run, report) &&
+		      (!at->options->database || database_add(at->options->database, &performed));
 
 	/* The workers would otherwise run ahead during the minimization, for nothing. */
 	if (at->options->fail_fast && has_failed(at))
 		pool_stop(&at->pool);
-	if (news && !news->known && !file_finding(at->options, news))
+	if (news && !news->known && !file_finding(at->options, aiming_frame(at->aiming, run), news))
 		at->fuzz->status = STATUS_UNUSABLE;
 	return stored;
 }
@@ -294,6 +325,9 @@ static enum heard read_report(struct fuzzing *at, struct child *worker, struct f
 
 	if (heard == HEARD)
 		heard = child_read(worker, at->met, report->state_count * sizeof(at->met[0]));
+	if (heard == HEARD)
+		heard = child_read(worker, at->points,
+				   report->aiming.point_count * sizeof(at->points[0]));
 	if (heard == HEARD_INTERRUPT)
 		child_kill(worker);
 	return heard;
@@ -367,64 +401,131 @@ static bool over(const struct fuzzing *at, uint64_t run)
 	       (options->ends && at->fuzz->runs && wall_ms() >= options->ends);
 }
 
-static void tell_world(const struct fuzz_options *options, uint64_t run)
+static void tell_world(struct fuzzing *at, uint64_t run)
 {
-	char *text = world_text(fuzz_run_frame(options, run), fuzz_run_seed(options, run));
+	char *text = world_text(aiming_frame(at->aiming, run), fuzz_run_seed(at->options, run));
 
 	printf("--- run %" PRIu64 "\n%s", run + 1, text);
 	fflush(stdout);
 	free(text);
 }
 
-/* Returns a status: what stopped it, or STATUS_HELD. */
-static int go_through(struct fuzzing *at, uint64_t run)
+/* Returns the status of an event that has ended the search during `run`, or STATUS_HELD. */
+static int stop_status(const struct fuzz_options *options, uint64_t run)
 {
-	const struct fuzz_options *options = at->options;
-	static struct fuzz_report report;
-
-	if (options->tells)
-		tell_world(options, run);
-	bool finished = hear(at, run, &report) &&
-			(!is_examined(at, run, &report) || examine(options, run, &report));
-
-	if (finished && !take(at, run, &report))
-		return STATUS_UNUSABLE;
 	if (was_interrupted())
 		return STATUS_INTERRUPTED;
 	if (external_error_status())
 		return external_error_status();
-	if (child_ran_out_of_memory()) {
-		complain_of(
-			"out of memory in run %" PRIu64 " (%s, seed %" PRIu64 "); the search stops",
-			run + 1, fuzz_run_frame(options, run)->name, fuzz_run_seed(options, run));
-		return STATUS_INCONCLUSIVE;
-	}
-	if (!finished)
-		abandon(at, run);
-	return STATUS_HELD;
+	if (!child_ran_out_of_memory())
+		return STATUS_HELD;
+	complain_of("out of memory in run %" PRIu64 " (%s, seed %" PRIu64 "); the search stops",
+		    run + 1, fuzz_run_frame(options, run)->name, fuzz_run_seed(options, run));
+	return STATUS_INCONCLUSIVE;
 }
 
-/* To the end, or to that of a gap. Returns likewise. */
+/* Performs the learning runs from `run` to `end` - 1 that have no profile. Their own shards count
+ * them, and report their failures. Returns a status. */
+static int learn_from_other_shards(struct fuzzing *at, uint64_t run, uint64_t end)
+{
+	static struct fuzz_report report;
+	bool stored = true;
+
+	start_workers(at, run, end, true);
+	for (; stored && run < end && hear(at, run, &report); run++)
+		stored = learn(at, run, &report) &&
+			 (!at->options->database || database_keep_if_due(at->options->database));
+	pool_stop(&at->pool);
+	for (unsigned i = 0; i < at->options->jobs; i++)
+		at->pending[i].run = 0;
+	if (!stored || run == end)
+		return stored ? STATUS_HELD : STATUS_UNUSABLE;
+	int status = stop_status(at->options, run);
+
+	at->fuzz->abandoned = true;
+	progress_end(&at->progress);
+	if (status == STATUS_HELD)
+		complain_of("--for expired during run %" PRIu64
+			    ", a learning run that later runs depend on",
+			    run + 1);
+	return status;
+}
+
+/* Prepares the aiming for `run`, unless the search is abandoned meanwhile. Returns a status. */
+static int prepare_round(struct fuzzing *at, uint64_t run)
+{
+	struct database *database = at->options->database;
+	int status = STATUS_HELD;
+
+	for (uint64_t next; status == STATUS_HELD && (next = aiming_prepare(at->aiming, run)) != run;) {
+		struct aiming_round round = aiming_round_of(at->aiming, next);
+
+		if (database && !database_read_profiles(database, round))
+			return STATUS_UNUSABLE;
+		if (aiming_profile_of(at->aiming, next))
+			continue;
+		if (at->fuzz->abandoned)
+			break;
+		status = learn_from_other_shards(at, next, round.learning_end);
+	}
+	return status;
+}
+
+/* Returns the status of an event that ends the search, or STATUS_HELD. */
+static int go_through(struct fuzzing *at, uint64_t run)
+{
+	static struct fuzz_report report;
+
+	if (at->options->tells)
+		tell_world(at, run);
+	bool finished = hear(at, run, &report) &&
+			(!is_examined(at, run, &report) || examine(at, run, &report));
+
+	if (finished && !take(at, run, &report))
+		return STATUS_UNUSABLE;
+	int status = stop_status(at->options, run);
+
+	if (status == STATUS_HELD && !finished)
+		abandon(at, run);
+	return status;
+}
+
+/* Performs the shard's runs from `*run` on, until their round ends or `end` is reached. */
+static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
+{
+	const struct fuzz_options *options = at->options;
+	uint64_t round_end = aiming_round_of(at->aiming, *run).end;
+	int status = prepare_round(at, *run);
+
+	if (status != STATUS_HELD || at->fuzz->abandoned)
+		return status;
+	start_workers(at, *run, round_end < end ? round_end : end, false);
+	for (; status == STATUS_HELD && *run < at->pool_end && !over(at, *run);
+	     *run += options->shards) {
+		status = go_through(at, *run);
+		at->progress.findings = at->fuzz->finding_count;
+		progress_show(&at->progress, "fuzz", *run + 1, options->runs, options->ends);
+	}
+	pool_stop(&at->pool);
+	return status;
+}
+
+/* Continues to the end of the search, or of a gap. Returns a status. */
 static int go_on(struct fuzzing *at)
 {
 	const struct fuzz_options *options = at->options;
 	uint64_t run = options->shard + at->fuzz->runs * options->shards;
-	uint64_t gap_end = at->fuzz->gap_end ? at->fuzz->gap_end - 1 : UINT64_MAX;
+	uint64_t end = at->fuzz->gap_end ? at->fuzz->gap_end - 1 : UINT64_MAX;
 	int status = STATUS_HELD;
 
+	if (options->runs && options->runs < end)
+		end = options->runs;
 	progress_begin(&at->progress);
 	at->progress.before = run - options->shard;
 	at->progress.logs = true;
-	if (at->options->fail_fast && has_failed(at))
-		return status;
-	pool_start(&at->pool, run);
-	for (; status == STATUS_HELD && run < gap_end && !over(at, run); run += options->shards) {
-		status = go_through(at, run);
-		at->progress.findings = at->fuzz->finding_count;
-		progress_show(&at->progress, "fuzz", run + 1, options->runs, options->ends);
-	}
+	while (status == STATUS_HELD && run < end && !over(at, run))
+		status = go_through_round(at, &run, end);
 	progress_end(&at->progress);
-	pool_stop(&at->pool);
 	/* An interrupt may have come at the last finding. */
 	return status == STATUS_HELD && was_interrupted() ? STATUS_INTERRUPTED : status;
 }
@@ -460,17 +561,35 @@ static int fill_gaps(struct fuzzing *at)
 	return read ? status : STATUS_UNUSABLE;
 }
 
-/* We were killed over it, it was expected, or its file is gone. */
+/* Saves the findings that have no file: the search was killed during their minimization, they were
+ * known then, or the file was removed. */
 static void file_the_rest(struct fuzzing *at)
 {
+	const struct fuzz_options *options = at->options;
+
 	for (unsigned i = 0; i < at->fuzz->finding_count; i++) {
 		struct found *found = &at->fuzz->findings[i];
+		uint64_t run = (found->seed - options->seed) * options->frame_count + found->frame;
 
 		if (found->path[0] && access(found->path, F_OK) != 0)
 			found->path[0] = '\0';
-		if (!found->known && !found->path[0] && !file_finding(at->options, found))
+		if (found->known || found->path[0])
+			continue;
+		if (prepare_round(at, run) != STATUS_HELD || aiming_prepare(at->aiming, run) != run ||
+		    !file_finding(options, aiming_frame(at->aiming, run), found))
 			at->fuzz->status = STATUS_UNUSABLE;
 	}
+}
+
+static void count_points(const struct aiming *aiming, struct fuzz *fuzz)
+{
+	size_t count;
+	const struct aiming_point *points = aiming_points(aiming, &count);
+
+	fuzz->points = count;
+	fuzz->points_hit = 0;
+	for (size_t i = 0; i < count; i++)
+		fuzz->points_hit += points[i].hit;
 }
 
 void fuzz(const struct fuzz_options *options, struct fuzz *fuzz)
@@ -481,12 +600,14 @@ void fuzz(const struct fuzz_options *options, struct fuzz *fuzz)
 	at.fuzz = fuzz;
 	at.restart_checked = false;
 	at.pool = (struct pool){.jobs = options->jobs,
-				.shards = options->shards,
 				.context = &at,
 				.work = work,
 				.read = read_next_report};
 	at.pending = memory_checked(shared_memory(options->jobs * sizeof(*at.pending)));
 	child_set_deadline(options->ends ? options->ends + GRACE_MS : 0);
+	at.aiming = aiming_new(options->frames, options->frame_count, options->seed);
+	if (options->database) /* After an error, fill_gaps() fails. */
+		database_use_aiming(options->database, at.aiming);
 	int status = fill_gaps(&at);
 
 	if (status == STATUS_HELD) {
@@ -504,6 +625,10 @@ void fuzz(const struct fuzz_options *options, struct fuzz *fuzz)
 	fuzz->status = gravest(fuzz->status, status); /* a finding may have had no place */
 	if (options->database && !database_keep(options->database))
 		fuzz->status = gravest(fuzz->status, STATUS_UNUSABLE);
+	if (options->database)
+		database_use_aiming(options->database, NULL);
+	count_points(at.aiming, fuzz);
+	aiming_free(at.aiming);
 	fuzz->situations = situations_count(at.situations);
 	fuzz->lately = situations_lately(at.situations);
 }

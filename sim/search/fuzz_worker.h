@@ -2,6 +2,7 @@
 #ifndef SIM_SEARCH_FUZZ_WORKER_H
 #define SIM_SEARCH_FUZZ_WORKER_H
 
+#include "sim/search/aiming/aiming.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/fuzz.h"
 
@@ -29,18 +30,24 @@ struct fuzz_report {
 	bool restarted;       /* A node booted more than once. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */
 	unsigned state_count; /* This many uint32_t abstract states follow the report. */
+	struct aiming_result aiming; /* Its points follow the states, each a struct point_count. */
 };
 
-/* The first violation of the run in progress, in memory shared with the parent. The parent reads it
- * only after it has killed the worker. */
+/* A worker's memory that is shared with the parent, and outlasts the worker's process. */
 struct fuzz_pending {
-	_Atomic uint64_t run; /* Numbered from 1. It is 0 while `failure` is incomplete. */
+	/* The first violation of the run in progress. The parent reads it only after it has killed
+	 * the worker. `run` is numbered from 1, and is 0 while `failure` is incomplete. */
+	_Atomic uint64_t run;
 	struct fuzz_failure failure;
+	uint32_t confirmed[FINDINGS_MAX]; /* The finding_hash() of failures that it has repeated. */
+	unsigned confirmed_count;
 };
 
 struct fuzz_assignment {
 	const struct fuzz_options *options;
-	uint64_t first;                /* Numbered from 0. Later runs are jobs * shards apart. */
+	struct aiming *aiming;         /* Prepared for the round that has all of the runs. */
+	uint64_t first, step, end;     /* The runs are first, first + step, ... below `end`. */
+	bool learns_only;              /* The runs belong to other shards: see fuzz.c. */
 	struct situations *situations; /* Abstract states that need not be reported. */
 	struct fuzz_pending *pending;
 };

@@ -16,6 +16,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/promises.h"
+#include "sim/search/aiming/aiming.h"
 #include "sim/search/perform.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
@@ -103,20 +104,28 @@ static void follow(struct theatre *theatre, const struct exhibit *exhibit,
 {
 	uint64_t runs_max = runs_allowed(exhibit, options);
 	static struct run_record record;
+	static struct point_count points[POINTS_MAX];
 
 	*stream = (struct stream){.runs = 0};
+	struct aiming *aiming = aiming_new(exhibit->frames, exhibit->frame_count,
+					   next_seed(exhibit, number, stream));
+
 	while (!stream->convicted && stream->runs < runs_max &&
 	       stream->events < options->events_max) {
-		const struct scenario *scenario =
-			exhibit->frames[stream->tried % exhibit->frame_count];
+		aiming_prepare(aiming, stream->tried);
+		const struct scenario *scenario = aiming_frame(aiming, stream->tried);
 		struct run_options run = {.seed = next_seed(exhibit, number, stream),
 					  .events_max = options->events_max - stream->events,
 					  .reduced_budget = exhibit->worlds ? CHECK_BUDGET_REDUCED
 									    : 0};
 		struct metrics metrics;
 
+		run.counts_points = aiming_learns_from(aiming, stream->tried);
 		record_run(theatre, scenario, &run, &record, &metrics);
 		metrics_free(&metrics);
+		struct aiming_result result = aiming_result_of(theatre, &run, &record.result, points);
+
+		aiming_add_result(aiming, stream->tried, &result, points);
 		stream->convicted = is_convicted(exhibit, &record);
 		stream->others += !stream->convicted && has_failed(exhibit, scenario, &record);
 		for (unsigned i = 0; i < judge_count; i++)
@@ -127,6 +136,7 @@ static void follow(struct theatre *theatre, const struct exhibit *exhibit,
 		/* Of one that was cut short nobody knows what it would have shown. */
 		stream->runs += stream->convicted || !record.result.cut_short;
 	}
+	aiming_free(aiming);
 }
 
 static void work(int to, void *context)

@@ -361,6 +361,9 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	printf("  states        %" PRIu64 " abstract states, %" PRIu64 " new in the last %" PRIu64
 	       " run%s\n",
 	       fuzz->situations, fuzz->lately, recent, plural(recent));
+	if (fuzz->points)
+		printf("  points        %" PRIu64 " seen, %" PRIu64 " hit by an aimed fault\n",
+		       fuzz->points, fuzz->points_hit);
 	print_coverage_points(options, fuzz, !other_build, verbose);
 	print_checkers(fuzz, verbose);
 	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !lacks_deadlines(options)))

@@ -80,6 +80,8 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put(document, "conditions", conditions_json(&fuzz->conditions));
 	put(document, "findings", findings);
 	put_count(document, "full_waits", fuzz->judged[JUDGE_LIVENESS]);
+	put_count(document, "points", fuzz->points);
+	put_count(document, "points_hit", fuzz->points_hit);
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

@@ -247,7 +247,12 @@ bool database_keep(struct database *database)
 		return !database->failed;
 	database->began = 0;
 	return (!database->fuzz || put_totals(database)) && database_programs_store(database) &&
-	       sql_execute(database, "COMMIT");
+	       database_points_store(database) && sql_execute(database, "COMMIT");
+}
+
+bool database_keep_if_due(struct database *database)
+{
+	return wall_ms() - database->began < KEEP_EVERY_MS || database_keep(database);
 }
 
 bool database_file(struct database *database, const struct found *found)
@@ -292,7 +297,7 @@ bool database_add(struct database *database, const struct performed *run)
 	sqlite3_reset(add);
 	if (run->news && run->news->first == run->run)
 		return database_file(database, run->news);
-	return wall_ms() - database->began < KEEP_EVERY_MS || database_keep(database);
+	return database_keep_if_due(database);
 }
 
 static void read_runs(struct database *database, struct fuzz *fuzz, struct situations *situations,
@@ -387,6 +392,7 @@ bool database_read(struct database *database, struct fuzz *fuzz, struct situatio
 	read_runs(database, fuzz, situations, to_gap);
 	read_totals(database, fuzz);
 	read_findings(database, fuzz);
+	database_points_count(database, fuzz);
 	return !database->failed;
 }
 

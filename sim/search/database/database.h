@@ -9,6 +9,8 @@
  *               found the same first, and `situations` has those that are new in the shard
  *     findings  what that run found, and where it was filed
  *     totals    over the runs of a shard
+ *     points    the points that learning runs have reached, and whether a fault has hit each
+ *     profiles  the points of each learning run, also of those that belong to other shards
  *
  * PRAGMA user_version holds the format version. Any build can merge and summarize a database; only
  * the build that created it can resume it.
@@ -25,6 +27,7 @@
 #ifndef SIM_SEARCH_DATABASE_H
 #define SIM_SEARCH_DATABASE_H
 
+#include "sim/search/aiming/aiming.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/database/totals.h"
 
@@ -53,7 +56,16 @@ bool database_add(struct database *, const struct performed *);
 /* Where a finding stands now, which is safe at once. */
 bool database_file(struct database *, const struct found *);
 bool database_keep(struct database *); /* all that was told is safe */
+/* Calls database_keep() if the open transaction is a second old. */
+bool database_keep_if_due(struct database *database);
 void database_end(struct database *);
+
+/* Adds the stored points to `aiming`, and stores its points at each later commit. NULL ends that.
+ */
+void database_use_aiming(struct database *database, struct aiming *aiming);
+/* Both need database_use_aiming(), and refer to its prepared round. Runs are numbered from 0. */
+bool database_add_profile(struct database *database, uint64_t run);
+bool database_read_profiles(struct database *database, struct aiming_round round);
 
 /* Opens the target of database_merge(): a new file, or a temporary one if `path` is NULL. Only
  * `known` is used of the options, which must outlive the database. Returns NULL on failure. */

@@ -31,6 +31,7 @@ struct database {
 	const struct fuzz_options *options;
 	const char *other;       /* The file being merged into this one, for error messages. */
 	struct fuzz *fuzz;       /* Its totals are stored at each commit. */
+	struct aiming *aiming;   /* Its points are stored at each commit. May be NULL. */
 	sqlite3_stmt *add_run;   /* Prepared once. */
 	sqlite3_stmt *add_row;   /* Likewise, for a sweep. */
 	int64_t began;           /* wall_ms() at the start of the open transaction, or 0. */
@@ -84,6 +85,15 @@ bool database_programs_store(struct database *database);
 bool database_programs_merge(struct database *database, struct database *source, bool is_first);
 /* Returns whether servers have run at several paths. A seed then gives different runs. */
 bool database_programs_have_moved(struct database *database);
+
+/* database_points.c */
+
+/* Stores the points that have changed. Call it before each commit. */
+bool database_points_store(struct database *database);
+/* Sets the numbers of points in `fuzz`. */
+void database_points_count(struct database *database, struct fuzz *fuzz);
+/* Adds the points and profiles of the attached database `other`. Call it in a transaction. */
+bool database_points_merge(struct database *database);
 
 /* database_header.c */
 

@@ -158,7 +158,8 @@ static bool import_file(struct database *database, struct database *source, stru
 		compare_runs(database, merged);
 	free(name);
 	bool imported = !database->failed && create_views(database, source->header.version) &&
-			import_rows(database) && sql_execute(database, "COMMIT; DETACH other");
+			import_rows(database) && database_points_merge(database) &&
+			sql_execute(database, "COMMIT; DETACH other");
 
 	database->other = NULL;
 	return imported;

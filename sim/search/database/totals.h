@@ -66,6 +66,7 @@ struct fuzz {
 	uint64_t judged[JUDGES]; /* runs in which it had something to say */
 	nanoseconds simulated;
 	uint64_t situations, lately; /* all that were met; those of them that are new of late */
+	uint64_t points, points_hit; /* See sim/search/aiming. */
 	uint64_t sometimes[FRAMES_MAX][GROUPS_MAX];
 	unsigned finding_count; /* those beyond FINDINGS_MAX are runs without a finding */
 	struct found findings[FINDINGS_MAX];

@@ -1,0 +1,51 @@
+/*
+ * An aim makes the sampler reuse the configuration of an earlier run, and inject faults at points
+ * that this run has reached. sim/search/aiming chooses the aims.
+ */
+#ifndef SIM_SAMPLER_AIM_H
+#define SIM_SAMPLER_AIM_H
+
+#include "sim/scenario/scenario.h"
+
+/* The stages of the sampler, in order. Each has a random stream of its own. */
+enum sample_stage {
+	STAGE_OUTLINE, /* The scenario's `draw` section, and whether the run is light or harsh. */
+	STAGE_CLUSTER,
+	STAGE_LATENCIES,
+	STAGE_WORKLOAD,
+	STAGE_TOPOLOGY,
+	STAGE_COSTS,
+	STAGE_FAULTS,
+	STAGE_STRATEGY,
+	SAMPLE_STAGES
+};
+
+enum { AIM_TARGETS_MAX = 3 };
+
+/* A point, and how the earlier run reached it. */
+struct aim_target {
+	const char *point; /* Borrowed. It is a value for a nemesis's `after`. */
+	uint64_t seed;     /* Selects the faults and their timing. */
+	uint16_t count;    /* How often the point occurred. At least 1. */
+	/* Its first and last occurrence, as fractions of the time until the heal. UINT16_MAX is 1.
+	 */
+	uint16_t first, last;
+};
+
+struct aim {
+	uint64_t seeds[SAMPLE_STAGES]; /* Each stage samples as it does for that seed. */
+	unsigned target_count;
+	struct aim_target targets[AIM_TARGETS_MAX];
+};
+
+/* Returns whether a search should aim the runs of this frame. */
+bool aim_applies(const struct scenario *frame);
+
+/* Returns the seed from which a stage samples in the frame's run with `seed`. */
+static inline uint64_t aim_stage_seed(const struct scenario *frame, uint64_t seed,
+				      enum sample_stage stage)
+{
+	return frame->aim ? frame->aim->seeds[stage] : seed;
+}
+
+#endif

@@ -1,0 +1,174 @@
+/*
+ * The corpus: for each point, how frequent it is, and some runs that have reached it. An aimed run
+ * picks a point, preferably a rare one, and varies the configuration of one of these runs.
+ */
+#include "sim/search/aiming/internal.h"
+
+#include <string.h>
+
+#include "sim/base/array.h"
+
+/* Probabilities in percent. */
+enum {
+	AIMED = 50,             /* A run is aimed. */
+	RESAMPLES_CLUSTER = 5,  /* It samples the outline anew, and likewise the cluster. */
+	RESAMPLES_OTHER = 20,   /* The same for each later stage. */
+	INHERITS_TARGET = 50,   /* It keeps one target of its parent. */
+	TARGETS_ITS_POINT = 90, /* It aims a fault at the point that selected the parent. */
+	TARGETS_ANOTHER = 50,
+};
+
+static struct pcg32 random_for(const struct aiming *aiming, uint64_t run, uint64_t point)
+{
+	return choice_pcg(&(struct choices){.seed = aiming->seed + run / aiming->frame_count},
+			  point ^ choice_address(CHOICE_WORLD, 2, 0, 0,
+						 (uint32_t)(run % aiming->frame_count)));
+}
+
+static bool chance(struct pcg32 *pcg, unsigned percent)
+{
+	return pcg32_below(pcg, 100) < percent;
+}
+
+static struct corpus_entry *entry_of(struct corpus *corpus, uint64_t point)
+{
+	struct corpus_entry *entry;
+	size_t at = aiming_position(corpus->entries, corpus->count, sizeof(*entry), point);
+
+	if (at < corpus->count && corpus->entries[at].point == point)
+		return &corpus->entries[at];
+	corpus->entries = array_reserve(corpus->entries, corpus->count, 1, sizeof(*entry));
+	entry = &corpus->entries[at];
+	memmove(entry + 1, entry, (corpus->count++ - at) * sizeof(*entry));
+	*entry = (struct corpus_entry){.point = point};
+	return entry;
+}
+
+static void offer_parent(struct corpus_entry *entry, struct parent parent)
+{
+	struct parent *worst = &entry->parents[0];
+
+	if (entry->parent_count < PARENTS_MAX) {
+		entry->parents[entry->parent_count++] = parent;
+		return;
+	}
+	for (unsigned i = 1; i < PARENTS_MAX; i++)
+		if (entry->parents[i].priority > worst->priority)
+			worst = &entry->parents[i];
+	if (parent.priority < worst->priority)
+		*worst = parent;
+}
+
+/* The parents are a weighted random sample (priority sampling: Duffield, Lund and Thorup, JACM
+ * 2007). A run's weight is the number of its visits per event, within limits. */
+void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
+{
+	enum { FIXED_COST = 1000, COST_MAX = 1 << 24, USEFUL_VISITS = 16 };
+	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
+	const struct learning_run *learning = &aiming->learning[index];
+	const struct aiming_profile *profile = &learning->profile;
+	uint64_t cost = FIXED_COST + (profile->events < COST_MAX ? profile->events : COST_MAX);
+
+	if (!aim_applies(aiming->frames[run % aiming->frame_count]))
+		return;
+	for (unsigned i = 0; i < profile->count; i++) {
+		const struct aiming_visit *visit = &profile->visits[i];
+		struct corpus_entry *entry = entry_of(corpus, visit->point);
+		struct pcg32 pcg = random_for(aiming, run, visit->point);
+		uint64_t visits = visit->count < USEFUL_VISITS ? visit->count : USEFUL_VISITS;
+
+		entry->frequency += 1 + log2_of(visit->count);
+		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
+	}
+	/* A point that never recurs, such as a log line with a random name, must lose its appeal.
+	 */
+	for (unsigned i = 0; i < learning->aim.target_count; i++)
+		entry_of(corpus, aiming_point_id(aiming, run, learning->aim.targets[i].point))
+			->frequency++;
+}
+
+static uint64_t rarity(const struct corpus_entry *entry)
+{
+	return 1 + (UINT64_C(1) << 32) / (entry->frequency + 2);
+}
+
+/* Returns a point with a probability that is proportional to its rarity. */
+static const struct corpus_entry *choose_point(const struct corpus *corpus, struct pcg32 *pcg)
+{
+	const struct corpus_entry *entry = corpus->entries;
+	uint64_t total = 0;
+
+	for (size_t i = 0; i < corpus->count; i++)
+		total += rarity(&corpus->entries[i]);
+	for (uint64_t left = pcg32_next64(pcg) % total; left >= rarity(entry); entry++)
+		left -= rarity(entry);
+	return entry;
+}
+
+/* The same among the points of one profile, which must have some. */
+static const struct aiming_visit *
+choose_visit(struct corpus *corpus, const struct aiming_profile *profile, struct pcg32 *pcg)
+{
+	const struct aiming_visit *chosen = NULL;
+	uint64_t total = 0;
+
+	for (unsigned i = 0; i < profile->count; i++) {
+		uint64_t weight = rarity(entry_of(corpus, profile->visits[i].point));
+
+		total += weight;
+		if (pcg32_next64(pcg) % total < weight)
+			chosen = &profile->visits[i];
+	}
+	assert(chosen);
+	return chosen;
+}
+
+static const struct aiming_visit *visit_of(const struct aiming_profile *profile, uint64_t point)
+{
+	const struct aiming_visit *visit = profile->visits;
+
+	while (visit->point != point)
+		visit++;
+	assert(visit < profile->visits + profile->count);
+	return visit;
+}
+
+static void add_target(const struct aiming *aiming, const struct aiming_visit *visit,
+		       struct pcg32 *pcg, struct aim *aim)
+{
+	assert(aim->target_count < AIM_TARGETS_MAX);
+	aim->targets[aim->target_count++] = (struct aim_target){
+		aiming_find_point(aiming, visit->point)->text, pcg32_next64(pcg), visit->count,
+		visit->first, visit->last};
+}
+
+bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *aim)
+{
+	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
+	struct pcg32 pcg = random_for(aiming, run, 0);
+
+	assert(run >= aiming->round.first && run < aiming->round.end);
+	*aim = (struct aim){0};
+	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
+		aim->seeds[stage] = aiming->seed + run / aiming->frame_count;
+	if (!corpus->count || !chance(&pcg, AIMED))
+		return false;
+	const struct corpus_entry *entry = choose_point(corpus, &pcg);
+
+	assert(entry->parent_count > 0);
+	const struct learning_run *parent =
+		&aiming->learning[entry->parents[pcg32_below(&pcg, entry->parent_count)].run];
+
+	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
+		if (!chance(&pcg, stage <= STAGE_CLUSTER ? RESAMPLES_CLUSTER : RESAMPLES_OTHER))
+			aim->seeds[stage] = parent->aim.seeds[stage];
+	/* The parent may have needed an aimed fault to reach the point. */
+	if (parent->aim.target_count && chance(&pcg, INHERITS_TARGET))
+		aim->targets[aim->target_count++] =
+			parent->aim.targets[pcg32_below(&pcg, parent->aim.target_count)];
+	if (chance(&pcg, TARGETS_ITS_POINT))
+		add_target(aiming, visit_of(&parent->profile, entry->point), &pcg, aim);
+	if (chance(&pcg, TARGETS_ANOTHER))
+		add_target(aiming, choose_visit(corpus, &parent->profile, &pcg), &pcg, aim);
+	return true;
+}

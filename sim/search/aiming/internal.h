@@ -1,0 +1,65 @@
+/* The state that the files of this folder share. */
+#ifndef SIM_SEARCH_AIMING_INTERNAL_H
+#define SIM_SEARCH_AIMING_INTERNAL_H
+
+#include "sim/search/aiming/aiming.h"
+
+enum { PARENTS_MAX = 8 };
+
+struct learning_run {
+	struct aiming_profile profile;
+	bool recorded;
+	struct aim aim; /* Set when its round is added to the corpus. */
+};
+
+/* A point, as the learning runs of one frame have reached it. */
+struct corpus_entry {
+	uint64_t point;
+	uint64_t frequency; /* Grows with each run that reaches the point, or aims at it. */
+	unsigned parent_count;
+	struct parent {
+		uint64_t priority; /* The runs with the lowest values are kept. */
+		size_t run;        /* An index into `learning`. */
+	} parents[PARENTS_MAX];
+};
+
+struct corpus {
+	struct corpus_entry *entries; /* In the order of their IDs. */
+	size_t count;
+};
+
+struct aiming {
+	struct scenario *const *frames;
+	unsigned frame_count;
+	uint64_t seed;
+	bool enabled, slow;
+
+	struct aiming_point *points;
+	size_t point_count;
+	struct learning_run *learning; /* In order, through the latest round that was prepared. */
+	size_t learning_count;
+
+	struct aiming_round round; /* The prepared one. */
+	size_t round_offset;       /* The index of its first run in `learning`. */
+	struct corpus *corpora;    /* By frame. They contain the earlier rounds. */
+
+	struct aim aim; /* This and the next member are the result of aiming_frame(). */
+	struct scenario frame;
+};
+
+/* Returns the position of `id` in an array that is sorted by its elements' first member, which is a
+ * uint64_t. If it is absent, that is the position at which it belongs. */
+size_t aiming_position(const void *array, size_t count, size_t size, uint64_t id);
+/* Returns NULL if the point is unknown. */
+struct aiming_point *aiming_find_point(const struct aiming *aiming, uint64_t id);
+uint64_t aiming_point_id(const struct aiming *aiming, uint64_t run, const char *text);
+
+/* corpus.c */
+
+/* Adds the learning run `run`, which has the index `index`, to the corpus of its frame. */
+void corpus_add(struct aiming *aiming, uint64_t run, size_t index);
+/* Sets the aim of a run of the prepared round, and returns true. If the run is not aimed, sets an
+ * aim that has the same effect as none, and returns false. */
+bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *aim);
+
+#endif

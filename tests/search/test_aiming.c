@@ -1,0 +1,141 @@
+/* Aimed runs: the choice of points and parents, and the reproducibility of a search. */
+#include "tests/tests.h"
+
+#include "sim/sampler/sampler.h"
+#include "sim/search/aiming/aiming.h"
+#include "sim/search/frames.h"
+#include "tests/cli/shell.h"
+
+#define COMMON "sent AppendEntries"
+#define RARE   "wrote snapshot_commit"
+
+enum { SEED = 1000, RARE_RUN = 37 };
+
+static struct scenario *raft_frame(void)
+{
+	static const char text[] = "scenario: 1\nname: aimed\nrun: {duration: 2s}\n"
+				   "cluster: {protocol: raft, nodes: 3, app: kv}\n";
+	struct complaints complaints;
+	struct scenario *frame = scenario_parse("aimed", text, strlen(text), &complaints);
+	struct node *fixed = tree_read(text, strlen(text), &complaints);
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	sampler_attach(frame, fixed, NULL, false);
+	tree_free(fixed);
+	return frame;
+}
+
+/* Every run reaches one point, and RARE_RUN reaches another one too. */
+static void add_invented_result(struct aiming *aiming, uint64_t run)
+{
+	const struct point_count points[] = {{COMMON, 50, 10, 900000}, {RARE, 1, 500000, 500000}};
+	const struct aiming_result result = {
+		.events = 1000, .heal = 1000000, .point_count = run == RARE_RUN ? 2 : 1};
+
+	aiming_add_result(aiming, run, &result, points);
+}
+
+static bool has_target(const struct aim *aim, const char *point)
+{
+	for (unsigned i = 0; i < aim->target_count; i++)
+		if (strcmp(aim->targets[i].point, point) == 0)
+			return true;
+	return false;
+}
+
+static void aims_prefer_the_rare_point_and_the_run_that_reached_it(void)
+{
+	struct scenario *frame = raft_frame();
+	struct aiming *aiming = aiming_new(&frame, 1, SEED);
+	const struct aiming_round first = aiming_round_of(aiming, 0);
+	const struct aiming_round second = aiming_round_of(aiming, first.end);
+	unsigned aimed = 0, at_rare = 0, from_parent = 0, with_trigger = 0;
+
+	for (uint64_t run = 0; run < first.learning_end; run++) {
+		CU_ASSERT_PTR_EQUAL(aiming_frame(aiming, run), frame);
+		EQUAL(aiming_prepare(aiming, second.first), run);
+		add_invented_result(aiming, run);
+	}
+	EQUAL(aiming_prepare(aiming, second.first), second.first);
+	for (uint64_t run = second.first; run < second.end; run++) {
+		const struct scenario *chosen = aiming_frame(aiming, run);
+
+		if (!chosen->aim)
+			continue;
+		char *text = world_text(chosen, SEED + run);
+
+		aimed++;
+		at_rare += has_target(chosen->aim, RARE);
+		from_parent += chosen->aim->seeds[STAGE_CLUSTER] == SEED + RARE_RUN;
+		with_trigger += strstr(text, RARE) != NULL;
+		free(text);
+	}
+	CU_ASSERT(aimed > (second.end - second.first) / 4 && aimed < second.end - second.first);
+	CU_ASSERT(at_rare > aimed * 3 / 4 && from_parent > aimed * 3 / 4);
+	EQUAL(with_trigger, at_rare);
+	aiming_free(aiming);
+	scenario_free(frame);
+}
+
+static void learning_runs_become_rare(void)
+{
+	struct scenario *frame = raft_frame();
+	struct aiming *aiming = aiming_new(&frame, 1, SEED);
+	struct aiming_round round = {0};
+	uint64_t learning = 0;
+
+	while (round.end < 1000000) {
+		uint64_t first = round.end;
+
+		round = aiming_round_of(aiming, first);
+		EQUAL(round.first, first);
+		CU_ASSERT(round.learning_end > first && round.learning_end <= round.end);
+		learning += round.learning_end - first;
+	}
+	CU_ASSERT(learning < round.end / 50);
+	EQUAL(aiming_round_of(aiming, UINT64_MAX - 1).end, UINT64_MAX);
+	aiming_free(aiming);
+	scenario_free(frame);
+}
+
+#define FUZZ "$ORDEAL fuzz --protocol abd --seed 77 "
+
+/* Merging two databases with the same runs compares their fingerprints. */
+static void jobs_shards_and_resuming_give_the_same_search(void)
+{
+	shell_begin();
+	EQUAL(shell(FUZZ "--runs 400 --jobs 1 --worlds > one && " FUZZ
+			 "--runs 400 --jobs 3 --worlds | cmp - one"),
+	      0);
+	EQUAL(shell("grep '^  points  *[1-9][0-9]* seen, [1-9][0-9]* hit' one"), 0);
+	EQUAL(shell("sed -n '/^400 runs/,$p' one > summary"), 0);
+	EQUAL(shell("for runs in 100 200 400; do " FUZZ "--runs $runs --db resumed.db --resume "
+		    "> resumed || exit; done; cmp resumed summary"),
+	      0);
+	EQUAL(shell("for i in 1 2 3; do " FUZZ "--runs 400 --shard $i/3 --db $i.db || exit; done; "
+		    "$ORDEAL merge 1.db 2.db 3.db | grep -v '^  states' > merged; "
+		    "grep -v '^  states' summary | cmp - merged"),
+	      0);
+	shell_end();
+}
+
+static void the_random_strategy_does_not_aim(void)
+{
+	shell_begin();
+	EQUAL(shell(FUZZ "--runs 200 --strategy random --worlds > all"), 0);
+	EQUAL(shell("grep '^  points' all"), 1);
+	EQUAL(shell("$ORDEAL fuzz --protocol abd --seed 276 --runs 1 --strategy random --json | "
+		    "grep '\"points\": 0'"),
+	      0);
+	shell_end();
+}
+
+CU_TestInfo aiming_tests[] = {
+	{"aims prefer the rare point and the run that reached it",
+	 aims_prefer_the_rare_point_and_the_run_that_reached_it},
+	{"learning runs become rare", learning_runs_become_rare},
+	{"jobs, shards and resuming give the same search",
+	 jobs_shards_and_resuming_give_the_same_search},
+	{"the random strategy does not aim", the_random_strategy_does_not_aim},
+	CU_TEST_INFO_NULL,
+};
