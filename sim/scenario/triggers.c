@@ -1,6 +1,6 @@
 /* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/scenario/types.h"
-#include "sim/supervisor/points/operations.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>

@@ -12,7 +12,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/supervisor/files/open_file.h"
-#include "sim/supervisor/points/operations.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/files/pattern.h"
 #include "sim/world/core/pcg.h"
 

@@ -12,7 +12,7 @@
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/files/pattern.h"
 #include "sim/supervisor/kernel/task.h"
-#include "sim/supervisor/points/operations.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/points/point_text.h"
 
 /* A point's kind is an enum file_operation, or this. */

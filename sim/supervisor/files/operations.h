@@ -1,6 +1,6 @@
 /* Describes the system calls that operate on a node's own disk. This changes no state. */
-#ifndef SIM_SUPERVISOR_POINTS_OPERATIONS_H
-#define SIM_SUPERVISOR_POINTS_OPERATIONS_H
+#ifndef SIM_SUPERVISOR_FILES_OPERATIONS_H
+#define SIM_SUPERVISOR_FILES_OPERATIONS_H
 
 #include "sim/supervisor/files/files.h"
 

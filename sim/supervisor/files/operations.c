@@ -1,5 +1,5 @@
 /* See operations.h. */
-#include "sim/supervisor/points/operations.h"
+#include "sim/supervisor/files/operations.h"
 
 #include <assert.h>
 #include <string.h>
