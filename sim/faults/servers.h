@@ -17,7 +17,8 @@ struct server_fault {
  * Both are copied. */
 void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
 			  const char *text);
-/* Whether a node that the cluster needs has stopped on a damaged file, as its fault model allows. */
+/* Whether a node that the cluster needs has stopped on a damaged file, as its fault model allows.
+ */
 bool faults_damage_has_stopped_cluster(struct world *world);
 
 #endif

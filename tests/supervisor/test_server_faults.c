@@ -48,9 +48,11 @@ static void test_stalled_sync(void)
 	CONTAINS(observe("--set disk.sync=90ms", "{at: 50ms, stalled_sync: n1, for: 250ms}, "
 						 "{at: 280ms, pause: n1, for: 40ms}"),
 		 "lasted until 320");
-	/* A sync of the other file is in progress, and must not take the place of the named call. */
-	CONTAINS(observe("--set disk.sync=20ms", "{at: 200ms, before: call fdatasync a, stalled_sync: n1, for: 200ms}, "
-						 "{at: 600ms, before: call fdatasync b, stalled_sync: n1, for: 200ms}"),
+	/* A sync of the other file is in progress, and must not take the place of the named call.
+	 */
+	CONTAINS(observe("--set disk.sync=20ms",
+			 "{at: 200ms, before: call fdatasync a, stalled_sync: n1, for: 200ms}, "
+			 "{at: 600ms, before: call fdatasync b, stalled_sync: n1, for: 200ms}"),
 		 "a sync of a lasted until 4");
 	CONTAINS(shell_text("out/latest/node-log.txt"), "a sync of b lasted until 8");
 	shell_end();
@@ -73,9 +75,9 @@ static void test_freeze(void)
 	CONTAINS(log, "continued at 600 with 0 bytes");
 	/* Children stop too, and so does a program that restarts during the fault. */
 	observe("--set 'server.command=[sh, -c, \"(sleep 0.3; echo child) & echo boot; "
-		      "exec sleep 99\"]'",
-		      "{at: 100ms, freeze: n1, for: 300ms}, {at: 500ms, freeze: n1, for: 300ms}, "
-		      "{at: 600ms, crash: n1, for: 10ms}");
+		"exec sleep 99\"]'",
+		"{at: 100ms, freeze: n1, for: 300ms}, {at: 500ms, freeze: n1, for: 300ms}, "
+		"{at: 600ms, crash: n1, for: 10ms}");
 	EQUAL(shell("grep -E '^ +0.40.* child$' out/latest/node-log.txt && "
 		    "grep -E '^ +0.80.* boot$' out/latest/node-log.txt"),
 	      0);
@@ -106,8 +108,8 @@ static const char *damage(const char *keys)
 {
 	char faults[200];
 
-	snprintf(faults, sizeof(faults), "{at: 300ms, rot: n1, %s}, {at: 400ms, power_cut: n1, for: 1ms}",
-		 keys);
+	snprintf(faults, sizeof(faults),
+		 "{at: 300ms, rot: n1, %s}, {at: 400ms, power_cut: n1, for: 1ms}", keys);
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
 		   "run: {duration: 1s, seeds: 1..1}\nexpect: [safe]\nserver:\n  timeout: 10ms\n"

@@ -72,8 +72,7 @@ static struct inode *damage_one(struct files *files, const struct files_damage *
 
 	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
 		if (inode->volume != VOLUME_DISK || !S_ISREG(inode->mode) || !inode->parent ||
-		    inode->sync_history < history ||
-		    !file_faults_match(damage->pattern, inode))
+		    inode->sync_history < history || !file_faults_match(damage->pattern, inode))
 			continue;
 		matches = array_reserve(matches, count, 1, sizeof(*matches));
 		matches[count++] = inode;
@@ -97,8 +96,8 @@ bool files_damage(struct files *files, const struct files_damage *damage, struct
 	assert(damage->bit < 8);
 	if (files->faults_suspended)
 		return false;
-	struct inode *inode = damage_one(files, damage,
-					 *damage->pattern ? NEVER_SYNCED : SYNCED_WRITES, description);
+	struct inode *inode = damage_one(
+		files, damage, *damage->pattern ? NEVER_SYNCED : SYNCED_WRITES, description);
 
 	if (!inode && !*damage->pattern)
 		inode = damage_one(files, damage, SYNCED_UNCHANGED, description);

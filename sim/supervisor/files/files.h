@@ -76,7 +76,8 @@ enum files_sync_result {
 	FILES_SYNC_IO_ERROR, /* EIO */
 	FILES_SYNC_NO_SPACE  /* ENOSPC */
 };
-/* Gives the oldest sync its result. It finishes unless it is stalled. Run the machine afterwards. */
+/* Gives the oldest sync its result. It finishes unless it is stalled. Run the machine afterwards.
+ */
 void files_sync_done(struct files *files, enum files_sync_result result);
 
 /* Makes all changes durable at once, such as those of a setup command that has ended. */

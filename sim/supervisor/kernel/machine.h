@@ -68,7 +68,7 @@ struct machine {
 	 * sets it before a call, that call has no effect yet. */
 	void (*observer)(struct task *task, bool finished);
 	bool halted;
-	struct machine_state *state;    /* Private. */
+	struct machine_state *state; /* Private. */
 };
 
 struct process {

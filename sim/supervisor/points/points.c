@@ -10,9 +10,9 @@
 
 #include "sim/base/array.h"
 #include "sim/supervisor/effects.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/files/pattern.h"
 #include "sim/supervisor/kernel/task.h"
-#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/points/point_text.h"
 
 /* A point's kind is an enum file_operation, or this. */

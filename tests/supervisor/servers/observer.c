@@ -1,6 +1,6 @@
 /*
- * Prints what a program sees of the faults of its process and files. Times are in milliseconds since
- * its start.
+ * Prints what a program sees of the faults of its process and files. Times are in milliseconds
+ * since its start.
  *
  *     observer syncs            syncs the files `a` and `b` in two processes, and prints slow syncs
  *     observer listen           prints each gap in its own time, and the bytes that arrived in it

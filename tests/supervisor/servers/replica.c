@@ -131,10 +131,12 @@ static bool exchange(int fd, uint64_t key, struct version *version)
 						 .sin_port = htons(PEER_PORT),
 						 .sin_addr.s_addr = inet_addr(addresses[i])};
 
-			sendto(fd, &request, sizeof(request), 0, (struct sockaddr *)&to, sizeof(to));
+			sendto(fd, &request, sizeof(request), 0, (struct sockaddr *)&to,
+			       sizeof(to));
 		}
 		while (poll(&(struct pollfd){fd, POLLIN, 0}, 1, RETRY_MS << try) > 0) {
-			if (recv(fd, &response, sizeof(response), 0) < 0 || response.round != rounds)
+			if (recv(fd, &response, sizeof(response), 0) < 0 ||
+			    response.round != rounds)
 				continue;
 			if (response.version.stamp > version->stamp)
 				*version = response.version;
@@ -154,7 +156,8 @@ static int perform(int fd, uint64_t key, uint64_t *value)
 	if (!exchange(fd, key, &newest))
 		return 500;
 	if (*value) /* Values are unique, so they break ties. */
-		newest = (struct version){((newest.stamp >> 32) + 1) << 32 | (uint32_t)*value, *value};
+		newest = (struct version){((newest.stamp >> 32) + 1) << 32 | (uint32_t)*value,
+					  *value};
 	*value = newest.value;
 	return !exchange(fd, key, &newest) ? 500 : *value ? 200 : 404;
 }
@@ -180,8 +183,8 @@ static void serve_client(int connection, int peers)
 	int size = snprintf(body, sizeof(body), "%llu", (unsigned long long)value);
 
 	size = snprintf(text, sizeof(text),
-			"HTTP/1.1 %d X\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s", status,
-			size, body);
+			"HTTP/1.1 %d X\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s",
+			status, size, body);
 	send(connection, text, (size_t)size, MSG_NOSIGNAL);
 }
 
