@@ -100,6 +100,7 @@ static const struct corpus_entry *choose_point(const struct corpus *corpus, stru
 
 	for (size_t i = 0; i < corpus->count; i++)
 		total += rarity(&corpus->entries[i]);
+	assert(total > 0);
 	for (uint64_t left = pcg32_next64(pcg) % total; left >= rarity(entry); entry++)
 		left -= rarity(entry);
 	return entry;
