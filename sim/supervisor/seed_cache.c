@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 
 #include "sim/base/array.h"
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 
 enum { SHARED_BYTES = 1 << 30, PRIVATE_BYTES = 256 << 20, PAGE = 4096, STAT_BLOCK = 512 };
 

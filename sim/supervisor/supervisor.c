@@ -15,7 +15,7 @@
 #include "sim/supervisor/checkpoint/checkpoint.h"
 #include "sim/supervisor/commands.h"
 #include "sim/supervisor/effects.h"
-#include "sim/supervisor/files/listing.h"
+#include "sim/supervisor/host/listing.h"
 #include "sim/supervisor/maelstrom.h"
 #include "sim/supervisor/net/net.h"
 #include "sim/supervisor/node.h"

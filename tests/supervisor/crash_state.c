@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/path.h"
 #include "tests/supervisor/harness.h"

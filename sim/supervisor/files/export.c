@@ -14,7 +14,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/encoding.h"
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 
 /* Other tools must be able to copy and delete the result. */

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
-#include "sim/supervisor/files/listing.h"
+#include "sim/supervisor/host/listing.h"
 
 /* Python compiles a module again if the time stamp of its source differs from the cached one. */
 static bool shows_real_time(const char *path)

@@ -6,7 +6,7 @@
 #include <sys/sysmacros.h>
 
 #include "sim/supervisor/files/host_files.h"
-#include "sim/supervisor/files/library_cache.h"
+#include "sim/supervisor/host/library_cache.h"
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/path.h"
 #include "sim/supervisor/files/proc.h"

@@ -13,7 +13,7 @@
 #include "sim/supervisor/files/calls.h"
 #include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/holes.h"
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/open_file.h"
 

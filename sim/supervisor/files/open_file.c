@@ -15,7 +15,7 @@
 #include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/host_files.h"
 #include "sim/supervisor/files/locks.h"
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/proc.h"
 #include "sim/supervisor/files/watch.h"

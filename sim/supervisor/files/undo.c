@@ -12,7 +12,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/ranges.h"
 #include "sim/world/core/pcg.h"
 

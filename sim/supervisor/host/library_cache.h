@@ -3,8 +3,8 @@
  * alone moves a program's mappings. So a node gets only the entries of the C library, and those
  * outside the default directories, which the dynamic loader would not find without the cache.
  */
-#ifndef SIM_SUPERVISOR_FILES_LIBRARY_CACHE_H
-#define SIM_SUPERVISOR_FILES_LIBRARY_CACHE_H
+#ifndef SIM_SUPERVISOR_HOST_LIBRARY_CACHE_H
+#define SIM_SUPERVISOR_HOST_LIBRARY_CACHE_H
 
 #include "sim/base/text_buffer.h"
 

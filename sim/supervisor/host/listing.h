@@ -1,6 +1,6 @@
 /* The listings of host directories, which stay fixed while one Ordeal command runs. */
-#ifndef SIM_SUPERVISOR_FILES_LISTING_H
-#define SIM_SUPERVISOR_FILES_LISTING_H
+#ifndef SIM_SUPERVISOR_HOST_LISTING_H
+#define SIM_SUPERVISOR_HOST_LISTING_H
 
 #include "sim/base/text_buffer.h"
 

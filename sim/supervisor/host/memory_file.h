@@ -1,7 +1,7 @@
 /* Anonymous memory files. After their creation they fail only if memory runs out, which ends the
  * process through out_of_memory(). */
-#ifndef SIM_SUPERVISOR_FILES_MEMORY_FILE_H
-#define SIM_SUPERVISOR_FILES_MEMORY_FILE_H
+#ifndef SIM_SUPERVISOR_HOST_MEMORY_FILE_H
+#define SIM_SUPERVISOR_HOST_MEMORY_FILE_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "sim/supervisor/files/library_cache.h"
+#include "sim/supervisor/host/library_cache.h"
 
 #include <fcntl.h>
 #include <stdbool.h>

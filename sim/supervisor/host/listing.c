@@ -2,7 +2,7 @@
  * See listing.h. Python lists the folder of its script, so an unrelated new file there would change
  * a run. The first supervisor that lists a directory therefore stores the result for all others.
  */
-#include "sim/supervisor/files/listing.h"
+#include "sim/supervisor/host/listing.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/supervisor/files/memory_file.h"
+#include "sim/supervisor/host/memory_file.h"
 
 static int shared = -1;
 static struct text pairs; /* A copy of the start of the shared file. */
