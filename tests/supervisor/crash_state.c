@@ -10,9 +10,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/path.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "tests/supervisor/harness.h"
 #include "tests/tests.h"
 

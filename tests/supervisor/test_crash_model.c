@@ -1,9 +1,9 @@
 /* The crash model of sim/supervisor/files, without a traced program. */
 #include <errno.h>
 
-#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/path.h"
+#include "sim/supervisor/host/memory_file.h"
 #include "sim/world/core/pcg.h"
 #include "tests/tests.h"
 

@@ -3,7 +3,7 @@
 #ifndef SIM_SUPERVISOR_CHECKPOINT_STORE_H
 #define SIM_SUPERVISOR_CHECKPOINT_STORE_H
 
-#include "sim/supervisor/files/ranges.h"
+#include "sim/supervisor/host/ranges.h"
 #include "sim/supervisor/kernel/frozen.h"
 
 /* A copy is a sequence of extents in `bytes`, and is named by its position there. */

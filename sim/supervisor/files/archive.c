@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
+#include "sim/supervisor/host/memory_file.h"
 
 /* An entry of the index. Its name, its text, its ranges of pages and its own entries follow. */
 struct record {

@@ -7,8 +7,8 @@
 #define SIM_SUPERVISOR_FILES_CONTENT_H
 
 #include "sim/supervisor/files/disk.h"
-#include "sim/supervisor/files/ranges.h"
 #include "sim/supervisor/files/undo.h"
+#include "sim/supervisor/host/ranges.h"
 
 struct content {
 	struct disk *disk;

@@ -14,8 +14,8 @@
 
 #include "sim/base/array.h"
 #include "sim/base/encoding.h"
-#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
+#include "sim/supervisor/host/memory_file.h"
 
 /* Other tools must be able to copy and delete the result. */
 enum { PATH_BYTES_MAX = 1024, DEPTH_MAX = 64, SIZE_MAX_GIB = 64, DIFFERENCES_MAX = 100 };

@@ -6,10 +6,10 @@
 #include <sys/sysmacros.h>
 
 #include "sim/supervisor/files/host_files.h"
-#include "sim/supervisor/host/library_cache.h"
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/path.h"
 #include "sim/supervisor/files/proc.h"
+#include "sim/supervisor/host/library_cache.h"
 #include "sim/supervisor/net/net.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))

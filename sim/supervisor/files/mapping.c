@@ -13,9 +13,9 @@
 #include "sim/supervisor/files/calls.h"
 #include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/holes.h"
-#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/open_file.h"
+#include "sim/supervisor/host/memory_file.h"
 
 /* Reads the real /proc/PID/maps, one mapping at a time. */
 struct reader {

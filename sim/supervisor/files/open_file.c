@@ -15,10 +15,10 @@
 #include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/host_files.h"
 #include "sim/supervisor/files/locks.h"
-#include "sim/supervisor/host/memory_file.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/proc.h"
 #include "sim/supervisor/files/watch.h"
+#include "sim/supervisor/host/memory_file.h"
 
 /* Data passes through the supervisor in pieces of this size. */
 static unsigned char chunk[1 << 20];

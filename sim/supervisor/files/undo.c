@@ -13,7 +13,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/supervisor/host/memory_file.h"
-#include "sim/supervisor/files/ranges.h"
+#include "sim/supervisor/host/ranges.h"
 #include "sim/world/core/pcg.h"
 
 static int64_t next_multiple(int64_t offset, int64_t unit)

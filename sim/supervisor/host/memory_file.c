@@ -11,7 +11,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/supervisor/carrier/reopen.h"
-#include "sim/supervisor/files/ranges.h"
+#include "sim/supervisor/host/ranges.h"
 
 /* Descriptors that stay free for the rest of the supervisor. */
 enum { SPARE_DESCRIPTORS = 128 };

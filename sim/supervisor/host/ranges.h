@@ -1,6 +1,6 @@
 /* A set of integers, stored as sorted intervals that neither overlap nor touch. */
-#ifndef SIM_SUPERVISOR_FILES_RANGES_H
-#define SIM_SUPERVISOR_FILES_RANGES_H
+#ifndef SIM_SUPERVISOR_HOST_RANGES_H
+#define SIM_SUPERVISOR_HOST_RANGES_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-#include "sim/supervisor/files/ranges.h"
+#include "sim/supervisor/host/ranges.h"
 
 #include <string.h>
 
