@@ -70,8 +70,7 @@ static uint64_t run_work(const struct scenario *scenario, const struct run_optio
 bool takes_closer_look(const struct run_result *result, struct run_options *how,
 		       struct course *first)
 {
-	if (how->held_to && result->check.verdict[JUDGE_NOT_DETERMINISTIC] == VIOLATED &&
-	    external_excuse_divergence()) {
+	if (how->held_to && trial_has_diverged(result) && external_excuse_divergence()) {
 		how->closely = false;
 		how->held_to = NULL;
 		return true;

@@ -58,4 +58,13 @@ void trials_keep_workers(bool keep);
 unsigned trials(const struct candidate *, unsigned count, struct trial_limits *limits,
 		const char *finding_id, struct convicted *);
 
+/* Returns whether the run differed from an earlier execution. The verdict for that is "unknown" if
+ * a limit of the host could be the cause, but the in-process supervisor could be the cause too. */
+static inline bool trial_has_diverged(const struct run_result *result)
+{
+	enum verdict verdict = result->check.verdict[JUDGE_NOT_DETERMINISTIC];
+
+	return verdict == VIOLATED || verdict == UNKNOWN;
+}
+
 #endif
