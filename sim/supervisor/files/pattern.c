@@ -12,8 +12,9 @@ bool file_pattern_matches(const char *pattern, const char *path)
 		return !*pattern || fnmatch(pattern, strrchr(path, '/') + 1, 0) == 0;
 	while (fnmatch(pattern, path, 0) != 0) {
 		path = strchr(path, '/');
-		if (!path++)
+		if (!path)
 			return false;
+		path++;
 	}
 	return true;
 }
