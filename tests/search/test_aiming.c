@@ -100,7 +100,7 @@ static void learning_runs_become_rare(void)
 
 #define FUZZ "$ORDEAL fuzz --protocol abd --seed 77 "
 
-/* Merging two databases with the same runs compares their fingerprints. */
+/* Compares the scenarios for several jobs, and the summaries for shards and resuming. */
 static void jobs_shards_and_resuming_give_the_same_search(void)
 {
 	shell_begin();
