@@ -104,9 +104,10 @@ void image_enter(void)
 		return;
 	if (!switch_supported())
 		decline("this computer lacks FSGSBASE (Linux 5.9) or XSAVEOPT", "");
-	char *region = mmap((void *)(uintptr_t)REGION_ADDRESS, (size_t)REGION_BYTES,
-			    PROT_READ | PROT_WRITE | PROT_EXEC, MAP_SHARED | MAP_FIXED_NOREPLACE,
-			    REGION_DESCRIPTOR, 0);
+	/* With a constant address, gcc -O2 assumes an empty object and warns about each access. */
+	char *volatile region = mmap((void *)(uintptr_t)REGION_ADDRESS, (size_t)REGION_BYTES,
+				     PROT_READ | PROT_WRITE | PROT_EXEC,
+				     MAP_SHARED | MAP_FIXED_NOREPLACE, REGION_DESCRIPTOR, 0);
 
 	if ((uintptr_t)region != REGION_ADDRESS)
 		decline("this computer refused executable shared memory: ", strerror(errno));
