@@ -127,7 +127,7 @@ all-steps: ONCE := --once
 # Debian has no Consul, so its scenario runs only where the program is installed.
 all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
 # A scenario in scenarios/bugs needs the version that has the bug. These need Debian 12's etcd.
-ETCD_BUGS := compaction-crash defragment-full-disk retried-read stalled-leader
+ETCD_BUGS := compaction-crash defragment-full-disk first-boot flipped-bit retried-read stalled-leader
 all-steps: $(if $(findstring 3.4.23,$(shell etcd --version 2>&1)),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 

@@ -1,0 +1,37 @@
+# etcd issue 14102. Versions 3.4.23 and 3.5.16 have no checksum on the values in their database.
+scenario: 1
+name: etcd-flipped-bit
+shows: After one bit has flipped on one of three etcd servers, that server returns a value that no client wrote.
+
+server:
+  name: etcd
+  install: apt-get install etcd-server
+  command: >-
+    etcd --name {{node}} --data-dir data --initial-cluster {{peers}}
+    --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://{{address}}:2380
+    --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://{{address}}:2379
+  vars:
+    peers: {each: "{{node}}=http://{{address}}:2380", join: ","}
+  ports: {client: 2379}
+  ready: ready to serve client requests
+  roles:
+    leader: became leader at term ([0-9]+)
+    follower: became follower at term ([0-9]+)
+  client: {type: etcd}
+  timeout: 2s
+  survives: {rot: true}
+
+cluster: {nodes: 3}
+workload:
+  clients: 1
+  script:
+    - {at: 3s, client: c1, asks: n1, to: write k0}
+    - {at: 7s, client: c1, asks: n1, to: read k0}
+run: {duration: 8s, safety_only: true}
+
+faults:
+  # The value of k0. In version 3.5.16, it is at offset 12809.
+  - {at: 4s, rot: n1, file: snap/db, damage: flip, offset: 8713, bit: 1}
+  - {at: 4100ms, crash: n1, for: 500ms}
+expect:
+  - violation: {of: linearizability, within: 1}
