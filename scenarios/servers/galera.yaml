@@ -33,7 +33,7 @@ server:
       wsrep_provider = /usr/lib/libgalera_smm.so
       wsrep_cluster_address = gcomm://{{peers}}
       wsrep_node_address = {{address}}
-      wsrep_provider_options = "gcache.size=4M; pc.wait_prim=no; {{timeouts}}"
+      wsrep_provider_options = "gcache.size={{gcache}}; gcache.page_size=1M; pc.wait_prim=no; {{timeouts}}"
       socket = /tmp/mysql.sock
     # All nodes start from one cluster state, so that they need no state transfer at first.
     seed.sh: |
@@ -93,7 +93,13 @@ server:
     timeouts: >-
       evs.keepalive_period=PT0.2S; evs.inactive_check_period=PT0.1S; evs.join_retrans_period=PT0.2S;
       evs.suspect_timeout=PT1S; evs.inactive_timeout=PT3S; evs.install_timeout=PT1.5S
+    # A node that has missed more than its donor's cache holds gets a full state transfer.
+    gcache: {n1: 4M, default: 32K}
     flags: []
+  commands:
+    rebuild-table: mariadb --no-defaults -S /tmp/mysql.sock -u root -e 'ALTER TABLE ordeal.kv FORCE'
+    # Takes the node out of flow control and pauses its replication, as a backup does.
+    lock-tables: mariadb --no-defaults -S /tmp/mysql.sock -u root -e 'FLUSH TABLES WITH READ LOCK; DO SLEEP(0.2)'
   ready: Synchronized with group, ready for connections
   client: {type: mysql, isolation: repeatable-read}
   timeout: 3s
