@@ -71,20 +71,22 @@ static void add_statm(const struct process *process, struct text *out)
 	text_add(out, "%d %d 0 0 0 0 0\n", VIRTUAL_KIB / 4, RESIDENT_KIB / 4);
 }
 
-static void add_status(const struct process *process, struct text *out)
+static void add_status(const struct task *task, struct text *out)
 {
-	text_add(out, "Name:\t%s\nUmask:\t%04o\nState:\tR (running)\n", name_of(process),
+	const struct process *process = task->process;
+
+	text_add(out, "Name:\t%s\nUmask:\t%04o\nState:\tR (running)\n", task->name,
 		 node_process(process)->umask);
-	text_add(out, "Tgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n", process->id, process->id,
+	text_add(out, "Tgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n", process->id, task->id,
 		 parent_of(process));
 	for (const char *kind = "UG"; *kind; kind++)
 		text_add(out, "%cid:\t%d\t%d\t%d\t%d\n", *kind, KERNEL_USER_ID, KERNEL_USER_ID,
 			 KERNEL_USER_ID, KERNEL_USER_ID);
 	text_add(out, "VmPeak:\t%8d kB\nVmSize:\t%8d kB\nVmHWM:\t%8d kB\nVmRSS:\t%8d kB\n",
 		 VIRTUAL_KIB, VIRTUAL_KIB, RESIDENT_KIB, RESIDENT_KIB);
-	text_add(out,
-		 "VmSwap:\t       0 kB\nThreads:\t%d\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n",
-		 thread_count(process));
+	text_add(out, "VmSwap:\t       0 kB\nThreads:\t%d\n", thread_count(process));
+	task_describe_signals(task, out);
+	text_add(out, "Cpus_allowed:\t1\nCpus_allowed_list:\t0\n");
 }
 
 static void add_limits(const struct process *process, struct text *out)
@@ -156,8 +158,7 @@ static const struct process_file {
 		     {"oom_score_adj", S_IFREG, NULL, "0\n"},
 		     {"root", S_IFLNK, NULL, "/"},
 		     {"stat", S_IFREG, add_stat, NULL},
-		     {"statm", S_IFREG, add_statm, NULL},
-		     {"status", S_IFREG, add_status, NULL}};
+		     {"statm", S_IFREG, add_statm, NULL}};
 enum { PROCESS_FILES = sizeof(process_files) / sizeof(*process_files) };
 
 static void generate_process_file(const struct inode *inode, struct process *reader,
@@ -174,7 +175,7 @@ static void generate_process_file(const struct inode *inode, struct process *rea
 		text_add(out, "%s", file->text);
 }
 
-/* Returns the thread of a file `comm`, whose directory has the thread's ID as its name, or NULL. */
+/* Returns the thread of a file whose directory has the thread's ID as its name, or NULL. */
 static struct task *named_thread(const struct inode *inode, const struct process *reader)
 {
 	const struct process *process = find_process(reader, inode->process);
@@ -191,6 +192,16 @@ static void generate_name(const struct inode *inode, struct process *reader, str
 
 	if (task)
 		text_add(out, "%s\n", task->name);
+}
+
+/* If the main thread has ended, another one stands in for it. */
+static void generate_status(const struct inode *inode, struct process *reader, struct text *out)
+{
+	const struct process *process = find_process(reader, inode->process);
+	const struct task *task = named_thread(inode, reader);
+
+	if (process && process->tasks)
+		add_status(task ? task : process->tasks, out);
 }
 
 long proc_write(const struct inode *inode, struct io *io)
@@ -297,6 +308,7 @@ static void populate_process(struct inode *directory, struct process *reader)
 	for (size_t i = 0; i < PROCESS_FILES; i++)
 		add(directory, process_files[i].name, process_files[i].type)->generate =
 			generate_process_file;
+	add(directory, "status", S_IFREG)->generate = generate_status;
 	struct inode *name = add(directory, "comm", S_IFREG);
 	name->mode |= S_IWUSR;
 	name->generate = generate_name;

@@ -267,9 +267,13 @@ static bool perform_quietly(struct tracee *tracee)
 		if ((arguments[3] & (MAP_SHARED | MAP_ANONYMOUS)) != MAP_ANONYMOUS)
 			return false;
 		break;
+	case SYS_madvise:
+		if ((uint32_t)arguments[2] <= TRACEE_LAST_ADVICE)
+			break;
+		tracee_return(tracee, -EINVAL);
+		return true;
 	case SYS_mprotect:
 	case SYS_munmap:
-	case SYS_madvise:
 	case SYS_brk: break;
 	default: return false;
 	}

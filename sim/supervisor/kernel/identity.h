@@ -12,4 +12,7 @@ void machine_skip_ids(struct machine *machine, int id);
 /* Appends the auxiliary vector of the process's program, as /proc/PID/auxv shows it. */
 void process_auxiliary_vector(const struct process *process, struct text *out);
 
+/* Appends the lines of /proc/PID/status from SigPnd to SigCgt. */
+void task_describe_signals(const struct task *task, struct text *out);
+
 #endif

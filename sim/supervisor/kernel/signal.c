@@ -3,10 +3,12 @@
  * kernel just builds the frame, for which the real handler is installed at the first delivery.
  * Signals arrive only while a thread is stopped at a call or fault, so that they are repeatable.
  */
+#include <inttypes.h>
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
+#include "sim/supervisor/kernel/identity.h"
 #include "sim/supervisor/kernel/internal.h"
 
 #define UNBLOCKABLE (signal_bit(SIGKILL) | signal_bit(SIGSTOP))
@@ -98,6 +100,25 @@ siginfo_t *signal_of_timer(struct process *process, int timer_id)
 uint64_t task_pending_signals(const struct task *task)
 {
 	return task->state->pending.set | task->process->state->pending.set;
+}
+
+void task_describe_signals(const struct task *task, struct text *out)
+{
+	const struct process_state *process = task->process->state;
+	uint64_t ignored = 0, caught = 0;
+
+	for (int signal = 1; signal <= SIGNALS; signal++) {
+		uint64_t handler = process->actions[signal - 1].handler;
+
+		if (handler == (uintptr_t)SIG_IGN)
+			ignored |= UINT64_C(1) << (signal - 1);
+		else if (handler != (uintptr_t)SIG_DFL)
+			caught |= UINT64_C(1) << (signal - 1);
+	}
+	text_add(out, "SigPnd:\t%016" PRIx64 "\nShdPnd:\t%016" PRIx64 "\n",
+		 task->state->pending.set, process->pending.set);
+	text_add(out, "SigBlk:\t%016" PRIx64 "\nSigIgn:\t%016" PRIx64 "\nSigCgt:\t%016" PRIx64 "\n",
+		 task->state->mask, ignored, caught);
 }
 
 bool task_take_signal(struct task *task, uint64_t set, siginfo_t *info)

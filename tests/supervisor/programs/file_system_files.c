@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 #include <pwd.h>
+#include <signal.h>
 #include <sys/auxv.h>
 
 static char text[1 << 16];
@@ -91,6 +92,47 @@ static void thread_names(void)
 	fputs(contents("/proc/self/comm"), stdout);
 }
 
+static void show_signal(const char *path, const char *field, int number)
+{
+	const char *line = strstr(contents(path), field);
+
+	printf("%s %d\n", field,
+	       line ? (int)(strtoull(line + strlen(field), NULL, 16) >> (number - 1) & 1) : -1);
+}
+
+static void *show_signals(void *created)
+{
+	static const char *const fields[] = {"SigPnd:", "ShdPnd:", "SigBlk:", "SigIgn:", "SigCgt:"};
+	char path[64];
+	sigset_t blocked;
+
+	pthread_barrier_wait(created); /* pthread_create() blocks all signals of its caller. */
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGUSR1);
+	pthread_sigmask(SIG_BLOCK, &blocked, NULL);
+	signal(SIGUSR1, _exit);
+	signal(SIGUSR2, SIG_IGN);
+	raise(SIGUSR1);
+	snprintf(path, sizeof(path), "/proc/self/task/%d/status", gettid());
+	for (size_t i = 0; i < sizeof(fields) / sizeof(*fields); i++) {
+		show_signal(path, fields[i], SIGUSR1);
+		show_signal(path, fields[i], SIGUSR2);
+		show_signal("/proc/self/status", fields[i], SIGUSR1);
+	}
+	return NULL;
+}
+
+static void thread_signals(void)
+{
+	pthread_t thread;
+	pthread_barrier_t created;
+
+	pthread_barrier_init(&created, NULL, 2);
+	pthread_create(&thread, NULL, show_signals, &created);
+	pthread_barrier_wait(&created);
+	pthread_join(thread, NULL);
+}
+
 static void auxiliary_vector(void)
 {
 	unsigned long entry[2];
@@ -111,6 +153,7 @@ int main(void)
 	auxiliary_vector();
 	in_child(auxiliary_vector);
 	thread_names();
+	thread_signals();
 	SHOW(strncmp(contents("/proc/meminfo"), "MemTotal:", 9));
 	SHOW(strncmp(contents("/proc/stat"), "cpu ", 4));
 	SHOW(strncmp(contents("/proc/cpuinfo"), "processor", 9));

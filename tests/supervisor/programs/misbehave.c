@@ -2,6 +2,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
@@ -63,6 +64,9 @@ static void describe_computer(void)
 	struct rlimit files;
 	cpu_set_t cpus;
 
+	/* Linux 6.13 has added the advice 102, MADV_GUARD_INSTALL. */
+	if (madvise(NULL, 0, MADV_DONTNEED) || !madvise(NULL, 0, 102) || errno != EINVAL)
+		exit(1);
 	uname(&name);
 	sysinfo(&info);
 	getrlimit(RLIMIT_NOFILE, &files);
