@@ -129,6 +129,8 @@ all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.ya
 # A scenario in scenarios/bugs needs the version that has the bug. These need Debian 12's etcd.
 ETCD_BUGS := compaction-crash defragment-full-disk first-boot flipped-bit retried-read stalled-leader
 all-steps: $(if $(findstring 3.4.23,$(shell etcd --version 2>&1)),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
+REDIS_BUGS := $(filter scenarios/bugs/redis%,$(SERVER_BUGS:.yaml=))
+all-steps: $(if $(findstring v=7.0.15,$(shell redis-server --version 2>&1)),$(REDIS_BUGS))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.

@@ -31,6 +31,7 @@ cluster:
       vars:
         hosts: {each: "{{node}}"}
       ready: ready to accept connections
+      exit_within: 6s  # If its recovery fails, version 15 rejects connections for 5 s before it exits.
       commands:
         create-table:
           command: >-

@@ -54,6 +54,7 @@ server:
     promote: {command: "{{bin}}/pg_ctl -D data promote", target: n2}
     checkpoint: ["{{psql}}", CHECKPOINT]
   ready: ready to accept (read-only )?connections
+  exit_within: 6s  # If its recovery fails, version 15 rejects connections for 5 s before it exits.
   client:
     type: postgres
     isolation: serializable

@@ -18,6 +18,7 @@ server:
     bin: /usr/lib/postgresql/*/bin  # The highest installed version.
     flags: []
   ready: ready to accept connections
+  exit_within: 6s  # If its recovery fails, version 15 rejects connections for 5 s before it exits.
   client: {type: postgres, isolation: serializable}
 
 cluster: {nodes: 1}

@@ -1,0 +1,25 @@
+# A snapshot fails while no change is unsaved. The server refuses writes until a snapshot succeeds, but
+# starts one only after a change.
+scenario: 1
+name: redis-failed-snapshot
+shows: After one failed snapshot, Redis refuses writes until an operator requests another snapshot.
+
+server:
+  name: redis
+  install: apt-get install redis-server
+  command: "{{bin}}-server --save '2 1'"
+  vars:
+    bin: redis  # For Valkey, a path such as /opt/valkey/bin/valkey.
+  ports: {client: 6379}
+  ready: Ready to accept connections
+  client: {type: redis}
+
+cluster: {nodes: 1}
+workload: {clients: 1, starts: 2s, think: 100ms, mix: {write: 100%}}
+run: {duration: 3s}
+
+faults:
+  - {at: 500ms, write_error: n1, for: 1s}
+  - {at: 1s, run: n1, command: "{{bin}}-cli BGSAVE"}
+expect:
+  - violation: {of: liveness, within: 1}
