@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/input.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/key_rows.h"
 #include "sim/scenario/network/samples.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -49,25 +50,28 @@ static bool is_protocol_option(const char *name)
 	return false;
 }
 
-/* Returns the path of the first section that has a key `name`, or NULL. Only sections that `path`
- * is within count, unless it is NULL. Few scenarios have a server, so its sections come last. */
-static const char *section_with_key(const char *name, const char *path)
+/* Returns the path of the table's first section that has a key `name`, or NULL. Only sections that
+ * `path` is within count, unless it is NULL. */
+static const char *section_in_table(const struct key *table, const char *name, const char *path)
 {
-	const char *in_server = NULL;
-
-	for (const struct key *key = schema; key->name; key++) {
+	for (const struct key *key = table; key->name; key++) {
 		const char *section = section_names[key->section];
 
-		if (key->section == IN_SCENARIO || strstr(section, ".NODE") ||
-		    section_is_of_client(key->section) || strcmp(key->name, name) != 0 ||
-		    (path && !setting_is_within(path, section)))
-			continue;
-		if (key->section < IN_SERVER || key->section > IN_MAELSTROM)
+		if (key->section != IN_SCENARIO && !strstr(section, ".NODE") &&
+		    !section_is_of_client(key->section) && strcmp(key->name, name) == 0 &&
+		    (!path || setting_is_within(path, section)))
 			return section;
-		in_server = in_server ? in_server : section;
 	}
-	if (in_server)
-		return in_server;
+	return NULL;
+}
+
+/* Few scenarios have a server, so its sections come last. */
+static const char *section_with_key(const char *name, const char *path)
+{
+	const char *section = section_in_table(schema, name, path);
+
+	if (section || (section = section_in_table(server_schema, name, path)))
+		return section;
 	return is_protocol_option(name) && (!path || strstr(path, ".options.")) ? "cluster.options"
 										: NULL;
 }

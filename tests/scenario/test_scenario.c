@@ -4,6 +4,7 @@
  * A file in tests/data/scenarios/bad begins with a line `# expect: LINE:COLUMN: MESSAGE` for each
  * complaint that it must raise; " ..." in a message stands for any words.
  */
+#include "sim/scenario/key_rows.h"
 #include "sim/scenario/types.h"
 #include "tests/tests.h"
 
@@ -15,6 +16,12 @@
 #define GOOD "tests/data/scenarios/good"
 
 enum { PATH_SIZE = 512 };
+
+/* Returns the next row of both tables of keys. */
+static const struct key *following(const struct key *key)
+{
+	return key[1].name || key->section != IN_SCENARIO ? key + 1 : server_schema;
+}
 
 static char *text_of(const char *path, size_t *size)
 {
@@ -392,7 +399,7 @@ static void every_key_is_in_everything(void)
 	}
 	char *canonical = all.bytes;
 
-	for (const struct key *key = schema; key->name; key++) {
+	for (const struct key *key = schema; key->name; key = following(key)) {
 		/* Those contradict something else in that file. */
 		bool elsewhere = key->section == IN_VIOLATION || key->section == IN_HOLDS ||
 				 !strcmp(key->name, "think") || !strcmp(key->name, "duplicate") ||
@@ -712,7 +719,7 @@ static void the_reference_has_every_key(void)
 	scenario_reference(file, TEXT_MARKDOWN);
 	scenario_faults(file, TEXT_MARKDOWN);
 	fclose(file);
-	for (const struct key *key = schema; key->name; key++) {
+	for (const struct key *key = schema; key->name; key = following(key)) {
 		snprintf(name, sizeof(name), "\n| `%s` | %s", key->name,
 			 key->type == TYPE_NOT_YET ? "" : key->help);
 		if (key->type != TYPE_NOT_YET)

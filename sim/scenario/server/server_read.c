@@ -1,5 +1,5 @@
 /*
- * Reads the section `server` into the supervisor's settings. The keys are rows of schema.c, but
+ * Reads the section `server` into the supervisor's settings. The keys are in server_keys.c, but
  * their values are stored in JSON objects, and not in struct scenario.
  */
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* The defaults of the keys of `server.client`, as a scenario would write them. The clients apply
- * them, and the rows of sim/scenario/schema.c document them. */
+ * them, and sim/scenario/server/server_keys.c documents them. */
 #ifndef SIM_SUPERVISOR_CLIENTS_DEFAULTS_H
 #define SIM_SUPERVISOR_CLIENTS_DEFAULTS_H
 
