@@ -159,11 +159,28 @@ static void unusual_files_stay_in_the_folder(void)
 	shell_end();
 }
 
+static void names_and_values_stay_text(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario(
+		"[ -e booted ] && exit 1; f=$(printf 'a\\n\\nb'); touch booted \"$f\"; sync; "
+		"seq 9000 > \"$f\"; echo ready; exec sleep 100",
+		"  command: sh start\n  env: {ODD: a $(id)}",
+		"cluster: {nodes: 1}\nfaults: [{at: 1s, power_cut: n1, for: 100ms}]");
+	EQUAL(shell(RUN "--seed 2"), 1);
+	CONTAINS(shell_text(REPORT "report.md"), "$ export 'ODD=a $(id)'\n");
+	CONTAINS(shell_text(REPORT "steps.txt"), " /node/a??b: ");
+	CONTAINS(shell_text(REPORT "log.txt"), "sector writes in /node/a??b");
+	shell_end();
+}
+
 CU_TestInfo bug_reports_tests[] = {
 	{"the listed lost writes match the saved disk", the_lost_writes_match_the_disk},
 	{"the page's command makes the real server fail alike", the_real_server_fails_alike},
 	{"the script repeats a full disk and a command", later_steps_are_repeated},
 	{"the saved disks show one instant of the cluster", the_disks_show_one_instant},
 	{"unusual files and text stay in their place", unusual_files_stay_in_the_folder},
+	{"a file's name stays on its line, and a value in its quotes", names_and_values_stay_text},
 	CU_TEST_INFO_NULL,
 };

@@ -15,7 +15,7 @@ merge() {
 		find "$1/" -mindepth 1 -maxdepth 1 -printf '/.host%p\0' |
 			xargs -0 -r ln -s -t "$root$1" || return
 	fi
-	for file in "$disk$1"/* "$disk$1"/.[!.]*; do
+	for file in "$disk$1"/* "$disk$1"/.[!.]* "$disk$1"/..?*; do
 		[ -e "$file" ] || continue
 		file=${file#"$disk"}
 		rm -f "$root$file"

@@ -1,8 +1,7 @@
 /*
  * Writes report.md. All text of users and servers is in indented code blocks, which no content can
- * end, except for the server's name in the title, which is escaped.
+ * end, except for the server's name, which has no special characters.
  */
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -61,10 +60,7 @@ static json_t *node_disk(const struct report *report)
 
 static void write_title(FILE *out, const struct report *report)
 {
-	fputs("# ", out);
-	for (const char *at = text_of(node_disk(report), "name"); *at; at++)
-		fprintf(out, ispunct((unsigned char)*at) ? "\\%c" : "%c",
-			iscntrl((unsigned char)*at) ? '?' : *at);
+	fprintf(out, "# `%s`", text_of(node_disk(report), "name"));
 	if (report->is_crash)
 		fputs(" exits unexpectedly\n", out);
 	else if (report->is_outage)
@@ -123,8 +119,15 @@ static void write_configuration(FILE *out, const struct report *report)
 	const char *name;
 	json_t *value;
 
-	json_object_foreach (json_object_get(node_disk(report), "env"), name, value)
-		fprintf(out, "$ export %s=%s\n", name, json_string_value(value));
+	json_object_foreach (json_object_get(node_disk(report), "env"), name, value) {
+		struct text assignment = {0};
+
+		text_add(&assignment, "%s=%s", name, json_string_value(value));
+		fputs("$ export", out);
+		shell_word(out, assignment.bytes);
+		fputc('\n', out);
+		free(assignment.bytes);
+	}
 	for (size_t i = 0; i < json_array_size(programs); i++) {
 		const json_t *words = json_object_get(json_array_get(programs, i), "words");
 
@@ -175,6 +178,9 @@ static const char *const fault_meanings[FAULT_KINDS] = {
 	[FAULT_PAUSE] = "The whole machine is suspended.",
 	[FAULT_FULL_DISK] = "Writes that need space fail with ENOSPC.",
 	[FAULT_WRITE_ERROR] = "fsync fails with EIO.",
+	[FAULT_ROT] = "The disk silently damages a file.",
+	[FAULT_READ_ERROR] = "This fraction of the reads from the disk fails with EIO.",
+	[FAULT_FREEZE] = "The processes stop, but their kernel still accepts connections and data.",
 	[FAULT_SLOW_DISK] = "fsync takes this many times as long.",
 	[FAULT_ISOLATE] = "The node cannot reach the other nodes.",
 	[FAULT_RUN] = "An operator runs a command."};

@@ -6,6 +6,7 @@
 #include "sim/base/path.h"
 #include "sim/external/external.h"
 #include "sim/external/recording.h"
+#include "sim/faults/faults.h"
 #include "sim/results/report/parts.h"
 #include "sim/scenario/server.h"
 
@@ -29,6 +30,21 @@ void report_record_next_run(struct folder *folder, const struct scenario *scenar
 		external_record_next_run(&recording);
 }
 
+/* The script does not repeat damage, so the disks must have it already. */
+static bool has_damage_after(const struct report *report, nanoseconds time)
+{
+	struct world *world = report->run->world;
+
+	for (unsigned i = 0; i < faults_count(world); i++) {
+		const struct fault_state *state = faults_state(world, i);
+
+		if (faults_fault(world, i)->kind == FAULT_ROT && state->state == FAULT_OVER &&
+		    state->began > time && state->began <= report->violation->time)
+			return true;
+	}
+	return false;
+}
+
 /* A crash or an outage needs the steps after the boot. A read is wrong on the disks of the boot
  * only if the operations that it contradicts came earlier: later writes would be missing anyway. */
 static void choose_disks(struct report *report)
@@ -45,6 +61,8 @@ static void choose_disks(struct report *report)
 	report->is_crash = violation->judge == JUDGE_PROTOCOL_CRASHED;
 	report->is_outage = report->is_crash || judges[violation->judge].part_of == PART_OF_LIVE;
 	report->set = report->is_outage || spans_boot ? RECORDER_BOOT : RECORDER_FAILURE;
+	if (!report->is_crash && has_damage_after(report, number_of(boot, "time")))
+		report->set = RECORDER_FAILURE;
 	if (!json_object_size(report_disks(report, report->set)))
 		report->set = RECORDER_BOOT;
 	report->node = violation->process == NO_PROCESS && violation->fact_count

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/encoding.h"
 #include "sim/world/core/pcg.h"
 
 struct operation {
@@ -147,11 +148,16 @@ void journal_commit_all(struct disk *disk)
 	forget_durable(disk);
 }
 
-static void add_entry_path(struct text *out, const struct logged_step *step)
+/* `name` is an entry of the inode, or NULL. A loss takes one line, even if a name has a newline. */
+static void add_path(struct text *out, const struct inode *inode, const char *name)
 {
-	if (step->directory->parent != step->directory)
-		inode_path(step->directory, out);
-	text_add(out, "/%s", step->name);
+	size_t start = out->size;
+
+	if (!name || inode->parent != inode)
+		inode_path(inode, out);
+	if (name)
+		text_add(out, "/%s", name);
+	text_make_printable(out->bytes + start);
 }
 
 /* Reverts an operation, unless a later one that survives has changed one of its names again. */
@@ -172,10 +178,10 @@ static bool revert(const struct operation *operation, struct text *losses)
 		 operation->count == 2 ? "rename"
 		 : steps[0].after      ? "creation"
 				       : "removal");
-	add_entry_path(losses, &steps[0]);
+	add_path(losses, steps[0].directory, steps[0].name);
 	if (operation->count == 2) {
 		text_add(losses, " to ");
-		add_entry_path(losses, &steps[1]);
+		add_path(losses, steps[1].directory, steps[1].name);
 	}
 	text_add(losses, "\n");
 	return true;
@@ -211,7 +217,7 @@ static void report_loss(const struct inode *inode, struct undo_loss loss, struct
 		return;
 	text_add(losses, "lost %" PRIu64 " of %" PRIu64 " unsynced sector writes in ",
 		 loss.lost_sectors, loss.sectors);
-	inode_path(inode, losses);
+	add_path(losses, inode, NULL);
 	if (loss.size != loss.old_size)
 		text_add(losses, "; its size went from %" PRId64 " to %" PRId64, loss.old_size,
 			 loss.size);
@@ -222,7 +228,7 @@ static void report_loss(const struct inode *inode, struct undo_loss loss, struct
 static void list_lost_writes(const struct inode *inode, struct text changes)
 {
 	for (char *rest = changes.bytes, *line; (line = strsep(&rest, "\n")) && *line;) {
-		inode_path(inode, inode->disk->lost_writes);
+		add_path(inode->disk->lost_writes, inode, NULL);
 		text_add(inode->disk->lost_writes, ": %s\n", line);
 	}
 	free(changes.bytes);
