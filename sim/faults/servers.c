@@ -170,6 +170,19 @@ uint64_t servers_excused(struct world *world)
 	return excused;
 }
 
+bool faults_cluster_needs_damaged_node(struct world *world)
+{
+	for (group_id group = 0; group < world->group_count; group++) {
+		uint64_t nodes = may_stop(world, group) & ~replacement_retired(world);
+		unsigned count = count_bits(nodes);
+
+		if (nodes && !can_spare(world, group, nodes) &&
+		    (count == 1 || count <= voters_spare(world, group)))
+			return true;
+	}
+	return false;
+}
+
 bool faults_damage_has_stopped_cluster(struct world *world)
 {
 	for (group_id group = 0; group < world->group_count; group++) {

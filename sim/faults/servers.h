@@ -17,8 +17,9 @@ struct server_fault {
  * Both are copied. */
 void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
 			  const char *text);
-/* Whether a node that the cluster needs has stopped on a damaged file, as its fault model allows.
- */
+/* Whether the cluster needs a node with a damaged file, and its fault model lets that node stop. */
+bool faults_cluster_needs_damaged_node(struct world *world);
+/* Whether nodes that the cluster needs have stopped on damaged files, in any number. */
 bool faults_damage_has_stopped_cluster(struct world *world);
 
 #endif

@@ -169,12 +169,19 @@ static bool heard_everyone(struct watch *watch)
 
 /* ---- Is it over? ----------------------------------------------------------------------------- */
 
+const char *liveness_exemption(struct world *world, const struct scenario *scenario)
+{
+	if (scenario->safety_only)
+		return "run.safety_only is set";
+	return faults_cluster_needs_damaged_node(world) ? LIVENESS_NEEDS_DAMAGED_NODE : NULL;
+}
+
 static void convict(struct watch *watch, enum rule_id rule, const char *why)
 {
 	const struct run_result *result = watch->result;
 
 	watch->violated = true;
-	if (watch->scenario->safety_only)
+	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	stall_capture(watch->world, result->healed, watch->stall);
 	check_report(watch->world, rule, NO_PROCESS,
@@ -211,7 +218,7 @@ static void report_unanswered_probe(struct watch *watch)
 	const struct tracked_operation *probe;
 
 	watch->violated = true;
-	if (watch->scenario->safety_only)
+	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	for (unsigned i = 0; (probe = tracking_operation(watch->world, i)); i++)
 		if (workload_probe_unanswered(watch->world, probe->id))
@@ -390,10 +397,12 @@ static bool is_syncing_at_startup(const struct watch *watch)
 /* Ends the wait for a cluster that rightly cannot settle. Returns whether this is one. */
 static bool give_up_after_damage(struct watch *watch)
 {
-	static const char reason[] = "a node that the cluster needs has stopped on a damaged file";
-
 	if (!faults_damage_has_stopped_cluster(watch->world))
 		return false;
+	const char *reason = liveness_exemption(watch->world, watch->scenario);
+
+	if (!reason)
+		reason = "more than a minority of the nodes have stopped on damaged files";
 	check_skipped(watch->world, JUDGE_LIVENESS, reason);
 	check_skipped(watch->world, JUDGE_USEFULNESS, reason);
 	watch->state = (struct unsettled){0};
@@ -445,8 +454,8 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 	} while (!over(&watch));
 	if (!watch.violated && (world->stop || result->cut_short))
 		return false;
-	if (scenario->safety_only)
-		check_skipped(world, JUDGE_LIVENESS, "run.safety_only is set");
+	if ((scenario->safety_only || watch.violated) && liveness_exemption(world, scenario))
+		check_skipped(world, JUDGE_LIVENESS, liveness_exemption(world, scenario));
 	else
 		check_count(world, JUDGE_LIVENESS, 1);
 	if (responses_exemption(world, scenario))

@@ -20,6 +20,11 @@ enum {
 bool liveness_phase(struct world *, const struct scenario *, nanoseconds until, struct run_result *,
 		    struct stall *);
 
+/* Returns why the cluster need not recover, or NULL. */
+const char *liveness_exemption(struct world *, const struct scenario *);
+/* One such reason. A run that has it need not exercise `live`. */
+#define LIVENESS_NEEDS_DAMAGED_NODE "the cluster needs a node that may stop on its damaged file"
+
 /* Runs the simulation for `duration`. If `until` is not 0 and comes first, stops there and sets
  * `cut_short`. Returns whether the run continues. */
 bool liveness_advance(struct world *, nanoseconds duration, nanoseconds until, struct run_result *);

@@ -95,7 +95,7 @@ void run_read_back(struct theatre *theatre)
 		world, lenient ? scenario->workload.timeout : liveness_response_time(scenario));
 	uint64_t servers = liveness_servers(world, scenario);
 	bool required = progress->in_mix && liveness_serves_all_keys(world, scenario) &&
-			!scenario->safety_only && !lenient;
+			!liveness_exemption(world, scenario) && !lenient;
 	unsigned futile = 0, futile_most = required ? FUTILE_ROUNDS : lenient ? 2 : 1;
 	bool repeats = false;
 

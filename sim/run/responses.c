@@ -31,8 +31,8 @@ enum wait_result {
 
 const char *responses_exemption(struct world *world, const struct scenario *scenario)
 {
-	if (scenario->safety_only)
-		return "run.safety_only is set";
+	if (liveness_exemption(world, scenario))
+		return liveness_exemption(world, scenario);
 	if (!scenario->workload.clients)
 		return "the scenario has no clients";
 	return liveness_serves_all_keys(world, scenario)

@@ -93,12 +93,39 @@ static void test_read_error(void)
 	CONTAINS(log, "dirty: 4096\n");
 	CONTAINS(log, "clean: -1 EIO\n");
 	CONTAINS(log, "all: 8192\n");
+	CONTAINS(log, "preallocated: 4096\n");
 	CONTAINS(log, "end: 0\n");
 	CONTAINS(log, "mapping: \"synced\"");
 	CONTAINS(observe("--set server.vars.mode=reads",
 			 "{at: 100ms, read_error: n1, for: 100ms}, "
 			 "{at: 200ms, read_error: n1, file: other}"),
 		 "clean: 4096\n");
+	shell_end();
+}
+
+/* Writes a scenario with one node, whose server runs these lines of sh. */
+static void write_script(const char *first, const char *second)
+{
+	char text[1000];
+
+	snprintf(text, sizeof(text),
+		 "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+		 "run: {duration: 1s, seeds: 1..1}\nexpect: [safe]\nserver:\n  timeout: 10ms\n"
+		 "  survives: {rot: true}\n  command: [sh, script]\n  files:\n    script: |\n"
+		 "      %s\n      %s\n      exec sleep 99\n",
+		 first, second);
+	shell_file("s.yaml", text);
+}
+
+/* The read of both pages returns only the first, which is dirty. */
+static void test_short_read(void)
+{
+	shell_begin();
+	write_script("seq 3000 >data; sync data; echo x | dd of=data conv=notrunc status=none",
+		     "sleep 0.2; exec 3<data; n=$(dd bs=8192 count=1 status=none <&3 | wc -c); "
+		     "[ $n = 8192 ] || exit 1");
+	EQUAL(run("", "{at: 100ms, read_error: n1, for: 200ms}"), HOLDS);
+	CONTAINS(shell_out(), "1 exit excused");
 	shell_end();
 }
 
@@ -110,13 +137,9 @@ static const char *damage(const char *keys)
 
 	snprintf(faults, sizeof(faults),
 		 "{at: 300ms, rot: n1, %s}, {at: 400ms, power_cut: n1, for: 1ms}", keys);
-	shell_file("s.yaml",
-		   "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
-		   "run: {duration: 1s, seeds: 1..1}\nexpect: [safe]\nserver:\n  timeout: 10ms\n"
-		   "  command: [sh, script]\n  files:\n    script: |\n"
-		   "      test -f data && echo \"$(wc -c <data)/$(tr -d '\\0' <data)/\"\n"
-		   "      printf aaaaaaaa | dd of=data bs=8192 seek=1 status=none\n"
-		   "      truncate -s 20000 data; sync data; echo text >log; exec sleep 99\n");
+	write_script("test -f data && echo \"$(wc -c <data)/$(tr -d '\\0' <data)/\"",
+		     "printf aaaaaaaa | dd of=data bs=8192 seek=1 status=none; "
+		     "truncate -s 20000 data; sync data; echo text >log");
 	return observe("", faults);
 }
 
@@ -175,8 +198,7 @@ static void test_damage_must_not_spread(void)
 }
 
 #define ALONE(bug)                                                                                 \
-	"--seed 1 --set run.duration=300ms --set cluster.nodes=1 --set server.vars.bug=" bug       \
-	" --set 'expect=[safe, linearizable]'"
+	"--seed 1 --set run.duration=300ms --set cluster.nodes=1 --set server.vars.bug=" bug
 
 static void test_lone_node(void)
 {
@@ -185,7 +207,13 @@ static void test_lone_node(void)
 
 	begin("replica");
 	EQUAL(run(ALONE("none"), faults), HOLDS);
-	CONTAINS(shell_text("out/latest/verdict.json"), "has stopped on a damaged file");
+	CONTAINS(shell_out(), "not checked:   live");
+	EQUAL(run(ALONE("hang"), faults), HOLDS);
+	CONTAINS(shell_text("out/latest/verdict.json"), "may stop on its damaged file");
+	EQUAL(run("--seed 1 --set run.duration=300ms",
+		  "{at: 200ms, rot: [n1, n2], damage: zero}, {at: 200ms, crash: all, for: 1ms}"),
+	      INCONCLUSIVE);
+	CONTAINS(shell_out(), "more than a minority");
 	EQUAL(run(ALONE("start-empty"), faults), VIOLATED);
 	shell_end();
 }
@@ -216,6 +244,11 @@ static void test_unrelated_crash(void)
 	/* n1 has not read the damaged file. */
 	EQUAL(run(WITH("none") CRASHES_ON("n1"), "{at: 300ms, rot: n1, damage: flip}"), VIOLATED);
 	CONTAINS(shell_out(), "n1 ran other");
+	/* It reads the first 100 bytes. */
+	write_script("[ -e data ] && exec sleep 99; seq 3000 >data; sync data",
+		     "sleep 0.2; dd if=data bs=100 count=1 of=/dev/null; exit 1");
+	EQUAL(run("", "{at: 100ms, rot: n1, damage: flip, offset: 99}"), HOLDS);
+	EQUAL(run("", "{at: 100ms, rot: n1, damage: flip, offset: 100}"), VIOLATED);
 	shell_end();
 }
 
@@ -223,6 +256,7 @@ CU_TestInfo server_faults_tests[] = {
 	{"one sync stalls, while syncs of other files finish", test_stalled_sync},
 	{"the kernel of a frozen server responds, and that of a paused one does not", test_freeze},
 	{"only reads from the disk fail", test_read_error},
+	{"a server may exit after a read that an error has shortened", test_short_read},
 	{"rot durably changes the bytes that it names", test_kinds_of_damage},
 	{"a damaged node may stop or hang, if the fault model has rot", test_damaged_node_may_stop},
 	{"serving damaged data or dropping it is a violation", test_damage_must_not_spread},

@@ -11,6 +11,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/run/liveness.h"
 #include "sim/scenario/maelstrom.h"
 
 const char *const fulfilment_names[] = {"met", "not judged", "unknown", "unmet"};
@@ -76,6 +77,11 @@ static void find(struct found *finding, enum fulfilment outcome, const char *for
 
 static const char cut_short[] = "--until stopped the run early";
 
+static bool needs_damaged_node(const struct check_result *check)
+{
+	return strcmp(check->unknown[JUDGE_LIVENESS], LIVENESS_NEEDS_DAMAGED_NODE) == 0;
+}
+
 /* All of a set of judges: violated by one is violated, unknown to one is unknown, and at least one
  * must have seen something. */
 static void by_judges(const struct run_result *result, struct checker_set set,
@@ -99,6 +105,9 @@ static void by_judges(const struct run_result *result, struct checker_set set,
 		find(finding, NOT_JUDGED, cut_short);
 	else if (!seen && check->excused)
 		find(finding, UNSETTLED, "a violation outside the fault model ended the run");
+	else if (!seen && checker_set_has(set, JUDGE_LIVENESS))
+		find(finding, needs_damaged_node(check) ? NOT_JUDGED : UNSETTLED,
+		     "the expectation has no exercised checker: %s", check->unknown[JUDGE_LIVENESS]);
 	else if (!seen)
 		find(finding, UNSETTLED, "the expectation has no exercised checker");
 }

@@ -516,6 +516,15 @@ struct undo_loss content_power_cut(struct content *content, uint64_t seed)
 	return loss;
 }
 
+/* Holes and preallocated pages read as zeros, for which Linux needs no disk. */
+static bool has_data(const struct content *content, int64_t page)
+{
+	static const char zeros[DISK_PAGE];
+	char bytes[DISK_PAGE];
+
+	return memcmp(bytes, zeros, content_read(content, bytes, DISK_PAGE, page * DISK_PAGE)) != 0;
+}
+
 int64_t content_next_on_disk(struct content *content, int64_t from, int64_t to)
 {
 	const struct undo_log *log = &content->log;
@@ -529,8 +538,7 @@ int64_t content_next_on_disk(struct content *content, int64_t from, int64_t to)
 			ranges_add(&dirty, change->from / DISK_PAGE, pages_up_to(change->to));
 	}
 	for (int64_t page = from / DISK_PAGE; from < to; from = ++page * DISK_PAGE)
-		if (ranges_count(&content->pages, page, page + 1) &&
-		    !ranges_count(&dirty, page, page + 1))
+		if (!ranges_count(&dirty, page, page + 1) && has_data(content, page))
 			break;
 	free(dirty.list);
 	return lesser(from, to);

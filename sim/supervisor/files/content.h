@@ -61,7 +61,7 @@ void content_record_size(struct content *content, int64_t size);
 /* Zeroes [from, to), and frees the pages within it if `punch` is set. The size is unchanged. */
 int content_zero(struct content *content, int64_t from, int64_t to, bool punch);
 
-/* Returns the first offset in [from, to) whose page is allocated and not dirty, or `to`. */
+/* Returns the first offset in [from, to) whose page is clean and not all zeros, or `to`. */
 int64_t content_next_on_disk(struct content *content, int64_t from, int64_t to);
 /* Returns the offset of the nonzero byte with this index, or -1. Stores the number of nonzero bytes
  * before it, or in the whole file, in `count`. */

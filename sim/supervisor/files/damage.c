@@ -15,7 +15,7 @@
 void damage_note_mapping(struct files *files, struct inode *inode)
 {
 	inode->was_mapped = true;
-	files->damage_visible |= inode->damaged;
+	files->damage_visible |= inode->damage.to > 0;
 }
 
 bool files_damage_was_visible(const struct files *files)
@@ -36,8 +36,9 @@ static int64_t select_byte(const struct content *content, const struct files_dam
 	return count ? content_find_nonzero(content, index - (index == count), &count) : -1;
 }
 
-static void apply(struct content *content, const struct files_damage *damage, int64_t offset,
-		  struct text *description)
+/* Returns the changed bytes, or the first one of a truncation. */
+static struct range apply(struct content *content, const struct files_damage *damage,
+			  int64_t offset, struct text *description)
 {
 	unsigned char bytes[DISK_PAGE] = {0};
 	int64_t block = offset - offset % DISK_PAGE;
@@ -54,13 +55,14 @@ static void apply(struct content *content, const struct files_damage *damage, in
 		content_corrupt(content, bytes, (size_t)block_size, block);
 		text_add(description, "zeroed bytes %" PRId64 " to %" PRId64 " of", block,
 			 block + block_size - 1);
-		break;
+		return (struct range){block, block + block_size};
 	case FILES_TRUNCATE:
 		text_add(description, "cut off bytes %" PRId64 " to %" PRId64 " of", offset,
 			 content->size - 1);
 		content_corrupt(content, NULL, 0, offset);
 		break;
 	}
+	return (struct range){offset, offset + 1};
 }
 
 /* Damages one of the matching files that have at least this `sync_history`. */
@@ -83,7 +85,12 @@ static struct inode *damage_one(struct files *files, const struct files_damage *
 
 		if (offset < 0 || content_descriptor(&inode->content) < 0)
 			continue;
-		apply(&inode->content, damage, offset, description);
+		struct range bytes = apply(&inode->content, damage, offset, description);
+
+		if (inode->damage.to)
+			bytes = (struct range){lesser(bytes.from, inode->damage.from),
+					       greater(bytes.to, inode->damage.to)};
+		inode->damage = bytes;
 		damaged = inode;
 	}
 	free(matches);
@@ -103,7 +110,6 @@ bool files_damage(struct files *files, const struct files_damage *damage, struct
 		inode = damage_one(files, damage, SYNCED_UNCHANGED, description);
 	if (!inode)
 		return false;
-	inode->damaged = true;
 	files->damage_visible |= inode->was_mapped || damage->kind == FILES_TRUNCATE;
 	inode_path(inode, path);
 	text_add(description, " %s", path->bytes);

@@ -2,7 +2,8 @@
  * Stalled syncs and read errors.
  *
  * Linux reports a read error only for a page that it must fetch from the disk. It may have evicted
- * any clean page, so each of those can fail here. Dirty pages and holes never do.
+ * any clean page, so each of those can fail here. Dirty pages, holes and preallocated pages never
+ * do.
  */
 #include "sim/supervisor/files/faults.h"
 
@@ -136,10 +137,8 @@ long file_faults_read(struct files *files, struct inode *inode, size_t size, int
 		if (stored >= end || pcg32_next(&fault->random) >= fault->probability)
 			continue;
 		report(files, fault, inode);
-		if (stored > offset)
-			return (long)(stored - offset);
-		disk_note_error(&files->disk);
-		return -EIO;
+		disk_note_error(&files->disk); /* A program may give up after a short read too. */
+		return stored > offset ? (long)(stored - offset) : -EIO;
 	}
 	return (long)size;
 }

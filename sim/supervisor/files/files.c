@@ -233,8 +233,10 @@ void files_record_errors(struct process *process, struct files_errors *errors)
 void files_process_crash(struct files *files)
 {
 	sync_queue_clear(&files->syncs);
-	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older)
+	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
 		content_process_crash(&inode->content);
+		inode->was_mapped = false;
+	}
 }
 
 void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct text *losses)

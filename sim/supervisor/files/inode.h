@@ -68,7 +68,8 @@ struct inode {
 	unsigned sync_errors; /* The number of failed syncs. */
 	/* Whether a program has synced the file, and whether such a sync had writes to cover. */
 	enum { NEVER_SYNCED, SYNCED_UNCHANGED, SYNCED_WRITES } sync_history;
-	bool was_mapped, damaged;
+	bool was_mapped;     /* Since the node's processes have last started. */
+	struct range damage; /* It spans all bytes that `rot` has changed. */
 };
 
 static inline bool inode_writable(const struct inode *inode)

@@ -46,7 +46,8 @@ static long read_content(struct files *files, struct inode *inode, size_t size, 
 
 	if (readable < 0)
 		return readable;
-	files->damage_visible |= inode->damaged;
+	files->damage_visible |= offset < inode->damage.to &&
+				 offset + readable > inode->damage.from;
 	return (long)content_read(&inode->content, chunk, (size_t)readable, offset);
 }
 

@@ -101,7 +101,7 @@ static void read_once(void)
 	int fd = checked(open("data", O_RDWR | O_CREAT, 0600));
 
 	checked(pwrite(fd, "synced", 6, 2 * PAGE));
-	checked(ftruncate(fd, 3 * PAGE));
+	checked(fallocate(fd, 0, 3 * PAGE, PAGE));
 	checked(fsync(fd));
 	checked(pwrite(fd, "dirty", 5, PAGE));
 	const char *mapping = mmap(NULL, 3 * PAGE, PROT_READ, MAP_SHARED, fd, 0);
@@ -111,7 +111,8 @@ static void read_once(void)
 	show_read("dirty", fd, 1, 1);
 	show_read("clean", fd, 1, 2);
 	show_read("all", fd, 3, 0);
-	show_read("end", fd, 1, 3);
+	show_read("preallocated", fd, 1, 3);
+	show_read("end", fd, 1, 4);
 	printf("mapping: \"%s\"\n", mapping + 2 * PAGE);
 }
 
