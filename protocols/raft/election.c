@@ -261,6 +261,20 @@ static void vote_for(struct env *env, struct raft *raft, process_id candidate)
 	env_observe(env, SAW_VOTED, raft->term, candidate, 0, NULL, 0);
 }
 
+/* A candidate that has missed a change of members sends no requests to a new voter. The two then
+ * never split a vote, and the stale one can enter each term first without ever winning. It
+ * therefore lets the other's timer expire first. */
+static void yield_to_unknown_voter(struct env *env, const struct raft *raft, process_id rival,
+				   const struct request_vote *m)
+{
+	const struct raft_options *options = env_options(env);
+	nanoseconds election = options->election_timeout[1], retry = options->candidate_timeout[1];
+	nanoseconds longest = retry > election ? retry : election;
+
+	if (!(raft_all_voters(&raft->config) & raft_bit(rival)) && up_to_date(env, raft, m))
+		env_arm(env, ELECTION, 0, longest, 2 * longest);
+}
+
 void raft_answer_candidate(struct env *env, struct raft *raft, process_id from,
 			   const struct request_vote *m)
 {
@@ -284,6 +298,8 @@ void raft_answer_candidate(struct env *env, struct raft *raft, process_id from,
 		vote_for(env, raft, from);
 	else if (BUG(env, DENIAL_RESETS_TIMER) && raft->role == FOLLOWER)
 		raft_await_leader(env, raft); /* and who can't win keeps it from trying */
+	else if (raft->role == CANDIDATE && m->term == raft->term)
+		yield_to_unknown_voter(env, raft, from, m);
 	if (!granted && m->term == raft->term && raft->voted_for == NO_PROCESS)
 		raft_assert_may_campaign_instead(env, raft);
 	struct request_vote_reply *reply = env_send(env, from, REQUEST_VOTE_REPLY, 0);

@@ -52,6 +52,13 @@ static void probes_that_overload_the_cluster_are_repeated(void)
 	close_theatres();
 }
 
+static void a_stale_candidate_yields_to_a_new_voter(void)
+{
+	open_theatres();
+	expect_holds("stale-candidate", 15, NULL);
+	close_theatres();
+}
+
 static void expect_own_seed_holds(const char *name)
 {
 	load(name, NULL);
@@ -278,6 +285,7 @@ static void leader_and_follower_are_nodes_of_the_log(void)
 
 CU_TestInfo false_alarms_tests[] = {
 	{"a restarted follower delivers a long log", a_restarted_follower_delivers_a_long_log},
+	{"a stale candidate yields to a new voter", a_stale_candidate_yields_to_a_new_voter},
 	{"a leader answers a backlog of clients", a_leader_answers_a_backlog_of_clients},
 	{"a primary answers a backlog of clients", a_primary_answers_a_backlog_of_clients},
 	{"Raft serves and rejects a backlog of reads", raft_serves_and_rejects_a_backlog_of_reads},
