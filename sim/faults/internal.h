@@ -111,6 +111,7 @@ struct faults {
 	uint64_t stored_from;
 	bool healed;
 	uint32_t glances;      /* of a guided run: at the situation that it is in ... */
+	uint8_t guided[NEMESES_MAX + OPERATORS_MAX], guided_count; /* Nemeses that take turns. */
 	uint64_t met[MET_MAX]; /* ... and those that it has been in, a bit each */
 	uint64_t glanced;      /* 1 + the event count at the last glance. */
 	struct pages failures; /* struct planned_failure: see failures.c. */

@@ -496,15 +496,14 @@ static bool is_news(struct world *world)
 	return new;
 }
 
-/* Faults that fall at any time find a cluster at its usual business, most of the time. So nemeses
- * take turns to look, and where there is news one in so many strikes, beside all that it draws
- * anyway. */
+/* A fault at a random time mostly finds the cluster in its steady state. The guided nemeses
+ * therefore take turns to check for a new state, and inject an extra fault in a few of those. */
 bool nemeses_glance(struct world *world)
 {
 	enum { EVERY = 2 * MILLISECOND, ONE_IN = 25 };
 	struct faults *faults = world->faults;
 	uint32_t glance = faults->glances++;
-	unsigned number = glance % faults->setup.nemesis_count;
+	unsigned number = faults->guided[glance % faults->guided_count];
 	address_t strikes = draw_address(number, DRAW_STRIKES, 0, glance);
 	bool injects = is_news(world) && faults->nemeses[number].kinds &&
 		       choose_chance(&world->choices, strikes, PROBABILITY_ONE / ONE_IN);
@@ -527,7 +526,11 @@ void nemeses_begin(struct world *world)
 	assert(count <= NEMESES_MAX + OPERATORS_MAX);
 	if (count)
 		faults->nemeses = world_take(world, count * sizeof(*faults->nemeses));
-	if (count && faults->setup.guided)
+	/* A nemesis with a trigger and a limit saves its faults for that trigger. */
+	for (unsigned i = 0; i < count && faults->setup.guided; i++)
+		if (!faults->setup.nemeses[i].after.kind || !faults->setup.nemeses[i].limit)
+			faults->guided[faults->guided_count++] = (uint8_t)i;
+	if (faults->guided_count)
 		faults_schedule_glance(world, 0);
 	for (unsigned i = 0; i < count; i++) {
 		struct nemesis_state *state = &faults->nemeses[i];
