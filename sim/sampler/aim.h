@@ -20,7 +20,7 @@ enum sample_stage {
 	SAMPLE_STAGES
 };
 
-enum { AIM_TARGETS_MAX = 3 };
+enum { AIM_TARGETS_MAX = 4 };
 
 /* A point, and how the earlier run reached it. */
 struct aim_target {
@@ -34,6 +34,7 @@ struct aim_target {
 
 struct aim {
 	uint64_t seeds[SAMPLE_STAGES]; /* Each stage samples as it does for that seed. */
+	uint64_t run_seed;             /* Decides the random events of the run itself. */
 	unsigned target_count;
 	struct aim_target targets[AIM_TARGETS_MAX];
 };
@@ -46,6 +47,12 @@ static inline uint64_t aim_stage_seed(const struct scenario *frame, uint64_t see
 				      enum sample_stage stage)
 {
 	return frame->aim ? frame->aim->seeds[stage] : seed;
+}
+
+/* Returns the seed with which the frame's run with `seed` is simulated. */
+static inline uint64_t aim_run_seed(const struct scenario *frame, uint64_t seed)
+{
+	return frame->aim ? frame->aim->run_seed : seed;
 }
 
 #endif

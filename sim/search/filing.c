@@ -15,6 +15,7 @@
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/directory.h"
+#include "sim/sampler/aim.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
 #include "sim/search/shrink/shrink.h"
@@ -277,7 +278,8 @@ bool file_finding(const struct fuzz_options *options, const struct scenario *aim
 		file_world(options, &frame, finding);
 		remember(options, finding);
 	}
-	if (shrinks && finding->path[0] && shrink(&frame, finding->seed, &how, &shrunk)) {
+	if (shrinks && finding->path[0] &&
+	    shrink(&frame, aim_run_seed(&frame, finding->seed), &how, &shrunk)) {
 		file_shrunk(options, finding, &shrunk, first && !filed);
 		shrunk_free(&shrunk);
 	} else if (first) {

@@ -135,7 +135,7 @@ char *world_text(const struct scenario *frame, uint64_t seed)
 	struct sample *sample = sample_new(frame, base, seed);
 	struct scenario scenario = sample ? *sample_scenario(sample) : *base;
 
-	scenario_keep_seed(&scenario, seed);
+	scenario_keep_seed(&scenario, aim_run_seed(frame, seed));
 	char *text = scenario_emit(&scenario);
 
 	sample_free(sample);

@@ -91,7 +91,8 @@ static void start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool
 static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report)
 {
 	const struct fuzz_options *options = at->options;
-	const uint64_t seed = fuzz_run_seed(options, run);
+	const struct scenario *frame = aiming_frame(at->aiming, run);
+	const uint64_t seed = aim_run_seed(frame, fuzz_run_seed(options, run));
 	const bool once = !report->failure_count && !plugin_path(0) &&
 			  fuzz_run_frame(options, run)->server;
 	const struct campaign_options how = {
@@ -102,7 +103,7 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 		.few_processes = !report->failure_count,
 		.passed = {once ? report->events : 0, report->fingerprint},
 		.check_budget = options->check_budget};
-	char *text = world_text(aiming_frame(at->aiming, run), seed);
+	char *text = world_text(frame, seed);
 	static struct campaign campaign;
 	struct complaints complaints;
 	struct scenario *world = scenario_parse("world", text, strlen(text), &complaints);

@@ -14,7 +14,8 @@ enum { SEED = 1000, RARE_RUN = 37 };
 static struct scenario *raft_frame(void)
 {
 	static const char text[] = "scenario: 1\nname: aimed\nrun: {duration: 2s}\n"
-				   "cluster: {protocol: raft, nodes: 3, app: kv}\n";
+				   "cluster: {protocol: raft, nodes: 3, app: kv}\n"
+				   "workload: {voters_change: 0s, voters_replace: 0s}\n";
 	struct complaints complaints;
 	struct scenario *frame = scenario_parse("aimed", text, strlen(text), &complaints);
 	struct node *fixed = tree_read(text, strlen(text), &complaints);
@@ -77,6 +78,77 @@ static void aims_prefer_the_rare_point_and_the_run_that_reached_it(void)
 	scenario_free(frame);
 }
 
+/* Forty lines of a banner occur at one time, and one other line occurs later. */
+static void a_banner_counts_as_one_moment(void)
+{
+	enum { BANNER = 40 };
+	struct scenario *frame = raft_frame();
+	struct aiming *aiming = aiming_new(&frame, 1, SEED);
+	struct point_count points[BANNER + 1] = {[BANNER] = {"logged alone", 1, 500000, 500000}};
+	const struct aiming_result result = {.heal = 1000000, .point_count = BANNER + 1};
+	const struct aiming_round second = aiming_round_of(aiming, aiming_round_of(aiming, 0).end);
+	unsigned aimed = 0, at_other = 0;
+
+	for (unsigned i = 0; i < BANNER; i++) {
+		points[i] = (struct point_count){.count = 1, .first = 10 * i, .last = 10 * i};
+		snprintf(points[i].text, POINT_TEXT_MAX, "logged line %u", i);
+	}
+	for (uint64_t run = 0; run < second.first; run++)
+		aiming_add_result(aiming, run, &result, points);
+	EQUAL(aiming_prepare(aiming, second.first), second.first);
+	for (uint64_t run = second.first; run < second.end; run++) {
+		const struct aim *aim = aiming_frame(aiming, run)->aim;
+
+		aimed += aim != NULL;
+		at_other += aim && has_target(aim, "logged alone");
+	}
+	CU_ASSERT(aimed > 0 && at_other > aimed / 3);
+	aiming_free(aiming);
+	scenario_free(frame);
+}
+
+/* Each replay is also compared with a run of its saved text. */
+static void replays_reach_their_point_and_are_saved_with_their_seed(void)
+{
+	static struct point_count points[POINTS_MAX];
+	static struct run_result run, again;
+	struct scenario *frame = raft_frame();
+	struct aiming *aiming = aiming_new(&frame, 1, SEED);
+	struct theatre *theatre = theatre_open(ARENA_BASE);
+	unsigned replays = 0, hits = 0;
+
+	for (uint64_t i = 0; i < 256; i++) {
+		EQUAL(aiming_prepare(aiming, i), i);
+		const struct scenario *chosen = aiming_frame(aiming, i);
+		struct run_options options = {.seed = SEED + i,
+					      .counts_points = aiming_learns_from(aiming, i)};
+		struct complaints complaints;
+
+		run_scenario(theatre, chosen, &options, &run);
+		const struct aiming_result result = aiming_result_of(theatre, &options, &run,
+								     points);
+
+		aiming_add_result(aiming, i, &result, points);
+		if (!chosen->aim || chosen->aim->run_seed == SEED + i)
+			continue;
+		char *text = world_text(chosen, SEED + i);
+		struct scenario *saved = scenario_parse("saved", text, strlen(text), &complaints);
+
+		CU_ASSERT_PTR_NOT_NULL_FATAL(saved);
+		run_scenario(theatre, saved, &(struct run_options){.seed = saved->first_seed},
+			     &again);
+		EQUAL(again.fingerprint, run.fingerprint);
+		replays++;
+		hits += result.hit != 0;
+		scenario_free(saved);
+		free(text);
+	}
+	CU_ASSERT(replays > 10 && hits > replays / 2);
+	theatre_close(theatre);
+	aiming_free(aiming);
+	scenario_free(frame);
+}
+
 static void learning_runs_become_rare(void)
 {
 	struct scenario *frame = raft_frame();
@@ -133,6 +205,9 @@ static void the_random_strategy_does_not_aim(void)
 CU_TestInfo aiming_tests[] = {
 	{"aims prefer the rare point and the run that reached it",
 	 aims_prefer_the_rare_point_and_the_run_that_reached_it},
+	{"a banner counts as one moment", a_banner_counts_as_one_moment},
+	{"replays reach their point, and are saved with their seed",
+	 replays_reach_their_point_and_are_saved_with_their_seed},
 	{"learning runs become rare", learning_runs_become_rare},
 	{"jobs, shards and resuming give the same search",
 	 jobs_shards_and_resuming_give_the_same_search},

@@ -4,6 +4,7 @@
  */
 #include "sim/search/aiming/internal.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
@@ -11,7 +12,9 @@
 /* Probabilities in percent. */
 enum {
 	AIMED = 50,             /* A run is aimed. */
-	RESAMPLES_CLUSTER = 5,  /* It samples the outline anew, and likewise the cluster. */
+	REPLAYS_RARE = 70,      /* It replays its parent, if few runs have reached the point. */
+	REPLAYS_OTHER = 20,     /* The same for another point. */
+	RESAMPLES_CLUSTER = 5,  /* Otherwise it samples the outline anew, and the cluster. */
 	RESAMPLES_OTHER = 20,   /* The same for each later stage. */
 	INHERITS_TARGET = 50,   /* It keeps one target of its parent. */
 	TARGETS_ITS_POINT = 90, /* It aims a fault at the point that selected the parent. */
@@ -59,6 +62,26 @@ static void offer_parent(struct corpus_entry *entry, struct parent parent)
 		*worst = parent;
 }
 
+/* Returns the number of the profile's points that are of the same kind as `visit`, and occur as
+ * often and at about the same times. Such points, like the lines of a banner, mark one moment. */
+static unsigned count_simultaneous(const struct aiming *aiming,
+				   const struct aiming_profile *profile,
+				   const struct aiming_visit *visit)
+{
+	enum { NEAR = UINT16_MAX / 256 };
+	const char *text = aiming_find_point(aiming, visit->point)->text;
+	unsigned count = 0;
+
+	for (const struct aiming_visit *other = profile->visits;
+	     other < profile->visits + profile->count; other++)
+		count += other->count == visit->count && abs(other->first - visit->first) <= NEAR &&
+			 abs(other->last - visit->last) <= NEAR &&
+			 !strncmp(aiming_find_point(aiming, other->point)->text, text,
+				  strcspn(text, " "));
+	assert(count > 0);
+	return count;
+}
+
 /* The parents are a weighted random sample (priority sampling: Duffield, Lund and Thorup, JACM
  * 2007). A run's weight is the number of its visits per event, within limits. */
 void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
@@ -77,7 +100,8 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 		struct pcg32 pcg = random_for(aiming, run, visit->point);
 		uint64_t visits = visit->count < USEFUL_VISITS ? visit->count : USEFUL_VISITS;
 
-		entry->frequency += 1 + log2_of(visit->count);
+		entry->frequency += (uint64_t)(1 + log2_of(visit->count)) *
+				    count_simultaneous(aiming, profile, visit);
 		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
 	}
 	/* A point that never recurs, such as a log line with a random name, must lose its appeal.
@@ -149,9 +173,9 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	struct pcg32 pcg = random_for(aiming, run, 0);
 
 	assert(run >= aiming->round.first && run < aiming->round.end);
-	*aim = (struct aim){0};
+	*aim = (struct aim){.run_seed = aiming->seed + run / aiming->frame_count};
 	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
-		aim->seeds[stage] = aiming->seed + run / aiming->frame_count;
+		aim->seeds[stage] = aim->run_seed;
 	if (!corpus->count || !chance(&pcg, AIMED))
 		return false;
 	const struct corpus_entry *entry = choose_point(corpus, &pcg);
@@ -160,6 +184,13 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	const struct learning_run *parent =
 		&aiming->learning[entry->parents[pcg32_below(&pcg, entry->parent_count)].run];
 
+	/* With the parent's seeds and faults, the run is likely to reach the point again. */
+	if (parent->aim.target_count < AIM_TARGETS_MAX &&
+	    chance(&pcg, entry->parent_count < PARENTS_MAX ? REPLAYS_RARE : REPLAYS_OTHER)) {
+		*aim = parent->aim;
+		add_target(aiming, visit_of(&parent->profile, entry->point), &pcg, aim);
+		return true;
+	}
 	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
 		if (!chance(&pcg, stage <= STAGE_CLUSTER ? RESAMPLES_CLUSTER : RESAMPLES_OTHER))
 			aim->seeds[stage] = parent->aim.seeds[stage];
