@@ -1,4 +1,6 @@
 /* Turns each target of an aim into a nemesis that waits for the target's point. See aim.h. */
+#include <string.h>
+
 #include "sim/sampler/internal.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/types.h"
@@ -9,8 +11,16 @@ bool aim_applies(const struct scenario *frame)
 	return frame->sampling && frame->strategy.mixed && !maelstrom_workload_of(frame);
 }
 
-/* The window around a point is mostly one in which the node must not stop, or must not be late. */
-static unsigned sample_kind(struct sample *sample)
+bool aim_is_storage_point(const char *point)
+{
+	size_t size = strcspn(point, " ") + 1;
+
+	return !strncmp(point, "wrote ", size) || !strncmp(point, "call ", size);
+}
+
+/* The window around a point is mostly one in which the node must not stop, or must not be late.
+ * Around an access to storage, it is mostly the former. */
+static unsigned sample_kind(struct sample *sample, bool storage)
 {
 	static const unsigned preferred[FAULT_KINDS] = {
 		[FAULT_CRASH] = 8,       [FAULT_POWER_CUT] = 8, [FAULT_PAUSE] = 3,
@@ -21,18 +31,22 @@ static unsigned sample_kind(struct sample *sample)
 	const unsigned *usable = sample->fault_weights;
 	unsigned weights[FAULT_KINDS], total = 0;
 
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
-		total += weights[kind] = usable[kind] ? preferred[kind] : 0;
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
+		bool stops = kind == FAULT_CRASH || kind == FAULT_POWER_CUT;
+
+		weights[kind] = usable[kind] ? preferred[kind] * (storage && stops ? 4 : 1) : 0;
+		total += weights[kind];
+	}
 	return sample_weighted(sample, total && sample_chance(sample, 75) ? weights : usable,
 			       FAULT_KINDS);
 }
 
 /* The fault comes at once, within a few syncs, within a round trip or within a failover. */
-static struct distribution sample_delay(struct sample *sample)
+static struct distribution sample_delay(struct sample *sample, bool storage)
 {
 	const nanoseconds longest[] = {0, 3 * distribution_p99(&sample->scenario.disk.sync),
 				       sample->round, sample->recovery};
-	nanoseconds wait = sample_round(longest[SAMPLE_PICK(sample, 40, 25, 25, 10)]);
+	nanoseconds wait = sample_round(longest[SAMPLE_PICK(sample, 40, storage ? 80 : 25, 25, 10)]);
 
 	return (struct distribution){wait ? UNIFORM : CONSTANT, 0, sample_clamp(wait, 0, HOUR), 0};
 }
@@ -54,8 +68,8 @@ static void sample_attempts(struct sample *sample, const struct aim_target *targ
 {
 	nanoseconds unit = sample->scenario.heal / UINT16_MAX;
 	nanoseconds first = unit * target->first / 2, last = unit * target->last;
-	int64_t most = sample->cost.slow ? 3 : 12;
-	int64_t faults = sample_log(sample, 1, sample_clamp(target->count, 1, most));
+	int64_t most = sample->cost.slow ? 3 : 24;
+	int64_t faults = sample_uniform(sample, 1, sample_clamp(target->count, 1, most));
 
 	if (target->count > 1 && sample_chance(sample, 50))
 		first = sample_uniform(sample, first, last * 3 / 4);
@@ -71,6 +85,7 @@ static void sample_attempts(struct sample *sample, const struct aim_target *targ
 
 static void add_nemesis(struct sample *sample, const struct aim_target *target)
 {
+	const bool storage = aim_is_storage_point(target->point);
 	struct trigger trigger;
 
 	assert(target->count > 0 && target->first <= target->last);
@@ -88,12 +103,12 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 	sample_attempts(sample, target, nemesis);
 	nemesis->lasts = sample_length(sample);
 	if (!trigger.before)
-		nemesis->wait = sample_delay(sample);
+		nemesis->wait = sample_delay(sample, storage);
 	nemesis->burst = sample_chance(sample, 25) ? 2 : 1;
 	nemesis->limit *= nemesis->burst;
 	nemesis->same_target = sample_chance(sample, 60) ? PROBABILITY_ONE : 0;
 	for (unsigned i = 0; i < nemesis->burst; i++)
-		nemesis->weight[sample_kind(sample)]++;
+		nemesis->weight[sample_kind(sample, storage)]++;
 }
 
 void aim_sample_faults(struct sample *sample, const struct aim *aim)

@@ -42,6 +42,9 @@ struct aim {
 /* Returns whether a search should aim the runs of this frame. */
 bool aim_applies(const struct scenario *frame);
 
+/* Returns whether the point is a disk write or a file operation. */
+bool aim_is_storage_point(const char *point);
+
 /* Returns the seed from which a stage samples in the frame's run with `seed`. */
 static inline uint64_t aim_stage_seed(const struct scenario *frame, uint64_t seed,
 				      enum sample_stage stage)

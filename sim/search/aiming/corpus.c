@@ -99,16 +99,17 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 		struct corpus_entry *entry = entry_of(corpus, visit->point);
 		struct pcg32 pcg = random_for(aiming, run, visit->point);
 		uint64_t visits = visit->count < USEFUL_VISITS ? visit->count : USEFUL_VISITS;
+		bool storage = aim_is_storage_point(aiming_find_point(aiming, visit->point)->text);
 
 		entry->frequency += (uint64_t)(1 + log2_of(visit->count)) *
-				    count_simultaneous(aiming, profile, visit);
+				    count_simultaneous(aiming, profile, visit) * (storage ? 1 : 3);
 		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
 	}
 	/* A point that never recurs, such as a log line with a random name, must lose its appeal.
 	 */
 	for (unsigned i = 0; i < learning->aim.target_count; i++)
 		entry_of(corpus, aiming_point_id(aiming, run, learning->aim.targets[i].point))
-			->frequency++;
+			->frequency += 2;
 }
 
 static uint64_t rarity(const struct corpus_entry *entry)
