@@ -174,7 +174,8 @@ static void write_steps(FILE *out, const struct report *report)
 /* The help of these faults describes plug-ins, or omits the effect on a server. */
 static const char *const fault_meanings[FAULT_KINDS] = {
 	[FAULT_CRASH] = "Like kill -9. Unsynced writes survive.",
-	[FAULT_POWER_CUT] = "The machine loses power, and some writes that were not synced.",
+	[FAULT_POWER_CUT] = "The machine loses power, and some writes that were not synced. If a "
+			    "file keeps its new size, a lost append reads as zeros.",
 	[FAULT_PAUSE] = "The whole machine is suspended.",
 	[FAULT_FULL_DISK] = "Writes that need space fail with ENOSPC.",
 	[FAULT_WRITE_ERROR] = "fsync fails with EIO.",
@@ -299,7 +300,8 @@ void page_write(FILE *out, const struct report *report)
 	write_setup(out, report);
 	write_block(out,
 		    "## Steps\n\nTimes are in seconds. A long history is reduced to the operations "
-		    "that show the failure.\n`steps.txt` also lists each lost write.",
+		    "that show the failure.\nEach is listed when its reply arrives, which can be "
+		    "after its server has stopped.\n`steps.txt` also lists each lost write.",
 		    write_steps, report);
 	write_block(out, "The faults mean:", write_fault_meanings, report);
 	write_reproduction(out, report);

@@ -80,6 +80,10 @@ static json_t *describe_operation(const json_t *invocation, const json_t *comple
 		text_add(&text, " null");
 	else if (strcmp(type, "ok") == 0 && !json_equal(argument, result))
 		add_value(&text, result);
+	const nanoseconds invoked = number_of(invocation, "time");
+
+	text_add(&text, " (invoked at %" PRId64 ".%06" PRId64 ")", invoked / SECOND,
+		 invoked % SECOND / 1000);
 	text_make_printable(text.bytes);
 	json_t *description = json_string(text.bytes);
 
