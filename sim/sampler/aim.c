@@ -46,7 +46,8 @@ static struct distribution sample_delay(struct sample *sample, bool storage)
 {
 	const nanoseconds longest[] = {0, 3 * distribution_p99(&sample->scenario.disk.sync),
 				       sample->round, sample->recovery};
-	nanoseconds wait = sample_round(longest[SAMPLE_PICK(sample, 40, storage ? 80 : 25, 25, 10)]);
+	nanoseconds wait = sample_round(
+		longest[SAMPLE_PICK(sample, 40, storage ? 80 : 25, 25, 10)]);
 
 	return (struct distribution){wait ? UNIFORM : CONSTANT, 0, sample_clamp(wait, 0, HOUR), 0};
 }

@@ -1,6 +1,7 @@
 /* Checks that the code of a run uses nothing that could make it nondeterministic. */
 #include "tests/tests.h"
 
+#include "tests/cli/shell.h"
 #include "tests/tree/sources.h"
 
 /* Only what is pure: a protocol has no clock, no chance, no file. */
@@ -103,10 +104,20 @@ static void every_folder_opens_with_a_readme(void)
 		has_readme(folders[i]);
 }
 
+static void no_file_has_a_conflict_marker(void)
+{
+	shell_begin();
+	EQUAL(shell("cd \"$HERE\" && grep -rIlE '^(<{7}|>{7}) ' README.md protocols reports "
+		    "scenarios sim tests"),
+	      1);
+	shell_end();
+}
+
 CU_TestInfo tree_tests[] = {
 	{"the code of a run uses no clock, libc randomness or floating point",
 	 runs_use_only_pure_code},
 	{"impure code is recognized", the_rule_can_say_no},
 	{"the folders without C sources have a README", every_folder_opens_with_a_readme},
+	{"no file has a conflict marker", no_file_has_a_conflict_marker},
 	CU_TEST_INFO_NULL,
 };
