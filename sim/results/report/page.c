@@ -174,8 +174,8 @@ static void write_steps(FILE *out, const struct report *report)
 /* The help of these faults describes plug-ins, or omits the effect on a server. */
 static const char *const fault_meanings[FAULT_KINDS] = {
 	[FAULT_CRASH] = "Like kill -9. Unsynced writes survive.",
-	[FAULT_POWER_CUT] = "The machine loses power, and some writes that were not synced. If a "
-			    "file keeps its new size, a lost append reads as zeros.",
+	[FAULT_POWER_CUT] =
+		"The machine loses power. Unsynced writes may be lost, or read as zeros.",
 	[FAULT_PAUSE] = "The whole machine is suspended.",
 	[FAULT_FULL_DISK] = "Writes that need space fail with ENOSPC.",
 	[FAULT_WRITE_ERROR] = "fsync fails with EIO.",
