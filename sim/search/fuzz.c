@@ -4,13 +4,10 @@
  * Runs are dealt to workers in turn and heard in turn, so that what is found, and in which order,
  * does not depend on how many there are. A worker goes on while its reports wait; one that dies
  * loses the run that it was at, which is a finding as well, and a new one takes over behind it.
- *
- * The workers start anew for each round of sim/search/aiming, and so inherit its corpus.
  */
 #include "sim/search/fuzz.h"
 
 #include <inttypes.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -20,7 +17,6 @@
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
-#include "sim/plugin/coverage.h"
 #include "sim/plugin/plugin.h"
 #include "sim/run/run.h"
 #include "sim/scenario/cost.h"
@@ -30,10 +26,9 @@
 #include "sim/search/database/situations.h"
 #include "sim/search/database/sometimes.h"
 #include "sim/search/filing.h"
-#include "sim/search/fuzz_worker.h"
+#include "sim/search/fuzz_rounds.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
-#include "sim/search/workers/pool.h"
 #include "sim/search/workers/progress.h"
 
 /* After --for expires, the run in progress has this long to finish. If it does not, saving the
@@ -41,46 +36,6 @@
 enum { GRACE_MS = 1000 };
 /* With --for, the time after the search for writing the missing result folders of findings. */
 enum { RESULTS_MS = 2000 };
-
-struct fuzzing {
-	const struct fuzz_options *options;
-	struct fuzz *fuzz;
-	struct situations *situations;
-	uint32_t met[FUZZ_STATES_MAX]; /* The abstract states of the last report. */
-	struct fuzz_report *report;    /* Receives the next report. */
-	struct point_count points[POINTS_MAX]; /* Those of the last report. */
-	struct aiming *aiming;
-	struct pool pool;
-	uint64_t pool_end; /* The workers stop before this run. */
-	bool learns_only;  /* They perform learning runs of other shards. */
-	struct fuzz_pending *pending; /* One for each worker. */
-	struct progress progress;
-	bool restart_checked; /* A passing run with a restart was repeated. */
-};
-
-static void work(void *context, int to, uint64_t first, unsigned worker)
-{
-	struct fuzzing *at = context;
-
-	coverage_begin_worker(worker);
-	fuzz_worker_main(to, &(struct fuzz_assignment){
-				     .options = at->options,
-				     .aiming = at->aiming,
-				     .first = first,
-				     .step = (uint64_t)at->pool.jobs * at->pool.shards,
-				     .end = at->pool_end,
-				     .learns_only = at->learns_only,
-				     .situations = at->situations,
-				     .pending = &at->pending[worker]});
-}
-
-static void start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool learns_only)
-{
-	at->pool.shards = learns_only ? 1 : at->options->shards;
-	at->pool_end = end;
-	at->learns_only = learns_only;
-	pool_start(&at->pool, first);
-}
 
 /* ---- Findings -------------------------------------------------------------------------------- */
 
@@ -268,14 +223,6 @@ static bool has_failed(const struct fuzzing *at)
 	return false;
 }
 
-/* Passes the last report on to the aiming. Returns false if the database fails. */
-static bool learn(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
-{
-	aiming_add_result(at->aiming, run, &report->aiming, at->points);
-	return !at->options->database || !aiming_learns_from(at->aiming, run) ||
-	       database_add_profile(at->options->database, run);
-}
-
 /* Once it counts, there is time to file what it found. */
 static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
@@ -293,7 +240,7 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 
 	add(at, run, report);
 	performed.situation_count = situations_add(at->situations, at->met, report->state_count);
-	bool stored = learn(at, run, report) &&
+	bool stored = fuzz_rounds_learn(at, run, report) &&
 		      (!at->options->database || database_add(at->options->database, &performed));
 
 	/* The workers would otherwise run ahead during the minimization, for nothing. */
@@ -302,56 +249,6 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 	if (news && !news->known && !file_finding(at->options, aiming_frame(at->aiming, run), news))
 		at->fuzz->status = STATUS_UNUSABLE;
 	return stored;
-}
-
-/* Makes the report for a run whose process ended twice. `cause` comes from child_end(). */
-static void bury(const struct scenario *frame, int cause, struct fuzz_report *report)
-{
-	struct fuzz_failure *failure = &report->failures[0];
-	char rule[FINDING_NAME_MAX];
-
-	*report = (struct fuzz_report){.verdict = UNKNOWN, .died = true, .failure_count = 1};
-	snprintf(rule, sizeof(rule), "signal-%d", cause);
-	finding_key_set(&failure->key, frame->groups[frame->workload.group].protocol->name,
-			FINDING_DIED, rule, "");
-	snprintf(failure->sentence, SENTENCE_MAX, "the worker process ended twice with %s %d%s",
-		 cause > 0 ? "signal" : "exit status", abs(cause),
-		 cause == SIGKILL ? "; the machine or its cgroup may be out of memory" : "");
-}
-
-/* Ends a worker whose report is cut off: the rest of its pipe would be misread. */
-static enum heard read_report(struct fuzzing *at, struct child *worker, struct fuzz_report *report)
-{
-	enum heard heard = child_read(worker, report, sizeof(*report));
-
-	if (heard == HEARD)
-		heard = child_read(worker, at->met, report->state_count * sizeof(at->met[0]));
-	if (heard == HEARD)
-		heard = child_read(worker, at->points,
-				   report->aiming.point_count * sizeof(at->points[0]));
-	if (heard == HEARD_INTERRUPT)
-		child_kill(worker);
-	return heard;
-}
-
-static enum heard read_next_report(void *context, struct child *worker)
-{
-	struct fuzzing *at = context;
-
-	return read_report(at, worker, at->report);
-}
-
-/* Waits for the report on `run`. Returns false if the wait was cancelled. */
-static bool hear(struct fuzzing *at, uint64_t run, struct fuzz_report *report)
-{
-	int cause = 0;
-
-	at->report = report;
-	enum pool_result result = pool_wait(&at->pool, run, &cause);
-
-	if (result == POOL_DIED)
-		bury(fuzz_run_frame(at->options, run), cause, report);
-	return result != POOL_CANCELLED;
 }
 
 /* Records a new violation of a run that cannot be counted, because an earlier run is missing. */
@@ -384,7 +281,7 @@ static void abandon(struct fuzzing *at, uint64_t slow)
 
 		child_stop(&at->pool.workers[i]);
 		while (at->pool.workers[i].pid &&
-		       read_report(at, &at->pool.workers[i], &report) == HEARD)
+		       fuzz_rounds_read_report(at, &at->pool.workers[i], &report) == HEARD)
 			if (report.verdict == VIOLATED)
 				salvage_failure(at, report.run, &report.failures[0]);
 		if (pending->run > slow)
@@ -411,67 +308,6 @@ static void tell_world(struct fuzzing *at, uint64_t run)
 	free(text);
 }
 
-/* Returns the status of an event that has ended the search during `run`, or STATUS_HELD. */
-static int stop_status(const struct fuzz_options *options, uint64_t run)
-{
-	if (was_interrupted())
-		return STATUS_INTERRUPTED;
-	if (external_error_status())
-		return external_error_status();
-	if (!child_ran_out_of_memory())
-		return STATUS_HELD;
-	complain_of("out of memory in run %" PRIu64 " (%s, seed %" PRIu64 "); the search stops",
-		    run + 1, fuzz_run_frame(options, run)->name, fuzz_run_seed(options, run));
-	return STATUS_INCONCLUSIVE;
-}
-
-/* Performs the learning runs from `run` to `end` - 1 that have no profile. Their own shards count
- * them, and report their failures. Returns a status. */
-static int learn_from_other_shards(struct fuzzing *at, uint64_t run, uint64_t end)
-{
-	static struct fuzz_report report;
-	bool stored = true;
-
-	start_workers(at, run, end, true);
-	for (; stored && run < end && hear(at, run, &report); run++)
-		stored = learn(at, run, &report) &&
-			 (!at->options->database || database_keep_if_due(at->options->database));
-	pool_stop(&at->pool);
-	for (unsigned i = 0; i < at->options->jobs; i++)
-		at->pending[i].run = 0;
-	if (!stored || run == end)
-		return stored ? STATUS_HELD : STATUS_UNUSABLE;
-	int status = stop_status(at->options, run);
-
-	at->fuzz->abandoned = true;
-	progress_end(&at->progress);
-	if (status == STATUS_HELD)
-		complain_of("--for expired during run %" PRIu64
-			    ", a learning run that later runs depend on",
-			    run + 1);
-	return status;
-}
-
-/* Prepares the aiming for `run`, unless the search is abandoned meanwhile. Returns a status. */
-static int prepare_round(struct fuzzing *at, uint64_t run)
-{
-	struct database *database = at->options->database;
-	int status = STATUS_HELD;
-
-	for (uint64_t next; status == STATUS_HELD && (next = aiming_prepare(at->aiming, run)) != run;) {
-		struct aiming_round round = aiming_round_of(at->aiming, next);
-
-		if (database && !database_read_profiles(database, round))
-			return STATUS_UNUSABLE;
-		if (aiming_profile_of(at->aiming, next))
-			continue;
-		if (at->fuzz->abandoned)
-			break;
-		status = learn_from_other_shards(at, next, round.learning_end);
-	}
-	return status;
-}
-
 /* Returns the status of an event that ends the search, or STATUS_HELD. */
 static int go_through(struct fuzzing *at, uint64_t run)
 {
@@ -479,12 +315,12 @@ static int go_through(struct fuzzing *at, uint64_t run)
 
 	if (at->options->tells)
 		tell_world(at, run);
-	bool finished = hear(at, run, &report) &&
+	bool finished = fuzz_rounds_await_report(at, run, &report) &&
 			(!is_examined(at, run, &report) || examine(at, run, &report));
 
 	if (finished && !take(at, run, &report))
 		return STATUS_UNUSABLE;
-	int status = stop_status(at->options, run);
+	int status = fuzz_rounds_stop_status(at->options, run);
 
 	if (status == STATUS_HELD && !finished)
 		abandon(at, run);
@@ -496,11 +332,11 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 {
 	const struct fuzz_options *options = at->options;
 	uint64_t round_end = aiming_round_of(at->aiming, *run).end;
-	int status = prepare_round(at, *run);
+	int status = fuzz_rounds_prepare(at, *run);
 
 	if (status != STATUS_HELD || at->fuzz->abandoned)
 		return status;
-	start_workers(at, *run, round_end < end ? round_end : end, false);
+	fuzz_rounds_start_workers(at, *run, round_end < end ? round_end : end, false);
 	for (; status == STATUS_HELD && *run < at->pool_end && !over(at, *run);
 	     *run += options->shards) {
 		status = go_through(at, *run);
@@ -576,7 +412,8 @@ static void file_the_rest(struct fuzzing *at)
 			found->path[0] = '\0';
 		if (found->known || found->path[0])
 			continue;
-		if (prepare_round(at, run) != STATUS_HELD || aiming_prepare(at->aiming, run) != run ||
+		if (fuzz_rounds_prepare(at, run) != STATUS_HELD ||
+		    aiming_prepare(at->aiming, run) != run ||
 		    !file_finding(options, aiming_frame(at->aiming, run), found))
 			at->fuzz->status = STATUS_UNUSABLE;
 	}
@@ -600,10 +437,7 @@ void fuzz(const struct fuzz_options *options, struct fuzz *fuzz)
 	at.options = options;
 	at.fuzz = fuzz;
 	at.restart_checked = false;
-	at.pool = (struct pool){.jobs = options->jobs,
-				.context = &at,
-				.work = work,
-				.read = read_next_report};
+	fuzz_rounds_init(&at);
 	at.pending = memory_checked(shared_memory(options->jobs * sizeof(*at.pending)));
 	child_set_deadline(options->ends ? options->ends + GRACE_MS : 0);
 	at.aiming = aiming_new(options->frames, options->frame_count, options->seed);

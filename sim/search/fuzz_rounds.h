@@ -1,0 +1,41 @@
+/* The state of a fuzzing search, and its workers. Only fuzz.c uses this. */
+#ifndef SIM_SEARCH_FUZZ_ROUNDS_H
+#define SIM_SEARCH_FUZZ_ROUNDS_H
+
+#include "sim/search/fuzz_worker.h"
+#include "sim/search/workers/pool.h"
+#include "sim/search/workers/progress.h"
+
+struct fuzzing {
+	const struct fuzz_options *options;
+	struct fuzz *fuzz;
+	struct situations *situations;
+	uint32_t met[FUZZ_STATES_MAX];         /* The abstract states of the last report. */
+	struct fuzz_report *report;            /* Receives the next report. */
+	struct point_count points[POINTS_MAX]; /* Those of the last report. */
+	struct aiming *aiming;
+	struct pool pool;
+	uint64_t pool_end;            /* The workers stop before this run. */
+	bool learns_only;             /* They perform learning runs of other shards. */
+	struct fuzz_pending *pending; /* One for each worker. */
+	struct progress progress;
+	bool restart_checked; /* A passing run with a restart was repeated. */
+};
+
+/* Sets up the pool for `at->options`. */
+void fuzz_rounds_init(struct fuzzing *at);
+/* Starts the workers for the runs from `first` to `end` - 1. */
+void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool learns_only);
+/* Ends a worker whose report is cut off: the rest of its pipe would be misread. */
+enum heard fuzz_rounds_read_report(struct fuzzing *at, struct child *worker,
+				   struct fuzz_report *report);
+/* Waits for the report on `run`. Returns false if the wait was cancelled. */
+bool fuzz_rounds_await_report(struct fuzzing *at, uint64_t run, struct fuzz_report *report);
+/* Passes the last report on to the aiming. Returns false if the database fails. */
+bool fuzz_rounds_learn(struct fuzzing *at, uint64_t run, const struct fuzz_report *report);
+/* Returns the status of an event that has ended the search during `run`, or STATUS_HELD. */
+int fuzz_rounds_stop_status(const struct fuzz_options *options, uint64_t run);
+/* Prepares the aiming for `run`, unless the search is abandoned meanwhile. Returns a status. */
+int fuzz_rounds_prepare(struct fuzzing *at, uint64_t run);
+
+#endif
