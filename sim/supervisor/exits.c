@@ -31,8 +31,7 @@ static int64_t longest_shutdown(const struct supervised_node *node)
 static bool is_recent(const struct supervised_node *node, int64_t time)
 {
 	return time >= node->started_at &&
-	       machine_now(node->machine) - time - node_faults_delay(node, time) <=
-		       longest_shutdown(node);
+	       delays_subtract(node, time, machine_now(node->machine)) <= longest_shutdown(node);
 }
 
 /* Whether a memory fault has just preceded the end of a process. The process may be a child of the
@@ -103,14 +102,16 @@ struct exit_cause exits_find_cause(const struct node_program *program)
 		cause.disk_error_age = machine_now(node->machine) - error_at;
 	if (faulted && !has_recovered(program))
 		cause.fault_signal = node->machine->last_fault.signal;
-	else if (node->now - program->log.memory_error_at <= longest_shutdown(node))
+	else if (delays_subtract(node, node->clock_origin + program->log.memory_error_at,
+				 node->clock_origin + node->now) <= longest_shutdown(node))
 		cause.memory_error = program->log.memory_error;
 	if (cause.fault_signal || cause.memory_error)
 		return cause;
 	cause.deliberate = WIFEXITED(program->status) && program->status != ABORT_STATUS &&
 			   !(program->status == PANIC_STATUS && program->log.first_fatal[0]);
 	cause.excused = is_recent(node, error_at) &&
-			node->machine->ended_responded_at - error_at <= grace_period(node);
+			delays_subtract(node, error_at, node->machine->ended_responded_at) <=
+				grace_period(node);
 	if (!cause.excused)
 		cause.unsupported = recent_unsupported(node);
 	else if (faulted)

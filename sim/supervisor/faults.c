@@ -24,26 +24,10 @@ void node_faults_apply(struct supervised_node *node)
 		machine_freeze(node->machine, &node->programs[i], node->faults.freezes > 0);
 }
 
-int64_t node_faults_delay(const struct supervised_node *node, int64_t since)
+static void count_fault(unsigned *count, bool ends)
 {
-	const struct node_faults *faults = &node->faults;
-	int64_t from = since - node->clock_origin;
-	int64_t until = faults->freezes || faults->stalls ? node->now : faults->delayed_until;
-
-	if (from < faults->delayed_from)
-		from = faults->delayed_from;
-	return until > from ? until - from : 0;
-}
-
-static void count_delay(struct supervised_node *node, unsigned *count, bool ends)
-{
-	struct node_faults *faults = &node->faults;
-
 	assert(*count || !ends);
-	if (!faults->freezes && !faults->stalls)
-		faults->delayed_from = node->now;
 	*count = ends ? *count - 1 : *count + 1;
-	faults->delayed_until = node->now;
 }
 
 static void damage(struct supervised_node *node, struct packed event)
@@ -90,9 +74,9 @@ void node_faults_on_event(struct supervised_node *node, struct packed event)
 	bool ends = packed_integer(event, "ends"), wakes = false;
 
 	if (strcmp(kind, "stalled_sync") == 0)
-		count_delay(node, &node->faults.stalls, ends);
+		count_fault(&node->faults.stalls, ends);
 	if (strcmp(kind, "freeze") == 0) {
-		count_delay(node, &node->faults.freezes, ends);
+		count_fault(&node->faults.freezes, ends);
 		node_faults_apply(node);
 		wakes = ends;
 	} else if (node->files && ends) {

@@ -78,7 +78,9 @@ static void on_packet(struct machine *machine, const struct net_packet *packet)
 
 static void on_sync(struct machine *machine)
 {
-	(void)machine;
+	struct supervised_node *node = machine->config.host;
+
+	node->delays.syncs_started++;
 	effect_begin("sync");
 }
 
@@ -207,6 +209,8 @@ static void kill_processes(struct supervised_node *node)
 	node_commands_clear(node);
 	clients_free(node->clients);
 	node->clients = NULL;
+	free(node->delays.list);
+	node->delays = (struct node_delays){0};
 }
 
 static void power_off(struct supervised_node *node)
@@ -564,6 +568,7 @@ uint64_t node_set_of(struct packed_member list)
 
 void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, bool disk_full)
 {
+	delays_advance(node, now);
 	node->now = now;
 	node->wall = wall;
 	node->log_cut = false;
@@ -763,6 +768,8 @@ void node_sync_done(struct supervised_node *node, enum files_sync_result result)
 {
 	if (!node->installed)
 		result = FILES_SYNCED;
+	if (node->delays.syncs_done < node->delays.syncs_started)
+		node->delays.syncs_done++;
 	files_sync_done(node->files, result);
 	run(node);
 }

@@ -71,9 +71,14 @@ struct node_boot {
 /* The state of faults.c. */
 struct node_faults {
 	unsigned freezes, stalls; /* The numbers of active faults. */
-	/* The latest period with either of them, in the time of events. */
-	int64_t delayed_from, delayed_until;
-	unsigned damaged_exits; /* Since the last wipe. */
+	unsigned damaged_exits;   /* Since the last wipe. */
+};
+
+/* The state of delays.c. */
+struct node_delays {
+	struct delay *list;
+	size_t count;
+	uint64_t syncs_started, syncs_done;
 };
 
 /* Starts zeroed, except for `host`, `group` and `number`. */
@@ -103,6 +108,7 @@ struct supervised_node {
 
 	/* These last until a process crash. */
 	struct node_boot boot;
+	struct node_delays delays;
 	struct clients *clients;
 	struct maelstrom_node *maelstrom; /* NULL unless a program for Maelstrom is running. */
 	struct node_program programs[NODE_PROGRAMS_MAX], client_program;
@@ -150,8 +156,13 @@ void node_faults_on_event(struct supervised_node *node, struct packed event);
 void node_faults_on_affected(unsigned fault, const char *path);
 /* Applies the active faults to the programs that have just started. */
 void node_faults_apply(struct supervised_node *node);
-/* Returns the time since `since`, on the machine's clock, that a freeze or a stall has taken. */
-int64_t node_faults_delay(const struct supervised_node *node, int64_t since);
+
+/* delays.c */
+
+/* Records the delays between the node's previous event and the one at `now`. */
+void delays_advance(struct supervised_node *node, int64_t now);
+/* Returns the time between two readings of the machine's clock, without the node's delays. */
+int64_t delays_subtract(const struct supervised_node *node, int64_t from, int64_t until);
 
 /* exits.c */
 

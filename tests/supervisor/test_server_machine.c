@@ -222,6 +222,28 @@ static void only_a_prompt_exit_is_excused(void)
 	shell_end();
 }
 
+static void expect_late_exit(const char *command, const char *rest)
+{
+	EQUAL(run(command, rest), 1);
+	CONTAINS(shell_text("out/latest/verdict.json"), "too late for server.exit_within");
+}
+
+static void a_delay_does_not_count_against_an_exit(void)
+{
+	const char *slow_disk = FULL_DISK "\ndisk: {sync: 990ms}";
+
+	REQUIRE("supervisor");
+	begin();
+	expect_excused("./machine disk-error sync respond sync sync exit", slow_disk);
+	expect_late_exit("./machine disk-error sync 2500 exit", slow_disk);
+	expect_late_exit("./machine disk-error sync 150 respond exit", slow_disk);
+	expect_late_exit("./machine disk-error many-syncs exit", FULL_DISK "\ndisk: {sync: 95ms}");
+	expect_excused("./machine disk-error 50 exit",
+		       "faults: [{at: 500ms, full_disk: n1, for: 1s}, "
+		       "{at: 1020ms, pause: n1, for: 3s}]");
+	shell_end();
+}
+
 static void an_unsupported_call_is_named_and_not_blamed(void)
 {
 	REQUIRE("supervisor");
@@ -371,6 +393,7 @@ CU_TestInfo server_machine_tests[] = {
 	 a_survived_fault_is_no_cause},
 	{"an exit is excused only if it closely follows the disk error",
 	 only_a_prompt_exit_is_excused},
+	{"slow syncs and a pause do not make an exit late", a_delay_does_not_count_against_an_exit},
 	{"an exit right after an unsupported call is inconclusive, and names the call",
 	 an_unsupported_call_is_named_and_not_blamed},
 	{"the limit on threads is not the server's fault (TEST_ALL)",

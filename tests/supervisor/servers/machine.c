@@ -206,6 +206,11 @@ static void run_step(const char *step)
 		print_generated_random();
 	else if (!strcmp(step, "respond"))
 		respond();
+	else if (!strcmp(step, "sync"))
+		sync();
+	else if (!strcmp(step, "many-syncs"))
+		for (int i = 0; i < 40; i++)
+			sync();
 	else if (!strcmp(step, "unsupported"))
 		call_unsupported();
 	else if (!strcmp(step, "threads"))
