@@ -6,6 +6,7 @@
 #include "sim/scenario/server/commands.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
+#include "sim/supervisor/files/pattern.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>
@@ -168,6 +169,10 @@ static bool read_pattern(struct reading *reading, const struct node *node, struc
 	char *pattern = NULL;
 	bool read = read_key(reading, &file_keys[FILE_PATTERN], node, &pattern);
 
+	if (read && !file_pattern_can_match(pattern)) {
+		refuse(reading, node, FILE_PATTERN_ERROR, file_keys[FILE_PATTERN].name, pattern);
+		read = false;
+	}
 	if (read)
 		snprintf(fault->files.pattern, sizeof(fault->files.pattern), "%s", pattern);
 	free(pattern);

@@ -1,6 +1,7 @@
 /* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/scenario/types.h"
 #include "sim/supervisor/files/operations.h"
+#include "sim/supervisor/files/pattern.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>
@@ -80,7 +81,8 @@ static bool find_point(const struct scenario *scenario, const char *rest, struct
 	if (!scenario->server || !is_pattern(rest))
 		return false;
 	memcpy(trigger->pattern, rest, strlen(rest));
-	return trigger->kind == TRIGGER_CALL ? trigger->name != NULL : *rest != '\0';
+	return trigger->kind == TRIGGER_CALL ? trigger->name && file_pattern_can_match(rest)
+					     : *rest != '\0';
 }
 
 bool trigger_parse(const struct scenario *scenario, const char *text, struct trigger *trigger)
@@ -143,6 +145,8 @@ static void refuse_point(struct reading *reading, const struct key *key, struct 
 	} else if (kind == TRIGGER_CALL && !split_call(word->text, &rest)) {
 		word->text[strcspn(word->text, " ")] = '\0';
 		refuse_name(reading, "file operation", word, file_operation_names, FILE_OPERATIONS);
+	} else if (kind == TRIGGER_CALL && is_pattern(rest)) {
+		refuse(reading, word, FILE_PATTERN_ERROR, key->name, rest);
 	} else {
 		refuse(reading, word,
 		       "%s: the pattern is missing or invalid; accepted: 1 to %d bytes without "

@@ -18,3 +18,18 @@ bool file_pattern_matches(const char *pattern, const char *path)
 	}
 	return true;
 }
+
+bool file_pattern_can_match(const char *pattern)
+{
+	if (!*pattern || strcmp(pattern, "/") == 0)
+		return true;
+	for (const char *part = pattern + (*pattern == '/');; part++) {
+		size_t size = strcspn(part, "/");
+
+		if (size <= strlen("..") && strspn(part, ".") == size)
+			return false;
+		part += size;
+		if (!*part)
+			return true;
+	}
+}
