@@ -126,11 +126,12 @@ all-steps: ANALYSIS :=
 all-steps: ONCE := --once
 # Debian has no Consul, so its scenario runs only where the program is installed.
 all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
-# A scenario in scenarios/bugs needs the version that has the bug. These need Debian 12's etcd.
+# A scenario in scenarios/bugs needs the version that has the bug. These run with Debian 12's.
 ETCD_BUGS := compaction-crash defragment-full-disk first-boot flipped-bit retried-read stalled-leader
 all-steps: $(if $(findstring 3.4.23,$(shell etcd --version 2>&1)),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
 REDIS_BUGS := $(filter scenarios/bugs/redis%,$(SERVER_BUGS:.yaml=))
 all-steps: $(if $(findstring v=7.0.15,$(shell redis-server --version 2>&1)),$(REDIS_BUGS))
+all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
