@@ -178,6 +178,9 @@ static void serve_client(int connection, int peers)
 
 		expected = length ? strtoul(strchr(length, ':') + 1, NULL, 10) : 0;
 	}
+	/* Abandoned requests would delay the others until their clients give up too. */
+	if (poll(&(struct pollfd){connection, POLLRDHUP, 0}, 1, 0) > 0)
+		return;
 	uint64_t value = strtoull(end + 4, NULL, 10);
 	int status = perform(peers, strtoull(strchr(text, '/') + 1, NULL, 10) % KEYS, &value);
 	int size = snprintf(body, sizeof(body), "%llu", (unsigned long long)value);
