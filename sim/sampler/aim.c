@@ -19,7 +19,7 @@ bool aim_is_storage_point(const char *point)
 }
 
 /* The window around a point is mostly one in which the node must not stop, or must not be late.
- * Around an access to storage, it is mostly the former. */
+ * At a point of storage, crashes and power cuts get a higher weight. */
 static unsigned sample_kind(struct sample *sample, bool storage)
 {
 	static const unsigned preferred[FAULT_KINDS] = {

@@ -194,7 +194,7 @@ static void generate_name(const struct inode *inode, struct process *reader, str
 		text_add(out, "%s\n", task->name);
 }
 
-/* If the main thread has ended, another one stands in for it. */
+/* If the main thread has ended, this describes another thread. */
 static void generate_status(const struct inode *inode, struct process *reader, struct text *out)
 {
 	const struct process *process = find_process(reader, inode->process);
