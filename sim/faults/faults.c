@@ -127,8 +127,14 @@ unsigned faults_drawn_by(const struct world *world, unsigned number)
 {
 	const struct faults *faults = world->faults;
 	const struct nemesis *nemesis = drawn_by(world, fault_entry(world, number));
+	unsigned position = 0;
 
-	return nemesis ? (unsigned)(nemesis - faults->setup.nemeses) + 1 : 0;
+	for (unsigned i = 0; nemesis && i < faults->setup.nemesis_count; i++) {
+		const struct nemesis *other = &faults->setup.nemeses[i];
+
+		position += other->planned == nemesis->planned ? other <= nemesis : nemesis->planned;
+	}
+	return position;
 }
 
 struct fault_entry *faults_next_active(const struct world *world, unsigned *at)

@@ -307,6 +307,7 @@ struct nemesis {
 	uint8_t weather;              /* enum weather */
 	bool beyond_model;            /* also what the protocol does not claim to survive */
 	bool planned;                 /* no accident: an operator asks, and all may be well */
+	bool aimed;                   /* The scenario key: it has no effect before its first fault. */
 	probability_t after_election; /* That it also injects a fault right after an election. */
 	/* The scenario keys of the same names. Zero disables each of them. */
 	struct trigger after, until; /* `after` also stores the key `before`. */
@@ -408,7 +409,8 @@ bool faults_had_effect(struct world *, unsigned number);
 const struct endpoint_set *faults_part(const struct world *, unsigned number, unsigned part);
 /* The same fault as a scenario would list it: its time or its point, and its targets by name. */
 void faults_as_scheduled(const struct world *, unsigned number, struct fault *);
-/* Which entry of the setup's nemeses drew it, from 1; 0: it was scheduled. */
+/* Returns the number of the nemesis that injected the fault, from 1, or 0 for a scheduled fault.
+ * The planned nemeses have the last numbers, wherever they are in the setup. */
 unsigned faults_drawn_by(const struct world *, unsigned number);
 /* "crash n3", "partition n1 n2 | n3..n5", "loss 30% n1 -> all": for traces and pictures. Whom it
  * hit is known once it has fired. Returns `text`. */

@@ -526,9 +526,8 @@ void nemeses_begin(struct world *world)
 	assert(count <= NEMESES_MAX + OPERATORS_MAX);
 	if (count)
 		faults->nemeses = world_take(world, count * sizeof(*faults->nemeses));
-	/* A nemesis with a trigger and a limit saves its faults for that trigger. */
 	for (unsigned i = 0; i < count && faults->setup.guided; i++)
-		if (!faults->setup.nemeses[i].after.kind || !faults->setup.nemeses[i].limit)
+		if (!faults->setup.nemeses[i].aimed)
 			faults->guided[faults->guided_count++] = (uint8_t)i;
 	if (faults->guided_count)
 		faults_schedule_glance(world, 0);

@@ -45,6 +45,58 @@ static void check_reproduction(uint64_t seed)
 	scenario_free(saved);
 }
 
+#define GUIDED                                                                                     \
+	"run: {duration: 2s, guided: true}\nworkload: {voters_change: 200ms, think: 1s}\n"         \
+	"nemesis: [{every: 100ms, for: 50ms, choose: {crash: 1}}"
+#define APPENDED                                                                                   \
+	", {weather: steady, limit: 1, for: 1ms, choose: {delay: 1}, after: sent AppendEntries, "
+
+static void run_guided(const char *text, uint64_t seed)
+{
+	parse("protocol: raft, nodes: 5, voters: 3, app: kv, options: {membership: joint}", text);
+	run_seed(seed);
+	EQUAL(result.verdict, HOLDS);
+}
+
+/* Returns the number of the first fault of a nemesis, or the number of faults if it has none. */
+static unsigned first_fault_of(unsigned nemesis)
+{
+	unsigned number = 0;
+
+	while (number < faults_count(world()) && faults_drawn_by(world(), number) != nemesis)
+		number++;
+	return number;
+}
+
+static void an_aimed_nemesis_changes_no_earlier_fault(void)
+{
+	unsigned guided_faults = 0, requests = 0;
+
+	open_theatres();
+	for (uint64_t seed = 1; seed <= 20; seed++) {
+		nanoseconds times[FAULTS_MAX];
+
+		run_guided(GUIDED APPENDED "every: 1h}]\n", seed);
+		guided_faults += first_fault_of(2) < faults_count(world());
+		run_guided(GUIDED APPENDED "every: 1s, aimed: true}]\n", seed);
+		unsigned earlier = first_fault_of(2);
+
+		CU_ASSERT_FATAL(earlier <= FAULTS_MAX);
+		if (earlier < faults_count(world()))
+			CU_ASSERT(faults_fault(world(), earlier)->kind == FAULT_DELAY &&
+				  state(earlier)->began >= 1000 * MS);
+		requests += first_fault_of(3) < earlier;
+		for (unsigned i = 0; i < earlier; i++)
+			times[i] = state(i)->began;
+		run_guided(GUIDED "]\n", seed);
+		CU_ASSERT_FATAL(faults_count(world()) >= earlier);
+		for (unsigned i = 0; i < earlier; i++)
+			EQUAL(state(i)->began, times[i]);
+	}
+	CU_ASSERT(guided_faults > 0 && requests > 0);
+	close_theatres();
+}
+
 static void a_fault_follows_a_named_event_on_its_node(void)
 {
 	open_theatres();
@@ -456,6 +508,7 @@ static void an_invalid_event_is_refused(void)
 }
 
 CU_TestInfo compound_tests[] = {
+	{"an aimed nemesis changes no earlier fault", an_aimed_nemesis_changes_no_earlier_fault},
 	{"a fault follows a named event, on its node", a_fault_follows_a_named_event_on_its_node},
 	{"every kind of event can trigger a fault", every_kind_of_event_can_trigger_a_fault},
 	{"a fault can precede the Nth message", a_fault_can_precede_the_nth_message},

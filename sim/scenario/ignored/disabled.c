@@ -125,6 +125,13 @@ static bool has_no_bursts(const struct scenario *scenario, unsigned item)
 	return scenario->nemeses[item].burst <= 1;
 }
 
+static bool shares_no_choices(const struct scenario *scenario, unsigned item)
+{
+	(void)item;
+	return !scenario->strategy.guided && distribution_is_zero(&scenario->voters_change) &&
+	       distribution_is_zero(&scenario->voters_replace);
+}
+
 static bool never_waits(const struct scenario *scenario, unsigned item)
 {
 	const struct nemesis *nemesis = &scenario->nemeses[item];
@@ -237,6 +244,8 @@ const struct exemption disabled_keys[] = {
 		     KEY(NEMESIS, "nth")),
 	NEMESIS_KEYS(has_no_end_event, "this nemesis has no `until`", KEY(NEMESIS, "until_count")),
 	NEMESIS_KEYS(has_no_bursts, "this nemesis has no `burst`", KEY(NEMESIS, "same_target")),
+	NEMESIS_KEYS(shares_no_choices, "the run is not guided, and has no membership requests",
+		     KEY(NEMESIS, "aimed")),
 	NEMESIS_KEYS(never_waits, "this nemesis has no `after`, `burst`, `repeat` or `pattern`",
 		     KEY(NEMESIS, "wait")),
 	{.reason = NULL}};
