@@ -29,7 +29,7 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
-	if (sample->synchronous)
+	if (sample->synchronous || sample->healthy)
 		return sample_log(sample, timeout / 500, timeout / 16);
 	switch (SAMPLE_PICK(sample, [NEGLIGIBLE] = 5, [SHORT] = 40, [LONG] = long_weight,
 			    [EXCESSIVE] = 50 * sample->harsh)) {
@@ -146,7 +146,7 @@ void sample_latencies(struct sample *sample)
 	if (!needs_datagrams(scenario) && !scenario->server && sample_chance(sample, 20))
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
-	if (!sample->contended)
+	if (!sample->contended && !sample->healthy)
 		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);

@@ -501,6 +501,8 @@ void sample_faults(struct sample *sample)
 		sample_final_crashes(sample);
 		return;
 	}
+	if (server_sample_absences(sample, weights))
+		return;
 	if (!focused && !sample->cost.boot && sample_chance(sample, 8))
 		sample_failures(sample);
 	/* A pattern needs cuts, and time for several failovers. */
@@ -523,4 +525,6 @@ void sample_faults(struct sample *sample)
 	server_sample_faults(sample, weights);
 	if (sample->contended)
 		transactions_delay_faults(sample);
+	if (sample->healthy)
+		server_delay_faults(sample);
 }

@@ -47,6 +47,8 @@ struct sample {
 	bool light;
 	/* A server gets many overlapping transactions in a closed loop: see transactions.c. */
 	bool contended;
+	/* A server gets a fast, reliable network and time to start: see server.c. */
+	bool healthy;
 
 	/* Set by sample_cluster(). */
 	struct cluster_cost cost;
@@ -160,6 +162,13 @@ void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT
 unsigned server_vary_failover(struct sample *sample, const unsigned weights[FAULT_KINDS],
 			      unsigned kind);
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS]);
+
+/* server.c: returns the value for `healthy`, and moves the nemeses of such a run past its boots. */
+bool server_sample_health(struct sample *sample);
+void server_delay_faults(struct sample *sample);
+/* server.c: in some healthy runs, samples all nemeses so that one node at a time is absent for a
+ * failover or two. Returns whether it has done so. */
+bool server_sample_absences(struct sample *sample, const unsigned weights[FAULT_KINDS]);
 
 /* server.c: returns `budget`, or more events if a server's run has high fixed costs. */
 int64_t server_raise_budget(const struct sample *sample, int64_t budget);

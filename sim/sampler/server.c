@@ -52,6 +52,29 @@ unsigned server_vary_failover(struct sample *sample, const unsigned weights[FAUL
 	return kind;
 }
 
+/* A lost or late packet blocks a whole TCP connection, and a server needs many round trips to
+ * start. With background anomalies and early faults, it thus completes few operations before the
+ * heal. */
+bool server_sample_health(struct sample *sample)
+{
+	return sample->scenario.server && !sample->harsh && !sample->contended &&
+	       sample_chance(sample, 75);
+}
+
+void server_delay_faults(struct sample *sample)
+{
+	struct scenario *scenario = &sample->scenario;
+	nanoseconds start = sample_round(sample_clamp(sample->recovery, 0, scenario->heal / 4));
+
+	assert(sample->healthy);
+	for (unsigned i = 0; i < scenario->nemesis_count; i++) {
+		nanoseconds *between = scenario->nemeses[i].between;
+
+		if (between[0] < start && (!between[1] || between[1] > 2 * start))
+			between[0] = start;
+	}
+}
+
 /* Only the clients' history reveals a bug, so operations should cost as much as the idle cluster.
  */
 int64_t server_raise_budget(const struct sample *sample, int64_t budget)
@@ -82,6 +105,46 @@ static struct nemesis *add_after_startup(struct sample *sample, int64_t faults)
 	nemesis->lasts = sample_distribution(sample, sample->timeout / 2, true);
 	nemesis->limit = (uint32_t)faults;
 	return nemesis;
+}
+
+/* The other nodes fail over and keep serving, and the node returns with an outdated state. Faults
+ * that overlap mostly prevent that. A node that keeps its memory has the most state to outdate. */
+bool server_sample_absences(struct sample *sample, const unsigned weights[FAULT_KINDS])
+{
+	enum { ABSENCES_MAX = 4 };
+	static const unsigned preferred[FAULT_KINDS] = {
+		[FAULT_STALLED_SYNC] = 5, [FAULT_PARTITION] = 4, [FAULT_FREEZE] = 3,
+		[FAULT_PAUSE] = 1,        [FAULT_HOLD] = 1,      [FAULT_CRASH] = 2};
+	const struct scenario *scenario = &sample->scenario;
+	const nanoseconds failover = sample_clamp(sample->recovery, 2 * MILLISECOND, HOUR / 4);
+	unsigned kinds[FAULT_KINDS], total = 0;
+
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
+		kinds[kind] = weights[kind] ? preferred[kind] : 0;
+		total += kinds[kind];
+	}
+	if (!sample->healthy || !total || scenario_nodes(scenario) < 2 ||
+	    !sample_chance(sample, 40))
+		return false;
+	nanoseconds start = sample_round(sample_clamp(sample->busy[0], failover, HOUR));
+
+	assert(scenario->nemesis_count == 0);
+	while (scenario->nemesis_count < ABSENCES_MAX && start + failover < scenario->heal) {
+		struct nemesis *nemesis = sample_add_nemesis(sample);
+		bool leader = sample_has_elections(scenario) && sample_chance(sample, 75);
+
+		nemesis->target = (struct target){1, {{leader ? TARGET_LEADER : TARGET_RANDOM, 0}}};
+		nemesis->between[0] = start;
+		nemesis->every.a = sample_log(sample, failover / 3, failover * 2 / 3);
+		nemesis->lasts.a = sample_log(sample, failover, 2 * failover);
+		nemesis->limit = 1;
+		nemesis->single_link = 0;
+		nemesis->weight[sample_weighted(sample, kinds, FAULT_KINDS)] = 1;
+		start += nemesis->every.a + nemesis->lasts.a;
+	}
+	if (scenario->nemesis_count && sample_chance(sample, 30))
+		server_sample_faults(sample, weights);
+	return scenario->nemesis_count > 0;
 }
 
 /* A write that was acknowledged too early is lost only if the power fails before its sync ends. */
