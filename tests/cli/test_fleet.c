@@ -208,6 +208,7 @@ static void what_is_damaged_is_said(void)
 		 "a.db is damaged: a row of runs violates seed = "},
 		{"UPDATE runs SET finding = 1000", "a.db is damaged: a row of runs"},
 		{"UPDATE findings SET frame = 1", "a.db is damaged: a row of findings"},
+		{"UPDATE findings SET seed = 1 << 50", "a.db is damaged: a row of findings"},
 		{"UPDATE findings SET frame = -1", "a.db is damaged: a row of findings"},
 		{"UPDATE findings SET signature = 'raft'", "a.db is damaged: a row of findings"},
 		{"UPDATE findings SET signature = 'raft /../../x: y'",

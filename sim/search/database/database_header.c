@@ -47,6 +47,10 @@ static const struct {
 	{1, "runs", "events BETWEEN 0 AND 1 << 40"},
 	{0, "runs", "finding IS NULL OR finding IN (SELECT run FROM findings)"},
 	{0, "findings", "frame BETWEEN 0 AND (SELECT count(*) - 1 FROM frames)"},
+	/* A finding that outlived --for has no row in `runs`. */
+	{1, "findings",
+	 "(frame, seed) IN (SELECT frame, seed FROM runs WHERE finding IS NOT NULL) OR"
+	 " seed = (run - 1) / (SELECT count(*) FROM frames) + (SELECT seed FROM campaign)"},
 	{0, "findings", "signature LIKE '% %: %'"},
 	{0, "findings", "instr(substr(signature, 1, instr(signature, ': ')), '/') = 0"},
 	{0, "findings", "steps BETWEEN 0 AND 1000000"},
