@@ -21,7 +21,7 @@
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
 
-enum { SHRINKING_MS = 15000 };
+enum { SHRINKING_MS = 15000, QUICK_EVENTS_MAX = 50000 };
 /* The trace of a longer run would take hundreds of megabytes. */
 enum { TRACED_EVENTS_MAX = 1 << 20 };
 
@@ -137,8 +137,10 @@ static bool is_told_already(const struct fuzz_options *options, struct found *fi
 	unsigned steps = there ? steps_of(there) : 0;
 
 	scenario_free(there);
-	if (was_interrupted())
-		return true; /* whoever goes on compares them */
+	if (was_interrupted()) { /* A resumed search compares the two. */
+		finding->steps = steps;
+		return true;
+	}
 	if (!same && !step_aside(finding)) {
 		finding->path[0] = '\0'; /* The earlier file must not be replaced. */
 		return true;
@@ -260,7 +262,11 @@ bool file_finding(const struct fuzz_options *options, const struct scenario *aim
 	struct scenario frame = *aimed;
 	int64_t left = options->ends ? options->ends - wall_ms() : INT64_MAX;
 	const struct shrink_options how = shrink_limits(options, finding);
-	bool first = !finding->path[0], shrinks = !finding->inconclusive && left > 0;
+	bool first = !finding->path[0];
+	/* Without time, shrinking only lists the faults. A short run can afford that. */
+	bool quick = first && !cluster_cost_of(&frame).slow && finding->events <= QUICK_EVENTS_MAX &&
+		     !finding->uncounted && !child_work_cancelled();
+	bool shrinks = !finding->inconclusive && (left > 0 || quick);
 	/* Whoever has shrunk it was killed each time: so it is there, before anybody tries again.
 	 */
 	bool filed = first && finding->filed >= FILED_MOST;
