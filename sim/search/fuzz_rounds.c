@@ -20,7 +20,8 @@ static void bury(const struct scenario *frame, int cause, struct fuzz_report *re
 	struct fuzz_failure *failure = &report->failures[0];
 	char rule[FINDING_NAME_MAX];
 
-	*report = (struct fuzz_report){.verdict = UNKNOWN, .died = true, .failure_count = 1};
+	*report = (struct fuzz_report){
+		.verdict = UNKNOWN, .died = true, .killed = cause == SIGKILL, .failure_count = 1};
 	snprintf(rule, sizeof(rule), "signal-%d", cause);
 	finding_key_set(&failure->key, frame->groups[frame->workload.group].protocol->name,
 			FINDING_DIED, rule, "");
@@ -95,6 +96,9 @@ void fuzz_rounds_init(struct fuzzing *at)
 
 bool fuzz_rounds_learn(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
+	/* Another search would have finished this run, so the end of the round repeats it. */
+	if (report->killed)
+		return true;
 	aiming_add_result(at->aiming, run, &report->aiming, at->points);
 	return !at->options->database || !aiming_learns_from(at->aiming, run) ||
 	       database_add_profile(at->options->database, run);
@@ -118,12 +122,16 @@ int fuzz_rounds_stop_status(const struct fuzz_options *options, uint64_t run)
 static int learn_from_other_shards(struct fuzzing *at, uint64_t run, uint64_t end)
 {
 	static struct fuzz_report report;
-	bool stored = true;
+	bool stored = true, killed = false;
 
 	fuzz_rounds_start_workers(at, run, end, true);
-	for (; stored && run < end && fuzz_rounds_await_report(at, run, &report); run++)
+	for (; stored && run < end && fuzz_rounds_await_report(at, run, &report); run++) {
+		killed = report.killed;
+		if (killed)
+			break;
 		stored = fuzz_rounds_learn(at, run, &report) &&
 			 (!at->options->database || database_keep_if_due(at->options->database));
+	}
 	pool_stop(&at->pool);
 	for (unsigned i = 0; i < at->options->jobs; i++)
 		at->pending[i].run = 0;
@@ -133,11 +141,11 @@ static int learn_from_other_shards(struct fuzzing *at, uint64_t run, uint64_t en
 
 	at->fuzz->abandoned = true;
 	progress_end(&at->progress);
-	if (status == STATUS_HELD)
-		complain_of("--for expired during run %" PRIu64
-			    ", a learning run that later runs depend on",
-			    run + 1);
-	return status;
+	if (status != STATUS_HELD)
+		return status;
+	complain_of("%s run %" PRIu64 ", a learning run that later runs depend on",
+		    killed ? "the worker was killed twice in" : "--for expired during", run + 1);
+	return killed ? STATUS_INCONCLUSIVE : STATUS_HELD;
 }
 
 int fuzz_rounds_prepare(struct fuzzing *at, uint64_t run)

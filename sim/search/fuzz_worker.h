@@ -26,6 +26,7 @@ struct fuzz_report {
 	struct conditions conditions;
 	uint64_t fingerprint;
 	bool died;            /* The process died, and no plug-in is known to be the cause. */
+	bool killed;          /* It has died of SIGKILL, which depends on the machine. */
 	bool deadly;          /* A plug-in ended the process. */
 	bool restarted;       /* A node booted more than once. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */

@@ -52,7 +52,8 @@ struct aiming_profile {
 bool aiming_learns_from(const struct aiming *aiming, uint64_t run);
 /* Returns the profile of a learning run of the prepared round, or NULL if none is recorded. */
 const struct aiming_profile *aiming_profile_of(const struct aiming *aiming, uint64_t run);
-/* Records a copy for such a run, unless it has a profile. Visits of unknown points are dropped. */
+/* Records a copy for such a run, unless it has a profile. Ignores a profile with an invalid visit
+ * or point, so that its run is repeated. */
 void aiming_add_profile(struct aiming *aiming, uint64_t run, const struct aiming_profile *profile);
 
 /* What a finished run contributes. It has no pointers, so a worker can send it. */
@@ -84,7 +85,7 @@ struct aiming_point {
 
 /* Returns all points in the order of their IDs. The array is valid until a point is added. */
 struct aiming_point *aiming_points(const struct aiming *aiming, size_t *count);
-/* Returns the point with this ID, and adds it with a copy of `text` if it is new. */
+/* Returns the point with this ID, which is added if it is new. It gets a copy of `text`. */
 struct aiming_point *aiming_add_point(struct aiming *aiming, uint64_t id, const char *text);
 
 #endif

@@ -53,6 +53,11 @@ struct aiming_point *aiming_add_point(struct aiming *aiming, uint64_t id, const 
 {
 	struct aiming_point *point = aiming_find_point(aiming, id);
 
+	if (point && strcmp(point->text, text) != 0) { /* A database had a damaged text. */
+		free(point->text);
+		point->text = memory_checked(strdup(text));
+		point->changed = true;
+	}
 	if (point)
 		return point;
 	size_t at = aiming_position(aiming->points, aiming->point_count, sizeof(*point), id);
@@ -106,6 +111,7 @@ void aiming_add_result(struct aiming *aiming, uint64_t run, const struct aiming_
 		       const struct point_count *points)
 {
 	struct aiming_visit visits[POINTS_MAX];
+	unsigned count = 0;
 
 	assert(result->point_count <= POINTS_MAX);
 	if (result->hit)
@@ -115,13 +121,14 @@ void aiming_add_result(struct aiming *aiming, uint64_t run, const struct aiming_
 	for (unsigned i = 0; i < result->point_count; i++) {
 		const struct point_count *point = &points[i];
 
-		visits[i] = (struct aiming_visit){
+		if (!point->count || point->first < 0 || point->first > point->last)
+			continue; /* A plug-in has overwritten the counter. */
+		visits[count] = (struct aiming_visit){
 			.point = aiming_point_id(aiming, run, point->text),
 			.count = point->count < UINT16_MAX ? (uint16_t)point->count : UINT16_MAX,
 			.first = fraction(point->first, result->heal),
 			.last = fraction(point->last, result->heal)};
-		aiming_add_point(aiming, visits[i].point, point->text);
+		aiming_add_point(aiming, visits[count++].point, point->text);
 	}
-	aiming_add_profile(aiming, run,
-			   &(struct aiming_profile){result->events, result->point_count, visits});
+	aiming_add_profile(aiming, run, &(struct aiming_profile){result->events, count, visits});
 }

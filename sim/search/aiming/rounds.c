@@ -155,14 +155,17 @@ void aiming_add_profile(struct aiming *aiming, uint64_t run, const struct aiming
 
 	if (learning->recorded)
 		return;
-	learning->recorded = true;
-	copy->events = profile->events;
-	copy->visits = array_new(profile->count, sizeof(*copy->visits));
 	for (unsigned i = 0; i < profile->count; i++) {
 		const struct aiming_visit *visit = &profile->visits[i];
+		const struct aiming_point *point = aiming_find_point(aiming, visit->point);
 
-		if (aiming_find_point(aiming, visit->point) && visit->count &&
-		    visit->first <= visit->last)
-			copy->visits[copy->count++] = *visit;
+		if (!point || point->id != aiming_point_id(aiming, run, point->text) ||
+		    !visit->count || visit->first > visit->last)
+			return;
 	}
+	learning->recorded = true;
+	*copy = (struct aiming_profile){profile->events, profile->count,
+					array_new(profile->count, sizeof(*copy->visits))};
+	for (unsigned i = 0; i < profile->count; i++)
+		copy->visits[i] = profile->visits[i];
 }

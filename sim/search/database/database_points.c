@@ -68,7 +68,7 @@ bool database_add_profile(struct database *database, uint64_t run)
 	if (database->failed || !database_begin_transaction(database) || !create_tables(database))
 		return false;
 	sqlite3_stmt *insert = sql_query(database,
-					 "INSERT OR IGNORE INTO profiles VALUES (%lld, %lld, ?)",
+					 "INSERT OR REPLACE INTO profiles VALUES (%lld, %lld, ?)",
 					 (long long)run + 1, (long long)profile->events);
 
 	if (insert)
