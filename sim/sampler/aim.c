@@ -84,9 +84,91 @@ static void sample_attempts(struct sample *sample, const struct aim_target *targ
 	nemesis->limit = (uint32_t)faults;
 }
 
+/* Returns the fault that makes the point's system call fail, or FAULT_KINDS. */
+static unsigned error_at(const struct sample *sample, const char *point)
+{
+	static const struct {
+		const char *prefix;
+		unsigned kind;
+	} errors[] = {{"call open ", FAULT_FULL_DISK},      {"call write ", FAULT_FULL_DISK},
+		      {"call fallocate ", FAULT_FULL_DISK}, {"call mkdir ", FAULT_FULL_DISK},
+		      {"call fsync ", FAULT_WRITE_ERROR},   {"call fdatasync ", FAULT_WRITE_ERROR},
+		      {"call read ", FAULT_READ_ERROR}};
+
+	for (size_t i = 0; i < sizeof(errors) / sizeof(*errors); i++)
+		if (!strncmp(point, errors[i].prefix, strlen(errors[i].prefix)) &&
+		    sample->fault_weights[errors[i].kind])
+			return errors[i].kind;
+	return FAULT_KINDS;
+}
+
+/* Fails the call itself. If the error is brief, later calls succeed and do not stop the server. The
+ * loss from an ignored error shows only after a restart, so a second nemesis may cut the power. */
+static void fail_call(struct sample *sample, struct nemesis *nemesis, unsigned error)
+{
+	const nanoseconds sync = distribution_typical(&sample->scenario.disk.sync) * 3 / 2 +
+				 MICROSECOND;
+
+	assert(trigger_allows_before(&nemesis->after));
+	nemesis->after.before = true;
+	nemesis->target.count = 0;
+	nemesis->amounts = AMOUNTS_USUAL;
+	nemesis->every.kind = CONSTANT; /* Both nemeses wait for the same calls. */
+	nemesis->weight[error] = 1;
+	if (sample_chance(sample, 60))
+		nemesis->lasts = (struct distribution){.a = sample_clamp(sync, 1, HOUR)};
+	if (!sample->fault_weights[FAULT_POWER_CUT] ||
+	    sample->scenario.nemesis_count == NEMESES_MAX || !sample_chance(sample, 70))
+		return;
+	struct nemesis *cut = sample_add_nemesis(sample);
+	nanoseconds wait = sample_log(sample, 4 * sync, sample->timeout);
+
+	*cut = *nemesis;
+	cut->after.before = false;
+	cut->weight[error] = 0;
+	cut->weight[FAULT_POWER_CUT] = 1;
+	cut->wait = (struct distribution){.a = sample_clamp(wait, MILLISECOND, HOUR)};
+}
+
+/* Few of the states that an interrupted write can leave are harmful. This therefore cuts the power
+ * during most occurrences of the write, and restarts the node at once. */
+static void interrupt_often(struct sample *sample, struct nemesis *nemesis)
+{
+	enum { ATTEMPTS = 64 };
+	const struct scenario *scenario = &sample->scenario;
+	nanoseconds syncs = sample_uniform(sample, 1, 3) *
+			    distribution_typical(&scenario->disk.sync);
+
+	nemesis->target.count = 0;
+	nemesis->between[0] = 0;
+	nemesis->between[1] = scenario->heal;
+	nemesis->every.a = sample_round(sample_clamp(scenario->heal / ATTEMPTS, MILLISECOND, HOUR));
+	nemesis->limit = ATTEMPTS;
+	nemesis->wait = (struct distribution){UNIFORM, 0,
+					      sample_clamp(sample_round(syncs), 1, HOUR), 0};
+	nemesis->lasts = (struct distribution){
+		.a = sample_log(sample, sample->timeout / 100, sample->timeout / 10)};
+	nemesis->weight[FAULT_POWER_CUT] = 1;
+}
+
+static void inject_any_fault(struct sample *sample, struct nemesis *nemesis, bool storage)
+{
+	nemesis->after.before = trigger_allows_before(&nemesis->after) && sample_chance(sample, 40);
+	if (sample_chance(sample, 75))
+		nemesis->target.count = 0; /* The faults affect the node that reaches the point. */
+	if (!nemesis->after.before)
+		nemesis->wait = sample_delay(sample, storage);
+	nemesis->burst = sample_chance(sample, 25) ? 2 : 1;
+	nemesis->limit *= nemesis->burst;
+	nemesis->same_target = sample_chance(sample, 60) ? PROBABILITY_ONE : 0;
+	for (unsigned i = 0; i < nemesis->burst; i++)
+		nemesis->weight[sample_kind(sample, storage)]++;
+}
+
 static void add_nemesis(struct sample *sample, const struct aim_target *target)
 {
 	const bool storage = aim_is_storage_point(target->point);
+	const unsigned error = error_at(sample, target->point);
 	struct trigger trigger;
 
 	assert(target->count > 0 && target->first <= target->last);
@@ -97,28 +179,28 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 				 choice_address(CHOICE_WORLD, 1, 0, SAMPLE_STAGES, 0));
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
-	trigger.before = trigger_allows_before(&trigger) && sample_chance(sample, 40);
 	nemesis->after = trigger;
-	if (sample_chance(sample, 75))
-		nemesis->target.count = 0; /* The faults affect the node that reaches the point. */
+	nemesis->aimed = true;
 	sample_attempts(sample, target, nemesis);
 	nemesis->lasts = sample_length(sample);
-	if (!trigger.before)
-		nemesis->wait = sample_delay(sample, storage);
-	nemesis->burst = sample_chance(sample, 25) ? 2 : 1;
-	nemesis->limit *= nemesis->burst;
-	nemesis->same_target = sample_chance(sample, 60) ? PROBABILITY_ONE : 0;
-	for (unsigned i = 0; i < nemesis->burst; i++)
-		nemesis->weight[sample_kind(sample, storage)]++;
+	if (error != FAULT_KINDS && sample_chance(sample, 50))
+		fail_call(sample, nemesis, error);
+	else if (storage && !sample->cost.slow && sample->fault_weights[FAULT_POWER_CUT] &&
+		 sample_chance(sample, 50))
+		interrupt_often(sample, nemesis);
+	else
+		inject_any_fault(sample, nemesis, storage);
 }
 
 void aim_sample_faults(struct sample *sample, const struct aim *aim)
 {
-	const struct scenario *scenario = &sample->scenario;
+	struct scenario *scenario = &sample->scenario;
 	unsigned total = 0;
 
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		total += sample->fault_weights[kind];
+	if (total && aim->calm && aim->target_count)
+		scenario->nemesis_count = 0;
 	for (unsigned i = 0; total && i < aim->target_count; i++) {
 		unsigned before = scenario->nemesis_count;
 

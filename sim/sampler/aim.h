@@ -35,12 +35,16 @@ struct aim_target {
 struct aim {
 	uint64_t seeds[SAMPLE_STAGES]; /* Each stage samples as it does for that seed. */
 	uint64_t run_seed;             /* Decides the random events of the run itself. */
+	bool calm;                     /* The nemeses of the targets replace the sampled ones. */
 	unsigned target_count;
 	struct aim_target targets[AIM_TARGETS_MAX];
 };
 
 /* Returns whether a search should aim the runs of this frame. */
 bool aim_applies(const struct scenario *frame);
+
+/* Returns false if such a frame fixes its faults, so that targets have no effect. */
+bool aim_adds_faults(const struct scenario *frame);
 
 /* Returns whether the point is a disk write or a file operation. */
 bool aim_is_storage_point(const char *point);

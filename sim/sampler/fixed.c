@@ -39,6 +39,12 @@ bool sample_option_is_free(const struct sample *sample, unsigned group, unsigned
 	return !is_fixed(sample->sampling, option_place(group, option));
 }
 
+bool aim_adds_faults(const struct scenario *frame)
+{
+	return !frame->fault_count && !failures_enabled(&frame->failures) &&
+	       !is_fixed(frame->sampling, offsetof(struct scenario, nemeses));
+}
+
 static void fix(struct scenario *frame, size_t place)
 {
 	size_t size = sizeof(struct sampling) + frame->sampling->count * sizeof(uint32_t);

@@ -14,8 +14,7 @@ enum { SEED = 1000, RARE_RUN = 37 };
 static struct scenario *raft_frame(void)
 {
 	static const char text[] = "scenario: 1\nname: aimed\nrun: {duration: 2s}\n"
-				   "cluster: {protocol: raft, nodes: 3, app: kv}\n"
-				   "workload: {voters_change: 0s, voters_replace: 0s}\n";
+				   "cluster: {protocol: raft, nodes: 3, app: kv}\n";
 	struct complaints complaints;
 	struct scenario *frame = scenario_parse("aimed", text, strlen(text), &complaints);
 	struct node *fixed = tree_read(text, strlen(text), &complaints);
@@ -143,7 +142,7 @@ static void replays_reach_their_point_and_are_saved_with_their_seed(void)
 		scenario_free(saved);
 		free(text);
 	}
-	CU_ASSERT(replays > 10 && hits > replays / 2);
+	CU_ASSERT(replays > 10 && hits > replays * 2 / 3);
 	theatre_close(theatre);
 	aiming_free(aiming);
 	scenario_free(frame);
@@ -191,6 +190,57 @@ static void jobs_shards_and_resuming_give_the_same_search(void)
 	shell_end();
 }
 
+#define SQL(file, statement)                                                                       \
+	"python3 -c \"import sqlite3; print(*sqlite3.connect('" file "', isolation_level=None)"    \
+	".execute('" statement "').fetchone() or '')\""
+#define RESUMED FUZZ "--runs 200 --jobs 1 --db resumed.db --resume"
+
+/* `merge` fails if two databases have different fingerprints for one run. */
+static void damaged_points_are_learned_again(void)
+{
+	static const char *const damages[] = {SQL("resumed.db", "UPDATE points SET point = NULL"),
+					      SQL("resumed.db", "DELETE FROM points WHERE id % 2")};
+
+	shell_begin();
+	EQUAL(shell(FUZZ "--runs 200 --db whole.db && " FUZZ "--runs 140 --db part.db"), 0);
+	for (size_t i = 0; i < sizeof(damages) / sizeof(*damages); i++) {
+		EQUAL(shell("cp part.db resumed.db"), 0);
+		EQUAL(shell(damages[i]), 0);
+		EQUAL(shell(RESUMED " && $ORDEAL merge whole.db resumed.db"), 0);
+	}
+	shell_end();
+}
+
+/* The first two processes that the search forks end with SIGKILL. */
+static void a_killed_learning_run_changes_no_other_run(void)
+{
+	shell_begin();
+	shell_file("kill.c", "#include <pthread.h>\n#include <signal.h>\nstatic int forks;\n"
+			     "static void count(void) { forks++; }\n"
+			     "static void child(void) { if (forks <= 2) raise(SIGKILL); }\n"
+			     "__attribute__((constructor)) static void begin(void)\n"
+			     "{ pthread_atfork(count, 0, child); }\n");
+	EQUAL(shell("cc -shared -fPIC -o kill.so kill.c && " FUZZ "--runs 200 --db whole.db"), 0);
+	EQUAL(shell("LD_PRELOAD=./kill.so " RESUMED), 3);
+	CONTAINS(shell_out(), "[abd/died/signal-9]");
+	EQUAL(shell(SQL("resumed.db",
+			"SELECT count(*) FROM profiles WHERE events = 0") " | grep -x 0"),
+	      0);
+	EQUAL(shell(RESUMED " && $ORDEAL merge whole.db resumed.db"), 0);
+	shell_end();
+}
+
+static void a_scenario_with_fixed_faults_gets_no_replays(void)
+{
+	shell_begin();
+	EQUAL(shell(FUZZ "--runs 200 --set run.duration=1s --set 'faults=[{at: 9ms, crash: n1, "
+			 "for: 9ms}]' --db a.db && " SQL(
+				 "a.db",
+				 "SELECT count(DISTINCT fingerprint) FROM runs") " | grep -x 200"),
+	      0);
+	shell_end();
+}
+
 static void the_random_strategy_does_not_aim(void)
 {
 	shell_begin();
@@ -211,6 +261,10 @@ CU_TestInfo aiming_tests[] = {
 	{"learning runs become rare", learning_runs_become_rare},
 	{"jobs, shards and resuming give the same search",
 	 jobs_shards_and_resuming_give_the_same_search},
+	{"damaged points are learned again", damaged_points_are_learned_again},
+	{"a killed learning run changes no other run", a_killed_learning_run_changes_no_other_run},
+	{"a scenario with fixed faults gets no replays",
+	 a_scenario_with_fixed_faults_gets_no_replays},
 	{"the random strategy does not aim", the_random_strategy_does_not_aim},
 	CU_TEST_INFO_NULL,
 };

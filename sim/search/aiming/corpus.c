@@ -12,10 +12,12 @@
 /* Probabilities in percent. */
 enum {
 	AIMED = 50,             /* A run is aimed. */
+	AT_STORAGE = 30,        /* It considers only disk writes and file operations. */
 	REPLAYS_RARE = 70,      /* It replays its parent, if few runs have reached the point. */
 	REPLAYS_OTHER = 20,     /* The same for another point. */
 	RESAMPLES_CLUSTER = 5,  /* Otherwise it samples the outline anew, and the cluster. */
 	RESAMPLES_OTHER = 20,   /* The same for each later stage. */
+	CALM = 35,              /* At a common point of storage, it has only aimed faults. */
 	INHERITS_TARGET = 50,   /* It keeps one target of its parent. */
 	TARGETS_ITS_POINT = 90, /* It aims a fault at the point that selected the parent. */
 	TARGETS_ANOTHER = 50,
@@ -99,10 +101,11 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 		struct corpus_entry *entry = entry_of(corpus, visit->point);
 		struct pcg32 pcg = random_for(aiming, run, visit->point);
 		uint64_t visits = visit->count < USEFUL_VISITS ? visit->count : USEFUL_VISITS;
-		bool storage = aim_is_storage_point(aiming_find_point(aiming, visit->point)->text);
 
+		entry->storage = aim_is_storage_point(
+			aiming_find_point(aiming, visit->point)->text);
 		entry->frequency += (uint64_t)(1 + log2_of(visit->count)) *
-				    count_simultaneous(aiming, profile, visit) * (storage ? 1 : 3);
+				    count_simultaneous(aiming, profile, visit);
 		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
 	}
 	/* A point that never recurs, such as a log line with a random name, must lose its appeal.
@@ -117,17 +120,33 @@ static uint64_t rarity(const struct corpus_entry *entry)
 	return 1 + (UINT64_C(1) << 32) / (entry->frequency + 2);
 }
 
-/* Returns a point with a probability that is proportional to its rarity. */
-static const struct corpus_entry *choose_point(const struct corpus *corpus, struct pcg32 *pcg)
+static uint64_t weight_of(const struct corpus_entry *entry, bool only_storage)
 {
-	const struct corpus_entry *entry = corpus->entries;
+	return only_storage ? entry->storage : rarity(entry);
+}
+
+static uint64_t total_weight(const struct corpus *corpus, bool only_storage)
+{
 	uint64_t total = 0;
 
 	for (size_t i = 0; i < corpus->count; i++)
-		total += rarity(&corpus->entries[i]);
+		total += weight_of(&corpus->entries[i], only_storage);
+	return total;
+}
+
+/* Returns a point with a probability that is proportional to its rarity. Points of storage also
+ * share a fixed probability equally: error messages would crowd them out, and a call that each boot
+ * makes may be rare at other times. */
+static const struct corpus_entry *choose_point(const struct corpus *corpus, struct pcg32 *pcg)
+{
+	const bool only_storage = chance(pcg, AT_STORAGE) && total_weight(corpus, true);
+	const uint64_t total = total_weight(corpus, only_storage);
+	const struct corpus_entry *entry = corpus->entries;
+
 	assert(total > 0);
-	for (uint64_t left = pcg32_next64(pcg) % total; left >= rarity(entry); entry++)
-		left -= rarity(entry);
+	for (uint64_t left = pcg32_next64(pcg) % total; left >= weight_of(entry, only_storage);
+	     entry++)
+		left -= weight_of(entry, only_storage);
 	return entry;
 }
 
@@ -187,6 +206,7 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 
 	/* With the parent's seeds and faults, the run is likely to reach the point again. */
 	if (parent->aim.target_count < AIM_TARGETS_MAX &&
+	    aim_adds_faults(aiming->frames[run % aiming->frame_count]) &&
 	    chance(&pcg, entry->parent_count < PARENTS_MAX ? REPLAYS_RARE : REPLAYS_OTHER)) {
 		*aim = parent->aim;
 		add_target(aiming, visit_of(&parent->profile, entry->point), &pcg, aim);
@@ -195,6 +215,7 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
 		if (!chance(&pcg, stage <= STAGE_CLUSTER ? RESAMPLES_CLUSTER : RESAMPLES_OTHER))
 			aim->seeds[stage] = parent->aim.seeds[stage];
+	aim->calm = entry->storage && entry->parent_count == PARENTS_MAX && chance(&pcg, CALM);
 	/* The parent may have needed an aimed fault to reach the point. */
 	if (parent->aim.target_count && chance(&pcg, INHERITS_TARGET))
 		aim->targets[aim->target_count++] =

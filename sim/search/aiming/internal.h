@@ -16,6 +16,7 @@ struct learning_run {
 struct corpus_entry {
 	uint64_t point;
 	uint64_t frequency; /* Grows with each run that reaches the point, or aims at it. */
+	bool storage;       /* See aim_is_storage_point(). */
 	unsigned parent_count;
 	struct parent {
 		uint64_t priority; /* The runs with the lowest values are kept. */

@@ -4,7 +4,7 @@
  *     store METHOD [BUG]
  *
  * It serves GET /KEY and PUT /KEY on port 8080, one request at a time. Keys and values are numbers,
- * and each key has a file. It exits if a call fails, unless the bug is `retry`.
+ * and each key has a file. It exits if a call fails, unless the bug is `retry` or `ignored-error`.
  */
 #include <fcntl.h>
 #include <netinet/in.h>
@@ -45,7 +45,9 @@ static void sync_or_exit(int fd)
 
 static void sync_file(int fd)
 {
-	if (!is(bug, "no-file-sync"))
+	if (is(bug, "ignored-error"))
+		fsync(fd);
+	else if (!is(bug, "no-file-sync"))
 		sync_or_exit(fd);
 }
 

@@ -1,0 +1,146 @@
+/* The runs that fuzzing samples for a server, with and without an aim. */
+#include "tests/tests.h"
+
+#include "sim/external/external.h"
+#include "sim/sampler/aim.h"
+#include "sim/sampler/sampler.h"
+#include "sim/search/frames.h"
+#include "tests/cli/shell.h"
+#include "tests/run/stage.h"
+
+/* Writes small.yaml for a store that replaces its files by renaming. */
+static void begin(void)
+{
+	shell_begin();
+	external_allow_commands();
+	EQUAL(shell("cc -D_GNU_SOURCE -o store \"$HERE/tests/supervisor/servers/store.c\" && "
+		    "sed 's/overwrite/rename/; s/2s/300ms/; s,[.]/store,'$T/store, "
+		    "\"$HERE/tests/supervisor/servers/store.yaml\" > small.yaml && "
+		    "echo 'workload: {clients: 1, keys: 4, think: 5ms}' >> small.yaml"),
+	      0);
+}
+
+static struct scenario *read_frame(const char *name)
+{
+	struct complaints complaints;
+	char path[1000];
+
+	snprintf(path, sizeof(path), "%s/%s", getenv("T"), name);
+	struct scenario *frame = frame_read(path, &(struct setting_list){0}, &complaints);
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	return frame;
+}
+
+/* Returns the number of violations among runs whose only faults are aimed at the file's sync. */
+static unsigned violations_at_the_sync(const char *name)
+{
+	struct scenario *frame = read_frame(name);
+	unsigned violations = 0;
+
+	for (uint64_t seed = 1; seed <= 60; seed++) {
+		struct aim aim = {.run_seed = seed,
+				  .calm = true,
+				  .target_count = 1,
+				  .targets = {{"call fsync new", seed, 20, 1000, UINT16_MAX}}};
+
+		for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
+			aim.seeds[stage] = seed;
+		frame->aim = &aim;
+		run_scenario(here, frame, &(struct run_options){.seed = seed}, &result);
+		frame->aim = NULL;
+		CU_ASSERT(result.verdict != UNKNOWN);
+		violations += result.verdict == VIOLATED;
+		for (unsigned i = 0; i < theatre_scenario(here)->nemesis_count; i++)
+			CU_ASSERT(
+				trigger_is_server_point(&theatre_scenario(here)->nemeses[i].after));
+	}
+	external_worker_end();
+	scenario_free(frame);
+	return violations;
+}
+
+/* The store exits if the directory's sync fails too, and only a power cut reveals the loss. */
+static void an_ignored_error_is_exposed(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	open_theatres();
+	EQUAL(shell("sed 's/bug: ../bug: ignored-error/' small.yaml > broken.yaml"), 0);
+	CU_ASSERT(violations_at_the_sync("broken.yaml") > 0);
+	EQUAL(violations_at_the_sync("small.yaml"), 0);
+	close_theatres();
+	shell_end();
+}
+
+/* Returns whether each nemesis has one fault, which starts after the previous one has ended. */
+static bool has_only_absences(const struct scenario *sampled)
+{
+	nanoseconds end = 1;
+
+	for (unsigned i = 0; i < sampled->nemesis_count; i++) {
+		const struct nemesis *nemesis = &sampled->nemeses[i];
+
+		if (nemesis->limit != 1 || nemesis->every.kind != CONSTANT ||
+		    nemesis->between[0] < end)
+			return false;
+		end = nemesis->between[0] + nemesis->every.a + nemesis->lasts.a;
+	}
+	return sampled->nemesis_count > 0;
+}
+
+static void samples_range_from_single_faults_to_a_hostile_start(void)
+{
+	enum { SAMPLES = 400 };
+	unsigned absences = 0, hostile = 0;
+
+	REQUIRE("supervisor");
+	begin();
+	EQUAL(shell("sed 's/nodes: 1/nodes: 3/; s/300ms/9s/' small.yaml > three.yaml"), 0);
+	struct scenario *frame = read_frame("three.yaml");
+
+	for (uint64_t seed = 1; seed <= SAMPLES; seed++) {
+		struct sample *sample = sample_new(frame, frame, seed);
+		const struct scenario *sampled = sample_scenario(sample);
+		const bool lossy = sampled->link.loss || sampled->link.reorder;
+		struct complaints complaints;
+		char *text = world_text(frame, seed);
+		struct scenario *saved = scenario_parse("saved", text, strlen(text), &complaints);
+
+		CU_ASSERT_PTR_NOT_NULL(saved);
+		absences += !lossy && has_only_absences(sampled);
+		hostile += lossy && !sampled->nemeses[0].between[0];
+		scenario_free(saved);
+		free(text);
+		sample_free(sample);
+	}
+	CU_ASSERT(absences > SAMPLES / 10 && hostile > SAMPLES / 10);
+	scenario_free(frame);
+	shell_end();
+}
+
+#define FUZZ "$ORDEAL fuzz small.yaml --jobs 1 "
+
+/* `merge` fails if two databases have different fingerprints for one run. */
+static void shards_and_resuming_give_the_same_search(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	EQUAL(shell(FUZZ "--runs 56 --db whole.db | grep -v '^  states' > whole"), 0);
+	EQUAL(shell("grep '^  points  *[1-9][0-9]* seen, [1-9][0-9]* hit' whole"), 0);
+	EQUAL(shell("for runs in 30 56; do " FUZZ "--runs $runs --db resumed.db --resume || exit; "
+		    "done; $ORDEAL merge whole.db resumed.db"),
+	      0);
+	EQUAL(shell("for i in 1 2; do " FUZZ "--runs 56 --shard $i/2 --db $i.db || exit; done; "
+		    "$ORDEAL merge 1.db 2.db | grep -v '^  states' | cmp - whole"),
+	      0);
+	shell_end();
+}
+
+CU_TestInfo aimed_servers_tests[] = {
+	{"an aimed error and a power cut expose an ignored error", an_ignored_error_is_exposed},
+	{"samples range from single faults to a hostile start",
+	 samples_range_from_single_faults_to_a_hostile_start},
+	{"shards and resuming give the same search", shards_and_resuming_give_the_same_search},
+	CU_TEST_INFO_NULL,
+};
