@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/wait.h>
 
 #include "sim/base/array.h"
@@ -120,7 +121,11 @@ void node_commands_start(struct supervised_node *node, struct packed event)
 	if (!command->timeout)
 		command->timeout = DEFAULT_TIMEOUTS * settings_number(node->settings, "timeout");
 	json_t *words = expand(node, event, written);
+	const char *program = json_string_value(json_array_get(words, 0));
 
+	/* A command line is its own name, but a placeholder means nothing in the log. */
+	if (program && strstr(name, "{{"))
+		cut_format(command->name, sizeof(command->name), "%s", basename(program));
 	if (words && !node->installed)
 		report(command, false, "was skipped, because the node's set-up has not finished");
 	else if (words && !json_array_size(words))

@@ -175,6 +175,21 @@ static void names_and_values_stay_text(void)
 	shell_end();
 }
 
+static void placeholders_are_expanded(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario("echo ready; sleep 2", "  command: sh start\n  vars: {bin: /bin}",
+		       "cluster: {nodes: 1}\n"
+		       "faults: [{at: 1s, run: n1, command: '{{bin}}/echo {{node}}'}]");
+	EQUAL(shell(RUN "--seed 1"), 1);
+	CONTAINS(shell_text(REPORT "report.md"), "inject: run n1\n");
+	CONTAINS(shell_text(REPORT "report.md"), "n1 runs: /bin/echo n1\n");
+	CONTAINS(shell_text(REPORT "report.md"), "n1: echo succeeded\n");
+	EQUAL(shell("cd " REPORT " && grep -F '{{' report.md steps.txt log.txt run.sh"), 1);
+	shell_end();
+}
+
 CU_TestInfo bug_reports_tests[] = {
 	{"the listed lost writes match the saved disk", the_lost_writes_match_the_disk},
 	{"the page's command makes the real server fail alike", the_real_server_fails_alike},
@@ -182,5 +197,6 @@ CU_TestInfo bug_reports_tests[] = {
 	{"the saved disks show one instant of the cluster", the_disks_show_one_instant},
 	{"unusual files and text stay in their place", unusual_files_stay_in_the_folder},
 	{"a file's name stays on its line, and a value in its quotes", names_and_values_stay_text},
+	{"a command's placeholders are expanded", placeholders_are_expanded},
 	CU_TEST_INFO_NULL,
 };
