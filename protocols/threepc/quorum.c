@@ -34,6 +34,59 @@ static void resolve(struct env *env, struct threepc *threepc, struct job *job)
 	threepc_attempt(env, threepc, job, bid->commits);
 }
 
+/* The log has the participant's latest election and attempt. */
+static void quorum_assert_stance(struct env *env, const struct stance *stance)
+{
+	struct manager_record record;
+
+	ORDEAL_ASSERT(env, stance->elected >= stance->attempt);
+	if (stance->elected) {
+		record = manager_assert_logged(env, stance->txn, RECORD_ELECTED, RECORD_PREABORT);
+		ORDEAL_ASSERT(env, record.who == stance->elected);
+	}
+	if (stance->attempt) {
+		record = manager_assert_logged(env, stance->txn, RECORD_PRECOMMIT, RECORD_PREABORT);
+		ORDEAL_ASSERT(env, record.who == stance->attempt);
+		ORDEAL_ASSERT(env, (record.kind == RECORD_PRECOMMIT) == stance->commits);
+	}
+}
+
+/* The log has the coordinator's decision, or else the first coordinator's attempt and election. */
+static void quorum_assert_job(struct env *env, const struct job *job, const struct bid *bid)
+{
+	unsigned decision = job->commit ? RECORD_DECIDED : RECORD_REJECTED;
+
+	if (job->phase != TELLING && txn_coordinator(job->txn) != env_self(env))
+		return;
+	struct manager_record record = manager_assert_logged(env, job->txn, RECORD_ATTEMPTS,
+							     RECORD_END);
+
+	ORDEAL_ASSERT(env, record.kind == (job->phase == TELLING ? decision : RECORD_ATTEMPTS));
+	if (job->phase != TELLING && bid->txn == job->txn && bid->number > FIRST) {
+		record = manager_assert_logged(env, job->txn, RECORD_ELECTED, RECORD_ELECTED);
+		ORDEAL_ASSERT(env, record.who >= bid->number);
+	}
+}
+
+/* A missing record would otherwise show only after a crash and a competing election. */
+static void quorum_assert_recoverable(struct env *env, const struct threepc *threepc)
+{
+	const struct work *work = &threepc->work;
+
+	if (!threepc->variant->recovers || BUG(env, FORGETS_ATTEMPT) || BUG(env, OBEYS_EARLIER))
+		return;
+	for (unsigned i = 0; i < JOBS; i++)
+		if (work->jobs[i] && work->jobs[i]->phase > VOTING)
+			quorum_assert_job(env, work->jobs[i], &threepc->bids[i]);
+	for (unsigned i = 0; i < BRANCHES; i++) {
+		const struct branch *branch = work->manager.branches[i];
+
+		if (branch && branch->state == BRANCH_PREPARED &&
+		    threepc->stances[i].txn == branch->txn)
+			quorum_assert_stance(env, &threepc->stances[i]);
+	}
+}
+
 /* The number is on its disk before anybody hears of it: it never uses one twice. */
 static void elect(struct env *env, struct threepc *threepc, struct job *job)
 {
@@ -167,6 +220,7 @@ void quorum_resume(struct env *env, struct threepc *threepc)
 		job_enter(env, &threepc->work, job, TELLING);
 		threepc_ask(env, threepc, job);
 	}
+	quorum_assert_recoverable(env, threepc);
 }
 
 static void keep_job(struct env *env, struct threepc *threepc, const struct job *job)
@@ -202,6 +256,7 @@ void quorum_rest(struct env *env, void *state)
 				     branch->txn, stance->attempt);
 		threepc_keep(env, threepc, RECORD_ELECTED, branch->txn, stance->elected);
 	}
+	quorum_assert_recoverable(env, threepc);
 }
 
 const struct variant quorum = {

@@ -211,6 +211,24 @@ void coordinator_resume(struct env *env, struct work *work)
 	}
 }
 
+/* A checkpoint keeps each unacknowledged decision, and each vote that must not be presumed to have
+ * committed. */
+static void coordinator_assert_recoverable(struct env *env, const struct work *work)
+{
+	for (unsigned i = 0; i < JOBS && !BUG(env, CHECKPOINT_OMITS_COMMIT); i++) {
+		const struct job *job = work->jobs[i];
+
+		if (!job || job->phase == WORK_EXECUTING ||
+		    (job->phase == VOTING && presumes(env) != PRESUMES_COMMIT))
+			continue;
+		struct manager_record record = manager_assert_logged(env, job->txn,
+								     RECORD_COLLECTING, RECORD_END);
+
+		ORDEAL_ASSERT(env, record.kind != RECORD_END && record.who == job->who);
+		ORDEAL_ASSERT(env, (record.kind == RECORD_DECIDED) == job->commit);
+	}
+}
+
 void coordinator_rest(struct env *env, void *state)
 {
 	const struct work *work = state;
@@ -227,4 +245,5 @@ void coordinator_rest(struct env *env, void *state)
 		else if (job && job->phase == TELLING)
 			write_down(env, job->commit ? RECORD_DECIDED : RECORD_REJECTED, job, false);
 	}
+	coordinator_assert_recoverable(env, work);
 }
