@@ -36,4 +36,23 @@ static inline void snapshot_assert_recent(struct env *env, uint64_t applied,
 	ORDEAL_ASSERT(env, !snapshot_is_overdue);
 }
 
+/*
+ * The invariant `recovery-quorums`, for commit protocols. Each transaction has its own acceptors,
+ * so the built-in Paxos checkers do not know the quorums.
+ *
+ * RECOVERY_RESPONDED precedes an acceptor's response. Its `rank` orders the accepted values by
+ * ballot, and is 0 if there is none. RECOVERY_COUNTED ends a phase. The value 0 means abort.
+ */
+enum { RECOVERY_RESPONDED, RECOVERY_COUNTED };
+extern const struct invariant_event_type recovery_events[];
+void recovery_check_quorums(struct invariant_context *context, const struct invariant_event *event);
+#define RECOVERY_QUORUMS_INVARIANT                                                                 \
+	{                                                                                          \
+		.name = "recovery-quorums",                                                        \
+		.summary = "A recovery ends a phase only after a quorum has responded in its "     \
+			   "ballot, "                                                              \
+			   "and adopts the latest value of these responses.",                      \
+		.on_event = recovery_check_quorums                                                 \
+	}
+
 #endif

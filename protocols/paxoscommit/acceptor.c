@@ -69,10 +69,23 @@ process_id acceptor_of(const struct paxoscommit *self, uint64_t txn, unsigned nt
 	return members[(txn_coordinator(txn) - members[0] + nth) % self->work.member_count];
 }
 
+/* Reports a response in a recovery ballot to `recovery-quorums`. */
+static void acceptor_assert_response(struct env *env, unsigned type, uint64_t txn, ballot_t ballot,
+				     const struct memory *memory)
+{
+	unsigned rank = 0;
+
+	for (uint64_t left = ballot ? memory->who : 0; left; left &= left - 1, rank++)
+		ORDEAL_REPORT(env, RECOVERY_RESPONDED, instance_of(txn, first_in(left)), ballot,
+			      type == PHASE_1B ? 1 : 2, memory->of[rank].vote,
+			      memory->has & left & -left ? memory->of[rank].ballot + 1 : 0);
+}
+
 /* What it has accepted, and from now on stands by. */
 static void tell(struct env *env, process_id to, unsigned type, uint64_t txn, ballot_t ballot,
 		 struct memory *memory)
 {
+	acceptor_assert_response(env, type, txn, ballot, memory);
 	struct phase_b *told = env_send(env, to, type, rank_in(memory->has, PROCESSES_MAX));
 	struct accepted *accepted = (struct accepted *)(told + 1);
 

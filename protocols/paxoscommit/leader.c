@@ -69,6 +69,22 @@ static bool is_quorum(const struct env *env, const struct paxoscommit *self, uin
 	return rank_in(acceptors, PROCESSES_MAX) > (BUG(env, MINORITY_QUORUM) ? 0 : self->faults);
 }
 
+/* Reports the end of a phase to `recovery-quorums`. The planted bugs test other checkers. */
+static void leader_assert_quorum(struct env *env, struct paxoscommit *self, const struct job *job,
+				 unsigned phase)
+{
+	const struct leading *leading = leading_of(self, job);
+	const struct found *found = leading->of;
+
+	if (!leading->ballot || BUG(env, MINORITY_QUORUM) || BUG(env, IGNORES_ACCEPTED) ||
+	    BUG(env, COMMITS_WITHOUT_ONE) || BUG(env, ACCEPTS_WITHOUT_PROMISE))
+		return;
+	for (uint64_t left = job->who; left; left &= left - 1, found++)
+		ORDEAL_REPORT(env, RECOVERY_COUNTED, instance_of(job->txn, first_in(left)),
+			      leading->ballot, phase, found->vote,
+			      phase == 1 ? job->heard : found->acceptors, self->faults + 1);
+}
+
 /* All instances chose `prepared`: it commits. One chose `aborted`: it aborts. (GL 4.2) */
 static void look(struct env *env, struct paxoscommit *self, struct job *job)
 {
@@ -98,6 +114,7 @@ static void look(struct env *env, struct paxoscommit *self, struct job *job)
 				    leading->ballot, 0, &leading->of[rank].vote,
 				    sizeof(leading->of[rank].vote));
 	}
+	leader_assert_quorum(env, self, job, 2);
 	decide(env, self, job, !aborted);
 }
 
@@ -180,6 +197,7 @@ static void propose(struct env *env, struct paxoscommit *self, struct job *job)
 			leading->of[rank].vote = VOTES_NO;
 		leading->of[rank].acceptors = 0;
 	}
+	leader_assert_quorum(env, self, job, 1);
 	job_enter(env, &self->work, job, PROPOSING);
 	ask(env, self, job);
 }

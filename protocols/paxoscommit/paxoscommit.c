@@ -191,6 +191,7 @@ const struct protocol paxoscommit_protocol = {
 						   "confirm it",
 						   "not in the paper; see sweep.c"},
 			     {0}},
+	.events = recovery_events,
 	.invariants = paxoscommit_invariants,
 	.buggify = work_buggify_points,
 	.sometimes =

@@ -17,6 +17,7 @@
 #ifndef PROTOCOLS_PAXOSCOMMIT_PAXOSCOMMIT_H
 #define PROTOCOLS_PAXOSCOMMIT_PAXOSCOMMIT_H
 
+#include "protocols/common/invariants.h"
 #include "protocols/common/work.h"
 
 typedef uint64_t ballot_t; /* 0: the resource manager's own, for its own instance (GL 4.2) */

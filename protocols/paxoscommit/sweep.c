@@ -132,5 +132,6 @@ const struct invariant paxoscommit_invariants[] = {
 	 .summary = "If all nodes are up, they delete the records that no node needs any more.",
 	 .kind = INVARIANT_EVENTUALLY,
 	 .check = check_reclaimed},
+	RECOVERY_QUORUMS_INVARIANT,
 	{0},
 };

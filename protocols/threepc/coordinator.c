@@ -76,6 +76,17 @@ void threepc_ask_states(struct env *env, struct threepc *threepc, struct job *jo
 
 /* ---- The decision ---------------------------------------------------------------------------- */
 
+/* Reports the end of a phase to `recovery-quorums`. The planted bugs test other checkers. */
+static void threepc_assert_quorum(struct env *env, const struct job *job, const struct bid *bid,
+				  unsigned phase)
+{
+	if (bid->number > FIRST && !BUG(env, ASKS_ONLY_ONE) && !BUG(env, DECIDES_BY_MINORITY) &&
+	    !BUG(env, OBEYS_EARLIER) && !BUG(env, FORGETS_ATTEMPT))
+		ORDEAL_REPORT(env, RECOVERY_COUNTED, job->txn, bid->number, phase, bid->commits,
+			      job->heard & job->who,
+			      (unsigned)__builtin_popcountll(job->who) / 2 + 1);
+}
+
 void threepc_decide(struct env *env, struct threepc *threepc, struct job *job, bool commit)
 {
 	/* Before the first attempt nobody can have committed, and who knows nothing of a
@@ -101,6 +112,7 @@ void threepc_attempt(struct env *env, struct threepc *threepc, struct job *job, 
 	struct bid *bid = bid_of(threepc, job);
 
 	bid->commits = commit;
+	threepc_assert_quorum(env, job, bid, 1);
 	if (job->phase == VOTING)
 		threepc_keep(env, threepc, RECORD_ATTEMPTS, job->txn, job->who);
 	job_enter(env, &threepc->work, job, ATTEMPTING);
@@ -145,8 +157,10 @@ void threepc_on_ack(struct env *env, void *state, process_id from, const void *b
 	if (!job || job->phase != ATTEMPTING || ack->number != bid_of(threepc, job)->number)
 		return;
 	job->heard |= only(from);
-	if (threepc->variant->enough(env, threepc, job))
+	if (threepc->variant->enough(env, threepc, job)) {
+		threepc_assert_quorum(env, job, bid_of(threepc, job), 2);
 		threepc_decide(env, threepc, job, bid_of(threepc, job)->commits);
+	}
 }
 
 void threepc_on_state(struct env *env, void *state, process_id from, const void *body, size_t count)

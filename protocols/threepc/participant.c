@@ -13,8 +13,17 @@ static struct branch *prepared(const struct threepc *threepc, uint64_t txn)
 
 /* ---- What it tells --------------------------------------------------------------------------- */
 
+/* Reports a response to `recovery-quorums`. Only the elections of e3pc have numbers above FIRST. */
+static void threepc_assert_response(struct env *env, const struct stance *stance, unsigned phase)
+{
+	if (stance->elected > FIRST)
+		ORDEAL_REPORT(env, RECOVERY_RESPONDED, stance->txn, stance->elected, phase,
+			      stance->commits, stance->attempt);
+}
+
 static void send_state(struct env *env, process_id to, const struct stance *stance)
 {
+	threepc_assert_response(env, stance, 1);
 	struct state *told = env_send(env, to, STATE, 0);
 
 	told->txn = stance->txn;
@@ -119,6 +128,7 @@ static void make_ready(struct env *env, struct threepc *threepc, process_id from
 	stance->commits = commits;
 	env_observe(env, SAW_ACCEPTED, asked->txn, asked->number, 0, &commits, sizeof(commits));
 	branch_wait(env, &threepc->work, branch, PATIENCE);
+	threepc_assert_response(env, stance, 2);
 	struct numbered *ack = env_send(env, from, ACK, 0);
 
 	*ack = *asked;

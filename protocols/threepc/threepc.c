@@ -193,6 +193,8 @@ const struct protocol e3pc_protocol = {
 		     .clock_drift_ppm = -1},
 	.needs_all_members = true,
 	.boot = boot_quorum,
+	.events = recovery_events,
+	.invariants = (const struct invariant[]){RECOVERY_QUORUMS_INVARIANT, {0}},
 	.messages = (const struct message_type[]){BOTH_MESSAGES_TABLE,
 						  [PREABORT] = {.name = "PreAbort",
 								.size = sizeof(struct numbered),

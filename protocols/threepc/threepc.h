@@ -23,6 +23,7 @@
 #define PROTOCOLS_THREEPC_THREEPC_H
 
 #include "protocols/common/ballot.h"
+#include "protocols/common/invariants.h"
 #include "protocols/common/table.h"
 #include "protocols/common/work.h"
 
