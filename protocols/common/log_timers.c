@@ -52,6 +52,18 @@ void log_timers_note_applied(struct env *env, struct log_timers *timers)
 	timers->last_applied = env_now(env);
 }
 
+void log_timers_assert_takeover(struct env *env, const struct log_timers *timers, bool led,
+				bool restarted)
+{
+	ORDEAL_ASSERT(env, restarted == (timers->leads && !led && timers->count));
+	if (!restarted)
+		return;
+	ORDEAL_ASSERT(env, timers->takeover.times > 0);
+	for (uint32_t i = 0; i < timers->count; i++)
+		ORDEAL_ASSERT(env, !timers->list[i].asking.times &&
+					   timers->list[i].test == TEST_NOT_STARTED);
+}
+
 /* A new leader grants every timer its full duration, because no command could restart a timer while
  * the group had no leader. */
 bool log_timers_note_leader(struct env *env, struct log_timers *timers)
@@ -158,6 +170,16 @@ static bool awaits_test(struct env *env, struct log_timers *timers, struct log_t
 	return true;
 }
 
+/* After a silence of the log, a leader proposes a first expiry only if it has tested the log. */
+static void log_timers_assert_tested(struct env *env, const struct log_timers *timers,
+				     const struct log_timer *timer)
+{
+	if (!timers->leads || timer->asking.times || timer->test == TEST_DONE)
+		return;
+	ORDEAL_ASSERT(env, timer->test == TEST_NOT_STARTED);
+	ORDEAL_ASSERT(env, env_now(env) - timers->last_applied <= timer->setting.duration / 2);
+}
+
 void log_timers_fire(struct env *env, struct log_timers *timers, uint64_t id)
 {
 	struct log_timer *timer = find(timers, id);
@@ -175,6 +197,7 @@ void log_timers_fire(struct env *env, struct log_timers *timers, uint64_t id)
 		env_arm(env, timers->timer, id, timer->setting.duration, timer->setting.duration);
 		return;
 	}
+	log_timers_assert_tested(env, timers, timer);
 	if (timer->asking.times)
 		pace_waited_in_vain(&timers->pace, &timer->asking);
 	timers->propose_expiry(env, id, timer->setting.index);

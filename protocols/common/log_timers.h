@@ -51,6 +51,10 @@ void log_timers_note_applied(struct env *env, struct log_timers *timers);
  * leader change sooner. Returns true if this node has just become the leader and has restarted some
  * timers. */
 bool log_timers_note_leader(struct env *env, struct log_timers *timers);
+/* Asserts that a new leader, and no other node, has restarted its timers and proposed a takeover.
+ * `led` is `leads` before log_timers_note_leader(), and `restarted` is its result. */
+void log_timers_assert_takeover(struct env *env, const struct log_timers *timers, bool led,
+				bool restarted);
 /* Outdates the expiries proposed so far. Call it while applying the takeover at `index`. */
 void log_timers_take_over(struct env *env, struct log_timers *timers, uint64_t index);
 /* Starts or restarts timer `id`, which must be below UINT64_MAX. Call it while applying the command

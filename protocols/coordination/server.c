@@ -130,7 +130,11 @@ static bool is_valid(const struct request *request, const struct store_command *
 
 static void note_leader(struct env *env, struct server *server)
 {
-	if (log_timers_note_leader(env, &server->leases))
+	bool led = server->leases.leads;
+	bool restarted = log_timers_note_leader(env, &server->leases);
+
+	log_timers_assert_takeover(env, &server->leases, led, restarted);
+	if (restarted)
 		env_sometimes(env, COVER_TAKEOVER);
 }
 

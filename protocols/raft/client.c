@@ -75,12 +75,25 @@ static void administer(struct env *env, struct raft *raft, const struct request 
 		env_refuse(env, request->id);
 }
 
+/* A read is logged or redirected only if `reads` and `follower_reads` offer no other way. */
+static void raft_assert_read_declined(struct env *env, const struct raft *raft,
+				      const struct request *request)
+{
+	if (request->kind != REQUEST_READ)
+		return;
+	const struct raft_options *options = env_options(env);
+
+	if (raft->role == LEADER || (options->follower_reads && raft->leader != NO_PROCESS))
+		ORDEAL_ASSERT(env, options->reads == READS_LOG);
+}
+
 void raft_on_request(struct env *env, void *state, const struct request *request)
 {
 	struct raft *raft = state;
 
 	if (request->kind == REQUEST_READ && raft_accept_read(env, raft, request))
 		return;
+	raft_assert_read_declined(env, raft, request);
 	if (raft->role != LEADER) { /* 8: the client is told who leads, or "not now" */
 		bool known = raft->leader != NO_PROCESS && !BUG(env, FOLLOWER_NAMES_ITSELF);
 

@@ -128,6 +128,18 @@ static void begin_sync(struct env *env, struct zab *zab, process_id origin, requ
 		zab_complete_syncs(env, zab);
 }
 
+/* A leader queues the sync of its own read, and a round of pings is in progress for it. */
+static void zab_assert_syncing(struct env *env, const struct zab *zab, request_id request)
+{
+	const struct zab_waiter *read = zab->reads.last;
+
+	if (zab->role != ZAB_LEADER || !read || read->request != request ||
+	    read->awaited != AWAITS_SYNC)
+		return;
+	ORDEAL_ASSERT(env, zab->syncs.count > 0);
+	ORDEAL_ASSERT(env, zab->ping_round > zab->confirmed_round);
+}
+
 static void accept_read(struct env *env, struct zab *zab, const struct request *request)
 {
 	uint64_t seen = BUG(env, ZAB_IGNORES_SEEN_ZXID) ? 0 : request->seen_index;
@@ -150,6 +162,7 @@ static void accept_read(struct env *env, struct zab *zab, const struct request *
 	else
 		*(struct zab_sync *)env_send_after(env, 0, zab->leader, ZAB_SYNC, 0) =
 			(struct zab_sync){.epoch = zab->epochs.accepted, .request = request->id};
+	zab_assert_syncing(env, zab, request->id);
 }
 
 /* ---- Writes ---------------------------------------------------------------------------------- */
