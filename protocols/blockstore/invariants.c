@@ -135,6 +135,42 @@ void monitor_assert_idle(struct env *env, const struct namenode *names,
 	}
 }
 
+void monitor_assert_plan(struct env *env, const struct namenode *names,
+			 const struct bs_entry *entries, size_t count, uint64_t dead)
+{
+	uint64_t unfit = dead | names->head.leaving, used = 0;
+
+	for (const struct bs_entry *entry = entries; entry < entries + count; entry++) {
+		const struct bs_block *block = namespace_find(names, entry->block);
+		process_id target = (process_id)entry->value;
+
+		if (entry->value >> 16 == BS_ABANDON && block->id > names->finished[block->writer])
+			ORDEAL_ASSERT(env, dead & bs_bit(block->writer) &&
+						   block->id <= names->last_pass_index);
+		if (entry->value >> 16 != BS_ASSIGN)
+			continue;
+		const struct bs_slot *slot = &block->slots[entry->value >> 8 & UINT8_MAX];
+
+		if (entry == entries || entry[-1].block != entry->block)
+			used = block->holders | block->targets;
+		ORDEAL_ASSERT(env, target != slot->target);
+		ORDEAL_ASSERT(env, slot->target == NO_PROCESS || unfit & bs_bit(slot->target));
+		if (target == NO_PROCESS)
+			continue;
+		ORDEAL_ASSERT(env, slot->holder == NO_PROCESS || unfit & bs_bit(slot->holder));
+		ORDEAL_ASSERT(env, !((used | unfit) & bs_bit(target)));
+		used |= bs_bit(target);
+	}
+}
+
+void monitor_assert_silent(struct env *env, const struct namenode *names,
+			   const struct bs_layout *layout, uint64_t dead)
+{
+	for (; dead; dead &= dead - 1)
+		ORDEAL_ASSERT(env,
+			      env_now(env) - names->heard[bs_first(dead)] >= layout->dead_after);
+}
+
 static void assert_plan_applied(struct env *env, const struct namenode *names,
 				const struct bs_entry *entries, size_t count)
 {

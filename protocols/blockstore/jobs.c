@@ -162,6 +162,21 @@ static void serve_client(struct env *env, struct blockstore *bs, const struct re
 		bs_write_begin(env, bs, job, request);
 }
 
+/* An operator's request gets no response, so no client would notice its loss. */
+static void bs_assert_accepted(struct env *env, const struct blockstore *bs,
+			       const struct request *request)
+{
+	enum bs_command_type command = request->kind == REQUEST_JOIN ? BS_RECOMMISSION
+								     : BS_DECOMMISSION;
+	bool forwarded = false;
+
+	if (request->kind != REQUEST_JOIN && request->kind != REQUEST_LEAVE)
+		return;
+	for (const struct bs_job *job = bs->jobs; job < bs->jobs + bs->jobs_used; job++)
+		forwarded |= job->call && job->command == command;
+	ORDEAL_ASSERT(env, forwarded || bs->waiting == BS_JOBS);
+}
+
 void bs_on_request(struct env *env, void *state, const struct request *request)
 {
 	struct blockstore *bs = state;
@@ -178,6 +193,7 @@ void bs_on_request(struct env *env, void *state, const struct request *request)
 	} else if (!is_serving(bs, request->id)) {
 		serve_client(env, bs, request);
 	}
+	bs_assert_accepted(env, bs, request);
 }
 
 /* ---- Name nodes ------------------------------------------------------------------------------ */
@@ -241,6 +257,7 @@ void bs_on_reply(struct env *env, void *state, process_id from, const struct rep
 		return;
 	memcpy(&response, reply->answer, sizeof(response));
 	if (response.index > bs->index || (response.index == bs->index && response.leads)) {
+		ORDEAL_ASSERT(env, response.index >= bs->index);
 		bs->index = response.index;
 		bs->contact = from;
 	}

@@ -116,6 +116,13 @@ void namespace_assert_applied(struct env *env, const struct namenode *names,
  * lease is due. `dead` are the nodes that the pass has treated as dead. */
 void monitor_assert_idle(struct env *env, const struct namenode *names,
 			 const struct bs_command *heartbeat, uint64_t dead);
+/* Asserts that a plan ends only expired leases, replaces only dead or leaving nodes, and gives each
+ * repair its own node in service. */
+void monitor_assert_plan(struct env *env, const struct namenode *names,
+			 const struct bs_entry *entries, size_t count, uint64_t dead);
+/* Asserts that the nodes `dead` have sent no heartbeat for `dead_after`. */
+void monitor_assert_silent(struct env *env, const struct namenode *names,
+			   const struct bs_layout *layout, uint64_t dead);
 
 /* placement.c */
 /* Returns a candidate in the rack that has the fewest of the nodes `used`, or NO_PROCESS if there

@@ -45,19 +45,24 @@ static void check_data_node(struct invariant_context *context, const struct dht 
 			    const struct dht_config *config)
 {
 	const struct dht_store *store = &dht->store;
-	uint64_t bytes = 0;
+	uint64_t bytes = 0, keys = 0;
 
 	for (unsigned group = 0; group < GROUPS_MAX; group++)
 		bytes += store->outgoing[group].size + store->incoming[group].size;
 	for (uint64_t slot = 0; slot < store->config.slots; slot++)
 		if (!store->slots[slot].serving)
 			bytes += store->slots[slot].keys.size + store->slots[slot].sessions.size;
+		else
+			keys += store->slots[slot].keys.size / sizeof(uint64_t);
 	invariant_assert(context, store->config.epoch == config->epoch,
 			 "n%u is in epoch %" PRIu64 ", but the controller is in epoch %" PRIu64,
 			 dht->self + 1U, store->config.epoch, config->epoch);
 	invariant_assert(context, bytes == 0,
 			 "n%u keeps %" PRIu64 " bytes of slots that it has released",
 			 dht->self + 1U, bytes);
+	invariant_assert(context, store->status.keys == keys,
+			 "n%u reports %" PRIu64 " keys, but has %" PRIu64, dht->self + 1U,
+			 store->status.keys, keys);
 	if (!(config->groups >> dht->group & 1))
 		invariant_assert(context, store->status.slots == 0,
 				 "n%u serves slots, but its group is not on the ring",
