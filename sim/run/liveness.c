@@ -378,7 +378,8 @@ static bool is_futile(const struct watch *watch, uint64_t events_most)
 }
 
 /* A server may sync each of its files before it becomes ready. PostgreSQL has about 1,000 of them,
- * so the time depends on the disk, and not on a timeout. */
+ * so the time depends on the disk, and not on a timeout. A server that restarts its own workers
+ * still counts as ready, so only the lack of responses shows that recovery. */
 static bool is_syncing_at_startup(const struct watch *watch)
 {
 	struct world *world = watch->world;
@@ -388,7 +389,7 @@ static bool is_syncing_at_startup(const struct watch *watch)
 
 		if (node->status == UP && node->disk.syncing &&
 		    node->disk.syncs - watch->syncs_at_heal[id] < STARTUP_SYNCS &&
-		    world_inspect(world, id, "awaits_readiness", 0))
+		    (!watch->answered || world_inspect(world, id, "awaits_readiness", 0)))
 			return true;
 	}
 	return false;

@@ -292,6 +292,23 @@ static void liveness_waits_for_syncs_at_startup(void)
 	shell_end();
 }
 
+/* Like PostgreSQL after the crash of a child, the server has been ready before it recovers. */
+static void liveness_waits_for_syncs_of_a_ready_server(void)
+{
+	REQUIRE("supervisor redis");
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 1, think: 1s}\n"
+		   "server:\n  command: sh -c 'echo up; sync $(yes . | head -500); "
+		   "sleep {{idle}}; exec redis-server'\n  vars: {idle: 0}\n"
+		   "  ready: up\n  client: redis\n  ports: {client: 6379}\n  timeout: 1ms\n"
+		   "disk: {sync: 100ms}\nrun: {duration: 1s}\nexpect: [safe, live]\n");
+	EQUAL(shell(RUN), 0);
+	EQUAL(shell(RUN "--set server.vars.idle=40"), 1);
+	CONTAINS(shell_out(), "no-response-after-heal");
+	shell_end();
+}
+
 CU_TestInfo sql_client_tests[] = {
 	{"only the documented errors of COMMIT prove an abort", errors_have_their_outcomes},
 	{"a missing table is created once", a_missing_table_is_created},
@@ -303,4 +320,6 @@ CU_TestInfo sql_client_tests[] = {
 	{"a pattern selects a program's highest version", a_pattern_selects_the_highest_version},
 	{"liveness waits for a limited number of syncs at start-up",
 	 liveness_waits_for_syncs_at_startup},
+	{"liveness waits for the syncs of a ready server that does not respond",
+	 liveness_waits_for_syncs_of_a_ready_server},
 	CU_TEST_INFO_NULL};
