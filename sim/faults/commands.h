@@ -87,4 +87,7 @@ bool membership_in_transit(const struct world *world, process_id node);
 /* Returns whether the node has been admitted, and has not been ready since. */
 bool membership_joins(const struct world *world, process_id node);
 
+/* Like faults_describe(), but omits a command line, whose placeholders only the node can expand. */
+const char *commands_describe_fault(struct world *, unsigned number, char text[FAULT_TEXT_MAX]);
+
 #endif

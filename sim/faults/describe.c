@@ -3,6 +3,8 @@
 
 #include <stdarg.h>
 
+#include "sim/faults/commands.h"
+
 struct text {
 	char *at;
 	size_t left;
@@ -120,7 +122,8 @@ static void say_point(struct text *text, const struct world *world, const struct
 		say(text, " on %s", endpoint_name(entry->point.node, name));
 }
 
-const char *faults_describe(struct world *world, unsigned number, char text[FAULT_TEXT_MAX])
+static const char *describe(struct world *world, unsigned number, bool command_line,
+			    char text[FAULT_TEXT_MAX])
 {
 	const struct fault_entry *entry = fault_entry(world, number);
 	const struct fault_kind *kind = &fault_kinds[entry->fault->kind];
@@ -135,7 +138,7 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 		say_amount(&to, kind, entry->fault->amount);
 	if (entry->fault->type)
 		say(&to, " %s", entry->fault->type);
-	if (entry->fault->command)
+	if (entry->fault->command && (command_line || !entry->fault->command->words))
 		say(&to, entry->fault->command->words ? " \"%s\"" : " %s",
 		    entry->fault->command->label);
 	for (unsigned part = 0; part < entry->fault->part_count; part++) {
@@ -153,6 +156,16 @@ const char *faults_describe(struct world *world, unsigned number, char text[FAUL
 		say(&to, " (%s)", entry->fault->files.pattern);
 	say_point(&to, world, entry);
 	return text;
+}
+
+const char *faults_describe(struct world *world, unsigned number, char text[FAULT_TEXT_MAX])
+{
+	return describe(world, number, true, text);
+}
+
+const char *commands_describe_fault(struct world *world, unsigned number, char text[FAULT_TEXT_MAX])
+{
+	return describe(world, number, false, text);
 }
 
 const char *faults_describe_heal(struct world *world, char text[FAULT_TEXT_MAX])

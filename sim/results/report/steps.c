@@ -7,7 +7,7 @@
 #include "sim/base/cut.h"
 #include "sim/base/encoding.h"
 #include "sim/base/path.h"
-#include "sim/faults/faults.h"
+#include "sim/faults/commands.h"
 #include "sim/results/report/parts.h"
 
 enum { BRIEF_FIRST = 5, BRIEF_LAST = 25, BRIEF_LOSSES = 4 };
@@ -199,21 +199,6 @@ static void describe_node_step(struct text *line, const json_t *step)
 		text_add(line, " %s", json_string_value(json_array_get(words, i)));
 }
 
-/* Omits a command line, which may have placeholders. The node's step has the expanded words. */
-static const char *describe_fault(struct world *world, unsigned number, char text[FAULT_TEXT_MAX])
-{
-	const struct command_line *command = faults_fault(world, number)->command;
-
-	faults_describe(world, number, text);
-	if (command && command->words) {
-		char *quoted = strchr(text, '"');
-		const char *rest = quoted + strlen(command->label) + strlen("\"\"");
-
-		memmove(quoted - 1, rest, strlen(rest) + 1);
-	}
-	return text;
-}
-
 static void write_step(FILE *out, const struct report *report, const json_t *operations,
 		       struct moment step, bool brief)
 {
@@ -230,7 +215,7 @@ static void write_step(FILE *out, const struct report *report, const json_t *ope
 		text_add(&line, "%s", json_string_value(json_array_get(operations, step.number)));
 	else
 		text_add(&line, "%s: %s", step.kind == FAULT_BEGINS ? "inject" : "end of",
-			 describe_fault(report->run->world, step.number, fault));
+			 commands_describe_fault(report->run->world, step.number, fault));
 	text_make_printable(line.bytes);
 	fprintf(out, "%3" PRId64 ".%06" PRId64 "  %s\n", step.time / SECOND,
 		step.time % SECOND / 1000, line.bytes);
