@@ -389,7 +389,8 @@ static bool is_syncing_at_startup(const struct watch *watch)
 
 		if (node->status == UP && node->disk.syncing &&
 		    node->disk.syncs - watch->syncs_at_heal[id] < STARTUP_SYNCS &&
-		    (!watch->answered || world_inspect(world, id, "awaits_readiness", 0)))
+		    ((watch->scenario->server && !watch->answered) ||
+		     world_inspect(world, id, "awaits_readiness", 0)))
 			return true;
 	}
 	return false;
