@@ -130,9 +130,9 @@ static void fail_call(struct sample *sample, struct nemesis *nemesis, unsigned e
 	cut->wait = (struct distribution){.a = sample_clamp(wait, MILLISECOND, HOUR)};
 }
 
-/* Few of the states that an interrupted write can leave are harmful. This therefore cuts the power
- * during most occurrences of the write, and restarts the node at once. */
-static void interrupt_often(struct sample *sample, struct nemesis *nemesis)
+/* Stops the node during one of its next few syncs, and restarts it at once. Few of the resulting
+ * states are harmful, so a node that boots cheaply is stopped at most occurrences of the point. */
+static void interrupt_syncs(struct sample *sample, struct nemesis *nemesis)
 {
 	enum { ATTEMPTS = 64 };
 	const struct scenario *scenario = &sample->scenario;
@@ -140,15 +140,19 @@ static void interrupt_often(struct sample *sample, struct nemesis *nemesis)
 			    distribution_typical(&scenario->disk.sync);
 
 	nemesis->target.count = 0;
-	nemesis->between[0] = 0;
-	nemesis->between[1] = scenario->heal;
-	nemesis->every.a = sample_round(sample_clamp(scenario->heal / ATTEMPTS, MILLISECOND, HOUR));
-	nemesis->limit = ATTEMPTS;
 	nemesis->wait = (struct distribution){UNIFORM, 0,
 					      sample_clamp(sample_round(syncs), 1, HOUR), 0};
 	nemesis->lasts = (struct distribution){
 		.a = sample_log(sample, sample->timeout / 100, sample->timeout / 10)};
 	nemesis->weight[FAULT_POWER_CUT] = 1;
+	/* The crash of a server keeps its unsynced writes, which gives other states. */
+	nemesis->weight[FAULT_CRASH] = scenario->server && sample->fault_weights[FAULT_CRASH];
+	if (sample->cost.slow)
+		return;
+	nemesis->between[0] = 0;
+	nemesis->between[1] = scenario->heal;
+	nemesis->every.a = sample_round(sample_clamp(scenario->heal / ATTEMPTS, MILLISECOND, HOUR));
+	nemesis->limit = ATTEMPTS;
 }
 
 static void inject_any_fault(struct sample *sample, struct nemesis *nemesis, bool storage)
@@ -185,9 +189,9 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 	nemesis->lasts = sample_length(sample);
 	if (error != FAULT_KINDS && sample_chance(sample, 50))
 		fail_call(sample, nemesis, error);
-	else if (storage && !sample->cost.slow && sample->fault_weights[FAULT_POWER_CUT] &&
+	else if ((storage || sample->scenario.server) && sample->fault_weights[FAULT_POWER_CUT] &&
 		 sample_chance(sample, 50))
-		interrupt_often(sample, nemesis);
+		interrupt_syncs(sample, nemesis);
 	else
 		inject_any_fault(sample, nemesis, storage);
 }
