@@ -60,6 +60,8 @@ static void revisions_order_the_operations(void)
 		{"revisions", READ(5, nil, 0) WRITE(8, 5), 1, "revision-decreased"},
 		{"revisions", WRITE(7, 5) UNKNOWN(1, write, "[[1 8]]") READ(5, 8, 4), 1,
 		 "revision-decreased"},
+		{"revisions", WRITE(7, 5) UNKNOWN(1, write, "[[1 8]]") READ(5, 8, 4), 1,
+		 "according to line 6"},
 		{"revisions", WRITE(7, 2) READ(3, 7, 3), 1, "one write has two revisions"},
 		{"revisions", UNKNOWN(1, write, "[[1 8]]") WRITE(7, 2) READ(2, 8, 2), 1,
 		 "two writes have one revision"},

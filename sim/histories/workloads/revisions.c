@@ -636,12 +636,14 @@ static void check_order(struct revisions *revisions, const struct recorded_call 
 		revisions->check, WORKLOAD_REVISION_DECREASED, call, earlier);
 
 	if (violation)
-		workload_describe(violation,
-				  "a %s has revision %" PRId64 ", although line %u had returned "
-				  "revision %" PRId64 " before it began",
-				  revisions->check->checker
-					  ->operations[workload_operation(revisions->check, call)],
-				  revision, earlier->returned_line, least);
+		workload_describe(
+			violation,
+			"a %s has revision %" PRId64 " according to line %u, although line "
+			"%u had returned revision %" PRId64 " before it began",
+			revisions->check->checker
+				->operations[workload_operation(revisions->check, call)],
+			revision, (change->writer ? change->witness : call)->returned_line,
+			earlier->returned_line, least);
 }
 
 static void check_calls(struct revisions *revisions, const struct change *firsts)
