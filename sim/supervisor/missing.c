@@ -57,9 +57,9 @@ static char *find_missing(const struct supervised_node *node, json_t *value, con
 
 	if (text && in_command && text[0] == '/' && is_missing(node, text, line, true))
 		return copy_text(text);
-	while (text && (found = path_next_word(&text)) &&
-	       !is_missing(node, found, line, in_command))
-		free(found);
+	for (char *word; text && (word = path_next_word(&text)); free(word))
+		if (is_missing(node, word, line, in_command))
+			return word;
 	for (size_t i = 0; !found && i < json_array_size(value); i++)
 		found = find_missing(node, json_array_get(value, i), line, in_command);
 	json_object_foreach (value, key, member)
