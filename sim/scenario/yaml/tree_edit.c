@@ -1,6 +1,7 @@
 /* See tree_edit.h. */
 #include "sim/scenario/yaml/tree_edit.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -305,6 +306,7 @@ static struct node *step(const struct walk *walk, struct node *node)
 
 static struct node *walk_path(struct walk *walk, struct node *node)
 {
+	assert(walk->path);
 	char *components = copy_text(walk->path), *name = components;
 
 	while (node && !walk->last) {
