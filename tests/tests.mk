@@ -53,7 +53,8 @@ $(BUILD)/$(1)/tests/main.o: private LANGUAGE += -I$(BUILD)
 unit-$(1): $(patsubst %,$(1)/%,$(filter-out real_disks,$(SUITES)))
 $(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal | test-adapters
 	@ORDEAL=$(BUILD)/$(2)/ordeal tests/step.sh $(BUILD)/$(1)/suites/$$*.txt $$< $$*
-$(1)/modules $(1)/sql_client: $(BUILD)/$(1)/sql-client
+$(1)/modules: $(BUILD)/$(2)/sql-client
+$(1)/sql_client: $(BUILD)/$(1)/sql-client
 .PHONY: unit-$(1) $(SUITES:%=$(1)/%)
 endef
 
