@@ -1,6 +1,6 @@
 scenario: 1
 name: my-server
-shows: An unmodified HTTP server stays linearizable through a power cut and a partition.
+shows: An unmodified HTTP server stays linearizable through power cuts and a partition.
 directory: .  # Paths start in the folder of this file.
 
 # Replace this section to test your own server. The manual page servers.md explains each key.
@@ -24,6 +24,9 @@ cluster: {nodes: 3}
 workload: {clients: 3, rate: 10/s, arrival: poisson, random_server: true}
 run: {duration: 8s}
 
+# Unsynced writes can survive a power cut, so one is not enough.
 faults:
+  - {at: 1500ms, power_cut: all, for: 200ms}
   - {at: 3s, power_cut: all, for: 500ms}
+  - {at: 4500ms, power_cut: all, for: 200ms}
   - {at: 5s, isolate: n3, clients: stay, for: 2s}
