@@ -187,7 +187,7 @@ static void bursts_keep_the_rate(void)
 
 static void requests_reach_a_node_together(void)
 {
-	static const char options[] = "--node-count 1 --concurrency 4n --rate 200";
+	static const char options[] = "--node-count 1 --concurrency 4n --rate 200 --time-limit 10";
 
 	workloads_begin();
 	for (int seed = 1; seed <= 3; seed++) {

@@ -108,9 +108,8 @@ static const struct {
 		 "x = [open(f'f{i}', 'wb', 0) for i in range(300)]; [f.write(b'x') for f in x]",
 		 false},
 		{"-s 8192",
-		 "import resource, sys; resource.setrlimit(3, (1 << 28, -1)); "
-		 "sys.setrecursionlimit(1 << 20); "
-		 "x = []; [x := [x] for _ in range(100000)]; x == [x[0]] and str([x]).count('[')",
+		 "import resource; resource.setrlimit(3, (1 << 28, -1)); "
+		 "x = [0]; [x := map(int, x) for _ in range(300000)]; next(x)",
 		 true}};
 
 static void a_server_meets_a_limit(void)

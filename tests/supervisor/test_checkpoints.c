@@ -206,8 +206,8 @@ static void take_checkpoints(int to, void *context)
 {
 	memo_open(MEMO_BYTES, 1);
 	for (uint64_t seed = 1; seed <= 8; seed++) {
-		run(context, seed, 60);
-		run(context, seed, 70);
+		run(context, seed, 160);
+		run(context, seed, 170);
 	}
 	child_tell(to, "", 1);
 	for (;;)
