@@ -49,16 +49,18 @@ server:
       bootstrap: 0
       {{members}}
       #vwend
-    # Like Debian's service, it passes the position that InnoDB has recovered. It also restarts a node
-    # that aborts on purpose because its donor has left, or that the watchdog kills. Any other exit is
-    # a violation.
+    # Like Debian's service, it passes the position that InnoDB has recovered, and exits if recovery
+    # fails. Without a position, the node with the latest commit could be overwritten by a state
+    # transfer. The script restarts a node that aborts on purpose because its donor has left, or that
+    # the watchdog kills. Any other exit is a violation.
     start.sh: |
       #!/bin/bash
       set -o pipefail
       server=(mariadbd --defaults-file=/node/my.cnf "$@")
       position=
       if grep -q '^seqno: *-1' data/grastate.dat; then
-        position=$("${server[@]}" --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: *//p')
+        log=$("${server[@]}" --wsrep-recover 2>&1) || { status=$?; echo "$log"; exit $status; }
+        position=$(sed -n 's/.*Recovered position: *//p' <<< "$log")
       fi
       "${server[@]}" ${position:+--wsrep-start-position=$position} 2>&1 |
         tee /run/server.log >(./watchdog.sh)
