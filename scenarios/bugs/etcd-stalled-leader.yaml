@@ -1,4 +1,4 @@
-# etcd issue 15247. Version 3.4.23 has this bug, and 3.5.16 does not.
+# etcd issue 15247. This scenario shows it in version 3.4.23, and not in 3.5.16.
 scenario: 1
 name: etcd-stalled-leader
 shows: A deposed leader of etcd 3.4.23 revokes leases that its successor has renewed.
