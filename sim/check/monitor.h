@@ -31,7 +31,8 @@ enum monitor_event_kind {
 	ON_REPLIED,  /* Its response to `operation` leaves. Only if it declares `ack_copies`. */
 	ON_STOPPING, /* It is about to lose its memory. Its last handler has run to its end. */
 	ON_BLOCK_CHANGED, /* It changed the metadata or a fragment of a closed `block`. */
-	ON_SETTLED,     /* The cluster has settled after the heal, before the final reads: `run`. */
+	ON_IDLE,    /* The cluster has been idle after the heal, and the last probes are next. */
+	ON_SETTLED, /* The cluster has settled after the heal, before the final reads: `run`. */
 	ON_FINAL_STATE, /* The wait for the cluster is over, whether or not it settled: `run`. */
 	ON_ENDED, /* The history is complete: `run`. Omitted if a violation decided the run. */
 	MONITOR_EVENT_KINDS

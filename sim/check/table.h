@@ -944,7 +944,8 @@ CHECKER(REPLICA_AGREEMENT, "replica-agreement",
 		  "to their applied index. Without a shared log, two nodes must have applied the "
 		  "same commands in any order, and must not have restored a snapshot or imported "
 		  "or dropped a key since they booted. Under eventual consistency, such nodes are "
-		  "compared only after the heal has restored them. Without log indexes, each key "
+		  "compared only after the heal has restored them; otherwise also before the last "
+		  "probes. Without log indexes, each key "
 		  "is also [compared after each "
 		  "write](../plugin-api.md#execution-without-log-indexes).")
 RULE(STATES_DIFFER_AT_INDEX, REPLICA_AGREEMENT, "states-differ-at-index",

@@ -73,6 +73,7 @@ static void look(struct watch *watch)
 	} else if (watch->answered && watch->state.settled && ++watch->calm > CALM &&
 		   !watch->result->settled) {
 		watch->result->settled = world->now;
+		monitor_publish(world, &(struct monitor_event){.kind = ON_IDLE, .node = NO_PROCESS});
 	}
 }
 
@@ -389,8 +390,7 @@ static bool is_syncing_at_startup(const struct watch *watch)
 
 		if (node->status == UP && node->disk.syncing &&
 		    node->disk.syncs - watch->syncs_at_heal[id] < STARTUP_SYNCS &&
-		    ((watch->scenario->server && !watch->answered) ||
-		     world_inspect(world, id, "awaits_readiness", 0)))
+		    (!watch->answered || world_inspect(world, id, "awaits_readiness", 0)))
 			return true;
 	}
 	return false;

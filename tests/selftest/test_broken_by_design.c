@@ -277,6 +277,28 @@ static void cross(enum store_flaw flaw)
 	EQUAL(wrong, 0);
 }
 
+/* The last writes of the run do not reach the backup before the end. */
+static void a_distant_backup_is_compared(void)
+{
+	const struct protocol *replaced = protocols[0];
+
+	open_theatres();
+	for (unsigned seed = 1; seed <= 20; seed++) {
+		bool flawed = seed % 2;
+
+		protocols[0] = broken_store(
+			&(struct store_design){.flaw = flawed ? FLAW_BACKUP_REORDERS : FLAW_NONE});
+		storage_parse("cluster: %s\nrun: {duration: 300ms}\n"
+			      "network: {links: [{from: n1, to: n3, latency: 20ms}]}\n"
+			      "workload: {clients: 2, think: 5ms, keys: 10, mix: {write: 100%%}}\n",
+			      clusters[DIRECT]);
+		run_seed(seed);
+		EQUAL(result.check.verdict[JUDGE_REPLICA_AGREEMENT], flawed ? VIOLATED : HOLDS);
+	}
+	close_theatres();
+	protocols[0] = replaced;
+}
+
 static void the_correct_store_holds(void)
 {
 	cross(FLAW_NONE);
@@ -394,5 +416,6 @@ CU_TestInfo broken_by_design_tests[] = {
 	{"divergence without a log names the key and the writes",
 	 divergence_without_a_log_names_the_key_and_the_writes},
 	{"every declaration is crossed or has a reason", every_declaration_is_accounted_for},
+	{"a distant backup without a log is compared", a_distant_backup_is_compared},
 	CU_TEST_INFO_NULL,
 };

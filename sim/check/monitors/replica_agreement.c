@@ -301,6 +301,25 @@ static void compare_crashed_states(struct world *world, group_id group, uint64_t
 
 /* ---- The end of the run ---------------------------------------------------------------------- */
 
+/* The run does not wait for a replica without a shared log. At the end, such a replica may lack the
+ * write of a last probe, and would then be compared with no other. */
+static void on_idle(struct world *world, void *state, const struct monitor_event *event)
+{
+	(void)state, (void)event;
+	for (group_id group = 0; group < world->group_count; group++) {
+		uint64_t members = world->groups[group].app ? live_members(world, group) : 0;
+
+		for (uint64_t left = members; left; left &= left - 1) {
+			const struct process *process = &world->processes[lowest_bit(left)];
+
+			if (shares_a_log(process) || may_await_repair(world, process) ||
+			    !world_between_handlers(world, process->id))
+				members &= ~(left & -left);
+		}
+		compare_members(world, members);
+	}
+}
+
 static void on_final_state(struct world *world, void *state, const struct monitor_event *event)
 {
 	const struct monitor_run *run = event->run;
@@ -323,6 +342,7 @@ static void on_final_state(struct world *world, void *state, const struct monito
 
 static const struct monitor_handler handlers[] = {
 	{ON_STOPPING, on_stopping},
+	{ON_IDLE, on_idle},
 	{ON_FINAL_STATE, on_final_state},
 	{0},
 };
