@@ -48,6 +48,8 @@ enum { SANITIZED = 0 };
 
 __extension__ typedef unsigned __int128 uint128_t;
 __extension__ typedef __int128 int128_t;
+/* A vector of two words, which may be read from any object at any address. */
+typedef uint64_t word_pair __attribute__((vector_size(16), aligned(1), may_alias));
 
 /* Returns dividend / divisor, for a positive divisor. A 128-bit division is a slow library call. */
 static inline int128_t divide_wide(int128_t dividend, int64_t divisor)

@@ -27,21 +27,30 @@ enum { NEWEST_BLOCKS = 8, VISITS_PER_HANDLER = 16 };
 
 /* ---- Patterns -------------------------------------------------------------------------------- */
 
-/* Bytes up to the first that is not the pattern's; eight at a time, as far as they are. */
+/* Returns the number of leading bytes that equal the pattern. */
 looks_anywhere static size_t untouched(const uint8_t *bytes, size_t size, uint8_t pattern)
 {
-	const uint64_t eight = pattern * UINT64_C(0x0101010101010101);
-	uint64_t word = eight;
 	size_t i = 0;
 
-	for (; i + sizeof(word) <= size; i += sizeof(word)) {
-		memcpy(&word, bytes + i, sizeof(word));
-		if (word != eight)
-			break;
-	}
 	while (i < size && bytes[i] == pattern)
 		i++;
 	return i;
+}
+
+/* Returns whether all bytes equal the pattern. This dominates a run with memory checks, so it
+ * compares vectors, of which the last two may overlap, and has no early exit. */
+looks_anywhere static inline bool is_intact(const uint8_t *bytes, size_t size, uint8_t pattern)
+{
+	const uint64_t word = pattern * UINT64_C(0x0101010101010101);
+
+	if (size < sizeof(word_pair))
+		return untouched(bytes, size, pattern) == size;
+	size_t last = size - sizeof(word_pair);
+	word_pair changed = *(const word_pair *)(bytes + last) ^ word;
+
+	for (size_t i = 0; i < last; i += sizeof(word_pair))
+		changed |= *(const word_pair *)(bytes + i) ^ word;
+	return !(changed[0] | changed[1]);
 }
 
 static void close_zone(void *bytes, size_t size, uint8_t pattern)
@@ -57,16 +66,16 @@ void zone_close(void *bytes)
 
 enum side { BEFORE, BEHIND };
 
-/* Ends the run where this zone was written to. It lies beside `what`, of `size` bytes, of a
- * process, or of the handler's where that is NULL. */
+/* Fails the run if this red zone has changed. It borders `what`, which has `size` bytes and belongs
+ * to the process `of`, or to the current one if `of` is NULL. */
 static void look_at_zone(struct world *world, const uint8_t *zone, enum side side,
 			 const struct process *of, const char *what, size_t size)
 {
+	if (likely(is_intact(zone, ZONE, ZONE_BYTE)))
+		return;
 	size_t distance = untouched(zone, ZONE, ZONE_BYTE);
 	char name[8], owner[16] = "", where[32] = "just";
 
-	if (likely(distance == ZONE))
-		return;
 	if (of && of != world->outside->current)
 		snprintf(owner, sizeof(owner), " of %s", endpoint_name(of->id, name));
 	if (side == BEFORE)
@@ -100,7 +109,7 @@ void zones_check_block(struct world *world, const void *memory, size_t size, con
 
 static void look_at_rest(struct world *world, const struct resting *resting)
 {
-	if (likely(untouched(resting->memory, resting->size, FREED_BYTE) == resting->size))
+	if (likely(is_intact(resting->memory, resting->size, FREED_BYTE)))
 		return;
 	backtrace_emit_block(world, world->outside->current, resting->memory);
 	fail_run(world, FAILURE_INVALID_WRITE, "after-free",
