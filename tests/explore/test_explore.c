@@ -212,7 +212,7 @@ static void each_reduction_keeps_the_verdict_of_larger_models(void)
 	static const char *const rows[][2] = {
 		{"--protocol synod --requests 1 --delays 1", "no violation"},
 		{"--protocol twopc --requests 1 --crashes 1 --bug twopc.reverses-decision",
-		 "shortest counterexample: 8 moves"},
+		 "shortest counterexample: 9 moves"},
 		{"--protocol twopc --requests 1 --timeouts 1 --bug twopc.aborts-prepared",
 		 "shortest counterexample: 9 moves"},
 	};

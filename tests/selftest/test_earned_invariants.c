@@ -12,7 +12,8 @@
 
 enum { INTERVAL_MS = 100, SAMPLED = 12, ALL = 120 };
 
-/* Returns true if the result is right. Fuzzing adds crashes of its own. */
+/* Returns true if the result is right. Fuzzing adds crashes of its own. Clock drift would
+ * change the interval. */
 static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuzzes)
 {
 	char text[400];
@@ -21,7 +22,8 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 		 "scenario: 1\nname: ping\nworkload: {clients: 0}\nrun: {duration: 1s}\n"
 		 "cluster: {protocol: ping, nodes: 2, app: register}\n"
 		 "network: {default: {latency: %ums}, links: [{from: n2, to: n1, latency: %ums}]}\n"
-		 "disk: {crash: keep}\nexpect: [safe, live]\nfaults: [%s]\n",
+		 "disk: {crash: keep}\nclocks: {drift: 0ppm}\n"
+		 "expect: [safe, live]\nfaults: [%s]\n",
 		 there_ms, back_ms, crashes ? "{at: 10ms, crash: n2, for: 10ms}" : "");
 	shell_file("ping.yaml", text);
 	int status = shell(fuzzes ? FUZZ : RUN);

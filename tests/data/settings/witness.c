@@ -95,7 +95,8 @@ static void open_sockets(void)
 
 static void serve(nfds_t i)
 {
-	static const char session[12] = {0, 0, 0, 8, 0, 0, 0, 0, 0, 0, 0x7F, 0};
+	/* ZooKeeper's ConnectResponse: its size, timeout, session ID and password size. */
+	static const char session[40] = {[3] = 36, [10] = 0x7F, [19] = 1, [23] = 16};
 	int fd = sockets[i].fd;
 	long size = read(fd, text, sizeof(text) - 1);
 
