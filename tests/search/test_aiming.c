@@ -211,21 +211,28 @@ static void damaged_points_are_learned_again(void)
 	shell_end();
 }
 
-/* The first two processes that the search forks end with SIGKILL. */
+/* The first KILLS processes that the search forks end with SIGKILL. */
 static void a_killed_learning_run_changes_no_other_run(void)
 {
 	shell_begin();
 	shell_file("kill.c", "#include <pthread.h>\n#include <signal.h>\nstatic int forks;\n"
 			     "static void count(void) { forks++; }\n"
-			     "static void child(void) { if (forks <= 2) raise(SIGKILL); }\n"
+			     "static void child(void) { if (forks <= KILLS) raise(SIGKILL); }\n"
 			     "__attribute__((constructor)) static void begin(void)\n"
 			     "{ pthread_atfork(count, 0, child); }\n");
-	EQUAL(shell("cc -shared -fPIC -o kill.so kill.c && " FUZZ "--runs 200 --db whole.db"), 0);
+	EQUAL(shell("cc -DKILLS=2 -shared -fPIC -o kill.so kill.c && " FUZZ
+		    "--runs 200 --db whole.db"),
+	      0);
 	EQUAL(shell("LD_PRELOAD=./kill.so " RESUMED), 3);
 	CONTAINS(shell_out(), "[abd/died/signal-9]");
 	EQUAL(shell(SQL("resumed.db",
 			"SELECT count(*) FROM profiles WHERE events = 0") " | grep -x 0"),
 	      0);
+	EQUAL(shell(RESUMED " && $ORDEAL merge whole.db resumed.db"), 0);
+	/* If its repetition is killed too, the search stops, and can be resumed. */
+	EQUAL(shell("rm resumed.db* && cc -DKILLS=9999 -shared -fPIC -o kill.so kill.c"), 0);
+	EQUAL(shell("LD_PRELOAD=./kill.so " RESUMED), 3);
+	CONTAINS(shell_err(), "the worker was killed twice in run 1,");
 	EQUAL(shell(RESUMED " && $ORDEAL merge whole.db resumed.db"), 0);
 	shell_end();
 }

@@ -299,11 +299,13 @@ static void liveness_waits_for_syncs_of_a_ready_server(void)
 	shell_begin();
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 1, think: 1s}\n"
-		   "server:\n  command: sh -c 'echo up; sync $(yes . | head -500); "
-		   "sleep {{idle}}; exec redis-server'\n  vars: {idle: 0}\n"
+		   "server:\n  command: sh -c 'echo up; sync $(yes . | head -{{syncs}}); "
+		   "sleep {{idle}}; exec redis-server'\n  vars: {syncs: 500, idle: 0}\n"
 		   "  ready: up\n  client: redis\n  ports: {client: 6379}\n  timeout: 1ms\n"
 		   "disk: {sync: 100ms}\nrun: {duration: 1s}\nexpect: [safe, live]\n");
 	EQUAL(shell(RUN), 0);
+	EQUAL(shell(RUN "--set server.vars.syncs=6000"), 1);
+	CONTAINS(shell_out(), "no-response-after-heal");
 	EQUAL(shell(RUN "--set server.vars.idle=40"), 1);
 	CONTAINS(shell_out(), "no-response-after-heal");
 	shell_end();
