@@ -29,7 +29,8 @@ STEP = tests/step.sh $(if $(REQUIRE),--require '$(REQUIRE)') $(BUILD)/steps/$@.t
 installed = $(DEPENDENCIES) probe $(1) >/dev/null
 
 # The longest suites start first, so that no core is idle at the end. See build/times.txt.
-SLOW   := shrink fuzz plugin fleet blame results report metrics_manual manual foreign libraft
+SLOW   := broken_programs server_workloads metrics_agree shrink supervisor_modes checkpoints manual \
+	  program_paths operator_commands server_memo server_reports servers foreign libraft
 SUITES := $(foreach suite,$(SLOW),$(filter $(suite),$(SUITES))) $(filter-out $(SLOW),$(SUITES))
 
 test-adapters:
@@ -133,6 +134,8 @@ all-steps: $(if $(findstring 3.4.23,$(shell etcd --version 2>&1)),$(ETCD_BUGS:%=
 REDIS_BUGS := $(filter scenarios/bugs/redis%,$(SERVER_BUGS:.yaml=))
 all-steps: $(if $(findstring v=7.0.15,$(shell redis-server --version 2>&1)),$(REDIS_BUGS))
 all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
+MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
+all-steps: $(if $(findstring 10.11.19,$(shell mariadbd --version 2>&1)),$(MARIADB_BUGS))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.

@@ -3,6 +3,7 @@
 #include "sim/run/progress.h"
 #include "sim/sampler/sampler.h"
 #include "sim/search/frames.h"
+#include "sim/world/guard/guard.h"
 #include "sim/world/world.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
@@ -72,6 +73,7 @@ static void at_most_a_quarter_of_the_samples_skip_liveness(void)
 	enum { SAMPLES = 3000 };
 	static struct scenario *frames[FRAMES_MAX];
 
+	guard_open(); /* Otherwise each sample installs signal handlers many times. */
 	for (const struct protocol *const *protocol = protocols; *protocol; protocol++) {
 		int count = frames_add((*protocol)->name, frames, 0);
 		unsigned skipped = 0, recovering = 0;
@@ -92,6 +94,7 @@ static void at_most_a_quarter_of_the_samples_skip_liveness(void)
 		while (count > 0)
 			scenario_free(frames[--count]);
 	}
+	guard_close();
 }
 
 /* Calls `check` with samples of all frames of a protocol. */
@@ -100,6 +103,7 @@ static void for_each_sample(const char *protocol, void (*check)(const struct sce
 	enum { SEEDS = 2000 };
 	static struct scenario *frames[FRAMES_MAX];
 
+	guard_open();
 	for (int count = frames_add(protocol, frames, 0); count-- > 0;) {
 		for (uint64_t seed = 1; seed <= SEEDS; seed++) {
 			struct scenario *drawn = scenario_drawn(frames[count],
@@ -113,6 +117,7 @@ static void for_each_sample(const char *protocol, void (*check)(const struct sce
 		}
 		scenario_free(frames[count]);
 	}
+	guard_close();
 }
 
 static void check_membership_changes(const struct scenario *sampled)
@@ -364,6 +369,7 @@ static void a_burst_is_short_if_every_operation_causes_a_snapshot(void)
 	struct scenario *frame = frame_read(path, &(struct setting_list){0}, &complaints);
 
 	CU_ASSERT_FATAL(frame != NULL);
+	guard_open();
 	for (unsigned seed = 0; seed < 20000; seed++) {
 		struct sample *sample = sample_new(frame, frame, seed);
 		const struct workload_setup *workload = &sample_scenario(sample)->workload;
@@ -372,6 +378,7 @@ static void a_burst_is_short_if_every_operation_causes_a_snapshot(void)
 		CU_ASSERT(!workload->starts || workload->operations < 5000);
 		sample_free(sample);
 	}
+	guard_close();
 	CU_ASSERT(bursts > 100);
 	scenario_free(frame);
 	shell_end();

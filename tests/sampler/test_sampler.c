@@ -4,6 +4,7 @@
 #include "protocols/registry.h"
 #include "sim/sampler/internal.h"
 #include "sim/search/frames.h"
+#include "sim/world/guard/guard.h"
 #include "sim/world/world.h"
 #include "tests/plugin/outsiders.h"
 #include "tests/run/stage.h"
@@ -18,10 +19,12 @@ static void open_frames(const char *protocol)
 {
 	frame_count = frames_add(protocol, frames, 0);
 	CU_ASSERT_FATAL(frame_count > 0);
+	guard_open(); /* Otherwise each sample installs signal handlers many times. */
 }
 
 static void close_frames(void)
 {
+	guard_close();
 	while (frame_count > 0)
 		scenario_free(frames[--frame_count]);
 }

@@ -28,7 +28,7 @@ static const struct kind {
 	const char *lacks;          /* The flaws and operations that it cannot express. */
 	int first_node;             /* The number of the first node in reports. */
 } kinds[] = {
-	{"external node", "cluster: {nodes: 3, app: register, exec: 'python3 stalling_node.py ",
+	{"external node", "cluster: {nodes: 3, app: register, exec: 'python3 -S stalling_node.py ",
 	 "'}\n", "errs closes unconfirmed cas", 1},
 	{"server", "cluster: {nodes: 3}\nserver:\n  command: ./stalling_server ",
 	 " {{id}}\n  name: store\n  ports: {client: 8000}\n  timeout: 100ms\n  client:\n"
@@ -117,10 +117,7 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 		 design->scope == ONE_OPERATION ? operation : "all", design->until_ms, kind->after,
 		 design->load, fault);
 	shell_file("s.yaml", text);
-	snprintf(text, sizeof(text),
-		 "PYTHONPATH=$HERE/protocols/external/python:$HERE/sim/cli/template/python "
-		 "PYTHONDONTWRITEBYTECODE=1 $ORDEAL run s.yaml --seed %u --jobs 1 --no-plots",
-		 number);
+	snprintf(text, sizeof(text), "$ORDEAL run s.yaml --seed %u --jobs 1 --no-plots", number);
 	int status = shell(text);
 	bool right = design->violates ? status == 1 && violated_one_of(design->violates) : !status;
 
@@ -158,7 +155,9 @@ static void cross(const struct kind *kind, const char *build)
 
 static void external_nodes(void)
 {
-	cross(&kinds[0], "cp " PROGRAMS "stalling_node.py .");
+	cross(&kinds[0],
+	      "cp " PROGRAMS "stalling_node.py \"$HERE\"/protocols/external/python/ordeal.py "
+	      "\"$HERE\"/sim/cli/template/python/*.py . && python3 -m compileall -lq .");
 }
 
 static void servers(void)
