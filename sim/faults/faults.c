@@ -131,8 +131,10 @@ unsigned faults_drawn_by(const struct world *world, unsigned number)
 
 	for (unsigned i = 0; nemesis && i < faults->setup.nemesis_count; i++) {
 		const struct nemesis *other = &faults->setup.nemeses[i];
+		bool is_later = other->planned == nemesis->planned ? other > nemesis : other->planned;
 
-		position += other->planned == nemesis->planned ? other <= nemesis : nemesis->planned;
+		if (!is_later)
+			position++;
 	}
 	return position;
 }

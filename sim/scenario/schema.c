@@ -612,9 +612,9 @@ const struct key schema[] = {
 		"`target`: a `partition` separates the target from the rest. `jepsen`: it has one of "
 		"the four shapes of Jepsen's nemesis, on random nodes.", shapes_names, 0},
 	{IN_NEMESIS, "aimed", TYPE_FLAG, AT(struct nemesis, aimed), ANY, "false",
-		"Appending this nemesis leaves a run unchanged until its first fault: it gets no "
-		"turns of `run.guided`, and membership requests keep their random choices. Fuzzing "
-		"sets it for aimed faults.", NULL, 0},
+		"Appending this nemesis keeps the random choices of other faults and of membership "
+		"requests, and it gets no turns of `run.guided`. Fuzzing sets it for aimed "
+		"faults.", NULL, 0},
 
 	{IN_SCENARIO, "buggify", TYPE_PROBABILITY, OF(buggify), CHANCE, "0%",
 		"Probability that a run enables a buggify point (`ordeal list buggify`) on all nodes "
