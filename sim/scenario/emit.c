@@ -109,9 +109,11 @@ static bool is_default(const struct scenario *scenario, const struct key *key, c
  * defaults too. */
 static bool must_state(const struct scenario *scenario, const struct key *key)
 {
-	if (key == key_named(IN_WORKLOAD, "keys") || key == key_named(IN_WORKLOAD, "timeout"))
+	if (key->section != IN_WORKLOAD)
+		return false;
+	if (!strcmp(key->name, "keys") || !strcmp(key->name, "timeout"))
 		return scenario_workload(scenario) && !maelstrom_workload_of(scenario);
-	if (key != key_named(IN_WORKLOAD, "parts"))
+	if (strcmp(key->name, "parts") != 0)
 		return false;
 	const struct protocol *protocol = scenario->groups[scenario->workload.group].protocol;
 
