@@ -6,7 +6,7 @@
 ifeq ($(MAKELEVEL),0)
 MAKEFLAGS += -j$(shell expr $$(nproc) + 1)
 endif
-MAKEFLAGS += --no-print-directory
+MAKEFLAGS += --no-print-directory --no-builtin-rules
 
 BUILD      ?= build
 PREFIX     ?= /usr/local

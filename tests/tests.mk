@@ -85,6 +85,8 @@ $(BUILD)/dev/sim/world/%.o $(BUILD)/dev/sim/consistency/%.o: FILE_FLAGS := -O1
 $(BUILD)/gcc/tests/%.o $(BUILD)/san/tests/%.o: FILE_FLAGS := -O0
 $(foreach directory,cli histories plugin results search,$(BUILD)/san/sim/$(directory)/%.o): \
 	FILE_FLAGS := -O0
+$(foreach directory,supervisor external maelstrom explore,$(BUILD)/nolto/sim/$(directory)/%.o): \
+	FILE_FLAGS := -O0
 $(foreach name,release nolto,$(patsubst %.c,$(BUILD)/$(name)/%.o,$(filter-out $(SHARED),$(TESTS)))): \
 	FILE_FLAGS := -O0 -fno-lto
 # Tracing comparisons helps libFuzzer with parsers, but would dominate the cost of a simulation.
@@ -129,13 +131,14 @@ all-steps: ONCE := --once
 # Debian has no Consul, so its scenario runs only where the program is installed.
 all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
 # A scenario in scenarios/bugs needs the version that has the bug. These run with Debian 12's.
+reports_version = $(and $(filter all-steps,$(MAKECMDGOALS)),$(findstring $(2),$(shell $(1) --version)))
 ETCD_BUGS := compaction-crash defragment-full-disk first-boot flipped-bit retried-read stalled-leader
-all-steps: $(if $(findstring 3.4.23,$(shell etcd --version 2>&1)),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
+all-steps: $(if $(call reports_version,etcd,3.4.23),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
 REDIS_BUGS := $(filter scenarios/bugs/redis%,$(SERVER_BUGS:.yaml=))
-all-steps: $(if $(findstring v=7.0.15,$(shell redis-server --version 2>&1)),$(REDIS_BUGS))
+all-steps: $(if $(call reports_version,redis-server,v=7.0.15),$(REDIS_BUGS))
 all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
 MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
-all-steps: $(if $(findstring 10.11.19,$(shell mariadbd --version 2>&1)),$(MARIADB_BUGS))
+all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
