@@ -30,8 +30,9 @@ workload:
 run: {duration: 8s, safety_only: true}
 
 faults:
-  # The value of k0. In version 3.5.16, it is at offset 12809.
-  - {at: 4s, rot: n1, file: snap/db, damage: flip, offset: 8713, bit: 1}
+  # A defragmentation makes the order of the pages independent of timing. The byte is k0's value.
+  - {at: 3500ms, run: n1, command: etcdctl defrag}
+  - {at: 4s, rot: n1, file: snap/db, damage: flip, offset: 16905, bit: 1}
   - {at: 4100ms, crash: n1, for: 500ms}
 expect:
   - violation: {of: linearizability, within: 1}
