@@ -28,7 +28,8 @@ static void count_faults(struct theatre *theatre)
 	}
 }
 
-_Static_assert(FAULT_KINDS + 2 * CUSTOM_CHECKERS_MAX + CONDITION_KINDS <= CONDITIONS_MAX,
+_Static_assert(FAULT_KINDS + 2 * CUSTOM_CHECKERS_MAX + NEMESES_MAX + CONDITION_KINDS <=
+		       CONDITIONS_MAX,
 	       "the conditions of any runs fit in one list");
 
 /* The clients wait for the preparation. If that outlasts the faults, only probes are checked. */
@@ -74,6 +75,31 @@ static void note_required_commands(struct theatre *theatre)
 		note_late_clients(theatre);
 }
 
+/* A mistake in a trigger would otherwise pass as a run without faults. */
+static void note_triggers(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	struct run_result *result = theatre->result;
+
+	if (theatre->sample && !sample_keeps_nemeses(theatre->sample))
+		return;
+	for (unsigned number = 1; number <= scenario->nemesis_count; number++) {
+		char subject[CONDITION_SUBJECT_MAX];
+		uint64_t faults = 0;
+
+		if (scenario->nemeses[number - 1].after.kind == TRIGGER_NONE)
+			continue;
+		for (unsigned i = 0; i < faults_count(theatre->world); i++)
+			faults += faults_drawn_by(theatre->world, i) == number &&
+				  has_fired(faults_state(theatre->world, i));
+		snprintf(subject, sizeof(subject), "nemesis %u", number);
+		if ((faults || !result->check.violated) &&
+		    conditions_entry(&result->conditions, CONDITION_TRIGGER_UNUSED, subject))
+			conditions_note(&result->conditions, CONDITION_TRIGGER_UNUSED, subject,
+					faults);
+	}
+}
+
 /* A violation ends a run early, so such a run does not show that a fault or invariant is idle. */
 static void note_conditions(struct theatre *theatre)
 {
@@ -101,6 +127,7 @@ static void note_conditions(struct theatre *theatre)
 			conditions_note(conditions, CONDITION_FAULT_WITHOUT_EFFECT,
 					fault_name(faults_fault(world, i)->kind), 1);
 	conditions_note(conditions, CONDITION_MEMBERSHIP_UNKNOWN, "", membership_abandoned(world));
+	note_triggers(theatre);
 	if (!violated && !theatre->scenario->safety_only)
 		note_required_commands(theatre);
 	for (const struct command_run *run = commands_latest(world); run; run = run->earlier)
@@ -191,9 +218,13 @@ static bool explain_unfired_fault(struct world *world, struct run_result *result
 	if (!first)
 		return false;
 	cut_format(result->reason, sizeof(result->reason),
-		   first->cue.nth ? "%u scheduled fault(s) never fired: %s, counted from %s"
-				  : "%u scheduled fault(s) never fired: %s at %s matched no target",
-		   result->faults_never_fired, text, time_text(first->at, time));
+		   first->cue.nth
+			   ? "%u scheduled fault(s) never fired: %s, counted from %s%s"
+			   : "%u scheduled fault(s) never fired: %s at %s matched no target%s",
+		   result->faults_never_fired, text, time_text(first->at, time),
+		   first->kind == FAULT_ROT && world->setup->external
+			   ? ", or no file has the selected byte"
+			   : "");
 	set_reason_id(result, "fault-never-fired", fault_name((unsigned)first->kind));
 	return true;
 }

@@ -32,6 +32,8 @@ static const struct {
 					  "never completed", false},
 	[CONDITION_NO_FINAL_READ] = {"no-final-read", "run", "had nodes that served no final read",
 				     false},
+	[CONDITION_TRIGGER_UNUSED] = {"trigger-never-fired", "trigger", "never caused a fault",
+				      true},
 };
 
 const char *condition_id(enum condition_kind kind)

@@ -34,10 +34,13 @@ enum condition_kind {
 	CONDITION_COMMAND_FAILS,
 	CONDITION_MEMBERSHIP_UNKNOWN, /* The operator has given up on a membership change. */
 	CONDITION_NO_FINAL_READ,      /* The subject lists the nodes that refused theirs. */
+	/* The subject is a nemesis that the scenario gives a trigger, and `count` its faults. It
+	 * applies only while that is 0. */
+	CONDITION_TRIGGER_UNUSED,
 	CONDITION_KINDS
 };
 
-enum { CONDITION_SUBJECT_MAX = 44, CONDITIONS_MAX = 128 };
+enum { CONDITION_SUBJECT_MAX = 44, CONDITIONS_MAX = 144 };
 
 struct condition {
 	uint32_t kind;                       /* enum condition_kind */

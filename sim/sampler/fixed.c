@@ -45,6 +45,11 @@ bool aim_adds_faults(const struct scenario *frame)
 	       !is_fixed(frame->sampling, offsetof(struct scenario, nemeses));
 }
 
+bool sample_keeps_nemeses(const struct sample *sample)
+{
+	return is_fixed(sample->sampling, offsetof(struct scenario, nemeses));
+}
+
 static void fix(struct scenario *frame, size_t place)
 {
 	size_t size = sizeof(struct sampling) + frame->sampling->count * sizeof(uint32_t);

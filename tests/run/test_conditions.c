@@ -77,6 +77,20 @@ static void a_run_names_idle_invariants_and_faults(void)
 	shell_end();
 }
 
+static void a_trigger_that_causes_no_fault_is_named(void)
+{
+	begin("");
+	EQUAL(shell("echo 'nemesis: [{every: 50ms, after: sent, for: 1ms, choose: {pause: 1}}, "
+		    "{every: 50ms, after: restart, choose: {pause: 1}}]' >>ping.yaml"),
+	      0);
+	expect(0, RUN "--seeds 1..3", "1 trigger never caused a fault (nemesis 2)");
+	expect(0, FUZZ "--runs 10 --jobs 1 --strategy random",
+	       "1 trigger never caused a fault (nemesis 2)");
+	expect(0, RUN "--seeds 1..3 --set 'faults=[{at: 500ms, for: 10ms, crash: n2}]'", "holds");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "trigger"));
+	shell_end();
+}
+
 /* Only some runs have a crash, and one of them is enough for `on-crash`. */
 static void fuzzing_totals_do_not_depend_on_how_the_runs_are_divided(void)
 {
@@ -84,6 +98,7 @@ static void fuzzing_totals_do_not_depend_on_how_the_runs_are_divided(void)
 	expect(0, FUZZ "--runs 40 --jobs 1" TOTALS " | tee whole",
 	       "1 invariant never asserted (on-vote);");
 	CONTAINS(shell_out(), "had no effect");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "trigger")); /* The nemeses are sampled. */
 	EQUAL(shell(FUZZ "--runs 40 --jobs 3" TOTALS " | cmp whole"), 0);
 	EQUAL(shell(FUZZ "--runs 15 --jobs 1 --db r.db && " FUZZ
 			 "--runs 40 --jobs 1 --db r.db --resume" TOTALS " | cmp whole"),
@@ -98,6 +113,7 @@ CU_TestInfo conditions_tests[] = {
 	{"shorter delays do not earn a pass", shorter_delays_do_not_earn_a_pass},
 	{"a slow link gets a longer wait", a_slow_link_gets_a_longer_wait},
 	{"a run names idle invariants and faults", a_run_names_idle_invariants_and_faults},
+	{"a trigger that causes no fault is named", a_trigger_that_causes_no_fault_is_named},
 	{"fuzzing totals do not depend on how the runs are divided",
 	 fuzzing_totals_do_not_depend_on_how_the_runs_are_divided},
 	CU_TEST_INFO_NULL};
