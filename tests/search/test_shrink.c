@@ -36,6 +36,21 @@ static void a_stale_read_takes_two_operations_and_a_partition(void)
 	shell_end();
 }
 
+static void a_script_replaces_the_keys_that_it_disables(void)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\nbugs: [raft.serves-stale-reads]\n"
+			     "cluster: {protocol: raft, nodes: 3, app: register}\n"
+			     "workload: {clients: 2, keys: 1, think: 200ms, starts: 5ms, "
+			     "random_server: true}\nrun: {duration: 3s, seeds: 1..20}\n"
+			     "faults: [{at: 1s, isolate: leader, clients: stay}]\n");
+	EQUAL(shell("$ORDEAL shrink s.yaml --jobs 1 --shrink-budget 30 > small.yaml"), 0);
+	CONTAINS(shell_text("small.yaml"), "  script:\n");
+	EQUAL(shell("$ORDEAL lint small.yaml"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "warning"));
+	shell_end();
+}
+
 static void nothing_more_can_go(void)
 {
 	shell_begin();
@@ -296,6 +311,8 @@ CU_TestInfo shrink_tests[] = {
 	 cutting_time_moves_shortens_and_drops_faults},
 	{"a stale read takes two operations and a partition",
 	 a_stale_read_takes_two_operations_and_a_partition},
+	{"a script replaces the keys that it disables",
+	 a_script_replaces_the_keys_that_it_disables},
 	{"nothing more can go", nothing_more_can_go},
 	{"the result depends on nothing but the run", the_result_depends_on_nothing_but_the_run},
 	{"a crowd that it takes stays a crowd", a_crowd_stays_a_crowd},

@@ -13,15 +13,20 @@
 #include "sim/scenario/reader.h"
 #include "sim/world/world.h"
 
-/* What clients have asked, one by one. */
+/* Lists the operations of the run, and resets the keys that a script disables. */
 void write_script(struct world *world, struct scenario *scenario)
 {
+	const struct key *think = key_named(IN_WORKLOAD, "think");
 	struct workload_setup *workload = &scenario->workload;
 
 	workload->script = calloc(history_count(world) + 1, sizeof(*workload->script));
 	workload->script_count = 0;
 	workload->arrival = ARRIVAL_CLOSED;
 	workload->interval = 0;
+	workload->starts = 0;
+	value_read(think, think->fallback, scenario);
+	free(workload->placement.of_client);
+	workload->placement = (struct placement){0};
 	workload->rate_point_count = 0;
 	workload->pause = (struct distribution){.kind = CONSTANT};
 	workload->pause_probability = PROBABILITY_ONE;
