@@ -803,7 +803,8 @@ struct key key_of_option(const struct option *option)
 
 const struct key file_keys[FILE_KEYS] = {
 	[FILE_PATTERN] = {IN_FAULT, "file", TYPE_TEXT, 0, sizeof(char *), 1, FILE_PATTERN_MAX,
-		"(any file)", "A pattern for the files of a server, such as `*.wal`.", NULL, 0},
+		"(any file)", "A pattern for the files of a server, such as `*.wal`. Without it, "
+		"`rot` selects a file that the server has synced.", NULL, 0},
 	[FILE_DAMAGE] = {IN_FAULT, "damage", TYPE_CHOICE, AT(struct fault, files.damage), ANY,
 		"(random)", "`flip` inverts a bit of the selected byte, `zero` zeroes its 4 KiB "
 		"block, and `truncate` removes it and all later bytes.", damage_names, 0},

@@ -30,6 +30,18 @@ static void count_fault(unsigned *count, bool ends)
 	*count = ends ? *count - 1 : *count + 1;
 }
 
+/* A server may rewrite and sync its configuration, but does not claim to survive damage to it. An
+ * empty entry of `files` is a placeholder for data. */
+static void spare_configuration(struct supervised_node *node)
+{
+	const char *path;
+	json_t *contents;
+
+	json_object_foreach (json_object_get(node->settings, "files"), path, contents)
+		if (json_string_length(contents))
+			files_forget_syncs(node->files, path);
+}
+
 static void damage(struct supervised_node *node, struct packed event)
 {
 	const char *kind = packed_find(event, "damage").bytes;
@@ -46,6 +58,7 @@ static void damage(struct supervised_node *node, struct packed event)
 		.bit = (unsigned)packed_integer(event, "bit")};
 	struct text path = {0}, description = {0};
 
+	spare_configuration(node);
 	if (files_damage(node->files, &request, &path, &description)) {
 		report((unsigned)packed_integer(event, "id"), path.bytes, description.bytes);
 		effect_with_text("log", NULL, "[rot] %s", description.bytes);

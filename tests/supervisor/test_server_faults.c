@@ -161,6 +161,22 @@ static void test_kinds_of_damage(void)
 	shell_end();
 }
 
+static void test_configuration_is_spared(void)
+{
+	shell_begin();
+	write_script("echo a >data; sync data", "cp script new; sync new; mv new script");
+	for (unsigned seed = 1; seed <= 6; seed++) {
+		char options[20];
+
+		snprintf(options, sizeof(options), "--seed %u", seed);
+		CONTAINS(observe(options, "{at: 300ms, rot: n1}"), " of /node/data");
+	}
+	CONTAINS(observe("", "{at: 300ms, rot: n1, file: script}"), " of /node/script");
+	EQUAL(run("", "{at: 300ms, rot: n1, offset: 99}"), INCONCLUSIVE);
+	CONTAINS(shell_text("out/latest/verdict.json"), "no file has the selected byte");
+	shell_end();
+}
+
 /* n3 misses the writes, so afterwards a quorum of n1 and n3 depends on the file of n1. */
 #define AROUND(fault)                                                                              \
 	"{at: 0s, isolate: n3, for: 300ms}, {at: 290ms, crash: n1, for: 10ms}, " fault ", "        \
@@ -258,6 +274,7 @@ CU_TestInfo server_faults_tests[] = {
 	{"only reads from the disk fail", test_read_error},
 	{"a server may exit after a read that an error has shortened", test_short_read},
 	{"rot durably changes the bytes that it names", test_kinds_of_damage},
+	{"rot damages a configuration file only on request", test_configuration_is_spared},
 	{"a damaged node may stop or hang, if the fault model has rot", test_damaged_node_may_stop},
 	{"serving damaged data or dropping it is a violation", test_damage_must_not_spread},
 	{"a lone node may stop, but must not lose data", test_lone_node},

@@ -186,14 +186,27 @@ int files_put(struct files *files, const char *path, const void *bytes, size_t s
 	return error;
 }
 
-bool files_exists(struct files *files, const char *path)
+static struct inode *find_inode(struct files *files, const char *path, unsigned flags)
 {
 	char *full = absolute_path(path);
 	struct path found;
-	int error = path_walk(files->disk.root, NULL, full, PATH_FOLLOW, &found);
+	int error = path_walk(files->disk.root, NULL, full, flags, &found);
 
 	free(full);
-	return !error && found.inode;
+	return error ? NULL : found.inode;
+}
+
+bool files_exists(struct files *files, const char *path)
+{
+	return find_inode(files, path, PATH_FOLLOW) != NULL;
+}
+
+void files_forget_syncs(struct files *files, const char *path)
+{
+	struct inode *inode = find_inode(files, path, PATH_FOLLOW | PATH_KNOWN);
+
+	if (inode)
+		inode->sync_history = NEVER_SYNCED;
 }
 
 void files_expose(struct files *files, const char *path)

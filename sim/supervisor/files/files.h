@@ -115,6 +115,8 @@ struct files_damage {
  * has such a byte. */
 bool files_damage(struct files *files, const struct files_damage *damage, struct text *path,
 		  struct text *description);
+/* Keeps damage without a pattern away from a file, until its next sync. The file need not exist. */
+void files_forget_syncs(struct files *files, const char *path);
 /* Whether a program may have seen damage since the last wipe. */
 bool files_damage_was_visible(const struct files *files);
 
