@@ -13,8 +13,6 @@
 #include "sim/results/plots/plots.h"
 #include "sim/results/report/report.h"
 #include "sim/run/maelstrom.h"
-#include "sim/run/written.h"
-#include "sim/scenario/directory.h"
 #include "sim/world/world.h"
 
 static void write_history(FILE *file, const struct finished *run)
@@ -26,14 +24,6 @@ static void write_history(FILE *file, const struct finished *run)
 		maelstrom_history_write(run->world, scenario_workload(scenario), file);
 	else
 		history_write(run->world, scenario->groups[scenario->workload.group].app, &words, file);
-}
-
-static void write_scenario(FILE *file, const struct finished *run)
-{
-	char *text = scenario_written(run->world, run->scenario, run->record->result.seed);
-
-	scenario_text_save(file, text, NULL);
-	free(text);
 }
 
 /* The state of processes as the run left them: at its end, or where it was convicted. */
@@ -60,7 +50,7 @@ static const struct {
 } files[] = {
 	{"verdict.json", verdict_write},          {"history.jsonl", write_history},
 	{"metrics.csv", metrics_write},           {"series.csv", series_write},
-	{"scenario.yaml", write_scenario},        {INSPECT_FILE, write_inspection},
+	{"scenario.yaml", replay_write},          {INSPECT_FILE, write_inspection},
 	{"transactions.csv", transactions_write}, {"messages.jsonl", messages_write},
 	{"load.csv", load_write},                 {"utilization.csv", utilization_write},
 };

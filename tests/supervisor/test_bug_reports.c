@@ -65,6 +65,7 @@ static void the_lost_writes_match_the_disk(void)
 	CONTAINS(page, "1.100000  n1 restarts\n");
 	CONTAINS(page, "     fatal: damaged ");
 	CONTAINS(page, "    mode = careless\n");
+	CU_ASSERT_PTR_NULL(strstr(page, "omits these faults")); /* The disks show the power cut. */
 	EQUAL(shell("cp -a " REPORT " first && ORDEAL_SUPERVISOR=ptrace " RUN "--seed 1; "
 		    "diff -r first " REPORT " && test ! -e out/s/seed-1-before"),
 	      0);
@@ -102,6 +103,23 @@ static void later_steps_are_repeated(void)
 	EQUAL(shell(REPRODUCE), 1);
 	CONTAINS(shell_out(), "No space left on device");
 	CONTAINS(shell_out(), "n1| fatal: no room for it's `id` $HOME\n");
+	shell_end();
+}
+
+/* Redis refuses all writes after a failed sync, which the script cannot cause. */
+static void omitted_faults_and_client_errors_are_listed(void)
+{
+	REQUIRE("supervisor redis");
+	shell_begin();
+	EQUAL(shell("$ORDEAL run \"$HERE\"/scenarios/bugs/redis-failed-snapshot.yaml --no-plots && "
+		    "cp -a out/latest/report sent"),
+	      0);
+	const char *page = shell_text("sent/report.md");
+
+	CONTAINS(page, "errors that clients got:\n\n    MISCONF ");
+	CONTAINS(page, "faults:**\n\n    0.500 s: write_error 100% n1\n\nWith Ordeal");
+	EQUAL(shell("cd sent && $ORDEAL run scenario.yaml --no-plots"), 0);
+	CONTAINS(shell_out(), "finding: redis/liveness/no-response-after-heal");
 	shell_end();
 }
 
@@ -194,6 +212,8 @@ CU_TestInfo bug_reports_tests[] = {
 	{"the listed lost writes match the saved disk", the_lost_writes_match_the_disk},
 	{"the page's command makes the real server fail alike", the_real_server_fails_alike},
 	{"the script repeats a full disk and a command", later_steps_are_repeated},
+	{"the page lists client errors, and the faults that the script omits",
+	 omitted_faults_and_client_errors_are_listed},
 	{"the saved disks show one instant of the cluster", the_disks_show_one_instant},
 	{"unusual files and text stay in their place", unusual_files_stay_in_the_folder},
 	{"a file's name stays on its line, and a value in its quotes", names_and_values_stay_text},

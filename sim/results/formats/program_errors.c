@@ -218,6 +218,18 @@ void program_errors_print_excerpt(FILE *out, const char *folder)
 	free_files(&run);
 }
 
+void program_errors_print_client_errors(FILE *out, const char *folder)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/verdict.json", folder);
+	json_t *verdict = json_load_file(path, 0, NULL);
+
+	print_client_errors(out, "", json_object_get(verdict, "client_errors"),
+			    CLIENT_ERRORS_SHOWN);
+	json_decref(verdict);
+}
+
 /* Prints the faults and the lost writes among the violation's events. */
 static void print_faults(FILE *out, const json_t *events, bool from_zero)
 {

@@ -14,6 +14,9 @@ void program_errors_print(FILE *out, const char *folder, bool from_zero);
  * adds the start of its fatal error, or else its last lines. */
 void program_errors_print_excerpt(FILE *out, const char *folder);
 
+/* Prints the clients' most frequent errors for a bug report, one per line. */
+void program_errors_print_client_errors(FILE *out, const char *folder);
+
 /* Prints a few of these lines for a list of findings, after the faults and lost writes. */
 void program_errors_print_brief(FILE *out, const char *folder, bool from_zero);
 

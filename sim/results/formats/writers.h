@@ -29,6 +29,8 @@ struct finished {
 	bool column;        /* pictures are as wide as one column of a paper */
 };
 void verdict_write(FILE *, const struct finished *);
+/* Writes the scenario that repeats the run, with its seed and its faults listed. */
+void replay_write(FILE *file, const struct finished *run);
 /* A line a bucket. */
 void metrics_write(FILE *, const struct finished *);
 /* A line for each change in what a process is. */

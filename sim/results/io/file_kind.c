@@ -164,7 +164,7 @@ static bool is_bug_report(int parent, const char *name)
 		return false;
 	for (const struct dirent *entry; all_known && (entry = readdir(directory));)
 		all_known = !fnmatch("@(.|..|report.md|@(run|cluster).sh|@(steps|log).txt|"
-				     "history.jsonl|disks)",
+				     "history.jsonl|scenario.yaml|disks)",
 				     entry->d_name, FNM_EXTMATCH);
 	closedir(directory);
 	return all_known;

@@ -94,6 +94,11 @@ static void write_log(FILE *out, const struct report *report)
 	program_errors_print_excerpt(out, report->folder);
 }
 
+static void write_client_errors(FILE *out, const struct report *report)
+{
+	program_errors_print_client_errors(out, report->folder);
+}
+
 static void write_failure(FILE *out, const struct report *report)
 {
 	fprintf(out, "\n## Expected\n\n%s\n",
@@ -109,6 +114,7 @@ static void write_failure(FILE *out, const struct report *report)
 			      "k0, k1, ...\n`history.jsonl` has all client operations.",
 		    write_observed, report);
 	write_block(out, "From `log.txt`:", write_log, report);
+	write_block(out, "The most frequent errors that clients got:", write_client_errors, report);
 }
 
 /* ---- The configuration ----------------------------------------------------------------------- */
@@ -186,18 +192,21 @@ static const char *const fault_meanings[FAULT_KINDS] = {
 	[FAULT_ISOLATE] = "The node cannot reach the other nodes.",
 	[FAULT_RUN] = "An operator runs a command."};
 
+static bool precedes_violation(const struct report *report, const struct fault_state *state)
+{
+	return (state->state == FAULT_ACTIVE || state->state == FAULT_OVER) &&
+	       state->began <= report->violation->time;
+}
+
 static void write_fault_meanings(FILE *out, const struct report *report)
 {
 	struct world *world = report->run->world;
 	bool explained[FAULT_KINDS] = {false};
 
 	for (unsigned i = 0; i < faults_count(world); i++) {
-		const struct fault_state *state = faults_state(world, i);
 		const enum fault_number kind = faults_fault(world, i)->kind;
 
-		if (explained[kind] ||
-		    (state->state != FAULT_ACTIVE && state->state != FAULT_OVER) ||
-		    state->began > report->violation->time)
+		if (explained[kind] || !precedes_violation(report, faults_state(world, i)))
 			continue;
 		explained[kind] = true;
 		fprintf(out, "%s: %s\n", fault_kinds[kind].name,
@@ -262,6 +271,26 @@ static void write_differences(FILE *out, const struct report *report)
 		}
 }
 
+/* The effect of an earlier fault is on the saved disks. */
+static void write_omitted_faults(FILE *out, const struct report *report)
+{
+	struct world *world = report->run->world;
+	const int64_t boot = number_of(json_object_get(report->record, RECORDER_BOOT), "time");
+	char text[FAULT_TEXT_MAX], time[TIME_TEXT_MAX];
+
+	for (unsigned i = 0; i < faults_count(world); i++) {
+		const struct fault_state *state = faults_state(world, i);
+		const enum fault_number kind = faults_fault(world, i)->kind;
+
+		if (kind == FAULT_CRASH || kind == FAULT_FULL_DISK || kind == FAULT_RUN ||
+		    kind == FAULT_UPGRADE || !precedes_violation(report, state) ||
+		    (state->state == FAULT_OVER && state->ended <= boot))
+			continue;
+		faults_describe(world, i, text);
+		fprintf(out, "%s: %s\n", time_text(state->began, time), text);
+	}
+}
+
 static void write_reproduction(FILE *out, const struct report *report)
 {
 	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
@@ -291,6 +320,12 @@ static void write_reproduction(FILE *out, const struct report *report)
 		fputs("- `disks/other-boots`: other nodes' files at their own last restarts.\n",
 		      out);
 	write_block(out, "**These files differ from the originals:**", write_differences, report);
+	if (from_boot)
+		write_block(
+			out,
+			"**The command may not show the failure, because it omits these faults:**",
+			write_omitted_faults, report);
+	fputs("\nWith Ordeal, `ordeal run scenario.yaml` repeats all faults and requests.\n", out);
 }
 
 void page_write(FILE *out, const struct report *report)

@@ -112,6 +112,11 @@ static void copy_history(FILE *out, const struct report *report)
 	free(path);
 }
 
+static void write_scenario(FILE *out, const struct report *report)
+{
+	replay_write(out, report->run);
+}
+
 /* sim/results/io/file_kind.c knows these names too. */
 static const struct {
 	const char *name;
@@ -121,7 +126,8 @@ static const struct {
 	     {REPORT_FOLDER "/cluster.sh", write_library},
 	     {REPORT_FOLDER "/steps.txt", write_steps},
 	     {REPORT_FOLDER "/log.txt", write_log},
-	     {REPORT_FOLDER "/history.jsonl", copy_history}};
+	     {REPORT_FOLDER "/history.jsonl", copy_history},
+	     {REPORT_FOLDER "/scenario.yaml", write_scenario}};
 
 static bool write_files(struct folder *folder, const struct report *report)
 {
