@@ -75,7 +75,10 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 	     i++)
 		text_add(&accepted, ", %s.ROLE", scenario->groups[i].name);
 	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s; accepted: %s%s",
-	       quote(text, shown), lacks_leader ? ", because its protocol has no leader" : "",
+	       quote(text, shown),
+	       !lacks_leader      ? ""
+	       : scenario->server ? ", because server.roles has no pattern for the leader"
+				  : ", because its protocol has no leader",
 	       accepted.bytes,
 	       lacks_leader ? "" : meant(text, roles, TARGET_KINDS - TARGET_ENDPOINT - 1, mean));
 	free(accepted.bytes);

@@ -111,6 +111,10 @@ static bool next_event(struct builder *builder, yaml_event_t *event)
 	if (begins_with_tab(builder->text, builder->end, parser->problem_mark.line))
 		complain_at(builder, parser->problem_mark,
 			    "this line is indented with a tab; accepted: spaces");
+	else if (parser->context && !strcmp(parser->context, "while scanning an alias"))
+		complain_at(builder, parser->context_mark,
+			    "invalid YAML: * starts an alias; accepted: a value in quotes, as in "
+			    "\"*.wal\"");
 	else if (parser->problem && parser->context)
 		complain(builder->complaints, (unsigned)parser->problem_mark.line + 1,
 			 (unsigned)parser->problem_mark.column + 1,
