@@ -318,6 +318,13 @@ static bool draw_amount(struct world *world, unsigned number, uint32_t draw, str
 
 	if (kind->amount == AMOUNT_NONE)
 		return true;
+	const struct trigger *trigger = &faults->setup.nemeses[number].after;
+
+	if (trigger->kind == TRIGGER_CALL && trigger->before &&
+	    (fault->kind == FAULT_WRITE_ERROR || fault->kind == FAULT_READ_ERROR)) {
+		fault->amount = (int64_t)PROBABILITY_ONE; /* The error is meant for that call. */
+		return true;
+	}
 	if (faults->setup.nemeses[number].amounts == AMOUNTS_WIDE &&
 	    kind->amount != AMOUNT_CHOICE && kind->amount != AMOUNT_COUNT)
 		return amounts_sample_wide(world, number, draw, fault);

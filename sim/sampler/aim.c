@@ -110,12 +110,17 @@ static void fail_call(struct sample *sample, struct nemesis *nemesis, unsigned e
 				 MICROSECOND;
 
 	assert(trigger_allows_before(&nemesis->after));
+	const struct trigger returned = nemesis->after;
+
 	nemesis->after.before = true;
 	nemesis->target.count = 0;
-	nemesis->amounts = AMOUNTS_USUAL;
 	nemesis->every.kind = CONSTANT; /* Both nemeses wait for the same calls. */
 	nemesis->weight[error] = 1;
-	if (sample_chance(sample, 60))
+	const bool brief = sample_chance(sample, 60);
+
+	if (brief && error == FAULT_WRITE_ERROR) /* A sync fails at its end, however late. */
+		nemesis->until = returned;
+	else if (brief)
 		nemesis->lasts = (struct distribution){.a = sample_clamp(sync, 1, HOUR)};
 	if (!sample->fault_weights[FAULT_POWER_CUT] ||
 	    sample->scenario.nemesis_count == NEMESES_MAX || !sample_chance(sample, 70))
@@ -124,7 +129,10 @@ static void fail_call(struct sample *sample, struct nemesis *nemesis, unsigned e
 	nanoseconds wait = sample_log(sample, 4 * sync, sample->timeout);
 
 	*cut = *nemesis;
-	cut->after.before = false;
+	cut->after = returned;
+	cut->until = (struct trigger){0};
+	cut->lasts = (struct distribution){
+		.a = sample_log(sample, sample->timeout / 100, sample->timeout)};
 	cut->weight[error] = 0;
 	cut->weight[FAULT_POWER_CUT] = 1;
 	cut->wait = (struct distribution){.a = sample_clamp(wait, MILLISECOND, HOUR)};

@@ -454,6 +454,7 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 	if (!node->installed && program->status == 0)
 		return start_next(node);
 	recorder_ended(program, "exit", end);
+	points_note_exit(node);
 	if (cause.damaged) {
 		end_after_damage(node, program->name, end);
 		return false;

@@ -7,6 +7,7 @@
 #include "sim/supervisor/files/pattern.h"
 #include "sim/supervisor/points/point_text.h"
 #include "sim/world/core/pcg.h"
+#include "sim/world/world.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
 
@@ -259,6 +260,23 @@ static void a_talkative_boot_hides_no_later_point(void)
 	end();
 }
 
+static void the_last_lines_before_an_exit_are_no_points(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	run_server(
+		"echo starting; sleep 0.1; sync . || { echo cannot sync; exit 1; }; exec sleep 9",
+		"nemesis: [{every: 1ms, before: call fsync, for: 50ms, limit: 3, weather: steady, "
+		"choose: {write_error: 1}}]",
+		1);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(result.faults_fired > 0);
+	EQUAL(theatre_world(here)->counters.exits, result.faults_fired); /* Each call has failed. */
+	CONTAINS(census(), " logged starting\n");
+	CU_ASSERT_PTR_NULL(strstr(census(), "cannot sync"));
+	end();
+}
+
 /* ---- Triggers -------------------------------------------------------------------------------- */
 
 static void a_listed_fault_waits_for_its_point(void)
@@ -345,6 +363,8 @@ static void a_crash_falls_between_adjacent_calls(void)
 }
 
 CU_TestInfo server_points_tests[] = {
+	{"an error before a call fails it, and the lines at the exit are no points",
+	 the_last_lines_before_an_exit_are_no_points},
 	{"the census removes numbers, IDs and headers", numbers_and_headers_are_removed},
 	{"a derived pattern matches its input", a_derived_pattern_matches_its_input},
 	{"errors name the line and the cause", errors_name_the_cause},

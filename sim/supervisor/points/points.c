@@ -104,7 +104,8 @@ void points_end_run(void)
 
 	for (unsigned rank = 0; rank < RANKS; rank++)
 		for (size_t i = 0; i < points.point_count; i++)
-			if (rank_of(&points.census[i]) == rank && reported++ < POINTS_REPORTED)
+			if (points.census[i].count && rank_of(&points.census[i]) == rank &&
+			    reported++ < POINTS_REPORTED)
 				report(&points.census[i]);
 	free(points.census);
 	free(points.slots);
@@ -136,6 +137,16 @@ void points_note_line(struct supervised_node *node, const char *line)
 		if (points.watches[i].kind == LOGGED &&
 		    point_matches_line(points.watches[i].pattern, line))
 			note_match(node, &points.watches[i]);
+}
+
+void points_note_exit(const struct supervised_node *node)
+{
+	for (size_t i = 0; points.counts && i < points.point_count; i++) {
+		struct point *point = &points.census[i];
+
+		if (point->kind == LOGGED && point->last == node->now && point->count)
+			point->count--;
+	}
 }
 
 /* Set-up commands, clients and an operator's commands are no part of the server. */

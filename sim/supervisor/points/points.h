@@ -15,6 +15,9 @@ void points_end_event(void);
 void points_attach(const struct supervised_node *node);
 /* The server has written a log line. */
 void points_note_line(struct supervised_node *node, const char *line);
+/* The server has ended. Its last lines are rare, but no fault at them could affect it, so the
+ * census drops those of this instant. */
+void points_note_exit(const struct supervised_node *node);
 /* Adds the effects `point` with the run's census, and clears it. */
 void points_end_run(void);
 
