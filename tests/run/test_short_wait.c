@@ -82,6 +82,18 @@ static void a_follower_that_refuses_counts_as_recovered(void)
 	shell_end();
 }
 
+#define FULL_DISK(keys) "--set 'faults=[{full_disk: all, " keys "}]' "
+
+static void a_disk_error_without_a_later_write_gets_every_check(void)
+{
+	begin();
+	EQUAL(shell(RUN SHORT FULL_DISK("at: 900ms") FLAW("refuses, all, write")), 1);
+	CONTAINS(shell_out(), "never-succeeds");
+	EQUAL(shell(RUN SHORT FULL_DISK("at: 100ms, for: 10ms")), 0);
+	CONTAINS(shell_out(), "1 run ended without the full wait");
+	shell_end();
+}
+
 static json_int_t full_waits(const char *command)
 {
 	EQUAL(shell(command), 0);
@@ -142,6 +154,8 @@ static void safety_only_does_not_wait_for_a_server_that_never_served(void)
 }
 
 CU_TestInfo short_wait_tests[] = {
+	{"a disk error without a later write gets every check",
+	 a_disk_error_without_a_later_write_gets_every_check},
 	{"a recovered run ends early and does not pass liveness",
 	 a_recovered_run_ends_early_and_does_not_pass_liveness},
 	{"the final reads still find a lost write", the_final_reads_still_find_a_lost_write},
