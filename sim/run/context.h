@@ -4,6 +4,7 @@
 
 #include "sim/run/held.h"
 #include "sim/run/model.h"
+#include "sim/run/progress.h"
 #include "sim/run/series.h"
 #include "sim/run/stall.h"
 #include "sim/scenario/maelstrom.h"
@@ -30,12 +31,12 @@ struct theatre {
 	struct held_disturbance disturbance;
 	struct series series;
 	struct node_setups nodes;
-	struct load_series *load;      /* Of the last run that recorded its load, or NULL. */
-	nanoseconds *next_look;        /* Time of the next progress check. Stored in the arena. */
-	struct checker_set awaited;    /* Expected violations that have not occurred yet. */
-	const char *history_reason_id; /* Why the history check is inconclusive, or NULL. */
-	uint64_t measured_events;      /* Events before the final reads. */
-	nanoseconds measured_until;    /* Time at which the final reads began. */
+	struct load_series *load;        /* Of the last run that recorded its load, or NULL. */
+	struct progress_watch *progress; /* In the arena. */
+	struct checker_set awaited;      /* Expected violations that have not occurred yet. */
+	const char *history_reason_id;   /* Why the history check is inconclusive, or NULL. */
+	uint64_t measured_events;        /* Events before the final reads. */
+	nanoseconds measured_until;      /* Time at which the final reads began. */
 	/* 1 + the index of a server's last final read that had not caught up in time, or 0. */
 	size_t lagging_read;
 	bool stepped;            /* A stepper drives the run: see steps.h. */

@@ -71,14 +71,14 @@ static void run_slice(struct theatre *theatre, nanoseconds until)
 	struct world *world = theatre->world;
 
 	world_interrupt_at(world, slice_work_limit(world, scenario));
-	safety_phase(world, scenario, until, theatre->next_look, &theatre->stall);
+	safety_phase(world, scenario, until, theatre->progress, &theatre->stall);
 	if (!world_take_interrupt(world))
 		return;
 	nanoseconds end = world->now - world->now % MICROSECOND + MICROSECOND;
 
 	if (end < EARLIEST_HEAL)
 		end = EARLIEST_HEAL;
-	safety_phase(world, scenario, end < until ? end : until, theatre->next_look,
+	safety_phase(world, scenario, end < until ? end : until, theatre->progress,
 		     &theatre->stall);
 }
 

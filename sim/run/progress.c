@@ -26,6 +26,7 @@ struct silence {
 	struct world *world;
 	const struct scenario *scenario;
 	nanoseconds since, patience;
+	const struct progress_watch *watch;
 	struct endpoint_set hit; /* by a fault that makes ill */
 	uint64_t majority;
 	unsigned asked[ANY + 1]; /* in vain, by kind of operation; all together */
@@ -44,7 +45,7 @@ static bool leaves_well(enum fault_number kind)
 
 static void find_hit(struct silence *silence)
 {
-	silence->hit.processes = faults_damaged(silence->world);
+	silence->hit.processes = faults_damaged(silence->world) | silence->watch->starting;
 	for (unsigned i = 0; i < faults_count(silence->world); i++) {
 		const struct fault_state *state = faults_state(silence->world, i);
 		bool now = state->state == FAULT_ACTIVE;
@@ -267,12 +268,14 @@ static nanoseconds last_served(const struct silence *silence, unsigned operation
 }
 
 /* With few clients, a window has too few requests. So it extends back to the last success, as long
- * as no fault began or ended and no link changed. */
+ * as no fault began or ended, no link changed and no server was starting. */
 static void extend_window(struct silence *silence, nanoseconds last_success)
 {
 	const struct world *world = silence->world;
 	nanoseconds since = last_success > world->cut_changed ? last_success : world->cut_changed;
 
+	if (silence->watch->startup_seen > since)
+		since = silence->watch->startup_seen;
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const struct fault_state *state = faults_state(world, i);
 		nanoseconds changed = state->state == FAULT_OVER ? state->ended + 1 : state->began;
@@ -316,13 +319,30 @@ static nanoseconds look(struct silence *silence, nanoseconds bound, struct stall
 	return next;
 }
 
+/* The time of a server's start depends on the disk. `liveness` limits the number of its syncs. */
+static void note_starting_servers(struct world *world, struct progress_watch *watch,
+				  nanoseconds window)
+{
+	if (watch->startup_seen + window <= world->now)
+		watch->starting = 0;
+	for (process_id id = 0; id < world->process_count; id++) {
+		const struct process *node = world_process(world, id);
+
+		if (node->status == UP && node->disk.syncing &&
+		    world_inspect(world, id, "awaits_readiness", 0)) {
+			watch->starting |= (uint64_t)1 << id;
+			watch->startup_seen = world->now;
+		}
+	}
+}
+
 nanoseconds progress_window(const struct scenario *scenario)
 {
 	return PATIENCES * scenario_patience(scenario) + TIMEOUTS * scenario->workload.timeout;
 }
 
 void safety_phase(struct world *world, const struct scenario *scenario, nanoseconds until,
-		  nanoseconds *next, struct stall *stall)
+		  struct progress_watch *watch, struct stall *stall)
 {
 	nanoseconds patience = scenario_patience(scenario);
 	nanoseconds bound = progress_window(scenario);
@@ -337,18 +357,21 @@ void safety_phase(struct world *world, const struct scenario *scenario, nanoseco
 	else if (scenario->heal <= bound)
 		check_skipped(world, JUDGE_PROGRESS,
 			      "the heal comes within 20 protocol timeouts plus 5 client timeouts");
-	if (!*next)
-		*next = bound;
-	while (*next < until && scenario->workload.clients && !exempt) {
-		world_run(world, *next, &limit);
+	if (!watch->next)
+		watch->next = bound;
+	while (watch->next < until && scenario->workload.clients && !exempt) {
+		world_run(world, watch->next, &limit);
 		if (world->stop)
 			return;
+		if (scenario->server)
+			note_starting_servers(world, watch, bound);
 		struct silence silence = {.world = world,
 					  .scenario = scenario,
 					  .since = world->now - bound,
-					  .patience = patience};
+					  .patience = patience,
+					  .watch = watch};
 
-		*next = look(&silence, bound, stall);
+		watch->next = look(&silence, bound, stall);
 		check_skipped(world, JUDGE_PROGRESS,
 			      "no healthy, connected majority received enough requests");
 	}

@@ -9,9 +9,16 @@
 /* The time within which a healthy majority must serve a request. */
 nanoseconds progress_window(const struct scenario *);
 
-/* Runs until that time, at most the heal; and again, to go on. `look` is when to look next, 0 at
- * first. Where the judge `progress` objects, the stall tells who waits for whom. */
-void safety_phase(struct world *, const struct scenario *, nanoseconds until, nanoseconds *look,
-		  struct stall *);
+/* The state of the checker `progress` between calls of safety_phase(). It starts zeroed. */
+struct progress_watch {
+	nanoseconds next;         /* The time of the next check. */
+	nanoseconds startup_seen; /* The last check at which a starting server was syncing. */
+	uint64_t starting;        /* Those servers, until a whole window has had none. */
+};
+
+/* Runs until that time, at most the heal. A further call continues. If `progress` is violated, the
+ * stall describes which nodes wait for which. */
+void safety_phase(struct world *, const struct scenario *, nanoseconds until,
+		  struct progress_watch *, struct stall *);
 
 #endif
