@@ -189,7 +189,8 @@ const char *faults_beyond(const struct world *world, group_id group, enum claim 
 		bool fired = state->state == FAULT_ACTIVE || state->state == FAULT_OVER;
 
 		if (!fired || !(kinds >> entry->fault->kind & 1) || !entry->beyond[group][claim] ||
-		    (beyond && state->began >= *since) || !faults_entry_had_effect(world, entry))
+		    (beyond && state->began >= *since) || !faults_entry_had_effect(world, entry) ||
+		    servers_damage_is_unmet(world, entry))
 			continue;
 		beyond = entry->beyond[group][claim];
 		*since = state->began;

@@ -98,6 +98,7 @@ struct faults {
 	int32_t drift[PROCESSES_MAX];        /* of each clock, in ppm, with no fault on it */
 	uint64_t damaged;                    /* lost or rotten disks, not known to be repaired */
 	uint64_t repaired_at[PROCESSES_MAX]; /* the index that it must have applied by then */
+	uint64_t met_damage;                 /* See faults_note_damage_met(). */
 	uint64_t core;                       /* whole after the heal */
 	uint64_t dead;                       /* down for ever after the heal ... */
 	uint64_t gone;                       /* ... for they had crashed for good */
@@ -213,6 +214,8 @@ void servers_pin_damage(const struct fault_entry *, struct fault *copy);
 /* Returns the nodes with damaged files that need not work: those that their group can spare,
  * except for a leader. */
 uint64_t servers_excused(struct world *);
+/* Whether the fault has damaged files only on nodes that have met no damage. */
+bool servers_damage_is_unmet(const struct world *, const struct fault_entry *);
 
 /* timing.c */
 /* Returns entry `index` of the setup's list with its times sampled, or NULL if it would start after

@@ -183,6 +183,38 @@ bool faults_cluster_needs_damaged_node(struct world *world)
 	return false;
 }
 
+void faults_note_damage_met(struct world *world, process_id node)
+{
+	struct faults *faults = world->faults;
+
+	faults->met_damage |= (uint64_t)1 << node;
+}
+
+bool servers_damage_is_unmet(const struct world *world, const struct fault_entry *entry)
+{
+	const struct faults *faults = world->faults;
+
+	return entry->fault->kind == FAULT_ROT && servers_supervised(world) &&
+	       !(entry->hit[0].processes & faults->met_damage);
+}
+
+bool faults_damage_explains_outage(struct world *world)
+{
+	const struct faults *faults = world->faults;
+
+	for (group_id group = 0; group < world->group_count; group++)
+		if (may_stop(world, group) & faults->met_damage)
+			return faults_cluster_needs_damaged_node(world);
+	return false;
+}
+
+uint64_t faults_spared_nodes(struct world *world)
+{
+	const struct faults *faults = world->faults;
+
+	return servers_excused(world) & faults->core & ~membership_outsiders(world);
+}
+
 bool faults_damage_has_stopped_cluster(struct world *world)
 {
 	for (group_id group = 0; group < world->group_count; group++) {

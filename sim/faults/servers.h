@@ -19,6 +19,12 @@ void faults_affected_file(struct world *world, unsigned number, process_id node,
 			  const char *text);
 /* Whether the cluster needs a node with a damaged file, and its fault model lets that node stop. */
 bool faults_cluster_needs_damaged_node(struct world *world);
+/* For the node's handler: a program has read damaged bytes, or may have. */
+void faults_note_damage_met(struct world *world, process_id node);
+/* Whether the cluster needs such a node, and a node that may stop has met its damage. */
+bool faults_damage_explains_outage(struct world *world);
+/* Returns the restored nodes that faults_core() omits because of their damaged files. */
+uint64_t faults_spared_nodes(struct world *world);
 /* Whether nodes that the cluster needs have stopped on damaged files, in any number. */
 bool faults_damage_has_stopped_cluster(struct world *world);
 

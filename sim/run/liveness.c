@@ -177,12 +177,21 @@ const char *liveness_exemption(struct world *world, const struct scenario *scena
 	return faults_cluster_needs_damaged_node(world) ? LIVENESS_NEEDS_DAMAGED_NODE : NULL;
 }
 
+/* Damage that no node has met cannot explain an outage. The checks of single requests keep the wider
+ * exemption, because their own requests may meet the damage. */
+static const char *outage_exemption(const struct watch *watch)
+{
+	if (!watch->scenario->safety_only && !faults_damage_explains_outage(watch->world))
+		return NULL;
+	return liveness_exemption(watch->world, watch->scenario);
+}
+
 static void convict(struct watch *watch, enum rule_id rule, const char *why)
 {
 	const struct run_result *result = watch->result;
 
 	watch->violated = true;
-	if (liveness_exemption(watch->world, watch->scenario))
+	if (outage_exemption(watch))
 		return;
 	stall_capture(watch->world, result->healed, watch->stall);
 	check_report(watch->world, rule, NO_PROCESS,
@@ -219,7 +228,7 @@ static void report_unanswered_probe(struct watch *watch)
 	const struct tracked_operation *probe;
 
 	watch->violated = true;
-	if (liveness_exemption(watch->world, watch->scenario))
+	if (outage_exemption(watch))
 		return;
 	for (unsigned i = 0; (probe = tracking_operation(watch->world, i)); i++)
 		if (workload_probe_unanswered(watch->world, probe->id))
@@ -456,8 +465,8 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 	} while (!over(&watch));
 	if (!watch.violated && (world->stop || result->cut_short))
 		return false;
-	if ((scenario->safety_only || watch.violated) && liveness_exemption(world, scenario))
-		check_skipped(world, JUDGE_LIVENESS, liveness_exemption(world, scenario));
+	if ((scenario->safety_only || watch.violated) && outage_exemption(&watch))
+		check_skipped(world, JUDGE_LIVENESS, outage_exemption(&watch));
 	else
 		check_count(world, JUDGE_LIVENESS, 1);
 	if (responses_exemption(world, scenario))

@@ -4,6 +4,7 @@
  * A key that stays unread although the cluster should serve it makes the history check
  * inconclusive, because a lost write to that key would go unnoticed.
  */
+#include "sim/faults/servers.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/run/replica_reads.h"
@@ -84,6 +85,32 @@ static void report_unread(struct theatre *theatre, const struct final_reads_prog
 	theatre->history_reason_id = "final-reads";
 }
 
+/* A damaged node may fail its reads, but must not return damaged data. It may also hang, so it gets
+ * the other keys only after it has responded for the first. */
+static void read_damaged_node(struct theatre *theatre, const struct final_reads_progress *progress,
+			      process_id node)
+{
+	struct world *world = theatre->world;
+	uint32_t key = 0;
+
+	assert(!progress->readers);
+	if (world_process(world, node)->status != UP || !final_reads_next_written(world, &key))
+		return;
+	final_reads_stop_retries(world);
+	final_reads_repeat(world, key);
+	if (!run_read_round(theatre, progress, (uint64_t)1 << node) || progress->timeouts)
+		return;
+	for (key++; final_reads_next_written(world, &key); key++)
+		final_reads_repeat(world, key);
+	run_read_round(theatre, progress, (uint64_t)1 << node);
+}
+
+static bool reads_can_continue(const struct theatre *theatre,
+			       const struct final_reads_progress *progress)
+{
+	return !progress->readers && !theatre->world->stop && !theatre->result->cut_short;
+}
+
 void run_read_back(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
@@ -119,8 +146,13 @@ void run_read_back(struct theatre *theatre)
 	}
 	if (progress->unread && required && !world->stop && !result->cut_short)
 		report_unread(theatre, progress);
-	else if (!progress->unread && !progress->readers && !world->stop && !result->cut_short &&
-		 (replica_reads_wanted(scenario) ||
-		  (scenario->server && !lenient && world->setup->parts)))
+	if (progress->unread || !scenario->server)
+		return;
+	if (reads_can_continue(theatre, progress) &&
+	    (replica_reads_wanted(scenario) || (!lenient && world->setup->parts)))
 		replica_reads_run(theatre, progress);
+	for (uint64_t left =
+		     faults_spared_nodes(world) & world->groups[scenario->workload.group].servers;
+	     left && reads_can_continue(theatre, progress); left &= left - 1)
+		read_damaged_node(theatre, progress, (process_id)lowest_bit(left));
 }

@@ -17,6 +17,11 @@ void node_faults_on_affected(unsigned fault, const char *path)
 	report(fault, path, path);
 }
 
+void node_faults_on_damage_met(void)
+{
+	effect_begin("damage_met");
+}
+
 /* Client programs and an operator's commands stand for other computers, so they run on. */
 void node_faults_apply(struct supervised_node *node)
 {

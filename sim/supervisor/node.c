@@ -622,8 +622,10 @@ static bool configure(struct supervised_node *node, unsigned node_count)
 		return false;
 	while (strcmp(files_model_names[model], settings_text(settings, "file_system")) != 0)
 		model++;
-	node->files = files_new(&(struct files_setup){
-		.model = model, .sync = on_sync, .affected = node_faults_on_affected});
+	node->files = files_new(&(struct files_setup){.model = model,
+						      .sync = on_sync,
+						      .affected = node_faults_on_affected,
+						      .met_damage = node_faults_on_damage_met});
 	return true;
 }
 

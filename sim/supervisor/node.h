@@ -152,8 +152,9 @@ void node_end(struct supervised_node *node);
 
 /* Handles the event `fault`. No program runs during it. */
 void node_faults_on_event(struct supervised_node *node, struct packed event);
-/* For `affected` of struct files_setup. */
+/* For `affected` and `met_damage` of struct files_setup. */
 void node_faults_on_affected(unsigned fault, const char *path);
+void node_faults_on_damage_met(void);
 /* Applies the active faults to the programs that have just started. */
 void node_faults_apply(struct supervised_node *node);
 

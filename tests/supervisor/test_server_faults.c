@@ -199,6 +199,8 @@ static void test_damaged_node_may_stop(void)
 	shell_end();
 }
 
+#define SECOND_DAMAGE ", {at: 296ms, rot: n2, damage: zero}"
+
 static void test_damage_must_not_spread(void)
 {
 	begin("replica");
@@ -207,9 +209,82 @@ static void test_damage_must_not_spread(void)
 	EQUAL(run(WITH("start-empty"), DAMAGE("damage: truncate")), VIOLATED);
 	CONTAINS(shell_out(), "linearizab");
 	EQUAL(run(WITH("start-empty"), AROUND("{at: 295ms, read_error: n1, for: 50ms}")), VIOLATED);
-	EQUAL(run(WITH("start-empty"), DAMAGE("damage: zero") ", {at: 296ms, rot: n2}"),
+	/* The damage of n2 counts only if a restart makes it read the file. */
+	EQUAL(run(WITH("start-empty"), DAMAGE("damage: zero") SECOND_DAMAGE), VIOLATED);
+	EQUAL(run(WITH("start-empty"),
+		  DAMAGE("damage: zero") SECOND_DAMAGE ", {at: 297ms, crash: n2, for: 1ms}"),
 	      INCONCLUSIVE);
 	CONTAINS(shell_out(), "minority");
+	shell_end();
+}
+
+/* Each node prefers its own copy of a version, so only a read through n3 returns the damage. */
+static void test_final_reads_of_a_damaged_node(void)
+{
+	static const char faults[] = "{at: 200ms, rot: n3, offset: 9, bit: 0}, "
+				     "{at: 200ms, crash: n3, for: 1ms}";
+
+	begin("replica");
+	EQUAL(shell("sed -i 's/{keys: 20}/{clients: 1, script: [{at: 100ms, client: c1, asks: n1, "
+		    "to: write k0}]}/; s/2s}/300ms, seeds: 1..1, end_on_recovery: true}/' s.yaml "
+		    "&& "
+		    "echo 'expect: [linearizable]' >>s.yaml"),
+	      0);
+	EQUAL(run("--set server.vars.bug=no-checksum", faults), VIOLATED);
+	CONTAINS(shell_out(), "n3 completed");
+	EQUAL(run("--set server.vars.bug=hang", faults), HOLDS);
+	EQUAL(run("", faults), HOLDS);
+	shell_end();
+}
+
+#define ROT_AT_100MS "{at: 100ms, rot: n1, damage: flip}"
+
+static void test_overwritten_damage(void)
+{
+	static const char *const repairs[] = {"echo b >data", "truncate -s 0 data; echo b >>data",
+					      "echo b | dd of=data conv=notrunc status=none"};
+
+	shell_begin();
+	for (unsigned i = 0; i < 3; i++) {
+		char line[200];
+
+		snprintf(line, sizeof(line), "echo a >data; sync data; sleep 0.2; %s", repairs[i]);
+		write_script("test -f data && { cat data; kill -SEGV $$; }", line);
+		EQUAL(run("", ROT_AT_100MS ", {at: 300ms, crash: n1, for: 1ms}"), VIOLATED);
+	}
+	/* A power cut can undo the repair, unless that was synced. */
+	EQUAL(run("", ROT_AT_100MS ", {at: 300ms, power_cut: n1, for: 1ms}"), HOLDS);
+	write_script("test -f data && { cat data; kill -SEGV $$; }",
+		     "echo a >data; sync data; sleep 0.2; echo b >data; sync data; echo c >>data");
+	EQUAL(run("", ROT_AT_100MS ", {at: 300ms, power_cut: n1, for: 1ms}"), VIOLATED);
+	shell_end();
+}
+
+#define NEVER_READY "--set server.ready=up --set 'expect=[live]'"
+
+static void test_unread_damage(void)
+{
+	shell_begin();
+	write_script("echo a >data; sync data", "sleep 0.2");
+	EQUAL(run(NEVER_READY, ROT_AT_100MS), VIOLATED);
+	CONTAINS(shell_out(), "violated liveness");
+	write_script("echo a >data; sync data", "sleep 5; cat data");
+	EQUAL(run(NEVER_READY, ROT_AT_100MS), HOLDS);
+	CONTAINS(shell_out(), "not checked:   live");
+	shell_end();
+}
+
+#define BOOTS_AFTER(command)                                                                       \
+	"--seed 1 --set cluster.nodes=1 --set disk.sync=200ms --set run.duration=65s "             \
+	"--set 'workload={clients: 2, think: 500ms, timeout: 1s, mix: {read: 100%}}' "             \
+	"--set 'server.command=[sh, -c, \"" command "; exec {{cwd}}/replica 1 none 10.0.0.1\"]'"
+
+static void test_progress_after_a_slow_start(void)
+{
+	begin("replica");
+	EQUAL(run(BOOTS_AFTER("sync $(yes . | head -300)"), ""), HOLDS);
+	EQUAL(run(BOOTS_AFTER("sync $(yes . | head -100); sleep 40"), ""), VIOLATED);
+	CONTAINS(shell_out(), "violated progress");
 	shell_end();
 }
 
@@ -277,6 +352,10 @@ CU_TestInfo server_faults_tests[] = {
 	{"rot damages a configuration file only on request", test_configuration_is_spared},
 	{"a damaged node may stop or hang, if the fault model has rot", test_damaged_node_may_stop},
 	{"serving damaged data or dropping it is a violation", test_damage_must_not_spread},
+	{"final reads also go through a damaged node", test_final_reads_of_a_damaged_node},
+	{"damage that was overwritten excuses no crash", test_overwritten_damage},
+	{"damage that was never read excuses no outage", test_unread_damage},
+	{"progress waits for the syncs of a starting server", test_progress_after_a_slow_start},
 	{"a lone node may stop, but must not lose data", test_lone_node},
 	{"fuzzing finds a server that drops a damaged file", test_fuzzing},
 	{"damage excuses no unrelated crash", test_unrelated_crash},

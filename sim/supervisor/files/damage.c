@@ -12,10 +12,41 @@
 #include "sim/base/array.h"
 #include "sim/supervisor/files/faults.h"
 
+void damage_note_visible(struct files *files)
+{
+	if (!files->damage_visible)
+		files->setup.met_damage();
+	files->damage_visible = true;
+}
+
 void damage_note_mapping(struct files *files, struct inode *inode)
 {
 	inode->was_mapped = true;
-	files->damage_visible |= inode->damage.to > 0;
+	if (inode->damage.to > 0)
+		damage_note_visible(files);
+}
+
+void damage_note_syncs(struct inode *inode)
+{
+	const struct content *content = &inode->content;
+
+	if (content->log.first == content->log.count &&
+	    content->abandoned.first == content->abandoned.count)
+		inode->durable_damage = inode->damage;
+}
+
+/* One range cannot have a gap, so a write into its middle changes nothing. */
+void damage_note_overwrite(struct inode *inode, struct range bytes)
+{
+	struct range *damage = &inode->damage;
+
+	assert(bytes.from <= bytes.to);
+	if (bytes.from <= damage->from)
+		damage->from = greater(damage->from, bytes.to);
+	else if (bytes.to >= damage->to)
+		damage->to = lesser(damage->to, bytes.from);
+	if (damage->from >= damage->to)
+		*damage = (struct range){0};
 }
 
 bool files_damage_was_visible(const struct files *files)
@@ -90,7 +121,7 @@ static struct inode *damage_one(struct files *files, const struct files_damage *
 		if (inode->damage.to)
 			bytes = (struct range){lesser(bytes.from, inode->damage.from),
 					       greater(bytes.to, inode->damage.to)};
-		inode->damage = bytes;
+		inode->damage = inode->durable_damage = bytes;
 		damaged = inode;
 	}
 	free(matches);
@@ -110,7 +141,8 @@ bool files_damage(struct files *files, const struct files_damage *damage, struct
 		inode = damage_one(files, damage, SYNCED_UNCHANGED, description);
 	if (!inode)
 		return false;
-	files->damage_visible |= inode->was_mapped || damage->kind == FILES_TRUNCATE;
+	if (inode->was_mapped || damage->kind == FILES_TRUNCATE)
+		damage_note_visible(files);
 	inode_path(inode, path);
 	text_add(description, " %s", path->bytes);
 	return true;

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/host_files.h"
 #include "sim/supervisor/files/locks.h"
 #include "sim/supervisor/files/node.h"
@@ -141,10 +142,12 @@ static long call_getdents(struct task *task, const uint64_t *a)
 
 static long resize(struct inode *inode, int64_t size)
 {
+	damage_note_syncs(inode);
 	int error = inode_writable(inode) ? content_resize(&inode->content, size) : -EINVAL;
 
 	if (error)
 		return error;
+	damage_note_overwrite(inode, (struct range){size, INT64_MAX});
 	inode_modified(inode);
 	watch_report(inode, IN_MODIFY);
 	return 0;

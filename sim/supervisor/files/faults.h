@@ -16,7 +16,13 @@ void file_faults_free(struct files *files);
 
 /* damage.c */
 
+/* Records that a program has seen damage, or may see it without a further call. */
+void damage_note_visible(struct files *files);
 /* Records that a program maps or executes the file, and can then read it without a call. */
 void damage_note_mapping(struct files *files, struct inode *inode);
+/* Call it before each write or truncation, and before a power cut. */
+void damage_note_syncs(struct inode *inode);
+/* Records that a write or a truncation has replaced these bytes. */
+void damage_note_overwrite(struct inode *inode, struct range bytes);
 
 #endif

@@ -256,6 +256,10 @@ void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct tex
 {
 	files->disk.now = greater(files->disk.now, now + files->clock_offset);
 	files_process_crash(files);
+	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
+		damage_note_syncs(inode);
+		inode->damage = inode->durable_damage;
+	}
 	journal_power_cut(&files->disk, seed, losses);
 	layout_reset_memory(&files->disk);
 	expose_again(files);

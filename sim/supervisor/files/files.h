@@ -38,6 +38,8 @@ struct files_setup {
 	void (*sync)(struct machine *machine);
 	/* Reports the first effect of a stall or a read error, with the fault's ID and the path. */
 	void (*affected)(unsigned fault, const char *path);
+	/* Reports that files_damage_was_visible() has become true. */
+	void (*met_damage)(void);
 	/* Unless it is NULL, receives one string for each host path that is looked up, whether it
 	 * exists or not. Each ends with a zero byte. */
 	struct text *lookups;

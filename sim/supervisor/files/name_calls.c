@@ -8,6 +8,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/path.h"
@@ -109,8 +110,10 @@ static long open_existing(struct task *task, struct inode *inode, int flags)
 	if (!S_ISREG(inode->mode) && !S_ISDIR(inode->mode) && major(inode->device) != 1)
 		return -ENXIO;
 	if (S_ISREG(inode->mode) && flags & O_TRUNC) {
+		damage_note_syncs(inode);
 		if ((error = content_resize(&inode->content, 0)))
 			return error;
+		damage_note_overwrite(inode, (struct range){0, INT64_MAX});
 		inode_modified(inode);
 		watch_report(inode, IN_MODIFY);
 	}

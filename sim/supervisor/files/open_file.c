@@ -46,8 +46,8 @@ static long read_content(struct files *files, struct inode *inode, size_t size, 
 
 	if (readable < 0)
 		return readable;
-	files->damage_visible |= offset < inode->damage.to &&
-				 offset + readable > inode->damage.from;
+	if (offset < inode->damage.to && offset + readable > inode->damage.from)
+		damage_note_visible(files);
 	return (long)content_read(&inode->content, chunk, (size_t)readable, offset);
 }
 
@@ -120,6 +120,7 @@ long open_file_write(struct file *file, struct io *io, bool append)
 	node_files(file->machine);
 	if (file->flags & O_APPEND || append)
 		start = content->size;
+	damage_note_syncs(open->inode);
 	while (io_left(io) > 0 && (result = io_get(io, chunk, next_size(io))) > 0) {
 		long wanted = result;
 		result = content_write(content, chunk, (size_t)wanted, start + done);
@@ -131,6 +132,7 @@ long open_file_write(struct file *file, struct io *io, bool append)
 	if (done == 0)
 		return result;
 	open->written = (struct range){start, start + done};
+	damage_note_overwrite(open->inode, open->written);
 	inode_modified(open->inode);
 	watch_report(open->inode, IN_MODIFY);
 	if (io->offset < 0)
