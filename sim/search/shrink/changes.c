@@ -49,6 +49,7 @@ bool drop_script(struct scenario *scenario, unsigned which, unsigned how)
 
 	(void)which, (void)how;
 	scenario->workload.script_count = 0;
+	scenario->workload.starts = scenario->heal; /* No random operation may replace the script. */
 	return scenario->heal <= AT_ONCE;
 }
 
