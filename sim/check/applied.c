@@ -164,6 +164,13 @@ uint64_t check_order_hint(struct world *world, request_id operation)
 	return executed ? executed : place;
 }
 
+uint64_t check_undecided_hint(struct world *world, request_id operation)
+{
+	if (!world->check)
+		return 0;
+	return commitment_undecided_place(world, final_request(world, operation)) << READS_BITS;
+}
+
 bool check_knows_an_order(struct world *world)
 {
 	for (size_t i = 0; i < history_count(world); i++)

@@ -165,6 +165,8 @@ bool check_only_liveness_violated(const struct world *);
 uint64_t check_witness(struct world *, request_id);
 /* The same, but an operation without a log index has its place in the order of execution. */
 uint64_t check_order_hint(struct world *world, request_id operation);
+/* The place that a transaction has if it has committed without any reported decision, or 0. */
+uint64_t check_undecided_hint(struct world *world, request_id operation);
 bool check_knows_an_order(struct world *); /* has any operation an index there? */
 
 /* ---- After the faults: liveness and convergence ---------------------------------------------- */

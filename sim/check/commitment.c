@@ -352,6 +352,20 @@ uint64_t commitment_place(const struct world *world, process_id id, request_id r
 	return place;
 }
 
+uint64_t commitment_undecided_place(const struct world *world, request_id request)
+{
+	const struct commitments *all = check_of(world)->commitments;
+
+	for (ref_t at = all ? ref_map_get(&all->by_request, request) : 0; at;) {
+		const struct commitment *commitment = arena_at(&world->arena, at);
+
+		if (!commitment->first_decision && !(commitment->who & ~commitment->voted))
+			return commitment->place;
+		at = commitment->next_asked;
+	}
+	return 0;
+}
+
 void check_blocked(const struct world *world, struct blocked *blocked)
 {
 	const struct commitments *all = world->check ? check_of(world)->commitments : NULL;

@@ -289,6 +289,9 @@ void commitment_booted(struct world *, process_id);
 /* Of the transaction that it committed for that operation first, from that event on: it may have
  * been asked for more than once. */
 uint64_t commitment_place(const struct world *, process_id, request_id, uint32_t event);
+/* Returns the place of the request's latest transaction that has all votes and no known decision,
+ * or 0. */
+uint64_t commitment_undecided_place(const struct world *, request_id);
 
 /* ---- failed_writes.c ------------------------------------------------------------------------- */
 

@@ -48,6 +48,25 @@ static void all_participants_must_vote_for_it(void)
 		       "committed transaction 7 without the vote of n2");
 }
 
+static void a_prepared_transaction_has_a_tentative_place(void)
+{
+	enum { REQUEST = 9 };
+	struct world *world = participants();
+
+	votes(world, N1);
+	court_says(world, N1, SAW_TXN_BEGUN, TXN, 3, REQUEST);
+	EQUAL(check_undecided_hint(world, REQUEST), 0);
+	votes(world, N2);
+	EQUAL(check_order_hint(world, REQUEST), 0);
+	uint64_t place = check_undecided_hint(world, REQUEST);
+
+	CU_ASSERT(place != 0);
+	decides(world, N1, true);
+	EQUAL(check_order_hint(world, REQUEST), place);
+	EQUAL(check_undecided_hint(world, REQUEST), 0);
+	court_acquits(world, JUDGE_UNANIMITY);
+}
+
 /* But who has heard nothing for a while may take another one for dead. */
 static void what_all_have_voted_for_commits(void)
 {
@@ -411,6 +430,8 @@ CU_TestInfo commitments_tests[] = {
 	 a_crash_excuses_only_the_unlocks_of_the_crashed_node},
 	{"a new lock after a yes vote is growth unless the node recovers",
 	 a_new_lock_after_a_yes_vote_is_growth_unless_the_node_recovers},
+	{"a prepared transaction has a tentative place",
+	 a_prepared_transaction_has_a_tentative_place},
 	{"one unlock releases an upgraded lock", one_unlock_releases_an_upgraded_lock},
 	{"a read only vote does not end a doubt", a_read_only_vote_does_not_end_a_doubt},
 	{"unanimity is checked once the participants are known",

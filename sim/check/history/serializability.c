@@ -260,6 +260,24 @@ static bool witnessed(const struct gathered *gathered)
 	return holds;
 }
 
+/* A crash can lose the report of a decision and keep its write. If that happens on every node, no
+ * report places the transaction. Adds all such candidates, and returns whether there are any. */
+static bool place_undecided(struct gathered *gathered, struct world *world)
+{
+	bool any = false;
+
+	for (uint32_t i = 0; i < gathered->all.count; i++) {
+		const struct transaction *transaction = &gathered->list[i];
+
+		if (gathered->witness[i] || transaction->returned != NEVER_RETURNED)
+			continue;
+		gathered->witness[i] =
+			check_undecided_hint(world, history_at(world, transaction->source)->id);
+		any |= gathered->witness[i] != 0;
+	}
+	return any;
+}
+
 static void take_anomaly(const struct gathered *gathered,
 			 const struct transactions_finding *finding, struct serializability *result)
 {
@@ -338,6 +356,8 @@ void serializable(struct world *world, const struct app *app, enum transaction_m
 	result->unchecked = gathered.unchecked;
 	result->transactions = gathered.all.count;
 	result->by_witness = answered && witnessed(&gathered);
+	if (answered && !result->by_witness && place_undecided(&gathered, world))
+		result->by_witness = witnessed(&gathered);
 	if (result->by_witness)
 		result->verdict = HOLDS;
 	else if (answered)
