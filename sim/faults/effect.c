@@ -171,7 +171,7 @@ bool faults_entry_had_effect(const struct world *world, const struct fault_entry
 	/* A later read sees the new time, and a later crash loses the writes. */
 	bool outlasts = kind == FAULT_CLOCK_JUMP || kind == FAULT_LYING_SYNC;
 
-	assert(entry->state.state == FAULT_ACTIVE || entry->state.state == FAULT_OVER);
+	assert(fault_has_fired(&entry->state));
 	if (entry->state.state == FAULT_OVER && !outlasts)
 		return entry->had_effect;
 	return has_affected(world, entry);

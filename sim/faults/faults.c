@@ -186,7 +186,7 @@ const char *faults_beyond(const struct world *world, group_id group, enum claim 
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const struct fault_entry *entry = fault_entry(world, i);
 		const struct fault_state *state = &entry->state;
-		bool fired = state->state == FAULT_ACTIVE || state->state == FAULT_OVER;
+		bool fired = fault_has_fired(state);
 
 		if (!fired || !(kinds >> entry->fault->kind & 1) || !entry->beyond[group][claim] ||
 		    (beyond && state->began >= *since) || !faults_entry_had_effect(world, entry) ||

@@ -385,6 +385,12 @@ struct fault_state {
 	struct endpoint_set hit; /* all parts together */
 };
 
+/* Whether the fault has begun. It may have ended since. */
+static inline bool fault_has_fired(const struct fault_state *state)
+{
+	return state->state == FAULT_ACTIVE || state->state == FAULT_OVER;
+}
+
 void faults_begin(struct world *, const struct faults_setup *);
 bool faults_due(struct world *, uint32_t argument);
 /* A process has ended itself, and is started again soon. */

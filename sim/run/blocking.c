@@ -32,8 +32,8 @@ static uint64_t crashed_during(const struct blocking *blocking, const struct tol
 		enum fault_number kind = faults_fault(world, i)->kind;
 		nanoseconds ended = state->state == FAULT_OVER ? state->ended : world->now;
 
-		if ((state->state != FAULT_ACTIVE && state->state != FAULT_OVER) ||
-		    state->began > to || ended < from || kind == FAULT_CLOCK_JUMP)
+		if (!fault_has_fired(state) || state->began > to || ended < from ||
+		    kind == FAULT_CLOCK_JUMP)
 			continue;
 		if (kind != FAULT_CRASH)
 			return 0;

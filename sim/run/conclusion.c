@@ -10,11 +10,6 @@
 #include "sim/workload/history.h"
 #include "sim/world/guard/storm.h"
 
-static bool has_fired(const struct fault_state *state)
-{
-	return state->state == FAULT_ACTIVE || state->state == FAULT_OVER;
-}
-
 static void count_faults(struct theatre *theatre)
 {
 	struct run_result *result = theatre->result;
@@ -22,7 +17,7 @@ static void count_faults(struct theatre *theatre)
 	for (unsigned i = 0; i < faults_count(theatre->world); i++) {
 		const struct fault_state *state = faults_state(theatre->world, i);
 
-		result->faults_fired += has_fired(state);
+		result->faults_fired += fault_has_fired(state);
 		result->faults_drawn += faults_drawn_by(theatre->world, i) != 0;
 		result->faults_never_fired += state->state == FAULT_NEVER_FIRED;
 	}
@@ -91,7 +86,7 @@ static void note_triggers(struct theatre *theatre)
 			continue;
 		for (unsigned i = 0; i < faults_count(theatre->world); i++)
 			faults += faults_drawn_by(theatre->world, i) == number &&
-				  has_fired(faults_state(theatre->world, i));
+				  fault_has_fired(faults_state(theatre->world, i));
 		snprintf(subject, sizeof(subject), "nemesis %u", number);
 		if ((faults || !result->check.violated) &&
 		    conditions_entry(&result->conditions, CONDITION_TRIGGER_UNUSED, subject))
@@ -123,7 +118,7 @@ static void note_conditions(struct theatre *theatre)
 					!theatre->sample ||
 						!sample_speeds_up_network(theatre->sample));
 	for (unsigned i = 0; !violated && i < faults_count(world); i++)
-		if (has_fired(faults_state(world, i)) && !faults_had_effect(world, i))
+		if (fault_has_fired(faults_state(world, i)) && !faults_had_effect(world, i))
 			conditions_note(conditions, CONDITION_FAULT_WITHOUT_EFFECT,
 					fault_name(faults_fault(world, i)->kind), 1);
 	conditions_note(conditions, CONDITION_MEMBERSHIP_UNKNOWN, "", membership_abandoned(world));
@@ -148,7 +143,7 @@ void run_note_election(struct theatre *theatre, process_id leader)
 	if (!first || !preferred || preferred == leader + 1u || theatre->sample || theatre->stepped)
 		return;
 	for (unsigned i = 0; i < faults_count(theatre->world); i++)
-		if (has_fired(faults_state(theatre->world, i)))
+		if (fault_has_fired(faults_state(theatre->world, i)))
 			return;
 	theatre->unpreferred = leader;
 }

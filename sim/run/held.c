@@ -85,7 +85,7 @@ static nanoseconds hinders_until(const struct theatre *theatre, unsigned number)
 	struct world *world = theatre->world;
 	const struct fault_state *state = faults_state(world, number);
 
-	if (state->state != FAULT_ACTIVE && state->state != FAULT_OVER)
+	if (!fault_has_fired(state))
 		return 0;
 	const struct fault *fault = faults_fault(world, number);
 

@@ -210,7 +210,7 @@ static json_t *faults_json(struct world *world, unsigned nemeses)
 		const struct fault *fault = faults_fault(world, i);
 		const struct fault_state *state = faults_state(world, i);
 		unsigned nemesis = faults_drawn_by(world, i);
-		bool fired = state->state == FAULT_ACTIVE || state->state == FAULT_OVER;
+		bool fired = fault_has_fired(state);
 		json_t *object = json_object();
 
 		put_text(object, "fault", fault_kinds[fault->kind].name);

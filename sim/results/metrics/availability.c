@@ -8,11 +8,6 @@
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
-bool fired(const struct fault_state *state)
-{
-	return state->state == FAULT_ACTIVE || state->state == FAULT_OVER;
-}
-
 nanoseconds fault_end(const struct measured *measured, const struct fault_state *state)
 {
 	return state->state == FAULT_OVER ? state->ended : metrics_end(measured->result);
@@ -34,7 +29,7 @@ void faulty_time(struct measured *measured)
 	for (unsigned i = 0; i < faults; i++) {
 		const struct fault_state *state = faults_state(measured->world, i);
 
-		if (fired(state))
+		if (fault_has_fired(state))
 			all[count++] = (struct interval){state->began, fault_end(measured, state)};
 	}
 	qsort(all, count, sizeof(*all), by_start);

@@ -43,7 +43,6 @@ static inline double ratio(uint64_t part, uint64_t whole)
 size_t successes(const struct timed_call *calls, size_t count);
 
 /* availability.c */
-bool fired(const struct fault_state *state);
 nanoseconds fault_end(const struct measured *measured, const struct fault_state *state);
 void faulty_time(struct measured *measured);
 bool under_fault(const struct measured *measured, nanoseconds time);

@@ -127,7 +127,7 @@ void list_outages(const struct measured *measured, struct metrics *metrics)
 	for (unsigned i = 0; i < count; i++) {
 		const struct fault_state *state = faults_state(measured->world, i);
 
-		if (!fired(state))
+		if (!fault_has_fired(state))
 			continue;
 		nanoseconds end = outage_end(measured, state->began);
 		bool observed = end >= 0, ended = observed && end != INT64_MAX;

@@ -122,8 +122,7 @@ void storage_metrics_of_partitions(struct world *world, const struct scenario *s
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const struct fault_state *state = faults_state(world, i);
 
-		if (faults_fault(world, i)->kind == FAULT_PARTITION &&
-		    (state->state == FAULT_ACTIVE || state->state == FAULT_OVER))
+		if (faults_fault(world, i)->kind == FAULT_PARTITION && fault_has_fired(state))
 			count_sides(world, &scenario->workload, i, calls, count, sides);
 	}
 	metrics->availability_minority = availability_of(sides[false]);

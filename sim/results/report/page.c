@@ -194,8 +194,7 @@ static const char *const fault_meanings[FAULT_KINDS] = {
 
 static bool precedes_violation(const struct report *report, const struct fault_state *state)
 {
-	return (state->state == FAULT_ACTIVE || state->state == FAULT_OVER) &&
-	       state->began <= report->violation->time;
+	return fault_has_fired(state) && state->began <= report->violation->time;
 }
 
 static void write_fault_meanings(FILE *out, const struct report *report)

@@ -153,7 +153,7 @@ static struct steps collect(const struct report *report)
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const struct fault_state *state = faults_state(world, i);
 
-		if (state->state == FAULT_ACTIVE || state->state == FAULT_OVER)
+		if (fault_has_fired(state))
 			add(&steps, report, (struct moment){state->began, FAULT_BEGINS, i});
 		if (state->state == FAULT_OVER && state->ended > state->began &&
 		    fault_kinds[faults_fault(world, i)->kind].lasts)

@@ -122,8 +122,7 @@ static bool has_begun(const struct search *search, unsigned fault)
 {
 	const struct fault_state *state = faults_state(search->world, fault);
 
-	return (state->state == FAULT_ACTIVE || state->state == FAULT_OVER) &&
-	       state->began <= search->last;
+	return fault_has_fired(state) && state->began <= search->last;
 }
 
 static bool is_power_cut(const struct search *search, unsigned fault)
