@@ -90,7 +90,13 @@ static bool has_no_partitions(const struct scenario *scenario, unsigned item)
 
 static bool has_no_amounts(const struct scenario *scenario, unsigned item)
 {
-	for (uint64_t left = kinds_of(&scenario->nemeses[item]); left; left &= left - 1) {
+	const struct nemesis *nemesis = &scenario->nemeses[item];
+	uint64_t left = kinds_of(nemesis);
+
+	/* An error before a call always has the share 100%. */
+	if (nemesis->after.kind == TRIGGER_CALL && nemesis->after.before)
+		left &= ~(UINT64_C(1) << FAULT_WRITE_ERROR | UINT64_C(1) << FAULT_READ_ERROR);
+	for (; left; left &= left - 1) {
 		const struct fault_kind *kind = &fault_kinds[lowest_bit(left)];
 
 		/* Wide amounts also allow fewer voters. */
@@ -236,7 +242,7 @@ const struct exemption disabled_keys[] = {
 		     KEY(NEMESIS, "split_clients")),
 	NEMESIS_KEYS(has_no_partitions, "this nemesis chooses no partition",
 		     KEY(NEMESIS, "shapes")),
-	NEMESIS_KEYS(has_no_amounts, "the faults of this nemesis have no amount",
+	NEMESIS_KEYS(has_no_amounts, "the faults of this nemesis have no random amount",
 		     KEY(NEMESIS, "amounts")),
 	NEMESIS_KEYS(has_no_durations, "the faults of this nemesis are instantaneous",
 		     KEY(NEMESIS, "for")),
