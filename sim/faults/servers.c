@@ -170,7 +170,7 @@ uint64_t servers_excused(struct world *world)
 	return excused;
 }
 
-bool faults_cluster_needs_damaged_node(struct world *world)
+static bool needs_damaged_node(struct world *world)
 {
 	for (group_id group = 0; group < world->group_count; group++) {
 		uint64_t nodes = may_stop(world, group) & ~replacement_retired(world);
@@ -204,7 +204,7 @@ bool faults_damage_explains_outage(struct world *world)
 
 	for (group_id group = 0; group < world->group_count; group++)
 		if (may_stop(world, group) & faults->met_damage)
-			return faults_cluster_needs_damaged_node(world);
+			return needs_damaged_node(world);
 	return false;
 }
 

@@ -17,11 +17,10 @@ struct server_fault {
  * Both are copied. */
 void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
 			  const char *text);
-/* Whether the cluster needs a node with a damaged file, and its fault model lets that node stop. */
-bool faults_cluster_needs_damaged_node(struct world *world);
 /* For the node's handler: a program has read damaged bytes, or may have. */
 void faults_note_damage_met(struct world *world, process_id node);
-/* Whether the cluster needs such a node, and a node that may stop has met its damage. */
+/* Whether the cluster needs a node that its fault model lets stop on a damaged file, and such a
+ * node has met its damage. */
 bool faults_damage_explains_outage(struct world *world);
 /* Returns the restored nodes that faults_core() omits because of their damaged files. */
 uint64_t faults_spared_nodes(struct world *world);

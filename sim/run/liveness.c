@@ -174,16 +174,7 @@ const char *liveness_exemption(struct world *world, const struct scenario *scena
 {
 	if (scenario->safety_only)
 		return "run.safety_only is set";
-	return faults_cluster_needs_damaged_node(world) ? LIVENESS_NEEDS_DAMAGED_NODE : NULL;
-}
-
-/* Damage that no node has met cannot explain an outage. The checks of single requests keep the wider
- * exemption, because their own requests may meet the damage. */
-static const char *outage_exemption(const struct watch *watch)
-{
-	if (!watch->scenario->safety_only && !faults_damage_explains_outage(watch->world))
-		return NULL;
-	return liveness_exemption(watch->world, watch->scenario);
+	return faults_damage_explains_outage(world) ? LIVENESS_NEEDS_DAMAGED_NODE : NULL;
 }
 
 static void convict(struct watch *watch, enum rule_id rule, const char *why)
@@ -191,7 +182,7 @@ static void convict(struct watch *watch, enum rule_id rule, const char *why)
 	const struct run_result *result = watch->result;
 
 	watch->violated = true;
-	if (outage_exemption(watch))
+	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	stall_capture(watch->world, result->healed, watch->stall);
 	check_report(watch->world, rule, NO_PROCESS,
@@ -228,7 +219,7 @@ static void report_unanswered_probe(struct watch *watch)
 	const struct tracked_operation *probe;
 
 	watch->violated = true;
-	if (outage_exemption(watch))
+	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	for (unsigned i = 0; (probe = tracking_operation(watch->world, i)); i++)
 		if (workload_probe_unanswered(watch->world, probe->id))
@@ -237,7 +228,8 @@ static void report_unanswered_probe(struct watch *watch)
 	struct tracked_operation unanswered = *probe;
 
 	service_blame_server(&watch->responses, unanswered);
-	if (!watch->world->stop && !watch->result->cut_short)
+	if (!watch->world->stop && !watch->result->cut_short &&
+	    !liveness_exemption(watch->world, watch->scenario))
 		liveness_report_unanswered(watch->world, watch->scenario, watch->result,
 					   &unanswered, watch->stall);
 }
@@ -465,8 +457,8 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 	} while (!over(&watch));
 	if (!watch.violated && (world->stop || result->cut_short))
 		return false;
-	if ((scenario->safety_only || watch.violated) && outage_exemption(&watch))
-		check_skipped(world, JUDGE_LIVENESS, outage_exemption(&watch));
+	if (liveness_exemption(world, scenario))
+		check_skipped(world, JUDGE_LIVENESS, liveness_exemption(world, scenario));
 	else
 		check_count(world, JUDGE_LIVENESS, 1);
 	if (responses_exemption(world, scenario))

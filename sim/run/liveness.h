@@ -20,7 +20,8 @@ enum {
 bool liveness_phase(struct world *, const struct scenario *, nanoseconds until, struct run_result *,
 		    struct stall *);
 
-/* Returns why the cluster need not recover, or NULL. */
+/* Returns why the cluster need not recover, or NULL. Any request can make a node read a damaged
+ * file, so call this again before reporting that the request failed. */
 const char *liveness_exemption(struct world *, const struct scenario *);
 /* One such reason. A run that has it need not exercise `live`. */
 #define LIVENESS_NEEDS_DAMAGED_NODE "the cluster needs a node that may stop on its damaged file"

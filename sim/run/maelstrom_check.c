@@ -70,7 +70,8 @@ static bool may_lack_final_reads(const struct theatre *theatre)
 	const struct scenario *scenario = theatre->scenario;
 
 	return !maelstrom_workload_of(scenario) &&
-	       (scenario->safety_only || !liveness_serves_all_keys(theatre->world, scenario));
+	       (liveness_exemption(theatre->world, scenario) ||
+		!liveness_serves_all_keys(theatre->world, scenario));
 }
 
 /* Another node has returned the missing updates, or else the history would be illegal. */

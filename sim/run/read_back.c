@@ -4,7 +4,6 @@
  * A key that stays unread although the cluster should serve it makes the history check
  * inconclusive, because a lost write to that key would go unnoticed.
  */
-#include "sim/faults/servers.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/run/replica_reads.h"
@@ -94,7 +93,7 @@ static void read_damaged_node(struct theatre *theatre, const struct final_reads_
 	uint32_t key = 0;
 
 	assert(!progress->readers);
-	if (world_process(world, node)->status != UP || !final_reads_next_written(world, &key))
+	if (!final_reads_next_written(world, &key))
 		return;
 	final_reads_stop_retries(world);
 	final_reads_repeat(world, key);
@@ -144,15 +143,19 @@ void run_read_back(struct theatre *theatre)
 		repeats = !repeats && round && workload_counts(world)->sessions_over > expired;
 		futile = progress->unread < unread ? 0 : futile + !repeats;
 	}
-	if (progress->unread && required && !world->stop && !result->cut_short)
+	if (progress->unread && required && !liveness_exemption(world, scenario) && !world->stop &&
+	    !result->cut_short)
 		report_unread(theatre, progress);
 	if (progress->unread || !scenario->server)
 		return;
 	if (reads_can_continue(theatre, progress) &&
 	    (replica_reads_wanted(scenario) || (!lenient && world->setup->parts)))
 		replica_reads_run(theatre, progress);
-	for (uint64_t left =
-		     faults_spared_nodes(world) & world->groups[scenario->workload.group].servers;
-	     left && reads_can_continue(theatre, progress); left &= left - 1)
+	const uint64_t damaged = progress->keys ? replica_reads_damaged_nodes(theatre) : 0;
+	const size_t first = history_count(world);
+
+	for (uint64_t left = damaged; left && reads_can_continue(theatre, progress);
+	     left &= left - 1)
 		read_damaged_node(theatre, progress, (process_id)lowest_bit(left));
+	replica_reads_note_unread(theatre, damaged, first);
 }

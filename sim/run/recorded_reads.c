@@ -240,7 +240,7 @@ static bool read_keys(const struct readers *readers, unsigned operation, process
 }
 
 /* A store can lose a value although it keeps its revision, and its watches deliver the change. */
-static void read_keys_everywhere(const struct readers *readers)
+static void read_keys_everywhere(const struct readers *readers, uint64_t damaged)
 {
 	const struct maelstrom_workload *workload = readers->workload;
 	unsigned read = 0;
@@ -249,11 +249,26 @@ static void read_keys_everywhere(const struct readers *readers)
 		read++;
 	if (!workload->operations[read].name || !(workload->sends_key >> read & 1))
 		return;
-	if (!readers->servers)
-		read_keys(readers, read, NO_PROCESS);
-	for (uint64_t left = readers->servers; left; left &= left - 1)
+	if (!readers->servers && !read_keys(readers, read, NO_PROCESS))
+		return;
+	for (uint64_t left = readers->servers | damaged; left; left &= left - 1)
 		if (!read_keys(readers, read, (process_id)lowest_bit(left)))
 			return;
+}
+
+/* A damaged node need not catch up. So it gets an ordinary read, which may be stale, or the final
+ * polls of a log, whose lag is ignored. Returns false if the run has ended. */
+static bool read_damaged_node(struct theatre *theatre, process_id node)
+{
+	const struct maelstrom_workload *workload = scenario_workload(theatre->scenario);
+	const unsigned final = operation_named(workload, workload->final);
+	struct readers reader = {theatre, theatre->world, workload, .count = 1,
+				 .servers = UINT64_C(1) << node};
+
+	if (!workload->operations[final].reads)
+		return read_once(&reader);
+	tracking_invoke(theatre->world, 0, final, node);
+	return maelstrom_await_operations(theatre);
 }
 
 void recorded_read_server(struct theatre *theatre)
@@ -270,7 +285,12 @@ void recorded_read_server(struct theatre *theatre)
 	if (readers.servers)
 		final_reads_stop_retries(world);
 	const unsigned final = operation_named(workload, workload->final);
+	const uint64_t damaged = replica_reads_damaged_nodes(theatre);
+	const size_t first = history_count(world);
 
+	for (uint64_t left = damaged; left; left &= left - 1)
+		if (!read_damaged_node(theatre, (process_id)lowest_bit(left)))
+			return;
 	/* Maelstrom's reads must not lag. The other workloads mark a lag with MAELSTROM_UNSEEN. */
 	if (workload->operations[final].reads && !workload->servers_only &&
 	    !await_agreement(&readers, servers))
@@ -292,5 +312,6 @@ void recorded_read_server(struct theatre *theatre)
 	} while (readers.offset < count_bits(readers.servers));
 	replica_reads_note_refusals(theatre, readers.servers & ~served);
 	if (workload->servers_only)
-		read_keys_everywhere(&readers);
+		read_keys_everywhere(&readers, damaged);
+	replica_reads_note_unread(theatre, damaged, first);
 }

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "sim/check/rules.h"
+#include "sim/faults/servers.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/scenario/server.h"
@@ -79,13 +80,43 @@ bool replica_wait_pause(struct theatre *theatre, struct replica_wait *wait)
 					     theatre->options->duration_max, theatre->result);
 }
 
-void replica_reads_note_refusals(struct theatre *theatre, uint64_t nodes)
+static void note_unread(struct theatre *theatre, uint64_t nodes)
 {
 	char set[SET_TEXT_MAX];
 
-	if (nodes && final_reads_key(theatre->scenario))
+	if (nodes)
 		conditions_note(&theatre->result->conditions, CONDITION_NO_FINAL_READ,
 				set_text(nodes, set), 1);
+}
+
+void replica_reads_note_refusals(struct theatre *theatre, uint64_t nodes)
+{
+	if (final_reads_key(theatre->scenario))
+		note_unread(theatre, nodes);
+}
+
+uint64_t replica_reads_damaged_nodes(const struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	uint64_t nodes = faults_spared_nodes(world) &
+			 world->groups[theatre->scenario->workload.group].servers;
+
+	for (uint64_t left = nodes; left; left &= left - 1)
+		if (world_process(world, (process_id)lowest_bit(left))->status != UP)
+			nodes &= ~(left & -left);
+	return nodes;
+}
+
+void replica_reads_note_unread(struct theatre *theatre, uint64_t nodes, size_t first)
+{
+	assert(first <= history_count(theatre->world));
+	for (size_t i = first; nodes && i < history_count(theatre->world); i++) {
+		const struct history_record *record = history_at(theatre->world, i);
+
+		if (record->type == HISTORY_OK)
+			nodes &= ~(UINT64_C(1) << record->server);
+	}
+	note_unread(theatre, nodes);
 }
 
 /* ---- One round ------------------------------------------------------------------------------- */

@@ -198,6 +198,12 @@ static void check_overdue(struct responses *responses, bool alone)
 	if (!tracking_lossless(world) || world->long_delays.until > overdue->sent ||
 	    !send_next_request(responses, overdue))
 		return;
+	const char *exemption = liveness_exemption(world, responses->scenario);
+
+	if (exemption) {
+		check_skipped(world, JUDGE_RESPONSIVENESS, exemption);
+		return;
+	}
 	responses->reported = overdue->succeeded || obligation;
 	responses->dropped = !responses->reported;
 	if (responses->dropped)

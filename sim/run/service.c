@@ -396,9 +396,14 @@ bool service_check(struct responses *responses)
 	service.members = members_among(world, workload->group, service.servers);
 	service.failed = world_take(world, world->process_count * sizeof(*service.failed));
 	responses->dropped = false;
-	for (; service.round < ROUNDS; service.round++)
+	for (; service.round < ROUNDS; service.round++) {
 		if (!run_round(&service))
 			return false;
+		if ((exemption = liveness_exemption(world, responses->scenario))) {
+			check_skipped(world, JUDGE_USEFULNESS, exemption);
+			return true;
+		}
+	}
 	return conclude(&service);
 }
 

@@ -192,6 +192,38 @@ static void a_serializable_loss_is_violated(void)
 	shell_end();
 }
 
+/* The workload only writes, so only the reads after the heal can show the state of n3. */
+static int run_with_damage(const char *workload, const char *flaw, const char *operation)
+{
+	char options[400];
+
+	snprintf(options, sizeof(options),
+		 " --set 'server.survives={rot: true}' --set 'server.files={data: a}' "
+		 "--set 'faults=[{at: 10ms, rot: n3, file: data}]' --set run.heal_mode=all "
+		 "--set 'workload.mix={%s: 100%%}' --set workload.think=50ms" SHORT_LAG "%s",
+		 operation, strstr(workload, "txn") ? SERIALIZABLE : "");
+	return run(workload, flaw, options);
+}
+
+static void a_damaged_replica_may_lag_but_not_return_wrong_data(void)
+{
+	static const char *const cases[][2] = {{"g-set", "add"},
+					       {"pn-counter", "add"},
+					       {"kafka", "send"},
+					       {"txn-list-append", "append"}};
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(run_with_damage(cases[i][0], "garbles", cases[i][1]), 1);
+		CONTAINS(shell_out(), "n3");
+		EQUAL(run_with_damage(cases[i][0], "stuck", cases[i][1]), 0);
+		CU_ASSERT_PTR_NULL(strstr(shell_out(), "final read"));
+		EQUAL(run_with_damage(cases[i][0], "shy", cases[i][1]), 0);
+		CONTAINS(shell_out(), "final read (n3)");
+	}
+	shell_end();
+}
+
 static void try_outputs(const char *workload)
 {
 	EQUAL(ordeal("lint", workload, "none",
@@ -248,6 +280,8 @@ CU_TestInfo server_workloads_tests[] = {
 	{"a lagging or refusing replica is no violation",
 	 a_lagging_or_refusing_replica_is_no_violation},
 	{"a serializable loss is violated", a_serializable_loss_is_violated},
+	{"a damaged replica may lag, but not return wrong data",
+	 a_damaged_replica_may_lag_but_not_return_wrong_data},
 	{"all outputs agree on each operation", all_outputs_agree},
 	{"a mismatch with the workload is an error", a_mismatch_with_the_workload_is_an_error},
 	{"Maelstrom offers only its own workloads", maelstrom_offers_only_its_own_workloads},

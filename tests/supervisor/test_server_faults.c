@@ -233,6 +233,7 @@ static void test_final_reads_of_a_damaged_node(void)
 	EQUAL(run("--set server.vars.bug=no-checksum", faults), VIOLATED);
 	CONTAINS(shell_out(), "n3 completed");
 	EQUAL(run("--set server.vars.bug=hang", faults), HOLDS);
+	CONTAINS(shell_out(), "final read (n3)");
 	EQUAL(run("", faults), HOLDS);
 	shell_end();
 }
@@ -274,6 +275,44 @@ static void test_unread_damage(void)
 	shell_end();
 }
 
+/* The flaw of stalling_server.c affects the writes of the only node. */
+static int run_flawed(const char *flaw)
+{
+	char text[700];
+
+	snprintf(text, sizeof(text),
+		 "scenario: 1\nname: s\ncluster: {nodes: 1}\nrun: {duration: 300ms}\n"
+		 "workload: {clients: 1, timeout: 500ms, mix: {read: 99.9%%, write: 0.1%%}}\n"
+		 "server:\n  command: ./store %s all write 0 1000000000 1\n  files: {data: a}\n"
+		 "  ports: {client: 8000}\n  timeout: 100ms\n  survives: {rot: true}\n"
+		 "  client:\n    type: http\n    read: {path: '/read/{{key}}', refused: '^503'}\n"
+		 "    write: {path: '/write/{{key}}/{{value}}', refused: '^503'}\n",
+		 flaw);
+	shell_file("s.yaml", text);
+	return run("", "{at: 1ms, rot: n1, file: data, damage: flip}");
+}
+
+/* The first write is that of the service check, so a node that verifies its file then meets the
+ * damage in the middle of that check. */
+static void test_requests_after_damage(void)
+{
+	static const char *const excused[] = {"damage-refuses", "damage-drops", "damage-exits"};
+
+	shell_begin();
+	EQUAL(shell("cc -D_GNU_SOURCE -I\"$HERE\" -o store "
+		    "\"$HERE\"/tests/selftest/programs/stalling_server.c"),
+	      0);
+	EQUAL(run_flawed("refuses"), VIOLATED);
+	CONTAINS(shell_out(), "violated usefulness");
+	EQUAL(run_flawed("drops"), VIOLATED);
+	CONTAINS(shell_out(), "violated responsiveness");
+	for (size_t i = 0; i < sizeof(excused) / sizeof(excused[0]); i++) {
+		EQUAL(run_flawed(excused[i]), HOLDS);
+		CONTAINS(shell_out(), "not checked:   live");
+	}
+	shell_end();
+}
+
 #define BOOTS_AFTER(command)                                                                       \
 	"--seed 1 --set cluster.nodes=1 --set disk.sync=200ms --set run.duration=65s "             \
 	"--set 'workload={clients: 2, think: 500ms, timeout: 1s, mix: {read: 100%}}' "             \
@@ -285,6 +324,8 @@ static void test_progress_after_a_slow_start(void)
 	EQUAL(run(BOOTS_AFTER("sync $(yes . | head -300)"), ""), HOLDS);
 	EQUAL(run(BOOTS_AFTER("sync $(yes . | head -100); sleep 40"), ""), VIOLATED);
 	CONTAINS(shell_out(), "violated progress");
+	EQUAL(run(BOOTS_AFTER("yes . | xargs -n 1000 sync"), ""), VIOLATED);
+	CONTAINS(shell_out(), "violated liveness");
 	shell_end();
 }
 
@@ -355,6 +396,7 @@ CU_TestInfo server_faults_tests[] = {
 	{"final reads also go through a damaged node", test_final_reads_of_a_damaged_node},
 	{"damage that was overwritten excuses no crash", test_overwritten_damage},
 	{"damage that was never read excuses no outage", test_unread_damage},
+	{"damage excuses a failed request only after it was read", test_requests_after_damage},
 	{"progress waits for the syncs of a starting server", test_progress_after_a_slow_start},
 	{"a lone node may stop, but must not lose data", test_lone_node},
 	{"fuzzing finds a server that drops a damaged file", test_fuzzing},

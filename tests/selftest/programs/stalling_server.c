@@ -58,6 +58,18 @@ static void execute(const struct request *request)
 	respond(request, !matches ? 409 : *rest && !confirms_cas ? 500 : 200, "");
 }
 
+/* Reads the file `data`, which the tests fill with the letter a. */
+static bool is_intact(void)
+{
+	FILE *file = fopen("data", "r");
+	bool intact = file && fgetc(file) == 'a';
+
+	if (file)
+		fclose(file);
+	return intact;
+}
+
+/* A flaw whose name starts with `damage-` applies only if the file is damaged. */
 static void serve(char **words, const struct request *request)
 {
 	char operation[PATH_SIZE] = "";
@@ -65,6 +77,10 @@ static void serve(char **words, const struct request *request)
 	sscanf(request->path, "/%99[a-z]", operation);
 	const char *flaw = flaw_of_request(words, node, operation);
 
+	if (strncmp(flaw, "damage-", strlen("damage-")) == 0)
+		flaw = is_intact() ? "none" : flaw + strlen("damage-");
+	if (strcmp(flaw, "exits") == 0)
+		exit(1);
 	if (held.socket >= 0)
 		execute(&held);
 	held.socket = -1;

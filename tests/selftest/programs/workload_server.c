@@ -16,6 +16,7 @@
  *     skips     Like `local`, and n3 does not apply every fourth update.
  *     stuck     Like `local`, and n3 stops fetching after its fifth update.
  *     shy       Like `local`, and n3 refuses reads.
+ *     garbles   Like `local`, and n3 returns a wrong value for everything that was written.
  *     trims     A log loses its first message once a poll has returned it with a later one.
  *     caches    A node repeats its result for a set or counter for 5 s, which is correct.
  *     cuts      An echo is truncated.
@@ -303,8 +304,22 @@ static void *serve_connection(void *context)
 	return NULL;
 }
 
+static void garble(json_t *update)
+{
+	enum { WRONG = 987654 };
+	static const char *const members[] = {"element", "message", "delta", "msg", "value"};
+	const json_t *parts = json_object_get(update, "txn");
+
+	for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++)
+		json_integer_set(json_object_get(update, members[i]), WRONG);
+	for (size_t i = 0; i < json_array_size(parts); i++)
+		json_integer_set(json_array_get(json_array_get(parts, i), 2), WRONG);
+}
+
 static void apply(json_t *update)
 {
+	if (is_flawed_replica("garbles"))
+		garble(update);
 	json_array_append(updates, update);
 	if (!is_flawed_replica("skips") || json_array_size(updates) % 4)
 		json_decref(execute(update));
@@ -372,7 +387,7 @@ static int serve(void)
 static json_t *forward(json_t *request, json_t *init)
 {
 	bool all_local = has_flaw("local") || has_flaw("skips") || has_flaw("stuck") ||
-			 has_flaw("shy");
+			 has_flaw("shy") || has_flaw("garbles");
 	bool may_lag = has_type(request, "read") && !json_object_get(request, "key");
 	const char *own = json_string_value(json_object_get(init, "node_id"));
 	const char *host = !is_update(request) && (all_local || may_lag) ? own : "n1";
