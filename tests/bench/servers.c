@@ -85,7 +85,7 @@ static void report(const char *name, bool restarts)
 struct search {
 	const char *name, *arguments;
 	double runs_least;   /* Per CPU minute, including the repetitions that check determinism. */
-	double seconds_most; /* Simulated time per run, which is the same on every machine. */
+	double seconds_most; /* Simulated time per run, which does not depend on the load. */
 };
 
 static const struct search searches[] = {

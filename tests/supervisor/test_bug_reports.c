@@ -61,6 +61,7 @@ static void the_lost_writes_match_the_disk(void)
 	EQUAL(shell("cd " REPORT " && python3 - < \"$OLDPWD/compare.py\""), 0);
 	const char *page = shell_text(REPORT "report.md");
 
+	CONTAINS(page, "prints the server's log and exit status");
 	CONTAINS(page, "1.000000  inject: power_cut n1\n");
 	CONTAINS(page, "1.100000  n1 restarts\n");
 	CONTAINS(page, "     fatal: damaged ");
@@ -116,6 +117,7 @@ static void omitted_faults_and_client_errors_are_listed(void)
 	      0);
 	const char *page = shell_text("sent/report.md");
 
+	CONTAINS(page, "Compare the data that a client reads");
 	CONTAINS(page, "errors that clients got:\n\n    MISCONF ");
 	CONTAINS(page, "faults:**\n\n    0.500 s: write_error 100% n1\n\nWith Ordeal");
 	EQUAL(shell("cd sent && $ORDEAL run scenario.yaml --no-plots"), 0);

@@ -290,6 +290,23 @@ static void write_omitted_faults(FILE *out, const struct report *report)
 	}
 }
 
+/* Says which output of run.sh confirms the failure. */
+static void write_symptom(FILE *out, const struct report *report)
+{
+	if (report->is_crash)
+		fputs("If the failure repeats, the script prints the server's log and exit status, "
+		      "and exits with 1.\n\n",
+		      out);
+	else if (report->is_outage)
+		fputs("If the failure repeats, a node does not become ready, or a request "
+		      "fails.\n\n",
+		      out);
+	else
+		fputs("Compare the data that a client reads with the operations under "
+		      "\"Observed\".\n\n",
+		      out);
+}
+
 static void write_reproduction(FILE *out, const struct report *report)
 {
 	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
@@ -308,6 +325,7 @@ static void write_reproduction(FILE *out, const struct report *report)
 			  "other "
 			  "faults and no client requests."
 			: "It shows the state that the\nfailure has left, and repeats no faults.");
+	write_symptom(out, report);
 	if (json_object_get(boot, "node"))
 		fprintf(out, "- `disks/boot`: all nodes' files when %s restarted at %s.\n",
 			text_of(boot, "node"), time_text(number_of(boot, "time"), time));
