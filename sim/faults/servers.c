@@ -208,11 +208,11 @@ bool faults_damage_explains_outage(struct world *world)
 	return false;
 }
 
-uint64_t faults_spared_nodes(struct world *world)
+uint64_t faults_restored_with_damage(struct world *world, group_id group)
 {
 	const struct faults *faults = world->faults;
 
-	return servers_excused(world) & faults->core & ~membership_outsiders(world);
+	return may_stop(world, group) & faults->core & ~membership_outsiders(world);
 }
 
 bool faults_damage_has_stopped_cluster(struct world *world)

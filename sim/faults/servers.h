@@ -22,8 +22,9 @@ void faults_note_damage_met(struct world *world, process_id node);
 /* Whether the cluster needs a node that its fault model lets stop on a damaged file, and such a
  * node has met its damage. */
 bool faults_damage_explains_outage(struct world *world);
-/* Returns the restored nodes that faults_core() omits because of their damaged files. */
-uint64_t faults_spared_nodes(struct world *world);
+/* Returns the group's restored nodes that may stop on their damaged files. faults_core() omits
+ * those that the group can spare. */
+uint64_t faults_restored_with_damage(struct world *world, group_id group);
 /* Whether nodes that the cluster needs have stopped on damaged files, in any number. */
 bool faults_damage_has_stopped_cluster(struct world *world);
 

@@ -123,6 +123,7 @@ void run_read_back(struct theatre *theatre)
 	bool required = progress->in_mix && liveness_serves_all_keys(world, scenario) &&
 			!liveness_exemption(world, scenario) && !lenient;
 	unsigned futile = 0, futile_most = required ? FUTILE_ROUNDS : lenient ? 2 : 1;
+	const size_t first = history_count(world);
 	bool repeats = false;
 
 	result->final_reads.keys = result->final_reads.unread = progress->keys;
@@ -146,13 +147,12 @@ void run_read_back(struct theatre *theatre)
 	if (progress->unread && required && !liveness_exemption(world, scenario) && !world->stop &&
 	    !result->cut_short)
 		report_unread(theatre, progress);
-	if (progress->unread || !scenario->server)
+	if (!scenario->server)
 		return;
-	if (reads_can_continue(theatre, progress) &&
+	if (!progress->unread && reads_can_continue(theatre, progress) &&
 	    (replica_reads_wanted(scenario) || (!lenient && world->setup->parts)))
 		replica_reads_run(theatre, progress);
 	const uint64_t damaged = progress->keys ? replica_reads_damaged_nodes(theatre) : 0;
-	const size_t first = history_count(world);
 
 	for (uint64_t left = damaged; left && reads_can_continue(theatre, progress);
 	     left &= left - 1)

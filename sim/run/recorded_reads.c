@@ -256,19 +256,30 @@ static void read_keys_everywhere(const struct readers *readers, uint64_t damaged
 			return;
 }
 
-/* A damaged node need not catch up. So it gets an ordinary read, which may be stale, or the final
+/* A damaged node may lag. So it gets an ordinary read, which may be stale, or the final
  * polls of a log, whose lag is ignored. Returns false if the run has ended. */
 static bool read_damaged_node(struct theatre *theatre, process_id node)
 {
 	const struct maelstrom_workload *workload = scenario_workload(theatre->scenario);
 	const unsigned final = operation_named(workload, workload->final);
-	struct readers reader = {theatre, theatre->world, workload, .count = 1,
+	struct world *world = theatre->world;
+	struct readers reader = {theatre, world, workload, .count = 1,
 				 .servers = UINT64_C(1) << node};
 
 	if (!workload->operations[final].reads)
 		return read_once(&reader);
-	tracking_invoke(theatre->world, 0, final, node);
-	return maelstrom_await_operations(theatre);
+	for (unsigned round = 0; round < FINAL_ROUNDS; round++) {
+		const size_t first = history_count(world);
+
+		tracking_invoke(world, 0, final, node);
+		if (!maelstrom_await_operations(theatre))
+			return false;
+		const size_t number = last_success(world, first, 0);
+
+		if (number && history_at(world, number - 1)->server == node)
+			break;
+	}
+	return true;
 }
 
 void recorded_read_server(struct theatre *theatre)
@@ -277,15 +288,17 @@ void recorded_read_server(struct theatre *theatre)
 	struct world *world = theatre->world;
 	const struct maelstrom_workload *workload = scenario_workload(scenario);
 	uint64_t servers = liveness_servers(world, scenario), served = 0;
+	const uint64_t damaged = replica_reads_damaged_nodes(theatre);
+	/* A client that chooses its own node might choose a damaged one that lags. */
 	struct readers readers = {theatre, world, workload, scenario->workload.clients,
-				  .servers = replica_reads_wanted(scenario) ? servers : 0};
+				  .servers = replica_reads_wanted(scenario) || damaged ? servers
+										       : 0};
 
 	if (!workload->final || !servers || !readers.count)
 		return;
 	if (readers.servers)
 		final_reads_stop_retries(world);
 	const unsigned final = operation_named(workload, workload->final);
-	const uint64_t damaged = replica_reads_damaged_nodes(theatre);
 	const size_t first = history_count(world);
 
 	for (uint64_t left = damaged; left; left &= left - 1)
@@ -310,7 +323,7 @@ void recorded_read_server(struct theatre *theatre)
 		}
 		readers.offset += workload->own_connection >> final & 1 ? 1 : readers.count;
 	} while (readers.offset < count_bits(readers.servers));
-	replica_reads_note_refusals(theatre, readers.servers & ~served);
+	replica_reads_note_refusals(theatre, readers.servers & ~served & ~damaged);
 	if (workload->servers_only)
 		read_keys_everywhere(&readers, damaged);
 	replica_reads_note_unread(theatre, damaged, first);

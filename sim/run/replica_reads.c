@@ -98,13 +98,22 @@ void replica_reads_note_refusals(struct theatre *theatre, uint64_t nodes)
 uint64_t replica_reads_damaged_nodes(const struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	uint64_t nodes = faults_spared_nodes(world) &
-			 world->groups[theatre->scenario->workload.group].servers;
+	const group_id group = theatre->scenario->workload.group;
+	uint64_t nodes = faults_restored_with_damage(world, group) & world->groups[group].servers;
 
 	for (uint64_t left = nodes; left; left &= left - 1)
 		if (world_process(world, (process_id)lowest_bit(left))->status != UP)
 			nodes &= ~(left & -left);
 	return nodes;
+}
+
+/* A final read of a log begins with an operation that returns no data. */
+static bool is_preparation(const struct scenario *scenario, unsigned operation)
+{
+	const struct maelstrom_workload *workload = scenario_workload(scenario);
+
+	return workload && workload->before_final &&
+	       strcmp(workload->operations[operation].name, workload->before_final) == 0;
 }
 
 void replica_reads_note_unread(struct theatre *theatre, uint64_t nodes, size_t first)
@@ -113,7 +122,8 @@ void replica_reads_note_unread(struct theatre *theatre, uint64_t nodes, size_t f
 	for (size_t i = first; nodes && i < history_count(theatre->world); i++) {
 		const struct history_record *record = history_at(theatre->world, i);
 
-		if (record->type == HISTORY_OK)
+		if (record->type == HISTORY_OK &&
+		    !is_preparation(theatre->scenario, record->operation))
 			nodes &= ~(UINT64_C(1) << record->server);
 	}
 	note_unread(theatre, nodes);

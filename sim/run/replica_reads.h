@@ -39,10 +39,10 @@ static inline bool replica_wait_accepts_refusals(const struct replica_wait *wait
 /* Warns that these nodes served no final read, if the scenario asks for such reads explicitly. */
 void replica_reads_note_refusals(struct theatre *theatre, uint64_t nodes);
 
-/* Returns the running servers that liveness_servers() omits because of their damaged files. They
- * may lag or fail their reads, but must not return damaged data. */
+/* Returns the running servers with damaged files. They may fail their reads, but must not return
+ * damaged data. Those that liveness_servers() omits may also lag. */
 uint64_t replica_reads_damaged_nodes(const struct theatre *theatre);
-/* Warns of those `nodes` that have served nothing since the history's record with index `first`. */
+/* Warns of those `nodes` that have served no read since the history's record with index `first`. */
 void replica_reads_note_unread(struct theatre *theatre, uint64_t nodes, size_t first);
 
 #endif

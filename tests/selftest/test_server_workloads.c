@@ -193,34 +193,49 @@ static void a_serializable_loss_is_violated(void)
 }
 
 /* The workload only writes, so only the reads after the heal can show the state of n3. */
-static int run_with_damage(const char *workload, const char *flaw, const char *operation)
+static int run_with_damage(const char *workload, const char *flaw, const char *more)
 {
-	char options[400];
+	const bool appends = strcmp(workload, "txn-list-append") == 0;
+	const char *operation = appends                           ? "append"
+				: strcmp(workload, "kafka") == 0  ? "send"
+				: strcmp(workload, "lin-kv") == 0 ? "write"
+								  : "add";
+	char options[500];
 
 	snprintf(options, sizeof(options),
 		 " --set 'server.survives={rot: true}' --set 'server.files={data: a}' "
 		 "--set 'faults=[{at: 10ms, rot: n3, file: data}]' --set run.heal_mode=all "
-		 "--set 'workload.mix={%s: 100%%}' --set workload.think=50ms" SHORT_LAG "%s",
-		 operation, strstr(workload, "txn") ? SERIALIZABLE : "");
+		 "--set 'workload.mix={%s: 100%%}' --set workload.think=50ms" SHORT_LAG "%s %s",
+		 operation, appends ? SERIALIZABLE : "", more);
 	return run(workload, flaw, options);
 }
 
 static void a_damaged_replica_may_lag_but_not_return_wrong_data(void)
 {
-	static const char *const cases[][2] = {{"g-set", "add"},
-					       {"pn-counter", "add"},
-					       {"kafka", "send"},
-					       {"txn-list-append", "append"}};
+	static const char *const workloads[] = {"g-set", "pn-counter", "kafka", "txn-list-append"};
 
 	begin();
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		EQUAL(run_with_damage(cases[i][0], "garbles", cases[i][1]), 1);
+	for (size_t i = 0; i < sizeof(workloads) / sizeof(workloads[0]); i++) {
+		EQUAL(run_with_damage(workloads[i], "garbles", ""), 1);
 		CONTAINS(shell_out(), "n3");
-		EQUAL(run_with_damage(cases[i][0], "stuck", cases[i][1]), 0);
+		EQUAL(run_with_damage(workloads[i], "stuck", "--set server.final_reads=any_node"),
+		      0);
 		CU_ASSERT_PTR_NULL(strstr(shell_out(), "final read"));
-		EQUAL(run_with_damage(cases[i][0], "shy", cases[i][1]), 0);
+		EQUAL(run_with_damage(workloads[i], "shy", ""), 0);
 		CONTAINS(shell_out(), "final read (n3)");
 	}
+	shell_end();
+}
+
+static void a_damaged_node_is_read_even_if_the_cluster_needs_it(void)
+{
+#define NEEDED "--set server.survives.needs_everyone_back=true"
+	begin();
+	EQUAL(run_with_damage("lin-kv", "garbles", NEEDED " --set workload.keys=1"), 1);
+	CONTAINS(shell_out(), "n3 completed");
+	EQUAL(run_with_damage("lin-kv", "local", NEEDED " --set workload.keys=1"), 0);
+	EQUAL(run_with_damage("g-set", "shy", NEEDED), 0);
+	CONTAINS(shell_out(), "final read (n3)");
 	shell_end();
 }
 
@@ -282,6 +297,8 @@ CU_TestInfo server_workloads_tests[] = {
 	{"a serializable loss is violated", a_serializable_loss_is_violated},
 	{"a damaged replica may lag, but not return wrong data",
 	 a_damaged_replica_may_lag_but_not_return_wrong_data},
+	{"a damaged node is read even if the cluster needs it",
+	 a_damaged_node_is_read_even_if_the_cluster_needs_it},
 	{"all outputs agree on each operation", all_outputs_agree},
 	{"a mismatch with the workload is an error", a_mismatch_with_the_workload_is_an_error},
 	{"Maelstrom offers only its own workloads", maelstrom_offers_only_its_own_workloads},

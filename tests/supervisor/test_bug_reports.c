@@ -117,7 +117,7 @@ static void omitted_faults_and_client_errors_are_listed(void)
 	      0);
 	const char *page = shell_text("sent/report.md");
 
-	CONTAINS(page, "Compare the data that a client reads");
+	CONTAINS(page, "or a request fails");
 	CONTAINS(page, "errors that clients got:\n\n    MISCONF ");
 	CONTAINS(page, "faults:**\n\n    0.500 s: write_error 100% n1\n\nWith Ordeal");
 	EQUAL(shell("cd sent && $ORDEAL run scenario.yaml --no-plots"), 0);

@@ -16,7 +16,8 @@
  *     skips     Like `local`, and n3 does not apply every fourth update.
  *     stuck     Like `local`, and n3 stops fetching after its fifth update.
  *     shy       Like `local`, and n3 refuses reads.
- *     garbles   Like `local`, and n3 returns a wrong value for everything that was written.
+ *     garbles   Like `local`, and n3 returns a wrong value for everything that was written. It
+ *               refuses its first read of a set or counter.
  *     trims     A log loses its first message once a poll has returned it with a later one.
  *     caches    A node repeats its result for a set or counter for 5 s, which is correct.
  *     cuts      An echo is truncated.
@@ -267,6 +268,8 @@ static bool is_flawed_replica(const char *name)
 
 static json_t *respond(json_t *request)
 {
+	static unsigned reads;
+
 	if (has_type(request, "fetch")) {
 		json_t *news = json_array();
 
@@ -275,7 +278,10 @@ static json_t *respond(json_t *request)
 			json_array_append_new(news, json_deep_copy(json_array_get(updates, i)));
 		return news;
 	}
-	if (is_flawed_replica("shy"))
+	if (is_flawed_replica("shy") && !has_type(request, "list_committed_offsets"))
+		return error(UNAVAILABLE);
+	if (is_flawed_replica("garbles") && has_type(request, "read") &&
+	    !json_object_get(request, "key") && reads++ == 0)
 		return error(UNAVAILABLE);
 	if (is_update(request)) {
 		write_line(log_file, request);
