@@ -363,11 +363,12 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper
 	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
 		$(BUILD)/release/tests/bench/main
-	@$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY)
-	@$(INSTRUCTIONS) check $(BUILD)/ordeal $(BUILD)/bench.tsv $(ONLY)
-	@tests/bench/leaderless.sh $(BUILD)/ordeal $(BUILD)/bench.tsv $(ONLY)
-	@ORDEAL=$(BUILD)/ordeal node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY)
-	@ORDEAL=$(BUILD)/ordeal tests/searches.sh $(ONLY)
+	@export ORDEAL=$(BUILD)/ordeal; status=0; \
+	$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	$(INSTRUCTIONS) check $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	tests/bench/leaderless.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	tests/searches.sh $(ONLY) && exit $$status
 
 .PHONY: test-adapters test-deps all-deps test test-all steps ci-steps all-steps canary zoo-off \
 	regressions third-party $(SCENARIO_STEPS) manual determinism determinism-foreign \

@@ -46,8 +46,10 @@ static double pace_of(const char *path, const char *cluster, const char *workloa
 		exit(70);
 	pid_t child = fork();
 
-	if (child == 0)
+	if (child == 0) {
+		bench_failed = false; /* An earlier benchmark may have set it. */
 		load_and_run(path, cluster, workload, ends[1]);
+	}
 	if (child < 0 || waitpid(child, &status, 0) != child || status != 0 ||
 	    read(ends[0], &events, sizeof(events)) != sizeof(events)) {
 		printf("%s: DID NOT RUN\n", path);

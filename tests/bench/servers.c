@@ -51,23 +51,30 @@ static uint64_t run_etcd(void)
 /* Returns simulated seconds per CPU second. */
 static double speed(unsigned seconds, bool restarts)
 {
-	double best = 0;
-
 	variant.seconds = seconds;
 	variant.restarts = restarts;
-	for (unsigned round = 0; round < ROUNDS; round++)
-		bench_keep_max(&best, bench_rate_with_children(run_etcd) / 1e6);
-	return best;
+	return bench_rate_with_children(run_etcd) / 1e6;
 }
 
+/* The growth compares the means of alternating runs. The speed of a shared machine varies within
+ * seconds, so the best short run would have an advantage over the best long one. */
 static void report(const char *name, bool restarts)
 {
+	enum { SHORT_PER_LONG = 5 };
+	double short_cost = 0, long_cost = 0, longer = 0;
 	char growth_name[64];
 
 	if (!bench_wanted(name))
 		return;
-	double shorter = speed(SHORT_SECONDS, restarts), longer = speed(LONG_SECONDS, restarts);
-	double growth = longer > 0 ? 10 * shorter / longer : 0;
+	for (unsigned round = 0; round < ROUNDS; round++) {
+		for (unsigned i = 0; i < SHORT_PER_LONG; i++)
+			short_cost += 1 / speed(SHORT_SECONDS, restarts) / SHORT_PER_LONG;
+		const double rate = speed(LONG_SECONDS, restarts);
+
+		long_cost += 1 / rate;
+		bench_keep_max(&longer, rate);
+	}
+	const double growth = 10 * long_cost / short_cost;
 
 	snprintf(growth_name, sizeof(growth_name), "%s.growth", name);
 	bench_report(name, longer, "simulated s/s");
