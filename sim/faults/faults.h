@@ -321,6 +321,13 @@ struct nemesis {
 	const struct command_line *command; /* For `run`. If NULL, each fault samples one. */
 };
 
+/* Returns whether this kind of fault fails the call that triggers it, so that its share is 100%. */
+static inline bool nemesis_fails_call(const struct nemesis *nemesis, unsigned kind)
+{
+	return nemesis->after.kind == TRIGGER_CALL && nemesis->after.before &&
+	       (kind == FAULT_WRITE_ERROR || kind == FAULT_READ_ERROR);
+}
+
 /* What of such a fault a protocol does not claim to survive, in words: "a wiped disk"; NULL:
  * nothing. What depends on amounts, or on whom it hits, is left out; a crash that does not say how
  * long it lasts may be one for good. */

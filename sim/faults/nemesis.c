@@ -318,11 +318,8 @@ static bool draw_amount(struct world *world, unsigned number, uint32_t draw, str
 
 	if (kind->amount == AMOUNT_NONE)
 		return true;
-	const struct trigger *trigger = &faults->setup.nemeses[number].after;
-
-	if (trigger->kind == TRIGGER_CALL && trigger->before &&
-	    (fault->kind == FAULT_WRITE_ERROR || fault->kind == FAULT_READ_ERROR)) {
-		fault->amount = (int64_t)PROBABILITY_ONE; /* The error is meant for that call. */
+	if (nemesis_fails_call(&faults->setup.nemeses[number], fault->kind)) {
+		fault->amount = (int64_t)PROBABILITY_ONE;
 		return true;
 	}
 	if (faults->setup.nemeses[number].amounts == AMOUNTS_WIDE &&

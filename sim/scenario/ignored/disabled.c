@@ -91,14 +91,12 @@ static bool has_no_partitions(const struct scenario *scenario, unsigned item)
 static bool has_no_amounts(const struct scenario *scenario, unsigned item)
 {
 	const struct nemesis *nemesis = &scenario->nemeses[item];
-	uint64_t left = kinds_of(nemesis);
 
-	/* An error before a call always has the share 100%. */
-	if (nemesis->after.kind == TRIGGER_CALL && nemesis->after.before)
-		left &= ~(UINT64_C(1) << FAULT_WRITE_ERROR | UINT64_C(1) << FAULT_READ_ERROR);
-	for (; left; left &= left - 1) {
+	for (uint64_t left = kinds_of(nemesis); left; left &= left - 1) {
 		const struct fault_kind *kind = &fault_kinds[lowest_bit(left)];
 
+		if (nemesis_fails_call(nemesis, lowest_bit(left)))
+			continue;
 		/* Wide amounts also allow fewer voters. */
 		if (kind->needs == NEEDS_VOTERS ||
 		    (kind->amount != AMOUNT_NONE && kind->amount != AMOUNT_CHOICE &&
