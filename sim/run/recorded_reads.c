@@ -249,8 +249,8 @@ static void read_keys_everywhere(const struct readers *readers, uint64_t damaged
 		read++;
 	if (!workload->operations[read].name || !(workload->sends_key >> read & 1))
 		return;
-	if (!readers->servers && !read_keys(readers, read, NO_PROCESS))
-		return;
+	if (!readers->servers)
+		read_keys(readers, read, NO_PROCESS);
 	for (uint64_t left = readers->servers | damaged; left; left &= left - 1)
 		if (!read_keys(readers, read, (process_id)lowest_bit(left)))
 			return;

@@ -61,6 +61,18 @@ static void the_correct_design_holds(void)
 	shell_end();
 }
 
+static void damage_does_not_excuse_an_endless_session(void)
+{
+#define DAMAGE                                                                                     \
+	"--set server.survives.rot=true --set server.files.data=a "                                \
+	"--set 'faults=[{at: 10ms, rot: n1, file: data}, {at: 8s, crash: n1, for: 100ms}]'"
+	begin();
+	EQUAL(shell(RUN DAMAGE), 0);
+	EQUAL(shell(RUN DAMAGE " --set server.vars.flaw=immortal"), 1);
+	CONTAINS(shell_out(), "session-never-ends");
+	shell_end();
+}
+
 static void clock_faults_cause_no_violation(void)
 {
 	begin();
@@ -79,5 +91,6 @@ CU_TestInfo lock_servers_tests[] = {
 	{"a run without a grant does not pass", a_run_without_a_grant_does_not_pass},
 	{"the correct design holds under faults", the_correct_design_holds},
 	{"clock faults cause no violation on a correct server", clock_faults_cause_no_violation},
+	{"damage does not excuse an endless session", damage_does_not_excuse_an_endless_session},
 	CU_TEST_INFO_NULL,
 };

@@ -239,6 +239,38 @@ static void a_damaged_node_is_read_even_if_the_cluster_needs_it(void)
 	shell_end();
 }
 
+static void a_damaged_leader_is_read(void)
+{
+#define LEADS "--set 'server.roles={leader: n3 listens}' --set workload.keys=1"
+	begin();
+	EQUAL(run_with_damage("lin-kv", "garbles", LEADS), 1);
+	CONTAINS(shell_out(), "n3 completed");
+	EQUAL(run_with_damage("lin-kv", "local", LEADS), 0);
+	shell_end();
+}
+
+static void data_that_no_client_could_read_is_not_consistent(void)
+{
+#define LONE                                                                                       \
+	" --set cluster.nodes=1 --set 'server.survives={rot: true}' --set 'server.files={data: "   \
+	"a}' --set 'workload.mix={add: 100%}' --set workload.think=50ms" SHORT_LAG
+	begin();
+	EQUAL(run("g-set", "verifies", LONE), 0);
+	CONTAINS(shell_out(), "safe, consistent, live");
+	EQUAL(run("g-set", "verifies", LONE " --set 'faults=[{at: 200ms, rot: n1, file: data}]'"),
+	      3);
+	CONTAINS(shell_out(), "consistent: the expectation has no exercised checker");
+	shell_end();
+}
+
+static void a_set_without_an_update_is_not_consistent(void)
+{
+	begin();
+	EQUAL(run("g-set", "none", " --set 'workload.mix={read: 100%}'"), 3);
+	CONTAINS(shell_out(), "too few operations succeeded");
+	shell_end();
+}
+
 static void try_outputs(const char *workload)
 {
 	EQUAL(ordeal("lint", workload, "none",
@@ -299,6 +331,10 @@ CU_TestInfo server_workloads_tests[] = {
 	 a_damaged_replica_may_lag_but_not_return_wrong_data},
 	{"a damaged node is read even if the cluster needs it",
 	 a_damaged_node_is_read_even_if_the_cluster_needs_it},
+	{"a damaged leader is read", a_damaged_leader_is_read},
+	{"data that no client could read is not consistent",
+	 data_that_no_client_could_read_is_not_consistent},
+	{"a set without an update is not consistent", a_set_without_an_update_is_not_consistent},
 	{"all outputs agree on each operation", all_outputs_agree},
 	{"a mismatch with the workload is an error", a_mismatch_with_the_workload_is_an_error},
 	{"Maelstrom offers only its own workloads", maelstrom_offers_only_its_own_workloads},

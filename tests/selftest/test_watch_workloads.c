@@ -82,6 +82,22 @@ static void each_flaw_has_its_anomaly(void)
 	shell_end();
 }
 
+static void damage_does_not_excuse_a_lost_value(void)
+{
+#define DAMAGE                                                                                     \
+	" --set server.survives.rot=true --set server.files.data=a --set 'faults=[{at: 10ms, "     \
+	"rot: n1, file: data}]'"
+	static const char *const workloads[] = {"revisions", "watches"};
+
+	begin();
+	for (size_t i = 0; i < sizeof(workloads) / sizeof(workloads[0]); i++) {
+		EQUAL(ordeal(RUN DAMAGE, workloads[i], "none"), 0);
+		EQUAL(ordeal(RUN DAMAGE, workloads[i], "forgets"), 1);
+		CONTAINS(shell_out(), "wrong-read");
+	}
+	shell_end();
+}
+
 static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 {
 	begin();
@@ -98,6 +114,7 @@ static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 CU_TestInfo watch_workloads_tests[] = {
 	{"the correct server holds under faults", the_correct_server_holds_under_faults},
 	{"each flaw is violated with its anomaly", each_flaw_has_its_anomaly},
+	{"damage does not excuse a lost value", damage_does_not_excuse_a_lost_value},
 	{"fuzzing passes the correct server, and minimizes a flaw",
 	 fuzzing_passes_the_correct_server_and_minimizes_a_flaw},
 	CU_TEST_INFO_NULL,

@@ -108,6 +108,9 @@ static void by_judges(const struct run_result *result, struct checker_set set,
 	else if (!seen && checker_set_has(set, JUDGE_LIVENESS))
 		find(finding, needs_damaged_node(check) ? NOT_JUDGED : UNSETTLED,
 		     "the expectation has no exercised checker: %s", check->unknown[JUDGE_LIVENESS]);
+	else if (!seen && checker_set_has(set, JUDGE_WORKLOAD_PROPERTY))
+		find(finding, UNSETTLED, "the expectation has no exercised checker: %s",
+		     check->unknown[JUDGE_WORKLOAD_PROPERTY]);
 	else if (!seen)
 		find(finding, UNSETTLED, "the expectation has no exercised checker");
 }
@@ -380,7 +383,12 @@ static void judge_expectation(const struct scenario *scenario, const struct expe
 	switch (expect->kind) {
 	case EXPECT_SAFE: by_judges(result, checkers_in(PART_OF_SAFE), finding); break;
 	case EXPECT_LINEARIZABLE: by_consistency(result, CONSISTENCY_LINEARIZABLE, finding); break;
-	case EXPECT_CONSISTENT: by_declaration(result, finding); break;
+	case EXPECT_CONSISTENT:
+		by_declaration(result, finding);
+		/* No other checker sees the data of a recorded workload. */
+		if (maelstrom_is_recorded(scenario))
+			by_judges(result, checker_set_of(JUDGE_WORKLOAD_PROPERTY), finding);
+		break;
 	case EXPECT_HOLDS: by_one_checker(result, expect->of, finding); break;
 	case EXPECT_LIVE: by_liveness(result, finding); break;
 	case EXPECT_AVAILABILITY:

@@ -18,6 +18,7 @@
  *     shy       Like `local`, and n3 refuses reads.
  *     garbles   Like `local`, and n3 returns a wrong value for everything that was written. It
  *               refuses its first read of a set or counter.
+ *     verifies  A node refuses reads unless its file `data` starts with `a`, which is correct.
  *     trims     A log loses its first message once a poll has returned it with a later one.
  *     caches    A node repeats its result for a set or counter for 5 s, which is correct.
  *     cuts      An echo is truncated.
@@ -266,6 +267,16 @@ static bool is_flawed_replica(const char *name)
 	return has_flaw(name) && strcmp(node, "n3") == 0;
 }
 
+static bool has_intact_data(void)
+{
+	int file = open("data", O_RDONLY);
+	char first;
+	bool intact = read(file, &first, 1) == 1 && first == 'a';
+
+	close(file);
+	return intact;
+}
+
 static json_t *respond(json_t *request)
 {
 	static unsigned reads;
@@ -279,6 +290,8 @@ static json_t *respond(json_t *request)
 		return news;
 	}
 	if (is_flawed_replica("shy") && !has_type(request, "list_committed_offsets"))
+		return error(UNAVAILABLE);
+	if (has_flaw("verifies") && !is_update(request) && !has_intact_data())
 		return error(UNAVAILABLE);
 	if (is_flawed_replica("garbles") && has_type(request, "read") &&
 	    !json_object_get(request, "key") && reads++ == 0)
@@ -383,6 +396,7 @@ static int serve(void)
 	if (bind(listener, address->ai_addr, address->ai_addrlen) != 0 ||
 	    listen(listener, SOMAXCONN) != 0)
 		return 1;
+	fprintf(stderr, "%s listens\n", node);
 	for (int peer; (peer = accept(listener, NULL, NULL)) >= 0; pthread_detach(thread))
 		pthread_create(&thread, NULL, serve_connection, open_stream(peer));
 	return 1;
