@@ -136,9 +136,9 @@ static bool list_agrees(const struct study *study, uint32_t transaction, uint32_
 		if (end == 0 || values[read->first + --end] != micro->value)
 			return false;
 	}
-	return !before ||
-	       (end == before->count &&
-		!memcmp(values + read->first, values + before->first, end * sizeof(uint64_t)));
+	return !before || (end == before->count &&
+			   (!end || !memcmp(values + read->first, values + before->first,
+					    end * sizeof(uint64_t))));
 }
 
 /* Of a register: what was read or written last. */

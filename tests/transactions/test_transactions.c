@@ -88,6 +88,8 @@ static void note_history(bool lists, const char *text)
 			at = note_access(at + 1);
 		noted.t.count++;
 	}
+	if (!noted.element_count) /* As in a history that was read from a file. */
+		noted.t.values = NULL;
 	/* Those that overlap return together, after the last of them was invoked. */
 	for (uint32_t i = noted.t.count; i-- > 1;)
 		if (noted.list[i].invoked == noted.list[i - 1].invoked + 1 &&
@@ -144,6 +146,7 @@ static void legal(bool lists, const char *text, enum legality strict)
 static void right_histories_of_lists_are_strictly_serializable(void)
 {
 	legal(true, "", LEGAL);
+	legal(true, "1:r(x)=,r(x)=", LEGAL);
 	legal(true, "1:a(x)1 2:r(x)=1,a(x)2 1:r(x)=12", LEGAL);
 	legal(true, "1:a(x)1 &2:a(x)2 1:r(x)=21", LEGAL);
 	legal(true, "1:a(x)1 ?2:a(x)2 1:r(x)=12", LEGAL);
