@@ -5,6 +5,8 @@
 #include "tests/maelstrom/workloads.h"
 #include "tests/tests.h"
 
+#include <ctype.h>
+
 #define NODE "$ORDEAL maelstrom test --bin store --time-limit 1 --jobs 1 --no-plots --store s "
 #define IDS  "echo \"$me got $type\" >&2; members=\"\\\"id\\\":\\\"$me$((n += 1))\\\",\""
 
@@ -181,6 +183,18 @@ static void serve_names_the_viewer(void)
 	shell_end();
 }
 
+/* A substring would also match the random name of the test's directory. */
+static bool printed_word(const char *word)
+{
+	const char *text = shell_out();
+
+	for (const char *at = text; (at = strstr(at, word)); at++)
+		if ((at == text || !isalnum((unsigned char)at[-1])) &&
+		    !isalnum((unsigned char)at[strlen(word)]))
+			return true;
+	return false;
+}
+
 static void reports_use_the_names_of_the_program(void)
 {
 	static const char exits[] = IDS
@@ -190,7 +204,8 @@ static void reports_use_the_names_of_the_program(void)
 	EQUAL(script_test(exits, "-w unique-ids"), 1);
 	CONTAINS(shell_out(), "last lines of n1 in node-log.txt");
 	CONTAINS(shell_out(), "| n1 ends");
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "n2"));
+	CU_ASSERT_TRUE(printed_word("n1"));
+	CU_ASSERT_FALSE(printed_word("n2"));
 	CONTAINS(shell_text("out/latest/node-log.txt"), " n1 n1 ends\n");
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"first_node\": 0");
 	EQUAL(shell("grep -w n2 out/latest/trace.txt"), 1);
@@ -204,7 +219,7 @@ static void reports_use_the_names_of_the_program(void)
 	CONTAINS(shell_out(), "fault begins: ");
 	CONTAINS(shell_out(), "LOST");
 	CONTAINS(shell_out(), " n0 ");
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "n3"));
+	CU_ASSERT_FALSE(printed_word("n3"));
 	shell_end();
 }
 
