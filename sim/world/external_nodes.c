@@ -43,6 +43,7 @@ void world_request_sync(struct env *env)
 void world_handler_waits(struct env *env)
 {
 	process_of(env)->world->outside->calls++;
+	process_of(env)->world->outside->callback_ticks = 0;
 }
 
 void world_handler_stops_node(struct env *env)

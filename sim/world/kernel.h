@@ -108,6 +108,7 @@ struct outside {
 	struct question question;          /* and what else of a protocol or an app does */
 	const char *invariant;             /* The custom invariant that is running, or NULL. */
 	uint64_t calls;                    /* of handlers and questions: which one is under way */
+	volatile unsigned callback_ticks;  /* Timer ticks since the handler or invariant began. */
 	struct whereabouts *here, nobodys; /* the setup's, or one that nobody reads */
 	bool foreign;                      /* questions are guarded: see struct setup */
 	size_t zone;                       /* ZONE where somebody looks closely, else 0 */

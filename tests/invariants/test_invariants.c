@@ -325,7 +325,7 @@ static void a_faulty_c_monitor_is_blamed(void)
 	shell_begin();
 	shell_file("s.yaml", raft_yaml);
 	for (size_t i = 0; i < COUNT(cases); i++) {
-		/* Each repetition of a hang takes a second. */
+		/* Each repetition of a hang takes three seconds. */
 		if (i == 1 && !getenv("TEST_ALL"))
 			continue;
 		snprintf(code, sizeof(code), "CHECK { %s }", cases[i].does);

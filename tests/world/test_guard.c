@@ -121,6 +121,23 @@ static void whatever_a_handler_does_its_run_alone_ends(void)
 	}
 }
 
+static void queries_without_end(struct env *env)
+{
+	for (size_t size;;)
+		env_query(env, a_command, sizeof(a_command), &size);
+}
+
+static void app_calls_do_not_hide_an_endless_handler(void)
+{
+	play_prepare();
+	play.setup.foreign = true;
+	play_begin();
+	play_act_at(MS, 1, queries_without_end);
+	EQUAL(play_run(S), RAN_FAILED);
+	CONTAINS(play.failure, "did not return within 1 s of CPU time");
+	CU_ASSERT_PTR_NULL(strstr(play.failure, "in query"));
+}
+
 /* ---- Which handler it was -------------------------------------------------------------------- */
 
 static void stumble(struct env *env)
@@ -560,6 +577,7 @@ static void an_endless_handler_does_not_fill_the_trace(void)
 }
 
 CU_TestInfo guard_tests[] = {
+	{"app calls do not hide an endless handler", app_calls_do_not_hide_an_endless_handler},
 	{"whatever a handler does wrong, its run alone ends, and the world runs again",
 	 whatever_a_handler_does_its_run_alone_ends},
 	{"the handler and its event are named", the_handler_and_its_event_are_named},

@@ -66,6 +66,9 @@ static const struct limit protocol_limits[] = {
 	{"effects", EFFECTS_MAX, "", "effects of one handler call (`protocol-crashed`)"},
 	{"handler time", HANDLER_SECONDS, " s",
 	 "CPU time of one handler call (`protocol-crashed`)"},
+	{"total callback time", CALLBACK_TOTAL_SECONDS, " s",
+	 "CPU time of one handler call or invariant check, including the app functions and "
+	 "inspectors that it calls (`protocol-crashed`)"},
 	{"node memory", MEMORY_MAX, NULL,
 	 "memory that one node holds from `env_alloc` (`protocol-crashed`)"},
 	{"command", COMMAND_MAX, NULL, "one command, including its header (`protocol-crashed`)"},

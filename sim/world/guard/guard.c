@@ -157,8 +157,10 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 	const void *within = under_way(&call);
 
 	(void)info, (void)context;
-	if (guard.run)
+	if (guard.run) {
 		guard.run->outside->here->now = guard.run->now;
+		guard.run->outside->callback_ticks++;
+	}
 	if (!within || within != guard.within || call != guard.call) {
 		guard.within = within;
 		guard.call = call;
@@ -169,6 +171,16 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 	}
 	if (!within && is_stuck())
 		abort();
+}
+
+void guard_check_total_time(struct world *world)
+{
+	uint64_t call;
+
+	if (unlikely(world->outside->callback_ticks >
+		     CALLBACK_TOTAL_SECONDS * (1000000 / TICK_US)) &&
+	    under_way(&call) == world->outside)
+		end_call(SIGPROF);
 }
 
 /* A stack that has overflown has no room for a signal's handler. */
@@ -283,6 +295,7 @@ void handler_guard(struct world *world)
 
 	outside->effects_max = EFFECTS_MAX;
 	outside->calls++;
+	outside->callback_ticks = 0;
 	outside->here->handlers++;
 	outside->here->in_handler = true;
 	outside->here->now = world->now;
@@ -330,7 +343,9 @@ void question_answered(struct world *world)
 	outside->here->function = NULL;
 	outside->effects_max = outside->in_handler ? EFFECTS_MAX : 0;
 	outside->calls++;
-	if (!outside->in_handler) /* what it has changed is not kept */
+	if (outside->in_handler)
+		guard_check_total_time(world);
+	else /* Discard the call's changes to static data. */
 		library_nobody();
 }
 
@@ -350,6 +365,7 @@ bool guard_probe(struct world *world, void (*body)(struct world *, void *), void
 	const struct question question = outside->question;
 	const struct whereabouts here = *outside->here;
 	const uint32_t effects_max = outside->effects_max;
+	const unsigned callback_ticks = outside->callback_ticks;
 	const bool restores_statics = !outside->in_handler;
 	jmp_buf escape;
 
@@ -363,6 +379,7 @@ bool guard_probe(struct world *world, void (*body)(struct world *, void *), void
 	outside->question = question;
 	*outside->here = here;
 	outside->effects_max = effects_max;
+	outside->callback_ticks = callback_ticks;
 	if (restores_statics)
 		statics_reset(world);
 	return returned;

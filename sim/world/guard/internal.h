@@ -44,6 +44,9 @@ struct world *guard_run(struct world *);
 /* Runs `body`, which calls protocol code that an untraced run would not call. Returns false if that
  * code fails. The failure is not reported, and the run continues. */
 bool guard_probe(struct world *, void (*body)(struct world *, void *), void *context);
+/* Ends the run if the current handler or invariant has exceeded CALLBACK_TOTAL_SECONDS. Call it
+ * after a nested call, which restarts the HANDLER_SECONDS limit. */
+void guard_check_total_time(struct world *);
 /* After RAN_FAILED: tells the observer of a signal, where it was one. */
 void guard_told(struct world *);
 /* Ends the run with a protocol crash. `detail` is a permanent keyword: see crash_set_subject(). */

@@ -52,6 +52,7 @@ void invariant_guard_begin(struct invariant_guard *guard, struct world *world, c
 	guard->was_foreign = world->outside->foreign;
 	world->outside->foreign = true;
 	world->outside->invariant = name;
+	world->outside->callback_ticks = 0;
 	begin_question(world);
 }
 
@@ -124,14 +125,13 @@ uint64_t invariant_guard_inspect(struct invariant_guard *guard, process_id node,
 {
 	struct outside *outside = guard->world->outside;
 	const char *name = outside->invariant;
-	const uint64_t calls = outside->calls;
 
 	outside->invariant = NULL; /* A crash in the inspector is the protocol's. */
 	uint64_t value = inspector_value(world_process(guard->world, node), inspector);
 
 	outside->invariant = name;
 	begin_question(guard->world);
-	outside->calls = calls; /* The callback's time limit continues. */
+	guard_check_total_time(guard->world);
 	return value;
 }
 
