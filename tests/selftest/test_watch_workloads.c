@@ -82,6 +82,18 @@ static void each_flaw_has_its_anomaly(void)
 	shell_end();
 }
 
+static void a_run_without_a_change_is_inconclusive(void)
+{
+	static const char *const workloads[] = {"revisions", "watches", "lossy-watches"};
+
+	begin();
+	for (size_t i = 0; i < sizeof(workloads) / sizeof(workloads[0]); i++) {
+		EQUAL(ordeal(RUN " --set 'workload.mix={read: 100%}'", workloads[i], "none"), 3);
+		CONTAINS(shell_out(), "too few operations succeeded");
+	}
+	shell_end();
+}
+
 static void damage_does_not_excuse_a_lost_value(void)
 {
 #define DAMAGE                                                                                     \
@@ -114,6 +126,7 @@ static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 CU_TestInfo watch_workloads_tests[] = {
 	{"the correct server holds under faults", the_correct_server_holds_under_faults},
 	{"each flaw is violated with its anomaly", each_flaw_has_its_anomaly},
+	{"a run without a change is inconclusive", a_run_without_a_change_is_inconclusive},
 	{"damage does not excuse a lost value", damage_does_not_excuse_a_lost_value},
 	{"fuzzing passes the correct server, and minimizes a flaw",
 	 fuzzing_passes_the_correct_server_and_minimizes_a_flaw},

@@ -704,6 +704,8 @@ static bool check_revisions(struct workload_check *check)
 	struct revisions revisions = {.check = check};
 	bool valid = revisions_check(&revisions);
 
+	if (!revisions.by_revision.count) /* Reads of an empty store are no evidence. */
+		check->finding->comparisons = 0;
 	workload_verified(check, "the revisions order all operations, and agree with real time");
 	revisions_free(&revisions);
 	return valid;

@@ -360,6 +360,9 @@ static bool check_watches(struct workload_check *check)
 		find_compactions(&watches);
 		check->finding->comparisons = 0; /* A pass needs a notification. */
 		check_polls(&watches);
+		/* Progress notifications from an empty store are no evidence. */
+		if (!watches.revisions.by_revision.count && !watches.cancellations)
+			check->finding->comparisons = 0;
 		workload_statistic(check, "events", watches.events);
 		workload_statistic(check, "cancellations", watches.cancellations);
 		workload_verified(check,
