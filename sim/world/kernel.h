@@ -56,6 +56,7 @@ struct question {
 	const char *of;          /* which inspector; whose app's */
 	struct process *process; /* NULL: no process is asked */
 	bool takes_memory;       /* it may call env_alloc */
+	unsigned nested; /* App calls in progress that it made, for example through env_keys. */
 };
 
 /* What a close look compares: see zones.c. */

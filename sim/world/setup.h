@@ -21,8 +21,7 @@ enum { ENDPOINTS = CLIENT_FIRST + CLIENTS_MAX }; /* also: no endpoint */
  * that holds more bytes of env_alloc leaks: the protocol's violation. Messages for a paused
  * process: modelled, it drops. */
 enum { EFFECTS_MAX = 65536, HANDLER_SECONDS = 1, MEMORY_MAX = 64 << 20, INBOX_MAX = 1024 };
-/* The CPU time of a handler or an invariant, including the app functions and inspectors it calls.
- */
+/* CPU time of a handler or an invariant, including the app functions and inspectors it calls. */
 enum { CALLBACK_TOTAL_SECONDS = 3 };
 
 /* A protocol's events beyond those that time and requests explain, and its messages under way: more

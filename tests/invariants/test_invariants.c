@@ -304,7 +304,7 @@ static void a_faulty_c_monitor_is_blamed(void)
 		const char *does, *says;
 	} cases[] = {
 		{"*(volatile int *)8 = 1;", "crashed with SIGSEGV"},
-		{"for (;;) invariant_inspect(c, 0, \"term\");", "within 1 s of CPU time"},
+		{"for (;;) invariant_inspect(c, 0, \"term\");", "within 3 s of CPU time"},
 		{"env_arm(env_current(), 0, 0, 1, 1);", "armed a timer, which is allowed only"},
 		{"env_random(env_current(), 2);", "called env_random, which is allowed only"},
 		{"env_cell_put(env_current(), 0, \"\", 1);", "wrote to its disk"},

@@ -71,6 +71,10 @@ static void who_is_asked_to_look_only_looks(void)
 		{"env_alloc(e, 1);", "n1 called env_alloc, which is allowed only in a handler, "},
 		{"*(volatile int *)0 = 1;", "n1 crashed with SIGSEGV (invalid memory access"},
 		{"for (char at[9];;) memcpy(at, s, 8);", "n1 did not return within 1 s of"},
+		{"uint64_t c[8] = {0}, k[16], w; env_keys(env, c, 64, k, &w); __builtin_trap();",
+		 "n1 crashed with SIGILL"},
+		{"for (uint64_t c[8] = {0}, k[16], w;;) env_keys(env, c, 64, k, &w);",
+		 "n1 did not return within 1 s of"},
 	};
 	char front[600];
 

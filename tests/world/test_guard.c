@@ -134,7 +134,7 @@ static void app_calls_do_not_hide_an_endless_handler(void)
 	play_begin();
 	play_act_at(MS, 1, queries_without_end);
 	EQUAL(play_run(S), RAN_FAILED);
-	CONTAINS(play.failure, "did not return within 1 s of CPU time");
+	CONTAINS(play.failure, "did not return within 3 s of CPU time");
 	CU_ASSERT_PTR_NULL(strstr(play.failure, "in query"));
 }
 

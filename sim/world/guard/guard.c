@@ -30,6 +30,7 @@
 #include "sim/world/guard/statics.h"
 
 enum { TICK_US = 250000, TICKS = HANDLER_SECONDS * (1000000 / TICK_US), STUCK_TICKS = 5 * TICKS };
+enum { TOTAL_TICKS = CALLBACK_TOTAL_SECONDS * (1000000 / TICK_US) };
 
 /* What a person is told of each. */
 static const struct {
@@ -175,12 +176,9 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 
 void guard_check_total_time(struct world *world)
 {
-	uint64_t call;
-
-	if (unlikely(world->outside->callback_ticks >
-		     CALLBACK_TOTAL_SECONDS * (1000000 / TICK_US)) &&
-	    under_way(&call) == world->outside)
-		end_call(SIGPROF);
+	if (unlikely(world->outside->callback_ticks > TOTAL_TICKS))
+		fail_run(world, FAILURE_HANG, "cpu-time", "did not return within %d s of CPU time",
+			 CALLBACK_TOTAL_SECONDS);
 }
 
 /* A stack that has overflown has no room for a signal's handler. */
@@ -326,7 +324,13 @@ void question_guard(struct world *world, const char *function, const char *of,
 {
 	struct outside *outside = world->outside;
 
-	outside->question = (struct question){function, of, process, takes_memory};
+	/* A call from a node's callback is part of that callback, and shares its time limit. */
+	if (outside->question.function && outside->question.process &&
+	    (!process || process == outside->question.process)) {
+		outside->question.nested++;
+		return;
+	}
+	outside->question = (struct question){function, of, process, takes_memory, 0};
 	outside->effects_max = 0;
 	outside->calls++;
 	outside->here->function = function;
@@ -339,6 +343,10 @@ void question_answered(struct world *world)
 {
 	struct outside *outside = world->outside;
 
+	if (outside->question.function && outside->question.nested) {
+		outside->question.nested--;
+		return;
+	}
 	outside->question.function = NULL;
 	outside->here->function = NULL;
 	outside->effects_max = outside->in_handler ? EFFECTS_MAX : 0;
