@@ -23,7 +23,8 @@ static bool succeeds(const char *line)
 	char whole[400];
 
 	snprintf(whole, sizeof(whole),
-		 "unset MAKEFLAGS; { %s; } >" PROJECT ".txt 2>&1 || ! cat " PROJECT ".txt", line);
+		 "unset MAKEFLAGS ORDEAL; { %s; } >" PROJECT ".txt 2>&1 || ! cat " PROJECT ".txt",
+		 line);
 	fflush(stdout);
 	return system(whole) == 0; /* NOLINT(cert-env33-c): the line is a constant. */
 }
