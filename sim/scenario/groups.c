@@ -418,6 +418,13 @@ static void check_tolerance(struct reading *reading, const struct node *map,
 		       group->nodes - 1);
 }
 
+static void ask_fewest_serving(void *context)
+{
+	const struct cluster_group *group = context;
+
+	group->protocol->fewest_serving(group->options, group->nodes);
+}
+
 struct fast_quorum {
 	const struct cluster_group *group;
 	unsigned voters, size;
@@ -500,6 +507,10 @@ static void ask_protocol(struct reading *reading, const struct node *map,
 		       group->protocol->name, how);
 	if (group->protocol->tolerates && group->nodes)
 		check_tolerance(reading, map, group);
+	if (group->protocol->fewest_serving && group->nodes &&
+	    !guard_call(ask_fewest_serving, group, how))
+		refuse(reading, place(map, "protocol"), "the `fewest_serving` function of %s %s",
+		       group->protocol->name, how);
 	if (group->protocol->fast_quorum &&
 	    (!group->protocol->members_max || group->nodes <= group->protocol->members_max))
 		check_fast_quorums(reading, map, group);

@@ -58,6 +58,38 @@ static void what_crashes_outside_of_handlers_is_the_protocols_too(void)
 	shell_end();
 }
 
+/* The plug-in reports its commits, so that a checker also replays them on an app without a node. */
+static void an_app_may_call_env_keys(void)
+{
+#define KEYS             "env_keys(env, (uint64_t[8]){0}, 64, (uint64_t[16]){0}, (uint64_t[1]){0});"
+#define IN_APPLY(code)   "/^\tif (command.operation == ADD)/i " code "\n"
+#define IN_RESTORE(code) "/^\tmemcpy(state, bytes, size)/i " code "\n"
+	static const struct {
+		const char *change, *says;
+		int status;
+	} cases[] = {
+		{IN_APPLY(KEYS "env_free(env, env_alloc(env, 8));"), "linearizab", 0},
+		{IN_RESTORE(KEYS "__builtin_trap();"), "or trap), in restore", 1},
+		{IN_RESTORE("for (;;)" KEYS), "within 1 s of CPU time, in restore", 1},
+		{IN_APPLY(KEYS) "/^\tkeys.0. = 0;/i if (size > 16) return 17;",
+		 "n1 returned 17 keys, but the limit is 16, in keys of app tally", 1},
+	};
+
+	outsiders_begin();
+	shell_file("tally.yaml", tally_yaml);
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		shell_file("change.sed", cases[i].change);
+		EQUAL(shell("sed -e '/= env_apply(/i env_observe(env, SAW_COMMIT_ADVANCED, "
+			    "*applied, "
+			    "1, 0, NULL, 0);' -f change.sed tally.c > calls.c && "
+			    "grep -q env_keys calls.c && make -s calls.so CFLAGS=-w && "
+			    "$ORDEAL run tally.yaml --plugin ./calls.so --seed 1 --no-plots"),
+		      cases[i].status);
+		CONTAINS(shell_out(), cases[i].says);
+	}
+	shell_end();
+}
+
 /* An inspector may look, and nothing else; nor may it look for ever. */
 static void who_is_asked_to_look_only_looks(void)
 {
@@ -146,6 +178,10 @@ static void what_is_asked_before_a_run_may_not_crash_or_loop(void)
 		{"static const char *look(const void *o) { return (const char *)8; }",
 		 ".unsound = look",
 		 "the `unsound` function of mine crashed with SIGSEGV (invalid memory access"},
+		{"static unsigned none(const void *o, unsigned n) { return 0; }\n"
+		 "static unsigned few(const void *o, unsigned n) { __builtin_trap(); }",
+		 ".tolerates = none, .fewest_serving = few",
+		 "the `fewest_serving` function of mine crashed with SIGILL"},
 		{"static nanoseconds slow(const void *o) { __builtin_trap(); }", ".patience = slow",
 		 "the `patience` function of mine crashed with SIGILL (illegal instruction or "
 		 "trap); it must"},
@@ -309,5 +345,6 @@ CU_TestInfo blame_tests[] = {
 	{"who kills the process is convicted, and no bystander",
 	 who_kills_the_process_is_convicted_and_no_bystander},
 	{"what is right is not taken for wrong", what_is_right_is_not_taken_for_wrong},
+	{"an app may call env_keys, also in a replay", an_app_may_call_env_keys},
 	CU_TEST_INFO_NULL,
 };

@@ -46,7 +46,9 @@ static void stage_open(const struct app *app)
 	CU_ASSERT_PTR_NOT_NULL_FATAL(stage.world);
 	world_begin(stage.world, &stage.setup, &stage.above);
 	world_audit_begin(stage.world, &stage.audit, 0);
-	question_begin(stage.world, (struct question){"a test's", app->name, NULL, true, 0});
+	question_begin(
+		stage.world,
+		(struct question){.function = "a test's", .of = app->name, .takes_memory = true});
 }
 
 /* Carries one operation out, and tells it. */

@@ -324,13 +324,15 @@ void question_guard(struct world *world, const char *function, const char *of,
 {
 	struct outside *outside = world->outside;
 
-	/* A call from a node's callback is part of that callback, and shares its time limit. */
-	if (outside->question.function && outside->question.process &&
-	    (!process || process == outside->question.process)) {
+	/* A call from a callback is part of that callback, and shares its time limit. */
+	if (outside->question.function) {
 		outside->question.nested++;
+		outside->question.nested_function = function;
+		outside->question.nested_app = of;
 		return;
 	}
-	outside->question = (struct question){function, of, process, takes_memory, 0};
+	outside->question = (struct question){
+		.function = function, .of = of, .process = process, .takes_memory = takes_memory};
 	outside->effects_max = 0;
 	outside->calls++;
 	outside->here->function = function;
@@ -472,9 +474,11 @@ static void place_text(const struct world *world, const struct process *accused,
 
 	if (question->function && !strcmp(question->function, "inspector"))
 		used = snprintf(text, PLACE_TEXT_MAX, "in inspector %.40s", question->of);
+	else if (question->function && accused && question->of != accused->protocol->name)
+		used = snprintf(text, PLACE_TEXT_MAX, "in %s of app %.40s", question->function,
+				question->of);
 	else if (question->function)
-		used = snprintf(text, PLACE_TEXT_MAX, accused ? "in %s of app %.40s" : "in %s",
-				question->function, question->of);
+		used = snprintf(text, PLACE_TEXT_MAX, "in %s", question->function);
 	if (!outside->in_handler && !question->function)
 		snprintf(text, PLACE_TEXT_MAX, "in an earlier handler");
 	if (!outside->in_handler)
@@ -493,6 +497,13 @@ static void tell_failed(struct world *world, enum failure_kind kind, const char 
 	struct protocol_crash crash = {.kind = kind, .strayed = outside->strayed};
 	char place[PLACE_TEXT_MAX] = "", what[GUARD_HOW_MAX + PLACE_TEXT_MAX + 100];
 
+	/* The caller keeps the blame for a hang, because its limit may expire in any nested call.
+	 */
+	if (outside->question.function && outside->question.nested && kind != FAILURE_HANG) {
+		outside->question.function = outside->question.nested_function;
+		outside->question.of = outside->question.nested_app;
+		outside->invariant = NULL;
+	}
 	crash_set_subject(&crash, world, detail);
 	place_text(world, accused, place);
 	if (!outside->invariant && accused && world_machine_model(world, accused->id)->own_files &&

@@ -126,7 +126,8 @@ uint64_t invariant_guard_inspect(struct invariant_guard *guard, process_id node,
 	struct outside *outside = guard->world->outside;
 	const char *name = outside->invariant;
 
-	outside->invariant = NULL; /* A crash in the inspector is the protocol's. */
+	/* The inspector is not part of the invariant: its crash or hang is the protocol's. */
+	outside->invariant = outside->question.function = NULL;
 	uint64_t value = inspector_value(world_process(guard->world, node), inspector);
 
 	outside->invariant = name;
