@@ -101,22 +101,29 @@ static void conclude(struct theatre *theatre, const struct workload_finding *fin
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
 		return;
 	}
-	if (finding->legality != UNDECIDED)
+	/* A stall is the last anomaly of watches in the table, so it hides no other. */
+	const bool ignores_stall = theatre->scenario->safety_only && finding->legality == ILLEGAL &&
+				   finding->first == WORKLOAD_WATCH_STALLED;
+	const enum legality legality = !ignores_stall            ? finding->legality
+				       : finding->lacks_evidence ? UNDECIDED
+								 : LEGAL;
+
+	if (legality != UNDECIDED)
 		check_count(world, JUDGE_WORKLOAD_PROPERTY,
 			    finding->comparisons ? finding->comparisons : 1);
-	if (finding->legality == ILLEGAL)
+	if (legality == ILLEGAL)
 		report(theatre, finding);
 	else if (theatre->lagging_read && !theatre->scenario->safety_only)
 		report_lag(theatre);
-	else if (finding->legality == UNDECIDED && (result->interrupted || result->cut_short))
+	else if (legality == UNDECIDED && (result->interrupted || result->cut_short))
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
-	else if (finding->legality == UNDECIDED && may_lack_final_reads(theatre))
+	else if (legality == UNDECIDED && may_lack_final_reads(theatre))
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY,
 			      "the cluster did not have to serve the final reads");
-	else if (finding->legality == UNDECIDED && finding->lacks_evidence)
+	else if (legality == UNDECIDED && finding->lacks_evidence)
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY,
 			      "too few operations succeeded to show a violation");
-	else if (finding->legality == UNDECIDED)
+	else if (legality == UNDECIDED)
 		check_unknown(world, JUDGE_WORKLOAD_PROPERTY, finding->reason);
 }
 

@@ -94,6 +94,15 @@ static void a_run_without_a_change_is_inconclusive(void)
 	shell_end();
 }
 
+static void safety_only_accepts_a_stall_but_no_gap(void)
+{
+	begin();
+	EQUAL(ordeal(RUN " --set run.safety_only=true", "watches", "stalls"), 0);
+	EQUAL(ordeal(RUN " --set run.safety_only=true", "watches", "skips"), 1);
+	CONTAINS(shell_out(), "watch-gap");
+	shell_end();
+}
+
 static void damage_does_not_excuse_a_lost_value(void)
 {
 #define DAMAGE                                                                                     \
@@ -127,6 +136,7 @@ CU_TestInfo watch_workloads_tests[] = {
 	{"the correct server holds under faults", the_correct_server_holds_under_faults},
 	{"each flaw is violated with its anomaly", each_flaw_has_its_anomaly},
 	{"a run without a change is inconclusive", a_run_without_a_change_is_inconclusive},
+	{"safety_only accepts a stall, but no gap", safety_only_accepts_a_stall_but_no_gap},
 	{"damage does not excuse a lost value", damage_does_not_excuse_a_lost_value},
 	{"fuzzing passes the correct server, and minimizes a flaw",
 	 fuzzing_passes_the_correct_server_and_minimizes_a_flaw},

@@ -35,7 +35,7 @@ struct workload_finding {
 	enum legality legality;
 	uint64_t comparisons;     /* Results that would have shown a lost or wrong update. */
 	char reason[TROUBLE_MAX]; /* One sentence, for any legality. */
-	bool lacks_evidence;      /* If UNDECIDED: too few operations succeeded to show anything. */
+	bool lacks_evidence;      /* Too few operations succeeded for a pass. */
 	enum workload_anomaly first; /* If ILLEGAL: the first anomaly with a count. */
 	struct workload_violation violations[WORKLOAD_ANOMALIES];
 	struct trouble missing_result; /* A response whose missing result limits the check. */

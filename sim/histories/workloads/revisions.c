@@ -536,13 +536,14 @@ static void check_presence(struct revisions *revisions, const struct change *del
 						    deletion->revision - 1);
 	struct workload_violation *violation;
 
-	if (latest && is_deletion(latest) &&
+	if ((!latest || is_deletion(latest)) &&
 	    !may_be_rewritten(revisions, deletion->key, deletion->witness) &&
 	    (violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, deletion->witness,
-					 latest->witness)))
+					 latest ? latest->witness : NULL)))
 		workload_describe(violation,
 				  "a deletion in revision %" PRId64 " found its key, despite %s",
-				  deletion->revision, change_text_of(latest).text);
+				  deletion->revision,
+				  latest ? change_text_of(latest).text : "no earlier write");
 }
 
 /* A deletion that found no key has read its absence. */
@@ -579,7 +580,9 @@ static void check_read(struct revisions *revisions, const struct recorded_call *
 					      : latest_change(revisions, read.key, revision);
 	struct workload_violation *violation;
 
-	revisions->check->finding->comparisons++;
+	/* A pass needs a read of a key that has changed. */
+	if (latest_change(revisions, read.key, revision))
+		revisions->check->finding->comparisons++;
 	if (latest && (is_deletion(&read) || latest->revision > read.revision)) {
 		violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, call,
 					    latest->witness);
@@ -629,7 +632,6 @@ static void check_order(struct revisions *revisions, const struct recorded_call 
 					  : revisions->highest[call - recording->calls];
 	int64_t least = revisions->highest[earlier - recording->calls];
 
-	revisions->check->finding->comparisons++;
 	if (change->writer ? revision > least : revision >= least)
 		return;
 	struct workload_violation *violation = workload_report(
@@ -704,8 +706,6 @@ static bool check_revisions(struct workload_check *check)
 	struct revisions revisions = {.check = check};
 	bool valid = revisions_check(&revisions);
 
-	if (!revisions.by_revision.count) /* Reads of an empty store are no evidence. */
-		check->finding->comparisons = 0;
 	workload_verified(check, "the revisions order all operations, and agree with real time");
 	revisions_free(&revisions);
 	return valid;

@@ -281,7 +281,6 @@ static bool check_poll(struct cursor *cursor)
 		const struct datum *progress = record_member(notification, "progress");
 		const struct datum *compacted = record_member(notification, "compacted");
 
-		cursor->watches->revisions.check->finding->comparisons++;
 		if (progress && progress->kind == DATUM_NUMBER) {
 			pass(cursor, progress->number);
 		} else if (compacted && compacted->kind == DATUM_NUMBER) {
@@ -358,11 +357,10 @@ static bool check_watches(struct workload_check *check)
 	if (valid) {
 		watches.split = array_new(watches.revisions.by_revision.count + 1, sizeof(bool));
 		find_compactions(&watches);
-		check->finding->comparisons = 0; /* A pass needs a notification. */
 		check_polls(&watches);
-		/* Progress notifications from an empty store are no evidence. */
-		if (!watches.revisions.by_revision.count && !watches.cancellations)
-			check->finding->comparisons = 0;
+		/* A pass needs an event. In lossy-watches, even an empty store can have one. */
+		check->finding->comparisons = watches.revisions.by_revision.count ? watches.events
+										  : 0;
 		workload_statistic(check, "events", watches.events);
 		workload_statistic(check, "cancellations", watches.cancellations);
 		workload_verified(check,
