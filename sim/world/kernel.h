@@ -57,7 +57,8 @@ struct question {
 	struct process *process; /* NULL: no process is asked */
 	bool takes_memory;       /* it may call env_alloc */
 	unsigned nested; /* App calls in progress that it made, for example through env_keys. */
-	const char *nested_function, *nested_app; /* The latest such call. */
+	const char *nested_function, *nested_app; /* The outermost such call. */
+	unsigned first_tick;                      /* `callback_ticks` when `function` began. */
 };
 
 /* What a close look compares: see zones.c. */

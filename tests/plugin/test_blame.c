@@ -70,7 +70,9 @@ static void an_app_may_call_env_keys(void)
 	} cases[] = {
 		{IN_APPLY(KEYS "env_free(env, env_alloc(env, 8));"), "linearizab", 0},
 		{IN_RESTORE(KEYS "__builtin_trap();"), "or trap), in restore", 1},
-		{IN_RESTORE("for (;;)" KEYS), "within 1 s of CPU time, in restore", 1},
+		{IN_RESTORE("for (;;)" KEYS), "within 3 s of CPU time, in restore", 1},
+		{IN_APPLY(KEYS) "/^\tkeys.0. = 0;/i if (size > 16) for (;;);",
+		 "within 1 s of CPU time, in keys of app tally", 1},
 		{IN_APPLY(KEYS) "/^\tkeys.0. = 0;/i if (size > 16) return 17;",
 		 "n1 returned 17 keys, but the limit is 16, in keys of app tally", 1},
 	};
@@ -106,7 +108,7 @@ static void who_is_asked_to_look_only_looks(void)
 		{"uint64_t c[8] = {0}, k[16], w; env_keys(env, c, 64, k, &w); __builtin_trap();",
 		 "n1 crashed with SIGILL"},
 		{"for (uint64_t c[8] = {0}, k[16], w;;) env_keys(env, c, 64, k, &w);",
-		 "n1 did not return within 1 s of"},
+		 "n1 did not return within 3 s of"},
 	};
 	char front[600];
 

@@ -67,7 +67,7 @@ static const struct limit protocol_limits[] = {
 	{"handler time", HANDLER_SECONDS, " s",
 	 "CPU time of one handler call (`protocol-crashed`)"},
 	{"total callback time", CALLBACK_TOTAL_SECONDS, " s",
-	 "CPU time of one handler call or invariant check, including the app functions and "
+	 "CPU time of one handler call or other callback, including the app functions and "
 	 "inspectors that it calls (`protocol-crashed`)"},
 	{"node memory", MEMORY_MAX, NULL,
 	 "memory that one node holds from `env_alloc` (`protocol-crashed`)"},

@@ -174,11 +174,16 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 		abort();
 }
 
-void guard_check_total_time(struct world *world)
+static void check_time_since(struct world *world, unsigned first_tick)
 {
-	if (unlikely(world->outside->callback_ticks > TOTAL_TICKS))
+	if (unlikely(world->outside->callback_ticks - first_tick > TOTAL_TICKS))
 		fail_run(world, FAILURE_HANG, "cpu-time", "did not return within %d s of CPU time",
 			 CALLBACK_TOTAL_SECONDS);
+}
+
+void guard_check_total_time(struct world *world)
+{
+	check_time_since(world, 0);
 }
 
 /* A stack that has overflown has no room for a signal's handler. */
@@ -319,20 +324,48 @@ void handler_over(struct world *world, struct process *process)
 	}
 }
 
+/* A call from a callback has its own time limit, and also counts toward its caller's total. */
+static void begin_nested(struct world *world, const char *function, const char *app,
+			 const struct process *process)
+{
+	struct outside *outside = world->outside;
+
+	if (outside->question.nested++)
+		return;
+	outside->question.nested_function = function;
+	outside->question.nested_app = app;
+	outside->calls++;
+	if (process && outside->invariant)
+		library_enter(world, process);
+}
+
+static void end_nested(struct world *world)
+{
+	struct outside *outside = world->outside;
+
+	assert(outside->question.nested);
+	if (--outside->question.nested)
+		return;
+	outside->calls++;
+	if (outside->invariant)
+		library_nobody();
+	check_time_since(world, outside->question.first_tick);
+}
+
 void question_guard(struct world *world, const char *function, const char *of,
 		    struct process *process, bool takes_memory)
 {
 	struct outside *outside = world->outside;
 
-	/* A call from a callback is part of that callback, and shares its time limit. */
 	if (outside->question.function) {
-		outside->question.nested++;
-		outside->question.nested_function = function;
-		outside->question.nested_app = of;
+		begin_nested(world, function, of, process);
 		return;
 	}
-	outside->question = (struct question){
-		.function = function, .of = of, .process = process, .takes_memory = takes_memory};
+	outside->question = (struct question){.function = function,
+					      .of = of,
+					      .process = process,
+					      .takes_memory = takes_memory,
+					      .first_tick = outside->callback_ticks};
 	outside->effects_max = 0;
 	outside->calls++;
 	outside->here->function = function;
@@ -346,7 +379,7 @@ void question_answered(struct world *world)
 	struct outside *outside = world->outside;
 
 	if (outside->question.function && outside->question.nested) {
-		outside->question.nested--;
+		end_nested(world);
 		return;
 	}
 	outside->question.function = NULL;
@@ -469,12 +502,13 @@ static void place_text(const struct world *world, const struct process *accused,
 {
 	const struct outside *outside = world->outside;
 	const struct question *question = &outside->question;
+	const struct app *app = accused ? world->groups[accused->group].app : NULL;
 	char handler[HANDLER_TEXT_MAX];
 	int used = 0;
 
 	if (question->function && !strcmp(question->function, "inspector"))
 		used = snprintf(text, PLACE_TEXT_MAX, "in inspector %.40s", question->of);
-	else if (question->function && accused && question->of != accused->protocol->name)
+	else if (question->function && app && !strcmp(question->of, app->name))
 		used = snprintf(text, PLACE_TEXT_MAX, "in %s of app %.40s", question->function,
 				question->of);
 	else if (question->function)
@@ -497,9 +531,7 @@ static void tell_failed(struct world *world, enum failure_kind kind, const char 
 	struct protocol_crash crash = {.kind = kind, .strayed = outside->strayed};
 	char place[PLACE_TEXT_MAX] = "", what[GUARD_HOW_MAX + PLACE_TEXT_MAX + 100];
 
-	/* The caller keeps the blame for a hang, because its limit may expire in any nested call.
-	 */
-	if (outside->question.function && outside->question.nested && kind != FAILURE_HANG) {
+	if (outside->question.function && outside->question.nested) {
 		outside->question.function = outside->question.nested_function;
 		outside->question.of = outside->question.nested_app;
 		outside->invariant = NULL;
