@@ -88,7 +88,8 @@ static void report_lag(struct theatre *theatre)
 		     "the nodes of a healed, idle cluster must agree within server.replica_lag");
 }
 
-static void conclude(struct theatre *theatre, const struct workload_finding *finding)
+static void conclude(struct theatre *theatre, const struct workload_checker *checker,
+		     const struct workload_finding *finding)
 {
 	struct run_result *result = theatre->result;
 	struct world *world = theatre->world;
@@ -117,6 +118,8 @@ static void conclude(struct theatre *theatre, const struct workload_finding *fin
 		report_lag(theatre);
 	else if (legality == UNDECIDED && (result->interrupted || result->cut_short))
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
+	else if (legality == UNDECIDED && finding->lacks_evidence && checker->no_evidence)
+		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, checker->no_evidence);
 	else if (legality == UNDECIDED && may_lack_final_reads(theatre))
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY,
 			      "the cluster did not have to serve the final reads");
@@ -164,7 +167,7 @@ void maelstrom_check_history(struct theatre *theatre)
 	else if (!workload_check(checker, &recording, true, &finding, &trouble))
 		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, trouble.text);
 	else
-		conclude(theatre, &finding);
+		conclude(theatre, checker, &finding);
 	recording_free(&recording);
 	free(text);
 }

@@ -89,8 +89,11 @@ static void a_run_without_a_change_is_inconclusive(void)
 	begin();
 	for (size_t i = 0; i < sizeof(workloads) / sizeof(workloads[0]); i++) {
 		EQUAL(ordeal(RUN " --set 'workload.mix={read: 100%}'", workloads[i], "none"), 3);
-		CONTAINS(shell_out(), "too few operations succeeded");
+		CONTAINS(shell_out(), i ? "no watch delivered" : "no client read");
 	}
+	EQUAL(ordeal("fuzz --jobs 1 --runs 2 --set 'workload.mix={read: 100%}'", "watches", "none"),
+	      0);
+	CONTAINS(shell_err(), "no run exercised workload-property");
 	shell_end();
 }
 
@@ -100,6 +103,21 @@ static void safety_only_accepts_a_stall_but_no_gap(void)
 	EQUAL(ordeal(RUN " --set run.safety_only=true", "watches", "stalls"), 0);
 	EQUAL(ordeal(RUN " --set run.safety_only=true", "watches", "skips"), 1);
 	CONTAINS(shell_out(), "watch-gap");
+	shell_end();
+}
+
+static void a_stall_does_not_affect_the_next_run(void)
+{
+	begin();
+	EQUAL(shell("sed 's/^name: .*/name: correct/' "
+		    "\"$HERE/tests/selftest/programs/watch_server.yaml\" > correct.yaml"),
+	      0);
+	EQUAL(ordeal("fuzz --jobs 1 --runs 8 --set run.duration=800ms --shrink-budget 1 "
+		     "correct.yaml",
+		     "watches", "stalls"),
+	      1);
+	CONTAINS(shell_out(), "watch-stalled");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "final-states-differ"));
 	shell_end();
 }
 
@@ -125,6 +143,7 @@ static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 	EQUAL(ordeal(getenv("TEST_ALL") ? "fuzz --jobs 1 --runs 60" : "fuzz --jobs 1 --runs 3",
 		     "watches", "none"),
 	      0);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "no run exercised"));
 	if (getenv("TEST_ALL")) {
 		EQUAL(ordeal("fuzz --jobs 1 --runs 20 --fail-fast", "watches", "repeats"), 1);
 		CONTAINS(shell_out(), "minimized");
@@ -137,6 +156,7 @@ CU_TestInfo watch_workloads_tests[] = {
 	{"each flaw is violated with its anomaly", each_flaw_has_its_anomaly},
 	{"a run without a change is inconclusive", a_run_without_a_change_is_inconclusive},
 	{"safety_only accepts a stall, but no gap", safety_only_accepts_a_stall_but_no_gap},
+	{"a stall does not affect the next run", a_stall_does_not_affect_the_next_run},
 	{"damage does not excuse a lost value", damage_does_not_excuse_a_lost_value},
 	{"fuzzing passes the correct server, and minimizes a flaw",
 	 fuzzing_passes_the_correct_server_and_minimizes_a_flaw},

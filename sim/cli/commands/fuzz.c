@@ -20,6 +20,7 @@
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
+#include "sim/scenario/maelstrom.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/sometimes.h"
@@ -286,6 +287,20 @@ static void warn_of_few_runs(const struct settings *settings, const struct fuzz 
 			    each * options->jobs);
 }
 
+/* A single run may lack evidence, but a whole search without any has tested no consistency. */
+static void warn_of_unchecked_workload(const struct fuzz_options *options,
+				       const struct fuzz *result)
+{
+	bool recorded = false;
+
+	for (unsigned i = 0; i < options->frame_count; i++)
+		recorded |= maelstrom_is_recorded(options->frames[i]);
+	if (recorded && result->runs && !result->finding_count &&
+	    !result->judged[JUDGE_WORKLOAD_PROPERTY])
+		complain_of("warning: no run exercised workload-property, so consistency was not "
+			    "checked; `ordeal run --verbose` prints the reason for one run");
+}
+
 static int search(struct settings *settings, struct fuzz *result)
 {
 	struct fuzz_options *options = &settings->fuzz;
@@ -318,6 +333,7 @@ static int search(struct settings *settings, struct fuzz *result)
 					 coverage_report_end(settings->lcov, prints_text));
 	known_report_unused(options->known);
 	warn_of_few_runs(settings, result);
+	warn_of_unchecked_workload(options, result);
 	if (!reports->allow_unknown && is_incomplete(result))
 		result->status = gravest(result->status, STATUS_INCONCLUSIVE);
 	int found = report_found(reports, options, result);

@@ -213,7 +213,9 @@ bool workload_check(const struct workload_checker *checker, const struct recordi
 	finding->lacks_evidence = finding->legality == UNDECIDED;
 	valid = valid && checker->check(&check);
 	if (from_maelstrom && !finding->comparisons && finding->legality == LEGAL) {
-		workload_undecided(&check, "no result could have shown a violation");
+		workload_undecided(&check, "%s",
+				   checker->no_evidence ? checker->no_evidence
+							: "no result could have shown a violation");
 		finding->lacks_evidence = true;
 	}
 	conclude(finding);

@@ -58,6 +58,7 @@ struct workload_checker {
 	bool needs_name;  /* Other histories have its operations too, so it is never guessed. */
 	bool limits_wait; /* It decides how long final reads may show the member "unseen". */
 	const char *passed, *violated; /* The verdicts. */
+	const char *no_evidence; /* Why a history has no comparisons, or NULL for a general text. */
 	bool (*check)(struct workload_check *check);
 };
 

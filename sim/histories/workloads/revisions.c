@@ -511,35 +511,41 @@ static void explain_deletions(struct revisions *revisions)
 
 /* ---- Reads and real time --------------------------------------------------------------------- */
 
-/* Returns whether a write with an unknown outcome may have set the key before `call` returned. */
-static bool may_be_rewritten(const struct revisions *revisions, int64_t key,
-			     const struct recorded_call *call)
+/* Returns whether a write whose revision is unknown may have set the key before its deletion. */
+static bool may_be_rewritten(const struct revisions *revisions, const struct change *deletion,
+			     const struct change *firsts)
 {
 	static const struct datum least = {.kind = DATUM_NUMBER, .number = INT64_MIN};
 	const struct changes *requested = &revisions->requested;
-	size_t i = rank(requested, (struct change){.key = key, .value = &least}, order_by_value,
-			false);
+	size_t i = rank(requested, (struct change){.key = deletion->key, .value = &least},
+			order_by_value, false);
 
-	for (; i < requested->count && requested->items[i].key == key; i++)
-		if (requested->items[i].witness->answer == ANSWER_UNKNOWN &&
-		    requested->items[i].witness->invoked < call->returned)
+	for (; i < requested->count && requested->items[i].key == deletion->key; i++) {
+		const struct recorded_call *write = requested->items[i].witness;
+
+		if (!firsts[write - revisions->check->recording->calls].writer &&
+		    write->invoked < deletion->witness->returned)
 			return true;
+	}
 	return false;
 }
 
 /* A deletion that removed a key has read its presence. */
-static void check_presence(struct revisions *revisions, const struct change *deletion)
+static void check_presence(struct revisions *revisions, const struct change *deletion,
+			   const struct change *firsts)
 {
 	if (deletion->revision <= 0)
 		return;
 	const struct change *latest = latest_change(revisions, deletion->key,
 						    deletion->revision - 1);
-	struct workload_violation *violation;
 
-	if ((!latest || is_deletion(latest)) &&
-	    !may_be_rewritten(revisions, deletion->key, deletion->witness) &&
-	    (violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, deletion->witness,
-					 latest ? latest->witness : NULL)))
+	if ((latest && !is_deletion(latest)) || may_be_rewritten(revisions, deletion, firsts))
+		return;
+	struct workload_violation *violation = workload_report(
+		revisions->check, deletion->writer ? WORKLOAD_WRONG_READ : WORKLOAD_WRONG_EVENT,
+		deletion->witness, latest ? latest->witness : NULL);
+
+	if (violation)
 		workload_describe(violation,
 				  "a deletion in revision %" PRId64 " found its key, despite %s",
 				  deletion->revision,
@@ -555,8 +561,6 @@ static void check_deletions(struct revisions *revisions, const struct recorded_c
 		const struct change *present;
 		struct workload_violation *violation;
 
-		if (is_deletion(&request) && may_delete(call, request.key))
-			check_presence(revisions, &request);
 		if (is_deletion(&request) && !may_delete(call, request.key) &&
 		    (present = revisions_find_presence(revisions, request.key, revision, call)) &&
 		    (violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, call,
@@ -688,6 +692,9 @@ bool revisions_check(struct revisions *revisions)
 	sort(&revisions->by_key, order_by_key);
 	explain_deletions(revisions);
 	check_calls(revisions, firsts);
+	for (size_t i = 0; i < revisions->by_revision.count; i++)
+		if (is_deletion(&revisions->by_revision.items[i]))
+			check_presence(revisions, &revisions->by_revision.items[i], firsts);
 	workload_statistic(revisions->check, "changes", revisions->by_revision.count);
 	free(firsts);
 	return true;
@@ -717,5 +724,6 @@ const struct workload_checker checker_of_revisions = {
 	.needs_name = true,
 	.passed = "valid",
 	.violated = "invalid",
+	.no_evidence = "no client read a changed key",
 	.check = check_revisions,
 };

@@ -197,6 +197,8 @@ static void check_events(struct cursor *cursor, const struct datum *events)
 	for (uint32_t i = 0; i < events->size; i++) {
 		const struct change event = revisions_read_event(&events->items[i], NULL);
 
+		if (index_of(&cursor->watches->revisions, &event) != SIZE_MAX)
+			cursor->watches->revisions.check->finding->comparisons++;
 		if (event.revision > cursor->poll.delivered)
 			cursor->poll.delivered = event.revision;
 		if (!is_watched(cursor, &event) &&
@@ -357,10 +359,8 @@ static bool check_watches(struct workload_check *check)
 	if (valid) {
 		watches.split = array_new(watches.revisions.by_revision.count + 1, sizeof(bool));
 		find_compactions(&watches);
+		check->finding->comparisons = 0; /* A pass needs a delivered change. */
 		check_polls(&watches);
-		/* A pass needs an event. In lossy-watches, even an empty store can have one. */
-		check->finding->comparisons = watches.revisions.by_revision.count ? watches.events
-										  : 0;
 		workload_statistic(check, "events", watches.events);
 		workload_statistic(check, "cancellations", watches.cancellations);
 		workload_verified(check,
@@ -380,6 +380,7 @@ const struct workload_checker checker_of_watches = {
 	.needs_name = true,
 	.passed = "valid",
 	.violated = "invalid",
+	.no_evidence = "no watch delivered a change",
 	.check = check_watches,
 };
 
@@ -389,5 +390,6 @@ const struct workload_checker checker_of_lossy_watches = {
 	.needs_name = true,
 	.passed = "valid",
 	.violated = "invalid",
+	.no_evidence = "no watch delivered a change",
 	.check = check_watches,
 };
