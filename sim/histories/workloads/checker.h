@@ -33,9 +33,9 @@ struct workload_violation {
 /* It points into the recording, and owns nothing. */
 struct workload_finding {
 	enum legality legality;
-	uint64_t comparisons;     /* Results that would have shown a lost or wrong update. */
-	char reason[TROUBLE_MAX]; /* One sentence, for any legality. */
-	bool lacks_evidence;      /* Too few operations succeeded for a pass. */
+	uint64_t comparisons;        /* Results that would have shown a lost or wrong update. */
+	char reason[TROUBLE_MAX];    /* One sentence, for any legality. */
+	bool lacks_evidence;         /* Too few operations succeeded for a pass. */
 	enum workload_anomaly first; /* If ILLEGAL: the first anomaly with a count. */
 	struct workload_violation violations[WORKLOAD_ANOMALIES];
 	struct trouble missing_result; /* A response whose missing result limits the check. */
