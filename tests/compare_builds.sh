@@ -1,7 +1,7 @@
 #!/bin/sh
 # Shows that a change of structure leaves behaviour unchanged; see tests/README.md.
 #
-#     tests/compare_builds.sh BEFORE AFTER [runs] [servers] [wire] [histories] [speed]
+#     tests/compare_builds.sh BEFORE AFTER [runs] [searches] [servers] [wire] [histories] [speed]
 #
 # BEFORE and AFTER are two `ordeal` commands. The default is every part. Run this in the top folder
 # of the tree. The outputs of each command stay in build/compare, and are reused while the command
@@ -12,7 +12,7 @@ export LC_ALL=C
 [ $# -ge 2 ] || { echo "usage: $0 BEFORE AFTER [PART...]" >&2 && exit 2; }
 before=$(realpath "$1") after=$(realpath "$2")
 shift 2
-parts='runs servers wire histories speed'
+parts='runs searches servers wire histories speed'
 # shellcheck disable=SC2086 # The variable holds several words.
 [ $# != 0 ] || set -- $parts
 work=build/compare
@@ -45,7 +45,40 @@ scenarios() {
 
 runs() {
 	# shellcheck disable=SC2046 # The names have no spaces.
-	scenarios 1..3 $(find scenarios -name '*.yaml' | grep -vE '^scenarios/(servers|external|foreign)/')
+	scenarios 1..3 $(find scenarios -name '*.yaml' |
+		grep -vE '^scenarios/(bugs|servers|external|foreign)/')
+}
+
+# search ARGUMENT...: prints the command's report and exit status.
+search() {
+	echo "\$ ordeal $*"
+	"$ordeal" "$@" --jobs 1 2>&1 || echo "exit status $?"
+}
+
+# Prints the results of each search command for the scenario in the current folder.
+search_all() {
+	search run s.yaml --no-plots --quiet
+	search fuzz s.yaml --runs 6 --shrink-budget 300 --json
+	search shrink s.yaml --shrink-budget 300
+	search sweep s.yaml --vary network.default.latency=1ms,2ms --seeds 1..2 --no-plots
+	search zoo s.yaml --streams 2
+	find . -name runs.csv -o -path './found/*.yaml' | sort | xargs -r tail -v -n +1
+}
+
+searches() {
+	prepare=$PWD/tests/search/programs/prepare.sh
+	for system in builtin-correct builtin-violated plugin-correct plugin-crashes plugin-freed \
+		plugin-overflow node-correct node-exit node-random server-none server-exits \
+		intrusive-checksum intrusive-disarm intrusive-random; do
+		rm -rf "$scratch"
+		mkdir -p "$scratch"
+		(cd "$scratch" && "$prepare" "${system%-*}" "${system#*-}" && search_all) >"$work/log.txt"
+		# Of a random program, only the statuses and the finding IDs are reproducible.
+		case $system in
+		*-random) grep -E '^(\$|exit status)|"finding":' "$work/log.txt" ;;
+		*) sed "s|$ordeal|ordeal|" "$work/log.txt" ;;
+		esac >"$record/$system.txt"
+	done
 }
 
 servers() {
@@ -93,21 +126,36 @@ speed() {
 	VALUES=/dev/null tests/bench/instructions.sh check "$ordeal" "$record/counts" >/dev/null
 }
 
+# Prints the files and folders that the part $1 reads.
+inputs() {
+	case $1 in
+	runs | servers) echo scenarios ;;
+	searches) echo tests/search/programs tests/external/server.sh tests/selftest/programs/flaw.h \
+		tests/selftest/programs/stalling_server.c tests/supervisor/servers/intrusive.c ;;
+	wire) echo tests/maelstrom/programs ;;
+	histories) echo tests/data/histories tests/compat/samples ;;
+	speed) echo scenarios tests/bench/instructions.sh tests/bench/instructions.tsv ;;
+	*) echo "unknown part '$1'; accepted: $parts" >&2 && exit 2 ;;
+	esac
+}
+
 # Prints the folder with the outputs of the command $1 for the part $2.
 outputs() {
 	ordeal=$1
-	record=$work/$2-$({ cat "$ordeal" "$0" && git ls-files -s scenarios tests/data/histories \
-		tests/compat tests/maelstrom/programs; } | sha256sum | cut -c 1-12)
+	paths=$(inputs "$2")
+	# shellcheck disable=SC2086 # The variable holds several words.
+	record=$work/$2-$({ cat "$ordeal" "$0" &&
+		find $paths -type f ! -name '*.md' -exec sha256sum {} + | sort; } | sha256sum | cut -c 1-12)
 	if [ ! -e "$record/complete" ]; then
 		rm -rf "$record"
 		mkdir -p "$record"
 		case $2 in
 		runs) runs ;;
+		searches) searches ;;
 		servers) servers ;;
 		wire) wire ;;
 		histories) histories ;;
 		speed) speed ;;
-		*) echo "unknown part '$2'; accepted: $parts" && exit 2 ;;
 		esac >&2
 		touch "$record/complete"
 	fi

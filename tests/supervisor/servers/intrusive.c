@@ -78,15 +78,27 @@ static void check_own_code(char **arguments)
 		require(before[i] == code[i]);
 }
 
-/* Prints a random bit that the supervisor cannot hide, if the code has not been patched. */
-static void toss_coin(char **arguments)
+/* Returns a random number that the supervisor cannot hide. */
+static unsigned hardware_random(void)
 {
 	static const unsigned char sample[] = {0x0f, 0xc7, 0xf0, 0xc3}; /* rdrand eax; ret */
 	void *code = mmap(NULL, PAGE, PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
-	check_own_code(arguments);
 	memcpy(code, sample, sizeof(sample));
-	printf("%u\n", ((unsigned (*)(void))code)() & 1);
+	return ((unsigned (*)(void))code)();
+}
+
+/* Prints a random bit, if the code has not been patched. */
+static void toss_coin(char **arguments)
+{
+	check_own_code(arguments);
+	printf("%u\n", hardware_random() & 1);
+}
+
+static void print_random(char **arguments)
+{
+	(void)arguments;
+	printf("%08x\n", hardware_random());
 }
 
 /* The number of the call changes between the executions. */
@@ -244,7 +256,7 @@ int main(int count, char **arguments)
 		       {"take", take_addresses},     {"maps", list_mappings},
 		       {"files", replace_files},     {"spin", spin},
 		       {"pointers", pass_pointers},  {"reserve", reserve_everything},
-		       {"coin", toss_coin}};
+		       {"coin", toss_coin},          {"random", print_random}};
 
 	for (size_t i = 0; count > 1 && i < sizeof(actions) / sizeof(*actions); i++)
 		if (strcmp(arguments[1], actions[i].name) == 0)
