@@ -43,9 +43,16 @@ GENERATED := plots.c digest.c viewer.c sql_client.c
 # Directories of sim/ whose code runs before or after a simulation. They gain little from LTO.
 COLD      := base cli histories plugin results scenario search transactions
 
-all: $(BUILD)/ordeal ## build the command, build/ordeal
+all: $(BUILD)/ordeal ## build the fully optimized command, build/ordeal
 
 # ---- Building ------------------------------------------------------------------------------------
+
+# Reports the first file that the variant $(1) compiles in each folder. $(2) is the file.
+folder_of = $(if $(filter sim/%,$(1)),sim/$(word 2,$(subst /, ,$(1))),$(firstword $(subst /, ,$(1))))
+FOLDERS  := $(sort $(foreach file,$(SOURCES),$(call folder_of,$(file))))
+progress  = $(foreach folder,$(filter-out $($(1)_STARTED),$(call folder_of,$(2))), \
+	$(eval $(1)_STARTED += $(folder))$(info $(1): compiling $(folder)$(shell printf '%s\n' $(FOLDERS) | \
+		awk '$$0 == "$(folder)" { print " (" NR " of $(words $(FOLDERS)))" }')))
 
 # A build variant in $(BUILD)/NAME. $(1): name; $(2): compiler; $(3): flags; $(4): linker flags.
 # FILE_FLAGS adjusts the flags of some objects.
@@ -55,7 +62,7 @@ $(1)_COMPILE  = $(2) $$(LANGUAGE) $$(WARNINGS) $(3) $$(FILE_FLAGS)
 $(1)_LINK     = $(2) $$(WARNINGS) $(3) $(4) -o $$@ $$(filter %.o,$$^) $$(LIBS) $$(LDLIBS)
 
 $(BUILD)/$(1)/%.o: %.c | $(BUILD)/configured
-	@mkdir -p $$(@D)
+	@mkdir -p $$(@D) $$(call progress,$(1),$$<)
 	@$$($(1)_COMPILE) -MMD -MP -c -o $$@ $$<
 $(GENERATED:%.c=$(BUILD)/$(1)/%.o): $(BUILD)/$(1)/%.o: $(BUILD)/%.c
 	@mkdir -p $$(@D)
@@ -68,6 +75,7 @@ $(BUILD)/$(1)/sql-client: $(SQL_CLIENT:%.c=$(BUILD)/$(1)/%.o) $(SQL_SHARED:%.c=$
 	@$$($(1)_LINK)
 $(BUILD)/$(1)/ordeal: $$($(1)_OBJECTS) $(BUILD)/$(1)/$(MAIN:.c=.o) $(BUILD)/$(1)/image.o \
 		sim/plugin/exports.list
+	@echo '$(1): linking'
 	@$$($(1)_LINK)
 .PRECIOUS: $(BUILD)/$(1)/%.o
 -include $$(shell find $(BUILD)/$(1) -name '*.d' 2>/dev/null)
@@ -77,17 +85,20 @@ endef
 ifeq ($(origin LTO),undefined)
 LTO = $(eval LTO := $$(shell sim/packaging/lto.sh $(CC) $(LDFLAGS)))$(LTO)
 endif
-RELEASE_FLAGS = $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) $(LTO)
 
 $(eval $(call variant,release,$$(CC),$$(WERROR) $$(LTO) $$(CPPFLAGS) $$(CFLAGS),$$(LDFLAGS)))
 $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%.o): \
 	FILE_FLAGS = -fno-lto $(if $(filter -O3,$(CFLAGS)),-O2)
 
-# The release build starts over if the compiler or its flags change.
-$(release_OBJECTS) $(patsubst %.c,$(BUILD)/release/%.o,$(MAIN) $(IMAGE_MAIN)): $(BUILD)/release.flags
-$(BUILD)/release.flags: FORCE | $(BUILD)/configured
-	@echo $(RELEASE_FLAGS) | cmp -s - $@ || \
-		{ echo $(RELEASE_FLAGS) > $@; echo "building Ordeal $(VERSION) with $(CC)"; }
+# The variant of make demo and make test builds quickly, and gives the same results.
+$(eval $(call variant,nolto,$$(CC),$$(WERROR) $$(CPPFLAGS) $$(CFLAGS:-O3=-O1) -fno-lto,$$(LDFLAGS)))
+
+# Both variants start over if the compiler or its flags change.
+$(foreach name,release nolto,$(eval $($(name)_OBJECTS) \
+	$(patsubst %.c,$(BUILD)/$(name)/%.o,$(MAIN) $(IMAGE_MAIN)): $(BUILD)/$(name).flags))
+$(BUILD)/release.flags $(BUILD)/nolto.flags: $(BUILD)/%.flags: FORCE | $(BUILD)/configured
+	@set -- $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS) $(if $(filter release,$*),$(LTO)); \
+		echo "$$@" | cmp -s - $@ || { echo "$$@" > $@; echo "building Ordeal $(VERSION) with $(CC)"; }
 
 $(BUILD)/configured:
 	@$(DEPENDENCIES) check build
@@ -121,9 +132,10 @@ $(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT) $(HEADERS) $(SCRIPTS) 
 	@printf '#include "sim/results/io/digest.h"\nconst char build_digest[] = "%s";\n' \
 		$$(sha256sum $^ | sha256sum | cut -c 1-16) > $@
 
-# Renaming replaces the file even while it runs.
-$(BUILD)/ordeal: $(BUILD)/release/ordeal
-	@cp $< $@.new && mv $@.new $@
+# A copy of one variant's command. Renaming replaces the file even while it runs.
+COPIED := release
+$(BUILD)/ordeal: $(BUILD)/$(COPIED)/ordeal FORCE
+	@cmp -s $< $@ || { cp $< $@.new && mv $@.new $@; }
 
 # ---- Profile-guided build ------------------------------------------------------------------------
 
@@ -192,18 +204,18 @@ coverage: $(BUILD)/ordeal-coverage ## fuzz the built-in protocols, and write out
 
 # A second make starts after the installation, so that it finds the new libraries.
 demo: deps ## run Raft, Paxos and commit protocols under faults, and plot the results
-	@$(MAKE) -s all
+	@$(MAKE) -s all COPIED=nolto
 	@reports/demo.sh $(BUILD)/ordeal out/demo
 
 examples: deps ## build four annotated runs for the trace viewer in out/examples/
-	@$(MAKE) -s all
+	@$(MAKE) -s all COPIED=nolto
 	@reports/viewer/examples.sh $(BUILD)/ordeal out/examples
 
 figures: deps ## repeat published experiments and compare the results; plots in out/figures/
 	@$(MAKE) -s all
 	@reports/figures.sh $(BUILD)/ordeal out/figures
 
-docs: $(BUILD)/ordeal ## refresh the generated tables of the manual
+docs: $(BUILD)/nolto/ordeal ## refresh the generated tables of the manual
 	@sim/docs/generate.sh $< $(MANUAL)
 
 # ---- Installing ----------------------------------------------------------------------------------

@@ -1,14 +1,16 @@
 /*
  * Runs every suite, or the suites named as arguments. ONLY_TEST=TEXT in the environment selects the
- * tests whose names contain TEXT. A test with "(TEST_ALL)" in its name is run and counted only if
- * TEST_ALL is set. The exit status is 1 if a test failed or none ran.
+ * tests whose names contain TEXT, whatever their level. Otherwise, tests above TEST_LEVEL are only
+ * counted. The exit status is 1 if a test failed or none ran, and 2 for a wrong table of levels.
  */
 #include "tests/tests.h"
 
 #include <CUnit/Basic.h>
+#include <sys/resource.h>
 
 #include "sim/external/external.h"
 #include "sim/supervisor/supervisor.h"
+#include "tests/levels.h"
 
 #define SUITE(name) extern CU_TestInfo name##_tests[];
 #include "suites.h"
@@ -90,22 +92,43 @@ static bool chosen(const char *name, int count, char **names)
 	return count == 0;
 }
 
-static bool selected(const CU_TestInfo *test)
+/* Prints the CPU time that this process and its children have used since the last call. */
+static void print_cost(void)
 {
-	const char *filter = getenv("ONLY_TEST");
+	static long long before_us;
+	long long total_us = 0;
 
-	return (!filter || strstr(test->pName, filter)) &&
-	       (getenv("TEST_ALL") || !strstr(test->pName, "(TEST_ALL)"));
+	for (int i = 0; i < 2; i++) {
+		struct rusage usage;
+
+		getrusage(i ? RUSAGE_CHILDREN : RUSAGE_SELF, &usage);
+		total_us += (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000000LL +
+			    usage.ru_utime.tv_usec + usage.ru_stime.tv_usec;
+	}
+	printf(" %lld ms, ", (total_us - before_us) / 1000);
+	before_us = total_us;
 }
 
-static bool add_suite(const char *name, const CU_TestInfo *tests)
+/* Looks up the tests of every suite, so that any run notices an outdated row of the table.
+ * tests/step.sh counts the lines that start with "DEFERRED: ". */
+static bool add_suite(const char *name, const CU_TestInfo *tests, bool is_chosen)
 {
-	CU_pSuite suite = CU_add_suite(name, NULL, NULL);
+	const char *filter = getenv("ONLY_TEST");
+	CU_pSuite suite = NULL;
 
-	for (const CU_TestInfo *test = tests; suite && test->pName; test++)
-		if (selected(test) && !CU_add_test(suite, test->pName, test->pTestFunc))
+	if (is_chosen)
+		suite = CU_add_suite_with_setup_and_teardown(name, NULL, NULL, NULL, print_cost);
+	for (const CU_TestInfo *test = tests; test->pName; test++) {
+		enum test_level level = levels_lookup(name, test->pName);
+
+		if (!is_chosen || (filter && !strstr(test->pName, filter)))
+			continue;
+		if (!filter && level > test_level())
+			printf("DEFERRED: %s\n", test->pName);
+		else if (!CU_add_test(suite, test->pName, test->pTestFunc))
 			return false;
-	return suite != NULL;
+	}
+	return true;
 }
 
 int main(int argc, char **argv)
@@ -121,15 +144,17 @@ int main(int argc, char **argv)
 
 	if (argc == 2 && !strcmp(argv[1], EXTERNAL_SUPERVISE_COMMAND))
 		return supervisor_main(); /* A test runs a server in this process. */
+	setvbuf(stdout, NULL, _IOLBF, 0);
+	if (!levels_read())
+		return 2;
 	if (CU_initialize_registry() != CUE_SUCCESS)
 		return 1;
-	for (size_t i = 0; i < sizeof(suites) / sizeof(suites[0]); i++) {
-		if (!chosen(suites[i].name, argc - 1, argv + 1))
-			continue;
-		if (!add_suite(suites[i].name, suites[i].tests))
+	for (size_t i = 0; i < sizeof(suites) / sizeof(suites[0]); i++)
+		if (!add_suite(suites[i].name, suites[i].tests,
+			       chosen(suites[i].name, argc - 1, argv + 1)))
 			return 1;
-	}
-	setvbuf(stdout, NULL, _IOLBF, 0);
+	if (!levels_all_matched())
+		return 2;
 	CU_basic_set_mode(CU_BRM_VERBOSE);
 	CU_ErrorCode status = CU_basic_run_tests();
 	bool failed = status != CUE_SUCCESS || CU_get_number_of_failures() != 0 ||

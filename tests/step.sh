@@ -1,23 +1,31 @@
 #!/bin/sh
 # Runs one step of the tests, and records its result for tests/summary.sh.
 #
-#     tests/step.sh [--require 'GROUP...'] LOG COMMAND...
+#     tests/step.sh [--require 'GROUP...'] [--timeout SECONDS] [--rerun 'ARGUMENT...'] LOG COMMAND...
 #
-# The command's output goes to LOG, and is printed only if the command fails. If a required group of
-# sim/packaging/dependencies.sh is missing, the step is skipped. Skipped tests are always printed.
+# The command's output goes to LOG, and is printed only if the command fails or exceeds the timeout.
+# If a required group of sim/packaging/dependencies.sh is missing, the step is skipped. Skipped tests
+# are always printed.
 #
-# LOG.count gets one line: the numbers of passed, failed and skipped tests, and the CPU seconds of
-# the command and its children. A step that is not a CUnit suite counts as one test.
+# LOG.count gets one line: the numbers of passed, failed and skipped tests, the CPU seconds of the
+# command and its children, and the number of deferred tests. A step that is not a CUnit suite counts
+# as one test. Until the step passes, LOG.failed holds the arguments of make that rerun it.
 set -u
-groups=
-if [ "$1" = --require ]; then
-	groups=$2
+groups='' limit=0 rerun=''
+while :; do
+	case $1 in
+	--require) groups=$2 ;;
+	--timeout) limit=$2 ;;
+	--rerun) rerun=$2 ;;
+	*) break ;;
+	esac
 	shift 2
-fi
+done
 log=$1
 shift
 mkdir -p "${log%/*}"
 unset MAKEFLAGS MAKELEVEL MFLAGS
+[ -z "$rerun" ] || echo "$rerun" >"$log.failed"
 
 status=0
 if [ "$groups" ]; then
@@ -26,8 +34,12 @@ if [ "$groups" ]; then
 	status=$?
 fi
 if [ $status = 0 ]; then
-	"$@" >"$log" 2>&1
+	# timeout starts a process group, which the terminal's signals do not reach.
+	timeout --kill-after 10 "$limit" "$@" >"$log" 2>&1 &
+	trap 'kill $! && wait; exit 130' INT TERM HUP
+	wait $!
 	status=$?
+	[ $status != 124 ] || printf '\ntimed out after %s s (STEP_TIMEOUT)\n' "$limit" >>"$log"
 elif [ "$lacking" ]; then
 	name=${log##*/steps/}
 	echo "SKIPPED: ${name%.txt} (needs $lacking)" >"$log"
@@ -43,15 +55,21 @@ seconds=$(awk -F '[ms ]+' 'NR == 2 { printf "%.1f", 60 * ($1 + $3) + $2 + $4 }' 
 awk -v status="$status" -v seconds="$seconds" '
 	$1 == "tests" && NF == 6 && $2 ~ /^[0-9]+$/ { passed = $4; failed = $5; suite = 1 }
 	/^SKIPPED: / { skipped++ }
+	/^DEFERRED: / { deferred++ }
 	END {
 		if (status && !failed) failed = 1
 		if (!status && !suite) passed = 1
-		print (passed > skipped ? passed - skipped : 0), failed + 0, skipped + 0, seconds
+		print (passed > skipped ? passed - skipped : 0), failed + 0, skipped + 0, seconds, deferred + 0
 	}' "$log" >"$log.count"
+
+# On a terminal, one line shows the latest step.
+[ ! -t 1 ] || printf '\033[K'
 if [ $status = 0 ]; then
+	rm -f "$log.failed"
 	grep -a '^SKIPPED: ' "$log"
+	[ ! -t 1 ] || printf 'passed: %.70s\r' "${rerun%% *}"
 else
-	grep -avE '^ +Test: .*passed$' "$log"
-	echo "FAILED: $log"
+	grep -avE '^ +Test: .*passed$|^DEFERRED: ' "$log"
+	echo "FAILED: $log${rerun:+ (make $rerun)}"
 fi
 exit $status

@@ -12,12 +12,14 @@ if [ "$1" = --no-skips ]; then
 	strict=1
 	shift
 fi
+[ ! -t 1 ] || printf '\033[K'
 find "$1" -name '*.count' -exec awk '{ print $4, FILENAME }' {} + | sed 's/[.]count$//' |
 	LC_ALL=C sort -rn >"$1/times.txt"
 find "$1" -name '*.count' -exec cat {} + | awk -v status="$2" -v strict=$strict '
-	{ passed += $1; failed += $2; skipped += $3 }
+	{ passed += $1; failed += $2; skipped += $3; deferred += $5 }
 	END {
 		if (status && !failed) failed = 1
+		if (deferred) printf "%d tests are deferred to a higher level; see tests/README.md\n", deferred
 		if (strict && skipped) {
 			printf "skipped tests count as failures: %d\n", skipped
 			failed += skipped

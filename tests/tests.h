@@ -33,6 +33,15 @@
 /* If it returns false, it has reported the test as skipped, or as failed for an unknown group. */
 bool test_can_run(const char *groups);
 
+/* How much runs: `make test`, `make test LEVEL=full` or `make test-all`. */
+enum test_level { LEVEL_QUICK, LEVEL_FULL, LEVEL_ALL };
+
+/* Returns the level that TEST_LEVEL names, by default the quick one. Exits if the name is unknown.
+ * To defer a whole test, list it in tests/levels.tsv instead. */
+enum test_level test_level(void);
+/* Returns the argument for the current level, such as a number of generated cases. */
+unsigned by_level(unsigned quick, unsigned full, unsigned all);
+
 /* Functions, for thousands of asserts in place would take compilers half a minute. */
 void assert_equal(long long actual, long long expected, const char *what, const char *file,
 		  unsigned line);

@@ -23,15 +23,30 @@ CHAOTIC     := $(filter %chaos.yaml,$(CORRECT))
 BASELINED   := $(shell grep -lE '^ *- baseline' $(CORRECT))
 TAPES       := $(notdir $(patsubst %/chaos.yaml,%,$(CHAOTIC:%-chaos.yaml=%)))
 
-# Runs a command as one step. A target sets REQUIRE to the optional dependency groups that it needs.
-STEP = tests/step.sh $(if $(REQUIRE),--require '$(REQUIRE)') $(BUILD)/steps/$@.txt
+# The level of the tests: quick, full or all.
+LEVEL := quick
+ifneq ($(words $(LEVEL)) $(filter quick full all,$(LEVEL)),1 $(LEVEL))
+$(error LEVEL is '$(LEVEL)'; accepted: quick, full, all)
+endif
+# Expands to the argument for the level: $(call by_level,QUICK,FULL,ALL).
+by_level = $(if $(filter quick,$(LEVEL)),$(1),$(if $(filter full,$(LEVEL)),$(2),$(3)))
+
+# The variant of the command under test: nolto or release.
+TESTED  := nolto
+COMMAND := $(BUILD)/$(TESTED)/ordeal
+
+# Runs a command as the step $(1), with the log $(2), for at most STEP_TIMEOUT seconds. A target sets
+# REQUIRE to the optional dependency groups that it needs.
+STEP_TIMEOUT ?= $(call by_level,900,1800,14400)
+step = TEST_LEVEL=$(LEVEL) tests/step.sh --timeout $(STEP_TIMEOUT) \
+       --rerun '$(1) LEVEL=$(LEVEL) TESTED=$(TESTED)' $(if $(REQUIRE),--require '$(REQUIRE)') $(2)
+STEP = $(call step,$@,$(BUILD)/steps/$@.txt)
 # Succeeds if the dependency groups $(1) are installed.
 installed = $(DEPENDENCIES) probe $(1) >/dev/null
 
-# The longest suites start first, so that no core is idle at the end. See build/times.txt.
-SLOW   := broken_programs server_workloads metrics_agree shrink supervisor_modes checkpoints manual \
-	  program_paths operator_commands server_memo server_reports servers foreign libraft
-SUITES := $(foreach suite,$(SLOW),$(filter $(suite),$(SUITES))) $(filter-out $(SLOW),$(SUITES))
+# The longest suites start first, so that no core is idle at the end.
+BY_COST := $(shell sort -rn -k $(call by_level,2,3,3) tests/costs.tsv | cut -f 1)
+SUITES  := $(filter $(SUITES),$(BY_COST)) $(filter-out $(BY_COST),$(SUITES))
 
 test-adapters:
 	@if $(call installed,libraft); then $(MAKE) -s adapters; fi
@@ -53,7 +68,7 @@ $(BUILD)/$(1)/tests/main.o: private LANGUAGE += -I$(BUILD)
 
 unit-$(1): $(patsubst %,$(1)/%,$(filter-out real_disks,$(SUITES)))
 $(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal | test-adapters
-	@ORDEAL=$(BUILD)/$(2)/ordeal tests/step.sh $(BUILD)/$(1)/suites/$$*.txt $$< $$*
+	@ORDEAL=$(BUILD)/$(2)/ordeal $$(call step,$$@,$(BUILD)/$(1)/suites/$$*.txt) $$< $$*
 $(1)/modules: $(BUILD)/$(2)/sql-client
 $(1)/sql_client: $(BUILD)/$(1)/sql-client
 .PHONY: unit-$(1) $(SUITES:%=$(1)/%)
@@ -71,21 +86,12 @@ $(eval $(call variant,msan,clang,$(SANITIZE) -fsanitize=memory))
 $(eval $(call variant,fuzzers,clang,$(SANITIZE) \
 	-fsanitize=fuzzer-no-link$(COMMA)address$(COMMA)undefined))
 $(foreach name,release gcc dev san msan fuzzers,$(eval $(call test_programs,$(name),$(name))))
-
-# An LTO link takes longer than compiling its sources again. The variant nolto therefore recompiles
-# the release build's LTO objects, shares the others, and runs its suites with the release command.
-$(eval $(call variant,nolto,$$(CC),$$(WERROR) $$(CPPFLAGS) $$(CFLAGS:-O3=-O2) -fno-lto,$$(LDFLAGS)))
-nolto_OBJECTS := $(COLD_OBJECTS) \
-		 $(filter-out $(COLD_OBJECTS:$(BUILD)/release/%=$(BUILD)/nolto/%),$(nolto_OBJECTS))
-$(nolto_OBJECTS): $(BUILD)/release.flags
-$(eval $(call test_programs,nolto,release))
+$(eval $(call test_programs,nolto,$(TESTED)))
 
 # Optimize only the code that saves more time in the tests than it costs to compile.
 $(BUILD)/dev/sim/world/%.o $(BUILD)/dev/sim/consistency/%.o: FILE_FLAGS := -O1
 $(BUILD)/gcc/tests/%.o $(BUILD)/san/tests/%.o: FILE_FLAGS := -O0
 $(foreach directory,cli histories plugin results search,$(BUILD)/san/sim/$(directory)/%.o): \
-	FILE_FLAGS := -O0
-$(foreach directory,supervisor external maelstrom explore,$(BUILD)/nolto/sim/$(directory)/%.o): \
 	FILE_FLAGS := -O0
 $(foreach name,release nolto,$(patsubst %.c,$(BUILD)/$(name)/%.o,$(filter-out $(SHARED),$(TESTS)))): \
 	FILE_FLAGS := -O0 -fno-lto
@@ -94,40 +100,39 @@ $(BUILD)/fuzzers/%.o: FILE_FLAGS := -fno-sanitize-coverage=trace-cmp,indirect-ca
 $(BUILD)/fuzzers/sim/scenario/%.o $(BUILD)/fuzzers/sim/histories/%.o: FILE_FLAGS :=
 
 $(BUILD)/suites.h: $(TESTS) | $(BUILD)/configured
-	@printf 'SUITE(%s)\n' $(SUITES) > $@
+	@printf 'SUITE(%s)\n' $(sort $(SUITES)) > $@
 
 # ---- make test -----------------------------------------------------------------------------------
-
-# The variant of the test programs. With release, they too are linked with LTO.
-TEST_VARIANT ?= nolto
 
 test-deps:
 	@$(DEPENDENCIES) install build viewer test
 all-deps:
 	@$(DEPENDENCIES) install all
 
-test: STEPS := steps
-test-all: STEPS := all-steps TEST_VARIANT=release WERROR=-Werror
+test: STEPS := steps COPIED=$(TESTED)
+test-all: STEPS := all-steps LEVEL=all TESTED=release WERROR=-Werror
 test-all: SUMMARY := --no-skips
-test: test-deps ## run all suites, all scenarios and all planted bugs
+test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs every case
 test-all: all-deps ## the checks of .ci/run, plus a third build, more seeds and longer tests
 test test-all:
-	@mkdir -p $(BUILD) && find $(BUILD) -name '*.count' -delete
+	@mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
 	@$(MAKE) -k $(STEPS); tests/summary.sh $(SUMMARY) $(BUILD) $$?
 
+retest: ## run only the failed steps again, each at its level
+	@steps=$$(find $(BUILD) -name '*.failed' -exec cat {} + 2>/dev/null); \
+	[ "$$steps" ] || { echo 'no failed step is recorded'; exit; }; \
+	find $(BUILD) -name '*.count' -delete; \
+	echo "$$steps" | xargs -L 1 $(MAKE); tests/summary.sh $(BUILD) $$?
+
 # make test. The command comes first, so that its link overlaps with other compilations.
-steps: $(BUILD)/ordeal fingerprints-$(TEST_VARIANT) canary zoo-off external-scenarios
-steps: unit-$(TEST_VARIANT) regressions third-party fingerprints-$(TEST_VARIANT)-foreign manual
+steps: $(BUILD)/ordeal canary zoo-off external-scenarios unit-nolto
+steps: fingerprints-nolto regressions third-party fingerprints-nolto-foreign manual
 
 # .ci/run runs these after make test.
 ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san fingerprints-san-foreign
 ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
 
-all-steps: export TEST_ALL := 1
-all-steps: ZOO_SEEDS := 1..20
-all-steps: ANALYSIS :=
-all-steps: ONCE := --once
 # Debian has no Consul, so its scenario runs only where the program is installed.
 all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
 # A scenario in scenarios/bugs needs the version that has the bug. These run with Debian 12's.
@@ -142,17 +147,17 @@ all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
 all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
-canary: $(BUILD)/ordeal
+canary: $(COMMAND)
 	@$(STEP) $< zoo --canary
 
 # The same scenarios pass with their bugs turned off.
-ZOO_SEEDS := 1..2
+ZOO_SEEDS := 1..$(call by_level,1,2,20)
 PLANTED   := $(shell grep -l ^bugs: $(ZOO))
-zoo-off: $(BUILD)/ordeal
+zoo-off: $(COMMAND)
 	@$(STEP) $< run $(PLANTED) --no-bugs --seeds $(ZOO_SEEDS) --quiet --no-plots --out $(BUILD)/$@
 
 # No metric is worse than its baseline.
-regressions: $(BUILD)/ordeal
+regressions: $(COMMAND)
 	@$(STEP) $< run $(BASELINED) --quiet --no-plots --out $(BUILD)/$@
 
 # The bugs of third-party libraries are still detected.
@@ -174,35 +179,35 @@ $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): test-raftkv
 
 # A scenario that needs optional dependencies is a step of its own, named after its file.
 SCENARIO_STEPS := $(THIRD_PARTY:.yaml=) $(EXTERNAL:.yaml=) $(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=)
-$(SCENARIO_STEPS): $(BUILD)/ordeal
-	@$(STEP) $(BUILD)/ordeal run $@.yaml --quiet --no-plots --out $(BUILD)/$@ $(SETTINGS)
+$(SCENARIO_STEPS): $(COMMAND)
+	@$(STEP) $(COMMAND) run $@.yaml --quiet --no-plots --out $(BUILD)/$@ $(SETTINGS)
 # After a compaction, a watch of etcd 3.4.23 can miss a deletion.
 scenarios/servers/etcd-watch: private SETTINGS := \
 	--set 'workload.mix={write: 25%, delete: 15%, read: 10%, batch: 15%, watch: 5%, poll: 30%}'
 
 zookeeper-watches: private REQUIRE := zookeeper
-zookeeper-watches: $(BUILD)/ordeal
+zookeeper-watches: $(COMMAND)
 	@$(STEP) $< run servers/zookeeper --set server.workload=lossy-watches --set workload.think=50ms \
 		--quiet --no-plots --out $(BUILD)/$@
 
 # The file system and its crash model agree with ext4 and XFS. This suite needs root.
 real-disks: private REQUIRE := disks
-real-disks: $(BUILD)/release/unit $(BUILD)/ordeal
-	@$(STEP) $$([ "$$(id -u)" = 0 ] || echo sudo) env $${TEST_ALL:+TEST_ALL=1} \
-		ORDEAL=$(BUILD)/ordeal $< real_disks
+real-disks: $(BUILD)/nolto/unit $(COMMAND)
+	@$(STEP) $$([ "$$(id -u)" = 0 ] || echo sudo) env TEST_LEVEL=$(LEVEL) \
+		ORDEAL=$(COMMAND) $< real_disks
 
 # The trace viewer works in Chromium.
-browser: $(BUILD)/ordeal ## test the trace viewer in headless Chromium
+browser: $(COMMAND) ## test the trace viewer in headless Chromium
 	@ORDEAL=$< $(STEP) node tests/viewer/test.js
 
 # The generated tables of the manual are current.
-manual: $(BUILD)/ordeal
+manual: $(COMMAND)
 	@$(STEP) sim/docs/generate.sh $< --check $(MANUAL)
 
 # Every scenario is deterministic. The sanitized build runs each one only once, and in .ci/run only
 # for its first ten simulated seconds.
 COMPARED     := release gcc san
-ONCE         := --once --start
+ONCE         := --once $(call by_level,--start,--start,)
 FINGERPRINTS := $(addprefix fingerprints-,$(COMPARED) nolto)
 $(FINGERPRINTS): fingerprints-%: $(BUILD)/%/tests/fingerprints
 	@$(STEP) $< $(if $(filter san,$*),$(ONCE)) $(filter-out $(THIRD_PARTY),$(SCENARIOS))
@@ -217,61 +222,10 @@ determinism-foreign: $(COMPARED:%=fingerprints-%-foreign)
 determinism determinism-foreign:
 	@$(STEP) diff --from-file $(^:%=$(BUILD)/steps/%.txt)
 
-baselines: $(BUILD)/ordeal ## rewrite the baselines of the shipped scenarios
+baselines: $(COMMAND) ## rewrite the baselines of the shipped scenarios
 	@$< run $(BASELINED) --quiet --save-baseline --out $(BUILD)/regressions
 
-# ---- Linters -------------------------------------------------------------------------------------
-
-# Files in tests/lint-exempt.txt predate the linters, or are frozen samples of a release.
-LINTED := $(or $(ONLY),$(filter-out $(file < tests/lint-exempt.txt), \
-	  $(shell find sim protocols reports tests -name '*.[ch]' -o -name '*.sh' -o -name '*.py')) \
-	  viewer go rust)
-
-# Limits the paths that the static analyzer explores in each function. make test-all has no limit.
-ANALYSIS := -Xclang -analyzer-config -Xclang max-nodes=15000
-
-lint: ## run the linters for all languages on new files; ONLY='FILE...'
-	@$(DEPENDENCIES) install build lint
-	@$(MAKE) -k lint-steps
-lint-steps: $(LINTED:%=lint/%)
-
-# A file is checked again only if it, one of its headers or a setting is newer than its stamp.
-STAMPS        := $(BUILD)/lint
-LINTERS       := clang-format clang-tidy shellcheck flake8 mypy eslint tsc go rustfmt cargo-clippy
-LINT_SETTINGS := $(STAMPS)/settings tests/tests.mk protocols/external/external.mk
-$(STAMPS)/settings: FORCE
-	@mkdir -p $(@D)
-	@{ echo $(LANGUAGE) $(ANALYSIS); for tool in $(LINTERS); do \
-		ls -lL "$$(command -v $$tool)"; done; } > $@.new 2>&1; \
-		cmp -s $@.new $@ || cp $@.new $@
-.PRECIOUS: $(STAMPS)/%.ok $(STAMPS)/%.js.ok $(STAMPS)/%.sh.ok $(STAMPS)/%.py.ok
--include $(shell find $(STAMPS) -name '*.d' 2>/dev/null)
-
-# Runs the linter command $(1), and writes the stamp if it passes.
-linter = mkdir -p $(@D) && tests/step.sh $(@:$(STAMPS)/%.ok=$(BUILD)/steps/lint/%.txt) $(1) && touch $@
-
-# An unchanged file still counts as passed.
-lint/%: $(STAMPS)/%.ok FORCE
-	@test -e $(BUILD)/steps/$@.txt.count || $(STEP) echo unchanged
-
-# Only Debian's own build of Node.js finds eslint's modules without NODE_PATH.
-ESLINT       := env NODE_PATH=/usr/share/nodejs eslint --format unix
-VIEWER_FILES := $(wildcard $(foreach directory,reports/viewer tests/viewer, \
-		$(addprefix $(directory)/,. *.js *.ts *.json .eslintrc.json)))
-$(STAMPS)/viewer.ok: $(VIEWER_FILES) $(LINT_SETTINGS)
-	@$(call linter,sh -c '$(ESLINT) reports/viewer tests/viewer && tsc --checkJs -p reports/viewer')
-$(STAMPS)/%.js.ok: %.js $(VIEWER_FILES) $(LINT_SETTINGS)
-	@$(call linter,$(ESLINT) $<)
-$(STAMPS)/%.sh.ok: %.sh $(LINT_SETTINGS)
-	@$(call linter,shellcheck $<)
-$(STAMPS)/%.ok: % .clang-format .clang-tidy tests/.clang-tidy $(LINT_SETTINGS)
-	@$(call linter,sh -c 'clang-format --dry-run -Werror $< && \
-		clang-tidy --quiet --header-filter= $< -- -xc $(LANGUAGE) $(ANALYSIS) && \
-		$(CC) -xc $(LANGUAGE) -MM -MP -MT $@ -MF $(@:.ok=.d) $<')
-
-tidy: ## run clang-format and clang-tidy on all C sources, including the exempt ones
-	@$(MAKE) lint ONLY='$(filter-out tests/main.c,$(SOURCES) $(TESTS) $(PROGRAMS) $(BENCH))'
-
+include tests/lint.mk
 include protocols/external/external.mk
 
 # ---- Long tests and measurements -----------------------------------------------------------------
@@ -332,7 +286,7 @@ soak: $(COMPARED:%=$(BUILD)/%/tests/fingerprints) ## run the long tests; CHAOS=r
 	@diff --from-file $(COMPARED:%=$(BUILD)/soak-%.txt)
 	@cat $(BUILD)/soak-gcc.txt
 
-# See "Mutation testing" in tests/README.md. The coverage build shows which lines the runs reach.
+# See tests/mutants/README.md. The coverage build shows which lines the runs reach.
 SAMPLE ?= 100
 SEED   ?= 1
 LIMIT  ?= 20
@@ -370,7 +324,7 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/searches.sh $(ONLY) && exit $$status
 
-.PHONY: test-adapters test-deps all-deps test test-all steps ci-steps all-steps canary zoo-off \
+.PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps all-steps canary zoo-off \
 	regressions third-party $(SCENARIO_STEPS) manual determinism determinism-foreign \
-	$(FINGERPRINTS) $(FINGERPRINTS:%=%-foreign) baselines lint lint-steps tidy asan fuzzers zoo \
+	$(FINGERPRINTS) $(FINGERPRINTS:%=%-foreign) baselines asan fuzzers zoo \
 	msan soak mutants fleet bench bench-update browser server-scenarios zookeeper-watches real-disks

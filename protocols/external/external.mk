@@ -65,11 +65,11 @@ test-raftkv:
 all-steps: pysyncobj-patched etcd-fuzz
 
 # PySyncObj's data loss disappears after the library is patched.
-pysyncobj-patched: $(BUILD)/ordeal $(BUILD)/external/pysyncobj
+pysyncobj-patched: $(COMMAND) $(BUILD)/external/pysyncobj
 	@$(STEP) tests/external/pysyncobj_patched.sh $< $(BUILD)/$@
 
 # Fuzzing finds the bugs that are planted in the etcd adapter, and no others.
-etcd-fuzz: $(BUILD)/ordeal test-etcd-adapter
+etcd-fuzz: $(COMMAND) test-etcd-adapter
 	@$(STEP) tests/external/etcd.sh $< $(BUILD)/external/etcd $(BUILD)/$@
 
 etcd-unit: | $(SDK_GOPATH)/src/ordeal.invalid
@@ -77,20 +77,23 @@ etcd-unit: | $(SDK_GOPATH)/src/ordeal.invalid
 
 # Each SDK installs from a path and from a Git repository.
 SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust
-$(SDK_INSTALLS): sdk-install-%: $(BUILD)/ordeal
+$(SDK_INSTALLS): sdk-install-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk_install.sh $< $* $(BUILD)/$@
 
 ci-steps: etcd-unit $(SDK_INSTALLS)
 
 # The projects of `ordeal init` and their SDKs work.
-sdk-go sdk-rust: sdk-%: $(BUILD)/ordeal
+sdk-go sdk-rust: sdk-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk.sh $< $* $(BUILD)/$@
 
 # ---- Linters -------------------------------------------------------------------------------------
 
+FLAKE8 = flake8 --max-line-length 100
+GOFMT  = ! gofmt -d $(GO_DIRECTORIES) | grep .
+
 # Type annotations are checked outside tests/. Only the adapted library may lack them.
 $(STAMPS)/%.py.ok: %.py $(wildcard $(PYTHON_SDK)/*.py) $(PYTHON_SDK)/mypy.ini $(LINT_SETTINGS)
-	@$(call linter,sh -c 'flake8 --max-line-length 100 $< && case $< in (tests/*) ;; (*) \
+	@$(call linter,sh -c '$(FLAKE8) $< && case $< in (tests/*) ;; (*) \
 		MYPYPATH=$(PYTHON_SDK) mypy --config-file $(PYTHON_SDK)/mypy.ini \
 		--cache-dir $(BUILD)/mypy/$* $<; esac')
 
@@ -99,13 +102,14 @@ GO_DIRECTORIES += ./$(GO_SDK) ./protocols/external/etcd ./sim/cli/template/go ./
 GO_DIRECTORIES += ./tests/invariants/programs/sdk
 $(STAMPS)/go.ok: $(GO_DIRECTORIES) $(wildcard $(GO_DIRECTORIES:=/*)) $(LINT_SETTINGS) \
 		| $(SDK_GOPATH)/src/ordeal.invalid
-	@$(call linter,sh -c '! gofmt -d $(GO_DIRECTORIES) | grep . && $(GO) vet $(GO_DIRECTORIES)')
+	@$(call linter,sh -c '$(GOFMT) && $(GO) vet $(GO_DIRECTORIES)')
 
 # Cargo needs the template and the SDK in one project. The test programs become its binaries.
 RUST_PROJECT := $(BUILD)/external/rust
 RUST_FILES   := sim/cli/template/rust/manifest
 RUST_TOUR    := tests/external/tour/tour.rs tests/invariants/programs/sdk/tickets.rs
-$(STAMPS)/rust.ok: $(RUST_FILES) $(shell cut -d ' ' -f 2 $(RUST_FILES)) $(RUST_TOUR) $(LINT_SETTINGS)
+RUST_SOURCES := $(shell cut -d ' ' -f 2 $(RUST_FILES)) $(RUST_TOUR)
+$(STAMPS)/rust.ok: $(RUST_FILES) $(RUST_SOURCES) $(LINT_SETTINGS)
 	@{ cat $(RUST_FILES); $(foreach file,$(RUST_TOUR),echo src/bin/$(notdir $(file)) $(file);) } | \
 		while read -r target source; do install -Dp -m 644 $$source $(RUST_PROJECT)/$$target; done
 	@$(call linter,$(DEBIAN_RUST) make -C $(RUST_PROJECT) lint)

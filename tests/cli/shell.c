@@ -90,7 +90,11 @@ int shell(const char *line)
 {
 	char whole[4096];
 
-	snprintf(whole, sizeof(whole), "cd \"$T\" && { %s\n} >.stdout 2>.stderr", line);
+	if (snprintf(whole, sizeof(whole), "cd \"$T\" && { %s\n} >.stdout 2>.stderr", line) >=
+	    (int)sizeof(whole)) {
+		fprintf(stderr, "shell(): the line exceeds %zu bytes: %s\n", sizeof(whole), line);
+		abort();
+	}
 	int status = system(whole);
 
 	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;

@@ -321,7 +321,7 @@ static void errors_in_a_plug_in_are_violations(void)
 
 CU_TestInfo explore_tests[] = {
 	{"TwoPhase has the state counts of TLC", two_phase_has_the_state_counts_of_tlc},
-	{"TwoPhase with 5 and 6 managers has them too (TEST_ALL)",
+	{"TwoPhase with 5 and 6 managers has them too",
 	 larger_two_phase_has_the_state_counts_of_tlc},
 	{"a pass states its conditions", a_pass_states_its_conditions},
 	{"a limit before complete bounds is inconclusive",
@@ -331,7 +331,7 @@ CU_TestInfo explore_tests[] = {
 	{"invalid steps are refused", invalid_steps_are_refused},
 	{"models outside its scope are refused", models_outside_its_scope_are_refused},
 	{"each reduction keeps the verdict", each_reduction_keeps_the_verdict},
-	{"each reduction keeps the verdict of larger models (TEST_ALL)",
+	{"each reduction keeps the verdict of larger models",
 	 each_reduction_keeps_the_verdict_of_larger_models},
 	{"a wrong drop ends a search early", a_wrong_drop_ends_a_search_early},
 	{"every kind of state counts", every_kind_of_state_counts},

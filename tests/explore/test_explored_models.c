@@ -298,7 +298,7 @@ static void each_violation_is_found_refused_or_named(void)
 		check_case((enum probe)probe, NULL);
 		/* The first two declarations change how nodes crash, so they are never left out. */
 		for (unsigned i = 0; i < DECLARATIONS; i++)
-			if (getenv("TEST_ALL") || (i < 2 && probe <= PROBE_SPLIT_HANDLER) ||
+			if (test_level() == LEVEL_ALL || (i < 2 && probe <= PROBE_SPLIT_HANDLER) ||
 			    (probe + i) % SAMPLE_ONE_IN == 0)
 				check_case((enum probe)probe, &declarations[i]);
 	}

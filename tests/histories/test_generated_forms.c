@@ -263,7 +263,7 @@ static void check_all_forms(const struct generated *history, bool violated)
 
 static void forms_and_decorations_keep_the_verdict(void)
 {
-	const unsigned seeds = getenv("TEST_ALL") ? 30 : 3;
+	const unsigned seeds = by_level(3, 3, 30);
 	struct generated history;
 
 	shell_begin();

@@ -333,7 +333,7 @@ static bool is_violated(const struct server *server)
 
 static void the_checker_agrees_with_the_oracle(void)
 {
-	const unsigned seeds = getenv("TEST_ALL") ? 20000 : 1000;
+	const unsigned seeds = by_level(1000, 1000, 20000);
 	unsigned violated = 0;
 
 	for (unsigned seed = 0; seed < seeds; seed++) {

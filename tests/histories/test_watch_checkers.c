@@ -390,13 +390,13 @@ static bool compare_with_store(unsigned seed, bool loses)
 
 static void unknown_outcomes_cause_no_violation(void)
 {
-	for (unsigned seed = 0; seed < (getenv("TEST_ALL") ? 50000U : 1500U); seed++)
+	for (unsigned seed = 0; seed < by_level(1500, 1500, 50000); seed++)
 		CU_ASSERT_FALSE(compare_with_store(seed, true));
 }
 
 static void a_spoiled_result_is_violated_unless_it_is_right(void)
 {
-	const unsigned seeds = getenv("TEST_ALL") ? 50000 : 1500;
+	const unsigned seeds = by_level(1500, 1500, 50000);
 	unsigned wrong = 0;
 
 	for (unsigned seed = 0; seed < seeds; seed++)

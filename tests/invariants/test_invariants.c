@@ -326,7 +326,7 @@ static void a_faulty_c_monitor_is_blamed(void)
 	shell_file("s.yaml", raft_yaml);
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		/* Each repetition of a hang takes three seconds. */
-		if (i == 1 && !getenv("TEST_ALL"))
+		if (i == 1 && test_level() < LEVEL_ALL)
 			continue;
 		snprintf(code, sizeof(code), "CHECK { %s }", cases[i].does);
 		attach("raft", code, ".check = check, .state_size = 8");
@@ -341,7 +341,7 @@ static void a_faulty_python_monitor_is_blamed(void)
 #define FAULTY(how) PYTHON "$ORDEAL run tickets.yaml --exec 'python3 tickets.py " how "'"
 	begin();
 	expect(1, FAULTY("raises"), "the invariant unique-tickets panicked with \"ValueError");
-	if (getenv("TEST_ALL")) {
+	if (test_level() == LEVEL_ALL) {
 		expect(1, FAULTY("exits"), "the invariant unique-tickets exited with status 7");
 		expect(1, FAULTY("writes"), "violated not-deterministic");
 		expect(1, FAULTY("loops"), "the invariant unique-tickets used 2 s of CPU time");

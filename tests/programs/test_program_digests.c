@@ -37,7 +37,7 @@ static void check_search(const struct project *project, const char *search)
 		project_expect(0, "cp -a project kept && f=project/%s && " CHANGE, *file);
 		expect_refusal(*file, resume);
 		project_expect(0, "cmp project/one before && rm -r project && mv kept project");
-		if (file[1] && !getenv("TEST_ALL"))
+		if (file[1] && test_level() < LEVEL_ALL)
 			continue;
 		project_expect(0, "cp -a a/copy kept && f=a/copy/%s && " CHANGE " && %s", *file,
 			       other_shard);
@@ -52,13 +52,13 @@ static void check_search(const struct project *project, const char *search)
 	shell_end();
 }
 
-/* Without TEST_ALL, fuzzing and sweeps take turns. */
+/* Below LEVEL_ALL, fuzzing and sweeps take turns. */
 static void each_kind_of_program(void)
 {
 	REQUIRE("supervisor");
 	for (const struct project *project = projects; project->kind; project++)
 		for (int i = 0; i < 2; i++)
-			if (getenv("TEST_ALL") || (project - projects) % 2 == i)
+			if (test_level() == LEVEL_ALL || (project - projects) % 2 == i)
 				check_search(project, searches[i]);
 }
 

@@ -180,7 +180,7 @@ static void for_many_forms(void (*try_form)(const char *path, struct totals *), 
 {
 	struct totals totals = {0};
 
-	count *= getenv("TEST_ALL") ? 8 : 1;
+	count *= by_level(1, 1, 8);
 	shell_begin();
 	table_log_defer();
 	EQUAL(shell("printf %s \"$T\""), 0);

@@ -269,7 +269,7 @@ static void cross(enum store_flaw flaw)
 	open_theatres();
 	for (unsigned number = 0; levels && decode_case(number, levels, &each); number++) {
 		random = random * 1664525 + 1013904223;
-		if (getenv("TEST_ALL") || (random >> 16) % one_in == 0)
+		if (test_level() == LEVEL_ALL || (random >> 16) % one_in == 0)
 			wrong += !run_case(&each, number + 1);
 	}
 	close_theatres();

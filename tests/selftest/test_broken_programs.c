@@ -139,7 +139,7 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 
 static void cross(const struct kind *kind, const char *build)
 {
-	unsigned cases = getenv("TEST_ALL") ? ALL : SAMPLED, wrong = 0;
+	unsigned cases = by_level(SAMPLED, SAMPLED, ALL), wrong = 0;
 
 	shell_begin();
 	EQUAL(shell(build), 0);

@@ -90,7 +90,7 @@ static json_t *check_histories(const char *model)
 
 static void check_family(const struct family *family)
 {
-	unsigned count = write_histories(family, getenv("TEST_ALL") ? 4 : 2), passed = 0;
+	unsigned count = write_histories(family, by_level(2, 2, 4)), passed = 0;
 	json_t *strict = check_histories(family->strict), *guessed = check_histories(""), *violated;
 	const char *name;
 

@@ -56,7 +56,7 @@ static void the_correct_design_holds(void)
 	EQUAL(shell(CHECK), 0);
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
 	EQUAL(shell("$ORDEAL fuzz lock_server.yaml --jobs 1 --set cluster.nodes=2 "
-		    "--runs $([ \"$TEST_ALL\" ] && echo 200 || echo 8)"),
+		    "--runs $([ \"$TEST_LEVEL\" = all ] && echo 200 || echo 8)"),
 	      0);
 	shell_end();
 }

@@ -1,6 +1,6 @@
 /*
  * Metrics that must agree. The cases are all clusters that `ordeal fuzz` uses for the built-in
- * protocols. A seeded sample runs, or all cases if TEST_ALL is set.
+ * protocols. A seeded sample runs, or all cases in make test-all.
  */
 #include "protocols/common/mix.h"
 #include "protocols/registry.h"
@@ -17,7 +17,7 @@ static unsigned cases, ran;
 
 static bool is_sampled(unsigned one_in)
 {
-	bool sampled = mix_after(SAMPLE_SEED, cases++) % one_in == 0 || getenv("TEST_ALL");
+	bool sampled = mix_after(SAMPLE_SEED, cases++) % one_in == 0 || test_level() == LEVEL_ALL;
 
 	ran += sampled;
 	return sampled;

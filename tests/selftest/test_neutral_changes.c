@@ -3,7 +3,7 @@
  *
  * The cases are all clusters that `ordeal fuzz` uses for a protocol. The first cluster of each app
  * also runs with every value of each flag and choice option, and with the costly changes. A seeded
- * sample runs, or all cases if TEST_ALL is set. ONLY_PROTOCOL=NAME selects one protocol.
+ * sample runs, or all cases in make test-all. ONLY_PROTOCOL=NAME selects one protocol.
  */
 #include "protocols/common/mix.h"
 #include "protocols/registry.h"
@@ -70,7 +70,8 @@ static void try_change(const struct node *base, const struct scenario *unchanged
 	if (exclusion) {
 		printf("\n  %s, %s: not run, because %s", unchanged->name, change->name, exclusion);
 		counts.excluded++;
-	} else if (getenv("TEST_ALL") || mix_after(SAMPLE_SEED, number) % SAMPLE_ONE_IN == 0) {
+	} else if (test_level() == LEVEL_ALL ||
+		   mix_after(SAMPLE_SEED, number) % SAMPLE_ONE_IN == 0) {
 		counts.ran++;
 		try_seeds(root, unchanged, change);
 	}
@@ -208,7 +209,8 @@ static bool reads_every_key(const struct scenario *frame)
 static void compare_lengths(const struct scenario *frame, const struct protocol *protocol,
 			    unsigned number, bool first_of_app)
 {
-	if (!(getenv("TEST_ALL") ? first_of_app : number == 0) || !variant_survives_restart(frame))
+	if (!(test_level() == LEVEL_ALL ? first_of_app : number == 0) ||
+	    !variant_survives_restart(frame))
 		return;
 	struct node *root = variant_new(frame);
 

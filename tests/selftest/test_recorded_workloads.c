@@ -70,7 +70,7 @@ static void try_neutral_changes(const char *workload)
 		"--node-count 1 --availability total",
 		"--latency 100 --latency-dist exponential --key-count 1 --topology line",
 		"--time-limit 30 --rate 5 --nemesis pause,loss,clock --nemesis-interval 6"};
-	const size_t count = getenv("TEST_ALL") ? sizeof(changes) / sizeof(changes[0]) : 1;
+	const size_t count = test_level() == LEVEL_ALL ? sizeof(changes) / sizeof(changes[0]) : 1;
 
 	for (size_t i = 0; i < count; i++) {
 		EQUAL(workloads_test(workload, false, changes[i]), 0);

@@ -36,11 +36,11 @@ static bool is(const struct maelstrom_workload *workload, const char *name)
 	return strcmp(workload->name, name) == 0;
 }
 
-/* Without TEST_ALL, there is one workload for each kind of final reads. */
+/* Below LEVEL_ALL, there is one workload for each kind of final reads. */
 static bool is_selected(const struct maelstrom_workload *workload)
 {
-	return getenv("TEST_ALL") || is(workload, "txn-list-append") || is(workload, "g-set") ||
-	       is(workload, "kafka");
+	return test_level() == LEVEL_ALL || is(workload, "txn-list-append") ||
+	       is(workload, "g-set") || is(workload, "kafka");
 }
 
 /* The workloads with `servers_only` have their own suites. */
@@ -123,12 +123,13 @@ static void a_replica_that_never_catches_up_is_violated(void)
 
 static void try_fuzzing(const struct maelstrom_workload *workload)
 {
-	if (!getenv("TEST_ALL") && !is(workload, "kafka"))
+	if (test_level() < LEVEL_ALL && !is(workload, "kafka"))
 		return;
-	EQUAL(ordeal(getenv("TEST_ALL") ? "fuzz --jobs 1 --runs 30" : "fuzz --jobs 1 --runs 3",
+	EQUAL(ordeal(test_level() == LEVEL_ALL ? "fuzz --jobs 1 --runs 30"
+					       : "fuzz --jobs 1 --runs 3",
 		     workload->name, "none", EVERY_NODE),
 	      0);
-	if (!getenv("TEST_ALL"))
+	if (test_level() < LEVEL_ALL)
 		return;
 	EQUAL(ordeal("fuzz --jobs 1 --runs 100 --fail-fast", workload->name,
 		     is(workload, "echo") ? "cuts" : "unsynced", SHORT_LAG),

@@ -3,7 +3,7 @@
  * its setting, on each kind of system. The two runs must differ, or an error or a warning must name
  * the setting. If a warning says that it does not apply, the runs must be equal.
  *
- * A seeded sample runs, or all cases if TEST_ALL is set. ONLY_SETTING=TEXT,... selects the cases
+ * A seeded sample runs, or all cases in make test-all. ONLY_SETTING=TEXT,... selects the cases
  * whose key contains one of the texts, and +TEXT the repeated cases whose settings contain it.
  */
 #include <inttypes.h>
@@ -453,7 +453,7 @@ static bool is_selected(unsigned number)
 	const char *only = getenv("ONLY_SETTING");
 	char *copy = copy_text(only ? only : ""), *rest = copy, *part;
 	bool selected = !only &&
-			(getenv("TEST_ALL") ||
+			(test_level() == LEVEL_ALL ||
 			 mix_after(SAMPLE_SEED + systems_tried, number) % SAMPLE_ONE_IN == 0);
 
 	while (only && (part = strsep(&rest, ",")))
@@ -565,7 +565,7 @@ static void every_key_is_tried_on_every_system(void)
 /* A misspelled case would be refused everywhere, and test nothing. */
 static void some_system_accepts_each_case(void)
 {
-	bool complete = getenv("TEST_ALL") && systems_tried == SYSTEMS;
+	bool complete = test_level() == LEVEL_ALL && systems_tried == SYSTEMS;
 
 	CU_ASSERT(!complete || getenv("ONLY_SETTING") || brief_faults > FAULT_KINDS);
 	for (unsigned i = 0; complete && i < case_count; i++) {

@@ -140,11 +140,12 @@ static void damage_does_not_excuse_a_lost_value(void)
 static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 {
 	begin();
-	EQUAL(ordeal(getenv("TEST_ALL") ? "fuzz --jobs 1 --runs 60" : "fuzz --jobs 1 --runs 3",
+	EQUAL(ordeal(test_level() == LEVEL_ALL ? "fuzz --jobs 1 --runs 60"
+					       : "fuzz --jobs 1 --runs 3",
 		     "watches", "none"),
 	      0);
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "no run exercised"));
-	if (getenv("TEST_ALL")) {
+	if (test_level() == LEVEL_ALL) {
 		EQUAL(ordeal("fuzz --jobs 1 --runs 20 --fail-fast", "watches", "repeats"), 1);
 		CONTAINS(shell_out(), "minimized");
 	}

@@ -372,7 +372,7 @@ CU_TestInfo supervisor_kernel_tests[] = {
 	{"programs see a fixed computer", the_computer_is_fixed},
 	{"unknown calls fail, and are listed once", unknown_calls_are_listed_once},
 	{"a spin loop is reported with its place in the file", a_spin_loop_is_located},
-	{"ten seconds of polling take under 200,000 calls (TEST_ALL)", polling_cannot_stall_a_run},
+	{"ten seconds of polling take under 200,000 calls", polling_cannot_stall_a_run},
 	{"the seed decides the order of threads", the_seed_orders_threads},
 	{"the log has each call, and differs between seeds", the_log_has_each_call},
 	{"a clock step moves only wall-clock deadlines, and a pause all", clock_faults_apply},
@@ -385,6 +385,6 @@ CU_TestInfo supervisor_kernel_tests[] = {
 	{"a bash script repeats exactly", bash_repeats},
 	{"a Python program repeats exactly", python_repeats},
 	{"a Go program repeats exactly", go_repeats},
-	{"Rust, Node.js and Java programs repeat exactly (TEST_ALL)", other_runtimes_repeat},
+	{"Rust, Node.js and Java programs repeat exactly", other_runtimes_repeat},
 	CU_TEST_INFO_NULL,
 };

@@ -346,7 +346,7 @@ static void a_correct_server_holds(void)
 {
 	REQUIRE("supervisor");
 	build_owner();
-	EQUAL(shell(getenv("TEST_ALL") ? FUZZ "--runs 300" : FUZZ "--runs 12"), 0);
+	EQUAL(shell(test_level() == LEVEL_ALL ? FUZZ "--runs 300" : FUZZ "--runs 12"), 0);
 	CU_ASSERT(!strstr(shell_out(), "never"));
 	shell_end();
 }

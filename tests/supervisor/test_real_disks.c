@@ -127,7 +127,7 @@ static bool check_image(const struct file_system *system, const char *program, u
 
 static void check_power_cuts(const struct file_system *system)
 {
-	unsigned count = getenv("TEST_ALL") ? 250 : 50, lossy = 0;
+	unsigned count = by_level(50, 50, 250), lossy = 0;
 
 	if (!begin(system))
 		return;
@@ -153,7 +153,7 @@ static void test_full_disk(void)
 {
 	if (!begin(&ext4))
 		return;
-	sequences_check("full-disk", getenv("TEST_ALL") ? 500 : 40, "disk");
+	sequences_check("full-disk", by_level(40, 40, 500), "disk");
 	end();
 }
 

@@ -26,7 +26,7 @@ static void begin(void)
  * bug `sparse` crashes the server. */
 static void expect(int status, const char *method, const char *bug, const char *options)
 {
-	int seeds = status == VIOLATED || getenv("TEST_ALL") ? 60 : 1;
+	int seeds = status == VIOLATED || test_level() == LEVEL_ALL ? 60 : 1;
 	char line[1024];
 
 	snprintf(line, sizeof(line),

@@ -208,7 +208,7 @@ static void routers_serve_through_shards(void)
 	REQUIRE("supervisor");
 	begin_with_routers();
 	EQUAL(shell(RUN "--set run.duration=200ms"), 0);
-	EQUAL(shell(getenv("TEST_ALL") ? FUZZ "--runs 30" : FUZZ "--runs 2"), 0);
+	EQUAL(shell(test_level() == LEVEL_ALL ? FUZZ "--runs 30" : FUZZ "--runs 2"), 0);
 	shell_end();
 }
 

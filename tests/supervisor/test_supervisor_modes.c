@@ -109,7 +109,7 @@ static void conformance_programs_agree(void)
 					    "udp",
 					    "socket_options",
 					    "unix_sockets"};
-	const size_t count = getenv("TEST_ALL") ? sizeof(names) / sizeof(*names) : 6;
+	const size_t count = test_level() == LEVEL_ALL ? sizeof(names) / sizeof(*names) : 6;
 
 	REQUIRE("supervisor");
 	shell_begin();
@@ -125,9 +125,9 @@ static void call_sequences_agree(void)
 	REQUIRE("supervisor");
 	shell_begin();
 	EQUAL(shell("cc -D_GNU_SOURCE -o sequences \"$HERE\"/tests/supervisor/sequences/*.c"), 0);
-	check_command(getenv("TEST_ALL") ? "sequences supervisor ordinary 1 10000"
-					 : "sequences supervisor ordinary 1 80",
-		      getenv("TEST_ALL") ? "5000s" : "100s");
+	check_command(test_level() == LEVEL_ALL ? "sequences supervisor ordinary 1 10000"
+						: "sequences supervisor ordinary 1 80",
+		      test_level() == LEVEL_ALL ? "5000s" : "100s");
 	shell_end();
 }
 
@@ -136,7 +136,7 @@ static void check_shipped(const char *name)
 	char arguments[200];
 
 	snprintf(arguments, sizeof(arguments), "\"$HERE\"/scenarios/servers/%s.yaml %s", name,
-		 getenv("TEST_ALL") ? "--seeds 1..20" : "--seed 1 --until 2s");
+		 test_level() == LEVEL_ALL ? "--seeds 1..20" : "--seed 1 --until 2s");
 	shell_begin();
 	check_without_fallback(arguments);
 	shell_end();
@@ -157,7 +157,7 @@ static void redis_agrees(void)
 static void zookeeper_agrees(void)
 {
 	REQUIRE("supervisor zookeeper");
-	check_shipped(getenv("TEST_ALL") ? "zookeeper-chaos" : "zookeeper");
+	check_shipped(test_level() == LEVEL_ALL ? "zookeeper-chaos" : "zookeeper");
 }
 
 /* ---- Programs that come close to the supervisor ---- */
@@ -277,8 +277,8 @@ static void a_fallback_does_not_hide_nondeterminism(void)
 	static const char *const commands[] = {
 		RUN "s.yaml --seed 1",
 		"$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --set 'faults=[]' --shrink-budget 1"};
-	const unsigned count = getenv("TEST_ALL") ? 24 : 4;
-	const unsigned misses_most = getenv("TEST_ALL") ? 8 : 3;
+	const unsigned count = by_level(4, 4, 24);
+	const unsigned misses_most = by_level(3, 3, 8);
 	unsigned misses = 0;
 
 	REQUIRE("supervisor");

@@ -172,7 +172,7 @@ static void compare(bool lists, bool unique)
 {
 	struct pcg32 pcg = pcg32_seeded(2U * lists + unique, 17);
 	struct sample sample = {.pcg = &pcg, .lists = lists, .unique = unique};
-	unsigned rounds = getenv("TEST_ALL") ? 30000 : 1500, wrong = 0;
+	unsigned rounds = by_level(1500, 1500, 30000), wrong = 0;
 	/* By level: the histories that violate it, and those that satisfy it but not the previous.
 	 */
 	unsigned violated[ISOLATION_LEVELS] = {0}, separated[ISOLATION_LEVELS] = {0};

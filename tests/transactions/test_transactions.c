@@ -515,7 +515,7 @@ static void beside_a_value_written_again_all_else_is_judged(void)
 
 static void judge_and_twin_agree(void)
 {
-	const unsigned times = getenv("TEST_ALL") ? 10000 : 1000;
+	const unsigned times = by_level(1000, 1000, 10000);
 	const struct transaction_subject *subject = transaction_subjects;
 
 	for (; subject->name; subject++) {
@@ -534,7 +534,7 @@ static void judge_and_twin_agree(void)
 static void long_histories(enum transaction_model model)
 {
 	struct pcg32 pcg = pcg32_seeded(7, model);
-	const unsigned times = getenv("TEST_ALL") ? 20 : 4;
+	const unsigned times = by_level(4, 4, 20);
 	unsigned refuted = 0;
 
 	for (unsigned i = 0; i < times; i++) {
