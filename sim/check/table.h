@@ -1,5 +1,5 @@
 /*
- * The table of checkers. tests/README.md lists the steps to add one.
+ * The table of checkers. tests/extending.md lists the steps to add one.
  *
  *     CHECKER(ID, name, fields...)           defines JUDGE_ID; see struct judge_kind in check.h
  *     RULE(ID, CHECKER_ID, id, description)  defines RULE_ID; see rules.h

@@ -1,5 +1,5 @@
 /*
- * The table of workloads and their anomalies. tests/README.md lists the steps to add a workload.
+ * The table of workloads and their anomalies. tests/extending.md lists the steps to add a workload.
  *
  *     APP_WORKLOAD(id, name)       lists `maelstrom_id`, whose app has the checkers
  *     RECORDED_WORKLOAD(id, name)  lists `maelstrom_id` and its checker `checker_of_id`

@@ -1,6 +1,6 @@
 """Measures how many one-statement mutants of the built-in protocols default fuzzing kills.
 
-`make mutants` starts this program. See "Mutation testing" in tests/README.md.
+`make mutants` starts this program. See tests/mutants/README.md.
 """
 import argparse
 import csv

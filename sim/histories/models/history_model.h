@@ -1,7 +1,7 @@
 /*
  * The table of history models. Each model has one row, in the file of its family, and the rest of
  * this module reads that row. A member that is 0 or NULL selects the general behaviour.
- * tests/README.md has the steps to add a model.
+ * tests/extending.md has the steps to add a model.
  */
 #ifndef SIM_HISTORIES_HISTORY_MODEL_H
 #define SIM_HISTORIES_HISTORY_MODEL_H

@@ -1,6 +1,6 @@
 /*
  * The table of the built-in metrics. Each row is a column of runs.csv and sweep.csv, a key of
- * verdict.json and a quantity that a sweep can plot. tests/README.md lists the steps to add one.
+ * verdict.json and a quantity that a sweep can plot. tests/extending.md lists the steps to add one.
  *
  *     METRIC(ID, name, member, TYPE, QUANTITY, title, censored_by, fields...)
  *
