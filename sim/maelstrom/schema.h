@@ -8,7 +8,7 @@
 #ifndef SIM_MAELSTROM_SCHEMA_H
 #define SIM_MAELSTROM_SCHEMA_H
 
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 /* Checks the members beside the body, in a result of maelstrom_message_parse(). */
 json_t *maelstrom_schema_check_message(json_t *message);

@@ -10,7 +10,7 @@
 
 #include "sim/base/array.h"
 #include "sim/maelstrom/message.h"
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 #include "sim/world/core/pcg.h"
 
 /* Both numbers are those of Maelstrom's service.clj. */

@@ -17,7 +17,7 @@ enum { NS_PER_MS = 1000000 };
 
 static const enum rule_id anomaly_rules[WORKLOAD_ANOMALIES] = {
 #define ANOMALY(id, name, rule) RULE_##rule,
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 };
 
 /* Line n of the history is record n - 1. */

@@ -9,8 +9,8 @@
 #include "sim/scenario/json_schema.h"
 
 #include "protocols/registry.h"
-#include "sim/maelstrom/workload.h"
 #include "sim/scenario/network/rtt_tables.h"
+#include "sim/workload/catalog/catalog.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,8 +2,8 @@
 #ifndef SIM_SCENARIO_MAELSTROM_H
 #define SIM_SCENARIO_MAELSTROM_H
 
-#include "sim/maelstrom/workload.h"
 #include "sim/scenario/types.h"
+#include "sim/workload/catalog/catalog.h"
 
 /* The values of `maelstrom.faults`. */
 enum maelstrom_fault {

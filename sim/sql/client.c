@@ -16,8 +16,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "sim/maelstrom/workload.h"
 #include "sim/sql/driver.h"
+#include "sim/workload/catalog/catalog.h"
 
 enum { SUCCESS = -1, OUTCOME_UNKNOWN = 13 }; /* In addition to enum maelstrom_code. */
 enum { FUNCTION, KEY, VALUE };               /* The items of a part of a transaction. */

@@ -3,7 +3,7 @@
 #define SIM_SUPERVISOR_CALLS_H
 
 #include "sim/base/packed.h"
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 /* The memory of one run's clients. It starts zeroed. */
 struct call_memory {

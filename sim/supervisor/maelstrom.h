@@ -6,8 +6,8 @@
 #define SIM_SUPERVISOR_MAELSTROM_H
 
 #include "sim/base/packed.h"
-#include "sim/maelstrom/workload.h"
 #include "sim/supervisor/node.h"
+#include "sim/workload/catalog/catalog.h"
 
 /* The state of a run that all nodes share. */
 struct maelstrom_run {

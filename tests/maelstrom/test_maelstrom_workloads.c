@@ -1,6 +1,6 @@
 /* The clients of Maelstrom's workloads from echo to kafka. */
-#include "sim/maelstrom/topology.h"
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
+#include "sim/workload/catalog/topology.h"
 #include "tests/cli/shell.h"
 #include "tests/maelstrom/workloads.h"
 #include "tests/tests.h"

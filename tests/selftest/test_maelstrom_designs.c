@@ -2,7 +2,7 @@
  * The self-tests for those of Maelstrom's workloads that use an app. The cases come from the table
  * of workloads, so a new one fails until the example program serves it.
  */
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 #include "tests/cli/shell.h"
 #include "tests/maelstrom/store.h"
 #include "tests/selftest/outcomes.h"

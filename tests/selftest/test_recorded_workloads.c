@@ -2,7 +2,7 @@
  * The self-tests for Maelstrom's workloads from echo to kafka. The cases come from the table of
  * workloads, so a new one fails until it has a checker, and a correct and a broken design.
  */
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 #include "tests/cli/shell.h"
 #include "tests/maelstrom/workloads.h"
 #include "tests/selftest/outcomes.h"

@@ -3,7 +3,7 @@
  * table of workloads, so a new one fails until that server has a correct and a broken design for
  * it.
  */
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 #include "tests/cli/shell.h"
 #include "tests/selftest/outcomes.h"
 #include "tests/tests.h"

@@ -10,7 +10,7 @@
 #include "sim/base/input.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/tool.h"
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 #include "tests/tree/sources.h"
 
 enum { MODULES_MAX = 100, FILE_SIZE_MAX = 1 << 22, FOLDER_FILES_MAX = 52 };

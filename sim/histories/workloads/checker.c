@@ -11,14 +11,14 @@
 
 const char *const workload_anomaly_names[WORKLOAD_ANOMALIES] = {
 #define ANOMALY(id, name, rule) name,
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 };
 
 const unsigned workload_quantiles[WORKLOAD_QUANTILES] = {0, 50, 95, 99, 100};
 
 const struct workload_checker *const workload_checkers[] = {
 #define RECORDED_WORKLOAD(id, name) &checker_of_##id,
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 	NULL,
 };
 

@@ -12,7 +12,7 @@
 
 enum workload_anomaly {
 #define ANOMALY(id, name, rule) WORKLOAD_##id,
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 	WORKLOAD_ANOMALIES
 };
 /* Stable identifiers. */
@@ -65,7 +65,7 @@ struct workload_checker {
 /* Ended by NULL. */
 extern const struct workload_checker *const workload_checkers[];
 #define RECORDED_WORKLOAD(id, name) extern const struct workload_checker checker_of_##id;
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 
 /* Returns NULL if there is none. */
 const struct workload_checker *workload_checker_named(const char *name);

@@ -16,7 +16,7 @@ static const char *const workloads_of_maelstrom[] = {
 #define APP_WORKLOAD(id, name)      name,
 #define RECORDED_WORKLOAD(id, name) name,
 #define SERVER_WORKLOAD(id, name)
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 	NULL};
 static const char *const client_operations[] = {"read", "write", "cas", "append", "delete", NULL};
 static const char *const etcd_reads[] = {"linearizable", "serializable", NULL};

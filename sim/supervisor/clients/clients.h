@@ -12,8 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "sim/maelstrom/workload.h"
 #include "sim/supervisor/kernel/machine.h"
+#include "sim/workload/catalog/catalog.h"
 
 struct clients;
 struct client_config;

@@ -1,14 +1,14 @@
 /*
  * The client type `program`: the user's own client. A connection is one process, which reads
  * requests from its standard input and writes responses to its standard output. Each is one line
- * with a message body, which a workload of sim/maelstrom writes and interprets.
+ * with a message body, which a workload of the catalog writes and interprets.
  */
 #include <errno.h>
 #include <sys/wait.h>
 
 #include "sim/maelstrom/message.h"
-#include "sim/maelstrom/workload.h"
 #include "sim/supervisor/clients/internal.h"
+#include "sim/workload/catalog/catalog.h"
 
 /* After a process has failed to initialize, no other starts for this long. */
 #define RESTART_DELAY (500 * MILLISECOND)

@@ -1,6 +1,6 @@
 /* The workloads whose operations are one request each: echo, unique-ids, sets and counters. */
-#include "sim/maelstrom/topology.h"
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
+#include "sim/workload/catalog/topology.h"
 
 enum { UPDATE, READ };
 

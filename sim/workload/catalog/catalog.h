@@ -8,8 +8,8 @@
  * A workload with an `app` uses that app's history and checkers. Any other one is *recorded*: its
  * history has the JSON values of `invocation` and `response`, and `ordeal check`'s code checks it.
  */
-#ifndef SIM_MAELSTROM_WORKLOAD_H
-#define SIM_MAELSTROM_WORKLOAD_H
+#ifndef SIM_WORKLOAD_CATALOG_H
+#define SIM_WORKLOAD_CATALOG_H
 
 #include <jansson.h>
 

@@ -5,7 +5,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 enum { WORKLOADS_MAX = 32 };
 

@@ -6,7 +6,7 @@
  * A client's memory has that grant in `hold`: the lock, the owner and the lease. The checker must
  * infer the hold of a request that got no response, so a request never uses a later grant.
  */
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 enum { ACQUIRE, RENEW, RELEASE, READ };
 /* With its default timeouts, etcd grants no TTL below 2 s. */

@@ -1,5 +1,5 @@
 /* See topology.h. The neighbours have the same order as in maelstrom.workload.broadcast. */
-#include "sim/maelstrom/topology.h"
+#include "sim/workload/catalog/topology.h"
 
 #include <assert.h>
 #include <string.h>

@@ -14,7 +14,7 @@
  */
 #include <assert.h>
 
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 enum { WRITE, DELETE, READ, BATCH, COMPACT, WATCH, POLL };
 /* The workload lossy-watches has neither batches nor compactions. */

@@ -1,23 +1,23 @@
-/* See workload.h. */
+/* See catalog.h. */
 #include <string.h>
 
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 #define APP_WORKLOAD(id, name)      extern const struct maelstrom_workload maelstrom_##id;
 #define RECORDED_WORKLOAD(id, name) extern const struct maelstrom_workload maelstrom_##id;
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 
 const struct maelstrom_workload *const maelstrom_workloads[] = {
 #define APP_WORKLOAD(id, name)      &maelstrom_##id,
 #define RECORDED_WORKLOAD(id, name) &maelstrom_##id,
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 	NULL,
 };
 
 const char *const maelstrom_workload_names[] = {
 #define APP_WORKLOAD(id, name)      name,
 #define RECORDED_WORKLOAD(id, name) name,
-#include "sim/maelstrom/table.h"
+#include "sim/workload/catalog/table.h"
 	NULL,
 };
 

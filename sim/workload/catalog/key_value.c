@@ -7,7 +7,7 @@
  */
 #include <string.h>
 
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 static enum maelstrom_outcome succeed(struct maelstrom_call *call, json_t *result)
 {

@@ -1,6 +1,6 @@
 /* The neighbours that the workload `broadcast` suggests to each node. */
-#ifndef SIM_MAELSTROM_TOPOLOGY_H
-#define SIM_MAELSTROM_TOPOLOGY_H
+#ifndef SIM_WORKLOAD_CATALOG_TOPOLOGY_H
+#define SIM_WORKLOAD_CATALOG_TOPOLOGY_H
 
 #include <jansson.h>
 

@@ -15,7 +15,7 @@
  * The simulator does not report timeouts here, so a response may arrive after the client has moved
  * on. Only the latest poll or assignment may change the positions; an earlier one fails.
  */
-#include "sim/maelstrom/workload.h"
+#include "sim/workload/catalog/catalog.h"
 
 enum { SEND, POLL, ASSIGN, CATCH_UP };
 enum { KEY_TEXT_MAX = 24 };
