@@ -57,17 +57,17 @@ json_t *maelstrom_schema_check_message(json_t *message)
 }
 
 /* Returns NULL if a response of this type has no result. */
-static const struct maelstrom_result *result_of(const struct maelstrom_workload *workload,
-						const char *type)
+static const struct catalog_result *result_of(const struct catalog_workload *workload,
+					      const char *type)
 {
-	for (const struct maelstrom_result *row = workload->results; row && row->type; row++)
+	for (const struct catalog_result *row = workload->results; row && row->type; row++)
 		if (!strcmp(row->type, type))
 			return row;
 	return NULL;
 }
 
-static void check_member(json_t *objections, const char *type,
-			 const struct maelstrom_result *result, const char *key, json_t *value)
+static void check_member(json_t *objections, const char *type, const struct catalog_result *result,
+			 const char *key, json_t *value)
 {
 	if (!strcmp(key, "type") || !strcmp(key, "in_reply_to"))
 		return;
@@ -80,15 +80,15 @@ static void check_member(json_t *objections, const char *type,
 		       json_sprintf("the member \"%s\"; it accepts only type, in_reply_to%s and %s",
 				    key, result ? ", msg_id" : "",
 				    result ? result->member : "msg_id"));
-	} else if (result->shape == MAELSTROM_OBJECT && json_is_null(value)) {
+	} else if (result->shape == CATALOG_OBJECT && json_is_null(value)) {
 		reject(objections, type, json_sprintf("null in \"%s\"; send {}", key));
-	} else if (result->shape != MAELSTROM_ANY && has_float(value)) {
+	} else if (result->shape != CATALOG_ANY && has_float(value)) {
 		reject(objections, type,
 		       json_sprintf("a float in \"%s\"; write 2, and not 2.0", key));
 	}
 }
 
-json_t *maelstrom_schema_check_response(const struct maelstrom_workload *workload, json_t *body)
+json_t *maelstrom_schema_check_response(const struct catalog_workload *workload, json_t *body)
 {
 	const char *type = json_string_value(json_object_get(body, "type")), *key;
 	json_t *objections = json_array(), *value;

@@ -13,6 +13,6 @@
 /* Checks the members beside the body, in a result of maelstrom_message_parse(). */
 json_t *maelstrom_schema_check_message(json_t *message);
 /* Checks the body of a response to a client. Its "type" must be `error` or that of a response. */
-json_t *maelstrom_schema_check_response(const struct maelstrom_workload *workload, json_t *body);
+json_t *maelstrom_schema_check_response(const struct catalog_workload *workload, json_t *body);
 
 #endif

@@ -178,7 +178,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 void maelstrom_read_back(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
 	struct world *world = theatre->world;
 	nanoseconds recovered = theatre->result->healed + RECOVERY;
 
@@ -197,15 +197,15 @@ void maelstrom_read_back(struct theatre *theatre)
 /* ---- The history ----------------------------------------------------------------------------- */
 
 /* Returns a new object with the members of a record's line, up to the value of its invocation. */
-static json_t *invocation_json(const struct maelstrom_workload *workload,
+static json_t *invocation_json(const struct catalog_workload *workload,
 			       const struct history_record *record)
 {
 	static const char *const types[] = {"invoke", "ok", "fail", "info"};
-	const struct maelstrom_call call = {.operation = record->operation,
-					    .key = record->key,
-					    .value = record->value,
-					    .client = request_client(record->id),
-					    .final = record->final};
+	const struct catalog_call call = {.operation = record->operation,
+					  .key = record->key,
+					  .value = record->value,
+					  .client = request_client(record->id),
+					  .final = record->final};
 	json_t *line = json_pack("{s:I, s:s, s:s}", "process", (json_int_t)record->process, "type",
 				 types[record->type], "f",
 				 workload->operations[record->operation].name);
@@ -221,7 +221,7 @@ static void write_members(const char *object, FILE *out)
 }
 
 /* A result can be long, so its text is copied. The checker is the only one to parse it. */
-static void write_operation(struct world *world, const struct maelstrom_workload *workload,
+static void write_operation(struct world *world, const struct catalog_workload *workload,
 			    const struct history_record *record, FILE *out)
 {
 	const char *result = record->type == HISTORY_OK ? history_result(world, record->id) : "{}";
@@ -251,7 +251,7 @@ static void write_operation(struct world *world, const struct maelstrom_workload
 	json_decref(line);
 }
 
-void maelstrom_result_print(struct world *world, const struct maelstrom_workload *workload,
+void maelstrom_result_print(struct world *world, const struct catalog_workload *workload,
 			    const struct history_record *record, FILE *out)
 {
 	enum { ELEMENTS_SHOWN = 8, BYTES_SHOWN = 60 };
@@ -278,7 +278,7 @@ void maelstrom_result_print(struct world *world, const struct maelstrom_workload
 	json_decref(line);
 }
 
-void maelstrom_history_write(struct world *world, const struct maelstrom_workload *workload,
+void maelstrom_history_write(struct world *world, const struct catalog_workload *workload,
 			     FILE *out)
 {
 	static const struct fault_words words = {fault_name, faults_describe};

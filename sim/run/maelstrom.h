@@ -24,10 +24,10 @@ bool recorded_read_bound_nodes(struct theatre *theatre);
 void recorded_read_server(struct theatre *theatre);
 
 /* Writes the history of a recorded workload, as JSON Lines in Jepsen's terms. */
-void maelstrom_history_write(struct world *world, const struct maelstrom_workload *workload,
+void maelstrom_history_write(struct world *world, const struct catalog_workload *workload,
 			     FILE *out);
 /* Prints the result in a record of the type HISTORY_OK: "41 elements", "7" or "ok (add -2)". */
-void maelstrom_result_print(struct world *world, const struct maelstrom_workload *workload,
+void maelstrom_result_print(struct world *world, const struct catalog_workload *workload,
 			    const struct history_record *record, FILE *out);
 /* Checks that history for the workload's property, and stores its stable latencies. */
 void maelstrom_check_history(struct theatre *theatre);

@@ -26,7 +26,7 @@ enum { FINAL_ROUNDS = 5 };
 struct readers {
 	struct theatre *theatre;
 	struct world *world;
-	const struct maelstrom_workload *workload;
+	const struct catalog_workload *workload;
 	unsigned count;
 	/* If not 0, client i reads on the member number `offset` + i of this set, cyclically. */
 	uint64_t servers;
@@ -34,7 +34,7 @@ struct readers {
 	size_t first; /* The index of the first record of the current operation. */
 };
 
-static unsigned operation_named(const struct maelstrom_workload *workload, const char *name)
+static unsigned operation_named(const struct catalog_workload *workload, const char *name)
 {
 	unsigned operation = 0;
 
@@ -71,7 +71,7 @@ static bool has_finished(const struct readers *readers, unsigned client)
 	if (!number)
 		return false;
 	json_t *result = result_of(readers->world, number);
-	bool finished = !json_object_get(result, MAELSTROM_UNSEEN);
+	bool finished = !json_object_get(result, CATALOG_UNSEEN);
 
 	json_decref(result);
 	return finished;
@@ -122,7 +122,7 @@ static bool invoke_everywhere(struct readers *readers, const char *name)
 /* Returns false if the run has ended. */
 static bool read_once(struct readers *readers)
 {
-	const struct maelstrom_workload *workload = readers->workload;
+	const struct catalog_workload *workload = readers->workload;
 
 	final_reads_begin_custom(readers->world);
 	return (!workload->before_final || invoke_everywhere(readers, workload->before_final)) &&
@@ -242,7 +242,7 @@ static bool read_keys(const struct readers *readers, unsigned operation, process
 /* A store can lose a value although it keeps its revision, and its watches deliver the change. */
 static void read_keys_everywhere(const struct readers *readers, uint64_t damaged)
 {
-	const struct maelstrom_workload *workload = readers->workload;
+	const struct catalog_workload *workload = readers->workload;
 	unsigned read = 0;
 
 	while (workload->operations[read].name && !workload->operations[read].reads)
@@ -260,7 +260,7 @@ static void read_keys_everywhere(const struct readers *readers, uint64_t damaged
  * polls of a log, whose lag is ignored. Returns false if the run has ended. */
 static bool read_damaged_node(struct theatre *theatre, process_id node)
 {
-	const struct maelstrom_workload *workload = scenario_workload(theatre->scenario);
+	const struct catalog_workload *workload = scenario_workload(theatre->scenario);
 	const unsigned final = operation_named(workload, workload->final);
 	struct world *world = theatre->world;
 	struct readers reader = {theatre, world, workload, .count = 1,
@@ -286,7 +286,7 @@ void recorded_read_server(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 	uint64_t servers = liveness_servers(world, scenario), served = 0;
 	const uint64_t damaged = replica_reads_damaged_nodes(theatre);
 	/* A client that chooses its own node might choose a damaged one that lags. */
@@ -304,7 +304,7 @@ void recorded_read_server(struct theatre *theatre)
 	for (uint64_t left = damaged; left; left &= left - 1)
 		if (!read_damaged_node(theatre, (process_id)lowest_bit(left)))
 			return;
-	/* Maelstrom's reads must not lag. The other workloads mark a lag with MAELSTROM_UNSEEN. */
+	/* Maelstrom's reads must not lag. The other workloads mark a lag with CATALOG_UNSEEN. */
 	if (workload->operations[final].reads && !workload->servers_only &&
 	    !await_agreement(&readers, servers))
 		return;

@@ -110,7 +110,7 @@ uint64_t replica_reads_damaged_nodes(const struct theatre *theatre)
 /* A final read of a log begins with an operation that returns no data. */
 static bool is_preparation(const struct scenario *scenario, unsigned operation)
 {
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	return workload && workload->before_final &&
 	       strcmp(workload->operations[operation].name, workload->before_final) == 0;

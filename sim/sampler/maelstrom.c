@@ -14,7 +14,7 @@ static void sample_network(struct sample *sample)
 }
 
 /* A run has from 40 to 1,000 operations. */
-static void sample_load(struct sample *sample, const struct maelstrom_workload *workload)
+static void sample_load(struct sample *sample, const struct catalog_workload *workload)
 {
 	struct scenario *scenario = &sample->scenario;
 	int64_t per_second = sample_log(sample, 40, 1000) * SECOND / scenario->heal;
@@ -87,7 +87,7 @@ static void sample_nemeses(struct sample *sample)
 bool sample_maelstrom(struct sample *sample)
 {
 	struct scenario *scenario = &sample->scenario;
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
 
 	if (!workload)
 		return false;

@@ -142,9 +142,9 @@ json_t *schema_of_mix(const struct key *key)
 {
 	json_t *properties = json_object();
 
-	for (unsigned i = 0; maelstrom_workloads[i]; i++)
-		put_operations(properties, key, maelstrom_workloads[i]->operations,
-			       maelstrom_workloads[i]->name, "workload");
+	for (unsigned i = 0; catalog_workloads[i]; i++)
+		put_operations(properties, key, catalog_workloads[i]->operations,
+			       catalog_workloads[i]->name, "workload");
 	for (unsigned i = 0; apps[i]; i++)
 		put_operations(properties, key, apps[i]->operations, apps[i]->name,
 			       "state machine");

@@ -46,14 +46,14 @@ static const json_t *section_of(const struct scenario *scenario)
 	return scenario->server ? json_object_get(scenario->server->settings, "maelstrom") : NULL;
 }
 
-const struct maelstrom_workload *maelstrom_workload_of(const struct scenario *scenario)
+const struct catalog_workload *maelstrom_workload_of(const struct scenario *scenario)
 {
 	const json_t *section = section_of(scenario);
 
-	return section ? maelstrom_workload_named(settings_text(section, "workload")) : NULL;
+	return section ? catalog_workload_named(settings_text(section, "workload")) : NULL;
 }
 
-const struct maelstrom_workload *scenario_workload(const struct scenario *scenario)
+const struct catalog_workload *scenario_workload(const struct scenario *scenario)
 {
 	if (!scenario->server || scenario->server->maelstrom)
 		return maelstrom_workload_of(scenario);
@@ -62,7 +62,7 @@ const struct maelstrom_workload *scenario_workload(const struct scenario *scenar
 
 bool maelstrom_is_recorded(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	return workload && !workload->app;
 }
@@ -199,20 +199,20 @@ static json_int_t avoided_faults(const struct scenario *scenario)
 void maelstrom_adopt_app(struct reading *reading, const struct node *map,
 			 struct cluster_group *group)
 {
-	const struct maelstrom_workload *workload = scenario_workload(reading->scenario);
+	const struct catalog_workload *workload = scenario_workload(reading->scenario);
 
 	if (tree_key(map, "app"))
 		refuse(reading, tree_key(map, "app"),
 		       "app: %s.workload determines the app; remove this key",
 		       section_of(reading->scenario) ? "maelstrom" : "server");
-	group->app = workload->app ? app_named(workload->app) : maelstrom_recorded_app(workload);
+	group->app = workload->app ? app_named(workload->app) : catalog_recorded_app(workload);
 }
 
 void maelstrom_adopt(struct reading *reading, const struct node *map, struct cluster_group *group)
 {
 	enum { TIMEOUT_NS = 1000000000 };
 	const struct scenario *scenario = reading->scenario;
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
 
 	assert(!workload->servers_only);
 	maelstrom_adopt_app(reading, map, group);
@@ -253,7 +253,7 @@ static void set_maelstrom_defaults(struct scenario *scenario, const struct node 
 /* A client of a recorded workload may have a state, such as a position in a log. */
 static void set_server_defaults(struct scenario *scenario, const struct node *given)
 {
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	scenario->workload.serial_clients = !workload->app;
 	if (!tree_find(given, "keys"))
@@ -264,7 +264,7 @@ static void set_server_defaults(struct scenario *scenario, const struct node *gi
 
 uint32_t maelstrom_writes_per_key(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 	const json_t *section = section_of(scenario);
 
 	if (!workload || !(workload->transactions || workload->rotates_keys))
@@ -274,7 +274,7 @@ uint32_t maelstrom_writes_per_key(const struct scenario *scenario)
 
 bool maelstrom_has_statements(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	return workload && workload->transactions && !section_of(scenario);
 }
@@ -282,7 +282,7 @@ bool maelstrom_has_statements(const struct scenario *scenario)
 void maelstrom_check_generator(struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 	const uint32_t usual = maelstrom_writes_per_key(scenario);
 
 	if (tree_find(tree_find(root, "workload"), "repeats_keys") &&
@@ -300,7 +300,7 @@ void maelstrom_check_generator(struct reading *reading, const struct node *root)
 void maelstrom_defaults(struct reading *reading, const struct node *root)
 {
 	struct scenario *scenario = reading->scenario;
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 	const json_t *section = section_of(scenario);
 	const struct node *given = tree_find(root, "workload");
 
@@ -329,7 +329,7 @@ void maelstrom_defaults(struct reading *reading, const struct node *root)
 void maelstrom_check(struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 	const struct app_operation *operations = asked_group(scenario)->app->operations;
 	unsigned names = section_of(scenario) ? maelstrom_named_nodes(scenario) : 0;
 

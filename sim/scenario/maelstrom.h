@@ -24,9 +24,9 @@ extern const char *const maelstrom_topology_names[];
 uint64_t maelstrom_fault_kinds(enum maelstrom_fault fault, unsigned nodes);
 
 /* Returns NULL unless the scenario has a valid section `maelstrom`. */
-const struct maelstrom_workload *maelstrom_workload_of(const struct scenario *scenario);
+const struct catalog_workload *maelstrom_workload_of(const struct scenario *scenario);
 /* Returns the workload of that section or of the section `server`, or NULL if there is none. */
-const struct maelstrom_workload *scenario_workload(const struct scenario *scenario);
+const struct catalog_workload *scenario_workload(const struct scenario *scenario);
 /* Returns the default of `workload.writes_per_key`. */
 uint32_t maelstrom_writes_per_key(const struct scenario *scenario);
 /* Returns whether a server's clients run transactions, and can pause between their statements. */

@@ -49,7 +49,7 @@ static json_t *isolate(struct client_memory *client, uint64_t id)
 	return json_incref(client->object);
 }
 
-struct maelstrom_call calls_read(struct call_memory *memory, struct packed event, bool isolates)
+struct catalog_call calls_read(struct call_memory *memory, struct packed event, bool isolates)
 {
 	unsigned number = (unsigned)packed_integer(event, "client");
 
@@ -62,7 +62,7 @@ struct maelstrom_call calls_read(struct call_memory *memory, struct packed event
 	}
 	struct client_memory *client = &memory->clients[number];
 
-	return (struct maelstrom_call){
+	return (struct catalog_call){
 		.operation = (unsigned)packed_integer(event, "operation"),
 		.key = packed_integer(event, "key"),
 		.value = packed_integer(event, "value"),

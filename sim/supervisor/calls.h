@@ -12,9 +12,9 @@ struct call_memory {
 	size_t client_count;
 };
 
-/* Returns the event's call, which the caller passes to maelstrom_call_release(). With `isolates`,
+/* Returns the event's call, which the caller passes to catalog_call_release(). With `isolates`,
  * only a client's latest operation changes its memory, and an earlier one gets a copy. */
-struct maelstrom_call calls_read(struct call_memory *memory, struct packed event, bool isolates);
+struct catalog_call calls_read(struct call_memory *memory, struct packed event, bool isolates);
 /* Frees the memory at the end of a run, and zeroes it. */
 void calls_clear(struct call_memory *memory);
 

@@ -438,7 +438,7 @@ static struct maelstrom_run *begin_run(const struct supervised_node *node)
 	struct maelstrom_run *run = array_new(1, sizeof(*run));
 
 	run->settings = json_object_get(node->host->settings, "maelstrom");
-	run->workload = maelstrom_workload_named(settings_text(run->settings, "workload"));
+	run->workload = catalog_workload_named(settings_text(run->settings, "workload"));
 	run->services = maelstrom_services_new(node->boot.seed);
 	run->node_ids = maelstrom_node_ids_from(
 		(unsigned)settings_number(run->settings, "first_node"), node->boot.node_count);

@@ -12,7 +12,7 @@
 /* The state of a run that all nodes share. */
 struct maelstrom_run {
 	const json_t *settings; /* The scenario's section. */
-	const struct maelstrom_workload *workload;
+	const struct catalog_workload *workload;
 	json_t *node_ids;
 	struct maelstrom_services *services;
 	struct maelstrom_client *clients;

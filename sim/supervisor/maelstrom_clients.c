@@ -22,7 +22,7 @@ struct exchange {
 	int64_t sent_at;
 	bool reads;
 	char type[TYPE_BYTES];
-	struct maelstrom_call call;
+	struct catalog_call call;
 };
 
 struct maelstrom_client {
@@ -37,7 +37,7 @@ void maelstrom_clients_free(struct maelstrom_run *run)
 
 		for (size_t j = 0; j < client->exchange_count; j++)
 			if (client->exchanges[j].id)
-				maelstrom_call_release(&client->exchanges[j].call);
+				catalog_call_release(&client->exchanges[j].call);
 		free(client->exchanges);
 	}
 	free(run->clients);
@@ -66,7 +66,7 @@ void maelstrom_clients_invoke(struct supervised_node *node, struct packed event,
 			      const struct client_request *request)
 {
 	struct maelstrom_run *run = node->host->maelstrom;
-	struct maelstrom_call call = calls_read(&node->host->call_memory, event, false);
+	struct catalog_call call = calls_read(&node->host->call_memory, event, false);
 
 	while (run->client_count <= call.client) {
 		run->clients = array_reserve(run->clients, run->client_count, 1,
@@ -92,14 +92,14 @@ static void add_error(const json_t *body)
 	effect_text("text", text, strlen(text));
 }
 
-static enum maelstrom_outcome interpret(const struct maelstrom_workload *workload,
-					struct exchange *exchange, json_t *body)
+static enum catalog_outcome interpret(const struct catalog_workload *workload,
+				      struct exchange *exchange, json_t *body)
 {
 	json_int_t code = 0;
 
 	exchange->call.expectation = maelstrom_check_response(body, exchange->type);
 	if (exchange->call.expectation)
-		return MAELSTROM_MALFORMED;
+		return CATALOG_MALFORMED;
 	if (strcmp(settings_text(body, "type"), "error") != 0)
 		return workload->response(&exchange->call, body);
 	if (!maelstrom_integer(json_object_get(body, "code"),
@@ -108,40 +108,40 @@ static enum maelstrom_outcome interpret(const struct maelstrom_workload *workloa
 				 "an error in response to `%s` has no integer \"code\", so the "
 				 "outcome is unknown",
 				 exchange->type);
-		return MAELSTROM_UNKNOWN;
+		return CATALOG_UNKNOWN;
 	}
-	return maelstrom_interpret_error(workload, &exchange->call, code);
+	return catalog_interpret_error(workload, &exchange->call, code);
 }
 
 static void complete(struct supervised_node *node, struct exchange exchange, json_t *body,
 		     const char *line)
 {
-	const struct maelstrom_workload *workload = node->host->maelstrom->workload;
+	const struct catalog_workload *workload = node->host->maelstrom->workload;
 	json_t *objections = maelstrom_check_response(body, exchange.type)
 				     ? NULL
 				     : maelstrom_schema_check_response(workload, body);
-	enum maelstrom_outcome outcome = interpret(workload, &exchange, body);
+	enum catalog_outcome outcome = interpret(workload, &exchange, body);
 
-	if (outcome == MAELSTROM_MALFORMED)
+	if (outcome == CATALOG_MALFORMED)
 		json_decref(objections);
 	else
 		maelstrom_warn(node, objections);
-	if (outcome == MAELSTROM_CONTINUE) {
+	if (outcome == CATALOG_CONTINUE) {
 		exchange.call.step++;
 		send_request(node, exchange);
 		return;
 	}
-	if (outcome == MAELSTROM_MALFORMED) {
+	if (outcome == CATALOG_MALFORMED) {
 		assert(exchange.call.expectation);
 		maelstrom_reject(node, exchange.call.expectation, line);
-	} else if (outcome == MAELSTROM_OK) {
+	} else if (outcome == CATALOG_OK) {
 		node_reply(exchange.id, exchange.call.result);
 	} else {
-		effect_begin(outcome == MAELSTROM_FAILED || exchange.reads ? "refuse" : "abandon");
+		effect_begin(outcome == CATALOG_FAILED || exchange.reads ? "refuse" : "abandon");
 		effect_integer("id", exchange.id);
 		add_error(body);
 	}
-	maelstrom_call_release(&exchange.call);
+	catalog_call_release(&exchange.call);
 }
 
 bool maelstrom_clients_check_name(struct supervised_node *node, unsigned number)
@@ -160,7 +160,7 @@ static void warn_of_late_response(struct supervised_node *node, const char *type
 {
 	const char *kept = node->host->maelstrom->workload->keeps_client;
 
-	if (kept && (!strcmp(kept, MAELSTROM_EVERY_TYPE) || !strcmp(kept, type)))
+	if (kept && (!strcmp(kept, CATALOG_EVERY_TYPE) || !strcmp(kept, type)))
 		return;
 	maelstrom_warn(
 		node, json_pack("[o]", json_sprintf("Maelstrom rejects a response to `%s` after "

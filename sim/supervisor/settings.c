@@ -25,9 +25,9 @@ bool settings_compile_pattern(const char *pattern, regex_t *compiled, char *why,
 	return !error;
 }
 
-const struct maelstrom_workload *settings_workload(const json_t *settings)
+const struct catalog_workload *settings_workload(const json_t *settings)
 {
-	return maelstrom_workload_named(settings_text(settings, "workload"));
+	return catalog_workload_named(settings_text(settings, "workload"));
 }
 
 const char *settings_default_workload(json_t *settings)
@@ -216,7 +216,7 @@ static void declare_roles(json_t *settings, json_t *hello)
 /* A recorded workload has its own checker, in place of those of consistency. */
 static void declare_workload(json_t *settings, json_t *hello)
 {
-	const struct maelstrom_workload *workload = settings_workload(settings);
+	const struct catalog_workload *workload = settings_workload(settings);
 
 	if (!workload)
 		return;
@@ -227,7 +227,7 @@ static void declare_workload(json_t *settings, json_t *hello)
 
 static void declare_isolation(json_t *settings, json_t *hello)
 {
-	const struct maelstrom_workload *workload = settings_workload(settings);
+	const struct catalog_workload *workload = settings_workload(settings);
 	struct client_config_error error;
 
 	if (!workload || !workload->transactions || !json_object_get(settings, "client"))

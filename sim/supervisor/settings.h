@@ -49,7 +49,7 @@ struct client_config *settings_client(json_t *settings, unsigned node, unsigned 
 				      struct client_config_error *error);
 
 /* Returns the workload that the key `workload` names, or NULL. */
-const struct maelstrom_workload *settings_workload(const json_t *settings);
+const struct catalog_workload *settings_workload(const json_t *settings);
 /* Returns the name of the workload that the client's type implies, or NULL. */
 const char *settings_default_workload(json_t *settings);
 

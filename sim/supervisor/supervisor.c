@@ -83,12 +83,12 @@ static void on_request(struct supervised_node *node, struct packed event)
 	if (node->maelstrom) {
 		maelstrom_clients_invoke(node, event, &request);
 	} else if (settings_workload(node->settings)) {
-		struct maelstrom_call call = calls_read(&node->host->call_memory, event, true);
+		struct catalog_call call = calls_read(&node->host->call_memory, event, true);
 
 		request.call = &call;
 		request.client_count = (unsigned)packed_integer(event, "clients");
 		node_request(node, &request);
-		maelstrom_call_release(&call);
+		catalog_call_release(&call);
 	} else {
 		node_request(node, &request);
 	}

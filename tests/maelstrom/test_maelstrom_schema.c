@@ -23,7 +23,7 @@ static void expect_objection(const char *workload, const char *text, const char 
 {
 	json_t *value = maelstrom_json_parse(requote(text), strlen(text));
 	json_t *objections = workload ? maelstrom_schema_check_response(
-						maelstrom_workload_named(workload), value)
+						catalog_workload_named(workload), value)
 				      : maelstrom_schema_check_message(value);
 
 	EQUAL(json_array_size(objections), expected ? 1 : 0);
@@ -126,14 +126,14 @@ static void a_late_response_warns_if_maelstrom_has_closed_its_client(void)
 static void correct_programs_get_no_warning(void)
 {
 	workloads_begin();
-	for (const struct maelstrom_workload *const *row = maelstrom_workloads; *row; row++)
+	for (const struct catalog_workload *const *row = catalog_workloads; *row; row++)
 		if (!(*row)->app && !(*row)->servers_only) {
 			EQUAL(workloads_test((*row)->name, false, ""), 0);
 			CU_ASSERT_STRING_EQUAL(shell_err(), "");
 		}
 	shell_end();
 	store_begin();
-	for (const struct maelstrom_workload *const *row = maelstrom_workloads; *row; row++)
+	for (const struct catalog_workload *const *row = catalog_workloads; *row; row++)
 		if ((*row)->app) {
 			EQUAL(store_test("-w %s --concurrency 2n", (*row)->name), 0);
 			CU_ASSERT_PTR_NULL(strstr(shell_err(), "Maelstrom rejects"));

@@ -39,19 +39,19 @@ static void topologies_are_those_of_maelstrom(void)
 	json_t *nodes = parse("['a','b','c','d','e']");
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		expect_json(maelstrom_topology(rows[i][0], nodes), rows[i][1]);
+		expect_json(catalog_topology(rows[i][0], nodes), rows[i][1]);
 	json_decref(nodes);
 	nodes = parse("['a']");
-	expect_json(maelstrom_topology("line", nodes), "{}");
-	expect_json(maelstrom_topology("grid", nodes), "{'a':[]}");
+	expect_json(catalog_topology("line", nodes), "{}");
+	expect_json(catalog_topology("grid", nodes), "{'a':[]}");
 	json_decref(nodes);
 }
 
-static enum maelstrom_outcome respond(const char *workload, struct maelstrom_call *call,
-				      const char *text)
+static enum catalog_outcome respond(const char *workload, struct catalog_call *call,
+				    const char *text)
 {
 	json_t *body = parse(text);
-	enum maelstrom_outcome outcome = maelstrom_workload_named(workload)->response(call, body);
+	enum catalog_outcome outcome = catalog_workload_named(workload)->response(call, body);
 
 	json_decref(body);
 	return outcome;
@@ -78,12 +78,12 @@ static void a_malformed_response_names_its_field(void)
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-		struct maelstrom_call call = {.operation = rows[i].operation,
-					      .memory = json_object(),
-					      .shared = json_object()};
+		struct catalog_call call = {.operation = rows[i].operation,
+					    .memory = json_object(),
+					    .shared = json_object()};
 
 		EQUAL(respond(rows[i].workload, &call, rows[i].body),
-		      rows[i].field ? MAELSTROM_MALFORMED : MAELSTROM_OK);
+		      rows[i].field ? CATALOG_MALFORMED : CATALOG_OK);
 		if (rows[i].field)
 			CONTAINS(call.expectation, rows[i].field);
 		json_decref(call.result);
@@ -94,15 +94,15 @@ static void a_malformed_response_names_its_field(void)
 
 static void both_dialects_of_lin_kv_read_whole_numbers(void)
 {
-	const struct maelstrom_workload *dialects[] = {maelstrom_workload_named("lin-kv"),
-						       &maelstrom_client_kv};
+	const struct catalog_workload *dialects[] = {catalog_workload_named("lin-kv"),
+						     &catalog_client_kv};
 	json_t *whole = parse("{'value':7.0}"), *fraction = parse("{'value':7.5}");
 
 	for (size_t i = 0; i < sizeof(dialects) / sizeof(dialects[0]); i++) {
-		struct maelstrom_call call = {.operation = REGISTER_READ};
+		struct catalog_call call = {.operation = REGISTER_READ};
 
-		EQUAL(dialects[i]->response(&call, fraction), MAELSTROM_MALFORMED);
-		EQUAL(dialects[i]->response(&call, whole), MAELSTROM_OK);
+		EQUAL(dialects[i]->response(&call, fraction), CATALOG_MALFORMED);
+		EQUAL(dialects[i]->response(&call, whole), CATALOG_OK);
 		EQUAL(json_integer_value(call.result), 7);
 		json_decref(call.result);
 	}
@@ -112,27 +112,27 @@ static void both_dialects_of_lin_kv_read_whole_numbers(void)
 
 static void a_consumer_commits_and_ignores_late_polls(void)
 {
-	const struct maelstrom_workload *kafka = maelstrom_workload_named("kafka");
-	struct maelstrom_call assign = {.operation = 2,
-					.key = 7,
-					.value = 1,
-					.memory = json_object(),
-					.shared = json_object()};
-	struct maelstrom_call late = assign, poll = assign, next = assign;
+	const struct catalog_workload *kafka = catalog_workload_named("kafka");
+	struct catalog_call assign = {.operation = 2,
+				      .key = 7,
+				      .value = 1,
+				      .memory = json_object(),
+				      .shared = json_object()};
+	struct catalog_call late = assign, poll = assign, next = assign;
 
 	late.operation = poll.operation = next.operation = 1;
 	late.value = 2;
 	poll.value = 3;
 	next.value = 4;
 	expect_json(kafka->request(&assign), "{'type':'list_committed_offsets','keys':['7']}");
-	EQUAL(respond("kafka", &assign, "{'offsets':{}}"), MAELSTROM_OK);
+	EQUAL(respond("kafka", &assign, "{'offsets':{}}"), CATALOG_OK);
 	expect_json(kafka->request(&late), "{'type':'poll','offsets':{'7':0}}");
 	expect_json(kafka->request(&poll), "{'type':'poll','offsets':{'7':0}}");
-	EQUAL(respond("kafka", &poll, "{'msgs':{'7':[[3,1],[5,2]]}}"), MAELSTROM_CONTINUE);
+	EQUAL(respond("kafka", &poll, "{'msgs':{'7':[[3,1],[5,2]]}}"), CATALOG_CONTINUE);
 	poll.step++;
 	expect_json(kafka->request(&poll), "{'type':'commit_offsets','offsets':{'7':5}}");
-	EQUAL(respond("kafka", &poll, "{}"), MAELSTROM_OK);
-	EQUAL(respond("kafka", &late, "{'msgs':{'7':[[3,1],[5,2],[8,3]]}}"), MAELSTROM_FAILED);
+	EQUAL(respond("kafka", &poll, "{}"), CATALOG_OK);
+	EQUAL(respond("kafka", &late, "{'msgs':{'7':[[3,1],[5,2],[8,3]]}}"), CATALOG_FAILED);
 	expect_json(kafka->request(&next), "{'type':'poll','offsets':{'7':6}}");
 	expect_json(poll.result, "{'value':[['poll',{'7':[[3,1],[5,2]]}]]}");
 	json_decref(assign.result);
@@ -142,24 +142,24 @@ static void a_consumer_commits_and_ignores_late_polls(void)
 
 static void a_consumer_catches_up_with_other_producers(void)
 {
-	const struct maelstrom_workload *kafka = maelstrom_workload_named("kafka");
-	struct maelstrom_call send = {
+	const struct catalog_workload *kafka = catalog_workload_named("kafka");
+	struct catalog_call send = {
 		.key = 7, .value = 1, .memory = json_object(), .shared = json_object()};
-	struct maelstrom_call assign = {
+	struct catalog_call assign = {
 		.operation = 2, .key = 1, .memory = json_object(), .shared = send.shared};
-	struct maelstrom_call catch_up = assign, poll = assign;
+	struct catalog_call catch_up = assign, poll = assign;
 
 	catch_up.operation = 3;
 	poll.operation = 1;
-	EQUAL(respond("kafka", &send, "{'offset':0}"), MAELSTROM_OK);
+	EQUAL(respond("kafka", &send, "{'offset':0}"), CATALOG_OK);
 	expect_json(kafka->request(&assign), "{'type':'list_committed_offsets','keys':['1']}");
 	expect_json(kafka->request(&catch_up),
 		    "{'type':'list_committed_offsets','keys':['1','7']}");
-	EQUAL(respond("kafka", &catch_up, "{'offsets':{}}"), MAELSTROM_OK);
+	EQUAL(respond("kafka", &catch_up, "{'offsets':{}}"), CATALOG_OK);
 	expect_json(kafka->request(&poll), "{'type':'poll','offsets':{'1':0,'7':0}}");
-	EQUAL(respond("kafka", &poll, "{'msgs':{'7':[[0,1]]}}"), MAELSTROM_CONTINUE);
+	EQUAL(respond("kafka", &poll, "{'msgs':{'7':[[0,1]]}}"), CATALOG_CONTINUE);
 	poll.step++;
-	EQUAL(respond("kafka", &poll, "{}"), MAELSTROM_OK);
+	EQUAL(respond("kafka", &poll, "{}"), CATALOG_OK);
 	expect_json(kafka->request(&catch_up), "{'type':'list_committed_offsets','keys':['1']}");
 	json_decref(send.result);
 	json_decref(catch_up.result);

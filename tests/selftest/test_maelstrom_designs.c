@@ -10,16 +10,16 @@
 
 #define PARTITIONS "--concurrency 4n --nemesis partition --nemesis-interval 1 "
 
-static void for_each_workload(void (*test)(const struct maelstrom_workload *workload))
+static void for_each_workload(void (*test)(const struct catalog_workload *workload))
 {
 	store_begin();
-	for (size_t i = 0; maelstrom_workloads[i]; i++)
-		if (maelstrom_workloads[i]->app)
-			test(maelstrom_workloads[i]);
+	for (size_t i = 0; catalog_workloads[i]; i++)
+		if (catalog_workloads[i]->app)
+			test(catalog_workloads[i]);
 	shell_end();
 }
 
-static void try_broken(const struct maelstrom_workload *workload)
+static void try_broken(const struct catalog_workload *workload)
 {
 	static const char *const designs[] = {"cached", "local"};
 
@@ -37,7 +37,7 @@ static void a_broken_design_is_violated(void)
 	for_each_workload(try_broken);
 }
 
-static void try_values(const struct maelstrom_workload *workload)
+static void try_values(const struct catalog_workload *workload)
 {
 	static const char *const designs[][5] = {
 		[VALUES_REPEATED] = {"falsy", "once", "narrow", "defaults"},
@@ -103,7 +103,7 @@ static void a_flaw_for_some_values_is_violated(void)
 	for_each_workload(try_values);
 }
 
-static void try_neutral_changes(const struct maelstrom_workload *workload)
+static void try_neutral_changes(const struct catalog_workload *workload)
 {
 	static const char *const changes[] = {
 		PARTITIONS, "--latency 100 --latency-dist exponential --key-count 1",
@@ -120,7 +120,7 @@ static void the_correct_design_holds(void)
 	for_each_workload(try_neutral_changes);
 }
 
-static void try_outputs(const struct maelstrom_workload *workload)
+static void try_outputs(const struct catalog_workload *workload)
 {
 	EQUAL(store_test("-w %s " PARTITIONS "--scenario s.yaml primary", workload->name), 0);
 	EQUAL(shell("rm -rf out; sed -i 's/^name:.*/name: runs/; s/^plots: ./&cdf, /' s.yaml && "

@@ -14,9 +14,9 @@
 static void for_each_workload(void (*test)(const char *workload))
 {
 	workloads_begin();
-	for (size_t i = 0; maelstrom_workloads[i]; i++)
-		if (!maelstrom_workloads[i]->app && !maelstrom_workloads[i]->servers_only)
-			test(maelstrom_workloads[i]->name);
+	for (size_t i = 0; catalog_workloads[i]; i++)
+		if (!catalog_workloads[i]->app && !catalog_workloads[i]->servers_only)
+			test(catalog_workloads[i]->name);
 	shell_end();
 }
 
@@ -40,8 +40,8 @@ static void try_values(const char *workload)
 					       [VALUES_PER_KEY] = {"once", "narrow"},
 					       [VALUES_REPEATED] = {"once"}};
 
-	for (const char *const *flaw = flaws[maelstrom_workload_named(workload)->values.kind];
-	     *flaw; flaw++) {
+	for (const char *const *flaw = flaws[catalog_workload_named(workload)->values.kind]; *flaw;
+	     flaw++) {
 		EQUAL(workloads_test_flaw(workload, *flaw, "--node-count 1"), 1);
 		CONTAINS(shell_out(), "violated workload-property");
 		EQUAL(shell(CHECK), 1);

@@ -31,25 +31,25 @@ static void begin(void)
 	      0);
 }
 
-static bool is(const struct maelstrom_workload *workload, const char *name)
+static bool is(const struct catalog_workload *workload, const char *name)
 {
 	return strcmp(workload->name, name) == 0;
 }
 
 /* Below LEVEL_ALL, there is one workload for each kind of final reads. */
-static bool is_selected(const struct maelstrom_workload *workload)
+static bool is_selected(const struct catalog_workload *workload)
 {
 	return test_level() == LEVEL_ALL || is(workload, "txn-list-append") ||
 	       is(workload, "g-set") || is(workload, "kafka");
 }
 
 /* The workloads with `servers_only` have their own suites. */
-static void for_each_workload(void (*test)(const struct maelstrom_workload *workload))
+static void for_each_workload(void (*test)(const struct catalog_workload *workload))
 {
 	begin();
-	for (size_t i = 0; maelstrom_workloads[i]; i++)
-		if (!maelstrom_workloads[i]->servers_only && is_selected(maelstrom_workloads[i]))
-			test(maelstrom_workloads[i]);
+	for (size_t i = 0; catalog_workloads[i]; i++)
+		if (!catalog_workloads[i]->servers_only && is_selected(catalog_workloads[i]))
+			test(catalog_workloads[i]);
 	shell_end();
 }
 
@@ -73,7 +73,7 @@ static int run(const char *workload, const char *flaw, const char *options)
 
 /* ---- Each workload --------------------------------------------------------------------------- */
 
-static void try_correct(const struct maelstrom_workload *workload)
+static void try_correct(const struct catalog_workload *workload)
 {
 	EQUAL(run(workload->name, "none", FAULTS EVERY_NODE), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "final read"));
@@ -86,7 +86,7 @@ static void the_correct_server_holds_under_faults(void)
 	for_each_workload(try_correct);
 }
 
-static void try_lost_write(const struct maelstrom_workload *workload)
+static void try_lost_write(const struct catalog_workload *workload)
 {
 	EQUAL(run(workload->name, is(workload, "echo") ? "cuts" : "unsynced", POWER_CUT SHORT_LAG),
 	      1);
@@ -102,7 +102,7 @@ static void a_lost_write_is_violated(void)
 	for_each_workload(try_lost_write);
 }
 
-static void try_stuck_replica(const struct maelstrom_workload *workload)
+static void try_stuck_replica(const struct catalog_workload *workload)
 {
 	if (!workload->final && !workload->transactions)
 		return;
@@ -121,7 +121,7 @@ static void a_replica_that_never_catches_up_is_violated(void)
 	for_each_workload(try_stuck_replica);
 }
 
-static void try_fuzzing(const struct maelstrom_workload *workload)
+static void try_fuzzing(const struct catalog_workload *workload)
 {
 	if (test_level() < LEVEL_ALL && !is(workload, "kafka"))
 		return;
@@ -311,9 +311,9 @@ static void maelstrom_offers_only_its_own_workloads(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL maelstrom test -w none --bin /bin/true"), 2);
-	for (size_t i = 0; maelstrom_workloads[i]; i++)
-		EQUAL(strstr(shell_err(), maelstrom_workloads[i]->name) == NULL,
-		      maelstrom_workloads[i]->servers_only);
+	for (size_t i = 0; catalog_workloads[i]; i++)
+		EQUAL(strstr(shell_err(), catalog_workloads[i]->name) == NULL,
+		      catalog_workloads[i]->servers_only);
 	shell_end();
 }
 

@@ -377,7 +377,7 @@ static const char *named_workload(char *code)
 	blank_comments(code);
 	for (char *at = code; *at; at++)
 		*at = (char)tolower((unsigned char)*at);
-	for (const char *const *name = maelstrom_workload_names; *name; name++) {
+	for (const char *const *name = catalog_workload_names; *name; name++) {
 		snprintf(quoted, sizeof(quoted), "\"%s\"", *name);
 		if (strstr(code, quoted))
 			return *name;

@@ -159,7 +159,7 @@ static void add_rate(double per_second, struct text *out)
 
 static void add_workload(const struct maelstrom_options *options, struct text *out)
 {
-	const struct maelstrom_workload *workload = maelstrom_workload_named(options->workload);
+	const struct catalog_workload *workload = catalog_workload_named(options->workload);
 	double rate = options->rate < 0 ? RATE : options->rate;
 	unsigned clients = !options->concurrency ? node_count(options)
 			   : options->per_node   ? options->concurrency * node_count(options)

@@ -97,14 +97,14 @@ static bool has_bound_clients(const struct scenario *scenario)
 
 static bool has_no_topology(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
 
 	return workload && !workload->setup;
 }
 
 static bool has_no_keys(const struct scenario *scenario)
 {
-	const struct maelstrom_workload *workload = scenario_workload(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	return workload && !workload->keys;
 }

@@ -225,7 +225,7 @@ const struct key server_schema[] = {
 	{IN_SERVER, "workload", TYPE_CHOICE, IN_JSON, ANY,
 		"(that of the client's type, or else the operations of `cluster.app`)",
 		"The requests that clients send. It replaces `cluster.app`.",
-		maelstrom_workload_names, 0},
+		catalog_workload_names, 0},
 	{IN_SERVER, "final_reads", TYPE_CHOICE, IN_JSON, ANY,
 		"(`every_node` for sets, counters and logs; `any_node` for keys and transactions)",
 		"The nodes that serve the final reads. With `every_node`, they must converge.",

@@ -33,7 +33,7 @@ static uint32_t scan_value(const char **text, const char *prefix)
 static bool read_values(struct reading *reading, const struct node *node, const char *text,
 			struct script_part *part)
 {
-	const struct maelstrom_workload *workload = scenario_workload(reading->scenario);
+	const struct catalog_workload *workload = scenario_workload(reading->scenario);
 	const struct app_operation *operation =
 		&asked_group(reading->scenario)->app->operations[part->operation];
 

@@ -12,10 +12,10 @@
 enum { ERROR_TEXT_MAX = 300 };
 
 /* Returns the call of the connection's operation, with the members that depend on the moment. */
-static struct maelstrom_call *current_call(const struct connection *connection)
+static struct catalog_call *current_call(const struct connection *connection)
 {
 	const struct clients *clients = connection->clients;
-	struct maelstrom_call *call = &connection->operation->call;
+	struct catalog_call *call = &connection->operation->call;
 
 	assert(clients->setup.config->workload);
 	call->session = connection->session;
@@ -37,14 +37,14 @@ void body_send(struct connection *connection, struct operation *operation)
 	config->protocol->send_body(connection, operation);
 }
 
-static enum step_result result_of(struct operation *operation, enum maelstrom_outcome outcome)
+static enum step_result result_of(struct operation *operation, enum catalog_outcome outcome)
 {
 	switch (outcome) {
-	case MAELSTROM_OK: return STEP_DONE;
-	case MAELSTROM_FAILED: return STEP_REFUSED;
-	case MAELSTROM_UNKNOWN: return STEP_UNKNOWN;
-	case MAELSTROM_MALFORMED: return STEP_BROKEN;
-	case MAELSTROM_CONTINUE: break;
+	case CATALOG_OK: return STEP_DONE;
+	case CATALOG_FAILED: return STEP_REFUSED;
+	case CATALOG_UNKNOWN: return STEP_UNKNOWN;
+	case CATALOG_MALFORMED: return STEP_BROKEN;
+	case CATALOG_CONTINUE: break;
 	}
 	operation->call.step++;
 	operation->phase = 0;
@@ -53,7 +53,7 @@ static enum step_result result_of(struct operation *operation, enum maelstrom_ou
 
 enum step_result step_respond(struct connection *connection, json_t *body)
 {
-	const struct maelstrom_workload *workload = connection_config(connection)->workload;
+	const struct catalog_workload *workload = connection_config(connection)->workload;
 	struct operation *operation = connection->operation;
 	const char *type = json_string_value(json_object_get(operation->body, "type"));
 
@@ -86,7 +86,7 @@ enum step_result step_result_of_code(json_int_t code)
 
 enum step_result step_fail(struct connection *connection, json_int_t code, const char *format, ...)
 {
-	const struct maelstrom_workload *workload = connection_config(connection)->workload;
+	const struct catalog_workload *workload = connection_config(connection)->workload;
 	struct operation *operation = connection->operation;
 	enum step_result result = step_result_of_code(code);
 	char text[ERROR_TEXT_MAX];
@@ -95,7 +95,7 @@ enum step_result step_fail(struct connection *connection, json_int_t code, const
 	/* Another node would start again with the first step. */
 	if (connection->ready && result != STEP_BROKEN &&
 	    (result != STEP_DECLINED || operation->call.step))
-		result = result_of(operation, maelstrom_interpret_error(
+		result = result_of(operation, catalog_interpret_error(
 						      workload, current_call(connection), code));
 	if (result == STEP_DONE || result == STEP_AGAIN)
 		return result;

@@ -182,7 +182,7 @@ enum step_result step_explain(struct connection *connection, enum step_result re
 static void free_operation(struct operation *operation)
 {
 	route_clear(&operation->route);
-	maelstrom_call_release(&operation->call);
+	catalog_call_release(&operation->call);
 	json_decref(operation->body);
 	free(operation->value.bytes);
 	free(operation->expected.bytes);
@@ -439,7 +439,7 @@ static int64_t deadline_from_now(const struct clients *clients)
 /* Returns the `owner` of the connection that the operation needs. */
 static unsigned owner_of(const struct clients *clients, const struct operation *operation)
 {
-	const struct maelstrom_workload *workload = clients->setup.config->workload;
+	const struct catalog_workload *workload = clients->setup.config->workload;
 
 	return workload && workload->own_connection >> operation->call.operation & 1
 		       ? operation->call.client + 1

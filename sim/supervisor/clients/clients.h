@@ -30,7 +30,7 @@ struct client_request {
 	size_t expected_count;
 	/* Set if the configuration has a workload. `op` is then GET for a read, and else arbitrary.
 	 */
-	const struct maelstrom_call *call;
+	const struct catalog_call *call;
 	unsigned client_count; /* Likewise: the number of the run's clients. */
 };
 
@@ -53,7 +53,7 @@ struct client_response {
 	bool ok;                /* Of a done operation: false if the comparison of a CAS failed. */
 	const uint64_t *values; /* Of a done GET. Empty if the key has no value. */
 	size_t value_count;
-	const struct maelstrom_call *call; /* Of a workload, or NULL. It has the result instead. */
+	const struct catalog_call *call; /* Of a workload, or NULL. It has the result instead. */
 	unsigned to;
 	const char *detail; /* One line for the trace, or NULL. */
 };
@@ -77,7 +77,7 @@ struct client_config_error {
  * fills `error` if its values do not fit together, or do not fit `workload`, which may be NULL. It
  * accepts a mapping that violates the schema, but the result must then start no clients. The result
  * keeps a reference to `mapping`. */
-struct client_config *client_config_new(json_t *mapping, const struct maelstrom_workload *workload,
+struct client_config *client_config_new(json_t *mapping, const struct catalog_workload *workload,
 					struct client_config_error *error);
 void client_config_free(struct client_config *config);
 /* Returns the words of the client program's command, or NULL for a built-in client. */

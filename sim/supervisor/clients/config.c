@@ -89,7 +89,7 @@ static bool check_workload(const struct client_config *config, struct client_con
 	return false;
 }
 
-struct client_config *client_config_new(json_t *mapping, const struct maelstrom_workload *workload,
+struct client_config *client_config_new(json_t *mapping, const struct catalog_workload *workload,
 					struct client_config_error *error)
 {
 	struct client_config *config = array_new(1, sizeof(*config));

@@ -17,7 +17,7 @@ static bool configure(struct client_config *config, struct client_config_error *
 	(void)error;
 	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ETCD_PORT);
 	config->reads = config_read_mode(config->mapping);
-	if (config->workload == maelstrom_workload_named("locks"))
+	if (config->workload == catalog_workload_named("locks"))
 		config->protocol = &etcd_locks_protocol;
 	return true;
 }

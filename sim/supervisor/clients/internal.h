@@ -24,7 +24,7 @@ enum read_mode { READS_LINEARIZABLE, READS_SERIALIZABLE, READS_SYNC, READS_LOCAL
 struct client_config {
 	json_t *mapping;
 	const struct client_protocol *protocol;
-	const struct maelstrom_workload *workload; /* NULL for the five client operations. */
+	const struct catalog_workload *workload; /* NULL for the five client operations. */
 	/* Of a program, and owned: its command, and further members of `init`, which may be NULL.
 	 */
 	json_t *command, *init;
@@ -69,8 +69,8 @@ struct operation {
 	int phase;                   /* For the protocol. It is 0 at the start of each step. */
 	struct route route;          /* Of the current step. The operation owns the path. */
 	unsigned hops; /* The redirects that the current step has followed within this node. */
-	struct maelstrom_call call; /* Of a workload. */
-	json_t *body;               /* Likewise: the request of the current step. */
+	struct catalog_call call; /* Of a workload. */
+	json_t *body;             /* Likewise: the request of the current step. */
 };
 
 struct connection {

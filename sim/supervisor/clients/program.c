@@ -16,7 +16,7 @@
 _Static_assert((int)CLIENT_GET == REGISTER_READ && (int)CLIENT_PUT == REGISTER_WRITE &&
 		       (int)CLIENT_CAS == REGISTER_CAS && (int)CLIENT_APPEND == CLIENT_KV_APPEND &&
 		       (int)CLIENT_DELETE == CLIENT_KV_DELETE,
-	       "a step is an operation of maelstrom_client_kv");
+	       "a step is an operation of catalog_client_kv");
 
 static bool program_configure(struct client_config *config, struct client_config_error *error)
 {
@@ -169,12 +169,12 @@ static void stored_from_json(struct text *stored, const json_t *value)
 }
 
 /* Describes the operation's current step. The caller releases the result. */
-static struct maelstrom_call call_new(const struct connection *connection,
-				      const struct operation *operation)
+static struct catalog_call call_new(const struct connection *connection,
+				    const struct operation *operation)
 {
 	bool lists = connection->clients->setup.lists;
 
-	return (struct maelstrom_call){
+	return (struct catalog_call){
 		.operation = operation->step,
 		.key = operation->request.key,
 		.stored_value = stored_to_json(&operation->value,
@@ -185,10 +185,10 @@ static struct maelstrom_call call_new(const struct connection *connection,
 
 void program_send(struct connection *connection, struct operation *operation)
 {
-	struct maelstrom_call call = call_new(connection, operation);
+	struct catalog_call call = call_new(connection, operation);
 
-	send_body(connection, maelstrom_client_kv.request(&call));
-	maelstrom_call_release(&call);
+	send_body(connection, catalog_client_kv.request(&call));
+	catalog_call_release(&call);
 }
 
 void program_send_body(struct connection *connection, struct operation *operation)
@@ -211,18 +211,18 @@ static enum step_result reject_line(struct connection *connection, const char *e
 static enum step_result complete_step(struct connection *connection, struct operation *operation,
 				      json_t *body, const json_int_t *code, const char *line)
 {
-	struct maelstrom_call call = call_new(connection, operation);
-	enum maelstrom_outcome outcome = code ? maelstrom_client_kv.error(&call, *code)
-					      : maelstrom_client_kv.response(&call, body);
+	struct catalog_call call = call_new(connection, operation);
+	enum catalog_outcome outcome = code ? catalog_client_kv.error(&call, *code)
+					    : catalog_client_kv.response(&call, body);
 	enum step_result result = json_is_false(call.result) ? STEP_MISMATCH : STEP_DONE;
 
-	if (outcome == MAELSTROM_OK)
+	if (outcome == CATALOG_OK)
 		stored_from_json(&operation->found, call.result);
 	else if (code)
 		result = step_explain(connection, step_result_of_code(*code), "%s", line);
 	else
 		result = reject_line(connection, call.expectation, line);
-	maelstrom_call_release(&call);
+	catalog_call_release(&call);
 	return result;
 }
 
@@ -297,6 +297,6 @@ const struct client_protocol program_protocol = {.name = "program",
 						 .send = program_send,
 						 .receive = program_receive,
 						 .runs_program = true,
-						 .workloads = maelstrom_workload_names,
+						 .workloads = catalog_workload_names,
 						 .send_body = program_send_body,
 						 .receive_body = program_receive};

@@ -19,7 +19,7 @@ static bool configure(struct client_config *config, struct client_config_error *
 	(void)error;
 	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ZOOKEEPER_PORT);
 	config->reads = config_read_mode(config->mapping);
-	if (config->workload == maelstrom_workload_named("locks"))
+	if (config->workload == catalog_workload_named("locks"))
 		config->protocol = &zookeeper_locks_protocol;
 	return true;
 }

@@ -3,29 +3,29 @@
 
 #include "sim/workload/catalog/catalog.h"
 
-#define APP_WORKLOAD(id, name)      extern const struct maelstrom_workload maelstrom_##id;
-#define RECORDED_WORKLOAD(id, name) extern const struct maelstrom_workload maelstrom_##id;
+#define APP_WORKLOAD(id, name)      extern const struct catalog_workload catalog_##id;
+#define RECORDED_WORKLOAD(id, name) extern const struct catalog_workload catalog_##id;
 #include "sim/workload/catalog/table.h"
 
-const struct maelstrom_workload *const maelstrom_workloads[] = {
-#define APP_WORKLOAD(id, name)      &maelstrom_##id,
-#define RECORDED_WORKLOAD(id, name) &maelstrom_##id,
+const struct catalog_workload *const catalog_workloads[] = {
+#define APP_WORKLOAD(id, name)      &catalog_##id,
+#define RECORDED_WORKLOAD(id, name) &catalog_##id,
 #include "sim/workload/catalog/table.h"
 	NULL,
 };
 
-const char *const maelstrom_workload_names[] = {
+const char *const catalog_workload_names[] = {
 #define APP_WORKLOAD(id, name)      name,
 #define RECORDED_WORKLOAD(id, name) name,
 #include "sim/workload/catalog/table.h"
 	NULL,
 };
 
-const struct maelstrom_workload *maelstrom_workload_named(const char *name)
+const struct catalog_workload *catalog_workload_named(const char *name)
 {
-	for (size_t i = 0; name && maelstrom_workloads[i]; i++)
-		if (strcmp(maelstrom_workloads[i]->name, name) == 0)
-			return maelstrom_workloads[i];
+	for (size_t i = 0; name && catalog_workloads[i]; i++)
+		if (strcmp(catalog_workloads[i]->name, name) == 0)
+			return catalog_workloads[i];
 	return NULL;
 }
 
@@ -45,15 +45,15 @@ bool maelstrom_code_is_definite(json_int_t code)
 	}
 }
 
-enum maelstrom_outcome maelstrom_interpret_error(const struct maelstrom_workload *workload,
-						 struct maelstrom_call *call, json_int_t code)
+enum catalog_outcome catalog_interpret_error(const struct catalog_workload *workload,
+					     struct catalog_call *call, json_int_t code)
 {
 	if (workload->error)
 		return workload->error(call, code);
-	return maelstrom_code_is_definite(code) ? MAELSTROM_FAILED : MAELSTROM_UNKNOWN;
+	return maelstrom_code_is_definite(code) ? CATALOG_FAILED : CATALOG_UNKNOWN;
 }
 
-void maelstrom_call_release(struct maelstrom_call *call)
+void catalog_call_release(struct catalog_call *call)
 {
 	json_decref(call->parts);
 	json_decref(call->pauses_us);

@@ -33,7 +33,7 @@ enum maelstrom_code {
 bool maelstrom_code_is_definite(json_int_t code);
 
 /* One operation of a client. It may take several requests. */
-struct maelstrom_call {
+struct catalog_call {
 	unsigned operation; /* An index into the workload's operations. */
 	uint64_t key;
 	/* Both may be VALUE_ZERO. An operation that writes no value has a unique one. */
@@ -46,15 +46,15 @@ struct maelstrom_call {
 	json_t *parts; /* Of a transaction: an array of [reads, key, value]. */
 	/* The microseconds to wait before each of its parts and before its commit, or NULL. */
 	json_t *pauses_us;
-	/* Of `maelstrom_client_kv`, in place of `value` and `expected`: an integer, an array of
+	/* Of `catalog_client_kv`, in place of `value` and `expected`: an integer, an array of
 	 * integers, or null for no value. */
 	json_t *stored_value, *stored_expected;
-	bool lists;     /* Of `maelstrom_client_kv`: a key holds an array. */
+	bool lists;     /* Of `catalog_client_kv`: a key holds an array. */
 	json_t *memory; /* An object that the client keeps for the whole run. Initially empty. */
 	json_t *shared; /* Likewise, but common to all clients. */
 	unsigned step;  /* The number of earlier requests of this operation. */
 	json_t *result; /* Set by `response`, and owned by the call. It lasts between steps. */
-	const char *expectation; /* Set with MAELSTROM_MALFORMED, such as "an integer \"id\"". */
+	const char *expectation; /* Set with CATALOG_MALFORMED, such as "an integer \"id\"". */
 
 	/* The remaining members are set only on a server. */
 	/* An object that lasts as long as the connection or client process. Initially empty. */
@@ -67,29 +67,29 @@ struct maelstrom_call {
 	int64_t now; /* The simulated time in nanoseconds. */
 };
 
-#define MAELSTROM_UNSEEN     "unseen"
-#define MAELSTROM_EVERY_TYPE "*"
+#define CATALOG_UNSEEN     "unseen"
+#define CATALOG_EVERY_TYPE "*"
 
-enum maelstrom_outcome {
-	MAELSTROM_OK,       /* `result` is set; see `response`. */
-	MAELSTROM_FAILED,   /* The operation has had no effect. */
-	MAELSTROM_UNKNOWN,  /* It may have had an effect. */
-	MAELSTROM_CONTINUE, /* Call `request` again, with the next `step`. */
-	MAELSTROM_MALFORMED
+enum catalog_outcome {
+	CATALOG_OK,       /* `result` is set; see `response`. */
+	CATALOG_FAILED,   /* The operation has had no effect. */
+	CATALOG_UNKNOWN,  /* It may have had an effect. */
+	CATALOG_CONTINUE, /* Call `request` again, with the next `step`. */
+	CATALOG_MALFORMED
 };
 
 /* The one member that Maelstrom's schema has in a response, besides its type and IDs. */
-struct maelstrom_result {
+struct catalog_result {
 	const char *type, *member;
 	enum {
-		MAELSTROM_ANY,
-		MAELSTROM_INTEGERS, /* All numbers in it are integers. */
-		MAELSTROM_OBJECT    /* Likewise, and it is an object. */
+		CATALOG_ANY,
+		CATALOG_INTEGERS, /* All numbers in it are integers. */
+		CATALOG_OBJECT    /* Likewise, and it is an object. */
 	} shape;
 };
-#define MAELSTROM_RESULTS(...) ((const struct maelstrom_result[]){__VA_ARGS__, {0}})
+#define CATALOG_RESULTS(...) ((const struct catalog_result[]){__VA_ARGS__, {0}})
 
-struct maelstrom_workload {
+struct catalog_workload {
 	const char *name;
 	const char *app; /* "register" or "kv". NULL for a recorded workload. */
 	bool transactions;
@@ -101,14 +101,14 @@ struct maelstrom_workload {
 	unsigned keys;   /* The default of --key-count. 0 means 1. */
 	/* Of a recorded workload: the operation that every client invokes once, 10 s after the
 	 * heal. It is repeated after a failure, and while its result has the member
-	 * MAELSTROM_UNSEEN. NULL if there is none. */
+	 * CATALOG_UNSEEN. NULL if there is none. */
 	const char *final;
 	const char *before_final; /* Each client invokes it before `final`. May be NULL. */
 	bool rotates_keys;        /* A key is replaced after `writes_per_key` blind writes. */
 	struct value_policy values;
-	const struct maelstrom_result *results; /* Ended by a NULL type. */
+	const struct catalog_result *results; /* Ended by a NULL type. */
 	/* The requests after whose timeout Maelstrom keeps its client, and so accepts a late
-	 * response: one type, or MAELSTROM_EVERY_TYPE. NULL if there are none. */
+	 * response: one type, or CATALOG_EVERY_TYPE. NULL if there are none. */
 	const char *keeps_client;
 	bool servers_only; /* Maelstrom has no such workload. */
 	/* On a server: the set of operations that use their client's own connection or process on
@@ -124,35 +124,35 @@ struct maelstrom_workload {
 	json_t *(*setup)(const json_t *settings, json_t *node_ids);
 	/* Returns a new body with `type`. The caller adds `msg_id`. On a server, it is called again
 	 * for the same step if the connection has to be replaced. */
-	json_t *(*request)(struct maelstrom_call *call);
+	json_t *(*request)(struct catalog_call *call);
 	/* Interprets a response of the type TYPE_ok. In a recorded workload, `result` is NULL if
 	 * the completion repeats the invocation. Otherwise it is an object with "value". */
-	enum maelstrom_outcome (*response)(struct maelstrom_call *call, json_t *body);
-	/* Interprets an error. If it is NULL, a definite error is MAELSTROM_FAILED. */
-	enum maelstrom_outcome (*error)(struct maelstrom_call *call, json_int_t code);
+	enum catalog_outcome (*response)(struct catalog_call *call, json_t *body);
+	/* Interprets an error. If it is NULL, a definite error is CATALOG_FAILED. */
+	enum catalog_outcome (*error)(struct catalog_call *call, json_int_t code);
 	/* Of a recorded workload: returns a new object with "value", and with "f" if that is not
 	 * the operation's name. It must depend only on `call`. */
-	json_t *(*invocation)(const struct maelstrom_call *call);
+	json_t *(*invocation)(const struct catalog_call *call);
 };
 
 /* Both end with NULL, and have the same order. */
-extern const struct maelstrom_workload *const maelstrom_workloads[];
-extern const char *const maelstrom_workload_names[];
+extern const struct catalog_workload *const catalog_workloads[];
+extern const char *const catalog_workload_names[];
 /* The dialect of lin-kv that a server's client program speaks. No scenario selects it by name. Its
  * operations are those of `register`, and two more. The result of a read is a stored value. */
-extern const struct maelstrom_workload maelstrom_client_kv;
+extern const struct catalog_workload catalog_client_kv;
 enum { CLIENT_KV_APPEND = REGISTER_CAS + 1, CLIENT_KV_DELETE };
 /* Returns NULL if there is no such workload. */
-const struct maelstrom_workload *maelstrom_workload_named(const char *name);
+const struct catalog_workload *catalog_workload_named(const char *name);
 
 /* Interprets an error with `workload->error`, or else by whether its code is definite. */
-enum maelstrom_outcome maelstrom_interpret_error(const struct maelstrom_workload *workload,
-						 struct maelstrom_call *call, json_int_t code);
+enum catalog_outcome catalog_interpret_error(const struct catalog_workload *workload,
+					     struct catalog_call *call, json_int_t code);
 /* Releases the call's references to `parts`, `memory` and `result`, and to the stored values. */
-void maelstrom_call_release(struct maelstrom_call *call);
+void catalog_call_release(struct catalog_call *call);
 
 /* Returns the number that a request has for a call's `value` or `expected`. */
-static inline json_int_t maelstrom_number(uint64_t value)
+static inline json_int_t catalog_number(uint64_t value)
 {
 	return (json_int_t)value_to_number(value);
 }
@@ -161,6 +161,6 @@ static inline json_int_t maelstrom_number(uint64_t value)
 bool maelstrom_integer(const json_t *value, json_int_t *integer);
 
 /* Returns the app of a recorded workload. It lives as long as the process. */
-const struct app *maelstrom_recorded_app(const struct maelstrom_workload *workload);
+const struct app *catalog_recorded_app(const struct catalog_workload *workload);
 
 #endif

@@ -20,7 +20,7 @@
 enum { SEND, POLL, ASSIGN, CATCH_UP };
 enum { KEY_TEXT_MAX = 24 };
 
-static const char *key_text(const struct maelstrom_call *call, char text[KEY_TEXT_MAX])
+static const char *key_text(const struct catalog_call *call, char text[KEY_TEXT_MAX])
 {
 	snprintf(text, KEY_TEXT_MAX, "%" JSON_INTEGER_FORMAT, (json_int_t)call->key);
 	return text;
@@ -34,7 +34,7 @@ static json_t *member(json_t *memory, const char *name)
 	return json_object_get(memory, name);
 }
 
-static json_t *remembered(const struct maelstrom_call *call, const char *name)
+static json_t *remembered(const struct catalog_call *call, const char *name)
 {
 	return member(call->memory, name);
 }
@@ -50,15 +50,15 @@ static void raise_offset(json_t *offsets, const char *key, json_int_t offset)
 		json_object_set_new(offsets, key, json_integer(offset));
 }
 
-static bool is_latest(const struct maelstrom_call *call)
+static bool is_latest(const struct catalog_call *call)
 {
 	return offset_in(call->memory, "latest") == (json_int_t)call->value;
 }
 
-static enum maelstrom_outcome reject(struct maelstrom_call *call, const char *expectation)
+static enum catalog_outcome reject(struct catalog_call *call, const char *expectation)
 {
 	call->expectation = expectation;
-	return MAELSTROM_MALFORMED;
+	return CATALOG_MALFORMED;
 }
 
 /* An offset must have a successor. */
@@ -67,13 +67,13 @@ static bool read_offset(const json_t *value, json_int_t *offset)
 	return maelstrom_integer(value, offset) && *offset < INT64_MAX;
 }
 
-static json_t *invocation(const struct maelstrom_call *call)
+static json_t *invocation(const struct catalog_call *call)
 {
 	char key[KEY_TEXT_MAX];
 
 	if (call->operation == SEND)
 		return json_pack("{s:[[s s I]]}", "value", "send", key_text(call, key),
-				 maelstrom_number(call->value));
+				 catalog_number(call->value));
 	if (call->operation == POLL)
 		return json_pack("{s:[[s]]}", "value", "poll");
 	return json_pack("{s:s, s:[s]}", "f", "assign", "value", key_text(call, key));
@@ -82,7 +82,7 @@ static json_t *invocation(const struct maelstrom_call *call)
 /* ---- Requests -------------------------------------------------------------------------------- */
 
 /* The completion's value is [["poll", messages]]. */
-static json_t *polled_messages(const struct maelstrom_call *call)
+static json_t *polled_messages(const struct catalog_call *call)
 {
 	return json_array_get(json_array_get(json_object_get(call->result, "value"), 0), 1);
 }
@@ -113,7 +113,7 @@ static json_t *keys_of(json_t *object)
 
 /* A client assigns itself the operation's key, and those with unpolled sends: its own, or any for
  * CATCH_UP. It starts at offset 0, as Maelstrom's client does whatever the committed offset is. */
-static json_t *next_positions(const struct maelstrom_call *call)
+static json_t *next_positions(const struct catalog_call *call)
 {
 	const json_t *old = call->final ? NULL : remembered(call, "positions");
 	json_t *others = call->final                   ? member(call->shared, "highest")
@@ -129,13 +129,13 @@ static json_t *next_positions(const struct maelstrom_call *call)
 	return positions;
 }
 
-static json_t *request(struct maelstrom_call *call)
+static json_t *request(struct catalog_call *call)
 {
 	char key[KEY_TEXT_MAX];
 
 	if (call->operation == SEND)
 		return json_pack("{s:s, s:s, s:I}", "type", "send", "key", key_text(call, key),
-				 "msg", maelstrom_number(call->value));
+				 "msg", catalog_number(call->value));
 	if (call->step)
 		return json_pack("{s:s, s:o}", "type", "commit_offsets", "offsets",
 				 highest_offsets(polled_messages(call)));
@@ -153,7 +153,7 @@ static json_t *request(struct maelstrom_call *call)
 
 /* ---- Responses ------------------------------------------------------------------------------- */
 
-static enum maelstrom_outcome on_sent(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome on_sent(struct catalog_call *call, json_t *body)
 {
 	char key[KEY_TEXT_MAX];
 	json_int_t offset;
@@ -164,8 +164,8 @@ static enum maelstrom_outcome on_sent(struct maelstrom_call *call, json_t *body)
 	raise_offset(member(call->shared, "highest"), key, offset);
 	raise_offset(member(call->shared, "unpolled"), key, offset);
 	call->result = json_pack("{s:[[s s [I I]]]}", "value", "send", key, offset,
-				 maelstrom_number(call->value));
-	return MAELSTROM_OK;
+				 catalog_number(call->value));
+	return CATALOG_OK;
 }
 
 /* Maelstrom's schema accepts null in place of an array. Ordeal also reads it as an empty object. */
@@ -191,7 +191,7 @@ static bool are_valid_messages(json_t *messages)
 }
 
 /* Returns the number of keys that have messages beyond the client's position. */
-static json_int_t count_unseen(const struct maelstrom_call *call)
+static json_int_t count_unseen(const struct catalog_call *call)
 {
 	json_t *highest;
 	json_int_t count = 0;
@@ -203,7 +203,7 @@ static json_int_t count_unseen(const struct maelstrom_call *call)
 	return count;
 }
 
-static enum maelstrom_outcome advance(struct maelstrom_call *call)
+static enum catalog_outcome advance(struct catalog_call *call)
 {
 	json_t *offsets = highest_offsets(polled_messages(call)), *offset;
 	json_t *sent = remembered(call, "sent"), *unpolled = member(call->shared, "unpolled");
@@ -219,12 +219,11 @@ static enum maelstrom_outcome advance(struct maelstrom_call *call)
 	}
 	json_decref(offsets);
 	if (call->final && count_unseen(call))
-		json_object_set_new(call->result, MAELSTROM_UNSEEN,
-				    json_integer(count_unseen(call)));
-	return MAELSTROM_OK;
+		json_object_set_new(call->result, CATALOG_UNSEEN, json_integer(count_unseen(call)));
+	return CATALOG_OK;
 }
 
-static enum maelstrom_outcome on_polled(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome on_polled(struct catalog_call *call, json_t *body)
 {
 	json_t *messages = json_object_get(body, "msgs");
 
@@ -236,10 +235,10 @@ static enum maelstrom_outcome on_polled(struct maelstrom_call *call, json_t *bod
 	const bool must_commit = json_object_size(offsets) > 0;
 
 	json_decref(offsets);
-	return must_commit ? MAELSTROM_CONTINUE : advance(call);
+	return must_commit ? CATALOG_CONTINUE : advance(call);
 }
 
-static enum maelstrom_outcome on_listed(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome on_listed(struct catalog_call *call, json_t *body)
 {
 	json_t *offsets = json_object_get(body, "offsets"), *value;
 	bool valid = json_is_object(offsets) || json_is_null(offsets);
@@ -257,15 +256,15 @@ static enum maelstrom_outcome on_listed(struct maelstrom_call *call, json_t *bod
 				 call->final && call->session ? json_copy(positions)
 							      : keys_of(positions));
 	json_object_set_new(call->memory, "positions", positions);
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-static enum maelstrom_outcome response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome response(struct catalog_call *call, json_t *body)
 {
 	if (call->operation == SEND)
 		return on_sent(call, body);
 	if (!is_latest(call))
-		return MAELSTROM_FAILED;
+		return CATALOG_FAILED;
 	if (call->operation != POLL)
 		return on_listed(call, body);
 	return call->step ? advance(call) : on_polled(call, body);
@@ -274,7 +273,7 @@ static enum maelstrom_outcome response(struct maelstrom_call *call, json_t *body
 /* Polls and assignments change the client's positions, so they are not declared as reads: after a
  * timeout, their outcome is unknown. Assignments are twice as frequent as in Maelstrom, so that the
  * clients of a short test poll the keys that are being written. */
-const struct maelstrom_workload maelstrom_kafka = {
+const struct catalog_workload catalog_kafka = {
 	.name = "kafka",
 	.operations = (const struct app_operation[]){[SEND] = {.name = "send", .blind = true},
 						     [POLL] = {.name = "poll"},
@@ -289,9 +288,9 @@ const struct maelstrom_workload maelstrom_kafka = {
 	.values = {.kind = VALUES_PER_KEY},
 	.before_final = "assign",
 	.final = "poll",
-	.results = MAELSTROM_RESULTS({"send_ok", "offset", MAELSTROM_INTEGERS},
-				     {"poll_ok", "msgs", MAELSTROM_OBJECT},
-				     {"list_committed_offsets_ok", "offsets", MAELSTROM_OBJECT}),
+	.results = CATALOG_RESULTS({"send_ok", "offset", CATALOG_INTEGERS},
+				   {"poll_ok", "msgs", CATALOG_OBJECT},
+				   {"list_committed_offsets_ok", "offsets", CATALOG_OBJECT}),
 	.keeps_client = "list_committed_offsets",
 	.request = request,
 	.response = response,

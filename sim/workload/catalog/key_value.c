@@ -9,16 +9,16 @@
 
 #include "sim/workload/catalog/catalog.h"
 
-static enum maelstrom_outcome succeed(struct maelstrom_call *call, json_t *result)
+static enum catalog_outcome succeed(struct catalog_call *call, json_t *result)
 {
 	call->result = result;
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-static enum maelstrom_outcome reject(struct maelstrom_call *call, const char *expectation)
+static enum catalog_outcome reject(struct catalog_call *call, const char *expectation)
 {
 	call->expectation = expectation;
-	return MAELSTROM_MALFORMED;
+	return CATALOG_MALFORMED;
 }
 
 /* A history stores larger numbers as the digests of lists, and no client writes one. */
@@ -30,7 +30,7 @@ static bool read_value(const json_t *value, json_int_t *number)
 /* ---- lin-kv ---------------------------------------------------------------------------------- */
 
 /* Takes over `value` and `expected`. */
-static json_t *key_request(const struct maelstrom_call *call, json_t *value, json_t *expected)
+static json_t *key_request(const struct catalog_call *call, json_t *value, json_t *expected)
 {
 	static const char *const types[] = {[REGISTER_READ] = "read",
 					    [REGISTER_WRITE] = "write",
@@ -51,13 +51,13 @@ static json_t *key_request(const struct maelstrom_call *call, json_t *value, jso
 	return body;
 }
 
-static json_t *register_request(struct maelstrom_call *call)
+static json_t *register_request(struct catalog_call *call)
 {
-	return key_request(call, json_integer(maelstrom_number(call->value)),
-			   json_integer(maelstrom_number(call->expected)));
+	return key_request(call, json_integer(catalog_number(call->value)),
+			   json_integer(catalog_number(call->expected)));
 }
 
-static enum maelstrom_outcome register_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome register_response(struct catalog_call *call, json_t *body)
 {
 	const json_t *value = json_object_get(body, "value");
 	json_int_t number = 0;
@@ -72,7 +72,7 @@ static enum maelstrom_outcome register_response(struct maelstrom_call *call, jso
 }
 
 /* These errors describe the key's value, so they are checked like reads. */
-static enum maelstrom_outcome register_error(struct maelstrom_call *call, json_int_t code)
+static enum catalog_outcome register_error(struct catalog_call *call, json_int_t code)
 {
 	bool absent = code == MAELSTROM_KEY_DOES_NOT_EXIST;
 
@@ -80,18 +80,18 @@ static enum maelstrom_outcome register_error(struct maelstrom_call *call, json_i
 		return succeed(call, json_integer(0));
 	if (call->operation == REGISTER_CAS && (absent || code == MAELSTROM_PRECONDITION_FAILED))
 		return succeed(call, json_false());
-	return maelstrom_code_is_definite(code) ? MAELSTROM_FAILED : MAELSTROM_UNKNOWN;
+	return maelstrom_code_is_definite(code) ? CATALOG_FAILED : CATALOG_UNKNOWN;
 }
 
 /* Jepsen's generator has the values 0 to 4, and replaces a key after 20 processes have used it. */
-const struct maelstrom_workload maelstrom_lin_kv = {
+const struct catalog_workload catalog_lin_kv = {
 	.name = "lin-kv",
 	.app = "register",
 	.mix = "{read: 50%, write: 25%, cas: 25%}",
 	.keys = 4,
 	.values = {.kind = VALUES_REPEATED, .small = 5, .unknown_limit = 12},
-	.results = MAELSTROM_RESULTS({"read_ok", "value", MAELSTROM_INTEGERS}),
-	.keeps_client = MAELSTROM_EVERY_TYPE,
+	.results = CATALOG_RESULTS({"read_ok", "value", CATALOG_INTEGERS}),
+	.keeps_client = CATALOG_EVERY_TYPE,
 	.request = register_request,
 	.response = register_response,
 	.error = register_error,
@@ -99,7 +99,7 @@ const struct maelstrom_workload maelstrom_lin_kv = {
 
 /* ---- The dialect of client programs ---------------------------------------------------------- */
 
-static json_t *client_request(struct maelstrom_call *call)
+static json_t *client_request(struct catalog_call *call)
 {
 	return key_request(call, json_incref(call->stored_value),
 			   json_incref(call->stored_expected));
@@ -127,7 +127,7 @@ static json_t *read_stored(const json_t *value, bool is_list)
 	return list;
 }
 
-static enum maelstrom_outcome client_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome client_response(struct catalog_call *call, json_t *body)
 {
 	if (call->operation != REGISTER_READ)
 		return succeed(call, json_true());
@@ -140,7 +140,7 @@ static enum maelstrom_outcome client_response(struct maelstrom_call *call, json_
 }
 
 /* Unlike in lin-kv, a compare-and-set can expect that the key has no value. */
-static enum maelstrom_outcome client_error(struct maelstrom_call *call, json_int_t code)
+static enum catalog_outcome client_error(struct catalog_call *call, json_int_t code)
 {
 	bool creates = call->operation == REGISTER_CAS && json_is_null(call->stored_expected);
 
@@ -152,10 +152,10 @@ static enum maelstrom_outcome client_error(struct maelstrom_call *call, json_int
 		return succeed(call, json_null());
 	if (call->operation == CLIENT_KV_DELETE)
 		return succeed(call, json_true());
-	return creates ? MAELSTROM_FAILED : register_error(call, code);
+	return creates ? CATALOG_FAILED : register_error(call, code);
 }
 
-const struct maelstrom_workload maelstrom_client_kv = {
+const struct catalog_workload catalog_client_kv = {
 	.name = "client-kv",
 	.request = client_request,
 	.response = client_response,
@@ -171,7 +171,7 @@ static bool part_reads(const json_t *part)
 	return json_integer_value(json_array_get(part, PART_READS)) != 0;
 }
 
-static json_t *transaction_request(const struct maelstrom_call *call, const char *write)
+static json_t *transaction_request(const struct catalog_call *call, const char *write)
 {
 	json_t *list = json_array(), *part;
 	size_t i;
@@ -232,8 +232,8 @@ static bool add_register(json_t *result, const json_t *value)
 	return true;
 }
 
-static enum maelstrom_outcome transaction_response(struct maelstrom_call *call, const json_t *body,
-						   const char *write, bool lists)
+static enum catalog_outcome transaction_response(struct catalog_call *call, const json_t *body,
+						 const char *write, bool lists)
 {
 	const json_t *list = json_object_get(body, "txn");
 
@@ -257,51 +257,51 @@ static enum maelstrom_outcome transaction_response(struct maelstrom_call *call, 
 			return reject(call, "a \"txn\" whose reads are null or written values "
 					    "(positive integers)");
 	}
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-static json_t *list_append_request(struct maelstrom_call *call)
+static json_t *list_append_request(struct catalog_call *call)
 {
 	return transaction_request(call, "append");
 }
 
-static enum maelstrom_outcome list_append_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome list_append_response(struct catalog_call *call, json_t *body)
 {
 	return transaction_response(call, body, "append", true);
 }
 
-static json_t *rw_register_request(struct maelstrom_call *call)
+static json_t *rw_register_request(struct catalog_call *call)
 {
 	return transaction_request(call, "w");
 }
 
-static enum maelstrom_outcome rw_register_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome rw_register_response(struct catalog_call *call, json_t *body)
 {
 	return transaction_response(call, body, "w", false);
 }
 
-const struct maelstrom_workload maelstrom_txn_list_append = {
+const struct catalog_workload catalog_txn_list_append = {
 	.name = "txn-list-append",
 	.app = "kv",
 	.transactions = true,
 	.mix = "{get: 50%, append: 50%}",
 	.keys = 10,
 	.values = {.kind = VALUES_PER_KEY},
-	.results = MAELSTROM_RESULTS({"txn_ok", "txn", MAELSTROM_INTEGERS}),
-	.keeps_client = MAELSTROM_EVERY_TYPE,
+	.results = CATALOG_RESULTS({"txn_ok", "txn", CATALOG_INTEGERS}),
+	.keeps_client = CATALOG_EVERY_TYPE,
 	.request = list_append_request,
 	.response = list_append_response,
 };
 
-const struct maelstrom_workload maelstrom_txn_rw_register = {
+const struct catalog_workload catalog_txn_rw_register = {
 	.name = "txn-rw-register",
 	.app = "register",
 	.transactions = true,
 	.mix = "{read: 50%, write: 50%}",
 	.keys = 10,
 	.values = {.kind = VALUES_PER_KEY},
-	.results = MAELSTROM_RESULTS({"txn_ok", "txn", MAELSTROM_INTEGERS}),
-	.keeps_client = MAELSTROM_EVERY_TYPE,
+	.results = CATALOG_RESULTS({"txn_ok", "txn", CATALOG_INTEGERS}),
+	.keeps_client = CATALOG_EVERY_TYPE,
 	.request = rw_register_request,
 	.response = rw_register_response,
 };

@@ -18,35 +18,35 @@ static const struct app_operation operations[] = {[ACQUIRE] = {.name = "acquire"
 						  [READ] = {.name = "read", .reads = true},
 						  {0}};
 
-static int lock_of(const struct maelstrom_call *call)
+static int lock_of(const struct catalog_call *call)
 {
 	return (int)(call->key % LOCKS);
 }
 
-static json_t *acquire_argument(const struct maelstrom_call *call)
+static json_t *acquire_argument(const struct catalog_call *call)
 {
 	return json_pack("{s:i, s:I, s:i}", "lock", lock_of(call), "owner",
-			 maelstrom_number(call->value), "ttl",
+			 catalog_number(call->value), "ttl",
 			 call->key % 2 ? ODD_TTL_MS : EVEN_TTL_MS);
 }
 
-static json_t *invocation(const struct maelstrom_call *call)
+static json_t *invocation(const struct catalog_call *call)
 {
 	return json_pack("{s:o}", "value",
 			 call->operation == ACQUIRE ? acquire_argument(call) : json_null());
 }
 
 /* Returns whether the call was delayed until after a later acquire of its client had succeeded. */
-static bool is_overtaken(const struct maelstrom_call *call)
+static bool is_overtaken(const struct catalog_call *call)
 {
 	const json_t *hold = json_object_get(call->memory, "hold");
 
-	return json_integer_value(json_object_get(hold, "owner")) > maelstrom_number(call->value);
+	return json_integer_value(json_object_get(hold, "owner")) > catalog_number(call->value);
 }
 
 /* A client that has nothing to renew or release reads instead, and ignores the result. Otherwise
  * `result` keeps the hold until the response. */
-static json_t *request(struct maelstrom_call *call)
+static json_t *request(struct catalog_call *call)
 {
 	json_t *hold = is_overtaken(call) ? NULL : json_object_get(call->memory, "hold");
 
@@ -62,27 +62,27 @@ static json_t *request(struct maelstrom_call *call)
 	return body;
 }
 
-static enum maelstrom_outcome reject(struct maelstrom_call *call, const char *expectation)
+static enum catalog_outcome reject(struct catalog_call *call, const char *expectation)
 {
 	call->expectation = expectation;
-	return MAELSTROM_MALFORMED;
+	return CATALOG_MALFORMED;
 }
 
 /* Takes `value`. */
-static enum maelstrom_outcome complete(struct maelstrom_call *call, json_t *value)
+static enum catalog_outcome complete(struct catalog_call *call, json_t *value)
 {
 	json_decref(call->result);
 	call->result = json_pack("{s:o}", "value", value);
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-static enum maelstrom_outcome on_acquired(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome on_acquired(struct catalog_call *call, json_t *body)
 {
 	json_int_t holder, token, ttl;
 
 	if (!maelstrom_integer(json_object_get(body, "holder"), &holder))
 		return reject(call, "the lock's owner in \"holder\", as an integer");
-	if (holder != maelstrom_number(call->value))
+	if (holder != catalog_number(call->value))
 		return complete(call, json_pack("{s:I}", "holder", holder));
 	if (!maelstrom_integer(json_object_get(body, "token"), &token) ||
 	    !maelstrom_integer(json_object_get(body, "ttl"), &ttl) || ttl < 1 || ttl > TTL_MS_MAX)
@@ -96,12 +96,12 @@ static enum maelstrom_outcome on_acquired(struct maelstrom_call *call, json_t *b
 			json_pack("{s:I, s:I, s:I}", "holder", holder, "token", token, "ttl", ttl));
 }
 
-static enum maelstrom_outcome on_renewed_or_released(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome on_renewed_or_released(struct catalog_call *call, json_t *body)
 {
 	json_t *hold = call->result, *held = json_object_get(body, "held");
 
 	if (!hold)
-		return MAELSTROM_OK;
+		return CATALOG_OK;
 	if (!json_is_boolean(held))
 		return reject(call, "a boolean \"held\"");
 	if (json_object_get(body, "lease"))
@@ -110,7 +110,7 @@ static enum maelstrom_outcome on_renewed_or_released(struct maelstrom_call *call
 					"owner", json_object_get(hold, "owner"), "held", held));
 }
 
-static enum maelstrom_outcome on_read(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome on_read(struct catalog_call *call, json_t *body)
 {
 	json_t *holders = json_object_get(body, "holders"), *term = json_object_get(body, "term");
 	bool valid = json_array_size(holders) == LOCKS;
@@ -127,11 +127,11 @@ static enum maelstrom_outcome on_read(struct maelstrom_call *call, json_t *body)
 		return reject(call, "an array \"holders\" with an integer or null for each lock");
 	complete(call, json_pack("{s:O, s:O*}", "holders", holders, "term", term));
 	if (call->final && held)
-		json_object_set_new(call->result, MAELSTROM_UNSEEN, json_integer(held));
-	return MAELSTROM_OK;
+		json_object_set_new(call->result, CATALOG_UNSEEN, json_integer(held));
+	return CATALOG_OK;
 }
 
-static enum maelstrom_outcome response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome response(struct catalog_call *call, json_t *body)
 {
 	if (call->operation == ACQUIRE)
 		return on_acquired(call, body);
@@ -139,7 +139,7 @@ static enum maelstrom_outcome response(struct maelstrom_call *call, json_t *body
 }
 
 /* The final read is repeated until all locks are free. */
-const struct maelstrom_workload maelstrom_locks = {
+const struct catalog_workload catalog_locks = {
 	.name = "locks",
 	.operations = operations,
 	.sends_key = 1U << ACQUIRE,

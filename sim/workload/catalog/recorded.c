@@ -50,14 +50,14 @@ static bool step(void *state, const struct told *told)
 	return true;
 }
 
-const struct app *maelstrom_recorded_app(const struct maelstrom_workload *workload)
+const struct app *catalog_recorded_app(const struct catalog_workload *workload)
 {
 	static const struct model model = {"recorded", sizeof(uint64_t), step, NULL};
 	static struct app recorded[WORKLOADS_MAX];
 	size_t index = 0;
 
 	assert(workload->operations);
-	while (maelstrom_workloads[index] != workload)
+	while (catalog_workloads[index] != workload)
 		index++;
 	assert(index < WORKLOADS_MAX);
 	recorded[index] = (struct app){.name = workload->name,

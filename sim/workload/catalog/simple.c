@@ -4,17 +4,17 @@
 
 enum { UPDATE, READ };
 
-static enum maelstrom_outcome complete_with(struct maelstrom_call *call, json_t *value,
-					    const char *expectation)
+static enum catalog_outcome complete_with(struct catalog_call *call, json_t *value,
+					  const char *expectation)
 {
 	call->expectation = expectation;
 	if (!value)
-		return MAELSTROM_MALFORMED;
+		return CATALOG_MALFORMED;
 	call->result = json_pack("{s:O}", "value", value);
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-static json_t *without_argument(const struct maelstrom_call *call)
+static json_t *without_argument(const struct catalog_call *call)
 {
 	(void)call;
 	return json_pack("{s:n}", "value");
@@ -22,54 +22,54 @@ static json_t *without_argument(const struct maelstrom_call *call)
 
 /* ---- echo and unique-ids --------------------------------------------------------------------- */
 
-static json_t *echo_payload(const struct maelstrom_call *call)
+static json_t *echo_payload(const struct catalog_call *call)
 {
-	return json_sprintf("Please echo %" JSON_INTEGER_FORMAT, maelstrom_number(call->value));
+	return json_sprintf("Please echo %" JSON_INTEGER_FORMAT, catalog_number(call->value));
 }
 
-static json_t *echo_invocation(const struct maelstrom_call *call)
+static json_t *echo_invocation(const struct catalog_call *call)
 {
 	return json_pack("{s:o}", "value", echo_payload(call));
 }
 
-static json_t *echo_request(struct maelstrom_call *call)
+static json_t *echo_request(struct catalog_call *call)
 {
 	return json_pack("{s:s, s:o}", "type", "echo", "echo", echo_payload(call));
 }
 
 /* Like Maelstrom, the history has the whole body. */
-static enum maelstrom_outcome echo_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome echo_response(struct catalog_call *call, json_t *body)
 {
 	return complete_with(call, json_object_get(body, "echo") ? body : NULL,
 			     "the request's payload in \"echo\"");
 }
 
-const struct maelstrom_workload maelstrom_echo = {
+const struct catalog_workload catalog_echo = {
 	.name = "echo",
 	.operations = (const struct app_operation[]){{.name = "echo"}, {0}},
 	.values = {.kind = VALUES_REPEATED, .small = 128},
-	.results = MAELSTROM_RESULTS({"echo_ok", "echo", MAELSTROM_ANY}),
+	.results = CATALOG_RESULTS({"echo_ok", "echo", CATALOG_ANY}),
 	.request = echo_request,
 	.response = echo_response,
 	.invocation = echo_invocation,
 };
 
-static json_t *generate_request(struct maelstrom_call *call)
+static json_t *generate_request(struct catalog_call *call)
 {
 	(void)call;
 	return json_pack("{s:s}", "type", "generate");
 }
 
-static enum maelstrom_outcome generate_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome generate_response(struct catalog_call *call, json_t *body)
 {
 	return complete_with(call, json_object_get(body, "id"), "an \"id\"");
 }
 
-const struct maelstrom_workload maelstrom_unique_ids = {
+const struct catalog_workload catalog_unique_ids = {
 	.name = "unique-ids",
 	.operations = (const struct app_operation[]){{.name = "generate"}, {0}},
-	.results = MAELSTROM_RESULTS({"generate_ok", "id", MAELSTROM_ANY}),
-	.keeps_client = MAELSTROM_EVERY_TYPE,
+	.results = CATALOG_RESULTS({"generate_ok", "id", CATALOG_ANY}),
+	.keeps_client = CATALOG_EVERY_TYPE,
 	.request = generate_request,
 	.response = generate_response,
 	.invocation = without_argument,
@@ -83,33 +83,33 @@ enum { COUNTED_ELEMENTS = 16 };
 static const struct app_operation add_and_read[] = {
 	[UPDATE] = {.name = "add", .blind = true}, [READ] = {.name = "read", .reads = true}, {0}};
 
-static json_t *update_invocation(const struct maelstrom_call *call, json_int_t argument)
+static json_t *update_invocation(const struct catalog_call *call, json_int_t argument)
 {
 	return call->operation == READ ? without_argument(call)
 				       : json_pack("{s:I}", "value", argument);
 }
 
-static json_t *update_request(const struct maelstrom_call *call, const char *type,
-			      const char *member, json_int_t argument)
+static json_t *update_request(const struct catalog_call *call, const char *type, const char *member,
+			      json_int_t argument)
 {
 	return call->operation == READ ? json_pack("{s:s}", "type", "read")
 				       : json_pack("{s:s, s:I}", "type", type, member, argument);
 }
 
 /* Maelstrom's schemas accept null in place of an array. Go encodes an empty slice like that. */
-static enum maelstrom_outcome set_response(struct maelstrom_call *call, json_t *elements,
-					   const char *expectation)
+static enum catalog_outcome set_response(struct catalog_call *call, json_t *elements,
+					 const char *expectation)
 {
 	if (call->operation == UPDATE)
-		return MAELSTROM_OK;
+		return CATALOG_OK;
 	return complete_with(call,
 			     json_is_array(elements) || json_is_null(elements) ? elements : NULL,
 			     expectation);
 }
 
-static json_t *set_invocation(const struct maelstrom_call *call)
+static json_t *set_invocation(const struct catalog_call *call)
 {
-	return update_invocation(call, maelstrom_number(call->value));
+	return update_invocation(call, catalog_number(call->value));
 }
 
 static json_t *broadcast_setup(const json_t *settings, json_t *node_ids)
@@ -117,20 +117,20 @@ static json_t *broadcast_setup(const json_t *settings, json_t *node_ids)
 	const char *name = json_string_value(json_object_get(settings, "topology"));
 
 	return json_pack("{s:s, s:o}", "type", "topology", "topology",
-			 maelstrom_topology(name, node_ids));
+			 catalog_topology(name, node_ids));
 }
 
-static json_t *broadcast_request(struct maelstrom_call *call)
+static json_t *broadcast_request(struct catalog_call *call)
 {
-	return update_request(call, "broadcast", "message", maelstrom_number(call->value));
+	return update_request(call, "broadcast", "message", catalog_number(call->value));
 }
 
-static enum maelstrom_outcome broadcast_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome broadcast_response(struct catalog_call *call, json_t *body)
 {
 	return set_response(call, json_object_get(body, "messages"), "an array \"messages\"");
 }
 
-const struct maelstrom_workload maelstrom_broadcast = {
+const struct catalog_workload catalog_broadcast = {
 	.name = "broadcast",
 	.operations = (const struct app_operation[]){[UPDATE] = {.name = "broadcast",
 								 .blind = true},
@@ -139,7 +139,7 @@ const struct maelstrom_workload maelstrom_broadcast = {
 	.sends_value = 1U << UPDATE,
 	.final = "read",
 	.values = {.kind = VALUES_FROM_ZERO, .small = COUNTED_ELEMENTS},
-	.results = MAELSTROM_RESULTS({"read_ok", "messages", MAELSTROM_INTEGERS}),
+	.results = CATALOG_RESULTS({"read_ok", "messages", CATALOG_INTEGERS}),
 	.keeps_client = "read",
 	.setup = broadcast_setup,
 	.request = broadcast_request,
@@ -147,23 +147,23 @@ const struct maelstrom_workload maelstrom_broadcast = {
 	.invocation = set_invocation,
 };
 
-static json_t *g_set_request(struct maelstrom_call *call)
+static json_t *g_set_request(struct catalog_call *call)
 {
-	return update_request(call, "add", "element", maelstrom_number(call->value));
+	return update_request(call, "add", "element", catalog_number(call->value));
 }
 
-static enum maelstrom_outcome g_set_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome g_set_response(struct catalog_call *call, json_t *body)
 {
 	return set_response(call, json_object_get(body, "value"), "an array \"value\"");
 }
 
-const struct maelstrom_workload maelstrom_g_set = {
+const struct catalog_workload catalog_g_set = {
 	.name = "g-set",
 	.operations = add_and_read,
 	.sends_value = 1U << UPDATE,
 	.final = "read",
 	.values = {.kind = VALUES_FROM_ZERO, .small = COUNTED_ELEMENTS},
-	.results = MAELSTROM_RESULTS({"read_ok", "value", MAELSTROM_INTEGERS}),
+	.results = CATALOG_RESULTS({"read_ok", "value", CATALOG_INTEGERS}),
 	.request = g_set_request,
 	.response = g_set_response,
 	.invocation = set_invocation,
@@ -175,67 +175,67 @@ const struct maelstrom_workload maelstrom_g_set = {
  * These are Maelstrom's deltas, ordered so that a run with few keys is still a test. */
 enum { G_DELTAS = 5, PN_DELTAS = 10 };
 
-static json_int_t g_delta(const struct maelstrom_call *call)
+static json_int_t g_delta(const struct catalog_call *call)
 {
 	return (json_int_t)((call->key + 1) % G_DELTAS);
 }
 
-static json_int_t pn_delta(const struct maelstrom_call *call)
+static json_int_t pn_delta(const struct catalog_call *call)
 {
 	static const int deltas[PN_DELTAS] = {1, -2, 3, -4, 2, -1, 4, -3, -5, 0};
 
 	return deltas[call->key % PN_DELTAS];
 }
 
-static json_t *g_counter_invocation(const struct maelstrom_call *call)
+static json_t *g_counter_invocation(const struct catalog_call *call)
 {
 	return update_invocation(call, g_delta(call));
 }
 
-static json_t *g_counter_request(struct maelstrom_call *call)
+static json_t *g_counter_request(struct catalog_call *call)
 {
 	return update_request(call, "add", "delta", g_delta(call));
 }
 
-static json_t *pn_counter_invocation(const struct maelstrom_call *call)
+static json_t *pn_counter_invocation(const struct catalog_call *call)
 {
 	return update_invocation(call, pn_delta(call));
 }
 
-static json_t *pn_counter_request(struct maelstrom_call *call)
+static json_t *pn_counter_request(struct catalog_call *call)
 {
 	return update_request(call, "add", "delta", pn_delta(call));
 }
 
-static enum maelstrom_outcome counter_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome counter_response(struct catalog_call *call, json_t *body)
 {
 	json_int_t count;
 
 	if (call->operation == UPDATE)
-		return MAELSTROM_OK;
+		return CATALOG_OK;
 	if (!maelstrom_integer(json_object_get(body, "value"), &count))
 		return complete_with(call, NULL, "an integer \"value\"");
 	call->result = json_pack("{s:I}", "value", count);
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-const struct maelstrom_workload maelstrom_g_counter = {
+const struct catalog_workload catalog_g_counter = {
 	.name = "g-counter",
 	.operations = add_and_read,
 	.keys = G_DELTAS,
 	.final = "read",
-	.results = MAELSTROM_RESULTS({"read_ok", "value", MAELSTROM_INTEGERS}),
+	.results = CATALOG_RESULTS({"read_ok", "value", CATALOG_INTEGERS}),
 	.request = g_counter_request,
 	.response = counter_response,
 	.invocation = g_counter_invocation,
 };
 
-const struct maelstrom_workload maelstrom_pn_counter = {
+const struct catalog_workload catalog_pn_counter = {
 	.name = "pn-counter",
 	.operations = add_and_read,
 	.keys = PN_DELTAS,
 	.final = "read",
-	.results = MAELSTROM_RESULTS({"read_ok", "value", MAELSTROM_INTEGERS}),
+	.results = CATALOG_RESULTS({"read_ok", "value", CATALOG_INTEGERS}),
 	.request = pn_counter_request,
 	.response = counter_response,
 	.invocation = pn_counter_invocation,

@@ -1,8 +1,8 @@
 /*
  * The table of workloads and their anomalies. tests/extending.md lists the steps to add a workload.
  *
- *     APP_WORKLOAD(id, name)       lists `maelstrom_id`, whose app has the checkers
- *     RECORDED_WORKLOAD(id, name)  lists `maelstrom_id` and its checker `checker_of_id`
+ *     APP_WORKLOAD(id, name)       lists `catalog_id`, whose app has the checkers
+ *     RECORDED_WORKLOAD(id, name)  lists `catalog_id` and its checker `checker_of_id`
  *     SERVER_WORKLOAD(id, name)    is a RECORDED_WORKLOAD that has `servers_only`
  *     ANOMALY(ID, name, RULE)      defines WORKLOAD_ID, which violates a rule of sim/check/table.h
  *

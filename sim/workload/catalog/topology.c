@@ -56,7 +56,7 @@ static json_t *neighbours_of(const char *name, json_t *node_ids, size_t node)
 	return neighbours;
 }
 
-json_t *maelstrom_topology(const char *name, json_t *node_ids)
+json_t *catalog_topology(const char *name, json_t *node_ids)
 {
 	json_t *topology = json_object();
 

@@ -6,6 +6,6 @@
 
 /* Returns a new object that maps each of `node_ids` to an array of its neighbours. `name` is grid,
  * line, total, tree, or treeN for a tree with N children per node. */
-json_t *maelstrom_topology(const char *name, json_t *node_ids);
+json_t *catalog_topology(const char *name, json_t *node_ids);
 
 #endif

@@ -27,7 +27,7 @@ enum {
 	REVISIONS_AWAY_MAX = 24 /* Between the highest revision and an old or a future one. */
 };
 
-static unsigned operation_of(const struct maelstrom_call *call, bool lossy)
+static unsigned operation_of(const struct catalog_call *call, bool lossy)
 {
 	return lossy && call->operation >= LOSSY_WATCH ? call->operation - LOSSY_WATCH + WATCH
 						       : call->operation;
@@ -36,7 +36,7 @@ static unsigned operation_of(const struct maelstrom_call *call, bool lossy)
 /* The details of a request derive from the operation's unique value, so a script repeats them. */
 enum decision { DECIDE_SIZE, DECIDE_DELETED, DECIDE_KIND, DECIDE_DISTANCE, DECIDE_ALL_KEYS };
 
-static json_int_t decide(const struct maelstrom_call *call, enum decision decision, unsigned bound)
+static json_int_t decide(const struct catalog_call *call, enum decision decision, unsigned bound)
 {
 	const uint64_t golden_ratio = UINT64_C(0x9E3779B97F4A7C15);
 	uint64_t bits = (call->value << 8 | decision) * golden_ratio;
@@ -56,7 +56,7 @@ static void raise_number(json_t *object, const char *name, json_int_t number)
 		json_object_set_new(object, name, json_integer(number));
 }
 
-static json_int_t old_revision(const struct maelstrom_call *call)
+static json_int_t old_revision(const struct catalog_call *call)
 {
 	json_int_t revision = number_in(call->shared, "highest") -
 			      decide(call, DECIDE_DISTANCE, REVISIONS_AWAY_MAX);
@@ -66,7 +66,7 @@ static json_int_t old_revision(const struct maelstrom_call *call)
 
 /* Returns a new array of [key, value], in which null deletes the key. A batch has two or three
  * adjacent keys, and deletes at most one of them. */
-static json_t *changes_of(const struct maelstrom_call *call)
+static json_t *changes_of(const struct catalog_call *call)
 {
 	json_int_t count = call->operation == BATCH ? 2 + decide(call, DECIDE_SIZE, 2) : 1;
 	json_int_t deleted = call->operation == BATCH    ? decide(call, DECIDE_DELETED, 5)
@@ -75,7 +75,7 @@ static json_t *changes_of(const struct maelstrom_call *call)
 	json_t *changes = json_array();
 
 	for (json_int_t i = 0; i < count; i++) {
-		json_t *value = i == deleted ? NULL : json_integer(maelstrom_number(call->value));
+		json_t *value = i == deleted ? NULL : json_integer(catalog_number(call->value));
 
 		json_array_append_new(changes,
 				      json_pack("[I o?]", (json_int_t)call->key + i, value));
@@ -83,7 +83,7 @@ static json_t *changes_of(const struct maelstrom_call *call)
 	return changes;
 }
 
-static json_t *invocation(const struct maelstrom_call *call, bool lossy)
+static json_t *invocation(const struct catalog_call *call, bool lossy)
 {
 	unsigned operation = operation_of(call, lossy);
 
@@ -96,7 +96,7 @@ static json_t *invocation(const struct maelstrom_call *call, bool lossy)
 
 /* A deletion at the compacted revision is a special case for the store: no key remains that has
  * this revision. */
-static json_int_t revision_to_compact(const struct maelstrom_call *call)
+static json_int_t revision_to_compact(const struct catalog_call *call)
 {
 	const json_int_t choices[] = {number_in(call->shared, "deletion"),
 				      number_in(call->shared, "highest"), old_revision(call)};
@@ -106,7 +106,7 @@ static json_int_t revision_to_compact(const struct maelstrom_call *call)
 }
 
 /* Returns a new position, whose "after" is null if the watch starts now. */
-static json_t *new_position(const struct maelstrom_call *call, bool lossy)
+static json_t *new_position(const struct catalog_call *call, bool lossy)
 {
 	enum { NOW, OLD, FUTURE, AT_COMPACTION, KINDS };
 	json_int_t first = (json_int_t)call->key, last = first;
@@ -131,7 +131,7 @@ static json_t *new_position(const struct maelstrom_call *call, bool lossy)
 }
 
 /* A poll on a node without a watch resumes the client's latest watch there. */
-static json_t *watch_request(struct maelstrom_call *call, bool lossy)
+static json_t *watch_request(struct catalog_call *call, bool lossy)
 {
 	json_t *latest = json_object_get(call->memory, "position");
 	bool resumes = latest && operation_of(call, lossy) == POLL;
@@ -142,12 +142,12 @@ static json_t *watch_request(struct maelstrom_call *call, bool lossy)
 	json_object_update(body, position);
 	json_object_del(body, "watch");
 	json_object_del(body, "delivered");
-	json_object_set_new(position, "watch", json_integer(maelstrom_number(call->value)));
+	json_object_set_new(position, "watch", json_integer(catalog_number(call->value)));
 	json_object_set_new(call->session, "request", position);
 	return body;
 }
 
-static json_t *request(struct maelstrom_call *call, bool lossy)
+static json_t *request(struct catalog_call *call, bool lossy)
 {
 	const json_int_t key = (json_int_t)call->key;
 	const unsigned operation = operation_of(call, lossy);
@@ -155,7 +155,7 @@ static json_t *request(struct maelstrom_call *call, bool lossy)
 	switch (operation) {
 	case WRITE:
 		return json_pack("{s:s, s:I, s:I}", "type", "write", "key", key, "value",
-				 maelstrom_number(call->value));
+				 catalog_number(call->value));
 	case DELETE: return json_pack("{s:s, s:I}", "type", "delete", "key", key);
 	case READ: return json_pack("{s:s, s:I}", "type", "read", "key", key);
 	case BATCH: return json_pack("{s:s, s:o}", "type", "batch", "changes", changes_of(call));
@@ -173,17 +173,17 @@ static json_t *request(struct maelstrom_call *call, bool lossy)
 
 /* ---- Responses ------------------------------------------------------------------------------- */
 
-static enum maelstrom_outcome reject(struct maelstrom_call *call, const char *expectation)
+static enum catalog_outcome reject(struct catalog_call *call, const char *expectation)
 {
 	call->expectation = expectation;
-	return MAELSTROM_MALFORMED;
+	return CATALOG_MALFORMED;
 }
 
-static enum maelstrom_outcome succeed(struct maelstrom_call *call, json_t *value)
+static enum catalog_outcome succeed(struct catalog_call *call, json_t *value)
 {
 	assert(!call->result);
 	call->result = json_pack("{s:o}", "value", value);
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
 /* The bound leaves room for future revisions. */
@@ -203,7 +203,7 @@ static json_t *stored_value(json_t *value)
 	return value ? json_incref(value) : json_null();
 }
 
-static void note_change(struct maelstrom_call *call, const json_t *change, json_int_t revision)
+static void note_change(struct catalog_call *call, const json_t *change, json_int_t revision)
 {
 	char key[KEY_TEXT_MAX];
 
@@ -217,7 +217,7 @@ static void note_change(struct maelstrom_call *call, const json_t *change, json_
 }
 
 /* The result omits the deletion of a key that did not exist. */
-static enum maelstrom_outcome on_changed(struct maelstrom_call *call, const json_t *body)
+static enum catalog_outcome on_changed(struct catalog_call *call, const json_t *body)
 {
 	const json_t *deleted = json_object_get(body, "deleted");
 	json_int_t revision;
@@ -240,7 +240,7 @@ static enum maelstrom_outcome on_changed(struct maelstrom_call *call, const json
 	return succeed(call, json_pack("{s:I, s:o}", "revision", revision, "changes", changes));
 }
 
-static enum maelstrom_outcome on_read(struct maelstrom_call *call, const json_t *body)
+static enum catalog_outcome on_read(struct catalog_call *call, const json_t *body)
 {
 	json_t *value = json_object_get(body, "value");
 	json_int_t revision, modified = 0;
@@ -255,7 +255,7 @@ static enum maelstrom_outcome on_read(struct maelstrom_call *call, const json_t 
 				       stored_value(value), "modified", modified));
 }
 
-static enum maelstrom_outcome on_opened(struct maelstrom_call *call, const json_t *body, bool polls)
+static enum catalog_outcome on_opened(struct catalog_call *call, const json_t *body, bool polls)
 {
 	json_t *position = json_object_get(call->session, "request");
 	json_int_t revision;
@@ -270,7 +270,7 @@ static enum maelstrom_outcome on_opened(struct maelstrom_call *call, const json_
 	json_object_set(call->session, "position", position);
 	json_object_set_new(call->memory, "position", json_copy(position));
 	json_object_del(call->session, "request");
-	return polls ? MAELSTROM_CONTINUE : succeed(call, json_copy(position));
+	return polls ? CATALOG_CONTINUE : succeed(call, json_copy(position));
 }
 
 /* Returns a new array of [revision, key, value], or NULL if `events` is malformed. */
@@ -316,7 +316,7 @@ static json_t *read_notification(const json_t *notification, json_t *position)
 }
 
 /* Returns whether an acknowledged change of the watched keys follows the position. */
-static bool lags(const struct maelstrom_call *call, const json_t *position)
+static bool lags(const struct catalog_call *call, const json_t *position)
 {
 	const char *text;
 	json_t *revision;
@@ -331,7 +331,7 @@ static bool lags(const struct maelstrom_call *call, const json_t *position)
 	return false;
 }
 
-static enum maelstrom_outcome on_polled(struct maelstrom_call *call, const json_t *body)
+static enum catalog_outcome on_polled(struct catalog_call *call, const json_t *body)
 {
 	const json_t *received = json_object_get(body, "notifications");
 	json_t *position = json_object_get(call->session, "position");
@@ -353,20 +353,20 @@ static enum maelstrom_outcome on_polled(struct maelstrom_call *call, const json_
 	}
 	succeed(call, value);
 	if (call->final && lags(call, position))
-		json_object_set_new(call->result, MAELSTROM_UNSEEN, json_true());
+		json_object_set_new(call->result, CATALOG_UNSEEN, json_true());
 	json_object_set_new(call->memory, "position", json_copy(position));
 	if (cancelled)
 		json_object_del(call->session, "position");
-	return MAELSTROM_OK;
+	return CATALOG_OK;
 }
 
-static enum maelstrom_outcome response(struct maelstrom_call *call, const json_t *body, bool lossy)
+static enum catalog_outcome response(struct catalog_call *call, const json_t *body, bool lossy)
 {
 	switch (operation_of(call, lossy)) {
 	case READ: return on_read(call, body);
 	case COMPACT:
 		raise_number(call->shared, "compaction", number_in(call->result, "value"));
-		return MAELSTROM_OK;
+		return CATALOG_OK;
 	case WATCH: return on_opened(call, body, false);
 	case POLL:
 		return json_object_get(call->session, "position") ? on_polled(call, body)
@@ -376,52 +376,52 @@ static enum maelstrom_outcome response(struct maelstrom_call *call, const json_t
 }
 
 /* An error ends a watch, and the next poll opens a new one. */
-static enum maelstrom_outcome error(struct maelstrom_call *call, json_int_t code, bool lossy)
+static enum catalog_outcome error(struct catalog_call *call, json_int_t code, bool lossy)
 {
 	if (operation_of(call, lossy) < WATCH)
-		return maelstrom_code_is_definite(code) ? MAELSTROM_FAILED : MAELSTROM_UNKNOWN;
+		return maelstrom_code_is_definite(code) ? CATALOG_FAILED : CATALOG_UNKNOWN;
 	json_object_del(call->session, "position");
-	return MAELSTROM_FAILED;
+	return CATALOG_FAILED;
 }
 
 /* ---- The workloads --------------------------------------------------------------------------- */
 
-static json_t *strict_invocation(const struct maelstrom_call *call)
+static json_t *strict_invocation(const struct catalog_call *call)
 {
 	return invocation(call, false);
 }
 
-static json_t *strict_request(struct maelstrom_call *call)
+static json_t *strict_request(struct catalog_call *call)
 {
 	return request(call, false);
 }
 
-static enum maelstrom_outcome strict_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome strict_response(struct catalog_call *call, json_t *body)
 {
 	return response(call, body, false);
 }
 
-static enum maelstrom_outcome strict_error(struct maelstrom_call *call, json_int_t code)
+static enum catalog_outcome strict_error(struct catalog_call *call, json_int_t code)
 {
 	return error(call, code, false);
 }
 
-static json_t *lossy_invocation(const struct maelstrom_call *call)
+static json_t *lossy_invocation(const struct catalog_call *call)
 {
 	return invocation(call, true);
 }
 
-static json_t *lossy_request(struct maelstrom_call *call)
+static json_t *lossy_request(struct catalog_call *call)
 {
 	return request(call, true);
 }
 
-static enum maelstrom_outcome lossy_response(struct maelstrom_call *call, json_t *body)
+static enum catalog_outcome lossy_response(struct catalog_call *call, json_t *body)
 {
 	return response(call, body, true);
 }
 
-static enum maelstrom_outcome lossy_error(struct maelstrom_call *call, json_int_t code)
+static enum catalog_outcome lossy_error(struct catalog_call *call, json_int_t code)
 {
 	return error(call, code, true);
 }
@@ -432,7 +432,7 @@ static enum maelstrom_outcome lossy_error(struct maelstrom_call *call, json_int_
 #define STORE_OPERATIONS                                                                           \
 	KEY_OPERATIONS, [BATCH] = {.name = "batch", .blind = true}, [COMPACT] = {.name = "compact"}
 
-const struct maelstrom_workload maelstrom_revisions = {
+const struct catalog_workload catalog_revisions = {
 	.name = "revisions",
 	.servers_only = true,
 	.operations = (const struct app_operation[]){STORE_OPERATIONS, {0}},
@@ -447,7 +447,7 @@ const struct maelstrom_workload maelstrom_revisions = {
 	.invocation = strict_invocation,
 };
 
-const struct maelstrom_workload maelstrom_watches = {
+const struct catalog_workload catalog_watches = {
 	.name = "watches",
 	.servers_only = true,
 	.operations = (const struct app_operation[]){STORE_OPERATIONS,
@@ -468,7 +468,7 @@ const struct maelstrom_workload maelstrom_watches = {
 	.invocation = strict_invocation,
 };
 
-const struct maelstrom_workload maelstrom_lossy_watches = {
+const struct catalog_workload catalog_lossy_watches = {
 	.name = "lossy-watches",
 	.servers_only = true,
 	.operations = (const struct app_operation[]){KEY_OPERATIONS,
