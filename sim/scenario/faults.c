@@ -3,10 +3,10 @@
  * of faults (sim/faults), so that a new kind needs no word here.
  */
 #include "sim/base/array.h"
-#include "sim/scenario/server/commands.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/server/commands.h"
 #include "sim/scenario/types.h"
-#include "sim/supervisor/files/pattern.h"
+#include "sim/server_config/file_pattern.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>

@@ -8,7 +8,7 @@
 #include "sim/maelstrom/node_ids.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/settings.h"
 
 #define KIND(name) (UINT64_C(1) << FAULT_##name)
 

@@ -6,7 +6,7 @@
 
 struct server {
 	struct node *tree; /* The section as it was written. Empty if only groups have one. */
-	json_t *settings;  /* See sim/supervisor/settings.h. NULL if a section is invalid. */
+	json_t *settings;  /* See sim/server_config/settings.h. NULL if a section is invalid. */
 	bool maelstrom;    /* It is the section `maelstrom`: see maelstrom.h. */
 	struct server_group {
 		struct node *written; /* The group's own `server`, or NULL. */

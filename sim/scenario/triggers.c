@@ -1,7 +1,7 @@
 /* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/scenario/types.h"
-#include "sim/supervisor/files/operations.h"
-#include "sim/supervisor/files/pattern.h"
+#include "sim/server_config/file_pattern.h"
+#include "sim/server_config/names.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /*
  * The client program of the types `postgres` and `mysql`. Its configuration is the member `sql` of
- * `init`; see sim/supervisor/clients/sql.c.
+ * `init`; see sim/server_config/sql_config.c.
  *
  * Each request is one transaction that starts with BEGIN. After any error before COMMIT, the client
  * rolls back or disconnects, so the transaction has certainly aborted. After COMMIT was sent, only

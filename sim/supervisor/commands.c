@@ -9,8 +9,8 @@
 
 #include "sim/base/array.h"
 #include "sim/base/cut.h"
+#include "sim/server_config/placeholders.h"
 #include "sim/supervisor/effects.h"
-#include "sim/supervisor/placeholders.h"
 #include "sim/supervisor/recorder.h"
 
 enum { DEFAULT_TIMEOUTS = 5, NAME_BYTES = 48, LAST_LINE_BYTES = 140, END_BYTES = 80 };

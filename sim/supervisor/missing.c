@@ -6,8 +6,8 @@
 #include <sys/wait.h>
 
 #include "sim/base/path.h"
+#include "sim/server_config/placeholders.h"
 #include "sim/supervisor/effects.h"
-#include "sim/supervisor/placeholders.h"
 
 /* A program that outlives the line by this many nanoseconds did not need the file. */
 enum { EXIT_WITHIN = 1000000000 };

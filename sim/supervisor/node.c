@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "sim/server_config/placeholders.h"
 #include "sim/supervisor/commands.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/host_limits.h"
@@ -20,7 +21,6 @@
 #include "sim/supervisor/maelstrom.h"
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/net/net.h"
-#include "sim/supervisor/placeholders.h"
 #include "sim/supervisor/points/points.h"
 #include "sim/supervisor/recorder.h"
 #include "sim/supervisor/seed.h"
@@ -195,8 +195,7 @@ static struct process *on_spawn(struct machine *machine, const struct process_co
 {
 	struct supervised_node *node = node_of(machine);
 
-	return programs_start(&node->client_program, client_config_command(node->client_config),
-			      NULL, config);
+	return programs_start(&node->client_program, node->client_config->command, NULL, config);
 }
 
 /* ---- Stopping -------------------------------------------------------------------------------- */

@@ -3,11 +3,12 @@
 #define SIM_SUPERVISOR_NODE_H
 
 #include "sim/base/packed.h"
+#include "sim/server_config/settings.h"
 #include "sim/supervisor/calls.h"
+#include "sim/supervisor/clients/clients.h"
 #include "sim/supervisor/crash_log.h"
 #include "sim/supervisor/files/files.h"
 #include "sim/supervisor/kernel/machine.h"
-#include "sim/supervisor/settings.h"
 
 /* The wall clock at time 0 of the simulation, in nanoseconds: 2026-01-01 00:00 UTC. */
 #define NODE_EPOCH INT64_C(1767225600000000000)

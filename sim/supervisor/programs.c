@@ -10,10 +10,11 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
+#include "sim/server_config/placeholders.h"
+#include "sim/supervisor/clients/sql.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/node.h"
-#include "sim/supervisor/placeholders.h"
 #include "sim/supervisor/recorder.h"
 
 #define DEFAULT_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -86,18 +87,15 @@ static void expose_program(struct files *files, const char *program)
 
 bool programs_install_client(struct supervised_node *node)
 {
-	if (!node->client_config)
+	if (!node->client_config || !node->client_config->runtime_file)
 		return true;
-	struct client_executable client = client_config_executable(node->client_config);
-	int error = client.path
-			    ? files_put(node->files, client.path, client.bytes, client.size, 0755)
-			    : 0;
+	int error = files_put(node->files, CLIENT_SQL_PROGRAM, sql_program, sql_program_size, 0755);
 
-	if (client.path && !error)
-		error = files_put(node->files, client.runtime_file, "", 0, 0644);
+	if (!error)
+		error = files_put(node->files, node->client_config->runtime_file, "", 0, 0644);
 	if (error)
-		effect_with_text("error", NULL, "server.client: cannot create %s: %s", client.path,
-				 strerror(-error));
+		effect_with_text("error", NULL, "server.client: cannot create %s: %s",
+				 CLIENT_SQL_PROGRAM, strerror(-error));
 	return !error;
 }
 

@@ -6,10 +6,10 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/server_config/placeholders.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/host_limits.h"
 #include "sim/supervisor/net/net.h"
-#include "sim/supervisor/placeholders.h"
 #include "sim/supervisor/seed_cache.h"
 
 enum { OUTPUT_LINES = 30, OUTPUT_LINE_BYTES = 1000 };

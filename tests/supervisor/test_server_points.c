@@ -4,7 +4,7 @@
 #include "sim/external/external.h"
 #include "sim/faults/points.h"
 #include "sim/run/written.h"
-#include "sim/supervisor/files/pattern.h"
+#include "sim/server_config/file_pattern.h"
 #include "sim/supervisor/points/point_text.h"
 #include "sim/world/core/pcg.h"
 #include "sim/world/world.h"

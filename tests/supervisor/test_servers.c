@@ -2,7 +2,7 @@
 #include "tests/tests.h"
 
 #include "sim/scenario/server.h"
-#include "sim/supervisor/placeholders.h"
+#include "sim/server_config/placeholders.h"
 #include "tests/cli/shell.h"
 
 #define RUN "$ORDEAL run s.yaml --jobs 1 --no-plots "

@@ -124,6 +124,7 @@ static void the_table_forbids_dependencies(void)
 	CU_ASSERT_FALSE(may_use("sim/run/run.c", "sim/histories/workloads/internal.h"));
 	CU_ASSERT_FALSE(may_use("sim/world/world.c", "sim/consistency/consistency.h"));
 	CU_ASSERT_FALSE(may_use("sim/world/core/quorum.c", "sim/world/world.h"));
+	CU_ASSERT_FALSE(may_use("sim/scenario/read.c", "sim/supervisor/kernel/machine.h"));
 	CU_ASSERT_FALSE(may_use("sim/check/check.c", "sim/faults/faults.h"));
 	CU_ASSERT_FALSE(may_use("sim/faults/faults.c", "sim/check/check.h"));
 	CU_ASSERT_FALSE(may_use("sim/results/io/csv.c", "sim/results/plots/plots.h"));

@@ -12,7 +12,7 @@
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
-#include "sim/supervisor/placeholders.h"
+#include "sim/server_config/placeholders.h"
 
 /* In the order of the choices of `type`. */
 static const enum section type_sections[] = {IN_HTTP,    IN_ETCD,     IN_REDIS, IN_ZOOKEEPER,

@@ -11,8 +11,8 @@
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
-#include "sim/supervisor/placeholders.h"
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/placeholders.h"
+#include "sim/server_config/settings.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 

@@ -11,8 +11,8 @@
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/server/commands.h"
 #include "sim/scenario/yaml/tree_edit.h"
-#include "sim/supervisor/placeholders.h"
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/placeholders.h"
+#include "sim/server_config/settings.h"
 
 void server_free(struct server *server)
 {

@@ -10,7 +10,7 @@
 #include "sim/base/array.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
-#include "sim/supervisor/placeholders.h"
+#include "sim/server_config/placeholders.h"
 
 /* A group adds entries to these mappings. It replaces every other key as a whole. */
 static const char *const merged_keys[] = {"env",      "files", "vars",     "ports",

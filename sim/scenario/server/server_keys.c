@@ -2,8 +2,8 @@
 #include "sim/faults/commands.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/maelstrom.h"
-#include "sim/supervisor/clients/defaults.h"
-#include "sim/supervisor/net/net.h"
+#include "sim/server_config/defaults.h"
+#include "sim/server_config/names.h"
 
 /* clang-format off */
 

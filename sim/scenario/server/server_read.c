@@ -9,8 +9,8 @@
 #include "sim/base/path.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
-#include "sim/supervisor/placeholders.h"
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/placeholders.h"
+#include "sim/server_config/settings.h"
 
 enum { PROCESSES_PER_NODE_MAX = 15, WORDS_MAX = 1024, PORT_MAX = 65535, PATTERN_MAX = 1000 };
 

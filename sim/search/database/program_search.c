@@ -18,8 +18,8 @@
 #include "sim/base/path.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
-#include "sim/supervisor/placeholders.h"
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/placeholders.h"
+#include "sim/server_config/settings.h"
 
 enum { SCRIPT_BYTES_MAX = 1 << 20, DEPTH_MAX = 32, FILES_MAX = 4096 };
 

@@ -34,7 +34,7 @@ void body_send(struct connection *connection, struct operation *operation)
 		operation->body = config->workload->request(current_call(connection));
 	}
 	assert(json_is_string(json_object_get(operation->body, "type")));
-	config->protocol->send_body(connection, operation);
+	connection->clients->protocol->send_body(connection, operation);
 }
 
 static enum step_result result_of(struct operation *operation, enum catalog_outcome outcome)

@@ -101,7 +101,7 @@ void connection_consume(struct connection *connection, size_t size)
 
 static bool is_program(const struct clients *clients)
 {
-	return clients->setup.config->protocol->runs_program;
+	return clients->protocol->runs_program;
 }
 
 /* Writes the output and reads the input of a socket, as far as that is possible now. */
@@ -285,7 +285,7 @@ static void send_step(struct operation *operation)
 	if (operation->request.call)
 		body_send(connection, operation);
 	else
-		connection_config(connection)->protocol->send(connection, operation);
+		connection->clients->protocol->send(connection, operation);
 }
 
 static void start_step(struct operation *operation, enum client_op step)
@@ -382,7 +382,7 @@ static void handle(struct clients *clients, struct operation *operation, enum st
 
 static bool has_idle_function(const struct connection *connection)
 {
-	return connection->owner && connection_config(connection)->protocol->idle;
+	return connection->owner && connection->clients->protocol->idle;
 }
 
 static void serve_idle(struct connection *connection)
@@ -393,7 +393,7 @@ static void serve_idle(struct connection *connection)
 	    (connection->input.size || (connection->wake_at && connection->wake_at <= now))) {
 		size_t unread = connection->input.size, unsent = connection->output.size;
 
-		connection_config(connection)->protocol->idle(connection);
+		connection->clients->protocol->idle(connection);
 		assert(!connection->wake_at || connection->wake_at > now || connection->single_use);
 		if (connection->input.size != unread || connection->output.size != unsent) {
 			connection->clients->woken = true;
@@ -407,7 +407,7 @@ static void serve_idle(struct connection *connection)
 
 static void serve(struct clients *clients, struct connection *connection)
 {
-	const struct client_protocol *protocol = clients->setup.config->protocol;
+	const struct client_protocol *protocol = clients->protocol;
 	struct operation *operation = connection->operation;
 
 	exchange(connection);
@@ -496,7 +496,7 @@ static bool assign(struct clients *clients, struct operation *operation)
 	if (is_program(clients))
 		operation->deadline = deadline_from_now(clients);
 	clients->woken = true;
-	handle(clients, operation, is_new ? config->protocol->open(connection) : STEP_READY);
+	handle(clients, operation, is_new ? clients->protocol->open(connection) : STEP_READY);
 	return true;
 }
 
@@ -560,6 +560,22 @@ static void on_alarm(struct alarm *alarm)
 
 /* ---- The interface ---- */
 
+static const struct client_protocol *protocol_of(const struct client_config *config)
+{
+	static const struct client_protocol *const protocols[CLIENT_TYPES] = {
+		[CLIENT_TYPE_HTTP] = &http_protocol,
+		[CLIENT_TYPE_ETCD] = &etcd_protocol,
+		[CLIENT_TYPE_REDIS] = &redis_protocol,
+		[CLIENT_TYPE_ZOOKEEPER] = &zookeeper_protocol,
+		[CLIENT_TYPE_POSTGRES] = &sql_protocol,
+		[CLIENT_TYPE_MYSQL] = &sql_protocol,
+		[CLIENT_TYPE_PROGRAM] = &program_protocol};
+	const struct client_protocol *protocol = protocols[config->type];
+	bool has_locks = config->workload == catalog_workload_named("locks");
+
+	return has_locks && protocol->for_locks ? protocol->for_locks : protocol;
+}
+
 struct clients *clients_new(struct machine *machine, const struct clients_setup *setup)
 {
 	struct clients *clients = array_new(1, sizeof(*clients));
@@ -567,6 +583,7 @@ struct clients *clients_new(struct machine *machine, const struct clients_setup 
 	assert(setup->timeout > 0);
 	clients->machine = machine;
 	clients->setup = *setup;
+	clients->protocol = protocol_of(setup->config);
 	clients->redirect_to = setup->node;
 	clients->alarm = (struct alarm){.ring = on_alarm, .context = clients};
 	return clients;

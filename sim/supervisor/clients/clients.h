@@ -12,14 +12,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "sim/server_config/client_config.h"
 #include "sim/supervisor/kernel/machine.h"
-#include "sim/workload/catalog/catalog.h"
 
 struct clients;
-struct client_config;
-
-/* A register holds a list of at most one value, and its `read` and `write` are GET and PUT. */
-enum client_op { CLIENT_GET, CLIENT_PUT, CLIENT_CAS, CLIENT_APPEND, CLIENT_DELETE, CLIENT_OPS };
 
 struct client_request {
 	uint64_t id;
@@ -57,38 +53,6 @@ struct client_response {
 	unsigned to;
 	const char *detail; /* One line for the trace, or NULL. */
 };
-
-/* A client program that is part of Ordeal. The host must put it into the node's file system. */
-struct client_executable {
-	const char *path; /* NULL if the client has none. */
-	const void *bytes;
-	size_t size;
-	/* A file whose folder the server expects at each boot, as Debian's package provides it. */
-	const char *runtime_file;
-};
-
-/* Why a configuration is invalid. */
-struct client_config_error {
-	char key[64]; /* The dotted path below `client`, or "" for the mapping itself. */
-	char text[400];
-};
-
-/* Reads the scenario's `client` mapping, in which any scalar may be a string. Returns NULL and
- * fills `error` if its values do not fit together, or do not fit `workload`, which may be NULL. It
- * accepts a mapping that violates the schema, but the result must then start no clients. The result
- * keeps a reference to `mapping`. */
-struct client_config *client_config_new(json_t *mapping, const struct catalog_workload *workload,
-					struct client_config_error *error);
-void client_config_free(struct client_config *config);
-/* Returns the words of the client program's command, or NULL for a built-in client. */
-json_t *client_config_command(const struct client_config *config);
-struct client_executable client_config_executable(const struct client_config *config);
-/* Returns the name of the isolation level that the server promises to this client, or NULL. */
-const char *client_config_isolation(const struct client_config *config);
-/* Returns the name of the workload that a client type implies, or NULL. Accepts NULL. */
-const char *client_default_workload(const char *type);
-/* Whether these clients can perform the operation. */
-bool client_config_supports(const struct client_config *config, enum client_op op);
 
 /* The redirects between the nodes of one run that have not been followed yet. It starts zeroed. */
 struct client_redirects {

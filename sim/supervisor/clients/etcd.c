@@ -10,18 +10,6 @@
 
 enum { NOT_FOUND = 5, FAILED_PRECONDITION = 9, OUT_OF_RANGE = 11 }; /* Status codes of gRPC. */
 
-static bool configure(struct client_config *config, struct client_config_error *error)
-{
-	config->native[CLIENT_GET] = config->native[CLIENT_PUT] = true;
-	config->native[CLIENT_CAS] = config->native[CLIENT_DELETE] = true;
-	(void)error;
-	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ETCD_PORT);
-	config->reads = config_read_mode(config->mapping);
-	if (config->workload == catalog_workload_named("locks"))
-		config->protocol = &etcd_locks_protocol;
-	return true;
-}
-
 /* ---- The gateway ---- */
 
 json_t *etcd_bytes(const char *text)
@@ -239,13 +227,10 @@ static enum step_result receive_body(struct connection *connection, struct opera
 }
 
 const struct client_protocol etcd_protocol = {
-	.name = "etcd",
-	.configure = configure,
 	.open = connection_open,
 	.send = send_request,
 	.receive = receive,
-	.workloads = (const char *const[]){"txn-list-append", "txn-rw-register", "revisions",
-					   "watches", "locks", NULL},
 	.send_body = send_body,
 	.receive_body = receive_body,
+	.for_locks = &etcd_locks_protocol,
 };

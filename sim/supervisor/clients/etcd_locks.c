@@ -156,7 +156,5 @@ static enum step_result receive_body(struct connection *connection, struct opera
 	return result;
 }
 
-const struct client_protocol etcd_locks_protocol = {.name = "etcd",
-						    .open = connection_open,
-						    .send_body = send_body,
-						    .receive_body = receive_body};
+const struct client_protocol etcd_locks_protocol = {
+	.open = connection_open, .send_body = send_body, .receive_body = receive_body};

@@ -15,37 +15,8 @@
 
 #include "sim/base/array.h"
 #include "sim/supervisor/clients/clients.h"
-#include "sim/supervisor/clients/defaults.h"
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/net/net.h"
-
-enum read_mode { READS_LINEARIZABLE, READS_SERIALIZABLE, READS_SYNC, READS_LOCAL };
-
-struct client_config {
-	json_t *mapping;
-	const struct client_protocol *protocol;
-	const struct catalog_workload *workload; /* NULL for the five client operations. */
-	/* Of a program, and owned: its command, and further members of `init`, which may be NULL.
-	 */
-	json_t *command, *init;
-	struct client_executable executable;
-	const char
-		*isolation; /* The level that the client requests, as Ordeal names it, or NULL. */
-	uint16_t port;
-	bool keeps_port; /* After a redirect, later operations may use the other port too. */
-	/* For each node, without the clients' own connections. 0 means the number of clients. */
-	unsigned connections_max;
-	bool native[CLIENT_OPS]; /* The protocol has this step. */
-	bool cas_needs_version;  /* Its CAS compares the version from a GET, and not the value. */
-	enum read_mode reads;
-	const char *password, *master_name; /* NULL if absent. */
-	uint16_t sentinel_port;
-	unsigned wait_replicas;
-	struct http_template *templates[CLIENT_OPS];
-};
-
-/* The names of the operations in scenarios: "read", "write", "cas", "append" and "delete". */
-extern const char *const client_op_names[CLIENT_OPS];
 
 /* Where a redirect has sent a step. A member that is zero leaves the request as configured. */
 struct route {
@@ -111,6 +82,7 @@ enum step_result {
 struct clients {
 	struct machine *machine;
 	struct clients_setup setup;
+	const struct client_protocol *protocol;
 	struct operation *operations;   /* Oldest first. */
 	struct connection *connections; /* Open ones. */
 	struct connection *retired;     /* Closed, but the callbacks of a program refer to them. */
@@ -122,9 +94,6 @@ struct clients {
 };
 
 struct client_protocol {
-	const char *name;
-	/* Completes the configuration, or returns false. */
-	bool (*configure)(struct client_config *config, struct client_config_error *error);
 	/* Opens a connection. Returns STEP_PENDING after starting a handshake, or STEP_READY. */
 	enum step_result (*open)(struct connection *connection);
 	/* Appends the request for the operation's step to `output`. */
@@ -134,9 +103,6 @@ struct client_protocol {
 	enum step_result (*receive)(struct connection *connection, struct operation *operation);
 	bool runs_program; /* A connection is a process, and not a socket. */
 
-	/* The names of the workloads that it serves, ended by NULL. It may be NULL. */
-	const char *const *workloads;
-	const char *default_workload; /* Applies without `server.workload` and `cluster.app`. */
 	/* With a workload, these replace `send` and `receive`. The request is `operation->body`. A
 	 * response is reported with step_respond() or step_fail(), and never with STEP_DONE. */
 	void (*send_body)(struct connection *connection, struct operation *operation);
@@ -145,21 +111,11 @@ struct client_protocol {
 	/* Serves a client's own connection between operations, if it has input or `wake_at` has
 	 * come. It must then advance `wake_at`. If it is NULL, the input is kept. */
 	void (*idle)(struct connection *connection);
+	const struct client_protocol *for_locks; /* If set, it serves the workload `locks`. */
 };
 
 extern const struct client_protocol http_protocol, etcd_protocol, redis_protocol,
-	zookeeper_protocol, postgres_protocol, mysql_protocol, program_protocol;
-
-/* ---- config.c ---- */
-
-/* Fills in the error for the key `parent`.`key`, and returns false. `parent` may be NULL. */
-bool config_reject(struct client_config_error *error, const char *parent, const char *key,
-		   const char *format, ...) printf_like(4, 5);
-/* Each returns the value of a key, or `fallback` if the key is absent or of another type. */
-const char *config_text(json_t *mapping, const char *key, const char *fallback);
-unsigned config_number(json_t *mapping, const char *key, const char *fallback);
-/* Returns the value of `reads`. */
-enum read_mode config_read_mode(json_t *mapping);
+	zookeeper_protocol, sql_protocol, program_protocol;
 
 /* ---- clients.c ---- */
 
@@ -205,13 +161,6 @@ enum step_result step_result_of_code(json_int_t code);
 /* Returns a new JSON integer for a stored number, and a string for any other stored text. */
 json_t *client_number_or_text(const char *text);
 
-/* ---- program.c: the members of `program_protocol`, for the clients that are programs too ---- */
-
-enum step_result program_open(struct connection *connection);
-void program_send(struct connection *connection, struct operation *operation);
-void program_send_body(struct connection *connection, struct operation *operation);
-enum step_result program_receive(struct connection *connection, struct operation *operation);
-
 /* ---- redirects.c ---- */
 
 /* The most redirects that one step follows within a node. */
@@ -252,10 +201,5 @@ bool http_receive_stream_head(struct connection *connection);
  * `line`, which the caller frees. The end of the stream gives an empty line. Returns STEP_DONE,
  * STEP_BROKEN, or STEP_PENDING without consuming anything. */
 enum step_result http_receive_line(struct connection *connection, struct text *line);
-
-/* ---- templates.c ---- */
-
-/* Accepts NULL. */
-void http_template_free(struct http_template *template);
 
 #endif

@@ -18,33 +18,6 @@ _Static_assert((int)CLIENT_GET == REGISTER_READ && (int)CLIENT_PUT == REGISTER_W
 		       (int)CLIENT_DELETE == CLIENT_KV_DELETE,
 	       "a step is an operation of catalog_client_kv");
 
-static bool program_configure(struct client_config *config, struct client_config_error *error)
-{
-	json_t *names = json_object_get(config->mapping, "operations");
-	bool one_per_client = config->workload && config->workload->transactions;
-
-	config->connections_max = config_number(config->mapping, "processes",
-						one_per_client ? "0" : DEFAULT_PROCESSES);
-	if (!config->command)
-		config->command = json_incref(json_object_get(config->mapping, "command"));
-	if (config->workload)
-		return !names || config_reject(error, NULL, "operations",
-					       "server.workload determines the operations; remove "
-					       "this key");
-	if (!names) {
-		config->native[CLIENT_GET] = config->native[CLIENT_PUT] = true;
-		config->native[CLIENT_CAS] = true;
-	}
-	for (size_t i = 0; i < json_array_size(names); i++) {
-		const char *name = json_string_value(json_array_get(names, i));
-
-		for (size_t op = 0; name && op < CLIENT_OPS; op++)
-			config->native[op] |= strcmp(name, client_op_names[op]) == 0;
-	}
-	return (config->native[CLIENT_GET] && config->native[CLIENT_PUT]) ||
-	       config_reject(error, NULL, "operations", "`operations` must list read and write");
-}
-
 /* ---- The process ---- */
 
 static void on_line(void *context, const char *line, size_t size)
@@ -104,7 +77,7 @@ static json_t *init_body(const struct connection *connection)
 	return body;
 }
 
-enum step_result program_open(struct connection *connection)
+static enum step_result program_open(struct connection *connection)
 {
 	struct clients *clients = connection->clients;
 
@@ -183,7 +156,7 @@ static struct catalog_call call_new(const struct connection *connection,
 		.lists = lists};
 }
 
-void program_send(struct connection *connection, struct operation *operation)
+static void program_send(struct connection *connection, struct operation *operation)
 {
 	struct catalog_call call = call_new(connection, operation);
 
@@ -191,7 +164,7 @@ void program_send(struct connection *connection, struct operation *operation)
 	catalog_call_release(&call);
 }
 
-void program_send_body(struct connection *connection, struct operation *operation)
+static void program_send_body(struct connection *connection, struct operation *operation)
 {
 	json_t *body = json_copy(operation->body);
 
@@ -254,7 +227,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (strcmp(type, "error") == 0) {
 		if (!maelstrom_integer(json_object_get(body, "code"), &code))
 			return reject_line(connection, "an integer \"code\"", line);
-		if (connection_config(connection)->executable.path)
+		if (connection->clients->protocol == &sql_protocol)
 			line = config_text(body, "text", line);
 		return connection->ready && !has_workload
 			       ? complete_step(connection, operation, body, &code, line)
@@ -269,7 +242,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 			    : complete_step(connection, operation, body, NULL, line);
 }
 
-enum step_result program_receive(struct connection *connection, struct operation *operation)
+static enum step_result program_receive(struct connection *connection, struct operation *operation)
 {
 	struct clients *clients = connection->clients;
 	char *line = connection->input.bytes, *end = memchr(line, '\n', connection->input.size);
@@ -291,12 +264,24 @@ enum step_result program_receive(struct connection *connection, struct operation
 	return result;
 }
 
-const struct client_protocol program_protocol = {.name = "program",
-						 .configure = program_configure,
-						 .open = program_open,
+const struct client_protocol program_protocol = {.open = program_open,
 						 .send = program_send,
 						 .receive = program_receive,
 						 .runs_program = true,
-						 .workloads = catalog_workload_names,
 						 .send_body = program_send_body,
 						 .receive_body = program_receive};
+
+/* The program of sim/sql fails `init` only if it cannot load its library. */
+static enum step_result sql_receive(struct connection *connection, struct operation *operation)
+{
+	enum step_result result = program_receive(connection, operation);
+
+	return result == STEP_BROKEN && !connection->ready ? STEP_UNUSABLE : result;
+}
+
+const struct client_protocol sql_protocol = {.open = program_open,
+					     .send = program_send,
+					     .receive = sql_receive,
+					     .runs_program = true,
+					     .send_body = program_send_body,
+					     .receive_body = sql_receive};

@@ -26,25 +26,6 @@ static const char *const rejections[] = {"READONLY ",   "LOADING ",  "MASTERDOWN
 					 "NOREPLICAS ", "MISCONF ",  "BUSY ",
 					 "OOM ",        "TRYAGAIN ", "CLUSTERDOWN "};
 
-static bool configure(struct client_config *config, struct client_config_error *error)
-{
-	json_t *mapping = config->mapping;
-
-	for (size_t op = 0; op < CLIENT_OPS; op++)
-		config->native[op] = true;
-	config->port = (uint16_t)config_number(mapping, "port", DEFAULT_REDIS_PORT);
-	config->keeps_port = true;
-	config->password = config_text(mapping, "password", NULL);
-	config->master_name = config_text(mapping, "master_name", NULL);
-	config->sentinel_port = (uint16_t)config_number(mapping, "sentinel_port",
-							DEFAULT_SENTINEL_PORT);
-	config->wait_replicas = config_number(mapping, "wait_replicas", DEFAULT_WAIT_REPLICAS);
-	if (json_object_get(mapping, "sentinel_port") && !config->master_name)
-		return config_reject(error, NULL, "sentinel_port",
-				     "`sentinel_port` needs `master_name`");
-	return true;
-}
-
 /* ---- RESP ---- */
 
 /* Appends a command of `count` words, each of which is a string. */
@@ -323,8 +304,5 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return result;
 }
 
-const struct client_protocol redis_protocol = {.name = "redis",
-					       .configure = configure,
-					       .open = open_connection,
-					       .send = send_request,
-					       .receive = receive};
+const struct client_protocol redis_protocol = {
+	.open = open_connection, .send = send_request, .receive = receive};

@@ -1,86 +1,10 @@
-/* The client type `http`: a request template and response patterns for each operation. */
-#include <regex.h>
+/* The client type `http`: sends the request templates, and matches the response patterns. */
 #include <strings.h>
 
 #include "sim/base/encoding.h"
+#include "sim/server_config/http_template.h"
 #include "sim/supervisor/clients/internal.h"
 #include "sim/supervisor/clients/location.h"
-
-enum pattern {
-	PATTERN_OK,
-	PATTERN_MISSING,
-	PATTERN_MISMATCH,
-	PATTERN_REFUSED,
-	PATTERN_VALUE,
-	PATTERN_VERSION,
-	PATTERNS
-};
-static const char *const pattern_keys[PATTERNS] = {"ok",      "missing", "mismatch",
-						   "refused", "value",   "version"};
-
-/* The default of each pattern, for each operation. */
-static const char *const default_patterns[CLIENT_OPS][PATTERNS] = {
-	[CLIENT_GET] = {DEFAULT_OK_PATTERN, DEFAULT_MISSING_PATTERN, NULL, NULL,
-			"^... [[:space:]]*(.*[^[:space:]])?", NULL},
-	[CLIENT_PUT] = {DEFAULT_OK_PATTERN},
-	[CLIENT_CAS] = {DEFAULT_OK_PATTERN, NULL, DEFAULT_MISMATCH_PATTERN},
-	[CLIENT_APPEND] = {DEFAULT_OK_PATTERN},
-	[CLIENT_DELETE] = {DEFAULT_OK_PATTERN, DEFAULT_MISSING_PATTERN}};
-
-static const char *const default_methods[CLIENT_OPS] = {DEFAULT_READ_METHOD, DEFAULT_WRITE_METHOD,
-							DEFAULT_CAS_METHOD, DEFAULT_APPEND_METHOD,
-							DEFAULT_DELETE_METHOD};
-
-enum placeholder {
-	PLACEHOLDER_KEY,
-	PLACEHOLDER_VALUE,
-	PLACEHOLDER_EXPECTED,
-	PLACEHOLDER_VERSION,
-	PLACEHOLDERS
-};
-static const char *const placeholder_names[PLACEHOLDERS] = {"key", "value", "expected", "version"};
-
-struct http_template {
-	const char *method, *path, *body;
-	bool is_base64; /* The value in the response. */
-	bool has[PATTERNS];
-	regex_t patterns[PATTERNS];
-};
-
-/* ---- Placeholders ---- */
-
-/* Returns the length of the placeholder at `text`, or 0 if there is none. */
-static size_t placeholder_at(const char *text, enum placeholder *which, bool *is_base64)
-{
-	if (strncmp(text, "{{", 2) != 0)
-		return 0;
-	for (*which = 0; *which < PLACEHOLDERS; ++*which) {
-		size_t length = strlen(placeholder_names[*which]);
-
-		if (strncmp(text + 2, placeholder_names[*which], length) != 0)
-			continue;
-		*is_base64 = strncmp(text + 2 + length, ".base64}}", 9) == 0;
-		if (*is_base64 || strncmp(text + 2 + length, "}}", 2) == 0)
-			return 2 + length + (*is_base64 ? 9 : 2);
-	}
-	return 0;
-}
-
-static bool mentions(const char *text, enum placeholder wanted)
-{
-	enum placeholder which;
-	bool is_base64;
-
-	for (; *text; text++)
-		if (placeholder_at(text, &which, &is_base64) && which == wanted)
-			return true;
-	return false;
-}
-
-static bool uses(const struct http_template *template, enum placeholder placeholder)
-{
-	return mentions(template->path, placeholder) || mentions(template->body, placeholder);
-}
 
 /* Appends text with the characters of base64 that have a meaning in a URL percent-encoded. */
 static void append_to_path(struct text *out, const char *text)
@@ -103,7 +27,7 @@ static void expand(const char *text, const struct operation *operation, bool is_
 	snprintf(key, sizeof(key), "%" PRIu64, operation->request.key);
 	client_set_text(out, "", 0);
 	for (size_t length; *text; text += length ? length : 1) {
-		if (!(length = placeholder_at(text, &which, &is_base64))) {
+		if (!(length = http_placeholder_at(text, &which, &is_base64))) {
 			text_append(out, text, 1);
 			continue;
 		}
@@ -118,121 +42,6 @@ static void expand(const char *text, const struct operation *operation, bool is_
 	}
 	free(value.bytes);
 }
-
-/* ---- Configuration ---- */
-
-void http_template_free(struct http_template *template)
-{
-	for (size_t i = 0; template && i < PATTERNS; i++)
-		if (template->has[i])
-			regfree(&template->patterns[i]);
-	free(template);
-}
-
-static bool read_patterns(struct http_template *template, json_t *mapping, enum client_op op,
-			  struct client_config_error *error)
-{
-	for (size_t i = 0; i < PATTERNS; i++) {
-		const char *text = config_text(mapping, pattern_keys[i], default_patterns[op][i]);
-		const char *name = client_op_names[op];
-
-		if (!text || !*text)
-			continue;
-		if (regcomp(&template->patterns[i], text, REG_EXTENDED) != 0)
-			return config_reject(error, name, pattern_keys[i], "cannot compile it");
-		template->has[i] = true;
-		if (i >= PATTERN_VALUE && !template->patterns[i].re_nsub)
-			return config_reject(error, name, pattern_keys[i],
-					     "`%s` needs a group in parentheses, such as ([0-9]+)",
-					     pattern_keys[i]);
-	}
-	return true;
-}
-
-static bool is_one_word(const char *text)
-{
-	return *text && !text[strcspn(text, " \t\r\n")];
-}
-
-static bool read_template(struct client_config *config, enum client_op op,
-			  struct client_config_error *error)
-{
-	const char *name = client_op_names[op];
-	json_t *mapping = json_object_get(config->mapping, name);
-
-	if (!mapping && op > CLIENT_PUT)
-		return true;
-	struct http_template *template = config->templates[op] = array_new(1, sizeof(*template));
-	const char *encoding = config_text(mapping, "encoding", DEFAULT_ENCODING);
-
-	template->method = config_text(mapping, "method", default_methods[op]);
-	template->path = config_text(mapping, "path", "");
-	template->body = config_text(mapping, "body", "");
-	template->is_base64 = strcmp(encoding, "base64") == 0;
-	config->native[op] = true;
-	if (!read_patterns(template, mapping, op, error))
-		return false;
-	if (!is_one_word(template->method))
-		return config_reject(error, name, "method",
-				     "`method` must be one word, such as PUT");
-	if (*template->path != '/' || !is_one_word(template->path))
-		return config_reject(error, NULL, name,
-				     "`%s` needs a `path` that starts with / and has no spaces",
-				     name);
-	if (!template->has[PATTERN_OK] || (op == CLIENT_GET && !template->has[PATTERN_VALUE]))
-		return config_reject(error, NULL, name, "`ok` and `value` must not be empty");
-	if (!uses(template, PLACEHOLDER_KEY))
-		return config_reject(error, NULL, name, "`%s` needs {{key}} in its path or body",
-				     name);
-	if (op != CLIENT_GET && op != CLIENT_DELETE && !uses(template, PLACEHOLDER_VALUE))
-		return config_reject(error, NULL, name, "`%s` needs {{value}} in its path or body",
-				     name);
-	return true;
-}
-
-static bool check_headers(json_t *headers, struct client_config_error *error)
-{
-	const char *name;
-	json_t *value;
-
-	json_object_foreach (headers, name, value) {
-		const char *text = json_string_value(value);
-
-		if (!text || strpbrk(text, "\r\n") || !is_one_word(name) || strchr(name, ':'))
-			return config_reject(error, "headers", name,
-					     "a header needs a one-word name and one line of text");
-		for (enum placeholder which = 0; which < PLACEHOLDERS; which++)
-			if (mentions(text, which))
-				return config_reject(error, "headers", name,
-						     "{{%s}} works only in `path` and `body`",
-						     placeholder_names[which]);
-	}
-	return true;
-}
-
-static bool configure(struct client_config *config, struct client_config_error *error)
-{
-	config->port = (uint16_t)config_number(config->mapping, "port", "0");
-	if (!config->port)
-		return config_reject(error, NULL, "", "this client needs `port`");
-	if (!check_headers(json_object_get(config->mapping, "headers"), error))
-		return false;
-	for (enum client_op op = 0; op < CLIENT_OPS; op++)
-		if (!read_template(config, op, error))
-			return false;
-	const struct http_template *cas = config->templates[CLIENT_CAS];
-
-	config->cas_needs_version = cas && uses(cas, PLACEHOLDER_VERSION);
-	if (config->cas_needs_version && !config->templates[CLIENT_GET]->has[PATTERN_VERSION])
-		return config_reject(error, NULL, "cas",
-				     "{{version}} needs the pattern `version` in `read`");
-	if (cas && !config->cas_needs_version && !uses(cas, PLACEHOLDER_EXPECTED))
-		return config_reject(error, NULL, "cas",
-				     "`cas` needs {{expected}} or {{version}} in its path or body");
-	return true;
-}
-
-/* ---- Requests and responses ---- */
 
 /* Sets `path` to the path and query of the operation's current request. */
 static void request_path(const struct operation *operation, struct text *path)
@@ -409,8 +218,5 @@ static enum step_result receive(struct connection *connection, struct operation 
 	return result;
 }
 
-const struct client_protocol http_protocol = {.name = "http",
-					      .configure = configure,
-					      .open = connection_open,
-					      .send = send_request,
-					      .receive = receive};
+const struct client_protocol http_protocol = {
+	.open = connection_open, .send = send_request, .receive = receive};

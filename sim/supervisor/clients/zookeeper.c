@@ -12,18 +12,6 @@ enum {
 /* The phase of a step. A write creates the znode after it has found none. */
 enum { SETTING, CREATING };
 
-static bool configure(struct client_config *config, struct client_config_error *error)
-{
-	config->native[CLIENT_GET] = config->native[CLIENT_PUT] = config->native[CLIENT_CAS] = true;
-	config->cas_needs_version = true;
-	(void)error;
-	config->port = (uint16_t)config_number(config->mapping, "port", DEFAULT_ZOOKEEPER_PORT);
-	config->reads = config_read_mode(config->mapping);
-	if (config->workload == catalog_workload_named("locks"))
-		config->protocol = &zookeeper_locks_protocol;
-	return true;
-}
-
 /* ---- Requests ---- */
 
 static enum step_result open_session(struct connection *connection)
@@ -114,12 +102,10 @@ static enum step_result receive_body(struct connection *connection, struct opera
 }
 
 const struct client_protocol zookeeper_protocol = {
-	.name = "zookeeper",
-	.configure = configure,
 	.open = open_session,
 	.send = send_request,
 	.receive = receive,
-	.workloads = (const char *const[]){"lossy-watches", "locks", NULL},
 	.send_body = zk_watch_send,
 	.receive_body = receive_body,
+	.for_locks = &zookeeper_locks_protocol,
 };

@@ -216,7 +216,5 @@ static enum step_result receive_body(struct connection *connection, struct opera
 	return zk_receive(connection, connecting ? on_connected : on_reply);
 }
 
-const struct client_protocol zookeeper_locks_protocol = {.name = "zookeeper",
-							 .open = connection_open,
-							 .send_body = send_body,
-							 .receive_body = receive_body};
+const struct client_protocol zookeeper_locks_protocol = {
+	.open = connection_open, .send_body = send_body, .receive_body = receive_body};

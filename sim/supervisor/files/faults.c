@@ -12,9 +12,9 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/server_config/file_pattern.h"
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/operations.h"
-#include "sim/supervisor/files/pattern.h"
 #include "sim/world/core/pcg.h"
 
 struct file_fault {

@@ -14,13 +14,11 @@
 #include <stdint.h>
 
 #include "sim/base/text_buffer.h"
+#include "sim/server_config/names.h"
 
 struct files;
 struct machine;
 struct process;
-
-/* The path of every node's private folder. */
-#define FILES_HOME "/node"
 
 /* The unsynced changes that may survive a power cut. */
 enum files_model {

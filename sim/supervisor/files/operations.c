@@ -9,10 +9,6 @@
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/path.h"
 
-const char *const file_operation_names[FILE_OPERATIONS] = {
-	"open",      "read",   "write", "fsync",  "fdatasync", "ftruncate",
-	"fallocate", "rename", "link",  "unlink", "mkdir"};
-
 /* The positions of the arguments that name a file, from 1. 0 means that there is none. */
 struct operand {
 	uint8_t descriptor, path;

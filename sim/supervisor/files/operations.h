@@ -6,23 +6,6 @@
 
 struct task;
 
-/* Each stands for a family of calls, such as rename(), renameat() and renameat2(). */
-enum file_operation {
-	FILE_OPEN, /* Only if it creates the file. */
-	FILE_READ,
-	FILE_WRITE,
-	FILE_FSYNC,
-	FILE_FDATASYNC,
-	FILE_FTRUNCATE,
-	FILE_FALLOCATE,
-	FILE_RENAME,
-	FILE_LINK,
-	FILE_UNLINK,
-	FILE_MKDIR,
-	FILE_OPERATIONS
-};
-extern const char *const file_operation_names[FILE_OPERATIONS];
-
 /* Returns the family of the thread's current call, or FILE_OPERATIONS if it is in none. */
 enum file_operation file_operation_of(const struct task *task);
 /* Replaces the texts with the absolute paths of the call's files on the node's own disk, and

@@ -31,7 +31,6 @@ struct endpoint {
 };
 
 /* IPv4 addresses in host byte order. */
-#define CLUSTER_NETWORK   UINT32_C(0x0A000000)
 #define CLUSTER_BROADCAST UINT32_C(0x0A0000FF)
 #define NAME_SERVER       UINT32_C(0x7F000035)
 enum { NAME_SERVER_PORT = 53 };

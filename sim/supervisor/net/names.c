@@ -8,19 +8,6 @@
 
 #include "sim/supervisor/net/internal.h"
 
-const char *net_node_name(unsigned node, char *text)
-{
-	snprintf(text, NET_TEXT_MAX, "n%u", node + 1);
-	return text;
-}
-
-const char *net_node_address(unsigned node, char *text)
-{
-	struct in_addr address = {htonl(CLUSTER_NETWORK + node + 1)};
-
-	return inet_ntop(AF_INET, &address, text, NET_TEXT_MAX);
-}
-
 /* Returns the IPv4 address of a host name in host byte order, or 0. */
 static uint32_t resolve(const struct net *net, const char *host)
 {

@@ -3,9 +3,6 @@
 
 enum { RANDOM_STREAM = 0x6E6574 };
 
-const char *const net_packet_names[NET_PACKET_KINDS] = {"Syn",   "Data",     "Ack",        "Fin",
-							"Reset", "Datagram", "Unreachable"};
-
 static unsigned extension;
 
 struct net *net_of(const struct machine *machine)

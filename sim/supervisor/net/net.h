@@ -14,25 +14,11 @@
 #include <stdint.h>
 
 #include "sim/base/text_buffer.h"
+#include "sim/server_config/names.h"
 
 struct file;
 struct machine;
 struct task;
-
-enum { NET_NODES_MAX = 250 };
-
-enum net_packet_kind {
-	NET_SYN,
-	NET_DATA,
-	NET_ACK,
-	NET_FIN,
-	NET_RESET,
-	NET_DATAGRAM,
-	NET_UNREACHABLE, /* No socket is bound to the port that a datagram was sent to. */
-	NET_PACKET_KINDS
-};
-/* The names of the kinds in traces, such as "Syn". */
-extern const char *const net_packet_names[NET_PACKET_KINDS];
 
 /* An outgoing packet. Only `bytes` must reach the receiver; the other members are for traces. */
 struct net_packet {
@@ -81,11 +67,6 @@ void net_shutdown(struct machine *machine);
 
 /* Whether a socket of the machine accepts TCP connections on this port. */
 bool net_is_listening(struct machine *machine, uint16_t port);
-
-enum { NET_TEXT_MAX = 16 };
-/* Write a node's host name or IPv4 address into NET_TEXT_MAX bytes, and return `text`. */
-const char *net_node_name(unsigned node, char *text);
-const char *net_node_address(unsigned node, char *text);
 
 /* If the network defines the file /etc/`name`, such as "hosts", appends its contents to `out` and
  * returns true. */

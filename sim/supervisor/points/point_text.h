@@ -1,4 +1,4 @@
-/* The patterns of points. sim/supervisor/files/pattern.h defines those of paths. */
+/* The patterns of points. sim/server_config/file_pattern.h defines those of paths. */
 #ifndef SIM_SUPERVISOR_POINTS_POINT_TEXT_H
 #define SIM_SUPERVISOR_POINTS_POINT_TEXT_H
 

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/server_config/file_pattern.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/files/operations.h"
-#include "sim/supervisor/files/pattern.h"
 #include "sim/supervisor/kernel/task.h"
 #include "sim/supervisor/points/point_text.h"
 

@@ -2,8 +2,8 @@
  * Placeholders such as {{node}} in the texts of a scenario's `server` section. Only two braces
  * around letters, digits, `_` and `.` form a placeholder, so JSON and shell text need no escapes.
  */
-#ifndef SIM_SUPERVISOR_PLACEHOLDERS_H
-#define SIM_SUPERVISOR_PLACEHOLDERS_H
+#ifndef SIM_SERVER_CONFIG_PLACEHOLDERS_H
+#define SIM_SERVER_CONFIG_PLACEHOLDERS_H
 
 #include <jansson.h>
 #include <stdbool.h>

@@ -11,13 +11,13 @@
  * For the section `maelstrom`, the settings have that section as a member. They also have
  * `declarations`, whose members replace those of the hello reply.
  */
-#ifndef SIM_SUPERVISOR_SETTINGS_H
-#define SIM_SUPERVISOR_SETTINGS_H
+#ifndef SIM_SERVER_CONFIG_SETTINGS_H
+#define SIM_SERVER_CONFIG_SETTINGS_H
 
 #include <jansson.h>
 #include <regex.h>
 
-#include "sim/supervisor/clients/clients.h"
+#include "sim/server_config/client_config.h"
 
 /* The values of the inspector `role`. */
 enum server_role { ROLE_FOLLOWER, ROLE_CANDIDATE, ROLE_LEADER, ROLE_STARTING, SERVER_ROLES };

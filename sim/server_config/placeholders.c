@@ -1,5 +1,5 @@
 /* See placeholders.h. The value of a placeholder is a JSON array of strings, its items. */
-#include "sim/supervisor/placeholders.h"
+#include "sim/server_config/placeholders.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -7,9 +7,8 @@
 #include <unistd.h>
 
 #include "sim/base/text_buffer.h"
-#include "sim/supervisor/files/files.h"
-#include "sim/supervisor/net/net.h"
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/names.h"
+#include "sim/server_config/settings.h"
 
 #define LETTERS_AND_DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 /* The only key of a literal text. No variable, file or header can have this name. */

@@ -1,7 +1,7 @@
-/* The defaults of the keys of `server.client`, as a scenario would write them. The clients apply
+/* The defaults of the keys of `server.client`, as a scenario would write them. This module applies
  * them, and sim/scenario/server/server_keys.c documents them. */
-#ifndef SIM_SUPERVISOR_CLIENTS_DEFAULTS_H
-#define SIM_SUPERVISOR_CLIENTS_DEFAULTS_H
+#ifndef SIM_SERVER_CONFIG_DEFAULTS_H
+#define SIM_SERVER_CONFIG_DEFAULTS_H
 
 #define DEFAULT_ETCD_PORT      "2379"
 #define DEFAULT_REDIS_PORT     "6379"

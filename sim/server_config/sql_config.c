@@ -2,11 +2,10 @@
  * The client types `postgres` and `mysql`. Both run the client program of sim/sql, which gets the
  * scenario's keys, with their defaults, in the member `sql` of `init`.
  */
-#include "sim/supervisor/clients/sql.h"
+#include <string.h>
 
-#include "sim/supervisor/clients/internal.h"
-
-#define PROGRAM_PATH "/ordeal/sql-client"
+#include "sim/server_config/client_config.h"
+#include "sim/server_config/defaults.h"
 
 /* The keys whose values are statements. */
 enum { SESSION, CREATE, READ, APPEND, WRITE, CAS, TEMPLATES };
@@ -36,8 +35,6 @@ static const struct level {
 	      {"repeatable-read", "REPEATABLE READ", "snapshot-isolation"},
 	      {"read-committed", "READ COMMITTED", "read-committed"},
 	      {"read-uncommitted", "READ UNCOMMITTED", "read-committed"}};
-
-static const char *const workloads[] = {"txn-list-append", "txn-rw-register", "lin-kv", NULL};
 
 static const struct level *level_named(const char *name)
 {
@@ -91,24 +88,22 @@ static bool check_template(unsigned index, const json_t *statements,
 	return true;
 }
 
-static bool configure(struct client_config *config, struct client_config_error *error)
+bool config_complete_sql(struct client_config *config, struct client_config_error *error)
 {
 	json_t *mapping = config->mapping;
-	bool is_postgres = config->protocol == &postgres_protocol;
+	bool is_postgres = config->type == CLIENT_TYPE_POSTGRES;
 	const char *const *defaults = is_postgres ? postgres_defaults : mysql_defaults;
 	const struct level *level = level_named(
 		config_text(mapping, "isolation", DEFAULT_ISOLATION));
 	unsigned port = config_number(mapping, "port",
 				      is_postgres ? DEFAULT_POSTGRES_PORT : DEFAULT_MYSQL_PORT);
-	json_t *sql = json_pack("{s:s, s:o, s:s, s:O?}", "type", config->protocol->name, "port",
-				json_sprintf("%u", port), "isolation", level->in_sql, "connect",
-				json_object_get(mapping, "connect"));
+	json_t *sql = json_pack("{s:s, s:o, s:s, s:O?}", "type", is_postgres ? "postgres" : "mysql",
+				"port", json_sprintf("%u", port), "isolation", level->in_sql,
+				"connect", json_object_get(mapping, "connect"));
 
 	config->init = json_pack("{s:o}", "sql", sql);
-	config->command = json_pack("[s]", PROGRAM_PATH);
-	config->executable = (struct client_executable){PROGRAM_PATH, sql_program, sql_program_size,
-							is_postgres ? "/run/postgresql/.keep"
-								    : "/run/mysqld/.keep"};
+	config->command = json_pack("[s]", CLIENT_SQL_PROGRAM);
+	config->runtime_file = is_postgres ? "/run/postgresql/.keep" : "/run/mysqld/.keep";
 	config->isolation = is_postgres ? level->in_postgres : level->name;
 	config->connections_max = config_number(mapping, "processes",
 						config->workload ? "0" : DEFAULT_SQL_PROCESSES);
@@ -124,21 +119,3 @@ static bool configure(struct client_config *config, struct client_config_error *
 	}
 	return true;
 }
-
-/* The program fails `init` only if it cannot load its library. */
-static enum step_result receive(struct connection *connection, struct operation *operation)
-{
-	enum step_result result = program_receive(connection, operation);
-
-	return result == STEP_BROKEN && !connection->ready ? STEP_UNUSABLE : result;
-}
-
-#define SQL_PROTOCOL(type)                                                                         \
-	{                                                                                          \
-		.name = (type), .configure = configure, .open = program_open,                      \
-		.send = program_send, .receive = receive, .runs_program = true,                    \
-		.workloads = workloads, .default_workload = "txn-list-append",                     \
-		.send_body = program_send_body, .receive_body = receive                            \
-	}
-const struct client_protocol postgres_protocol = SQL_PROTOCOL("postgres");
-const struct client_protocol mysql_protocol = SQL_PROTOCOL("mysql");

@@ -1,6 +1,6 @@
 /* The file patterns of scenarios, in triggers and in faults. */
-#ifndef SIM_SUPERVISOR_FILES_PATTERN_H
-#define SIM_SUPERVISOR_FILES_PATTERN_H
+#ifndef SIM_SERVER_CONFIG_FILE_PATTERN_H
+#define SIM_SERVER_CONFIG_FILE_PATTERN_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
-/* See pattern.h. */
-#include "sim/supervisor/files/pattern.h"
+/* See file_pattern.h. */
+#include "sim/server_config/file_pattern.h"
 
 #include <assert.h>
 #include <fnmatch.h>

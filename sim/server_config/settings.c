@@ -1,13 +1,13 @@
 /* See settings.h. */
-#include "sim/supervisor/settings.h"
+#include "sim/server_config/settings.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/memory.h"
-#include "sim/supervisor/net/net.h"
-#include "sim/supervisor/placeholders.h"
+#include "sim/server_config/names.h"
+#include "sim/server_config/placeholders.h"
 
 enum { RETRANSMISSION_MAX = 1000000000 }; /* Nanoseconds. */
 
@@ -234,7 +234,7 @@ static void declare_isolation(json_t *settings, json_t *hello)
 		return;
 	const unsigned first = (unsigned)settings_number(settings, "first_node");
 	struct client_config *config = settings_client(settings, first, NET_NODES_MAX, &error);
-	const char *level = config ? client_config_isolation(config) : NULL;
+	const char *level = config ? config->isolation : NULL;
 
 	if (level)
 		json_object_set_new(hello, "isolation", json_string(level));
