@@ -179,16 +179,14 @@ static const struct tracked_operation *send_request(struct service *service, uns
  * reports that like an error. With nodes missing, it may be the only way for a server to refuse. */
 static uint64_t hung_up_on(const struct service *service, const struct tracked_operation *request)
 {
-	static const char closed[] = "the connection was closed"; /* From clients.c. */
 	uint64_t servers = 0;
 
 	if (!service->responses->scenario->server || !liveness_all_available(service->world))
 		return 0;
 	for (uint64_t left = request->responders; left; left &= left - 1) {
 		process_id server = (process_id)lowest_bit(left);
-		const char *words = rejections_find(request->id, server);
 
-		if (words && strcmp(words, closed) == 0 &&
+		if (rejections_tag(request->id, server) == TEXT_CONNECTION_CLOSED &&
 		    !(request->succeeded && server == request->server))
 			servers |= left & -left;
 	}
@@ -268,20 +266,18 @@ static void report_silent(const struct service *service, process_id server)
  * `servers` sent that, this makes the run inconclusive and returns true. */
 static bool lacks_pattern(const struct service *service, unsigned operation, uint64_t servers)
 {
-	static const char redirect[] = " with Location "; /* From templates.c. */
 	char reason[REASON_MAX];
 
-	for (; servers && service->responses->scenario->server; servers &= servers - 1) {
+	for (; servers; servers &= servers - 1) {
 		const struct tracked_operation *request =
 			&service->failed[lowest_bit(servers)][operation];
-		const char *words = request->rejection == REJECTION_UNKNOWN
-					    ? rejections_find(request->id, request->rejected_by)
-					    : NULL;
 
-		if (!words || !strstr(words, redirect))
+		if (request->rejection != REJECTION_UNKNOWN ||
+		    rejections_tag(request->id, request->rejected_by) != TEXT_HTTP_REDIRECT)
 			continue;
 		check_unknown(service->world, JUDGE_USEFULNESS,
-			      cut_format(reason, sizeof(reason), "%s", words));
+			      cut_format(reason, sizeof(reason), "%s",
+					 rejections_find(request->id, request->rejected_by)));
 		return true;
 	}
 	return false;

@@ -82,6 +82,12 @@ void effect_with_text(const char *action, const char *name, const char *format, 
 	free(text);
 }
 
+void effect_tag(enum text_tag tag)
+{
+	if (tag != TEXT_UNTAGGED)
+		effect_integer("tag", tag);
+}
+
 size_t effect_count(void)
 {
 	return count;

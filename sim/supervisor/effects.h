@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "sim/base/text_buffer.h"
+#include "sim/base/text_tag.h"
 
 /* Starts an effect. The next five functions add a member to it. */
 void effect_begin(const char *action);
@@ -20,6 +21,8 @@ void effect_text(const char *name, const char *text, size_t size);
 /* Adds an effect with the member `text`, and with `name` unless that is NULL. */
 void effect_with_text(const char *action, const char *name, const char *format, ...)
 	printf_like(3, 4);
+/* Adds the member `tag` to the latest effect, unless it is TEXT_UNTAGGED. */
+void effect_tag(enum text_tag tag);
 
 /* Returns the number of effects in the reply. */
 size_t effect_count(void);

@@ -82,6 +82,7 @@ void log_set_ready(struct supervised_node *node)
 	node->ready = node->has_been_ready = node->group->any_ready = true;
 	node->joins = false;
 	effect_with_text("note", NULL, "ready for requests");
+	effect_tag(TEXT_READY);
 	log_set_role(node, node->role == ROLE_STARTING ? ROLE_FOLLOWER : node->role);
 }
 

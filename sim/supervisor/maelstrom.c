@@ -143,6 +143,7 @@ static void add_request(struct supervised_node *node, struct text *lines, const 
 
 	maelstrom_json_write(&text, message, false);
 	effect_with_text("note", NULL, "%.400s", text.bytes);
+	effect_tag(strcmp(client, SETUP_CLIENT) == 0 ? TEXT_SETUP_MESSAGE : TEXT_MESSAGE);
 	add_line(node, lines, text.bytes, text.size);
 	free(text.bytes);
 	json_decref(message);
@@ -256,6 +257,7 @@ static void send_to_service(struct supervised_node *node, const char *service, j
 		return;
 	}
 	effect_with_text("note", NULL, "%s ignores %.400s", service, line);
+	effect_tag(TEXT_MESSAGE);
 	maelstrom_warn(node,
 		       json_pack("[o]", json_sprintf("%s ignored a message of the type \"%s\", "
 						     "as in Maelstrom; it accepts %s",
@@ -280,6 +282,7 @@ static void route(struct supervised_node *node, json_t *message, const char *lin
 		send_message(number, maelstrom_message_types[MAELSTROM_TO_NODE], message);
 	} else if (maelstrom_name_scan(dest, 'c', &number)) {
 		effect_with_text("note", NULL, "%.400s", line);
+		effect_tag(number ? TEXT_MESSAGE : TEXT_SETUP_MESSAGE);
 		if (number)
 			maelstrom_clients_receive(node, number - 1, body, line);
 		else

@@ -98,6 +98,7 @@ static void reject(const char *action, const struct client_response *response)
 		effect_integer("to", response->to);
 	if (response->detail)
 		effect_text("text", response->detail, strlen(response->detail));
+	effect_tag(response->tag);
 }
 
 void node_reply(uint64_t id, const json_t *result)
@@ -172,8 +173,10 @@ static void reply_corrupt(const struct supervised_node *node, struct client_resp
 
 static void on_response(struct machine *machine, const struct client_response *response)
 {
-	if (response->detail)
+	if (response->detail) {
 		effect_with_text("note", NULL, "client: %s", response->detail);
+		effect_tag(response->tag);
+	}
 	switch (response->outcome) {
 	case CLIENT_DONE: reply(node_of(machine), response); break;
 	case CLIENT_CORRUPT: reply_corrupt(node_of(machine), *response); break;
@@ -252,6 +255,7 @@ void node_power_cut(struct supervised_node *node, bool keeps_unsynced, uint64_t 
 	for (char *rest = losses.bytes, *line; (line = strsep(&rest, "\n")) && *line;) {
 		effect_with_text("log", NULL, "[power cut] %s", line);
 		effect_with_text("note", NULL, "%s", line);
+		effect_tag(TEXT_LOST_WRITE);
 	}
 	free(losses.bytes);
 }
@@ -425,6 +429,7 @@ static void report_end(const struct node_program *program, const char *end,
 	text_add(&finding, "%.40s %s", program->name, end);
 	crash_log_describe(&program->log, program->status, program->node->now, &sentence, &finding);
 	effect_with_text("panic", finding.bytes, "%s", sentence.bytes);
+	effect_tag(WIFEXITED(program->status) ? TEXT_EXIT : TEXT_UNTAGGED);
 	free(sentence.bytes);
 	free(finding.bytes);
 }

@@ -5,9 +5,10 @@
  * So nothing re-enters, a crash can fall between any two effects, and a send can wait for writes
  * that come after it in its handler.
  */
-#include "sim/world/disk/blocks.h"
 #include "sim/base/cut.h"
+#include "sim/world/disk/blocks.h"
 #include "sim/world/disk/internal.h"
+#include "sim/world/external_nodes.h"
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/contract.h"
 #include "sim/world/guard/internal.h"
@@ -424,10 +425,11 @@ void process_saw(struct world *world, struct process *process, uint32_t what, ui
 	}
 }
 
-void env_note(struct env *env, const char *format, ...)
+void world_handler_notes(struct env *env, enum text_tag tag, const char *text)
 {
 	struct process *process = process_of(env);
 	struct outside *outside = process->world->outside;
+	endpoint_t node = process->id == NO_PROCESS ? ENDPOINTS : process->id;
 
 	if (!outside->trace)
 		return;
@@ -435,16 +437,25 @@ void env_note(struct env *env, const char *format, ...)
 		outside->notes = 0;
 	outside->noted_at = process->world->events;
 	if (outside->notes++ == NOTES_MAX)
-		trace_note(process->world, ENDPOINTS, "further notes of this event are omitted");
-	if (outside->notes > NOTES_MAX)
-		return;
+		trace_note(process->world, ENDPOINTS, TEXT_UNTAGGED,
+			   "further notes of this event are omitted");
+	if (outside->notes <= NOTES_MAX)
+		trace_note(process->world, node, tag, text);
+}
+
+void env_note(struct env *env, const char *format, ...)
+{
+	const struct world *world = process_of(env)->world;
+	const struct outside *outside = world->outside;
 	char text[256];
 	va_list arguments;
 
+	if (!outside->trace || (outside->noted_at == world->events && outside->notes > NOTES_MAX))
+		return;
 	va_start(arguments, format);
 	cut_vformat(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	trace_note(process->world, process->id == NO_PROCESS ? ENDPOINTS : process->id, text);
+	world_handler_notes(env, TEXT_UNTAGGED, text);
 }
 
 void env_sometimes(struct env *env, unsigned which)

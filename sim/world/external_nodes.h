@@ -3,6 +3,7 @@
 #ifndef SIM_WORLD_EXTERNAL_NODES_H
 #define SIM_WORLD_EXTERNAL_NODES_H
 
+#include "sim/base/text_tag.h"
 #include "sim/world/world.h"
 
 /* Returns the node that runs the handler. */
@@ -24,6 +25,8 @@ bool world_buggify_is_enabled(struct env *env, unsigned point);
 void world_handler_waits(struct env *env);
 /* After the handler, the node's programs have ended and are not restarted. Its kernel runs on. */
 void world_handler_stops_node(struct env *env);
+/* Like env_note(). The tag becomes the subtype of the trace entry. */
+void world_handler_notes(struct env *env, enum text_tag tag, const char *text);
 /* Ends the run with `protocol-crashed`. `detail` becomes part of the finding ID. `how` completes
  * the sentence "n1 ...". */
 _Noreturn void world_handler_failed(struct env *env, enum failure_kind kind, const char *detail,

@@ -124,7 +124,7 @@ void report_deliver(struct world *world, ref_t ref)
 
 		report_describe(&world_protocol(world, event->node)->events[event->type], event,
 				text);
-		trace_note(world, event->node, text);
+		trace_note(world, event->node, TEXT_UNTAGGED, text);
 	}
 	if (observer && observer->reported)
 		observer->reported(world, report);

@@ -35,7 +35,7 @@ static void everything(struct env *env)
 
 static void break_things(struct world *world)
 {
-	trace_note(world, ENDPOINTS, "cut n1 from n3");
+	trace_note(world, ENDPOINTS, TEXT_UNTAGGED, "cut n1 from n3");
 	world_cut(world, 0, 2);
 	world_disk_failing(world, 1, PROBABILITY_ONE);
 }

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <limits.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -230,28 +231,48 @@ void program_errors_print_client_errors(FILE *out, const char *folder)
 	json_decref(verdict);
 }
 
-/* Prints the faults and the lost writes among the violation's events. */
-static void print_faults(FILE *out, const json_t *events, bool from_zero)
+/* Releases up to 1.4.0 stored a violation's faults only as trace lines. Returns a new array. */
+static json_t *legacy_faults(const json_t *lines)
 {
-	static const char begins[] = "## fault begins: ", notes[] = " notes:";
-	unsigned count = 0;
+	json_t *faults = json_array();
 
-	for (size_t i = 0; i < json_array_size(events) && count <= BRIEF_FAULTS_SHOWN; i++) {
-		const char *event = json_string_value(json_array_get(events, i));
-		char *line = node_names_translate(event ? event : "", from_zero), *rest;
-		const char *fault = strstr(line, begins), *loss = strstr(line, " notes: lost ");
-		long seconds = strtol(line, &rest, 10);
+	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++) {
+		const char *line = json_string_value(json_array_get(lines, i));
+		json_int_t time = llround(strtod(line, NULL) * 1e9);
+		int fault = 0, note = 0, loss = 0;
 
-		if ((fault || loss) && count++ == BRIEF_FAULTS_SHOWN)
-			fputs("  fault: the replay shows more\n", out);
-		else if (fault)
-			fprintf(out, "  fault: %s at %ld%.4s s\n", fault + strlen(begins), seconds,
-				rest);
-		else if (loss)
-			fprintf(out, "  power cut at %ld%.4s s:%s\n", seconds, rest,
-				loss + strlen(notes));
-		free(line);
+		(void)sscanf(line, "%*s %*s ## fault begins: %n", &fault);
+		(void)sscanf(line, "%*s %*s ## %*s notes: %nlost %n", &note, &loss);
+		if (fault || loss)
+			json_array_append_new(faults, json_pack("{s:I, s:b, s:s}", "time", time,
+								"lost_write", loss, "what",
+								line + (loss ? note : fault)));
 	}
+	return faults;
+}
+
+static void print_faults(FILE *out, json_t *violation, bool from_zero)
+{
+	if (!json_object_get(violation, "faults"))
+		json_object_set_new(violation, "faults",
+				    legacy_faults(json_object_get(violation, "led_to")));
+	const json_t *faults = json_object_get(violation, "faults");
+
+	for (size_t i = 0; i < json_array_size(faults) && i < BRIEF_FAULTS_SHOWN; i++) {
+		const json_t *fault = json_array_get(faults, i);
+		const char *stored = json_string_value(json_object_get(fault, "what"));
+		char *what = node_names_translate(stored ? stored : "", from_zero);
+		long long ms = json_integer_value(json_object_get(fault, "time")) / 1000000;
+
+		if (json_is_true(json_object_get(fault, "lost_write")))
+			fprintf(out, "  power cut at %lld.%03lld s: %s\n", ms / 1000, ms % 1000,
+				what);
+		else
+			fprintf(out, "  fault: %s at %lld.%03lld s\n", what, ms / 1000, ms % 1000);
+		free(what);
+	}
+	if (json_array_size(faults) > BRIEF_FAULTS_SHOWN)
+		fputs("  fault: the replay shows more\n", out);
 }
 
 void program_errors_print_brief(FILE *out, const char *folder, bool from_zero)
@@ -260,7 +281,7 @@ void program_errors_print_brief(FILE *out, const char *folder, bool from_zero)
 
 	if (!read_files(&run, folder, from_zero))
 		return;
-	print_faults(out, json_object_get(run.violation, "led_to"), from_zero);
+	print_faults(out, run.violation, from_zero);
 	for (unsigned i = 0; i < run.error_count; i++)
 		print_log_error(out, "  log of ", &run.errors[i]);
 	print_client_errors(out, "  client error: ", json_object_get(run.verdict, "client_errors"),

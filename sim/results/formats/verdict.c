@@ -96,7 +96,7 @@ static json_t *violation_json(struct world *world, const struct check_result *ch
 	put_count(object, "of", check->violations);
 	if (first->fact_count)
 		put(object, "facts", facts_json(first));
-	put(object, "led_to", led_to_json(world, first, trace));
+	evidence_add_to_json(world, first, trace, object);
 	return object;
 }
 

@@ -28,6 +28,8 @@ struct search {
 static void add_note(struct search *search, struct trace_line line, const char *text)
 {
 	line.head.kind = TRACE_NOTE;
+	line.head.subtype = TEXT_UNTAGGED;
+	line.text_start = 0;
 	line.head.from = ENDPOINTS;
 	line.length = (uint16_t)snprintf(line.description, sizeof(line.description), "%s", text);
 	evidence_append(&search->result, &line);
@@ -338,7 +340,7 @@ static void select_timeouts(struct search *search, FILE *spool)
 
 	rewind(spool);
 	while (trace_spool_read(spool, &line) && line.head.time <= search->last)
-		if (is_node_note(&line.head) && strstr(line.description, "client: no response"))
+		if (is_node_note(&line.head) && line.head.subtype == TEXT_TIMEOUT)
 			last[count++ % TIMEOUTS_SHOWN] = line;
 	for (size_t i = 0; i < count && i < TIMEOUTS_SHOWN; i++)
 		evidence_append(&search->result, &last[i]);

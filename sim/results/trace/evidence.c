@@ -325,13 +325,47 @@ static bool is_supervisor_detail(struct world *world, const struct trace_head *h
 	return command && !command[0];
 }
 
-json_t *led_to_json(struct world *world, const struct violation *violation, const char *path)
+static json_t *printed_json(const struct trace_line *line,
+			    void (*print)(const struct trace_line *, FILE *), size_t start)
+{
+	char text[2 * TRACE_DESCRIPTION_MAX] = "";
+	FILE *out = memory_checked(fmemopen(text, sizeof(text), "w"));
+
+	assert(start <= line->length);
+	print(line, out);
+	fclose(out);
+	return json_string(text + start);
+}
+
+static json_t *faults_json(const struct evidence *evidence)
+{
+	json_t *faults = json_array();
+
+	for (size_t i = 0; i < evidence->count; i++) {
+		const struct trace_line *line = &evidence->lines[i];
+		bool is_loss = line->head.kind == TRACE_NOTE &&
+			       line->head.subtype == TEXT_LOST_WRITE;
+
+		if (!is_loss && line->head.kind != TRACE_FAULT_BEGIN)
+			continue;
+		json_t *what = printed_json(line, trace_line_print_description, line->text_start);
+
+		json_array_append_new(faults, json_pack("{s:I, s:b, s:o}", "time",
+							(json_int_t)line->head.time, "lost_write",
+							is_loss, "what", what));
+	}
+	return faults;
+}
+
+void evidence_add_to_json(struct world *world, const struct violation *violation, const char *path,
+			  json_t *object)
 {
 	json_t *lines = json_array();
 	FILE *spool = trace_spool_open(path);
 
+	json_object_set_new(object, "led_to", lines);
 	if (!spool)
-		return lines;
+		return;
 	struct evidence evidence = evidence_collect(world, violation, spool);
 
 	if (world->setup->external) {
@@ -342,19 +376,12 @@ json_t *led_to_json(struct world *world, const struct violation *violation, cons
 		more = circumstances_select(world, violation, &evidence, spool);
 		merge(&evidence, more.lines, more.count);
 		free(more.lines);
+		json_object_set_new(object, "faults", faults_json(&evidence));
 	}
-	for (size_t i = 0; i < evidence.count; i++) {
-		char text[2 * TRACE_DESCRIPTION_MAX] = "";
-
-		if (is_supervisor_detail(world, &evidence.lines[i].head))
-			continue;
-		FILE *out = memory_checked(fmemopen(text, sizeof(text), "w"));
-
-		trace_line_print(&evidence.lines[i], out);
-		fclose(out);
-		json_array_append_new(lines, json_string(text));
-	}
+	for (size_t i = 0; i < evidence.count; i++)
+		if (!is_supervisor_detail(world, &evidence.lines[i].head))
+			json_array_append_new(
+				lines, printed_json(&evidence.lines[i], trace_line_print, 0));
 	free(evidence.lines);
 	fclose(spool);
-	return lines;
 }

@@ -85,11 +85,12 @@ static bool explains_violation(const struct violation *violation, const struct e
 static bool keep_message_note(const struct violation *violation, const struct evidence *evidence,
 			      struct trace_line *line)
 {
+	const enum text_tag tag = line->head.subtype;
 	char *message = strchr(line->description, '{');
 
-	if (!message)
-		return !strstr(line->description, "ready for requests");
-	if (strstr(message, "\"c0\"") && line->head.event != violation->event)
+	if (!message || (tag != TEXT_MESSAGE && tag != TEXT_SETUP_MESSAGE))
+		return tag != TEXT_READY;
+	if (tag == TEXT_SETUP_MESSAGE && line->head.event != violation->event)
 		return false;
 	if (violation->fact_count && !explains_violation(violation, evidence, line->head.event))
 		return false;

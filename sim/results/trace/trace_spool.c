@@ -97,6 +97,9 @@ static void write_line(struct trace_sink *sink, struct world *world,
 		fprintf(spool->formatter, ": %s", error_of(&line));
 	if (fflush(spool->formatter) != 0 || ferror(spool->formatter))
 		out_of_memory();
+	if (entry->head.kind == TRACE_NOTE || entry->head.kind == TRACE_FAULT_BEGIN)
+		line.text_start = (uint16_t)(spool->length -
+					     (entry->text ? strlen(entry->text) : 0));
 	line.length = spool->length < TRACE_DESCRIPTION_MAX ? (uint16_t)spool->length
 							    : TRACE_DESCRIPTION_MAX - 1;
 	memcpy(line.description, spool->text, line.length);

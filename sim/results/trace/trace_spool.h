@@ -24,9 +24,10 @@ struct trace_line {
 	request_id request; /* Of a request or reply; otherwise 0. */
 	unsigned fault;     /* The number of a fault that begins or ends. */
 	struct topic topic;
-	uint8_t reaction; /* enum trace_reaction */
-	uint16_t length;  /* Of the description, in bytes. */
-	bool random_loss; /* A message was lost although its link and its receiver were up. */
+	uint8_t reaction;    /* enum trace_reaction */
+	uint16_t length;     /* Of the description, in bytes. */
+	uint16_t text_start; /* Of a note or a fault's start: the offset of its text below. */
+	bool random_loss;    /* A message was lost although its link and its receiver were up. */
 	char description[TRACE_DESCRIPTION_MAX]; /* Truncated if it is longer. */
 };
 

@@ -205,9 +205,11 @@ static void finish(struct clients *clients, struct operation *operation,
 	response.call = operation->request.call;
 	response.to = clients->redirect_to;
 	response.detail = clients->detail.size ? clients->detail.bytes : NULL;
+	response.tag = clients->tag;
 	clients->setup.respond(clients->machine, &response);
 	clients->redirect_to = clients->setup.node;
 	clients->detail.size = 0;
+	clients->tag = TEXT_UNTAGGED;
 	while (*link != operation)
 		link = &(*link)->next;
 	*link = operation->next;
@@ -420,10 +422,12 @@ static void serve(struct clients *clients, struct connection *connection)
 					  ? protocol->receive_body(connection, operation)
 					  : protocol->receive(connection, operation);
 
-	if (connection->input.size != unread) /* Another response may follow. */
+	if (connection->input.size != unread) { /* Another response may follow. */
 		clients->woken = true;
-	else if (result == STEP_PENDING && connection->ended)
+	} else if (result == STEP_PENDING && connection->ended) {
 		result = step_explain(connection, STEP_UNKNOWN, "the connection was closed");
+		clients->tag = TEXT_CONNECTION_CLOSED;
+	}
 	if (result == STEP_PENDING && unread > INPUT_MAX)
 		result = step_explain(connection, STEP_BROKEN, "a response is longer than 16 MiB");
 	handle(clients, operation, result);
@@ -505,6 +509,7 @@ static void time_out(struct clients *clients, struct operation *operation)
 	if (operation->connection)
 		operation->connection->single_use = true;
 	text_add(&clients->detail, "no response within the timeout");
+	clients->tag = TEXT_TIMEOUT;
 	finish_as(clients, operation, CLIENT_TIMED_OUT);
 }
 

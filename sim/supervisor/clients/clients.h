@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "sim/base/text_tag.h"
 #include "sim/server_config/client_config.h"
 #include "sim/supervisor/kernel/machine.h"
 
@@ -52,6 +53,7 @@ struct client_response {
 	const struct catalog_call *call; /* Of a workload, or NULL. It has the result instead. */
 	unsigned to;
 	const char *detail; /* One line for the trace, or NULL. */
+	enum text_tag tag;  /* Of `detail`. */
 };
 
 /* The redirects between the nodes of one run that have not been followed yet. It starts zeroed. */

@@ -91,6 +91,7 @@ struct clients {
 	int64_t next_start;   /* No program starts before this time. */
 	unsigned redirect_to; /* This node, unless a protocol has set it for STEP_DECLINED. */
 	struct text detail;   /* Of the latest result. */
+	enum text_tag tag;    /* Of `detail`. Set it only with a result that ends the operation. */
 };
 
 struct client_protocol {

@@ -145,6 +145,7 @@ static enum step_result follow(struct connection *connection, struct operation *
 
 	if (location.has_host && strcmp(route.path, "/") == 0) /* It only names a server. */
 		route = (struct route){.port = route.port};
+	connection->clients->tag = may_repeat ? TEXT_UNTAGGED : TEXT_HTTP_REDIRECT;
 	/* Every write would meet a permanent redirect within the node again. */
 	if (!may_repeat)
 		result = step_explain(

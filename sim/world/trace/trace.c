@@ -142,9 +142,9 @@ never_inline void trace_saw(struct world *world, const struct process *process, 
 	trace_emit(world, entry);
 }
 
-void trace_note(struct world *world, endpoint_t node, const char *text)
+void trace_note(struct world *world, endpoint_t node, enum text_tag tag, const char *text)
 {
-	struct trace_entry entry = entry_of(TRACE_NOTE, node, 0);
+	struct trace_entry entry = entry_of(TRACE_NOTE, node, tag);
 
 	entry.text = text;
 	trace_emit(world, entry);

@@ -5,6 +5,7 @@
 #ifndef SIM_WORLD_TRACE_H
 #define SIM_WORLD_TRACE_H
 
+#include "sim/base/text_tag.h"
 #include "sim/world/world.h"
 
 /* Comments give the meaning of an entry's `subtype` and `number`. Fingerprints include these
@@ -27,7 +28,7 @@ enum trace_kind {
 	TRACE_EXIT,        /* as TRACE_CRASH */
 	TRACE_WRITE,       /* enum trace_write_kind; write ticket */
 	TRACE_OBSERVATION, /* enum observation */
-	TRACE_NOTE,
+	TRACE_NOTE,        /* enum text_tag */
 	TRACE_FAULT_BEGIN, /* none; fault number */
 	TRACE_FAULT_END,   /* none; fault number */
 	TRACE_HEAL,
@@ -105,7 +106,7 @@ void trace_attach(struct world *world, struct trace_sink *sinks);
 void trace_emit(struct world *world, struct trace_entry entry);
 
 /* Emits a note about `node`, or about the whole run if `node` is ENDPOINTS. */
-void trace_note(struct world *world, endpoint_t node, const char *text);
+void trace_note(struct world *world, endpoint_t node, enum text_tag tag, const char *text);
 
 /* Reads an inspector of a live node. Returns false if the inspector crashes, hangs or misuses the
  * API; the run continues as if it had not been called. */

@@ -1,0 +1,21 @@
+/*
+ * The meaning of a text that the supervisor sends in a note, a rejection or a panic. Such a text
+ * may quote a server, so readers test the effect's `tag` and never search the text. The values
+ * appear in node-replies.jsonl: only append.
+ */
+#ifndef SIM_BASE_TEXT_TAG_H
+#define SIM_BASE_TEXT_TAG_H
+
+enum text_tag {
+	TEXT_UNTAGGED,
+	TEXT_READY,             /* The node accepts requests. */
+	TEXT_MESSAGE,           /* The text ends with a Maelstrom message, which may be cut. */
+	TEXT_SETUP_MESSAGE,     /* Likewise, from or to the client that sends `init`. */
+	TEXT_LOST_WRITE,        /* A power cut has undone an unsynced change. */
+	TEXT_TIMEOUT,           /* A client got no response. */
+	TEXT_CONNECTION_CLOSED, /* The server closed the connection without a response. */
+	TEXT_HTTP_REDIRECT,     /* A write got a redirect that no pattern matches. */
+	TEXT_EXIT               /* A program exited, and was not killed by a signal. */
+};
+
+#endif
