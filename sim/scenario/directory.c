@@ -8,6 +8,7 @@
 
 #include "sim/base/path.h"
 #include "sim/plugin/plugin.h"
+#include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
@@ -141,7 +142,7 @@ static void load_plugins(struct reading *reading, const struct node *root)
 	if (!list || !expect_few(reading, "plugins", list, NODE_LIST, PLUGINS_MAX))
 		return;
 	if (list->count && names_plugin_path(root))
-		warn_of(reading, list, "plugins does not apply: cluster.protocol names a plug-in");
+		ignored_warn_of(reading, list, "plugins", "cluster.protocol names a plug-in");
 	if (has_other_plugin(root))
 		return;
 	for (const struct node *item = list->first; item; item = item->next) {

@@ -1,18 +1,42 @@
 /* The keys that the value of another key disables. A key under `draw` may have any value. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/ignored/exemption.h"
 
+/* Returns whether the path of a key below `node` has the components `wanted`. A path has a dot
+ * before and after each component, and `prefix` is that of `node`. */
+static bool has_key(const struct node *node, const char *prefix, const char *wanted)
+{
+	bool found = strstr(prefix, wanted) != NULL;
+
+	for (const struct node *item = node->first; item && !found; item = item->next) {
+		struct text path = {0};
+
+		text_add(&path, "%s%s%s", prefix, item->value ? item->text : "",
+			 item->value ? "." : "");
+		found = has_key(item->value ? item->value : item, path.bytes, wanted);
+		free(path.bytes);
+	}
+	return found;
+}
+
+/* `key` is a path, or its end. `draw` may name it, or set it in the values of a whole section. */
 static bool is_drawn(const struct scenario *scenario, const char *key)
 {
-	return scenario->draw && strstr(scenario->draw, key);
+	char wanted[COMPLAINT_KEY_MAX];
+
+	if (!scenario->draw)
+		return false;
+	snprintf(wanted, sizeof(wanted), ".%s.", key);
+	return has_key(scenario->draw_tree, ".", wanted);
 }
 
 /* ---- The run and the workload ---------------------------------------------------------------- */
 
 static bool skips_liveness(const struct scenario *scenario)
 {
-	return scenario->safety_only && !is_drawn(scenario, "run.safety_only");
+	return scenario->safety_only;
 }
 
 static bool has_steps(const struct scenario *scenario)

@@ -84,15 +84,11 @@ static void add_partly_used(const struct scenario *scenario, const struct node *
 /* A used key is ignored too if it applies to no run of the scenario. */
 static void add_disabled(const struct complaints *complaints, struct text *keys)
 {
-	char start[100];
-
-	for (const char *const *name = used; *name; name++) {
-		snprintf(start, sizeof(start), "%s does not apply", *name);
+	for (const char *const *name = used; *name; name++)
 		for (unsigned i = 0; i < complaints->odd_count; i++)
-			if (strstr(complaints->odd[i].text, start) &&
+			if (strcmp(complaints->odd[i].ignored_key, *name) == 0 &&
 			    !(keys->size && strstr(keys->bytes, *name)))
 				add_name(keys, *name);
-	}
 }
 
 void ignored_by_exploration(const struct scenario *scenario, const struct complaints *complaints,

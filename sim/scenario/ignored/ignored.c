@@ -250,21 +250,28 @@ static bool is_ignored_value(const struct ignored_key *key, const struct node *v
 	       !is_text(value, key_named(key->section, key->name)->fallback);
 }
 
-/* If several rows name a key, only the first one gives a warning. */
+void ignored_warn_of(const struct reading *reading, const struct node *value, const char *key,
+		     const char *reason)
+{
+	struct complaints *complaints = reading->complaints;
+	const unsigned count = complaints->odd_count;
+
+	for (const struct complaint *odd = complaints->odd; odd < complaints->odd + count; odd++)
+		if (odd->line == value->line && odd->column == value->column &&
+		    strcmp(odd->ignored_key, key) == 0)
+			return;
+	warn_of(reading, value, "%s does not apply: %s", key, reason);
+	if (complaints->odd_count > count)
+		snprintf(complaints->odd[count].ignored_key, COMPLAINT_KEY_MAX, "%s", key);
+}
+
 static void warn_of_value(const struct warning *warning, const struct node *value)
 {
-	const struct complaints *complaints = warning->reading->complaints;
 	const char *only = warning->key->only;
-	char start[100];
+	char key[COMPLAINT_KEY_MAX];
 
-	snprintf(start, sizeof(start), "%s%s%s does not apply", warning->path, only ? ": " : "",
-		 only ? only : "");
-	for (const struct complaint *odd = complaints->odd;
-	     odd < complaints->odd + complaints->odd_count; odd++)
-		if (odd->line == value->line && odd->column == value->column &&
-		    strncmp(odd->text, start, strlen(start)) == 0)
-			return;
-	warn_of(warning->reading, value, "%s: %s", start, warning->row->reason);
+	snprintf(key, sizeof(key), "%s%s%s", warning->path, only ? ": " : "", only ? only : "");
+	ignored_warn_of(warning->reading, value, key, warning->row->reason);
 }
 
 /* Follows `path` from `node`, through the items of a list and every node of `per_node`. */

@@ -8,6 +8,9 @@
 
 #include "sim/scenario/reader.h"
 
+/* Warns that `key` does not apply, unless its `value` already has that warning. */
+void ignored_warn_of(const struct reading *reading, const struct node *value, const char *key,
+		     const char *reason);
 /* Warns of each key and fault of a valid scenario that does not apply. */
 void ignored_warn(const struct reading *reading, const struct node *root);
 

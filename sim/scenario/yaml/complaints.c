@@ -39,8 +39,7 @@ void suspect(struct complaints *complaints, unsigned line, unsigned column, cons
 		return;
 	struct complaint *odd = &complaints->odd[complaints->odd_count++];
 
-	odd->line = line;
-	odd->column = column;
+	*odd = (struct complaint){.line = line, .column = column};
 	vsnprintf(odd->text, sizeof(odd->text), format, arguments);
 }
 

@@ -8,10 +8,14 @@
 #include "sim/gnu.h"
 #include "sim/ordeal.h"
 
+enum { COMPLAINT_KEY_MAX = 100 };
+
 /* What is wrong with a file; several per pass. */
 struct complaint {
 	unsigned line, column; /* from 1; 0: the file as a whole */
 	char text[800];        /* what is wrong; what is accepted; did you mean */
+	/* In a warning that a key does not apply: its path, or "PATH: VALUE". Otherwise empty. */
+	char ignored_key[COMPLAINT_KEY_MAX];
 };
 enum { COMPLAINTS_MAX = 20 };
 struct complaints {
