@@ -8,19 +8,14 @@ const LOG_LINES_AROUND = 150;
 const LOG_PROBLEM = /\b(panic|fatal|error|exception|assert)/i;
 
 /**
- * Parses node-log.txt, whose lines have the form "  1.250000 #317 n2 text". Its nodes have the
- * program's names, which may start at n0.
+ * Returns the logged lines with Ordeal's names of the nodes. The program's names may start at n0.
  * @param {Description} description
  * @returns {LogLine[]}
  */
-export function parseLog({ log, verdict }) {
+export function logLines({ log, verdict }) {
   const shift = verdict && verdict.first_node === 0 ? 1 : 0;
-  return (log || "").split("\n").flatMap((line) => {
-    const parts = /^ *(\d+\.\d+) #(\d+) n(\d+) (.*)$/.exec(line);
-    if (!parts) return [];
-    const node = `n${Number(parts[3]) + shift}`;
-    return [{ time: Number(parts[1]) * 1e9, event: Number(parts[2]), node, text: parts[4] }];
-  });
+  return (log || []).map(([microseconds, event, node, text]) =>
+    ({ time: microseconds * 1000, event, node: `n${node + shift}`, text }));
 }
 
 /**

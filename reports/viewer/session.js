@@ -3,7 +3,7 @@ import { hasNoLatency, orderAxis, timeAxis } from "./axis.js";
 import { factsOf } from "./causes.js";
 import { eventAtTime, stepAt, summaryOf, triggerOf } from "./describe.js";
 import { firstIndex, typeName } from "./format.js";
-import { parseLog } from "./logs.js";
+import { logLines } from "./logs.js";
 
 /** @typedef {"event" | "range" | "filter" | "theme"} Change */
 
@@ -40,7 +40,7 @@ export class Session {
   constructor(run) {
     this.run = run;
     this.facts = factsOf(run);
-    this.log = parseLog(run.description);
+    this.log = logLines(run.description);
     this.chainEvents = new Set(this.facts.flatMap((fact) => fact.chain));
     this.step = run.steps[0];
     /** @type {{message?: number, node?: ClusterNode}} The user's choice within the event. */

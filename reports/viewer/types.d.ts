@@ -20,7 +20,7 @@ interface Description {
   passed?: boolean;
   scenario?: string | null;
   /** The end of node-log.txt, if the run has one. */
-  log?: string;
+  log?: [microseconds: number, event: number, node: number, text: string][];
   windows?: EventWindow[];
   /** The first and last event of each span of a partial trace. Empty for a complete trace. */
   kept?: [number, number][];

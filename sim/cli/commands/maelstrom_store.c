@@ -11,6 +11,7 @@
 #include "sim/cli/commands/maelstrom_results.h"
 #include "sim/external/external.h"
 #include "sim/results/io/folder.h"
+#include "sim/results/io/node_log.h"
 
 enum { DATE_MAX = 64 };
 #define LOG_FOLDER "node-logs"
@@ -63,21 +64,19 @@ static void copy_file(struct folder *folder, const char *run, const char *name)
 		fclose(from);
 }
 
-/* A line of the run's log is "TIME #EVENT nN TEXT". Any other line marks a gap in all logs. */
+/* A line without a node marks a gap in all logs. */
 static void split_log(FILE *log, FILE *const *files, size_t count, unsigned first_node)
 {
-	char *line = NULL, *end;
+	char *line = NULL;
 	size_t capacity = 0;
 
 	while (getline(&line, &capacity, log) > 0) {
-		int start = 0;
-
-		(void)sscanf(line, "%*[ 0-9].%*[0-9] #%*[0-9] n%n", &start);
-		size_t node = strtoul(line + start, &end, 10);
+		struct node_log_line parsed;
+		bool has_node = node_log_parse(line, &parsed);
 
 		for (size_t i = 0; i < count; i++)
-			if (files[i] && (!start || i + first_node == node))
-				fputs(start ? end + 1 : line, files[i]);
+			if (files[i] && (!has_node || i + first_node == parsed.node))
+				fputs(has_node ? parsed.text : line, files[i]);
 	}
 	free(line);
 }

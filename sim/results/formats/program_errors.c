@@ -16,6 +16,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
 #include "sim/external/external.h"
+#include "sim/results/io/node_log.h"
 
 enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
 enum { BRIEF_FAULTS_SHOWN = 4, BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
@@ -80,17 +81,15 @@ static void add_fatal_line(struct run_files *run, const struct log_error *line, 
 static void read_line(struct run_files *run, const char *line)
 {
 	const json_t *end_ns = json_object_get(run->violation, "time");
-	struct log_error error = {.node_line = SIZE_MAX};
-	char *rest;
-	int start = 0;
+	struct node_log_line parsed;
 
-	error.time_us = strtoll(line, &rest, 10) * 1000000;
-	if (*rest != '.' || sscanf(rest, "%*s %*s %7s%n", error.node, &start) != 1)
+	if (!node_log_parse(line, &parsed))
 		return;
-	error.time_us += strtol(rest + 1, NULL, 10);
-	const char *text = rest + start;
-	enum severity severity = log_line_severity(text + (*text == ' '));
+	struct log_error error = {.time_us = parsed.time_us, .node_line = SIZE_MAX};
+	const char *text = parsed.text - 1; /* Quotations start with the space before it. */
+	enum severity severity = log_line_severity(parsed.text);
 
+	snprintf(error.node, sizeof(error.node), "n%u", parsed.node);
 	if (run->crashed && !strcmp(error.node, run->crashed)) {
 		error.node_line = run->tail_count++;
 		free(run->tail[error.node_line % TAIL_SHOWN]);

@@ -12,6 +12,7 @@
 #include "sim/results/html/viewer_history.h"
 #include "sim/results/html/viewer_records.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/node_log.h"
 #include "sim/results/metrics/judgement.h"
 
 /* The default window keeps AFTER events after the violation. A conflicting event outside it gets a
@@ -213,7 +214,7 @@ static json_t *file_json(const struct source *source, const char *name)
 	return json ? json : json_null();
 }
 
-/* Returns the last whole lines of the nodes' log, or NULL if there is none. */
+/* Returns the last lines of the nodes' log as reports/viewer/types.d.ts describes them, or NULL. */
 static json_t *log_json(const struct source *source)
 {
 	enum { FILE_BYTES_MAX = 64 << 20, SHOWN_BYTES_MAX = 4 << 20 };
@@ -223,11 +224,17 @@ static json_t *log_json(const struct source *source)
 	snprintf(path, sizeof(path), "%s/" EXTERNAL_LOG_FILE, source->folder->now);
 	if (file_is_stream(path) || !input_read(path, FILE_BYTES_MAX, &input))
 		return NULL;
-	const char *start = input.size <= SHOWN_BYTES_MAX
-				    ? input.text
-				    : strchr(input.text + input.size - SHOWN_BYTES_MAX, '\n');
-	json_t *json = json_string(start);
+	char *rest = input.size <= SHOWN_BYTES_MAX
+			     ? input.text
+			     : strchr(input.text + input.size - SHOWN_BYTES_MAX, '\n');
+	json_t *json = json_array();
+	struct node_log_line line;
 
+	while (rest)
+		if (node_log_parse(strsep(&rest, "\n"), &line))
+			json_array_append_new(json, json_pack("[I I i s]", (json_int_t)line.time_us,
+							      (json_int_t)line.event,
+							      (int)line.node, line.text));
 	free(input.text);
 	return json;
 }
