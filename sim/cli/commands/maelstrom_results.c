@@ -106,11 +106,12 @@ static void write_stats(FILE *out, const struct recording *history)
 
 static void write_availability(FILE *out, const json_t *verdict, const struct recording *history)
 {
+	static const char key[] = "availability:"; /* `expected` is YAML. */
 	const json_t *list = json_object_get(verdict, "expectations");
 	bool valid = true;
 
 	for (size_t i = 0; i < json_array_size(list); i++)
-		if (strstr(text_at(json_array_get(list, i), "expected"), "availability"))
+		if (strncmp(text_at(json_array_get(list, i), "expected"), key, strlen(key)) == 0)
 			valid &= strcmp(text_at(json_array_get(list, i), "outcome"), "unmet") != 0;
 	fprintf(out, " :availability {:valid? %s, :ok-fraction ", valid ? "true" : "false");
 	write_float(out, history->count ? (double)history->ok / history->count : 1);

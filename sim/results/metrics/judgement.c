@@ -207,8 +207,9 @@ static void by_availability(const struct expectation *expect, const struct metri
 	bool enough = share * (double)PROBABILITY_ONE + 0.5 >= (double)expect->min;
 
 	finding->badness = -share;
-	if (enough)
-		find(finding, MET, "%s succeeded", percent_text(share, text));
+	/* The longest gap is measured only for all operations together. */
+	if (enough || *expect->operation || *expect->region)
+		find(finding, enough ? MET : UNMET, "%s succeeded", percent_text(share, text));
 	else
 		find(finding, UNMET,
 		     "%s succeeded; the longest gap between successes was from %.3f s to %.3f s",
@@ -368,8 +369,7 @@ static void by_selection(const struct expectation *expect, const struct metrics 
 		by_latency(expect, &metrics, finding);
 	else
 		by_availability(expect, &metrics, finding);
-	/* The gap between successes that may follow is that of all operations. */
-	snprintf(reason, sizeof(reason), "%.*s", (int)strcspn(finding->why, ";"), finding->why);
+	snprintf(reason, sizeof(reason), "%s", finding->why);
 	find(finding, finding->outcome, "%s%s%s: %s",
 	     *expect->operation ? expect->operation : "operations", *expect->region ? " in " : "",
 	     expect->region, reason);

@@ -5,7 +5,9 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/results/io/folder.h"
 #include "sim/results/trace/evidence.h"
 #include "sim/world/trace/decode.h"
@@ -106,12 +108,65 @@ static bool keep_message_note(const struct violation *violation, const struct ev
 	return true;
 }
 
+struct entry {
+	uint64_t event, operation; /* `operation` is 0 unless it is a client's request or reply. */
+	bool is_key;
+	char *text;
+};
+
+static struct entry entry_of(const struct trace_line *line)
+{
+	char text[2 * TRACE_DESCRIPTION_MAX] = "";
+	FILE *out = memory_checked(fmemopen(text, sizeof(text), "w"));
+
+	trace_line_print(line, out);
+	fclose(out);
+	return (struct entry){line->head.event, decode_operation(line->request), false,
+			      copy_text(text)};
+}
+
+/* Marks the entries of an event, and those of the event in which its operation was requested. */
+static void mark_key_entries(struct entry *entries, size_t count, uint64_t event)
+{
+	uint64_t operation = 0, requested = event;
+
+	for (size_t i = 0; i < count && !operation; i++)
+		if (entries[i].event == event)
+			operation = entries[i].operation;
+	for (size_t i = count; operation && i-- > 0;)
+		if (entries[i].operation == operation)
+			requested = entries[i].event;
+	for (size_t i = 0; i < count; i++)
+		entries[i].is_key |= entries[i].event == event || entries[i].event == requested;
+}
+
+/* Omits the middle of a long timeline, except for a few key entries. */
+static void print_entries(const struct entry *entries, size_t count, FILE *out)
+{
+	enum { LINES_AT_EACH_END = 30, KEY_LINES = 16 };
+	unsigned omitted = 0, key_lines = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		if (i >= LINES_AT_EACH_END && count - i > LINES_AT_EACH_END &&
+		    !(entries[i].is_key && key_lines++ < KEY_LINES)) {
+			omitted++;
+			continue;
+		}
+		if (omitted)
+			fprintf(out, "... %u line%s omitted ...\n", omitted, plural(omitted));
+		omitted = 0;
+		fprintf(out, "%s\n", entries[i].text);
+	}
+}
+
 static void print_timeline(struct world *world, const struct violation *violation, FILE *spool,
 			   FILE *out, char *sentence)
 {
 	struct evidence evidence = evidence_collect(world, violation, spool);
 	struct listed listed = {.operation_count = history_count(world) + 1};
 	struct trace_line line;
+	struct entry *entries = NULL;
+	size_t count = 0;
 
 	listed.operations = memory_checked(calloc(listed.operation_count, sizeof(bool)));
 	rewind(spool);
@@ -124,9 +179,15 @@ static void print_timeline(struct world *world, const struct violation *violatio
 			continue;
 		if (line.head.kind == TRACE_FRAME && line.head.subtype == 0)
 			add_call_site(sentence, &line);
-		trace_line_print(&line, out);
-		fputc('\n', out);
+		entries = array_reserve(entries, count, 1, sizeof(*entries));
+		entries[count++] = entry_of(&line);
 	}
+	for (unsigned i = 0; i < violation->fact_count; i++)
+		mark_key_entries(entries, count, violation->fact[i].fact.event);
+	print_entries(entries, count, out);
+	while (count)
+		free(entries[--count].text);
+	free(entries);
 	free(listed.operations);
 	free(evidence.lines);
 }

@@ -6,6 +6,7 @@
 
 /* Runs the scenario and returns selected lines of its trace: client operations, faults, elections,
  * decisions, random message loss, notes, violations and the events that led to the first violation.
+ * The middle of a long timeline is omitted, except for the violation's facts and their requests.
  * The caller frees the text. If no temporary file can be written, the text is one line that says
  * so. The call sites of a memory error or crash are appended to `sentence`, the description of the
  * violation. */
