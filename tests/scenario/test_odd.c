@@ -377,6 +377,20 @@ static void what_will_not_be_drawn_is_told(void)
 	CU_ASSERT(!strstr(said, "value 1"));
 }
 
+#define TORN     SINGLE "run: {duration: 1s}\ndisk: {crash: keep, torn: 7%}\ndraw: "
+#define ISOLATED SINGLE "run: {duration: 1s}\nworkload: {isolation: read-committed}\ndraw: "
+
+static void only_a_drawn_key_enables_another(void)
+{
+	CONTAINS(warnings(TORN "{disk.sync: [1ms]}"), "disk.torn does not apply");
+	CU_ASSERT_STRING_EQUAL(complaints.odd[0].ignored_key, "disk.torn");
+	CU_ASSERT_STRING_EQUAL(warnings(TORN "{disk.crash: [keep, lose]}"), "");
+	CU_ASSERT_STRING_EQUAL(warnings(TORN "{disk: [{crash: lose}]}"), "");
+	CU_ASSERT_STRING_EQUAL(warnings(ISOLATED "{cluster.app: [kv]}"), "");
+	CONTAINS(warnings(ISOLATED "{workload.mix: [{get: 50%, append: 50%}]}"),
+		 "workload.isolation does not apply");
+}
+
 CU_TestInfo odd_tests[] = {
 	{"a drift is compared with the declared bound",
 	 a_drift_is_compared_with_the_declared_bound},
@@ -396,5 +410,6 @@ CU_TestInfo odd_tests[] = {
 	 no_scenario_of_the_tree_is_odd},
 	{"no libraft scenario gets a warning", no_libraft_scenario_gets_a_warning},
 	{"what will not be drawn is told", what_will_not_be_drawn_is_told},
+	{"only a drawn key enables another key", only_a_drawn_key_enables_another},
 	CU_TEST_INFO_NULL,
 };

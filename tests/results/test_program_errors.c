@@ -1,0 +1,66 @@
+/* Reads the log and the faults in the result folder of an external program. */
+#include "sim/results/formats/program_errors.h"
+#include "sim/results/io/node_log.h"
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+static void log_lines_are_parsed(void)
+{
+	static const char *const others[] = {"",
+					     "[lines are omitted here]",
+					     "   1.250000 #317 n2",
+					     "   1.250000 #317 n",
+					     "   1.250000 317 n2 a",
+					     "  -1.250000 #317 n2 a",
+					     "99999999999999999999.000000 #1 n1 a"};
+	struct node_log_line line;
+
+	CU_ASSERT_FATAL(node_log_parse("  12.000080 #317 n10   2.000000 #1 n1 a", &line));
+	EQUAL(line.time_us, 12000080);
+	EQUAL(line.event, 317);
+	EQUAL(line.node, 10);
+	CU_ASSERT_STRING_EQUAL(line.text, "  2.000000 #1 n1 a");
+	CU_ASSERT_FATAL(node_log_parse("86400.000000 #0 n0 ", &line));
+	CU_ASSERT_STRING_EQUAL(line.text, "");
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		CU_ASSERT_FALSE(node_log_parse(others[i], &line));
+}
+
+static void expect_power_cut(const char *violation)
+{
+	char verdict[1000], printed[1000] = "";
+	FILE *out = fmemopen(printed, sizeof(printed), "w");
+
+	shell_begin();
+	snprintf(verdict, sizeof(verdict), "{\"inputs\": {}, \"violation\": {%s}}", violation);
+	shell_file("verdict.json", verdict);
+	program_errors_print_brief(out, getenv("T"), true);
+	fclose(out);
+	CU_ASSERT_STRING_EQUAL(printed, "  power cut at 1.001 s: lost a write\n"
+					"  fault: power_cut n0 at 1.001 s\n");
+	shell_end();
+}
+
+static void faults_come_from_fields(void)
+{
+	expect_power_cut(
+		"\"led_to\": [\"   0.500000       3  ## n1 notes: lost the vote\"], \"faults\": ["
+		"{\"time\": 1001000000, \"lost_write\": true, \"what\": \"lost a write\"},"
+		"{\"time\": 1001000000, \"lost_write\": false, \"what\": \"power_cut n1\"}]");
+}
+
+static void faults_of_earlier_releases_are_read(void)
+{
+	expect_power_cut("\"led_to\": [\"   1.001000       7  ## n1 notes: lost a write\","
+			 "\"   1.001000       7  ## fault begins: power_cut n1\","
+			 "\"   2.000000       8  n1  -> c1  refusal: ## fault begins: crash\","
+			 "\"   2.000000       9  ## n1 notes: client: it notes: lost all\"]");
+}
+
+CU_TestInfo program_errors_tests[] = {
+	{"the lines of node-log.txt are parsed, and others are refused", log_lines_are_parsed},
+	{"a finding's faults come from fields", faults_come_from_fields},
+	{"a finding of an earlier release lists its faults, and no quoted ones",
+	 faults_of_earlier_releases_are_read},
+	CU_TEST_INFO_NULL,
+};
