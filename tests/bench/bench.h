@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "sim/run/run.h"
+#include "tests/bench/speed_limits.h"
 
 /* A benchmark reports the best of this many rounds, because other load only ever slows it. */
 enum { BENCH_ROUNDS = 10 };

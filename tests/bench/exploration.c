@@ -5,8 +5,6 @@
 #include "sim/explore/explore.h"
 #include "tests/bench/bench.h"
 
-enum { RATE_LEAST = 120000 }; /* States per CPU second. */
-
 struct exploration_benchmark {
 	const char *name, *cluster, *workload;
 	unsigned reductions;
@@ -55,9 +53,9 @@ static void measure(const struct exploration_benchmark *benchmark)
 		report(benchmark->name, "rate", states / seconds, "distinct states per CPU second");
 		report(benchmark->name, "memory", (double)result->memory / states,
 		       "bytes per state");
-		if (states / seconds < RATE_LEAST) {
+		if (states / seconds < BENCH_EXPLORE_RATE_MIN) {
 			printf("%s: TOO SLOW; accepted: at least %d states/s\n", benchmark->name,
-			       RATE_LEAST);
+			       BENCH_EXPLORE_RATE_MIN);
 			bench_failed = true;
 		}
 	} else {

@@ -39,7 +39,7 @@ static double measure(const char *name, enum transaction_model model, enum isola
 
 static void bench_level(enum transaction_model model, enum isolation_level level)
 {
-	enum { SECONDS_MAX = 8, GROWTH_MAX = 12 }; /* Quadratic growth would be 16. */
+	enum { GROWTH_MAX = 12 }; /* Quadratic growth would be 16. */
 	char name[96], growth[112];
 
 	snprintf(name, sizeof(name), "isolation.%s.%s", isolation_names[level],
@@ -49,7 +49,8 @@ static void bench_level(enum transaction_model model, enum isolation_level level
 	double small = measure(name, model, level, SMALL),
 	       large = measure(name, model, level, LARGE);
 
-	bench_report_at_most(name, large, "s for 100,000 transactions", SECONDS_MAX);
+	bench_report_at_most(name, large, "s for 100,000 transactions",
+			     BENCH_ISOLATION_SECONDS_MAX);
 	snprintf(growth, sizeof(growth), "%s.growth", name);
 	bench_report_at_most(growth, large / small, "times the cost of 25,000", GROWTH_MAX);
 }

@@ -7,7 +7,7 @@
 
 #define NAME "maelstrom.lin-kv"
 
-enum { ROUNDS = 3, SPEED_LEAST = 60 };
+enum { ROUNDS = 3 };
 
 /* Returns the simulated microseconds. */
 static uint64_t run_store(void)
@@ -43,8 +43,9 @@ void bench_maelstrom(void)
 	for (unsigned round = 0; round < ROUNDS; round++)
 		bench_keep_max(&speed, bench_rate_with_children(run_store) / 1e6);
 	bench_report(NAME, speed, "simulated s/s");
-	if (speed < SPEED_LEAST) {
-		printf("%s: TOO SLOW; accepted: at least %d simulated s/s\n", NAME, SPEED_LEAST);
+	if (speed < BENCH_MAELSTROM_SPEED_MIN) {
+		printf("%s: TOO SLOW; accepted: at least %d simulated s/s\n", NAME,
+		       BENCH_MAELSTROM_SPEED_MIN);
 		bench_failed = true;
 	}
 }

@@ -229,7 +229,7 @@ static double measure(const char *model, unsigned operations, bool broken)
 
 void bench_models(void)
 {
-	enum { OPERATIONS = 100000, MILLISECONDS_MAX = 4000, GROWTH_MAX = 8 };
+	enum { OPERATIONS = 100000, GROWTH_MAX = 8 };
 	static const char *const names[] = {"versioned-kv", "revisioned-kv",  "unordered-queue",
 					    "total-queue",  "stack",          "semaphore",
 					    "owned-mutex",  "reentrant-lock", "overdraft-bank"};
@@ -244,9 +244,9 @@ void bench_models(void)
 		const double invalid = measure(names[i], OPERATIONS, true);
 
 		bench_report_at_most(name, valid * 1e3, "ms for 100,000 operations",
-				     MILLISECONDS_MAX);
+				     BENCH_MODEL_MS_MAX);
 		snprintf(full, sizeof(full), "%s.invalid", name);
-		bench_report_at_most(full, invalid * 1e3, "ms", MILLISECONDS_MAX);
+		bench_report_at_most(full, invalid * 1e3, "ms", BENCH_MODEL_MS_MAX);
 		snprintf(full, sizeof(full), "%s.growth", name);
 		bench_report_at_most(full, measure(names[i], 4 * OPERATIONS, false) / valid,
 				     "times as long for 4 times the operations", GROWTH_MAX);

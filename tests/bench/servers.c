@@ -12,8 +12,8 @@
 #define SCENARIO    "scenarios/servers/etcd-chaos.yaml"
 #define SHRINK_NAME "servers.minimize.etcd"
 
-enum { ROUNDS = 2, SHORT_SECONDS = 30, LONG_SECONDS = 300, SPEED_LEAST = 18, GROWTH_MOST = 12 };
-enum { SHRINK_SECONDS_MOST = 30, SHRINK_STEPS_MOST = 10 };
+enum { ROUNDS = 2, SHORT_SECONDS = 30, LONG_SECONDS = 300, GROWTH_MOST = 12 };
+enum { SHRINK_STEPS_MOST = 10 };
 
 static struct {
 	unsigned seconds;
@@ -79,10 +79,10 @@ static void report(const char *name, bool restarts)
 	snprintf(growth_name, sizeof(growth_name), "%s.growth", name);
 	bench_report(name, longer, "simulated s/s");
 	bench_report(growth_name, growth, "x CPU for 10x");
-	if (growth > GROWTH_MOST || (!restarts && longer < SPEED_LEAST)) {
+	if (growth > GROWTH_MOST || (!restarts && longer < BENCH_ETCD_SPEED_MIN)) {
 		printf("%s: TOO SLOW; accepted: at least %d simulated s/s, and a growth of at most "
 		       "%d\n",
-		       name, SPEED_LEAST, GROWTH_MOST);
+		       name, BENCH_ETCD_SPEED_MIN, GROWTH_MOST);
 		bench_failed = true;
 	}
 }
@@ -96,8 +96,9 @@ struct search {
 };
 
 static const struct search searches[] = {
-	{"servers.fuzz.etcd", "scenarios/servers/etcd.yaml --runs 12", 45, 25},
-	{"servers.fuzz.zookeeper", "scenarios/servers/zookeeper.yaml --seed 2 --runs 3", 4, 25},
+	{"servers.fuzz.etcd", "scenarios/servers/etcd.yaml --runs 12", BENCH_ETCD_RUNS_MIN, 25},
+	{"servers.fuzz.zookeeper", "scenarios/servers/zookeeper.yaml --seed 2 --runs 3",
+	 BENCH_ZOOKEEPER_RUNS_MIN, 25},
 };
 
 static const struct search *search;
@@ -185,8 +186,8 @@ static void report_minimization(void)
 	if (rate <= 0)
 		return;
 	bench_report(SHRINK_NAME, 1 / rate, "CPU seconds");
-	if (1 / rate > SHRINK_SECONDS_MOST) {
-		printf(SHRINK_NAME ": TOO SLOW; accepted: at most %d\n", SHRINK_SECONDS_MOST);
+	if (1 / rate > BENCH_SHRINK_SECONDS_MAX) {
+		printf(SHRINK_NAME ": TOO SLOW; accepted: at most %d\n", BENCH_SHRINK_SECONDS_MAX);
 		bench_failed = true;
 	}
 }

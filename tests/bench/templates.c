@@ -6,8 +6,6 @@
 
 #define PROJECT "build/bench-template"
 
-enum { CPU_SECONDS_MAX = 15 };
-
 static double children_cpu_seconds(void)
 {
 	struct rusage usage;
@@ -49,9 +47,10 @@ static void measure_template(const char *language, const char *build)
 		bench_report(name, seconds, "CPU s");
 	if (!passed)
 		printf("%s: DID NOT PASS\n", name);
-	else if (seconds >= CPU_SECONDS_MAX)
-		printf("%s: EXCEEDS the limit of %d CPU seconds\n", name, CPU_SECONDS_MAX);
-	bench_failed |= !passed || seconds >= CPU_SECONDS_MAX;
+	else if (seconds >= BENCH_TEMPLATE_SECONDS_MAX)
+		printf("%s: EXCEEDS the limit of %d CPU seconds\n", name,
+		       BENCH_TEMPLATE_SECONDS_MAX);
+	bench_failed |= !passed || seconds >= BENCH_TEMPLATE_SECONDS_MAX;
 }
 
 void bench_templates(void)

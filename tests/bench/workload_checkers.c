@@ -7,7 +7,7 @@
 #include "sim/histories/workloads/checker.h"
 
 enum { OPERATIONS = 100000, GROWTH = 4, ROUNDS = 3, SET_READS = 20, KEY_MESSAGES = 16 };
-static const double seconds_max = 2, growth_max = 2;
+static const double growth_max = 2;
 
 static void event(FILE *out, unsigned index, const char *type, const char *f)
 {
@@ -148,6 +148,6 @@ void bench_workload_checkers(void)
 		snprintf(name, sizeof(name), "check_workload_%s.growth",
 			 benchmarks[i].checker->name);
 		bench_report(name, growth, "x the time per operation at 400,000 (at most 2)");
-		bench_failed |= seconds > seconds_max || growth > growth_max;
+		bench_failed |= seconds > BENCH_WORKLOAD_SECONDS_MAX || growth > growth_max;
 	}
 }
