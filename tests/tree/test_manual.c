@@ -1,8 +1,14 @@
 /* The README and the manual: their commands work, their links resolve, and they are complete. */
 #include "tests/tests.h"
 
+#include <fnmatch.h>
+#include <glob.h>
+#include <limits.h>
+
+#include "sim/base/text.h"
 #include "tests/cli/shell.h"
 #include "tests/plugin/page.h"
+#include "tests/tree/markdown.h"
 
 static void readme_commands_work(void)
 {
@@ -27,6 +33,22 @@ static void history_commands_work(void)
 	shell_end();
 }
 
+static void reference_examples_work(void)
+{
+	follow_page("sim/docs/reference/liveness.md", 1, 1, 2);
+	follow_page("sim/docs/reference/exploration.md", 0, 1, 3);
+	shell_end();
+}
+
+static void server_examples_work(void)
+{
+	REQUIRE("supervisor");
+	follow_page("sim/docs/operator-commands.md", 1, 1, 5);
+	follow_page("sim/docs/reference/server-reports.md", 1, 1, 3);
+	follow_page("sim/docs/reference/server-clients.md", 1, 1, 3);
+	shell_end();
+}
+
 /* Fails if the script prints anything. It runs at the top of the source tree. */
 static void expect_silence(const char *script)
 {
@@ -38,54 +60,84 @@ static void expect_silence(const char *script)
 	shell_end();
 }
 
-/*
- * Defines the shell function `broken_links PATH...`. It prints each relative link or image, in the
- * Markdown files below the paths, whose file or heading does not exist.
- */
-#define BROKEN_LINKS                                                                               \
-	"anchors() {\n"                                                                            \
-	"  sed -n '/^```/,/^```/d; s/^##* //p' $1 | tr 'A-Z ' 'a-z-' | tr -cd 'a-z0-9_\\n-'\n"     \
-	"}\n"                                                                                      \
-	"broken_links() {\n"                                                                       \
-	"  find \"$@\" -name '*.md' | while read -r page; do\n"                                    \
-	"    grep -o ']([^): ]*)' $page | tr -d '])(' | sort -u |\n"                               \
-	"    while IFS='#' read -r to part; do\n"                                                  \
-	"      target=${page%/*}/${to:-${page##*/}}\n"                                             \
-	"      [ -e $target ] || { echo \"$page: no file $to\"; continue; }\n"                     \
-	"      [ -z \"$part\" ] || anchors $target | grep -qx -e $part ||\n"                       \
-	"        echo \"$page: no $to#$part\"\n"                                                   \
-	"    done\n"                                                                               \
-	"  done\n"                                                                                 \
-	"}\n"
+/* Prints and frees the errors. */
+static void expect_no_errors(struct text *errors)
+{
+	if (errors->size)
+		printf("\n%s", errors->bytes);
+	EQUAL(errors->size, 0);
+	free(errors->bytes);
+}
+
+static const char *text_of(json_t *page)
+{
+	return json_string_value(json_object_get(page, "text"));
+}
+
+/* Returns the README and the manual. */
+static json_t *load_manual(void)
+{
+	json_t *pages = json_object();
+
+	markdown_load(pages, "README.md");
+	markdown_load(pages, "sim/docs");
+	CU_ASSERT(json_object_size(pages) > 50);
+	return pages;
+}
+
+/* Returns the broken links in the test's own folder. */
+static struct text check_temporary_links(void)
+{
+	json_t *pages = json_object();
+	struct text errors = {0};
+
+	markdown_load(pages, getenv("T"));
+	CU_ASSERT(json_object_size(pages) > 0);
+	markdown_check_links(pages, &errors);
+	json_decref(pages);
+	return errors;
+}
 
 static void broken_links_are_reported(void)
 {
 	shell_begin();
-	shell_file("script", BROKEN_LINKS "broken_links . | LC_ALL=C sort\n");
 	shell_file("a.md", "# A `title`\n[1](#a-title) [2](b.md#here) [3](https://example.com)\n"
 			   "![4](c.svg) [5](b.md#comment) [6](#here)\n");
 	shell_file("b.md", "```sh\n# comment\n```\n## Here\n");
-	EQUAL(shell("sh script 2>&1"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "./a.md: no #here\n./a.md: no b.md#comment\n"
-					    "./a.md: no file c.svg\n");
+	struct text errors = check_temporary_links();
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(errors.bytes);
+	CONTAINS(errors.bytes, "/a.md: no #here\n");
+	CONTAINS(errors.bytes, "/a.md: no b.md#comment\n");
+	CONTAINS(errors.bytes, "/a.md: no file c.svg\n");
+	EQUAL(text_line_count(errors.bytes), 3);
+	free(errors.bytes);
 	shell_end();
 }
 
 static void links_resolve(void)
 {
-	expect_silence(BROKEN_LINKS
-		       "broken_links ./README.md sim protocols scenarios reports tests\n");
+	static const char *const roots[] = {"README.md", "sim",     "protocols",
+					    "scenarios", "reports", "tests"};
+	json_t *pages = json_object();
+	struct text errors = {0};
+
+	for (size_t i = 0; i < sizeof(roots) / sizeof(roots[0]); i++)
+		markdown_load(pages, roots[i]);
+	markdown_check_links(pages, &errors);
+	expect_no_errors(&errors);
+	json_decref(pages);
 }
 
 static void installed_links_resolve(void)
 {
-	expect_silence(BROKEN_LINKS
-		       "set -e\n"
-		       "VERSION=1 sim/packaging/install.sh install $T/stage /usr $ORDEAL >$T/log\n"
-		       "diff -r -x generate.sh sim/docs $T/stage/usr/share/ordeal/sim/docs\n"
-		       "cd $T/stage/usr/share/ordeal\n"
-		       "set +e\n"
-		       "broken_links .\n");
+	shell_begin();
+	EQUAL(shell("cd $HERE/ && VERSION=1 sim/packaging/install.sh install $T /usr $ORDEAL"), 0);
+	EQUAL(shell("diff -r -x generate.sh $HERE/sim/docs usr/share/ordeal/sim/docs"), 0);
+	struct text errors = check_temporary_links();
+
+	expect_no_errors(&errors);
+	shell_end();
 }
 
 /*
@@ -107,34 +159,104 @@ static void released_pages_remain(void)
 		"done\n");
 }
 
+/* Marks the pages that at most `depth` links lead to from `path`. */
+static void mark_reached(json_t *pages, const char *path, unsigned depth)
+{
+	json_t *page = json_object_get(pages, path), *target;
+	const char *link;
+
+	if (!page || json_object_get(page, "reached"))
+		return;
+	json_object_set_new(page, "reached", json_true());
+	if (!depth)
+		return;
+	json_object_foreach (json_object_get(page, "links"), link, target)
+		mark_reached(pages, json_string_value(target), depth - 1);
+}
+
 /*
- * Follows links from the README through the pages of the manual, and through no other file.
+ * Follows links from `start` through the pages of the manual, and through no other file.
  * They must reach every page, except those that have moved, which they must not reach.
  */
+static void expect_all_reached(const char *start, unsigned depth)
+{
+	json_t *pages = load_manual(), *page;
+	struct text errors = {0};
+	const char *path;
+
+	mark_reached(pages, start, depth);
+	json_object_del(pages, "README.md");
+	json_object_foreach (pages, path, page) {
+		const bool moved = strstr(text_of(page), "\nThis page has moved to ");
+		const bool reached = json_object_get(page, "reached");
+
+		if (moved && reached)
+			text_add(&errors, "moved, but still linked: %s\n", path);
+		if (!moved && !reached)
+			text_add(&errors, "%s does not lead to %s\n", start, path);
+	}
+	expect_no_errors(&errors);
+	json_decref(pages);
+}
+
 static void every_page_is_reachable(void)
 {
-	expect_silence(
-		"visit() {\n"
-		"  echo $1 >>$T/seen\n"
-		"  for to in $(grep -o ']([^):# ]*\\.md' $1 | cut -c 3- | sort -u); do\n"
-		"    page=$(realpath -sm --relative-to=. $(dirname $1)/$to)\n"
-		"    case $page in sim/docs/*) grep -qxF $page $T/seen || visit $page; esac\n"
-		"  done\n"
-		"}\n"
-		"visit README.md\n"
-		"grep -rl --include='*.md' '^This page has moved to ' sim/docs >$T/moved\n"
-		"grep -xFf $T/seen $T/moved | sed 's/^/moved, but still linked: /'\n"
-		"find sim/docs -name '*.md' | grep -vxF -f $T/seen -f $T/moved |\n"
-		"  sed 's/^/not reachable: /'\n");
+	expect_all_reached("README.md", UINT_MAX);
+}
+
+static void contents_list_every_page(void)
+{
+	expect_all_reached("sim/docs/contents.md", 1);
+}
+
+static void the_map_has_every_folder(void)
+{
+	char *map = markdown_read("sim/README.md"), link[PATH_MAX];
+	glob_t folders = {0};
+
+	EQUAL(glob("sim/*/", 0, NULL, &folders), 0);
+	for (size_t i = 0; i < folders.gl_pathc; i++) {
+		snprintf(link, sizeof(link), "](%s", folders.gl_pathv[i] + strlen("sim/"));
+		CONTAINS(map, link);
+	}
+	globfree(&folders);
+	free(map);
 }
 
 /* Split a longer guide by the reader's task, or move its tables to sim/docs/reference. */
 static void guides_are_short(void)
 {
-	expect_silence("for page in sim/docs/*.md; do\n"
-		       "  words=$(wc -w <$page)\n"
-		       "  [ $words -le 3500 ] || echo \"$page has $words words\"\n"
-		       "done\n");
+	enum { WORDS_MAX = 3500 };
+	json_t *pages = load_manual(), *page;
+	struct text errors = {0};
+	const char *path;
+
+	json_object_foreach (pages, path, page) {
+		const unsigned words = markdown_word_count(text_of(page));
+
+		if (fnmatch("sim/docs/*.md", path, FNM_PATHNAME) == 0 && words > WORDS_MAX)
+			text_add(&errors, "%s has %u words\n", path, words);
+	}
+	expect_no_errors(&errors);
+	json_decref(pages);
+}
+
+/* Turn a longer cell into a paragraph. */
+static void table_cells_are_short(void)
+{
+	enum { WORDS_MAX = 50 };
+	json_t *pages = load_manual(), *page, *cell;
+	struct text errors = {0};
+	const char *path;
+	size_t i;
+
+	json_object_foreach (pages, path, page)
+		json_array_foreach(json_object_get(page, "cells"), i,
+				   cell) if (markdown_word_count(json_string_value(cell)) >
+					     WORDS_MAX)
+			text_add(&errors, "%s:%s\n", path, json_string_value(cell));
+	expect_no_errors(&errors);
+	json_decref(pages);
 }
 
 /* One command of reports/README.md copies all images named raft-election-*. */
@@ -164,12 +286,17 @@ CU_TestInfo manual_tests[] = {
 	{"the README's commands print what it shows", readme_commands_work},
 	{"the commands of Getting started print what it shows", getting_started_commands_work},
 	{"the commands of Checking histories print what it shows", history_commands_work},
+	{"the examples of liveness and exploration print what they show", reference_examples_work},
+	{"the examples of servers print what they show", server_examples_work},
 	{"the link check reports missing files, images and headings", broken_links_are_reported},
 	{"every link in a Markdown file resolves", links_resolve},
 	{"every link in the installed manual resolves", installed_links_resolve},
 	{"every page of release 1.3.0 keeps its name", released_pages_remain},
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
 	{"no guide has more than 3,500 words", guides_are_short},
+	{"contents.md lists every page", contents_list_every_page},
+	{"sim/README.md lists every folder", the_map_has_every_folder},
+	{"no hand-written table cell has more than 50 words", table_cells_are_short},
 	{"every image is used, and a documented command regenerates it",
 	 every_image_is_used_and_has_a_command},
 	{"a search for a standard term finds its topic", standard_terms_are_found},
