@@ -175,9 +175,9 @@ static bool read_table(struct events *events)
 				      "process,f,key,value,call,return, or those of --map");
 	events->fields.skipped_event_line = find_row_above(start, delimiter, &header);
 	if (!table_times_survey(&times, *notation, delimiter, &header))
-		return records_refuse(
-			events, header.line,
-			"the heading of one time has an unknown unit; accepted: ns, us, ms or s");
+		return records_refuse(events, header.line,
+				      "the heading of one time has an unknown unit, or two units; "
+				      "accepted: ns, us, ms or s");
 	while (notation->at < notation->end) {
 		if (!table_read_row(notation, delimiter, &row))
 			return false;

@@ -120,7 +120,7 @@ bool table_times_survey(struct table_times *times, struct notation rows, char de
 {
 	struct trouble ignored = {0};
 	struct table_row row = {.count = 0};
-	bool has_units = false, has_bare = false, has_unknown = false;
+	bool has_units = false, has_bare = false, has_unknown = false, has_rival = false;
 
 	for (unsigned i = 0; i < 2; i++) {
 		char name[TIME_TEXT_SIZE] = "";
@@ -129,8 +129,9 @@ bool table_times_survey(struct table_times *times, struct notation rows, char de
 			datum_name(&header->cells[times->column[i]], name, sizeof(name));
 		struct table_heading heading = table_heading_parse(name);
 
-		times->unit[i] = heading.unit;
-		has_unknown |= !heading.unit && *heading.bracketed;
+		times->unit[i] = heading.time.length;
+		has_unknown |= !heading.time.length && *heading.bracketed;
+		has_rival |= heading.time.rival != 0;
 	}
 	for (unsigned i = 0; i < 2; i++)
 		times->unit[i] = times->unit[i] ? times->unit[i] : times->unit[1 - i];
@@ -151,7 +152,7 @@ bool table_times_survey(struct table_times *times, struct notation rows, char de
 	times->delimiter = delimiter;
 	times->converts = times->unit[0] != times->unit[1] ||
 			  (has_units && (times->unit[0] || !has_bare));
-	return !has_unknown || !times->unit[0];
+	return !(has_unknown && times->unit[0]) && !(has_rival && times->converts);
 }
 
 void table_times_convert(struct table_times *times, struct pool *pool, struct table_row *row)

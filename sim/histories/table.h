@@ -31,7 +31,8 @@ struct table_times {
 };
 
 /* Learns the units and the decimal mark from the header and all `rows`. Returns false if one
- * heading has a known unit, and the other an unknown one. */
+ * heading has a known unit, and the other an unknown one; or if the choice between two units of one
+ * heading matters. */
 bool table_times_survey(struct table_times *times, struct notation rows, char delimiter,
 			const struct table_row *header);
 /* Rewrites the times of a row that have a unit or thousands separators as plain numbers. */

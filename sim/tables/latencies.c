@@ -67,19 +67,20 @@ static struct column preview(struct table *table, unsigned index)
 static bool names_latency(const struct column *column)
 {
 	return column->heading.kinds & WORD_LATENCY && !column->has_text &&
-	       (!column->heading.period || column->heading.is_duration) &&
+	       (!column->heading.period || column->heading.duration.length) &&
 	       !(column->heading.kinds & (WORD_NOT_LATENCY | WORD_WEIGHT | WORD_COUNT) &&
-		 !column->heading.unit && !column->has_cell_units);
+		 !column->heading.time.length && !column->has_cell_units);
 }
 
 static bool has_unit(const struct column *column)
 {
-	return (column->heading.is_duration && !column->has_text) || column->has_cell_units;
+	return (column->heading.duration.length && !column->has_text) || column->has_cell_units;
 }
 
 static bool has_symbol(const struct column *column)
 {
-	return has_unit(column) && column->heading.is_duration && column->heading.ends_in_symbol;
+	return has_unit(column) && column->heading.duration.length &&
+	       column->heading.ends_in_symbol;
 }
 
 /* Returns true for the time of the measurement, and for a rate such as "MB/s". */
@@ -326,7 +327,7 @@ static bool read_rows(struct table *table, void *context)
 				  "the file has no header; select the samples with column=NUMBER");
 	const struct table_heading heading = table_heading(table, index);
 	const struct table_text name = table_column_name(table, index);
-	const int64_t stated = heading.is_duration ? heading.unit : 0;
+	const int64_t stated = heading.duration.length;
 	const int64_t unit = latencies->unit ? latencies->unit : stated;
 
 	table_survey(table, index);
@@ -340,7 +341,9 @@ static bool read_rows(struct table *table, void *context)
 			   "reading column %s in units of 1%s, but its heading may state a factor; "
 			   "set the unit with unit=%s and the factor with scale=",
 			   name.text, table_time_symbol(unit), table_time_symbol(unit));
-	if (has_bare && stated && stated != unit)
+	else if (has_bare && !latencies->unit)
+		table_warn_of_unit(table, index, heading.duration);
+	if (has_bare && stated && stated != unit && !heading.duration.is_doubtful)
 		table_warn(table, table->header.line,
 			   "reading column %s in %s as unit= says, but its heading says %s",
 			   name.text, table_time_symbol(unit), table_time_symbol(stated));

@@ -15,6 +15,11 @@
 
 enum { TITLE_LINES_MAX = 20, COMMENT_LINES_MAX = 100 };
 
+static bool is_blank_line(const char *line)
+{
+	return strchr("\r\n", line[strspn(line, " \t,;\"")]) != NULL;
+}
+
 static unsigned count_values(const struct table_cells *cells)
 {
 	unsigned count = 0;
@@ -28,8 +33,8 @@ static bool names_column(const struct table *table, unsigned column)
 {
 	struct table_heading heading = table_heading(table, column);
 
-	return heading.unit || heading.period ||
-	       heading.kinds & (WORD_CLOCK | WORD_RATE | WORD_LATENCY);
+	return heading.time.length || heading.period ||
+	       heading.kinds & (WORD_CLOCK | WORD_RATE | WORD_LATENCY | WORD_RAMP);
 }
 
 /* Returns true if the header names a column or a unit. Prose does not, even if it has a comma and a
@@ -42,15 +47,64 @@ static bool header_is_evident(const struct table *table)
 		struct table_text cell = table_text(&table->header, i);
 		struct table_heading heading = table_heading(table, i);
 		bool states_unit = (strpbrk(cell.text, "([") && !*heading.bracketed) ||
-				   (heading.is_duration && strstr(cell.text, " in "));
+				   (heading.duration.length && strstr(cell.text, " in "));
 		bool is_label = !strchr(cell.text, ' ') || (!(heading.kinds & WORD_NUMBER) &&
 							    (states_unit || !*heading.unknown));
 
-		if (table_is_value(&table->header, i) || (!is_label && heading.unit > TABLE_SECOND))
+		if (table_is_value(&table->header, i) ||
+		    (!is_label && heading.time.length > TABLE_SECOND))
 			return false;
 		is_evident |= is_label && names_column(table, i);
 	}
 	return is_evident;
+}
+
+/* Returns true if `row` has units for the header's columns, as "s,req/s" has for "time,rate". */
+static bool are_units(const struct table *table, const struct table_cells *row, bool is_comment)
+{
+	const unsigned names = WORD_CLOCK | WORD_RATE | WORD_LATENCY | WORD_RAMP;
+	bool has_unit = false;
+
+	for (unsigned i = 0; i < row->count; i++) {
+		const struct table_text cell = table_text(row, i);
+		const struct table_heading unit = table_heading_parse(cell.text),
+					   above = table_heading(table, i);
+
+		if (above.kinds == WORD_RAMP || !unit.words || !strncmp(cell.text, "1/", 2))
+			continue;
+		if (!above.words || table_is_value(row, i) || unit.kinds & names ||
+		    above.kinds & (unit.period        ? WORD_CLOCK
+				   : unit.time.length ? WORD_RATE
+						      : 0) ||
+		    (is_comment && (*unit.unknown || row->count < 2)))
+			return false;
+		has_unit |= !*unit.unknown &&
+			    (unit.period || (unit.time.length && unit.words == 1));
+	}
+	return has_unit;
+}
+
+/* Reads the line at the cursor as the header, and then its row of units, which may be a comment.
+ * Returns header_is_evident(). */
+static bool read_header(struct table *table, struct table_cursor *cursor)
+{
+	table->units.count = 0;
+	table_split_row(cursor, &table->header);
+	if (!header_is_evident(table))
+		return false;
+	struct table_cursor below = *cursor;
+
+	while (below.at < below.end && is_blank_line(below.at))
+		table_skip_line(&below);
+	const char *comment = table_comment_at(below.at);
+
+	below.at = comment ? comment : below.at;
+	table_split_row(&below, &table->row);
+	if (are_units(table, &table->row, comment != NULL)) {
+		table->units = table->row;
+		*cursor = below;
+	}
+	return true;
 }
 
 /* Returns the last line before `end` that seems to state a unit other than seconds, or 0. */
@@ -64,11 +118,11 @@ static unsigned find_stated_unit(struct table_cursor at, unsigned end)
 		table_cell_copy(&(struct table_cell){at.at, strcspn(at.at, "\r\n"), false}, text,
 				sizeof(text));
 		struct table_heading line = table_heading_parse(text);
-		bool is_named = line.is_duration || strcasestr(text, " in ") ||
+		bool is_named = line.duration.length || strcasestr(text, " in ") ||
 				strpbrk(text, "_([,:=");
 
-		if ((is_named &&
-		     ((line.unit && line.unit != TABLE_SECOND) || line.kinds & WORD_OTHER_UNIT)) ||
+		if ((is_named && ((line.time.length && line.time.length != TABLE_SECOND) ||
+				  line.kinds & WORD_OTHER_UNIT)) ||
 		    (line.period && line.period != TABLE_SECOND) || line.factor > 1)
 			found = at.line;
 	}
@@ -83,6 +137,8 @@ struct search {
 	bool is_over, has_succeeded;
 	bool has_spaced_columns; /* Then "1 250" is not one number. */
 	bool has_evident_header; /* A vague line below that one is a bad row, and no header. */
+	unsigned
+		full_header; /* The line of the first evident header that has no empty last cell. */
 	unsigned refused_header; /* The line of a comment that could not be read as the header. */
 	unsigned titles;         /* The lines that were skipped, apart from comments. */
 	unsigned error_rank;
@@ -122,6 +178,11 @@ static void attempt(struct search *search, struct table_cursor start)
 	table->rows = table->messages.size = 0;
 	table->marks = (struct table_marks){0};
 	table->has_mark_warning = false;
+	if (search->full_header && search->full_header < table->header.line)
+		table_warn(table, search->full_header,
+			   "reading line %u as the header, but this line looks like one too; merge "
+			   "the two, or start a title with #",
+			   table->header.line);
 	search->has_succeeded = search->read(table, search->context);
 	search->is_over = search->has_succeeded || table->rows > 1;
 	if (search->is_over || rank > search->error_rank) {
@@ -135,7 +196,7 @@ static void attempt_comment(struct search *search, struct table_cursor comment,
 {
 	if (!comment.at || search->is_over)
 		return;
-	table_split_row(&comment, &search->table->header);
+	read_header(search->table, &comment);
 	attempt(search, start);
 }
 
@@ -145,22 +206,23 @@ static void attempt_first_row(struct search *search, struct table_cursor start, 
 {
 	struct table *table = search->table;
 	struct table_cursor evident = {.at = NULL}, vague = {.at = NULL};
-	unsigned suspect_line = 0;
+	unsigned suspect_line = 0, units_line = 0;
 
 	for (struct table_cursor above = search->top;
 	     above.at < start.at && above.line <= COMMENT_LINES_MAX; table_skip_line(&above)) {
 		struct table_cursor comment = above;
 
-		if (!(comment.at = table_comment_at(above.at)))
+		if (above.line == units_line || !(comment.at = table_comment_at(above.at)))
 			continue;
 		comment.at += strspn(comment.at, "#");
 		comment.delimiter = start.delimiter;
 		const struct table_cursor candidate = comment;
+		const bool is_evident = read_header(table, &comment);
 
-		table_split_row(&comment, &table->header);
 		if (table->header.count < width || table->header.count > width + 1)
 			continue;
-		if (header_is_evident(table))
+		units_line = table->units.count ? table->units.line : 0;
+		if (is_evident)
 			evident = candidate;
 		else if (width > 1 && !count_values(&table->header))
 			vague = candidate;
@@ -183,13 +245,12 @@ static bool attempt_delimiter(struct search *search, struct table_cursor start, 
 {
 	struct table *table = search->table;
 	struct table_cursor below = start;
-
-	table_split_row(&below, &table->header);
+	const bool is_evident = read_header(table, &below);
 	const unsigned width = table->header.count, values = count_values(&table->header);
 
 	if (width < width_min || search->is_over)
 		return false;
-	const bool has_spaces = start.delimiter == ' ', is_evident = header_is_evident(table);
+	const bool has_spaces = start.delimiter == ' ';
 	const bool is_row = table_is_value(&table->header, 0) && (!has_spaces || values == width);
 	const bool may_be_header = search->titles
 					   ? is_evident || (!values && !search->has_evident_header)
@@ -197,6 +258,9 @@ static bool attempt_delimiter(struct search *search, struct table_cursor start, 
 	const bool splits_numbers = start.delimiter == ',' && table->decimal == MARK_COMMA;
 
 	search->has_evident_header |= is_evident && width > 1 && !has_spaces;
+	if (!search->full_header && is_evident && width > 1 && !has_spaces &&
+	    table->header.list[width - 1].size)
+		search->full_header = start.line;
 	if (!is_row && may_be_header)
 		attempt(search, below);
 	if (values && !search->titles && !search->is_over && !splits_numbers)
@@ -229,7 +293,7 @@ static void search_layout(struct search *search)
 {
 	for (struct table_cursor at = search->top; at.at < at.end && !search->is_over;
 	     table_skip_line(&at)) {
-		if (table_comment_at(at.at) || strchr("\r\n", at.at[strspn(at.at, " \t,;\"")]))
+		if (table_comment_at(at.at) || is_blank_line(at.at))
 			continue;
 		if (!attempt_line(search, at) || ++search->titles > TITLE_LINES_MAX)
 			break;
@@ -280,6 +344,11 @@ bool table_read(struct table *table, bool (*read)(struct table *, void *), void 
 		attempt(&search, search.top);
 	}
 	memcpy(table->error, search.error, sizeof(table->error));
+	if (!search.has_succeeded && strcasestr(text.bytes, " ttl=") &&
+	    strstr(text.bytes, " time="))
+		table_fail(table, 1,
+			   "the output of ping is not a table; convert it with: "
+			   "grep -o 'time=.*ms' FILE | cut -d= -f2 >rtt.csv");
 	for (size_t at = 0; search.has_succeeded && at < table->messages.size;) {
 		const char *message = table->messages.bytes + at;
 

@@ -95,8 +95,8 @@ static int64_t unit_of(const struct reading *reading, enum role role)
 {
 	const struct table_heading *heading = &reading->heading[role];
 
-	if (role == TIME && heading->unit)
-		return heading->unit;
+	if (role == TIME && heading->time.length)
+		return heading->time.length;
 	return heading->period ? heading->period : TABLE_SECOND;
 }
 
@@ -110,11 +110,12 @@ static bool check_unit(struct reading *reading, enum role role)
 		return true;
 	reading->has_bare[role] = true;
 	if (role == TIME)
-		is_known = !(*heading->multiplier && heading->kinds & WORD_NUMBER) &&
-			   (heading->unit || !(*heading->refused || *heading->bracketed));
+		is_known = !(heading->is_scaled && heading->kinds & WORD_NUMBER) &&
+			   (heading->time.length || !(*heading->refused || *heading->bracketed));
 	else /* "rate_min" may be a rate per minute or a minimum. */
-		is_known = heading->period || (!*heading->refused &&
-					       (!heading->unit || heading->unit == TABLE_SECOND));
+		is_known = heading->period ||
+			   (!*heading->refused &&
+			    (!heading->time.length || heading->time.length == TABLE_SECOND));
 	return is_known ||
 	       table_fail(reading->table, reading->table->header.line,
 			  "the %s's heading has an unknown unit: %s; accepted: %s",
@@ -178,7 +179,7 @@ static bool read_time(struct reading *reading, int64_t *at)
 		if (!read_number(reading, TIME, &number, &time))
 			return false;
 		if (may_be_origin && !*number.suffix)
-			reading->epoch_unit = epoch_unit(time, reading->heading[TIME].unit);
+			reading->epoch_unit = epoch_unit(time, reading->heading[TIME].time.length);
 		if (!*number.suffix && !reading->epoch_unit && !check_unit(reading, TIME))
 			return false;
 		unit = *number.suffix ? table_time_unit(number.suffix)
@@ -300,9 +301,10 @@ static const char *doubtful_word(const struct table_heading *heading, enum role 
 		return heading->refused;
 	if (role == RATE && *heading->bracketed)
 		return heading->bracketed;
-	if (role == RATE && heading->unit > TABLE_SECOND && heading->unit != heading->period)
-		return table_time_symbol(heading->unit);
-	return heading->period || heading->unit ? "" : heading->unknown;
+	if (role == RATE && heading->time.length > TABLE_SECOND &&
+	    heading->time.length != heading->period)
+		return table_time_symbol(heading->time.length);
+	return heading->period || heading->time.length ? "" : heading->unknown;
 }
 
 static void warn_of_unit(const struct reading *reading, enum role role, const char *unit)
@@ -312,13 +314,15 @@ static void warn_of_unit(const struct reading *reading, enum role role, const ch
 	const struct table_rates *rates = reading->rates;
 	const struct table_text name = table_column_name(table, reading->column[role]);
 	const char *example = role == TIME ? "time_s or time_ms" : "rate_per_s or rate_per_min";
-	const bool is_stated = heading->period || heading->unit;
+	const bool is_stated = heading->period || heading->time.length;
 	const char *word = doubtful_word(heading, role);
 	const bool has_steps = rates->count > 1 &&
 			       rates->points[1].at - rates->points[0].at != TABLE_SECOND;
 	const bool counts = heading->kinds & WORD_TOTAL ||
 			    (heading->kinds & (WORD_COUNT | WORD_WEIGHT) && has_steps);
 
+	if (role == TIME && table_warn_of_unit(table, reading->column[TIME], heading->time))
+		return;
 	if (*word)
 		table_warn(table, table->header.line,
 			   "reading column %s %s, but \"%s\" may state another unit; to select "

@@ -45,6 +45,19 @@ void table_note(struct table *table, const char *format, ...)
 	text_append(&table->messages, "", 1);
 }
 
+bool table_warn_of_unit(struct table *table, unsigned column, struct table_unit unit)
+{
+	if (!unit.rival && !unit.is_doubtful)
+		return false;
+	table_warn(table, table->header.line,
+		   "reading column %s in %s, but %s%s; to select a unit, use a heading such as "
+		   "time_s or rtt_ms",
+		   table_column_name(table, column).text, table_time_symbol(unit.length),
+		   unit.rival ? "its heading also says " : "that word may not be its unit",
+		   unit.rival ? table_time_symbol(unit.rival) : "");
+	return true;
+}
+
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
 struct table_text table_text(const struct table_cells *cells, unsigned column)
@@ -66,9 +79,20 @@ struct table_text table_text(const struct table_cells *cells, unsigned column)
 	return copy;
 }
 
+static struct table_text heading_with_unit(const struct table *table, unsigned column)
+{
+	struct table_text heading = table_text(&table->header, column);
+	const struct table_text unit = table_text(&table->units, column);
+	const size_t size = strlen(heading.text);
+
+	if (size && *unit.text && strcasecmp(heading.text, "ramp") != 0)
+		snprintf(heading.text + size, sizeof(heading.text) - size, " (%.40s)", unit.text);
+	return heading;
+}
+
 struct table_text table_column_name(const struct table *table, unsigned column)
 {
-	struct table_text heading = table_text(&table->header, column), name;
+	struct table_text heading = heading_with_unit(table, column), name;
 	int size = (int)strnlen(heading.text, NAME_MAX_BYTES);
 
 	while (size && ((unsigned char)heading.text[size] & 0xC0) == 0x80)
@@ -82,7 +106,7 @@ struct table_text table_column_name(const struct table *table, unsigned column)
 
 struct table_heading table_heading(const struct table *table, unsigned column)
 {
-	struct table_text heading = table_text(&table->header, column);
+	struct table_text heading = heading_with_unit(table, column);
 
 	/* Spreadsheets put no-break spaces between words. */
 	for (char *at = heading.text; (at = strstr(at, "\u00a0"));)

@@ -18,6 +18,7 @@ struct table {
 	bool hash_needs_space;   /* Below the first row, "#1" and "#N/A" start no comment. */
 
 	struct table_cells header; /* Its count is 0 if there is none. */
+	struct table_cells units;  /* The row of units under the header. Likewise. */
 	struct table_cells row;
 	unsigned width;           /* The cells of the header, or else of the first row. */
 	unsigned unit_line;       /* A comment or title that seems to state a unit; or 0. */
@@ -49,6 +50,7 @@ struct table_text table_text(const struct table_cells *cells, unsigned column);
 bool table_is_value(const struct table_cells *cells, unsigned column);
 /* Returns a column's quoted heading, or else its number from 1, for messages. */
 struct table_text table_column_name(const struct table *table, unsigned column);
+/* Interprets a column's heading together with its cell in the row of units. */
 struct table_heading table_heading(const struct table *table, unsigned column);
 
 /* Learns the decimal mark from a column of the remaining rows. */
@@ -62,5 +64,7 @@ bool table_value(struct table *table, unsigned column, const struct table_number
 bool table_fail(struct table *table, unsigned line, const char *format, ...) printf_like(3, 4);
 void table_warn(struct table *table, unsigned line, const char *format, ...) printf_like(3, 4);
 void table_note(struct table *table, const char *format, ...) printf_like(2, 3);
+/* Warns if a column's unit has a rival or is doubtful. Returns whether it has warned. */
+bool table_warn_of_unit(struct table *table, unsigned column, struct table_unit unit);
 
 #endif

@@ -82,6 +82,9 @@ enum { MEANINGS = sizeof(meanings) / sizeof(meanings[0]) };
 struct word {
 	char text[TABLE_WORD_SIZE];
 	bool is_bracketed;
+	bool starts_phrase; /* It is the first word, or follows a bracket, comma or semicolon. */
+	bool is_counted;    /* It follows a number, as in "1 s" and "5-minute". */
+	bool is_name;       /* It is a parameter or a country, as in "k=3" and "us-east-1". */
 	struct meaning meaning;
 	int64_t factor; /* Of a prefix, as in "kops"; or 0. */
 };
@@ -142,6 +145,17 @@ static size_t word_length(const char *text)
 	return length;
 }
 
+static bool starts_name(const char *text)
+{
+	static const char *const regions[] = {"us-east", "us-west", "us-central", "us-south",
+					      "us-gov"};
+
+	for (size_t i = 0; i < sizeof(regions) / sizeof(regions[0]); i++)
+		if (!strncasecmp(text, regions[i], strlen(regions[i])))
+			return true;
+	return text[1 + strspn(text + 1, " ")] == '=';
+}
+
 /* Splits at punctuation and in camel case, but not within a unit such as "milliSeconds". Skips
  * Prometheus labels. Returns the number of words. */
 static unsigned split(const char *text, struct word words[WORDS_MAX])
@@ -162,7 +176,10 @@ static unsigned split(const char *text, struct word words[WORDS_MAX])
 		struct word *word = &words[count];
 		size_t length = word_length(text);
 
-		*word = (struct word){.is_bracketed = is_bracketed};
+		*word = (struct word){.is_bracketed = is_bracketed, .is_name = starts_name(text)};
+		word->starts_phrase = !count || last_end + strcspn(last_end, "()[],;") < text;
+		word->is_counted = !word->starts_phrase && *last_end != '_' &&
+				   !word[-1].text[strspn(word[-1].text, DIGITS)];
 		memcpy(word->text, text, length < TABLE_WORD_SIZE ? length : TABLE_WORD_SIZE - 1);
 		snprintf(joined, sizeof(joined), "%s%s", count ? word[-1].text : "", word->text);
 		bool may_join = count &&
@@ -185,6 +202,8 @@ static void look_up(struct word *word)
 	static const char *const prefixes[] = {"kilo", "mega", "k", "m"};
 
 	word->meaning = meaning_of(word->text);
+	if (word->is_name && word->meaning.kind & (WORD_TIME_UNIT | WORD_FACTOR))
+		word->meaning = (struct meaning){.kind = WORD_FILLER};
 	for (size_t i = 0; word->meaning.kind == WORD_UNKNOWN && i < 4; i++) {
 		size_t length = strlen(prefixes[i]);
 
@@ -232,30 +251,86 @@ static void keep_first(char kept[TABLE_WORD_SIZE], const struct word *word)
 struct reading {
 	struct table_heading heading;
 	const struct word *first, *end;
-	unsigned unit_rank;
+	bool has_lower_case;
+	unsigned time_rank, duration_rank;
 };
 
-/* Of several units, as in "min_rtt_us" or "time of day (s)", the most conspicuous one counts. */
-static void take_unit(struct reading *reading, const struct word *word, int64_t unit)
+/* How clearly a word states the unit. A homonym has another meaning, as "us" and "min" have. The
+ * usual place of a unit is the end of a phrase. Brackets add or subtract 1. */
+enum { RANK_HOMONYM = 2, RANK_ELSEWHERE = 5, RANK_PLACED_HOMONYM = 8, RANK_PLACED = 11 };
+
+static unsigned rank_of(const struct reading *reading, const struct word *word, bool is_placed)
+{
+	const bool is_homonym = is_one_of(word->text, " us min m d day second micro nano ");
+
+	if (!strcmp(word->text, "US") && (word->is_bracketed || reading->has_lower_case))
+		return RANK_HOMONYM;
+	if (!is_placed || word->is_counted)
+		return (is_homonym ? RANK_HOMONYM : RANK_ELSEWHERE) +
+		       (word->is_bracketed && word->starts_phrase ? 1U : 0U);
+	const unsigned rank = is_homonym ? RANK_PLACED_HOMONYM : RANK_PLACED;
+
+	return !word->is_bracketed ? rank : word->starts_phrase ? rank + !is_homonym : rank - 1;
+}
+
+/* Keeps the better of two units in `best`. The other one is its rival, unless it is doubtful. */
+static void choose_unit(struct table_unit *best, unsigned *best_rank, struct table_unit unit,
+			unsigned rank, bool wins_tie)
+{
+	struct table_unit loser = unit;
+
+	if (rank + wins_tie > *best_rank) {
+		loser = *best;
+		*best = unit;
+		*best_rank = rank;
+	}
+	if (loser.length && loser.length != best->length && !loser.is_doubtful)
+		best->rival = loser.length;
+}
+
+/* Of equally clear units, a time has the first and a duration the last, as in release 1.3.0. */
+static void take_unit(struct reading *reading, const struct word *word, int64_t length)
 {
 	const struct word *next = word + 1;
 
-	while (next < reading->end &&
+	while (next < reading->end && !next->starts_phrase &&
 	       (next->meaning.kind == WORD_STATISTIC || is_one_of(next->text, " min ")))
 		next++;
-	bool is_last = next == reading->end || next->meaning.kind == WORD_PER || next->is_bracketed;
-	bool is_clear = unit <= TABLE_SECOND &&
-			(is_last || word->is_bracketed ||
-			 !is_one_of(word->text, " s us ns second micro nano "));
-	unsigned rank = 1U + (is_clear ? 1U : 0U) +
-			(word->is_bracketed && unit != MINUTE ? 2U : 0U);
+	const bool is_last = next == reading->end || next->starts_phrase ||
+			     next->meaning.kind == WORD_PER;
+	const bool follows_clock = !word->starts_phrase && (word[-1].meaning.kind == WORD_CLOCK ||
+							    is_one_of(word[-1].text, " in "));
+	unsigned rank = rank_of(reading, word, is_last || follows_clock);
+	struct table_unit unit = {length, 0, rank < RANK_ELSEWHERE || word->is_counted};
 
-	if (rank < reading->unit_rank ||
-	    (rank == reading->unit_rank && !is_clear && !word->is_bracketed))
-		return;
-	reading->unit_rank = rank;
-	reading->heading.unit = unit;
-	reading->heading.is_duration = is_clear;
+	choose_unit(&reading->heading.time, &reading->time_rank, unit, rank, false);
+	rank = rank_of(reading, word, is_last);
+	unit.is_doubtful |= rank < RANK_ELSEWHERE;
+	if (length <= TABLE_SECOND && (is_last || word->is_bracketed ||
+				       !is_one_of(word->text, " s us ns second micro nano ")))
+		choose_unit(&reading->heading.duration, &reading->duration_rank, unit, rank, true);
+}
+
+/* Beside a number or an unknown word, a factor is doubtful. In a remark after the unit, it is then
+ * ignored: "rps (top k)", "rate (2 million keys)". */
+static void take_factor(struct reading *reading, const struct word *word)
+{
+	struct table_heading *heading = &reading->heading;
+	const unsigned rate = WORD_PER | WORD_RATE_UNIT;
+	const unsigned after = word + 1 < reading->end && !word[1].starts_phrase
+				       ? word[1].meaning.kind
+				       : 0;
+	const unsigned beside = after | (word->starts_phrase ? 0 : word[-1].meaning.kind);
+	const bool is_label = word->is_counted ||
+			      (!word->text[1] && beside & (WORD_UNKNOWN | WORD_NUMBER));
+	bool is_remark = word->is_bracketed || heading->kinds & (rate | WORD_RATE | WORD_TIME_UNIT);
+
+	for (const struct word *later = word; later < reading->end; later++)
+		is_remark &= !(later->meaning.kind & rate);
+	if (is_label || (is_remark && after & (WORD_UNKNOWN | WORD_COUNT)))
+		keep_first(heading->multiplier, word);
+	if (!is_label || !is_remark)
+		heading->factor = word->meaning.value;
 }
 
 /* Reads the period after `per`, as in "/s", "per 5min" and "per 10 s". Returns its last word. */
@@ -279,15 +354,17 @@ static const struct word *take_period(struct reading *reading, const struct word
 	bool divides = per > reading->first && per[-1].meaning.kind & (WORD_CLOCK | WORD_LATENCY);
 
 	/* "ns/op" is a duration, but "rate per node" has an unknown unit. */
-	if (divides || (!unit && heading->unit && !(heading->kinds & (WORD_RATE | WORD_COUNT))))
+	if (divides ||
+	    (!unit && heading->time.length && !(heading->kinds & (WORD_RATE | WORD_COUNT))))
 		return per;
 	if (!unit || heading->period || (has_count && (count < 1 || count > PERIODS_MAX))) {
 		keep_first(heading->refused, word);
 		return word;
 	}
 	heading->period = has_count ? count * unit : unit;
-	if (!has_count &&
-	    !(heading->kinds & (WORD_COUNT | WORD_RATE))) /* "fsync/s" may be either. */
+	/* "fsync/s" may be a duration or a rate. */
+	if (!has_count && reading->duration_rank < RANK_ELSEWHERE &&
+	    !(heading->kinds & (WORD_COUNT | WORD_RATE)))
 		take_unit(reading, word, unit);
 	return word;
 }
@@ -311,9 +388,11 @@ static void take_other(struct reading *reading, const struct word *word)
 	if (unit && heading->kinds & (WORD_RATE | WORD_RATE_UNIT))
 		return;
 	if (unit || is_power || has_prefix || !strncasecmp(digits, "1e", 2) ||
-	    !strncmp(digits, "000", 3))
+	    !strncmp(digits, "000", 3)) {
 		keep_first(heading->multiplier, word);
-	if (unit && is_last && !heading->unit)
+		heading->is_scaled |= !heading->time.length;
+	}
+	if (unit && is_last && !heading->time.length)
 		take_unit(reading, word, unit);
 }
 
@@ -321,10 +400,13 @@ struct table_heading table_heading_parse(const char *text)
 {
 	struct word words[WORDS_MAX];
 	unsigned count = split(text, words);
-	struct reading reading = {
-		{.words = count, .factor = 1, .is_usual = true}, words, words + count, 0};
+	struct reading reading = {{.words = count, .factor = 1, .is_usual = true},
+				  words,
+				  .end = words + count,
+				  .has_lower_case = strpbrk(text, "abcdefghijklmnopqrstuvwxyz") !=
+						    NULL};
 	struct table_heading *heading = &reading.heading;
-	int64_t implied_period = 0;
+	const struct word *rate_unit = NULL;
 
 	for (unsigned i = 0; i < count; i++)
 		look_up(&words[i]);
@@ -337,8 +419,8 @@ struct table_heading table_heading_parse(const char *text)
 		const enum table_word kind = word->meaning.kind;
 
 		heading->kinds |= kind;
-		if (kind == WORD_FACTOR || word->factor)
-			heading->factor = word->factor ? word->factor : word->meaning.value;
+		if (word->factor)
+			heading->factor = word->factor;
 		if (kind == WORD_UNKNOWN)
 			keep_first(heading->unknown, word);
 		if (kind == WORD_UNKNOWN && word->is_bracketed)
@@ -347,18 +429,24 @@ struct table_heading table_heading_parse(const char *text)
 			take_other(&reading, word);
 		else if (kind == WORD_TIME_UNIT)
 			take_unit(&reading, word, word->meaning.value);
-		else if (kind == WORD_RATE_UNIT)
-			implied_period = implied_period && !word->meaning.is_usual
-						 ? implied_period
-						 : word->meaning.value;
+		else if (kind == WORD_FACTOR)
+			take_factor(&reading, word);
+		else if (kind == WORD_RATE_UNIT && (!rate_unit || word->meaning.is_usual))
+			rate_unit = word;
 		else if (kind == WORD_OTHER_UNIT)
 			keep_first(heading->refused, word);
 		else if (kind == WORD_PER)
 			word = take_period(&reading, word);
 	}
-	heading->period = heading->period ? heading->period : implied_period;
-	heading->is_duration &= !heading->period || heading->period == heading->unit ||
-				heading->kinds & WORD_LATENCY;
+	if (rate_unit && !heading->period)
+		heading->period = rate_unit->meaning.value;
+	for (const struct word *word = words; word < reading.end; word++)
+		if (word->meaning.kind == WORD_RATE_UNIT && word->meaning.is_usual &&
+		    word->meaning.value != heading->period)
+			keep_first(heading->multiplier, word); /* As in "rps (per minute)". */
+	if (heading->period && heading->period != heading->duration.length &&
+	    !(heading->kinds & WORD_LATENCY))
+		heading->duration.length = 0;
 	heading->starts_with_time = count && is_one_of(words[0].text, " time timestamp ");
 	for (const char *at = count ? words[count - 1].text : ""; *at; at++)
 		if (at == words[count - 1].text || isdigit((unsigned char)at[-1]))

@@ -30,13 +30,21 @@ enum table_word {
 	WORD_UNKNOWN = 1 << 16,
 };
 
+/* The unit of time that a heading states most clearly. */
+struct table_unit {
+	int64_t length;   /* In nanoseconds; 0 if there is none. */
+	int64_t rival;    /* Another unit that the heading may state; or 0. */
+	bool is_doubtful; /* Its word may be no unit: "RTT (US)", "RTT (1 s interval)". */
+};
+
 struct table_heading {
-	unsigned kinds;   /* The union of its words' enum table_word. */
-	unsigned words;   /* Their number. */
-	int64_t unit;     /* The unit of time that it names, in nanoseconds; or 0. */
-	int64_t period;   /* The period of the rate that it names, in nanoseconds; or 0. */
-	int64_t factor;   /* 1000 in "kreq/s", and otherwise 1. */
-	bool is_duration; /* `unit` is at most a second, and is no other word, as in "us_east". */
+	unsigned kinds;             /* The union of its words' enum table_word. */
+	unsigned words;             /* Their number. */
+	struct table_unit time;     /* If the column has points in time. */
+	struct table_unit duration; /* If it has latencies, whose unit is at most a second. */
+	int64_t period;        /* The period of the rate that it names, in nanoseconds; or 0. */
+	int64_t factor;        /* 1000 in "kreq/s", and otherwise 1. */
+	bool is_scaled;        /* `multiplier` precedes the unit of time. */
 	bool ends_in_symbol;   /* The last word is s, ms, us or ns. */
 	bool starts_with_time; /* The first word is "time" or "timestamp". */
 	bool is_usual;         /* It has only the most common words for a rate of requests. */
@@ -44,7 +52,7 @@ struct table_heading {
 	char unknown[TABLE_WORD_SIZE];    /* The first word without a known meaning. */
 	char bracketed[TABLE_WORD_SIZE];  /* Likewise, but in brackets, where a unit is expected. */
 	char refused[TABLE_WORD_SIZE];    /* A unit that is not accepted. */
-	char multiplier[TABLE_WORD_SIZE]; /* A number that may scale the unit: "time (10 ms)". */
+	char multiplier[TABLE_WORD_SIZE]; /* A word that may scale the unit: "time (10 ms)". */
 };
 
 /* Returns the nanoseconds in a unit of time, whose name is in any case; or 0 if it is none. */

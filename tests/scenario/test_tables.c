@@ -471,6 +471,169 @@ static void rates_as_tools_write_them(void)
 	check_examples(examples, COUNT(examples));
 }
 
+/* ---- Headings with remarks ------------------------------------------------------------------- */
+
+/* Returns the path of a new file. The log prints a message only once, so each has its own name. */
+static const char *new_file(const char *text)
+{
+	static char path[40];
+	static unsigned count;
+
+	snprintf(path, sizeof(path), "/tmp/ordeal-table-%u-XXXXXX", count++);
+	FILE *out = fdopen(mkstemp(path), "w");
+
+	CU_ASSERT_FATAL(out != NULL);
+	fputs(text, out);
+	fclose(out);
+	table_log_defer();
+	return path;
+}
+
+/* `warning` is a part of the expected one, or "" for none, or NULL if there may be one. */
+static void check_reading(const char *text, bool is_right, const char *warning)
+{
+	char log[2000];
+	size_t size = 0;
+
+	for (const char *at = take_log(false); *at && size + 1 < sizeof(log); at++)
+		if (*at != ' ' || (size && log[size - 1] != ' ')) /* Undoes the wrapping. */
+			log[size++] = (char)(*at == '\n' ? ' ' : *at);
+	log[size] = '\0';
+	if (is_right && (!warning || (*warning ? strstr(log, warning) != NULL : !*log)))
+		return;
+	printf("\n%s%s", text, log);
+	CU_FAIL("wrong values or a wrong warning");
+}
+
+/* `sum` is that of the samples in nanoseconds, or 0 for an error. */
+static void expect_samples(const char *text, double sum, const char *warning)
+{
+	static struct table_latencies read;
+	const char *path = new_file(text);
+	int64_t found = 0;
+
+	read = (struct table_latencies){.scale = 1};
+	if (table_read_latencies(path, &read))
+		for (size_t i = 0; i < read.count; i++)
+			found += read.values[i];
+	check_reading(text, found == (int64_t)sum, warning);
+	free(read.values);
+	remove(path);
+}
+
+/* Under the header, the last row is a ramp to the rate 1 at the time 1. */
+static void expect_rates(const char *header, double at, double interval, const char *warning)
+{
+	static struct table_rates read;
+	char text[200];
+
+	snprintf(text, sizeof(text), "%s\n0,5,false\n1,1,true\n", header);
+	const char *path = new_file(text);
+
+	read = (struct table_rates){.count_max = 2, .at_max = INT64_MAX, .interval_max = INT64_MAX};
+	check_reading(text,
+		      table_read_rates(path, &read) && read.count == 2 &&
+			      read.points[1].at == (int64_t)at &&
+			      read.points[1].interval == (int64_t)interval && read.points[1].ramp,
+		      warning);
+	free(read.points);
+	remove(path);
+}
+
+static void a_remark_never_changes_a_stated_unit(void)
+{
+	static const char *const remarks[] = {"us-east-1 to eu-west-1",
+					      "US",
+					      "US East",
+					      "EU to US",
+					      "us_west",
+					      "1 s interval",
+					      "every 5 ms",
+					      "10 s buckets",
+					      "1s steps",
+					      "5-minute mean",
+					      "24 h",
+					      "day 2",
+					      "second run",
+					      "t3.micro",
+					      "MS SQL",
+					      "ns precision",
+					      "k=3",
+					      "k = 3",
+					      "k: 3",
+					      "s=2",
+					      "top k",
+					      "k-means",
+					      "2 million keys"};
+	static const char *const forms[] = {"%1$s_%2$s (%3$s)%4$s", "%1$s [%2$s] (%3$s)%4$s",
+					    "%1$s in %2$s [%3$s]%4$s", "%1$s (%3$s) in %2$s%4$s"};
+	static const struct unit units[] = {{"ns", 1, false},     {"us", 1e3, false},
+					    {"ms", 1e6, false},   {"s", 1e9, false},
+					    {"min", 6e10, false}, {"h", 36e11, false}};
+	char text[150];
+
+	for (size_t i = 0; i < COUNT(remarks) * COUNT(forms) * COUNT(units); i++) {
+		const char *remark = remarks[i / COUNT(units) / COUNT(forms)];
+		const size_t form = i / COUNT(units) % COUNT(forms);
+		const struct unit *unit = &units[i % COUNT(units)];
+
+		snprintf(text, sizeof(text), forms[form], "fsync", unit->name, remark, "\n1\n");
+		if (unit->size <= 1e9)
+			expect_samples(text, unit->size, NULL);
+		snprintf(text, sizeof(text), forms[form], "time", unit->name, remark, ",rps,ramp");
+		if (form < 3 || *remark != '1') /* A factor before the unit is refused. */
+			expect_rates(text, unit->size, 1e9, NULL);
+		snprintf(text, sizeof(text), "time,ops/%s (%s),ramp", unit->name, remark);
+		if (!form && unit->size > 1)
+			expect_rates(text, 1e9, unit->size, NULL);
+	}
+}
+
+static void only_a_doubtful_unit_gives_a_warning(void)
+{
+	expect_samples("RTT (us-east-1 to eu-west-1) in ms\n1\n", 1e6, "");
+	expect_samples("rtt_ms (1 s interval)\n1\n", 1e6, "");
+	expect_samples("RTT US (ms)\n1\n", 1e6, "");
+	expect_samples("rtt_min (us)\n1\n", 1e3, "");
+	expect_samples("RTT_US\n1\n", 1e3, "");
+	expect_samples("us_east_1_ms\n1\n", 1e6, "");
+	expect_samples("latency_ns_lookup_us\n1\n", 1e3, "");
+	expect_samples("rtt_ns (ms)\n1\n", 1e6, "also says ns");
+	expect_samples("RTT (US)\n1\n", 1e3, "in us");
+	expect_samples("RTT (1 s interval)\n1\n", 1e9, "in s");
+	expect_samples("RTT (us-east-1)\n1\n", 0, "");
+	expect_rates("time_s (US),ops/sec (k=3),ramp", 1e9, 1e9, "");
+	expect_rates("time_s (us),rps,ramp", 1e9, 1e9, "also says us");
+	expect_rates("time,rps (k),ramp", 1e9, 1e6, "");
+	expect_rates("time,rate (k logins/s),ramp", 1e9, 1e6, "\"k\"");
+	expect_rates("time,rps (per minute),ramp", 1e9, 6e10, "\"rps\"");
+}
+
+static void a_row_of_units_completes_the_header(void)
+{
+	expect_rates("time,rate,ramp\ns,req/s,", 1e9, 1e9, "");
+	expect_rates("time,rate,ramp\n\n[ms],[1/min],bool", 1e6, 6e10, "");
+	expect_rates("Monday\ntime,rate,ramp\nmin,1/h,-", 6e10, 36e11, "");
+	expect_rates("time,rate,ramp\n# ms,kreq/s", 1e6, 1e6, "");
+	expect_rates("# time,rate,ramp\n# ms,rpm,", 1e6, 6e10, "");
+	expect_rates("time,rate,ramp\n# day, cloudy", 1e9, 1e9, "");
+	expect_rates("Request rate,,\nseconds,rps,ramp", 1e9, 1e9, "");
+	expect_rates("time,rate,note\nt_ms,rps,ramp", 1e6, 1e9, "line 2 as the header");
+	expect_samples("timeout,rtt\nms,us\n9,1\n9,2\n", 3e3, "");
+}
+
+static void the_output_of_ping_gets_advice(void)
+{
+	static struct table_latencies read;
+	const char *path = new_file("PING a (192.0.2.7) 56(84) bytes of data.\n"
+				    "64 bytes from 192.0.2.7: icmp_seq=1 ttl=57 time=70.125 ms\n");
+
+	CU_ASSERT_FALSE(table_read_latencies(path, &read));
+	CONTAINS(read.table.error, "convert it with: grep");
+	remove(path);
+	expect_samples("70.125 ms\n2ms\n", 72125e3, "");
+}
+
 CU_TestInfo tables_tests[] = {
 	{"generated tables of samples are never misread silently",
 	 samples_are_never_misread_silently},
@@ -478,5 +641,9 @@ CU_TestInfo tables_tests[] = {
 	{"generated histories are never misread silently", histories_are_never_misread_silently},
 	{"samples are read as tools write them", samples_as_tools_write_them},
 	{"rates are read as tools write them", rates_as_tools_write_them},
+	{"a remark never changes a stated unit", a_remark_never_changes_a_stated_unit},
+	{"only a doubtful unit gives a warning", only_a_doubtful_unit_gives_a_warning},
+	{"a row of units completes the header", a_row_of_units_completes_the_header},
+	{"the output of ping gets advice", the_output_of_ping_gets_advice},
 	CU_TEST_INFO_NULL,
 };
