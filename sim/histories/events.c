@@ -249,8 +249,9 @@ static bool take_date(const struct datum *datum, struct event *event)
 }
 
 /* An integer has any unit. A number with a fraction is in seconds. Either may be quoted. */
-static bool take_time(struct notation *notation, const struct datum *field, struct event *event)
+static bool take_time(struct events *events, const struct datum *field, struct event *event)
 {
+	struct notation *notation = &events->notation;
 	const struct datum time = table_cell_value(notation->pool, *field);
 
 	event->has_time = time.kind != DATUM_NIL;
@@ -258,7 +259,8 @@ static bool take_time(struct notation *notation, const struct datum *field, stru
 	if (time.kind == DATUM_NUMBER)
 		event->time = time.number;
 	return !event->has_time || time.kind == DATUM_NUMBER ||
-	       (event->in_seconds && billionths(&time, &event->time)) || take_date(&time, event) ||
+	       (event->in_seconds && billionths(&time, &event->time)) ||
+	       (events->fields.has_dates = take_date(&time, event)) ||
 	       notation_trouble(notation,
 				"a time must be an integer, seconds with a fraction such as "
 				"12.345, or a time such as 2024-05-01T12:00:00.25Z");
@@ -390,7 +392,7 @@ static bool take_member(struct events *events, enum member member, struct event 
 		event->has_index = datum.kind == DATUM_NUMBER;
 		event->index = event->has_index ? datum.number : 0;
 		break;
-	case MEMBER_TIME: return take_time(notation, &datum, event);
+	case MEMBER_TIME: return take_time(events, &datum, event);
 	case MEMBERS: break;
 	}
 	return true;

@@ -65,6 +65,7 @@ struct field_summary {
 	unsigned numbered_operation_line; /* A record's operation 0, 1 or 2 was read as get, put or
 					     append. */
 	bool is_simulated;                /* An event has the field "ordeal_history". */
+	bool has_dates;                   /* An event has an RFC 3339 time. */
 	bool has_event_field;             /* A map has a field of an event, such as "process". */
 	unsigned skipped_event_line;      /* A skipped line resembles an event or a record. */
 	unsigned last_skipped_line;       /* In a log or in history.txt. */

@@ -22,6 +22,7 @@ const char *const field_warning_ids[FIELD_WARNINGS] = {
 	[FIELDS_NUMBERED_OPERATION] = "numbered-operation",
 	[FIELDS_AMBIGUOUS_COMMA] = "ambiguous-comma",
 	[FIELDS_ENVELOPE] = "enclosing-object",
+	[FIELDS_TIME_UNIT] = "assumed-time-unit",
 };
 
 /* Keeps the first report. A line of 0 reports nothing. */
@@ -174,6 +175,21 @@ static void report_ignored_version(const struct recording *recording, struct tro
 	report(warning, fields->unrecognized_line, text);
 }
 
+/* Only leases and the final polls of watches depend on the unit of time. */
+static void report_time_unit(const struct recording *recording, struct trouble *warning)
+{
+	for (uint32_t i = 0; i < recording->count; i++) {
+		const struct recorded_call *call = &recording->calls[i];
+
+		if (call->invoked_time != INT64_MIN &&
+		    (recorded_call_is(recording, call, "acquire") ||
+		     (call->final && recorded_call_is(recording, call, "poll"))))
+			report(warning, call->invoked_line,
+			       "reading the times as nanoseconds, or as seconds if one has a "
+			       "fraction; in another unit, the verdict may be wrong");
+	}
+}
+
 bool fields_check(const struct recording *recording, const struct subject *subject,
 		  struct trouble warnings[FIELD_WARNINGS], struct trouble *error)
 {
@@ -191,6 +207,9 @@ bool fields_check(const struct recording *recording, const struct subject *subje
 		append_unrecognized(error, "; unrecognized fields: ", fields);
 		return false;
 	}
+	if (subject->workload && subject->workload->needs_name && !fields->is_simulated &&
+	    !fields->has_dates)
+		report_time_unit(recording, &warnings[FIELDS_TIME_UNIT]);
 	if (subject->model)
 		report_ignored_version(recording, &warnings[FIELDS_UNRECOGNIZED]);
 	if (fields->unrecognized_count)

@@ -211,13 +211,17 @@ static bool find_start(struct file_check *checked, const struct file_check_optio
 	return true;
 }
 
-/* The user may have given the wrong model, so the error names the detected one. */
+/* The user may have given the wrong model, so the error names the detected one. Detection is no
+ * evidence against a model that it never selects. */
 static bool fail_operation(const struct file_check *checked, struct file_check_error *error)
 {
 	struct subject guess = {.name = NULL};
 	struct trouble no_guess;
+	const struct workload_checker *checker = checked->subject.workload;
 
-	subject_guess(&checked->recording, &guess, &no_guess);
+	if (!checker || !checker->needs_name ||
+	    !workload_checker_fits(checker, &checked->recording))
+		subject_guess(&checked->recording, &guess, &no_guess);
 	error->detected = guess.name;
 	return fail(error, FILE_CHECK_INVALID_OPERATION);
 }

@@ -281,6 +281,7 @@ static struct recorded_call *asked_by(struct pairing *pairing, const struct even
 		if (open)
 			return &calls[open - 1];
 	}
+	pairing->recording->lacks_invocations = !pairing->recording->count;
 	wrong_process(pairing, event, "completes an operation that was not invoked", 0);
 	return NULL;
 }

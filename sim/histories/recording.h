@@ -62,6 +62,7 @@ struct recording {
 	uint32_t most_open;     /* at one time, those of unknown outcome not counted */
 	uint32_t backwards;     /* events whose time is less than that of the one before */
 	bool by_time;           /* not the order of the file, but that of its times counts */
+	bool lacks_invocations; /* A completion precedes every invocation. */
 	uint32_t came_back;     /* questions of a process whose last outcome was unknown */
 	uint32_t strange;       /* lines of a log that are not the history's */
 	unsigned backwards_line; /* Of the first event that `backwards` counts. */

@@ -3,6 +3,8 @@
  * a model server, on which a naive comparison of all pairs of operations is the oracle.
  */
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
+#include "sim/histories/fields.h"
 #include "sim/histories/workloads/checker.h"
 #include "tests/tests.h"
 
@@ -123,6 +125,71 @@ static void a_malformed_operation_is_an_error(void)
 	EXPECT("{:process 0 :type :invoke :f :read}", "each event needs a \"time\"");
 }
 
+static void an_invocation_may_name_the_owner(void)
+{
+#define OTHER_LOCK CALL(1050, 1, ok, acquire, "{:lock 1 :owner 3 :ttl 1100}", GOT(3, 1))
+	EXPECT(FIRST CALL(1100, 7, ok, release, WANT(1), "{:held true}") GRANT(1200, 2, 6),
+	       "valid");
+	EXPECT(FIRST CALL(1900, 7, ok, renew, WANT(1), "{:held true}") GRANT(2200, 2, 6),
+	       "overlap");
+	EXPECT(FIRST OTHER_LOCK CALL(1100, 1, info, release, WANT(1), "nil") GRANT(1200, 2, 6),
+	       "valid");
+	EXPECT(FIRST OTHER_LOCK CALL(1100, 1, info, release, WANT(1), "nil") READ(1200, 1 nil),
+	       "expired-early");
+	EXPECT(FIRST CALL(1100, 1, ok, renew, WANT(1), "nil"), "needs a boolean");
+	EXPECT(FIRST CALL(1100, 1, ok, release, WANT(1), WANT(1)), "needs a boolean");
+	EXPECT(FIRST CALL(1100, 1, ok, release, "nil", "nil"), "of an earlier acquire");
+	EXPECT(FIRST CALL(1100, 1, info, release, "{:lock 0}", "nil"), "of an earlier acquire");
+	EXPECT(FIRST CALL(1100, 1, info, release, "{:lock 1 :owner 1}", "nil"),
+	       "of an earlier acquire");
+}
+
+static void a_lost_renewal_counts_for_each_possible_hold(void)
+{
+#define MAYBE_SECOND CALL(1000, 1, info, acquire, WANT(2), "nil")
+	EXPECT(FIRST MAYBE_SECOND LOST(1000, 1, renew) READ(1000, 1) READ(8111, 1), "valid");
+	EXPECT(FIRST MAYBE_SECOND LOST(1000, 1, renew) READ(2000, 2) READ(9111, 2), "valid");
+	EXPECT(FIRST LOST(1000, 1, renew) MAYBE_SECOND READ(2000, 2) READ(5556, 2), "never-ends");
+}
+
+/* A lease is held for 50 s. `format` writes a number of seconds as a time. */
+static void expect_with_times(const char *format, const char *verdict, bool warns)
+{
+	static const int seconds[] = {1, 2, 51};
+	struct trouble warnings[FIELD_WARNINGS], error;
+	struct recording recording;
+	struct subject subject;
+	struct text text = {0};
+
+	for (int i = 0; i < 6; i++) {
+		text_add(&text, "{:process 0 :type :%s :f :%s :value %s :time ",
+			 i % 2 ? "ok" : "invoke", i < 2 ? "acquire" : "read",
+			 i == 0   ? WANT(1)
+			 : i == 1 ? GOT(1, 1)
+				  : "{:holders [1]}");
+		text_add(&text, format, seconds[i / 2]);
+		text_add(&text, "}\n");
+	}
+	EXPECT(text.bytes, verdict);
+	CU_ASSERT(recording_read(&recording, FORMAT_EDN, text.bytes, text.size));
+	CU_ASSERT(subject_named("locks", &subject));
+	CU_ASSERT(fields_check(&recording, &subject, warnings, &error));
+	EQUAL(warnings[FIELDS_TIME_UNIT].line != 0, warns);
+	recording_free(&recording);
+	free(text.bytes);
+}
+
+static void the_unit_of_time_is_never_guessed_silently(void)
+{
+	expect_with_times("%d", "another unit", true);
+	expect_with_times("17000000%02d000", "another unit", true);
+	expect_with_times("%d000000", "another unit", true);
+	expect_with_times("17000000%02d000000000", "never-ends", true);
+	expect_with_times("17000000%02d.5", "never-ends", true);
+	expect_with_times("%d000000000 :ordeal_history 1", "never-ends", false);
+	expect_with_times("\"2025-03-01T12:00:%02dZ\"", "never-ends", false);
+}
+
 /* ---- Random histories of one lock. A tick is 10 ms, and has one event. ----------------------- */
 
 enum { ACQUIRE, RENEW, RELEASE, READ };
@@ -141,6 +208,7 @@ struct server {
 	int count, open[CLIENTS], hold[CLIENTS];
 	int holder, previous, deadline, tokens;
 	unsigned mistakes; /* Out of 1,000 requests. */
+	bool names_owners; /* The invocations of renewals and releases do. */
 	FILE *out;
 };
 
@@ -200,8 +268,10 @@ static void write_event(struct server *server, const struct call *call, const ch
 	else if (ok && call->owner)
 		fprintf(server->out, "{:owner %d :held %s}}\n", call->owner,
 			call->held ? "true" : "false");
+	else if (server->names_owners && call->owner)
+		fprintf(server->out, "{:owner %d}}\n", call->owner);
 	else
-		fprintf(server->out, "nil}\n");
+		fprintf(server->out, "nil :ordeal_history 1}\n");
 }
 
 /* Invokes, executes or completes an operation. One without a response may be executed later. */
@@ -275,7 +345,8 @@ static bool may_release(const struct server *server, const struct call *release,
 {
 	const struct call *acquire = &server->calls[owner];
 
-	if (release->operation != RELEASE || release->returned != NEVER)
+	if (release->operation != RELEASE || release->returned != NEVER ||
+	    (server->names_owners && release->owner))
 		return release->operation == RELEASE && release->owner == owner;
 	FOR_CALLS(call)
 	if (is_grant(call) && call->client == release->client && call > acquire && call < release)
@@ -337,7 +408,9 @@ static void the_checker_agrees_with_the_oracle(void)
 	unsigned violated = 0;
 
 	for (unsigned seed = 0; seed < seeds; seed++) {
-		struct server server = {.random = seed, .mistakes = seed % 2 ? 12 : 0};
+		struct server server = {.random = seed,
+					.mistakes = seed % 2 ? 12 : 0,
+					.names_owners = seed % 4 >= 2};
 		char *text = NULL;
 		size_t size = 0;
 
@@ -365,6 +438,10 @@ CU_TestInfo lock_checker_tests[] = {
 	{"a lease ends in a stable cluster", a_lease_ends_in_a_stable_cluster},
 	{"holders and tokens follow the grants", holders_and_tokens_follow_the_grants},
 	{"a malformed operation is an error", a_malformed_operation_is_an_error},
+	{"an invocation may name the owner", an_invocation_may_name_the_owner},
+	{"a lost renewal counts for each possible hold",
+	 a_lost_renewal_counts_for_each_possible_hold},
+	{"the unit of time is never guessed silently", the_unit_of_time_is_never_guessed_silently},
 	{"the checker agrees with a naive oracle on random histories",
 	 the_checker_agrees_with_the_oracle},
 	CU_TEST_INFO_NULL,

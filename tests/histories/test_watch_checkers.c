@@ -81,6 +81,13 @@ static void revisions_order_the_operations(void)
 		{"revisions",
 		 UNKNOWN(1, write, "[[1 8]]") CHANGE(delete, "[[1 nil]]", 2) READ(3, 8, 3), 1,
 		 "despite no earlier write"},
+		{"revisions", CALL(ok, write, "[[1 7]]", "{:revision 2 :changes []}"), 2,
+		 "the argument's pairs"},
+		{"revisions", CALL(ok, write, "[[1 7]]", "{:revision 2 :changes [[1 8]]}"), 2,
+		 "the argument's pairs"},
+		{"revisions", CALL(ok, write, "[[1 7]]", "{:revision 2 :changes [[1 7] [2 nil]]}"),
+		 2, "the argument's pairs"},
+		{"revisions", EVENT(0, ok, read, "1", ""), 2, "needs an event of the type invoke"},
 		{"revisions", WRITE(7, 2) WRITE(7, 3), 2, "the same value twice"},
 		{"revisions", CALL(ok, write, "[[1 7]]", "3"), 2, "must have \"revision\""},
 		{"revisions", CALL(ok, write, "7", "7"), 2, "a list of [key, integer or nil]"},
@@ -95,7 +102,9 @@ static void watches_keep_their_promises(void)
 #define COMPACT(n) CALL(ok, compact, "nil", #n)
 #define DELIVERY   WRITE(9, 20) POLL(19, EVENTS("[20 1 9]"))
 	static const struct example examples[] = {
-		{"watches", BATCH POLL(1, EVENTS("[2 2 7] [2 1 7]")), 1, "watch-out-of-order"},
+		{"watches", BATCH POLL(1, EVENTS("[2 2 7] [2 1 7]")), 0, ": valid"},
+		{"watches", BATCH POLL(1, EVENTS("[2 2 7] [2 1 7] [2 2 7]")), 1,
+		 "watch-out-of-order"},
 		{"watches", BATCH POLL(1, EVENTS("[2 1 7]")) POLL(2, EVENTS("[2 2 7]")), 1,
 		 "a part of a revision"},
 		{"watches", UNKNOWN(1, batch, "[[1 7] [2 7]]") POLL(1, EVENTS("[2 1 7]")), 1,
@@ -251,7 +260,17 @@ static int spoil_events(struct true_event *events, int count)
 	return count;
 }
 
-/* A poll is right if it has a prefix of the true events, and each notification ends a revision. */
+static bool has_event(const struct true_event *events, int count, struct true_event event)
+{
+	for (int i = 0; i < count; i++)
+		if (events[i].revision == event.revision && events[i].key == event.key &&
+		    events[i].value == event.value)
+			return true;
+	return false;
+}
+
+/* A poll is right if it has a prefix of the true events, and each notification ends a revision. The
+ * order within a revision is free. */
 static bool is_right(const struct true_event *events, int count, const struct true_event *truth,
 		     int true_count)
 {
@@ -260,9 +279,8 @@ static bool is_right(const struct true_event *events, int count, const struct tr
 
 		if (is_inside && (i == count || events[i].starts_notification))
 			return false;
-		if (i < count &&
-		    (i >= true_count || events[i].revision != truth[i].revision ||
-		     events[i].key != truth[i].key || events[i].value != truth[i].value))
+		if (i < count && (i >= true_count || events[i].revision != truth[i].revision ||
+				  !has_event(events, count, truth[i])))
 			return false;
 	}
 	return true;

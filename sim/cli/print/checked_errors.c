@@ -54,6 +54,10 @@ static int refuse_recording(const struct file_check *checked,
 		complain_of("%s: no event was found; for the accepted formats, run: ordeal list "
 			    "formats",
 			    checked->path);
+	if (recording->lacks_invocations)
+		complain_of("%s: each operation needs an event of the type invoke before its "
+			    "completion, at every --level",
+			    checked->path);
 	if (recording->backwards && options->order != FILE_ORDER_TIME)
 		complain_of("%s: the timestamps are not in ascending order; to sort the events by "
 			    "them, pass --order time",

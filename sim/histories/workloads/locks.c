@@ -23,7 +23,9 @@ enum { LOCKS_MAX = 1024, NS_PER_MS = 1000000, TTL_MS_MAX = 86400000 };
 enum { SLOWEST_RATE = 90, FASTEST_RATE = 110, FASTEST_FAULTY_RATE = 190 };
 /* A stable cluster ends a lease within this many TTLs, milliseconds and response times. */
 enum { EXPIRY_TTLS = 2, EXPIRY_MS = 1000, EXPIRY_LATENCIES = 4 };
-#define TIME_MAX (INT64_MAX / 16) /* It keeps sums of times in range. */
+/* A history whose length and response times are below these is not in nanoseconds. */
+enum { PLAUSIBLE_LENGTH_NS = 100 * NS_PER_MS, PLAUSIBLE_RESPONSE_NS = 50000 };
+#define TIME_MAX (INT64_MAX / 2) /* The year 2116. It keeps sums of times in range. */
 
 struct hold {
 	const struct recorded_call *acquire, *known, *ended;
@@ -32,12 +34,15 @@ struct hold {
 	const struct hold *floor; /* The lock's `highest` at the invocation of its acquire. */
 	struct hold *next_open;
 	struct hold *fallback; /* If its acquire has no result: the client's hold until then. */
+	struct hold *oldest;   /* The last of its fallbacks, or itself. */
 	int64_t lock, owner, token, ttl_ms;
 	bool granted;        /* Its acquire has succeeded. */
 	int64_t valid_until; /* The lease certainly lasts until this time, unless it is released. */
 	int64_t released_at; /* The invocation of the first release that may have taken effect. */
 	int64_t touched_at;  /* No request with a known outcome restarts its TTL after this time. */
-	uint32_t unknown_requests; /* Each may restart its TTL once, at any time. */
+	/* Each request without a result may restart its TTL once, at any time. Those that name no
+	 * owner are counted in `oldest`, which had counted `unnamed_before` at this acquire. */
+	uint32_t unknown_requests, unnamed_requests, unnamed_before;
 };
 
 struct lock {
@@ -64,6 +69,8 @@ struct locks_check {
 	struct hold **of_client; /* By the number in `clients`: the latest hold that it may have. */
 	struct lock locks[LOCKS_MAX];
 	struct stability stability;
+	uint32_t past_faults; /* The number of faults before the latest acquire or renewal. */
+	int past_drifts;      /* The clock drifts that are active after those. */
 	int64_t longest_ttl_ms;
 	const struct hold *remaining; /* It is in the latest final read, and may still expire. */
 	uint64_t answered, granted;   /* Acquires. */
@@ -90,6 +97,14 @@ static struct hold *hold_of(const struct locks_check *state, const struct datum 
 
 	assert(state->holds);
 	return number ? &state->holds[number] : NULL;
+}
+
+/* Returns the hold that a renewal or a release names, or NULL. */
+static struct hold *target_of(const struct locks_check *state, const struct recorded_call *call)
+{
+	const struct datum *owner = record_member(&call->asked, "owner");
+
+	return hold_of(state, owner ? owner : record_member(&call->told, "owner"));
 }
 
 static bool read_acquire(struct locks_check *state, const struct recorded_call *call)
@@ -120,6 +135,35 @@ static bool read_acquire(struct locks_check *state, const struct recorded_call *
 	return true;
 }
 
+static bool contradicts(const struct datum *map, const char *name, int64_t expected)
+{
+	int64_t number;
+
+	return record_member(map, name) && !number_in(map, name, expected, expected, &number);
+}
+
+/* Only in Ordeal's histories does a success without an owner mean that nothing was sent. */
+static bool read_update(struct locks_check *state, const struct recorded_call *call)
+{
+	const struct hold *hold = target_of(state, call);
+	const struct datum *held = record_member(&call->told, "held");
+	const bool is_ok = call->answer == ANSWER_OK;
+
+	if (hold ? contradicts(&call->asked, "lock", hold->lock) ||
+			    contradicts(&call->told, "owner", hold->owner)
+		 : call->asked.kind != DATUM_NIL ||
+			    (is_ok && (call->told.kind != DATUM_NIL ||
+				       !state->check->recording->fields.is_simulated)))
+		return workload_malformed(
+			state->check, call, false,
+			"the argument needs the \"lock\" and \"owner\" of an earlier acquire");
+	return !is_ok || !hold ||
+	       (held && (held->kind == DATUM_TRUE || held->kind == DATUM_FALSE)) ||
+	       workload_malformed(
+		       state->check, call, true,
+		       "the result needs a boolean \"held\": whether the owner had the lock");
+}
+
 static bool is_time(int64_t time)
 {
 	return time >= 0 && time <= TIME_MAX;
@@ -129,28 +173,39 @@ static bool read_call(struct locks_check *state, const struct recorded_call *cal
 {
 	const unsigned operation = workload_operation(state->check, call);
 	const struct datum *holders = record_member(&call->told, "holders");
-	const struct datum *held = record_member(&call->told, "held");
 
 	if (!is_time(call->invoked_time) ||
 	    (call->answer == ANSWER_OK && !is_time(call->returned_time)))
 		return workload_malformed(state->check, call, is_time(call->invoked_time),
-					  "each event needs a \"time\" in nanoseconds since the "
-					  "start of the test");
+					  "each event needs a \"time\" from 0 to 2^62 nanoseconds");
 	if (operation == ACQUIRE)
 		return read_acquire(state, call);
-	if (call->answer != ANSWER_OK)
-		return true;
-	if (operation == READ)
-		return (holders && holders->kind == DATUM_LIST && holders->size <= LOCKS_MAX) ||
-		       workload_malformed(state->check, call, true,
-					  "the result of a read needs \"holders\": an owner or "
-					  "null for each lock");
-	return call->told.kind == DATUM_NIL ||
-	       (held && (held->kind == DATUM_TRUE || held->kind == DATUM_FALSE) &&
-		hold_of(state, record_member(&call->told, "owner"))) ||
-	       workload_malformed(state->check, call, true,
-				  "this result must be null, or have a boolean \"held\" and the "
-				  "\"owner\" of an earlier acquire");
+	if (operation != READ)
+		return read_update(state, call);
+	return call->answer != ANSWER_OK ||
+	       (holders && holders->kind == DATUM_LIST && holders->size <= LOCKS_MAX) ||
+	       workload_malformed(
+		       state->check, call, true,
+		       "the result of a read needs \"holders\": an owner or null for each lock");
+}
+
+static bool check_time_unit(struct workload_check *check)
+{
+	const struct recording *recording = check->recording;
+
+	for (uint32_t i = 0; i < recording->count; i++) {
+		const struct recorded_call *call = &recording->calls[i];
+
+		if (call->invoked_time - recording->calls->invoked_time >= PLAUSIBLE_LENGTH_NS ||
+		    (call->answer == ANSWER_OK &&
+		     call->returned_time - call->invoked_time >= PLAUSIBLE_RESPONSE_NS))
+			return true;
+	}
+	return recording->ok < 2 || recording->fields.is_simulated || recording->fields.has_dates ||
+	       workload_malformed(
+		       check, recording->calls, false,
+		       "\"time\" seems to have another unit: the history lasts less than 0.1 s; "
+		       "accepted: integer nanoseconds, or seconds with a fraction");
 }
 
 static struct hold **client_slot(struct locks_check *state, const struct recorded_call *call)
@@ -181,13 +236,19 @@ static int64_t later(int64_t a, int64_t b)
 }
 
 /* Returns the earliest time at which a server may end a lease whose TTL began after `start`. */
-static int64_t earliest_expiry(const struct recording *recording, int64_t start, int64_t ttl_ms)
+static int64_t earliest_expiry(struct locks_check *state, int64_t start, int64_t ttl_ms)
 {
+	const struct recording *recording = state->check->recording;
 	int64_t end = start + ttl_ms * NS_PER_MS * 100 / FASTEST_RATE;
 	const int64_t faulty_end = start + ttl_ms * NS_PER_MS * 100 / FASTEST_FAULTY_RATE;
-	int drifts = 0; /* Those that may be active between `start` and `end`. */
 
-	for (uint32_t i = 0; i < recording->disturbance_count; i++) {
+	if (state->past_faults && recording->disturbances[state->past_faults - 1].time >= start) {
+		state->past_faults = 0; /* The times contradict the order of the file. */
+		state->past_drifts = 0;
+	}
+	int drifts = state->past_drifts; /* Those that may be active between `start` and `end`. */
+
+	for (uint32_t i = state->past_faults; i < recording->disturbance_count; i++) {
 		const struct disturbance *fault = &recording->disturbances[i];
 
 		if (fault->time > end)
@@ -196,6 +257,10 @@ static int64_t earliest_expiry(const struct recording *recording, int64_t start,
 			end = fault->time;
 		else if (datum_says(&fault->name, "clock_drift"))
 			drifts += !datum_says(&fault->phase, "end") ? 1 : -(fault->time < start);
+		if (i == state->past_faults && fault->time < start) {
+			state->past_faults++;
+			state->past_drifts = drifts;
+		}
 	}
 	return drifts > 0 ? earlier(end, faulty_end) : end;
 }
@@ -203,7 +268,7 @@ static int64_t earliest_expiry(const struct recording *recording, int64_t start,
 /* The TTL of a successful acquire or renewal begins between its invocation and its response. */
 static void extend(struct locks_check *state, struct hold *hold, const struct recorded_call *call)
 {
-	int64_t until = earliest_expiry(state->check->recording, call->invoked_time, hold->ttl_ms);
+	int64_t until = earliest_expiry(state, call->invoked_time, hold->ttl_ms);
 
 	hold->renewed = call;
 	hold->touched_at = later(hold->touched_at, call->returned_time);
@@ -249,7 +314,8 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 	const int64_t ttl_ms = hold->granted ? hold->ttl_ms
 					     : later(hold->ttl_ms, state->longest_ttl_ms);
 	const int64_t limit = (EXPIRY_TTLS * ttl_ms + EXPIRY_MS) * NS_PER_MS * 100 / SLOWEST_RATE +
-			      EXPIRY_LATENCIES * stability->slowest;
+			      EXPIRY_LATENCIES *
+				      earlier(stability->slowest, TIME_MAX / EXPIRY_LATENCIES);
 	struct workload_violation *violation;
 
 	if (stability->jumped > hold->renewed->invoked)
@@ -260,8 +326,10 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 		return;
 	const int64_t idle = read->invoked_time -
 			     later(hold->touched_at, stability->since->returned_time);
+	const int64_t restarts = hold->unknown_requests + hold->oldest->unnamed_requests -
+				 hold->unnamed_before;
 
-	if (idle / ((int64_t)hold->unknown_requests + 1) > limit &&
+	if (idle / (restarts + 1) > limit &&
 	    (violation = workload_report(state->check, WORKLOAD_NEVER_ENDS, read, hold->renewed)))
 		workload_describe(violation,
 				  "owner %" PRId64 " still held lock %" PRId64 " after %" PRId64
@@ -384,12 +452,6 @@ static void on_fault(struct stability *stability, const struct disturbance *faul
 		stability->faults--;
 }
 
-/* Returns the hold of a successful renewal or release, or NULL if its client had none. */
-static struct hold *target_of(struct locks_check *state, const struct recorded_call *call)
-{
-	return hold_of(state, record_member(&call->told, "owner"));
-}
-
 static void on_acquiring(struct locks_check *state, const struct recorded_call *call)
 {
 	struct hold *hold = hold_of(state, record_member(&call->asked, "owner"));
@@ -400,6 +462,8 @@ static void on_acquiring(struct locks_check *state, const struct recorded_call *
 		extend(state, hold, call);
 	if (call->answer == ANSWER_UNKNOWN)
 		hold->fallback = *latest;
+	hold->oldest = hold->fallback ? hold->fallback->oldest : hold;
+	hold->unnamed_before = hold->oldest->unnamed_requests;
 	if (call->answer == ANSWER_UNKNOWN || hold->granted)
 		*latest = hold;
 }
@@ -419,6 +483,23 @@ static void on_updating(struct locks_check *state, const struct recorded_call *c
 		extend(state, hold, call);
 }
 
+/* A request without an owner or a result may be for the client's latest hold or any fallback. Only
+ * the first release of a hold matters, so a release removes the links that it follows. */
+static void on_unnamed_update(struct locks_check *state, const struct recorded_call *call)
+{
+	struct hold *hold = *client_slot(state, call);
+
+	if (hold)
+		hold->oldest->unnamed_requests++;
+	if (workload_operation(state->check, call) != RELEASE || call->answer == ANSWER_FAIL)
+		return;
+	for (struct hold *next; hold; hold = next) {
+		hold->released_at = earlier(hold->released_at, call->invoked_time);
+		next = hold->fallback;
+		hold->fallback = NULL;
+	}
+}
+
 /* A request may take effect as soon as it is invoked, so this looks ahead at its outcome. */
 static void on_invocation(struct locks_check *state, const struct recorded_call *call)
 {
@@ -428,11 +509,10 @@ static void on_invocation(struct locks_check *state, const struct recorded_call 
 		disturb(&state->stability, call->invoked);
 	if (operation == ACQUIRE)
 		on_acquiring(state, call);
-	else if (operation != READ && call->answer != ANSWER_OK)
-		for (struct hold *hold = *client_slot(state, call); hold; hold = hold->fallback)
-			on_updating(state, call, hold);
 	else if (operation != READ && target_of(state, call))
 		on_updating(state, call, target_of(state, call));
+	else if (operation != READ && call->answer != ANSWER_OK)
+		on_unnamed_update(state, call);
 }
 
 static void on_acquired(struct locks_check *state, const struct recorded_call *call)
@@ -597,6 +677,7 @@ static bool check_locks(struct workload_check *check)
 	state->of_client = array_new(count + 1, sizeof(struct hold *));
 	for (size_t i = 0; valid && i < count; i++)
 		valid = read_call(state, &check->recording->calls[i]);
+	valid = valid && check_time_unit(check);
 	if (valid) {
 		replay(state);
 		conclude(state);

@@ -219,6 +219,20 @@ static struct change change_of_pair(const struct datum *pair, int64_t revision,
 	return (struct change){revision, pair->items[0].number, &pair->items[1], call, call};
 }
 
+/* Returns whether `all` has each pair of `some`. Deletions count only if `with_deletions`. */
+static bool includes(const struct datum *all, const struct datum *some, bool with_deletions)
+{
+	for (uint32_t i = 0; i < some->size; i++) {
+		bool found = !with_deletions && some->items[i].items[1].kind == DATUM_NIL;
+
+		for (uint32_t n = 0; !found && n < all->size; n++)
+			found = datum_equal(&some->items[i], &all->items[(i + n) % all->size]);
+		if (!found)
+			return false;
+	}
+	return true;
+}
+
 static bool read_write(struct revisions *revisions, const struct recorded_call *call)
 {
 	static const char expectation[] = "the argument must be a list of [key, integer or nil]";
@@ -237,9 +251,11 @@ static bool read_write(struct revisions *revisions, const struct recorded_call *
 	}
 	if (call->answer != ANSWER_OK)
 		return true;
-	if (!read_number(&call->told, "revision", &revision) || !are_tuples(changes, 1))
+	if (!read_number(&call->told, "revision", &revision) || !are_tuples(changes, 1) ||
+	    !includes(&call->asked, changes, true) || !includes(changes, &call->asked, false))
 		return workload_malformed(revisions->check, call, true,
-					  "the result must have \"revision\" and \"changes\"");
+					  "the result must have \"revision\" and \"changes\": the "
+					  "argument's pairs, except deletions of absent keys");
 	note_revision(revisions, call, revision);
 	for (uint32_t i = 0; i < changes->size; i++)
 		add(&revisions->by_revision, change_of_pair(&changes->items[i], revision, call));

@@ -97,20 +97,6 @@ static size_t index_of(const struct revisions *revisions, const struct change *e
 	return SIZE_MAX;
 }
 
-/* Returns the index of the event's key in the request of its writer, or -1 if that is unknown. */
-static int64_t place_in_request(const struct revisions *revisions, const struct change *event)
-{
-	size_t index = index_of(revisions, event);
-	const struct recorded_call *writer = index == SIZE_MAX
-						     ? NULL
-						     : revisions->by_revision.items[index].writer;
-
-	for (uint32_t i = 0; writer && i < writer->asked.size; i++)
-		if (writer->asked.items[i].items[0].number == event->key)
-			return i;
-	return -1;
-}
-
 static bool has_key(const struct datum *events, size_t count, int64_t key)
 {
 	for (size_t i = 0; i < count; i++)
@@ -119,12 +105,11 @@ static bool has_key(const struct datum *events, size_t count, int64_t key)
 	return false;
 }
 
-/* The `count` events have one revision, which follows the cursor. */
+/* The `count` events have one revision, which follows the cursor. They may have any order. */
 static void check_whole_revision(struct cursor *cursor, const struct datum *events, size_t count)
 {
 	const struct revisions *revisions = &cursor->watches->revisions;
 	const int64_t revision = revisions_read_event(events, NULL).revision;
-	int64_t previous_place = -1;
 	struct workload_violation *violation;
 
 	assert(revision > cursor->poll.after);
@@ -132,11 +117,9 @@ static void check_whole_revision(struct cursor *cursor, const struct datum *even
 	cursor->poll.after = revision;
 	for (size_t i = 0; i < count; i++) {
 		const struct change event = revisions_read_event(&events[i], NULL);
-		int64_t place = place_in_request(revisions, &event);
 
-		if (has_key(events, i, event.key) || (place >= 0 && place < previous_place))
+		if (has_key(events, i, event.key))
 			report_order(cursor, &event);
-		previous_place = place;
 	}
 	for (size_t i = revisions_first_after(revisions, revision - 1);
 	     i < revisions_first_after(revisions, revision); i++) {
