@@ -263,7 +263,8 @@ static unsigned rank_of(const struct reading *reading, const struct word *word, 
 {
 	const bool is_homonym = is_one_of(word->text, " us min m d day second micro nano ");
 
-	if (!strcmp(word->text, "US") && (word->is_bracketed || reading->has_lower_case))
+	if ((word->is_counted && word->is_bracketed) ||
+	    (!strcmp(word->text, "US") && (word->is_bracketed || reading->has_lower_case)))
 		return RANK_HOMONYM;
 	if (!is_placed || word->is_counted)
 		return (is_homonym ? RANK_HOMONYM : RANK_ELSEWHERE) +
@@ -305,7 +306,8 @@ static void take_unit(struct reading *reading, const struct word *word, int64_t 
 
 	choose_unit(&reading->heading.time, &reading->time_rank, unit, rank, false);
 	rank = rank_of(reading, word, is_last);
-	unit.is_doubtful |= rank < RANK_ELSEWHERE;
+	unit.is_doubtful |= rank < RANK_ELSEWHERE ||
+			    (word->is_bracketed && !is_last && next->meaning.kind == WORD_UNKNOWN);
 	if (length <= TABLE_SECOND && (is_last || word->is_bracketed ||
 				       !is_one_of(word->text, " s us ns second micro nano ")))
 		choose_unit(&reading->heading.duration, &reading->duration_rank, unit, rank, true);

@@ -599,6 +599,8 @@ static void only_a_doubtful_unit_gives_a_warning(void)
 	expect_samples("us_east_1_ms\n1\n", 1e6, "");
 	expect_samples("latency_ns_lookup_us\n1\n", 1e3, "");
 	expect_samples("rtt_ns (ms)\n1\n", 1e6, "also says ns");
+	expect_samples("rtt_ms_client (1 s interval)\n1\n", 1e6, "");
+	expect_samples("RTT (MS SQL)\n1\n", 1e6, "in ms");
 	expect_samples("RTT (US)\n1\n", 1e3, "in us");
 	expect_samples("RTT (1 s interval)\n1\n", 1e9, "in s");
 	expect_samples("RTT (us-east-1)\n1\n", 0, "");
