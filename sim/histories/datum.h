@@ -41,6 +41,11 @@ static inline struct datum datum_of_text(enum datum_kind kind, const char *text,
 	return (struct datum){.kind = (uint8_t)kind, .size = (uint32_t)size, .text = text};
 }
 
+static inline bool datum_is_list(const struct datum *datum, uint32_t size)
+{
+	return datum->kind == DATUM_LIST && datum->size == size;
+}
+
 /* Memory that is freed as a whole. A pool that is all zero is empty. */
 struct pool {
 	struct block *blocks;

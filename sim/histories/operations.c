@@ -317,11 +317,6 @@ static bool take_call(struct conversion *conversion, const struct recorded_call 
 
 /* ---- All of them ----------------------------------------------------------------------------- */
 
-static bool is_list_of(const struct datum *datum, uint32_t size)
-{
-	return datum->kind == DATUM_LIST && datum->size == size;
-}
-
 static bool is_cas(const struct recording *recording, const struct recorded_call *call)
 {
 	return call->name && datum_says(&recording->operations.data[call->name - 1], "cas");
@@ -329,7 +324,7 @@ static bool is_cas(const struct recording *recording, const struct recorded_call
 
 static void nest_cas(struct pool *pool, struct datum *value)
 {
-	if (!is_list_of(value, 3))
+	if (!datum_is_list(value, 3))
 		return;
 	struct datum *pair = pool_take(pool, 2 * sizeof(*pair));
 
@@ -343,7 +338,7 @@ void operations_nest_cas(struct recording *recording)
 	struct recorded_call *calls = recording->calls;
 
 	for (uint32_t i = 0; i < recording->count; i++)
-		if (!is_list_of(&calls[i].asked, is_cas(recording, &calls[i]) ? 3 : 2))
+		if (!datum_is_list(&calls[i].asked, is_cas(recording, &calls[i]) ? 3 : 2))
 			return;
 	for (uint32_t i = 0; i < recording->count; i++) {
 		if (!is_cas(recording, &calls[i]))
@@ -369,7 +364,7 @@ bool keys_in_values(const struct recording *recording, const struct model *model
 		if (is_cas(recording, call)) {
 			bool keyed = asked->items[0].kind != DATUM_NIL &&
 				     asked->items[0].kind < DATUM_LIST &&
-				     is_list_of(&asked->items[1], 2);
+				     datum_is_list(&asked->items[1], 2);
 
 			keyed_cas |= keyed;
 			plain_cas |= !keyed;

@@ -6,16 +6,11 @@
 #include "sim/base/array.h"
 #include "sim/histories/subject.h"
 
-static bool is_list_of(const struct datum *datum, uint32_t size)
-{
-	return datum->kind == DATUM_LIST && datum->size == size;
-}
-
 /* ---- Reads without a value ------------------------------------------------------------------- */
 
 static bool is_short_read(const struct datum *micro)
 {
-	return is_list_of(micro, 2) &&
+	return datum_is_list(micro, 2) &&
 	       (datum_says(&micro->items[0], "r") || datum_says(&micro->items[0], "read"));
 }
 
@@ -65,7 +60,7 @@ static bool is_one_of(const struct recording *recording, const struct recorded_c
 
 static bool repeats_key(const struct recorded_call *call)
 {
-	return is_list_of(&call->told, 2) &&
+	return datum_is_list(&call->told, 2) &&
 	       datum_equal(&call->told.items[0], &call->asked.items[0]);
 }
 
@@ -104,7 +99,7 @@ static bool has_keys_in_pairs(const struct recording *recording)
 		const struct recorded_call *call = &recording->calls[i];
 		const bool needs_nil = is_one_of(recording, call, without_argument);
 
-		if (call->key || !is_list_of(&call->asked, 2) ||
+		if (call->key || !datum_is_list(&call->asked, 2) ||
 		    call->asked.items[0].kind == DATUM_NIL ||
 		    (needs_nil && call->asked.items[1].kind != DATUM_NIL) ||
 		    (call->answer == ANSWER_OK && call->told.kind >= DATUM_LIST &&

@@ -6,11 +6,6 @@
 
 #include "sim/base/array.h"
 
-static bool is_list_of(const struct datum *value, uint32_t size)
-{
-	return value->kind == DATUM_LIST && value->size == size;
-}
-
 /* Maelstrom writes the same key as 9 in some operations and as "9" in others. */
 static uint32_t key_number(struct kafka_log *log, const struct datum *key)
 {
@@ -65,7 +60,7 @@ static void append(struct kafka_log *log, struct kafka_entry entry)
 /* Returns the micro-operation [name ...] if it is the only one in `value`, or else NULL. */
 static const struct datum *only_part(const struct datum *value, const char *name)
 {
-	const struct datum *part = is_list_of(value, 1) ? &value->items[0] : NULL;
+	const struct datum *part = datum_is_list(value, 1) ? &value->items[0] : NULL;
 
 	return part && part->kind == DATUM_LIST && part->size && datum_says(&part->items[0], name)
 		       ? part
@@ -74,7 +69,7 @@ static const struct datum *only_part(const struct datum *value, const char *name
 
 static bool is_offset_and_message(const struct datum *pair)
 {
-	return is_list_of(pair, 2) && pair->items[0].kind == DATUM_NUMBER;
+	return datum_is_list(pair, 2) && pair->items[0].kind == DATUM_NUMBER;
 }
 
 static bool read_send(struct workload_check *check, struct kafka_log *log,
