@@ -359,6 +359,9 @@ static void limits_and_bad_settings_are_reported(void)
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), FELL_BACK));
 	EQUAL(shell("ORDEAL_SUPERVISOR=fast " RUN "s.yaml --seed 1"), 2);
 	CONTAINS(shell_err(), "in-process, ptrace");
+	write_server("dd if=/dev/zero of=data bs=8M count=1", "1s");
+	EQUAL(shell("ulimit -f 2001; " RUN "s.yaml --seed 1 --json"), 3);
+	CONTAINS(shell_out(), "ulimit -f");
 	shell_end();
 }
 

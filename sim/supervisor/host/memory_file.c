@@ -70,8 +70,15 @@ void memory_file_read(int fd, void *bytes, size_t size, int64_t offset)
 
 void memory_file_write(int fd, const void *bytes, size_t size, int64_t offset)
 {
-	if (call(SYS_pwrite64, fd, (uintptr_t)bytes, size, (uint64_t)offset) != (int64_t)size)
-		fail();
+	/* A short write sets no errno, but the next one does. */
+	for (size_t done = 0; done < size;) {
+		int64_t count = call(SYS_pwrite64, fd, (uintptr_t)bytes + done, size - done,
+				     (uint64_t)offset + done);
+
+		if (count <= 0)
+			fail();
+		done += (size_t)count;
+	}
 }
 
 void memory_file_resize(int fd, int64_t size)
