@@ -201,10 +201,10 @@ static void placeholders_are_expanded(void)
 	shell_begin();
 	write_scenario("echo ready; sleep 2", "  command: sh start\n  vars: {bin: /bin}",
 		       "cluster: {nodes: 1}\n"
-		       "faults: [{at: 1s, run: n1, command: '{{bin}}/echo {{node}}'}]");
+		       "faults: [{at: 1s, run: n1, command: '{{bin}}/echo {{node}} \"a > b\"'}]");
 	EQUAL(shell(RUN "--seed 1"), 1);
 	CONTAINS(shell_text(REPORT "report.md"), "inject: run n1\n");
-	CONTAINS(shell_text(REPORT "report.md"), "n1 runs: /bin/echo n1\n");
+	CONTAINS(shell_text(REPORT "report.md"), "n1 runs: /bin/echo n1 'a > b'\n");
 	CONTAINS(shell_text(REPORT "report.md"), "n1: echo succeeded\n");
 	EQUAL(shell("cd " REPORT " && grep -F '{{' report.md steps.txt log.txt run.sh"), 1);
 	shell_end();

@@ -6,7 +6,9 @@
 #include "sim/base/array.h"
 #include "sim/base/cut.h"
 #include "sim/base/encoding.h"
+#include "sim/base/memory.h"
 #include "sim/base/path.h"
+#include "sim/base/shell.h"
 #include "sim/faults/commands.h"
 #include "sim/results/report/parts.h"
 
@@ -195,8 +197,15 @@ static void describe_node_step(struct text *line, const json_t *step)
 		text_add(line, "runs:");
 	else
 		text_add(line, "%s", text_of(step, "text"));
+	struct text quoted = {0};
+	FILE *out = memory_checked(open_memstream(&quoted.bytes, &quoted.size));
+
 	for (size_t i = 0; i < json_array_size(words); i++)
-		text_add(line, " %s", json_string_value(json_array_get(words, i)));
+		shell_word(out, json_string_value(json_array_get(words, i)));
+	if (fclose(out) != 0)
+		out_of_memory();
+	text_add(line, "%s", quoted.bytes);
+	free(quoted.bytes);
 }
 
 static void write_step(FILE *out, const struct report *report, const json_t *operations,
