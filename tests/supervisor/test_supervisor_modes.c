@@ -362,6 +362,8 @@ static void limits_and_bad_settings_are_reported(void)
 	write_server("dd if=/dev/zero of=data bs=8M count=1", "1s");
 	EQUAL(shell("ulimit -f 2001; " RUN "s.yaml --seed 1 --json"), 3);
 	CONTAINS(shell_out(), "ulimit -f");
+	EQUAL(shell("ulimit -f 6001; " RUN "s.yaml --seed 1 --json"), 3);
+	CONTAINS(shell_out(), "ulimit -f");
 	shell_end();
 }
 

@@ -3,6 +3,7 @@
  * the seed decides whether another ready thread takes over.
  */
 #include <stdarg.h>
+#include <stdio.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -40,8 +41,10 @@ static void map_shared_memory(struct machine_state *state)
 	if (state->shared_fd >= 0 && !ftruncate(state->shared_fd, sizeof(*state->shared)))
 		memory = mmap(NULL, sizeof(*state->shared), PROT_READ | PROT_WRITE, MAP_SHARED,
 			      state->shared_fd, 0);
-	if (memory == MAP_FAILED)
+	if (memory == MAP_FAILED) {
+		perror("cannot create shared memory"); /* It may name a limit of the host. */
 		out_of_memory();
+	}
 	state->shared = memory;
 }
 
