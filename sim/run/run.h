@@ -6,6 +6,7 @@
 
 #include "sim/check/history/linearizability.h"
 #include "sim/check/history/serializability.h"
+#include "sim/external/mode.h"
 #include "sim/run/conditions.h"
 #include "sim/run/twin.h"
 #include "sim/scenario/scenario.h"
@@ -140,6 +141,10 @@ struct run_result {
 	bool has_stable_latencies;
 	nanoseconds stable_latencies[STABLE_LATENCIES];
 	struct conditions conditions;
+	enum supervisor_mode supervisor;
+	/* The in-process supervisor failed, and this is the result of a second execution under
+	 * ptrace. The callbacks of struct run_options have seen both executions. */
+	bool fell_back;
 };
 
 /* Runs it. The world stays as the run left it until the next one: results are read from there. */

@@ -70,7 +70,7 @@ static struct run_result run(const struct scenario *scenario, uint64_t seed, uin
 
 	run_scenario(theatre, scenario,
 		     &(struct run_options){.seed = seed, .events_max = events_max}, &result);
-	CU_ASSERT(!external_run_was_repeated());
+	CU_ASSERT(!result.fell_back);
 	return result;
 }
 
