@@ -192,7 +192,7 @@ static double seconds(nanoseconds time)
 }
 
 static void by_availability(const struct expectation *expect, const struct metrics *metrics,
-			    struct found *finding)
+			    bool is_selection, struct found *finding)
 {
 	double share = expect->outside_faults ? metrics->availability_outside
 					      : metrics->availability;
@@ -208,7 +208,7 @@ static void by_availability(const struct expectation *expect, const struct metri
 
 	finding->badness = -share;
 	/* The longest gap is measured only for all operations together. */
-	if (enough || *expect->operation || *expect->region)
+	if (enough || is_selection)
 		find(finding, enough ? MET : UNMET, "%s succeeded", percent_text(share, text));
 	else
 		find(finding, UNMET,
@@ -368,7 +368,7 @@ static void by_selection(const struct expectation *expect, const struct metrics 
 	if (expect->kind == EXPECT_LATENCY)
 		by_latency(expect, &metrics, finding);
 	else
-		by_availability(expect, &metrics, finding);
+		by_availability(expect, &metrics, true, finding);
 	snprintf(reason, sizeof(reason), "%s", finding->why);
 	find(finding, finding->outcome, "%s%s%s: %s",
 	     *expect->operation ? expect->operation : "operations", *expect->region ? " in " : "",
@@ -398,7 +398,7 @@ static void judge_expectation(const struct scenario *scenario, const struct expe
 		else if (expect->kind == EXPECT_LATENCY)
 			by_latency(expect, metrics, finding);
 		else
-			by_availability(expect, metrics, finding);
+			by_availability(expect, metrics, false, finding);
 		break;
 	case EXPECT_RECOVERS:
 		if (expect->after == AFTER_HEAL)
