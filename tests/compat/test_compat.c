@@ -9,7 +9,7 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-static const char *const releases[] = {"08a0b99", "417869f", "96aba79", "11997ba5"};
+static const char *const releases[] = {"08a0b99", "417869f", "96aba79", "11997ba5", "90c6f51d"};
 enum { RELEASES = sizeof(releases) / sizeof(releases[0]), LINE_SIZE = 1000 };
 enum {
 	FIRST_NUMBERED = 2
@@ -38,10 +38,12 @@ static void begin(void)
 	expect(0, "cp -R \"$HERE\"/tests/compat/samples/* .");
 }
 
-/* Calls `check` in a fresh folder for each numbered release, whose name is in the variable $R. */
+/* Calls `check` in a fresh folder for each numbered release, whose name is in the variable $R.
+ * The quick level takes only the latest. */
 static void for_numbered_releases(void (*check)(void))
 {
-	for (unsigned i = FIRST_NUMBERED; i < RELEASES; i++) {
+	for (unsigned i = by_level(RELEASES - 1, FIRST_NUMBERED, FIRST_NUMBERED); i < RELEASES;
+	     i++) {
 		setenv("R", releases[i], 1);
 		begin();
 		check();
@@ -118,7 +120,7 @@ static void layered_binary_of_08a0b99(void)
 static void binaries_of_numbered_releases(void)
 {
 	check_plugins("-I96aba79");
-	check_plugins("-I11997ba5");
+	check_plugins("-I11997ba5"); /* 90c6f51d has the same header. */
 }
 
 /* Builds the plug-ins that use installed helper files against the data directory `tree`. */
@@ -194,6 +196,44 @@ static void server_of_11997ba5(void)
 	shell_end();
 }
 
+/* With `directory: .`, `{{cwd}}` is the scenario's folder. */
+static void server_of_90c6f51d(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	expect(0, "tar -xzf 90c6f51d/plugins.tar.gz");
+	expect(0,
+	       "$ORDEAL run plugins/server.yaml --no-plots --set faults=[] --set run.duration=1s");
+	shell_end();
+}
+
+static void client_programs_run(void)
+{
+	static const char *const cases[][2] = {{"workload", "txn-list-append"},
+					       {"workload", "txn-rw-register"},
+					       {"workload", "g-set"},
+					       {"workload", "broadcast"},
+					       {"workload", "pn-counter"},
+					       {"workload", "kafka"},
+					       {"workload", "unique-ids"},
+					       {"workload", "echo"},
+					       {"lock", "locks"},
+					       {"watch", "revisions"},
+					       {"watch", "watches"}};
+
+	REQUIRE("supervisor");
+	begin();
+	expect(0, "tar -xzf 90c6f51d/programs.tar.gz --strip-components 1");
+	expect(0,
+	       "for c in *_server.c; do cc -D_GNU_SOURCE $c -ljansson -o ${c%%.c} || exit; done");
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		expect(0,
+		       "$ORDEAL run %s_server.yaml --set server.workload=%s "
+		       "--set run.duration=800ms --no-plots",
+		       cases[i][0], cases[i][1]);
+	shell_end();
+}
+
 /* ---- Scenarios, flags and names -------------------------------------------------------------- */
 
 static void scenarios_lint(void)
@@ -207,6 +247,7 @@ static void scenarios_lint(void)
 	expect(0, "$ORDEAL run 417869f/finding.yaml");
 	expect(0, "$ORDEAL run 96aba79/finding.yaml --no-plots");
 	expect(0, "$ORDEAL run 11997ba5/finding.yaml --no-plots");
+	expect(0, "$ORDEAL run 90c6f51d/finding.yaml --no-plots");
 	expect(0, "$ORDEAL run 08a0b99/scenarios/zoo/counter-counts-twice.yaml --no-plots");
 	shell_end();
 }
@@ -311,6 +352,11 @@ static void check_json(const char *release, const char *sample, const char *curr
 	snprintf(path, sizeof(path), "%s/%s", release, sample);
 	json_t *old = json_loads(shell_text(path), 0, NULL);
 	json_t *now = json_loads(shell_text(current), 0, NULL);
+
+	/* A server's verdict has the host's paths, and the limits of its processor. */
+	json_object_clear(json_object_get(old, "inputs"));
+	if (json_object_get(json_object_get(old, "results"), "host_limits"))
+		json_object_del(old, "results");
 	const char *missing = old ? first_missing(old, now, "the document") : "the sample";
 
 	if (missing)
@@ -398,9 +444,22 @@ static void exploration_keys_remain(void)
 	       "$ORDEAL explore --protocol synod --requests 1 --timeouts 0 --crashes 0 --delays 0 "
 	       "--json > now.json");
 	check_json("11997ba5", "explore.json", "now.json");
+	check_json("90c6f51d", "explore.json", "now.json");
 	expect(1, "$ORDEAL explore --protocol twopc --bug twopc.forgets-locks --requests 2 "
 		  "--timeouts 0 --crashes 1 --delays 0 --json > now.json");
 	check_json("11997ba5", "explore-violated.json", "now.json");
+	check_json("90c6f51d", "explore-violated.json", "now.json");
+	shell_end();
+}
+
+/* More runs than in the sample, so that other configurations exercise its checkers too. */
+static void fuzzing_keys_remain(void)
+{
+	begin();
+	expect(1, "PATH= $ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 24 --jobs 1 "
+		  "--json > now.json");
+	check_json("90c6f51d", "fuzz.json", "now.json");
+	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
 
@@ -528,6 +587,51 @@ static void databases_open(void)
 	for_numbered_releases(check_databases);
 }
 
+/* Each path below the folder `old` must also exist below `now`. */
+static void check_paths(const char *old, const char *now)
+{
+	expect(0, "(cd %s && find .) > paths && cd %s && xargs ls -d < \"$T\"/paths", old, now);
+}
+
+static void bug_report_opens(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	expect(0, "tar -xzf 90c6f51d/report.tar.gz");
+	expect(1, "$ORDEAL check report/history.jsonl");
+	expect(1, "$ORDEAL run report/scenario.yaml --no-plots");
+	check_paths("report", "out/latest/report");
+	check_records("report/history.jsonl", "out/latest/report/history.jsonl");
+	expect(1, "$ORDEAL run 90c6f51d/volatile.yaml --no-plots");
+	check_json("90c6f51d", "server-verdict.json", "out/latest/verdict.json");
+	shell_file("known", "server/linearizability/not-linearizable\n");
+	expect(0, "gzip -dc 90c6f51d/server.db.gz > server.db");
+	expect(1, "$ORDEAL merge server.db");
+	expect(0, "$ORDEAL merge server.db --known known");
+	shell_end();
+}
+
+static void maelstrom_store_opens(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	expect(0, "tar -xzf 90c6f51d/store.tar.gz && tar -xzf 90c6f51d/programs.tar.gz");
+	expect(0, "$ORDEAL check store/latest && ln -s $(realpath store/latest) old");
+	expect(0, "cc programs/ids.c -ljansson -o ids && $ORDEAL maelstrom test -w unique-ids "
+		  "--bin ./ids --node-count 2 --time-limit 1 --rate 5 --no-plots -- clock");
+	expect(0, "! test store/latest -ef old && test store/latest -ef store/current && "
+		  "test store/latest -ef store/unique-ids/latest");
+	check_paths("old", "store/latest");
+	check_json("old", "verdict.json", "store/latest/verdict.json");
+	check_records("old/history.jsonl", "store/latest/history.jsonl");
+	/* The keys of results.edn keep their order, and scripts read its last line. */
+	expect(0, "grep -o ':[a-z?-]*' old/results.edn > keys");
+	expect(1, "grep -o ':[a-z?-]*' store/latest/results.edn | diff keys - | grep '^<'");
+	expect(0,
+	       "tail -n 1 old/results.edn > last && tail -n 1 store/latest/results.edn | cmp last");
+	shell_end();
+}
+
 static void stored_formats_have_versions(void)
 {
 	static const char *const files[] = {
@@ -574,6 +678,11 @@ CU_TestInfo compat_tests[] = {
 	{"result folders and baselines of numbered releases open", stored_data_opens},
 	{"their traces open in the viewer", traces_open},
 	{"their databases and known files open", databases_open},
+	{"a server's scenario of 90c6f51d runs", server_of_90c6f51d},
+	{"client programs of 90c6f51d run", client_programs_run},
+	{"the JSON keys of fuzzing remain", fuzzing_keys_remain},
+	{"a server's bug report and database open, and keep their files", bug_report_opens},
+	{"a Maelstrom store opens, and a new test adds the same files", maelstrom_store_opens},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };

@@ -1,13 +1,15 @@
 /*
- * Compares `ordeal check --json` on every history in tests/data with the results that release 1.3.0
- * gave: see README.md.
+ * Compares `ordeal check --json` on every history in tests/data with the results that releases
+ * 1.3.0 and 1.4.0 gave: see README.md.
  */
 #include <jansson.h>
 
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-#define RECORD "tests/compat/samples/11997ba5/verdicts.jsonl"
+/* The latest release has a record of every history, and the earlier one of those that it knew. */
+#define RECORD         "tests/compat/samples/90c6f51d/verdicts.jsonl"
+#define EARLIER_RECORD "tests/compat/samples/11997ba5/verdicts.jsonl"
 /* Every file in the two folders of histories, and any other file that is named like a history. */
 #define LIST_HISTORIES                                                                             \
 	"cd \"$HERE\"/tests/data && find * -type f \\( -path 'histories/*' -o -path 'check/*' -o " \
@@ -106,11 +108,13 @@ static void apply(const struct correction *correction, json_t *recorded)
 }
 
 /* Returns the recorded results by the names of their files. */
-static json_t *read_records(void)
+static json_t *read_records(const char *path)
 {
 	json_t *records = json_object();
+	char command[COMMAND_SIZE];
 
-	EQUAL(shell("cat \"$HERE\"/" RECORD), 0);
+	snprintf(command, sizeof(command), "cat \"$HERE\"/%s", path);
+	EQUAL(shell(command), 0);
 	for (const char *line = shell_out(); *line; line = strchr(line, '\n') + 1) {
 		json_t *record = json_loadb(line, strcspn(line, "\n"), 0, NULL);
 
@@ -139,19 +143,14 @@ static void report_missing_record(const char *file)
 	json_decref(result);
 }
 
-/* Returns the number of corrections that the file has. */
-static unsigned compare(const char *file, json_t *recorded)
+/* Returns whether the record needed a correction. */
+static bool compare(const char *file, json_t *actual, json_t *recorded)
 {
-	json_t *actual = result_of("$ORDEAL", file);
-	unsigned corrected = 0;
+	const bool corrected = !keeps(actual, recorded, "");
 
-	for (size_t i = 0; i < CORRECTIONS; i++) {
-		if (strcmp(corrections[i].file, file) != 0)
-			continue;
-		CU_ASSERT(!keeps(actual, recorded, ""));
-		apply(&corrections[i], recorded);
-		corrected++;
-	}
+	for (size_t i = 0; corrected && i < CORRECTIONS; i++)
+		if (strcmp(corrections[i].file, file) == 0)
+			apply(&corrections[i], recorded);
 	if (!keeps(actual, recorded, "")) {
 		printf("\n  expected: ");
 		json_dumpf(recorded, stdout, JSON_COMPACT);
@@ -159,7 +158,6 @@ static unsigned compare(const char *file, json_t *recorded)
 		json_dumpf(actual, stdout, JSON_COMPACT);
 		CU_FAIL("a result differs from its record");
 	}
-	json_decref(actual);
 	return corrected;
 }
 
@@ -168,7 +166,7 @@ static void histories_keep_their_results(void)
 	unsigned compared = 0, corrected = 0;
 
 	shell_begin();
-	json_t *records = read_records();
+	json_t *records = read_records(RECORD), *earlier = read_records(EARLIER_RECORD);
 
 	EQUAL(shell(LIST_HISTORIES), 0);
 	char *files = strdup(shell_out()), *rest = NULL;
@@ -180,13 +178,20 @@ static void histories_keep_their_results(void)
 			report_missing_record(file);
 			continue;
 		}
-		corrected += compare(file, recorded);
+		json_t *actual = result_of("$ORDEAL", file);
+		bool changed = compare(file, actual, recorded);
+
+		if (json_object_get(earlier, file))
+			changed |= compare(file, actual, json_object_get(earlier, file));
+		corrected += changed;
 		compared++;
+		json_decref(actual);
 	}
 	EQUAL(compared, json_object_size(records));
 	EQUAL(corrected, CORRECTIONS);
 	free(files);
 	json_decref(records);
+	json_decref(earlier);
 	shell_end();
 }
 
