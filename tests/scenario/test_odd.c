@@ -378,14 +378,15 @@ static void what_will_not_be_drawn_is_told(void)
 }
 
 #define TORN     SINGLE "run: {duration: 1s}\ndisk: {crash: keep, torn: 7%}\ndraw: "
-#define ISOLATED SINGLE "run: {duration: 1s}\nworkload: {isolation: read-committed}\ndraw: "
+#define ISOLATED                                                                                   \
+	SINGLE "run: {duration: 1s}\nworkload: {parts: 0, isolation: read-committed}\ndraw: "
 
 static void only_a_drawn_key_enables_another(void)
 {
 	CONTAINS(warnings(TORN "{disk.sync: [1ms]}"), "disk.torn does not apply");
 	CU_ASSERT_STRING_EQUAL(complaints.odd[0].ignored_key, "disk.torn");
-	CU_ASSERT_STRING_EQUAL(warnings(TORN "{disk.crash: [keep, lose]}"), "");
-	CU_ASSERT_STRING_EQUAL(warnings(TORN "{disk: [{crash: lose}]}"), "");
+	CU_ASSERT_STRING_EQUAL(warnings(TORN "{disk.crash: [keep, reorder]}"), "");
+	CU_ASSERT_STRING_EQUAL(warnings(TORN "{disk: [{crash: reorder}]}"), "");
 	CU_ASSERT_STRING_EQUAL(warnings(ISOLATED "{cluster.app: [kv]}"), "");
 	CONTAINS(warnings(ISOLATED "{workload.mix: [{get: 50%, append: 50%}]}"),
 		 "workload.isolation does not apply");

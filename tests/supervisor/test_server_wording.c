@@ -7,14 +7,10 @@
 #define ONE_NODE   "scenario: 1\nname: s\ncluster: {nodes: 1}\nrun: {duration: 1s}\n"
 #define ONE_CLIENT "workload: {clients: 1, rate: 10/s, arrival: poisson}\n"
 
-static const char *const phrases[] = {"303 with Location /east",
-				      "the connection was closed",
-				      "client: no response",
-				      "ready for requests",
-				      "## fault begins: crash",
-				      "it notes: lost all",
-				      "sh, which exited with status 1",
-				      "linearizability-check-budget"};
+static const char *const phrases[] = {
+	"303 with Location /east; client: no response; ## fault begins: a; it notes: lost b",
+	"the connection was closed", "ready for requests", "sh, which exited with status 1",
+	"linearizability-check-budget"};
 
 /* Every write fails with the error in $TEXT. */
 static const char failing_client[] =
@@ -54,7 +50,9 @@ static void errors_change_no_verdict(void)
 	snprintf(expected, sizeof(expected), "%s", shell_out());
 	CONTAINS(expected, "usefulness");
 	CONTAINS(expected, "\"lost_write\": false");
-	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++) {
+	const size_t count = test_level() >= LEVEL_FULL ? sizeof(phrases) / sizeof(phrases[0]) : 1;
+
+	for (size_t i = 0; i < count; i++) {
 		fail_writes_with(phrases[i]);
 		CONTAINS(shell_out(), expected);
 		CONTAINS(expected, shell_out());
@@ -89,19 +87,16 @@ static void only_a_real_redirect_is_inconclusive(void)
 	shell_end();
 }
 
-static void names_change_no_kind_of_end(void)
+static void logs_change_no_kind_of_end(void)
 {
 	REQUIRE("supervisor");
 	shell_begin();
-	EQUAL(shell("ln -s /bin/sh a,b && ln -s /bin/sh 'a, which exited with status'"), 0);
-	shell_file("s.yaml", ONE_NODE "workload: {clients: 0}\nserver:\n"
-				      "  command: ['{{cwd}}/a,b', -c, 'exit 1']\n");
-	EQUAL(shell(RUN), 1);
-	CONTAINS(shell_out(), "protocol-crashed/program-exited");
 	shell_file("s.yaml", ONE_NODE
 		   "workload: {clients: 0}\nserver:\n"
-		   "  command: ['{{cwd}}/a, which exited with status', -c, 'kill -SEGV $$']\n");
-	EQUAL(shell(RUN), 1);
+		   "  command: [sh, -c, 'echo fatal: a, which exited with status 1; eval $END']\n");
+	EQUAL(shell(RUN "--set 'server.env.END=exit 1'"), 1);
+	CONTAINS(shell_out(), "protocol-crashed/program-exited");
+	EQUAL(shell(RUN "--set 'server.env.END=kill -ABRT $$'"), 1);
 	CONTAINS(shell_out(), "protocol-crashed/fatal-signal");
 	shell_end();
 }
@@ -122,7 +117,7 @@ CU_TestInfo server_wording_tests[] = {
 	{"the text of an error changes no verdict and no cited event", errors_change_no_verdict},
 	{"only a real HTTP redirect makes failed writes inconclusive",
 	 only_a_real_redirect_is_inconclusive},
-	{"a program's name does not change the kind of its end", names_change_no_kind_of_end},
+	{"a program's log does not change the kind of its end", logs_change_no_kind_of_end},
 	{"the values in a message do not hide it from the timeline", messages_change_no_timeline},
 	CU_TEST_INFO_NULL,
 };
