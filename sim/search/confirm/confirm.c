@@ -1,0 +1,120 @@
+/* See confirm.h. */
+#include "sim/search/confirm/confirm.h"
+
+#include "sim/check/rules.h"
+#include "sim/plugin/plugin.h"
+#include "sim/scenario/exec.h"
+
+enum confirm_system confirm_system_of(const struct scenario *scenario)
+{
+	if (plugin_path(0))
+		return CONFIRM_PLUGIN;
+	if (scenario->server)
+		return CONFIRM_SERVER;
+	return exec_group(scenario) ? CONFIRM_EXTERNAL : CONFIRM_BUILT_IN;
+}
+
+/* The verdict is UNKNOWN if a limit of the host could have caused the difference. */
+static bool has_diverged(const struct run_result *result)
+{
+	enum verdict verdict = result->check.verdict[JUDGE_NOT_DETERMINISTIC];
+
+	return verdict == VIOLATED || verdict == UNKNOWN;
+}
+
+static bool needs_check(const struct confirm_state *state, const struct run_result *last)
+{
+	if (state->purpose == CONFIRM_EXAMINE)
+		return state->reported || state->system != CONFIRM_BUILT_IN;
+	/* Outside a plug-in, a check can reveal only nondeterminism. */
+	if (state->system == CONFIRM_BUILT_IN || (state->known && state->system != CONFIRM_PLUGIN))
+		return false;
+	if (state->reported)
+		return true;
+	/* The in-process supervisor can make a run inconclusive. */
+	if (last->verdict == UNKNOWN)
+		return state->purpose == CONFIRM_FUZZ && state->system == CONFIRM_SERVER;
+	/* Each execution of a handler that hangs takes seconds. */
+	return last->verdict == VIOLATED && last->check.first.rule_id != RULE_HANDLER_HANGS;
+}
+
+enum confirm_step confirm_next(const struct confirm_state *state, const struct run_result *last)
+{
+	if (!state->started)
+		return state->prior == PRIOR_NONE ? CONFIRM_EXECUTE : CONFIRM_CHECK;
+	/* Only two executions in one process can locate a difference. */
+	if ((state->prior == PRIOR_PASSED && last->verdict != HOLDS) ||
+	    (state->prior == PRIOR_FAILED && has_diverged(last)))
+		return CONFIRM_EXECUTE;
+	if (state->checks && has_diverged(last))
+		return state->in_process ? CONFIRM_USE_PTRACE : CONFIRM_DONE;
+	/* The fuzzer's callbacks have also collected the violations of the void execution. */
+	if (last->fell_back && state->purpose == CONFIRM_FUZZ)
+		return CONFIRM_EXECUTE;
+	if (state->larger_budget)
+		return CONFIRM_RAISE_BUDGET;
+	if (state->voided && state->purpose != CONFIRM_SHRINK)
+		return state->checks < CONFIRM_CHECKS_AFTER_VOID ? CONFIRM_CHECK : CONFIRM_DONE;
+	return !state->checks && needs_check(state, last) ? CONFIRM_CHECK : CONFIRM_DONE;
+}
+
+bool confirm_run(struct confirm_state *state, struct run_options *options,
+		 const struct run_result *result, void (*execute)(void *context), void *context)
+{
+	assert(!state->started);
+	for (enum confirm_step step; (step = confirm_next(state, result)) != CONFIRM_DONE;) {
+		struct course previous = {0};
+
+		options->closely = step == CONFIRM_CHECK;
+		if (!options->closely) {
+			state->prior = PRIOR_NONE;
+			state->in_process = false;
+		} else if (state->started) {
+			previous.events = result->events;
+			previous.fingerprint = result->fingerprint;
+		}
+		if (step == CONFIRM_RAISE_BUDGET)
+			options->check_budget = state->larger_budget;
+		if (step == CONFIRM_USE_PTRACE) {
+			assert(!state->voided);
+			state->voided = true;
+			mode_note_divergence(true);
+		}
+		options->held_to = options->closely ? &previous : NULL;
+		execute(context);
+		options->held_to = NULL;
+		state->started = true;
+		state->checks = options->closely ? state->checks + 1 : 0;
+		state->in_process |= result->supervisor == SUPERVISOR_IN_PROCESS;
+	}
+	if (has_diverged(result) && result->supervisor != SUPERVISOR_NONE)
+		mode_note_divergence(false);
+	return state->checks && result->verdict == VIOLATED && !has_diverged(result);
+}
+
+/* Examining a program starts processes, so it gets fewer spot checks than a plug-in. One of them
+ * must have a restart, because no other run exposes a variable that survives a crash. */
+static bool is_spot_checked(enum confirm_system system, const struct confirm_report *report)
+{
+	enum { FIRST = 10, EVERY = 100 };
+
+	if (report->of_scenario && report->of_scenario % EVERY == 0)
+		return true;
+	if (system == CONFIRM_PLUGIN)
+		return report->of_scenario < FIRST;
+	return !report->of_search ||
+	       (!report->restart_checked && (report->restarted || report->of_search == FIRST - 1));
+}
+
+bool confirm_examines(enum confirm_purpose purpose, enum confirm_system system,
+		      const struct confirm_report *report)
+{
+	/* Only a plug-in can have damaged a worker that has confirmed its violation. */
+	if (system == CONFIRM_BUILT_IN || (report->confirmed && system != CONFIRM_PLUGIN))
+		return false;
+	if (report->died)
+		return true;
+	if (purpose != CONFIRM_FUZZ)
+		return !report->of_scenario;
+	return report->failed ? report->is_new : is_spot_checked(system, report);
+}

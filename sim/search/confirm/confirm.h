@@ -1,0 +1,77 @@
+/*
+ * The policy for repeating a run, which all commands share.
+ *
+ * User code may corrupt memory or be nondeterministic, and a server may notice the in-process
+ * supervisor. A failure therefore counts only after a second, checked execution.
+ */
+#ifndef SIM_SEARCH_CONFIRM_H
+#define SIM_SEARCH_CONFIRM_H
+
+#include "sim/run/run.h"
+
+enum confirm_purpose {
+	CONFIRM_SEED,    /* One of many seeds of `run`, `sweep` or `zoo`. */
+	CONFIRM_EXAMINE, /* A run in a process of its own, which may write a result folder. */
+	CONFIRM_FUZZ,
+	CONFIRM_SHRINK,
+};
+
+/* If a command has loaded a plug-in, every run counts as the plug-in's: they share one memory. */
+enum confirm_system { CONFIRM_BUILT_IN, CONFIRM_PLUGIN, CONFIRM_EXTERNAL, CONFIRM_SERVER };
+enum confirm_system confirm_system_of(const struct scenario *scenario);
+
+enum confirm_step {
+	CONFIRM_EXECUTE, /* Execute the run without checks. */
+	/* Execute it with run_options.closely, and compare it with the previous execution. */
+	CONFIRM_CHECK,
+	CONFIRM_USE_PTRACE,   /* The results so far are void. Start again under ptrace. */
+	CONFIRM_RAISE_BUDGET, /* Execute it with a larger budget for the history check. */
+	CONFIRM_DONE,
+};
+
+/* The caller sets the first two groups of members. confirm_run() maintains the others. */
+struct confirm_state {
+	enum confirm_purpose purpose;
+	enum confirm_system system;
+	/* The run's result in another process. It replaces the first execution. */
+	enum { PRIOR_NONE, PRIOR_PASSED, PRIOR_FAILED, PRIOR_DIED } prior;
+
+	/* About the last execution: */
+	bool reported;          /* It will be reported or traced, whatever its verdict is. */
+	bool known;             /* Its failure is already known to be deterministic. */
+	uint64_t larger_budget; /* If not 0, this check budget may decide its history. */
+
+	bool started;
+	unsigned checks; /* Checked executions since the last unchecked one. */
+	bool in_process; /* One of all these had the in-process supervisor. */
+	bool voided;     /* CONFIRM_USE_PTRACE was taken. */
+};
+
+/* A void divergence may still have been the server's, and may be rare. It gets this many checks. */
+enum { CONFIRM_CHECKS_AFTER_VOID = 5 };
+
+/* Returns the step that follows the execution with the result `last`. The function is pure. */
+enum confirm_step confirm_next(const struct confirm_state *state, const struct run_result *last);
+
+/* Takes steps until the run is done. Each one adjusts `options` and calls `execute`, which must
+ * fill `result` and may update `state`. Returns true if a check has reproduced a violation. */
+bool confirm_run(struct confirm_state *state, struct run_options *options,
+		 const struct run_result *result, void (*execute)(void *context), void *context);
+
+/* A worker's finished run. */
+struct confirm_report {
+	/* The number of earlier runs of its scenario, and of all scenarios. */
+	uint64_t of_scenario, of_search;
+	bool died;      /* It ended the worker's process. */
+	bool confirmed; /* The result of confirm_run(). */
+	/* Only for CONFIRM_FUZZ: */
+	bool failed, is_new;  /* It has a finding; no earlier run had that finding. */
+	bool restarted;       /* A node booted more than once. */
+	bool restart_checked; /* A passing run with a restart has been examined. */
+};
+
+/* Returns whether the run is performed again as CONFIRM_EXAMINE. The function is pure. */
+bool confirm_examines(enum confirm_purpose purpose, enum confirm_system system,
+		      const struct confirm_report *report);
+
+#endif
