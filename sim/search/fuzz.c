@@ -16,12 +16,10 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
-#include "sim/external/external.h"
-#include "sim/plugin/plugin.h"
 #include "sim/run/run.h"
 #include "sim/scenario/cost.h"
-#include "sim/scenario/exec.h"
 #include "sim/search/campaign.h"
+#include "sim/search/confirm/confirm.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/database/sometimes.h"
@@ -48,8 +46,7 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	const struct fuzz_options *options = at->options;
 	const struct scenario *frame = aiming_frame(at->aiming, run);
 	const uint64_t seed = aim_run_seed(frame, fuzz_run_seed(options, run));
-	const bool once = !report->failure_count && !plugin_path(0) &&
-			  fuzz_run_frame(options, run)->server;
+	const bool once = !report->failure_count && confirm_system_of(frame) == CONFIRM_SERVER;
 	const struct campaign_options how = {
 		.first = seed,
 		.last = seed,
@@ -81,37 +78,26 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	return campaign.status != STATUS_INTERRUPTED || !report->died;
 }
 
-/* Returns whether a passing run of user code is repeated, to check that it is deterministic. Each
- * repetition of an external program starts processes, so it gets fewer. One of them must have a
- * restart, because no other run exposes a variable that survives a crash. For a server, which keeps
- * only its files, that may be the first run. */
-static bool is_spot_checked(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
-{
-	enum { FIRST = 10, EVERY = 100 };
-	uint64_t of_frame = run / at->options->frame_count;
-
-	if (!exec_group(fuzz_run_frame(at->options, run)))
-		return of_frame < FIRST || of_frame % EVERY == 0;
-	if (!run && fuzz_run_frame(at->options, run)->server)
-		at->restart_checked = report->restarted;
-	if (run && !at->restart_checked && (report->restarted || run == FIRST - 1)) {
-		at->restart_checked = report->restarted;
-		return true;
-	}
-	return of_frame ? of_frame % EVERY == 0 : run == 0;
-}
-
-/* User code is also examined after a new failure, and after it has ended its process. Only a
- * plug-in can have damaged a worker that has confirmed its violation. */
 static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
-	const char *id = report->failures[0].key.id;
-	bool news = report->failure_count && (plugin_path(0) || !report->confirmed);
+	const enum confirm_system system = confirm_system_of(fuzz_run_frame(at->options, run));
+	struct confirm_report facts = {.of_scenario = run / at->options->frame_count,
+				       .of_search = run,
+				       .died = report->died,
+				       .confirmed = report->confirmed,
+				       .failed = report->failure_count > 0,
+				       .is_new = true,
+				       .restarted = report->restarted,
+				       .restart_checked = at->restart_checked};
 
 	for (unsigned i = 0; i < at->fuzz->finding_count; i++)
-		news &= strcmp(at->fuzz->findings[i].key.id, id) != 0;
-	return external_user_code_loaded() &&
-	       (report->failure_count ? news || report->died : is_spot_checked(at, run, report));
+		facts.is_new &= strcmp(at->fuzz->findings[i].key.id, report->failures[0].key.id) != 0;
+	if (!confirm_examines(CONFIRM_FUZZ, system, &facts))
+		return false;
+	/* A server keeps only its files, so its first run is as good as any other. */
+	if (!facts.failed && (facts.of_search || system == CONFIRM_SERVER))
+		at->restart_checked |= report->restarted;
+	return true;
 }
 
 /* Returns whether a smaller run with the same finding is minimized too. Slow nodes get a second
