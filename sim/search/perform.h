@@ -7,10 +7,6 @@
 #include "sim/results/formats/pooled.h"
 #include "sim/search/campaign.h"
 
-/* A divergence that external_excuse_divergence() has voided may still have been the server's, and
- * may be rare. The run is then compared with this many repetitions under ptrace. */
-enum { REPEATS_AFTER_DIVERGENCE = 5 };
-
 struct letter {
 	char unwritten[FOLDER_ERROR_MAX]; /* why its folder is not whole; "": it is */
 	char plots[PLOTS_NOTE_MAX];
@@ -30,8 +26,9 @@ struct bulk {
 	struct whereabouts *whereabouts;
 };
 void bulk_work(int to, void *context); /* a struct bulk */
-/* Performs one such run. A plug-in's failing run is repeated with memory checks. */
-void bulk_perform(struct theatre *, const struct bulk *, uint64_t seed, struct run_record *);
+/* Performs a run without a folder, as CONFIRM_SEED. Returns the result of confirm_run(). */
+bool perform_seed(struct theatre *, const struct scenario *, struct run_options *,
+		  struct run_record *);
 
 /*
  * One run that fills its folder. The trace is written where the caller asks for it or the run turns

@@ -11,11 +11,11 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/status.h"
-#include "sim/external/external.h"
 #include "sim/results/formats/runs_table.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
 #include "sim/scenario/schema.h"
+#include "sim/search/confirm/confirm.h"
 #include "sim/search/perform.h"
 #include "sim/search/workers/pool.h"
 #include "sim/search/workers/progress.h"
@@ -61,16 +61,17 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 {
 	struct sweeping *sweeping = context;
 	const struct fuzz_options *options = sweeping->job->options;
-	const struct campaign_options how = {.check_budget = options->check_budget};
 	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
 
 	(void)worker;
 	for (uint64_t run = first; run < sweeping->end;
 	     run += (uint64_t)options->jobs * options->shards) {
+		struct run_options how = {.seed = seed_of(sweeping, run),
+					  .series = true,
+					  .check_budget = options->check_budget};
+
 		move_to_point_of(sweeping, run);
-		bulk_perform(theatre,
-			     &(struct bulk){.scenario = sweeping->scenario, .options = &how},
-			     seed_of(sweeping, run), &sweeping->record);
+		perform_seed(theatre, sweeping->scenario, &how, &sweeping->record);
 		if (!child_tell(to, &sweeping->record, sizeof(sweeping->record)))
 			break;
 	}
@@ -119,7 +120,10 @@ static bool await_run(struct sweeping *sweeping, uint64_t run)
 		return false;
 	if (result == POOL_DIED)
 		sweeping->record = (struct run_record){.died = cause ? cause : -1};
-	if (external_user_code_loaded() && (result == POOL_DIED || run % sweeping->seed_count == 0))
+	struct confirm_report report = {.of_scenario = run % sweeping->seed_count,
+					.died = result == POOL_DIED};
+
+	if (confirm_examines(CONFIRM_SEED, confirm_system_of(sweeping->scenario), &report))
 		return examine(sweeping, seed_of(sweeping, run));
 	return true;
 }
