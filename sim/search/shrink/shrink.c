@@ -227,7 +227,8 @@ static bool is_confirmed(const struct shrinking *at)
 	static struct run_result result;
 	struct finding_key finding;
 
-	run_candidate(theatre, scenario, &options, at->shrunk->finding.id, &result, &finding);
+	run_scenario(theatre, scenario, &options, &result);
+	finding_of_run(theatre_scenario(theatre), &result, &finding);
 	theatre_close(theatre);
 	scenario_free(scenario);
 	return strcmp(finding.id, at->shrunk->finding.id) == 0;

@@ -8,11 +8,9 @@
 
 #include "sim/base/clock.h"
 #include "sim/check/rules.h"
-#include "sim/external/external.h"
 #include "sim/external/memo.h"
-#include "sim/plugin/plugin.h"
 #include "sim/scenario/cost.h"
-#include "sim/scenario/exec.h"
+#include "sim/search/confirm/confirm.h"
 #include "sim/search/workers/child.h"
 
 struct work {
@@ -67,41 +65,35 @@ static uint64_t run_work(const struct scenario *scenario, const struct run_optio
 	return work;
 }
 
-bool takes_closer_look(const struct run_result *result, struct run_options *how,
-		       struct course *first)
-{
-	if (how->held_to && trial_has_diverged(result) && external_excuse_divergence()) {
-		how->closely = false;
-		how->held_to = NULL;
-		return true;
-	}
-	/* A crash is repeated too: it may follow a memory error that also overwrote the counters.
-	 */
-	if (how->closely || result->verdict != VIOLATED || !external_user_code_loaded() ||
-	    result->check.first.rule_id == RULE_HANDLER_HANGS)
-		return false;
-	*first = (struct course){.events = result->events, .fingerprint = result->fingerprint};
-	how->closely = true;
-	how->held_to = first;
-	return true;
-}
-
 bool is_divergence(const char *finding_id)
 {
 	return strstr(finding_id, rule_table[RULE_RUNS_DIVERGE].id) != NULL;
+}
+
+struct execution {
+	struct theatre *theatre;
+	const struct scenario *scenario;
+	const struct run_options *options;
+	struct run_result *result;
+};
+
+static void execute(void *context)
+{
+	const struct execution *run = context;
+
+	run_scenario(run->theatre, run->scenario, run->options, run->result);
 }
 
 void run_candidate(struct theatre *theatre, const struct scenario *scenario,
 			  struct run_options *how, const char *finding_id,
 			  struct run_result *result, struct finding_key *finding)
 {
-	const bool repeats = plugin_path(0) || !exec_group(scenario) || !finding_id ||
-			     is_divergence(finding_id);
-	struct course first;
+	struct confirm_state confirm = {.purpose = CONFIRM_SHRINK,
+					.system = confirm_system_of(scenario),
+					.known = finding_id && !is_divergence(finding_id)};
 
-	do
-		run_scenario(theatre, scenario, how, result);
-	while (repeats && takes_closer_look(result, how, &first));
+	confirm_run(&confirm, how, result, execute,
+		    &(struct execution){theatre, scenario, how, result});
 	finding_of_run(theatre_scenario(theatre), result, finding);
 }
 
@@ -152,8 +144,6 @@ static void try_candidate(struct theatre *theatre, const struct work *work, stru
 		word->convicted = (struct convicted){options.seed, result.events,
 						     result.check.first,
 						     trial_run_work(scenario, &result), result.ended};
-		options.closely = false;
-		options.held_to = NULL;
 		if (word->alike && work->candidate->needs_bug) {
 			word->alike = takes_its_bug(theatre, scenario, &options, finding.id);
 			word->work += spent;

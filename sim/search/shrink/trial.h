@@ -36,15 +36,8 @@ struct convicted {
 	nanoseconds ended;
 };
 
-/* After a run: does it take a closer look? Then `how` is set for one that is held to the first, and
- * it is to be run once more. What speaks against a plug-in does: it may have broken memory before
- * it broke a rule, or do otherwise each time. If external_excuse_divergence() voids both runs,
- * `how` is set for the first one again. */
-bool takes_closer_look(const struct run_result *, struct run_options *how, struct course *first);
-
-/* Runs the scenario, again with memory checks if needed, and identifies its failure. The second run
- * of an external program can reveal only nondeterminism, so it is skipped if the search is for
- * another finding. `finding_id` is NULL if the finding is not known yet. */
+/* Performs the run as CONFIRM_SHRINK, and identifies its failure. `finding_id` is the finding that
+ * is being minimized, or NULL if it is not known yet. */
 void run_candidate(struct theatre *theatre, const struct scenario *scenario, struct run_options *how,
 		   const char *finding_id, struct run_result *result, struct finding_key *finding);
 /* Whether the finding is that two runs of one seed differ. */
@@ -57,14 +50,5 @@ void trials_keep_workers(bool keep);
  * reached first, or after an interrupt. The work that is charged does not depend on `jobs`. */
 unsigned trials(const struct candidate *, unsigned count, struct trial_limits *limits,
 		const char *finding_id, struct convicted *);
-
-/* Returns whether the run differed from an earlier execution. The verdict for that is "unknown" if
- * a limit of the host could be the cause, but the in-process supervisor could be the cause too. */
-static inline bool trial_has_diverged(const struct run_result *result)
-{
-	enum verdict verdict = result->check.verdict[JUDGE_NOT_DETERMINISTIC];
-
-	return verdict == VIOLATED || verdict == UNKNOWN;
-}
 
 #endif
