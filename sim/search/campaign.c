@@ -722,3 +722,15 @@ void campaign_run(const struct scenario *scenario, const struct campaign_options
 	shared_memory_free(crew.whereabouts, room);
 	free(crew.letter);
 }
+
+const struct campaign *campaign_examine(const struct scenario *scenario, uint64_t seed,
+					struct campaign_options how)
+{
+	static struct campaign campaign;
+
+	how.first = how.last = seed;
+	how.jobs = 1;
+	how.replay = "";
+	campaign_run(scenario, &how, &campaign);
+	return &campaign;
+}

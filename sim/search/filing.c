@@ -79,25 +79,21 @@ static bool is_less(unsigned steps, uint64_t events, unsigned than_steps, uint64
 static bool is_found_again(const struct fuzz_options *options, const struct scenario *scenario,
 			   const struct found *finding, struct convicted *is)
 {
-	const struct campaign_options how = {.first = scenario->first_seed,
-					     .last = scenario->first_seed,
-					     .jobs = 1,
-					     .check_budget = options->check_budget,
-					     .replay = ""};
+	const struct campaign_options how = {.check_budget = options->check_budget};
 	struct candidate candidate = {scenario_emit(scenario), .seeds = 1,
 				      .check_budget = options->check_budget};
 	bool found = trials(&candidate, 1, &TRIAL_UNLIMITED, finding->key.id, is) == 0;
-	static struct campaign campaign;
 	struct finding_key key;
 
 	free(candidate.text);
 	if (found || child_work_cancelled() || !(finding->died || external_user_code_loaded()))
 		return found;
-	campaign_run(scenario, &how, &campaign);
-	finding_of_run(scenario, &campaign.sample.result, &key);
-	is->events = campaign.sample.result.events;
-	is->violation = campaign.sample.result.check.first;
-	return finding->died ? campaign.died : !strcmp(key.id, finding->key.id);
+	const struct campaign *campaign = campaign_examine(scenario, scenario->first_seed, how);
+
+	finding_of_run(scenario, &campaign->sample.result, &key);
+	is->events = campaign->sample.result.events;
+	is->violation = campaign->sample.result.check.first;
+	return finding->died ? campaign->died : !strcmp(key.id, finding->key.id);
 }
 
 /* Renames a finding's file and folder to the first free names: found/x-before.yaml and

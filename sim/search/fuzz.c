@@ -48,25 +48,20 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	const uint64_t seed = aim_run_seed(frame, fuzz_run_seed(options, run));
 	const bool once = !report->failure_count && confirm_system_of(frame) == CONFIRM_SERVER;
 	const struct campaign_options how = {
-		.first = seed,
-		.last = seed,
-		.jobs = 1,
-		.replay = "",
 		.few_processes = !report->failure_count,
 		.passed = {once ? report->events : 0, report->fingerprint},
 		.check_budget = options->check_budget};
 	char *text = world_text(frame, seed);
-	static struct campaign campaign;
 	struct complaints complaints;
 	struct scenario *world = scenario_parse("world", text, strlen(text), &complaints);
 
 	free(text);
 	if (!world)
 		return true;
-	campaign_run(world, &how, &campaign);
-	const struct run_result *result = &campaign.sample.result;
+	const struct campaign *campaign = campaign_examine(world, seed, how);
+	const struct run_result *result = &campaign->sample.result;
 
-	if (!campaign.died && result->verdict == VIOLATED) {
+	if (!campaign->died && result->verdict == VIOLATED) {
 		report->deadly = report->died;
 		report->died = false;
 		report->failures[0].key.id[0] = '\0';
@@ -75,7 +70,7 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	scenario_free(world);
 	if (was_interrupted() || child_ran_out_of_memory())
 		return false;
-	return campaign.status != STATUS_INTERRUPTED || !report->died;
+	return campaign->status != STATUS_INTERRUPTED || !report->died;
 }
 
 static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)

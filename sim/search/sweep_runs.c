@@ -85,24 +85,14 @@ static enum heard read_record(void *context, struct child *worker)
 	return child_read(worker, &sweeping->record, sizeof(sweeping->record));
 }
 
-/* Repeats a plug-in's run as `ordeal run` does its first seed: twice, with memory checks, and
- * watching where its process ends. Returns false if that was cancelled. */
+/* Returns false if the run was cancelled. */
 static bool examine(struct sweeping *sweeping, uint64_t seed)
 {
-	const struct campaign_options how = {.first = seed,
-					     .last = seed,
-					     .jobs = 1,
-					     .replay = "",
-					     .check_budget = sweeping->job->options->check_budget};
-	struct campaign *campaign = memory_checked(malloc(sizeof(*campaign)));
+	const struct campaign_options how = {.check_budget = sweeping->job->options->check_budget};
+	const struct campaign *campaign = campaign_examine(sweeping->scenario, seed, how);
 
-	campaign_run(sweeping->scenario, &how, campaign);
-	bool finished = campaign->runs > 0;
-
-	if (finished)
-		sweeping->record = campaign->sample;
-	free(campaign);
-	return finished;
+	sweeping->record = campaign->sample;
+	return campaign->runs > 0;
 }
 
 /* Fills sweeping->record. Returns false if the wait was cancelled. */
