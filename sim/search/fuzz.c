@@ -61,7 +61,7 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	const struct campaign *campaign = campaign_examine(world, seed, how);
 	const struct run_result *result = &campaign->sample.result;
 
-	if (!campaign->died && result->verdict == VIOLATED) {
+	if (!campaign->died && (result->verdict == VIOLATED || confirm_diverged(result))) {
 		report->deadly = report->died;
 		report->died = false;
 		report->failures[0].key.id[0] = '\0';

@@ -14,8 +14,7 @@ enum confirm_system confirm_system_of(const struct scenario *scenario)
 	return exec_group(scenario) ? CONFIRM_EXTERNAL : CONFIRM_BUILT_IN;
 }
 
-/* The verdict is UNKNOWN if a limit of the host could have caused the difference. */
-static bool has_diverged(const struct run_result *result)
+bool confirm_diverged(const struct run_result *result)
 {
 	enum verdict verdict = result->check.verdict[JUDGE_NOT_DETERMINISTIC];
 
@@ -44,9 +43,9 @@ enum confirm_step confirm_next(const struct confirm_state *state, const struct r
 		return state->prior == PRIOR_NONE ? CONFIRM_EXECUTE : CONFIRM_CHECK;
 	/* Only two executions in one process can locate a difference. */
 	if ((state->prior == PRIOR_PASSED && last->verdict != HOLDS) ||
-	    (state->prior == PRIOR_FAILED && has_diverged(last)))
+	    (state->prior == PRIOR_FAILED && confirm_diverged(last)))
 		return CONFIRM_EXECUTE;
-	if (state->checks && has_diverged(last))
+	if (state->checks && confirm_diverged(last))
 		return state->in_process ? CONFIRM_USE_PTRACE : CONFIRM_DONE;
 	/* The fuzzer's callbacks have also collected the violations of the void execution. */
 	if (last->fell_back && state->purpose == CONFIRM_FUZZ)
@@ -87,9 +86,9 @@ bool confirm_run(struct confirm_state *state, struct run_options *options,
 		state->checks = options->closely ? state->checks + 1 : 0;
 		state->in_process |= result->supervisor == SUPERVISOR_IN_PROCESS;
 	}
-	if (has_diverged(result) && result->supervisor != SUPERVISOR_NONE)
+	if (confirm_diverged(result) && result->supervisor != SUPERVISOR_NONE)
 		mode_note_divergence(false);
-	return state->checks && result->verdict == VIOLATED && !has_diverged(result);
+	return state->checks && result->verdict == VIOLATED && !confirm_diverged(result);
 }
 
 /* Examining a program starts processes, so it gets fewer spot checks than a plug-in. One of them

@@ -58,6 +58,10 @@ enum confirm_step confirm_next(const struct confirm_state *state, const struct r
 bool confirm_run(struct confirm_state *state, struct run_options *options,
 		 const struct run_result *result, void (*execute)(void *context), void *context);
 
+/* Returns whether a checked execution differed from the previous one. Its verdict is then VIOLATED,
+ * or UNKNOWN if a limit of the host could be the cause. */
+bool confirm_diverged(const struct run_result *result);
+
 /* A worker's finished run. */
 struct confirm_report {
 	/* The number of earlier runs of its scenario, and of all scenarios. */
