@@ -14,10 +14,6 @@ struct letter {
 	struct pooled pooled;     /* Of this run, if the campaign saves results. */
 };
 
-/* One run, held against what is expected of it; `metrics` are the caller's to free. */
-void record_run(struct theatre *, const struct scenario *, const struct run_options *,
-		struct run_record *, struct metrics *);
-
 /* Many runs without a folder: seeds first, first + step, ...: `count` of them. */
 struct bulk {
 	const struct scenario *scenario;

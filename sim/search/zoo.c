@@ -17,6 +17,7 @@
 #include "sim/base/memory.h"
 #include "sim/scenario/promises.h"
 #include "sim/search/aiming/aiming.h"
+#include "sim/search/confirm/confirm.h"
 #include "sim/search/perform.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
@@ -99,7 +100,25 @@ static bool has_failed(const struct exhibit *exhibit, const struct scenario *sce
 	return worth_keeping(scenario, record);
 }
 
-static void follow(struct theatre *theatre, const struct exhibit *exhibit,
+/* Performs the run again in a process of its own. A failure there replaces `record`. */
+static void examine(struct theatre **theatre, const struct scenario *scenario,
+		    const struct run_options *run, struct run_record *record)
+{
+	theatre_close(*theatre);
+	const struct campaign *campaign = campaign_examine(
+		scenario, run->seed, (struct campaign_options){.until_event = run->events_max});
+	const struct run_result *result = &campaign->sample.result;
+
+	if (campaign->out_of_memory)
+		_Exit(MEMORY_EXIT_STATUS);
+	if (campaign->died)
+		_Exit(EXIT_FAILURE);
+	if (result->verdict == VIOLATED || confirm_diverged(result))
+		*record = campaign->sample;
+	*theatre = theatre_open(ARENA_BASE);
+}
+
+static void follow(struct theatre **theatre, const struct exhibit *exhibit,
 		   const struct zoo_options *options, unsigned number, struct stream *stream)
 {
 	uint64_t runs_max = runs_allowed(exhibit, options);
@@ -118,14 +137,15 @@ static void follow(struct theatre *theatre, const struct exhibit *exhibit,
 					  .events_max = options->events_max - stream->events,
 					  .reduced_budget = exhibit->worlds ? CHECK_BUDGET_REDUCED
 									    : 0};
-		struct metrics metrics;
+		struct confirm_report report = {.of_scenario = stream->tried / exhibit->frame_count};
 
 		run.counts_points = aiming_learns_from(aiming, stream->tried);
-		record_run(theatre, scenario, &run, &record, &metrics);
-		metrics_free(&metrics);
-		struct aiming_result result = aiming_result_of(theatre, &run, &record.result, points);
+		report.confirmed = perform_seed(*theatre, scenario, &run, &record);
+		struct aiming_result result = aiming_result_of(*theatre, &run, &record.result, points);
 
 		aiming_add_result(aiming, stream->tried, &result, points);
+		if (confirm_examines(CONFIRM_SEED, confirm_system_of(scenario), &report))
+			examine(theatre, scenario, &run, &record);
 		stream->convicted = is_convicted(exhibit, &record);
 		stream->others += !stream->convicted && has_failed(exhibit, scenario, &record);
 		for (unsigned i = 0; i < judge_count; i++)
@@ -146,7 +166,7 @@ static void work(int to, void *context)
 	struct stream stream;
 
 	for (unsigned i = work->first; i < work->tasks; i += work->options->jobs) {
-		follow(theatre, &work->exhibits[i / work->options->streams], work->options,
+		follow(&theatre, &work->exhibits[i / work->options->streams], work->options,
 		       work->options->first + i % work->options->streams, &stream);
 		if (!child_tell(to, &stream, sizeof(stream)))
 			break;

@@ -364,6 +364,9 @@ static void tell_missed(const struct exhibit *exhibit, unsigned streams,
 			 plural(streams), scenario->expect[exhibit->expected].within_seeds,
 			 plural(scenario->expect[exhibit->expected].within_seeds), measured->others,
 			 plural(measured->others));
+	for (unsigned i = 0, count = 0; i < judge_count; i++)
+		if (checker_set_has(measured->objected, i))
+			text_add(&line, "%s%s", count++ ? ", " : "; violated: ", judges[i].name);
 	text_wrap(stdout, 0, 2, line.bytes);
 	free(line.bytes);
 }
