@@ -11,6 +11,8 @@
 #include "sim/consistency/budget.h"
 #include "sim/external/external.h"
 #include "sim/scenario/cost.h"
+#include "sim/search/campaign.h"
+#include "sim/search/confirm/confirm.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
@@ -60,6 +62,21 @@ static void print_shrunk(struct shrunk shrunk, const struct setting_list *set)
 	free(origin);
 }
 
+/* Minimization checks only candidates that have failed, so it misses a violation that only a checked
+ * execution shows. Returns the checker of such a violation, or NULL. */
+static const char *violated_when_examined(const struct scenario *scenario, uint64_t seed,
+					  const struct settings *settings)
+{
+	const struct campaign_options how = {.check_budget = settings->shrink.check_budget};
+
+	if (child_work_cancelled() ||
+	    !confirm_examines(CONFIRM_SHRINK, confirm_system_of(scenario), &(struct confirm_report){0}))
+		return NULL;
+	const struct run_result *result = &campaign_examine(scenario, seed, how)->sample.result;
+
+	return result->check.violated ? judges[result->check.first.judge].name : NULL;
+}
+
 /* The first of the seeds that is convicted. */
 static int shrink_first(const struct scenario *scenario, const char *path,
 			const struct settings *settings)
@@ -87,6 +104,8 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 		}
 	}
 	progress_end(&progress);
+	const char *checker = found ? NULL : violated_when_examined(scenario, first, settings);
+
 	if (was_interrupted())
 		return STATUS_INTERRUPTED;
 	if (child_ran_out_of_memory())
@@ -95,6 +114,10 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 		return fflush(stdout) ? complain_of("cannot write the scenario") : STATUS_HELD;
 	if (external_error_status()) /* main() prints the program's error. */
 		return external_error_status();
+	if (checker)
+		return complain_of("%s: seed %" PRIu64 " violates %s, but cannot be minimized; "
+				   "`ordeal run` shows the violation",
+				   path, first, checker);
 	if (first == last)
 		return complain_of("%s: no violation in seed %" PRIu64 "%s", path, first,
 				   of_figures(scenario));
