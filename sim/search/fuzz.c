@@ -73,11 +73,21 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	return campaign->status != STATUS_INTERRUPTED || !report->died;
 }
 
+/* Returns how many earlier runs of this shard had the frame of `run`. */
+static uint64_t earlier_runs_of_frame(const struct fuzz_options *options, uint64_t run)
+{
+	uint64_t period = options->shards;
+
+	while (period % options->frame_count)
+		period += options->shards;
+	return run / period;
+}
+
 static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
 	const enum confirm_system system = confirm_system_of(fuzz_run_frame(at->options, run));
-	struct confirm_report facts = {.of_scenario = run / at->options->frame_count,
-				       .of_search = run,
+	struct confirm_report facts = {.of_scenario = earlier_runs_of_frame(at->options, run),
+				       .of_search = run / at->options->shards,
 				       .died = report->died,
 				       .confirmed = report->confirmed,
 				       .failed = report->failure_count > 0,
