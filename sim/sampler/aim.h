@@ -35,6 +35,7 @@ struct aim_target {
 struct aim {
 	uint64_t seeds[SAMPLE_STAGES]; /* Each stage samples as it does for that seed. */
 	uint64_t run_seed;             /* Decides the random events of the run itself. */
+	uint64_t own_seed;             /* The run's seed in the search. It is never inherited. */
 	bool calm;                     /* The nemeses of the targets replace the sampled ones. */
 	unsigned target_count;
 	struct aim_target targets[AIM_TARGETS_MAX];

@@ -191,9 +191,10 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 {
 	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
 	struct pcg32 pcg = random_for(aiming, run, 0);
+	const uint64_t seed = aiming->seed + run / aiming->frame_count;
 
 	assert(run >= aiming->round.first && run < aiming->round.end);
-	*aim = (struct aim){.run_seed = aiming->seed + run / aiming->frame_count};
+	*aim = (struct aim){.run_seed = seed, .own_seed = seed};
 	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
 		aim->seeds[stage] = aim->run_seed;
 	if (!corpus->count || !chance(&pcg, AIMED))
@@ -209,6 +210,7 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	    aim_adds_faults(aiming->frames[run % aiming->frame_count]) &&
 	    chance(&pcg, entry->parent_count < PARENTS_MAX ? REPLAYS_RARE : REPLAYS_OTHER)) {
 		*aim = parent->aim;
+		aim->own_seed = seed;
 		add_target(aiming, visit_of(&parent->profile, entry->point), &pcg, aim);
 		return true;
 	}
