@@ -1,0 +1,97 @@
+/* Each shard of a search gets its share of the runs that check a server's liveness. */
+#include "sim/base/text_buffer.h"
+#include "sim/sampler/aim.h"
+#include "sim/sampler/sampler.h"
+#include "sim/search/frames.h"
+#include "sim/world/guard/guard.h"
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+enum { SEEDS = 6400 };
+
+/* Writes s.yaml, with a server on which no write succeeds. */
+static void begin(void)
+{
+	shell_begin();
+	EQUAL(shell("\"$HERE\"/tests/search/programs/prepare.sh server errs && "
+		    "sed -i \"/^expect/d; s|\\./server|$T/server|\" s.yaml"),
+	      0);
+}
+
+/* Every third run replays the run of seed 2. */
+static void sample_waits(bool full[SEEDS])
+{
+	struct complaints complaints = {0};
+	struct text path = {0};
+
+	text_add(&path, "%s/s.yaml", getenv("T"));
+	struct scenario *frame = frame_read(path.bytes, &(struct setting_list){0}, &complaints);
+
+	free(path.bytes);
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	guard_open();
+	for (unsigned seed = 1; seed <= SEEDS; seed++) {
+		struct aim replay = {.run_seed = 2, .own_seed = seed};
+
+		frame->aim = seed % 3 ? NULL : &replay;
+		struct sample *sample = sample_new(frame, frame, seed);
+
+		full[seed - 1] = !sample_scenario(sample)->end_on_recovery;
+		sample_free(sample);
+		frame->aim = NULL;
+	}
+	guard_close();
+	scenario_free(frame);
+}
+
+/* Runs take turns among the scenarios, and then among the shards. Each scenario of a shard
+ * therefore has every Nth seed, where N divides the number of shards. */
+static void every_nth_seed_has_its_share(void)
+{
+	static bool full[SEEDS];
+
+	REQUIRE("supervisor");
+	begin();
+	sample_waits(full);
+	for (unsigned step = 1; step <= 32; step++) {
+		unsigned gap_max = step == 1                               ? 4
+				   : step <= 5 || (step & (step - 1)) == 0 ? 8
+				   : step <= 16                            ? 21
+									   : 48;
+
+		for (unsigned first = 0; first < step; first++) {
+			unsigned runs = 0, waits = 0, gap = 0;
+
+			for (unsigned i = first; i < SEEDS && gap < gap_max; i += step, runs++) {
+				waits += full[i];
+				gap = full[i] ? 0 : gap + 1;
+			}
+			CU_ASSERT(gap < gap_max);
+			CU_ASSERT(5 * waits > runs && 100 * waits < 35 * runs);
+		}
+	}
+	shell_end();
+}
+
+#define FUZZ "\"$ORDEAL\" fuzz --jobs 1 --shrink-budget 1 "
+
+static void a_short_shard_detects_a_server_that_never_writes(void)
+{
+	REQUIRE("supervisor");
+	begin();
+	EQUAL(shell(FUZZ "s.yaml --runs 12 --shard 2/2"), 1);
+	CONTAINS(shell_out(), "never-succeeds");
+	if (test_level() >= LEVEL_FULL) {
+		EQUAL(shell("sed 's/^name: s/name: t/' s.yaml > t.yaml"), 0);
+		EQUAL(shell(FUZZ "s.yaml t.yaml --runs 24 --shard 4/4"), 1);
+		EQUAL(shell(FUZZ "s.yaml --runs 40 --shard 6/8"), 1);
+	}
+	shell_end();
+}
+
+CU_TestInfo full_waits_tests[] = {
+	{"every Nth seed has its share of full waits", every_nth_seed_has_its_share},
+	{"a short shard detects a server that never writes",
+	 a_short_shard_detects_a_server_that_never_writes},
+	CU_TEST_INFO_NULL,
+};
