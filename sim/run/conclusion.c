@@ -196,6 +196,7 @@ static bool explain_checker(struct theatre *theatre)
 	cut_format(result->reason, sizeof(result->reason), "%s: %s", judges[checker].name,
 		   result->check.unknown[checker]);
 	set_reason_id(result, judges[checker].name, cause);
+	result->out_of_check_budget = strcmp(cause, "check-budget") == 0;
 	return true;
 }
 

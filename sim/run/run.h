@@ -117,6 +117,7 @@ struct run_result {
 	char reason[REASON_MAX]; /* of UNKNOWN: which bound, which fault never fired */
 	/* Stable kebab-case ID of `reason`, such as "limit-events". Empty unless UNKNOWN. */
 	char reason_id[REASON_ID_MAX];
+	bool out_of_check_budget; /* With UNKNOWN: the history check used up its work budget. */
 	/* Of a violation that counts only because the scenario says so: what the protocol does not
 	 * claim to survive. */
 	char beyond[REASON_MAX];

@@ -3,6 +3,7 @@
 
 #include "sim/base/text_buffer.h"
 #include "sim/check/rules.h"
+#include "sim/search/shrink/trial.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -111,6 +112,13 @@ static void first_new_and_fatal_runs_are_examined(void)
 			      rows[i].examined);
 }
 
+static void only_the_rule_identifies_a_divergence(void)
+{
+	CU_ASSERT(is_divergence("raft/not-deterministic/runs-diverge"));
+	CU_ASSERT_FALSE(is_divergence("runs-diverge/protocol-crashed/fatal-signal"));
+	CU_ASSERT_FALSE(is_divergence(""));
+}
+
 /* ---- Commands -------------------------------------------------------------------------------- */
 
 enum { ZOO, SHARD, SHRINK };
@@ -187,6 +195,7 @@ static void every_command_blames_only_a_broken_server(void)
 CU_TestInfo confirm_tests[] = {
 	{"each state has its next step", each_state_has_its_next_step},
 	{"first, new and fatal runs are examined", first_new_and_fatal_runs_are_examined},
+	{"only the rule identifies a divergence", only_the_rule_identifies_a_divergence},
 	{"every command blames a broken plug-in", every_command_blames_a_broken_plugin},
 	{"every command blames a broken node", every_command_blames_a_broken_node},
 	{"every command blames only a broken server", every_command_blames_only_a_broken_server},

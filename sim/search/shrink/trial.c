@@ -67,7 +67,10 @@ static uint64_t run_work(const struct scenario *scenario, const struct run_optio
 
 bool is_divergence(const char *finding_id)
 {
-	return strstr(finding_id, rule_table[RULE_RUNS_DIVERGE].id) != NULL;
+	struct finding_key key;
+
+	return finding_key_parse(&key, finding_id) &&
+	       strcmp(key.rule, rule_table[RULE_RUNS_DIVERGE].id) == 0;
 }
 
 struct execution {
