@@ -12,7 +12,6 @@
 #include "sim/base/status.h"
 #include "sim/supervisor/carrier/carrier.h"
 #include "sim/supervisor/carrier/image.h"
-#include "sim/supervisor/checkpoint/checkpoint.h"
 #include "sim/supervisor/commands.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/host/listing.h"
@@ -267,24 +266,6 @@ static void end_run(struct supervisor *supervisor, struct packed event)
 	host->any_value = host->throttled = false;
 }
 
-/* ---- Checkpoints ----------------------------------------------------------------------------- */
-
-static void save_checkpoint(const struct supervisor *supervisor, uint64_t id)
-{
-	struct machine *machines[NODES_MAX];
-
-	for (unsigned i = 0; i < NODES_MAX; i++)
-		machines[i] = supervisor->nodes[i].machine;
-	checkpoint_save(id, machines, NODES_MAX, SEEDS_DESCRIPTOR);
-}
-
-/* The reply is empty after a success. */
-static void resume(uint64_t id)
-{
-	if (!checkpoint_restore(id))
-		effect_with_text("note", NULL, "the checkpoint is not available");
-}
-
 /* ---- The loop -------------------------------------------------------------------------------- */
 
 /* Half of the time that Ordeal waits for an external program (see sim/external/catalog.c). */
@@ -341,10 +322,6 @@ static const struct text *supervisor_handle(const char *bytes, size_t size)
 	effects_clear();
 	if (has_text(event, "event", "end"))
 		end_run(&the_supervisor, event);
-	else if (has_text(event, "event", "checkpoint"))
-		save_checkpoint(&the_supervisor, packed_integer(event, "id"));
-	else if (has_text(event, "event", "resume"))
-		resume(packed_integer(event, "id"));
 	else if (has_text(event, "event", "record"))
 		recorder_begin(the_supervisor.nodes, NODES_MAX, event);
 	else

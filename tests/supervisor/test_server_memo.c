@@ -70,7 +70,7 @@ static void runs_are_unchanged(void)
 	begin();
 	for (unsigned i = 0; i < VARIANTS; i++)
 		expected[i] = run(i, NULL).fingerprint;
-	memo_open(MEMO_BYTES, SIZE_MAX);
+	memo_open(MEMO_BYTES);
 	for (unsigned i = 0; i < VARIANTS; i++)
 		EQUAL(run(i, NULL).fingerprint, expected[i]);
 	struct memo_counts first = memo_counts();
@@ -94,7 +94,7 @@ static void a_truncated_run_is_not_executed(void)
 	begin();
 	uint64_t whole = run(0, NULL).fingerprint, start = run(0, &truncated).fingerprint;
 
-	memo_open(MEMO_BYTES, SIZE_MAX);
+	memo_open(MEMO_BYTES);
 	run(0, NULL);
 	uint64_t stored = memo_counts().stored;
 
@@ -118,7 +118,7 @@ static void workers_share_replies(void)
 
 	REQUIRE("supervisor");
 	begin();
-	memo_open(MEMO_BYTES, SIZE_MAX);
+	memo_open(MEMO_BYTES);
 	child_start_or_exit(&child, run_in_worker, NULL);
 	EQUAL(child_read(&child, &fingerprint, sizeof(fingerprint)), HEARD);
 	child_kill(&child);
@@ -133,7 +133,7 @@ static void the_memory_is_bounded(void)
 	begin();
 	uint64_t expected = run(0, NULL).fingerprint;
 
-	memo_open(1 << 14, SIZE_MAX);
+	memo_open(1 << 14);
 	run(0, NULL);
 	uint64_t stored = memo_counts().stored;
 
@@ -152,7 +152,7 @@ static void a_check_uses_the_processes(void)
 {
 	REQUIRE("supervisor");
 	begin();
-	memo_open(MEMO_BYTES, SIZE_MAX);
+	memo_open(MEMO_BYTES);
 	struct run_result first = run(0, NULL);
 	struct course course = {.events = first.events, .fingerprint = first.fingerprint};
 
@@ -168,7 +168,7 @@ static void a_different_reply_ends_the_trust(void)
 {
 	REQUIRE("supervisor");
 	begin();
-	memo_open(MEMO_BYTES, SIZE_MAX);
+	memo_open(MEMO_BYTES);
 	run(0, NULL);
 	shell_file("input", "b\n");
 	EQUAL(run(4, NULL).verdict, UNKNOWN);
@@ -190,6 +190,9 @@ static void the_result_fails_without_the_memory(void)
 		   "  - {at: 2s, isolate: n2, for: 1s}\nrun: {duration: 5s}\n");
 	EQUAL(shell("$ORDEAL shrink s.yaml --jobs 1 --shrink-budget 2000 >1.yaml && "
 		    "$ORDEAL shrink s.yaml --jobs 2 --shrink-budget 2000 | cmp - 1.yaml"),
+	      0);
+	EQUAL(shell("for mode in in-process ptrace; do ORDEAL_SUPERVISOR=$mode $ORDEAL shrink "
+		    "s.yaml --jobs 1 --shrink-budget 2000 | cmp - 1.yaml || exit; done"),
 	      0);
 	CU_ASSERT_PTR_NULL(strstr(shell_text("1.yaml"), "pause"));
 	EQUAL(shell("$ORDEAL run 1.yaml --no-plots"), 1);

@@ -214,8 +214,8 @@ static char *story(struct shrunk *shrunk, uint64_t check_budget)
 	return timeline;
 }
 
-/* A program can notice the in-process supervisor or the fork of a checkpoint, so a candidate may
- * have failed only because of them. The result must also fail in a whole run under ptrace. */
+/* A program can notice the in-process supervisor, so a candidate may have failed only because of
+ * it. The result must also fail in a whole run under ptrace. */
 static bool is_confirmed(const struct shrinking *at)
 {
 	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
@@ -300,7 +300,7 @@ static void shrink_there(int to, void *context)
 
 	trials_keep_workers(exec_group(task->scenario) && !plugin_path(0));
 	if (task->scenario->server)
-		memo_open(MEMO_BYTES, MEMO_CHECKPOINT_SPACING);
+		memo_open(MEMO_BYTES);
 	bool reproduced = shrink_here(task->scenario, task->seed, task->options, &shrunk);
 
 	trials_keep_workers(false);

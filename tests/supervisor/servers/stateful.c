@@ -1,8 +1,8 @@
 /*
- * A program with each kind of state that a checkpoint must save. Two processes with two threads
+ * A program with each kind of state that a replay must rebuild. Two processes with two threads
  * each keep mixing all of it, and print the result, so that any stale byte changes the run.
  *
- *     stateful [maps|wipe]
+ *     stateful [maps]
  */
 #include <fcntl.h>
 #include <pthread.h>
@@ -108,8 +108,6 @@ int main(int count, char **arguments)
 	close(removed);
 	sigaction(SIGUSR1, &(struct sigaction){.sa_handler = on_signal, .sa_flags = SA_ONSTACK},
 		  NULL);
-	if (!strcmp(mode, "wipe"))
-		madvise(areas[0], BYTES, MADV_WIPEONFORK);
 	if (fork() < 0 || pthread_create(&thread, NULL, work, NULL) != 0)
 		return 1;
 	work(NULL);
