@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory_map.h"
 #include "sim/supervisor/carrier/carrier.h"
 #include "sim/supervisor/files/calls.h"
 #include "sim/supervisor/files/faults.h"
@@ -17,57 +18,21 @@
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/host/memory_file.h"
 
-/* Reads the real /proc/PID/maps, one mapping at a time. */
-struct reader {
-	FILE *list;
-	char *line;
-	size_t capacity;
-
-	uint64_t from, to, offset, number;
-	char permissions[5];
-	const char *path;
-};
-
-static struct reader reader_open(const struct process *process)
+static struct memory_map open_real_map(const struct process *process)
 {
-	char path[32];
-
 	carrier_go_home();
-	snprintf(path, sizeof(path), "/proc/%d/maps", process->host_id);
-	return (struct reader){.list = fopen(path, "re")};
+	return memory_map_open(process->host_id);
 }
 
-static bool reader_next(struct reader *reader)
-{
-	int used = 0;
-
-	if (!reader->list || getline(&reader->line, &reader->capacity, reader->list) <= 0)
-		return false;
-	reader->line[strcspn(reader->line, "\n")] = '\0';
-	int fields = sscanf(reader->line,
-			    "%" SCNx64 "-%" SCNx64 " %4s %" SCNx64 " %*s %" SCNu64 " %n",
-			    &reader->from, &reader->to, reader->permissions, &reader->offset,
-			    &reader->number, &used);
-	reader->path = reader->line + used;
-	return fields == 5;
-}
-
-static void reader_close(struct reader *reader)
-{
-	if (reader->list)
-		fclose(reader->list);
-	free(reader->line);
-}
-
-/* Returns the node's file that the current mapping shows, or NULL. */
-static struct inode *mapped_inode(const struct reader *reader, const struct disk *disk)
+/* Returns the node's file that the area shows, or NULL. */
+static struct inode *mapped_inode(const struct memory_area *area, const struct disk *disk)
 {
 	static const char prefix[] = "/memfd:" MEMORY_FILE_NAME;
 
-	if (strncmp(reader->path, prefix, sizeof(prefix) - 1) != 0)
+	if (strncmp(area->path, prefix, sizeof(prefix) - 1) != 0)
 		return NULL;
 	for (struct inode *inode = disk->inodes; inode; inode = inode->older)
-		if (inode->content.fd >= 0 && inode->content.real_number == reader->number)
+		if (inode->content.fd >= 0 && inode->content.real_number == area->inode)
 			return inode;
 	return NULL;
 }
@@ -75,22 +40,23 @@ static struct inode *mapped_inode(const struct reader *reader, const struct disk
 struct mapping *mapping_find_shared(const struct process *process, size_t *count)
 {
 	const struct disk *disk = &node_files(process->machine)->disk;
-	struct reader reader = reader_open(process);
+	struct memory_map map = open_real_map(process);
+	struct memory_area area;
 	struct mapping *list = NULL;
 
-	for (*count = 0; reader_next(&reader);) {
-		const char *allows = reader.permissions;
-		struct inode *inode = allows[3] == 's' ? mapped_inode(&reader, disk) : NULL;
+	for (*count = 0; memory_map_next(&map, &area);) {
+		const char *allows = area.permissions;
+		struct inode *inode = allows[3] == 's' ? mapped_inode(&area, disk) : NULL;
 		if (!inode || inode->volume != VOLUME_DISK)
 			continue;
 		list = array_reserve(list, *count, 1, sizeof(*list));
 		list[(*count)++] = (struct mapping){
-			(int64_t)reader.from, (int64_t)reader.to, (int64_t)reader.offset,
+			(int64_t)area.start, (int64_t)area.end, (int64_t)area.offset,
 			(allows[0] == 'r' ? PROT_READ : 0) | (allows[1] == 'w' ? PROT_WRITE : 0) |
 				(allows[2] == 'x' ? PROT_EXEC : 0),
 			inode};
 	}
-	reader_close(&reader);
+	memory_map_close(&map);
 	return list;
 }
 
@@ -99,32 +65,33 @@ struct mapping *mapping_find_shared(const struct process *process, size_t *count
 void mapping_list(const struct process *process, struct text *out)
 {
 	const struct disk *disk = &node_files(process->machine)->disk;
-	struct reader reader = reader_open(process), previous = {0};
+	struct memory_map map = open_real_map(process);
+	struct memory_area area, previous = {0};
 	size_t line_start = out->size;
 
-	while (reader_next(&reader)) {
-		const struct inode *inode = mapped_inode(&reader, disk);
-		bool supervisors = strstr(reader.path, "/memfd:" REGION_NAME) == reader.path;
-		bool anonymous = !reader.number && !*reader.path;
+	while (memory_map_next(&map, &area)) {
+		const struct inode *inode = mapped_inode(&area, disk);
+		bool supervisors = strstr(area.path, "/memfd:" REGION_NAME) == area.path;
+		bool anonymous = !area.inode && !*area.path;
 
-		if (strcmp(reader.path, "[vsyscall]") == 0 ||
-		    (supervisors && region_overlaps(reader.from, 1)))
+		if (strcmp(area.path, "[vsyscall]") == 0 ||
+		    (supervisors && region_overlaps(area.start, 1)))
 			continue;
-		if (anonymous && previous.to == reader.from &&
-		    strcmp(previous.permissions, reader.permissions) == 0) {
-			reader.from = previous.from;
+		if (anonymous && previous.end == area.start &&
+		    strcmp(previous.permissions, area.permissions) == 0) {
+			area.start = previous.start;
 			out->size = line_start;
 		}
 		line_start = out->size;
-		previous = anonymous ? reader : (struct reader){0};
-		text_add(out, "%08" PRIx64 "-%08" PRIx64 " %s %08" PRIx64 " %s ", reader.from,
-			 reader.to, reader.permissions, supervisors ? 0 : reader.offset,
-			 reader.number ? "fe:00 1" : "00:00 0");
+		previous = anonymous ? area : (struct memory_area){0};
+		text_add(out, "%08" PRIx64 "-%08" PRIx64 " %s %08" PRIx64 " %s ", area.start,
+			 area.end, area.permissions, supervisors ? 0 : area.offset,
+			 area.inode ? "fe:00 1" : "00:00 0");
 		if (inode)
 			inode_path(inode, out);
-		text_add(out, "%s\n", inode ? "" : reader.path);
+		text_add(out, "%s\n", inode ? "" : area.path);
 	}
-	reader_close(&reader);
+	memory_map_close(&map);
 }
 
 #if KERNEL_SUPPORTED
@@ -192,24 +159,25 @@ static long call_mremap(struct task *task, const uint64_t *a)
 static bool sync_mappings(struct task *task, uint64_t from, uint64_t to, bool wait)
 {
 	const struct disk *disk = &node_files(task->machine)->disk;
-	struct reader reader = reader_open(task->process);
+	struct memory_map map = open_real_map(task->process);
+	struct memory_area area;
 	bool complete = true;
 
-	while (from < to && reader_next(&reader) && reader.from < to) {
-		if (reader.to <= from)
+	while (from < to && memory_map_next(&map, &area) && area.start < to) {
+		if (area.end <= from)
 			continue;
-		complete &= reader.from <= from;
-		uint64_t start = from > reader.from ? from : reader.from;
-		int64_t offset = (int64_t)(reader.offset + start - reader.from);
-		struct inode *inode = mapped_inode(&reader, disk);
-		from = to < reader.to ? to : reader.to;
-		if (!wait || reader.permissions[3] != 's' || !inode || inode->volume != VOLUME_DISK)
+		complete &= area.start <= from;
+		uint64_t start = from > area.start ? from : area.start;
+		int64_t offset = (int64_t)(area.offset + start - area.start);
+		struct inode *inode = mapped_inode(&area, disk);
+		from = to < area.end ? to : area.end;
+		if (!wait || area.permissions[3] != 's' || !inode || inode->volume != VOLUME_DISK)
 			continue;
 		struct range bytes = {offset, offset + (int64_t)(from - start)};
 		sync_capture(inode, bytes.from, bytes.to);
 		sync_start(task, inode, (struct sync_request){bytes, .data_only = true});
 	}
-	reader_close(&reader);
+	memory_map_close(&map);
 	return complete && from >= to;
 }
 

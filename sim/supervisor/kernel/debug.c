@@ -9,6 +9,8 @@
 #include <unistd.h>
 
 #include "sim/base/input.h"
+#include "sim/base/memory.h"
+#include "sim/base/memory_map.h"
 #include "sim/base/own_traps.h"
 #include "sim/base/tool.h"
 #include "sim/supervisor/carrier/reopen.h"
@@ -16,53 +18,28 @@
 
 enum { PROC_FILE_BYTES_MAX = 64 << 20, CORE_CHUNK_BYTES = 256 * 1024 };
 
-/* One line of /proc/PID/maps. */
-struct region {
-	uint64_t start, end, offset;
-	char permissions[5];
-	const char *path; /* Empty for anonymous memory. */
-};
-
 struct regions {
-	struct input maps;
-	struct region *list;
+	struct memory_area *list; /* It owns the paths. */
 	size_t count;
 };
 
-static bool read_proc_file(const struct process *process, const char *name, struct input *input)
-{
-	char path[64];
-
-	snprintf(path, sizeof(path), "/proc/%d/%s", process->tasks->state->tracee.thread, name);
-	return input_read(path, PROC_FILE_BYTES_MAX, input);
-}
-
 static void read_regions(const struct process *process, struct regions *regions)
 {
-	char *rest = NULL;
+	struct memory_map map = memory_map_open(process->tasks->state->tracee.thread);
 
 	*regions = (struct regions){0};
-	if (!read_proc_file(process, "maps", &regions->maps))
-		return;
-	for (char *line = strtok_r(regions->maps.text, "\n", &rest); line;
-	     line = strtok_r(NULL, "\n", &rest)) {
-		struct region region;
-		int length = 0;
-
-		if (sscanf(line, "%" SCNx64 "-%" SCNx64 " %4s %" SCNx64 " %*s %*s %n",
-			   &region.start, &region.end, region.permissions, &region.offset,
-			   &length) != 4 ||
-		    !length)
-			continue;
-		region.path = line + length;
-		regions->list = array_reserve(regions->list, regions->count, 1, sizeof(region));
-		regions->list[regions->count++] = region;
+	for (struct memory_area area; memory_map_next(&map, &area);) {
+		area.path = memory_checked(strdup(area.path));
+		regions->list = array_reserve(regions->list, regions->count, 1, sizeof(area));
+		regions->list[regions->count++] = area;
 	}
+	memory_map_close(&map);
 }
 
 static void free_regions(struct regions *regions)
 {
-	free(regions->maps.text);
+	for (size_t i = 0; i < regions->count; i++)
+		free(regions->list[i].path);
 	free(regions->list);
 }
 
@@ -73,7 +50,7 @@ void describe_address(const struct process *process, uint64_t address, struct te
 	text_add(out, "%#" PRIx64, address);
 	read_regions(process, &regions);
 	for (size_t i = 0; i < regions.count; i++) {
-		const struct region *region = &regions.list[i];
+		const struct memory_area *region = &regions.list[i];
 
 		if (address >= region->start && address < region->end)
 			text_add(out, " (%s+%#" PRIx64 ")",
@@ -90,7 +67,7 @@ bool address_is_anonymous(const struct process *process, uint64_t address)
 
 	read_regions(process, &regions);
 	for (size_t i = 0; i < regions.count; i++) {
-		const struct region *region = &regions.list[i];
+		const struct memory_area *region = &regions.list[i];
 
 		if (address >= region->start && address < region->end)
 			anonymous = !*region->path || region->permissions[3] == 's';
@@ -111,7 +88,7 @@ static void add_note(struct text *notes, uint32_t type, const void *bytes, size_
 	text_append(notes, "\0\0\0", -size % 4);
 }
 
-static bool is_host_file(const struct region *region)
+static bool is_host_file(const struct memory_area *region)
 {
 	return region->path[0] == '/' && !strstr(region->path, " (deleted)");
 }
@@ -123,7 +100,7 @@ static void add_file_note(struct text *notes, const struct regions *regions)
 
 	text_append(&note, head, sizeof(head));
 	for (size_t i = 0; i < regions->count; i++) {
-		const struct region *region = &regions->list[i];
+		const struct memory_area *region = &regions->list[i];
 		uint64_t entry[3] = {region->start, region->end, region->offset / PAGE_BYTES};
 
 		if (!is_host_file(region))
@@ -144,6 +121,7 @@ static void add_process_notes(struct text *notes, const struct process *process)
 {
 	struct elf_prpsinfo info = {.pr_pid = process->id};
 	struct input auxiliary;
+	char path[32];
 
 	snprintf(info.pr_fname, sizeof(info.pr_fname), "%s", process->tasks->name);
 	snprintf(info.pr_psargs, sizeof(info.pr_psargs), "%s", process->executable);
@@ -157,14 +135,15 @@ static void add_process_notes(struct text *notes, const struct process *process)
 								  : sizeof(*registers));
 		add_note(notes, NT_PRSTATUS, &status, sizeof(status));
 	}
-	if (read_proc_file(process, "auxv", &auxiliary))
+	snprintf(path, sizeof(path), "/proc/%d/auxv", process->tasks->state->tracee.thread);
+	if (input_read(path, PROC_FILE_BYTES_MAX, &auxiliary))
 		add_note(notes, NT_AUXV, auxiliary.text, auxiliary.size);
 	free(auxiliary.text);
 }
 
 /* The size of a region in the file. A debugger reads code and read-only files from the originals.
  */
-static uint64_t stored_size(const struct region *region)
+static uint64_t stored_size(const struct memory_area *region)
 {
 	const char *permissions = region->permissions;
 
@@ -194,7 +173,7 @@ static void write_headers(const struct regions *regions, const struct text *note
 	fwrite(&file, sizeof(file), 1, out);
 	fwrite(&segment, sizeof(segment), 1, out);
 	for (size_t i = 0; i < regions->count; i++) {
-		const struct region *region = &regions->list[i];
+		const struct memory_area *region = &regions->list[i];
 		const char *permissions = region->permissions;
 
 		segment = (Elf64_Phdr){.p_type = PT_LOAD,
@@ -212,7 +191,8 @@ static void write_headers(const struct regions *regions, const struct text *note
 }
 
 /* Chunks of zeros become holes, if the file can have them. */
-static void write_region(struct task *task, const struct region *region, char *chunk, FILE *out)
+static void write_region(struct task *task, const struct memory_area *region, char *chunk,
+			 FILE *out)
 {
 	for (uint64_t done = 0, total = stored_size(region), size; done < total; done += size) {
 		size = total - done < CORE_CHUNK_BYTES ? total - done : CORE_CHUNK_BYTES;
