@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/supervisor/carrier/reopen.h"
 #include "sim/supervisor/carrier/switch.h"
+#include "sim/supervisor/kernel/bypass.h"
 #include "sim/supervisor/kernel/call_sites.h"
 #include "sim/supervisor/kernel/internal.h"
 
@@ -245,44 +246,42 @@ static bool commits_heap(const uint64_t mmap_arguments[CALL_ARGUMENTS])
 	       (mmap_arguments[3] & (MAP_FIXED | MAP_NORESERVE)) == MAP_FIXED;
 }
 
-/* Performs the stopped call if the filter of tracee.c allows it under ptrace, so that the rest of
- * the supervisor never sees it. */
-static bool perform_quietly(struct tracee *tracee)
+/* Returns the call's result. The threads of a carrier must not share its real thread's state. */
+static long perform_bypassed(struct tracee *tracee, int number, const uint64_t *arguments)
 {
-	const struct registers *r = &tracee->registers;
-	const uint64_t arguments[] = {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9};
-	int number = (int)r->orig_rax;
-
-	switch (number) {
-	case SYS_sigaltstack:
-		tracee_return(tracee, emulate_sigaltstack(tracee, arguments[0], arguments[1]));
-		return true;
-	case SYS_arch_prctl:
+	if (number == SYS_sigaltstack)
+		return emulate_sigaltstack(tracee, arguments[0], arguments[1]);
+	if (number == SYS_arch_prctl) {
 		if (arguments[0] == ARCH_REQUEST_FEATURE)
 			carriers_decline("a program uses AMX");
 		tracee_complete(tracee);
-		tracee_return(tracee, (long)r->rax);
-		return true;
-	case SYS_mmap:
-		if ((arguments[3] & (MAP_SHARED | MAP_ANONYMOUS)) != MAP_ANONYMOUS)
-			return false;
-		break;
-	case SYS_madvise:
-		if ((uint32_t)arguments[2] <= TRACEE_LAST_ADVICE)
-			break;
-		tracee_return(tracee, -EINVAL);
-		return true;
-	case SYS_mprotect:
-	case SYS_munmap:
-	case SYS_brk: break;
-	default: return false;
+		return (long)tracee->registers.rax;
 	}
 	long result = carried_call(tracee, number, arguments);
 
 	if (number == SYS_mmap && result > 0 && commits_heap(arguments))
 		GATE(SYS_madvise, arguments[0], arguments[1], MADV_HUGEPAGE);
-	tracee_return(tracee, result);
-	return true;
+	return result;
+}
+
+/* Completes the stopped call and returns true if a rule of bypass.h matches it. */
+static bool perform_quietly(struct tracee *tracee)
+{
+	const struct registers *r = &tracee->registers;
+	const uint64_t arguments[] = {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9};
+	const int number = (int)r->orig_rax;
+
+	for (size_t i = 0; i < BYPASS_RULES; i++) {
+		const struct bypass_rule *rule = &bypass_rules[i];
+		const uint64_t value = arguments[rule->argument] & rule->mask;
+
+		if (number != rule->number || value < rule->least || value > rule->most)
+			continue;
+		tracee_return(tracee, rule->error ? -rule->error
+						  : perform_bypassed(tracee, number, arguments));
+		return true;
+	}
+	return false;
 }
 
 /* Patches the site of a call that has stopped under ptrace. Writable code may change or be copied,

@@ -19,6 +19,7 @@
 
 #include "sim/base/host_limit.h"
 #include "sim/supervisor/carrier/switch.h"
+#include "sim/supervisor/kernel/bypass.h"
 #include "sim/supervisor/kernel/carried.h"
 #include "sim/supervisor/kernel/internal.h"
 
@@ -531,10 +532,8 @@ bool tracee_enter_handler(struct tracee *tracee, const siginfo_t *info)
 
 /* ---- Starting ---- */
 
+enum { RULE_INSTRUCTIONS = 7 };
 #define LOAD(member) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, member))
-#define RETURN_IF(number, action)                                                                  \
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1), BPF_STMT(BPF_RET | BPF_K, action)
-#define ALLOW(number) RETURN_IF(number, SECCOMP_RET_ALLOW)
 
 static bool install_program(struct sock_filter *filter, unsigned short length)
 {
@@ -564,33 +563,42 @@ static bool install_carrier_filter(void)
 	return install_program(filter, sizeof(filter) / sizeof(*filter));
 }
 
-/* Traps every call, except those that change only the caller's private memory and never block.
- * carried.c has the same list. */
+/* Writes the instructions of a rule, and returns their end. Without a match, they fall through. */
+static struct sock_filter *compile_rule(const struct bypass_rule *rule, struct sock_filter *to)
+{
+	const bool watched = rule->allocates && memory_limit >= 0;
+	const uint32_t action = rule->error ? SECCOMP_RET_ERRNO | (uint32_t)rule->error
+				: watched   ? SECCOMP_RET_TRACE | WATCHED
+					    : SECCOMP_RET_ALLOW;
+	const struct sock_filter code[RULE_INSTRUCTIONS] = {
+		LOAD(nr),
+		/* Linux caches the action for a call if the filter reads no argument of it. */
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)rule->number, rule->mask ? 0 : 4, 5),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(offsetof(struct seccomp_data, args) +
+							      rule->argument * sizeof(uint64_t))),
+		BPF_STMT(BPF_ALU | BPF_AND | BPF_K, rule->mask),
+		BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, rule->least, 0, 2),
+		BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, rule->most, 1, 0),
+		BPF_STMT(BPF_RET | BPF_K, action),
+	};
+
+	return mempcpy(to, code, sizeof(code));
+}
+
+/* Traps every call, except those of bypass.h. */
 static bool install_filter(void)
 {
-	const unsigned growth = memory_limit < 0 ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE | WATCHED;
-	struct sock_filter filter[] = {
+	enum { HEAD = 3 };
+	struct sock_filter filter[HEAD + BYPASS_RULES * RULE_INSTRUCTIONS + 1] = {
 		LOAD(arch),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
-		LOAD(nr),
-		RETURN_IF(SYS_mprotect, growth),
-		ALLOW(SYS_munmap),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_madvise, 0, 4),
-		LOAD(args[2]),
-		BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, TRACEE_LAST_ADVICE, 0, 1),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EINVAL),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-		ALLOW(SYS_brk),
-		ALLOW(SYS_sigaltstack),
-		ALLOW(SYS_arch_prctl),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 4),
-		LOAD(args[3]),
-		BPF_STMT(BPF_ALU | BPF_AND | BPF_K, MAP_SHARED | MAP_ANONYMOUS),
-		RETURN_IF(MAP_ANONYMOUS, growth),
-		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
 	};
+	struct sock_filter *end = filter + HEAD;
 
+	for (size_t i = 0; i < BYPASS_RULES; i++)
+		end = compile_rule(&bypass_rules[i], end);
+	*end = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
 	return install_program(filter, sizeof(filter) / sizeof(*filter));
 }
 

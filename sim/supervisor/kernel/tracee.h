@@ -16,8 +16,6 @@
 #include "sim/supervisor/kernel/task.h"
 
 enum { TRACEE_SHARED_FD = 0, TRACEE_STACK_BYTES = 8 << 20 };
-/* The last advice of Linux 6.1, MADV_COLLAPSE. A higher one fails with EINVAL on every host. */
-enum { TRACEE_LAST_ADVICE = 25 };
 
 enum tracee_stop {
 	STOP_CALL,    /* Before a call, which runs if the thread is resumed as it is. */
