@@ -13,25 +13,32 @@
 #include "sim/world/schedules.h"
 #include "sim/world/world.h"
 
+/* Storage that is too large to clear for each run. A run fills a buffer before it points to it. */
+struct run_buffers {
+	void *own_options[GROUPS_MAX]; /* A copy of each protocol's options. */
+	struct scenario guided;        /* A copy of the scenario with an earlier heal. */
+	struct nemesis nemeses[NEMESES_MAX + OPERATORS_MAX];
+	struct node_setups nodes;
+	struct load_series *load;
+};
+
+/* Only the first three members outlast a run. One assignment in lay_out() clears all others. */
 struct theatre {
 	struct world *world;
 	struct linearizability_room *room;
+	struct run_buffers *buffers;
+
 	struct setup setup;
-	void *own_options[GROUPS_MAX];   /* This run's copy of each protocol's options. */
 	const struct scenario *scenario; /* The caller's scenario, `drawn` or `guided`. */
 	struct scenario *drawn;          /* The scenario with its random values filled in. */
 	struct sample *sample;           /* The configuration that the fuzzer sampled, or NULL. */
-	struct scenario guided;          /* A copy with an earlier heal. */
 	const struct run_options *options;
-	struct nemesis nemeses[NEMESES_MAX + OPERATORS_MAX];
 	struct overrides overrides;
 	struct scheduler scheduler;
 	struct run_result *result;
 	struct stall stall;
 	struct held_disturbance disturbance;
 	struct series series;
-	struct node_setups nodes;
-	struct load_series *load;        /* Of the last run that recorded its load, or NULL. */
 	struct progress_watch *progress; /* In the arena. */
 	struct checker_set awaited;      /* Expected violations that have not occurred yet. */
 	const char *history_reason_id;   /* Why the history check is inconclusive, or NULL. */

@@ -41,14 +41,15 @@ static bool is_over_budget(struct world *world, const struct scenario *scenario)
 static void heal_now(struct theatre *theatre)
 {
 	nanoseconds now = theatre->world->now;
+	struct scenario *guided = &theatre->buffers->guided;
 
-	theatre->guided = *theatre->scenario;
-	theatre->guided.heal = now;
-	theatre->guided.duration += now - theatre->scenario->heal;
-	for (unsigned i = 0; i < theatre->guided.nemesis_count; i++)
-		if (theatre->guided.nemeses[i].between[1] > now)
-			theatre->guided.nemeses[i].between[1] = now;
-	theatre->scenario = &theatre->guided;
+	*guided = *theatre->scenario;
+	guided->heal = now;
+	guided->duration += now - theatre->scenario->heal;
+	for (unsigned i = 0; i < guided->nemesis_count; i++)
+		if (guided->nemeses[i].between[1] > now)
+			guided->nemeses[i].between[1] = now;
+	theatre->scenario = guided;
 }
 
 /* Returns the world_work() at which a slice that starts now is interrupted, or 0 for never. That is

@@ -200,7 +200,6 @@ void held_begin(struct theatre *theatre)
 				    .ends = note_end_of_pause,
 				    .released = check_released};
 
-	theatre->disturbance = (struct held_disturbance){0};
 	theatre->world->long_delays = (struct long_delays){.above = watch.prompt};
 	if (clients_hang_up(scenario) && scenario->workload.timeout > watch.least)
 		watch.idle = send_next_request;
