@@ -181,7 +181,7 @@ static void on_setup_response(struct supervised_node *node, json_t *body, const 
 	struct maelstrom_node *state = node->maelstrom;
 	json_int_t id = settings_number(state->setup, "msg_id"), replied;
 	char expectation[2 * TYPE_LENGTH_MAX];
-	bool is_reply = maelstrom_integer(json_object_get(body, "in_reply_to"), &replied);
+	bool is_reply = json_read_integer(json_object_get(body, "in_reply_to"), &replied);
 
 	if (!state->setup || (is_reply && replied > 0 && replied < id)) {
 		/* Maelstrom sends the set-up from another client, which stays open. */

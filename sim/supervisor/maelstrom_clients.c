@@ -102,7 +102,7 @@ static enum catalog_outcome interpret(const struct catalog_workload *workload,
 		return CATALOG_MALFORMED;
 	if (strcmp(settings_text(body, "type"), "error") != 0)
 		return workload->response(&exchange->call, body);
-	if (!maelstrom_integer(json_object_get(body, "code"),
+	if (!json_read_integer(json_object_get(body, "code"),
 			       &code)) { /* Maelstrom accepts this. */
 		effect_with_text("warn", NULL,
 				 "an error in response to `%s` has no integer \"code\", so the "
@@ -179,7 +179,7 @@ void maelstrom_clients_receive(struct supervised_node *node, unsigned number, js
 		return;
 	const struct maelstrom_client *client = &node->host->maelstrom->clients[number];
 	const struct exchange *last = &client->exchanges[client->exchange_count - 1];
-	bool is_known = maelstrom_integer(json_object_get(body, "in_reply_to"), &id) && id > 0 &&
+	bool is_known = json_read_integer(json_object_get(body, "in_reply_to"), &id) && id > 0 &&
 			(uint64_t)id <= client->exchange_count;
 
 	if (!is_known && last->id && !maelstrom_check_response(body, last->type))

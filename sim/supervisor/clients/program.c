@@ -220,12 +220,12 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	if (!type)
 		return reject_line(connection, "a JSON object with \"type\"", line);
 	snprintf(expected, sizeof(expected), "\"in_reply_to\":%" PRIu32, connection->sequence);
-	if (!maelstrom_integer(json_object_get(body, "in_reply_to"), &id) ||
+	if (!json_read_integer(json_object_get(body, "in_reply_to"), &id) ||
 	    id != connection->sequence)
 		return reject_line(connection, expected, line);
 	client_set_text(&operation->found, "", 0);
 	if (strcmp(type, "error") == 0) {
-		if (!maelstrom_integer(json_object_get(body, "code"), &code))
+		if (!json_read_integer(json_object_get(body, "code"), &code))
 			return reject_line(connection, "an integer \"code\"", line);
 		if (connection->clients->protocol == &sql_protocol)
 			line = config_text(body, "text", line);

@@ -62,16 +62,3 @@ void catalog_call_release(struct catalog_call *call)
 	json_decref(call->stored_value);
 	json_decref(call->stored_expected);
 }
-
-bool maelstrom_integer(const json_t *value, json_int_t *integer)
-{
-	const double exact_most = 9007199254740992.0; /* 2^53 */
-	double real = json_real_value(value);
-
-	if (json_is_real(value) && real >= -exact_most && real <= exact_most) {
-		*integer = (json_int_t)real;
-		return !((double)*integer < real || (double)*integer > real);
-	}
-	*integer = json_integer_value(value);
-	return json_is_integer(value);
-}

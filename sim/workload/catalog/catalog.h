@@ -13,6 +13,7 @@
 
 #include <jansson.h>
 
+#include "sim/base/json_number.h"
 #include "sim/ordeal.h"
 #include "sim/world/core/value.h"
 
@@ -156,9 +157,6 @@ static inline json_int_t catalog_number(uint64_t value)
 {
 	return (json_int_t)value_to_number(value);
 }
-
-/* Reads a JSON number without a fraction. Some encoders write 100 as 100.0 or 1e2. */
-bool maelstrom_integer(const json_t *value, json_int_t *integer);
 
 /* Returns the app of a recorded workload. It lives as long as the process. */
 const struct app *catalog_recorded_app(const struct catalog_workload *workload);

@@ -64,7 +64,7 @@ static enum catalog_outcome reject(struct catalog_call *call, const char *expect
 /* An offset must have a successor. */
 static bool read_offset(const json_t *value, json_int_t *offset)
 {
-	return maelstrom_integer(value, offset) && *offset < INT64_MAX;
+	return json_read_integer(value, offset) && *offset < INT64_MAX;
 }
 
 static json_t *invocation(const struct catalog_call *call)
@@ -246,7 +246,7 @@ static enum catalog_outcome on_listed(struct catalog_call *call, json_t *body)
 	const char *key;
 
 	json_object_foreach (offsets, key, value)
-		valid &= maelstrom_integer(value, &offset);
+		valid &= json_read_integer(value, &offset);
 	if (!valid)
 		return reject(call, "an object \"offsets\" that maps keys to integers");
 	json_t *positions = next_positions(call);

@@ -24,7 +24,7 @@ static enum catalog_outcome reject(struct catalog_call *call, const char *expect
 /* A history stores larger numbers as the digests of lists, and no client writes one. */
 static bool read_value(const json_t *value, json_int_t *number)
 {
-	return maelstrom_integer(value, number) && *number > 0 && *number <= UINT32_MAX;
+	return json_read_integer(value, number) && *number > 0 && *number <= UINT32_MAX;
 }
 
 /* ---- lin-kv ---------------------------------------------------------------------------------- */
@@ -64,7 +64,7 @@ static enum catalog_outcome register_response(struct catalog_call *call, json_t 
 
 	if (call->operation != REGISTER_READ)
 		return succeed(call, json_true());
-	if (maelstrom_integer(value, &number) && number == 0)
+	if (json_read_integer(value, &number) && number == 0)
 		return succeed(call, json_integer(VALUE_ZERO));
 	if (!json_is_null(value) && !read_value(value, &number))
 		return reject(call, "a \"value\" that a client has written (an integer from 0)");
@@ -114,11 +114,11 @@ static json_t *read_stored(const json_t *value, bool is_list)
 	if (json_is_null(value))
 		return json_null();
 	if (!is_list)
-		return maelstrom_integer(value, &number) ? json_integer(number) : NULL;
+		return json_read_integer(value, &number) ? json_integer(number) : NULL;
 	json_t *list = json_is_array(value) ? json_array() : NULL;
 
 	for (size_t i = 0; i < json_array_size(value); i++) {
-		if (!maelstrom_integer(json_array_get(value, i), &number)) {
+		if (!json_read_integer(json_array_get(value, i), &number)) {
 			json_decref(list);
 			return NULL;
 		}
@@ -187,7 +187,7 @@ static bool has_member(const json_t *completed, const json_t *part, size_t index
 {
 	json_int_t number;
 
-	return maelstrom_integer(json_array_get(completed, index), &number) &&
+	return json_read_integer(json_array_get(completed, index), &number) &&
 	       number == json_integer_value(json_array_get(part, index));
 }
 
@@ -223,7 +223,7 @@ static bool add_list(json_t *result, const json_t *list)
 static bool add_register(json_t *result, const json_t *value)
 {
 	json_int_t number = 0;
-	bool absent = json_is_null(value) || (maelstrom_integer(value, &number) && number == 0);
+	bool absent = json_is_null(value) || (json_read_integer(value, &number) && number == 0);
 
 	if (!absent && !read_value(value, &number))
 		return false;

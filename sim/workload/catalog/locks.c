@@ -80,12 +80,12 @@ static enum catalog_outcome on_acquired(struct catalog_call *call, json_t *body)
 {
 	json_int_t holder, token, ttl;
 
-	if (!maelstrom_integer(json_object_get(body, "holder"), &holder))
+	if (!json_read_integer(json_object_get(body, "holder"), &holder))
 		return reject(call, "the lock's owner in \"holder\", as an integer");
 	if (holder != catalog_number(call->value))
 		return complete(call, json_pack("{s:I}", "holder", holder));
-	if (!maelstrom_integer(json_object_get(body, "token"), &token) ||
-	    !maelstrom_integer(json_object_get(body, "ttl"), &ttl) || ttl < 1 || ttl > TTL_MS_MAX)
+	if (!json_read_integer(json_object_get(body, "token"), &token) ||
+	    !json_read_integer(json_object_get(body, "ttl"), &ttl) || ttl < 1 || ttl > TTL_MS_MAX)
 		return reject(call, "an integer \"token\", and a \"ttl\" from 1 to 86400000 ms");
 	if (!is_overtaken(call))
 		json_object_set_new(call->memory, "hold",
@@ -119,7 +119,7 @@ static enum catalog_outcome on_read(struct catalog_call *call, json_t *body)
 	for (size_t i = 0; valid && i < LOCKS; i++) {
 		if (json_is_null(json_array_get(holders, i)))
 			continue;
-		valid = maelstrom_integer(json_array_get(holders, i), &owner);
+		valid = json_read_integer(json_array_get(holders, i), &owner);
 		json_array_set_new(holders, i, json_integer(owner));
 		held++;
 	}

@@ -213,7 +213,7 @@ static enum catalog_outcome counter_response(struct catalog_call *call, json_t *
 
 	if (call->operation == UPDATE)
 		return CATALOG_OK;
-	if (!maelstrom_integer(json_object_get(body, "value"), &count))
+	if (!json_read_integer(json_object_get(body, "value"), &count))
 		return complete_with(call, NULL, "an integer \"value\"");
 	call->result = json_pack("{s:I}", "value", count);
 	return CATALOG_OK;

@@ -189,7 +189,7 @@ static enum catalog_outcome succeed(struct catalog_call *call, json_t *value)
 /* The bound leaves room for future revisions. */
 static bool read_revision(const json_t *value, json_int_t *revision)
 {
-	return maelstrom_integer(value, revision) && *revision >= 0 &&
+	return json_read_integer(value, revision) && *revision >= 0 &&
 	       *revision < INT64_MAX - REVISIONS_AWAY_MAX;
 }
 
@@ -198,7 +198,7 @@ static json_t *stored_value(json_t *value)
 {
 	json_int_t number;
 
-	if (maelstrom_integer(value, &number))
+	if (json_read_integer(value, &number))
 		return json_integer(number);
 	return value ? json_incref(value) : json_null();
 }
@@ -284,7 +284,7 @@ static json_t *read_events(const json_t *events, json_t *position)
 
 		if (json_array_size(event) != 3 ||
 		    !read_revision(json_array_get(event, 0), &revision) ||
-		    !maelstrom_integer(json_array_get(event, 1), &key)) {
+		    !json_read_integer(json_array_get(event, 1), &key)) {
 			json_decref(list);
 			return NULL;
 		}
