@@ -91,7 +91,7 @@ struct campaign {
 
 /* Runs it and writes its results; complains about what stopped it. */
 void campaign_run(const struct scenario *, const struct campaign_options *, struct campaign *);
-/* Performs one seed as `ordeal run` does its first, but writes nothing. `how` needs only the limits.
+/* Performs one seed as `ordeal run` does its first, but writes nothing. `how` has the limits.
  * The result is valid until the next call. This process must have no open theatre. */
 const struct campaign *campaign_examine(const struct scenario *, uint64_t seed,
 					struct campaign_options how);

@@ -96,7 +96,8 @@ static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_repo
 				       .restart_checked = at->restart_checked};
 
 	for (unsigned i = 0; i < at->fuzz->finding_count; i++)
-		facts.is_new &= strcmp(at->fuzz->findings[i].key.id, report->failures[0].key.id) != 0;
+		facts.is_new &= strcmp(at->fuzz->findings[i].key.id, report->failures[0].key.id) !=
+				0;
 	if (!confirm_examines(CONFIRM_FUZZ, system, &facts))
 		return false;
 	/* A server keeps only its files, so its first run is as good as any other. */

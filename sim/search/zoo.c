@@ -137,11 +137,13 @@ static void follow(struct theatre **theatre, const struct exhibit *exhibit,
 					  .events_max = options->events_max - stream->events,
 					  .reduced_budget = exhibit->worlds ? CHECK_BUDGET_REDUCED
 									    : 0};
-		struct confirm_report report = {.of_scenario = stream->tried / exhibit->frame_count};
+		struct confirm_report report = {.of_scenario = stream->tried /
+							       exhibit->frame_count};
 
 		run.counts_points = aiming_learns_from(aiming, stream->tried);
 		report.confirmed = perform_seed(*theatre, scenario, &run, &record);
-		struct aiming_result result = aiming_result_of(*theatre, &run, &record.result, points);
+		struct aiming_result result = aiming_result_of(*theatre, &run, &record.result,
+							       points);
 
 		aiming_add_result(aiming, stream->tried, &result, points);
 		if (confirm_examines(CONFIRM_SEED, confirm_system_of(scenario), &report))

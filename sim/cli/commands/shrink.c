@@ -62,15 +62,15 @@ static void print_shrunk(struct shrunk shrunk, const struct setting_list *set)
 	free(origin);
 }
 
-/* Minimization checks only candidates that have failed, so it misses a violation that only a checked
- * execution shows. Returns the checker of such a violation, or NULL. */
+/* Minimization checks only candidates that have failed, so it misses a violation that only a
+ * checked execution shows. Returns the checker of such a violation, or NULL. */
 static const char *violated_when_examined(const struct scenario *scenario, uint64_t seed,
 					  const struct settings *settings)
 {
 	const struct campaign_options how = {.check_budget = settings->shrink.check_budget};
 
-	if (child_work_cancelled() ||
-	    !confirm_examines(CONFIRM_SHRINK, confirm_system_of(scenario), &(struct confirm_report){0}))
+	if (child_work_cancelled() || !confirm_examines(CONFIRM_SHRINK, confirm_system_of(scenario),
+							&(struct confirm_report){0}))
 		return NULL;
 	const struct run_result *result = &campaign_examine(scenario, seed, how)->sample.result;
 
