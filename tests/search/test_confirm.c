@@ -119,6 +119,45 @@ static void only_the_rule_identifies_a_divergence(void)
 	CU_ASSERT_FALSE(is_divergence(""));
 }
 
+struct budget_run {
+	struct theatre *theatre;
+	struct scenario *scenario;
+	struct run_options options;
+	struct run_result result;
+	struct confirm_state state;
+	unsigned executions;
+};
+
+static void execute(void *context)
+{
+	struct budget_run *run = context;
+
+	CU_ASSERT_FATAL(++run->executions <= 2);
+	run_scenario(run->theatre, run->scenario, &run->options, &run->result);
+	run->state.larger_budget = run->result.out_of_check_budget ? CHECK_BUDGET_RUN : 0;
+}
+
+static void a_larger_budget_decides_a_history(void)
+{
+	static const char text[] =
+		"scenario: 1\nname: s\ncluster: {protocol: abd, nodes: 3, app: kv}\n"
+		"network: {default: {latency: 'uniform(1ms, 20ms)'}}\nrun: {duration: 4s}\n"
+		"workload: {clients: 60, think: 0s, keys: 1,\n"
+		"  mix: {get: 40%, put: 40%, delete: 20%}}\n";
+	static struct budget_run run = {.options = {.seed = 1, .reduced_budget = 1},
+					.state.purpose = CONFIRM_FUZZ};
+	struct complaints complaints;
+
+	run.scenario = scenario_parse("s", text, strlen(text), &complaints);
+	CU_ASSERT_PTR_NOT_NULL_FATAL(run.scenario);
+	run.theatre = theatre_open(ARENA_BASE);
+	confirm_run(&run.state, &run.options, &run.result, execute, &run);
+	EQUAL(run.executions, 2);
+	EQUAL(run.result.verdict, HOLDS);
+	theatre_close(run.theatre);
+	scenario_free(run.scenario);
+}
+
 /* ---- Commands -------------------------------------------------------------------------------- */
 
 enum { ZOO, SHARD, SHRINK };
@@ -187,6 +226,8 @@ static void every_command_blames_only_a_broken_server(void)
 {
 	REQUIRE("supervisor");
 	expect_of_commands("intrusive checksum", NULL, false);
+	if (test_level() < LEVEL_FULL)
+		return;
 	expect_of_commands("intrusive disarm", NULL, false);
 	expect_of_commands("intrusive random", "not-deterministic", false);
 	expect_of_commands("server exits", "protocol-crashed", true);
@@ -196,6 +237,7 @@ CU_TestInfo confirm_tests[] = {
 	{"each state has its next step", each_state_has_its_next_step},
 	{"first, new and fatal runs are examined", first_new_and_fatal_runs_are_examined},
 	{"only the rule identifies a divergence", only_the_rule_identifies_a_divergence},
+	{"a larger budget decides a history", a_larger_budget_decides_a_history},
 	{"every command blames a broken plug-in", every_command_blames_a_broken_plugin},
 	{"every command blames a broken node", every_command_blames_a_broken_node},
 	{"every command blames only a broken server", every_command_blames_only_a_broken_server},

@@ -1,5 +1,5 @@
 /* A single server with the flaw that -DFLAW selects. Only `crashes` shows in a single execution. */
-#include <ordeal.h>
+#include "sim/ordeal.h"
 
 enum flaw { correct, crashes, freed, stack, address, overflow };
 #ifndef FLAW
@@ -25,7 +25,7 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	if (flaw == address)
 		delay += (nanoseconds)((uintptr_t)block >> 32);
 	if (flaw == stack)
-		delay += (nanoseconds)((uintptr_t)&delay % TICK_NS);
+		delay += (nanoseconds)((uintptr_t)__builtin_frame_address(0) % (1 << 24));
 	env_free(env, block);
 	if (flaw == freed)
 		delay += block[BLOCK_SIZE / 2];

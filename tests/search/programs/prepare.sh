@@ -22,7 +22,7 @@ builtin)
 	run='duration: 4s, heal: 3500ms'
 	;;
 plugin)
-	cc -shared -fPIC -I"$top/sim" -DFLAW="$2" -o plugin.so "$top/tests/search/programs/plugin.c"
+	cc -shared -fPIC -I"$top" -DFLAW="$2" -o plugin.so "$top/tests/search/programs/plugin.c"
 	echo 'cluster: {protocol: ./plugin.so, nodes: 1, app: register}'
 	;;
 node)
@@ -40,7 +40,7 @@ server)
 	;;
 intrusive)
 	cc -D_GNU_SOURCE -pthread -o server "$top/tests/supervisor/servers/intrusive.c"
-	printf 'cluster: {nodes: 1}\nserver: {command: ./server %s, timeout: 50ms}\n' "$2"
+	printf 'cluster: {nodes: 1}\nserver: {command: ./server %s pause, timeout: 50ms}\n' "$2"
 	workload='clients: 0' faults='' run='duration: 10ms, safety_only: true'
 	;;
 *) echo "unknown kind '$1'; accepted: builtin, plugin, node, server, intrusive" >&2 && exit 2 ;;

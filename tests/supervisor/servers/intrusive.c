@@ -263,6 +263,8 @@ int main(int count, char **arguments)
 			actions[i].perform(arguments + 2);
 	puts("finished");
 	fflush(stdout);
+	if (strcmp(arguments[count - 1], "pause") == 0)
+		pause();
 	for (;;)
 		usleep(1000);
 }
