@@ -64,10 +64,8 @@ static void show_call(struct explanation *explanation, const struct recorded_cal
 	struct shown *shown = &explanation->shown[explanation->count++];
 	char *text = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	print_told(out, value_of_call(call));
 	fclose(out);
 	shown->call = call;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 
 /* ---- The pool -------------------------------------------------------------------------------- */
@@ -24,10 +25,8 @@ void *pool_take(struct pool *pool, size_t size)
 	size = (size + 7) & ~(size_t)7;
 	if (!pool->at || (size_t)(pool->end - pool->at) < size) {
 		size_t room = size > BLOCK_SIZE ? size : BLOCK_SIZE;
-		struct block *block = malloc(sizeof(*block) + room);
+		struct block *block = memory_checked(malloc(sizeof(*block) + room));
 
-		if (!block)
-			out_of_memory();
 		block->next = pool->blocks;
 		pool->blocks = block;
 		pool->at = (char *)block->bytes;
@@ -285,11 +284,9 @@ static uint32_t *slot_of(const struct names *names, const struct datum *datum)
 static void grow(struct names *names)
 {
 	names->room = names->room ? 2 * names->room : NAMES_FIRST;
-	names->data = realloc(names->data, names->room * sizeof(*names->data));
+	names->data = memory_checked(realloc(names->data, names->room * sizeof(*names->data)));
 	free(names->slots);
-	names->slots = calloc(2 * (size_t)names->room, sizeof(*names->slots));
-	if (!names->data || !names->slots)
-		out_of_memory();
+	names->slots = array_new(2 * (size_t)names->room, sizeof(*names->slots));
 	names->mask = 2 * names->room - 1;
 	for (uint32_t i = 0; i < names->count; i++)
 		*slot_of(names, &names->data[i]) = i + 1;

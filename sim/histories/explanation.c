@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/histories/models/history_model.h"
 
@@ -59,10 +60,8 @@ void call_label(const struct recording *recording, const struct model *model,
 	unsigned parts = parts_of_call(recording, model, call);
 	char *text = NULL, name[64] = "";
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	if (call->name)
 		datum_name(&recording->operations.data[call->name - 1], name, sizeof(name));
 	fputs(name, out);
@@ -404,10 +403,8 @@ static void label_fault(const struct disturbance *disturbance, char label[LABEL_
 				       &disturbance->phase, in_words ? NULL : &disturbance->value};
 	char *text = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	for (int i = 0; i < 3; i++) {
 		if (!parts[i] || parts[i]->kind == DATUM_NIL)
 			continue;
@@ -498,9 +495,7 @@ void explain(struct room *room, const struct recording *recording, const struct 
 	*explanation = (struct explanation){0};
 	if (!finding->core_count && finding->accused == NOBODY)
 		return;
-	asking.operations = calloc(object->history.count + 1, sizeof(*asking.operations));
-	if (!asking.operations)
-		out_of_memory();
+	asking.operations = array_new(object->history.count + 1, sizeof(*asking.operations));
 	show_all(&asking, explanation, operations);
 	explanation_place(recording, explanation);
 	for (unsigned i = 0; i < explanation->count; i++)

@@ -63,10 +63,8 @@ static char *text_of(const struct datum *datum)
 {
 	char *text = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	datum_print(out, datum);
 	fclose(out);
 	return text;

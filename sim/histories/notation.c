@@ -360,10 +360,8 @@ static void push(struct notation *notation, const struct datum *datum)
 {
 	if (notation->open_count == notation->open_room) {
 		notation->open_room = notation->open_room ? 2 * notation->open_room : 64;
-		notation->open = realloc(notation->open,
-					 notation->open_room * sizeof(*notation->open));
-		if (!notation->open)
-			out_of_memory();
+		notation->open = memory_checked(
+			realloc(notation->open, notation->open_room * sizeof(*notation->open)));
 	}
 	notation->open[notation->open_count++] = *datum;
 }

@@ -68,11 +68,9 @@ unsigned operation_parts(const struct model *model, const char *name)
 static char *string_of(const struct datum *datum, size_t *size)
 {
 	char *bytes = NULL;
-	FILE *out = open_memstream(&bytes, size);
+	FILE *out = memory_checked(open_memstream(&bytes, size));
 	bool list = datum->kind == DATUM_LIST && !datum->tagged;
 
-	if (!out)
-		out_of_memory();
 	if (datum->kind == DATUM_STRING)
 		fwrite(datum->text, 1, datum->size, out);
 	else if (datum->kind == DATUM_NUMBER)
@@ -392,9 +390,7 @@ static void find_operations(struct conversion *conversion)
 	const struct names *names = &conversion->recording->operations;
 	char name[64];
 
-	conversion->operations = calloc(names->count + 1, sizeof(*conversion->operations));
-	if (!conversion->operations)
-		out_of_memory();
+	conversion->operations = array_new(names->count + 1, sizeof(*conversion->operations));
 	conversion->operations[0].index = -1;
 	for (uint32_t i = 0; i < names->count; i++) {
 		const struct datum *datum = &names->data[i];
@@ -452,9 +448,8 @@ bool operations_of_calls(const struct recording *recording, const struct model *
 	size_t count = 0, effort = SEARCHED_MAX;
 
 	*object = (struct object_history){.start = recording->start};
-	object->operations = malloc((recording->count + 1) * sizeof(*object->operations));
-	if (!object->operations)
-		out_of_memory();
+	object->operations = memory_checked(
+		malloc((recording->count + 1) * sizeof(*object->operations)));
 	if (!calculates(row))
 		number_of_value(object, model, &object->start, &object->start_number);
 	find_operations(&conversion);

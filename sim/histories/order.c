@@ -73,11 +73,10 @@ static uint32_t position_at(const struct moment *moments, uint32_t count, int64_
 
 void recording_sort(struct recording *recording)
 {
-	struct moment *moments = malloc((2 * (size_t)recording->count + 1) * sizeof(*moments));
+	struct moment *moments = memory_checked(
+		malloc((2 * (size_t)recording->count + 1) * sizeof(*moments)));
 	uint32_t count = 0, open = 0;
 
-	if (!moments)
-		out_of_memory();
 	for (uint32_t i = 0; i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];
 

@@ -55,9 +55,7 @@ static void grow_clients(struct pairing *pairing)
 	struct client *old = pairing->clients;
 	uint64_t count = old ? pairing->mask + 1 : 0, room = count ? 2 * count : FIRST;
 
-	pairing->clients = calloc(room, sizeof(*pairing->clients));
-	if (!pairing->clients)
-		out_of_memory();
+	pairing->clients = array_new(room, sizeof(*pairing->clients));
 	pairing->mask = room - 1;
 	for (uint64_t i = 0; i < count; i++)
 		if (old[i].used)

@@ -36,9 +36,7 @@ static struct first *first_of(struct firsts *firsts, const struct datum *key)
 	while (number >= firsts->room) {
 		uint32_t room = firsts->room ? 2 * firsts->room : 64;
 
-		firsts->list = realloc(firsts->list, room * sizeof(*firsts->list));
-		if (!firsts->list)
-			out_of_memory();
+		firsts->list = memory_checked(realloc(firsts->list, room * sizeof(*firsts->list)));
 		for (uint32_t i = firsts->room; i < room; i++)
 			for (unsigned value = 0; value < PLAIN; value++)
 				firsts->list[i].read[value] = firsts->list[i].written[value] =

@@ -302,9 +302,7 @@ bool transactions_of_calls(const struct recording *recording, enum transaction_m
 		transactions->has_initial_balance = true;
 		transactions->initial_balance = recording->start.number;
 	}
-	history->list = malloc((recording->count + 1) * sizeof(*history->list));
-	if (!history->list)
-		out_of_memory();
+	history->list = memory_checked(malloc((recording->count + 1) * sizeof(*history->list)));
 	for (uint32_t i = 0; good && i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];
 		size_t first = transactions->micro_count;

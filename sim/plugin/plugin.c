@@ -21,6 +21,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/invariants/catalog.h"
 #include "sim/plugin/abi.h"
 #include "sim/plugin/elf.h"
@@ -203,10 +204,8 @@ static void keep_data(const struct shared_object *object, const struct image *im
 	for (unsigned i = 0; i < object->data_count; i++, loaded.data_count++)
 		for (enum place place = HERE; place < PLACES; place++) {
 			struct static_data *data = &loaded.data[place][loaded.data_count];
-			void *copy = malloc(object->data[i].size);
+			void *copy = memory_checked(malloc(object->data[i].size));
 
-			if (!copy)
-				out_of_memory();
 			*data = (struct static_data){.at = image->base[place] + object->data[i].at,
 						     .size = object->data[i].size,
 						     .loaded = copy,
@@ -296,10 +295,8 @@ static void keep(const struct shared_object *object, struct image *image, const 
 
 	image->protocols[ELSEWHERE] = abi_import(image->base[ELSEWHERE] + offset, why);
 	assert(image->protocols[ELSEWHERE]); /* The same bytes were accepted before. */
-	const char *kept = loaded.paths[loaded.count] = strdup(path);
+	const char *kept = loaded.paths[loaded.count] = copy_text(path);
 
-	if (!kept)
-		out_of_memory();
 	keep_data(object, image, kept);
 	loaded.images[loaded.count++] = *image;
 	invariants_register(image->protocols[HERE]->invariants, kept);

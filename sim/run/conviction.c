@@ -25,10 +25,8 @@ static const char *value_text(struct world *world, uint64_t value, char text[VAL
 {
 	char *whole = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&whole, &size);
+	FILE *out = memory_checked(open_memstream(&whole, &size));
 
-	if (!out)
-		out_of_memory();
 	history_write_value(world, value, out);
 	fclose(out);
 	snprintf(text, VALUE_MAX, "%.*s%s", VALUE_MAX - 4, whole,

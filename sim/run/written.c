@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
 #include "sim/faults/watches.h"
@@ -39,11 +40,9 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 {
 	struct scenario scenario = *run;
 	unsigned count = faults_count(world);
-	struct fault *faults = calloc(count + 1, sizeof(*faults));
+	struct fault *faults = array_new(count + 1, sizeof(*faults));
 	char name[SCENARIO_NAME_MAX + 1];
 
-	if (!faults)
-		out_of_memory();
 	/* "chaos-7": what is run from its folder shall not take its place. */
 	if (snprintf(name, sizeof(name), "%s-%" PRIu64, scenario.name, seed) < (int)sizeof(name))
 		scenario.name = name;

@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
@@ -702,10 +703,8 @@ void campaign_run(const struct scenario *scenario, const struct campaign_options
 	memset(campaign, 0, sizeof(*campaign));
 	campaign->first = campaign->latest = options->first;
 	campaign->planned = planned_runs(&crew);
-	crew.letter = calloc(1, sizeof(*crew.letter));
-	crew.whereabouts = shared_memory(room);
-	if (!crew.letter || !crew.whereabouts)
-		out_of_memory();
+	crew.letter = array_new(1, sizeof(*crew.letter));
+	crew.whereabouts = memory_checked(shared_memory(room));
 	progress_begin(&crew.progress);
 	if (begin_table(&crew) && keep_run(&crew, options->first, NULL, NULL)) {
 		memcpy(campaign->plots, crew.letter->plots, sizeof(campaign->plots));

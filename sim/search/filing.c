@@ -11,11 +11,12 @@
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
 #include "sim/results/io/folder.h"
+#include "sim/sampler/aim.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/directory.h"
-#include "sim/sampler/aim.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
 #include "sim/search/shrink/shrink.h"
@@ -158,13 +159,11 @@ static bool illustrate(const struct fuzz_options *options, const struct found *f
 
 	if (!scenario) /* Another process has moved the file. */
 		return true;
-	char *place = strdup(strrchr(finding->path, '/') + 1), *replay = NULL;
+	char *place = copy_text(strrchr(finding->path, '/') + 1), *replay = NULL;
 	size_t size;
-	FILE *out = open_memstream(&replay, &size);
+	FILE *out = memory_checked(open_memstream(&replay, &size));
 	static struct campaign campaign;
 
-	if (!place || !out)
-		out_of_memory();
 	options->replay(out, finding->path, options->check_budget);
 	fclose(out);
 	*strrchr(place, '.') = '\0';

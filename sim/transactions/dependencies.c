@@ -28,9 +28,8 @@ void graph_add(struct graph *graph, struct edge edge)
 		return;
 	if (graph->count == graph->room) {
 		graph->room = graph->room ? 2 * graph->room : 1024;
-		graph->edges = realloc(graph->edges, graph->room * sizeof(struct edge));
-		if (!graph->edges)
-			out_of_memory();
+		graph->edges = memory_checked(
+			realloc(graph->edges, graph->room * sizeof(struct edge)));
 	}
 	graph->edges[graph->count++] = edge;
 }

@@ -146,9 +146,8 @@ static void note_undo(struct search *search, uint32_t key)
 {
 	if (search->undo_count == search->undo_room) {
 		search->undo_room = search->undo_room ? 2 * search->undo_room : 256;
-		search->undos = realloc(search->undos, search->undo_room * sizeof(struct undo));
-		if (!search->undos)
-			out_of_memory();
+		search->undos = memory_checked(
+			realloc(search->undos, search->undo_room * sizeof(struct undo)));
 	}
 	search->undos[search->undo_count++] = (struct undo){key, search->version[key],
 							    search->value[key]};

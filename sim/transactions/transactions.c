@@ -110,10 +110,8 @@ void study_found(struct study *study, enum anomaly kind, bool realtime, const st
 	for (unsigned i = 0; i < finding->found_count; i++)
 		if (finding->found[i].kind == kind && finding->found[i].realtime == realtime)
 			return;
-	finding->steps = realloc(finding->steps,
-				 (finding->step_count + count) * sizeof(struct step));
-	if (!finding->steps)
-		out_of_memory();
+	finding->steps = memory_checked(
+		realloc(finding->steps, (finding->step_count + count) * sizeof(struct step)));
 	memcpy(finding->steps + finding->step_count, steps, count * sizeof(struct step));
 	finding->found[finding->found_count++] = (struct anomaly_found){
 		.kind = kind,

@@ -14,6 +14,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/report_viewer.h"
@@ -60,11 +61,9 @@ static bool take_plots(void *context, const char *value, char complaint[COMPLAIN
 			 "--plot");
 		return false;
 	}
-	char *copy = strdup(value), *rest = copy, *name;
+	char *copy = copy_text(value), *rest = copy, *name;
 	bool taken = true;
 
-	if (!copy)
-		out_of_memory();
 	while (taken && (name = strsep(&rest, ",")))
 		taken = take_plot(context, name, complaint);
 	free(copy);

@@ -10,8 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
@@ -219,10 +221,8 @@ static char *replay_command(const char *argument, const struct settings *setting
 {
 	char *text = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	shell_run(out, argument);
 	shell_settings(out, settings->set.settings, settings->set.count);
 	if (settings->bugs_off)
@@ -270,10 +270,8 @@ static void name_place(const struct scenario *scenario, const struct settings *s
 {
 	char *text = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	fputs(scenario->name, out);
 	for (unsigned i = 0; i < settings->set.count; i++)
 		append_setting_to_place(out, settings->set.settings[i]);
@@ -373,12 +371,10 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 
 	if (status != STATUS_GO_ON)
 		return status;
-	struct campaign *campaign = calloc(1, sizeof(*campaign));
+	struct campaign *campaign = array_new(1, sizeof(*campaign));
 	char *replay = replay_command(argument, settings), *program = shell_program();
 	char place[PLACE_MAX];
 
-	if (!campaign)
-		out_of_memory();
 	options.replay = replay;
 	options.program = program;
 	options.place = place;
@@ -486,9 +482,7 @@ static int run_file(const char *path, struct settings *settings, const char **na
 				   "would be overwritten",
 				   path, names[i]);
 	}
-	names[*name_count] = strdup(scenario->name);
-	if (!names[(*name_count)++])
-		out_of_memory();
+	names[(*name_count)++] = copy_text(scenario->name);
 	int status = turn_bugs(scenario, settings);
 
 	if (settings->plots_off)
@@ -505,14 +499,12 @@ static int run_file(const char *path, struct settings *settings, const char **na
 
 static int run_files(int count, char **paths, struct settings *settings)
 {
-	const char **names = calloc((size_t)count, sizeof(*names));
+	const char **names = array_new((size_t)count, sizeof(*names));
 	int64_t ends = wall_ms() + settings->budget_ms;
 	unsigned name_count = 0;
 	int status = STATUS_HELD;
 
-	settings->files = json_array();
-	if (!names || !settings->files)
-		out_of_memory();
+	settings->files = memory_checked(json_array());
 	for (int i = 0; i < count; i++) {
 		size_t told = settings->reports.cases.count;
 

@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -56,10 +57,8 @@ static bool take_budget(void *context, const char *value, char complaint[COMPLAI
 {
 	struct settings *settings = context;
 	unsigned long long runs = 0, events = EVENTS;
-	char *copy = strdup(value), *rest = copy;
+	char *copy = copy_text(value), *rest = copy;
 
-	if (!copy)
-		out_of_memory();
 	settings->budgeted = parse_count(strsep(&rest, ","), SEEDS_MAX, &runs) && runs > 0 &&
 			     (!rest || parse_count(rest, INT64_MAX, &events)) && events > 0;
 	free(copy);

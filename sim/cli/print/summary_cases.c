@@ -16,10 +16,8 @@ static char *text_of(const struct scenario *scenario, const struct campaign_opti
 {
 	char *text = NULL;
 	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
+	FILE *out = memory_checked(open_memstream(&text, &size));
 
-	if (!out)
-		out_of_memory();
 	summary_print(out, scenario, options, campaign, SUMMARY_FAILURES);
 	if (fclose(out) != 0)
 		out_of_memory();

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/external/external.h"
@@ -290,10 +291,8 @@ static int latest_first(const void *a, const void *b)
 static void print_heard(struct report_line *line, const json_t *list)
 {
 	size_t all = json_array_size(list), count = 0;
-	json_t **sorted = calloc(all + 1, sizeof(*sorted));
+	json_t **sorted = array_new(all + 1, sizeof(*sorted));
 
-	if (!sorted)
-		out_of_memory();
 	for (size_t i = 0; i < all; i++)
 		if (word(json_array_get(list, i), "from")[0] == 'n')
 			sorted[count++] = json_array_get(list, i);

@@ -14,11 +14,7 @@ static const char *const outcome_names[] = {"held", "skipped", "inconclusive", "
 
 static char *copy(const char *text, size_t size)
 {
-	char *copied = strndup(size ? text : "", size);
-
-	if (!copied)
-		out_of_memory();
-	return copied;
+	return memory_checked(strndup(size ? text : "", size));
 }
 
 static char *copy_line(const char *text)

@@ -213,11 +213,9 @@ static double least_censored(const struct compared *of, enum figure figure)
 static struct estimate estimate_figure(const struct compared *of, const struct compared *base,
 				       enum figure figure)
 {
-	struct bounded *values = calloc(of->seeds + 1, sizeof(*values));
+	struct bounded *values = array_new(of->seeds + 1, sizeof(*values));
 	size_t count = 0, bounds = 0;
 
-	if (!values)
-		out_of_memory();
 	for (size_t i = 0; i < of->seeds; i++) {
 		const struct seed_figures *other = base ? compared_seed(base, of->seed[i].seed)
 							: NULL;

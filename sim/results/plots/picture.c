@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 
@@ -164,9 +165,7 @@ void place_faults(struct show *show)
 {
 	const struct recorded *run = show->run;
 
-	show->bands = calloc(run->fault_count + 2, sizeof(*show->bands));
-	if (!show->bands)
-		out_of_memory();
+	show->bands = array_new(run->fault_count + 2, sizeof(*show->bands));
 	for (unsigned i = 0; i < run->fault_count; i++) {
 		const struct recorded_fault *fault = &run->faults[i];
 

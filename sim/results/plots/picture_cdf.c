@@ -10,6 +10,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 
 enum { STEPS = 200 };
@@ -37,12 +38,10 @@ static bool in_curve(const struct recorded *run, const struct timed_call *call, 
 
 nanoseconds *sorted_latencies(const struct recorded *run, int under_fault, size_t *count)
 {
-	struct timed_call *calls = calloc(run->count + 1, sizeof(*calls));
-	nanoseconds *latency = calloc(run->count + 1, sizeof(*latency));
+	struct timed_call *calls = array_new(run->count + 1, sizeof(*calls));
+	nanoseconds *latency = array_new(run->count + 1, sizeof(*latency));
 	size_t chosen = 0;
 
-	if (!calls || !latency)
-		out_of_memory();
 	for (size_t i = 0; i < run->count; i++)
 		if (in_curve(run, &run->calls[i], under_fault))
 			calls[chosen++] = run->calls[i];

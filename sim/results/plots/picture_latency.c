@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 
 enum { POINTS_MAX = 20000, DENSE = 3000, RIBBON_WANTS = 100 };
@@ -133,11 +134,9 @@ static struct slice slice_at(const struct recorded *run, unsigned first, size_t 
 static void each_slice(const struct recorded *run, void (*take)(const struct slice *, void *),
 		       void *context)
 {
-	nanoseconds *latency = calloc(run->count + 1, sizeof(*latency));
+	nanoseconds *latency = array_new(run->count + 1, sizeof(*latency));
 	size_t call = 0;
 
-	if (!latency)
-		out_of_memory();
 	for (unsigned i = 0; i < run->bucket_count; i += slice_buckets(run, RIBBON_WANTS)) {
 		struct slice slice = slice_at(run, i, &call, latency);
 

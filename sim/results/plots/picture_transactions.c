@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 
 /* The least length of a bar, and what is closer together than that is one in the texture. */
@@ -57,10 +58,8 @@ static struct rows place_votes(const struct show *show)
 {
 	const struct recorded *run = show->run;
 	nanoseconds taken[PROCESSES_MAX][ROWS_MAX] = {{0}};
-	struct rows rows = {.count = 1, .of = calloc(run->vote_count + 1, 1)};
+	struct rows rows = {.count = 1, .of = array_new(run->vote_count + 1, 1)};
 
-	if (!rows.of)
-		out_of_memory();
 	for (size_t i = 0; i < run->vote_count; i++) {
 		const struct recorded_vote *vote = &run->votes[i];
 		nanoseconds *until = taken[vote->process];

@@ -9,6 +9,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/results/io/digest.h"
 
@@ -43,11 +44,9 @@ size_t survival_of(struct search *list, size_t count, struct survivors *steps)
 
 struct reached search_percentile(struct search *list, size_t count, unsigned percent)
 {
-	struct survivors *steps = calloc(count + 1, sizeof(*steps));
+	struct survivors *steps = array_new(count + 1, sizeof(*steps));
 	size_t needed = (count * percent + 99) / 100, found = 0, i = 0;
 
-	if (!steps)
-		out_of_memory();
 	survival_of(list, count, steps);
 	for (size_t s = 0; s < count; s++)
 		found += list[s].found;
@@ -79,13 +78,11 @@ static double thousands(uint64_t length)
 
 static void write_curve(const struct searches *curve, unsigned i, FILE *out)
 {
-	struct survivors *steps = calloc(curve->count + 1, sizeof(*steps));
+	struct survivors *steps = array_new(curve->count + 1, sizeof(*steps));
 	size_t step_count, step = 0;
 	double share = 100;
 	char name[32];
 
-	if (!steps)
-		out_of_memory();
 	step_count = survival_of(curve->list, curve->count, steps);
 	snprintf(name, sizeof(name), "curve-%u", i + 1);
 	begin_block(out, name, "events (thousands), not yet detected (%)");

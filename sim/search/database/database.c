@@ -319,9 +319,7 @@ static void read_runs(struct database *database, struct fuzz *fuzz, struct situa
 		}
 		fuzz->events += (uint64_t)sqlite3_column_int64(query, 1);
 		if (size) {
-			met = realloc(met, size);
-			if (!met)
-				out_of_memory();
+			met = memory_checked(realloc(met, size));
 			memcpy(met, sqlite3_column_blob(query, 2), size);
 		}
 		situations_add(situations, met, (unsigned)(size / sizeof(met[0])));

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
@@ -19,7 +20,7 @@ void write_script(struct world *world, struct scenario *scenario)
 	const struct key *think = key_named(IN_WORKLOAD, "think");
 	struct workload_setup *workload = &scenario->workload;
 
-	workload->script = calloc(history_count(world) + 1, sizeof(*workload->script));
+	workload->script = array_new(history_count(world) + 1, sizeof(*workload->script));
 	workload->script_count = 0;
 	workload->arrival = ARRIVAL_CLOSED;
 	workload->interval = 0;
@@ -31,8 +32,6 @@ void write_script(struct world *world, struct scenario *scenario)
 	workload->pause = (struct distribution){.kind = CONSTANT};
 	workload->pause_probability = PROBABILITY_ONE;
 	workload->writes_per_key = maelstrom_writes_per_key(scenario);
-	if (!workload->script)
-		out_of_memory();
 	for (size_t i = 0; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 		struct script_step *step = &workload->script[workload->script_count];

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/search/shrink/changes.h"
@@ -167,11 +168,9 @@ unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned 
  * `count`: none is. */
 unsigned take(struct shrinking *at, const struct change *list, unsigned count)
 {
-	struct candidate *candidates = calloc(count + 1, sizeof(*candidates));
-	unsigned *place = calloc(count + 1, sizeof(*place)), ready = 0;
+	struct candidate *candidates = array_new(count + 1, sizeof(*candidates));
+	unsigned *place = array_new(count + 1, sizeof(*place)), ready = 0;
 
-	if (!candidates || !place)
-		out_of_memory();
 	for (unsigned i = 0; i < count; i++) {
 		candidates[ready].text = changed(at, &list[i]);
 		place[ready] = i;

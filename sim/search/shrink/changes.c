@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/nodes/per_node.h"
@@ -568,11 +569,9 @@ bool fewer_names(struct scenario *scenario, unsigned which, unsigned how)
 	}
 	uint8_t region[CLIENTS_MAX] = {0};
 
-	uint32_t *client = calloc(CLIENTS_MAX, sizeof(*client));
-	uint32_t *key = calloc(KEYS_MAX, sizeof(*key));
+	uint32_t *client = array_new(CLIENTS_MAX, sizeof(*client));
+	uint32_t *key = array_new(KEYS_MAX, sizeof(*key));
 
-	if (!client || !key)
-		out_of_memory();
 	for (unsigned i = 0; i < workload->script_count; i++) {
 		struct script_step *step = &workload->script[i];
 

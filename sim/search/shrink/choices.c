@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/run/run.h"
 #include "sim/world/schedules.h"
@@ -145,10 +146,8 @@ static void record(const struct scenario *scenario, struct recorder *recorder)
 
 void choices_written(const struct scenario *scenario, struct without_chance *list, unsigned count)
 {
-	struct recorder *recorder = calloc(1, sizeof(*recorder));
+	struct recorder *recorder = array_new(1, sizeof(*recorder));
 
-	if (!recorder)
-		out_of_memory();
 	record(scenario, recorder);
 	struct distribution latency = usual_latency(recorder);
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/choices.h"
 #include "sim/search/shrink/statements.h"
@@ -187,11 +188,9 @@ void take_chance(struct shrinking *at)
 		{1, false, NULL}, {1, true, NULL}, {seed, false, NULL}, {seed, true, NULL}};
 	struct candidate candidates[WAYS];
 	struct convicted before = at->shrunk->is;
-	char *text = strdup(at->shrunk->text);
+	char *text = copy_text(at->shrunk->text);
 	unsigned ready = 0;
 
-	if (!text)
-		out_of_memory();
 	choices_written(scenario, list, WAYS);
 	scenario_free(scenario);
 	for (unsigned i = 0; i < WAYS; i++) {

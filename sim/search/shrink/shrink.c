@@ -21,6 +21,7 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
 #include "sim/external/mode.h"
@@ -106,11 +107,9 @@ static uint64_t size_of(const struct shrinking *at)
 static bool take_more(struct shrinking *at)
 {
 	struct convicted is = at->shrunk->is;
-	char *text = strdup(at->shrunk->text);
+	char *text = copy_text(at->shrunk->text);
 	uint64_t before = size_of(at);
 
-	if (!text)
-		out_of_memory();
 	take_chance(at);
 	if (!at->over)
 		take_all(at);
@@ -316,10 +315,8 @@ static void shrink_there(int to, void *context)
 
 static char *read_text(struct child *child, size_t size)
 {
-	char *text = malloc(size);
+	char *text = memory_checked(malloc(size));
 
-	if (!text)
-		out_of_memory();
 	if (child_read(child, text, size) == HEARD)
 		return text;
 	free(text);
