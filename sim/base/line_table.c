@@ -19,6 +19,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/base/tool.h"
 
 struct parser {
@@ -60,7 +61,6 @@ static void parse_row(struct parser *parser, const char *row)
 static void add_range(struct parser *parser)
 {
 	struct line_table *table = parser->table;
-	char *file;
 
 	if (!parser->name || parser->directory >= parser->directory_count ||
 	    parser->begin >= parser->address)
@@ -70,9 +70,9 @@ static void add_range(struct parser *parser)
 				   ? parser->directories[0]
 				   : "";
 
-	if (asprintf(&file, "%s%s%s%s%s", root, *root ? "/" : "", directory, *directory ? "/" : "",
-		     parser->name) < 0)
-		out_of_memory();
+	char *file = text_printf("%s%s%s%s%s", root, *root ? "/" : "", directory,
+				 *directory ? "/" : "", parser->name);
+
 	table->ranges = array_reserve(table->ranges, table->count, 1, sizeof(*table->ranges));
 	table->ranges[table->count++] = (struct line_range){parser->begin, parser->address, file};
 }

@@ -52,3 +52,31 @@ void text_add(struct text *text, const char *format, ...)
 		}
 	}
 }
+
+char *text_printf(const char *format, ...)
+{
+	char *text;
+	va_list arguments;
+
+	va_start(arguments, format);
+	if (vasprintf(&text, format, arguments) < 0)
+		out_of_memory();
+	va_end(arguments);
+	return text;
+}
+
+FILE *text_stream_open(struct text_stream *stream)
+{
+	*stream = (struct text_stream){0};
+	stream->out = memory_checked(open_memstream(&stream->text, &stream->size));
+	return stream->out;
+}
+
+char *text_stream_close(struct text_stream *stream)
+{
+	assert(stream->out);
+	if (ferror(stream->out) || fclose(stream->out) != 0)
+		out_of_memory();
+	stream->out = NULL;
+	return memory_checked(stream->text);
+}

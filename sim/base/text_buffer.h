@@ -3,6 +3,7 @@
 #define SIM_BASE_TEXT_BUFFER_H
 
 #include <stddef.h>
+#include <stdio.h>
 
 #include "sim/gnu.h"
 
@@ -23,5 +24,19 @@ char *text_reserve(struct text *text, size_t more);
 
 /* Returns a copy of a string. The caller frees it. */
 char *copy_text(const char *text);
+/* Returns a formatted string. The caller frees it. */
+char *text_printf(const char *format, ...) printf_like(1, 2);
+
+/* Collects the output of functions that write to a FILE. It must not move while it is open. */
+struct text_stream {
+	FILE *out;
+	char *text;
+	size_t size; /* In bytes, without the final zero. Valid after text_stream_close(). */
+};
+
+/* Initializes the stream, and returns its `out`. */
+FILE *text_stream_open(struct text_stream *stream);
+/* Closes `out`, and returns the output as a string. The caller frees it. */
+char *text_stream_close(struct text_stream *stream);
 
 #endif

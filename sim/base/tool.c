@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 static bool start(const char *const *arguments, int output, pid_t *child)
 {
@@ -30,9 +31,9 @@ static bool start(const char *const *arguments, int output, pid_t *child)
 
 static char *read_all(int input)
 {
-	char *text = NULL, buffer[BUFSIZ];
-	size_t size;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	char buffer[BUFSIZ];
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	for (ssize_t got; (got = read(input, buffer, sizeof(buffer))) != 0;) {
 		if (got > 0)
@@ -40,9 +41,7 @@ static char *read_all(int input)
 		else if (errno != EINTR)
 			break;
 	}
-	if (ferror(out) || fclose(out) != 0)
-		out_of_memory();
-	return memory_checked(text);
+	return text_stream_close(&stream);
 }
 
 char *tool_output(const char *const *arguments)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 static const struct recorded_call *call_of(const struct recording *recording,
 					   const struct transactions *transactions,
@@ -62,14 +63,13 @@ static unsigned place_of(const struct explanation *explanation, const struct rec
 static void show_call(struct explanation *explanation, const struct recorded_call *call)
 {
 	struct shown *shown = &explanation->shown[explanation->count++];
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	print_told(out, value_of_call(call));
-	fclose(out);
+	print_told(text_stream_open(&stream), value_of_call(call));
+	char *text = text_stream_close(&stream);
+
 	shown->call = call;
-	explanation_label(shown->label, text, size);
+	explanation_label(shown->label, text, stream.size);
 	free(text);
 }
 

@@ -10,6 +10,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 /* ---- The pool -------------------------------------------------------------------------------- */
 
@@ -249,14 +250,10 @@ void datum_print(FILE *out, const struct datum *datum)
 
 char *datum_format(const struct datum *datum)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	datum_print(out, datum);
-	if (fclose(out) != 0)
-		out_of_memory();
-	return memory_checked(text);
+	datum_print(text_stream_open(&stream), datum);
+	return text_stream_close(&stream);
 }
 
 void datum_print_bare(FILE *out, const struct datum *datum)

@@ -13,6 +13,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/histories/models/history_model.h"
 
 /* Operations that are judged anew, all in all: an explanation must not take longer than a verdict.
@@ -58,9 +59,9 @@ void call_label(const struct recording *recording, const struct model *model,
 		const struct recorded_call *call, char label[LABEL_MAX])
 {
 	unsigned parts = parts_of_call(recording, model, call);
-	char *text = NULL, name[64] = "";
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	char name[64] = "";
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	if (call->name)
 		datum_name(&recording->operations.data[call->name - 1], name, sizeof(name));
@@ -81,8 +82,9 @@ void call_label(const struct recording *recording, const struct model *model,
 	}
 	if (call->untrue)
 		fputs(" -> false", out);
-	fclose(out);
-	explanation_label(label, text, size);
+	char *text = text_stream_close(&stream);
+
+	explanation_label(label, text, stream.size);
 	free(text);
 }
 
@@ -401,9 +403,8 @@ static void label_fault(const struct disturbance *disturbance, char label[LABEL_
 	bool in_words = disturbance->what.kind == DATUM_STRING;
 	const struct datum *parts[] = {in_words ? &disturbance->what : &disturbance->name,
 				       &disturbance->phase, in_words ? NULL : &disturbance->value};
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	for (int i = 0; i < 3; i++) {
 		if (!parts[i] || parts[i]->kind == DATUM_NIL)
@@ -412,8 +413,9 @@ static void label_fault(const struct disturbance *disturbance, char label[LABEL_
 			fputc(' ', out);
 		datum_print_bare(out, parts[i]);
 	}
-	fclose(out);
-	explanation_label(label, text, size);
+	char *text = text_stream_close(&stream);
+
+	explanation_label(label, text, stream.size);
 	free(text);
 }
 

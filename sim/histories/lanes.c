@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 enum { BAR_MAX = 40 };
 
@@ -57,17 +58,6 @@ static void print_process(FILE *out, int64_t process)
 	if (process >= 0)
 		snprintf(name, sizeof(name), "process %4" PRId64, process);
 	fprintf(out, "  %s", name);
-}
-
-static char *text_of(const struct datum *datum)
-{
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
-
-	datum_print(out, datum);
-	fclose(out);
-	return text;
 }
 
 static size_t alike_until(const char *a, const char *b)
@@ -131,8 +121,8 @@ static void print_answers(FILE *out, const struct shown *shown)
 	if (count == 0 || (count == 1 && among)) /* it returned the one thing that it could */
 		return;
 	for (unsigned i = 0; i < count; i++)
-		texts[i] = text_of(&shown->answers[i]);
-	said = text_of(&shown->said);
+		texts[i] = datum_format(&shown->answers[i]);
+	said = datum_format(&shown->said);
 	fprintf(out, "  %s on line %u could have returned ", shown->label,
 		shown->call->invoked_line);
 	if (!among && strlen(said) >= LABEL_MAX)

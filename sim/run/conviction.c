@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/history/refusal.h"
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
@@ -23,14 +24,13 @@ enum { VALUE_MAX = 36, NAMED_MAX = 2, OPERATION_MAX = 140 };
 /* As the history has it, but not too long. */
 static const char *value_text(struct world *world, uint64_t value, char text[VALUE_MAX])
 {
-	char *whole = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&whole, &size));
+	struct text_stream stream;
 
-	history_write_value(world, value, out);
-	fclose(out);
+	history_write_value(world, value, text_stream_open(&stream));
+	char *whole = text_stream_close(&stream);
+
 	snprintf(text, VALUE_MAX, "%.*s%s", VALUE_MAX - 4, whole,
-		 size > VALUE_MAX - 4 ? "..." : "");
+		 stream.size > VALUE_MAX - 4 ? "..." : "");
 	free(whole);
 	return text;
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/world/trace/trace_text.h"
@@ -49,13 +50,12 @@ void course_free(struct course *course)
 /* Describes the last event in one line. The caller frees the text. */
 static char *last_event(struct world *world)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	trace_print_last_event(world, out);
-	fclose(out);
-	trace_collapse_spaces(memory_checked(text));
+	trace_print_last_event(world, text_stream_open(&stream));
+	char *text = text_stream_close(&stream);
+
+	trace_collapse_spaces(text);
 	return text;
 }
 

@@ -159,13 +159,14 @@ static bool illustrate(const struct fuzz_options *options, const struct found *f
 
 	if (!scenario) /* Another process has moved the file. */
 		return true;
-	char *place = copy_text(strrchr(finding->path, '/') + 1), *replay = NULL;
-	size_t size;
-	FILE *out = memory_checked(open_memstream(&replay, &size));
+	char *place = copy_text(strrchr(finding->path, '/') + 1);
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 	static struct campaign campaign;
 
 	options->replay(out, finding->path, options->check_budget);
-	fclose(out);
+	char *replay = text_stream_close(&stream);
+
 	*strrchr(place, '.') = '\0';
 	scenario->plots = 1u << PLOT_MESSAGES;
 	const struct campaign_options how = {.first = scenario->first_seed,

@@ -120,42 +120,23 @@ static bool await_run(struct sweeping *sweeping, uint64_t run)
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
-struct stream {
-	FILE *out;
-	char *text;
-	size_t size;
-};
-
-static FILE *stream_open(struct stream *stream)
-{
-	stream->out = memory_checked(open_memstream(&stream->text, &stream->size));
-	return stream->out;
-}
-
-static char *stream_close(struct stream *stream)
-{
-	if (fclose(stream->out) != 0)
-		out_of_memory();
-	return stream->text;
-}
-
 char *sweep_table_header(const struct sweep *sweep, const struct scenario *scenario,
 			 const struct metric_columns *metrics)
 {
-	struct stream stream;
-	FILE *out = stream_open(&stream);
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	for (unsigned i = 0; i < sweep->parameter_count; i++)
 		fprintf(out, "%s,", sweep->parameters[i].name);
 	runs_table_write_header_with(out, scenario, metrics);
-	return stream_close(&stream);
+	return text_stream_close(&stream);
 }
 
 static char *format_row(const struct sweeping *sweeping, uint64_t seed)
 {
 	const struct sweep *sweep = sweeping->job->sweep;
-	struct stream stream;
-	FILE *out = stream_open(&stream);
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	for (unsigned i = 0; i < sweep->parameter_count; i++) {
 		csv_write_text(out, sweep_value_at(sweep, sweeping->point, i)->label, false);
@@ -163,7 +144,7 @@ static char *format_row(const struct sweeping *sweeping, uint64_t seed)
 	}
 	runs_table_write_row_with(out, sweeping->scenario, sweeping->job->metrics,
 				  &sweeping->record, seed);
-	return stream_close(&stream);
+	return text_stream_close(&stream);
 }
 
 /* Returns the first expectation with the worst outcome, or NULL if all were met or not checked. */
@@ -207,7 +188,7 @@ static bool store_failure(const struct sweeping *sweeping, const struct performe
 	const struct expectation *missed = missed_expectation(sweeping->scenario, record);
 	struct finding_key key = {0};
 	struct text message = {0};
-	struct stream command;
+	struct text_stream command;
 
 	if (record->died) {
 		text_add(&message, "the worker process ended twice with %s %d%s",
@@ -221,14 +202,14 @@ static bool store_failure(const struct sweeping *sweeping, const struct performe
 	}
 	bool names_expectation = missed && (!key.id[0] || outcome == SWEEP_UNMET);
 
-	job->print_command(job->context, stream_open(&command), sweeping->point, run->seed);
+	job->print_command(job->context, text_stream_open(&command), sweeping->point, run->seed);
 	char *point = sweep_point_text(job->sweep, sweeping->point);
 	struct sweep_failure failure = {outcome,
 					names_expectation ? expectation_forms[missed->kind].name
 							  : key.id,
 					message.bytes,
 					point,
-					stream_close(&command),
+					text_stream_close(&command),
 					0};
 	bool stored = database_sweep_add(job->options->database, run, row, &failure);
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/scenario/scenario.h"
 
 bool bug_list_add(void *target, const char *name, char complaint[COMPLAINT_MAX])
@@ -27,8 +28,7 @@ static int report_unknown_bug(const struct scenario *scenario, const char *name)
 		const struct protocol *protocol = scenario->groups[i].protocol;
 
 		for (const struct bug *bug = protocol->bugs; bug && bug->name; bug++)
-			if (asprintf(&names[count++], "%s.%s", protocol->name, bug->name) < 0)
-				out_of_memory();
+			names[count++] = text_printf("%s.%s", protocol->name, bug->name);
 	}
 	int status = complain_unknown("bug", name, (const char *const *)names, count);
 

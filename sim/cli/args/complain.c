@@ -3,20 +3,20 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/scenario/scenario.h"
 
 int complain_unknown(const char *kind, const char *word, const char *const *names, size_t count)
 {
 	const char *near = did_you_mean(word, names, count);
-	char *accepted = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&accepted, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	for (size_t i = 0; i < count; i++)
 		fprintf(out, "%s%s", i ? ", " : "", names[i]);
-	if (fclose(out) != 0)
-		out_of_memory();
+	char *accepted = text_stream_close(&stream);
+
 	if (near)
 		complain_of("there is no %s \"%s\"; did you mean %s?", kind, word, near);
 	else

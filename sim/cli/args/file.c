@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/external/external.h"
@@ -27,9 +28,8 @@ void shell_settings(FILE *out, struct node *const *settings, size_t count)
 void scenario_print_errors(const char *path, const struct complaints *complaints,
 			   const struct setting_list *settings)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 	bool in_file = false;
 
 	complaints_print(out, path, NULL, complaints);
@@ -40,7 +40,8 @@ void scenario_print_errors(const char *path, const struct complaints *complaints
 		shell_settings(out, settings->settings, settings->count);
 		fputc('\n', out);
 	}
-	fclose(out);
+	char *text = text_stream_close(&stream);
+
 	fflush(stdout);
 	complain_text(text);
 }
@@ -80,13 +81,11 @@ bool scenario_file_has_sweep(const char *path, const struct setting_list *settin
 
 char *shell_program(void)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	shell_word(out, program_invocation_name);
-	if (fclose(out) != 0)
-		out_of_memory();
+	shell_word(text_stream_open(&stream), program_invocation_name);
+	char *text = text_stream_close(&stream);
+
 	memmove(text, text + 1, strlen(text)); /* Drops the space before the word. */
 	return text;
 }

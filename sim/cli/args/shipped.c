@@ -11,6 +11,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
 #include "sim/scenario/scenario.h"
 
 #define SCENARIOS "scenarios/"
@@ -25,10 +26,7 @@ static bool is_file(const char *path)
 
 static bool is_data_dir(const char *directory)
 {
-	char *header;
-
-	if (asprintf(&header, "%s/sim/ordeal.h", directory) < 0)
-		out_of_memory();
+	char *header = text_printf("%s/sim/ordeal.h", directory);
 	bool found = is_file(header);
 
 	free(header);
@@ -117,12 +115,11 @@ void shipped_scenarios_free(struct shipped_scenarios *list)
 char *shipped_scenario_path(const char *name)
 {
 	const char *directory = shipped_data_dir();
-	char *path;
 
 	if (!directory || name[0] == '/' || name[0] == '.' || strstr(name, "/."))
 		return NULL;
-	if (asprintf(&path, "%s/" SCENARIOS "%s" EXTENSION, directory, name) < 0)
-		out_of_memory();
+	char *path = text_printf("%s/" SCENARIOS "%s" EXTENSION, directory, name);
+
 	if (is_file(path))
 		return path;
 	free(path);

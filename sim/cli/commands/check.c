@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/print/checked.h"
@@ -197,9 +198,8 @@ static void name_of(const char *path, char name[FILE_NAME_MAX])
 
 static void write_page(FILE *out, const struct file_check *checked, const struct settings *settings)
 {
-	char *command = NULL;
-	size_t size = 0;
-	FILE *line = memory_checked(open_memstream(&command, &size));
+	struct text_stream stream;
+	FILE *line = text_stream_open(&stream);
 
 	fputs("ordeal check", line);
 	for (char *const *word = settings->options; word < settings->options_end; word++)
@@ -208,8 +208,8 @@ static void write_page(FILE *out, const struct file_check *checked, const struct
 		else
 			shell_word(line, *word);
 	shell_word(line, checked->path);
-	if (fclose(line) != 0)
-		out_of_memory();
+	char *command = text_stream_close(&stream);
+
 	checked_write_page(out, checked, command);
 	free(command);
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/clock.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
@@ -166,13 +167,11 @@ static int write_results(const struct settings *settings, uint64_t seed, struct 
 	struct complaints complaints = {0};
 	struct scenario *scenario = scenario_read(saved->file, &complaints);
 	struct campaign *campaign = array_new(1, sizeof(*campaign));
-	char *command = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&command, &size));
+	struct text_stream stream;
 
-	shell_run(out, saved->file);
-	if (fclose(out) != 0)
-		out_of_memory();
+	shell_run(text_stream_open(&stream), saved->file);
+	char *command = text_stream_close(&stream);
+
 	if (scenario)
 		campaign_run(scenario,
 			     &(struct campaign_options){.first = seed,

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 const char help_introduction[] =
 	"Ordeal is a deterministic simulation testbed for consensus protocols. It runs a whole "
@@ -58,17 +59,12 @@ const char *help_flag_text(const struct flag *flag, char text[HELP_FLAG_TEXT_MAX
 
 char *help_appendix(const struct command *command)
 {
-	char *text = NULL;
-	size_t size = 0;
+	struct text_stream stream;
 
 	if (!command->more)
 		return NULL;
-	FILE *out = memory_checked(open_memstream(&text, &size));
-
-	command->more(out);
-	if (fclose(out) != 0)
-		out_of_memory();
-	return text;
+	command->more(text_stream_open(&stream));
+	return text_stream_close(&stream);
 }
 
 /* ---- Pages for the terminal ------------------------------------------------------------------ */

@@ -9,6 +9,7 @@
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -33,11 +34,8 @@ struct project {
 static char *join_path(const char *directory, const char *name)
 {
 	const char *slash = directory[strlen(directory) - 1] == '/' ? "" : "/";
-	char *path;
 
-	if (asprintf(&path, "%s%s%s", directory, slash, name) < 0)
-		out_of_memory();
-	return path;
+	return text_printf("%s%s%s", directory, slash, name);
 }
 
 /* Reports every file of the project that exists. A dangling symbolic link exists too. */

@@ -10,6 +10,7 @@
 #include "protocols/registry.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/rules.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -34,8 +35,7 @@ static void append(char **text, const char *separator, const char *word)
 {
 	char *before = *text;
 
-	if (asprintf(text, "%s%s%s", before ? before : "", before ? separator : "", word) < 0)
-		out_of_memory();
+	*text = text_printf("%s%s%s", before ? before : "", before ? separator : "", word);
 	free(before);
 }
 

@@ -219,9 +219,8 @@ static int turn_bugs(struct scenario *scenario, const struct settings *settings)
 /* What gives a run again: all that changes a run, and nothing that does not. Malloced. */
 static char *replay_command(const char *argument, const struct settings *settings)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	shell_run(out, argument);
 	shell_settings(out, settings->set.settings, settings->set.count);
@@ -237,9 +236,7 @@ static char *replay_command(const char *argument, const struct settings *setting
 	}
 	if (settings->campaign.check_budget)
 		fprintf(out, " --check-budget %" PRIu64, settings->campaign.check_budget);
-	if (fclose(out) != 0)
-		out_of_memory();
-	return text;
+	return text_stream_close(&stream);
 }
 
 /* Appends "+name", with slashes and control characters percent-encoded. */
@@ -268,9 +265,8 @@ static void append_setting_to_place(FILE *out, const struct node *setting)
 static void name_place(const struct scenario *scenario, const struct settings *settings,
 		       char place[PLACE_MAX])
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	fputs(scenario->name, out);
 	for (unsigned i = 0; i < settings->set.count; i++)
@@ -283,13 +279,13 @@ static void name_place(const struct scenario *scenario, const struct settings *s
 		fprintf(out, "+until-%s", settings->campaign.until_text);
 	else if (settings->campaign.inspect || settings->campaign.cores)
 		fputs("+inspect", out);
-	if (fclose(out) != 0)
-		out_of_memory();
-	if (size < PLACE_MAX)
-		memcpy(place, text, size + 1);
+	char *text = text_stream_close(&stream);
+
+	if (stream.size < PLACE_MAX)
+		memcpy(place, text, stream.size + 1);
 	else /* no file system takes that many bugs in a name */
 		snprintf(place, PLACE_MAX, "%s+%016" PRIx64, scenario->name,
-			 (uint64_t)XXH3_64bits(text, size));
+			 (uint64_t)XXH3_64bits(text, stream.size));
 	free(text);
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/clock.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
@@ -49,14 +50,13 @@ static const char *of_figures(const struct scenario *scenario)
 /* The header comment names the original file together with its --set options. */
 static void print_shrunk(struct shrunk shrunk, const struct setting_list *set)
 {
-	char *origin = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&origin, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	fputs(shrunk.path, out);
 	shell_settings(out, set->settings, set->count);
-	if (fclose(out) != 0)
-		out_of_memory();
+	char *origin = text_stream_close(&stream);
+
 	shrunk.path = origin;
 	shrunk_write(stdout, &shrunk);
 	free(origin);

@@ -9,6 +9,7 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/commands/report_viewer.h"
 #include "sim/search/campaign.h"
 #include "sim/search/workers/child.h"
@@ -56,14 +57,12 @@ static void clear_runs(const char *runs)
 /* Returns the command that reproduces a run, without its seed. The caller frees it. */
 static char *command_of(const struct sweep_job *job, uint64_t point)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	job->print_command(job->context, out, point, 0);
-	if (fclose(out) != 0)
-		out_of_memory();
-	text[size - strlen(" --seed 0")] = '\0';
+	job->print_command(job->context, text_stream_open(&stream), point, 0);
+	char *text = text_stream_close(&stream);
+
+	text[stream.size - strlen(" --seed 0")] = '\0';
 	return text;
 }
 

@@ -128,10 +128,8 @@ static bool add_path(struct settings *settings, const char *path)
 	if (count <= 0)
 		complain_of("%s contains no scenario (*.yaml)", path);
 	for (int i = 0; i < count; i++) {
-		char *inner;
+		char *inner = text_printf("%s/%s", path, entries[i]->d_name);
 
-		if (asprintf(&inner, "%s/%s", path, entries[i]->d_name) < 0)
-			out_of_memory();
 		usable = add_file(settings, inner) && usable;
 		free(inner);
 		free(entries[i]);

@@ -6,6 +6,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/html/viewer_history.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/json.h"
@@ -13,14 +14,13 @@
 /* Returns the printed report as an array of lines. */
 static json_t *report_json(const struct file_check *checked)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 	json_t *lines = json_array();
 
 	checked_print(out, checked, false);
-	if (fclose(out) != 0)
-		out_of_memory();
+	char *text = text_stream_close(&stream);
+
 	for (char *rest = text, *line; (line = strsep(&rest, "\n"));)
 		json_array_append_new(lines, result_json_text(line));
 	free(text);

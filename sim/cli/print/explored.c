@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/results/io/json.h"
 #include "sim/world/guard/contract.h"
@@ -198,13 +199,11 @@ void explored_report(struct reports *reports, const struct explored *explored)
 {
 	enum explore_verdict verdict = explored->result->verdict;
 	struct one_case one = {.group = protocol_of(explored)->name, .name = "explore"};
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	print_verdict(out, explored);
-	if (fclose(out) != 0)
-		out_of_memory();
+	print_verdict(text_stream_open(&stream), explored);
+	char *text = text_stream_close(&stream);
+
 	one.text = text;
 	one.outcome = verdict == EXPLORE_NO_VIOLATION  ? CASE_HELD
 		      : verdict == EXPLORE_VIOLATED    ? CASE_FAILED

@@ -12,6 +12,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/cli/print/summary.h"
 #include "sim/external/external.h"
@@ -69,14 +70,13 @@ static void write_frequency(FILE *out, const struct fuzz *fuzz, const struct fou
 static void write_command(FILE *out, void (*command)(FILE *, const char *), const char *path,
 			  uint64_t check_budget)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *line = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *line = text_stream_open(&stream);
 
 	command(line, path);
 	print_budget_flag(line, check_budget);
-	if (fclose(line) != 0)
-		out_of_memory();
+	char *text = text_stream_close(&stream);
+
 	shell_as_called(out, text);
 	free(text);
 }
@@ -105,8 +105,9 @@ static void write_size(FILE *out, const struct fuzz_options *options, const stru
 /* The results of found/x.yaml are in found/x/seed-N, if there was time to write them. */
 static void write_circumstances(FILE *out, const struct found *finding, bool from_zero)
 {
-	char folder[FINDING_PATH_MAX + NAME_MAX + 2 + sizeof("/" REPORT_PAGE)], *text = NULL;
-	size_t size = 0, length = strlen(finding->path) - strlen(".yaml");
+	char folder[FINDING_PATH_MAX + NAME_MAX + 2 + sizeof("/" REPORT_PAGE)];
+	struct text_stream stream;
+	size_t length = strlen(finding->path) - strlen(".yaml");
 
 	snprintf(folder, sizeof(folder), "%.*s", (int)length, finding->path);
 	DIR *directory = opendir(folder);
@@ -114,7 +115,7 @@ static void write_circumstances(FILE *out, const struct found *finding, bool fro
 
 	if (!directory)
 		return;
-	FILE *lines = memory_checked(open_memstream(&text, &size));
+	FILE *lines = text_stream_open(&stream);
 
 	for (const struct dirent *entry; (entry = readdir(directory));) {
 		const char *name = entry->d_name;
@@ -128,8 +129,8 @@ static void write_circumstances(FILE *out, const struct found *finding, bool fro
 		break;
 	}
 	closedir(directory);
-	if (fclose(lines) != 0)
-		out_of_memory();
+	char *text = text_stream_close(&stream);
+
 	for (char *rest = text; rest && *rest;)
 		text_wrap(out, 0, 4, strsep(&rest, "\n"));
 	free(text);
@@ -141,9 +142,8 @@ static void write_circumstances(FILE *out, const struct found *finding, bool fro
 static char *finding_text(const struct fuzz_options *options, const struct fuzz *fuzz,
 			  const struct found *finding)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 	const char *rule = strstr(finding->title, ": ");
 	bool from_zero = options->frame_count == 1 && summary_counts_from_zero(options->frames[0]);
 	char *sentence = node_names_translate(finding->known && rule ? rule + 2 : finding->sentence,
@@ -161,21 +161,20 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	write_frequency(out, fuzz, finding);
 	if (finding->path[0])
 		write_size(out, options, finding);
-	fclose(out);
-	return text;
+	return text_stream_close(&stream);
 }
 
 /* Whoever reads a report has no folder beside it: the scenario stands there too. Malloced. */
 static char *with_scenario(const struct fuzz_options *options, const struct fuzz *fuzz,
 			   const struct found *finding)
 {
-	char *text = finding_text(options, fuzz, finding), *all = NULL;
+	char *text = finding_text(options, fuzz, finding);
 	struct input scenario;
 
 	if (!finding->path[0] || !input_read(finding->path, FILE_MAX, &scenario))
 		return text;
-	if (asprintf(&all, "%s\n%s", text, scenario.text) < 0)
-		out_of_memory();
+	char *all = text_printf("%s\n%s", text, scenario.text);
+
 	free(text);
 	free(scenario.text);
 	return all;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/print/found.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
@@ -11,13 +12,11 @@ enum { DOCUMENT_VERSION = 1 };
 
 static void put_scenario(json_t *object, const struct found *finding, uint64_t check_budget)
 {
-	char *command = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&command, &size));
+	struct text_stream stream;
 
-	found_print_command(out, finding->path, check_budget);
-	if (fclose(out) != 0)
-		out_of_memory();
+	found_print_command(text_stream_open(&stream), finding->path, check_budget);
+	char *command = text_stream_close(&stream);
+
 	put_text(object, "scenario", finding->path);
 	put_text(object, "reproduce", command);
 	put_count(object, "events", finding->events);

@@ -9,6 +9,7 @@
 
 #include "sim/base/status.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/print/summary_parts.h"
 #include "sim/external/external.h"
 
@@ -20,12 +21,8 @@ void folder_of(char folder[FOLDER_PATH_MAX], const struct campaign_options *opti
 
 char *again_text(const struct campaign_options *options, uint64_t seed)
 {
-	char *text;
-
-	if (asprintf(&text, "%s%s --seed %" PRIu64, options->program,
-		     options->replay + strlen("ordeal"), seed) < 0)
-		out_of_memory();
-	return text;
+	return text_printf("%s%s --seed %" PRIu64, options->program,
+			   options->replay + strlen("ordeal"), seed);
 }
 
 bool summary_counts_from_zero(const struct scenario *scenario)
@@ -47,8 +44,8 @@ json_t *verdict_of(const char *folder)
 static void print_other_checkers(FILE *out, const struct campaign *campaign)
 {
 	const char *before = "  violated instead: ";
-	struct draft draft;
-	FILE *text = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *text = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < judge_count; i++) {
 		uint64_t runs = campaign->verdicts[i][VIOLATED];
@@ -112,9 +109,9 @@ void summary_print(FILE *out, const struct scenario *scenario,
 		print_row(out, "scenario:", "%s", scenario->shows);
 	print_runs(out, options, campaign);
 	if (campaign->died < campaign->runs) {
-		struct draft totals;
+		struct text_stream totals;
 
-		print_totals(draft_begin(&totals), scenario, options, campaign, detail);
+		print_totals(text_stream_open(&totals), scenario, options, campaign, detail);
 		draft_print_translated(&totals, out, summary_counts_from_zero(scenario));
 	}
 	print_files(out, options, campaign);

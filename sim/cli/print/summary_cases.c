@@ -8,20 +8,17 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
 #include "sim/cli/print/summary.h"
 #include "sim/results/formats/writers.h"
 
 static char *text_of(const struct scenario *scenario, const struct campaign_options *options,
 		     const struct campaign *campaign)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	summary_print(out, scenario, options, campaign, SUMMARY_FAILURES);
-	if (fclose(out) != 0)
-		out_of_memory();
-	return text;
+	summary_print(text_stream_open(&stream), scenario, options, campaign, SUMMARY_FAILURES);
+	return text_stream_close(&stream);
 }
 
 static enum case_outcome add_expectation(struct reports *reports, const struct scenario *scenario,

@@ -38,8 +38,8 @@ static void print_events(FILE *out, const char *folder, bool violated, bool from
 	const json_t *lines = json_object_get(json_object_get(verdict, "violation"), "led_to");
 	const json_t *stall = json_object_get(verdict, "stall");
 	const json_t *violation = json_object_get(verdict, "violation");
-	struct draft draft, part;
-	FILE *events = draft_begin(&draft), *named = draft_begin(&part);
+	struct text_stream draft, part;
+	FILE *events = text_stream_open(&draft), *named = text_stream_open(&part);
 
 	if (stall)
 		stall_print(named, stall);
@@ -52,7 +52,7 @@ static void print_events(FILE *out, const char *folder, bool violated, bool from
 				? "messages of the unanswered operation"
 			: stall ? "last messages between the nodes"
 				: "events that led to it");
-	named = draft_begin(&part);
+	named = text_stream_open(&part);
 	for (size_t i = 0; violated && i < json_array_size(lines); i++)
 		fprintf(named, "    | %s\n", json_string_value(json_array_get(lines, i)));
 	draft_print_translated(&part, events, from_zero);
@@ -64,10 +64,10 @@ static void print_program_errors(FILE *out, const struct campaign_options *optio
 				 const struct noted *noted, bool from_zero)
 {
 	char folder[FOLDER_PATH_MAX];
-	struct draft draft;
+	struct text_stream draft;
 
 	folder_of(folder, options, noted->seed);
-	program_errors_print(draft_begin(&draft), folder, from_zero);
+	program_errors_print(text_stream_open(&draft), folder, from_zero);
 	draft_print(&draft, out, TRACE_INDENT);
 }
 
@@ -75,8 +75,8 @@ static void print_trace_limit(FILE *out, const char *folder)
 {
 	json_t *verdict = verdict_of(folder);
 	const json_t *spans = json_object_get(verdict, "trace_events");
-	struct draft draft;
-	FILE *line = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *line = text_stream_open(&draft);
 
 	if (spans) {
 		fputs("    partial trace: the run is too long, so the trace and the viewer keep ",
@@ -86,7 +86,7 @@ static void print_trace_limit(FILE *out, const char *folder)
 		      line);
 		draft_print(&draft, out, TRACE_INDENT);
 	} else {
-		free(draft_end(&draft));
+		free(text_stream_close(&draft));
 	}
 	json_decref(verdict);
 }
@@ -128,11 +128,11 @@ static void print_alike(FILE *out, const struct campaign *campaign, unsigned fir
 {
 	uint64_t more = campaign->noted[first].alike - 1;
 	const char *before = more == 1 ? "seed " : "seeds ";
-	struct draft draft;
+	struct text_stream draft;
 
 	if (!more)
 		return;
-	FILE *line = draft_begin(&draft);
+	FILE *line = text_stream_open(&draft);
 
 	fputs("    same result: ", line);
 	for (unsigned i = first + 1; i < campaign->noted_count; i++) {
@@ -221,8 +221,8 @@ void print_inspection(FILE *out, const struct campaign_options *options,
 	folder_of(folder, options, campaign->latest);
 	snprintf(path, sizeof(path), "%s/" INSPECT_FILE, folder);
 	FILE *file = fopen(path, "re");
-	struct draft draft;
-	FILE *state = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *state = text_stream_open(&draft);
 
 	fprintf(state, "\n  seed %" PRIu64 ":\n", campaign->latest);
 	while (file && fgets(line, sizeof(line), file))

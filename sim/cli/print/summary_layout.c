@@ -9,25 +9,10 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 
-FILE *draft_begin(struct draft *draft)
-{
-	*draft = (struct draft){NULL, NULL, 0};
-	draft->out = memory_checked(open_memstream(&draft->text, &draft->size));
-	return draft->out;
-}
-
-/* Returns the text, which the caller frees. */
-char *draft_end(struct draft *draft)
-{
-	if (fclose(draft->out) != 0)
-		out_of_memory();
-	return draft->text;
-}
-
 /* Prints each line of the draft, wrapped with `indent`, and frees the draft. */
-void draft_print(struct draft *draft, FILE *out, unsigned indent)
+void draft_print(struct text_stream *draft, FILE *out, unsigned indent)
 {
-	char *text = draft_end(draft), *rest = text;
+	char *text = text_stream_close(draft), *rest = text;
 
 	while (rest && *rest)
 		text_wrap(out, 0, indent, strsep(&rest, "\n"));
@@ -35,9 +20,9 @@ void draft_print(struct draft *draft, FILE *out, unsigned indent)
 }
 
 /* Prints the draft with the program's names for the nodes, and frees it. */
-void draft_print_translated(struct draft *draft, FILE *out, bool from_zero)
+void draft_print_translated(struct text_stream *draft, FILE *out, bool from_zero)
 {
-	char *text = draft_end(draft), *translated = node_names_translate(text, from_zero);
+	char *text = text_stream_close(draft), *translated = node_names_translate(text, from_zero);
 
 	fputs(translated, out);
 	free(translated);
@@ -60,9 +45,9 @@ void print_row(FILE *out, const char *label, const char *format, ...)
 }
 
 /* Prints the draft as a row unless it is empty, and frees it. */
-void draft_print_row(struct draft *draft, FILE *out, const char *label)
+void draft_print_row(struct text_stream *draft, FILE *out, const char *label)
 {
-	char *text = draft_end(draft);
+	char *text = text_stream_close(draft);
 
 	if (text[0])
 		print_row(out, label, "%s", text);

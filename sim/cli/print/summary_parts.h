@@ -4,25 +4,17 @@
 
 #include <jansson.h>
 
+#include "sim/base/text_buffer.h"
 #include "sim/cli/print/summary.h"
 
 /* The values of the totals start at VALUE_COLUMN. The rest of a long trace line is indented. */
 enum { INSPECT_LINE_MAX = 512, VALUE_COLUMN = 17, DETAIL_INDENT = 4, TRACE_INDENT = 12 };
 
-/* Text that is collected before it is wrapped. */
-struct draft {
-	FILE *out;
-	char *text;
-	size_t size;
-};
-
-/* summary_layout.c */
-FILE *draft_begin(struct draft *draft);
-char *draft_end(struct draft *draft);
-void draft_print(struct draft *draft, FILE *out, unsigned indent);
-void draft_print_translated(struct draft *draft, FILE *out, bool from_zero);
+/* summary_layout.c. A draft is an open stream, which collects text before it is wrapped. */
+void draft_print(struct text_stream *draft, FILE *out, unsigned indent);
+void draft_print_translated(struct text_stream *draft, FILE *out, bool from_zero);
 void print_row(FILE *out, const char *label, const char *format, ...) printf_like(3, 4);
-void draft_print_row(struct draft *draft, FILE *out, const char *label);
+void draft_print_row(struct text_stream *draft, FILE *out, const char *label);
 
 /* summary_failures.c */
 void print_failures(FILE *out, const struct scenario *scenario,

@@ -37,8 +37,8 @@ void print_runs(FILE *out, const struct campaign_options *options,
 		const struct campaign *campaign)
 {
 	char time[DURATION_TEXT_MAX];
-	struct draft draft;
-	FILE *row = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
 
 	if (campaign->runs == 1)
 		fprintf(row, "seed %" PRIu64, campaign->first);
@@ -131,8 +131,8 @@ static void print_expectations(FILE *out, const struct scenario *scenario,
 		[NOT_JUDGED] = "not checked:", [UNSETTLED] = "inconclusive:", [UNMET] = "unmet:"};
 	char text[EXPECTATION_TEXT_MAX], because[BECAUSE_MAX];
 	const char *separator = "";
-	struct draft draft;
-	FILE *met = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *met = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < scenario->expectation_count; i++) {
 		const struct expectation expect = judged_expectation(scenario, i);
@@ -177,11 +177,11 @@ static void print_checker_reasons(FILE *out, const struct campaign *campaign, en
 				       : judge_over_all(campaign, i) == verdict)
 			checker_set_add(&left, i);
 	for (unsigned first = 0; first < judge_count; first++) {
-		struct draft draft;
+		struct text_stream draft;
 
 		if (!checker_set_has(left, first))
 			continue;
-		FILE *row = draft_begin(&draft);
+		FILE *row = text_stream_open(&draft);
 
 		fputs(judges[first].name, row);
 		for (unsigned i = first + 1; i < judge_count; i++) {
@@ -200,8 +200,8 @@ static void print_checker(FILE *out, const struct campaign *campaign, unsigned c
 {
 	enum verdict verdict = judge_over_all(campaign, checker);
 	const uint64_t *runs = campaign->verdicts[checker];
-	struct draft draft;
-	FILE *row = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
 
 	fprintf(row, "%-22s %-9s %12" PRIu64 " check%s", judges[checker].name,
 		verdict_names[verdict], campaign->checks[checker],
@@ -221,8 +221,8 @@ static void print_checkers(FILE *out, const struct campaign *campaign, bool verb
 	static const enum verdict order[] = {VIOLATED, UNKNOWN, HOLDS, NOT_EXERCISED};
 	unsigned count[VIOLATED + 1] = {0};
 	const char *separator = "";
-	struct draft draft;
-	FILE *row = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < judge_count; i++)
 		count[judge_over_all(campaign, i)]++;
@@ -282,8 +282,8 @@ static void print_protocol_metrics(FILE *out, const struct tally *tally,
 {
 	const struct metric_columns *columns = tally ? &tally->protocol : &first->columns;
 	const char *separator = "";
-	struct draft draft;
-	FILE *row = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < columns->count; i++) {
 		double value = tally ? tally_median(tally, RUN_FIGURES + i).value
@@ -465,12 +465,12 @@ static void print_conditions(FILE *out, const struct conditions *conditions, boo
 static void print_faults(FILE *out, const struct scenario *scenario,
 			 const struct campaign *campaign)
 {
-	struct draft draft;
+	struct text_stream draft;
 
 	if (!scenario->fault_count && !scenario->nemesis_count &&
 	    !failures_enabled(&scenario->failures))
 		return;
-	FILE *row = draft_begin(&draft);
+	FILE *row = text_stream_open(&draft);
 
 	fprintf(row, "%" PRIu64 " fired", campaign->faults_fired);
 	if (campaign->faults_drawn)
@@ -524,8 +524,8 @@ static void print_plots(FILE *out, const struct campaign *campaign, const char *
 {
 	char path[FOLDER_PATH_MAX + 64];
 	const char *separator = "";
-	struct draft draft;
-	FILE *row = draft_begin(&draft);
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < PLOTS; i++) {
 		snprintf(path, sizeof(path), "%s/%s.svg", folder, plot_names[i]);

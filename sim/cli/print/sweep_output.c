@@ -39,9 +39,8 @@ static char *failure_text(const struct report *report, const struct sweep_failur
 			  uint64_t runs, uint64_t points)
 {
 	struct text frequency = {0};
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	text_wrap(out, (unsigned)fprintf(out, "  "), 2, first->message);
 	fputs("  reproduce: ", out);
@@ -54,9 +53,7 @@ static char *failure_text(const struct report *report, const struct sweep_failur
 		 plural(report->header->points), first->point);
 	text_wrap(out, (unsigned)fprintf(out, "  "), 4, frequency.bytes);
 	free(frequency.bytes);
-	if (fclose(out) != 0)
-		out_of_memory();
-	return text;
+	return text_stream_close(&stream);
 }
 
 static void report_failure(void *context, const struct sweep_failure *first, uint64_t runs,

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 
 /* A result that repeats the argument, or contains it, replaces it. */
 static void show(const struct recording *recording, const struct recorded_call *call,
@@ -11,9 +12,8 @@ static void show(const struct recording *recording, const struct recorded_call *
 {
 	struct shown *shown = &explanation->shown[explanation->count++];
 	const bool has_parts = call->asked.kind == DATUM_LIST && call->told.kind == DATUM_LIST;
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	datum_print_bare(out, &recording->operations.data[call->name - 1]);
 	if (call->asked.kind != DATUM_NIL && !has_parts) {
@@ -27,10 +27,10 @@ static void show(const struct recording *recording, const struct recorded_call *
 	}
 	if (call->answer == ANSWER_FAIL)
 		fputs(" (failed)", out);
-	if (fclose(out) != 0)
-		out_of_memory();
+	char *text = text_stream_close(&stream);
+
 	shown->call = call;
-	explanation_label(shown->label, text, size);
+	explanation_label(shown->label, text, stream.size);
 	free(text);
 }
 

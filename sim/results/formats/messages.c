@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
@@ -70,15 +71,15 @@ static void print_result(const struct finished *run, uint32_t event, FILE *out)
 
 static void put_description(json_t *step, const struct finished *run, const struct trace_line *line)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
 	trace_line_print_description(line, out);
 	if (line->head.kind == TRACE_DELIVER && line->head.subtype == MESSAGE_ANSWER)
 		print_result(run, line->head.event, out);
-	fclose(out);
-	trace_collapse_spaces(memory_checked(text));
+	char *text = text_stream_close(&stream);
+
+	trace_collapse_spaces(text);
 	put(step, "what", json_string(text));
 	free(text);
 }

@@ -13,6 +13,7 @@
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
@@ -181,15 +182,14 @@ static const char *next_line(const char *text)
 /* Returns true if `table` is complete, and has this build's columns and this scenario's hash. */
 static bool is_same_table(const struct input *table, const struct scenario *scenario)
 {
-	char *header = NULL, hash[20];
-	size_t size = 0;
-	FILE *out = memory_checked(open_memstream(&header, &size));
+	char hash[20];
+	struct text_stream stream;
 
-	runs_table_write_header(out, scenario);
-	if (fclose(out) != 0)
-		out_of_memory();
+	runs_table_write_header(text_stream_open(&stream), scenario);
+	char *header = text_stream_close(&stream);
+
 	snprintf(hash, sizeof(hash), ",%016" PRIx64, scenario->hash);
-	bool same = !strncmp(table->text, header, size) && strstr(table->text, hash) &&
+	bool same = !strncmp(table->text, header, stream.size) && strstr(table->text, hash) &&
 		    table->text[table->size - 1] == '\n';
 
 	free(header);

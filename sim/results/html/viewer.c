@@ -8,6 +8,7 @@
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
 #include "sim/results/html/viewer_history.h"
 #include "sim/results/html/viewer_records.h"
@@ -326,9 +327,8 @@ json_t *viewer_read_notes(const char *path, char error[FOLDER_ERROR_MAX])
 static bool write_page(struct source *source)
 {
 	struct folder *folder = source->folder;
-	char *records = NULL;
-	size_t size = 0;
-	FILE *memory = memory_checked(open_memstream(&records, &size));
+	struct text_stream stream;
+	FILE *memory = text_stream_open(&stream);
 	/* The trace of a new run is its own, even if nondeterminism gave it another fingerprint. */
 	const char *fingerprint = strcmp(folder->now, folder->path) != 0
 					  ? NULL
@@ -336,14 +336,12 @@ static bool write_page(struct source *source)
 	bool read = viewer_copy_trace(source->trace, fingerprint, &source->windows, memory,
 				      folder->error) &&
 		    viewer_copy_history(source->history, &source->windows, memory, folder->error);
-
-	if (ferror(memory) | fclose(memory))
-		out_of_memory();
+	char *records = text_stream_close(&stream);
 	json_t *description = read ? describe(source) : NULL;
 	FILE *out = read ? folder_file(folder, VIEWER_FILE) : NULL;
 
 	if (out)
-		viewer_page_write(out, description, records, size);
+		viewer_page_write(out, description, records, stream.size);
 	json_decref(description);
 	free(records);
 	return out && folder_close(folder, out, VIEWER_FILE);

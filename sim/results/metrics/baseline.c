@@ -17,6 +17,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/io/folder.h"
 #include "sim/results/io/json.h"
 
@@ -114,7 +115,6 @@ char *baseline_path(const struct scenario *scenario)
 {
 	const char *slash = strrchr(scenario->path, '/'), *file = "";
 	const char *name = slash ? slash + 1 : scenario->path, *dot = strrchr(name, '.');
-	char *path;
 
 	for (unsigned i = 0; i < scenario->expectation_count; i++)
 		if (scenario->expect[i].kind == EXPECT_BASELINE)
@@ -122,10 +122,8 @@ char *baseline_path(const struct scenario *scenario)
 	int folder = file[0] == '/' ? 0 : (int)(name - scenario->path);
 	int stem = file[0] ? 0 : dot ? (int)(dot - name) : (int)strlen(name);
 
-	if (asprintf(&path, "%.*s%.*s%s", folder, scenario->path, stem, name,
-		     file[0] ? file : ".baseline.json") < 0)
-		out_of_memory();
-	return path;
+	return text_printf("%.*s%.*s%s", folder, scenario->path, stem, name,
+			   file[0] ? file : ".baseline.json");
 }
 
 static json_t *seeds_json(const struct scenario *scenario)

@@ -9,6 +9,7 @@
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/shell.h"
+#include "sim/base/text_buffer.h"
 #include "sim/base/version.h"
 #include "sim/check/rules.h"
 #include "sim/faults/faults.h"
@@ -25,15 +26,13 @@ typedef void block_writer(FILE *out, const struct report *report);
 static void write_block(FILE *out, const char *heading, block_writer *writer,
 			const struct report *report)
 {
-	char *text = NULL;
-	size_t size = 0;
+	struct text_stream stream;
 	unsigned count = 0;
-	FILE *block = memory_checked(open_memstream(&text, &size));
 
-	writer(block, report);
-	if (fclose(block) != 0)
-		out_of_memory();
-	if (size)
+	writer(text_stream_open(&stream), report);
+	char *text = text_stream_close(&stream);
+
+	if (stream.size)
 		fprintf(out, "\n%s\n\n", heading);
 	for (char *rest = text; rest && *rest && count++ <= BLOCK_LINES_MAX;) {
 		char *line = strsep(&rest, "\n");

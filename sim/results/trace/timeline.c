@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/io/folder.h"
 #include "sim/results/trace/evidence.h"
 #include "sim/world/trace/decode.h"
@@ -221,9 +222,8 @@ static void run_and_print(const struct scenario *scenario, struct run_options op
 char *timeline_of_run(const struct scenario *scenario, const struct run_options *options,
 		      char sentence[SENTENCE_MAX])
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 	FILE *file = file_open_in_memory(); /* Works without a writable /tmp. */
 
 	if (file) {
@@ -232,7 +232,5 @@ char *timeline_of_run(const struct scenario *scenario, const struct run_options 
 	} else {
 		print_omission(out);
 	}
-	if (ferror(out) || fclose(out) != 0)
-		out_of_memory();
-	return memory_checked(text);
+	return text_stream_close(&stream);
 }

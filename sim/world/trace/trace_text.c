@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/world/core/value.h"
 #include "sim/world/trace/decode.h"
 
@@ -493,13 +494,10 @@ static void print_line(struct world *world, const struct trace_entry *entry, FIL
 
 static void print_line_from_zero(struct world *world, const struct trace_entry *entry, FILE *out)
 {
-	char *text = NULL;
-	size_t size = 0;
-	FILE *line = memory_checked(open_memstream(&text, &size));
+	struct text_stream stream;
 
-	print_line(world, entry, line);
-	if (fclose(line) != 0)
-		out_of_memory();
+	print_line(world, entry, text_stream_open(&stream));
+	char *text = text_stream_close(&stream);
 	char *translated = node_names_translate(text, true);
 
 	fputs(translated, out);
