@@ -50,7 +50,7 @@ const struct catalog_workload *maelstrom_workload_of(const struct scenario *scen
 {
 	const json_t *section = section_of(scenario);
 
-	return section ? catalog_workload_named(settings_text(section, "workload")) : NULL;
+	return section ? catalog_workload_named(json_get_text(section, "workload")) : NULL;
 }
 
 const struct catalog_workload *scenario_workload(const struct scenario *scenario)
@@ -70,7 +70,7 @@ bool maelstrom_is_recorded(const struct scenario *scenario)
 bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault fault)
 {
 	assert(section_of(scenario));
-	return settings_number(section_of(scenario), "faults") >> fault & 1;
+	return json_get_integer(section_of(scenario), "faults") >> fault & 1;
 }
 
 bool maelstrom_requires_success(const struct scenario *scenario)
@@ -82,7 +82,7 @@ bool maelstrom_requires_success(const struct scenario *scenario)
 unsigned maelstrom_clients_per_node(const struct scenario *scenario)
 {
 	assert(section_of(scenario));
-	return (unsigned)settings_number(section_of(scenario), "clients_per_node");
+	return (unsigned)json_get_integer(section_of(scenario), "clients_per_node");
 }
 
 unsigned maelstrom_named_nodes(const struct scenario *scenario)
@@ -269,7 +269,7 @@ uint32_t maelstrom_writes_per_key(const struct scenario *scenario)
 
 	if (!workload || !(workload->transactions || workload->rotates_keys))
 		return 0;
-	return section ? (uint32_t)settings_number(section, "writes_per_key") : WRITES_PER_KEY;
+	return section ? (uint32_t)json_get_integer(section, "writes_per_key") : WRITES_PER_KEY;
 }
 
 bool maelstrom_has_statements(const struct scenario *scenario)

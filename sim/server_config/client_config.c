@@ -31,25 +31,18 @@ bool config_reject(struct client_config_error *error, const char *parent, const 
 	return false;
 }
 
-const char *config_text(json_t *mapping, const char *key, const char *fallback)
-{
-	const char *text = json_string_value(json_object_get(mapping, key));
-
-	return text ? text : fallback;
-}
-
 unsigned config_number(json_t *mapping, const char *key, const char *fallback)
 {
 	json_t *value = json_object_get(mapping, key);
 
 	if (json_is_integer(value))
 		return (unsigned)json_integer_value(value);
-	return (unsigned)strtoul(config_text(mapping, key, fallback), NULL, 10);
+	return (unsigned)strtoul(json_get_text_or(mapping, key, fallback), NULL, 10);
 }
 
 static enum read_mode config_read_mode(json_t *mapping)
 {
-	const char *name = config_text(mapping, "reads", DEFAULT_READS);
+	const char *name = json_get_text_or(mapping, "reads", DEFAULT_READS);
 
 	if (strcmp(name, "serializable") == 0)
 		return READS_SERIALIZABLE;
@@ -76,8 +69,8 @@ static bool complete_redis(struct client_config *config, struct client_config_er
 		config->native[op] = true;
 	config->port = (uint16_t)config_number(mapping, "port", DEFAULT_REDIS_PORT);
 	config->keeps_port = true;
-	config->password = config_text(mapping, "password", NULL);
-	config->master_name = config_text(mapping, "master_name", NULL);
+	config->password = json_get_text_or(mapping, "password", NULL);
+	config->master_name = json_get_text_or(mapping, "master_name", NULL);
 	config->sentinel_port = (uint16_t)config_number(mapping, "sentinel_port",
 							DEFAULT_SENTINEL_PORT);
 	config->wait_replicas = config_number(mapping, "wait_replicas", DEFAULT_WAIT_REPLICAS);
@@ -183,7 +176,7 @@ struct client_config *client_config_new(json_t *mapping, const struct catalog_wo
 	config->mapping = json_incref(mapping);
 	config->workload = workload;
 	config->connections_max = CONNECTIONS_MAX;
-	config->type = type_named(config_text(mapping, "type", NULL));
+	config->type = type_named(json_get_text_or(mapping, "type", NULL));
 	if (config->type == CLIENT_TYPES)
 		config_reject(error, NULL, "type", "there is no such client");
 	else if (check_workload(config, error) && types[config->type].complete(config, error))

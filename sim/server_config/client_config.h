@@ -2,6 +2,7 @@
 #ifndef SIM_SERVER_CONFIG_CLIENT_CONFIG_H
 #define SIM_SERVER_CONFIG_CLIENT_CONFIG_H
 
+#include "sim/base/json_read.h"
 #include "sim/gnu.h"
 #include "sim/workload/catalog/catalog.h"
 
@@ -74,7 +75,6 @@ bool client_config_supports(const struct client_config *config, enum client_op o
 bool config_reject(struct client_config_error *error, const char *parent, const char *key,
 		   const char *format, ...) printf_like(4, 5);
 /* Each returns the value of a key, or `fallback` if the key is absent or of another type. */
-const char *config_text(json_t *mapping, const char *key, const char *fallback);
 unsigned config_number(json_t *mapping, const char *key, const char *fallback);
 /* Each completes the configuration of its type, or returns false. */
 bool config_complete_http(struct client_config *config, struct client_config_error *error);

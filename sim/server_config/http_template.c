@@ -73,7 +73,8 @@ static bool read_patterns(struct http_template *template, json_t *mapping, enum 
 			  struct client_config_error *error)
 {
 	for (size_t i = 0; i < PATTERNS; i++) {
-		const char *text = config_text(mapping, pattern_keys[i], default_patterns[op][i]);
+		const char *text = json_get_text_or(mapping, pattern_keys[i],
+						    default_patterns[op][i]);
 		const char *name = client_op_names[op];
 
 		if (!text || !*text)
@@ -103,11 +104,11 @@ static bool read_template(struct client_config *config, enum client_op op,
 	if (!mapping && op > CLIENT_PUT)
 		return true;
 	struct http_template *template = config->templates[op] = array_new(1, sizeof(*template));
-	const char *encoding = config_text(mapping, "encoding", DEFAULT_ENCODING);
+	const char *encoding = json_get_text_or(mapping, "encoding", DEFAULT_ENCODING);
 
-	template->method = config_text(mapping, "method", default_methods[op]);
-	template->path = config_text(mapping, "path", "");
-	template->body = config_text(mapping, "body", "");
+	template->method = json_get_text_or(mapping, "method", default_methods[op]);
+	template->path = json_get_text_or(mapping, "path", "");
+	template->body = json_get_text_or(mapping, "body", "");
 	template->is_base64 = strcmp(encoding, "base64") == 0;
 	config->native[op] = true;
 	if (!read_patterns(template, mapping, op, error))

@@ -221,7 +221,7 @@ static json_t *variable_items(struct expansion *expansion, unsigned node, const 
 
 static json_t *fail_unknown(struct expansion *expansion, json_t *settings, const char *name)
 {
-	const char *key, *group = settings_text(settings, "group");
+	const char *key, *group = json_get_text(settings, "group");
 	struct text accepted = {0};
 	json_t *value;
 
@@ -238,7 +238,7 @@ static json_t *fail_unknown(struct expansion *expansion, json_t *settings, const
 		     "unknown placeholder {{%s}} in the group %s; accepted: %.180sgroup, or one of "
 		     "another node or group, such as %s.address",
 		     name, group, accepted.bytes,
-		     settings_text(settings_of_group(expansion->scope->settings, 0), "group"));
+		     json_get_text(settings_of_group(expansion->scope->settings, 0), "group"));
 	else
 		fail(expansion,
 		     "unknown placeholder {{%s}}; accepted: %.240sor one of another node, such as "
@@ -268,15 +268,15 @@ static const char *scan_owner(const struct expansion *expansion, const char *nam
 	}
 	if (find_name(name, (const char *const[]){"member", NULL}) == 0 &&
 	    json_object_get(settings, "member")) {
-		*node = (unsigned)settings_number(settings, "member");
+		*node = (unsigned)json_get_integer(settings, "member");
 		return dot + 1;
 	}
 	for (unsigned i = 0; i < settings_group_count(settings); i++) {
 		const json_t *group = settings_of_group(settings, i);
 
-		if (find_name(name, (const char *const[]){settings_text(group, "group"), NULL}) < 0)
+		if (find_name(name, (const char *const[]){json_get_text(group, "group"), NULL}) < 0)
 			continue;
-		*node = (unsigned)settings_number(group, "first_node");
+		*node = (unsigned)json_get_integer(group, "first_node");
 		return dot + 1;
 	}
 	return NULL;

@@ -27,13 +27,13 @@ bool settings_compile_pattern(const char *pattern, regex_t *compiled, char *why,
 
 const struct catalog_workload *settings_workload(const json_t *settings)
 {
-	return catalog_workload_named(settings_text(settings, "workload"));
+	return catalog_workload_named(json_get_text(settings, "workload"));
 }
 
 const char *settings_default_workload(json_t *settings)
 {
 	struct placeholder_scope scope = {settings,
-					  (unsigned)settings_number(settings, "first_node"),
+					  (unsigned)json_get_integer(settings, "first_node"),
 					  NET_NODES_MAX, true, ""};
 	json_t *written = json_object_get(json_object_get(settings, "client"), "type");
 	json_t *type = written ? placeholders_expand(&scope, written) : NULL;
@@ -62,7 +62,7 @@ unsigned settings_group_of_node(const json_t *settings, unsigned node)
 	unsigned group = 0;
 
 	for (int64_t end = 0; group < json_array_size(earlier); group++) {
-		end += settings_number(json_array_get(earlier, group), "group_size");
+		end += json_get_integer(json_array_get(earlier, group), "group_size");
 		if (node < end)
 			break;
 	}
@@ -77,9 +77,9 @@ json_t *settings_of_node(json_t *settings, unsigned node)
 struct node_range settings_peers(json_t *settings, unsigned node, unsigned node_count)
 {
 	const json_t *group = settings_of_node(settings, node);
-	const unsigned size = (unsigned)settings_number(group, "group_size");
+	const unsigned size = (unsigned)json_get_integer(group, "group_size");
 
-	return (struct node_range){(unsigned)settings_number(group, "first_node"),
+	return (struct node_range){(unsigned)json_get_integer(group, "first_node"),
 				   size ? size : node_count};
 }
 
@@ -109,7 +109,7 @@ struct client_config *settings_client(json_t *settings, unsigned node, unsigned 
 static bool supports_cas(json_t *settings)
 {
 	struct client_config_error error;
-	const unsigned first = (unsigned)settings_number(settings, "first_node");
+	const unsigned first = (unsigned)json_get_integer(settings, "first_node");
 	struct client_config *config = json_object_get(settings, "client")
 					       ? settings_client(settings, first, NET_NODES_MAX,
 								 &error)
@@ -138,7 +138,7 @@ static bool performs(json_t *settings, const char *task)
 	json_t *command;
 
 	json_object_foreach (json_object_get(settings, "commands"), name, command)
-		if (strcmp(settings_text(command, "performs"), task) == 0)
+		if (strcmp(json_get_text(command, "performs"), task) == 0)
 			return true;
 	return false;
 }
@@ -193,7 +193,7 @@ static json_t *messages(json_t *settings)
 /* Without a term in the leader's pattern, the supervisor numbers the elections itself. */
 static void declare_roles(json_t *settings, json_t *hello)
 {
-	const char *leader = settings_text(json_object_get(settings, "roles"), "leader");
+	const char *leader = json_get_text(json_object_get(settings, "roles"), "leader");
 	json_t *names = json_array();
 	regex_t compiled;
 	char why[1];
@@ -232,7 +232,7 @@ static void declare_isolation(json_t *settings, json_t *hello)
 
 	if (!workload || !workload->transactions || !json_object_get(settings, "client"))
 		return;
-	const unsigned first = (unsigned)settings_number(settings, "first_node");
+	const unsigned first = (unsigned)json_get_integer(settings, "first_node");
 	struct client_config *config = settings_client(settings, first, NET_NODES_MAX, &error);
 	const char *level = config ? config->isolation : NULL;
 
@@ -266,15 +266,15 @@ char *settings_declarations(json_t *settings)
 		"timers", "wake", "features", features(settings), "survives", fault_model(settings),
 		"event_cost", json_object_get(cost, "event"), "boot_cost",
 		json_object_get(cost, "boot"), "idle_cost", json_object_get(cost, "idle"));
-	int64_t shortest = settings_number(settings, "shortest_timeout");
+	int64_t shortest = json_get_integer(settings, "shortest_timeout");
 
 	/* After a heal, TCP may wait for its longest retransmission interval. */
 	json_object_set_new(
 		hello, "timeout",
-		json_integer(settings_number(settings, "timeout") + RETRANSMISSION_MAX));
+		json_integer(json_get_integer(settings, "timeout") + RETRANSMISSION_MAX));
 	json_object_set_new(
 		hello, "shortest_timeout",
-		json_integer(shortest ? shortest : settings_number(settings, "timeout") / 2));
+		json_integer(shortest ? shortest : json_get_integer(settings, "timeout") / 2));
 	if (!json_object_get(settings, "maelstrom"))
 		json_object_set_new(hello, "commands", commands(settings));
 	declare_roles(settings, hello);

@@ -17,6 +17,7 @@
 #include <jansson.h>
 #include <regex.h>
 
+#include "sim/base/json_read.h"
 #include "sim/server_config/client_config.h"
 
 /* The values of the inspector `role`. */
@@ -55,15 +56,5 @@ const char *settings_default_workload(json_t *settings);
 
 /* Compiles a log pattern. Returns false, with the cause in `why`, if it is invalid. */
 bool settings_compile_pattern(const char *pattern, regex_t *compiled, char *why, size_t room);
-
-/* Returns a string or integer member, or NULL or 0 if it is absent. */
-static inline const char *settings_text(const json_t *object, const char *key)
-{
-	return json_string_value(json_object_get(object, key));
-}
-static inline int64_t settings_number(const json_t *object, const char *key)
-{
-	return json_integer_value(json_object_get(object, key));
-}
 
 #endif

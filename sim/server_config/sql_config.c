@@ -94,7 +94,7 @@ bool config_complete_sql(struct client_config *config, struct client_config_erro
 	bool is_postgres = config->type == CLIENT_TYPE_POSTGRES;
 	const char *const *defaults = is_postgres ? postgres_defaults : mysql_defaults;
 	const struct level *level = level_named(
-		config_text(mapping, "isolation", DEFAULT_ISOLATION));
+		json_get_text_or(mapping, "isolation", DEFAULT_ISOLATION));
 	unsigned port = config_number(mapping, "port",
 				      is_postgres ? DEFAULT_POSTGRES_PORT : DEFAULT_MYSQL_PORT);
 	json_t *sql = json_pack("{s:s, s:o, s:s, s:O?}", "type", is_postgres ? "postgres" : "mysql",

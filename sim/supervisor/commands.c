@@ -113,13 +113,13 @@ void node_commands_start(struct supervised_node *node, struct packed event)
 		.program = {node, command->name, .labelled = true, .output = on_line},
 		.next = node->commands,
 		.id = packed_integer(event, "id"),
-		.timeout = settings_number(named, "timeout"),
+		.timeout = json_get_integer(named, "timeout"),
 		.last_attempt = packed_integer(event, "last_attempt")};
 	node->commands = command;
 	cut_format(command->name, sizeof(command->name), "%s", name);
-	command->has_pattern = log_compile(settings_text(named, "fails_on"), &command->fails_on);
+	command->has_pattern = log_compile(json_get_text(named, "fails_on"), &command->fails_on);
 	if (!command->timeout)
-		command->timeout = DEFAULT_TIMEOUTS * settings_number(node->settings, "timeout");
+		command->timeout = DEFAULT_TIMEOUTS * json_get_integer(node->settings, "timeout");
 	json_t *words = expand(node, event, written);
 	const char *program = json_string_value(json_array_get(words, 0));
 

@@ -18,13 +18,13 @@ enum { ABORT_STATUS = W_EXITCODE(128 + SIGABRT, 0) };
 /* The time for which a server that gives up may go on serving. */
 static int64_t grace_period(const struct supervised_node *node)
 {
-	return settings_number(node->settings, "exit_within");
+	return json_get_integer(node->settings, "exit_within");
 }
 
 /* A shutdown may also wait for one timeout. */
 static int64_t longest_shutdown(const struct supervised_node *node)
 {
-	return grace_period(node) + settings_number(node->settings, "timeout");
+	return grace_period(node) + json_get_integer(node->settings, "timeout");
 }
 
 /* Whether the shutdown that ends now can have started at `time`. */

@@ -26,9 +26,9 @@ void log_prepare(struct host_group *group)
 	json_t *roles = json_object_get(group->settings, "roles");
 
 	for (unsigned role = 0; role < SERVER_ROLES; role++)
-		group->has_role[role] = log_compile(settings_text(roles, server_role_names[role]),
+		group->has_role[role] = log_compile(json_get_text(roles, server_role_names[role]),
 						    &group->roles[role]);
-	group->has_ready = log_compile(settings_text(group->settings, "ready"), &group->ready);
+	group->has_ready = log_compile(json_get_text(group->settings, "ready"), &group->ready);
 }
 
 /* The fields follow the inspectors of settings_declarations(). */
@@ -71,7 +71,7 @@ void log_check_leader_pattern(const struct supervised_node *node)
 
 	if (group->has_role[ROLE_LEADER] && !group->any_leader && node->host->first_write &&
 	    node->now - node->host->first_write >
-		    LOG_DELAY_TIMEOUTS * settings_number(group->settings, "timeout"))
+		    LOG_DELAY_TIMEOUTS * json_get_integer(group->settings, "timeout"))
 		effect_with_text("inconclusive", "roles",
 				 "belongs to a cluster that acknowledges writes, but no log line "
 				 "has matched server.roles.leader");

@@ -37,7 +37,7 @@ enum {
 
 static const char *type_of(const json_t *body)
 {
-	const char *type = settings_text(body, "type");
+	const char *type = json_get_text(body, "type");
 
 	return type ? type : "";
 }
@@ -179,7 +179,7 @@ static void on_setup_response(struct supervised_node *node, json_t *body, const 
 {
 	const struct maelstrom_run *run = node->host->maelstrom;
 	struct maelstrom_node *state = node->maelstrom;
-	json_int_t id = settings_number(state->setup, "msg_id"), replied;
+	json_int_t id = json_get_integer(state->setup, "msg_id"), replied;
 	char expectation[2 * TYPE_LENGTH_MAX];
 	bool is_reply = json_read_integer(json_object_get(body, "in_reply_to"), &replied);
 
@@ -268,7 +268,7 @@ static void send_to_service(struct supervised_node *node, const char *service, j
 static void route(struct supervised_node *node, json_t *message, const char *line)
 {
 	const struct maelstrom_run *run = node->host->maelstrom;
-	const char *source = settings_text(message, "src"), *dest = settings_text(message, "dest");
+	const char *source = json_get_text(message, "src"), *dest = json_get_text(message, "dest");
 	json_t *body = json_object_get(message, "body");
 	unsigned number;
 
@@ -335,8 +335,8 @@ static void call_service(struct supervised_node *node, const char *line, size_t 
 	json_t *request = maelstrom_message_parse(line, size, &expectation);
 
 	assert(request);
-	const char *service = settings_text(request, "dest"),
-		   *sender = settings_text(request, "src");
+	const char *service = json_get_text(request, "dest"),
+		   *sender = json_get_text(request, "src");
 	json_t *body = json_object_get(request, "body");
 	json_t *result = maelstrom_service_execute(run->services, service, sender, body);
 	json_t *response = json_pack("{s:s, s:s, s:o}", "src", service, "dest", sender, "body",
@@ -407,7 +407,7 @@ int64_t maelstrom_compute(struct supervised_node *node, int64_t limit)
 {
 	struct maelstrom_node *state = node->maelstrom;
 	struct machine *machine = node->machine;
-	int64_t interval = settings_number(node->host->maelstrom->settings, "poll_interval");
+	int64_t interval = json_get_integer(node->host->maelstrom->settings, "poll_interval");
 	uint64_t before = console_empty_polls(state->input);
 	int64_t deadline = machine_now(machine);
 	bool idle = state->yielded_at == node->now;
@@ -441,10 +441,10 @@ static struct maelstrom_run *begin_run(const struct supervised_node *node)
 	struct maelstrom_run *run = array_new(1, sizeof(*run));
 
 	run->settings = json_object_get(node->host->settings, "maelstrom");
-	run->workload = catalog_workload_named(settings_text(run->settings, "workload"));
+	run->workload = catalog_workload_named(json_get_text(run->settings, "workload"));
 	run->services = maelstrom_services_new(node->boot.seed);
 	run->node_ids = maelstrom_node_ids_from(
-		(unsigned)settings_number(run->settings, "first_node"), node->boot.node_count);
+		(unsigned)json_get_integer(run->settings, "first_node"), node->boot.node_count);
 	run->warnings = json_object();
 	assert(run->workload);
 	json_t *named = json_object_get(run->settings, "node_ids");

@@ -52,7 +52,7 @@ static void send_request(struct supervised_node *node, struct exchange exchange)
 	json_t *body = run->workload->request(&exchange.call);
 	char name[TYPE_BYTES];
 
-	snprintf(exchange.type, sizeof(exchange.type), "%s", settings_text(body, "type"));
+	snprintf(exchange.type, sizeof(exchange.type), "%s", json_get_text(body, "type"));
 	snprintf(name, sizeof(name), "c%u", exchange.call.client + 1);
 	exchange.sent_at = node->now;
 	client->exchanges = array_reserve(client->exchanges, client->exchange_count, 1,
@@ -100,7 +100,7 @@ static enum catalog_outcome interpret(const struct catalog_workload *workload,
 	exchange->call.expectation = maelstrom_check_response(body, exchange->type);
 	if (exchange->call.expectation)
 		return CATALOG_MALFORMED;
-	if (strcmp(settings_text(body, "type"), "error") != 0)
+	if (strcmp(json_get_text(body, "type"), "error") != 0)
 		return workload->response(&exchange->call, body);
 	if (!json_read_integer(json_object_get(body, "code"),
 			       &code)) { /* Maelstrom accepts this. */

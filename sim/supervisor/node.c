@@ -86,7 +86,7 @@ static void on_sync(struct machine *machine)
 
 static bool holds_lists(const struct supervised_node *node)
 {
-	return strcmp(settings_text(node->settings, "app"), "kv") == 0;
+	return strcmp(json_get_text(node->settings, "app"), "kv") == 0;
 }
 
 /* Responds without a result. The detail lets a report quote the server. */
@@ -316,7 +316,7 @@ static bool start_server(struct supervised_node *node, json_t *process)
 	assert(node->program_count < NODE_PROGRAMS_MAX);
 	struct node_program *program = &node->programs[node->program_count++];
 
-	*program = (struct node_program){node, settings_text(process, "name"),
+	*program = (struct node_program){node, json_get_text(process, "name"),
 					 .labelled = !is_main};
 	if (json_object_get(process, "maelstrom"))
 		return maelstrom_start(program, json_object_get(process, "command"));
@@ -516,7 +516,7 @@ static bool check_programs(struct supervised_node *node)
 
 static void check_port(struct supervised_node *node)
 {
-	int64_t port = settings_number(json_object_get(node->settings, "ports"), "client");
+	int64_t port = json_get_integer(json_object_get(node->settings, "ports"), "client");
 
 	if (!node->ready && node->installed && !node->group->has_ready && !node->maelstrom &&
 	    (!port || net_is_listening(node->machine, (uint16_t)port)))
@@ -624,7 +624,7 @@ static bool configure(struct supervised_node *node, unsigned node_count)
 	if (json_object_get(settings, "seed") &&
 	    !(node->seed = seed_acquire(node->host, node->number, node_count)))
 		return false;
-	while (strcmp(files_model_names[model], settings_text(settings, "file_system")) != 0)
+	while (strcmp(files_model_names[model], json_get_text(settings, "file_system")) != 0)
 		model++;
 	node->files = files_new(&(struct files_setup){.model = model,
 						      .sync = on_sync,

@@ -256,7 +256,7 @@ void programs_describe_end(int status, char *text, size_t room)
 static void report_failure(const struct node_program *program, const char *path, int error)
 {
 	const struct supervised_node *node = program->node;
-	const char *install = settings_text(settings_of_node(node->host->settings, node->number),
+	const char *install = json_get_text(settings_of_node(node->host->settings, node->number),
 					    "install");
 	const char *advice = install ? "; to install it: "
 				     : "; accepted: a program in PATH, a path from the scenario's "

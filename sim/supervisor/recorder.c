@@ -150,7 +150,7 @@ static void move_to_other_boots(const struct supervised_node *node)
 static void save_cluster_at_restart(const struct supervised_node *restarting)
 {
 	json_t *set = json_object_get(recorder.record, RECORDER_BOOT);
-	const bool same_instant = settings_number(set, "time") == recorder.now;
+	const bool same_instant = json_get_integer(set, "time") == recorder.now;
 	char name[NET_TEXT_MAX];
 
 	for (unsigned i = 0; i < recorder.node_count; i++) {
@@ -175,7 +175,7 @@ static bool suspect_is_recovering(const struct supervised_node *restarting)
 
 	return suspect && suspect != restarting && recorder.restarted & bit_of(suspect) &&
 	       suspect->running && !suspect->ready &&
-	       settings_number(json_object_get(recorder.record, RECORDER_BOOT), "time") !=
+	       json_get_integer(json_object_get(recorder.record, RECORDER_BOOT), "time") !=
 		       recorder.now;
 }
 
@@ -209,9 +209,9 @@ void recorder_started(const struct supervised_node *node)
 					       !(recorder.started & bit_of(node)), "empty",
 					       node->boot.wiped));
 	recorder.started |= bit_of(node);
-	if (disk && settings_number(disk, "step") + 1 == (int64_t)json_array_size(steps())) {
+	if (disk && json_get_integer(disk, "step") + 1 == (int64_t)json_array_size(steps())) {
 		json_object_set(disk, "programs", programs);
-		json_object_set_new(disk, "step", json_integer(settings_number(disk, "step") + 1));
+		json_object_set_new(disk, "step", json_integer(json_get_integer(disk, "step") + 1));
 	}
 }
 

@@ -194,14 +194,14 @@ static void dump_nodes(struct supervisor *supervisor, struct packed event)
 static void end_group(const struct supervisor *supervisor, struct host_group *group)
 {
 	enum { READY_WITHIN_TIMEOUTS = 20 };
-	const char *name = settings_text(group->settings, "group");
+	const char *name = json_get_text(group->settings, "group");
 
 	group->ever_ready |= group->any_ready;
 	if (!group->ever_ready && !supervisor->host.maelstrom &&
 	    supervisor->latest >
-		    READY_WITHIN_TIMEOUTS * settings_number(group->settings, "timeout"))
+		    READY_WITHIN_TIMEOUTS * json_get_integer(group->settings, "timeout"))
 		effect_with_text("warn", NULL, "no node of %s became ready in a run: %s",
-				 name ? name : settings_text(group->settings, "name"),
+				 name ? name : json_get_text(group->settings, "name"),
 				 group->has_ready ? "no log line matched server.ready"
 						  : "nothing listened on server.ports.client");
 	group->leader_term = 0;
@@ -211,7 +211,7 @@ static void end_group(const struct supervisor *supervisor, struct host_group *gr
 static void report_run(struct supervisor *supervisor)
 {
 	struct host *host = &supervisor->host;
-	const char *name = settings_text(host->settings, "name"), *call;
+	const char *name = json_get_text(host->settings, "name"), *call;
 	size_t count;
 	const struct files_input *inputs = files_take_inputs(&count);
 	json_t *program;

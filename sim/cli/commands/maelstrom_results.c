@@ -12,18 +12,12 @@
 
 #include "sim/base/array.h"
 #include "sim/base/input.h"
+#include "sim/base/json_read.h"
 #include "sim/base/path.h"
 #include "sim/base/status.h"
 #include "sim/histories/workloads/checker.h"
 
 #define UNKNOWN ":unknown"
-
-static const char *text_at(const json_t *object, const char *key)
-{
-	const char *text = json_string_value(json_object_get(object, key));
-
-	return text ? text : "";
-}
 
 static double number_at(const json_t *verdict, const char *section, const char *key)
 {
@@ -111,8 +105,10 @@ static void write_availability(FILE *out, const json_t *verdict, const struct re
 	bool valid = true;
 
 	for (size_t i = 0; i < json_array_size(list); i++)
-		if (strncmp(text_at(json_array_get(list, i), "expected"), key, strlen(key)) == 0)
-			valid &= strcmp(text_at(json_array_get(list, i), "outcome"), "unmet") != 0;
+		if (strncmp(json_get_text_or(json_array_get(list, i), "expected", ""), key,
+			    strlen(key)) == 0)
+			valid &= strcmp(json_get_text_or(json_array_get(list, i), "outcome", ""),
+					"unmet") != 0;
 	fprintf(out, " :availability {:valid? %s, :ok-fraction ", valid ? "true" : "false");
 	write_float(out, history->count ? (double)history->ok / history->count : 1);
 	fputs("},\n", out);
@@ -167,9 +163,11 @@ static const char *workload_validity(const json_t *verdict)
 
 	for (size_t i = 0; i < json_array_size(list); i++)
 		for (size_t j = 0; j < sizeof(checkers) / sizeof(checkers[0]); j++) {
-			const char *result = text_at(json_array_get(list, i), "verdict");
+			const char *result = json_get_text_or(json_array_get(list, i), "verdict",
+							      "");
 
-			if (strcmp(text_at(json_array_get(list, i), "judge"), checkers[j]) != 0)
+			if (strcmp(json_get_text_or(json_array_get(list, i), "judge", ""),
+				   checkers[j]) != 0)
 				continue;
 			if (!strcmp(result, "violated"))
 				return "false";
@@ -219,7 +217,7 @@ static void write_origin(FILE *out, const json_t *verdict)
 		json_integer_value(json_object_get(verdict, "seed")));
 	write_string(out, ":finding", json_object_get(verdict, "finding"));
 	write_string(out, ":replay", json_object_get(verdict, "replay"));
-	fprintf(out, "  :verdict \"%s\"},\n", text_at(verdict, "verdict"));
+	fprintf(out, "  :verdict \"%s\"},\n", json_get_text_or(verdict, "verdict", ""));
 }
 
 static void write_run(FILE *out, const char *run, const char *workload)

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/external/external.h"
@@ -189,21 +190,9 @@ json_t *stall_json(struct world *world, const struct app *app, const struct stal
 
 /* ---- For a person ---------------------------------------------------------------------------- */
 
-static json_int_t number(const json_t *object, const char *key)
-{
-	return json_integer_value(json_object_get(object, key));
-}
-
-static const char *word(const json_t *object, const char *key)
-{
-	const char *text = json_string_value(json_object_get(object, key));
-
-	return text ? text : "";
-}
-
 static double seconds(const json_t *object, const char *key)
 {
-	return (double)number(object, key) / 1e9;
+	return (double)json_get_integer(object, key) / 1e9;
 }
 
 /* One line of the report. It is continued on further lines if it exceeds TEXT_COLUMNS. */
@@ -251,14 +240,16 @@ static void print_answers(FILE *out, const json_t *stall)
 		       i ? "" : "active faults: ", json_string_value(json_array_get(faults, i)));
 	if (json_is_integer(json_object_get(stall, "last_answer")))
 		fprintf(out, "\n    | last response: operation %lld at %.3f s\n",
-			(long long)number(stall, "last_answered"), seconds(stall, "last_answer"));
+			(long long)json_get_integer(stall, "last_answered"),
+			seconds(stall, "last_answer"));
 	else
 		fputs("\n    | no client has received a response\n", out);
 	fprintf(out, "    | open operations: %lld; since the %s, timeouts: %lld",
-		(long long)number(stall, "open"), healed ? "heal" : "start",
-		(long long)number(stall, "given_up_since_heal"));
+		(long long)json_get_integer(stall, "open"), healed ? "heal" : "start",
+		(long long)json_get_integer(stall, "given_up_since_heal"));
 	if (!json_is_false(json_object_get(stall, "reports_elections")))
-		fprintf(out, ", elections: %lld", (long long)number(stall, "elections_since_heal"));
+		fprintf(out, ", elections: %lld",
+			(long long)json_get_integer(stall, "elections_since_heal"));
 	fputc('\n', out);
 }
 
@@ -266,24 +257,28 @@ static void print_operation(FILE *out, const json_t *of, const char *state)
 {
 	struct report_line line = {out, 0};
 
-	append(&line, "    | ", "%-4s %s since %.3f s: %s (operation %lld)", word(of, "client"),
-	       state, seconds(of, "since"), word(of, "asks"), (long long)number(of, "operation"));
-	append(&line, ", ", "sent to %s", word(of, "asked"));
+	append(&line, "    | ", "%-4s %s since %.3f s: %s (operation %lld)",
+	       json_get_text_or(of, "client", ""), state, seconds(of, "since"),
+	       json_get_text_or(of, "asks", ""), (long long)json_get_integer(of, "operation"));
+	append(&line, ", ", "sent to %s", json_get_text_or(of, "asked", ""));
 	if (json_is_integer(json_object_get(of, "asks_again")))
 		append(&line, ", ", "waiting to retry");
-	if (number(of, "times") > 1)
-		append(&line, ", ", "%lld attempts", (long long)number(of, "times"));
+	if (json_get_integer(of, "times") > 1)
+		append(&line, ", ", "%lld attempts", (long long)json_get_integer(of, "times"));
 	fputc('\n', out);
 }
 
 static int latest_first(const void *a, const void *b)
 {
 	const json_t *x = *(json_t *const *)a, *y = *(json_t *const *)b;
-	json_int_t of_x = json_is_integer(json_object_get(x, "at")) ? number(x, "at") : -1;
-	json_int_t of_y = json_is_integer(json_object_get(y, "at")) ? number(y, "at") : -1;
+	json_int_t of_x = json_is_integer(json_object_get(x, "at")) ? json_get_integer(x, "at")
+								    : -1;
+	json_int_t of_y = json_is_integer(json_object_get(y, "at")) ? json_get_integer(y, "at")
+								    : -1;
 
-	return of_x != of_y ? (of_x < of_y) - (of_x > of_y)
-			    : strcmp(word(x, "from"), word(y, "from"));
+	return of_x != of_y
+		       ? (of_x < of_y) - (of_x > of_y)
+		       : strcmp(json_get_text_or(x, "from", ""), json_get_text_or(y, "from", ""));
 }
 
 /* Lists the last message from each node. Client requests say nothing about a protocol's progress.
@@ -294,7 +289,7 @@ static void print_heard(struct report_line *line, const json_t *list)
 	json_t **sorted = array_new(all + 1, sizeof(*sorted));
 
 	for (size_t i = 0; i < all; i++)
-		if (word(json_array_get(list, i), "from")[0] == 'n')
+		if (json_get_text_or(json_array_get(list, i), "from", "")[0] == 'n')
 			sorted[count++] = json_array_get(list, i);
 	qsort(sorted, count, sizeof(json_t *), latest_first);
 	for (size_t i = 0; i < count && i < HEARD_SHOWN; i++) {
@@ -304,28 +299,30 @@ static void print_heard(struct report_line *line, const json_t *list)
 
 		if (json_is_integer(json_object_get(of, "at")))
 			append(line, separator, "%s%s from %s at %.3f s%s", heading,
-			       word(of, "message"), word(of, "from"), seconds(of, "at"), cut);
+			       json_get_text_or(of, "message", ""),
+			       json_get_text_or(of, "from", ""), seconds(of, "at"), cut);
 		else
-			append(line, separator, "%snothing from %s%s", heading, word(of, "from"),
-			       cut);
+			append(line, separator, "%snothing from %s%s", heading,
+			       json_get_text_or(of, "from", ""), cut);
 	}
 	free(sorted);
 }
 
 static void print_process(FILE *out, const json_t *of)
 {
-	const char *status = word(of, "status"), *role = word(of, "role");
+	const char *status = json_get_text_or(of, "status", ""),
+		   *role = json_get_text_or(of, "role", "");
 	struct report_line line = {out, 0};
 
-	append(&line, "    | ", "%-4s", word(of, "process"));
+	append(&line, "    | ", "%-4s", json_get_text_or(of, "process", ""));
 	if (strcmp(status, "up") != 0 || !role[0])
 		append(&line, " ", "%s", status);
 	if (role[0])
 		append(&line, " ", "%s", role);
 	if (json_is_integer(json_object_get(of, "term")))
-		append(&line, " ", "in term %lld", (long long)number(of, "term"));
+		append(&line, " ", "in term %lld", (long long)json_get_integer(of, "term"));
 	if (!json_is_false(json_object_get(of, "reports_applied")))
-		append(&line, ", ", "applied %lld", (long long)number(of, "applied"));
+		append(&line, ", ", "applied %lld", (long long)json_get_integer(of, "applied"));
 	print_heard(&line, json_object_get(of, "heard"));
 	fputc('\n', out);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/input.h"
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
@@ -39,13 +40,6 @@ static uint64_t number_of(const json_t *object, const char *key)
 	return number > 0 ? (uint64_t)number : 0;
 }
 
-static const char *text_of(const json_t *object, const char *key)
-{
-	const char *text = json_string_value(json_object_get(object, key));
-
-	return text ? text : "";
-}
-
 static uint64_t minus(uint64_t a, uint64_t b)
 {
 	return a > b ? a - b : 0;
@@ -67,7 +61,7 @@ static uint64_t focus_event(const struct source *source)
 		event = number_of(source->violation, "event");
 	if (!event && json_is_object(stall))
 		event = viewer_event_at(source->trace, number_of(stall, "at"));
-	if (!event && strcmp(text_of(source->verdict, "verdict"), "holds") != 0)
+	if (!event && strcmp(json_get_text_or(source->verdict, "verdict", ""), "holds") != 0)
 		event = number_of(source->verdict, "events");
 	return event;
 }
@@ -242,18 +236,20 @@ static json_t *log_json(const struct source *source)
 
 static json_t *describe(const struct source *source)
 {
-	const char *checker = text_of(source->violation, "judge");
+	const char *checker = json_get_text_or(source->violation, "judge", "");
 	enum judge number = (enum judge)judge_named(checker, strlen(checker));
 	json_t *description = json_object(), *windows = json_array();
 
 	put(description, "title",
-	    json_sprintf("%s, seed %" PRIu64 ": %s%s%s", text_of(source->verdict, "scenario"),
+	    json_sprintf("%s, seed %" PRIu64 ": %s%s%s",
+			 json_get_text_or(source->verdict, "scenario", ""),
 			 (uint64_t)json_integer_value(json_object_get(source->verdict, "seed")),
-			 checker, checker[0] ? " " : "", text_of(source->verdict, "verdict")));
+			 checker, checker[0] ? " " : "",
+			 json_get_text_or(source->verdict, "verdict", "")));
 	put(description, "message",
-	    json_string(checker[0] ? text_of(source->violation, "sentence")
-				   : text_of(source->verdict, "because")));
-	put(description, "command", json_string(text_of(source->verdict, "replay")));
+	    json_string(checker[0] ? json_get_text_or(source->violation, "sentence", "")
+				   : json_get_text_or(source->verdict, "because", "")));
+	put(description, "command", json_string(json_get_text_or(source->verdict, "replay", "")));
 	json_object_set(description, "verdict", source->verdict);
 	put(description, "scenario", file_json(source, "scenario.yaml"));
 	json_object_set_new(description, "log", log_json(source));
@@ -273,7 +269,8 @@ static json_t *describe(const struct source *source)
 	if (number == JUDGE_LINEARIZABILITY || number == JUDGE_SERIALIZABILITY ||
 	    number == JUDGE_WORKLOAD_PROPERTY || number == JUDGE_ISOLATION) {
 		uint32_t levels = number == JUDGE_ISOLATION
-					  ? isolation_parse(text_of(source->verdict, "isolation"))
+					  ? isolation_parse(json_get_text_or(source->verdict,
+									     "isolation", ""))
 					  : 0;
 		json_t *counterexample = viewer_explain_history(source->history, levels);
 
@@ -332,7 +329,7 @@ static bool write_page(struct source *source)
 	/* The trace of a new run is its own, even if nondeterminism gave it another fingerprint. */
 	const char *fingerprint = strcmp(folder->now, folder->path) != 0
 					  ? NULL
-					  : text_of(source->verdict, "fingerprint");
+					  : json_get_text_or(source->verdict, "fingerprint", "");
 	bool read = viewer_copy_trace(source->trace, fingerprint, &source->windows, memory,
 				      folder->error) &&
 		    viewer_copy_history(source->history, &source->windows, memory, folder->error);

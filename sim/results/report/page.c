@@ -59,7 +59,7 @@ static json_t *node_disk(const struct report *report)
 
 static void write_title(FILE *out, const struct report *report)
 {
-	fprintf(out, "# `%s`", text_of(node_disk(report), "name"));
+	fprintf(out, "# `%s`", json_get_text(node_disk(report), "name"));
 	if (report->is_crash)
 		fputs(" exits unexpectedly\n", out);
 	else if (report->is_outage)
@@ -165,7 +165,8 @@ static void write_setup(FILE *out, const struct report *report)
 		 "## Configuration\n\nThe cluster has %u node%s. This is n%u, at %s, in the "
 		 "directory "
 		 "`/node`:",
-		 nodes, plural(nodes), report->node + 1, text_of(node_disk(report), "address"));
+		 nodes, plural(nodes), report->node + 1,
+		 json_get_text(node_disk(report), "address"));
 	write_block(out, heading, write_configuration, report);
 }
 
@@ -230,7 +231,7 @@ static const struct tool {
 /* A read shows a wrong value. A write shows an outage, and may be what a crash waits for. */
 static void write_tool(FILE *out, const struct report *report, const struct tool *tool)
 {
-	const int64_t port = number_of(node_disk(report), "port");
+	const int64_t port = json_get_integer(node_disk(report), "port");
 
 	fprintf(out, " %s%" PRId64 " ", tool->command, port ? port : tool->default_port);
 	if (report->is_outage && tool->write)
@@ -244,7 +245,7 @@ static void write_tool(FILE *out, const struct report *report, const struct tool
 
 static void write_command(FILE *out, const struct report *report)
 {
-	const char *client = text_of(node_disk(report), "client");
+	const char *client = json_get_text(node_disk(report), "client");
 
 	fputs("sh run.sh", out);
 	for (size_t i = 0; client && i < sizeof(tools) / sizeof(tools[0]); i++)
@@ -273,7 +274,8 @@ static void write_differences(FILE *out, const struct report *report)
 static void write_omitted_faults(FILE *out, const struct report *report)
 {
 	struct world *world = report->run->world;
-	const int64_t boot = number_of(json_object_get(report->record, RECORDER_BOOT), "time");
+	const int64_t boot = json_get_integer(json_object_get(report->record, RECORDER_BOOT),
+					      "time");
 	char text[FAULT_TEXT_MAX], time[TIME_TEXT_MAX];
 
 	for (unsigned i = 0; i < faults_count(world); i++) {
@@ -327,7 +329,8 @@ static void write_reproduction(FILE *out, const struct report *report)
 	write_symptom(out, report);
 	if (json_object_get(boot, "node"))
 		fprintf(out, "- `disks/boot`: all nodes' files when %s restarted at %s.\n",
-			text_of(boot, "node"), time_text(number_of(boot, "time"), time));
+			json_get_text(boot, "node"),
+			time_text(json_get_integer(boot, "time"), time));
 	else
 		fputs("- `disks/boot`: each node's files at its only start.\n", out);
 	fprintf(out, "- `disks/failure`: all nodes' files at the failure, at %s.\n",

@@ -2,6 +2,7 @@
 #ifndef SIM_RESULTS_REPORT_PARTS_H
 #define SIM_RESULTS_REPORT_PARTS_H
 
+#include "sim/base/json_read.h"
 #include "sim/results/formats/writers.h"
 #include "sim/supervisor/recorder.h"
 
@@ -17,16 +18,6 @@ struct report {
 	const char *set; /* The disks that show the failure best: RECORDER_BOOT or _FAILURE. */
 	unsigned node;   /* The node that shows it. */
 };
-
-/* Return a string or an integer member, or NULL or 0 if it is absent. */
-static inline const char *text_of(const json_t *object, const char *key)
-{
-	return json_string_value(json_object_get(object, key));
-}
-static inline int64_t number_of(const json_t *object, const char *key)
-{
-	return json_integer_value(json_object_get(object, key));
-}
 
 /* Returns the borrowed object `disks` of a set. */
 static inline json_t *report_disks(const struct report *report, const char *set)

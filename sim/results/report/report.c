@@ -53,7 +53,7 @@ static void choose_disks(struct report *report)
 	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
 	const bool spans_boot = json_object_get(boot, "node") && violation->fact_count > 1 &&
 				violation->fact[violation->fact_count - 2].fact.time <=
-					number_of(boot, "time");
+					json_get_integer(boot, "time");
 	const char *name;
 	json_t *disk;
 	char suspect[8];
@@ -61,7 +61,7 @@ static void choose_disks(struct report *report)
 	report->is_crash = violation->judge == JUDGE_PROTOCOL_CRASHED;
 	report->is_outage = report->is_crash || judges[violation->judge].part_of == PART_OF_LIVE;
 	report->set = report->is_outage || spans_boot ? RECORDER_BOOT : RECORDER_FAILURE;
-	if (!report->is_crash && has_damage_after(report, number_of(boot, "time")))
+	if (!report->is_crash && has_damage_after(report, json_get_integer(boot, "time")))
 		report->set = RECORDER_FAILURE;
 	if (!json_object_size(report_disks(report, report->set)))
 		report->set = RECORDER_BOOT;

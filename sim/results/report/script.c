@@ -16,7 +16,7 @@ static void write_words(FILE *out, const json_t *words)
 static void write_program(FILE *out, const char *function, const char *node, const json_t *program)
 {
 	const json_t *words = json_object_get(program, "words");
-	const char *name = text_of(program, "name");
+	const char *name = json_get_text(program, "name");
 
 	fprintf(out, "\t%s %s", function, node);
 	shell_word(out, name ? name : "program");
@@ -39,13 +39,13 @@ static void write_servers(FILE *out, const char *node, const json_t *programs)
 static void write_ready(FILE *out, const char *node, const json_t *disk)
 {
 	fprintf(out, "\tready %s", node);
-	shell_word(out, text_of(disk, "ready") ? text_of(disk, "ready") : "");
-	fprintf(out, " %" PRId64 "\n", number_of(disk, "port"));
+	shell_word(out, json_get_text(disk, "ready") ? json_get_text(disk, "ready") : "");
+	fprintf(out, " %" JSON_INTEGER_FORMAT "\n", json_get_integer(disk, "port"));
 }
 
 static bool is_step(const json_t *step, const char *type)
 {
-	return strcmp(text_of(step, "type"), type) == 0;
+	return strcmp(json_get_text(step, "type"), type) == 0;
 }
 
 /* Whether the node's disk is full at first, or in one of the later steps. */
@@ -53,10 +53,10 @@ static bool becomes_full(const json_t *steps, const char *node, const json_t *di
 {
 	bool full = json_is_true(json_object_get(disk, "full"));
 
-	for (size_t i = (size_t)number_of(disk, "step"); i < json_array_size(steps); i++) {
+	for (size_t i = (size_t)json_get_integer(disk, "step"); i < json_array_size(steps); i++) {
 		const json_t *step = json_array_get(steps, i);
 
-		full |= is_step(step, "disk") && strcmp(text_of(step, "node"), node) == 0;
+		full |= is_step(step, "disk") && strcmp(json_get_text(step, "node"), node) == 0;
 	}
 	return full;
 }
@@ -67,7 +67,7 @@ static void write_machine(FILE *out, const json_t *steps, const char *node, cons
 	const json_t *ranges = becomes_full(steps, node, disk) ? json_object_get(disk, "allocated")
 							       : NULL;
 
-	fprintf(out, "\tmachine %s %s\n", node, text_of(disk, "address"));
+	fprintf(out, "\tmachine %s %s\n", node, json_get_text(disk, "address"));
 	for (size_t i = 0; i < json_array_size(paths); i++) {
 		fprintf(out, "\tshare %s", node);
 		shell_word(out, json_string_value(json_array_get(paths, i)));
@@ -87,7 +87,7 @@ static void write_machine(FILE *out, const json_t *steps, const char *node, cons
 
 static void write_step(FILE *out, const json_t *step)
 {
-	const char *node = text_of(step, "node");
+	const char *node = json_get_text(step, "node");
 
 	if (is_step(step, "command")) {
 		write_program(out, "operator", node, json_object_get(step, "program"));
@@ -103,22 +103,22 @@ static void write_step(FILE *out, const json_t *step)
 /* Repeats the steps that followed the saved disks. Returns the time of the last one. */
 static int64_t write_later_steps(FILE *out, const json_t *steps, const json_t *set)
 {
-	int64_t time = number_of(set, "time");
+	int64_t time = json_get_integer(set, "time");
 
 	for (size_t i = 0; i < json_array_size(steps); i++) {
 		const json_t *step = json_array_get(steps, i);
 		const json_t *disk = json_object_get(json_object_get(set, "disks"),
-						     text_of(step, "node"));
-		int64_t pause_ms = (number_of(step, "time") - time) / MILLISECOND;
+						     json_get_text(step, "node"));
+		int64_t pause_ms = (json_get_integer(step, "time") - time) / MILLISECOND;
 
-		if (!disk || (int64_t)i < number_of(disk, "step") || is_step(step, "exit") ||
+		if (!disk || (int64_t)i < json_get_integer(disk, "step") || is_step(step, "exit") ||
 		    is_step(step, "command_end"))
 			continue;
 		pause_ms = pause_ms > PAUSE_MAX_S * 1000 ? PAUSE_MAX_S * 1000 : pause_ms;
 		if (pause_ms > 0)
 			fprintf(out, "\tsleep %" PRId64 ".%03" PRId64 "\n", pause_ms / 1000,
 				pause_ms % 1000);
-		time = number_of(step, "time");
+		time = json_get_integer(step, "time");
 		write_step(out, step);
 	}
 	return time;

@@ -67,12 +67,13 @@ static void add_value(struct text *text, const json_t *value)
 /* The arguments are lines of history.jsonl. */
 static json_t *describe_operation(const json_t *invocation, const json_t *completion)
 {
-	const char *type = text_of(completion, "type"), *server = text_of(completion, "server");
+	const char *type = json_get_text(completion, "type"),
+		   *server = json_get_text(completion, "server");
 	const json_t *argument = json_object_get(invocation, "value");
 	const json_t *result = json_object_get(completion, "value");
 	struct text text = {0};
 
-	text_add(&text, "%s%s%s:", text_of(completion, "client"), server ? " via " : "",
+	text_add(&text, "%s%s%s:", json_get_text(completion, "client"), server ? " via " : "",
 		 server ? server : "");
 	add_value(&text, json_object_get(completion, "f"));
 	add_value(&text, json_object_get(completion, "key"));
@@ -82,7 +83,7 @@ static json_t *describe_operation(const json_t *invocation, const json_t *comple
 		text_add(&text, " null");
 	else if (strcmp(type, "ok") == 0 && !json_equal(argument, result))
 		add_value(&text, result);
-	const nanoseconds invoked = number_of(invocation, "time");
+	const nanoseconds invoked = json_get_integer(invocation, "time");
 
 	text_add(&text, " (invoked at %" PRId64 ".%06" PRId64 ")", invoked / SECOND,
 		 invoked % SECOND / 1000);
@@ -112,10 +113,12 @@ static size_t add_operations(struct steps *steps, const struct report *report, b
 
 	while (history && getline(&line, &capacity, history) > 0) {
 		json_t *entry = json_loads(line, 0, NULL);
-		const nanoseconds time = number_of(entry, "time");
-		const char *type = text_of(entry, "client") ? text_of(entry, "type") : NULL;
+		const nanoseconds time = json_get_integer(entry, "time");
+		const char *type = json_get_text(entry, "client") ? json_get_text(entry, "type")
+								  : NULL;
 
-		snprintf(id, sizeof(id), "%" PRId64, number_of(entry, "operation"));
+		snprintf(id, sizeof(id), "%" JSON_INTEGER_FORMAT,
+			 json_get_integer(entry, "operation"));
 		if (type && strcmp(type, "invoke") == 0) {
 			json_object_set(open, id, entry);
 		} else if (type && time <= report->violation->time) {
@@ -164,8 +167,9 @@ static struct steps collect(const struct report *report)
 	for (unsigned i = 0; i < json_array_size(recorded); i++) {
 		const json_t *step = json_array_get(recorded, i);
 
-		if (strcmp(text_of(step, "type"), "disk") != 0) /* It repeats a fault. */
-			add(&steps, report, (struct moment){number_of(step, "time"), NODE_STEP, i});
+		if (strcmp(json_get_text(step, "type"), "disk") != 0) /* It repeats a fault. */
+			add(&steps, report,
+			    (struct moment){json_get_integer(step, "time"), NODE_STEP, i});
 	}
 	if (steps.count)
 		qsort(steps.list, steps.count, sizeof(*steps.list), by_time);
@@ -182,10 +186,10 @@ static void write_lines(FILE *out, const json_t *lines, size_t limit)
 
 static void describe_node_step(struct text *line, const json_t *step)
 {
-	const char *type = text_of(step, "type");
+	const char *type = json_get_text(step, "type");
 	const json_t *words = json_object_get(json_object_get(step, "program"), "words");
 
-	text_add(line, text_of(step, "text") ? "%s: " : "%s ", text_of(step, "node"));
+	text_add(line, json_get_text(step, "text") ? "%s: " : "%s ", json_get_text(step, "node"));
 	if (strcmp(type, "start") == 0)
 		text_add(line, "%s",
 			 json_is_true(json_object_get(step, "empty")) ? "starts with an empty disk"
@@ -196,7 +200,7 @@ static void describe_node_step(struct text *line, const json_t *step)
 	else if (strcmp(type, "command") == 0)
 		text_add(line, "runs:");
 	else
-		text_add(line, "%s", text_of(step, "text"));
+		text_add(line, "%s", json_get_text(step, "text"));
 	struct text quoted = {0};
 	FILE *out = memory_checked(open_memstream(&quoted.bytes, &quoted.size));
 

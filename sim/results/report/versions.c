@@ -138,8 +138,8 @@ static void find_in_conda_record(struct program_file *program, const char *file,
 {
 	json_t *package = json_load_file(file, 0, NULL);
 	const json_t *files = json_object_get(package, "files");
-	const char *name = text_of(package, "name");
-	const char *version = text_of(package, "version");
+	const char *name = json_get_text(package, "name");
+	const char *version = json_get_text(package, "version");
 
 	for (size_t i = 0; name && version && i < json_array_size(files); i++) {
 		const char *path = json_string_value(json_array_get(files, i));

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "sim/base/input.h"
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/results/io/json.h"
@@ -27,18 +28,13 @@ struct sweep_shape {
 	const struct metric_columns *metrics;
 };
 
-static const char *entry_text(const json_t *entry, const char *key)
-{
-	return json_string_value(json_object_get(entry, key));
-}
-
 /* Returns the index of the entry with that name, or the size of the list. */
 static size_t find_entry(const json_t *entries, const char *name)
 {
 	size_t i = 0;
 
 	while (i < json_array_size(entries) &&
-	       strcmp(entry_text(json_array_get(entries, i), "name"), name) != 0)
+	       strcmp(json_get_text(json_array_get(entries, i), "name"), name) != 0)
 		i++;
 	return i;
 }
@@ -198,9 +194,9 @@ json_t *sweep_plots_saved(const char *folder, char error[SWEEP_PLOT_ERROR_MAX])
 
 	for (size_t i = 0; valid && i < json_array_size(entries); i++) {
 		const json_t *entry = json_array_get(entries, i);
-		const char *name = entry_text(entry, "name");
+		const char *name = json_get_text(entry, "name");
 
-		valid = name && plot_spec_valid_name(name) && entry_text(entry, "spec");
+		valid = name && plot_spec_valid_name(name) && json_get_text(entry, "spec");
 	}
 	if (root && !valid)
 		sweep_plot_error(error,
@@ -221,7 +217,7 @@ void sweep_plots_delete(const struct folder *folder)
 	struct folder probe = *folder; /* It receives the errors. */
 
 	for (size_t i = 0; i < json_array_size(entries); i++) {
-		const char *name = entry_text(json_array_get(entries, i), "name");
+		const char *name = json_get_text(json_array_get(entries, i), "name");
 
 		if (!plot_may_write(&probe, name))
 			continue;
@@ -242,7 +238,7 @@ static void drop_outdated(json_t *entries, struct sweep_shape shape, FILE *log)
 	struct plot_spec spec;
 
 	for (size_t i = json_array_size(entries); i--;) {
-		if (plot_spec_parse(entry_text(json_array_get(entries, i), "spec"),
+		if (plot_spec_parse(json_get_text(json_array_get(entries, i), "spec"),
 				    shape.parameters, shape.count, shape.metrics, &spec, error))
 			continue;
 		if (log)
@@ -255,7 +251,7 @@ static bool save(struct folder *folder, json_t *saved, json_t *added)
 {
 	for (size_t i = 0; i < json_array_size(added); i++) {
 		json_t *entry = json_array_get(added, i);
-		size_t at = find_entry(saved, entry_text(entry, "name"));
+		size_t at = find_entry(saved, json_get_text(entry, "name"));
 
 		if (at < json_array_size(saved))
 			json_array_set(saved, at, entry);
@@ -446,7 +442,7 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 				     struct sweep_shape shape, const json_t *entry, bool column,
 				     FILE *log)
 {
-	const char *text = entry_text(entry, "reference");
+	const char *text = json_get_text(entry, "reference");
 	struct plot_spec spec;
 	struct sweep_data data = {.points = NULL};
 	struct reference reference = {NULL, 0};
@@ -454,16 +450,16 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 				      .data = &data,
 				      .reference = &reference,
 				      .column = column,
-				      .text = entry_text(entry, "spec"),
+				      .text = json_get_text(entry, "spec"),
 				      .table = table};
-	bool valid = plot_spec_parse(entry_text(entry, "spec"), shape.parameters, shape.count,
+	bool valid = plot_spec_parse(json_get_text(entry, "spec"), shape.parameters, shape.count,
 				     shape.metrics, &spec, folder->error) &&
 		     sweep_data_read(table, spec.metrics, spec.dimension, &data, folder->error) &&
 		     (!spec.reference ||
 		      reference_parse(text ? text : "", spec.reference, &spec, spec.parameters,
 				      &reference, folder->error));
 
-	snprintf(spec.name, sizeof(spec.name), "%s", entry_text(entry, "name"));
+	snprintf(spec.name, sizeof(spec.name), "%s", json_get_text(entry, "name"));
 	valid = valid && write_files(folder, &figure);
 	reference_free(&reference);
 	sweep_data_free(&data);

@@ -37,7 +37,7 @@ static json_t *read_entry(struct reading *reading, const struct node *entry)
 
 static bool has_value(const json_t *command, const char *key, const char *value)
 {
-	const char *text = settings_text(command, key);
+	const char *text = json_get_text(command, key);
 
 	return text && strcmp(text, value) == 0;
 }
@@ -45,7 +45,7 @@ static bool has_value(const json_t *command, const char *key, const char *value)
 static void check_entry(struct reading *reading, const struct node *entry, const json_t *command,
 			json_t *earlier)
 {
-	const char *task = settings_text(command, "performs"), *name;
+	const char *task = json_get_text(command, "performs"), *name;
 	const struct node *target = tree_find(entry->value, "target");
 	json_t *other;
 

@@ -48,7 +48,7 @@ static bool may_adopt(struct reading *reading, const struct node *map, unsigned 
 	const struct server *server = reading->scenario->server;
 	const struct node *section = server->groups[group].merged;
 	const json_t *settings = settings_of_group(server->settings, group);
-	const char *name = settings_text(settings, "name");
+	const char *name = json_get_text(settings, "name");
 	unsigned errors = reading->complaints->count;
 
 	if (tree_key(map, "exec"))
@@ -58,7 +58,7 @@ static bool may_adopt(struct reading *reading, const struct node *map, unsigned 
 	if (registry_protocol_name_is_taken(name))
 		refuse(reading, place(section, "name"),
 		       "name: \"%s\" is the name of another protocol; choose another one", name);
-	if (settings_number(settings, "shortest_timeout") > settings_number(settings, "timeout"))
+	if (json_get_integer(settings, "shortest_timeout") > json_get_integer(settings, "timeout"))
 		refuse(reading, place(section, "shortest_timeout"),
 		       "shortest_timeout: it is longer than server.timeout; accepted: at most "
 		       "that");

@@ -290,7 +290,7 @@ static void add_group(struct program_files *files, json_t *settings, unsigned in
 		      const char *directory)
 {
 	json_t *group = settings_of_group(settings, index), *member;
-	const unsigned first = (unsigned)settings_number(group, "first_node");
+	const unsigned first = (unsigned)json_get_integer(group, "first_node");
 	const char *key;
 
 	json_object_foreach (group, key, member) {

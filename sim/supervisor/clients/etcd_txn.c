@@ -6,6 +6,7 @@
  * their revisions are unchanged. Keys that are only read have no such guard: their isolation is up
  * to etcd. A stored value has the same text as for the apps `register` and `kv`.
  */
+#include "sim/base/json_read.h"
 #include "sim/supervisor/clients/etcd.h"
 
 enum { PART_FUNCTION, PART_KEY, PART_VALUE };
@@ -29,14 +30,6 @@ static const char *key_of(const json_t *part, char text[KEY_TEXT_MAX])
 	return text;
 }
 
-/* `texts` maps keys to their stored texts, and may lack those without a value. */
-static const char *text_in(const json_t *texts, const char *key)
-{
-	const char *text = json_string_value(json_object_get(texts, key));
-
-	return text ? text : "";
-}
-
 static void apply(json_t *texts, const json_t *part)
 {
 	const json_int_t value = json_integer_value(json_array_get(part, PART_VALUE));
@@ -44,9 +37,9 @@ static void apply(json_t *texts, const json_t *part)
 
 	key_of(part, key);
 	if (part_is(part, "append"))
-		json_object_set_new(
-			texts, key,
-			json_sprintf("%s%" JSON_INTEGER_FORMAT ",", text_in(texts, key), value));
+		json_object_set_new(texts, key,
+				    json_sprintf("%s%" JSON_INTEGER_FORMAT ",",
+						 json_get_text_or(texts, key, ""), value));
 	else if (part_is(part, "w"))
 		json_object_set_new(texts, key, json_sprintf("%" JSON_INTEGER_FORMAT, value));
 }
@@ -171,8 +164,9 @@ static json_t *completed_parts(struct connection *connection, const json_t *part
 
 		apply(texts, part);
 		if (part_is(part, "r"))
-			json_array_set_new(part, PART_VALUE,
-					   value_of(text_in(texts, key_of(part, key))));
+			json_array_set_new(
+				part, PART_VALUE,
+				value_of(json_get_text_or(texts, key_of(part, key), "")));
 	}
 	return json_pack("{s:o}", "txn", completed);
 }

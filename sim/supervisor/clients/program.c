@@ -228,7 +228,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 		if (!json_read_integer(json_object_get(body, "code"), &code))
 			return reject_line(connection, "an integer \"code\"", line);
 		if (connection->clients->protocol == &sql_protocol)
-			line = config_text(body, "text", line);
+			line = json_get_text_or(body, "text", line);
 		return connection->ready && !has_workload
 			       ? complete_step(connection, operation, body, &code, line)
 			       : step_fail(connection, code, "%s", line);

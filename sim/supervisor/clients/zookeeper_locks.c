@@ -8,6 +8,7 @@
  * restarts the timeout of a resumed session, and a write then proves that it was still the leader.
  */
 #include "sim/base/encoding.h"
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/supervisor/clients/zookeeper.h"
 
@@ -16,11 +17,6 @@
 enum { READER_TIMEOUT_MS = 4000, PATH_SIZE = 32, EPOCH_SHIFT = 32 };
 /* The values of `connection->phase`: the next response. */
 enum { CONNECTING, CREATING_LOCK, CREATING_TOKEN, READING_HOLDER, READING_ALL, UPDATING };
-
-static json_int_t integer_in(const json_t *object, const char *name)
-{
-	return json_integer_value(json_object_get(object, name));
-}
 
 static const char *lock_path(json_int_t lock, char path[PATH_SIZE])
 {
@@ -45,11 +41,11 @@ static json_t *lease_of(const struct zk_session *session)
 static struct zk_session session_of(const json_t *request)
 {
 	const json_t *lease = json_object_get(request, "lease");
-	struct zk_session session = {.id = integer_in(lease, "id"),
-				     .last_zxid = integer_in(lease, "zxid"),
-				     .timeout_ms = body_is(request, "read")
-							   ? READER_TIMEOUT_MS
-							   : (int32_t)integer_in(request, "ttl")};
+	struct zk_session session = {
+		.id = json_get_integer(lease, "id"),
+		.last_zxid = json_get_integer(lease, "zxid"),
+		.timeout_ms = body_is(request, "read") ? READER_TIMEOUT_MS
+						       : (int32_t)json_get_integer(request, "ttl")};
 
 	if (!lease)
 		return session;
@@ -92,14 +88,14 @@ static int send_first(struct connection *connection, const json_t *request)
 	char path[PATH_SIZE], owner[PATH_SIZE];
 
 	if (body_is(request, "read")) {
-		send_read(connection, integer_in(request, "locks"));
+		send_read(connection, json_get_integer(request, "locks"));
 		return READING_ALL;
 	}
 	if (body_is(request, "acquire")) {
 		snprintf(owner, sizeof(owner), "%" JSON_INTEGER_FORMAT,
-			 integer_in(request, "owner"));
-		zk_send_create(connection, lock_path(integer_in(request, "lock"), path), owner,
-			       ZK_EPHEMERAL);
+			 json_get_integer(request, "owner"));
+		zk_send_create(connection, lock_path(json_get_integer(request, "lock"), path),
+			       owner, ZK_EPHEMERAL);
 		return CREATING_LOCK;
 	}
 	if (body_is(request, "renew"))
@@ -149,7 +145,7 @@ static enum step_result on_lock_created(struct connection *connection, bool crea
 {
 	char path[PATH_SIZE];
 
-	lock_path(integer_in(connection->operation->body, "lock"), path);
+	lock_path(json_get_integer(connection->operation->body, "lock"), path);
 	if (created)
 		zk_send_create(connection, TOKEN_PREFIX, "", ZK_EPHEMERAL_SEQUENTIAL);
 	else

@@ -13,7 +13,7 @@
 
 #include <jansson.h>
 
-#include "sim/base/json_number.h"
+#include "sim/base/json_read.h"
 #include "sim/ordeal.h"
 #include "sim/world/core/value.h"
 

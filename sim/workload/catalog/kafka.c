@@ -15,6 +15,7 @@
  * The simulator does not report timeouts here, so a response may arrive after the client has moved
  * on. Only the latest poll or assignment may change the positions; an earlier one fails.
  */
+#include "sim/base/json_read.h"
 #include "sim/workload/catalog/catalog.h"
 
 enum { SEND, POLL, ASSIGN, CATCH_UP };
@@ -39,20 +40,15 @@ static json_t *remembered(const struct catalog_call *call, const char *name)
 	return member(call->memory, name);
 }
 
-static json_int_t offset_in(const json_t *offsets, const char *key)
-{
-	return json_integer_value(json_object_get(offsets, key));
-}
-
 static void raise_offset(json_t *offsets, const char *key, json_int_t offset)
 {
-	if (!json_object_get(offsets, key) || offset_in(offsets, key) < offset)
+	if (!json_object_get(offsets, key) || json_get_integer(offsets, key) < offset)
 		json_object_set_new(offsets, key, json_integer(offset));
 }
 
 static bool is_latest(const struct catalog_call *call)
 {
-	return offset_in(call->memory, "latest") == (json_int_t)call->value;
+	return json_get_integer(call->memory, "latest") == (json_int_t)call->value;
 }
 
 static enum catalog_outcome reject(struct catalog_call *call, const char *expectation)
@@ -123,9 +119,9 @@ static json_t *next_positions(const struct catalog_call *call)
 	char text[KEY_TEXT_MAX];
 	const char *key = key_text(call, text);
 
-	json_object_set_new(positions, key, json_integer(offset_in(old, key)));
+	json_object_set_new(positions, key, json_integer(json_get_integer(old, key)));
 	json_object_foreach (others, key, value)
-		json_object_set_new(positions, key, json_integer(offset_in(old, key)));
+		json_object_set_new(positions, key, json_integer(json_get_integer(old, key)));
 	return positions;
 }
 
@@ -198,7 +194,7 @@ static json_int_t count_unseen(const struct catalog_call *call)
 	const char *key;
 
 	json_object_foreach (member(call->shared, "highest"), key, highest)
-		count += offset_in(remembered(call, "positions"), key) <=
+		count += json_get_integer(remembered(call, "positions"), key) <=
 			 json_integer_value(highest);
 	return count;
 }
@@ -212,9 +208,9 @@ static enum catalog_outcome advance(struct catalog_call *call)
 	json_object_foreach (offsets, key, offset) {
 		raise_offset(remembered(call, "positions"), key, json_integer_value(offset) + 1);
 		raise_offset(member(call->shared, "highest"), key, json_integer_value(offset));
-		if (offset_in(sent, key) <= json_integer_value(offset))
+		if (json_get_integer(sent, key) <= json_integer_value(offset))
 			json_object_del(sent, key);
-		if (offset_in(unpolled, key) <= json_integer_value(offset))
+		if (json_get_integer(unpolled, key) <= json_integer_value(offset))
 			json_object_del(unpolled, key);
 	}
 	json_decref(offsets);
