@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/histories/models/history_model.h"
@@ -348,13 +349,6 @@ static void find_source(const struct asking *asking, const struct recorded_call 
 
 /* ---- Moments and lanes ----------------------------------------------------------------------- */
 
-static int compare_positions(const void *a, const void *b)
-{
-	uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
-
-	return (left > right) - (left < right);
-}
-
 static uint32_t moment_of(const uint32_t *positions, unsigned count, uint32_t position)
 {
 	uint32_t moment = 0;
@@ -382,7 +376,7 @@ static void place_moments(struct explanation *explanation, uint32_t positions[2 
 		if (call->returned != NEVER_RETURNED)
 			positions[explanation->moments++] = call->returned;
 	}
-	qsort(positions, explanation->moments, sizeof(*positions), compare_positions);
+	qsort(positions, explanation->moments, sizeof(*positions), compare_uint32);
 	for (unsigned i = 0; i < explanation->moments; i++)
 		explanation->times[i] = INT64_MIN;
 	for (unsigned i = 0; i < explanation->count; i++) {

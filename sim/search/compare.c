@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/world/core/pcg.h"
 
@@ -79,13 +80,6 @@ static void sum_up(const struct pair *pairs, unsigned bugs, const unsigned *stre
 	*total = all[0] / all[1];
 }
 
-static int by_value(const void *a, const void *b)
-{
-	double x = *(const double *)a, y = *(const double *)b;
-
-	return (x > y) - (x < y);
-}
-
 /* Efron's bootstrap: other streams would have been like these. */
 static void find_interval(const struct pair *pairs, struct comparison *comparison)
 {
@@ -102,7 +96,7 @@ static void find_interval(const struct pair *pairs, struct comparison *compariso
 			streams[i] = pcg32_below(&pcg, count);
 		sum_up(pairs, comparison->bugs, streams, count, &ratios[r], &total);
 	}
-	qsort(ratios, RESAMPLES, sizeof(*ratios), by_value);
+	qsort(ratios, RESAMPLES, sizeof(*ratios), compare_double);
 	comparison->least = ratios[RESAMPLES / 40];
 	comparison->most = ratios[RESAMPLES - 1 - RESAMPLES / 40];
 	free(streams);

@@ -18,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 /* ---- Edges ----------------------------------------------------------------------------------- */
@@ -179,13 +180,6 @@ static void edges_of_read(struct graph *graph, uint32_t at)
 	graph_add_overwriting(graph, seen, place);
 }
 
-static int by_position(const void *a, const void *b)
-{
-	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-
-	return x < y ? -1 : x > y;
-}
-
 /* Real time, as a line of returns: each leads to the next, and to what is invoked behind it. */
 static void edges_of_time(struct graph *graph)
 {
@@ -197,7 +191,7 @@ static void edges_of_time(struct graph *graph)
 	for (uint32_t i = 0; i < t->count; i++)
 		if (committed(&t->list[i]))
 			returns[count++] = t->list[i].returned;
-	qsort(returns, count, sizeof(*returns), by_position);
+	qsort(returns, count, sizeof(*returns), compare_uint32);
 	for (uint32_t i = 0; i + 1 < count; i++)
 		graph_add(graph, (struct edge){.from = line + i,
 					       .to = line + i + 1,
@@ -224,7 +218,7 @@ static void edges_of_time(struct graph *graph)
 		const uint32_t *at = !committed(&t->list[i])
 					     ? NULL
 					     : bsearch(&t->list[i].returned, returns, count,
-						       sizeof(*returns), by_position);
+						       sizeof(*returns), compare_uint32);
 		if (at)
 			graph_add(graph, (struct edge){.from = i,
 						       .to = line + (uint32_t)(at - returns),

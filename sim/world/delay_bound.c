@@ -4,6 +4,7 @@
  * This is the global stabilization time of partial synchrony (Dwork, Lynch and Stockmeyer, JACM
  * 35(2), 1988): a protocol must be safe under any delays, and live once they are short.
  */
+#include "sim/base/compare.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/network/internal.h"
 
@@ -60,11 +61,6 @@ void world_bound_delays(struct world *world, nanoseconds most)
 	}
 }
 
-static nanoseconds later(nanoseconds a, nanoseconds b)
-{
-	return a > b ? a : b;
-}
-
 nanoseconds world_longest_delay(struct world *world)
 {
 	nanoseconds last = world->now;
@@ -73,12 +69,12 @@ nanoseconds world_longest_delay(struct world *world)
 		struct queue_item item = queue_at(&world->queue, i);
 
 		if (item.ref % ARENA_ALIGN == ITEM_MESSAGE)
-			last = later(last, item.time);
+			last = greater(last, item.time);
 	}
 	for (unsigned i = 0; i < world->process_count; i++) {
 		const struct disk *disk = &world->processes[i].disk;
 
-		last = later(last, later(disk->busy_until, disk->syncing ? disk->sync_due : 0));
+		last = greater(last, greater(disk->busy_until, disk->syncing ? disk->sync_due : 0));
 	}
 	return last - world->now;
 }

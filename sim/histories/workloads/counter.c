@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 
 enum { SUMS_MAX = 1 << 24, STEPS_MAX = 1 << 29, WORD_BITS = 64 };
 
@@ -62,13 +63,6 @@ static void find_possible_values(struct counter_check *counter,
 	}
 }
 
-static int ascending(const void *a, const void *b)
-{
-	const uint64_t *x = a, *y = b;
-
-	return (*x > *y) - (*x < *y);
-}
-
 /* sums |= sums << shift */
 static void include_size(uint64_t *sums, size_t words, uint64_t shift)
 {
@@ -94,7 +88,7 @@ static void find_sums(struct counter_check *counter, struct possible_values *val
 
 	values->sums = array_new(words, sizeof(*values->sums));
 	values->sums[0] = 1;
-	qsort(values->sizes, values->count, sizeof(*values->sizes), ascending);
+	qsort(values->sizes, values->count, sizeof(*values->sizes), compare_uint64);
 	for (uint32_t i = 0, group = 1; i < values->count && counter->steps < STEPS_MAX;) {
 		const uint64_t size = values->sizes[i];
 		uint32_t taken = 0;

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 
 enum { NS_PER_MS = 1000000 };
 
@@ -196,13 +197,6 @@ static bool check_object(void *context, const struct replicated_object *object)
 	return valid;
 }
 
-static int ascending(const void *a, const void *b)
-{
-	const uint64_t *x = a, *y = b;
-
-	return (*x > *y) - (*x < *y);
-}
-
 static void summarize(struct set_check *set)
 {
 	struct workload_finding *finding = set->check->finding;
@@ -215,7 +209,7 @@ static void summarize(struct set_check *set)
 	finding->has_latencies = set->timed && set->stable;
 	if (!finding->has_latencies)
 		return;
-	qsort(set->latencies_ms, set->stable, sizeof(*set->latencies_ms), ascending);
+	qsort(set->latencies_ms, set->stable, sizeof(*set->latencies_ms), compare_uint64);
 	for (unsigned i = 0; i < WORKLOAD_QUANTILES; i++) {
 		const uint64_t rank = set->stable * workload_quantiles[i] / 100;
 

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/world/world.h"
 
@@ -42,13 +43,6 @@ struct timed_call *calls_of(struct world *world, nanoseconds timeout, nanosecond
 	return calls;
 }
 
-static int by_time(const void *a, const void *b)
-{
-	nanoseconds x = *(const nanoseconds *)a, y = *(const nanoseconds *)b;
-
-	return (x > y) - (x < y);
-}
-
 /* Sorts by the byte at `shift`, and keeps the order of values in which it is equal. */
 static void sort_by_byte(const nanoseconds *from, nanoseconds *to, size_t count, unsigned shift)
 {
@@ -75,7 +69,7 @@ void latencies_sort(nanoseconds *latency, size_t count)
 	uint64_t differing = 0;
 
 	if (count < RADIX_SORTED_MIN) {
-		qsort(latency, count, sizeof(*latency), by_time);
+		qsort(latency, count, sizeof(*latency), compare_int64);
 		return;
 	}
 	nanoseconds *copy = memory_checked(malloc(count * sizeof(*copy))), *sorted = latency;

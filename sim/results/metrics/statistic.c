@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 enum { MEAN_INTERVAL_LEAST = 6 };
@@ -36,13 +37,6 @@ bool statistic_interval(size_t count, unsigned per_mille, size_t *low, size_t *h
 	return true;
 }
 
-static int compare_doubles(const void *a, const void *b)
-{
-	double x = *(const double *)a, y = *(const double *)b;
-
-	return (x > y) - (x < y);
-}
-
 /* The 97.5% quantile of Student's t (Abramowitz and Stegun, 26.7.5). Its error is below 0.1% from
  * five degrees of freedom up. */
 static double student_t(double freedom)
@@ -73,7 +67,7 @@ static struct statistic quantile_of(double *values, size_t count, unsigned per_m
 	struct statistic result = {.low = NAN, .high = NAN};
 	size_t low, high;
 
-	qsort(values, count, sizeof(*values), compare_doubles);
+	qsort(values, count, sizeof(*values), compare_double);
 	result.value = per_mille == STATISTIC_MEDIAN
 			       ? (values[(count - 1) / 2] + values[count / 2]) / 2
 			       : values[(count * per_mille + 999) / 1000 - 1];

@@ -6,18 +6,9 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
-
-static nanoseconds earlier(nanoseconds a, nanoseconds b)
-{
-	return a < b ? a : b;
-}
-
-static nanoseconds later(nanoseconds a, nanoseconds b)
-{
-	return a > b ? a : b;
-}
 
 bool is_probe(const struct recorded *run, const struct timed_call *call)
 {
@@ -32,25 +23,25 @@ nanoseconds axis_end(const struct recorded *run, enum plot plot)
 
 	for (size_t i = 0; i < run->count; i++)
 		if (!is_probe(run, &run->calls[i]))
-			last = later(last, earlier(run->calls[i].ended, heal));
+			last = greater(last, lesser(run->calls[i].ended, heal));
 	for (unsigned i = 0; i < run->fault_count; i++) {
 		const struct recorded_fault *fault = &run->faults[i];
 
-		last = later(last, fault->ended < heal ? later(fault->began, fault->ended)
-						       : fault->began);
+		last = greater(last, fault->ended < heal ? greater(fault->began, fault->ended)
+							 : fault->began);
 	}
 	for (size_t i = 0; plot == PLOT_LEADERS && i < run->state_count; i++)
-		last = later(last, run->states[i].time);
+		last = greater(last, run->states[i].time);
 	for (size_t i = 0; plot == PLOT_TRANSACTIONS && i < run->vote_count; i++) {
 		const struct recorded_vote *vote = &run->votes[i];
 
 		if (vote->decided < 0 || vote->voted <= heal ||
 		    vote->decided - vote->voted > heal / 100)
-			last = later(last, vote->decided < 0 ? run->ended : vote->decided);
+			last = greater(last, vote->decided < 0 ? run->ended : vote->decided);
 	}
 	if (run->judge[0])
-		last = later(last, run->violated);
-	return last > 0 ? earlier(last + last / 25, run->ended) : run->ended;
+		last = greater(last, run->violated);
+	return last > 0 ? lesser(last + last / 25, run->ended) : run->ended;
 }
 
 double axis_seconds(const struct show *show, double cm)
@@ -252,7 +243,7 @@ void write_faults(const struct show *show, FILE *out)
 		double from = seconds(band->from);
 
 		fprintf(out, "%.6f %.6f %u\n", from,
-			fmax(seconds(earlier(band->to, show->end)), from + least), band->lane);
+			fmax(seconds(lesser(band->to, show->end)), from + least), band->lane);
 	}
 	end_block(out);
 	write_labels(show, "right-of", false, out);
@@ -267,7 +258,7 @@ void write_faults(const struct show *show, FILE *out)
 			to = show->bands[last].to > to ? show->bands[last].to : to;
 		double from = seconds(show->bands[i].from);
 
-		to = earlier(to, show->end);
+		to = lesser(to, show->end);
 		fprintf(out, "%.6f %.6f\n", from,
 			seconds(to) < from + least ? from + least : seconds(to));
 	}
@@ -278,7 +269,7 @@ void write_faults(const struct show *show, FILE *out)
 	end_block(out);
 	begin_block(out, "warm-up", "end (s)");
 	if (show->run->warmup > 0)
-		fprintf(out, "%.6f\n", seconds(earlier(show->run->warmup, show->end)));
+		fprintf(out, "%.6f\n", seconds(lesser(show->run->warmup, show->end)));
 	end_block(out);
 	write_violation(show, out);
 }

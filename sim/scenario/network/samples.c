@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/compare.h"
 #include "sim/scenario/scan.h"
 #include "sim/tables/latencies.h"
 
@@ -78,13 +79,6 @@ static bool read_file(const char *file, const char *scenario_path, struct table_
 
 /* ---- The quantiles --------------------------------------------------------------------------- */
 
-static int compare_durations(const void *a, const void *b)
-{
-	nanoseconds x = *(const nanoseconds *)a, y = *(const nanoseconds *)b;
-
-	return (x > y) - (x < y);
-}
-
 static int compare_ranks(const void *a, const void *b)
 {
 	size_t x = *(const size_t *)a, y = *(const size_t *)b;
@@ -151,7 +145,7 @@ static char *distribution_text(struct table_latencies *samples)
 	uint64_t whole = 100;
 	struct text text = {0};
 
-	qsort(samples->values, samples->count, sizeof(*samples->values), compare_durations);
+	qsort(samples->values, samples->count, sizeof(*samples->values), compare_int64);
 	if (samples->values[0] == samples->values[last]) {
 		write_duration(samples->values[0], &text);
 		return text.bytes;

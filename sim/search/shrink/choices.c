@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/run/run.h"
 #include "sim/world/schedules.h"
@@ -85,17 +86,10 @@ static void hear(struct choice_source *source, address_t address, uint64_t value
 	}
 }
 
-static int by_length(const void *a, const void *b)
-{
-	nanoseconds x = *(const nanoseconds *)a, y = *(const nanoseconds *)b;
-
-	return (x > y) - (x < y);
-}
-
 /* What is usual there, in numbers that people say. */
 static struct distribution usual_latency(struct recorder *recorder)
 {
-	qsort(recorder->latency, recorder->latencies, sizeof(*recorder->latency), by_length);
+	qsort(recorder->latency, recorder->latencies, sizeof(*recorder->latency), compare_int64);
 	nanoseconds median = recorder->latencies ? recorder->latency[recorder->latencies / 2] : 0;
 
 	nanoseconds unit = median < MILLISECOND ? TENTH : MILLISECOND;

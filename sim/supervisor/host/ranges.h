@@ -5,6 +5,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "sim/base/compare.h"
+
 struct range {
 	int64_t from, to; /* `to` is excluded. */
 };
@@ -15,15 +17,6 @@ struct ranges {
 	size_t count;
 	int64_t total; /* The number of members. */
 };
-
-static inline int64_t lesser(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-static inline int64_t greater(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
 
 /* Returns the number of members in [from, to). */
 int64_t ranges_count(const struct ranges *set, int64_t from, int64_t to);

@@ -9,6 +9,8 @@
 
 #include <stddef.h>
 
+#include "sim/base/compare.h"
+
 #define RETRANSMIT_MIN (200 * MILLISECOND)
 /* Linux's default is 120 s. A stall that long after a heal would look like a liveness bug. */
 #define RETRANSMIT_MAX       SECOND
@@ -32,11 +34,6 @@ struct early_segment {
 static int64_t now(const struct connection *connection)
 {
 	return machine_now(connection->net->machine);
-}
-
-static int64_t earlier(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
 }
 
 static bool is_local(const struct connection *connection)
@@ -132,7 +129,7 @@ static int64_t retransmit_interval(const struct connection *connection)
 
 	for (unsigned i = 0; i < connection->timeouts && interval < RETRANSMIT_MAX; i++)
 		interval *= 2;
-	return earlier(interval, RETRANSMIT_MAX) + 2 * connection->round_trip;
+	return lesser(interval, RETRANSMIT_MAX) + 2 * connection->round_trip;
 }
 
 /* Whether queued bytes wait only for the peer's program to read. */
@@ -177,8 +174,8 @@ static int64_t keepalive_at(const struct connection *connection)
 
 static void schedule(struct connection *connection)
 {
-	int64_t deadline = earlier(earlier(connection->retransmit_at, connection->acknowledge_at),
-				   earlier(give_up_at(connection), keepalive_at(connection)));
+	int64_t deadline = lesser(lesser(connection->retransmit_at, connection->acknowledge_at),
+				  lesser(give_up_at(connection), keepalive_at(connection)));
 
 	alarm_set(&connection->alarm, connection->net->machine, deadline);
 }
@@ -409,7 +406,7 @@ static void note_segment(struct connection *connection, const struct segment *se
 
 	if (segment->echo && sample > 0)
 		connection->round_trip +=
-			(earlier(sample, RETRANSMIT_MAX) - connection->round_trip) / 8;
+			(lesser(sample, RETRANSMIT_MAX) - connection->round_trip) / 8;
 	connection->heard_at = now(connection);
 	connection->peer_timestamp = segment->timestamp;
 	connection->keepalive_probes = 0;
@@ -557,7 +554,7 @@ static void receive_payload(struct connection *connection, const struct segment 
 	}
 	if (connection->early)
 		delay = REORDERING_WINDOW;
-	connection->acknowledge_at = earlier(connection->acknowledge_at, now(connection) + delay);
+	connection->acknowledge_at = lesser(connection->acknowledge_at, now(connection) + delay);
 }
 
 static int reset_error(const struct connection *connection)
