@@ -1,13 +1,11 @@
 /* Wrapped paragraphs and reference tables: see text.h. */
 #include "sim/base/text.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 enum { IDENTIFIER_COLUMNS = 26 };
 
-/* Counts UTF-8 characters, not bytes. */
-static unsigned width_of(const char *text, size_t size)
+unsigned text_width(const char *text, size_t size)
 {
 	unsigned width = 0;
 
@@ -22,7 +20,7 @@ void text_wrap(FILE *out, unsigned column, unsigned indent, const char *text)
 
 	while (*text) {
 		size_t spaces = strspn(text, " "), size = spaces + strcspn(text + spaces, " \n");
-		unsigned width = width_of(text, size);
+		unsigned width = text_width(text, size);
 
 		if (size == spaces && (!text[size] || !text[size + 1]))
 			break;
@@ -108,4 +106,11 @@ unsigned text_line_count(const char *text)
 	for (; (text = strchr(text, '\n')); text++)
 		count++;
 	return count;
+}
+
+bool text_is_among(const char *word, const char *const *list)
+{
+	while (*list && strcmp(word, *list) != 0)
+		list++;
+	return *list != NULL;
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_BASE_TEXT_H
 #define SIM_BASE_TEXT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -36,5 +37,9 @@ static inline const char *plural(uint64_t count)
 
 /* Returns the number of newline characters in `text`. */
 unsigned text_line_count(const char *text);
+/* Returns the number of UTF-8 characters in `size` bytes. */
+unsigned text_width(const char *text, size_t size);
+/* Returns whether `list`, which ends with NULL, contains `word`. */
+bool text_is_among(const char *word, const char *const *list);
 
 #endif

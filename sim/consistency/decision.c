@@ -6,17 +6,12 @@
  */
 #include "sim/consistency/engines.h"
 
-static const struct told *told_of(const struct object *object, uint32_t call)
-{
-	return &object->history->operations[object->calls[call].index].told;
-}
-
 /* Whoever proposed that value, the earliest of them; object->count: nobody. */
 static uint32_t proposer_of(const struct object *object, uint64_t value)
 {
 	uint32_t call = 0; /* by invocation */
 
-	while (call < object->count && told_of(object, call)->value != value)
+	while (call < object->count && object_told(object, call)->value != value)
 		call++;
 	return call;
 }
@@ -39,7 +34,8 @@ static bool all_were_told(const struct object *object, uint64_t value)
 	bool agreed = true;
 
 	for (uint32_t i = 0; i < object->count; i++)
-		agreed &= !call_returned(&object->calls[i]) || told_of(object, i)->result == value;
+		agreed &= !call_returned(&object->calls[i]) ||
+			  object_told(object, i)->result == value;
 	return agreed;
 }
 
@@ -51,7 +47,7 @@ void engine_decision(struct room *room, const struct object *object, struct opin
 	opinion->legality = LEGAL;
 	if (first == object->count)
 		return; /* nobody was told anything */
-	uint64_t value = told_of(object, first)->result;
+	uint64_t value = object_told(object, first)->result;
 	uint32_t winner = proposer_of(object, value);
 
 	if (winner == object->count || !all_were_told(object, value) ||

@@ -27,11 +27,6 @@ struct growth {
 	uint32_t last_stage;
 };
 
-static const struct told *told_of(const struct growth *growth, uint32_t number)
-{
-	return &growth->object->history->operations[growth->object->calls[number].index].told;
-}
-
 static const uint64_t *elements_of(const struct growth *growth, const struct told *told)
 {
 	return told->value ? growth->object->history->elements + told->result : NULL;
@@ -53,17 +48,18 @@ static bool enter_adds(struct growth *growth)
 	const struct object *object = growth->object;
 
 	for (uint32_t i = 0; i < object->count; i++) {
-		unsigned operation = told_of(growth, i)->operation;
+		unsigned operation = object_told(growth->object, i)->operation;
 
 		if (operation != SET_ADD && operation != SET_READ)
 			return false;
 		if (operation == SET_ADD)
-			number_of(&growth->numbers, told_of(growth, i)->value);
+			number_of(&growth->numbers, object_told(growth->object, i)->value);
 	}
 	growth->elements = room_zeroed(growth->room, growth->numbers.count, sizeof(struct element));
 	for (uint32_t i = object->count; i-- > 0;)
-		if (told_of(growth, i)->operation == SET_ADD)
-			growth->elements[number_known(&growth->numbers, told_of(growth, i)->value)]
+		if (object_told(growth->object, i)->operation == SET_ADD)
+			growth->elements[number_known(&growth->numbers,
+						      object_told(growth->object, i)->value)]
 				.added = i + 1;
 	return true;
 }
@@ -74,7 +70,7 @@ static bool enter_adds(struct growth *growth)
 /* A smaller read had something that this one lacks. */
 static void convict_read(struct growth *growth, uint32_t number)
 {
-	const struct told *told = told_of(growth, number);
+	const struct told *told = object_told(growth->object, number);
 	const uint64_t *element = elements_of(growth, told);
 	bool *has = room_zeroed(growth->room, growth->numbers.count, sizeof(bool));
 
@@ -90,7 +86,7 @@ static void convict_read(struct growth *growth, uint32_t number)
 /* False, and convicted: nobody added it, or a smaller read is not part of this one. */
 static bool enter_read(struct growth *growth, uint32_t number, uint64_t *seen)
 {
-	const struct told *told = told_of(growth, number);
+	const struct told *told = object_told(growth->object, number);
 	const uint64_t *element = elements_of(growth, told);
 
 	for (uint64_t i = 0; i < told->value; i++) {
@@ -121,8 +117,8 @@ static bool enter_reads(struct growth *growth)
 
 	growth->stages = room_zeroed(growth->room, object->count, sizeof(uint32_t));
 	for (uint32_t i = 0; i < object->count; i++)
-		if (told_of(growth, i)->operation == SET_READ)
-			read[count++] = (struct sortable){told_of(growth, i)->value, i};
+		if (object_told(growth->object, i)->operation == SET_READ)
+			read[count++] = (struct sortable){object_told(growth->object, i)->value, i};
 	read = sorted(growth->room, read, count);
 	for (size_t i = 0; i < count; i++) {
 		growth->last_stage += read[i].by != size;
@@ -153,7 +149,7 @@ static struct sortable *in_stages(struct growth *growth, size_t *count)
 			continue;
 		}
 		const struct element *element = &growth->elements[number_known(
-			&growth->numbers, told_of(growth, i)->value)];
+			&growth->numbers, object_told(growth->object, i)->value)];
 
 		stage = element->stage ? element->stage : growth->last_stage + 1;
 		if (element->stage ? element->added == i + 1 : call_returned(&object->calls[i]))
@@ -166,7 +162,9 @@ static uint32_t shown_by(const struct growth *growth, uint32_t number)
 {
 	if (growth->stages[number])
 		return number + 1;
-	return growth->elements[number_known(&growth->numbers, told_of(growth, number)->value)]
+	return growth
+		->elements[number_known(&growth->numbers,
+					object_told(growth->object, number)->value)]
 		.shown;
 }
 
@@ -207,7 +205,7 @@ static bool add_again(struct growth *growth, struct sortable *item, size_t *coun
 		if (growth->stages[i] || !call_returned(call))
 			continue;
 		const struct element *element = &growth->elements[number_known(
-			&growth->numbers, told_of(growth, i)->value)];
+			&growth->numbers, object_told(growth->object, i)->value)];
 		uint32_t first = element->added - 1;
 
 		if (first == i || !element->stage)

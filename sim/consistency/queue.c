@@ -49,11 +49,6 @@ struct queue {
 	uint32_t *order;              /* elements from front to back */
 };
 
-static const struct told *told_of(const struct queue *queue, uint32_t number)
-{
-	return &queue->object->history->operations[queue->object->calls[number].index].told;
-}
-
 static void convict(struct queue *queue, uint32_t a, uint32_t b)
 {
 	queue->opinion->legality = ILLEGAL;
@@ -74,7 +69,7 @@ static bool number_elements(struct queue *queue)
 	numbering_begin(&queue->numbers, queue->room);
 	number_of(&queue->numbers, 0);
 	for (uint32_t i = 0; i < object->count; i++) {
-		const struct told *told = told_of(queue, i);
+		const struct told *told = object_told(queue->object, i);
 		uint32_t before = queue->numbers.count;
 
 		if (told->operation == QUEUE_ENQUEUE &&
@@ -97,7 +92,7 @@ static bool enter_dequeue(struct queue *queue, uint32_t number)
 		queue->blind[queue->blind_count++] = number;
 		return true;
 	}
-	uint32_t taken = number_known(&queue->numbers, told_of(queue, number)->result);
+	uint32_t taken = number_known(&queue->numbers, object_told(queue->object, number)->result);
 
 	if (taken == 0) {
 		queue->empty[queue->empty_count++] = number;
@@ -123,7 +118,7 @@ static bool enter_calls(struct queue *queue)
 	const struct object *object = queue->object;
 
 	for (uint32_t i = 0; i < object->count; i++) {
-		const struct told *told = told_of(queue, i);
+		const struct told *told = object_told(queue->object, i);
 
 		if (told->operation == QUEUE_DEQUEUE) {
 			if (!enter_dequeue(queue, i))

@@ -11,6 +11,9 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/text.h"
 
 /* In pixels of 1/96 inch; a letter of the 11 px font is at most 6.7 wide. */
 enum {
@@ -27,18 +30,9 @@ enum {
 	LANE_OF_EDGES = 68 /* lanes that arrows cross have room for their names */
 };
 
-static unsigned letters(const char *text)
-{
-	unsigned count = 0;
-
-	for (; *text; text++)
-		count += ((unsigned char)*text & 0xC0) != 0x80;
-	return count;
-}
-
 static unsigned label_width(const char *text)
 {
-	return (letters(text) * LETTER_TENTHS + 9) / 10 + PAD;
+	return (text_width(text, strlen(text)) * LETTER_TENTHS + 9) / 10 + PAD;
 }
 
 /* A label is the content of an element, so its quotes need no escape. */

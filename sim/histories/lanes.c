@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 
 enum { BAR_MAX = 40 };
@@ -32,16 +33,6 @@ static void print_bar(FILE *out, const struct explanation *explanation, const st
 		fputc(returns ? '|' : '>', out);
 	if (shown->stuck)
 		fputs(" cannot be ordered", out);
-}
-
-/* Returns the number of columns of a UTF-8 text. */
-static unsigned width_of(const char *text)
-{
-	unsigned width = 0;
-
-	for (; *text; text++)
-		width += ((unsigned char)*text & 0xC0) != 0x80;
-	return width;
 }
 
 static void print_lines(FILE *out, const struct recorded_call *call)
@@ -158,13 +149,14 @@ void explanation_print(FILE *out, const struct explanation *explanation)
 	unsigned widest = 0;
 
 	for (unsigned i = 0; i < explanation->count; i++) {
-		unsigned width = width_of(explanation->shown[i].label);
+		unsigned width = text_width(explanation->shown[i].label,
+					    strlen(explanation->shown[i].label));
 
 		widest = width > widest ? width : widest;
 	}
 	for (unsigned i = 0; i < explanation->count; i++) {
 		const struct shown *shown = &explanation->shown[i];
-		unsigned width = width_of(shown->label);
+		unsigned width = text_width(shown->label, strlen(shown->label));
 
 		print_lines(out, shown->call);
 		print_process(out, shown->call->process);

@@ -415,15 +415,6 @@ const struct datum *key_of_object(const struct recording *recording,
 	return key && key <= keys->count ? &keys->data[key - 1] : NULL;
 }
 
-/* Who is told that a string is not there, saw something, too. */
-static bool has_cas(const struct recording *recording)
-{
-	for (uint32_t i = 0; i < recording->operations.count; i++)
-		if (datum_says(&recording->operations.data[i], "cas"))
-			return true;
-	return false;
-}
-
 void operations_prepare(struct recording *recording, const struct model *model)
 {
 	const struct model_family *family = history_model_of(model)->family;
@@ -444,7 +435,9 @@ bool operations_of_calls(const struct recording *recording, const struct model *
 					.object = object,
 					.trouble = trouble,
 					.tuples = keys_in_values(recording, model)};
-	bool strings = row->values == VALUES_STRINGS && !has_cas(recording), good = true;
+	/* A failed cas also observes the string. */
+	bool strings = row->values == VALUES_STRINGS && !recording_has_operation(recording, "cas");
+	bool good = true;
 	size_t count = 0, effort = SEARCHED_MAX;
 
 	*object = (struct object_history){.start = recording->start};

@@ -4,16 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/text.h"
 #include "sim/histories/operations.h"
 #include "sim/histories/shorthand.h"
 #include "sim/histories/table.h"
-
-static bool is_among(const char *word, const char *const *list)
-{
-	while (*list && strcmp(word, *list) != 0)
-		list++;
-	return *list != NULL;
-}
 
 /* Returns a message in the pool that quotes the invalid value. */
 static const char *invalid(struct pool *pool, const char *before, const struct datum *value,
@@ -163,11 +157,11 @@ bool record_parse_outcome(const struct field_map *map, struct datum word, enum e
 
 	word = field_map_word(map, RENAMES_OUTCOME, word);
 	record_plain_name(&word, plain);
-	if (word.kind == DATUM_TRUE || is_among(plain, succeeded))
+	if (word.kind == DATUM_TRUE || text_is_among(plain, succeeded))
 		*outcome = EVENT_OK;
-	else if (is_among(plain, failed))
+	else if (text_is_among(plain, failed))
 		*outcome = EVENT_FAIL;
-	else if (word.kind == DATUM_FALSE || is_among(plain, unknown))
+	else if (word.kind == DATUM_FALSE || text_is_among(plain, unknown))
 		*outcome = EVENT_INFO;
 	else
 		return false;
@@ -196,7 +190,7 @@ static const char *take_acknowledgement(const struct record_fields *fields, stru
 	char name[RECORD_NAME_MAX];
 
 	datum_name(&record->name, name, sizeof(name));
-	bool is_conditional = is_among(name, conditional), is_cas = !strcmp(name, "cas");
+	bool is_conditional = text_is_among(name, conditional), is_cas = !strcmp(name, "cas");
 
 	if (fields->output_ok && (is_cas || fields->output_ok->kind == DATUM_TRUE))
 		result = result.kind == DATUM_FALSE ? result : *fields->output_ok;

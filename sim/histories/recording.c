@@ -564,3 +564,11 @@ const char *recorded_call_lines(const struct recorded_call *call, char text[RECO
 			 call->returned_line);
 	return text;
 }
+
+bool recording_has_operation(const struct recording *recording, const char *name)
+{
+	for (uint32_t i = 0; i < recording->operations.count; i++)
+		if (datum_says(&recording->operations.data[i], name))
+			return true;
+	return false;
+}

@@ -100,4 +100,7 @@ bool call_trouble(const struct recording *, const struct recorded_call *, bool a
 enum { RECORDED_LINES_MAX = 32 };
 const char *recorded_call_lines(const struct recorded_call *, char text[RECORDED_LINES_MAX]);
 
+/* Returns whether some operation has this name. */
+bool recording_has_operation(const struct recording *recording, const char *name);
+
 #endif

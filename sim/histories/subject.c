@@ -78,15 +78,6 @@ bool is_transaction(const struct datum *datum)
 	return true;
 }
 
-/* Is there an operation of this name? */
-static bool has(const struct recording *recording, const char *name)
-{
-	for (uint32_t i = 0; i < recording->operations.count; i++)
-		if (datum_says(&recording->operations.data[i], name))
-			return true;
-	return false;
-}
-
 /* Is there an answered operation of this name whose answer is of one of two kinds? */
 static bool tells(const struct recording *recording, const char *name, enum datum_kind kind,
 		  enum datum_kind other)
@@ -137,10 +128,12 @@ static enum transaction_model transactions_of(const struct recording *recording)
 		appends |= micro_says(asked, "append");
 		words |= micro_says(asked, "read") || micro_says(asked, "write");
 	}
-	return appends                                             ? TRANSACTION_LIST_APPEND
-	       : words                                             ? TRANSACTION_MULTI_REGISTER
-	       : has(recording, "read") || has(recording, "write") ? TRANSACTION_LONG_FORK
-								   : TRANSACTION_RW_REGISTER;
+	return appends ? TRANSACTION_LIST_APPEND
+	       : words ? TRANSACTION_MULTI_REGISTER
+	       : recording_has_operation(recording, "read") ||
+			       recording_has_operation(recording, "write")
+		       ? TRANSACTION_LONG_FORK
+		       : TRANSACTION_RW_REGISTER;
 }
 
 static bool has_transactions(const struct recording *recording)
@@ -153,7 +146,7 @@ static bool has_transactions(const struct recording *recording)
 		if (!empty)
 			return is_transaction(asked);
 	}
-	return has(recording, "txn"); /* all of them empty */
+	return recording_has_operation(recording, "txn"); /* all of them empty */
 }
 
 /* ---- The guess ------------------------------------------------------------------------------- */
@@ -217,8 +210,9 @@ bool subject_guess(const struct recording *recording, struct subject *subject,
 	if (versioned)
 		return subject_named(versioned->name, subject);
 	/* Of a bank perhaps nothing but reads was recorded. */
-	if (has(recording, "transfer") ||
-	    (!has(recording, "write") && tells(recording, "read", DATUM_MAP, DATUM_MAP)))
+	if (recording_has_operation(recording, "transfer") ||
+	    (!recording_has_operation(recording, "write") &&
+	     tells(recording, "read", DATUM_MAP, DATUM_MAP)))
 		return subject_named(transaction_models[TRANSACTION_BANK], subject);
 	for (const struct model *const *model = models; *model; model++) {
 		const struct history_model *row = history_model_of(*model);

@@ -37,7 +37,6 @@ struct sweep {
 	unsigned parameter_count;
 	struct sweep_parameter parameters[SWEEP_PARAMETERS_MAX];
 	uint64_t point_count;
-	bool has_section; /* The file has a `sweep` section. */
 	bool has_seeds;
 	uint64_t seeds[2]; /* The first and the last. */
 	unsigned plot_count;

@@ -463,7 +463,6 @@ static void extract_section(struct reading *reading, struct sweep *sweep)
 	settings_apply(sweep->base, settings, count, reading->complaints);
 	struct node *section = tree_key(sweep->base, "sweep");
 
-	sweep->has_section = section != NULL;
 	if (!section || reading->complaints->count)
 		return;
 	read_sweep_section(reading, sweep, section->value);

@@ -74,7 +74,7 @@ bool client_config_supports(const struct client_config *config, enum client_op o
 /* Fills in the error for the key `parent`.`key`, and returns false. `parent` may be NULL. */
 bool config_reject(struct client_config_error *error, const char *parent, const char *key,
 		   const char *format, ...) printf_like(4, 5);
-/* Each returns the value of a key, or `fallback` if the key is absent or of another type. */
+/* Returns the value of a key, or `fallback` if the key is absent or of another type. */
 unsigned config_number(json_t *mapping, const char *key, const char *fallback);
 /* Each completes the configuration of its type, or returns false. */
 bool config_complete_http(struct client_config *config, struct client_config_error *error);

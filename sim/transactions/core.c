@@ -33,14 +33,6 @@ struct core {
 	bool strict; /* The level preserves real-time order. */
 };
 
-static bool writes(const struct transactions *t, const struct transaction *transaction)
-{
-	for (uint32_t i = 0; i < transaction->count; i++)
-		if (t->micros[transaction->first + i].kind != MICRO_READ)
-			return true;
-	return false;
-}
-
 static enum legality judge_known(struct core *core)
 {
 	struct transactions some = *core->all;
@@ -59,7 +51,8 @@ static enum legality judge_known(struct core *core)
 
 		if (!core->known[i]) {
 			/* Of a refusal, only the read is forgotten: it stays aborted. */
-			if (transaction.condition_failed || !writes(core->all, &transaction) ||
+			if (transaction.condition_failed ||
+			    transaction_only_reads(core->all, &transaction) ||
 			    transaction.returned < core->begins ||
 			    (core->strict && transaction.invoked > end))
 				continue;

@@ -254,3 +254,15 @@ int watch_interrupts(void)
 	complain_of("cannot install the interrupt handler: %s", strerror(errno));
 	return STATUS_DEFECT;
 }
+
+bool flag_append(const char **list, unsigned *count, unsigned most, const char *value,
+		 char complaint[COMPLAINT_MAX])
+{
+	if (*count == most) {
+		snprintf(complaint, COMPLAINT_MAX,
+			 "the option is repeated too often; accepted: at most %u times", most);
+		return false;
+	}
+	list[(*count)++] = value;
+	return true;
+}

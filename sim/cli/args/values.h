@@ -119,5 +119,9 @@ bool parse_range(const char *value, unsigned long long *first, unsigned long lon
 bool parse_seed(const char *value, uint64_t *seed, char complaint[COMPLAINT_MAX]);
 /* Like parse_seed(), for "A..B" or one seed. */
 bool parse_seeds(const char *value, uint64_t *first, uint64_t *last, char complaint[COMPLAINT_MAX]);
+/* Appends the value of a repeated option. Returns false and fills `complaint` if `list` already
+ * has `most` values. */
+bool flag_append(const char **list, unsigned *count, unsigned most, const char *value,
+		 char complaint[COMPLAINT_MAX]);
 
 #endif

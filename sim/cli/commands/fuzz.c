@@ -43,18 +43,6 @@ struct settings {
 	struct reports reports;
 };
 
-static bool add_name(const char *names[NAMED_MAX], unsigned *count, const char *name,
-		     char complaint[COMPLAINT_MAX])
-{
-	if (*count == NAMED_MAX) {
-		snprintf(complaint, COMPLAINT_MAX,
-			 "the option is repeated too often; accepted: at most %d times", NAMED_MAX);
-		return false;
-	}
-	names[(*count)++] = name;
-	return true;
-}
-
 static bool take_protocol(void *context, const char *value, char complaint[COMPLAINT_MAX])
 {
 	struct settings *settings = context;
@@ -62,14 +50,14 @@ static bool take_protocol(void *context, const char *value, char complaint[COMPL
 	for (unsigned i = 0; i < settings->protocols; i++)
 		if (!strcmp(settings->protocol[i], value))
 			return true; /* it would run everything twice */
-	return add_name(settings->protocol, &settings->protocols, value, complaint);
+	return flag_append(settings->protocol, &settings->protocols, NAMED_MAX, value, complaint);
 }
 
 static bool take_bug(void *context, const char *value, char complaint[COMPLAINT_MAX])
 {
 	struct settings *settings = context;
 
-	return add_name(settings->bug, &settings->bugs, value, complaint);
+	return flag_append(settings->bug, &settings->bugs, NAMED_MAX, value, complaint);
 }
 
 /* The runs behind it have seeds as well. */

@@ -34,31 +34,20 @@ struct settings {
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
-static bool append(const char **list, unsigned *count, unsigned most, const char *value,
-		   char complaint[COMPLAINT_MAX])
-{
-	if (*count == most) {
-		snprintf(complaint, COMPLAINT_MAX,
-			 "the option is repeated too often; accepted: at most %u times", most);
-		return false;
-	}
-	list[(*count)++] = value;
-	return true;
-}
-
 static bool take_vary(void *context, const char *value, char complaint[COMPLAINT_MAX])
 {
 	struct sweep_arguments *arguments = &((struct settings *)context)->arguments;
 
-	return append(arguments->varied, &arguments->varied_count, SWEEP_PARAMETERS_MAX, value,
-		      complaint);
+	return flag_append(arguments->varied, &arguments->varied_count, SWEEP_PARAMETERS_MAX, value,
+			   complaint);
 }
 
 static bool take_plot(void *context, const char *value, char complaint[COMPLAINT_MAX])
 {
 	struct sweep_arguments *arguments = &((struct settings *)context)->arguments;
 
-	return append(arguments->plots, &arguments->plot_count, SWEEP_PLOTS_MAX, value, complaint);
+	return flag_append(arguments->plots, &arguments->plot_count, SWEEP_PLOTS_MAX, value,
+			   complaint);
 }
 
 static bool take_seeds(void *context, const char *value, char complaint[COMPLAINT_MAX])

@@ -5,14 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/text.h"
 #include "sim/histories/record_fields.h"
-
-static bool is_among(const char *word, const char *const *list)
-{
-	while (*list && strcmp(word, *list) != 0)
-		list++;
-	return *list != NULL;
-}
 
 /* Splits a name into a prefix, which may set `role`, and a kind. Overwrites `plain`. */
 static bool parse_name(char *plain, enum version_role *role, enum version_kind *kind)
@@ -34,9 +28,9 @@ static bool parse_name(char *plain, enum version_role *role, enum version_kind *
 			continue;
 		plain[length - size] = '\0';
 		*kind = suffixes[i].kind;
-		if (is_among(plain, conditions))
+		if (text_is_among(plain, conditions))
 			*role = ROLE_CONDITION;
-		else if (is_among(plain, results))
+		else if (text_is_among(plain, results))
 			*role = ROLE_RESULT;
 		else
 			return !plain[0];
@@ -62,7 +56,7 @@ enum version_reply version_reply_named(const struct datum *word)
 	char plain[RECORD_NAME_MAX];
 
 	record_plain_name(word, plain);
-	if (is_among(plain, mismatches))
+	if (text_is_among(plain, mismatches))
 		return REPLY_MISMATCH;
 	if (!strcmp(plain, "errnokey"))
 		return REPLY_NO_KEY;
@@ -100,7 +94,7 @@ bool version_fields_take(struct version_fields *fields, const struct datum *name
 	enum version_kind kind;
 
 	record_plain_name(name, plain);
-	if (is_among(plain, outcomes)) {
+	if (text_is_among(plain, outcomes)) {
 		const enum version_reply reply = version_reply_named(value);
 
 		fields->reply = reply ? reply : fields->reply;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/text.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/server_config/placeholders.h"
@@ -18,20 +19,13 @@ static const char *const merged_keys[] = {"env",      "files", "vars",     "port
 /* Only the last group has clients. */
 static const char *const client_keys[] = {"client", "workload", NULL};
 
-static bool is_listed(const char *const *names, const char *name)
-{
-	while (*names && strcmp(*names, name) != 0)
-		names++;
-	return *names != NULL;
-}
-
 /* Copies the entries of the mapping `own` into `merged`. */
 static void override(struct node *merged, const struct node *own, bool is_section)
 {
 	for (const struct node *entry = own->first; entry; entry = entry->next) {
 		struct node *shared = tree_key(merged, entry->text);
 
-		if (shared && is_section && is_listed(merged_keys, entry->text) &&
+		if (shared && is_section && text_is_among(entry->text, merged_keys) &&
 		    shared->value->kind == NODE_MAP && entry->value->kind == NODE_MAP) {
 			override(shared->value, entry->value, false);
 			continue;
@@ -62,12 +56,12 @@ static void check_keys(struct reading *reading, const struct node *map, bool is_
 	static const char *const relations[] = {"on", "asks", NULL};
 
 	for (const struct node *entry = map->first; entry; entry = entry->next)
-		if (is_listed(simulated, entry->text))
+		if (text_is_among(entry->text, simulated))
 			refuse(reading, entry,
 			       "%s: a cluster cannot mix servers with simulated protocols; "
 			       "accepted: a server in each group",
 			       entry->text);
-		else if (is_listed(relations, entry->text))
+		else if (text_is_among(entry->text, relations))
 			refuse(reading, entry,
 			       "%s: groups of servers have their own machines, and can all connect "
 			       "to each other; remove this key",

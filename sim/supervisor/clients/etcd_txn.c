@@ -30,6 +30,7 @@ static const char *key_of(const json_t *part, char text[KEY_TEXT_MAX])
 	return text;
 }
 
+/* `texts` maps keys to their stored texts, and may lack those without a value. */
 static void apply(json_t *texts, const json_t *part)
 {
 	const json_int_t value = json_integer_value(json_array_get(part, PART_VALUE));
