@@ -13,12 +13,10 @@
 #include "sim/base/line_table.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/tool.h"
 

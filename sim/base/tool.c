@@ -11,7 +11,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 
 static bool start(const char *const *arguments, int output, pid_t *child)

@@ -13,8 +13,6 @@
 #include "sim/workload/history.h"
 #include "sim/world/groups/parts.h"
 
-#include <inttypes.h>
-
 /* A node's latest execution of a write. */
 struct write_execution {
 	nanoseconds time;

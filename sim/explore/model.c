@@ -10,7 +10,6 @@
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/world/groups/declarations.h"
-#include "sim/world/guard/contract.h"
 
 /* ---- Refusals -------------------------------------------------------------------------------- */
 

@@ -9,7 +9,6 @@
 #include "sim/histories/models/version_shapes.h"
 #include "sim/histories/operations.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 const char *const field_warning_ids[FIELD_WARNINGS] = {

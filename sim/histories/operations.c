@@ -8,7 +8,6 @@
  */
 #include "sim/histories/operations.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 

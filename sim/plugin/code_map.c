@@ -13,7 +13,6 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/base/tool.h"
 
 struct parser {

@@ -1,7 +1,6 @@
 /* See held.h. The simulation is the same with and without checkers. */
 #include "sim/run/held.h"
 
-#include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"

@@ -8,7 +8,6 @@
 
 #include <string.h>
 
-#include "sim/check/rules.h"
 #include "sim/maelstrom/message.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"

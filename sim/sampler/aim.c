@@ -3,7 +3,6 @@
 
 #include "sim/sampler/internal.h"
 #include "sim/scenario/maelstrom.h"
-#include "sim/scenario/types.h"
 
 /* A program for Maelstrom gets only the faults that Maelstrom's own nemeses could inject. */
 bool aim_applies(const struct scenario *frame)

@@ -1,6 +1,5 @@
 /* The keys of a frame that the sampler must not change. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"

@@ -5,7 +5,6 @@
 #include "sim/external/external.h"
 #include "sim/sampler/internal.h"
 #include "sim/scenario/server/commands.h"
-#include "sim/world/guard/contract.h"
 
 static struct machine_model server_machine(const struct scenario *scenario)
 {

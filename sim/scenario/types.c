@@ -11,7 +11,6 @@
 #include "sim/scenario/spelling.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* clang-format off */
 

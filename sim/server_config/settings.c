@@ -2,7 +2,6 @@
 #include "sim/server_config/settings.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/memory.h"

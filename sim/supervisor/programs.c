@@ -9,7 +9,6 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
-#include "sim/base/path.h"
 #include "sim/server_config/placeholders.h"
 #include "sim/supervisor/clients/sql.h"
 #include "sim/supervisor/effects.h"

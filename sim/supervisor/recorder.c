@@ -12,7 +12,6 @@
 
 #include "sim/base/encoding.h"
 #include "sim/supervisor/files/export.h"
-#include "sim/supervisor/net/net.h"
 #include "sim/supervisor/node.h"
 
 static struct {

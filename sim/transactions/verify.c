@@ -6,7 +6,6 @@
  * the earliest point that explains it, which leaves the most room for the others.
  */
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/transactions/versions.h"
 
 #include <stdlib.h>

@@ -6,7 +6,6 @@
  */
 #include "sim/base/compare.h"
 #include "sim/world/disk/internal.h"
-#include "sim/world/network/internal.h"
 
 static bool is_late_message(void *context, struct queue_item item)
 {

@@ -7,10 +7,8 @@
 #include "sim/workload/conditions.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 
 /* ---- Models ---------------------------------------------------------------------------------- */
 

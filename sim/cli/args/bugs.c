@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/scenario/scenario.h"
 

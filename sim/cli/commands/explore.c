@@ -8,7 +8,6 @@
 #include "sim/base/clock.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
-#include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/explore_target.h"

@@ -10,8 +10,6 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
-#include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/maelstrom_nodes.h"

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/base/clock.h"
-#include "sim/base/memory.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -15,7 +14,6 @@
 #include "sim/cli/print/sweep_output.h"
 #include "sim/consistency/budget.h"
 #include "sim/results/io/file_claim.h"
-#include "sim/scenario/schema.h"
 #include "sim/search/sweep_files.h"
 #include "sim/search/sweep_runs.h"
 #include "sim/search/workers/child.h"

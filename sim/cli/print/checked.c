@@ -9,7 +9,6 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text.h"
 
 int checked_status(const struct file_check *checked)

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/html/viewer_history.h"

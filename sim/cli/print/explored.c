@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/results/io/json.h"

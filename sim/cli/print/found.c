@@ -9,7 +9,6 @@
 
 #include "protocols/registry.h"
 #include "sim/base/input.h"
-#include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"

@@ -1,7 +1,6 @@
 /* The document of `ordeal fuzz --json`. See found.h. */
 #include <stdlib.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/print/found.h"
 #include "sim/results/formats/writers.h"

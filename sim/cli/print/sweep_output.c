@@ -3,13 +3,10 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
-#include "sim/scenario/sweep.h"
 
 static const struct {
 	const char *name;

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 
 /* A result that repeats the argument, or contains it, replaces it. */

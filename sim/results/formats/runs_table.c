@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "sim/base/input.h"
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
 #include "sim/results/formats/writers.h"

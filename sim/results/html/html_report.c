@@ -14,7 +14,6 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/results/formats/recorded.h"
-#include "sim/results/io/cases.h"
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/sweep_plots.h"
 

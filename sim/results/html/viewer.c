@@ -8,7 +8,6 @@
 
 #include "sim/base/input.h"
 #include "sim/base/json_read.h"
-#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
 #include "sim/results/html/viewer_history.h"

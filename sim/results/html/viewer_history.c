@@ -3,7 +3,6 @@
 #include "sim/results/html/viewer_history.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"

@@ -11,7 +11,6 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 
 enum { STEPS = 200 };
 

@@ -4,10 +4,8 @@
 #include <assert.h>
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/results/plots/picture.h"
 
 #define ARROW_CM          0.38

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/results/plots/picture.h"
 
 #define SLANTED_LABEL_CM 2.4 /* The longest label that is slanted. */

@@ -9,7 +9,6 @@
 #include "sim/base/memory.h"
 #include "sim/results/plots/scripts.h"
 #include "sim/results/plots/survival.h"
-#include "sim/scenario/schema.h"
 
 enum { CDF_STEPS = 1000, CDF_MARKERS = 5, CDF_CENSORED_MARKERS = 8 };
 

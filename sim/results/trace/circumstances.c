@@ -2,7 +2,6 @@
 #include "sim/results/trace/circumstances.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/text.h"
 #include "sim/external/external.h"

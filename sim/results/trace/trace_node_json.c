@@ -5,7 +5,6 @@
 #include <inttypes.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/results/trace/trace_entry_json.h"
 
 /* ---- The log --------------------------------------------------------------------------------- */

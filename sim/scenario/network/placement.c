@@ -1,13 +1,11 @@
 /* See placement.h. The canonical text names nodes and clients in place of regions. */
 #include "sim/scenario/network/placement.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/maelstrom.h"
-#include "sim/scenario/scan.h"
 #include "sim/world/guard/contract.h"
 
 enum { OPERATION_TYPES = OPERATION_READS + 1 };

@@ -4,7 +4,6 @@
  * can differ between groups, and an error names the line that the user wrote.
  */
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"

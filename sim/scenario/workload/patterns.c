@@ -1,5 +1,4 @@
 /* The workload's access patterns: YCSB's workloads by name, and the rules for combining keys. */
-#include "sim/scenario/scan.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/types.h"
 

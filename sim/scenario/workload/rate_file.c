@@ -1,5 +1,4 @@
 /* Converts a CSV file of rates into the list of points that `workload.rate` accepts. */
-#include "sim/scenario/scan.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"

@@ -2,7 +2,6 @@
 #include "sim/search/aiming/internal.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/scenario/cost.h"

@@ -17,7 +17,6 @@
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/digest.h"
 #include "sim/sampler/sampler.h"
-#include "sim/scenario/schema.h"
 
 static const char tables[] =
 	"CREATE TABLE campaign (build TEXT, seed INTEGER, shards INTEGER, check_budget INTEGER);"

@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "sim/base/input.h"
-#include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"

@@ -1,7 +1,6 @@
 /* Situations: see situations.h. */
 #include "sim/search/database/situations.h"
 
-#include <stdlib.h>
 #include <sys/mman.h>
 
 #include "sim/base/memory.h"

@@ -2,7 +2,6 @@
 #include "sim/search/shrink/choices.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/base/compare.h"

@@ -6,7 +6,6 @@
 #include "sim/base/encoding.h"
 #include "sim/base/text.h"
 #include "sim/scenario/directory.h"
-#include "sim/scenario/schema.h"
 #include "sim/search/shrink/shrink.h"
 
 /* File names and plug-ins supply parts of the text. A byte that could end the comment or make the

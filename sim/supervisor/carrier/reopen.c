@@ -5,7 +5,6 @@
  */
 #include "sim/supervisor/carrier/reopen.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

@@ -10,7 +10,6 @@
 #include "sim/supervisor/files/faults.h"
 #include "sim/supervisor/files/host_files.h"
 #include "sim/supervisor/files/locks.h"
-#include "sim/supervisor/files/node.h"
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/path.h"
 #include "sim/supervisor/files/watch.h"

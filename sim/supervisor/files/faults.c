@@ -11,7 +11,6 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
-#include "sim/base/memory.h"
 #include "sim/server_config/file_pattern.h"
 #include "sim/supervisor/files/open_file.h"
 #include "sim/supervisor/files/operations.h"

@@ -2,7 +2,6 @@
 #include "sim/supervisor/files/operations.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include "sim/supervisor/files/calls.h"
 #include "sim/supervisor/files/node.h"

@@ -9,7 +9,6 @@
  */
 #include <elf.h>
 #include <sys/mman.h>
-#include <unistd.h>
 
 #include "sim/supervisor/kernel/internal.h"
 #include "sim/supervisor/kernel/x86.h"

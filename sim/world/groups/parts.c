@@ -2,7 +2,6 @@
 #include "sim/world/groups/parts.h"
 
 #include "sim/world/groups/internal.h"
-#include "sim/world/guard/guard.h"
 #include "sim/world/guard/internal.h"
 
 #include <string.h>
