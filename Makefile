@@ -50,7 +50,8 @@ all: $(BUILD)/ordeal ## build the fully optimized command, build/ordeal
 # Reports the first file that the variant $(1) compiles in each folder. $(2) is the file.
 folder_of = $(if $(filter sim/%,$(1)),sim/$(word 2,$(subst /, ,$(1))),$(firstword $(subst /, ,$(1))))
 FOLDERS  := $(sort $(foreach file,$(SOURCES),$(call folder_of,$(file))))
-progress  = $(foreach folder,$(filter-out $($(1)_STARTED),$(call folder_of,$(2))), \
+progress  = $(foreach folder,$(filter-out $($(1)_STARTED), \
+		$(call folder_of,$(filter-out $(MAIN) $(IMAGE_MAIN),$(2)))), \
 	$(eval $(1)_STARTED += $(folder))$(info $(1): compiling $(folder)$(shell printf '%s\n' $(FOLDERS) | \
 		awk '$$0 == "$(folder)" { print " (" NR " of $(words $(FOLDERS)))" }')))
 
@@ -242,7 +243,7 @@ clean: ## remove build/ and out/
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | \
-		awk -F '\t' '{printf "  make %-10s %s\n", $$1, $$2}'
+		awk -F '\t' '{printf "  make %-12s %s\n", $$1, $$2}'
 
 .DELETE_ON_ERROR:
 .PHONY: all pgo deps servers adapters foreign coverage demo examples figures docs install uninstall \

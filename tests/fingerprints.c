@@ -5,9 +5,9 @@
  * is the fingerprints' own digest that is printed. With --once each run is made once: for a slow
  * build, whose fingerprints are then compared with those of a build that looked at all.
  *
- * usage: fingerprints [--once] [--start] [--seeds N] FILE...
+ * usage: fingerprints [--once] [--start SECONDS] [--seeds N] FILE...
  *
- * --start skips the run of the whole scenario that follows its first ten seconds.
+ * --start replaces the ten seconds, and skips the run of the whole scenario that follows them.
  */
 #include "sim/check/invariants/monitors.h"
 #include "sim/run/run.h"
@@ -19,6 +19,7 @@
 static struct theatre *here, *elsewhere;
 static FILE *nowhere;
 static bool once, start_only;
+static nanoseconds start_seconds = 10;
 
 /* A run that a judge stopped early has no unjudged twin; whether it convicted or was excused. */
 static bool stopped(void)
@@ -97,7 +98,7 @@ static bool again(const struct scenario *scenario, struct run_options options,
 static bool one(const struct scenario *scenario, uint64_t seed, uint64_t *digest)
 {
 	struct course course = {0};
-	struct run_options options = {.seed = seed, .duration_max = 10 * (nanoseconds)1000000000};
+	struct run_options options = {.seed = seed, .duration_max = start_seconds * 1000000000};
 	struct run_result first;
 
 	options.notes = &course;
@@ -121,9 +122,10 @@ int main(int argc, char **argv)
 		once = true;
 		first++;
 	}
-	if (first < argc && !strcmp(argv[first], "--start")) {
+	if (first + 1 < argc && !strcmp(argv[first], "--start")) {
 		start_only = true;
-		first++;
+		start_seconds = atoi(argv[first + 1]);
+		first += 2;
 	}
 	if (first + 1 < argc && !strcmp(argv[first], "--seeds")) {
 		seeds = strtoull(argv[first + 1], NULL, 10);
@@ -133,7 +135,8 @@ int main(int argc, char **argv)
 	elsewhere = theatre_open(ARENA_ELSEWHERE);
 	nowhere = fopen("/dev/null", "w");
 	if (!here || !elsewhere || !nowhere || first >= argc) {
-		fprintf(stderr, "usage: fingerprints [--once] [--start] [--seeds N] FILE...\n");
+		fprintf(stderr,
+			"usage: fingerprints [--once] [--start SECONDS] [--seeds N] FILE...\n");
 		return 2;
 	}
 	for (int i = first; i < argc; i++) {

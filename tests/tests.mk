@@ -51,6 +51,18 @@ SUITES  := $(filter $(SUITES),$(BY_COST)) $(filter-out $(BY_COST),$(SUITES))
 test-adapters:
 	@if $(call installed,libraft); then $(MAKE) -s adapters; fi
 
+# Programs that several tests run unchanged, as paths in tests/. The tests find them in $BUILT.
+FIXTURES := $(addprefix maelstrom/programs/,ids store workloads) \
+	    $(addprefix selftest/programs/,lock_server watch_server workload_server) \
+	    $(addprefix selftest/programs/stalling_,maelstrom node server) \
+	    $(addprefix supervisor/servers/,intrusive machine owner router store without_cpuid_fault) \
+	    supervisor/clients/store supervisor/network/peer
+FIXTURES := $(FIXTURES:%=$(BUILD)/programs/%)
+$(FIXTURES): $(BUILD)/programs/%: tests/%.c | $(BUILD)/configured
+	@mkdir -p $(@D)
+	@cc -D_GNU_SOURCE -I. -pthread -MMD -MP -o $@ $< -Wl,--as-needed -ljansson -lresolv
+-include $(wildcard $(FIXTURES:=.d))
+
 # ---- Build variants ------------------------------------------------------------------------------
 
 # The test programs of a variant. `make san/raft` runs one suite in one variant.
@@ -67,8 +79,9 @@ $(BUILD)/$(1)/tests/main.o: $(BUILD)/suites.h
 $(BUILD)/$(1)/tests/main.o: private LANGUAGE += -I$(BUILD)
 
 unit-$(1): $(patsubst %,$(1)/%,$(filter-out real_disks,$(SUITES)))
-$(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal | test-adapters
-	@ORDEAL=$(BUILD)/$(2)/ordeal $$(call step,$$@,$(BUILD)/$(1)/suites/$$*.txt) $$< $$*
+$(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal $(FIXTURES) | test-adapters
+	@ORDEAL=$(BUILD)/$(2)/ordeal TEST_PROGRAMS=$(BUILD)/programs \
+		$$(call step,$$@,$(BUILD)/$(1)/suites/$$*.txt) $$< $$*
 $(1)/modules: $(BUILD)/$(2)/sql-client
 $(1)/sql_client: $(BUILD)/$(1)/sql-client
 .PHONY: unit-$(1) $(SUITES:%=$(1)/%)
@@ -126,10 +139,10 @@ retest: ## run only the failed steps again, each at its level
 
 # make test. The command comes first, so that its link overlaps with other compilations.
 steps: $(BUILD)/ordeal canary zoo-off external-scenarios unit-nolto
-steps: fingerprints-nolto regressions third-party fingerprints-nolto-foreign manual
+steps: fingerprints-nolto regressions third-party manual
 
 # .ci/run runs these after make test.
-ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san fingerprints-san-foreign
+ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san
 ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
 
@@ -144,7 +157,7 @@ all-steps: $(if $(call reports_version,redis-server,v=7.0.15),$(REDIS_BUGS))
 all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
 MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
 all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
-all-steps: steps ci-steps unit-gcc determinism determinism-foreign $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+all-steps: steps ci-steps unit-gcc determinism $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
 canary: $(COMMAND)
@@ -204,22 +217,27 @@ browser: $(COMMAND) ## test the trace viewer in headless Chromium
 manual: $(COMMAND)
 	@$(STEP) sim/docs/generate.sh $< --check $(MANUAL)
 
-# Every scenario is deterministic. The sanitized build runs each one only once, and in .ci/run only
-# for its first ten simulated seconds.
-COMPARED     := release gcc san
-ONCE         := --once $(call by_level,--start,--start,)
-FINGERPRINTS := $(addprefix fingerprints-,$(COMPARED) nolto)
-$(FINGERPRINTS): fingerprints-%: $(BUILD)/%/tests/fingerprints
-	@$(STEP) $< $(if $(filter san,$*),$(ONCE)) $(filter-out $(THIRD_PARTY),$(SCENARIOS))
-$(FINGERPRINTS:%=%-foreign): private REQUIRE := libraft
-$(FINGERPRINTS:%=%-foreign): fingerprints-%-foreign: $(BUILD)/%/tests/fingerprints | test-adapters
-	@$(STEP) $< $(if $(filter san,$*),$(ONCE)) $(THIRD_PARTY)
+# Every scenario is deterministic. There is a step for each variant and folder, such as
+# fingerprints/san/raft. The sanitized build runs each scenario only once.
+COMPARED         := release gcc san
+SCENARIO_FOLDERS := $(sort $(patsubst scenarios/%/,%,$(dir $(SCENARIOS))))
+EXTENT            = $(call by_level,--start 2,,)
+fingerprints/san/%: EXTENT = --once $(call by_level,--start 2,--start 10,)
+fingerprints/%/foreign: private REQUIRE := libraft
+
+define fingerprint_steps
+fingerprints-$(1): $(SCENARIO_FOLDERS:%=fingerprints/$(1)/%)
+$(SCENARIO_FOLDERS:%=fingerprints/$(1)/%): fingerprints/$(1)/%: $(BUILD)/$(1)/tests/fingerprints
+	@$$(STEP) $$< $$(EXTENT) $$(filter scenarios/$$*/%,$$(SCENARIOS))
+fingerprints/$(1)/foreign: | test-adapters
+.PHONY: fingerprints-$(1) $(SCENARIO_FOLDERS:%=fingerprints/$(1)/%)
+endef
+$(foreach name,$(COMPARED) nolto,$(eval $(call fingerprint_steps,$(name))))
 
 # All builds execute the same runs.
-determinism: $(COMPARED:%=fingerprints-%)
-determinism-foreign: private REQUIRE := libraft
-determinism-foreign: $(COMPARED:%=fingerprints-%-foreign)
-determinism determinism-foreign:
+determinism/foreign: private REQUIRE := libraft
+determinism: $(SCENARIO_FOLDERS:%=determinism/%)
+determinism/%: $(foreach name,$(COMPARED) nolto,fingerprints/$(name)/%)
 	@$(STEP) diff --from-file $(^:%=$(BUILD)/steps/%.txt)
 
 baselines: $(COMMAND) ## rewrite the baselines of the shipped scenarios
@@ -313,6 +331,12 @@ INSTRUCTIONS = CC='$(CC)' FLAGS='$(strip $(CPPFLAGS) $(CFLAGS) $(if $(LTO),,-fno
 bench-update: $(BUILD)/ordeal ## record the instructions per event that make bench enforces
 	@$(INSTRUCTIONS) update $<
 
+SUITE_COSTS = tests/bench/suites.sh $(1) $(LEVEL) tests/costs.tsv $(BUILD)/nolto/suites
+costs-check: unit-nolto
+	@$(call SUITE_COSTS,check)
+costs-update: unit-nolto ## record the cost of each suite at LEVEL, which make bench enforces
+	@$(call SUITE_COSTS,update)
+
 bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper
 	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
@@ -322,9 +346,10 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	$(INSTRUCTIONS) check $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/leaderless.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	case suites in *'$(ONLY)'*) $(MAKE) costs-check || status=1 ;; esac; \
 	tests/searches.sh $(ONLY) && exit $$status
 
 .PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps all-steps canary zoo-off \
-	regressions third-party $(SCENARIO_STEPS) manual determinism determinism-foreign \
-	$(FINGERPRINTS) $(FINGERPRINTS:%=%-foreign) baselines asan fuzzers zoo \
+	regressions third-party $(SCENARIO_STEPS) manual determinism \
+	costs-check costs-update baselines asan fuzzers zoo \
 	msan soak mutants fleet bench bench-update browser server-scenarios zookeeper-watches real-disks

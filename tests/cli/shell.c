@@ -48,6 +48,7 @@ void shell_begin(void)
 {
 	static char command[PATH_MAX];
 	const char *given = getenv("ORDEAL"), *place = getenv("TMPDIR");
+	const char *programs = getenv("TEST_PROGRAMS");
 	char here[PATH_MAX], path[PATH_MAX];
 
 	if (!realpath(".", here))
@@ -66,6 +67,8 @@ void shell_begin(void)
 		abort();
 	name_it("HERE", here, ".links/tree");
 	name_it("ORDEAL", command, ".links/ordeal");
+	if (realpath(programs ? programs : "build/programs", path))
+		name_it("BUILT", path, ".links/built");
 }
 
 void shell_end(void)

@@ -1,11 +1,15 @@
 /*
- * The command as a person types it: each test has a folder of its own, $T, and the command,
- * $ORDEAL; the tree is $HERE.
+ * Runs shell commands in tests. $T is the test's own folder, $ORDEAL the command and $HERE the source
+ * tree. $BUILT has the programs of FIXTURES in tests/tests.mk.
  */
 #ifndef TESTS_CLI_SHELL_H
 #define TESTS_CLI_SHELL_H
 
 #include <sys/types.h>
+
+/* Placed before $ORDEAL, this detects a plug-in's endless loop in a tenth of the CPU time. The
+ * suite `guard` tests the real limits. */
+#define SHORT_CPU_LIMITS "ORDEAL_TEST_SHORT_LIMITS=1 "
 
 /* A fresh folder, entered as $T; remains of an earlier test are removed. */
 void shell_begin(void);

@@ -592,23 +592,16 @@ static void an_interrupt_keeps_what_was_finished(void)
 	shell_end();
 }
 
-/* The first child of the process, once it has one; 0: it has none any more. */
+/* Waits until the process has a child, and returns it. Returns 0 if the process ends first. */
 static pid_t child_of(pid_t pid)
 {
-	char path[64];
-	int child = 0;
+	char line[160];
 
-	snprintf(path, sizeof(path), "/proc/%d/task/%d/children", (int)pid, (int)pid);
-	for (int i = 0; i < 1000 && !child; i++, usleep(1000)) {
-		FILE *file = fopen(path, "re");
-
-		if (!file)
-			return 0;
-		if (fscanf(file, "%d", &child) != 1)
-			child = 0;
-		fclose(file);
-	}
-	return child;
+	snprintf(line, sizeof(line),
+		 "p=%d; grep . /proc/$p/task/$p/children || grep -q '^State:.Z' /proc/$p/status",
+		 (int)pid);
+	CU_ASSERT(shell_until(line));
+	return atoi(shell_out());
 }
 
 /* Runs so many seeds, and kills a worker; false: it came too late, they were through. */

@@ -172,8 +172,9 @@ static void a_killed_sweep_resumes(void)
 {
 	begin();
 	EQUAL(shell(GRID "--dir whole"), 0);
-	EQUAL(shell("for delay in 0 0.01 0.02 0.04; do " GRID "--dir d --resume & "
-		    "sleep $delay; kill -9 $!; wait $!; done; " GRID "--dir d --resume && "
+	EQUAL(shell("for state in '-d .' '-d d' '-e d/sweep.db' '-s d/sweep.db'; do " GRID
+		    "--dir d --resume & until test $state || ! kill -0 $!; do sleep 0.001; done; "
+		    "kill -9 $!; wait $!; done; " GRID "--dir d --resume && "
 		    "cmp whole/sweep.csv d/sweep.csv"),
 	      0);
 	EQUAL(shell(SWEEP

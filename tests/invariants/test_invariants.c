@@ -325,12 +325,9 @@ static void a_faulty_c_monitor_is_blamed(void)
 	shell_begin();
 	shell_file("s.yaml", raft_yaml);
 	for (size_t i = 0; i < COUNT(cases); i++) {
-		/* Each repetition of a hang takes three seconds. */
-		if (i == 1 && test_level() < LEVEL_ALL)
-			continue;
 		snprintf(code, sizeof(code), "CHECK { %s }", cases[i].does);
 		attach("raft", code, ".check = check, .state_size = 8");
-		expect(1, "$ORDEAL run s.yaml --plugin ./mine.so", cases[i].says);
+		expect(1, SHORT_CPU_LIMITS "$ORDEAL run s.yaml --plugin ./mine.so", cases[i].says);
 		CONTAINS(shell_out(), "violated protocol-crashed: the invariant mine ");
 	}
 	shell_end();

@@ -9,9 +9,7 @@
 void store_begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o store \"$HERE/tests/maelstrom/programs/store.c\" "
-		    "-ljansson"),
-	      0);
+	EQUAL(shell("cp $BUILT/maelstrom/programs/store ."), 0);
 }
 
 int store_test(const char *format, ...)

@@ -8,8 +8,7 @@
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o ids \"$HERE/tests/maelstrom/programs/ids.c\" -ljansson"),
-	      0);
+	EQUAL(shell("cp $BUILT/maelstrom/programs/ids ."), 0);
 }
 
 #define FOUR_NODES "--node-count 4 --time-limit 10 --rate 10 "

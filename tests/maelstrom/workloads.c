@@ -7,9 +7,7 @@
 void workloads_begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o node \"$HERE/tests/maelstrom/programs/workloads.c\" "
-		    "-ljansson"),
-	      0);
+	EQUAL(shell("cp $BUILT/maelstrom/programs/workloads node"), 0);
 }
 
 int workloads_test_flaw(const char *workload, const char *flaw, const char *options)

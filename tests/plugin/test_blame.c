@@ -49,7 +49,7 @@ static void what_crashes_outside_of_handlers_is_the_protocols_too(void)
 	for (size_t i = 0; i < sizeof(wrongs) / sizeof(wrongs[0]); i++) {
 		setenv("CHANGE", wrongs[i].change, 1);
 		EQUAL(shell("sed \"$CHANGE\" tally.c > wrong.c; ! cmp -s tally.c wrong.c && "
-			    "make -s wrong.so CFLAGS=-w && "
+			    "make -s wrong.so CFLAGS=-w && " SHORT_CPU_LIMITS
 			    "$ORDEAL run tally.yaml --plugin ./wrong.so --seed 1 --trace"),
 		      1);
 		CONTAINS(shell_out(), "seed 1 violated protocol-crashed:");
@@ -84,7 +84,7 @@ static void an_app_may_call_env_keys(void)
 		EQUAL(shell("sed -e '/= env_apply(/i env_observe(env, SAW_COMMIT_ADVANCED, "
 			    "*applied, "
 			    "1, 0, NULL, 0);' -f change.sed tally.c > calls.c && "
-			    "grep -q env_keys calls.c && make -s calls.so CFLAGS=-w && "
+			    "grep -q env_keys calls.c && make -s calls.so CFLAGS=-w && " SHORT_CPU_LIMITS
 			    "$ORDEAL run tally.yaml --plugin ./calls.so --seed 1 --no-plots"),
 		      cases[i].status);
 		CONTAINS(shell_out(), cases[i].says);
@@ -124,7 +124,7 @@ static void who_is_asked_to_look_only_looks(void)
 			front, "",
 			".state_size = 64,\n.timers = (const struct timer_type[]){{0}},\n"
 			".inspectors = (const struct inspector[]){{\"role\", see, NULL}, {0}},");
-		EQUAL(shell("make -s mine.so CFLAGS=-w && "
+		EQUAL(shell("make -s mine.so CFLAGS=-w && " SHORT_CPU_LIMITS
 			    "$ORDEAL run mine.yaml --plugin ./mine.so --seed 1"),
 		      1);
 		CONTAINS(shell_out(), "seed 1 violated protocol-crashed:");
@@ -140,7 +140,7 @@ static void what_an_inspection_asks_may_crash_or_loop(void)
 	outsiders_begin();
 	shell_file("tally.yaml", tally_yaml);
 	EQUAL(shell("sed 's/^\treturn \\*(const uint64_t \\*)state;/\tfor (;;)\\n\t\t;/' tally.c > "
-		    "wrong.c; ! cmp -s tally.c wrong.c && make -s wrong.so CFLAGS=-w && "
+		    "wrong.c; ! cmp -s tally.c wrong.c && make -s wrong.so CFLAGS=-w && " SHORT_CPU_LIMITS
 		    "$ORDEAL run tally.yaml --plugin ./wrong.so --seed 1 --inspect n1"),
 	      0);
 	CONTAINS(shell_out(), "clock        4.");

@@ -16,7 +16,8 @@ static int on_trial(const char *name, const char *more)
 
 	snprintf(line, sizeof(line),
 		 "make -s %s.so && sed 's/NAME/%s/' trial.yaml > %s.yaml && "
-		 "echo '%s' >> %s.yaml && $ORDEAL run %s.yaml --plugin ./%s.so --seed 1 --trace",
+		 "echo '%s' >> %s.yaml && " SHORT_CPU_LIMITS
+		 "$ORDEAL run %s.yaml --plugin ./%s.so --seed 1 --trace",
 		 name, name, name, more, name, name, name);
 	return shell(line);
 }

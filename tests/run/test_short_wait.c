@@ -24,9 +24,7 @@ static const char scenario[] =
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -I\"$HERE\" -o store "
-		    "\"$HERE\"/tests/selftest/programs/stalling_server.c"),
-	      0);
+	EQUAL(shell("cp $BUILT/selftest/programs/stalling_server store"), 0);
 	shell_file("s.yaml", scenario);
 }
 

@@ -101,7 +101,7 @@ static void another_search_tells_it_no_longer(void)
 		    "cp first.yaml found/raft-leader-completeness-*.yaml"),
 	      0);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --seed 1"), 1);
-	shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --for 20ms"); /* no time to shrink */
+	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --shrink-budget 1"), 1);
 	EQUAL(shell("cmp found/raft-leader-completeness-*.yaml first.yaml"), 0);
 	/* Whoever tells it in less takes its place, and leaves nothing of it. */
 	EQUAL(shell("cp -r found/raft-*/seed-* $(ls -d found/raft-leader-completeness-*/)seed-0; "

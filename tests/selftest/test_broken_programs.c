@@ -28,8 +28,8 @@ static const struct kind {
 	const char *lacks;          /* The flaws and operations that it cannot express. */
 	int first_node;             /* The number of the first node in reports. */
 } kinds[] = {
-	{"external node", "cluster: {nodes: 3, app: register, exec: 'python3 -S stalling_node.py ",
-	 "'}\n", "errs closes unconfirmed cas", 1},
+	{"external node", "cluster: {nodes: 3, app: register, exec: './stalling_node ",
+	 " <&3 >&4'}\n", "errs closes unconfirmed cas", 1},
 	{"server", "cluster: {nodes: 3}\nserver:\n  command: ./stalling_server ",
 	 " {{id}}\n  name: store\n  ports: {client: 8000}\n  timeout: 100ms\n  client:\n"
 	 "    type: http\n"
@@ -40,6 +40,8 @@ static const struct kind {
 	{"Maelstrom program",
 	 "cluster: {nodes: 3}\nmaelstrom:\n  workload: lin-kv\n  command: ./stalling_maelstrom ",
 	 "\n  faults: [partition, kill]\n", "circles closes unconfirmed", 0},
+	{"Python node", "cluster: {nodes: 3, app: register, exec: 'python3 -S stalling_node.py ",
+	 "'}\n", "errs closes unconfirmed cas", 1},
 };
 
 enum scope {
@@ -137,42 +139,63 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 	return right;
 }
 
-static void cross(const struct kind *kind, const char *build)
+static bool is_first_with_its_verdict(const struct design *design)
 {
-	unsigned cases = by_level(SAMPLED, SAMPLED, ALL), wrong = 0;
+	const char *verdict = design->violates ? design->violates : "";
+
+	for (const struct design *earlier = designs; earlier < design; earlier++)
+		if (!strcmp(earlier->violates ? earlier->violates : "", verdict))
+			return false;
+	return true;
+}
+
+/* Below the level `complete`, one design stands for each verdict. */
+static void cross(const struct kind *kind, const char *build, enum test_level complete)
+{
+	unsigned cases = by_level(1, SAMPLED, ALL), wrong = 0;
 
 	shell_begin();
 	EQUAL(shell(build), 0);
-	for (unsigned i = 0; i < COUNT(designs); i++)
+	for (unsigned i = 0; i < COUNT(designs); i++) {
+		if (test_level() < complete && !is_first_with_its_verdict(&designs[i]))
+			continue;
 		for (unsigned k = 0; k < cases && !strstr(kind->lacks, designs[i].flaw); k++)
 			wrong += !run_case(kind, &designs[i], 1 + (i + 5 * k) % ALL);
+	}
 	EQUAL(wrong, 0);
 	shell_end();
 }
 
-#define PROGRAMS      "\"$HERE\"/tests/selftest/programs/"
-#define COMPILE(name) "cc -D_GNU_SOURCE -I\"$HERE\" -o " name " " PROGRAMS name ".c"
+#define COPY(name) "cp $BUILT/selftest/programs/" name " ."
 
 static void external_nodes(void)
 {
-	cross(&kinds[0],
-	      "cp " PROGRAMS "stalling_node.py \"$HERE\"/protocols/external/python/ordeal.py "
-	      "\"$HERE\"/sim/cli/template/python/*.py . && python3 -m compileall -lq .");
+	cross(&kinds[0], COPY("stalling_node"), LEVEL_FULL);
 }
 
 static void servers(void)
 {
-	cross(&kinds[1], COMPILE("stalling_server"));
+	cross(&kinds[1], COPY("stalling_server"), LEVEL_FULL);
 }
 
 static void maelstrom_programs(void)
 {
-	cross(&kinds[2], COMPILE("stalling_maelstrom") " -ljansson");
+	cross(&kinds[2], COPY("stalling_maelstrom"), LEVEL_FULL);
+}
+
+static void python_nodes(void)
+{
+	cross(&kinds[3],
+	      "cd $HERE && cp tests/selftest/programs/stalling_node.py "
+	      "protocols/external/python/ordeal.py sim/cli/template/python/*.py $T && "
+	      "python3 -m compileall -lq $T",
+	      LEVEL_ALL);
 }
 
 CU_TestInfo broken_programs_tests[] = {
 	{"an external node that stops serving is violated", external_nodes},
 	{"a server that stops serving is violated", servers},
 	{"a Maelstrom program that stops serving is violated", maelstrom_programs},
+	{"a Python node that stops serving is violated", python_nodes},
 	CU_TEST_INFO_NULL,
 };

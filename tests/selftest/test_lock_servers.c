@@ -9,7 +9,7 @@ static void begin(void)
 {
 	shell_begin();
 	EQUAL(shell("cp \"$HERE\"/tests/selftest/programs/lock_server.* . && "
-		    "cc -D_GNU_SOURCE -o lock_server lock_server.c -ljansson && "
+		    "cp $BUILT/selftest/programs/lock_server . && "
 		    "echo 'faults: [{at: 8s, crash: n1, for: 100ms}]' > restart && "
 		    "cat lock_server.yaml restart > restart.yaml"),
 	      0);

@@ -25,8 +25,7 @@
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o workload_server "
-		    "\"$HERE/tests/selftest/programs/workload_server.c\" -ljansson -pthread && "
+	EQUAL(shell("cp $BUILT/selftest/programs/workload_server . && "
 		    "cp \"$HERE/tests/selftest/programs/workload_server.yaml\" runs.yaml"),
 	      0);
 }

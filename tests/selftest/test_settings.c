@@ -162,7 +162,7 @@ static const struct system external = {
 	COMMON "cluster: {exec: ./node <&3 >&4, nodes: 3, app: register}\n", false};
 static const struct system server = {
 	"server",
-	"cc -D_GNU_SOURCE $HERE/tests/supervisor/clients/store.c -o store && "
+	"cp $BUILT/supervisor/clients/store . && "
 	"cc $D/witness.c -o witness && cc -shared -fPIC $HERE/tests/sql/mock/library.c -o "
 	"libpq.so.5 && cp libpq.so.5 libmariadb.so.3",
 	COMMON "cluster: {nodes: 3}\nserver:\n  command: ./store\n  timeout: 50ms\n"
@@ -174,9 +174,9 @@ static const struct system server = {
 	false};
 static const struct system maelstrom = {
 	"maelstrom",
-	"M=$HERE/tests/maelstrom/programs; cc -D_GNU_SOURCE $M/store.c -o store -ljansson && "
-	"cc -D_GNU_SOURCE $M/workloads.c -o recorded -ljansson && cc $D/witness.c -o witness && "
-	"cc -I$HERE $M/../../selftest/programs/stalling_maelstrom.c -o stalling -ljansson && "
+	"cp $BUILT/maelstrom/programs/store . && "
+	"cp $BUILT/maelstrom/programs/workloads recorded && cc $D/witness.c -o witness && "
+	"cp $BUILT/selftest/programs/stalling_maelstrom stalling && "
 	"cp $D/maelstrom.sh .",
 	COMMON "cluster: {nodes: 3}\nmaelstrom:\n  command: ./maelstrom.sh store synced\n"
 	       "  faults: [partition, kill, power-cut, pause, clock, loss, duplicate]\n",

@@ -10,9 +10,7 @@
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o watch_server "
-		    "\"$HERE/tests/selftest/programs/watch_server.c\" -ljansson"),
-	      0);
+	EQUAL(shell("cp $BUILT/selftest/programs/watch_server ."), 0);
 }
 
 /* Runs a command of Ordeal on the server, and returns the exit status. */

@@ -13,7 +13,7 @@ static void begin(void)
 {
 	shell_begin();
 	external_allow_commands();
-	EQUAL(shell("cc -D_GNU_SOURCE -o store \"$HERE/tests/supervisor/servers/store.c\" && "
+	EQUAL(shell("cp $BUILT/supervisor/servers/store . && "
 		    "sed 's/overwrite/rename/; s/2s/300ms/; s,[.]/store,'$T/store, "
 		    "\"$HERE/tests/supervisor/servers/store.yaml\" > small.yaml && "
 		    "echo 'workload: {clients: 1, keys: 4, think: 5ms}' >> small.yaml"),

@@ -191,7 +191,7 @@ static void a_nemesis_respects_when_and_target(void)
 static void build_owner(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -O1 $HERE/tests/supervisor/servers/owner.c -o owner && "
+	EQUAL(shell("cp $BUILT/supervisor/servers/owner . && "
 		    "cp $HERE/tests/supervisor/servers/owner.yaml ."),
 	      0);
 }

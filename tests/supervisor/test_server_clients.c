@@ -15,7 +15,7 @@
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o store \"$HERE/tests/supervisor/clients/store.c\" && "
+	EQUAL(shell("cp $BUILT/supervisor/clients/store . && "
 		    "cp \"$HERE/tests/supervisor/clients/client.py\" ."),
 	      0);
 }

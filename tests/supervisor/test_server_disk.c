@@ -18,7 +18,7 @@ static void begin(void)
 {
 	shell_begin();
 	EQUAL(shell("cp \"$HERE/tests/supervisor/servers/store.yaml\" . && "
-		    "cc -D_GNU_SOURCE -o store \"$HERE/tests/supervisor/servers/store.c\""),
+		    "cp $BUILT/supervisor/servers/store ."),
 	      0);
 }
 

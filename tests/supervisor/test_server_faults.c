@@ -299,9 +299,7 @@ static void test_requests_after_damage(void)
 	static const char *const excused[] = {"damage-refuses", "damage-drops", "damage-exits"};
 
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -I\"$HERE\" -o store "
-		    "\"$HERE\"/tests/selftest/programs/stalling_server.c"),
-	      0);
+	EQUAL(shell("cp $BUILT/selftest/programs/stalling_server store"), 0);
 	EQUAL(run_flawed("refuses"), VIOLATED);
 	CONTAINS(shell_out(), "violated usefulness");
 	EQUAL(run_flawed("drops"), VIOLATED);

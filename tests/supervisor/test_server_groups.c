@@ -29,9 +29,8 @@ static const char *node_log(void)
 static void begin_with_routers(void)
 {
 	shell_begin();
-	EQUAL(shell("cd=\"$HERE/tests/supervisor/servers\"; cp \"$cd/router.yaml\" s.yaml && "
-		    "cc -D_GNU_SOURCE -o store \"$cd/store.c\" && "
-		    "cc -D_GNU_SOURCE -pthread -o router \"$cd/router.c\""),
+	EQUAL(shell("cp $HERE/tests/supervisor/servers/router.yaml s.yaml && "
+		    "cp $BUILT/supervisor/servers/store $BUILT/supervisor/servers/router ."),
 	      0);
 }
 

@@ -10,10 +10,7 @@
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("for name in machine without_cpuid_fault; do "
-		    "cc -D_GNU_SOURCE -pthread -o $name "
-		    "\"$HERE/tests/supervisor/servers/$name.c\"; done"),
-	      0);
+	EQUAL(shell("cd $BUILT/supervisor/servers && cp machine without_cpuid_fault $T"), 0);
 }
 
 /* `rest` continues the section `server`. */

@@ -6,8 +6,7 @@
 static void begin(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -o peer \"$HERE/tests/supervisor/network/peer.c\" -lresolv"),
-	      0);
+	EQUAL(shell("cp $BUILT/supervisor/network/peer ."), 0);
 }
 
 /* Runs one test of peer.c, and returns the nodes' log. `settings` continue the `server` section. */

@@ -340,7 +340,7 @@ static void a_crash_falls_between_adjacent_calls(void)
 	REQUIRE("supervisor");
 	shell_begin();
 	EQUAL(shell("cp \"$HERE/tests/supervisor/servers/store.yaml\" . && "
-		    "cc -D_GNU_SOURCE -o store \"$HERE/tests/supervisor/servers/store.c\""),
+		    "cp $BUILT/supervisor/servers/store ."),
 	      0);
 	for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(*cases); i++) {
 		snprintf(line, sizeof(line),

@@ -165,9 +165,7 @@ static void zookeeper_agrees(void)
 static void begin_intrusive(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -D_GNU_SOURCE -pthread -o intrusive "
-		    "\"$HERE\"/tests/supervisor/servers/intrusive.c"),
-	      0);
+	EQUAL(shell("cp $BUILT/supervisor/servers/intrusive ."), 0);
 }
 
 static void write_intrusive(const char *action, const char *duration)

@@ -21,6 +21,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/time.h>
@@ -217,7 +218,8 @@ void guard_open(void)
 	for (unsigned i = 0; i < DEADLY; i++)
 		sigaction(deadly[i].signal, &die, &guard.before[i]);
 	sigaction(SIGPROF, &tick, &guard.before_tick);
-	tick_every(TICK_US);
+	/* Tests of endless loops shorten all limits; the messages still name the real ones. */
+	tick_every(getenv("ORDEAL_TEST_SHORT_LIMITS") ? TICK_US / 10 : TICK_US);
 }
 
 void guard_close(void)

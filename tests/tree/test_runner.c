@@ -1,0 +1,109 @@
+/* The levels, timeouts and reruns of the tests themselves, and the guard of their costs. */
+#include "tests/tests.h"
+
+#include <unistd.h>
+
+#include "tests/cli/shell.h"
+
+#define STEP  "$HERE/tests/step.sh "
+#define COSTS "$HERE/tests/bench/suites.sh "
+
+/* Runs a suite of this program as a step, with the table of levels in the test's folder. */
+static int run_suite(const char *level)
+{
+	char line[200];
+
+	snprintf(line, sizeof(line),
+		 "unset ONLY_TEST; TEST_LEVEL=%s " STEP "./log /proc/%d/exe arena", level,
+		 (int)getpid());
+	return shell(line);
+}
+
+static void a_deferred_test_is_counted(void)
+{
+	shell_begin();
+	EQUAL(shell("mkdir tests && : > tests/levels.tsv"), 0);
+	EQUAL(run_suite("quick"), 0);
+	EQUAL(shell("grep -c Test: log > all && sed -n 's/^  Test: \\(.*\\) [.][.][.].*/full arena "
+		    "\\1/p' "
+		    "log | head -n 2 > tests/levels.tsv"),
+	      0);
+	EQUAL(run_suite("quick"), 0);
+	EQUAL(shell("test $(grep -c Test: log) = $(($(cat all) - 2)) && $HERE/tests/summary.sh . "
+		    "0"),
+	      0);
+	CONTAINS(shell_out(), "2 tests are deferred");
+	EQUAL(run_suite("full"), 0);
+	EQUAL(shell("grep -c Test: log | cmp - all"), 0);
+	shell_end();
+}
+
+static void a_wrong_level_or_row_is_refused(void)
+{
+	shell_begin();
+	EQUAL(shell("mkdir tests && : > tests/levels.tsv"), 0);
+	EQUAL(run_suite("ful"), 2);
+	CONTAINS(shell_out(), "accepted: quick, full, all");
+	shell_file("tests/levels.tsv", "# a comment\nfull\traft\ta renamed test\n");
+	EQUAL(run_suite("full"), 2);
+	CONTAINS(shell_out(), "tests/levels.tsv:2: the suite raft has no test \"a renamed test\"");
+	shell_file("tests/levels.tsv", "never\traft\ta test\n");
+	EQUAL(run_suite("full"), 2);
+	CONTAINS(shell_out(), "tests/levels.tsv:1: expected full or all");
+	shell_end();
+}
+
+static void a_step_times_out(void)
+{
+	shell_begin();
+	/* cat ends only after the step's child has closed the pipe too. */
+	EQUAL(shell(STEP "--timeout 0.1 ./log sh -c 'sleep 9999; true' 3>&1 | cat"), 0);
+	CONTAINS(shell_out(), "timed out after 0.1 s");
+	EQUAL(shell("$HERE/tests/summary.sh . 0"), 1);
+	CONTAINS(shell_out(), "0 passed, 1 failed");
+	shell_end();
+}
+
+static void only_failed_steps_are_rerun(void)
+{
+#define MAKE                                                                                       \
+	"make -C $HERE/ -f Makefile -f $T/steps.mk BUILD=$T/b MAKE=\"make -f Makefile -f "         \
+	"$T/steps.mk\" "
+	shell_begin();
+	shell_file("steps.mk", "good bad:\n\t@$(STEP) sh -c 'echo $@ $$TEST_LEVEL >> $(T)/ran; "
+			       "test -e $(T)/$@'\n");
+	EQUAL(shell("touch good && " MAKE "-k good bad LEVEL=full"), 2);
+	CONTAINS(shell_out(), "(make bad LEVEL=full");
+	EQUAL(shell("rm ran && " MAKE "retest"), 2);
+	EQUAL(shell("touch bad && " MAKE "retest"), 0);
+	CONTAINS(shell_out(), "1 passed, 0 failed");
+	CU_ASSERT_STRING_EQUAL(shell_text("ran"), "bad full\nbad full\n");
+	EQUAL(shell("test -e b/steps/bad.txt.failed"), 1);
+	shell_end();
+}
+
+static void a_slower_suite_fails_the_guard(void)
+{
+	shell_begin();
+	shell_file("costs", "# suite\na\t1\t5\nb\t2\t5\nc\t9\t9\n");
+	shell_file("a.txt.count", "1 0 0 3 0\n");
+	shell_file("b.txt.count", "1 0 0 6 0\n");
+	shell_file("c.txt.count", "1 0 0 27 0\n");
+	EQUAL(shell(COSTS "check quick costs ."), 0);
+	shell_file("a.txt.count", "1 0 0 10 0\n");
+	EQUAL(shell(COSTS "check quick costs ."), 1);
+	CONTAINS(shell_out(), "suites.a: 10.0 s is ABOVE THE LIMIT of 9.0 s");
+	EQUAL(shell(COSTS "update quick costs . && " COSTS "check quick costs ."), 0);
+	CONTAINS(shell_text("costs"), "# suite\na\t10\t5\n");
+	shell_end();
+}
+
+CU_TestInfo runner_tests[] = {
+	{"a deferred test is counted, and runs at its level", a_deferred_test_is_counted},
+	{"a wrong level or row is refused", a_wrong_level_or_row_is_refused},
+	{"a step that exceeds its timeout fails, and its children end", a_step_times_out},
+	{"make retest reruns only failed steps, at their level", only_failed_steps_are_rerun},
+	{"a slower suite fails the guard, but a slower machine does not",
+	 a_slower_suite_fails_the_guard},
+	CU_TEST_INFO_NULL,
+};
