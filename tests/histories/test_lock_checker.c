@@ -182,6 +182,9 @@ static void expect_with_times(const char *format, const char *verdict, bool warn
 static void the_unit_of_time_is_never_guessed_silently(void)
 {
 	expect_with_times("%d", "another unit", true);
+	/* No unit would change these verdicts. */
+	EXPECT(GRANT(1, 1, 5) RELEASE(2, 1) GRANT(3, 2, 6), "valid");
+	EXPECT(GRANT(1, 1, 5) RELEASE(2, 1) GRANT(3, 2, 4), "token");
 	expect_with_times("17000000%02d000", "another unit", true);
 	expect_with_times("%d000000", "another unit", true);
 	expect_with_times("17000000%02d000000000", "never-ends", true);

@@ -64,6 +64,7 @@ struct stability {
 
 struct locks_check {
 	struct workload_check *check;
+	int64_t ns_per_unit; /* Of the history's times. */
 	struct names owners, clients;
 	struct hold *holds;      /* By the owner's number in `owners`. */
 	struct hold **of_client; /* By the number in `clients`: the latest hold that it may have. */
@@ -189,10 +190,8 @@ static bool read_call(struct locks_check *state, const struct recorded_call *cal
 		       "the result of a read needs \"holders\": an owner or null for each lock");
 }
 
-static bool check_time_unit(struct workload_check *check)
+static bool may_be_in_nanoseconds(const struct recording *recording)
 {
-	const struct recording *recording = check->recording;
-
 	for (uint32_t i = 0; i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];
 
@@ -201,11 +200,7 @@ static bool check_time_unit(struct workload_check *check)
 		     call->returned_time - call->invoked_time >= PLAUSIBLE_RESPONSE_NS))
 			return true;
 	}
-	return recording->ok < 2 || recording->fields.is_simulated || recording->fields.has_dates ||
-	       workload_malformed(
-		       check, recording->calls, false,
-		       "\"time\" seems to have another unit: the history lasts less than 0.1 s; "
-		       "accepted: integer nanoseconds, or seconds with a fraction");
+	return recording->ok < 2 || recording->fields.is_simulated || recording->fields.has_dates;
 }
 
 static struct hold **client_slot(struct locks_check *state, const struct recorded_call *call)
@@ -235,12 +230,18 @@ static int64_t later(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
+/* Returns the history's time in which a clock at `rate` percent advances by `ms`. */
+static int64_t lease_time(const struct locks_check *state, int64_t ms, int rate)
+{
+	return ms * NS_PER_MS * 100 / rate / state->ns_per_unit;
+}
+
 /* Returns the earliest time at which a server may end a lease whose TTL began after `start`. */
 static int64_t earliest_expiry(struct locks_check *state, int64_t start, int64_t ttl_ms)
 {
 	const struct recording *recording = state->check->recording;
-	int64_t end = start + ttl_ms * NS_PER_MS * 100 / FASTEST_RATE;
-	const int64_t faulty_end = start + ttl_ms * NS_PER_MS * 100 / FASTEST_FAULTY_RATE;
+	int64_t end = start + lease_time(state, ttl_ms, FASTEST_RATE);
+	const int64_t faulty_end = start + lease_time(state, ttl_ms, FASTEST_FAULTY_RATE);
 
 	if (state->past_faults && recording->disturbances[state->past_faults - 1].time >= start) {
 		state->past_faults = 0; /* The times contradict the order of the file. */
@@ -313,7 +314,7 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 	/* The server chooses the TTL, and an acquire without a response does not show it. */
 	const int64_t ttl_ms = hold->granted ? hold->ttl_ms
 					     : later(hold->ttl_ms, state->longest_ttl_ms);
-	const int64_t limit = (EXPIRY_TTLS * ttl_ms + EXPIRY_MS) * NS_PER_MS * 100 / SLOWEST_RATE +
+	const int64_t limit = lease_time(state, EXPIRY_TTLS * ttl_ms + EXPIRY_MS, SLOWEST_RATE) +
 			      EXPIRY_LATENCIES *
 				      earlier(stability->slowest, TIME_MAX / EXPIRY_LATENCIES);
 	struct workload_violation *violation;
@@ -666,18 +667,18 @@ static void conclude(struct locks_check *state)
 	workload_verified(check, "leases last for their TTL and then end, and tokens increase");
 }
 
-static bool check_locks(struct workload_check *check)
+static bool check_in_unit(struct workload_check *check, int64_t ns_per_unit)
 {
 	const size_t count = check->recording->count;
 	struct locks_check *state = array_new(1, sizeof(*state));
 	bool valid = true;
 
 	state->check = check;
+	state->ns_per_unit = ns_per_unit;
 	state->holds = array_new(count + 1, sizeof(*state->holds));
 	state->of_client = array_new(count + 1, sizeof(struct hold *));
 	for (size_t i = 0; valid && i < count; i++)
 		valid = read_call(state, &check->recording->calls[i]);
-	valid = valid && check_time_unit(check);
 	if (valid) {
 		replay(state);
 		conclude(state);
@@ -692,6 +693,36 @@ static bool check_locks(struct workload_check *check)
 	free(state->of_client);
 	free(state);
 	return valid;
+}
+
+static bool has_anomaly(const struct workload_finding *finding)
+{
+	for (unsigned i = 0; i < WORKLOAD_ANOMALIES; i++)
+		if (finding->violations[i].count)
+			return true;
+	return false;
+}
+
+/* If the times cannot be nanoseconds, the verdict must also hold in each unit up to seconds. */
+static bool check_locks(struct workload_check *check)
+{
+	if (!check_in_unit(check, 1))
+		return false;
+	if (may_be_in_nanoseconds(check->recording))
+		return true;
+	for (int64_t unit = 1000; unit <= 1000 * NS_PER_MS; unit *= 1000) {
+		struct workload_check other = *check;
+
+		other.finding = &(struct workload_finding){.legality = LEGAL};
+		check_in_unit(&other, unit);
+		if (has_anomaly(other.finding) != has_anomaly(check->finding))
+			return workload_malformed(
+				check, check->recording->calls, false,
+				"\"time\" seems to have another unit: the history lasts less than "
+				"0.1 s; "
+				"accepted: integer nanoseconds, or seconds with a fraction");
+	}
+	return true;
 }
 
 const struct workload_checker checker_of_locks = {
