@@ -91,8 +91,11 @@ $(eval $(call variant,release,$$(CC),$$(WERROR) $$(LTO) $$(CPPFLAGS) $$(CFLAGS),
 $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%.o): \
 	FILE_FLAGS = -fno-lto $(if $(filter -O3,$(CFLAGS)),-O2)
 
-# The variant of make demo and make test builds quickly, and gives the same results.
-$(eval $(call variant,nolto,$$(CC),$$(WERROR) $$(CPPFLAGS) $$(CFLAGS:-O3=-O1) -fno-lto,$$(LDFLAGS)))
+# The variant of make demo and make test gives the same results, and builds quickly. It optimizes only
+# the directories that save more time in the tests than they cost to compile.
+HOT := protocols/apps protocols/common $(addprefix sim/,base check consistency transactions workload world)
+$(eval $(call variant,nolto,$$(CC),$$(WERROR) $$(CPPFLAGS) $$(CFLAGS:-O3=-O0) -fno-lto,$$(LDFLAGS)))
+$(foreach directory,$(HOT),$(BUILD)/nolto/$(directory)/%.o): FILE_FLAGS = $(if $(filter -O3,$(CFLAGS)),-O1)
 
 # Both variants start over if the compiler or its flags change.
 $(foreach name,release nolto,$(eval $($(name)_OBJECTS) \

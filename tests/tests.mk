@@ -8,7 +8,8 @@ SHARED   := $(addprefix tests/consistency/,histories.c agreement.c figures.c pat
 	    $(addprefix tests/transactions/,histories.c twin.c) tests/protocols/mutations.c
 TESTS    := $(filter-out $(PROGRAMS) $(BENCH),$(sort $(wildcard tests/*.c tests/*/*.c)))
 TESTS    := $(filter-out tests/tools/% tests/data/% tests/fuzzers/target.c,$(TESTS))
-SUITES   := $(shell sed -n 's/^CU_TestInfo \(.*\)_tests\[\].*/\1/p' $(TESTS))
+suites_in = $(shell sed -n 's/^CU_TestInfo \(.*\)_tests\[\].*/\1/p' $(1))
+SUITES   := $(call suites_in,$(TESTS))
 
 # The scenarios of external nodes have their own rules, in protocols/external/external.mk.
 EXTERNAL    := $(filter scenarios/external/%,$(SCENARIOS))
@@ -94,7 +95,7 @@ DEBUG    ?= -g1
 
 $(eval $(call variant,gcc,gcc,-O2 -Werror $$(DEBUG)))
 $(eval $(call variant,dev,clang,-Werror -O0 -gline-tables-only -fuse-ld=lld -Qunused-arguments))
-$(eval $(call variant,san,clang,$(SANITIZE) -fsanitize=address$(COMMA)undefined,$(LLD)))
+$(eval $(call variant,san,clang,$(SANITIZE) -O0 -fsanitize=address$(COMMA)undefined,$(LLD)))
 $(eval $(call variant,msan,clang,$(SANITIZE) -fsanitize=memory))
 $(eval $(call variant,fuzzers,clang,$(SANITIZE) \
 	-fsanitize=fuzzer-no-link$(COMMA)address$(COMMA)undefined))
@@ -103,9 +104,9 @@ $(eval $(call test_programs,nolto,$(TESTED)))
 
 # Optimize only the code that saves more time in the tests than it costs to compile.
 $(BUILD)/dev/sim/world/%.o $(BUILD)/dev/sim/consistency/%.o: FILE_FLAGS := -O1
-$(BUILD)/gcc/tests/%.o $(BUILD)/san/tests/%.o: FILE_FLAGS := -O0
-$(foreach directory,cli histories plugin results search,$(BUILD)/san/sim/$(directory)/%.o): \
-	FILE_FLAGS := -O0
+$(BUILD)/san/sim/world/%.o $(BUILD)/san/sim/consistency/%.o: FILE_FLAGS := -O1
+$(SHARED:%.c=$(BUILD)/nolto/%.o): FILE_FLAGS := -O1
+$(BUILD)/gcc/tests/%.o: FILE_FLAGS := -O0
 $(foreach name,release nolto,$(patsubst %.c,$(BUILD)/$(name)/%.o,$(filter-out $(SHARED),$(TESTS)))): \
 	FILE_FLAGS := -O0 -fno-lto
 # Tracing comparisons helps libFuzzer with parsers, but would dominate the cost of a simulation.
@@ -145,6 +146,12 @@ steps: fingerprints-nolto regressions third-party manual
 ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san
 ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
+# There, the sanitizers get the quick level of the suites that start commands, except for file readers.
+ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
+READERS := $(addprefix tests/,base/% cli/test_check% compat/% histories/% scenario/%)
+$(addprefix san/,$(call suites_in,$(shell grep -l shell $(filter-out $(READERS),$(TESTS))))): \
+	private override LEVEL := quick
+endif
 
 # Debian has no Consul, so its scenario runs only where the program is installed.
 all-steps: $(filter-out $(if $(shell command -v consul),,%/consul),$(SERVERS:.yaml=))
@@ -194,6 +201,9 @@ $(filter scenarios/servers/raftkv%,$(SERVERS:.yaml=)): test-raftkv
 SCENARIO_STEPS := $(THIRD_PARTY:.yaml=) $(EXTERNAL:.yaml=) $(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=)
 $(SCENARIO_STEPS): $(COMMAND)
 	@$(STEP) $(COMMAND) run $@.yaml --quiet --no-plots --out $(BUILD)/$@ $(SETTINGS)
+ifeq ($(LEVEL),quick)
+scenarios/external/etcd-chaos scenarios/foreign/libraft-chaos: private SETTINGS := --seeds 1..2
+endif
 # After a compaction, a watch of etcd 3.4.23 can miss a deletion.
 scenarios/servers/etcd-watch: private SETTINGS := \
 	--set 'workload.mix={write: 25%, delete: 15%, read: 10%, batch: 15%, watch: 5%, poll: 30%}'

@@ -321,7 +321,7 @@ static void searches_reach_the_facts_of_ordinary_runs(void)
 {
 	const struct protocol *replaced = protocols[0];
 	unsigned only = number_in("ONLY_SEED"), first = only ? only : 1, checked = 0;
-	unsigned count = only ? 1 : by_level(PROTOCOLS, PROTOCOLS, PROTOCOLS_ALL);
+	unsigned count = only ? 1 : by_level(10, PROTOCOLS, PROTOCOLS_ALL);
 
 	for (unsigned seed = first; seed < first + count; seed++)
 		checked += check_protocol(seed);

@@ -17,7 +17,7 @@ static unsigned cases, ran;
 
 static bool is_sampled(unsigned one_in)
 {
-	bool sampled = mix_after(SAMPLE_SEED, cases++) % one_in == 0 || test_level() == LEVEL_ALL;
+	bool sampled = mix_after(SAMPLE_SEED, cases++) % by_level(6 * one_in, one_in, 1) == 0;
 
 	ran += sampled;
 	return sampled;

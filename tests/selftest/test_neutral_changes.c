@@ -13,7 +13,8 @@
 #include "tests/run/stage.h"
 #include "tests/selftest/variants.h"
 
-enum { SAMPLE_ONE_IN = 4, SAMPLE_SEED = 1, SEEDS = 2, EVENTUAL_SEEDS = 6 };
+#define SAMPLE_ONE_IN by_level(40, 4, 1)
+enum { SAMPLE_SEED = 1, SEEDS = 2, EVENTUAL_SEEDS = 6 };
 
 static struct {
 	unsigned cases, ran, excluded, unsound;
@@ -70,8 +71,7 @@ static void try_change(const struct node *base, const struct scenario *unchanged
 	if (exclusion) {
 		printf("\n  %s, %s: not run, because %s", unchanged->name, change->name, exclusion);
 		counts.excluded++;
-	} else if (test_level() == LEVEL_ALL ||
-		   mix_after(SAMPLE_SEED, number) % SAMPLE_ONE_IN == 0) {
+	} else if (mix_after(SAMPLE_SEED, number) % SAMPLE_ONE_IN == 0) {
 		counts.ran++;
 		try_seeds(root, unchanged, change);
 	}

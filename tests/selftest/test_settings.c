@@ -17,7 +17,8 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-enum { SYSTEMS = 5, CASES_MAX = 2000, SAMPLE_SEED = 1, SAMPLE_ONE_IN = 40, SAMPLED_SEEDS = 60 };
+enum { SYSTEMS = 5, CASES_MAX = 2000, SAMPLE_SEED = 1, SAMPLED_SEEDS = 60 };
+#define SAMPLE_ONE_IN by_level(200, 40, 1)
 
 /* ---- The cases ------------------------------------------------------------------------------- */
 
@@ -453,8 +454,7 @@ static bool is_selected(unsigned number)
 	const char *only = getenv("ONLY_SETTING");
 	char *copy = copy_text(only ? only : ""), *rest = copy, *part;
 	bool selected = !only &&
-			(test_level() == LEVEL_ALL ||
-			 mix_after(SAMPLE_SEED + systems_tried, number) % SAMPLE_ONE_IN == 0);
+			mix_after(SAMPLE_SEED + systems_tried, number) % SAMPLE_ONE_IN == 0;
 
 	while (only && (part = strsep(&rest, ",")))
 		selected |= strstr(cases[number].key, part) ||

@@ -51,8 +51,7 @@ void sequences_check(const char *kind, unsigned count, const char *folder)
 	char program[KERNEL_PATH_MAX], command[256], first[16], last[16];
 	unsigned compared = 0, different = 0;
 
-	EQUAL(shell("cc -O1 -D_GNU_SOURCE -o sequences \"$HERE\"/tests/supervisor/sequences/*.c"),
-	      0);
+	EQUAL(shell("cc -D_GNU_SOURCE -o sequences \"$HERE\"/tests/supervisor/sequences/*.c"), 0);
 	snprintf(program, sizeof(program), "%s/sequences", getenv("T"));
 	for (unsigned done = 0; done < count; done += BATCH) {
 		struct text real = {0};

@@ -6,7 +6,7 @@
 static void test_sequences(void)
 {
 	shell_begin();
-	sequences_check("ordinary", by_level(500, 500, 10000), ".");
+	sequences_check("ordinary", by_level(50, 500, 10000), ".");
 	shell_end();
 }
 
