@@ -85,6 +85,7 @@ struct word {
 	bool starts_phrase; /* It is the first word, or follows a bracket, comma or semicolon. */
 	bool is_counted;    /* It follows a number, as in "1 s" and "5-minute". */
 	bool is_name;       /* It is a parameter or a country, as in "k=3" and "us-east-1". */
+	bool is_legend;     /* See defines_factor(). */
 	struct meaning meaning;
 	int64_t factor; /* Of a prefix, as in "kops"; or 0. */
 };
@@ -145,6 +146,20 @@ static size_t word_length(const char *text)
 	return length;
 }
 
+/* Returns true for a legend such as "k=1000" or "M = 1,000,000". */
+static bool defines_factor(const char *text)
+{
+	const char *at = text + 1 + strspn(text + 1, " ");
+	unsigned zeros = 0;
+
+	if (*at != '=' || *(at += strspn(at, "= ")) != '1')
+		return false;
+	for (at++; *at == '0' || *at == ','; at++)
+		zeros += *at == '0';
+	return zeros == (tolower((unsigned char)*text) == 'k' ? 3 : 6) &&
+	       !isdigit((unsigned char)*at);
+}
+
 static bool starts_name(const char *text)
 {
 	static const char *const regions[] = {"us-east", "us-west", "us-central", "us-south",
@@ -153,7 +168,7 @@ static bool starts_name(const char *text)
 	for (size_t i = 0; i < sizeof(regions) / sizeof(regions[0]); i++)
 		if (!strncasecmp(text, regions[i], strlen(regions[i])))
 			return true;
-	return text[1 + strspn(text + 1, " ")] == '=';
+	return text[1 + strspn(text + 1, " ")] == '=' && !defines_factor(text);
 }
 
 /* Splits at punctuation and in camel case, but not within a unit such as "milliSeconds". Skips
@@ -177,6 +192,7 @@ static unsigned split(const char *text, struct word words[WORDS_MAX])
 		size_t length = word_length(text);
 
 		*word = (struct word){.is_bracketed = is_bracketed, .is_name = starts_name(text)};
+		word->is_legend = defines_factor(text);
 		word->starts_phrase = !count || last_end + strcspn(last_end, "()[],;") < text;
 		word->is_counted = !word->starts_phrase && *last_end != '_' &&
 				   !word[-1].text[strspn(word[-1].text, DIGITS)];
@@ -331,7 +347,7 @@ static void take_factor(struct reading *reading, const struct word *word)
 		is_remark &= !(later->meaning.kind & rate);
 	if (is_label || (is_remark && after & (WORD_UNKNOWN | WORD_COUNT)))
 		keep_first(heading->multiplier, word);
-	if (!is_label || !is_remark)
+	if (!is_label || !is_remark || word->is_legend)
 		heading->factor = word->meaning.value;
 }
 

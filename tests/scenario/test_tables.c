@@ -607,6 +607,7 @@ static void only_a_doubtful_unit_gives_a_warning(void)
 	expect_rates("time_s (US),ops/sec (k=3),ramp", 1e9, 1e9, "");
 	expect_rates("time_s (us),rps,ramp", 1e9, 1e9, "also says us");
 	expect_rates("time,rps (k),ramp", 1e9, 1e6, "");
+	expect_rates("time,rps (k=1000),ramp", 1e9, 1e6, "in thousands");
 	expect_rates("time,rate (k logins/s),ramp", 1e9, 1e6, "\"k\"");
 	expect_rates("time,rps (per minute),ramp", 1e9, 6e10, "\"rps\"");
 }
