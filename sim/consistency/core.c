@@ -12,6 +12,8 @@
  */
 #include "sim/consistency/engines.h"
 
+#include <assert.h>
+
 /*
  * Spent on leaving out: words of configurations looked at, all in all and for one question, and so
  * many looks at each call. Who needs more has no core that anybody would read, nearly always. Then

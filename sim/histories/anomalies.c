@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 
 static const struct recorded_call *call_of(const struct recording *recording,

@@ -13,6 +13,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/histories/models/history_model.h"
 

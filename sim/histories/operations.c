@@ -8,6 +8,7 @@
  */
 #include "sim/histories/operations.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 

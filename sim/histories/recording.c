@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 #include "sim/histories/record_fields.h"
 
 enum { NAMES_MAX = 64, FIRST = 64 };

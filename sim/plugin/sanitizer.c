@@ -3,6 +3,7 @@
  * find ends its process, there and then, with their own report; the run is done again, and its
  * protocol has crashed there (sim/cli/campaign.c).
  */
+#include "sim/gnu.h"
 
 /* UBSan's runtime asks for its defaults here; nobody else does. */
 const char *__ubsan_default_options(void);

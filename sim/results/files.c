@@ -1,6 +1,8 @@
 /* The files of a run's folder, in one table. */
 #include "sim/results/files.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -9,8 +9,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/check/history/refusal.h"
+#include "sim/check/ledger.h"
 #include "sim/check/rules.h"
 #include "sim/external/rejections.h"
 #include "sim/workload/history.h"

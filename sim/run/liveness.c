@@ -8,6 +8,7 @@
  */
 #include "sim/run/liveness.h"
 
+#include "sim/base/text.h"
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
 #include "sim/faults/commands.h"

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 #include "sim/external/external.h"
 #include "sim/faults/watches.h"
 

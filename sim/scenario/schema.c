@@ -5,6 +5,7 @@
  * A row is {section, name, type, where, bounds, default, meaning}. A default of NULL means that the
  * key must be said; one in parentheses is words, and derived once all else is read.
  */
+#include "sim/faults/commands.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/schema.h"
 

@@ -11,6 +11,7 @@
 #include "sim/scenario/spelling.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* clang-format off */
 

@@ -7,6 +7,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
+#include "sim/base/memory.h"
 #include "sim/world/core/pcg.h"
 
 enum { RESAMPLES = 2000 };

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/base/clock.h"
+#include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
 #include "sim/external/external.h"

@@ -15,7 +15,9 @@
  */
 #include "sim/transactions/dependencies.h"
 
+#include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/memory.h"
 

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 
 static const struct transaction *transaction_at(const struct study *study, uint32_t i)
 {

@@ -1,6 +1,7 @@
 /* See situation.h. Fuzzing calls this very often, so it avoids the layers of world_inspect(). */
 #include "sim/world/kernel.h" /* It configures xxhash.h, and so comes first. */
 
+#include "sim/world/guard/internal.h"
 #include "sim/world/situation.h"
 
 /* The inspector `leader` names a node, and an abstract state has no names. */

@@ -7,8 +7,10 @@
 #include "sim/workload/conditions.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 
 /* ---- Models ---------------------------------------------------------------------------------- */
 

@@ -2,6 +2,7 @@
  * nearest thing that was perhaps meant. */
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/scenario/scenario.h"

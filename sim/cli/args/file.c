@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
 #include "sim/cli/args/shipped.h"

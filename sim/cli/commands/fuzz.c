@@ -1,10 +1,13 @@
 /* `ordeal fuzz`: worlds that nobody has thought of, until time or runs are spent. */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "protocols/registry.h"
 #include "sim/base/clock.h"
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/shipped.h"

@@ -12,6 +12,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/print/found.h"
 #include "sim/cli/print/sweep_output.h"
+#include "sim/scenario/schema.h"
 #include "sim/search/database/sometimes.h"
 #include "sim/search/sweep_files.h"
 

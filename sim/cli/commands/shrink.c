@@ -1,6 +1,7 @@
 /* `ordeal shrink`: from a run that is convicted to a scenario that says only what it takes. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/clock.h"
 #include "sim/base/text_buffer.h"

@@ -15,6 +15,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/results/io/csv.h"
 #include "sim/results/io/folder.h"
+#include "sim/scenario/schema.h"
 #include "sim/search/campaign.h"
 #include "sim/search/compare.h"
 #include "sim/search/frames.h"

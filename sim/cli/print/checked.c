@@ -9,6 +9,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
 
 int checked_status(const struct file_check *checked)

@@ -9,6 +9,7 @@
 
 #include "protocols/registry.h"
 #include "sim/base/input.h"
+#include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"

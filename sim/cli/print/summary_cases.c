@@ -4,6 +4,7 @@
  * before. With whatever fails stands all that a person would have been told.
  */
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/memory.h"
 #include "sim/base/status.h"

@@ -3,7 +3,9 @@
  * first violation. If the lines do not fit, those of the lowest priority are left out first.
  */
 #include <stdlib.h>
+#include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
 #include "sim/results/formats/writers.h"

@@ -17,6 +17,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/input.h"
+#include "sim/base/memory.h"
 #include "sim/results/io/csv.h"
 #include "sim/results/io/json.h"
 #include "sim/scenario/yaml/tree.h"

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
 #include "sim/world/world.h"

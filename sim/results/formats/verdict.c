@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <math.h>
+#include <string.h>
 
 #include "sim/check/rules.h"
 #include "sim/external/client_errors.h"

@@ -14,6 +14,9 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <stdlib.h>
+
+#include "sim/base/memory.h"
 
 /* A downtime bin with fewer crashes gives no point. */
 enum { CRASHES_LEAST = 6 };

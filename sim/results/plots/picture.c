@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 #include "sim/base/encoding.h"
+#include "sim/base/memory.h"
 
 bool is_probe(const struct recorded *run, const struct timed_call *call)
 {

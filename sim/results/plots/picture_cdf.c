@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 
 enum { STEPS = 200 };
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 
 enum { POINTS_MAX = 20000, DENSE = 3000, RIBBON_WANTS = 100 };
 #define PANEL_CM        5.2 /* its height */

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 
 /* The least length of a bar, and what is closer together than that is one in the texture. */
 #define BAR_CM 0.1

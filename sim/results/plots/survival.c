@@ -6,9 +6,11 @@
 #include "sim/results/plots/scripts.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 #include "sim/results/io/digest.h"
 
 /* A product of shares ends beside a half, a quarter by its rounding. */

@@ -2,6 +2,8 @@
 #include "sim/base/array.h"
 #include "sim/scenario/types.h"
 
+#include <string.h>
+
 enum { LINKS_MAX = 8192 };
 
 bool is_endpoint(const struct scenario *scenario, endpoint_t endpoint)

@@ -1,6 +1,7 @@
 /* Situations: see situations.h. */
 #include "sim/search/database/situations.h"
 
+#include <stdlib.h>
 #include <sys/mman.h>
 
 #include "sim/base/memory.h"

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/memory.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/reader.h"

@@ -2,6 +2,7 @@
 #include "sim/search/shrink/choices.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/base/compare.h"

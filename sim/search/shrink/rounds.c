@@ -3,7 +3,9 @@
 
 #include <limits.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/choices.h"

@@ -2,6 +2,7 @@
 #include "sim/world/groups/parts.h"
 
 #include "sim/world/groups/internal.h"
+#include "sim/world/guard/guard.h"
 #include "sim/world/guard/internal.h"
 
 #include <string.h>

@@ -3,6 +3,7 @@
  * disk, and what waits. For a person; it changes nothing.
  */
 #include "sim/base/text.h"
+#include "sim/world/disk/disk_writes.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/trace/trace_text.h"
