@@ -27,15 +27,15 @@ rows=$(awk 'NR == FNR { quick[$1] = $2; full[$1] = $3; next }
 if [ "$1" = update ]; then
 	{
 		grep '^#' "$table"
-		echo "$rows" | awk -v OFS='\t' -v c=$column '{ $c = $4 } $2 + $3 > 0 { print $1, $2, $3 }'
+		echo "$rows" | awk -v OFS='\t' -v c="$column" '{ $c = $4 } $2 + $3 > 0 { print $1, $2, $3 }'
 	} >"$table.new"
 	mv "$table.new" "$table"
 	exit
 fi
 
-scale=$(echo "$rows" | awk -v c=$column '$c >= 1 { print $4 / $c }' | sort -n |
+scale=$(echo "$rows" | awk -v c="$column" '$c >= 1 { print $4 / $c }' | sort -n |
 	awk '{ ratio[NR] = $1 } END { print NR ? ratio[int((NR + 1) / 2)] : 1 }')
-echo "$rows" | awk -v c=$column -v scale="$scale" -v level="$2" '
+echo "$rows" | awk -v c="$column" -v scale="$scale" -v level="$2" '
 	function guard(name, seconds, limit) {
 		if (seconds <= limit) return
 		printf "suites.%s: %.1f s is ABOVE THE LIMIT of %.1f s\n", name, seconds, limit
