@@ -32,6 +32,9 @@ endif
 # Expands to the argument for the level: $(call by_level,QUICK,FULL,ALL).
 by_level = $(if $(filter quick,$(LEVEL)),$(1),$(if $(filter full,$(LEVEL)),$(2),$(3)))
 
+# The quick level leaves out these searches for bugs of third-party libraries.
+DEFERRED := $(call by_level,%/pysyncobj-restarts %/libraft-chaos %/libraft-busy-commits-nothing,,)
+
 # The variant of the command under test: nolto or release.
 TESTED  := nolto
 COMMAND := $(BUILD)/$(TESTED)/ordeal
@@ -46,7 +49,7 @@ STEP = $(call step,$@,$(BUILD)/steps/$@.txt)
 installed = $(DEPENDENCIES) probe $(1) >/dev/null
 
 # The longest suites start first, so that no core is idle at the end.
-BY_COST := $(shell sort -rn -k $(call by_level,2,3,3) tests/costs.tsv | cut -f 1)
+BY_COST := $(shell grep '^[a-z]' tests/costs.tsv | sort -rn -k $(call by_level,2,3,3) | cut -f 1)
 SUITES  := $(filter $(SUITES),$(BY_COST)) $(filter-out $(BY_COST),$(SUITES))
 
 test-adapters:
@@ -181,7 +184,7 @@ regressions: $(COMMAND)
 	@$(STEP) $< run $(BASELINED) --quiet --no-plots --out $(BUILD)/$@
 
 # The bugs of third-party libraries are still detected.
-third-party: $(THIRD_PARTY:.yaml=)
+third-party: $(filter-out $(DEFERRED),$(THIRD_PARTY:.yaml=))
 $(THIRD_PARTY:.yaml=): private REQUIRE := libraft
 $(THIRD_PARTY:.yaml=): | test-adapters
 
@@ -202,7 +205,7 @@ SCENARIO_STEPS := $(THIRD_PARTY:.yaml=) $(EXTERNAL:.yaml=) $(SERVERS:.yaml=) $(S
 $(SCENARIO_STEPS): $(COMMAND)
 	@$(STEP) $(COMMAND) run $@.yaml --quiet --no-plots --out $(BUILD)/$@ $(SETTINGS)
 ifeq ($(LEVEL),quick)
-scenarios/external/etcd-chaos scenarios/foreign/libraft-chaos: private SETTINGS := --seeds 1..2
+scenarios/external/etcd-chaos: private SETTINGS := --seeds 1..2
 endif
 # After a compaction, a watch of etcd 3.4.23 can miss a deletion.
 scenarios/servers/etcd-watch: private SETTINGS := \
@@ -231,8 +234,8 @@ manual: $(COMMAND)
 # fingerprints/san/raft. The sanitized build runs each scenario only once.
 COMPARED         := release gcc san
 SCENARIO_FOLDERS := $(sort $(patsubst scenarios/%/,%,$(dir $(SCENARIOS))))
-EXTENT            = $(call by_level,--start 2,,)
-fingerprints/san/%: EXTENT = --once $(call by_level,--start 2,--start 10,)
+EXTENT            = $(call by_level,--start 1,,)
+fingerprints/san/%: EXTENT = --once $(call by_level,--start 1,--start 10,)
 fingerprints/%/foreign: private REQUIRE := libraft
 
 define fingerprint_steps

@@ -49,7 +49,7 @@ $(BUILD)/servers/raftkv: FORCE
 # ---- Tests ---------------------------------------------------------------------------------------
 
 # Each scenario meets its expectations. Its name starts with the name of its adapter.
-external-scenarios: $(EXTERNAL:.yaml=)
+external-scenarios: $(filter-out $(DEFERRED),$(EXTERNAL:.yaml=))
 scenarios/external/pysyncobj-%: private REQUIRE := pysyncobj
 scenarios/external/etcd-%: private REQUIRE := etcd
 $(filter scenarios/external/pysyncobj-%,$(EXTERNAL:.yaml=)): $(BUILD)/external/pysyncobj
