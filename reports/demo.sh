@@ -118,6 +118,13 @@ reason=$(field $stale because)
 reproduce=$(grep '^ *reproduce:' "$log")
 printf '%s\n' "$checker violated: $reason" "$reproduce" | indent
 
+# A failing run has a page, unless Ordeal was built without the viewer.
+if [ -f "$out/$stale/seed-1/run.html" ]; then
+	"$(dirname "$0")/viewer/examples.sh" "$ordeal" "$out/examples" >"$out/examples.log" 2>&1 &
+	examples=$!
+	trap wait EXIT
+fi
+
 echo
 echo "3. Raft against Multi-Paxos under the same partition (medians, with 95% confidence intervals)"
 step 0 run paxos/majority-partition --no-plots --out "$out"
@@ -157,11 +164,10 @@ step 1 fuzz --protocol raft --bug raft.ignores-log --set cluster.options.members
 awk '/^(fuzz|minimizing): / { next }
 	!NF && started { exit } NF { print started++ ? $0 : "  " $0 }' "$log"
 
-# A failing run has a page already, unless Ordeal was built without the viewer.
-if [ -f "$out/$stale/seed-1/run.html" ]; then
+if [ "${examples-}" ]; then
 	step 0 report "$out/$raft/seed-1" "$out/twopc/latest" "$out/paxoscommit/latest" --viewer
-	"$(dirname "$0")/viewer/examples.sh" "$ordeal" "$out/examples" >"$log" 2>&1 ||
-		{ cat "$log" >&2 && exit 1; }
+	wait "$examples" || { cat "$out/examples.log" >&2 && exit 1; }
+	rm "$out/examples.log"
 	tours="annotated runs in the trace viewer: $out/examples/index.html"
 fi
 step 0 report "$out/$raft/seed-1" "$out/$stale/seed-1" "$out/raft-vs-multipaxos" "$out/cap" \
