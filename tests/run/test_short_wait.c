@@ -108,6 +108,9 @@ static void fuzzing_waits_in_every_fourth_run_and_says_so(void)
 	EQUAL(shell(FUZZ "--runs 8"), 0);
 	CONTAINS(shell_out(), "checked in 2 of 8 runs");
 	CONTAINS(shell_out(), "6 runs ended");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "no run checked liveness"));
+	EQUAL(shell(FUZZ "--runs 3 --shard 2/2"), 0);
+	CONTAINS(shell_err(), "warning: no run checked liveness");
 	EQUAL(full_waits(FUZZ "--runs 8 --json"), 2);
 	EQUAL(full_waits(FUZZ "--runs 4 --json --set run.end_on_recovery=false"), 4);
 	EQUAL(full_waits(FUZZ "--runs 4 --json --set run.safety_only=false"), 4);

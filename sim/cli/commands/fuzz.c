@@ -289,6 +289,14 @@ static void warn_of_unchecked_workload(const struct fuzz_options *options,
 			    "checked; `ordeal run --verbose` prints the reason for one run");
 }
 
+static void warn_of_short_waits(const struct fuzz *result)
+{
+	for (unsigned i = 0; i < result->conditions.count && !result->judged[JUDGE_LIVENESS]; i++)
+		if (result->conditions.list[i].kind == CONDITION_ENDED_ON_RECOVERY)
+			complain_of("warning: no run checked liveness; use more runs, or set "
+				    "run.end_on_recovery to false");
+}
+
 static int search(struct settings *settings, struct fuzz *result)
 {
 	struct fuzz_options *options = &settings->fuzz;
@@ -322,6 +330,7 @@ static int search(struct settings *settings, struct fuzz *result)
 	known_report_unused(options->known);
 	warn_of_few_runs(settings, result);
 	warn_of_unchecked_workload(options, result);
+	warn_of_short_waits(result);
 	if (!reports->allow_unknown && is_incomplete(result))
 		result->status = gravest(result->status, STATUS_INCONCLUSIVE);
 	int found = report_found(reports, options, result);
