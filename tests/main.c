@@ -160,6 +160,8 @@ int main(int argc, char **argv)
 	bool failed = status != CUE_SUCCESS || CU_get_number_of_failures() != 0 ||
 		      CU_get_number_of_tests_run() == 0;
 
+	if (CU_get_number_of_tests_run() == 0)
+		puts("no test ran: ONLY_TEST must match a name, and a suite needs one quick test");
 	CU_cleanup_registry();
 	return failed;
 }

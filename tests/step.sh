@@ -25,6 +25,8 @@ log=$1
 shift
 mkdir -p "${log%/*}"
 unset MAKEFLAGS MAKELEVEL MFLAGS
+# A selection of tests says nothing about the whole step.
+[ -z "${ONLY_TEST-}" ] || rerun=
 [ -z "$rerun" ] || echo "$rerun" >"$log.failed"
 
 status=0
@@ -65,9 +67,9 @@ awk -v status="$status" -v seconds="$seconds" '
 # On a terminal, one line shows the latest step.
 [ ! -t 1 ] || printf '\033[K'
 if [ $status = 0 ]; then
-	rm -f "$log.failed"
+	[ -z "$rerun" ] || rm -f "$log.failed"
 	grep -a '^SKIPPED: ' "$log"
-	[ ! -t 1 ] || printf 'passed: %.70s\r' "${rerun%% *}"
+	[ ! -t 1 ] || printf 'passed: %.70s\r' "$log"
 else
 	grep -avE '^ +Test: .*passed$|^DEFERRED: ' "$log"
 	echo "FAILED: $log${rerun:+ (make $rerun)}"

@@ -25,10 +25,8 @@ BASELINED   := $(shell grep -lE '^ *- baseline' $(CORRECT))
 TAPES       := $(notdir $(patsubst %/chaos.yaml,%,$(CHAOTIC:%-chaos.yaml=%)))
 
 # The level of the tests: quick, full or all.
-LEVEL := quick
-ifneq ($(words $(LEVEL)) $(filter quick full all,$(LEVEL)),1 $(LEVEL))
-$(error LEVEL is '$(LEVEL)'; accepted: quick, full, all)
-endif
+LEVEL ?= $(if $(filter soak msan,$(MAKECMDGOALS)),full,quick)
+check_level = $(if $(filter quick full all,$(LEVEL)),,$(error LEVEL is '$(LEVEL)'; accepted: quick, full, all))
 # Expands to the argument for the level: $(call by_level,QUICK,FULL,ALL).
 by_level = $(if $(filter quick,$(LEVEL)),$(1),$(if $(filter full,$(LEVEL)),$(2),$(3)))
 
@@ -42,7 +40,7 @@ COMMAND := $(BUILD)/$(TESTED)/ordeal
 # Runs a command as the step $(1), with the log $(2), for at most STEP_TIMEOUT seconds. A target sets
 # REQUIRE to the optional dependency groups that it needs.
 STEP_TIMEOUT ?= $(call by_level,900,1800,14400)
-step = TEST_LEVEL=$(LEVEL) tests/step.sh --timeout $(STEP_TIMEOUT) \
+step = $(check_level)TEST_LEVEL=$(LEVEL) tests/step.sh --timeout $(STEP_TIMEOUT) \
        --rerun '$(1) LEVEL=$(LEVEL) TESTED=$(TESTED)' $(if $(REQUIRE),--require '$(REQUIRE)') $(2)
 STEP = $(call step,$@,$(BUILD)/steps/$@.txt)
 # Succeeds if the dependency groups $(1) are installed.
@@ -129,15 +127,15 @@ all-deps:
 test: STEPS := steps COPIED=$(TESTED)
 test-all: STEPS := all-steps LEVEL=all TESTED=release WERROR=-Werror
 test-all: SUMMARY := --no-skips
-test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs every case
+test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
 test-all: all-deps ## the checks of .ci/run, plus a third build, more seeds and longer tests
 test test-all:
-	@mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
+	@$(check_level)mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
 	@$(MAKE) -k $(STEPS); tests/summary.sh $(SUMMARY) $(BUILD) $$?
 
 retest: ## run only the failed steps again, each at its level
 	@steps=$$(find $(BUILD) -name '*.failed' -exec cat {} + 2>/dev/null); \
-	[ "$$steps" ] || { echo 'no failed step is recorded'; exit; }; \
+	[ "$$steps" ] || { echo 'no step has failed; after a build error, run make test'; exit 1; }; \
 	find $(BUILD) -name '*.count' -delete; \
 	echo "$$steps" | xargs -L 1 $(MAKE); tests/summary.sh $(BUILD) $$?
 
@@ -151,7 +149,7 @@ ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
 # There, the sanitizers get the quick level of the suites that start commands, except for file readers.
 ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
-READERS := $(addprefix tests/,base/% cli/test_check% compat/% histories/% scenario/%)
+READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
 $(addprefix san/,$(call suites_in,$(shell grep -l shell $(filter-out $(READERS),$(TESTS))))): \
 	private override LEVEL := quick
 endif
@@ -219,7 +217,8 @@ zookeeper-watches: $(COMMAND)
 # The file system and its crash model agree with ext4 and XFS. This suite needs root.
 real-disks: private REQUIRE := disks
 real-disks: $(BUILD)/nolto/unit $(COMMAND)
-	@$(STEP) $$([ "$$(id -u)" = 0 ] || echo sudo) env TEST_LEVEL=$(LEVEL) \
+	@[ "$$(id -u)" = 0 ] || sudo true || true # A step cannot ask for a password.
+	@$(STEP) $$([ "$$(id -u)" = 0 ] || echo sudo -n) env TEST_LEVEL=$(LEVEL) \
 		ORDEAL=$(COMMAND) $< real_disks
 
 # The trace viewer works in Chromium.
