@@ -147,11 +147,12 @@ steps: fingerprints-nolto regressions third-party manual
 ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san
 ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
-# There, the sanitizers get the quick level of the suites that start commands, except for file readers.
+# There, the sanitizers get the quick level of the self-tests and of the suites that start commands,
+# except for file readers.
 ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
 READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
-$(addprefix san/,$(call suites_in,$(shell grep -l shell $(filter-out $(READERS),$(TESTS))))): \
-	private override LEVEL := quick
+SAMPLED := $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(filter-out $(READERS),$(TESTS)))
+$(addprefix san/,$(call suites_in,$(SAMPLED))): private override LEVEL := quick
 endif
 
 # Debian has no Consul, so its scenario runs only where the program is installed.
