@@ -203,7 +203,9 @@ static void expect_of_commands(const char *program, const char *checker, bool mi
 static void every_command_blames_a_broken_plugin(void)
 {
 	expect_of_commands("plugin correct", NULL, false);
-	expect_of_commands("plugin freed", "not-deterministic", false);
+	/* A build with sanitizers fills freed memory alike in every execution. It detects such a
+	 * read only in an instrumented plug-in. */
+	expect_of_commands(SANITIZED ? "plugin stack" : "plugin freed", "not-deterministic", false);
 	if (test_level() < LEVEL_FULL)
 		return;
 	expect_of_commands("plugin stack", "not-deterministic", false);
