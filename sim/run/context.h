@@ -49,11 +49,11 @@ struct theatre {
 	bool stepped;            /* A stepper drives the run: see steps.h. */
 	unsigned failed_step;    /* The number of a step that was impossible, or 0. */
 	uint64_t elected_groups; /* The groups that have elected a leader. */
-	process_id unpreferred;  /* It won a first election against `cluster.leader`. */
-	bool measured;           /* The result has the counters that metrics use. */
-	bool looked;             /* run_options.look has been called. */
-	bool parted;             /* The run has diverged from run_options.held_to. */
-	bool failed;             /* The protocol crashed, or a handler did not return. */
+	bool skips_liveness; /* The scenario's author, not the sampler, turned its checks off. */
+	bool measured;       /* The result has the counters that metrics use. */
+	bool looked;         /* run_options.look has been called. */
+	bool parted;         /* The run has diverged from run_options.held_to. */
+	bool failed;         /* The protocol crashed, or a handler did not return. */
 	bool inexcusable; /* The violation being reported is independent of all excusing faults. */
 };
 
@@ -108,6 +108,11 @@ void run_check_history(struct world *, void *context);
 /* conclusion.c: fills in the verdict and its reason. `limit` names the limit that ended the run,
  * or is NULL. */
 void run_conclude(struct theatre *, const char *limit);
+
+/* evidence.c: applies the policy of the scenario as its author wrote it, before any sampling. */
+void run_begin_evidence(struct theatre *, const struct scenario *);
+/* Notes the obligations of the finished run. It needs the checkers' verdicts. */
+void run_note_evidence(struct theatre *);
 /* Compares the winner of each group's first election with `cluster.leader`. */
 void run_note_election(struct theatre *, process_id leader);
 

@@ -126,8 +126,8 @@ static void note_late_successes(struct theatre *theatre, struct outcomes test)
 		const char *name = asked_group(scenario)->app->operations[lowest_bit(left)].name;
 		bool succeeded = test.succeeded >> lowest_bit(left) & 1;
 
-		conditions_note(&theatre->result->conditions, CONDITION_LATE_SUCCESS, name,
-				succeeded);
+		obligations_note(&theatre->result->obligations, OBLIGATION_EARLY_SUCCESS, name,
+				 succeeded, !succeeded);
 		if (succeeded || !maelstrom_requires_success(scenario))
 			continue;
 		snprintf(reason, sizeof(reason),

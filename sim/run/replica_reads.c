@@ -85,8 +85,8 @@ static void note_unread(struct theatre *theatre, uint64_t nodes)
 	char set[SET_TEXT_MAX];
 
 	if (nodes)
-		conditions_note(&theatre->result->conditions, CONDITION_NO_FINAL_READ,
-				set_text(nodes, set), 1);
+		obligations_note(&theatre->result->obligations, OBLIGATION_NODE_READ,
+				 set_text(nodes, set), 0, 1);
 }
 
 void replica_reads_note_refusals(struct theatre *theatre, uint64_t nodes)

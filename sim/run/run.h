@@ -7,7 +7,7 @@
 #include "sim/check/history/linearizability.h"
 #include "sim/check/history/serializability.h"
 #include "sim/external/mode.h"
-#include "sim/run/conditions.h"
+#include "sim/check/obligations.h"
 #include "sim/run/twin.h"
 #include "sim/scenario/scenario.h"
 #include "sim/world/counters.h"
@@ -141,7 +141,7 @@ struct run_result {
 	/* Of Maelstrom's sets: the minimum, median, p95, p99 and maximum. */
 	bool has_stable_latencies;
 	nanoseconds stable_latencies[STABLE_LATENCIES];
-	struct conditions conditions;
+	struct obligations obligations;
 	enum supervisor_mode supervisor;
 	/* The in-process supervisor failed, and this is the result of a second execution under
 	 * ptrace. The callbacks of struct run_options have seen both executions. */

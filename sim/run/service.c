@@ -326,8 +326,8 @@ static bool check_members(const struct service *service)
 		responses_describe(&request, response);
 		set_text(refusing, set);
 		if (!responses->scenario->every_node_serves) {
-			conditions_note(&responses->result->conditions, CONDITION_NOT_SERVED, set,
-					1);
+			obligations_note(&responses->result->obligations, OBLIGATION_NODE_SERVES,
+					 set, 0, 1);
 			return false;
 		}
 		if (lacks_pattern(service, operation, refusing))

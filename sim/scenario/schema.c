@@ -5,6 +5,7 @@
  * A row is {section, name, type, where, bounds, default, meaning}. A default of NULL means that the
  * key must be said; one in parentheses is words, and derived once all else is read.
  */
+#include "sim/check/obligations.h"
 #include "sim/faults/commands.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/schema.h"
@@ -514,6 +515,12 @@ const struct key schema[] = {
 	{IN_RUN, "seeds", TYPE_SEEDS, OF(first_seed), 0, INT64_MAX,
 		"(1, or 1..N if a violation is expected within N seeds)",
 		"The seeds to run. Each seed gives one deterministic run.", NULL, 0},
+	{IN_RUN, "strict", TYPE_FLAG, OF(strict), ANY, "false",
+		"Every unmet obligation makes the result inconclusive, unless `waive` names it. If "
+		"false, most are only conditions of the pass.", NULL, 0},
+	{IN_RUN, "waive", TYPE_OBLIGATIONS, OF(waived), ANY, "[]",
+		"Obligations that may stay unmet, such as `node-serves`. They remain conditions of "
+		"the pass. `--verbose` lists the obligations of a run.", obligation_names, 0},
 
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
 		"Scheduled faults (`ordeal list faults`).", NULL, IN_FAULT},

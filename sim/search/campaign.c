@@ -117,7 +117,7 @@ static void add(struct crew *crew, const struct run_record *record, uint64_t see
 				  !result->check.violated;
 	campaign->events += result->events;
 	campaign->simulated += result->ended;
-	conditions_add(&campaign->conditions, &result->conditions);
+	obligations_add(&campaign->obligations, &result->obligations);
 	campaign->faults_fired += result->faults_fired;
 	campaign->faults_drawn += result->faults_drawn;
 	campaign->faults_never_fired += result->faults_never_fired;
@@ -619,7 +619,20 @@ static bool held_to_baseline(struct crew *crew)
 	return found->worst != UNMET;
 }
 
-/* What all runs together come to. */
+enum obligation_extent campaign_extent(const struct campaign *campaign)
+{
+	return campaign->violated || campaign->cut_short ? EXTENT_RUN : EXTENT_SEEDS;
+}
+
+const struct obligation *campaign_unmet_obligation(const struct campaign *campaign,
+						   const struct obligation *previous)
+{
+	if (campaign_extent(campaign) != EXTENT_SEEDS)
+		return NULL;
+	return obligations_failed(&campaign->obligations, EXTENT_SEEDS, previous);
+}
+
+/* Returns the exit status of all runs together. */
 static int verdict_status(struct crew *crew)
 {
 	const struct campaign *campaign = crew->campaign;
@@ -633,7 +646,8 @@ static int verdict_status(struct crew *crew)
 									: STATUS_VIOLATED;
 	if (campaign->violated || campaign->unmet || !held)
 		return STATUS_VIOLATED;
-	return campaign->unknown ? STATUS_INCONCLUSIVE : STATUS_HELD;
+	return campaign->unknown || campaign_unmet_obligation(campaign, NULL) ? STATUS_INCONCLUSIVE
+									      : STATUS_HELD;
 }
 
 /* Several seeds replace the table. One seed replaces its own row, if it replaced its folder. */

@@ -68,7 +68,7 @@ struct campaign {
 	nanoseconds simulated;
 	struct workload_counts operations;
 	uint64_t faults_fired, faults_drawn, faults_never_fired;
-	struct conditions conditions;
+	struct obligations obligations;
 	struct campaign_expectation {
 		bool judged; /* in any run at all */
 		enum fulfilment worst;
@@ -91,6 +91,11 @@ struct campaign {
 
 /* Runs it and writes its results; complains about what stopped it. */
 void campaign_run(const struct scenario *, const struct campaign_options *, struct campaign *);
+/* Returns EXTENT_RUN if a violation or --until ended a run before it had all its evidence. */
+enum obligation_extent campaign_extent(const struct campaign *);
+/* Returns the next required obligation after `previous` (NULL: the first) that no run met. */
+const struct obligation *campaign_unmet_obligation(const struct campaign *,
+						   const struct obligation *previous);
 /* Performs one seed as `ordeal run` does its first, but writes nothing. `how` has the limits.
  * The result is valid until the next call. This process must have no open theatre. */
 const struct campaign *campaign_examine(const struct scenario *, uint64_t seed,

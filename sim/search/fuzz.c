@@ -22,7 +22,7 @@
 #include "sim/search/confirm/confirm.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/situations.h"
-#include "sim/search/database/sometimes.h"
+#include "sim/search/database/unmet.h"
 #include "sim/search/filing.h"
 #include "sim/search/fuzz_rounds.h"
 #include "sim/search/shrink/shrink.h"
@@ -195,7 +195,7 @@ static void add(struct fuzzing *at, uint64_t run, const struct fuzz_report *repo
 	fuzz->operations += report->operations;
 	fuzz->answered += report->answered;
 	fuzz->faults += report->faults;
-	conditions_add(&fuzz->conditions, &report->conditions);
+	obligations_add(&fuzz->obligations, &report->obligations);
 	for (unsigned i = 0; i < judge_count; i++) {
 		fuzz->checks[i] += report->checks[i];
 		fuzz->judged[i] += report->checks[i] != 0;
@@ -370,7 +370,7 @@ static bool look_back(struct fuzzing *at, bool to_gap)
 	if (database && !database_keep(database))
 		return false;
 	memset(at->fuzz, 0, sizeof(*at->fuzz));
-	sometimes_require_all(at->options, at->fuzz);
+	unmet_require_all(at->options, at->fuzz);
 	return !database || database_read(database, at->fuzz, at->situations, to_gap);
 }
 

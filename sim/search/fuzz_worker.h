@@ -23,7 +23,7 @@ struct fuzz_report {
 	uint64_t events, checks[JUDGES], operations, answered, faults;
 	nanoseconds simulated;
 	uint64_t sometimes[GROUPS_MAX];
-	struct conditions conditions;
+	struct obligations obligations;
 	uint64_t fingerprint;
 	bool died;            /* The process died, and no plug-in is known to be the cause. */
 	bool killed;          /* It has died of SIGKILL, which depends on the machine. */

@@ -179,7 +179,8 @@ static void a_node_may_refuse_unless_every_node_must_serve(void)
 		prepare(cluster, loops[i % 2], "", "");
 		run_seed(i + 1);
 		EQUAL(result.verdict, HOLDS);
-		EQUAL(conditions_entry(&result.conditions, CONDITION_NOT_SERVED, name)->count, 1);
+		EQUAL(obligations_entry(&result.obligations, OBLIGATION_NODE_SERVES, name)->missed,
+		      1);
 		prepare(cluster, loops[i % 2], ", every_node_serves: true", "");
 		run_seed(i + 1);
 		expect_rule(RULE_NODE_DOES_NOT_SERVE);

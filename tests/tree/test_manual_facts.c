@@ -53,10 +53,13 @@ static void liveness_checkers_are_listed(void)
 
 static void conditions_are_listed(void)
 {
-	char *table = read_passage("sim/docs/checkers.md", "### Conditions of a pass", "\n#");
+	char *table = read_passage("sim/docs/reference/verdicts.md", "## Obligations", "\n#");
 
-	for (unsigned kind = 0; kind < CONDITION_KINDS; kind++)
-		expect_listed(table, condition_id((enum condition_kind)kind), true);
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
+		expect_listed(table, obligation_rows[kind].condition, true);
+		expect_listed(table, obligation_names[kind],
+			      obligation_rows[kind].scope != SCOPE_NONE);
+	}
 	free(table);
 }
 

@@ -20,10 +20,9 @@
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
-#include "sim/search/database/sometimes.h"
+#include "sim/search/database/unmet.h"
 #include "sim/search/fuzz.h"
 #include "sim/search/workers/child.h"
 
@@ -214,25 +213,16 @@ static int try_found(const char *folder)
 	return STATUS_GO_ON;
 }
 
-/* True if the machine prevented the search from doing its work. --findings-exit does not hide this,
- * so that a scheduler retries the job. */
+/* True if the search could not do its work. --findings-exit does not hide this, so that a scheduler
+ * retries the job. */
 static bool is_incomplete(const struct fuzz *result)
 {
 	for (unsigned i = 0; i < result->finding_count; i++)
-		if (found_was_killed(&result->findings[i]) && !result->findings[i].known) {
+		if ((found_was_killed(&result->findings[i]) || result->findings[i].voids_search) &&
+		    !result->findings[i].known) {
 			complain_of("%s", result->findings[i].sentence);
 			return true;
 		}
-	for (unsigned i = 0; i < result->conditions.count; i++) {
-		const struct condition *condition = &result->conditions.list[i];
-
-		if (condition->kind == CONDITION_LATE_SUCCESS && condition_applies(condition) &&
-		    result->status == STATUS_HELD) {
-			complain_of("inconclusive: no %s succeeded before the heal in any run",
-				    condition->subject);
-			return true;
-		}
-	}
 	return result->abandoned && !result->runs;
 }
 
@@ -275,28 +265,6 @@ static void warn_of_few_runs(const struct settings *settings, const struct fuzz 
 			    each * options->jobs);
 }
 
-/* A single run may lack evidence, but a whole search without any has tested no consistency. */
-static void warn_of_unchecked_workload(const struct fuzz_options *options,
-				       const struct fuzz *result)
-{
-	bool recorded = false;
-
-	for (unsigned i = 0; i < options->frame_count; i++)
-		recorded |= maelstrom_is_recorded(options->frames[i]);
-	if (recorded && result->runs && !result->finding_count &&
-	    !result->judged[JUDGE_WORKLOAD_PROPERTY])
-		complain_of("warning: no run exercised workload-property, so consistency was not "
-			    "checked; `ordeal run --verbose` prints the reason for one run");
-}
-
-static void warn_of_short_waits(const struct fuzz *result)
-{
-	for (unsigned i = 0; i < result->conditions.count && !result->judged[JUDGE_LIVENESS]; i++)
-		if (result->conditions.list[i].kind == CONDITION_ENDED_ON_RECOVERY)
-			complain_of("warning: no run checked liveness; use more runs, or set "
-				    "run.end_on_recovery to false");
-}
-
 static int search(struct settings *settings, struct fuzz *result)
 {
 	struct fuzz_options *options = &settings->fuzz;
@@ -320,8 +288,9 @@ static int search(struct settings *settings, struct fuzz *result)
 	fuzz(options, result);
 	database_end(options->database);
 	result->status = gravest(result->status, write_index(options, result));
-	if (options->shards == 1 && result->status == STATUS_HELD)
-		sometimes_add_findings(options, result);
+	if (result->status == STATUS_HELD)
+		unmet_add_findings(options, result,
+				   options->shards == 1 ? EXTENT_SEARCH : EXTENT_SHARD);
 	if (prints_text && (result->finding_count || !external_error_status()))
 		print_found(options, result, NULL, settings->verbose);
 	if (settings->lcov)
@@ -329,8 +298,6 @@ static int search(struct settings *settings, struct fuzz *result)
 					 coverage_report_end(settings->lcov, prints_text));
 	known_report_unused(options->known);
 	warn_of_few_runs(settings, result);
-	warn_of_unchecked_workload(options, result);
-	warn_of_short_waits(result);
 	if (!reports->allow_unknown && is_incomplete(result))
 		result->status = gravest(result->status, STATUS_INCONCLUSIVE);
 	int found = report_found(reports, options, result);

@@ -13,7 +13,7 @@
 #include "sim/cli/print/found.h"
 #include "sim/cli/print/sweep_output.h"
 #include "sim/scenario/schema.h"
-#include "sim/search/database/sometimes.h"
+#include "sim/search/database/unmet.h"
 #include "sim/search/sweep_files.h"
 
 struct settings {
@@ -87,7 +87,7 @@ static int report_search(struct settings *settings, const struct fuzz_options *o
 		return complain_of("--dir applies only to the databases of ordeal sweep");
 	if (merged->shards && !database_read(database, &fuzz, situations, false))
 		return STATUS_UNUSABLE;
-	sometimes_add_findings(options, &fuzz);
+	unmet_add_findings(options, &fuzz, EXTENT_SEARCH);
 	if (!reports_printed(&settings->reports))
 		print_found(options, &fuzz, merged->other_build, settings->verbose);
 	int status = report_shards(settings, options, database, merged);

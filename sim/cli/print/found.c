@@ -285,11 +285,11 @@ static void print_checkers(const struct fuzz *fuzz, bool verbose)
 		printf("  checkers      %u exercised (--verbose lists them)\n", exercised);
 }
 
-static void print_conditions(const struct conditions *conditions, bool verbose)
+static void print_conditions(const struct obligations *obligations, bool verbose)
 {
 	struct text text = {0};
 
-	conditions_describe(conditions, verbose, &text);
+	obligations_describe_conditions(obligations, verbose, &text);
 	if (text.size) {
 		unsigned column = (unsigned)printf("  conditions    ");
 
@@ -370,7 +370,9 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		       "%%)\n",
 		       fuzz->judged[JUDGE_LIVENESS], fuzz->runs, plural(fuzz->runs),
 		       fuzz->judged[JUDGE_LIVENESS] * 100 / fuzz->runs);
-	print_conditions(&fuzz->conditions, verbose);
+	if (verbose)
+		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
+	print_conditions(&fuzz->obligations, verbose);
 	print_index(fuzz);
 	print_findings(options, fuzz, true);
 }

@@ -75,11 +75,12 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put_count(document, "faults", fuzz->faults);
 	put_count(document, "states", fuzz->situations);
 	put(document, "checkers", checkers_json(fuzz));
-	put(document, "conditions", conditions_json(&fuzz->conditions));
+	put(document, "conditions", conditions_json(&fuzz->obligations));
 	put(document, "findings", findings);
 	put_count(document, "full_waits", fuzz->judged[JUDGE_LIVENESS]);
 	put_count(document, "points", fuzz->points);
 	put_count(document, "points_hit", fuzz->points_hit);
+	put(document, "obligations", obligations_json(&fuzz->obligations, fuzz->extent));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

@@ -92,6 +92,17 @@ static const char *headline(const struct scenario *scenario, const struct campai
 	}
 }
 
+static void print_unmet_obligations(FILE *out, const struct campaign *campaign)
+{
+	const struct obligation *unmet = NULL;
+	char reason[OBLIGATION_TEXT_MAX];
+
+	while ((unmet = campaign_unmet_obligation(campaign, unmet))) {
+		obligation_reason(unmet, reason, sizeof(reason));
+		text_wrap(out, (unsigned)fprintf(out, "  "), 4, reason);
+	}
+}
+
 void summary_print(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
 		   enum summary_detail detail)
@@ -105,6 +116,7 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	print_failures(out, scenario, options, campaign);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */
 		return;
+	print_unmet_obligations(out, campaign);
 	if (detail == SUMMARY_VERBOSE && scenario->shows && scenario->shows[0])
 		print_row(out, "scenario:", "%s", scenario->shows);
 	print_runs(out, options, campaign);

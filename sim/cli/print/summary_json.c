@@ -147,6 +147,8 @@ json_t *summary_json(const struct scenario *scenario, const struct campaign_opti
 		put(object, "draws", draws_json(scenario, campaign));
 	if (campaign->out_of_memory)
 		put(object, "out_of_memory", json_true());
-	put(object, "conditions", conditions_json(&campaign->conditions));
+	put(object, "conditions", conditions_json(&campaign->obligations));
+	put(object, "obligations",
+	    obligations_json(&campaign->obligations, campaign_extent(campaign)));
 	return object;
 }

@@ -452,11 +452,11 @@ static void print_incidents(FILE *out, const struct campaign *campaign)
 			  sample->wrong_guesses, plural((uint64_t)sample->wrong_guesses));
 }
 
-static void print_conditions(FILE *out, const struct conditions *conditions, bool verbose)
+static void print_conditions(FILE *out, const struct obligations *obligations, bool verbose)
 {
 	struct text text = {0};
 
-	conditions_describe(conditions, verbose, &text);
+	obligations_describe_conditions(obligations, verbose, &text);
 	if (text.size)
 		print_row(out, "conditions:", "%s", text.bytes);
 	free(text.bytes);
@@ -568,8 +568,10 @@ void print_totals(FILE *out, const struct scenario *scenario,
 	else
 		print_expectations(out, scenario, campaign);
 	print_checkers(out, campaign, verbose);
+	if (verbose)
+		obligations_print(out, &campaign->obligations, campaign_extent(campaign));
 	if (verbose || !campaign->violated)
-		print_conditions(out, &campaign->conditions, verbose);
+		print_conditions(out, &campaign->obligations, verbose);
 	if (detail == SUMMARY_FAILURES)
 		return;
 	/* A violation usually ends its run, so the metrics would describe only a part of it. */

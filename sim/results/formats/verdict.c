@@ -349,21 +349,44 @@ static json_t *final_reads_json(const struct final_reads *reads)
 	return object;
 }
 
-json_t *conditions_json(const struct conditions *conditions)
+json_t *conditions_json(const struct obligations *obligations)
 {
 	json_t *list = json_array();
 
-	for (unsigned i = 0; i < conditions->count; i++) {
-		const struct condition *condition = &conditions->list[i];
+	for (unsigned i = 0; i < obligations->count; i++) {
+		const struct obligation *entry = &obligations->list[i];
 
-		if (!condition_applies(condition))
+		if (!obligation_is_condition(entry))
 			continue;
 		json_t *object = json_object();
 
-		put_text(object, "condition", condition_id(condition->kind));
-		put_text(object, "subject", condition->subject[0] ? condition->subject : NULL);
-		put_count(object, "count", condition->count);
-		put_count(object, "runs", condition->runs);
+		put_text(object, "condition", obligation_rows[entry->kind].condition);
+		put_text(object, "subject", entry->subject[0] ? entry->subject : NULL);
+		put_count(object, "count",
+			  obligation_counts_misses(entry->kind) ? entry->missed : 0);
+		put_count(object, "runs", entry->runs);
+		json_array_append_new(list, object);
+	}
+	return list;
+}
+
+json_t *obligations_json(const struct obligations *obligations, enum obligation_extent extent)
+{
+	json_t *list = json_array();
+
+	for (unsigned i = 0; i < obligations->count; i++) {
+		const struct obligation *entry = &obligations->list[i];
+
+		if (obligation_rows[entry->kind].scope == SCOPE_NONE)
+			continue;
+		json_t *object = json_object();
+
+		put_text(object, "obligation", obligation_names[entry->kind]);
+		put_text(object, "subject", entry->subject[0] ? entry->subject : NULL);
+		put_text(object, "status",
+			 obligation_status_name(obligation_status(entry, extent)));
+		put_count(object, "met", entry->met);
+		put_count(object, "missed", entry->missed);
 		json_array_append_new(list, object);
 	}
 	return list;
@@ -462,10 +485,11 @@ void verdict_write(FILE *out, const struct finished *run)
 		put(root, "trace_events", trace_plan_json(run->trace_plan));
 	json_object_set(root, "results", external_run_diagnostics()->lists);
 	json_object_set(root, "inputs", external_run_diagnostics()->inputs);
-	put(root, "conditions", conditions_json(&result->conditions));
+	put(root, "conditions", conditions_json(&result->obligations));
 	put(root, "client_errors", client_errors_json());
 	if (external_machine_model(scenario->groups[0].protocol).numbered_from_zero)
 		put_count(root, "first_node", 0);
+	put(root, "obligations", obligations_json(&result->obligations, EXTENT_RUN));
 	/* Doubles to six digits: what differs beyond that is arithmetic, not the run. */
 	json_dumpf(root, out, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
 	fputc('\n', out);

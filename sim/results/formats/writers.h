@@ -49,7 +49,9 @@ void verdict_finding(const struct scenario *, const struct run_result *, struct 
  */
 void verdict_put_ids(json_t *object, const struct scenario *, const struct run_result *);
 /* Returns a new list with an object for each condition that applies. */
-json_t *conditions_json(const struct conditions *);
+json_t *conditions_json(const struct obligations *);
+/* Returns a new list with the status and the evidence of each obligation. */
+json_t *obligations_json(const struct obligations *, enum obligation_extent);
 
 /* "holds", "violated", "unmet", "unknown" or "died": of one run, its expectations included. */
 const char *record_verdict(const struct scenario *, const struct run_record *);

@@ -9,7 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/search/database/legacy_signature.h"
-#include "sim/search/database/sometimes.h"
+#include "sim/search/database/unmet.h"
 
 enum { KEEP_EVERY_MS = 1000, TOTAL_NAME_MAX = 80 };
 
@@ -18,8 +18,6 @@ enum { KEEP_EVERY_MS = 1000, TOTAL_NAME_MAX = 80 };
 #define RUNS_KEY   "runs judged by "
 #define REQUIRED_KEY "required "
 /* Each is followed by a condition's ID, a space and its subject. */
-#define CONDITION_COUNT_KEY "condition count "
-#define CONDITION_RUNS_KEY  "condition runs "
 
 static bool is_of_shard(struct database *database)
 {
@@ -127,17 +125,32 @@ static uint64_t *total_at(struct fuzz *fuzz, unsigned i, char name[TOTAL_NAME_MA
 	return &fuzz->sometimes[i / GROUPS_MAX][i % GROUPS_MAX];
 }
 
-static bool put_condition(struct database *database, const struct condition *condition)
-{
-	const char *id = condition_id(condition->kind);
-	unsigned shard = database->options->shard + 1;
+/* An obligation has one total for each of these words: "condition WORD ID SUBJECT". */
+static const char *const obligation_words[] = {"count", "runs", "other", "strict", "waived"};
+enum { OBLIGATION_TOTALS = sizeof(obligation_words) / sizeof(obligation_words[0]) };
 
-	return sql_execute(database,
-			   "INSERT OR REPLACE INTO totals VALUES"
-			   " ('" CONDITION_COUNT_KEY "%q %q', %u, %lld),"
-			   " ('" CONDITION_RUNS_KEY "%q %q', %u, %lld)",
-			   id, condition->subject, shard, (long long)condition->count, id,
-			   condition->subject, shard, (long long)condition->runs);
+static uint64_t *obligation_member(struct obligation *entry, unsigned word)
+{
+	bool misses = obligation_counts_misses(entry->kind);
+	uint64_t *const members[OBLIGATION_TOTALS] = {
+		misses ? &entry->missed : &entry->met, &entry->runs,
+		misses ? &entry->met : &entry->missed, &entry->strict, &entry->waived};
+
+	return members[word];
+}
+
+static bool put_obligation(struct database *database, struct obligation *entry)
+{
+	bool put = true;
+
+	for (unsigned word = 0; put && word < OBLIGATION_TOTALS; word++)
+		put = sql_execute(
+			database,
+			"INSERT OR REPLACE INTO totals VALUES ('condition %q %q %q', %u, %lld)",
+			obligation_words[word], obligation_rows[entry->kind].condition,
+			entry->subject, database->options->shard + 1,
+			(long long)*obligation_member(entry, word));
+	return put;
 }
 
 static bool put_totals(struct database *database)
@@ -156,8 +169,8 @@ static bool put_totals(struct database *database)
 				  "INSERT OR REPLACE INTO totals VALUES ('" REQUIRED_KEY
 				  "%q', %u, 1)",
 				  database->fuzz->required[i].id, database->options->shard + 1);
-	for (unsigned i = 0; put && i < database->fuzz->conditions.count; i++)
-		put = put_condition(database, &database->fuzz->conditions.list[i]);
+	for (unsigned i = 0; put && i < database->fuzz->obligations.count; i++)
+		put = put_obligation(database, &database->fuzz->obligations.list[i]);
 	return put;
 }
 
@@ -182,29 +195,28 @@ static uint64_t *other_checker_total(struct fuzz *fuzz, const char *key)
 	return checks ? &total->checks : &total->runs;
 }
 
-/* Finds or adds the total of a condition. Returns NULL for any other key. */
-static uint64_t *condition_total(struct fuzz *fuzz, const char *key)
+/* Finds or adds a total of an obligation. Returns NULL for any other key. */
+static uint64_t *obligation_total(struct obligations *obligations, const char *key)
 {
-	bool runs = strncmp(key, CONDITION_RUNS_KEY, strlen(CONDITION_RUNS_KEY)) == 0;
 	char prefix[TOTAL_NAME_MAX];
 
-	for (unsigned kind = 0; kind < CONDITION_KINDS; kind++) {
-		snprintf(prefix, sizeof(prefix), "%s%s ",
-			 runs ? CONDITION_RUNS_KEY : CONDITION_COUNT_KEY, condition_id(kind));
-		if (strncmp(key, prefix, strlen(prefix)) != 0)
-			continue;
-		struct condition *entry = conditions_entry(&fuzz->conditions, kind,
-							   key + strlen(prefix));
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		for (unsigned word = 0; word < OBLIGATION_TOTALS; word++) {
+			size_t length = (size_t)snprintf(prefix, sizeof(prefix), "condition %s %s ",
+							 obligation_words[word],
+							 obligation_rows[kind].condition);
 
-		return !entry ? NULL : runs ? &entry->runs : &entry->count;
-	}
+			if (strncmp(key, prefix, length) == 0)
+				return obligation_member(
+					obligations_entry(obligations, kind, key + length), word);
+		}
 	return NULL;
 }
 
 static uint64_t *total_named(struct fuzz *fuzz, const char *key, bool *is_set)
 {
 	char name[TOTAL_NAME_MAX];
-	uint64_t *total = condition_total(fuzz, key);
+	uint64_t *total = obligation_total(&fuzz->obligations, key);
 
 	*is_set = false;
 	if (total)
@@ -227,7 +239,7 @@ static void read_totals(struct database *database, struct fuzz *fuzz)
 		if (total)
 			*total = is_set ? *total | value : *total + value;
 		else if (strncmp(sql_text(query, 0), REQUIRED_KEY, strlen(REQUIRED_KEY)) == 0)
-			sometimes_require(fuzz, sql_text(query, 0) + strlen(REQUIRED_KEY));
+			unmet_require(fuzz, sql_text(query, 0) + strlen(REQUIRED_KEY));
 	}
 }
 

@@ -2,7 +2,7 @@
 #ifndef SIM_SEARCH_DATABASE_TOTALS_H
 #define SIM_SEARCH_DATABASE_TOTALS_H
 
-#include "sim/run/conditions.h"
+#include "sim/check/obligations.h"
 #include "sim/scenario/scenario.h"
 #include "sim/search/database/known.h"
 
@@ -55,6 +55,7 @@ struct found {
 	bool inconclusive; /* nobody is convicted: something could not be judged */
 	bool died;         /* ordeal itself did */
 	bool uncounted;    /* --for expired before its run could be added to the totals. */
+	bool voids_search; /* See struct obligation_row. */
 };
 
 enum { REQUIRED_MAX = 4 * CUSTOM_CHECKERS_MAX }; /* Pairs of a protocol and an invariant. */
@@ -76,11 +77,12 @@ struct fuzz {
 		uint64_t checks, runs;
 	} other_checkers[OTHER_CHECKERS_MAX];
 	unsigned other_checker_count;
-	struct finding_key required[REQUIRED_MAX]; /* See sometimes.h. */
+	struct finding_key required[REQUIRED_MAX]; /* See unmet.h. */
 	unsigned required_count;
-	struct conditions conditions;
-	bool abandoned; /* --for cut a run short. */
-	int status;     /* enum exit_status: what stopped it */
+	struct obligations obligations;
+	enum obligation_extent extent; /* Of those, once the search has ended. */
+	bool abandoned;                /* --for cut a run short. */
+	int status;                    /* enum exit_status: what stopped it */
 };
 
 /* Returns how many of options->runs belong to the options' shard. */

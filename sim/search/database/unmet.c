@@ -1,5 +1,5 @@
-/* See sometimes.h. */
-#include "sim/search/database/sometimes.h"
+/* See unmet.h. */
+#include "sim/search/database/unmet.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -8,7 +8,7 @@
 #include "sim/check/rules.h"
 #include "sim/plugin/plugin.h"
 
-void sometimes_require(struct fuzz *fuzz, const char *finding_id)
+void unmet_require(struct fuzz *fuzz, const char *finding_id)
 {
 	for (unsigned i = 0; i < fuzz->required_count; i++)
 		if (strcmp(fuzz->required[i].id, finding_id) == 0)
@@ -28,11 +28,11 @@ static void require_list(struct fuzz *fuzz, const struct protocol *protocol,
 			continue;
 		finding_key_set(&key, protocol->name, each->name,
 				rule_table[RULE_CUSTOM_SOMETIMES].id, "");
-		sometimes_require(fuzz, key.id);
+		unmet_require(fuzz, key.id);
 	}
 }
 
-void sometimes_require_all(const struct fuzz_options *options, struct fuzz *fuzz)
+void unmet_require_all(const struct fuzz_options *options, struct fuzz *fuzz)
 {
 	for (unsigned frame = 0; frame < options->frame_count; frame++)
 		for (unsigned group = 0; group < options->frames[frame]->group_count; group++) {
@@ -55,44 +55,39 @@ static bool is_satisfied(const struct fuzz *fuzz, const char *name)
 	return checker < JUDGES && fuzz->checks[checker];
 }
 
-/* In a shorter search, all runs may have sampled short timeouts by chance. */
-enum { FASTER_NETWORK_RUNS_MIN = 20 };
-
-static void add_faster_network(const struct fuzz_options *options, struct fuzz *fuzz,
-			       const struct condition *condition)
+static void add_obligation(const struct fuzz_options *options, struct fuzz *fuzz,
+			   const struct obligation *unmet)
 {
 	struct finding_key key;
-	char reason[sizeof(condition->subject) + sizeof("-delays-shortened")];
+	char reason[OBLIGATION_TEXT_MAX];
 
-	snprintf(reason, sizeof(reason), "%s-delays-shortened", condition->subject);
+	obligation_reason_id(unmet, reason, sizeof(reason));
 	finding_key_set(&key, "_", FINDING_INCONCLUSIVE, reason, "");
 	struct found *found = fuzz_finding(options, fuzz, &key, NULL);
 
-	if (!found)
+	if (!found || found->runs)
 		return;
 	found->inconclusive = true;
-	found->runs = condition->runs;
+	found->voids_search = obligation_rows[unmet->kind].voids_search;
+	found->runs = unmet->runs;
 	found->first = 1;
-	snprintf(found->sentence, sizeof(found->sentence),
-		 "%s held only after fuzzing had shortened the scenario's latency, which is long "
-		 "for "
-		 "the protocol's timeouts. Set run.delay_after_heal to accept that, or "
-		 "run.safety_only=false to keep the latency",
-		 condition->subject);
+	obligation_reason(unmet, found->sentence, sizeof(found->sentence));
 }
 
-void sometimes_add_findings(const struct fuzz_options *options, struct fuzz *fuzz)
+void unmet_add_findings(const struct fuzz_options *options, struct fuzz *fuzz,
+			enum obligation_extent extent)
 {
-	for (unsigned i = 0; i < fuzz->finding_count; i++)
-		if (!fuzz->findings[i].known && !fuzz->findings[i].inconclusive)
-			return;
-	for (unsigned i = 0; i < fuzz->conditions.count; i++) {
-		const struct condition *condition = &fuzz->conditions.list[i];
+	const struct obligation *unmet = NULL;
+	bool failed = false;
 
-		if (condition->kind == CONDITION_NEEDS_FASTER_NETWORK &&
-		    condition_applies(condition) && condition->runs >= FASTER_NETWORK_RUNS_MIN)
-			add_faster_network(options, fuzz, condition);
-	}
+	fuzz->extent = extent;
+	for (unsigned i = 0; i < fuzz->finding_count; i++)
+		failed |= !fuzz->findings[i].known && !fuzz->findings[i].inconclusive;
+	while ((unmet = obligations_failed(&fuzz->obligations, extent, unmet)))
+		if (!failed || obligation_rows[unmet->kind].voids_search)
+			add_obligation(options, fuzz, unmet);
+	if (failed || extent != EXTENT_SEARCH)
+		return;
 	for (unsigned i = 0; fuzz->runs && i < fuzz->required_count; i++) {
 		const struct finding_key *key = &fuzz->required[i];
 		unsigned checker = judge_named(key->checker, strlen(key->checker));

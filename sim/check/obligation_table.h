@@ -1,0 +1,68 @@
+/*
+ * The table of obligations. A row is X(CONSTANT, name, members of struct obligation_row). Names and
+ * IDs occur in scenarios, JSON and databases, so they never change. New rows are appended.
+ */
+#ifndef SIM_CHECK_OBLIGATION_TABLE_H
+#define SIM_CHECK_OBLIGATION_TABLE_H
+
+/* clang-format off */
+#define OBLIGATION_TABLE(X) \
+	X(NO_EXIT, "no-exit", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
+	  .condition = "exit-excused", .noun = "exit", .rest = "excused") \
+	X(DELAYS_KEPT, "delays-kept", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
+	  .condition = "delay-shortened", .noun = "delay", .rest = "shortened") \
+	X(INVARIANT_ASSERTED, "invariant-asserted", .scope = SCOPE_SOME_RUN, \
+	  .condition = "never-asserted", .noun = "invariant", .rest = "never asserted") \
+	X(ANY_FAULT_EFFECT, "any-fault-has-effect", .scope = SCOPE_NONE, \
+	  .condition = "fault-without-effect", .noun = "fault", .rest = "had no effect") \
+	X(STATED_NETWORK, "holds-on-stated-network", .scope = SCOPE_SOME_RUN, \
+	  .search_runs = 20, .needs_all_shards = true, .reason = "*-delays-shortened", \
+	  .condition = "needs-faster-network", .noun = "invariant", \
+	  .rest = "held only on a faster network", \
+	  .advice = "Fuzzing shortened the scenario's latency, which is long for the protocol's " \
+		    "timeouts. Set run.delay_after_heal to accept that, or run.safety_only=false " \
+		    "to keep the latency") \
+	X(NODE_SERVES, "node-serves", .scope = SCOPE_EACH_RUN, .condition = "not-served", \
+	  .noun = "run", .rest = "had nodes that did not serve an operation type") \
+	X(EARLY_SUCCESS, "succeeds-before-heal", .scope = SCOPE_SOME_RUN, .search_runs = 1, \
+	  .voids_search = true, .condition = "late-success", .noun = "operation type", \
+	  .rest = "succeeded only after the heal") \
+	X(FULL_WAIT, "full-wait", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
+	  .search_runs = 4, .condition = "ended-on-recovery", .noun = "run", \
+	  .rest = "ended without the full wait after the heal", \
+	  .advice = "No run checked liveness. Use more runs, or set run.end_on_recovery to false") \
+	X(COMMAND_SUCCEEDS, "command-succeeds", .scope = SCOPE_SOME_RUN, \
+	  .condition = "command-never-succeeded", .noun = "command", .rest = "never succeeded") \
+	X(MEMBERSHIP_KNOWN, "membership-known", .scope = SCOPE_EACH_RUN, \
+	  .condition = "membership-unknown", .noun = "membership change", \
+	  .rest = "never completed") \
+	X(NODE_READ, "node-read", .scope = SCOPE_EACH_RUN, .condition = "no-final-read", \
+	  .noun = "run", .rest = "had nodes that served no final read") \
+	X(TRIGGER_FIRES, "trigger-fires", .scope = SCOPE_SOME_RUN, \
+	  .condition = "trigger-never-fired", .noun = "trigger", .rest = "never caused a fault") \
+	X(FAULT_FIRES, "fault-fires", .scope = SCOPE_EACH_RUN, .required = true, \
+	  .reason = "fault-never-fired-*", .condition = "fault-never-fired", \
+	  .noun = "scheduled fault", .rest = "never fired") \
+	X(OVERRIDE_MATCHES, "override-matches", .scope = SCOPE_EACH_RUN, .required = true, \
+	  .condition = "override-unused", .noun = "override", .rest = "matched no event") \
+	X(STEP_TAKEN, "step-taken", .scope = SCOPE_EACH_RUN, .required = true, \
+	  .condition = "step-impossible", .noun = "step", .rest = "could not be taken") \
+	X(LEADER_ELECTED, "leader-elected", .scope = SCOPE_EACH_RUN, .required = true, \
+	  .condition = "leader-not-elected", .noun = "first election", \
+	  .rest = "went against cluster.leader") \
+	X(FAULT_EFFECT, "fault-takes-effect", .scope = SCOPE_SOME_RUN, \
+	  .condition = "fault-never-took-effect", .noun = "listed fault", \
+	  .rest = "never took effect") \
+	X(CONSISTENCY_CHECKED, "consistency-checked", .scope = SCOPE_SOME_RUN, .search_runs = 4, \
+	  .condition = "consistency-never-checked", .noun = "scenario", \
+	  .rest = "had no run that checked consistency", \
+	  .advice = "`ordeal run --verbose` says why a run skips a checker") \
+	X(LIVENESS_CHECKED, "liveness-checked", .scope = SCOPE_SOME_RUN, .search_runs = 20, \
+	  .condition = "liveness-never-checked", .noun = "scenario", \
+	  .rest = "had no run that checked liveness", \
+	  .advice = "`ordeal run --verbose` says why a run skips a checker. To check only " \
+		    "safety, set run.safety_only") \
+	/* End of the table. */
+/* clang-format on */
+
+#endif

@@ -1,0 +1,100 @@
+/* The sentences and IDs of obligations. See obligations.h. */
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/base/cut.h"
+#include "sim/base/text.h"
+#include "sim/check/obligations.h"
+
+enum { SUBJECTS_SHOWN_MAX = 3 };
+
+const char *obligation_status_name(enum obligation_status status)
+{
+	static const char *const names[] = {"met", "waived", "unmet", "inconclusive"};
+
+	assert(status <= OBLIGATION_INCONCLUSIVE);
+	return names[status];
+}
+
+void obligation_reason_id(const struct obligation *obligation, char *id, size_t size)
+{
+	const struct obligation_row *row = &obligation_rows[obligation->kind];
+	const char *form = row->reason ? row->reason : row->condition, *star = strchr(form, '*');
+
+	if (star)
+		cut_format(id, size, "%.*s%s%s", (int)(star - form), form, obligation->subject,
+			   star + 1);
+	else
+		cut_format(id, size, "%s", form);
+}
+
+void obligation_reason(const struct obligation *obligation, char *reason, size_t size)
+{
+	const struct obligation_row *row = &obligation_rows[obligation->kind];
+	uint64_t count = obligation_counts_misses(obligation->kind) ? obligation->missed : 1;
+	bool named = obligation->subject[0];
+	const char *advice = row->advice ? row->advice : "To accept that, list it in run.waive";
+	size_t length = strlen(
+		cut_format(reason, size, "the obligation %s is unmet: %" PRIu64 " %s%s %s%s%s%s",
+			   obligation_names[obligation->kind], count, row->noun, plural(count),
+			   row->rest, named ? " (" : "", obligation->subject, named ? ")" : ""));
+
+	if (length + strlen(". ") + strlen(advice) < size)
+		cut_format(reason + length, size - length, ". %s", advice);
+}
+
+static void describe_kind(const struct obligations *obligations, enum obligation_kind kind,
+			  bool verbose, struct text *text)
+{
+	bool counts_subjects = !obligation_counts_misses(kind);
+	const struct obligation *named[OBLIGATIONS_MAX];
+	unsigned names = 0;
+	uint64_t total = 0;
+
+	for (unsigned i = 0; i < obligations->count; i++) {
+		const struct obligation *entry = &obligations->list[i];
+
+		if (entry->kind != kind || !obligation_is_condition(entry))
+			continue;
+		total += counts_subjects ? 1 : entry->missed;
+		if (entry->subject[0])
+			named[names++] = entry;
+	}
+	if (!total)
+		return;
+	text_add(text, "%s%" PRIu64 " %s%s %s", text->size ? "; " : "", total,
+		 obligation_rows[kind].noun, plural(total), obligation_rows[kind].rest);
+	if (names > SUBJECTS_SHOWN_MAX && !verbose && !counts_subjects)
+		return;
+	for (unsigned i = 0; i < names; i++) {
+		text_add(text, "%s", i ? ", " : " (");
+		if (names > 1 && !counts_subjects)
+			text_add(text, "%" PRIu64 " ", named[i]->missed);
+		text_add(text, "%s%s", named[i]->subject, i + 1 == names ? ")" : "");
+	}
+}
+
+void obligations_describe_conditions(const struct obligations *obligations, bool verbose,
+				     struct text *text)
+{
+	assert(text->size == 0);
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		describe_kind(obligations, kind, verbose, text);
+}
+
+void obligations_print(FILE *out, const struct obligations *obligations,
+		       enum obligation_extent extent)
+{
+	if (obligations->count)
+		fputs("  obligations:\n", out);
+	for (unsigned i = 0; i < obligations->count; i++) {
+		const struct obligation *entry = &obligations->list[i];
+
+		if (obligation_rows[entry->kind].scope != SCOPE_NONE)
+			fprintf(out, "    %-13s%s%s%s: %" PRIu64 " of %" PRIu64 "\n",
+				obligation_status_name(obligation_status(entry, extent)),
+				obligation_names[entry->kind], entry->subject[0] ? ", " : "",
+				entry->subject, entry->met, entry->met + entry->missed);
+	}
+}

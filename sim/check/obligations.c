@@ -1,0 +1,151 @@
+/* See obligations.h. */
+#include "sim/check/obligations.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+_Static_assert(OBLIGATION_KINDS <= 64, "a set of kinds fits in one word");
+
+#define ROW(constant, name, ...)  {__VA_ARGS__},
+#define NAME(constant, name, ...) name,
+const struct obligation_row obligation_rows[OBLIGATION_KINDS] = {OBLIGATION_TABLE(ROW)};
+const char *const obligation_names[OBLIGATION_KINDS + 1] = {OBLIGATION_TABLE(NAME) NULL};
+
+/* ---- Decisions ------------------------------------------------------------------------------- */
+
+enum obligation_status obligation_status(const struct obligation *obligation,
+					 enum obligation_extent extent)
+{
+	assert(obligation->kind < OBLIGATION_KINDS);
+	const struct obligation_row *row = &obligation_rows[obligation->kind];
+	bool some_run = row->scope == SCOPE_SOME_RUN;
+	bool searched = extent == EXTENT_SEARCH ||
+			(extent == EXTENT_SHARD && !row->needs_all_shards);
+
+	if (row->scope == SCOPE_NONE || (some_run ? obligation->met != 0 : !obligation->missed))
+		return OBLIGATION_MET;
+	if (obligation->waived && obligation->waived == obligation->runs)
+		return OBLIGATION_WAIVED;
+	if (some_run && extent == EXTENT_RUN)
+		return OBLIGATION_UNMET;
+	if (row->required || obligation->strict ||
+	    (searched && row->search_runs && obligation->runs >= row->search_runs))
+		return OBLIGATION_INCONCLUSIVE;
+	return OBLIGATION_UNMET;
+}
+
+const struct obligation *obligations_failed(const struct obligations *obligations,
+					    enum obligation_extent extent,
+					    const struct obligation *previous)
+{
+	for (const struct obligation *at = previous ? previous + 1 : obligations->list;
+	     at < obligations->list + obligations->count; at++)
+		if (obligation_status(at, extent) == OBLIGATION_INCONCLUSIVE &&
+		    (extent == EXTENT_RUN || obligation_rows[at->kind].scope == SCOPE_SOME_RUN))
+			return at;
+	return NULL;
+}
+
+bool obligation_counts_misses(enum obligation_kind kind)
+{
+	assert(kind < OBLIGATION_KINDS);
+	return obligation_rows[kind].scope != SCOPE_SOME_RUN ||
+	       obligation_rows[kind].reports_each_miss;
+}
+
+bool obligation_is_condition(const struct obligation *obligation)
+{
+	return obligation_counts_misses(obligation->kind) ? obligation->missed != 0
+							  : !obligation->met;
+}
+
+/* ---- Evidence -------------------------------------------------------------------------------- */
+
+static int compare(const struct obligation *entry, enum obligation_kind kind, const char *subject)
+{
+	if (entry->kind != kind)
+		return entry->kind < kind ? -1 : 1;
+	return strncmp(entry->subject, subject, OBLIGATION_SUBJECT_MAX - 1);
+}
+
+/* Returns NULL if the entry is new, and the list already has `limit` entries. */
+static struct obligation *find_or_add(struct obligations *obligations, enum obligation_kind kind,
+				      const char *subject, unsigned limit)
+{
+	struct obligation *at = obligations->list, *end = at + obligations->count;
+
+	while (at < end && compare(at, kind, subject) < 0)
+		at++;
+	if (at < end && compare(at, kind, subject) == 0)
+		return at;
+	if (obligations->count >= limit)
+		return NULL;
+	memmove(at + 1, at, (size_t)(end - at) * sizeof(*at));
+	obligations->count++;
+	*at = (struct obligation){.kind = kind};
+	memcpy(at->subject, subject, strnlen(subject, OBLIGATION_SUBJECT_MAX - 1));
+	return at;
+}
+
+struct obligation *obligations_entry(struct obligations *obligations, enum obligation_kind kind,
+				     const char *subject)
+{
+	assert(kind < OBLIGATION_KINDS);
+	struct obligation *entry = find_or_add(obligations, kind, subject,
+					       OBLIGATIONS_MAX - OBLIGATION_KINDS);
+
+	if (!entry)
+		entry = find_or_add(obligations, kind, "others", OBLIGATIONS_MAX);
+	assert(entry);
+	return entry;
+}
+
+void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,
+		      uint64_t met, uint64_t missed)
+{
+	bool counts_run = missed || !obligation_counts_misses(kind);
+
+	if (!met && !counts_run)
+		return;
+	struct obligation *entry = obligations_entry(run, kind, subject);
+
+	entry->met += met;
+	entry->missed += missed;
+	if (!counts_run)
+		return;
+	entry->runs = 1;
+	entry->waived = run->waived >> kind & 1;
+	entry->strict = run->strict && !entry->waived;
+}
+
+void obligations_miss(struct obligations *run, enum obligation_kind kind, const char *subject,
+		      const char *format, ...)
+{
+	va_list arguments;
+
+	obligations_note(run, kind, subject, 0, 1);
+	const struct obligation *entry = obligations_entry(run, kind, subject);
+
+	if (run->explanation[0] || obligation_status(entry, EXTENT_RUN) != OBLIGATION_INCONCLUSIVE)
+		return;
+	run->explained = *entry;
+	va_start(arguments, format);
+	vsnprintf(run->explanation, sizeof(run->explanation), format, arguments);
+	va_end(arguments);
+}
+
+void obligations_add(struct obligations *sum, const struct obligations *more)
+{
+	for (unsigned i = 0; i < more->count; i++) {
+		const struct obligation *from = &more->list[i];
+		struct obligation *to = obligations_entry(sum, from->kind, from->subject);
+
+		to->met += from->met;
+		to->missed += from->missed;
+		to->runs += from->runs;
+		to->strict += from->strict;
+		to->waived += from->waived;
+	}
+}

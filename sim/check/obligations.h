@@ -1,0 +1,126 @@
+/*
+ * Obligations: the evidence that a pass needs. A feature has a row in obligation_table.h, and
+ * counts its evidence with obligations_note(). Only obligation_status() decides what missing
+ * evidence means, for every command. The summaries, the JSON outputs and the databases follow the
+ * table.
+ *
+ * One type serves for a run and for the sum of many. The list is sorted, so a sum does not depend
+ * on the order of its runs.
+ */
+#ifndef SIM_CHECK_OBLIGATIONS_H
+#define SIM_CHECK_OBLIGATIONS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include "sim/base/text_buffer.h"
+#include "sim/check/obligation_table.h"
+#include "sim/gnu.h"
+
+enum obligation_kind {
+#define X(constant, ...) OBLIGATION_##constant,
+	OBLIGATION_TABLE(X)
+#undef X
+		OBLIGATION_KINDS
+};
+
+enum obligation_scope {
+	SCOPE_EACH_RUN, /* Any miss leaves it unmet. */
+	SCOPE_SOME_RUN, /* Any evidence meets it, in any run of the command. */
+	SCOPE_NONE,     /* Nothing needs it. A miss is only a condition. */
+};
+
+struct obligation_row {
+	enum obligation_scope scope;
+	bool required;           /* It is required without `run.strict`. */
+	unsigned search_runs;    /* If not 0, fuzzing requires it once this many runs have tried. */
+	bool needs_all_shards;   /* That does not apply to one shard of a search. */
+	bool voids_search;       /* --findings-exit does not hide it. */
+	bool reports_each_miss;  /* A miss is a condition even if another run meets it. */
+	const char *condition;   /* The ID of the condition that a miss causes. */
+	const char *noun, *rest; /* Its text: "2 NOUNs REST". */
+	const char *reason;      /* The reason ID, with * for the subject. NULL: `condition`. */
+	const char *advice;      /* A sentence without its full stop, or NULL. */
+};
+
+extern const struct obligation_row obligation_rows[OBLIGATION_KINDS];
+extern const char *const obligation_names[OBLIGATION_KINDS + 1]; /* It ends with NULL. */
+
+enum { OBLIGATION_SUBJECT_MAX = 44, OBLIGATIONS_MAX = 224, OBLIGATION_TEXT_MAX = 512 };
+
+struct obligation {
+	uint32_t kind;                        /* enum obligation_kind */
+	char subject[OBLIGATION_SUBJECT_MAX]; /* Such as an operation type. It may be empty. */
+	uint64_t met, missed;                 /* The evidence, such as keys read and not read. */
+	uint64_t runs; /* The runs with a miss, or all that noted it if misses are not reported. */
+	uint64_t strict, waived; /* Those of them with `run.strict`, and with a waiver. */
+};
+
+/* It starts zeroed, and holds no pointers. */
+struct obligations {
+	bool strict;     /* Of one run: `run.strict`. */
+	uint64_t waived; /* Of one run: `run.waive`, a set of kinds. */
+	/* Of one run: the first explained miss that makes it inconclusive, if the text is set. */
+	struct obligation explained;
+	char explanation[OBLIGATION_TEXT_MAX];
+	unsigned count;
+	struct obligation list[OBLIGATIONS_MAX];
+};
+
+/* The runs from which a list has its evidence. */
+enum obligation_extent {
+	EXTENT_RUN,    /* One run, which others may follow. */
+	EXTENT_SEEDS,  /* All runs of a scenario or a sweep. */
+	EXTENT_SHARD,  /* One of several shards of a fuzzing search. */
+	EXTENT_SEARCH, /* A whole fuzzing search. */
+};
+
+enum obligation_status {
+	OBLIGATION_MET,
+	OBLIGATION_WAIVED,       /* It is unmet, and `run.waive` names it. */
+	OBLIGATION_UNMET,        /* It is a condition of the pass. */
+	OBLIGATION_INCONCLUSIVE, /* It is unmet and required, so there is no pass. */
+};
+
+/* Adds evidence to the list of one run. `subject` may be "". For an obligation of SCOPE_SOME_RUN,
+ * zero counts record that it exists. */
+void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,
+		      uint64_t met, uint64_t missed);
+/* Notes one miss, with a sentence that becomes the reason if this makes the run inconclusive. */
+void obligations_miss(struct obligations *run, enum obligation_kind kind, const char *subject,
+		      const char *format, ...) printf_like(4, 5);
+/* Returns the entry, and adds it with zero counts if it is new. In a full list, the new subjects of
+ * a kind share one entry. The pointer is valid until the next call. */
+struct obligation *obligations_entry(struct obligations *obligations, enum obligation_kind kind,
+				     const char *subject);
+void obligations_add(struct obligations *sum, const struct obligations *more);
+
+enum obligation_status obligation_status(const struct obligation *obligation,
+					 enum obligation_extent extent);
+/* Returns the next entry after `previous` (NULL: the first) that makes this extent inconclusive, or
+ * NULL. For a sum, it skips those that have made their own run inconclusive. */
+const struct obligation *obligations_failed(const struct obligations *obligations,
+					    enum obligation_extent extent,
+					    const struct obligation *previous);
+/* Returns whether the entry is a condition of a pass. */
+bool obligation_is_condition(const struct obligation *obligation);
+/* Returns whether a condition of this kind counts misses, and not subjects without evidence. */
+bool obligation_counts_misses(enum obligation_kind kind);
+
+/* ---- Text, in obligation_text.c -------------------------------------------------------------- */
+
+/* Returns "met", "waived", "unmet" or "inconclusive". */
+const char *obligation_status_name(enum obligation_status status);
+/* These write the stable reason ID of an unmet obligation, and a sentence about it. */
+void obligation_reason_id(const struct obligation *obligation, char *id, size_t size);
+void obligation_reason(const struct obligation *obligation, char *reason, size_t size);
+/* Writes the conditions to an empty text as one sentence, or nothing if there is none. Unless
+ * `verbose` is set, it omits a long list of subjects. */
+void obligations_describe_conditions(const struct obligations *obligations, bool verbose,
+				     struct text *text);
+/* Prints an indented list of the obligations, each with its status and its evidence. */
+void obligations_print(FILE *out, const struct obligations *obligations,
+		       enum obligation_extent extent);
+
+#endif

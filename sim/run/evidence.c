@@ -1,0 +1,287 @@
+/*
+ * Derives obligations from what the scenario lists, and notes the evidence that the run has for
+ * them. The phases after the heal note their own.
+ */
+#include "sim/check/invariants/monitors.h"
+#include "sim/check/ledger.h"
+#include "sim/external/commands.h"
+#include "sim/faults/commands.h"
+#include "sim/run/context.h"
+#include "sim/sampler/sampler.h"
+#include "sim/workload/history.h"
+
+/* Notes an obligation that some run must meet. A violation ends a run early, so such a run does not
+ * show that evidence is missing. */
+static void note(struct theatre *theatre, enum obligation_kind kind, const char *subject,
+		 uint64_t met)
+{
+	assert(obligation_rows[kind].scope == SCOPE_SOME_RUN);
+	if (met || !theatre->result->check.violated)
+		obligations_note(&theatre->result->obligations, kind, subject, met, !met);
+}
+
+/* ---- Commands -------------------------------------------------------------------------------- */
+
+/* The clients wait for the preparation. If that outlasts the faults, only probes are checked. */
+static void note_late_clients(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	const struct app_operation *operations = asked_group(theatre->scenario)->app->operations;
+	bool is_early = false;
+
+	for (size_t i = 0; !is_early && i < history_count(world); i++)
+		is_early = history_at(world, i)->type == HISTORY_INVOKE &&
+			   history_at(world, i)->time < theatre->result->healed;
+	for (unsigned i = 0; operations[i].name; i++)
+		if (theatre->scenario->workload.weight[i])
+			note(theatre, OBLIGATION_EARLY_SUCCESS, operations[i].name, is_early);
+}
+
+/* A final check does not start if no node matches its target. */
+static void note_required_commands(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	bool prepares = false;
+
+	for (group_id group = 0; group < scenario->group_count; group++) {
+		const struct command_table *table = external_commands(
+			scenario->groups[group].protocol);
+
+		for (unsigned i = 0; table && i < table->count; i++) {
+			const struct named_command *command = &table->list[i];
+
+			prepares |= command->when == COMMAND_READY;
+			if (command->when == COMMAND_SETTLED)
+				obligations_note(&theatre->result->obligations,
+						 OBLIGATION_COMMAND_SUCCEEDS, command->line.label,
+						 0, 0);
+		}
+	}
+	if (prepares && scenario->workload.clients)
+		note_late_clients(theatre);
+}
+
+static void note_commands(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+
+	if (!theatre->result->check.violated && !theatre->scenario->safety_only)
+		note_required_commands(theatre);
+	for (const struct command_run *run = commands_latest(world); run; run = run->earlier)
+		note(theatre, OBLIGATION_COMMAND_SUCCEEDS, run->line.label,
+		     run->state == RUN_SUCCEEDED);
+	obligations_note(&theatre->result->obligations, OBLIGATION_MEMBERSHIP_KNOWN, "", 0,
+			 membership_abandoned(world));
+}
+
+/* ---- Faults ---------------------------------------------------------------------------------- */
+
+/* `number` counts from 1. A mistake in a trigger would otherwise pass as a run without faults. */
+static void note_nemesis(struct theatre *theatre, unsigned number)
+{
+	const struct nemesis *nemesis = &theatre->scenario->nemeses[number - 1];
+	struct world *world = theatre->world;
+	char subject[OBLIGATION_SUBJECT_MAX];
+	uint64_t fired = 0, effective[FAULT_KINDS] = {0};
+
+	for (unsigned i = 0; i < faults_count(world); i++)
+		if (faults_drawn_by(world, i) == number &&
+		    fault_has_fired(faults_state(world, i))) {
+			fired++;
+			effective[faults_fault(world, i)->kind] += faults_had_effect(world, i);
+		}
+	snprintf(subject, sizeof(subject), "nemesis %u", number);
+	if (nemesis->after.kind != TRIGGER_NONE) {
+		note(theatre, OBLIGATION_TRIGGER_FIRES, subject, fired);
+		if (!fired)
+			return;
+	}
+	bool lists_kinds = false;
+
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
+		if (!nemesis->weight[kind])
+			continue;
+		lists_kinds = true;
+		snprintf(subject, sizeof(subject), "%s of nemesis %u", fault_name(kind), number);
+		note(theatre, OBLIGATION_FAULT_EFFECT, subject, effective[kind]);
+	}
+	if (!lists_kinds)
+		note(theatre, OBLIGATION_FAULT_EFFECT, subject, fired);
+}
+
+static void note_unfired_fault(struct theatre *theatre, unsigned index)
+{
+	const struct fault *fault = faults_fault(theatre->world, index);
+	char time[TIME_TEXT_MAX], text[FAULT_TEXT_MAX];
+
+	faults_describe(theatre->world, index, text);
+	obligations_miss(
+		&theatre->result->obligations, OBLIGATION_FAULT_FIRES, fault_name(fault->kind),
+		fault->cue.nth ? "%u scheduled fault(s) never fired: %s, counted from %s%s"
+			       : "%u scheduled fault(s) never fired: %s at %s matched no target%s",
+		theatre->result->faults_never_fired, text, time_text(fault->at, time),
+		fault->kind == FAULT_ROT && theatre->setup.external
+			? ", or no file has the selected byte"
+			: "");
+}
+
+/* The earliest fault comes first, because it gives the run its reason ID. */
+static void note_unfired_faults(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	unsigned count = faults_count(world), first = count;
+
+	for (unsigned i = 0; i < count; i++)
+		if (faults_state(world, i)->state == FAULT_NEVER_FIRED &&
+		    (first == count || faults_fault(world, i)->at < faults_fault(world, first)->at))
+			first = i;
+	for (unsigned i = 0; first < count && i < count; i++)
+		if (faults_state(world, (first + i) % count)->state == FAULT_NEVER_FIRED)
+			note_unfired_fault(theatre, (first + i) % count);
+}
+
+static void note_fired_fault(struct theatre *theatre, unsigned index)
+{
+	struct obligations *obligations = &theatre->result->obligations;
+	struct world *world = theatre->world;
+	const char *name = fault_name(faults_fault(world, index)->kind);
+	bool had_effect = faults_had_effect(world, index);
+	char subject[OBLIGATION_SUBJECT_MAX];
+
+	if (!had_effect && !theatre->result->check.violated)
+		obligations_note(obligations, OBLIGATION_ANY_FAULT_EFFECT, name, 0, 1);
+	if (index >= theatre->scenario->fault_count)
+		return;
+	obligations_note(obligations, OBLIGATION_FAULT_FIRES, name, 1, 0);
+	snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
+	note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
+}
+
+static void note_faults(struct theatre *theatre)
+{
+	if (!theatre->sample || sample_keeps_nemeses(theatre->sample))
+		for (unsigned number = 1; number <= theatre->scenario->nemesis_count; number++)
+			note_nemesis(theatre, number);
+	note_unfired_faults(theatre);
+	for (unsigned i = 0; i < faults_count(theatre->world); i++)
+		if (fault_has_fired(faults_state(theatre->world, i)))
+			note_fired_fault(theatre, i);
+}
+
+/* ---- Overrides, steps and the first leader --------------------------------------------------- */
+
+static void note_script(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	struct obligations *obligations = &theatre->result->obligations;
+	bool is_whole = !theatre->result->cut_short && !theatre->result->check.violated;
+
+	for (unsigned i = 0; i < scenario->override_count; i++)
+		if (scenario->overrides[i].spoke)
+			obligations_note(obligations, OBLIGATION_OVERRIDE_MATCHES, "", 1, 0);
+		else if (is_whole)
+			obligations_miss(obligations, OBLIGATION_OVERRIDE_MATCHES, "",
+					 "override %u matched no event in the run", i + 1);
+	if (theatre->failed_step)
+		obligations_miss(obligations, OBLIGATION_STEP_TAKEN, "",
+				 "step %u is impossible in this run", theatre->failed_step);
+	else if (is_whole)
+		obligations_note(obligations, OBLIGATION_STEP_TAKEN, "", scenario->step_count, 0);
+}
+
+/* Faults, steps and the fuzzer's sampled timeouts are meant to change the election. */
+void run_note_election(struct theatre *theatre, process_id leader)
+{
+	struct obligations *obligations = &theatre->result->obligations;
+	group_id group = world_process(theatre->world, leader)->group;
+	unsigned preferred = theatre->setup.groups[group].leader;
+	bool first = !(theatre->elected_groups >> group & 1);
+
+	theatre->elected_groups |= (uint64_t)1 << group;
+	if (!first || !preferred || theatre->sample || theatre->stepped)
+		return;
+	for (unsigned i = 0; i < faults_count(theatre->world); i++)
+		if (fault_has_fired(faults_state(theatre->world, i)))
+			return;
+	if (preferred == leader + 1u)
+		obligations_note(obligations, OBLIGATION_LEADER_ELECTED, "", 1, 0);
+	else
+		obligations_miss(obligations, OBLIGATION_LEADER_ELECTED, "",
+				 "cluster.leader is n%u, but n%u won the first election; widen the "
+				 "range of the election timeout, or remove the key",
+				 preferred, leader + 1u);
+}
+
+/* ---- Checkers -------------------------------------------------------------------------------- */
+
+static void note_invariants(struct theatre *theatre)
+{
+	const struct check_result *check = &theatre->result->check;
+	struct checker_set invariants = custom_monitors_checkers(theatre->world);
+	bool is_faster = theatre->sample && sample_speeds_up_network(theatre->sample);
+
+	for (unsigned i = JUDGES_BUILTIN; i < judge_count; i++) {
+		if (checker_set_has(invariants, i) && !judges[i].sometimes)
+			note(theatre, OBLIGATION_INVARIANT_ASSERTED, judges[i].name,
+			     check->checks[i]);
+		if (judges[i].part_of == PART_OF_LIVE && check->verdict[i] == HOLDS)
+			note(theatre, OBLIGATION_STATED_NETWORK, judges[i].name, !is_faster);
+	}
+}
+
+/* One sampled run need not exercise the properties that the scenario expects, but the search must.
+ * Outside a search, each run is compared with the expectations. */
+static void note_properties(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	const uint64_t *checks = theatre->result->check.checks;
+	enum judge checker = run_history_checker(theatre);
+	bool compared = checks[checker];
+
+	for (unsigned i = 0; checker == JUDGE_CONVERGENCE && i < judge_count; i++)
+		compared |= judges[i].eventual && checks[i];
+	if (scenario->workload.clients &&
+	    (expects(scenario, EXPECT_LINEARIZABLE) || expects(scenario, EXPECT_CONSISTENT)))
+		note(theatre, OBLIGATION_CONSISTENCY_CHECKED, "", compared);
+	if (expects(scenario, EXPECT_LIVE) && !theatre->skips_liveness)
+		note(theatre, OBLIGATION_LIVENESS_CHECKED, "",
+		     checks[JUDGE_LIVENESS] || checks[JUDGE_USEFULNESS]);
+}
+
+/* Notes what the run excused or shortened, or that it did neither. */
+static void note_excuses(struct theatre *theatre)
+{
+	struct run_result *result = theatre->result;
+	const struct counters *counters = &theatre->world->counters;
+
+	obligations_note(&result->obligations, OBLIGATION_NO_EXIT, "", !counters->exits,
+			 counters->exits);
+	obligations_note(&result->obligations, OBLIGATION_DELAYS_KEPT, "", !counters->shortened,
+			 counters->shortened);
+	obligations_note(&result->obligations, OBLIGATION_FULL_WAIT, "",
+			 theatre->measured && !result->interrupted && !result->ended_on_recovery,
+			 result->ended_on_recovery);
+}
+
+void run_begin_evidence(struct theatre *theatre, const struct scenario *scenario)
+{
+	struct obligations *obligations = &theatre->result->obligations;
+
+	assert(!obligations->count);
+	theatre->skips_liveness = scenario->safety_only || scenario->end_on_recovery;
+	obligations->strict = scenario->strict;
+	obligations->waived = scenario->waived;
+	if (!scenario->strict && (theatre->skips_liveness || !expects(scenario, EXPECT_LIVE)))
+		obligations->waived |= (uint64_t)1 << OBLIGATION_FULL_WAIT;
+}
+
+void run_note_evidence(struct theatre *theatre)
+{
+	if (theatre->sample)
+		note_properties(theatre);
+	note_excuses(theatre);
+	note_invariants(theatre);
+	note_commands(theatre);
+	note_faults(theatre);
+	note_script(theatre);
+}
