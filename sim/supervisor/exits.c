@@ -39,7 +39,7 @@ static bool is_recent(const struct supervised_node *node, int64_t time)
  * is a disk error. */
 static bool has_recent_fault(const struct node_program *program)
 {
-	const struct memory_fault *fault = &program->node->machine->last_fault;
+	const struct memory_fault *fault = &program->fault;
 
 	if (fault->signal == SIGBUS && fault->time == program->disk_errors.latest_sigbus &&
 	    fault->time < fault->ended_at)
@@ -50,8 +50,7 @@ static bool has_recent_fault(const struct node_program *program)
 /* Whether the program seems to have recovered from that fault. */
 static bool has_recovered(const struct node_program *program)
 {
-	const struct machine *machine = program->node->machine;
-	const struct memory_fault *fault = &machine->last_fault;
+	const struct memory_fault *fault = &program->fault;
 	const struct files_errors *errors = &program->disk_errors;
 	bool in_error_path = errors->first <= fault->time &&
 			     is_recent(program->node, errors->first);
@@ -60,7 +59,7 @@ static bool has_recovered(const struct node_program *program)
 
 	if (!fault->left_handler || is_unlogged_panic)
 		return false;
-	return machine->ended_responded_at > fault->time ||
+	return program->responded_at > fault->time ||
 	       (errors->latest > fault->time && !in_error_path);
 }
 
@@ -72,8 +71,8 @@ static bool is_silent_abort(const struct node_program *program)
 	       !crash_log_explains(&program->log, program->node->now);
 }
 
-/* Returns a call that has just failed for the first time in this run, or NULL. */
-static const struct unsupported_call *recent_unsupported(const struct supervised_node *node)
+/* Returns a call that has just failed for the first time in this run, or one without a name. */
+static struct unsupported_call recent_unsupported(const struct supervised_node *node)
 {
 	const struct unsupported_call *call, *latest = NULL;
 
@@ -82,7 +81,7 @@ static const struct unsupported_call *recent_unsupported(const struct supervised
 		    node->machine->calls - call->calls <= CALLS_TO_GIVE_UP &&
 		    is_recent(node, call->time))
 			latest = call;
-	return latest;
+	return latest ? *latest : (struct unsupported_call){0};
 }
 
 struct exit_cause exits_find_cause(const struct node_program *program)
@@ -101,7 +100,7 @@ struct exit_cause exits_find_cause(const struct node_program *program)
 	if (error_at)
 		cause.disk_error_age = machine_now(node->machine) - error_at;
 	if (faulted && !has_recovered(program))
-		cause.fault_signal = node->machine->last_fault.signal;
+		cause.fault_signal = program->fault.signal;
 	else if (delays_subtract(node, node->clock_origin + program->log.memory_error_at,
 				 node->clock_origin + node->now) <= longest_shutdown(node))
 		cause.memory_error = program->log.memory_error;
@@ -110,7 +109,7 @@ struct exit_cause exits_find_cause(const struct node_program *program)
 	cause.deliberate = WIFEXITED(program->status) && program->status != ABORT_STATUS &&
 			   !(program->status == PANIC_STATUS && program->log.first_fatal[0]);
 	cause.excused = is_recent(node, error_at) &&
-			delays_subtract(node, error_at, node->machine->ended_responded_at) <=
+			delays_subtract(node, error_at, program->responded_at) <=
 				grace_period(node);
 	if (!cause.excused)
 		cause.unsupported = recent_unsupported(node);

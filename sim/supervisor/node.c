@@ -30,6 +30,8 @@
 
 /* A machine's clock runs ahead of the simulator's by at most this many nanoseconds. */
 enum { SLICE = 500000 };
+/* A busy machine reports the crash of a child after this many nanoseconds. */
+enum { CHILD_REPORT_DELAY = 10 * SLICE };
 /* The range of a machine's uptime when its programs start: at first, and after a power cut. */
 enum { UPTIME_MIN_S = 10, FIRST_UPTIME_MAX_S = 10 * 24 * 3600, REBOOT_UPTIME_MAX_S = 120 };
 /* The uptime at time 0 if all nodes share one clock. */
@@ -236,6 +238,7 @@ static void power_off(struct supervised_node *node)
 void node_process_crash(struct supervised_node *node)
 {
 	assert(node->machine);
+	descendants_report(node);
 	kill_processes(node);
 	net_close_sockets(node->machine);
 	files_process_crash(node->files);
@@ -246,6 +249,7 @@ void node_power_cut(struct supervised_node *node, bool keeps_unsynced, uint64_t 
 {
 	struct text losses = {0};
 
+	descendants_report(node);
 	power_off(node);
 	if (keeps_unsynced)
 		files_process_crash(node->files);
@@ -415,11 +419,20 @@ static void describe_cause(const struct exit_cause *cause, int status, char *tex
 			 cause->disk_error_age / MILLISECOND);
 }
 
-static void report_end(const struct node_program *program, const char *end,
-		       const char *circumstances)
+void node_report_end(const struct node_program *program, const char *end,
+		     const struct exit_cause *cause)
 {
 	struct text sentence = {0}, finding = {0};
+	char circumstances[NODE_CAUSE_MAX];
 
+	if (cause->unsupported.name) {
+		effect_with_text("inconclusive", "unsupported-call",
+				 "ran %s, which %s right after %s used the unsupported call %s",
+				 program->name, end, cause->unsupported.program,
+				 cause->unsupported.name);
+		return;
+	}
+	describe_cause(cause, program->status, circumstances, sizeof(circumstances));
 	if (program->labelled && program->status == 0)
 		effect_with_text("warn", NULL,
 				 "%s of server.processes has ended, which counts as a crash; a "
@@ -451,10 +464,8 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 {
 	char end[64];
 	struct exit_cause cause = exits_find_cause(program);
-	char circumstances[NODE_CAUSE_MAX];
 
 	programs_describe_end(program->status, end, sizeof(end));
-	describe_cause(&cause, program->status, circumstances, sizeof(circumstances));
 	if (!node->installed && program->status == 0)
 		return start_next(node);
 	recorder_ended(program, "exit", end);
@@ -486,13 +497,8 @@ static bool handle_end(struct supervised_node *node, const struct node_program *
 					 program->name, cause.doubt);
 		node_process_crash(node);
 		effect_with_text("exit", NULL, "%s %s after a disk error", program->name, end);
-	} else if (cause.unsupported) {
-		effect_with_text("inconclusive", "unsupported-call",
-				 "ran %s, which %s right after %s used the unsupported call %s",
-				 program->name, end, cause.unsupported->program,
-				 cause.unsupported->name);
 	} else {
-		report_end(program, end, circumstances);
+		node_report_end(program, end, &cause);
 	}
 	return false;
 }
@@ -553,6 +559,12 @@ static void run(struct supervised_node *node)
 		if (!check_programs(node))
 			return;
 	}
+	/* A start script ends with its child before the machine idles, and is then reported
+	 * instead. */
+	if ((deadline > machine_now(machine) ||
+	     machine_now(machine) - node->crashed_child.program.ended_at > CHILD_REPORT_DELAY) &&
+	    descendants_report(node))
+		return;
 	check_port(node);
 	log_follow_leader(node);
 	log_check_leader_pattern(node);
@@ -664,6 +676,7 @@ static void power_on(struct supervised_node *node)
 					 .spin_limit_ms = node->host->spin_limit_ms,
 					 .call_log = &node->host->calls,
 					 .host = node});
+	node->machine->on_end = descendants_on_end;
 	machine_skip_ids(node->machine, last_id);
 	net_boot(node->machine, &(struct net_setup){.node = node->number,
 						    .node_count = node->boot.node_count,

@@ -51,12 +51,34 @@ struct node_program {
 	int status;       /* As wait() reports it. */
 	int64_t ended_at; /* On the machine's clock. */
 	struct files_errors disk_errors;
+	/* The latest fault and response of any of its processes that have ended. */
+	struct memory_fault fault;
+	int64_t responded_at;
 	struct process *process;
 	struct crash_log log;
 	/* Receives its output in place of log_line(), unless it is NULL. */
 	void (*output)(void *program, const char *line, size_t size);
 	char missing[NODE_MISSING_MAX]; /* The last file that it did not find: see missing.h. */
 	int64_t missing_at;
+};
+
+struct exit_cause {
+	int fault_signal;         /* Of a memory fault that has ended a process, or 0. */
+	const char *memory_error; /* Names a memory error that the log reports, or is NULL. */
+	/* The time since the program last met an injected disk error, or TIME_NEVER. */
+	int64_t disk_error_age;
+	bool deliberate;   /* The program has exited by itself, without a panic. */
+	bool excused;      /* That error explains the end. */
+	const char *doubt; /* Why an excused end may be a memory fault, or NULL. */
+	bool damaged;      /* The server may stop, because it has met a damaged file. */
+	struct unsupported_call unsupported; /* It explains the end, unless its name is NULL. */
+};
+
+/* A crash that descendants.c has yet to report, if `program.ended` is set. */
+struct crashed_child {
+	struct node_program program;
+	struct exit_cause cause;
+	char name[NODE_CAUSE_MAX];
 };
 
 /* The members of a `boot` event. */
@@ -110,6 +132,7 @@ struct supervised_node {
 	/* These last until a process crash. */
 	struct node_boot boot;
 	struct node_delays delays;
+	struct crashed_child crashed_child;
 	struct clients *clients;
 	struct maelstrom_node *maelstrom; /* NULL unless a program for Maelstrom is running. */
 	struct node_program programs[NODE_PROGRAMS_MAX], client_program;
@@ -146,6 +169,9 @@ void node_process_crash(struct supervised_node *node);
 void node_power_cut(struct supervised_node *node, bool keeps_unsynced, uint64_t seed);
 /* Returns the words with which `programs[index]` would start now, as a new array. */
 json_t *node_server_command(const struct supervised_node *node, unsigned index);
+/* Reports an end without an excuse. `end` is from programs_describe_end(). */
+void node_report_end(const struct node_program *program, const char *end,
+		     const struct exit_cause *cause);
 /* Ends the node's part in the run, and zeroes it again. */
 void node_end(struct supervised_node *node);
 
@@ -168,19 +194,18 @@ int64_t delays_subtract(const struct supervised_node *node, int64_t from, int64_
 
 /* exits.c */
 
-struct exit_cause {
-	int fault_signal;         /* Of a memory fault that has ended a process, or 0. */
-	const char *memory_error; /* Names a memory error that the log reports, or is NULL. */
-	/* The time since the program last met an injected disk error, or TIME_NEVER. */
-	int64_t disk_error_age;
-	bool deliberate;   /* The program has exited by itself, without a panic. */
-	bool excused;      /* That error explains the end. */
-	const char *doubt; /* Why an excused end may be a memory fault, or NULL. */
-	bool damaged;      /* The server may stop, because it has met a damaged file. */
-	const struct unsupported_call *unsupported; /* It explains the end, or is NULL. */
-};
 /* Call it when the program has ended, before the machine runs again. */
 struct exit_cause exits_find_cause(const struct node_program *program);
+
+/* descendants.c */
+
+/* Returns the server program to which a process belongs. Set-up commands, clients and an operator's
+ * commands belong to none. */
+struct node_program *descendants_owner(const struct process *process);
+/* For `on_end` of struct machine. */
+void descendants_on_end(const struct process *process, const struct process_ending *ending);
+/* Reports the node's `crashed_child`. Returns false if there is none. */
+bool descendants_report(struct supervised_node *node);
 
 /* programs.c */
 

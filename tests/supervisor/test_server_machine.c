@@ -255,6 +255,41 @@ static void an_unsupported_call_is_named_and_not_blamed(void)
 	shell_end();
 }
 
+static void the_crash_of_a_child_counts(void)
+{
+	static const struct {
+		const char *script, *rest;
+		int status;
+	} cases[] = {
+		{"$0 fault", "", 1},
+		{"($0 100 in-child fault &)", "", 1},
+		{"$0 double-free 2>log", "", 1},
+		{"$0 disk-error fault-abort", FULL_DISK, 1},
+		{"(echo AssertionError >&2; exit 1)", "", 1},
+		{"bash -c 'echo panic: nil >&2; exit 2'", "", 1},
+		{"env 'thread main panicked at a.rs' 2>&1 | cat >log", "", 1},
+		{"$0 fault", "  allow_child_crashes: true", 0},
+		{"sleep 1; sh -c 'date >f || kill -ABRT $$'", FULL_DISK, 0},
+		{"$0 fault-jump 500 exit; (echo FATAL: no client; exit 1)", "", 0},
+		{"(echo panic: nil; sleep 2; exit 1); echo panic: nil; (exit 1)", "", 0},
+		{"for s in SEGV ABRT KILL; do $0 & sleep 0.1; kill -$s $!; done", "", 0},
+		{"true", "faults: [{at: 1s, run: n1, command: ./machine in-child fault}]", 0},
+	};
+	char command[200];
+
+	REQUIRE("supervisor");
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(command, sizeof(command), "[sh, -c, \"%s; sleep 99\", '{{cwd}}/machine']",
+			 cases[i].script);
+		EQUAL(run(command, cases[i].rest), cases[i].status);
+		EQUAL(strstr(shell_out(), "a child process") != NULL, cases[i].status);
+		if (test_level() >= LEVEL_FULL)
+			EQUAL(shell("ORDEAL_SUPERVISOR=ptrace " RUN), cases[i].status);
+	}
+	shell_end();
+}
+
 static void too_many_threads_are_inconclusive(void)
 {
 	REQUIRE("supervisor");
@@ -400,4 +435,5 @@ CU_TestInfo server_machine_tests[] = {
 	{"instruction lengths match objdump", lengths_match_objdump},
 	{"instruction lengths in four libraries match objdump",
 	 lengths_of_vector_code_match_objdump},
+	{"the crash of a child counts", the_crash_of_a_child_counts},
 	CU_TEST_INFO_NULL};

@@ -254,6 +254,9 @@ const struct key server_schema[] = {
 		"Whether `bind` without `SO_REUSEADDR` fails while a closed connection uses the port, "
 		"as on Linux. Otherwise it only causes a warning. In fuzzing, the default is true.",
 		NULL, 0},
+	{IN_SERVER, "allow_child_crashes", TYPE_FLAG, IN_JSON, ANY, "false",
+		"Whether a process that the server has started may die of a memory fault, a failed "
+		"assertion or a panic. Otherwise that is a violation.", NULL, 0},
 	{IN_SERVER, "survives", TYPE_SERVER_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The server's fault model. Fuzzing and nemeses inject no other faults.",
 		NULL, IN_SERVER_SURVIVES},

@@ -81,8 +81,6 @@ static void orphan_children(struct process *process)
 
 void process_end(struct process *process, int status)
 {
-	if (process->responded_at > process->machine->ended_responded_at)
-		process->machine->ended_responded_at = process->responded_at;
 	fault_note_end(process, status);
 	process_dismantle(process, status);
 	orphan_children(process);

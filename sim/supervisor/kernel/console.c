@@ -139,6 +139,11 @@ struct file *console_at_end(struct machine *machine)
 	return file;
 }
 
+bool file_is_console(const struct file *file)
+{
+	return file->operations == &console_operations;
+}
+
 uint64_t console_empty_polls(const struct file *file)
 {
 	assert(file->operations == &console_operations);

@@ -15,6 +15,8 @@
 /* The offset of the instruction pointer in a `ucontext_t`, and the most stack that a handler uses.
  */
 enum { FRAME_INSTRUCTION_OFFSET = 168, HANDLER_STACK_MAX = 1 << 20 };
+/* Output is recent for this long. The writes of one report have no longer gaps than that. */
+enum { OUTPUT_RECENT_NS = 1000000000, OUTPUT_GAP_NS = 10000000, OUTPUT_BYTES_MAX = 1 << 20 };
 
 static bool is_memory_fault(int signal)
 {
@@ -56,6 +58,30 @@ void fault_observe_call(struct task *task)
 	}
 }
 
+/* A process has survived its output if it has since responded to a client. */
+static void forget_old_output(struct process *process)
+{
+	struct process_state *state = process->state;
+	const int64_t now = machine_now(process->machine);
+
+	if (!state->last_output.size || state->last_output.size > OUTPUT_BYTES_MAX ||
+	    (now - state->output_until > OUTPUT_GAP_NS &&
+	     (now - state->output_from > OUTPUT_RECENT_NS ||
+	      process->responded_at > state->output_until))) {
+		state->last_output.size = 0;
+		state->output_from = now;
+	}
+}
+
+struct text *fault_output_buffer(struct process *process)
+{
+	if (process->state->ended) /* The host has started it, and reads its console. */
+		return NULL;
+	forget_old_output(process);
+	process->state->output_until = machine_now(process->machine);
+	return &process->state->last_output;
+}
+
 void fault_note_end(struct process *process, int status)
 {
 	const struct handled_fault *fault = &process->state->fault;
@@ -72,6 +98,17 @@ void fault_note_end(struct process *process, int status)
 		ended.time = fault->time;
 		ended.left_handler = !fault->thread;
 	}
-	if (ended.signal)
-		machine->last_fault = ended;
+	forget_old_output(process);
+	const uint64_t sent = process->state->foreign_signals;
+	const struct text *output = &process->state->last_output;
+	const struct process_ending ending = {
+		.status = status,
+		.fault = ended,
+		.killed = WIFSIGNALED(status) && sent & signal_bit(WTERMSIG(status)),
+		.told_to_end = sent &
+			       (signal_bit(SIGTERM) | signal_bit(SIGQUIT) | signal_bit(SIGABRT)),
+		.last_output = output->size ? output->bytes : ""};
+
+	if (machine->on_end)
+		machine->on_end(process, &ending);
 }

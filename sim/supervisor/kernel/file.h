@@ -22,6 +22,7 @@ struct io {
 	size_t done;    /* Bytes transferred so far. It may be changed, to skip or repeat bytes. */
 	int64_t offset; /* For pread() and pwrite(); otherwise -1. */
 	char *local;    /* If not NULL, the one buffer is here, in the supervisor. */
+	struct text *copy; /* If not NULL, the transferred bytes are appended to it. */
 	size_t count;
 	struct io_segment {
 		uint64_t address, size;

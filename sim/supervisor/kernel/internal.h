@@ -138,6 +138,9 @@ struct process_state {
 	struct signal_queue pending;
 	int fatal_signal; /* If not 0, the process ends before any thread continues. */
 	struct handled_fault fault;
+	uint64_t foreign_signals; /* All that other processes have sent to it. */
+	struct text last_output;  /* See struct process_ending. */
+	int64_t output_from, output_until;
 	bool stopped;
 	int unreported; /* The wait status of a stop or continuation, or 0. */
 
@@ -311,6 +314,7 @@ void descriptors_close(struct process *process, bool only_close_on_exec);
 
 /* console.c. Returns a console that behaves like /dev/null. */
 struct file *console_at_end(struct machine *machine);
+bool file_is_console(const struct file *file);
 
 /* signal.c. `task` is NULL for a signal to the whole process. Returns 0 or -EAGAIN. */
 long signal_send(struct process *process, struct task *task, const siginfo_t *info);
@@ -334,7 +338,9 @@ enum { FRAME_MASK_OFFSET = 296 };
 void fault_enter_handler(struct task *task, int signal, uint64_t instruction);
 /* Call it for each call of the thread that the process's `fault` names. */
 void fault_observe_call(struct task *task);
-/* Sets the machine's `last_fault`, if one applies, before the process ends with this status. */
+/* Returns the buffer to which a write to stderr or a console is also appended, or NULL. */
+struct text *fault_output_buffer(struct process *process);
+/* Calls the machine's `on_end` before the process ends with this status. */
 void fault_note_end(struct process *process, int status);
 
 /* futex.c. Releases the thread's robust futexes and, if asked, clears its ID for pthread_join(). */

@@ -32,6 +32,8 @@ static long operate(struct file *file, struct io *io, bool writes)
 	if (!operation)
 		return -EINVAL;
 	io->done = io->task->call.progress[0] < io->size ? io->task->call.progress[0] : io->size;
+	if (writes && (io->task->call.arguments[0] == STDERR_FILENO || file_is_console(file)))
+		io->copy = fault_output_buffer(io->task->process);
 	result = operation(file, io);
 	io->task->call.progress[0] = result == CALL_BLOCKED ? io->done : 0;
 	return result;

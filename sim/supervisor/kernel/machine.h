@@ -51,6 +51,15 @@ struct memory_fault {
 	bool left_handler; /* The process ran on after its handler, so it may have recovered. */
 };
 
+/* The circumstances in which a process ends. */
+struct process_ending {
+	int status;                /* As wait() reports it. */
+	struct memory_fault fault; /* Its signal is 0 if there was none. */
+	bool killed;               /* Another process has sent the fatal signal. */
+	bool told_to_end;          /* Another process has sent SIGTERM, SIGQUIT or SIGABRT. */
+	const char *last_output;   /* A forked process's recent writes to stderr or a console. */
+};
+
 struct machine {
 	struct machine_config config;
 	void *extension[KERNEL_EXTENSIONS_MAX]; /* See kernel_extend(). */
@@ -60,14 +69,14 @@ struct machine {
 	/* NULL, or why the machine cannot go on, such as a spin loop with its address and mapping.
 	 * No thread runs after that, and the run is inconclusive. */
 	char *failure;
-	struct memory_fault last_fault; /* Its signal is 0 if there was none. */
-	int64_t ended_responded_at;     /* The latest `responded_at` of a process that has ended. */
-	bool throttled;                 /* The machine was slowed although it made progress. */
+	bool throttled; /* The machine was slowed although it made progress. */
 	/* The host may set these two. The observer is called before the first attempt of each call,
 	 * and after its last. While `halted` is set, machine_run() runs nothing. If the observer
 	 * sets it before a call, that call has no effect yet. */
 	void (*observer)(struct task *task, bool finished);
 	bool halted;
+	/* Called before any process ends, except in machine_kill(). The host may set it. */
+	void (*on_end)(const struct process *process, const struct process_ending *ending);
 	struct machine_state *state; /* Private. */
 };
 

@@ -93,6 +93,7 @@ static void io_begin(struct io *io, struct task *task, size_t count)
 	io->size = io->done = 0;
 	io->offset = -1;
 	io->local = NULL;
+	io->copy = NULL;
 	io->count = count;
 }
 
@@ -175,6 +176,8 @@ static long io_copy(struct io *io, bool writes, char *bytes, size_t size)
 		return -EFAULT;
 	if (!io->local)
 		digest_bytes(io->task->machine, bytes, size);
+	if (io->copy)
+		text_append(io->copy, bytes, size);
 	io->done += size;
 	return (long)size;
 }

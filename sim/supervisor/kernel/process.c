@@ -151,6 +151,7 @@ void process_free(struct process *process)
 		link = &(*link)->next;
 	*link = process->next;
 	free(process->state->auxiliary_vector.bytes);
+	free(process->state->last_output.bytes);
 	free(process->state->descriptors);
 	free(process->state->pending.entries);
 	free(process->state);

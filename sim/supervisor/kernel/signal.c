@@ -238,6 +238,8 @@ long signal_send(struct process *process, struct task *task, const siginfo_t *in
 	assert(signal <= SIGNALS);
 	if (process->ended)
 		return 0;
+	if (info->si_code <= SI_USER && info->si_code != SI_TIMER && info->si_pid != process->id)
+		process->state->foreign_signals |= signal_bit(signal);
 	if (signal == SIGCONT)
 		resume(process);
 	else if (signal_bit(signal) & STOPPING)

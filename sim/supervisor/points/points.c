@@ -149,15 +149,6 @@ void points_note_exit(const struct supervised_node *node)
 	}
 }
 
-/* Set-up commands, clients and an operator's commands are no part of the server. */
-static bool is_server(const struct supervised_node *node, const struct process *process)
-{
-	for (unsigned i = 0; i < node->program_count && node->installed; i++)
-		if (process->owner == &node->programs[i])
-			return true;
-	return false;
-}
-
 static void count_call(const struct supervised_node *node, unsigned kind, unsigned path_count)
 {
 	char patterns[2][POINT_PATTERN_BYTES];
@@ -176,7 +167,7 @@ static void observe_call(struct task *task, bool finished)
 	bool counts = points.counts && !finished;
 
 	if (kind == FILE_OPERATIONS || !(counts || points.watched_kinds >> kind & 1) ||
-	    !is_server(node, task->process))
+	    !descendants_owner(task->process))
 		return;
 	unsigned path_count = file_operation_paths(task, finished, points.paths);
 

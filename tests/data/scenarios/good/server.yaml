@@ -41,6 +41,7 @@ server:
   file_system: posix
   split_reads: false
   time_wait: true
+  allow_child_crashes: true
   exit_within: 1s
   survives:
     restart: true
