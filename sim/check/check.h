@@ -123,6 +123,7 @@ struct check_setup {
 	bool (*goes_on)(void *context, const struct violation *);
 	void *goes_on_context;
 	struct checker_set turned_off; /* Among the checkers with `checks_evidence`. */
+	bool safety_only;              /* Violations of liveness rules are ignored. */
 };
 
 extern const struct observer check_observer;

@@ -299,8 +299,12 @@ static void speak(struct world *world, struct violation *violation, const char *
 	bool outranks = stops && world->stop && judges[judge].part_of != PART_OF_LIVE &&
 			check_only_liveness_violated(world);
 	bool keep = check->violations == 0 || (stops && !check->first_stops) || outranks;
+	bool ignored = setup->safety_only && rule_table[violation->rule_id].is_liveness;
 
-	if (excuse && judges[judge].checks_evidence) {
+	if (ignored || (excuse && judges[judge].checks_evidence)) {
+		check->skipped[judge] =
+			ignored ? "run.safety_only is set"
+				: "a fault outside the fault model invalidated the evidence";
 		checker_set_add(&check->voided, judge);
 		return;
 	}
@@ -470,12 +474,9 @@ static void discount_inapplicable(struct world *world)
 /* A checker whose violation was ignored must not hold. */
 static void discount_voided(struct check *check)
 {
-	for (unsigned i = 0; !checker_set_is_empty(check->voided) && i < judge_count; i++) {
-		if (!checker_set_has(check->voided, i))
-			continue;
-		check->checks[i] = 0;
-		check->skipped[i] = "a fault outside the fault model invalidated the evidence";
-	}
+	for (unsigned i = 0; !checker_set_is_empty(check->voided) && i < judge_count; i++)
+		if (checker_set_has(check->voided, i))
+			check->checks[i] = 0;
 }
 
 void check_result(struct world *world, struct check_result *result)

@@ -6,12 +6,13 @@
 #include <string.h>
 
 const struct rule_info rule_table[RULE_LIMIT] = {
-	{"", JUDGES, ""},
-#define RULE(id, checker, name, description) {name, JUDGE_##checker, description},
+	{"", JUDGES, "", false},
+#define RULE(id, checker, name, description)          {name, JUDGE_##checker, description, false},
+#define LIVENESS_RULE(id, checker, name, description) {name, JUDGE_##checker, description, true},
 #include "sim/check/table.h"
-	{"always", JUDGES, "An assertion of a custom invariant failed."},
-	{"eventually", JUDGES, "A custom invariant did not become true after the heal."},
-	{"sometimes", JUDGES, "No run of the search satisfied a custom invariant."},
+	{"always", JUDGES, "An assertion of a custom invariant failed.", false},
+	{"eventually", JUDGES, "A custom invariant did not become true after the heal.", true},
+	{"sometimes", JUDGES, "No run of the search satisfied a custom invariant.", false},
 };
 
 enum rule_id rule_find(const char *id, size_t size)

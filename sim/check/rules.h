@@ -26,6 +26,7 @@ struct rule_info {
 	const char *id; /* kebab-case; unique among rules and checker names */
 	enum judge checker;
 	const char *description; /* the violation, in one sentence */
+	bool is_liveness;        /* More time could have avoided it. */
 };
 /* The row of RULE_NONE has empty strings, and JUDGES as its checker. */
 extern const struct rule_info rule_table[RULE_LIMIT];
@@ -42,7 +43,8 @@ void check_request(struct world *world, request_id request, nanoseconds invoked)
 /*
  * Reports a violation by `process`, or by the cluster if it is NO_PROCESS. The message consists of
  * the facts passed to check_fact(), followed by `format`, which must be a static string. Stops the
- * run if the rule's checker is in `stop_on`. Does not count a check.
+ * run if the rule's checker is in `stop_on`. Does not count a check. With `safety_only`, it ignores
+ * a liveness rule.
  */
 seldom_called void check_report(struct world *world, enum rule_id rule, process_id process,
 				const char *format, ...) printf_like(4, 5);

@@ -2,18 +2,22 @@
  * The table of checkers. tests/extending.md lists the steps to add one.
  *
  *     CHECKER(ID, name, fields...)           defines JUDGE_ID; see struct judge_kind in check.h
- *     RULE(ID, CHECKER_ID, id, description)  defines RULE_ID; see rules.h
+ *     RULE(ID, CHECKER_ID, id, description)  defines RULE_ID, a safety rule; see rules.h
+ *     LIVENESS_RULE(...)                     is a RULE that `run.safety_only` ignores
  *     MONITOR(variable)                      adds a struct monitor to every run; see monitor.h
  *
  * Results list checkers and rules in this order, so append new rows at the end, even a new rule of
  * an older checker. Released names and rule IDs never change. Monitors receive an event in this
- * order too. To expand the table, define any of the three macros and include this file.
+ * order too. To expand the table, define any of these macros and include this file.
  */
 #ifndef CHECKER
 #define CHECKER(id, ...)
 #endif
 #ifndef RULE
 #define RULE(id, checker, name, description)
+#endif
+#ifndef LIVENESS_RULE
+#define LIVENESS_RULE RULE
 #endif
 #ifndef MONITOR
 #define MONITOR(variable)
@@ -404,7 +408,7 @@ CHECKER(PROGRESS, "progress",
 	.limits = "Not exercised without clients, or if the heal comes before the first window "
 		  "ends. During a membership change, the healthy nodes must be a quorum of every "
 		  "live configuration.")
-RULE(NO_PROGRESS, PROGRESS, "no-progress",
+LIVENESS_RULE(NO_PROGRESS, PROGRESS, "no-progress",
 	"Operations did not succeed although a majority was healthy and connected.")
 
 CHECKER(NOT_DETERMINISTIC, "not-deterministic",
@@ -434,11 +438,11 @@ CHECKER(CONVERGENCE, "convergence",
 		  "`learners`. Without a log, only the nodes that learned a chosen value are "
 		  "compared. The replay and the snapshot round trip need `SAW_COMMIT_ADVANCED`. "
 		  "The nodes of a server are compared with `server.final_reads: every_node`.")
-RULE(MEMBER_UNAVAILABLE, CONVERGENCE, "member-unavailable",
+LIVENESS_RULE(MEMBER_UNAVAILABLE, CONVERGENCE, "member-unavailable",
 	"A member is not running at the end of the run.")
-RULE(APPLIED_INDEXES_DIFFER, CONVERGENCE, "applied-indexes-differ",
+LIVENESS_RULE(APPLIED_INDEXES_DIFFER, CONVERGENCE, "applied-indexes-differ",
 	"Members ended the run at different applied indexes.")
-RULE(FINAL_STATES_DIFFER, CONVERGENCE, "final-states-differ",
+LIVENESS_RULE(FINAL_STATES_DIFFER, CONVERGENCE, "final-states-differ",
 	"Members ended the run in different states.")
 RULE(SNAPSHOT_ROUND_TRIP, CONVERGENCE, "snapshot-round-trip",
 	"Restoring a snapshot did not reproduce the state that it was taken from.")
@@ -470,33 +474,33 @@ CHECKER(LIVENESS, "liveness",
 	.limits = "A refusal or an error counts as a response; `usefulness` checks success. If "
 		  "some node is unavailable after the heal, the last round of requests may go "
 		  "unanswered.")
-RULE(NO_RESPONSE_AFTER_HEAL, LIVENESS, "no-response-after-heal",
+LIVENESS_RULE(NO_RESPONSE_AFTER_HEAL, LIVENESS, "no-response-after-heal",
 	"No operation invoked after the heal got a response.")
-RULE(NO_RESPONSE_WHEN_SETTLED, LIVENESS, "no-response-when-settled",
+LIVENESS_RULE(NO_RESPONSE_WHEN_SETTLED, LIVENESS, "no-response-when-settled",
 	"An operation invoked in the settled cluster got no response.")
-RULE(LEADER_UNSTABLE, LIVENESS, "leader-unstable",
+LIVENESS_RULE(LEADER_UNSTABLE, LIVENESS, "leader-unstable",
 	"Elections continued after the heal.")
-RULE(SETTLES_INTERMITTENTLY, LIVENESS, "settles-intermittently",
+LIVENESS_RULE(SETTLES_INTERMITTENTLY, LIVENESS, "settles-intermittently",
 	"The cluster did not stay settled after the heal.")
-RULE(NO_QUORUM, LIVENESS, "no-quorum",
+LIVENESS_RULE(NO_QUORUM, LIVENESS, "no-quorum",
 	"Too few members can vote after the heal.")
-RULE(MEMBER_DOWN, LIVENESS, "member-down",
+LIVENESS_RULE(MEMBER_DOWN, LIVENESS, "member-down",
 	"A member is not running after the heal.")
-RULE(REPLICA_LAGS, LIVENESS, "replica-lags",
+LIVENESS_RULE(REPLICA_LAGS, LIVENESS, "replica-lags",
 	"A member did not catch up after the heal.")
-RULE(REPLICA_STATE_DIFFERS, LIVENESS, "replica-state-differs",
+LIVENESS_RULE(REPLICA_STATE_DIFFERS, LIVENESS, "replica-state-differs",
 	"Members at the same applied index stayed in different states after the heal.")
-RULE(NO_LEADER, LIVENESS, "no-leader",
+LIVENESS_RULE(NO_LEADER, LIVENESS, "no-leader",
 	"The cluster has no leader after the heal.")
-RULE(LEADER_NOT_VOTER, LIVENESS, "leader-not-voter",
+LIVENESS_RULE(LEADER_NOT_VOTER, LIVENESS, "leader-not-voter",
 	"The leader after the heal is not a healthy voter.")
-RULE(TERMS_DIFFER, LIVENESS, "terms-differ",
+LIVENESS_RULE(TERMS_DIFFER, LIVENESS, "terms-differ",
 	"A member is not in the leader's term after the heal.")
-RULE(TRANSACTION_UNFINISHED, LIVENESS, "transaction-unfinished",
+LIVENESS_RULE(TRANSACTION_UNFINISHED, LIVENESS, "transaction-unfinished",
 	"A coordinator did not finish a transaction after the heal.")
-RULE(TRANSACTION_IN_DOUBT, LIVENESS, "transaction-in-doubt",
+LIVENESS_RULE(TRANSACTION_IN_DOUBT, LIVENESS, "transaction-in-doubt",
 	"A participant stayed in doubt after the heal.")
-RULE(OPERATIONS_PENDING, LIVENESS, "operations-pending",
+LIVENESS_RULE(OPERATIONS_PENDING, LIVENESS, "operations-pending",
 	"Operations stayed pending after the heal.")
 
 CHECKER(USEFULNESS, "usefulness",
@@ -512,7 +516,7 @@ CHECKER(USEFULNESS, "usefulness",
 		  "can reject an operation, such as an append to a full list, it must have "
 		  "accepted one at some time in the run. Not exercised if the heal did not "
 		  "restore the servers of every key.")
-RULE(NEVER_SUCCEEDS, USEFULNESS, "never-succeeds",
+LIVENESS_RULE(NEVER_SUCCEEDS, USEFULNESS, "never-succeeds",
 	"An operation type in the workload succeeded through no server of the settled cluster.")
 
 CHECKER(LINEARIZABILITY, "linearizability",
@@ -698,7 +702,7 @@ RULE(NEVER_BROADCAST, PRIMARY_ORDER, "never-broadcast",
 	"A node delivered a transaction that no primary had broadcast.")
 MONITOR(primary_order_monitor)
 
-RULE(HANDOFF_UNFINISHED, LIVENESS, "handoff-unfinished",
+LIVENESS_RULE(HANDOFF_UNFINISHED, LIVENESS, "handoff-unfinished",
 	"After the heal, a hint was not delivered or a migration did not finish.")
 
 CHECKER(KEY_CONVERGENCE, "key-convergence",
@@ -712,7 +716,7 @@ CHECKER(KEY_CONVERGENCE, "key-convergence",
 	.limits = "Needs `replicas_of` in the protocol that the clients use, directly or "
 		  "through a router. Only the results of "
 		  "a read on the healed replicas are compared, not their versions.")
-RULE(KEY_REPLICAS_DIFFER, KEY_CONVERGENCE, "key-replicas-differ",
+LIVENESS_RULE(KEY_REPLICAS_DIFFER, KEY_CONVERGENCE, "key-replicas-differ",
 	"After the heal, the replicas of a key kept different values.")
 
 CHECKER(WRITTEN_VALUES, "written-values",
@@ -841,7 +845,7 @@ CHECKER(SESSION_CLEANUP, "session-cleanup",
 	.limits = "Not exercised unless a session expires and the protocol has the inspector "
 		  "`open_sessions`. Only the checks after the heal can detect a violation, so "
 		  "live clients must close their sessions when the workload ends.")
-RULE(SESSION_NEVER_ENDS, SESSION_CLEANUP, "session-never-ends",
+LIVENESS_RULE(SESSION_NEVER_ENDS, SESSION_CLEANUP, "session-never-ends",
 	"A session was still open long after the heal.")
 
 CHECKER(EPHEMERAL_KEYS, "ephemeral-keys",
@@ -924,9 +928,9 @@ CHECKER(RESPONSIVENESS, "responsiveness",
 	.limits = "A redirect, a refusal or an error counts as a response. A server may drop a "
 		  "request before the heal, and in the cases that [Single "
 		  "requests](../checkers.md#single-requests) lists.")
-RULE(REQUEST_HELD, RESPONSIVENESS, "request-held",
+LIVENESS_RULE(REQUEST_HELD, RESPONSIVENESS, "request-held",
 	"A request waited in an idle cluster, and succeeded only after the next request.")
-RULE(REQUEST_DROPPED, RESPONSIVENESS, "request-dropped",
+LIVENESS_RULE(REQUEST_DROPPED, RESPONSIVENESS, "request-dropped",
 	"A server that had to respond to a request did not.")
 
 CHECKER(REPLICA_AGREEMENT, "replica-agreement",
@@ -1025,7 +1029,7 @@ CHECKER(BLOCK_REPAIR, "block-repair",
 		  "undiscovered. Without `scrub_interval`, such a fragment need not be rebuilt. Not "
 		  "exercised if the heal leaves a running node cut off, or if the wait would take "
 		  "more events than the run itself and more than 500,000.")
-RULE(BLOCK_NOT_REPAIRED, BLOCK_REPAIR, "block-not-repaired",
+LIVENESS_RULE(BLOCK_NOT_REPAIRED, BLOCK_REPAIR, "block-not-repaired",
 	"A healed cluster did not rebuild a missing fragment.")
 
 CHECKER(LOOKUP_CONTENTS, "lookup-contents",
@@ -1062,7 +1066,7 @@ CHECKER(NON_BLOCKING, "non-blocking",
 		  "Its wait is checked only if crashes of other nodes were the only faults in that "
 		  "time, one of them lasted until its end, and the network loses no messages. Not "
 		  "exercised with `run.delay_after_heal`.")
-RULE(PARTICIPANT_BLOCKED, NON_BLOCKING, "participant-blocked",
+LIVENESS_RULE(PARTICIPANT_BLOCKED, NON_BLOCKING, "participant-blocked",
 	"A participant stayed in doubt although few enough nodes were down.")
 
 RULE(TWO_FAST_VOTES, ONE_VALUE_PER_BALLOT, "two-fast-votes",
@@ -1197,7 +1201,7 @@ RULE(STALE_CANDIDATE_ENDORSED, ELECTION_RESTRICTION, "stale-candidate-endorsed",
 	"A node granted a vote or a pre-vote to a candidate whose log was behind its own.")
 MONITOR(election_restriction_monitor)
 
-RULE(NODE_DOES_NOT_SERVE, USEFULNESS, "node-does-not-serve",
+LIVENESS_RULE(NODE_DOES_NOT_SERVE, USEFULNESS, "node-does-not-serve",
 	"With `run.every_node_serves`, an operation type did not succeed through some server.")
 
 RULE(REVISION_ANOMALY, WORKLOAD_PROPERTY, "revision-anomaly",
@@ -1217,11 +1221,12 @@ RULE(LEASE_OUTLIVED, WORKLOAD_PROPERTY, "lease-outlived",
 RULE(LOCK_ANOMALY, WORKLOAD_PROPERTY, "lock-anomaly",
 	"A fencing token did not increase, or a lock had a holder that had not acquired it.")
 
-RULE(FINAL_CHECK_FAILED, LIVENESS, "final-check-failed",
+LIVENESS_RULE(FINAL_CHECK_FAILED, LIVENESS, "final-check-failed",
 	"A server's command with `when: settled` did not succeed in the settled cluster.")
 
 /* clang-format on */
 
 #undef CHECKER
 #undef RULE
+#undef LIVENESS_RULE
 #undef MONITOR

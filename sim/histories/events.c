@@ -314,6 +314,15 @@ static bool take_client(struct notation *notation, struct event *event)
 	return notation_skip(notation);
 }
 
+static bool take_mark(struct notation *notation, bool *is_set)
+{
+	struct datum mark = {.kind = DATUM_NIL};
+	bool good = notation_read(notation, &mark);
+
+	*is_set = mark.kind == DATUM_TRUE;
+	return good;
+}
+
 /* Skips a field that is not in `member_names`. "Key" and "KEY" are read in place of a missing key.
  */
 static bool take_other(struct events *events, const struct datum *name, struct event *event)
@@ -323,13 +332,13 @@ static bool take_other(struct events *events, const struct datum *name, struct e
 			events->fields.key_case_line = event->line;
 		return notation_read(&events->notation, &event->key);
 	}
-	if (datum_says(name, "final") || datum_says(name, "final?")) {
-		struct datum mark = {.kind = DATUM_NIL};
-		bool good = notation_read(&events->notation, &mark);
-
-		event->final = mark.kind == DATUM_TRUE;
-		return good;
-	}
+	if (datum_says(name, "final") || datum_says(name, "final?"))
+		return take_mark(&events->notation, &event->final);
+	if (events->fields.is_simulated && datum_says(name, "decisive"))
+		return take_mark(&events->notation, &event->decisive);
+	if (events->fields.is_simulated && datum_says(name, "safety_only"))
+		return take_mark(&events->notation, &events->fields.safety_only);
+	event->unseen |= datum_says(name, "unseen");
 	events->fields.is_of_server |= datum_says(name, "server_workload");
 	if (datum_says(name, "maelstrom_workload") || datum_says(name, "server_workload"))
 		return notation_read(&events->notation, &events->fields.maelstrom_workload);

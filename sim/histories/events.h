@@ -37,6 +37,7 @@ struct event {
 	bool nemesis;   /* It is a fault, unless `process_name` turns out to be a client. */
 	bool untrue;    /* `result` is false: a cas that did not find what it expected */
 	bool final;     /* It is marked as a final read. */
+	bool decisive, unseen; /* See struct recorded_call. */
 	bool has_index, has_time, has_value;
 	bool in_seconds; /* the time had a fraction: now it is in billionths */
 	uint16_t client; /* In Ordeal's history.jsonl: N for the client cN. Otherwise 0. */
@@ -65,6 +66,7 @@ struct field_summary {
 	unsigned numbered_operation_line; /* A record's operation 0, 1 or 2 was read as get, put or
 					     append. */
 	bool is_simulated;                /* An event has the field "ordeal_history". */
+	bool safety_only;                 /* Its run had `run.safety_only`. */
 	bool has_dates;                   /* An event has an RFC 3339 time. */
 	bool has_event_field;             /* A map has a field of an event, such as "process". */
 	unsigned skipped_event_line;      /* A skipped line resembles an event or a record. */

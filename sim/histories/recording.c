@@ -305,6 +305,8 @@ static bool answer(struct pairing *pairing, const struct event *event)
 	call->returned_time = time_of(event);
 	call->untrue = event->untrue;
 	call->final |= event->final;
+	call->decisive = event->decisive;
+	call->unseen = event->unseen;
 	call->completion_has_value = event->has_value;
 	call->conditions = event->conditions;
 	if (event->versions)

@@ -17,13 +17,7 @@
 
 static void write_history(FILE *file, const struct finished *run)
 {
-	static const struct fault_words words = {fault_name, faults_describe};
-	const struct scenario *scenario = run->scenario;
-
-	if (maelstrom_is_recorded(scenario))
-		maelstrom_history_write(run->world, scenario_workload(scenario), file);
-	else
-		history_write(run->world, scenario->groups[scenario->workload.group].app, &words, file);
+	run_history_write(run->world, run->scenario, file);
 }
 
 /* The state of processes as the run left them: at its end, or where it was convicted. */

@@ -247,6 +247,8 @@ static void write_operation(struct world *world, const struct catalog_workload *
 		fprintf(out, ",\"server\":\"%s\"", endpoint_name(record->server, name));
 	if (record->final)
 		fputs(",\"final\":true", out);
+	if (record->decisive)
+		fputs(",\"decisive\":true", out);
 	free(text.bytes);
 	json_decref(line);
 }
@@ -278,13 +280,17 @@ void maelstrom_result_print(struct world *world, const struct catalog_workload *
 	json_decref(line);
 }
 
-void maelstrom_history_write(struct world *world, const struct catalog_workload *workload,
-			     FILE *out)
+void run_history_write(struct world *world, const struct scenario *scenario, FILE *out)
 {
 	static const struct fault_words words = {fault_name, faults_describe};
-	const bool is_server = !maelstrom_workload_of(theatre_of(world)->scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
+	const bool is_server = !maelstrom_workload_of(scenario);
 
-	assert(!workload->app);
+	if (!maelstrom_is_recorded(scenario)) {
+		history_write(world, asked_group(scenario)->app, &words, scenario->safety_only,
+			      out);
+		return;
+	}
 	for (size_t i = 0; i < final_reads_history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
@@ -297,6 +303,8 @@ void maelstrom_history_write(struct world *world, const struct catalog_workload 
 		if (i == 0)
 			fprintf(out, ",\"ordeal_history\":1,\"%s_workload\":\"%s\"",
 				is_server ? "server" : "maelstrom", workload->name);
+		if (i == 0 && scenario->safety_only)
+			fputs(",\"safety_only\":true", out);
 		fputs("}\n", out);
 	}
 }

@@ -23,9 +23,8 @@ bool maelstrom_await_operations(struct theatre *theatre);
 bool recorded_read_bound_nodes(struct theatre *theatre);
 void recorded_read_server(struct theatre *theatre);
 
-/* Writes the history of a recorded workload, as JSON Lines in Jepsen's terms. */
-void maelstrom_history_write(struct world *world, const struct catalog_workload *workload,
-			     FILE *out);
+/* Writes the history of any workload, as JSON Lines in Jepsen's terms. */
+void run_history_write(struct world *world, const struct scenario *scenario, FILE *out);
 /* Prints the result in a record of the type HISTORY_OK: "41 elements", "7" or "ok (add -2)". */
 void maelstrom_result_print(struct world *world, const struct catalog_workload *workload,
 			    const struct history_record *record, FILE *out);

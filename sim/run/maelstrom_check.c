@@ -102,12 +102,7 @@ static void conclude(struct theatre *theatre, const struct workload_checker *che
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
 		return;
 	}
-	/* A stall is the last anomaly of watches in the table, so it hides no other. */
-	const bool ignores_stall = theatre->scenario->safety_only && finding->legality == ILLEGAL &&
-				   finding->first == WORKLOAD_WATCH_STALLED;
-	const enum legality legality = !ignores_stall            ? finding->legality
-				       : finding->lacks_evidence ? UNDECIDED
-								 : LEGAL;
+	const enum legality legality = finding->legality;
 
 	if (legality != UNDECIDED)
 		check_count(world, JUDGE_WORKLOAD_PROPERTY,
@@ -137,7 +132,7 @@ static bool read_history(struct theatre *theatre, struct recording *recording, c
 	size_t size = 0;
 	FILE *out = memory_checked(open_memstream(text, &size));
 
-	maelstrom_history_write(theatre->world, scenario_workload(theatre->scenario), out);
+	run_history_write(theatre->world, theatre->scenario, out);
 	if (fclose(out) != 0)
 		out_of_memory();
 	return recording_read(recording, FORMAT_JSONL, *text, size);

@@ -4,8 +4,11 @@
  * A key that stays unread although the cluster should serve it makes the history check
  * inconclusive, because a lost write to that key would go unnoticed.
  */
+#include "sim/run/read_back.h"
+
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
+#include "sim/run/maelstrom.h"
 #include "sim/run/replica_reads.h"
 #include "sim/workload/final_reads.h"
 #include "sim/world/world.h"
@@ -158,4 +161,21 @@ void run_read_back(struct theatre *theatre)
 	     left &= left - 1)
 		read_damaged_node(theatre, progress, (process_id)lowest_bit(left));
 	replica_reads_note_unread(theatre, damaged, first);
+}
+
+const struct history_record *read_back_request(struct theatre *theatre,
+					       const struct script_step *step)
+{
+	struct world *world = theatre->world;
+
+	if (!maelstrom_await_operations(theatre))
+		return NULL;
+	size_t index = history_count(world) + 1;
+
+	final_reads_invoke(world, step);
+	if (!maelstrom_await_operations(theatre))
+		return NULL;
+	while (history_at(world, index)->type > HISTORY_INFO)
+		index++;
+	return history_at(world, index);
 }

@@ -227,7 +227,11 @@ static bool read_keys(const struct readers *readers, unsigned operation, process
 	for (uint32_t key = 0; failures < FINAL_ROUNDS && final_reads_next_written(world, &key);) {
 		size_t first = history_count(world);
 
-		final_reads_invoke(world, operation, key, node);
+		final_reads_invoke(
+			world, &(struct script_step){
+				       .server = node,
+				       .count = 1,
+				       .part = {{.key = key, .operation = (uint8_t)operation}}});
 		if (!maelstrom_await_operations(readers->theatre))
 			return false;
 		if (last_success(world, first, 0))

@@ -117,16 +117,17 @@ void final_reads_begin_custom(struct world *world)
 		workload(world)->clients[i].next_process = 0;
 }
 
-void final_reads_invoke(struct world *world, unsigned operation, uint32_t key, process_id server)
+void final_reads_invoke(struct world *world, const struct script_step *step)
 {
-	assert(workload(world)->final.active && !workload(world)->open);
-	workload_invoke_alone(world, 0, operation, key, server);
+	assert(!workload(world)->open);
+	workload(world)->final.active = true;
+	workload_invoke_step(world, step);
 }
 
 void final_reads_end_history(struct world *world)
 {
 	assert(!workload(world)->open);
-	workload(world)->final.history_end = history_count(world);
+	workload(world)->final.history_end = final_reads_history_count(world);
 }
 
 size_t final_reads_history_count(const struct world *world)
@@ -138,7 +139,7 @@ size_t final_reads_history_count(const struct world *world)
 
 void final_reads_continue(struct world *world, unsigned client)
 {
-	if (workload(world)->final.progress.possible)
+	if (workload(world)->final.progress.readers)
 		schedule(world, world->now + READ_INTERVAL_NS, DUE_FINAL_READ, client);
 }
 

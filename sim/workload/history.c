@@ -470,6 +470,8 @@ static void write_optional_fields(const struct writer *writer, size_t index)
 
 	if (record->final)
 		put(writer, ",\"final\":true");
+	if (record->decisive)
+		put(writer, ",\"decisive\":true");
 	if (writer->world->setup->parts && conditions_failed(writer->world, record))
 		write_conditions(writer, record);
 	if (index == 0)
@@ -479,7 +481,7 @@ static void write_optional_fields(const struct writer *writer, size_t index)
 }
 
 void history_write(struct world *world, const struct app *app, const struct fault_words *fault,
-		   FILE *out)
+		   bool safety_only, FILE *out)
 {
 	enum { FLUSH_BYTES = 1 << 16 };
 	struct text text = {0};
@@ -504,6 +506,8 @@ void history_write(struct world *world, const struct app *app, const struct faul
 		put(&writer, ",\"time\":");
 		put_number(&writer, (uint64_t)record->time);
 		write_optional_fields(&writer, i);
+		if (i == 0 && safety_only)
+			put(&writer, ",\"safety_only\":true");
 		put(&writer, "}\n");
 		if (text.size >= FLUSH_BYTES)
 			flush_text(&text, out);

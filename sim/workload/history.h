@@ -30,6 +30,7 @@ struct history_record {
 	uint8_t final : 1; /* A final read: checked, but excluded from metrics. */
 	/* A final read that did not return the value on which the key's replicas had converged. */
 	uint8_t bypassed_replicas : 1;
+	uint8_t decisive : 1; /* It completes a final read that had to succeed, and to be up to date. */
 	process_id server; /* of an invocation: asked first; of an answer: who gave it */
 	uint32_t event;
 	request_id id; /* names the client, and numbers the operation */
@@ -137,6 +138,7 @@ struct fault_words {
 void history_write_fault(struct world *, const struct fault_words *, const struct history_record *,
 			 FILE *out);
 /* The whole history as JSONL, in Jepsen's words (`ordeal check` reads the same). */
-void history_write(struct world *, const struct app *, const struct fault_words *, FILE *out);
+void history_write(struct world *, const struct app *, const struct fault_words *, bool safety_only,
+		   FILE *out);
 
 #endif

@@ -180,7 +180,7 @@ static char *read_back(enum transaction_model model, struct recording *recording
 	size_t size = 0;
 	FILE *out = open_memstream(&text, &size);
 
-	history_write(theatre_world(theatre), scenario->groups[0].app, &words, out);
+	history_write(theatre_world(theatre), scenario->groups[0].app, &words, false, out);
 	fclose(out);
 	CU_ASSERT_FATAL(recording_read(recording, FORMAT_JSONL, text, size));
 	CU_ASSERT_FATAL(transactions_of_calls(recording, model, history, &trouble));

@@ -44,7 +44,7 @@ static char *written(struct stage *stage)
 	size_t size = 0;
 	FILE *out = open_memstream(&text, &size);
 
-	history_write(stage->world, stage->setup.groups[0].app, &words, out);
+	history_write(stage->world, stage->setup.groups[0].app, &words, false, out);
 	fclose(out);
 	return text;
 }

@@ -14,6 +14,11 @@ const char *const workload_anomaly_names[WORKLOAD_ANOMALIES] = {
 #include "sim/workload/catalog/table.h"
 };
 
+static const bool is_liveness[WORKLOAD_ANOMALIES] = {
+#define LIVENESS_ANOMALY(id, name, rule) [WORKLOAD_##id] = true,
+#include "sim/workload/catalog/table.h"
+};
+
 const unsigned workload_quantiles[WORKLOAD_QUANTILES] = {0, 50, 95, 99, 100};
 
 const struct workload_checker *const workload_checkers[] = {
@@ -76,6 +81,8 @@ struct workload_violation *workload_report(struct workload_check *check,
 	struct workload_violation *violation = &check->finding->violations[anomaly];
 
 	assert(call);
+	if (is_liveness[anomaly] && check->recording->fields.safety_only)
+		return NULL;
 	if (violation->count++)
 		return NULL;
 	violation->call = call;
@@ -180,12 +187,13 @@ static void require_successes(struct workload_check *check)
 static void conclude(struct workload_finding *finding)
 {
 	for (unsigned i = 0; i < WORKLOAD_ANOMALIES; i++) {
-		if (!finding->violations[i].count)
+		if (!finding->violations[i].count ||
+		    (finding->legality == ILLEGAL &&
+		     (is_liveness[i] || !is_liveness[finding->first])))
 			continue;
 		finding->legality = ILLEGAL;
 		finding->first = (enum workload_anomaly)i;
 		memcpy(finding->reason, finding->violations[i].text, sizeof(finding->reason));
-		return;
 	}
 }
 

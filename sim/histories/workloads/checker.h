@@ -36,7 +36,7 @@ struct workload_finding {
 	uint64_t comparisons;        /* Results that would have shown a lost or wrong update. */
 	char reason[TROUBLE_MAX];    /* One sentence, for any legality. */
 	bool lacks_evidence;         /* Too few operations succeeded for a pass. */
-	enum workload_anomaly first; /* If ILLEGAL: the first anomaly with a count. */
+	enum workload_anomaly first; /* If ILLEGAL: the anomaly to report. */
 	struct workload_violation violations[WORKLOAD_ANOMALIES];
 	struct trouble missing_result; /* A response whose missing result limits the check. */
 	struct {

@@ -21,7 +21,8 @@ static inline unsigned workload_operation(const struct workload_check *check,
 }
 
 /* Counts an instance of an anomaly. Returns the record of its first instance, whose text the caller
- * writes with workload_describe(); and NULL for later instances. `other` may be NULL. */
+ * writes with workload_describe(); and NULL for later instances, and for a liveness anomaly in a
+ * history with "safety_only". `other` may be NULL. */
 struct workload_violation *workload_report(struct workload_check *check,
 					   enum workload_anomaly anomaly,
 					   const struct recorded_call *call,

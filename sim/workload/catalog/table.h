@@ -5,8 +5,10 @@
  *     RECORDED_WORKLOAD(id, name)  lists `catalog_id` and its checker `checker_of_id`
  *     SERVER_WORKLOAD(id, name)    is a RECORDED_WORKLOAD that has `servers_only`
  *     ANOMALY(ID, name, RULE)      defines WORKLOAD_ID, which violates a rule of sim/check/table.h
+ *     LIVENESS_ANOMALY(...)        is an ANOMALY that more time could have avoided
  *
- * Released names never change. If a history has several anomalies, the first row is reported.
+ * Released names never change. If a history has several anomalies, the first row of safety is
+ * reported, or else the first of liveness. `run.safety_only` ignores the latter.
  * To expand the table, define any of these macros and include this file.
  */
 #ifndef APP_WORKLOAD
@@ -21,6 +23,9 @@
 #ifndef ANOMALY
 #define ANOMALY(id, name, rule)
 #endif
+#ifndef LIVENESS_ANOMALY
+#define LIVENESS_ANOMALY ANOMALY
+#endif
 
 /* clang-format off */
 
@@ -30,7 +35,7 @@ APP_WORKLOAD(txn_rw_register, "txn-rw-register")
 
 RECORDED_WORKLOAD(echo, "echo")
 ANOMALY(WRONG_ECHO, "wrong-echo", NOT_ECHOED)
-ANOMALY(MISSING_ECHO, "missing-echo", NOT_ECHOED)
+LIVENESS_ANOMALY(MISSING_ECHO, "missing-echo", NOT_ECHOED)
 
 RECORDED_WORKLOAD(unique_ids, "unique-ids")
 ANOMALY(DUPLICATE_ID, "duplicate-id", ID_NOT_UNIQUE)
@@ -71,7 +76,7 @@ ANOMALY(WRONG_EVENT, "watch-wrong-event", WATCH_INVENTED)
 ANOMALY(WATCH_GAP, "watch-gap", WATCH_INCOMPLETE)
 ANOMALY(PARTIAL_REVISION, "partial-revision", WATCH_INCOMPLETE)
 ANOMALY(WRONG_CANCELLATION, "wrong-cancellation", WATCH_ABANDONED)
-ANOMALY(WATCH_STALLED, "watch-stalled", WATCH_ABANDONED)
+LIVENESS_ANOMALY(WATCH_STALLED, "watch-stalled", WATCH_ABANDONED)
 
 /* These have the names of the rules for the built-in coordination service, where there is one. */
 SERVER_WORKLOAD(locks, "locks")
@@ -81,10 +86,16 @@ ANOMALY(LEASES_OVERLAP, "lock-leases-overlap", LEASE_CUT_SHORT)
 ANOMALY(OUTLIVES_SESSION, "key-outlives-session", LEASE_OUTLIVED)
 ANOMALY(TOKEN_REUSED, "token-reused", LOCK_ANOMALY)
 ANOMALY(TOKEN_DECREASED, "token-decreased", LOCK_ANOMALY)
-ANOMALY(NEVER_ENDS, "session-never-ends", LEASE_OUTLIVED)
+LIVENESS_ANOMALY(NEVER_ENDS, "session-never-ends", LEASE_OUTLIVED)
 /* A deposed leader can cause these two without harm to any lock, so they must hide no other. */
 ANOMALY(RESURRECTED, "session-resurrected", LEASE_OUTLIVED)
 ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
+
+/* The final reads of a server: every node lacks an update, or only some nodes do. */
+ANOMALY(WRITE_LOST, "write-lost", WRITE_LOST)
+LIVENESS_ANOMALY(ELEMENT_LAGS, "missing-element", WRONG_ELEMENTS)
+LIVENESS_ANOMALY(COUNT_LAGS, "wrong-final-count", WRONG_COUNT)
+LIVENESS_ANOMALY(REPLICA_LAGS, "final-states-differ", FINAL_STATES_DIFFER)
 
 /* clang-format on */
 
@@ -92,3 +103,4 @@ ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
 #undef RECORDED_WORKLOAD
 #undef SERVER_WORKLOAD
 #undef ANOMALY
+#undef LIVENESS_ANOMALY
