@@ -50,15 +50,15 @@
 	X(LEADER_ELECTED, "leader-elected", .scope = SCOPE_EACH_RUN, .required = true, \
 	  .condition = "leader-not-elected", .noun = "first election", \
 	  .rest = "went against cluster.leader") \
-	X(FAULT_EFFECT, "fault-takes-effect", .scope = SCOPE_SOME_RUN, \
-	  .condition = "fault-never-took-effect", .noun = "listed fault", \
+	X(FAULT_EFFECT, "fault-takes-effect", .scope = SCOPE_SOME_RUN, .shares_misses = true, \
+	  .of_each_file = true, .condition = "fault-never-took-effect", .noun = "listed fault", \
 	  .rest = "never took effect") \
 	X(CONSISTENCY_CHECKED, "consistency-checked", .scope = SCOPE_SOME_RUN, .search_runs = 4, \
-	  .condition = "consistency-never-checked", .noun = "scenario", \
+	  .of_each_file = true, .condition = "consistency-never-checked", .noun = "scenario", \
 	  .rest = "had no run that checked consistency", \
 	  .advice = "`ordeal run --verbose` says why a run skips a checker") \
 	X(LIVENESS_CHECKED, "liveness-checked", .scope = SCOPE_SOME_RUN, .search_runs = 20, \
-	  .condition = "liveness-never-checked", .noun = "scenario", \
+	  .of_each_file = true, .condition = "liveness-never-checked", .noun = "scenario", \
 	  .rest = "had no run that checked liveness", \
 	  .advice = "`ordeal run --verbose` says why a run skips a checker. To check only " \
 		    "safety, set run.safety_only") \

@@ -57,6 +57,8 @@ bool obligation_counts_misses(enum obligation_kind kind)
 
 bool obligation_is_condition(const struct obligation *obligation)
 {
+	if (obligation_rows[obligation->kind].shares_misses && obligation->missed)
+		return false;
 	return obligation_counts_misses(obligation->kind) ? obligation->missed != 0
 							  : !obligation->met;
 }

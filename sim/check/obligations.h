@@ -33,11 +33,13 @@ enum obligation_scope {
 
 struct obligation_row {
 	enum obligation_scope scope;
-	bool required;           /* It is required without `run.strict`. */
-	unsigned search_runs;    /* If not 0, fuzzing requires it once this many runs have tried. */
-	bool needs_all_shards;   /* That does not apply to one shard of a search. */
-	bool voids_search;       /* --findings-exit does not hide it. */
+	bool required;         /* It is required without `run.strict`. */
+	unsigned search_runs;  /* If not 0, fuzzing requires it once this many runs have tried. */
+	bool needs_all_shards; /* That does not apply to one shard of a search. */
+	bool of_each_file;     /* In a search of several files, each must meet it, strict or not. */
+	bool voids_search;     /* --findings-exit does not hide it. */
 	bool reports_each_miss;  /* A miss is a condition even if another run meets it. */
+	bool shares_misses;      /* Another row has the condition for its misses. */
 	const char *condition;   /* The ID of the condition that a miss causes. */
 	const char *noun, *rest; /* Its text: "2 NOUNs REST". */
 	const char *reason;      /* The reason ID, with * for the subject. NULL: `condition`. */

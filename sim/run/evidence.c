@@ -10,6 +10,8 @@
 #include "sim/sampler/sampler.h"
 #include "sim/workload/history.h"
 
+enum { NAMED_FAULTS_MAX = 64 }; /* Later scheduled faults have one obligation for each kind. */
+
 /* Notes an obligation that some run must meet. A violation ends a run early, so such a run does not
  * show that evidence is missing. */
 static void note(struct theatre *theatre, enum obligation_kind kind, const char *subject,
@@ -76,37 +78,55 @@ static void note_commands(struct theatre *theatre)
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
-/* `number` counts from 1. A mistake in a trigger would otherwise pass as a run without faults. */
+/* Counts the faults of a nemesis, which is numbered from 1. FAULT_KINDS stands for any kind. */
+static uint64_t count_injected(struct world *world, unsigned number, unsigned kind,
+			       bool with_effect)
+{
+	uint64_t count = 0;
+
+	for (unsigned i = 0; i < faults_count(world); i++)
+		count += faults_drawn_by(world, i) == number &&
+			 (kind == FAULT_KINDS || faults_fault(world, i)->kind == kind) &&
+			 fault_has_fired(faults_state(world, i)) &&
+			 (!with_effect || faults_had_effect(world, i));
+	return count;
+}
+
+static void note_injected(struct theatre *theatre, unsigned number, unsigned kind)
+{
+	uint64_t effective = count_injected(theatre->world, number, kind, true);
+	char subject[OBLIGATION_SUBJECT_MAX];
+
+	snprintf(subject, sizeof(subject), "nemesis %u: %s", number,
+		 kind == FAULT_KINDS ? "any kind" : fault_name(kind));
+	if (effective || !theatre->result->check.violated)
+		obligations_note(&theatre->result->obligations, OBLIGATION_FAULT_EFFECT, subject,
+				 effective,
+				 count_injected(theatre->world, number, kind, false) - effective);
+}
+
+/* A mistake in a trigger or a target would otherwise pass as a run without faults. */
 static void note_nemesis(struct theatre *theatre, unsigned number)
 {
 	const struct nemesis *nemesis = &theatre->scenario->nemeses[number - 1];
-	struct world *world = theatre->world;
 	char subject[OBLIGATION_SUBJECT_MAX];
-	uint64_t fired = 0, effective[FAULT_KINDS] = {0};
+	bool lists_kinds = false;
 
-	for (unsigned i = 0; i < faults_count(world); i++)
-		if (faults_drawn_by(world, i) == number &&
-		    fault_has_fired(faults_state(world, i))) {
-			fired++;
-			effective[faults_fault(world, i)->kind] += faults_had_effect(world, i);
-		}
-	snprintf(subject, sizeof(subject), "nemesis %u", number);
 	if (nemesis->after.kind != TRIGGER_NONE) {
+		uint64_t fired = count_injected(theatre->world, number, FAULT_KINDS, false);
+
+		snprintf(subject, sizeof(subject), "nemesis %u", number);
 		note(theatre, OBLIGATION_TRIGGER_FIRES, subject, fired);
 		if (!fired)
 			return;
 	}
-	bool lists_kinds = false;
-
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-		if (!nemesis->weight[kind])
-			continue;
-		lists_kinds = true;
-		snprintf(subject, sizeof(subject), "%s of nemesis %u", fault_name(kind), number);
-		note(theatre, OBLIGATION_FAULT_EFFECT, subject, effective[kind]);
-	}
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+		if (nemesis->weight[kind]) {
+			lists_kinds = true;
+			note_injected(theatre, number, kind);
+		}
 	if (!lists_kinds)
-		note(theatre, OBLIGATION_FAULT_EFFECT, subject, fired);
+		note_injected(theatre, number, FAULT_KINDS);
 }
 
 static void note_unfired_fault(struct theatre *theatre, unsigned index)
@@ -153,7 +173,10 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 	if (index >= theatre->scenario->fault_count)
 		return;
 	obligations_note(obligations, OBLIGATION_FAULT_FIRES, name, 1, 0);
-	snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
+	if (index < NAMED_FAULTS_MAX)
+		snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
+	else
+		snprintf(subject, sizeof(subject), "later faults: %s", name);
 	note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
 }
 
@@ -243,9 +266,10 @@ static void note_properties(struct theatre *theatre)
 	if (scenario->workload.clients &&
 	    (expects(scenario, EXPECT_LINEARIZABLE) || expects(scenario, EXPECT_CONSISTENT)))
 		note(theatre, OBLIGATION_CONSISTENCY_CHECKED, "", compared);
-	if (expects(scenario, EXPECT_LIVE) && !theatre->skips_liveness)
+	if (!theatre->skips_liveness)
 		note(theatre, OBLIGATION_LIVENESS_CHECKED, "",
-		     checks[JUDGE_LIVENESS] || checks[JUDGE_USEFULNESS]);
+		     checks[theatre->setup.groups[0].machine.no_deadlines ? JUDGE_USEFULNESS
+									  : JUDGE_LIVENESS] != 0);
 }
 
 /* Notes what the run excused or shortened, or that it did neither. */
@@ -268,10 +292,11 @@ void run_begin_evidence(struct theatre *theatre, const struct scenario *scenario
 	struct obligations *obligations = &theatre->result->obligations;
 
 	assert(!obligations->count);
-	theatre->skips_liveness = scenario->safety_only || scenario->end_on_recovery;
+	theatre->skips_liveness = scenario->safety_only || scenario->end_on_recovery ||
+				  !expects(scenario, EXPECT_LIVE);
 	obligations->strict = scenario->strict;
 	obligations->waived = scenario->waived;
-	if (!scenario->strict && (theatre->skips_liveness || !expects(scenario, EXPECT_LIVE)))
+	if (!scenario->strict && theatre->skips_liveness)
 		obligations->waived |= (uint64_t)1 << OBLIGATION_FULL_WAIT;
 }
 

@@ -6,6 +6,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/check/obligations.h"
 #include "sim/external/external.h"
 #include "sim/faults/watches.h"
 
@@ -51,6 +52,8 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 		faults[i] = faults_drawn_by(world, i) ? as_scheduled(world, run, i)
 						      : *faults_fault(world, i);
 	if (count <= FAULTS_MAX && watches_can_be_listed(world)) { /* Otherwise the nemeses stay. */
+		if (scenario.strict && count > run->fault_count) /* Sampled faults need no effect. */
+			scenario.waived |= (uint64_t)1 << OBLIGATION_FAULT_EFFECT;
 		scenario.faults = faults;
 		scenario.fault_count = count;
 		scenario.nemesis_count = 0;

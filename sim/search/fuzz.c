@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/cut.h"
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
@@ -184,6 +185,25 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 
 /* ---- All of them ----------------------------------------------------------------------------- */
 
+/* The evidence of one scenario file must not meet what another file requires. */
+static void add_obligations(struct fuzzing *at, unsigned frame, const struct obligations *run)
+{
+	bool among_others = at->options->frame_count > 1 && frame < at->options->file_count;
+	struct obligations own;
+
+	own.count = run->count;
+	for (unsigned i = 0; i < run->count; i++) {
+		struct obligation *entry = &own.list[i];
+
+		*entry = run->list[i];
+		if (among_others && obligation_rows[entry->kind].scope == SCOPE_SOME_RUN &&
+		    (run->strict || obligation_rows[entry->kind].of_each_file))
+			cut_format(entry->subject, sizeof(entry->subject), "file %u%s%s", frame + 1,
+				   run->list[i].subject[0] ? ", " : "", run->list[i].subject);
+	}
+	obligations_add(&at->fuzz->obligations, &own);
+}
+
 static void add(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
 	struct fuzz *fuzz = at->fuzz;
@@ -195,7 +215,7 @@ static void add(struct fuzzing *at, uint64_t run, const struct fuzz_report *repo
 	fuzz->operations += report->operations;
 	fuzz->answered += report->answered;
 	fuzz->faults += report->faults;
-	obligations_add(&fuzz->obligations, &report->obligations);
+	add_obligations(at, (unsigned)(run % at->options->frame_count), &report->obligations);
 	for (unsigned i = 0; i < judge_count; i++) {
 		fuzz->checks[i] += report->checks[i];
 		fuzz->judged[i] += report->checks[i] != 0;

@@ -230,6 +230,9 @@ static bool store(const struct sweeping *sweeping, uint64_t run)
 		.events = record->result.events <= UINT32_MAX ? record->result.events : 0};
 	enum sweep_outcome outcome = outcome_of(sweeping->scenario, record);
 	char *row = format_row(sweeping, performed.seed);
+
+	database_sweep_add_obligations(sweeping->job->options->database,
+				       &record->result.obligations);
 	bool stored = outcome == SWEEP_PASSED
 			      ? database_sweep_add(sweeping->job->options->database, &performed,
 						   row,

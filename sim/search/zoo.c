@@ -124,6 +124,7 @@ static void follow(struct theatre **theatre, const struct exhibit *exhibit,
 	uint64_t runs_max = runs_allowed(exhibit, options);
 	static struct run_record record;
 	static struct point_count points[POINTS_MAX];
+	struct obligations obligations = {0};
 
 	*stream = (struct stream){.runs = 0};
 	struct aiming *aiming = aiming_new(exhibit->frames, exhibit->frame_count,
@@ -153,11 +154,16 @@ static void follow(struct theatre **theatre, const struct exhibit *exhibit,
 		for (unsigned i = 0; i < judge_count; i++)
 			if (record.result.check.verdict[i] == VIOLATED)
 				checker_set_add(&stream->objected, i);
+		obligations_add(&obligations, &record.result.obligations);
 		stream->events += record.result.events;
 		stream->tried++;
 		/* Of one that was cut short nobody knows what it would have shown. */
 		stream->runs += stream->convicted || !record.result.cut_short;
 	}
+	/* A control without a required piece of evidence fails in all of its runs. */
+	if (exhibit->expected < 0 && !stream->others &&
+	    obligations_failed(&obligations, exhibit->worlds ? EXTENT_SEARCH : EXTENT_SEEDS, NULL))
+		stream->others = stream->runs;
 	aiming_free(aiming);
 }
 

@@ -1,6 +1,7 @@
-/* The conditions of a pass, in each output. The suite `settings` tests every kind of fault. */
+/* Obligations and conditions in each command. The suite `settings` tests every kind of fault. */
 #include "tests/tests.h"
 
+#include "sim/check/obligations.h"
 #include "tests/cli/shell.h"
 
 #define RUN  "$ORDEAL run --no-plots --jobs 1 ping.yaml --plugin ./ping.so "
@@ -45,7 +46,7 @@ static void shorter_delays_do_not_earn_a_pass(void)
 	expect(3, RUN "--set network.default.latency=10s", "true only after Ordeal cut them");
 	expect(3, RUN "--set process.service=60ms", "true only after Ordeal cut them");
 	expect(3, FUZZ "--runs 30 --jobs 1 --set network.default.latency=60ms",
-	       "gets-reply held only after fuzzing had shortened");
+	       "held only on a faster network (gets-reply)");
 	expect(0, FUZZ "--runs 30 --jobs 1 --set network.default.latency=5ms", "no findings");
 	expect(0, RUN "--set network.default.latency=60ms --set run.delay_after_heal=1ms",
 	       "delays shortened");
@@ -109,6 +110,109 @@ static void fuzzing_totals_do_not_depend_on_how_the_runs_are_divided(void)
 	shell_end();
 }
 
+#define IDLE_TRIGGER "nemesis: [{every: 50ms, after: restart, choose: {pause: 1}}]"
+
+static void every_command_applies_the_same_policy(void)
+{
+	static const char *const commands[] = {
+		RUN "--seeds 1..2",
+		FUZZ "--runs 2 --jobs 1",
+		FUZZ "--runs 2 --jobs 1 --db f.db; $ORDEAL merge f.db",
+		"$ORDEAL sweep ping.yaml --plugin ./ping.so --jobs 1 --dir s",
+		"$ORDEAL merge s",
+	};
+	static const struct {
+		const char *keys, *text;
+		int status;
+	} policies[] = {
+		{"strict: false", "1 trigger never caused a fault (nemesis 1)", 0},
+		{"strict: true, waive: [invariant-asserted]", "obligation trigger-fires is unmet",
+		 3},
+		{"strict: true, waive: [invariant-asserted, trigger-fires]", "(nemesis 1)", 0},
+	};
+	char line[400];
+
+	begin("");
+	for (unsigned p = 0; p < sizeof(policies) / sizeof(*policies); p++) {
+		snprintf(line, sizeof(line),
+			 "rm -rf s f.db; sed -i '/^run:/,$d' ping.yaml; echo 'run: {duration: 1s, "
+			 "%s}\n"
+			 "expect: [safe, live]\n" IDLE_TRIGGER "\n"
+			 "sweep: {vary: {cluster.nodes: [2, 3]}, seeds: 1, plots: []}' >>ping.yaml",
+			 policies[p].keys);
+		EQUAL(shell(line), 0);
+		for (unsigned i = 0; i < sizeof(commands) / sizeof(*commands); i++)
+			expect(policies[p].status, commands[i], policies[p].text);
+		expect(policies[p].status != 0, "$ORDEAL zoo ping.yaml --plugin ./ping.so --jobs 1",
+		       "control");
+	}
+	shell_end();
+}
+
+#define STRICT "--set run.strict=true --set run.waive=invariant-asserted "
+
+static void listed_faults_need_evidence(void)
+{
+	begin("");
+	expect(3, RUN STRICT "--json --set 'faults=[{at: 0.5s, clock_jump: n1, by: 1s}]'",
+	       "\"subject\": \"fault 1: clock_jump\", \"status\": \"inconclusive\", \"met\": 0, "
+	       "\"missed\": 1");
+	expect(0, RUN STRICT "--verbose --set 'faults=[{at: 0.5s, crash: n1, for: 1ms}]'",
+	       "met fault-takes-effect, fault 1: crash: 1 of 1");
+	expect(0, RUN "--set 'nemesis=[{every: 1h, choose: {pause: 1}}]'",
+	       "1 listed fault never took effect (nemesis 1: pause)");
+	expect(3, RUN "--set 'faults=[{at: 0.4s, crash: all}, {at: 0.5s, crash: random}]'",
+	       "matched no target");
+	expect(0,
+	       RUN "--set 'faults=[{at: 0.4s, crash: all}, {at: 0.5s, crash: random}]' --set "
+		   "run.waive=fault-fires",
+	       "1 scheduled fault never fired (crash)");
+	expect(2, RUN "--set run.waive=fault-fire", "fault-fires");
+	shell_end();
+}
+
+static void one_file_is_no_evidence_for_another(void)
+{
+	begin("");
+	EQUAL(shell("echo '" IDLE_TRIGGER "' >>ping.yaml; sed s/restart/sent/ ping.yaml >b.yaml"),
+	      0);
+	expect(3, FUZZ STRICT "b.yaml --runs 8 --jobs 1", "(file 1, nemesis 1)");
+	shell_end();
+}
+
+#define MOCK "$ORDEAL fuzz mock.yaml --jobs 1 --shrink-budget 1 --set server.vars.bug="
+
+static void a_search_exercises_what_it_claims(void)
+{
+	shell_begin();
+	EQUAL(shell("cp \"$HERE\"/tests/selftest/mock/* ."), 0);
+	expect(3,
+	       MOCK "silent-watches --set server.workload=watches --set run.safety_only=true "
+		    "--runs 4 --db w.db",
+	       "[_/unknown/consistency-never-checked]");
+	expect(3, "$ORDEAL merge w.db", "consistency-checked is unmet");
+	expect(0, "$ORDEAL merge w.db --allow-unknown", "consistency-checked is unmet");
+	expect(1,
+	       MOCK "read-only-after-restart --set 'faults=[{at: 2s, crash: n1, for: 100ms}]' "
+		    "--runs 16 --shard 2/2 --fail-fast",
+	       "usefulness");
+	shell_end();
+}
+
+static void a_full_list_loses_no_miss(void)
+{
+	struct obligations run = {.strict = true};
+	char subject[16];
+
+	for (unsigned i = 0; i < 2 * OBLIGATIONS_MAX; i++) {
+		snprintf(subject, sizeof(subject), "%u", i);
+		obligations_note(&run, OBLIGATION_FAULT_FIRES, subject, 1, 0);
+	}
+	CU_ASSERT_PTR_NULL(obligations_failed(&run, EXTENT_RUN, NULL));
+	obligations_note(&run, OBLIGATION_NODE_SERVES, "n1", 0, 1);
+	CU_ASSERT_PTR_NOT_NULL(obligations_failed(&run, EXTENT_RUN, NULL));
+}
+
 CU_TestInfo conditions_tests[] = {
 	{"shorter delays do not earn a pass", shorter_delays_do_not_earn_a_pass},
 	{"a slow link gets a longer wait", a_slow_link_gets_a_longer_wait},
@@ -116,4 +220,9 @@ CU_TestInfo conditions_tests[] = {
 	{"a trigger that causes no fault is named", a_trigger_that_causes_no_fault_is_named},
 	{"fuzzing totals do not depend on how the runs are divided",
 	 fuzzing_totals_do_not_depend_on_how_the_runs_are_divided},
+	{"every command applies the same policy", every_command_applies_the_same_policy},
+	{"listed faults need evidence", listed_faults_need_evidence},
+	{"one file is no evidence for another", one_file_is_no_evidence_for_another},
+	{"a full list loses no miss", a_full_list_loses_no_miss},
+	{"a search exercises what it claims", a_search_exercises_what_it_claims},
 	CU_TEST_INFO_NULL};

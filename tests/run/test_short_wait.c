@@ -102,15 +102,18 @@ static json_int_t full_waits(const char *command)
 	return count;
 }
 
-static void fuzzing_waits_in_every_fourth_run_and_says_so(void)
+static void fuzzing_waits_in_some_runs_and_says_so(void)
 {
 	begin();
 	EQUAL(shell(FUZZ "--runs 8"), 0);
 	CONTAINS(shell_out(), "checked in 2 of 8 runs");
 	CONTAINS(shell_out(), "6 runs ended");
-	CU_ASSERT_PTR_NULL(strstr(shell_err(), "no run checked liveness"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "no run that"));
 	EQUAL(shell(FUZZ "--runs 3 --shard 2/2"), 0);
-	CONTAINS(shell_err(), "warning: no run checked liveness");
+	CONTAINS(shell_out(), "1 scenario");
+	EQUAL(shell(FUZZ "--runs 44 --shard 6/11 --strategy random"), 3);
+	CONTAINS(shell_out(), "full-wait is unmet");
+	EQUAL(shell(FUZZ "--runs 4 --set run.end_on_recovery=true"), 0);
 	EQUAL(full_waits(FUZZ "--runs 8 --json"), 2);
 	EQUAL(full_waits(FUZZ "--runs 4 --json --set run.end_on_recovery=false"), 4);
 	EQUAL(full_waits(FUZZ "--runs 4 --json --set run.safety_only=false"), 4);
@@ -164,8 +167,7 @@ CU_TestInfo short_wait_tests[] = {
 	 a_cluster_that_does_not_recover_gets_every_check},
 	{"a follower that refuses counts as recovered",
 	 a_follower_that_refuses_counts_as_recovered},
-	{"fuzzing waits in every fourth run and says so",
-	 fuzzing_waits_in_every_fourth_run_and_says_so},
+	{"fuzzing waits in some runs and says so", fuzzing_waits_in_some_runs_and_says_so},
 	{"any four runs find a flaw that needs the full wait",
 	 any_four_runs_find_a_flaw_that_needs_the_full_wait},
 	{"a finding of a short run replays and holds after the fix",

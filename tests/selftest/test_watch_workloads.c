@@ -91,7 +91,7 @@ static void a_run_without_a_change_is_inconclusive(void)
 	}
 	EQUAL(ordeal("fuzz --jobs 1 --runs 2 --set 'workload.mix={read: 100%}'", "watches", "none"),
 	      0);
-	CONTAINS(shell_err(), "no run exercised workload-property");
+	CONTAINS(shell_out(), "1 scenario");
 	shell_end();
 }
 
@@ -142,7 +142,7 @@ static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 					       : "fuzz --jobs 1 --runs 3",
 		     "watches", "none"),
 	      0);
-	CU_ASSERT_PTR_NULL(strstr(shell_err(), "no run exercised"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "1 scenario"));
 	if (test_level() == LEVEL_ALL) {
 		EQUAL(ordeal("fuzz --jobs 1 --runs 20 --fail-fast", "watches", "repeats"), 1);
 		CONTAINS(shell_out(), "minimized");

@@ -247,6 +247,10 @@ static void a_command_without_a_target_is_reported(void)
 	CONTAINS(shell_out(), "never prepared");
 	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled"), 0);
 	CONTAINS(shell_out(), "1 command never succeeded (a)");
+	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled --set "
+			"run.strict=true"),
+	      3);
+	CONTAINS(shell_out(), "command-succeeds is unmet");
 	shell_end();
 }
 

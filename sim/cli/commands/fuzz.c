@@ -192,6 +192,7 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 	for (unsigned f = 0; f < settings->fuzz.frame_count; f++)
 		follow_strategy(frames[f], &settings->strategy);
 	settings->fuzz.frames = frames;
+	settings->fuzz.file_count = (unsigned)argc;
 	return status;
 }
 
@@ -434,9 +435,9 @@ const struct command fuzz_command = {
 		"faults. Failures are deduplicated by finding ID, and each finding is saved as a "
 		"minimized scenario.\n\n"
 		"If a scenario FILE is given, its settings stay fixed and only the others are "
-		"sampled. Keys given with --set also stay fixed. The file's expectations are "
-		"ignored: only the checkers decide whether a run "
-		"fails.\n\n" RUNS_CODE_HELP,
+		"sampled. Keys given with --set also stay fixed. Only the checkers decide "
+		"whether a run fails. The file's expectations select whether the search must "
+		"exercise consistency, liveness or both.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

@@ -81,6 +81,28 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 	free(text);
 }
 
+/* Reports the required obligations that no run of a complete sweep met. */
+static void report_obligations(struct report *report, const struct obligations *obligations)
+{
+	const struct obligation *unmet = NULL;
+	char reason[OBLIGATION_TEXT_MAX];
+
+	while ((unmet = obligations_failed(obligations, EXTENT_SEEDS, unmet))) {
+		obligation_reason(unmet, reason, sizeof(reason));
+		if (!report->reports->allow_unknown)
+			report->status = gravest(report->status, STATUS_INCONCLUSIVE);
+		if (report->out)
+			text_wrap(report->out, (unsigned)fprintf(report->out, "inconclusive: "), 2,
+				  reason);
+		reports_add(report->reports,
+			    &(struct one_case){.group = report->header->name,
+					       .name = obligation_names[unmet->kind],
+					       .outcome = CASE_INCONCLUSIVE,
+					       .message = reason,
+					       .text = reason});
+	}
+}
+
 static char *totals_text(struct report *report, uint64_t planned)
 {
 	const struct sweep_header *header = report->header;
@@ -117,9 +139,17 @@ int sweep_output_report(struct database *database, uint64_t planned, struct know
 	if (!database_sweep_failures(database, report_failure, &report))
 		return STATUS_UNUSABLE;
 	char *totals = totals_text(&report, planned);
+	const struct obligations *obligations = database_sweep_obligations(database);
+	struct text conditions = {0};
 
+	if (report.runs >= planned && !report.runs_with[SWEEP_VIOLATED])
+		report_obligations(&report, obligations);
 	if (out)
 		text_wrap(out, 0, 2, totals);
+	obligations_describe_conditions(obligations, false, &conditions);
+	if (out && conditions.size)
+		text_wrap(out, (unsigned)fprintf(out, "conditions: "), 2, conditions.bytes);
+	free(conditions.bytes);
 	reports_add(reports, &(struct one_case){.group = report.header->name,
 						.name = RUNS_CASE,
 						.outcome = report.runs < planned ? CASE_INCONCLUSIVE

@@ -24,8 +24,8 @@ run: protocol.so
 	"$(ORDEAL)" run scenario.yaml $(ENABLE)
 
 fuzz: protocol.so
-	"$(ORDEAL)" fuzz --plugin ./protocol.so --protocol $(PROTOCOL) --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) \
-		$(ENABLE)
+	"$(ORDEAL)" fuzz --plugin ./protocol.so --protocol $(PROTOCOL) --set run.strict=true \
+		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(ENABLE)
 
 explore: protocol.so
 	"$(ORDEAL)" explore --plugin ./protocol.so --protocol $(PROTOCOL) $(EXPLORE) $(ENABLE)

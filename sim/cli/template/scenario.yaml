@@ -7,7 +7,7 @@ cluster: {protocol: ./protocol.so, nodes: 3, app: register}
 network:
   default: {latency: "uniform(1ms, 5ms)", loss: 1%}
 workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 3, timeout: 1s}
-run: {duration: 6s, heal: 5s, seeds: 1..10}
+run: {duration: 6s, heal: 5s, seeds: 1..10, strict: true}
 faults:
   - {at: 1s, crash: n1, for: 500ms}
   - {at: 3s, partition: [[n1, n2], [n3]], for: 1s}

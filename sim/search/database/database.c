@@ -139,17 +139,21 @@ static uint64_t *obligation_member(struct obligation *entry, unsigned word)
 	return members[word];
 }
 
-static bool put_obligation(struct database *database, struct obligation *entry)
+static bool put_obligations(struct database *database, struct obligations *obligations)
 {
 	bool put = true;
 
-	for (unsigned word = 0; put && word < OBLIGATION_TOTALS; word++)
+	for (unsigned i = 0; put && i < obligations->count * OBLIGATION_TOTALS; i++) {
+		struct obligation *entry = &obligations->list[i / OBLIGATION_TOTALS];
+		unsigned word = i % OBLIGATION_TOTALS;
+
 		put = sql_execute(
 			database,
 			"INSERT OR REPLACE INTO totals VALUES ('condition %q %q %q', %u, %lld)",
 			obligation_words[word], obligation_rows[entry->kind].condition,
 			entry->subject, database->options->shard + 1,
 			(long long)*obligation_member(entry, word));
+	}
 	return put;
 }
 
@@ -169,9 +173,7 @@ static bool put_totals(struct database *database)
 				  "INSERT OR REPLACE INTO totals VALUES ('" REQUIRED_KEY
 				  "%q', %u, 1)",
 				  database->fuzz->required[i].id, database->options->shard + 1);
-	for (unsigned i = 0; put && i < database->fuzz->obligations.count; i++)
-		put = put_obligation(database, &database->fuzz->obligations.list[i]);
-	return put;
+	return put && put_obligations(database, &database->fuzz->obligations);
 }
 
 /* Finds or adds the total of a checker that this build lacks. Returns NULL for any other key. */
@@ -211,6 +213,20 @@ static uint64_t *obligation_total(struct obligations *obligations, const char *k
 					obligations_entry(obligations, kind, key + length), word);
 		}
 	return NULL;
+}
+
+const struct obligations *database_sweep_obligations(struct database *database)
+{
+	sqlite3_stmt *query = sql_query(database, "SELECT total, value FROM totals");
+
+	database->obligations.count = 0;
+	while (sql_next(database, query)) {
+		uint64_t *total = obligation_total(&database->obligations, sql_text(query, 0));
+
+		if (total)
+			*total += (uint64_t)sqlite3_column_int64(query, 1);
+	}
+	return &database->obligations;
 }
 
 static uint64_t *total_named(struct fuzz *fuzz, const char *key, bool *is_set)
@@ -258,8 +274,10 @@ bool database_keep(struct database *database)
 	if (!database->began || database->failed)
 		return !database->failed;
 	database->began = 0;
-	return (!database->fuzz || put_totals(database)) && database_programs_store(database) &&
-	       database_points_store(database) && sql_execute(database, "COMMIT");
+	return (database->fuzz ? put_totals(database)
+			       : put_obligations(database, &database->obligations)) &&
+	       database_programs_store(database) && database_points_store(database) &&
+	       sql_execute(database, "COMMIT");
 }
 
 bool database_keep_if_due(struct database *database)

@@ -29,13 +29,14 @@ struct database {
 	struct database_header header;
 	struct program_files programs; /* Zeroed unless this process adds runs. */
 	const struct fuzz_options *options;
-	const char *other;       /* The file being merged into this one, for error messages. */
-	struct fuzz *fuzz;       /* Its totals are stored at each commit. */
-	struct aiming *aiming;   /* Its points are stored at each commit. May be NULL. */
-	sqlite3_stmt *add_run;   /* Prepared once. */
-	sqlite3_stmt *add_row;   /* Likewise, for a sweep. */
-	int64_t began;           /* wall_ms() at the start of the open transaction, or 0. */
-	int64_t locked_since_ms; /* The start of the current wait for a lock. */
+	const char *other; /* The file being merged into this one, for error messages. */
+	struct fuzz *fuzz; /* Its totals are stored at each commit. */
+	struct obligations obligations; /* Of a sweep. They are stored at each commit. */
+	struct aiming *aiming;          /* Its points are stored at each commit. May be NULL. */
+	sqlite3_stmt *add_run;          /* Prepared once. */
+	sqlite3_stmt *add_row;          /* Likewise, for a sweep. */
+	int64_t began;                  /* wall_ms() at the start of the open transaction, or 0. */
+	int64_t locked_since_ms;        /* The start of the current wait for a lock. */
 	bool lock_reported, failed;
 };
 

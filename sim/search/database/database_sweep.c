@@ -90,6 +90,7 @@ struct database *database_sweep_begin(const char *path, const struct fuzz_option
 		return NULL;
 	/* Rows are only appended and read in order, so a larger page cache would not help. */
 	sql_execute(database, "PRAGMA cache_size = -256");
+	database_sweep_obligations(database); /* A resumed sweep adds to them. */
 	free(database->header.sweep.plots);
 	database->header.sweep.plots = memory_checked(strdup(header->plots));
 	if (sql_execute(database, "UPDATE sweep SET plots = %Q WHERE plots IS NOT %Q",
@@ -170,6 +171,11 @@ bool database_sweep_next_gap(struct database *database, uint64_t *run, uint64_t 
 		*run += database->options->shards;
 	}
 	return !database->failed;
+}
+
+void database_sweep_add_obligations(struct database *database, const struct obligations *run)
+{
+	obligations_add(&database->obligations, run);
 }
 
 bool database_sweep_add(struct database *database, const struct performed *run, const char *row,

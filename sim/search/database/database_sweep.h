@@ -55,6 +55,10 @@ bool database_sweep_may_replace(const char *path);
 /* Advances `*run` (from 0, in this shard) to the first run that is missing, and sets `*end` to the
  * next run that is recorded, or else to the number of runs. Returns false after an error. */
 bool database_sweep_next_gap(struct database *database, uint64_t *run, uint64_t *end);
+/* Reads the sum of the obligations of all committed runs. The database owns the result. */
+const struct obligations *database_sweep_obligations(struct database *database);
+/* Adds those of one run. Call it right before database_sweep_add(), which may commit both. */
+void database_sweep_add_obligations(struct database *database, const struct obligations *run);
 /* Like database_add(). `row` ends with a newline. */
 bool database_sweep_add(struct database *database, const struct performed *run, const char *row,
 			const struct sweep_failure *failure);

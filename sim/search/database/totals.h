@@ -20,8 +20,9 @@ struct database;
 struct fuzz_options {
 	struct scenario *const *frames; /* run i is a world of frame i % frame_count */
 	unsigned frame_count;
-	uint64_t seed; /* of the first world of each frame; then the next */
-	uint64_t runs; /* 0: until `ends`, on the wall clock */
+	unsigned file_count; /* The first frames come from scenario files. */
+	uint64_t seed;       /* of the first world of each frame; then the next */
+	uint64_t runs;       /* 0: until `ends`, on the wall clock */
 	int64_t ends;
 	unsigned shard, shards;    /* of the runs, every so manieth from this on; from 0 */
 	struct database *database; /* NULL, or has what was run already, and takes the rest */

@@ -81,6 +81,7 @@ static void expect_violation(struct scenario *scenario, enum judge of)
 {
 	bool beyond_model = scenario_counts(scenario, of);
 
+	scenario->strict = false; /* After a fix, the minimized faults need not have an effect. */
 	scenario->expectation_count = 0;
 	struct expectation *expect = add_expectation(scenario, EXPECT_VIOLATION);
 

@@ -18,7 +18,7 @@ run: node
 	"$(ORDEAL)" run scenario.yaml $(NODE)
 
 fuzz: node
-	"$(ORDEAL)" fuzz --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
+	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
 
 lint:
 	gofmt -d . | awk '{ print } END { exit NR > 0 }'

@@ -8,7 +8,7 @@ network:
   default: {latency: "uniform(1ms, 5ms)", loss: 1%}
 disk: {sync: 4ms}
 workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 3, timeout: 1s}
-run: {duration: 6s, heal: 5s, seeds: 1..3}
+run: {duration: 6s, heal: 5s, seeds: 1..3, strict: true}
 faults:
   - {at: 1s, crash: n1, for: 500ms}
   - {at: 3s, partition: [[n1, n2], [n3]], for: 1s}

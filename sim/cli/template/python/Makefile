@@ -16,7 +16,7 @@ run:
 	"$(ORDEAL)" run scenario.yaml $(NODE)
 
 fuzz:
-	"$(ORDEAL)" fuzz --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
+	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
 
 lint:
 	mypy --strict node.py

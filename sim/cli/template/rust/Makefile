@@ -25,7 +25,7 @@ run: node
 	"$(ORDEAL)" run scenario.yaml $(NODE)
 
 fuzz: node
-	"$(ORDEAL)" fuzz --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
+	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
 
 lint:
 	cargo fmt --all -- --check

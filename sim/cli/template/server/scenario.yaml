@@ -22,7 +22,7 @@ server:
 
 cluster: {nodes: 3}
 workload: {clients: 3, rate: 10/s, arrival: poisson, random_server: true}
-run: {duration: 8s}
+run: {duration: 8s, strict: true}
 
 # Unsynced writes can survive a power cut, so one is not enough.
 faults:
