@@ -14,6 +14,7 @@
 #include "sim/histories/result_folder.h"
 #include "sim/histories/shorthand.h"
 #include "sim/histories/workloads/explain.h"
+#include "sim/histories/workloads/final_state.h"
 
 static bool fail(struct file_check_error *error, enum file_check_error_kind kind)
 {
@@ -365,6 +366,24 @@ bool file_check_judge(struct room *room, struct file_check *checked,
 	       (!checked->subject.name || check_history(room, checked, options, error));
 }
 
+/* The decisive reads of a simulated run replace the model's verdict if theirs is worse. */
+static void judge_final_state(struct file_check *checked)
+{
+	const enum legality legality = file_check_verdict(checked).legality;
+
+	if (!checked->recording.fields.is_simulated || checked->subject.workload)
+		return;
+	final_state_check(&checked->recording, &(struct final_state){0}, &checked->workload);
+	checked->wrong_final_state = checked->workload.legality == ILLEGAL;
+	if (legality == ILLEGAL || checked->workload.legality == LEGAL ||
+	    checked->workload.legality == legality)
+		return;
+	checked->subject = (struct subject){.name = checked->subject.name,
+					    .workload = &final_state_checker};
+	checked->levels = checked->other_model_count = 0;
+	workload_explain(&checked->recording, &checked->workload, &checked->explanation);
+}
+
 bool file_check_run(struct room *room, struct file_check *checked,
 		    const struct file_check_options *options, struct file_check_error *error)
 {
@@ -374,6 +393,7 @@ bool file_check_run(struct room *room, struct file_check *checked,
 		return false;
 	if (!checked->model_given && !options->permits)
 		guesses_review(room, checked, options);
+	judge_final_state(checked);
 	if (file_check_verdict(checked).legality == LEGAL)
 		caveats_find(checked, options, checked->caveats);
 	return true;
@@ -473,7 +493,8 @@ const char *file_check_weaker_level(const struct file_check *checked)
 {
 	struct file_verdict verdict = file_check_verdict(checked);
 
-	if (verdict.legality == LEGAL || verdict.nothing || checked->subject.workload)
+	if (verdict.legality == LEGAL || verdict.nothing || checked->subject.workload ||
+	    checked->wrong_final_state)
 		return NULL;
 	if (!checked->subject.model)
 		return isolation_strongest(&checked->anomalies);

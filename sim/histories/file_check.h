@@ -69,6 +69,7 @@ struct file_check {
 
 	/* Set instead of `finding` if the subject has a workload's checker. */
 	struct workload_finding workload;
+	bool wrong_final_state; /* The decisive reads of its keys have an anomaly, at any level. */
 
 	/* Set if the subject is transactions. */
 	uint32_t levels;     /* The requested isolation levels. 0 for other subjects. */

@@ -44,13 +44,12 @@ struct theatre {
 	const char *history_reason_id;   /* Why the history check is inconclusive, or NULL. */
 	uint64_t measured_events;        /* Events before the final reads. */
 	nanoseconds measured_until;      /* Time at which the final reads began. */
-	/* 1 + the index of a server's last final read that had not caught up in time, or 0. */
-	size_t lagging_read;
-	bool stepped;            /* A stepper drives the run: see steps.h. */
-	unsigned failed_step;    /* The number of a step that was impossible, or 0. */
-	uint64_t elected_groups; /* The groups that have elected a leader. */
+	bool stepped;                    /* A stepper drives the run: see steps.h. */
+	unsigned failed_step;            /* The number of a step that was impossible, or 0. */
+	uint64_t elected_groups;         /* The groups that have elected a leader. */
 	bool skips_liveness; /* The scenario's author, not the sampler, turned its checks off. */
 	bool measured;       /* The result has the counters that metrics use. */
+	bool has_read_back;  /* The final reads are over, and none was excused. */
 	bool looked;         /* run_options.look has been called. */
 	bool parted;         /* The run has diverged from run_options.held_to. */
 	bool failed;         /* The protocol crashed, or a handler did not return. */
@@ -83,8 +82,11 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
  * world_enter(). */
 bool run_fault_phase(struct theatre *, nanoseconds until);
 
-/* read_back.c: runs the final reads in the settled cluster. Call it inside world_enter(). */
+/* missing_reads.c: runs the final reads, and notes the missing ones. Call it inside world_enter().
+ */
 void run_read_back(struct theatre *);
+/* Notes whether the finished run has read back its data. */
+void run_note_final_reads(struct theatre *);
 
 /* repairs.c: continues the run until a block store has rebuilt its missing fragments, and checks
  * `block-repair`. Call it inside world_enter(), after the final reads. */

@@ -305,6 +305,7 @@ void run_note_evidence(struct theatre *theatre)
 	if (theatre->sample)
 		note_properties(theatre);
 	note_excuses(theatre);
+	run_note_final_reads(theatre);
 	note_invariants(theatre);
 	note_commands(theatre);
 	note_faults(theatre);

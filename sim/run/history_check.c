@@ -191,6 +191,13 @@ void run_check_history(struct world *world, void *context)
 	const struct app *app = theatre->scenario->groups[theatre->scenario->workload.group].app;
 	enum judge checker = run_history_checker(theatre);
 
+	/* A lost write ends the checks, because it explains the other anomalies. */
+	if (theatre->scenario->server && checker != JUDGE_WORKLOAD_PROPERTY &&
+	    recorded_check_keys(theatre) && world->stop && !check_only_liveness_violated(world) &&
+	    !checker_set_has(theatre->awaited, checker)) {
+		check_skipped(world, checker, "the run ended before this check");
+		return;
+	}
 	if (checker == JUDGE_WORKLOAD_PROPERTY)
 		maelstrom_check_history(theatre);
 	else if (checker == JUDGE_SERIALIZABILITY || checker == JUDGE_ISOLATION)

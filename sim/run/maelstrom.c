@@ -181,12 +181,12 @@ void maelstrom_read_back(struct theatre *theatre)
 	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
 	struct world *world = theatre->world;
 	nanoseconds recovered = theatre->result->healed + RECOVERY;
+	const bool has_views = workload->final && liveness_servers(world, scenario);
 
-	if (workload->app)
-		run_read_back(theatre);
-	if (!workload->final || !liveness_servers(world, scenario) ||
-	    (world->now < recovered && !advance(theatre, recovered - world->now)) ||
-	    !recorded_read_bound_nodes(theatre))
+	if (has_views && world->now < recovered && !advance(theatre, recovered - world->now))
+		return;
+	run_read_back(theatre);
+	if (!has_views || world->stop || theatre->result->cut_short)
 		return;
 	/* An earlier check could make the nodes repair a loss that Maelstrom would report. */
 	final_reads_end_history(world);
@@ -196,9 +196,8 @@ void maelstrom_read_back(struct theatre *theatre)
 
 /* ---- The history ----------------------------------------------------------------------------- */
 
-/* Returns a new object with the members of a record's line, up to the value of its invocation. */
-static json_t *invocation_json(const struct catalog_workload *workload,
-			       const struct history_record *record)
+json_t *recorded_invocation(const struct catalog_workload *workload,
+			    const struct history_record *record)
 {
 	static const char *const types[] = {"invoke", "ok", "fail", "info"};
 	const struct catalog_call call = {.operation = record->operation,
@@ -225,7 +224,7 @@ static void write_operation(struct world *world, const struct catalog_workload *
 			    const struct history_record *record, FILE *out)
 {
 	const char *result = record->type == HISTORY_OK ? history_result(world, record->id) : "{}";
-	json_t *line = invocation_json(workload, record);
+	json_t *line = recorded_invocation(workload, record);
 	struct text text = {0};
 	char name[8];
 
@@ -259,7 +258,7 @@ void maelstrom_result_print(struct world *world, const struct catalog_workload *
 	enum { ELEMENTS_SHOWN = 8, BYTES_SHOWN = 60 };
 	const struct app_operation *operation = &workload->operations[record->operation];
 	const char *result = history_result(world, record->id);
-	json_t *line = invocation_json(workload, record);
+	json_t *line = recorded_invocation(workload, record);
 
 	assert(result);
 	json_object_update_new(line, maelstrom_json_parse(result, strlen(result)));

@@ -1,6 +1,6 @@
 /*
  * The end of a run of a program for Maelstrom. Maelstrom sets no deadlines for recovery, so these
- * phases replace those of liveness.c and read_back.c. Call them inside world_enter().
+ * phases replace those of liveness.c. Call them inside world_enter().
  */
 #ifndef SIM_RUN_MAELSTROM_H
 #define SIM_RUN_MAELSTROM_H
@@ -13,16 +13,14 @@ struct history_record;
 /* Waits for the open operations, and checks that each type of operation can succeed. Returns false
  * if the run has ended. */
 bool maelstrom_await_service(struct theatre *theatre);
-/* Performs the workload's final reads. */
+/* Waits as long as Maelstrom does, and then calls run_read_back(). */
 void maelstrom_read_back(struct theatre *theatre);
 /* Waits until no operation is open, which its timeout ensures. Returns false if the run ends. */
 bool maelstrom_await_operations(struct theatre *theatre);
 
-/* recorded_reads.c: the final reads of a recorded workload. For Maelstrom, each client reads on its
- * own node, and the result is false if the run has ended. */
-bool recorded_read_bound_nodes(struct theatre *theatre);
-void recorded_read_server(struct theatre *theatre);
-
+/* Returns a new object with the members of a record's line, up to the value of its invocation. */
+json_t *recorded_invocation(const struct catalog_workload *workload,
+			    const struct history_record *record);
 /* Writes the history of any workload, as JSON Lines in Jepsen's terms. */
 void run_history_write(struct world *world, const struct scenario *scenario, FILE *out);
 /* Prints the result in a record of the type HISTORY_OK: "41 elements", "7" or "ok (add -2)". */
@@ -32,6 +30,11 @@ void maelstrom_result_print(struct world *world, const struct catalog_workload *
 void maelstrom_check_history(struct theatre *theatre);
 /* Returns whether that check would find no violation if the operations from the record `first` on
  * were the final reads. It reports nothing. */
-bool maelstrom_accepts_as_final(struct theatre *theatre, size_t first);
+bool recorded_accepts_as_final(struct theatre *theatre, size_t first);
+
+/* Checks the decisive reads of a server's keys. Returns whether it reported a lost write. */
+bool recorded_check_keys(struct theatre *theatre);
+/* Selects the keys that this check objects to, and reports nothing. Returns whether any exist. */
+bool recorded_select_stale_keys(struct theatre *theatre);
 
 #endif

@@ -1,4 +1,5 @@
-/* Checks the history of a recorded workload with the code of `ordeal check`. See maelstrom.h. */
+/* Checks a recorded workload, or the decisive reads of keys, with the code of `ordeal check`. See
+ * maelstrom.h. */
 #include "sim/external/external.h"
 #include "sim/run/maelstrom.h"
 
@@ -6,9 +7,10 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/rules.h"
-#include "sim/histories/workloads/checker.h"
+#include "sim/histories/workloads/final_state.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
+#include "sim/workload/final_reads.h"
 #include "sim/workload/history.h"
 
 _Static_assert((int)STABLE_LATENCIES == (int)WORKLOAD_QUANTILES, "one latency for each quantile");
@@ -33,7 +35,7 @@ static void state_fact(struct world *world, const struct app *app, const struct 
 		   call->answer == ANSWER_OK     ? "completed"
 		   : call->answer == ANSWER_FAIL ? "refused"
 						 : "gave no result for",
-		   client, app->operations[record->operation].name, line);
+		   client, history_operation(app, record->operation)->name, line);
 }
 
 static void report(struct theatre *theatre, const struct workload_finding *finding)
@@ -45,7 +47,8 @@ static void report(struct theatre *theatre, const struct workload_finding *findi
 	if (violation->other)
 		state_fact(world, app, violation->other);
 	state_fact(world, app, violation->call);
-	check_subject(world, "%s", workload_anomaly_names[finding->first]);
+	if (rule_table[anomaly_rules[finding->first]].checker == JUDGE_WORKLOAD_PROPERTY)
+		check_subject(world, "%s", workload_anomaly_names[finding->first]);
 	check_report(world, anomaly_rules[finding->first], NO_PROCESS, "%s (%s)", violation->text,
 		     workload_anomaly_names[finding->first]);
 }
@@ -74,20 +77,6 @@ static bool may_lack_final_reads(const struct theatre *theatre)
 		!liveness_serves_all_keys(theatre->world, scenario));
 }
 
-/* Another node has returned the missing updates, or else the history would be illegal. */
-static void report_lag(struct theatre *theatre)
-{
-	struct world *world = theatre->world;
-	const struct history_record *read = history_at(world, theatre->lagging_read - 1);
-
-	check_count(world, JUDGE_CONVERGENCE, 1);
-	check_fact(world, &(struct fact){read->time, read->event, read->server, {0}},
-		   "still lacked updates in the final read on line %zu of the history",
-		   theatre->lagging_read);
-	check_report(world, RULE_FINAL_STATES_DIFFER, NO_PROCESS,
-		     "the nodes of a healed, idle cluster must agree within server.replica_lag");
-}
-
 static void conclude(struct theatre *theatre, const struct workload_checker *checker,
 		     const struct workload_finding *finding)
 {
@@ -109,8 +98,6 @@ static void conclude(struct theatre *theatre, const struct workload_checker *che
 			    finding->comparisons ? finding->comparisons : 1);
 	if (legality == ILLEGAL)
 		report(theatre, finding);
-	else if (theatre->lagging_read && !theatre->scenario->safety_only)
-		report_lag(theatre);
 	else if (legality == UNDECIDED && (result->interrupted || result->cut_short))
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
 	else if (legality == UNDECIDED && finding->lacks_evidence && checker->no_evidence)
@@ -155,8 +142,6 @@ void maelstrom_check_history(struct theatre *theatre)
 	struct trouble trouble;
 	char *text = NULL;
 
-	if (checker->limits_wait)
-		theatre->lagging_read = 0;
 	if (!read_history(theatre, &recording, &text))
 		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, recording.trouble.text);
 	else if (!workload_check(checker, &recording, true, &finding, &trouble))
@@ -167,7 +152,7 @@ void maelstrom_check_history(struct theatre *theatre)
 	free(text);
 }
 
-bool maelstrom_accepts_as_final(struct theatre *theatre, size_t first)
+bool recorded_accepts_as_final(struct theatre *theatre, size_t first)
 {
 	struct recording recording;
 	struct workload_finding finding;
@@ -176,6 +161,7 @@ bool maelstrom_accepts_as_final(struct theatre *theatre, size_t first)
 	bool rejects = false;
 
 	if (read_history(theatre, &recording, &text)) {
+		recording.fields.safety_only = false;
 		for (uint32_t i = 0; i < recording.count; i++)
 			recording.calls[i].final = recording.calls[i].invoked_line > first;
 		rejects = workload_check(checker_of(theatre), &recording, true, &finding,
@@ -185,4 +171,54 @@ bool maelstrom_accepts_as_final(struct theatre *theatre, size_t first)
 	recording_free(&recording);
 	free(text);
 	return !rejects;
+}
+
+bool recorded_check_keys(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	struct recording recording;
+	struct workload_finding finding = {.legality = LEGAL};
+	struct final_state state = {0};
+	size_t end = history_count(world);
+	char *text = NULL;
+
+	while (end && !history_at(world, end - 1)->decisive)
+		end--;
+	if (!end)
+		return false;
+	if (read_history(theatre, &recording, &text))
+		final_state_check(&recording, &state, &finding);
+	else
+		check_unknown(world, JUDGE_NO_LOST_WRITE, recording.trouble.text);
+	check_count(world, JUDGE_CONVERGENCE, state.agreeing);
+	check_count(world, JUDGE_NO_LOST_WRITE, state.compared);
+	if (finding.legality == ILLEGAL)
+		report(theatre, &finding);
+	recording_free(&recording);
+	free(text);
+	return finding.violations[WORKLOAD_WRITE_LOST].count != 0;
+}
+
+static void select_key(void *world, const struct recorded_call *read)
+{
+	final_reads_select(world,
+			   final_reads_key(world, history_at(world, read->returned_line - 1)));
+}
+
+bool recorded_select_stale_keys(struct theatre *theatre)
+{
+	struct recording recording;
+	struct workload_finding finding = {.legality = LEGAL};
+	char *text = NULL;
+
+	if (read_history(theatre, &recording, &text)) {
+		recording.fields.safety_only = false;
+		final_state_check(
+			&recording,
+			&(struct final_state){.on_stale = select_key, .context = theatre->world},
+			&finding);
+	}
+	recording_free(&recording);
+	free(text);
+	return finding.legality == ILLEGAL;
 }

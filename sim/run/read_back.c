@@ -1,166 +1,582 @@
 /*
- * The last phase of a run: rounds of final reads, until every written key has been read.
+ * The driver of the final reads. It only records: it marks the reads on which a verdict may rest as
+ * decisive, and counts the missing ones.
  *
- * A key that stays unread although the cluster should serve it makes the history check
- * inconclusive, because a lost write to that key would go unnoticed.
+ * A workload has keys, or a *view* that each client reads as a whole: a set, a counter, the logs,
+ * the locks or a watch. repeat() drives every step. It repeats a stale read until the deadline for
+ * replicas, and a failed read until several rounds in a row have made no progress.
  */
 #include "sim/run/read_back.h"
 
+#include <string.h>
+
+#include "sim/faults/servers.h"
+#include "sim/maelstrom/message.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/run/maelstrom.h"
-#include "sim/run/replica_reads.h"
+#include "sim/scenario/server.h"
 #include "sim/workload/final_reads.h"
-#include "sim/world/world.h"
+#include "sim/workload/tracking.h"
+
+/* Maelstrom repeats the final polls of `kafka` for this long, and at about this interval. */
+#define MAELSTROM_LAG_NS INT64_C(10000000000)
+#define VIEW_PAUSE_NS    INT64_C(180000000)
 
 enum {
-	READERS = 8,          /* Concurrent reads in the first round. Retries are sequential. */
-	FUTILE_ROUNDS = 4,    /* Consecutive rounds without a success that end the phase. */
-	FUTILE_TIMEOUTS = 32, /* The same bound within one round, in read timeouts. */
+	READERS = 8,      /* Concurrent reads of keys. */
+	KEY_ATTEMPTS = 4, /* Consecutive rounds without progress that end a step. */
+	VIEW_ATTEMPTS = 5,
+	FUTILE_TIMEOUTS = 32, /* The same bound within one round of keys, in read timeouts. */
 	POLLS_PER_PATIENCE = 16,
+	FIRST_PAUSES_PER_PATIENCE = 8,
+	DOUBLINGS_MAX = 6
 };
 
-/* Waits for the end of the round. Returns false if the run ended or the reads are stuck. */
-static bool await_round(struct theatre *theatre, const struct final_reads_progress *progress)
+/* A round returns a set of these reasons for another one. */
+enum { FAILED = 1, STALE = 2, PROGRESS = 4, SESSION_RENEWED = 8 };
+
+struct driver {
+	struct theatre *theatre;
+	struct world *world;
+	const struct catalog_workload *recorded; /* NULL for keys and transactions. */
+	const struct final_reads_progress *keys;
+	struct read_back_evidence *evidence;
+	uint64_t servers; /* They must catch up. */
+	uint64_t damaged; /* They may fail their reads, but must not return damaged data. */
+	bool is_maelstrom, every_node;
+
+	/* The arguments of a step. Client i reads its view on the member `offset` + i of `nodes`.
+	 */
+	uint64_t nodes; /* If it is empty, each client chooses. */
+	unsigned operation, clients, offset;
+
+	/* The state of repeat(). A round may change `pause`. */
+	size_t first; /* The index of the step's first record. */
+	unsigned round, futile;
+	unsigned previous, repeats; /* The last round's result, and the reasons that still count. */
+	nanoseconds pause;
+};
+
+/* ---- Rounds ---------------------------------------------------------------------------------- */
+
+static bool is_running(const struct driver *driver)
 {
-	struct world *world = theatre->world;
-	struct run_result *result = theatre->result;
-	nanoseconds poll = scenario_patience(theatre->scenario) / POLLS_PER_PATIENCE + 1;
-	nanoseconds timeout = liveness_response_time(theatre->scenario), last_success = world->now;
-	uint32_t unread = progress->unread;
+	return !driver->world->stop && !driver->theatre->result->cut_short;
+}
 
-	while (progress->readers && (world->now - last_success) / FUTILE_TIMEOUTS < timeout) {
-		bool running = liveness_advance(world, poll, theatre->options->duration_max,
-						result);
+static bool advance(const struct driver *driver, nanoseconds duration)
+{
+	return liveness_advance(driver->world, duration, driver->theatre->options->duration_max,
+				driver->theatre->result);
+}
 
-		if (progress->unread < unread)
+/* Returns NULL if the scenario has no such key in the section `server`. */
+static const json_t *setting(const struct scenario *scenario, const char *key)
+{
+	return scenario->server ? json_object_get(scenario->server->settings, key) : NULL;
+}
+
+/* Returns the result of the last round. */
+static unsigned repeat(struct driver *driver, unsigned (*round)(struct driver *), unsigned attempts)
+{
+	struct world *world = driver->world;
+	const nanoseconds patience = scenario_patience(driver->theatre->scenario);
+	const nanoseconds lag = driver->is_maelstrom
+					? MAELSTROM_LAG_NS
+					: json_integer_value(setting(driver->theatre->scenario,
+								     "replica_lag"));
+	const nanoseconds deadline = world->now +
+				     (lag ? lag : LIVENESS_SETTLE_PATIENCES * patience);
+
+	driver->first = history_count(world);
+	driver->futile = driver->previous = 0;
+	for (driver->round = 0; is_running(driver); driver->round++) {
+		driver->repeats = PROGRESS | SESSION_RENEWED | (world->now < deadline ? STALE : 0) |
+				  (driver->futile + 1 < attempts ? FAILED : 0);
+		driver->pause = patience / FIRST_PAUSES_PER_PATIENCE
+				<< (driver->round < DOUBLINGS_MAX ? driver->round : DOUBLINGS_MAX);
+		const unsigned reasons = (driver->previous = round(driver)) & driver->repeats;
+
+		if (!reasons || !is_running(driver))
+			break;
+		driver->futile = reasons & PROGRESS ? 0
+						    : driver->futile + !(reasons & SESSION_RENEWED);
+		if (reasons & STALE && driver->pause > deadline - world->now)
+			driver->pause = deadline - world->now;
+		if (driver->pause > 0)
+			advance(driver, driver->pause);
+	}
+	return driver->previous;
+}
+
+static bool is_completion(const struct history_record *record)
+{
+	return record->type != HISTORY_INVOKE && record->type <= HISTORY_INFO;
+}
+
+/* Returns the nodes that have returned a result since the record `first`. */
+static uint64_t served_since(struct world *world, size_t first)
+{
+	uint64_t nodes = 0;
+
+	for (size_t i = first; i < history_count(world); i++)
+		if (history_at(world, i)->type == HISTORY_OK)
+			nodes |= UINT64_C(1) << history_at(world, i)->server;
+	return nodes;
+}
+
+/* ---- Keys ------------------------------------------------------------------------------------ */
+
+/* Waits for a round of keys. Returns false if it gave up after `timeouts` without a success. */
+static bool await_keys(struct driver *driver, unsigned timeouts)
+{
+	const struct scenario *scenario = driver->theatre->scenario;
+	struct world *world = driver->world;
+	nanoseconds last_success = world->now;
+	bool is_stuck = false;
+
+	while (driver->keys->readers && is_running(driver)) {
+		const uint64_t successes = workload_counts(world)->ok;
+
+		advance(driver, scenario_patience(scenario) / POLLS_PER_PATIENCE + 1);
+		driver->theatre->result->final_reads.unread = driver->keys->unread;
+		if (workload_counts(world)->ok > successes)
 			last_success = world->now;
-		unread = progress->unread;
-		if (unread < result->final_reads.unread) /* Keys may be read more than once. */
-			result->final_reads.unread = unread;
-		if (!running)
-			return false;
+		is_stuck |= (world->now - last_success) / timeouts >=
+			    liveness_response_time(scenario);
+		if (is_stuck)
+			final_reads_end_round(world);
 	}
-	return !progress->readers;
+	return !is_stuck;
 }
 
-bool run_read_round(struct theatre *theatre, const struct final_reads_progress *progress,
-		    uint64_t servers)
+/* Reads each unread key on some node. Required retries are sequential, to rule out overload. */
+static unsigned read_unread_keys(struct driver *driver)
 {
-	final_reads_start_round(theatre->world, servers, READERS, false);
-	return await_round(theatre, progress);
+	struct world *world = driver->world;
+	const uint32_t unread = driver->keys->unread;
+	const uint64_t expired = workload_counts(world)->sessions_over;
+	const bool was_renewed = driver->previous & SESSION_RENEWED;
+
+	final_reads_start_round(world, driver->servers,
+				driver->round && driver->evidence->keys_required ? 1 : READERS,
+				was_renewed);
+	if (!await_keys(driver, FUTILE_TIMEOUTS) || !driver->keys->unread)
+		return 0;
+	unsigned reasons = driver->keys->unread < unread ? PROGRESS : FAILED;
+
+	/* A server that forwards requests learns only now that its own session expired. */
+	if (!was_renewed && driver->round && workload_counts(world)->sessions_over > expired)
+		reasons |= SESSION_RENEWED;
+	driver->pause = reasons == FAILED ? scenario_patience(driver->theatre->scenario)
+						    << (driver->futile + 1)
+					  : 0;
+	return reasons;
 }
 
-/* Describes the last operation with an unknown outcome, with its first and last server. */
-static struct tracked_operation last_timeout(struct world *world)
+/* Marks the results since the record `first` as decisive, unless their keys will be read again. */
+static void mark_keys(struct driver *driver, size_t first)
 {
-	size_t index = history_count(world) - 1;
+	for (size_t i = first; i < history_count(driver->world); i++) {
+		struct history_record *read = history_at(driver->world, i);
 
-	while (history_at(world, index)->type != HISTORY_INFO)
-		index--;
-	const struct history_record *end = history_at(world, index);
-	const struct history_record *start = history_at(world, end->invocation);
-
-	return (struct tracked_operation){
-		.id = start->id,
-		.invoked = start->time,
-		.key = world->setup->parts ? history_part(world, start, 0)->key : start->key,
-		.servers = (uint64_t)1 << start->server | (uint64_t)1 << end->server,
-		.operation = start->operation,
-		.server = end->server};
-}
-
-static void report_unread(struct theatre *theatre, const struct final_reads_progress *progress)
-{
-	char reason[REASON_MAX];
-
-	if (progress->timeouts && liveness_all_available(theatre->world)) {
-		struct tracked_operation read = last_timeout(theatre->world);
-
-		liveness_report_unanswered(theatre->world, theatre->scenario, theatre->result,
-					   &read, &theatre->stall);
-		return;
+		read->decisive = read->type == HISTORY_OK && driver->servers >> read->server & 1 &&
+				 !final_reads_is_selected(driver->world,
+							  final_reads_key(driver->world, read));
 	}
-	snprintf(reason, sizeof(reason), "%u of %u written keys could not be read after the heal",
-		 progress->unread, progress->keys);
-	check_unknown(theatre->world, run_history_checker(theatre), reason);
-	theatre->history_reason_id = "final-reads";
 }
 
-/* A damaged node may fail its reads, but must not return damaged data. It may also hang, so it gets
- * the other keys only after it has responded for the first. */
-static void read_damaged_node(struct theatre *theatre, const struct final_reads_progress *progress,
-			      process_id node)
+/* Adds the keys to the selection whose results since the record `first` are stale. */
+static unsigned select_stale_keys(struct driver *driver, size_t first)
 {
-	struct world *world = theatre->world;
-	uint32_t key = 0;
-
-	assert(!progress->readers);
-	if (!final_reads_next_written(world, &key))
-		return;
-	final_reads_stop_retries(world);
-	final_reads_repeat(world, key);
-	if (!run_read_round(theatre, progress, (uint64_t)1 << node) || progress->timeouts)
-		return;
-	for (key++; final_reads_next_written(world, &key); key++)
-		final_reads_repeat(world, key);
-	run_read_round(theatre, progress, (uint64_t)1 << node);
+	if (driver->recorded || !is_running(driver)) /* Its own checker accepts no stale key. */
+		return 0;
+	mark_keys(driver, first);
+	if (!(driver->repeats & STALE) || !recorded_select_stale_keys(driver->theatre))
+		return 0;
+	mark_keys(driver, first);
+	return STALE;
 }
 
-static bool reads_can_continue(const struct theatre *theatre,
-			       const struct final_reads_progress *progress)
+/* Reads the selected keys on one node. Returns false if the node seems to hang. */
+static bool read_keys_on(struct driver *driver, uint64_t node, unsigned timeouts)
 {
-	return !progress->readers && !theatre->world->stop && !theatre->result->cut_short;
+	const size_t first = history_count(driver->world);
+
+	final_reads_start_round(driver->world, node, READERS, false);
+	return await_keys(driver, timeouts) &&
+	       (!driver->keys->timeouts || served_since(driver->world, first) & node);
 }
 
-void run_read_back(struct theatre *theatre)
+/* Reads the selected keys on each node, and leaves those selected that need another round. */
+static unsigned read_keys_everywhere(struct driver *driver)
+{
+	struct world *world = driver->world;
+	const size_t first = history_count(world);
+	unsigned reasons = 0;
+
+	for (uint64_t left = driver->nodes; left && is_running(driver); left &= left - 1)
+		if (!read_keys_on(driver, left & -left, FUTILE_TIMEOUTS))
+			driver->nodes &= ~(left & -left); /* Each round would wait as long. */
+	driver->evidence->unserved |= driver->servers & ~driver->nodes;
+	final_reads_select_all(world, SELECT_NONE);
+	for (size_t i = first; i < history_count(world); i++) {
+		const struct history_record *read = history_at(world, i);
+
+		if (!is_completion(read))
+			continue;
+		const process_id asked = history_at(world, read->invocation)->server;
+
+		if (read->type == HISTORY_OK && read->server == asked)
+			continue;
+		if (driver->repeats & FAILED && driver->nodes >> asked & 1) {
+			final_reads_select(world, final_reads_key(world, read));
+			reasons = FAILED;
+		} else {
+			driver->evidence->unserved |= UINT64_C(1) << asked;
+		}
+	}
+	return reasons | select_stale_keys(driver, first);
+}
+
+static void read_keys_on_replicas(struct driver *driver)
+{
+	struct world *world = driver->world;
+	/* A key whose reads hang would only cost time. */
+	const enum key_selection all = driver->keys->timeouts ? SELECT_READ : SELECT_WRITTEN;
+
+	final_reads_select_all(world, driver->every_node ? all : SELECT_NONE);
+	driver->repeats = STALE;
+	if (driver->every_node ||
+	    (world->setup->parts && select_stale_keys(driver, driver->first))) {
+		final_reads_stop_retries(world);
+		driver->nodes = driver->servers;
+		driver->evidence->nodes |= driver->servers;
+		repeat(driver, read_keys_everywhere, KEY_ATTEMPTS);
+		if (!driver->every_node && driver->evidence->unserved != driver->servers)
+			driver->evidence->nodes = driver->evidence->unserved =
+				0; /* One is enough. */
+	}
+	const size_t first = history_count(world);
+
+	final_reads_select_all(world, SELECT_WRITTEN);
+	for (uint64_t left = driver->damaged; left && is_running(driver); left &= left - 1) {
+		final_reads_stop_retries(world);
+		read_keys_on(driver, left & -left, 1);
+	}
+	driver->evidence->nodes |= driver->damaged;
+	driver->evidence->unserved |= driver->damaged & ~served_since(world, first);
+}
+
+/* Any request can make a node read a damaged file, so the result can change during the reads. */
+static bool must_serve(const struct driver *driver)
+{
+	const struct scenario *scenario = driver->theatre->scenario;
+
+	return !liveness_exemption(driver->world, scenario) &&
+	       (driver->is_maelstrom ? liveness_all_available(driver->world)
+				     : liveness_serves_all_keys(driver->world, scenario));
+}
+
+static void read_keys(struct driver *driver)
+{
+	const struct scenario *scenario = driver->theatre->scenario;
+	struct read_back_evidence *evidence = driver->evidence;
+	struct final_reads *totals = &driver->theatre->result->final_reads;
+	struct world *world = driver->world;
+	/* Without a deadline for recovery, keys may remain unread. */
+	const bool lenient = world_machine_model(world, 0)->no_deadlines != NULL;
+	const size_t first = history_count(world);
+
+	driver->keys = final_reads_begin(world, lenient ? scenario->workload.timeout
+							: liveness_response_time(scenario));
+	totals->keys = totals->unread = driver->keys->keys;
+	if (!driver->keys->possible || !driver->servers)
+		return;
+	evidence->keys_required = driver->keys->in_mix && !lenient && must_serve(driver);
+	repeat(driver, read_unread_keys,
+	       evidence->keys_required       ? KEY_ATTEMPTS
+	       : lenient || scenario->server ? 2
+					     : 1);
+	const bool timed_out = driver->keys->timeouts;
+
+	if (scenario->server && !driver->is_maelstrom && is_running(driver))
+		read_keys_on_replicas(driver);
+	evidence->keys_required &= must_serve(driver);
+	evidence->excused |= totals->unread && !evidence->keys_required;
+	for (size_t i = history_count(world);
+	     evidence->keys_required && totals->unread && i-- > first;) {
+		const struct history_record *read = history_at(world, i);
+
+		if ((read->type == HISTORY_INFO || (read->type == HISTORY_FAIL && !timed_out)) &&
+		    final_reads_is_unread(world, final_reads_key(world, read))) {
+			evidence->failure = i;
+			evidence->timed_out = timed_out;
+			break;
+		}
+	}
+}
+
+/* ---- Views ----------------------------------------------------------------------------------- */
+
+static unsigned operation_named(const struct catalog_workload *workload, const char *name)
+{
+	unsigned operation = 0;
+
+	while (strcmp(workload->operations[operation].name, name) != 0)
+		operation++;
+	return operation;
+}
+
+/* Returns a client's latest completion in this step, or with `ok` its latest success; or NULL. */
+static struct history_record *latest(const struct driver *driver, unsigned client, bool ok)
+{
+	for (size_t i = history_count(driver->world); i-- > driver->first;) {
+		struct history_record *record = history_at(driver->world, i);
+
+		if ((ok ? record->type == HISTORY_OK : is_completion(record)) &&
+		    request_client(record->id) == client)
+			return record;
+	}
+	return NULL;
+}
+
+/* Returns a new reference to a member of the result, or NULL. */
+static json_t *result_member(struct world *world, const struct history_record *read,
+			     const char *name)
+{
+	const char *text = history_result(world, read->id);
+	json_t *result = maelstrom_json_parse(text, strlen(text));
+	json_t *member = json_incref(json_object_get(result, name));
+
+	json_decref(result);
+	return member;
+}
+
+static bool has_caught_up(const struct driver *driver, unsigned client)
+{
+	const struct history_record *read = latest(driver, client, true);
+	json_t *unseen = read ? result_member(driver->world, read, CATALOG_UNSEEN) : NULL;
+	const bool caught_up = read && !unseen;
+
+	json_decref(unseen);
+	return caught_up;
+}
+
+/* A client of a server continues on the node that has served it. */
+static process_id node_of(const struct driver *driver, unsigned client)
+{
+	const struct history_record *read = latest(driver, client, true);
+	uint64_t nodes = driver->nodes;
+
+	if (read && !driver->is_maelstrom)
+		return read->server;
+	if (!nodes)
+		return NO_PROCESS;
+	for (unsigned skip = (driver->offset + client) % count_bits(nodes); skip > 0; skip--)
+		nodes &= nodes - 1;
+	return (process_id)lowest_bit(nodes);
+}
+
+/* Invokes the operation at each client that has not caught up. A failure counts as a lag. */
+static unsigned poll_views(struct driver *driver)
+{
+	for (unsigned client = 0; client < driver->clients; client++)
+		if (!has_caught_up(driver, client))
+			tracking_invoke(driver->world, client, driver->operation,
+					node_of(driver, client));
+	driver->pause = driver->round ? VIEW_PAUSE_NS : 0;
+	return workload_open(driver->world) && maelstrom_await_operations(driver->theatre)
+		       ? FAILED | STALE
+		       : 0;
+}
+
+/* Makes each client read its view. Returns the nodes that have served one. */
+static uint64_t read_views_once(struct driver *driver)
+{
+	const char *const names[] = {driver->recorded->before_final, driver->recorded->final};
+
+	for (unsigned i = !names[0]; i < 2 && is_running(driver); i++) {
+		if (i == !names[0])
+			final_reads_begin_custom(driver->world);
+		driver->operation = operation_named(driver->recorded, names[i]);
+		repeat(driver, poll_views, VIEW_ATTEMPTS);
+	}
+	return served_since(driver->world, driver->first);
+}
+
+/* Makes an ordinary read on each node. Unlike a final read, it may be stale. */
+static unsigned sample_nodes(struct driver *driver)
+{
+	const size_t first = history_count(driver->world);
+
+	for (uint64_t left = driver->nodes; left && is_running(driver); left &= left - 1) {
+		tracking_invoke(driver->world, 0, driver->operation, (process_id)lowest_bit(left));
+		maelstrom_await_operations(driver->theatre);
+	}
+	return driver->nodes & ~served_since(driver->world, first) ? FAILED : 0;
+}
+
+/* Samples a set or counter, which is stale until the nodes agree with each other and with the last
+ * round. Lagging nodes can have equal sizes or sums, so the checker must accept them too. */
+static unsigned compare_samples(struct driver *driver)
+{
+	struct world *world = driver->world;
+	const size_t first = history_count(world);
+	const struct history_record *last = latest(driver, 0, true);
+	const size_t before = last ? last->invocation : first;
+	const unsigned failed = sample_nodes(driver);
+	bool agree = before < first && served_since(world, first);
+	json_t *previous = NULL;
+
+	for (size_t i = before; agree && i < history_count(world); i++) {
+		if (history_at(world, i)->type != HISTORY_OK)
+			continue;
+		json_t *value = result_member(world, history_at(world, i), "value");
+
+		agree = !previous || (json_is_array(value) || json_is_array(previous)
+					      ? json_array_size(value) == json_array_size(previous)
+					      : json_equal(value, previous));
+		json_decref(previous);
+		previous = value;
+	}
+	json_decref(previous);
+	return agree && recorded_accepts_as_final(driver->theatre, first) ? failed : STALE;
+}
+
+/* A damaged node may lag, so none of its reads is decisive. A log can only be read by final polls.
+ */
+static void read_damaged_views(struct driver *driver, bool is_log)
+{
+	driver->clients = 1;
+	for (uint64_t left = driver->damaged; left && is_running(driver); left &= left - 1) {
+		driver->nodes = left & -left;
+		if (is_log)
+			read_views_once(driver);
+		else
+			repeat(driver, sample_nodes, VIEW_ATTEMPTS);
+		driver->evidence->unserved |= driver->nodes &
+					      ~served_since(driver->world, driver->first);
+	}
+}
+
+/* Each client of Maelstrom has its own node. A server needs only one node that serves reads. */
+static void mark_views(struct driver *driver, bool none_served)
+{
+	struct read_back_evidence *evidence = driver->evidence;
+
+	for (unsigned client = 0; client < driver->clients && is_running(driver); client++) {
+		struct history_record *read = latest(driver, client, true);
+		const struct history_record *last = latest(driver, client, false);
+
+		if (read) {
+			read->decisive = !driver->is_maelstrom;
+			evidence->views++;
+		} else if (last && (driver->is_maelstrom || none_served) && must_serve(driver)) {
+			evidence->failure = (size_t)(last - history_at(driver->world, 0));
+			evidence->missed_views++;
+		} else if (last) {
+			evidence->unserved |=
+				UINT64_C(1) << history_at(driver->world, last->invocation)->server;
+		}
+	}
+}
+
+static void read_views(struct driver *driver)
+{
+	const struct catalog_workload *workload = driver->recorded;
+	const unsigned final = operation_named(workload, workload->final);
+	const bool is_log = !workload->operations[final].reads;
+	/* A client that chooses its own node might choose a damaged one that lags. */
+	bool every_node = driver->every_node || driver->damaged;
+	uint64_t served = 0;
+
+	if (every_node)
+		final_reads_stop_retries(driver->world);
+	driver->operation = final;
+	read_damaged_views(driver, is_log);
+	driver->nodes = driver->servers;
+	/* A set or counter cannot show a lag with CATALOG_UNSEEN. If it stays stale, only the reads
+	 * of all nodes distinguish a lag from a loss. */
+	if (!is_log && !workload->servers_only && !driver->is_maelstrom)
+		every_node |= (repeat(driver, compare_samples, KEY_ATTEMPTS) & STALE) != 0;
+	driver->nodes = every_node ? driver->servers : 0;
+	driver->clients = driver->theatre->scenario->workload.clients;
+	/* If there are fewer clients than nodes, they read several times. A client's own
+	 * connections each have a state, so it then reads on every node. */
+	for (bool is_last = false; !is_last;) {
+		served |= read_views_once(driver);
+		driver->offset += workload->own_connection >> final & 1 ? 1 : driver->clients;
+		is_last = driver->offset >= count_bits(driver->nodes);
+		mark_views(driver, is_last && !served);
+	}
+	driver->evidence->nodes |= served | driver->damaged;
+	driver->evidence->unserved |= driver->nodes & ~served;
+}
+
+/* ---- The phase ------------------------------------------------------------------------------- */
+
+/* Returns whether a recorded workload can read single keys. Its writes list [key, value] pairs, and
+ * this adds those keys to the written ones. */
+static bool find_recorded_keys(const struct driver *driver)
+{
+	const struct catalog_workload *workload = driver->recorded;
+
+	if (!workload->servers_only ||
+	    !(workload->sends_key >> operation_named(workload, "read") & 1))
+		return false;
+	for (size_t i = 0; i < history_count(driver->world); i++) {
+		const struct history_record *record = history_at(driver->world, i);
+
+		if (record->type != HISTORY_INVOKE || workload->operations[record->operation].reads)
+			continue;
+		json_t *line = recorded_invocation(workload, record);
+		const json_t *pairs = json_object_get(line, "value");
+
+		for (size_t n = 0; n < json_array_size(pairs); n++)
+			final_reads_note_write(driver->world,
+					       (uint32_t)json_integer_value(json_array_get(
+						       json_array_get(pairs, n), 0)));
+		json_decref(line);
+	}
+	return true;
+}
+
+static uint64_t damaged_servers(struct world *world, group_id group)
+{
+	uint64_t nodes = faults_restored_with_damage(world, group) & world->groups[group].servers;
+
+	for (uint64_t left = nodes; left; left &= left - 1)
+		if (world_process(world, (process_id)lowest_bit(left))->status != UP)
+			nodes &= ~(left & -left);
+	return nodes;
+}
+
+void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 {
 	const struct scenario *scenario = theatre->scenario;
-	struct world *world = theatre->world;
-	struct run_result *result = theatre->result;
-	/* Without a deadline for recovery, keys may remain unread. */
-	bool lenient = world_machine_model(world, 0)->no_deadlines != NULL;
-	const struct final_reads_progress *progress = final_reads_begin(
-		world, lenient ? scenario->workload.timeout : liveness_response_time(scenario));
-	uint64_t servers = liveness_servers(world, scenario);
-	bool required = progress->in_mix && liveness_serves_all_keys(world, scenario) &&
-			!liveness_exemption(world, scenario) && !lenient;
-	unsigned futile = 0, futile_most = required ? FUTILE_ROUNDS : lenient ? 2 : 1;
-	const size_t first = history_count(world);
-	bool repeats = false;
+	const char *choice = json_string_value(setting(scenario, "final_reads"));
+	struct driver driver = {
+		.theatre = theatre,
+		.world = theatre->world,
+		.recorded = maelstrom_is_recorded(scenario) ? scenario_workload(scenario) : NULL,
+		.evidence = evidence,
+		.servers = liveness_servers(theatre->world, scenario),
+		.is_maelstrom = maelstrom_workload_of(scenario) != NULL};
+	const bool has_keys = !driver.recorded || find_recorded_keys(&driver);
 
-	result->final_reads.keys = result->final_reads.unread = progress->keys;
-	if (!progress->possible || !servers)
-		return;
-	for (unsigned round = 0; progress->unread && futile < futile_most; round++) {
-		uint32_t unread = progress->unread;
-		uint64_t expired = workload_counts(world)->sessions_over;
-
-		if (futile && !repeats &&
-		    !liveness_advance(world, scenario_patience(scenario) << futile,
-				      theatre->options->duration_max, result))
-			break;
-		final_reads_start_round(world, servers, round && required ? 1 : READERS, repeats);
-		if (!await_round(theatre, progress))
-			break;
-		/* A server that forwards requests learns only now that its own session expired. */
-		repeats = !repeats && round && workload_counts(world)->sessions_over > expired;
-		futile = progress->unread < unread ? 0 : futile + !repeats;
+	*evidence = (struct read_back_evidence){.excused = !driver.servers};
+	if (scenario->server && !driver.is_maelstrom) {
+		driver.every_node = choice ? strcmp(choice, "every_node") == 0
+					   : driver.recorded != NULL;
+		driver.damaged = damaged_servers(driver.world, scenario->workload.group);
 	}
-	if (progress->unread && required && !liveness_exemption(world, scenario) && !world->stop &&
-	    !result->cut_short)
-		report_unread(theatre, progress);
-	if (!scenario->server)
-		return;
-	if (!progress->unread && reads_can_continue(theatre, progress) &&
-	    (replica_reads_wanted(scenario) || (!lenient && world->setup->parts)))
-		replica_reads_run(theatre, progress);
-	const uint64_t damaged = progress->keys ? replica_reads_damaged_nodes(theatre) : 0;
-
-	for (uint64_t left = damaged; left && reads_can_continue(theatre, progress);
-	     left &= left - 1)
-		read_damaged_node(theatre, progress, (process_id)lowest_bit(left));
-	replica_reads_note_unread(theatre, damaged, first);
+	if (driver.recorded && driver.recorded->final && driver.servers &&
+	    scenario->workload.clients)
+		read_views(&driver);
+	if (has_keys && is_running(&driver))
+		read_keys(&driver);
 }
 
 const struct history_record *read_back_request(struct theatre *theatre,

@@ -1,11 +1,13 @@
 /* Tracks the written keys and issues one read for each. See final_reads.h. */
 #include "sim/workload/internal.h"
 
+#include <string.h>
+
 /* Time between two reads of one client, so that time advances on links without latency. */
 enum { READ_INTERVAL_NS = 100000 };
 
-/* The entries of `unread`. */
-enum key_state { UNWRITTEN, UNREAD, READ };
+/* The entries of `unread`. SELECTED is added to either UNREAD or READ. */
+enum { UNWRITTEN, UNREAD, READ, SELECTED = 4 };
 
 void final_reads_note_write(struct world *world, uint32_t key)
 {
@@ -21,16 +23,16 @@ void final_reads_note_write(struct world *world, uint32_t key)
 		final->key_end = key + 1;
 }
 
-static enum key_state state_of(struct world *world, uint32_t key)
+static unsigned state_of(struct world *world, uint32_t key)
 {
 	const uint8_t *state = pages_find(&world->arena, &workload(world)->final.unread, key);
 
-	return state ? (enum key_state)(*state) : UNWRITTEN;
+	return state ? *state : UNWRITTEN;
 }
 
-static bool is_unread(struct world *world, uint32_t key)
+bool final_reads_is_unread(struct world *world, uint32_t key)
 {
-	return state_of(world, key) == UNREAD;
+	return state_of(world, key) & UNREAD;
 }
 
 bool final_reads_next_written(struct world *world, uint32_t *key)
@@ -46,9 +48,9 @@ void final_reads_note_read(struct world *world, uint32_t key)
 {
 	struct final_reader *final = &workload(world)->final;
 
-	if (!is_unread(world, key))
+	if (!final->progress.readers || !final_reads_is_unread(world, key))
 		return;
-	*(uint8_t *)pages_at(&world->arena, &final->unread, key) = READ;
+	*(uint8_t *)pages_at(&world->arena, &final->unread, key) ^= UNREAD | READ;
 	final->progress.unread--;
 }
 
@@ -59,24 +61,49 @@ void final_reads_stop_retries(struct world *world)
 	workload(world)->least_patience = NEVER;
 }
 
-void final_reads_repeat(struct world *world, uint32_t key)
+void final_reads_select_all(struct world *world, enum key_selection selection)
 {
-	struct final_reader *final = &workload(world)->final;
+	workload(world)->final.selects = true;
+	for (uint32_t key = 0; final_reads_next_written(world, &key); key++) {
+		uint8_t *state = pages_at(&world->arena, &workload(world)->final.unread, key);
 
+		*state &= UNREAD | READ;
+		if (selection == SELECT_WRITTEN || (selection == SELECT_READ && *state == READ))
+			*state |= SELECTED;
+	}
+}
+
+void final_reads_select(struct world *world, uint32_t key)
+{
 	assert(state_of(world, key) != UNWRITTEN);
-	final->progress.unread += !is_unread(world, key);
-	*(uint8_t *)pages_at(&world->arena, &final->unread, key) = UNREAD;
+	*(uint8_t *)pages_at(&world->arena, &workload(world)->final.unread, key) |= SELECTED;
+}
+
+bool final_reads_is_selected(struct world *world, uint32_t key)
+{
+	return state_of(world, key) & SELECTED;
+}
+
+uint32_t final_reads_key(struct world *world, const struct history_record *completion)
+{
+	const struct history_record *start = history_at(world, completion->invocation);
+
+	return (uint32_t)(world->setup->parts ? history_part(world, start, 0)->key : start->key);
 }
 
 /* How much of a key's value an operation returns. */
 enum visibility { NO_VALUE, WRITE_WITH_RESULT, OTHER_READ, WHOLE_VALUE };
 
+/* A recorded workload has no model, and its own final reads have begun. Its "read" returns a key.
+ */
 static enum visibility visibility_of(const struct workload *w, unsigned index)
 {
 	const struct app_operation *operation = &w->app->operations[index];
 	const struct model *model = w->app->model;
 
-	if (operation->reads && model->operations && model->operations[index].act == ACT_READ)
+	if (operation->reads &&
+	    (model->operations ? model->operations[index].act == ACT_READ
+			       : w->final.active && strcmp(operation->name, "read") == 0))
 		return WHOLE_VALUE;
 	if (w->setup.parts) /* The transaction checker understands no other read. */
 		return NO_VALUE;
@@ -93,7 +120,6 @@ const struct final_reads_progress *final_reads_begin(struct world *world, nanose
 
 	assert(!w->open);
 	w->setup.timeout = timeout;
-	final->active = true;
 	for (unsigned i = 0; final->progress.keys && w->app->operations[i].name; i++) {
 		enum visibility visibility = visibility_of(w, i);
 		bool in_mix = w->setup.weight[i] != 0;
@@ -105,6 +131,7 @@ const struct final_reads_progress *final_reads_begin(struct world *world, nanose
 			final->progress.in_mix = in_mix;
 		}
 	}
+	final->active = true;
 	final->progress.possible = best != NO_VALUE;
 	return &final->progress;
 }
@@ -159,6 +186,11 @@ void final_reads_start_round(struct world *world, uint64_t servers, unsigned rea
 		final_reads_continue(world, client);
 }
 
+void final_reads_end_round(struct world *world)
+{
+	workload(world)->final.next_key = workload(world)->final.key_end;
+}
+
 /* In the first round a client keeps its server. Later rounds try one server after another. */
 static process_id choose_server(const struct workload *w, unsigned client)
 {
@@ -198,7 +230,8 @@ bool final_reads_due(struct world *world, unsigned client)
 	struct final_reader *final = &w->final;
 	struct script_step step = {.client = (uint16_t)client, .server = choose_server(w, client)};
 
-	while (final->next_key < final->key_end && !is_unread(world, final->next_key))
+	while (final->next_key < final->key_end &&
+	       !(state_of(world, final->next_key) & (final->selects ? SELECTED : UNREAD)))
 		final->next_key++;
 	if (final->next_key >= final->key_end) {
 		final->progress.readers--;

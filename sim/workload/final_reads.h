@@ -39,8 +39,23 @@ void final_reads_start_round(struct world *, uint64_t servers, unsigned readers,
 /* From now on, a client that gets no response does not retry on another server. */
 void final_reads_stop_retries(struct world *);
 
-/* Makes the following rounds read a written key again. */
-void final_reads_repeat(struct world *, uint32_t key);
+/* Skips the keys that the current round has not tried yet. */
+void final_reads_end_round(struct world *);
+
+/* From the first such call on, a round reads the selected keys in place of the unread ones. */
+enum key_selection { SELECT_NONE, SELECT_READ, SELECT_WRITTEN };
+void final_reads_select_all(struct world *, enum key_selection selection);
+/* Adds a written key to the selection. */
+void final_reads_select(struct world *, uint32_t key);
+bool final_reads_is_selected(struct world *, uint32_t key);
+bool final_reads_is_unread(struct world *, uint32_t key);
+
+struct history_record;
+/* Returns the first key of the read that this record completes. */
+uint32_t final_reads_key(struct world *, const struct history_record *completion);
+
+/* Adds a key to the written ones, unless the final reads have begun. */
+void final_reads_note_write(struct world *, uint32_t key);
 
 /* Advances `*key` to the lowest key, at least `*key`, that a client has tried to write. Returns
  * false if there is none. */

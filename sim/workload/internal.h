@@ -66,13 +66,14 @@ struct client {
 
 struct final_reader {
 	struct final_reads_progress progress;
-	struct pages unread; /* bool by key: written, and not yet returned by a final read. */
+	struct pages unread; /* One byte of flags for each key. */
 	uint32_t key_end;    /* One more than the highest written key. */
 	uint32_t next_key;   /* The current round has tried all lower keys. */
 	size_t history_end;  /* See final_reads_end_history(). 0 before that. */
 	uint64_t servers;    /* The set of servers that the current round uses. */
 	unsigned rounds;
 	uint8_t operation; /* The app's operation that reads a key. */
+	bool selects;      /* See final_reads_select_all(). */
 	bool active;       /* Every operation is a final read. */
 };
 
@@ -233,8 +234,6 @@ void conditions_begin(struct world *);
 
 /* ---- final_reads.c --------------------------------------------------------------------------- */
 
-/* Records that a client tries to write the key. */
-void final_reads_note_write(struct world *, uint32_t key);
 /* Records that a final read has returned the key's value. */
 void final_reads_note_read(struct world *, uint32_t key);
 /* Schedules the client's next final read. */

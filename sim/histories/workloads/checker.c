@@ -184,7 +184,7 @@ static void require_successes(struct workload_check *check)
 					   check->checker->operations[i]);
 }
 
-static void conclude(struct workload_finding *finding)
+void workload_conclude(struct workload_finding *finding)
 {
 	for (unsigned i = 0; i < WORKLOAD_ANOMALIES; i++) {
 		if (!finding->violations[i].count ||
@@ -226,7 +226,11 @@ bool workload_check(const struct workload_checker *checker, const struct recordi
 							: "no result could have shown a violation");
 		finding->lacks_evidence = true;
 	}
-	conclude(finding);
+	workload_conclude(finding);
+	if (finding->legality != ILLEGAL) { /* Any other anomaly may explain a lag. */
+		final_state_check_outcomes(&check, !checker->limits_wait);
+		workload_conclude(finding);
+	}
 	free(operations);
 	return valid;
 }

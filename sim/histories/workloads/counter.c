@@ -122,7 +122,7 @@ static enum legality is_possible(struct counter_check *counter, struct possible_
 }
 
 static void check_final_read(struct counter_check *counter, struct possible_values *values,
-			     const struct recorded_call *read)
+			     const struct recorded_call *read, enum workload_anomaly anomaly)
 {
 	struct workload_check *check = counter->check;
 	const int64_t result = integer_of(&read->told);
@@ -130,12 +130,11 @@ static void check_final_read(struct counter_check *counter, struct possible_valu
 	struct workload_violation *violation;
 
 	counter->final_reads++;
-	check->finding->comparisons += values->acknowledged > 0;
+	check->finding->comparisons += values->acknowledged > 0 && legality != ILLEGAL;
 	if (legality == UNDECIDED)
 		workload_undecided(check,
 				   "the adds with unknown outcomes have too many possible sums");
-	if (legality == ILLEGAL &&
-	    (violation = workload_report(check, WORKLOAD_WRONG_FINAL_COUNT, read, NULL)))
+	if (legality == ILLEGAL && (violation = workload_report(check, anomaly, read, NULL)))
 		workload_describe(violation,
 				  "a final read of %" PRId64 " differs by %+" PRId64
 				  " from the sum of the acknowledged adds, %" PRId64 "%s",
@@ -143,9 +142,20 @@ static void check_final_read(struct counter_check *counter, struct possible_valu
 				  values->count ? ", and no other adds explain that" : "");
 }
 
+/* While the nodes of a server disagree, a wrong sum may be a mere lag. */
+static enum workload_anomaly anomaly_of_wrong_sum(const struct replicated_object *object)
+{
+	for (uint32_t i = 1; i < object->read_count; i++)
+		if (object->reads[i - 1]->decisive &&
+		    integer_of(&object->reads[i - 1]->told) != integer_of(&object->reads[i]->told))
+			return WORKLOAD_COUNT_LAGS;
+	return WORKLOAD_WRONG_FINAL_COUNT;
+}
+
 static void check_final_reads(struct counter_check *counter, const struct replicated_object *object)
 {
 	struct possible_values values = {.sizes = array_new(object->add_count, sizeof(uint64_t))};
+	const enum workload_anomaly anomaly = anomaly_of_wrong_sum(object);
 	uint32_t last_add_event = 0;
 	bool reusable = false; /* All reads after the last add have the same possible values. */
 
@@ -165,7 +175,7 @@ static void check_final_reads(struct counter_check *counter, const struct replic
 		if (!reusable)
 			find_possible_values(counter, object, object->reads[i], &values);
 		reusable = object->reads[i]->invoked > last_add_event;
-		check_final_read(counter, &values, object->reads[i]);
+		check_final_read(counter, &values, object->reads[i], anomaly);
 	}
 	free(values.sizes);
 	free(values.sums);

@@ -14,7 +14,8 @@ static void show(const struct recording *recording, const struct recorded_call *
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
 
-	datum_print_bare(out, &recording->operations.data[call->name - 1]);
+	if (call->name)
+		datum_print_bare(out, &recording->operations.data[call->name - 1]);
 	if (call->asked.kind != DATUM_NIL && !has_parts) {
 		fputc(' ', out);
 		datum_print(out, &call->asked);

@@ -38,6 +38,12 @@ void workload_verified(struct workload_check *check, const char *property);
 
 void workload_statistic(struct workload_check *check, const char *name, uint64_t value);
 
+/* Chooses the anomaly to report, if there is any. */
+void workload_conclude(struct workload_finding *finding);
+
+/* final_state.c: finds the decisive reads that failed, and if `reports_lag` those with "unseen". */
+void final_state_check_outcomes(struct workload_check *check, bool reports_lag);
+
 /* Fills the check's trouble at the invocation or the response, and returns false. */
 bool workload_malformed(struct workload_check *check, const struct recorded_call *call,
 			bool in_response, const char *expectation);

@@ -19,6 +19,7 @@ struct element {
 	const struct recorded_call *known; /* The earliest acknowledgement, or read that has it. */
 	const struct recorded_call *last_present, *last_absent; /* Reads, by invocation. */
 	const struct recorded_call *current_read;               /* Has it, and is being scanned. */
+	bool survives;                                          /* A decisive read has it. */
 };
 
 struct set_check {
@@ -81,6 +82,7 @@ static bool take_read(struct set_check *set, const struct recorded_call *read)
 
 		if (element && element->add->invoked < read->returned) {
 			element->last_present = read;
+			element->survives |= read->decisive;
 			note_known(element, read);
 		} else if ((violation = workload_report(set->check, WORKLOAD_UNEXPECTED_ELEMENT,
 							read, element ? element->add : NULL))) {
@@ -99,7 +101,11 @@ static void check_absence(struct set_check *set, struct element *element,
 
 	if (!element->known || element->known->returned > read->invoked)
 		return;
-	violation = workload_report(set->check, WORKLOAD_MISSING_ELEMENT, read, element->known);
+	const bool lags = read->decisive && element->survives;
+
+	violation = workload_report(set->check,
+				    lags ? WORKLOAD_ELEMENT_LAGS : WORKLOAD_MISSING_ELEMENT, read,
+				    element->known);
 	if (violation)
 		workload_describe(violation, "a final read lacks %s, which was %s on line %u",
 				  workload_text_of(&element->add->asked).text,
