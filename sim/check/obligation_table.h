@@ -62,6 +62,11 @@
 	  .rest = "had no run that checked liveness", \
 	  .advice = "`ordeal run --verbose` says why a run skips a checker. To check only " \
 		    "safety, set run.safety_only") \
+	X(KEY_READ, "key-read", .scope = SCOPE_EACH_RUN, .required = true, \
+	  .reason = "*-final-reads", .condition = "key-unread", .noun = "final read", \
+	  .rest = "never succeeded") \
+	X(READS_FINISH, "final-reads-finish", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
+	  .condition = "data-unread", .noun = "run", .rest = "did not read back all data") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -11,6 +11,7 @@
 #define EVERY_NODE   " --set server.final_reads=every_node"
 #define SHORT_LAG    " --set server.replica_lag=1s"
 #define SERIALIZABLE " --set 'workload.isolation=[serializable]'"
+#define SAFETY_ONLY  " --set run.safety_only=true"
 #define POWER_CUT    " --set 'faults=[{at: 500ms, for: 20ms, power_cut: n1}]'"
 /* A request that has reached n1 at the start of a pause times out, and takes effect later. */
 #define PAUSES                                                                                     \
@@ -70,6 +71,15 @@ static int run(const char *workload, const char *flaw, const char *options)
 	return ordeal("run --jobs 1 --no-plots", workload, flaw, options);
 }
 
+/* Requires this status and text of the last run, and the same status of `ordeal check`. */
+static void agree(int status, int expected, const char *text)
+{
+	EQUAL(status, expected);
+	CONTAINS(shell_out(), text);
+	EQUAL(shell("$ORDEAL check out/latest"), expected);
+	EQUAL(shell("$ORDEAL check out/latest/history.jsonl"), expected);
+}
+
 /* ---- Each workload --------------------------------------------------------------------------- */
 
 static void try_correct(const struct catalog_workload *workload)
@@ -113,6 +123,11 @@ static void try_stuck_replica(const struct catalog_workload *workload)
 	CONTAINS(shell_out(), workload->transactions || workload->before_final
 				      ? "violated convergence"
 				      : "violated workload-property");
+	EQUAL(shell("$ORDEAL check out/latest"), 1);
+	agree(run(workload->name, "stuck",
+		  workload->transactions ? EVERY_NODE SHORT_LAG SERIALIZABLE SAFETY_ONLY
+					 : SHORT_LAG SAFETY_ONLY),
+	      0, "holds");
 }
 
 static void a_replica_that_never_catches_up_is_violated(void)
@@ -174,8 +189,11 @@ static void a_lagging_or_refusing_replica_is_no_violation(void)
 	EQUAL(run("pn-counter", "caches", " --set cluster.nodes=1"), 0);
 	EQUAL(run("txn-rw-register", "shy", EVERY_NODE SERIALIZABLE), 0);
 	CONTAINS(shell_out(), "final read (n3)");
-	EQUAL(run("g-set", "shy", EVERY_NODE), 0);
-	CONTAINS(shell_out(), "final read (n3)");
+	agree(run("g-set", "shy", ""), 0, "final read (n3)");
+	EQUAL(run("txn-rw-register", "shy",
+		  EVERY_NODE SERIALIZABLE " --set run.strict=true --set 'run.waive=[node-serves]'"),
+	      3);
+	EQUAL(shell("grep -q 'reason_id.*no-final-read' out/latest/verdict.json"), 0);
 	shell_end();
 }
 
@@ -189,6 +207,54 @@ static void a_serializable_loss_is_violated(void)
 	EQUAL(run("txn-list-append", "none", ONE_APPEND), 0);
 	EQUAL(run("txn-list-append", "unsynced", ONE_APPEND SHORT_LAG), 1);
 	CONTAINS(shell_out(), "violated no-lost-write");
+	shell_end();
+}
+
+static void a_stuck_replica_hides_no_lost_write(void)
+{
+#define BLACKOUT                                                                                   \
+	EVERY_NODE SHORT_LAG SAFETY_ONLY " --set 'faults=[{at: 500ms, for: 20ms, power_cut: "      \
+					 "all}]'"
+	begin();
+	agree(run("g-set", "stuck+unsynced", BLACKOUT), 1, "missing-element");
+	agree(run("g-counter", "unsynced", BLACKOUT), 1, "wrong-final-count");
+	agree(run("txn-list-append", "stuck+unsynced", BLACKOUT SERIALIZABLE), 1,
+	      "violated no-lost-write");
+	shell_end();
+}
+
+static void a_run_and_the_check_of_its_history_agree(void)
+{
+#define WEAK " --set 'workload.isolation=[read-committed]'"
+	static const struct {
+		const char *workload, *defect, *options;
+		int status;
+		const char *text;
+	} cases[] = {
+		{"txn-rw-register", "no-commit", WEAK SAFETY_ONLY, 1, "violated no-lost-write"},
+		{"revisions", "unreadable-key", "", 3, "1 of 6 written keys could not be read"},
+		{"txn-rw-register", "no-commit", WEAK, 1, "violated no-lost-write"},
+		{"txn-list-append", "no-commit", WEAK SAFETY_ONLY, 1, "violated no-lost-write"},
+		{"txn-list-append", "none", WEAK SAFETY_ONLY, 0, "holds"},
+		{"lin-kv", "unreadable-key", " --set workload.keys=3", 3, "could not be read"},
+		{"watches", "unreadable-key", "", 3, "could not be read"},
+		{"revisions", "unreadable-key", SAFETY_ONLY, 0, "did not read back all data"},
+		{"revisions", "unreadable-key", " --set 'run.waive=[key-read]'", 0,
+		 "1 final read never succeeded"},
+		{"revisions", "forget-values", SAFETY_ONLY, 1, "wrong-read"}};
+	const size_t count = sizeof(cases) / sizeof(cases[0]);
+	char line[500];
+
+	shell_begin();
+	EQUAL(shell("cp \"$HERE\"/tests/selftest/mock/*.* ."), 0);
+	for (size_t i = 0; i < by_level(2, count, count); i++) {
+		snprintf(line, sizeof(line),
+			 "$ORDEAL run mock.yaml --jobs 1 --no-plots --set run.duration=2s "
+			 "--set 'faults=[{at: 1500ms, crash: n1, for: 100ms}]' "
+			 "--set server.workload=%s --set server.vars.bug=%s%s",
+			 cases[i].workload, cases[i].defect, cases[i].options);
+		agree(shell(line), cases[i].status, cases[i].text);
+	}
 	shell_end();
 }
 
@@ -327,6 +393,8 @@ CU_TestInfo server_workloads_tests[] = {
 	{"a lagging or refusing replica is no violation",
 	 a_lagging_or_refusing_replica_is_no_violation},
 	{"a serializable loss is violated", a_serializable_loss_is_violated},
+	{"a stuck replica hides no lost write", a_stuck_replica_hides_no_lost_write},
+	{"a run and the check of its history agree", a_run_and_the_check_of_its_history_agree},
 	{"a damaged replica may lag, but not return wrong data",
 	 a_damaged_replica_may_lag_but_not_return_wrong_data},
 	{"a damaged node is read even if the cluster needs it",

@@ -164,11 +164,12 @@ static void print_checker_section(size_t number)
 	printf("- Can be explained by: %s\n", excuses[checker->excused_by]);
 	printf("- Exemptions and limits: %s\n\n", checker->limits ? checker->limits : "none");
 	free(observations);
-	struct text_table table = begin_table(TEXT_MARKDOWN, CELLS("rule", "violation"));
+	struct text_table table = begin_table(TEXT_MARKDOWN, CELLS("rule", "violation", "kind"));
 
 	for (size_t i = RULE_NONE + 1; i < RULE_COUNT; i++)
 		if (rule_table[i].checker == number)
-			text_table_row(&table, CELLS(rule_table[i].id, rule_table[i].description));
+			text_table_row(&table, CELLS(rule_table[i].id, rule_table[i].description,
+						     rule_table[i].is_liveness ? "liveness" : "safety"));
 	putchar('\n');
 }
 

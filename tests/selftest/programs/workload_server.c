@@ -1,7 +1,7 @@
 /*
  * A replicated server for the workloads of `server.workload`, and its client program:
  *
- *     workload_server serve NODE FLAW
+ *     workload_server serve NODE FLAW[+FLAW]
  *     workload_server client FLAW
  *
  * n1 appends each update to a log, and syncs it before it responds. The other nodes fetch the log
@@ -50,7 +50,7 @@ static int log_file;
 
 static bool has_flaw(const char *name)
 {
-	return strcmp(flaw, name) == 0;
+	return strstr(flaw, name) != NULL;
 }
 
 static bool is(const json_t *text, const char *expected)
