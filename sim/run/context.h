@@ -49,7 +49,7 @@ struct theatre {
 	uint64_t elected_groups;         /* The groups that have elected a leader. */
 	bool skips_liveness; /* The scenario's author, not the sampler, turned its checks off. */
 	bool measured;       /* The result has the counters that metrics use. */
-	bool has_read_back;  /* The final reads are over, and none was excused. */
+	bool has_read_back;  /* The final reads are over, and complete. */
 	bool looked;         /* run_options.look has been called. */
 	bool parted;         /* The run has diverged from run_options.held_to. */
 	bool failed;         /* The protocol crashed, or a handler did not return. */

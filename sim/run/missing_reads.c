@@ -59,7 +59,7 @@ void run_read_back(struct theatre *theatre)
 	read_back_run(theatre, &evidence);
 	if (world->stop || theatre->result->cut_short)
 		return;
-	theatre->has_read_back = !evidence.excused;
+	theatre->has_read_back = !evidence.incomplete;
 	obligations_note(obligations, OBLIGATION_NODE_READ, "",
 			 count_bits(evidence.nodes & ~evidence.unserved), 0);
 	if (evidence.unserved)

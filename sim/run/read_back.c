@@ -188,14 +188,15 @@ static void mark_keys(struct driver *driver, size_t first)
 }
 
 /* Adds the keys to the selection whose results since the record `first` are stale. */
-static unsigned select_stale_keys(struct driver *driver, size_t first)
+static unsigned select_stale_keys(struct driver *driver, size_t first, bool will_repeat)
 {
 	if (driver->recorded || !is_running(driver)) /* Its own checker accepts no stale key. */
 		return 0;
 	mark_keys(driver, first);
-	if (!(driver->repeats & STALE) || !recorded_select_stale_keys(driver->theatre))
+	if (!recorded_select_stale_keys(driver->theatre))
 		return 0;
-	mark_keys(driver, first);
+	if (will_repeat)
+		mark_keys(driver, first);
 	return STALE;
 }
 
@@ -237,7 +238,7 @@ static unsigned read_keys_everywhere(struct driver *driver)
 			driver->evidence->unserved |= UINT64_C(1) << asked;
 		}
 	}
-	return reasons | select_stale_keys(driver, first);
+	return reasons | select_stale_keys(driver, first, reasons || driver->repeats & STALE);
 }
 
 static void read_keys_on_replicas(struct driver *driver)
@@ -247,13 +248,13 @@ static void read_keys_on_replicas(struct driver *driver)
 	const enum key_selection all = driver->keys->timeouts ? SELECT_READ : SELECT_WRITTEN;
 
 	final_reads_select_all(world, driver->every_node ? all : SELECT_NONE);
-	driver->repeats = STALE;
 	if (driver->every_node ||
-	    (world->setup->parts && select_stale_keys(driver, driver->first))) {
+	    (world->setup->parts && select_stale_keys(driver, driver->first, true))) {
 		final_reads_stop_retries(world);
 		driver->nodes = driver->servers;
 		driver->evidence->nodes |= driver->servers;
-		repeat(driver, read_keys_everywhere, KEY_ATTEMPTS);
+		if (repeat(driver, read_keys_everywhere, KEY_ATTEMPTS) & STALE)
+			driver->evidence->incomplete = true;
 		if (!driver->every_node && driver->evidence->unserved != driver->servers)
 			driver->evidence->nodes = driver->evidence->unserved =
 				0; /* One is enough. */
@@ -304,7 +305,7 @@ static void read_keys(struct driver *driver)
 	if (scenario->server && !driver->is_maelstrom && is_running(driver))
 		read_keys_on_replicas(driver);
 	evidence->keys_required &= must_serve(driver);
-	evidence->excused |= totals->unread && !evidence->keys_required;
+	evidence->incomplete |= totals->unread && !evidence->keys_required;
 	for (size_t i = history_count(world);
 	     evidence->keys_required && totals->unread && i-- > first;) {
 		const struct history_record *read = history_at(world, i);
@@ -473,6 +474,7 @@ static void mark_views(struct driver *driver, bool none_served)
 		if (read) {
 			read->decisive = !driver->is_maelstrom;
 			evidence->views++;
+			evidence->incomplete |= read->decisive && !has_caught_up(driver, client);
 		} else if (last && (driver->is_maelstrom || none_served) && must_serve(driver)) {
 			evidence->failure = (size_t)(last - history_at(driver->world, 0));
 			evidence->missed_views++;
@@ -499,8 +501,9 @@ static void read_views(struct driver *driver)
 	driver->nodes = driver->servers;
 	/* A set or counter cannot show a lag with CATALOG_UNSEEN. If it stays stale, only the reads
 	 * of all nodes distinguish a lag from a loss. */
-	if (!is_log && !workload->servers_only && !driver->is_maelstrom)
-		every_node |= (repeat(driver, compare_samples, KEY_ATTEMPTS) & STALE) != 0;
+	if (!is_log && !workload->servers_only && !driver->is_maelstrom &&
+	    repeat(driver, compare_samples, KEY_ATTEMPTS) & STALE)
+		every_node = driver->evidence->incomplete = true;
 	driver->nodes = every_node ? driver->servers : 0;
 	driver->clients = driver->theatre->scenario->workload.clients;
 	/* If there are fewer clients than nodes, they read several times. A client's own
@@ -566,7 +569,7 @@ void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 		.is_maelstrom = maelstrom_workload_of(scenario) != NULL};
 	const bool has_keys = !driver.recorded || find_recorded_keys(&driver);
 
-	*evidence = (struct read_back_evidence){.excused = !driver.servers};
+	*evidence = (struct read_back_evidence){.incomplete = !driver.servers};
 	if (scenario->server && !driver.is_maelstrom) {
 		driver.every_node = choice ? strcmp(choice, "every_node") == 0
 					   : driver.recorded != NULL;

@@ -14,7 +14,7 @@ struct read_back_evidence {
 			   0. */
 	bool timed_out; /* That read is of a key, and got no response. */
 	bool keys_required; /* The cluster had to serve every written key. */
-	bool excused;       /* Some data stayed unread, but the cluster did not have to serve it. */
+	bool incomplete;    /* A node stayed stale, or a read that was not required is missing. */
 };
 
 /* Performs the final reads of any workload. No operation may be open. It reports nothing. */

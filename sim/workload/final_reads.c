@@ -21,6 +21,8 @@ void final_reads_note_write(struct world *world, uint32_t key)
 	final->progress.unread++;
 	if (key >= final->key_end)
 		final->key_end = key + 1;
+	if (key >= workload(world)->rotation.key_end) /* A batch writes beyond its own key. */
+		workload(world)->rotation.key_end = key + 1;
 }
 
 static unsigned state_of(struct world *world, uint32_t key)
