@@ -336,6 +336,8 @@ static bool take_other(struct events *events, const struct datum *name, struct e
 		return take_mark(&events->notation, &event->final);
 	if (events->fields.is_simulated && datum_says(name, "decisive"))
 		return take_mark(&events->notation, &event->decisive);
+	if (events->fields.is_simulated && datum_says(name, "overdue"))
+		return take_mark(&events->notation, &event->overdue);
 	if (events->fields.is_simulated && datum_says(name, "safety_only"))
 		return take_mark(&events->notation, &events->fields.safety_only);
 	event->unseen |= datum_says(name, "unseen");

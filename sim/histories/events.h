@@ -37,7 +37,7 @@ struct event {
 	bool nemesis;   /* It is a fault, unless `process_name` turns out to be a client. */
 	bool untrue;    /* `result` is false: a cas that did not find what it expected */
 	bool final;     /* It is marked as a final read. */
-	bool decisive, unseen; /* See struct recorded_call. */
+	bool decisive, overdue, unseen; /* See struct recorded_call. */
 	bool has_index, has_time, has_value;
 	bool in_seconds; /* the time had a fraction: now it is in billionths */
 	uint16_t client; /* In Ordeal's history.jsonl: N for the client cN. Otherwise 0. */

@@ -306,6 +306,7 @@ static bool answer(struct pairing *pairing, const struct event *event)
 	call->untrue = event->untrue;
 	call->final |= event->final;
 	call->decisive = event->decisive;
+	call->overdue = event->overdue;
 	call->unseen = event->unseen;
 	call->completion_has_value = event->has_value;
 	call->conditions = event->conditions;

@@ -29,6 +29,7 @@ struct recorded_call {
 	uint8_t answer;
 	bool final : 1;  /* It is marked as a final read. */
 	bool decisive : 1; /* A final read that had to succeed, and to be up to date. */
+	bool overdue : 1;  /* A final read that timed out in a healthy cluster. */
 	bool unseen : 1;   /* Its client knew of updates that it had not received. */
 	bool untrue : 1; /* A cas that did not find the expected value. */
 	bool invocation_has_value : 1,

@@ -246,6 +246,8 @@ static void write_operation(struct world *world, const struct catalog_workload *
 		fprintf(out, ",\"server\":\"%s\"", endpoint_name(record->server, name));
 	if (record->final)
 		fputs(",\"final\":true", out);
+	if (record->overdue)
+		fputs(",\"overdue\":true", out);
 	if (record->decisive)
 		fputs(",\"decisive\":true", out);
 	free(text.bytes);

@@ -44,6 +44,8 @@ static void report(struct theatre *theatre, const struct workload_finding *findi
 	const struct app *app = asked_group(theatre->scenario)->app;
 	struct world *world = theatre->world;
 
+	if (finding->first == WORKLOAD_READ_OVERDUE)
+		return; /* missing_reads.c has reported it, with the state of the nodes. */
 	if (violation->other)
 		state_fact(world, app, violation->other);
 	state_fact(world, app, violation->call);

@@ -66,7 +66,7 @@ void run_read_back(struct theatre *theatre)
 		obligations_note(obligations, OBLIGATION_NODE_READ,
 				 set_text(evidence.unserved, nodes), 0, 1);
 	if (evidence.timed_out && liveness_all_available(world)) {
-		history_at(world, evidence.failure)->decisive = true;
+		history_at(world, evidence.failure)->overdue = true;
 		report_timeout(theatre, history_at(world, evidence.failure));
 	} else {
 		note_required_reads(theatre, &evidence);

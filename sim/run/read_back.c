@@ -581,20 +581,3 @@ void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 	if (has_keys && is_running(&driver))
 		read_keys(&driver);
 }
-
-const struct history_record *read_back_request(struct theatre *theatre,
-					       const struct script_step *step)
-{
-	struct world *world = theatre->world;
-
-	if (!maelstrom_await_operations(theatre))
-		return NULL;
-	size_t index = history_count(world) + 1;
-
-	final_reads_invoke(world, step);
-	if (!maelstrom_await_operations(theatre))
-		return NULL;
-	while (history_at(world, index)->type > HISTORY_INFO)
-		index++;
-	return history_at(world, index);
-}

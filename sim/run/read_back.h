@@ -1,4 +1,4 @@
-/* The driver of the final reads. Call its functions inside world_enter(). */
+/* The driver of the final reads. Call it inside world_enter(). */
 #ifndef SIM_RUN_READ_BACK_H
 #define SIM_RUN_READ_BACK_H
 
@@ -19,10 +19,5 @@ struct read_back_evidence {
 
 /* Performs the final reads of any workload. No operation may be open. It reports nothing. */
 void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence);
-
-/* Invokes one operation after the final reads, and waits for it. Returns its completion, which is
- * valid until the run continues; or NULL if the run has ended. */
-const struct history_record *read_back_request(struct theatre *theatre,
-					       const struct script_step *step);
 
 #endif

@@ -146,13 +146,6 @@ void final_reads_begin_custom(struct world *world)
 		workload(world)->clients[i].next_process = 0;
 }
 
-void final_reads_invoke(struct world *world, const struct script_step *step)
-{
-	assert(!workload(world)->open);
-	workload(world)->final.active = true;
-	workload_invoke_step(world, step);
-}
-
 void final_reads_end_history(struct world *world)
 {
 	assert(!workload(world)->open);

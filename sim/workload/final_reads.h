@@ -22,8 +22,6 @@ const struct final_reads_progress *final_reads_begin(struct world *, nanoseconds
 
 /* Only marks all later operations as final reads, by new processes. The caller invokes them. */
 void final_reads_begin_custom(struct world *);
-/* Invokes one operation that is marked as final. No operation may be open. */
-void final_reads_invoke(struct world *, const struct script_step *step);
 
 /* Excludes all later records from the history of a recorded workload, whose checkers assume that
  * nothing follows the final reads. */

@@ -470,6 +470,8 @@ static void write_optional_fields(const struct writer *writer, size_t index)
 
 	if (record->final)
 		put(writer, ",\"final\":true");
+	if (record->overdue)
+		put(writer, ",\"overdue\":true");
 	if (record->decisive)
 		put(writer, ",\"decisive\":true");
 	if (writer->world->setup->parts && conditions_failed(writer->world, record))

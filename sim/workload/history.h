@@ -31,6 +31,7 @@ struct history_record {
 	/* A final read that did not return the value on which the key's replicas had converged. */
 	uint8_t bypassed_replicas : 1;
 	uint8_t decisive : 1; /* It completes a final read that had to succeed, and to be up to date. */
+	uint8_t overdue : 1; /* It completes a final read whose timeout violates liveness. */
 	process_id server; /* of an invocation: asked first; of an answer: who gave it */
 	uint32_t event;
 	request_id id; /* names the client, and numbers the operation */

@@ -237,6 +237,8 @@ static void a_run_and_the_check_of_its_history_agree(void)
 		{"txn-list-append", "no-commit", WEAK SAFETY_ONLY, 1, "violated no-lost-write"},
 		{"txn-list-append", "none", WEAK SAFETY_ONLY, 0, "holds"},
 		{"lin-kv", "unreadable-key", " --set workload.keys=3", 3, "could not be read"},
+		{"revisions", "bad-key", "", 1, "no-response-when-settled"},
+		{"lin-kv", "bad-key", " --set workload.keys=3", 1, "no-response-when-settled"},
 		{"watches", "unreadable-key", "", 3, "could not be read"},
 		{"revisions", "unreadable-key", SAFETY_ONLY, 0, "did not read back all data"},
 		{"revisions", "unreadable-key", " --set 'run.waive=[key-read]'", 0,

@@ -6,7 +6,7 @@
 #include "sim/base/array.h"
 #include "sim/histories/workloads/internal.h"
 
-const struct workload_checker final_state_checker = {.violated = "wrong final state"};
+const struct workload_checker final_state_checker = {.violated = "final reads violated"};
 
 enum { PART_NAME, PART_KEY, PART_VALUE, PART_SIZE }; /* As in ["append", "k1", 7]. */
 
@@ -103,7 +103,11 @@ void final_state_check_outcomes(struct workload_check *check, bool reports_lag)
 		const struct recorded_call *call = &check->recording->calls[i];
 		struct workload_violation *violation;
 
-		if (call->decisive && call->answer != ANSWER_OK)
+		if (call->overdue &&
+		    (violation = workload_report(check, WORKLOAD_READ_OVERDUE, call, NULL)))
+			workload_describe(violation,
+					  "a final read kept timing out in the healed cluster");
+		else if (call->decisive && call->answer != ANSWER_OK)
 			workload_undecided(check,
 					   "the final read on line %u never succeeded, so a lost "
 					   "write would go unnoticed",

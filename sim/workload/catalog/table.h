@@ -91,10 +91,11 @@ LIVENESS_ANOMALY(NEVER_ENDS, "session-never-ends", LEASE_OUTLIVED)
 ANOMALY(RESURRECTED, "session-resurrected", LEASE_OUTLIVED)
 ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
 
-/* The final reads of a server: every node lacks an update, or only some nodes do. */
+/* The final reads of a simulated run. An update that some node still has is only late. */
 ANOMALY(WRITE_LOST, "write-lost", WRITE_LOST)
 LIVENESS_ANOMALY(ELEMENT_LAGS, "missing-element", WRONG_ELEMENTS)
 LIVENESS_ANOMALY(COUNT_LAGS, "wrong-final-count", WRONG_COUNT)
+LIVENESS_ANOMALY(READ_OVERDUE, "no-response-when-settled", NO_RESPONSE_WHEN_SETTLED)
 LIVENESS_ANOMALY(REPLICA_LAGS, "final-states-differ", FINAL_STATES_DIFFER)
 
 /* clang-format on */

@@ -108,8 +108,9 @@ def serve(q, c):
         return {}
     if "read-only-after-restart" in BUG and restarted and t != "read":
         return error(14, "read-only")
-    bad = "bad-key" in BUG or ("unreadable-key" in BUG and t == "read")
-    if bad and restarted and q.get("key") == 1:
+    if "unreadable-key" in BUG and restarted and t == "read" and q.get("key") == 1:
+        return error(14, "the key is locked")
+    if "bad-key" in BUG and restarted and q.get("key") == 1:
         return error(13, "checksum mismatch")
     if c["workload"] == "locks":
         return lock(q)
