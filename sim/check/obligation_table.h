@@ -37,7 +37,7 @@
 	  .condition = "membership-unknown", .noun = "membership change", \
 	  .rest = "never completed") \
 	X(NODE_READ, "node-read", .scope = SCOPE_EACH_RUN, .condition = "no-final-read", \
-	  .noun = "run", .rest = "had nodes that served no final read") \
+	  .noun = "run", .rest = "had nodes that missed a final read") \
 	X(TRIGGER_FIRES, "trigger-fires", .scope = SCOPE_SOME_RUN, \
 	  .condition = "trigger-never-fired", .noun = "trigger", .rest = "never caused a fault") \
 	X(FAULT_FIRES, "fault-fires", .scope = SCOPE_EACH_RUN, .required = true, \
