@@ -33,6 +33,27 @@ size_t text_character(const char *text, size_t left)
 	return size;
 }
 
+size_t text_put_character(char *to, unsigned c)
+{
+	if (c < 0x80) {
+		to[0] = (char)c;
+		return 1;
+	}
+	size_t length = c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
+
+	for (size_t i = length; i-- > 1; c >>= 6)
+		to[i] = (char)(0x80 | (c & 0x3F));
+	to[0] = (char)((length == 2 ? 0xC0 : length == 3 ? 0xE0 : 0xF0) | c);
+	return length;
+}
+
+size_t text_character_start(const char *text, size_t offset)
+{
+	for (unsigned i = 0; i < 3 && offset && (unsigned char)text[offset] >> 6 == 2; i++)
+		offset--;
+	return offset;
+}
+
 void text_make_printable(char *text)
 {
 	for (size_t left = strlen(text), size; left; text += size, left -= size) {

@@ -11,6 +11,10 @@
  * 0 for invalid UTF-8 and for characters that YAML, XML or a terminal would not show as text:
  * control characters other than tab and line ends, noncharacters, U+2028, U+2029 and U+FEFF. */
 size_t text_character(const char *text, size_t left);
+/* Stores the code point `c` in UTF-8, and returns its length of 1 to 4 bytes. */
+size_t text_put_character(char *to, unsigned c);
+/* Returns the offset of the UTF-8 character to which the byte at `offset` belongs. */
+size_t text_character_start(const char *text, size_t offset);
 /* Replaces each byte that text_character() rejects, and each line end, with "?". */
 void text_make_printable(char *text);
 

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 
@@ -69,20 +70,6 @@ bool notation_blanks(struct notation *notation, bool *more)
 
 /* ---- Texts ----------------------------------------------------------------------------------- */
 
-static size_t put_utf8(char *to, uint32_t c)
-{
-	if (c < 0x80) {
-		to[0] = (char)c;
-		return 1;
-	}
-	size_t length = c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-
-	for (size_t i = length; i-- > 1; c >>= 6)
-		to[i] = (char)(0x80 | (c & 0x3F));
-	to[0] = (char)((length == 2 ? 0xC0 : length == 3 ? 0xE0 : 0xF0) | c);
-	return length;
-}
-
 /* Four hexadecimal digits. */
 static bool take_hex(struct notation *notation, uint32_t *code)
 {
@@ -138,7 +125,7 @@ static bool take_escape(struct notation *notation, char *to, size_t *length)
 		code = 0;
 		for (int i = 0; i < 3 && *notation->at >= '0' && *notation->at <= '7'; i++)
 			code = 8 * code + (uint32_t)(*notation->at++ - '0');
-		*length = put_utf8(to, code);
+		*length = text_put_character(to, code);
 		return true;
 	}
 	if (*notation->at != 'u')
@@ -146,7 +133,7 @@ static bool take_escape(struct notation *notation, char *to, size_t *length)
 	notation->at++;
 	if (!take_unicode(notation, &code))
 		return false;
-	*length = put_utf8(to, code);
+	*length = text_put_character(to, code);
 	return true;
 }
 

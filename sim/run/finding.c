@@ -32,13 +32,19 @@ uint32_t finding_hash(const char *text)
 void finding_key_set(struct finding_key *key, const char *protocol, const char *checker,
 		     const char *rule, const char *subject)
 {
-	char suffix[PLAIN_SUBJECT_MAX + 2] = "";
+	char suffix[PLAIN_SUBJECT_MAX + 2] = "", tag[CRASH_TAG_LENGTH + 1] = "";
 
 	memset(key, 0, sizeof(*key));
 	copy_name(key->protocol, protocol);
 	copy_name(key->checker, checker);
 	copy_name(key->rule, rule);
 	snprintf(key->subject, SUBJECT_MAX, "%.*s", SUBJECT_MAX - 1, subject);
+	char *mark = strchr(key->subject, CRASH_TAG_MARK);
+
+	if (mark && strlen(mark) >= CRASH_TAG_LENGTH) {
+		snprintf(tag, sizeof(tag), ".%.*s", CRASH_TAG_LENGTH - 1, mark + 1);
+		memmove(mark, mark + CRASH_TAG_LENGTH, strlen(mark + CRASH_TAG_LENGTH) + 1);
+	}
 	size_t length = name_length(key->subject);
 	const char *cause = strchr(key->subject, CRASH_CAUSE_SEPARATOR);
 
@@ -50,8 +56,8 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 		snprintf(suffix, sizeof(suffix), "/%08" PRIx32, finding_hash(key->subject));
 	else if (length)
 		snprintf(suffix, sizeof(suffix), "/%.*s", PLAIN_SUBJECT_MAX, key->subject);
-	snprintf(key->id, FINDING_ID_MAX, "%s/%s/%s%s", key->protocol, key->checker, key->rule,
-		 suffix);
+	snprintf(key->id, FINDING_ID_MAX, "%s/%s/%s%s%s", key->protocol, key->checker, key->rule,
+		 suffix, tag);
 }
 
 bool finding_key_parse(struct finding_key *key, const char *id)

@@ -31,7 +31,8 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
  * false if the syntax is wrong. The names need not exist in this build. */
 bool finding_key_parse(struct finding_key *key, const char *id);
 
-/* Returns true if an ID that a user has stored is that of `key`, or was so in release 1.3.0. */
+/* Returns true if an ID that a user has stored is that of `key`, or was so in an earlier release.
+ */
 bool finding_matches(const struct finding_key *stored, const struct finding_key *key);
 
 /* Identifies a violation. `scenario` is the scenario as it ran, with its random values chosen. */

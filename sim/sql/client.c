@@ -325,16 +325,18 @@ static int initialize(struct client *client, const json_t *request)
 	return MAELSTROM_NOT_SUPPORTED;
 }
 
-/* Returns the latest error in ASCII, because a server's message need not be valid UTF-8. */
+/* Returns the latest error as one line, which is in ASCII unless it is valid UTF-8. */
 static json_t *error_text(const struct client *client, int code)
 {
 	const struct text *error = &client->result.error;
 	bool names_key = code == MAELSTROM_MALFORMED_REQUEST && client->source;
 	int size = (int)error->size;
+	json_t *valid = json_stringn(error->bytes, error->size);
 
 	for (char *at = error->bytes; at && at < error->bytes + size; at++)
-		if (*at < ' ' || *at > '~')
+		if ((unsigned char)*at < ' ' || ((unsigned char)*at > '~' && !valid))
 			*at = *at == '\n' || *at == '\t' ? ' ' : '?';
+	json_decref(valid);
 	while (size > 0 && error->bytes[size - 1] == ' ')
 		size--;
 	return json_sprintf("%s%s%s%.*s", names_key ? "client." : "",

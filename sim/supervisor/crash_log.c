@@ -29,6 +29,7 @@ enum { FINAL_LINES = 4 };
 
 /* Longer words are replaced with a hash, so that the subject of the finding is not cut. */
 enum { PLAIN_WORDS_MAX = 60 };
+enum { CJK_LEAD_FIRST = 0xE3, CJK_LEAD_LAST = 0xED }; /* The first bytes in UTF-8. */
 
 static bool is_recent(const struct crash_log *log, enum severity severity, int64_t now)
 {
@@ -209,6 +210,16 @@ static void quote(const struct crash_log *log, enum severity cause, struct text 
 	free(text);
 }
 
+static void add_cause(int status, const char *words, uint64_t site, struct text *finding)
+{
+	text_add(finding, "\n(%d)", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
+	if (!site && strlen(words) <= PLAIN_WORDS_MAX)
+		text_add(finding, "%s", words);
+	else
+		text_add(finding, " %016" PRIx64,
+			 (uint64_t)XXH3_64bits(words, strlen(words)) ^ site);
+}
+
 void crash_log_describe(const struct crash_log *log, int status, int64_t now, struct text *sentence,
 			struct text *finding)
 {
@@ -221,12 +232,12 @@ void crash_log_describe(const struct crash_log *log, int status, int64_t now, st
 	text_add(finding, "%s%s", log->first_fatal[0] ? ":" : "", log->first_fatal);
 	log_line_words(log->lines[cause].text, words);
 	log_line_words(log->first_fatal, earlier_words);
-	if (!site && words[0] && strcmp(words, earlier_words) == 0)
-		return;
-	text_add(finding, "\n(%d)", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
-	if (!site && strlen(words) <= PLAIN_WORDS_MAX)
-		text_add(finding, "%s", words);
-	else
-		text_add(finding, " %016" PRIx64,
-			 (uint64_t)XXH3_64bits(words, strlen(words)) ^ site);
+	if (site || !words[0] || strcmp(words, earlier_words) != 0)
+		add_cause(status, words, site, finding);
+	/* Chinese and Japanese have no spaces, so a number makes a whole sentence an unstable word.
+	 */
+	text_add(finding, "\t");
+	for (const char *at = log->lines[cause].text; *at; at++)
+		if ((unsigned char)*at >= CJK_LEAD_FIRST && (unsigned char)*at <= CJK_LEAD_LAST)
+			text_add(finding, "%.3s", at);
 }

@@ -40,7 +40,8 @@ bool crash_log_explains(const struct crash_log *log, int64_t now);
 /*
  * Describes a program that has ended at `now`, with the `status` of wait(). Both arguments name the
  * program and its end already. `sentence` gets a quotation of the log. `finding` gets the cause; a
- * newline separates the subject of release 1.3.0 from the words that refine it.
+ * newline separates the subject of release 1.3.0 from the words that refine it. A tab precedes
+ * further characters for crash_add_tag().
  */
 void crash_log_describe(const struct crash_log *log, int status, int64_t now, struct text *sentence,
 			struct text *finding);

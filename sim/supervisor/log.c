@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/node.h"
@@ -160,9 +161,12 @@ void log_show(const struct node_program *program, const char *line, size_t size)
 	size -= size && line[size - 1] == '\r';
 	if (program->labelled)
 		text_add(&shown, "%s: ", program->name);
-	text_append(&shown, line, size < LINE_BYTES_MAX ? size : LINE_BYTES_MAX);
+	const size_t kept = size > LINE_BYTES_MAX ? text_character_start(line, LINE_BYTES_MAX)
+						  : size;
+
+	text_append(&shown, line, kept);
 	if (size > LINE_BYTES_MAX)
-		text_add(&shown, " [%zu more bytes omitted]", size - LINE_BYTES_MAX);
+		text_add(&shown, " [%zu more bytes omitted]", size - kept);
 	if (effect_count() < EFFECTS_WITH_LOG_MAX && effect_size() < BYTES_WITH_LOG_MAX) {
 		effect_begin("log");
 		effect_text("text", shown.bytes, shown.size);

@@ -94,6 +94,13 @@ static void each_cause_has_one_id(void)
 		{JAVA_ERROR("Log.apply"), NULL, "IllegalStateException"},
 		{JAVA_ERROR("Log.trim"), NULL, "IllegalStateException"},
 		{"exit 1", "echo 'tick'; sleep 1; exit 1", "status 1 (event"},
+		{"echo 'panic: 日志已损坏'; exit 2", NULL, "panic: 日志已损坏"},
+		{"echo 'panic: 快照不存在'; exit 2", NULL, "快照不存在"},
+		{"echo 'panic: 索引5越界'; exit 2", "echo 'panic: 索引16越界'; exit 2",
+		 "索引5越界"},
+		{"echo 'panic: 任期5过期'; exit 2", NULL, "任期5过期"},
+		{"printf 'error: é\\033\\302\\233\\377é\\n'; exit 1", NULL, "é????é"},
+		{"printf '€%.0s' $(seq 300); exit 1", NULL, "€..."},
 		{"exit 3", NULL, "status 3 (event"},
 		{"kill -SEGV $$", "echo 'error: a peer is down'; kill -SEGV $$", "SIGSEGV (event"},
 	};
@@ -139,6 +146,10 @@ static void released_ids_keep_matching(void)
 	EQUAL(shell(fuzz), 0);
 	shell_file("known", first);
 	EQUAL(shell(fuzz), 1);
+	id_of("echo 'panic: 日志已损坏'; exit 2", first);
+	shell_file("known", "server/protocol-crashed/program-exited/f439ea1f\n");
+	EQUAL(shell(fuzz), 0);
+	CONTAINS(shell_out(), "日志已损坏");
 	shell_end();
 }
 

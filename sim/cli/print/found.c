@@ -146,7 +146,9 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	FILE *out = text_stream_open(&stream);
 	const char *rule = strstr(finding->title, ": ");
 	bool from_zero = options->frame_count == 1 && summary_counts_from_zero(options->frames[0]);
-	char *sentence = node_names_translate(finding->known && rule ? rule + 2 : finding->sentence,
+	/* A title has "?" for characters outside ASCII. */
+	bool is_brief = finding->known && rule && !(strchr(rule, '?') && finding->sentence[0]);
+	char *sentence = node_names_translate(is_brief ? rule + 2 : finding->sentence,
 					      from_zero);
 
 	fputs("  ", out);

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 
 #include "sim/base/cut.h"
+#include "sim/base/encoding.h"
 #include "sim/supervisor/clients/internal.h"
 
 enum { DETAIL_MAX = 300, READ_SIZE = 4096, INPUT_MAX = 16 << 20 };
@@ -173,8 +174,9 @@ enum step_result step_explain(struct connection *connection, enum step_result re
 	cut_vformat(line, sizeof(line), format, arguments);
 	va_end(arguments);
 	for (char *at = line; *at; at++)
-		if (*at < ' ' || *at > '~')
-			*at = *at == '\n' || *at == '\r' ? ' ' : '?';
+		if (*at == '\n' || *at == '\r')
+			*at = ' ';
+	text_make_printable(line);
 	client_set_text(&connection->clients->detail, line, strlen(line));
 	return result;
 }

@@ -1,6 +1,7 @@
 /* See crash.h. */
 #include "sim/world/guard/crash.h"
 
+#include "sim/base/encoding.h"
 #include "sim/world/kernel.h"
 
 struct callback {
@@ -47,8 +48,23 @@ void crash_set_subject(struct protocol_crash *crash, const struct world *world, 
 {
 	struct callback callback = current_callback(world);
 
-	snprintf(crash->subject, sizeof(crash->subject), "%.240s @ %s%.40s", detail, callback.kind,
-		 callback.name);
+	snprintf(crash->subject, sizeof(crash->subject), "%.*s @ %s%.40s",
+		 240 + (strchr(detail, CRASH_TAG_MARK) ? CRASH_TAG_LENGTH : 0), detail,
+		 callback.kind, callback.name);
+}
+
+void crash_add_tag(char *detail, const char *text, size_t size)
+{
+	enum { FNV_PRIME = 16777619 };
+	uint32_t hash = 0;
+
+	for (size_t at = 0, length; at < size; at += length ? length : 1) {
+		length = text_character(text + at, size - at);
+		for (size_t i = 0; length > 1 && i < length; i++)
+			hash = (hash ^ (unsigned char)text[at + i]) * FNV_PRIME;
+	}
+	if (hash)
+		sprintf(detail + strlen(detail), "%c%06x", CRASH_TAG_MARK, hash >> 8);
 }
 
 void crash_mask_numbers(char *text)

@@ -4,6 +4,7 @@
 #define SIM_WORLD_CRASH_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 enum failure_kind {
 	FAILURE_ASSERTION,
@@ -19,6 +20,9 @@ enum failure_kind {
 enum { CRASH_SUBJECT_MAX = 320 };
 /* In the subject of a server's end, this byte precedes the words of the cause. */
 #define CRASH_CAUSE_SEPARATOR '\x1F'
+/* This byte and six hexadecimal digits are a tag: see crash_add_tag(). */
+#define CRASH_TAG_MARK '\x1E'
+enum { CRASH_TAG_LENGTH = 7 };
 
 struct protocol_crash {
 	enum failure_kind kind;
@@ -35,5 +39,9 @@ void crash_set_subject(struct protocol_crash *crash, const struct world *world, 
 
 /* Replaces each sequence of digits in `text` with one '#', because numbers differ between runs. */
 void crash_mask_numbers(char *text);
+
+/* If `text` has characters outside ASCII, appends a tag with their hash to `detail`. It extends the
+ * finding's ID, so the ID of release 1.4.0, which ignored them, remains a prefix. */
+void crash_add_tag(char *detail, const char *text, size_t size);
 
 #endif

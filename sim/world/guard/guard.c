@@ -542,7 +542,7 @@ static void tell_failed(struct world *world, enum failure_kind kind, const char 
 	place_text(world, accused, place);
 	if (!outside->invariant && accused && world_machine_model(world, accused->id)->own_files &&
 	    (kind == FAILURE_EXIT || kind == FAILURE_SIGNAL)) { /* A server has no handlers. */
-		snprintf(crash.subject, sizeof(crash.subject), "%.240s", detail);
+		snprintf(crash.subject, sizeof(crash.subject), "%.*s", 240 + CRASH_TAG_LENGTH, detail);
 		snprintf(what, sizeof(what), "%s", how);
 	} else if (outside->invariant) {
 		accused = NULL;
