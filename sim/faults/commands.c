@@ -285,11 +285,13 @@ static void select_preparation(struct world *world, unsigned group, unsigned ind
 	workload_hold(world, commands_preparing(world));
 }
 
-static bool has_active_fault(const struct world *world)
+/* Whether a fault, or a slow or lossy network that the heal will end, may make a command fail. */
+static bool is_hindered(const struct world *world)
 {
 	unsigned at = 0;
 
-	return faults_next_active(world, &at) != NULL;
+	return faults_next_active(world, &at) != NULL ||
+	       (!world->healed && (world->setup->delay_after_heal || world->setup->link.loss));
 }
 
 static void conclude_attempt(struct world *world, struct preparation *next)
@@ -300,7 +302,7 @@ static void conclude_attempt(struct world *world, struct preparation *next)
 		next->done |= (uint64_t)1 << next->run->node;
 		next->failures = 0;
 	} else {
-		next->failures += !has_active_fault(world);
+		next->failures += !is_hindered(world);
 		next->not_before = world->now + faults->setup.patience / 4;
 	}
 	next->run = NULL;
@@ -328,7 +330,7 @@ static bool prepare(struct world *world)
 	if (!left || world->now < next->not_before ||
 	    commands_ready_nodes(world, members) != members)
 		return false;
-	bool last = (next->failures + 1 >= PREPARATION_ATTEMPTS && !has_active_fault(world)) ||
+	bool last = (next->failures + 1 >= PREPARATION_ATTEMPTS && !is_hindered(world)) ||
 		    is_late(world, LAST_ATTEMPT_PATIENCES);
 
 	next->run = commands_start(world, (struct command_run){.line = command->line,

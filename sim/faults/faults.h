@@ -333,6 +333,11 @@ static inline bool nemesis_fails_call(const struct nemesis *nemesis, unsigned ki
  * long it lasts may be one for good. */
 const char *fault_beyond(const struct fault *, const struct protocol *, enum crash_mode,
 			 bool connections);
+/* Returns the loss of writes that a fault causes on a disk with this `mode`. If `has_kernel` is set,
+ * as for a server, unsynced writes outlive the process, so only a power cut loses them. */
+enum crash_mode fault_crash_mode(enum fault_number kind, enum crash_mode mode, bool has_kernel);
+/* Returns whether the membership change or transfer of a fault that has fired has happened. */
+bool faults_request_granted(struct world *, unsigned number);
 /* Does it happen between processes, so that it is for each group to survive it? */
 bool fault_between(enum fault_number);
 

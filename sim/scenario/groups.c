@@ -3,6 +3,7 @@
  * one. Clients talk to the last.
  */
 #include "sim/base/text.h"
+#include "sim/external/external.h"
 #include "sim/scenario/types.h"
 
 #include "protocols/registry.h"
@@ -470,7 +471,11 @@ const char *group_excludes(const struct scenario *scenario, const struct cluster
 
 	if (fault->kind == FAULT_CLOCK_DRIFT && most_drift > 0 && llabs(fault->amount) > most_drift)
 		return "clock drift above the declared bound";
-	return fault_beyond(fault, &declared, scenario->disk.crash, scenario->connections);
+	const bool has_kernel = external_machine_model(group->protocol).stopping != NULL;
+
+	return fault_beyond(fault, &declared,
+			    fault_crash_mode(fault->kind, scenario->disk.crash, has_kernel),
+			    scenario->connections);
 }
 
 const struct cluster_group *group_for_fault(const struct scenario *scenario,

@@ -86,6 +86,12 @@ static void on_sync(struct machine *machine)
 	effect_begin("sync");
 }
 
+/* Writes before readiness are mostly generated configuration and PID files. */
+static bool stores_data(const struct process *process, bool maps)
+{
+	return (maps || node_of(process->machine)->ready) && descendants_owner(process);
+}
+
 static bool holds_lists(const struct supervised_node *node)
 {
 	return strcmp(json_get_text(node->settings, "app"), "kv") == 0;
@@ -640,6 +646,7 @@ static bool configure(struct supervised_node *node, unsigned node_count)
 		model++;
 	node->files = files_new(&(struct files_setup){.model = model,
 						      .sync = on_sync,
+						      .stores_data = stores_data,
 						      .affected = node_faults_on_affected,
 						      .met_damage = node_faults_on_damage_met});
 	return true;

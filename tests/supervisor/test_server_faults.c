@@ -177,6 +177,24 @@ static void test_configuration_is_spared(void)
 	shell_end();
 }
 
+static void test_unsynced_files(void)
+{
+	shell_begin();
+	write_script("sleep 0.1", "echo a >data");
+	CONTAINS(observe("", "{at: 300ms, rot: n1}"), " of /node/data");
+	write_script("sleep 0.1; echo >meta; sync meta", "seq 9 | tee a data z; cat data");
+	CONTAINS(observe("", "{at: 300ms, rot: n1, offset: 2}"), " of /node/data");
+	write_script("true", "true");
+	EQUAL(run("", "{at: 100ms, run: n1, command: cp script x}, {at: 300ms, rot: n1}"),
+	      INCONCLUSIVE);
+	write_script("test -f data && exit 1", "touch data; sync");
+	EQUAL(run("--set server.survives.lost_unsynced=false", "{at: 300ms, crash: n1}"), VIOLATED);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "unsynced"));
+	EQUAL(run("--set server.survives.lost_unsynced=false", "{at: 300ms, power_cut: n1}"),
+	      INCONCLUSIVE);
+	shell_end();
+}
+
 /* n3 misses the writes, so afterwards a quorum of n1 and n3 depends on the file of n1. */
 #define AROUND(fault)                                                                              \
 	"{at: 0s, isolate: n3, for: 300ms}, {at: 290ms, crash: n1, for: 10ms}, " fault ", "        \
@@ -399,4 +417,5 @@ CU_TestInfo server_faults_tests[] = {
 	{"a lone node may stop, but must not lose data", test_lone_node},
 	{"fuzzing finds a server that drops a damaged file", test_fuzzing},
 	{"damage excuses no unrelated crash", test_unrelated_crash},
+	{"unsynced files rot, and outlive a crash", test_unsynced_files},
 	CU_TEST_INFO_NULL};

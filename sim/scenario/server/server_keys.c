@@ -263,7 +263,7 @@ const struct key server_schema[] = {
 	{IN_SERVER_SURVIVES, "restart", TYPE_FLAG, IN_JSON, ANY, "true",
 		"A crashed node can restart.", NULL, 0},
 	{IN_SERVER_SURVIVES, "lost_unsynced", TYPE_FLAG, IN_JSON, ANY, "true",
-		"A power cut may lose unsynced writes. If false, use `disk.crash: keep`.", NULL, 0},
+		"A power cut may lose unsynced writes. A `crash` never does.", NULL, 0},
 	{IN_SERVER_SURVIVES, "forgets_on_restart", TYPE_FLAG, IN_JSON, ANY, "false",
 		"The server keeps its data only in memory, so only a minority may restart at once.",
 		NULL, 0},

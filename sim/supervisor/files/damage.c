@@ -1,9 +1,9 @@
 /*
  * Damage to a file: the fault `rot`.
  *
- * Random damage should hit data on which the server relies. It therefore prefers files whose writes
- * the server has synced, which leaves out most configuration and log files. It also hits a nonzero
- * byte, because logs are often preallocated and pages padded.
+ * Random damage should hit data on which the server relies. It therefore prefers written files that
+ * are also synced or read, which leaves out most configuration and log files. It also hits a
+ * nonzero byte, because logs are often preallocated and pages padded.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -24,6 +24,14 @@ void damage_note_mapping(struct files *files, struct inode *inode)
 	inode->was_mapped = true;
 	if (inode->damage.to > 0)
 		damage_note_visible(files);
+}
+
+void damage_note_writer(struct inode *inode, const struct process *process, bool maps)
+{
+	const struct files_setup *setup = &node_files(process->machine)->setup;
+
+	if (!inode->was_written && setup->stores_data)
+		inode->was_written = setup->stores_data(process, maps);
 }
 
 void damage_note_syncs(struct inode *inode)
@@ -96,16 +104,25 @@ static struct range apply(struct content *content, const struct files_damage *da
 	return (struct range){offset, offset + 1};
 }
 
-/* Damages one of the matching files that have at least this `sync_history`. */
+enum { RANK_UNUSED, RANK_WRITTEN, RANK_SYNCED, RANK_DATA };
+
+static unsigned rank_of(const struct inode *inode)
+{
+	if (inode->sync_history == SYNCED_WRITES || (inode->was_written && inode->was_read))
+		return RANK_DATA;
+	return inode->sync_history ? RANK_SYNCED : inode->was_written ? RANK_WRITTEN : RANK_UNUSED;
+}
+
+/* Damages one of the matching files that have at least this rank. */
 static struct inode *damage_one(struct files *files, const struct files_damage *damage,
-				unsigned history, struct text *description)
+				unsigned rank, struct text *description)
 {
 	struct inode **matches = NULL, *damaged = NULL;
 	size_t count = 0;
 
 	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
 		if (inode->volume != VOLUME_DISK || !S_ISREG(inode->mode) || !inode->parent ||
-		    inode->sync_history < history || !file_faults_match(damage->pattern, inode))
+		    rank_of(inode) < rank || !file_faults_match(damage->pattern, inode))
 			continue;
 		matches = array_reserve(matches, count, 1, sizeof(*matches));
 		matches[count++] = inode;
@@ -134,11 +151,11 @@ bool files_damage(struct files *files, const struct files_damage *damage, struct
 	assert(damage->bit < 8);
 	if (files->faults_suspended)
 		return false;
-	struct inode *inode = damage_one(
-		files, damage, *damage->pattern ? NEVER_SYNCED : SYNCED_WRITES, description);
+	unsigned rank = *damage->pattern ? RANK_UNUSED : RANK_DATA;
+	struct inode *inode;
 
-	if (!inode && !*damage->pattern)
-		inode = damage_one(files, damage, SYNCED_UNCHANGED, description);
+	while (!(inode = damage_one(files, damage, rank, description)) && rank > RANK_WRITTEN)
+		rank--;
 	if (!inode)
 		return false;
 	if (inode->was_mapped || damage->kind == FILES_TRUNCATE)

@@ -20,6 +20,8 @@ void file_faults_free(struct files *files);
 void damage_note_visible(struct files *files);
 /* Records that a program maps or executes the file, and can then read it without a call. */
 void damage_note_mapping(struct files *files, struct inode *inode);
+/* Records that a process has written to the file, or mapped it for writing. */
+void damage_note_writer(struct inode *inode, const struct process *process, bool maps);
 /* Call it before each write or truncation, and before a power cut. */
 void damage_note_syncs(struct inode *inode);
 /* Records that a write or a truncation has replaced these bytes. */

@@ -205,8 +205,10 @@ void files_forget_syncs(struct files *files, const char *path)
 {
 	struct inode *inode = find_inode(files, path, PATH_FOLLOW | PATH_KNOWN);
 
-	if (inode)
-		inode->sync_history = NEVER_SYNCED;
+	if (!inode)
+		return;
+	inode->sync_history = NEVER_SYNCED;
+	inode->was_written = false;
 }
 
 void files_expose(struct files *files, const char *path)

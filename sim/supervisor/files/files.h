@@ -38,6 +38,9 @@ struct files_setup {
 	void (*affected)(unsigned fault, const char *path);
 	/* Reports that files_damage_was_visible() has become true. */
 	void (*met_damage)(void);
+	/* Whether a write or a writable mapping of this process stores a server's data. May be
+	 * NULL. */
+	bool (*stores_data)(const struct process *process, bool maps);
 	/* Unless it is NULL, receives one string for each host path that is looked up, whether it
 	 * exists or not. Each ends with a zero byte. */
 	struct text *lookups;
@@ -115,7 +118,8 @@ struct files_damage {
  * has such a byte. */
 bool files_damage(struct files *files, const struct files_damage *damage, struct text *path,
 		  struct text *description);
-/* Keeps damage without a pattern away from a file, until its next sync. The file need not exist. */
+/* Keeps damage without a pattern away from a file, until its next write or sync. The file need not
+ * exist. */
 void files_forget_syncs(struct files *files, const char *path);
 /* Whether a program may have seen damage since the last wipe. */
 bool files_damage_was_visible(const struct files *files);

@@ -143,6 +143,8 @@ static long call_mmap(struct task *task, const uint64_t *a)
 		return -ENOMEM;
 	if (shared)
 		holes_unprotect(task);
+	if (stores || reserves)
+		damage_note_writer(inode, task->process, true);
 	damage_note_mapping(node_files(task->machine), inode);
 	return map_inode(task, file, arguments);
 }

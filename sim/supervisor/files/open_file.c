@@ -132,6 +132,7 @@ long open_file_write(struct file *file, struct io *io, bool append)
 	if (done == 0)
 		return result;
 	open->written = (struct range){start, start + done};
+	damage_note_writer(open->inode, io->task->process, false);
 	damage_note_overwrite(open->inode, open->written);
 	inode_modified(open->inode);
 	watch_report(open->inode, IN_MODIFY);
@@ -267,6 +268,7 @@ long open_file_install(struct process *process, struct inode *inode, int flags)
 	int kept = flags & ~(O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC);
 	struct file *file = file_create(process->machine, &operations, open,
 					flags & O_PATH ? kept : kept | OPEN_FILE_LARGE);
+	inode->was_read |= !(flags & O_PATH) && (flags & O_ACCMODE) != O_WRONLY;
 	if (!(flags & O_PATH))
 		watch_report(inode, IN_OPEN);
 	return descriptor_install(process, file, flags & O_CLOEXEC);
