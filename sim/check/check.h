@@ -177,6 +177,8 @@ struct unsettled {
 	bool settled;
 	unsigned rule_id;       /* enum rule_id: the liveness rule that `why` describes */
 	char why[SENTENCE_MAX]; /* in one sentence, where it is not */
+	/* The voters that must settle, and those that are down or do not follow the leader. */
+	uint64_t voters, stragglers;
 };
 /* Of a group and all that it stands on. `core` are the processes that the heal left whole. Looks
  * only; changes nothing that is judged. */

@@ -67,6 +67,11 @@
 	  .rest = "never succeeded") \
 	X(READS_FINISH, "final-reads-finish", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
 	  .condition = "data-unread", .noun = "run", .rest = "did not read back all data") \
+	X(VOTER_SETTLES, "voter-settles", .scope = SCOPE_EACH_RUN, .condition = "not-settled", \
+	  .noun = "voter", .rest = "did not settle") \
+	X(MEMBERSHIP_CHANGES, "membership-changes", .scope = SCOPE_SOME_RUN, \
+	  .condition = "membership-unchanged", .noun = "membership change", \
+	  .rest = "did not happen") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -120,6 +120,9 @@ bool settled_all_up(struct world *world, uint64_t members, struct unsettled *uns
 		else if (world_inspect(world, process->id, "awaits_readiness", 0))
 			unsettle(unsettled, RULE_MEMBER_DOWN, "%s runs, but has not become ready",
 				 NAME(process->id));
+		else
+			continue;
+		unsettled->stragglers |= left & -left;
 	}
 	return unsettled->settled;
 }
@@ -197,21 +200,21 @@ static bool has_unique_terms(const struct group *group)
 	return true;
 }
 
-/* Returns the members whose inspector "role" says "leader". */
-static uint64_t leaders_among(struct world *world, group_id group, uint64_t members)
+/* Returns the members whose inspector "role" has this value. */
+static uint64_t with_role(struct world *world, group_id group, uint64_t members, const char *name)
 {
 	const struct inspector *role = find_inspector(world->groups[group].protocol, "role");
-	uint64_t leaders = 0;
+	uint64_t found = 0;
 
 	for (uint64_t value = 0; role && role->values && role->values[value]; value++) {
-		if (strcmp(role->values[value], "leader") != 0)
+		if (strcmp(role->values[value], name) != 0)
 			continue;
 		for (uint64_t left = members; left; left &= left - 1)
 			if (world_inspect_by(world, (process_id)lowest_bit(left), role,
 					     UINT64_MAX) == value)
-				leaders |= left & -left;
+				found |= left & -left;
 	}
-	return leaders;
+	return found;
 }
 
 /* Requires one leader among the members. If terms are unique, all members must be in its term. */
@@ -220,7 +223,7 @@ static void one_leader(struct world *world, group_id group, uint64_t members,
 {
 	uint64_t leaders = has_unique_terms(&world->groups[group])
 				   ? 0
-				   : leaders_among(world, group, members);
+				   : with_role(world, group, members, "leader");
 	uint64_t others = leaders & (leaders - 1);
 
 	if (others)
@@ -244,10 +247,30 @@ static void one_leader(struct world *world, group_id group, uint64_t members,
 		process_id id = (process_id)lowest_bit(left);
 		uint64_t own = world_inspect(world, id, "term", term);
 
+		unsettled->stragglers |= own != term ? left & -left : 0;
 		if (own != term)
 			unsettle(unsettled, RULE_TERMS_DIFFER,
 				 "%s is the leader of term %" PRIu64 ", but %s is in term %" PRIu64,
 				 NAME(leader), term, NAME(id), own);
+	}
+}
+
+/* A candidate may be in the leader's term: it may use pre-votes, or not report its term. */
+static void no_candidate(struct world *world, group_id group, uint64_t members,
+			 struct unsettled *unsettled)
+{
+	static const char *const roles[] = {"candidate", "pre-candidate", "precandidate", "pre_candidate", "looking"};
+
+	if (find_inspector(world->groups[group].protocol, "hides_followers"))
+		return;
+	for (size_t i = 0; unsettled->settled && i < sizeof(roles) / sizeof(roles[0]); i++) {
+		uint64_t candidates = with_role(world, group, members, roles[i]);
+
+		unsettled->stragglers |= candidates;
+		if (candidates)
+			unsettle(unsettled, RULE_VOTER_CAMPAIGNS,
+				 "%s still has the role %s, and does not follow the leader",
+				 NAME((process_id)lowest_bit(candidates)), roles[i]);
 	}
 }
 
@@ -291,6 +314,7 @@ static bool group_settled(struct world *world, group_id group, uint64_t core,
 	uint64_t members = members_that_count(world, group, core);
 	group_id base = world->groups[group].base;
 
+	unsettled->voters |= members;
 	if (!members)
 		unsettle(unsettled, RULE_NO_QUORUM, "the heal restored no voter");
 	if (!settled_all_up(world, members, unsettled))
@@ -299,8 +323,10 @@ static bool group_settled(struct world *world, group_id group, uint64_t core,
 	if (protocol_observes(world->groups[group].protocol, SAW_SESSION_ENDED))
 		no_session_left(world, settled_replicas(world, group, members, core), unsettled);
 	settled_compare(world, group, settled_replicas(world, group, members, core), unsettled);
-	if (protocol_observes(world->groups[group].protocol, SAW_LEADER_ELECTED))
+	if (protocol_observes(world->groups[group].protocol, SAW_LEADER_ELECTED)) {
 		one_leader(world, group, members, unsettled);
+		no_candidate(world, group, members, unsettled);
+	}
 	return base == group || group_settled(world, base, core, unsettled);
 }
 
@@ -312,6 +338,7 @@ void check_settled(struct world *world, group_id group, uint64_t core, unsigned 
 	unsettled->settled = true;
 	unsettled->rule_id = RULE_NONE;
 	unsettled->why[0] = '\0';
+	unsettled->voters = unsettled->stragglers = 0;
 	for (uint64_t left = world_whole(world, group); left; left &= left - 1)
 		complete &= group_settled(world, (group_id)lowest_bit(left), core, unsettled);
 	if (unsettled->settled && !open_operations)

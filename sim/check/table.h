@@ -1223,6 +1223,8 @@ RULE(LOCK_ANOMALY, WORKLOAD_PROPERTY, "lock-anomaly",
 
 LIVENESS_RULE(FINAL_CHECK_FAILED, LIVENESS, "final-check-failed",
 	"A server's command with `when: settled` did not succeed in the settled cluster.")
+LIVENESS_RULE(VOTER_CAMPAIGNS, LIVENESS, "voter-campaigns",
+	"A voter is still a candidate after the heal, although there is a leader.")
 
 /* clang-format on */
 

@@ -367,12 +367,21 @@ void faults_schedule_operator(struct world *world, nanoseconds time)
 /* In ns. A scheduled copy of a fault at the very time of the election would precede the election. */
 enum { REACTION_TIME = 1000 };
 
+struct fault_entry *fault_entry_of(const struct world *world, const struct endpoint_set *hit)
+{
+	const void *start = (const char *)hit - offsetof(struct fault_entry, hit);
+
+	return fault_entry(world, ((const struct fault_entry *)start)->number);
+}
+
 void faults_elected(struct world *world, process_id leader)
 {
 	const struct faults *faults = world->faults;
 
 	if (!faults)
 		return;
+	for (struct fault_entry *entry = faults->requests; entry; entry = entry->next_request)
+		entry->leads &= ~((uint64_t)1 << leader);
 	patterns_elected(world, leader);
 	if (world_process(world, leader)->group != faults->setup.group)
 		return;

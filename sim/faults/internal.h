@@ -35,6 +35,9 @@ struct fault_entry {
 	nanoseconds ends_early;    /* The time at which `until` ends it, or 0. */
 	uint64_t affected_before;  /* This and the next member belong to effect.c. */
 	bool had_effect;
+	/* Until its request is granted: the nodes that are to join, leave or lead. See voters.c. */
+	uint64_t joins, leaves, leads;
+	struct fault_entry *next_request;
 	uint32_t matches_left; /* Until the trigger of a listed fault fires. */
 	nanoseconds due;       /* The time of a listed fault's first attempt to start. */
 	struct fired_point point;
@@ -105,6 +108,7 @@ struct faults {
 	nanoseconds gone_since;              /* so says the heal */
 	uint64_t asked_for;                  /* the voters to be, as asked last ... */
 	unsigned asks;                       /* ... and how many requests may still be granted */
+	struct fault_entry *requests;        /* The list of those that are not granted yet. */
 	unsigned spare_then;                 /* see voters_spare */
 	/* The limit before the latest request, and `from` of the latest voters for which
 	 * voters_have_stored() was true. */
@@ -469,7 +473,9 @@ fault_end end_write_error, end_full_disk, end_lying_sync, end_stalled_sync, end_
 /* voters.c */
 fault_begin begin_admit, begin_dismiss, begin_transfer;
 /* Sends REQUEST_VOTERS to the leader. Returns false if the request cannot be made now. */
-bool voters_request(struct world *, uint64_t voters);
+bool voters_request(struct world *, const struct endpoint_set *hit, uint64_t voters);
+/* Returns the fault whose `begin` or `end` has received `hit`. */
+struct fault_entry *fault_entry_of(const struct world *, const struct endpoint_set *hit);
 /* Has all come about that was asked for? */
 bool voters_settled(struct world *);
 /* Returns whether a quorum of the voters would still know the state at their change after a

@@ -52,11 +52,11 @@ uint64_t replacement_voters(struct world *world, uint64_t targets)
 	return voters;
 }
 
-static bool request(struct world *world, uint64_t voters)
+static bool request(struct world *world, const struct endpoint_set *hit, uint64_t voters)
 {
 	struct faults *faults = world->faults;
 
-	if (!voters || !voters_request(world, voters))
+	if (!voters || !voters_request(world, hit, voters))
 		return false;
 	faults->replaced |= changing_group(world)->voters.set & ~voters;
 	return true;
@@ -65,14 +65,14 @@ static bool request(struct world *world, uint64_t voters)
 bool begin_replace(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
 	(void)fault;
-	return request(world, replacement_voters(world, hit->processes));
+	return request(world, hit, replacement_voters(world, hit->processes));
 }
 
 bool begin_reconfigure(struct world *world, const struct fault *fault,
 		       const struct endpoint_set *hit)
 {
 	(void)fault;
-	return request(world, hit->processes & all_members(world));
+	return request(world, hit, hit->processes & all_members(world));
 }
 
 uint64_t replacement_retired(struct world *world)

@@ -51,9 +51,7 @@ static void sample_damage(struct world *world, process_id id, struct file_select
 
 bool servers_inject(struct world *world, const struct endpoint_set *hit)
 {
-	const char *start = (const char *)hit - offsetof(struct fault_entry, hit);
-	struct fault_entry *entry = fault_entry(
-		world, ((const struct fault_entry *)(const void *)start)->number);
+	struct fault_entry *entry = fault_entry_of(world, hit);
 	bool damages = entry->fault->kind == FAULT_ROT;
 
 	assert(entry->hit == hit);

@@ -72,7 +72,42 @@ unsigned voters_spare(struct world *world, group_id id)
 	return faults->spare_then;
 }
 
-bool voters_request(struct world *world, uint64_t voters)
+/* Removes the granted requests from the list. It runs before a new request can undo them. */
+static void note_granted(struct world *world)
+{
+	struct faults *faults = world->faults;
+	const struct voters *now = &world->groups[faults->setup.group].voters;
+	const uint64_t other = now->also ? now->also : now->set; /* Of a joint configuration. */
+
+	for (struct fault_entry **link = &faults->requests, *entry; (entry = *link);) {
+		entry->joins &= ~(now->set & other);
+		entry->leaves &= now->set | other;
+		if (entry->joins | entry->leaves | entry->leads)
+			link = &entry->next_request;
+		else
+			*link = entry->next_request;
+	}
+}
+
+static struct fault_entry *track(struct world *world, const struct endpoint_set *hit)
+{
+	struct faults *faults = world->faults;
+	struct fault_entry *entry = fault_entry_of(world, hit);
+
+	assert(!(entry->joins | entry->leaves | entry->leads));
+	entry->next_request = faults->requests;
+	return faults->requests = entry;
+}
+
+bool faults_request_granted(struct world *world, unsigned number)
+{
+	const struct fault_entry *entry = fault_entry(world, number);
+
+	note_granted(world);
+	return !(entry->joins | entry->leaves | entry->leads);
+}
+
+static bool send_request(struct world *world, uint64_t voters)
 {
 	struct faults *faults = world->faults;
 	const struct group *group = &world->groups[faults->setup.group];
@@ -96,13 +131,28 @@ bool voters_request(struct world *world, uint64_t voters)
 	return true;
 }
 
+bool voters_request(struct world *world, const struct endpoint_set *hit, uint64_t voters)
+{
+	const struct faults *faults = world->faults;
+	const uint64_t before = world->groups[faults->setup.group].voters.set;
+
+	note_granted(world);
+	if (!send_request(world, voters))
+		return false;
+	struct fault_entry *entry = track(world, hit);
+
+	entry->joins = voters & ~before;
+	entry->leaves = before & ~voters;
+	return true;
+}
+
 bool begin_admit(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
 	const struct faults *faults = world->faults;
 	group_id group = faults->setup.group;
 
 	(void)fault;
-	return voters_request(world, world->groups[group].voters.set |
+	return voters_request(world, hit, world->groups[group].voters.set |
 					     (hit->processes & world_members(world, group)));
 }
 
@@ -111,7 +161,7 @@ bool begin_dismiss(struct world *world, const struct fault *fault, const struct 
 	const struct faults *faults = world->faults;
 
 	(void)fault;
-	return voters_request(world,
+	return voters_request(world, hit,
 			      world->groups[faults->setup.group].voters.set & ~hit->processes);
 }
 
@@ -134,9 +184,11 @@ bool begin_transfer(struct world *world, const struct fault *fault, const struct
 		return false;
 	process_id heir = (process_id)lowest_bit(set);
 
-	if (commands_performing(commands_table(world, faults->setup.group), PERFORMS_TRANSFER))
-		return membership_transfer(world, heir);
-	world_ask(world, world_leader(world, faults->setup.group), REQUEST_TRANSFER, &heir,
-		  sizeof(heir));
+	if (!commands_performing(commands_table(world, faults->setup.group), PERFORMS_TRANSFER))
+		world_ask(world, world_leader(world, faults->setup.group), REQUEST_TRANSFER, &heir,
+			  sizeof(heir));
+	else if (!membership_transfer(world, heir))
+		return false;
+	track(world, hit)->leads = (uint64_t)1 << heir;
 	return true;
 }

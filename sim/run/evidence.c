@@ -160,6 +160,19 @@ static void note_unfired_faults(struct theatre *theatre)
 			note_unfired_fault(theatre, (first + i) % count);
 }
 
+/* A protocol may refuse any request, so the random ones of a kind share one obligation. */
+static void note_request(struct theatre *theatre, unsigned index, const char *name)
+{
+	char subject[OBLIGATION_SUBJECT_MAX];
+
+	if (index < theatre->scenario->fault_count)
+		snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
+	else
+		snprintf(subject, sizeof(subject), "random %s", name);
+	note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
+	     faults_request_granted(theatre->world, index));
+}
+
 static void note_fired_fault(struct theatre *theatre, unsigned index)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -170,6 +183,8 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 
 	if (!had_effect && !theatre->result->check.violated)
 		obligations_note(obligations, OBLIGATION_ANY_FAULT_EFFECT, name, 0, 1);
+	if (fault_asks_leader(faults_fault(world, index)->kind))
+		note_request(theatre, index, name);
 	if (index >= theatre->scenario->fault_count)
 		return;
 	obligations_note(obligations, OBLIGATION_FAULT_FIRES, name, 1, 0);

@@ -413,6 +413,16 @@ static bool give_up_after_damage(struct watch *watch)
 	return true;
 }
 
+static void note_settling(const struct watch *watch)
+{
+	const struct unsettled *state = &watch->state;
+	const uint64_t unsettled = state->settled ? 0 : state->stragglers ? state->stragglers : state->voters;
+
+	check_count(watch->world, JUDGE_LIVENESS, 1);
+	obligations_note(&watch->result->obligations, OBLIGATION_VOTER_SETTLES, "",
+			 count_bits(state->voters & ~unsettled), count_bits(unsettled));
+}
+
 static bool await_settling(struct world *world, const struct scenario *scenario, nanoseconds until,
 			   struct run_result *result, struct stall *stall)
 {
@@ -460,7 +470,7 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 	if (liveness_exemption(world, scenario))
 		check_skipped(world, JUDGE_LIVENESS, liveness_exemption(world, scenario));
 	else
-		check_count(world, JUDGE_LIVENESS, 1);
+		note_settling(&watch);
 	if (responses_exemption(world, scenario))
 		check_skipped(world, JUDGE_USEFULNESS, responses_exemption(world, scenario));
 	check_final_state(&watch);

@@ -281,6 +281,12 @@ char *settings_declarations(json_t *settings)
 		json_object_set_new(hello, "inspectors", json_array());
 	json_array_append_new(json_object_get(hello, "inspectors"),
 			      json_string("awaits_readiness"));
+	json_t *roles = json_object_get(settings, "roles");
+
+	if (json_get_text(roles, "leader") && json_get_text(roles, "candidate") &&
+	    !json_get_text(roles, "follower"))
+		json_array_append_new(json_object_get(hello, "inspectors"),
+				      json_string("hides_followers"));
 	declare_workload(settings, hello);
 	declare_isolation(settings, hello);
 	json_object_update(hello, json_object_get(settings, "declarations"));

@@ -35,12 +35,14 @@ void log_prepare(struct host_group *group)
 /* The fields follow the inspectors of settings_declarations(). */
 void log_set_role(struct supervised_node *node, enum server_role role)
 {
-	uint64_t fields[] = {role, node->term, !node->ready};
-	size_t skipped = node->group->has_role[ROLE_LEADER] ? 0 : 2;
+	uint64_t fields[] = {role, node->term, !node->ready, true};
+	const bool *has = node->group->has_role;
+	const bool hides_followers = has[ROLE_LEADER] && has[ROLE_CANDIDATE] && !has[ROLE_FOLLOWER];
+	size_t skipped = has[ROLE_LEADER] ? 0 : 2;
 
 	node->role = role;
 	effect_begin("status");
-	effect_integers("fields", fields + skipped, 3 - skipped);
+	effect_integers("fields", fields + skipped, 3U + hides_followers - skipped);
 }
 
 /*

@@ -42,6 +42,31 @@ static void all_voters_can_be_replaced_at_once(void)
 	close_theatres();
 }
 
+static uint64_t granted(const char *subject)
+{
+	const struct obligation *entry = obligations_entry(&result.obligations,
+							   OBLIGATION_MEMBERSHIP_CHANGES, subject);
+
+	EQUAL(obligation_is_condition(entry) && entry->missed, !entry->met);
+	return entry->met;
+}
+
+/* One `admit` finds the other pending, and the `dismiss` undoes the granted one. */
+static void a_refused_change_is_a_condition(void)
+{
+	open_theatres();
+	parse(SIX_NODES "protocol: raft, options: {membership: joint, transfer: true}",
+	      "run: {duration: 3s}\nfaults: [{at: 1s, admit: n4}, {at: 1003ms, admit: n5},\n"
+	      "  {at: 1500ms, dismiss: [n4, n5]}, {at: 2s, transfer: follower}]");
+	run_seed(1);
+	EQUAL(granted("fault 1: admit") + granted("fault 2: admit"), 1);
+	EQUAL(granted("fault 3: dismiss") + granted("fault 4: transfer"), 2);
+	parse(paxos, "run: {duration: 3s}\nworkload: {voters_change: 200ms}");
+	run_seed(1);
+	CU_ASSERT(granted("random admit") > 0);
+	close_theatres();
+}
+
 static void a_replacement_needs_an_intact_spare_and_prefers_an_unused_one(void)
 {
 	open_theatres();
@@ -212,5 +237,6 @@ CU_TestInfo replacement_tests[] = {
 	 requests_that_the_options_disable_are_reported},
 	{"a core heal during a change keeps a quorum of each set",
 	 a_core_heal_during_a_change_keeps_a_quorum_of_each_set},
+	{"a refused change is a condition", a_refused_change_is_a_condition},
 	CU_TEST_INFO_NULL,
 };

@@ -236,6 +236,36 @@ static void probes_wait_for_a_late_preparation(void)
 	shell_end();
 }
 
+static void a_preparation_outlasts_a_slow_network(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario(
+		SERVER
+		"  commands: {a: {command: [sh, -c, 'test $(date +%S) -ge 3'], when: ready}}\n",
+		"");
+	EQUAL(shell(RUN), 3);
+	EQUAL(shell(RUN "--set run.delay_after_heal=1ms"), 0);
+	EQUAL(shell(RUN
+		    "--set run.delay_after_heal=1ms --set server.commands.a.command=/bin/false"),
+	      3);
+	shell_end();
+}
+
+static void a_voter_must_stop_campaigning(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario("  command: [sh, -c, 'sleep 0.{{id}}; echo {{node}}; exec sleep 999']\n"
+		       "  roles: {leader: n1, candidate: n3}\n",
+		       "");
+	EQUAL(shell(RUN "--verbose"), 0);
+	CONTAINS(shell_out(), "voter-settles");
+	EQUAL(shell(RUN "--set server.roles.follower=n2"), 1);
+	CONTAINS(shell_out(), "n3 still has the role candidate");
+	shell_end();
+}
+
 static void a_command_without_a_target_is_reported(void)
 {
 	REQUIRE("supervisor");
@@ -404,5 +434,7 @@ CU_TestInfo operator_commands_tests[] = {
 	{"fuzzing finds and minimizes a bug of a command", fuzzing_finds_a_bug_of_a_command},
 	{"fuzzing finds and minimizes a bug of a membership change",
 	 fuzzing_finds_a_bug_of_a_membership_change},
+	{"a preparation outlasts a slow network", a_preparation_outlasts_a_slow_network},
+	{"a voter must stop campaigning", a_voter_must_stop_campaigning},
 	CU_TEST_INFO_NULL,
 };
