@@ -34,7 +34,8 @@ enum monitor_event_kind {
 	ON_IDLE,    /* The cluster has been idle after the heal, and the last probes are next. */
 	ON_SETTLED, /* The cluster has settled after the heal, before the final reads: `run`. */
 	ON_FINAL_STATE, /* The wait for the cluster is over, whether or not it settled: `run`. */
-	ON_ENDED, /* The history is complete: `run`. Omitted if a violation decided the run. */
+	ON_ENDED,   /* The history is complete: `run`. Omitted if a violation decided the run. */
+	ON_PROBING, /* The final reads are over, and the probes are about to write to keys. */
 	MONITOR_EVENT_KINDS
 };
 

@@ -72,6 +72,16 @@
 	X(MEMBERSHIP_CHANGES, "membership-changes", .scope = SCOPE_SOME_RUN, \
 	  .condition = "membership-unchanged", .noun = "membership change", \
 	  .rest = "did not happen") \
+	X(OPERATION_SUCCEEDS, "operation-succeeds", .scope = SCOPE_SOME_RUN, .required = true, \
+	  .condition = "operation-never-succeeded", .noun = "operation type", \
+	  .rest = "never succeeded", \
+	  .advice = "Without run.safety_only, the report quotes the responses") \
+	X(TRANSACTION_COMMITS, "transaction-commits", .scope = SCOPE_SOME_RUN, .required = true, \
+	  .condition = "transaction-never-committed", .noun = "workload", \
+	  .rest = "committed no transaction on several keys") \
+	X(PROBES_SUCCEED, "probes-succeed", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
+	  .condition = "probe-failed", .noun = "run", \
+	  .rest = "had a request that kept failing after the heal") \
 	/* End of the table. */
 /* clang-format on */
 

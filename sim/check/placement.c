@@ -260,9 +260,11 @@ struct converged_key {
 
 struct placement_state {
 	struct stores stores;
-	struct ref_map converged; /* struct converged_key, by the app's key. */
-	uint64_t stand_in_reads;  /* count_stand_in_reads() before the final reads. */
-	uint64_t corrupt;         /* The nodes whose disks were still corrupt at that time. */
+	const struct app *app; /* Of the clients. NULL unless their final reads await the check. */
+	const struct history_record *wrong_read; /* It is reported after the history check. */
+	struct ref_map converged;                /* struct converged_key, by the app's key. */
+	uint64_t stand_in_reads; /* count_stand_in_reads() before the final reads. */
+	uint64_t corrupt;        /* The nodes whose disks were still corrupt at that time. */
 };
 
 #define NOT_REPORTED UINT64_MAX
@@ -326,7 +328,7 @@ static void report_final_read(struct world *world, const struct placement_state 
 		     "after convergence, a read must return the value that the replicas hold");
 }
 
-static void check_final_reads(struct world *world, const struct placement_state *placement,
+static void check_final_reads(struct world *world, struct placement_state *placement,
 			      const struct app *app)
 {
 	const struct history_record *wrong = NULL;
@@ -357,7 +359,7 @@ static void check_final_reads(struct world *world, const struct placement_state 
 		if (read->result == converged->value) {
 			right_reads += read->result != 0;
 		} else if (now.on_all_nodes || only_replicas) {
-			report_final_read(world, placement, read);
+			placement->wrong_read = read;
 			return;
 		} else if (wrong_reads++ == 0) {
 			wrong = read;
@@ -366,7 +368,7 @@ static void check_final_reads(struct world *world, const struct placement_state 
 	if (!wrong_reads)
 		check_count(world, JUDGE_CONVERGED_READS, right_reads);
 	else if (!right_reads && wrong_reads >= WRONG_READS_MIN)
-		report_final_read(world, placement, wrong);
+		placement->wrong_read = wrong;
 	else
 		check_skipped(world, JUDGE_CONVERGED_READS,
 			      "a final read differed, but a stand-in may have answered it");
@@ -382,8 +384,20 @@ static void on_settled(struct world *world, void *state, const struct monitor_ev
 	if (!placement->stores.count)
 		return;
 	check_final_values(world, &placement->stores, run->damaged);
+	placement->app = world->setup->parts ? NULL : world->groups[run->group].app;
 	if (weak && !world->setup->parts)
 		record_converged(world, placement);
+}
+
+/* This check inspects the replicas, so it must precede the writes of the probes. */
+static void on_reads_over(struct world *world, void *state, const struct monitor_event *event)
+{
+	struct placement_state *placement = state;
+
+	(void)event;
+	if (placement->app)
+		check_final_reads(world, placement, placement->app);
+	placement->app = NULL;
 }
 
 static void on_ended(struct world *world, void *state, const struct monitor_event *event)
@@ -393,12 +407,14 @@ static void on_ended(struct world *world, void *state, const struct monitor_even
 
 	if (run->consistency == CONSISTENCY_EVENTUAL)
 		check_read_values(world, run->group);
-	if (placement->stores.count && !world->setup->parts)
-		check_final_reads(world, placement, world->groups[run->group].app);
+	on_reads_over(world, state, event);
+	if (placement->wrong_read)
+		report_final_read(world, placement, placement->wrong_read);
 }
 
 static const struct monitor_handler handlers[] = {
 	{ON_SETTLED, on_settled},
+	{ON_PROBING, on_reads_over},
 	{ON_ENDED, on_ended},
 	{0},
 };

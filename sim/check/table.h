@@ -1226,6 +1226,11 @@ LIVENESS_RULE(FINAL_CHECK_FAILED, LIVENESS, "final-check-failed",
 LIVENESS_RULE(VOTER_CAMPAIGNS, LIVENESS, "voter-campaigns",
 	"A voter is still a candidate after the heal, although there is a leader.")
 
+LIVENESS_RULE(KEY_NOT_SERVED, USEFULNESS, "key-not-served",
+	"After the heal, no server could write or read a key, or acquire a lock.")
+LIVENESS_RULE(TRANSACTION_NEVER_COMMITS, USEFULNESS, "transaction-never-commits",
+	"After the heal, no server could commit a transaction on two keys.")
+
 /* clang-format on */
 
 #undef CHECKER

@@ -155,7 +155,8 @@ static const char *const member_names[MEMBERS] = {"process",
 /* Fields that Ordeal and Jepsen write, and that do not affect a verdict. */
 static const char *const annotations[] = {
 	"operation", "client",    "server",   "final",   "final?", "node",
-	"error",     "exception", "op-index", "poll-ms", "unseen", "seek-to-beginning?"};
+	"error",     "exception", "op-index", "poll-ms", "unseen", "seek-to-beginning?",
+	"probe"};
 
 static const char *const type_names[] = {"invoke", "ok", "fail", "info"};
 

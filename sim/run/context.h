@@ -98,6 +98,11 @@ void run_add_invariants(struct theatre *);
  * world_enter(), after the final reads. */
 void run_await_invariants(struct theatre *);
 
+/* probes.c: checks that keys can be written and that each operation type succeeds. In a cluster
+ * that has not `settled`, it gives up on a request sooner. Call it
+ * inside world_enter(), after all other phases. */
+void run_probes(struct theatre *, bool settled);
+
 /* steps.c: takes the scenario's steps, in place of all phases. Call it inside world_enter(). */
 void run_take_steps(struct theatre *);
 /* blocking.c: checks `non-blocking` on the finished run. */

@@ -244,6 +244,8 @@ static void write_operation(struct world *world, const struct catalog_workload *
 		endpoint_name((endpoint_t)(CLIENT_FIRST + request_client(record->id)), name));
 	if (record->type == HISTORY_OK || record->type == HISTORY_FAIL)
 		fprintf(out, ",\"server\":\"%s\"", endpoint_name(record->server, name));
+	if (record->probe)
+		fputs(",\"probe\":true", out);
 	if (record->final)
 		fputs(",\"final\":true", out);
 	if (record->overdue)

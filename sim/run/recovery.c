@@ -113,33 +113,10 @@ static bool run_round(struct recovery *recovery)
 	return recovery->missing != missing || advance(recovery, FUTILE_ROUND_POLLS);
 }
 
-/* The probes are reads, so they miss a server that has refused all writes since a disk error. */
-static bool may_be_read_only(struct world *world, const struct scenario *scenario)
-{
-	const struct app_operation *operations = asked_group(scenario)->app->operations;
-	nanoseconds written = -1;
-
-	for (unsigned i = 0; operations[i].name; i++)
-		if (scenario->workload.weight[i] && !operations[i].reads &&
-		    workload_served(world, i) > written)
-			written = workload_served(world, i);
-	for (unsigned i = 0; written >= 0 && i < faults_count(world); i++) {
-		const enum fault_number kind = faults_fault(world, i)->kind;
-		const struct fault_state *state = faults_state(world, i);
-
-		if ((kind == FAULT_FULL_DISK || kind == FAULT_WRITE_ERROR) &&
-		    state->state == FAULT_OVER && state->ended >= written &&
-		    faults_had_effect(world, i))
-			return true;
-	}
-	return false;
-}
-
 bool recovery_await(struct world *world, const struct scenario *scenario, nanoseconds until,
 		    uint64_t events_most, struct run_result *result)
 {
-	if (!scenario->workload.clients || !liveness_servers(world, scenario) ||
-	    may_be_read_only(world, scenario))
+	if (!scenario->workload.clients || !liveness_servers(world, scenario))
 		return false;
 	if (world->now < scenario->duration &&
 	    !liveness_advance(world, scenario->duration - world->now, until, result))

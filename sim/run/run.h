@@ -90,12 +90,17 @@ static inline const struct client_set *series_clients(struct world *world,
 	return records_at(world, RECORDS_CLIENT_SETS, record->clients);
 }
 
-/* The last phase of a run, which reads every written key. All zero if it was not reached. */
+/* The phase that reads every written key. All zero if it was not reached. */
 struct final_reads {
 	uint32_t keys;   /* Keys that any client tried to write. */
 	uint32_t unread; /* Those of them for which no read succeeded. */
 	uint64_t operations, events;
 	nanoseconds duration;
+};
+
+/* The traffic of the probes. Their events and their duration count in struct final_reads. */
+struct probe_counts {
+	uint64_t operations, messages, node_messages;
 };
 
 /* The first loss of a leader between the warm-up and the heal. It needs run_options.series. */
@@ -130,6 +135,7 @@ struct run_result {
 	struct counters counters;
 	struct blocked blocked;
 	struct final_reads final_reads;
+	struct probe_counts probes;
 	bool interrupted; /* A limit or a violation ended the run before its final reads. */
 	uint64_t events, fingerprint;
 	nanoseconds ended, healed, settled; /* 0: not */

@@ -47,8 +47,10 @@ struct service {
 };
 
 /* A node outside the configuration may ignore clients, and so may a layer over a lost node. */
-static uint64_t members_among(struct world *world, group_id id, uint64_t servers)
+uint64_t service_members(struct world *world, const struct scenario *scenario)
 {
+	const group_id id = scenario->workload.group;
+	const uint64_t servers = liveness_servers(world, scenario);
 	uint64_t available = liveness_available(world), members = servers;
 
 	if (world->groups[id].declared->changes_voters)
@@ -60,6 +62,12 @@ static uint64_t members_among(struct world *world, group_id id, uint64_t servers
 }
 
 /* ---- Requests -------------------------------------------------------------------------------- */
+
+uint64_t service_entry(const struct tracked_operation *request)
+{
+	return request->responders >> request->server & 1 ? (uint64_t)1 << request->entry
+							  : request->responders;
+}
 
 /* The app may reject an operation because of its state, so one acceptance in the run is enough. */
 static bool is_accepted(const struct service *service, unsigned operation)
@@ -207,9 +215,7 @@ static bool try_server(struct service *service, unsigned operation, process_id s
 		service->hung_up |= hung_up;
 		service->responded |= request->responders & ~hung_up;
 		if (has_succeeded(service, operation, request))
-			service->serving[operation] |= request->responders >> request->server & 1
-							       ? (uint64_t)1 << request->entry
-							       : request->responders;
+			service->serving[operation] |= service_entry(request);
 		if (!(service->serving[operation] >> server & 1) || !works(service, operation))
 			service->failed[server][operation] = *request;
 		if (request->rejection != REJECTION_UNKNOWN)
@@ -389,7 +395,7 @@ bool service_check(struct responses *responses)
 		return true;
 	for (unsigned i = 0; service.app->operations[i].name; i++)
 		service.unmatched |= (uint32_t)service.app->operations[i].compares << i;
-	service.members = members_among(world, workload->group, service.servers);
+	service.members = service_members(world, responses->scenario);
 	service.failed = world_take(world, world->process_count * sizeof(*service.failed));
 	responses->dropped = false;
 	for (; service.round < ROUNDS; service.round++) {

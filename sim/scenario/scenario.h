@@ -155,6 +155,7 @@ struct scenario {
 	uint64_t heal_events; /* The heal comes early after this many events. 0 means never. */
 	uint64_t heal_cost;   /* The same for the estimated cost: see run_cost(). */
 	bool safety_only;     /* The liveness checkers report nothing. */
+	uint32_t probe_keys;  /* The most keys that the probes write. 0 disables the probes. */
 	bool probe_leaders;   /* After the heal, each leader gets a request at once. */
 	/* After the heal, clients send nothing for a while if a request has no response. */
 	bool quiet_after_heal;

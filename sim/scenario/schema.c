@@ -501,8 +501,10 @@ const struct key schema[] = {
 	{IN_RUN, "end_on_recovery", TYPE_FLAG, OF(end_on_recovery), ANY, "false",
 		"After the heal, start the final reads as soon as each restored server has "
 		"responded, and skip the remaining liveness checks. A cluster that does not "
-		"recover, is not linearizable, or has completed no write since a disk error, "
-		"still gets those checks.", NULL, 0},
+		"recover, or is not linearizable, still gets those checks.", NULL, 0},
+	{IN_RUN, "probe_keys", TYPE_COUNT, OF(probe_keys), 0, KEYS_MAX, "64",
+		"After the final reads, this many keys or locks must accept a write and a read. "
+		"0 disables these probes.", NULL, 0},
 	{IN_RUN, "guided", TYPE_FLAG, OF(strategy.guided), ANY, "false",
 		"Coverage-guided mode. A nemesis may inject extra faults when the cluster "
 		"reaches a new abstract state. The run heals early after 1,000 events without a "

@@ -468,6 +468,8 @@ static void write_optional_fields(const struct writer *writer, size_t index)
 	const struct history_record *record = history_at(writer->world, index);
 	const struct bank_rules *bank = conditions_bank_rules(writer->world);
 
+	if (record->probe)
+		put(writer, ",\"probe\":true");
 	if (record->final)
 		put(writer, ",\"final\":true");
 	if (record->overdue)

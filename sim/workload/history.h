@@ -27,6 +27,7 @@ struct history_record {
 	uint8_t type;        /* enum history_type */
 	uint8_t operation;   /* of the app. Of a fault: its kind */
 	uint8_t matched : 1, refused : 1;
+	uint8_t probe : 1; /* It follows the final reads: checked, but excluded from metrics. */
 	uint8_t final : 1; /* A final read: checked, but excluded from metrics. */
 	/* A final read that did not return the value on which the key's replicas had converged. */
 	uint8_t bypassed_replicas : 1;

@@ -138,6 +138,7 @@ struct workload {
 	bool stopped, deadline_queued, look_queued;
 	bool servers_started; /* Of bound clients; see workload_awaits_servers(). */
 	bool driven;          /* See driven.h. */
+	bool probing;         /* See workload_invoke_probe(). */
 	bool held;            /* This and the next member: see operator.h. */
 	uint64_t avoided;
 	uint32_t weights; /* all together */

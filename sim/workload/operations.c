@@ -128,7 +128,7 @@ static void draw_parts(struct world *world, struct slot *slot, struct parts_draw
 			kind = first;
 		if (i && operations[first].parts != EVERY_KEY)
 			key = draw_key(world, slot, i);
-		parts->part[i].key = w->final.active ? w->step->part[i].key
+		parts->part[i].key = w->final.active || w->probing ? w->step->part[i].key
 						     : other_key(w, parts, key);
 		parts->part[i].operation = kind;
 		slot->reads &= operations[kind].reads;
@@ -299,6 +299,7 @@ static void write_record(struct world *world, const struct slot *slot, enum hist
 							 .operation = slot->operation,
 							 .matched = told->matched,
 							 .refused = told->refused,
+							 .probe = workload(world)->probing,
 							 .final = workload(world)->final.active,
 							 .server = slot->server,
 							 .event = (uint32_t)world->events,
@@ -418,4 +419,26 @@ void note_operation(struct world *world, uint32_t index, enum history_type type,
 		answered(world, &told, answer, size);
 	if (answer && w->final.active && !told.refused)
 		final_reads_note_read(world, slot->key);
+}
+
+/* ---- Probes ---------------------------------------------------------------------------------- */
+
+uint32_t workload_key_count(const struct world *world)
+{
+	return workload(world)->rotation.key_end;
+}
+
+void workload_invoke_probe(struct world *world, const struct script_step *step, nanoseconds timeout)
+{
+	struct workload *w = workload(world);
+
+	assert(w->stopped && !w->open);
+	for (unsigned i = 0; i < step->count; i++)
+		if (step->part[i].key >= w->rotation.key_end)
+			w->rotation.key_end = step->part[i].key + 1;
+	w->final.active = false;
+	w->setup.timeout = timeout;
+	w->probing = w->alone = true;
+	workload_invoke_step(world, step);
+	w->alone = false;
 }

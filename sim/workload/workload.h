@@ -145,6 +145,11 @@ bool workload_probe_unanswered(const struct world *, request_id);
  * first; or, every other time, of one that reads what the operation will compare. Returns whether
  * the operation itself was begun. */
 bool workload_ask(struct world *, unsigned operation, process_id server);
+/* Invokes a probe with this timeout, on exactly the step's keys, which may be new. No operation may
+ * be open. It ends the final reads, and only probes may follow. */
+void workload_invoke_probe(struct world *, const struct script_step *, nanoseconds timeout);
+/* Returns the number of keys, including those that were inserted or have replaced others. */
+uint32_t workload_key_count(const struct world *);
 /* Of the mix, the operations that have not succeeded once: a set. */
 uint32_t workload_undone(const struct world *);
 /* Returns true until all running nodes have once been ready at the same time. Jepsen likewise sets

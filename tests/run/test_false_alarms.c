@@ -193,7 +193,7 @@ static void a_shard_restores_a_backlog_of_decisions(void)
 	enum { SHARD = 1, FIRST_MEMBER = 5 };
 
 	open_theatres();
-	load("shards-decision-backlog", NULL);
+	load("shards-decision-backlog", SETTINGS("run.probe_keys=0"));
 	changed = *scenario->groups[SHARD].protocol;
 	changed.restore = restore_and_count;
 	scenario->groups[SHARD].protocol = scenario->groups[SHARD + 2].protocol = &changed;
@@ -213,7 +213,7 @@ static void dynamo_purges_a_backlog_of_tombstones(void)
 	open_theatres();
 	expect_holds("dynamo-purge-backlog", 1, SETTINGS("cluster.options.tombstone_grace=0s"));
 	CU_ASSERT(theatre_world(here)->processes[0].disk.cell_count > 2 * BACKLOG_BATCH);
-	expect_holds("dynamo-purge-backlog", 1, NULL);
+	expect_holds("dynamo-purge-backlog", 1, SETTINGS("run.probe_keys=0"));
 	for (unsigned id = 0; id < 3; id++) /* The liveness probe may leave one key. */
 		CU_ASSERT(theatre_world(here)->processes[id].disk.cell_count <= 1);
 	close_theatres();

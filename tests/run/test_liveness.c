@@ -187,7 +187,7 @@ static void who_is_settled_may_wait_for_the_end(void)
 	plan = (struct plan){.elections = {10 * MS}};
 	play(1, 2, "500ms", "run: {duration: 8s, heal: 1s}\n");
 	EQUAL(result.verdict, HOLDS);
-	EQUAL(result.ended, 8000 * MS);
+	EQUAL(result.ended - result.final_reads.duration, 8000 * MS);
 }
 
 static void a_refusal_is_an_answer(void)

@@ -205,7 +205,7 @@ static void a_stale_read_names_whom_it_contradicts(void)
 			"    - {at: 1300ms, client: c1, asks: n2, to: transfer k0 + transfer k1}\n"
 			"    - {at: 1700ms, client: c2, asks: n1, to: read k0 + read k1 + read "
 			"k2}\n"
-			"run: {duration: 3s, heal: 2s, safety_only: true}\n"
+			"run: {duration: 3s, heal: 2s, safety_only: true, probe_keys: 0}\n"
 			"faults: [{at: 1s, partition: [[n1, c2], [n2, n3, c1]]}]\n",
 			"raft.serves-stale-reads");
 	seed = 1;

@@ -46,7 +46,7 @@ static void each_written_key_is_read_once_outside_the_metrics(void)
 	run_with(SERVED, "write: 100%");
 	struct world *world = theatre_world(here);
 
-	for (size_t i = 0; i < history_count(world); i++) {
+	for (size_t i = 0; i < history_count(world) && !history_at(world, i)->probe; i++) {
 		const struct history_record *record = history_at(world, i);
 
 		if (record->type == HISTORY_INVOKE && record->operation == REGISTER_WRITE) {

@@ -82,7 +82,7 @@ static void a_follower_that_refuses_counts_as_recovered(void)
 
 #define FULL_DISK(keys) "--set 'faults=[{full_disk: all, " keys "}]' "
 
-static void a_disk_error_without_a_later_write_gets_every_check(void)
+static void a_server_that_stays_read_only_is_violated(void)
 {
 	begin();
 	EQUAL(shell(RUN SHORT FULL_DISK("at: 900ms") FLAW("refuses, all, write")), 1);
@@ -146,7 +146,7 @@ static void a_finding_of_a_short_run_replays_and_holds_after_the_fix(void)
 static void safety_only_does_not_wait_for_a_server_that_never_served(void)
 {
 	begin();
-	EQUAL(shell(RUN "--set run.safety_only=true --set 'expect=[safe]' "
+	EQUAL(shell(RUN "--set run.safety_only=true --set run.probe_keys=0 --set 'expect=[safe]' "
 			"--set 'server.vars.flaw=[drops, all, all, 0, 1000000000]'"),
 	      0);
 	CU_ASSERT(simulated_seconds() < 6.5);
@@ -158,8 +158,7 @@ static void safety_only_does_not_wait_for_a_server_that_never_served(void)
 }
 
 CU_TestInfo short_wait_tests[] = {
-	{"a disk error without a later write gets every check",
-	 a_disk_error_without_a_later_write_gets_every_check},
+	{"a server that stays read-only is violated", a_server_that_stays_read_only_is_violated},
 	{"a recovered run ends early and does not pass liveness",
 	 a_recovered_run_ends_early_and_does_not_pass_liveness},
 	{"the final reads still find a lost write", the_final_reads_still_find_a_lost_write},

@@ -59,7 +59,8 @@ static void read_history(void)
 		CU_ASSERT(number < OPERATIONS_MOST);
 		if (number && is_text(line, "type", "invoke")) {
 			operation->invoked = integer(line, "time");
-			operation->final = json_is_true(json_object_get(line, "final"));
+			operation->final = json_is_true(json_object_get(line, "final")) ||
+					   json_is_true(json_object_get(line, "probe"));
 			run.totals[INVOKED] += !operation->final;
 			run.count++;
 		} else if (number) {

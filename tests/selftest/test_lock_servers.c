@@ -82,7 +82,7 @@ static void clock_faults_cause_no_violation(void)
 			     "  - {at: 6s, clock_jump: n1, by: 1m}\n"
 			     "  - {at: 9s, clock_jump: n1, by: -1h}\n");
 	EQUAL(shell("cat faults >> lock_server.yaml; " RUN "--set server.vars.flaw=wall"), 0);
-	EQUAL(shell("tail -1 out/latest/history.jsonl | grep unseen"), 0);
+	EQUAL(shell("grep final out/latest/history.jsonl | tail -1 | grep unseen"), 0);
 	shell_end();
 }
 

@@ -21,7 +21,7 @@ static void run_appends(const char *duration)
 /* Returns the greatest length of a list that the last 2,000 events before the final reads saw. */
 static long longest_recent_list(void)
 {
-	EQUAL(shell("grep -v '\"final\"' out/latest/history.jsonl | tail -n 2000 | "
+	EQUAL(shell("grep -Ev 'final|probe' out/latest/history.jsonl | tail -n 2000 | "
 		    "grep -o '\\[[0-9,]*\\]' | awk -F, 'NF > n { n = NF } END { print n }'"),
 	      0);
 	return strtol(shell_out(), NULL, 10);

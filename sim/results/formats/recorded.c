@@ -250,7 +250,8 @@ static bool take_call(struct recorded *to, const json_t *line, struct open_calls
 	const char *type = json_string_value(json_object_get(line, "type"));
 	nanoseconds time = time_of(line, "time");
 
-	if (json_is_string(process) || json_is_true(json_object_get(line, "final")))
+	if (json_is_string(process) || json_is_true(json_object_get(line, "final")) ||
+	    json_is_true(json_object_get(line, "probe")))
 		return true;
 	if (!json_is_integer(process) || json_integer_value(process) < 0 ||
 	    (size_t)json_integer_value(process) >= 2 * to->count + PROCESS_NUMBER_SLACK || !type ||

@@ -363,9 +363,10 @@ bool viewer_copy_trace(const char *path, const char *fingerprint, struct viewer_
 
 /* ---- The history ----------------------------------------------------------------------------- */
 
-enum { OPERATION, OUTCOME, AT, VALUE, RESULT, FINAL, HISTORY_KEYS };
+enum { OPERATION, OUTCOME, AT, VALUE, RESULT, FINAL, PROBE, HISTORY_KEYS };
 static const struct json_span history_keys[HISTORY_KEYS] = {
-	KEY("operation"), KEY("type"), KEY("time"), KEY("value"), KEY("result"), KEY("final")};
+	KEY("operation"), KEY("type"),  KEY("time"), KEY("value"),
+	KEY("result"),    KEY("final"), KEY("probe")};
 
 static bool is_in_window(const struct viewer_windows *windows, uint64_t time)
 {
@@ -379,7 +380,7 @@ static bool is_in_window(const struct viewer_windows *windows, uint64_t time)
 static uint64_t outcome_number(const struct json_span *values)
 {
 	if (scan_is(values[OUTCOME], "\"invoke\""))
-		return scan_is(values[FINAL], "true") ? 4 : 0;
+		return scan_is(values[FINAL], "true") || scan_is(values[PROBE], "true") ? 4 : 0;
 	if (scan_is(values[OUTCOME], "\"ok\"") || scan_is(values[RESULT], "false"))
 		return 1;
 	return scan_is(values[OUTCOME], "\"fail\"") ? 2 : 3;

@@ -19,7 +19,7 @@ struct timed_call *calls_of(struct world *world, nanoseconds timeout, nanosecond
 	for (size_t i = 0; i < records; i++) {
 		const struct history_record *record = &history[i];
 
-		if (record->final)
+		if (record->final || record->probe)
 			continue;
 		if (record->type == HISTORY_INVOKE) {
 			call_of[i] = (uint32_t)*count;
