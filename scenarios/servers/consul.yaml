@@ -39,7 +39,7 @@ server:
     type: http
     read:
       path: "/v1/kv/k{{key}}?{{reads}}"
-      value: '"Value": ?"([^"]*)"'
+      value: '"Value": ?"([^"]*)"|"Value": ?null'  # An empty value is null.
       encoding: base64
       version: '"ModifyIndex": ?([0-9]+)'
     write: {path: "/v1/kv/k{{key}}", body: "{{value}}"}

@@ -14,8 +14,11 @@ enum text_tag {
 	TEXT_LOST_WRITE,        /* A power cut has undone an unsynced change. */
 	TEXT_TIMEOUT,           /* A client got no response. */
 	TEXT_CONNECTION_CLOSED, /* The server closed the connection without a response. */
-	TEXT_HTTP_REDIRECT,     /* A write got a redirect that no pattern matches. */
-	TEXT_EXIT               /* A program exited, and was not killed by a signal. */
+	TEXT_HTTP_REDIRECT,     /* Only in recordings of 1.4.0; now TEXT_CLIENT_FAILED. */
+	TEXT_EXIT,              /* A program exited, and was not killed by a signal. */
+	TEXT_CLIENT_FAILED,     /* The client or its configuration has caused the error. */
+	TEXT_CLIENT_CRASHED,    /* Likewise, by a memory fault or a failed assertion. */
+	TEXT_PORT_UNUSED /* The server listens, but has never done so on the client's port. */
 };
 
 #endif

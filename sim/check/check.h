@@ -117,7 +117,10 @@ struct check_setup {
 	 * NULL. */
 	const char *(*excuse)(const struct world *, enum judge, process_id accused,
 			      const void *context);
-	const void *excuse_context;
+	/* Returns an error of the clients that may explain a liveness violation now, or NULL. The
+	 * verdict is then unknown. May be NULL. */
+	const char *(*client_error)(struct world *, const void *context);
+	const void *excuse_context; /* For both functions. */
 	/* Hears of each violation that nothing excuses, and says whether the run goes on even where
 	 * `stop_on` would end it: for who wants to know what comes behind it. May be NULL. */
 	bool (*goes_on)(void *context, const struct violation *);

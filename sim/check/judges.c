@@ -282,6 +282,22 @@ static void trace_violation(struct world *world, const struct violation *violati
 	trace_emit(world, entry);
 }
 
+/* Returns true, after making the checker's verdict unknown, if the clients may be the cause. */
+static bool blame_clients(struct world *world, const struct violation *violation)
+{
+	const struct check_setup *setup = &check_of(world)->setup;
+	char reason[REASON_MAX];
+
+	if (!setup->client_error || !rule_table[violation->rule_id].is_liveness)
+		return false;
+	const char *error = setup->client_error(world, setup->excuse_context);
+
+	if (error)
+		check_unknown(world, violation->judge,
+			      cut_format(reason, sizeof(reason), "client error: %s", error));
+	return error != NULL;
+}
+
 /* A violation whose sentence is still to be written. */
 static void speak(struct world *world, struct violation *violation, const char *rule,
 		  va_list arguments)
@@ -306,6 +322,10 @@ static void speak(struct world *world, struct violation *violation, const char *
 			ignored ? "run.safety_only is set"
 				: "a fault outside the fault model invalidated the evidence";
 		checker_set_add(&check->voided, judge);
+		return;
+	}
+	if (!excuse && blame_clients(world, violation)) {
+		world->stop |= stops;
 		return;
 	}
 	write_sentence(violation, rule, arguments);

@@ -82,6 +82,11 @@
 	X(PROBES_SUCCEED, "probes-succeed", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
 	  .condition = "probe-failed", .noun = "run", \
 	  .rest = "had a request that kept failing after the heal") \
+	X(CLIENT_WORKS, "client-works", .scope = SCOPE_EACH_RUN, .condition = "client-failed", \
+	  .noun = "request", .rest = "failed because of the client") \
+	X(CLIENT_SURVIVES, "client-survives", .scope = SCOPE_EACH_RUN, .required = true, \
+	  .condition = "client-crashed", .noun = "run", \
+	  .rest = "had a client program that crashed without a fault") \
 	/* End of the table. */
 /* clang-format on */
 

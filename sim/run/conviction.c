@@ -213,10 +213,15 @@ static void report_anomaly(struct world *world, const struct serializability *fo
 	const struct anomaly_kind *kind = &anomalies[named ? found->anomaly : ANOMALY_NO_ORDER];
 	enum rule_id rule = found->levels ? RULE_FORBIDDEN_ANOMALY
 					  : rule_of_anomaly(found->anomaly);
-	char weaker[64] = "", levels[ISOLATION_TEXT_MAX];
+	char weaker[160] = "", levels[ISOLATION_TEXT_MAX];
+	bool is_other_meaning = found->levels == ISOLATION_BIT(ISOLATION_REPEATABLE_READ) &&
+				found->weaker && strstr(found->weaker, "snapshot-isolation");
 
 	if (found->weaker)
-		snprintf(weaker, sizeof(weaker), "; the weaker level %s holds", found->weaker);
+		snprintf(weaker, sizeof(weaker), "; the weaker level %s holds%s", found->weaker,
+			 is_other_meaning ? ", which some databases call repeatable read: to check "
+					    "it, set workload.isolation: [snapshot-isolation]"
+					  : "");
 	if (found->levels)
 		check_subject(world, "%s", kind->name);
 	else if (named && found->realtime)

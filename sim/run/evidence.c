@@ -4,10 +4,12 @@
  */
 #include "sim/check/invariants/monitors.h"
 #include "sim/check/ledger.h"
+#include "sim/external/client_errors.h"
 #include "sim/external/commands.h"
 #include "sim/faults/commands.h"
 #include "sim/run/context.h"
 #include "sim/sampler/sampler.h"
+#include "sim/scenario/server.h"
 #include "sim/workload/history.h"
 
 enum { NAMED_FAULTS_MAX = 64 }; /* Later scheduled faults have one obligation for each kind. */
@@ -302,6 +304,22 @@ static void note_excuses(struct theatre *theatre)
 			 result->ended_on_recovery);
 }
 
+/* After a fault, a client program may end instead of handling the error. */
+static void note_clients(struct theatre *theatre)
+{
+	const struct client_failures *failures = client_errors_failures();
+	struct obligations *obligations = &theatre->result->obligations;
+
+	if (!theatre->scenario->server || theatre->scenario->server->maelstrom)
+		return;
+	obligations_note(obligations, OBLIGATION_CLIENT_WORKS, "", !failures->count,
+			 failures->count);
+	if (failures->crashes && !theatre->result->faults_fired)
+		obligations_miss(obligations, OBLIGATION_CLIENT_SURVIVES, "", "%s", failures->last);
+	else
+		obligations_note(obligations, OBLIGATION_CLIENT_SURVIVES, "", 1, 0);
+}
+
 void run_begin_evidence(struct theatre *theatre, const struct scenario *scenario)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -325,4 +343,5 @@ void run_note_evidence(struct theatre *theatre)
 	note_commands(theatre);
 	note_faults(theatre);
 	note_script(theatre);
+	note_clients(theatre);
 }

@@ -27,8 +27,8 @@
 #define DEFAULT_ISOLATION     "serializable"
 #define DEFAULT_SQL_PROCESSES "8"
 
-#define DEFAULT_SQL_CREATE "CREATE TABLE IF NOT EXISTS kv (k int PRIMARY KEY, v text)"
-#define DEFAULT_SQL_READ   "SELECT v FROM kv WHERE k = {{key}}"
+#define DEFAULT_SQL_CREATE(type) "CREATE TABLE IF NOT EXISTS kv (k int PRIMARY KEY, v " type ")"
+#define DEFAULT_SQL_READ         "SELECT v FROM kv WHERE k = {{key}}"
 /* A row is inserted or updated. `conflict` is the server's clause for an upsert. */
 #define SQL_UPSERT(conflict, inserted, updated)                                                    \
 	"INSERT INTO kv VALUES ({{key}}, " inserted ") " conflict " v = " updated
@@ -39,6 +39,8 @@
 	SQL_UPSERT(conflict, "''", "kv.v")                                                         \
 	"; UPDATE kv SET v = '{{value}}' WHERE k = {{key}} AND v = '{{expected}}'"
 #define POSTGRES_CONFLICT "ON CONFLICT (k) DO UPDATE SET"
+#define POSTGRES_TEXT     "text"
+#define MYSQL_TEXT        "longtext" /* Its `text` holds only 64 KiB. */
 #define MYSQL_CONFLICT    "ON DUPLICATE KEY UPDATE"
 
 #endif

@@ -19,14 +19,14 @@ static const struct {
 	[SESSION] = {"session", 0}, [CREATE] = {"create", 0}, [READ] = {"read", 1},
 	[APPEND] = {"append", 2},   [WRITE] = {"write", 2},   [CAS] = {"cas", 3}};
 
-#define DEFAULTS(conflict)                                                                         \
+#define DEFAULTS(conflict, type)                                                                   \
 	{                                                                                          \
-		[CREATE] = DEFAULT_SQL_CREATE, [READ] = DEFAULT_SQL_READ,                          \
+		[CREATE] = DEFAULT_SQL_CREATE(type), [READ] = DEFAULT_SQL_READ,                    \
 		[APPEND] = DEFAULT_SQL_APPEND(conflict), [WRITE] = DEFAULT_SQL_WRITE(conflict),    \
 		[CAS] = DEFAULT_SQL_CAS(conflict)                                                  \
 	}
-static const char *const postgres_defaults[TEMPLATES] = DEFAULTS(POSTGRES_CONFLICT);
-static const char *const mysql_defaults[TEMPLATES] = DEFAULTS(MYSQL_CONFLICT);
+static const char *const postgres_defaults[TEMPLATES] = DEFAULTS(POSTGRES_CONFLICT, POSTGRES_TEXT);
+static const char *const mysql_defaults[TEMPLATES] = DEFAULTS(MYSQL_CONFLICT, MYSQL_TEXT);
 
 /* Section 13.2 of PostgreSQL's manual describes how its levels exceed those of the standard. */
 static const struct level {
@@ -102,6 +102,9 @@ bool config_complete_sql(struct client_config *config, struct client_config_erro
 				"connect", json_object_get(mapping, "connect"));
 
 	config->init = json_pack("{s:o}", "sql", sql);
+	if (!strstr(json_get_text_or(mapping, "connect", ""), "host") &&
+	    !strstr(json_get_text_or(mapping, "connect", ""), "port"))
+		config->port = (uint16_t)port;
 	config->command = json_pack("[s]", CLIENT_SQL_PROGRAM);
 	config->runtime_file = is_postgres ? "/run/postgresql/.keep" : "/run/mysqld/.keep";
 	config->isolation = is_postgres ? level->in_postgres : level->name;

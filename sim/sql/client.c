@@ -27,6 +27,8 @@ struct client {
 	const struct sql_driver *driver;
 	bool lists; /* A key holds a list, and not one integer. */
 	bool connected;
+	int value_size;           /* Stored numbers get leading zeros up to this width. */
+	struct text begin;        /* The statement that starts a transaction. */
 	struct sql_result result; /* Of the latest statement. */
 	const char *source;       /* The scenario's key that has that statement, or NULL. */
 
@@ -34,6 +36,7 @@ struct client {
 	bool has_written; /* A write has succeeded, or its response was lost. */
 	bool mismatch;    /* The comparison of a compare-and-set has failed. */
 	bool has_sent_commit;
+	bool denied; /* It has ended with SQL_DENIED. */
 };
 
 /* Returns "" if the member is absent. */
@@ -47,17 +50,17 @@ static const char *text_of(const json_t *object, const char *name)
 /* ---- Values ---------------------------------------------------------------------------------- */
 
 /* An integer becomes "12", a list "12,13,", and no value "". */
-static void add_value(struct text *out, const json_t *value)
+static void add_value(struct text *out, const json_t *value, int width)
 {
 	if (json_is_integer(value))
-		text_add(out, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+		text_add(out, "%0*" JSON_INTEGER_FORMAT, width, json_integer_value(value));
 	for (size_t i = 0; i < json_array_size(value); i++)
-		text_add(out, "%" JSON_INTEGER_FORMAT ",",
+		text_add(out, "%0*" JSON_INTEGER_FORMAT ",", width,
 			 json_integer_value(json_array_get(value, i)));
 }
 
 /* `arguments` has a member for each placeholder. */
-static void expand(struct text *out, const char *template, json_t *arguments)
+static void expand(struct text *out, const char *template, json_t *arguments, int value_size)
 {
 	for (const char *open; (open = strstr(template, "{{"));) {
 		const char *close = strstr(open, "}}");
@@ -66,7 +69,8 @@ static void expand(struct text *out, const char *template, json_t *arguments)
 					    : NULL;
 
 		text_append(out, template, (size_t)(open - template) + !value);
-		add_value(out, value);
+		add_value(out, value,
+			  strncmp(open, "{{key}}", strlen("{{key}}")) == 0 ? 0 : value_size);
 		template = value ? close + 2 : open + 1;
 	}
 	text_add(out, "%s", template);
@@ -74,7 +78,7 @@ static void expand(struct text *out, const char *template, json_t *arguments)
 
 /* Returns the value that a read has found. Anything but integers is returned as a string, so that
  * the run ends with a quotation of it. */
-static json_t *parse_cells(const struct text *cells, bool is_list)
+static json_t *parse_cells(const struct text *cells, bool is_list, int value_size)
 {
 	static const char separators[] = ", []{}";
 	const char *text = cells->size ? cells->bytes : "";
@@ -85,7 +89,8 @@ static json_t *parse_cells(const struct text *cells, bool is_list)
 		errno = 0;
 		json_int_t number = strtoll(text, &end, 10);
 
-		if (errno)
+		if (errno ||
+		    (value_size && *text == '0' && end - text > 1 && end - text != value_size))
 			break;
 		json_array_append_new(list, json_integer(number));
 		text = end;
@@ -124,12 +129,20 @@ static enum sql_status execute_key(struct client *client, const char *key, json_
 
 	for (size_t i = 0; status == SQL_OK && i < json_array_size(templates); i++) {
 		statement.size = 0;
-		expand(&statement, json_string_value(json_array_get(templates, i)), arguments);
+		expand(&statement, json_string_value(json_array_get(templates, i)), arguments,
+		       client->value_size);
 		status = client->driver->execute(statement.bytes, new_result(client, key));
 	}
 	free(statement.bytes);
 	json_decref(arguments);
 	return status;
+}
+
+static enum sql_status check_writable(struct client *client)
+{
+	const struct sql_driver *driver = client->driver;
+
+	return driver->check_writable ? driver->check_writable(new_result(client, NULL)) : SQL_OK;
 }
 
 static void disconnect(struct client *client)
@@ -153,7 +166,8 @@ static enum sql_status connect_once(struct client *client)
 	client->connected = true;
 	if (status != SQL_OK)
 		disconnect(client);
-	return status == SQL_OK || status == SQL_INVALID ? status : SQL_LOST;
+	return status == SQL_OK || status == SQL_INVALID || status == SQL_DENIED ? status
+										 : SQL_LOST;
 }
 
 /* Keeps the result of the failed statement. */
@@ -161,6 +175,7 @@ static void roll_back(struct client *client, enum sql_status cause)
 {
 	struct sql_result ignored = {0};
 
+	client->denied = cause == SQL_DENIED;
 	if (client->connected &&
 	    (cause == SQL_LOST || client->driver->execute("ROLLBACK", &ignored) != SQL_OK))
 		disconnect(client);
@@ -184,17 +199,20 @@ static enum sql_status read_key(struct client *client, json_t *key, json_t **val
 {
 	enum sql_status status = execute_key(client, "read", json_pack("{s:O}", "key", key));
 
-	*value = parse_cells(&client->result.cells, client->lists);
+	*value = parse_cells(&client->result.cells, client->lists, client->value_size);
 	return status;
 }
 
 static enum sql_status write_key(struct client *client, const char *template, json_t *key,
 				 json_t *value, json_t *expected)
 {
-	enum sql_status status = execute_key(
+	enum sql_status status = client->has_written ? SQL_OK : check_writable(client);
+
+	if (status != SQL_OK)
+		return status;
+	status = execute_key(
 		client, template,
 		json_pack("{s:O, s:O?, s:O?}", "key", key, "value", value, "expected", expected));
-
 	client->has_written |= status == SQL_OK || status == SQL_LOST;
 	return status;
 }
@@ -253,9 +271,11 @@ static enum sql_status run_transaction(struct client *client, const json_t *requ
 
 	client->has_written = client->mismatch = client->has_sent_commit = false;
 	if (status == SQL_OK)
-		status = execute(client, "BEGIN");
+		status = execute(client, client->begin.bytes);
 	if (status == SQL_OK)
 		status = run_statements(client, request, response);
+	if (status == SQL_OK && client->has_written && !client->mismatch)
+		status = check_writable(client); /* The node may have been demoted meanwhile. */
 	if (status == SQL_OK && !client->mismatch) {
 		assert(client->connected);
 		client->has_sent_commit = true;
@@ -280,8 +300,10 @@ static int outcome_of(const struct client *client, enum sql_status status)
 		return OUTCOME_UNKNOWN;
 	if (status == SQL_INVALID || status == SQL_NO_TABLE || status == SQL_EXISTS)
 		return MAELSTROM_MALFORMED_REQUEST;
-	return status == SQL_FAILED || client->has_written ? MAELSTROM_ABORT
-							   : MAELSTROM_TEMPORARILY_UNAVAILABLE;
+	return status == SQL_FAILED || (status == SQL_DENIED && client->connected) ||
+			       client->has_written
+		       ? MAELSTROM_ABORT
+		       : MAELSTROM_TEMPORARILY_UNAVAILABLE;
 }
 
 /* Creates the table if it is missing. Another client may do so at the same time, and a standby must
@@ -294,7 +316,9 @@ static int serve(struct client *client, const json_t *request, json_t *response)
 		return outcome_of(client, status);
 	if (!client->connected)
 		return outcome_of(client, SQL_LOST);
-	status = execute_key(client, "create", NULL);
+	status = check_writable(client);
+	if (status == SQL_OK)
+		status = execute_key(client, "create", NULL);
 	if (status == SQL_OK)
 		return outcome_of(client, run_transaction(client, request, response));
 	roll_back(client, status);
@@ -304,13 +328,32 @@ static int serve(struct client *client, const json_t *request, json_t *response)
 
 /* ---- The client protocol --------------------------------------------------------------------- */
 
-static int initialize(struct client *client, const json_t *request)
+/* Behind a pooler, each transaction may get another session, so BEGIN repeats the level. It must
+ * not override a level that the key `session` sets. */
+static void prepare_begin(struct client *client)
 {
+	const json_t *session = json_object_get(client->config, "session");
+	bool has_level = client->driver->begin_has_level;
+
+	for (size_t i = 0; i < json_array_size(session); i++)
+		has_level &= !strcasestr(json_string_value(json_array_get(session, i)),
+					 "isolation");
+	text_add(&client->begin, "BEGIN");
+	if (has_level)
+		text_add(&client->begin, " ISOLATION LEVEL %s",
+			 text_of(client->config, "isolation"));
+}
+
+static int initialize(struct client *client, const json_t *request, json_t *response)
+{
+	client->value_size = (int)json_integer_value(json_object_get(request, "value_size"));
+	json_object_set_new(response, "value_size", json_integer(client->value_size));
 	client->config = json_incref(json_object_get(request, "sql"));
 	client->lists = json_is_true(json_object_get(request, "lists"));
 	client->driver = strcmp(text_of(client->config, "type"), sql_mysql.name) == 0
 				 ? &sql_mysql
 				 : &sql_postgres;
+	prepare_begin(client);
 	const struct sql_driver *driver = client->driver;
 	void *library = dlopen(driver->library, RTLD_LAZY), *address = library;
 
@@ -348,12 +391,13 @@ static void respond(struct client *client, const json_t *request)
 {
 	const char *type = text_of(request, "type");
 	json_t *response = json_pack("{s:s+}", "type", type, "_ok");
-	int code = client->driver ? serve(client, request, response) : initialize(client, request);
+	int code = client->driver ? serve(client, request, response)
+				  : initialize(client, request, response);
 
 	if (code != SUCCESS) {
 		json_decref(response);
-		response = json_pack("{s:s, s:i, s:o}", "type", "error", "code", code, "text",
-				     error_text(client, code));
+		response = json_pack("{s:s, s:i, s:o, s:b}", "type", "error", "code", code, "text",
+				     error_text(client, code), "client_error", client->denied);
 	}
 	json_object_set(response, "in_reply_to", json_object_get(request, "msg_id"));
 	json_dumpf(response, stdout, JSON_COMPACT);

@@ -17,6 +17,7 @@ enum sql_status {
 	SQL_NO_TABLE, /* The statement names a table that does not exist. */
 	SQL_EXISTS,   /* The statement creates an object that exists. */
 	SQL_INVALID,  /* The scenario is wrong, for example the syntax or the password. */
+	SQL_DENIED,   /* The client lacks a permission or exceeds a limit, possibly only for now. */
 	SQL_LOST,     /* There is no connection. */
 	SQL_FAILED    /* Any other error. */
 };
@@ -50,6 +51,10 @@ struct sql_driver {
 	/* Runs one or more statements, up to the first error. */
 	enum sql_status (*execute)(const char *statements, struct sql_result *result);
 	void (*disconnect)(void);
+	/* Returns SQL_REFUSED on a read-only node. NULL if such a node refuses every user's writes.
+	 */
+	enum sql_status (*check_writable)(struct sql_result *result);
+	bool begin_has_level; /* BEGIN accepts ISOLATION LEVEL. */
 };
 
 extern const struct sql_driver sql_postgres, sql_mysql;

@@ -10,7 +10,12 @@
 #include "sim/sql/driver.h"
 
 enum { CLIENT_FOUND_ROWS = 2, CLIENT_MULTI_STATEMENTS = 1 << 16 };
-enum { BAD_DATABASE = 1049, FIRST_CLIENT_ERROR = 2000, LAST_CLIENT_ERROR = 2999 };
+enum {
+	BAD_DATABASE = 1049,
+	USER_LIMIT = 1226,
+	FIRST_CLIENT_ERROR = 2000,
+	LAST_CLIENT_ERROR = 2999
+};
 
 struct st_mysql;
 struct st_mysql_res;
@@ -61,10 +66,20 @@ static const struct {
 	{1290, SQL_REFUSED},  /* ER_OPTION_PREVENTS_STATEMENT, such as --read-only */
 	{1792, SQL_REFUSED},  /* ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION */
 	{1836, SQL_REFUSED},  /* ER_READ_ONLY_MODE */
+	{1040, SQL_REFUSED},  /* ER_CON_COUNT_ERROR */
+	{1203, SQL_REFUSED},  /* ER_TOO_MANY_USER_CONNECTIONS */
+	{1226, SQL_REFUSED},  /* ER_USER_LIMIT_REACHED */
 	{1146, SQL_NO_TABLE}, /* ER_NO_SUCH_TABLE */
 	{1050, SQL_EXISTS},   /* ER_TABLE_EXISTS_ERROR */
 	{1130, SQL_INVALID},  /* ER_HOST_NOT_PRIVILEGED */
 	{1193, SQL_INVALID},  /* ER_UNKNOWN_SYSTEM_VARIABLE */
+	{1129, SQL_DENIED},   /* ER_HOST_IS_BLOCKED */
+	{1153, SQL_DENIED},   /* ER_NET_PACKET_TOO_LARGE */
+	{1301, SQL_DENIED},   /* ER_WARN_ALLOWED_PACKET_OVERFLOWED */
+	{1820, SQL_DENIED},   /* ER_MUST_CHANGE_PASSWORD */
+	{1862, SQL_DENIED},   /* ER_MUST_CHANGE_PASSWORD_LOGIN */
+	{2020, SQL_DENIED},   /* CR_NET_PACKET_TOO_LARGE */
+	{4151, SQL_DENIED},   /* ER_ACCOUNT_HAS_BEEN_LOCKED */
 };
 
 static enum sql_status read_error(struct sql_result *result)
@@ -74,6 +89,8 @@ static enum sql_status read_error(struct sql_result *result)
 	unsigned number = my.error_number(connection);
 
 	text_add(&result->error, "%u %s", number, my.error(connection));
+	if (number == USER_LIMIT && !strstr(my.error(connection), "max_user_connections"))
+		return SQL_DENIED; /* A quota for each hour outlasts the run. */
 	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
 		if (errors[i].number == number)
 			return errors[i].status;
@@ -106,6 +123,21 @@ static enum sql_status execute(const char *statements, struct sql_result *result
 	return status < 0 ? SQL_OK : read_error(result);
 }
 
+/* `read_only` does not bind an administrator, such as the default user, whose writes would make a
+ * replica diverge. A compatible server may lack the variable. */
+static enum sql_status check_writable(struct sql_result *result)
+{
+	enum sql_status status = execute("SELECT @@read_only", result);
+	const char *value = result->cells.size ? result->cells.bytes : "0,";
+
+	if (status != SQL_OK)
+		return status == SQL_INVALID ? SQL_OK : status;
+	if (strcmp(value, "0,") == 0 || strcmp(value, "OFF,") == 0)
+		return SQL_OK;
+	text_add(&result->error, "the server is read-only");
+	return SQL_REFUSED;
+}
+
 /* A new server has no database for users' tables. */
 static enum sql_status select_database(struct sql_result *result)
 {
@@ -117,6 +149,8 @@ static enum sql_status select_database(struct sql_result *result)
 	if (status == SQL_OK || my.error_number(connection) != BAD_DATABASE)
 		return status;
 	result->error.size = 0;
+	if ((status = check_writable(result)) != SQL_OK)
+		return status;
 	return execute("CREATE DATABASE IF NOT EXISTS ordeal; USE ordeal", result);
 }
 
@@ -156,4 +190,5 @@ const struct sql_driver sql_mysql = {.name = "mysql",
 				     .symbols = symbols,
 				     .connect = connect_to,
 				     .execute = execute,
-				     .disconnect = disconnect};
+				     .disconnect = disconnect,
+				     .check_writable = check_writable};

@@ -67,6 +67,8 @@ static const struct {
 	{"42", SQL_INVALID},     /* Syntax error or access rule violation */
 	{"0A", SQL_INVALID},     /* Feature not supported */
 	{"22", SQL_INVALID},     /* Data exception */
+	{"3F000", SQL_DENIED},   /* invalid_schema_name */
+	{"54", SQL_DENIED},      /* Program limit exceeded */
 };
 
 static enum sql_status classify(const char *code, const char *message)
@@ -79,6 +81,32 @@ static enum sql_status classify(const char *code, const char *message)
 		if (strncmp(code, errors[i].code, strlen(errors[i].code)) == 0)
 			return errors[i].status;
 	return SQL_FAILED;
+}
+
+/* libpq reports no code for a failed connection, and PgBouncer has one code for all errors. */
+static enum sql_status classify_disconnection(const char *message, bool is_connecting)
+{
+	static const char *const invalid[] = {
+		"invalid connection option", "in connection info string", "does not exist",
+		"no pg_hba.conf entry",      "authentication failed",     "no password supplied"};
+	static const char *const denied[] = {"pg_hba.conf rejects",
+					     "not permitted to log in",
+					     "permission denied for database",
+					     "was required",
+					     "SSL required",
+					     "no such database",
+					     "no such user",
+					     "unsupported startup parameter",
+					     "unrecognized configuration parameter",
+					     "statement pooling mode"};
+
+	for (size_t i = 0; is_connecting && i < sizeof(invalid) / sizeof(invalid[0]); i++)
+		if (strstr(message, invalid[i]) || strstr(message, "invalid ") == message)
+			return SQL_INVALID;
+	for (size_t i = 0; i < sizeof(denied) / sizeof(denied[0]); i++)
+		if (strstr(message, denied[i]))
+			return SQL_DENIED;
+	return SQL_LOST;
 }
 
 /* If the wait for a standby is cancelled, SyncRepWaitForLSN() only warns, and COMMIT succeeds. The
@@ -101,7 +129,7 @@ static enum sql_status read_error(const struct pg_result *reply, struct sql_resu
 	text_add(&result->error, "%s%s%s", code ? code : "", code ? " " : "",
 		 message ? message : pq.errorMessage(connection));
 	if (!code || pq.status(connection) != CONNECTION_OK)
-		return SQL_LOST;
+		return classify_disconnection(result->error.bytes, false);
 	return classify(code, result->error.bytes);
 }
 
@@ -137,19 +165,6 @@ static enum sql_status execute(const char *statements, struct sql_result *result
 	return status;
 }
 
-/* libpq reports no code for a failed connection. */
-static bool is_misconfigured(const char *message)
-{
-	static const char *const phrases[] = {
-		"invalid connection option", "in connection info string", "does not exist",
-		"no pg_hba.conf entry",      "authentication failed",     "no password supplied"};
-
-	for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
-		if (strstr(message, phrases[i]))
-			return true;
-	return strncmp(message, "invalid ", strlen("invalid ")) == 0;
-}
-
 static enum sql_status connect_to(const struct sql_target *target, struct sql_result *result)
 {
 	/* A `dbname` may be a connection string, whose options override the earlier ones. */
@@ -162,7 +177,7 @@ static enum sql_status connect_to(const struct sql_target *target, struct sql_re
 	connection = pq.connectdbParams(keys, values, true);
 	if (pq.status(connection) != CONNECTION_OK) {
 		text_add(&result->error, "%s", pq.errorMessage(connection));
-		return is_misconfigured(result->error.bytes) ? SQL_INVALID : SQL_LOST;
+		return classify_disconnection(result->error.bytes, true);
 	}
 	pq.setNoticeReceiver(connection, on_notice, NULL);
 	text_add(&statement, "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL %s",
@@ -185,4 +200,5 @@ const struct sql_driver sql_postgres = {.name = "postgres",
 					.symbols = symbols,
 					.connect = connect_to,
 					.execute = execute,
-					.disconnect = disconnect};
+					.disconnect = disconnect,
+					.begin_has_level = true};

@@ -185,6 +185,10 @@ static void on_response(struct machine *machine, const struct client_response *r
 		effect_with_text("note", NULL, "client: %s", response->detail);
 		effect_tag(response->tag);
 	}
+	if (response->is_first_failure)
+		effect_with_text("warn", NULL, "client error: %s", response->detail);
+	if (response->warning)
+		effect_with_text("warn", NULL, "%s", response->warning);
 	switch (response->outcome) {
 	case CLIENT_DONE: reply(node_of(machine), response); break;
 	case CLIENT_CORRUPT: reply_corrupt(node_of(machine), *response); break;
@@ -207,6 +211,15 @@ static struct process *on_spawn(struct machine *machine, const struct process_co
 	struct supervised_node *node = node_of(machine);
 
 	return programs_start(&node->client_program, node->client_config->command, NULL, config);
+}
+
+static void quote_client_log(struct machine *machine, int status, struct text *out)
+{
+	const struct supervised_node *node = node_of(machine);
+	struct text finding = {0};
+
+	crash_log_describe(&node->client_program.log, status, node->now, out, &finding);
+	free(finding.bytes);
 }
 
 /* ---- Stopping -------------------------------------------------------------------------------- */
@@ -356,6 +369,9 @@ static bool start_servers(struct supervised_node *node)
 		node->clients = clients_new(
 			node->machine, &(struct clients_setup){.config = node->client_config,
 							       .redirects = &node->host->redirects,
+							       .memory = &node->host->clients,
+							       .quote_log = quote_client_log,
+							       .value_size = node->boot.value_size,
 							       .node = node->number,
 							       .first_node = peers.first,
 							       .node_count = peers.count,

@@ -38,6 +38,7 @@ struct host {
 	uint16_t closed_port; /* The first port that Linux would have refused to bind, or 0. */
 	struct maelstrom_run *maelstrom; /* NULL unless the run has programs for Maelstrom. */
 	struct client_redirects redirects;
+	struct client_memory clients;
 	struct call_memory call_memory;
 	bool any_value; /* A read of this run has returned a well-formed value. */
 };
@@ -89,6 +90,7 @@ struct node_boot {
 	bool joins;       /* An operator has admitted the node. */
 	uint64_t members; /* The current ones, or 0 for all nodes. */
 	int64_t client_timeout;
+	size_t value_size;
 };
 
 /* The state of faults.c. */

@@ -58,6 +58,7 @@ static void on_boot(struct supervised_node *node, struct packed event)
 					    .upgraded = packed_integer(event, "upgraded"),
 					    .joins = packed_integer(event, "joins"),
 					    .members = node_set_of(packed_find(event, "current")),
+					    .value_size = packed_integer(event, "value_size"),
 					    .client_timeout = (int64_t)packed_integer(
 						    event, "client_timeout")});
 }
@@ -264,6 +265,7 @@ static void end_run(struct supervisor *supervisor, struct packed event)
 	host->first_write = 0;
 	host->closed_port = 0;
 	host->any_value = host->throttled = false;
+	host->clients = (struct client_memory){0};
 }
 
 /* ---- The loop -------------------------------------------------------------------------------- */

@@ -10,6 +10,8 @@
 #define RUN      "$ORDEAL run s.yaml --jobs 1 --no-plots "
 #define POSTGRES "postgres"
 #define MYSQL    "mysql"
+#define BEGIN    "BEGIN ISOLATION LEVEL SERIALIZABLE\n"
+#define WRITABLE "SELECT @@read_only\n"
 #define TXN      "\"type\":\"txn\",\"txn\":[[\"r\",1,null],[\"append\",2,7],[\"append\",3,8]]"
 
 enum { OK = 0, ELSEWHERE = 11, INVALID = 12, IN_DOUBT = 13, ABORTED = 14, CONFLICT = 30 };
@@ -51,7 +53,7 @@ static const struct outcome {
 	int code;
 	const char *ending; /* The last statements. */
 } outcomes[] = {
-	{POSTGRES, "none", "", OK, "BEGIN\nSELECT 1\nAPPEND 2 {7}\nAPPEND 3 {8}\nCOMMIT\n"},
+	{POSTGRES, "none", "", OK, BEGIN "SELECT 1\nAPPEND 2 {7}\nAPPEND 3 {8}\nCOMMIT\n"},
 	{POSTGRES, "COMMIT", "40001", CONFLICT, "COMMIT\nROLLBACK\n"},
 	{POSTGRES, "COMMIT", "40P01", CONFLICT, ""},
 	{POSTGRES, "COMMIT", "23505", CONFLICT, ""},
@@ -69,7 +71,7 @@ static const struct outcome {
 	{POSTGRES, "connect", "lost password authentication failed", INVALID, ""},
 	{POSTGRES, "SET a", "42704", INVALID, "SET a\ndisconnect\n"},
 	{POSTGRES, "SET a", "57P01", ELSEWHERE, "SET a\ndisconnect\n"},
-	{POSTGRES, "BEGIN", "lost", ELSEWHERE, "BEGIN\ndisconnect\n"},
+	{POSTGRES, "BEGIN", "lost", ELSEWHERE, BEGIN "disconnect\n"},
 	{POSTGRES, "SELECT 1", "0A000 cannot use serializable mode in a hot standby", ELSEWHERE,
 	 ""},
 	{POSTGRES, "SELECT 1", "0A000 not implemented", INVALID, ""},
@@ -79,7 +81,8 @@ static const struct outcome {
 	{POSTGRES, "APPEND 2", "lost", ABORTED, "APPEND 2 {7}\ndisconnect\n"},
 	{POSTGRES, "APPEND 2", "40001", CONFLICT, "APPEND 2 {7}\nROLLBACK\n"},
 	{POSTGRES, "APPEND 2", "53100", ABORTED, "APPEND 2 {7}\nROLLBACK\n"},
-	{MYSQL, "none", "", OK, "BEGIN\nSELECT 1\nAPPEND 2 {7}\nAPPEND 3 {8}\nCOMMIT\n"},
+	{MYSQL, "none", "", OK,
+	 "BEGIN\nSELECT 1\n" WRITABLE "APPEND 2 {7}\nAPPEND 3 {8}\n" WRITABLE "COMMIT\n"},
 	{MYSQL, "COMMIT", "1213", CONFLICT, ""},
 	{MYSQL, "COMMIT", "1020", CONFLICT, ""},
 	{MYSQL, "COMMIT", "1047", IN_DOUBT, ""},
@@ -124,7 +127,7 @@ static void a_missing_table_is_created(void)
 {
 	begin();
 	serve(POSTGRES, "FAIL_AT='SELECT 1' FAIL_WITH=42P01 FAIL_ONCE=1", true, TXN);
-	expect_outcome(OK, "SELECT 1\nROLLBACK\nCREATE\nBEGIN\nSELECT 1\nAPPEND 2 {7}\n"
+	expect_outcome(OK, "SELECT 1\nROLLBACK\nCREATE\n" BEGIN "SELECT 1\nAPPEND 2 {7}\n"
 			   "APPEND 3 {8}\nCOMMIT\n");
 	serve(MYSQL, "FAIL_AT='SELECT 1' FAIL_WITH=1146", true, TXN);
 	expect_outcome(INVALID, "CREATE\nBEGIN\nSELECT 1\nROLLBACK\n");
@@ -142,7 +145,7 @@ static void values_are_converted(void)
 	CONTAINS(shell_out(), "[[\"r\",1,\"4,x\"],");
 	serve(MYSQL, "ROW=4", false, "\"type\":\"txn\",\"txn\":[[\"r\",1,null],[\"w\",2,7]]");
 	CONTAINS(shell_out(), "[[\"r\",1,4],[\"w\",2,7]]");
-	CONTAINS(shell_err(), "WRITE 2 '7'\nCOMMIT\n");
+	CONTAINS(shell_err(), "WRITE 2 '7'\n" WRITABLE "COMMIT\n");
 	serve(POSTGRES, "", true, "\"type\":\"cas\",\"key\":1,\"from\":[2,3],\"to\":[4]");
 	CONTAINS(shell_out(), "cas_ok");
 	CONTAINS(shell_err(), "LOCK\nCAS 1 '2,3,' '4,'\nCOMMIT\n");
@@ -176,7 +179,7 @@ static void a_script_pauses_between_statements(void)
 	shell(RUN
 	      "--until 900ms > /dev/null; "
 	      "awk '/SE|BEGIN|COMMIT/ { printf \"%.1f %s \", $1, $NF }' out/latest/node-log.txt");
-	CONTAINS(shell_out(), "0.1 READ 0.1 a 0.1 b 0.1 BEGIN 0.2 0 0.4 1 0.7 COMMIT ");
+	CONTAINS(shell_out(), "0.1 READ 0.1 a 0.1 b 0.1 READ 0.2 0 0.4 1 0.7 COMMIT ");
 	shell_end();
 }
 

@@ -151,6 +151,34 @@ static bool has_sentinel(const struct scenario *scenario)
 	return client_member(scenario, "master_name") != NULL;
 }
 
+static bool has_workload(const struct scenario *scenario, const char *name)
+{
+	return scenario_workload(scenario) == catalog_workload_named(name);
+}
+
+static bool has_short_values(const struct scenario *scenario)
+{
+	return is_for_maelstrom(scenario) || has_workload(scenario, "locks");
+}
+
+static bool only_appends(const struct scenario *scenario)
+{
+	return has_workload(scenario, "txn-list-append");
+}
+
+static bool never_compares(const struct scenario *scenario)
+{
+	return only_appends(scenario) || has_workload(scenario, "txn-rw-register");
+}
+
+static bool has_no_lists(const struct scenario *scenario)
+{
+	const struct app *app = asked_group(scenario)->app;
+
+	return scenario_workload(scenario) ? !only_appends(scenario)
+					   : app && strcmp(app->name, "kv") != 0;
+}
+
 /* ---- The table ------------------------------------------------------------------------------- */
 
 #define CLIENT_KEY(named)                                                                          \
@@ -169,7 +197,7 @@ static const struct exemption by_system[] = {
 	 .faults = KIND(READ_ERROR)},
 	{has_external_nodes, .reason = "Ordeal removes a torn entry before an external node boots",
 	 KEYS(KEY(DISK, "torn"))},
-	{is_supervised, .reason = "the program gets each value as a short number",
+	{has_short_values, .reason = "the program gets each value as a short number",
 	 KEYS(KEY(WORKLOAD, "value_size"))},
 	{runs_in_process, .reason = "only an external program reports the files that it uses",
 	 KEYS(KEY(SCENARIO, "host_files"))},
@@ -200,6 +228,10 @@ static const struct exemption by_system[] = {
 	{has_client_program, .reason = "a client program chooses its own port",
 	 KEYS(CLIENT_KEY("port"))},
 	{has_sentinel, .reason = "Sentinel names the master's port", KEYS(CLIENT_KEY("port"))},
+	{only_appends, .reason = "this workload only appends", KEYS(CLIENT_KEY("write"))},
+	{never_compares, .reason = "this workload has no compare-and-set", KEYS(CLIENT_KEY("cas"))},
+	{has_no_lists, .reason = "this workload has no lists",
+	 KEYS(CLIENT_KEY("append"), CLIENT_KEY("delete"))},
 	{.reason = NULL}};
 
 /* Returns the row of both tables that follows `row`, or the first one after NULL. */

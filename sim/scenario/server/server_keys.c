@@ -28,7 +28,7 @@ static const char *const http_encodings[] = {"text", "base64", NULL};
 		"(`server.ports.client`, or else " otherwise ")", "The server's port.", NULL, 0}
 
 /* The keys of the clients `postgres` and `mysql`. */
-#define SQL_KEYS(section, port, options, conflict) \
+#define SQL_KEYS(section, port, options, conflict, type) \
 	CLIENT_PORT(section, port), \
 	{section, "isolation", TYPE_CLIENT_CHOICE, IN_JSON, ANY, DEFAULT_ISOLATION, \
 		"The isolation level that the client requests.", sql_levels, 0}, \
@@ -38,7 +38,7 @@ static const char *const http_encodings[] = {"text", "base64", NULL};
 		"The most connections to one node. Further operations wait.", NULL, 0}, \
 	{section, "session", TYPE_CLIENT_TEXTS, NOWHERE, "(none)", \
 		"Statements that run after connecting.", NULL, 0}, \
-	{section, "create", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_CREATE, \
+	{section, "create", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_CREATE(type), \
 		"Statements that run if the table does not exist.", NULL, 0}, \
 	{section, "read", TYPE_CLIENT_TEXTS, NOWHERE, DEFAULT_SQL_READ, \
 		"Returns a key's integers in the first column, in one row or several.", NULL, 0}, \
@@ -207,10 +207,11 @@ const struct key server_schema[] = {
 		"serve a stale read. `local`: a plain read, so expect stale reads.",
 		zookeeper_reads, 0},
 	SQL_KEYS(IN_POSTGRES, DEFAULT_POSTGRES_PORT,
-		"A connection string of libpq, such as `user=app dbname=test`.", POSTGRES_CONFLICT),
+		"A connection string of libpq, such as `user=app dbname=test`.",
+		POSTGRES_CONFLICT, POSTGRES_TEXT),
 	SQL_KEYS(IN_MYSQL, DEFAULT_MYSQL_PORT,
 		"A connection string of MariaDB Connector/C, such as `user=app;database=test`.",
-		MYSQL_CONFLICT),
+		MYSQL_CONFLICT, MYSQL_TEXT),
 	{IN_PROGRAM, "command", TYPE_SERVER_COMMAND, NOWHERE, NULL,
 		"The client program. It runs under the supervisor, with the server's environment.",
 		NULL, 0},

@@ -9,8 +9,6 @@
 #include "sim/maelstrom/message.h"
 #include "sim/supervisor/clients/internal.h"
 
-enum { ERROR_TEXT_MAX = 300 };
-
 /* Returns the call of the connection's operation, with the members that depend on the moment. */
 static struct catalog_call *current_call(const struct connection *connection)
 {
@@ -75,33 +73,26 @@ enum step_result step_respond(struct connection *connection, json_t *body)
 	return result;
 }
 
-enum step_result step_result_of_code(json_int_t code)
-{
-	if (code == MAELSTROM_NOT_SUPPORTED || code == MAELSTROM_MALFORMED_REQUEST)
-		return STEP_BROKEN;
-	if (code == MAELSTROM_NODE_NOT_FOUND || code == MAELSTROM_TEMPORARILY_UNAVAILABLE)
-		return STEP_DECLINED;
-	return maelstrom_code_is_definite(code) ? STEP_REFUSED : STEP_UNKNOWN;
-}
-
 enum step_result step_fail(struct connection *connection, json_int_t code, const char *format, ...)
 {
 	const struct catalog_workload *workload = connection_config(connection)->workload;
 	struct operation *operation = connection->operation;
-	enum step_result result = step_result_of_code(code);
-	char text[ERROR_TEXT_MAX];
+	enum error_class class = error_class_of_code(code);
+	char text[CLIENT_DETAIL_MAX];
 	va_list arguments;
 
-	/* Another node would start again with the first step. */
-	if (connection->ready && result != STEP_BROKEN &&
-	    (result != STEP_DECLINED || operation->call.step))
-		result = result_of(operation, catalog_interpret_error(
-						      workload, current_call(connection), code));
-	if (result == STEP_DONE || result == STEP_AGAIN)
-		return result;
 	va_start(arguments, format);
 	cut_vformat(text, sizeof(text), format, arguments);
 	va_end(arguments);
+	/* After the first step, the workload decides: another node would start again. */
+	if (!connection->ready || class == ERROR_MISCONFIGURED ||
+	    (class == ERROR_NOT_EXECUTED && !operation->call.step))
+		return step_error(connection, class, "%s", text);
+	enum step_result result = result_of(
+		operation, catalog_interpret_error(workload, current_call(connection), code));
+
+	if (result == STEP_DONE || result == STEP_AGAIN)
+		return result;
 	return step_explain(connection, result, "%s", text);
 }
 

@@ -11,7 +11,10 @@
 #include "sim/base/encoding.h"
 #include "sim/supervisor/clients/internal.h"
 
-enum { DETAIL_MAX = 300, READ_SIZE = 4096, INPUT_MAX = 16 << 20 };
+enum { READ_SIZE = 4096, INPUT_MAX_MIB = 16, PADDED_INPUT_MAX_MIB = 512 };
+
+/* The longest wait for a connection's first response before older connections make room. */
+#define QUEUED_AFTER (1000 * MILLISECOND)
 
 /* ---- Values ---- */
 
@@ -27,7 +30,8 @@ static void add_value(const struct clients *clients, struct text *text, uint64_t
 }
 
 /* Returns false if the text is not a stored value. The caller frees `*values` in any case. */
-static bool parse_values(const char *text, uint64_t **values, size_t *count)
+static bool parse_values(const struct clients *clients, const char *text, uint64_t **values,
+			 size_t *count)
 {
 	*values = NULL;
 	*count = 0;
@@ -37,7 +41,8 @@ static bool parse_values(const char *text, uint64_t **values, size_t *count)
 		errno = 0;
 		*values = array_reserve(*values, *count, 1, sizeof(**values));
 		(*values)[(*count)++] = strtoull(text, &end, 10);
-		if (*text < '0' || *text > '9' || errno || (*end && *end != ','))
+		if (*text < '0' || *text > '9' || errno || (*end && *end != ',') ||
+		    (clients->setup.value_size && *text == '0' && end > text + 1))
 			return false;
 		text = end + (*end == ',');
 	}
@@ -167,7 +172,7 @@ static void close_connection(struct connection *connection)
 enum step_result step_explain(struct connection *connection, enum step_result result,
 			      const char *format, ...)
 {
-	char line[DETAIL_MAX];
+	char line[CLIENT_DETAIL_MAX];
 	va_list arguments;
 
 	va_start(arguments, format);
@@ -206,12 +211,12 @@ static void finish(struct clients *clients, struct operation *operation,
 	response.op = operation->request.op;
 	response.call = operation->request.call;
 	response.to = clients->redirect_to;
-	response.detail = clients->detail.size ? clients->detail.bytes : NULL;
-	response.tag = clients->tag;
+	errors_describe(clients, &response);
 	clients->setup.respond(clients->machine, &response);
 	clients->redirect_to = clients->setup.node;
 	clients->detail.size = 0;
 	clients->tag = TEXT_UNTAGGED;
+	clients->warning = NULL;
 	while (*link != operation)
 		link = &(*link)->next;
 	*link = operation->next;
@@ -221,6 +226,8 @@ static void finish(struct clients *clients, struct operation *operation,
 		return;
 	connection->operation = NULL;
 	connection->idle_since = machine_now(clients->machine);
+	connection->queued_at = 0;
+	connection->failures = response.outcome == CLIENT_DONE ? 0 : connection->failures + 1;
 	/* A program that has responded is idle. A server may have changed its role. */
 	if (!connection->ready || connection->single_use ||
 	    (response.outcome != CLIENT_DONE && !is_program(clients) && !connection->owner))
@@ -275,8 +282,9 @@ static bool has_stray_input(const struct connection *connection)
 static void send_step(struct operation *operation)
 {
 	struct connection *connection = operation->connection;
+	struct clients *clients = connection->clients;
 
-	connection->clients->woken = true;
+	clients->woken = true;
 	if (connection->single_use || connection->ended || has_stray_input(connection) ||
 	    !has_right_port(connection, operation)) {
 		/* The operation continues on a new connection. */
@@ -286,10 +294,17 @@ static void send_step(struct operation *operation)
 		return;
 	}
 	operation->in_doubt = operation->step != CLIENT_GET;
+	if (!is_program(clients)) {
+		padding_add(clients, &operation->value);
+		padding_add(clients, &operation->expected);
+	}
 	if (operation->request.call)
 		body_send(connection, operation);
 	else
-		connection->clients->protocol->send(connection, operation);
+		clients->protocol->send(connection, operation);
+	operation->size_class = 1;
+	if (clients->setup.value_size)
+		operation->size_class += connection->output.size / clients->setup.value_size;
 }
 
 static void start_step(struct operation *operation, enum client_op step)
@@ -306,7 +321,7 @@ static void finish_get(struct clients *clients, struct operation *operation)
 	struct client_response response = {.outcome = CLIENT_DONE, .ok = true};
 	uint64_t *values;
 
-	if (!parse_values(operation->found.bytes, &values, &response.value_count) ||
+	if (!parse_values(clients, operation->found.bytes, &values, &response.value_count) ||
 	    strlen(operation->found.bytes) != operation->found.size ||
 	    (!clients->setup.lists && response.value_count > 1)) {
 		char value[100];
@@ -325,19 +340,24 @@ static void finish_get(struct clients *clients, struct operation *operation)
 static void after_step(struct clients *clients, struct operation *operation, bool matched)
 {
 	enum client_op op = operation->request.op;
-	const struct text *found = &operation->found;
+	struct text *found = &operation->found, *expected = &operation->expected;
+	size_t *accepted = &clients->setup.memory->accepted[operation->step];
 
+	if (operation->size_class > *accepted)
+		*accepted = operation->size_class;
+	found->size = padding_remove(clients, found->bytes, found->size);
+	expected->size = padding_remove(clients, expected->bytes, expected->size);
 	if (operation->request.call) {
 		finish_as(clients, operation, CLIENT_DONE);
 	} else if (op == CLIENT_GET) {
 		finish_get(clients, operation);
 	} else if (operation->step == CLIENT_GET && op == CLIENT_APPEND) {
-		client_set_text(&operation->expected, found->bytes, found->size);
+		client_set_text(expected, found->bytes, found->size);
 		client_set_text(&operation->value, found->bytes, found->size);
 		add_value(clients, &operation->value, operation->request.value);
 		start_step(operation, CLIENT_CAS);
 	} else if (operation->step == CLIENT_GET) {
-		if (strcmp(found->bytes, operation->expected.bytes) == 0)
+		if (strcmp(found->bytes, expected->bytes) == 0)
 			start_step(operation, CLIENT_CAS);
 		else
 			finish_as(clients, operation, CLIENT_DONE);
@@ -419,6 +439,7 @@ static void serve(struct clients *clients, struct connection *connection)
 		serve_idle(connection);
 		return;
 	}
+	const size_t limit_mib = clients->setup.value_size ? PADDED_INPUT_MAX_MIB : INPUT_MAX_MIB;
 	size_t unread = connection->input.size;
 	enum step_result result = operation->request.call
 					  ? protocol->receive_body(connection, operation)
@@ -427,11 +448,17 @@ static void serve(struct clients *clients, struct connection *connection)
 	if (connection->input.size != unread) { /* Another response may follow. */
 		clients->woken = true;
 	} else if (result == STEP_PENDING && connection->ended) {
-		result = step_explain(connection, STEP_UNKNOWN, "the connection was closed");
+		/* Some servers, such as ZooKeeper, reject a large request in this way. */
+		bool is_large = operation->in_doubt && operation->size_class > 1;
+
 		clients->tag = TEXT_CONNECTION_CLOSED;
+		result = step_error(connection, is_large ? ERROR_AMBIGUOUS : ERROR_UNKNOWN,
+				    "the connection was closed%s",
+				    is_large ? "; workload.value_size may exceed a limit" : "");
 	}
-	if (result == STEP_PENDING && unread > INPUT_MAX)
-		result = step_explain(connection, STEP_BROKEN, "a response is longer than 16 MiB");
+	if (result == STEP_PENDING && unread > limit_mib << 20)
+		result = step_explain(connection, STEP_BROKEN, "a response is longer than %zu MiB",
+				      limit_mib);
 	handle(clients, operation, result);
 }
 
@@ -455,8 +482,11 @@ static unsigned owner_of(const struct clients *clients, const struct operation *
 static struct connection *add_connection(struct clients *clients, const struct operation *operation)
 {
 	struct connection *connection = array_new(1, sizeof(*connection));
+	const int64_t wait = clients->setup.timeout / 2;
 
 	connection->clients = clients;
+	connection->queued_at = machine_now(clients->machine) +
+				(wait < QUEUED_AFTER ? wait : QUEUED_AFTER);
 	connection->port = operation->route.port ? operation->route.port
 						 : clients->setup.config->port;
 	connection->owner = owner_of(clients, operation);
@@ -469,24 +499,26 @@ static struct connection *add_connection(struct clients *clients, const struct o
 }
 
 /* Gives a waiting operation an idle or a new connection. Returns false if all connections that it
- * could use are busy and there may be no more. */
+ * could use are busy and there may be no more. It prefers the fewest failures, because at the
+ * server's connection limit, only some processes of a program are connected. */
 static bool assign(struct clients *clients, struct operation *operation)
 {
 	const struct client_config *config = clients->setup.config;
-	struct connection *connection = clients->connections, *other_port = NULL;
+	struct connection *connection = NULL, *other_port = NULL;
 	unsigned owner = owner_of(clients, operation), count = 0;
 	unsigned most = owner                     ? 1
 			: config->connections_max ? config->connections_max
 						  : operation->request.client_count;
 
 	assert(most > 0);
-	for (; connection; connection = connection->next) {
-		count += connection->owner == owner;
-		if (connection->operation || connection->owner != owner)
+	for (struct connection *each = clients->connections; each; each = each->next) {
+		count += each->owner == owner;
+		if (each->operation || each->owner != owner)
 			continue;
-		if (has_right_port(connection, operation))
-			break;
-		other_port = connection;
+		if (!has_right_port(each, operation))
+			other_port = each;
+		else if (!connection || each->failures < connection->failures)
+			connection = each;
 	}
 	bool is_new = !connection;
 
@@ -529,11 +561,32 @@ static int64_t next_deadline(const struct clients *clients)
 			next = wake_at;
 	}
 	for (const struct connection *connection = clients->connections; connection;
-	     connection = connection->next)
+	     connection = connection->next) {
+		if (connection->queued_at > machine_now(clients->machine) &&
+		    connection->queued_at < next && connection->next)
+			next = connection->queued_at;
 		if (has_idle_function(connection) && connection->wake_at &&
 		    connection->wake_at < next)
 			next = connection->wake_at;
+	}
 	return next;
+}
+
+/* A server or proxy at its limit may queue a new connection until another one closes. Older idle
+ * connections then close, so that the pool does not block its own request. */
+static void serve_all(struct clients *clients)
+{
+	const int64_t now = machine_now(clients->machine);
+	bool is_newer_queued = false;
+
+	for (struct connection *connection = clients->connections, *next; connection;
+	     connection = next) {
+		next = connection->next;
+		connection->single_use |= is_newer_queued && !connection->owner &&
+					  !connection->operation;
+		is_newer_queued |= connection->queued_at && connection->queued_at <= now;
+		serve(clients, connection);
+	}
 }
 
 static void on_alarm(struct alarm *alarm)
@@ -544,11 +597,7 @@ static void on_alarm(struct alarm *alarm)
 		bool all_busy = false; /* Avoids a search of the connections for each operation. */
 
 		clients->woken = false;
-		for (struct connection *connection = clients->connections, *next; connection;
-		     connection = next) {
-			next = connection->next;
-			serve(clients, connection);
-		}
+		serve_all(clients);
 		for (struct operation *operation = clients->operations, *next; operation;
 		     operation = next) {
 			next = operation->next;

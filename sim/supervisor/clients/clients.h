@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "sim/base/text_buffer.h"
 #include "sim/base/text_tag.h"
 #include "sim/server_config/client_config.h"
 #include "sim/supervisor/kernel/machine.h"
@@ -52,8 +53,10 @@ struct client_response {
 	size_t value_count;
 	const struct catalog_call *call; /* Of a workload, or NULL. It has the result instead. */
 	unsigned to;
-	const char *detail; /* One line for the trace, or NULL. */
-	enum text_tag tag;  /* Of `detail`. */
+	const char *detail;    /* One line for the trace, or NULL. */
+	enum text_tag tag;     /* Of `detail`. */
+	bool is_first_failure; /* `detail` is the run's first error that a client has caused. */
+	const char *warning;   /* For the user, or NULL. */
 };
 
 /* The redirects between the nodes of one run that have not been followed yet. It starts zeroed. */
@@ -63,9 +66,19 @@ struct client_redirects {
 /* Frees the redirects at the end of a run. */
 void client_redirects_clear(struct client_redirects *redirects);
 
+/* The evidence of one run that the clients are configured correctly. It starts zeroed. */
+struct client_memory {
+	size_t accepted[CLIENT_OPS]; /* The largest `size_class` of a successful step, by its type.
+				      */
+	bool has_reached_server; /* The configured port was open, or an operation has succeeded. */
+	bool has_warned;         /* Of a failure of the client. */
+};
+
 struct clients_setup {
 	const struct client_config *config; /* Must outlive the clients. */
 	struct client_redirects *redirects; /* Shared by all nodes. */
+	struct client_memory *memory;       /* Likewise. */
+	size_t value_size; /* The bytes of each stored number, or 0 for no padding. */
 	unsigned node;
 	unsigned first_node, node_count; /* The nodes of its group. */
 	bool lists;           /* Whether keys hold lists (the app `kv`) and not registers. */
@@ -78,6 +91,8 @@ struct clients_setup {
 	 * 1, `ended` and `context`; the host adds the rest. Returns NULL and sets errno on failure.
 	 */
 	struct process *(*spawn)(struct machine *machine, const struct process_config *config);
+	/* Appends the log line, if any, that explains why a program has ended with this status. */
+	void (*quote_log)(struct machine *machine, int status, struct text *out);
 };
 
 /* Creates a node's clients, after net_boot(). `setup` is copied. */

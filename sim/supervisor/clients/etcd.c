@@ -8,7 +8,19 @@
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 
-enum { NOT_FOUND = 5, FAILED_PRECONDITION = 9, OUT_OF_RANGE = 11 }; /* Status codes of gRPC. */
+/* The messages are those of api/v3rpc/rpctypes/error.go. processInternalRaftRequestOnce() and
+ * interceptor.go return the first two before a proposal. Others, even "no leader", can follow a
+ * proposal that commits later. */
+static const struct error_code errors[] = {
+	{"etcdserver: too many requests", ERROR_NOT_EXECUTED},
+	{"etcdserver: rpc not supported for learner", ERROR_NOT_EXECUTED},
+	{"etcdserver: permission denied", ERROR_CLIENT},
+	{"etcdserver: invalid auth token", ERROR_CLIENT},
+	{"grpc: received message larger than max", ERROR_CLIENT},
+	{0}};
+
+/* The status codes of gRPC. */
+enum { INVALID_ARGUMENT = 3, NOT_FOUND = 5 };
 
 /* ---- The gateway ---- */
 
@@ -21,6 +33,18 @@ json_t *etcd_bytes(const char *text)
 	json_t *string = json_string(encoded.bytes);
 
 	free(encoded.bytes);
+	return string;
+}
+
+json_t *etcd_value(const struct connection *connection, const char *text)
+{
+	struct text padded = {0};
+
+	client_set_text(&padded, text, strlen(text));
+	padding_add(connection->clients, &padded);
+	json_t *string = etcd_bytes(padded.bytes);
+
+	free(padded.bytes);
 	return string;
 }
 
@@ -71,29 +95,34 @@ bool etcd_error_says(const json_t *body, const char *words)
 	return message && strstr(message, words);
 }
 
+static const char *advice_for(const json_t *body)
+{
+	if (etcd_error_says(body, "too many operations"))
+		return "; raise etcd's --max-txn-ops, or lower workload.parts";
+	if (etcd_error_says(body, "request is too large") ||
+	    etcd_error_says(body, "larger than max"))
+		return "; raise etcd's --max-request-bytes, or lower workload.value_size";
+	return etcd_error_says(body, "user name") ? "; this client does not authenticate" : "";
+}
+
 static enum step_result classify(struct connection *connection,
 				 const struct http_response *response, const json_t *body)
 {
-	const char *message = json_string_value(json_object_get(body, "message"));
-	json_int_t code = etcd_integer(body, "code");
+	const char *message = json_get_text_or(body, "message", response->body.bytes);
+	const json_int_t code = etcd_integer(body, "code");
+	const int status = response->status;
 
-	if (response->status == 200 && json_object_get(body, "header"))
+	if (status == 200 && json_object_get(body, "header"))
 		return STEP_DONE;
-	/* These errors of etcd itself have the same statuses as a wrong path or missing
-	 * credentials. An example is "not capable" during a start. */
-	bool is_from_etcd = code == FAILED_PRECONDITION || code == OUT_OF_RANGE ||
-			    (code == NOT_FOUND && etcd_error_says(body, "etcdserver: "));
+	/* The errors of etcd itself have the same statuses as those of a wrong path or a proxy. */
+	bool is_from_etcd = code && (code != NOT_FOUND || etcd_error_says(body, "etcdserver: "));
+	enum error_class class = code == INVALID_ARGUMENT ? ERROR_MISCONFIGURED : ERROR_UNKNOWN;
 
-	if ((response->status == 404 || response->status == 400) && !is_from_etcd)
-		return step_explain(connection, STEP_BROKEN,
-				    "no JSON gateway without TLS or authentication: %d %s",
-				    response->status, response->body.bytes);
-	/* processInternalRaftRequestOnce() returns this error before it proposes anything. Other
-	 * errors, even "no leader", can follow a proposal that commits later. */
-	if (message && strcmp(message, "etcdserver: too many requests") == 0)
-		return step_explain(connection, STEP_DECLINED, "%s", message);
-	return step_explain(connection, STEP_UNKNOWN, "%d %s", response->status,
-			    message ? message : response->body.bytes);
+	if (!is_from_etcd && (status == 404 || status == 400))
+		return step_error(connection, ERROR_MISCONFIGURED,
+				  "no JSON gateway without TLS: %d %s", status, message);
+	class = is_from_etcd ? error_classify(errors, message, class) : http_error_class(status);
+	return step_error(connection, class, "%d %s%s", status, message, advice_for(body));
 }
 
 json_t *etcd_parse(const struct text *text)

@@ -18,6 +18,8 @@ bool etcd_error_says(const json_t *body, const char *words);
 
 /* Returns a new JSON string for a field of the type `bytes`. */
 json_t *etcd_bytes(const char *text);
+/* The same for a stored value, which it pads. */
+json_t *etcd_value(const struct connection *connection, const char *text);
 /* Returns a field of the type `bytes` as a string, which the caller frees. It is empty if the
  * field is absent, and NULL if it is not base64 or contains a zero byte. */
 char *etcd_text(const json_t *object, const char *name);

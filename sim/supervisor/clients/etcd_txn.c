@@ -47,18 +47,22 @@ static void apply(json_t *texts, const json_t *part)
 
 /* ---- Requests -------------------------------------------------------------------------------- */
 
-/* Returns a new array of requests that read the key of each part, or of each append. */
-static json_t *ranges_of(const json_t *parts, bool only_appends)
+/* Returns a new array of requests that read the key of each part, or of each append. etcd
+ * ignores "serializable" in a Txn that writes. */
+static json_t *ranges_of(const struct connection *connection, const json_t *parts,
+			 bool only_appends)
 {
+	const bool is_local = !only_appends &&
+			      connection_config(connection)->reads == READS_SERIALIZABLE;
 	json_t *ranges = json_array();
 	char key[KEY_TEXT_MAX];
 
 	for (size_t i = 0; i < json_array_size(parts); i++)
 		if (!only_appends || part_is(json_array_get(parts, i), "append"))
 			json_array_append_new(
-				ranges,
-				json_pack("{s:{s:o}}", "request_range", "key",
-					  etcd_bytes(key_of(json_array_get(parts, i), key))));
+				ranges, json_pack("{s:{s:o, s:o*}}", "request_range", "key",
+						  etcd_bytes(key_of(json_array_get(parts, i), key)),
+						  "serializable", is_local ? json_true() : NULL));
 	return ranges;
 }
 
@@ -67,7 +71,7 @@ static void send_commit(struct connection *connection, const json_t *parts)
 {
 	json_t *texts = json_object_get(connection->state, "texts"), *text;
 	const json_t *revisions = json_object_get(connection->state, "revisions");
-	json_t *guards = json_array(), *requests = ranges_of(parts, false);
+	json_t *guards = json_array(), *requests = ranges_of(connection, parts, false);
 	char name[KEY_TEXT_MAX];
 	const char *key;
 
@@ -83,9 +87,10 @@ static void send_commit(struct connection *connection, const json_t *parts)
 					  etcd_integer(revisions, key_of(part, name))));
 	}
 	json_object_foreach (texts, key, text)
-		json_array_append_new(requests, json_pack("{s:{s:o, s:o}}", "request_put", "key",
-							  etcd_bytes(key), "value",
-							  etcd_bytes(json_string_value(text))));
+		json_array_append_new(requests,
+				      json_pack("{s:{s:o, s:o}}", "request_put", "key",
+						etcd_bytes(key), "value",
+						etcd_value(connection, json_string_value(text))));
 	etcd_post(connection, "/v3/kv/txn",
 		  json_pack("{s:o, s:o}", "compare", guards, "success", requests));
 }
@@ -98,7 +103,7 @@ static void forget_keys(struct connection *connection)
 
 void etcd_txn_send(struct connection *connection, struct operation *operation)
 {
-	json_t *ranges = ranges_of(parts_of(operation), true);
+	json_t *ranges = ranges_of(connection, parts_of(operation), true);
 
 	forget_keys(connection);
 	operation->phase = json_array_size(ranges) ? PREPARING : COMMITTING;
@@ -127,6 +132,8 @@ static bool take_keys(struct connection *connection, const json_t *body)
 			continue;
 		char *key = etcd_text(pair, "key"), *value = etcd_text(pair, "value");
 
+		if (value)
+			padding_remove(connection->clients, value, strlen(value));
 		valid = key && value &&
 			json_object_set_new(json_object_get(connection->state, "texts"), key,
 					    json_string(value)) == 0;

@@ -23,16 +23,17 @@ static json_t *key_bytes(json_int_t key)
 }
 
 /* Returns the fields of a PutRequest; or those of a request for one key if there is no value. */
-static json_t *key_request(const json_t *key, const json_t *value)
+static json_t *key_request(const struct connection *connection, const json_t *key,
+			   const json_t *value)
 {
 	char text[KEY_TEXT_MAX];
 
 	snprintf(text, sizeof(text), "%" JSON_INTEGER_FORMAT, json_integer_value(value));
 	return json_pack("{s:o, s:o*}", "key", key_bytes(json_integer_value(key)), "value",
-			 json_is_integer(value) ? etcd_bytes(text) : NULL);
+			 json_is_integer(value) ? etcd_value(connection, text) : NULL);
 }
 
-static json_t *batch_request(const json_t *changes)
+static json_t *batch_request(const struct connection *connection, const json_t *changes)
 {
 	json_t *requests = json_array();
 
@@ -44,7 +45,7 @@ static json_t *batch_request(const json_t *changes)
 			requests,
 			json_pack("{s:o}",
 				  json_is_null(value) ? "request_delete_range" : "request_put",
-				  key_request(json_array_get(change, 0), value)));
+				  key_request(connection, json_array_get(change, 0), value)));
 	}
 	return json_pack("{s:o}", "success", requests);
 }
@@ -70,7 +71,8 @@ static void send_watch(struct connection *connection, const json_t *body)
 void etcd_watch_send(struct connection *connection, struct operation *operation)
 {
 	const json_t *body = operation->body;
-	json_t *single = key_request(json_object_get(body, "key"), json_object_get(body, "value"));
+	json_t *single = key_request(connection, json_object_get(body, "key"),
+				     json_object_get(body, "value"));
 
 	if (body_is(operation->body, "read") &&
 	    connection_config(connection)->reads == READS_SERIALIZABLE)
@@ -83,7 +85,7 @@ void etcd_watch_send(struct connection *connection, struct operation *operation)
 		etcd_post(connection, "/v3/kv/deleterange", json_incref(single));
 	else if (body_is(operation->body, "batch"))
 		etcd_post(connection, "/v3/kv/txn",
-			  batch_request(json_object_get(body, "changes")));
+			  batch_request(connection, json_object_get(body, "changes")));
 	else if (body_is(operation->body, "compact"))
 		etcd_post(connection, "/v3/kv/compaction",
 			  json_pack("{s:I}", "revision", etcd_integer(body, "revision")));
@@ -95,9 +97,12 @@ void etcd_watch_send(struct connection *connection, struct operation *operation)
 /* ---- Responses of the KV service ------------------------------------------------------------- */
 
 /* Returns the value of a KeyValue. No client writes a string, so the checker reports one. */
-static json_t *value_of(const json_t *pair)
+static json_t *value_of(const struct connection *connection, const json_t *pair)
 {
 	char *text = etcd_text(pair, "value");
+
+	if (text)
+		padding_remove(connection->clients, text, strlen(text));
 	json_t *value = client_number_or_text(text ? text : "");
 
 	free(text);
@@ -117,13 +122,13 @@ static bool has_deleted(const json_t *body)
 }
 
 /* One form serves all requests, because the workload ignores the members that it does not need. */
-static json_t *response_of(const json_t *body)
+static json_t *response_of(const struct connection *connection, const json_t *body)
 {
 	const json_t *pair = json_array_get(json_object_get(body, "kvs"), 0);
 
 	return json_pack("{s:I, s:b, s:o?, s:I}", "revision", etcd_revision(body), "deleted",
-			 has_deleted(body), "value", pair ? value_of(pair) : NULL, "modified",
-			 etcd_integer(pair, "mod_revision"));
+			 has_deleted(body), "value", pair ? value_of(connection, pair) : NULL,
+			 "modified", etcd_integer(pair, "mod_revision"));
 }
 
 static enum step_result receive_whole(struct connection *connection,
@@ -135,7 +140,7 @@ static enum step_result receive_whole(struct connection *connection,
 	if (result == STEP_DONE && body_is(operation->body, "watch"))
 		result = step_explain(connection, STEP_BROKEN, "a watch's response is no stream");
 	else if (result == STEP_DONE)
-		result = step_respond(connection, response_of(body));
+		result = step_respond(connection, response_of(connection, body));
 	else if (body_is(operation->body, "compact") && etcd_error_says(body, "has been compacted"))
 		result = step_respond(connection, json_object());
 	else if (body_is(operation->body, "compact") &&
@@ -148,7 +153,7 @@ static enum step_result receive_whole(struct connection *connection,
 /* ---- Responses of a watch -------------------------------------------------------------------- */
 
 /* Returns a new [revision, key, value]. A key that no client writes becomes -1. */
-static json_t *event_of(const json_t *event)
+static json_t *event_of(const struct connection *connection, const json_t *event)
 {
 	const json_t *pair = json_object_get(event, "kv");
 	const char *type = json_string_value(json_object_get(event, "type"));
@@ -160,11 +165,11 @@ static json_t *event_of(const json_t *event)
 		key = -1;
 	free(name);
 	return json_pack("[I I o?]", etcd_integer(pair, "mod_revision"), key,
-			 type && strcmp(type, "DELETE") == 0 ? NULL : value_of(pair));
+			 type && strcmp(type, "DELETE") == 0 ? NULL : value_of(connection, pair));
 }
 
 /* A WatchResponse without events is a progress notification. */
-static json_t *notification_of(const json_t *message)
+static json_t *notification_of(const struct connection *connection, const json_t *message)
 {
 	const json_t *events = json_object_get(message, "events");
 
@@ -175,7 +180,7 @@ static json_t *notification_of(const json_t *message)
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < json_array_size(events); i++)
-		json_array_append_new(list, event_of(json_array_get(events, i)));
+		json_array_append_new(list, event_of(connection, json_array_get(events, i)));
 	return json_pack("{s:o}", "events", list);
 }
 
@@ -224,7 +229,7 @@ static enum step_result poll_stream(struct connection *connection)
 
 	assert(connection->phase == STREAMS);
 	while ((result = receive_message(connection, &message)) == STEP_DONE) {
-		json_array_append_new(notifications, notification_of(message));
+		json_array_append_new(notifications, notification_of(connection, message));
 		json_decref(message);
 	}
 	if (result == STEP_PENDING)

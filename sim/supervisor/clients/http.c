@@ -149,6 +149,26 @@ enum step_result http_receive(struct connection *connection, struct http_respons
 	return response->status < 200 ? STEP_PENDING : STEP_DONE; /* 1xx precedes the response. */
 }
 
+/* RFC 9110, sections 15.5 and 15.6, and RFC 6585. */
+enum error_class http_error_class(int status)
+{
+	switch (status) {
+	case 401: /* Unauthorized */
+	case 404: /* Not Found */
+	case 405: /* Method Not Allowed */ return ERROR_MISCONFIGURED;
+	case 403: /* Forbidden */
+	case 413: /* Content Too Large */
+	case 414: /* URI Too Long */
+	case 431: /* Request Header Fields Too Large */ return ERROR_CLIENT;
+	case 408: /* Request Timeout */
+	case 409: /* Conflict */
+	case 421: /* Misdirected Request */
+	case 429: /* Too Many Requests */ return ERROR_UNKNOWN;
+	case 501: /* Not Implemented */ return ERROR_AMBIGUOUS;
+	default: return status / 100 == 4 ? ERROR_AMBIGUOUS : ERROR_UNKNOWN;
+	}
+}
+
 bool http_receive_stream_head(struct connection *connection)
 {
 	static const char status[] = "HTTP/1.1 200";

@@ -18,6 +18,8 @@
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/net/net.h"
 
+enum { CLIENT_DETAIL_MAX = 300 }; /* The bytes that explain a result. */
+
 /* Where a redirect has sent a step. A member that is zero leaves the request as configured. */
 struct route {
 	uint16_t port;
@@ -39,7 +41,8 @@ struct operation {
 	bool in_doubt;               /* The current step may have changed the store. */
 	int phase;                   /* For the protocol. It is 0 at the start of each step. */
 	struct route route;          /* Of the current step. The operation owns the path. */
-	unsigned hops; /* The redirects that the current step has followed within this node. */
+	unsigned hops;     /* The redirects that the current step has followed within this node. */
+	size_t size_class; /* 1 + the size of the latest request, in padded values. */
 	struct catalog_call call; /* Of a workload. */
 	json_t *body;             /* Likewise: the request of the current step. */
 };
@@ -59,6 +62,9 @@ struct connection {
 	int64_t wake_at; /* If not 0, `receive` is called at this time even without input. */
 	int64_t idle_ns; /* If not 0, it is closed after being idle for this long. */
 	int64_t idle_since;
+	/* Until its first operation ends: when to assume that it waits for a free slot. Else 0. */
+	int64_t queued_at;
+	unsigned failures; /* The operations since its last successful one. */
 	int phase, status; /* For the protocol. */
 	uint32_t sequence; /* For the protocol. */
 	json_t *state;     /* For the protocol: an object, initially empty. */
@@ -84,10 +90,11 @@ struct clients {
 	struct clients_setup setup;
 	const struct client_protocol *protocol;
 	struct operation *operations;   /* Oldest first. */
-	struct connection *connections; /* Open ones. */
+	struct connection *connections; /* Open ones, newest first. */
 	struct connection *retired;     /* Closed, but the callbacks of a program refer to them. */
 	struct alarm alarm;
 	bool woken;
+	const char *warning;  /* Static text for the next response, or NULL. */
 	int64_t next_start;   /* No program starts before this time. */
 	unsigned redirect_to; /* This node, unless a protocol has set it for STEP_DECLINED. */
 	struct text detail;   /* Of the latest result. */
@@ -143,6 +150,45 @@ enum read_mode operation_read_mode(const struct operation *operation);
 /* Replaces the contents of a text. */
 void client_set_text(struct text *text, const void *bytes, size_t size);
 
+/* ---- errors.c ---- */
+
+enum error_class {
+	ERROR_NOT_EXECUTED, /* The client tries again, possibly on another node. */
+	ERROR_ABORTED,      /* The operation has failed without an effect. */
+	ERROR_UNKNOWN,      /* A write may take effect at any time. A read is tried again. */
+	/* Likewise, but the client is the cause: it lacks a permission, exceeds a limit or has
+	 * died. That may be temporary, so the run continues, but no outage counts as a violation.
+	 */
+	ERROR_CLIENT,
+	/* ERROR_CLIENT until a step of this type and size has succeeded, and then ERROR_UNKNOWN. */
+	ERROR_AMBIGUOUS,
+	ERROR_MISCONFIGURED /* The run ends, and is inconclusive. */
+};
+
+/* A row of a protocol's table of errors. A NULL prefix ends the table. */
+struct error_code {
+	const char *prefix;
+	enum error_class class;
+};
+
+/* Returns the class of the first row whose prefix starts `text`, or `otherwise`. */
+enum error_class error_classify(const struct error_code *codes, const char *text,
+				enum error_class otherwise);
+/* Returns the class of one of Maelstrom's codes, which programs and the SQL clients report. */
+enum error_class error_class_of_code(json_int_t code);
+/* Records an error that ends the connection's operation, and returns the step's result. */
+enum step_result step_error(struct connection *connection, enum error_class class,
+			    const char *format, ...) printf_like(3, 4);
+/* Sets the detail, the tag and the warning of a response, whose outcome is set. */
+void errors_describe(struct clients *clients, struct client_response *response);
+
+/* ---- padding.c ---- */
+
+/* Pads each number of a stored text to the value size, unless it is padded already. */
+void padding_add(const struct clients *clients, struct text *text);
+/* Reverses that in place, and returns the new size. A zero byte must follow the text. */
+size_t padding_remove(const struct clients *clients, char *text, size_t size);
+
 /* ---- bodies.c ---- */
 
 static inline bool body_is(const json_t *body, const char *type)
@@ -157,8 +203,6 @@ enum step_result step_respond(struct connection *connection, json_t *body);
 /* The same for an error with one of Maelstrom's codes. The text is for the trace. */
 enum step_result step_fail(struct connection *connection, json_int_t code, const char *format, ...)
 	printf_like(3, 4);
-/* Returns the result of a step after an error that has no special meaning in the workload. */
-enum step_result step_result_of_code(json_int_t code);
 /* Returns a new JSON integer for a stored number, and a string for any other stored text. */
 json_t *client_number_or_text(const char *text);
 
@@ -195,6 +239,8 @@ void http_send(struct connection *connection, const char *method, const char *pa
 	       const struct text *body);
 /* Returns STEP_DONE after it has consumed a whole response, STEP_PENDING or STEP_BROKEN. */
 enum step_result http_receive(struct connection *connection, struct http_response *response);
+/* Returns the class of a status that is no success. None proves that nothing was executed. */
+enum error_class http_error_class(int status);
 /* Consumes the head of a successful response with chunks. Returns false, and consumes nothing, if
  * the input does not start with such a head. */
 bool http_receive_stream_head(struct connection *connection);

@@ -71,6 +71,9 @@ static json_t *init_body(const struct connection *connection)
 		json_object_set_new(body, "workload", json_string(setup->config->workload->name));
 	if (connection->owner)
 		json_object_set_new(body, "client", json_integer(connection->owner - 1));
+	if (setup->value_size)
+		json_object_set_new(body, "value_size",
+				    json_integer((json_int_t)setup->value_size));
 	if (setup->config->init)
 		json_object_set_new(body, "lists", json_boolean(setup->lists));
 	json_object_update(body, setup->config->init);
@@ -100,16 +103,33 @@ static enum step_result program_open(struct connection *connection)
 	return STEP_PENDING;
 }
 
+static bool has_crashed(int status, const char *last_output)
+{
+	if (WIFEXITED(status))
+		return WEXITSTATUS(status) && strcasestr(last_output, "assertion");
+	return WTERMSIG(status) == SIGSEGV || WTERMSIG(status) == SIGBUS ||
+	       strcasestr(last_output, "assertion");
+}
+
 static enum step_result explain_exit(struct connection *connection)
 {
-	int status = connection->status;
+	struct clients *clients = connection->clients;
+	const int status = connection->status;
+	struct text output = {0};
 
+	client_set_text(&output, "", 0);
+	clients->setup.quote_log(clients->machine, status, &output);
+	enum step_result result = step_error(
+		connection, connection->ready ? ERROR_CLIENT : ERROR_MISCONFIGURED,
+		"the client program ended with %s %d%s%s", WIFEXITED(status) ? "status" : "signal",
+		WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status),
+		connection->ready ? "" : " before init_ok", output.bytes);
+
+	if (connection->ready && has_crashed(status, output.bytes))
+		clients->tag = TEXT_CLIENT_CRASHED;
 	connection->single_use = true;
-	return step_explain(connection, connection->ready ? STEP_UNKNOWN : STEP_BROKEN,
-			    "the client program ended with %s %d%s",
-			    WIFEXITED(status) ? "status" : "signal",
-			    WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status),
-			    connection->ready ? "" : " before init_ok; see node-log.txt");
+	free(output.bytes);
+	return result;
 }
 
 /* ---- Requests and responses ---- */
@@ -192,7 +212,7 @@ static enum step_result complete_step(struct connection *connection, struct oper
 	if (outcome == CATALOG_OK)
 		stored_from_json(&operation->found, call.result);
 	else if (code)
-		result = step_explain(connection, step_result_of_code(*code), "%s", line);
+		result = step_error(connection, error_class_of_code(*code), "%s", line);
 	else
 		result = reject_line(connection, call.expectation, line);
 	catalog_call_release(&call);
@@ -229,6 +249,8 @@ static enum step_result interpret(struct connection *connection, struct operatio
 			return reject_line(connection, "an integer \"code\"", line);
 		if (connection->clients->protocol == &sql_protocol)
 			line = json_get_text_or(body, "text", line);
+		if (json_is_true(json_object_get(body, "client_error")))
+			connection->clients->tag = TEXT_CLIENT_FAILED;
 		return connection->ready && !has_workload
 			       ? complete_step(connection, operation, body, &code, line)
 			       : step_fail(connection, code, "%s", line);
@@ -236,8 +258,13 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	snprintf(expected, sizeof(expected), "the type \"%s\" or \"error\"", success);
 	if (strcmp(type, success) != 0)
 		return reject_line(connection, expected, line);
-	if (!connection->ready)
+	if (!connection->ready) {
+		if (connection->clients->setup.value_size && !json_object_get(body, "value_size"))
+			connection->clients->warning =
+				"workload.value_size does not apply: the client program does not "
+				"repeat \"value_size\" in init_ok";
 		return STEP_READY;
+	}
 	return has_workload ? step_respond(connection, json_incref(body))
 			    : complete_step(connection, operation, body, NULL, line);
 }

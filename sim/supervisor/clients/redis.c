@@ -21,10 +21,26 @@ static const char cas_script[] =
 	"if (redis.call('GET', KEYS[1]) or '') ~= ARGV[1] then return 0 end "
 	"redis.call('SET', KEYS[1], ARGV[2]) return 1";
 
-/* The errors with which processCommand() rejects a command before executing it. */
-static const char *const rejections[] = {"READONLY ",   "LOADING ",  "MASTERDOWN ",
-					 "NOREPLICAS ", "MISCONF ",  "BUSY ",
-					 "OOM ",        "TRYAGAIN ", "CLUSTERDOWN "};
+/* processCommand() and acceptCommonHandler() send those of the first class before any execution. */
+static const struct error_code errors[] = {{"READONLY ", ERROR_NOT_EXECUTED},
+					   {"LOADING ", ERROR_NOT_EXECUTED},
+					   {"MASTERDOWN ", ERROR_NOT_EXECUTED},
+					   {"NOREPLICAS ", ERROR_NOT_EXECUTED},
+					   {"MISCONF ", ERROR_NOT_EXECUTED},
+					   {"BUSY ", ERROR_NOT_EXECUTED},
+					   {"OOM ", ERROR_NOT_EXECUTED},
+					   {"TRYAGAIN ", ERROR_NOT_EXECUTED},
+					   {"CLUSTERDOWN ", ERROR_NOT_EXECUTED},
+					   {"ERR max number of clients", ERROR_NOT_EXECUTED},
+					   {"NOAUTH", ERROR_MISCONFIGURED},
+					   {"NOPERM", ERROR_MISCONFIGURED},
+					   {"ERR unknown command", ERROR_MISCONFIGURED},
+					   {"DENIED ", ERROR_CLIENT},
+					   {"ERR string exceeds maximum", ERROR_CLIENT},
+					   {"ERR Protocol error", ERROR_AMBIGUOUS},
+					   {"WRONGTYPE ", ERROR_AMBIGUOUS},
+					   {"ERR The user executing the script", ERROR_AMBIGUOUS},
+					   {0}};
 
 /* ---- RESP ---- */
 
@@ -91,10 +107,18 @@ static bool is_error(const struct redis_reply *reply, const char *prefix)
 	return reply->type == '-' && strncmp(reply->text, prefix, strlen(prefix)) == 0;
 }
 
-static enum step_result explain(struct connection *connection, enum step_result result,
-				const struct redis_reply *reply)
+/* `otherwise` is the class of a reply that the table does not list. */
+static enum step_result fail(struct connection *connection, const struct redis_reply *reply,
+			     enum error_class otherwise)
 {
-	return step_explain(connection, result, "%.*s", (int)reply->size, reply->text);
+	return step_error(connection, error_classify(errors, reply->text, otherwise), "%.*s",
+			  (int)reply->size, reply->text);
+}
+
+static bool is_temporary(const struct redis_reply *reply)
+{
+	return reply->type == '-' &&
+	       error_classify(errors, reply->text, ERROR_UNKNOWN) == ERROR_NOT_EXECUTED;
 }
 
 /* An empty host is the responding server's own. A port that is not valid counts as absent. */
@@ -164,12 +188,12 @@ static enum step_result follow_sentinel(struct connection *connection,
 {
 	const struct clients *clients = connection->clients;
 
-	if (reply->type == '*' && reply->number < 0) {
-		connection->status |= NAME_UNKNOWN;
+	if (is_temporary(reply) || (reply->type == '*' && reply->number < 0)) {
+		connection->status |= is_temporary(reply) ? SENTINEL_SILENT : NAME_UNKNOWN;
 		return query_next_sentinel(connection);
 	}
 	if (reply->type != '*' || reply->number != 2)
-		return explain(connection, STEP_BROKEN, reply);
+		return fail(connection, reply, ERROR_MISCONFIGURED);
 	if (redirect_find_node(connection, reply->items[0]) != (int)clients->setup.node)
 		return redirect(connection, "Sentinel", reply->items[0], reply->items[1]);
 	return greet_server(connection, (uint16_t)strtoul(reply->items[1], NULL, 10));
@@ -177,13 +201,14 @@ static enum step_result follow_sentinel(struct connection *connection,
 
 static enum step_result check_role(struct connection *connection, const struct redis_reply *reply)
 {
-	/* A compatible server may lack ROLE. Its other errors will recur for the command. */
-	if (reply->type == '-' ? !connection_config(connection)->master_name
+	/* A compatible server may lack ROLE. Errors of permission recur for the command, unless
+	 * they close the connection. */
+	if (reply->type == '-' ? !connection_config(connection)->master_name &&
+					 !is_temporary(reply) && !is_error(reply, "DENIED ")
 			       : strcmp(reply->items[0], "master") == 0)
 		return STEP_READY;
 	if (reply->type == '-')
-		return explain(connection, is_error(reply, "NOAUTH") ? STEP_BROKEN : STEP_DECLINED,
-			       reply);
+		return fail(connection, reply, ERROR_NOT_EXECUTED);
 	if (strcmp(reply->items[0], "slave") == 0 && !connection_config(connection)->master_name)
 		return redirect(connection, "ROLE", reply->items[1], reply->items[2]);
 	return step_explain(connection, STEP_DECLINED, "the role is %s", reply->items[0]);
@@ -224,13 +249,7 @@ static enum step_result interpret_error(struct connection *connection,
 		return redirect(connection, is_error(reply, "ASK ") ? "ASK" : "MOVED", address,
 				colon + 1);
 	}
-	for (size_t i = 0; i < sizeof(rejections) / sizeof(*rejections); i++)
-		if (is_error(reply, rejections[i]))
-			return explain(connection, STEP_DECLINED, reply);
-	if (is_error(reply, "NOAUTH") || is_error(reply, "NOPERM") ||
-	    is_error(reply, "ERR unknown command"))
-		return explain(connection, STEP_BROKEN, reply);
-	return explain(connection, STEP_UNKNOWN, reply);
+	return fail(connection, reply, ERROR_UNKNOWN);
 }
 
 static enum step_result interpret_command(struct connection *connection,
@@ -264,18 +283,24 @@ static enum step_result interpret_command(struct connection *connection,
 static enum step_result interpret(struct connection *connection, struct operation *operation,
 				  const struct redis_reply *reply)
 {
+	const unsigned replicas = connection_config(connection)->wait_replicas;
+
 	switch ((enum phase)connection->phase) {
 	case TO_AUTH:
 		connection->phase = TO_ROLE;
-		return reply->type == '-' ? explain(connection, STEP_BROKEN, reply) : STEP_PENDING;
+		return reply->type == '-' ? fail(connection, reply, ERROR_MISCONFIGURED)
+					  : STEP_PENDING;
 	case TO_ROLE: return check_role(connection, reply);
 	case TO_ASKING: connection->phase = TO_COMMAND; return STEP_PENDING;
 	case TO_WAIT:
-		if (reply->type == ':' &&
-		    reply->number >= (long)connection_config(connection)->wait_replicas)
+		if (reply->type == ':' && reply->number >= (long)replicas)
 			return STEP_DONE;
-		return step_explain(connection, STEP_UNKNOWN, "WAIT returned %.*s",
-				    (int)reply->size, reply->text);
+		return step_error(connection,
+				  replicas < connection->clients->setup.node_count
+					  ? ERROR_UNKNOWN
+					  : ERROR_AMBIGUOUS,
+				  "WAIT returned %.*s, and wait_replicas is %u", (int)reply->size,
+				  reply->text, replicas);
 	default: return interpret_command(connection, operation, reply);
 	}
 }

@@ -1,4 +1,5 @@
 /* The client type `http`: sends the request templates, and matches the response patterns. */
+#include <ctype.h>
 #include <strings.h>
 
 #include "sim/base/encoding.h"
@@ -22,12 +23,14 @@ static void expand(const char *text, const struct operation *operation, bool is_
 								    : "0"};
 	struct text value = {0};
 	enum placeholder which;
-	bool is_base64;
+	const bool is_json = !is_path && strchr("{[", *text) && strchr(text, '"');
+	bool is_base64, is_quoted = false;
 
 	snprintf(key, sizeof(key), "%" PRIu64, operation->request.key);
 	client_set_text(out, "", 0);
 	for (size_t length; *text; text += length ? length : 1) {
 		if (!(length = http_placeholder_at(text, &which, &is_base64))) {
+			is_quoted ^= *text == '"';
 			text_append(out, text, 1);
 			continue;
 		}
@@ -35,6 +38,10 @@ static void expand(const char *text, const struct operation *operation, bool is_
 		if (is_base64)
 			base64_append(&value, values[which], strlen(values[which]));
 		text_append(&value, "", 0);
+		/* A number in JSON may have leading spaces, but no leading zeros. */
+		for (char *at = value.bytes;
+		     is_json && !is_quoted && *at == '0' && isdigit((unsigned char)at[1]); at++)
+			*at = ' ';
 		if (is_path)
 			append_to_path(out, value.bytes);
 		else
@@ -145,11 +152,11 @@ static enum step_result follow(struct connection *connection, struct operation *
 
 	if (location.has_host && strcmp(route.path, "/") == 0) /* It only names a server. */
 		route = (struct route){.port = route.port};
-	connection->clients->tag = may_repeat ? TEXT_UNTAGGED : TEXT_HTTP_REDIRECT;
 	/* Every write would meet a permanent redirect within the node again. */
 	if (!may_repeat)
-		result = step_explain(
-			connection, is_here && response->status == 301 ? STEP_BROKEN : STEP_UNKNOWN,
+		result = step_error(
+			connection,
+			is_here && response->status == 301 ? ERROR_MISCONFIGURED : ERROR_CLIENT,
 			"%s may follow the execution of a %s; let `ok` or `refused` match it",
 			quote.bytes, client_op_names[operation->step]);
 	else if (is_here && !route.port)
@@ -184,7 +191,7 @@ static enum step_result interpret(struct connection *connection, struct operatio
 	}
 	if ((is_redirect && is_unexecuted) || matches(template, PATTERN_REFUSED, subject, NULL))
 		return is_redirect ? follow(connection, operation, response, true)
-				   : step_explain(connection, STEP_DECLINED, "%s", subject);
+				   : step_error(connection, ERROR_NOT_EXECUTED, "%s", subject);
 	if (matches(template, PATTERN_MISSING, subject, NULL))
 		return STEP_DONE;
 	if (matches(template, PATTERN_MISMATCH, subject, NULL))
@@ -194,11 +201,11 @@ static enum step_result interpret(struct connection *connection, struct operatio
 						     : STEP_DONE;
 	if (is_redirect)
 		return follow(connection, operation, response, operation->step == CLIENT_GET);
-	if (status == 401 || status == 404 || status == 405)
-		return step_explain(connection, STEP_BROKEN,
-				    "check the request of `%s`, or let `refused` match: %s",
-				    client_op_names[operation->step], subject);
-	return step_explain(connection, STEP_UNKNOWN, "%s", subject);
+	if (http_error_class(status) == ERROR_MISCONFIGURED)
+		return step_error(connection, ERROR_MISCONFIGURED,
+				  "check the request of `%s`, or let `refused` match: %s",
+				  client_op_names[operation->step], subject);
+	return step_error(connection, http_error_class(status), "%s", subject);
 }
 
 static enum step_result receive(struct connection *connection, struct operation *operation)

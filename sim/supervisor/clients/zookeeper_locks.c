@@ -185,8 +185,12 @@ static enum step_result on_reply(struct connection *connection, struct zk_reader
 		connection->phase = send_first(connection, connection->operation->body);
 		return STEP_PENDING;
 	}
-	if (reply.error)
-		return zk_explain_error(connection, reply.error);
+	if (reply.error) {
+		enum step_result result = zk_explain_error(connection, reply.error);
+
+		/* An earlier request may have taken the lock, or extended the session. */
+		return result == STEP_DECLINED ? STEP_UNKNOWN : result;
+	}
 	if (phase == READING_HOLDER)
 		return step_respond(connection,
 				    json_pack("{s:I}", "holder", take_number(reader, "")));

@@ -39,14 +39,17 @@ static void set_fired(struct connection *connection, bool fired)
 
 static void send_write(struct connection *connection, const struct operation *operation)
 {
-	char path[PATH_MAX_BYTES], data[PATH_MAX_BYTES];
+	char path[PATH_MAX_BYTES];
+	struct text data = {0};
 
-	snprintf(data, sizeof(data), "%" JSON_INTEGER_FORMAT,
+	text_add(&data, "%" JSON_INTEGER_FORMAT,
 		 json_integer_value(json_object_get(operation->body, "value")));
+	padding_add(connection->clients, &data);
 	if (operation->phase == CREATING)
-		zk_send_create(connection, path_of(connection, path), data, ZK_PERSISTENT);
+		zk_send_create(connection, path_of(connection, path), data.bytes, ZK_PERSISTENT);
 	else
-		zk_send_set_data(connection, path_of(connection, path), data, ZK_ANY_VERSION);
+		zk_send_set_data(connection, path_of(connection, path), data.bytes, ZK_ANY_VERSION);
+	free(data.bytes);
 }
 
 void zk_watch_send(struct connection *connection, struct operation *operation)
@@ -110,6 +113,7 @@ static json_t *take_state(const struct connection *connection, struct zk_reader 
 	if (reply.error)
 		return json_pack("[I O n]", (json_int_t)reply.zxid, key_of(connection));
 	zk_take_text(reader, &data);
+	padding_remove(connection->clients, data.bytes, data.size);
 	zk_take_long(reader); /* czxid */
 	json_int_t modified = zk_take_long(reader);
 	json_t *state = json_pack("[I O o]", modified, key_of(connection),

@@ -199,6 +199,23 @@ enum step_result zk_receive(struct connection *connection,
 
 enum step_result zk_explain_error(struct connection *connection, int32_t error)
 {
-	return step_explain(connection, error == ZK_NO_AUTH ? STEP_BROKEN : STEP_UNKNOWN,
-			    "ZooKeeper error %" PRId32, error);
+	static const struct {
+		int32_t code;
+		enum error_class class;
+		const char *name;
+	} errors[] = {{-6, ERROR_CLIENT, "unimplemented"},
+		      {-102, ERROR_MISCONFIGURED, "not authenticated"},
+		      {-114, ERROR_CLIENT, "invalid ACL"},
+		      {-115, ERROR_CLIENT, "authentication failed"},
+		      {-119, ERROR_NOT_EXECUTED, "read-only server"},
+		      {-120, ERROR_CLIENT, "ephemeral znode in a local session"},
+		      {-124, ERROR_CLIENT, "the server requires authentication"},
+		      {-125, ERROR_CLIENT, "quota exceeded"},
+		      {-127, ERROR_NOT_EXECUTED, "throttled"}};
+
+	for (size_t i = 0; i < sizeof(errors) / sizeof(*errors); i++)
+		if (errors[i].code == error)
+			return step_error(connection, errors[i].class,
+					  "ZooKeeper error %" PRId32 ": %s", error, errors[i].name);
+	return step_error(connection, ERROR_UNKNOWN, "ZooKeeper error %" PRId32, error);
 }

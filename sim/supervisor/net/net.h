@@ -67,6 +67,8 @@ void net_shutdown(struct machine *machine);
 
 /* Whether a socket of the machine accepts TCP connections on this port. */
 bool net_is_listening(struct machine *machine, uint16_t port);
+/* Returns one such port, or 0 if there is none. */
+uint16_t net_listening_port(struct machine *machine);
 
 /* If the network defines the file /etc/`name`, such as "hosts", appends its contents to `out` and
  * returns true. */

@@ -281,6 +281,14 @@ bool net_is_listening(struct machine *machine, uint16_t port)
 	return find_listening_endpoint(net_of(machine), port, &endpoint);
 }
 
+uint16_t net_listening_port(struct machine *machine)
+{
+	for (const struct socket *socket = net_of(machine)->sockets; socket; socket = socket->next)
+		if (socket->family == &tcp_family && net_is_listening(machine, socket->local.port))
+			return socket->local.port;
+	return 0;
+}
+
 struct file *net_connect(struct machine *machine, unsigned node, uint16_t port)
 {
 	struct net *net = net_of(machine);

@@ -36,6 +36,8 @@ static void run(const char *statement)
 	fprintf(stderr, "%s\n", statement);
 	selects = strncmp(statement, "SELECT", strlen("SELECT")) == 0;
 	row = strcmp(statement, "SELECT DATABASE()") == 0 ? "test" : selects ? getenv("ROW") : NULL;
+	if (strstr(statement, "@@read_only"))
+		row = "0";
 	code[0] = '\0';
 	if (!at || strncmp(statement, at, strlen(at)) != 0 || (has_failed && getenv("FAIL_ONCE")))
 		return;

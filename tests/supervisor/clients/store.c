@@ -8,6 +8,8 @@
  * | twice               | It sends each response twice.                                       |
  * | zeros               | A zero byte precedes each body.                                     |
  * | incapable           | It sends etcd's error "not capable" to every request.               |
+ * | fails STATUS A B    | It responds with STATUS to the writes after the Ath, up to the Bth. |
+ * | stalls              | It stops at the first value above 500 bytes.                        |
  * | moved STATUS PREFIX | It redirects /old/KEY to PREFIX and KEY, and logs other requests.   |
  * | after STATUS        | It logs and executes each write, and then responds with a redirect. |
  * | redis TEXT          | It speaks RESP. See serve_redis().                                  |
@@ -154,6 +156,11 @@ static int serve(int peer)
 		snprintf(body, sizeof(body), "value=%s version=%u", values[key], versions[key]);
 		return respond(peer, versions[key] ? 200 : 404, body);
 	}
+	if (is_mode("fails") && ++writes > strtoul(options[1], NULL, 10) &&
+	    writes <= strtoul(options[2], NULL, 10))
+		return respond(peer, (int)strtol(options[0], NULL, 10), "no");
+	if (is_mode("stalls") && strlen(head_end) > 500)
+		pause();
 	if (((condition = parameter(buffer, "?expected=")) &&
 	     strcmp(condition, values[key]) != 0) ||
 	    ((condition = parameter(buffer, "?version=")) &&
