@@ -162,19 +162,6 @@ static void note_unfired_faults(struct theatre *theatre)
 			note_unfired_fault(theatre, (first + i) % count);
 }
 
-/* A protocol may refuse any request, so the random ones of a kind share one obligation. */
-static void note_request(struct theatre *theatre, unsigned index, const char *name)
-{
-	char subject[OBLIGATION_SUBJECT_MAX];
-
-	if (index < theatre->scenario->fault_count)
-		snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
-	else
-		snprintf(subject, sizeof(subject), "random %s", name);
-	note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
-	     faults_request_granted(theatre->world, index));
-}
-
 static void note_fired_fault(struct theatre *theatre, unsigned index)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -185,16 +172,24 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 
 	if (!had_effect && !theatre->result->check.violated)
 		obligations_note(obligations, OBLIGATION_ANY_FAULT_EFFECT, name, 0, 1);
-	if (fault_asks_leader(faults_fault(world, index)->kind))
-		note_request(theatre, index, name);
-	if (index >= theatre->scenario->fault_count)
+	const bool is_listed = index < theatre->scenario->fault_count;
+	const bool is_request = fault_asks_leader(faults_fault(world, index)->kind);
+
+	if (is_listed)
+		obligations_note(obligations, OBLIGATION_FAULT_FIRES, name, 1, 0);
+	else if (!is_request)
 		return;
-	obligations_note(obligations, OBLIGATION_FAULT_FIRES, name, 1, 0);
-	if (index < NAMED_FAULTS_MAX)
+	if (!is_listed) /* A protocol may refuse any request, so one of each kind is enough. */
+		snprintf(subject, sizeof(subject), "random %s", name);
+	else if (index < NAMED_FAULTS_MAX)
 		snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
 	else
 		snprintf(subject, sizeof(subject), "later faults: %s", name);
-	note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
+	if (is_request)
+		note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
+		     faults_request_granted(world, index));
+	else
+		note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
 }
 
 static void note_faults(struct theatre *theatre)

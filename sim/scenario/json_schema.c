@@ -230,7 +230,7 @@ json_t *schema_of_round_trips(const struct key *key)
 
 	for (unsigned i = 0; i < RTT_TABLES; i++)
 		menu_add(&tables, rtt_tables[i].name, NULL);
-	return json_any_of(schema_of_matrix(key), menu_end(&tables));
+	return json_pack("{s:[o, o, o]}", "anyOf", schema_of_matrix(key), menu_end(&tables), json_matching(".+[.]csv([.]gz)?"));
 }
 
 /* ---- Faults ---------------------------------------------------------------------------------- */

@@ -91,7 +91,9 @@ void rate_curve_warn(const struct reading *, const struct node *root);
 
 /* rate_file.c */
 /* Returns true if the node is the name of a CSV file. */
-bool rate_file_is_named(const struct node *);
+bool csv_file_is_named(const struct node *);
+/* Returns that file's path, as rate_file_expand() resolves it. The caller frees it. */
+char *csv_file_path(const struct node *name, const char *scenario_path);
 /* Replaces the name by the file's list of points. Returns false after an error. A name in a file
  * is relative to `scenario_path`, and one from the command line to the working directory. */
 bool rate_file_expand(struct node *name, const char *scenario_path, struct complaints *);

@@ -259,8 +259,8 @@ const struct key schema[] = {
 		"the default link.", NULL, 0},
 	{IN_NETWORK, "rtt", TYPE_DURATIONS, OF(regions.rtt), TO_AN_HOUR, "{}",
 		"Round-trip time for each pair of regions and within each region. Give each "
-		"pair once, or name a published table and use its names for the regions. A message "
-		"takes rtt / 2 + jitter.", NULL, 0},
+		"pair once, or name a CSV file or a published table and use its names for the regions. "
+		"A message takes rtt / 2 + jitter.", NULL, 0},
 	{IN_NETWORK, "jitter", TYPE_DISTRIBUTION, OF(regions.jitter), TO_AN_HOUR, "0s",
 		"Random delay added to rtt / 2 on links between and within regions. It replaces "
 		"the default link's latency.", NULL, 0},

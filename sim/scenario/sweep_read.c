@@ -469,6 +469,19 @@ static void extract_section(struct reading *reading, struct sweep *sweep)
 	tree_remove(sweep->base, section);
 }
 
+/* The regions may vary, so a matrix stays in its file, which gets an absolute path. */
+static bool pin_matrix(const struct sweep *sweep, struct node *name)
+{
+	char *path = csv_file_path(name, sweep->path), *absolute = realpath(path, NULL);
+	struct node *pinned = tree_new(NODE_TEXT, absolute ? absolute : name->text, name);
+
+	tree_assign(name, pinned);
+	tree_free(pinned);
+	free(absolute);
+	free(path);
+	return true;
+}
+
 /* Expands the rate files at or below `node`, which is the value of the key `name`. Returns true if
  * it found any. */
 static bool expand_rate_files(const struct sweep *sweep, const char *name, struct node *node,
@@ -476,7 +489,9 @@ static bool expand_rate_files(const struct sweep *sweep, const char *name, struc
 {
 	bool is_rate = !strcmp(name, "rate") || !strcmp(name, "workload.rate"), found = false;
 
-	if (is_rate && rate_file_is_named(node))
+	if ((!strcmp(name, "rtt") || !strcmp(name, "network.rtt")) && csv_file_is_named(node))
+		return pin_matrix(sweep, node);
+	if (is_rate && csv_file_is_named(node))
 		return rate_file_expand(node, sweep->path, complaints);
 	for (struct node *child = node->first; child; child = child->next)
 		found |= node->kind == NODE_MAP
@@ -485,10 +500,10 @@ static bool expand_rate_files(const struct sweep *sweep, const char *name, struc
 	return found;
 }
 
-/* The sweep's text must not depend on other files. A varied file keeps its name as a label. */
+/* The sweep's text must be valid in any folder. A varied file keeps its name as a label. */
 static void inline_files(struct sweep *sweep, struct complaints *complaints)
 {
-	static const char *const sections[] = {"workload", "draw"};
+	static const char *const sections[] = {"workload", "network", "draw"};
 
 	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
 		if (tree_find(sweep->base, sections[i]))

@@ -106,11 +106,28 @@ void table_skip_line(struct table_cursor *cursor)
 	cursor->line++;
 }
 
+bool table_is_error(const char *text)
+{
+	static const char *const errors[] = {
+		"#N/A",    "#DIV/0!", "#VALUE!", "#REF!",    "#NAME?",        "#NUM!",
+		"#NULL!",  "#SPILL!", "#CALC!",  "#ERROR!",  "#NV",           "#WERT!",
+		"#BEZUG!", "#ZAHL!",  "#N/D",    "#VALEUR!", "#\u00a1VALOR!", "#\u00a1DIV/0!"};
+
+	for (size_t i = 0; *text == '#' && i < sizeof(errors) / sizeof(errors[0]); i++) {
+		const size_t size = strlen(errors[i]);
+
+		if (!strncmp(text, errors[i], size) &&
+		    strchr(",;|\"\t\r\n0123456789", text[size + strspn(text + size, " ")]))
+			return true;
+	}
+	return false;
+}
+
 const char *table_comment_at(const char *line)
 {
 	line += strspn(line, " \t");
 	line += *line == '"';
-	return *line == '#' ? line + 1 : NULL;
+	return *line == '#' && !table_is_error(line) ? line + 1 : NULL;
 }
 
 size_t table_cell_copy(const struct table_cell *cell, char *copy, size_t size)

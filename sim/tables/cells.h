@@ -33,6 +33,8 @@ struct table_cells {
 void table_split_row(struct table_cursor *cursor, struct table_cells *cells);
 /* Moves to the start of the next line, regardless of quotes. */
 void table_skip_line(struct table_cursor *cursor);
+/* Whether `text` starts with a cell such as #N/A or #DIV/0!, which is no comment. */
+bool table_is_error(const char *text);
 /* Returns the text after the '#' of a comment line, or NULL. A spreadsheet may have quoted it. */
 const char *table_comment_at(const char *line);
 /* Copies at most `size` - 1 bytes of a cell and a zero byte. Returns the length of the copy. */

@@ -10,8 +10,7 @@
 enum { FILE_MAX = 64 << 20, PREVIEW_ROWS = 100 };
 #define VALUE_MAX (3600 * TABLE_SECOND)
 
-/* A lost probe, as spreadsheets, R, pandas and numpy write it. */
-static bool is_missing(const char *cell)
+bool table_is_missing(const char *cell)
 {
 	static const char *const words[] = {"", "NA", "N/A", "#N/A", "NaN", "NaT", "null", "None"};
 
@@ -44,7 +43,8 @@ static struct column preview(struct table *table, unsigned index)
 		long double value;
 
 		if (!table_number_parse(cell.text, &number)) {
-			column.has_text |= !is_missing(cell.text);
+			column.has_text |= !table_is_missing(cell.text) &&
+					   !table_is_error(cell.text);
 			continue;
 		}
 		int64_t unit = *number.suffix ? table_time_unit(number.suffix) : 0;
@@ -249,14 +249,13 @@ static bool fail_cell(struct table *table, unsigned index, const char *cause)
 	return table_fail(
 		table, table->row.line,
 		"\"%.40s\" in column %s %s; accepted: a duration from 0 to 1h with its unit "
-		"(ns, us, ms or s) in the cell, as in 2.5ms, in the heading, as in rtt_ms, or in "
-		"the option unit=ms",
-		table_text(&table->row, index).text, table_column_name(table, index).text, cause);
+		"(ns, us, ms or s) in the cell, as in 2.5ms, %s",
+		table_text(&table->row, index).text, table_column_name(table, index).text, cause,
+		table->unit_advice);
 }
 
-/* `unit` is 0 if the column has none. Sets `is_bare` if the cell has none. */
-static bool read_cell(struct table *table, unsigned index, const char *cell, int64_t unit,
-		      long double *value, bool *is_bare)
+bool table_read_duration(struct table *table, unsigned index, const char *cell, int64_t unit,
+			 long double *value, bool *is_bare)
 {
 	struct table_number number;
 
@@ -286,11 +285,19 @@ static bool read_values(struct table_latencies *latencies, unsigned index, int64
 			bool *has_bare)
 {
 	struct table *table = &latencies->table;
+	bool has_error = false;
 
 	while (table_next_row(table)) {
 		struct table_text cell = table_text(&table->row, index);
 		long double value = 0;
 
+		if (table_is_error(*cell.text ? cell.text : table->row.list[0].text)) {
+			if (!has_error)
+				table_warn(table, table->row.line,
+					   "skipping each sample that is a spreadsheet error");
+			has_error = true;
+			continue;
+		}
 		if (table->row.count != table->width)
 			return table_fail(
 				table, table->row.line,
@@ -299,9 +306,9 @@ static bool read_values(struct table_latencies *latencies, unsigned index, int64
 				table->width == 1
 					? "; if a comma is the decimal mark, add decimal=comma"
 					: "");
-		if (is_missing(cell.text))
+		if (table_is_missing(cell.text))
 			continue;
-		if (!read_cell(table, index, cell.text, unit, &value, has_bare))
+		if (!table_read_duration(table, index, cell.text, unit, &value, has_bare))
 			return false;
 		latencies->values = array_reserve(latencies->values, latencies->count, 1,
 						  sizeof(*latencies->values));
@@ -357,6 +364,7 @@ bool table_read_latencies(const char *path, struct table_latencies *latencies)
 {
 	latencies->table.path = path;
 	latencies->table.size_max = FILE_MAX;
+	latencies->table.unit_advice = "in the heading, as in rtt_ms, or in the option unit=ms";
 	latencies->table.mark_advice = "add decimal=point or decimal=comma to samples()";
 	return table_read(&latencies->table, read_rows, latencies);
 }

@@ -37,6 +37,14 @@ static bool names_column(const struct table *table, unsigned column)
 	       heading.kinds & (WORD_CLOCK | WORD_RATE | WORD_LATENCY | WORD_RAMP);
 }
 
+static bool has_ramp(const struct table *table)
+{
+	for (unsigned i = 0; table->header.count > 2 && i < table->header.count; i++)
+		if (!strcasecmp(table_text(&table->header, i).text, "ramp"))
+			return true;
+	return false;
+}
+
 /* Returns true if the header names a column or a unit. Prose does not, even if it has a comma and a
  * unit: "# one day, by the hour". */
 static bool header_is_evident(const struct table *table)
@@ -80,6 +88,8 @@ static bool are_units(const struct table *table, const struct table_cells *row, 
 			return false;
 		has_unit |= !*unit.unknown &&
 			    (unit.period || (unit.time.length && unit.words == 1));
+		has_unit |= !is_comment && has_ramp(table) &&
+			    (unit.period || unit.time.length || *unit.refused || *unit.bracketed);
 	}
 	return has_unit;
 }
@@ -136,6 +146,7 @@ struct search {
 	struct table_cursor top;
 	bool is_over, has_succeeded;
 	bool has_spaced_columns; /* Then "1 250" is not one number. */
+	bool has_ramp_header;    /* A later header must not drop that column. */
 	bool has_evident_header; /* A vague line below that one is a bad row, and no header. */
 	unsigned
 		full_header; /* The line of the first evident header that has no empty last cell. */
@@ -261,7 +272,8 @@ static bool attempt_delimiter(struct search *search, struct table_cursor start, 
 	if (!search->full_header && is_evident && width > 1 && !has_spaces &&
 	    table->header.list[width - 1].size)
 		search->full_header = start.line;
-	if (!is_row && may_be_header)
+	search->has_ramp_header |= has_ramp(table) && !has_spaces;
+	if (!is_row && may_be_header && (has_ramp(table) || !search->has_ramp_header))
 		attempt(search, below);
 	if (values && !search->titles && !search->is_over && !splits_numbers)
 		attempt_first_row(search, start, width);

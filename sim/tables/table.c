@@ -111,6 +111,11 @@ struct table_heading table_heading(const struct table *table, unsigned column)
 	/* Spreadsheets put no-break spaces between words. */
 	for (char *at = heading.text; (at = strstr(at, "\u00a0"));)
 		memset(at, ' ', 2);
+	for (char *at = heading.text; (at = strstr(at, "\xEF\xBC")); at++)
+		if (at[2] == '\x88' || at[2] == '\x89') { /* Full-width brackets. */
+			at[2] = at[2] == '\x88' ? '(' : ')';
+			memset(at, ' ', 2);
+		}
 	return table_heading_parse(heading.text);
 }
 
@@ -222,7 +227,8 @@ bool table_is_value(const struct table_cells *cells, unsigned column)
 	struct table_number number;
 	long double seconds;
 
-	if (table_parse_date(cell.text, &seconds) || table_parse_clock(cell.text, &seconds))
+	if (table_is_error(cell.text) || table_parse_date(cell.text, &seconds) ||
+	    table_parse_clock(cell.text, &seconds))
 		return true;
 	if (!table_number_parse(cell.text, &number))
 		return false;

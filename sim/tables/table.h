@@ -15,7 +15,8 @@ struct table {
 	size_t size_max;         /* In bytes. */
 	enum table_mark decimal; /* The user's choice, if any. */
 	const char *mark_advice; /* How to make that choice, for messages; or NULL. */
-	bool hash_needs_space;   /* Below the first row, "#1" and "#N/A" start no comment. */
+	const char *unit_advice; /* Where the unit of a duration may be, apart from its cell. */
+	bool hash_needs_space;   /* Below the first row, "#1" starts no comment. */
 
 	struct table_cells header; /* Its count is 0 if there is none. */
 	struct table_cells units;  /* The row of units under the header. Likewise. */
@@ -46,7 +47,7 @@ bool table_read(struct table *table, bool (*read)(struct table *, void *), void 
 bool table_next_row(struct table *table);
 /* The text is empty if the row has no such column. */
 struct table_text table_text(const struct table_cells *cells, unsigned column);
-/* Returns true for a number, with or without a unit, and for a time. */
+/* Returns true for a number, with or without a unit, a time and a spreadsheet error. */
 bool table_is_value(const struct table_cells *cells, unsigned column);
 /* Returns a column's quoted heading, or else its number from 1, for messages. */
 struct table_text table_column_name(const struct table *table, unsigned column);

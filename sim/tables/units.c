@@ -339,13 +339,19 @@ static void take_factor(struct reading *reading, const struct word *word)
 				       ? word[1].meaning.kind
 				       : 0;
 	const unsigned beside = after | (word->starts_phrase ? 0 : word[-1].meaning.kind);
-	const bool is_label = word->is_counted ||
+	const unsigned scaled = rate | WORD_RATE | WORD_COUNT | WORD_TIME_UNIT | WORD_CLOCK;
+	/* "1000s run" and "over 1000s" state a duration, unlike "1000s of" and "in 1000s". */
+	const bool is_duration = is_one_of(word->text, " 1000s ") &&
+				 (after ? !(after & scaled) && !is_one_of(word[1].text, " of ")
+					: beside & ~scaled && !is_one_of(word[-1].text, " in x "));
+	const bool is_label = word->is_counted || is_duration ||
 			      (!word->text[1] && beside & (WORD_UNKNOWN | WORD_NUMBER));
 	bool is_remark = word->is_bracketed || heading->kinds & (rate | WORD_RATE | WORD_TIME_UNIT);
 
 	for (const struct word *later = word; later < reading->end; later++)
 		is_remark &= !(later->meaning.kind & rate);
-	if (is_label || (is_remark && after & (WORD_UNKNOWN | WORD_COUNT)))
+	if (is_label ||
+	    (is_remark && after && !(after & WORD_TIME_UNIT) && !is_one_of(word[1].text, " of ")))
 		keep_first(heading->multiplier, word);
 	if (!is_label || !is_remark || word->is_legend)
 		heading->factor = word->meaning.value;

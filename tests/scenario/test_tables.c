@@ -8,6 +8,7 @@
 
 #include "sim/tables/latencies.h"
 #include "sim/tables/log.h"
+#include "sim/tables/matrix.h"
 #include "sim/tables/rates.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
@@ -464,6 +465,8 @@ static void rates_as_tools_write_them(void)
 		 "req/s\n",
 		 "at: 15s, rate: 1200/s", "\"api\""},
 		{NULL, "time,rate(http_requests_total[5m])\n0,5\n", "rate: 5/s", "per s"},
+		{NULL, "time,rate,ramp\nticks,frobs/s,\n0,2,\n", NULL, "unknown unit"},
+		{NULL, "time,rate,ramp\ns since start,req/s,\n0,2,\n", NULL, "f.csv:2:"},
 		{NULL, "time_ms,rate\nNA,NA\n100,2\n", NULL,
 		 "f.csv:2: \"NA\" in column 1 is not a time"},
 	};
@@ -606,6 +609,12 @@ static void only_a_doubtful_unit_gives_a_warning(void)
 	expect_samples("RTT (us-east-1)\n1\n", 0, "");
 	expect_rates("time_s (US),ops/sec (k=3),ramp", 1e9, 1e9, "");
 	expect_rates("time_s (us),rps,ramp", 1e9, 1e9, "also says us");
+	expect_rates("time,rps (1000s run),ramp", 1e9, 1e9, "\"1000s\"");
+	expect_rates("time,rps (over 1000s),ramp", 1e9, 1e9, "\"1000s\"");
+	expect_rates("time,rps (in 1000s),ramp", 1e9, 1e6, "");
+	expect_samples("rtt_ms\n1\n#DIV/0!\n#Note!\n", 1e6, "spreadsheet error");
+	expect_samples("#N/A\n1ms\n", 1e6, "spreadsheet error");
+	expect_samples("host,rtt_ms\n#N/A,2\na,1\n", 3e6, "");
 	expect_rates("time,rps (k),ramp", 1e9, 1e6, "");
 	expect_rates("time,rps (k=1000),ramp", 1e9, 1e6, "in thousands");
 	expect_rates("time,rate (k logins/s),ramp", 1e9, 1e6, "\"k\"");
@@ -622,7 +631,54 @@ static void a_row_of_units_completes_the_header(void)
 	expect_rates("time,rate,ramp\n# day, cloudy", 1e9, 1e9, "");
 	expect_rates("Request rate,,\nseconds,rps,ramp", 1e9, 1e9, "");
 	expect_rates("time,rate,note\nt_ms,rps,ramp", 1e6, 1e9, "line 2 as the header");
+	expect_rates("time,rate,ramp\n,widgets/min,", 1e9, 6e10, "\"widgets\"");
 	expect_samples("timeout,rtt\nms,us\n9,1\n9,2\n", 3e3, "");
+}
+
+static void a_matrix_needs_a_clear_unit(void)
+{
+	static const struct {
+		const char *text;
+		int64_t us; /* Between the two regions, or 0 for an error. */
+		const char *message;
+	} cases[] = {
+		{"rtt_ms,a,b-1\na,1,66\nb-1,67,1\n", 66500, ""},
+		{"May\nFrom/To (µs);c;Ohio (US) b-1;A\nA;9;66,0;-\nOhio (US) b-1;9;;0\n", 66, ""},
+		{",a (s),B 1 (s)\na\nB 1,0.5\n", 500000, ""},
+		{",a,b1\na,0,2 ms\nb1,8ms,0\n", 5000, "the mean"},
+		{"one-way ms,a,b1\na,,2\n", 2000, "one-way"},
+		{",a,b1\na,1,66\n", 0, "no known unit"},
+		{"RTT (US),a,b1\na,1,66\n", 0, "no known unit"},
+		{"rtt_ms,a,b1 (s)\na,1,66\n", 0, "no known unit"},
+		{"rtt_ms,a,b1\na,1,66,5\n", 0, ":2: the row has 4 fields"},
+		{"rtt_ms,a,b1\na,1,66\nA,1,9\n", 0, ":3: line 2 also"},
+		{"rtt_ms,a,b\na,1,66\n", 0, "has rtt_ms, a, b"},
+		{"region(s),a,b1\na,1,66\n", 0, "no known unit"},
+		{",延迟（ms）,a,b1\n0,a,1,66\n", 66000, "no row names"},
+	};
+	static const char *const names[] = {"a", "b-1"};
+	static struct table_matrix read;
+
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		const char *path = new_file(cases[i].text);
+
+		read = (struct table_matrix){.names = names, .count = COUNT(names)};
+		EQUAL(table_read_matrix(path, &read), cases[i].us != 0);
+		if (cases[i].us)
+			check_reading(cases[i].text, read.values[0][1] == cases[i].us * 1000,
+				      cases[i].message);
+		else
+			CONTAINS(read.table.error, cases[i].message);
+		remove(path);
+	}
+	shell_begin();
+	shell_file("m.csv", cases[0].text);
+	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: "
+			     "kv}\nrun: {duration: 1s}\n"
+			     "network: {rtt: m.csv, regions: {a: [n1, n2], b-1: [n3]}}\n");
+	EQUAL(shell("mkdir x && cd x && $ORDEAL run ../s.yaml --no-plots"), 0);
+	CONTAINS(shell_text("x/out/latest/scenario.yaml"), "b-1: 66500us");
+	shell_end();
 }
 
 static void the_output_of_ping_gets_advice(void)
@@ -648,5 +704,6 @@ CU_TestInfo tables_tests[] = {
 	{"only a doubtful unit gives a warning", only_a_doubtful_unit_gives_a_warning},
 	{"a row of units completes the header", a_row_of_units_completes_the_header},
 	{"the output of ping gets advice", the_output_of_ping_gets_advice},
+	{"a matrix needs a clear unit", a_matrix_needs_a_clear_unit},
 	CU_TEST_INFO_NULL,
 };

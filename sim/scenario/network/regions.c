@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/scenario/network/rtt_tables.h"
 #include "sim/scenario/types.h"
+#include "sim/tables/matrix.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -229,12 +230,30 @@ static bool copy_table(struct reading *reading, const struct node *node,
 	return true;
 }
 
+static bool read_file(struct reading *reading, const struct node *node)
+{
+	struct regions *regions = &reading->scenario->regions;
+	struct table_matrix matrix = {.names = (const char *const *)regions->name,
+				      .count = regions->count};
+	char *path = csv_file_path(node, reading->scenario->path);
+	const bool read = table_read_matrix(path, &matrix);
+
+	_Static_assert(sizeof(regions->rtt) == sizeof(matrix.values), "the matrices are alike");
+	memcpy(regions->rtt, matrix.values, sizeof(matrix.values));
+	if (!read)
+		refuse(reading, node, "rtt: %s", matrix.table.error);
+	free(path);
+	return read;
+}
+
 /* The canonical text has the table's values in place of its name. */
 bool read_round_trips(struct reading *reading, const struct key *key, const struct node *node,
 		      void *base)
 {
 	if (node->kind != NODE_TEXT)
 		return read_matrix(reading, key, node, base);
+	if (csv_file_is_named(node))
+		return read_file(reading, node);
 	for (unsigned i = 0; i < RTT_TABLES; i++)
 		if (!strcmp(node->text, rtt_tables[i].name))
 			return copy_table(reading, node, &rtt_tables[i]);

@@ -81,7 +81,7 @@ bool read_rate_curve(struct reading *reading, const struct key *key, const struc
 		return read_points(reading, node, &scenario->workload);
 	if (!expect_like(reading, key->name, node, NODE_TEXT, value_types[key->type].accepts))
 		return false;
-	if (!rate_file_is_named(node))
+	if (!csv_file_is_named(node))
 		return read_key(reading, &constant, node, base);
 	struct node *list = tree_copy(node, NULL);
 	bool read = rate_file_expand(list, scenario->path, reading->complaints) &&

@@ -14,13 +14,13 @@ static bool ends_with(const char *text, const char *suffix)
 	return length >= suffix_length && !strcasecmp(text + length - suffix_length, suffix);
 }
 
-bool rate_file_is_named(const struct node *node)
+bool csv_file_is_named(const struct node *node)
 {
 	return node->kind == NODE_TEXT &&
 	       (ends_with(node->text, ".csv") || ends_with(node->text, ".csv.gz"));
 }
 
-static char *resolve_path(const struct node *name, const char *scenario_path)
+char *csv_file_path(const struct node *name, const char *scenario_path)
 {
 	const char *slash = strrchr(scenario_path, '/');
 	bool beside = slash && name->text[0] != '/' && name->line < FIRST_ORIGIN_LINE;
@@ -67,7 +67,7 @@ bool rate_file_expand(struct node *name, const char *scenario_path, struct compl
 				    .at_max = key_named(IN_RATE_POINT, "at")->max,
 				    .interval_min = rate->min,
 				    .interval_max = rate->max};
-	char *path = resolve_path(name, scenario_path);
+	char *path = csv_file_path(name, scenario_path);
 	bool read = table_read_rates(path, &rates);
 
 	if (read)

@@ -1,0 +1,221 @@
+/* See matrix.h. A number has the unit of its cell, of its column or of the top left cell. */
+#include "sim/tables/matrix.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/cut.h"
+#include "sim/tables/latencies.h"
+
+enum { FILE_MAX = 16 << 20 };
+
+/* Removes a final unit from a heading such as "east (ms)", and returns it; or returns 0. */
+static int64_t take_unit(char *label)
+{
+	for (char *at = label; (at = strpbrk(at, "([_")); at++) {
+		char word[TABLE_WORD_SIZE];
+
+		cut_format(word, sizeof(word), "%.*s", (int)strcspn(at + 1, ")]"), at + 1);
+		const int64_t unit = table_time_unit(word);
+
+		/* "Ohio (US)", "east_us" and "zone_s" are names. */
+		if (unit && unit <= TABLE_SECOND &&
+		    (*at == '_' ? !strcmp(word, "ms") : !isupper((unsigned char)*word))) {
+			*at = '\0';
+			return unit;
+		}
+	}
+	return 0;
+}
+
+static bool is_same_name(const char *a, const char *b)
+{
+	static const char ignored[] = " -_.,()\u00a0";
+
+	for (;; a++, b++) {
+		a += strspn(a, ignored);
+		b += strspn(b, ignored);
+		if (!*a || tolower((unsigned char)*a) != tolower((unsigned char)*b))
+			return !*a && !*b;
+	}
+}
+
+/* A provider's code may follow a description, as in "Europe (Paris) eu-west-3". */
+static bool names_region(const struct table_cells *cells, unsigned column, const char *name)
+{
+	struct table_text label = table_text(cells, column);
+
+	take_unit(label.text);
+	const char *code = strrchr(label.text, ' ');
+
+	return is_same_name(label.text, name) ||
+	       (code && strchr(code, '-') && is_same_name(code, name));
+}
+
+static bool find_column(struct table *table, const char *name, unsigned *column)
+{
+	struct text labels = {0};
+	char shown[TABLE_TEXT_SIZE];
+	unsigned matches = 0;
+
+	for (unsigned i = 0; i < table->header.count; i++) {
+		text_add(&labels, "%s%s", labels.size ? ", " : "",
+			 table_text(&table->header, i).text);
+		if (names_region(&table->header, i, name) && !matches++)
+			*column = i;
+	}
+	cut_format(shown, sizeof(shown), "%s", labels.bytes);
+	free(labels.bytes);
+	return matches == 1 ||
+	       table_fail(table, table->header.line,
+			  "%u columns name the region \"%s\"; accepted: one for each of "
+			  "network.regions; the header has %s",
+			  matches, name, shown);
+}
+
+/* Returns the first column with text in the first row. An index or an empty column may precede it.
+ */
+static unsigned find_labels(struct table *table)
+{
+	const struct table_cursor start = table->next;
+	const unsigned count = table_next_row(table) ? table->row.count : 0;
+
+	table->next = start;
+	table->rows = 0;
+	for (unsigned i = 0; i < count; i++) {
+		const struct table_text cell = table_text(&table->row, i);
+
+		if (isalpha((unsigned char)*cell.text) && !table_is_missing(cell.text))
+			return i;
+	}
+	return 0;
+}
+
+/* Returns the unit of a column's bare numbers, or 0 unless it is beyond doubt. */
+static int64_t column_unit(const struct table *table, unsigned labels, unsigned column)
+{
+	const struct table_heading corner = table_heading(table, labels);
+	const struct table_text text = table_text(&table->header, labels);
+	struct table_text label = table_text(&table->header, column);
+	const struct table_text below = table_text(&table->units, column);
+	const int64_t stated = corner.duration.length;
+	const int64_t own = *below.text ? table_heading_parse(below.text).duration.length
+					: take_unit(label.text);
+	const bool is_doubtful = corner.duration.is_doubtful || corner.duration.rival ||
+				 corner.period || corner.factor > 1 || *corner.multiplier ||
+				 !strcmp(text.text, "US") ||
+				 (strcasestr(text.text, "(s)") && !(corner.kinds & WORD_LATENCY));
+
+	if (own || *below.text)
+		return !stated || stated == own ? own : 0;
+	return is_doubtful ? 0 : stated;
+}
+
+/* Published tables have a zero for two regions that were not measured. */
+static bool read_cell(struct table *table, unsigned column, int64_t unit, bool is_diagonal,
+		      int64_t *rtt)
+{
+	const struct table_text cell = table_text(&table->row, column);
+	long double value = 0;
+
+	if (table_is_missing(cell.text) || !strcmp(cell.text, "-") ||
+	    !strcmp(cell.text, "\u2013") || !strcmp(cell.text, "\u2014"))
+		return true;
+	if (strcmp(cell.text, "0") != 0 &&
+	    !table_read_duration(table, column, cell.text, unit, &value, &(bool){false}))
+		return false;
+	*rtt = value > 0 || is_diagonal ? llroundl(value) : -1;
+	return true;
+}
+
+/* A row of a triangular matrix may end at the diagonal, or before it. */
+static bool read_row(struct table_matrix *matrix, unsigned from, unsigned labels,
+		     const unsigned *columns)
+{
+	struct table *table = &matrix->table;
+	const unsigned count = table->row.count;
+
+	if (count != table->width && count != columns[from] && count != columns[from] + 1)
+		return table_fail(table, table->row.line,
+				  "the row has %u fields; accepted: %u, as in the header", count,
+				  table->width);
+	for (unsigned to = 0; to < matrix->count; to++)
+		if (!read_cell(table, columns[to], column_unit(table, labels, columns[to]),
+			       from == to, &matrix->values[from][to]))
+			return false;
+	return true;
+}
+
+static void merge_directions(struct table_matrix *matrix, unsigned a, unsigned b, unsigned line)
+{
+	int64_t *there = &matrix->values[a][b], *back = &matrix->values[b][a];
+
+	if (*there < 0 || *back < 0)
+		*there = *back = *there < 0 ? *back : *there;
+	else if (*there > 2 * *back || *back > 2 * *there)
+		table_warn(&matrix->table, line,
+			   "using the mean of %g ms from %s to %s and %g ms back",
+			   (double)*there / 1e6, matrix->names[a], matrix->names[b],
+			   (double)*back / 1e6);
+	*there = *back = (*there + *back) / 2;
+}
+
+static bool read_rows(struct table *table, void *context)
+{
+	struct table_matrix *matrix = context;
+	unsigned columns[TABLE_MATRIX_MAX] = {0}, lines[TABLE_MATRIX_MAX] = {0};
+	const unsigned labels = find_labels(table);
+	const struct table_text corner = table_text(&table->header, labels);
+
+	memset(matrix->values, -1, sizeof(matrix->values));
+	if (table->header.count < 2)
+		return table_fail(table, 1, "no matrix; accepted: a header such as rtt_ms,a,b");
+	for (unsigned i = 0; i < matrix->count; i++) {
+		if (!find_column(table, matrix->names[i], &columns[i]))
+			return false;
+		table_survey(table, columns[i]);
+	}
+	while (table_next_row(table))
+		for (unsigned i = 0; i < matrix->count; i++) {
+			if (!names_region(&table->row, labels, matrix->names[i]))
+				continue;
+			if (lines[i])
+				return table_fail(table, table->row.line,
+						  "line %u also names \"%s\"; accepted: one row",
+						  lines[i], matrix->names[i]);
+			lines[i] = table->row.line;
+			if (!read_row(matrix, i, labels, columns))
+				return false;
+		}
+	for (unsigned a = 0; a < matrix->count; a++) {
+		if (!lines[a])
+			table_warn(table, table->header.line,
+				   "no row names \"%s\", so only its column counts",
+				   matrix->names[a]);
+		for (unsigned b = 0; b < a; b++)
+			merge_directions(matrix, a, b, lines[a]);
+	}
+	if (strcasestr(corner.text, "owd") ||
+	    (strcasestr(corner.text, "one") && strcasestr(corner.text, "way")))
+		table_warn(table, table->header.line,
+			   "reading round-trip times, but the heading suggests one-way delays");
+	if (!matrix->count)
+		table_warn(
+			table, table->header.line,
+			"the matrix has no effect without network.regions; add regions such as %s",
+			table_column_name(table, 1).text);
+	table_note(table, "round-trip times for %u of %u regions", matrix->count, table->width - 1);
+	return true;
+}
+
+bool table_read_matrix(const char *path, struct table_matrix *matrix)
+{
+	assert(matrix->count <= TABLE_MATRIX_MAX);
+	matrix->table.path = path;
+	matrix->table.size_max = FILE_MAX;
+	matrix->table.unit_advice = "or as the only unit in the top left cell, as in rtt_ms";
+	return table_read(&matrix->table, read_rows, matrix);
+}

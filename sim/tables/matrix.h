@@ -1,0 +1,22 @@
+/* Reads round-trip times from a table whose header and first column name regions. */
+#ifndef SIM_TABLES_MATRIX_H
+#define SIM_TABLES_MATRIX_H
+
+#include "sim/tables/table.h"
+
+enum { TABLE_MATRIX_MAX = 16 };
+
+/* The caller zeroes it, and sets the first group of members. */
+struct table_matrix {
+	const char *const *names; /* The regions to read. The file may have others. */
+	unsigned count;
+
+	/* The mean of both directions in nanoseconds, or -1 if the file has neither. */
+	int64_t values[TABLE_MATRIX_MAX][TABLE_MATRIX_MAX];
+	struct table table;
+};
+
+/* Returns false with a message in `table.error`. */
+bool table_read_matrix(const char *path, struct table_matrix *matrix);
+
+#endif
