@@ -87,6 +87,9 @@
 	X(CLIENT_SURVIVES, "client-survives", .scope = SCOPE_EACH_RUN, .required = true, \
 	  .condition = "client-crashed", .noun = "run", \
 	  .rest = "had a client program that crashed without a fault") \
+	X(PREPARED_IN_TIME, "prepared-in-time", .scope = SCOPE_SOME_RUN, .required = true, \
+	  .reports_each_miss = true, .condition = "preparation-postponed", .noun = "preparation", \
+	  .rest = "failed until the heal shortened the delays") \
 	/* End of the table. */
 /* clang-format on */
 

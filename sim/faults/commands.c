@@ -14,6 +14,8 @@ enum {
 	PREPARATION_ATTEMPTS = 10,
 	LAST_ATTEMPT_PATIENCES = 10, /* After the heal. Settling may take 30. */
 	GIVE_UP_PATIENCES = 15,
+	SLOW_DELAY = 20000000, /* In nanoseconds, for a message and a sync. */
+	FAST_DELAY = 1000000,
 };
 
 const char *const command_when_names[] = {"any", "scheduled", "ready", "settled", NULL};
@@ -22,7 +24,7 @@ const char *const command_place_names[] = {"random", "leader", "follower", "all"
 
 struct commands {
 	struct command_run *latest;
-	bool polls, has_queued;
+	bool polls, has_queued, postponed;
 	/* The command with COMMAND_READY that is next. `group` is beyond the last one afterwards.
 	 */
 	struct preparation {
@@ -285,13 +287,27 @@ static void select_preparation(struct world *world, unsigned group, unsigned ind
 	workload_hold(world, commands_preparing(world));
 }
 
-/* Whether a fault, or a slow or lossy network that the heal will end, may make a command fail. */
-static bool is_hindered(const struct world *world)
+static bool has_active_fault(const struct world *world)
 {
 	unsigned at = 0;
 
-	return faults_next_active(world, &at) != NULL ||
-	       (!world->healed && (world->setup->delay_after_heal || world->setup->link.loss));
+	return faults_next_active(world, &at) != NULL;
+}
+
+/* Whether the preparation gets further attempts after the heal, with short delays. */
+static bool may_postpone(const struct world *world)
+{
+	const struct setup *setup = world->setup;
+
+	return !commands_postponed(world) &&
+	       (setup->delay_after_heal || setup->link.loss || setup->region_count ||
+		distribution_p99(&setup->link.latency) + distribution_p99(&setup->disk.sync) >
+			SLOW_DELAY);
+}
+
+bool commands_postponed(const struct world *world)
+{
+	return commands_of(world) && commands_of(world)->postponed;
 }
 
 static void conclude_attempt(struct world *world, struct preparation *next)
@@ -302,7 +318,7 @@ static void conclude_attempt(struct world *world, struct preparation *next)
 		next->done |= (uint64_t)1 << next->run->node;
 		next->failures = 0;
 	} else {
-		next->failures += !is_hindered(world);
+		next->failures += !has_active_fault(world);
 		next->not_before = world->now + faults->setup.patience / 4;
 	}
 	next->run = NULL;
@@ -320,6 +336,15 @@ static bool prepare(struct world *world)
 		return false;
 	if (next->run)
 		conclude_attempt(world, next);
+	if (next->failures >= PREPARATION_ATTEMPTS && may_postpone(world)) {
+		if (!world->healed)
+			return false;
+		commands_of(world)->postponed = true;
+		next->failures = 0;
+		if (!world->setup->delay_after_heal)
+			world_bound_delays(world, FAST_DELAY);
+		return true;
+	}
 	uint64_t left = commands_allowed_nodes(world, group, command) & ~next->done;
 	bool on_each = command->place == ON_ALL || command->place == ON_NODES;
 
@@ -330,7 +355,8 @@ static bool prepare(struct world *world)
 	if (!left || world->now < next->not_before ||
 	    commands_ready_nodes(world, members) != members)
 		return false;
-	bool last = (next->failures + 1 >= PREPARATION_ATTEMPTS && !is_hindered(world)) ||
+	bool last = (next->failures + 1 >= PREPARATION_ATTEMPTS && !has_active_fault(world) &&
+		     !may_postpone(world)) ||
 		    is_late(world, LAST_ATTEMPT_PATIENCES);
 
 	next->run = commands_start(world, (struct command_run){.line = command->line,

@@ -73,6 +73,8 @@ const struct command_run *commands_latest(const struct world *world);
 void commands_boot(struct world *world);
 /* Returns whether clients and nemeses still wait for the commands with COMMAND_READY. */
 bool commands_preparing(const struct world *world);
+/* Returns whether the preparation has failed on a slow network, and was repeated on a fast one. */
+bool commands_postponed(const struct world *world);
 /* Returns whether the healed cluster must wait for a command before it counts as settled. */
 bool commands_busy(struct world *world);
 

@@ -61,6 +61,8 @@ static void note_required_commands(struct theatre *theatre)
 						 0, 0);
 		}
 	}
+	if (prepares)
+		note(theatre, OBLIGATION_PREPARED_IN_TIME, "", !commands_postponed(theatre->world));
 	if (prepares && scenario->workload.clients)
 		note_late_clients(theatre);
 }

@@ -245,10 +245,10 @@ static void a_preparation_outlasts_a_slow_network(void)
 		"  commands: {a: {command: [sh, -c, 'test $(date +%S) -ge 3'], when: ready}}\n",
 		"");
 	EQUAL(shell(RUN), 3);
-	EQUAL(shell(RUN "--set run.delay_after_heal=1ms"), 0);
-	EQUAL(shell(RUN
-		    "--set run.delay_after_heal=1ms --set server.commands.a.command=/bin/false"),
-	      3);
+	EQUAL(shell(RUN "--set disk.sync=50ms"), 3);
+	EQUAL(shell(RUN "--set disk.sync=50ms --set 'run.waive=[prepared-in-time]'"), 0);
+	EQUAL(shell(RUN "--set disk.sync=50ms --set server.commands.a.command=/bin/false"), 3);
+	CONTAINS(shell_text("out/latest/verdict.json"), "the last attempt of a");
 	shell_end();
 }
 
