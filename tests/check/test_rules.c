@@ -23,6 +23,20 @@ static void rule_ids_are_unique_and_cover_every_checker(void)
 	EQUAL(rule_find("two-leaders", 3), RULE_NONE);
 }
 
+static void safety_only_ignores_exactly_the_rules_of_liveness(void)
+{
+	for (enum rule_id rule = RULE_NONE + 1; rule < RULE_COUNT; rule++) {
+		struct world *world = court_open(1);
+
+		check_of(world)->setup.safety_only = true;
+		check_report(world, rule, NO_PROCESS, "planted");
+		EQUAL(check_convicted(world),
+		      judges[rule_table[rule].checker].part_of != PART_OF_LIVE ||
+			      rule == RULE_SNAPSHOT_ROUND_TRIP || rule == RULE_REPLAY_MISMATCH);
+		court_close(world);
+	}
+}
+
 static void published_rule_ids_keep_their_checkers(void)
 {
 	FILE *list = fopen("tests/data/checkers/rule-ids.txt", "r");
@@ -144,6 +158,8 @@ CU_TestInfo rules_tests[] = {
 	 conservation_is_skipped_if_the_sum_may_differ},
 	{"rule ids are unique and cover every checker",
 	 rule_ids_are_unique_and_cover_every_checker},
+	{"safety_only ignores exactly the rules of liveness",
+	 safety_only_ignores_exactly_the_rules_of_liveness},
 	{"published rule ids keep their checkers", published_rule_ids_keep_their_checkers},
 	{"each anomaly has its own rule", each_anomaly_has_its_own_rule},
 	{"a subject applies to one violation", a_subject_applies_to_one_violation},

@@ -85,6 +85,7 @@ static void a_lease_ends_in_a_stable_cluster(void)
 #define SEEN FIRST READ(1000, 1)
 	EXPECT(SEEN READ(4555, 1), "valid");
 	EXPECT(SEEN READ(4556, 1), "session-never-ends");
+	EXPECT(SEEN READ(4556, 1) READ(4600, nil) RENEW(4700, 1, true), "session-resurrected");
 	EXPECT(SEEN RENEW(2000, 1, true) READ(5555, 1), "valid");
 	EXPECT(SEEN RENEW(2500, 1, false) READ(4556, 1), "session-never-ends");
 	EXPECT(FIRST LOST(1000, 1, renew) READ(1000, 1) READ(8111, 1), "valid");

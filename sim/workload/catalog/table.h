@@ -87,7 +87,7 @@ ANOMALY(OUTLIVES_SESSION, "key-outlives-session", LEASE_OUTLIVED)
 ANOMALY(TOKEN_REUSED, "token-reused", LOCK_ANOMALY)
 ANOMALY(TOKEN_DECREASED, "token-decreased", LOCK_ANOMALY)
 LIVENESS_ANOMALY(NEVER_ENDS, "session-never-ends", LEASE_OUTLIVED)
-/* A deposed leader can cause these two without harm to any lock, so they must hide no other. */
+/* A deposed leader can cause these two without harm to any lock, so they come last. */
 ANOMALY(RESURRECTED, "session-resurrected", LEASE_OUTLIVED)
 ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
 
