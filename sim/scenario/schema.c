@@ -483,8 +483,10 @@ const struct key schema[] = {
 		"than this. Use it to check that an overloaded cluster recovers. Responses are "
 		"then not required before the heal. 0s means no bound.", NULL, 0},
 	{IN_RUN, "safety_only", TYPE_FLAG, OF(safety_only), ANY, "false",
-		"Ignore all rules of liveness, including `eventually` invariants and whether "
-		"replicas catch up. A lost write is still a violation. Use it if the timeouts "
+		"Ignore the rules of liveness: `progress`, `liveness`, `usefulness`, "
+		"`responsiveness`, `block-repair`, `non-blocking`, `watch-stalled`, `missing-echo`, "
+		"`session-never-ends`, `eventually` invariants, final checks, and replica lag. "
+		"Use it if the timeouts "
 		"are too short for the cluster to settle; for overload, prefer "
 		"`delay_after_heal`.", NULL, 0},
 	{IN_RUN, "probe_leaders", TYPE_FLAG, OF(probe_leaders), ANY, "false",
