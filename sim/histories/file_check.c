@@ -227,12 +227,14 @@ static bool fail_operation(const struct file_check *checked, struct file_check_e
 	return fail(error, FILE_CHECK_INVALID_OPERATION);
 }
 
-static bool judge_workload(struct file_check *checked, struct file_check_error *error)
+static bool judge_workload(struct file_check *checked, struct check_budget *budget,
+			   struct file_check_error *error)
 {
 	double start = wall_seconds();
 
-	if (!workload_check(checked->subject.workload, &checked->recording, !checked->subject.model,
-			    &checked->workload, &error->trouble))
+	if (!workload_check_within(checked->subject.workload, &checked->recording,
+				   !checked->subject.model, budget, &checked->workload,
+				   &error->trouble))
 		return fail_operation(checked, error);
 	checked->judge_seconds = wall_seconds() - start;
 	workload_explain(&checked->recording, &checked->workload, &checked->explanation);
@@ -338,7 +340,7 @@ static bool check_history(struct room *room, struct file_check *checked,
 	const struct judge_limits limits = {
 		.memory = options->memory, .core = !checked->verdict_only, .budget = &budget};
 	uint64_t granted = budget.steps;
-	bool valid = checked->subject.workload ? judge_workload(checked, error)
+	bool valid = checked->subject.workload ? judge_workload(checked, &budget, error)
 		     : checked->subject.model
 			     ? judge_object(room, checked, &limits, error)
 			     : judge_all_transactions(checked, options, &limits, error);

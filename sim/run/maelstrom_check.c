@@ -93,7 +93,9 @@ static void conclude(struct theatre *theatre, const struct workload_checker *che
 		check_skipped(world, JUDGE_WORKLOAD_PROPERTY, "the run ended before this check");
 		return;
 	}
-	const enum legality legality = finding->legality;
+	const bool is_excused = finding->legality == UNDECIDED && finding->lacks_final_polls &&
+				may_lack_final_reads(theatre);
+	const enum legality legality = is_excused ? LEGAL : finding->legality;
 
 	if (legality != UNDECIDED)
 		check_count(world, JUDGE_WORKLOAD_PROPERTY,
@@ -143,13 +145,20 @@ void maelstrom_check_history(struct theatre *theatre)
 	struct workload_finding finding;
 	struct trouble trouble;
 	char *text = NULL;
+	const bool is_read = read_history(theatre, &recording, &text);
+	struct check_budget budget = check_budget_for(theatre->options->check_budget,
+						      recording.count);
 
-	if (!read_history(theatre, &recording, &text))
+	if (!is_read) {
 		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, recording.trouble.text);
-	else if (!workload_check(checker, &recording, true, &finding, &trouble))
+	} else if (!workload_check_within(checker, &recording, true, &budget, &finding, &trouble)) {
 		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, trouble.text);
-	else
+	} else if (!budget.steps && finding.legality == UNDECIDED) {
+		check_unknown(theatre->world, JUDGE_WORKLOAD_PROPERTY, finding.reason);
+		theatre->history_reason_id = "check-budget";
+	} else {
 		conclude(theatre, checker, &finding);
+	}
 	recording_free(&recording);
 	free(text);
 }

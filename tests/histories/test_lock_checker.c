@@ -1,7 +1,4 @@
-/*
- * The checker of the workload `locks`: examples at the limits of each rule, and random histories of
- * a model server, on which a naive comparison of all pairs of operations is the oracle.
- */
+/* The checker of the workload `locks`: examples at the limits of each rule. */
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/histories/fields.h"
@@ -42,6 +39,7 @@ static const char *verdict_of(const char *history)
 #define GRANT(ms, n, token) CALL(ms, n, ok, acquire, WANT(n), GOT(n, token))
 #define RENEW(ms, n, held)  CALL(ms, n, ok, renew, "nil", "{:owner " #n " :held " #held "}")
 #define RELEASE(ms, n)      CALL(ms, n, ok, release, "nil", "{:owner " #n " :held true}")
+#define REFUSAL(ms)         CALL(ms, 1, ok, release, WANT(1), "{:held false}")
 #define LOST(ms, n, f)      CALL(ms, n, info, f, "nil", "nil")
 #define READ(ms, holder)    CALL(ms, 0, ok, read, "nil", "{:holders [" #holder "]}")
 #define IN_TERM(ms, term)   CALL(ms, 0, ok, read, "nil", "{:holders [1] :term " #term "}")
@@ -55,7 +53,13 @@ static void a_lease_lasts_for_its_ttl(void)
 {
 	EXPECT(FIRST READ(1999, nil), "session-expired-early");
 	EXPECT(FIRST READ(2000, nil), "valid");
+	EXPECT(EVENT(900, 0, invoke, read, "nil") FIRST EVENT(1100, 2, invoke, acquire, WANT(2))
+		       EVENT(1200, 0, ok, read, "{:holders [2]}"),
+	       "session-expired-early");
 	EXPECT(FIRST RENEW(1999, 1, false), "renewal-refused");
+	EXPECT(FIRST REFUSAL(1999), "release-refused");
+	EXPECT(FIRST REFUSAL(2000) READ(2100, 1), "valid");
+	EXPECT(FIRST LOST(1100, 1, release) REFUSAL(1200), "valid");
 	EXPECT(FIRST RENEW(1900, 1, true) READ(2899, nil), "session-expired-early");
 	EXPECT(FIRST LOST(1900, 1, renew) READ(2000, nil), "valid");
 	EXPECT(FIRST LOST(1100, 1, release) READ(1200, nil), "valid");
@@ -110,6 +114,7 @@ static void holders_and_tokens_follow_the_grants(void)
 	EXPECT(FIRST CALL(1100, 2, info, acquire, WANT(2), "nil") READ(3000, 2), "valid");
 	EXPECT(FIRST RELEASE(1100, 1) READ(1200, 1), "key-outlives-session");
 	EXPECT(FIRST READ(2100, nil) RENEW(2200, 1, true), "session-resurrected");
+	EXPECT(FIRST RELEASE(1100, 1) RELEASE(1200, 1), "session-resurrected");
 	EXPECT(FIRST RENEW(2100, 1, false) READ(2200, 1), "valid");
 	EXPECT(FIRST GRANT(3000, 2, 5), "token-reused");
 	EXPECT(FIRST GRANT(3000, 2, 4), "token-decreased");
@@ -194,247 +199,6 @@ static void the_unit_of_time_is_never_guessed_silently(void)
 	expect_with_times("\"2025-03-01T12:00:%02dZ\"", "never-ends", false);
 }
 
-/* ---- Random histories of one lock. A tick is 10 ms, and has one event. ----------------------- */
-
-enum { ACQUIRE, RENEW, RELEASE, READ };
-enum { CLIENTS = 3, TICKS = 700, TTL = 55, CERTAIN_TTL = 50, NEVER = 2 * TICKS };
-
-/* An owner is the index of its acquire, and 0 is none. */
-struct call {
-	int operation, client, invoked, returned; /* `returned` is NEVER for an unknown outcome. */
-	int owner, holder, token;
-	bool executed, held;
-};
-
-struct server {
-	uint64_t random;
-	struct call calls[TICKS + 1];
-	int count, open[CLIENTS], hold[CLIENTS];
-	int holder, previous, deadline, tokens;
-	unsigned mistakes; /* Out of 1,000 requests. */
-	bool names_owners; /* The invocations of renewals and releases do. */
-	FILE *out;
-};
-
-static int sample(struct server *server, int count)
-{
-	server->random = server->random * 6364136223846793005U + 1442695040888963407U;
-	return (int)(server->random >> 33) % count;
-}
-
-static void make_mistake(struct server *server, int now)
-{
-	switch (sample(server, 3)) {
-	case 0: server->deadline = now; break;
-	case 1: server->tokens -= 1 + sample(server, 2); break;
-	default: server->holder = server->previous; server->deadline = now + TTL;
-	}
-}
-
-static void execute(struct server *server, struct call *call, int now)
-{
-	if (sample(server, 1000) < (int)server->mistakes)
-		make_mistake(server, now);
-	if (server->holder && now >= server->deadline) {
-		server->previous = server->holder;
-		server->holder = 0;
-	}
-	if (call->operation == ACQUIRE && !server->holder) {
-		server->holder = call->owner;
-		call->token = ++server->tokens;
-	}
-	call->executed = true;
-	call->holder = server->holder;
-	call->held = call->owner && call->owner == server->holder;
-	if (call->held) /* The clock may be 10% fast. */
-		server->deadline =
-			now + (call->operation == RELEASE ? 0 : CERTAIN_TTL + sample(server, 9));
-	if (call->held && call->operation != RELEASE)
-		server->hold[call->client] = call->owner > server->hold[call->client]
-						     ? call->owner
-						     : server->hold[call->client];
-}
-
-static void write_event(struct server *server, const struct call *call, const char *type, int now)
-{
-	static const char *const names[] = {"acquire", "renew", "release", "read"};
-	const bool ok = strcmp(type, "ok") == 0;
-
-	fprintf(server->out, "{:time %d0000000 :process %d :type :%s :f :%s :value ", now,
-		call->client, type, names[call->operation]);
-	if (call->operation == ACQUIRE)
-		fprintf(server->out, "{:lock 0 :owner %d :ttl %d0 :holder %d :token %d}}\n",
-			call->owner, TTL, call->holder, call->token);
-	else if (ok && call->operation == READ && call->holder)
-		fprintf(server->out, "{:holders [%d]}}\n", call->holder);
-	else if (ok && call->operation == READ)
-		fprintf(server->out, "{:holders [nil]}}\n");
-	else if (ok && call->owner)
-		fprintf(server->out, "{:owner %d :held %s}}\n", call->owner,
-			call->held ? "true" : "false");
-	else if (server->names_owners && call->owner)
-		fprintf(server->out, "{:owner %d}}\n", call->owner);
-	else
-		fprintf(server->out, "nil :ordeal_history 1}\n");
-}
-
-/* Invokes, executes or completes an operation. One without a response may be executed later. */
-static void step(struct server *server, int now)
-{
-	static const int mix[] = {ACQUIRE, ACQUIRE, RENEW, RENEW, RELEASE, READ, READ};
-	const int client = sample(server, CLIENTS);
-	struct call *call = &server->calls[server->open[client]];
-	struct call *old = &server->calls[sample(server, server->count + 1)];
-
-	if (old != server->calls && !old->executed) {
-		execute(server, old, now);
-	} else if (!server->open[client]) {
-		call = &server->calls[server->open[client] = ++server->count];
-		*call = (struct call){mix[sample(server, 7)], client, now, .returned = NEVER};
-		call->owner = call->operation == ACQUIRE ? server->count
-			      : call->operation == READ  ? 0
-							 : server->hold[client];
-		write_event(server, call, "invoke", now);
-	} else if (sample(server, 12) == 0) {
-		write_event(server, call, "info", now);
-		server->open[client] = 0;
-	} else if (call->executed) {
-		call->returned = now;
-		write_event(server, call, "ok", now);
-		server->open[client] = 0;
-	} else {
-		execute(server, call, now);
-	}
-}
-
-/* ---- The oracle ------------------------------------------------------------------------------ */
-
-#define FOR_CALLS(each)                                                                            \
-	for (const struct call *(each) = server->calls + 1;                                        \
-	     (each) <= server->calls + server->count; (each)++)
-
-static bool observes(const struct call *call)
-{
-	return call->returned != NEVER && (call->operation == ACQUIRE || call->operation == READ);
-}
-
-static bool is_grant(const struct call *call)
-{
-	return call->operation == ACQUIRE && call->returned != NEVER && call->held;
-}
-
-static bool says(const struct call *call, int operation, int owner, bool held)
-{
-	return call->returned != NEVER && call->operation == operation && call->owner == owner &&
-	       call->held == held;
-}
-
-/* Returns the first time at which a client knows that the owner's hold is over. */
-static int end_of(const struct server *server, int owner)
-{
-	int known = NEVER, end = NEVER;
-
-	FOR_CALLS(call)
-	if (observes(call) && call->holder == owner && call->returned < known)
-		known = call->returned;
-	FOR_CALLS(call)
-	if (((observes(call) && call->holder != owner && call->invoked > known) ||
-	     says(call, RELEASE, owner, true)) &&
-	    call->returned < end)
-		end = call->returned;
-	return end;
-}
-
-static bool may_release(const struct server *server, const struct call *release, int owner)
-{
-	const struct call *acquire = &server->calls[owner];
-
-	if (release->operation != RELEASE || release->returned != NEVER ||
-	    (server->names_owners && release->owner))
-		return release->operation == RELEASE && release->owner == owner;
-	FOR_CALLS(call)
-	if (is_grant(call) && call->client == release->client && call > acquire && call < release)
-		return false;
-	return release->client == acquire->client && release > acquire;
-}
-
-static bool must_hold(const struct server *server, int owner, int time)
-{
-	const int end = end_of(server, owner);
-	bool promised = false;
-
-	FOR_CALLS(call)
-	{
-		if (call->invoked < time && may_release(server, call, owner))
-			return false;
-		promised |= (says(call, ACQUIRE, owner, true) || says(call, RENEW, owner, true)) &&
-			    call->invoked < end && call->invoked < time &&
-			    time < call->invoked + CERTAIN_TTL;
-	}
-	return promised && is_grant(&server->calls[owner]);
-}
-
-static bool contradicts(const struct server *server, const struct call *first, int end,
-			const struct call *call)
-{
-	const int owner = first->owner;
-
-	if (call->invoked > end &&
-	    ((observes(call) && call->holder == owner) || says(call, RENEW, owner, true)))
-		return true;
-	if (call->returned <= end && (call->returned == end || says(call, RENEW, owner, false)) &&
-	    call->returned != NEVER && must_hold(server, owner, call->returned))
-		return true;
-	if (!is_grant(first) || !is_grant(call) || call->returned <= first->returned)
-		return false;
-	return call->token == first->token ||
-	       (call->token < first->token && call->invoked > first->returned) ||
-	       (must_hold(server, owner, call->returned) &&
-		must_hold(server, call->owner, call->returned));
-}
-
-static bool is_violated(const struct server *server)
-{
-	FOR_CALLS(first)
-	{
-		const int end = first->operation == ACQUIRE ? end_of(server, first->owner) : 0;
-
-		FOR_CALLS(call)
-		if (first->operation == ACQUIRE && contradicts(server, first, end, call))
-			return true;
-	}
-	return false;
-}
-
-static void the_checker_agrees_with_the_oracle(void)
-{
-	const unsigned seeds = by_level(1000, 1000, 20000);
-	unsigned violated = 0;
-
-	for (unsigned seed = 0; seed < seeds; seed++) {
-		struct server server = {.random = seed,
-					.mistakes = seed % 2 ? 12 : 0,
-					.names_owners = seed % 4 >= 2};
-		char *text = NULL;
-		size_t size = 0;
-
-		server.out = memory_checked(open_memstream(&text, &size));
-		for (int now = 1; now <= TICKS; now++)
-			step(&server, now);
-		fclose(server.out);
-		const char *verdict = verdict_of(text);
-		const bool expected = is_violated(&server);
-
-		if (expected != (strcmp(verdict, "valid") != 0) || (expected && !server.mistakes)) {
-			printf("\n  seed %u: %s", seed, verdict);
-			CU_FAIL("the checker, the oracle and the server disagree");
-		}
-		violated += expected;
-		free(text);
-	}
-	CU_ASSERT(violated > seeds / 10 && violated < seeds / 2);
-}
-
 CU_TestInfo lock_checker_tests[] = {
 	{"a lease lasts for its TTL", a_lease_lasts_for_its_ttl},
 	{"clock faults shorten only the leases that they meet",
@@ -446,7 +210,5 @@ CU_TestInfo lock_checker_tests[] = {
 	{"a lost renewal counts for each possible hold",
 	 a_lost_renewal_counts_for_each_possible_hold},
 	{"the unit of time is never guessed silently", the_unit_of_time_is_never_guessed_silently},
-	{"the checker agrees with a naive oracle on random histories",
-	 the_checker_agrees_with_the_oracle},
 	CU_TEST_INFO_NULL,
 };

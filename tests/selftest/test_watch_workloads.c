@@ -80,6 +80,26 @@ static void each_flaw_has_its_anomaly(void)
 	shell_end();
 }
 
+static void the_models_reject_the_defects_of_the_mock_store(void)
+{
+#define MOCK(workload, bug)                                                                        \
+	"$ORDEAL run --jobs 1 --no-plots mock.yaml --set server.workload=" workload                \
+	" --set server.vars.bug=" bug
+	shell_begin();
+	EQUAL(shell("cp \"$HERE\"/tests/selftest/mock/* ."), 0);
+	EQUAL(shell(MOCK("revisions",
+			 "torn-batch") " --set 'workload.mix={batch: 15%, read: 85%}' --set "
+				       "'nemesis=[{every: 100ms, choose: {crash: 1}, for: 20ms, "
+				       "after: logged saved half*}]'"),
+	      1);
+	CONTAINS(shell_out(), "wrong-read");
+	EQUAL(shell(MOCK("watches", "future-start")), 1);
+	CONTAINS(shell_out(), "revision-decreased");
+	EQUAL(shell(MOCK("locks", "refuse-release")), 1);
+	CONTAINS(shell_out(), "release-refused");
+	shell_end();
+}
+
 static void a_run_without_a_change_is_inconclusive(void)
 {
 	static const char *const workloads[] = {"revisions", "watches", "lossy-watches"};
@@ -153,6 +173,8 @@ static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 CU_TestInfo watch_workloads_tests[] = {
 	{"the correct server holds under faults", the_correct_server_holds_under_faults},
 	{"each flaw is violated with its anomaly", each_flaw_has_its_anomaly},
+	{"the models reject the defects of the mock store",
+	 the_models_reject_the_defects_of_the_mock_store},
 	{"a run without a change is inconclusive", a_run_without_a_change_is_inconclusive},
 	{"safety_only accepts a stall, but no gap", safety_only_accepts_a_stall_but_no_gap},
 	{"a stall does not affect the next run", a_stall_does_not_affect_the_next_run},

@@ -99,10 +99,19 @@ void workload_describe(struct workload_violation *violation, const char *format,
 	va_end(arguments);
 }
 
+bool workload_has_anomaly(const struct workload_finding *finding)
+{
+	for (unsigned i = 0; i < WORKLOAD_ANOMALIES; i++)
+		if (finding->violations[i].count)
+			return true;
+	return false;
+}
+
 void workload_undecided(struct workload_check *check, const char *format, ...)
 {
 	va_list arguments;
 
+	check->finding->lacks_final_polls = false;
 	if (check->finding->legality == UNDECIDED)
 		return;
 	check->finding->legality = UNDECIDED;
@@ -200,6 +209,16 @@ void workload_conclude(struct workload_finding *finding)
 bool workload_check(const struct workload_checker *checker, const struct recording *recording,
 		    bool from_maelstrom, struct workload_finding *finding, struct trouble *trouble)
 {
+	struct check_budget budget = check_budget_for(CHECK_BUDGET_RUN, recording->count);
+
+	return workload_check_within(checker, recording, from_maelstrom, &budget, finding, trouble);
+}
+
+bool workload_check_within(const struct workload_checker *checker,
+			   const struct recording *recording, bool from_maelstrom,
+			   struct check_budget *budget, struct workload_finding *finding,
+			   struct trouble *trouble)
+{
 	uint8_t *operations = array_new((size_t)recording->operations.count + 1, 1);
 	struct workload_check check = {
 		.checker = checker,
@@ -208,6 +227,7 @@ bool workload_check(const struct workload_checker *checker, const struct recordi
 		.marks_final_reads = recording->fields.maelstrom_workload.kind != DATUM_NIL,
 		.finding = finding,
 		.trouble = trouble,
+		.budget = budget,
 		.operations = operations};
 
 	*finding = (struct workload_finding){.legality = LEGAL};

@@ -2,7 +2,7 @@
  * The checkers of Maelstrom's workloads whose property is not linearizability or isolation. Both
  * `ordeal check` and simulated runs use them, through file_check.h.
  *
- * Their time is linear in the size of the history, apart from sorting.
+ * Their time is linear in the size of the history, apart from sorting and hidden_writes.c.
  * sim/docs/reference/maelstrom-workloads.md states each property.
  */
 #ifndef SIM_HISTORIES_WORKLOADS_CHECKER_H
@@ -36,6 +36,7 @@ struct workload_finding {
 	uint64_t comparisons;        /* Results that would have shown a lost or wrong update. */
 	char reason[TROUBLE_MAX];    /* One sentence, for any legality. */
 	bool lacks_evidence;         /* Too few operations succeeded for a pass. */
+	bool lacks_final_polls;      /* Only the liveness of a watch is undecided. */
 	enum workload_anomaly first; /* If ILLEGAL: the anomaly to report. */
 	struct workload_violation violations[WORKLOAD_ANOMALIES];
 	struct trouble missing_result; /* A response whose missing result limits the check. */
@@ -85,5 +86,10 @@ const struct workload_checker *workload_checker_guess(const struct recording *re
  */
 bool workload_check(const struct workload_checker *checker, const struct recording *recording,
 		    bool from_maelstrom, struct workload_finding *finding, struct trouble *trouble);
+/* The same with another than the default budget. If it runs out, the history cannot pass. */
+bool workload_check_within(const struct workload_checker *checker,
+			   const struct recording *recording, bool from_maelstrom,
+			   struct check_budget *budget, struct workload_finding *finding,
+			   struct trouble *trouble);
 
 #endif

@@ -11,6 +11,7 @@ struct workload_check {
 	bool marks_final_reads; /* Its writer marks them, so without marks there are none. */
 	struct workload_finding *finding;
 	struct trouble *trouble;
+	struct check_budget *budget;
 	const uint8_t *operations; /* By a call's `name`: an index into the checker's operations. */
 };
 
@@ -29,6 +30,8 @@ struct workload_violation *workload_report(struct workload_check *check,
 					   const struct recorded_call *other);
 void workload_describe(struct workload_violation *violation, const char *format, ...)
 	printf_like(2, 3);
+
+bool workload_has_anomaly(const struct workload_finding *finding);
 
 /* Records why the check cannot pass. The first reason is kept, and a violation overrides it. */
 void workload_undecided(struct workload_check *check, const char *format, ...) printf_like(2, 3);

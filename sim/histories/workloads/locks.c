@@ -5,7 +5,9 @@
  *
  * Each acquire has a unique owner. Its *hold* is known after the first response that shows this
  * owner, and has ended after the first response that shows otherwise to a later invocation. One
- * pass over the events finds both points. sim/docs/reference/server-locks.md states the rules.
+ * pass over the events finds both points. A second pass orders the holds of each lock, as Gibbons
+ * and Korach order the zones of a register with unique values, so no search is needed.
+ * sim/docs/reference/server-locks.md states the model.
  */
 #include "sim/histories/workloads/internal.h"
 
@@ -14,6 +16,7 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/histories/record_fields.h"
 
 enum { ACQUIRE, RENEW, RELEASE, READ };
@@ -31,13 +34,17 @@ struct hold {
 	const struct recorded_call *acquire, *known, *ended;
 	const struct recorded_call *renewed; /* The latest acquire or renewal that has succeeded. */
 	const struct recorded_call *promised; /* The one that set `valid_until`. */
-	const struct hold *floor; /* The lock's `highest` at the invocation of its acquire. */
+	const struct recorded_call *shown; /* The last invoked one that shows it before `ended`. */
+	const struct hold
+		*floor; /* Of those that must precede it, the one with the highest token. */
 	struct hold *next_open;
 	struct hold *fallback; /* If its acquire has no result: the client's hold until then. */
 	struct hold *oldest;   /* The last of its fallbacks, or itself. */
 	int64_t lock, owner, token, ttl_ms;
 	bool granted;        /* Its acquire has succeeded. */
 	int64_t valid_until; /* The lease certainly lasts until this time, unless it is released. */
+	int64_t confirmed_until;  /* The same, by the responses so far. */
+	uint32_t confirmed_since; /* The position since which those have left no lapse. */
 	int64_t released_at; /* The invocation of the first release that may have taken effect. */
 	int64_t touched_at;  /* No request with a known outcome restarts its TTL after this time. */
 	/* Each request without a result may restart its TTL once, at any time. Those that name no
@@ -46,9 +53,9 @@ struct hold {
 };
 
 struct lock {
-	struct hold *open;    /* The holds that are known and have not ended. */
-	struct hold *highest; /* The granted hold with the highest token. */
-	struct hold *longest; /* By valid_until(). */
+	struct hold *open;   /* The holds that are known and have not ended. */
+	struct hold **known; /* In the order in which they became known. */
+	uint32_t known_count;
 	struct names tokens;
 	struct hold **by_token;
 };
@@ -68,6 +75,7 @@ struct locks_check {
 	struct names owners, clients;
 	struct hold *holds;      /* By the owner's number in `owners`. */
 	struct hold **of_client; /* By the number in `clients`: the latest hold that it may have. */
+	int64_t *expiries;       /* By call: the earliest end of the TTL that it has started. */
 	struct lock locks[LOCKS_MAX];
 	struct stability stability;
 	uint32_t past_faults; /* The number of faults before the latest acquire or renewal. */
@@ -220,16 +228,6 @@ static bool says_held(const struct recorded_call *call)
 
 /* ---- The time of a lease --------------------------------------------------------------------- */
 
-static int64_t earlier(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
-static int64_t later(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* Returns the history's time in which a clock at `rate` percent advances by `ms`. */
 static int64_t lease_time(const struct locks_check *state, int64_t ms, int rate)
 {
@@ -263,7 +261,7 @@ static int64_t earliest_expiry(struct locks_check *state, int64_t start, int64_t
 			state->past_drifts = drifts;
 		}
 	}
-	return drifts > 0 ? earlier(end, faulty_end) : end;
+	return drifts > 0 ? lesser(end, faulty_end) : end;
 }
 
 /* The TTL of a successful acquire or renewal begins between its invocation and its response. */
@@ -271,8 +269,9 @@ static void extend(struct locks_check *state, struct hold *hold, const struct re
 {
 	int64_t until = earliest_expiry(state, call->invoked_time, hold->ttl_ms);
 
+	state->expiries[call - state->check->recording->calls] = hold->granted ? until : 0;
 	hold->renewed = call;
-	hold->touched_at = later(hold->touched_at, call->returned_time);
+	hold->touched_at = greater(hold->touched_at, call->returned_time);
 	if (hold->granted && !hold->ended && until > hold->valid_until) {
 		hold->valid_until = until;
 		hold->promised = call;
@@ -281,7 +280,7 @@ static void extend(struct locks_check *state, struct hold *hold, const struct re
 
 static int64_t valid_until(const struct hold *hold)
 {
-	return earlier(hold->valid_until, hold->released_at);
+	return lesser(hold->valid_until, hold->released_at);
 }
 
 /* Reports `call` if it has shown that a lease was over while it had to be valid. */
@@ -299,6 +298,7 @@ static void check_validity(struct locks_check *state, const struct hold *hold,
 			  " had at least %" PRId64 " ms left after the %s on line %u",
 			  anomaly == WORKLOAD_LEASES_OVERLAP    ? "another owner acquired"
 			  : anomaly == WORKLOAD_RENEWAL_REFUSED ? "the server refused to renew"
+			  : anomaly == WORKLOAD_RELEASE_REFUSED ? "the server refused to release"
 								: "the holder lost",
 			  hold->lock, hold->owner,
 			  (hold->valid_until - call->returned_time) / NS_PER_MS,
@@ -313,10 +313,10 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 	const struct stability *stability = &state->stability;
 	/* The server chooses the TTL, and an acquire without a response does not show it. */
 	const int64_t ttl_ms = hold->granted ? hold->ttl_ms
-					     : later(hold->ttl_ms, state->longest_ttl_ms);
+					     : greater(hold->ttl_ms, state->longest_ttl_ms);
 	const int64_t limit = lease_time(state, EXPIRY_TTLS * ttl_ms + EXPIRY_MS, SLOWEST_RATE) +
 			      EXPIRY_LATENCIES *
-				      earlier(stability->slowest, TIME_MAX / EXPIRY_LATENCIES);
+				      lesser(stability->slowest, TIME_MAX / EXPIRY_LATENCIES);
 	struct workload_violation *violation;
 
 	if (stability->jumped > hold->renewed->invoked)
@@ -326,7 +326,7 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 	if (!stability->since)
 		return;
 	const int64_t idle = read->invoked_time -
-			     later(hold->touched_at, stability->since->returned_time);
+			     greater(hold->touched_at, stability->since->returned_time);
 	const int64_t restarts = hold->unknown_requests + hold->oldest->unnamed_requests -
 				 hold->unnamed_before;
 
@@ -342,8 +342,12 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 /* ---- Observations ---------------------------------------------------------------------------- */
 
 static void report_after_end(struct locks_check *state, const struct hold *hold,
-			     const struct recorded_call *call, enum workload_anomaly anomaly)
+			     const struct recorded_call *call)
 {
+	const unsigned operation = workload_operation(state->check, call);
+	const enum workload_anomaly anomaly = operation == RENEW || operation == RELEASE
+						      ? WORKLOAD_RESURRECTED
+						      : WORKLOAD_OUTLIVES_SESSION;
 	struct workload_violation *violation;
 
 	if (hold->ended && hold->ended->returned < call->invoked &&
@@ -352,7 +356,9 @@ static void report_after_end(struct locks_check *state, const struct hold *hold,
 				  "owner %" PRId64 " %s lock %" PRId64
 				  ", although its hold had ended by line %u",
 				  hold->owner,
-				  anomaly == WORKLOAD_RESURRECTED ? "renewed its lease of" : "held",
+				  operation == RENEW     ? "renewed its lease of"
+				  : operation == RELEASE ? "released"
+							 : "held",
 				  hold->lock, hold->ended->returned_line);
 }
 
@@ -376,6 +382,32 @@ static struct hold *shown_hold(struct locks_check *state, const struct recorded_
 	return NULL;
 }
 
+/* Records that the hold existed at some time within `call`. */
+static void note_shown(struct locks_check *state, struct hold *hold,
+		       const struct recorded_call *call)
+{
+	struct lock *lock = &state->locks[hold->lock];
+
+	if (call->returned_time >= hold->confirmed_until)
+		hold->confirmed_since = call->returned;
+	if (!hold->known) {
+		hold->known = hold->shown = call;
+		hold->confirmed_until =
+			state->expiries[hold->acquire - state->check->recording->calls];
+		hold->touched_at = greater(hold->touched_at, call->returned_time);
+		hold->next_open = lock->open;
+		lock->known = array_reserve(lock->known, lock->known_count, 1,
+					    sizeof(struct hold *));
+		lock->open = lock->known[lock->known_count++] = hold;
+	}
+	hold->confirmed_until = greater(hold->confirmed_until,
+					state->expiries[call - state->check->recording->calls]);
+	if (hold->ended && hold->ended->returned < call->invoked)
+		report_after_end(state, hold, call);
+	else if (call->invoked > hold->shown->invoked)
+		hold->shown = call;
+}
+
 /* Takes in the holder of one lock at some time within `call`, and returns its hold or NULL. */
 static struct hold *observe(struct locks_check *state, const struct recorded_call *call,
 			    int64_t lock, const struct datum *owner)
@@ -396,42 +428,41 @@ static struct hold *observe(struct locks_check *state, const struct recorded_cal
 		else
 			link = &hold->next_open;
 	}
-	if (shown && !shown->known) {
-		shown->known = call;
-		shown->touched_at = later(shown->touched_at, call->returned_time);
-		*link = shown;
-	}
 	if (shown)
-		report_after_end(state, shown, call, WORKLOAD_OUTLIVES_SESSION);
+		note_shown(state, shown, call);
 	return shown;
 }
 
-static void check_token(struct locks_check *state, struct hold *hold)
+static void report_token(struct locks_check *state, const struct hold *hold,
+			 const struct hold *other)
 {
-	struct lock *lock = &state->locks[hold->lock];
-	const uint32_t count = lock->tokens.count;
-	const uint32_t number = names_of(&lock->tokens,
-					 record_member(&hold->acquire->told, "token"));
-	const bool reused = number <= count;
-	const struct hold *other = reused ? lock->by_token[number - 1] : hold->floor;
-	struct workload_violation *violation;
+	struct workload_violation *violation = workload_report(
+		state->check,
+		hold->token == other->token ? WORKLOAD_TOKEN_REUSED : WORKLOAD_TOKEN_DECREASED,
+		hold->acquire, other->acquire);
 
-	if (!reused) {
-		lock->by_token = array_reserve(lock->by_token, count, 1, sizeof(struct hold *));
-		lock->by_token[count] = hold;
-	}
-	if (!lock->highest || hold->token > lock->highest->token)
-		lock->highest = hold;
-	state->check->finding->comparisons += other != NULL;
-	if (other && hold->token <= other->token &&
-	    (violation = workload_report(state->check,
-					 reused ? WORKLOAD_TOKEN_REUSED : WORKLOAD_TOKEN_DECREASED,
-					 hold->acquire, other->acquire)))
+	if (violation)
 		workload_describe(violation,
 				  "lock %" PRId64 " was granted with the token %" PRId64
 				  ", and on line %u with the token %" PRId64,
 				  hold->lock, hold->token, other->acquire->returned_line,
 				  other->token);
+}
+
+static void check_token_is_new(struct locks_check *state, struct hold *hold)
+{
+	struct lock *lock = &state->locks[hold->lock];
+	const uint32_t count = lock->tokens.count;
+	const uint32_t number = names_of(&lock->tokens,
+					 record_member(&hold->acquire->told, "token"));
+
+	state->check->finding->comparisons += count > 0;
+	if (number <= count) {
+		report_token(state, hold, lock->by_token[number - 1]);
+		return;
+	}
+	lock->by_token = array_reserve(lock->by_token, count, 1, sizeof(struct hold *));
+	lock->by_token[count] = hold;
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
@@ -458,7 +489,6 @@ static void on_acquiring(struct locks_check *state, const struct recorded_call *
 	struct hold *hold = hold_of(state, record_member(&call->asked, "owner"));
 	struct hold **latest = client_slot(state, call);
 
-	hold->floor = state->locks[hold->lock].highest;
 	if (hold->granted)
 		extend(state, hold, call);
 	if (call->answer == ANSWER_UNKNOWN)
@@ -476,10 +506,10 @@ static void on_updating(struct locks_check *state, const struct recorded_call *c
 	const bool releases = workload_operation(state->check, call) == RELEASE;
 
 	hold->unknown_requests += call->answer != ANSWER_OK;
-	if (releases && call->answer != ANSWER_FAIL)
-		hold->released_at = earlier(hold->released_at, call->invoked_time);
+	if (releases && (call->answer == ANSWER_UNKNOWN || says_held(call)))
+		hold->released_at = lesser(hold->released_at, call->invoked_time);
 	if (says_held(call) && releases)
-		hold->touched_at = later(hold->touched_at, call->returned_time);
+		hold->touched_at = greater(hold->touched_at, call->returned_time);
 	else if (says_held(call))
 		extend(state, hold, call);
 }
@@ -495,7 +525,7 @@ static void on_unnamed_update(struct locks_check *state, const struct recorded_c
 	if (workload_operation(state->check, call) != RELEASE || call->answer == ANSWER_FAIL)
 		return;
 	for (struct hold *next; hold; hold = next) {
-		hold->released_at = earlier(hold->released_at, call->invoked_time);
+		hold->released_at = lesser(hold->released_at, call->invoked_time);
 		next = hold->fallback;
 		hold->fallback = NULL;
 	}
@@ -525,7 +555,7 @@ static void on_acquired(struct locks_check *state, const struct recorded_call *c
 	if (!hold->granted)
 		return;
 	state->granted++;
-	check_token(state, hold);
+	check_token_is_new(state, hold);
 }
 
 static bool same_term(const struct recorded_call *a, const struct recorded_call *b)
@@ -564,8 +594,8 @@ static void on_success(struct locks_check *state, const struct recorded_call *ca
 	const unsigned operation = workload_operation(state->check, call);
 	struct hold *hold;
 
-	state->stability.slowest = later(state->stability.slowest,
-					 call->returned_time - call->invoked_time);
+	state->stability.slowest = greater(state->stability.slowest,
+					   call->returned_time - call->invoked_time);
 	if (operation == ACQUIRE)
 		on_acquired(state, call);
 	if (operation == READ)
@@ -573,48 +603,96 @@ static void on_success(struct locks_check *state, const struct recorded_call *ca
 	if (operation == ACQUIRE || operation == READ || !(hold = target_of(state, call)))
 		return;
 	state->check->finding->comparisons++;
-	if (operation == RENEW && says_held(call)) {
-		state->renewals++;
-		report_after_end(state, hold, call, WORKLOAD_RESURRECTED);
-	} else if (operation == RENEW && !hold->ended) {
-		check_validity(state, hold, call, WORKLOAD_RENEWAL_REFUSED);
-	} else if (says_held(call) && !hold->ended) {
-		state->released++;
-		hold->ended = call;
+	if (!says_held(call)) {
+		if (!hold->ended && hold->confirmed_since < call->invoked &&
+		    call->returned_time < hold->confirmed_until)
+			check_validity(state, hold, call,
+				       operation == RENEW ? WORKLOAD_RENEWAL_REFUSED
+							  : WORKLOAD_RELEASE_REFUSED);
+	} else if (shown_hold(state, call, hold->lock,
+			      record_member(&hold->acquire->asked, "owner"))) {
+		note_shown(state, hold, call);
+		state->renewals += operation == RENEW;
+		if (operation == RELEASE && !hold->ended) {
+			state->released++;
+			hold->ended = call;
+		}
 	}
 }
 
-/* Checks two granted holds whose acquires overlap, so that neither ends the other. */
-static void check_concurrent(struct locks_check *state, struct hold *hold)
-{
-	struct hold **longest = &state->locks[hold->lock].longest;
+/* ---- The order of the holds ------------------------------------------------------------------ */
 
-	if (*longest && (*longest)->known->returned > hold->acquire->invoked &&
-	    hold->acquire->returned_time < valid_until(hold))
-		check_validity(state, *longest, hold->acquire, WORKLOAD_LEASES_OVERLAP);
-	if (!*longest || valid_until(hold) > valid_until(*longest))
-		*longest = hold;
+/* Returns the number of holds that were known before this one could end. All others among them
+ * precede it. */
+static uint32_t count_predecessors(const struct lock *lock, const struct hold *hold)
+{
+	uint32_t low = 0, high = lock->known_count;
+
+	while (low < high) {
+		const uint32_t middle = low + (high - low) / 2;
+		const struct recorded_call *known = lock->known[middle]->known;
+
+		if ((!hold->ended || known->returned < hold->ended->returned) &&
+		    (known->returned < greater(hold->acquire->invoked, hold->shown->invoked) ||
+		     known->returned_time < valid_until(hold)))
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
 }
 
-/* A renewal that overlaps the end of a hold counts, so this follows all other events. */
-static void check_hold(struct locks_check *state, const struct recorded_call *acquire)
+/* A hold has also ended when one that it precedes is known. */
+static void check_ends(struct locks_check *state, const struct lock *lock)
 {
-	struct hold *hold = hold_of(state, record_member(&acquire->asked, "owner"));
+	for (uint32_t i = 0, next = 0; i < lock->known_count; i++) {
+		struct hold *hold = lock->known[i];
 
-	if (!hold->granted)
-		return;
-	assert(hold->known);
-	check_concurrent(state, hold);
-	if (!hold->ended)
-		return;
-	const struct hold *next = workload_operation(state->check, hold->ended) == ACQUIRE
-					  ? hold_of(state,
-						    record_member(&hold->ended->asked, "owner"))
-					  : NULL;
+		while (next < lock->known_count &&
+		       (next <= i || count_predecessors(lock, lock->known[next]) <= i))
+			next++;
+		if (next < lock->known_count &&
+		    (!hold->ended || lock->known[next]->known->returned < hold->ended->returned))
+			hold->ended = lock->known[next]->known;
+		if (!hold->ended)
+			continue;
+		const struct hold *other = target_of(state, hold->ended);
+		const bool by_grant = other && other->granted && other->acquire == hold->ended;
 
-	check_validity(state, hold, hold->ended,
-		       next && next->granted ? WORKLOAD_LEASES_OVERLAP : WORKLOAD_EXPIRED_EARLY);
+		check_validity(state, hold, hold->ended,
+			       by_grant ? WORKLOAD_LEASES_OVERLAP : WORKLOAD_EXPIRED_EARLY);
+		report_after_end(state, hold, hold->shown);
+	}
 }
+
+/* In the second round, a hold with an unknown token passes on the highest one before it. */
+static void check_token_order(struct locks_check *state, const struct lock *lock)
+{
+	const struct hold **highest = array_new((size_t)lock->known_count + 1,
+						sizeof(struct hold *));
+
+	for (int round = 0; round < 2; round++) {
+		for (uint32_t i = 0; i < lock->known_count; i++) {
+			const struct hold *hold = lock->known[i]->granted ? lock->known[i]
+									  : lock->known[i]->floor;
+
+			highest[i + 1] = hold && (!highest[i] || hold->token > highest[i]->token)
+						 ? hold
+						 : highest[i];
+		}
+		for (uint32_t i = 0; i < lock->known_count; i++) {
+			struct hold *hold = lock->known[i];
+
+			hold->floor = highest[count_predecessors(lock, hold)];
+			if (round && hold->granted && hold->floor &&
+			    hold->floor->token > hold->token)
+				report_token(state, hold, hold->floor);
+		}
+	}
+	free((void *)highest);
+}
+
+/* ---- The check ------------------------------------------------------------------------------- */
 
 static void replay(struct locks_check *state)
 {
@@ -639,10 +717,12 @@ static void replay(struct locks_check *state)
 		else if (events[at])
 			on_success(state, events[at]);
 	}
-	for (uint32_t at = 0; at < recording->events; at++)
-		if (events[at] && events[at]->returned == at &&
-		    workload_operation(state->check, events[at]) == ACQUIRE)
-			check_hold(state, events[at]);
+	for (const struct lock *lock = state->locks; lock < state->locks + LOCKS_MAX; lock++) {
+		if (!lock->known_count)
+			continue;
+		check_ends(state, lock);
+		check_token_order(state, lock);
+	}
 	free(events);
 }
 
@@ -676,6 +756,7 @@ static bool check_in_unit(struct workload_check *check, int64_t ns_per_unit)
 	state->check = check;
 	state->ns_per_unit = ns_per_unit;
 	state->holds = array_new(count + 1, sizeof(*state->holds));
+	state->expiries = array_new(count + 1, sizeof(*state->expiries));
 	state->of_client = array_new(count + 1, sizeof(struct hold *));
 	for (size_t i = 0; valid && i < count; i++)
 		valid = read_call(state, &check->recording->calls[i]);
@@ -686,21 +767,15 @@ static bool check_in_unit(struct workload_check *check, int64_t ns_per_unit)
 	for (size_t i = 0; i < LOCKS_MAX; i++) {
 		names_free(&state->locks[i].tokens);
 		free(state->locks[i].by_token);
+		free(state->locks[i].known);
 	}
 	names_free(&state->owners);
 	names_free(&state->clients);
 	free(state->holds);
+	free(state->expiries);
 	free(state->of_client);
 	free(state);
 	return valid;
-}
-
-static bool has_anomaly(const struct workload_finding *finding)
-{
-	for (unsigned i = 0; i < WORKLOAD_ANOMALIES; i++)
-		if (finding->violations[i].count)
-			return true;
-	return false;
 }
 
 /* If the times cannot be nanoseconds, the verdict must also hold in each unit up to seconds. */
@@ -715,7 +790,7 @@ static bool check_locks(struct workload_check *check)
 
 		other.finding = &(struct workload_finding){.legality = LEGAL};
 		check_in_unit(&other, unit);
-		if (has_anomaly(other.finding) != has_anomaly(check->finding))
+		if (workload_has_anomaly(other.finding) != workload_has_anomaly(check->finding))
 			return workload_malformed(
 				check, check->recording->calls, false,
 				"\"time\" seems to have another unit: the history lasts less than "

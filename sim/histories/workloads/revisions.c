@@ -17,26 +17,19 @@
 
 /* ---- Lists of changes ------------------------------------------------------------------------ */
 
-typedef int change_order(const void *left, const void *right);
-
-static int compare(int64_t left, int64_t right)
-{
-	return (left > right) - (left < right);
-}
-
-static int order_by_revision(const void *left, const void *right)
+int change_order_by_revision(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
 
-	return a->revision != b->revision ? compare(a->revision, b->revision)
-					  : compare(a->key, b->key);
+	return a->revision != b->revision ? order_of(a->revision, b->revision)
+					  : order_of(a->key, b->key);
 }
 
-static int order_by_key(const void *left, const void *right)
+int change_order_by_key(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
 
-	return a->key != b->key ? compare(a->key, b->key) : compare(a->revision, b->revision);
+	return a->key != b->key ? order_of(a->key, b->key) : order_of(a->revision, b->revision);
 }
 
 /* Deletions come first. Written values are numbers, so all other values may count as equal. */
@@ -45,55 +38,53 @@ static int order_by_value(const void *left, const void *right)
 	const struct change *a = left, *b = right;
 
 	if (a->key != b->key)
-		return compare(a->key, b->key);
+		return order_of(a->key, b->key);
 	if (a->value->kind != b->value->kind)
-		return compare(a->value->kind, b->value->kind);
-	return a->value->kind == DATUM_NUMBER ? compare(a->value->number, b->value->number) : 0;
+		return order_of(a->value->kind, b->value->kind);
+	return a->value->kind == DATUM_NUMBER ? order_of(a->value->number, b->value->number) : 0;
 }
 
-/* These three are total orders, so that a report does not depend on the algorithm of qsort(). */
+/* These two are total orders, so that a report does not depend on the algorithm of qsort(). */
 static int order_requests(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
 	int order = order_by_value(a, b);
 
-	return order ? order : compare(a->witness->invoked, b->witness->invoked);
+	return order ? order : order_of(a->witness->invoked, b->witness->invoked);
 }
 
 static int order_reports(const void *left, const void *right)
 {
 	const struct change *a = left, *b = right;
-	int order = order_by_revision(a, b);
+	int order = change_order_by_revision(a, b);
 
 	if (!order)
-		order = compare(a->witness->returned, b->witness->returned);
+		order = order_of(a->witness->returned, b->witness->returned);
 	return order ? order : order_by_value(a, b);
 }
 
-static int order_orphans(const void *left, const void *right)
+void quiet_spans_add(struct quiet_spans *spans, struct quiet_span span)
 {
-	const struct change *a = left, *b = right;
-
-	return a->key == b->key && a->witness != b->witness
-		       ? compare(a->witness->returned, b->witness->returned)
-		       : order_by_key(a, b);
+	if (span.after >= span.until)
+		return;
+	spans->items = array_reserve(spans->items, spans->count, 1, sizeof(span));
+	spans->items[spans->count++] = span;
 }
 
-static void add(struct changes *changes, struct change change)
+void changes_add(struct changes *changes, struct change change)
 {
 	changes->items = array_reserve(changes->items, changes->count, 1, sizeof(change));
 	changes->items[changes->count++] = change;
 }
 
-static void sort(struct changes *changes, change_order *order)
+void changes_sort(struct changes *changes, change_order *order)
 {
 	if (changes->count)
 		qsort(changes->items, changes->count, sizeof(*changes->items), order);
 }
 
-/* Returns the number of changes before `probe`, and of those equal to it if `inclusive`. */
-static size_t rank(const struct changes *changes, struct change probe, change_order *order,
-		   bool inclusive)
+size_t changes_rank(const struct changes *changes, struct change probe, change_order *order,
+		    bool inclusive)
 {
 	size_t low = 0, high = changes->count;
 
@@ -110,9 +101,9 @@ static size_t rank(const struct changes *changes, struct change probe, change_or
 
 size_t revisions_first_after(const struct revisions *revisions, int64_t revision)
 {
-	return rank(&revisions->by_revision,
-		    (struct change){.revision = revision, .key = INT64_MAX}, order_by_revision,
-		    true);
+	return changes_rank(&revisions->by_revision,
+			    (struct change){.revision = revision, .key = INT64_MAX},
+			    change_order_by_revision, true);
 }
 
 /* Returns the key's latest change up to the revision, or NULL. */
@@ -120,19 +111,17 @@ static const struct change *latest_change(const struct revisions *revisions, int
 					  int64_t revision)
 {
 	const struct changes *changes = &revisions->by_key;
-	size_t end = rank(changes, (struct change){.revision = revision, .key = key}, order_by_key,
-			  true);
+	size_t end = changes_rank(changes, (struct change){.revision = revision, .key = key},
+				  change_order_by_key, true);
 
 	return end && changes->items[end - 1].key == key ? &changes->items[end - 1] : NULL;
 }
 
-/* Returns the request for this key and value that follows `skipped` others, if it was invoked
- * before the change was reported. Otherwise returns NULL. */
-static const struct change *find_request(const struct revisions *revisions, struct change change,
-					 size_t skipped)
+/* Returns the request for this key and value, or NULL unless it precedes the change's report. */
+static const struct change *find_request(const struct revisions *revisions, struct change change)
 {
 	const struct changes *requested = &revisions->requested;
-	size_t index = rank(requested, change, order_by_value, false) + skipped;
+	size_t index = changes_rank(requested, change, order_by_value, false);
 	const struct change *request = index < requested->count ? &requested->items[index] : NULL;
 
 	if (!request || order_by_value(request, &change) != 0)
@@ -140,20 +129,29 @@ static const struct change *find_request(const struct revisions *revisions, stru
 	return request->witness->invoked < change.witness->returned ? request : NULL;
 }
 
-static bool is_deletion(const struct change *change)
+bool change_is_deletion(const struct change *change)
 {
 	return change->value->kind == DATUM_NIL;
 }
 
-const struct change *revisions_find_presence(const struct revisions *revisions, int64_t key,
-					     int64_t revision, const struct recorded_call *call)
+size_t revisions_index_of(const struct revisions *revisions, const struct change *change)
 {
-	static const struct datum nil = {.kind = DATUM_NIL};
-	const struct change *latest = latest_change(revisions, key, revision);
-	const struct change deletion = {.key = key, .value = &nil, .witness = call};
+	const struct changes *changes = &revisions->by_revision;
+	size_t i = changes_rank(changes, *change, change_order_by_revision, false);
 
-	return !latest || is_deletion(latest) || find_request(revisions, deletion, 0) ? NULL
-										      : latest;
+	return i < changes->count && !change_order_by_revision(&changes->items[i], change)
+		       ? i
+		       : SIZE_MAX;
+}
+
+void revisions_note_absence(struct revisions *revisions, struct change absence)
+{
+	const size_t i = revisions_index_of(revisions, &absence);
+
+	assert(change_is_deletion(&absence));
+	absence.writer = NULL;
+	if (i == SIZE_MAX || !change_is_deletion(&revisions->by_revision.items[i]))
+		changes_add(&revisions->facts, absence);
 }
 
 struct change_text change_text_of(const struct change *change)
@@ -162,9 +160,9 @@ struct change_text change_text_of(const struct change *change)
 
 	snprintf(result.text, sizeof(result.text),
 		 "the %s%s of key %" PRId64 " in revision %" PRId64,
-		 is_deletion(change) ? "deletion" : "value ",
-		 is_deletion(change) ? "" : workload_text_of(change->value).text, change->key,
-		 change->revision);
+		 change_is_deletion(change) ? "deletion" : "value ",
+		 change_is_deletion(change) ? "" : workload_text_of(change->value).text,
+		 change->key, change->revision);
 	return result;
 }
 
@@ -244,10 +242,9 @@ static bool read_write(struct revisions *revisions, const struct recorded_call *
 	for (uint32_t i = 0; i < call->asked.size && call->answer != ANSWER_FAIL; i++) {
 		struct change change = change_of_pair(&call->asked.items[i], 0, call);
 
-		if (!is_deletion(&change) && change.value->kind != DATUM_NUMBER)
+		if (!change_is_deletion(&change) && change.value->kind != DATUM_NUMBER)
 			return workload_malformed(revisions->check, call, false, expectation);
-		if (!is_deletion(&change) || call->answer == ANSWER_UNKNOWN)
-			add(&revisions->requested, change);
+		changes_add(&revisions->requested, change);
 	}
 	if (call->answer != ANSWER_OK)
 		return true;
@@ -258,7 +255,8 @@ static bool read_write(struct revisions *revisions, const struct recorded_call *
 					  "argument's pairs, except deletions of absent keys");
 	note_revision(revisions, call, revision);
 	for (uint32_t i = 0; i < changes->size; i++)
-		add(&revisions->by_revision, change_of_pair(&changes->items[i], revision, call));
+		changes_add(&revisions->by_revision,
+			    change_of_pair(&changes->items[i], revision, call));
 	return true;
 }
 
@@ -283,8 +281,8 @@ static bool read_read(struct revisions *revisions, const struct recorded_call *c
 					  "the argument must be an integer, and the result must "
 					  "have \"revision\", \"value\" and \"modified\"");
 	note_revision(revisions, call, revision);
-	if (!is_deletion(&change))
-		add(&revisions->by_revision, change);
+	if (!change_is_deletion(&change))
+		changes_add(&revisions->by_revision, change);
 	return true;
 }
 
@@ -325,8 +323,8 @@ static bool read_notification(struct revisions *revisions, const struct recorded
 		struct change change = revisions_read_event(&events->items[i], call);
 
 		note_revision(revisions, call, change.revision);
-		if (!revisions->lossy || !is_deletion(&change))
-			add(&revisions->by_revision, change);
+		if (!revisions->lossy || !change_is_deletion(&change))
+			changes_add(&revisions->by_revision, change);
 	}
 	return true;
 }
@@ -334,14 +332,20 @@ static bool read_notification(struct revisions *revisions, const struct recorded
 static bool read_call(struct revisions *revisions, const struct recorded_call *call)
 {
 	struct poll poll;
+	int64_t start;
 
+	revisions->highest[call - revisions->check->recording->calls] = REVISION_NONE;
 	if (is_write(revisions, call))
 		return read_write(revisions, call);
 	if (call->answer != ANSWER_OK)
 		return true;
 	if (workload_operation(revisions->check, call) == REVISIONS_READ)
 		return read_read(revisions, call);
-	if (!recorded_call_is(revisions->check->recording, call, "poll"))
+	if (recorded_call_is(revisions->check->recording, call, "compact"))
+		return true;
+	if (read_number(&call->told, "revision", &start)) /* Of a watch from now. */
+		note_revision(revisions, call, start);
+	if (recorded_call_is(revisions->check->recording, call, "watch"))
 		return true;
 	bool valid = revisions_read_poll(revisions, call, &poll);
 
@@ -363,9 +367,14 @@ static bool read_history(struct revisions *revisions)
 	for (uint32_t i = 0; i < recording->count; i++)
 		if (!read_call(revisions, &recording->calls[i]))
 			return false;
-	sort(requested, order_requests);
+	for (size_t i = 0; i < revisions->by_revision.count; i++)
+		if (revisions->by_revision.items[i].revision < 0)
+			return workload_malformed(revisions->check,
+						  revisions->by_revision.items[i].witness, true,
+						  "the revision of a change must not be negative");
+	changes_sort(requested, order_requests);
 	for (size_t i = 1; i < requested->count; i++)
-		if (!is_deletion(&requested->items[i]) &&
+		if (!change_is_deletion(&requested->items[i]) &&
 		    order_by_value(&requested->items[i - 1], &requested->items[i]) == 0)
 			return workload_malformed(revisions->check, requested->items[i].witness,
 						  false, "a key must not get the same value twice");
@@ -407,8 +416,8 @@ static void find_writers(struct revisions *revisions)
 	for (size_t i = 0; i < changes->count; i++) {
 		struct change change = changes->items[i];
 
-		if (!change.writer && !is_deletion(&change)) {
-			const struct change *request = find_request(revisions, change, 0);
+		if (!change.writer && !change_is_deletion(&change)) {
+			const struct change *request = find_request(revisions, change);
 
 			if (!request) {
 				report_unwritten(revisions, &change);
@@ -445,8 +454,8 @@ static void place_writes(struct revisions *revisions, struct change *firsts)
 							     change.revision, writer);
 
 			other.witness = change.witness;
-			if (!is_deletion(&other))
-				add(changes, other);
+			if (!change_is_deletion(&other))
+				changes_add(changes, other);
 		}
 	}
 }
@@ -483,8 +492,9 @@ static void merge_revision(struct revisions *revisions, const struct change *rep
 			continue;
 		}
 		change.writer = owner ? owner->writer : NULL;
-		if (!kept->count || order_by_revision(&kept->items[kept->count - 1], &change) != 0)
-			add(kept, change);
+		if (!kept->count ||
+		    change_order_by_revision(&kept->items[kept->count - 1], &change) != 0)
+			changes_add(kept, change);
 	}
 }
 
@@ -493,7 +503,7 @@ static void merge_reports(struct revisions *revisions)
 	struct changes reports = revisions->by_revision;
 
 	revisions->by_revision = (struct changes){0};
-	sort(&reports, order_reports);
+	changes_sort(&reports, order_reports);
 	for (size_t first = 0, end = 0; first < reports.count; first = end) {
 		while (end < reports.count &&
 		       reports.items[end].revision == reports.items[first].revision)
@@ -504,106 +514,78 @@ static void merge_reports(struct revisions *revisions)
 	free(reports.items);
 }
 
-/* Each deletion without a writer needs its own request with an unknown outcome. The requests that
- * precede a report include those that precede an earlier report, so a greedy choice is optimal. */
-static void explain_deletions(struct revisions *revisions)
+/* Lists the pairs with an unknown outcome that no result reports. */
+static void list_unreported(struct revisions *revisions, const struct change *firsts,
+			    const struct recorded_call **highest_calls)
 {
-	struct changes orphans = {0};
+	const struct recorded_call *calls = revisions->check->recording->calls;
+	struct changes *keys = &revisions->unknown_keys;
 
-	for (size_t i = 0; i < revisions->by_key.count; i++)
-		if (!revisions->by_key.items[i].writer)
-			add(&orphans, revisions->by_key.items[i]);
-	sort(&orphans, order_orphans);
-	for (size_t i = 0, used = 0; i < orphans.count; i++) {
-		if (i && orphans.items[i].key != orphans.items[i - 1].key)
-			used = 0;
-		if (find_request(revisions, orphans.items[i], used))
-			used++;
-		else
-			report_unwritten(revisions, &orphans.items[i]);
+	for (size_t i = 0; i < revisions->requested.count; i++) {
+		struct change pair = revisions->requested.items[i];
+		const struct change *first = &firsts[pair.writer - calls];
+		const struct recorded_call *earlier = highest_calls[pair.writer->invoked];
+
+		if (pair.writer->answer == ANSWER_OK)
+			continue;
+		if (!keys->count || keys->items[keys->count - 1].key != pair.key)
+			changes_add(keys, (struct change){.key = pair.key});
+		if (!first->writer) {
+			pair.revision = earlier ? revisions->highest[earlier - calls]
+						: REVISION_NONE;
+			changes_add(&revisions->hidden, pair);
+			continue;
+		}
+		pair.revision = first->revision;
+		pair.witness = first->witness;
+		if (change_is_deletion(&pair) && revisions_index_of(revisions, &pair) == SIZE_MAX)
+			changes_add(&revisions->by_key, pair);
 	}
-	free(orphans.items);
 }
 
 /* ---- Reads and real time --------------------------------------------------------------------- */
 
-/* Returns whether a write whose revision is unknown may have set the key before its deletion. */
-static bool may_be_rewritten(const struct revisions *revisions, const struct change *deletion,
-			     const struct change *firsts)
+/* A deletion that removed a key has read its presence in the previous revision. */
+static void note_change(struct revisions *revisions, const struct change *change)
 {
-	static const struct datum least = {.kind = DATUM_NUMBER, .number = INT64_MIN};
-	const struct changes *requested = &revisions->requested;
-	size_t i = rank(requested, (struct change){.key = deletion->key, .value = &least},
-			order_by_value, false);
+	static const struct datum present = {.kind = DATUM_TRUE};
+	const bool is_acknowledged = change->writer && change->writer->answer == ANSWER_OK;
 
-	for (; i < requested->count && requested->items[i].key == deletion->key; i++) {
-		const struct recorded_call *write = requested->items[i].witness;
-
-		if (!firsts[write - revisions->check->recording->calls].writer &&
-		    write->invoked < deletion->witness->returned)
-			return true;
-	}
-	return false;
+	changes_add(&revisions->facts, *change);
+	if (change_is_deletion(change) && revisions_index_of(revisions, change) != SIZE_MAX)
+		changes_add(&revisions->facts,
+			    (struct change){change->revision - 1, change->key, &present,
+					    is_acknowledged ? change->writer : change->witness,
+					    NULL});
 }
 
-/* A deletion that removed a key has read its presence. */
-static void check_presence(struct revisions *revisions, const struct change *deletion,
-			   const struct change *firsts)
+/* A deletion that found no key has read its absence, before the other changes of its request. */
+static void note_deletions(struct revisions *revisions, const struct recorded_call *call,
+			   int64_t revision)
 {
-	if (deletion->revision <= 0)
-		return;
-	const struct change *latest = latest_change(revisions, deletion->key,
-						    deletion->revision - 1);
-
-	if ((latest && !is_deletion(latest)) || may_be_rewritten(revisions, deletion, firsts))
-		return;
-	struct workload_violation *violation = workload_report(
-		revisions->check, deletion->writer ? WORKLOAD_WRONG_READ : WORKLOAD_WRONG_EVENT,
-		deletion->witness, latest ? latest->witness : NULL);
-
-	if (violation)
-		workload_describe(violation,
-				  "a deletion in revision %" PRId64 " found its key, despite %s",
-				  deletion->revision,
-				  latest ? change_text_of(latest).text : "no earlier write");
-}
-
-/* A deletion that found no key has read its absence. */
-static void check_deletions(struct revisions *revisions, const struct recorded_call *call,
-			    int64_t revision)
-{
+	revision -= record_member(&call->told, "changes")->size > 0;
 	for (uint32_t i = 0; i < call->asked.size; i++) {
 		struct change request = change_of_pair(&call->asked.items[i], revision, call);
-		const struct change *present;
-		struct workload_violation *violation;
 
-		if (is_deletion(&request) && !may_delete(call, request.key) &&
-		    (present = revisions_find_presence(revisions, request.key, revision, call)) &&
-		    (violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, call,
-						 present->witness)))
-			workload_describe(violation,
-					  "a deletion at revision %" PRId64
-					  " found no key, despite %s",
-					  revision, change_text_of(present).text);
+		if (change_is_deletion(&request) && !may_delete(call, request.key))
+			revisions_note_absence(revisions, request);
 	}
 }
 
 static void check_read(struct revisions *revisions, const struct recorded_call *call,
 		       int64_t revision)
 {
-	const struct change read = change_of_read(call);
-
-	assert(read.value);
-	const struct change *latest = is_deletion(&read)
-					      ? revisions_find_presence(revisions, read.key,
-									revision, call)
-					      : latest_change(revisions, read.key, revision);
+	struct change read = change_of_read(call);
+	const struct change *latest = latest_change(revisions, read.key, revision);
 	struct workload_violation *violation;
 
+	assert(read.value);
 	/* A pass needs a read of a key that has changed. */
-	if (latest_change(revisions, read.key, revision))
-		revisions->check->finding->comparisons++;
-	if (latest && (is_deletion(&read) || latest->revision > read.revision)) {
+	revisions->check->finding->comparisons += latest != NULL;
+	if (change_is_deletion(&read)) {
+		read.revision = revision;
+		revisions_note_absence(revisions, read);
+	} else if (latest && latest->revision > read.revision) {
 		violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, call,
 					    latest->witness);
 		if (violation)
@@ -611,11 +593,14 @@ static void check_read(struct revisions *revisions, const struct recorded_call *
 					  "a read at revision %" PRId64 " returned %s, despite %s",
 					  revision, workload_text_of(read.value).text,
 					  change_text_of(latest).text);
-	} else if (!is_deletion(&read) && read.revision > revision) {
+	} else if (read.revision > revision) {
 		violation = workload_report(revisions->check, WORKLOAD_WRONG_READ, call, NULL);
 		if (violation)
 			workload_describe(violation, "a read at revision %" PRId64 " returned %s",
 					  revision, change_text_of(&read).text);
+	} else {
+		quiet_spans_add(&revisions->read_spans,
+				(struct quiet_span){read.key, read.key, read.revision, revision});
 	}
 }
 
@@ -628,7 +613,7 @@ static const struct recorded_call **find_highest_calls(const struct revisions *r
 						       sizeof(const struct recorded_call *));
 
 	for (uint32_t i = 0; i < recording->count; i++) {
-		if (!revisions->highest[i])
+		if (revisions->highest[i] == REVISION_NONE)
 			continue;
 		assert(recording->calls[i].returned < recording->events);
 		calls[recording->calls[i].returned + 1] = &recording->calls[i];
@@ -668,10 +653,10 @@ static void check_order(struct revisions *revisions, const struct recorded_call 
 			earlier->returned_line, least);
 }
 
-static void check_calls(struct revisions *revisions, const struct change *firsts)
+static void check_calls(struct revisions *revisions, const struct change *firsts,
+			const struct recorded_call **highest_calls)
 {
 	const struct recording *recording = revisions->check->recording;
-	const struct recorded_call **highest_calls = find_highest_calls(revisions);
 
 	for (uint32_t i = 0; i < recording->count; i++) {
 		const struct recorded_call *call = &recording->calls[i];
@@ -682,11 +667,10 @@ static void check_calls(struct revisions *revisions, const struct change *firsts
 		if (reads)
 			check_read(revisions, call, revisions->highest[i]);
 		if (writes)
-			check_deletions(revisions, call, revisions->highest[i]);
+			note_deletions(revisions, call, revisions->highest[i]);
 		if ((reads || writes || firsts[i].writer) && highest_calls[call->invoked])
 			check_order(revisions, call, &firsts[i], highest_calls[call->invoked]);
 	}
-	free((void *)highest_calls);
 }
 
 /* ---- The check ------------------------------------------------------------------------------- */
@@ -699,21 +683,78 @@ bool revisions_check(struct revisions *revisions)
 	if (!read_history(revisions))
 		return false;
 	struct change *firsts = array_new(calls, sizeof(*firsts));
+	const struct recorded_call **highest_calls = find_highest_calls(revisions);
 
 	find_writers(revisions);
 	place_writes(revisions, firsts);
 	merge_reports(revisions);
 	for (size_t i = 0; i < revisions->by_revision.count; i++)
-		add(&revisions->by_key, revisions->by_revision.items[i]);
-	sort(&revisions->by_key, order_by_key);
-	explain_deletions(revisions);
-	check_calls(revisions, firsts);
-	for (size_t i = 0; i < revisions->by_revision.count; i++)
-		if (is_deletion(&revisions->by_revision.items[i]))
-			check_presence(revisions, &revisions->by_revision.items[i], firsts);
+		changes_add(&revisions->by_key, revisions->by_revision.items[i]);
+	list_unreported(revisions, firsts, highest_calls);
+	changes_sort(&revisions->by_key, change_order_by_key);
+	for (size_t i = 0; i < revisions->by_key.count; i++)
+		note_change(revisions, &revisions->by_key.items[i]);
+	check_calls(revisions, firsts, highest_calls);
 	workload_statistic(revisions->check, "changes", revisions->by_revision.count);
 	free(firsts);
+	free((void *)highest_calls);
 	return true;
+}
+
+/* If `is_skipped`, only a change that a watch did not deliver could explain the fact. */
+static void report_fact(struct revisions *revisions, const struct change *fact, bool is_skipped)
+{
+	struct workload_check *check = revisions->check;
+	const bool is_event = recorded_call_is(check->recording, fact->witness, "poll");
+	const bool is_absent = change_is_deletion(fact);
+	const struct change *latest = latest_change(revisions, fact->key, fact->revision);
+
+	if (is_absent && latest && change_is_deletion(latest) && !is_skipped) {
+		report_unwritten(revisions, latest);
+		return;
+	}
+	struct workload_violation *violation = workload_report(check,
+							       is_skipped ? WORKLOAD_WATCH_GAP
+							       : is_event ? WORKLOAD_WRONG_EVENT
+									  : WORKLOAD_WRONG_READ,
+							       fact->witness,
+							       latest ? latest->witness : NULL);
+
+	if (violation && is_skipped)
+		workload_describe(violation,
+				  "a watch skipped a change by the request that left key %" PRId64
+				  " %s at revision %" PRId64 "; its outcome is unknown",
+				  fact->key, is_absent ? "absent" : "present", fact->revision);
+	else if (violation)
+		workload_describe(
+			violation, "a %s at revision %" PRId64 " found %s key, despite %s%s",
+			!is_absent || is_write(revisions, fact->witness) ? "deletion"
+			: is_event                                       ? "watch"
+									 : "read",
+			fact->revision + !is_absent, is_absent ? "no" : "its",
+			latest ? change_text_of(latest).text : "no earlier write",
+			revisions->hidden.count
+				? "; the requests with an unknown outcome cannot explain it"
+				: "");
+}
+
+void revisions_check_facts(struct revisions *revisions)
+{
+	const bool with_watches = revisions->watched_spans.count &&
+				  !workload_has_anomaly(revisions->check->finding);
+	struct changes facts = hidden_writes_place(revisions, with_watches), in_store = {0};
+
+	if (facts.count && with_watches)
+		in_store = hidden_writes_place(revisions, false);
+	for (size_t i = 0; i < in_store.count; i++)
+		report_fact(revisions, &in_store.items[i], false);
+	for (size_t i = 0; i < facts.count && !in_store.count; i++)
+		report_fact(revisions, &facts.items[i], with_watches);
+	if (!revisions->check->budget->steps)
+		workload_undecided(revisions->check,
+				   "the work budget ran out; raise it with --check-budget");
+	free(facts.items);
+	free(in_store.items);
 }
 
 void revisions_free(struct revisions *revisions)
@@ -721,6 +762,11 @@ void revisions_free(struct revisions *revisions)
 	free(revisions->by_revision.items);
 	free(revisions->by_key.items);
 	free(revisions->requested.items);
+	free(revisions->unknown_keys.items);
+	free(revisions->hidden.items);
+	free(revisions->facts.items);
+	free(revisions->read_spans.items);
+	free(revisions->watched_spans.items);
 	free(revisions->highest);
 }
 
@@ -729,6 +775,8 @@ static bool check_revisions(struct workload_check *check)
 	struct revisions revisions = {.check = check};
 	bool valid = revisions_check(&revisions);
 
+	if (valid)
+		revisions_check_facts(&revisions);
 	workload_verified(check, "the revisions order all operations, and agree with real time");
 	revisions_free(&revisions);
 	return valid;

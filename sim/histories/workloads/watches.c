@@ -60,6 +60,17 @@ static const struct change *next_change(const struct cursor *cursor, int64_t rev
 	return NULL;
 }
 
+/* Records that the watch has had to deliver every change up to the revision. */
+static void advance(struct cursor *cursor, int64_t revision)
+{
+	struct poll *poll = &cursor->poll;
+
+	quiet_spans_add(&cursor->watches->revisions.watched_spans,
+			(struct quiet_span){poll->first, poll->last, poll->after, revision});
+	if (revision > poll->after)
+		poll->after = revision;
+}
+
 /* Moves the cursor up to a revision without delivering anything. */
 static void pass(struct cursor *cursor, int64_t revision)
 {
@@ -71,8 +82,7 @@ static void pass(struct cursor *cursor, int64_t revision)
 				  "a watch advanced from revision %" PRId64
 				  " past revision %" PRId64 " without %s",
 				  cursor->poll.after, revision, change_text_of(missed).text);
-	if (revision > cursor->poll.after)
-		cursor->poll.after = revision;
+	advance(cursor, revision);
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
@@ -85,16 +95,6 @@ static void report_order(const struct cursor *cursor, const struct change *event
 		workload_describe(violation,
 				  "a watch that was already past revision %" PRId64 " delivered %s",
 				  cursor->poll.after, change_text_of(event).text);
-}
-
-/* Returns the index of the known change with the event's revision and key, or SIZE_MAX. */
-static size_t index_of(const struct revisions *revisions, const struct change *event)
-{
-	for (size_t i = revisions_first_after(revisions, event->revision);
-	     i-- > 0 && revisions->by_revision.items[i].revision == event->revision;)
-		if (revisions->by_revision.items[i].key == event->key)
-			return i;
-	return SIZE_MAX;
 }
 
 static bool has_key(const struct datum *events, size_t count, int64_t key)
@@ -114,7 +114,7 @@ static void check_whole_revision(struct cursor *cursor, const struct datum *even
 
 	assert(revision > cursor->poll.after);
 	pass(cursor, revision - 1);
-	cursor->poll.after = revision;
+	advance(cursor, revision);
 	for (size_t i = 0; i < count; i++) {
 		const struct change event = revisions_read_event(&events[i], NULL);
 
@@ -139,7 +139,7 @@ static void check_strict_events(struct cursor *cursor, const struct datum *event
 {
 	for (uint32_t first = 0, end = 0; first < events->size; first = end) {
 		const struct change event = revisions_read_event(&events->items[first], NULL);
-		size_t index = index_of(&cursor->watches->revisions, &event);
+		size_t index = revisions_index_of(&cursor->watches->revisions, &event);
 
 		while (end < events->size &&
 		       revisions_read_event(&events->items[end], NULL).revision == event.revision)
@@ -155,16 +155,9 @@ static void check_strict_events(struct cursor *cursor, const struct datum *event
 static void check_lossy_event(struct cursor *cursor, const struct change *event)
 {
 	const bool is_absent = event->value->kind == DATUM_NIL;
-	const struct change *present = is_absent ? revisions_find_presence(
-							   &cursor->watches->revisions, event->key,
-							   event->revision, cursor->call)
-						 : NULL;
-	struct workload_violation *violation;
 
-	if (present && (violation = report(cursor, WORKLOAD_WRONG_EVENT, present)))
-		workload_describe(violation,
-				  "a watch found no key at revision %" PRId64 ", despite %s",
-				  event->revision, change_text_of(present).text);
+	if (is_absent)
+		revisions_note_absence(&cursor->watches->revisions, *event);
 	if (is_absent ? event->revision < cursor->poll.after
 		      : event->revision <= cursor->poll.after)
 		report_order(cursor, event);
@@ -178,9 +171,9 @@ static void check_events(struct cursor *cursor, const struct datum *events)
 
 	cursor->watches->events += events->size;
 	for (uint32_t i = 0; i < events->size; i++) {
-		const struct change event = revisions_read_event(&events->items[i], NULL);
+		const struct change event = revisions_read_event(&events->items[i], cursor->call);
 
-		if (index_of(&cursor->watches->revisions, &event) != SIZE_MAX)
+		if (revisions_index_of(&cursor->watches->revisions, &event) != SIZE_MAX)
 			cursor->watches->revisions.check->finding->comparisons++;
 		if (event.revision > cursor->poll.delivered)
 			cursor->poll.delivered = event.revision;
@@ -282,11 +275,13 @@ static bool check_poll(struct cursor *cursor)
 struct stall {
 	const struct recorded_call *since, *until;
 	const struct change *missed;
+	struct cursor latest; /* After its latest successful poll, final or not. */
+	bool is_open;
 };
 
-static void note_stall(const struct cursor *cursor, bool is_open, struct stall *stall)
+static void note_stall(const struct cursor *cursor, struct stall *stall)
 {
-	const struct change *missed = is_open ? next_change(cursor, INT64_MAX) : NULL;
+	const struct change *missed = stall->is_open ? next_change(cursor, INT64_MAX) : NULL;
 
 	if (missed != stall->missed)
 		stall->since = cursor->call;
@@ -310,25 +305,78 @@ static void check_stall(struct watches *watches, const struct stall *stall)
 				  change_text_of(stall->missed).text);
 }
 
+/* The latest polls of one client. */
+struct poller {
+	const struct recorded_call *success, *final;
+};
+
+static uint32_t client_number(struct names *clients, const struct recorded_call *call)
+{
+	return names_of(clients,
+			&(struct datum){DATUM_NUMBER,
+					.number = call->client ? call->client : call->process});
+}
+
+/* A client's last watch must deliver the changes that were acknowledged before its `final` poll. */
+static void require_delivery(const struct stall *stall, const struct recorded_call *final)
+{
+	struct cursor cursor = stall->latest;
+	struct workload_check *check = cursor.watches->revisions.check;
+
+	if (!final || final < cursor.call || (final == cursor.call && !stall->is_open) ||
+	    check->recording->fields.safety_only || !check->finding->comparisons)
+		return;
+	for (const struct change *missed;
+	     check->finding->legality == LEGAL && (missed = next_change(&cursor, INT64_MAX));
+	     cursor.poll.after = missed->revision) {
+		if (!missed->writer || missed->writer->returned > final->invoked)
+			continue;
+		workload_undecided(
+			check, "a watch has not delivered %s, and its final polls %s on line %u",
+			change_text_of(missed).text,
+			final == cursor.call ? "end after less than 5 s" : "end with a failure",
+			final->invoked_line);
+		check->finding->lacks_final_polls = true;
+	}
+}
+
 static void check_polls(struct watches *watches)
 {
 	const struct recording *recording = watches->revisions.check->recording;
 	struct stall *stalls = array_new((size_t)recording->count + 1, sizeof(*stalls));
-	struct names ids = {0};
+	struct poller *pollers = array_new((size_t)recording->count + 1, sizeof(*pollers));
+	const struct recorded_call *failed = NULL; /* The last final poll, unless it succeeded. */
+	struct names ids = {0}, clients = {0};
 
 	for (uint32_t i = 0; i < recording->count; i++) {
 		struct cursor cursor = {.watches = watches, .call = &recording->calls[i]};
+		struct poller *poller = &pollers[client_number(&clients, cursor.call)];
 
+		if (cursor.call->final && recorded_call_is(recording, cursor.call, "poll")) {
+			poller->final = cursor.call;
+			failed = cursor.call->answer == ANSWER_OK ? NULL : cursor.call;
+		}
 		if (!revisions_read_poll(&watches->revisions, cursor.call, &cursor.poll))
 			continue;
-		bool is_open = check_poll(&cursor);
 		const struct datum id = {.kind = DATUM_NUMBER, .number = cursor.poll.watch};
+		struct stall *stall = &stalls[names_of(&ids, &id)];
 
+		stall->is_open = check_poll(&cursor);
+		stall->latest = cursor;
+		poller->success = cursor.call;
 		if (cursor.call->final)
-			note_stall(&cursor, is_open, &stalls[names_of(&ids, &id)]);
+			note_stall(&cursor, stall);
 	}
-	for (uint32_t number = 1; number <= ids.count; number++)
-		check_stall(watches, &stalls[number]);
+	revisions_check_facts(&watches->revisions);
+	for (const struct stall *stall = stalls + 1; stall <= stalls + ids.count; stall++) {
+		const struct poller *poller = &pollers[client_number(&clients, stall->latest.call)];
+
+		check_stall(watches, stall);
+		if (poller->success == stall->latest.call)
+			require_delivery(stall, poller->final ? poller->final : failed);
+	}
+	names_free(&clients);
+	free(pollers);
 	names_free(&ids);
 	free(stalls);
 }

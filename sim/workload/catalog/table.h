@@ -87,9 +87,10 @@ ANOMALY(OUTLIVES_SESSION, "key-outlives-session", LEASE_OUTLIVED)
 ANOMALY(TOKEN_REUSED, "token-reused", LOCK_ANOMALY)
 ANOMALY(TOKEN_DECREASED, "token-decreased", LOCK_ANOMALY)
 LIVENESS_ANOMALY(NEVER_ENDS, "session-never-ends", LEASE_OUTLIVED)
-/* A deposed leader can cause these two without harm to any lock, so they come last. */
+/* A deposed leader can cause these without harm to any lock, so they come last. */
 ANOMALY(RESURRECTED, "session-resurrected", LEASE_OUTLIVED)
 ANOMALY(RENEWAL_REFUSED, "renewal-refused", LEASE_CUT_SHORT)
+ANOMALY(RELEASE_REFUSED, "release-refused", LEASE_CUT_SHORT)
 
 /* The final reads of a simulated run. An update that some node still has is only late. */
 ANOMALY(WRITE_LOST, "write-lost", WRITE_LOST)

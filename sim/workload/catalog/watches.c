@@ -4,8 +4,9 @@
  *
  * A client has one watch on each node that it has used. A *position* is an object with the ID
  * "watch", its keys "first" and "last", and the revision "after" which it must continue.
- * "delivered" is that revision without progress notifications. The result of a poll repeats the
- * position before it, so the history can be checked even if other results were lost.
+ * "delivered" is that revision without progress notifications, and "revision" is the start of a
+ * watch from now. The result of a poll repeats the position before it, so the history can be
+ * checked even if other results were lost.
  *
  *     session  "position" of the open watch, and the "request" that is opening one
  *     memory   "position" of the client's latest result on any node, from which it resumes
@@ -142,6 +143,7 @@ static json_t *watch_request(struct catalog_call *call, bool lossy)
 	json_object_update(body, position);
 	json_object_del(body, "watch");
 	json_object_del(body, "delivered");
+	json_object_del(body, "revision");
 	json_object_set_new(position, "watch", json_integer(catalog_number(call->value)));
 	json_object_set_new(call->session, "request", position);
 	return body;
@@ -265,6 +267,7 @@ static enum catalog_outcome on_opened(struct catalog_call *call, const json_t *b
 		if (!read_revision(json_object_get(body, "revision"), &revision))
 			return reject(call, "an integer \"revision\"");
 		json_object_set_new(position, "after", json_integer(revision));
+		json_object_set_new(position, "revision", json_integer(revision));
 	}
 	json_object_set_new(position, "delivered", json_integer(number_in(position, "after")));
 	json_object_set(call->session, "position", position);
