@@ -47,6 +47,9 @@ static void check_examples(const struct example *examples, size_t count)
 static void revisions_order_the_operations(void)
 {
 #define MAYBE_DELETE UNKNOWN(1, delete, "[[1 nil]]")
+#define VANISHES(key)                                                                              \
+	CHANGE(write, "[[" #key " 7]]", key##0)                                                    \
+	CALL(ok, read, #key, "{:revision " #key "1 :value nil :modified 0}")
 	static const struct example examples[] = {
 		{"revisions", WRITE(7, 2) WRITE(8, 9) READ(12, 8, 9), 0, "history: valid"},
 		{"revisions", WRITE(7, 5) WRITE(8, 4), 1, "revision-decreased"},
@@ -64,6 +67,11 @@ static void revisions_order_the_operations(void)
 		{"revisions", MAYBE_DELETE WRITE(7, 2) READ(2, nil, 0), 1, "wrong-read"},
 		{"revisions", MAYBE_DELETE WRITE(7, 2) READ(3, nil, 0) WRITE(8, 4) READ(5, nil, 0),
 		 1, "cannot explain it"},
+		/* The search must revise its choice for key 1, although key 2 has no other. */
+		{"revisions",
+		 MAYBE_DELETE UNKNOWN(2, batch, "[[1 nil] [3 nil]]")
+			 UNKNOWN(3, batch, "[[2 nil] [3 nil]]") VANISHES(1) VANISHES(2) VANISHES(3),
+		 0, ": valid"},
 		{"revisions",
 		 WRITE(7, 2) CALL(ok, delete, "[[1 nil]]", "{:revision 2 :changes []}"), 1,
 		 "found no key"},
@@ -137,6 +145,7 @@ static void watches_keep_their_promises(void)
 		 "revision-decreased"},
 		{"watches", DELIVERY MAYBE_DELETE READ(21, nil, 0) POLL(20, "{:progress 21}"), 1,
 		 "watch-gap"},
+		{"watches", CALL(ok, watch, "nil", "{:revision \"9\"}"), 2, "must be an integer"},
 		{"watches", POLL(1, "{:events [[2 1]]}"), 2, "each with \"events\""},
 		{"watches", WRITE(7, 2) WRITE(8, 3), 3, "no watch delivered a change"},
 		{"watches", POLL(1, "{:progress 1}" EVENTS("")) WRITE(7, 2), 3, "no watch"},

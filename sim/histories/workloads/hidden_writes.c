@@ -482,9 +482,12 @@ static void count_requests(const struct search *search, struct changes *unexplai
 		const struct change lowest = {INT64_MIN, flaw->change.key,
 					      .value = flaw->change.value};
 		const size_t first = changes_rank(hidden, lowest, order_candidates, false);
+		const struct change *before = &flaw->before->change;
+		const bool has_room = !before->value ||
+				      change_order_by_key(before, &flaw->change) < 0;
 
-		if (first + taken[first] <
-		    changes_rank(hidden, flaw->change, order_candidates, false))
+		if (has_room && first + taken[first] <
+					changes_rank(hidden, flaw->change, order_candidates, false))
 			taken[first]++;
 		else
 			changes_add(unexplained, flaw->change);

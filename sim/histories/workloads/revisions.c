@@ -345,6 +345,9 @@ static bool read_call(struct revisions *revisions, const struct recorded_call *c
 		return true;
 	if (read_number(&call->told, "revision", &start)) /* Of a watch from now. */
 		note_revision(revisions, call, start);
+	else if (member(&call->told, "revision", DATUM_STRING))
+		return workload_malformed(revisions->check, call, true,
+					  "\"revision\" must be an integer");
 	if (recorded_call_is(revisions->check->recording, call, "watch"))
 		return true;
 	bool valid = revisions_read_poll(revisions, call, &poll);
