@@ -90,6 +90,11 @@
 	X(PREPARED_IN_TIME, "prepared-in-time", .scope = SCOPE_SOME_RUN, .required = true, \
 	  .reports_each_miss = true, .condition = "preparation-postponed", .noun = "preparation", \
 	  .rest = "failed until the heal shortened the delays") \
+	X(REQUEST_ANSWERED, "request-answered", .scope = SCOPE_EACH_RUN, \
+	  .condition = "request-unanswered", .noun = "request", \
+	  .rest = "got no timely response from a healthy node") \
+	X(REQUEST_PROMPT, "request-prompt", .scope = SCOPE_NONE, .condition = "request-slow", \
+	  .noun = "request", .rest = "needed a retry or waited long at a healthy node") \
 	/* End of the table. */
 /* clang-format on */
 

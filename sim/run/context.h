@@ -2,9 +2,10 @@
 #ifndef SIM_RUN_CONTEXT_H
 #define SIM_RUN_CONTEXT_H
 
-#include "sim/run/held.h"
 #include "sim/run/model.h"
 #include "sim/run/progress.h"
+#include "sim/run/requests/health.h"
+#include "sim/run/requests/held.h"
 #include "sim/run/series.h"
 #include "sim/run/stall.h"
 #include "sim/scenario/maelstrom.h"
@@ -37,7 +38,8 @@ struct theatre {
 	struct scheduler scheduler;
 	struct run_result *result;
 	struct stall stall;
-	struct held_disturbance disturbance;
+	struct health health;
+	struct held_pause pause;
 	struct series series;
 	struct progress_watch *progress; /* In the arena. */
 	struct checker_set awaited;      /* Expected violations that have not occurred yet. */
@@ -102,6 +104,12 @@ void run_await_invariants(struct theatre *);
  * that has not `settled`, it gives up on a request sooner. Call it
  * inside world_enter(), after all other phases. */
 void run_probes(struct theatre *, bool settled);
+
+/* requests/dropped.c: starts to follow every request. Call it after workload_begin(). */
+void run_watch_requests(struct theatre *);
+/* Reports the requests that a healthy node did not answer in time. Call it inside world_enter(),
+ * after the last phase. */
+void run_check_requests(struct theatre *);
 
 /* steps.c: takes the scenario's steps, in place of all phases. Call it inside world_enter(). */
 void run_take_steps(struct theatre *);

@@ -11,6 +11,7 @@
 #include "sim/run/responses.h"
 
 #include "sim/check/rules.h"
+#include "sim/external/external.h"
 #include "sim/external/rejections.h"
 #include "sim/run/liveness.h"
 #include "sim/world/groups/declarations.h"
@@ -38,6 +39,12 @@ const char *responses_exemption(struct world *world, const struct scenario *scen
 	return liveness_serves_all_keys(world, scenario)
 		       ? NULL
 		       : "the heal did not restore the servers of every key";
+}
+
+bool responses_clients_hang_up(const struct scenario *scenario)
+{
+	return scenario->server &&
+	       !external_machine_model(scenario->groups[0].protocol).patient_clients;
 }
 
 static bool enabled(const struct responses *responses)
@@ -181,7 +188,7 @@ void responses_report_held(struct world *world, const char *operation, nanosecon
 {
 	check_report(
 		world, RULE_REQUEST_HELD, NO_PROCESS,
-		"%s waited for %lld ms in a healthy, idle cluster, and succeeded only after the "
+		"%s waited for %lld ms in a stable, idle cluster, and succeeded only after the "
 		"next request: a response must not depend on later requests",
 		operation, (long long)(waited / MILLISECOND));
 }

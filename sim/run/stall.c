@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "sim/check/rules.h"
-#include "sim/world/world.h"
+#include "sim/run/context.h"
 
 static void look_back(struct world *world, nanoseconds healed, struct stall *stall)
 {
@@ -52,4 +52,20 @@ void stall_blame(struct world *world, const struct scenario *scenario,
 		 request_number(operation->id),
 		 endpoint_name((endpoint_t)(CLIENT_FIRST + request_client(operation->id)), client),
 		 set_text(operation->servers, servers));
+}
+
+void stall_blame_invocation(struct theatre *theatre, const struct history_record *invocation, process_id server, char text[STALL_TEXT_MAX])
+{
+	struct world *world = theatre->world;
+	struct tracked_operation operation = {
+		.id = invocation->id,
+		.invoked = invocation->time,
+		.key = world->setup->parts ? history_part(world, invocation, 0)->key
+					   : invocation->key,
+		.servers = (uint64_t)1 << invocation->server | (uint64_t)1 << server,
+		.operation = invocation->operation,
+		.server = server};
+
+	stall_capture(world, theatre->result->healed, &theatre->stall);
+	stall_blame(world, theatre->scenario, &operation, &theatre->stall, text);
 }

@@ -28,5 +28,7 @@ void stall_capture(struct world *, nanoseconds healed, struct stall *);
  * description to `text`: "get k0 (operation 7 of c1, sent to n2, n3)". */
 void stall_blame(struct world *, const struct scenario *, const struct tracked_operation *,
 		 struct stall *, char text[STALL_TEXT_MAX]);
+/* Captures the run's stall, and blames an operation of the history that waited at `server`. */
+void stall_blame_invocation(struct theatre *, const struct history_record *invocation, process_id server, char text[STALL_TEXT_MAX]);
 
 #endif

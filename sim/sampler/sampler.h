@@ -33,6 +33,8 @@ const struct scenario *sample_scenario(const struct sample *sample);
 /* Returns whether the frame states a latency that is too long for the protocol's timeouts, and the
  * sampler has therefore set `run.delay_after_heal`. */
 bool sample_speeds_up_network(const struct sample *sample);
+/* Returns whether the load, the delays or the timeouts may be too much for a correct system. */
+bool sample_may_stall(const struct sample *sample);
 /* Returns whether the nemeses are those of the frame, and not sampled. */
 bool sample_keeps_nemeses(const struct sample *sample);
 /* Returns 1 + the index of the nemesis for a target of the frame's aim, or 0 if there is none. */

@@ -154,6 +154,7 @@ void ask(struct world *world, uint32_t index, process_id server)
 		     world->now - w->pauses.last_traffic >= w->pauses.watch.least))
 		pauses_note_request(world, slot);
 	w->pauses.last_traffic = world->now;
+	requests_note_request(world, request.id, server);
 	world_request(world, slot->client, server, &request);
 }
 

@@ -9,6 +9,7 @@
 #include "sim/workload/patterns.h"
 #include "sim/workload/pauses.h"
 #include "sim/workload/rate_curve.h"
+#include "sim/workload/requests.h"
 #include "sim/workload/tracking.h"
 #include "sim/world/world.h"
 
@@ -109,6 +110,14 @@ struct pauses {
 	nanoseconds first_request[PROCESSES_MAX]; /* To each other node since then. */
 };
 
+/* See requests.h. */
+struct requests {
+	struct request_watch watch;
+	nanoseconds next_poll, longest_wait;
+	struct pages last, slow;
+	uint32_t slow_count;
+};
+
 /* The key that currently stands for one of the scenario's keys. */
 struct key_slot {
 	uint32_t key;
@@ -180,6 +189,7 @@ struct workload {
 	struct pattern *pattern; /* NULL unless workload_has_pattern(). */
 	struct rate_cursor rate_cursor;
 	struct pauses pauses;
+	struct requests requests;
 	struct values values;
 	struct pages statement_pauses; /* By number of operation; see statement_pauses.c. */
 };
@@ -263,6 +273,11 @@ void pauses_note_request(struct world *, const struct slot *);
 void pauses_note_late_result(struct world *, request_id, process_id server);
 /* Returns whether an operation was invoked. */
 bool pauses_due(struct world *);
+
+/* ---- requests.c ------------------------------------------------------------------------------ */
+
+void requests_note_request(struct world *, request_id, process_id server);
+void requests_note_response(struct world *, request_id, process_id from);
 
 /* ---- placement.c ----------------------------------------------------------------------------- */
 

@@ -519,6 +519,8 @@ void workload_answered(struct world *world, unsigned client, const struct env_me
 	bool tracks = workload(world)->tracking.operations != NULL;
 
 	workload(world)->pauses.last_traffic = world->now;
+	if (message->kind != MESSAGE_BROKEN)
+		requests_note_response(world, answer->id, (process_id)message->from);
 	if (unlikely(tracks))
 		tracking_note_response(world, client, message);
 	if (unlikely(workload(world)->placements != NULL) && message->kind == MESSAGE_ANSWER)

@@ -82,6 +82,27 @@ static void one_holds_writes(struct env *env, void *state, const struct request 
 		original->request(env, state, request);
 }
 
+static void swallows_one(struct env *env, void *state, const struct request *request)
+{
+	process_id leader = world_leader(theatre_world(here), 0);
+	bool leads = leader == env_self(env) || leader == NO_PROCESS;
+
+	if (aside.request.id || env_now(env) < 3000000000 || !leads)
+		original->request(env, state, request);
+	else
+		put_aside(request);
+}
+
+static void holds_one_for_long(struct env *env, void *state, const struct request *request)
+{
+	if (env_now(env) < 5000000000) {
+		swallows_one(env, state, request);
+		return;
+	}
+	release(env, state);
+	original->request(env, state, request);
+}
+
 static void play(const char *cluster, const char *workload,
 		 void (*handler)(struct env *, void *, const struct request *))
 {
@@ -202,6 +223,50 @@ static void a_new_leader_may_drop_a_request_unless_it_declares_otherwise(void)
 	close_theatres();
 }
 
+static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
+{
+	const char *abd = "protocol: abd, nodes: 3, app: register";
+	const struct {
+		const char *cluster, *patience, *run, *faults;
+		void (*handler)(struct env *, void *, const struct request *);
+		unsigned missed;
+		enum verdict verdict;
+	} cases[] = {
+		{single, "100ms", "", "", swallows_one, 1, HOLDS},
+		{abd, "100ms", "strict: true", "", swallows_one, 1, UNKNOWN},
+		{raft3, "0s", "", "", swallows_one, 1, VIOLATED},
+		{raft3, "0s", "safety_only: true", "", swallows_one, 1, HOLDS},
+		{raft3, "0s", "", "", holds_one_for_long, 1, HOLDS},
+		{raft3, "0s", "", "{at: 500ms, crash: leader, for: 100ms}", swallows_one, 1, HOLDS},
+		{raft3, "0s", "", "{at: 5s, crash: leader, for: 1s}", swallows_one, 1, HOLDS},
+		{raft3, "0s", "", "{at: 3s, isolate: leader, for: 1s}", NULL, 0, HOLDS},
+		{abd, "0s", "strict: true", "{at: 2800ms, pause: n1, for: 1ms}", swallows_one, 0,
+		 HOLDS},
+		{abd, "0s", "", "{at: 3s, loss: clients -> all, share: 50%}", NULL, 0, HOLDS},
+	};
+	char text[400];
+
+	open_theatres();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(text, sizeof(text),
+			 "workload: {clients: 2, arrival: poisson, rate: 20/s, mix: {read: 100%%}, "
+			 "patience: %s}\nrun: {duration: 8s, %s}\nfaults: [%s]\n",
+			 cases[i].patience, cases[i].run, cases[i].faults);
+		parse(cases[i].cluster, text);
+		memset(&aside, 0, sizeof(aside));
+		replace();
+		changed.request = cases[i].handler ? cases[i].handler : original->request;
+		run_seed(1);
+		EQUAL(result.verdict, cases[i].verdict);
+		EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_ANSWERED, "")
+			      ->missed,
+		      cases[i].missed);
+		EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_PROMPT, "")->missed,
+		      cases[i].handler && !cases[i].missed);
+	}
+	close_theatres();
+}
+
 static void the_report_names_the_operation_and_shows_its_messages(void)
 {
 	shell_begin();
@@ -249,6 +314,8 @@ CU_TestInfo responses_tests[] = {
 	 each_operation_type_is_checked_at_each_server},
 	{"a new leader may drop a request unless it declares otherwise",
 	 a_new_leader_may_drop_a_request_unless_it_declares_otherwise},
+	{"one unanswered request is reported unless a fault explains it",
+	 one_unanswered_request_is_reported_unless_a_fault_explains_it},
 	{"the report names the operation and shows its messages",
 	 the_report_names_the_operation_and_shows_its_messages},
 	{"correct clusters recover within the bounds", correct_clusters_recover_within_the_bounds},
