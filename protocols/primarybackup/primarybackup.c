@@ -365,6 +365,10 @@ static const struct bug bugs[] = {
 	[PB_IGNORES_MIN_IN_SYNC] = {"ignores-min-in-sync",
 				    "at least `min_in_sync` replicas remain in sync",
 				    "in-sync replicas"},
+	[PB_STALLS_AFTER_REMOVAL] =
+		{"stalls-after-removal",
+		 "a primary advances its commit index when a view removes a backup",
+		 "in-sync replicas"},
 	{0},
 };
 

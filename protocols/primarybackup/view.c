@@ -162,5 +162,7 @@ void pb_on_view_reply(struct env *env, void *state, uint64_t tag, const struct r
 		env_sometimes(env, PB_BACKUP_REMOVED);
 	if (pb->in_sync & ~before)
 		env_sometimes(env, PB_BACKUP_ADDED);
-	pb_advance(env, pb);
+	/* Some entries may have waited only for a backup that this view removes. */
+	if (!(before & ~pb->in_sync) || !BUG(env, PB_STALLS_AFTER_REMOVAL))
+		pb_advance(env, pb);
 }

@@ -470,7 +470,7 @@ static void sample_membership(struct sample *sample)
 		sample->overloaded |= changes_slowly(sample);
 }
 
-void sample_faults(struct sample *sample)
+static void sample_usual_faults(struct sample *sample)
 {
 	struct scenario *scenario = &sample->scenario;
 	unsigned *weights = sample->fault_weights;
@@ -527,4 +527,60 @@ void sample_faults(struct sample *sample)
 		transactions_delay_faults(sample);
 	if (sample->healthy)
 		server_delay_faults(sample);
+}
+
+/* Replaces the faults by one crash, at which the clients send a few requests and then pause. Those
+ * requests must complete without help from later ones: see sim/run/requests/held.c. */
+static void sample_quiet_outage(struct sample *sample)
+{
+	enum { PAUSE_PATIENCES = 13, EVENTS_PER_NODE = 2500 };
+	struct scenario *scenario = &sample->scenario;
+	nanoseconds step = sample_round(sample->recovery / 2 + sample->round + MILLISECOND);
+	nanoseconds crash = 6 * step, resume = crash + step + scenario->workload.timeout +
+					       PAUSE_PATIENCES * scenario_patience(scenario);
+
+	if (resume > HOUR)
+		return;
+	sample->shape = LOAD_OUTAGE;
+	sample->rate_points[0] = (struct rate_point){.interval = step};
+	sample->rate_points[1] = (struct rate_point){.at = crash, .interval = step / 10};
+	sample->rate_points[2] = (struct rate_point){.at = crash + step / 5};
+	sample->rate_points[3] = (struct rate_point){.at = resume, .interval = step};
+	scenario->workload.rate_points = sample->rate_points;
+	scenario->workload.rate_point_count = 4;
+	scenario->workload.interval = step / 10;
+	scenario->duration = scenario->heal = resume + 4 * step;
+	SAMPLE_SET(sample, workload.operations, 0);
+	SAMPLE_SET(sample, heal_events, EVENTS_PER_NODE * (uint64_t)scenario_nodes(scenario));
+	SAMPLE_SET(sample, heal_cost, 0);
+	SAMPLE_SET(sample, link.loss, 0);
+	SAMPLE_SET(sample, link.corrupt, 0);
+	SAMPLE_SET(sample, buggify, 0);
+	scenario->nemesis_count = 0;
+	struct nemesis *nemesis = sample_add_nemesis(sample);
+
+	nemesis->target = (struct target){
+		1, {{sample_chance(sample, 70) ? TARGET_FOLLOWER : TARGET_LEADER, 0}}};
+	nemesis->every = (struct distribution){.a = crash};
+	nemesis->between[1] = nemesis->lasts.a = scenario->heal;
+	nemesis->limit = 1;
+	nemesis->weight[FAULT_CRASH] = 1;
+}
+
+void sample_faults(struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	bool may_pause = sample->shape == LOAD_STEADY && sample_length_is_free(sample) &&
+			 sample_is_free(sample, &scenario->workload.arrival) &&
+			 scenario->workload.clients && has_leader(scenario) && !scenario->server &&
+			 !sample_may_stall(sample);
+
+	sample_usual_faults(sample);
+	/* The survivor of a pair gets no message that could release a request, so pairs matter
+	 * most. */
+	if (may_pause && sample->fault_weights[FAULT_POWER_CUT] &&
+	    !failures_enabled(&scenario->failures) && !scenario->voters_change.a &&
+	    !scenario->voters_replace.a &&
+	    sample_chance(sample, root_group(scenario)->nodes == 2 ? 40 : 3))
+		sample_quiet_outage(sample);
 }

@@ -36,6 +36,7 @@ struct sample {
 	struct scenario scenario; /* A shallow copy of the base, but for the storage below. */
 	void *options[GROUPS_MAX];
 	struct link_override links[SAMPLED_LINKS_MAX];
+	struct rate_point rate_points[4];
 
 	const struct sampling *sampling;
 	struct pcg32 pcg;

@@ -1,4 +1,4 @@
-/* A request that is held before the heal, in a plug-in, in a server and in fuzzing. */
+/* A request that is held or dropped before the heal, in a plug-in, in a server and in fuzzing. */
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -139,8 +139,9 @@ static void sampled_faults_and_quiet_periods_expose_it(void)
 	shell_end();
 }
 
-/* With $HOLDS, the first write waits until the second one arrives. */
-static void a_server_gets_the_next_request_before_its_client_hangs_up(void)
+/* With $HOLDS, the first write waits until the second one arrives. With $LOSES, one write gets no
+ * response. */
+static void begin_with_server(void)
 {
 	shell_begin();
 	shell_file(
@@ -151,10 +152,16 @@ static void a_server_gets_the_next_request_before_its_client_hangs_up(void)
 		"*'\"init\"'*) say init_ok ;;\n"
 		"*'\"read\"'*) read -r v < value; say read_ok \",\\\"value\\\":$v\" ;;\n"
 		"*) get value; echo $v > value\n"
+		"   [ \"$LOSES\" ] && [ $v -gt 3 ] && mkdir lost 2>/dev/null && continue\n"
 		"   if [ \"$HOLDS\" ] && mkfifo wake 2>/dev/null; then read -r v < wake; HOLDS=\n"
 		"   elif [ \"$HOLDS\" ] && mkdir woken 2>/dev/null; then echo > wake; fi\n"
 		"   say write_ok ;;\n"
 		"esac; done\n");
+}
+
+static void a_server_gets_the_next_request_before_its_client_hangs_up(void)
+{
+	begin_with_server();
 	write_scenario(
 		"cluster: {nodes: 1}\n"
 		"server: {command: sleep infinity, env: {HOLDS: ''}, client: {type: program, "
@@ -162,6 +169,40 @@ static void a_server_gets_the_next_request_before_its_client_hangs_up(void)
 	EQUAL(shell(RUN "held.yaml"), 0);
 	EQUAL(shell(RUN "held.yaml --set server.env.HOLDS=x"), 1);
 	CONTAINS(shell_out(), "server/responsiveness/request-held");
+	shell_end();
+}
+
+static void a_server_that_loses_one_response_is_reported(void)
+{
+	begin_with_server();
+	shell_file(
+		"lost.yaml",
+		"scenario: 1\nname: lost\ncluster: {nodes: 1}\nrun: {duration: 10s}\nnemesis: []\n"
+		"workload: {clients: 2, keys: 1, arrival: constant, rate: 1/s, timeout: 60s,\n"
+		"  mix: {write: 100%}}\n"
+		"server: {command: sleep infinity, env: {LOSES: x}, client: {type: program,\n"
+		"  command: 'sh {{cwd}}/store.sh', operations: [read, write]}}\n");
+	EQUAL(shell(RUN "lost.yaml"), 1);
+	CONTAINS(shell_out(), "server/responsiveness/request-dropped");
+	EQUAL(shell(RUN "lost.yaml --set workload.timeout=1s --json"), 0);
+	CONTAINS(shell_out(), "request-unanswered");
+	EQUAL(shell("\"$ORDEAL\" fuzz lost.yaml --runs 20 --fail-fast --jobs 1 --shrink-budget 1"),
+	      1);
+	CONTAINS(shell_out(), "server/responsiveness/request-dropped");
+	shell_end();
+}
+
+static void fuzzing_finds_a_request_that_is_held_during_an_outage(void)
+{
+	shell_begin();
+	shell_file(
+		"pair.yaml",
+		"scenario: 1\nname: pair\nbugs: [primarybackup.stalls-after-removal]\n"
+		"cluster: [{group: views, protocol: raft, nodes: 1, app: views},\n"
+		"  {group: store, protocol: primarybackup, nodes: 2, asks: [views], app: kv}]\n");
+	EQUAL(shell("\"$ORDEAL\" fuzz pair.yaml --runs 500 --fail-fast --jobs 1 --shrink-budget 1"),
+	      1);
+	CONTAINS(shell_out(), "primarybackup/responsiveness/request-held");
 	shell_end();
 }
 
@@ -180,5 +221,9 @@ CU_TestInfo held_tests[] = {
 	 sampled_faults_and_quiet_periods_expose_it},
 	{"a server gets the next request before its client hangs up",
 	 a_server_gets_the_next_request_before_its_client_hangs_up},
+	{"a server that loses one response is reported",
+	 a_server_that_loses_one_response_is_reported},
+	{"fuzzing finds a request that is held during an outage",
+	 fuzzing_finds_a_request_that_is_held_during_an_outage},
 	CU_TEST_INFO_NULL,
 };
