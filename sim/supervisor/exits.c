@@ -44,7 +44,8 @@ static bool has_recent_fault(const struct node_program *program)
 	if (fault->signal == SIGBUS && fault->time == program->disk_errors.latest_sigbus &&
 	    fault->time < fault->ended_at)
 		return false;
-	return is_recent(program->node, fault->left_handler ? fault->time : fault->ended_at);
+	return fault->signal &&
+	       is_recent(program->node, fault->left_handler ? fault->time : fault->ended_at);
 }
 
 /* Whether the program seems to have recovered from that fault. */

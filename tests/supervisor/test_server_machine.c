@@ -263,10 +263,10 @@ static void the_crash_of_a_child_counts(void)
 	} cases[] = {
 		{"$0 fault", "", 1},
 		{"($0 100 in-child fault &)", "", 1},
-		{"$0 double-free 2>log", "", 1},
+		{"$0 disk-error double-free 2>log", FULL_DISK, 1},
 		{"$0 disk-error fault-abort", FULL_DISK, 1},
 		{"(echo AssertionError >&2; exit 1)", "", 1},
-		{"bash -c 'echo panic: nil >&2; exit 2'", "", 1},
+		{"bash -c 'echo panic: nil >&2; exit 2' 2>/dev/null", "", 1},
 		{"env 'thread main panicked at a.rs' 2>&1 | cat >log", "", 1},
 		{"$0 fault", "  allow_child_crashes: true", 0},
 		{"sleep 1; sh -c 'date >f || kill -ABRT $$'", FULL_DISK, 0},

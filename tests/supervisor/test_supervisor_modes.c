@@ -32,7 +32,8 @@ static void write_server(const char *command, const char *duration)
 	struct text text = {0};
 
 	text_add(&text,
-		 "scenario: 1\nname: s\nserver: {command: '%s'}\ncluster: {nodes: 1}\n"
+		 "scenario: 1\nname: s\nserver: {command: '%s', allow_child_crashes: "
+		 "true}\ncluster: {nodes: 1}\n"
 		 "workload: {clients: 0}\nrun: {duration: %s, safety_only: true}\nexpect: [safe]\n",
 		 command, duration);
 	shell_file("s.yaml", text.bytes);

@@ -20,6 +20,12 @@ static long check_access(const struct file *file, bool writes, bool at_offset)
 	return allows(file, writes) ? 0 : -EBADF;
 }
 
+static bool is_log(const struct process_state *process, const struct file *file)
+{
+	return file_is_console(file) || (process->descriptor_count > STDERR_FILENO &&
+					 process->descriptors[STDERR_FILENO].file == file);
+}
+
 /* Runs the operation, and keeps `io->done` for the next attempt if it blocks. */
 static long operate(struct file *file, struct io *io, bool writes)
 {
@@ -32,9 +38,17 @@ static long operate(struct file *file, struct io *io, bool writes)
 	if (!operation)
 		return -EINVAL;
 	io->done = io->task->call.progress[0] < io->size ? io->task->call.progress[0] : io->size;
-	if (writes && (io->task->call.arguments[0] == STDERR_FILENO || file_is_console(file)))
+	if (writes && is_log(io->task->process->state, file))
 		io->copy = fault_output_buffer(io->task->process);
+	const size_t copied = io->copy ? io->copy->size : 0;
+
 	result = operation(file, io);
+	if (io->copy && io->copy->size == copied && result > 0) { /* /dev/null reads nothing. */
+		char start[PAGE_BYTES];
+
+		io->done = 0;
+		io_get(io, start, sizeof(start));
+	}
 	io->task->call.progress[0] = result == CALL_BLOCKED ? io->done : 0;
 	return result;
 }
