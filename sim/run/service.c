@@ -13,7 +13,6 @@
 
 #include <string.h>
 
-#include "sim/base/cut.h"
 #include "sim/check/rules.h"
 #include "sim/external/rejections.h"
 #include "sim/run/liveness.h"
@@ -268,27 +267,6 @@ static void report_silent(const struct service *service, process_id server)
 		service->hung_up >> server & 1 ? "closed its connections, and " : "", ROUNDS, text);
 }
 
-/* An HTTP redirect that no pattern matches may be a correct server's response to a write. If one of
- * `servers` sent that, this makes the run inconclusive and returns true. */
-static bool lacks_pattern(const struct service *service, unsigned operation, uint64_t servers)
-{
-	char reason[REASON_MAX];
-
-	for (; servers; servers &= servers - 1) {
-		const struct tracked_operation *request =
-			&service->failed[lowest_bit(servers)][operation];
-
-		if (request->rejection != REJECTION_UNKNOWN ||
-		    rejections_tag(request->id, request->rejected_by) != TEXT_HTTP_REDIRECT)
-			continue;
-		check_unknown(service->world, JUDGE_USEFULNESS,
-			      cut_format(reason, sizeof(reason), "%s",
-					 rejections_find(request->id, request->rejected_by)));
-		return true;
-	}
-	return false;
-}
-
 static void report_operation(const struct service *service, unsigned operation)
 {
 	const char *name = service->app->operations[operation].name;
@@ -336,8 +314,6 @@ static bool check_members(const struct service *service)
 					 set, 0, 1);
 			return false;
 		}
-		if (lacks_pattern(service, operation, refusing))
-			continue;
 		check_subject(service->world, "%s", name);
 		check_report(service->world, RULE_NODE_DOES_NOT_SERVE, NO_PROCESS,
 			     "%s did not succeed through %s in %d rounds, although "
@@ -364,8 +340,7 @@ static bool conclude(const struct service *service)
 	}
 	for (uint32_t types = service->mix; types; types &= types - 1) {
 		check_count(service->world, JUDGE_USEFULNESS, 1);
-		if (works(service, lowest_bit(types)) ||
-		    lacks_pattern(service, lowest_bit(types), service->servers))
+		if (works(service, lowest_bit(types)))
 			continue;
 		report_operation(service, lowest_bit(types));
 		useful = false;
