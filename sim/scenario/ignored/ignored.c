@@ -173,10 +173,7 @@ static bool never_compares(const struct scenario *scenario)
 
 static bool has_no_lists(const struct scenario *scenario)
 {
-	const struct app *app = asked_group(scenario)->app;
-
-	return scenario_workload(scenario) ? !only_appends(scenario)
-					   : app && strcmp(app->name, "kv") != 0;
+	return scenario_workload(scenario) && !only_appends(scenario);
 }
 
 /* ---- The table ------------------------------------------------------------------------------- */
@@ -230,8 +227,7 @@ static const struct exemption by_system[] = {
 	{has_sentinel, .reason = "Sentinel names the master's port", KEYS(CLIENT_KEY("port"))},
 	{only_appends, .reason = "this workload only appends", KEYS(CLIENT_KEY("write"))},
 	{never_compares, .reason = "this workload has no compare-and-set", KEYS(CLIENT_KEY("cas"))},
-	{has_no_lists, .reason = "this workload has no lists",
-	 KEYS(CLIENT_KEY("append"), CLIENT_KEY("delete"))},
+	{has_no_lists, .reason = "this workload has no lists", KEYS(CLIENT_KEY("append"))},
 	{.reason = NULL}};
 
 /* Returns the row of both tables that follows `row`, or the first one after NULL. */
