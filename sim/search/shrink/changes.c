@@ -494,6 +494,26 @@ bool certain(struct scenario *scenario, unsigned which, unsigned how)
 	return fault->amount != before;
 }
 
+/* A milder fault does less damage, or is more common and easier to cause on a real machine. */
+bool milder_fault(struct scenario *scenario, unsigned which, unsigned how)
+{
+	static const struct {
+		enum fault_number from, to;
+		bool needs_server; /* Other nodes can hardly tell the two apart. */
+	} pairs[MILDER_FAULTS] = {{FAULT_WIPE, FAULT_CRASH, false},
+				  {FAULT_WIPE, FAULT_POWER_CUT, true},
+				  {FAULT_POWER_CUT, FAULT_CRASH, false},
+				  {FAULT_PAUSE, FAULT_FREEZE, true},
+				  {FAULT_WRITE_ERROR, FAULT_FULL_DISK, true},
+				  {FAULT_CORRUPT_UNDETECTED, FAULT_CORRUPT, false}};
+
+	if (which >= scenario->fault_count || scenario->faults[which].kind != pairs[how].from ||
+	    (pairs[how].needs_server && !scenario->server))
+		return false;
+	scenario->faults[which].kind = pairs[how].to;
+	return true;
+}
+
 bool rounder_choice(struct scenario *scenario, unsigned which, unsigned how)
 {
 	static const uint64_t units[] = {MILLISECOND, MILLISECOND / 10, MILLISECOND / 100};

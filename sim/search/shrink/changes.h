@@ -25,6 +25,9 @@ change_maker certain; /* that fault takes all in place of a share; or tenths, or
 /* That fault's trigger waits for an earlier match, or does without `at`, `wait` or `where`. */
 enum { SIMPLER_CUES = 7 };
 change_maker simpler_cue;
+/* Replaces that fault with a milder kind, such as a power cut with a kill. */
+enum { MILDER_FAULTS = 6 };
+change_maker milder_fault;
 change_maker rounder_choice; /* that override's duration is whole: in ms; or (1, 2) less so */
 /* Clients and keys that nobody asks are none; or (from 1) few such clients are left, then more:
  * each of them asks once more when all is healed. Without a script they ask half as often; or (1,

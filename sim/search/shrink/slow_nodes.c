@@ -69,7 +69,7 @@ void take_kinds_of_steps(struct shrinking *at)
 	take_each(at, coarse_drop_operation, OPERATIONS_MAX, 1);
 }
 
-/* Truncates the run, drops faults and halves the load, with one run for each candidate. */
+/* Truncates the run, drops or softens faults and halves the load, with one run for each candidate. */
 void take_big_steps(struct shrinking *at)
 {
 	enum { FAULT_PARTS = 8 };
@@ -81,6 +81,7 @@ void take_big_steps(struct shrinking *at)
 	shorten_settling(at);
 	if (take_from_list(at, drop_faults, faults_left, FAULT_PARTS))
 		cut_after_violation(at);
+	take_each(at, milder_fault, count_of(at, faults_left), MILDER_FAULTS);
 	skip_to_first_fault(at);
 	for (size_t i = 0; i < sizeof(halve) / sizeof(halve[0]); i++)
 		while (!at->over && take_saving(at, &halve[i], 1))
