@@ -97,7 +97,7 @@ static bool write_viewer(struct folder *folder, const struct finished *run)
 	return viewer_write(folder, &(struct viewer_options){.trace = NULL});
 }
 
-bool files_write(struct folder *folder, const struct finished *run, char note[PLOTS_NOTE_MAX])
+static bool write_all(struct folder *folder, const struct finished *run, char note[PLOTS_NOTE_MAX])
 {
 	for (unsigned i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
 		if (!is_due(i, run))
@@ -111,4 +111,15 @@ bool files_write(struct folder *folder, const struct finished *run, char note[PL
 			return false;
 	}
 	return report_write(folder, run) && write_viewer(folder, run) && (!run->scenario->plots || draw(folder, run, note));
+}
+
+bool files_write(struct folder *folder, const struct finished *run, char note[PLOTS_NOTE_MAX])
+{
+	struct finished labelled = *run;
+
+	labelled.disk_caveats = report_disk_caveats(run);
+	const bool written = write_all(folder, &labelled, note);
+
+	json_decref(labelled.disk_caveats);
+	return written;
 }

@@ -213,10 +213,14 @@ static void report_anomaly(struct world *world, const struct serializability *fo
 	const struct anomaly_kind *kind = &anomalies[named ? found->anomaly : ANOMALY_NO_ORDER];
 	enum rule_id rule = found->levels ? RULE_FORBIDDEN_ANOMALY
 					  : rule_of_anomaly(found->anomaly);
+	const char *refutes = found->refutes ? found->refutes : kind->refutes;
 	char weaker[160] = "", levels[ISOLATION_TEXT_MAX];
 	bool is_other_meaning = found->levels == ISOLATION_BIT(ISOLATION_REPEATABLE_READ) &&
 				found->weaker && strstr(found->weaker, "snapshot-isolation");
 
+	/* PostgreSQL's level of the name "repeatable read" allows write skew. */
+	if (named && !is_other_meaning && refutes == anomalies[ANOMALY_G2].refutes)
+		refutes = "serializability and Adya's repeatable read";
 	if (found->weaker)
 		snprintf(weaker, sizeof(weaker), "; the weaker level %s holds%s", found->weaker,
 			 is_other_meaning ? ", which some databases call repeatable read: to check "
@@ -229,7 +233,7 @@ static void report_anomaly(struct world *world, const struct serializability *fo
 	if (named)
 		check_report(world, rule, NO_PROCESS, "%s%s: %s; this violates %s%s", kind->name,
 			     anomaly_qualifier(found->realtime, found->in_session), kind->what,
-			     found->refutes ? found->refutes : kind->refutes, weaker);
+			     refutes, weaker);
 	else if (found->levels)
 		check_report(world, rule, NO_PROCESS,
 			     "no order that %s allows explains the reads%s",

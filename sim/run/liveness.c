@@ -287,7 +287,7 @@ static bool over(struct watch *watch)
 		return false; /* only the scenario's end is waited for */
 	if (!watch->answered)
 		convict(watch, RULE_NO_RESPONSE_AFTER_HEAL,
-			"no operation invoked after the heal got a response");
+			"no operation invoked after the heal succeeded");
 	else if (!watch->state.settled)
 		convict(watch, (enum rule_id)watch->state.rule_id, watch->state.why);
 	else if (watch->elections)

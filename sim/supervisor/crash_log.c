@@ -194,6 +194,11 @@ bool crash_log_explains(const struct crash_log *log, int64_t now)
 	return find_cause(log, W_EXITCODE(1, 0), now) != SEVERITY_FRAME;
 }
 
+const char *crash_log_cause(const struct crash_log *log, int status, int64_t now)
+{
+	return log->lines[find_cause(log, status, now)].text;
+}
+
 /* Without a cause, this quotes the last line that is stored. */
 static void quote(const struct crash_log *log, enum severity cause, struct text *sentence)
 {

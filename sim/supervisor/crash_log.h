@@ -36,6 +36,8 @@ void crash_log_add(struct crash_log *log, const char *line, int64_t now);
 
 /* Whether a line may explain an exit at `now`. */
 bool crash_log_explains(const struct crash_log *log, int64_t now);
+/* Returns the line that explains an end with this status of wait(), or "". */
+const char *crash_log_cause(const struct crash_log *log, int status, int64_t now);
 
 /*
  * Describes a program that has ended at `now`, with the `status` of wait(). Both arguments name the

@@ -9,6 +9,7 @@
 #include "sim/supervisor/missing.h"
 #include "sim/supervisor/node.h"
 #include "sim/supervisor/points/points.h"
+#include "sim/supervisor/recorder.h"
 
 /* Log lines stop before they fill the reply. */
 enum { EFFECTS_WITH_LOG_MAX = 3000, BYTES_WITH_LOG_MAX = 8 << 20 };
@@ -122,6 +123,7 @@ static void note_leader(struct supervised_node *node, bool has_term, uint64_t te
 	if (node->term > group->leader_term)
 		group->leader_term = node->term;
 	group->any_leader = true;
+	recorder_role(node, ROLE_LEADER);
 	log_set_role(node, ROLE_LEADER);
 	effect_begin("observe");
 	effect_text("type", "leader_elected", strlen("leader_elected"));
@@ -149,6 +151,8 @@ static void match_roles(struct supervised_node *node, const char *line)
 		}
 		node->term = term;
 		node->term_logged = has_term;
+		if (role != node->role)
+			recorder_role(node, role);
 		log_set_role(node, (enum server_role)role);
 		return;
 	}

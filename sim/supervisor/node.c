@@ -701,13 +701,15 @@ static void power_on(struct supervised_node *node)
 					 .host = node});
 	node->machine->on_end = descendants_on_end;
 	machine_skip_ids(node->machine, last_id);
-	net_boot(node->machine, &(struct net_setup){.node = node->number,
-						    .node_count = node->boot.node_count,
-						    .seed = node->boot.seed,
-						    .split_reads = json_is_true(json_object_get(
-							    node->settings, "split_reads")),
-						    .send = on_packet,
-						    .refuses_closed_port = on_closed_port});
+	net_boot(node->machine,
+		 &(struct net_setup){.node = node->number,
+				     .node_count = node->boot.node_count,
+				     .seed = node->boot.seed,
+				     .split_reads = json_is_true(
+					     json_object_get(node->settings, "split_reads")),
+				     .send = on_packet,
+				     .sent = recorder_is_active() ? recorder_sent : NULL,
+				     .refuses_closed_port = on_closed_port});
 	files_boot(node->files, node->machine);
 	points_attach(node);
 }

@@ -6,11 +6,14 @@
 
 #include <assert.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/base/encoding.h"
+#include "sim/supervisor/clients/sql.h"
 #include "sim/supervisor/files/export.h"
 #include "sim/supervisor/node.h"
 
@@ -21,6 +24,7 @@ static struct {
 	int folder;
 	int64_t now, violation_time;
 	const struct supervised_node *suspect; /* The node that the violation names, or NULL. */
+	const struct supervised_node *current; /* The node of the current event. */
 	bool finished;                         /* The violation is in the past. */
 	uint64_t started;   /* The nodes whose servers have started at least once. */
 	uint64_t restarted; /* Those whose disk in the set `boot` is that of their own restart. */
@@ -29,7 +33,7 @@ static struct {
 	struct text lost_writes;
 } recorder;
 
-static bool is_recording(void)
+bool recorder_is_active(void)
 {
 	return recorder.record && !recorder.finished;
 }
@@ -105,6 +109,8 @@ static json_t *next_programs(const struct supervised_node *node, const char *nam
 
 static void save_disk(const char *set, const struct supervised_node *node)
 {
+	static const char *const settings[] = {"name", "files", "env",
+					       "seed", "setup", "file_system"};
 	char name[NET_TEXT_MAX], address[NET_TEXT_MAX];
 
 	delete_disk(set, net_node_name(node->number, name));
@@ -123,11 +129,13 @@ static void save_disk(const char *set, const struct supervised_node *node)
 			  node->disk_full, "programs", next_programs(node, name), "ready",
 			  json_object_get(node->group->settings, "ready"), "port",
 			  json_object_get(json_object_get(node->settings, "ports"), "client")));
-	json_object_set(disk, "name", json_object_get(node->settings, "name"));
+	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
+		json_object_set(disk, settings[i], json_object_get(node->settings, settings[i]));
 	json_object_set(disk, "client",
 			json_object_get(json_object_get(node->settings, "client"), "type"));
-	json_object_set(disk, "files", json_object_get(node->settings, "files"));
-	json_object_set(disk, "env", json_object_get(node->settings, "env"));
+	json_object_set_new(disk, "down", json_boolean(!node->running));
+	if (node->client_config)
+		json_object_set(disk, "sql", json_object_get(node->client_config->init, "sql"));
 	json_object_set_new(disks_of(set), name, disk);
 }
 
@@ -182,7 +190,7 @@ void recorder_starting(const struct supervised_node *node)
 {
 	char name[NET_TEXT_MAX];
 
-	if (!is_recording())
+	if (!recorder_is_active())
 		return;
 	delete_disk(RECORDER_OTHER_BOOTS, net_node_name(node->number, name));
 	if (!(recorder.started & bit_of(node)))
@@ -198,7 +206,7 @@ void recorder_started(const struct supervised_node *node)
 {
 	char name[NET_TEXT_MAX];
 
-	if (!is_recording())
+	if (!recorder_is_active())
 		return;
 	json_t *programs = json_object_get(recorder.programs, net_node_name(node->number, name));
 	json_t *disk = json_object_get(disks_of(RECORDER_BOOT), name);
@@ -216,7 +224,7 @@ void recorder_started(const struct supervised_node *node)
 
 void recorder_save_failure(void)
 {
-	if (!is_recording())
+	if (!recorder_is_active())
 		return;
 	recorder.now = recorder.violation_time;
 	json_object_set_new(json_object_get(recorder.record, RECORDER_FAILURE), "time",
@@ -246,7 +254,7 @@ void recorder_process(const struct node_program *program, const char *const *arg
 	const struct supervised_node *node = program->node;
 	char name[NET_TEXT_MAX];
 
-	if (!is_recording())
+	if (!recorder_is_active())
 		return;
 	json_decref(recorder.process);
 	recorder.process = json_pack("{s:o?, s:o, s:o}", "name", json_string(program->name),
@@ -261,7 +269,7 @@ void recorder_process(const struct node_program *program, const char *const *arg
 
 void recorder_command(const struct supervised_node *node)
 {
-	if (is_recording())
+	if (recorder_is_active())
 		json_object_set(add_step(node, "command"), "program", recorder.process);
 }
 
@@ -269,12 +277,45 @@ void recorder_ended(const struct node_program *program, const char *type, const 
 {
 	struct text text = {0};
 
-	if (!is_recording())
+	if (!recorder_is_active())
 		return;
 	text_add(&text, "%s %s", program->name, end);
 	text_make_printable(text.bytes);
-	json_object_set_new(add_step(program->node, type), "text", json_string(text.bytes));
+	const int status = program->status;
+
+	json_object_update_new(
+		add_step(program->node, type),
+		json_pack("{s:s, s:i, s:o*}", "text", text.bytes, "status",
+			  WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), "cause",
+			  json_string(crash_log_cause(&program->log, status, program->node->now))));
 	free(text.bytes);
+}
+
+void recorder_role(const struct supervised_node *node, unsigned role)
+{
+	assert(role < ROLE_STARTING);
+	if (recorder_is_active())
+		json_object_update_new(
+			add_step(node, "role"),
+			json_pack("{s:b, s:o}", "leads", role == ROLE_LEADER, "text",
+				  json_sprintf(node->term_logged ? "becomes %s in term %" PRIu64
+								 : "becomes %s",
+					       server_role_names[role], node->term)));
+}
+
+void recorder_sent(const struct process *process, const struct text *bytes)
+{
+	json_t *statement = recorder_is_active() ? sql_statement_of(process, bytes) : NULL;
+
+	if (statement)
+		json_object_update_new(add_step(recorder.current, "statement"), statement);
+}
+
+static void on_effect(enum files_effect effect, const char *path)
+{
+	if (recorder_is_active())
+		json_object_update_new(add_step(recorder.current, "effect"),
+				       json_pack("{s:i, s:s}", "effect", effect, "path", path));
 }
 
 /* A power cut undoes the newest change first, so this reverses the lines. */
@@ -296,7 +337,7 @@ static json_t *lines_json(const char *lines)
 
 void recorder_stopped(const struct supervised_node *node, const char *losses)
 {
-	if (is_recording())
+	if (recorder_is_active())
 		json_object_update_new(
 			add_step(node, "stop"),
 			json_pack("{s:o, s:o}", "lost", lines_json(losses), "writes",
@@ -328,18 +369,19 @@ void recorder_begin(struct supervised_node *nodes, unsigned count, struct packed
 
 void recorder_advance(struct packed event)
 {
-	if (!is_recording())
+	if (!recorder_is_active())
 		return;
 	const struct supervised_node *node = &recorder.nodes[packed_integer(event, "node")];
 	const bool full = packed_integer(event, "disk_full");
 
+	recorder.current = node;
 	recorder.now = (int64_t)packed_integer(event, "time");
 	if (recorder.now > recorder.violation_time)
 		recorder_save_failure();
 	else if (full != node->disk_full)
 		json_object_set_new(add_step(node, "disk"), "full", json_boolean(full));
 	if (node->files)
-		files_list_lost_writes(node->files, &recorder.lost_writes);
+		files_observe(node->files, on_effect, &recorder.lost_writes);
 }
 
 void recorder_end(const struct files_input *inputs, size_t count)

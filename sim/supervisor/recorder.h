@@ -11,17 +11,21 @@
  *     executed        the paths of the host's programs that the run has executed
  *
  * `disks` maps a node's name to the result of files_export() with these further members: `time`,
- * `step` (the number of earlier steps), `address`, `full` (the disk), `programs`, `port`, and the
- * settings `name`, `client` (its type), `ready`, `files` and `env`. A program is {name, words,
- * environment}. Times are the simulator's.
+ * `step` (the number of earlier steps), `address`, `full` (the disk), `down`, `programs`, `port`,
+ * `sql` (the configuration of sim/sql), and the settings `name`, `client` (its type), `ready`,
+ * `files`, `env`, `seed`, `setup` and `file_system`. A program is {name, words, environment}. Times
+ * are the simulator's.
  *
  *     type of a step   further members
  *     start            programs; first, if it is the node's first; empty, after a wipe
  *     stop             lost, writes: arrays of sentences, after a power cut
- *     exit             text
+ *     exit             text; status, as a shell reports it; cause, a line of the log
  *     command          program
  *     command_end      text
  *     disk             full
+ *     effect           effect, an enum files_effect; path
+ *     role             text; leads
+ *     statement        those of sql_statement_of()
  */
 #ifndef SIM_SUPERVISOR_RECORDER_H
 #define SIM_SUPERVISOR_RECORDER_H
@@ -39,10 +43,13 @@
 
 struct files_input;
 struct node_program;
+struct process;
 struct supervised_node;
+struct text;
 
 /* Handles the event `record`, which precedes the first boot. `nodes` must outlive the run. */
 void recorder_begin(struct supervised_node *nodes, unsigned count, struct packed event);
+bool recorder_is_active(void);
 /* Call it before each event of a node. */
 void recorder_advance(struct packed event);
 
@@ -58,6 +65,10 @@ void recorder_command(const struct supervised_node *node);
 void recorder_ended(const struct node_program *program, const char *type, const char *end);
 /* A crash. `losses` has the lines of files_power_cut(), or is NULL. */
 void recorder_stopped(const struct supervised_node *node, const char *losses);
+/* The node has logged a new enum server_role. */
+void recorder_role(const struct supervised_node *node, unsigned role);
+/* For `sent` of struct net_setup. */
+void recorder_sent(const struct process *process, const struct text *bytes);
 
 /* Call it at the end of the run, before the nodes end. */
 void recorder_save_failure(void);

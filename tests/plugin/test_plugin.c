@@ -29,10 +29,10 @@ static void seven_that_are_wrong_are_convicted_by_name(void)
 	static const struct {
 		const char *name, *more, *judge, *says;
 	} seven[] = {
-		{"silent", "", "liveness", "no operation invoked after the heal got a response"},
+		{"silent", "", "liveness", "no operation invoked after the heal succeeded"},
 		{"instant", "stop_on: [linearizability]", "linearizability", "no order of the"},
-		{"barren", "", "liveness", "no operation invoked after the heal got a response"},
-		{"sulky", "", "liveness", "no operation invoked after the heal got a response"},
+		{"barren", "", "liveness", "no operation invoked after the heal succeeded"},
+		{"sulky", "", "liveness", "no operation invoked after the heal succeeded"},
 		{"asserting", "", "protocol-crashed",
 		 "failed the assertion \"++asserting->asked < 3\" at asserting.c:"},
 		{"looping", "", "protocol-crashed",

@@ -176,9 +176,9 @@ static void thirty_patiences_and_a_time_out_are_enough(void)
 {
 	plan = (struct plan){.elections = {10 * MS}, .silent_from = 1000 * MS};
 	play(1, 2, "500ms", until_heal);
-	convicted(4500 * MS, "no operation invoked after the heal got a response");
+	convicted(4500 * MS, "no operation invoked after the heal succeeded");
 	play(1, 2, "700ms", until_heal);
-	convicted(4700 * MS, "no operation invoked after the heal got a response");
+	convicted(4700 * MS, "no operation invoked after the heal succeeded");
 	EQUAL(result.check.violations, 1);
 }
 

@@ -88,7 +88,7 @@ static void silence_after_the_heal_is_convicted(void)
 	run_seed(1);
 	EQUAL(result.verdict, VIOLATED);
 	EQUAL(result.check.first.judge, JUDGE_LIVENESS);
-	CONTAINS(result.check.first.sentence, "got a response");
+	CONTAINS(result.check.first.sentence, "the heal succeeded");
 	close_theatres();
 }
 

@@ -107,8 +107,8 @@ static void later_steps_are_repeated(void)
 	shell_end();
 }
 
-/* Redis refuses all writes after a failed sync, which the script cannot cause. */
-static void omitted_faults_and_client_errors_are_listed(void)
+/* Redis refuses all writes after a failed sync. */
+static void client_errors_are_listed(void)
 {
 	REQUIRE("supervisor redis");
 	shell_begin();
@@ -119,7 +119,8 @@ static void omitted_faults_and_client_errors_are_listed(void)
 
 	CONTAINS(page, "or a request fails");
 	CONTAINS(page, "errors that clients got:\n\n    MISCONF ");
-	CONTAINS(page, "faults:**\n\n    0.500 s: write_error 100% n1\n\nWith Ordeal");
+	CONTAINS(page, "after the heal succeeded");
+	CONTAINS(shell_text("sent/run.sh"), "fail_syncs n1\n\tsleep 0.500\n\toperator");
 	EQUAL(shell("cd sent && $ORDEAL run scenario.yaml --no-plots"), 0);
 	CONTAINS(shell_out(), "finding: redis/liveness/no-response-after-heal");
 	shell_end();
@@ -210,15 +211,176 @@ static void placeholders_are_expanded(void)
 	shell_end();
 }
 
+#define ONE_NODE  "cluster: {nodes: 1}\n"
+#define POWER_CUT ONE_NODE "faults: [{at: 1s, power_cut: n1, for: 100ms}]"
+#define SET_UP    "  command: sh start\n  setup: [[sh, -c, 'seq 9999 | head -c 4096 | tee a > b']]"
+#define ONCE(script)                                                                               \
+	"[ -e booted ] && exit 1; touch booted; sync; " script "; echo ready; exec sleep 99"
+#define DIRECT "dd if=/dev/zero of=a count=1 oflag=direct conv=notrunc"
+
+static void the_page_says_what_the_failure_needs(void)
+{
+	static const struct {
+		const char *script, *rest, *said[3];
+		bool has_caveat;
+	} cases[] = {{ONCE(DIRECT "; sync b"),
+		      POWER_CUT,
+		      {"Only on two devices", "`journaled`", "tee a > b'  # once"},
+		      true},
+		     {ONCE("sync b; " DIRECT),
+		      POWER_CUT,
+		      {"loses unsynced data:\n      /node/a\n", "only a fix of recovery"},
+		      false},
+		     {ONCE("for f in $(seq 30); do : > $f; done; sync; tee $(seq 30) < a > b"),
+		      POWER_CUT,
+		      {"as zeros:", "within a 4 KiB page"},
+		      true},
+		     {ONCE("mv a c"),
+		      ONE_NODE "faults: [{at: 7s, power_cut: n1, for: 1s}]",
+		      {"Only XFS"},
+		      true},
+		     {ONCE("mv a c"), POWER_CUT, {"Yes, until the next commit"}, false},
+		     {ONCE("echo >> b; mv a c; sync -d b"), POWER_CUT, {"Both commit whole"}, true},
+		     {ONCE("echo >> a; mv a b; sync ."), POWER_CUT, {"noauto_da_alloc"}, true},
+		     {ONCE("mv a c"),
+		      ONE_NODE "faults: [{at: 1s, crash: n1, for: 1s}]",
+		      {"No unsynced change was lost"},
+		      false},
+		     {"echo ready; mv a c; mv c a; sync . || kill -SEGV $$; sleep 99",
+		      ONE_NODE "faults: [{after: call rename, nth: 2, write_error: n1}]",
+		      {"(nth: 2, counted from 0.000 s)", "n1 fails to sync /node\n",
+		       "omits these faults"},
+		      true}};
+
+	REQUIRE("supervisor");
+	shell_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		write_scenario(cases[i].script, SET_UP, cases[i].rest);
+		/* Some power cuts lose nothing. */
+		shell("for seed in $(seq 9); do " RUN "--set run.duration=9s --seed $seed > log; "
+		      "grep -Eq 'lost|crash|fails' " REPORT "steps.txt && break; done; cat log");
+		EQUAL(strstr(shell_out(), "ext4 or XFS may not") != NULL, cases[i].has_caveat);
+		for (size_t k = 0; k < 3 && cases[i].said[k]; k++)
+			CONTAINS(shell_text(REPORT "report.md"), cases[i].said[k]);
+	}
+	shell_end();
+}
+
+static void minimization_prefers_a_kill(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario(ONCE("true"), NULL, POWER_CUT);
+	EQUAL(shell("$ORDEAL shrink s.yaml --jobs 1 --shrink-budget 500"), 0);
+	CONTAINS(shell_out(), "crash: n1");
+	shell_end();
+}
+
+/* The replacements of the program fail with the reported status, cannot run, and are missing. */
+static void a_server_that_cannot_start_is_no_failure(void)
+{
+	REQUIRE("supervisor namespaces");
+	shell_begin();
+	write_scenario("echo ready; sleep 0.1; echo ERROR planted; exit 1", "  command: toy start",
+		       ONE_NODE);
+	shell("d=$(mktemp -d /tmp/toy.XXXXXX); cp /bin/sh $d/toy; PATH=$d:$PATH " RUN "> log; "
+	      "for change in touch 'cp /bin/false' 'chmod -x' rm; do $change $d/toy; "
+	      "sh " REPORT "run.sh --wait 30 > log 2>&1; printf $?; done; rmdir $d");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "1222");
+	shell_end();
+}
+
+static void failing_syncs_are_repeated_and_a_node_stays_down(void)
+{
+	REQUIRE("supervisor namespaces strace");
+	shell_begin();
+	write_scenario(
+		"mkfifo jobs; echo ready; read job < jobs; sync start || kill -SEGV $$; sleep 99",
+		NULL,
+		"cluster: {nodes: 2}\nfaults: [{at: 1s, crash: n2}, {at: 1s, crash: n1, for: 1s}, "
+		"{at: 2100ms, write_error: n1}, {at: 2200ms, run: n1, command: [sh, -c, echo > "
+		"jobs]}]");
+	EQUAL(shell(RUN), 1);
+	EQUAL(shell("sh " REPORT "run.sh --wait 30"), 1);
+	CONTAINS(shell_out(), "Input/output error");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "n2: starting"));
+	shell_end();
+}
+
+static void the_steps_show_roles_and_a_partial_heal(void)
+{
+	REQUIRE("supervisor");
+	shell_begin();
+	write_scenario("echo ready; sleep {{id}}; echo leads {{id}}; sleep 5; exit 1",
+		       "  command: sh start\n  roles: {leader: 'leads ([0-9])'}\n  survives: "
+		       "{restart: false}",
+		       "cluster: {nodes: 3}\nfaults: [{at: 1500ms, isolate: n1}]");
+	EQUAL(shell(RUN
+		    "--set run.heal_mode=core --set run.heal=4s --set run.duration=9s --seed 11"),
+	      1);
+	const char *page = shell_text(REPORT "report.md");
+
+	CONTAINS(page, " n1; n1 is leader\n");
+	CONTAINS(page, "n2: becomes leader in term 2\n");
+	CONTAINS(page, "n1 cut off; it stays so");
+	CU_ASSERT_PTR_NULL(strstr(page, "end of:"));
+	shell_end();
+}
+
+static void the_steps_show_the_grant_of_a_lease(void)
+{
+	REQUIRE("supervisor etcd");
+	shell_begin();
+	EQUAL(shell("$ORDEAL run bugs/etcd-stalled-leader --jobs 1 --no-plots && cd " REPORT " && "
+		    "owner=$(sed -n 's/.*renew -> ok.*\\(\"owner\":[0-9]*,\\).*/\\1/p' steps.txt) "
+		    "&& "
+		    "grep \"acquire.*${owner:?}\" report.md"),
+	      0);
+	shell_end();
+}
+
+static void the_page_shows_statements_and_levels(void)
+{
+	REQUIRE("supervisor postgres");
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\nserver:\n"
+		   "  seed: initdb -D data -U postgres -A trust --no-sync --no-locale "
+		   "--wal-segsize=1\n"
+		   "  command: postgres -D data --shared_buffers=8MB\n  ready: ready to accept\n"
+		   "  client: {type: postgres, isolation: repeatable-read}\n" ONE_NODE
+		   "run: {duration: 2s, safety_only: true}\n"
+		   "workload:\n  clients: 2\n  isolation: [serializable]\n  script:\n"
+		   "  - {at: 500ms, client: c1, asks: n1, to: append k2 = 1}\n"
+		   "  - {at: 1s, client: c1, asks: n1, to: get k0 + pause 90ms + append k1 = 2}\n"
+		   "  - {at: 1030ms, client: c2, asks: n1, to: get k1 + append k0 = 3}\n");
+	EQUAL(shell(RUN), 1);
+	CONTAINS(shell_text(REPORT "report.md"),
+		 "Requested isolation level: REPEATABLE READ\n"
+		 "    Checked isolation level: serializable\n    create: CREATE TABLE");
+	CONTAINS(shell_text(REPORT "report.md"), "microseconds: [0,90000,0]");
+	shell("awk '$1 >= 1 && $4 == \"n1>\" { printf \"%s %s \", $2, $5 }' " REPORT "steps.txt");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "c1 BEGIN c1 SELECT c2 SET c2 BEGIN c2 SELECT c2 "
+					    "INSERT c2 COMMIT; c1 INSERT c1 COMMIT; ");
+	shell_end();
+}
+
 CU_TestInfo bug_reports_tests[] = {
 	{"the listed lost writes match the saved disk", the_lost_writes_match_the_disk},
 	{"the page's command makes the real server fail alike", the_real_server_fails_alike},
 	{"the script repeats a full disk and a command", later_steps_are_repeated},
-	{"the page lists client errors, and the faults that the script omits",
-	 omitted_faults_and_client_errors_are_listed},
+	{"the page lists client errors", client_errors_are_listed},
 	{"the saved disks show one instant of the cluster", the_disks_show_one_instant},
 	{"unusual files and text stay in their place", unusual_files_stay_in_the_folder},
 	{"a file's name stays on its line, and a value in its quotes", names_and_values_stay_text},
 	{"a command's placeholders are expanded", placeholders_are_expanded},
+	{"the page says what the failure needs", the_page_says_what_the_failure_needs},
+	{"minimization prefers a kill", minimization_prefers_a_kill},
+	{"a server that cannot start is no failure", a_server_that_cannot_start_is_no_failure},
+	{"failing syncs are repeated and a node stays down",
+	 failing_syncs_are_repeated_and_a_node_stays_down},
+	{"the steps show roles and a partial heal", the_steps_show_roles_and_a_partial_heal},
+	{"the steps show the grant of a lease", the_steps_show_the_grant_of_a_lease},
+	{"the page shows statements and levels", the_page_shows_statements_and_levels},
 	CU_TEST_INFO_NULL,
 };

@@ -167,6 +167,15 @@ static void print_client_errors(FILE *out, const char *before, const json_t *err
 	}
 }
 
+static void print_caveats(FILE *out, const char *indent, const json_t *verdict)
+{
+	const json_t *caveats = json_object_get(verdict, "disk_caveats");
+
+	for (size_t i = 0; json_is_string(json_array_get(caveats, i)); i++)
+		fprintf(out, "%sdefault ext4 or XFS may not do this: %s\n", indent,
+			json_string_value(json_array_get(caveats, i)));
+}
+
 void program_errors_print(FILE *out, const char *folder, bool from_zero)
 {
 	struct run_files run = {.error_limit = LOG_ERRORS_SHOWN};
@@ -191,6 +200,7 @@ void program_errors_print(FILE *out, const char *folder, bool from_zero)
 	if (errors)
 		fputs("    most frequent errors that clients got:\n", out);
 	print_client_errors(out, "    | ", errors, CLIENT_ERRORS_SHOWN);
+	print_caveats(out, "    ", run.verdict);
 	free_files(&run);
 }
 
@@ -281,6 +291,7 @@ void program_errors_print_brief(FILE *out, const char *folder, bool from_zero)
 	if (!read_files(&run, folder, from_zero))
 		return;
 	print_faults(out, run.violation, from_zero);
+	print_caveats(out, "  ", run.verdict);
 	for (unsigned i = 0; i < run.error_count; i++)
 		print_log_error(out, "  log of ", &run.errors[i]);
 	print_client_errors(out, "  client error: ", json_object_get(run.verdict, "client_errors"),

@@ -451,6 +451,8 @@ void verdict_write(FILE *out, const struct finished *run)
 		put_text(root, "isolation", isolation_format(result->isolation, levels));
 	put(root, "expectations", expectations_json(scenario, run->record));
 	put(root, "violation", violation_json(run->world, &result->check, run->trace));
+	if (json_array_size(run->disk_caveats))
+		put(root, "disk_caveats", json_incref(run->disk_caveats));
 	if (run->stall->stalled)
 		put(root, "stall",
 		    stall_json(run->world, scenario->groups[scenario->workload.group].app,

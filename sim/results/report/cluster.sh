@@ -79,10 +79,11 @@ machine() {
 
 # share NODE PATH: shows a file or directory of the host that a private folder would hide.
 share() {
+	mkdir -p "$work/$1/root${2%/*}"
 	if [ -L "$2" ]; then
 		cp -P "$2" "$work/$1/root$2"
 	elif [ -d "$2" ]; then
-		mkdir "$work/$1/root$2" && mount --rbind "$2" "$work/$1/root$2"
+		mkdir -p "$work/$1/root$2" && mount --rbind "$2" "$work/$1/root$2"
 	elif [ -e "$2" ]; then
 		touch "$work/$1/root$2" && mount --bind "$2" "$work/$1/root$2"
 	else
@@ -101,7 +102,7 @@ on() {
 # server NODE NAME VARIABLE=VALUE... COMMAND...: starts a server in the background.
 server() {
 	echo "== $1: starting $2"
-	rm -f "$work/$1/stopped" "$work/$1/exited"
+	rm -f "$work/$1/stopped"
 	(
 		server=$1 name=$2
 		shift 2
@@ -109,19 +110,61 @@ server() {
 		status=$?
 		[ -e "$work/$server/stopped" ] && exit
 		echo "== $name exited with status $status"
-		touch "$work/$server/exited" "$work/exited"
+		[ -e "$work/$server/ready" ] && phase=ready || phase=starting
+		echo "$status $phase" >>"$work/$server/exited"
 	) </dev/null 2>&1 | tee -a "$work/$1/log" | sed -u "s/^/$1| /" &
 }
 
-# stop NODE: like kill -9 of all its processes.
+# reported_exit STATUS LINE: describes the exit in the report. Numbers, dates and paths may vary.
+reported_exit() {
+	reported_status=$1
+	reported_words=$(printf '%s\n' "$2" | tr ' ' '\n' | grep -v '[0-9/]' | grep -Eo '[A-Za-z]{4,}')
+}
+
+# is_reported NODE STATUS
+is_reported() {
+	[ "$2" = "${reported_status-}" ] || return
+	if [ -z "$reported_words" ]; then # A silent exit has no complaint about a missing file.
+		! tail -n 5 "$work/$1/log" | grep -Eiq 'no such file|not ?found|unable to access' || return
+	fi
+	for word in $reported_words; do
+		grep -Fq "$word" "$work/$1/log" || return
+	done
+}
+
+# classify NODE: tells a failure from a server that could not start, if one has exited.
+classify() {
+	[ -s "$work/$1/exited" ] || return 0
+	for _ in $(seq 100); do # The log lags behind.
+		grep -qs '== .* exited with status' "$work/$1/log" && break
+		sleep 0.1
+	done
+	read -r status phase <"$work/$1/exited"
+	if is_reported "$1" "$status"; then
+		touch "$work/repeated"
+	elif [ "$phase" = starting ] || [ "$status" = 126 ] || [ "$status" = 127 ]; then
+		echo "$1" >"$work/unstarted"
+	else
+		echo "== $1: this exit differs from the report"
+		touch "$work/exited"
+	fi
+}
+
+processes() {
+	for process in /proc/[0-9]*; do
+		# shellcheck disable=SC3013 # Linux's shells have -ef.
+		[ "$process/ns/net" -ef "$work/$1/net" ] && echo "${process#/proc/}"
+	done
+}
+
+# stop NODE [excused]: like kill -9 of all its processes. An excused server may have exited.
 stop() {
 	echo "== $1: killing its processes"
 	touch "$work/$1/stopped"
-	for process in /proc/[0-9]*; do
-		# shellcheck disable=SC3013 # Linux's shells have -ef.
-		[ "$process/ns/net" -ef "$work/$1/net" ] && kill -9 "${process#/proc/}"
-	done 2>/dev/null
+	processes "$1" | xargs -r sh -c 'kill -9 "$@"' sh 2>/dev/null
 	sleep 0.2
+	if [ -z "${2-}" ] || [ ! -e "$work/$1/ready" ]; then classify "$1"; fi
+	rm -f "$work/$1/exited" "$work/$1/ready"
 	: >"$work/$1/log"
 }
 
@@ -129,8 +172,11 @@ stop() {
 ready() {
 	while [ ! -e "$work/$1/exited" ] && [ ! -e "$work/$node/exited" ]; do
 		if [ "$2" ]; then
-			grep -Eqs -e "$2" "$work/$1/log" && return
-		elif [ "$3" = 0 ] || nsenter --net="$work/$1/net" ss -Hltn "sport = :$3" | grep -q .; then
+			grep -Eqs -e "$2" "$work/$1/log" && touch "$work/$1/ready" && return
+		elif [ "$3" = 0 ]; then
+			return
+		elif nsenter --net="$work/$1/net" ss -Hltn "sport = :$3" | grep -q .; then
+			touch "$work/$1/ready"
 			return
 		fi
 		if [ $((polls += 1)) -gt 300 ]; then
@@ -174,6 +220,27 @@ free_disk() {
 	resize_disk "$1" 50% 1m
 }
 
+# fail_syncs NODE: the syncs of its processes and of their new children fail with EIO.
+fail_syncs() {
+	: >"$work/$1/strace"
+	strace -f -o /dev/null -e trace=fsync,fdatasync -e inject=fsync,fdatasync:error=EIO \
+		-p "$(processes "$1")" 2>>"$work/$1/strace" &
+	echo $! >"$work/$1/tracer"
+	until [ -s "$work/$1/strace" ]; do sleep 0.1; done
+	sleep 0.1 # For its other processes.
+	if grep -q attached "$work/$1/strace"; then
+		echo "== $1: syncs fail"
+	else
+		echo "run.sh: warning: cannot make the syncs of $1 fail: $(cat "$work/$1/strace")" >&2
+	fi
+}
+
+restore_syncs() {
+	read -r tracer <"$work/$1/tracer"
+	{ kill "$tracer" && wait "$tracer"; } 2>/dev/null
+	echo "== $1: syncs work again"
+}
+
 # watch SECONDS: waits, unless the failing node's server has exited.
 watch() {
 	ticks=$(($1 * 10))
@@ -206,7 +273,7 @@ enter() {
 		command -v $tool >/dev/null || fail "$tool is missing; install util-linux and iproute2"
 	done
 	set -- unshare --map-root-user --net --mount --pid --fork --kill-child --mount-proc "$@"
-	unshare --map-root-user --net --mount true ||
+	unshare --map-root-user --net --mount --pid --fork --mount-proc true ||
 		fail "this user may not create namespaces; try again as root"
 	CLUSTER_WORK=$(mktemp -d) || exit 2
 	export CLUSTER_WORK
@@ -248,6 +315,10 @@ main() {
 	fi
 	watch "$seconds"
 	sleep 0.2 # For the last log lines.
+	for each in "$work"/n*; do classify "${each##*/}"; done
+	[ -e "$work/repeated" ] && exit 1
+	[ -e "$work/unstarted" ] &&
+		fail "the server of $(cat "$work/unstarted") could not start; that is not the reported failure"
 	[ -e "$work/exited" ] && exit 1
 	echo "== no server has exited"
 }

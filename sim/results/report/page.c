@@ -16,14 +16,15 @@
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/report/parts.h"
 #include "sim/scenario/reader.h"
+#include "sim/transactions/levels.h"
 
-enum { LINE_BYTES_MAX = 1000, BLOCK_LINES_MAX = 60, FILE_LINES_MAX = 20 };
+enum { LINE_BYTES_MAX = 1000, BLOCK_LINES_MAX = 400, FILE_LINES_MAX = 20 };
 
 typedef void block_writer(FILE *out, const struct report *report);
 
-/* Writes the output of `writer` as a code block, after `heading`. Both are omitted if it is empty.
- */
-static void write_block(FILE *out, const char *heading, block_writer *writer,
+/* Writes the output of `writer` as a code block, after `heading`. If it is empty, this omits both
+ * and returns false. */
+static bool write_block(FILE *out, const char *heading, block_writer *writer,
 			const struct report *report)
 {
 	struct text_stream stream;
@@ -45,6 +46,7 @@ static void write_block(FILE *out, const char *heading, block_writer *writer,
 			is_long ? "..." : "");
 	}
 	free(text);
+	return stream.size > 0;
 }
 
 static json_t *node_disk(const struct report *report)
@@ -118,11 +120,22 @@ static void write_failure(FILE *out, const struct report *report)
 
 /* ---- The configuration ----------------------------------------------------------------------- */
 
+static void write_words(FILE *out, const json_t *words, const char *remark)
+{
+	if (!json_array_size(words))
+		return;
+	fputc('$', out);
+	for (size_t i = 0; i < json_array_size(words); i++)
+		shell_word(out, json_string_value(json_array_get(words, i)));
+	fprintf(out, "%s\n", remark);
+}
+
 static void write_configuration(FILE *out, const struct report *report)
 {
 	const json_t *programs = json_object_get(node_disk(report), "programs");
 	const char *name;
 	json_t *value;
+	size_t index;
 
 	json_object_foreach (json_object_get(node_disk(report), "env"), name, value) {
 		struct text assignment = {0};
@@ -133,14 +146,12 @@ static void write_configuration(FILE *out, const struct report *report)
 		fputc('\n', out);
 		free(assignment.bytes);
 	}
-	for (size_t i = 0; i < json_array_size(programs); i++) {
-		const json_t *words = json_object_get(json_array_get(programs, i), "words");
-
-		fputc('$', out);
-		for (size_t k = 0; k < json_array_size(words); k++)
-			shell_word(out, json_string_value(json_array_get(words, k)));
-		fputc('\n', out);
-	}
+	json_array_foreach(json_object_get(node_disk(report), "seed"), index, value)
+		write_words(out, value, "  # once, to create the disk");
+	json_array_foreach(json_object_get(node_disk(report), "setup"), index, value)
+		write_words(out, value, "  # once, before the first start");
+	json_array_foreach(programs, index, value)
+		write_words(out, json_object_get(value, "words"), "");
 	json_object_foreach (json_object_get(node_disk(report), "files"), name, value) {
 		const char *rest = json_string_value(value);
 
@@ -153,6 +164,23 @@ static void write_configuration(FILE *out, const struct report *report)
 			rest += length + (rest[length] == '\n');
 		}
 	}
+}
+
+static void write_sql(FILE *out, const struct report *report)
+{
+	static const char *const keys[] = {"create", "session", "read", "append", "write", "cas"};
+	const json_t *sql = json_object_get(node_disk(report), "sql"), *statement;
+	const uint32_t checked = report->run->record->result.isolation;
+	char levels[ISOLATION_TEXT_MAX];
+	size_t index;
+
+	if (sql)
+		fprintf(out, "Requested isolation level: %s\n", json_get_text(sql, "isolation"));
+	if (checked)
+		fprintf(out, "Checked isolation level: %s\n", isolation_format(checked, levels));
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+		json_array_foreach(json_object_get(sql, keys[i]), index, statement)
+			fprintf(out, "%s: %s\n", keys[i], json_string_value(statement));
 }
 
 static void write_setup(FILE *out, const struct report *report)
@@ -168,6 +196,7 @@ static void write_setup(FILE *out, const struct report *report)
 		 nodes, plural(nodes), report->node + 1,
 		 json_get_text(node_disk(report), "address"));
 	write_block(out, heading, write_configuration, report);
+	write_block(out, "The clients' transactions:", write_sql, report);
 }
 
 /* ---- The steps ------------------------------------------------------------------------------- */
@@ -192,11 +221,6 @@ static const char *const fault_meanings[FAULT_KINDS] = {
 	[FAULT_ISOLATE] = "The node cannot reach the other nodes.",
 	[FAULT_RUN] = "An operator runs a command."};
 
-static bool precedes_violation(const struct report *report, const struct fault_state *state)
-{
-	return fault_has_fired(state) && state->began <= report->violation->time;
-}
-
 static void write_fault_meanings(FILE *out, const struct report *report)
 {
 	struct world *world = report->run->world;
@@ -205,12 +229,32 @@ static void write_fault_meanings(FILE *out, const struct report *report)
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const enum fault_number kind = faults_fault(world, i)->kind;
 
-		if (explained[kind] || !precedes_violation(report, faults_state(world, i)))
+		if (explained[kind] || !report_has_fault(report, faults_state(world, i)))
 			continue;
 		explained[kind] = true;
 		fprintf(out, "%s: %s\n", fault_kinds[kind].name,
 			fault_meanings[kind] ? fault_meanings[kind] : fault_kinds[kind].help);
 	}
+	if (steps_have_partial_heal(report))
+		fputs("partial heal: Only a quorum is restored, and it must work alone.\n", out);
+	else if (!memchr(explained, true, sizeof(explained)))
+		fputs("No fault was injected before the failure.\n", out);
+}
+
+static void write_needs(FILE *out, const struct report *report)
+{
+	char *heading = text_printf("The simulated disk (model `%s`) did the following. The "
+				    "failure may need only a part of it:",
+				    json_get_text(node_disk(report), "file_system"));
+
+	write_block(out,
+		    "## What the failure needs\n\nThe run has these faults. `ordeal fuzz` and "
+		    "`ordeal shrink` try to remove each fault,\nand to replace it with a milder "
+		    "one, such as a power cut with a kill.",
+		    write_fault_meanings, report);
+	if (!write_block(out, heading, needs_write, report))
+		fputs("\nNo unsynced change was lost, and no disk reported an error.\n", out);
+	free(heading);
 }
 
 /* ---- The reproduction ------------------------------------------------------------------------ */
@@ -283,12 +327,15 @@ static void write_omitted_faults(FILE *out, const struct report *report)
 		const enum fault_number kind = faults_fault(world, i)->kind;
 
 		if (kind == FAULT_CRASH || kind == FAULT_FULL_DISK || kind == FAULT_RUN ||
-		    kind == FAULT_UPGRADE || !precedes_violation(report, state) ||
+		    kind == FAULT_UPGRADE || script_fails_syncs(report, i) ||
+		    !report_has_fault(report, state) ||
 		    (state->state == FAULT_OVER && state->ended <= boot))
 			continue;
 		faults_describe(world, i, text);
 		fprintf(out, "%s: %s\n", time_text(state->began, time), text);
 	}
+	if (steps_have_partial_heal(report) && faults_cut_for_ever(world))
+		fprintf(out, "partial heal: %s\n", faults_describe_heal(world, text));
 }
 
 /* Says which output of run.sh confirms the failure. */
@@ -296,7 +343,8 @@ static void write_symptom(FILE *out, const struct report *report)
 {
 	if (report->is_crash)
 		fputs("If the failure repeats, the script prints the server's log and exit status, "
-		      "and exits with 1.\n\n",
+		      "and exits with 1.\nIf a server cannot start for another reason, it exits "
+		      "with 2.\n\n",
 		      out);
 	else if (report->is_outage)
 		fputs("If the failure repeats, a node does not become ready, or a request "
@@ -321,12 +369,17 @@ static void write_reproduction(FILE *out, const struct report *report)
 		"and "
 		"runs its\narguments on n%u. It needs `unshare` and `ip`, but no root. %s\n\n",
 		report->set, report->node + 1,
-		from_boot
-			? "It repeats later kills, restarts,\ncommands and full disks, but no "
-			  "other "
-			  "faults and no client requests."
-			: "It shows the state that the\nfailure has left, and repeats no faults.");
+		from_boot ? "It repeats later kills, restarts,\ncommands, full disks and, with "
+			    "`strace`, periods of failing syncs, but no client requests.\nA node "
+			    "that was down starts only when it restarted in the run."
+			  : "It shows the state that the\nfailure has left, and repeats no faults. "
+			    "Nodes that were down start too, so that you can read their data.");
 	write_symptom(out, report);
+	if (!from_boot || json_object_get(boot, "node"))
+		fputs("**The failing build wrote these disks, so the script can test only a fix of "
+		      "recovery.**\nA build that no longer writes this state may still fail on it. "
+		      "Test that build with Ordeal.\n\n",
+		      out);
 	if (json_object_get(boot, "node"))
 		fprintf(out, "- `disks/boot`: all nodes' files when %s restarted at %s.\n",
 			json_get_text(boot, "node"),
@@ -357,6 +410,6 @@ void page_write(FILE *out, const struct report *report)
 		    "that show the failure.\nEach is listed when its reply arrives, which can be "
 		    "after its server has stopped.\n`steps.txt` also lists each lost write.",
 		    write_steps, report);
-	write_block(out, "The faults mean:", write_fault_meanings, report);
+	write_needs(out, report);
 	write_reproduction(out, report);
 }

@@ -143,6 +143,22 @@ static bool write_files(struct folder *folder, const struct report *report)
 	return true;
 }
 
+json_t *report_disk_caveats(const struct finished *run)
+{
+	struct report report = {.run = run, .violation = &run->record->result.check.first};
+
+	if (!recording.folder || !run->record->result.check.violated)
+		return NULL;
+	char *path = path_join(recording.folder, RECORDER_FILE);
+
+	report.record = json_load_file(path, 0, NULL);
+	json_t *caveats = needs_caveats(&report);
+
+	json_decref(report.record);
+	free(path);
+	return caveats;
+}
+
 bool report_write(struct folder *folder, const struct finished *run)
 {
 	const struct check_result *check = &run->record->result.check;

@@ -43,11 +43,6 @@ static void write_ready(FILE *out, const char *node, const json_t *disk)
 	fprintf(out, " %" JSON_INTEGER_FORMAT "\n", json_get_integer(disk, "port"));
 }
 
-static bool is_step(const json_t *step, const char *type)
-{
-	return strcmp(json_get_text(step, "type"), type) == 0;
-}
-
 /* Whether the node's disk is full at first, or in one of the later steps. */
 static bool becomes_full(const json_t *steps, const char *node, const json_t *disk)
 {
@@ -56,14 +51,18 @@ static bool becomes_full(const json_t *steps, const char *node, const json_t *di
 	for (size_t i = (size_t)json_get_integer(disk, "step"); i < json_array_size(steps); i++) {
 		const json_t *step = json_array_get(steps, i);
 
-		full |= is_step(step, "disk") && strcmp(json_get_text(step, "node"), node) == 0;
+		full |= step_is(step, "disk") && strcmp(json_get_text(step, "node"), node) == 0;
 	}
 	return full;
 }
 
-static void write_machine(FILE *out, const json_t *steps, const char *node, const json_t *disk)
+/* A host's program becomes visible when it first starts, so the last disk lists all of them. */
+static void write_machine(FILE *out, const struct report *report, const char *node,
+			  const json_t *disk)
 {
-	const json_t *paths = json_object_get(disk, "host_paths");
+	const json_t *steps = json_object_get(report->record, "steps");
+	const json_t *last = json_object_get(report_disks(report, RECORDER_FAILURE), node);
+	const json_t *paths = json_object_get(last ? last : disk, "host_paths");
 	const json_t *ranges = becomes_full(steps, node, disk) ? json_object_get(disk, "allocated")
 							       : NULL;
 
@@ -89,58 +88,145 @@ static void write_step(FILE *out, const json_t *step)
 {
 	const char *node = json_get_text(step, "node");
 
-	if (is_step(step, "command")) {
+	if (step_is(step, "command")) {
 		write_program(out, "operator", node, json_object_get(step, "program"));
-	} else if (is_step(step, "disk")) {
+	} else if (step_is(step, "disk")) {
 		fprintf(out, "\t%s_disk %s\n",
 			json_is_true(json_object_get(step, "full")) ? "fill" : "free", node);
+	} else if (step_is(step, "exit")) {
+		fprintf(out, "\tstop %s excused\n", node);
 	} else {
 		fprintf(out, "\tstop %s\n", node);
 		write_servers(out, node, json_object_get(step, "programs"));
 	}
 }
 
-/* Repeats the steps that followed the saved disks. Returns the time of the last one. */
-static int64_t write_later_steps(FILE *out, const json_t *steps, const json_t *set)
+/* strace attaches to running processes, and cannot hit the instant after a trigger. */
+bool script_fails_syncs(const struct report *report, unsigned fault)
 {
-	int64_t time = json_get_integer(set, "time");
+	const struct fault_state *state = faults_state(report->run->world, fault);
+	const json_t *boot = json_object_get(report->record, RECORDER_BOOT);
+	struct fault listed;
 
-	for (size_t i = 0; i < json_array_size(steps); i++) {
-		const json_t *step = json_array_get(steps, i);
-		const json_t *disk = json_object_get(json_object_get(set, "disks"),
-						     json_get_text(step, "node"));
-		int64_t pause_ms = (json_get_integer(step, "time") - time) / MILLISECOND;
+	if (!report_has_fault(report, state) || state->began <= json_get_integer(boot, "time"))
+		return false;
+	faults_as_scheduled(report->run->world, fault, &listed);
+	return listed.kind == FAULT_WRITE_ERROR && !listed.cue.nth &&
+	       listed.amount == fault_kinds[FAULT_WRITE_ERROR].amount_max;
+}
 
-		if (!disk || (int64_t)i < json_get_integer(disk, "step") || is_step(step, "exit") ||
-		    is_step(step, "command_end"))
-			continue;
-		pause_ms = pause_ms > PAUSE_MAX_S * 1000 ? PAUSE_MAX_S * 1000 : pause_ms;
-		if (pause_ms > 0)
-			fprintf(out, "\tsleep %" PRId64 ".%03" PRId64 "\n", pause_ms / 1000,
-				pause_ms % 1000);
-		time = json_get_integer(step, "time");
-		write_step(out, step);
+/* The state of the script after its steps so far. */
+struct position {
+	int64_t time;
+	uint64_t failing; /* The nodes whose syncs fail. */
+};
+
+static void write_sleep(FILE *out, struct position *at, int64_t until)
+{
+	int64_t pause_ms = (until - at->time) / MILLISECOND;
+
+	pause_ms = pause_ms > PAUSE_MAX_S * 1000 ? PAUSE_MAX_S * 1000 : pause_ms;
+	if (pause_ms > 0)
+		fprintf(out, "\tsleep %" PRId64 ".%03" PRId64 "\n", pause_ms / 1000,
+			pause_ms % 1000);
+	at->time = until;
+}
+
+/* Starts and ends the periods of failing syncs, up to the time `until`. They may overlap. */
+static void write_sync_faults(FILE *out, const struct report *report, struct position *at,
+			      int64_t until)
+{
+	for (int64_t now = at->time, next; now <= until; now = next) {
+		uint64_t failing = 0;
+
+		next = INT64_MAX;
+		for (unsigned i = 0; i < faults_count(report->run->world); i++) {
+			const struct fault_state *state = faults_state(report->run->world, i);
+			const int64_t end = state->state == FAULT_OVER ? state->ended : INT64_MAX;
+			const int64_t change = state->began > now ? state->began : end;
+
+			if (end <= now || !script_fails_syncs(report, i))
+				continue;
+			failing |= state->began <= now ? state->hit.processes : 0;
+			next = change < next ? change : next;
+		}
+		for (uint64_t left = failing ^ at->failing; left; left &= left - 1) {
+			write_sleep(out, at, now);
+			fprintf(out, "\t%s_syncs n%u\n",
+				failing & left & -left ? "fail" : "restore", lowest_bit(left) + 1);
+		}
+		at->failing = failing;
 	}
-	return time;
+}
+
+static bool is_repeated(const struct report *report, const json_t *step)
+{
+	if (step_is(step, "exit"))
+		return json_get_integer(step, "time") < report->violation->time;
+	return step_is(step, "start") || step_is(step, "stop") || step_is(step, "command") ||
+	       step_is(step, "disk");
+}
+
+/* Repeats the steps that followed the disks of the boot. Returns the time of the last one. */
+static int64_t write_later_steps(FILE *out, const struct report *report)
+{
+	const json_t *boot = json_object_get(report->record, RECORDER_BOOT), *step;
+	struct position at = {.time = json_get_integer(boot, "time")};
+	size_t index;
+
+	json_array_foreach(json_object_get(report->record, "steps"), index, step)
+	{
+		const json_t *disk = json_object_get(json_object_get(boot, "disks"),
+						     json_get_text(step, "node"));
+
+		if (!disk || (int64_t)index < json_get_integer(disk, "step") ||
+		    !is_repeated(report, step))
+			continue;
+		write_sync_faults(out, report, &at, json_get_integer(step, "time"));
+		write_sleep(out, &at, json_get_integer(step, "time"));
+		write_step(out, step);
+		if (step_is(step, "start")) /* strace must attach again. */
+			at.failing &= ~step_node_set(step);
+	}
+	write_sync_faults(out, report, &at, report->violation->time);
+	return at.time;
 }
 
 static int64_t write_set(FILE *out, const struct report *report, const char *set)
 {
-	const json_t *steps = json_object_get(report->record, "steps");
+	const bool is_boot = strcmp(set, RECORDER_BOOT) == 0;
 	const char *node;
 	json_t *disk;
 
 	fprintf(out, "\nfrom_%s() {\n", set);
 	json_object_foreach (report_disks(report, set), node, disk)
-		write_machine(out, steps, node, disk);
+		write_machine(out, report, node, disk);
 	json_object_foreach (report_disks(report, set), node, disk)
-		write_servers(out, node, json_object_get(disk, "programs"));
+		if (is_boot && json_is_true(json_object_get(disk, "down")))
+			fprintf(out, "\techo '== %s: down, as in the run'\n", node);
+		else
+			write_servers(out, node, json_object_get(disk, "programs"));
 	json_object_foreach (report_disks(report, set), node, disk)
-		write_ready(out, node, disk);
-	int64_t time = write_later_steps(out, steps, json_object_get(report->record, set));
+		if (!is_boot || !json_is_true(json_object_get(disk, "down")))
+			write_ready(out, node, disk);
+	int64_t time = is_boot ? write_later_steps(out, report) : 0;
 
 	fputs(json_object_size(report_disks(report, set)) ? "}\n" : "\t:\n}\n", out);
 	return time;
+}
+
+static void write_reported_exit(FILE *out, const struct report *report)
+{
+	const json_t *step, *last = NULL;
+	size_t index;
+
+	json_array_foreach(json_object_get(report->record, "steps"), index,
+			   step) if (step_is(step, "exit")) last = step;
+	if (!last)
+		return;
+	fprintf(out, "reported_exit %" JSON_INTEGER_FORMAT, json_get_integer(last, "status"));
+	shell_word(out, json_get_text_or(last, "cause", ""));
+	fputc('\n', out);
 }
 
 void script_write(FILE *out, const struct report *report)
@@ -153,8 +239,10 @@ void script_write(FILE *out, const struct report *report)
 	      "# After the servers are ready and the steps are done, COMMAND runs on NODE; `sh` "
 	      "gives you a\n"
 	      "# shell there. Then the script waits for SECONDS. Its status is 1 if a server has "
-	      "exited.\n"
-	      "# To test another build, change the paths below.\n",
+	      "exited,\n"
+	      "# and 2 if one could not start for another reason than the reported one.\n"
+	      "# To test another build, change the paths below. Disks that the failing build has\n"
+	      "# written can test only a fix of recovery.\n",
 	      out);
 	int64_t quiet = report->violation->time - write_set(out, report, RECORDER_BOOT);
 	int64_t wait = WATCH_MIN_S + quiet / SECOND;
@@ -164,5 +252,7 @@ void script_write(FILE *out, const struct report *report)
 		!report->is_outage   ? 0
 		: wait > WATCH_MAX_S ? WATCH_MAX_S
 				     : wait);
-	fputs(". \"$(dirname \"$0\")/cluster.sh\"\nmain \"$@\"\n", out);
+	fputs(". \"$(dirname \"$0\")/cluster.sh\"\n", out);
+	write_reported_exit(out, report);
+	fputs("main \"$@\"\n", out);
 }

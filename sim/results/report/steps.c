@@ -9,14 +9,16 @@
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/base/shell.h"
+#include "sim/check/rules.h"
 #include "sim/faults/commands.h"
 #include "sim/results/report/parts.h"
+#include "sim/supervisor/files/files.h"
 
-enum { BRIEF_FIRST = 5, BRIEF_LAST = 25, BRIEF_LOSSES = 4 };
+enum { BRIEF_FIRST = 5, BRIEF_LAST = 55, BRIEF_LOSSES = 4 };
 enum { FEW_OPERATIONS = 12, VALUE_BYTES_MAX = 120 };
 
 /* At one instant, a fault ends before the next begins, and both precede their effects. */
-enum step_kind { FAULT_ENDS, FAULT_BEGINS, NODE_STEP, OPERATION };
+enum step_kind { FAULT_ENDS, PARTIAL_HEAL, FAULT_BEGINS, NODE_STEP, OPERATION };
 
 struct moment {
 	nanoseconds time;
@@ -28,6 +30,9 @@ struct steps {
 	struct moment *list;
 	size_t count;
 	json_t *operations; /* Their descriptions. */
+	json_t *clients;    /* By the ID of a listed operation: its client. */
+	json_t *owners;     /* Its keys are the owners of locks that the cited operations name. */
+	uint64_t leaders;   /* The nodes that lead at the current step, according to their logs. */
 };
 
 static void add(struct steps *steps, const struct report *report, struct moment step)
@@ -102,11 +107,43 @@ static bool is_cited(const struct violation *violation, nanoseconds time)
 	return false;
 }
 
+enum { ID_BYTES = 24 };
+
+static const char *id_of(const json_t *object, const char *member, char id[ID_BYTES])
+{
+	snprintf(id, ID_BYTES, "%" JSON_INTEGER_FORMAT, json_get_integer(object, member));
+	return id;
+}
+
+/* The history has only the number within a statement's request ID. */
+static const char *operation_of(const json_t *statement, char id[ID_BYTES])
+{
+	snprintf(id, ID_BYTES, "%" PRIu64,
+		 request_number((request_id)json_get_integer(statement, "request")));
+	return id;
+}
+
+/* An operation matters if the violation cites it, or if it acquires or releases a cited lease. */
+static bool matters(struct steps *steps, const struct report *report, const json_t *invocation,
+		    const json_t *completion)
+{
+	const json_t *argument = json_object_get(invocation, "value");
+	const json_t *result = json_object_get(completion, "value");
+	char id[ID_BYTES];
+
+	if (!is_cited(report->violation, json_get_integer(completion, "time")))
+		return json_object_get(argument, "owner") &&
+		       json_object_get(steps->owners, id_of(argument, "owner", id));
+	json_object_set(steps->owners, id_of(result, "owner", id), json_true());
+	json_object_set(steps->owners, id_of(result, "holder", id), json_true());
+	return true;
+}
+
 /* Adds each operation at its completion. Returns their number, including those that `only_cited`
  * omits. */
 static size_t add_operations(struct steps *steps, const struct report *report, bool only_cited)
 {
-	char *path = path_join(report->folder, "history.jsonl"), *line = NULL, id[24];
+	char *path = path_join(report->folder, "history.jsonl"), *line = NULL, id[ID_BYTES];
 	FILE *history = fopen(path, "re");
 	json_t *open = json_object();
 	size_t capacity = 0, count = 0;
@@ -117,13 +154,18 @@ static size_t add_operations(struct steps *steps, const struct report *report, b
 		const char *type = json_get_text(entry, "client") ? json_get_text(entry, "type")
 								  : NULL;
 
-		snprintf(id, sizeof(id), "%" JSON_INTEGER_FORMAT,
-			 json_get_integer(entry, "operation"));
+		id_of(entry, "operation", id);
 		if (type && strcmp(type, "invoke") == 0) {
 			json_object_set(open, id, entry);
+			if (!only_cited)
+				json_object_set(steps->clients, id,
+						json_object_get(entry, "client"));
 		} else if (type && time <= report->violation->time) {
 			count++;
-			if (!only_cited || is_cited(report->violation, time)) {
+			if (!only_cited ||
+			    matters(steps, report, json_object_get(open, id), entry)) {
+				json_object_set(steps->clients, id,
+						json_object_get(entry, "client"));
 				add(steps, report,
 				    (struct moment){time, OPERATION,
 						    (unsigned)json_array_size(steps->operations)});
@@ -145,29 +187,63 @@ static size_t add_operations(struct steps *steps, const struct report *report, b
 
 /* ---- The list -------------------------------------------------------------------------------- */
 
+static uint64_t unhealed_nodes(const struct report *report)
+{
+	return faults_dead(report->run->world) | faults_cut_for_ever(report->run->world);
+}
+
+bool steps_have_partial_heal(const struct report *report)
+{
+	const nanoseconds healed = report->run->record->result.healed;
+
+	return healed && healed <= report->violation->time && unhealed_nodes(report);
+}
+
+static bool outlasts_heal(const struct report *report, const struct fault_state *state)
+{
+	return state->ended == report->run->record->result.healed && state->hit.processes &&
+	       !(state->hit.processes & ~unhealed_nodes(report));
+}
+
+/* A full disk repeats its fault, and the step `stop` lists the effects of a power cut. */
+static bool is_listed(const struct steps *steps, const json_t *step)
+{
+	char id[ID_BYTES];
+
+	if (step_is(step, "statement"))
+		return json_object_get(steps->clients, operation_of(step, id));
+	if (step_is(step, "effect"))
+		return json_get_integer(step, "effect") >= FILES_FAILED_SYNC;
+	return !step_is(step, "disk");
+}
+
 static struct steps collect(const struct report *report)
 {
 	struct world *world = report->run->world;
 	const json_t *recorded = json_object_get(report->record, "steps");
-	struct steps steps = {.operations = json_array()};
+	struct steps steps = {
+		.operations = json_array(), .clients = json_object(), .owners = json_object()};
+	const bool is_long = add_operations(&steps, report, true) > FEW_OPERATIONS;
 
-	if (add_operations(&steps, report, true) <= FEW_OPERATIONS) {
-		steps.count = 0;
-		add_operations(&steps, report, false);
-	}
+	steps.count = 0; /* That pass has counted the operations, and found the owners. */
+	add_operations(&steps, report, is_long);
+	if (steps_have_partial_heal(report))
+		add(&steps, report,
+		    (struct moment){report->run->record->result.healed, PARTIAL_HEAL, 0});
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		const struct fault_state *state = faults_state(world, i);
 
 		if (fault_has_fired(state))
 			add(&steps, report, (struct moment){state->began, FAULT_BEGINS, i});
 		if (state->state == FAULT_OVER && state->ended > state->began &&
-		    fault_kinds[faults_fault(world, i)->kind].lasts)
+		    fault_kinds[faults_fault(world, i)->kind].lasts &&
+		    !outlasts_heal(report, state))
 			add(&steps, report, (struct moment){state->ended, FAULT_ENDS, i});
 	}
 	for (unsigned i = 0; i < json_array_size(recorded); i++) {
 		const json_t *step = json_array_get(recorded, i);
 
-		if (strcmp(json_get_text(step, "type"), "disk") != 0) /* It repeats a fault. */
+		if (is_listed(&steps, step))
 			add(&steps, report,
 			    (struct moment){json_get_integer(step, "time"), NODE_STEP, i});
 	}
@@ -197,6 +273,8 @@ static void describe_node_step(struct text *line, const json_t *step)
 									: "restarts");
 	else if (strcmp(type, "stop") == 0)
 		text_add(line, "stops");
+	else if (strcmp(type, "effect") == 0)
+		text_add(line, "fails to sync %s", json_get_text(step, "path"));
 	else if (strcmp(type, "command") == 0)
 		text_add(line, "runs:");
 	else
@@ -212,23 +290,74 @@ static void describe_node_step(struct text *line, const json_t *step)
 	free(quoted.bytes);
 }
 
-static void write_step(FILE *out, const struct report *report, const json_t *operations,
+static void describe_statement(struct text *line, const struct steps *steps, const json_t *step)
+{
+	const json_t *pauses = json_object_get(step, "pauses_us");
+	char id[ID_BYTES];
+
+	text_add(line, "%s via %s> %s;", json_get_text(steps->clients, operation_of(step, id)),
+		 json_get_text(step, "node"), json_get_text(step, "text"));
+	for (char *at = line->bytes; (at = strpbrk(at, "\n\t"));)
+		*at = ' ';
+	if (pauses && strncmp(json_get_text(step, "text"), "BEGIN", strlen("BEGIN")) == 0) {
+		text_add(line, " -- pauses before each part and COMMIT, in microseconds:");
+		add_value(line, pauses);
+	}
+}
+
+static void describe_fault(struct text *line, struct world *world, struct moment step,
+			   uint64_t leaders)
+{
+	char text[FAULT_TEXT_MAX], time[TIME_TEXT_MAX];
+	struct fault listed = *faults_fault(world, step.number);
+
+	text_add(line, "%s: %s", step.kind == FAULT_BEGINS ? "inject" : "end of",
+		 commands_describe_fault(world, step.number, text));
+	if (step.kind == FAULT_ENDS)
+		return;
+	if (!listed.cue.nth) /* It may have the trigger of a nemesis. */
+		faults_as_scheduled(world, step.number, &listed);
+	if (listed.cue.nth > 1)
+		text_add(line, " (nth: %" PRIu32 ", counted from %s)", listed.cue.nth,
+			 time_text(listed.at, time));
+	for (; leaders; leaders &= leaders - 1)
+		text_add(line, "; n%u is leader", lowest_bit(leaders) + 1);
+}
+
+static const json_t *recorded_step(const struct report *report, struct moment step)
+{
+	return step.kind == NODE_STEP
+		       ? json_array_get(json_object_get(report->record, "steps"), step.number)
+		       : NULL;
+}
+
+static void follow_leaders(struct steps *steps, const json_t *step)
+{
+	if (!step || !(step_is(step, "role") || step_is(step, "stop") || step_is(step, "exit")))
+		return;
+	steps->leaders &= ~step_node_set(step);
+	steps->leaders |= json_is_true(json_object_get(step, "leads")) ? step_node_set(step) : 0;
+}
+
+static void write_step(FILE *out, const struct report *report, const struct steps *steps,
 		       struct moment step, bool brief)
 {
-	const json_t *recorded = step.kind == NODE_STEP
-					 ? json_array_get(json_object_get(report->record, "steps"),
-							  step.number)
-					 : NULL;
-	char fault[FAULT_TEXT_MAX];
+	const json_t *recorded = recorded_step(report, step);
+	char heal[FAULT_TEXT_MAX];
 	struct text line = {0};
 
-	if (recorded)
+	if (recorded && step_is(recorded, "statement"))
+		describe_statement(&line, steps, recorded);
+	else if (recorded)
 		describe_node_step(&line, recorded);
 	else if (step.kind == OPERATION)
-		text_add(&line, "%s", json_string_value(json_array_get(operations, step.number)));
+		text_add(&line, "%s",
+			 json_string_value(json_array_get(steps->operations, step.number)));
+	else if (step.kind == PARTIAL_HEAL)
+		text_add(&line, "partial heal: %s; it stays so until the end",
+			 faults_describe_heal(report->run->world, heal));
 	else
-		text_add(&line, "%s: %s", step.kind == FAULT_BEGINS ? "inject" : "end of",
-			 commands_describe_fault(report->run->world, step.number, fault));
+		describe_fault(&line, report->run->world, step, steps->leaders);
 	text_make_printable(line.bytes);
 	fprintf(out, "%3" PRId64 ".%06" PRId64 "  %s\n", step.time / SECOND,
 		step.time % SECOND / 1000, line.bytes);
@@ -242,12 +371,16 @@ void steps_write(FILE *out, const struct report *report, bool brief)
 {
 	struct steps steps = collect(report);
 
-	for (size_t i = 0; i < steps.count; i++)
+	for (size_t i = 0; i < steps.count; i++) {
+		follow_leaders(&steps, recorded_step(report, steps.list[i]));
 		if (!brief || i < BRIEF_FIRST || i + BRIEF_LAST >= steps.count)
-			write_step(out, report, steps.operations, steps.list[i], brief);
+			write_step(out, report, &steps, steps.list[i], brief);
 		else if (i == BRIEF_FIRST)
 			fprintf(out, "%12s(%zu more in steps.txt)\n", "",
 				steps.count - BRIEF_FIRST - BRIEF_LAST);
+	}
 	json_decref(steps.operations);
+	json_decref(steps.clients);
+	json_decref(steps.owners);
 	free(steps.list);
 }

@@ -8,6 +8,7 @@
 
 #include "sim/maelstrom/message.h"
 #include "sim/supervisor/clients/internal.h"
+#include "sim/supervisor/clients/sql.h"
 #include "sim/workload/catalog/catalog.h"
 
 /* After a process has failed to initialize, no other starts for this long. */
@@ -304,6 +305,27 @@ static enum step_result sql_receive(struct connection *connection, struct operat
 	enum step_result result = program_receive(connection, operation);
 
 	return result == STEP_BROKEN && !connection->ready ? STEP_UNUSABLE : result;
+}
+
+/* A query of PostgreSQL starts with 'Q' and its length. One of MySQL starts with its length, the
+ * sequence number 0 and COM_QUERY. */
+json_t *sql_statement_of(const struct process *process, const struct text *sent)
+{
+	enum { HEADER = 5, COM_QUERY = 3 };
+
+	if (sent->size <= HEADER || strcmp(process->executable, CLIENT_SQL_PROGRAM) != 0)
+		return NULL;
+	const struct connection *connection = process->owner;
+	const struct operation *operation = connection->operation;
+	const bool is_query = connection_config(connection)->type == CLIENT_TYPE_POSTGRES
+				      ? sent->bytes[0] == 'Q'
+				      : sent->bytes[3] == 0 && sent->bytes[4] == COM_QUERY;
+
+	if (!is_query || !operation)
+		return NULL;
+	return json_pack("{s:s%, s:I, s:O*}", "text", sent->bytes + HEADER,
+			 strnlen(sent->bytes + HEADER, sent->size - HEADER), "request",
+			 (json_int_t)operation->request.id, "pauses_us", operation->call.pauses_us);
 }
 
 const struct client_protocol sql_protocol = {.open = program_open,

@@ -284,6 +284,7 @@ long content_write(struct content *content, const void *bytes, size_t size, int6
 	if (error)
 		return error;
 	size = (size_t)(end - offset);
+	change.direct = content->direct && !change.layout_end;
 	log_change(content, change, content->fd);
 	memory_file_write(content->fd, bytes, size, offset);
 	if (content->shadow >= 0)

@@ -14,6 +14,7 @@ struct content {
 	struct disk *disk;
 	bool logged;          /* False for a file that no power cut leaves behind. */
 	bool counted;         /* Whether its pages count against the disk's capacity. */
+	bool direct;          /* The current write has O_DIRECT. */
 	int fd;               /* The memory file, or -1 while none is needed. */
 	uint64_t real_number; /* The inode number of `fd` on the host. */
 	struct {

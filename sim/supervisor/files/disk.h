@@ -32,6 +32,9 @@ struct disk {
 	uint64_t sequence;
 	/* Directory operations up to this number are durable. */
 	uint64_t committed;
+	/* The starts of the latest syncs that would have flushed a real device, and committed a
+	 * real journal. They affect only the observer. */
+	uint64_t last_flush, last_commit;
 	struct operation *operations; /* Oldest first. Some may be durable already. */
 	size_t operation_count, operations_after_pruning;
 
@@ -39,7 +42,8 @@ struct disk {
 	struct inode *inodes; /* All of them, newest first. */
 	uint64_t inodes_created;
 	struct text *lookups;     /* See struct files_setup. */
-	struct text *lost_writes; /* See files_list_lost_writes(). It may be NULL. */
+	struct text *lost_writes; /* See files_observe(). It may be NULL. */
+	files_observer *observer; /* Likewise. */
 	uint64_t parents_created; /* Folders that only lead to an exposed file of the host. */
 };
 

@@ -267,9 +267,10 @@ void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct tex
 	expose_again(files);
 }
 
-void files_list_lost_writes(struct files *files, struct text *out)
+void files_observe(struct files *files, files_observer *observer, struct text *lost_writes)
 {
-	files->disk.lost_writes = out;
+	files->disk.observer = observer;
+	files->disk.lost_writes = lost_writes;
 }
 
 void files_wipe(struct files *files)

@@ -139,9 +139,24 @@ void files_process_crash(struct files *files);
  * is the machine's monotonic clock at the cut. Appends one line to `losses` for each file or
  * directory operation that was affected, unless `losses` is NULL. */
 void files_power_cut(struct files *files, uint64_t seed, int64_t now, struct text *losses);
-/* Makes later power cuts append a line to `out` for each lost or torn write, the newest of a file
- * first. `out` must outlive them. */
-void files_list_lost_writes(struct files *files, struct text *out);
+/* The behaviour of the disk that a bug report compares with real file systems. */
+enum files_effect {
+	FILES_LOST_DATA,
+	FILES_LOST_NAME,
+	FILES_LOST_OLD_NAME,       /* It was older than the commit interval of ext4. */
+	FILES_LOST_COMMITTED_NAME, /* A later sync has committed other metadata. */
+	FILES_LOST_FLUSHED_DATA,   /* An overwrite with O_DIRECT, before a sync of another file. */
+	FILES_LOST_REPLACEMENT,    /* Data of a file whose rename over another has survived. */
+	FILES_ZEROED_APPEND,
+	FILES_TORN_PAGE,
+	FILES_FAILED_SYNC,
+	FILES_FAILED_DIRECTORY_SYNC,
+	FILES_EFFECTS
+};
+typedef void files_observer(enum files_effect effect, const char *path);
+/* Reports later effects to `observer`. Power cuts also append a line to `lost_writes` for each lost
+ * or torn write, the newest of a file first. That text must outlive them. */
+void files_observe(struct files *files, files_observer *observer, struct text *lost_writes);
 /* Empties the writable folders. The host then repeats its calls of files_put(). */
 void files_wipe(struct files *files);
 

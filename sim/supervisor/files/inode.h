@@ -41,6 +41,7 @@ struct inode {
 	uint64_t number;
 	int64_t access_time, modify_time, change_time;
 	uint64_t last_change; /* Of its names or its time stamp, in the disk's sequence. */
+	uint64_t replaced_at; /* Likewise, its latest rename over another file, or 0. */
 	/* Its latest name. `parent` holds no reference, and is NULL after that entry is gone. */
 	struct inode *parent;
 	char *name;

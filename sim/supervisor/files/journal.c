@@ -82,6 +82,8 @@ void journal_perform(const struct journal_step *steps, size_t count)
 			hold_if_any(steps[i].inode), copy_text(steps[i].name)};
 	for (size_t i = 0; i < count; i++)
 		inode_set_entry(steps[i].directory, steps[i].name, steps[i].inode);
+	if (count == 2 && operation.steps[1].before && steps[1].inode)
+		steps[1].inode->replaced_at = operation.sequence;
 	operation.barrier = steps[0].directory != steps[count - 1].directory;
 	for (size_t i = 0; i < count; i++) {
 		struct inode *touched[] = {operation.steps[i].before, operation.steps[i].after};
@@ -138,6 +140,10 @@ void journal_sync_finish(struct inode *inode, struct journal_sync sync)
 		content_synced(&inode->content, sync.sequence);
 	if (sync.sequence > inode->synced)
 		inode->synced = sync.sequence;
+	if (sync.bytes.from >= sync.bytes.to && sync.sequence > disk->last_flush)
+		disk->last_flush = sync.sequence;
+	if (sync.commit > disk->last_commit && sync.commit > disk->committed)
+		disk->last_commit = sync.sequence;
 	if (sync.commit > disk->committed)
 		disk->committed = sync.commit;
 }
@@ -160,6 +166,27 @@ static void add_path(struct text *out, const struct inode *inode, const char *na
 	text_make_printable(out->bytes + start);
 }
 
+void journal_observe(enum files_effect effect, const struct inode *inode, const char *name)
+{
+	struct text path = {0};
+
+	if (!inode->disk->observer)
+		return;
+	add_path(&path, inode, name);
+	inode->disk->observer(effect, path.bytes);
+	free(path.bytes);
+}
+
+static enum files_effect effect_of_losing(const struct operation *operation)
+{
+	const int64_t ext4_commit_ns = INT64_C(5000000000);
+	const struct disk *disk = operation->steps[0].directory->disk;
+
+	if (operation->sequence <= disk->last_commit)
+		return FILES_LOST_COMMITTED_NAME;
+	return disk->now - operation->time > ext4_commit_ns ? FILES_LOST_OLD_NAME : FILES_LOST_NAME;
+}
+
 /* Reverts an operation, unless a later one that survives has changed one of its names again. */
 static bool revert(const struct operation *operation, struct text *losses)
 {
@@ -172,6 +199,9 @@ static bool revert(const struct operation *operation, struct text *losses)
 		inode_set_entry(steps[i].directory, steps[i].name, steps[i].before);
 	for (size_t i = 0; i < operation->count; i++)
 		discount(steps[i].before);
+	if (operation->count == 2 && steps[1].after)
+		steps[1].after->replaced_at = 0;
+	journal_observe(effect_of_losing(operation), steps[0].directory, steps[0].name);
 	if (!losses)
 		return true;
 	text_add(losses, "lost the unsynced %s of ",
@@ -246,5 +276,10 @@ void journal_power_cut(struct disk *disk, uint64_t seed, struct text *losses)
 		if (losses)
 			report_loss(inode, loss, losses);
 		list_lost_writes(inode, loss.changes);
+		if (loss.oldest && loss.oldest < inode->replaced_at)
+			loss.effects = 1u << FILES_LOST_REPLACEMENT;
+		for (enum files_effect effect = 0; effect < FILES_EFFECTS; effect++)
+			if (loss.effects >> effect & 1)
+				journal_observe(effect, inode, NULL);
 	}
 }

@@ -33,5 +33,7 @@ void journal_sync_finish(struct inode *inode, struct journal_sync sync);
 void journal_power_cut(struct disk *disk, uint64_t seed, struct text *losses);
 /* Makes all operations durable. */
 void journal_commit_all(struct disk *disk);
+/* Notifies the disk's observer, if it has one. `name` is an entry of the inode, or NULL. */
+void journal_observe(enum files_effect effect, const struct inode *inode, const char *name);
 
 #endif

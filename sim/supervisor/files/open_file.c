@@ -120,6 +120,7 @@ long open_file_write(struct file *file, struct io *io, bool append)
 	node_files(file->machine);
 	if (file->flags & O_APPEND || append)
 		start = content->size;
+	content->direct = file->flags & O_DIRECT;
 	damage_note_syncs(open->inode);
 	while (io_left(io) > 0 && (result = io_get(io, chunk, next_size(io))) > 0) {
 		long wanted = result;

@@ -136,6 +136,12 @@ static void finish(struct files *files, size_t index)
 	int error = sync.result == FILES_SYNC_IO_ERROR   ? EIO
 		    : sync.result == FILES_SYNC_NO_SPACE ? ENOSPC
 							 : sync.error;
+	const struct inode *target = sync.inode ? sync.inode : files->disk.root;
+
+	if (error)
+		journal_observe(S_ISDIR(target->mode) ? FILES_FAILED_DIRECTORY_SYNC
+						      : FILES_FAILED_SYNC,
+				target, NULL);
 	if (error)
 		fail(queue, &sync, error);
 	else if (sync.result == FILES_SYNCED && sync.inode)

@@ -97,6 +97,7 @@ void undo_split(struct undo_log *log, struct undo *change)
 		if (change->kind == UNDO_ZERO)
 			at = change->pieces[next].offset;
 		struct undo part = {.kind = UNDO_WRITE,
+				    .direct = change->direct,
 				    .sequence = change->sequence,
 				    .time = change->time,
 				    .from = at,
@@ -159,6 +160,7 @@ void undo_move(struct undo_log *target, struct undo_log *source, int64_t from, i
 
 /* The points that one power cut has selected for a file. */
 struct cut {
+	uint64_t last_flush; /* Of the disk. */
 	const struct undo *changes;
 	size_t count;
 	uint64_t seed;
@@ -282,6 +284,20 @@ static void find_lost(const struct cut *cut, size_t index, struct range bytes, i
 	}
 }
 
+/* Classifies the loss of some bytes of a change, in a file that ends up with this size. */
+static enum files_effect effect_of(const struct cut *cut, const struct undo *change,
+				   struct range lost, int64_t size)
+{
+	if (change->direct && change->sequence <= cut->last_flush)
+		return FILES_LOST_FLUSHED_DATA;
+	if (greater(lost.from, change->old_size) < lesser(lost.to, size))
+		return FILES_ZEROED_APPEND;
+	if ((lost.from > change->from && lost.from % DISK_PAGE) ||
+	    (lost.to < change->to && lost.to % DISK_PAGE))
+		return FILES_TORN_PAGE;
+	return FILES_LOST_DATA;
+}
+
 /* Describes a change if a part of it below `limit` is lost. */
 static void describe_loss(const struct cut *cut, size_t index, int64_t limit,
 			  struct undo_loss *loss)
@@ -289,10 +305,12 @@ static void describe_loss(const struct cut *cut, size_t index, int64_t limit,
 	const struct undo *change = &cut->changes[index];
 	struct ranges lost = {0};
 
-	if (change->kind == UNDO_RESIZE && index >= cut->size_point)
+	if (change->kind == UNDO_RESIZE && index >= cut->size_point) {
+		loss->effects |= 1u << FILES_LOST_DATA;
 		text_add(&loss->changes,
 			 "lost the change of its size from %" PRId64 " to %" PRId64 "\n",
 			 change->old_size, change->from);
+	}
 	if (change->kind == UNDO_WRITE)
 		find_lost(cut, index, (struct range){change->from, lesser(change->to, limit)},
 			  loss->size, &lost);
@@ -306,6 +324,9 @@ static void describe_loss(const struct cut *cut, size_t index, int64_t limit,
 		return;
 	const bool torn = lost.total < change->to - change->from;
 
+	loss->oldest = change->sequence;
+	for (size_t i = 0; i < lost.count; i++)
+		loss->effects |= 1u << effect_of(cut, change, lost.list[i], loss->size);
 	text_add(&loss->changes, "%s the %s at offset %" PRId64 ", length %" PRId64,
 		 torn ? "tore" : "lost", change->kind == UNDO_WRITE ? "write" : "zeroing",
 		 change->from, change->to - change->from);
@@ -322,6 +343,7 @@ struct undo_loss undo_power_cut(const struct undo_log *log, const struct disk *d
 	assert(log->first < log->count);
 	struct cut cut = {.changes = log->changes + log->first,
 			  .count = log->count - log->first,
+			  .last_flush = disk->last_flush,
 			  .seed = seed};
 	struct undo_loss loss = {.old_size = size, .size = size};
 	int64_t limit = INT64_MAX; /* A surviving truncation has removed the bytes from here on. */

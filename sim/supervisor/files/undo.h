@@ -19,6 +19,7 @@ enum undo_kind {
 
 struct undo {
 	enum undo_kind kind;
+	bool direct; /* An overwrite with O_DIRECT. */
 	uint64_t sequence;
 	int64_t time, from, to, old_size;
 	/* Of a write: the end of the last page that it allocated or extended, or 0. */
@@ -40,6 +41,8 @@ struct undo_loss {
 	int64_t old_size, size;
 	/* With `lost_writes` of the disk: a line for each affected change. The caller frees it. */
 	struct text changes;
+	unsigned effects; /* Likewise: a set of enum files_effect. */
+	uint64_t oldest;  /* Likewise: the sequence number of the oldest lost write, or 0. */
 };
 
 /* Returns the offset from which a truncation to `size` removes bytes atomically. */

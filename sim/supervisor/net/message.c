@@ -1,5 +1,6 @@
 /* The calls that send and receive on sockets of any family, and their control messages. */
 #include <stddef.h>
+#include <stdlib.h>
 
 #include "sim/supervisor/net/socket.h"
 
@@ -32,6 +33,24 @@ static long wait_or_count(struct socket *socket, const struct message *message, 
 	return result != CALL_BLOCKED && io->done ? (long)io->done : result;
 }
 
+/* A second read of the program's memory would change the machine's digest. */
+static long send_and_report(struct socket *socket, struct message *message)
+{
+	struct io *io = message->io;
+	struct text bytes = {0}, *other_copy = io->copy;
+
+	io->copy = &bytes;
+	long error = socket->family->send(socket, message);
+
+	io->copy = other_copy;
+	if (other_copy && bytes.size)
+		text_append(other_copy, bytes.bytes, bytes.size);
+	if (io->task && bytes.size)
+		socket->net->setup.sent(io->task->process, &bytes);
+	free(bytes.bytes);
+	return error;
+}
+
 static long send_message(struct socket *socket, struct message *message)
 {
 	struct io *io = message->io;
@@ -41,7 +60,8 @@ static long send_message(struct socket *socket, struct message *message)
 					 message->flags & MSG_OOB ? "MSG_OOB" : "MSG_FASTOPEN");
 		return -EOPNOTSUPP;
 	}
-	long error = socket->family->send(socket, message);
+	long error = socket->net->setup.sent ? send_and_report(socket, message)
+					     : socket->family->send(socket, message);
 
 	if (error == -EAGAIN)
 		return wait_or_count(socket, message, socket->options.send_timeout);

@@ -18,6 +18,7 @@
 
 struct file;
 struct machine;
+struct process;
 struct task;
 
 /* An outgoing packet. Only `bytes` must reach the receiver; the other members are for traces. */
@@ -38,6 +39,8 @@ struct net_setup {
 	/* Is called if Linux would refuse a port because of a closed connection, as in TIME-WAIT.
 	 * Returns whether to refuse it. */
 	bool (*refuses_closed_port)(struct machine *machine, uint16_t port);
+	/* Unless it is NULL, gets a copy of the bytes that a program has written to a socket. */
+	void (*sent)(const struct process *process, const struct text *bytes);
 };
 
 /* Registers the module's system calls with the kernel module. Call it once. */
