@@ -291,6 +291,10 @@ static void to_default(const struct key *key, void *base)
 	if (key->offset == offsetof(struct scenario, delay_after_heal) &&
 	    expects_timing_violation(scenario))
 		return;
+	/* A cluster that is too slow for the probes would be inconclusive after the bug is fixed. */
+	if (key->offset == offsetof(struct scenario, probe_keys) && scenario->safety_only &&
+	    !scenario->probe_keys)
+		return;
 	/* Without it, every later candidate would be longer. */
 	if (key->offset == offsetof(struct scenario, end_on_recovery) &&
 	    cluster_cost_of(scenario).slow && !expects_timing_violation(scenario))
