@@ -293,7 +293,8 @@ static void test_etcd_not_capable(void)
 			     "run: {duration: 100ms, safety_only: true}\n"
 			     "server: {command: ./store incapable, ports: {client: 8080}, "
 			     "client: etcd, timeout: 10ms}\n");
-	EQUAL(shell("$ORDEAL run s.yaml --jobs 1 --no-plots"), 0);
+	EQUAL(shell("$ORDEAL run s.yaml --jobs 1 --no-plots"), 3);
+	CONTAINS(shell_out(), "operation-succeeds");
 	CU_ASSERT(count_records("\"type\":\"info\"") > 0);
 	shell_end();
 }
