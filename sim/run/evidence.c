@@ -6,6 +6,7 @@
 #include "sim/check/ledger.h"
 #include "sim/external/client_errors.h"
 #include "sim/external/commands.h"
+#include "sim/external/external.h"
 #include "sim/faults/commands.h"
 #include "sim/run/context.h"
 #include "sim/sampler/sampler.h"
@@ -291,9 +292,12 @@ static void note_excuses(struct theatre *theatre)
 {
 	struct run_result *result = theatre->result;
 	const struct counters *counters = &theatre->world->counters;
+	uint64_t exits = counters->exits;
 
-	obligations_note(&result->obligations, OBLIGATION_NO_EXIT, "", !counters->exits,
-			 counters->exits);
+	if (theatre->scenario->server)
+		exits += json_array_size(json_object_get(external_run_diagnostics()->lists,
+							 "excused_child_crashes"));
+	obligations_note(&result->obligations, OBLIGATION_NO_EXIT, "", !exits, exits);
 	obligations_note(&result->obligations, OBLIGATION_DELAYS_KEPT, "", !counters->shortened,
 			 counters->shortened);
 	obligations_note(&result->obligations, OBLIGATION_FULL_WAIT, "",

@@ -156,6 +156,12 @@ static void match_roles(struct supervised_node *node, const char *line)
 		log_set_role(node, (enum server_role)role);
 		return;
 	}
+	/* ZooKeeper's observers look for the leader like candidates, but never log "following". */
+	if (node->role == ROLE_CANDIDATE &&
+	    (strstr(line, "state changed: observing") || strstr(line, "OBSERVING"))) {
+		recorder_role(node, ROLE_FOLLOWER);
+		log_set_role(node, ROLE_FOLLOWER);
+	}
 }
 
 void log_show(const struct node_program *program, const char *line, size_t size)

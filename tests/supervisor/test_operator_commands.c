@@ -263,6 +263,9 @@ static void a_voter_must_stop_campaigning(void)
 	CONTAINS(shell_out(), "voter-settles");
 	EQUAL(shell(RUN "--set server.roles.follower=n2"), 1);
 	CONTAINS(shell_out(), "n3 still has the role candidate");
+	EQUAL(shell("sed -i 's/exec sleep/echo OBSERVING; &/' *.yaml && " RUN
+		    "--set server.roles.follower=n2"),
+	      0);
 	shell_end();
 }
 

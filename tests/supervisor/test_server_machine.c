@@ -284,6 +284,8 @@ static void the_crash_of_a_child_counts(void)
 			 cases[i].script);
 		EQUAL(run(command, cases[i].rest), cases[i].status);
 		EQUAL(strstr(shell_out(), "a child process") != NULL, cases[i].status);
+		if (strstr(cases[i].rest, "allow_child_crashes"))
+			CONTAINS(shell_out(), "1 exit excused");
 		if (test_level() >= LEVEL_FULL)
 			EQUAL(shell("ORDEAL_SUPERVISOR=ptrace " RUN), cases[i].status);
 	}
