@@ -17,6 +17,7 @@ static void parse_store(unsigned nodes, const char *options, const char *rest)
 		      "  - {group: data, protocol: blockstore, nodes: %u, asks: [names], app: kv,\n"
 		      "     options: {%s}}\n" WRITE_FILES "%s",
 		      nodes, options, rest);
+	scenario->probe_keys = 0; /* Their writes would leave garbage in the final state. */
 }
 
 static uint64_t inspect(unsigned node, const char *name)
