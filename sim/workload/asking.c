@@ -355,6 +355,7 @@ never_inline void disconnected(struct world *world, unsigned client,
 		uint32_t index = find_slot(world,
 					   session ? w->clients[client].opener : broken->lost);
 
+		requests_note_response(world, broken->lost, server);
 		if (index != NOBODY)
 			hear_no_more(world, index, server, false);
 		return;

@@ -277,6 +277,7 @@ bool pauses_due(struct world *);
 /* ---- requests.c ------------------------------------------------------------------------------ */
 
 void requests_note_request(struct world *, request_id, process_id server);
+void requests_note_held_retry(struct world *, request_id);
 void requests_note_response(struct world *, request_id, process_id from);
 
 /* ---- placement.c ----------------------------------------------------------------------------- */

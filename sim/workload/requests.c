@@ -69,9 +69,11 @@ static bool answer_slow(struct world *world, uint32_t link, uint64_t servers)
 
 	for (struct slow_request *request; link; link = request->earlier) {
 		request = requests_slow(world, link - 1);
-		request->client_heard = true;
+		request->recoverable = true;
 		if (request->answered || !(servers >> request->server & 1))
 			continue;
+		if (found && request->heard && servers != UINT64_MAX)
+			break; /* A previous response has marked the earlier ones. */
 		request->answered = !found;
 		request->heard = world->now;
 		found = true;
@@ -100,6 +102,19 @@ void requests_note_response(struct world *world, request_id id, process_id from)
 		answer_slow(world, last->slow, UINT64_MAX);
 	while (last->slow && requests_slow(world, last->slow - 1)->answered)
 		last->slow = requests_slow(world, last->slow - 1)->earlier;
+}
+
+void requests_note_held_retry(struct world *world, request_id id)
+{
+	struct workload *w = workload(world);
+	struct last_request *last = pages_find(&world->arena, &w->requests.last,
+					       position_of(w, id));
+
+	if (!last || !last->waiting)
+		return;
+	add_slow(world, id, last);
+	for (uint32_t link = last->slow; link; link = requests_slow(world, link - 1)->earlier)
+		requests_slow(world, link - 1)->recoverable = true;
 }
 
 uint32_t requests_finish(struct world *world)

@@ -1,6 +1,6 @@
 /*
  * Matches every request of the clients with its response, also after a retry or a timeout. A
- * redirect, a refusal and an error count as responses. This never changes the simulation.
+ * redirect, a refusal, an error and a failed connection count as responses.
  */
 #ifndef SIM_WORKLOAD_REQUESTS_H
 #define SIM_WORKLOAD_REQUESTS_H
@@ -15,8 +15,8 @@ struct slow_request {
 	nanoseconds heard;
 	uint32_t earlier; /* 1 + the index of the previous one with this ID, or 0. */
 	process_id server;
-	bool answered;     /* It has a response of its own. */
-	bool client_heard; /* Any node has responded about the operation since then. */
+	bool answered;    /* It has a response of its own. */
+	bool recoverable; /* Any node has responded since, or a check has held back the retry. */
 };
 
 struct request_watch {

@@ -199,6 +199,8 @@ bool tracking_holds_retry(struct world *world, const struct slot *slot)
 	if (!tracking->quiet || !tracking->waiting || (slot->not_now && find(tracking, slot->id)))
 		return false;
 	tracking->retries_held = true;
+	requests_note_held_retry(world, slot->id);
+	requests_note_held_retry(world, request_name(SESSION_NUMBER, slot->client));
 	return true;
 }
 

@@ -1,6 +1,7 @@
 /* The checker `responsiveness`, on built-in protocols whose handling of requests is changed. */
 #include "sim/check/rules.h"
 #include "sim/run/stall.h"
+#include "sim/workload/requests.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
 
@@ -188,6 +189,11 @@ static void another_server_may_leave_a_request_to_the_retry(void)
 	     "clients: 2, arrival: poisson, rate: 20/s, mix: {read: 50%, write: 50%}",
 	     others_ignore_reads);
 	EQUAL(result.verdict, HOLDS);
+	uint32_t slow = requests_finish(theatre_world(here));
+
+	CU_ASSERT(slow > 0);
+	while (slow--) /* Some were retried, and the checks after the heal held back the others. */
+		CU_ASSERT(requests_slow(theatre_world(here), slow)->recoverable);
 	/* It must respond to some request. */
 	play("protocol: abd, nodes: 2, app: register",
 	     "clients: 2, arrival: poisson, rate: 20/s, mix: {read: 100%}", others_ignore_reads);

@@ -102,8 +102,7 @@ static enum miss classify(struct review *review, const struct slow_request *requ
 		return MISS_EXPLAINED;
 	/* The fuzzer samples delays and loads under which a correct system is slow or needs
 	 * retries. */
-	if (theatre->sample &&
-	    (review->overloaded || request->client_heard || wait < review->bound))
+	if (theatre->sample && (review->overloaded || request->recoverable || wait < review->bound))
 		return MISS_DOUBTFUL;
 	return recent ? MISS_DOUBTFUL : MISS_UNEXPLAINED;
 }
