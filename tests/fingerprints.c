@@ -28,12 +28,19 @@ static bool stopped(void)
 }
 
 /* Repeats the last run, whose result is `judged`, without checkers. A custom liveness invariant
- * prolongs a run until it holds, so `judged` is then replaced with the common part. */
+ * prolongs a run until it holds, so `judged` is then replaced with the common part. That
+ * excludes the probes, which follow the wait. */
 static void run_unjudged(const struct scenario *scenario, struct run_options options,
 			 struct run_result *judged, struct run_result *unjudged)
 {
 	bool has_invariants = !checker_set_is_empty(custom_monitors_checkers(theatre_world(here)));
+	struct scenario without_probes = *scenario;
 
+	if (has_invariants && judged->probes.operations) {
+		without_probes.probe_keys = 0;
+		scenario = &without_probes;
+		run_scenario(here, scenario, &options, judged);
+	}
 	options.unjudged = true;
 	run_scenario(here, scenario, &options, unjudged);
 	if (!has_invariants || judged->events <= unjudged->events)

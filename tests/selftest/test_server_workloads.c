@@ -244,7 +244,7 @@ static void a_run_and_the_check_of_its_history_agree(void)
 		{"revisions", "unreadable-key", " --set 'run.waive=[key-read]'", 0,
 		 "1 final read never succeeded"},
 		{"revisions", "forget-values", SAFETY_ONLY, 1, "wrong-read"}};
-	const size_t count = sizeof(cases) / sizeof(cases[0]);
+	const unsigned count = sizeof(cases) / sizeof(cases[0]);
 	char line[500];
 
 	shell_begin();
