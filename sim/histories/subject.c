@@ -171,6 +171,13 @@ static bool nothing_fits(const struct recording *recording, struct trouble *trou
 	trouble->column = 1;
 	if (!out)
 		return false;
+	for (const struct workload_checker *const *each = workload_checkers; *each; each++)
+		if ((*each)->needs_name && workload_checker_fits(*each, recording)) {
+			fprintf(out, "the model of these operations is never guessed; try --model %s",
+				(*each)->name);
+			fclose(out);
+			return false;
+		}
 	fputs("no model has all these operations:", out);
 	for (uint32_t i = 0; i < recording->operations.count; i++) {
 		fputc(' ', out);
@@ -209,6 +216,9 @@ bool subject_guess(const struct recording *recording, struct subject *subject,
 
 	if (versioned)
 		return subject_named(versioned->name, subject);
+	if (recording_has_operation(recording, "acquire") &&
+	    tells(recording, "read", DATUM_MAP, DATUM_MAP))
+		return nothing_fits(recording, trouble);
 	/* Of a bank perhaps nothing but reads was recorded. */
 	if (recording_has_operation(recording, "transfer") ||
 	    (!recording_has_operation(recording, "write") &&

@@ -208,7 +208,7 @@ void liveness_report_unanswered(struct world *world, const struct scenario *scen
 		return;
 	}
 	check_report(world, RULE_NO_RESPONSE_WHEN_SETTLED, NO_PROCESS,
-		     "%s got no response: a settled cluster must respond within %d protocol "
+		     "%s got no result: a settled cluster must respond within %d protocol "
 		     "timeouts of %lld ms plus one client timeout",
 		     text, LIVENESS_RESPONSE_PATIENCES,
 		     (long long)(scenario_patience(scenario) / 1000000));

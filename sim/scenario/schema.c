@@ -523,7 +523,7 @@ const struct key schema[] = {
 		"false, most are only conditions of the pass.", NULL, 0},
 	{IN_RUN, "waive", TYPE_OBLIGATIONS, OF(waived), ANY, "[]",
 		"Obligations that may stay unmet, such as `node-serves`. They remain conditions of "
-		"the pass. `--verbose` lists the obligations of a run.", obligation_names, 0},
+		"the pass. See `ordeal list obligations`.", obligation_names, 0},
 
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
 		"Scheduled faults (`ordeal list faults`).", NULL, IN_FAULT},

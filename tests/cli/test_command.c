@@ -237,6 +237,7 @@ static void every_kind_of_list_has_something_in_it(void)
 		{"$ORDEAL list workloads", "poisson"},
 		{"$ORDEAL list faults", "partition"},
 		{"$ORDEAL list checkers", "leader-completeness"},
+		{"$ORDEAL list obligations", "trigger-never-fired"},
 		{"$ORDEAL list rules", "leader-missing-entry"},
 		{"$ORDEAL list judges", "leader-completeness"},
 		{"$ORDEAL list bugs", "raft.ignores-log"},

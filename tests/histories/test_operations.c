@@ -140,6 +140,8 @@ static void models_are_guessed_by_names_and_shapes(void)
 		 "long-fork"},
 		{CALL(":transfer", "{:from 1 :to 2 :amount 3}", "nil"), "bank"},
 		{CALL(":read", "nil", "{1 2}"), "bank"},
+		{CALL(":acquire", "nil", "nil") CALL(":read", "nil", "{:holder 1}"),
+		 "the model of these operations is never guessed; try --model locks"},
 		{CALL(":flub", "nil", "nil") CALL(":read", "nil", "1"),
 		 "no model has all these operations: :flub :read; see: ordeal list models"},
 	};

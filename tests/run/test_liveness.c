@@ -169,7 +169,7 @@ static void an_election_makes_it_settle_anew(void)
 	/* And everyone asks anew: two time-outs of patience with each other. */
 	plan.silent_from = 1260 * MS;
 	play(1, 2, "500ms", "run: {duration: 2s, heal: 1s}\n");
-	convicted(4200 * MS, "got no response: a settled cluster must respond");
+	convicted(4200 * MS, "got no result: a settled cluster must respond");
 }
 
 static void thirty_patiences_and_a_time_out_are_enough(void)
@@ -209,7 +209,7 @@ static void a_late_answer_is_one_if_it_comes_in_four_patiences(void)
 	EQUAL(result.operations.late, 3);
 	plan.late_by = (50 + 410) * MS;
 	play(1, 2, "50ms", until_heal);
-	convicted(2125 * MS, "got no response: a settled cluster must respond");
+	convicted(2125 * MS, "got no result: a settled cluster must respond");
 }
 
 /* Slow responses look like an overload, so the missing probe is repeated, but only once. */
@@ -221,7 +221,7 @@ static void slow_responses_do_not_excuse_a_missing_one(void)
 	plan.ignored_client = 2;
 	play(1, 3, "500ms", until_heal);
 	EQUAL(result.check.verdict[JUDGE_LIVENESS], VIOLATED);
-	CONTAINS(result.check.first.sentence, "got no response: a settled cluster must respond");
+	CONTAINS(result.check.first.sentence, "got no result: a settled cluster must respond");
 }
 
 static void who_rightly_keeps_silent_owes_no_answer(void)
@@ -236,7 +236,7 @@ static void who_rightly_keeps_silent_owes_no_answer(void)
 	play(3, 3, "500ms", until_heal);
 	/* No server responds, so none is singled out. */
 	EQUAL(result.check.first.judge, JUDGE_LIVENESS);
-	CONTAINS(result.check.first.sentence, "got no response: a settled cluster must respond");
+	CONTAINS(result.check.first.sentence, "got no result: a settled cluster must respond");
 }
 
 static void where_nobody_asks_nobody_is_to_be_answered(void)

@@ -238,8 +238,8 @@ static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
 		unsigned missed;
 		enum verdict verdict;
 	} cases[] = {
-		{single, "100ms", "", "", swallows_one, 1, HOLDS},
-		{abd, "100ms", "strict: true", "", swallows_one, 1, UNKNOWN},
+		{single, "100ms", "strict: true", "", swallows_one, 0, HOLDS},
+		{abd, "0s", "strict: true", "", swallows_one, 1, UNKNOWN},
 		{raft3, "0s", "", "", swallows_one, 1, VIOLATED},
 		{raft3, "0s", "safety_only: true", "", swallows_one, 1, HOLDS},
 		{raft3, "0s", "", "", holds_one_for_long, 1, HOLDS},

@@ -11,6 +11,7 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
+#include "sim/check/obligations.h"
 #include "sim/check/rules.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -193,6 +194,22 @@ static void list_rules(enum text_format format)
 					     "any custom invariant"));
 }
 
+static void list_obligations(enum text_format format)
+{
+	struct text_table table = begin_table(format, CELLS("obligation", "condition if unmet",
+							    "must be met by", "required"));
+
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
+		const struct obligation_row *row = &obligation_rows[kind];
+		const char *scope = row->scope == SCOPE_EACH_RUN ? "each run" : "some run";
+		const char *when = row->search_runs ? "in fuzzing, or if strict" : "if strict";
+
+		if (row->scope != SCOPE_NONE)
+			text_table_row(&table, CELLS(obligation_names[kind], row->condition, scope,
+						     row->required ? "always" : when));
+	}
+}
+
 /* Returns true if the reference of a bug starts with a section number, and so names no paper. */
 static bool cites_bare_section(const struct protocol *protocol)
 {
@@ -367,6 +384,8 @@ static const struct {
 	{"formats", "the history formats that `ordeal check` reads", list_formats},
 	{"models", "the data models that `ordeal check` supports", list_models},
 	{"limits", "the limits on runs, protocols and input files", list_limits},
+	{"obligations", "the evidence that a pass needs, as named in `run.waive`",
+	 list_obligations},
 };
 enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };
 

@@ -198,7 +198,7 @@ static void print_heading(const struct found *finding)
 			    strlen(mark) <=
 		    TEXT_COLUMNS;
 
-	printf("%s%s[%s]%s\n", fits ? names : "", outcome, key->id, mark);
+	printf("%s%s[%s]%s\n", fits && strcmp(key->protocol, "_") != 0 ? names : "", outcome, key->id, mark);
 }
 
 /* Prints the known findings or the others, with a blank line towards the totals. */

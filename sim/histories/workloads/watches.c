@@ -396,7 +396,7 @@ static bool check_watches(struct workload_check *check)
 		workload_statistic(check, "cancellations", watches.cancellations);
 		workload_verified(check,
 				  lossy ? "the watches fired for their changes, in order"
-					: "the watches delivered each change once, in order");
+					: "the watches skipped, repeated and reordered no change");
 	}
 	revisions_free(&watches.revisions);
 	free(watches.compactions.items);

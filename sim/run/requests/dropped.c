@@ -104,6 +104,10 @@ static enum miss classify(struct review *review, const struct slow_request *requ
 	 * retries. */
 	if (theatre->sample && (review->overloaded || request->recoverable || wait < review->bound))
 		return MISS_DOUBTFUL;
+	/* A node may send one response for a request and its retry. A server has a connection for
+	 * each. */
+	if (!review->hang_up && request->heard && wait <= review->bound)
+		return MISS_DOUBTFUL;
 	return recent ? MISS_DOUBTFUL : MISS_UNEXPLAINED;
 }
 
@@ -184,11 +188,11 @@ static void note_miss(const struct review *review, const struct slow_request *re
 		return;
 	}
 	obligations_miss(obligations, OBLIGATION_REQUEST_ANSWERED, "",
-			 "the request that c%u sent to n%u at %s got no response for %s%s, and no "
-			 "fault explains that",
+			 "c%u's request to n%u at %s had no response %s %s, without a fault",
 			 request_client(request->id) + 1, request->server + 1U,
-			 time_text(request->sent, sent), time_text(wait_of(review, request), wait),
-			 request->heard && !request->answered ? ", until after a retry" : "");
+			 time_text(request->sent, sent),
+			 request->heard && !request->answered ? "until its retry's, after" : "for",
+			 time_text(wait_of(review, request), wait));
 }
 
 void run_check_requests(struct theatre *theatre)
