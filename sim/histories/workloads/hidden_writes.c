@@ -211,7 +211,8 @@ static void list_gaps(struct search *search)
 	const struct changes *lists[] = {&revisions->facts, &revisions->hidden,
 					 &search->quiet_bounds};
 	struct changes bounds = {0}; /* The key is 0 if a known write has the revision. */
-	int64_t previous = REVISION_NONE;
+	/* Revisions start at 0, unless a known change has a negative one. */
+	int64_t previous = revisions_first_after(revisions, -1) ? REVISION_NONE : -1;
 
 	for (size_t n = 0; n < sizeof(lists) / sizeof(lists[0]); n++)
 		for (size_t i = 0; i < lists[n]->count; i++)

@@ -329,6 +329,23 @@ static bool read_notification(struct revisions *revisions, const struct recorded
 	return true;
 }
 
+/* Reads the optional revision of a watch from now. etcd's JSON gateway quotes such numbers. */
+static bool read_start(const struct datum *result, int64_t *start)
+{
+	enum { DIGITS_MAX = 18 };
+	const struct datum *quoted = member(result, "revision", DATUM_STRING);
+
+	if (!quoted)
+		return read_number(result, "revision", start);
+	*start = 0;
+	for (uint32_t i = 0; i < quoted->size; i++) {
+		if (i == DIGITS_MAX || quoted->text[i] < '0' || quoted->text[i] > '9')
+			return false;
+		*start = *start * 10 + (quoted->text[i] - '0');
+	}
+	return quoted->size > 0;
+}
+
 static bool read_call(struct revisions *revisions, const struct recorded_call *call)
 {
 	struct poll poll;
@@ -343,11 +360,8 @@ static bool read_call(struct revisions *revisions, const struct recorded_call *c
 		return read_read(revisions, call);
 	if (recorded_call_is(revisions->check->recording, call, "compact"))
 		return true;
-	if (read_number(&call->told, "revision", &start)) /* Of a watch from now. */
+	if (read_start(&call->told, &start))
 		note_revision(revisions, call, start);
-	else if (member(&call->told, "revision", DATUM_STRING))
-		return workload_malformed(revisions->check, call, true,
-					  "\"revision\" must be an integer");
 	if (recorded_call_is(revisions->check->recording, call, "watch"))
 		return true;
 	bool valid = revisions_read_poll(revisions, call, &poll);
@@ -371,10 +385,10 @@ static bool read_history(struct revisions *revisions)
 		if (!read_call(revisions, &recording->calls[i]))
 			return false;
 	for (size_t i = 0; i < revisions->by_revision.count; i++)
-		if (revisions->by_revision.items[i].revision < 0)
+		if (revisions->by_revision.items[i].revision == REVISION_NONE)
 			return workload_malformed(revisions->check,
 						  revisions->by_revision.items[i].witness, true,
-						  "the revision of a change must not be negative");
+						  "the revision of a change must be above -2^63");
 	changes_sort(requested, order_requests);
 	for (size_t i = 1; i < requested->count; i++)
 		if (!change_is_deletion(&requested->items[i]) &&

@@ -35,7 +35,7 @@ struct quiet_spans {
 	size_t count;
 };
 
-enum { REVISION_NONE = -1 };
+#define REVISION_NONE INT64_MIN
 
 struct revisions {
 	struct workload_check *check;
