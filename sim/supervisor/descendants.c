@@ -34,7 +34,7 @@ static bool reports_defect(const char *line, int exit_status)
 		       {"fatal error: *", 2},
 		       {"*thread *panicked at *", 0},
 		       {"*AssertionError*", 0},
-		       {"*assertion* fail*", 0},
+		       {"*assertion[ :]*fail*", 0},
 		       {"*] Check failed: *", 0},
 		       {"*: ThreadSanitizer: *", 0},
 		       {"*ERROR: AddressSanitizer*", 0}};

@@ -265,6 +265,8 @@ static void the_crash_of_a_child_counts(void)
 		{"($0 100 in-child fault &)", "", 1},
 		{"$0 disk-error double-free 2>log", FULL_DISK, 1},
 		{"$0 disk-error fault-abort", FULL_DISK, 1},
+		{"(echo Assertion failed >&2; exit 1)", "", 1},
+		{"(echo assertions are on, connect failed >&2; exit 1)", "", 0},
 		{"(echo AssertionError >&2; exit 1)", "", 1},
 		{"bash -c 'echo panic: nil >&2; exit 2' 2>/dev/null", "", 1},
 		{"env 'thread main panicked at a.rs' 2>&1 | cat >log", "", 1},
