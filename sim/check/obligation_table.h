@@ -28,7 +28,7 @@
 	  .voids_search = true, .condition = "late-success", .noun = "operation type", \
 	  .rest = "succeeded only after the heal") \
 	X(FULL_WAIT, "full-wait", .scope = SCOPE_SOME_RUN, .reports_each_miss = true, \
-	  .search_runs = 4, .condition = "ended-on-recovery", .noun = "run", \
+	  .condition = "ended-on-recovery", .noun = "run", \
 	  .rest = "ended without the full wait after the heal", \
 	  .advice = "No run checked liveness. Use more runs, or set run.end_on_recovery to false") \
 	X(COMMAND_SUCCEEDS, "command-succeeds", .scope = SCOPE_SOME_RUN, \
@@ -58,8 +58,8 @@
 	  .rest = "had no run that checked consistency", \
 	  .advice = "`ordeal run --verbose` says why a run skips a checker") \
 	X(LIVENESS_CHECKED, "liveness-checked", .scope = SCOPE_SOME_RUN, .search_runs = 20, \
-	  .of_each_file = true, .condition = "liveness-never-checked", .noun = "scenario", \
-	  .rest = "had no run that checked liveness", \
+	  .needs_all_shards = true, .of_each_file = true, .condition = "liveness-never-checked", \
+	  .noun = "scenario", .rest = "had no run that checked liveness", \
 	  .advice = "`ordeal run --verbose` says why a run skips a checker. To check only " \
 		    "safety, set run.safety_only") \
 	X(KEY_READ, "key-read", .scope = SCOPE_EACH_RUN, .required = true, \

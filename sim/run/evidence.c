@@ -330,8 +330,6 @@ void run_begin_evidence(struct theatre *theatre, const struct scenario *scenario
 				  !expects(scenario, EXPECT_LIVE);
 	obligations->strict = scenario->strict;
 	obligations->waived = scenario->waived;
-	if (!scenario->strict && theatre->skips_liveness)
-		obligations->waived |= (uint64_t)1 << OBLIGATION_FULL_WAIT;
 }
 
 void run_note_evidence(struct theatre *theatre)

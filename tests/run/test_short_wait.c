@@ -111,7 +111,10 @@ static void fuzzing_waits_in_some_runs_and_says_so(void)
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "no run that"));
 	EQUAL(shell(FUZZ "--runs 3 --shard 2/2"), 0);
 	CONTAINS(shell_out(), "1 scenario");
-	EQUAL(shell(FUZZ "--runs 44 --shard 6/11 --strategy random"), 3);
+	EQUAL(shell(FUZZ "--runs 8 --shard 2/2"), 0);
+	CONTAINS(shell_out(), "checked in 0 of 4 runs");
+	EQUAL(shell(FUZZ "s.yaml --runs 4 --seed 2"), 0);
+	EQUAL(shell(FUZZ "--runs 3 --shard 2/2 --set run.strict=true"), 3);
 	CONTAINS(shell_out(), "full-wait is unmet");
 	EQUAL(shell(FUZZ "--runs 4 --set run.end_on_recovery=true"), 0);
 	EQUAL(full_waits(FUZZ "--runs 8 --json"), 2);
