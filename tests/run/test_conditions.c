@@ -177,6 +177,9 @@ static void one_file_is_no_evidence_for_another(void)
 	EQUAL(shell("echo '" IDLE_TRIGGER "' >>ping.yaml; sed s/restart/sent/ ping.yaml >b.yaml"),
 	      0);
 	expect(3, FUZZ STRICT "b.yaml --runs 8 --jobs 1", "(file 1, nemesis 1)");
+	shell_file("known", "_/unknown/trigger-never-fired\n");
+	EQUAL(shell(FUZZ STRICT "b.yaml --runs 8 --jobs 1 --known known"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "can match nothing"));
 	shell_end();
 }
 
@@ -196,6 +199,19 @@ static void a_search_exercises_what_it_claims(void)
 	       MOCK "read-only-after-restart --set 'faults=[{at: 2s, crash: n1, for: 100ms}]' "
 		    "--runs 16 --shard 2/2 --fail-fast",
 	       "usefulness");
+	shell_end();
+}
+
+#define SLOW_RAFT                                                                                  \
+	"$ORDEAL fuzz --protocol raft --jobs 1 --runs 1 --set run.safety_only=true "               \
+	"--set network.default.latency=2s --set cluster.nodes=3 --set cluster.voters=3 "           \
+	"--set cluster.options.election_timeout=150ms..300ms --set run.duration=1s "
+
+static void an_overloaded_sample_owes_no_success(void)
+{
+	shell_begin();
+	expect(0, SLOW_RAFT "--verbose", "waived operation-succeeds");
+	expect(3, SLOW_RAFT "--set run.strict=true", "operation-succeeds is unmet");
 	shell_end();
 }
 
@@ -223,6 +239,7 @@ CU_TestInfo conditions_tests[] = {
 	{"every command applies the same policy", every_command_applies_the_same_policy},
 	{"listed faults need evidence", listed_faults_need_evidence},
 	{"one file is no evidence for another", one_file_is_no_evidence_for_another},
+	{"an overloaded sample owes no success", an_overloaded_sample_owes_no_success},
 	{"a full list loses no miss", a_full_list_loses_no_miss},
 	{"a search exercises what it claims", a_search_exercises_what_it_claims},
 	CU_TEST_INFO_NULL};

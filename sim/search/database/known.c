@@ -255,7 +255,8 @@ static const char *entry_defect(const struct known_entry *entry)
 	if (checker == JUDGES && strcmp(key->checker, FINDING_INCONCLUSIVE) != 0 &&
 	    strcmp(key->checker, FINDING_DIED) != 0 && !invariant_exists(key->checker))
 		return "it names no checker (see: ordeal list checkers)";
-	if (key->protocol[0] && !protocol_exists(key->protocol))
+	/* An unmet obligation belongs to the whole search, and has "_" in place of a protocol. */
+	if (key->protocol[0] && strcmp(key->protocol, "_") != 0 && !protocol_exists(key->protocol))
 		return "its protocol is neither built in nor loaded with --plugin";
 	if (strcmp(key->rule, LEGACY_UNCLASSIFIED) == 0)
 		return "the text after the colon identifies no rule";
