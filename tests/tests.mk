@@ -65,6 +65,13 @@ $(FIXTURES): $(BUILD)/programs/%: tests/%.c | $(BUILD)/configured
 	@cc -D_GNU_SOURCE -I. -pthread -MMD -MP -o $@ $< -Wl,--as-needed -ljansson -lresolv
 -include $(wildcard $(FIXTURES:=.d))
 
+DEFECTS  := selftest/defects
+FIXTURES += $(addprefix $(BUILD)/programs/$(DEFECTS)/,program plugin.so)
+$(BUILD)/programs/$(DEFECTS)/program: $(addprefix tests/$(DEFECTS)/,program.c store.c store.h defect.h)
+	@mkdir -p $(@D) && cc -I. -o $@ $(filter %.c,$^) -ljansson
+$(BUILD)/programs/$(DEFECTS)/plugin.so: $(addprefix tests/$(DEFECTS)/,plugin.c defect.h) sim/ordeal.h
+	@mkdir -p $(@D) && cc -I. -shared -fPIC -o $@ $<
+
 # ---- Build variants ------------------------------------------------------------------------------
 
 # The test programs of a variant. `make san/raft` runs one suite in one variant.
