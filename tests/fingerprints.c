@@ -36,7 +36,7 @@ static void run_unjudged(const struct scenario *scenario, struct run_options opt
 	bool has_invariants = !checker_set_is_empty(custom_monitors_checkers(theatre_world(here)));
 	struct scenario without_probes = *scenario;
 
-	if (has_invariants && judged->probes.operations) {
+	if (has_invariants) {
 		without_probes.probe_keys = 0;
 		scenario = &without_probes;
 		run_scenario(here, scenario, &options, judged);
