@@ -149,7 +149,8 @@ static void note_part(struct probes *probes, const struct history_record *end,
 			    probes->theatre->result->healed;
 
 	assert(part->key < probes->key_count);
-	if (ok && probes->vacuous && strcmp(history_result(probes->world, end->id), "{}") != 0)
+	if (ok && probes->vacuous &&
+	    (operation->reads || !strstr(history_result(probes->world, end->id), "\"holders\":")))
 		probes->vacuous &= ~(1U << part->operation);
 	probes->served |= (uint32_t)(healed && ok) << part->operation;
 	probes->acted |= (uint32_t)(healed && acted) << part->operation;

@@ -178,9 +178,19 @@ static bool is_time(int64_t time)
 	return time >= 0 && time <= TIME_MAX;
 }
 
-static bool read_call(struct locks_check *state, const struct recorded_call *call)
+/* A renewal or release by a client without a lease is a read. */
+static unsigned operation_of(const struct locks_check *state, const struct recorded_call *call)
 {
 	const unsigned operation = workload_operation(state->check, call);
+	const bool reads = call->answer == ANSWER_OK && record_member(&call->told, "holders") &&
+			   !record_member(&call->told, "held");
+
+	return operation != ACQUIRE && reads ? READ : operation;
+}
+
+static bool read_call(struct locks_check *state, const struct recorded_call *call)
+{
+	const unsigned operation = operation_of(state, call);
 	const struct datum *holders = record_member(&call->told, "holders");
 
 	if (!is_time(call->invoked_time) ||
@@ -344,7 +354,7 @@ static void check_expiry(struct locks_check *state, const struct hold *hold,
 static void report_after_end(struct locks_check *state, const struct hold *hold,
 			     const struct recorded_call *call)
 {
-	const unsigned operation = workload_operation(state->check, call);
+	const unsigned operation = operation_of(state, call);
 	const enum workload_anomaly anomaly = operation == RENEW || operation == RELEASE
 						      ? WORKLOAD_RESURRECTED
 						      : WORKLOAD_OUTLIVES_SESSION;
@@ -503,7 +513,7 @@ static void on_acquiring(struct locks_check *state, const struct recorded_call *
 static void on_updating(struct locks_check *state, const struct recorded_call *call,
 			struct hold *hold)
 {
-	const bool releases = workload_operation(state->check, call) == RELEASE;
+	const bool releases = operation_of(state, call) == RELEASE;
 
 	hold->unknown_requests += call->answer != ANSWER_OK;
 	if (releases && (call->answer == ANSWER_UNKNOWN || says_held(call)))
@@ -522,7 +532,7 @@ static void on_unnamed_update(struct locks_check *state, const struct recorded_c
 
 	if (hold)
 		hold->oldest->unnamed_requests++;
-	if (workload_operation(state->check, call) != RELEASE || call->answer == ANSWER_FAIL)
+	if (operation_of(state, call) != RELEASE || call->answer == ANSWER_FAIL)
 		return;
 	for (struct hold *next; hold; hold = next) {
 		hold->released_at = lesser(hold->released_at, call->invoked_time);
@@ -534,7 +544,7 @@ static void on_unnamed_update(struct locks_check *state, const struct recorded_c
 /* A request may take effect as soon as it is invoked, so this looks ahead at its outcome. */
 static void on_invocation(struct locks_check *state, const struct recorded_call *call)
 {
-	const unsigned operation = workload_operation(state->check, call);
+	const unsigned operation = operation_of(state, call);
 
 	if (call->answer != ANSWER_OK)
 		disturb(&state->stability, call->invoked);
@@ -591,7 +601,7 @@ static void on_read(struct locks_check *state, const struct recorded_call *call)
  * while it closes a session. Such a refusal therefore does not end the hold. */
 static void on_success(struct locks_check *state, const struct recorded_call *call)
 {
-	const unsigned operation = workload_operation(state->check, call);
+	const unsigned operation = operation_of(state, call);
 	struct hold *hold;
 
 	state->stability.slowest = greater(state->stability.slowest,

@@ -44,7 +44,7 @@ static bool is_overtaken(const struct catalog_call *call)
 	return json_integer_value(json_object_get(hold, "owner")) > catalog_number(call->value);
 }
 
-/* A client that has nothing to renew or release reads instead, and ignores the result. Otherwise
+/* A client that has nothing to renew or release reads instead, and records that result. Otherwise
  * `result` keeps the hold until the response. */
 static json_t *request(struct catalog_call *call)
 {
@@ -100,8 +100,6 @@ static enum catalog_outcome on_renewed_or_released(struct catalog_call *call, js
 {
 	json_t *hold = call->result, *held = json_object_get(body, "held");
 
-	if (!hold)
-		return CATALOG_OK;
 	if (!json_is_boolean(held))
 		return reject(call, "a boolean \"held\"");
 	if (json_object_get(body, "lease"))
@@ -135,7 +133,9 @@ static enum catalog_outcome response(struct catalog_call *call, json_t *body)
 {
 	if (call->operation == ACQUIRE)
 		return on_acquired(call, body);
-	return call->operation == READ ? on_read(call, body) : on_renewed_or_released(call, body);
+	if (call->operation == READ || !json_object_get(call->result, "owner"))
+		return on_read(call, body);
+	return on_renewed_or_released(call, body);
 }
 
 /* The final read is repeated until all locks are free. */

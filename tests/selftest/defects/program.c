@@ -69,7 +69,9 @@ static enum defect_mode mode_of(const json_t *request, bool *writes)
 static json_t *execute(json_t *request, enum defect_mode mode, bool writes)
 {
 	const bool loses = mode == LOSES && writes;
-	const bool denies = mode == LIES && writes && !IS(request, "generate") &&
+	/* Revisions may skip, so one refused write that is overwritten leaves no wrong result. */
+	const bool may_skip = defect.scope == ONE_REQUEST && GET(store.actual, "log");
+	const bool denies = mode == LIES && writes && !may_skip && !IS(request, "generate") &&
 			    !IS(request, "renew");
 	json_t *response = store_execute(loses ? json_deep_copy(store.actual) : store.actual,
 					 request, mode == LIES && !denies);
