@@ -9,16 +9,18 @@
 #include <unistd.h>
 
 #include "sim/base/clock.h"
+#include "sim/base/cut.h"
 #include "sim/base/memory.h"
+#include "sim/base/path.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
-#include "sim/external/external.h"
 #include "sim/results/io/folder.h"
 #include "sim/sampler/aim.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/directory.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
+#include "sim/search/saved.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
 
@@ -26,28 +28,36 @@ enum { SHRINKING_MS = 15000, QUICK_EVENTS_MAX = 50000 };
 /* The trace of a longer run would take hundreds of megabytes. */
 enum { TRACED_EVENTS_MAX = 1 << 20 };
 
-static void name_finding(const struct fuzz_options *options, struct found *finding)
+/* Sets the path of the finding to the `nth` file name of its ID, from 1. */
+static void name_finding(const struct fuzz_options *options, struct found *finding, unsigned nth)
 {
 	const struct finding_key *key = &finding->key;
+	char suffix[16] = "";
 
-	snprintf(finding->path, sizeof(finding->path), "%s%s/%s-%s-%08x.yaml",
+	if (nth > 1)
+		snprintf(suffix, sizeof(suffix), "-%u", nth);
+	snprintf(finding->path, sizeof(finding->path), "%s%s/%s-%s-%08x%s.yaml",
 		 options->found[0] == '-' ? "./" : "", options->found, key->protocol, key->checker,
-		 (unsigned)finding_hash(key->id));
+		 (unsigned)finding_hash(key->id), suffix);
 }
 
-static void write_world(FILE *out, const struct shrunk *shrunk, const char *text)
+static void write_world(FILE *out, const struct found *finding, const struct shrunk *shrunk,
+			const char *text)
 {
-	if (shrunk)
+	if (shrunk) {
 		shrunk_write(out, shrunk);
-	else
-		scenario_text_save(out, text, NULL);
+		return;
+	}
+	fprintf(out, "# Finding: %s\n", finding->key.id);
+	scenario_text_save(out, text, NULL);
 }
 
 /* The folder beside a finding's file: found/x/ of found/x.yaml. */
 static void folder_of(const struct found *finding, char folder[FINDING_PATH_MAX])
 {
 	snprintf(folder, FINDING_PATH_MAX, "%s", finding->path);
-	*strrchr(folder, '.') = '\0';
+	if (strrchr(folder, '.'))
+		*strrchr(folder, '.') = '\0';
 }
 
 /* What finds no place is told all the same. */
@@ -58,14 +68,14 @@ static bool write_finding(struct found *finding, const struct shrunk *shrunk, co
 	char folder[FINDING_PATH_MAX];
 
 	if (file)
-		write_world(file, shrunk, text);
+		write_world(file, finding, shrunk, text);
 	if (file && file_commit(&place, file)) {
 		folder_of(finding, folder);
 		folder_clear(folder); /* it was of a larger run of the same */
 		return true;
 	}
 	complain_of("%s; printing the scenario instead:", place.error);
-	write_world(stderr, shrunk, text);
+	write_world(stderr, finding, shrunk, text);
 	finding->path[0] = '\0';
 	return false;
 }
@@ -76,30 +86,9 @@ static bool is_less(unsigned steps, uint64_t events, unsigned than_steps, uint64
 	return steps < than_steps || (steps == than_steps && 2 * events < than_events);
 }
 
-/* Is it convicted of that still? Of a run that ends its process, `ordeal run` can tell. */
-static bool is_found_again(const struct fuzz_options *options, const struct scenario *scenario,
-			   const struct found *finding, struct convicted *is)
-{
-	const struct campaign_options how = {.check_budget = options->check_budget};
-	struct candidate candidate = {scenario_emit(scenario), .seeds = 1,
-				      .check_budget = options->check_budget};
-	bool found = trials(&candidate, 1, &TRIAL_UNLIMITED, finding->key.id, is) == 0;
-	struct finding_key key;
-
-	free(candidate.text);
-	if (found || child_work_cancelled() || !(finding->died || external_user_code_loaded()))
-		return found;
-	const struct campaign *campaign = campaign_examine(scenario, scenario->first_seed, how);
-
-	finding_of_run(scenario, &campaign->sample.result, &key);
-	is->events = campaign->sample.result.events;
-	is->violation = campaign->sample.result.check.first;
-	return finding->died ? campaign->died : !strcmp(key.id, finding->key.id);
-}
-
 /* Renames a finding's file and folder to the first free names: found/x-before.yaml and
  * found/x-before/. Returns false after printing an error. */
-static bool step_aside(const struct found *finding)
+static bool step_aside(struct fuzz *fuzz, const struct found *finding)
 {
 	struct folder place = {0};
 	char folder[FINDING_PATH_MAX], before[FOLDER_BEFORE_MAX], file[FOLDER_BEFORE_MAX + 8];
@@ -110,6 +99,9 @@ static bool step_aside(const struct found *finding)
 		folder_before(before, folder, ++nth);
 		snprintf(file, sizeof(file), "%s.yaml", before);
 	} while (access(file, F_OK) == 0 || access(before, F_OK) == 0);
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		if (!strcmp(fuzz->saved[i].path, finding->path))
+			cut_format(fuzz->saved[i].path, FINDING_PATH_MAX, "%s", file);
 	/* Another shard may have renamed them already. */
 	if ((file_move(&place, finding->path, file) || errno == ENOENT) &&
 	    (file_move(&place, folder, before) || errno == ENOENT))
@@ -118,37 +110,56 @@ static bool step_aside(const struct found *finding)
 	return false;
 }
 
-/* What another search has filed there stays, if it is still convicted of that, and this is no less;
- * and steps aside, if it is not. */
-static bool is_told_already(const struct fuzz_options *options, struct found *finding,
-			    unsigned new_steps, uint64_t new_events)
+/* Reports the file of an earlier search in place of the finding's own scenario. */
+static void adopt(struct found *finding, const struct saved_replay *earlier)
 {
-	struct complaints complaints;
+	finding->events = earlier->events;
+	finding->steps = earlier->steps;
+	finding->filed = FILED_MOST; /* A smaller run must not replace this file. */
+	if (!finding->inconclusive && earlier->saved.message[0])
+		memcpy(finding->sentence, earlier->saved.message, SENTENCE_MAX);
+}
+
+/* Saves the scenario `text`, which is that of `shrunk` unless this is NULL. It replaces only the
+ * finding's own file. Returns false if it adopts an earlier file instead, or after an error, which
+ * leaves the path empty. */
+static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct found *finding,
+		 const struct shrunk *shrunk, const char *text)
+{
+	const struct found own = *finding;
+	char folder[FINDING_PATH_MAX];
+	struct saved_replay earlier;
 	struct stat file;
-	struct convicted is = {0};
 
-	if (stat(finding->path, &file) != 0 || !S_ISREG(file.st_mode))
-		return false;
-	struct scenario *there = scenario_read(finding->path, &complaints);
-	bool same = there && is_found_again(options, there, finding, &is);
-	unsigned steps = there ? steps_of(there) : 0;
+	for (unsigned nth = 1;; nth++) {
+		name_finding(options, finding, nth);
+		if (stat(finding->path, &file) != 0 || !S_ISREG(file.st_mode) ||
+		    path_is_same_file(finding->path, own.path))
+			break;
+		bool alike = saved_is_alike(finding->path, text, shrunk != NULL);
 
-	scenario_free(there);
-	if (was_interrupted()) { /* A resumed search compares the two. */
-		finding->steps = steps;
-		return true;
-	}
-	if (!same && !step_aside(finding)) {
-		finding->path[0] = '\0'; /* The earlier file must not be replaced. */
-		return true;
-	}
-	if (!same || is_less(new_steps, new_events, steps, is.events))
+		if (!alike && nth > 1)
+			continue;
+		saved_replay(options, finding->path, &earlier);
+		if (earlier.saved.state == SAVED_NOT_REPRODUCED && !own.path[0]) {
+			if (!step_aside(fuzz, finding))
+				finding->path[0] = '\0';
+			break;
+		}
+		if (!alike || earlier.saved.state != SAVED_STILL_FAILING ||
+		    strcmp(earlier.saved.id, finding->key.id) != 0 ||
+		    is_less(finding->steps, finding->events, earlier.steps, earlier.events))
+			continue;
+		adopt(finding, &earlier);
+		/* The path of a resumed search comes from its database. */
+		if (path_below(options->found, own.path) && saved_is_finding(own.path) &&
+		    unlink(own.path) == 0) {
+			folder_of(&own, folder);
+			folder_clear(folder);
+		}
 		return false;
-	finding->events = is.events;
-	finding->steps = steps;
-	if (!finding->inconclusive)
-		memcpy(finding->sentence, is.violation.sentence, SENTENCE_MAX);
-	return true;
+	}
+	return finding->path[0] && write_finding(finding, shrunk, text);
 }
 
 /* Writes the results of found/x.yaml into found/x/. Returns false if they cannot be written. */
@@ -190,43 +201,43 @@ static enum judge judge_of(const struct found *finding)
 	return (enum judge)judge_named(finding->key.checker, strlen(finding->key.checker));
 }
 
-static void remember(const struct fuzz_options *options, const struct found *finding)
+/* A database error fails the next call too, which reports it. */
+static void remember(const struct fuzz_options *options, const struct fuzz *fuzz,
+		     const struct found *finding)
 {
-	if (options->database) /* what fails will fail again, where it is seen */
+	database_store_saved(options->database, fuzz);
+	if (options->database)
 		database_file(options->database, finding);
 }
 
-/* The world as it was drawn. */
-static void file_world(const struct fuzz_options *options, struct scenario *frame,
-		       struct found *finding)
+/* Saves the sampled scenario. Returns true if it has written a file. */
+static bool file_world(const struct fuzz_options *options, struct fuzz *fuzz,
+		       struct scenario *frame, struct found *finding)
 {
-	if (is_told_already(options, finding, UNTOLD, finding->events))
-		return;
 	if (!finding->inconclusive)
 		expect_finding(frame, judge_of(finding));
 	char *text = world_text(frame, finding->seed);
 
 	finding->steps = UNTOLD;
-	write_finding(finding, NULL, text);
+	bool written = save(options, fuzz, finding, NULL, text);
+
 	free(text);
+	return written;
 }
 
-static void file_shrunk(const struct fuzz_options *options, struct found *finding,
-			const struct shrunk *shrunk, bool first)
+/* Saves the minimized scenario with its results. Returns true if it has written a file. */
+static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
+			struct found *finding, const struct shrunk *shrunk)
 {
-	uint64_t events = shrunk->is.events;
-
-	if (first)
-		finding->whole = shrunk->whole;
-	if (first ? is_told_already(options, finding, shrunk->steps, events)
-		  : !is_less(shrunk->steps, events, finding->steps, finding->events))
-		return;
-	finding->events = events;
+	finding->events = shrunk->is.events;
 	finding->steps = shrunk->steps;
 	finding->whole = shrunk->whole;
 	memcpy(finding->sentence, shrunk->is.violation.sentence, SENTENCE_MAX);
-	if (write_finding(finding, shrunk, NULL) && (!options->ends || wall_ms() < options->ends))
+	bool written = save(options, fuzz, finding, shrunk, shrunk->text);
+
+	if (written && (!options->ends || wall_ms() < options->ends))
 		illustrate(options, finding);
+	return written;
 }
 
 /* A search that is limited by --runs or --shrink-budget limits the work, so that its findings are
@@ -251,10 +262,10 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 	return how;
 }
 
-bool file_finding(const struct fuzz_options *options, const struct scenario *aimed,
+bool file_finding(const struct fuzz_options *options, struct fuzz *fuzz, const struct scenario *aimed,
 		  struct found *finding)
 {
-	const struct found before = *finding;
+	const unsigned attempts = finding->filed;
 	struct scenario frame = *aimed;
 	int64_t left = options->ends ? options->ends - wall_ms() : INT64_MAX;
 	const struct shrink_options how = shrink_limits(options, finding);
@@ -274,24 +285,54 @@ bool file_finding(const struct fuzz_options *options, const struct scenario *aim
 			checker_set_add(&frame.stop_on, judge_of(finding));
 	}
 	finding->filed++;
-	remember(options, finding);
-	name_finding(options, finding);
-	if (filed) {
-		file_world(options, &frame, finding);
-		remember(options, finding);
-	}
-	if (shrinks && finding->path[0] &&
+	if (first || attempts) /* Otherwise the database still asks to repeat the first attempt. */
+		remember(options, fuzz, finding);
+	bool owns_file = filed ? file_world(options, fuzz, &frame, finding) : !first;
+
+	if (filed)
+		remember(options, fuzz, finding);
+	if (shrinks && (!filed || finding->path[0]) &&
 	    shrink(&frame, aim_run_seed(&frame, finding->seed), &how, &shrunk)) {
-		file_shrunk(options, finding, &shrunk, first && !filed);
+		if (!owns_file)
+			finding->path[0] = '\0';
+		if (!owns_file || !attempts ||
+		    is_less(shrunk.steps, shrunk.is.events, finding->steps, finding->events))
+			owns_file = file_shrunk(options, fuzz, finding, &shrunk);
 		shrunk_free(&shrunk);
 	} else if (first) {
 		finding->whole = shrinks && !child_work_cancelled(); /* nobody can shrink it */
 		if (!filed)
-			file_world(options, &frame, finding);
+			owns_file = file_world(options, fuzz, &frame, finding);
 	}
-	/* Whoever goes on after an interrupt files it in peace. */
-	remember(options, was_interrupted() ? &before : finding);
+	if (was_interrupted() && owns_file) /* A resumed search repeats the attempt. */
+		finding->filed = attempts;
+	remember(options, fuzz, finding);
 	return finding->path[0] != '\0';
+}
+
+void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
+			const struct scenario *aimed, struct found example)
+{
+	const struct shrink_options how = shrink_limits(options, &example);
+	struct saved_finding saved = {.state = SAVED_NEW};
+	struct shrunk shrunk;
+	unsigned nth = 0;
+
+	if (!shrink(aimed, aim_run_seed(aimed, example.seed), &how, &shrunk))
+		return;
+	do
+		name_finding(options, &example, ++nth);
+	while (access(example.path, F_OK) == 0 && !saved_is_alike(example.path, shrunk.text, true));
+	if (access(example.path, F_OK) != 0 && !child_work_cancelled() &&
+	    write_finding(&example, &shrunk, NULL)) {
+		memcpy(saved.path, example.path, FINDING_PATH_MAX);
+		memcpy(saved.id, example.key.id, FINDING_ID_MAX);
+		memcpy(saved.message, shrunk.is.violation.sentence, SENTENCE_MAX);
+		fuzz_add_saved(fuzz, &saved);
+		database_store_saved(options->database, fuzz);
+		illustrate(options, &example);
+	}
+	shrunk_free(&shrunk);
 }
 
 static bool has_results(const struct found *finding)

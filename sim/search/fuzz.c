@@ -26,6 +26,7 @@
 #include "sim/search/database/unmet.h"
 #include "sim/search/filing.h"
 #include "sim/search/fuzz_rounds.h"
+#include "sim/search/saved.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
@@ -235,6 +236,17 @@ static bool has_failed(const struct fuzzing *at)
 	return false;
 }
 
+/* Several bugs can share the ID of a symptom, so a few of its later runs are minimized too. */
+static bool wants_example(const struct fuzz *fuzz, const struct found *finding)
+{
+	enum { FURTHER_EXAMPLES_MAX = 2 };
+
+	return (finding->runs == 5 || finding->runs == 25 || finding->runs == 125) &&
+	       !finding->known && fuzz_names_symptom(&finding->key) &&
+	       fuzz_count_saved(fuzz, finding, SAVED_NEW) +
+	       fuzz_count_saved(fuzz, finding, SAVED_STILL_FAILING) < FURTHER_EXAMPLES_MAX;
+}
+
 /* Once it counts, there is time to file what it found. */
 static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
@@ -258,8 +270,11 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 	/* The workers would otherwise run ahead during the minimization, for nothing. */
 	if (at->options->fail_fast && has_failed(at))
 		pool_stop(&at->pool);
-	if (news && !news->known && !file_finding(at->options, aiming_frame(at->aiming, run), news))
+	if (news && !news->known && !file_finding(at->options, at->fuzz, aiming_frame(at->aiming, run), news))
 		at->fuzz->status = STATUS_UNUSABLE;
+	if (found && found != news && wants_example(at->fuzz, found))
+		filing_add_example(at->options, at->fuzz, aiming_frame(at->aiming, run),
+				   (struct found){found->key, .frame = performed.frame, .seed = performed.seed});
 	return stored;
 }
 
@@ -411,7 +426,7 @@ static int fill_gaps(struct fuzzing *at)
 }
 
 /* Saves the findings that have no file: the search was killed during their minimization, they were
- * known then, or the file was removed. */
+ * known then, or the file was removed. Also repeats a first minimization that was interrupted. */
 static void file_the_rest(struct fuzzing *at)
 {
 	const struct fuzz_options *options = at->options;
@@ -422,13 +437,25 @@ static void file_the_rest(struct fuzzing *at)
 
 		if (found->path[0] && access(found->path, F_OK) != 0)
 			found->path[0] = '\0';
-		if (found->known || found->path[0])
+		if (found->known || (found->path[0] && found->filed))
 			continue;
 		if (fuzz_rounds_prepare(at, run) != STATUS_HELD ||
 		    aiming_prepare(at->aiming, run) != run ||
-		    !file_finding(options, aiming_frame(at->aiming, run), found))
+		    !file_finding(options, at->fuzz, aiming_frame(at->aiming, run), found))
 			at->fuzz->status = STATUS_UNUSABLE;
 	}
+}
+
+/* Takes at most half of --for. A resumed search has the results in its database. */
+static void replay_saved(const struct fuzz_options *options, struct fuzz *fuzz)
+{
+	if (fuzz->runs || fuzz->finding_count)
+		return;
+	fuzz->saved_count = 0;
+	child_set_deadline(options->ends ? (wall_ms() + options->ends) / 2 : 0);
+	saved_replay_all(options, fuzz);
+	child_set_deadline(options->ends ? options->ends + GRACE_MS : 0);
+	database_store_saved(options->database, fuzz);
 }
 
 static void count_points(const struct aiming *aiming, struct fuzz *fuzz)
@@ -458,6 +485,7 @@ void fuzz(const struct fuzz_options *options, struct fuzz *fuzz)
 	int status = fill_gaps(&at);
 
 	if (status == STATUS_HELD) {
+		replay_saved(options, fuzz);
 		file_the_rest(&at);
 		status = go_on(&at);
 	}

@@ -158,7 +158,7 @@ static bool write_index(struct folder *folder, FILE *log)
 	char path[OUTPUT_PATH_MAX];
 	struct folder index;
 
-	if (!html_report_write_index(&index, folder->path)) {
+	if (!html_report_write_index(&index, folder->path, NULL, 0)) {
 		memcpy(folder->error, index.error, sizeof(folder->error));
 		return false;
 	}

@@ -52,6 +52,9 @@ static void who_is_killed_goes_on_to_the_same_totals(void)
 	begin();
 	EQUAL(shell(FUZZ "--runs 200 --found undisturbed" TOTALS "> undisturbed.txt"), 0);
 	EQUAL(shell("ls undisturbed/*.yaml > saved.txt"), 0);
+	/* The same search adds no file. */
+	EQUAL(shell(FUZZ "--runs 200 --found undisturbed" TOTALS "| diff undisturbed.txt -"), 0);
+	EQUAL(shell("ls undisturbed/*.yaml | diff saved.txt - && rm -r undisturbed"), 0);
 	EQUAL(shell("for how in '0 -9' '0.2 -9' '1 -TERM' '0.5 -9' '0.1 -TERM'; do\n" FUZZ
 		    "--runs 200 --found undisturbed --db a.db --resume & sleep ${how% *}\n"
 		    "kill ${how#* } $!; wait $!; done; true"),

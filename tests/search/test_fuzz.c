@@ -40,7 +40,7 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 	CONTAINS(shell_text("found.xml"), "raft/commit-rule/commit-of-old-term");
 	CONTAINS(shell_text("found.xml"), "failures=\"2\"");
 	CONTAINS(shell_text("found.xml"), "bugs: [raft.");
-	EQUAL(shell("ls found/*.yaml | wc -l"), 0);
+	EQUAL(shell("ls found/*-????????.yaml | wc -l"), 0);
 	EQUAL(atoi(shell_out()), 2);
 	/* Each is convicted again, says how it comes to that, and has its trace beside it. */
 	EQUAL(shell("for file in found/*.yaml; do $ORDEAL run $file --no-plots || exit 1; "
@@ -102,18 +102,7 @@ static void another_search_tells_it_no_longer(void)
 	      0);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --seed 1"), 1);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --shrink-budget 1"), 1);
-	EQUAL(shell("cmp found/raft-leader-completeness-*.yaml first.yaml"), 0);
-	/* Whoever tells it in less takes its place, and leaves nothing of it. */
-	EQUAL(shell("cp -r found/raft-*/seed-* $(ls -d found/raft-leader-completeness-*/)seed-0; "
-		    "$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --seed 90 --found "
-		    "other "
-		    "--worlds > told; first=$(sed -n 's/.* first in run //p' told); "
-		    "awk \"/^---/ {on = \\$3 == $first; next} on\" told > world.yaml && "
-		    "cp world.yaml found/raft-leader-completeness-*.yaml"),
-	      0);
-	EQUAL(shell(again), 1);
-	EQUAL(shell("cmp -s world.yaml found/raft-leader-completeness-*.yaml"), 1);
-	EQUAL(shell("ls -d found/*/seed-* | wc -l | grep -qx 1"), 0);
+	EQUAL(shell("cmp found/raft-leader-completeness-????????.yaml first.yaml"), 0);
 	/* What is mended is no witness any more, but somebody's work: twice. */
 	EQUAL(shell("for i in 1 2; do "
 		    "sed -i 's/^bugs: .*/bugs: []/' found/raft-leader-completeness-????????.yaml; "

@@ -17,7 +17,6 @@
 #include "sim/cli/print/found.h"
 #include "sim/consistency/budget.h"
 #include "sim/external/external.h"
-#include "sim/results/html/html_report.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/campaign.h"
@@ -227,16 +226,6 @@ static bool is_incomplete(const struct fuzz *result)
 	return result->abandoned && !result->runs;
 }
 
-/* Only a full disk is an error. A user's own index.html stays, and is only reported. */
-static int write_index(const struct fuzz_options *options, const struct fuzz *result)
-{
-	struct folder file = {0};
-
-	if (result->finding_count && !html_report_write_index(&file, options->found))
-		complain_of("%s", file.error);
-	return file.full ? STATUS_UNUSABLE : STATUS_HELD;
-}
-
 /* A search that the clock ended after a few runs must not look like a pass. */
 static void warn_of_few_runs(const struct settings *settings, const struct fuzz *result)
 {
@@ -288,7 +277,7 @@ static int search(struct settings *settings, struct fuzz *result)
 	}
 	fuzz(options, result);
 	database_end(options->database);
-	result->status = gravest(result->status, write_index(options, result));
+	result->status = gravest(result->status, found_write_index(result, NULL));
 	if (result->status == STATUS_HELD)
 		unmet_add_findings(options, result,
 				   options->shards == 1 ? EXTENT_SEARCH : EXTENT_SHARD);
@@ -373,7 +362,7 @@ static const struct flag flags[] = {
 	 "number of worker processes; it does not affect the runs (default: one per available CPU)",
 	 PARSE_JOBS(fuzz.jobs)},
 	STRATEGY_FLAG(strategy),
-	{"found", "DIR", "save findings in this folder (default: found)",
+	{"found", "DIR", "save findings in this folder, and replay its earlier ones first (default: found)",
 	 .at = offsetof(struct settings, fuzz.found)},
 	KNOWN_FLAG,
 	{"findings-exit", "N",

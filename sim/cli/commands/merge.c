@@ -19,7 +19,7 @@
 struct settings {
 	const char *into, *known, *directory;
 	const char *first_file;
-	bool verbose;
+	bool verbose, json;
 	struct reports reports;
 };
 
@@ -47,7 +47,7 @@ static void take_lacking(void *context, unsigned shard, uint64_t runs, uint64_t 
 static int report_shards(struct settings *settings, const struct fuzz_options *options,
 			 struct database *database, const struct merged *merged)
 {
-	struct lacking lacking = {options, !reports_printed(&settings->reports), 0};
+	struct lacking lacking = {options, !settings->json && !reports_printed(&settings->reports), 0};
 
 	if (merged->others)
 		reports_add(&settings->reports, &(struct one_case){.group = "merge",
@@ -78,21 +78,19 @@ static int report_shards(struct settings *settings, const struct fuzz_options *o
 }
 
 static int report_search(struct settings *settings, const struct fuzz_options *options,
-			 struct database *database, const struct merged *merged)
+			 struct database *database, const struct merged *merged, struct fuzz *fuzz)
 {
-	static struct fuzz fuzz;
 	struct situations *situations = situations_open();
 
-	if (settings->directory && merged->shards)
-		return complain_of("--dir applies only to the databases of ordeal sweep");
-	if (merged->shards && !database_read(database, &fuzz, situations, false))
+	if (merged->shards && !database_read(database, fuzz, situations, false))
 		return STATUS_UNUSABLE;
-	unmet_add_findings(options, &fuzz, EXTENT_SEARCH);
-	if (!reports_printed(&settings->reports))
-		print_found(options, &fuzz, merged->other_build, settings->verbose);
-	int status = report_shards(settings, options, database, merged);
+	int status = found_write_index(fuzz, settings->directory);
 
-	return gravest(status, report_found(&settings->reports, options, &fuzz));
+	unmet_add_findings(options, fuzz, EXTENT_SEARCH);
+	if (!settings->json && !reports_printed(&settings->reports))
+		print_found(options, fuzz, merged->other_build, settings->verbose);
+	status = gravest(status, report_shards(settings, options, database, merged));
+	return gravest(status, report_found(&settings->reports, options, fuzz));
 }
 
 static int report_sweep(struct settings *settings, const struct fuzz_options *options,
@@ -162,6 +160,7 @@ static int add_databases(struct paths *paths, const char *argument)
 
 static int run_merge(int argc, char **argv)
 {
+	static struct fuzz fuzz;
 	struct settings settings = {0};
 	struct fuzz_options options = {0};
 	struct merged merged = {0};
@@ -177,7 +176,7 @@ static int run_merge(int argc, char **argv)
 	if (status == STATUS_GO_ON)
 		status = read_known(settings.known, &options);
 	if (status == STATUS_GO_ON)
-		status = reports_begin(&settings.reports, false);
+		status = reports_begin(&settings.reports, settings.json);
 	if (status != STATUS_GO_ON || !paths.count) {
 		paths_free(&paths);
 		known_free(options.known);
@@ -195,10 +194,12 @@ static int run_merge(int argc, char **argv)
 	options.check_budget = merged.check_budget;
 	if (!usable)
 		status = STATUS_UNUSABLE;
+	else if (database_sweep_header(database) && settings.json)
+		status = complain_of("--json applies only to the databases of ordeal fuzz");
 	else if (database_sweep_header(database))
 		status = report_sweep(&settings, &options, database, &merged);
 	else
-		status = report_search(&settings, &options, database, &merged);
+		status = report_search(&settings, &options, database, &merged, &fuzz);
 	if (status == STATUS_UNUSABLE)
 		reports_add_trouble(&settings.reports, "merge", status, 0);
 	if (!usable && database && settings.into)
@@ -207,7 +208,10 @@ static int run_merge(int argc, char **argv)
 	database_merged_free(&merged);
 	paths_free(&paths);
 	known_free(options.known);
-	return gravest(status, reports_end(&settings.reports));
+	status = gravest(status, reports_end(&settings.reports));
+	if (settings.json && status != STATUS_UNUSABLE)
+		found_print_json(&options, &fuzz, status);
+	return status;
 }
 
 static const char *const examples[] = {
@@ -220,8 +224,10 @@ static const struct flag flags[] = {
 	{"into", "FILE", "also write the combined database to this new file",
 	 .at = offsetof(struct settings, into)},
 	{"dir", "DIR",
-	 "write a sweep's results into DIR (default: the directory of the first database)",
+	 "write a sweep's results into DIR (default: the directory of the first database), or a search's index page (default: the folder that contains all findings)",
 	 .at = offsetof(struct settings, directory)},
+	{"json", NULL, "print the document of `ordeal fuzz --json` instead of the report",
+	 .at = offsetof(struct settings, json)},
 	KNOWN_FLAG,
 	FOUND_VERBOSE_FLAG,
 	PLUGIN_FLAG,

@@ -179,7 +179,7 @@ static int write_page(const char *path, const struct sections *sections)
 	struct folder file;
 
 	fflush(stdout); /* The page may go to the same stream. */
-	if (!html_report_write(&file, path, sections->list, sections->count))
+	if (!html_report_write(&file, path, sections->list, sections->count, NULL, 0))
 		return complain_of("%s", file.error);
 	printf("page: %s\n", path);
 	return STATUS_HELD;

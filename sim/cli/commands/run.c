@@ -25,6 +25,7 @@
 #include "sim/results/io/json.h"
 #include "sim/run/finding.h"
 #include "sim/search/campaign.h"
+#include "sim/search/saved.h"
 #include "sim/search/workers/child.h"
 #include "sim/world/world.h"
 
@@ -458,6 +459,13 @@ static int check_baseline_target(const struct scenario *scenario, const char *ar
 		argument, scenario->path);
 }
 
+static bool is_taken(const char *name, const char **names, unsigned count)
+{
+	while (count && strcmp(names[count - 1], name) != 0)
+		count--;
+	return count > 0;
+}
+
 static int run_file(const char *path, struct settings *settings, const char **names,
 		    unsigned *name_count)
 {
@@ -470,13 +478,17 @@ static int run_file(const char *path, struct settings *settings, const char **na
 	    scenario_file_has_sweep(scenario->path, &settings->set))
 		complain_of("note: `run` ignores the `sweep` section; to run it: ordeal sweep %s",
 			    path);
-	for (unsigned i = 0; i < *name_count; i++) {
-		if (strcmp(names[i], scenario->name) != 0)
-			continue;
+	if (is_taken(scenario->name, names, *name_count) && saved_is_finding(path)) {
+		char *name = text_printf("%.50s-%08" PRIx32, scenario->name, finding_hash(path));
+
+		free(scenario->name);
+		scenario->name = name;
+	}
+	if (is_taken(scenario->name, names, *name_count)) {
+		complain_of("%s: an earlier scenario is also named \"%s\", and its results would be overwritten",
+			    path, scenario->name);
 		scenario_free(scenario);
-		return complain_of("%s: an earlier scenario is also named \"%s\", and its results "
-				   "would be overwritten",
-				   path, names[i]);
+		return STATUS_UNUSABLE;
 	}
 	names[(*name_count)++] = copy_text(scenario->name);
 	int status = turn_bugs(scenario, settings);

@@ -11,6 +11,7 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/base/node_names.h"
+#include "sim/base/path.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
@@ -47,6 +48,13 @@ void found_print_command(FILE *out, const char *path, uint64_t check_budget)
 bool found_was_killed(const struct found *finding)
 {
 	return finding->died && strcmp(finding->key.rule, "signal-9") == 0;
+}
+
+const char *found_state(const struct fuzz *fuzz, const struct found *finding)
+{
+	if (fuzz_count_saved(fuzz, finding, SAVED_STILL_FAILING))
+		return saved_state_names[SAVED_STILL_FAILING];
+	return finding->known ? "known" : saved_state_names[SAVED_NEW];
 }
 
 /* ---- What came of it ------------------------------------------------------------------------- */
@@ -163,6 +171,10 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	write_frequency(out, fuzz, finding);
 	if (finding->path[0])
 		write_size(out, options, finding);
+	if (finding->path[0])
+		fprintf(out, "  state: %s\n", found_state(fuzz, finding));
+	if (finding->known && fuzz_names_symptom(&finding->key))
+		fputs("  this ID names only a symptom, so --known also hides other bugs that cause it\n", out);
 	return text_stream_close(&stream);
 }
 
@@ -318,23 +330,52 @@ static void print_headline(const struct fuzz *fuzz)
 		       known);
 }
 
-/* The index is in the folder of the findings. */
-static void print_index(const struct fuzz *fuzz)
+static void print_saved(const struct fuzz *fuzz)
 {
-	for (unsigned i = 0; i < fuzz->finding_count; i++) {
-		const struct found *finding = &fuzz->findings[i];
-		const char *slash = strrchr(finding->path, '/');
-		char index[FINDING_PATH_MAX + sizeof(HTML_INDEX_FILE)];
-
-		if (!slash)
-			continue;
-		snprintf(index, sizeof(index), "%.*s/" HTML_INDEX_FILE,
-			 (int)(slash - finding->path), finding->path);
-		if (finding->steps < UNTOLD || access(index, F_OK) == 0) {
-			printf("  index         %s\n", index);
-			return;
-		}
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
+		printf("  saved         %s: %s\n", saved_state_names[at->state], at->path);
+		if (at->state >= SAVED_NOT_REPRODUCED && at->message[0])
+			text_wrap(stdout, (unsigned)printf("%18s", ""), 18, at->message);
 	}
+}
+
+/* Shortens `folder`, which starts empty, until it also contains the file `path`. */
+static void enclose(char folder[FINDING_PATH_MAX], const char *path)
+{
+	if (!folder[0])
+		snprintf(folder, FINDING_PATH_MAX, "%s", path);
+	while (strcmp(folder, ".") != 0 && !path_below(folder, path)) {
+		char *slash = strrchr(folder, '/');
+
+		if (slash && slash != folder)
+			*slash = '\0';
+		else
+			snprintf(folder, FINDING_PATH_MAX, ".");
+	}
+}
+
+int found_write_index(struct fuzz *fuzz, const char *directory)
+{
+	struct html_finding list[FINDINGS_MAX + SAVED_MAX];
+	char common[FINDING_PATH_MAX] = "";
+	struct folder file = {0};
+	size_t count = 0;
+
+	for (const struct found *at = fuzz->findings; count < fuzz->finding_count; at++)
+		list[count++] = (struct html_finding){found_state(fuzz, at), at->key.id, at->path, at->sentence};
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++)
+			list[count++] = (struct html_finding){saved_state_names[at->state], at->id, at->path, at->message};
+	for (size_t i = 0; i < count; i++)
+		if (access(list[i].path, F_OK) == 0)
+			enclose(common, list[i].path);
+	directory = directory ? directory : common;
+	if (!count || !directory[0])
+		return STATUS_HELD;
+	if (html_report_write_index(&file, directory, list, count))
+		snprintf(fuzz->index, sizeof(fuzz->index), "%s/" HTML_INDEX_FILE, directory);
+	else
+		complain_of("%s", file.error);
+	return file.full ? STATUS_UNUSABLE : STATUS_HELD;
 }
 
 /* Without deadlines, the liveness checker does not apply. */
@@ -353,6 +394,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 
 	print_findings(options, fuzz, false);
 	print_headline(fuzz);
+	print_saved(fuzz);
 	if (other_build)
 		printf("  build         %s (differs from this program or its plug-ins)\n",
 		       other_build);
@@ -375,8 +417,19 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (verbose)
 		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
 	print_conditions(&fuzz->obligations, verbose);
-	print_index(fuzz);
+	if (fuzz->index[0])
+		printf("  index         %s\n", fuzz->index);
 	print_findings(options, fuzz, true);
+}
+
+/* A saved file does not affect the exit status, so its case never fails. */
+static void report_saved(struct reports *reports, const struct saved_finding *saved)
+{
+	char *text = text_printf("%s: %s\n%s", saved_state_names[saved->state], saved->id, saved->message);
+	enum case_outcome outcome = saved->state == SAVED_NOT_REPRODUCED ? CASE_HELD : CASE_SKIPPED;
+
+	reports_add(reports, &(struct one_case){"saved", saved->path, outcome, .text = text});
+	free(text);
 }
 
 int report_found(struct reports *reports, const struct fuzz_options *options,
@@ -413,5 +466,7 @@ int report_found(struct reports *reports, const struct fuzz_options *options,
 							.name = RUNS_CASE,
 							.outcome = CASE_HELD,
 							.simulated = fuzz->simulated});
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		report_saved(reports, &fuzz->saved[i]);
 	return status;
 }

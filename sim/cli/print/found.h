@@ -29,6 +29,12 @@ void found_print_command(FILE *, const char *path, uint64_t check_budget);
 /* True if the finding's process got SIGKILL, which is how the kernel enforces a memory limit. */
 bool found_was_killed(const struct found *);
 
+/* Returns "still failing" if a saved file fails with the finding's ID, or else "known" or "new". */
+const char *found_state(const struct fuzz *fuzz, const struct found *finding);
+/* Writes the index page, and sets fuzz->index. If `directory` is NULL, uses the folder that contains
+ * all existing files of findings, if any. Returns a status; only a full disk is an error. */
+int found_write_index(struct fuzz *fuzz, const char *directory);
+
 /* Prints the new findings, the totals and the known findings, in that order. `other_build` is the
  * build that did the runs, or NULL if this one did. */
 void print_found(const struct fuzz_options *, const struct fuzz *, const char *other_build,

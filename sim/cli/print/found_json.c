@@ -1,4 +1,4 @@
-/* The document of `ordeal fuzz --json`. See found.h. */
+/* The document of `ordeal fuzz --json` and `ordeal merge --json`. See found.h. */
 #include <stdlib.h>
 
 #include "sim/base/text_buffer.h"
@@ -24,7 +24,8 @@ static void put_scenario(json_t *object, const struct found *finding, uint64_t c
 	free(command);
 }
 
-static json_t *finding_json(const struct found *finding, uint64_t check_budget)
+static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding,
+			    uint64_t check_budget)
 {
 	json_t *object = json_object();
 
@@ -42,7 +43,16 @@ static json_t *finding_json(const struct found *finding, uint64_t check_budget)
 	put_count(object, "first_run", finding->first);
 	if (finding->path[0])
 		put_scenario(object, finding, check_budget);
+	put_text(object, "state", found_state(fuzz, finding));
 	return object;
+}
+
+static json_t *saved_json(const struct saved_finding *saved)
+{
+	return json_pack("{s:o, s:o, s:s, s:o}", "scenario", result_json_text(saved->path),
+			 "finding", result_json_text(saved->id), "state",
+			 saved_state_names[saved->state], "message",
+			 result_json_text(saved->message));
 }
 
 static json_t *checkers_json(const struct fuzz *fuzz)
@@ -54,17 +64,21 @@ static json_t *checkers_json(const struct fuzz *fuzz)
 			put(object, judges[i].name,
 			    json_pack("{s:I, s:I}", "checks", (json_int_t)fuzz->checks[i], "runs",
 				      (json_int_t)fuzz->judged[i]));
+	for (unsigned i = 0; i < fuzz->other_checker_count; i++)
+		put(object, fuzz->other_checkers[i].name,
+		    json_pack("{s:I, s:I}", "checks", (json_int_t)fuzz->other_checkers[i].checks,
+			      "runs", (json_int_t)fuzz->other_checkers[i].runs));
 	return object;
 }
 
 void found_print_json(const struct fuzz_options *options, const struct fuzz *fuzz, int status)
 {
-	json_t *document = json_object(), *findings = json_array();
+	json_t *document = json_object(), *findings = json_array(), *saved = json_array();
 
 	assert(fuzz->finding_count <= FINDINGS_MAX);
 	for (unsigned i = 0; i < fuzz->finding_count; i++)
-		json_array_append_new(findings,
-				      finding_json(&fuzz->findings[i], options->check_budget));
+		json_array_append_new(
+			findings, finding_json(fuzz, &fuzz->findings[i], options->check_budget));
 	put_count(document, "version", DOCUMENT_VERSION);
 	put(document, "status", json_integer(status));
 	put_count(document, "runs", fuzz->runs);
@@ -81,6 +95,9 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put_count(document, "points", fuzz->points);
 	put_count(document, "points_hit", fuzz->points_hit);
 	put(document, "obligations", obligations_json(&fuzz->obligations, fuzz->extent));
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		json_array_append_new(saved, saved_json(&fuzz->saved[i]));
+	put(document, "saved", saved);
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

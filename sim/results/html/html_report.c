@@ -274,8 +274,21 @@ static void write_section(const struct page *page, const struct html_section *se
 	json_decref(verdict);
 }
 
+static void write_findings(FILE *out, const struct html_finding *findings, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		fprintf(out, "<p><strong>%s:</strong> <code>", findings[i].state);
+		escape_write_xml(out, findings[i].id);
+		fputs("</code> ", out);
+		escape_write_xml(out, findings[i].path);
+		fputs("<br>", out);
+		escape_write_xml(out, findings[i].message);
+		fputs("</p>\n", out);
+	}
+}
+
 bool html_report_write(struct folder *file, const char *path, const struct html_section *sections,
-		       size_t count)
+		       size_t count, const struct html_finding *findings, size_t finding_count)
 {
 	struct page page;
 
@@ -293,6 +306,7 @@ bool html_report_write(struct folder *file, const char *path, const struct html_
 		return false;
 	}
 	fputs(page_head, page.out);
+	write_findings(page.out, findings, finding_count);
 	if (count > 1)
 		write_contents(&page, sections, count);
 	for (size_t i = 0; i < count; i++)
@@ -310,6 +324,9 @@ struct index {
 
 static void index_add(struct index *index, const char *folder, bool is_run)
 {
+	for (size_t i = 0; i < index->count; i++)
+		if (!strcmp(index->sections[i].folder, folder))
+			return;
 	index->sections = array_reserve(index->sections, index->count, 1, sizeof(*index->sections));
 	index->sections[index->count++] = (struct html_section){memory_checked(strdup(folder)),
 								is_run, UINT32_MAX};
@@ -320,33 +337,25 @@ static int may_hold_runs(const struct dirent *entry)
 	return entry->d_name[0] != '.' && entry->d_type != DT_LNK && entry->d_type != DT_REG;
 }
 
-/* Adds the runs that are exactly two levels below `folder`, as in NAME/seed-1. */
-static void index_add_runs(struct index *index, const char *folder)
+/* Adds the runs that are exactly `depth` levels below `folder`. NAME/seed-1 has the depth 2. */
+static void index_add_runs(struct index *index, const char *folder, unsigned depth)
 {
-	struct dirent **outer, **inner;
+	struct dirent **entries = NULL;
 	char path[PATH_MAX];
-	int count = scandir(folder, &outer, may_hold_runs, versionsort);
+	int count = depth ? scandir(folder, &entries, may_hold_runs, versionsort) : 0;
 
+	if (!depth && has_file(folder, "verdict", "json") && realpath(folder, path))
+		index_add(index, path, true);
 	for (int i = 0; i < count; i++) {
-		snprintf(path, sizeof(path), "%.3000s/%s", folder, outer[i]->d_name);
-		int seeds = scandir(path, &inner, may_hold_runs, versionsort);
-
-		for (int j = 0; j < seeds; j++) {
-			snprintf(path, sizeof(path), "%.3000s/%s/%s", folder, outer[i]->d_name,
-				 inner[j]->d_name);
-			if (has_file(path, "verdict", "json"))
-				index_add(index, path, true);
-			free(inner[j]);
-		}
-		if (seeds >= 0)
-			free(inner);
-		free(outer[i]);
+		snprintf(path, sizeof(path), "%.3000s/%s", folder, entries[i]->d_name);
+		index_add_runs(index, path, depth - 1);
+		free(entries[i]);
 	}
-	if (count >= 0)
-		free(outer);
+	free(entries);
 }
 
-bool html_report_write_index(struct folder *file, const char *directory)
+bool html_report_write_index(struct folder *file, const char *directory,
+			     const struct html_finding *findings, size_t count)
 {
 	bool is_sweep = has_file(directory, "sweep", "csv");
 	struct index index = {NULL, 0};
@@ -355,10 +364,17 @@ bool html_report_write_index(struct folder *file, const char *directory)
 	if (is_sweep)
 		index_add(&index, directory, false);
 	snprintf(path, sizeof(path), "%s%s", directory, is_sweep ? "/runs" : "");
-	index_add_runs(&index, path);
+	index_add_runs(&index, path, 2);
+	for (size_t i = 0; i < count; i++) {
+		const char *name = findings[i].path, *dot = strrchr(name, '.');
+
+		snprintf(path, sizeof(path), "%.*s", dot ? (int)(dot - name) : 0, name);
+		index_add_runs(&index, path, 1);
+	}
 	snprintf(path, sizeof(path), "%s/" HTML_INDEX_FILE, directory);
-	bool written = !index.count || !file_kind_matches(path, FILE_KIND_HTML_REPORT) ||
-		       html_report_write(file, path, index.sections, index.count);
+	bool written = (!index.count && !count) ||
+		       !file_kind_matches(path, FILE_KIND_HTML_REPORT) ||
+		       html_report_write(file, path, index.sections, index.count, findings, count);
 
 	while (index.count)
 		free(index.sections[--index.count].folder);

@@ -12,20 +12,26 @@ struct html_section {
 	uint32_t plots; /* Of a run: the set of enum plot to show. */
 };
 
+/* A line in the list of findings. `path` is its scenario, which need not exist. */
+struct html_finding {
+	const char *state, *id, *path, *message;
+};
+
 /* Returns true if `folder` has a plot of several results: compare, blocked, survival or tail. */
 bool html_report_has_summary(const char *folder);
 
 /* Writes the page to `path` atomically, creating its directory if necessary. Returns false with a
  * message in `file->error` if the write fails or `path` is a file of another kind. */
 bool html_report_write(struct folder *file, const char *path, const struct html_section *sections,
-		       size_t count);
+		       size_t count, const struct html_finding *findings, size_t finding_count);
 
 /* The name of the page that html_report_write_index() writes. */
 #define HTML_INDEX_FILE "index.html"
 
-/* Writes the index of a sweep's folder or of a folder of fuzz findings: the sweep's plots, and
- * the runs below the folder. It does nothing if there are none, or if a user's file has that name.
- * Returns false with a message in `file->error` if the write fails. */
-bool html_report_write_index(struct folder *file, const char *directory);
+/* Writes the index of a sweep's folder or of a folder of fuzz findings: the `count` findings with
+ * their runs, the sweep's plots, and the runs below the folder. It does nothing if there are none,
+ * or if a user's file has that name. Returns false with a message in `file->error` on failure. */
+bool html_report_write_index(struct folder *file, const char *directory,
+			     const struct html_finding *findings, size_t count);
 
 #endif

@@ -413,6 +413,34 @@ static void read_findings(struct database *database, struct fuzz *fuzz)
 	}
 }
 
+void database_store_saved(struct database *database, const struct fuzz *fuzz)
+{
+	if (!database || database->failed || !fuzz->saved_count ||
+	    !database_begin_transaction(database))
+		return;
+	sql_execute(database, CREATE_SAVED "DELETE FROM saved");
+	for (unsigned i = 0; i < fuzz->saved_count && !database->failed; i++)
+		sql_execute(database, "REPLACE INTO saved VALUES (%Q, %Q, %Q, %d)", fuzz->saved[i].path,
+			    fuzz->saved[i].id, fuzz->saved[i].message, (int)fuzz->saved[i].state);
+}
+
+static void read_saved(struct database *database, struct fuzz *fuzz)
+{
+	if (!sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'saved'"))
+		return;
+	sqlite3_stmt *query = sql_query(database, "SELECT path, id, message, state FROM saved"
+					" WHERE state IN (0, 1, 2, 3) ORDER BY path");
+
+	while (sql_next(database, query)) {
+		struct saved_finding saved = {.state = (enum saved_state)sqlite3_column_int(query, 3)};
+
+		snprintf(saved.path, FINDING_PATH_MAX, "%s", sql_text(query, 0));
+		snprintf(saved.id, FINDING_ID_MAX, "%s", sql_text(query, 1));
+		snprintf(saved.message, SENTENCE_MAX, "%s", sql_text(query, 2));
+		fuzz_add_saved(fuzz, &saved);
+	}
+}
+
 bool database_read(struct database *database, struct fuzz *fuzz, struct situations *situations,
 		   bool to_gap)
 {
@@ -420,6 +448,7 @@ bool database_read(struct database *database, struct fuzz *fuzz, struct situatio
 	read_runs(database, fuzz, situations, to_gap);
 	read_totals(database, fuzz);
 	read_findings(database, fuzz);
+	read_saved(database, fuzz);
 	database_points_count(database, fuzz);
 	return !database->failed;
 }

@@ -8,6 +8,7 @@
  *     runs      a line a run: run i is a world of frame (i - 1) % frames; `finding` is the run that
  *               found the same first, and `situations` has those that are new in the shard
  *     findings  what that run found, and where it was filed
+ *     saved     the results of replaying earlier findings, and further examples; optional
  *     totals    over the runs of a shard
  *     points    the points that learning runs have reached, and whether a fault has hit each
  *     profiles  the points of each learning run, also of those that belong to other shards
@@ -55,6 +56,9 @@ bool database_read(struct database *, struct fuzz *, struct situations *, bool t
 bool database_add(struct database *, const struct performed *);
 /* Where a finding stands now, which is safe at once. */
 bool database_file(struct database *, const struct found *);
+/* Replaces the table `saved`. Does nothing if `database` is NULL. An error also fails the next call.
+ */
+void database_store_saved(struct database *database, const struct fuzz *fuzz);
 bool database_keep(struct database *); /* all that was told is safe */
 /* Calls database_keep() if the open transaction is a second old. */
 bool database_keep_if_due(struct database *database);

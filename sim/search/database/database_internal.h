@@ -87,6 +87,10 @@ bool database_programs_merge(struct database *database, struct database *source,
 /* Returns whether servers have run at several paths. A seed then gives different runs. */
 bool database_programs_have_moved(struct database *database);
 
+#define CREATE_SAVED                                                                               \
+	"CREATE TABLE IF NOT EXISTS main.saved"                                                    \
+	" (path TEXT PRIMARY KEY, id TEXT, message TEXT, state INTEGER);"
+
 /* database_points.c */
 
 /* Stores the points that have changed. Call it before each commit. */

@@ -108,6 +108,16 @@ static bool import_rows(struct database *database)
 		       "DROP TABLE longer; DROP TABLE candidates");
 }
 
+/* If shards share a folder, the lowest state of a file wins. */
+static bool import_saved(struct database *database)
+{
+	return !sql_number(database,
+			   "SELECT count(*) FROM other.sqlite_schema WHERE name = 'saved'") ||
+	       sql_execute(database, CREATE_SAVED
+			   "REPLACE INTO main.saved SELECT * FROM main.saved"
+			   " UNION SELECT * FROM other.saved ORDER BY state DESC, message");
+}
+
 void database_merged_free(struct merged *merged)
 {
 	while (merged->frame_count)
@@ -133,7 +143,9 @@ static bool adopt_header(struct database *database, struct database *source, str
 	}
 	char *build = database_current_build(); /* Parsing may have loaded plug-ins. */
 
-	merged->other_build = strcmp(build, header->build) != 0 ? header->build : NULL;
+	/* The digests of plug-ins come last. One that is not loaded here is not compared. */
+	merged->other_build = strncmp(build, header->build, strlen(build)) != 0 ? header->build
+										: NULL;
 	merged->shards = header->shards;
 	merged->check_budget = header->check_budget;
 	free(build);
@@ -158,7 +170,8 @@ static bool import_file(struct database *database, struct database *source, stru
 		compare_runs(database, merged);
 	free(name);
 	bool imported = !database->failed && create_views(database, source->header.version) &&
-			import_rows(database) && database_points_merge(database) &&
+			import_rows(database) && import_saved(database) &&
+			database_points_merge(database) &&
 			sql_execute(database, "COMMIT; DETACH other");
 
 	database->other = NULL;

@@ -2,9 +2,14 @@
 #include "sim/search/database/totals.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <string.h>
 
+#include "sim/base/status.h"
 #include "sim/check/rules.h"
+
+const char *const saved_state_names[] = {"new", "still failing", "no longer reproduced",
+					 "not replayed"};
 
 uint64_t fuzz_shard_runs(const struct fuzz_options *options)
 {
@@ -42,4 +47,32 @@ struct found *fuzz_finding(const struct fuzz_options *options, struct fuzz *fuzz
 	else
 		write_title(key, found->title);
 	return found;
+}
+
+void fuzz_add_saved(struct fuzz *fuzz, const struct saved_finding *saved)
+{
+	if (fuzz->saved_count < SAVED_MAX)
+		fuzz->saved[fuzz->saved_count++] = *saved;
+	else
+		complain_of("warning: reports list only %d saved findings, and omit %s (%s)",
+			    SAVED_MAX, saved->path, saved_state_names[saved->state]);
+}
+
+unsigned fuzz_count_saved(const struct fuzz *fuzz, const struct found *finding,
+			  enum saved_state state)
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		count += fuzz->saved[i].state == state &&
+			 !strcmp(fuzz->saved[i].id, finding->key.id);
+	return count;
+}
+
+bool fuzz_names_symptom(const struct finding_key *key)
+{
+	return !fnmatch(
+		"@(linearizability|serializability|sequential*|isolation|workload*|"
+		"no-lost-write|converge*|replica-agreement|liveness|responsiveness|progress)",
+		key->checker, FNM_EXTMATCH);
 }

@@ -9,6 +9,7 @@
 enum {
 	FRAMES_MAX = 256,
 	FINDINGS_MAX = 200,
+	SAVED_MAX = 1000,
 	FINDING_PATH_MAX = 600,
 	FINDING_TITLE_MAX = 640,
 	OTHER_CHECKERS_MAX = 64,
@@ -59,6 +60,17 @@ struct found {
 	bool voids_search; /* See struct obligation_row. */
 };
 
+/* Databases store these numbers. */
+enum saved_state { SAVED_NEW, SAVED_STILL_FAILING, SAVED_NOT_REPRODUCED, SAVED_NOT_REPLAYED };
+extern const char *const saved_state_names[SAVED_NOT_REPLAYED + 1];
+
+/* A file of an earlier search, or a further example that this search has saved (SAVED_NEW). */
+struct saved_finding {
+	char path[FINDING_PATH_MAX];
+	char id[FINDING_ID_MAX], message[SENTENCE_MAX]; /* Either may be empty. */
+	enum saved_state state;
+};
+
 enum { REQUIRED_MAX = 4 * CUSTOM_CHECKERS_MAX }; /* Pairs of a protocol and an invariant. */
 
 /* All runs together. */
@@ -72,6 +84,9 @@ struct fuzz {
 	uint64_t sometimes[FRAMES_MAX][GROUPS_MAX];
 	unsigned finding_count; /* those beyond FINDINGS_MAX are runs without a finding */
 	struct found findings[FINDINGS_MAX];
+	unsigned saved_count;
+	struct saved_finding saved[SAVED_MAX];
+	char index[FINDING_PATH_MAX + 16]; /* The path of the index page, once it is written. */
 	/* Totals from a database, for checkers that this build does not have. */
 	struct checker_total {
 		char name[FINDING_NAME_MAX];
@@ -94,5 +109,13 @@ uint64_t fuzz_shard_runs(const struct fuzz_options *options);
  * signatures can translate to one ID. */
 struct found *fuzz_finding(const struct fuzz_options *, struct fuzz *, const struct finding_key *,
 			   const char *stored_title);
+
+/* Appends a copy to fuzz->saved, or prints a warning if that is full. */
+void fuzz_add_saved(struct fuzz *fuzz, const struct saved_finding *saved);
+/* Returns the number of saved files that have the finding's ID and this state. */
+unsigned fuzz_count_saved(const struct fuzz *fuzz, const struct found *finding,
+			  enum saved_state state);
+/* Returns true if the ID describes an effect that unrelated bugs commonly share. */
+bool fuzz_names_symptom(const struct finding_key *key);
 
 #endif

@@ -1,0 +1,210 @@
+/* See saved.h. */
+#include "sim/search/saved.h"
+
+#include <dirent.h>
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/cut.h"
+#include "sim/base/input.h"
+#include "sim/base/status.h"
+#include "sim/external/external.h"
+#include "sim/plugin/plugin.h"
+#include "sim/results/io/file_kind.h"
+#include "sim/scenario/setting.h"
+#include "sim/search/campaign.h"
+#include "sim/search/shrink/shrink.h"
+#include "sim/search/workers/child.h"
+
+#define HEX4     "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
+#define NAME_END "-" HEX4 HEX4 "?(-+([0-9])).yaml"
+
+/* Reads the ID in the header comment. Up to release 1.4.0, only minimized findings have one. */
+static bool read_key(const char *path, struct finding_key *key)
+{
+	struct input file;
+	char id[FINDING_ID_MAX];
+
+	if (file_is_stream(path) || !input_read(path, FILE_MAX, &file))
+		return false;
+	const char *line = strstr(file.text, "# Finding: ");
+	bool found = line && sscanf(line, "# Finding: %255s", id) == 1;
+
+	free(file.text);
+	return found && finding_key_parse(key, id);
+}
+
+bool saved_is_finding(const char *path)
+{
+	struct finding_key key;
+
+	return !fnmatch("*" NAME_END, path, FNM_EXTMATCH) || read_key(path, &key);
+}
+
+/* Returns true if the search has the protocol with at least these planted bugs. */
+static bool is_fuzzed(const struct fuzz_options *options, const struct cluster_group *group)
+{
+	for (unsigned f = 0; f < options->frame_count; f++)
+		for (unsigned g = 0; g < options->frames[f]->group_count; g++) {
+			const struct cluster_group *own = &options->frames[f]->groups[g];
+			bool covers = !strcmp(own->protocol->name, group->protocol->name);
+
+			for (unsigned word = 0; word < BUG_WORDS; word++)
+				covers &= !(group->bugs[word] & ~own->bugs[word]);
+			if (covers)
+				return true;
+		}
+	return false;
+}
+
+static void classify(const struct scenario *scenario, const struct campaign *campaign,
+		     struct saved_replay *out)
+{
+	const struct run_result *result = &campaign->sample.result;
+	const struct check_result *check = &result->check;
+	struct saved_finding *saved = &out->saved;
+	struct finding_key was = {0}, now;
+
+	finding_key_parse(&was, saved->id);
+	finding_of_run(scenario, result, &now);
+	unsigned checker = judge_named(was.checker, strlen(was.checker));
+	bool secondary = checker < JUDGES && check->verdict[checker] == VIOLATED &&
+			 strcmp(was.checker, now.checker) != 0;
+	/* A fix can keep a listed fault from firing, which makes the run inconclusive. */
+	bool fails = campaign->died || check->violated ||
+		     (now.id[0] && strstr(strrchr(saved->path, '/'), "-" FINDING_INCONCLUSIVE "-"));
+
+	saved->state = fails ? SAVED_STILL_FAILING : SAVED_NOT_REPRODUCED;
+	out->events = result->events;
+	if (campaign->died || secondary || !now.id[0])
+		return;
+	cut_format(saved->message, SENTENCE_MAX, "%s",
+		   check->violated ? check->first.sentence : result->reason);
+	if (fails)
+		memcpy(saved->id, now.id, FINDING_ID_MAX);
+}
+
+struct replay_request {
+	const struct fuzz_options *options;
+	struct saved_replay result;
+};
+
+static void replay_in_child(int to, void *context)
+{
+	struct replay_request *request = context;
+	struct saved_replay *out = &request->result;
+	const struct campaign_options how = {.check_budget = request->options->check_budget};
+	struct complaints complaints;
+
+	external_isolate_errors();
+	plugin_refuse_named();
+	struct scenario *scenario = scenario_read(out->saved.path, &complaints);
+	const struct campaign *campaign = scenario ? campaign_examine(scenario,
+								      scenario->first_seed, how)
+						   : NULL;
+
+	for (unsigned g = 0; scenario && g < scenario->group_count; g++)
+		out->other_system |= !is_fuzzed(request->options, &scenario->groups[g]);
+	if (campaign && campaign->runs && !external_error_status()) {
+		classify(scenario, campaign, out);
+		out->steps = steps_of(scenario);
+	}
+	scenario_free(scenario);
+	child_tell(to, out, sizeof(*out));
+}
+
+void saved_replay(const struct fuzz_options *options, const char *path, struct saved_replay *out)
+{
+	struct replay_request request = {options, {.saved.state = SAVED_NOT_REPLAYED}};
+	struct child child = {0};
+	struct finding_key key;
+
+	assert(strchr(path, '/'));
+	cut_format(request.result.saved.path, FINDING_PATH_MAX, "%s", path);
+	if (read_key(path, &key))
+		memcpy(request.result.saved.id, key.id, FINDING_ID_MAX);
+	if (child_work_cancelled() || !child_start(&child, replay_in_child, &request) ||
+	    child_read(&child, out, sizeof(*out)) != HEARD)
+		*out = request.result;
+	child_kill(&child);
+	if (out->saved.state == SAVED_NOT_REPLAYED)
+		cut_format(out->saved.message, SENTENCE_MAX, "%s",
+			   child_work_cancelled() ? "no time was left for this file"
+						  : "the file cannot run; `ordeal run` shows why");
+}
+
+static bool names_fuzzed_protocol(const struct fuzz_options *options, const char *name)
+{
+	char pattern[FINDING_NAME_MAX + sizeof("-*" NAME_END)];
+	struct finding_key key;
+
+	for (unsigned f = 0; f < options->frame_count; f++)
+		for (unsigned g = 0; g < options->frames[f]->group_count; g++) {
+			finding_key_set(&key, options->frames[f]->groups[g].protocol->name, "", "",
+					"");
+			snprintf(pattern, sizeof(pattern), "%s-*" NAME_END, key.protocol);
+			if (!fnmatch(pattern, name, FNM_EXTMATCH))
+				return true;
+		}
+	return false;
+}
+
+void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
+{
+	struct dirent **entries = NULL;
+	int count = scandir(options->found, &entries, NULL, versionsort);
+	char path[FINDING_PATH_MAX];
+	struct saved_replay replay;
+
+	for (int i = 0; i < count; free(entries[i++])) {
+		cut_format(path, sizeof(path), "%s%s/%s", options->found[0] == '-' ? "./" : "",
+			   options->found, entries[i]->d_name);
+		if (!names_fuzzed_protocol(options, entries[i]->d_name) || file_is_stream(path))
+			continue;
+		saved_replay(options, path, &replay);
+		if (!replay.other_system)
+			fuzz_add_saved(fuzz, &replay.saved);
+	}
+	free(entries);
+}
+
+/* Hashes the values of the keys that match the pattern `keys`, at any depth and in any order. */
+static uint64_t hash_values(const struct node *node, const char *keys, bool selected)
+{
+	uint64_t sum = selected && node->kind == NODE_TEXT ? finding_hash(node->text) : 0;
+
+	for (const struct node *item = node->first; item; item = item->next)
+		if (item->value)
+			sum += finding_hash(item->text) *
+			       hash_values(item->value, keys,
+					   selected || !fnmatch(keys, item->text, FNM_EXTMATCH));
+		else
+			sum += hash_values(item, keys, selected);
+	return sum;
+}
+
+static bool has_fault(const struct node *root, unsigned kind)
+{
+	const struct node *list = tree_find(root, "faults"), *fault = list ? list->first : NULL;
+
+	while (fault && !tree_key(fault, fault_name(kind)))
+		fault = fault->next;
+	return fault != NULL;
+}
+
+bool saved_is_alike(const char *path, const char *text, bool minimized)
+{
+	const char *keys = minimized ? "@(bugs|protocol|exec|server|maelstrom|options)"
+				     : "@(bugs|protocol|exec|command|vars|files|env)";
+	struct complaints ignored = {0};
+	struct node *a = scenario_read_tree(path, &ignored);
+	struct node *b = tree_read(text, strlen(text), &ignored);
+	bool alike = a && b && hash_values(a, keys, false) == hash_values(b, keys, false);
+
+	for (unsigned kind = 0; alike && minimized && kind < FAULT_KINDS; kind++)
+		alike = has_fault(a, kind) == has_fault(b, kind);
+	tree_free(a);
+	tree_free(b);
+	return alike;
+}

@@ -1,0 +1,29 @@
+/* Replays and compares the findings that earlier searches have saved. */
+#ifndef SIM_SEARCH_SAVED_H
+#define SIM_SEARCH_SAVED_H
+
+#include "sim/search/database/totals.h"
+
+struct saved_replay {
+	struct saved_finding saved;
+	bool other_system; /* The search lacks a protocol or a planted bug of the file. */
+	unsigned steps;    /* See steps_of(). */
+	uint64_t events;
+};
+
+/* Runs the file as `ordeal run` does, but writes no results. A child process reads the file, so
+ * its programs and errors cannot affect the search. */
+void saved_replay(const struct fuzz_options *options, const char *path, struct saved_replay *out);
+
+/* Replays the files in options->found that belong to the fuzzed protocols, and records the results
+ * in `fuzz`. After the deadline of child_set_deadline(), the rest are SAVED_NOT_REPLAYED. */
+void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz);
+
+/* Returns true if the file and the scenario `text` have the same programs and planted bugs. If
+ * `minimized`, their options and kinds of fault must be equal too. */
+bool saved_is_alike(const char *path, const char *text, bool minimized);
+
+/* Returns true if the file has the name or the header comment of a finding. */
+bool saved_is_finding(const char *path);
+
+#endif

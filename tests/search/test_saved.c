@@ -1,0 +1,116 @@
+/* Findings across searches: replays, further examples and merged reports. */
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+#include <string.h>
+
+#define FUZZ  "$ORDEAL fuzz s.yaml --plugin ./p.so --jobs 1 "
+#define FIRST "found/*-????????.yaml"
+#define BUILD "cc -shared -fPIC -I\"$HERE\" -o p.so \"$HERE/tests/data/search/forgetful.c\" "
+
+static void begin(const char *build)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\n"
+			     "cluster: {protocol: forgetful, nodes: 1, app: register}\n"
+			     "workload: {clients: 2, rate: 100/s, arrival: poisson, keys: 1}\n"
+			     "run: {duration: 300ms}\nnemesis: []\n");
+	EQUAL(shell(build), 0);
+}
+
+static void a_finding_is_new_then_failing_then_fixed(void)
+{
+	begin(BUILD "-DBROKEN");
+	EQUAL(shell(FUZZ "--runs 2 --db a.db"), 1);
+	CONTAINS(shell_out(), "  state: new\n");
+	EQUAL(shell(FUZZ "--runs 3 --db a.db --resume"), 1);
+	CONTAINS(shell_out(), "  state: new\n");
+	EQUAL(shell(FUZZ "--runs 2 --junit j.xml --db b.db"), 1);
+	CONTAINS(shell_out(), "  state: still failing\n");
+	CONTAINS(shell_out(), "  saved         still failing: found/forgetful-linearizability-");
+	CONTAINS(shell_text("j.xml"), "<skipped message=\"still failing: forgetful/");
+	CONTAINS(shell_text("found/index.html"), "still failing:");
+	EQUAL(shell("test $(ls found/*.yaml | wc -l) = 1"), 0);
+	EQUAL(shell("$ORDEAL merge b.db --json"), 1);
+	CONTAINS(shell_out(), "\"state\": \"still failing\"");
+	EQUAL(shell("echo linearizability > known; " FUZZ "--runs 2 --known known"), 0);
+	CONTAINS(shell_out(), "saved         still failing");
+	CONTAINS(shell_out(), "--known also hides other bugs");
+	EQUAL(shell(BUILD "&& " FUZZ "--runs 2 --json --junit j.xml"), 0);
+	CONTAINS(shell_out(), "\"state\": \"no longer reproduced\"");
+	CONTAINS(shell_text("j.xml"), "no longer reproduced: forgetful/");
+	CONTAINS(shell_text("found/index.html"), "no longer reproduced:");
+	shell_end();
+}
+
+static void two_bugs_with_one_id_keep_their_files(void)
+{
+	begin(BUILD);
+	EQUAL(shell(FUZZ "--runs 2 --bug forgetful.drops-writes; cp " FIRST " first"), 0);
+	EQUAL(shell(FUZZ "--runs 2 --bug forgetful.drops-later-writes"), 1);
+	CONTAINS(shell_out(), "-2.yaml --plugin");
+	CU_ASSERT(!strstr(shell_out(), "still failing"));
+	EQUAL(shell("cmp first " FIRST " && grep drops-later found/*-2.yaml"), 0);
+	EQUAL(shell("mv found/*-2.yaml first && cp first " FIRST), 0);
+	EQUAL(shell(FUZZ "--runs 2 --bug forgetful.drops-writes"), 1);
+	EQUAL(shell("cmp first " FIRST " && grep drops-writes found/*-2.yaml"), 0);
+	EQUAL(shell("sed -i 's/^name: .*/name: same/' first found/*.yaml && "
+		    "$ORDEAL run found/*.yaml first && test $(ls -d out/same* | wc -l) = 3"),
+	      0);
+	shell_end();
+}
+
+static void an_unusable_file_does_not_stop_the_search(void)
+{
+	begin(BUILD);
+	EQUAL(shell("mkdir found && echo [ | tee found/forgetful-a-00000000.yaml "
+		    "found/other-a-00000000.yaml && mkfifo found/forgetful-b-00000000.yaml"),
+	      0);
+	EQUAL(shell(FUZZ "--runs 2"), 0);
+	CONTAINS(shell_out(), "not replayed: found/forgetful-a-00000000.yaml");
+	CU_ASSERT(!strstr(shell_out(), "found/other"));
+	shell_end();
+}
+
+#define TWO_FILES                                                                                  \
+	"sed '$a bugs: [forgetful.drops-later-writes]' s.yaml > t.yaml; "                          \
+	"echo 'bugs: [forgetful.drops-writes]' >> s.yaml; "
+
+static void a_symptom_keeps_different_examples(void)
+{
+	begin(BUILD);
+	EQUAL(shell(TWO_FILES FUZZ "t.yaml t.yaml t.yaml t.yaml t.yaml t.yaml --runs 35"), 1);
+	CONTAINS(shell_out(), "  saved         new: found/");
+	EQUAL(shell("grep drops-writes " FIRST " && grep drops-later found/*-2.yaml && "
+		    "test ! -e found/*-3.yaml"),
+	      0);
+	shell_end();
+}
+
+static void merge_writes_one_page(void)
+{
+	begin(BUILD);
+	EQUAL(shell("sed '$a bugs: [forgetful.crashes]' s.yaml > t.yaml; for i in 1 2; do " FUZZ
+		    "t.yaml --bug forgetful.drops-writes --runs 4 --shard $i/2 --db $i.db "
+		    "--found found/$i; done"),
+	      1);
+	EQUAL(shell("$ORDEAL merge 1.db 2.db"), 1);
+	CONTAINS(shell_out(), " found/index.html\n");
+	CU_ASSERT(!strstr(shell_out(), "differs from"));
+	CONTAINS(shell_text("found/index.html"), "href=\"1/forgetful-linearizability-");
+	CONTAINS(shell_text("found/index.html"), "href=\"2/forgetful-protocol-crashed-");
+	EQUAL(shell("$ORDEAL merge 1.db --json --dir page | python3 -m json.tool"), 0);
+	CONTAINS(shell_text("page/index.html"), "href=\"../found/1/");
+	EQUAL(shell(BUILD "-DBROKEN && $ORDEAL merge 1.db 2.db --plugin ./p.so"), 1);
+	CONTAINS(shell_out(), "differs from");
+	shell_end();
+}
+
+CU_TestInfo saved_tests[] = {
+	{"a finding is new, then failing, then fixed", a_finding_is_new_then_failing_then_fixed},
+	{"two bugs with one ID keep their files", two_bugs_with_one_id_keep_their_files},
+	{"an unusable file does not stop the search", an_unusable_file_does_not_stop_the_search},
+	{"a symptom keeps different examples", a_symptom_keeps_different_examples},
+	{"merge writes one page", merge_writes_one_page},
+	CU_TEST_INFO_NULL,
+};
