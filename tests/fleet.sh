@@ -2,17 +2,22 @@
 # Tests the Slurm recipe in sim/docs/clusters.md on a one-machine cluster. One of eight shards is
 # killed and requeued. The merged report must equal the report of an unsharded search.
 #
-# It needs root, and works in a container. It starts private Slurm daemons with their own ports, key
-# and files, and stops them at the end.
+# It needs root and the right to create namespaces. The Slurm daemons get a private network with only
+# a loopback interface, and their own /run, key and files. They are stopped at the end.
 set -eu
 cd "$(dirname "$0")/.."
-ordeal=$PWD/build/ordeal page=$PWD/sim/docs/clusters.md runs=${RUNS:-4000}
+ordeal=${ORDEAL:-$PWD/build/ordeal} page=$PWD/sim/docs/clusters.md runs=${RUNS:-4000}
 
-if ! command -v slurmctld >/dev/null; then
-	echo "installing slurm-wlm"
-	apt-get update >/dev/null
-	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends slurm-wlm >/dev/null
+if [ "${1:-}" != --inside ]; then
+	sim/packaging/dependencies.sh install slurm
+	exec unshare --net --uts --mount tests/fleet.sh --inside
 fi
+[ "$(ip -o link show up)" = "" ] || { echo "the network namespace is not private"; exit 1; }
+hostname localhost
+mount -t tmpfs tmpfs /run
+ip link set lo up
+# Slurm resolves names with AI_ADDRCONFIG, which needs an address other than 127.0.0.1.
+ip address add 127.0.0.2/8 dev lo
 
 place=$(mktemp -d)
 daemons=

@@ -173,7 +173,7 @@ all-steps: $(if $(call reports_version,redis-server,v=7.0.15),$(REDIS_BUGS))
 all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
 MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
 all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
-all-steps: steps ci-steps unit-gcc determinism $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+all-steps: steps ci-steps unit-gcc determinism fleet $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 
 # Each planted bug is detected.
 canary: $(COMMAND)
@@ -340,7 +340,7 @@ mutants: $(BUILD)/gcc/ordeal $(BUILD)/gcc/tests/mutants/list ## fuzz mutants of 
 		$(gcc_OBJECTS) $(BUILD)/gcc/$(MAIN:.c=.o)
 
 fleet: $(BUILD)/ordeal ## test the manual's Slurm recipe on this machine
-	@tests/fleet.sh
+	@$(STEP) env ORDEAL=$(abspath $<) tests/fleet.sh
 
 $(BUILD)/maelstrom/store: tests/maelstrom/programs/store.c
 	@mkdir -p $(@D) && $(CC) -O2 -D_GNU_SOURCE -o $@ $< -ljansson

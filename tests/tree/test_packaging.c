@@ -90,13 +90,13 @@ static void the_workflow_installs_every_dependency(void)
 static void the_workflow_fits_its_time_limit(void)
 {
 	shell_begin();
-	EQUAL(shell("for language in c go python rust; do "
-		    "$ORDEAL init $language --language $language || exit; "
-		    "workflow=$language/.github/workflows/ci.yml; "
+	EQUAL(shell("for kind in language=c language=go language=python language=rust server; do "
+		    "rm -rf p; $ORDEAL init p --$kind || exit; "
+		    "workflow=p/.github/workflows/ci.yml; "
 		    "limit=$(sed -n 's/.*timeout-minutes: //p' $workflow); "
-		    "minutes=$(MAKEFLAGS= $(sed -n 's/.*run: make/make -n/p' $workflow) -C "
-		    "$language | "
-		    "sed -n 's/.* fuzz .*--for \\([0-9]*\\)m .*/\\1/p'); "
+		    "export FUZZ_TIME=$(grep FUZZ_TIME: $workflow | cut -d \\' -f 4); "
+		    "minutes=$(MAKEFLAGS= make -n -C p fuzz | "
+		    "sed -n 's/.*--for \\([0-9]*\\)m .*/\\1/p'); "
 		    "test $((2 * ${minutes:?})) -le $limit || exit; done"),
 	      0);
 	shell_end();

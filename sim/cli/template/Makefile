@@ -1,5 +1,5 @@
 # make         builds the plug-in
-# make test    runs the scenario and fuzzes the protocol
+# make test    runs the scenario and tests/*.yaml, and fuzzes the protocol
 # make explore    checks every execution of three nodes, within growing bounds
 # make coverage    fuzzes the protocol and writes its code coverage to coverage.info
 # make test BUG=primary-backup.reads-from-backup    does the same with a planted bug, and fails
@@ -21,11 +21,11 @@ protocol.so coverage.so: protocol.c
 test: run fuzz
 
 run: protocol.so
-	"$(ORDEAL)" run scenario.yaml $(ENABLE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(RUN_FLAGS) $(ENABLE)
 
 fuzz: protocol.so
 	"$(ORDEAL)" fuzz --plugin ./protocol.so --protocol $(PROTOCOL) --set run.strict=true \
-		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(ENABLE)
+		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(ENABLE)
 
 explore: protocol.so
 	"$(ORDEAL)" explore --plugin ./protocol.so --protocol $(PROTOCOL) $(EXPLORE) $(ENABLE)

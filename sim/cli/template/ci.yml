@@ -2,13 +2,13 @@
 # Settings > Secrets and variables > Actions > Variables. To pin a version, also set ORDEAL_REF to a
 # tag, branch or commit.
 name: test
-on: [push, pull_request]
+on: {push: null, pull_request: null, schedule: [{cron: "17 2 * * *"}]}
 permissions:
   contents: read
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - name: Install Ordeal
@@ -25,14 +25,23 @@ jobs:
           git -C "$RUNNER_TEMP/ordeal" checkout "${ORDEAL_REF:-HEAD}"
           make -C "$RUNNER_TEMP/ordeal" install PREFIX="$HOME/.local"
           echo "$HOME/.local/bin" >> "$GITHUB_PATH"
-      # Fuzzing stops at the first of these limits. Keep FUZZ_TIME well below timeout-minutes.
-      - name: Run and fuzz
-        run: make test FUZZ_RUNS=5000 FUZZ_TIME=10m
-      - name: Upload the failures
-        if: failure()
-        uses: actions/upload-artifact@v4
+      - uses: actions/cache/restore@v4
+        with: {path: found, key: found-, restore-keys: found-}
+      - name: Run the scenario and the regression tests in tests/
+        run: make run RUN_FLAGS='--junit run.xml'
+      - name: Replay the saved findings, and fuzz
+        if: ${{ !cancelled() }}
+        env: # A night gets new seeds. Keep FUZZ_TIME well below timeout-minutes.
+          SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}000000
+          FUZZ_TIME: ${{ github.event_name == 'schedule' && '30m' || '2m' }}
+        run: make fuzz FUZZ_RUNS=1000000 FUZZ_FLAGS="--seed $SEED --junit fuzz.xml"
+      - uses: actions/cache/save@v4
+        if: always() && hashFiles('found/*.yaml') != ''
+        with: {path: found, key: "found-${{ github.run_id }}-${{ github.run_attempt }}"}
+      - uses: actions/upload-artifact@v4
+        if: always()
         with:
-          name: failures
           path: |
+            *.xml
             out/
             found/

@@ -1,4 +1,4 @@
-# make test    builds the nodes, runs the scenario and fuzzes the protocol
+# make test    builds the nodes, runs the scenario and tests/*.yaml, and fuzzes the protocol
 # make test BUG=replicated-log.no-fsync    does the same with a planted bug, and fails
 # make lint    runs gofmt and go vet
 
@@ -15,10 +15,10 @@ node:
 	go build -buildvcs=false -o build/node .
 
 run: node
-	"$(ORDEAL)" run scenario.yaml $(NODE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(RUN_FLAGS) $(NODE)
 
 fuzz: node
-	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
+	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 lint:
 	gofmt -d . | awk '{ print } END { exit NR > 0 }'

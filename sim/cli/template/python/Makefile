@@ -1,4 +1,4 @@
-# make test    runs the scenario and fuzzes the protocol
+# make test    runs the scenario and tests/*.yaml, and fuzzes the protocol
 # make test BUG=replicated-log.no-fsync    does the same with a planted bug, and fails
 # make lint    runs mypy and flake8
 
@@ -13,10 +13,10 @@ NODE       = --exec '$(PYTHON) node.py' $(BUG:%=--bug %)
 test: run fuzz
 
 run:
-	"$(ORDEAL)" run scenario.yaml $(NODE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(RUN_FLAGS) $(NODE)
 
 fuzz:
-	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(NODE)
+	"$(ORDEAL)" fuzz --set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 lint:
 	mypy --strict node.py

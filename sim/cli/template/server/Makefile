@@ -1,4 +1,4 @@
-# make test    runs the scenario and fuzzes the server
+# make test    runs the scenario and tests/*.yaml, and fuzzes the server
 # make test FLAGS=--no-fsync    does the same with a planted bug, and fails
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
@@ -10,14 +10,15 @@ SETTINGS   = $(if $(FLAGS),--set server.vars.flags=$(FLAGS))
 test: run fuzz
 
 run:
-	"$(ORDEAL)" run scenario.yaml $(SETTINGS)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(RUN_FLAGS) $(SETTINGS)
 
 # Without scheduled faults, the fuzzer chooses its own.
 fuzz:
-	"$(ORDEAL)" fuzz scenario.yaml --set 'faults=[]' --runs $(FUZZ_RUNS) $(SETTINGS)
+	"$(ORDEAL)" fuzz scenario.yaml --set 'faults=[]' --runs $(FUZZ_RUNS) \
+		$(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(SETTINGS)
 
 clean:
-	rm -rf out found
+	rm -rf out
 
 .PHONY: test run fuzz clean
 .NOTPARALLEL:
