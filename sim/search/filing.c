@@ -46,10 +46,10 @@ static void write_world(FILE *out, const struct found *finding, const struct shr
 {
 	if (shrunk) {
 		shrunk_write(out, shrunk);
-		return;
+	} else {
+		fprintf(out, "# Finding: %s\n", finding->key.id);
+		scenario_text_save(out, text, NULL);
 	}
-	fprintf(out, "# Finding: %s\n", finding->key.id);
-	scenario_text_save(out, text, NULL);
 }
 
 /* The folder beside a finding's file: found/x/ of found/x.yaml. */

@@ -8,7 +8,6 @@
 
 #include "sim/base/cut.h"
 #include "sim/base/input.h"
-#include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/file_kind.h"

@@ -86,11 +86,22 @@ static void gnu_parallel_retries_a_shard(void)
 	shell_end();
 }
 
+static void shards_start_together(void)
+{
+	shell_begin();
+	EQUAL(shell("for round in 1 2 3; do for i in $(seq 8); do $ORDEAL fuzz --protocol single "
+		    "--runs 1 --jobs 1 --found $round/$i || touch failed & done; wait; done; "
+		    "test ! -e failed"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo recipes_tests[] = {
 	{"a finding becomes a regression test", a_finding_becomes_a_regression_test},
 	{"the Python workflow passes", python_workflow},
 	{"the Go and Rust workflows pass", compiled_workflows},
 	{"the server workflow passes", server_workflow},
 	{"GNU parallel retries a shard", gnu_parallel_retries_a_shard},
+	{"shards can create their common folder at the same time", shards_start_together},
 	CU_TEST_INFO_NULL,
 };

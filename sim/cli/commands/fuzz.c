@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "protocols/registry.h"
 #include "sim/base/clock.h"
@@ -207,6 +206,9 @@ static int try_found(const char *folder)
 				   folder, FINDING_PATH_MAX - NAME_LENGTH);
 	FILE *file = file_begin(&place, path);
 
+	/* Another shard's check may just have removed a common parent folder. */
+	for (unsigned retries = 100; !file && errno == ENOENT && retries; retries--)
+		file = file_begin(&place, path);
 	if (!file)
 		return complain_of("--found %s: %s", folder, place.error);
 	file_discard(&place, file);

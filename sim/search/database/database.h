@@ -56,8 +56,7 @@ bool database_read(struct database *, struct fuzz *, struct situations *, bool t
 bool database_add(struct database *, const struct performed *);
 /* Where a finding stands now, which is safe at once. */
 bool database_file(struct database *, const struct found *);
-/* Replaces the table `saved`. Does nothing if `database` is NULL. An error also fails the next call.
- */
+/* Replaces the table `saved`, unless `database` is NULL. An error fails the next call too. */
 void database_store_saved(struct database *database, const struct fuzz *fuzz);
 bool database_keep(struct database *); /* all that was told is safe */
 /* Calls database_keep() if the open transaction is a second old. */
