@@ -306,6 +306,27 @@ bool log_line_is_farewell(const char *line)
 	return farewells && others <= (keyword_severity(line) == SEVERITY_ROUTINE ? 1u : 0u);
 }
 
+bool log_line_is_generic(const char *line)
+{
+	static const char generic_words[] =
+		" abnormally an application assertion cannot code continue could due during errors "
+		"exception exited failure jvm level main msg not run service start starting "
+		"startup "
+		"status time to ts unable unexpected unrecoverable with ";
+	const char *dash = strstr(line, " - ");
+
+	/* Java's loggers precede the message: "ERROR a.Main - " or "ERROR [main:Main@9] - ". */
+	for (const char *at = dash; at && at > line && at[-1] != ' '; at--)
+		if (strchr(".]", at[-1]) && !memmem(line, (size_t)(dash - line), ": ", 2))
+			line = dash;
+	for (size_t at = 0, length; (length = next_stable_word(line, &at)); at += length)
+		if (!is_listed(generic_words, line + at, length) &&
+		    !is_listed(farewell_words, line + at, length) &&
+		    !is_listed(filler_words, line + at, length))
+			return false;
+	return true;
+}
+
 /* Ruby's "from" lines are callers: its message names the function. */
 bool log_line_frame_words(const char *line, char words[LOG_LINE_EXAMINED + 2])
 {

@@ -30,6 +30,8 @@ enum severity log_line_severity(const char *line);
 bool log_line_has_low_level(const char *line);
 /* Whether the line only announces an exit, as "[ERROR] Aborting" or "shutting down" does. */
 bool log_line_is_farewell(const char *line);
+/* Whether the line names no cause, as in "startup failed" or "Exiting JVM with code 1". */
+bool log_line_is_generic(const char *line);
 
 /* If a runtime reports a memory error in this line, returns a constant name for it, such as "a
  * sanitizer's report". Otherwise returns NULL. A leak is no such error. */

@@ -2,6 +2,9 @@
  * See crash_log.h. The cause is the most severe of the recent lines. Among fatal lines the first
  * one counts, because a dump follows it. Among the others the last one counts, because a program
  * survives most errors. For that reason, a line right before the exit also precedes an old error.
+ *
+ * Released IDs depend on that line. If it only follows from another error, the origin of its burst
+ * is quoted instead, and extends the ID.
  */
 #define XXH_INLINE_ALL
 #include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
@@ -99,6 +102,8 @@ static void set_site(struct crash_log *log, uint64_t site, int64_t now)
 		if (line->number && !line->site && log->count - line->number <= FINAL_LINES &&
 		    now - line->time <= RECENT_NS)
 			line->site = site;
+	if (!log->burst.origin.site && log->burst.origin.number == log->count)
+		log->burst.origin.site = site;
 }
 
 /* Returns false if the line is not part of a stack trace. */
@@ -147,6 +152,75 @@ static void add_message(struct crash_log *log, const char *line, enum severity s
 	}
 }
 
+static uint64_t hash_words(const char *line)
+{
+	char words[LOG_LINE_EXAMINED + 2];
+
+	log_line_words(line, words);
+	return XXH3_64bits(words, strlen(words));
+}
+
+/* Recognizes "java.io.IOException: ..." and "TypeError: ...", but not "Error: ...". */
+static bool is_exception(const char *line)
+{
+	const size_t size = strcspn(line, ": ");
+
+	return size && (memmem(line, size, "Exception", strlen("Exception")) ||
+			memmem(line + 1, size - 1, "Error", strlen("Error")));
+}
+
+/* Returns the message of a line that names the cause of the preceding error, or NULL. */
+static const char *declared_cause(struct crash_log_burst *burst, const char *line)
+{
+	const char *text = line + strspn(line, " \t");
+
+	if (burst->lists_causes && text > line)
+		return text;
+	burst->lists_causes = false;
+	if (strncmp(line, "Caused by:", strlen("Caused by:")) != 0 &&
+	    strncmp(text, "[cause]:", strlen("[cause]:")) != 0)
+		return NULL;
+	text = strchr(text, ':') + 1;
+	text += strspn(text, " \r");
+	burst->lists_causes = !*text;
+	return *text ? text : NULL;
+}
+
+/* The origin is the last declared cause, or else the first exception, or else the first of the most
+ * severe lines. An error that the program has survived before yields to any other. */
+static void add_to_burst(struct crash_log *log, const char *line, enum severity rank, int64_t now)
+{
+	struct crash_log_burst *burst = &log->burst;
+	const char *declared = declared_cause(burst, line);
+
+	line = declared ? declared : line + strspn(line, " \t");
+	if (declared || log->traceback || (rank >= SEVERITY_ERROR && is_exception(line)))
+		rank = SEVERITY_ASSERTION;
+	else if (rank < SEVERITY_WARNING ||
+		 (rank == SEVERITY_WARNING && log_line_has_low_level(line)) || !has_words(line) ||
+		 log_line_is_generic(line))
+		return;
+	if (!burst->rank || now - burst->ended > AT_ONCE_NS) {
+		const uint64_t earlier = hash_words(burst->origin.text);
+
+		log->survived[earlier % CRASH_LOG_SURVIVED] = earlier;
+		burst->rank = SEVERITY_FRAME;
+		burst->began = now;
+	}
+	burst->ended = now;
+	if (!declared && rank <= burst->rank)
+		return;
+	const uint64_t hash = hash_words(line);
+
+	if (!declared && log->survived[hash % CRASH_LOG_SURVIVED] == hash)
+		rank = SEVERITY_ROUTINE;
+	if (rank < burst->rank)
+		return;
+	burst->rank = rank;
+	burst->origin = (struct crash_log_line){.number = log->count + 1, .time = now};
+	cut_format(burst->origin.text, sizeof(burst->origin.text), "%s", line);
+}
+
 void crash_log_add(struct crash_log *log, const char *line, int64_t now)
 {
 	enum severity severity = log_line_severity(line);
@@ -162,6 +236,8 @@ void crash_log_add(struct crash_log *log, const char *line, int64_t now)
 		return;
 	if (log->traceback && severity < SEVERITY_ERROR)
 		severity = SEVERITY_ERROR;
+	if (!log->continued)
+		add_to_burst(log, line, severity, now);
 	add_message(log, line + strspn(line, " \t"), severity, now);
 	set_site(log, log->traceback_site, now);
 	log->traceback = TRACEBACK_NONE;
@@ -189,6 +265,23 @@ static enum severity find_cause(const struct crash_log *log, int status, int64_t
 	return wordless;
 }
 
+/* Returns the error from which the line of this severity follows, or NULL. */
+static const struct crash_log_line *find_origin(const struct crash_log *log, enum severity cause)
+{
+	const struct crash_log_burst *burst = &log->burst;
+	const struct crash_log_line *line = &log->lines[cause];
+	const bool generic = !line->site && log_line_is_generic(line->text);
+
+	if (!cause || !burst->rank || burst->origin.number == line->number ||
+	    (!generic && (burst->rank < cause || cause == SEVERITY_ROUTINE)) ||
+	    line->time < burst->began - AT_ONCE_NS ||
+	    line->time >
+		    burst->ended + (generic && burst->rank > SEVERITY_ROUTINE ? SHUTDOWN_NS : 0) ||
+	    hash_words(line->text) == hash_words(burst->origin.text))
+		return NULL;
+	return &burst->origin;
+}
+
 bool crash_log_explains(const struct crash_log *log, int64_t now)
 {
 	return find_cause(log, W_EXITCODE(1, 0), now) != SEVERITY_FRAME;
@@ -196,13 +289,18 @@ bool crash_log_explains(const struct crash_log *log, int64_t now)
 
 const char *crash_log_cause(const struct crash_log *log, int status, int64_t now)
 {
-	return log->lines[find_cause(log, status, now)].text;
+	const enum severity cause = find_cause(log, status, now);
+	const struct crash_log_line *origin = find_origin(log, cause);
+
+	return origin ? origin->text : log->lines[cause].text;
 }
 
 /* Without a cause, this quotes the last line that is stored. */
 static void quote(const struct crash_log *log, enum severity cause, struct text *sentence)
 {
-	const struct crash_log_line *line = &log->lines[cause];
+	const struct crash_log_line *origin = find_origin(log, cause);
+	const struct crash_log_line *line = origin ? origin : &log->lines[cause];
+	const char *label = cause > SEVERITY_ROUTINE ? "last error" : "last output";
 
 	for (unsigned i = 0; !cause && i < SEVERITIES; i++)
 		if (log->lines[i].number > line->number)
@@ -211,7 +309,7 @@ static void quote(const struct crash_log *log, enum severity cause, struct text 
 		return;
 	char *text = node_names_protect(line->text);
 
-	text_add(sentence, "; last %s: %s", cause > SEVERITY_ROUTINE ? "error" : "output", text);
+	text_add(sentence, "; %s: %s", origin ? "cause" : label, text);
 	free(text);
 }
 
@@ -230,6 +328,7 @@ void crash_log_describe(const struct crash_log *log, int status, int64_t now, st
 {
 	assert(WIFEXITED(status) || WIFSIGNALED(status));
 	enum severity cause = find_cause(log, status, now);
+	const struct crash_log_line *origin = find_origin(log, cause);
 	uint64_t site = log->lines[cause].site;
 	char words[LOG_LINE_EXAMINED + 2], earlier_words[LOG_LINE_EXAMINED + 2];
 
@@ -242,7 +341,10 @@ void crash_log_describe(const struct crash_log *log, int status, int64_t now, st
 	/* Chinese and Japanese have no spaces, so a number makes a whole sentence an unstable word.
 	 */
 	text_add(finding, "\t");
-	for (const char *at = log->lines[cause].text; *at; at++)
+	for (const char *at = crash_log_cause(log, status, now); *at; at++)
 		if ((unsigned char)*at >= CJK_LEAD_FIRST && (unsigned char)*at <= CJK_LEAD_LAST)
 			text_add(finding, "%.3s", at);
+	if (origin)
+		text_add(finding, "\t%" PRIx32,
+			 (uint32_t)(hash_words(origin->text) ^ origin->site));
 }

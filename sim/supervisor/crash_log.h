@@ -8,7 +8,7 @@
 #include "sim/base/log_line.h"
 #include "sim/base/text_buffer.h"
 
-enum { CRASH_LOG_FATAL_MAX = 80 };
+enum { CRASH_LOG_FATAL_MAX = 80, CRASH_LOG_SURVIVED = 32 };
 
 /* The lines of one program that may explain its end. It starts zeroed. */
 struct crash_log {
@@ -19,6 +19,14 @@ struct crash_log {
 		uint64_t site;  /* A hash of the innermost frame of its stack trace, or 0. */
 		bool announced; /* A line such as "shutting down" has followed it closely. */
 	} lines[SEVERITIES];
+	/* The latest series of errors without a pause. */
+	struct crash_log_burst {
+		struct crash_log_line origin; /* Its first cause. */
+		enum severity rank;           /* Only a higher one replaces `origin`. */
+		int64_t began, ended;
+		bool lists_causes; /* Indented causes follow, as after Rust's "Caused by:". */
+	} burst;
+	uint64_t survived[CRASH_LOG_SURVIVED]; /* A hash set of the origins of earlier bursts. */
 	uint64_t count; /* Of the lines so far, without those of stack traces. */
 	enum severity
 		continued; /* The next line completes this one, unless it is SEVERITY_FRAME. */
@@ -43,7 +51,7 @@ const char *crash_log_cause(const struct crash_log *log, int status, int64_t now
  * Describes a program that has ended at `now`, with the `status` of wait(). Both arguments name the
  * program and its end already. `sentence` gets a quotation of the log. `finding` gets the cause; a
  * newline separates the subject of release 1.3.0 from the words that refine it. A tab precedes
- * further characters for crash_add_tag().
+ * further characters for crash_add_tag(), and a second tab its hexadecimal `seed`.
  */
 void crash_log_describe(const struct crash_log *log, int status, int64_t now, struct text *sentence,
 			struct text *finding);

@@ -20,6 +20,14 @@
 	"java.base/java.util.List.get(List.java:1)"                                                \
 	"\\n\\tat " method "(Log.java:2)\\n'; exit 1"
 
+#define JAVA_CHAIN(cause, method)                                                                  \
+	"printf 'ERROR a.Main - Startup failed\\njava.lang.RuntimeException: cannot serve\\n"      \
+	"\\tat a.Main.main(Main.java:9)\\nCaused by: java.io.IOException: " cause                  \
+	"\\n\\tat " method "(A.java:4)\\nERROR a.Main - Exiting JVM with code 1\\n'; exit 1"
+#define RUST_CHAIN(cause)                                                                          \
+	"printf 'Error: no store\\n\\nCaused by:\\n    0: in open\\n    1: " cause "\\n'; exit 1"
+#define NO_ENGINE "echo 'ERROR no storage engine'; exit 1"
+
 enum { ID_MAX = 100 };
 
 /* Writes a scenario of one node without clients, which runs a script of sh. */
@@ -53,7 +61,8 @@ static void each_cause_has_one_id(void)
 	static const char *const causes[][3] = {
 		{"echo '  12:00:01 [ERROR] n1: lease 7f3a of 10.0.0.1:80 is lost'; "
 		 "echo '  [INFO] leaving after an error'; exit 1",
-		 "echo '[ERROR] n3 is slow'; echo '  3:15:59 [ERROR] n2: lease beef of 10.0.0.2:81 "
+		 "echo '[ERROR] n3 is slow'; sleep 0.1; echo '  3:15:59 [ERROR] n2: lease beef of "
+		 "10.0.0.2:81 "
 		 "is "
 		 "lost'; sleep 3; echo '  [INFO] leaving'; exit 1",
 		 "last error: `12:00:01 [ERROR]"},
@@ -101,6 +110,22 @@ static void each_cause_has_one_id(void)
 		{"echo 'panic: 任期5过期'; exit 2", NULL, "任期5过期"},
 		{"printf 'error: é\\033\\302\\233\\377é\\n'; exit 1", NULL, "é????é"},
 		{"printf '€%.0s' $(seq 300); exit 1", NULL, "€..."},
+		{JAVA_CHAIN("epoch 1", "A.load"), JAVA_CHAIN("epoch 2", "A.load"),
+		 "cause: java.io.IOException: epoch 1"},
+		{JAVA_CHAIN("epoch 1", "A.vote"), NULL, "cause: java.io.IOException: epoch 1"},
+		{JAVA_CHAIN("no snapshot", "A.load"), NULL, "cause: java.io.IOException: no snap"},
+		{RUST_CHAIN("short read"), NULL, "cause: 1: short read"},
+		{RUST_CHAIN("wrong magic"), NULL, "cause: 1: wrong magic"},
+		{"(" PYTHON_ERROR("/a", "load", "f(x)") "); " NO_ENGINE, NULL, "cause: KeyError"},
+		{"echo 'ERROR torn page'; " NO_ENGINE,
+		 "for i in 1 2; do sleep 1; echo 'ERROR no peer'; done; echo 'ERROR torn "
+		 "page'; " NO_ENGINE,
+		 "cause: ERROR torn page"},
+		{"echo 'ERROR no table'; " NO_ENGINE, NULL, "cause: ERROR no table"},
+		{"echo 'cannot read log'; sleep 2; echo 'FATAL startup failed'; exit 1", NULL,
+		 "cause: cannot read log"},
+		{"echo 'cannot read vote'; echo 'FATAL startup failed'; exit 1", NULL,
+		 "cause: cannot read vote"},
 		{"exit 3", NULL, "status 3 (event"},
 		{"kill -SEGV $$", "echo 'error: a peer is down'; kill -SEGV $$", "SIGSEGV (event"},
 	};
@@ -117,7 +142,7 @@ static void each_cause_has_one_id(void)
 		if (!causes[i][1])
 			continue;
 		id_of(causes[i][1], other);
-		CONTAINS(other, strchr(ids[i], '.'));
+		CU_ASSERT_STRING_EQUAL(other + strcspn(other, "."), strchr(ids[i], '.'));
 	}
 	shell_end();
 }
@@ -150,6 +175,14 @@ static void released_ids_keep_matching(void)
 	shell_file("known", "server/protocol-crashed/program-exited/f439ea1f\n");
 	EQUAL(shell(fuzz), 0);
 	CONTAINS(shell_out(), "日志已损坏");
+	id_of(JAVA_CHAIN("stale epoch", "A.load"), first);
+	shell_file("known", first);
+	EQUAL(shell(fuzz), 0);
+	id_of(JAVA_CHAIN("no snapshot", "A.load"), second);
+	EQUAL(shell(fuzz), 1);
+	shell_file("known",
+		   "server/protocol-crashed/program-exited/79e60aad.ea3177c5\n"); /* Of 1.4.0. */
+	EQUAL(shell(fuzz), 0);
 	shell_end();
 }
 

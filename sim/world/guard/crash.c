@@ -53,10 +53,10 @@ void crash_set_subject(struct protocol_crash *crash, const struct world *world, 
 		 callback.kind, callback.name);
 }
 
-void crash_add_tag(char *detail, const char *text, size_t size)
+void crash_add_tag(char *detail, const char *text, size_t size, uint32_t seed)
 {
 	enum { FNV_PRIME = 16777619 };
-	uint32_t hash = 0;
+	uint32_t hash = seed;
 
 	for (size_t at = 0, length; at < size; at += length ? length : 1) {
 		length = text_character(text + at, size - at);

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 enum failure_kind {
 	FAILURE_ASSERTION,
@@ -40,8 +41,8 @@ void crash_set_subject(struct protocol_crash *crash, const struct world *world, 
 /* Replaces each sequence of digits in `text` with one '#', because numbers differ between runs. */
 void crash_mask_numbers(char *text);
 
-/* If `text` has characters outside ASCII, appends a tag with their hash to `detail`. It extends the
- * finding's ID, so the ID of release 1.4.0, which ignored them, remains a prefix. */
-void crash_add_tag(char *detail, const char *text, size_t size);
+/* If `text` has characters outside ASCII or `seed` is not 0, appends a tag with their hash to
+ * `detail`. It extends the finding's ID, so the ID of release 1.4.0 remains a prefix. */
+void crash_add_tag(char *detail, const char *text, size_t size, uint32_t seed);
 
 #endif
