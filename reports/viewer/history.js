@@ -60,15 +60,17 @@ function placeOperation(example, operation, x) {
 }
 
 /**
- * Gives each process one row, and more if its labels would overlap.
+ * Gives each client one row, and more if its labels would overlap.
  * @param {ReturnType<typeof placeOperation>[]} bars
+ * @param {Naming} naming
  */
-function packBars(bars) {
+function packBars(bars, naming) {
   /** @type {(typeof bars)[]} */
   const rows = [];
   for (const bar of bars.sort((a, b) => a.start - b.start)) {
     const row = rows.find((one) =>
-      one[0].operation.process === bar.operation.process && one[one.length - 1].right <= bar.left);
+      naming.client(one[0].operation) === naming.client(bar.operation) &&
+      one[one.length - 1].right <= bar.left);
     if (row) row.push(bar);
     else rows.push([bar]);
   }
@@ -90,7 +92,8 @@ function intervalChart(example, naming, width) {
     scale(position === null ? positions.length - 0.7 : positions.indexOf(position));
   const parts = [];
   let y = 2 + 15 * example.faults.length;
-  for (const row of packBars(example.operations.map((one) => placeOperation(example, one, x)))) {
+  const bars = example.operations.map((one) => placeOperation(example, one, x));
+  for (const row of packBars(bars, naming)) {
     parts.push(svg("text", { x: -10, y: y + 16, class: "client" }, naming.client(row[0].operation)),
       svg("line", { x1: 0, x2: x(null), y1: y + 24.5, y2: y + 24.5, class: "rule" }));
     for (const { operation, label, note, start, end, labelX, noteX } of row) {

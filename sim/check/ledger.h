@@ -72,6 +72,7 @@ struct ledger {
 	struct ref_map snapshots; /* By index: see snapshots.c. */
 	struct executions *executions; /* See executions.c; NULL until a command has no index. */
 	struct ref_map crashed_states; /* By index: see crashed_states.c. */
+	struct ref_map logged_digests; /* By a hash of the index: see logged_digests.c. */
 	struct takeover last_elected, last_decided;
 	struct checker_set inapplicable; /* Their violations by this group are ignored. */
 	/* What its protocol says that it tells: a judge can only go by what it hears. */

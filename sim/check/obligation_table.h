@@ -95,6 +95,9 @@
 	  .rest = "got no timely response from a healthy node") \
 	X(REQUEST_PROMPT, "request-prompt", .scope = SCOPE_NONE, .condition = "request-slow", \
 	  .noun = "request", .rest = "needed a retry or waited long at a healthy node") \
+	X(DIGESTS_COMPARED, "digests-compared", .scope = SCOPE_SOME_RUN, \
+	  .condition = "digests-never-compared", .noun = "server", \
+	  .rest = "had no index that server.applied matched on two nodes") \
 	/* End of the table. */
 /* clang-format on */
 

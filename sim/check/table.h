@@ -153,6 +153,8 @@ RULE(SNAPSHOT_MISMATCH, STATE_MACHINE_SAFETY, "snapshot-mismatch",
 	"A snapshot differs from the known state at its index.")
 RULE(SNAPSHOT_ROLLBACK, STATE_MACHINE_SAFETY, "snapshot-rollback",
 	"A node restored a snapshot older than its applied index.")
+RULE(DIGEST_MISMATCH, STATE_MACHINE_SAFETY, "digest-mismatch",
+	"The nodes of a server logged different digests for the same index.")
 
 CHECKER(EXACTLY_ONCE, "exactly-once",
 	.rule = "A write is executed at most once, even if the client retries it.",

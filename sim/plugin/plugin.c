@@ -266,11 +266,13 @@ static void leave_hole(const char *below)
 static char *load_elsewhere(const struct image *image)
 {
 	int file = SANITIZED ? -1 : memfd_create("plug-in", MFD_CLOEXEC);
-	char path[32], *base = NULL;
+	char path[48], self[16] = "", *base = NULL;
 
 	if (file < 0)
 		return image->base[HERE];
-	snprintf(path, sizeof(path), "/proc/self/fd/%d", file);
+	/* A debugger opens this path too, and /proc/self would name its own file. */
+	snprintf(path, sizeof(path), "/proc/%s/fd/%d",
+		 readlink("/proc/self", self, sizeof(self) - 1) > 0 ? self : "self", file);
 	if (write(file, image->bytes, image->size) == (ssize_t)image->size) {
 		leave_hole(image->base[HERE]);
 		void *handle = dlopen(path, RTLD_NOW | RTLD_LOCAL);

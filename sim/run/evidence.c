@@ -11,6 +11,7 @@
 #include "sim/run/context.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/server.h"
+#include "sim/server_config/settings.h"
 #include "sim/workload/history.h"
 
 enum { NAMED_FAULTS_MAX = 64 }; /* Later scheduled faults have one obligation for each kind. */
@@ -321,6 +322,16 @@ static void note_clients(struct theatre *theatre)
 		obligations_note(obligations, OBLIGATION_CLIENT_SURVIVES, "", 1, 0);
 }
 
+static void note_digests(struct theatre *theatre)
+{
+	const struct server *server = theatre->scenario->server;
+
+	for (unsigned i = 0; server && i < theatre->scenario->group_count; i++)
+		if (json_object_get(settings_of_group(server->settings, i), "applied"))
+			note(theatre, OBLIGATION_DIGESTS_COMPARED, "",
+			     theatre->result->check.checks[JUDGE_STATE_MACHINE_SAFETY]);
+}
+
 void run_begin_evidence(struct theatre *theatre, const struct scenario *scenario)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -343,4 +354,5 @@ void run_note_evidence(struct theatre *theatre)
 	note_faults(theatre);
 	note_script(theatre);
 	note_clients(theatre);
+	note_digests(theatre);
 }

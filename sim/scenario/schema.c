@@ -42,6 +42,7 @@ const char *const section_names[SECTIONS] = {
 	[IN_SERVER_PROCESS] = "server.processes",
 	[IN_SERVER_COMMAND] = "server.commands.NAME",
 	[IN_SERVER_ROLES] = "server.roles",
+	[IN_SERVER_APPLIED] = "server.applied",
 	[IN_SERVER_SURVIVES] = "server.survives",
 	[IN_SERVER_COST] = "server.cost",
 	[IN_CLIENT] = "server.client",

@@ -133,6 +133,7 @@ enum section {
 	IN_SERVER_PROCESS,
 	IN_SERVER_COMMAND,
 	IN_SERVER_ROLES,
+	IN_SERVER_APPLIED,
 	IN_SERVER_SURVIVES,
 	IN_SERVER_COST,
 	IN_CLIENT, /* Up to IN_PROGRAM, these are checked for each node: see client/client.c. */

@@ -1,4 +1,4 @@
-/* Passes a server's output to the simulator, and derives readiness and roles from it. */
+/* Passes a server's output to the simulator, and derives readiness, roles and digests from it. */
 #include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
@@ -15,6 +15,7 @@
 enum { EFFECTS_WITH_LOG_MAX = 3000, BYTES_WITH_LOG_MAX = 8 << 20 };
 /* With a label and the mark of a cut, it is below the limit of sim/external/diagnostics.c. */
 enum { LINE_BYTES_MAX = 4000 };
+enum { GROUPS = 10 }; /* Of a pattern, with the whole match. */
 
 bool log_compile(const char *pattern, regex_t *compiled)
 {
@@ -26,11 +27,14 @@ bool log_compile(const char *pattern, regex_t *compiled)
 void log_prepare(struct host_group *group)
 {
 	json_t *roles = json_object_get(group->settings, "roles");
+	json_t *applied = json_object_get(group->settings, "applied");
 
 	for (unsigned role = 0; role < SERVER_ROLES; role++)
 		group->has_role[role] = log_compile(json_get_text(roles, server_role_names[role]),
 						    &group->roles[role]);
 	group->has_ready = log_compile(json_get_text(group->settings, "ready"), &group->ready);
+	group->has_applied = log_compile(json_get_text(applied, "index"), &group->applied_index) &&
+			     log_compile(json_get_text(applied, "digest"), &group->applied_digest);
 }
 
 /* The fields follow the inspectors of settings_declarations(). */
@@ -132,7 +136,6 @@ static void note_leader(struct supervised_node *node, bool has_term, uint64_t te
 
 static void match_roles(struct supervised_node *node, const char *line)
 {
-	enum { GROUPS = 10 };
 	struct host_group *group = node->group;
 	regmatch_t groups[GROUPS];
 
@@ -162,6 +165,31 @@ static void match_roles(struct supervised_node *node, const char *line)
 		recorder_role(node, ROLE_FOLLOWER);
 		log_set_role(node, ROLE_FOLLOWER);
 	}
+}
+
+/* Joins the groups of a match, or takes all of it if there are none. Returns false without text. */
+static bool capture(const regex_t *pattern, const char *line, struct text *text)
+{
+	regmatch_t groups[GROUPS];
+
+	if (regexec(pattern, line, GROUPS, groups, 0) != 0)
+		return false;
+	for (size_t i = pattern->re_nsub > 0; i < GROUPS; i++)
+		if (groups[i].rm_eo > groups[i].rm_so)
+			text_add(text, "%s%.*s", text->size ? "/" : "",
+				 (int)(groups[i].rm_eo - groups[i].rm_so), line + groups[i].rm_so);
+	return text->size > 0;
+}
+
+static void match_applied(const struct host_group *group, const char *line)
+{
+	struct text index = {0}, digest = {0};
+
+	if (capture(&group->applied_index, line, &index) &&
+	    capture(&group->applied_digest, line, &digest))
+		effect_with_text("digest", index.bytes, "%s", digest.bytes);
+	free(index.bytes);
+	free(digest.bytes);
 }
 
 void log_show(const struct node_program *program, const char *line, size_t size)
@@ -201,6 +229,8 @@ void log_line(void *context, const char *line, size_t size)
 		return;
 	points_note_line(node, line);
 	match_roles(node, line);
+	if (node->group->has_applied && !node->log_cut)
+		match_applied(node->group, line);
 	if (!node->ready && node->group->has_ready &&
 	    regexec(&node->group->ready, line, 0, NULL, 0) == 0)
 		log_set_ready(node);

@@ -18,8 +18,8 @@ enum { NODE_PROGRAMS_MAX = 18, NODE_CAUSE_MAX = 80, NODE_MISSING_MAX = 300 };
 /* The state that the nodes of one group share. */
 struct host_group {
 	json_t *settings; /* Borrowed from those of the host. */
-	regex_t roles[SERVER_ROLES], ready;
-	bool has_role[SERVER_ROLES], has_ready;
+	regex_t roles[SERVER_ROLES], ready, applied_index, applied_digest;
+	bool has_role[SERVER_ROLES], has_ready, has_applied;
 	uint64_t leader_term; /* The highest term of any leader so far. */
 	bool any_leader;      /* Some log line of this run has matched the leader's pattern. */
 	bool any_ready;       /* Some node has become ready in this run. */

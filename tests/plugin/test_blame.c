@@ -335,6 +335,76 @@ static void what_is_right_is_not_taken_for_wrong(void)
 	shell_end();
 }
 
+/* ---- From a failure to its cause ------------------------------------------------------------- */
+
+#define RUN_MINE "$ORDEAL run mine.yaml --plugin ./mine.so --jobs 1"
+
+/* Builds a library whose request handler calls work(), which has this body. */
+static void build_work(const char *body)
+{
+	char text[500];
+
+	snprintf(text, sizeof(text), "static int calls;\nstatic void work(struct env *env)\n{ %s }",
+		 body);
+	plug_in_write(text, "calls++; work(env);", ".library = true");
+	shell_file("mine.yaml", mine_yaml);
+	EQUAL(shell("cc -g -w -shared -fPIC -I\"$HERE\" -o mine.so mine.c"), 0);
+}
+
+static void gdb_stops_at_an_event(void)
+{
+	REQUIRE("gdb");
+	outsiders_begin();
+	build_work("ORDEAL_ASSERT(env, calls < 5);");
+	EQUAL(shell(RUN_MINE " | sed -n 's/.*| *[0-9.]* *\\([0-9]*\\) .* request .*/\\1/p' >event; "
+		    "printf 'p calls\\nbreak mine.c:work\\nc\\np calls\\nc\\nbt\\n' | "
+		    "DEBUGINFOD_URLS= " RUN_MINE " --gdb $(tail -n 1 event)"), 0);
+	CONTAINS(shell_out(), ", on_request (env=");
+	CONTAINS(shell_out(), "$1 = 4");
+	CONTAINS(shell_out(), ", work (env=");
+	CONTAINS(shell_out(), "$2 = 5");
+	CONTAINS(shell_out(), " in work (env=");
+	EQUAL(shell(RUN_MINE " --gdb 99999999"), 2);
+	EQUAL(shell(RUN_MINE " --gdb 1s"), 2);
+	EQUAL(shell("PATH=/none " RUN_MINE " --gdb 0"), 2);
+	shell_end();
+}
+
+static void an_endless_handler_has_a_stack(void)
+{
+	outsiders_begin();
+	build_work("for (;;);");
+	EQUAL(shell(SHORT_CPU_LIMITS RUN_MINE), 1);
+	CONTAINS(shell_out(), "still running in work (");
+	CONTAINS(shell_out(), "called from on_request (");
+	build_work("env_log_append(env, 1, \"x\", 1); env_sync(env, NULL);"
+		   "while (calls == 6) env_refuse(env, 1);");
+	EQUAL(shell("$ORDEAL shrink mine.yaml --plugin ./mine.so --jobs 1 --shrink-budget 1 >small;"
+		    "cat small; test $(grep -c 'blocking fsync' small) -le 2"), 0);
+	CONTAINS(shell_out(), "(it last sent ");
+	CONTAINS(shell_out(), "called from work (");
+	shell_end();
+}
+
+static void a_report_has_the_faults_and_lost_writes(void)
+{
+	outsiders_begin();
+	shell_file("torn.yaml",
+		   "scenario: 1\nname: torn\n"
+		   "cluster: {protocol: primary-backup, nodes: 2, app: decree}\n"
+		   "network: {default: {latency: 2ms}}\nworkload: {clients: 0}\n"
+		   "run: {duration: 5ms, seeds: 1..100}\nfaults: [{at: 0s, crash: n2}]\n"
+		   "expect: [safe]\n");
+	EQUAL(shell("sed '/== TORN)/,+1d' \"$HERE\"/sim/cli/template/protocol.c >torn.c && "
+		    "cc -w -shared -fPIC -I\"$HERE\" -o torn.so torn.c && "
+		    "$ORDEAL run torn.yaml --plugin ./torn.so --no-plots --fail-fast --jobs 1"), 1);
+	CONTAINS(shell_out(), "lost writes: log entry 1");
+	CONTAINS(shell_out(), "(torn write)");
+	EQUAL(shell("$ORDEAL run \"$HERE\"/tests/viewer/two-clients.yaml --no-plots"), 1);
+	CONTAINS(shell_out(), "fault begins: isolate");
+	shell_end();
+}
+
 CU_TestInfo blame_tests[] = {
 	{"what crashes outside of handlers is the protocol's, too",
 	 what_crashes_outside_of_handlers_is_the_protocols_too},
@@ -348,5 +418,8 @@ CU_TestInfo blame_tests[] = {
 	 who_kills_the_process_is_convicted_and_no_bystander},
 	{"what is right is not taken for wrong", what_is_right_is_not_taken_for_wrong},
 	{"an app may call env_keys, also in a replay", an_app_may_call_env_keys},
+	{"gdb stops at an event", gdb_stops_at_an_event},
+	{"an endless handler has a stack", an_endless_handler_has_a_stack},
+	{"a report has the faults and lost writes", a_report_has_the_faults_and_lost_writes},
 	CU_TEST_INFO_NULL,
 };

@@ -419,6 +419,55 @@ static void a_long_run_shows_progress_and_keeps_its_log(void)
 	shell_end();
 }
 
+static void logged_digests_are_compared(void)
+{
+	static const struct {
+		const char *script, *says;
+		int status;
+	} cases[] = {
+		{"echo a 3 sum 7; sleep {{id}}; echo sum f{{id}} a 4",
+		 "n2 logged digest f2 at index a/4", 1},
+		{"echo a 3 sum 7; echo a 3 sum 8", "digest-mismatch", 1},
+		{"echo a 3 sum 7; echo b 3 sum 8; echo a 3 sum 7; echo sum {{id}}", "holds", 0},
+		{"echo a {{id}} sum {{id}}", "server.applied", 3},
+	};
+	char text[600];
+
+	REQUIRE("supervisor");
+	shell_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(text, sizeof(text),
+			 "scenario: 1\nname: s\nserver:\n  command: [sh, -c, '%s; sleep 99']\n"
+			 "  applied: {index: '([ab]) ([0-9]+)', digest: 'sum ([0-9a-f]+)'}\n"
+			 "cluster: {nodes: 2}\nworkload: {clients: 0}\nexpect: [safe]\n"
+			 "run: {duration: 3s, safety_only: true, strict: true}\n",
+			 cases[i].script);
+		shell_file("s.yaml", text);
+		EQUAL(shell(RUN_JOINED), cases[i].status);
+		CONTAINS(shell_out(), cases[i].says);
+	}
+	EQUAL(shell("sed -i 's/, digest:.*/}/' s.yaml; $ORDEAL lint s.yaml"), 2);
+	shell_end();
+}
+
+static void blocked_goroutines_are_inspected(void)
+{
+	REQUIRE("supervisor go gdb");
+	shell_begin();
+	shell_file("main.go", "package main\nimport \"time\"\n"
+			      "func notify(c chan int) { c <- 1 }\n"
+			      "func main() { c := make(chan int)\n"
+			      "for i := 0; i < 3; i++ { go notify(c) }; time.Sleep(time.Hour) }\n");
+	write_server("", NULL);
+	EQUAL(shell("go build -o stuck main.go && $ORDEAL run s.yaml --no-plots --set "
+		    "server.command=./stuck --until 1s --inspect n1"),
+	      0);
+	CONTAINS(shell_out(), "3 goroutine(s) blocked in chan send:");
+	CONTAINS(shell_out(), "main.notify at ");
+	CONTAINS(shell_out(), "main.go:3");
+	shell_end();
+}
+
 CU_TestInfo server_reports_tests[] = {
 	{"each cause of an exit has one finding ID", each_cause_has_one_id},
 	{"the finding IDs of release 1.3.0 keep matching", released_ids_keep_matching},
@@ -437,5 +486,7 @@ CU_TestInfo server_reports_tests[] = {
 	 the_events_show_timeouts_and_missing_values},
 	{"a long run shows progress, and keeps its log after an interrupt",
 	 a_long_run_shows_progress_and_keeps_its_log},
+	{"logged digests are compared", logged_digests_are_compared},
+	{"blocked goroutines are inspected", blocked_goroutines_are_inspected},
 	CU_TEST_INFO_NULL,
 };

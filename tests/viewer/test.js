@@ -232,6 +232,11 @@ tests.set("a long run has windows, and counts every message", async (page) => {
   assert((await messagesInView(page)) < before);
 });
 
+tests.set("each client of a counterexample has its own row", async (page) => {
+  await page.open(run('"$TREE"/tests/viewer/two-clients.yaml', 1).page);
+  assert.deepStrictEqual(await page.texts(".intervals .client"), ["c1", "c2"]);
+});
+
 tests.set("a dependency cycle is shown for a recorded history", async (page) => {
   shell('cp "$TREE"/tests/data/histories/elle/paper-example.edn h.edn');
   shell('"$ORDEAL" check h.edn --out checked', 1);

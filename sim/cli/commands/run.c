@@ -18,6 +18,7 @@
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/run_gdb.h"
 #include "sim/cli/print/summary.h"
 #include "sim/consistency/budget.h"
 #include "sim/external/shared_files.h"
@@ -42,6 +43,8 @@ struct settings {
 	bool save;         /* a baseline */
 	int64_t budget_ms; /* of wall-clock time, for all files; 0: none */
 	json_t *files;     /* what `json` tells of each */
+	bool gdb;
+	unsigned long long gdb_event;
 	struct reports reports;
 	struct bug_list bugs;
 	struct setting_list set;
@@ -124,6 +127,16 @@ static bool take_core(void *context, const char *value, char complaint[COMPLAINT
 	return add_node(settings, &settings->campaign.cores, value, complaint);
 }
 
+static bool take_gdb(void *context, const char *value, char complaint[COMPLAINT_MAX])
+{
+	struct settings *settings = context;
+
+	settings->gdb = parse_count(value, UINT32_MAX, &settings->gdb_event);
+	if (!settings->gdb)
+		snprintf(complaint, COMPLAINT_MAX, "expected an event number, such as 317");
+	return settings->gdb;
+}
+
 static bool take_trace_events(void *context, const char *value, char complaint[COMPLAINT_MAX])
 {
 	struct settings *settings = context;
@@ -169,6 +182,10 @@ static const struct flag flags[] = {
 	{"core", "n2|all",
 	 "write a core file of each process of a server's node when the run stops; may be repeated",
 	 .parse = take_core},
+	{"gdb", "EVENT",
+	 "run the first seed, and stop in gdb in the protocol's handler for this event number; "
+	 "no results are written",
+	 .parse = take_gdb},
 	SET_FLAG(set),
 	{"bug", "NAME", "enable a planted bug, such as raft.ignores-log; may be repeated",
 	 PARSE_BUG(bugs)},
@@ -419,6 +436,10 @@ static int refuse_together(const struct settings *settings)
 				   "first seed");
 	if (settings->bugs_off && settings->bugs.count)
 		return complain_of("--no-bugs cannot be combined with --bug");
+	if (settings->gdb && (settings->range_given || settings->budget_ms || settings->save ||
+			      settings->json || settings->campaign.until_text))
+		return complain_of("--gdb cannot be combined with --seeds, --for, --until, --json "
+				   "or --save-baseline");
 	if (settings->quiet && settings->verbose)
 		return complain_of("--quiet cannot be combined with --verbose");
 	if (settings->save &&
@@ -497,6 +518,11 @@ static int run_file(const char *path, struct settings *settings, const char **na
 		scenario->plots = 0;
 	if (status == STATUS_GO_ON)
 		status = check_inspected(scenario, settings);
+	if (status == STATUS_GO_ON && settings->gdb)
+		status = run_in_gdb(scenario,
+				    settings->seeds_given ? settings->campaign.first
+							  : scenario->first_seed,
+				    settings->gdb_event);
 	if (status == STATUS_GO_ON)
 		status = check_baseline_target(scenario, path, settings);
 	if (status == STATUS_GO_ON)
@@ -573,7 +599,7 @@ static int run_run(int argc, char **argv)
 		status = complain_of("run needs a scenario file or name; see: ordeal help run");
 	if (status == STATUS_GO_ON)
 		status = refuse_together(&settings);
-	if (status == STATUS_GO_ON)
+	if (status == STATUS_GO_ON && !settings.gdb)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)
 		status = reports_begin(&settings.reports, settings.json);

@@ -215,8 +215,18 @@ static void choose_faults(struct search *search, FILE *spool)
 		for (unsigned i = 0; i < faults_count(search->world); i++)
 			if (relevance_of(search, i) == relevance)
 				choose(search, i);
-	if (!search->fault_count)
+	if (!search->fault_count && search->world->setup->external)
 		choose(search, latest_fault(search, NO_PROCESS));
+}
+
+/* The line "CRASHED" of a plug-in's node needs no second line for its fault. */
+static bool is_shown(const struct search *search, uint32_t event)
+{
+	for (size_t i = 0; !search->world->setup->external && i < search->evidence->count; i++)
+		if (search->evidence->lines[i].head.event == event &&
+		    trace_is_node_fault(&search->evidence->lines[i].head))
+			return true;
+	return false;
 }
 
 static void select_faults(struct search *search, FILE *spool)
@@ -229,7 +239,8 @@ static void select_faults(struct search *search, FILE *spool)
 		if (line.head.kind != TRACE_FAULT_BEGIN && line.head.kind != TRACE_FAULT_END)
 			continue;
 		if (is_chosen(search, line.fault)) {
-			evidence_append(&search->result, &line);
+			if (!is_shown(search, line.head.event))
+				evidence_append(&search->result, &line);
 		} else if (search->omitted_faults &&
 			   relevance_of(search, line.fault) != UNRELATED) {
 			snprintf(note, sizeof(note), "%u more fault%s omitted",
@@ -329,6 +340,51 @@ static unsigned select_drops(struct search *search, FILE *spool, bool to_cited)
 	return drops;
 }
 
+/* ---- Crashes and lost data of nodes with the simulator's disk -------------------------------- */
+
+static bool is_damage(const struct trace_head *head)
+{
+	return (head->kind == TRACE_NOTE && head->subtype == TEXT_LOST_WRITE) ||
+	       (head->kind == TRACE_BOOT && head->subtype == BOOT_EMPTY) ||
+	       head->kind == TRACE_ROT || head->kind == TRACE_DISK_FAILED;
+}
+
+struct evidence circumstances_damage(struct world *world, const struct violation *violation,
+				     FILE *spool)
+{
+	enum { DAMAGE, DAMAGING_STOP, STOP, RESTART, SLOTS };
+	enum {
+		OTHER = FACTS_MAX + 1
+	}; /* The rows are for the facts, the accused and other nodes. */
+	struct trace_line last[OTHER + 1][SLOTS] = {0}, line;
+	const struct trace_head *head = &line.head;
+	struct evidence result = {0};
+
+	rewind(spool);
+	while (trace_spool_read(spool, &line) && head->event <= violation->event) {
+		const bool stops = head->kind == TRACE_CRASH || head->kind == TRACE_EXIT;
+		unsigned row = head->from == violation->process ? FACTS_MAX : OTHER;
+
+		for (unsigned i = 0; i < violation->fact_count; i++)
+			row = violation->fact[i].fact.process == head->from ? i : row;
+		if (head->from >= PROCESSES_MAX || (row == OTHER && violation->fact_count < 2) ||
+		    world_machine_model(world, (process_id)head->from)->own_files)
+			continue;
+		if (is_damage(head))
+			last[row][DAMAGE] = line;
+		if (stops && last[row][DAMAGE].position &&
+		    last[row][DAMAGE].position + 1 == line.position)
+			last[row][DAMAGING_STOP] = line;
+		if (row != OTHER &&
+		    (stops || (head->kind == TRACE_BOOT && head->subtype != BOOT_FIRST)))
+			last[row][stops ? STOP : RESTART] = line;
+	}
+	for (unsigned i = 0; i < (OTHER + 1) * SLOTS; i++)
+		if (last[i / SLOTS][i % SLOTS].position)
+			evidence_append(&result, &last[i / SLOTS][i % SLOTS]);
+	return result;
+}
+
 /* ---- Timeouts -------------------------------------------------------------------------------- */
 
 /* The supervisor's clients note a timeout, which is not among the errors of client_errors.h. */
@@ -359,6 +415,8 @@ struct evidence circumstances_select(struct world *world, const struct violation
 			search.first = cited_time(&search, i);
 	choose_faults(&search, spool);
 	select_faults(&search, spool);
+	if (!world->setup->external)
+		return search.result;
 	select_losses(&search, spool);
 	if (!select_drops(&search, spool, true))
 		select_drops(&search, spool, false);

@@ -16,4 +16,9 @@ struct evidence circumstances_requests(const struct violation *violation, struct
 struct evidence circumstances_select(struct world *world, const struct violation *violation,
 				     const struct evidence *evidence, FILE *spool);
 
+/* Likewise returns the last crash, restart and loss of data of each node that the violation cites.
+ * Conflicting facts also get the last loss of another node, which may have been in their quorum. */
+struct evidence circumstances_damage(struct world *world, const struct violation *violation,
+				     FILE *spool);
+
 #endif

@@ -134,6 +134,7 @@ static bool select_line(struct selection *selection, const struct trace_head *he
 	case TRACE_ALTERED:
 	case TRACE_TIMER:
 	case TRACE_SYNC: return in_chain(selection, head->event);
+	case TRACE_NOTE: return head->subtype == TEXT_BLOCKING_SYNC && in_chain(selection, head->event);
 	case TRACE_OBSERVATION: return select_observation(selection, head);
 	case TRACE_FRAME: return !selection->reported;
 	case TRACE_VIOLATION:
@@ -368,6 +369,10 @@ void evidence_add_to_json(struct world *world, const struct violation *violation
 		return;
 	struct evidence evidence = evidence_collect(world, violation, spool);
 
+	struct evidence damage = circumstances_damage(world, violation, spool);
+
+	merge(&evidence, damage.lines, damage.count);
+	free(damage.lines);
 	if (world->setup->external) {
 		struct evidence more = circumstances_requests(violation, &evidence, spool);
 
@@ -377,6 +382,11 @@ void evidence_add_to_json(struct world *world, const struct violation *violation
 		merge(&evidence, more.lines, more.count);
 		free(more.lines);
 		json_object_set_new(object, "faults", faults_json(&evidence));
+	} else if (has_chains(violation)) {
+		struct evidence more = circumstances_select(world, violation, &evidence, spool);
+
+		merge(&evidence, more.lines, more.count);
+		free(more.lines);
 	}
 	for (size_t i = 0; i < evidence.count; i++)
 		if (!is_supervisor_detail(world, &evidence.lines[i].head))

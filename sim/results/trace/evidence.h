@@ -31,7 +31,7 @@ void evidence_append(struct evidence *evidence, const struct trace_line *line);
 /* Returns true if `line`, read from the same spool, is part of the evidence. */
 bool evidence_contains(const struct evidence *evidence, const struct trace_line *line);
 /* Adds the evidence to `object` as `led_to`, an array of text lines, which is empty if there is no
- * spool at `path`. For an external program, it includes the lines of circumstances.h, and `faults`
+ * spool at `path`. It includes the lines of circumstances.h. For an external program, `faults`
  * lists the faults and lost writes among them. */
 void evidence_add_to_json(struct world *world, const struct violation *violation, const char *path,
 			  json_t *object);

@@ -49,6 +49,7 @@ static bool is_notable(const struct trace_line *line, struct listed *listed)
 	case TRACE_FRAME:
 	case TRACE_WRITE: return false;
 	case TRACE_DELIVER: return is_notable_delivery(line, listed);
+	case TRACE_NOTE: return head->subtype != TEXT_BLOCKING_SYNC;
 	case TRACE_LOST: return line->random_loss;
 	case TRACE_BOOT: return head->subtype != BOOT_FIRST;
 	case TRACE_OBSERVATION:

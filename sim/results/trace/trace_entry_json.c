@@ -443,8 +443,8 @@ void trace_entry_json(struct json_stream *json, struct world *world,
 		stream_u64(json, "address", entry->number);
 		stream_text(json, "source", entry->source);
 		stream_text(json, "stack",
-			    (const char *const[]){"call", "allocation", "free",
-						  "signal"}[entry->stack]);
+			    (const char *const[]){"call", "allocation", "free", "signal",
+						  "hang"}[entry->stack]);
 		break;
 	case TRACE_PAUSE:
 	case TRACE_NOTE:

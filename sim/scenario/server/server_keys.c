@@ -148,6 +148,13 @@ const struct key server_schema[] = {
 		"The node has become a follower.", NULL, 0},
 	{IN_SERVER_ROLES, "candidate", TYPE_SERVER_PATTERN, NOWHERE, "(none)",
 		"The node has started an election.", NULL, 0},
+	{IN_SERVER, "applied", TYPE_SERVER_SECTION, NOWHERE, "(replicas are not compared)",
+		"The log line with an index and a digest of the node's state. Two digests for one "
+		"index violate `state-machine-safety`.", NULL, IN_SERVER_APPLIED},
+	{IN_SERVER_APPLIED, "index", TYPE_SERVER_PATTERN, NOWHERE, NULL,
+		"Its groups, or else its whole match, are the index.", NULL, 0},
+	{IN_SERVER_APPLIED, "digest", TYPE_SERVER_PATTERN, NOWHERE, NULL,
+		"Its groups, or else its whole match, are the digest in the same line.", NULL, 0},
 	{IN_SERVER, "client", TYPE_SERVER_CLIENT, NOWHERE, "(required if there are clients)",
 		"How operations reach the server: `etcd`, `redis`, `zookeeper`, `postgres`, "
 		"`mysql`, `http` or `program`, with the keys of that type.", NULL, IN_CLIENT},

@@ -114,6 +114,8 @@ json_t *server_read_section(struct reading *reading, enum section section, const
 bool read_server_section(struct reading *reading, const struct key *key, const struct node *node,
 			 void *base)
 {
+	if (!node && !key_next(key->inner, NULL)->fallback)
+		return true; /* A section of required keys has no default. */
 	return (!node || expect_section(reading, key->name, node, key->inner)) &&
 	       store(base, key->name, server_read_section(reading, key->inner, node));
 }

@@ -243,6 +243,37 @@ static void list_threads(const struct process *process, struct text *out)
 	}
 }
 
+/* A command for gdb. It follows the frame pointers of each waiting goroutine (status 4), and prints
+ * equal stacks once. Without Go's debug information, it prints nothing. */
+static const char goroutine_script[] =
+	"python import collections\n"
+	"read = gdb.selected_inferior().read_memory\n"
+	"def frames(pc, bp):\n"
+	"    for _ in range(64):\n"
+	"        block, line = gdb.block_for_pc(pc - 1), gdb.find_pc_line(pc - 1)\n"
+	"        place = ' at %s:%d' % (line.symtab.filename, line.line) if line.symtab else ''\n"
+	"        while block:\n"
+	"            if block.function and not block.function.name.startswith('runtime.'):\n"
+	"                yield '  %s%s' % (block.function.name, place)\n"
+	"            block, place = block.superblock, '' if block.function else place\n"
+	"        if not bp:\n"
+	"            return\n"
+	"        bp, pc = memoryview(bytes(read(bp, 16))).cast('Q')\n"
+	"stacks = collections.Counter()\n"
+	"try:\n"
+	"    every = gdb.parse_and_eval(\"'runtime.allgs'\")\n"
+	"    reasons = gdb.parse_and_eval(\"'runtime.waitReasonStrings'\")\n"
+	"    for g in (every['array'][i] for i in range(int(every['len']))):\n"
+	"        if read(g['atomicstatus'].address, 1)[0] == b'\\4':\n"
+	"            why = reasons[int(g['waitreason'])]\n"
+	"            stack = tuple(frames(int(g['sched']['pc']), int(g['sched']['bp'])))\n"
+	"            stacks[why['str'].string(length=int(why['len'])), stack] += 1\n"
+	"except RuntimeError:\n"
+	"    pass\n"
+	"for (why, stack), count in stacks.items():\n"
+	"    if stack:\n"
+	"        print('', '%d goroutine(s) blocked in %s:' % (count, why), *stack, sep='\\n')\n";
+
 static bool append_stacks(struct process *process, struct text *out)
 {
 	int host_fd = memfd_create("core", MFD_CLOEXEC);
@@ -260,12 +291,13 @@ static bool append_stacks(struct process *process, struct text *out)
 		own_traps_set(false);
 		output = tool_output((const char *[]){
 			"gdb", "-batch", "-nx", "-iex", "set auto-load off", "-iex",
-			"set debuginfod enabled off", "-ex",
-			"thread apply all -ascending -c backtrace 64", program, core_path, NULL});
+			"set debuginfod enabled off", "-ex", "echo \\f", "-ex", goroutine_script,
+			"-ex", "thread apply all -ascending -c backtrace 64", program, core_path,
+			NULL});
 		own_traps_set(true);
-		stacks = output ? strstr(output, "\nThread ") : NULL;
+		stacks = output ? strchr(output, '\f') : NULL;
 		text_add(out, "%s\n",
-			 stacks   ? stacks
+			 stacks   ? stacks + 1
 			 : output ? output
 				  : "stack traces need gdb, which is missing or failed");
 	}

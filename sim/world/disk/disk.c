@@ -11,6 +11,7 @@
 #include "sim/world/disk/blocks.h"
 #include "sim/world/disk/disk_writes.h"
 #include "sim/world/disk/internal.h"
+#include "sim/world/external_nodes.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/trace/internal.h"
@@ -261,6 +262,33 @@ static void keep_together(struct disk *disk, uint32_t survivors[STORES])
 	}
 }
 
+/* Names the first few writes that a crash is about to undo. */
+static void trace_losses(struct world *world, struct process *process,
+			 const uint32_t survivors[STORES])
+{
+	enum { NAMED_MAX = 3 };
+	static const char *const names[] = {
+		[WRITE_APPEND] = "log entry",     [WRITE_TRUNCATE] = "log truncation",
+		[WRITE_DISCARD] = "log discard",  [WRITE_CELL] = "cell",
+		[WRITE_STAGE] = "snapshot chunk", [WRITE_SNAPSHOT] = "snapshot"};
+	char text[200], *end = text;
+	unsigned count = 0;
+
+	for (uint32_t i = 0; i < process->disk.waiting_count; i++) {
+		const struct disk_write *write = waiting_at(&process->disk, i);
+
+		if (i < survivors[store_of(write->kind)] || count++ >= NAMED_MAX)
+			continue;
+		end += sprintf(end, "%s %s", count > 1 ? "," : "lost writes:", names[write->kind]);
+		if (write->kind == WRITE_APPEND || write->kind == WRITE_CELL)
+			end += sprintf(end, " %" PRIu64, write->key);
+	}
+	if (count > NAMED_MAX)
+		sprintf(end, " and %u more", count - NAMED_MAX);
+	if (count)
+		trace_note(world, process->id, TEXT_LOST_WRITE, text);
+}
+
 uint64_t disk_crash(struct world *world, struct process *process)
 {
 	struct disk *disk = &process->disk;
@@ -285,6 +313,8 @@ uint64_t disk_crash(struct world *world, struct process *process)
 		}
 	}
 	keep_together(disk, survivors);
+	if (world->outside->trace && !world_machine_model(world, process->id)->own_files)
+		trace_losses(world, process, survivors);
 	struct disk_write lost = {.kind = WRITE_STAGE};
 
 	if (survivors[STORE_LOG] < issued)
@@ -461,7 +491,12 @@ ticket_t disk_sync_blocking(struct world *world, struct process *process, enum d
 	disk->busy_until = due;
 	process->blocked = BLOCKED_IN_SYNC;
 	blocking_schedule(world, process, due);
-	env_note(&process->env, "blocking fsync up to write %" PRIu64, disk->syncing);
+	if (world->outside->trace) {
+		char text[64];
+
+		snprintf(text, sizeof(text), "blocking fsync up to write %" PRIu64, disk->syncing);
+		world_handler_notes(&process->env, TEXT_BLOCKING_SYNC, text);
+	}
 	complete_sync(world, process);
 	return 0;
 }

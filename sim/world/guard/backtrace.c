@@ -232,10 +232,11 @@ void backtrace_note_signal(struct world *world, const void *context)
 			stack->returns[stack->count++] = unwound.returns[i];
 }
 
-void backtrace_emit_signal(struct world *world, const struct process *process)
+void backtrace_emit_signal(struct world *world, const struct process *process,
+			   enum trace_stack role)
 {
 	if (world_tracing(world))
-		emit_stack(world, process, &remembered.signal, TRACE_STACK_SIGNAL);
+		emit_stack(world, process, &remembered.signal, role);
 	remembered.signal.count = 0;
 	remembered.unwinding = false;
 }

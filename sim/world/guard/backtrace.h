@@ -20,7 +20,8 @@ void backtrace_emit_block(struct world *world, const struct process *process, co
 /* Remembers the stack that a signal interrupted. `context` is the handler's third argument. */
 void backtrace_note_signal(struct world *world, const void *context);
 /* Emits and forgets that stack. */
-void backtrace_emit_signal(struct world *world, const struct process *process);
+void backtrace_emit_signal(struct world *world, const struct process *process,
+			   enum trace_stack role);
 
 /* Frees all remembered stacks. */
 void backtrace_forget(void);

@@ -158,7 +158,7 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 	uint64_t call;
 	const void *within = under_way(&call);
 
-	(void)info, (void)context;
+	(void)info;
 	if (guard.run) {
 		guard.run->outside->here->now = guard.run->now;
 		guard.run->outside->callback_ticks++;
@@ -169,6 +169,8 @@ static void on_tick(int signal, siginfo_t *info, void *context)
 		guard.ticks = 0;
 	} else if (++guard.ticks >= TICKS) {
 		guard.within = NULL;
+		if (!guard.lone)
+			backtrace_note_signal(guard.run, context);
 		end_call(signal);
 	}
 	if (!within && is_stuck())
@@ -569,7 +571,8 @@ void guard_told(struct world *world)
 	if (!signal)
 		return;
 	outside->died_of = 0;
-	backtrace_emit_signal(world, outside->current);
+	backtrace_emit_signal(world, outside->current,
+			      signal == SIGPROF ? TRACE_STACK_HANG : TRACE_STACK_SIGNAL);
 	signal_text(signal, how);
 	snprintf(name, sizeof(name), "SIG%s", sigabbrev_np(signal));
 	if (outside->strayed)
@@ -597,6 +600,8 @@ _Noreturn void fail_run(struct world *world, enum failure_kind kind, const char 
 		fprintf(stderr, "ordeal: a protocol %s, outside a run\n", how);
 		abort();
 	}
+	if (kind == FAILURE_HANG && world->setup->static_count && !world->setup->external)
+		backtrace_emit_current(world, outside->current);
 	tell_failed(world, kind, detail, how);
 	longjmp(outside->escape, RAN_FAILED);
 }
@@ -604,10 +609,18 @@ _Noreturn void fail_run(struct world *world, enum failure_kind kind, const char 
 _Noreturn void effects_refused(const struct env *env, const char *effect)
 {
 	struct world *world = process_of(env)->world;
+	const struct outside *outside = world->outside;
 
-	if (world->outside->effects_max)
+	if (outside->effects_max) {
+		const struct effect *last = &outside->effects[outside->effect_count - 1];
+		const char *type = last->kind != EFFECT_MESSAGE ? NULL :
+			message_sort_name(outside->current->protocol,
+					  message_sort(message_at(world, last->message)));
+
 		fail_run(world, FAILURE_HANG, "effects",
-			 "recorded more than %d effects without returning", EFFECTS_MAX);
+			 "recorded more than %d effects without returning (it last %s%.40s)",
+			 EFFECTS_MAX, type ? "sent " : effect, type ? type : "");
+	}
 	fail_run(world, FAILURE_API_MISUSE, "effect", "%s, which is allowed only in a handler",
 		 effect);
 }

@@ -52,7 +52,8 @@ enum trace_stack {
 	TRACE_STACK_CALL,       /* The invalid call. */
 	TRACE_STACK_ALLOCATION, /* The allocation of the block that was misused or leaked. */
 	TRACE_STACK_FREE,       /* The earlier release of that block. */
-	TRACE_STACK_SIGNAL      /* The instruction that crashed. */
+	TRACE_STACK_SIGNAL,     /* The instruction that crashed. */
+	TRACE_STACK_HANG        /* The instruction at which the time limit expired. */
 };
 
 /* The part of an entry that all kinds share. It contains no pointers and no padding. */

@@ -414,7 +414,8 @@ static void print_frame(FILE *out, const struct trace_entry *entry)
 	static const char *const labels[] = {[TRACE_STACK_CALL] = "called from",
 					     [TRACE_STACK_ALLOCATION] = "allocated in",
 					     [TRACE_STACK_FREE] = "freed in",
-					     [TRACE_STACK_SIGNAL] = "crashed in"};
+					     [TRACE_STACK_SIGNAL] = "crashed in",
+					     [TRACE_STACK_HANG] = "still running in"};
 
 	if (!entry->file) {
 		fputs("   caller unknown: build the protocol as a plug-in with -g -O0", out);
