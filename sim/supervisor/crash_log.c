@@ -192,7 +192,12 @@ static void add_to_burst(struct crash_log *log, const char *line, enum severity 
 {
 	struct crash_log_burst *burst = &log->burst;
 	const char *declared = declared_cause(burst, line);
+	const bool stopping = burst->shutdown && log->count - burst->shutdown < FINAL_LINES;
+	const bool ongoing = burst->rank &&
+			     now - burst->ended <= (stopping ? SHUTDOWN_NS : AT_ONCE_NS);
 
+	if (ongoing && log_line_find(line, (const char *const[]){"shutdown", "shutting down"}, 2))
+		burst->shutdown = log->count + 1;
 	line = declared ? declared : line + strspn(line, " \t");
 	if (declared || log->traceback || (rank >= SEVERITY_ERROR && is_exception(line)))
 		rank = SEVERITY_ASSERTION;
@@ -200,12 +205,12 @@ static void add_to_burst(struct crash_log *log, const char *line, enum severity 
 		 (rank == SEVERITY_WARNING && log_line_has_low_level(line)) || !has_words(line) ||
 		 log_line_is_generic(line))
 		return;
-	if (!burst->rank || now - burst->ended > AT_ONCE_NS) {
+	if (!ongoing) {
 		const uint64_t earlier = hash_words(burst->origin.text);
 
 		log->survived[earlier % CRASH_LOG_SURVIVED] = earlier;
-		burst->rank = SEVERITY_FRAME;
-		burst->began = now;
+		*burst = (struct crash_log_burst){.began = now,
+						  .lists_causes = burst->lists_causes};
 	}
 	burst->ended = now;
 	if (!declared && rank <= burst->rank)

@@ -19,11 +19,11 @@ struct crash_log {
 		uint64_t site;  /* A hash of the innermost frame of its stack trace, or 0. */
 		bool announced; /* A line such as "shutting down" has followed it closely. */
 	} lines[SEVERITIES];
-	/* The latest series of errors without a pause. */
-	struct crash_log_burst {
+	struct crash_log_burst {              /* The latest series of errors without a pause. */
 		struct crash_log_line origin; /* Its first cause. */
 		enum severity rank;           /* Only a higher one replaces `origin`. */
 		int64_t began, ended;
+		uint64_t shutdown; /* The number of its last line about a shutdown, or 0. */
 		bool lists_causes; /* Indented causes follow, as after Rust's "Caused by:". */
 	} burst;
 	uint64_t survived[CRASH_LOG_SURVIVED]; /* A hash set of the origins of earlier bursts. */

@@ -121,6 +121,8 @@ static void each_cause_has_one_id(void)
 		 "for i in 1 2; do sleep 1; echo 'ERROR no peer'; done; echo 'ERROR torn "
 		 "page'; " NO_ENGINE,
 		 "cause: ERROR torn page"},
+		{"echo 'ERROR no file'; echo 'Starting shutdown'; sleep 1; " NO_ENGINE, NULL,
+		 "cause: ERROR no file"},
 		{"echo 'ERROR no table'; " NO_ENGINE, NULL, "cause: ERROR no table"},
 		{"echo 'cannot read log'; sleep 2; echo 'FATAL startup failed'; exit 1", NULL,
 		 "cause: cannot read log"},

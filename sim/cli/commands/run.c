@@ -183,8 +183,7 @@ static const struct flag flags[] = {
 	 "write a core file of each process of a server's node when the run stops; may be repeated",
 	 .parse = take_core},
 	{"gdb", "EVENT",
-	 "run the first seed, and stop in gdb in the protocol's handler for this event number; "
-	 "no results are written",
+	 "run the first seed, and stop in gdb in the handler of this event; writes no results",
 	 .parse = take_gdb},
 	SET_FLAG(set),
 	{"bug", "NAME", "enable a planted bug, such as raft.ignores-log; may be repeated",

@@ -128,11 +128,8 @@ int run_in_gdb(const struct scenario *scenario, uint64_t seed, uint64_t event)
 
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		if (external_command(scenario->groups[i].protocol))
-			return complain_of(
-				"%s: --gdb needs a plug-in or a built-in protocol; for a "
-				"server use --core, and for an external node replay "
-				"node-events.jsonl",
-				scenario->path);
+			return complain_of("%s: --gdb needs a plug-in or a built-in protocol",
+					   scenario->path);
 	fflush(NULL);
 	const pid_t child = socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0 ? fork() : -1;
 

@@ -353,9 +353,7 @@ struct evidence circumstances_damage(struct world *world, const struct violation
 				     FILE *spool)
 {
 	enum { DAMAGE, DAMAGING_STOP, STOP, RESTART, SLOTS };
-	enum {
-		OTHER = FACTS_MAX + 1
-	}; /* The rows are for the facts, the accused and other nodes. */
+	enum { OTHER = FACTS_MAX + 1 }; /* Rows: the facts, the accused, other nodes. */
 	struct trace_line last[OTHER + 1][SLOTS] = {0}, line;
 	const struct trace_head *head = &line.head;
 	struct evidence result = {0};

@@ -358,6 +358,12 @@ static json_t *faults_json(const struct evidence *evidence)
 	return faults;
 }
 
+static void merge_and_free(struct evidence *evidence, struct evidence more)
+{
+	merge(evidence, more.lines, more.count);
+	free(more.lines);
+}
+
 void evidence_add_to_json(struct world *world, const struct violation *violation, const char *path,
 			  json_t *object)
 {
@@ -369,25 +375,13 @@ void evidence_add_to_json(struct world *world, const struct violation *violation
 		return;
 	struct evidence evidence = evidence_collect(world, violation, spool);
 
-	struct evidence damage = circumstances_damage(world, violation, spool);
-
-	merge(&evidence, damage.lines, damage.count);
-	free(damage.lines);
-	if (world->setup->external) {
-		struct evidence more = circumstances_requests(violation, &evidence, spool);
-
-		merge(&evidence, more.lines, more.count);
-		free(more.lines);
-		more = circumstances_select(world, violation, &evidence, spool);
-		merge(&evidence, more.lines, more.count);
-		free(more.lines);
+	merge_and_free(&evidence, circumstances_damage(world, violation, spool));
+	if (world->setup->external)
+		merge_and_free(&evidence, circumstances_requests(violation, &evidence, spool));
+	if (world->setup->external || has_chains(violation))
+		merge_and_free(&evidence, circumstances_select(world, violation, &evidence, spool));
+	if (world->setup->external)
 		json_object_set_new(object, "faults", faults_json(&evidence));
-	} else if (has_chains(violation)) {
-		struct evidence more = circumstances_select(world, violation, &evidence, spool);
-
-		merge(&evidence, more.lines, more.count);
-		free(more.lines);
-	}
 	for (size_t i = 0; i < evidence.count; i++)
 		if (!is_supervisor_detail(world, &evidence.lines[i].head))
 			json_array_append_new(
