@@ -107,7 +107,7 @@ static void a_node_without_a_final_read_does_not_pass(void)
 		      "sum=$((sum + ${rest%%,*})); }; members=\"\\\"value\\\":${sum:-0},\"",
 		      "-w g-counter"),
 	      3);
-	CONTAINS(shell_out(), "no final read of c2 succeeded");
+	CONTAINS(shell_out(), "workload-property: the final read on line");
 	shell_end();
 }
 

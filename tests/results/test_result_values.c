@@ -79,7 +79,8 @@ static void final_reads(void)
 	EQUAL(shell("PATH=none $ORDEAL run small.yaml --seed 1 && grep -q '\"final\":true' "
 		    "out/latest/history.jsonl"),
 	      0);
-	EQUAL(shell("n=$(grep '\"invoke\"' out/latest/history.jsonl | grep -vc '\"final\"'); "
+	EQUAL(shell("n=$(grep '\"invoke\"' out/latest/history.jsonl | grep -Evc "
+		    "'\"(final|probe)\"'); "
 		    "grep -q \"n = $n \" out/latest/latency.txt"),
 	      0);
 	EQUAL(shell("sed -n 's/.*\"sent\": //p' out/latest/verdict.json"), 0);

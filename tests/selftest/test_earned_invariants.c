@@ -31,7 +31,7 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 			  (fuzzes || !strstr(shell_out(), "on-crash") == crashes);
 	/* A search that always shortened the latency cannot tell whether it had to. */
 	bool undecided = fuzzes && status == 3 &&
-			 strstr(shell_out(), "after fuzzing had shortened");
+			 strstr(shell_out(), "holds-on-stated-network is unmet");
 	bool right = there_ms + back_ms < INTERVAL_MS ? (status == 0 || undecided) && names_idle
 						      : status == 1 || status == 3;
 

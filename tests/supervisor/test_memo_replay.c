@@ -47,6 +47,7 @@ static struct scenario *scenario_of(const char *line, const char *rest)
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: s\nserver:\n  command: [sh, -c, '%s']\n  timeout: 10ms\n"
 		 "  env: {PATH: '%s:/usr/bin:/bin'}\n  seed: [[sh, -c, 'echo seeded >a']]\n"
+		 "  allow_child_crashes: true\n" /* Conformance programs crash theirs on purpose. */
 		 "cluster: {nodes: 2}\nworkload: {clients: 0}\nexpect: [safe]\n%s",
 		 line, getenv("T"), rest);
 	return parse(text);
