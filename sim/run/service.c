@@ -321,6 +321,7 @@ static bool check_members(const struct service *service)
 			     name, set, ROUNDS, response);
 		return true;
 	}
+	obligations_note(&responses->result->obligations, OBLIGATION_NODE_SERVES, "", 1, 0);
 	return false;
 }
 

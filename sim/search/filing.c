@@ -262,8 +262,8 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 	return how;
 }
 
-bool file_finding(const struct fuzz_options *options, struct fuzz *fuzz, const struct scenario *aimed,
-		  struct found *finding)
+bool file_finding(const struct fuzz_options *options, struct fuzz *fuzz,
+		  const struct scenario *aimed, struct found *finding)
 {
 	const unsigned attempts = finding->filed;
 	struct scenario frame = *aimed;

@@ -167,6 +167,7 @@ static void listed_faults_need_evidence(void)
 	       RUN "--set 'faults=[{at: 0.4s, crash: all}, {at: 0.5s, crash: random}]' --set "
 		   "run.waive=fault-fires",
 	       "1 scheduled fault never fired (crash)");
+	expect(0, "$ORDEAL run raft/calm --seed 1 --no-plots --verbose", "met node-serves: 1 of 1");
 	expect(2, RUN "--set run.waive=fault-fire", "fault-fires");
 	shell_end();
 }
