@@ -376,12 +376,11 @@ struct fault_entry *fault_entry_of(const struct world *world, const struct endpo
 
 void faults_elected(struct world *world, process_id leader)
 {
-	const struct faults *faults = world->faults;
+	struct faults *faults = world->faults;
 
 	if (!faults)
 		return;
-	for (struct fault_entry *entry = faults->requests; entry; entry = entry->next_request)
-		entry->leads &= ~((uint64_t)1 << leader);
+	faults->elections[leader]++;
 	patterns_elected(world, leader);
 	if (world_process(world, leader)->group != faults->setup.group)
 		return;

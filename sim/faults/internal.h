@@ -35,8 +35,10 @@ struct fault_entry {
 	nanoseconds ends_early;    /* The time at which `until` ends it, or 0. */
 	uint64_t affected_before;  /* This and the next member belong to effect.c. */
 	bool had_effect;
-	/* Until its request is granted: the nodes that are to join, leave or lead. See voters.c. */
-	uint64_t joins, leaves, leads;
+	/* Until its request is granted: the nodes that are to join or leave. See voters.c. */
+	uint64_t joins, leaves;
+	process_id successor;        /* Of a transfer. */
+	uint32_t successor_election; /* The value of its `elections` that grants the transfer. */
 	struct fault_entry *next_request;
 	uint32_t matches_left; /* Until the trigger of a listed fault fires. */
 	nanoseconds due;       /* The time of a listed fault's first attempt to start. */
@@ -109,6 +111,7 @@ struct faults {
 	uint64_t asked_for;                  /* the voters to be, as asked last ... */
 	unsigned asks;                       /* ... and how many requests may still be granted */
 	struct fault_entry *requests;        /* The list of those that are not granted yet. */
+	uint32_t elections[PROCESSES_MAX];   /* How many each node has won. */
 	unsigned spare_then;                 /* see voters_spare */
 	/* The limit before the latest request, and `from` of the latest voters for which
 	 * voters_have_stored() was true. */

@@ -82,29 +82,22 @@ static void note_granted(struct world *world)
 	for (struct fault_entry **link = &faults->requests, *entry; (entry = *link);) {
 		entry->joins &= ~(now->set & other);
 		entry->leaves &= now->set | other;
-		if (entry->joins | entry->leaves | entry->leads)
+		if (entry->joins | entry->leaves)
 			link = &entry->next_request;
 		else
 			*link = entry->next_request;
 	}
 }
 
-static struct fault_entry *track(struct world *world, const struct endpoint_set *hit)
-{
-	struct faults *faults = world->faults;
-	struct fault_entry *entry = fault_entry_of(world, hit);
-
-	assert(!(entry->joins | entry->leaves | entry->leads));
-	entry->next_request = faults->requests;
-	return faults->requests = entry;
-}
-
 bool faults_request_granted(struct world *world, unsigned number)
 {
+	const struct faults *faults = world->faults;
 	const struct fault_entry *entry = fault_entry(world, number);
 
-	note_granted(world);
-	return !(entry->joins | entry->leaves | entry->leads);
+	if (entry->joins | entry->leaves)
+		note_granted(world);
+	return !(entry->joins | entry->leaves) &&
+	       faults->elections[entry->successor] >= entry->successor_election;
 }
 
 static bool send_request(struct world *world, uint64_t voters)
@@ -133,14 +126,17 @@ static bool send_request(struct world *world, uint64_t voters)
 
 bool voters_request(struct world *world, const struct endpoint_set *hit, uint64_t voters)
 {
-	const struct faults *faults = world->faults;
+	struct faults *faults = world->faults;
 	const uint64_t before = world->groups[faults->setup.group].voters.set;
 
 	note_granted(world);
 	if (!send_request(world, voters))
 		return false;
-	struct fault_entry *entry = track(world, hit);
+	struct fault_entry *entry = fault_entry_of(world, hit);
 
+	assert(!(entry->joins | entry->leaves));
+	entry->next_request = faults->requests;
+	faults->requests = entry;
 	entry->joins = voters & ~before;
 	entry->leaves = before & ~voters;
 	return true;
@@ -189,6 +185,9 @@ bool begin_transfer(struct world *world, const struct fault *fault, const struct
 			  sizeof(heir));
 	else if (!membership_transfer(world, heir))
 		return false;
-	track(world, hit)->leads = (uint64_t)1 << heir;
+	struct fault_entry *entry = fault_entry_of(world, hit);
+
+	entry->successor = heir;
+	entry->successor_election = faults->elections[heir] + 1;
 	return true;
 }
