@@ -32,6 +32,7 @@ server:
   ports: {client: 8000, peer: 8001}
   ready: ^listening
   roles: {leader: "leader ([0-9]+)", follower: follower, candidate: candidate}
+  applied: {index: "applied ([0-9]+)", digest: "digest (.+)"}
   client:
     type: http
     read: {path: "/{{key}}"}
