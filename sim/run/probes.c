@@ -426,6 +426,17 @@ static void probe_pairs(struct probes *probes)
 				 !probes->commits);
 }
 
+/* A node may implement only a part of its app, and refuse the rest through the API. With
+ * `run.safety_only`, that is only a condition, as long as it serves another read or write. */
+static bool is_declined(const struct probes *probes, unsigned type)
+{
+	const uint32_t succeeded = probes->mix & ~workload_undone(probes->world);
+
+	return probes->missed && probes->failure.rejection == REJECTION_REFUSAL &&
+	       !probes->scenario->server && !probes->scenario->strict &&
+	       best_type(probes, succeeded, probes->operations[type].reads) != NO_OPERATION;
+}
+
 /* If the app rejects a type that it has never accepted, another key may be in a better state. */
 static void probe_type(struct probes *probes, unsigned type)
 {
@@ -444,7 +455,7 @@ static void probe_type(struct probes *probes, unsigned type)
 	}
 	const bool missed = never_succeeded(probes, type);
 
-	if (is_due(probes))
+	if (is_due(probes) && !(missed && is_declined(probes, type)))
 		obligations_note(&probes->theatre->result->obligations,
 				 OBLIGATION_OPERATION_SUCCEEDS, probes->operations[type].name,
 				 !missed, missed);
