@@ -98,6 +98,8 @@
 	X(DIGESTS_COMPARED, "digests-compared", .scope = SCOPE_SOME_RUN, \
 	  .condition = "digests-never-compared", .noun = "server", \
 	  .rest = "had no index that server.applied matched on two nodes") \
+	X(PROBES_RUN, "probes-run", .scope = SCOPE_SOME_RUN, .condition = "never-probed", \
+	  .noun = "scenario", .rest = "had no run with probes") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -1217,7 +1217,8 @@ RULE(WATCH_INCOMPLETE, WORKLOAD_PROPERTY, "watch-incomplete",
 RULE(WATCH_ABANDONED, WORKLOAD_PROPERTY, "watch-abandoned",
 	"A client's watch was cancelled without cause, or did not catch up after the heal.")
 RULE(LEASE_CUT_SHORT, WORKLOAD_PROPERTY, "lease-cut-short",
-	"A client lost its lock, or was refused a renewal, while its lease was certainly valid.")
+	"A client lost its lock, or was refused a renewal or a release, while its lease was "
+	"certainly valid.")
 RULE(LEASE_OUTLIVED, WORKLOAD_PROPERTY, "lease-outlived",
 	"A lock or its lease lasted after its end, or far beyond its TTL.")
 RULE(LOCK_ANOMALY, WORKLOAD_PROPERTY, "lock-anomaly",

@@ -521,8 +521,15 @@ void run_probes(struct theatre *theatre, bool settled)
 		.server = NO_PROCESS,
 		.settled = settled};
 
-	if (!scenario->workload.clients || !scenario->probe_keys || workload_open(world) ||
-	    !is_due(&probes))
+	if (!scenario->workload.clients)
+		return;
+	const bool can_probe = scenario->probe_keys && !workload_open(world) && is_due(&probes);
+
+	/* Skipped probes note none of their obligations, so a strict pass needs this one. */
+	if (scenario->strict)
+		obligations_note(&theatre->result->obligations, OBLIGATION_PROBES_RUN, "",
+				 can_probe, !can_probe);
+	if (!can_probe)
 		return;
 	plan(&probes);
 	monitor_publish(world, &(struct monitor_event){.kind = ON_PROBING, .node = NO_PROCESS});

@@ -216,6 +216,21 @@ static void an_overloaded_sample_owes_no_success(void)
 	shell_end();
 }
 
+#define UNPROBED                                                                                   \
+	"$ORDEAL run raft/calm --seed 1 --no-plots --set run.strict=true --set run.probe_keys=0"
+#define MISTUNED                                                                                   \
+	"$ORDEAL fuzz --protocol raft --runs 25 --jobs 1 --set network.default.latency=2s "        \
+	"--set cluster.options.election_timeout=150ms..300ms --set run.delay_after_heal=0s"
+
+static void skipped_checks_are_no_evidence(void)
+{
+	shell_begin();
+	expect(3, UNPROBED, "probes-run is unmet");
+	expect(0, UNPROBED " --set run.waive=probes-run", "had no run with probes");
+	expect(3, MISTUNED, "liveness-checked is unmet");
+	shell_end();
+}
+
 static void a_full_list_loses_no_miss(void)
 {
 	struct obligations run = {.strict = true};
@@ -243,4 +258,5 @@ CU_TestInfo conditions_tests[] = {
 	{"an overloaded sample owes no success", an_overloaded_sample_owes_no_success},
 	{"a full list loses no miss", a_full_list_loses_no_miss},
 	{"a search exercises what it claims", a_search_exercises_what_it_claims},
+	{"skipped checks are no evidence", skipped_checks_are_no_evidence},
 	CU_TEST_INFO_NULL};
