@@ -516,7 +516,7 @@ uint64_t heirs(struct world *, uint64_t set);
 fault_begin begin_replace, begin_reconfigure;
 /* The voters after replacing `targets`; 0 if none of them is a voter or spares are lacking. */
 uint64_t replacement_voters(struct world *, uint64_t targets);
-/* Damaged nodes that have been replaced, and no longer count against the fault budget. */
+/* Damaged nodes whose replacement is durable. They no longer count against the fault budget. */
 uint64_t replacement_retired(struct world *);
 /* Samples the targets of a nemesis's request into `hit`. Returns false if no request is safe. */
 bool replacement_trim(struct world *, const struct fault_entry *, uint64_t impaired, uint64_t *hit);

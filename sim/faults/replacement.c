@@ -79,7 +79,7 @@ uint64_t replacement_retired(struct world *world)
 {
 	const struct faults *faults = world->faults;
 
-	if (!faults->replaced || !voters_settled(world))
+	if (!faults->replaced || !voters_settled(world) || !voters_have_stored(world))
 		return 0;
 	return faults->replaced & faults_damaged(world) & ~changing_group(world)->voters.set;
 }

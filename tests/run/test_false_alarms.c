@@ -271,6 +271,21 @@ static void a_change_of_voters_counts_after_it_is_stored(void)
 	close_theatres();
 }
 
+static void a_replaced_node_counts_until_the_change_is_stored(void)
+{
+	open_theatres();
+	load("early-second-wipe", NULL);
+	run_seed(scenario->first_seed);
+	EQUAL(result.verdict, UNKNOWN);
+	CONTAINS(result.check.unknown[JUDGE_LIVENESS], "corrupt disks");
+	load("early-second-wipe", SETTINGS("run.duration=1s", "faults.3.at=1s", "faults.4.at=1s"));
+	run_seed(scenario->first_seed);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(faults_beyond(theatre_world(here), 0, CLAIM_LIVE, UINT64_MAX,
+				&(nanoseconds){0}) == NULL);
+	close_theatres();
+}
+
 /* If the copies move into the past, the queue loses its order, and so does the layered protocol. */
 static void a_new_bandwidth_does_not_move_replayed_messages(void)
 {
@@ -474,6 +489,8 @@ CU_TestInfo false_alarms_tests[] = {
 	 a_failed_connection_recovers_when_a_delay_ends},
 	{"a change of voters counts after it is stored",
 	 a_change_of_voters_counts_after_it_is_stored},
+	{"a replaced node counts until the change is stored",
+	 a_replaced_node_counts_until_the_change_is_stored},
 	{"a new bandwidth does not move replayed messages",
 	 a_new_bandwidth_does_not_move_replayed_messages},
 	{"unknown appends to a full list need no search",
