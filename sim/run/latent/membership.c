@@ -5,8 +5,6 @@
  * with as many voters and without faults, removes one of them. An addition proves nothing, because
  * a system need not readmit a former member.
  */
-#include <errno.h>
-#include <unistd.h>
 
 #include "sim/check/rules.h"
 #include "sim/faults/probes.h"
@@ -76,14 +74,7 @@ static void run_control(int parent, void *context)
 
 static bool changes_without_faults(struct theatre *theatre)
 {
-	struct child child;
-	ssize_t size;
-
-	child_start_or_exit(&child, run_control, theatre);
-	while ((size = read(child.from, &(char){0}, 1)) < 0 && errno == EINTR)
-		; /* Unlike child_read(), this has no deadline that could change a verdict. */
-	child_end(&child);
-	return size == 1;
+	return child_call(run_control, theatre, &(char){0}, 1);
 }
 
 void latent_probe_membership(struct theatre *theatre)

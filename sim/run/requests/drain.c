@@ -1,8 +1,6 @@
 /* See drain.h. The repetition has no checkers, so it starts no experiment of its own. */
 #include "sim/run/requests/drain.h"
 
-#include <errno.h>
-#include <unistd.h>
 
 #include "sim/base/compare.h"
 #include "sim/check/rules.h"
@@ -263,14 +261,9 @@ static void repeat(int parent, void *context)
 
 bool drain_completes(const struct theatre *theatre, struct drain *drain)
 {
-	struct child child;
-
 	assert(!theatre->options->drain && !drain->completed);
-	child_start_or_exit(&child, repeat, &(struct repetition){theatre, drain});
-	drain->failed = true; /* Until the child's copy replaces it. */
-	while (read(child.from, drain, sizeof(*drain)) < 0 && errno == EINTR)
-		; /* Unlike child_read(), this has no deadline that could change a verdict. */
-	child_end(&child);
+	if (!child_call(repeat, &(struct repetition){theatre, drain}, drain, sizeof(*drain)))
+		drain->failed = true;
 	if (drain->failed)
 		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
 				 "a response was overdue, and the process that waited for it died");

@@ -7,6 +7,7 @@
  */
 #include "sim/search/workers/child.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -190,6 +191,19 @@ enum heard child_read(struct child *child, void *bytes, size_t size)
 		size -= (size_t)got;
 	}
 	return HEARD;
+}
+
+bool child_call(void (*work)(int to, void *context), void *context, void *result, size_t size)
+{
+	struct child child;
+	ssize_t got;
+
+	assert(size > 0 && size <= PIPE_BUF);
+	child_start_or_exit(&child, work, context);
+	while ((got = read(child.from, result, size)) < 0 && errno == EINTR)
+		;
+	child_end(&child);
+	return got == (ssize_t)size;
 }
 
 int child_end(struct child *child)

@@ -46,6 +46,10 @@ bool child_tell(int to, const void *bytes, size_t size);
 bool child_speaks(const struct child *, int64_t ends);
 enum heard { HEARD, HEARD_NOTHING_MORE, HEARD_INTERRUPT };
 enum heard child_read(struct child *, void *bytes, size_t size);
+/* Runs `work` in a child, and returns whether it sent a result of `size` bytes, at most PIPE_BUF,
+ * in one child_tell(). No deadline or interrupt ends the wait, so neither can change a verdict.
+ * Exits like child_start_or_exit() if the child cannot start. */
+bool child_call(void (*work)(int to, void *context), void *context, void *result, size_t size);
 
 /* The result of child_end() for a child that called out_of_memory(), which prints the message. */
 enum { CHILD_OUT_OF_MEMORY = -MEMORY_EXIT_STATUS };
