@@ -2,11 +2,13 @@
 #include <stdlib.h>
 
 #include "sim/calibrate/internal.h"
+#include "sim/external/catalog.h"
 #include "sim/external/external.h"
 #include "sim/run/failover.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
+#include "sim/server_config/defaults.h"
 #include "sim/world/groups/declarations.h"
 
 enum { LIGHT_OPERATIONS = 40, OPERATIONS_BEFORE_FAULT = 20 };
@@ -385,6 +387,9 @@ static void try_values(struct calibration *state)
 	const bool violated = state->seen.outcome == RUN_VIOLATED ||
 			      state->seen.outcome == RUN_DIED;
 
+	/* The warning would name a key that only this trial has set. */
+	if (pads && state->seen.unpadded && !stated && !state->baseline.unpadded)
+		catalog_drop_warning(CLIENT_UNPADDED_WARNING);
 	if (!pads || state->seen.unpadded) {
 		calibrate_report(state, SKIPPED, "the clients send only short values");
 		return;

@@ -154,6 +154,30 @@ static void wrong_patterns_and_clients_are_named(void)
 	end();
 }
 
+/* The client program is the register: it keeps each key in a file. */
+static void only_a_stated_value_size_causes_a_warning(void)
+{
+	begin("cluster: {nodes: 1}\nserver:\n  command: sh -c 'echo ready; exec sleep 9999'\n"
+	      "  ready: ready\n  survives: {restart: false, disk_errors: false, clock_skew: 0s}\n"
+	      "  client: {type: program, command: sh client, operations: [read, write]}\n"
+	      "  files:\n    client: |\n"
+	      "      while read -r line; do\n"
+	      "        id=${line#*msg_id\\\":} type=${line#*type\\\":\\\"}\n"
+	      "        key=${line#*key\\\":} new=${line#*value\\\":} value=null\n"
+	      "        file=k${key%%[!0-9]*}\n"
+	      "        case $type in write*) printf '%9s\\n' ${new%%[!0-9]*} 1<>$file; esac\n"
+	      "        test -s $file && read -r value <$file\n"
+	      "        printf '{\"type\":\"%s_ok\",\"in_reply_to\":%s,\"value\":%s}\\n' \\\n"
+	      "          ${type%%\\\"*} ${id%%[!0-9]*} $value\n"
+	      "      done");
+	EQUAL(calibrate(""), 0);
+	CONTAINS(text_of(member("value-size", "observed")), "only short values");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "value_size"));
+	EQUAL(calibrate("--set workload.value_size=1KB"), 0);
+	CONTAINS(shell_err(), "value_size does not apply");
+	end();
+}
+
 /* The protocol has no timer, so no event follows the last response. */
 static void printed_advice_can_be_merged(void)
 {
@@ -176,5 +200,6 @@ CU_TestInfo calibrate_tests[] = {
 	{"external nodes, Maelstrom programs and servers are measured", programs_are_measured},
 	{"limits are found, and failed trials replay", limits_are_found_and_failures_replay},
 	{"wrong patterns and clients are named", wrong_patterns_and_clients_are_named},
+	{"only a stated value size causes a warning", only_a_stated_value_size_causes_a_warning},
 	{"the printed advice can be merged", printed_advice_can_be_merged},
 	CU_TEST_INFO_NULL};
