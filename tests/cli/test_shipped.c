@@ -114,6 +114,10 @@ static void project_passes_and_detects_its_bug(void)
 		    "-C a* test"),
 	      2);
 	CONTAINS(shell_out(), " violated commit-durable:");
+	/* An included file can change while protocol.c does not. */
+	EQUAL(shell("cd a* && echo '#error edited' >own.h && " MAKE "CPPFLAGS='-include own.h'"),
+	      2);
+	CONTAINS(shell_err(), "edited");
 	CONTAINS(shell_text("a project/.gitignore"), "/ordeal\n");
 	CONTAINS(shell_text("a project/.github/workflows/ci.yml"), "ORDEAL_SOURCE: ''");
 	shell_end();

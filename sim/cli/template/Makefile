@@ -44,5 +44,6 @@ coverage: coverage.so
 clean:
 	rm -rf protocol.so coverage.so coverage.info out
 
-.PHONY: test run fuzz explore coverage clean
+# The plug-in is always rebuilt, because make does not know which files it includes.
+.PHONY: protocol.so coverage.so test run fuzz explore coverage clean
 .NOTPARALLEL:
