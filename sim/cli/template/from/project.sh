@@ -73,5 +73,5 @@ sed "s/:= primary-backup/:= my-$name/"'
 	s,protocol\.c,$(wildcard src/*.[ch] src/*/*.[ch]),; s/ -I/ -Isrc -I/; s/$^/$(filter %.c,$^)/
 	s,^clean:,compare: protocol.so\n\t"$(ORDEAL)" sweep compare.yaml --dir out/compare $(COMPARE_FLAGS)\n\n&,
 	s,\(run scenario\|sweep compare\)\.yaml,& --plugin ./protocol.so,
-	s/^\.PHONY:/& compare/' $template/Makefile
+	/always rebuilt/d; s/^\.PHONY:.*\.so/.PHONY: compare/' $template/Makefile
 begin .gitignore && cat $template/gitignore
