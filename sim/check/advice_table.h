@@ -3,7 +3,8 @@
 #define SIM_CHECK_ADVICE_TABLE_H
 
 struct advice {
-	const char *names; /* Checkers, rules, conditions or reason IDs: globs, separated by |. */
+	const char
+		*names; /* Checkers, rules, conditions, reasons or keys: globs, separated by |. */
 	const char *causes;
 	const char *action;  /* NULL if the row of each obligation has one. */
 	const char *page;    /* Below sim/docs. NULL: the reference of such names. */
@@ -17,7 +18,8 @@ static const struct advice advice_rows[] = {
 	 "Read its output. If it is only slow, raise ORDEAL_EXEC_TIMEOUT.",
 	 .meaning = "An external node or a server could not continue, so the run is inconclusive."},
 	{.names = "limit-*", "The run is too long or too busy, or messages multiply.",
-	 "Shorten the run, or lower its load. For events, raise run.max_events.",
+	 "Rule out a message storm with --trace. Then shorten the run, lower its load, or for "
+	 "events raise run.max_events.",
 	 .page = "reference/limits.md",
 	 .meaning = "The run reached one of Ordeal's limits, so it is inconclusive."},
 	{.names = "*-outside-fault-model",
@@ -26,10 +28,33 @@ static const struct advice advice_rows[] = {
 	 .meaning = "A fault outside the fault model can explain this checker's violation."},
 	{.names = "*check-budget|*-memory-limit",
 	 "Many operations overlap, or have unknown outcomes.",
-	 "Raise --check-budget, or use fewer clients, more keys or a shorter run.",
+	 "Use fewer clients, more keys or a shorter run. For the budget, raise --check-budget.",
 	 .meaning = "The check of the history used up its work budget or its memory."},
-	{.names = "unknown|*-undecided", "A checker lacks evidence, as after a client error.",
+	{.names = "history-undecided",
+	 "The history lacks results or final reads, or too many operations overlap.",
+	 "If the report names a limit, raise --check-budget or --memory. Otherwise record more.",
+	 .page = "histories.md#verdicts", .meaning = "The history neither passed nor failed."},
+	{.names = "exploration-undecided",
+	 "The bounds allow too many states, or an ordinary run did not confirm a violation.",
+	 "If the report names a limit, raise it or lower the bounds. Otherwise use `ordeal fuzz`.",
+	 .page = "exploring.md#bounds", .meaning = "The exploration has no verdict."},
+	{.names = "unknown|inconclusive|*-undecided",
+	 "A checker or an expectation lacks evidence, as after a client error.",
 	 "Read the reason in `ordeal run --verbose`.", .meaning = "The run is inconclusive."},
+	{.names = "unmet", "The system has regressed, or the limit does not allow for the faults.",
+	 "Compare the run with one without faults before you relax a limit or save a new baseline.",
+	 .page = "scenarios.md#expectations", .meaning = "A run missed an item of `expect`."},
+	{.names = "expect.violation",
+	 "If none is found, the bug is fixed or rare, or another checker ends the run first.",
+	 "Raise `within`, or fuzz the scenario. A miss does not prove that the bug is fixed."},
+	{.names = "not-replayed", "Its protocol or program has changed, or a known bug fails first.",
+	 "Give the file to `ordeal run`, and repair it. If you delete it, its bug may go unnoticed.",
+	 .page = "reference/searches.md#saved-findings",
+	 .meaning = "The replay of a saved finding has no verdict."},
+	{.names = "trial-failed",
+	 "The system has a bug, or the scenario's command, patterns or client do not fit it.",
+	 "Run the trial's `reproduce` command. Excluding its fault also hides the bugs that need it.",
+	 .page = "reference/calibration.md", .meaning = "A calibration trial did not pass."},
 	{.names = "died|signal-*",
 	 "Signal 9 usually means too little memory; others, a bug in Ordeal.",
 	 "Use fewer --jobs, or report the bug.", .meaning = "The worker process of the run died."},
@@ -42,11 +67,13 @@ static const struct advice advice_rows[] = {
 	 "A write is counted before its sync ends, or an older version replaces it.",
 	 "Find the write and its sync in trace.txt. Check the settings for durability."},
 	{.names = "leader-append-only|log-terms|log-matching|commit-monotone",
-	 "A late message truncates the log or lowers an index, or a conflicting suffix stays.",
+	 "A late message truncates the log or lowers an index, or a conflicting suffix stays. "
+	 "A node may also lose an unsynced entry, and reuse its index in the same term.",
 	 "Compare the term and index of the last message with the receiver's log."},
 	{.names = "state-machine-safety|agreement|leader-completeness|commit-rule|shows-safe|"
 	 "primary-order|election-restriction",
-	 "A new leader misses earlier entries or commits them too early, or a restart loses some.",
+	 "A new leader misses earlier entries or commits them too early, or a restart loses some. "
+	 "A node may also apply an entry before it is durable.",
 	 "Follow the reported index through the last leader change in run.html."},
 	{.names = "configuration-overlap|active-configuration|joint-election",
 	 "Membership changes overlap, or a node keeps old voters after its log has changed.",
@@ -55,13 +82,14 @@ static const struct advice advice_rows[] = {
 	 "A snapshot or a restart omits state, such as sessions, or a command is not "
 	 "deterministic.", "Compare the nodes with `ordeal run --until EVENT --inspect all`."},
 	{.names = "linearizability|fresh-read|sequential-consistency|regular-reads|converged-reads",
-	 "A deposed leader or a lagging replica serves a read, a failover loses a write, or a "
-	 "retry runs twice. The client may also request weaker reads than you expect.",
+	 "A deposed leader or a lagging or recovering replica serves a read, a failover loses a "
+	 "write, or a retry runs twice. The client may also request weaker reads than you expect.",
 	 "See which node served each reported operation. Check the client's read mode, and that it "
 	 "reports a timeout as an unknown outcome."},
 	{.names = "refused-took-effect|refused-value|aborted-read|written-values",
 	 "An error counts as a definite failure, but the write took effect or became visible.",
-	 "Report an unknown outcome unless the request certainly had no effect."},
+	 "If the system promises that this error has no effect, it has a bug. Otherwise make the "
+	 "client report an unknown outcome."},
 	{.names = "strict-serializability|isolation|conservation|two-phase-locking",
 	 "The system runs at a weaker level, misses a conflict, or mishandles locks in recovery.",
 	 "Compare the requested level with the checked one.",
@@ -78,7 +106,8 @@ static const struct advice advice_rows[] = {
 	 "Compare the last delivered revision with the one at which the watch resumed."},
 	{.names = "convergence|key-convergence|replica-lags|block-repair",
 	 "A lost message is never sent again, or only new writes start a repair.",
-	 "Read the last messages to that node. For a slow server, raise server.replica_lag."},
+	 "Read the last messages to that node. For a slow server, raise server.replica_lag; "
+	 "that also hides shorter stalls."},
 	{.names = "slot-ownership|no-lost-key|block-recoverable|block-contents",
 	 "A migration or a repair uses stale or corrupt data, or deletes the old copy too early.",
 	 "Follow the slot or block through its last move in trace.txt."},
@@ -88,14 +117,16 @@ static const struct advice advice_rows[] = {
 	{.names = "progress|liveness|usefulness|not-settled|too-slow",
 	 "A retry or a timer is missing, or a node cannot rejoin. A correct system can also be "
 	 "overloaded, or have a longer timeout than it declares.",
-	 "Read the nodes' last messages. Run `ordeal calibrate`.", .page = "reference/liveness.md"},
+	 "Read any quoted error, node-log.txt and the nodes' last messages. Then run "
+	 "`ordeal calibrate FILE`.", .page = "reference/liveness.md"},
 	{.names = "responsiveness|request-unanswered|request-slow",
 	 "A wake-up is lost, a batch is never flushed, or a new role drops pending requests.",
 	 "Follow the request in trace.txt, from its arrival at the node."},
 	{.names = "protocol-crashed|exit-excused|known-crash",
 	 "The code does not expect a late message, a failed call, or its files after a crash.",
 	 "For a plug-in, use `ordeal run --gdb EVENT`; otherwise read the program's output. If a "
-	 "server stops by design after such a fault, declare that in server.survives."},
+	 "server stops by design after such a fault, turn the fault off in server.survives. Fuzzing "
+	 "then misses all bugs that need it."},
 	{.names = "memory-leak|memory-limit|invalid-free|invalid-write",
 	 "An error path frees too little or too much, or a buffer or a queue has no bound.",
 	 "Stop in the handler with `ordeal run --gdb EVENT`, and check who owns the memory."},
@@ -103,7 +134,7 @@ static const struct advice advice_rows[] = {
 	 "A loop or a timer never lets time pass, or each message causes several more.",
 	 "Look for a busy wait, or for a repeating pattern at the end of trace.txt."},
 	{.names = "race-reported|race-allowed", "Threads share memory without synchronization.",
-	 "Read the detector's stacks in node-log.txt. `allow_races` lets such a run pass."},
+	 "Read the detector's stacks in node-log.txt. `allow_races` also lets new races pass."},
 	{.names = "not-deterministic|no-hidden-state",
 	 "The code uses global or uninitialized data, real time, threads or a map's order.",
 	 "Keep all state in the node, and take time and random numbers from Ordeal."},
@@ -116,7 +147,8 @@ static const struct advice advice_rows[] = {
 	{.names = "fault-never-*|fault-without-effect|membership-unchanged",
 	 "No node had the target's role, the heal came first, or nothing used the faulty part.",
 	 "Run with --trace, and compare the fault's time and target with trace.txt."},
-	{.names = "override-unused|step-impossible|situation-not-reached|other-violation",
+	{.names = "other-violation", "The system has a second bug, or the fix is incomplete."},
+	{.names = "override-unused|step-impossible|situation-not-reached",
 	 "The code or the settings have changed since the scenario was saved.",
 	 "Replay it with the original build, or search again."},
 	{.names = "leader-not-elected", "A fault or a slow link delayed the preferred node.",
@@ -134,7 +166,7 @@ static const struct advice advice_rows[] = {
 	 "Schedule it in a run without other faults.", .page = "operator-commands.md"},
 	{.names = "delay-shortened|needs-faster-network|preparation-postponed",
 	 "The network is too slow, or the load too high, for the system's timeouts.",
-	 "Measure the system with `ordeal calibrate`."},
+	 "Measure the system with `ordeal calibrate FILE`."},
 	{.names = "late-success|no-failover|runs-too-short",
 	 "The heal comes before the system has started, or has replaced its leader."},
 	{.names = "ended-on-recovery|*-never-checked|data-unread|never-probed",

@@ -109,7 +109,7 @@ scenario_keys() {
 checker_reference() {
 	"$ordeal" list checker-reference </dev/null |
 		sed -E '/^- Source: sim\/ordeal\.h$/d
-			/^- (Kind|Part of|Can be explained by|Observations):/d
+			/^- (Kind|Part of|Inconclusive if outside the fault model|Observations):/d
 			s/^- Exemptions and limits:/- Limits:/; /^- Limits: none$/d'
 }
 

@@ -116,6 +116,7 @@ static void unknown_names_get_suggestions(void)
 	CONTAINS(shell_err(), " run.strict");
 	EQUAL(shell("$ORDEAL explain raft/liveness/no-laeder"), 2);
 	CONTAINS(shell_err(), " no-leader");
+	CONTAINS(shell_err(), "\"raft/liveness/no-laeder\"");
 	EQUAL(shell("for name in '' . / : '#' a//b disk.strict $(printf %09000d 1); do "
 		    "$ORDEAL explain \"$name\"; test $? = 2 || exit; done"),
 	      0);
@@ -125,13 +126,29 @@ static void unknown_names_get_suggestions(void)
 
 static void reports_end_with_a_command_that_works(void)
 {
-	static const char *const reports[] = {
-		"run zoo/29-serves-stale-reads --no-plots",
-		"run raft/calm --seed 1 --set run.max_events=100 --no-plots",
-		"check stale.edn",
-		"shrink zoo/29-serves-stale-reads --shrink-budget 1 --jobs 1",
-		"fuzz --protocol single --runs 1 --set run.max_events=5 --db a.db --jobs 1",
-		"merge a.db",
+#define BRIEF "raft/calm --set run.duration=3s --set run.heal=3s --seeds 1..1 --jobs 1 "
+#define FUZZ  "fuzz --protocol single --runs 1 --jobs 1 "
+	static const char *const reports[][2] = {
+		{"run zoo/29-serves-stale-reads --no-plots", "(rule)"},
+		{"run " BRIEF "--no-plots --set run.max_events=100", "limit-events"},
+		{"run " BRIEF "--no-plots --set 'expect=[latency: {p50: 1us}]'", "unmet (reason)"},
+		{"run " BRIEF "--no-plots --set 'expect=[violation: {of: agreement, within: 1}]'",
+		 "expect.violation"},
+		{"check stale.edn", "linearizability"},
+		{"check open.edn", "history-undecided"},
+		{"shrink zoo/29-serves-stale-reads --shrink-budget 1 --jobs 1", "(rule)"},
+		{FUZZ "--set run.max_events=5 --db a.db", "limit-events"},
+		{"merge a.db", "limit-events"},
+		{FUZZ "--fail-on-saved", "limit-events"},
+		/* The first point is only inconclusive. */
+		{"sweep " BRIEF
+		 "--vary run.max_events=100,1M --set 'expect=[elections: {max: 0}]' --db b.db",
+		 "unmet (reason)"},
+		{"merge b.db", "unmet (reason)"},
+		{"explore --protocol synod --bug synod.promises-before-durable --requests 1",
+		 "persist-before-send"},
+		{"explore --protocol raft --timeouts 2 --states 10", "exploration-undecided"},
+		{"calibrate raft/calm --set network.default.loss=100%", "trial-failed"},
 	};
 
 	shell_begin();
@@ -139,16 +156,44 @@ static void reports_end_with_a_command_that_works(void)
 				"{:process 0 :type :ok :f :write :value 1}\n"
 				"{:process 0 :type :invoke :f :read :value nil}\n"
 				"{:process 0 :type :ok :f :read :value 2}\n");
+	shell_file("open.edn", "{:process 0 :type :invoke :f :write :value 1}\n");
 	EQUAL(shell("ln -s \"$ORDEAL\" 'my ordeal' && ln -s \"$ORDEAL\" ordeal"), 0);
 	for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++) {
 		char *line = text_printf("'./my ordeal' %s | grep . | sed -nE '$s/^[ "
 					 "#]*[Ee]xplain:? //p' | PATH=.:$PATH sh",
-					 reports[i]);
+					 reports[i][0]);
 
 		EQUAL(shell(line), 0);
 		CONTAINS(shell_out(), "Usual causes: ");
+		CONTAINS(shell_out(), reports[i][1]);
 		free(line);
 	}
+	EQUAL(shell("sed -i 's/protocol: single/protocol: gone/' found/single*.yaml && "
+		    "$ORDEAL " FUZZ "--fail-on-saved"),
+	      3);
+	CONTAINS(shell_out(), " explain not-replayed\n");
+	shell_end();
+}
+
+static void advice_says_what_it_may_hide(void)
+{
+	expect_explained("second bug", "other-violation");
+	expect_explained("it has a bug", "refused-took-effect");
+	expect_explained("misses", "protocol-crashed");
+	expect_explained("hides", "replica-lags");
+	expect_explained("new races", "race-reported");
+	expect_explained("storm", "limit-events");
+	expect_explained("if outside the fault model: ", "linearizability");
+	expect_explained("unnoticed", "not-replayed");
+}
+
+static void an_interrupted_search_says_so(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL fuzz --protocol single --jobs 1 --worlds > log & "
+		    "while kill -0 $! && ! test -s log; do sleep 0.01; done; kill $!; wait $!"),
+	      130);
+	EQUAL(shell("grep ': interrupted; no findings$' log"), 0);
 	shell_end();
 }
 
@@ -158,5 +203,7 @@ CU_TestInfo explain_tests[] = {
 	{"other spellings are accepted", other_spellings_are_accepted},
 	{"unknown names get suggestions", unknown_names_get_suggestions},
 	{"reports end with a command that works", reports_end_with_a_command_that_works},
+	{"advice says what it may hide", advice_says_what_it_may_hide},
+	{"an interrupted search says so", an_interrupted_search_says_so},
 	CU_TEST_INFO_NULL,
 };

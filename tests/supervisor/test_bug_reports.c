@@ -57,6 +57,8 @@ static void the_lost_writes_match_the_disk(void)
 	REQUIRE("x86-64");
 	shell_begin();
 	run_careless_server();
+	EQUAL(shell("$ORDEAL $(sed -n '$s/.*`ordeal \\(.*\\)`.$/\\1/p' " REPORT "report.md)"), 0);
+	CONTAINS(shell_out(), "protocol-crashed (checker)");
 	shell_file("compare.py", compare_losses);
 	EQUAL(shell("cd " REPORT " && python3 - < \"$OLDPWD/compare.py\""), 0);
 	const char *page = shell_text(REPORT "report.md");

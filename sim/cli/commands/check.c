@@ -292,8 +292,8 @@ static int tell(const struct file_check *checked, const struct settings *setting
 		checked_print_json(stdout, checked, settings->times);
 	else
 		checked_print(stdout, checked, settings->times);
-	if (!settings->json && status != STATUS_HELD && !file_check_verdict(checked).nothing)
-		rule_advice_print_command(stdout, "  explain: ", status == STATUS_VIOLATED ? checker : "check-budget", NULL);
+	if (!settings->json && status != STATUS_HELD)
+		rule_advice_print_command(stdout, "  explain: ", status == STATUS_VIOLATED ? checker : "history-undecided", NULL);
 	return settings->out ? gravest(status, write_files(checked, settings)) : status;
 }
 

@@ -157,17 +157,19 @@ static void explain_rows(struct query *query, void (*print)(FILE *, enum text_fo
 				!strcmp(query->name, key) || !strcmp(query->name, alias) ||
 					path_leads_to(query->name, path))) {
 			puts(row);
-			end_entry(NULL, strstr(section, ".options") ? "protocols.md" : page);
+			end_entry(advice_find(path),
+				  strstr(section, ".options") ? "protocols.md" : page);
 		}
 	}
 	free(text);
 }
 
-static void refuse(const char *word, char *names)
+/* Quotes the `argument`, and suggests the names that resemble its part `word`. */
+static void refuse(const char *argument, const char *word, char *names)
 {
 	struct text text = {0};
 
-	text_add(&text, "cannot explain \"%s\"; see: ordeal help explain", word);
+	text_add(&text, "cannot explain \"%s\"; see: ordeal help explain", argument);
 	for (const char *name; (name = strsep(&names, " "));) {
 		const char *forms[] = {name, strchr(name, '.') ? strrchr(name, '.') + 1 : name};
 
@@ -204,7 +206,7 @@ static int run_explain(int argc, char **argv)
 	if (!query.matches && strcmp(key.checker, FINDING_INCONCLUSIVE) == 0)
 		explain_checks(&query);
 	if (!query.matches)
-		refuse(has_rule ? key.rule : key.checker, query.names.bytes);
+		refuse(argv[at], has_rule ? key.rule : key.checker, query.names.bytes);
 	free(query.names.bytes);
 	return query.matches ? STATUS_HELD : STATUS_UNUSABLE;
 }

@@ -101,10 +101,13 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 	char *first_file = copy_text(settings->first_file);
 	const char *directory = settings->directory ? settings->directory : dirname(first_file);
 	bool killed = false;
+	struct advice_topic topic = {0};
 	int status = sweep_output_report(database, header->points * header->seeds, options->known,
-					 &settings->reports, out, &killed);
+					 &settings->reports, out, &killed, &topic);
 
 	status = gravest(status, sweep_files_write(database, directory, out));
+	if (out)
+		rule_advice_print_command(out, "explain: ", topic.name, NULL);
 	free(first_file);
 	return gravest(status, report_shards(settings, options, database, merged));
 }

@@ -182,6 +182,7 @@ static int perform(struct settings *settings, const char *directory, const char 
 	FILE *out = reports_printed(reports) ? NULL : stdout;
 	uint64_t planned = fuzz_shard_runs(search);
 	bool killed = false;
+	struct advice_topic topic = {0};
 	const struct sweep_job job = {&settings->plan.sweep,   search,
 				      print_command,           settings,
 				      &settings->plan.metrics, settings->plan.series.needed,
@@ -191,7 +192,7 @@ static int perform(struct settings *settings, const char *directory, const char 
 	if (status == STATUS_UNUSABLE)
 		return status;
 	int found = sweep_output_report(search->database, planned, search->known, reports, out,
-					&killed);
+					&killed, &topic);
 	bool unfinished = database_sweep_run_count(search->database) < planned;
 
 	if (search->shards == 1 && status == STATUS_HELD)
@@ -202,6 +203,8 @@ static int perform(struct settings *settings, const char *directory, const char 
 		print_merge_command(settings, directory, path);
 	if (out && (unfinished || killed))
 		puts("to continue, repeat the command with --resume");
+	if (out)
+		rule_advice_print_command(out, "explain: ", topic.name, NULL);
 	known_report_unused(search->known);
 	if ((unfinished || killed) && !reports->allow_unknown)
 		status = gravest(status, STATUS_INCONCLUSIVE);

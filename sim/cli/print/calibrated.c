@@ -78,6 +78,7 @@ void calibrated_print(const json_t *document)
 {
 	json_t *rows = json_object_get(document, "trials"), *exclusions = json_object();
 	json_t *settings = json_object_get(document, "settings");
+	const int status = (int)json_get_integer(document, "status");
 	const char *finding = NULL;
 
 	if (json_array_size(rows))
@@ -89,13 +90,15 @@ void calibrated_print(const json_t *document)
 				   json_object_get(json_array_get(rows, i), "exclusion"));
 	}
 	print_yaml("Measured settings. Merge them into the scenario.", settings);
-	if (json_get_integer(document, "status") != STATUS_UNUSABLE)
+	if (status != STATUS_UNUSABLE)
 		print_yaml("Your decision: a failed trial may be a bug. Exclude its fault only if "
 			   "the system\n"
 			   "# does not claim to tolerate it.",
 			   exclusions);
-	if (!json_object_size(settings) && !json_get_integer(document, "status"))
+	if (!json_object_size(settings) && !status)
 		puts("\nThe scenario needs no new settings.");
+	if (!finding && (status == STATUS_VIOLATED || status == STATUS_INCONCLUSIVE))
+		finding = "trial-failed";
 	rule_advice_print_command(stdout, "\n# Explain: ", finding, NULL);
 	json_decref(exclusions);
 }

@@ -194,6 +194,10 @@ void explored_print(FILE *out, const struct explored *explored)
 			result->node_states, result->checker_states, result->messages,
 			result->replays);
 	print_verdict(out, explored);
+	if (result->verdict == EXPLORE_VIOLATED)
+		rule_advice_print_command(out, "  explain: ", result->finding.id, NULL);
+	else if (result->verdict == EXPLORE_INCONCLUSIVE)
+		rule_advice_print_command(out, "  explain: ", "exploration-undecided", NULL);
 }
 
 void explored_report(struct reports *reports, const struct explored *explored)

@@ -360,6 +360,8 @@ static void print_headline(const struct fuzz_options *options, const struct fuzz
 	printf("%" PRIu64 " run%s, %" PRIu64 " simulated s, %" PRIu64 " event%s: ", fuzz->runs,
 	       plural(fuzz->runs), (uint64_t)(fuzz->simulated / 1000000000), fuzz->events,
 	       plural(fuzz->events));
+	if (fuzz->status == STATUS_INTERRUPTED)
+		fputs("interrupted; ", stdout);
 	if (!fuzz->finding_count && open)
 		printf("%u saved finding%s did not pass\n", open, plural(open));
 	else if (!fuzz->finding_count)
@@ -488,11 +490,16 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (fuzz->index[0])
 		printf("  index         %s\n", fuzz->index);
 	print_findings(options, fuzz, true);
-	const char *first_new = NULL;
+	struct advice_topic topic = {0};
 
-	for (unsigned i = 0; !first_new && i < fuzz->finding_count; i++)
-		first_new = fuzz->findings[i].known ? NULL : fuzz->findings[i].key.id;
-	rule_advice_print_command(stdout, "  explain       ", first_new, &fuzz->obligations);
+	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++)
+		if (!at->known)
+			rule_advice_offer(&topic, at->inconclusive ? STATUS_INCONCLUSIVE : STATUS_VIOLATED, at->key.id);
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++)
+		if (fuzz_saved_status(options, at) != STATUS_HELD)
+			rule_advice_offer(&topic, fuzz_saved_status(options, at),
+					  at->state == SAVED_NOT_REPLAYED ? "not-replayed" : at->id);
+	rule_advice_print_command(stdout, "  explain       ", topic.name, &fuzz->obligations);
 }
 
 /* Adds the case of a saved file, and returns its status. */

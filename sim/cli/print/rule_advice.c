@@ -5,7 +5,6 @@
 
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
-#include "sim/run/finding.h"
 #include "sim/scenario/scenario.h"
 
 struct syntax {
@@ -55,6 +54,14 @@ bool rule_advice_print(FILE *out, unsigned indent, const struct scenario *scenar
 			fprintf(out, "\"%s\", ", *name);
 	fprintf(out, "\"%s\"%s\n", finding->checker, syntax.after);
 	return true;
+}
+
+void rule_advice_offer(struct advice_topic *topic, int status, const char *name)
+{
+	if (!*name || (topic->name[0] && gravest(topic->status, status) == topic->status))
+		return;
+	snprintf(topic->name, sizeof(topic->name), "%.*s", FINDING_ID_MAX - 1, name);
+	topic->status = status;
 }
 
 void rule_advice_print_command(FILE *out, const char *label, const char *name,

@@ -5,7 +5,8 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-struct finding_key;
+#include "sim/run/finding.h"
+
 struct obligations;
 struct scenario;
 
@@ -14,6 +15,15 @@ struct scenario;
  * property or the scenario lacks the finding's protocol. */
 bool rule_advice_print(FILE *out, unsigned indent, const struct scenario *scenario,
 		       const struct finding_key *finding);
+
+/* The name in a report's `ordeal explain` line: the first one with the most severe exit status. */
+struct advice_topic {
+	char name[FINDING_ID_MAX];
+	int status;
+};
+
+/* Offers `name` to `topic`, which starts as zeros. An empty name is ignored. */
+void rule_advice_offer(struct advice_topic *topic, int status, const char *name);
 
 /* Prints `label` and the command that explains `name`. If that is NULL or empty, it takes the first
  * condition of `obligations` (or NULL) that needs an action, or else prints nothing. */

@@ -104,6 +104,29 @@ static void print_unmet_obligations(FILE *out, const struct campaign *campaign)
 	}
 }
 
+static void print_explain_command(FILE *out, const struct scenario *scenario,
+				  const struct campaign *campaign)
+{
+	const struct obligation *unmet = campaign_unmet_obligation(campaign, NULL);
+	struct advice_topic topic = {0};
+	struct finding_key finding;
+
+	if (campaign->status == STATUS_VIOLATED && scenario_hunts(scenario))
+		rule_advice_offer(&topic, STATUS_VIOLATED, "expect.violation");
+	for (unsigned i = 0; i < campaign->noted_count; i++) {
+		const struct run_result *result = &campaign->noted[i].record.result;
+
+		verdict_finding(scenario, result, &finding);
+		rule_advice_offer(&topic, result->check.violated ? STATUS_VIOLATED : STATUS_HELD, finding.id);
+	}
+	if (campaign->status == STATUS_VIOLATED)
+		rule_advice_offer(&topic, STATUS_VIOLATED, "unmet");
+	rule_advice_offer(&topic, STATUS_INCONCLUSIVE, campaign->died ? "died" : "");
+	rule_advice_offer(&topic, STATUS_HELD, unmet ? obligation_names[unmet->kind] : "");
+	rule_advice_offer(&topic, STATUS_HELD, campaign->status == STATUS_INCONCLUSIVE ? FINDING_INCONCLUSIVE : "");
+	rule_advice_print_command(out, "  explain:       ", topic.name, &campaign->obligations);
+}
+
 void summary_print(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
 		   enum summary_detail detail)
@@ -131,11 +154,6 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	print_files(out, options, campaign);
 	if (options->inspect || options->cores)
 		print_inspection(out, options, campaign);
-	const struct obligation *unmet = campaign_unmet_obligation(campaign, NULL);
-	struct finding_key finding = {0};
-
-	for (unsigned i = 0; !finding.id[0] && i < campaign->noted_count; i++)
-		verdict_finding(scenario, &campaign->noted[i].record.result, &finding);
-	rule_advice_print_command(out, "  explain:       ", unmet && !finding.id[0] ? obligation_names[unmet->kind] : finding.id, &campaign->obligations);
+	print_explain_command(out, scenario, campaign);
 	fputc('\n', out);
 }

@@ -29,6 +29,7 @@ struct report {
 	struct known_findings *known;
 	struct reports *reports;
 	FILE *out;
+	struct advice_topic *topic;
 	uint64_t runs, runs_with[SWEEP_OUTCOMES];
 	int status;
 	bool has_new_violation;
@@ -76,6 +77,13 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 	report->has_new_violation |= first->outcome == SWEEP_VIOLATED && !known;
 	if (!known && !(status == STATUS_INCONCLUSIVE && report->reports->allow_unknown))
 		report->status = gravest(report->status, status);
+	const char *general = first->outcome == SWEEP_UNMET ? "unmet" : FINDING_INCONCLUSIVE;
+
+	if (first->outcome == SWEEP_CRASHED || first->outcome == SWEEP_KILLED)
+		general = "died";
+	if (!known && status != STATUS_HELD)
+		rule_advice_offer(report->topic, status,
+				  strchr(first->id, '/') ? first->id : general);
 	if (report->out && first->id[0])
 		fprintf(report->out, "%s [%s]%s\n%s\n", name, first->id, known ? " (known)" : "",
 			text);
@@ -127,6 +135,10 @@ static void report_kind(struct report *report, enum obligation_kind number,
 			 obligation_names[number]);
 	text_add(text, "%s", text->size ? ":" : "");
 	obligations_describe_kind(kind->points ? &report->unmet : whole, number, false, text);
+	if (text->size)
+		rule_advice_offer(report->topic,
+				  kind->is_required ? STATUS_INCONCLUSIVE : STATUS_HELD,
+				  obligation_rows[number].condition);
 	if (report->out && text->size)
 		text_wrap(report->out,
 			  (unsigned)fprintf(report->out, "%s: ",
@@ -182,12 +194,14 @@ static char *totals_text(struct report *report, uint64_t planned)
 }
 
 int sweep_output_report(struct database *database, uint64_t planned, struct known_findings *known,
-			struct reports *reports, FILE *out, bool *killed)
+			struct reports *reports, FILE *out, bool *killed,
+			struct advice_topic *topic)
 {
 	struct report report = {.header = database_sweep_header(database),
 				.known = known,
 				.reports = reports,
 				.out = out,
+				.topic = topic,
 				.runs = database_sweep_run_count(database)};
 
 	if (!database_sweep_failures(database, report_failure, &report))
