@@ -315,6 +315,23 @@ static void retries_without_a_fault_give_a_warning(void)
 	shell_end();
 }
 
+/* Each seed has one constant latency: 2 ms with the probability 0.6, or else 4 ms. */
+static void intervals_cover_tied_latencies(void)
+{
+	shell_begin();
+	shell_file("q.yaml",
+		   "scenario: 1\nname: q\ncluster: {protocol: single, nodes: 1, app: kv}\n"
+		   "workload: {clients: 1, mix: {get: 100%}, arrival: constant, rate: 100/s}\n"
+		   "run: {duration: 1s}\n");
+	shell_file("mix.py", "import random\nrandom.seed(1)\nhead, *rows = open('s/sweep.csv')\n"
+			     "open('s/sweep.csv', 'w').writelines(\n"
+			     "    [head] + random.choices(rows, [6, 4], k=1200))\n");
+	EQUAL(shell(SWEEP "--vary network.default.latency=1ms,2ms --seeds 1 && python3 mix.py"), 0);
+	split_into_trials(6, 1);
+	CU_ASSERT(check_plot("latency_p50 vs trial", 2e6, 1e6) == 200);
+	shell_end();
+}
+
 static void python_reads_a_long_series(void)
 {
 	shell_begin();
@@ -342,6 +359,7 @@ CU_TestInfo known_truth_tests[] = {
 	{"estimates and intervals match a queue", estimates_match_a_queue},
 	{"an outage has its known length", an_outage_has_its_known_length},
 	{"intervals cover skewed values", intervals_cover_skewed_values},
+	{"intervals cover tied latencies", intervals_cover_tied_latencies},
 	{"each plot shows the tail of all seeds", each_plot_shows_the_tail_of_all_seeds},
 	{"retries without a fault give a warning", retries_without_a_fault_give_a_warning},
 	CU_TEST_INFO_NULL,

@@ -150,6 +150,11 @@ static struct statistic quantile_of(const struct window *window, double quantile
 	unsigned lower = slice_bin_at_rank(counts, fmax(1 - 10 * (1 - quantile), 0.5) * samples);
 	double size = fmin(effective_size(proportion_up_to(window, bin, below), samples),
 			   effective_size(proportion_up_to(window, lower, below), samples));
+
+	/* If many latencies share the quantile's bin, the runs may differ only below it. */
+	if (bin > 0)
+		size = fmin(size,
+			    effective_size(proportion_up_to(window, bin - 1, below), samples));
 	struct statistic ranks = wilson(quantile, size);
 	double high = (ranks.high + 1 / size) * samples;
 
