@@ -67,6 +67,8 @@ static void a_report_names_skew_and_a_killed_client(void)
 	CONTAINS(page, "load from 1 client on 1 key");
 	EQUAL(shell("grep 'No fault\\|latency=' out/latest/report/report.md"), 1);
 	EQUAL(shell(RUN "; grep 'killed client\\|clock' out/latest/report/report.md"), 1);
+	EQUAL(shell(FUZZ "--runs 1 --set workload.kill_on_timeout=false"), 1);
+	EQUAL(shell("grep kill_on_timeout=false found/*/*/report/report.md"), 1);
 	shell_end();
 }
 
