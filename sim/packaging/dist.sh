@@ -30,5 +30,9 @@ sed -i 's|^prefix=.*|prefix=${pcfiledir}/../..|' "$root/lib/pkgconfig/ordeal.pc"
 libraries "$ordeal" | xargs -r install -D -m 644 -t "$root/lib/ordeal"
 install -D -m 644 -t "$root/share/doc/ordeal" /usr/share/common-licenses/LGPL-2.1
 sim/packaging/notices.sh libyaml-dev libsqlite3-dev libisal-dev >"$root/share/doc/ordeal/NOTICES"
+cat >"$root/README" <<END
+Ordeal $VERSION needs no installation. Add bin/ to PATH, and install gnuplot for plots.
+Then follow one of the three paths in share/ordeal/README.md.
+END
 tar -czf "$archive" --sort=name --owner=0 --group=0 --numeric-owner \
 	${SOURCE_DATE_EPOCH:+"--mtime=@$SOURCE_DATE_EPOCH"} -C "$scratch" "ordeal-$VERSION"

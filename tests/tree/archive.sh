@@ -19,6 +19,7 @@ for author in 'Ordeal developers' 'Free Software Foundation' Lehtinen Adler Coll
 	grep -q "$author" "$root/share/doc/ordeal/NOTICES"
 done
 test -s "$root/share/doc/ordeal/LGPL-2.1"
+test -f "$root/$(grep -o 'share/.*[.]md' "$root/README")"
 
 # The summary names the command as it was called.
 PATH=${ordinary%/*}:$PATH ordeal fuzz --protocol raft --runs 10 --jobs 1 --db ordinary.db >expected
