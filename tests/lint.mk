@@ -35,9 +35,10 @@ $(STAMPS)/settings: FORCE
 .PRECIOUS: $(STAMPS)/%.ok $(STAMPS)/%.js.ok $(STAMPS)/%.sh.ok $(STAMPS)/%.py.ok
 -include $(shell find $(STAMPS) -name '*.d' 2>/dev/null)
 
-# Runs the linter command $(1), and writes the stamp if it passes.
+# Runs the linter command $(1), and writes the stamp if it passes. The stamp replaces STEP_RESUME.
 LINT_STEP = $(@:$(STAMPS)/%.ok=lint/%)
-linter    = mkdir -p $(@D) && $(call step,$(LINT_STEP),$(BUILD)/steps/$(LINT_STEP).txt) $(1) && touch $@
+linter    = mkdir -p $(@D) && \
+	    STEP_RESUME= $(call step,$(LINT_STEP),$(BUILD)/steps/$(LINT_STEP).txt) $(1) && touch $@
 
 # An unchanged file still counts as passed.
 lint/%: $(STAMPS)/%.ok FORCE

@@ -55,6 +55,10 @@ if [ $status = 0 ]; then
 	wait $!
 	status=$?
 	[ $status != 124 ] || printf '\ntimed out after %s s (STEP_TIMEOUT)\n' "$limit" >>"$log"
+	if [ $status = 0 ] && grep -aq '^Suite: ' "$log" && ! grep -aq '^Run Summary' "$log"; then
+		printf '\nthe suite exited before its end\n' >>"$log"
+		status=1
+	fi
 elif [ "$lacking" ]; then
 	echo "SKIPPED: needs $lacking" >"$log"
 	status=0

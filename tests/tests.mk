@@ -155,15 +155,17 @@ test: STEPS := steps COPIED=$(TESTED)
 test-all: STEPS := all-steps LEVEL=all TESTED=release WERROR=-Werror
 test-all: SUMMARY := --no-skips
 test-all: export TEST_SCALE ?= 20
-# Steps that have passed with this key do not run again; see step.sh.
-test-all: RESUME ?= $(shell { echo $(SAMPLING); find Makefile README.md sim protocols scenarios reports \
-	tests -type f -exec cksum {} + | sort; } | cksum | cut -d ' ' -f 1)
+# Steps that have passed with this key and the same sampling do not run again; see step.sh.
+test-all: RESUME = $(shell { echo $(CC) $(CPPFLAGS) $(CFLAGS); find Makefile README.md sim protocols \
+	scenarios reports tests -type f -exec cksum {} + | sort; } | cksum | cut -d ' ' -f 1)
 test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
 test-all: all-deps ## the checks of .ci/run, plus a third build, more seeds and longer tests
 test test-all:
+	@$(if $(SUMMARY),! env | grep -E '^ONLY(_[A-Z]+)?=.' || { echo 'make $@ takes no selection'; exit 2; })
 	@$(check_level)mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
 	@echo $(STEP_COUNT) > $(BUILD)/progress.txt
-	@export STEP_RESUME='$(if $(SUMMARY),$(RESUME))' STEP_PROGRESS=$(BUILD)/progress.txt; \
+	@export STEP_RESUME='$(if $(SUMMARY),$(strip $(RESUME) $(SAMPLING)))' \
+		STEP_PROGRESS=$(BUILD)/progress.txt; \
 	[ -z "$$STEP_RESUME" ] || echo "to continue after an edit: make $@ RESUME=$$STEP_RESUME"; \
 	$(MAKE) -k $(STEPS); tests/summary.sh $(SUMMARY) $(BUILD) $$?
 	@$(if $(SUMMARY),find $(BUILD) -name '*.passed' -delete)
@@ -214,6 +216,8 @@ ifeq ($(MAKECMDGOALS),all-steps)
 $(SUITES:%=san/%) $(SUITES:%=gcc/%): private override TEST_SCALE := 0
 endif
 all-steps: steps ci-steps unit-gcc determinism fleet $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+	@echo 'not run, for lack of their server or version:' \
+		$(notdir $(filter-out $^,$(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=) crash-ids))
 
 all-steps: $(if $(call reports_version,etcd,3.4.23),crash-ids)
 crash-ids: $(COMMAND)
@@ -285,7 +289,7 @@ mysql-stale-read: $(COMMAND)
 real-disks: private REQUIRE := disks
 real-disks: $(BUILD)/nolto/unit $(COMMAND)
 	@[ "$$(id -u)" = 0 ] || sudo true || true # A step cannot ask for a password.
-	@$(STEP) $$([ "$$(id -u)" = 0 ] || echo sudo -n) env TEST_LEVEL=$(LEVEL) \
+	@$(STEP) $$([ "$$(id -u)" = 0 ] || echo sudo -n) env TEST_LEVEL=$(LEVEL) $(SAMPLING) \
 		ORDEAL=$(COMMAND) $< real_disks
 
 # make test also passes in a default container and without ptrace, and Ordeal compiles for 64-bit Arm.
@@ -334,11 +338,12 @@ fingerprints/$(1)/foreign: | test-adapters
 endef
 $(foreach name,$(COMPARED) nolto,$(eval $(call fingerprint_steps,$(name))))
 
-# All builds execute the same runs.
+# All builds execute the same runs. After a difference, make test-all repeats the runs of each build.
 determinism/foreign: private REQUIRE := libraft
 determinism: $(SCENARIO_FOLDERS:%=determinism/%)
 determinism/%: $(foreach name,$(COMPARED) nolto,fingerprints/$(name)/%)
-	@$(STEP) diff --from-file $(^:%=$(BUILD)/steps/%.txt)
+	@$(STEP) diff --from-file $(^:%=$(BUILD)/steps/%.txt) || \
+		{ rm -f $(^:%=$(BUILD)/steps/%.txt.passed); exit 1; }
 
 baselines: $(COMMAND) ## rewrite the baselines of the shipped scenarios
 	@$< run $(BASELINED) --quiet --save-baseline --out $(BUILD)/regressions

@@ -98,6 +98,30 @@ static void test_all_continues(void)
 	CONTAINS(shell_out(), "2 passed, 0 failed");
 	CU_ASSERT_STRING_EQUAL(shell_text("ran"), "good\nbad\ngood\nbad\nbad\n");
 	EQUAL(shell("test -e b/steps/good.txt.passed"), 1);
+	EQUAL(shell("rm bad ran && " TEST_ALL "RESUME=b TEST_SEED=2"), 2);
+	EQUAL(shell(TEST_ALL "RESUME=b TEST_SEED=3"), 2);
+	EQUAL(shell(TEST_ALL "RESUME=b ONLY_CASE=1"), 2);
+	CONTAINS(shell_out(), "takes no selection");
+	CU_ASSERT_STRING_EQUAL(shell_text("ran"), "good\nbad\ngood\nbad\n");
+	shell_end();
+}
+
+static void an_edited_file_is_linted_again(void)
+{
+#define LINT "STEP_RESUME=key " MAKE "$T/b/lint/file.ok"
+	shell_begin();
+	shell_file("steps.mk", "$(STAMPS)/file.ok: FORCE\n\t@$(call linter,test -e $(T)/good)\n");
+	unsetenv("ONLY_TEST");
+	EQUAL(shell("touch good && " LINT), 0);
+	EQUAL(shell("rm good && " LINT), 2);
+	shell_end();
+}
+
+static void an_unfinished_suite_fails(void)
+{
+	shell_begin();
+	EQUAL(shell(STEP "./log echo 'Suite: raft'"), 1);
+	CONTAINS(shell_out(), "exited before its end");
 	shell_end();
 }
 
@@ -153,6 +177,8 @@ CU_TestInfo runner_tests[] = {
 	{"a slower suite fails the guard, but a slower machine does not",
 	 a_slower_suite_fails_the_guard},
 	{"make test-all continues with the steps that have not passed", test_all_continues},
+	{"a resumed check lints an edited file again", an_edited_file_is_linted_again},
+	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},
 	CU_TEST_INFO_NULL,
