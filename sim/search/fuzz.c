@@ -101,6 +101,23 @@ static bool is_new(const struct fuzz *fuzz, const struct finding_key *key)
 	return true;
 }
 
+static bool is_liveness(const struct fuzz_failure *failure)
+{
+	const unsigned checker = judge_named(failure->key.checker, strlen(failure->key.checker));
+
+	return checker < JUDGES && judges[checker].part_of == PART_OF_LIVE;
+}
+
+/* A worker continues after a violation of liveness. `ordeal run` stops there, and reports a
+ * violation of safety in the history first. Only a repetition shows whether it would find one. */
+static bool may_be_outranked(const struct fuzz_report *report)
+{
+	for (unsigned i = 1; i < report->failure_count; i++)
+		if (!is_liveness(&report->failures[i]))
+			return is_liveness(&report->failures[0]);
+	return false;
+}
+
 static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
 	const enum confirm_system system = confirm_system_of(fuzz_run_frame(at->options, run));
@@ -116,7 +133,7 @@ static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_repo
 				       .restart_checked = at->restart_checked};
 
 	if (!confirm_examines(CONFIRM_FUZZ, system, &facts))
-		return false;
+		return may_be_outranked(report);
 	/* A server keeps only its files, so its first run is as good as any other. */
 	if (!facts.failed && (facts.of_search || system == CONFIRM_SERVER))
 		at->restart_checked |= report->restarted;

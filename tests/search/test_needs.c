@@ -1,4 +1,4 @@
-/* What a finding needs, and what a known crash must not hide. */
+/* What a finding needs, and what a known failure must not hide. */
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -38,6 +38,25 @@ static void a_known_crash_hides_no_violation(void)
 		    "known"),
 	      1);
 	CONTAINS(shell_out(), "not-linearizable]");
+	shell_end();
+}
+
+/* Requests for one key get no response, and the restart loses the other keys. */
+static void a_stuck_key_hides_no_lost_write(void)
+{
+	shell_begin();
+	shell_file("known", "liveness\n");
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {nodes: 2, app: register,\n"
+		   "  exec: './program external register none 0 2 1 0 <&3 >&4'}\n"
+		   "faults: [{at: 500ms, for: 10ms, crash: n1}]\nnemesis: []\n"
+		   "network: {default: {latency: 1ms}}\nrun: {duration: 1s, heal_mode: all}\n"
+		   "workload: {clients: 1, keys: 4, arrival: constant, rate: 40/s, starts: 0s,\n"
+		   "  timeout: 100ms, mix: {read: 60%, write: 40%}}\n");
+	EQUAL(shell("cp $BUILT/selftest/defects/program . && " FUZZ "--runs 1 --known known"), 1);
+	CONTAINS(shell_out(), "not-linearizable]");
+	EQUAL(shell("$ORDEAL run found/*.yaml --jobs 1 --no-plots"), 1);
+	CONTAINS(shell_out(), "finding: defective/linearizability/not-linearizable");
 	shell_end();
 }
 
@@ -121,6 +140,7 @@ static void a_long_header_lists_its_faults(void)
 CU_TestInfo needs_tests[] = {
 	{"a long header lists its faults", a_long_header_lists_its_faults},
 	{"a known crash hides no violation", a_known_crash_hides_no_violation},
+	{"a stuck key hides no lost write", a_stuck_key_hides_no_lost_write},
 	{"known findings are no evidence", known_findings_are_no_evidence},
 	{"a report names skew and a killed client", a_report_names_skew_and_a_killed_client},
 	{"minimization leaves the needed setting", minimization_leaves_the_needed_setting},
