@@ -3,8 +3,8 @@
 #define SIM_CHECK_ADVICE_TABLE_H
 
 struct advice {
-	const char
-		*names; /* Checkers, rules, conditions, reasons or keys: globs, separated by |. */
+	/* Checkers, rules, conditions, reasons or keys: globs, separated by |. */
+	const char *names;
 	const char *causes;
 	const char *action;  /* NULL if the row of each obligation has one. */
 	const char *page;    /* Below sim/docs. NULL: the reference of such names. */

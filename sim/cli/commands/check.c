@@ -283,7 +283,9 @@ static int write_files(const struct file_check *checked, const struct settings *
 static int tell(const struct file_check *checked, const struct settings *settings)
 {
 	int status = checked_status(checked);
-	const char *checker = checked->subject.workload ? "workload-property" : checked->subject.model ? "linearizability" : "isolation";
+	const char *checker = checked->subject.workload ? "workload-property"
+			      : checked->subject.model  ? "linearizability"
+							: "isolation";
 
 	checked_print_warnings(checked->path, checked->caveats, CAVEATS);
 	if (settings->quiet && status == STATUS_HELD)
@@ -293,7 +295,9 @@ static int tell(const struct file_check *checked, const struct settings *setting
 	else
 		checked_print(stdout, checked, settings->times);
 	if (!settings->json && status != STATUS_HELD)
-		rule_advice_print_command(stdout, "  explain: ", status == STATUS_VIOLATED ? checker : "history-undecided", NULL);
+		rule_advice_print_command(stdout, "  explain: ",
+					  status == STATUS_VIOLATED ? checker : "history-undecided",
+					  NULL);
 	return settings->out ? gravest(status, write_files(checked, settings)) : status;
 }
 

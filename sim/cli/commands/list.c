@@ -164,11 +164,13 @@ void list_checker(size_t number, enum text_format format)
 	char *observations = observations_of(number);
 	struct text facts = {0};
 
-	text_add(&facts, "%s\n%s- Kind: %s\n", checker->rule, format == TEXT_PLAIN ? "" : "\n", subject_of(number));
+	text_add(&facts, "%s\n%s- Kind: %s\n", checker->rule, format == TEXT_PLAIN ? "" : "\n",
+		 subject_of(number));
 	text_add(&facts, "- Source: %s\n- Part of: %s\n", checker->source, expectation_of(number));
 	if (observations)
 		text_add(&facts, "- Observations: %s\n", observations);
-	text_add(&facts, "- Inconclusive if outside the fault model: %s\n", excuses[checker->excused_by]);
+	text_add(&facts, "- Inconclusive if outside the fault model: %s\n",
+		 excuses[checker->excused_by]);
 	text_add(&facts, "- Exemptions and limits: %s", checker->limits ? checker->limits : "none");
 	for (size_t i = RULE_NONE + 1, count = 0; format != TEXT_PLAIN && i < RULE_COUNT; i++)
 		if (rule_table[i].checker == number)

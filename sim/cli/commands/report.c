@@ -259,7 +259,9 @@ static int draw_sweep(const char *path, const struct settings *settings, struct 
 	struct folder folder;
 
 	if (settings->window_ms)
-		return complain_of("%s is a sweep; instead of --window, write window=DURATION in --plot", path);
+		return complain_of(
+			"%s is a sweep; instead of --window, write window=DURATION in --plot",
+			path);
 	if (folder_open(&folder, path))
 		outcome = sweep_plots_draw(&folder, settings->requests, settings->request_count,
 					   settings->column, stdout);

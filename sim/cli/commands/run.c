@@ -413,7 +413,8 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	if (settings->seeds_given)
 		campaign_run(scenario, &options, campaign);
 	else
-		wider = regression_test_run(scenario, &options, &settings->set, settings->known, campaign);
+		wider = regression_test_run(scenario, &options, &settings->set, settings->known,
+					    campaign);
 	if (wider)
 		scenario = wider;
 	summary_cases(&settings->reports, scenario, &options, campaign);
@@ -526,7 +527,10 @@ static int run_file(const char *path, struct settings *settings, const char **na
 	}
 	names[(*name_count)++] = copy_text(scenario->name);
 	int status = turn_bugs(scenario, settings);
-	struct scenario *wider = settings->seeds_given ? wider_scenario(scenario, settings->campaign.first, &settings->set) : NULL;
+	struct scenario *wider = settings->seeds_given
+					 ? wider_scenario(scenario, settings->campaign.first,
+							  &settings->set)
+					 : NULL;
 
 	if (wider) {
 		scenario_free(scenario);
@@ -617,7 +621,8 @@ static int run_run(int argc, char **argv)
 		status = complain_of("run needs a scenario file or name; see: ordeal help run");
 	if (status == STATUS_GO_ON)
 		status = refuse_together(&settings);
-	if (status == STATUS_GO_ON && settings.known_path && !(settings.known = known_read(settings.known_path)))
+	if (status == STATUS_GO_ON && settings.known_path &&
+	    !(settings.known = known_read(settings.known_path)))
 		status = STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON && !settings.gdb)
 		status = watch_interrupts();

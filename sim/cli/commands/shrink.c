@@ -61,7 +61,8 @@ static void print_shrunk(const struct scenario *scenario, struct shrunk shrunk,
 	char *origin = text_stream_close(&stream);
 
 	shrunk.path = origin;
-	shrunk.text = origin_record(shrunk.text, shrunk.finding.id, &(struct origin){scenario, true, set, NULL, 0});
+	shrunk.text = origin_record(shrunk.text, shrunk.finding.id,
+				    &(struct origin){scenario, true, set, NULL, 0});
 	shrunk_write(stdout, &shrunk);
 	printf("# Explain: ordeal explain %s\n", shrunk.finding.id); /* An ID needs no quotes. */
 	free(shrunk.text);

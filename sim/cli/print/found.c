@@ -494,7 +494,9 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 
 	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++)
 		if (!at->known)
-			rule_advice_offer(&topic, at->inconclusive ? STATUS_INCONCLUSIVE : STATUS_VIOLATED, at->key.id);
+			rule_advice_offer(&topic,
+					  at->inconclusive ? STATUS_INCONCLUSIVE : STATUS_VIOLATED,
+					  at->key.id);
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++)
 		if (fuzz_saved_status(options, at) != STATUS_HELD)
 			rule_advice_offer(&topic, fuzz_saved_status(options, at),

@@ -117,13 +117,15 @@ static void print_explain_command(FILE *out, const struct scenario *scenario,
 		const struct run_result *result = &campaign->noted[i].record.result;
 
 		verdict_finding(scenario, result, &finding);
-		rule_advice_offer(&topic, result->check.violated ? STATUS_VIOLATED : STATUS_HELD, finding.id);
+		rule_advice_offer(&topic, result->check.violated ? STATUS_VIOLATED : STATUS_HELD,
+				  finding.id);
 	}
 	if (campaign->status == STATUS_VIOLATED)
 		rule_advice_offer(&topic, STATUS_VIOLATED, "unmet");
 	rule_advice_offer(&topic, STATUS_INCONCLUSIVE, campaign->died ? "died" : "");
 	rule_advice_offer(&topic, STATUS_HELD, unmet ? obligation_names[unmet->kind] : "");
-	rule_advice_offer(&topic, STATUS_HELD, campaign->status == STATUS_INCONCLUSIVE ? FINDING_INCONCLUSIVE : "");
+	rule_advice_offer(&topic, STATUS_HELD,
+			  campaign->status == STATUS_INCONCLUSIVE ? FINDING_INCONCLUSIVE : "");
 	rule_advice_print_command(out, "  explain:       ", topic.name, &campaign->obligations);
 }
 

@@ -49,7 +49,8 @@ static void print_nearby(FILE *out, const struct campaign *campaign)
 		fprintf(row, "; --seed %" PRIu64 " has another violation", nearby->other_seed);
 	draft_print_row(&draft, out, "nearby runs:");
 	if (nearby->original_runs || nearby->fresh_runs)
-		print_row(out, "wider runs:", "%u in the configuration before minimization, %u in fresh ones",
+		print_row(out, "wider runs:",
+			  "%u in the configuration before minimization, %u in fresh ones",
 			  nearby->original_runs, nearby->fresh_runs);
 }
 
