@@ -1,6 +1,7 @@
 /* See saved.h. */
 #include "sim/search/saved.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -123,6 +124,7 @@ static void replay_in_child(int to, void *context)
 		wider = regression_test_run(scenario, &how, &(struct setting_list){0},
 					    request->options->known, &campaign);
 	}
+	assert(scenario || !campaign.runs);
 	if (campaign.runs && request->options->fail_on_saved &&
 	    regression_test_is_masked(scenario, request->options->known, &campaign)) {
 		cut_format(out->saved.message, SENTENCE_MAX,

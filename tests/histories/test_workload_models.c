@@ -2,6 +2,7 @@
  * Compares the checkers of revisions, watches and locks with a search of all executions of a
  * sequential server. Each generated history is checked as it is, and with one field changed.
  */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "sim/base/text_buffer.h"
@@ -39,6 +40,7 @@ static uint64_t random_state;
 
 static int below(int limit)
 {
+	assert(limit > 0);
 	return (int)(mixed(++random_state) % (uint64_t)limit);
 }
 

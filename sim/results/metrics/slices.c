@@ -50,6 +50,7 @@ double slices_total(const struct slices *slices, enum slice_sum sum, size_t firs
 /* Returns NULL for a time outside the slices. */
 static struct slice *slice_at(struct slices *slices, nanoseconds time)
 {
+	assert(slices->list || !slices->count);
 	if (!slices->count || time < slices->from || time > slices->until)
 		return NULL;
 	return &slices->list[(lesser(time, slices->until - 1) - slices->from) / slices->width];

@@ -1,6 +1,7 @@
 /* See reference.h. */
 #include "sim/results/sweep/reference.h"
 
+#include <assert.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -137,6 +138,7 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 
 static struct reference_series *series_named(struct reference *reference, const char *name)
 {
+	assert(reference->series);
 	for (size_t i = reference->count; i--;)
 		if (!strncmp(reference->series[i].name, name, SWEEP_LABEL_MAX - 1))
 			return &reference->series[i];

@@ -1,7 +1,6 @@
 /* See drain.h. The repetition has no checkers, so it starts no experiment of its own. */
 #include "sim/run/requests/drain.h"
 
-
 #include "sim/base/compare.h"
 #include "sim/check/rules.h"
 #include "sim/faults/commands.h"
