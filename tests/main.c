@@ -2,6 +2,7 @@
  * Runs every suite, or the suites named as arguments. ONLY_TEST=TEXT in the environment selects the
  * tests whose names contain TEXT, whatever their level. Otherwise, tests above TEST_LEVEL are only
  * counted. The exit status is 1 if a test failed or none ran, and 2 for a wrong table of levels.
+ * If EVERY_TEST is set, they run too, with the cases of TEST_LEVEL.
  */
 #include "tests/tests.h"
 
@@ -133,7 +134,7 @@ static bool add_suite(const char *name, const CU_TestInfo *tests, bool is_chosen
 
 		if (!is_chosen || (filter && !strstr(test->pName, filter)))
 			continue;
-		if (!filter && level > test_level())
+		if (!filter && !getenv("EVERY_TEST") && level > test_level())
 			printf("DEFERRED: %s\n", test->pName);
 		else if (!CU_add_test(suite, test->pName, run_current_test) || CU_get_error()) {
 			printf("%s: %s: %s\n", name, test->pName, CU_get_error_msg());

@@ -212,8 +212,9 @@ all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/z
 MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
 all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
 ifeq ($(MAKECMDGOALS),all-steps)
-# The further builds run every test, but repeat only the full level's generated cases.
-$(SUITES:%=san/%) $(SUITES:%=gcc/%): private override TEST_SCALE := 0
+# The further builds run every test, but with the cases of the full level.
+$(SUITES:%=san/%) $(SUITES:%=gcc/%): private override LEVEL := full
+$(SUITES:%=san/%) $(SUITES:%=gcc/%): private SAMPLING += EVERY_TEST=1
 endif
 all-steps: steps ci-steps unit-gcc determinism fleet $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 	@echo 'not run, for lack of their server or version:' \

@@ -15,8 +15,8 @@ static int run_suite(const char *level)
 	char line[200];
 
 	snprintf(line, sizeof(line),
-		 "unset ONLY_TEST; TEST_LEVEL=%s " STEP "./log /proc/%d/exe arena", level,
-		 (int)getpid());
+		 "unset ONLY_TEST EVERY_TEST; TEST_LEVEL=%s " STEP "./log /proc/%d/exe arena",
+		 level, (int)getpid());
 	return shell(line);
 }
 
@@ -35,6 +35,8 @@ static void a_deferred_test_is_counted(void)
 	      0);
 	CONTAINS(shell_out(), "2 tests are deferred");
 	EQUAL(run_suite("full"), 0);
+	EQUAL(shell("grep -c Test: log | cmp - all"), 0);
+	EQUAL(run_suite("quick EVERY_TEST=1"), 0);
 	EQUAL(shell("grep -c Test: log | cmp - all"), 0);
 	shell_end();
 }
