@@ -1,6 +1,7 @@
 #!/bin/sh
-# Measures the CPU time in which default fuzzing finds each race of tests/supervisor/races. Fails if
-# a search ends without its finding. The limits are runs, so they do not depend on the machine.
+# Measures the runs and the CPU time in which default fuzzing finds each race of
+# tests/supervisor/races. Fails if a search ends without its finding. The number of runs repeats
+# with one build and one set of compilers; any other program or sampler makes it a new random draw.
 # Usage: races.sh ORDEAL FILE.tsv [TEXT]. It appends to the file. TEXT selects benchmarks.
 set -eu
 
@@ -12,12 +13,17 @@ folder=$(mktemp -d)
 trap 'rm -r "$folder"' EXIT
 cd "$folder"
 
+report() {
+	printf '%-32s %16.2f  %s\n' "$@"
+	printf '%s\t%.2f\t%s\n' "$@" >>"$table"
+}
+
 # search SOURCE RUNS FINDING KEYS
 search() {
 	name=races.${1%.*}
 	case $name in *"$selection"*) ;; *) return ;; esac
 	case $1 in
-	*.go) go build -ldflags=-s -o program "$sources/$1" "$sources/node.go" ;;
+	*.go) go build -trimpath -ldflags=-s -o program "$sources/$1" "$sources/node.go" ;;
 	*) cc -O2 -s -pthread -o program "$sources/$1" ;;
 	esac
 	printf 'scenario: 1\nname: race\n%s\n' "$4" >race.yaml
@@ -32,8 +38,8 @@ search() {
 		exit 1
 	}
 	seconds=$(awk -F '[ms ]+' 'NR == 2 { print 60 * ($1 + $3) + $2 + $4 }' times.txt)
-	printf '%-32s %16.2f  CPU seconds\n' "$name" "$seconds"
-	printf '%s\t%.2f\tCPU seconds\n' "$name" "$seconds" >>"$table"
+	report "$name" "$seconds" 'CPU seconds'
+	report "$name.runs" "$(sed -n 's/^found in run \([0-9]*\):.*/\1/p' log.txt | head -n 1)" runs
 }
 
 node='maelstrom: {command: ./program, workload: lin-kv, faults:'
