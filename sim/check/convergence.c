@@ -68,7 +68,8 @@ static void check_replay(struct world *world, struct ledger *ledger, process_id 
 		return; /* An index may have held several commands. */
 	switch (replay(world, ledger, applied, &digest, &restored)) {
 	case NOT_KNOWN:
-		if (ledger->tells_commits)
+		/* A faulty member's snapshot can hold commands whose commit no checker saw. */
+		if (ledger->tells_commits && !(world->faulty & world_members(world, ledger->group)))
 			check_unknown(world, JUDGE_CONVERGENCE,
 				      "some applied commands were never reported as committed");
 		break;

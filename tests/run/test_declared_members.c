@@ -52,7 +52,7 @@ static void correct_protocols_pass_under_faults(void)
 			      "nemesis: [{every: 400ms, for: 500ms}]\n",
 			      clusters[i]);
 		replace();
-		for (uint64_t seed = 0; seed < by_level(10, 20, 200); seed++) {
+		for (uint64_t seed = 0; seed < by_level(10, 40, 200); seed++) {
 			declare(&changed, seed % 2 ? 2 : 0, seed % 2 ? 0 : 2);
 			storage_run(seed, HOLDS);
 			check_conditions(seed % 2 ? "the data of witnesses (n2"
