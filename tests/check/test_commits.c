@@ -108,6 +108,39 @@ static void what_is_put_back_in_the_same_write_was_never_removed(void)
 		       "then n3 truncated its log from index 3");
 }
 
+/* N3 has committed "abc". In one atomic write, it replaces "bc" by `again` and compacts its log. */
+static struct world *n3_replaces_and_compacts(const char *again, uint64_t snapshot)
+{
+	struct world *world = court_open(3);
+
+	court_log(world, N1, "abc", "111");
+	court_log(world, N3, "abc", "111");
+	court_commits(world, N1, 3, 1, true);
+	court_commits(world, N3, 3, 1, false);
+	struct env *env = court_begins(world, N3);
+	ticket_t first = env_log_truncate(env, 2);
+
+	for (; *again; again++) {
+		uint8_t command[sizeof(struct command_head) + 1] = {0};
+
+		command[sizeof(command) - 1] = (uint8_t)*again;
+		env_log_append(env, 1, command, sizeof(command));
+	}
+	env_snapshot_commit(env, snapshot, 0, NULL, 0);
+	env_log_discard(env, snapshot);
+	env_write_as_one(env, first);
+	court_ends(world, N3);
+	return world;
+}
+
+static void an_atomic_write_may_truncate_and_discard(void)
+{
+	court_acquits(n3_replaces_and_compacts("", 20), JUDGE_STATE_MACHINE_SAFETY);
+	court_acquits(n3_replaces_and_compacts("bc", 2), JUDGE_STATE_MACHINE_SAFETY);
+	court_convicts(n3_replaces_and_compacts("b", 2), JUDGE_STATE_MACHINE_SAFETY, N3,
+		       "then n3 truncated its log from index 3");
+}
+
 static void a_lost_disk_may_have_held_it(void)
 {
 	for (unsigned members = 3; members <= 5; members += 2) {
@@ -346,6 +379,7 @@ static void a_sole_voter_may_commit_an_entry_of_an_old_term(void)
 }
 
 CU_TestInfo commits_tests[] = {
+	{"an atomic write may truncate and discard", an_atomic_write_may_truncate_and_discard},
 	{"an entry on a majority of disks may be committed",
 	 an_entry_on_a_majority_of_disks_may_be_committed},
 	{"an entry on a minority of disks may not be committed",

@@ -326,7 +326,22 @@ ticket_t env_snapshot_commit(struct env *env, uint64_t index, size_t image_size,
 	return disk->ticket;
 }
 
-/* Up to where the log is as it was before that truncation. */
+/* Returns the slot of an index up to log_last, even if a pending discard has removed it. Returns
+ * NULL if a discard has skipped the index. */
+static const struct log_slot *slot_before_discards(struct world *world, struct disk *disk,
+						   uint64_t index)
+{
+	for (uint32_t i = disk->waiting_count; index < disk->log_first && i-- > 0;) {
+		const struct disk_write *write = waiting_at(disk, i);
+		const struct log_slot *removed = arena_at(&world->arena, write->before);
+
+		if (write->kind == WRITE_DISCARD && index - write->first < write->count)
+			return &removed[index - write->first];
+	}
+	return disk_slot(world, disk, index);
+}
+
+/* Returns the last index up to which later appends have restored the truncated entries. */
 static uint64_t same_as_before(struct world *world, struct disk *disk,
 			       const struct disk_write *truncation)
 {
@@ -334,9 +349,9 @@ static uint64_t same_as_before(struct world *world, struct disk *disk,
 	uint64_t index = truncation->key;
 
 	for (uint32_t i = 0; i < truncation->count && index <= disk->log_last; i++, index++) {
-		const struct log_slot *slot = disk_slot(world, disk, index);
+		const struct log_slot *slot = slot_before_discards(world, disk, index);
 
-		if (removed[i].state != WHOLE || slot->state != WHOLE)
+		if (!slot || removed[i].state != WHOLE || slot->state != WHOLE)
 			break;
 		const struct log_record *before = world_record(world, removed[i].record);
 		const struct log_record *now = world_record(world, slot->record);
