@@ -3,6 +3,7 @@
 #include "sim/check/configurations.h"
 #include "sim/check/executions.h"
 #include "sim/check/promises/surviving_promises.h"
+#include "sim/world/disk/write_name.h"
 #include "sim/world/reports.h"
 
 #include <inttypes.h>
@@ -152,7 +153,8 @@ static void left_early(struct world *world, process_id id, const struct env_mess
 		       ticket_t needed)
 {
 	const char *type = world_protocol(world, id)->messages[message->type].name;
-	char to[8];
+	struct disk *disk = &world_process(world, id)->disk;
+	char to[8], write[WRITE_NAME_MAX];
 
 	endpoint_name(message->to, to);
 	if (needed == UINT64_MAX)
@@ -162,8 +164,9 @@ static void left_early(struct world *world, process_id id, const struct env_mess
 	else
 		check_fact_now(world, id,
 			       "sent %s to %s before its write %" PRIu64
-			       " was durable (last durable write: %" PRIu64 ")",
-			       type, to, needed, world_process(world, id)->disk.durable);
+			       " (%s) was durable (last durable write: %" PRIu64 ")",
+			       type, to, needed, disk_write_name(disk, needed, write),
+			       disk->durable);
 	check_report(
 		world, RULE_SENT_BEFORE_DURABLE, id,
 		"the state that a message promises must be durable before the message is sent");

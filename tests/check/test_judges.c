@@ -48,8 +48,8 @@ static void a_promise_that_leaves_before_its_write_is_durable_is_convicted(void)
 
 	votes_by_mail(world, true);
 	court_convicts(world, JUDGE_PERSIST_BEFORE_SEND, N1,
-		       "n1 sent Vote to n2 before its write 1 was durable (last durable write: 0) "
-		       "(event 1 at 0.000 s)");
+		       "n1 sent Vote to n2 before its write 1 (cell 7) was durable (last durable "
+		       "write: 0) (event 1 at 0.000 s)");
 }
 
 /* Two entries are on its disk, two on their way, and a cell; it says at once what its disk has. */
@@ -85,6 +85,55 @@ static void a_log_a_cell_and_more_than_the_log_has_are_told_too_early(void)
 		       "at 0.002 s)");
 }
 
+/* Acknowledges index 1 among `writes`: Append, Truncate, Discard and Snapshot that index, or 'o'
+ * for an older snapshot. The message waits for the writes before '!'. Those before '.' are durable
+ * already. */
+static struct world *acknowledges_among(const char *writes)
+{
+	struct world *world = court_open(3);
+	struct env *env = court_begins(world, N1);
+	ticket_t awaited = AT_ONCE;
+
+	for (; *writes; writes++) {
+		switch (*writes) {
+		case 'A': env_log_append(env, 1, NULL, 0); break;
+		case 'T': env_log_truncate(env, 1); break;
+		case 'D': env_log_discard(env, env_log_first(env)); break;
+		case 'S': env_snapshot_commit(env, 1, 0, NULL, 0); break;
+		case 'o': env_snapshot_commit(env, 0, 0, NULL, 0); break;
+		case '!': awaited = env_log_ticket(env); break;
+		default:
+			court_ends(world, N1);
+			if (*writes == '.')
+				court_rests(world);
+			env = court_begins(world, N1);
+		}
+	}
+	struct court_held *held = env_send_after(env, awaited, N2, COURT_HELD, 0);
+
+	*held = (struct court_held){.log = 1, .cell = CELL};
+	court_ends(world, N1);
+	court_rests(world);
+	return world;
+}
+
+static void an_index_is_durable_once_the_log_or_the_snapshot_holds_it(void)
+{
+	/* A space ends a handler, so that a sync covers only the writes before it. */
+	static const char *const correct[] = {"S.D",  "S.A",  "S.S",  "S.SD", "S! D",
+					      "S! S", "A! D", "A! S", "D! D", "S.AT"};
+	static const char *const early[][2] = {
+		{"SD", "write 1 (snapshot) was"},       {"o.SD", "write 2 (snapshot) was"},
+		{"S.oS", "write 3 (snapshot) was"},     {"AD", "write 1 (log entry 1) was"},
+		{"A! TD", "write 3 (log discard) was"}, {"S.o", "data that is not on its disk"}};
+
+	for (size_t i = 0; i < sizeof(correct) / sizeof(*correct); i++)
+		court_acquits(acknowledges_among(correct[i]), JUDGE_PERSIST_BEFORE_SEND);
+	for (size_t i = 0; i < sizeof(early) / sizeof(*early); i++)
+		court_convicts(acknowledges_among(early[i][0]), JUDGE_PERSIST_BEFORE_SEND, N1,
+			       early[i][1]);
+}
+
 /* Accepts slot 4, and tells at once that it has accepted `slot`. */
 static struct world *accepts(uint64_t slot)
 {
@@ -105,8 +154,8 @@ static void a_message_promises_what_it_names_of_what_was_accepted(void)
 {
 	court_acquits(accepts(3), JUDGE_PERSIST_BEFORE_SEND);
 	court_convicts(accepts(4), JUDGE_PERSIST_BEFORE_SEND, N1,
-		       "n1 sent Accepted to n2 before its write 1 was durable (last durable write: "
-		       "0) (event 1 at 0.000 s)");
+		       "n1 sent Accepted to n2 before its write 1 (cell 7) was durable (last "
+		       "durable write: 0) (event 1 at 0.000 s)");
 }
 
 /* The vote was written by an earlier handler, and is told again before the disk has it. */
@@ -320,6 +369,8 @@ CU_TestInfo judges_tests[] = {
 	 every_rule_that_a_protocol_cites_is_a_judge_s},
 	{"every observation is heard", every_observation_is_heard},
 	{"a promise that waits for the disk passes", a_promise_that_waits_for_the_disk_passes},
+	{"an index is durable once the log or the snapshot holds it",
+	 an_index_is_durable_once_the_log_or_the_snapshot_holds_it},
 	{"a promise that leaves before its write is durable is convicted",
 	 a_promise_that_leaves_before_its_write_is_durable_is_convicted},
 	{"what is durable may be told while more is written",

@@ -11,6 +11,7 @@
 #include "sim/world/disk/blocks.h"
 #include "sim/world/disk/disk_writes.h"
 #include "sim/world/disk/internal.h"
+#include "sim/world/disk/write_name.h"
 #include "sim/world/external_nodes.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
@@ -61,6 +62,22 @@ link_inline struct disk_write *write_begin(struct process *process, enum write_k
 								    .a = ++disk->ticket};
 	disk->forced = disk->ticket;
 	return write;
+}
+
+const char *disk_write_name(struct disk *disk, ticket_t ticket, char name[WRITE_NAME_MAX])
+{
+	static const char *const kinds[] = {
+		[WRITE_APPEND] = "log entry",     [WRITE_TRUNCATE] = "log truncation",
+		[WRITE_DISCARD] = "log discard",  [WRITE_CELL] = "cell",
+		[WRITE_STAGE] = "snapshot chunk", [WRITE_SNAPSHOT] = "snapshot"};
+
+	assert(ticket > disk->really && ticket <= disk->ticket);
+	const struct disk_write *write = waiting_at(disk, (uint32_t)(ticket - disk->really - 1));
+
+	if (write->kind != WRITE_APPEND && write->kind != WRITE_CELL)
+		return kinds[write->kind];
+	snprintf(name, WRITE_NAME_MAX, "%s %" PRIu64, kinds[write->kind], write->key);
+	return name;
 }
 
 /* ---- Syncs ----------------------------------------------------------------------------------- */
@@ -267,11 +284,7 @@ static void trace_losses(struct world *world, struct process *process,
 			 const uint32_t survivors[STORES])
 {
 	enum { NAMED_MAX = 3 };
-	static const char *const names[] = {
-		[WRITE_APPEND] = "log entry",     [WRITE_TRUNCATE] = "log truncation",
-		[WRITE_DISCARD] = "log discard",  [WRITE_CELL] = "cell",
-		[WRITE_STAGE] = "snapshot chunk", [WRITE_SNAPSHOT] = "snapshot"};
-	char text[200], *end = text;
+	char text[200], *end = text, name[WRITE_NAME_MAX];
 	unsigned count = 0;
 
 	for (uint32_t i = 0; i < process->disk.waiting_count; i++) {
@@ -279,9 +292,8 @@ static void trace_losses(struct world *world, struct process *process,
 
 		if (i < survivors[store_of(write->kind)] || count++ >= NAMED_MAX)
 			continue;
-		end += sprintf(end, "%s %s", count > 1 ? "," : "lost writes:", names[write->kind]);
-		if (write->kind == WRITE_APPEND || write->kind == WRITE_CELL)
-			end += sprintf(end, " %" PRIu64, write->key);
+		end += sprintf(end, "%s %s", count > 1 ? "," : "lost writes:",
+			       disk_write_name(&process->disk, process->disk.really + 1 + i, name));
 	}
 	if (count > NAMED_MAX)
 		sprintf(end, " and %u more", count - NAMED_MAX);

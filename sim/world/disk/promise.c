@@ -26,32 +26,56 @@ static ticket_t ticket_at(const struct disk *disk, uint32_t waiting)
 	return disk->really + 1 + waiting;
 }
 
-/* The write that stores a snapshot covering `index`; 0 if it is durable. */
+/* Returns the write from which on every snapshot covers `index`, 0 if the durable one does too, or
+ * NEVER. */
 static ticket_t write_of_snapshot(const struct world *world, struct disk *disk, uint64_t index)
 {
-	const struct snapshot_block *block = arena_at(&world->arena, disk->snapshot);
+	ticket_t needed = NEVER;
+	ref_t snapshot = disk->snapshot;
 
-	if (!disk->snapshot || block->index < index)
-		return NEVER;
-	for (uint32_t i = disk->waiting_count; i-- > 0;)
-		if (waiting_at(disk, i)->kind == WRITE_SNAPSHOT)
-			return ticket_at(disk, i);
-	return 0;
+	for (uint32_t i = disk->waiting_count; i-- > 0;) {
+		const struct disk_write *write = waiting_at(disk, i);
+
+		if (write->kind != WRITE_SNAPSHOT)
+			continue;
+		if (write->key < index)
+			return needed;
+		needed = ticket_at(disk, i);
+		snapshot = write->before;
+	}
+	const struct snapshot_block *durable = arena_at(&world->arena, snapshot);
+
+	return snapshot && durable->index >= index ? 0 : needed;
 }
 
-/* The write that makes the log durable up to there. */
+/* Returns the write that extends the log to `index`, or NEVER: the append of that entry, or else
+ * the first discard beyond it. */
+static ticket_t write_of_entry(struct disk *disk, uint64_t index)
+{
+	ticket_t needed = NEVER;
+
+	for (uint32_t i = disk->waiting_count; i-- > 0;) {
+		const struct disk_write *write = waiting_at(disk, i);
+
+		if (write->kind == WRITE_APPEND && write->key == index)
+			return ticket_at(disk, i);
+		if (write->kind == WRITE_TRUNCATE && write->key <= index && needed != NEVER)
+			break; /* An earlier append stored another entry. */
+		if (write->kind == WRITE_DISCARD && write->key >= index)
+			needed = ticket_at(disk, i);
+	}
+	return needed;
+}
+
+/* A disk holds an index as soon as either its log or its snapshot does. */
 static ticket_t write_of_log(const struct world *world, struct disk *disk, uint64_t index)
 {
 	if (index <= disk->log_durable)
 		return 0;
-	for (uint32_t i = disk->waiting_count; i-- > 0;) {
-		const struct disk_write *write = waiting_at(disk, i);
+	ticket_t entry = write_of_entry(disk, index);
+	ticket_t snapshot = write_of_snapshot(world, disk, index);
 
-		if ((write->kind == WRITE_APPEND && write->key == index) ||
-		    (write->kind == WRITE_DISCARD && write->key >= index))
-			return ticket_at(disk, i);
-	}
-	return write_of_snapshot(world, disk, index); /* The log ends before the index. */
+	return entry < snapshot ? entry : snapshot;
 }
 
 /* The write that made the cell what it is now. */
