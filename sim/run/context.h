@@ -62,6 +62,11 @@ struct theatre {
 		uint32_t idle;                  /* Others, which count if an operation follows. */
 		size_t record;                  /* The history's length at the latest change. */
 	} failovers;
+	struct {
+		size_t first_record; /* The history's length before the experiment, or 0. */
+		request_id error;    /* The lone request whose status 503 is an error, or 0. */
+		nanoseconds pause;   /* The idle time before that request. */
+	} shedding;                  /* The result of run_test_shedding(). */
 	bool skips_liveness; /* The scenario's author, not the sampler, turned its checks off. */
 	bool measured;       /* The result has the counters that metrics use. */
 	bool has_read_back;  /* The final reads are over, and complete. */
@@ -126,6 +131,9 @@ void run_watch_requests(struct theatre *);
  * after the last phase. */
 void run_check_requests(struct theatre *);
 
+/* requests/shedding.c: tests whether each node's responses with status 503 depend on its load.
+ * Call it after the probes of a settled cluster. */
+void run_test_shedding(struct theatre *);
 /* requests/outcomes.c: notes the hang-ups and errors of an undisturbed cluster, after the run. */
 void run_check_outcomes(struct theatre *);
 

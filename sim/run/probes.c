@@ -577,4 +577,6 @@ void run_probes(struct theatre *theatre, bool settled)
 	obligations_note(&theatre->result->obligations, OBLIGATION_PROBES_SUCCEED, "",
 			 probes.missed || probes.reported ? 0 : probes.successes, probes.missed);
 	theatre->probe_failed = probes.missed || probes.reported;
+	if (settled && !theatre->probe_failed && is_due(&probes))
+		run_test_shedding(theatre);
 }

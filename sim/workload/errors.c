@@ -3,7 +3,8 @@
 
 #include "sim/workload/internal.h"
 
-void workload_note_error(struct world *world, request_id id, process_id node, const char *text)
+static void note(struct world *world, request_id id, process_id node, const char *text,
+		 bool unavailable)
 {
 	struct workload *w = workload(world);
 
@@ -15,11 +16,23 @@ void workload_note_error(struct world *world, request_id id, process_id node, co
 
 	if (error->time)
 		return;
-	*error = (struct workload_error){.time = world->now, .node = node};
+	*error = (struct workload_error){
+		.time = world->now, .node = node, .unavailable = unavailable};
 	if (text)
 		error->text = arena_ref(&world->arena,
 					memcpy(arena_bump(&world->arena, strlen(text) + 1), text,
 					       strlen(text) + 1));
+}
+
+void workload_note_error(struct world *world, request_id id, process_id node, const char *text)
+{
+	note(world, id, node, text, false);
+}
+
+void workload_note_unavailable(struct world *world, request_id id, process_id node,
+			       const char *text)
+{
+	note(world, id, node, text, true);
 }
 
 bool workload_has_errors(struct world *world)

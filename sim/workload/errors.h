@@ -9,11 +9,15 @@ struct workload_error {
 	ref_t text; /* The node's words as a string in the arena, or 0 if the client is the cause.
 		     */
 	process_id node;
+	bool unavailable; /* It is HTTP status 503, with which a node may shed load. */
 };
 
 /* Records an error, and copies `text`, which is NULL if the client is the cause. It ignores an ID
  * that is not of a client's open operation. */
 void workload_note_error(struct world *world, request_id id, process_id node, const char *text);
+/* Likewise, for an error that is `unavailable`. */
+void workload_note_unavailable(struct world *world, request_id id, process_id node,
+			       const char *text);
 bool workload_has_errors(struct world *world);
 /* Returns the error that a node has caused in an operation, or NULL. The world owns it. */
 const struct workload_error *workload_find_error(struct world *world, request_id id);

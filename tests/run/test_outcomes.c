@@ -1,4 +1,5 @@
-/* Errors of unknown outcome. The cases of servers are in supervisor/clients/situations.txt. */
+/* Errors of unknown outcome. Most cases of servers are in supervisor/clients/situations.txt. */
+#include "sim/base/text_buffer.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
 
@@ -77,9 +78,84 @@ static void a_preempted_proposer_passes(void)
 	shell_end();
 }
 
+/* ---- HTTP status 503 ------------------------------------------------------------------------- */
+
+struct policy {
+	enum test_level level;
+	const char *arguments; /* Of shedding_server.c. */
+	const char *flags;     /* Of `ordeal run`. */
+};
+
+static void check_policies(const struct policy *policies, int status, const char *output)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\n"
+			     "server:\n"
+			     "  command: ./server {{policy}}\n"
+			     "  vars: {policy: []}\n"
+			     "  ports: {client: 7000}\n"
+			     "  client:\n"
+			     "    type: http\n"
+			     "    read: {path: '/r/{{key}}/0/0'}\n"
+			     "    write: {path: '/w/{{key}}/{{value}}/0'}\n"
+			     "    cas: {path: '/c/{{key}}/{{value}}/{{expected}}'}\n"
+			     "  timeout: 200ms\n"
+			     "cluster: {nodes: 1}\n"
+			     "workload: {clients: 3, keys: 4, rate: 30/s, arrival: poisson}\n"
+			     "run: {duration: 4s, strict: true}\n");
+	EQUAL(shell("cc -o server \"$HERE\"/tests/selftest/programs/shedding_server.c"), 0);
+	for (const struct policy *policy = policies; policy->arguments; policy++) {
+		if (policy->level > test_level())
+			continue;
+		char *command = text_printf(
+			"$ORDEAL run s.yaml --no-plots --set 'server.vars.policy=[%s]' %s",
+			policy->arguments, policy->flags);
+
+		assert_equal(shell(command), status, command, __FILE__, __LINE__);
+		EQUAL(shell("grep -q '\"503 ' out/latest/verdict.json && cat "
+			    "out/latest/verdict.json"),
+		      0);
+		CONTAINS(shell_out(), output);
+		free(command);
+	}
+	shell_end();
+}
+
+static void a_503_without_load_is_an_error(void)
+{
+	static const struct policy policies[] = {{LEVEL_QUICK, "every, 4", ""},
+						 {LEVEL_FULL, "every, 2", ""},
+						 {LEVEL_FULL, "every, 40", ""},
+						 {LEVEL_FULL, "random, 5", ""},
+						 {LEVEL_FULL, "random, 80", ""},
+						 {LEVEL_FULL, "key, 3", ""},
+						 {0}};
+
+	check_policies(policies, 3, "without load: 503");
+}
+
+static void rate_limits_and_standbys_pass(void)
+{
+	static const struct policy policies[] = {
+		{LEVEL_QUICK, "bucket, 50", ""},
+		{LEVEL_FULL, "bucket, 4000", ""},
+		{LEVEL_FULL, "key-bucket, 3000", ""},
+		{LEVEL_FULL, "window, 1000", ""},
+		{LEVEL_FULL, "window, 10000", ""},
+		{LEVEL_FULL, "busy, 20", ""},
+		{LEVEL_FULL, "outage, 800", ""},
+		{LEVEL_FULL, "shards, 2", "--set cluster.nodes=2"},
+		{LEVEL_FULL, "shards, 4", "--set cluster.nodes=2 --set 'run.waive=[node-serves]'"},
+		{0}};
+
+	check_policies(policies, 0, "\"verdict\": \"holds\"");
+}
+
 CU_TestInfo outcomes_tests[] = {
 	{"one error in an undisturbed cluster fails a strict run", unexplained_errors_count},
 	{"refusals, start-up, recovery and expired sessions do not", explained_errors_pass},
 	{"each client may find one broken connection", each_client_may_find_one_broken_connection},
 	{"a preempted proposer of CASPaxos passes", a_preempted_proposer_passes},
+	{"a status 503 that does not depend on load is an error", a_503_without_load_is_an_error},
+	{"rate limits, standbys and a brief outage pass", rate_limits_and_standbys_pass},
 	CU_TEST_INFO_NULL};

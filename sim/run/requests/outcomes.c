@@ -31,8 +31,10 @@ static bool is_declared(const struct theatre *theatre, unsigned operation)
 }
 
 static bool is_explained(const struct theatre *theatre, struct node_record *node,
-			 const struct history_record *invocation, nanoseconds failed_at)
+			 const struct history_record *invocation,
+			 const struct workload_error *error)
 {
+	const nanoseconds failed_at = error->time;
 	const struct scenario *scenario = theatre->scenario;
 	const nanoseconds slow = scenario_patience(scenario) / 4;
 
@@ -48,10 +50,24 @@ static bool is_explained(const struct theatre *theatre, struct node_record *node
 	    (disturbed && failed_at - disturbed < slow) ||
 	    model_excuse(theatre->world, scenario, JUDGE_RESPONSIVENESS, NO_PROCESS, failed_at).why)
 		return true;
+	if (error->unavailable)
+		return false;
 	/* Each client may find one connection broken, however long after the disturbance. */
 	node->errors = disturbed > node->disturbed ? 1 : node->errors + 1;
 	node->disturbed = disturbed;
 	return disturbed && node->errors <= scenario->workload.clients;
+}
+
+/* Only the experiment of shedding.c makes a status 503 count. Other errors during that experiment
+ * do not count, because its long pauses may let connections expire. */
+static bool can_count(const struct theatre *theatre, const struct history_record *invocation,
+		      const struct workload_error *error)
+{
+	const size_t first = theatre->shedding.first_record;
+
+	if (first && invocation->invocation >= first)
+		return invocation->id == theatre->shedding.error;
+	return !error->unavailable;
 }
 
 void run_check_outcomes(struct theatre *theatre)
@@ -81,13 +97,19 @@ void run_check_outcomes(struct theatre *theatre)
 			nodes[record->server].served[record->operation] = invoked + 1;
 			nodes[record->server].latency = record->time - invoked;
 		}
-		if (!error || is_explained(theatre, &nodes[error->node], record, error->time))
+		if (!error || !can_count(theatre, record, error) ||
+		    is_explained(theatre, &nodes[error->node], record, error))
 			continue;
+		char idle[TIME_TEXT_MAX + 32] = "";
+
+		if (error->unavailable)
+			snprintf(idle, sizeof(idle), ", after %s without load",
+				 time_text(theatre->shedding.pause, time));
 		obligations_miss(obligations, OBLIGATION_OUTCOME_KNOWN, "",
-				 "n%u failed c%u's %s at %s in an undisturbed cluster: %s",
+				 "n%u failed c%u's %s at %s in an undisturbed cluster%s: %s",
 				 error->node + 1U, request_client(record->id) + 1,
 				 history_operation(app, record->operation)->name,
-				 time_text(error->time, time),
+				 time_text(error->time, time), idle,
 				 (const char *)arena_at(&world->arena, error->text));
 	}
 }
