@@ -37,6 +37,7 @@ DIST_LIBS    = $(call static,$(THIRD_LIBS)) -Wl,-rpath,'$$ORIGIN/../lib/ordeal'
 
 MAIN      := sim/cli/main.c
 IMAGE_MAIN := sim/supervisor/image_main.c
+SWITCH    := sim/supervisor/carrier/switch.c
 SOURCES   := $(sort $(wildcard sim/*/*.c sim/*/*/*.c protocols/*.c protocols/*/*.c))
 SQL_CLIENT := $(filter sim/sql/%,$(SOURCES))
 SQL_SHARED := sim/base/text_buffer.c sim/base/memory.c
@@ -61,23 +62,37 @@ progress  = $(foreach folder,$(filter-out $($(1)_STARTED), \
 	$(eval $(1)_STARTED += $(folder))$(info $(1): compiling $(folder)$(shell printf '%s\n' $(FOLDERS) | \
 		awk '$$0 == "$(folder)" { print " (" NR " of $(words $(FOLDERS)))" }')))
 
+# These variants compile several files of a folder as one unit, which saves reading their headers
+# again. The others compile each file alone, and so find missing includes and shadowed names.
+UNIT_VARIANTS := release nolto pgo
+# The sources and units that the variant $(1) compiles for the sources $(2), and their objects.
+units_of   = $(if $(filter $(UNIT_VARIANTS),$(1)), \
+		$(sort $(foreach file,$(2),$(or $(UNIT_OF_$(file)),$(file)))),$(2))
+objects_of = $(patsubst %.c,$(BUILD)/$(1)/%.o,$(call units_of,$(1),$(2)))
+include $(BUILD)/units.mk
+# The static supervisor must leave out the rest of a unit, which may need other libraries.
+SECTIONS := -ffunction-sections -fdata-sections
+
 # A build variant in $(BUILD)/NAME. $(1): name; $(2): compiler; $(3): flags; $(4): linker flags.
 # FILE_FLAGS adjusts the flags of some objects.
 define variant
-$(1)_OBJECTS := $$(patsubst %.c,$(BUILD)/$(1)/%.o,$$(filter-out $(MAIN),$(SOURCES)) $(GENERATED))
+$(1)_OBJECTS := $$(call objects_of,$(1),$$(filter-out $(MAIN),$(SOURCES)) $(GENERATED))
 $(1)_COMPILE  = $(2) $$(LANGUAGE) $$(WARNINGS) $(3) $$(FILE_FLAGS)
 $(1)_LINK     = $(2) $$(WARNINGS) $(3) $(4) -o $$@ $$(filter %.o,$$^) $$(LIBS) $$(LDLIBS)
 
 $(BUILD)/$(1)/%.o: %.c | $(BUILD)/configured
 	@mkdir -p $$(@D) $$(call progress,$(1),$$<)
 	@$$($(1)_COMPILE) -MMD -MP -c -o $$@ $$<
+$(BUILD)/$(1)/%.unit.o: $(BUILD)/units/%.unit.c | $(BUILD)/configured
+	@mkdir -p $$(@D) $$(call progress,$(1),$$*)
+	@sim/packaging/unit.sh $$< $$@ $$($(1)_COMPILE) $$(SECTIONS)
 $(GENERATED:%.c=$(BUILD)/$(1)/%.o): $(BUILD)/$(1)/%.o: $(BUILD)/%.c
 	@mkdir -p $$(@D)
 	@$$($(1)_COMPILE) -c -o $$@ $$<
 $(BUILD)/$(1)/image.o: $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $$($(1)_OBJECTS) sim/packaging/image.sh
 	@CC='$(2)' LINK_FLAGS='$(3) $(4)' LIBRARIES='$$(IMAGE_LIBS)' \
 		sim/packaging/image.sh $$@ $$(filter %.o,$$^)
-$(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $(BUILD)/$(1)/sim/supervisor/carrier/switch.o: FILE_FLAGS = -fno-lto
+$(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $(BUILD)/$(1)/$(SWITCH:.c=.o): FILE_FLAGS = -fno-lto
 $(BUILD)/$(1)/sql-client: $(SQL_CLIENT:%.c=$(BUILD)/$(1)/%.o) $(SQL_SHARED:%.c=$(BUILD)/$(1)/%.o)
 	@$$($(1)_LINK)
 $(BUILD)/$(1)/ordeal-dist: private LIBS = $$(DIST_LIBS) $(filter-out $(THIRD_LIBS),$(LIBS))
@@ -206,7 +221,7 @@ $(eval $(call variant,coverage,$$(CC),$$(CPPFLAGS) -g -O0 $$(PROBES)))
 PROBED := $(filter-out protocols/registry.c,$(filter protocols/%,$(SOURCES)))
 
 $(BUILD)/ordeal-coverage: $(PROBED:%.c=$(BUILD)/coverage/%.o) sim/plugin/exports.list \
-		$(patsubst %.c,$(BUILD)/$(COVERAGE_BASE)/%.o,$(filter-out $(PROBED),$(SOURCES)) $(GENERATED))
+		$(call objects_of,$(COVERAGE_BASE),$(filter-out $(PROBED),$(SOURCES)) $(GENERATED))
 	@$($(COVERAGE_BASE)_LINK)
 
 coverage: $(BUILD)/ordeal-coverage ## fuzz the built-in protocols, and write out/coverage.info
@@ -257,6 +272,14 @@ dist: ## build a relocatable archive that needs only glibc, in build/
 	@mv $(BUILD)/release/ordeal.tar.gz $(ARCHIVE) && echo "built $(ARCHIVE)"
 
 include tests/tests.mk
+
+# A folder's timestamp changes if a file is removed. The files in `alone` have flags or users of
+# their own.
+UNIT_SOURCES := $(SOURCES) $(TESTS)
+$(BUILD)/units.mk: $(UNIT_SOURCES) $(HEADERS) $(sort $(dir $(UNIT_SOURCES))) sim/packaging/units.awk
+	@mkdir -p $(addprefix $(BUILD)/units/,$(sort $(dir $(UNIT_SOURCES))))
+	@LC_ALL=C awk -v build='$(BUILD)' -v alone='$(MAIN) $(SWITCH) $(SQL_SHARED) $(SHARED) tests/main.c' \
+		-f sim/packaging/units.awk $(UNIT_SOURCES) > $@
 
 clean: ## remove build/ and out/
 	rm -rf $(BUILD) out

@@ -97,7 +97,7 @@ $(BUILD)/programs/hotstuff.so: $(wildcard protocols/examples/hotstuff/*.[ch]) si
 # The test programs of a variant. `make san/raft` runs one suite in one variant.
 # $(1): the variant; $(2): the variant of the command that the suites start.
 define test_programs
-$(BUILD)/$(1)/unit: $$($(1)_OBJECTS) $$(TESTS:%.c=$(BUILD)/$(1)/%.o)
+$(BUILD)/$(1)/unit: $$($(1)_OBJECTS) $$(call objects_of,$(1),$$(TESTS))
 	@$$($(1)_LINK) -lcunit
 $(PROGRAMS:%.c=$(BUILD)/$(1)/%) $(BUILD)/$(1)/tests/fuzzers/target: \
 		%: %.o $$($(1)_OBJECTS) $$(SHARED:%.c=$(BUILD)/$(1)/%.o)
@@ -111,7 +111,9 @@ unit-$(1): $(patsubst %,$(1)/%,$(filter-out real_disks,$(SUITES)))
 $(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal $(FIXTURES) | test-adapters
 	@ORDEAL=$(BUILD)/$(2)/ordeal TEST_PROGRAMS=$(BUILD)/programs \
 		$$(call step,$$@,$(BUILD)/$(1)/suites/$$*.txt) $$< $$*
-$(1)/modules: $(BUILD)/$(2)/sql-client
+$(1)/modules $(1)/units: $(BUILD)/$(2)/sql-client
+$(1)/modules $(1)/units: private export TEST_OBJECTS = $$(filter-out $(GENERATED:%.c=\%/%.o),$$($(2)_OBJECTS)) \
+	$(patsubst %.c,$(BUILD)/$(2)/%.o,$(MAIN) $(IMAGE_MAIN) $(SQL_CLIENT))
 $(1)/sql_client: $(BUILD)/$(1)/sql-client
 .PHONY: unit-$(1) $(SUITES:%=$(1)/%)
 endef
@@ -135,7 +137,7 @@ $(BUILD)/dev/sim/world/%.o $(BUILD)/dev/sim/consistency/%.o: FILE_FLAGS := -O1
 $(BUILD)/san/sim/world/%.o $(BUILD)/san/sim/consistency/%.o: FILE_FLAGS := -O1
 $(SHARED:%.c=$(BUILD)/nolto/%.o): FILE_FLAGS := -O1
 $(BUILD)/gcc/tests/%.o: FILE_FLAGS := -O0
-$(foreach name,release nolto,$(patsubst %.c,$(BUILD)/$(name)/%.o,$(filter-out $(SHARED),$(TESTS)))): \
+$(foreach name,release nolto,$(call objects_of,$(name),$(filter-out $(SHARED),$(TESTS)))): \
 	FILE_FLAGS := -O0 -fno-lto
 # Tracing comparisons helps libFuzzer with parsers, but would dominate the cost of a simulation.
 $(BUILD)/fuzzers/%.o: FILE_FLAGS := -fno-sanitize-coverage=trace-cmp,indirect-calls

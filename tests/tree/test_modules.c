@@ -9,8 +9,8 @@
 #include "sim/base/array.h"
 #include "sim/base/input.h"
 #include "sim/base/text_buffer.h"
-#include "sim/base/tool.h"
 #include "sim/workload/catalog/catalog.h"
+#include "tests/tree/objects.h"
 #include "tests/tree/sources.h"
 
 enum { MODULES_MAX = 100, FILE_SIZE_MAX = 1 << 22, FOLDER_FILES_MAX = 52 };
@@ -180,51 +180,13 @@ static struct symbol {
 static size_t symbol_count;
 static struct text test_sources;
 
-static char **objects;
-static size_t object_count, object_folder_length;
-
-/* The objects are in the folder of the command under test. */
-static void add_object(const char *path)
+/* The object of a unit has the path of its first source, with the suffix .unit.c. */
+static void add_symbol(const char *source, const char *name, char type)
 {
-	const char *command = getenv("ORDEAL"), *slash = command ? strrchr(command, '/') : NULL;
-	char object[PATH_MAX];
-
-	if (path[strlen(path) - 1] != 'c' || path_starts_with(path, "protocols/foreign/"))
+	if (!strchr("UTDRB", type))
 		return;
-	CU_ASSERT_FATAL(slash != NULL);
-	object_folder_length = (size_t)(slash - command) + 1;
-	snprintf(object, sizeof(object), "%.*s%.*so", (int)object_folder_length, command,
-		 (int)strlen(path) - 1, path);
-	if (access(object, R_OK) != 0)
-		reject(path, "has no readable object file", object);
-	objects = array_reserve(objects, object_count, 1, sizeof(*objects));
-	objects[object_count++] = copy_text(object);
-}
-
-/* One call reads all objects, because nm takes long to load its plug-ins. */
-static void read_symbols(void)
-{
-	const char **arguments = array_new(object_count + 3, sizeof(*arguments));
-	char source[256], name[256], type;
-
-	arguments[0] = "nm";
-	arguments[1] = "-gPA";
-	for (size_t i = 0; i < object_count; i++)
-		arguments[i + 2] = objects[i];
-	char *output = tool_output(arguments);
-
-	free(arguments);
-	for (char *rest = output, *line; (line = strsep(&rest, "\n"));) {
-		if (strlen(line) <= object_folder_length ||
-		    sscanf(line + object_folder_length, "%255[^:]: %255s %c", source, name,
-			   &type) != 3 ||
-		    !strchr("UTDRB", type))
-			continue;
-		source[strlen(source) - 1] = 'c';
-		symbols = array_reserve(symbols, symbol_count, 1, sizeof(*symbols));
-		symbols[symbol_count++] = (struct symbol){copy_text(name), copy_text(source), type};
-	}
-	free(output);
+	symbols = array_reserve(symbols, symbol_count, 1, sizeof(*symbols));
+	symbols[symbol_count++] = (struct symbol){copy_text(name), copy_text(source), type};
 }
 
 /* Orders by name, with the definition before its uses. */
@@ -274,9 +236,7 @@ static void symbols_follow_the_table(void)
 	unsigned links = 0;
 
 	read_table();
-	sources_visit("sim", add_object);
-	sources_visit("protocols", add_object);
-	read_symbols();
+	objects_visit_symbols(add_symbol);
 	sources_visit("tests", append_test_source);
 	CU_ASSERT_FATAL(symbol_count > 0);
 	qsort(symbols, symbol_count, sizeof(*symbols), compare_symbols);
@@ -290,8 +250,9 @@ static void symbols_follow_the_table(void)
 			if (checked && !may_use(symbols[end].path, defined->path))
 				reject(symbols[end].path, "may not use", defined->name);
 		}
+		/* A unit hides the references between its files, so other variants check those. */
 		if (checked && defined->type == 'T' && end == first + 1 &&
-		    !is_tested(defined->name))
+		    !strstr(defined->path, ".unit.") && !is_tested(defined->name))
 			reject(defined->path, "exports the unreferenced function", defined->name);
 	}
 	CU_ASSERT(links > 1000);
