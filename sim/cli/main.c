@@ -54,8 +54,36 @@ static void *allocate_json(size_t size)
 	return memory_checked(malloc(size));
 }
 
+static pid_t command_process;
+
+/* The parent of a worker must see the signal, so only the command's own process exits. */
+static void on_fatal_signal(int signal)
+{
+	static const char text[] = "ordeal: internal error: a fatal signal in Ordeal's own code; "
+				   "please report it with this command and its input files\n";
+
+	if (getpid() != command_process) {
+		raise(signal);
+		return;
+	}
+	(void)!write(STDERR_FILENO, text, strlen(text));
+	_exit(STATUS_DEFECT);
+}
+
+static void catch_fatal_signals(void)
+{
+	static const int fatal[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT};
+	const struct sigaction action = {.sa_handler = on_fatal_signal,
+					 .sa_flags = (int)(SA_RESETHAND | SA_ONSTACK)};
+
+	command_process = getpid();
+	for (size_t i = 0; !SANITIZED && i < sizeof(fatal) / sizeof(fatal[0]); i++)
+		sigaction(fatal[i], &action, NULL);
+}
+
 int main(int argc, char **argv)
 {
+	catch_fatal_signals();
 	json_set_alloc_funcs(allocate_json, free);
 	/* A write beyond `ulimit -f` then fails with EFBIG, and is reported like a full disk. */
 	signal(SIGXFSZ, SIG_IGN);

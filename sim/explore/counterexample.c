@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/status.h"
 #include "sim/explore/replay.h"
 #include "sim/search/campaign.h"
 #include "sim/search/shrink/shrink.h"
@@ -88,6 +89,9 @@ void counterexample_confirm(struct exploration *result)
 		result->verdict = EXPLORE_VIOLATED;
 		result->violation = run->check.first;
 		finding_of_run(scenario, run, &result->finding);
+	} else if (campaign->status == STATUS_DEFECT) {
+		result->verdict = EXPLORE_INCONCLUSIVE;
+		snprintf(result->reason, EXPLORE_TEXT_MAX, "internal error in Ordeal");
 	} else {
 		result->verdict = was_interrupted() ? EXPLORE_INTERRUPTED : EXPLORE_INCONCLUSIVE;
 		snprintf(result->reason, EXPLORE_TEXT_MAX,

@@ -6,11 +6,10 @@
  * we load.
  */
 #include <dlfcn.h>
-#include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "sim/ordeal.h"
+#include "sim/world/guard/guard.h"
 
 static const void *object_of(const void *code)
 {
@@ -28,6 +27,5 @@ void __assert_fail(const char *fact, const char *file, unsigned line, const char
 	if (object_of(__builtin_return_address(0)) != object_of(&ours) && env_current())
 		env_failed(env_current(), fact, file, (int)line);
 	fprintf(stderr, "ordeal: %s:%u: %s: assertion `%s' failed\n", file, line, function, fact);
-	signal(SIGABRT, SIG_DFL);
-	abort();
+	guard_abort(__builtin_return_address(0));
 }

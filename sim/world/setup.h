@@ -140,11 +140,12 @@ struct static_data {
 
 /* Where foreign code is under way, for whoever outlives this process. */
 struct whereabouts {
-	uint64_t handlers;    /* begun so far */
-	bool in_handler;      /* in the last of them */
-	const char *function; /* that is asked, and is no handler; NULL: none */
-	uintptr_t stack;      /* where the last of them had its variables */
-	nanoseconds now;      /* A recent simulated time, for the progress line. */
+	uint64_t handlers;     /* begun so far */
+	bool in_handler;       /* in the last of them */
+	const char *function;  /* that is asked, and is no handler; NULL: none */
+	uintptr_t stack;       /* where the last of them had its variables */
+	nanoseconds now;       /* A recent simulated time, for the progress line. */
+	uintptr_t defect_site; /* The simulator's instruction that ended the process, or 0. */
 };
 /* A run has ended its process there, or right after that handler; done again, it fails there, and
  * `how` is told. */

@@ -182,7 +182,9 @@ static int write_results(const struct settings *settings, uint64_t seed, struct 
 							.replay = command,
 							.program = "ordeal"},
 			     campaign);
-	int status = campaign->status == STATUS_UNUSABLE ? STATUS_UNUSABLE : STATUS_HELD;
+	const bool has_error = campaign->status == STATUS_UNUSABLE ||
+			       campaign->status == STATUS_DEFECT;
+	int status = has_error ? campaign->status : STATUS_HELD;
 
 	snprintf(saved->viewer, sizeof(saved->viewer), "%s/%s/seed-%" PRIu64 "/" VIEWER_FILE,
 		 settings->found, saved->name, seed);

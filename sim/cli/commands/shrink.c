@@ -13,7 +13,6 @@
 #include "sim/external/external.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/campaign.h"
-#include "sim/search/confirm/confirm.h"
 #include "sim/search/origin.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/wider.h"
@@ -70,18 +69,24 @@ static void print_shrunk(const struct scenario *scenario, struct shrunk shrunk,
 }
 
 /* Minimization checks only candidates that have failed, so it misses a violation that only a
- * checked execution shows. Returns the checker of such a violation, or NULL. */
-static const char *violated_when_examined(const struct scenario *scenario, uint64_t seed,
-					  const struct settings *settings)
+ * checked execution shows, and a crash of Ordeal. Reports either, or returns STATUS_GO_ON. */
+static int report_examined(const struct scenario *scenario, const char *path, uint64_t seed,
+			   const struct settings *settings)
 {
 	const struct campaign_options how = {.check_budget = settings->shrink.check_budget};
 
-	if (child_work_cancelled() || !confirm_examines(CONFIRM_SHRINK, confirm_system_of(scenario),
-							&(struct confirm_report){0}))
-		return NULL;
-	const struct run_result *result = &campaign_examine(scenario, seed, how)->sample.result;
+	if (child_work_cancelled())
+		return STATUS_GO_ON;
+	const struct campaign *campaign = campaign_examine(scenario, seed, how);
+	const struct check_result *check = &campaign->sample.result.check;
 
-	return result->check.violated ? judges[result->check.first.judge].name : NULL;
+	if (campaign->status == STATUS_DEFECT)
+		return STATUS_DEFECT;
+	if (!check->violated || child_work_cancelled())
+		return STATUS_GO_ON;
+	return complain_of("%s: seed %" PRIu64 " violates %s, but cannot be minimized; "
+			   "`ordeal run` shows the violation",
+			   path, seed, judges[check->first.judge].name);
 }
 
 /* The first of the seeds that is convicted. */
@@ -116,7 +121,7 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 		}
 	}
 	progress_end(&progress);
-	const char *checker = found ? NULL : violated_when_examined(scenario, first, settings);
+	const int examined = found ? STATUS_GO_ON : report_examined(scenario, path, first, settings);
 
 	if (was_interrupted())
 		return STATUS_INTERRUPTED;
@@ -126,10 +131,8 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 		return fflush(stdout) ? complain_of("cannot write the scenario") : STATUS_HELD;
 	if (external_error_status()) /* main() prints the program's error. */
 		return external_error_status();
-	if (checker)
-		return complain_of("%s: seed %" PRIu64 " violates %s, but cannot be minimized; "
-				   "`ordeal run` shows the violation",
-				   path, first, checker);
+	if (examined != STATUS_GO_ON)
+		return examined;
 	if (first == last)
 		return complain_of("%s: no violation in seed %" PRIu64 "%s", path, first,
 				   of_figures(scenario));

@@ -231,8 +231,7 @@ int backtrace_note_signal(struct world *world, const siginfo_t *info, const void
 
 	if (remembered.unwinding) /* Unwinding has crashed, so the first frame is all there is. */
 		return remembered.unwinding;
-	if (world->outside->probing || !world->setup->static_count ||
-	    (info->si_signo == SIGPROF && !world_tracing(world)))
+	if (info->si_signo == SIGPROF && (world->outside->probing || !world_tracing(world)))
 		return info->si_signo;
 	remembered.overflowed = info->si_signo == SIGSEGV && distance + frame_max < 2 * frame_max;
 	*stack = (struct call_stack){{(void *)(instruction + 1)}, 1}; /* As a return address. */
@@ -243,6 +242,19 @@ int backtrace_note_signal(struct world *world, const siginfo_t *info, const void
 		if ((uintptr_t)unwound.returns[i] != instruction)
 			stack->returns[stack->count++] = unwound.returns[i];
 	return info->si_signo;
+}
+
+struct signal_stack backtrace_signal_stack(void)
+{
+	return (struct signal_stack){remembered.signal.returns, remembered.signal.count,
+				     remembered.overflowed};
+}
+
+bool backtrace_is_in_plugin(const struct world *world, const void *code)
+{
+	struct trace_entry frame;
+
+	return resolve_frame(world->setup, code, &frame);
 }
 
 /* Debug information also names an inlined function, so the result does not depend on optimization.

@@ -29,6 +29,15 @@ void backtrace_prepare(void);
 /* Remembers the stack that a signal interrupted, given the handler's arguments. Returns the signal
  * to report: if reading the stack has crashed, that is the earlier one. */
 int backtrace_note_signal(struct world *world, const siginfo_t *info, const void *context);
+struct signal_stack {
+	void *const *returns; /* Return addresses, innermost first. The module owns them. */
+	int count;            /* Only 1 if the stack is too damaged to read. */
+	bool overflowed;      /* The signal was for an address near the stack pointer. */
+};
+/* Returns the remembered stack. */
+struct signal_stack backtrace_signal_stack(void);
+/* Returns true if `code` belongs to a plug-in of the run. */
+bool backtrace_is_in_plugin(const struct world *world, const void *code);
 /* Returns the innermost function of a plug-in on that stack, valid until the next call. Returns
  * NULL if it has no name, or after a stack overflow, whose function differs between runs. */
 const struct crash_site *backtrace_crash_site(const struct world *world);

@@ -4,9 +4,8 @@
  * Two sorts of calls are watched: handlers, and questions (an inspector, an app's digest, a model,
  * what a protocol says of its options), which may only look. Signals that they raise come back to
  * world_enter, as a failed assertion does, and the world tells the observer whose call it was;
- * where no run is under way, guard_call says it. Its main invariant: only what such a call raises
- * is the protocol's; what ordeal's own code raises, or somebody sends, takes its course, as if
- * nobody watched.
+ * where no run is under way, guard_call says it. A signal that another process sends, or that
+ * blame.c attributes to the simulator, ends the process.
  *
  * An endless call either makes effects without end, and these are counted, or it computes: a clock
  * of processor time ticks beside the run and looks whether a call that it has seen before is still
@@ -15,7 +14,9 @@
  */
 #include "sim/world/guard/guard.h"
 #include "sim/base/cut.h"
+#include "sim/world/guard/arguments.h"
 #include "sim/world/guard/backtrace.h"
+#include "sim/world/guard/blame.h"
 
 #include <dlfcn.h>
 #include <inttypes.h>
@@ -117,24 +118,39 @@ static bool stack_growth_refused(const void *fault)
 	return false;
 }
 
+void guard_stand_down(void)
+{
+	for (unsigned i = 0; guard.watchers && i < DEADLY; i++)
+		sigaction(deadly[i].signal, &guard.before[i], NULL);
+}
+
+_Noreturn void guard_abort(const void *site)
+{
+	blame_simulator(guard.run, (uintptr_t)site, SIGABRT);
+}
+
 static void on_deadly(int signal, siginfo_t *info, void *context)
 {
 	uint64_t call;
-	bool asked = under_way(&call) && info->si_code != SI_USER; /* not from elsewhere */
+	const bool in_callback = under_way(&call);
+	const bool was_sent = info->si_code == SI_USER;
 
-	if (signal == SIGSEGV && info->si_code > 0 && statics_written(info->si_addr))
+	if (signal == SIGSEGV && info->si_code > 0 &&
+	    (arguments_record(guard.run, info, context) || statics_written(info->si_addr)))
 		return;
 	if (signal == SIGSEGV && info->si_code == SEGV_MAPERR &&
 	    stack_growth_refused(info->si_addr))
 		out_of_memory();
-	if (asked && !guard.lone)
-		signal = backtrace_note_signal(guard.run, info, context);
-	if (asked)
+	if (!was_sent && (guard.lone || (in_callback && guard.run->outside->probing)))
 		end_call(signal);
-	for (unsigned i = 0; i < DEADLY; i++)
-		if (deadly[i].signal == signal)
-			sigaction(signal, &guard.before[i], NULL);
-	if (info->si_code <= 0) /* it was sent; the others come again by themselves */
+	if (!was_sent && guard.run) {
+		const int first = backtrace_note_signal(guard.run, info, context);
+
+		if (blame_callback(guard.run, info, in_callback))
+			end_call(first);
+	}
+	guard_stand_down();
+	if (info->si_code <= 0) /* A fault recurs by itself when this handler returns. */
 		raise(signal);
 }
 
@@ -226,13 +242,13 @@ void guard_open(void)
 
 void guard_close(void)
 {
-	if (--guard.watchers)
-		return;
-	statics_open();
-	tick_every(0);
-	sigaction(SIGPROF, &guard.before_tick, NULL);
-	for (unsigned i = 0; i < DEADLY; i++)
-		sigaction(deadly[i].signal, &guard.before[i], NULL);
+	if (guard.watchers == 1) {
+		statics_open();
+		tick_every(0);
+		sigaction(SIGPROF, &guard.before_tick, NULL);
+		guard_stand_down();
+	}
+	guard.watchers--;
 }
 
 struct world *guard_run(struct world *world)
