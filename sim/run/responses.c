@@ -11,7 +11,6 @@
 #include "sim/run/responses.h"
 
 #include "sim/check/rules.h"
-#include "sim/external/external.h"
 #include "sim/external/rejections.h"
 #include "sim/run/liveness.h"
 #include "sim/world/groups/declarations.h"
@@ -43,8 +42,7 @@ const char *responses_exemption(struct world *world, const struct scenario *scen
 
 bool responses_clients_hang_up(const struct scenario *scenario)
 {
-	return scenario->server &&
-	       !external_machine_model(scenario->groups[0].protocol).patient_clients;
+	return scenario->traits.clients_hang_up;
 }
 
 static bool enabled(const struct responses *responses)

@@ -6,9 +6,9 @@
 #include "sim/sampler/internal.h"
 #include "sim/scenario/server/commands.h"
 
-static struct machine_model server_machine(const struct scenario *scenario)
+static struct system_traits server_machine(const struct scenario *scenario)
 {
-	struct machine_model machine = external_machine_model(root_group(scenario)->protocol);
+	struct system_traits machine = external_machine_model(root_group(scenario)->protocol);
 
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		machine.upgrades |= external_machine_model(scenario->groups[i].protocol).upgrades;
@@ -17,7 +17,7 @@ static struct machine_model server_machine(const struct scenario *scenario)
 
 void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT_KINDS])
 {
-	const struct machine_model machine = server_machine(scenario);
+	const struct system_traits machine = server_machine(scenario);
 
 	if (machine.stopping) { /* Only a power cut loses data. */
 		weights[FAULT_POWER_CUT] = weights[FAULT_POWER_CUT] ? 10 : 0;
@@ -218,7 +218,7 @@ static void sample_bad_disk(struct sample *sample, const unsigned weights[FAULT_
 
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS])
 {
-	const struct machine_model machine = server_machine(&sample->scenario);
+	const struct system_traits machine = server_machine(&sample->scenario);
 
 	if (machine.stopping && weights[FAULT_POWER_CUT] && sample_chance(sample, 35))
 		sample_cuts_after_responses(sample);

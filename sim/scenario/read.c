@@ -317,6 +317,8 @@ void read_section(struct reading *reading, enum section section, const struct no
 			refuse_missing(reading, key, at);
 		else if (key->type != TYPE_NOT_YET)
 			read_key(reading, key, node, base);
+		if (key->type == TYPE_SECTION && key->inner == IN_CLUSTER)
+			scenario_derive_traits(reading->scenario, &reading->scenario->traits);
 	}
 }
 

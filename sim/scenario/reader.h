@@ -152,6 +152,9 @@ void derive(struct scenario *);
 uint64_t derived_seeds(const struct scenario *);
 struct distribution derived_patience(const struct scenario *);
 
+/* traits.c: computes every byte of `traits`. The scenario's cluster may be invalid. */
+void scenario_derive_traits(const struct scenario *, struct system_traits *traits);
+
 /* emit.c */
 void scenario_rehash(struct scenario *);
 

@@ -154,6 +154,7 @@ struct scenario {
 
 	unsigned group_count;
 	struct cluster_group groups[SCENARIO_GROUPS_MAX];
+	struct system_traits traits; /* Valid once the key `cluster` has been read. */
 
 	struct link_setup link;
 	struct regions regions;
@@ -245,6 +246,9 @@ uint64_t scenario_hash(const struct scenario *);
 /* Of what happens to the protocols, but for seeds; not of their options and planted bugs, nor of
  * what is expected of them or drawn. */
 uint64_t scenario_world_hash(const struct scenario *);
+/* Returns the traits that decide how far this process can trust a run of the scenario. If it has
+ * loaded a plug-in, they are those of a plug-in, because all runs share one memory. */
+const struct system_traits *scenario_process_traits(const struct scenario *);
 /* Can `overrides` say what comes of this choice? */
 bool override_can_say(address_t);
 /* The scenario of one run, where values of it are drawn, which scenario_free frees; NULL: nothing

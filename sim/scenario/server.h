@@ -34,7 +34,9 @@ schema_maker schema_of_server_command, schema_of_server_commands, schema_of_serv
 void server_read_groups(struct reading *reading, const struct node *first);
 
 /* server.c */
-/* Then gives each group the protocol of its server, before the groups' other keys are read. */
+/* Returns a borrowed setting of a group's server. It is NULL if the key or the server is absent. */
+json_t *server_setting(const struct scenario *scenario, unsigned group, const char *key);
+/* Gives each group the protocol of its server, before the groups' other keys are read. */
 void server_adopt(struct reading *reading, const struct node *first);
 /* Returns whether the group is a server that `cluster.app` can give this app. */
 bool server_could_serve(const struct scenario *scenario, const struct cluster_group *group,

@@ -8,6 +8,8 @@
 #include "sim/scenario/reader.h"
 #include "sim/world/guard/contract.h"
 
+#include <string.h>
+
 /* ---- Derived defaults ------------------------------------------------------------------------ */
 
 uint64_t derived_seeds(const struct scenario *scenario)
@@ -73,6 +75,10 @@ struct distribution derived_patience(const struct scenario *scenario)
 
 void derive(struct scenario *scenario)
 {
+	struct system_traits current;
+
+	scenario_derive_traits(scenario, &current);
+	assert(memcmp(&current, &scenario->traits, sizeof(current)) == 0);
 	derive_regions(scenario);
 	if (scenario->workload.patience.a < 0)
 		scenario->workload.patience = derived_patience(scenario);

@@ -7,6 +7,7 @@
 
 #include "sim/gnu.h"
 #include "sim/ordeal.h"
+#include "sim/system/traits.h"
 #include "sim/world/core/distribution.h"
 #include "sim/world/core/quorum.h"
 #include "sim/world/disk/disk.h"
@@ -54,41 +55,6 @@ struct link_override {
 	struct link_setup link;
 };
 
-/* The ways in which a machine can stop. */
-enum machine_stop {
-	STOP_PROCESS, /* Its processes are killed. Its kernel and page cache survive. */
-	STOP_POWER
-};
-
-/* The parts of a machine that an external program models itself. All zero for other protocols. */
-struct machine_model {
-	/* A last handler before the node stops. Without it, every crash is a power cut. */
-	void (*stopping)(struct env *env, void *state, enum machine_stop stop);
-	/* A handler that carries out a struct server_fault (sim/faults/servers.h), even while the
-	 * node is down or paused. Only the supervisor has it. */
-	void (*inject)(struct env *env, void *state, const void *fault);
-	bool reachable; /* After a process crash, it still handles messages from other nodes. */
-	bool own_files; /* The program keeps the data. The simulated disk only times its syncs. */
-	bool upgrades;  /* It has a second version. */
-	bool local_clients;         /* Clients reach it without delay or loss. */
-	bool loopback_on_link;      /* A node's messages to itself cross the network. */
-	bool named_payloads;        /* The payload of a message starts with the name of its type. */
-	bool numbered_from_zero;    /* It calls n1 "n0": see sim/base/node_names.h. */
-	bool spares_clients;        /* By default, no nemesis separates a client from its node. */
-	bool patient_clients;       /* Its clients keep their connection after a timeout. */
-	bool notes_messages;        /* It writes a note for each message from or to a client. */
-	bool counts_messages;       /* It has the metrics of messages per invocation. */
-	bool implies_app;           /* Its workload determines the app. */
-	bool survives_brief_stalls; /* See fault_is_brief_stall(). */
-	bool client_programs;       /* Its clients are the user's processes on the node. */
-	bool vital_clients;         /* Its fault model excludes their death in an operation. */
-	/* The sets of the app's operations whose requests omit the key, and the value. */
-	uint32_t unsent_keys, unsent_values;
-	uint64_t avoided_faults;   /* The set of enum fault_number that no nemesis injects. */
-	const char *no_deadlines;  /* Why progress and recovery have no deadline, or NULL. */
-	const char *protocol_rule; /* The rule that a malformed message violates, or NULL. */
-};
-
 struct group_setup {
 	const struct protocol *protocol;
 	const struct app *app;
@@ -101,7 +67,7 @@ struct group_setup {
 	uint64_t asks; /* the set of those that it asks as a client, all of them earlier */
 	uint64_t bugs[BUG_WORDS];
 	struct app_extension app_extension; /* Members that the app lacks are zero. */
-	struct machine_model machine;
+	struct system_traits machine;
 	nanoseconds patience; /* The protocol's longest timeout. */
 	uint8_t leader;       /* 1 + the node whose first timers are the shortest, or 0. */
 };
@@ -195,7 +161,8 @@ struct setup {
 	struct transport_setup transport;
 	/* By process. If it is NULL, all nodes use the disk, CPU and transport settings above. */
 	const struct node_setup *nodes;
-	struct load_series *load; /* Receives the nodes' load (load.h), or is NULL. */
+	struct load_series *load;    /* Receives the nodes' load (load.h), or is NULL. */
+	struct system_traits traits; /* Those of the whole system. Each group has its own too. */
 };
 
 #endif

@@ -357,7 +357,7 @@ static void check_no_workload(const char *path)
 	const char *name = named_workload(input.text);
 
 	if (name)
-		reject(path, "must test a property of struct machine_model, and not name", name);
+		reject(path, "must test a property of struct system_traits, and not name", name);
 	free(input.text);
 }
 

@@ -37,7 +37,7 @@ bool regression_kills_on_timeout(const struct scenario *scenario)
 {
 	if (!scenario->server || !scenario->regression.timeout || !scenario->workload.clients)
 		return false;
-	const struct machine_model model = external_machine_model(asked_group(scenario)->protocol);
+	const struct system_traits model = external_machine_model(asked_group(scenario)->protocol);
 
 	return model.client_programs && !model.vital_clients;
 }

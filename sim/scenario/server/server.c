@@ -27,6 +27,13 @@ void server_free(struct server *server)
 	free(server);
 }
 
+json_t *server_setting(const struct scenario *scenario, unsigned group, const char *key)
+{
+	if (!scenario->server)
+		return NULL;
+	return json_object_get(settings_of_group(scenario->server->settings, group), key);
+}
+
 /* Returns the value of a key of the section, or else the section. */
 static const struct node *place(const struct node *section, const char *key)
 {

@@ -186,7 +186,7 @@ static void add_part(struct world *world, const struct decoder *decoder, const v
 		     size_t size)
 {
 	const struct app *app = world->groups[decoder->group].app;
-	const struct machine_model *machine = &world->setup->groups[decoder->group].machine;
+	const struct system_traits *machine = &world->setup->groups[decoder->group].machine;
 	struct decoded_command *command = decoder->command;
 	struct told told = {0};
 	unsigned operations = 0;
