@@ -5,7 +5,6 @@
 
 #include "sim/check/shadow_digest.h"
 #include "sim/plugin/plugin.h"
-#include "sim/scenario/exec.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -15,7 +14,7 @@
 
 static const char *cluster_refusal(const struct scenario *scenario)
 {
-	if (exec_group(scenario))
+	if (scenario->traits.out_of_process)
 		return "its nodes are external programs, whose state Ordeal cannot compare";
 	if (scenario->group_count > 1)
 		return "the cluster has several groups, and exploration supports one";

@@ -143,7 +143,7 @@ static const char *describe(struct world *world, unsigned number, bool command_l
 		say_point(&to, world, entry);
 		return text;
 	}
-	if (entry->fault->kind != FAULT_ROT || !servers_supervised(world))
+	if (entry->fault->kind != FAULT_ROT || !world->setup->traits.visible_files)
 		say_amount(&to, kind, entry->fault->amount);
 	if (entry->fault->type)
 		say(&to, " %s", entry->fault->type);

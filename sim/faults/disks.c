@@ -64,7 +64,8 @@ bool begin_read_error(struct world *world, const struct fault *fault,
 		      const struct endpoint_set *hit)
 {
 	(void)fault;
-	return servers_supervised(world) ? servers_inject(world, hit) : hit->processes != 0;
+	return world->setup->traits.visible_files ? servers_inject(world, hit)
+						  : hit->processes != 0;
 }
 
 void end_read_error(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
@@ -83,8 +84,8 @@ bool begin_stalled_sync(struct world *world, const struct fault *fault,
 			const struct endpoint_set *hit)
 {
 	(void)fault;
-	return servers_supervised(world) ? servers_inject(world, hit)
-					 : on_processes(world, hit, update_stall);
+	return world->setup->traits.visible_files ? servers_inject(world, hit)
+						  : on_processes(world, hit, update_stall);
 }
 
 void end_stalled_sync(struct world *world, const struct fault *fault,
@@ -124,7 +125,7 @@ bool begin_rot(struct world *world, const struct fault *fault, const struct endp
 	uint64_t record = (uint64_t)fault->amount;
 	bool any = false;
 
-	if (servers_supervised(world))
+	if (world->setup->traits.visible_files)
 		return servers_inject(world, hit);
 	for (uint64_t left = hit->processes; left; left &= left - 1) {
 		process_id id = (process_id)lowest_bit(left);

@@ -79,13 +79,13 @@ static bool count_affected(const struct world *world, const struct fault_entry *
 	case FAULT_SLOW_CPU: *count = node_work(world, entry); break;
 	/* The supervisor reports the effects on files: see faults_affected_file(). */
 	case FAULT_STALLED_SYNC:
-		*count = servers_supervised(world) ? 0 : node_work(world, entry);
+		*count = world->setup->traits.visible_files ? 0 : node_work(world, entry);
 		break;
 	case FAULT_READ_ERROR: *count = 0; break;
 	case FAULT_WRITE_ERROR: *count = counters->failed_syncs; break;
 	case FAULT_FULL_DISK: /* An external node with its own files fails its writes unseen. */
 		*count = own_files ? 0 : counters->failed_syncs;
-		return !own_files || servers_supervised(world);
+		return !own_files || world->setup->traits.visible_files;
 	case FAULT_ROT:
 		*count = 0;
 		for (unsigned i = 0; i < world->group_count; i++)
@@ -138,7 +138,7 @@ static bool slows_current_work(struct world *world, const struct fault_entry *en
 		return has_backlog(world, &hit[0], &hit[1]) ||
 		       (entry->fault->both_ways && has_backlog(world, &hit[1], &hit[0]));
 	if (kind != FAULT_SLOW_DISK && kind != FAULT_SLOW_CPU &&
-	    (kind != FAULT_STALLED_SYNC || servers_supervised(world)))
+	    (kind != FAULT_STALLED_SYNC || world->setup->traits.visible_files))
 		return false;
 	for (uint64_t left = hit->processes; left; left &= left - 1)
 		if (is_busy(world, &world->processes[lowest_bit(left)], kind))

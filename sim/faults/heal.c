@@ -199,7 +199,7 @@ static bool servers_need_all(struct world *world)
 	for (group_id group = 0; group < world->group_count; group++)
 		if (world->setup->groups[group].machine.vital_clients)
 			return true;
-	return servers_supervised(world) &&
+	return world->setup->traits.slow_start &&
 	       faults->core & ~membership_absent(world) & ~faults->been_ready;
 }
 

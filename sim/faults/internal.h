@@ -217,8 +217,6 @@ void faults_record_effect(struct world *, struct fault_entry *);
 bool faults_entry_had_effect(const struct world *, const struct fault_entry *);
 
 /* servers.c */
-/* Whether the nodes run under the supervisor, which carries out faults of processes and files. */
-bool servers_supervised(const struct world *);
 /* Starts or ends a fault in the supervisor. `hit` must be the argument of `begin` or `end`. Returns
  * false if the fault has no node, or if `rot` has found no data. */
 bool servers_inject(struct world *, const struct endpoint_set *hit);

@@ -37,7 +37,7 @@ bool faults_keep_down(struct world *world, process_id id)
 /* Without a kernel that could run on, a `freeze` is a `pause`. */
 static bool keeps_paused(struct world *world, process_id id)
 {
-	uint64_t freezes = servers_supervised(world) ? 0 : (uint64_t)1 << FAULT_FREEZE;
+	uint64_t freezes = world->setup->traits.threads ? 0 : (uint64_t)1 << FAULT_FREEZE;
 
 	return faults_hold(world, id, 1u << FAULT_PAUSE | freezes);
 }
@@ -159,7 +159,7 @@ void end_pause(struct world *world, const struct fault *fault, const struct endp
 
 bool begin_freeze(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
-	if (!servers_supervised(world))
+	if (!world->setup->traits.threads)
 		return begin_pause(world, fault, hit);
 	return somebody_lives(world, hit) && servers_inject(world, hit);
 }
@@ -168,7 +168,7 @@ void end_freeze(struct world *world, const struct fault *fault, const struct end
 {
 	if (fault->kind == FAULT_STALL)
 		pauses_note_stall_end(world);
-	if (servers_supervised(world))
+	if (world->setup->traits.threads)
 		servers_inject(world, hit);
 	else
 		end_pause(world, fault, hit);

@@ -35,7 +35,8 @@ static bool uses_buggify(const struct scenario *scenario)
 
 void numbering_record(struct scenario *scenario)
 {
-	for (enum named_choice table = 0; table < NAMED_CHOICES && !scenario->server; table++) {
+	for (enum named_choice table = 0; table < NAMED_CHOICES && !scenario->traits.black_box;
+	     table++) {
 		char **list = &scenario->regression.names[table];
 		struct text text = {0};
 

@@ -2,13 +2,12 @@
 #include <string.h>
 
 #include "sim/sampler/internal.h"
-#include "sim/scenario/maelstrom.h"
 
-/* A program for Maelstrom gets only aimed stalls. */
+/* A fixed environment gets only aimed stalls. */
 bool aim_applies(const struct scenario *frame)
 {
 	return frame->sampling && frame->strategy.mixed &&
-	       (!maelstrom_workload_of(frame) || aim_adds_faults(frame));
+	       (!frame->traits.fixed_environment || aim_adds_faults(frame));
 }
 
 bool aim_is_site(const char *point)
@@ -159,7 +158,8 @@ static void interrupt_syncs(struct sample *sample, struct nemesis *nemesis)
 		.a = sample_log(sample, sample->timeout / 100, sample->timeout / 10)};
 	nemesis->weight[FAULT_POWER_CUT] = 1;
 	/* The crash of a server keeps its unsynced writes, which gives other states. */
-	nemesis->weight[FAULT_CRASH] = scenario->server && sample->fault_weights[FAULT_CRASH];
+	nemesis->weight[FAULT_CRASH] = scenario->traits.visible_files &&
+				       sample->fault_weights[FAULT_CRASH];
 	if (sample->cost.slow)
 		return;
 	nemesis->between[0] = 0;
@@ -206,8 +206,8 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 	nemesis->lasts = sample_length(sample);
 	if (error != FAULT_KINDS && sample_chance(sample, 50))
 		fail_call(sample, nemesis, error);
-	else if ((storage || sample->scenario.server) && sample->fault_weights[FAULT_POWER_CUT] &&
-		 sample_chance(sample, 50))
+	else if ((storage || sample->scenario.traits.visible_files) &&
+		 sample->fault_weights[FAULT_POWER_CUT] && sample_chance(sample, 50))
 		interrupt_syncs(sample, nemesis);
 	else
 		inject_any_fault(sample, nemesis, storage);

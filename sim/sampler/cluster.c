@@ -71,9 +71,8 @@ static void sample_members(struct sample *sample, unsigned index)
 	int64_t voters_least = sample_clamp(group->nodes / 3 + 1 - (group->nodes == 3),
 					    protocol->members_min, PROCESSES_MAX);
 
-	/* The configuration of a server may list all nodes. */
-	if (protocol->changes_voters && !group->is_server && group->nodes > voters_least &&
-	    sample_chance(sample, 45))
+	if (protocol->changes_voters && !scenario->traits.static_config &&
+	    group->nodes > voters_least && sample_chance(sample, 45))
 		SAMPLE_SET(sample, groups[index].voters,
 			   (unsigned)sample_uniform(sample, voters_least, group->nodes - 1));
 	/* A membership change could remove every node that clients contact. */
@@ -213,7 +212,7 @@ static void summarize_options(struct sample *sample, const struct cluster_group 
 	intersect_model(sample, &declared.survives);
 	/* Clocks that neither jump nor drift are synchronized, unless the model states a bound. */
 	if (!declared.clock_skew && !declared.survives.clock_drift_ppm &&
-	    external_machine_model(group->protocol).avoided_faults >> FAULT_CLOCK_JUMP & 1)
+	    external_traits(group->protocol)->avoided_faults >> FAULT_CLOCK_JUMP & 1)
 		declared.clock_skew = 1;
 	if (declared.clock_skew > 0 &&
 	    (!sample->clock_skew || declared.clock_skew < sample->clock_skew))

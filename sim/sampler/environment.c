@@ -164,7 +164,8 @@ void sample_latencies(struct sample *sample)
 	const struct scenario *scenario = &sample->scenario;
 	nanoseconds latency = sample_delay(sample, 55);
 
-	if (!needs_datagrams(scenario) && !scenario->server && sample_chance(sample, 20))
+	if (!needs_datagrams(scenario) && !scenario->traits.own_transport &&
+	    sample_chance(sample, 20))
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
 	if (!sample->contended && !sample->healthy)

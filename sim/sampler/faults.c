@@ -22,7 +22,7 @@ static const unsigned extra_weight[FAULT_KINDS] = {
 
 static bool has_leader(const struct scenario *scenario)
 {
-	return scenario->server
+	return scenario->traits.peer_groups
 		       ? sample_has_elections(scenario)
 		       : protocol_observes(root_group(scenario)->protocol, SAW_LEADER_ELECTED);
 }
@@ -288,7 +288,7 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 
 	switch (SAMPLE_PICK(sample, [AS_SAMPLED] = led ? 2 : 6, [FOLLOWER] = 2 * led,
 			    [FOLLOWERS] = 3 * led * (root_group(&sample->scenario)->nodes > 2),
-			    [AT_EVENT] = sample->scenario.server ? 4 : 8)) {
+			    [AT_EVENT] = sample->scenario.traits.visible_files ? 4 : 8)) {
 	case FOLLOWER: nemesis->target = (struct target){1, {{TARGET_FOLLOWER, 0}}}; break;
 	case FOLLOWERS:
 		nemesis->target = (struct target){2, {{TARGET_FOLLOWER, 0}, {TARGET_FOLLOWER, 0}}};
@@ -299,7 +299,7 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 		nemesis->target.count = 0;
 		nemesis->after.kind = sample_chance(sample, 50) ? TRIGGER_ANY : TRIGGER_WROTE;
 		nemesis->wait = sample_wait(sample);
-		if (!sample->scenario.server && sample_chance(sample, 50))
+		if (!sample->scenario.traits.visible_files && sample_chance(sample, 50))
 			interrupt_writes(sample, nemesis);
 		break;
 	default: break;
@@ -488,7 +488,8 @@ static void sample_usual_faults(struct sample *sample)
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));
 	if (!sample_is_free(sample, scenario->nemeses) || !list_kinds(scenario, weights))
 		return;
-	if (!scenario->server) /* One corruption rarely hits a record that is read again. */
+	if (!scenario->traits
+		     .visible_files) /* One corruption rarely hits a record that is read again. */
 		weights[FAULT_ROT] *= 3;
 	if (sample->stalls && sample_checks_progress(sample))
 		weights[FAULT_CUT] = weights[FAULT_BRIDGE] = weights[FAULT_RING] =
@@ -572,8 +573,8 @@ void sample_faults(struct sample *sample)
 	const struct scenario *scenario = &sample->scenario;
 	bool may_pause = sample->shape == LOAD_STEADY && sample_length_is_free(sample) &&
 			 sample_is_free(sample, &scenario->workload.arrival) &&
-			 scenario->workload.clients && has_leader(scenario) && !scenario->server &&
-			 !sample_may_stall(sample);
+			 scenario->workload.clients && has_leader(scenario) &&
+			 !scenario->traits.costly_runs && !sample_may_stall(sample);
 
 	sample_usual_faults(sample);
 	latent_sample_lag(sample);

@@ -1,6 +1,5 @@
 /* Samples the settings that expose latent damage: large values, and two steps after the heal. */
 #include "sim/sampler/internal.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/world/guard/contract.h"
 
 /* A large value takes many round trips, so it needs a fast network. Stalls need many
@@ -56,14 +55,14 @@ void latent_sample_steps(struct sample *sample)
 	/* The checkers compare the replicas of a protocol that reports its log. */
 	const bool is_observed = protocol_observes(group->protocol, SAW_COMMIT_ADVANCED) ||
 				 protocol_observes(group->protocol, SAW_CHOSEN);
-	const bool rotates = sample_chance(sample, scenario->server ? 30
-						   : is_observed    ? 3
-								    : 15) ||
+	const bool rotates = sample_chance(sample, scenario->traits.black_box ? 30
+						   : is_observed              ? 3
+									      : 15) ||
 			     races_change_leaders(sample);
 
 	if (scenario->safety_only || !scenario->workload.clients)
 		return;
-	if (rotates && scenario_nodes(scenario) > 1 && !maelstrom_is_recorded(scenario))
+	if (rotates && scenario_nodes(scenario) > 1 && !scenario->traits.recorded)
 		SAMPLE_SET(sample, leader_rotations,
 			   sample_has_elections(scenario) ? group->nodes + 1 : 2 * group->nodes);
 	if (sample_chance(sample, 30) && group->protocol->changes_voters &&

@@ -93,9 +93,9 @@ static void sample_nemeses(struct sample *sample)
 bool sample_maelstrom(struct sample *sample, const struct scenario *frame)
 {
 	struct scenario *scenario = &sample->scenario;
-	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
-	if (!workload)
+	if (!scenario->traits.fixed_environment)
 		return false;
 	scenario->strategy.mixed = false;
 	races_sample_plan(sample, frame);

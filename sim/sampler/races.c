@@ -5,9 +5,7 @@
  * or a change of leader. Each enum race_plan provides one kind of event.
  */
 #include "sim/sampler/internal.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/server.h"
-#include "sim/server_config/settings.h"
 
 enum { STALLS_MAX = 150 }; /* Minimization can list only FAULTS_MAX faults. */
 
@@ -26,11 +24,11 @@ void races_sample_plan(struct sample *sample, const struct scenario *frame)
 {
 	const struct scenario *scenario = &sample->scenario;
 
-	if (!scenario->server || !aim_adds_faults(frame) || !survives_stall(scenario, MILLISECOND))
+	if (!scenario->traits.threads || !aim_adds_faults(frame) ||
+	    !survives_stall(scenario, MILLISECOND))
 		return;
 	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (json_is_false(json_object_get(settings_of_group(scenario->server->settings, i),
-						  "sample_stalls")))
+		if (json_is_false(server_setting(scenario, i, "sample_stalls")))
 			return;
 	/* A separate stream leaves the runs without stalls as they are for a program that allows
 	 * none. */
@@ -284,7 +282,7 @@ void races_sample_faults(struct sample *sample)
 	if (sample->race == RACE_REQUESTS && scenario->workload.clients &&
 	    !scenario->workload.script_count)
 		SAMPLE_SET(sample, workload.quiet_after_stall, sample_chance(sample, 50));
-	if (maelstrom_workload_of(scenario))
+	if (scenario->traits.fixed_environment)
 		return;
 	/* Other threads poll or spin during a stall. */
 	SAMPLE_SET(sample, heal_events, scenario->heal_events * EVENTS_FACTOR);

@@ -6,38 +6,29 @@
 #include "sim/sampler/internal.h"
 #include "sim/scenario/server/commands.h"
 
-static struct system_traits server_machine(const struct scenario *scenario)
-{
-	struct system_traits machine = external_machine_model(root_group(scenario)->protocol);
-
-	for (unsigned i = 0; i < scenario->group_count; i++)
-		machine.upgrades |= external_machine_model(scenario->groups[i].protocol).upgrades;
-	return machine;
-}
-
 void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT_KINDS])
 {
-	const struct system_traits machine = server_machine(scenario);
+	const struct system_traits *root = external_traits(root_group(scenario)->protocol);
 
-	if (machine.stopping) { /* Only a power cut loses data. */
+	if (root->stopping) { /* Only a power cut loses data. */
 		weights[FAULT_POWER_CUT] = weights[FAULT_POWER_CUT] ? 10 : 0;
 		weights[FAULT_CRASH] = weights[FAULT_CRASH] ? 10 : 0;
 	}
-	if (machine.own_files) {
+	if (root->own_files) {
 		weights[FAULT_FULL_DISK] *= 3;
 		weights[FAULT_WRITE_ERROR] *= 3;
 	}
-	if (scenario->server) { /* TCP hides these from the server. */
+	if (root->own_transport) { /* TCP hides these from the program. */
 		weights[FAULT_DUPLICATE] = weights[FAULT_REPLAY] = weights[FAULT_CORRUPT] = 0;
 		weights[FAULT_DROP] = weights[FAULT_DROP] != 0;
 	}
-	if (!scenario->server) /* `pause` and `slow_disk` have much the same effect there. */
+	if (!root->threads) /* `pause` and `slow_disk` have much the same effect there. */
 		weights[FAULT_FREEZE] = weights[FAULT_STALLED_SYNC] = 0;
 	if (!weights[FAULT_ROT]) /* Few servers claim to cope with a disk that cannot be read. */
 		weights[FAULT_READ_ERROR] = 0;
 	weights[FAULT_RUN] = commands_are_sampled(scenario) ? 8 : 0;
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
-		if (machine.avoided_faults >> kind & 1)
+		if (root->avoided_faults >> kind & 1)
 			weights[kind] = 0;
 }
 
@@ -56,7 +47,7 @@ unsigned server_vary_failover(struct sample *sample, const unsigned weights[FAUL
  * heal, or none. */
 void server_sample_health(struct sample *sample)
 {
-	if (!sample->scenario.server || sample->contended)
+	if (!sample->scenario.traits.own_transport || sample->contended)
 		return;
 	sample->healthy = !sample->harsh && sample_chance(sample, 75);
 	sample->clean_start = sample->healthy || sample_chance(sample, 90);
@@ -86,7 +77,7 @@ int64_t server_raise_budget(const struct sample *sample, int64_t budget)
 	enum { FAILOVERS = 4, LEAST_WITH_STALLS = 3000, LEAST_MOST = 4000 };
 	const struct cluster_cost *cost = &sample->cost;
 
-	if (!sample->scenario.server)
+	if (!sample->scenario.traits.slow_start)
 		return budget;
 	nanoseconds fixed = cost->startup + cluster_cost_idle(cost, FAILOVERS * sample->recovery);
 	int64_t least = sample_clamp(fixed / cost->event, 0, LEAST_MOST);
@@ -218,15 +209,15 @@ static void sample_bad_disk(struct sample *sample, const unsigned weights[FAULT_
 
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS])
 {
-	const struct system_traits machine = server_machine(&sample->scenario);
+	const struct system_traits *root = external_traits(root_group(&sample->scenario)->protocol);
 
-	if (machine.stopping && weights[FAULT_POWER_CUT] && sample_chance(sample, 35))
+	if (root->stopping && weights[FAULT_POWER_CUT] && sample_chance(sample, 35))
 		sample_cuts_after_responses(sample);
-	if (machine.upgrades && sample_chance(sample, 75))
+	if (sample->scenario.traits.upgrades && sample_chance(sample, 75))
 		sample_rolling_upgrade(sample);
 	if (weights[FAULT_RUN] && sample_chance(sample, 75))
 		sample_commands(sample, weights);
-	if (machine.inject && weights[FAULT_ROT] && weights[FAULT_POWER_CUT] &&
+	if (root->visible_files && weights[FAULT_ROT] && weights[FAULT_POWER_CUT] &&
 	    sample_chance(sample, 60))
 		sample_bad_disk(sample, weights);
 }

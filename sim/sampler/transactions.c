@@ -14,7 +14,7 @@ enum { MIX_PERCENT = 100 }; /* One percent in the units of workload_setup.weight
 
 static bool is_generated(const struct scenario *scenario)
 {
-	return maelstrom_has_statements(scenario) && scenario->workload.clients &&
+	return scenario->traits.statements && scenario->workload.clients &&
 	       !scenario->workload.script_count;
 }
 

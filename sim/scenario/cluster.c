@@ -130,7 +130,7 @@ void write_app(const struct key *key, const void *base, struct text *out)
 	const struct cluster_group *group = base;
 
 	(void)key;
-	if (external_machine_model(group->protocol).implies_app)
+	if (external_traits(group->protocol)->implies_app)
 		text_add(out, "%s", "");
 	else
 		text_add(out, "%s", group->app ? group->app->name : "none");

@@ -113,7 +113,7 @@ static bool must_state(const struct scenario *scenario, const struct key *key)
 	if (key->section != IN_WORKLOAD)
 		return false;
 	if (!strcmp(key->name, "keys") || !strcmp(key->name, "timeout"))
-		return scenario_workload(scenario) && !maelstrom_workload_of(scenario);
+		return scenario_workload(scenario) && scenario->traits.native_clients;
 	if (!strcmp(key->name, "kill_on_timeout"))
 		return regression_kills_on_timeout(scenario);
 	if (strcmp(key->name, "parts") != 0)
@@ -130,7 +130,7 @@ bool emit_key(const struct scenario *scenario, const struct key *key, const void
 	struct text written = {0};
 	char below[16];
 
-	if (key->type == TYPE_APP && scenario->server && base != asked_group(scenario))
+	if (key->type == TYPE_APP && scenario->traits.peer_groups && base != asked_group(scenario))
 		return false; /* This group of servers has no clients. */
 	if (type->emit) {
 		snprintf(below, sizeof(below), "%s  ", lead);

@@ -188,7 +188,7 @@ static void read_files(struct reading *reading, const struct node *map,
 		const char *name = file_keys[i].name;
 		const struct node *node = tree_find(map, name);
 
-		if (node && !reading->scenario->server)
+		if (node && !reading->scenario->traits.visible_files)
 			refuse(reading, tree_key(map, name),
 			       "%s: only an unmodified server has files; remove this key", name);
 		else if (node && (i == FILE_PATTERN ? read_pattern(reading, node, fault)
@@ -200,7 +200,7 @@ static void read_files(struct reading *reading, const struct node *map,
 		       "\"offset\" and \"position\" both select the byte; accepted: one of them");
 	if (files->given >> FILE_BIT & 1 && files->damage != DAMAGE_FLIP)
 		refuse(reading, tree_key(map, "bit"), "\"bit\" requires damage: flip");
-	if (fault->kind == FAULT_ROT && fault->amount && reading->scenario->server)
+	if (fault->kind == FAULT_ROT && fault->amount && reading->scenario->traits.visible_files)
 		warn_of(reading, tree_key(map, "record"),
 			"record does not apply: a server has files; use the keys file and position");
 }
@@ -420,7 +420,7 @@ static bool read_cue(struct reading *reading, const struct node *map, struct fau
 
 static void complete_stall(struct reading *reading, const struct node *map, struct fault *fault)
 {
-	if (!reading->scenario->server)
+	if (!reading->scenario->traits.threads)
 		refuse(reading, tree_key(map, "stall"),
 		       "stall: only servers and programs for Maelstrom have threads; accepted: pause");
 	else if (fault->cue.wait)

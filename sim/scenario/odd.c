@@ -76,7 +76,8 @@ static void odd_value_size(const struct reading *reading, const struct node *roo
 	const struct node *place = place_in(root, "workload", "value_size");
 	const struct app *app = asked_group(reading->scenario)->app;
 
-	if (reading->scenario->value_size <= sizeof(uint64_t) || reading->scenario->server)
+	if (reading->scenario->value_size <= sizeof(uint64_t) ||
+	    reading->scenario->traits.real_values)
 		return;
 	if (app && app->operations[0].parts)
 		warn_of(reading, place, "value_size: the operations of %s carry no values",
@@ -193,7 +194,7 @@ static bool may_be_of(const struct scenario *scenario, const struct target *targ
 				      item->endpoint - first < scenario->groups[g].nodes
 		    : item->endpoint ? item->endpoint == g + 1
 				     : all || (!is_client(item) &&
-					       (scenario->server ||
+					       (scenario->traits.peer_groups ||
 						root_group(scenario) == &scenario->groups[g])))
 			return true;
 	}

@@ -311,7 +311,8 @@ void read_section(struct reading *reading, enum section section, const struct no
 		else if (!node && (key->type == TYPE_PROTOCOL || key->type == TYPE_APP) &&
 			 reading->scenario->server)
 			continue;
-		else if (!node && section == IN_RUN && !key->fallback && reading->scenario->server)
+		else if (!node && section == IN_RUN && !key->fallback &&
+			 reading->scenario->traits.costly_runs)
 			value_read(key, "10s", base); /* Fuzzing samples an omitted duration. */
 		else if (!node && !key->fallback)
 			refuse_missing(reading, key, at);
@@ -373,7 +374,7 @@ static void default_to_transactions(struct scenario *scenario, const struct node
 	const struct cluster_group *group = asked_group(scenario);
 
 	/* A server has transactions only if its workload has them. */
-	if (!scenario->server && group->app && !group->app->operations[0].parts &&
+	if (!scenario->traits.black_box && group->app && !group->app->operations[0].parts &&
 	    (protocol_observes(group->protocol, SAW_TXN_BEGUN) || group->protocol->isolation ||
 	     scenario->isolation) &&
 	    !tree_find(tree_find(root, "workload"), "parts"))

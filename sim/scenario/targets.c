@@ -43,7 +43,7 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 
 	if (kind != TARGET_LEADER)
 		return true;
-	if (group->is_server)
+	if (scenario->traits.peer_groups)
 		return any_has_leader(scenario);
 	while (group->protocol && !protocol_has_leader(group->protocol)) {
 		if (group->on)
@@ -70,15 +70,15 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (has_role(scenario, i))
 			text_add(&accepted, ", %s", target_names[i]);
-	for (unsigned i = 0; scenario->server && scenario->group_count > 1 &&
+	for (unsigned i = 0; scenario->traits.peer_groups && scenario->group_count > 1 &&
 			     i < scenario->group_count && scenario->groups[i].name;
 	     i++)
 		text_add(&accepted, ", %s.ROLE", scenario->groups[i].name);
 	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s; accepted: %s%s",
 	       quote(text, shown),
-	       !lacks_leader      ? ""
-	       : scenario->server ? ", because server.roles has no pattern for the leader"
-				  : ", because its protocol has no leader",
+	       !lacks_leader                ? ""
+	       : scenario->traits.black_box ? ", because server.roles has no pattern for the leader"
+					    : ", because its protocol has no leader",
 	       accepted.bytes,
 	       lacks_leader ? "" : meant(text, roles, TARGET_KINDS - TARGET_ENDPOINT - 1, mean));
 	free(accepted.bytes);

@@ -102,7 +102,7 @@ static bool find_point(const struct scenario *scenario, const char *rest, struct
 {
 	if (trigger->kind == TRIGGER_CALL)
 		trigger->name = split_call(rest, &rest);
-	if (!scenario->server || !is_pattern(rest))
+	if (!scenario->traits.threads || !is_pattern(rest))
 		return false;
 	memcpy(trigger->pattern, rest, strlen(rest));
 	if (trigger->kind == TRIGGER_SITE || trigger->kind == TRIGGER_STALLED)
@@ -163,7 +163,7 @@ static void refuse_point(struct reading *reading, const struct key *key, struct 
 {
 	const char *rest;
 
-	if (!reading->scenario->server) {
+	if (!reading->scenario->traits.threads) {
 		refuse(reading, word,
 		       "%s: only unmodified servers have \"%s\" events; accepted: an event such as "
 		       "sent TYPE or reached NAME",

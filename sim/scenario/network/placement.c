@@ -5,7 +5,6 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/json_schema.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/world/guard/contract.h"
 
 enum { OPERATION_TYPES = OPERATION_READS + 1 };
@@ -297,7 +296,7 @@ void placement_check(struct reading *reading, const struct node *root)
 	if (scenario->workload.random_server && placement_is_set(&scenario->workload.placement))
 		refuse(reading, place_in(root, "workload", "random_server"),
 		       "random_server: this key contradicts workload.server; remove one of them");
-	if (maelstrom_workload_of(scenario) && placement_is_set(&scenario->workload.placement))
+	if (scenario->traits.bound_clients && placement_is_set(&scenario->workload.placement))
 		refuse(reading, place_in(root, "workload", "server"),
 		       "server: Maelstrom's clients are assigned to the nodes in turn; remove this "
 		       "key, and place c1 near n1, c2 near n2, and so on");
@@ -330,7 +329,7 @@ static bool has_arbitrary_servers(const struct scenario *scenario)
 static void warn_of_leader(const struct reading *reading, const struct node *node,
 			   const struct cluster_group *group)
 {
-	if (group->is_server)
+	if (reading->scenario->traits.black_box)
 		warn_of(reading, node,
 			"leader: this key has no effect, because a server sets its own timeouts");
 	else if (!reports_elections(group))
@@ -369,7 +368,7 @@ void placement_warn(const struct reading *reading, const struct node *root)
 		if (scenario->groups[i].leader)
 			warn_of_leader(reading, leader_node(root, i), &scenario->groups[i]);
 	warn_of_clients_without_region(reading, root);
-	if (asked->protocol && !asked->is_server && !has_leader(asked) &&
+	if (asked->protocol && !scenario->traits.black_box && !has_leader(asked) &&
 	    !has_leader(root_group(scenario)) && has_arbitrary_servers(scenario))
 		warn_of(reading, place_in(root, "workload", NULL),
 			"%s has no leader, but clients send requests to arbitrary servers, which "

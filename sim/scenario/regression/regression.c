@@ -1,7 +1,6 @@
 /* Validates the `regression` section, and reads its lists. */
 #include <string.h>
 
-#include "sim/external/external.h"
 #include "sim/scenario/regression/defaults.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"
@@ -35,11 +34,9 @@ bool regression_has_recorded(const struct reading *reading, const struct node *n
 
 bool regression_kills_on_timeout(const struct scenario *scenario)
 {
-	if (!scenario->server || !scenario->regression.timeout || !scenario->workload.clients)
+	if (!scenario->regression.timeout || !scenario->workload.clients)
 		return false;
-	const struct system_traits model = external_machine_model(asked_group(scenario)->protocol);
-
-	return model.client_programs && !model.vital_clients;
+	return scenario->traits.client_programs && !scenario->traits.vital_clients;
 }
 
 bool regression_resembles(const struct regression *regression, const struct protocol *protocol)

@@ -271,9 +271,8 @@ static void check_upgrades(struct reading *reading, const struct node *root)
 				      "scenario with the key server.upgrade";
 	const struct scenario *scenario = reading->scenario;
 
-	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (external_machine_model(scenario->groups[i].protocol).upgrades)
-			return;
+	if (scenario->traits.upgrades)
+		return;
 	for (unsigned i = 0; i < scenario->fault_count; i++)
 		if (scenario->faults[i].kind == FAULT_UPGRADE) {
 			refuse(reading, place_in(root, "faults", NULL), problem);

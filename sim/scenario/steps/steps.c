@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
@@ -196,7 +195,7 @@ static const char *conflict_of(const struct scenario *scenario)
 {
 	if (scenario->group_count > 1)
 		return "several groups";
-	if (exec_group(scenario))
+	if (scenario->traits.out_of_process)
 		return "external nodes";
 	if (scenario->connections)
 		return "network.mode: connections";

@@ -104,7 +104,7 @@ static bool read_pause(struct reading *reading, const struct node *node, const c
 
 	if (size < sizeof(word))
 		memcpy(word, text, size);
-	if (!maelstrom_has_statements(reading->scenario)) {
+	if (!reading->scenario->traits.statements) {
 		refuse(reading, node, "to: only a server's transactions can pause; remove the pause");
 		return false;
 	}
@@ -148,7 +148,7 @@ void script_read_parts(struct reading *reading, const struct node *node, const c
 		text = next ? next + strlen(between) : NULL;
 	} while (text);
 	if (step->count > 1 && !scenario_parts(reading->scenario) &&
-	    !maelstrom_has_statements(reading->scenario))
+	    !reading->scenario->traits.statements)
 		refuse(reading, node,
 		       "to: this workload has no transactions; set workload.parts: %u",
 		       step->count);
