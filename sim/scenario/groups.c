@@ -477,9 +477,9 @@ const char *group_excludes(const struct scenario *scenario, const struct cluster
 		return "clock skew above the declared bound";
 	/* A fault without a trigger stands for those of a nemesis, which shortens its stalls. */
 	if (fault->kind == FAULT_STALL && (!fault->cue.nth || fault_is_brief_stall(fault)) &&
-	    external_machine_model(group->protocol).survives_brief_stalls)
+	    external_traits(group->protocol)->survives_brief_stalls)
 		return NULL;
-	const bool has_kernel = external_machine_model(group->protocol).stopping != NULL;
+	const bool has_kernel = external_traits(group->protocol)->stopping != NULL;
 
 	return fault_beyond(fault, &declared,
 			    fault_crash_mode(fault->kind, scenario->disk.crash, has_kernel),
@@ -489,7 +489,7 @@ const char *group_excludes(const struct scenario *scenario, const struct cluster
 const struct cluster_group *group_for_fault(const struct scenario *scenario,
 					    const struct fault *fault)
 {
-	for (unsigned i = 0; scenario->server && i < scenario->group_count; i++)
+	for (unsigned i = 0; scenario->traits.peer_groups && i < scenario->group_count; i++)
 		if (!group_excludes(scenario, &scenario->groups[i], fault))
 			return &scenario->groups[i];
 	return root_group(scenario);

@@ -3,7 +3,6 @@
  */
 #include "sim/base/text.h"
 #include "sim/check/history/serializability.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/network/placement.h"
 #include "sim/scenario/reader.h"
 #include "sim/world/guard/contract.h"
@@ -62,7 +61,7 @@ struct distribution derived_patience(const struct scenario *scenario)
 	/* Release 08a0b99 never sent a request twice, and its plug-ins may rely on that. */
 	if (asked_group(scenario)->protocol->size == LEGACY_PROTOCOL_SIZE)
 		return (struct distribution){.kind = CONSTANT};
-	if (maelstrom_workload_of(scenario)) /* Its clients never retry. */
+	if (scenario->traits.never_retries)
 		return (struct distribution){.kind = CONSTANT};
 	nanoseconds answer = 2 * slowest_way(scenario, CLIENT_FIRST, scenario->workload.clients) +
 			     2 * slowest_way(scenario, 0, scenario_nodes(scenario));
