@@ -6,8 +6,9 @@
 
 json_t *calibrate_server(const struct calibration *state, unsigned group)
 {
-	return state->is_server ? settings_of_group(state->scenario->server->settings, group)
-				: NULL;
+	if (!state->scenario->traits.configurable)
+		return NULL;
+	return settings_of_group(state->scenario->server->settings, group);
 }
 
 /* Rounds up to whole seconds. */
@@ -32,7 +33,8 @@ static void advise_server(struct calibration *state, const char *key, json_t *va
 void calibrate_note_outage(struct calibration *state, nanoseconds outage)
 {
 	state->outage = greater(state->outage, outage);
-	if (state->is_server && state->outage > scenario_patience(state->scenario))
+	if (state->scenario->traits.configurable &&
+	    state->outage > scenario_patience(state->scenario))
 		advise_server(state, "timeout", seconds(lesser(state->outage, 1800 * SECOND)));
 }
 
@@ -72,7 +74,7 @@ void calibrate_check_timeout(struct calibration *state)
 	put(state->row, "time", json_integer(state->outage));
 	calibrate_report(state, is_short ? WARNING : PASSED, "the longest recovery took %s",
 			 SHOWN(state->outage));
-	if (is_short && !scenario->server)
+	if (is_short && !scenario->traits.black_box)
 		put_text(state->row, "hint", "raise the timeout that the protocol declares");
 	/* Its default would grow with `timeout`, and so would the sampled delays. */
 	if (is_short && server && !json_get_integer(server, "shortest_timeout"))
@@ -96,7 +98,8 @@ void calibrate_check_duration(struct calibration *state)
 				   greater(RECOVERIES * state->outage, 2 * patience);
 	/* A sampled length follows the timeout, which the advice corrects only for a server. */
 	const bool is_short = is_fixed ? scenario->heal < needed
-				       : !state->is_server && state->outage > RECOVERIES * patience;
+				       : !scenario->traits.configurable &&
+						 state->outage > RECOVERIES * patience;
 
 	put_text(state->row, "declared", is_fixed ? SHOWN(scenario->heal) : "sampled");
 	put(state->row, "time", json_integer(needed));

@@ -180,12 +180,11 @@ static json_t *perform_trials(struct calibration *state)
 	const struct scenario *scenario = state->scenario;
 	json_t *rows = json_array();
 
-	state->is_server = scenario->server && !scenario->server->maelstrom;
 	state->bound = greater(BOUND_SECONDS * SECOND,
 			       BOUND_TIMEOUTS * scenario_patience(scenario));
 	state->settings = json_object();
 	state->base = tree_copy(state->file, NULL);
-	if (scenario->server && scenario->server->maelstrom)
+	if (scenario->traits.fixed_environment)
 		calibrate_set(state->base, "cluster.nodes: %u", scenario_nodes(scenario));
 	/* With `delay_after_heal`, the declared timeout sets no deadline before the heal. */
 	calibrate_set(state->base,

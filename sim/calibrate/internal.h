@@ -48,7 +48,7 @@ struct calibration {
 	struct node *base; /* The same without faults, and with the measurements so far. */
 	struct node *last; /* The scenario of the latest run, whose result is `seen`. */
 	struct trial_result seen, baseline; /* `baseline` is a light load without faults. */
-	bool is_server, serves;
+	bool serves;
 	const char *out;
 	nanoseconds bound;                    /* The longest wait for a recovery. */
 	nanoseconds interval, client_timeout; /* Of the light load. */

@@ -81,10 +81,10 @@ void calibrate_check_patterns(struct calibration *state)
 	const bool booted = state->serves || state->seen.outcome != RUN_VIOLATED ||
 			    state->seen.healed;
 
-	if (!state->is_server || !booted) {
+	if (!scenario->traits.configurable || !booted) {
 		calibrate_report(state, SKIPPED,
-				 state->is_server ? "the boot failed"
-						  : "only a server has log patterns");
+				 scenario->traits.configurable ? "the boot failed"
+							       : "only a server has log patterns");
 		return;
 	}
 	for (size_t i = 0; i < state->log.size; i++)

@@ -25,7 +25,7 @@ static bool allows(struct calibration *state, enum fault_number kind, nanosecond
 		const struct cluster_group *group = &state->scenario->groups[i];
 
 		if (group_excludes(state->scenario, group, &(struct fault){kind, .lasts = lasts}) ||
-		    external_machine_model(group->protocol).avoided_faults >> kind & 1) {
+		    external_traits(group->protocol)->avoided_faults >> kind & 1) {
 			calibrate_report(state, SKIPPED, "`%s` is outside the fault model",
 					 fault_name(kind));
 			return false;
@@ -40,14 +40,14 @@ static void fail_and_offer(struct calibration *state, const char *key, json_t *v
 	calibrate_fail(state);
 	const bool failed = state->seen.outcome != RUN_UNKNOWN && state->seen.outcome != RUN_DIED;
 
-	if (failed && state->is_server)
+	if (failed && state->scenario->traits.configurable)
 		put(state->row, "exclusion", json_pack("{s+:O}", "server.survives.", key, value));
 	else if (failed)
 		put_text(state->row, "hint",
-			 state->scenario->server
+			 state->scenario->traits.fixed_environment
 				 ? "`maelstrom.faults` can exclude this fault"
 				 : "the protocol's `survives` can exclude this fault");
-	if (state->is_server && state->seen.outcome == RUN_VIOLATED)
+	if (state->scenario->traits.configurable && state->seen.outcome == RUN_VIOLATED)
 		put_text(state->row, "hint",
 			 strstr(state->seen.finding.id, "/liveness/")
 				 ? "if the server logs an error and waits for a restart by design, "
@@ -106,8 +106,8 @@ static void try_boot(struct calibration *state)
 		run_boot(state, state->bound / 10);
 	if (seen->outcome != RUN_PASSED) {
 		calibrate_fail(state);
-		if (state->is_server && seen->outcome != RUN_VIOLATED && seen->ready > 0 &&
-		    seen->served < 0) {
+		if (state->scenario->traits.native_clients && seen->outcome != RUN_VIOLATED &&
+		    seen->ready > 0 && seen->served < 0) {
 			put_text(state->row, "outcome", "misconfigured");
 			put_text(state->row, "hint",
 				 "the nodes were ready, but no write succeeded; check the type and "
@@ -173,7 +173,7 @@ static bool fail_over_group(struct calibration *state, const struct cluster_grou
 	const bool has_spare = state->seen.spare_nodes >> first & 1;
 	const bool must_recover = has_spare && !declared(group).survives.needs_everyone_back;
 	/* A Maelstrom program never promises a failover, but may have one. */
-	const bool may_recover = state->is_server ? must_recover : has_spare;
+	const bool may_recover = state->scenario->traits.may_hide_leader ? must_recover : has_spare;
 	const int64_t tries = has_leader ? 1 : may_recover ? lesser(group->nodes, NODES_TRIED) : 0;
 
 	for (unsigned i = 0; i < tries; i++) {
@@ -381,8 +381,8 @@ static void try_values(struct calibration *state)
 {
 	const int64_t stated = (int64_t)state->scenario->value_size_max,
 		      most = stated ? stated : 1000000;
-	const struct catalog_workload *workload = scenario_workload(state->scenario);
-	const bool pads = state->is_server && (!workload || strcmp(workload->name, "locks") != 0);
+	const bool pads = state->scenario->traits.real_values &&
+			  !state->scenario->traits.short_values;
 	const int64_t limit = pads ? find_limit(state, 10, most, stores_size) : 0;
 	const bool violated = state->seen.outcome == RUN_VIOLATED ||
 			      state->seen.outcome == RUN_DIED;

@@ -58,7 +58,7 @@ static bool draw(struct folder *folder, const struct finished *run, char note[PL
 	enum plots_outcome outcome = PLOTS_FAILED;
 	bool convicted = run->record->result.check.violated;
 	uint32_t plots = (uint32_t)run->scenario->plots | (uint32_t)convicted << PLOT_MESSAGES;
-	struct world *world = maelstrom_is_recorded(run->scenario) ? NULL : run->world;
+	struct world *world = run->scenario->traits.recorded ? NULL : run->world;
 	char why[RECORDED_WHY_MAX];
 	struct recorded recorded;
 

@@ -10,7 +10,6 @@
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/results/io/json.h"
-#include "sim/scenario/exec.h"
 #include "sim/search/campaign.h"
 
 enum { RUN_PATH_MAX = FOLDER_PATH_MAX + 64 };
@@ -129,7 +128,7 @@ static int repeat_run(const char *path, const struct viewer_options *options)
 	snprintf(file, sizeof(file), "%s/scenario.yaml", path);
 	struct scenario *scenario = scenario_of_file(file, NULL, NULL);
 
-	if (scenario && exec_group(scenario)) {
+	if (scenario && scenario->traits.out_of_process) {
 		status = refuse_external(path, verdict);
 	} else if (scenario && !folder_create_temporary(&folder, temporary, scratch)) {
 		complain_of("%s", folder.error);

@@ -16,7 +16,6 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
-#include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/world/trace/trace_text.h"
 
@@ -126,10 +125,9 @@ int run_in_gdb(const struct scenario *scenario, uint64_t seed, uint64_t event)
 	int ends[2], status;
 	char byte;
 
-	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (external_command(scenario->groups[i].protocol))
-			return complain_of("%s: --gdb needs a plug-in or a built-in protocol",
-					   scenario->path);
+	if (scenario->traits.out_of_process)
+		return complain_of("%s: --gdb needs a plug-in or a built-in protocol",
+				   scenario->path);
 	fflush(NULL);
 	const pid_t child = socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0 ? fork() : -1;
 

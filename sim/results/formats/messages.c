@@ -56,7 +56,7 @@ static void print_result(const struct finished *run, uint32_t event, FILE *out)
 
 	if (!record || world->setup->parts)
 		return;
-	if (maelstrom_is_recorded(scenario)) {
+	if (scenario->traits.recorded) {
 		fputs(": ", out);
 		maelstrom_result_print(world, scenario_workload(scenario), record, out);
 		return;

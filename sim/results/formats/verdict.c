@@ -492,7 +492,7 @@ void verdict_write(FILE *out, const struct finished *run)
 	json_object_set(root, "inputs", external_run_diagnostics()->inputs);
 	put(root, "conditions", conditions_json(&result->obligations));
 	put(root, "client_errors", client_errors_json());
-	if (external_machine_model(scenario->groups[0].protocol).numbered_from_zero)
+	if (scenario->traits.numbered_from_zero)
 		put_count(root, "first_node", 0);
 	put(root, "obligations", obligations_json(&result->obligations, EXTENT_RUN));
 	/* Doubles to six digits: what differs beyond that is arithmetic, not the run. */

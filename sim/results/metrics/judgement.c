@@ -12,7 +12,6 @@
 #include <string.h>
 
 #include "sim/run/liveness.h"
-#include "sim/scenario/maelstrom.h"
 
 const char *const fulfilment_names[] = {"met", "not judged", "unknown", "unmet"};
 
@@ -227,7 +226,7 @@ static void by_heal(const struct scenario *scenario, const struct expectation *e
 		find(finding, NOT_JUDGED, "the violation ended the run");
 	} else if (!result->healed) {
 		find(finding, UNSETTLED, "the run ended before the heal");
-	} else if (maelstrom_workload_of(scenario)) {
+	} else if (scenario->traits.never_settles) {
 		find(finding, result->check.violated ? NOT_JUDGED : UNSETTLED,
 		     "a program for Maelstrom need not settle after the heal; use after: fault");
 	} else if (result->ended_on_recovery) {
@@ -386,7 +385,7 @@ static void judge_expectation(const struct scenario *scenario, const struct expe
 	case EXPECT_CONSISTENT:
 		by_declaration(result, finding);
 		/* No other checker sees the data of a recorded workload. */
-		if (maelstrom_is_recorded(scenario))
+		if (scenario->traits.recorded)
 			by_judges(result, checker_set_of(JUDGE_WORKLOAD_PROPERTY), finding);
 		break;
 	case EXPECT_HOLDS: by_one_checker(result, expect->of, finding); break;

@@ -9,7 +9,6 @@
 #include "sim/external/recording.h"
 #include "sim/faults/faults.h"
 #include "sim/results/report/parts.h"
-#include "sim/scenario/server.h"
 
 /* A process records one run at a time. */
 static struct recording recording;
@@ -18,7 +17,7 @@ void report_record_next_run(struct folder *folder, const struct scenario *scenar
 			    const struct check_result *earlier)
 {
 	if (!earlier->violated || earlier->first.judge == JUDGE_NOT_DETERMINISTIC ||
-	    !scenario->server || !folder_create_empty(folder, REPORT_FOLDER))
+	    !scenario->traits.threads || !folder_create_empty(folder, REPORT_FOLDER))
 		return;
 	char *path = path_join(folder->now, REPORT_FOLDER);
 
@@ -171,7 +170,7 @@ json_t *report_verdict_members(const struct finished *run)
 	char *path = path_join(recording.folder, RECORDER_FILE);
 
 	report.record = json_load_file(path, 0, NULL);
-	json_t *caveats = run->scenario->server->maelstrom ? NULL : needs_caveats(&report);
+	json_t *caveats = run->scenario->traits.bug_reports ? needs_caveats(&report) : NULL;
 	json_t *stacks = named_stacks(report.record);
 	json_t *members = json_pack("{s:O*, s:O*}", "disk_caveats",
 				    json_array_size(caveats) ? caveats : NULL, "stacks",
@@ -197,7 +196,7 @@ bool report_write(struct folder *folder, const struct finished *run)
 	report.record = json_load_file(path, 0, NULL);
 	remove(path);
 	if (json_object_size(report_disks(&report, RECORDER_BOOT)) && check->violated &&
-	    !run->scenario->server->maelstrom && check->first.judge != JUDGE_NOT_DETERMINISTIC &&
+	    run->scenario->traits.bug_reports && check->first.judge != JUDGE_NOT_DETERMINISTIC &&
 	    check->first.time == recording.time) {
 		choose_disks(&report);
 		report.causes = causes_of_run(run->world, run->scenario, &run->record->result);

@@ -149,7 +149,7 @@ static void add_clients(struct causes *causes, const struct run_result *result)
 		    text_printf("load from %u client%s on %u key%s", workload->clients,
 				plural(workload->clients), workload->keys, plural(workload->keys)),
 		    NULL);
-	if (causes->scenario->server && killed && killed <= result->check.first.time)
+	if (causes->scenario->traits.native_clients && killed && killed <= result->check.first.time)
 		add(causes, "server.survives.client_crashes",
 		    text_printf("possibly a killed client program, first at %s",
 				time_text(killed, time)),

@@ -13,9 +13,8 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
-#include "sim/external/external.h"
-#include "sim/results/io/json.h"
 #include "sim/faults/faults.h"
+#include "sim/results/io/json.h"
 #include "sim/results/trace/circumstances.h"
 #include "sim/results/trace/ignored.h"
 
@@ -322,9 +321,7 @@ static bool is_supervisor_detail(struct world *world, const struct trace_head *h
 {
 	if (head->kind != TRACE_TIMER && head->kind != TRACE_SYNC)
 		return false;
-	const char *command = external_command(world_protocol(world, (process_id)head->from));
-
-	return command && !command[0];
+	return world_machine_model(world, (process_id)head->from)->black_box;
 }
 
 static json_t *printed_json(const struct trace_line *line,

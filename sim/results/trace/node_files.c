@@ -6,7 +6,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/external/external.h"
-#include "sim/scenario/exec.h"
 
 #define EVENTS_FILE     "node-events.jsonl"
 #define REPLIES_FILE    "node-replies.jsonl"
@@ -69,7 +68,7 @@ static void close_files(struct folder *folder)
 void node_files_open(struct folder *folder, const struct scenario *scenario, bool limited,
 		     struct run_options *run)
 {
-	if (!exec_group(scenario))
+	if (!scenario->traits.out_of_process)
 		return;
 	recording.events = (struct stream){folder_file(folder, EVENTS_FILE), 0};
 	recording.replies = (struct stream){folder_file(folder, REPLIES_FILE), 0};
