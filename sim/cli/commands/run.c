@@ -472,7 +472,7 @@ static int check_inspected(const struct scenario *scenario, const struct setting
 
 	for (unsigned g = 0; g < scenario->group_count; g++)
 		nodes += scenario->groups[g].nodes;
-	if (settings->campaign.cores && !scenario->server)
+	if (settings->campaign.cores && !scenario->traits.threads)
 		return complain_of("%s: --core: the scenario has no section `server`",
 				   scenario->path);
 	if (settings->inspected <= nodes)

@@ -17,7 +17,6 @@
 #include "sim/cli/args/cli.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/cli/print/summary.h"
-#include "sim/external/external.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/report/report.h"
@@ -426,7 +425,7 @@ int found_write_index(struct fuzz *fuzz, const char *directory)
 static bool lacks_deadlines(const struct fuzz_options *options)
 {
 	for (unsigned i = 0; i < options->frame_count; i++)
-		if (!external_machine_model(options->frames[i]->groups[0].protocol).no_deadlines)
+		if (!options->frames[i]->traits.no_deadlines)
 			return false;
 	return options->frame_count > 0;
 }

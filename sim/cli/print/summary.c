@@ -28,7 +28,7 @@ char *again_text(const struct campaign_options *options, uint64_t seed)
 
 bool summary_counts_from_zero(const struct scenario *scenario)
 {
-	return external_machine_model(scenario->groups[0].protocol).numbered_from_zero;
+	return scenario->traits.numbered_from_zero;
 }
 
 json_t *verdict_of(const char *folder)
