@@ -8,8 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/scenario/maelstrom.h"
-#include "sim/scenario/regression/defaults.h"
 #include "sim/scenario/types.h"
 
 /* ---- Is it the default? ---------------------------------------------------------------------- */
@@ -33,66 +31,15 @@ static void write_fallback(const struct key *key, struct text *out)
 		free(value.text);
 }
 
-/* Is that of a link as it would be if `links` did not name it? */
-static bool is_usual_link(const struct scenario *scenario, const struct key *key,
-			  const struct link_override *link, const char *written)
+static bool is_default(const struct writing *to, const char *written)
 {
-	struct link_override usual = {.link = region_link(scenario, link->from, link->to)};
-	struct text text = {0};
-
-	value_write(key, &usual, &text);
-	bool equal = !strcmp(text.bytes, written);
-
-	free(text.bytes);
-	/* A latency that was said has no distance to be added. */
-	return equal && (key->type != TYPE_DISTRIBUTION || strcmp(key->name, "latency") != 0 ||
-			 usual.link.distance == link->link.distance);
-}
-
-/* Those that are said in words. `base` is what the key belongs to. */
-static bool is_derived(const struct scenario *scenario, const struct key *key, const void *base,
-		       const char *written)
-{
-	bool equal = false;
-
-	if (key->section == IN_LINK) {
-		equal = is_usual_link(scenario, key, base, written);
-	} else if (key->section == IN_NEMESIS) {
-		const struct nemesis *nemesis = base;
-
-		equal = !nemesis->between[0] && nemesis->between[1] == scenario->heal;
-	} else if (key->section == IN_CLUSTER) {
-		const struct cluster_group *group = base;
-
-		if (key->offset == offsetof(struct cluster_group, voters))
-			return !group->voters;
-		if (key->offset == offsetof(struct cluster_group, servers))
-			return !group->servers;
-		equal = group->on && group->nodes == scenario->groups[group->on - 1].nodes;
-	} else if (key->offset == offsetof(struct scenario, workload.patience)) {
-		struct distribution usual = derived_patience(scenario);
-		const struct distribution *said = &scenario->workload.patience;
-
-		equal = said->kind == usual.kind && said->a == usual.a && said->b == usual.b;
-	} else if (key->offset == offsetof(struct scenario, workload.repeats_keys)) {
-		equal = scenario->workload.repeats_keys == (scenario_workload(scenario) != NULL);
-	} else if (key->offset == offsetof(struct scenario, workload.writes_per_key)) {
-		equal = scenario->workload.writes_per_key == maelstrom_writes_per_key(scenario);
-	} else if (key->type == TYPE_SEEDS) {
-		equal = scenario->first_seed == 1 && scenario->last_seed == derived_seeds(scenario);
-	} else if (key->type == TYPE_DURATION) {
-		equal = scenario->heal == scenario->duration;
-	}
-	return equal;
-}
-
-static bool is_default(const struct scenario *scenario, const struct key *key, const void *base,
-		       const char *written)
-{
+	const struct key *key = to->key;
 	struct text fallback = {0};
 
+	if (key->is_default && !key->is_default(to))
+		return false;
 	if (key_derived(key))
-		return is_derived(scenario, key, base, written);
+		return key->is_default != NULL;
 	if (!key->fallback)
 		return false;
 	if (!strcmp(written, key->fallback))
@@ -105,23 +52,6 @@ static bool is_default(const struct scenario *scenario, const struct key *key, c
 }
 
 /* ---- The walk -------------------------------------------------------------------------------- */
-
-/* With a declared isolation level, an omitted `parts` is not 0. A server's workload has its own
- * defaults too. */
-static bool must_state(const struct scenario *scenario, const struct key *key)
-{
-	if (key->section != IN_WORKLOAD)
-		return false;
-	if (!strcmp(key->name, "keys") || !strcmp(key->name, "timeout"))
-		return scenario_workload(scenario) && scenario->traits.native_clients;
-	if (!strcmp(key->name, "kill_on_timeout"))
-		return regression_kills_on_timeout(scenario);
-	if (strcmp(key->name, "parts") != 0)
-		return false;
-	const struct protocol *protocol = scenario->groups[scenario->workload.group].protocol;
-
-	return scenario->isolation || (protocol && protocol->isolation);
-}
 
 bool emit_key(const struct scenario *scenario, const struct key *key, const void *base,
 	      const char *lead, struct text *out)
@@ -137,7 +67,7 @@ bool emit_key(const struct scenario *scenario, const struct key *key, const void
 		type->emit(&(struct writing){scenario, key, base, below}, &written);
 	} else if (type->write) {
 		type->write(key, base, &written);
-		if (is_default(scenario, key, base, written.bytes) && !must_state(scenario, key))
+		if (is_default(&(struct writing){scenario, key, base, lead}, written.bytes))
 			written.size = 0;
 	}
 	/* Readers of YAML 1.1 take a plain `on` for true. */

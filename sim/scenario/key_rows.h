@@ -2,7 +2,10 @@
 #ifndef SIM_SCENARIO_KEY_ROWS_H
 #define SIM_SCENARIO_KEY_ROWS_H
 
-#include "sim/scenario/schema.h"
+#include "sim/scenario/ignored/needs.h"
+
+/* A row may end with its description. The members after it are optional. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
 
 #define US   INT64_C(1000)
 #define MS   INT64_C(1000000)
@@ -18,6 +21,11 @@
 #define CHANCE          0, INT64_C(1) << 32
 #define OPTIONAL_CHANCE 1, (INT64_C(1) << 32) + 1
 #define TO_AN_HOUR      0, HOUR
+
+/* The needs of keys that shape each request, time the requests, or test service after the heal. */
+#define REQUEST_NEEDS (NEED(SCHEDULER) | NEED(CLIENTS))
+#define TIMING_NEEDS  (REQUEST_NEEDS | NEED(GENERATED_TIMES))
+#define SERVICE_NEEDS (REQUEST_NEEDS | NEED(LIVENESS))
 
 /* The keys of the sections from IN_SERVER to IN_MAELSTROM, which `schema` omits. */
 extern const struct key server_schema[];

@@ -182,6 +182,8 @@ struct override_said {
 extern const char *const override_names[];        /* ended by NULL */
 extern const char *const section_names[SECTIONS]; /* "network.default" */
 
+struct writing; /* See types.h. */
+
 struct key {
 	enum section section;
 	const char *name;
@@ -192,6 +194,12 @@ struct key {
 	const char *help;
 	const char *const *choices; /* of TYPE_CHOICE, ended by NULL */
 	enum section inner;         /* of TYPE_SECTION */
+	uint64_t needs; /* The key has no effect unless these hold: see ignored/need_table.h. */
+	/* Returns whether the reader would derive the present value if the key were omitted.
+	 * Without it, the canonical text always has a scalar whose default is in words. If the
+	 * default is a literal, the function returns false for the scenarios in which it does not
+	 * hold. */
+	bool (*is_default)(const struct writing *);
 };
 extern const struct key schema[]; /* in canonical order; ended by name == NULL */
 

@@ -240,10 +240,10 @@ const struct key server_schema[] = {
 	{IN_SERVER, "final_reads", TYPE_CHOICE, IN_JSON, ANY,
 		"(`every_node` for sets, counters and logs; `any_node` for keys and transactions)",
 		"The nodes that serve the final reads. With `every_node`, they must converge.",
-		(const char *const[]){"any_node", "every_node", NULL}, 0},
+		(const char *const[]){"any_node", "every_node", NULL}, .needs = NEED(FINAL_READS)},
 	{IN_SERVER, "replica_lag", TYPE_DURATION, IN_JSON, MS, HOUR, "(30 protocol timeouts)",
 		"The longest time until each node of a healed, idle cluster has every acknowledged "
-		"write.", NULL, 0},
+		"write.", .needs = NEED(REPLICA_READS)},
 	{IN_SERVER, "timeout", TYPE_DURATION, IN_JSON, MS, HOUR / 2, "2s",
 		"The server's longest timeout, such as its maximum election timeout. The "
 		"liveness checkers allow multiples of it.", NULL, 0},
@@ -329,15 +329,17 @@ const struct key server_schema[] = {
 		"The program's fault model. Fuzzing and nemeses inject no other faults.",
 		maelstrom_fault_names, 0},
 	{IN_MAELSTROM, "topology", TYPE_CHOICE, IN_JSON, ANY, "grid",
-		"The neighbours that the workload `broadcast` suggests.", maelstrom_topology_names, 0},
+		"The neighbours that the workload `broadcast` suggests.",
+		maelstrom_topology_names, .needs = NEED(TOPOLOGY)},
 	{IN_MAELSTROM, "writes_per_key", TYPE_COUNT, IN_JSON, 1, INT32_MAX, "16",
-		"`kafka` and the workloads of transactions replace a key after this many writes.", NULL, 0},
+		"`kafka` and the workloads of transactions replace a key after this many writes.",
+		.needs = NEED(NEW_KEYS)},
 	{IN_MAELSTROM, "clients_per_node", TYPE_COUNT, IN_JSON, 0, CLIENTS_MAX, "0",
 		"Fuzzing uses this many clients for each node, unless `workload.clients` is set. With "
 		"0, it samples the number.", NULL, 0},
 	{IN_MAELSTROM, "require_success", TYPE_FLAG, IN_JSON, ANY, "false",
 		"A run is inconclusive if an operation type was tried before the heal, and succeeded "
-		"only after it.", NULL, 0},
+		"only after it.", .needs = SERVICE_NEEDS},
 	{IN_MAELSTROM, "first_node", TYPE_COUNT, IN_JSON, 0, 1, "0",
 		"The number in the first `node_id`. With 0, Ordeal's n1 is the program's n0.",
 		NULL, 0},

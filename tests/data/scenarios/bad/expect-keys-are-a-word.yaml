@@ -1,4 +1,4 @@
-# expect: 7:15: recovers: found one value; accepted: a mapping with the keys within, after
+# expect: 7:15: recovers: found one value; accepted: a mapping with the keys within, ...
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

@@ -1,4 +1,4 @@
-# expect: 4:11: cluster: found one value; accepted: a mapping with the keys group, exec, protocol, server, nodes, voters, servers, quorums, leader, app, options, on, asks
+# expect: 4:11: cluster: found one value; accepted: a mapping with the keys group, ...
 scenario: 1
 name: bad
 cluster: [raft]

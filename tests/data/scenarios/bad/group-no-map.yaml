@@ -1,4 +1,4 @@
-# expect: 6:5: cluster: found one value; accepted: a mapping with the keys group, exec, protocol, server, nodes, voters, servers, quorums, leader, app, options, on, asks
+# expect: 6:5: cluster: found one value; accepted: a mapping with the keys group, ...
 # expect: 7:43: "log" is not a known earlier group; accepted: none
 scenario: 1
 name: bad

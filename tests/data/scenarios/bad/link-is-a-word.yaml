@@ -1,4 +1,4 @@
-# expect: 6:19: links: found one value; accepted: a mapping with the keys from, to, latency, loss, duplicate, reorder, held_back, corrupt, corrupt_undetected, bandwidth, buffer
+# expect: 6:19: links: found one value; accepted: a mapping with the keys from, ...
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

@@ -1,8 +1,12 @@
-/* The keys that the value of another key disables. A key under `draw` may have any value. */
+/* The conditions of need_table.h that are no traits. A key under `draw` may have any value. */
+#include "sim/scenario/ignored/needs.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/scenario/ignored/exemption.h"
+#include "sim/scenario/maelstrom.h"
+#include "sim/scenario/server.h"
+#include "sim/world/groups/declarations.h"
 
 /* Returns whether the path of a key below `node` has the components `wanted`. A path has a dot
  * before and after each component, and `prefix` is that of `node`. */
@@ -30,6 +34,69 @@ static bool is_drawn(const struct scenario *scenario, const char *key)
 		return false;
 	snprintf(wanted, sizeof(wanted), ".%s.", key);
 	return has_key(scenario->draw_tree, ".", wanted);
+}
+
+/* ---- The system and its workload ------------------------------------------------------------- */
+
+static bool hides_its_files(const struct scenario *scenario)
+{
+	return scenario->traits.own_files && !scenario->traits.visible_files;
+}
+
+static bool has_fixed_voters(const struct scenario *scenario)
+{
+	const struct cluster_group *group = root_group(scenario);
+
+	return !group->protocol->changes_voters || group->quorums.kind != MAJORITIES ||
+	       !declarations_resolve(group->protocol, group_options(group)).changes_voters;
+}
+
+static bool cannot_settle(const struct scenario *scenario, unsigned item)
+{
+	return scenario->traits.never_settles && item < scenario->expectation_count &&
+	       scenario->expect[item].after == AFTER_HEAL;
+}
+
+static bool keeps_its_keys(const struct scenario *scenario)
+{
+	return !scenario->workload.writes_per_key;
+}
+
+static bool awaits_no_replica(const struct scenario *scenario)
+{
+	const char *nodes = json_string_value(
+		server_setting(scenario, scenario->workload.group, "final_reads"));
+
+	if (scenario->traits.recorded)
+		return scenario->traits.no_final_reads;
+	return !scenario->workload.parts && (!nodes || strcmp(nodes, "every_node") != 0);
+}
+
+static bool has_sentinel(const struct scenario *scenario)
+{
+	const json_t *client = server_setting(scenario, scenario->workload.group, "client");
+
+	return json_object_get(client, "master_name") != NULL;
+}
+
+static bool has_workload(const struct scenario *scenario, const char *name)
+{
+	return scenario_workload(scenario) == catalog_workload_named(name);
+}
+
+static bool only_appends(const struct scenario *scenario)
+{
+	return has_workload(scenario, "txn-list-append");
+}
+
+static bool never_compares(const struct scenario *scenario)
+{
+	return only_appends(scenario) || has_workload(scenario, "txn-rw-register");
+}
+
+static bool has_no_lists(const struct scenario *scenario)
+{
+	return scenario_workload(scenario) && !only_appends(scenario);
 }
 
 /* ---- The run and the workload ---------------------------------------------------------------- */
@@ -203,81 +270,16 @@ static bool has_unlimited_links(const struct scenario *scenario)
 
 /* ---- The table ------------------------------------------------------------------------------- */
 
-#define SERVER_KEY                                                                                 \
-	{                                                                                          \
-		IN_WORKLOAD, "server", .unless = "any"                                             \
-	}
-#define SERVICE_KEYS                                                                               \
-	KEY(RUN, "every_node_serves"), KEY(RUN, "probe_leaders"), KEY(RUN, "quiet_after_heal"),    \
-		KEY(MAELSTROM, "require_success")
-#define GENERATOR_KEYS                                                                             \
-	KEY(WORKLOAD, "writes_per_key"), KEY(WORKLOAD, "pause"), KEY(WORKLOAD, "pause_probability")
-#define TIMING_KEYS                                                                                \
-	KEY(WORKLOAD, "think"), KEY(WORKLOAD, "rate"), KEY(WORKLOAD, "arrival"),                   \
-		KEY(WORKLOAD, "starts"), KEY(WORKLOAD, "quiet_after_stall")
-#define CLIENT_KEYS                                                                                \
-	KEY(WORKLOAD, "backoff"), KEY(WORKLOAD, "patience"), KEY(WORKLOAD, "patience_max"),        \
-		KEY(WORKLOAD, "skew"), KEY(WORKLOAD, "conflicts"), KEY(WORKLOAD, "locality"),      \
-		KEY(WORKLOAD, "inserts"), KEY(WORKLOAD, "read_modify_write"),                      \
-		KEY(WORKLOAD, "operations"), KEY(WORKLOAD, "random_server"), SERVER_KEY
-#define NEMESIS_KEYS(predicate, why, ...)                                                          \
-	{                                                                                          \
-		.applies_to_item = (predicate), .reason = (why), KEYS(__VA_ARGS__),                \
-		.resettable = true                                                                 \
-	}
+#define TRAIT(name, value)       .trait = offsetof(struct system_traits, name), .wanted = (value)
+#define HAS(name)                TRAIT(name, true)
+#define LACKS(name)              TRAIT(name, false)
+#define UNLESS(function)         .is_unmet = (function)
+#define UNLESS_ITEM(function)    .is_unmet_for = (function)
+#define NEMESIS_UNLESS(function) UNLESS_ITEM(function), .resettable = true
+#define CLIENT_KEY(name)         .part = {IN_SERVER, "client", .member = (name)}
+#define KIND(name)               (UINT64_C(1) << FAULT_##name)
 
-const struct exemption disabled_keys[] = {
-	{has_steps, .reason = "steps lists all events of the run",
-	 KEYS(SERVICE_KEYS, TIMING_KEYS, CLIENT_KEYS, KEY(NETWORK, "schedule"),
-	      KEY(NETWORK, "default"), KEY(NETWORK, "regions"), KEY(NETWORK, "rtt"),
-	      KEY(NETWORK, "jitter"), KEY(NETWORK, "bandwidth"), KEY(NETWORK, "links"),
-	      KEY(DISK, "write"), KEY(DISK, "sync"), KEY(DISK, "bandwidth"),
-	      KEY(SCENARIO, "process"), KEY(NODE, "disk"), KEY(NODE, "process"), KEY(RUN, "heal"),
-	      KEY(RUN, "heal_mode"), KEY(RUN, "heal_events"), KEY(RUN, "heal_cost"),
-	      KEY(RUN, "delay_after_heal"), KEY(RUN, "end_on_recovery"), KEY(RUN, "guided"),
-	      KEY(RUN, "leader_rotations"), KEY(RUN, "probe_membership"), KEY(RUN, "probe_keys"),
-	      KEY(SCENARIO, "failures"), KEY(SCENARIO, "overrides"))},
-	{has_no_clients, .reason = "there are no clients",
-	 KEYS(SERVICE_KEYS, TIMING_KEYS, CLIENT_KEYS, KEY(WORKLOAD, "keys"), KEY(WORKLOAD, "mix"),
-	      KEY(WORKLOAD, "parts"), KEY(WORKLOAD, "timeout"), KEY(WORKLOAD, "value_size"),
-	      KEY(RUN, "end_on_recovery"), KEY(RUN, "probe_keys"), GENERATOR_KEYS,
-	      KEY(WORKLOAD, "repeats_keys"), KEY(RUN, "leader_rotations"),
-	      KEY(WORKLOAD, "kill_on_timeout"))},
-	{has_script, .reason = "workload.script has the time and the server of each operation",
-	 KEYS(TIMING_KEYS, SERVER_KEY)},
-	{has_script, .reason = "workload.script has the keys and the pauses of each operation",
-	 KEYS(GENERATOR_KEYS)},
-	{never_pauses, .reason = "workload.pause is 0s", KEYS(KEY(WORKLOAD, "pause_probability")),
-	 .resettable = true},
-	{skips_liveness, .reason = "run.safety_only is set",
-	 KEYS(SERVICE_KEYS, KEY(RUN, "probe_membership"), KEY(WORKLOAD, "quiet_after_stall")),
-	 .resettable = true},
-	{never_retries, .reason = "workload.patience is 0s", KEYS(KEY(WORKLOAD, "patience_max")),
-	 .resettable = true},
-	{has_no_transactions, .reason = "the workload has no transactions",
-	 KEYS(KEY(WORKLOAD, "isolation"))},
-	{keeps_unsynced_writes, .reason = "disk.crash is keep", KEYS(KEY(DISK, "torn")),
-	 .resettable = true},
-	{never_reorders, .reason = "no link or fault has `reorder`, unless fuzzing adds one",
-	 KEYS(KEY(DEFAULT_LINK, "held_back"), KEY(LINK, "held_back"))},
-	{has_unlimited_links, .reason = "no link or fault has `bandwidth`, unless fuzzing adds one",
-	 KEYS(KEY(DEFAULT_LINK, "buffer"), KEY(LINK, "buffer"))},
-	NEMESIS_KEYS(has_no_link_faults, "this nemesis chooses no link fault",
-		     KEY(NEMESIS, "single_link")),
-	NEMESIS_KEYS(has_no_parts, "this nemesis chooses no partition, bridge, ring or chain",
-		     KEY(NEMESIS, "split_clients")),
-	NEMESIS_KEYS(has_no_partitions, "this nemesis chooses no partition",
-		     KEY(NEMESIS, "shapes")),
-	NEMESIS_KEYS(has_no_amounts, "the faults of this nemesis have no random amount",
-		     KEY(NEMESIS, "amounts")),
-	NEMESIS_KEYS(has_no_durations, "the faults of this nemesis are instantaneous",
-		     KEY(NEMESIS, "for")),
-	NEMESIS_KEYS(has_no_trigger, "this nemesis has no `after` or `before`",
-		     KEY(NEMESIS, "nth")),
-	NEMESIS_KEYS(has_no_end_event, "this nemesis has no `until`", KEY(NEMESIS, "until_count")),
-	NEMESIS_KEYS(has_no_bursts, "this nemesis has no `burst`", KEY(NEMESIS, "same_target")),
-	NEMESIS_KEYS(shares_no_choices, "the run is not guided, and has no membership requests",
-		     KEY(NEMESIS, "aimed")),
-	NEMESIS_KEYS(never_waits, "this nemesis has no `after`, `burst`, `repeat` or `pattern`",
-		     KEY(NEMESIS, "wait")),
-	{.reason = NULL}};
+const struct key_need key_needs[KEY_NEEDS] = {
+#define KEY_NEED(name, condition, ...) {condition, .reason = __VA_ARGS__},
+#include "sim/scenario/ignored/need_table.h"
+};
