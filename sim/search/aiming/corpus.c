@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/scenario/maelstrom.h"
 
 /* Probabilities in percent. */
 enum {
@@ -104,7 +103,7 @@ static bool offers_only_sites(const struct aiming *aiming, const struct scenario
 	for (unsigned i = 0; i < learning->profile.count; i++)
 		if (aim_is_site(aiming_find_point(aiming, learning->profile.visits[i].point)->text))
 			return true;
-	return maelstrom_workload_of(frame) ||
+	return frame->traits.fixed_environment ||
 	       (learning->aim.target_count && aim_is_site(learning->aim.targets[0].point));
 }
 

@@ -240,7 +240,7 @@ bool drop_member(struct scenario *scenario, unsigned which, unsigned how)
 	if (group == scenario->group_count)
 		return false;
 	/* The nodes of later groups would get other names, which a server's files may contain. */
-	if (scenario->server && group + 1 < scenario->group_count)
+	if (scenario->traits.static_config && group + 1 < scenario->group_count)
 		return false;
 	unsigned member = which - first, root = group;
 
@@ -520,7 +520,7 @@ bool milder_fault(struct scenario *scenario, unsigned which, unsigned how)
 {
 	static const struct {
 		enum fault_number from, to;
-		bool needs_server; /* Other nodes can hardly tell the two apart. */
+		bool needs_kernel; /* Other nodes can hardly tell the two apart. */
 	} pairs[MILDER_FAULTS] = {{FAULT_WIPE, FAULT_CRASH, false},
 				  {FAULT_WIPE, FAULT_POWER_CUT, true},
 				  {FAULT_POWER_CUT, FAULT_CRASH, false},
@@ -529,7 +529,7 @@ bool milder_fault(struct scenario *scenario, unsigned which, unsigned how)
 				  {FAULT_CORRUPT_UNDETECTED, FAULT_CORRUPT, false}};
 
 	if (which >= scenario->fault_count || scenario->faults[which].kind != pairs[how].from ||
-	    (pairs[how].needs_server && !scenario->server))
+	    (pairs[how].needs_kernel && !scenario->traits.visible_files))
 		return false;
 	scenario->faults[which].kind = pairs[how].to;
 	return true;

@@ -28,7 +28,6 @@
 #include "sim/plugin/plugin.h"
 #include "sim/results/trace/timeline.h"
 #include "sim/scenario/cost.h"
-#include "sim/scenario/exec.h"
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/choices.h"
 #include "sim/search/shrink/shrinking.h"
@@ -273,8 +272,8 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 		make_robust(&at);
 	free(at.fallback);
 	free_spare(&at);
-	if (scenario->server && mode_allows_in_process() && !is_divergence(shrunk->finding.id) &&
-	    !child_work_cancelled() && !is_confirmed(&at)) {
+	if (scenario->traits.mode_sensitive && mode_allows_in_process() &&
+	    !is_divergence(shrunk->finding.id) && !child_work_cancelled() && !is_confirmed(&at)) {
 		mode_fall_back("a minimized scenario failed only with the in-process supervisor");
 		progress_end(&at.progress);
 		free(shrunk->text);
@@ -303,8 +302,8 @@ static void shrink_there(int to, void *context)
 	const struct task *task = context;
 	struct shrunk shrunk;
 
-	trials_keep_workers(exec_group(task->scenario) && !plugin_path(0));
-	if (task->scenario->server)
+	trials_keep_workers(scenario_process_traits(task->scenario)->out_of_process);
+	if (task->scenario->traits.costly_runs)
 		memo_open(MEMO_BYTES);
 	bool reproduced = shrink_here(task->scenario, task->seed, task->options, &shrunk);
 

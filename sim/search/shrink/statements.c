@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include "sim/scenario/maelstrom.h"
-
 enum { STEPS_MOST = 40, MILLISECOND_US = 1000 };
 
 unsigned statements_left(const struct scenario *scenario)
@@ -12,7 +10,7 @@ unsigned statements_left(const struct scenario *scenario)
 	const struct workload_setup *workload = &scenario->workload;
 	unsigned count = 0;
 
-	if (!maelstrom_has_statements(scenario) || workload->script_count > STEPS_MOST)
+	if (!scenario->traits.statements || workload->script_count > STEPS_MOST)
 		return 0;
 	for (unsigned i = 0; i < workload->script_count; i++)
 		count += workload->script[i].count;
