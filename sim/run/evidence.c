@@ -17,7 +17,6 @@
 #include "sim/run/liveness.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/server.h"
-#include "sim/server_config/settings.h"
 #include "sim/workload/history.h"
 #include "sim/world/guard/contract.h"
 
@@ -119,7 +118,7 @@ static void note_injected(struct theatre *theatre, unsigned number, unsigned kin
 	char subject[OBLIGATION_SUBJECT_MAX];
 
 	/* `ordeal maelstrom` turns one --nemesis into two nemeses, so they share their evidence. */
-	if (theatre->scenario->server && theatre->scenario->server->maelstrom)
+	if (theatre->scenario->traits.fixed_environment)
 		snprintf(subject, sizeof(subject), "nemesis: %s", name);
 	else
 		snprintf(subject, sizeof(subject), "nemesis %u: %s", number, name);
@@ -324,19 +323,17 @@ void run_count_failover(struct theatre *theatre, process_id leader)
 static void note_failovers(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
-	const struct server *server = scenario->server;
 	nanoseconds timeout = 0;
-	bool elects = false, is_fixed = !server;
+	bool elects = false, is_fixed = !scenario->traits.black_box;
 
 	for (unsigned i = 0; scenario->workload.clients && i < scenario->group_count; i++) {
 		const struct cluster_group *group = &scenario->groups[i];
 		const bool reports = protocol_observes(group->protocol, SAW_LEADER_ELECTED);
-		nanoseconds own = group->patience;
+		const json_t *stated = server_setting(scenario, i, "timeout");
+		const nanoseconds own = stated ? json_integer_value(stated) : group->patience;
 
-		if (group->nodes < 2 || !(reports || (server && !server->maelstrom)))
+		if (group->nodes < 2 || !(reports || scenario->traits.may_hide_leader))
 			continue;
-		if (server)
-			own = json_get_integer(settings_of_group(server->settings, i), "timeout");
 		elects |= reports;
 		is_fixed &= theatre->world->groups[i].declared->survives.needs_everyone_back;
 		timeout = own > timeout ? own : timeout;
@@ -414,17 +411,16 @@ static void note_excuses(struct theatre *theatre)
 {
 	struct run_result *result = theatre->result;
 	const struct counters *counters = &theatre->world->counters;
-	const struct server *server = theatre->scenario->server;
 	uint64_t exits = counters->exits;
 	bool restarts = false;
 
-	for (unsigned i = 0; server && i < theatre->scenario->group_count; i++)
-		restarts |= !!json_object_get(settings_of_group(server->settings, i), "restart_on");
-	if (server)
+	for (unsigned i = 0; i < theatre->scenario->group_count; i++)
+		restarts |= server_setting(theatre->scenario, i, "restart_on") != NULL;
+	if (theatre->setup.traits.threads)
 		exits += json_array_size(json_object_get(external_run_diagnostics()->lists,
 							 "excused_child_crashes"));
 	/* A server's exit needs a cause, except with `restart_on`. A library may always exit. */
-	if ((server && !restarts) || counters->failed_syncs)
+	if ((theatre->setup.traits.black_box && !restarts) || counters->failed_syncs)
 		result->obligations.waived |= UINT64_C(1) << OBLIGATION_NO_EXIT;
 	obligations_note(&result->obligations, OBLIGATION_NO_EXIT, "", !exits, exits);
 	note_members(result, OBLIGATION_NO_WITNESS, theatre->world->witnesses);
@@ -442,7 +438,7 @@ static void note_clients(struct theatre *theatre)
 	const struct client_failures *failures = client_errors_failures();
 	struct obligations *obligations = &theatre->result->obligations;
 
-	if (!theatre->scenario->server || theatre->scenario->server->maelstrom)
+	if (!theatre->scenario->traits.native_clients)
 		return;
 	obligations_note(obligations, OBLIGATION_CLIENT_WORKS, "", !failures->count,
 			 failures->count);
@@ -457,10 +453,8 @@ static void note_clients(struct theatre *theatre)
 
 static void note_digests(struct theatre *theatre)
 {
-	const struct server *server = theatre->scenario->server;
-
-	for (unsigned i = 0; server && i < theatre->scenario->group_count; i++)
-		if (json_object_get(settings_of_group(server->settings, i), "applied"))
+	for (unsigned i = 0; i < theatre->scenario->group_count; i++)
+		if (server_setting(theatre->scenario, i, "applied"))
 			note(theatre, OBLIGATION_DIGESTS_COMPARED, "",
 			     theatre->result->check.checks[JUDGE_STATE_MACHINE_SAFETY]);
 }
@@ -512,9 +506,7 @@ static void note_races_and_assertions(struct theatre *theatre, const json_t *lis
 			"a boolean `condition` and a known `assert_type`): `%s`",
 			json_string_value(malformed));
 	for (unsigned i = 0; i < theatre->scenario->group_count; i++)
-		if (json_is_true(json_object_get(
-			    settings_of_group(theatre->scenario->server->settings, i),
-			    "assertions")))
+		if (json_is_true(server_setting(theatre->scenario, i, "assertions")))
 			note(theatre, OBLIGATION_ASSERTION_REACHED, "any at all",
 			     required || json_object_get(lists, "optional_assertions"));
 	note_reached(theatre, required, json_object_get(lists, "reached_assertions"));
@@ -565,6 +557,6 @@ void run_note_evidence(struct theatre *theatre)
 	note_script(theatre);
 	note_clients(theatre);
 	note_digests(theatre);
-	if (theatre->scenario->server)
+	if (theatre->scenario->traits.threads)
 		note_races_and_assertions(theatre, external_run_diagnostics()->lists);
 }

@@ -192,7 +192,7 @@ void run_check_history(struct world *world, void *context)
 	enum judge checker = run_history_checker(theatre);
 
 	/* A lost write ends the checks, because it explains the other anomalies. */
-	if (theatre->scenario->server && checker != JUDGE_WORKLOAD_PROPERTY &&
+	if (theatre->scenario->traits.black_box && checker != JUDGE_WORKLOAD_PROPERTY &&
 	    recorded_check_keys(theatre) && world->stop && !check_only_liveness_violated(world) &&
 	    !checker_set_has(theatre->awaited, checker)) {
 		check_skipped(world, checker, "the run ended before this check");

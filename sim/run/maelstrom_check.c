@@ -74,7 +74,7 @@ static bool may_lack_final_reads(const struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
 
-	return !maelstrom_workload_of(scenario) &&
+	return !scenario->traits.bound_clients &&
 	       (liveness_exemption(theatre->world, scenario) ||
 		!liveness_serves_all_keys(theatre->world, scenario));
 }

@@ -46,7 +46,7 @@ static bool is_settled(const struct recovery *recovery)
 	struct unsettled state;
 
 	check_settled(world, recovery->scenario->workload.group, faults_core(world),
-		      recovery->scenario->server ? 0 : workload_open(world), &state);
+		      recovery->scenario->traits.black_box ? 0 : workload_open(world), &state);
 	return state.settled && !commands_busy(world);
 }
 
