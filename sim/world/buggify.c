@@ -67,7 +67,9 @@ static void check_call(struct env *env, unsigned point)
 	must_be_handler(env, "called env_buggify");
 	if (point >= buggify_point_count(process->protocol))
 		fail_run(process->world, FAILURE_API_MISUSE, "table-index",
-			 "used buggify point %u, which is not in the protocol's table", point);
+			 "called env_buggify with buggify point %u, which is not in the protocol's "
+			 "table",
+			 point);
 }
 
 static never_inline bool decide(struct env *env, unsigned point)

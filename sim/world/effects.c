@@ -11,12 +11,13 @@
 #include "sim/world/external_nodes.h"
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/contract.h"
-#include "sim/world/guard/internal.h"
+#include "sim/world/guard/misuse.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/reports.h"
 #include "sim/world/trace/internal.h"
 #include "sim/world/trace/values.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 
 static struct effect *effect_add(const struct env *env, enum effect_kind kind)
@@ -36,28 +37,29 @@ static struct effect *effect_add(const struct env *env, enum effect_kind kind)
 	return effect;
 }
 
-/* Each row of a protocol's tables begins with its name, and the last has none. */
-static never_inline void check_row(struct world *world, const void *table, size_t size,
-				   unsigned row, const char *what)
+/* Each row of a protocol's tables begins with its name, and the last has none. `call` starts the
+ * message: "called env_arm". `noun` names a row. */
+static never_inline void check_row(struct env *env, const char *call, const void *table,
+				   size_t size, const char *noun, unsigned row)
 {
 	const char *name = NULL;
 
+	must_be_handler(env, call);
 	for (unsigned i = 0; table && i <= row; i++) {
 		memcpy(&name, (const char *)table + i * size, sizeof(name));
 		if (!name)
 			break;
 	}
-	if (!name)
-		fail_run(world, FAILURE_API_MISUSE, "table-index",
-			 "%s %u, which is not in the protocol's table", what, row);
+	API_REQUIRE(env, name, "table-index", "%s with %s %u, which is not in the protocol's table",
+		    call, noun, row);
 }
 
 /* Only plug-ins and external programs are checked. */
-static inline void must_have_row(struct env *env, const void *table, size_t size, unsigned row,
-				 const char *what)
+static inline void must_have_row(struct env *env, const char *call, const void *table, size_t size,
+				 const char *noun, unsigned row)
 {
 	if (unlikely(process_of(env)->world->outside->foreign))
-		check_row(process_of(env)->world, table, size, row, what);
+		check_row(env, call, table, size, noun, row);
 }
 
 /* ---- Messages and answers -------------------------------------------------------------------- */
@@ -72,18 +74,27 @@ void effect_message(struct process *process, struct env_message *message, ticket
 }
 
 /* A node of another protocol would misread the message. All servers send the same packets. */
-static never_inline void must_speak_it(struct process *process, process_id to, const char *type)
+static never_inline void must_speak_it(struct env *env, const char *call, process_id to,
+				       const char *type)
 {
+	const struct process *process = process_of(env);
 	struct world *world = process->world;
 	char name[8];
 
-	ORDEAL_ASSERT(&process->env, to < world->process_count);
-	if (world_protocol(world, to) != process->protocol &&
-	    !(world_machine_model(world, to)->own_files &&
-	      world_machine_model(world, process->id)->own_files))
-		fail_run(world, FAILURE_API_MISUSE, "recipient",
-			 "sent %.40s to %s, which runs another protocol (%.40s)", type,
-			 endpoint_name(to, name), world_protocol(world, to)->name);
+	API_REQUIRE(env, to < world->process_count, "node",
+		    "%s with node ID %u, but the number of nodes is %u", call, to,
+		    world->process_count);
+	bool both_servers = world_machine_model(world, to)->own_files &&
+			    world_machine_model(world, process->id)->own_files;
+
+	API_REQUIRE(env, world_protocol(world, to) == process->protocol || both_servers,
+		    "recipient", "%s and sent %.40s to %s, which runs another protocol (%.40s)",
+		    call, type, endpoint_name(to, name), world_protocol(world, to)->name);
+}
+
+static inline const char *send_call(ticket_t after)
+{
+	return after == AFTER_ALL ? "called env_send" : "called env_send_after";
 }
 
 void *env_send_after(struct env *env, ticket_t after, process_id to, unsigned type, size_t count)
@@ -91,20 +102,23 @@ void *env_send_after(struct env *env, ticket_t after, process_id to, unsigned ty
 	struct process *process = process_of(env);
 	struct world *world = process->world;
 
-	must_have_row(env, process->protocol->messages, sizeof(struct message_type), type,
-		      "sent a message of type");
+	must_have_row(env, send_call(after), process->protocol->messages,
+		      sizeof(struct message_type), "message type", type);
 	const struct message_type *message_type = &process->protocol->messages[type];
 	size_t size = message_type->size + count * message_type->element;
 	const struct group *group = &world->groups[process->group];
 
 	if (unlikely((unsigned)to - group->first >= group->count))
-		must_speak_it(process, to, message_type->name);
+		must_speak_it(env, send_call(after), to, message_type->name);
 	if (unlikely(count > UINT16_MAX) && message_type->element &&
 	    count > PAYLOAD_MAX / message_type->element)
-		fail_run(world, FAILURE_API_MISUSE, "payload-size",
-			 "sent %.40s with %zu trailing elements, which exceed the limit of %d MiB",
-			 message_type->name, count, PAYLOAD_MAX >> 20);
-	ORDEAL_ASSERT(env, count == 0 || message_type->element);
+		fail_run(
+			world, FAILURE_API_MISUSE, "payload-size",
+			"%s for %.40s with %zu trailing elements, which exceed the limit of %d MiB",
+			send_call(after), message_type->name, count, PAYLOAD_MAX >> 20);
+	API_REQUIRE(env, count == 0 || message_type->element, "elements",
+		    "%s with a count of %zu, but %.40s has no trailing array", send_call(after),
+		    count, message_type->name);
 	struct env_message *message = message_new(world, MESSAGE_PROTOCOL, process->id, to, size);
 
 	message->type = (uint8_t)type;
@@ -123,38 +137,86 @@ static struct env_message *message_of(const void *body)
 	return (struct env_message *)((uintptr_t)body - offsetof(struct env_message, body));
 }
 
+/* Returns the message to which the handler wants to attach records. */
+static inline struct env_message *own_message(struct env *env, const char *call, const void *body)
+{
+	const struct process *process = process_of(env);
+	struct env_message *message = message_of(body);
+
+	if (likely(!process->world->outside->foreign))
+		return message;
+	must_be_handler(env, call);
+	API_REQUIRE(env,
+		    body && message->from == process->id &&
+			    message->sent == (uint32_t)process->world->events,
+		    "message", "%s with a body that is not a message that this handler has begun",
+		    call);
+	return message;
+}
+
 uint64_t env_attach_log(struct env *env, void *body, uint64_t first, uint64_t last)
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
+	struct env_message *message = own_message(env, "called env_attach_log", body);
+	uint64_t index = first;
 
-	must_be_handler(env, "called env_attach_log");
-	for (uint64_t index = first; index <= last; index++) {
+	for (; index <= last; index++) {
 		struct log_slot *slot = disk_slot(world, &process->disk, index);
 
-		ORDEAL_ASSERT(env, slot);
+		API_REQUIRE(env, slot, "log-index",
+			    "called env_attach_log with index %" PRIu64
+			    ", but the log starts at %" PRIu64 " and ends at %" PRIu64,
+			    index, process->disk.log_first, process->disk.log_last);
 		if (unlikely(slot->state != WHOLE)) {
 			disk_damaged(env, slot->state);
-			return index - first;
+			break;
 		}
 		struct log_record *record = world_record(world, slot->record);
 
 		record->holders++;
-		message_attach(world, message_of(body), record);
+		message_attach(world, message, record);
 	}
-	return last + 1 - first;
+	return index - first;
 }
 
 void env_attach(struct env *env, void *body, uint64_t index, uint64_t term, const void *command,
 		size_t size)
 {
 	struct world *world = process_of(env)->world;
+	struct env_message *message = own_message(env, "called env_attach", body);
 
-	must_be_handler(env, "called env_attach");
 	world->outside->made = record_new(world, index, term, command, size,
 					  told_digest(world, command, size));
 	world->outside->made_elsewhere = false;
-	message_attach(world, message_of(body), world->outside->made);
+	message_attach(world, message, world->outside->made);
+}
+
+/* Replaces a received record by a private copy, in the log and in the handler's messages. */
+static struct log_record *unshare(struct process *process, struct log_record *shared)
+{
+	struct world *world = process->world;
+	const struct effect *end = world->outside->effects + world->outside->effect_count;
+	struct log_record *own = record_new(world, shared->index, shared->term, shared->command,
+					    shared->size, shared->digest);
+
+	for (const struct effect *effect = world->outside->effects; effect < end; effect++) {
+		if (effect->kind != EFFECT_MESSAGE)
+			continue;
+		struct env_message *message = message_at(world, effect->message);
+		ref_t *records = message_records(world, message);
+
+		for (uint32_t i = 0; i < message->record_count; i++) {
+			if (world_record(world, records[i]) != shared)
+				continue;
+			records[i] = arena_ref(&world->arena, own);
+			own->holders++;
+			record_release(world, shared);
+		}
+	}
+	disk_latest_slot(world, &process->disk, own->index)->record = arena_ref(&world->arena, own);
+	record_release(world, shared);
+	return own;
 }
 
 void env_tag(struct env *env, uint32_t tag)
@@ -163,12 +225,13 @@ void env_tag(struct env *env, uint32_t tag)
 	struct outside *outside = process->world->outside;
 
 	must_be_handler(env, "called env_tag");
-	ORDEAL_ASSERT(env, outside->made);
+	API_REQUIRE(env, outside->made, "tag",
+		    "called env_tag, but has not appended or attached a record since the start of "
+		    "the handler or its last sync");
 	if (outside->made->tag == tag)
 		return;
 	if (outside->made_elsewhere) {
-		ORDEAL_ASSERT(env, outside->made->index == process->disk.log_last);
-		outside->made = disk_own_last(process->world, &process->disk);
+		outside->made = unshare(process, outside->made);
 		outside->made_elsewhere = false;
 	}
 	outside->made->tag = tag;
@@ -208,6 +271,7 @@ void env_later(struct env *env, void (*call)(struct env *, void *state, void *ar
 	struct process *process = process_of(env);
 
 	must_be_handler(env, "called env_later");
+	API_REQUIRE(env, call, "callback", "called env_later with NULL as the function");
 	struct env_message *message = message_new(process->world, MESSAGE_CALL, process->id,
 						  process->id, 0);
 
@@ -215,22 +279,27 @@ void env_later(struct env *env, void (*call)(struct env *, void *state, void *ar
 	effect_message(process, message, 0);
 }
 
-static void answer_client(struct env *env, ticket_t after, enum message_kind kind, request_id id,
-			  uint32_t whom, const void *answer, size_t size)
+/* `call` starts the message of an error: "called env_reply". */
+static void answer_client(struct env *env, const char *call, ticket_t after, enum message_kind kind,
+			  request_id id, uint32_t whom, const void *answer, size_t size)
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
 	unsigned client = request_client(id), to = CLIENT_FIRST + client;
 
+	must_be_handler(env, call);
 	if (unlikely(id == 0 || client >= world->client_count)) {
 		if (!is_asker(client)) /* proposed by another protocol: nobody waits */
 			return;
 		to = asker_named(client);
-		ORDEAL_ASSERT(env, to < world->process_count);
+		API_REQUIRE(env, to < world->process_count, "request",
+			    "%s for request %" PRIu64 ", which no client or node has made", call,
+			    id);
 	}
 	if (unlikely(size > ANSWER_MAX) && world->setup->parts)
 		world_limit(world, "answer of several parts");
-	ORDEAL_ASSERT(env, size <= ANSWER_MAX);
+	API_REQUIRE(env, size <= ANSWER_MAX, "response-size",
+		    "%s with %zu bytes, but the limit is %d", call, size, ANSWER_MAX);
 	struct env_message *message = message_new(world, kind, process->id, (endpoint_t)to,
 						  sizeof(struct answer_body) + size);
 	struct answer_body *body = (struct answer_body *)message->body;
@@ -244,8 +313,10 @@ static void answer_client(struct env *env, ticket_t after, enum message_kind kin
 void env_reply_after(struct env *env, ticket_t after, request_id id, const void *answer,
 		     size_t size)
 {
-	answer_client(env, after, MESSAGE_ANSWER, id, (uint32_t)process_of(env)->applied, answer,
-		      size);
+	const char *call = after == AFTER_ALL ? "called env_reply" : "called env_reply_after";
+
+	answer_client(env, call, after, MESSAGE_ANSWER, id, (uint32_t)process_of(env)->applied,
+		      answer, size);
 }
 
 void env_reply(struct env *env, request_id id, const void *answer, size_t size)
@@ -255,29 +326,33 @@ void env_reply(struct env *env, request_id id, const void *answer, size_t size)
 
 void env_notify(struct env *env, request_id id, const void *bytes, size_t size)
 {
+	must_be_handler(env, "called env_notify");
 	if (is_asker(request_client(id)))
-		answer_client(env, AFTER_ALL, MESSAGE_ANSWER, id, NOTIFICATION, bytes, size);
+		answer_client(env, "called env_notify", AFTER_ALL, MESSAGE_ANSWER, id, NOTIFICATION,
+			      bytes, size);
 }
 
 void env_redirect(struct env *env, request_id id, process_id whom)
 {
 	struct process *process = process_of(env);
 
+	must_be_handler(env, "called env_redirect");
 	if (unlikely(request_client(id) >= process->world->client_count &&
 		     !is_asker(request_client(id))))
 		proposal_redirected(process, id, whom);
 	else
-		answer_client(env, 0, MESSAGE_REDIRECT, id, whom, NULL, 0);
+		answer_client(env, "called env_redirect", 0, MESSAGE_REDIRECT, id, whom, NULL, 0);
 }
 
 void env_refuse(struct env *env, request_id id)
 {
-	answer_client(env, AFTER_ALL, MESSAGE_REFUSAL, id, 0, NULL, 0);
+	answer_client(env, "called env_refuse", AFTER_ALL, MESSAGE_REFUSAL, id, 0, NULL, 0);
 }
 
 void env_session_over(struct env *env, request_id id)
 {
-	answer_client(env, 0, MESSAGE_REFUSAL, id, SESSION_OVER, NULL, 0);
+	answer_client(env, "called env_session_over", 0, MESSAGE_REFUSAL, id, SESSION_OVER, NULL,
+		      0);
 }
 
 /* ---- Timers ---------------------------------------------------------------------------------- */
@@ -290,11 +365,13 @@ static uint64_t bounded(nanoseconds duration)
 
 void env_arm(struct env *env, unsigned timer, uint64_t key, nanoseconds min, nanoseconds max)
 {
+	must_have_row(env, "called env_arm", process_of(env)->protocol->timers,
+		      sizeof(struct timer_type), "timer", timer);
+	API_REQUIRE(env, 0 <= min && min <= max, "duration",
+		    "called env_arm with %" PRId64 " to %" PRId64 " ns; accepted: 0 <= min <= max",
+		    min, max);
 	struct effect *effect = effect_add(env, EFFECT_ARM);
 
-	must_have_row(env, process_of(env)->protocol->timers, sizeof(struct timer_type), timer,
-		      "armed timer");
-	ORDEAL_ASSERT(env, 0 <= min && min <= max);
 	effect->what = timer;
 	effect->a = key;
 	effect->b = bounded(min);
@@ -303,6 +380,8 @@ void env_arm(struct env *env, unsigned timer, uint64_t key, nanoseconds min, nan
 
 void env_disarm(struct env *env, unsigned timer, uint64_t key)
 {
+	must_have_row(env, "called env_disarm", process_of(env)->protocol->timers,
+		      sizeof(struct timer_type), "timer", timer);
 	struct effect *effect = effect_add(env, EFFECT_DISARM);
 
 	effect->what = timer;
@@ -319,7 +398,8 @@ void env_charge_cpu(struct env *env, nanoseconds duration)
 	must_be_handler(env, "called env_charge_cpu");
 	if (duration < 0 || duration > hour)
 		fail_run(world, FAILURE_API_MISUSE, "cpu-time",
-			 "charged %lld ns of CPU time; accepted: 0 to one hour", (long long)duration);
+			 "called env_charge_cpu with %lld ns; accepted: 0 to one hour",
+			 (long long)duration);
 	/* A stepper chooses the order of events itself, which covers every delay. */
 	if (duration && !world->outside->stepped)
 		effect_add(env, EFFECT_CHARGE)->a = (uint64_t)duration;
@@ -391,22 +471,30 @@ static void check_arguments(struct env *env, enum observation what, uint64_t a, 
 	const struct group *group = &process->world->groups[process->group];
 
 	if (what == SAW_BLOCK_WRITTEN)
-		ORDEAL_ASSERT(env, b >= 1 && b <= FRAGMENTS_MAX);
+		API_REQUIRE(env, b >= 1 && b <= FRAGMENTS_MAX, "fragments",
+			    "called env_observe for a block of %" PRIu64
+			    " fragments; accepted: 1 to %d",
+			    b, FRAGMENTS_MAX);
 	if (what == SAW_FRAGMENT_ENCODED)
-		ORDEAL_ASSERT(env, b < FRAGMENTS_MAX && c == size);
+		API_REQUIRE(env, b < FRAGMENTS_MAX && c == size, "fragments",
+			    "called env_observe for fragment %" PRIu64 " with a size of %" PRIu64
+			    "; accepted: an index below %d, and the command's size of %zu",
+			    b, c, FRAGMENTS_MAX, size);
 	if (unlikely(process->world->outside->foreign) && observation_is_evidence(what) &&
 	    !protocol_observes(group->protocol, what))
 		fail_run(process->world, FAILURE_API_MISUSE, "observation",
-			 "reported evidence that its `observes` does not list, so the checker of "
+			 "called env_observe with evidence that its `observes` does not list, so "
+			 "the checker of "
 			 "that evidence may not run");
 	if (what == SAW_QUORUM_COUNTED && c == 0 && b >= PHASES)
 		fail_run(process->world, FAILURE_API_MISUSE, "observation",
-			 "reported SAW_QUORUM_COUNTED without a size, which needs PHASE_1 (0) or "
+			 "called env_observe for SAW_QUORUM_COUNTED without a size, which needs "
+			 "PHASE_1 (0) or "
 			 "PHASE_2 (1) as the phase");
 	if (observation_names_peer(what) && a - group->first >= group->count &&
 	    !(what == SAW_LEASE_PROMISED && a == NO_PROCESS))
 		fail_run(process->world, FAILURE_API_MISUSE, "observation",
-			 "reported an observation about node ID %llu, which is not in its group",
+			 "called env_observe about node ID %llu, which is not in its group",
 			 (unsigned long long)a);
 }
 
@@ -429,7 +517,8 @@ void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b,
 		}
 		what = (enum observation)effect->what;
 	}
-	ORDEAL_ASSERT(env, observation_exists(what));
+	API_REQUIRE(env, observation_exists(what), "observation",
+		    "called env_observe with the unknown observation %u", what);
 	if (unlikely(what >= SAW_BLOCK_WRITTEN))
 		check_arguments(env, what, a, b, c, size);
 	if (is_in_term(what) && a > process->term)
@@ -437,12 +526,15 @@ void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b,
 	effect->digest = told_digest(process->world, command, size);
 	if (unlikely(process->world->outside->trace != NULL))
 		trace_value_keep(process->world, process->group, effect->digest, command, size);
+	if (what != SAW_APPENDED && what != SAW_TRUNCATED)
+		return;
+	API_REQUIRE(env, a != 0 || process->protocol->own_logs, "log-index",
+		    "called env_observe with index 0, but a log starts at 1");
 	if (what == SAW_APPENDED) /* the ledger keeps its logs as it does the kernel's */
 		effect->c = arena_ref(
 			&process->world->arena,
 			record_new(process->world, a, b, command, size, effect->digest));
-	if (what == SAW_APPENDED || what == SAW_TRUNCATED)
-		see(process->world, process, what, a, b, effect->c, effect->digest);
+	see(process->world, process, what, a, b, effect->c, effect->digest);
 }
 
 void process_saw(struct world *world, struct process *process, uint32_t what, uint64_t a,
@@ -496,9 +588,8 @@ void env_sometimes(struct env *env, unsigned which)
 {
 	struct process *process = process_of(env);
 
-	must_be_handler(env, "called env_sometimes");
-	must_have_row(env, process->protocol->sometimes, sizeof(struct sometimes), which,
-		      "reported coverage point");
+	must_have_row(env, "called env_sometimes", process->protocol->sometimes,
+		      sizeof(struct sometimes), "coverage point", which);
 	process->world->sometimes[process->group] |= (uint64_t)1 << which;
 	report_activity(process->world, process->id, ACTIVITY_REACHED, which);
 }

@@ -2,7 +2,7 @@
 #include "sim/world/measure.h"
 
 #include "sim/world/core/ref_map.h"
-#include "sim/world/guard/internal.h"
+#include "sim/world/guard/misuse.h"
 #include "sim/world/load.h"
 
 /* One life of a node, from a boot to the next crash. */
@@ -41,24 +41,25 @@ enum metric_unit metric_unit_of_suffix(const char *name, size_t length)
 	return METRIC_NUMBER;
 }
 
-static struct measures *measures_of(struct env *env, const char *call)
+/* Every env_ function of this file starts here. `call` starts the message of an error. */
+static void begin_call(struct env *env, const char *call)
 {
 	struct world *world = process_of(env)->world;
 
 	must_be_handler(env, call);
 	if (!world->measures)
 		world->measures = arena_bump(&world->arena, sizeof(*world->measures));
-	return world->measures;
 }
 
-static const struct protocol_metric *metric_of(struct env *env, unsigned index)
+/* The same for a function that takes a metric. */
+static const struct protocol_metric *begin_sample(struct env *env, const char *call, unsigned index)
 {
 	const struct protocol_metric *metrics = process_of(env)->protocol->metrics;
 
+	begin_call(env, call);
 	for (unsigned i = 0; i <= index; i++)
-		if (!metrics || !metrics[i].name)
-			fail_run(process_of(env)->world, FAILURE_API_MISUSE, "table-index",
-				 "measured metric %u, which is not in the protocol's table", index);
+		API_REQUIRE(env, metrics && metrics[i].name, "table-index",
+			    "%s with metric %u, which is not in the protocol's table", call, index);
 	return &metrics[index];
 }
 
@@ -80,10 +81,8 @@ static void add_sample(struct env *env, unsigned metric, uint64_t value, uint64_
 {
 	const struct process *process = process_of(env);
 	struct world *world = process->world;
-	struct measure_samples **all =
-		&measures_of(env, "called env_measure")->samples[process->group];
+	struct measure_samples **all = &world->measures->samples[process->group];
 
-	metric_of(env, metric);
 	if (world->now < world->setup->warmup || world->measures_closed)
 		return;
 	if (!*all)
@@ -102,15 +101,18 @@ static void add_sample(struct env *env, unsigned metric, uint64_t value, uint64_
 
 void env_measure(struct env *env, unsigned metric, uint64_t value)
 {
+	begin_sample(env, "called env_measure", metric);
 	add_sample(env, metric, value, 1);
 }
 
 void env_measure_ratio(struct env *env, unsigned metric, uint64_t part, uint64_t whole)
 {
-	enum metric_statistic statistic = metric_of(env, metric)->statistic;
+	const struct protocol_metric *row = begin_sample(env, "called env_measure_ratio", metric);
 
-	ORDEAL_ASSERT(env, whole != 0);
-	ORDEAL_ASSERT(env, statistic == METRIC_MEAN || statistic == METRIC_LAST);
+	API_REQUIRE(env, whole != 0, "ratio", "called env_measure_ratio with a `whole` of 0");
+	API_REQUIRE(env, row->statistic == METRIC_MEAN || row->statistic == METRIC_LAST, "ratio",
+		    "called env_measure_ratio for %s, which is not a METRIC_MEAN or METRIC_LAST",
+		    row->name);
 	add_sample(env, metric, part, whole);
 }
 
@@ -125,7 +127,7 @@ struct measure_samples measure_samples(const struct world *world, group_id group
 static struct stopwatch *find_stopwatch(struct env *env, uint64_t key, bool create)
 {
 	struct arena *arena = &process_of(env)->world->arena;
-	struct measures *measures = measures_of(env, "used a stopwatch");
+	struct measures *measures = process_of(env)->world->measures;
 	struct ref_map *map = &measures->stopwatches[lowest_bit(env_siblings(env))];
 	ref_t ref = ref_map_get(map, key);
 
@@ -147,12 +149,14 @@ static void set_stopwatch(struct env *env, struct stopwatch *stopwatch, struct s
 
 void env_stopwatch_start(struct env *env, uint64_t key)
 {
+	begin_call(env, "called env_stopwatch_start");
 	set_stopwatch(env, find_stopwatch(env, key, true),
 		      (struct stopwatch){.started = process_of(env)->world->now, .in_use = true});
 }
 
 void env_stopwatch_start_at_crash(struct env *env, uint64_t key)
 {
+	begin_call(env, "called env_stopwatch_start_at_crash");
 	struct world *world = process_of(env)->world;
 	struct stopwatch *stopwatch = find_stopwatch(env, key, true);
 	ref_t *current = &world->measures->lifetimes[env_self(env)];
@@ -179,6 +183,7 @@ void measure_note_crash(struct world *world, process_id node)
 
 void env_stopwatch_start_at_reply(struct env *env, request_id request)
 {
+	begin_call(env, "called env_stopwatch_start_at_reply");
 	struct stopwatch *stopwatch = find_stopwatch(env, request, true);
 
 	if (!stopwatch->in_use)
@@ -204,6 +209,7 @@ void measure_note_reply(struct world *world, request_id request)
 
 void env_stopwatch_clear(struct env *env, uint64_t key)
 {
+	begin_call(env, "called env_stopwatch_clear");
 	struct stopwatch *stopwatch = find_stopwatch(env, key, false);
 
 	if (stopwatch)
@@ -213,13 +219,14 @@ void env_stopwatch_clear(struct env *env, uint64_t key)
 void env_stopwatch_measure(struct env *env, uint64_t key, unsigned metric)
 {
 	const struct world *world = process_of(env)->world;
+	enum metric_unit unit = begin_sample(env, "called env_stopwatch_measure", metric)->unit;
 	const struct stopwatch *stopwatch = find_stopwatch(env, key, false);
 	nanoseconds started = stopwatch ? stopwatch->started : -1;
 
 	if (stopwatch && stopwatch->lifetime)
 		started =
 			((struct lifetime *)arena_at(&world->arena, stopwatch->lifetime))->crashed;
-	if (metric_of(env, metric)->unit != METRIC_DURATION)
+	if (unit != METRIC_DURATION)
 		env_measure(env, metric, started >= 0);
 	else if (started >= 0)
 		env_measure(env, metric, (uint64_t)(world->now - started));
@@ -227,7 +234,7 @@ void env_stopwatch_measure(struct env *env, uint64_t key, unsigned metric)
 
 void env_stopwatch_count(struct env *env, unsigned metric)
 {
-	const struct measures *measures = measures_of(env, "used a stopwatch");
-
-	env_measure(env, metric, measures->uncleared[lowest_bit(env_siblings(env))]);
+	begin_sample(env, "called env_stopwatch_count", metric);
+	env_measure(env, metric,
+		    process_of(env)->world->measures->uncleared[lowest_bit(env_siblings(env))]);
 }

@@ -87,7 +87,7 @@ static bool is_held(const struct process *process, const void *memory)
 }
 
 /* Returns the block of `memory`. A double or invalid free ends the run. */
-static struct block *held_block(struct process *process, const void *memory)
+static struct block *held_block(struct process *process, const char *call, const void *memory)
 {
 	struct world *world = process->world;
 
@@ -95,7 +95,7 @@ static struct block *held_block(struct process *process, const void *memory)
 		backtrace_emit_current(world, process);
 		backtrace_emit_block(world, process, memory);
 		fail_run(world, FAILURE_INVALID_FREE, "free",
-			 "freed memory that it does not own (invalid or double free)");
+			 "%s and freed memory that it does not own (invalid or double free)", call);
 	}
 	return block_of(world, memory);
 }
@@ -117,20 +117,21 @@ static void must_have_memory(const struct env *env, const char *what)
 		effects_refused(env, what);
 }
 
-void *env_alloc(struct env *env, size_t size)
+/* `call` starts the message of an error. */
+static void *allocate(struct env *env, const char *call, size_t size)
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
 	struct arena *arena = &world->arena;
 
-	must_have_memory(env, "called env_alloc");
+	must_have_memory(env, call);
 	if (unlikely(size > MEMORY_MAX ||
 		     process->memory + sizeof(struct block) + size > MEMORY_MAX)) {
 		backtrace_emit_current(world, process);
 		fail_run(world, FAILURE_MEMORY_LIMIT, "alloc",
-			 "requested %zu byte%s of memory while holding %" PRIu64
+			 "%s and requested %zu byte%s of memory while holding %" PRIu64
 			 " (the limit per node is %d)",
-			 size, plural(size), process->memory, MEMORY_MAX);
+			 call, size, plural(size), process->memory, MEMORY_MAX);
 	}
 	struct block *block = arena_take(arena, sizeof(*block) + size + 2 * world->outside->zone);
 	ref_t ref = arena_ref(arena, block);
@@ -146,6 +147,11 @@ void *env_alloc(struct env *env, size_t size)
 	return fenced(world, memory_of(world, block), size);
 }
 
+void *env_alloc(struct env *env, size_t size)
+{
+	return allocate(env, "called env_alloc", size);
+}
+
 void env_free(struct env *env, void *memory)
 {
 	struct process *process = process_of(env);
@@ -154,7 +160,7 @@ void env_free(struct env *env, void *memory)
 	must_have_memory(env, "called env_free");
 	if (!memory)
 		return;
-	struct block *block = held_block(process, memory);
+	struct block *block = held_block(process, "called env_free", memory);
 
 	if (block->next)
 		block_at(world, block->next)->before = block->before;
@@ -173,11 +179,14 @@ void env_free(struct env *env, void *memory)
 
 void *env_realloc(struct env *env, void *memory, size_t size)
 {
-	if (!memory)
-		return env_alloc(env, size);
-	size_t held = held_block(process_of(env), memory)->size - sizeof(struct block);
-	void *moved = env_alloc(env, size);
+	const char *call = "called env_realloc";
+	size_t held = memory ? held_block(process_of(env), call, memory)->size -
+				       sizeof(struct block)
+			     : 0;
+	void *moved = allocate(env, call, size);
 
+	if (!memory)
+		return moved;
 	memcpy(moved, memory, held < size ? held : size);
 	env_free(env, memory);
 	return moved;

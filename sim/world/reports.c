@@ -59,17 +59,17 @@ static void require_valid(struct process *process, unsigned type, size_t count, 
 	for (unsigned i = 0; i <= type; i++)
 		if (!types || !types[i].name)
 			fail_run(process->world, FAILURE_API_MISUSE, "table-index",
-				 "reported an event of type %u, which is not in the protocol's "
-				 "table",
+				 "called env_report with event type %u, which is not in the "
+				 "protocol's table",
 				 type);
 	if (count != report_field_count(&types[type]))
 		fail_run(process->world, FAILURE_API_MISUSE, "event-fields",
-			 "reported %s with %zu value%s, but the type declares %u", types[type].name,
-			 count, plural(count), report_field_count(&types[type]));
+			 "called env_report for %s with %zu value%s, but the type declares %u",
+			 types[type].name, count, plural(count), report_field_count(&types[type]));
 	if (size > INVARIANT_DATA_MAX)
 		fail_run(process->world, FAILURE_API_MISUSE, "event-size",
-			 "reported %s with %zu bytes, but the limit is %d", types[type].name, size,
-			 INVARIANT_DATA_MAX);
+			 "called env_report for %s with %zu bytes, but the limit is %d",
+			 types[type].name, size, INVARIANT_DATA_MAX);
 }
 
 void env_report(struct env *env, unsigned type, const uint64_t *fields, size_t count,

@@ -606,11 +606,11 @@ group_id env_group(const struct env *env)
 	return process_of(env)->group;
 }
 
-static void must_be_group(struct world *world, group_id group)
+static void must_be_group(struct world *world, const char *call, group_id group)
 {
 	if (unlikely(group >= world->group_count))
 		fail_run(world, FAILURE_API_MISUSE, "group",
-			 "referred to group %u, but the number of groups is %u", group,
+			 "%s with group %u, but the number of groups is %u", call, group,
 			 world->group_count);
 }
 
@@ -618,18 +618,17 @@ enum asked_again env_asked_again(const struct env *env, group_id group)
 {
 	struct world *world = process_of(env)->world;
 
-	must_be_group(world, group);
+	must_be_group(world, "called env_asked_again", group);
 	return (enum asked_again)world->groups[group].protocol->asked_again;
 }
 
 unsigned env_members(const struct env *env, group_id group, const process_id **members)
 {
 	struct world *world = process_of(env)->world;
-	const struct group *of = &world->groups[group];
 
-	must_be_group(world, group);
-	*members = of->members;
-	return of->count;
+	must_be_group(world, "called env_members", group);
+	*members = world->groups[group].members;
+	return world->groups[group].count;
 }
 
 uint32_t env_random(struct env *env, uint32_t bound)

@@ -305,9 +305,9 @@ static void a_faulty_c_monitor_is_blamed(void)
 	} cases[] = {
 		{"*(volatile int *)8 = 1;", "crashed with SIGSEGV"},
 		{"for (;;) invariant_inspect(c, 0, \"term\");", "within 3 s of CPU time"},
-		{"env_arm(env_current(), 0, 0, 1, 1);", "armed a timer, which is allowed only"},
+		{"env_arm(env_current(), 0, 0, 1, 1);", "called env_arm, which is allowed only"},
 		{"env_random(env_current(), 2);", "called env_random, which is allowed only"},
-		{"env_cell_put(env_current(), 0, \"\", 1);", "wrote to its disk"},
+		{"env_cell_put(env_current(), 0, \"\", 1);", "called env_cell_put"},
 		{"++*(char *)invariant_node(c, 1);",
 		 "wrote to the state of n2, which is read-only"},
 		{"++*(char *)c->options;", "wrote to the options"},
@@ -374,7 +374,7 @@ static void a_wrong_report_is_an_error(void)
 	expect(1,
 	       "sed -i 's/ISSUED, node->ticket/ISSUED, 1, 2/' tickets.c && " COMPILE
 	       "-o tickets.so tickets.c && $ORDEAL run " TICKETS,
-	       "n1 reported issued with 2 values, but the type declares 1");
+	       "n1 called env_report for issued with 2 values, but the type declares 1");
 	shell_end();
 }
 

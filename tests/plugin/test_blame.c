@@ -105,9 +105,9 @@ static void who_is_asked_to_look_only_looks(void)
 		const char *does, *says;
 	} wrongs[] = {
 		{"env_arm(e, 0, 0, 1, 1);",
-		 "n1 armed a timer, which is allowed only in a handler, "},
+		 "n1 called env_arm, which is allowed only in a handler, "},
 		{"env_cell_put(e, 1, \"x\", 1);",
-		 "n1 wrote to its disk, which is allowed only in a handler, "},
+		 "n1 called env_cell_put, which is allowed only in a handler, "},
 		{"env_alloc(e, 1);", "n1 called env_alloc, which is allowed only in a handler, "},
 		{"*(volatile int *)0 = 1;", "n1 crashed with SIGSEGV (invalid memory access"},
 		{"for (char at[9];;) memcpy(at, s, 8);", "n1 did not return within 1 s of"},

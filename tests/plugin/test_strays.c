@@ -128,16 +128,16 @@ static void what_is_lent_is_not_written_to(void)
 static void what_its_tables_do_not_have_is_refused(void)
 {
 	static const char *const rows[][2] = {
-		{"env_send(env, 1, 9, 0);", " sent a message of type 9, which is not in the "
+		{"env_send(env, 1, 9, 0);", " env_send with message type 9, which is not in the "
 					    "protocol's table, in the handler for "},
 		{"env_arm(env, 2, 0, 1, 1);",
-		 " armed timer 2, which is not in the protocol's table, in"},
+		 " env_arm with timer 2, which is not in the protocol's table, in"},
 		{"env_sometimes(env, 0);",
-		 " reported coverage point 0, which is not in the protocol's table"},
+		 " env_sometimes with coverage point 0, which is not in the protocol's table"},
 		{"env_observe(env, OBSERVATION_COUNT, 0, 0, 0, NULL, 0);",
-		 " failed the assertion \"observation_exists(what)\""},
+		 " env_observe with the unknown observation 19"},
 		{"const process_id *m; env_members(env, 9, &m);",
-		 " referred to group 9, but the number of groups is 1"},
+		 " env_members with group 9, but the number of groups is 1"},
 	};
 
 	outsiders_begin();

@@ -248,7 +248,52 @@ static void whoever_tags_what_came_tags_his_own(void)
 	TOLD(" n1 0 n2 5");
 }
 
+static ticket_t (*removes)(struct env *, uint64_t index);
+
+/* N2 forwards the entry to n3, and only then removes and tags it. */
+static void forward_remove_and_tag(struct env *env, process_id from, unsigned type, uint64_t number,
+				   const void *body)
+{
+	struct record_view record = {0};
+
+	(void)from, (void)type, (void)number;
+	env_next_record(body, &record);
+	if (env_self(env) == 2) {
+		play_say(" n3 %u", record.tag);
+		return;
+	}
+	env_log_append(env, record.term, record.command, record.size);
+	EQUAL(env_attach_log(env, env_send(env, 2, PLAIN, 0), 1, 1), 1);
+	removes(env, 1);
+	env_tag(env, 5);
+}
+
+static void a_tag_reaches_a_received_record_that_was_attached_or_removed(void)
+{
+	for (int discards = 0; discards <= 1; discards++) {
+		prepare();
+		removes = discards ? env_log_discard : env_log_truncate;
+		play.script.message = forward_remove_and_tag;
+		play_act_at(MS, 0, append_and_tell);
+		play_act_at(S / 2, 0, see_tag);
+		EQUAL(play_run(S), RAN_UNTIL);
+		TOLD(" n3 5 n1 0");
+	}
+}
+
+static void an_empty_range_attaches_nothing(void)
+{
+	prepare();
+	struct env *env = play_enter(0);
+
+	EQUAL(env_attach_log(env, env_send(env, 1, PLAIN, 0), 5, 0), 0);
+	play_leave();
+}
+
 CU_TestInfo library_tests[] = {
+	{"a tag reaches a received record that was attached or removed",
+	 a_tag_reaches_a_received_record_that_was_attached_or_removed},
+	{"an empty range attaches nothing", an_empty_range_attaches_nothing},
 	{"each process has its own static data", each_process_has_its_own_static_data},
 	{"a crash takes it, and a branch keeps it", a_crash_takes_it_and_a_branch_keeps_it},
 	{"a run begins with it as it was loaded", a_run_begins_with_it_as_it_was_loaded},

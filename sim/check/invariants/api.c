@@ -83,11 +83,12 @@ void invariant_link(struct invariant_context *context, const struct invariant_ev
 
 /* ---- Memory ---------------------------------------------------------------------------------- */
 
-static void charge(struct custom_call *call, size_t overhead, size_t size)
+static void charge(struct custom_call *call, const char *function, size_t overhead, size_t size)
 {
 	if (size > MEMORY_MAX || call->monitor->memory + overhead + size > MEMORY_MAX)
 		invariant_guard_fail(&call->guard, FAILURE_MEMORY_LIMIT, "alloc",
-				     "exceeded its memory limit of %d MiB", MEMORY_MAX >> 20);
+				     "called %s and exceeded its memory limit of %d MiB", function,
+				     MEMORY_MAX >> 20);
 	call->monitor->memory += overhead + size;
 }
 
@@ -101,7 +102,7 @@ const struct invariant_event *invariant_first(struct invariant_context *context,
 		invariant_guard_fail(&call->guard, FAILURE_API_MISUSE, "first",
 				     "called invariant_first, which is allowed only in on_event");
 	if (!ref) {
-		charge(call, sizeof(struct report), call->event->size);
+		charge(call, "invariant_first", sizeof(struct report), call->event->size);
 		ref_map_put(&world->arena, &call->monitor->firsts, key,
 			    arena_ref(&world->arena, report_new(world, call->event)));
 		return NULL;
@@ -121,7 +122,8 @@ void *invariant_record(struct invariant_context *context, uint64_t key, size_t s
 						      sizeof(*record));
 
 	if (!record->memory) {
-		charge(call, sizeof(*record) + sizeof(struct ref_map_entry), size);
+		charge(call, "invariant_record", sizeof(*record) + sizeof(struct ref_map_entry),
+		       size);
 		*record = (struct custom_record){invariant_guard_allocate(world, size), size};
 	}
 	if (size != record->size)
@@ -154,7 +156,8 @@ uint64_t invariant_inspect(struct invariant_context *context, unsigned node, con
 
 	if (!found)
 		invariant_guard_fail(&call->guard, FAILURE_API_MISUSE, "inspector",
-				     "asked for the inspector \"%.40s\", which %.40s does not have",
+				     "called invariant_inspect for the inspector \"%.40s\", which "
+				     "%.40s does not have",
 				     inspector, protocol_of(call)->name);
 	call->monitor->read_nodes = true;
 	return is_up(call, node) ? invariant_guard_inspect(&call->guard, (process_id)node, found)

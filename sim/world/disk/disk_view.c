@@ -6,9 +6,11 @@
 #include "sim/world/disk/blocks.h"
 #include "sim/world/disk/disk_writes.h"
 #include "sim/world/disk/internal.h"
-#include "sim/world/guard/internal.h"
+#include "sim/world/guard/misuse.h"
 #include "sim/world/stepping.h"
 #include "sim/world/trace/internal.h"
+
+#include <inttypes.h>
 
 /* ---- The log --------------------------------------------------------------------------------- */
 
@@ -26,16 +28,19 @@ static struct log_record *shared_record(struct outside *outside, uint64_t index,
 	return viewed;
 }
 
-struct log_record *disk_own_last(struct world *world, struct disk *disk)
+struct log_slot *disk_latest_slot(struct world *world, struct disk *disk, uint64_t index)
 {
-	struct log_slot *slot = disk_slot(world, disk, disk->log_last);
-	struct log_record *shared = world_record(world, slot->record);
-	struct log_record *own = record_new(world, shared->index, shared->term, shared->command,
-					    shared->size, shared->digest);
+	struct log_slot *slot = disk_slot(world, disk, index);
 
-	slot->record = arena_ref(&world->arena, own);
-	record_release(world, shared);
-	return own;
+	for (uint32_t i = disk->waiting_count; !slot && i-- > 0;) {
+		const struct disk_write *write = waiting_at(disk, i);
+		struct log_slot *removed = arena_at(&world->arena, write->before);
+		uint64_t first = write->kind == WRITE_DISCARD ? write->first : write->key;
+
+		if (index - first < write->count) /* Only removals from the log have a count. */
+			slot = &removed[index - first];
+	}
+	return slot;
 }
 
 struct written env_log_append(struct env *env, uint64_t term, const void *command, size_t size)
@@ -44,6 +49,8 @@ struct written env_log_append(struct env *env, uint64_t term, const void *comman
 	struct world *world = process->world;
 	struct disk *disk = &process->disk;
 	uint64_t index = disk->log_last + 1;
+
+	must_be_handler(env, "called env_log_append");
 	struct log_record *record = shared_record(world->outside, index, term, command, size);
 
 	world->outside->made_elsewhere = record != NULL;
@@ -80,9 +87,13 @@ ticket_t env_log_truncate(struct env *env, uint64_t first_removed)
 	struct world *world = process->world;
 	struct disk *disk = &process->disk;
 
+	must_be_handler(env, "called env_log_truncate");
 	if (first_removed > disk->log_last)
 		return env_log_ticket(env);
-	ORDEAL_ASSERT(env, first_removed >= disk->log_first);
+	API_REQUIRE(env, first_removed >= disk->log_first, "log-index",
+		    "called env_log_truncate with index %" PRIu64
+		    ", but the log starts at %" PRIu64,
+		    first_removed, disk->log_first);
 	struct disk_write *write = write_begin(process, WRITE_TRUNCATE, first_removed);
 
 	write->before = take_slots(world, disk, first_removed, disk->log_last, &write->count);
@@ -103,6 +114,10 @@ ticket_t env_log_discard(struct env *env, uint64_t last_discarded)
 	struct disk *disk = &process->disk;
 	uint64_t last = last_discarded < disk->log_last ? last_discarded : disk->log_last;
 
+	must_be_handler(env, "called env_log_discard");
+	API_REQUIRE(
+		env, last_discarded != UINT64_MAX, "log-index",
+		"called env_log_discard with UINT64_MAX, which leaves no index for the next entry");
 	if (last_discarded < disk->log_first)
 		return env_log_ticket(env);
 	struct disk_write *write = write_begin(process, WRITE_DISCARD, last_discarded);
@@ -183,7 +198,9 @@ ticket_t env_cell_put(struct env *env, uint64_t key, const void *value, size_t s
 	struct process *process = process_of(env);
 	struct world *world = process->world;
 
-	ORDEAL_ASSERT(env, size <= CELL_MAX);
+	must_be_handler(env, "called env_cell_put");
+	API_REQUIRE(env, size <= CELL_MAX, "cell-size",
+		    "called env_cell_put with %zu bytes, but the limit is %d", size, CELL_MAX);
 	struct cell *cell = arena_take_part(&world->arena, sizeof(*cell) + size, sizeof(*cell));
 
 	cell->key = key;
@@ -242,6 +259,7 @@ ticket_t env_cell_drop(struct env *env, uint64_t first, uint64_t last)
 	struct outside *outside = world->outside;
 	const uint32_t start = outside->effect_count;
 
+	must_be_handler(env, "called env_cell_drop");
 	for (uint64_t key; (key = env_cell_next(env, first)) <= last && key != UINT64_MAX;) {
 		ref_t before = cell_exchange(world, &process->disk, key, 0);
 
@@ -267,9 +285,16 @@ ticket_t env_snapshot_stage(struct env *env, uint64_t offset, const void *bytes,
 	struct world *world = process->world;
 	struct disk *disk = &process->disk;
 
+	must_be_handler(env, "called env_snapshot_stage");
+	API_REQUIRE(env, offset <= disk->staged_size, "staged-bytes",
+		    "called env_snapshot_stage with offset %" PRIu64
+		    ", but only %u bytes are staged",
+		    offset, disk->staged_size);
+	API_REQUIRE(env, size <= INT32_MAX - offset, "snapshot-size",
+		    "called env_snapshot_stage with %zu bytes, but an image must stay below 2 GiB",
+		    size);
 	if (offset == 0)
 		disk->staged_size = 0;
-	ORDEAL_ASSERT(env, offset <= disk->staged_size && offset + size <= UINT32_MAX / 2);
 	uint32_t end = (uint32_t)(offset + size);
 
 	if (end > disk->staged_capacity) {
@@ -305,7 +330,14 @@ ticket_t env_snapshot_commit(struct env *env, uint64_t index, size_t image_size,
 	struct world *world = process->world;
 	struct disk *disk = &process->disk;
 
-	ORDEAL_ASSERT(env, image_size <= disk->staged_size && header_size <= CELL_MAX);
+	must_be_handler(env, "called env_snapshot_commit");
+	API_REQUIRE(env, image_size <= disk->staged_size, "staged-bytes",
+		    "called env_snapshot_commit with an image of %zu bytes, but only %u bytes are "
+		    "staged",
+		    image_size, disk->staged_size);
+	API_REQUIRE(env, header_size <= CELL_MAX, "snapshot-size",
+		    "called env_snapshot_commit with a header of %zu bytes, but the limit is %d",
+		    header_size, CELL_MAX);
 	struct snapshot_block *block = arena_take(&world->arena,
 						  sizeof(*block) + header_size + image_size);
 
@@ -326,21 +358,6 @@ ticket_t env_snapshot_commit(struct env *env, uint64_t index, size_t image_size,
 	return disk->ticket;
 }
 
-/* Returns the slot of an index up to log_last, even if a pending discard has removed it. Returns
- * NULL if a discard has skipped the index. */
-static const struct log_slot *slot_before_discards(struct world *world, struct disk *disk,
-						   uint64_t index)
-{
-	for (uint32_t i = disk->waiting_count; index < disk->log_first && i-- > 0;) {
-		const struct disk_write *write = waiting_at(disk, i);
-		const struct log_slot *removed = arena_at(&world->arena, write->before);
-
-		if (write->kind == WRITE_DISCARD && index - write->first < write->count)
-			return &removed[index - write->first];
-	}
-	return disk_slot(world, disk, index);
-}
-
 /* Returns the last index up to which later appends have restored the truncated entries. */
 static uint64_t same_as_before(struct world *world, struct disk *disk,
 			       const struct disk_write *truncation)
@@ -349,9 +366,11 @@ static uint64_t same_as_before(struct world *world, struct disk *disk,
 	uint64_t index = truncation->key;
 
 	for (uint32_t i = 0; i < truncation->count && index <= disk->log_last; i++, index++) {
-		const struct log_slot *slot = slot_before_discards(world, disk, index);
+		const struct log_slot *slot = disk_latest_slot(world, disk, index);
 
-		if (!slot || removed[i].state != WHOLE || slot->state != WHOLE)
+		if (slot == &removed[i])
+			break; /* A discard has skipped the index. */
+		if (removed[i].state != WHOLE || slot->state != WHOLE)
 			break;
 		const struct log_record *before = world_record(world, removed[i].record);
 		const struct log_record *now = world_record(world, slot->record);
@@ -362,6 +381,17 @@ static uint64_t same_as_before(struct world *world, struct disk *disk,
 	return index - 1;
 }
 
+static void must_be_own_write(struct env *env, const char *call, ticket_t ticket)
+{
+	const struct disk *disk = &process_of(env)->disk;
+
+	must_be_handler(env, call);
+	API_REQUIRE(env, ticket > disk->issued && ticket <= disk->ticket, "ticket",
+		    "%s with ticket %" PRIu64
+		    ", which is not a write of this handler since its last sync",
+		    call, ticket);
+}
+
 void env_write_as_one(struct env *env, ticket_t first)
 {
 	struct process *process = process_of(env);
@@ -369,7 +399,7 @@ void env_write_as_one(struct env *env, ticket_t first)
 	struct disk *disk = &process->disk;
 	uint64_t same = UINT64_MAX;
 
-	ORDEAL_ASSERT(env, first > disk->issued && first <= disk->ticket);
+	must_be_own_write(env, "called env_write_as_one", first);
 	for (ticket_t ticket = first; ticket <= disk->ticket; ticket++) {
 		struct disk_write *write = waiting_at(disk, (uint32_t)(ticket - disk->really - 1));
 
@@ -389,7 +419,7 @@ void env_write_lazily(struct env *env, ticket_t first)
 	struct process *process = process_of(env);
 	struct disk *disk = &process->disk;
 
-	ORDEAL_ASSERT(env, first > disk->issued && first <= disk->ticket);
+	must_be_own_write(env, "called env_write_lazily", first);
 	for (ticket_t ticket = first; ticket <= disk->ticket; ticket++)
 		waiting_at(disk, (uint32_t)(ticket - disk->really - 1))->lazy = true;
 	process->world->counters.lazy += disk->ticket - first + 1;

@@ -4,7 +4,7 @@
  * A plug-in may not link to a library, so the simulator offers the code. Only portable functions of
  * ISA-L are used: they allocate nothing, keep no state and do not depend on the CPU.
  */
-#include "sim/world/kernel.h"
+#include "sim/world/guard/misuse.h"
 
 #include <isa-l/erasure_code.h>
 
@@ -44,7 +44,10 @@ bool env_erasure_code(struct env *env, void *fragments, size_t size, unsigned k,
 {
 	uint8_t generator[MATRIX_SIZE] = {0}, data[FRAGMENTS_MAX] = {0};
 
-	ORDEAL_ASSERT(env, k >= 1 && k <= count && count <= FRAGMENTS_MAX);
+	API_REQUIRE(env, k >= 1 && k <= count && count <= FRAGMENTS_MAX, "fragments",
+		    "called env_erasure_code with k = %u and count = %u; accepted: 1 <= k <= count "
+		    "<= %d",
+		    k, count, FRAGMENTS_MAX);
 	present &= first_bits(count);
 	if (count_bits(present) < k)
 		return false;

@@ -33,8 +33,8 @@ static inline bool disk_empty(const struct disk *disk)
 	return !disk->log_durable && !disk->cell_count && !disk->snapshot;
 }
 struct log_slot *disk_slot(struct world *, struct disk *, uint64_t index); /* NULL: none */
-/* In place of the log's last record, which others hold, one like it that nobody else has. */
-struct log_record *disk_own_last(struct world *, struct disk *);
+/* The same, or else the slot in the last pending write that has removed the index, or NULL. */
+struct log_slot *disk_latest_slot(struct world *, struct disk *, uint64_t index);
 /* A handler has read what is not whole. Returns how, or does not return. */
 enum record disk_damaged(const struct env *, uint32_t how);
 void record_release(struct world *, struct log_record *);

@@ -7,7 +7,7 @@
 #include "sim/world/groups/layers.h"
 #include "sim/world/groups/parts.h"
 #include "sim/world/guard/guard.h"
-#include "sim/world/guard/internal.h"
+#include "sim/world/guard/misuse.h"
 #include "sim/world/network/cost.h"
 #include "sim/world/trace/values.h"
 
@@ -147,7 +147,7 @@ const void *env_apply(struct env *env, uint64_t index, const void *command, size
 	must_be_handler(env, "called env_apply");
 	*answer_size = 0;
 	if (size && !fits_legacy_head(head_size, size))
-		ORDEAL_ASSERT(env, size >= HEAD_SIZE && size <= COMMAND_MAX);
+		api_require_command(env, "called env_apply", size);
 	if (is_for_app(command, size, head_size, &operation) && world->groups[process->group].app) {
 		const void *body = (const uint8_t *)command + head_size;
 
@@ -184,9 +184,9 @@ const void *env_query(struct env *env, const void *command, size_t size, size_t 
 	request_id operation;
 
 	must_be_handler(env, "called env_query");
-	if (!fits_legacy_head(head_size, size) || !world->groups[process->group].app)
-		ORDEAL_ASSERT(env, world->groups[process->group].app && size >= HEAD_SIZE &&
-					   size <= COMMAND_MAX);
+	api_require_app(env, "called env_query");
+	if (!fits_legacy_head(head_size, size))
+		api_require_command(env, "called env_query", size);
 	bool clients = is_for_app(command, size, head_size, &operation);
 
 	command = (const uint8_t *)command + head_size;

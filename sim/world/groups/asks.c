@@ -7,6 +7,7 @@
  * or in a session, is its own business (protocols/common/client.h).
  */
 #include "sim/world/groups/internal.h"
+#include "sim/world/guard/misuse.h"
 #include "sim/world/measure.h"
 #include "sim/world/network/internal.h"
 
@@ -37,10 +38,16 @@ request_id env_ask(struct env *env, process_id whom, const struct request *reque
 				.command = request->command,
 				.size = request->size};
 
-	ORDEAL_ASSERT(env, whom < world->process_count);
-	ORDEAL_ASSERT(env, env_asks(env) >> world_process(world, whom)->group & 1);
-	ORDEAL_ASSERT(env, !named.id || request_client(named.id) == asker);
-	ORDEAL_ASSERT(env, named.size >= sizeof(struct command_head) && named.size <= COMMAND_MAX);
+	must_be_handler(env, "called env_ask");
+	API_REQUIRE(env,
+		    whom < world->process_count &&
+			    env_asks(env) >> world_process(world, whom)->group & 1,
+		    "recipient",
+		    "called env_ask with node ID %u, which is not in a group that it `asks`", whom);
+	API_REQUIRE(env, !named.id || request_client(named.id) == asker, "request",
+		    "called env_ask with an ID that env_ask did not return to this node for this "
+		    "kind of request; pass 0 for a new request");
+	api_require_command(env, "called env_ask", named.size);
 	if (!named.id)
 		named.id = request_name(++world->proposals, asker);
 	struct env_message *message = request_new(world, MESSAGE_REQUEST, process->id, whom,

@@ -10,6 +10,7 @@
 #include "sim/world/groups/internal.h"
 #include "sim/world/groups/layers.h"
 #include "sim/world/guard/contract.h"
+#include "sim/world/guard/misuse.h"
 #include "sim/world/network/internal.h"
 
 /* ---- Machines -------------------------------------------------------------------------------- */
@@ -120,14 +121,17 @@ void env_propose(struct env *env, group_id group, const void *command, size_t si
 		struct command_head head; /* as all have: this is of no client, in no session */
 		uint8_t command[COMMAND_MAX - sizeof(struct command_head)];
 	} proposed;
-
-	ORDEAL_ASSERT(env, group < world->group_count && group != process->group);
-	ORDEAL_ASSERT(env, size > 0 && size <= sizeof(proposed.command));
-	proposed.head = (struct command_head){0};
-	memcpy(proposed.command, command, size);
 	struct process *mate = machine_member(world, process, group);
 
-	ORDEAL_ASSERT(env, mate != NULL);
+	must_be_handler(env, "called env_propose");
+	API_REQUIRE(env, mate && mate != process, "group",
+		    "called env_propose with group %u, which is not another group on this machine",
+		    group);
+	API_REQUIRE(env, size > 0 && size <= sizeof(proposed.command), "command-size",
+		    "called env_propose with %zu bytes; accepted: 1 to %zu", size,
+		    sizeof(proposed.command));
+	proposed.head = (struct command_head){0};
+	memcpy(proposed.command, command, size);
 	request_id id = request_name(++world->proposals, NO_CLIENT);
 
 	effect_message(process,

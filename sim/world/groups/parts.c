@@ -3,7 +3,7 @@
 
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/guard.h"
-#include "sim/world/guard/internal.h"
+#include "sim/world/guard/misuse.h"
 
 #include <string.h>
 
@@ -114,11 +114,11 @@ unsigned app_accesses(struct process *process, const void *command, size_t size,
 	return app_keys(process, command, size, keys);
 }
 
-/* Its bytes behind the head. */
-static const void *app_command(const struct env *env, const void *command, size_t *size)
+/* Returns the bytes after the head. */
+static const void *app_command(const struct env *env, const char *call, const void *command,
+			       size_t *size)
 {
-	ORDEAL_ASSERT((struct env *)(uintptr_t)env,
-		      *size >= sizeof(struct command_head) && *size <= COMMAND_MAX);
+	api_require_command(env, call, *size);
 	*size -= sizeof(struct command_head);
 	return (const struct command_head *)command + 1;
 }
@@ -126,19 +126,21 @@ static const void *app_command(const struct env *env, const void *command, size_
 unsigned env_keys(const struct env *env, const void *command, size_t size, uint64_t *keys,
 		  uint64_t *writes)
 {
-	command = app_command(env, command, &size);
+	api_require_app(env, "called env_keys");
+	command = app_command(env, "called env_keys", command, &size);
 	return app_accesses(process_of(env), command, size, keys, writes);
 }
 
 bool env_allowed(const struct env *env, const void *command, size_t size)
 {
-	command = app_command(env, command, &size);
+	api_require_app(env, "called env_allowed");
+	command = app_command(env, "called env_allowed", command, &size);
 	return app_allows(process_of(env), command, size);
 }
 
 size_t env_part(const struct env *env, const void *command, size_t size, uint64_t parts, void *part)
 {
-	const void *from = app_command(env, command, &size);
+	const void *from = app_command(env, "called env_part", command, &size);
 	char *to = (char *)part + sizeof(struct command_head);
 
 	memcpy(part, command, sizeof(struct command_head));

@@ -1,5 +1,6 @@
 /* The voters of a group, their changes, and the quorums that they form. */
 #include "sim/world/groups/internal.h"
+#include "sim/world/guard/misuse.h"
 
 static unsigned spare_of(const struct group *group, uint64_t voters)
 {
@@ -82,11 +83,18 @@ uint64_t env_servers(const struct env *env)
 	return process->world->groups[process->group].servers;
 }
 
+static inline void must_be_phase(const struct env *env, const char *call, enum quorum_phase phase)
+{
+	API_REQUIRE(env, (unsigned)phase < PHASES, "phase",
+		    "%s with phase %u; accepted: PHASE_1 or PHASE_2", call, phase);
+}
+
 bool env_is_quorum(const struct env *env, enum quorum_phase phase, uint64_t voters, uint64_t set)
 {
 	const struct process *process = process_of(env);
 	const struct group *group = &process->world->groups[process->group];
 
+	must_be_phase(env, "called env_is_quorum", phase);
 	return quorums_hold(group->quorums, phase, voters >> group->first, set >> group->first);
 }
 
@@ -95,5 +103,6 @@ unsigned env_quorum_size(const struct env *env, enum quorum_phase phase, uint64_
 	const struct process *process = process_of(env);
 	const struct group *group = &process->world->groups[process->group];
 
+	must_be_phase(env, "called env_quorum_size", phase);
 	return count_bits(voters) - quorums_spare(group->quorums, phase, voters >> group->first);
 }
