@@ -86,13 +86,18 @@ static void unknown_forms_are_errors(void)
 static void tutorial_works(void)
 {
 	follow_page("sim/docs/changing-a-protocol.md", 1, 3, 3);
+	/* The page must not shorten the search, because a reader's plain `make test` does not. */
+	EQUAL(shell("grep -Fx '$ make -s -C heir test; echo \"exit status $?\"' "
+		    "\"$HERE/sim/docs/changing-a-protocol.md\""),
+	      0);
 	EQUAL(shell("cd heir/out/compare && grep -l my-multipaxos availability.svg && ls "
 		    "latency.svg outage.svg"),
 	      0);
-	/* The variant has the shorter outages. */
+	/* The page promises that the outage is about 50 ms shorter. Each system has 20 runs. */
 	EQUAL(shell("awk -F, 'NR == 1 { while ($++c != \"service_gap_ns\" && c < NF); } { sum[$1] "
 		    "+= $c } "
-		    "END { exit !(sum[\"my-multipaxos\"] < 0.75 * sum[\"multipaxos\"]) }' "
+		    "END { gain_ms = (sum[\"multipaxos\"] - sum[\"my-multipaxos\"]) / 20 / 1e6; "
+		    "exit !(gain_ms > 30 && gain_ms < 70) }' "
 		    "heir/out/compare/sweep.csv"),
 	      0);
 	shell_end();
