@@ -88,14 +88,29 @@ scenario_keys() {
 		sed -E 's/one of election-safety, [^|]*(availability, [^|]*)\|/a [checker](checkers.md), or one of \1|/
 			s/one of election-safety, [^|]*\|/a [checker](checkers.md) |/
 			s/a list of isolation levels: [^|]*\|/a list of [levels](isolation-levels.md#levels) |/
+			s/^(\| `(nemesis|steps|overrides|draw|sweep|per_node)` .*\| a [a-z]+) such as [^|]*/\1 /
+			s/durations by pair, [^|]*/durations by pair, or a [table](csv-files.md#round-trip-times) /
+			s/a mapping of names to text, a list, [^|]*/a mapping of names to [values](server-placeholders.md) /
+			s/`(CREATE|INSERT) [^|]*/see `ordeal list keys` /
 			s/\| none \(required\) \|/| required |/
 			s/\| the defaults of its keys \|/| |/
 			s/\| n1 to n64, or c1 to c8192 \|/| a node or client |/
 			/^A distribution is one of/,$d' |
 		awk '/^[^|]/ { skip = /^### (cluster.options for |per_node.NODE[.])/; section = $4 }
 			section == "postgres" && /^[|] `/ { postgres[$0] }
-			section == "mysql" && /^###/ { $0 = $0 "\n\nThe other keys are those of `postgres`." }
+			section == "mysql" && /^###/ {
+				$0 = $0 "\n\nThe other keys are those of `postgres`, with default statements for MySQL."
+			}
 			section == "mysql" && $0 in postgres { next }
+			/^### / { regression = $2 == "regression" }
+			regression && /^[|] `/ && $2 !~ /^`(finding|nearby_runs|strict|source|wider_budget)`$/ {
+				recorded = recorded (recorded ? ", " : "") $2
+				next
+			}
+			recorded && !NF {
+				print "\nOrdeal also records " recorded "."
+				recorded = ""
+			}
 			/or else network.default [|]$/ { shared = 1; next }
 			shared {
 				print "| The keys of `network.default` | They apply to this link. | |" \
@@ -105,15 +120,19 @@ scenario_keys() {
 			!skip'
 }
 
-# The page refers to `ordeal explain` for the omitted items.
+# The page refers to `ordeal explain` for the omitted items. These include the limits of a safety
+# checker that uses observations, which concern only the protocols that report them.
 checker_reference() {
-	"$ordeal" list checker-reference </dev/null |
-		sed -E '/^- Source: sim\/ordeal\.h$/d
-			/^- (Kind|Part of|Inconclusive if outside the fault model|Observations):/d
-			s/^- Exemptions and limits:/- Limits:/; /^- Limits: none$/d'
+	"$ordeal" list checker-reference </dev/null | awk '
+		/^## / { safety = observes = 0 }
+		/^- Part of: `expect: safe`/ { safety = 1 }
+		/^- Observations:/ { observes = 1 }
+		/^- (Kind|Source|Part of|Inconclusive if outside the fault model|Observations):/ { next }
+		sub(/^- Exemptions and limits:/, "- Limits:") && (safety && observes || /: none$/) { next }
+		{ print }'
 }
 
-# Keeps each command's usage, options and own exit statuses. An option has a row only where its
+# Keeps each command's usage, limits and own exit statuses. An option has a row only where its
 # limit first appears. The commands in `usual` add no case to the exit statuses of their guides.
 # Two descriptions stay, for a method and a format.
 command_reference() {
@@ -121,20 +140,18 @@ command_reference() {
 		sed -E '/^\| .(70|130). \| (internal error in Ordeal|interrupted(; finished results are kept)?) \|$/d
 			/^\| .2. \| (the arguments or|invalid arguments(, scenario|, an? (malformed|invalid)| or scenario, or))/d' |
 		awk -v RS= -F '\n' '
+			/^Runs several independent searches/ { paragraph++; next } # zoo.md says the same.
 			/^## / { paragraph = 0; last = /zoo|schema/ ? 4 : /without/ ? 1 : 2 }
 			/^## / { usual = / (run|check|maelstrom)$/ }
+			/^## .*without/ { $0 = $0 "\n\n`ordeal --version | --data-dir | --help`" }
 			++paragraph <= last || !usual && /^[|] exit status .*\n[|] `[^02]/ { print $0 "\n"; next }
 			/^[|] option / {
-				rows = names = ""
+				rows = ""
 				for (i = 3; i <= NF; i++)
 					if ($i ~ / limit |largest|at most|is at least|[0-9] to [0-9]/ && !seen[$i]++)
 						rows = rows $i "\n"
-					else if (match($i, /--[a-z-]+/))
-						names = names (names ? ", `" : "`") substr($i, RSTART, RLENGTH) "`"
 				if (rows)
 					print $1 "\n" $2 "\n" rows
-				if (names)
-					print (rows ? "Other options: " : "Options: ") names "\n"
 			}'
 }
 
