@@ -14,8 +14,9 @@
 #include "sim/faults/commands.h"
 #include "sim/faults/servers.h"
 #include "sim/run/context.h"
-#include "sim/run/known_crashes.h"
 #include "sim/run/final_checks.h"
+#include "sim/run/known_crashes.h"
+#include "sim/run/phase.h"
 #include "sim/run/recovery.h"
 #include "sim/run/service.h"
 
@@ -366,6 +367,7 @@ bool liveness_advance(struct world *world, nanoseconds duration, nanoseconds unt
 	bool cut = until && next > until;
 	const char *limit;
 
+	phase_update(theatre_of(world));
 	world_run(world, cut ? until : next, &limit);
 	result->cut_short = cut && !world->stop;
 	return !cut && !world->stop;

@@ -58,6 +58,8 @@ struct run_options {
 	/* See struct check_setup. */
 	bool (*goes_on)(void *context, const struct violation *);
 	void *goes_on_context;
+	/* Receives that context, and a violation of liveness that a drain may still excuse. */
+	void (*before_drain)(void *context, const struct violation *);
 	bool series; /* sample roles and terms for pictures into RECORDS_SERIES */
 	bool load;   /* With `series`: record `load` of struct setup until the heal. */
 	/* If not 0, `load` starts after the warm-up, has buckets this wide, and has protocol metrics. */

@@ -112,6 +112,11 @@ struct whereabouts {
 	uintptr_t stack;       /* where the last of them had its variables */
 	nanoseconds now;       /* A recent simulated time, for the progress line. */
 	uintptr_t defect_site; /* The simulator's instruction that ended the process, or 0. */
+	/* sim/run/phase.c sets the other members. */
+	uint64_t seed;     /* The seed of the run. */
+	const char *phase; /* The name of its phase; NULL before the first one. */
+	bool is_checked;   /* This execution repeats it with memory checks. */
+	bool is_overdue;   /* It may be an outage. This lasts until the execution ends. */
 };
 /* A run has ended its process there, or right after that handler; done again, it fails there, and
  * `how` is told. */

@@ -6,6 +6,7 @@
 #include "sim/faults/commands.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
+#include "sim/run/phase.h"
 #include "sim/run/responses.h"
 #include "sim/search/workers/child.h"
 #include "sim/workload/requests.h"
@@ -261,8 +262,10 @@ static void repeat(int parent, void *context)
 bool drain_completes(const struct theatre *theatre, struct drain *drain)
 {
 	assert(!theatre->options->drain && !drain->completed);
+	phase_enter(theatre, "drain", true);
 	if (!child_call(repeat, &(struct repetition){theatre, drain}, drain, sizeof(*drain)))
 		drain->failed = true;
+	phase_update(theatre);
 	if (drain->failed)
 		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
 				 "a response was overdue, and the process that waited for it died");
