@@ -48,6 +48,9 @@ struct campaign_options {
 		uint64_t events, fingerprint;
 	} passed;
 	bool may_be_known; /* See struct run_options. */
+	/* If not NULL, it replaces the progress line of a long run. */
+	void (*show_progress)(void *context, const struct whereabouts *run);
+	void *progress_context; /* Its first argument. */
 };
 
 /* A run that is worth a second look. */

@@ -8,21 +8,37 @@
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 
-enum { UPDATE_MS = 250 };
-
 static double simulated_seconds(const struct unfinished *run)
 {
 	return (double)run->whereabouts->now / 1e9;
 }
 
+const char *unfinished_phase(const struct whereabouts *run, char text[UNFINISHED_PHASE_MAX])
+{
+	snprintf(text, UNFINISHED_PHASE_MAX, "%s%s%s", run->is_checked ? "repetition, " : "",
+		 run->phase ? run->phase : "setup", run->is_overdue ? ", overdue" : "");
+	return text;
+}
+
+static void show_progress(const struct unfinished *run, struct progress *progress)
+{
+	char phase[UNFINISHED_PHASE_MAX];
+
+	if (run->options->show_progress)
+		run->options->show_progress(run->options->progress_context, run->whereabouts);
+	else
+		progress_show_run(progress, run->scenario->name, run->seed, simulated_seconds(run),
+				  unfinished_phase(run->whereabouts, phase));
+}
+
 bool unfinished_await(const struct unfinished *run, struct progress *progress, int64_t ends)
 {
-	for (int64_t next; progress->terminal && (next = wall_ms() + UPDATE_MS) < ends;) {
+	for (int64_t next; (next = wall_ms() + PROGRESS_UPDATE_MS) < ends;) {
 		if (child_speaks(run->worker, next))
 			return true;
-		if (wall_ms() < next) /* The deadline of child_set_deadline() has passed. */
+		if (child_deadline_passed())
 			return false;
-		progress_show_run(progress, run->scenario->name, run->seed, simulated_seconds(run));
+		show_progress(run, progress);
 	}
 	return child_speaks(run->worker, ends);
 }

@@ -14,8 +14,12 @@ struct unfinished {
 	const struct whereabouts *whereabouts; /* The worker updates it. */
 };
 
+enum { UNFINISHED_PHASE_MAX = 48 };
+/* Describes the phase of a run, such as "repetition, recovery, overdue". Returns `text`. */
+const char *unfinished_phase(const struct whereabouts *run, char text[UNFINISHED_PHASE_MAX]);
+
 /* Waits like child_speaks() until the wall_ms() time `ends`. Meanwhile it shows the run's simulated
- * time on a terminal. */
+ * time and phase. */
 bool unfinished_await(const struct unfinished *run, struct progress *progress, int64_t ends);
 
 /* Kills the worker. If its nodes are servers or have logged anything, writes their log to the

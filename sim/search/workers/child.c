@@ -67,6 +67,11 @@ bool child_has_deadline(void)
 	return wait_deadline_ms != INT64_MAX;
 }
 
+bool child_deadline_passed(void)
+{
+	return wall_ms() >= wait_deadline_ms;
+}
+
 bool child_ran_out_of_memory(void)
 {
 	return memory_exhausted;
@@ -74,7 +79,7 @@ bool child_ran_out_of_memory(void)
 
 bool child_work_cancelled(void)
 {
-	return memory_exhausted || wall_ms() >= wait_deadline_ms || was_interrupted() ||
+	return memory_exhausted || child_deadline_passed() || was_interrupted() ||
 	       external_error_status();
 }
 
@@ -177,7 +182,7 @@ enum heard child_read(struct child *child, void *bytes, size_t size)
 			return HEARD_NOTHING_MORE;
 		if (waiting[0].revents & POLLIN)
 			return HEARD_INTERRUPT;
-		if (!waiting[1].revents && wall_ms() >= wait_deadline_ms)
+		if (!waiting[1].revents && child_deadline_passed())
 			return HEARD_INTERRUPT;
 		if (!waiting[1].revents)
 			continue;

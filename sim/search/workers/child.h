@@ -24,6 +24,7 @@ bool was_interrupted(void);
  * children: child_read() returns HEARD_INTERRUPT unless data is ready. 0 removes the deadline. */
 void child_set_deadline(int64_t deadline_ms);
 bool child_has_deadline(void);
+bool child_deadline_passed(void);
 /* True once child_end() has returned CHILD_OUT_OF_MEMORY in this process. */
 bool child_ran_out_of_memory(void);
 /* True after an interrupt, after the deadline, after a child ran out of memory, or after a fatal

@@ -10,7 +10,7 @@ struct assignment {
 	uint64_t first;
 };
 
-static unsigned worker_of_run(const struct pool *pool, uint64_t run)
+unsigned pool_worker_of(const struct pool *pool, uint64_t run)
 {
 	assert(pool->shards > 0);
 	assert(pool->jobs > 0);
@@ -22,12 +22,12 @@ static void worker_main(int to, void *context)
 	const struct assignment *assignment = context;
 	const struct pool *pool = assignment->pool;
 
-	pool->work(pool->context, to, assignment->first, worker_of_run(pool, assignment->first));
+	pool->work(pool->context, to, assignment->first, pool_worker_of(pool, assignment->first));
 }
 
 static void start_worker(struct pool *pool, uint64_t run)
 {
-	child_start_or_exit(&pool->workers[worker_of_run(pool, run)], worker_main,
+	child_start_or_exit(&pool->workers[pool_worker_of(pool, run)], worker_main,
 			    &(struct assignment){pool, run});
 }
 
@@ -39,12 +39,12 @@ void pool_start(struct pool *pool, uint64_t run)
 
 bool pool_is_ready(const struct pool *pool, uint64_t run, int64_t ends)
 {
-	return child_speaks(&pool->workers[worker_of_run(pool, run)], ends);
+	return child_speaks(&pool->workers[pool_worker_of(pool, run)], ends);
 }
 
 enum pool_result pool_wait(struct pool *pool, uint64_t run, int *cause)
 {
-	struct child *worker = &pool->workers[worker_of_run(pool, run)];
+	struct child *worker = &pool->workers[pool_worker_of(pool, run)];
 
 	for (bool retried = false;; retried = true) {
 		enum heard heard = pool->read(pool->context, worker);

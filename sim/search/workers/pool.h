@@ -25,6 +25,8 @@ struct pool {
 
 enum pool_result { POOL_REPORTED, POOL_DIED, POOL_CANCELLED };
 
+/* Returns the number of the worker that performs `run`. */
+unsigned pool_worker_of(const struct pool *pool, uint64_t run);
 /* Starts all workers. `run` is the first run to do. Exits if a process cannot be started. */
 void pool_start(struct pool *pool, uint64_t run);
 /* Waits until pool_wait() would not block, but not past `ends`, a wall_ms() time. Returns false if

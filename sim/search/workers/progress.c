@@ -9,7 +9,7 @@
 #include "sim/base/clock.h"
 #include "sim/base/text.h"
 
-enum { FIRST_AFTER_MS = 2000, AGAIN_AFTER_MS = 250 };
+enum { FIRST_AFTER_MS = 2000 };
 /* The time between the lines of a log doubles within these bounds. */
 enum { LOG_LEAST_MS = 10000, LOG_MOST_MS = 60000 };
 
@@ -19,6 +19,7 @@ void progress_begin(struct progress *progress)
 	progress->before = 0;
 	progress->findings = 0;
 	progress->logs = false;
+	progress->detail[0] = '\0';
 	progress->terminal = isatty(STDERR_FILENO);
 	progress->shown = false;
 	progress->began = progress->last = wall_ms();
@@ -30,7 +31,7 @@ static bool is_due(const struct progress *progress, int64_t now)
 
 	if (progress->terminal)
 		return now - progress->began >= FIRST_AFTER_MS &&
-		       now - progress->last >= AGAIN_AFTER_MS;
+		       now - progress->last >= PROGRESS_UPDATE_MS;
 	wait = wait < LOG_LEAST_MS ? LOG_LEAST_MS : wait > LOG_MOST_MS ? LOG_MOST_MS : wait;
 	return now - progress->last >= wait;
 }
@@ -58,20 +59,21 @@ void progress_show(struct progress *progress, const char *name, uint64_t done, u
 		fprintf(stderr, ", about %.0f s left",
 			(double)(now - progress->began) / 1000 * (double)(of - done) /
 				(double)(done - progress->before));
-	fputs(progress->terminal ? "" : "\n", stderr);
+	fprintf(stderr, "%s%s", progress->detail, progress->terminal ? "" : "\n");
 	fflush(stderr);
 	progress->last = now;
 	progress->shown = progress->terminal;
 }
 
-void progress_show_run(struct progress *progress, const char *name, uint64_t seed, double seconds)
+void progress_show_run(struct progress *progress, const char *name, uint64_t seed, double seconds,
+		       const char *phase)
 {
 	int64_t now = wall_ms();
 
 	if (!progress->terminal || !is_due(progress, now))
 		return;
-	fprintf(stderr, "\r\033[K%s: seed %" PRIu64 " is at %.3f s of simulated time", name, seed,
-		seconds);
+	fprintf(stderr, "\r\033[K%s: seed %" PRIu64 " is at %.3f s of simulated time (%s)", name,
+		seed, seconds, phase);
 	fflush(stderr);
 	progress->last = now;
 	progress->shown = true;

@@ -5,12 +5,17 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* While a run takes long, its caller shows the progress at this interval. */
+enum { PROGRESS_UPDATE_MS = 250 };
+enum { PROGRESS_DETAIL_MAX = 100 };
+
 struct progress {
 	const char *unit; /* what is counted: runs, unless the caller says otherwise */
 	uint64_t before;  /* done when it began: 0, likewise */
 	unsigned findings; /* Shown unless it is 0. The caller updates it. */
 	bool logs; /* Set by the caller: without a terminal, print a line from time to time. */
 	bool terminal, shown;
+	char detail[PROGRESS_DETAIL_MAX]; /* The caller's text for the end of the line, or "". */
 	int64_t began, last; /* wall clock, in milliseconds */
 };
 
@@ -18,8 +23,9 @@ void progress_begin(struct progress *);
 /* `of` is the total, or 0 if it is unknown. `ends` is a wall_ms() deadline; 0 and INT64_MAX mean
  * that there is none. */
 void progress_show(struct progress *, const char *name, uint64_t done, uint64_t of, int64_t ends);
-/* Shows the simulated time of one run, but only on a terminal. */
-void progress_show_run(struct progress *, const char *name, uint64_t seed, double seconds);
+/* Shows the simulated time and the phase of one run, but only on a terminal. */
+void progress_show_run(struct progress *, const char *name, uint64_t seed, double seconds,
+		       const char *phase);
 void progress_end(struct progress *); /* wipes the line */
 
 #endif
