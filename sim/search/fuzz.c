@@ -12,8 +12,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/base/cut.h"
 #include "sim/base/clock.h"
+#include "sim/base/cut.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
@@ -25,15 +25,13 @@
 #include "sim/search/database/situations.h"
 #include "sim/search/database/unmet.h"
 #include "sim/search/filing.h"
+#include "sim/search/fuzz_outages.h"
 #include "sim/search/fuzz_rounds.h"
 #include "sim/search/saved.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 
-/* After --for expires, the run in progress has this long to finish. If it does not, saving the
- * remaining findings gets the same time again. */
-enum { GRACE_MS = 1000 };
 /* With --for, the time after the search for writing the missing result folders of findings. */
 enum { RESULTS_MS = 2000 };
 
@@ -54,6 +52,8 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 			  (system == CONFIRM_SERVER || (system == CONFIRM_PLUGIN && run >= options->shards));
 	const struct campaign_options how = {
 		.few_processes = !report->failure_count,
+		.show_progress = fuzz_rounds_show_phase,
+		.progress_context = at,
 		.passed = {once ? report->events : 0, report->fingerprint},
 		.check_budget = options->check_budget};
 	char *text = world_text(frame, seed);
@@ -64,6 +64,7 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	if (!world)
 		return true;
 	world->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* Its load was sampled. */
+	fuzz_outages_announce(at, report);
 	const struct campaign *campaign = campaign_examine(world, seed, how);
 	const struct run_result *result = &campaign->sample.result;
 
@@ -97,15 +98,8 @@ static bool is_new(const struct fuzz *fuzz, const struct finding_key *key)
 {
 	for (unsigned i = 0; i < fuzz->finding_count; i++)
 		if (strcmp(fuzz->findings[i].key.id, key->id) == 0)
-			return false;
+			return fuzz->findings[i].uncounted;
 	return true;
-}
-
-static bool is_liveness(const struct fuzz_failure *failure)
-{
-	const unsigned checker = judge_named(failure->key.checker, strlen(failure->key.checker));
-
-	return checker < JUDGES && judges[checker].part_of == PART_OF_LIVE;
 }
 
 /* A worker continues after a violation of liveness. `ordeal run` stops there, and reports a
@@ -113,8 +107,8 @@ static bool is_liveness(const struct fuzz_failure *failure)
 static bool may_be_outranked(const struct fuzz_report *report)
 {
 	for (unsigned i = 1; i < report->failure_count; i++)
-		if (!is_liveness(&report->failures[i]))
-			return is_liveness(&report->failures[0]);
+		if (!fuzz_failure_is_liveness(&report->failures[i]))
+			return fuzz_failure_is_liveness(&report->failures[0]);
 	return false;
 }
 
@@ -151,21 +145,6 @@ static bool is_worth_filing(const struct fuzz_options *options, const struct fou
 	       2 * failure->operations < finding->operations;
 }
 
-static void note(const struct fuzzing *at, uint64_t run, const struct fuzz_report *report,
-		 const struct fuzz_failure *failure, struct found *finding)
-{
-	finding->frame = (unsigned)(run % at->options->frame_count);
-	finding->seed = fuzz_run_seed(at->options, run);
-	finding->operations = failure->operations;
-	if (finding->first)
-		return;
-	finding->first = run + 1;
-	finding->events = failure->events;
-	finding->died = report->died;
-	finding->inconclusive = report->verdict == UNKNOWN;
-	memcpy(finding->sentence, failure->sentence, SENTENCE_MAX);
-}
-
 /* Then what comes behind a run's first violation counts as well: it might never be the first. Else
  * it is mostly a consequence, and runs that are convicted of nothing yet would show what is none.
  */
@@ -187,7 +166,7 @@ static struct found *find_behind(struct fuzzing *at, uint64_t run, const struct 
 						     &report->failures[i].key, NULL);
 
 		if (finding && !finding->first) {
-			note(at, run, report, &report->failures[i], finding);
+			fuzz_report_note(at->options, run, report, &report->failures[i], finding);
 			return finding;
 		}
 	}
@@ -214,7 +193,7 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 	if (finding->runs++ && (crashed || most_are_convicted(at->fuzz)))
 		*news = find_behind(at, run, report);
 	if (finding->runs == 1 || (!*news && is_worth_filing(at->options, finding, failure))) {
-		note(at, run, report, failure, finding);
+		fuzz_report_note(at->options, run, report, failure, finding);
 		*news = finding;
 	}
 	return finding;
@@ -328,52 +307,45 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 	return stored;
 }
 
-/* Records a new violation of a run that cannot be counted, because an earlier run is missing. */
-static void salvage_failure(struct fuzzing *at, uint64_t run, const struct fuzz_failure *failure)
-{
-	static const struct fuzz_report violated = {.verdict = VIOLATED};
-	struct found *finding = fuzz_finding(at->options, at->fuzz, &failure->key, NULL);
-
-	if (!finding || finding->first)
-		return;
-	note(at, run, &violated, failure, finding);
-	finding->uncounted = true;
-}
-
-/* Stops the workers when --for expires during the run `slow`. Keeps the violations that they have
- * seen in that run and in later ones. */
+/* Ends the search when --for expires during the run `slow`. Keeps the violations that the workers
+ * have seen in that run and in later ones. */
 static void abandon(struct fuzzing *at, uint64_t slow)
 {
 	const struct fuzz_options *options = at->options;
-	static struct fuzz_report report;
 
 	progress_end(&at->progress);
 	complain_of("--for expired during run %" PRIu64 " (%s, seed %" PRIu64
 		    "), which is not counted",
 		    slow + 1, fuzz_run_frame(options, slow)->name, fuzz_run_seed(options, slow));
 	at->fuzz->abandoned = true;
-	child_set_deadline(wall_ms() + GRACE_MS);
-	for (unsigned i = 0; i < options->jobs; i++) {
-		const struct fuzz_pending *pending = &at->pending[i];
-
-		child_stop(&at->pool.workers[i]);
-		while (at->pool.workers[i].pid &&
-		       fuzz_rounds_read_report(at, &at->pool.workers[i], &report) == HEARD)
-			if (report.verdict == VIOLATED)
-				salvage_failure(at, report.run, &report.failures[0]);
-		if (pending->run > slow)
-			salvage_failure(at, pending->run - 1, &pending->failure);
-	}
+	fuzz_outages_salvage(at, slow);
 }
 
-/* The first run is attempted however short --for is. */
-static bool over(const struct fuzzing *at, uint64_t run)
+/* Returns whether the search ends before `run`, however much time is left. */
+static bool is_finished(const struct fuzzing *at, uint64_t run)
 {
 	const struct fuzz_options *options = at->options;
 
 	return (options->runs && run >= options->runs) || at->fuzz->abandoned ||
-	       (options->fail_fast && has_failed(at)) ||
-	       (options->ends && at->fuzz->runs && wall_ms() >= options->ends);
+	       (options->fail_fast && has_failed(at));
+}
+
+/* The first run is attempted however short --for is. */
+static bool is_out_of_time(const struct fuzzing *at)
+{
+	return at->options->ends && at->fuzz->runs && wall_ms() >= at->options->ends;
+}
+
+static bool over(const struct fuzzing *at, uint64_t run)
+{
+	return is_finished(at, run) || is_out_of_time(at);
+}
+
+static bool may_outlast_time(struct fuzzing *at, uint64_t run)
+{
+	const unsigned worker = pool_worker_of(&at->pool, run);
+
+	return fuzz_outages_must_finish(at, worker) && at->finishing[worker] == run + 1;
 }
 
 static void tell_world(struct fuzzing *at, uint64_t run)
@@ -395,6 +367,7 @@ static int go_through(struct fuzzing *at, uint64_t run)
 	bool finished = fuzz_rounds_await_report(at, run, &report) &&
 			(!is_examined(at, run, &report) || examine(at, run, &report));
 
+	fuzz_outages_conclude(at, finished ? &report : NULL);
 	if (finished && !take(at, run, &report))
 		return STATUS_UNUSABLE;
 	int status = fuzz_rounds_stop_status(at->options, run);
@@ -414,8 +387,12 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 	if (status != STATUS_HELD || at->fuzz->abandoned)
 		return status;
 	fuzz_rounds_start_workers(at, *run, round_end < end ? round_end : end, false);
-	for (; status == STATUS_HELD && *run < at->pool_end && !over(at, *run);
+	for (; status == STATUS_HELD && *run < at->pool_end && !is_finished(at, *run);
 	     *run += options->shards) {
+		if (is_out_of_time(at) && !may_outlast_time(at, *run)) {
+			fuzz_outages_salvage(at, *run);
+			break;
+		}
 		status = go_through(at, *run);
 		at->progress.findings = at->fuzz->finding_count;
 		progress_show(&at->progress, "fuzz", *run + 1, options->runs, options->ends);
@@ -513,7 +490,7 @@ static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
 	saved_replay_all(options, fuzz);
 	if (options->ends && options->fail_on_saved)
 		options->ends += wall_ms() - began;
-	child_set_deadline(options->ends ? options->ends + GRACE_MS : 0);
+	child_set_deadline(options->ends ? options->ends + FUZZ_GRACE_MS : 0);
 	database_store_saved(options->database, fuzz);
 }
 
@@ -536,12 +513,13 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 	at.fuzz = fuzz;
 	at.backlog = (struct backlog){options, fuzz, .time_left_ms = (options->ends - wall_ms()) / 4};
 	at.restart_checked = false;
+	at.explained = at.withdrawn_count = 0;
 	fuzz_rounds_init(&at);
 	/* The database has stored the frames already, so a resumed search may have another list. */
 	for (unsigned i = 0; i < options->frame_count; i++)
 		known_add_crashes(options->known, options->frames[i]);
 	at.pending = memory_checked(shared_memory(options->jobs * sizeof(*at.pending)));
-	child_set_deadline(options->ends ? options->ends + GRACE_MS : 0);
+	child_set_deadline(options->ends ? options->ends + FUZZ_GRACE_MS : 0);
 	at.aiming = aiming_new(options->frames, options->frame_count, options->seed);
 	if (options->database) /* After an error, fill_gaps() fails. */
 		database_use_aiming(options->database, at.aiming);

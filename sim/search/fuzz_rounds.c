@@ -8,10 +8,14 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include "sim/base/clock.h"
+#include "sim/base/compare.h"
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/plugin/coverage.h"
 #include "sim/search/database/database.h"
+#include "sim/search/fuzz_outages.h"
+#include "sim/search/unfinished.h"
 #include "sim/search/workers/child.h"
 
 /* Makes the report for a run whose process ended twice. `cause` comes from child_end(). */
@@ -30,9 +34,37 @@ static void bury(const struct scenario *frame, int cause, struct fuzz_report *re
 		 cause == SIGKILL ? "; the machine or its cgroup may be out of memory" : "");
 }
 
+void fuzz_rounds_show_phase(void *context, const struct whereabouts *run)
+{
+	struct fuzzing *at = context;
+	char phase[UNFINISHED_PHASE_MAX];
+
+	snprintf(at->progress.detail, PROGRESS_DETAIL_MAX, "; run %" PRIu64 " at %.1f s (%s)",
+		 at->awaited + 1, (double)run->now / 1e9, unfinished_phase(run, phase));
+	progress_show(&at->progress, "fuzz", at->awaited, at->options->runs, at->options->ends);
+	at->progress.detail[0] = '\0';
+}
+
+/* Waits like child_speaks(), but shows the progress, and lets an outage outlast --for. */
+static bool await_worker(struct fuzzing *at, struct child *worker, int64_t ends)
+{
+	const unsigned index = (unsigned)(worker - at->pool.workers);
+
+	for (int64_t now; (now = wall_ms()) < ends;) {
+		fuzz_outages_extend_deadline(at, index);
+		if (child_speaks(worker, lesser(now + PROGRESS_UPDATE_MS, ends)))
+			return true;
+		if (child_deadline_passed() && !fuzz_outages_must_finish(at, index))
+			break;
+		fuzz_rounds_show_phase(at, &at->pending[index].whereabouts);
+	}
+	return false;
+}
+
 enum heard fuzz_rounds_read_report(struct fuzzing *at, struct child *worker,
 				   struct fuzz_report *report)
 {
+	await_worker(at, worker, INT64_MAX);
 	enum heard heard = child_read(worker, report, sizeof(*report));
 
 	if (heard == HEARD)
@@ -49,11 +81,20 @@ static enum heard read_next_report(void *context, struct child *worker)
 {
 	struct fuzzing *at = context;
 
-	/* A slow run must not use up the time that is reserved for minimization. */
-	if (at->backlog.count &&
-	    !child_speaks(worker, at->options->ends - at->backlog.time_left_ms))
-		backlog_finish(&at->backlog);
-	return fuzz_rounds_read_report(at, worker, at->report);
+	for (;;) {
+		/* A slow run must not use up the time that is reserved for minimization. */
+		if (at->backlog.count &&
+		    !await_worker(at, worker, at->options->ends - at->backlog.time_left_ms)) {
+			progress_end(&at->progress);
+			backlog_finish(&at->backlog);
+		}
+		const enum heard heard = fuzz_rounds_read_report(at, worker, at->report);
+
+		if (heard != HEARD || !at->report->preliminary)
+			return heard;
+		if (!at->learns_only)
+			fuzz_outages_announce(at, at->report);
+	}
 }
 
 bool fuzz_rounds_await_report(struct fuzzing *at, uint64_t run, struct fuzz_report *report)
@@ -61,6 +102,7 @@ bool fuzz_rounds_await_report(struct fuzzing *at, uint64_t run, struct fuzz_repo
 	int cause = 0;
 
 	at->report = report;
+	at->awaited = run;
 	enum pool_result result = pool_wait(&at->pool, run, &cause);
 
 	if (result == POOL_DIED)
@@ -89,6 +131,8 @@ void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end,
 	at->pool.shards = learns_only ? 1 : at->options->shards;
 	at->pool_end = end;
 	at->learns_only = learns_only;
+	for (unsigned i = 0; i < at->pool.jobs; i++)
+		at->pending[i].current = at->finishing[i] = 0;
 	pool_start(&at->pool, first);
 }
 

@@ -1,4 +1,4 @@
-/* The state of a fuzzing search, and its workers. Only fuzz.c uses this. */
+/* The state of a fuzzing search, and its workers. Only the files fuzz*.c use this. */
 #ifndef SIM_SEARCH_FUZZ_ROUNDS_H
 #define SIM_SEARCH_FUZZ_ROUNDS_H
 
@@ -6,6 +6,10 @@
 #include "sim/search/fuzz_worker.h"
 #include "sim/search/workers/pool.h"
 #include "sim/search/workers/progress.h"
+
+/* After --for expires, the run in progress has this long to finish. If it does not, saving the
+ * remaining findings gets the same time again. */
+enum { FUZZ_GRACE_MS = 1000 };
 
 struct fuzzing {
 	const struct fuzz_options *options;
@@ -19,6 +23,13 @@ struct fuzzing {
 	uint64_t pool_end;            /* The workers stop before this run. */
 	bool learns_only;             /* They perform learning runs of other shards. */
 	struct fuzz_pending *pending; /* One for each worker. */
+	uint64_t awaited;             /* The run whose report comes next. */
+	uint64_t finishing[JOBS_MAX]; /* Each worker's run that may outlast --for, from 1; or 0. */
+	uint64_t explained;           /* The last such run that a message has named. */
+	struct found *preliminary;    /* The finding of `awaited` until it is confirmed; or NULL. */
+	bool preliminary_is_drained;  /* Its system was not merely slow. */
+	uint32_t withdrawn[FINDINGS_MAX]; /* The finding_hash() of each withdrawn finding. */
+	unsigned withdrawn_count;         /* The number of those. */
 	struct progress progress;
 	struct backlog backlog;
 	bool restart_checked; /* A passing run with a restart was repeated. */
@@ -33,6 +44,9 @@ enum heard fuzz_rounds_read_report(struct fuzzing *at, struct child *worker,
 				   struct fuzz_report *report);
 /* Waits for the report on `run`. Returns false if the wait was cancelled. */
 bool fuzz_rounds_await_report(struct fuzzing *at, uint64_t run, struct fuzz_report *report);
+/* Shows the progress of the search, with the phase of the run that it awaits. `context` is the
+ * struct fuzzing. */
+void fuzz_rounds_show_phase(void *context, const struct whereabouts *run);
 /* Passes the last report on to the aiming. Returns false if the database fails. */
 bool fuzz_rounds_learn(struct fuzzing *at, uint64_t run, const struct fuzz_report *report);
 /* Returns the status of an event that has ended the search during `run`, or STATUS_HELD. */

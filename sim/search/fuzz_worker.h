@@ -31,14 +31,19 @@ struct fuzz_report {
 	bool unserved;        /* See struct run_result. */
 	bool cut_short;       /* Its failure prevented its last checks. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */
+	bool preliminary;     /* The worker repeats the run, and then sends the final report. */
+	bool undrained;       /* With `preliminary`: the system may be only slow. */
 	unsigned state_count; /* This many uint32_t abstract states follow the report. */
 	struct aiming_result aiming; /* Its points follow the states, each a struct point_count. */
 };
 
 /* A worker's memory that is shared with the parent, and outlasts the worker's process. */
 struct fuzz_pending {
-	/* The first violation of the run in progress. The parent reads it only after it has killed
-	 * the worker. `run` is numbered from 1, and is 0 while `failure` is incomplete. */
+	_Atomic uint64_t current;       /* The run that it has begun last, numbered from 1. */
+	_Atomic int64_t began_ms;       /* The wall_ms() time at which it began that run. */
+	struct whereabouts whereabouts; /* The phase of that run. */
+	/* The first violation of its last run that had one. `run` is numbered from 1. It is 0 while
+	 * `failure` is incomplete, and after a repetition has refuted it. */
 	_Atomic uint64_t run;
 	struct fuzz_failure failure;
 	uint32_t confirmed[FINDINGS_MAX]; /* The finding_hash() of failures that it has repeated. */
@@ -60,6 +65,15 @@ void fuzz_worker_main(int to, void *assignment);
 /* Sets the verdict, the counts and the first failure of `report` from a finished run. */
 void fuzz_report_fill(struct fuzz_report *report, const struct scenario *scenario,
 		      const struct run_result *result);
+
+/* Returns whether the failure is a violation of liveness. */
+bool fuzz_failure_is_liveness(const struct fuzz_failure *failure);
+/* Returns whether the run has violated liveness, and no later violation can outrank that. */
+bool fuzz_report_is_outage(const struct fuzz_report *report);
+/* Makes `run` the example of `finding`. The first run also provides its message and its verdict. */
+void fuzz_report_note(const struct fuzz_options *options, uint64_t run,
+		      const struct fuzz_report *report, const struct fuzz_failure *failure,
+		      struct found *finding);
 
 /* The scenario and the seed of a run, which is numbered from 0. */
 const struct scenario *fuzz_run_frame(const struct fuzz_options *options, uint64_t run);
