@@ -2,6 +2,7 @@
 #ifndef SIM_RUN_CONTEXT_H
 #define SIM_RUN_CONTEXT_H
 
+#include "sim/run/liveness.h"
 #include "sim/run/model.h"
 #include "sim/run/progress.h"
 #include "sim/run/requests/drain.h"
@@ -81,6 +82,18 @@ struct theatre {
 static inline struct theatre *theatre_of(const struct world *world)
 {
 	return (struct theatre *)((uintptr_t)world->setup - offsetof(struct theatre, setup));
+}
+
+static inline bool run_continues(const struct theatre *theatre)
+{
+	return !theatre->world->stop && !theatre->result->cut_short;
+}
+
+/* Calls liveness_advance() with the run's limit. Returns whether the run continues. */
+static inline bool run_advance(struct theatre *theatre, nanoseconds duration)
+{
+	return liveness_advance(theatre->world, duration, theatre->options->duration_max,
+				theatre->result);
 }
 
 /* The strongest consistency checker that the protocol or the scenario calls for. */

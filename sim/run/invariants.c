@@ -79,8 +79,7 @@ static bool remain_false(struct wait *wait, nanoseconds duration, uint64_t event
 
 		if (delay > wait->longest_delay)
 			wait->longest_delay = delay;
-		if (!liveness_advance(world, wait->step, theatre->options->duration_max,
-				      theatre->result))
+		if (!run_advance(theatre, wait->step))
 			return false;
 	}
 	return true;

@@ -8,29 +8,19 @@
 #include "sim/check/rules.h"
 #include "sim/maelstrom/message.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
+#include "sim/run/requests/retry.h"
 #include "sim/run/service.h"
 #include "sim/workload/final_reads.h"
-#include "sim/workload/tracking.h"
 
 #define MILLISECOND INT64_C(1000000)
 #define POLL        (20 * MILLISECOND)
-#define RETRY_DELAY (250 * MILLISECOND)
 /* Maelstrom waits this long between the heal and the final reads. */
 #define RECOVERY (10000 * MILLISECOND)
-/* The time after the heal in which an operation must succeed once. */
-#define SERVICE_DEADLINE (30000 * MILLISECOND)
-
-static bool advance(struct theatre *theatre, nanoseconds duration)
-{
-	return liveness_advance(theatre->world, duration, theatre->options->duration_max,
-				theatre->result);
-}
 
 bool maelstrom_await_operations(struct theatre *theatre)
 {
 	while (workload_open(theatre->world))
-		if (!advance(theatre, POLL))
+		if (!run_advance(theatre, POLL))
 			return false;
 	return true;
 }
@@ -63,22 +53,21 @@ static void report_unserved(struct theatre *theatre, unsigned operation)
 static bool check_first_successes(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	nanoseconds deadline = world->now + SERVICE_DEADLINE;
+	struct retry retry = retry_begin(theatre, RETRY_FIRST_SUCCESS);
 
-	while (world->now < deadline && workload_awaits_servers(world))
-		if (!advance(theatre, POLL))
+	while (world->now < retry.deadline && workload_awaits_servers(world))
+		if (!run_advance(theatre, POLL))
 			return false;
-	for (unsigned turn = 0; workload_undone(world); turn++) {
-		uint32_t undone = workload_undone(world);
-
-		if (world->now >= deadline) {
+	for (uint32_t undone; (undone = workload_undone(world));) {
+		if (world->now >= retry.deadline) {
 			report_unserved(theatre, lowest_bit(undone));
 			return false;
 		}
-		tracking_invoke(world, turn % theatre->scenario->workload.clients,
+		tracking_invoke(world, retry.round % theatre->scenario->workload.clients,
 				lowest_bit(undone), NO_PROCESS);
-		if (!maelstrom_await_operations(theatre) ||
-		    (workload_undone(world) == undone && !advance(theatre, RETRY_DELAY)))
+		maelstrom_await_operations(theatre);
+		if (!retry_again(&retry,
+				 workload_undone(world) == undone ? RETRY_FAILED : RETRY_PROGRESS))
 			return false;
 	}
 	return true;
@@ -154,7 +143,8 @@ bool maelstrom_await_service(struct theatre *theatre)
 
 	check_skipped(world, JUDGE_LIVENESS, world_machine_model(world, 0)->no_deadlines);
 	if (!maelstrom_await_operations(theatre) ||
-	    (world->now < scenario->duration && !advance(theatre, scenario->duration - world->now)))
+	    (world->now < scenario->duration &&
+	     !run_advance(theatre, scenario->duration - world->now)))
 		return false;
 	const char *exemption = responses_exemption(world, scenario);
 
@@ -183,10 +173,10 @@ void maelstrom_read_back(struct theatre *theatre)
 	nanoseconds recovered = theatre->result->healed + RECOVERY;
 	const bool has_views = workload->final && liveness_servers(world, scenario);
 
-	if (has_views && world->now < recovered && !advance(theatre, recovered - world->now))
+	if (has_views && world->now < recovered && !run_advance(theatre, recovered - world->now))
 		return;
 	run_read_back(theatre);
-	if (!has_views || world->stop || theatre->result->cut_short)
+	if (!has_views || !run_continues(theatre))
 		return;
 	/* An earlier check could make the nodes repair a loss that Maelstrom would report. */
 	final_reads_end_history(world);
@@ -211,6 +201,26 @@ json_t *recorded_invocation(const struct catalog_workload *workload,
 
 	json_object_update_new(line, workload->invocation(&call));
 	return line;
+}
+
+json_t *recorded_result_member(struct world *world, const struct history_record *end,
+			       const char *name)
+{
+	const char *text = history_result(world, end->id);
+	json_t *result = maelstrom_json_parse(text, strlen(text));
+	json_t *member = json_incref(json_object_get(result, name));
+
+	json_decref(result);
+	return member;
+}
+
+bool recorded_has_unseen(struct world *world, const struct history_record *end)
+{
+	json_t *unseen = recorded_result_member(world, end, CATALOG_UNSEEN);
+	const bool has_unseen = unseen != NULL;
+
+	json_decref(unseen);
+	return has_unseen;
 }
 
 /* Writes a compact JSON object without its braces. */

@@ -21,6 +21,11 @@ bool maelstrom_await_operations(struct theatre *theatre);
 /* Returns a new object with the members of a record's line, up to the value of its invocation. */
 json_t *recorded_invocation(const struct catalog_workload *workload,
 			    const struct history_record *record);
+/* Returns a new reference to a member of the result in a record of the type HISTORY_OK, or NULL. */
+json_t *recorded_result_member(struct world *world, const struct history_record *end,
+			       const char *name);
+/* Returns whether that result has the member CATALOG_UNSEEN. */
+bool recorded_has_unseen(struct world *world, const struct history_record *end);
 /* Writes the history of any workload, as JSON Lines in Jepsen's terms. */
 void run_history_write(struct world *world, const struct scenario *scenario, FILE *out);
 /* Prints the result in a record of the type HISTORY_OK: "41 elements", "7" or "ok (add -2)". */

@@ -8,22 +8,20 @@
  *
  * The simulation is the same with and without checkers.
  */
-#include <string.h>
-
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
 #include "sim/faults/servers.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
+#include "sim/run/maelstrom.h"
+#include "sim/run/requests/retry.h"
 #include "sim/run/service.h"
 #include "sim/scenario/reader.h"
 #include "sim/workload/final_reads.h"
 
 enum {
 	NO_OPERATION = OPERATIONS_MAX,
-	ATTEMPTS_LEAST = 16, /* A system may fail any request by chance. */
-	ROUNDS_LEAST = 3,    /* A request may meet the expired sessions of a client and a router. */
-	PAUSE_DOUBLINGS = 4, /* The pause between rounds grows to one protocol timeout. */
+	KEYS_PER_TYPE = 16, /* The most on which an operation type is tried. */
+	SERVER_ROUNDS = 3,  /* A request may meet the expired sessions of a client and a router. */
 };
 
 struct key_evidence {
@@ -68,10 +66,19 @@ static bool has_key(const struct probes *probes, unsigned operation)
 	return !probes->recorded || probes->recorded->sends_key >> operation & 1;
 }
 
-/* A client without a lease completes a renewal or a release without sending it. */
-static bool has_locks(const struct probes *probes)
+/* For example, a client without a lease reads in place of a renewal or a release. */
+static bool may_skip_writes(const struct probes *probes)
 {
-	return probes->recorded == catalog_workload_named("locks");
+	return probes->recorded && probes->recorded->read_member;
+}
+
+static bool is_skipped_write(const struct probes *probes, const struct history_record *end)
+{
+	json_t *value = recorded_result_member(probes->world, end, "value");
+	const bool has_read = json_object_get(value, probes->recorded->read_member);
+
+	json_decref(value);
+	return has_read && !probes->operations[end->operation].reads;
 }
 
 static bool never_succeeded(const struct probes *probes, unsigned operation)
@@ -151,8 +158,7 @@ static void note_part(struct probes *probes, const struct history_record *end,
 			    probes->theatre->result->healed;
 
 	assert(part->key < probes->key_count);
-	if (ok && probes->vacuous &&
-	    (operation->reads || !strstr(history_result(probes->world, end->id), "\"holders\":")))
+	if (ok && probes->vacuous >> part->operation & 1 && !is_skipped_write(probes, end))
 		probes->vacuous &= ~(1U << part->operation);
 	probes->served |= (uint32_t)(healed && ok) << part->operation;
 	probes->acted |= (uint32_t)(healed && acted) << part->operation;
@@ -173,6 +179,7 @@ static void note_part(struct probes *probes, const struct history_record *end,
 static void read_history(struct probes *probes)
 {
 	struct world *world = probes->world;
+	const bool has_leases = probes->recorded && probes->recorded->has_leases;
 
 	for (size_t i = history_count(world); i-- > 0;) {
 		const struct history_record *end = history_at(world, i);
@@ -183,9 +190,8 @@ static void read_history(struct probes *probes)
 			continue;
 		if (probes->server == NO_PROCESS && end->type == HISTORY_OK) {
 			probes->server = end->server;
-			probes->lease_remains = has_locks(probes) && end->final &&
-						strstr(history_result(world, end->id),
-						       "\"" CATALOG_UNSEEN "\":");
+			probes->lease_remains = has_leases && end->final &&
+						recorded_has_unseen(world, end);
 		}
 		if (!world->setup->parts)
 			note_part(probes, end, &single);
@@ -226,7 +232,7 @@ static bool is_due(const struct probes *probes)
 {
 	struct world *world = probes->world;
 
-	return !probes->reported && !world->stop && !probes->theatre->result->cut_short &&
+	return !probes->reported && run_continues(probes->theatre) &&
 	       liveness_serves_all_keys(world, probes->scenario) &&
 	       !faults_damage_explains_outage(world) && !faults_damage_has_stopped_cluster(world);
 }
@@ -249,24 +255,13 @@ static struct script_step step_on(const struct probes *probes, unsigned operatio
  * justifies a mismatch, a held lock or the app's rejection. No state does for a blind write. */
 static bool send_request(struct probes *probes, struct script_step step)
 {
-	struct world *world = probes->world;
-	struct responses responses = {.world = world,
-				      .scenario = probes->scenario,
-				      .until = probes->theatre->options->duration_max,
-				      .result = probes->theatre->result};
-	size_t end = history_count(world);
-
 	step.server = probes->server;
-	tracking_begin(world, liveness_available(world), false);
-	workload_invoke_probe(world, &step, liveness_response_time(probes->scenario));
-	if (!responses_finish_request(&responses))
-		return false;
-	const struct tracked_operation *request = tracking_operation(world, 0);
+	const struct tracked_operation *request = retry_send(
+		probes->theatre, (struct invocation){.kind = INVOKE_PROBE, .step = &step}, false);
 
-	while (history_at(world, ++end)->id != request->id)
-		;
-	if (!request->succeeded ||
-	    (history_at(world, end)->refused && probes->operations[step.part[0].operation].blind)) {
+	if (!request)
+		return false;
+	if (!retry_is_served(probes->theatre, request, step.part[0].operation)) {
 		if (!probes->attempts || probes->failure.rejection <= REJECTION_REDIRECT)
 			probes->failure = *request;
 		probes->attempts += request->attempts ? request->attempts : 1;
@@ -282,19 +277,16 @@ static bool send_request(struct probes *probes, struct script_step step)
 /* Tries one server after another for as long as a cluster may take to settle, because an election
  * or a lease can be invisible. One such wait is enough for a run. Returns whether a request got a
  * result. */
-static bool retry(struct probes *probes, const struct script_step *step)
+static bool insist(struct probes *probes, const struct script_step *step)
 {
 	struct world *world = probes->world;
-	const nanoseconds patience = scenario_patience(probes->scenario);
-	const nanoseconds deadline = probes->missed
-					     ? 0
-					     : world->now + LIVENESS_SETTLE_PATIENCES * patience;
+	struct retry retry = retry_begin(probes->theatre, RETRY_PROBE);
+	unsigned reasons;
 
+	retry.deadline = probes->missed ? 0 : retry.deadline;
 	probes->attempts = 0;
-	for (unsigned round = 1; is_due(probes); round++) {
-		const bool is_late = !probes->settled ||
-				     (world->now >= deadline && probes->attempts >= ATTEMPTS_LEAST);
-
+	do {
+		retry.requests = probes->attempts;
 		for (uint64_t left = liveness_servers(world, probes->scenario); left;) {
 			if (!is_due(probes) || world->events >= probes->events_most)
 				return false;
@@ -304,14 +296,9 @@ static bool retry(struct probes *probes, const struct script_step *step)
 				return true;
 			left &= ~(UINT64_C(1) << probes->server);
 		}
-		if (!is_due(probes) ||
-		    (is_late && (round >= ROUNDS_LEAST || !workload_counts(world)->ok)))
-			break;
-		liveness_advance(
-			world,
-			1 + (patience >> (round < PAUSE_DOUBLINGS ? PAUSE_DOUBLINGS - round : 0)),
-			probes->theatre->options->duration_max, probes->theatre->result);
-	}
+		reasons = probes->settled ? RETRY_PENDING : 0;
+		reasons |= workload_counts(world)->ok ? RETRY_FAILED : 0;
+	} while (is_due(probes) && retry_again(&retry, reasons));
 	return false;
 }
 
@@ -349,7 +336,7 @@ static bool is_exhausted(const struct probes *probes)
 		return false;
 	const struct script_step step = step_on(probes, probes->write, probes->control - 1);
 
-	return !retry(&copy, &step);
+	return !insist(&copy, &step);
 }
 
 static void report(const struct probes *probes, const struct script_step *step)
@@ -383,7 +370,7 @@ static void report(const struct probes *probes, const struct script_step *step)
 /* Returns whether the probe succeeded. */
 static bool probe(struct probes *probes, struct script_step step)
 {
-	const bool met = retry(probes, &step);
+	const bool met = insist(probes, &step);
 
 	probes->minimal |= !met || probes->world->events + probes->scenario->max_events / 4 >=
 					   probes->events_most;
@@ -462,10 +449,10 @@ static bool is_declined(const struct probes *probes, unsigned type)
 static void probe_type(struct probes *probes, unsigned type)
 {
 	bool unproven = !probes->minimal && !(probes->acted >> type & 1) &&
-			(probes->scenario->safety_only || has_locks(probes) ||
+			(probes->scenario->safety_only || may_skip_writes(probes) ||
 			 probes->theatre->result->ended_on_recovery);
 
-	for (uint32_t i = 0; i < ATTEMPTS_LEAST && (unproven || never_succeeded(probes, type));
+	for (uint32_t i = 0; i < KEYS_PER_TYPE && (unproven || never_succeeded(probes, type));
 	     i++) {
 		const uint32_t key = key_to_write(probes,
 						  (probes->sample[0] + i) % probes->key_count);
@@ -489,7 +476,7 @@ static void probe_servers(struct probes *probes, unsigned type)
 	uint64_t refusing = service_members(world, probes->scenario);
 	char set[SET_TEXT_MAX] = "";
 
-	for (unsigned round = 0; round < ROUNDS_LEAST; round++)
+	for (unsigned round = 0; round < SERVER_ROUNDS; round++)
 		for (uint64_t left = refusing; left; left &= left - 1) {
 			if (!is_due(probes) || world->events >= probes->events_most)
 				return;
@@ -513,7 +500,7 @@ static void plan(struct probes *probes)
 	probes->keys = world_take(world, probes->key_count * sizeof(*probes->keys));
 	probes->sample = world_take(world, probes->sample_most * sizeof(*probes->sample));
 	probes->write = best_type(probes, probes->mix, false);
-	probes->vacuous = has_locks(probes) ? probes->mix : 0;
+	probes->vacuous = may_skip_writes(probes) ? probes->mix : 0;
 	read_history(probes);
 	complete_sample(probes);
 	assert(probes->sample_count > 0);

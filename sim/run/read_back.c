@@ -1,5 +1,5 @@
 /*
- * The driver of the final reads. It only records: it marks the reads on which a verdict may rest as
+ * The final reads. This file only records: it marks the reads on which a verdict may rest as
  * decisive, and counts the missing ones.
  *
  * A workload has keys, or a *view* that each client reads as a whole: a set, a counter, the logs,
@@ -11,30 +11,20 @@
 #include <string.h>
 
 #include "sim/faults/servers.h"
-#include "sim/maelstrom/message.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
 #include "sim/run/maelstrom.h"
+#include "sim/run/requests/retry.h"
 #include "sim/scenario/server.h"
 #include "sim/workload/final_reads.h"
-#include "sim/workload/tracking.h"
 
-/* Maelstrom repeats the final polls of `kafka` for this long, and at about this interval. */
+/* Maelstrom repeats the final polls of `kafka` for this long. */
 #define MAELSTROM_LAG_NS INT64_C(10000000000)
-#define VIEW_PAUSE_NS    INT64_C(180000000)
 
 enum {
-	READERS = 8,      /* Concurrent reads of keys. */
-	KEY_ATTEMPTS = 4, /* Consecutive rounds without progress that end a step. */
-	VIEW_ATTEMPTS = 5,
-	FUTILE_TIMEOUTS = 32, /* The same bound within one round of keys, in read timeouts. */
+	READERS = 8,          /* Concurrent reads of keys. */
+	FUTILE_TIMEOUTS = 32, /* The time without progress that ends a round, in read timeouts. */
 	POLLS_PER_PATIENCE = 16,
-	FIRST_PAUSES_PER_PATIENCE = 8,
-	DOUBLINGS_MAX = 6
 };
-
-/* A round returns a set of these reasons for another one. */
-enum { FAILED = 1, STALE = 2, PROGRESS = 4, SESSION_RENEWED = 8 };
 
 struct driver {
 	struct theatre *theatre;
@@ -51,24 +41,17 @@ struct driver {
 	uint64_t nodes; /* If it is empty, each client chooses. */
 	unsigned operation, clients, offset;
 
-	/* The state of repeat(). A round may change `pause`. */
-	size_t first; /* The index of the step's first record. */
-	unsigned round, futile;
-	unsigned previous, repeats; /* The last round's result, and the reasons that still count. */
-	nanoseconds pause;
+	/* The state of repeat(). */
+	struct retry retry; /* The step's schedule and rounds. */
+	size_t first;       /* The index of the step's first record. */
+	unsigned previous;  /* The last round's reasons for another one. A stale read is pending. */
 };
 
 /* ---- Rounds ---------------------------------------------------------------------------------- */
 
 static bool is_running(const struct driver *driver)
 {
-	return !driver->world->stop && !driver->theatre->result->cut_short;
-}
-
-static bool advance(const struct driver *driver, nanoseconds duration)
-{
-	return liveness_advance(driver->world, duration, driver->theatre->options->duration_max,
-				driver->theatre->result);
+	return run_continues(driver->theatre);
 }
 
 /* Returns NULL if the scenario has no such key in the section `server`. */
@@ -78,34 +61,21 @@ static const json_t *setting(const struct scenario *scenario, const char *key)
 }
 
 /* Returns the result of the last round. */
-static unsigned repeat(struct driver *driver, unsigned (*round)(struct driver *), unsigned attempts)
+static unsigned repeat(struct driver *driver, unsigned (*round)(struct driver *),
+		       enum retry_kind kind)
 {
-	struct world *world = driver->world;
-	const nanoseconds patience = scenario_patience(driver->theatre->scenario);
-	const nanoseconds lag = driver->is_maelstrom
-					? MAELSTROM_LAG_NS
-					: json_integer_value(setting(driver->theatre->scenario,
-								     "replica_lag"));
-	const nanoseconds deadline = world->now +
-				     (lag ? lag : LIVENESS_SETTLE_PATIENCES * patience);
+	const json_t *replica_lag = setting(driver->theatre->scenario, "replica_lag");
+	const nanoseconds lag = driver->is_maelstrom ? MAELSTROM_LAG_NS
+						     : json_integer_value(replica_lag);
 
-	driver->first = history_count(world);
-	driver->futile = driver->previous = 0;
-	for (driver->round = 0; is_running(driver); driver->round++) {
-		driver->repeats = PROGRESS | SESSION_RENEWED | (world->now < deadline ? STALE : 0) |
-				  (driver->futile + 1 < attempts ? FAILED : 0);
-		driver->pause = patience / FIRST_PAUSES_PER_PATIENCE
-				<< (driver->round < DOUBLINGS_MAX ? driver->round : DOUBLINGS_MAX);
-		const unsigned reasons = (driver->previous = round(driver)) & driver->repeats;
-
-		if (!reasons || !is_running(driver))
-			break;
-		driver->futile = reasons & PROGRESS ? 0
-						    : driver->futile + !(reasons & SESSION_RENEWED);
-		if (reasons & STALE && driver->pause > deadline - world->now)
-			driver->pause = deadline - world->now;
-		if (driver->pause > 0)
-			advance(driver, driver->pause);
+	driver->retry = retry_begin(driver->theatre, kind);
+	if (lag)
+		driver->retry.deadline = driver->world->now + lag;
+	driver->first = history_count(driver->world);
+	driver->previous = 0;
+	for (bool again = is_running(driver); again;) {
+		driver->previous = round(driver);
+		again = retry_again(&driver->retry, driver->previous);
 	}
 	return driver->previous;
 }
@@ -139,7 +109,7 @@ static bool await_keys(struct driver *driver, unsigned timeouts)
 	while (driver->keys->readers && is_running(driver)) {
 		const uint64_t successes = workload_counts(world)->ok;
 
-		advance(driver, scenario_patience(scenario) / POLLS_PER_PATIENCE + 1);
+		run_advance(driver->theatre, scenario_patience(scenario) / POLLS_PER_PATIENCE + 1);
 		driver->theatre->result->final_reads.unread = driver->keys->unread;
 		if (workload_counts(world)->ok > successes)
 			last_success = world->now;
@@ -157,21 +127,18 @@ static unsigned read_unread_keys(struct driver *driver)
 	struct world *world = driver->world;
 	const uint32_t unread = driver->keys->unread;
 	const uint64_t expired = workload_counts(world)->sessions_over;
-	const bool was_renewed = driver->previous & SESSION_RENEWED;
+	const bool was_renewed = driver->previous & RETRY_RENEWED;
 
-	final_reads_start_round(world, driver->servers,
-				driver->round && driver->evidence->keys_required ? 1 : READERS,
-				was_renewed);
+	final_reads_start_round(
+		world, driver->servers,
+		driver->retry.round && driver->evidence->keys_required ? 1 : READERS, was_renewed);
 	if (!await_keys(driver, FUTILE_TIMEOUTS) || !driver->keys->unread)
 		return 0;
-	unsigned reasons = driver->keys->unread < unread ? PROGRESS : FAILED;
+	unsigned reasons = driver->keys->unread < unread ? RETRY_PROGRESS : RETRY_FAILED;
 
 	/* A server that forwards requests learns only now that its own session expired. */
-	if (!was_renewed && driver->round && workload_counts(world)->sessions_over > expired)
-		reasons |= SESSION_RENEWED;
-	driver->pause = reasons == FAILED ? scenario_patience(driver->theatre->scenario)
-						    << (driver->futile + 1)
-					  : 0;
+	if (!was_renewed && driver->retry.round && workload_counts(world)->sessions_over > expired)
+		reasons |= RETRY_RENEWED;
 	return reasons;
 }
 
@@ -197,7 +164,7 @@ static unsigned select_stale_keys(struct driver *driver, size_t first, bool will
 		return 0;
 	if (will_repeat)
 		mark_keys(driver, first);
-	return STALE;
+	return RETRY_PENDING;
 }
 
 /* Reads the selected keys on one node. Returns false if the node seems to hang. */
@@ -215,6 +182,7 @@ static unsigned read_keys_everywhere(struct driver *driver)
 {
 	struct world *world = driver->world;
 	const size_t first = history_count(world);
+	const unsigned repeats = retry_reasons(&driver->retry);
 	unsigned reasons = 0;
 
 	for (uint64_t left = driver->nodes; left && is_running(driver); left &= left - 1)
@@ -231,14 +199,14 @@ static unsigned read_keys_everywhere(struct driver *driver)
 
 		if (read->type == HISTORY_OK && read->server == asked)
 			continue;
-		if (driver->repeats & FAILED && driver->nodes >> asked & 1) {
+		if (repeats & RETRY_FAILED && driver->nodes >> asked & 1) {
 			final_reads_select(world, final_reads_key(world, read));
-			reasons = FAILED;
+			reasons = RETRY_FAILED;
 		} else {
 			driver->evidence->unserved |= UINT64_C(1) << asked;
 		}
 	}
-	return reasons | select_stale_keys(driver, first, reasons || driver->repeats & STALE);
+	return reasons | select_stale_keys(driver, first, reasons || repeats & RETRY_PENDING);
 }
 
 static void read_keys_on_replicas(struct driver *driver)
@@ -253,7 +221,7 @@ static void read_keys_on_replicas(struct driver *driver)
 		final_reads_stop_retries(world);
 		driver->nodes = driver->servers;
 		driver->evidence->nodes |= driver->servers;
-		if (repeat(driver, read_keys_everywhere, KEY_ATTEMPTS) & STALE)
+		if (repeat(driver, read_keys_everywhere, RETRY_REPLICAS) & RETRY_PENDING)
 			driver->evidence->incomplete = true;
 		if (!driver->every_node && driver->evidence->unserved != driver->servers)
 			driver->evidence->nodes = driver->evidence->unserved =
@@ -296,10 +264,10 @@ static void read_keys(struct driver *driver)
 	if (!driver->keys->possible || !driver->servers)
 		return;
 	evidence->keys_required = driver->keys->in_mix && !lenient && must_serve(driver);
-	repeat(driver, read_unread_keys,
-	       evidence->keys_required       ? KEY_ATTEMPTS
-	       : lenient || scenario->server ? 2
-					     : 1);
+	const enum retry_kind optional = lenient || scenario->server ? RETRY_SERVER_KEYS
+								     : RETRY_OPTIONAL_KEYS;
+
+	repeat(driver, read_unread_keys, evidence->keys_required ? RETRY_REQUIRED_KEYS : optional);
 	const bool timed_out = driver->keys->timeouts;
 
 	if (scenario->server && !driver->is_maelstrom && is_running(driver))
@@ -343,26 +311,11 @@ static struct history_record *latest(const struct driver *driver, unsigned clien
 	return NULL;
 }
 
-/* Returns a new reference to a member of the result, or NULL. */
-static json_t *result_member(struct world *world, const struct history_record *read,
-			     const char *name)
-{
-	const char *text = history_result(world, read->id);
-	json_t *result = maelstrom_json_parse(text, strlen(text));
-	json_t *member = json_incref(json_object_get(result, name));
-
-	json_decref(result);
-	return member;
-}
-
 static bool has_caught_up(const struct driver *driver, unsigned client)
 {
 	const struct history_record *read = latest(driver, client, true);
-	json_t *unseen = read ? result_member(driver->world, read, CATALOG_UNSEEN) : NULL;
-	const bool caught_up = read && !unseen;
 
-	json_decref(unseen);
-	return caught_up;
+	return read && !recorded_has_unseen(driver->world, read);
 }
 
 /* A client of a server continues on the node that has served it. */
@@ -387,9 +340,8 @@ static unsigned poll_views(struct driver *driver)
 		if (!has_caught_up(driver, client))
 			tracking_invoke(driver->world, client, driver->operation,
 					node_of(driver, client));
-	driver->pause = driver->round ? VIEW_PAUSE_NS : 0;
 	return workload_open(driver->world) && maelstrom_await_operations(driver->theatre)
-		       ? FAILED | STALE
+		       ? RETRY_FAILED | RETRY_PENDING
 		       : 0;
 }
 
@@ -402,7 +354,7 @@ static uint64_t read_views_once(struct driver *driver)
 		if (i == !names[0])
 			final_reads_begin_custom(driver->world);
 		driver->operation = operation_named(driver->recorded, names[i]);
-		repeat(driver, poll_views, VIEW_ATTEMPTS);
+		repeat(driver, poll_views, RETRY_VIEWS);
 	}
 	return served_since(driver->world, driver->first);
 }
@@ -416,7 +368,7 @@ static unsigned sample_nodes(struct driver *driver)
 		tracking_invoke(driver->world, 0, driver->operation, (process_id)lowest_bit(left));
 		maelstrom_await_operations(driver->theatre);
 	}
-	return driver->nodes & ~served_since(driver->world, first) ? FAILED : 0;
+	return driver->nodes & ~served_since(driver->world, first) ? RETRY_FAILED : 0;
 }
 
 /* Samples a set or counter, which is stale until the nodes agree with each other and with the last
@@ -434,7 +386,7 @@ static unsigned compare_samples(struct driver *driver)
 	for (size_t i = before; agree && i < history_count(world); i++) {
 		if (history_at(world, i)->type != HISTORY_OK)
 			continue;
-		json_t *value = result_member(world, history_at(world, i), "value");
+		json_t *value = recorded_result_member(world, history_at(world, i), "value");
 
 		agree = !previous || (json_is_array(value) || json_is_array(previous)
 					      ? json_array_size(value) == json_array_size(previous)
@@ -443,7 +395,7 @@ static unsigned compare_samples(struct driver *driver)
 		previous = value;
 	}
 	json_decref(previous);
-	return agree && recorded_accepts_as_final(driver->theatre, first) ? failed : STALE;
+	return agree && recorded_accepts_as_final(driver->theatre, first) ? failed : RETRY_PENDING;
 }
 
 /* A damaged node may lag, so none of its reads is decisive. A log can only be read by final polls.
@@ -456,7 +408,7 @@ static void read_damaged_views(struct driver *driver, bool is_log)
 		if (is_log)
 			read_views_once(driver);
 		else
-			repeat(driver, sample_nodes, VIEW_ATTEMPTS);
+			repeat(driver, sample_nodes, RETRY_DAMAGED);
 		driver->evidence->unserved |= driver->nodes &
 					      ~served_since(driver->world, driver->first);
 	}
@@ -502,7 +454,7 @@ static void read_views(struct driver *driver)
 	/* A set or counter cannot show a lag with CATALOG_UNSEEN. If it stays stale, only the reads
 	 * of all nodes distinguish a lag from a loss. */
 	if (!is_log && !workload->servers_only && !driver->is_maelstrom &&
-	    repeat(driver, compare_samples, KEY_ATTEMPTS) & STALE)
+	    repeat(driver, compare_samples, RETRY_REPLICAS) & RETRY_PENDING)
 		every_node = driver->evidence->incomplete = true;
 	driver->nodes = every_node ? driver->servers : 0;
 	driver->clients = driver->theatre->scenario->workload.clients;

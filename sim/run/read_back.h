@@ -1,4 +1,4 @@
-/* The driver of the final reads. Call it inside world_enter(). */
+/* The final reads. Call it inside world_enter(). */
 #ifndef SIM_RUN_READ_BACK_H
 #define SIM_RUN_READ_BACK_H
 

@@ -105,8 +105,7 @@ static void await_repairs(struct theatre *theatre, const struct protocol *store)
 				      "waiting for the repairs would take too many events");
 			return;
 		}
-		if (!liveness_advance(world, patience / 4 + 1, theatre->options->duration_max,
-				      theatre->result))
+		if (!run_advance(theatre, patience / 4 + 1))
 			return;
 	}
 	check_count(world, JUDGE_BLOCK_REPAIR, deficit.restored);

@@ -12,15 +12,11 @@
 
 #include "sim/check/rules.h"
 #include "sim/external/rejections.h"
-#include "sim/run/liveness.h"
+#include "sim/run/context.h"
+#include "sim/run/requests/retry.h"
 #include "sim/world/groups/declarations.h"
-#include "sim/world/world.h"
 
-enum {
-	POLLS_PER_PATIENCE = 4,
-	FIRST_POLLS_PER_PATIENCE = 256, /* The interval doubles from here. */
-	MILLISECOND = 1000000,
-};
+enum { MILLISECOND = 1000000 };
 
 enum wait_result {
 	RESPONDED,
@@ -50,11 +46,6 @@ static bool enabled(const struct responses *responses)
 	return !responses->reported && !responses_exemption(responses->world, responses->scenario);
 }
 
-static bool run_continues(const struct responses *responses)
-{
-	return !responses->world->stop && !responses->result->cut_short;
-}
-
 /* Returns the leader of the clients' group if it is available, or NO_PROCESS. */
 static process_id available_leader(const struct responses *responses)
 {
@@ -66,21 +57,6 @@ static process_id available_leader(const struct responses *responses)
 }
 
 /* ---- Waiting --------------------------------------------------------------------------------- */
-
-/* Runs for `*interval`, and doubles it. A prompt response thus costs little idle time. */
-static bool advance(struct responses *responses, nanoseconds *interval)
-{
-	nanoseconds longest = scenario_patience(responses->scenario) / POLLS_PER_PATIENCE + 1;
-	nanoseconds duration = *interval;
-
-	*interval = 2 * duration < longest ? 2 * duration : longest;
-	return liveness_advance(responses->world, duration, responses->until, responses->result);
-}
-
-static nanoseconds first_interval(const struct responses *responses)
-{
-	return scenario_patience(responses->scenario) / FIRST_POLLS_PER_PATIENCE + 1;
-}
 
 /* How long a request may wait in the settled cluster after its client has timed out. If nodes are
  * missing, the server may have to time out on one after another. */
@@ -106,7 +82,7 @@ static bool is_settled(const struct responses *responses)
 static enum wait_result wait_for_responses(struct responses *responses)
 {
 	struct world *world = responses->world;
-	nanoseconds grace = grace_period(responses), interval = first_interval(responses);
+	nanoseconds grace = grace_period(responses), interval = 0;
 	nanoseconds allowance = liveness_response_time(responses->scenario);
 	nanoseconds give_up = world->now + allowance, settled_since = world->now;
 	const struct tracked_operation *oldest;
@@ -122,7 +98,7 @@ static enum wait_result wait_for_responses(struct responses *responses)
 			   world->now >= oldest->sent + allowance) {
 			return OVERDUE;
 		}
-		if (!advance(responses, &interval))
+		if (!retry_poll(theatre_of(world), &interval))
 			return RUN_ENDED;
 	}
 	return RESPONDED;
@@ -172,12 +148,12 @@ static bool send_next_request(struct responses *responses, const struct tracked_
 {
 	struct world *world = responses->world;
 	nanoseconds end = world->now + liveness_response_time(responses->scenario);
-	nanoseconds interval = first_interval(responses);
+	nanoseconds interval = 0;
 
 	tracking_invoke(world, request_client(overdue->id),
 			responses_operation_like(responses, overdue), overdue->server);
 	while (overdue->waiting && world->now < end)
-		if (!advance(responses, &interval))
+		if (!retry_poll(theatre_of(world), &interval))
 			return false;
 	return true;
 }
@@ -247,7 +223,7 @@ static bool await_tracked(struct responses *responses, bool alone)
 		check_overdue(responses, alone);
 	else if (waited == RESPONDED && alone)
 		count_response(responses);
-	return run_continues(responses);
+	return run_continues(theatre_of(responses->world));
 }
 
 void responses_begin(struct responses *responses)
@@ -293,51 +269,25 @@ bool responses_await(struct responses *responses)
 
 /* ---- Single requests ------------------------------------------------------------------------- */
 
-static bool await_outcomes(struct responses *responses)
-{
-	nanoseconds interval = first_interval(responses);
-
-	while (workload_open(responses->world))
-		if (!advance(responses, &interval))
-			return false;
-	return true;
-}
-
-bool responses_finish_request(struct responses *responses)
-{
-	struct world *world = responses->world;
-	const struct tracked_operation *request = tracking_operation(world, 0);
-	nanoseconds interval = first_interval(responses);
-
-	assert(request);
-	if (!await_outcomes(responses))
-		return false;
-	while (request->waiting &&
-	       world->now < request->sent + liveness_response_time(responses->scenario))
-		if (!advance(responses, &interval))
-			return false;
-	tracking_end_quiet(world);
-	return true;
-}
-
 const struct tracked_operation *responses_check_request(struct responses *responses,
 							unsigned operation, process_id server)
 {
 	struct world *world = responses->world;
+	struct theatre *theatre = theatre_of(world);
 	/* If nodes are missing, each dropped request costs a long wait, so one is enough. */
 	bool checked = enabled(responses) &&
 		       (!responses->dropped || liveness_all_available(world) ||
 			server == available_leader(responses));
 
-	assert(!workload_open(world));
-	tracking_begin(world, liveness_available(world), checked);
-	tracking_invoke(world, 0, operation, server);
 	if (!checked)
-		return responses_finish_request(responses) ? tracking_operation(world, 0) : NULL;
-	if (!await_outcomes(responses) || !await_tracked(responses, true))
+		return retry_send(theatre, tracking_invocation(world, operation, server), false);
+	assert(!workload_open(world));
+	tracking_begin(world, liveness_available(world), true);
+	tracking_invoke(world, 0, operation, server);
+	if (!retry_await_operations(theatre) || !await_tracked(responses, true))
 		return NULL;
 	tracking_end_quiet(world);
-	return await_outcomes(responses) ? tracking_operation(world, 0) : NULL;
+	return retry_await_operations(theatre) ? tracking_operation(world, 0) : NULL;
 }
 
 const char *responses_describe(const struct tracked_operation *request,

@@ -43,10 +43,6 @@ bool responses_await(struct responses *);
 const struct tracked_operation *responses_check_request(struct responses *, unsigned operation,
 							process_id server);
 
-/* Waits until the only tracked operation has ended, and for a late response within the bound. It
- * checks nothing. Returns whether the run continues. */
-bool responses_finish_request(struct responses *);
-
 /* Returns the type of a tracked operation, or a type of the mix if it is a mixed transaction. */
 unsigned responses_operation_like(const struct responses *, const struct tracked_operation *);
 

@@ -2,8 +2,7 @@
  * See service.h. Requests are sent one at a time, so that they cannot conflict.
  *
  * The first round sends every operation type to every server, and responses.c checks each request.
- * Later rounds repeat the requests that have shown nothing yet. Their pauses add up to more than
- * the bound for settling, because Ordeal cannot see the elections of every system.
+ * Later rounds repeat the requests that have shown nothing yet.
  *
  * A comparison that fails does not show that one can write, so it is repeated with the key's value.
  *
@@ -15,25 +14,24 @@
 
 #include "sim/check/rules.h"
 #include "sim/external/rejections.h"
-#include "sim/run/liveness.h"
-#include "sim/run/requests/drain.h"
-#include "sim/world/world.h"
+#include "sim/run/context.h"
+#include "sim/run/requests/retry.h"
 
 enum {
-	ROUNDS = 7, /* Round r > 1 follows a pause of 2^(r - 2) protocol timeouts. */
 	ROUNDS_FOR_WARNING = 3,
 	EXPIRED_SESSIONS = 2, /* A request may meet that of its client and that of a router. */
-	ASKS_MAX = 2,         /* workload_ask() invokes a read before each comparison. */
-	QUOTED_MAX = 3,       /* The number of responses in a report. */
+	PAIRS = OPERATIONS_MAX * PROCESSES_MAX, /* Of an operation type and a server. */
+	QUOTED_MAX = 3,                         /* The number of responses in a report. */
 };
 _Static_assert(QUOTED_MAX *(RESPONSE_TEXT_MAX + 2) < SENTENCE_MAX, "the responses fit");
-_Static_assert((1 << (ROUNDS - 2)) - 1 >= LIVENESS_SETTLE_PATIENCES, "the rounds outlast settling");
 
 struct service {
 	struct responses *responses;
 	struct world *world;
 	const struct app *app;
-	unsigned round;
+	struct retry retry;               /* The schedule of the rounds. */
+	unsigned round;                   /* The round whose requests are being chosen, from 0. */
+	uint32_t other_keys;              /* The number of requests that have used another key. */
 	uint32_t mix;                     /* The set of the workload's operation types. */
 	uint32_t unmatched;               /* Those that compare, until one had the key's value. */
 	uint64_t servers;                 /* The available servers. */
@@ -95,51 +93,44 @@ static bool is_needed(const struct service *service, unsigned operation, process
 		(must_serve || service->round < ROUNDS_FOR_WARNING));
 }
 
+/* Returns the app's first read of a single key, or else `otherwise`. */
+static unsigned first_read(const struct service *service, unsigned otherwise)
+{
+	const struct app_operation *operations = service->app->operations;
+
+	for (unsigned i = 0; operations[i].name; i++)
+		if (operations[i].reads && !operations[i].parts)
+			return i;
+	return otherwise;
+}
+
 /* Every other repetition lets the client retry, because a protocol may rely on that. An unmodified
  * server may not: its client hangs up, so only this shows that it holds every request. Other keys
  * are a last resort, because a write to them could hide a lost write. */
 static const struct tracked_operation *repeat(struct service *service, unsigned operation,
 					      process_id server, bool same_key)
 {
-	struct world *world = service->world;
+	struct theatre *theatre = service->retry.theatre;
+	struct invocation invocation = tracking_invocation(service->world, operation, server);
 	bool other_key = !same_key &&
 			 (!works(service, operation) || service->round >= ROUNDS_FOR_WARNING);
-	bool quiet = service->round % 2 == 0 || service->responses->scenario->server;
-	bool invoked = false;
+	bool quiet = service->round % 2 == 0 || theatre->scenario->server;
 
-	for (unsigned asks = 0; asks < ASKS_MAX && !invoked; asks++) {
-		assert(!workload_open(world));
-		tracking_begin(world, liveness_available(world), quiet);
-		invoked = other_key ? workload_ask(world, operation, server)
-				    : tracking_invoke(world, 0, operation, server);
-		if (!responses_finish_request(service->responses))
+	if (other_key) {
+		invocation.key = service->other_keys++ % theatre->scenario->workload.keys;
+		/* A comparison must know the key's value. */
+		if (service->app->operations[operation].compares)
+			invocation.operation = first_read(service, operation);
+		if (invocation.operation != operation && !retry_send(theatre, invocation, quiet))
 			return NULL;
+		invocation.operation = operation;
 	}
-	assert(invoked);
-	return tracking_operation(world, 0);
-}
-
-static const struct history_record *last_record(struct world *world, request_id id)
-{
-	size_t count = history_count(world);
-
-	while (count > 1 && history_at(world, count - 1)->id != id)
-		count--;
-	assert(history_at(world, count - 1)->id == id);
-	return history_at(world, count - 1);
-}
-
-/* No state of the app justifies the rejection of a blind write. */
-static bool has_succeeded(const struct service *service, unsigned operation,
-			  const struct tracked_operation *request)
-{
-	return request->succeeded && !(service->app->operations[operation].blind &&
-				       last_record(service->world, request->id)->refused);
+	return retry_send(theatre, invocation, quiet);
 }
 
 static bool has_matched(struct world *world, const struct tracked_operation *request)
 {
-	const struct history_record *record = last_record(world, request->id);
+	const struct history_record *record = history_latest(world, request->id);
 
 	return record->operation < OPERATION_TRANSACTION ? record->matched
 							 : history_part(world, record, 0)->matched;
@@ -149,16 +140,10 @@ static bool has_matched(struct world *world, const struct tracked_operation *req
  * best, because a read may be stale, and not every client can expect that a key has no value. */
 static unsigned preparation_for(const struct service *service, unsigned comparison)
 {
-	const struct app_operation *operations = service->app->operations;
-	unsigned read = comparison;
-
-	for (unsigned i = 0; operations[i].name; i++) {
-		if (operations[i].blind && works(service, i))
+	for (unsigned i = 0; service->app->operations[i].name; i++)
+		if (service->app->operations[i].blind && works(service, i))
 			return i;
-		if (operations[i].reads && !operations[i].parts && read == comparison)
-			read = i;
-	}
-	return read;
+	return first_read(service, comparison);
 }
 
 /* Returns NULL if the run has ended. A mismatch with the key's known value is left to the checkers
@@ -168,7 +153,7 @@ static const struct tracked_operation *send_request(struct service *service, uns
 {
 	bool prepares = service->round && is_accepted(service, operation) &&
 			!works(service, operation);
-	bool accepts_mismatch = service->round == ROUNDS - 1;
+	bool accepts_mismatch = !(retry_reasons(&service->retry) & RETRY_FAILED);
 	const struct tracked_operation *request;
 
 	if (prepares) {
@@ -216,7 +201,7 @@ static bool try_server(struct service *service, unsigned operation, process_id s
 		service->requests[operation]++;
 		service->hung_up |= hung_up;
 		service->responded |= request->responders & ~hung_up;
-		if (has_succeeded(service, operation, request))
+		if (retry_is_served(service->retry.theatre, request, operation))
 			service->serving[operation] |= service_entry(request);
 		if (!(service->serving[operation] >> server & 1) || !works(service, operation))
 			service->failed[server][operation] = *request;
@@ -226,29 +211,19 @@ static bool try_server(struct service *service, unsigned operation, process_id s
 	return true;
 }
 
-/* Returns whether the check continues. */
-static bool run_round(struct service *service)
+/* Returns the first pair from `pair` on that needs a request in this round, or PAIRS. */
+static unsigned next_needed(const struct service *service, unsigned pair)
 {
-	struct responses *responses = service->responses;
-	nanoseconds pause = service->round < 2 ? 0
-					       : scenario_patience(responses->scenario)
-							 << (service->round - 2);
+	for (; pair < PAIRS && service->mix >> pair / PROCESSES_MAX; pair++) {
+		const unsigned operation = pair / PROCESSES_MAX;
+		const process_id server = pair % PROCESSES_MAX;
+		const bool is_tested = service->mix >> operation & 1 &&
+				       service->servers >> server & 1;
 
-	for (uint32_t types = service->mix; types; types &= types - 1)
-		for (uint64_t left = service->servers; left; left &= left - 1) {
-			unsigned operation = lowest_bit(types);
-			process_id server = (process_id)lowest_bit(left);
-
-			if (!is_needed(service, operation, server))
-				continue;
-			if (pause && !liveness_advance(service->world, pause, responses->until,
-						       responses->result))
-				return false;
-			pause = 0;
-			if (!try_server(service, operation, server))
-				return false;
-		}
-	return true;
+		if (is_tested && is_needed(service, operation, server))
+			return pair;
+	}
+	return PAIRS;
 }
 
 /* ---- Verdicts -------------------------------------------------------------------------------- */
@@ -264,10 +239,11 @@ static void report_silent(const struct service *service, process_id server)
 		    &service->failed[server][lowest_bit(service->mix)], responses->stall, text);
 	check_report(
 		service->world, RULE_REQUEST_DROPPED, NO_PROCESS,
-		"%s %sresponded to no request in %d rounds in a healthy, idle cluster, such as "
+		"%s %sresponded to no request in %u rounds in a healthy, idle cluster, such as "
 		"%s: a server may refuse or redirect, but it must respond",
 		endpoint_name(server, name),
-		service->hung_up >> server & 1 ? "closed its connections, and " : "", ROUNDS, text);
+		service->hung_up >> server & 1 ? "closed its connections, and " : "",
+		service->round, text);
 }
 
 static void report_operation(const struct service *service, unsigned operation)
@@ -322,9 +298,9 @@ static bool check_members(const struct service *service)
 		}
 		check_subject(service->world, "%s", name);
 		check_report(service->world, RULE_NODE_DOES_NOT_SERVE, NO_PROCESS,
-			     "%s did not succeed through %s in %d rounds, although "
+			     "%s did not succeed through %s in %u rounds, although "
 			     "run.every_node_serves is set; %s",
-			     name, set, ROUNDS, response);
+			     name, set, service->round, response);
 		return true;
 	}
 	obligations_note(&responses->result->obligations, OBLIGATION_NODE_SERVES, "", 1, 0);
@@ -362,6 +338,7 @@ bool service_check(struct responses *responses)
 	const struct workload_setup *workload = &responses->scenario->workload;
 	const char *exemption = responses_exemption(world, responses->scenario);
 	struct service service = {.responses = responses,
+				  .retry = retry_begin(theatre_of(world), RETRY_SERVICE),
 				  .world = world,
 				  .app = world->groups[workload->group].app,
 				  .servers = liveness_servers(world, responses->scenario)};
@@ -380,17 +357,22 @@ bool service_check(struct responses *responses)
 	service.members = service_members(world, responses->scenario);
 	service.failed = world_take(world, world->process_count * sizeof(*service.failed));
 	responses->dropped = false;
-	for (; service.round < ROUNDS; service.round++) {
-		if (!run_round(&service))
-			return false;
+	unsigned pair = next_needed(&service, 0);
+
+	do {
+		for (; pair < PAIRS; pair = next_needed(&service, pair + 1))
+			if (!try_server(&service, pair / PROCESSES_MAX, pair % PROCESSES_MAX))
+				return false;
 		/* A membership change from before the heal may complete only now. */
 		service.members &= service_members(world, responses->scenario);
 		if ((exemption = liveness_exemption(world, responses->scenario))) {
 			check_skipped(world, JUDGE_USEFULNESS, exemption);
 			return true;
 		}
-	}
-	return conclude(&service);
+		service.round++;
+		pair = next_needed(&service, 0);
+	} while (retry_again(&service.retry, pair < PAIRS ? RETRY_FAILED : 0));
+	return run_continues(theatre_of(world)) && conclude(&service);
 }
 
 void service_blame_server(struct responses *responses, struct tracked_operation request)
@@ -403,8 +385,10 @@ void service_blame_server(struct responses *responses, struct tracked_operation 
 	if (!request.waiting || request.retriable || !others || responses->reported ||
 	    workload_open(world) || responses_exemption(world, responses->scenario))
 		return;
-	tracking_begin(world, liveness_available(world), true);
-	tracking_invoke(world, 0, operation, (process_id)lowest_bit(others));
-	if (responses_finish_request(responses) && tracking_operation(world, 0)->responders)
+	const struct tracked_operation *control = retry_send(
+		theatre_of(world),
+		tracking_invocation(world, operation, (process_id)lowest_bit(others)), true);
+
+	if (control && control->responders)
 		responses_check_request(responses, operation, request.server);
 }

@@ -16,7 +16,7 @@ void driven_begin(struct world *world)
 
 void driven_invoke(struct world *world, const struct script_step *operation)
 {
-	workload_invoke_step(world, operation);
+	workload_invoke(world, (struct invocation){.kind = INVOKE_STEP, .step = operation});
 }
 
 /* Returns the slot of an open operation, or NOBODY. */

@@ -246,6 +246,5 @@ bool final_reads_due(struct world *world, unsigned client)
 		return false;
 	}
 	choose_keys(w, &step);
-	workload_invoke_step(world, &step);
-	return true;
+	return workload_invoke(world, (struct invocation){.kind = INVOKE_STEP, .step = &step});
 }

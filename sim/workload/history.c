@@ -51,6 +51,16 @@ const struct history_record *history_invocation(struct world *world, request_id 
 	return record && record->id == id ? record : NULL;
 }
 
+const struct history_record *history_latest(struct world *world, request_id id)
+{
+	size_t count = history_count(world);
+
+	while (count > 1 && history_at(world, count - 1)->id != id)
+		count--;
+	assert(history_at(world, count - 1)->id == id);
+	return history_at(world, count - 1);
+}
+
 bool history_may_be_stale(struct world *world, const struct history_scope *scope,
 			  const struct history_record *completion)
 {

@@ -84,6 +84,8 @@ bool history_may_be_stale(struct world *, const struct history_scope *,
 
 /* When a client's operation began; NULL: it never did. */
 const struct history_record *history_invocation(struct world *, request_id);
+/* Returns the latest record of an operation, which must have been invoked. */
+const struct history_record *history_latest(struct world *, request_id);
 
 /* What a client's record says of its operation, in the words of models. */
 static inline struct told history_told(const struct history_record *record)

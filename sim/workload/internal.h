@@ -47,6 +47,7 @@ struct slot {
 	bool asked_now : 1; /* how long its patience is has not been drawn yet */
 	bool reads : 1;     /* it changes nothing */
 	bool detached : 1;  /* A probe of a bound client at another node, by a process of its own. */
+	bool probe : 1;     /* It was invoked as INVOKE_PROBE. */
 };
 _Static_assert(sizeof(struct slot) == 64, "a cache line, and a power of two for its pages");
 
@@ -151,7 +152,6 @@ struct workload {
 	bool stopped, deadline_queued, look_queued;
 	bool servers_started; /* Of bound clients; see workload_awaits_servers(). */
 	bool driven;          /* See driven.h. */
-	bool probing;         /* See workload_invoke_probe(). */
 	bool held;            /* This and the next member: see operator.h. */
 	uint64_t avoided;
 	uint32_t weights; /* all together */
@@ -174,11 +174,6 @@ struct workload {
 	uint64_t sent_first, sent_end;
 	uint32_t next_process;
 	uint64_t arrivals;
-	const struct script_step *step; /* that is begun now; NULL: what is begun is drawn */
-	/* What is begun now is asked for by itself, of another key each time, for an account may be
-	 * empty: nothing else keeps it from being done. */
-	bool alone, looked;
-	uint32_t asked_alone, alone_key;
 	uint64_t freshest; /* the highest number of an operation that was answered */
 	uint32_t done;     /* a set of the app's operations: one of these has succeeded */
 	nanoseconds served[OPERATIONS_MAX], served_late; /* when they last had an answer */
@@ -225,16 +220,15 @@ static inline address_t address(enum choice_kind kind, unsigned client, unsigned
 
 /* ---- workload.c: from invocation to outcome -------------------------------------------------- */
 
+/* Returns whether a check or a restart adds this operation to the workload's own. */
+static inline bool invocation_is_extra(const struct invocation *invocation)
+{
+	return invocation->kind == INVOKE_SINGLE || invocation->kind == INVOKE_PROBE;
+}
 /* The slot of an operation, or NOBODY where it is over. */
 uint32_t find_slot(struct world *, request_id);
 /* The outcome: `answer` where there is one. */
 void end_operation(struct world *, uint32_t index, enum history_type, const void *answer, size_t);
-/* Invokes the operation that `step` describes. In a closed loop its client must be idle. */
-void workload_invoke_step(struct world *, const struct script_step *step);
-/* Invokes an operation on `key`, in a transaction of its own, by the first idle client from
- * `client` on. Returns false if all clients are busy. */
-bool workload_invoke_alone(struct world *, unsigned client, unsigned operation, uint32_t key,
-			   process_id server);
 /* Records that the operation has had a response, in case it is a probe. */
 void workload_note_response(struct workload *, request_id);
 
@@ -308,16 +302,18 @@ void key_rotation_note_unknown(struct workload *, uint32_t key);
 /* ---- statement_pauses.c ---------------------------------------------------------------------- */
 
 void statement_pauses_begin(struct workload *);
-/* Chooses the pauses of a new transaction with `count` parts. */
-void statement_pauses_choose(struct world *, const struct slot *, unsigned count);
+/* Chooses the pauses of a new transaction with `count` parts, or copies those of `step`. */
+void statement_pauses_choose(struct world *, const struct slot *, const struct script_step *step,
+			     unsigned count);
 
 /* ---- values.c -------------------------------------------------------------------------------- */
 
 void values_begin(struct workload *);
 /* Returns whether most values of this key are small and random. */
 bool values_repeat(const struct workload *, uint32_t key);
-/* Applies the value policy to `fresh` and `seen`. Call it once for each part of an operation. */
-void values_choose(struct world *, const struct slot *, struct drawn *);
+/* Applies the value policy to `fresh` and `seen`. Call it once for each part of an operation. The
+ * step is NULL unless the operation has one. */
+void values_choose(struct world *, const struct slot *, const struct script_step *, struct drawn *);
 
 /* ---- operations.c: what is asked, and what came of it ---------------------------------------- */
 
@@ -329,8 +325,8 @@ struct command {
 void begin_parts(struct workload *);
 /* What comes next in a client's mix. */
 uint8_t draw_operation(struct world *, unsigned client, uint32_t ordinal);
-/* On which keys. */
-void draw_keys(struct world *, uint32_t index);
+/* Chooses the keys, parts and values of the new operation in a slot. */
+void draw_keys(struct world *, uint32_t index, const struct invocation *);
 /* Returns the size of the app's part. */
 size_t write_command(struct world *, uint32_t index, struct command *);
 /* The input from which the app generated part `part` of a recorded transaction. */

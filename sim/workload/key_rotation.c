@@ -58,7 +58,7 @@ uint32_t key_rotation_map(struct workload *w, uint32_t key, unsigned operation)
 {
 	struct key_rotation *rotation = &w->rotation;
 
-	if (!rotation->slots || w->final.active || w->probing)
+	if (!rotation->slots)
 		return key;
 	struct key_slot *slot = &rotation->slots[key];
 

@@ -34,9 +34,6 @@ void begin_parts(struct workload *w)
 static uint8_t draw_kind(struct world *world, unsigned client, unsigned part, uint32_t ordinal)
 {
 	struct workload *w = workload(world);
-
-	if (unlikely(w->step != NULL))
-		return (uint8_t)w->step->part[part].operation;
 	uint32_t left = choose_below(&world->choices,
 				     address(CHOICE_OPERATION, client, part, ordinal), w->weights);
 	uint8_t operation = 0;
@@ -51,15 +48,14 @@ uint8_t draw_operation(struct world *world, unsigned client, uint32_t ordinal)
 	return draw_kind(world, client, 0, ordinal);
 }
 
-static uint32_t draw_key(struct world *world, struct slot *slot, unsigned part)
+static uint32_t draw_key(struct world *world, struct slot *slot,
+			 const struct invocation *invocation, unsigned part)
 {
 	struct workload *w = workload(world);
 	address_t at = address(CHOICE_KEY, slot->client, part, slot->ordinal);
 
-	if (unlikely(w->step != NULL))
-		return w->step->part[part].key;
-	if (unlikely(w->alone))
-		return w->alone_key;
+	if (unlikely(invocation->kind != INVOKE_SAMPLED))
+		return invocation->step ? invocation->step->part[part].key : invocation->key;
 	if (!w->skewed)
 		return choose_below(&world->choices, at, w->setup.keys);
 	if (w->pattern)
@@ -74,20 +70,22 @@ static uint32_t draw_key(struct world *world, struct slot *slot, unsigned part)
 	return zipf_draw(&w->zipf, &pcg);
 }
 
-static unsigned draw_count(struct world *world, const struct slot *slot)
+static unsigned draw_count(struct world *world, const struct slot *slot,
+			   const struct invocation *invocation)
 {
 	const struct workload *w = workload(world);
 	unsigned by_nature = w->app->operations[slot->operation].parts;
 
-	if (unlikely(w->step != NULL))
-		return w->step->count;
+	if (unlikely(invocation->step != NULL))
+		return invocation->step->count;
+	if (invocation->kind == INVOKE_SINGLE && !by_nature)
+		return 1;
 	unsigned most = w->setup.keys < PARTS_MAX && !w->setup.repeats_keys ? w->setup.keys : PARTS_MAX;
-	unsigned drawn = by_nature  ? by_nature
-			 : w->alone ? 1
-				    : 1 + choose_below(&world->choices,
-						       address(CHOICE_PARTS, slot->client, 0,
-							       slot->ordinal),
-						       w->setup.parts);
+	unsigned drawn = by_nature ? by_nature
+				   : 1 + choose_below(&world->choices,
+						      address(CHOICE_PARTS, slot->client, 0,
+							      slot->ordinal),
+						      w->setup.parts);
 
 	return drawn < most ? drawn : most;
 }
@@ -104,18 +102,27 @@ static uint32_t other_key(const struct workload *w, const struct parts_drawn *pa
 }
 
 /* Only a compare-and-set needs the last value. See `seen` and `extra_seen`. */
-static uint64_t last_seen(const struct workload *w, uint32_t key)
+static uint64_t last_seen(const struct workload *w, const struct invocation *invocation,
+			  uint32_t key)
 {
 	if (key < w->setup.keys)
 		return w->seen[key];
-	return w->alone && key == w->extra_key ? w->extra_seen : 0;
+	return invocation_is_extra(invocation) && key == w->extra_key ? w->extra_seen : 0;
 }
 
-static void draw_parts(struct world *world, struct slot *slot, struct parts_drawn *parts)
+/* Final reads and probes name the keys themselves, so no key is rotated or made distinct. */
+static bool has_exact_keys(const struct workload *w, const struct slot *slot)
 {
+	return w->final.active || slot->probe;
+}
+
+static void draw_parts(struct world *world, struct slot *slot, const struct invocation *invocation,
+		       struct parts_drawn *parts)
+{
+	const struct script_step *step = invocation->step;
 	struct workload *w = workload(world);
 	const struct app_operation *operations = w->app->operations;
-	unsigned count = draw_count(world, slot), first = slot->operation;
+	unsigned count = draw_count(world, slot, invocation), first = slot->operation;
 
 	*parts = (struct parts_drawn){0};
 	for (; parts->count < count; parts->count++) {
@@ -123,26 +130,29 @@ static void draw_parts(struct world *world, struct slot *slot, struct parts_draw
 		uint32_t key = operations[first].parts == EVERY_KEY ? i : slot->key;
 
 		if (i && !operations[first].parts)
-			kind = draw_kind(world, slot->client, i, slot->ordinal);
+			kind = step ? step->part[i].operation
+				    : draw_kind(world, slot->client, i, slot->ordinal);
 		if (operations[kind].parts)
 			kind = first;
 		if (i && operations[first].parts != EVERY_KEY)
-			key = draw_key(world, slot, i);
-		parts->part[i].key = w->final.active || w->probing ? w->step->part[i].key
-						     : other_key(w, parts, key);
+			key = draw_key(world, slot, invocation, i);
+		parts->part[i].key = step && has_exact_keys(w, slot) ? step->part[i].key
+								     : other_key(w, parts, key);
 		parts->part[i].operation = kind;
 		slot->reads &= operations[kind].reads;
 	}
 	/* Keys are rotated last, because other_key() compares the sampled ones. */
 	for (unsigned i = 0; i < count; i++) {
-		uint32_t key = key_rotation_map(w, parts->part[i].key, parts->part[i].operation);
+		uint32_t key = parts->part[i].key;
 
+		if (!has_exact_keys(w, slot))
+			key = key_rotation_map(w, key, parts->part[i].operation);
 		parts->part[i].key = key;
-		parts->part[i].seen = last_seen(w, key);
+		parts->part[i].seen = last_seen(w, invocation, key);
 		if (!operations[parts->part[i].operation].reads)
 			final_reads_note_write(world, key);
 	}
-	statement_pauses_choose(world, slot, count);
+	statement_pauses_choose(world, slot, step, count);
 	if (w->rotation.slots) /* A stall report names this key. */
 		slot->key = parts->part[0].key;
 	if (!operations[first].parts)
@@ -169,7 +179,8 @@ static struct drawn drawn_part(const struct workload *w, const struct slot *slot
 }
 
 /* The slot has no room for a value, so a single operation is stored like a transaction. */
-static never_inline void draw_values(struct world *world, uint32_t index)
+static never_inline void draw_values(struct world *world, uint32_t index,
+				     const struct script_step *step)
 {
 	struct workload *w = workload(world);
 	const struct slot *slot = slot_at(world, index);
@@ -182,28 +193,28 @@ static never_inline void draw_values(struct world *world, uint32_t index)
 	for (unsigned i = 0; i < parts->count; i++) {
 		struct drawn drawn = drawn_part(w, slot, parts, i);
 
-		values_choose(world, slot, &drawn);
+		values_choose(world, slot, step, &drawn);
 		parts->part[i].value = drawn.fresh;
 		parts->part[i].seen = drawn.seen;
 	}
 }
 
-void draw_keys(struct world *world, uint32_t index)
+void draw_keys(struct world *world, uint32_t index, const struct invocation *invocation)
 {
 	struct workload *w = workload(world);
 	struct slot *slot = slot_at(world, index);
 
-	slot->key = draw_key(world, slot, 0);
-	if (unlikely(w->rotation.slots != NULL) && !w->setup.parts)
+	slot->key = draw_key(world, slot, invocation, 0);
+	if (unlikely(w->rotation.slots != NULL) && !w->setup.parts && !has_exact_keys(w, slot))
 		slot->key = key_rotation_map(w, slot->key, slot->operation);
-	slot->seen = last_seen(w, slot->key);
+	slot->seen = last_seen(w, invocation, slot->key);
 	slot->reads = w->app->operations[slot->operation].reads;
 	if (unlikely(w->setup.parts))
-		draw_parts(world, slot, pages_make(&world->arena, &w->parts, index));
+		draw_parts(world, slot, invocation, pages_make(&world->arena, &w->parts, index));
 	else if (!slot->reads)
 		final_reads_note_write(world, slot->key);
 	if (unlikely(w->setup.values.kind != VALUES_UNIQUE))
-		draw_values(world, index);
+		draw_values(world, index, invocation->step);
 }
 
 /* ---- In the app's words ---------------------------------------------------------------------- */
@@ -299,7 +310,7 @@ static void write_record(struct world *world, const struct slot *slot, enum hist
 							 .operation = slot->operation,
 							 .matched = told->matched,
 							 .refused = told->refused,
-							 .probe = workload(world)->probing,
+							 .probe = slot->probe,
 							 .final = workload(world)->final.active,
 							 .server = slot->server,
 							 .event = (uint32_t)world->events,
@@ -426,19 +437,4 @@ void note_operation(struct world *world, uint32_t index, enum history_type type,
 uint32_t workload_key_count(const struct world *world)
 {
 	return workload(world)->rotation.key_end;
-}
-
-void workload_invoke_probe(struct world *world, const struct script_step *step, nanoseconds timeout)
-{
-	struct workload *w = workload(world);
-
-	assert(w->stopped && !w->open);
-	for (unsigned i = 0; i < step->count; i++)
-		if (step->part[i].key >= w->rotation.key_end)
-			w->rotation.key_end = step->part[i].key + 1;
-	w->final.active = false;
-	w->setup.timeout = timeout;
-	w->probing = w->alone = true;
-	workload_invoke_step(world, step);
-	w->alone = false;
 }

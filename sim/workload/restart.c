@@ -37,7 +37,11 @@ void workload_node_restarted(struct world *world, process_id node)
 	abandon_operations(world, node);
 	if (client >= w->setup.clients || !may_add_operation(world))
 		return;
-	workload_invoke_alone(world, client,
-			      draw_operation(world, client, w->clients[client].begun + 1),
-			      (uint32_t)(w->counts.invoked % w->setup.keys), node);
+	workload_invoke(world,
+			(struct invocation){.kind = INVOKE_SINGLE,
+					    .client = client,
+					    .operation = draw_operation(
+						    world, client, w->clients[client].begun + 1),
+					    .key = (uint32_t)(w->counts.invoked % w->setup.keys),
+					    .server = node});
 }

@@ -30,10 +30,10 @@ static uint32_t sample_pause(const struct workload_setup *setup, struct pcg32 *p
 }
 
 /* The probes after the heal have no pauses, so that they do not delay the liveness check. */
-void statement_pauses_choose(struct world *world, const struct slot *slot, unsigned count)
+void statement_pauses_choose(struct world *world, const struct slot *slot,
+			     const struct script_step *step, unsigned count)
 {
 	struct workload *w = workload(world);
-	const struct script_step *step = w->step;
 	const struct distribution *pause = &w->setup.pause;
 
 	assert(count <= PARTS_MAX);

@@ -237,10 +237,20 @@ static uint32_t probe_key(struct world *world)
 	return w->tracking.key = key;
 }
 
+struct invocation tracking_invocation(struct world *world, unsigned operation, process_id server)
+{
+	return (struct invocation){.kind = INVOKE_SINGLE,
+				   .operation = operation,
+				   .key = probe_key(world),
+				   .server = server};
+}
+
 bool tracking_invoke(struct world *world, unsigned client, unsigned operation, process_id server)
 {
-	assert(operation < OPERATIONS_MAX);
-	return workload_invoke_alone(world, client, operation, probe_key(world), server);
+	struct invocation invocation = tracking_invocation(world, operation, server);
+
+	invocation.client = client;
+	return workload_invoke(world, invocation);
 }
 
 void tracking_follow_elections(struct world *world, uint64_t available)

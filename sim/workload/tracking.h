@@ -60,8 +60,9 @@ bool tracking_lossless(const struct world *);
 /* Whether no node has been elected since tracking_begin(). */
 bool tracking_same_leader(const struct world *);
 
-/* Invokes one operation of the app, with that server as its first. It uses `client` if that is
- * idle, and otherwise the next idle one. Returns false if all clients are busy. */
+/* Describes a single operation of the first client, on the key that all such operations use. */
+struct invocation tracking_invocation(struct world *, unsigned operation, process_id server);
+/* Passes it to workload_invoke(), for `client`. */
 bool tracking_invoke(struct world *, unsigned client, unsigned operation, process_id server);
 
 /* From now on, each election of an available node begins quiet tracking of one new operation, which

@@ -64,9 +64,9 @@ static void choose_repeated(struct world *world, const struct slot *slot, struct
 		drawn->seen = value_from_number(expected % small);
 }
 
-static void choose_scripted(const struct workload *w, struct drawn *drawn)
+static void choose_scripted(const struct script_step *step, struct drawn *drawn)
 {
-	const struct script_part *part = w->step ? &w->step->part[drawn->part] : NULL;
+	const struct script_part *part = step ? &step->part[drawn->part] : NULL;
 
 	if (part && part->value)
 		drawn->fresh = value_from_number(part->value - 1);
@@ -82,7 +82,8 @@ static uint32_t count_write(struct world *world, uint64_t key)
 	return (*count)++;
 }
 
-void values_choose(struct world *world, const struct slot *slot, struct drawn *drawn)
+void values_choose(struct world *world, const struct slot *slot, const struct script_step *step,
+		   struct drawn *drawn)
 {
 	const struct workload *w = workload(world);
 	const struct value_policy *policy = &w->setup.values;
@@ -91,7 +92,7 @@ void values_choose(struct world *world, const struct slot *slot, struct drawn *d
 	if (!workload_writes_value(policy, w->setup.parts, &w->app->operations[drawn->operation]))
 		return;
 	if (w->setup.script_count) {
-		choose_scripted(w, drawn);
+		choose_scripted(step, drawn);
 	} else if (w->stopped) {
 		drawn->fresh = unique;
 	} else if (values_repeat(w, (uint32_t)drawn->key)) {

@@ -141,28 +141,34 @@ static process_id next_member(uint64_t set, process_id id)
 
 /* As in Jepsen, a process is one client's sequence of operations, so that session guarantees apply
  * to it. Returns the node, which is fixed for a bound client. A script or a probe names its own. */
-static never_inline process_id bind_operation(struct workload *w, struct slot *slot, process_id server)
+static never_inline process_id bind_operation(struct workload *w, struct slot *slot,
+					      const struct invocation *invocation)
 {
 	struct client *client = &w->clients[slot->client];
+	const process_id server = invocation->server;
 	process_id bound = (process_id)(w->server_first + slot->client % w->server_count);
+	const bool may_detach = w->setup.bound_clients && invocation_is_extra(invocation);
 
-	slot->detached = w->setup.bound_clients && w->alone && server != NO_PROCESS && server != bound;
+	slot->detached = may_detach && server != NO_PROCESS && server != bound;
 	if (slot->detached) {
 		slot->process = w->next_process++;
 		return server;
 	}
 	slot->process = client->next_process ? client->next_process - 1 : w->next_process++;
 	client->next_process = 0;
-	if (!w->setup.bound_clients || (w->step && !w->final.active) || w->setup.random_server)
+	if (!w->setup.bound_clients || (invocation->step && !w->final.active) ||
+	    w->setup.random_server)
 		return server;
 	return bound;
 }
 
-/* Asks that server first; NO_PROCESS: any. */
-static void begin_operation(struct world *world, unsigned client, uint32_t index, uint8_t operation,
-			    process_id server)
+/* Begins the invocation in a free slot. Its client, operation and server must be final. */
+static void begin_operation(struct world *world, uint32_t index,
+			    const struct invocation *invocation)
 {
 	struct workload *w = workload(world);
+	const unsigned client = invocation->client;
+	process_id server = invocation->server;
 	struct slot *slot = slot_at(world, index);
 	uint32_t ordinal = ++w->clients[client].begun, process = slot->process;
 
@@ -172,10 +178,11 @@ static void begin_operation(struct world *world, unsigned client, uint32_t index
 			      .record = (uint32_t)history_count(world),
 			      .ordinal = ordinal,
 			      .client = (uint16_t)client,
-			      .operation = operation};
-	draw_keys(world, index);
+			      .operation = (uint8_t)invocation->operation,
+			      .probe = invocation->kind == INVOKE_PROBE};
+	draw_keys(world, index, invocation);
 	if (unlikely(w->setup.serial_clients))
-		server = bind_operation(w, slot, server);
+		server = bind_operation(w, slot, invocation);
 	slot->server = server != NO_PROCESS ? server : any_server(world, slot, NO_PROCESS);
 	if (unlikely(w->probe_servers) && server == NO_PROCESS)
 		slot->server = next_member(w->probe_servers, slot->server);
@@ -206,8 +213,11 @@ static void begin_next(struct world *world, unsigned client, uint32_t index)
 {
 	const struct client *of = &workload(world)->clients[client];
 
-	begin_operation(world, client, index, draw_operation(world, client, of->begun + 1),
-			first_server(world, client));
+	begin_operation(
+		world, index,
+		&(struct invocation){.client = client,
+				     .operation = draw_operation(world, client, of->begun + 1),
+				     .server = first_server(world, client)});
 }
 
 static bool over(const struct workload *w)
@@ -244,9 +254,12 @@ static never_inline bool write_after_read(struct world *world, uint32_t index, r
 	if (!pattern_operation_ended(world, read, &write) || type != HISTORY_OK || over(w))
 		return false;
 	client->begun = slot->ordinal - 1;
-	w->step = &step;
-	begin_operation(world, slot->client, index, write, first_server(world, slot->client));
-	w->step = NULL;
+	begin_operation(world, index,
+			&(struct invocation){.kind = INVOKE_STEP,
+					     .client = slot->client,
+					     .operation = write,
+					     .server = first_server(world, slot->client),
+					     .step = &step});
 	client->begun = begun;
 	return true;
 }
@@ -294,21 +307,12 @@ static void next_step(struct world *world)
 	schedule(world, at > world->now ? at : world->now, DUE_ARRIVAL, 0);
 }
 
-void workload_invoke_step(struct world *world, const struct script_step *step)
-{
-	struct workload *w = workload(world);
-	uint32_t index = w->setup.arrival == ARRIVAL_CLOSED ? step->client : take_slot(world);
-
-	w->step = step;
-	begin_operation(world, step->client, index, (uint8_t)step->part[0].operation, step->server);
-	w->step = NULL;
-}
-
 static bool arrive_by_script(struct world *world)
 {
 	struct workload *w = workload(world);
 
-	workload_invoke_step(world, &w->setup.script[w->arrivals++]);
+	workload_invoke(world, (struct invocation){.kind = INVOKE_STEP,
+						   .step = &w->setup.script[w->arrivals++]});
 	next_step(world);
 	return true;
 }
@@ -711,47 +715,38 @@ unsigned workload_probes_unanswered(const struct world *world)
 	return workload(world)->probes.unanswered;
 }
 
-/* Who compares must know what is there: so every other time it is read. */
-static unsigned or_look(struct workload *w, unsigned operation)
+static void prepare_probe(struct workload *w, const struct invocation *probe)
 {
-	const struct app_operation *operations = w->app->operations;
-	unsigned look = 0;
-
-	if (operations[operation].compares)
-		w->looked = !w->looked;
-	if (!operations[operation].compares || !w->looked)
-		return operation;
-	while (operations[look].name && (!operations[look].reads || operations[look].parts))
-		look++;
-	return operations[look].name ? look : operation;
+	assert(w->stopped && !w->open);
+	for (unsigned i = 0; i < probe->step->count; i++)
+		if (probe->step->part[i].key >= w->rotation.key_end)
+			w->rotation.key_end = probe->step->part[i].key + 1;
+	w->final.active = false;
+	w->setup.timeout = probe->timeout;
 }
 
-bool workload_invoke_alone(struct world *world, unsigned client, unsigned operation, uint32_t key,
-			   process_id server)
+bool workload_invoke(struct world *world, struct invocation invocation)
 {
 	struct workload *w = workload(world);
+	const struct script_step *step = invocation.step;
 	uint32_t index;
 
-	assert(key < w->setup.keys);
-	if (!idle_client(world, client, &client, &index))
+	assert((step != NULL) ==
+	       (invocation.kind == INVOKE_STEP || invocation.kind == INVOKE_PROBE));
+	assert(invocation.key < w->setup.keys);
+	if (invocation.kind == INVOKE_PROBE)
+		prepare_probe(w, &invocation);
+	if (step) {
+		invocation.client = step->client;
+		invocation.operation = step->part[0].operation;
+		invocation.server = step->server;
+		index = w->setup.arrival == ARRIVAL_CLOSED ? step->client : take_slot(world);
+	} else if (!idle_client(world, invocation.client, &invocation.client, &index)) {
 		return false;
-	w->alone = true;
-	w->alone_key = key;
-	begin_operation(world, client, index, (uint8_t)operation, server);
-	w->alone = false;
+	}
+	assert(invocation.operation < OPERATIONS_MAX);
+	begin_operation(world, index, &invocation);
 	return true;
-}
-
-bool workload_ask(struct world *world, unsigned operation, process_id server)
-{
-	struct workload *w = workload(world);
-	unsigned asked = or_look(w, operation);
-
-	/* Always client 0: if sessions are few, each other client might find its own expired. */
-	if (!workload_invoke_alone(world, 0, asked, w->asked_alone % w->setup.keys, server))
-		return false;
-	w->asked_alone += asked == operation;
-	return asked == operation;
 }
 
 uint32_t workload_undone(const struct world *world)

@@ -37,6 +37,24 @@ struct script_step {
 	uint32_t commit_pause_us; /* The client waits this long after the last part. */
 };
 
+/* The argument of workload_invoke(). */
+struct invocation {
+	enum {
+		INVOKE_SAMPLED, /* The workload samples the keys, and any further parts. */
+		INVOKE_SINGLE,  /* `operation` on `key`, in a transaction of its own. */
+		INVOKE_STEP,    /* `step`, which overrides all other members. */
+		/* Likewise, on exactly the step's keys, which may be new. No operation may be open.
+		 * It ends the final reads, and only probes may follow. */
+		INVOKE_PROBE,
+	} kind;
+	unsigned client;                /* If it is busy, the next idle client takes its place. */
+	unsigned operation;             /* The app's operation. */
+	uint32_t key;                   /* Of INVOKE_SINGLE. */
+	process_id server;              /* It gets the first request. NO_PROCESS means any. */
+	const struct script_step *step; /* In a closed loop, its client must be idle. */
+	nanoseconds timeout;            /* Of INVOKE_PROBE. */
+};
+
 /* A point of a rate that varies over time. The rate is 0 before the first point. */
 struct rate_point {
 	nanoseconds at;
@@ -143,13 +161,8 @@ unsigned workload_probes_unanswered(const struct world *);
 bool workload_probe_missed_session(const struct world *);
 /* Whether this operation is one of them. */
 bool workload_probe_unanswered(const struct world *, request_id);
-/* A probe of one operation of the app, in a transaction of its own, which that server is asked
- * first; or, every other time, of one that reads what the operation will compare. Returns whether
- * the operation itself was begun. */
-bool workload_ask(struct world *, unsigned operation, process_id server);
-/* Invokes a probe with this timeout, on exactly the step's keys, which may be new. No operation may
- * be open. It ends the final reads, and only probes may follow. */
-void workload_invoke_probe(struct world *, const struct script_step *, nanoseconds timeout);
+/* Invokes an operation, even after the stop. Returns false if all clients are busy. */
+bool workload_invoke(struct world *, struct invocation);
 /* Returns the number of keys, including those that were inserted or have replaced others. */
 uint32_t workload_key_count(const struct world *);
 /* Of the mix, the operations that have not succeeded once: a set. */

@@ -39,9 +39,8 @@ static bool is_refused(struct theatre *theatre, unsigned patiences)
 	const uint64_t voters = chosen_voters(theatre);
 
 	for (unsigned polls = 1, attempt = 1; polls <= patiences * POLLS_PER_PATIENCE; polls++) {
-		if (!liveness_advance(world, poll, theatre->options->duration_max,
-				      theatre->result) ||
-		    chosen_voters(theatre) != voters || world->events >= events_most)
+		if (!run_advance(theatre, poll) || chosen_voters(theatre) != voters ||
+		    world->events >= events_most)
 			return false;
 		if (polls == 4 * attempt * attempt)
 			faults_probe_membership(world, attempt++);

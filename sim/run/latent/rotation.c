@@ -31,7 +31,7 @@ static bool advance(const struct rotation *rotation, nanoseconds duration, nanos
 	struct world *world = rotation->world;
 
 	return world->now < deadline && world->events < rotation->events_most && !world->stop &&
-	       liveness_advance(world, duration, theatre->options->duration_max, theatre->result);
+	       run_advance(theatre, duration);
 }
 
 /* Returns the first of the nodes from `first` on, in cyclic order. */
@@ -68,7 +68,9 @@ static bool read_once(struct rotation *rotation, struct script_step step)
 		return false;
 	step.server = next_of(servers, rotation->server);
 	tracking_begin(world, present_nodes(world), false);
-	workload_invoke_probe(world, &step, liveness_response_time(scenario));
+	workload_invoke(world, (struct invocation){.kind = INVOKE_PROBE,
+						   .step = &step,
+						   .timeout = liveness_response_time(scenario)});
 	while (workload_open(world) &&
 	       advance(rotation, (world->now - began) / 4 + rotation->poll / 64 + 1,
 		       began + rotation->patience))

@@ -120,8 +120,7 @@ bool held_after_heal(struct theatre *theatre)
 		if (healthy_since(theatre, false) <= idle_since &&
 		    pauses_last_traffic(world) <= idle_since)
 			break;
-		if (!liveness_advance(world, patience / POLLS_PER_PATIENCE + 1,
-				      theatre->options->duration_max, theatre->result))
+		if (!run_advance(theatre, patience / POLLS_PER_PATIENCE + 1))
 			return false;
 	}
 	return true;

@@ -9,8 +9,7 @@
  * The simulation is the same with and without checkers.
  */
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
-#include "sim/run/responses.h"
+#include "sim/run/requests/retry.h"
 #include "sim/workload/errors.h"
 
 enum {
@@ -18,13 +17,8 @@ enum {
 	/* The lone requests for one pause. At the rate of the run so far, they would meet
 	 * EXPECTED_REJECTIONS rejections, so a random error is missed with probability e^-8. */
 	REQUESTS_MIN = 16,
-	REQUESTS_MAX = 128,
 	EXPECTED_REJECTIONS = 8,
-	PAUSES = 3,
 };
-
-/* In protocol timeouts. The last pause exceeds the time in which any cluster must recover. */
-static const unsigned pauses[PAUSES] = {1, 8, LIVENESS_SETTLE_PATIENCES + 2};
 
 /* Two operations of one type, as indexes of their invocations in the history. */
 struct suspect {
@@ -82,7 +76,7 @@ static process_id repeat(struct theatre *theatre, size_t invocation, process_id 
 	struct script_step step = {.server = server,
 				   .count = world->setup->parts ? (uint8_t)record->value : 1};
 
-	if (world->stop || theatre->result->cut_short)
+	if (!run_continues(theatre))
 		return NO_PROCESS;
 	for (unsigned i = 0; i < step.count; i++) {
 		const struct told *part = world->setup->parts ? history_part(world, record, i)
@@ -91,15 +85,10 @@ static process_id repeat(struct theatre *theatre, size_t invocation, process_id 
 		step.part[i].key = (uint32_t)part->key;
 		step.part[i].operation = part->operation;
 	}
-	tracking_begin(world, liveness_available(world), false);
-	workload_invoke_probe(world, &step, liveness_response_time(theatre->scenario));
-	responses_finish_request(&(struct responses){.world = world,
-						     .scenario = theatre->scenario,
-						     .until = theatre->options->duration_max,
-						     .result = theatre->result});
-	const struct tracked_operation *request = tracking_operation(world, 0);
+	const struct tracked_operation *request = retry_send(
+		theatre, (struct invocation){.kind = INVOKE_PROBE, .step = &step}, false);
 
-	return request->succeeded ? request->server : NO_PROCESS;
+	return request && request->succeeded ? request->server : NO_PROCESS;
 }
 
 /* Returns whether the node serves the rejected operation at once. If no node does, another of its
@@ -120,27 +109,27 @@ static bool could_have_served(const struct shedding *shedding, struct suspect su
 	return server == node;
 }
 
-/* Sends lone requests, each after `pause`. Returns the first that the node rejects although it
- * could have served it, or 0. It leaves `*turn` at that suspect. */
-static request_id find_rejection(const struct shedding *shedding, nanoseconds pause, unsigned *turn)
+/* Sends lone requests with the pauses of a schedule. Returns the first that the node rejects
+ * although it could have served it, or 0. It leaves `*turn` at that suspect. */
+static request_id find_rejection(const struct shedding *shedding, enum retry_kind kind,
+				 unsigned *turn)
 {
 	struct theatre *theatre = shedding->theatre;
 	struct world *world = theatre->world;
 	const uint64_t count = shedding->rejections;
 	const uint64_t wanted = REQUESTS_MIN + EXPECTED_REJECTIONS * shedding->successes / count;
+	struct retry retry = retry_begin(theatre, kind);
 
-	for (unsigned sent = 0; sent < wanted && sent < REQUESTS_MAX; sent++, ++*turn) {
+	for (; retry.round < wanted && retry_again(&retry, RETRY_FAILED); ++*turn) {
 		const struct suspect suspect = shedding->suspects[*turn % count % SUSPECTS_MAX];
-		const nanoseconds idle_since = world->now;
 
-		if (!liveness_advance(world, pause, theatre->options->duration_max,
-				      theatre->result))
-			return 0;
+		theatre->shedding.pause = retry.pause;
 		repeat(theatre, suspect.rejected, shedding->node);
 		const request_id id = tracking_operation(world, 0)->id;
 
 		health_poll(world);
-		if (is_rejected(shedding, id, idle_since) && could_have_served(shedding, suspect))
+		if (is_rejected(shedding, id, retry.began - retry.pause) &&
+		    could_have_served(shedding, suspect))
 			return id;
 	}
 	return 0;
@@ -149,7 +138,6 @@ static request_id find_rejection(const struct shedding *shedding, nanoseconds pa
 void run_test_shedding(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	const nanoseconds patience = scenario_patience(theatre->scenario);
 	uint64_t left = liveness_servers(world, theatre->scenario);
 
 	if (!workload_has_errors(world))
@@ -163,11 +151,10 @@ void run_test_shedding(struct theatre *theatre)
 		unsigned turn = 0;
 
 		find_suspects(&shedding);
-		for (unsigned i = 0; i < PAUSES && shedding.rejections; i++) {
+		for (enum retry_kind kind = RETRY_LONE_SHORT;
+		     kind <= RETRY_LONE_LONG && shedding.rejections; kind++) {
 			theatre->shedding.first_record = first_record;
-			theatre->shedding.pause = pauses[i] * patience;
-			theatre->shedding.error = find_rejection(&shedding, theatre->shedding.pause,
-								 &turn);
+			theatre->shedding.error = find_rejection(&shedding, kind, &turn);
 			if (!theatre->shedding.error)
 				break;
 		}

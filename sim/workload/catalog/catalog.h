@@ -119,6 +119,11 @@ struct catalog_workload {
 	 * In nanoseconds. */
 	int64_t timeout;
 	uint32_t optional; /* On a server: the set of operations that some fuzzed runs omit. */
+	/* If a client that has nothing to change may read in place of a write: the member that only
+	 * the value of a read has. Otherwise NULL. */
+	const char *read_member;
+	bool has_leases; /* CATALOG_UNSEEN in a final read means that writes may still be refused.
+			  */
 
 	/* Returns the body of a request that follows `init`, or NULL. May be NULL. `settings` is
 	 * the scenario's section `maelstrom`, and `node_ids` an array of strings. */
