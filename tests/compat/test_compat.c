@@ -9,8 +9,8 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79",
-				       "11997ba5", "90c6f51d", "737a3950"};
+static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79", "11997ba5",
+				       "90c6f51d", "737a3950", "72b5c77c"};
 enum { RELEASES = sizeof(releases) / sizeof(releases[0]), LINE_SIZE = 1000 };
 enum {
 	FIRST_NUMBERED = 2
@@ -122,6 +122,17 @@ static void binaries_of_numbered_releases(void)
 {
 	check_plugins("-I96aba79");
 	check_plugins("-I11997ba5"); /* 90c6f51d and 737a3950 have the same header. */
+	check_plugins("-I72b5c77c");
+}
+
+/* It declares a faulty member and charges CPU time. */
+static void hotstuff_of_72b5c77c(void)
+{
+	begin();
+	expect(0, "cd 72b5c77c && tar -xzf installed.tar.gz && cd protocols/examples/hotstuff && "
+		  "cc -shared -fPIC -I$T/72b5c77c -o hotstuff.so *.c && "
+		  "$ORDEAL run *.yaml --plugin ./hotstuff.so --seed 1 --no-plots");
+	shell_end();
 }
 
 /* Builds the plug-ins that use installed helper files against the data directory `tree`. */
@@ -459,9 +470,20 @@ static void fuzzing_keys_remain(void)
 		  "--db now.db --json > now.json");
 	check_json("90c6f51d", "fuzz.json", "now.json");
 	check_json("737a3950", "fuzz.json", "now.json");
+	check_json("72b5c77c", "fuzz.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	expect(1, "$ORDEAL merge now.db --json > now.json");
 	check_json("737a3950", "merge.json", "now.json");
+	check_json("72b5c77c", "merge.json", "now.json");
+	CONTAINS(shell_text("now.json"), "\"version\": 1,");
+	shell_end();
+}
+
+static void calibration_keys_remain(void)
+{
+	begin();
+	expect(0, "$ORDEAL calibrate small.yaml --json > now.json");
+	check_json("72b5c77c", "calibrate.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
@@ -633,15 +655,21 @@ static void maelstrom_store_opens(void)
 	shell_end();
 }
 
-static void saved_findings_are_replayed(void)
+static void check_saved_findings(const char *release)
 {
 	begin();
-	expect(0, "tar -xzf 737a3950/found.tar.gz && cp -R found old");
+	expect(0, "tar -xzf %s/found.tar.gz && cp -R found old", release);
 	expect(1, "PATH= $ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 6 --jobs 1");
 	CONTAINS(shell_out(), "still failing");
 	check_paths("old", "found");
 	expect(0, "for file in old/*.yaml; do cmp $file found/${file#old/} || exit; done");
 	shell_end();
+}
+
+static void saved_findings_are_replayed(void)
+{
+	check_saved_findings("737a3950");
+	check_saved_findings("72b5c77c");
 }
 
 static void stall_sites_keep_their_names(void)
@@ -704,8 +732,10 @@ CU_TestInfo compat_tests[] = {
 	{"the JSON keys of fuzzing remain", fuzzing_keys_remain},
 	{"a server's bug report and database open, and keep their files", bug_report_opens},
 	{"a Maelstrom store opens, and a new test adds the same files", maelstrom_store_opens},
-	{"a folder of findings of 737a3950 is replayed and kept", saved_findings_are_replayed},
+	{"a released folder of findings is replayed and kept", saved_findings_are_replayed},
 	{"a stall site of 737a3950 names the same place", stall_sites_keep_their_names},
+	{"HotStuff compiled for 72b5c77c runs", hotstuff_of_72b5c77c},
+	{"the JSON keys of calibration remain", calibration_keys_remain},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };
