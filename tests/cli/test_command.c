@@ -408,6 +408,16 @@ static void every_limit_that_ends_a_run_is_listed(void)
 	shell_end();
 }
 
+static void a_count_of_seeds_gets_a_warning(void)
+{
+	begin();
+	EQUAL(shell("$ORDEAL run good.yaml --seeds 20"), 0);
+	CONTAINS(shell_err(), "runs only seed 20; for 20 seeds, use --seeds 1..20");
+	EQUAL(shell("$ORDEAL run good.yaml --seeds 1 && $ORDEAL run good.yaml --seeds 20..20"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_err(), "");
+	shell_end();
+}
+
 CU_TestInfo command_tests[] = {
 	{"help teaches each command, its options and its exit statuses", help_teaches},
 	{"a wrong word is told its neighbour", a_wrong_word_is_told_its_neighbour},
@@ -430,5 +440,6 @@ CU_TestInfo command_tests[] = {
 	{"an inspected process tells its values", an_inspected_process_tells_its_values},
 	{"a conviction is inspected where it fell", a_conviction_is_inspected_where_it_fell},
 	{"every limit that ends a run is listed", every_limit_that_ends_a_run_is_listed},
+	{"a count of seeds gets a warning", a_count_of_seeds_gets_a_warning},
 	CU_TEST_INFO_NULL,
 };

@@ -60,8 +60,16 @@ bool parse_seeds(const char *value, uint64_t *first, uint64_t *last, char compla
 {
 	unsigned long long from, to;
 
-	if (!strstr(value, ".."))
-		return parse_seed(value, first, complaint) && parse_seed(value, last, complaint);
+	if (!strstr(value, "..")) {
+		if (!parse_seed(value, first, complaint))
+			return false;
+		*last = *first;
+		if (*first > 1)
+			complain_of("warning: --seeds %s runs only seed %s; for %s seeds, use "
+				    "--seeds 1..%s",
+				    value, value, value, value);
+		return true;
+	}
 	if (!parse_range(value, &from, &to) || to - from >= SEEDS_MAX) {
 		snprintf(complaint, COMPLAINT_MAX,
 			 "expected a range A..B of at most a billion seeds, such as 1..1000");
