@@ -11,4 +11,5 @@ sweep:
   vary:
     disk.sync: [1ms, 2ms]
   plots:
+    - latency_p50 vs sync
     - throughput vs time by sync
