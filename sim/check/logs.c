@@ -53,12 +53,15 @@ static void log_drop(struct world *world, struct judged *judged, uint64_t first)
 {
 	if (first > judged->last)
 		return;
-	for (; judged->durable >= first; judged->durable--) {
-		ref_t entry = judged_entry(world, judged, judged->durable);
+	/* A snapshot may have skipped billions of indexes, which have no entries. */
+	for (uint64_t index = judged->durable; index >= first && index >= judged->first; index--) {
+		ref_t entry = judged_entry(world, judged, index);
 
 		if (entry)
 			entry_at(world, entry)->holders &= ~((uint64_t)1 << judged->id);
 	}
+	if (judged->durable >= first)
+		judged->durable = first - 1;
 	judged->tip = tip_at(world, judged, first - 1);
 	judged->last = first - 1;
 	if (judged->first > first)
