@@ -175,8 +175,10 @@ static void restore(struct env *env, void *state, const void *bytes, size_t size
 	while (at < end) {
 		uint64_t head[2];
 
+		ORDEAL_ASSERT(env, (size_t)(end - at) >= sizeof(head));
 		memcpy(head, at, sizeof(head));
 		at += sizeof(head);
+		ORDEAL_ASSERT(env, head[1] <= (size_t)(end - at) / sizeof(uint64_t));
 		for (uint64_t i = 0; i < head[1]; i++, at += sizeof(uint64_t)) {
 			uint64_t number;
 

@@ -73,6 +73,7 @@ size_t table_image(const struct table *table, void *bytes)
 
 void table_restore(struct env *env, struct table *table, const void *bytes, size_t size)
 {
+	ORDEAL_ASSERT(env, size % sizeof(struct slot) == 0);
 	table_clear(env, table);
 	for (size_t at = 0; at < size; at += sizeof(struct slot)) {
 		struct slot slot;
