@@ -110,15 +110,17 @@ void commands_deliver(struct world *world)
 	deliver(world, commands_of(world)->latest);
 }
 
-void commands_ended(struct world *world, uint64_t id, bool succeeded, const char *result)
+bool commands_ended(struct world *world, uint64_t id, bool succeeded, const char *result)
 {
 	struct command_run *run = commands_of(world)->latest;
 
-	while (run->id != id)
+	while (run && run->id != id)
 		run = run->earlier;
-	assert(run->state == RUN_STARTED);
+	if (!run || run->state != RUN_STARTED)
+		return false;
 	run->state = succeeded ? RUN_SUCCEEDED : RUN_FAILED;
 	cut_format(run->result, sizeof(run->result), "%s", result);
+	return true;
 }
 
 const struct command_run *commands_latest(const struct world *world)

@@ -64,8 +64,9 @@ uint64_t commands_allowed_nodes(struct world *, group_id, const struct named_com
 const struct command_run *commands_start(struct world *world, struct command_run run);
 /* Returns false once the command has ended. If its node has stopped, it has failed. */
 bool commands_running(struct world *world, const struct command_run *run);
-/* For the node's handler: reports the end of the run with this `id`. */
-void commands_ended(struct world *world, uint64_t id, bool succeeded, const char *result);
+/* For the node's handler: reports the end of the run with this `id`. Returns false if no such
+ * run is in progress. */
+bool commands_ended(struct world *world, uint64_t id, bool succeeded, const char *result);
 /* Returns the latest execution, or NULL. */
 const struct command_run *commands_latest(const struct world *world);
 

@@ -119,13 +119,22 @@ static bool is_plain(const char *path)
 	return strlen(path) <= FILE_PATTERN_MAX;
 }
 
+bool faults_has_hit(const struct world *world, uint64_t number, process_id node)
+{
+	const struct faults *faults = world->faults;
+	/* A sampled fault has an entry before faults_count() includes it. */
+	const ref_t *entry = pages_find(&world->arena, &faults->entries, number);
+
+	return entry && *entry && set_has(&fault_entry(world, (unsigned)number)->hit[0], node);
+}
+
 void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
 			  const char *text)
 {
 	struct fault_entry *entry = fault_entry(world, number);
 	char name[8];
 
-	assert(set_has(&entry->hit[0], node));
+	assert(faults_has_hit(world, number, node));
 	if (!entry->on_files)
 		entry->on_files = world_take(world, sizeof(*entry->on_files));
 	struct file_effect *effect = entry->on_files;

@@ -13,6 +13,8 @@ struct server_fault {
 	const struct file_selection *files; /* With the sampled values of `rot`. */
 };
 
+/* Returns whether a fault with this number exists, and has the node among its targets. */
+bool faults_has_hit(const struct world *world, uint64_t number, process_id node);
 /* For the node's handler: the fault with this number has affected the file `path`. `text` says how.
  * Both are copied. */
 void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,
