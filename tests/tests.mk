@@ -88,6 +88,10 @@ $(BUILD)/programs/$(AWKWARD)/program: $(addprefix tests/$(AWKWARD)/,program.c re
 $(BUILD)/programs/$(AWKWARD)/plugin.so: $(addprefix tests/$(AWKWARD)/,plugin.c replica.c replica.h) sim/ordeal.h
 	@mkdir -p $(@D) && cc -I. -shared -fPIC -o $@ $(filter %.c,$^)
 
+FIXTURES += $(BUILD)/programs/external/random/node
+$(BUILD)/programs/external/random/node: $(wildcard tests/external/random/*.[ch])
+	@mkdir -p $(@D) && cc -D_GNU_SOURCE -I. -o $@ $(filter %.c,$^) -ljansson
+
 FIXTURES += $(BUILD)/programs/hotstuff.so
 $(BUILD)/programs/hotstuff.so: $(wildcard protocols/examples/hotstuff/*.[ch]) sim/ordeal.h
 	@mkdir -p $(@D) && cc -O1 -I. -shared -fPIC -o $@ $(filter %.c,$^)
