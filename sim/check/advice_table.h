@@ -47,7 +47,7 @@ static const struct advice advice_rows[] = {
 	{.names = "expect.violation",
 	 "If none is found, the bug is fixed or rare, or another checker ends the run first.",
 	 "Raise `within`, or fuzz the scenario. A miss does not prove that the bug is fixed."},
-	{.names = "not-replayed", "Its protocol or program has changed, or a known bug fails first.",
+	{.names = "not-replayed", "Its protocol or program has changed, or another bug blocks it.",
 	 "Give the file to `ordeal run`, and repair it. If you delete it, its bug may go unnoticed.",
 	 .page = "reference/searches.md#saved-findings",
 	 .meaning = "The replay of a saved finding has no verdict."},

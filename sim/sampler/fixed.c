@@ -33,6 +33,11 @@ bool sample_is_free(const struct sample *sample, const void *member)
 			 (size_t)((const char *)member - (const char *)&sample->scenario));
 }
 
+bool sampler_keeps(const struct scenario *frame, const void *member)
+{
+	return is_fixed(frame->sampling, (size_t)((const char *)member - (const char *)frame));
+}
+
 bool sample_option_is_free(const struct sample *sample, unsigned group, unsigned option)
 {
 	return !is_fixed(sample->sampling, option_place(group, option));

@@ -16,6 +16,9 @@
 void sampler_attach(struct scenario *scenario, struct node *fixed, const struct sampling *inherited,
 		    bool sizes);
 
+/* Returns whether the key of `member`, which points into `frame`, stays fixed. */
+bool sampler_keeps(const struct scenario *frame, const void *member);
+
 /* Returns a hash of the set of fixed keys. Frames with equal text and hash give equal runs. */
 uint64_t sampler_digest(const struct sampling *sampling);
 

@@ -566,6 +566,12 @@ static void read_group(struct reading *reading, const struct node *map, struct c
 	read_section(reading, IN_CLUSTER, map, map, group);
 	if (group->on && !group->nodes)
 		group->nodes = reading->scenario->groups[group->on - 1].nodes;
+	if (group->protocol && group->nodes && group->nodes < group->protocol->members_min &&
+	    regression_has_recorded(reading, place(map, "nodes"))) {
+		group->nodes = group->protocol->members_min;
+		warn_of(reading, place(map, "nodes"), "nodes: %s now needs %u, so the finding uses %u",
+			group->protocol->name, group->nodes, group->nodes);
+	}
 	if (reading->complaints->count == complaints)
 		check_group(reading, map, group);
 	/* It has none where its text was refused before it was looked at. */

@@ -31,6 +31,8 @@ static bool may_be_drawn(struct reading *reading, const struct node *entry, unsi
 		       fault_kinds[kind].name);
 		return false;
 	}
+	if (beyond && regression_has_recorded(reading, entry))
+		return true; /* The fault model is newer than the finding. The nemesis obeys it. */
 	if (beyond)
 		refuse(reading, entry,
 		       "choose: the fault model of %s excludes %s, so this fault would never be "

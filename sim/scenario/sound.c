@@ -205,7 +205,7 @@ const struct protocol *scenario_ordered_protocol(const struct scenario *scenario
 /* A key that does nothing would look as if it did. */
 static void check_network(struct reading *reading, const struct node *root)
 {
-	const struct scenario *scenario = reading->scenario;
+	struct scenario *scenario = reading->scenario;
 	const struct node *network = tree_find(root, "network");
 	const struct node *link = tree_find(network, "default");
 	bool strange = scenario->link.duplicate || scenario->link.reorder;
@@ -213,7 +213,14 @@ static void check_network(struct reading *reading, const struct node *root)
 
 	for (size_t i = 0; i < scenario->link_count; i++)
 		strange |= scenario->links[i].link.duplicate || scenario->links[i].link.reorder;
-	if (ordered && (strange || !scenario->connections))
+	if (ordered && strange && link && regression_has_recorded(reading, link) &&
+	    !scenario->link_count) {
+		warn_of(reading, link,
+			"the fault model of %s now excludes reordering, so the finding runs without it",
+			ordered->name);
+		scenario->link.duplicate = scenario->link.reorder = 0;
+		scenario->connections = true;
+	} else if (ordered && (strange || !scenario->connections))
 		refuse(reading, place_in(root, "network", strange ? "default" : "mode"),
 		       "%s declares that its transport never reorders messages; accepted: "
 		       "network.mode: connections, without the link keys duplicate and reorder",

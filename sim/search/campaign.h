@@ -8,6 +8,7 @@
 #include "sim/results/files.h"
 #include "sim/results/metrics/baseline.h"
 #include "sim/scenario/seeds.h"
+#include "sim/search/database/known.h"
 #include "sim/search/workers/pool.h"
 
 enum {
@@ -51,6 +52,9 @@ struct campaign_options {
 	/* If not NULL, it replaces the progress line of a long run. */
 	void (*show_progress)(void *context, const struct whereabouts *run);
 	void *progress_context; /* Its first argument. */
+	struct known_findings *known; /* A run with one of these findings passes. May be NULL. */
+	bool passes_excused;          /* So does a run with a violation outside the fault model. */
+	const char *excluded;         /* What adapt_finding() has removed, or NULL. */
 };
 
 /* A run that is worth a second look. */
@@ -71,6 +75,19 @@ struct nearby_counts {
 	uint32_t original_runs, fresh_runs; /* The wider runs; see wider.h. */
 };
 
+enum { KNOWN_LISTED_MAX = 16 };
+
+/* The failed runs that do not fail the campaign. */
+struct tolerated {
+	uint64_t runs;        /* Their number. */
+	unsigned known_count; /* The number of entries in `known`. */
+	struct known_runs {
+		char id[FINDING_ID_MAX]; /* The finding. */
+		uint64_t runs, seed;     /* The number of its runs, and the first of them. */
+	} known[KNOWN_LISTED_MAX];       /* The first known findings that occurred. */
+	char excluded[2 * REASON_MAX];   /* Why the fault model excludes a saved finding, or "". */
+};
+
 /* All runs of the campaign together. */
 struct campaign {
 	uint64_t first, planned; /* seeds first .. first + planned - 1, unless it ended sooner */
@@ -83,6 +100,7 @@ struct campaign {
 	uint64_t faults_fired, faults_drawn, faults_never_fired;
 	struct obligations obligations;
 	struct nearby_counts nearby;
+	struct tolerated tolerated; /* Not counted in `violated` and `unknown`. */
 	struct campaign_expectation {
 		bool judged; /* in any run at all */
 		enum fulfilment worst;

@@ -2,6 +2,7 @@
 #include "sim/search/filing.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,6 +14,7 @@
 #include "sim/base/path.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
+#include "sim/regression/nearby.h"
 #include "sim/results/io/folder.h"
 #include "sim/sampler/aim.h"
 #include "sim/scenario/cost.h"
@@ -148,7 +150,6 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 		 const struct shrunk *shrunk, const char *text)
 {
 	const struct found own = *finding;
-	char folder[FINDING_PATH_MAX];
 	struct saved_replay earlier;
 	struct stat file;
 
@@ -169,10 +170,8 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 		    is_less(finding->steps, finding->events, earlier.steps, earlier.events))
 			continue;
 		adopt(finding, &earlier);
-		if (own.repeats && unlink(own.path) == 0) {
-			folder_of(&own, folder);
-			folder_clear(folder);
-		}
+		if (own.repeats && own.path[0])
+			filing_delete(own.path);
 		return false;
 	}
 	/* After a kill, a resumed search must not take the new file for that of an earlier search. */
@@ -269,14 +268,19 @@ bool filing_is_pending(const struct found *finding)
 	       (finding->steps == NOT_MINIMIZED && finding->filed < FILED_MOST);
 }
 
-/* Saves the minimized scenario with its results. Returns true if it has written a file. */
-static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
-			struct found *finding, const struct shrunk *shrunk)
+static void take_size(struct found *finding, const struct shrunk *shrunk)
 {
 	finding->events = shrunk->is.events;
 	finding->steps = shrunk->steps;
 	finding->whole = shrunk->whole;
 	memcpy(finding->sentence, shrunk->is.violation.sentence, SENTENCE_MAX);
+}
+
+/* Saves the minimized scenario with its results. Returns true if it has written a file. */
+static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
+			struct found *finding, const struct shrunk *shrunk)
+{
+	take_size(finding, shrunk);
 	bool written = save(options, fuzz, finding, shrunk, shrunk->text);
 
 	if (written && (!options->ends || wall_ms() < options->ends))
@@ -379,6 +383,62 @@ void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
 		illustrate(options, &example);
 	}
 	shrunk_free(&shrunk);
+}
+
+void filing_save_replayed(const struct fuzz_options *options, const struct scenario *from,
+			  const struct scenario *scenario, struct found *finding)
+{
+	struct scenario *nearby = nearby_new(scenario, finding->seed);
+	struct scenario run = nearby ? *nearby : *scenario;
+	unsigned nth = 0;
+
+	expect_finding(&run, judge_of(finding));
+	char *bare = scenario_emit(&run);
+	char *test = shrink_regression_text(bare, finding->key.id, NULL);
+	char *text = origin_record(test, finding->key.id, &(struct origin){.scenario = from});
+
+	do
+		name_finding(options, finding, ++nth);
+	while (access(finding->path, F_OK) == 0 || was_used(finding->path));
+	finding->steps = NOT_MINIMIZED;
+	write_finding(finding, NULL, text);
+	free(text);
+	free(test);
+	free(bare);
+	nearby_free(nearby);
+}
+
+void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
+			      const struct scenario *scenario, struct found *finding, int64_t ends)
+{
+	const struct shrink_options how = shrink_limits(options, finding, ends);
+	struct shrunk shrunk;
+
+	if (shrink(scenario, finding->seed, &how, &shrunk)) {
+		char *bare = shrunk.text;
+
+		shrunk.text = origin_record(bare, finding->key.id, &(struct origin){.scenario = from});
+		take_size(finding, &shrunk);
+		write_finding(finding, &shrunk, NULL);
+		shrunk_free(&shrunk);
+		free(bare);
+	}
+	filing_add_results(options, finding);
+}
+
+bool filing_delete(const char *path)
+{
+	struct found finding = {0};
+	char folder[FINDING_PATH_MAX];
+
+	if (unlink(path) != 0 && errno != ENOENT) {
+		complain_of("warning: cannot delete %s: %s", path, strerror(errno));
+		return false;
+	}
+	cut_format(finding.path, FINDING_PATH_MAX, "%s", path);
+	folder_of(&finding, folder);
+	folder_clear(folder);
+	return true;
 }
 
 static bool has_results(const struct found *finding)

@@ -32,6 +32,17 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
 			const struct scenario *aimed, struct found example, int64_t ends);
 
+/* Saves the run finding->seed of `scenario` under a new name. `scenario` is
+ * the earlier finding `from`, or one of its wider runs. Leaves the path empty after an error. */
+void filing_save_replayed(const struct fuzz_options *options, const struct scenario *from,
+			  const struct scenario *scenario, struct found *finding);
+/* Replaces that file with a minimized one, until `ends` at the latest, and writes its results. */
+void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
+			      const struct scenario *scenario, struct found *finding, int64_t ends);
+
+/* Deletes a saved finding and its results. Returns false, after printing an error, if it cannot. */
+bool filing_delete(const char *path);
+
 /* Writes the result folder of a saved finding that has none, because it was not minimized or time
  * ran out. Skips a run that kills the simulator, which leaves no trace, and a very long one.
  * Returns false, after printing an error, if the folder cannot be written. */

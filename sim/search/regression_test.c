@@ -176,27 +176,35 @@ static bool is_open(const struct campaign *campaign)
 	       !campaign->sample.result.check.violated && campaign->status == campaign->verdict;
 }
 
-bool regression_test_is_masked(const struct scenario *scenario, struct known_findings *known,
-			       const struct campaign *campaign)
+bool regression_test_met_other(const char *id, const struct scenario *scenario,
+			       const struct run_result *result, struct finding_key *other)
 {
-	const struct run_result *result = &campaign->sample.result;
-	const unsigned checker = regression_checker(&scenario->regression);
-	struct finding_key wanted, found;
+	struct finding_key wanted;
 
-	if (checker >= JUDGES || campaign->runs != 1 || campaign->died || !result->check.violated ||
-	    scenario_hunts(scenario) || !finding_key_parse(&wanted, scenario->regression.finding))
+	if (!result->check.violated || !finding_key_parse(&wanted, id))
 		return false;
-	finding_of_run(scenario, result, &found);
-	const bool secondary = result->check.verdict[checker] == VIOLATED &&
-			       strcmp(wanted.checker, found.checker) != 0;
+	finding_of_run(scenario, result, other);
+	const unsigned checker = judge_named(wanted.checker, strlen(wanted.checker));
+	const bool secondary = checker < JUDGES && result->check.verdict[checker] == VIOLATED &&
+			       strcmp(wanted.checker, other->checker) != 0;
 
-	return !secondary && !is_same_finding(&wanted, &found) && known_match(known, &found);
+	return !secondary && !is_same_finding(&wanted, other);
 }
 
+/* Returns whether the campaign's run has passed, or has failed with another finding that is known.
+ */
 static bool is_undecided(const struct test *test)
 {
-	return is_open(test->campaign) ||
-	       regression_test_is_masked(test->scenario, test->known, test->campaign);
+	const struct campaign *campaign = test->campaign;
+	struct finding_key other;
+
+	if (is_open(campaign))
+		return true;
+	if (campaign->runs != 1 || campaign->died || scenario_hunts(test->scenario))
+		return false;
+	return regression_test_met_other(test->scenario->regression.finding, test->scenario,
+					 &campaign->sample.result, &other) &&
+	       known_match(test->known, &other);
 }
 
 /* Replaces the campaign with one of this run, unless the test is already decided. */
@@ -246,6 +254,7 @@ static void conclude(const struct scenario *scenario, struct campaign *campaign,
 	struct nearby_counts *counts = &campaign->nearby;
 	const uint32_t runs = counts->runs + counts->original_runs + counts->fresh_runs;
 
+	reached |= campaign->tolerated.excluded[0] != '\0'; /* That situation no longer matters. */
 	counts->is_doubtful = counts->other_violations || (!counts->reached && !reached);
 	campaign->obligations.strict = scenario->strict;
 	campaign->obligations.waived = scenario->waived;
@@ -268,9 +277,14 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 				     struct campaign *campaign)
 {
 	const struct regression *regression = &scenario->regression;
-	struct test test = {scenario, options, set, known, .campaign = campaign};
+	struct campaign_options how = *options;
+	struct test test = {scenario, &how, set, known, .campaign = campaign};
 
-	campaign_run(scenario, options, campaign);
+	how.passes_excused |= regression_checker(regression) < JUDGES;
+	campaign_run(scenario, &how, campaign);
+	if (options->excluded && !campaign->sample.result.check.violated)
+		cut_format(campaign->tolerated.excluded, sizeof(campaign->tolerated.excluded),
+			   "it needs %s, which a search no longer samples", options->excluded);
 	if (!regression->nearby_runs || options->first != scenario->first_seed || options->ends ||
 	    options->until_text || !is_undecided(&test))
 		return NULL;

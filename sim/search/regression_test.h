@@ -16,9 +16,9 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 				     const struct setting_list *set, struct known_findings *known,
 				     struct campaign *campaign);
 
-/* Returns whether the campaign's run failed with another finding that is known. Such a run does
- * not show whether the scenario's own finding is fixed. `known` may be NULL. */
-bool regression_test_is_masked(const struct scenario *scenario, struct known_findings *known,
-			       const struct campaign *campaign);
+/* Returns whether the run has a violation, but not the finding `id`. Such a run does not show
+ * whether that finding is fixed. If so, sets `other` to the run's finding. */
+bool regression_test_met_other(const char *id, const struct scenario *scenario,
+			       const struct run_result *result, struct finding_key *other);
 
 #endif

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/array.h"
+#include "sim/base/clock.h"
 #include "sim/base/cut.h"
 #include "sim/base/input.h"
 #include "sim/base/path.h"
@@ -17,8 +19,11 @@
 #include "sim/results/io/file_kind.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/regression/source.h"
+#include "sim/search/adapt.h"
+#include "sim/search/filing.h"
 #include "sim/search/regression_test.h"
 #include "sim/search/shrink/shrink.h"
+#include "sim/search/wider.h"
 #include "sim/search/workers/child.h"
 
 #define HEX4     "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
@@ -62,29 +67,81 @@ static bool is_fuzzed(const struct fuzz_options *options, const struct cluster_g
 	return false;
 }
 
+static enum saved_state state_of(const struct campaign *campaign, bool fails)
+{
+	/* A file that expects a planted bug has STATUS_VIOLATED without a violation. */
+	const bool passes = !campaign->unknown && (campaign->status == STATUS_HELD ||
+						   campaign->status == STATUS_VIOLATED);
+
+	if (fails)
+		return SAVED_STILL_FAILING;
+	if (!passes)
+		return SAVED_NOT_REPLAYED;
+	return campaign->tolerated.excluded[0] ? SAVED_EXCLUDED : SAVED_NOT_REPRODUCED;
+}
+
+static bool was_inconclusive(const struct saved_finding *saved)
+{
+	return strstr(saved->id, "/" FINDING_INCONCLUSIVE "/") ||
+	       strstr(strrchr(saved->path, '/'), "-" FINDING_INCONCLUSIVE "-");
+}
+
+/* Classifies a replay whose last run has the finding `other` in place of its own. */
+static void classify_other(const struct campaign *campaign, const struct finding_key *other,
+			   struct known_findings *known, struct saved_replay *out)
+{
+	const struct run_result *result = &campaign->sample.result;
+	struct saved_finding *saved = &out->saved;
+	struct finding_key own = {0};
+
+	saved->state = SAVED_BLOCKED;
+	if (known_match(known, other)) {
+		cut_format(saved->message, SENTENCE_MAX,
+			   "a known finding fails its runs first (%s); list %s as known, or delete "
+			   "the file",
+			   other->id, saved->id);
+		return;
+	}
+	out->other = (struct found){*other, .seed = campaign->first, .events = result->events};
+	memcpy(out->other.sentence, result->check.first.sentence, SENTENCE_MAX);
+	/* With the same rule, it may be the old bug after an edit, such as a reworded assertion. */
+	finding_key_parse(&own, saved->id);
+	if (campaign->nearby.reached > campaign->nearby.other_violations &&
+	    strcmp(own.rule, other->rule) != 0)
+		saved->state = SAVED_NOT_REPRODUCED;
+	cut_format(saved->message, SENTENCE_MAX, "its replay fails with another finding: %s",
+		   other->id);
+}
+
 static void classify(const struct scenario *scenario, const struct campaign *campaign,
-		     struct saved_replay *out)
+		     struct known_findings *known, struct saved_replay *out)
 {
 	const struct run_result *result = &campaign->sample.result;
 	const struct check_result *check = &result->check;
 	struct saved_finding *saved = &out->saved;
 	struct finding_key was = {0}, now;
 
+	if (regression_test_met_other(saved->id, scenario, result, &now)) {
+		classify_other(campaign, &now, known, out);
+		return;
+	}
 	finding_key_parse(&was, saved->id);
 	finding_of_run(scenario, result, &now);
-	unsigned checker = judge_named(was.checker, strlen(was.checker));
-	bool secondary = checker < JUDGES && check->verdict[checker] == VIOLATED &&
-			 strcmp(was.checker, now.checker) != 0;
-	bool fails = campaign->died || check->violated ||
-		     (now.id[0] && strstr(strrchr(saved->path, '/'), "-" FINDING_INCONCLUSIVE "-"));
-	/* A file that expects a planted bug has STATUS_VIOLATED without a violation. */
-	bool passes = !campaign->unknown &&
-		      (campaign->status == STATUS_HELD || campaign->status == STATUS_VIOLATED);
+	const bool secondary = check->violated && was.id[0] &&
+			       strcmp(was.checker, now.checker) != 0;
+	const bool fails = campaign->died || check->violated ||
+			   (now.id[0] && was_inconclusive(saved));
 
-	saved->state = fails    ? SAVED_STILL_FAILING
-		       : passes ? SAVED_NOT_REPRODUCED
-				: SAVED_NOT_REPLAYED;
+	saved->state = state_of(campaign, fails);
 	out->events = result->events;
+	out->is_settled = saved_state_passes(saved->state) &&
+			  campaign->nearby.other_violations <= campaign->nearby.reached;
+	if (saved->state == SAVED_EXCLUDED) {
+		cut_format(saved->message, SENTENCE_MAX,
+			   "the fault model now excludes this finding (%s)",
+			   campaign->tolerated.excluded);
+		return;
+	}
 	if (campaign->died || secondary || !now.id[0])
 		return;
 	cut_format(saved->message, SENTENCE_MAX, "%s",
@@ -99,40 +156,43 @@ struct replay_request {
 	struct saved_replay result;
 };
 
+/* Reads the file in a child process. Returns NULL if it is invalid. */
+static struct scenario *read_isolated(const char *path)
+{
+	external_isolate_errors();
+	plugin_refuse_named();
+	return scenario_read(path, &(struct complaints){0});
+}
+
 static void replay_in_child(int to, void *context)
 {
 	struct replay_request *request = context;
+	const struct fuzz_options *options = request->options;
 	struct saved_replay *out = &request->result;
-	struct campaign_options how = {.jobs = request->options->jobs,
+	struct campaign_options how = {.jobs = options->jobs,
 				       .replay = "",
-				       .check_budget = request->options->check_budget};
+				       .check_budget = options->check_budget,
+				       .passes_excused = !was_inconclusive(&out->saved)};
+	struct scenario *scenario = read_isolated(out->saved.path), *wider = NULL;
 	static struct campaign campaign;
-	struct complaints complaints;
-
-	external_isolate_errors();
-	plugin_refuse_named();
-	struct scenario *scenario = scenario_read(out->saved.path, &complaints), *wider = NULL;
 
 	for (unsigned g = 0; scenario && g < scenario->group_count; g++)
-		out->other_system |= !is_fuzzed(request->options, &scenario->groups[g]);
+		out->other_system |= !is_fuzzed(options, &scenario->groups[g]);
 	out->is_valid = scenario != NULL;
 	out->is_server = scenario && scenario->server;
 	if (scenario && !out->other_system) {
+		adapt_finding(&scenario, &(struct setting_list){0}, &how);
 		if (!request->widely)
 			scenario->regression.origin.wider_budget = 0;
+		/* A search reports any safety violation that it meets. */
+		scenario->regression.origin.strict |= request->widely;
 		how.first = how.last = scenario->first_seed;
 		wider = regression_test_run(scenario, &how, &(struct setting_list){0},
-					    request->options->known, &campaign);
+					    options->known, &campaign);
 	}
 	assert(scenario || !campaign.runs);
-	if (campaign.runs && request->options->fail_on_saved &&
-	    regression_test_is_masked(scenario, request->options->known, &campaign)) {
-		cut_format(out->saved.message, SENTENCE_MAX,
-			   "a known finding fails its runs first; list %s as known, or delete the "
-			   "file",
-			   scenario->regression.finding);
-	} else if (campaign.runs && !child_work_cancelled()) {
-		classify(wider ? wider : scenario, &campaign, out);
+	if (campaign.runs && !child_work_cancelled()) {
+		classify(wider ? wider : scenario, &campaign, options->known, out);
 		out->steps = steps_of(scenario);
 	}
 	scenario_free(wider);
@@ -227,8 +287,9 @@ static enum relation relation_of(const struct fuzz_options *options, const char 
 }
 
 /* With --fail-on-saved, a finding also counts if the user has renamed its file, or if it cannot run
- * after a rename of its system. */
-static void replay_file(const struct fuzz_options *options, struct fuzz *fuzz, const char *path)
+ * after a rename of its system. Returns whether the file belongs to the search. */
+static bool replay_file(const struct fuzz_options *options, const char *path,
+			struct saved_replay *out)
 {
 	struct saved_replay replay = {.saved.state = SAVED_NOT_REPLAYED};
 	struct finding_key key = {0};
@@ -238,7 +299,7 @@ static void replay_file(const struct fuzz_options *options, struct fuzz *fuzz, c
 	char usual[FINDING_PATH_MAX];
 
 	if (!counts && fnmatch("*" NAME_END, path, FNM_EXTMATCH))
-		return;
+		return false;
 	cut_format(usual, sizeof(usual), "%s-%s-00000000.yaml", key.protocol, key.checker);
 	const bool named = names_fuzzed_protocol(options, strrchr(path, '/') + 1) ||
 			   (counts && names_fuzzed_protocol(options, usual));
@@ -254,12 +315,79 @@ static void replay_file(const struct fuzz_options *options, struct fuzz *fuzz, c
 	}
 	if (counts && !named && relation == SAME_FILES && replay.is_server)
 		replay.other_system = false; /* The search's scenario has replaced its system. */
+	*out = replay;
 	if (!replay.other_system &&
 	    (named || replay.is_valid || (counts && relation >= SAME_FILES)))
-		fuzz_add_saved(options, fuzz, &replay.saved);
-	else if (counts && !named)
+		return access(path, F_OK) == 0; /* Another shard may have deleted it. */
+	if (counts && !named)
 		complain_of("warning: %s is a finding of another system, and is not replayed",
 			    path);
+	return false;
+}
+
+/* Sends the other finding of a replay after saving it, and again after minimizing it. */
+static void save_other_in_child(int to, void *context)
+{
+	struct replay_request *request = context;
+	const struct fuzz_options *options = request->options;
+	struct found *other = &request->result.other;
+	struct scenario *from = read_isolated(request->result.saved.path);
+	const bool is_timed = options->ends && !options->fail_on_saved;
+
+	if (!from)
+		return;
+	adapt_finding(&from, &(struct setting_list){0},
+		      &(struct campaign_options){.check_budget = options->check_budget});
+	struct scenario *wider = wider_scenario(from, other->seed, &(struct setting_list){0});
+
+	filing_save_replayed(options, from, wider ? wider : from, other);
+	if (child_tell(to, other, sizeof(*other)) && other->path[0]) {
+		filing_minimize_replayed(options, from, wider ? wider : from, other,
+					 is_timed ? (3 * wall_ms() + options->ends) / 4
+						  : INT64_MAX);
+		child_tell(to, other, sizeof(*other));
+	}
+	scenario_free(wider);
+	scenario_free(from);
+}
+
+/* Makes the other finding of a replay a new finding, unless a file has it already. */
+static void save_other(const struct fuzz_options *options, struct fuzz *fuzz,
+		       const struct saved_replay *replay)
+{
+	struct replay_request request = {options, true, *replay};
+	struct found other = replay->other, minimized;
+	struct child child = {0};
+
+	if (fuzz_count_saved(fuzz, &other, SAVED_NEW) ||
+	    fuzz_count_saved(fuzz, &other, SAVED_STILL_FAILING))
+		return;
+	const bool is_saved = child_start(&child, save_other_in_child, &request) &&
+			      child_read(&child, &other, sizeof(other)) == HEARD && other.path[0];
+
+	if (is_saved && options->announce)
+		options->announce(options->announcements, options, &other);
+	if (is_saved && child_read(&child, &minimized, sizeof(minimized)) == HEARD &&
+	    minimized.path[0])
+		other = minimized;
+	child_kill(&child);
+	if (!is_saved) {
+		complain_of("%s also fails with %s, which was not saved; `ordeal run` reports it",
+			    replay->saved.path, replay->other.key.id);
+		if (options->fail_on_saved)
+			fuzz->status = gravest(fuzz->status, STATUS_VIOLATED);
+		return;
+	}
+	struct saved_finding saved = {.state = SAVED_NEW,
+				      .has_size = true,
+				      .events = other.events,
+				      .steps = other.steps,
+				      .whole = other.whole};
+
+	memcpy(saved.path, other.path, FINDING_PATH_MAX);
+	memcpy(saved.id, other.key.id, FINDING_ID_MAX);
+	memcpy(saved.message, other.sentence, SENTENCE_MAX);
+	fuzz_add_saved(options, fuzz, &saved);
 }
 
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
@@ -267,13 +395,26 @@ void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 	struct dirent **entries = NULL;
 	int count = scandir(options->found, &entries, NULL, versionsort);
 	char path[FINDING_PATH_MAX];
+	struct saved_replay *replays = NULL, replay;
+	size_t replay_count = 0;
 
 	for (int i = 0; i < count; free(entries[i++])) {
 		cut_format(path, sizeof(path), "%s%s/%s", options->found[0] == '-' ? "./" : "",
 			   options->found, entries[i]->d_name);
-		if (!file_is_stream(path))
-			replay_file(options, fuzz, path);
+		if (file_is_stream(path) || !replay_file(options, path, &replay))
+			continue;
+		fuzz_add_saved(options, fuzz, &replay.saved);
+		if (options->prune_saved && replay.is_settled && filing_delete(path))
+			complain_of("deleted %s (%s)", path, saved_state_names[replay.saved.state]);
+		if (!replay.other.key.id[0])
+			continue;
+		replays = array_reserve(replays, replay_count, 1, sizeof(*replays));
+		replays[replay_count++] = replay;
 	}
+	/* Only now is it known which findings have a file that still fails. */
+	for (size_t i = 0; i < replay_count; i++)
+		save_other(options, fuzz, &replays[i]);
+	free(replays);
 	free(entries);
 }
 

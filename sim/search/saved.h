@@ -11,6 +11,9 @@ struct saved_replay {
 	bool is_server;    /* It tests an unmodified server. */
 	unsigned steps;    /* See steps_of(). */
 	uint64_t events;
+	bool is_settled;    /* Its test passes, and other bugs have not ended most of its runs. */
+	struct found other; /* A finding that the replay has met and that is not known, if it has an
+			       ID. */
 };
 
 /* Runs the file as `ordeal run` does, but writes no results. A child process reads the file, so
@@ -19,7 +22,8 @@ void saved_replay(const struct fuzz_options *options, const char *path, bool wid
 		  struct saved_replay *out);
 
 /* Replays the files in options->found that belong to the fuzzed protocols, and records the results
- * in `fuzz`. After the deadline of child_set_deadline(), the rest are SAVED_NOT_REPLAYED. */
+ * in `fuzz`. Saves the new findings that they meet, and applies options->prune_saved. After the
+ * deadline of child_set_deadline(), the rest are SAVED_NOT_REPLAYED. */
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz);
 
 /* Returns true if the file and the scenario `text` have the same programs and planted bugs. If

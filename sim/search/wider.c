@@ -91,16 +91,14 @@ static struct scenario *protocol_frame(const struct scenario *finding, const str
 	return result;
 }
 
-struct scenario *wider_frame(const struct scenario *finding, enum wider_stage stage,
-			     const struct setting_list *set)
+struct scenario *wider_origin(const struct scenario *finding, enum wider_stage stage,
+			      const struct setting_list *set)
 {
 	const struct regression_origin *origin = &finding->regression.origin;
 	struct scenario *frame;
 
 	assert(stage == WIDER_ORIGINAL || stage == WIDER_FRESH);
-	if (!origin->wider_budget || !finding->regression.nearby_runs || scenario_buggy(finding) ||
-	    scenario_hunts(finding) ||
-	    (stage == WIDER_FRESH && !origin->from_protocol && !origin->source[0]))
+	if (stage == WIDER_FRESH && !origin->from_protocol && !origin->source[0])
 		return NULL;
 	struct node *recorded = tree_of(origin->set);
 	char *path = path_join(finding->directory, origin->source);
@@ -119,6 +117,15 @@ struct scenario *wider_frame(const struct scenario *finding, enum wider_stage st
 		replace_text(&frame->known_crashes, finding->known_crashes);
 	}
 	return frame;
+}
+
+struct scenario *wider_frame(const struct scenario *finding, enum wider_stage stage,
+			     const struct setting_list *set)
+{
+	if (!finding->regression.origin.wider_budget || !finding->regression.nearby_runs ||
+	    scenario_buggy(finding) || scenario_hunts(finding))
+		return NULL;
+	return wider_origin(finding, stage, set);
 }
 
 struct scenario *wider_scenario(const struct scenario *finding, uint64_t seed,

@@ -15,6 +15,9 @@ uint64_t wider_seed(const struct scenario *finding, enum wider_stage stage, uint
 
 /* Returns the scenario or frame of a stage, with the command's settings `set`. Returns NULL if the
  * finding lacks that stage, or if it is no longer valid. scenario_free() releases the result. */
+struct scenario *wider_origin(const struct scenario *finding, enum wider_stage stage,
+			      const struct setting_list *set);
+/* Likewise, but also NULL if the finding has no wider runs. */
 struct scenario *wider_frame(const struct scenario *finding, enum wider_stage stage,
 			     const struct setting_list *set);
 /* Likewise for the ordinary scenario of one run. Returns NULL if `seed` is no wider run. */

@@ -2,6 +2,7 @@
 #include "tests/tests.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/version.h"
 #include "tests/cli/shell.h"
@@ -64,6 +65,9 @@ static void the_workflow_follows_git(void)
 	EQUAL(shell("cd repo && $ORDEAL init p && git branch master && $ORDEAL init q"), 0);
 	CONTAINS(shell_text("repo/.github/workflows/ordeal-p.yml"), "[main, 'trunk']");
 	CONTAINS(shell_text("repo/.github/workflows/ordeal-q.yml"), "[main, 'master']");
+	CONTAINS(shell_text("repo/.github/workflows/ordeal-q.yml"), "\n  queue: max");
+	/* These versions need Node 20, which the runners have deprecated. */
+	EQUAL(shell("grep -E '@v[1-4]$|artifact@v5' repo/.github/workflows/*"), 1);
 	shell_end();
 }
 
@@ -117,6 +121,8 @@ static void green_means_fixed(void)
 	      0);
 	EQUAL(shell("(cd repo/it* && rm known.txt && mv protocol.c.fixed protocol.c) && " JOB), 0);
 	CONTAINS(shell_out(), "no longer reproduced");
+	EQUAL(shell(JOB), 0);
+	CU_ASSERT(!strstr(shell_out(), "no longer reproduced")); /* It has left the cache. */
 	shell_end();
 }
 
@@ -139,6 +145,7 @@ static void every_source_gives_the_pinned_version(void)
 	CONTAINS(shell_out(), "ORDEAL_SOURCE: set it in this workflow");
 	EQUAL(shell(SET("ORDEAL_SOURCE", "file://$T/source") JOB), 0);
 	CONTAINS(shell_out(), "\nordeal " ORDEAL_RELEASE ", build");
+	CU_ASSERT(!strstr(shell_out(), "path to cache")); /* This job has no findings. */
 	EQUAL(shell(SET("ORDEAL_SOURCE", "file://$T/source#bad") JOB), 1);
 	CONTAINS(shell_out(), "failure: Fetch or build");
 	EQUAL(shell(SET("ORDEAL_SOURCE", "file://$T/source#good") JOB), 0);

@@ -53,6 +53,8 @@ class Job:
         entry = self.cache / inputs["key"]
         base = self.temp if inputs["path"].startswith("/") else Path.cwd()
         if "/save@" in step["uses"]:
+            if not glob.glob(inputs["path"]):
+                print("warning: the path to cache does not exist", flush=True)
             for path in [] if entry.exists() else glob.glob(inputs["path"]):
                 subprocess.check_call(["tar", "-cf", entry, os.path.relpath(path, base)], cwd=base)
             return True

@@ -282,7 +282,10 @@ static int search(struct settings *settings, struct fuzz *result)
 	}
 	fuzz(options, result);
 	database_end(options->database);
-	result->status = gravest(result->status, found_write_index(result, NULL));
+	fuzz_add_replay_findings(options, result);
+	/* After the last file is deleted, the page must not list it as failing. */
+	result->status = gravest(result->status,
+				 found_write_index(result, options->prune_saved ? options->found : NULL));
 	if (result->status == STATUS_HELD)
 		unmet_add_findings(options, result,
 				   options->shards == 1 ? EXTENT_SEARCH : EXTENT_SHARD);
@@ -371,6 +374,10 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, fuzz.found)},
 	{"fail-on-saved", NULL, FAIL_ON_SAVED_HELP "; --for then starts after the replays",
 	 .at = offsetof(struct settings, fuzz.fail_on_saved)},
+	{"prune-saved", NULL,
+	 "delete the saved findings that are fixed or that the fault model now excludes, with their "
+	 "results",
+	 .at = offsetof(struct settings, fuzz.prune_saved)},
 	KNOWN_FLAG,
 	{"findings-exit", "N",
 	 "exit with status N instead of 1 or 3 if the search worked and has findings; use 0 with a "

@@ -84,6 +84,7 @@ static int report_search(struct settings *settings, const struct fuzz_options *o
 
 	if (merged->shards && !database_read(database, fuzz, situations, false))
 		return STATUS_UNUSABLE;
+	fuzz_add_replay_findings(options, fuzz);
 	int status = found_write_index(fuzz, settings->directory);
 
 	unmet_add_findings(options, fuzz, EXTENT_SEARCH);

@@ -23,8 +23,10 @@
 #include "sim/consistency/budget.h"
 #include "sim/external/shared_files.h"
 #include "sim/plugin/plugin.h"
+#include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
 #include "sim/run/finding.h"
+#include "sim/search/adapt.h"
 #include "sim/search/regression_test.h"
 #include "sim/search/saved.h"
 #include "sim/search/wider.h"
@@ -190,7 +192,8 @@ static const struct flag flags[] = {
 	 .parse = take_gdb},
 	SET_FLAG(set),
 	{"known", "FILE",
-	 "in a regression test, skip the runs that fail with another finding listed in FILE",
+	 "count the runs that fail with a finding listed in FILE, but do not fail on them. A "
+	 "regression test still fails with its own finding",
 	 .at = offsetof(struct settings, known_path)},
 	{"bug", "NAME", "enable a planted bug, such as raft.ignores-log; may be repeated",
 	 PARSE_BUG(bugs)},
@@ -362,7 +365,7 @@ static int save_baseline(const struct scenario *scenario, const struct settings 
 		status = complain_of(
 			"%s: cannot save a baseline for a scenario that expects a violation",
 			scenario->path);
-	else if (campaign->status != STATUS_HELD)
+	else if (campaign->status != STATUS_HELD || campaign->tolerated.runs)
 		complain_of("%s: no baseline was saved, because the scenario did not pass",
 			    scenario->path);
 	else if (!baseline_write(scenario, tally, why))
@@ -378,6 +381,22 @@ static enum summary_detail detail_of(const struct settings *settings)
 	if (settings->quiet)
 		return SUMMARY_FAILURES;
 	return settings->verbose ? SUMMARY_VERBOSE : SUMMARY_CONCISE;
+}
+
+/* Explains a failure that the user may have expected --known to prevent. */
+static void note_known_test(const struct scenario *scenario, const struct settings *settings,
+			    const struct campaign *campaign)
+{
+	struct finding_key key;
+
+	if (!settings->known || !campaign->noted_count || campaign->status == STATUS_HELD)
+		return;
+	verdict_finding(scenario, &campaign->noted[0].record.result, &key);
+	if (known_match(settings->known, &key))
+		complain_of("note: %s lists %s, but %s", settings->known_path, key.id,
+			    settings->campaign.known
+				    ? "that run also violates another checker"
+				    : "a regression test must pass; to tolerate the bug, remove the test");
 }
 
 /* `argument` is the scenario's path or shipped name, as the user wrote it. */
@@ -425,6 +444,7 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	/* Where results go to a full disk, so may what is printed. */
 	if (fflush(stdout) != 0 && !settings->document)
 		summary_print(stderr, scenario, &options, campaign, SUMMARY_CONCISE);
+	note_known_test(scenario, settings, campaign);
 	status = campaign->status;
 	if (status == STATUS_INCONCLUSIVE && settings->reports.allow_unknown && !campaign->died &&
 	    !campaign->out_of_memory && campaign->runs)
@@ -527,6 +547,12 @@ static int run_file(const char *path, struct settings *settings, const char **na
 	}
 	names[(*name_count)++] = copy_text(scenario->name);
 	int status = turn_bugs(scenario, settings);
+	const bool is_test = regression_is_finding(&scenario->regression) || saved_is_finding(path);
+
+	settings->campaign.known = is_test || scenario_hunts(scenario) ? NULL : settings->known;
+	settings->campaign.excluded = NULL;
+	if (status == STATUS_GO_ON)
+		adapt_finding(&scenario, &settings->set, &settings->campaign);
 	struct scenario *wider = settings->seeds_given
 					 ? wider_scenario(scenario, settings->campaign.first,
 							  &settings->set)
@@ -658,7 +684,8 @@ static const char *const examples[] = {
 	NULL,
 };
 static const struct command_status statuses[] = {
-	{STATUS_HELD, "every scenario met its expectations, including any expected violation"},
+	{STATUS_HELD, "every scenario met its expectations, including any expected violation, or "
+		      "had only known findings"},
 	{STATUS_VIOLATED, "an unexpected violation, an unmet expectation, or an expected violation "
 			  "that was not found"},
 	{STATUS_UNUSABLE,

@@ -12,6 +12,7 @@
 #include "sim/consistency/budget.h"
 #include "sim/external/external.h"
 #include "sim/scenario/cost.h"
+#include "sim/search/adapt.h"
 #include "sim/search/campaign.h"
 #include "sim/search/origin.h"
 #include "sim/search/shrink/shrink.h"
@@ -157,6 +158,9 @@ static int shrink_file(const char *path, struct settings *settings)
 		return STATUS_UNUSABLE;
 	int status = bug_list_enable(&settings->bugs, scenario);
 
+	if (status == STATUS_GO_ON)
+		adapt_finding(&scenario, &settings->set,
+			      &(struct campaign_options){.check_budget = settings->shrink.check_budget});
 	choose_limits(scenario, settings);
 	if (status == STATUS_GO_ON)
 		status = shrink_first(scenario, path, settings);

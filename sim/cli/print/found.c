@@ -70,6 +70,8 @@ static void write_frequency(FILE *out, const struct fuzz *fuzz, const struct fou
 		fprintf(out,
 			"  seen in run %" PRIu64 ", which is not counted because --for expired\n",
 			finding->first);
+	else if (!finding->first)
+		fputs("  seen in the replay of a saved finding\n", out);
 	else
 		fprintf(out, "  secondary violation, first seen in run %" PRIu64 "\n",
 			finding->first);
@@ -168,7 +170,10 @@ void found_announce(FILE *out, const struct fuzz_options *options, const struct 
 	char *sentence = node_names_translate(
 		finding->sentence, summary_counts_from_zero(options->frames[finding->frame]));
 
-	fprintf(out, "found in run %" PRIu64 ": %s\n  ", finding->first, finding->key.id);
+	if (finding->first)
+		fprintf(out, "found in run %" PRIu64 ": %s\n  ", finding->first, finding->key.id);
+	else
+		fprintf(out, "found in a replay: %s\n  ", finding->key.id);
 	text_wrap(out, 2, 2, sentence);
 	fprintf(out, "  saved %s %s\n\n", finding->repeats ? "earlier as" : "as", finding->path);
 	fflush(out);
@@ -198,7 +203,7 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 		fputc('\n', out);
 	}
 	write_frequency(out, fuzz, finding);
-	if (finding->path[0])
+	if (finding->path[0] && !finding->lacks_size)
 		write_size(out, options, finding);
 	if (finding->path[0])
 		fprintf(out, "  state: %s\n", found_state(fuzz, finding));
@@ -499,7 +504,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++)
 		if (fuzz_saved_status(options, at) != STATUS_HELD)
 			rule_advice_offer(&topic, fuzz_saved_status(options, at),
-					  at->state == SAVED_NOT_REPLAYED ? "not-replayed" : at->id);
+					  at->state != SAVED_STILL_FAILING ? "not-replayed" : at->id);
 	rule_advice_print_command(stdout, "  explain       ", topic.name, &fuzz->obligations);
 }
 
@@ -508,7 +513,7 @@ static int report_saved(struct reports *reports, const struct fuzz_options *opti
 			const struct saved_finding *saved)
 {
 	char *text = text_printf("%s: %s\n%s", saved_state_names[saved->state], saved->id, saved->message);
-	enum case_outcome outcome = saved->state == SAVED_NOT_REPRODUCED ? CASE_HELD : CASE_SKIPPED;
+	enum case_outcome outcome = saved_state_passes(saved->state) ? CASE_HELD : CASE_SKIPPED;
 	int status = fuzz_saved_status(options, saved);
 
 	if (status == STATUS_INCONCLUSIVE && reports->allow_unknown)

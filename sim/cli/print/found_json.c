@@ -19,7 +19,9 @@ static void put_scenario(json_t *object, const struct found *finding, uint64_t c
 	put_text(object, "scenario", finding->path);
 	put_text(object, "reproduce", command);
 	put_count(object, "events", finding->events);
-	put(object, "steps", finding->steps < UNTOLD ? json_integer(finding->steps) : json_null());
+	const bool has_steps = finding->steps < UNTOLD && !finding->lacks_size;
+
+	put(object, "steps", has_steps ? json_integer(finding->steps) : json_null());
 	put(object, "minimal", json_boolean(finding->whole));
 	put(object, "needs", found_needs(finding));
 	free(command);

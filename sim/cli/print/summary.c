@@ -5,6 +5,7 @@
 #include "sim/cli/print/summary.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/status.h"
@@ -77,6 +78,10 @@ static const char *headline(const struct scenario *scenario, const struct campai
 	case STATUS_HELD:
 		if (scenario_hunts(scenario))
 			return "violation found, as expected";
+		if (campaign->tolerated.excluded[0])
+			return "passes, because the fault model now excludes this finding";
+		if (campaign->tolerated.known_count)
+			return "no new findings";
 		if (campaign->cut_short)
 			return scenario->step_count ? "holds for the steps that were taken"
 						    : "holds up to the --until limit";
@@ -101,6 +106,21 @@ static void print_unmet_obligations(FILE *out, const struct campaign *campaign)
 	while ((unmet = campaign_unmet_obligation(campaign, unmet))) {
 		obligation_reason(unmet, reason, sizeof(reason));
 		text_wrap(out, (unsigned)fprintf(out, "  "), 4, reason);
+	}
+}
+
+static void print_tolerated(FILE *out, const struct campaign_options *options,
+			    const struct tolerated *tolerated)
+{
+	if (tolerated->excluded[0])
+		print_row(out, "excluded:", "%s", tolerated->excluded);
+	for (unsigned i = 0; i < tolerated->known_count; i++) {
+		const struct known_runs *known = &tolerated->known[i];
+		char *command = again_text(options, known->seed);
+
+		fprintf(out, "  known:         %s, in %" PRIu64 " run%s\n    reproduce: %s\n",
+			known->id, known->runs, plural(known->runs), command);
+		free(command);
 	}
 }
 
@@ -134,7 +154,7 @@ void summary_print(FILE *out, const struct scenario *scenario,
 		   enum summary_detail detail)
 {
 	if (campaign->runs == 0 || (detail == SUMMARY_FAILURES && campaign->status == STATUS_HELD &&
-				    !campaign->nearby.is_doubtful))
+				    !campaign->nearby.is_doubtful && !campaign->tolerated.excluded[0]))
 		return;
 	text_wrap(out, (unsigned)fprintf(out, "%s: ", scenario->name), 2,
 		  headline(scenario, campaign));
@@ -146,6 +166,7 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	print_unmet_obligations(out, campaign);
 	if (detail == SUMMARY_VERBOSE && scenario->shows && scenario->shows[0])
 		print_row(out, "scenario:", "%s", scenario->shows);
+	print_tolerated(out, options, &campaign->tolerated);
 	print_runs(out, options, campaign);
 	if (campaign->died < campaign->runs) {
 		struct text_stream totals;

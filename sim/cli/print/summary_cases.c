@@ -94,5 +94,13 @@ void summary_cases(struct reports *reports, const struct scenario *scenario,
 							.message = conditions.bytes});
 		free(conditions.bytes);
 	}
+	const struct tolerated *tolerated = &campaign->tolerated;
+
+	for (unsigned i = 0; i < tolerated->known_count; i++)
+		reports_add(reports, &(struct one_case){options->place, tolerated->known[i].id,
+							CASE_SKIPPED, .message = "known"});
+	if (tolerated->excluded[0])
+		reports_add(reports, &(struct one_case){options->place, "excluded", CASE_SKIPPED,
+							.message = tolerated->excluded});
 	free(text);
 }

@@ -18,7 +18,10 @@ static const char *verdict_of(const struct scenario *scenario, const struct camp
 	bool hunts = scenario_hunts(scenario);
 
 	switch (campaign->status) {
-	case STATUS_HELD: return hunts ? "convicted" : "holds";
+	case STATUS_HELD:
+		if (campaign->tolerated.runs)
+			return campaign->tolerated.known_count ? "known" : "excluded";
+		return hunts ? "convicted" : "holds";
 	case STATUS_VIOLATED:
 		return hunts ? "not convicted" : campaign->violated ? "violated" : "unmet";
 	case STATUS_INCONCLUSIVE: return "unknown";
@@ -40,7 +43,24 @@ static json_t *seeds_json(const struct campaign *campaign)
 	put_count(object, "unknown", campaign->unknown);
 	put_count(object, "cut_short", campaign->cut_short);
 	put_count(object, "died", campaign->died);
+	if (campaign->tolerated.runs)
+		put_count(object, "tolerated", campaign->tolerated.runs);
 	return object;
+}
+
+static json_t *known_json(const struct tolerated *tolerated)
+{
+	json_t *list = json_array();
+
+	for (unsigned i = 0; i < tolerated->known_count; i++) {
+		json_t *object = json_object();
+
+		put_text(object, "finding", tolerated->known[i].id);
+		put_count(object, "runs", tolerated->known[i].runs);
+		put_count(object, "seed", tolerated->known[i].seed);
+		json_array_append_new(list, object);
+	}
+	return list;
 }
 
 static json_t *nearby_json(const struct nearby_counts *nearby)
@@ -163,6 +183,10 @@ json_t *summary_json(const struct scenario *scenario, const struct campaign_opti
 		put(object, "out_of_memory", json_true());
 	if (campaign->nearby.runs)
 		put(object, "nearby", nearby_json(&campaign->nearby));
+	if (campaign->tolerated.known_count)
+		put(object, "known", known_json(&campaign->tolerated));
+	if (campaign->tolerated.excluded[0])
+		put_text(object, "excluded", campaign->tolerated.excluded);
 	put(object, "conditions", conditions_json(&campaign->obligations));
 	put(object, "obligations",
 	    obligations_json(&campaign->obligations, campaign_extent(campaign)));

@@ -15,14 +15,16 @@ env:
 permissions:
   contents: read
 # Runs of one branch take turns, so that each one restores the findings of the previous one.
-concurrency: @NAME@:${{ github.ref }}
+concurrency:
+  group: @NAME@:${{ github.ref }}
+  queue: max # Otherwise a new run cancels the one that is waiting.
 defaults: {run: {shell: bash}}
 jobs:
   @NAME@:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: Identify Ordeal
         id: identify
         run: |
@@ -32,7 +34,7 @@ jobs:
             if [ -f "$ORDEAL_SOURCE" ]; then cat "$ORDEAL_SOURCE"; fi
           } | sha256sum)
           echo "key=ordeal-$ORDEAL_VERSION-${digest%% *}" >> "$GITHUB_OUTPUT"
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         id: cached
         with: {path: "${{ runner.temp }}/ordeal.tar.gz", key: "${{ steps.identify.outputs.key }}"}
       - name: Fetch or build Ordeal
@@ -65,15 +67,17 @@ jobs:
           echo "pinned: $ORDEAL_VERSION; installed: $version"
           test "${version%%,*}" = "ordeal $ORDEAL_VERSION"
           echo "$PWD/ordeal/bin" >> "$GITHUB_PATH"
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: steps.cached.outputs.cache-hit != 'true'
         with: {path: "${{ runner.temp }}/ordeal.tar.gz", key: "${{ steps.identify.outputs.key }}"}
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         id: findings
         with:
           path: ${{ env.PROJECT_GLOB }}/found
           key: found:@NAME@:${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: "found:@NAME@:"
+      - name: Create found/ # Even an empty folder must replace the findings of the previous run.
+        run: mkdir -p "$PROJECT/found"
       - name: Run the scenario and the regression tests in tests/
         run: make -C "$PROJECT" run RUN_FLAGS='--no-plots --junit run.xml'
       - name: Replay the saved findings, and fuzz # The Makefile passes --fail-on-saved.
@@ -81,13 +85,13 @@ jobs:
         env: # A night gets new seeds. Keep FUZZ_TIME well below timeout-minutes.
           SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}000000
           FUZZ_TIME: ${{ github.event_name == 'schedule' && '30m' || '2m' }}
-        run: make -C "$PROJECT" fuzz FUZZ_RUNS=1000000 FUZZ_FLAGS="--seed $SEED --junit fuzz.xml"
-      - uses: actions/cache/save@v4
+        run: make -C "$PROJECT" fuzz FUZZ_RUNS=1000000 FUZZ_FLAGS="--seed $SEED --prune-saved --junit fuzz.xml"
+      - uses: actions/cache/save@v5
         if: always() && steps.findings.outcome == 'success'
         with:
           path: ${{ env.PROJECT_GLOB }}/found
           key: found:@NAME@:${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           path: |

@@ -462,7 +462,8 @@ static void read_saved(struct database *database, struct fuzz *fuzz)
 	if (!sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'saved'"))
 		return;
 	sqlite3_stmt *query = sql_query(database, "SELECT path, id, message, state FROM saved"
-					" WHERE state IN (0, 1, 2, 3) ORDER BY path");
+					" WHERE state BETWEEN 0 AND %d ORDER BY path",
+					SAVED_STATES - 1);
 
 	while (sql_next(database, query)) {
 		struct saved_finding saved = {.state = (enum saved_state)sqlite3_column_int(query, 3)};

@@ -226,6 +226,20 @@ bool known_match(struct known_findings *known, const struct finding_key *key)
 	return matched;
 }
 
+bool known_match_run(struct known_findings *known, const struct finding_key *key,
+		     const struct check_result *check)
+{
+	const bool crashed = check->violated && check->first.judge == JUDGE_PROTOCOL_CRASHED;
+	bool covered = known_match(known, key);
+
+	for (unsigned checker = 0; covered && crashed && checker < judge_count; checker++) {
+		covered = check->verdict[checker] != VIOLATED;
+		for (size_t i = 0; !covered && i < known->count; i++)
+			covered = !strcmp(known->entries[i].key.checker, judges[checker].name);
+	}
+	return covered;
+}
+
 void known_add_crashes(const struct known_findings *known, struct scenario *frame)
 {
 	enum { LIST_BYTES_MAX = 50000 };

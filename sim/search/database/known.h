@@ -27,6 +27,11 @@ bool known_parse_line(const char *line, struct finding_key *key);
 /* Tests whether any line matches the finding, and records which lines do. */
 bool known_match(struct known_findings *known, const struct finding_key *key);
 
+/* Tests whether the lines cover a failed run whose finding is `key`. A crash does not explain the
+ * run's other violations, so their checkers need a line too. */
+bool known_match_run(struct known_findings *known, const struct finding_key *key,
+		     const struct check_result *check);
+
 /* Adds the lines that name crashes of the frame's protocols to its `run.known_crashes`. */
 void known_add_crashes(const struct known_findings *known, struct scenario *frame);
 

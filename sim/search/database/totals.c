@@ -8,8 +8,8 @@
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
 
-const char *const saved_state_names[] = {"new", "still failing", "no longer reproduced",
-					 "not replayed"};
+const char *const saved_state_names[] = {"new",          "still failing", "no longer reproduced",
+					 "not replayed", "blocked",       "excluded"};
 
 uint64_t fuzz_shard_runs(const struct fuzz_options *options)
 {
@@ -52,9 +52,10 @@ struct found *fuzz_finding(const struct fuzz_options *options, struct fuzz *fuzz
 int fuzz_saved_status(const struct fuzz_options *options, const struct saved_finding *saved)
 {
 	if (!options->fail_on_saved || saved->known || saved->state == SAVED_NEW ||
-	    saved->state == SAVED_NOT_REPRODUCED)
+	    saved_state_passes(saved->state))
 		return STATUS_HELD;
-	return saved->state == SAVED_NOT_REPLAYED || strstr(saved->id, "/" FINDING_INCONCLUSIVE "/")
+	return saved->state != SAVED_STILL_FAILING ||
+			       strstr(saved->id, "/" FINDING_INCONCLUSIVE "/")
 		       ? STATUS_INCONCLUSIVE
 		       : STATUS_VIOLATED;
 }
@@ -65,7 +66,7 @@ void fuzz_add_saved(const struct fuzz_options *options, struct fuzz *fuzz,
 	struct saved_finding copy = *saved;
 	struct finding_key key;
 
-	copy.known = copy.state != SAVED_NOT_REPRODUCED && finding_key_parse(&key, copy.id) &&
+	copy.known = !saved_state_passes(copy.state) && finding_key_parse(&key, copy.id) &&
 		     known_match(options->known, &key);
 	if (fuzz->saved_count < SAVED_MAX) {
 		fuzz->saved[fuzz->saved_count++] = copy;
@@ -74,6 +75,32 @@ void fuzz_add_saved(const struct fuzz_options *options, struct fuzz *fuzz,
 	complain_of("warning: reports list only %d saved findings, and omit %s (%s)", SAVED_MAX,
 		    copy.path, saved_state_names[copy.state]);
 	fuzz->status = gravest(fuzz->status, fuzz_saved_status(options, &copy));
+}
+
+void fuzz_add_replay_findings(const struct fuzz_options *options, struct fuzz *fuzz)
+{
+	for (unsigned i = 0; i < fuzz->saved_count; i++) {
+		const struct saved_finding *saved = &fuzz->saved[i];
+		unsigned at = 0;
+		struct finding_key key;
+
+		while (at < fuzz->finding_count &&
+		       strcmp(fuzz->findings[at].key.id, saved->id) != 0)
+			at++;
+		if (saved->state != SAVED_NEW || at < fuzz->finding_count ||
+		    !finding_key_parse(&key, saved->id))
+			continue;
+		struct found *found = fuzz_finding(options, fuzz, &key, NULL);
+
+		if (!found)
+			continue;
+		memcpy(found->path, saved->path, FINDING_PATH_MAX);
+		memcpy(found->sentence, saved->message, SENTENCE_MAX);
+		found->lacks_size = !saved->has_size;
+		found->events = saved->events;
+		found->steps = saved->steps;
+		found->whole = saved->whole;
+	}
 }
 
 unsigned fuzz_count_saved(const struct fuzz *fuzz, const struct found *finding,

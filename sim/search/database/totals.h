@@ -43,6 +43,7 @@ struct fuzz_options {
 	bool allow_unknown;             /* An inconclusive run does not fail the command. */
 	const struct setting_list *set; /* The --set options, which the frames have; or NULL. */
 	bool fail_on_saved; /* The replays of saved findings count towards the status. */
+	bool prune_saved;   /* Saved findings that pass are deleted. */
 };
 
 struct found {
@@ -64,20 +65,39 @@ struct found {
 	bool died;         /* ordeal itself did */
 	bool uncounted;    /* --for expired before its run could be added to the totals. */
 	bool borrowed;     /* Until it is minimized, `path` is a file of an earlier search. */
-	bool repeats; /* It was announced with such a file, so its own path may still change. */
+	bool repeats;    /* It was announced with such a file, so its own path may still change. */
+	bool lacks_size; /* `events`, `steps` and `whole` are unknown. */
 	bool voids_search; /* See struct obligation_row. */
 };
 
 /* Databases store these numbers. */
-enum saved_state { SAVED_NEW, SAVED_STILL_FAILING, SAVED_NOT_REPRODUCED, SAVED_NOT_REPLAYED };
-extern const char *const saved_state_names[SAVED_NOT_REPLAYED + 1];
+enum saved_state {
+	SAVED_NEW,
+	SAVED_STILL_FAILING,
+	SAVED_NOT_REPRODUCED,
+	SAVED_NOT_REPLAYED,
+	SAVED_BLOCKED,  /* Its replay fails with another finding. */
+	SAVED_EXCLUDED, /* It needs a fault outside the present fault model. */
+	SAVED_STATES
+};
+extern const char *const saved_state_names[SAVED_STATES];
 
-/* A file of an earlier search, or a further example that this search has saved (SAVED_NEW). */
+static inline bool saved_state_passes(enum saved_state state)
+{
+	return state == SAVED_NOT_REPRODUCED || state == SAVED_EXCLUDED;
+}
+
+/* A file of an earlier search. With SAVED_NEW, this search has saved it: it is a further example of
+ * a finding, or a finding of a replay. */
 struct saved_finding {
 	char path[FINDING_PATH_MAX];
 	char id[FINDING_ID_MAX], message[SENTENCE_MAX]; /* Either may be empty. */
 	enum saved_state state;
-	bool known; /* A --known line matches `id`, and the file has not passed. */
+	bool known;      /* A --known line matches `id`, and the file has not passed. */
+	bool has_size;   /* The members below are valid. Databases do not store them. */
+	uint64_t events; /* The events of a replay's finding, after minimization. */
+	unsigned steps;  /* Its steps; see steps_of(). */
+	bool whole;      /* Its minimization has finished. */
 };
 
 enum { REQUIRED_MAX = 4 * CUSTOM_CHECKERS_MAX }; /* Pairs of a protocol and an invariant. */
@@ -124,6 +144,9 @@ struct found *fuzz_finding(const struct fuzz_options *, struct fuzz *, const str
 /* Appends a copy to fuzz->saved, and sets its `known`. Prints a warning if the list is full. */
 void fuzz_add_saved(const struct fuzz_options *options, struct fuzz *fuzz,
 		    const struct saved_finding *saved);
+/* Adds the findings that only replays have met to fuzz->findings, with `first` 0. Call it after the
+ * last run. */
+void fuzz_add_replay_findings(const struct fuzz_options *options, struct fuzz *fuzz);
 /* Returns the exit status for which the file calls. */
 int fuzz_saved_status(const struct fuzz_options *options, const struct saved_finding *saved);
 /* Returns the number of files, saved for the finding's checker, that have its ID and this state. */

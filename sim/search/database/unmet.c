@@ -55,14 +55,20 @@ static bool is_satisfied(const struct fuzz *fuzz, const char *name)
 	return checker < JUDGES && fuzz->checks[checker];
 }
 
+void unmet_finding_key(const struct obligation *unmet, struct finding_key *key)
+{
+	char reason[OBLIGATION_TEXT_MAX];
+
+	obligation_reason_id(unmet, reason, sizeof(reason));
+	finding_key_set(key, "_", FINDING_INCONCLUSIVE, reason, "");
+}
+
 static void add_obligation(const struct fuzz_options *options, struct fuzz *fuzz,
 			   const struct obligation *unmet)
 {
 	struct finding_key key;
-	char reason[OBLIGATION_TEXT_MAX];
 
-	obligation_reason_id(unmet, reason, sizeof(reason));
-	finding_key_set(&key, "_", FINDING_INCONCLUSIVE, reason, "");
+	unmet_finding_key(unmet, &key);
 	struct found *found = fuzz_finding(options, fuzz, &key, NULL);
 
 	if (!found || found->runs)

@@ -15,4 +15,7 @@ void unmet_require(struct fuzz *fuzz, const char *finding_id);
 void unmet_add_findings(const struct fuzz_options *options, struct fuzz *fuzz,
 			enum obligation_extent extent);
 
+/* Sets `key` to the finding of an unmet obligation. */
+void unmet_finding_key(const struct obligation *unmet, struct finding_key *key);
+
 #endif
