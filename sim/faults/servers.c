@@ -20,11 +20,6 @@ struct file_effect {
 	char text[FAULT_TEXT_MAX];
 };
 
-bool servers_supervised(const struct world *world)
-{
-	return world->setup->groups[0].machine.inject != NULL;
-}
-
 static uint32_t sample(struct world *world, process_id id, enum file_key key, uint32_t bound)
 {
 	enum { PLACE = 1 }; /* The simulated disk uses place 0. */
@@ -256,7 +251,7 @@ bool servers_damage_is_unmet(const struct world *world, const struct fault_entry
 {
 	const struct faults *faults = world->faults;
 
-	return entry->fault->kind == FAULT_ROT && servers_supervised(world) &&
+	return entry->fault->kind == FAULT_ROT && world->setup->traits.visible_files &&
 	       !(entry->hit[0].processes & faults->met_damage);
 }
 

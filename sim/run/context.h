@@ -102,7 +102,7 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
 	enum consistency declared = theatre->result->consistency;
 	uint32_t levels = theatre->result->isolation;
 
-	if (maelstrom_is_recorded(theatre->scenario))
+	if (theatre->scenario->traits.recorded)
 		return JUDGE_WORKLOAD_PROPERTY;
 	if (!isolation_covers(levels, 0) && !promises_demand_linearizability(theatre->scenario))
 		return JUDGE_ISOLATION;

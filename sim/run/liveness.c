@@ -408,7 +408,8 @@ static bool is_syncing_at_startup(const struct watch *watch)
 {
 	struct world *world = watch->world;
 
-	for (process_id id = 0; watch->scenario->server && id < world->process_count; id++) {
+	for (process_id id = 0; watch->scenario->traits.slow_start && id < world->process_count;
+	     id++) {
 		const struct process *node = world_process(world, id);
 
 		if (node->status == UP && node->disk.syncing &&

@@ -160,7 +160,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 	if (!check_first_successes(theatre))
 		return false;
 	note_late_successes(theatre, test);
-	return maelstrom_workload_of(scenario)->final || check_servers(theatre);
+	return scenario_workload(scenario)->final || check_servers(theatre);
 }
 
 /* ---- Final reads ----------------------------------------------------------------------------- */
@@ -168,7 +168,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 void maelstrom_read_back(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
-	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 	struct world *world = theatre->world;
 	nanoseconds recovered = theatre->result->healed + RECOVERY;
 	const bool has_views = workload->final && liveness_servers(world, scenario);
@@ -297,9 +297,8 @@ void run_history_write(struct world *world, const struct scenario *scenario, FIL
 {
 	static const struct fault_words words = {fault_name, faults_describe};
 	const struct catalog_workload *workload = scenario_workload(scenario);
-	const bool is_server = !maelstrom_workload_of(scenario);
 
-	if (!maelstrom_is_recorded(scenario)) {
+	if (!scenario->traits.recorded) {
 		history_write(world, asked_group(scenario)->app, &words, scenario->safety_only,
 			      out);
 		return;
@@ -315,7 +314,8 @@ void run_history_write(struct world *world, const struct scenario *scenario, FIL
 		fprintf(out, ",\"time\":%" PRId64, record->time);
 		if (i == 0)
 			fprintf(out, ",\"ordeal_history\":1,\"%s_workload\":\"%s\"",
-				is_server ? "server" : "maelstrom", workload->name);
+				scenario->traits.native_clients ? "server" : "maelstrom",
+				workload->name);
 		if (i == 0 && scenario->safety_only)
 			fputs(",\"safety_only\":true", out);
 		fputs("}\n", out);

@@ -320,7 +320,8 @@ static bool had_to_succeed(const struct probes *probes, const struct script_step
 			       (!meanings || meanings[type].act == ACT_OTHER) &&
 			       !probes->operations[type].reads && !probes->operations[type].blind;
 
-	if (probes->failure.rejection == REJECTION_REFUSAL && !probes->scenario->server &&
+	if (probes->failure.rejection == REJECTION_REFUSAL &&
+	    !probes->scenario->traits.error_responses &&
 	    (is_opaque || (step->count > 1 && has_router(probes))))
 		return false;
 	return !probes->scenario->safety_only && liveness_all_available(world) &&
@@ -441,7 +442,7 @@ static bool is_declined(const struct probes *probes, unsigned type)
 	const uint32_t succeeded = probes->mix & ~workload_undone(probes->world);
 
 	return probes->missed && probes->failure.rejection == REJECTION_REFUSAL &&
-	       !probes->scenario->server && !probes->scenario->strict &&
+	       !probes->scenario->traits.error_responses && !probes->scenario->strict &&
 	       best_type(probes, succeeded, probes->operations[type].reads) != NO_OPERATION;
 }
 
@@ -517,15 +518,15 @@ void run_probes(struct theatre *theatre, bool settled)
 {
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
-	struct probes probes = {
-		.theatre = theatre,
-		.world = world,
-		.scenario = scenario,
-		.operations = asked_group(scenario)->app->operations,
-		.recorded = maelstrom_is_recorded(scenario) ? scenario_workload(scenario) : NULL,
-		.events_most = world->events + scenario->max_events / 2,
-		.server = NO_PROCESS,
-		.settled = settled};
+	struct probes probes = {.theatre = theatre,
+				.world = world,
+				.scenario = scenario,
+				.operations = asked_group(scenario)->app->operations,
+				.recorded = scenario->traits.recorded ? scenario_workload(scenario)
+								      : NULL,
+				.events_most = world->events + scenario->max_events / 2,
+				.server = NO_PROCESS,
+				.settled = settled};
 
 	if (!scenario->workload.clients)
 		return;

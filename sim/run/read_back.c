@@ -34,7 +34,8 @@ struct driver {
 	struct read_back_evidence *evidence;
 	uint64_t servers; /* They must catch up. */
 	uint64_t damaged; /* They may fail their reads, but must not return damaged data. */
-	bool is_maelstrom, every_node;
+	const struct system_traits *system; /* Those of the scenario. */
+	bool every_node;
 
 	/* The arguments of a step. Client i reads its view on the member `offset` + i of `nodes`.
 	 */
@@ -57,7 +58,7 @@ static bool is_running(const struct driver *driver)
 /* Returns NULL if the scenario has no such key in the section `server`. */
 static const json_t *setting(const struct scenario *scenario, const char *key)
 {
-	return scenario->server ? json_object_get(scenario->server->settings, key) : NULL;
+	return server_setting(scenario, scenario->workload.group, key);
 }
 
 /* Returns the result of the last round. */
@@ -65,8 +66,8 @@ static unsigned repeat(struct driver *driver, unsigned (*round)(struct driver *)
 		       enum retry_kind kind)
 {
 	const json_t *replica_lag = setting(driver->theatre->scenario, "replica_lag");
-	const nanoseconds lag = driver->is_maelstrom ? MAELSTROM_LAG_NS
-						     : json_integer_value(replica_lag);
+	const nanoseconds lag = driver->system->no_deadlines ? MAELSTROM_LAG_NS
+							     : json_integer_value(replica_lag);
 
 	driver->retry = retry_begin(driver->theatre, kind);
 	if (lag)
@@ -244,8 +245,8 @@ static bool must_serve(const struct driver *driver)
 	const struct scenario *scenario = driver->theatre->scenario;
 
 	return !liveness_exemption(driver->world, scenario) &&
-	       (driver->is_maelstrom ? liveness_all_available(driver->world)
-				     : liveness_serves_all_keys(driver->world, scenario));
+	       (driver->system->bound_clients ? liveness_all_available(driver->world)
+					      : liveness_serves_all_keys(driver->world, scenario));
 }
 
 static void read_keys(struct driver *driver)
@@ -264,13 +265,14 @@ static void read_keys(struct driver *driver)
 	if (!driver->keys->possible || !driver->servers)
 		return;
 	evidence->keys_required = driver->keys->in_mix && !lenient && must_serve(driver);
-	const enum retry_kind optional = lenient || scenario->server ? RETRY_SERVER_KEYS
-								     : RETRY_OPTIONAL_KEYS;
+	const enum retry_kind optional = lenient || scenario->traits.black_box
+						 ? RETRY_SERVER_KEYS
+						 : RETRY_OPTIONAL_KEYS;
 
 	repeat(driver, read_unread_keys, evidence->keys_required ? RETRY_REQUIRED_KEYS : optional);
 	const bool timed_out = driver->keys->timeouts;
 
-	if (scenario->server && !driver->is_maelstrom && is_running(driver))
+	if (driver->system->replica_reads && is_running(driver))
 		read_keys_on_replicas(driver);
 	evidence->keys_required &= must_serve(driver);
 	evidence->incomplete |= totals->unread && !evidence->keys_required;
@@ -324,7 +326,7 @@ static process_id node_of(const struct driver *driver, unsigned client)
 	const struct history_record *read = latest(driver, client, true);
 	uint64_t nodes = driver->nodes;
 
-	if (read && !driver->is_maelstrom)
+	if (read && !driver->system->bound_clients)
 		return read->server;
 	if (!nodes)
 		return NO_PROCESS;
@@ -424,10 +426,11 @@ static void mark_views(struct driver *driver, bool none_served)
 		const struct history_record *last = latest(driver, client, false);
 
 		if (read) {
-			read->decisive = !driver->is_maelstrom;
+			read->decisive = !driver->system->bound_clients;
 			evidence->views++;
 			evidence->incomplete |= read->decisive && !has_caught_up(driver, client);
-		} else if (last && (driver->is_maelstrom || none_served) && must_serve(driver)) {
+		} else if (last && (driver->system->bound_clients || none_served) &&
+			   must_serve(driver)) {
 			evidence->failure = (size_t)(last - history_at(driver->world, 0));
 			evidence->missed_views++;
 		} else if (last) {
@@ -453,7 +456,7 @@ static void read_views(struct driver *driver)
 	driver->nodes = driver->servers;
 	/* A set or counter cannot show a lag with CATALOG_UNSEEN. If it stays stale, only the reads
 	 * of all nodes distinguish a lag from a loss. */
-	if (!is_log && !workload->servers_only && !driver->is_maelstrom &&
+	if (!is_log && !workload->servers_only && driver->system->replica_reads &&
 	    repeat(driver, compare_samples, RETRY_REPLICAS) & RETRY_PENDING)
 		every_node = driver->evidence->incomplete = true;
 	driver->nodes = every_node ? driver->servers : 0;
@@ -512,17 +515,17 @@ void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 {
 	const struct scenario *scenario = theatre->scenario;
 	const char *choice = json_string_value(setting(scenario, "final_reads"));
-	struct driver driver = {
-		.theatre = theatre,
-		.world = theatre->world,
-		.recorded = maelstrom_is_recorded(scenario) ? scenario_workload(scenario) : NULL,
-		.evidence = evidence,
-		.servers = liveness_servers(theatre->world, scenario),
-		.is_maelstrom = maelstrom_workload_of(scenario) != NULL};
+	struct driver driver = {.theatre = theatre,
+				.world = theatre->world,
+				.recorded = scenario->traits.recorded ? scenario_workload(scenario)
+								      : NULL,
+				.evidence = evidence,
+				.servers = liveness_servers(theatre->world, scenario),
+				.system = &scenario->traits};
 	const bool has_keys = !driver.recorded || find_recorded_keys(&driver);
 
 	*evidence = (struct read_back_evidence){.incomplete = !driver.servers};
-	if (scenario->server && !driver.is_maelstrom) {
+	if (scenario->traits.replica_reads) {
 		driver.every_node = choice ? strcmp(choice, "every_node") == 0
 					   : driver.recorded != NULL;
 		driver.damaged = damaged_servers(driver.world, scenario->workload.group);

@@ -114,7 +114,7 @@ static const struct tracked_operation *repeat(struct service *service, unsigned 
 	struct invocation invocation = tracking_invocation(service->world, operation, server);
 	bool other_key = !same_key &&
 			 (!works(service, operation) || service->round >= ROUNDS_FOR_WARNING);
-	bool quiet = service->round % 2 == 0 || theatre->scenario->server;
+	bool quiet = service->round % 2 == 0 || theatre->scenario->traits.black_box;
 
 	if (other_key) {
 		invocation.key = service->other_keys++ % theatre->scenario->workload.keys;
@@ -176,7 +176,8 @@ static uint64_t hung_up_on(const struct service *service, const struct tracked_o
 {
 	uint64_t servers = 0;
 
-	if (!service->responses->scenario->server || !liveness_all_available(service->world))
+	if (!service->responses->scenario->traits.own_transport ||
+	    !liveness_all_available(service->world))
 		return 0;
 	for (uint64_t left = request->responders; left; left &= left - 1) {
 		process_id server = (process_id)lowest_bit(left);

@@ -72,7 +72,7 @@ void unfinished_stop(const struct unfinished *run, struct progress *progress)
 	child_kill(run->worker);
 	progress_end(progress);
 	/* The user of a silent server still learns how far it came. */
-	bool keeps = log.size || (run->options->out && run->scenario->server);
+	bool keeps = log.size || (run->options->out && run->scenario->traits.costly_runs);
 
 	if (keeps && write_log(run, &log, &folder))
 		complain_of("%s: seed %" PRIu64 " was stopped at %.3f s of simulated time; its log "

@@ -183,15 +183,15 @@ void latent_rotate_leaders(struct theatre *theatre)
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
 
-	if (!scenario->leader_rotations || maelstrom_is_recorded(scenario) ||
-	    workload_open(world) || !theatre->has_read_back)
+	if (!scenario->leader_rotations || scenario->traits.recorded || workload_open(world) ||
+	    !theatre->has_read_back)
 		return;
 	const nanoseconds patience = scenario_patience(scenario);
 	struct rotation rotation = {.theatre = theatre,
 				    .world = world,
 				    .patience = patience,
 				    .poll = patience / POLLS_PER_PATIENCE + 1,
-				    .turn = patience * (maelstrom_workload_of(scenario)
+				    .turn = patience * (scenario->traits.no_deadlines
 								? MAELSTROM_TURN_PATIENCES
 								: TURN_PATIENCES),
 				    .events_most = world->events + scenario->max_events / 2};
