@@ -47,9 +47,10 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 	const struct fuzz_options *options = at->options;
 	const struct scenario *frame = aiming_frame(at->aiming, run);
 	const uint64_t seed = aim_run_seed(frame, fuzz_run_seed(options, run));
-	const enum confirm_system system = confirm_system_of(frame);
+	const struct system_traits *system = scenario_process_traits(frame);
 	const bool once = !report->failure_count && !report->died &&
-			  (system == CONFIRM_SERVER || (system == CONFIRM_PLUGIN && run >= options->shards));
+			  (system->costly_runs ||
+			   (system->shares_memory && run >= options->shards));
 	const struct campaign_options how = {
 		.few_processes = !report->failure_count,
 		.show_progress = fuzz_rounds_show_phase,
@@ -114,7 +115,8 @@ static bool may_be_outranked(const struct fuzz_report *report)
 
 static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
 {
-	const enum confirm_system system = confirm_system_of(fuzz_run_frame(at->options, run));
+	const struct system_traits *system = scenario_process_traits(
+		fuzz_run_frame(at->options, run));
 	const bool has_plan = !at->options->ends && at->options->frame_count == 1;
 	struct confirm_report facts = {.of_scenario = earlier_runs_of_frame(at->options, run),
 				       .of_search = run / at->options->shards,
@@ -129,7 +131,7 @@ static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_repo
 	if (!confirm_examines(CONFIRM_FUZZ, system, &facts))
 		return may_be_outranked(report);
 	/* A server keeps only its files, so its first run is as good as any other. */
-	if (!facts.failed && (facts.of_search || system == CONFIRM_SERVER))
+	if (!facts.failed && (facts.of_search || system->fresh_boots))
 		at->restart_checked |= report->restarted;
 	return true;
 }

@@ -172,7 +172,7 @@ static bool await_run(struct sweeping *sweeping, uint64_t run)
 					.died = result == POOL_DIED};
 
 	if (is_masked(sweeping) ||
-	    confirm_examines(CONFIRM_SEED, confirm_system_of(sweeping->scenario), &report))
+	    confirm_examines(CONFIRM_SEED, scenario_process_traits(sweeping->scenario), &report))
 		return examine(sweeping, seed_of(sweeping, run));
 	return true;
 }

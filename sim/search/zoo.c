@@ -147,7 +147,7 @@ static void follow(struct theatre **theatre, const struct exhibit *exhibit,
 							       points);
 
 		aiming_add_result(aiming, stream->tried, &result, points);
-		if (confirm_examines(CONFIRM_SEED, confirm_system_of(scenario), &report))
+		if (confirm_examines(CONFIRM_SEED, scenario_process_traits(scenario), &report))
 			examine(theatre, scenario, &run, &record);
 		stream->convicted = is_convicted(exhibit, &record);
 		stream->others += !stream->convicted && has_failed(exhibit, scenario, &record);

@@ -24,7 +24,8 @@ static const struct run_result *result_of(enum ending ending)
 	return &result;
 }
 
-#define AFTER(why, what) .purpose = CONFIRM_##why, .system = CONFIRM_##what, .started = true
+#define AFTER(why, what)                                                                           \
+	.purpose = CONFIRM_##why, .system = &system_kinds[SYSTEM_##what], .started = true
 
 static const struct {
 	struct confirm_state state;
@@ -86,43 +87,45 @@ static void first_new_and_fatal_runs_are_examined(void)
 {
 	static const struct {
 		enum confirm_purpose purpose;
-		enum confirm_system system;
+		enum system_kind system;
 		struct confirm_report report;
 		bool examined;
 	} rows[] = {
-		{CONFIRM_SEED, CONFIRM_BUILT_IN, {RUN(0), .died = true}, false},
-		{CONFIRM_SEED, CONFIRM_PLUGIN, {RUN(0), .confirmed = true}, true},
-		{CONFIRM_SEED, CONFIRM_SERVER, {RUN(0), .confirmed = true}, false},
-		{CONFIRM_SEED, CONFIRM_PLUGIN, {RUN(1)}, false},
-		{CONFIRM_SEED, CONFIRM_PLUGIN, {RUN(1), .died = true}, true},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {RUN(9)}, true},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {RUN(10)}, false},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {.of_scenario = 2, .of_search = 10}, false},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {.of_scenario = 0, .of_search = 10}, true},
+		{CONFIRM_SEED, SYSTEM_BUILT_IN, {RUN(0), .died = true}, false},
+		{CONFIRM_SEED, SYSTEM_PLUGIN, {RUN(0), .confirmed = true}, true},
+		{CONFIRM_SEED, SYSTEM_SERVER, {RUN(0), .confirmed = true}, false},
+		{CONFIRM_SEED, SYSTEM_PLUGIN, {RUN(1)}, false},
+		{CONFIRM_SEED, SYSTEM_PLUGIN, {RUN(1), .died = true}, true},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {RUN(9)}, true},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {RUN(10)}, false},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {.of_scenario = 2, .of_search = 10}, false},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {.of_scenario = 0, .of_search = 10}, true},
 		{CONFIRM_FUZZ,
-		 CONFIRM_PLUGIN,
+		 SYSTEM_PLUGIN,
 		 {.of_scenario = 9, .of_search = 39, .restarted = true},
 		 true},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {RUN(10), .restarted = true}, false},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {RUN(1), .failed = true}, false},
-		{CONFIRM_FUZZ, CONFIRM_PLUGIN, {RUN(50), .failed = true, .is_new = true}, true},
-		{CONFIRM_FUZZ, CONFIRM_EXTERNAL, {RUN(0)}, true},
-		{CONFIRM_FUZZ, CONFIRM_EXTERNAL, {RUN(1)}, false},
-		{CONFIRM_FUZZ, CONFIRM_EXTERNAL, {RUN(1), .restarted = true}, true},
-		{CONFIRM_FUZZ, CONFIRM_EXTERNAL, {RUN(9)}, true},
-		{CONFIRM_FUZZ, CONFIRM_EXTERNAL, {RUN(9), .restart_checked = true}, false},
-		{CONFIRM_FUZZ, CONFIRM_EXTERNAL, {RUN(0), .planned = 10}, true},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {RUN(0)}, true},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {.of_scenario = 0, .of_search = 1}, true},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {RUN(0), .planned = 9}, true},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {RUN(0), .planned = 10}, false},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {RUN(0), .planned = 10, .restarted = true}, true},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {RUN(9), .planned = 10}, true},
-		{CONFIRM_FUZZ, CONFIRM_SERVER, {RUN(200), .restart_checked = true}, true},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {RUN(10), .restarted = true}, false},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {RUN(1), .failed = true}, false},
+		{CONFIRM_FUZZ, SYSTEM_PLUGIN, {RUN(50), .failed = true, .is_new = true}, true},
+		{CONFIRM_FUZZ, SYSTEM_EXTERNAL, {RUN(0)}, true},
+		{CONFIRM_FUZZ, SYSTEM_EXTERNAL, {RUN(1)}, false},
+		{CONFIRM_FUZZ, SYSTEM_EXTERNAL, {RUN(1), .restarted = true}, true},
+		{CONFIRM_FUZZ, SYSTEM_EXTERNAL, {RUN(9)}, true},
+		{CONFIRM_FUZZ, SYSTEM_EXTERNAL, {RUN(9), .restart_checked = true}, false},
+		{CONFIRM_FUZZ, SYSTEM_EXTERNAL, {RUN(0), .planned = 10}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(0)}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {.of_scenario = 0, .of_search = 1}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(0), .planned = 9}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(0), .planned = 10}, false},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(0), .planned = 10, .restarted = true}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(9), .planned = 10}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(200), .restart_checked = true}, true},
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
-		expect_in_row(i, confirm_examines(rows[i].purpose, rows[i].system, &rows[i].report),
+		expect_in_row(i,
+			      confirm_examines(rows[i].purpose, &system_kinds[rows[i].system],
+					       &rows[i].report),
 			      rows[i].examined);
 }
 
@@ -155,7 +158,7 @@ static void a_divergence_from_a_worker_gets_more_checks(void)
 	for (unsigned prior = PRIOR_PASSED; prior <= PRIOR_FAILED; prior++)
 		for (unsigned check = 1; check <= CONFIRM_CHECKS_AFTER_DIVERGENCE + 1; check++) {
 			struct confirm_state state = {.purpose = CONFIRM_EXAMINE,
-						      .system = CONFIRM_PLUGIN,
+						      .system = &system_kinds[SYSTEM_PLUGIN],
 						      .prior = prior};
 
 			run = (struct flaky_run){.diverging = 1u | 2u << check};
@@ -197,6 +200,7 @@ static void a_larger_budget_decides_a_history(void)
 
 	run.scenario = scenario_parse("s", text, strlen(text), &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(run.scenario);
+	run.state.system = scenario_process_traits(run.scenario);
 	run.theatre = theatre_open(ARENA_BASE);
 	confirm_run(&run.state, &run.options, &run.result, execute, &run);
 	EQUAL(run.executions, 2);

@@ -2,17 +2,6 @@
 #include "sim/search/confirm/confirm.h"
 
 #include "sim/check/rules.h"
-#include "sim/plugin/plugin.h"
-#include "sim/scenario/exec.h"
-
-enum confirm_system confirm_system_of(const struct scenario *scenario)
-{
-	if (plugin_path(0))
-		return CONFIRM_PLUGIN;
-	if (scenario->server)
-		return CONFIRM_SERVER;
-	return exec_group(scenario) ? CONFIRM_EXTERNAL : CONFIRM_BUILT_IN;
-}
 
 bool confirm_diverged(const struct run_result *result)
 {
@@ -24,15 +13,15 @@ bool confirm_diverged(const struct run_result *result)
 static bool needs_check(const struct confirm_state *state, const struct run_result *last)
 {
 	if (state->purpose == CONFIRM_EXAMINE)
-		return state->reported || state->system != CONFIRM_BUILT_IN;
+		return state->reported || state->system->user_code;
 	/* Outside a plug-in, a check can reveal only nondeterminism. */
-	if (state->system == CONFIRM_BUILT_IN || (state->known && state->system != CONFIRM_PLUGIN))
+	if (!state->system->user_code || (state->known && !state->system->shares_memory))
 		return false;
 	if (state->reported)
 		return true;
 	/* The in-process supervisor can make a run inconclusive. */
 	if (last->verdict == UNKNOWN)
-		return state->purpose == CONFIRM_FUZZ && state->system == CONFIRM_SERVER;
+		return state->purpose == CONFIRM_FUZZ && state->system->mode_sensitive;
 	/* Each execution of a handler that hangs takes seconds. */
 	return last->verdict == VIOLATED && last->check.first.rule_id != RULE_HANDLER_HANGS;
 }
@@ -61,6 +50,7 @@ enum confirm_step confirm_next(const struct confirm_state *state, const struct r
 bool confirm_run(struct confirm_state *state, struct run_options *options,
 		 const struct run_result *result, void (*execute)(void *context), void *context)
 {
+	assert(state->system);
 	assert(!state->started);
 	for (enum confirm_step step; (step = confirm_next(state, result)) != CONFIRM_DONE;) {
 		struct course previous = {0};
@@ -96,26 +86,26 @@ bool confirm_run(struct confirm_state *state, struct run_options *options,
 /* Runs with a restart get more spot checks, because no other run exposes the recovery code, or a
  * variable that survives a crash. Examining a program starts processes, so it gets fewer than a
  * plug-in. */
-static bool is_spot_checked(enum confirm_system system, const struct confirm_report *report)
+static bool is_spot_checked(const struct system_traits *system, const struct confirm_report *report)
 {
 	enum { FIRST = 10, EVERY = 100 };
 
 	if (report->of_scenario && report->of_scenario % EVERY == 0)
 		return true;
-	if (system == CONFIRM_PLUGIN)
+	if (system->shares_memory)
 		return report->of_search < FIRST ||
 		       report->of_scenario < (report->restarted ? FIRST : 1);
 	/* For a server, the check of a run with a restart includes all that of the first run. */
-	return (system == CONFIRM_SERVER ? !report->of_scenario && report->planned < FIRST
-					 : !report->of_search) ||
+	return (system->fresh_boots ? !report->of_scenario && report->planned < FIRST
+				    : !report->of_search) ||
 	       (!report->restart_checked && (report->restarted || report->of_search == FIRST - 1));
 }
 
-bool confirm_examines(enum confirm_purpose purpose, enum confirm_system system,
+bool confirm_examines(enum confirm_purpose purpose, const struct system_traits *system,
 		      const struct confirm_report *report)
 {
 	/* Only a plug-in can have damaged a worker that has confirmed its violation. */
-	if (system == CONFIRM_BUILT_IN || (report->confirmed && system != CONFIRM_PLUGIN))
+	if (!system->user_code || (report->confirmed && !system->shares_memory))
 		return false;
 	if (report->died)
 		return true;

@@ -16,10 +16,6 @@ enum confirm_purpose {
 	CONFIRM_SHRINK,
 };
 
-/* If a command has loaded a plug-in, every run counts as the plug-in's: they share one memory. */
-enum confirm_system { CONFIRM_BUILT_IN, CONFIRM_PLUGIN, CONFIRM_EXTERNAL, CONFIRM_SERVER };
-enum confirm_system confirm_system_of(const struct scenario *scenario);
-
 enum confirm_step {
 	CONFIRM_EXECUTE, /* Execute the run without checks. */
 	/* Execute it with run_options.closely, and compare it with the previous execution. */
@@ -32,7 +28,7 @@ enum confirm_step {
 /* The caller sets the first two groups of members. confirm_run() maintains the others. */
 struct confirm_state {
 	enum confirm_purpose purpose;
-	enum confirm_system system;
+	const struct system_traits *system; /* The result of scenario_process_traits(). */
 	/* The run's result in another process. It replaces the first execution. */
 	enum { PRIOR_NONE, PRIOR_PASSED, PRIOR_FAILED, PRIOR_DIED } prior;
 
@@ -78,7 +74,7 @@ struct confirm_report {
 };
 
 /* Returns whether the run is performed again as CONFIRM_EXAMINE. The function is pure. */
-bool confirm_examines(enum confirm_purpose purpose, enum confirm_system system,
+bool confirm_examines(enum confirm_purpose purpose, const struct system_traits *system,
 		      const struct confirm_report *report);
 
 #endif
