@@ -11,7 +11,6 @@
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/promises.h"
-#include "sim/scenario/regression/defaults.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"

@@ -109,6 +109,9 @@ bool regression_has_recorded(const struct reading *reading, const struct node *n
 /* Returns whether the finding lists at least half of the protocol's message types. */
 bool regression_resembles(const struct regression *regression, const struct protocol *protocol);
 void check_regression(struct reading *reading, const struct node *root);
+/* Returns the default of workload.kill_on_timeout. Releases before 1.6.0 always killed a late
+ * client program, so their findings may need that. Later findings state the key. */
+bool regression_kills_on_timeout(const struct scenario *scenario);
 /* Returns the length of the part of a name that a list holds. */
 int regression_name_length(const char *name);
 /* Returns the first position of `name` in one group's list that is not `taken`, or `limit`. */

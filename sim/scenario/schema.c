@@ -10,7 +10,6 @@
 #include "sim/faults/commands.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/maelstrom.h"
-#include "sim/scenario/regression/defaults.h"
 
 #include <string.h>
 

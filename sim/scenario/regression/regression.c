@@ -1,7 +1,6 @@
 /* Validates the `regression` section, and reads its lists. */
 #include <string.h>
 
-#include "sim/scenario/regression/defaults.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
