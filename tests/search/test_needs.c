@@ -38,6 +38,10 @@ static void a_known_crash_hides_no_violation(void)
 		    "known"),
 	      1);
 	CONTAINS(shell_out(), "not-linearizable]");
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots --known known"), 1);
+	CONTAINS(shell_err(), "note: known lists");
+	EQUAL(shell("echo linearizability >> known && $ORDEAL run s.yaml --no-plots --known known"),
+	      0);
 	shell_end();
 }
 
