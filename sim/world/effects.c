@@ -470,6 +470,11 @@ static void check_arguments(struct env *env, enum observation what, uint64_t a, 
 	const struct process *process = process_of(env);
 	const struct group *group = &process->world->groups[process->group];
 
+	if (what == SAW_VOTERS_CHANGED)
+		API_REQUIRE(env, !((b | c) & ~first_bits(process->world->process_count)), "node",
+			    "called env_observe with a voter that does not exist: the number of "
+			    "nodes is %u",
+			    process->world->process_count);
 	if (what == SAW_BLOCK_WRITTEN)
 		API_REQUIRE(env, b >= 1 && b <= FRAGMENTS_MAX, "fragments",
 			    "called env_observe for a block of %" PRIu64
@@ -519,7 +524,7 @@ void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b,
 	}
 	API_REQUIRE(env, observation_exists(what), "observation",
 		    "called env_observe with the unknown observation %u", what);
-	if (unlikely(what >= SAW_BLOCK_WRITTEN))
+	if (unlikely(what >= SAW_BLOCK_WRITTEN || what == SAW_VOTERS_CHANGED))
 		check_arguments(env, what, a, b, c, size);
 	if (is_in_term(what) && a > process->term)
 		process->term = a;

@@ -122,6 +122,7 @@ X(env_observe, 4, "a size of 2", true, (env, SAW_FRAGMENT_ENCODED, 1, 0, 2, "x",
 X(env_observe, 5, "`observes` does not list", true, (env, SAW_LEASE_USED, 0, 0, 0, NULL, 0), ) \
 X(env_observe, 6, "index 0", true, (env, SAW_APPENDED, 0, 1, 0, NULL, 0), ) \
 X(env_observe, 7, "index 0", true, (env, SAW_TRUNCATED, 0, 0, 0, NULL, 0), ) \
+X(env_observe, 8, "does not exist", true, (env, SAW_VOTERS_CHANGED, 1, 1, 1 << 20, NULL, 0), ) \
 X(env_sometimes, 1, NO_ROW, true, (env, POINTS), ) \
 X(env_buggify, 1, NO_ROW, true, (env, POINTS), ) \
 X(env_measure, 1, NO_ROW, true, (env, METRICS, 0), ) \

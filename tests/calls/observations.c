@@ -7,10 +7,11 @@
 /*
  * One letter for each of the arguments a, b and c, and then '+' if a command follows:
  *
- *   k  any number    i  a log index       I  a log index or 0     r  a request
- *   n  a member      s  a set of members  S  such a set or 0      d  a duration
- *   f  0 or 1        v  a vote            w  a fragment's index   W  a number of fragments
- *   z  the size of the command            0  unused
+ *   k  any number    i  a log index          I  a log index or 0     r  a request
+ *   n  a member      m  a set of members     M  such a set or 0      d  a duration
+ *   f  0 or 1        s  usually such a set   S  usually the same, or 0
+ *   v  a vote        w  a fragment's index   W  a number of fragments
+ *   0  unused        z  the size of the command
  */
 static const char *const signatures[OBSERVATION_LIMIT] = {
 	[SAW_TERM_ENTERED] = "k00",
@@ -24,7 +25,7 @@ static const char *const signatures[OBSERVATION_LIMIT] = {
 	[SAW_APPENDED] = "ik0+",
 	[SAW_TRUNCATED] = "i00",
 	[SAW_COMMIT_ADVANCED] = "ikf",
-	[SAW_VOTERS_CHANGED] = "isS",
+	[SAW_VOTERS_CHANGED] = "imM",
 	[SAW_READ_SERVED] = "rI0",
 	[SAW_TXN_BEGUN] = "ksr",
 	[SAW_TXN_VOTED] = "kv0",
@@ -83,6 +84,8 @@ static uint64_t argument(const struct callback *call, char letter, size_t size)
 	case 'I': return below(call, 4) ? any_index(call) : 0;
 	case 'r': return request ? request->id : 0;
 	case 'n': return any_member(call, env_group(call->env));
+	case 'm': return any_members(call);
+	case 'M': return below(call, 2) ? any_members(call) : 0;
 	case 's': return is_extreme(call) ? any_key(call) : any_members(call);
 	case 'S': return below(call, 2) ? argument(call, 's', size) : 0;
 	case 'd': return is_extreme(call) ? INT64_MAX : below(call, 4) * 100 * MILLISECONDS;

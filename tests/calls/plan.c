@@ -138,10 +138,16 @@ static void add_cluster(const char *app)
 	const char *base = plan.layout == LAYER_ON_RAFT ? "raft" : "calls";
 	bool layered = has_layers();
 
-	add("cluster:\n  - {group: a, protocol: %s, nodes: %u, app: %s}\n", base, nodes,
+	add("cluster:\n  - {group: a, protocol: %s, nodes: %u, app: %s", base, nodes,
 	    layered ? "none" : app);
+	if (plan.layout == ONE_GROUP && base_protocol.changes_voters && one_in(2))
+		add(", voters: %u", up_to(nodes));
+	else if (plan.layout == ONE_GROUP && nodes == 4 && !base_protocol.changes_voters)
+		add(", quorums: \"%s\"", ONE_OF("grid(2, 2)", "sizes(3, 2)", "sizes(1, 4)"));
+	add("}\n");
 	if (layered)
-		add("  - {group: b, protocol: calls-layer, \"on\": a, app: %s}\n",
+		add("  - {group: b, protocol: calls-layer, \"on\": a, nodes: %u, app: %s}\n",
+		    one_in(4) && !plan.illegal ? up_to(nodes) : nodes,
 		    plan.layout == THREE_LAYERS ? "none" : app);
 	if (plan.layout == THREE_LAYERS)
 		add("  - {group: c, protocol: calls-layer, \"on\": b, app: %s}\n", app);
