@@ -126,6 +126,7 @@ struct expected_record {
 /* A message that the handler has begun. */
 struct draft {
 	struct body *body;                             /* From env_send(). */
+	process_id to;                                 /* The receiver. */
 	bool awaits_all;                               /* Otherwise `body->awaited` is set. */
 	unsigned count;                                /* Of the records. */
 	struct expected_record records[DRAFT_RECORDS]; /* In the order of attachment. */

@@ -50,6 +50,7 @@ static struct draft *begin(struct callback *call, bool awaits_all)
 	body->count = count;
 	body->filler = below(call, 256);
 	memset(body + 1, (int)body->filler, count);
+	draft->to = to;
 	draft->body = body;
 	draft->awaits_all = awaits_all;
 	draft->count = 0;
@@ -150,7 +151,7 @@ static bool attach(struct callback *call)
 	if (!draft)
 		return false;
 	/* The simulator shares a record with a receiver that appends it at the same index. */
-	uint64_t fitting = twin_view(&twins[any_member(call, env_group(call->env))])->last + 1;
+	uint64_t fitting = twin_view(&twins[draft->to])->last + 1;
 	uint64_t index = below(call, 4) ? fitting : any_key(call), term = any_key(call);
 	size_t size;
 	const void *command = any_bytes(call, CELL_MAX, &size);
@@ -203,8 +204,13 @@ static bool append_received(struct callback *call)
 
 	if (!call->received || !env_record_count(call->received))
 		return false;
-	while (env_next_record(call->received, &view)) {
+	for (unsigned left = KEPT; left > 0 && env_next_record(call->received, &view); left--) {
 		call->viewed_tag = view.tag;
+		/* As a follower does, it makes room for the entry. */
+		if (view.index >= env_log_first(call->env) && below(call, 2)) {
+			twin_log_truncate(call->disk.twin, view.index);
+			env_log_truncate(call->env, view.index);
+		}
 		if (view.index == env_log_last(call->env) + 1 || below(call, 8) == 0)
 			append_entry(call, view.term, view.command, view.size);
 	}

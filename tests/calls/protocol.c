@@ -125,22 +125,30 @@ static struct callback enter(struct env *env, void *state)
 		.drafts = drafts};
 }
 
-/* The rate of calls is limited, so that they spread over the faults and cause no storm. */
+/* The rate of calls is limited, so that they spread over the faults and cause no storm. A handler
+ * that is about to crash, or that has received records, is too rare to skip. */
 static bool may_call(const struct callback *call)
 {
-	nanoseconds now = process_of(call->env)->world->now;
+	const struct process *process = process_of(call->env);
+	int64_t allowed = CALLS_AT_START +
+			  CALLS_PER_MILLISECOND * process->world->now / MILLISECONDS;
 
-	return progress.calls < CALLS_AT_START + CALLS_PER_MILLISECOND * now / MILLISECONDS &&
-	       progress.calls < CALLS_MAX &&
-	       call->disk.twin->count + 2 * TWIN_ENTRIES + 8 < TWIN_VERSIONS;
+	if (process->crash_armed || (call->received && env_record_count(call->received)))
+		allowed += CALLS_AT_START;
+	return progress.calls < allowed && progress.calls < CALLS_MAX;
+}
+
+static bool twin_has_room(const struct callback *call)
+{
+	return call->disk.twin->count + 2 * TWIN_ENTRIES + 8 < TWIN_VERSIONS;
 }
 
 static void generate(struct callback *call)
 {
-	unsigned count = below(call, below(call, 8) ? 8 : 60);
+	unsigned count = may_call(call) ? below(call, below(call, 4) ? 16 : 60) : 0;
 
 	compare_disk(call);
-	for (; count > 0 && may_call(call); count--, progress.calls++)
+	for (; count > 0 && twin_has_room(call); count--, progress.calls++)
 		run_generator(call, IN_HANDLER);
 	if (illegal_call_is_due(IN_HANDLER))
 		make_illegal_call(call);
