@@ -108,7 +108,7 @@ static void run_share(int to, void *context)
 			result.check.violated,
 			reached_situation(test->scenario, &result),
 			violates_safety(&result.check) && !known_match(test->known, &found),
-			!test->scenario->server && !strcmp(wanted.rule, found.rule) &&
+			!test->scenario->traits.crash_sites && !strcmp(wanted.rule, found.rule) &&
 				!known_match(test->known, &found) &&
 				regression_checker(regression) == JUDGE_PROTOCOL_CRASHED};
 

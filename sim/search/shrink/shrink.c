@@ -25,7 +25,6 @@
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
 #include "sim/external/mode.h"
-#include "sim/plugin/plugin.h"
 #include "sim/results/trace/timeline.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/shrink/changes.h"
@@ -204,7 +203,7 @@ static char *story(struct shrunk *shrunk, uint64_t check_budget)
 	struct run_options options = {.seed = scenario->first_seed,
 				      .check_budget = check_budget,
 				      /* Only a run with memory checks detects an invalid write. */
-				      .closely = plugin_path(0) &&
+				      .closely = scenario_process_traits(scenario)->shares_memory &&
 						 violation->judge == JUDGE_PROTOCOL_CRASHED};
 	char *timeline = timeline_of_run(scenario, &options, violation->sentence);
 
