@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <fnmatch.h>
 #include <limits.h>
+#include <regex.h>
 #include <unistd.h>
 
 #include "sim/base/array.h"
@@ -371,12 +372,66 @@ static void the_core_names_no_workload(void)
 	CU_ASSERT(sources_visit("sim/check", check_no_workload) > 0);
 }
 
+/* Matches the tests for a section, an external program or a plug-in, and the names of the kinds. */
+static const char kind_pattern[] =
+	"(scenario|frame|base|sampled)(->|\\.)server([^-_a-z]|$)|server->maelstrom|"
+	"is_(server|maelstrom)([^_]|$)|"
+	"(group->|]\\.)exec([^_a-z]|$)|exec_group\\(|external_command\\(|"
+	"plugin_path\\(0\\)|SYSTEM_(BUILT_IN|PLUGIN|EXTERNAL|SERVER|MAELSTROM)";
+static regex_t kind_regex;
+static unsigned kind_lines;
+
+/* Returns the number of lines that ask for the kind of system. It changes the code. */
+static unsigned lines_asking_kind(char *code)
+{
+	unsigned count = 0;
+
+	blank_comments(code);
+	for (char *line; (line = strsep(&code, "\n"));)
+		count += regexec(&kind_regex, line, 0, NULL, 0) == 0;
+	return count;
+}
+
+static void count_kind_lines(const char *path)
+{
+	/* They compute the traits, or implement one kind. */
+	static const char *const owners[] = {"sim/system/",         "sim/scenario/traits.c",
+					     "sim/scenario/server", "sim/scenario/maelstrom.",
+					     "sim/scenario/exec.",  "sim/plugin/",
+					     "sim/external/",       "sim/supervisor/"};
+	struct input input;
+
+	for (size_t i = 0; i < sizeof(owners) / sizeof(*owners); i++)
+		if (path_starts_with(path, owners[i]))
+			return;
+	CU_ASSERT_FATAL(input_read(path, FILE_SIZE_MAX, &input));
+	kind_lines += lines_asking_kind(input.text);
+	free(input.text);
+}
+
+static void few_lines_ask_for_the_kind_of_system(void)
+{
+	enum { KIND_LINES_MAX = 40 };
+
+	CU_ASSERT_FATAL(regcomp(&kind_regex, kind_pattern, REG_EXTENDED | REG_NOSUB) == 0);
+	CU_ASSERT(lines_asking_kind((char[]){"if (frame->server)\n\treturn group->exec;"}) == 2);
+	CU_ASSERT(lines_asking_kind((char[]){"/* is_server */ ask(record->server);"}) == 0);
+	CU_ASSERT(sources_visit("sim", count_kind_lines) > 0);
+	regfree(&kind_regex);
+	if (kind_lines > KIND_LINES_MAX)
+		printf("\n  %u lines ask for the kind of system; test a member of "
+		       "sim/system/traits.h",
+		       kind_lines);
+	CU_ASSERT(kind_lines <= KIND_LINES_MAX);
+}
+
 CU_TestInfo modules_tests[] = {
 	{"the table of modules forbids wrong dependencies", the_table_forbids_dependencies},
 	{"includes follow the table", includes_follow_the_table},
 	{"linked symbols follow the table, and no function is unreferenced",
 	 symbols_follow_the_table},
 	{"the core names no workload", the_core_names_no_workload},
+	{"few lines ask for the kind of system", few_lines_ask_for_the_kind_of_system},
 	{"folders are small and have a README", folders_are_small_and_have_a_readme},
 	{"every file that is exempt from the linters exists", lint_exemptions_name_existing_files},
 	CU_TEST_INFO_NULL,
