@@ -40,7 +40,7 @@ static uint64_t node_work(const struct world *world, const struct fault_entry *e
 	for (uint64_t left = entry->hit[0].processes; left; left &= left - 1) {
 		const struct process *node = &world->processes[lowest_bit(left)];
 
-		if (entry->fault->kind != FAULT_SLOW_CPU)
+		if (fault_kinds[entry->fault->kind].evidence != EVIDENCE_CPU_WORK)
 			sum += node->disk.issued + node->disk.syncs + node->disk.durable;
 		else
 			sum += 2 * (uint64_t)node->serviced - node->cpu.queued;
@@ -53,52 +53,40 @@ static bool count_affected(const struct world *world, const struct fault_entry *
 			   uint64_t *count)
 {
 	const struct counters *counters = &world->counters;
+	const bool is_server = world->setup->traits.visible_files;
 	bool own_files = false;
 
 	for (uint64_t left = entry->hit[0].processes; left; left &= left - 1)
 		own_files |= world_machine_model(world, (process_id)lowest_bit(left))->own_files;
-	switch (entry->fault->kind) {
-	case FAULT_PARTITION:
-	case FAULT_CUT:
-	case FAULT_BRIDGE:
-	case FAULT_RING:
-	case FAULT_CHAIN:
-	case FAULT_ISOLATE: *count = counters->cut; return !world->setup->connections;
-	case FAULT_LOSS: *count = counters->lost; break;
-	case FAULT_DROP: *count = counters->dropped; break;
-	case FAULT_CORRUPT: *count = counters->corrupted; break;
-	case FAULT_CORRUPT_UNDETECTED: *count = counters->altered; break;
-	case FAULT_DUPLICATE:
-	case FAULT_REPLAY: *count = counters->duplicated; break;
-	case FAULT_REORDER:
-	case FAULT_HOLD: *count = counters->reordered; break;
-	case FAULT_DELAY:
-	case FAULT_BANDWIDTH:
-	case FAULT_FLAKY: *count = traffic(world, entry); break;
-	case FAULT_SLOW_DISK:
-	case FAULT_SLOW_CPU: *count = node_work(world, entry); break;
-	/* The supervisor reports the effects on files: see faults_affected_file(). */
-	case FAULT_STALLED_SYNC:
-		*count = world->setup->traits.visible_files ? 0 : node_work(world, entry);
-		break;
-	case FAULT_READ_ERROR: *count = 0; break;
-	case FAULT_WRITE_ERROR: *count = counters->failed_syncs; break;
-	case FAULT_FULL_DISK: /* An external node with its own files fails its writes unseen. */
+	*count = 0;
+	switch (fault_kinds[entry->fault->kind].evidence) {
+	case EVIDENCE_ALWAYS: return false;
+	case EVIDENCE_CUT: *count = counters->cut; return !world->setup->connections;
+	case EVIDENCE_LOST: *count = counters->lost; break;
+	case EVIDENCE_DROPPED: *count = counters->dropped; break;
+	case EVIDENCE_CORRUPTED: *count = counters->corrupted; break;
+	case EVIDENCE_ALTERED: *count = counters->altered; break;
+	case EVIDENCE_DUPLICATED: *count = counters->duplicated; break;
+	case EVIDENCE_REORDERED: *count = counters->reordered; break;
+	case EVIDENCE_TRAFFIC: *count = traffic(world, entry); break;
+	case EVIDENCE_DISK_WORK:
+	case EVIDENCE_CPU_WORK: *count = node_work(world, entry); break;
+	case EVIDENCE_SYNCS: *count = is_server ? 0 : node_work(world, entry); break;
+	case EVIDENCE_REPORTED: break;
+	case EVIDENCE_FAILED_SYNCS: *count = counters->failed_syncs; break;
+	case EVIDENCE_FAILED_WRITES: /* An external node with its own files fails them unseen. */
 		*count = own_files ? 0 : counters->failed_syncs;
-		return !own_files || world->setup->traits.visible_files;
-	case FAULT_ROT:
-		*count = 0;
+		return !own_files || is_server;
+	case EVIDENCE_DAMAGED_DISKS:
 		for (unsigned i = 0; i < world->group_count; i++)
 			*count += world->groups[i].damaged.count;
 		break;
-	case FAULT_BUGGIFY: *count = counters->buggified; break;
-	case FAULT_CLOCK_JUMP: *count = counters->wall_reads; break;
-	case FAULT_LYING_SYNC:
-		*count = 0;
+	case EVIDENCE_LOST_SYNCS:
 		for (unsigned i = 0; i < world->group_count; i++)
 			*count += world->groups[i].betrayed.count;
 		break;
-	default: return false;
+	case EVIDENCE_BUGGIFIED: *count = counters->buggified; break;
+	case EVIDENCE_WALL_READS: *count = counters->wall_reads; break;
 	}
 	return true;
 }
@@ -122,7 +110,7 @@ static bool has_backlog(struct world *world, const struct endpoint_set *from,
 
 static bool is_busy(const struct world *world, const struct process *node, enum fault_number kind)
 {
-	if (kind == FAULT_SLOW_CPU)
+	if (fault_kinds[kind].evidence == EVIDENCE_CPU_WORK)
 		return node->busy_until > world->now || node->cpu.queued;
 	return node->disk.syncing || node->disk.busy_until > world->now ||
 	       node->blocked == BLOCKED_IN_SYNC;
@@ -133,12 +121,13 @@ static bool slows_current_work(struct world *world, const struct fault_entry *en
 {
 	const struct endpoint_set *hit = entry->hit;
 	enum fault_number kind = entry->fault->kind;
+	const bool is_reported = fault_kinds[kind].evidence == EVIDENCE_SYNCS &&
+				 world->setup->traits.visible_files;
 
 	if (kind == FAULT_BANDWIDTH)
 		return has_backlog(world, &hit[0], &hit[1]) ||
 		       (entry->fault->both_ways && has_backlog(world, &hit[1], &hit[0]));
-	if (kind != FAULT_SLOW_DISK && kind != FAULT_SLOW_CPU &&
-	    (kind != FAULT_STALLED_SYNC || world->setup->traits.visible_files))
+	if (!fault_has(kind, FAULT_IS_SLOWDOWN) || is_reported)
 		return false;
 	for (uint64_t left = hit->processes; left; left &= left - 1)
 		if (is_busy(world, &world->processes[lowest_bit(left)], kind))
@@ -167,12 +156,8 @@ void faults_record_effect(struct world *world, struct fault_entry *entry)
 
 bool faults_entry_had_effect(const struct world *world, const struct fault_entry *entry)
 {
-	enum fault_number kind = entry->fault->kind;
-	/* A later read sees the new time, and a later crash loses the writes. */
-	bool outlasts = kind == FAULT_CLOCK_JUMP || kind == FAULT_LYING_SYNC;
-
 	assert(fault_has_fired(&entry->state));
-	if (entry->state.state == FAULT_OVER && !outlasts)
+	if (entry->state.state == FAULT_OVER && !fault_has(entry->fault->kind, FAULT_OUTLASTS_END))
 		return entry->had_effect;
 	return has_affected(world, entry);
 }

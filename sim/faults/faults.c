@@ -274,14 +274,14 @@ static void join(struct endpoint_set *all, const struct endpoint_set *part)
 static bool find_targets(struct world *world, struct fault_entry *entry)
 {
 	const struct faults *faults = world->faults;
+	const bool is_stall = fault_has(entry->fault->kind, FAULT_ON_THREAD);
 
 	/* A node may lose its role in the event in which it halts for a stall. */
-	if (entry->fault->kind == FAULT_STALL && !faults->dry_run &&
-	    watches_hold(world, entry->point.node))
+	if (is_stall && !faults->dry_run && watches_hold(world, entry->point.node))
 		entry->hit[0] = (struct endpoint_set){.processes = UINT64_MAX};
 	else if (!faults_resolve(world, entry))
 		return false;
-	if (entry->fault->kind == FAULT_STALL) { /* Only the thread at its point can stall. */
+	if (is_stall) { /* Only the thread at its point can stall. */
 		entry->hit[0].processes &= UINT64_C(1) << entry->point.node;
 		if (!entry->hit[0].processes || (drawn_by(world, entry) && !entry->point.nth))
 			return false;

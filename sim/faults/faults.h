@@ -254,6 +254,42 @@ static inline bool fault_is_brief_stall(const struct fault *fault)
 	return fault->kind == FAULT_STALL && fault->lasts && fault->lasts <= BRIEF_STALL_MAX;
 }
 
+/* The count that changes if a fault has had an effect: see effect.c. */
+enum fault_evidence {
+	EVIDENCE_ALWAYS = 1, /* None is needed: the fault always has an effect. */
+	EVIDENCE_CUT,        /* This and the next six count messages in the whole network. */
+	EVIDENCE_LOST,
+	EVIDENCE_DROPPED,
+	EVIDENCE_CORRUPTED,
+	EVIDENCE_ALTERED,
+	EVIDENCE_DUPLICATED,
+	EVIDENCE_REORDERED,
+	EVIDENCE_TRAFFIC,   /* The messages on the fault's links. */
+	EVIDENCE_DISK_WORK, /* The writes and syncs of its targets. */
+	EVIDENCE_CPU_WORK,  /* The messages that its targets have processed. */
+	EVIDENCE_SYNCS,     /* Like DISK_WORK, but like REPORTED on a server. */
+	EVIDENCE_REPORTED,  /* The supervisor reports it: see faults_affected_file(). */
+	EVIDENCE_FAILED_SYNCS,
+	EVIDENCE_FAILED_WRITES,
+	EVIDENCE_DAMAGED_DISKS,
+	EVIDENCE_LOST_SYNCS, /* The writes that a crash has lost despite a sync. */
+	EVIDENCE_BUGGIFIED,
+	EVIDENCE_WALL_READS
+};
+
+enum fault_trait {
+	FAULT_OUTLASTS_END = 1 << 0,  /* Its effect may first show after it has ended. */
+	FAULT_DESTROYS_DATA = 1 << 1, /* A node can lose data that was durable. */
+	FAULT_DUPLICATES = 1 << 2,    /* A message can arrive twice. */
+	FAULT_ON_THREAD = 1 << 3,     /* It stops one thread, at the point of its trigger. */
+	FAULT_SUPERVISED = 1 << 4,    /* Only the supervisor of servers can inject it. */
+	FAULT_SPARES_NODES = 1 << 5,  /* Its targets must make progress, if their links work. */
+	FAULT_IS_SLOWDOWN = 1 << 6,   /* Its targets only work more slowly. */
+	FAULT_IS_OUTAGE = 1 << 7,     /* The other nodes can reach a calm state while it lasts. */
+	FAULT_IS_HARMLESS = 1 << 8,   /* It delays no response, whatever its amount. */
+	FAULT_IN_SCRIPT = 1 << 9      /* The script of a bug report can inject it. */
+};
+
 struct fault_kind {
 	const char *name; /* the scenario's key: "slow_disk" */
 	const char *help;
@@ -272,12 +308,19 @@ struct fault_kind {
 	bool spares_clients; /* a nemesis leaves their links alone: see kinds.c */
 	bool lasts;          /* takes `for:`; a clock's jump does not */
 	bool opt_in;         /* A nemesis injects it only if `choose` names it. */
+	enum fault_evidence evidence; /* Shows whether it had an effect. */
+	unsigned traits;              /* A set of enum fault_trait. */
+	const char *on_server; /* Its meaning in a server's bug report, or NULL if `help` fits. */
 	/* `hit` says whom, part by part. `begin` returns false where it hit nobody; `end` is NULL
 	 * where nothing is to be undone. */
 	bool (*begin)(struct world *, const struct fault *, const struct endpoint_set *hit);
 	void (*end)(struct world *, const struct fault *, const struct endpoint_set *hit);
 };
 extern const struct fault_kind fault_kinds[FAULT_KINDS];
+static inline bool fault_has(unsigned kind, enum fault_trait trait)
+{
+	return fault_kinds[kind].traits & trait;
+}
 /* It is no accident: an operator asks the leader, if there is one that listens. */
 static inline bool fault_asks_leader(unsigned kind)
 {

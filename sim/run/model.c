@@ -34,7 +34,9 @@ static enum fault_effect effect_of(enum fault_number kind)
 	case NEEDS_WIPE:
 	case NEEDS_DETECTED_ROT:
 	case NEEDS_MORE: return STATE_LOSS;
-	default: return fault_between(kind) || kind == FAULT_DUPLICATE ? ASYNCHRONY : FALSE_INPUT;
+	default:
+		return fault_between(kind) || fault_has(kind, FAULT_DUPLICATES) ? ASYNCHRONY
+										: FALSE_INPUT;
 	}
 }
 
@@ -55,7 +57,8 @@ static bool has_destroyed_data(const struct world *world, enum fault_number kind
 		group_id id = world->processes[lowest_bit(nodes)].group;
 		const struct group *group = &world->groups[id];
 
-		if (kind == FAULT_LYING_SYNC ? group->betrayed.count : group->damaged.count)
+		if (fault_kinds[kind].evidence == EVIDENCE_LOST_SYNCS ? group->betrayed.count
+								      : group->damaged.count)
 			return true;
 	}
 	return false;
@@ -74,7 +77,7 @@ static bool may_have_lost_state(const struct world *world, process_id id)
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		enum fault_number kind = faults_fault(world, i)->kind;
 
-		if ((kind == FAULT_WIPE || kind == FAULT_ROT || kind == FAULT_LYING_SYNC) &&
+		if (fault_has(kind, FAULT_DESTROYS_DATA) &&
 		    has_destroyed_data(world, kind,
 				       faults_state(world, i)->hit.processes & process->machine))
 			return true;

@@ -20,7 +20,8 @@ static struct fault as_scheduled(struct world *world, const struct scenario *sce
 
 	faults_as_scheduled(world, number, &fault);
 	/* The duration of a stall decides whether it is within the fault model. */
-	if (fault.kind != FAULT_STALL && faults_state(world, number)->began + fault.lasts > scenario->heal)
+	if (!fault_has(fault.kind, FAULT_ON_THREAD) &&
+	    faults_state(world, number)->began + fault.lasts > scenario->heal)
 		fault.lasts = 0;
 	return fault;
 }

@@ -26,21 +26,12 @@ bool aim_is_storage_point(const char *point)
  * At a point of storage, crashes and power cuts get a higher weight. */
 static unsigned sample_kind(struct sample *sample, bool storage)
 {
-	static const unsigned preferred[FAULT_KINDS] = {
-		[FAULT_CRASH] = 8,       [FAULT_POWER_CUT] = 8, [FAULT_PAUSE] = 3,
-		[FAULT_ISOLATE] = 3,     [FAULT_PARTITION] = 2, [FAULT_CUT] = 1,
-		[FAULT_DELAY] = 2,       [FAULT_HOLD] = 2,      [FAULT_SLOW_DISK] = 2,
-		[FAULT_WRITE_ERROR] = 1, [FAULT_FULL_DISK] = 1, [FAULT_FREEZE] = 2,
-		[FAULT_STALLED_SYNC] = 2};
 	const unsigned *usable = sample->fault_weights;
-	unsigned weights[FAULT_KINDS], total = 0;
+	unsigned weights[FAULT_KINDS];
+	const unsigned total = weights_select(FOR_POINT, usable, weights);
 
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-		bool stops = kind == FAULT_CRASH || kind == FAULT_POWER_CUT;
-
-		weights[kind] = usable[kind] ? preferred[kind] * (storage && stops ? 4 : 1) : 0;
-		total += weights[kind];
-	}
+	weights[FAULT_CRASH] *= storage ? 4 : 1;
+	weights[FAULT_POWER_CUT] *= storage ? 4 : 1;
 	return sample_weighted(sample, total && sample_chance(sample, 75) ? weights : usable,
 			       FAULT_KINDS);
 }

@@ -10,16 +10,6 @@
 #include "sim/world/groups/declarations.h"
 #include "sim/world/guard/contract.h"
 
-/* The relative frequency of each kind, minus one. A kind that is not listed is still sampled,
- * unless a nemesis uses it only on request. */
-static const unsigned extra_weight[FAULT_KINDS] = {
-	[FAULT_CRASH] = 15,     [FAULT_DROP] = 5,        [FAULT_ISOLATE] = 4,
-	[FAULT_DELAY] = 4,      [FAULT_PARTITION] = 6,   [FAULT_CUT] = 4,
-	[FAULT_PAUSE] = 2,      [FAULT_SLOW_DISK] = 2,   [FAULT_WIPE] = 2,
-	[FAULT_CLOCK_JUMP] = 2, [FAULT_CLOCK_DRIFT] = 1, [FAULT_POWER_CUT] = 2,
-	[FAULT_HOLD] = 3,       [FAULT_REPLAY] = 1,      [FAULT_STALLED_SYNC] = 4,
-	[FAULT_FREEZE] = 3,     [FAULT_READ_ERROR] = 1};
-
 static bool has_leader(const struct scenario *scenario)
 {
 	return scenario->traits.peer_groups
@@ -44,13 +34,11 @@ static unsigned list_kinds(const struct scenario *scenario, unsigned weights[FAU
 	unsigned count = 0;
 
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-		const struct fault_kind *row = &fault_kinds[kind];
-		bool usable = (!row->opt_in || extra_weight[kind]) && row->needs != NEEDS_VOTERS &&
-			      !(row->datagrams && scenario->connections) &&
-			      !(ignored >> kind & 1) &&
+		bool is_impossible = fault_kinds[kind].datagrams && scenario->connections;
+		bool usable = !is_impossible && !(ignored >> kind & 1) &&
 			      is_survived(scenario, &(struct fault){.kind = kind});
 
-		weights[kind] = usable ? 1 + extra_weight[kind] : 0;
+		weights[kind] = usable ? weight_rows[kind].weight[FOR_NEMESIS] : 0;
 	}
 	server_adjust_kinds(scenario, weights);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
@@ -211,13 +199,7 @@ static void sample_nemesis(struct sample *sample, const unsigned *weights)
 /* Repeatedly deposes the leader without stopping it, often together with other faults. */
 static void sample_failovers(struct sample *sample, const unsigned *weights)
 {
-	static const unsigned separating[FAULT_KINDS] = {
-		[FAULT_PARTITION] = 5, [FAULT_ISOLATE] = 2, [FAULT_CUT] = 1,
-		[FAULT_HOLD] = 2,      [FAULT_PAUSE] = 3,   [FAULT_DELAY] = 5};
-	/* These affect the leases and promises that a failover depends on. */
-	static const unsigned accompanying[FAULT_KINDS] = {
-		[FAULT_POWER_CUT] = 2, [FAULT_CLOCK_JUMP] = 2, [FAULT_CLOCK_DRIFT] = 1};
-	unsigned kind = sample_weighted(sample, separating, FAULT_KINDS);
+	unsigned kind = weights_sample(sample, FOR_FAILOVER);
 	nanoseconds length = sample_log(sample, sample->recovery, sample->recovery * 4);
 
 	if (!weights[kind])
@@ -249,7 +231,7 @@ static void sample_failovers(struct sample *sample, const unsigned *weights)
 	if (nemesis->burst > 1 && sample_chance(sample, 50))
 		nemesis->lasts.a = length / 100;
 	for (unsigned i = 1; i < nemesis->burst; i++) {
-		unsigned other = sample_weighted(sample, accompanying, FAULT_KINDS);
+		unsigned other = weights_sample(sample, FOR_BURST);
 
 		if (!weights[other] || sample_chance(sample, 50))
 			other = sample_weighted(sample, weights, FAULT_KINDS);

@@ -169,6 +169,24 @@ bool sample_has_elections(const struct scenario *scenario);
 /* faults.c: adds a nemesis without kinds or times. */
 struct nemesis *sample_add_nemesis(struct sample *sample);
 
+/* weights.c */
+enum weight_use {
+	FOR_NEMESIS,  /* An ordinary nemesis. With 0, no other column selects the kind. */
+	FOR_FAILOVER, /* Deposes the leader without stopping it. */
+	FOR_BURST,    /* Accompanies a failover, and affects its leases and promises. */
+	FOR_POINT,    /* Is injected at a point of an aimed run. */
+	FOR_ABSENCE,  /* Keeps a server away while the others serve. */
+	WEIGHT_USES
+};
+extern const struct weight_row {
+	bool is_stated;              /* The table has a row for this kind. */
+	uint8_t weight[WEIGHT_USES]; /* By enum weight_use. */
+} weight_rows[FAULT_KINDS];
+/* Copies one column, with 0 where `usable` has 0, and returns its sum. `usable` may be NULL. */
+unsigned weights_select(enum weight_use, const unsigned *usable, unsigned weights[FAULT_KINDS]);
+/* Returns a random kind from one column, whether it is usable or not. */
+unsigned weights_sample(struct sample *sample, enum weight_use use);
+
 /* aim.c: adds a nemesis for each target, unless the frame fixes the faults. */
 void aim_sample_faults(struct sample *sample, const struct aim *aim);
 

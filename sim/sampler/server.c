@@ -109,17 +109,11 @@ static struct nemesis *add_after_startup(struct sample *sample, int64_t faults)
 bool server_sample_absences(struct sample *sample, const unsigned weights[FAULT_KINDS])
 {
 	enum { ABSENCES_MAX = 4 };
-	static const unsigned preferred[FAULT_KINDS] = {
-		[FAULT_STALLED_SYNC] = 5, [FAULT_PARTITION] = 4, [FAULT_FREEZE] = 3,
-		[FAULT_PAUSE] = 1,        [FAULT_HOLD] = 1,      [FAULT_CRASH] = 2};
 	const struct scenario *scenario = &sample->scenario;
 	const nanoseconds failover = sample_clamp(sample->recovery, 2 * MILLISECOND, HOUR / 4);
-	unsigned kinds[FAULT_KINDS], total = 0;
+	unsigned kinds[FAULT_KINDS];
+	const unsigned total = weights_select(FOR_ABSENCE, weights, kinds);
 
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-		kinds[kind] = weights[kind] ? preferred[kind] : 0;
-		total += kinds[kind];
-	}
 	if (!sample->healthy || !total || scenario_nodes(scenario) < 2 ||
 	    !sample_chance(sample, 40))
 		return false;

@@ -306,7 +306,8 @@ static void odd_fault(const struct reading *reading, const struct node *node,
 	    distribution_p99(&fault->at_distribution) > heal)
 		warn_of(reading, tree_find(node, "at"),
 			"at: this time can fall after the heal, and such a run omits the fault");
-	if (!tree_find(node, "for") || fault_has_random_timing(fault) || fault->kind == FAULT_STALL)
+	if (!tree_find(node, "for") || fault_has_random_timing(fault) ||
+	    fault_has(fault->kind, FAULT_ON_THREAD))
 		return;
 	if (!fault->lasts || !heal || fault->at + fault->lasts <= heal)
 		return;

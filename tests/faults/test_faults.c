@@ -4,6 +4,8 @@
  */
 #include "tests/faults/chat_stage.h"
 
+#include "sim/sampler/internal.h"
+
 static uint64_t shape_of_wire(struct world *world, struct link *link)
 {
 	if (!link->wire)
@@ -83,7 +85,7 @@ static void check_history(struct stage *stage, enum fault_number kind, nanosecon
 static bool suits_any_protocol(unsigned kind)
 {
 	return !fault_asks_leader(kind) && !fault_changes_groups(kind) && kind != FAULT_UPGRADE &&
-	       kind != FAULT_RUN && kind != FAULT_READ_ERROR && kind != FAULT_STALL;
+	       kind != FAULT_RUN && !fault_has(kind, FAULT_SUPERVISED);
 }
 
 static void each_kind(void)
@@ -150,6 +152,8 @@ static void table_is_complete(void)
 		const struct fault_kind *kind = &fault_kinds[i];
 
 		CU_ASSERT_FATAL(kind->name && kind->help && kind->begin);
+		CU_ASSERT(kind->evidence != 0); /* The row has FACTS, which takes all of them. */
+		CU_ASSERT(weight_rows[i].is_stated);
 		CU_ASSERT((kind->end != NULL) == kind->lasts);
 		CU_ASSERT((kind->shape == FAULT_ON_PARTS) == (kind->parts_min >= 2));
 		CU_ASSERT((kind->amount == AMOUNT_CHOICE) == (kind->choices != NULL));

@@ -224,23 +224,6 @@ static void write_steps(FILE *out, const struct report *report)
 	steps_write(out, report, true);
 }
 
-/* The help of these faults describes plug-ins, or omits the effect on a server. */
-static const char *const fault_meanings[FAULT_KINDS] = {
-	[FAULT_CRASH] = "Like kill -9. Unsynced writes survive.",
-	[FAULT_POWER_CUT] =
-		"The machine loses power. Unsynced writes may be lost, or read as zeros.",
-	[FAULT_PAUSE] = "The whole machine is suspended.",
-	[FAULT_FULL_DISK] = "Writes that need space fail with ENOSPC.",
-	[FAULT_WRITE_ERROR] = "fsync fails with EIO.",
-	[FAULT_ROT] = "The disk silently damages a file.",
-	[FAULT_READ_ERROR] = "This fraction of the reads from the disk fails with EIO.",
-	[FAULT_FREEZE] = "The processes stop, but their kernel still accepts connections and data.",
-	[FAULT_STALL] = ("One thread loses the CPU there. run.sh cannot stall a thread, so add a\n"
-			 "sleep at that place, or use `ordeal run scenario.yaml`."),
-	[FAULT_SLOW_DISK] = "fsync takes this many times as long.",
-	[FAULT_ISOLATE] = "The node cannot reach the other nodes.",
-	[FAULT_RUN] = "An operator runs a command."};
-
 static void write_fault_meanings(FILE *out, const struct report *report)
 {
 	struct world *world = report->run->world;
@@ -254,7 +237,8 @@ static void write_fault_meanings(FILE *out, const struct report *report)
 			continue;
 		explained[kind] = true;
 		fprintf(out, "%s: %s\n", fault_kinds[kind].name,
-			fault_meanings[kind] ? fault_meanings[kind] : fault_kinds[kind].help);
+			fault_kinds[kind].on_server ? fault_kinds[kind].on_server
+						    : fault_kinds[kind].help);
 	}
 	if (steps_have_partial_heal(report))
 		fputs("partial heal: Only a quorum is restored, and it must work alone.\n", out);
@@ -357,8 +341,7 @@ static void write_omitted_faults(FILE *out, const struct report *report)
 		const struct fault_state *state = faults_state(world, i);
 		const enum fault_number kind = faults_fault(world, i)->kind;
 
-		if (kind == FAULT_CRASH || kind == FAULT_FULL_DISK || kind == FAULT_RUN ||
-		    kind == FAULT_UPGRADE || script_fails_syncs(report, i) ||
+		if (fault_has(kind, FAULT_IN_SCRIPT) || script_fails_syncs(report, i) ||
 		    !report_has_fault(report, state) ||
 		    (state->state == FAULT_OVER && state->ended <= boot))
 			continue;

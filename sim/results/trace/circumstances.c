@@ -221,7 +221,8 @@ static void choose_faults(struct search *search, FILE *spool)
 	/* A race may show long after its stall. */
 	for (unsigned i = 0; i < faults_count(search->world) && search->fault_count < FAULTS_SHOWN;
 	     i++)
-		if (faults_fault(search->world, i)->kind == FAULT_STALL && has_begun(search, i))
+		if (fault_has(faults_fault(search->world, i)->kind, FAULT_ON_THREAD) &&
+		    has_begun(search, i))
 			choose(search, i);
 	if (!search->fault_count && search->world->setup->external)
 		choose(search, latest_fault(search, NO_PROCESS));

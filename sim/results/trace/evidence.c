@@ -343,7 +343,7 @@ static const char *meanwhile(struct world *world, const struct evidence *evidenc
 		const struct trace_line *end = &evidence->lines[i];
 
 		if (end->head.kind == TRACE_FAULT_END && end->fault == fault &&
-		    faults_fault(world, fault)->kind == FAULT_STALL)
+		    fault_has(faults_fault(world, fault)->kind, FAULT_ON_THREAD))
 			return strstr(end->description, "meanwhile ");
 	}
 	return NULL;

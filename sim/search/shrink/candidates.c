@@ -136,7 +136,7 @@ static unsigned stalls_left(const struct scenario *scenario)
 	unsigned stalls = 0;
 
 	for (unsigned i = 0; i < scenario->fault_count; i++)
-		stalls += scenario->faults[i].kind == FAULT_STALL;
+		stalls += fault_has(scenario->faults[i].kind, FAULT_ON_THREAD);
 	return stalls;
 }
 

@@ -35,7 +35,8 @@ bool drop_faults(struct scenario *scenario, unsigned which, unsigned how)
 
 bool drop_stall(struct scenario *scenario, unsigned which, unsigned how)
 {
-	if (which >= scenario->fault_count || scenario->faults[which].kind != FAULT_STALL)
+	if (which >= scenario->fault_count ||
+	    !fault_has(scenario->faults[which].kind, FAULT_ON_THREAD))
 		return false;
 	const nanoseconds at = scenario->faults[which].at, lasts = scenario->faults[which].lasts;
 
@@ -467,7 +468,8 @@ bool shorter(struct scenario *scenario, unsigned which, unsigned how)
 	if (which >= scenario->fault_count || !scenario->faults[which].lasts)
 		return false;
 	scenario->faults[which].lasts = shortened(scenario->faults[which].lasts, how);
-	return scenario->faults[which].lasts || scenario->faults[which].kind != FAULT_STALL;
+	return scenario->faults[which].lasts ||
+	       !fault_has(scenario->faults[which].kind, FAULT_ON_THREAD);
 }
 
 bool simpler_cue(struct scenario *scenario, unsigned which, unsigned how)

@@ -130,9 +130,9 @@ bool coarse_drop_sites(struct scenario *scenario, unsigned bit, unsigned value)
 		uLong hash = crc32(0, (const Bytef *)site, (uInt)strlen(site)) %
 			     (1U << COARSE_SITE_BITS);
 
-		if (fault->kind == FAULT_STALL && (hash >> bit & 1) == value)
+		if (fault_has(fault->kind, FAULT_ON_THREAD) && (hash >> bit & 1) == value)
 			continue;
-		stalls += fault->kind == FAULT_STALL;
+		stalls += fault_has(fault->kind, FAULT_ON_THREAD);
 		scenario->faults[scenario->fault_count++] = *fault;
 	}
 	return scenario->fault_count < before && (stalls || bit == COARSE_SITE_BITS);
