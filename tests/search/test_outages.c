@@ -13,6 +13,9 @@
 #define COSTLY "100000000"
 #define CHEAP  "0"
 
+/* Values of --for. A slow machine needs a longer one to reach a run. */
+static const char *const times[] = {"300ms", "2s", "16s", "128s"};
+
 /* The even runs of FUZZ have the planted bug. */
 static void begin(const char *event_cost, const char *bug)
 {
@@ -57,11 +60,9 @@ static int finish(void)
 	return shell("exit $(cat status)");
 }
 
-/* Like start(), until the command says that it outlasts --for. A slow machine needs a longer --for
- * to reach the run. */
+/* Like start(), until the command says that its second run outlasts --for. */
 static void start_until_expired(const char *hold, const char *command)
 {
-	static const char *const times[] = {"300ms", "2s", "16s", "128s"};
 	char line[300];
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
@@ -151,6 +152,29 @@ static void the_time_limit_does_not_hide_an_outage(void)
 	shell_end();
 }
 
+/* While run 1 blocks the search, the other worker passes run 2 and reaches the outage in run 4. */
+static void an_outage_in_a_later_run_is_finished_too(void)
+{
+	char line[300];
+	int status = 0;
+
+	begin(CHEAP, "hangs");
+	EQUAL(shell("sed s/hangs/waits/ bad.yaml >waits.yaml"), 0);
+	for (size_t i = 0; !status && i < sizeof(times) / sizeof(times[0]); i++) {
+		snprintf(line, sizeof(line),
+			 "$ORDEAL fuzz waits.yaml good.yaml good.yaml bad.yaml --runs 4 --jobs 2 "
+			 "--db a.db --for %s",
+			 times[i]);
+		start("hold-1 >hold-late", line, "finishing");
+		status = finish();
+	}
+	EQUAL(status, 1);
+	EQUAL(shell("test -s " FINDING " && $ORDEAL merge a.db"), 1);
+	CONTAINS(shell_out(), "[" OUTAGE "]");
+	CONTAINS(shell_out(), " in run 4");
+	shell_end();
+}
+
 static void a_correct_run_that_outlasts_the_time_limit_passes(void)
 {
 	begin(CHEAP, "waits");
@@ -209,6 +233,7 @@ CU_TestInfo outages_tests[] = {
 	 an_interrupt_keeps_a_file_that_only_an_outage_fails},
 	{"a repetition can replace the finding", a_repetition_can_replace_the_finding},
 	{"the time limit does not hide an outage", the_time_limit_does_not_hide_an_outage},
+	{"an outage in a later run is finished too", an_outage_in_a_later_run_is_finished_too},
 	{"a correct run that outlasts the time limit passes",
 	 a_correct_run_that_outlasts_the_time_limit_passes},
 	{"progress lines name a long run and its phase",
