@@ -49,6 +49,7 @@ struct campaign_options {
 		uint64_t events, fingerprint;
 	} passed;
 	bool may_be_known; /* See struct run_options. */
+	bool logs_progress; /* Progress lines are printed without a terminal too. */
 	/* If not NULL, it replaces the progress line of a long run. */
 	void (*show_progress)(void *context, const struct whereabouts *run);
 	void *progress_context; /* Its first argument. */

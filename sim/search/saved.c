@@ -171,6 +171,7 @@ static void replay_in_child(int to, void *context)
 	struct saved_replay *out = &request->result;
 	struct campaign_options how = {.jobs = options->jobs,
 				       .replay = "",
+				       .logs_progress = true,
 				       .check_budget = options->check_budget,
 				       .passes_excused = !was_inconclusive(&out->saved)};
 	struct scenario *scenario = read_isolated(out->saved.path), *wider = NULL;

@@ -44,7 +44,8 @@ static bool start(const char *hold, const char *command, const char *pattern)
 
 	snprintf(line, sizeof(line),
 		 "rm -rf status executions held found *.db; : >%s; : >log; "
-		 "(%s & echo $! >pid; wait $!; echo $? >status) >>log 2>&1 &",
+		 "(ORDEAL_EXEC_TIMEOUT=900 %s & "
+		 "echo $! >pid; wait $!; echo $? >status) >>log 2>&1 &",
 		 hold, command);
 	EQUAL(shell(line), 0);
 	snprintf(line, sizeof(line), "test -s status || { test -e held && grep -q '%s' log; }",
@@ -189,6 +190,10 @@ static void progress_lines_name_a_long_run_and_its_phase(void)
 	begin(CHEAP, "hangs");
 	CU_ASSERT(start("hold-late", FUZZ "--runs 2 --jobs 1",
 			"^fuzz: 1 of 2 runs.*; run 2 at 1.[0-9] s (recovery, overdue)$"));
+	EQUAL(finish(), 1);
+	EQUAL(shell("mv found earlier"), 0);
+	CU_ASSERT(start("hold-1", FUZZ "--runs 1 --jobs 1 --found earlier --fail-on-saved",
+			"^s.*: seed [0-9]* is at 0.000 s of simulated time (faults)$"));
 	EQUAL(finish(), 1);
 	shell_end();
 }

@@ -68,7 +68,7 @@ static void write_frequency(FILE *out, const struct fuzz *fuzz, const struct fou
 			finding->runs, fuzz->runs, plural(fuzz->runs), finding->first);
 	else if (finding->uncounted)
 		fprintf(out,
-			"  seen in run %" PRIu64 ", which is not counted because --for expired\n",
+			"  seen in run %" PRIu64 ", which the search ended too soon to count\n",
 			finding->first);
 	else if (!finding->first)
 		fputs("  seen in the replay of a saved finding\n", out);

@@ -63,7 +63,7 @@ struct found {
 	bool known;        /* it was expected */
 	bool inconclusive; /* nobody is convicted: something could not be judged */
 	bool died;         /* ordeal itself did */
-	bool uncounted;    /* --for expired before its run could be added to the totals. */
+	bool uncounted;    /* Its run has not been added to the totals. */
 	bool borrowed;     /* Until it is minimized, `path` is a file of an earlier search. */
 	bool repeats;    /* It was announced with such a file, so its own path may still change. */
 	bool lacks_size; /* `events`, `steps` and `whole` are unknown. */

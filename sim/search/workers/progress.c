@@ -29,6 +29,8 @@ static bool is_due(const struct progress *progress, int64_t now)
 {
 	int64_t wait = progress->last - progress->began;
 
+	if (!progress->terminal && !progress->logs)
+		return false;
 	if (progress->terminal)
 		return now - progress->began >= FIRST_AFTER_MS &&
 		       now - progress->last >= PROGRESS_UPDATE_MS;
@@ -36,11 +38,17 @@ static bool is_due(const struct progress *progress, int64_t now)
 	return now - progress->last >= wait;
 }
 
+static void end_line(struct progress *progress, int64_t now)
+{
+	fprintf(stderr, "%s%s", progress->detail, progress->terminal ? "" : "\n");
+	fflush(stderr);
+	progress->last = now;
+	progress->shown = progress->terminal;
+}
+
 void progress_show(struct progress *progress, const char *name, uint64_t done, uint64_t of,
 		   int64_t ends)
 {
-	if (!progress->terminal && !progress->logs)
-		return;
 	int64_t now = wall_ms();
 	bool timed = ends && ends != INT64_MAX;
 
@@ -59,10 +67,7 @@ void progress_show(struct progress *progress, const char *name, uint64_t done, u
 		fprintf(stderr, ", about %.0f s left",
 			(double)(now - progress->began) / 1000 * (double)(of - done) /
 				(double)(done - progress->before));
-	fprintf(stderr, "%s%s", progress->detail, progress->terminal ? "" : "\n");
-	fflush(stderr);
-	progress->last = now;
-	progress->shown = progress->terminal;
+	end_line(progress, now);
 }
 
 void progress_show_run(struct progress *progress, const char *name, uint64_t seed, double seconds,
@@ -70,13 +75,11 @@ void progress_show_run(struct progress *progress, const char *name, uint64_t see
 {
 	int64_t now = wall_ms();
 
-	if (!progress->terminal || !is_due(progress, now))
+	if (!is_due(progress, now))
 		return;
-	fprintf(stderr, "\r\033[K%s: seed %" PRIu64 " is at %.3f s of simulated time (%s)", name,
-		seed, seconds, phase);
-	fflush(stderr);
-	progress->last = now;
-	progress->shown = true;
+	fprintf(stderr, "%s%s: seed %" PRIu64 " is at %.3f s of simulated time (%s)",
+		progress->terminal ? "\r\033[K" : "", name, seed, seconds, phase);
+	end_line(progress, now);
 }
 
 void progress_end(struct progress *progress)

@@ -23,7 +23,7 @@ void progress_begin(struct progress *);
 /* `of` is the total, or 0 if it is unknown. `ends` is a wall_ms() deadline; 0 and INT64_MAX mean
  * that there is none. */
 void progress_show(struct progress *, const char *name, uint64_t done, uint64_t of, int64_t ends);
-/* Shows the simulated time and the phase of one run, but only on a terminal. */
+/* Shows the simulated time and the phase of one run. */
 void progress_show_run(struct progress *, const char *name, uint64_t seed, double seconds,
 		       const char *phase);
 void progress_end(struct progress *); /* wipes the line */
