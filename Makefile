@@ -47,8 +47,12 @@ SCRIPTS   := $(sort $(wildcard reports/*.gp)) sim/results/report/cluster.sh
 MANUAL    := $(sort $(wildcard sim/docs/*.md sim/docs/reference/*.md))
 SCENARIOS := $(sort $(wildcard scenarios/*/*.yaml))
 GENERATED := plots.c digest.c viewer.c sql_client.c
-# Directories of sim/ whose code runs before or after a simulation. They gain little from LTO.
-COLD      := base cli histories plugin results scenario search transactions
+# Directories of sim/ that gain little from LTO. Most run before or after a simulation. The
+# supervisor is linked twice, and LTO would also generate its code twice.
+COLD      := base cli histories plugin results scenario search supervisor transactions
+# The modules that the in-process supervisor may use: see sim/modules.tsv.
+IMAGE_SOURCES := sql_client.c $(foreach module,base code maelstrom server_config supervisor \
+		 workload/catalog world/core,$(filter sim/$(module)/%,$(SOURCES)))
 
 all: $(BUILD)/ordeal ## build the fully optimized command, build/ordeal
 
@@ -89,7 +93,8 @@ $(BUILD)/$(1)/%.unit.o: $(BUILD)/units/%.unit.c | $(BUILD)/configured
 $(GENERATED:%.c=$(BUILD)/$(1)/%.o): $(BUILD)/$(1)/%.o: $(BUILD)/%.c
 	@mkdir -p $$(@D)
 	@$$($(1)_COMPILE) -c -o $$@ $$<
-$(BUILD)/$(1)/image.o: $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $$($(1)_OBJECTS) sim/packaging/image.sh
+$(BUILD)/$(1)/image.o: $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) sim/packaging/image.sh \
+		$$(call objects_of,$(1),$(IMAGE_SOURCES))
 	@CC='$(2)' LINK_FLAGS='$(3) $(4)' LIBRARIES='$$(IMAGE_LIBS)' \
 		sim/packaging/image.sh $$@ $$(filter %.o,$$^)
 $(BUILD)/$(1)/$(IMAGE_MAIN:.c=.o) $(BUILD)/$(1)/$(SWITCH:.c=.o): FILE_FLAGS = -fno-lto
