@@ -200,7 +200,7 @@ static bool try_all(unsigned count, bool illegal)
 
 static void legal_calls_do_what_the_manual_says(void)
 {
-	const unsigned count = samples_count(40, 400, 15000);
+	const unsigned count = samples_count(40, 400, 20000);
 
 	if (!try_all(count, false))
 		return;
