@@ -147,7 +147,7 @@ static inline struct env_message *own_message(struct env *env, const char *call,
 		return message;
 	must_be_handler(env, call);
 	API_REQUIRE(env,
-		    body && message->from == process->id &&
+		    body && message->allocated && message->from == process->id &&
 			    message->sent == (uint32_t)process->world->events,
 		    "message", "%s with a body that is not a message that this handler has begun",
 		    call);
