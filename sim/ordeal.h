@@ -527,6 +527,9 @@ struct declarations {
 	nanoseconds shortest_timeout;
 	const char *isolation; /* At least as strong as in the table. */
 	nanoseconds clock_skew;
+	/* A healthy quorum makes progress even if the leader's disk or processor is very slow.
+	 * Otherwise fuzzing accepts an outage that lasts only as long as such a fault. */
+	bool replaces_slow_leader;
 };
 
 /*

@@ -82,11 +82,12 @@ $(BUILD)/programs/$(DEFECTS)/plugin.so: $(addprefix tests/$(DEFECTS)/,plugin.c d
 	@mkdir -p $(@D) && cc -I. -shared -fPIC -o $@ $<
 
 AWKWARD  := selftest/awkward
-FIXTURES += $(addprefix $(BUILD)/programs/$(AWKWARD)/,program plugin.so)
+FIXTURES += $(addprefix $(BUILD)/programs/$(AWKWARD)/,program plugin.so blocking.so)
 $(BUILD)/programs/$(AWKWARD)/program: $(addprefix tests/$(AWKWARD)/,program.c replica.c replica.h)
 	@mkdir -p $(@D) && cc -D_GNU_SOURCE -I. -o $@ $(filter %.c,$^) -ljansson
-$(BUILD)/programs/$(AWKWARD)/plugin.so: $(addprefix tests/$(AWKWARD)/,plugin.c replica.c replica.h) sim/ordeal.h
-	@mkdir -p $(@D) && cc -I. -shared -fPIC -o $@ $(filter %.c,$^)
+$(addprefix $(BUILD)/programs/$(AWKWARD)/,plugin.so blocking.so): \
+		$(addprefix tests/$(AWKWARD)/,plugin.c replica.c replica.h) sim/ordeal.h
+	@mkdir -p $(@D) && cc -I. $(if $(filter blocking.so,$(@F)),-DBLOCKS=1) -shared -fPIC -o $@ $(filter %.c,$^)
 
 FIXTURES += $(BUILD)/programs/external/random/node
 $(BUILD)/programs/external/random/node: $(wildcard tests/external/random/*.[ch])

@@ -53,6 +53,7 @@ static void declare(const void *chosen, struct declarations *declarations)
 	declarations->changes_voters = with->membership != MEMBERSHIP_FIXED;
 	declarations->transfers_leadership = with->transfer;
 	declarations->stalls_in_partial_partitions = !with->check_quorum;
+	declarations->replaces_slow_leader = with->check_quorum;
 	declarations->leader_responds = true;
 	if (with->reads == READS_LEASE)
 		declarations->survives.clock_drift_ppm = (int32_t)with->lease_drift_ppm;

@@ -137,9 +137,9 @@
 	  .noun = "request", .rest = "got an error or a hang-up in an undisturbed cluster", \
 	  .advice = "Look up the operations of unknown outcome in the history") \
 	X(BOUNDS_MET, "bounds-met", .scope = SCOPE_NONE, .condition = "too-slow", .warns = true, \
-	  .noun = "run", .rest = "ended early, because the system recovered only without load", \
-	  .advice = "If it is overloaded, set a lower workload.rate. Otherwise look for a " \
-		    "livelock with `ordeal run`, which reports a slow recovery") \
+	  .noun = "run", .rest = "ended early, because the system was slow, but not stuck", \
+	  .advice = "Run the scenario in out/too-slow/ to see the missed bound. If the system " \
+		    "is overloaded, set a lower workload.rate or disk.sync") \
 	X(NO_KNOWN_CRASH, "no-known-crash", .scope = SCOPE_NONE, .condition = "known-crash", \
 	  .noun = "run", .rest = "continued after a known crash, and checked only safety", \
 	  .warns = true, .advice = "The trace has each crash") \

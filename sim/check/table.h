@@ -1243,6 +1243,9 @@ RULE(RACE_REPORTED, PROTOCOL_CRASHED, "race-reported",
 LIVENESS_RULE(MEMBERSHIP_STUCK, USEFULNESS, "membership-stuck",
 	"The settled cluster made no membership change, although it does so without faults.")
 
+LIVENESS_RULE(LIVELOCK, PROGRESS, "livelock",
+	"The healed cluster did no work for as long as the load lasted.")
+
 /* clang-format on */
 
 #undef CHECKER

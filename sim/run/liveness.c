@@ -87,7 +87,8 @@ static void look(struct watch *watch)
 	} else if (watch->answered && watch->state.settled && ++watch->calm > CALM &&
 		   !watch->result->settled) {
 		watch->result->settled = world->now;
-		monitor_publish(world, &(struct monitor_event){.kind = ON_IDLE, .node = NO_PROCESS});
+		monitor_publish(world,
+				&(struct monitor_event){.kind = ON_IDLE, .node = NO_PROCESS});
 	}
 }
 
@@ -203,6 +204,7 @@ static void convict(struct watch *watch, enum rule_id rule, const char *why)
 	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	stall_capture(watch->world, result->healed, watch->stall);
+	theatre_of(watch->world)->overdue.unsettled = true;
 	check_report(watch->world, rule, NO_PROCESS,
 		     "%s (%lld ms after the heal at %lld ms): a healed cluster must respond and "
 		     "converge within 30 protocol timeouts of %lld ms plus one client timeout",
@@ -246,10 +248,12 @@ static void report_unanswered_probe(struct watch *watch)
 	struct tracked_operation unanswered = *probe;
 
 	service_blame_server(&watch->responses, unanswered);
-	if (!watch->world->stop && !watch->result->cut_short &&
-	    !liveness_exemption(watch->world, watch->scenario))
-		liveness_report_unanswered(watch->world, watch->scenario, watch->result,
-					   &unanswered, watch->stall);
+	if (watch->world->stop || watch->result->cut_short ||
+	    liveness_exemption(watch->world, watch->scenario))
+		return;
+	theatre_of(watch->world)->overdue.unsettled = true;
+	liveness_report_unanswered(watch->world, watch->scenario, watch->result, &unanswered,
+				   watch->stall);
 }
 
 /* The final checks precede the last requests, whose failure would be only a symptom. Returns
@@ -439,15 +443,17 @@ static bool give_up_after_damage(struct watch *watch)
 static void note_settling(const struct watch *watch)
 {
 	const struct unsettled *state = &watch->state;
-	const uint64_t unsettled = state->settled ? 0 : state->stragglers ? state->stragglers : state->voters;
+	const uint64_t unsettled = state->settled      ? 0
+				   : state->stragglers ? state->stragglers
+						       : state->voters;
 
 	check_count(watch->world, JUDGE_LIVENESS, 1);
 	obligations_note(&watch->result->obligations, OBLIGATION_VOTER_SETTLES, "",
 			 count_bits(state->voters & ~unsettled), count_bits(unsettled));
 }
 
-static bool await_settling(struct world *world, const struct scenario *scenario, nanoseconds until,
-			   struct run_result *result, struct stall *stall)
+bool liveness_await_settling(struct world *world, const struct scenario *scenario,
+			     nanoseconds until, struct run_result *result, struct stall *stall)
 {
 	nanoseconds patience = scenario_patience(scenario);
 	nanoseconds poll = patience < PROBES_A_PATIENCE ? 1 : patience / PROBES_A_PATIENCE;
@@ -498,7 +504,8 @@ static bool await_settling(struct world *world, const struct scenario *scenario,
 		check_skipped(world, JUDGE_USEFULNESS, responses_exemption(world, scenario));
 	check_final_state(&watch);
 	/* A node that keeps crashing must not prevent the final reads. */
-	watch.violated &= !theatre_of(world)->crashes || result->consistency != CONSISTENCY_LINEARIZABLE;
+	watch.violated &= !theatre_of(world)->crashes ||
+			  result->consistency != CONSISTENCY_LINEARIZABLE;
 	return !world->stop && !watch.violated && !workload_open(world);
 }
 
@@ -517,5 +524,5 @@ bool liveness_phase(struct world *world, const struct scenario *scenario, nanose
 		if (world->stop || result->cut_short)
 			return false;
 	}
-	return await_settling(world, scenario, until, result, stall);
+	return liveness_await_settling(world, scenario, until, result, stall);
 }

@@ -14,11 +14,16 @@ enum {
  * Runs the simulation from the heal to the scenario's end, or longer if the cluster needs that to
  * settle, and checks liveness. Unless `until` is 0, the run is cut short at that time. The caller
  * sets `healed` in the result. This sets `settled`, and describes a violation in the stall. The
- * simulation is the same with and without checkers. Returns whether the cluster is settled and idle,
- * so that the final reads can begin. With `run.end_on_recovery`, a recovered cluster is enough.
+ * simulation is the same with and without checkers. Returns whether the cluster is settled and
+ * idle, so that the final reads can begin. With `run.end_on_recovery`, a recovered cluster is
+ * enough.
  */
 bool liveness_phase(struct world *, const struct scenario *, nanoseconds until, struct run_result *,
 		    struct stall *);
+
+/* The same, but it ignores `run.end_on_recovery`. */
+bool liveness_await_settling(struct world *, const struct scenario *, nanoseconds until,
+			     struct run_result *, struct stall *);
 
 /* Returns why the cluster need not recover, or NULL. Any request can make a node read a damaged
  * file, so call this again before reporting that the request failed. */

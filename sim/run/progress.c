@@ -15,6 +15,7 @@
 #include "sim/check/configurations.h"
 #include "sim/check/rules.h"
 #include "sim/run/context.h"
+#include "sim/world/groups/declarations.h"
 
 enum { PATIENCES = 20, GRACE = 10 /* of these */, TIMEOUTS = 5 };
 /* So many that links which lose one message in a hundred cannot have lost them all. */
@@ -29,8 +30,9 @@ struct silence {
 	nanoseconds since, patience;
 	const struct progress_watch *watch;
 	struct endpoint_set hit; /* by a fault that makes ill */
+	uint64_t slowed;         /* The nodes of `hit` that faults have only slowed. */
 	uint64_t majority;
-	unsigned asked[ANY + 1]; /* in vain, by kind of operation; all together */
+	unsigned asked[ANY + 1];  /* in vain, by kind of operation; all together */
 	request_id last[ANY + 1]; /* The latest of each count. */
 };
 
@@ -45,9 +47,16 @@ static bool leaves_well(enum fault_number kind)
 	       kind == FAULT_CLOCK_JUMP || kind == FAULT_CLOCK_DRIFT;
 }
 
+static bool only_slows(enum fault_number kind)
+{
+	return kind == FAULT_SLOW_DISK || kind == FAULT_STALLED_SYNC || kind == FAULT_SLOW_CPU;
+}
+
 static void find_hit(struct silence *silence)
 {
-	silence->hit.processes = faults_damaged(silence->world) | silence->watch->starting;
+	uint64_t failed = faults_damaged(silence->world) | silence->watch->starting;
+
+	silence->hit.processes = failed;
 	for (unsigned i = 0; i < faults_count(silence->world); i++) {
 		const struct fault_state *state = faults_state(silence->world, i);
 		bool now = state->state == FAULT_ACTIVE;
@@ -57,9 +66,12 @@ static void find_hit(struct silence *silence)
 		    (!now && (state->state != FAULT_OVER || state->ended < silence->since)))
 			continue;
 		silence->hit.processes |= state->hit.processes;
+		if (!only_slows(faults_fault(silence->world, i)->kind))
+			failed |= state->hit.processes;
 		for (unsigned w = 0; w < CLIENTS_MAX / 64; w++)
 			silence->hit.clients[w] |= state->hit.clients[w];
 	}
+	silence->slowed = silence->hit.processes & ~failed;
 }
 
 static bool link_well(struct world *world, endpoint_t from, endpoint_t to)
@@ -235,6 +247,30 @@ static const char *say_faults(struct world *world, char text[FAULTS_TEXT_MAX])
 	return text;
 }
 
+/* A slowed leader that reaches a quorum still sends heartbeats, so most protocols keep it. A claim
+ * to replace it applies only if the requests would be owed a result with a healthy leader too: no
+ * protocol replaces a slightly slow leader because its clients are cut off. */
+static void note_slow_leader(const struct silence *silence, unsigned operation)
+{
+	const struct scenario *scenario = silence->scenario;
+	const struct cluster_group *group = root_group(scenario);
+	struct drain *overdue = &theatre_of(silence->world)->overdue;
+	const bool is_hidden = scenario->traits.may_hide_leader &&
+			       !silence->world->observed[SAW_LEADER_ELECTED];
+	struct silence healthy = *silence;
+
+	healthy.hit.processes &= ~silence->slowed;
+	healthy.majority = healthy.asked[operation] = 0;
+	overdue->slow_leader = silence->slowed &
+			       (is_hidden ? UINT64_MAX : working_leaders(&healthy));
+	if (!overdue->slow_leader ||
+	    !declarations_resolve(group->protocol, group->options).replaces_slow_leader)
+		return;
+	if (find_majority(&healthy))
+		count_asked(&healthy);
+	overdue->breaks_claim = healthy.asked[operation] >= ANY_IN_VAIN;
+}
+
 static void convict(const struct silence *silence, unsigned operation, nanoseconds served,
 		    struct stall *stall)
 {
@@ -244,6 +280,7 @@ static void convict(const struct silence *silence, unsigned operation, nanosecon
 
 	stall_capture(world, 0, stall);
 	theatre_of(world)->overdue.id = silence->last[operation];
+	note_slow_leader(silence, operation);
 	check_report(
 		world, RULE_NO_PROGRESS, NO_PROCESS,
 		"no %.40s has succeeded since %.40s%.160s, although a majority (%.256s) was "

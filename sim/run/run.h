@@ -147,6 +147,8 @@ struct run_result {
 	struct probe_counts probes;
 	bool interrupted; /* A limit or a violation ended the run before its final reads. */
 	uint64_t events, fingerprint;
+	/* The repetitions that have told a slow run from a stuck one, and their events. */
+	uint64_t repetitions, repeated_events;
 	nanoseconds ended, healed, settled; /* 0: not */
 	bool unserved; /* The run has clients, and reached the heal without a successful operation. */
 	bool cut_short;                     /* it ended where the options say, before its own end */

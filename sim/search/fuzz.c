@@ -29,6 +29,7 @@
 #include "sim/search/fuzz_rounds.h"
 #include "sim/search/saved.h"
 #include "sim/search/shrink/shrink.h"
+#include "sim/search/too_slow.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 
@@ -294,6 +295,8 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 				      .situations = at->met};
 
 	add(at, run, report);
+	too_slow_note_run(at->fuzz, aiming_frame(at->aiming, run), performed.seed,
+			  &report->obligations);
 	performed.situation_count = situations_add(at->situations, at->met, report->state_count);
 	bool stored = fuzz_rounds_learn(at, run, report) &&
 		      (!at->options->database || database_add(at->options->database, &performed));

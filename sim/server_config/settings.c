@@ -172,6 +172,8 @@ static json_t *features(json_t *settings)
 		json_array_append_new(list, json_string("transfer"));
 	if (!supports_cas(settings))
 		json_array_append_new(list, json_string("blind_writes_only"));
+	if (json_is_true(json_object_get(settings, "replaces_slow_leader")))
+		json_array_append_new(list, json_string("replaces_slow_leader"));
 	return list;
 }
 

@@ -317,15 +317,15 @@ static void a_search_names_its_slow_runs(void)
 	expect(0,
 	       "$ORDEAL fuzz " LAZY
 	       "--runs 5 --set cluster.options.replays=true --set cluster.options.livelocks=false",
-	       "recovered only without load");
+	       "slow, but not stuck");
 	expect(3,
 	       "$ORDEAL fuzz " LAZY
 	       "--runs 20 --set cluster.options.replays=true --set cluster.options.livelocks=false",
 	       "liveness-checked is unmet");
-	expect(0,
-	       "$ORDEAL fuzz " LAZY
-	       "--runs 30 --set cluster.options.livelocks=true --set workload.timeout=200ms",
-	       "recovered only without load");
+	expect(1,
+	       "$ORDEAL fuzz " LAZY "--runs 30 --fail-fast --shrink-budget 1 "
+	       "--set cluster.options.livelocks=true --set workload.timeout=200ms",
+	       "livelock");
 	shell_end();
 }
 

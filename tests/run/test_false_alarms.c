@@ -76,6 +76,57 @@ static void a_long_fsync_is_reported_as_slow(void)
 	close_theatres();
 }
 
+/* Fuzzing acts like this waiver. In the second case, a cut keeps the clients from the primary. */
+static void a_slow_leader_need_not_be_replaced(void)
+{
+	static const char *const names[] = {"slow-leader", "slow-primary"};
+
+	open_theatres();
+	for (unsigned i = 0; i < 2; i++) {
+		load(names[i], NULL);
+		run_seed(scenario->first_seed);
+		EQUAL(result.check.verdict[JUDGE_PROGRESS], VIOLATED);
+		CONTAINS(result.check.first.sentence, "slow, not stuck");
+		load(names[i], SETTINGS("run.waive=[fault-takes-effect, request-prompt]"));
+		run_seed(scenario->first_seed);
+		EQUAL(result.verdict, HOLDS);
+	}
+	close_theatres();
+}
+
+/* Raft makes that claim with CheckQuorum. The planted bug breaks it. */
+static void a_claim_to_replace_a_slow_leader_is_checked(void)
+{
+	char settings[300], cluster[100];
+
+	open_theatres();
+	for (unsigned i = 0; i < 4; i++) {
+		const bool claims = i & 1, has_bug = i & 2;
+
+		snprintf(cluster, sizeof(cluster),
+			 "protocol: raft, nodes: 3, app: register, options: {check_quorum: %s}",
+			 claims ? "true" : "false");
+		snprintf(settings, sizeof(settings),
+			 "workload: {rate: 5/s, arrival: poisson}\ndisk: {sync: 4ms}\n"
+			 "run: {duration: 15s, waive: [request-prompt]}\nbugs: [%s]\n"
+			 "faults: [{at: 1s, slow_disk: leader, times: 10000x}]\n",
+			 has_bug ? "raft.waits-for-own-disk" : "");
+		parse(cluster, settings);
+		run_seed(1);
+		EQUAL(result.verdict, claims && has_bug ? VIOLATED : HOLDS);
+	}
+	/* This leader is fast enough to stay, but the clients cannot reach it. */
+	parse("protocol: raft, nodes: 3, app: register, leader: n1, "
+	      "options: {check_quorum: true, pre_vote: true}",
+	      "workload: {rate: 5/s, arrival: poisson}\n"
+	      "run: {duration: 15s, waive: [request-prompt]}\n"
+	      "faults: [{at: 1s, slow_disk: n1}, {at: 1s, chain: [n1, n2, [n3, clients]]}]\n");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	EQUAL(result.healed, 0); /* It ended as too slow. */
+	close_theatres();
+}
+
 /* The window sets the length of the backlog, which ends before, around or after the deadline. */
 static void a_backlog_may_end_at_any_time(void)
 {
@@ -472,6 +523,9 @@ CU_TestInfo false_alarms_tests[] = {
 	 late_errors_and_slow_starts_pass_when_strict},
 	{"a long service time is no held request", a_long_service_time_is_no_held_request},
 	{"probes do not flood a busy leader", probes_do_not_flood_a_busy_leader},
+	{"a slow leader need not be replaced", a_slow_leader_need_not_be_replaced},
+	{"a claim to replace a slow leader is checked",
+	 a_claim_to_replace_a_slow_leader_is_checked},
 	{"a backlog may end at any time", a_backlog_may_end_at_any_time},
 	{"a follower responds to a slow forwarded write",
 	 a_follower_responds_to_a_slow_forwarded_write},

@@ -1,5 +1,6 @@
 /*
- * Self-test: fuzzing tells a slow system from one that drops requests. The system is in awkward/.
+ * Self-test: fuzzing tells a slow system from one that drops requests or livelocks. The
+ * system is in awkward/.
  *
  * A case is named KIND/CAPACITY/QUEUEING/BOOT_MS/FAILOVER_MS, such as `server/5/unfair/100/1000`.
  * The name and TEST_SEED determine its seeds and its defect. ONLY_CASE=PATTERN runs the cases whose
@@ -271,6 +272,115 @@ static void a_silent_backlog_outlasts_many_heartbeats(void)
 	shell_end();
 }
 
+/* Fuzzes a scenario with these settings and this system. Returns the exit status. */
+static int fuzz_with(const char *settings, enum kind kind, const struct design *design,
+		     const char *options)
+{
+	char text[1500];
+	FILE *file = fmemopen(text, sizeof(text), "w");
+
+	fprintf(file, "scenario: 1\nname: s\n%s", settings);
+	write_system(file, kind, design);
+	fclose(file);
+	shell_file("s.yaml", text);
+	snprintf(text, sizeof(text),
+		 "rm -rf found out; PATH=. $ORDEAL fuzz s.yaml --jobs 1 --fail-fast %s", options);
+	return shell(text);
+}
+
+/* The load is light, because a livelock must last for 30 protocol timeouts. */
+static void livelock(enum kind kind, unsigned shrink_budget)
+{
+	static const char *const retries[] = {[PLUGIN] = ", backoff: 100ms",
+					      [EXTERNAL] = ", backoff: 100ms",
+					      [MAELSTROM] = "",
+					      [SERVER] = ", backoff: 400ms, timeout: 2s"};
+	struct design design = {500, FAIR, 100, MAELSTROM_TIMEOUT_MS, DROPS_NOTHING};
+	char settings[400], options[40];
+
+	snprintf(settings, sizeof(settings),
+		 "workload: {keys: 4, skew: scrambled_zipf, rate: %d/s, arrival: constant,\n"
+		 "  clients: 6%s}\n"
+		 "network: {default: {latency: 1ms}}\ndisk: {sync: 1ms}\nrun: {duration: 9s}\n"
+		 "faults: [{at: 3s, power_cut: all, for: 10ms}]\n",
+		 kind == SERVER ? 40 : 15, retries[kind]);
+	snprintf(options, sizeof(options), "--runs 4 --shrink-budget %u", shrink_budget);
+	EQUAL(shell("cp $BUILT/selftest/awkward/* ."), 0);
+	EQUAL(fuzz_with(settings, kind, &design, options), 0);
+	design.dropping = LIVELOCKS;
+	EQUAL(fuzz_with(settings, kind, &design, options), 1);
+	CONTAINS(shell_out(), "livelock");
+}
+
+static void a_plugin_livelocks(void)
+{
+	shell_begin();
+	livelock(PLUGIN, 1);
+	CONTAINS(shell_out(), "awkward/liveness/no-response-after-heal");
+	shell_end();
+}
+
+static void programs_livelock(void)
+{
+	shell_begin();
+	livelock(EXTERNAL, 1);
+	livelock(SERVER, 1);
+	/* No bound applies to this program, and its livelock ends with the heal. */
+	livelock(MAELSTROM, 1);
+	CONTAINS(shell_out(), "maelstrom/progress/livelock");
+	shell_end();
+}
+
+/* Smaller scenarios have the same symptom from overload alone: the default capacity is 1/s. */
+static void a_minimized_livelock_is_still_one(void)
+{
+	shell_begin();
+	livelock(PLUGIN, 1500);
+	CONTAINS(shell_out(), "minimized");
+	EQUAL(shell("PATH=. $ORDEAL run found/*.yaml --no-plots"), 1);
+	CONTAINS(shell_out(), "livelock");
+	EQUAL(shell("grep -q 'waive:.*request-prompt' found/*.yaml"), 0);
+	shell_end();
+}
+
+/* The requests that follow the heal block the leader for longer than its lease. */
+static void blocking_syncs_are_slow_unless_they_trigger_a_bug(void)
+{
+	static const char settings[] =
+		"workload: {clients: 30, keys: 4, rate: 2/s, arrival: poisson}\n"
+		"network: {default: {latency: 1ms}}\ndisk: {sync: 'uniform(55ms, 190ms)'}\n"
+		"run: {duration: 4s}\nfaults: [{at: 2s, slow_disk: follower, for: 100ms}]\n";
+	static const char options[] = "--runs 5 --shrink-budget 1";
+	struct design design = {5000, FAIR, 100, 1000, DROPS_NOTHING};
+
+	shell_begin();
+	EQUAL(shell("cp $BUILT/selftest/awkward/blocking.so plugin.so"), 0);
+	EQUAL(fuzz_with(settings, PLUGIN, &design, options), 0);
+	CONTAINS(shell_out(), "slow run      out/too-slow/s-");
+	EQUAL(shell("test $(ls out/too-slow | wc -l) = 1 && ! ls found/*.yaml"), 0);
+	EQUAL(shell("$ORDEAL run out/too-slow/*.yaml --no-plots | tr -s '\\n ' ' '"), 0);
+	CONTAINS(shell_out(), "VIOLATED");
+	CONTAINS(shell_out(), "slow, not stuck");
+	design.dropping = WEDGES;
+	EQUAL(fuzz_with(settings, PLUGIN, &design, options), 1);
+	shell_end();
+}
+
+/* The sampler chooses the disks, the load and the faults. */
+static void a_plugin_with_blocking_syncs_passes(void)
+{
+	char options[60];
+
+	snprintf(options, sizeof(options), "--runs %u --seed %u --shrink-budget 1",
+		 (unsigned)samples_count(40, 1000, 10000), (unsigned)samples_seed(1));
+	shell_begin();
+	EQUAL(shell("cp $BUILT/selftest/awkward/blocking.so plugin.so"), 0);
+	EQUAL(fuzz_with("workload: {keys: 4}\nrun: {strict: true}\n", PLUGIN,
+			&(struct design){5000, FAIR, 100, 1000, DROPS_NOTHING}, options),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo awkward_systems_tests[] = {
 	{"a slow plug-in fails only if it drops requests", plugins},
 	{"a slow external node fails only if it drops requests", external_nodes},
@@ -278,5 +388,11 @@ CU_TestInfo awkward_systems_tests[] = {
 	{"a slow server fails only if it drops requests", servers},
 	{"the leader rotation exposes each diverged follower", diverged_followers},
 	{"a silent backlog outlasts many heartbeats", a_silent_backlog_outlasts_many_heartbeats},
+	{"a plug-in's livelock under load is a finding", a_plugin_livelocks},
+	{"each kind of program's livelock under load is a finding", programs_livelock},
+	{"a minimized livelock is still one", a_minimized_livelock_is_still_one},
+	{"blocking syncs are slow unless they trigger a bug",
+	 blocking_syncs_are_slow_unless_they_trigger_a_bug},
+	{"a plug-in with blocking syncs passes", a_plugin_with_blocking_syncs_passes},
 	CU_TEST_INFO_NULL,
 };

@@ -342,7 +342,7 @@ static const struct {
 	 "orders_per_key ",
 	 "describes the requests and calls that the protocol supports"},
 	{" survives survives_silent_rot needs_all_members unused_messages "
-	 "stalls_in_partial_partitions clock_skew ",
+	 "stalls_in_partial_partitions clock_skew replaces_slow_leader ",
 	 "matters only under faults, and the matrix has none"},
 	{" changes_voters transfers_leadership changes_groups compacts_under_layers ",
 	 "matters only for membership changes or snapshots, and the matrix has none"},

@@ -491,6 +491,8 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (verbose)
 		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
 	print_conditions(fuzz, verbose);
+	if (fuzz->too_slow[0])
+		printf("  slow run      %s\n", fuzz->too_slow);
 	if (fuzz->index[0])
 		printf("  index         %s\n", fuzz->index);
 	print_findings(options, fuzz, true);

@@ -107,6 +107,8 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	    failovers.runs ? json_integer((json_int_t)failovers.met) : json_null());
 	put_count(document, "unserved_runs", fuzz->unserved);
 	put_count(document, "cut_short_runs", fuzz->cut_short);
+	if (fuzz->too_slow[0])
+		put(document, "too_slow_scenario", json_string(fuzz->too_slow));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

@@ -7,6 +7,8 @@
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/run/phase.h"
+#include "sim/run/requests/livelock.h"
+#include "sim/run/requests/slow_disks.h"
 #include "sim/run/responses.h"
 #include "sim/search/workers/child.h"
 #include "sim/workload/requests.h"
@@ -157,9 +159,8 @@ static nanoseconds work_off(struct theatre *theatre, const bool *done, uint64_t 
 	return busy - began;
 }
 
-/* Gives the drained cluster the usual time to settle, and to serve an operation like the overdue
- * one. A client may have needed a retry or a session for that one. */
-static bool recovers(struct theatre *theatre)
+/* A client may have needed a retry or a session for the overdue operation. */
+bool drain_recovers(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
 	const struct history_record *overdue = history_invocation(world,
@@ -183,9 +184,9 @@ static bool recovers(struct theatre *theatre)
 	return false;
 }
 
-void drain_continue(struct world *world, void *context)
+static void continue_without_load(struct theatre *theatre)
 {
-	struct theatre *theatre = context;
+	struct world *world = theatre->world;
 	struct drain *drain = theatre->options->drain;
 	const bool *done = requests_await_result(world, drain->id);
 	uint32_t unanswered = 0;
@@ -231,12 +232,28 @@ void drain_continue(struct world *world, void *context)
 		worked > (drain->id || disturbed ? scenario_patience(theatre->scenario) : 0);
 
 	if (!*done && !(drain->goal == DRAIN_RESPONSE && disturbed) &&
-	    !(drain->goal == DRAIN_RECOVERY && had_backlog && recovers(theatre)))
+	    !(drain->goal == DRAIN_RECOVERY && had_backlog && drain_recovers(theatre)))
 		return;
 	const nanoseconds completed = world->now;
 
 	if (drain->goal != DRAIN_RECOVERY || !pace || work_subsides(theatre, pace))
 		drain->completed = completed;
+}
+
+void drain_continue(struct world *world, void *context)
+{
+	struct theatre *theatre = context;
+	struct drain *drain = theatre->options->drain;
+	static struct run_options unlimited;
+
+	unlimited = *theatre->options;
+	unlimited.duration_max = 0;
+	theatre->options = &unlimited;
+	theatre->result->cut_short = false;
+	if (!drain->experiment)
+		continue_without_load(theatre);
+	else if (drain->experiment(theatre))
+		drain->completed = world->now;
 }
 
 struct repetition {
@@ -247,16 +264,23 @@ struct repetition {
 static void repeat(int parent, void *context)
 {
 	const struct repetition *repetition = context;
-	const struct run_options options = {.seed = repetition->of->options->seed,
-					    .source = repetition->of->options->source,
-					    .duration_max = repetition->drain->stop,
-					    .heal_after = repetition->of->options->heal_after,
-					    .drain = repetition->drain,
-					    .unjudged = true};
+	const struct theatre *of = repetition->of;
+	struct drain *drain = repetition->drain;
+	struct run_options options = {.seed = of->setup.seed,
+				      .duration_max = drain->stop,
+				      .drain = drain,
+				      .unjudged = true};
 	static struct run_result result;
 
-	run_scenario(theatre_open(ARENA_BASE), repetition->of->given, &options, &result);
-	child_tell(parent, repetition->drain, sizeof(*repetition->drain));
+	if (!drain->control) {
+		options.seed = of->options->seed;
+		options.source = of->options->source;
+		options.heal_after = of->options->heal_after;
+	}
+	run_scenario(theatre_open(ARENA_BASE), drain->control ? drain->control : of->given,
+		     &options, &result);
+	drain->events = result.events;
+	child_tell(parent, drain, sizeof(*drain));
 }
 
 bool drain_completes(const struct theatre *theatre, struct drain *drain)
@@ -266,6 +290,8 @@ bool drain_completes(const struct theatre *theatre, struct drain *drain)
 	if (!child_call(repeat, &(struct repetition){theatre, drain}, drain, sizeof(*drain)))
 		drain->failed = true;
 	phase_update(theatre);
+	theatre->result->repetitions++;
+	theatre->result->repeated_events += drain->events;
 	if (drain->failed)
 		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
 				 "a response was overdue, and the process that waited for it died");
@@ -309,6 +335,42 @@ static bool plan(const struct theatre *theatre, const struct violation *violatio
 	return is_recovery || invocation;
 }
 
+/* Adds the result of an experiment that the system has passed to the violation's message. */
+static void describe_slowness(const struct drain *drain, struct violation *violation)
+{
+	const size_t length = strlen(violation->sentence);
+	const char *change = "without requests";
+	char stop[TIME_TEXT_MAX], completed[TIME_TEXT_MAX], nodes[SET_TEXT_MAX];
+
+	if (drain->experiment)
+		change = drain->slow_leader ? "without its slow leader's faults"
+					    : "with fast disks";
+	snprintf(violation->sentence + length, SENTENCE_MAX - length,
+		 "; the system is slow, not stuck: %s after %s, it finished by %s%s%s", change,
+		 time_text(drain->stop, stop), time_text(drain->completed, completed),
+		 drain->syncing ? ", after a long fsync of " : "",
+		 drain->syncing ? set_text(drain->syncing, nodes) : "");
+}
+
+/* Performs the experiments for a planned drain, and adds their result to the message. */
+static bool is_slow(const struct theatre *theatre, struct drain *drain, struct violation *violation)
+{
+	const size_t length = strlen(violation->sentence);
+
+	if (drain->breaks_claim)
+		return false;
+	if (!drain_completes(theatre, drain) && !slow_disks_explain(theatre, drain))
+		return false;
+	if (violation->judge == JUDGE_RESPONSIVENESS || !livelock_confirmed(theatre, drain)) {
+		describe_slowness(drain, violation);
+		return true;
+	}
+	snprintf(violation->sentence + length, SENTENCE_MAX - length,
+		 "; this is a livelock: it ends with the load, but until then no node commits, "
+		 "applies or serves anything");
+	return false;
+}
+
 bool drain_excuses(struct world *world, struct violation *violation)
 {
 	struct theatre *theatre = theatre_of(world);
@@ -316,19 +378,11 @@ bool drain_excuses(struct world *world, struct violation *violation)
 	const bool is_bound = violation->judge != JUDGE_RESPONSIVENESS;
 	const bool stands = is_bound && !theatre->sample &&
 			    !(theatre->scenario->waived >> OBLIGATION_REQUEST_PROMPT & 1);
-	const size_t length = strlen(violation->sentence);
-	char stop[TIME_TEXT_MAX], completed[TIME_TEXT_MAX], nodes[SET_TEXT_MAX];
 
 	theatre->overdue = (struct drain){0};
 	if (theatre->slow || (stands && theatre->options->verdict_only) ||
-	    !plan(theatre, violation, &drain) || !drain_completes(theatre, &drain))
+	    !plan(theatre, violation, &drain) || !is_slow(theatre, &drain, violation))
 		return theatre->slow || (drain.failed && !is_bound);
-	snprintf(
-		violation->sentence + length, SENTENCE_MAX - length,
-		"; the system is slow, not stuck: without requests after %s, it finished by %s%s%s",
-		time_text(drain.stop, stop), time_text(drain.completed, completed),
-		drain.syncing ? ", after a long fsync of " : "",
-		drain.syncing ? set_text(drain.syncing, nodes) : "");
 	obligations_note(&theatre->result->obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
 	/* A later finding would not reproduce, because its saved scenario would fail here. */
 	if (is_bound && !stands)

@@ -18,10 +18,18 @@ struct drain {
 	nanoseconds sent;  /* The time of its request. */
 	nanoseconds stop;  /* The end of the load, the retries and new faults. */
 	nanoseconds least; /* The wait lasts at least until this time. */
-	bool before_heal;  /* With DRAIN_RESPONSE: the drain heals all faults at `stop`. */
+	bool before_heal;  /* The repetition heals all faults at `stop`. */
+	bool unsettled;    /* The wait after the heal has missed its bound. */
+	bool slow_leader;  /* A leader that a fault has slowed may explain the lack of progress. */
+	bool breaks_claim; /* The protocol declares that it replaces such a leader. */
+	/* If set, this continues the repetition from `stop` instead, and returns whether it has
+	 * reached its own goal. */
+	bool (*experiment)(struct theatre *theatre);
+	const struct scenario *control; /* If set, this runs in place of the run's scenario. */
 	/* The results: */
 	nanoseconds completed; /* The time at which the goal was reached, or 0. */
 	uint64_t syncing;      /* The nodes whose fsync outlasted `stop` by a protocol timeout. */
+	uint64_t events;       /* Of the whole repetition. */
 	bool busy;             /* The cluster still worked when the wait ended. */
 	bool failed;           /* The child process died, so `request-answered` is unmet. */
 };
@@ -31,6 +39,9 @@ struct drain {
 bool drain_completes(const struct theatre *theatre, struct drain *drain);
 /* Continues a repetition from `stop`. It is a body for world_enter(). */
 void drain_continue(struct world *world, void *context);
+/* In a repetition: gives the cluster the usual time to settle, and to serve an operation like the
+ * overdue one. Returns whether it did. */
+bool drain_recovers(struct theatre *theatre);
 /* For `is_slow` of struct check_setup. It uses and clears `overdue` of the theatre. */
 bool drain_excuses(struct world *world, struct violation *violation);
 /* Returns whether the run was sampled, and this operation without a result was only slow. */

@@ -1,10 +1,27 @@
 /* See health.h. */
 #include "sim/run/requests/health.h"
 
+#include "sim/base/compare.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
+#include "sim/world/groups/declarations.h"
 
 enum { HARMLESS_DELAYS_PER_PATIENCE = 100, HARMLESS_DRIFT_PPM = 100000 };
+
+nanoseconds health_shortest_timeout(const struct scenario *scenario)
+{
+	nanoseconds shortest = scenario_patience(scenario);
+
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		const struct cluster_group *group = &scenario->groups[i];
+		const nanoseconds declared =
+			declarations_resolve(group->protocol, group->options).shortest_timeout;
+
+		if (group->patience)
+			shortest = lesser(shortest, declared ? declared : group->patience / 2);
+	}
+	return shortest;
+}
 
 static struct health_period *period_at(const struct theatre *theatre, uint32_t index)
 {

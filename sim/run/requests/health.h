@@ -22,6 +22,10 @@ struct health {
 	bool incomplete; /* A node was not running, or the heal had left it out. */
 };
 
+/* Returns the shortest time after which a node may give up on a peer. For a protocol that declares
+ * none, that is half of its longest timeout. */
+nanoseconds health_shortest_timeout(const struct scenario *scenario);
+
 /* Records the disturbances since the previous call. More calls locate them more precisely. */
 void health_poll(struct world *world);
 /* Call after each event of a fault and each change of a node's status. */

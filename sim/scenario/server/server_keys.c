@@ -250,6 +250,8 @@ const struct key server_schema[] = {
 	{IN_SERVER, "shortest_timeout", TYPE_DURATION, IN_JSON, MS, HOUR, "(half of `timeout`)",
 		"The shortest time after which a node gives up on a peer. Fuzzing scales delays "
 		"to it.", NULL, 0},
+	{IN_SERVER, "replaces_slow_leader", TYPE_FLAG, IN_JSON, ANY, "false",
+		"Whether fuzzing requires progress while the leader's disk is very slow.", NULL, 0},
 	{IN_SERVER, "exit_within", TYPE_DURATION, IN_JSON, MS, HOUR, "100ms",
 		"How long a server that gives up after an injected disk error may go on responding. "
 		"It then has `timeout` to exit. A later exit is a violation.", NULL, 0},

@@ -118,6 +118,8 @@ struct fuzz {
 	unsigned saved_count;
 	struct saved_finding saved[SAVED_MAX];
 	char index[FINDING_PATH_MAX + 16]; /* The path of the index page, once it is written. */
+	bool has_too_slow;                 /* This process has met a `too-slow` run. */
+	char too_slow[FINDING_PATH_MAX];   /* The path of its scenario, or "". */
 	/* Totals from a database, for checkers that this build does not have. */
 	struct checker_total {
 		char name[FINDING_NAME_MAX];

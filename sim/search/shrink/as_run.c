@@ -6,6 +6,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
 #include "sim/run/written.h"
@@ -141,6 +142,35 @@ bool reproduces(const struct candidate *candidate, struct shrunk *shrunk)
 	return trials(candidate, 1, &unlimited, shrunk->finding.id, &shrunk->is) == 0;
 }
 
+/* Returns whether the finding remains if slowness is waived. Fuzzing always waives it. */
+static bool is_stuck(struct theatre *theatre, const struct scenario *scenario,
+		     struct run_options how, const char *finding_id)
+{
+	struct scenario lenient = *scenario;
+	static struct run_result result;
+	struct finding_key finding;
+
+	if (scenario->sampling)
+		return true;
+	lenient.waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	run_candidate(theatre, &lenient, &how, finding_id, &result, &finding);
+	return strcmp(finding.id, finding_id) == 0;
+}
+
+/* With this waiver, a candidate that is only slow does not have the finding. */
+static void waive_slowness(struct shrinking *at, struct scenario *written)
+{
+	written->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	if (!at->sampled)
+		return;
+	struct scenario *sampled = parse(at->sampled);
+
+	sampled->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	free(at->sampled);
+	at->sampled = scenario_emit(sampled);
+	scenario_free(sampled);
+}
+
 /* The scenario of the run, with what it drew. */
 bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed)
 {
@@ -165,6 +195,9 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 		at->sampled = sampled_text(theatre_scenario(theatre), seed,
 					   result.check.first.judge);
 	}
+	if (written && rule_table[result.check.first.rule_id].is_liveness &&
+	    is_stuck(theatre, scenario, how, shrunk->finding.id))
+		waive_slowness(at, written);
 	theatre_close(theatre);
 	if (!written)
 		return false;

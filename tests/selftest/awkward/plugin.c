@@ -1,9 +1,19 @@
-/* The store of replica.h as a plug-in. Its options are the members of `struct design`. */
+/*
+ * The store of replica.h as a plug-in. Its options are the members of `struct design`.
+ *
+ * With -DBLOCKS=1, it behaves like a library with a synchronous log: each save blocks the node, and
+ * the leader also saves for each request. A backlog of requests then delays the acknowledgements
+ * that renew the leader's lease.
+ */
 #include <string.h>
 
 #include "protocols/apps/keyed.h"
 #include "protocols/common/declare.h"
 #include "tests/selftest/awkward/replica.h"
+
+#ifndef BLOCKS
+#define BLOCKS 0
+#endif
 
 /* A packet travels as an array of words. */
 enum { WORDS = sizeof(struct packet) / sizeof(int64_t) };
@@ -29,6 +39,8 @@ void host_respond(const struct replica *replica, const struct job *job)
 void host_save(const struct durable *disk)
 {
 	env_cell_put(env_current(), 0, disk, sizeof(*disk));
+	if (BLOCKS)
+		env_sync(env_current(), NULL);
 }
 
 void host_ready(void)
@@ -77,10 +89,13 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 
 static void on_request(struct env *env, void *state, const struct request *request)
 {
+	const struct replica *replica = state;
 	struct keyed_command command;
 
 	memcpy(&command, (const char *)request->command + sizeof(struct command_head),
 	       sizeof(command));
+	if (BLOCKS && replica->role == LEADING)
+		host_save(&replica->disk);
 	replica_request(with_time(env, state), (struct job){.id = (int64_t)request->id,
 							    .type = command.operation,
 							    .key = (int64_t)command.key,
@@ -134,6 +149,7 @@ const struct protocol ordeal_protocol = {
 		     .survives_lost_unsynced = true,
 		     .clock_drift_ppm = -1},
 	.single_key_only = true,
+	.library = BLOCKS,
 	.boot = on_boot,
 	.request = on_request,
 	.patience = patience,

@@ -59,12 +59,24 @@ static void enqueue(struct replica *replica, struct job job)
 	replica->jobs[place] = job;
 }
 
+static void restart_election_timer(struct replica *replica)
+{
+	const int64_t half = failover(replica) / 2;
+
+	replica->timeout_at = replica->now + half + half / 1000 * (host_random() % 1000);
+}
+
 void replica_request(struct replica *replica, struct job job)
 {
+	const bool awaits_leader = replica->role != LEADING && replica->role != BOOTING;
+	const bool livelocks = replica->design.dropping == LIVELOCKS;
+
+	if (livelocks && awaits_leader && replica->disk.store.version)
+		restart_election_timer(replica);
 	job.origin = replica->self;
 	if (replica->role == LEADING)
 		enqueue(replica, job);
-	else if (replica->forwards && replica->leader != NO_LEADER)
+	else if (replica->forwards && replica->leader != NO_LEADER && !livelocks)
 		send_packet(replica, replica->leader, FORWARD, &job);
 	else
 		respond(replica, job, JOB_NOT_EXECUTED);
@@ -144,8 +156,6 @@ static void serve(struct replica *replica)
 
 static void follow(struct replica *replica, int64_t leader)
 {
-	const int64_t half = failover(replica) / 2;
-
 	if (replica->role == LEADING) {
 		host_save(&replica->disk);
 		host_leads(replica->disk.promised, false);
@@ -153,7 +163,7 @@ static void follow(struct replica *replica, int64_t leader)
 	replica->role = FOLLOWING;
 	replica->leader = leader;
 	replica->heard_at = replica->now;
-	replica->timeout_at = replica->now + half + half / 1000 * (host_random() % 1000);
+	restart_election_timer(replica);
 	for (unsigned i = 0; i < replica->count; i++)
 		respond(replica, replica->jobs[i],
 			i < replica->executed ? JOB_UNKNOWN : JOB_NOT_EXECUTED);
@@ -214,7 +224,7 @@ void replica_receive(struct replica *replica, const struct packet *packet)
 	const enum packet_type type = packet->type;
 	const bool polled = replica->role == POLLING;
 
-	if (replica->role == BOOTING)
+	if (replica->role == BOOTING || replica->wedged)
 		return;
 	if (type != POLL && packet->ballot > replica->disk.promised)
 		promise(replica, packet->ballot);
@@ -250,6 +260,7 @@ static void on_timeout(struct replica *replica)
 {
 	const bool booted = replica->role == BOOTING;
 
+	replica->wedged |= replica->design.dropping == WEDGES && replica->role == LEADING;
 	follow(replica, NO_LEADER);
 	if (!failover(replica))
 		prepare(replica);

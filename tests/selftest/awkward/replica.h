@@ -17,6 +17,10 @@ enum dropping { DROPS_NOTHING, DROPS_TENTH, DROPS_BUSY_READS, DROPS_WRITE_RESPON
 /* With a `dropping` of DIVERGES + N, node N reads wrong values for the keys that it has received as
  * a follower. A restart or its own write repairs that. */
 enum { DIVERGES = 100 };
+/* Further values of `dropping`. With LIVELOCKS, a follower that has data rejects each request and
+ * restarts its election timer, so no failover happens under load. With WEDGES, a leader that has
+ * lost its lease ignores all packets until it restarts. */
+enum { LIVELOCKS = 200, WEDGES };
 
 struct design {
 	int64_t capacity; /* Requests per second. */
@@ -61,7 +65,7 @@ struct replica {
 	/* `jobs` has those that await replication, then those in service, and then the queue. */
 	unsigned executed, in_service, count;
 	unsigned arrivals, writes, forwarded;
-	bool diverged[STORE_KEYS];
+	bool diverged[STORE_KEYS], wedged;
 	struct job jobs[QUEUE_MAX];
 	int64_t nonces[QUEUE_MAX]; /* Of the latest forwarded requests. */
 };

@@ -46,6 +46,7 @@ server:
   allow_races: true
   sample_stalls: false
   assertions: true
+  replaces_slow_leader: true
   exit_within: 1s
   restart_on: left the group
   survives:
