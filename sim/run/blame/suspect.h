@@ -1,6 +1,6 @@
 /* Tests whether the simulator has crashed by itself during a call from a plug-in. */
-#ifndef SIM_RUN_SUSPECT_H
-#define SIM_RUN_SUSPECT_H
+#ifndef SIM_RUN_BLAME_SUSPECT_H
+#define SIM_RUN_BLAME_SUSPECT_H
 
 struct theatre;
 

@@ -1,5 +1,5 @@
 /* See suspect.h. */
-#include "sim/run/suspect.h"
+#include "sim/run/blame/suspect.h"
 
 #include "sim/plugin/plugin.h"
 #include "sim/run/context.h"
