@@ -81,7 +81,7 @@ static never_inline void must_speak_it(struct env *env, const char *call, proces
 	struct world *world = process->world;
 	char name[8];
 
-	API_REQUIRE(env, to < world->process_count, "node",
+	API_REQUIRE(env, to < world->process_count, "destination",
 		    "%s with node ID %u, but the number of nodes is %u", call, to,
 		    world->process_count);
 	bool both_servers = world_machine_model(world, to)->own_files &&
@@ -164,7 +164,7 @@ uint64_t env_attach_log(struct env *env, void *body, uint64_t first, uint64_t la
 	for (; index <= last; index++) {
 		struct log_slot *slot = disk_slot(world, &process->disk, index);
 
-		API_REQUIRE(env, slot, "log-index",
+		API_REQUIRE(env, slot, "attached-index",
 			    "called env_attach_log with index %" PRIu64
 			    ", but the log starts at %" PRIu64 " and ends at %" PRIu64,
 			    index, process->disk.log_first, process->disk.log_last);
@@ -292,7 +292,7 @@ static void answer_client(struct env *env, const char *call, ticket_t after, enu
 		if (!is_asker(client)) /* proposed by another protocol: nobody waits */
 			return;
 		to = asker_named(client);
-		API_REQUIRE(env, to < world->process_count, "request",
+		API_REQUIRE(env, to < world->process_count, "destination",
 			    "%s for request %" PRIu64 ", which no client or node has made", call,
 			    id);
 	}
@@ -367,7 +367,7 @@ void env_arm(struct env *env, unsigned timer, uint64_t key, nanoseconds min, nan
 {
 	must_have_row(env, "called env_arm", process_of(env)->protocol->timers,
 		      sizeof(struct timer_type), "timer", timer);
-	API_REQUIRE(env, 0 <= min && min <= max, "duration",
+	API_REQUIRE(env, 0 <= min && min <= max, "timer-range",
 		    "called env_arm with %" PRId64 " to %" PRId64 " ns; accepted: 0 <= min <= max",
 		    min, max);
 	struct effect *effect = effect_add(env, EFFECT_ARM);
@@ -476,12 +476,12 @@ static void check_arguments(struct env *env, enum observation what, uint64_t a, 
 			    "nodes is %u",
 			    process->world->process_count);
 	if (what == SAW_BLOCK_WRITTEN)
-		API_REQUIRE(env, b >= 1 && b <= FRAGMENTS_MAX, "fragments",
+		API_REQUIRE(env, b >= 1 && b <= FRAGMENTS_MAX, "block",
 			    "called env_observe for a block of %" PRIu64
 			    " fragments; accepted: 1 to %d",
 			    b, FRAGMENTS_MAX);
 	if (what == SAW_FRAGMENT_ENCODED)
-		API_REQUIRE(env, b < FRAGMENTS_MAX && c == size, "fragments",
+		API_REQUIRE(env, b < FRAGMENTS_MAX && c == size, "fragment",
 			    "called env_observe for fragment %" PRIu64 " with a size of %" PRIu64
 			    "; accepted: an index below %d, and the command's size of %zu",
 			    b, c, FRAGMENTS_MAX, size);

@@ -109,7 +109,7 @@ void env_measure_ratio(struct env *env, unsigned metric, uint64_t part, uint64_t
 {
 	const struct protocol_metric *row = begin_sample(env, "called env_measure_ratio", metric);
 
-	API_REQUIRE(env, whole != 0, "ratio", "called env_measure_ratio with a `whole` of 0");
+	API_REQUIRE(env, whole != 0, "whole", "called env_measure_ratio with a `whole` of 0");
 	API_REQUIRE(env, row->statistic == METRIC_MEAN || row->statistic == METRIC_LAST, "ratio",
 		    "called env_measure_ratio for %s, which is not a METRIC_MEAN or METRIC_LAST",
 		    row->name);

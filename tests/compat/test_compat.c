@@ -672,6 +672,17 @@ static void saved_findings_are_replayed(void)
 	check_saved_findings("72b5c77c");
 }
 
+/* Release 1.6.0 printed these IDs. */
+static void illegal_calls_keep_their_ids(void)
+{
+	begin();
+	expect(0, "cp 72b5c77c/misuse.* . && cc -shared -fPIC -I72b5c77c -o misuse.so misuse.c");
+	expect(0, "PATH= $ORDEAL fuzz misuse.yaml --runs 100 --jobs 1 --allow-unknown "
+		  "--known misuse.txt");
+	CONTAINS(shell_out(), " 14 known");
+	shell_end();
+}
+
 static void stall_sites_keep_their_names(void)
 {
 	begin();
@@ -736,6 +747,7 @@ CU_TestInfo compat_tests[] = {
 	{"a stall site of 737a3950 names the same place", stall_sites_keep_their_names},
 	{"HotStuff compiled for 72b5c77c runs", hotstuff_of_72b5c77c},
 	{"the JSON keys of calibration remain", calibration_keys_remain},
+	{"illegal calls keep their finding IDs", illegal_calls_keep_their_ids},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };

@@ -90,7 +90,7 @@ ticket_t env_log_truncate(struct env *env, uint64_t first_removed)
 	must_be_handler(env, "called env_log_truncate");
 	if (first_removed > disk->log_last)
 		return env_log_ticket(env);
-	API_REQUIRE(env, first_removed >= disk->log_first, "log-index",
+	API_REQUIRE(env, first_removed >= disk->log_first, "truncated-index",
 		    "called env_log_truncate with index %" PRIu64
 		    ", but the log starts at %" PRIu64,
 		    first_removed, disk->log_first);
@@ -286,11 +286,11 @@ ticket_t env_snapshot_stage(struct env *env, uint64_t offset, const void *bytes,
 	struct disk *disk = &process->disk;
 
 	must_be_handler(env, "called env_snapshot_stage");
-	API_REQUIRE(env, offset <= disk->staged_size, "staged-bytes",
+	API_REQUIRE(env, offset <= disk->staged_size, "staging",
 		    "called env_snapshot_stage with offset %" PRIu64
 		    ", but only %u bytes are staged",
 		    offset, disk->staged_size);
-	API_REQUIRE(env, size <= INT32_MAX - offset, "snapshot-size",
+	API_REQUIRE(env, size <= INT32_MAX - offset, "staging",
 		    "called env_snapshot_stage with %zu bytes, but an image must stay below 2 GiB",
 		    size);
 	if (offset == 0)
@@ -331,7 +331,7 @@ ticket_t env_snapshot_commit(struct env *env, uint64_t index, size_t image_size,
 	struct disk *disk = &process->disk;
 
 	must_be_handler(env, "called env_snapshot_commit");
-	API_REQUIRE(env, image_size <= disk->staged_size, "staged-bytes",
+	API_REQUIRE(env, image_size <= disk->staged_size, "snapshot-size",
 		    "called env_snapshot_commit with an image of %zu bytes, but only %u bytes are "
 		    "staged",
 		    image_size, disk->staged_size);

@@ -44,7 +44,7 @@ bool env_erasure_code(struct env *env, void *fragments, size_t size, unsigned k,
 {
 	uint8_t generator[MATRIX_SIZE] = {0}, data[FRAGMENTS_MAX] = {0};
 
-	API_REQUIRE(env, k >= 1 && k <= count && count <= FRAGMENTS_MAX, "fragments",
+	API_REQUIRE(env, k >= 1 && k <= count && count <= FRAGMENTS_MAX, "code",
 		    "called env_erasure_code with k = %u and count = %u; accepted: 1 <= k <= count "
 		    "<= %d",
 		    k, count, FRAGMENTS_MAX);

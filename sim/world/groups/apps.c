@@ -147,7 +147,7 @@ const void *env_apply(struct env *env, uint64_t index, const void *command, size
 	must_be_handler(env, "called env_apply");
 	*answer_size = 0;
 	if (size && !fits_legacy_head(head_size, size))
-		api_require_command(env, "called env_apply", size);
+		api_require_command(env, "applied", "called env_apply", size);
 	if (is_for_app(command, size, head_size, &operation) && world->groups[process->group].app) {
 		const void *body = (const uint8_t *)command + head_size;
 
@@ -184,9 +184,9 @@ const void *env_query(struct env *env, const void *command, size_t size, size_t 
 	request_id operation;
 
 	must_be_handler(env, "called env_query");
-	api_require_app(env, "called env_query");
+	api_require_app(env, "query", "called env_query");
 	if (!fits_legacy_head(head_size, size))
-		api_require_command(env, "called env_query", size);
+		api_require_command(env, "query", "called env_query", size);
 	bool clients = is_for_app(command, size, head_size, &operation);
 
 	command = (const uint8_t *)command + head_size;

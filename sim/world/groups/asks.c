@@ -39,15 +39,15 @@ request_id env_ask(struct env *env, process_id whom, const struct request *reque
 				.size = request->size};
 
 	must_be_handler(env, "called env_ask");
-	API_REQUIRE(env,
-		    whom < world->process_count &&
-			    env_asks(env) >> world_process(world, whom)->group & 1,
-		    "recipient",
+	const bool exists = whom < world->process_count;
+
+	API_REQUIRE(env, exists && env_asks(env) >> world_process(world, whom)->group & 1,
+		    exists ? "asked-group" : "asked-node",
 		    "called env_ask with node ID %u, which is not in a group that it `asks`", whom);
-	API_REQUIRE(env, !named.id || request_client(named.id) == asker, "request",
+	API_REQUIRE(env, !named.id || request_client(named.id) == asker, "asked-id",
 		    "called env_ask with an ID that env_ask did not return to this node for this "
 		    "kind of request; pass 0 for a new request");
-	api_require_command(env, "called env_ask", named.size);
+	api_require_command(env, "asked-size", "called env_ask", named.size);
 	if (!named.id)
 		named.id = request_name(++world->proposals, asker);
 	struct env_message *message = request_new(world, MESSAGE_REQUEST, process->id, whom,

@@ -124,10 +124,11 @@ void env_propose(struct env *env, group_id group, const void *command, size_t si
 	struct process *mate = machine_member(world, process, group);
 
 	must_be_handler(env, "called env_propose");
-	API_REQUIRE(env, mate && mate != process, "group",
+	API_REQUIRE(env, mate && mate != process,
+		    mate || group >= world->group_count ? "group" : "machine",
 		    "called env_propose with group %u, which is not another group on this machine",
 		    group);
-	API_REQUIRE(env, size > 0 && size <= sizeof(proposed.command), "command-size",
+	API_REQUIRE(env, size > 0 && size <= sizeof(proposed.command), "proposal-size",
 		    "called env_propose with %zu bytes; accepted: 1 to %zu", size,
 		    sizeof(proposed.command));
 	proposed.head = (struct command_head){0};

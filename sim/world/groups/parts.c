@@ -118,7 +118,7 @@ unsigned app_accesses(struct process *process, const void *command, size_t size,
 static const void *app_command(const struct env *env, const char *call, const void *command,
 			       size_t *size)
 {
-	api_require_command(env, call, *size);
+	api_require_command(env, "command-size", call, *size);
 	*size -= sizeof(struct command_head);
 	return (const struct command_head *)command + 1;
 }
@@ -126,14 +126,14 @@ static const void *app_command(const struct env *env, const char *call, const vo
 unsigned env_keys(const struct env *env, const void *command, size_t size, uint64_t *keys,
 		  uint64_t *writes)
 {
-	api_require_app(env, "called env_keys");
+	api_require_app(env, "no-app", "called env_keys");
 	command = app_command(env, "called env_keys", command, &size);
 	return app_accesses(process_of(env), command, size, keys, writes);
 }
 
 bool env_allowed(const struct env *env, const void *command, size_t size)
 {
-	api_require_app(env, "called env_allowed");
+	api_require_app(env, "no-app", "called env_allowed");
 	command = app_command(env, "called env_allowed", command, &size);
 	return app_allows(process_of(env), command, size);
 }
