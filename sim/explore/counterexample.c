@@ -76,7 +76,7 @@ void counterexample_write(struct explorer *explorer, struct exploration *result)
 void counterexample_confirm(struct exploration *result)
 {
 	const struct campaign_options once = {
-		.first = result->seed, .last = result->seed, .jobs = 1, .replay = ""};
+		.first = result->seed, .last = result->seed, .replay = ""};
 	struct campaign *campaign = array_new(1, sizeof(*campaign));
 	const struct run_result *run = &campaign->sample.result;
 	struct complaints complaints = {0};

@@ -20,8 +20,8 @@ static uint64_t budget_of(const struct theatre *theatre)
 	const struct run_options *options = theatre->options;
 	struct world *world = theatre->world;
 
-	if (options->check_budget)
-		return options->check_budget;
+	if (options->limits.check_budget)
+		return options->limits.check_budget;
 	if (options->on_suspicion && !check_convicted(world) && !check_knows_an_order(world))
 		return CHECK_BUDGET_RUN;
 	return options->reduced_budget ? options->reduced_budget : CHECK_BUDGET_RUN;

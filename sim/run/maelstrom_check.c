@@ -146,7 +146,7 @@ void maelstrom_check_history(struct theatre *theatre)
 	struct trouble trouble;
 	char *text = NULL;
 	const bool is_read = read_history(theatre, &recording, &text);
-	struct check_budget budget = check_budget_for(theatre->options->check_budget,
+	struct check_budget budget = check_budget_for(theatre->options->limits.check_budget,
 						      recording.count);
 
 	if (!is_read) {

@@ -32,6 +32,13 @@ const struct scenario *theatre_scenario(const struct theatre *);
 /* A reduced work budget for searches that make many runs, in units of --check-budget. */
 enum { CHECK_BUDGET_REDUCED = 100 };
 
+/* The limits that `run`, `fuzz`, `shrink` and `sweep` share. Copy them by assignment, so that a new
+ * member reaches every run. */
+struct search_limits {
+	unsigned jobs;         /* --jobs. A single run ignores it. */
+	uint64_t check_budget; /* --check-budget: the work of each history check; 0 if not given. */
+};
+
 struct run_options {
 	uint64_t seed;
 	bool sparse_checks;             /* See struct setup. */
@@ -43,7 +50,7 @@ struct run_options {
 	uint64_t events_max;            /* where not 0: after so many, likewise */
 	uint64_t reduced_budget;        /* if not 0, replaces CHECK_BUDGET_RUN */
 	bool on_suspicion;      /* ... but only where there is a reason to doubt the history */
-	uint64_t check_budget;  /* --check-budget; if not 0, overrides the two fields above */
+	struct search_limits limits; /* Its check budget overrides the two members above. */
 	bool unjudged;          /* no judges at all: to show that they change nothing */
 	struct course *notes;   /* what this run is, for ... */
 	struct course *held_to; /* ... another: where they part, that one ends, convicted */

@@ -83,9 +83,9 @@ static const char *remove_excluded(struct scenario *finding, const struct scenar
 }
 
 /* Returns whether the recorded run has another failure than the finding, and serves nothing. */
-static bool fails_to_start(const struct scenario *finding, uint64_t check_budget)
+static bool fails_to_start(const struct scenario *finding, const struct search_limits *limits)
 {
-	const struct campaign_options how = {.check_budget = check_budget};
+	const struct campaign_options how = {.limits = *limits};
 	const struct campaign *campaign = campaign_examine(finding, finding->first_seed, how);
 	const struct run_result *result = &campaign->sample.result;
 	struct finding_key other;
@@ -99,7 +99,8 @@ static bool fails_to_start(const struct scenario *finding, uint64_t check_budget
 /* Minimization removes nodes, even if the search's scenario fixes their number. Returns the finding
  * with that number if the system no longer works with fewer, and otherwise NULL. */
 static struct scenario *with_fixed_size(const struct scenario *finding,
-					const struct scenario *frame, uint64_t check_budget)
+					const struct scenario *frame,
+					const struct search_limits *limits)
 {
 	struct scenario larger = *finding;
 
@@ -107,8 +108,7 @@ static struct scenario *with_fixed_size(const struct scenario *finding,
 		if (sampler_keeps(frame, &frame->groups[i].nodes) &&
 		    frame->groups[i].nodes > finding->groups[i].nodes)
 			larger.groups[i].nodes = frame->groups[i].nodes;
-	if (scenario_nodes(&larger) == scenario_nodes(finding) ||
-	    !fails_to_start(finding, check_budget))
+	if (scenario_nodes(&larger) == scenario_nodes(finding) || !fails_to_start(finding, limits))
 		return NULL;
 	char *text = scenario_emit(&larger);
 	struct scenario *result = scenario_parse(finding->path, text, strlen(text),
@@ -129,8 +129,7 @@ void adapt_finding(struct scenario **finding, const struct setting_list *set,
 		return;
 	struct scenario *original = wider_origin(*finding, WIDER_ORIGINAL, set);
 	struct scenario *frame = wider_origin(*finding, WIDER_FRESH, set);
-	struct scenario *larger = frame ? with_fixed_size(*finding, frame, options->check_budget)
-					: NULL;
+	struct scenario *larger = frame ? with_fixed_size(*finding, frame, &options->limits) : NULL;
 
 	if (larger) {
 		scenario_free(*finding);

@@ -20,7 +20,7 @@ enum {
 
 struct campaign_options {
 	uint64_t first, last;
-	unsigned jobs;
+	struct search_limits limits;
 	int64_t ends; /* on the wall clock: until then, one seed after `first` after the other; 0:
 		       * to `last` */
 	bool stop_on_violation;
@@ -38,7 +38,6 @@ struct campaign_options {
 	struct tally *tally; /* NULL, or takes the figures of all runs that ended by themselves */
 	const struct baseline *baseline; /* that they are held to; or NULL, and ... */
 	const char *unheld;              /* ... why not */
-	uint64_t check_budget; /* Work budget of each history check. 0 selects the default. */
 	/* trace.jsonl holds events trace_first <= e < trace_end. A trace_end of 0 is no bound.
 	 * Without `trace`, a bound adds these events to a partial trace (trace_plan.h). */
 	uint64_t trace_first, trace_end;

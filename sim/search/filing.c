@@ -193,15 +193,14 @@ static bool illustrate(const struct fuzz_options *options, const struct found *f
 	FILE *out = text_stream_open(&stream);
 	static struct campaign campaign;
 
-	options->replay(out, finding->path, options->check_budget);
+	options->replay(out, finding->path, &options->limits);
 	char *replay = text_stream_close(&stream);
 
 	*strrchr(place, '.') = '\0';
 	scenario->plots = 1u << PLOT_MESSAGES;
 	const struct campaign_options how = {.first = scenario->first_seed,
 					     .last = scenario->first_seed,
-					     .jobs = 1,
-					     .check_budget = options->check_budget,
+					     .limits = options->limits,
 					     .out = options->found,
 					     .place = place,
 					     .replay = replay,
@@ -294,10 +293,9 @@ static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
 static struct shrink_options shrink_limits(const struct fuzz_options *options,
 					   const struct found *finding, int64_t ends)
 {
-	struct shrink_options how = {.jobs = options->jobs,
-				     .ends = ends,
+	struct shrink_options how = {.ends = ends,
 				     .finding_id = finding->key.id,
-				     .check_budget = options->check_budget,
+				     .limits = options->limits,
 				     .budget = options->shrink_budget,
 				     .robust = true};
 	int64_t now = wall_ms();

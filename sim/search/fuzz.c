@@ -57,7 +57,7 @@ static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report
 		.show_progress = fuzz_rounds_show_phase,
 		.progress_context = at,
 		.passed = {once ? report->events : 0, report->fingerprint},
-		.check_budget = options->check_budget};
+		.limits = options->limits};
 	char *text = world_text(frame, seed);
 	struct complaints complaints;
 	struct scenario *world = scenario_parse("world", text, strlen(text), &complaints);
@@ -523,7 +523,7 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 	/* The database has stored the frames already, so a resumed search may have another list. */
 	for (unsigned i = 0; i < options->frame_count; i++)
 		known_add_crashes(options->known, options->frames[i]);
-	at.pending = memory_checked(shared_memory(options->jobs * sizeof(*at.pending)));
+	at.pending = memory_checked(shared_memory(options->limits.jobs * sizeof(*at.pending)));
 	child_set_deadline(options->ends ? options->ends + FUZZ_GRACE_MS : 0);
 	at.aiming = aiming_new(options->frames, options->frame_count, options->seed);
 	if (options->database) /* After an error, fill_gaps() fails. */
@@ -543,7 +543,7 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 		if (!filing_add_results(options, &fuzz->findings[i]))
 			status = gravest(status, STATUS_UNUSABLE);
 	child_set_deadline(0);
-	shared_memory_free(at.pending, options->jobs * sizeof(*at.pending));
+	shared_memory_free(at.pending, options->limits.jobs * sizeof(*at.pending));
 	fuzz->status = gravest(fuzz->status, status); /* a finding may have had no place */
 	if (options->database && !database_keep(options->database))
 		fuzz->status = gravest(fuzz->status, STATUS_UNUSABLE);

@@ -178,10 +178,10 @@ void fuzz_outages_salvage(struct fuzzing *at, uint64_t next)
 	static struct fuzz_report report;
 
 	child_set_deadline(wall_ms() + FUZZ_GRACE_MS);
-	for (unsigned i = 0; i < at->options->jobs; i++)
+	for (unsigned i = 0; i < at->options->limits.jobs; i++)
 		if (!fuzz_outages_must_finish(at, i))
 			stop_worker(at, i);
-	for (unsigned i = 0; i < at->options->jobs; i++) {
+	for (unsigned i = 0; i < at->options->limits.jobs; i++) {
 		const struct fuzz_pending *pending = &at->pending[i];
 		struct child *worker = &at->pool.workers[i];
 

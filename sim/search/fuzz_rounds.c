@@ -138,8 +138,8 @@ void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end,
 
 void fuzz_rounds_init(struct fuzzing *at)
 {
-	at->pool = (struct pool){
-		.jobs = at->options->jobs, .context = at, .work = work, .read = read_next_report};
+	at->pool = (struct pool){.context = at, .work = work, .read = read_next_report};
+	at->pool.jobs = at->options->limits.jobs;
 }
 
 bool fuzz_rounds_learn(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
@@ -181,7 +181,7 @@ static int learn_from_other_shards(struct fuzzing *at, uint64_t run, uint64_t en
 			 (!at->options->database || database_keep_if_due(at->options->database));
 	}
 	pool_stop(&at->pool);
-	for (unsigned i = 0; i < at->options->jobs; i++)
+	for (unsigned i = 0; i < at->options->limits.jobs; i++)
 		at->pending[i].run = 0;
 	if (!stored || run == end)
 		return stored ? STATUS_HELD : STATUS_UNUSABLE;

@@ -35,7 +35,7 @@ struct stage {
 	uint64_t work_max;
 };
 
-/* The runs of one worker: `first`, `first + options->jobs`, and so on. */
+/* The runs of one worker: `first`, `first + jobs`, and so on. */
 struct share {
 	const struct test *test;
 	const struct stage *stage;
@@ -92,10 +92,11 @@ static void run_share(int to, void *context)
 	struct finding_key wanted = {0}, found;
 
 	finding_key_parse(&wanted, regression->finding);
-	for (uint32_t nth = share->first; nth <= share->stage->total; nth += test->options->jobs) {
+	for (uint32_t nth = share->first; nth <= share->stage->total;
+	     nth += test->options->limits.jobs) {
 		struct run_options how = {
 			.seed = wider_seed(test->scenario, share->stage->kind, nth),
-			.check_budget = test->options->check_budget,
+			.limits = test->options->limits,
 			.reduced_budget = CHECK_BUDGET_REDUCED};
 
 		run_candidate(theatre, share->stage->frame, &how, regression->finding, &result,
@@ -140,7 +141,7 @@ static void count_run(struct test *test, struct stage *stage, const struct nearb
 /* Continues the stage. Returns true at a run that has the finding, hangs or ends its process. */
 static bool find_failure(struct test *test, struct stage *stage)
 {
-	const unsigned jobs = test->options->jobs;
+	const unsigned jobs = test->options->limits.jobs;
 	struct child workers[JOBS_MAX] = {0};
 	struct nearby_result result = {0};
 	struct progress progress;

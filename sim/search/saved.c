@@ -169,10 +169,9 @@ static void replay_in_child(int to, void *context)
 	struct replay_request *request = context;
 	const struct fuzz_options *options = request->options;
 	struct saved_replay *out = &request->result;
-	struct campaign_options how = {.jobs = options->jobs,
-				       .replay = "",
+	struct campaign_options how = {.replay = "",
 				       .logs_progress = true,
-				       .check_budget = options->check_budget,
+				       .limits = options->limits,
 				       .passes_excused = !was_inconclusive(&out->saved)};
 	struct scenario *scenario = read_isolated(out->saved.path), *wider = NULL;
 	static struct campaign campaign;
@@ -338,7 +337,7 @@ static void save_other_in_child(int to, void *context)
 	if (!from)
 		return;
 	adapt_finding(&from, &(struct setting_list){0},
-		      &(struct campaign_options){.check_budget = options->check_budget});
+		      &(struct campaign_options){.limits = options->limits});
 	struct scenario *wider = wider_scenario(from, other->seed, &(struct setting_list){0});
 
 	filing_save_replayed(options, from, wider ? wider : from, other);

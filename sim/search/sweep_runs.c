@@ -92,12 +92,12 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 
 	(void)worker;
 	for (uint64_t run = first; run < sweeping->end;
-	     run += (uint64_t)options->jobs * options->shards) {
+	     run += (uint64_t)options->limits.jobs * options->shards) {
 		struct run_options how = {.seed = seed_of(sweeping, run),
 					  .series = true,
 					  .load = sweeping->job->series,
 					  .load_width = slice_width(sweeping->job),
-					  .check_budget = options->check_budget};
+					  .limits = options->limits};
 
 		move_to_point_of(sweeping, run);
 		how.may_be_known = !scenario_hunts(sweeping->scenario);
@@ -139,7 +139,7 @@ static bool is_masked(const struct sweeping *sweeping)
 /* Returns false if the run was cancelled. */
 static bool examine(struct sweeping *sweeping, uint64_t seed)
 {
-	const struct campaign_options how = {.check_budget = sweeping->job->options->check_budget,
+	const struct campaign_options how = {.limits = sweeping->job->options->limits,
 					     .may_be_known = !scenario_hunts(sweeping->scenario)};
 	struct scenario scenario = *sweeping->scenario;
 
@@ -349,7 +349,7 @@ int sweep_run(const struct sweep_job *job)
 
 	sweeping->job = job;
 	sweeping->seed_count = job->sweep->seeds[1] - job->sweep->seeds[0] + 1;
-	sweeping->pool = (struct pool){.jobs = options->jobs,
+	sweeping->pool = (struct pool){.jobs = options->limits.jobs,
 				       .shards = options->shards,
 				       .context = sweeping,
 				       .work = work,

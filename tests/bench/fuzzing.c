@@ -19,7 +19,7 @@ static struct fuzz_options default_options(void)
 				     .seed = 1,
 				     .runs = FUZZ_RUNS,
 				     .shards = 1,
-				     .jobs = 1,
+				     .limits.jobs = 1,
 				     .found = "build/found"};
 }
 
@@ -29,9 +29,9 @@ static void free_frames(const struct fuzz_options *options)
 		scenario_free(options->frames[i]);
 }
 
-static void print_replay(FILE *out, const char *path, uint64_t check_budget)
+static void print_replay(FILE *out, const char *path, const struct search_limits *limits)
 {
-	(void)check_budget;
+	(void)limits;
 	fprintf(out, "build/ordeal run %s", path);
 }
 

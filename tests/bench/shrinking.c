@@ -25,7 +25,7 @@ void bench_shrinking(void)
 		for (uint64_t seed = 1; seed <= SEEDS && !found; seed++) {
 			int64_t begins = wall_ms();
 			struct shrink_options how = {
-				.jobs = (unsigned)sysconf(_SC_NPROCESSORS_ONLN),
+				.limits.jobs = (unsigned)sysconf(_SC_NPROCESSORS_ONLN),
 				.ends = begins + MINUTE_MS};
 			struct shrunk shrunk;
 

@@ -25,7 +25,7 @@ static void convicted(const char *says)
 {
 	struct campaign_options options = {.first = 1,
 					   .last = 1,
-					   .jobs = 1,
+					   .limits.jobs = 1,
 					   .out = getenv("T"),
 					   .place = "ill",
 					   .replay = "ordeal run ill.yaml",

@@ -118,7 +118,8 @@ static void a_failure_is_minimized_to_fixed_times(void)
 	scenario = NULL;
 	close_theatres();
 	CU_ASSERT_FATAL(shrink(failing, seed,
-			       &(struct shrink_options){.jobs = 1, .ends = INT64_MAX}, &shrunk));
+			       &(struct shrink_options){.limits.jobs = 1, .ends = INT64_MAX},
+			       &shrunk));
 	CONTAINS(shrunk.text, "crash: n1");
 	CU_ASSERT(!strstr(shrunk.text, "uniform(0s") && !strstr(shrunk.text, "failures"));
 	CU_ASSERT(shrunk.steps <= 8);

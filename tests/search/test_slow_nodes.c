@@ -123,7 +123,7 @@ static void server_runs_are_short_but_have_faults_and_elections(void)
 static void a_finding_of_a_server_shrinks_in_few_runs(void)
 {
 	const struct shrink_options options = {
-		.jobs = 1, .ends = INT64_MAX, .budget = SHRINK_BUDGET_AUTOMATIC};
+		.limits.jobs = 1, .ends = INT64_MAX, .budget = SHRINK_BUDGET_AUTOMATIC};
 	struct shrunk shrunk;
 
 	begin();

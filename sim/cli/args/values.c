@@ -2,11 +2,11 @@
 #include "sim/cli/args/values.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/consistency/budget.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/plots/plots.h"
@@ -156,6 +156,12 @@ bool flag_parse_plot_formats(void *target, const char *value, char complaint[COM
 	(void)target;
 	snprintf(complaint, COMPLAINT_MAX, "accepted: svg, png and pdf, separated by commas");
 	return plot_formats_select(value);
+}
+
+void limits_print_flags(FILE *out, const struct search_limits *limits)
+{
+	if (limits->check_budget)
+		fprintf(out, " --check-budget %" PRIu64, limits->check_budget);
 }
 
 bool flag_parse_size(void *target, const char *value, char complaint[COMPLAINT_MAX])

@@ -11,10 +11,17 @@
 #include <stdint.h>
 
 #include "sim/cli/args/cli.h"
+#include "sim/consistency/budget.h"
 
 /* A number of worker processes, from 1 to JOBS_MAX. */
 bool flag_parse_jobs(void *target, const char *value, char complaint[COMPLAINT_MAX]);
-#define PARSE_JOBS(member) FLAG_PARSER(flag_parse_jobs, unsigned, member)
+#define JOBS_FLAG(member, help)                                                                    \
+	{                                                                                          \
+		"jobs", "N", help, FLAG_PARSER(flag_parse_jobs, unsigned, member)                  \
+	}
+#define JOBS_HELP                                                                                  \
+	"use N worker processes (default: one per available CPU); the results are the same for "   \
+	"any N"
 
 /* A wall-clock duration such as "10m", stored in milliseconds. It is at least 1. */
 bool flag_parse_duration(void *target, const char *value, char complaint[COMPLAINT_MAX]);
@@ -23,6 +30,16 @@ bool flag_parse_duration(void *target, const char *value, char complaint[COMPLAI
 /* A work budget, in the units of check_budget_for(). */
 bool flag_parse_work_budget(void *target, const char *value, char complaint[COMPLAINT_MAX]);
 #define PARSE_WORK_BUDGET(member) FLAG_PARSER(flag_parse_work_budget, uint64_t, member)
+
+/* The other flags of a struct search_limits. `note` continues the help of --check-budget. */
+#define LIMIT_FLAGS(limits, note)                                                                  \
+	{                                                                                          \
+		"check-budget", "N", CHECK_BUDGET_HELP note,                                       \
+			PARSE_WORK_BUDGET(limits.check_budget)                                     \
+	}
+struct search_limits;
+/* Prints those of them that were given, for a command that reproduces a run. */
+void limits_print_flags(FILE *out, const struct search_limits *limits);
 
 /* A size such as "500MB", stored in bytes. */
 bool flag_parse_size(void *target, const char *value, char complaint[COMPLAINT_MAX]);

@@ -175,7 +175,6 @@ static int write_results(const struct settings *settings, uint64_t seed, struct 
 		campaign_run(scenario,
 			     &(struct campaign_options){.first = seed,
 							.last = seed,
-							.jobs = 1,
 							.trace = true,
 							.out = settings->found,
 							.place = saved->name,

@@ -14,7 +14,6 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/print/coverage_report.h"
 #include "sim/cli/print/found.h"
-#include "sim/consistency/budget.h"
 #include "sim/external/external.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
@@ -254,7 +253,7 @@ static void warn_of_few_runs(const struct settings *settings, const struct fuzz 
 		complain_of("an event took about %" PRId64
 			    " us; if the protocol declares that as its "
 			    "`event_cost`, the fuzzer samples shorter runs",
-			    each * options->jobs);
+			    each * options->limits.jobs);
 }
 
 static int search(struct settings *settings, struct fuzz *result)
@@ -310,7 +309,7 @@ static int run_fuzz(int argc, char **argv)
 {
 	static struct fuzz result;
 	struct settings settings = {.fuzz = {.seed = 1,
-					     .jobs = jobs_here(),
+					     .limits.jobs = jobs_here(),
 					     .found = "found",
 					     .replay = found_print_command,
 					     .shards = 1},
@@ -329,7 +328,7 @@ static int run_fuzz(int argc, char **argv)
 	if (settings.coverage && !settings.lcov)
 		settings.lcov = "coverage.info";
 	if (status == STATUS_GO_ON && settings.lcov)
-		status = coverage_report_begin(settings.lcov, settings.fuzz.jobs);
+		status = coverage_report_begin(settings.lcov, settings.fuzz.limits.jobs);
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)
@@ -366,9 +365,8 @@ static const struct flag flags[] = {
 	{"fail-fast", NULL, "stop after the first finding that is not known, and minimize it",
 	 .at = offsetof(struct settings, fuzz.fail_fast)},
 	{"seed", "N", "the first seed (default: 1)", .parse = take_seed},
-	{"jobs", "N",
-	 "number of worker processes; it does not affect the runs (default: one per available CPU)",
-	 PARSE_JOBS(fuzz.jobs)},
+	JOBS_FLAG(fuzz.limits.jobs, "number of worker processes; it does not affect the runs "
+				    "(default: one per available CPU)"),
 	STRATEGY_FLAG(strategy),
 	{"found", "DIR", "save findings in this folder, and replay its earlier ones first (default: found)",
 	 .at = offsetof(struct settings, fuzz.found)},
@@ -404,11 +402,9 @@ static const struct flag flags[] = {
 	FOUND_VERBOSE_FLAG,
 	{"json", NULL, "print the totals and the findings as one JSON document instead",
 	 .at = offsetof(struct settings, json)},
-	{"check-budget", "N",
-	 CHECK_BUDGET_HELP ". Without this flag, fuzzing lowers the limit to 100 if the order in "
-			   "which the nodes applied the operations is known, and to 5 if the run "
-			   "already has a violation",
-	 PARSE_WORK_BUDGET(fuzz.check_budget)},
+	LIMIT_FLAGS(fuzz.limits, ". Without this flag, fuzzing lowers the limit to 100 if the "
+				 "order in which the nodes applied the operations is known, and to "
+				 "5 if the run already has a violation"),
 	{"shrink-budget", "N",
 	 "work limit for minimizing a finding, in units of about 1 ms of CPU (default with --runs: "
 	 "20000, or more for a long run; the same for slow nodes; otherwise 15s of real time)",

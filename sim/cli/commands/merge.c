@@ -196,7 +196,7 @@ static int run_merge(int argc, char **argv)
 	options.frames = merged.frames;
 	options.frame_count = merged.frame_count;
 	options.shards = merged.shards;
-	options.check_budget = merged.check_budget;
+	options.limits = merged.limits;
 	if (!usable)
 		status = STATUS_UNUSABLE;
 	else if (database_sweep_header(database) && settings.json)

@@ -66,7 +66,6 @@ static int write_from_repeat(const char *path, const char *scratch, struct scena
 			     &(struct campaign_options){
 				     .first = seed,
 				     .last = seed,
-				     .jobs = 1,
 				     .trace = whole,
 				     .trace_first = whole ? 0 : wanted.first,
 				     .trace_end = whole ? 0 : wanted.last + 1,

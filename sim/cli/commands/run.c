@@ -20,7 +20,6 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/run_gdb.h"
 #include "sim/cli/print/summary.h"
-#include "sim/consistency/budget.h"
 #include "sim/external/shared_files.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/formats/writers.h"
@@ -172,10 +171,7 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, campaign.stop_on_violation)},
 	{"stop-on-violation", NULL, "the same as --fail-fast",
 	 .at = offsetof(struct settings, campaign.stop_on_violation)},
-	{"jobs", "N",
-	 "use N worker processes (default: one per available CPU); the results are the same for "
-	 "any N",
-	 PARSE_JOBS(campaign.jobs)},
+	JOBS_FLAG(campaign.limits.jobs, JOBS_HELP),
 	{"until", "TIME|EVENT",
 	 "stop each run at a simulated time (500ms, 10s) or after an event number from the trace. "
 	 "Expectations that need a complete run are not checked",
@@ -203,7 +199,7 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, bugs_off)},
 	PLUGIN_FLAG,
 	EXEC_FLAG,
-	{"check-budget", "N", CHECK_BUDGET_HELP, PARSE_WORK_BUDGET(campaign.check_budget)},
+	LIMIT_FLAGS(campaign.limits, ""),
 	{"save-baseline", NULL,
 	 "save the median of each metric in a file beside the scenario. "
 	 "`expect: [baseline: {within: 5%}]` compares later runs against that file",
@@ -261,8 +257,7 @@ static char *replay_command(const char *argument, const struct settings *setting
 		fputs(" --until", out);
 		shell_word(out, settings->campaign.until_text);
 	}
-	if (settings->campaign.check_budget)
-		fprintf(out, " --check-budget %" PRIu64, settings->campaign.check_budget);
+	limits_print_flags(out, &settings->campaign.limits);
 	return text_stream_close(&stream);
 }
 
@@ -640,7 +635,7 @@ static int run_and_report(int count, char **paths, struct settings *settings)
 
 static int run_run(int argc, char **argv)
 {
-	struct settings settings = {.campaign = {.out = "out", .jobs = jobs_here()}};
+	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()}};
 	int at = 0, status = command_read_options(&run_command, argc, argv, &settings, &at);
 
 	if (status == STATUS_GO_ON && at == argc)

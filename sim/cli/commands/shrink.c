@@ -9,7 +9,6 @@
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/consistency/budget.h"
 #include "sim/external/external.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/adapt.h"
@@ -74,7 +73,7 @@ static void print_shrunk(const struct scenario *scenario, struct shrunk shrunk,
 static int report_examined(const struct scenario *scenario, const char *path, uint64_t seed,
 			   const struct settings *settings)
 {
-	const struct campaign_options how = {.check_budget = settings->shrink.check_budget};
+	const struct campaign_options how = {.limits = settings->shrink.limits};
 
 	if (child_work_cancelled())
 		return STATUS_GO_ON;
@@ -160,7 +159,7 @@ static int shrink_file(const char *path, struct settings *settings)
 
 	if (status == STATUS_GO_ON)
 		adapt_finding(&scenario, &settings->set,
-			      &(struct campaign_options){.check_budget = settings->shrink.check_budget});
+			      &(struct campaign_options){.limits = settings->shrink.limits});
 	choose_limits(scenario, settings);
 	if (status == STATUS_GO_ON)
 		status = shrink_first(scenario, path, settings);
@@ -170,7 +169,7 @@ static int shrink_file(const char *path, struct settings *settings)
 
 static int run_shrink(int argc, char **argv)
 {
-	struct settings settings = {.shrink = {.jobs = jobs_here(), .robust = true}};
+	struct settings settings = {.shrink = {.limits.jobs = jobs_here(), .robust = true}};
 	int at = 0, status = command_read_options(&shrink_command, argc, argv, &settings, &at);
 
 	if (settings.budget_ms)
@@ -207,12 +206,12 @@ static const struct flag flags[] = {
 	 "stop after this much work, in units of about 1 ms of CPU; the result is the same on "
 	 "every machine",
 	 PARSE_WORK_BUDGET(shrink.budget)},
-	{"jobs", "N", "number of candidates to test in parallel (default: one per available CPU)",
-	 PARSE_JOBS(shrink.jobs)},
+	JOBS_FLAG(shrink.limits.jobs,
+		  "number of candidates to test in parallel (default: one per available CPU)"),
 	{"bug", "NAME", "enable this planted bug, such as raft.ignores-log; may be repeated",
 	 PARSE_BUG(bugs)},
 	SET_FLAG(set),
-	{"check-budget", "N", CHECK_BUDGET_HELP, PARSE_WORK_BUDGET(shrink.check_budget)},
+	LIMIT_FLAGS(shrink.limits, ""),
 	PLUGIN_FLAG,
 	EXEC_FLAG,
 	{.name = NULL}};

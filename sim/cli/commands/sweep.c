@@ -12,7 +12,6 @@
 #include "sim/cli/commands/sweep_viewer.h"
 #include "sim/cli/print/found.h"
 #include "sim/cli/print/sweep_output.h"
-#include "sim/consistency/budget.h"
 #include "sim/results/io/file_claim.h"
 #include "sim/search/sweep_files.h"
 #include "sim/search/sweep_runs.h"
@@ -156,7 +155,7 @@ static void print_command(const void *context, FILE *out, uint64_t point, uint64
 	size_t count;
 	struct node **values = sweep_settings(&settings->plan.sweep, point, &count);
 
-	found_print_command(out, settings->file, settings->search.check_budget);
+	found_print_command(out, settings->file, &settings->search.limits);
 	shell_settings(out, values, count);
 	fprintf(out, " --seed %" PRIu64, seed);
 	free(values);
@@ -281,7 +280,7 @@ static int refuse_operands(int count, char **operands, const char *detached)
 
 static int run_sweep(int argc, char **argv)
 {
-	struct settings settings = {.search = {.jobs = jobs_here(), .shards = 1},
+	struct settings settings = {.search = {.limits.jobs = jobs_here(), .shards = 1},
 				    .findings_exit = -1};
 	const char *detached = detached_value(argc, argv);
 	int at = 0, status = command_read_options(&sweep_command, argc, argv, &settings, &at);
@@ -345,10 +344,7 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, out)},
 	{"dir", "DIR", "write the results directly into DIR",
 	 .at = offsetof(struct settings, directory)},
-	{"jobs", "N",
-	 "use N worker processes (default: one per available CPU); the results are the same for "
-	 "any N",
-	 PARSE_JOBS(search.jobs)},
+	JOBS_FLAG(search.limits.jobs, JOBS_HELP),
 	{"for", "TIME", "stop after this much real time, such as 30s, 10m or 8h",
 	 PARSE_DURATION(budget_ms)},
 	{"resume", NULL, "continue the sweep in the database, if the file exists",
@@ -365,7 +361,7 @@ static const struct flag flags[] = {
 	 "exit with status N instead of 1 or 3 if all runs finished and some failed; use 0 with a "
 	 "scheduler that retries failed jobs",
 	 PARSE_EXIT_STATUS(findings_exit)},
-	{"check-budget", "N", CHECK_BUDGET_HELP, PARSE_WORK_BUDGET(search.check_budget)},
+	LIMIT_FLAGS(search.limits, ""),
 	PLUGIN_FLAG,
 	EXEC_FLAG,
 	REPORT_FLAGS,

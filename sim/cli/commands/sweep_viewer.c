@@ -101,9 +101,8 @@ static void repeat_run(struct repeats *repeats, uint64_t point, uint64_t seed)
 	campaign_run(scenario,
 		     &(struct campaign_options){.first = seed,
 						.last = seed,
-						.jobs = 1,
 						.trace_end = 1, /* Within the size limits. */
-						.check_budget = options->check_budget,
+						.limits = options->limits,
 						.out = repeats->runs,
 						.place = place,
 						.replay = command,

@@ -526,10 +526,8 @@ static const struct flag flags[] = {
 	{"budget", "N[,EVENTS]",
 	 "end a search after N runs or EVENTS simulated events (default: 1000,10000000)",
 	 .parse = take_budget},
-	{"jobs", "N",
-	 "number of worker processes; it does not affect the results (default: one per available "
-	 "CPU)",
-	 PARSE_JOBS(zoo.jobs)},
+	JOBS_FLAG(zoo.jobs, "number of worker processes; it does not affect the results (default: "
+			    "one per available CPU)"),
 	{"worlds", NULL,
 	 "search in the random configurations of `ordeal fuzz` instead of the bug's own scenario; "
 	 "any violation counts as a detection",

@@ -14,7 +14,7 @@
 #include "sim/base/path.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
-#include "sim/cli/args/cli.h"
+#include "sim/cli/args/values.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/cli/print/summary.h"
 #include "sim/results/formats/program_errors.h"
@@ -34,16 +34,10 @@ int read_known(const char *path, struct fuzz_options *options)
 	return path && !options->known ? STATUS_UNUSABLE : STATUS_GO_ON;
 }
 
-static void print_budget_flag(FILE *out, uint64_t check_budget)
-{
-	if (check_budget)
-		fprintf(out, " --check-budget %" PRIu64, check_budget);
-}
-
-void found_print_command(FILE *out, const char *path, uint64_t check_budget)
+void found_print_command(FILE *out, const char *path, const struct search_limits *limits)
 {
 	shell_run(out, path);
-	print_budget_flag(out, check_budget);
+	limits_print_flags(out, limits);
 }
 
 bool found_was_killed(const struct found *finding)
@@ -79,13 +73,13 @@ static void write_frequency(FILE *out, const struct fuzz *fuzz, const struct fou
 
 /* Saved files name the program "ordeal". The report names it as it was called. */
 static void write_command(FILE *out, void (*command)(FILE *, const char *), const char *path,
-			  uint64_t check_budget)
+			  const struct search_limits *limits)
 {
 	struct text_stream stream;
 	FILE *line = text_stream_open(&stream);
 
 	command(line, path);
-	print_budget_flag(line, check_budget);
+	limits_print_flags(line, limits);
 	char *text = text_stream_close(&stream);
 
 	shell_as_called(out, text);
@@ -108,7 +102,7 @@ static void write_size(FILE *out, const struct fuzz_options *options, const stru
 			plural(finding->events));
 	if (finding->steps > READABLE && !finding->whole && !finding->inconclusive) {
 		fputs("  minimize further: ", out);
-		write_command(out, shell_shrink, finding->path, options->check_budget);
+		write_command(out, shell_shrink, finding->path, &options->limits);
 		fputs(" > small.yaml\n", out);
 	}
 }
@@ -199,7 +193,7 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	if (finding->path[0]) {
 		write_circumstances(out, finding, from_zero);
 		fputs("  reproduce: ", out);
-		write_command(out, shell_run, finding->path, options->check_budget);
+		write_command(out, shell_run, finding->path, &options->limits);
 		fputc('\n', out);
 	}
 	write_frequency(out, fuzz, finding);

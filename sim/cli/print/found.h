@@ -31,7 +31,7 @@
 int read_known(const char *path, struct fuzz_options *);
 
 /* Prints the command that reproduces the finding saved at `path`. */
-void found_print_command(FILE *, const char *path, uint64_t check_budget);
+void found_print_command(FILE *, const char *path, const struct search_limits *);
 /* Prints a finding that has just been saved, and flushes the stream. */
 void found_announce(FILE *, const struct fuzz_options *, const struct found *);
 /* True if the finding's process got SIGKILL, which is how the kernel enforces a memory limit. */

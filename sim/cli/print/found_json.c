@@ -9,11 +9,12 @@
 
 enum { DOCUMENT_VERSION = 1 };
 
-static void put_scenario(json_t *object, const struct found *finding, uint64_t check_budget)
+static void put_scenario(json_t *object, const struct found *finding,
+			 const struct search_limits *limits)
 {
 	struct text_stream stream;
 
-	found_print_command(text_stream_open(&stream), finding->path, check_budget);
+	found_print_command(text_stream_open(&stream), finding->path, limits);
 	char *command = text_stream_close(&stream);
 
 	put_text(object, "scenario", finding->path);
@@ -28,7 +29,7 @@ static void put_scenario(json_t *object, const struct found *finding, uint64_t c
 }
 
 static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding,
-			    uint64_t check_budget)
+			    const struct search_limits *limits)
 {
 	json_t *object = json_object();
 
@@ -45,7 +46,7 @@ static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding
 	put_count(object, "runs", finding->runs);
 	put_count(object, "first_run", finding->first);
 	if (finding->path[0])
-		put_scenario(object, finding, check_budget);
+		put_scenario(object, finding, limits);
 	put_text(object, "state", found_state(fuzz, finding));
 	return object;
 }
@@ -82,8 +83,8 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 
 	assert(fuzz->finding_count <= FINDINGS_MAX);
 	for (unsigned i = 0; i < fuzz->finding_count; i++)
-		json_array_append_new(
-			findings, finding_json(fuzz, &fuzz->findings[i], options->check_budget));
+		json_array_append_new(findings,
+				      finding_json(fuzz, &fuzz->findings[i], &options->limits));
 	put_count(document, "version", DOCUMENT_VERSION);
 	put(document, "status", json_integer(status));
 	put_count(document, "runs", fuzz->runs);

@@ -64,7 +64,7 @@ bool confirm_run(struct confirm_state *state, struct run_options *options,
 			previous.fingerprint = result->fingerprint;
 		}
 		if (step == CONFIRM_RAISE_BUDGET)
-			options->check_budget = state->larger_budget;
+			options->limits.check_budget = state->larger_budget;
 		if (step == CONFIRM_USE_PTRACE) {
 			assert(!state->voided);
 			state->voided = true;

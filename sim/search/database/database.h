@@ -81,7 +81,7 @@ struct merged {
 	char first[400]; /* of those */
 	unsigned empty_files;
 	unsigned shards; /* 0 if all files were empty. The database then has no tables. */
-	uint64_t check_budget;
+	struct search_limits limits;
 	const char *other_build; /* Their build, or NULL if it is this one. The database owns it. */
 	struct scenario *frames[FRAMES_MAX];
 	unsigned frame_count; /* 0 if this build cannot parse them all. */

@@ -94,7 +94,7 @@ void database_header_from_options(struct database_header *header,
 	*header = (struct database_header){.version = DATABASE_VERSION_FUZZ,
 					   .build = database_current_build(),
 					   .seed = options->seed,
-					   .check_budget = options->check_budget,
+					   .limits = options->limits,
 					   .shards = options->shards,
 					   .frame_count = options->frame_count};
 	for (unsigned i = 0; i < options->frame_count; i++)
@@ -130,7 +130,7 @@ bool database_header_write(struct database *database)
 		    "PRAGMA user_version = %d; %s INSERT INTO campaign VALUES (%Q, %lld, %u, %lld)",
 		    header->sweep.seeds ? DATABASE_VERSION_SWEEP : DATABASE_VERSION_FUZZ, tables,
 		    header->build, (long long)header->seed, header->shards,
-		    (long long)header->check_budget);
+		    (long long)header->limits.check_budget);
 	for (unsigned i = 0; i < header->frame_count && !database->failed; i++)
 		sql_execute(database, "INSERT INTO frames VALUES (%u, %Q)", i, header->frames[i]);
 	return !database->failed && (!header->sweep.seeds || database_sweep_header_write(database));
@@ -175,7 +175,7 @@ static void read_settings(struct database *database)
 		header->build = memory_checked(strdup(sql_text(query, 0)));
 		header->seed = (uint64_t)sqlite3_column_int64(query, 1);
 		shards = sqlite3_column_int64(query, 2);
-		header->check_budget = (uint64_t)sqlite3_column_int64(query, 3);
+		header->limits.check_budget = (uint64_t)sqlite3_column_int64(query, 3);
 	}
 	header->shards = (unsigned)shards;
 	query = sql_query(database, "SELECT scenario FROM frames ORDER BY frame");
@@ -246,11 +246,12 @@ bool database_header_differs(const struct database_header *header,
 	else if (header->shards != expected->shards)
 		snprintf(difference, size, "was created with --shard I/%u, not I/%u",
 			 header->shards, expected->shards);
-	else if (header->check_budget != expected->check_budget && !header->check_budget)
+	else if (header->limits.check_budget != expected->limits.check_budget &&
+		 !header->limits.check_budget)
 		snprintf(difference, size, "was created without --check-budget");
-	else if (header->check_budget != expected->check_budget)
+	else if (header->limits.check_budget != expected->limits.check_budget)
 		snprintf(difference, size, "was created with --check-budget %" PRIu64,
-			 header->check_budget);
+			 header->limits.check_budget);
 	else if (!same_frames(header, expected))
 		snprintf(difference, size, "was created with %s",
 			 seeds ? "another scenario, or other --vary or --set options"

@@ -15,7 +15,8 @@ enum { DATABASE_VERSION_FUZZ = 1, DATABASE_VERSION_SWEEP = 2, DATABASE_DIFFERENC
 struct database_header {
 	int version; /* PRAGMA user_version. Release 417869f writes 0. */
 	char *build; /* NULL if the database is empty. */
-	uint64_t seed, check_budget;
+	uint64_t seed;
+	struct search_limits limits; /* `jobs` is not stored. */
 	unsigned shards, frame_count;
 	char *frames[FRAMES_MAX]; /* Scenario texts. */
 	struct sweep_header sweep;

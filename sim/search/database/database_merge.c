@@ -147,7 +147,7 @@ static bool adopt_header(struct database *database, struct database *source, str
 	merged->other_build = strncmp(build, header->build, strlen(build)) != 0 ? header->build
 										: NULL;
 	merged->shards = header->shards;
-	merged->check_budget = header->check_budget;
+	merged->limits = header->limits;
 	free(build);
 	database_header_move(&database->header, source->path, NULL);
 	return sql_execute(database, "BEGIN") && database_header_write(database) &&

@@ -28,10 +28,9 @@ struct fuzz_options {
 	int64_t ends;
 	unsigned shard, shards;    /* of the runs, every so manieth from this on; from 0 */
 	struct database *database; /* NULL, or has what was run already, and takes the rest */
-	unsigned jobs;
-	uint64_t check_budget; /* See struct run_options. */
+	struct search_limits limits;
 	/* Prints the command that reproduces a saved finding. */
-	void (*replay)(FILE *, const char *path, uint64_t check_budget);
+	void (*replay)(FILE *, const char *path, const struct search_limits *);
 	/* Prints a finding as soon as it is saved. May be NULL. */
 	void (*announce)(FILE *, const struct fuzz_options *, const struct found *);
 	FILE *announcements;

@@ -171,13 +171,25 @@ static void waive_slowness(struct shrinking *at, struct scenario *written)
 	scenario_free(sampled);
 }
 
+const struct run_result *run_for_events(const struct shrinking *at, struct theatre *theatre,
+					const struct scenario *scenario, struct run_options how)
+{
+	static struct run_result result;
+
+	how.seed = scenario->first_seed;
+	how.limits = at->options->limits;
+	how.limits.check_budget = 1;
+	run_scenario(theatre, scenario, &how, &result);
+	return &result;
+}
+
 /* The scenario of the run, with what it drew. */
 bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed)
 {
 	const char *expected = at->options->finding_id;
 	struct shrunk *shrunk = at->shrunk;
 	struct theatre *theatre = theatre_open(ARENA_BASE);
-	struct run_options how = {.seed = seed, .check_budget = at->options->check_budget};
+	struct run_options how = {.seed = seed, .limits = at->options->limits};
 	static struct run_result result;
 	struct scenario *written = NULL;
 
@@ -205,7 +217,7 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 	expect_violation(written, result.check.first.judge);
 	written->plots = 0;
 	struct candidate candidate = {scenario_emit(written), .seeds = 1,
-				      .check_budget = how.check_budget};
+				      .limits = how.limits};
 	bool found = reproduces(&candidate, shrunk);
 
 	/* If the listed faults give another run, the duration and the load can still be reduced. */

@@ -113,7 +113,7 @@ static void limit_candidate(const struct shrinking *at, struct candidate *candid
 	uint64_t events = at->shrunk->is.events;
 
 	candidate->needs_bug = at->needs_bug;
-	candidate->check_budget = at->options->check_budget;
+	candidate->limits = at->options->limits;
 	if (at->slow) {
 		candidate->seeds = slow_seeds(at) * at->luck;
 		candidate->events_max = at->must_save ? events : events + events / 2 + SLACK / 10;

@@ -7,10 +7,10 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
-#include "sim/run/run.h"
+#include "sim/search/shrink/shrinking.h"
 #include "sim/world/schedules.h"
 
-enum { CHOICES_MAX = 4000, MILLISECOND = 1000000, TENTH = MILLISECOND / 10 };
+enum { CHOICES_MAX = 4000, TENTH = MILLISECOND / 10 };
 
 /* Hears what is chosen, and leaves all of it as it is. */
 struct recorder {
@@ -120,29 +120,25 @@ static void calm(struct scenario *scenario, struct distribution latency)
 						    .a = distribution_p99(&scenario->disk.sync)};
 }
 
-static void record(const struct scenario *scenario, struct recorder *recorder)
+static void record(const struct shrinking *at, const struct scenario *scenario,
+		   struct recorder *recorder)
 {
 	struct theatre *theatre = theatre_open(ARENA_BASE);
-	static struct run_result result;
 
 	recorder->source = (struct choice_source){.ask = ask_nothing, .told = hear};
 	recorder->list = calloc(CHOICES_MAX, sizeof(*recorder->list));
 	if (!theatre || !recorder->list)
 		out_of_memory();
-	/* Only the choices matter here, not the verdict on the history. */
-	run_scenario(theatre, scenario,
-		     &(struct run_options){.seed = scenario->first_seed,
-					   .source = &recorder->source,
-					   .check_budget = 1},
-		     &result);
+	run_for_events(at, theatre, scenario, (struct run_options){.source = &recorder->source});
 	theatre_close(theatre);
 }
 
-void choices_written(const struct scenario *scenario, struct without_chance *list, unsigned count)
+void choices_written(const struct shrinking *at, const struct scenario *scenario,
+		     struct without_chance *list, unsigned count)
 {
 	struct recorder *recorder = array_new(1, sizeof(*recorder));
 
-	record(scenario, recorder);
+	record(at, scenario, recorder);
 	struct distribution latency = usual_latency(recorder);
 
 	for (unsigned i = 0; i < count; i++) {

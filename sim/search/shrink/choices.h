@@ -20,6 +20,8 @@ struct without_chance {
 };
 /* Has its network accidents of its own, or its disks? */
 bool has_chance(const struct scenario *);
-void choices_written(const struct scenario *, struct without_chance *, unsigned count);
+struct shrinking;
+void choices_written(const struct shrinking *, const struct scenario *, struct without_chance *,
+		     unsigned count);
 
 #endif

@@ -102,13 +102,12 @@ static bool list_faults(struct shrinking *at)
 {
 	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
 	struct scenario *scenario = parse(at->shrunk->text);
-	struct run_options options = {.seed = scenario->first_seed, .check_budget = 1};
-	static struct run_result result;
 
-	run_scenario(theatre, scenario, &options, &result);
+	run_for_events(at, theatre, scenario, (struct run_options){0});
 	struct candidate candidate = {
-		scenario_written(theatre_world(theatre), theatre_scenario(theatre), options.seed),
-		.seeds = 1, .check_budget = at->options->check_budget};
+		scenario_written(theatre_world(theatre), theatre_scenario(theatre),
+				 scenario->first_seed),
+		.seeds = 1, .limits = at->options->limits};
 
 	theatre_close(theatre);
 	scenario_free(scenario);

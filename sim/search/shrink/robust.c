@@ -89,12 +89,10 @@ static bool needs_more(const struct shrinking *at)
 static bool keep_if(struct shrinking *at, struct scenario *changed, unsigned percent)
 {
 	struct shrunk *shrunk = at->shrunk;
-	struct candidate candidate = {scenario_emit(changed),
-				      .seeds = 1,
-				      .events_max = at->events_max + 1,
-				      .needs_bug = at->needs_bug,
-				      .check_budget = at->options->check_budget,
-				      .nearby_work = at->measurement_work};
+	struct candidate candidate = {
+		scenario_emit(changed),           .seeds = 1,
+		.events_max = at->events_max + 1, .needs_bug = at->needs_bug,
+		.limits = at->options->limits,    .nearby_work = at->measurement_work};
 	struct convicted is;
 	const bool kept = (!percent || strcmp(candidate.text, shrunk->text) != 0) &&
 			  trials(&candidate, 1, &at->limits, shrunk->finding.id, &is) == 0 &&
@@ -154,22 +152,19 @@ static void back_up_known_crashes(struct shrinking *at)
 {
 	enum { DOWNTIME = 100 * MILLISECOND };
 	struct scenario *scenario = parse(at->shrunk->text);
-	static struct run_result result;
 
 	if (!scenario->known_crashes[0]) {
 		scenario_free(scenario);
 		return;
 	}
 	struct theatre *theatre = theatre_open(ARENA_BASE);
-
-	run_scenario(theatre, scenario,
-		     &(struct run_options){.seed = scenario->first_seed, .check_budget = 1},
-		     &result);
+	const nanoseconds violated =
+		run_for_events(at, theatre, scenario, (struct run_options){0})->check.first.time;
 	const struct known_crashes *crashes = known_crashes_of(theatre);
 
 	if (crashes && crashes->list[0].time + DOWNTIME > scenario->heal &&
-	    crashes->list[0].time <= result.check.first.time)
-		postpone_heal(scenario, theatre_world(theatre), result.check.first.time + DOWNTIME);
+	    crashes->list[0].time <= violated)
+		postpone_heal(scenario, theatre_world(theatre), violated + DOWNTIME);
 	for (unsigned i = 0; crashes && i < crashes->count && scenario->fault_count < FAULTS_MAX &&
 			     crashes->list[i].time + DOWNTIME <= scenario->heal;
 	     i++) {
@@ -196,19 +191,14 @@ struct moment {
 	struct point_count points[POINTS_MAX];
 };
 
-static void observe(const struct scenario *scenario, unsigned fault, nanoseconds time,
-		    struct moment *moment)
+static void observe(const struct shrinking *at, const struct scenario *scenario, unsigned fault,
+		    nanoseconds time, struct moment *moment)
 {
 	struct theatre *theatre = theatre_open(ARENA_BASE);
-	static struct run_result result;
 
 	assert(time > 0);
-	run_scenario(theatre, scenario,
-		     &(struct run_options){.seed = scenario->first_seed,
-					   .duration_max = time,
-					   .check_budget = 1,
-					   .counts_points = true},
-		     &result);
+	run_for_events(at, theatre, scenario,
+		       (struct run_options){.duration_max = time, .counts_points = true});
 	moment->leader = scenario->group_count == 1 ? world_leader(theatre_world(theatre), 0)
 						    : NO_PROCESS;
 	moment->began = faults_state(theatre_world(theatre), fault)->began;
@@ -288,11 +278,11 @@ static void generalize_fault(struct shrinking *at, unsigned index)
 	struct moment *moment = array_new(1, sizeof(*moment));
 
 	if (fault->cue.nth)
-		observe(scenario, index, scenario->heal, moment);
+		observe(at, scenario, index, scenario->heal, moment);
 	const nanoseconds start = fault->cue.nth ? moment->began : fault->at;
 
 	if (start > 1 && !fault_has_random_timing(fault)) {
-		observe(scenario, index, start - 1, moment);
+		observe(at, scenario, index, start - 1, moment);
 		if (moment->leader != NO_PROCESS)
 			use_roles(fault, moment->leader, scenario_nodes(scenario));
 	}

@@ -17,7 +17,7 @@ enum { AT_ONCE = 64, ALL = INT_MAX };
  * was made in vain. */
 static unsigned at_once(const struct shrinking *at)
 {
-	return 2 * at->options->jobs < AT_ONCE ? 2 * at->options->jobs : AT_ONCE;
+	return 2 * at->options->limits.jobs < AT_ONCE ? 2 * at->options->limits.jobs : AT_ONCE;
 }
 
 /* Each of `count` items in each of `ways` ways, from the last item to the first. */
@@ -193,7 +193,7 @@ void take_chance(struct shrinking *at)
 	char *text = copy_text(at->shrunk->text);
 	unsigned ready = 0;
 
-	choices_written(scenario, list, WAYS);
+	choices_written(at, scenario, list, WAYS);
 	scenario_free(scenario);
 	for (unsigned i = 0; i < WAYS; i++) {
 		candidates[ready].text = list[i].text;

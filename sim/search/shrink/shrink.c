@@ -45,14 +45,10 @@ static bool ask_one_by_one(struct shrinking *at)
 	struct scenario *scenario = parse(at->shrunk->text);
 	struct convicted before = at->shrunk->is;
 	char *text = strdup(at->shrunk->text);
-	static struct run_result result;
 
 	if (!theatre || !text)
 		out_of_memory();
-	/* Only the operations matter here, not the verdict on their history. */
-	run_scenario(theatre, scenario,
-		     &(struct run_options){.seed = scenario->first_seed, .check_budget = 1},
-		     &result);
+	run_for_events(at, theatre, scenario, (struct run_options){0});
 	free(scenario->workload.script);
 	write_script(theatre_world(theatre), scenario);
 	struct candidate candidate = {scenario_emit(scenario), .seeds = 1};
@@ -185,7 +181,7 @@ static void end_faults_by_the_heal(struct shrinking *at)
 		}
 	}
 	struct candidate candidate = {scenario_emit(scenario), .seeds = 1,
-				      .check_budget = at->options->check_budget};
+				      .limits = at->options->limits};
 
 	scenario_free(scenario);
 	if (changed && trials(&candidate, 1, &TRIAL_UNLIMITED, at->shrunk->finding.id, &is) == 0 &&
@@ -196,12 +192,12 @@ static void end_faults_by_the_heal(struct shrinking *at)
 }
 
 /* Returns the timeline of the minimized scenario. The caller frees it. */
-static char *story(struct shrunk *shrunk, uint64_t check_budget)
+static char *story(struct shrunk *shrunk, const struct search_limits *limits)
 {
 	struct scenario *scenario = parse(shrunk->text);
 	struct violation *violation = &shrunk->is.violation;
 	struct run_options options = {.seed = scenario->first_seed,
-				      .check_budget = check_budget,
+				      .limits = *limits,
 				      /* Only a run with memory checks detects an invalid write. */
 				      .closely = scenario_process_traits(scenario)->shares_memory &&
 						 violation->judge == JUDGE_PROTOCOL_CRASHED};
@@ -219,7 +215,7 @@ static bool is_confirmed(const struct shrinking *at)
 	struct scenario *scenario = parse(at->shrunk->text);
 	struct run_options options = {.seed = scenario->first_seed,
 				      .closely = true,
-				      .check_budget = at->options->check_budget,
+				      .limits = at->options->limits,
 				      .reduced_budget = CHECK_BUDGET_REDUCED};
 	static struct run_result result;
 	struct finding_key finding;
@@ -251,7 +247,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	update_fallback(&at);
 	at.slow = cluster_cost_of(scenario).slow;
 	at.budget = work_budget(&at);
-	at.limits = (struct trial_limits){options->jobs, minimizing.ends, at.budget};
+	at.limits = (struct trial_limits){options->limits.jobs, minimizing.ends, at.budget};
 	at.over = wall_ms() >= options->ends;
 	if (at.slow)
 		take_big_steps(&at);
@@ -282,7 +278,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	if (!at.expected)
 		expect_outcome(&at);
 	progress_end(&at.progress);
-	shrunk->story = story(shrunk, options->check_budget);
+	shrunk->story = story(shrunk, &options->limits);
 	shrunk->steps = count_of(&at, steps_of);
 	return true;
 }

@@ -20,10 +20,9 @@ enum { SHRINK_BUDGET_USUAL = 20000 };
 #define SHRINK_BUDGET_THOROUGH  (UINT64_MAX - 1)
 
 struct shrink_options {
-	unsigned jobs;
+	struct search_limits limits;
 	int64_t ends;           /* on the wall clock: what there is by then is told */
 	const char *finding_id; /* The required failure. NULL accepts any violation. */
-	uint64_t check_budget;  /* See struct run_options. */
 	uint64_t budget;        /* The limit on work, which is deterministic. 0 means no limit. */
 	bool robust;            /* The result becomes a regression test: see robust.c. */
 };

@@ -76,6 +76,9 @@ void go_back(struct shrinking *at, char *text, struct convicted is);
 void take_chance(struct shrinking *at);
 
 /* as_run.c */
+/* Runs the first seed with a minimal check of its history. The result lasts until the next call. */
+const struct run_result *run_for_events(const struct shrinking *at, struct theatre *theatre,
+					const struct scenario *scenario, struct run_options how);
 void write_script(struct world *world, struct scenario *scenario);
 bool reproduces(const struct candidate *candidate, struct shrunk *shrunk);
 bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed);

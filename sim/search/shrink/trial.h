@@ -14,7 +14,7 @@ struct candidate {
 	unsigned seeds; /* so many runs, from its first seed on: one that is convicted is enough */
 	uint64_t events_max;   /* a run that needs more is none; 0: its own bound */
 	bool needs_bug;        /* with its planted bugs off it may not be convicted of that */
-	uint64_t check_budget; /* See struct run_options. */
+	struct search_limits limits; /* Those of its runs. */
 	uint64_t events_total; /* If not 0, no further seed starts after this many events. */
 	uint64_t nearby_work;  /* If it has the finding, its nearby runs may take this much work. */
 };
