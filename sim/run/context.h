@@ -56,6 +56,9 @@ struct theatre {
 	nanoseconds measured_until;      /* Time at which the final reads began. */
 	bool stepped;                    /* A stepper drives the run: see steps.h. */
 	unsigned failed_step;            /* The number of a step that was impossible, or 0. */
+	/* If it is not empty, the checks' requests start only at these servers. A client could
+	 * otherwise spend a whole bound on those that the heal left out. */
+	uint64_t entry_servers;
 	uint64_t elected_groups;         /* The groups that have elected a leader. */
 	struct failover_count {
 		process_id leaders[GROUPS_MAX]; /* The latest leader of each of those groups. */

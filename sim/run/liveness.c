@@ -71,9 +71,9 @@ static void look(struct watch *watch)
 	/* Not at once, so that a saved scenario replays the same events after its heal. */
 	if (!watch->answered &&
 	    world->now >= watch->result->healed + SEARCH_PATIENCES * watch->patience)
-		workload_probe_only(world, liveness_servers(world, watch->scenario));
+		theatre_of(world)->entry_servers = liveness_servers(world, watch->scenario);
 	if (!watch->answered && !is_leader_busy(watch))
-		workload_probe(world);
+		workload_probe(world, theatre_of(world)->entry_servers);
 	check_settled(world, watch->scenario->workload.group, faults_core(world),
 		      workload_open(world), &watch->state);
 	if (watch->state.settled && commands_busy(world))
@@ -134,7 +134,7 @@ static void start_probes(struct watch *watch, unsigned most)
 	watch->asking_until = world->now + liveness_response_time(watch->scenario);
 	watch->not_now_before = workload_counts(world)->not_now;
 	watch->round_is_quiet = responses_track_round(&watch->responses);
-	workload_probe_round(world, most);
+	workload_probe_round(world, most, theatre_of(world)->entry_servers);
 	watch->probes = workload_probes_unanswered(world);
 }
 

@@ -338,10 +338,15 @@ static process_id node_of(const struct driver *driver, unsigned client)
 /* Invokes the operation at each client that has not caught up. A failure counts as a lag. */
 static unsigned poll_views(struct driver *driver)
 {
-	for (unsigned client = 0; client < driver->clients; client++)
+	for (unsigned client = 0; client < driver->clients; client++) {
+		struct invocation poll = tracking_invocation(driver->world, driver->operation,
+							     node_of(driver, client));
+
+		poll.client = client;
+		poll.servers = driver->theatre->entry_servers;
 		if (!has_caught_up(driver, client))
-			tracking_invoke(driver->world, client, driver->operation,
-					node_of(driver, client));
+			workload_invoke(driver->world, poll);
+	}
 	return workload_open(driver->world) && maelstrom_await_operations(driver->theatre)
 		       ? RETRY_FAILED | RETRY_PENDING
 		       : 0;

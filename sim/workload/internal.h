@@ -179,7 +179,6 @@ struct workload {
 	nanoseconds served[OPERATIONS_MAX], served_late; /* when they last had an answer */
 	nanoseconds next_arrival;
 	struct probes probes;
-	uint64_t probe_servers; /* See workload_probe_only(). */
 	struct bank_rules bank;
 	struct final_reader final;
 	struct key_rotation rotation;

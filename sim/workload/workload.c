@@ -184,8 +184,8 @@ static void begin_operation(struct world *world, uint32_t index,
 	if (unlikely(w->setup.serial_clients))
 		server = bind_operation(w, slot, invocation);
 	slot->server = server != NO_PROCESS ? server : any_server(world, slot, NO_PROCESS);
-	if (unlikely(w->probe_servers) && server == NO_PROCESS)
-		slot->server = next_member(w->probe_servers, slot->server);
+	if (unlikely(invocation->servers) && server == NO_PROCESS)
+		slot->server = next_member(invocation->servers, slot->server);
 	list_newest(world, index);
 	remember_slot(world, w->counts.invoked, index);
 	note_operation(world, index, HISTORY_INVOKE, NULL, 0);
@@ -209,7 +209,7 @@ static process_id first_server(struct world *world, unsigned client)
 }
 
 /* What comes next in the client's mix, of the server that it knows. */
-static void begin_next(struct world *world, unsigned client, uint32_t index)
+static void begin_next(struct world *world, unsigned client, uint32_t index, uint64_t servers)
 {
 	const struct client *of = &workload(world)->clients[client];
 
@@ -217,7 +217,8 @@ static void begin_next(struct world *world, unsigned client, uint32_t index)
 		world, index,
 		&(struct invocation){.client = client,
 				     .operation = draw_operation(world, client, of->begun + 1),
-				     .server = first_server(world, client)});
+				     .server = first_server(world, client),
+				     .servers = servers});
 }
 
 static bool over(const struct workload *w)
@@ -392,13 +393,13 @@ static bool arrive(struct world *world, uint32_t client)
 	if (w->setup.script_count)
 		return arrive_by_script(world);
 	if (w->setup.arrival == ARRIVAL_CLOSED) {
-		begin_next(world, client, client);
+		begin_next(world, client, client, 0);
 		return true;
 	}
 	bool begins = !unlikely(w->setup.serial_clients) || find_free_client(w, &client);
 
 	if (begins)
-		begin_next(world, client, take_slot(world));
+		begin_next(world, client, take_slot(world), 0);
 	next_arrival(world);
 	return begins;
 }
@@ -671,29 +672,24 @@ static bool idle_client(struct world *world, uint64_t first, unsigned *client, u
 	return false;
 }
 
-void workload_probe_only(struct world *world, uint64_t servers)
-{
-	workload(world)->probe_servers = servers;
-}
-
-bool workload_probe(struct world *world)
+bool workload_probe(struct world *world, uint64_t servers)
 {
 	unsigned client;
 	uint32_t index;
 
 	if (!idle_client(world, workload(world)->counts.invoked, &client, &index))
 		return false;
-	begin_next(world, client, index);
+	begin_next(world, client, index, servers);
 	return true;
 }
 
-void workload_probe_round(struct world *world, unsigned most)
+void workload_probe_round(struct world *world, unsigned most, uint64_t servers)
 {
 	struct workload *w = workload(world);
 
 	w->probes = (struct probes){.first = w->counts.invoked + 1};
 	while (w->probes.unanswered < most && w->probes.unanswered < PROBES_MAX &&
-	       workload_probe(world))
+	       workload_probe(world, servers))
 		w->probes.pending[w->probes.unanswered++] = true;
 }
 

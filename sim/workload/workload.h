@@ -51,6 +51,7 @@ struct invocation {
 	unsigned operation;             /* The app's operation. */
 	uint32_t key;                   /* Of INVOKE_SINGLE. */
 	process_id server;              /* It gets the first request. NO_PROCESS means any. */
+	uint64_t servers;               /* If it is not empty, "any" means a member of this set. */
 	const struct script_step *step; /* In a closed loop, its client must be idle. */
 	nanoseconds timeout;            /* Of INVOKE_PROBE. */
 };
@@ -148,13 +149,10 @@ void workload_begin(struct world *, const struct workload_setup *);
 const uint32_t *workload_statement_pauses(struct world *, request_id);
 void workload_stop(struct world *); /* no more operations begin */
 /* One more operation of a client that has none open, even after the stop: is anybody answered?
- * False: every client has one open. */
-bool workload_probe(struct world *);
-/* From now on, a client that needs a server for a new probe picks one of these. Otherwise it may
- * spend the whole liveness bound on servers that the heal left out. An empty set means any. */
-void workload_probe_only(struct world *, uint64_t servers);
+ * `servers` is as in struct invocation. False: every client has one open. */
+bool workload_probe(struct world *, uint64_t servers);
 /* Starts a round of at most `most` probes (at most PROBES_MAX), each by another client. */
-void workload_probe_round(struct world *, unsigned most);
+void workload_probe_round(struct world *, unsigned most, uint64_t servers);
 /* The number of probes of the last round without a response. A late response counts. */
 unsigned workload_probes_unanswered(const struct world *);
 /* Returns whether a probe of this round was never sent, because its session opened too late. */

@@ -169,14 +169,16 @@ bool drain_recovers(struct theatre *theatre)
 	const unsigned type = responses_operation_like(
 		&(struct responses){.scenario = theatre->scenario}, &like);
 	const uint64_t successes = workload_counts(world)->ok + (overdue != NULL);
+	struct invocation invocation = tracking_invocation(world, type, NO_PROCESS);
 	struct unsettled state = {.settled = true};
 
+	invocation.servers = theatre->entry_servers;
 	for (unsigned i = 0; i < LIVENESS_SETTLE_PATIENCES; i++) {
 		if (world->healed)
 			check_settled(world, theatre->scenario->workload.group, faults_core(world),
 				      0, &state);
 		if (workload_counts(world)->ok < successes)
-			tracking_invoke(world, 0, type, NO_PROCESS);
+			workload_invoke(world, invocation);
 		else if (state.settled && !commands_busy(world))
 			return true;
 		liveness_advance(world, scenario_patience(theatre->scenario), 0, theatre->result);

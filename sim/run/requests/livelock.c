@@ -57,7 +57,7 @@ static void begin_load(struct theatre *theatre)
 	if (theatre->measured) /* The final reads or the probes have begun. */
 		requests_await_result(world, 0);
 	if (world->healed)
-		workload_probe_only(world, liveness_servers(world, theatre->scenario));
+		theatre->entry_servers = liveness_servers(world, theatre->scenario);
 	tracking_follow_elections(world, 0);
 	tracking_begin(world, 0, false);
 	theatre->setup.max_events = world->events + (is_program ? PROGRAM_EVENTS_MAX : EVENTS_MAX);
@@ -70,7 +70,7 @@ static bool continue_load(struct theatre *theatre)
 	const nanoseconds poll = scenario_patience(theatre->scenario) / POLLS_PER_PATIENCE + 1;
 
 	if (!workload_continues(theatre))
-		workload_probe(theatre->world);
+		workload_probe(theatre->world, theatre->entry_servers);
 	return liveness_advance(theatre->world, poll, 0, theatre->result);
 }
 
