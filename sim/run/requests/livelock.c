@@ -153,7 +153,8 @@ bool livelock_confirmed(const struct theatre *theatre, const struct drain *from)
 	/* From this operation on, a server's clients wait, so that a late result is visible. */
 	if (!drain.id)
 		drain.id = request_name(workload_counts(theatre->world)->invoked + 1, 0);
-	return drain_completes(theatre, &drain) && serves_load_without_faults(theatre);
+	/* The control is the shorter repetition, and an overloaded system fails it. */
+	return serves_load_without_faults(theatre) && drain_completes(theatre, &drain);
 }
 
 /* Returns the last operation before the heal if the cluster had stalled by then, or else 0. Sets
