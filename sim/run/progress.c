@@ -38,20 +38,6 @@ struct silence {
 
 /* ---- Who was well ---------------------------------------------------------------------------- */
 
-/* Who is cut from whom is asked of the links; and a wrong clock is no illness: where the protocol
- * relies on clocks, its fault model excuses it. */
-static bool leaves_well(enum fault_number kind)
-{
-	return kind == FAULT_PARTITION || kind == FAULT_CUT || kind == FAULT_BRIDGE ||
-	       kind == FAULT_RING || kind == FAULT_CHAIN || kind == FAULT_ISOLATE ||
-	       kind == FAULT_CLOCK_JUMP || kind == FAULT_CLOCK_DRIFT;
-}
-
-static bool only_slows(enum fault_number kind)
-{
-	return kind == FAULT_SLOW_DISK || kind == FAULT_STALLED_SYNC || kind == FAULT_SLOW_CPU;
-}
-
 static void find_hit(struct silence *silence)
 {
 	uint64_t failed = faults_damaged(silence->world) | silence->watch->starting;
@@ -61,12 +47,12 @@ static void find_hit(struct silence *silence)
 		const struct fault_state *state = faults_state(silence->world, i);
 		bool now = state->state == FAULT_ACTIVE;
 
-		if (leaves_well(faults_fault(silence->world, i)->kind) ||
+		if (fault_has(faults_fault(silence->world, i)->kind, FAULT_SPARES_NODES) ||
 		    fault_is_benign_buggify(silence->world, faults_fault(silence->world, i)) ||
 		    (!now && (state->state != FAULT_OVER || state->ended < silence->since)))
 			continue;
 		silence->hit.processes |= state->hit.processes;
-		if (!only_slows(faults_fault(silence->world, i)->kind))
+		if (!fault_has(faults_fault(silence->world, i)->kind, FAULT_IS_SLOWDOWN))
 			failed |= state->hit.processes;
 		for (unsigned w = 0; w < CLIENTS_MAX / 64; w++)
 			silence->hit.clients[w] |= state->hit.clients[w];

@@ -105,13 +105,11 @@ static nanoseconds aftermath(const struct scenario *scenario, const struct fault
 static bool is_harmless(const struct scenario *scenario, const struct fault *fault)
 {
 	switch (fault->kind) {
-	case FAULT_DUPLICATE:
-	case FAULT_LYING_SYNC: return true;
 	case FAULT_CLOCK_DRIFT:
 		return fault->amount >= -HARMLESS_DRIFT_PPM && fault->amount <= HARMLESS_DRIFT_PPM;
 	case FAULT_DELAY:
 		return fault->amount <= scenario_patience(scenario) / HARMLESS_DELAYS_PER_PATIENCE;
-	default: return false;
+	default: return fault_has(fault->kind, FAULT_IS_HARMLESS);
 	}
 }
 
@@ -154,12 +152,6 @@ static nanoseconds hinders_until(const struct theatre *theatre, unsigned number)
 	return idle < until ? idle : until;
 }
 
-static bool is_outage(enum fault_number kind)
-{
-	return kind == FAULT_CRASH || kind == FAULT_PAUSE || kind == FAULT_PARTITION ||
-	       kind == FAULT_ISOLATE || kind == FAULT_CUT;
-}
-
 nanoseconds health_calm_since(const struct theatre *theatre, bool outages)
 {
 	struct world *world = theatre->world;
@@ -171,7 +163,8 @@ nanoseconds health_calm_since(const struct theatre *theatre, bool outages)
 	for (unsigned i = 0; i < faults_count(world); i++) {
 		nanoseconds until = hinders_until(theatre, i);
 
-		if (until == INT64_MAX && outages && is_outage(faults_fault(world, i)->kind))
+		if (until == INT64_MAX && outages &&
+		    fault_has(faults_fault(world, i)->kind, FAULT_IS_OUTAGE))
 			until = faults_state(world, i)->began;
 		since = until > since ? until : since;
 	}
@@ -181,7 +174,7 @@ nanoseconds health_calm_since(const struct theatre *theatre, bool outages)
 /* Returns whether the fault is a stall that is too short to make any timeout expire. */
 static bool is_short_stall(const struct scenario *scenario, const struct fault *fault)
 {
-	return fault->kind == FAULT_STALL && fault->lasts &&
+	return fault_has(fault->kind, FAULT_ON_THREAD) && fault->lasts &&
 	       fault->lasts <= asked_group(scenario)->protocol->shortest_timeout / 2;
 }
 
