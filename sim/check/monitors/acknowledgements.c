@@ -63,11 +63,15 @@ static ref_t entry_of(struct world *world, const struct judged *judged, uint64_t
  * responds before it applies. Returns 0 if the log lacks it. */
 static ref_t search_log(struct world *world, const struct judged *judged, request_id operation)
 {
+	/* The applied index may be billions of indexes away from the log. */
+	const uint64_t below = judged->applied < judged->last ? judged->applied : judged->last;
+	const uint64_t above = judged->applied < judged->first ? judged->first
+							       : judged->applied + 1;
 	ref_t entry = 0;
 
-	for (uint64_t index = judged->applied; !entry && index >= judged->first; index--)
+	for (uint64_t index = below; !entry && index >= judged->first; index--)
 		entry = entry_of(world, judged, index, operation);
-	for (uint64_t index = judged->applied + 1; !entry && index <= judged->last; index++)
+	for (uint64_t index = above; !entry && index <= judged->last; index++)
 		entry = entry_of(world, judged, index, operation);
 	return entry;
 }
