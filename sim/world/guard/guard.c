@@ -672,8 +672,6 @@ _Noreturn void effects_refused(const struct env *env, const char *effect)
 		 effect);
 }
 
-/* The detail omits the directory and the line, which change when a plug-in is moved or edited.
- * Without a file, `fact` may be "DETAIL\x1fMESSAGE", so that the message can change, too. */
 /* A built-in app asserts only the form of its input. An external node has no other way to make such
  * an assertion fail, and its author cannot see the app's source. */
 static bool has_unreadable_input(const struct world *world, const char *file)
@@ -685,18 +683,21 @@ static bool has_unreadable_input(const struct world *world, const char *file)
 	return is_built_in && is_in_app && world->setup->external;
 }
 
+/* The detail omits the directory and the line, which change when a plug-in is moved or edited.
+ * Without a file, `fact` may be "DETAIL\x1fMESSAGE", so that the message can change, too. */
 _Noreturn void env_failed(struct env *env, const char *fact, const char *file, int line)
 {
 	struct world *world = process_of(env)->world;
 	char detail[CRASH_SUBJECT_MAX];
 
-	if (file && has_unreadable_input(world, file))
-		fail_run(world, FAILURE_API_MISUSE, "app-input",
-			 "passed bytes that are not the unchanged data of a request or of an image");
 	if (file) {
 		/* A function of the simulator may have done half of its work. */
 		world->outside->may_survive &= strncmp(file, "sim/", strlen("sim/")) != 0;
 		snprintf(detail, sizeof(detail), "%.160s (%.60s)", fact, basename(file));
+		if (has_unreadable_input(world, file)) /* The finding keeps its released ID. */
+			fail_run(world, FAILURE_ASSERTION, detail,
+				 "passed bytes that are not the unchanged data of a request or of "
+				 "an image");
 		fail_run(world, FAILURE_ASSERTION, detail,
 			 "failed the assertion \"%.160s\" at %.100s:%d", fact, file, line);
 	}
