@@ -198,9 +198,9 @@ static void failed(struct world *world, process_id id, const char *what,
 		[FAILURE_API_MISUSE] = RULE_API_MISUSE,
 		[FAILURE_EXIT] = RULE_PROGRAM_EXITED,
 	};
-	bool is_server = id != NO_PROCESS && world_machine_model(world, id)->own_files &&
+	bool is_server = id != NO_PROCESS && world_traits(world, id)->own_files &&
 			 (crash->kind == FAILURE_EXIT || crash->kind == FAILURE_SIGNAL);
-	const char *rule = world->setup->groups[0].machine.protocol_rule;
+	const char *rule = world->setup->traits.protocol_rule;
 
 	if (crash->strayed)
 		check_forget(world, world->events);

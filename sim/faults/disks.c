@@ -130,7 +130,7 @@ bool begin_rot(struct world *world, const struct fault *fault, const struct endp
 	for (uint64_t left = hit->processes; left; left &= left - 1) {
 		process_id id = (process_id)lowest_bit(left);
 
-		if (world_machine_model(world, id)->own_files)
+		if (world_traits(world, id)->own_files)
 			any = true;
 		else
 			any |= record ? world_disk_rot(world, id, STORE_LOG, record)

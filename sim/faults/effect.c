@@ -53,11 +53,11 @@ static bool count_affected(const struct world *world, const struct fault_entry *
 			   uint64_t *count)
 {
 	const struct counters *counters = &world->counters;
-	const bool is_server = world->setup->traits.visible_files;
+	const bool visible_files = world->setup->traits.visible_files;
 	bool own_files = false;
 
 	for (uint64_t left = entry->hit[0].processes; left; left &= left - 1)
-		own_files |= world_machine_model(world, (process_id)lowest_bit(left))->own_files;
+		own_files |= world_traits(world, (process_id)lowest_bit(left))->own_files;
 	*count = 0;
 	switch (fault_kinds[entry->fault->kind].evidence) {
 	case EVIDENCE_ALWAYS: return false;
@@ -71,12 +71,12 @@ static bool count_affected(const struct world *world, const struct fault_entry *
 	case EVIDENCE_TRAFFIC: *count = traffic(world, entry); break;
 	case EVIDENCE_DISK_WORK:
 	case EVIDENCE_CPU_WORK: *count = node_work(world, entry); break;
-	case EVIDENCE_SYNCS: *count = is_server ? 0 : node_work(world, entry); break;
+	case EVIDENCE_SYNCS: *count = visible_files ? 0 : node_work(world, entry); break;
 	case EVIDENCE_REPORTED: break;
 	case EVIDENCE_FAILED_SYNCS: *count = counters->failed_syncs; break;
 	case EVIDENCE_FAILED_WRITES: /* An external node with its own files fails them unseen. */
 		*count = own_files ? 0 : counters->failed_syncs;
-		return !own_files || is_server;
+		return !own_files || visible_files;
 	case EVIDENCE_DAMAGED_DISKS:
 		for (unsigned i = 0; i < world->group_count; i++)
 			*count += world->groups[i].damaged.count;

@@ -197,7 +197,7 @@ static bool servers_need_all(struct world *world)
 	const struct faults *faults = world->faults;
 
 	for (group_id group = 0; group < world->group_count; group++)
-		if (world->setup->groups[group].machine.vital_clients)
+		if (world->setup->groups[group].traits.vital_clients)
 			return true;
 	return world->setup->traits.slow_start &&
 	       faults->core & ~membership_absent(world) & ~faults->been_ready;

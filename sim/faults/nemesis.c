@@ -205,7 +205,7 @@ void nemesis_place_clients(struct world *world, unsigned number, uint32_t draw, 
 	uint32_t part = choose_below(&world->choices, draw_address(number, DRAW_CLIENTS, 0, draw),
 				     2 * fault->part_count);
 
-	if (part < fault->part_count && !world->setup->groups[0].machine.spares_clients)
+	if (part < fault->part_count && !world->setup->traits.spares_clients)
 		add_item(&fault->part[part], TARGET_CLIENTS, 0);
 }
 
@@ -244,7 +244,8 @@ static void aim_at_links(struct world *world, unsigned number, uint32_t draw, st
 	} else {
 		add_item(others, takes_all(&fault->part[0]) ? TARGET_ALL : TARGET_REST, 0);
 		if (choose_below(&world->choices, draw_address(number, DRAW_CLIENTS, 0, draw), 2) &&
-		    !fault_kinds[fault->kind].spares_clients && !world->setup->groups[0].machine.spares_clients)
+		    !fault_kinds[fault->kind].spares_clients &&
+		    !world->setup->traits.spares_clients)
 			add_item(others, TARGET_CLIENTS, 0);
 	}
 	fault->both_ways = way == BOTH;

@@ -22,7 +22,7 @@ void points_begin(struct world *world)
 	faults->census = world_take(world,
 				    sizeof(*faults->census) +
 					    world->group_count * sizeof(*faults->census->events));
-	if (world_machine_model(world, 0)->own_files)
+	if (world_traits(world, 0)->own_files)
 		faults->census->of_servers = world_take(world,
 							POINTS_MAX * sizeof(struct point_count));
 }

@@ -101,7 +101,7 @@ bool begin_upgrade(struct world *world, const struct fault *fault, const struct 
 		process_id id = (process_id)lowest_bit(left);
 		bool running = world_process(world, id)->status != DOWN;
 
-		if (!world_machine_model(world, id)->upgrades)
+		if (!world_traits(world, id)->upgrades)
 			continue;
 		any = true;
 		world_upgrade(world, id, upgraded);

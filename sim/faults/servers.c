@@ -63,7 +63,7 @@ bool servers_inject(struct world *world, const struct endpoint_set *hit)
 			request.seed = sample(world, id, FILE_PATTERN, UINT32_MAX);
 		if (damages)
 			sample_damage(world, id, &files);
-		world_operate(world, id, world_machine_model(world, id)->inject, &request);
+		world_operate(world, id, world_traits(world, id)->inject, &request);
 		if (!damages || !entry->on_files || !(entry->on_files->nodes >> id & 1))
 			continue;
 		world_disk_note_damaged_file(world, id);

@@ -4,7 +4,7 @@
 
 #include "sim/faults/faults.h"
 
-/* The argument of `inject` in struct machine_model. It is valid during that call. */
+/* The argument of `inject` in struct system_traits. It is valid during that call. */
 struct server_fault {
 	const struct fault *fault;
 	unsigned number;

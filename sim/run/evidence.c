@@ -163,7 +163,7 @@ static void note_unfired_fault(struct theatre *theatre, unsigned index)
 		fault->cue.nth ? "%u scheduled fault(s) never fired: %s, counted from %s%s"
 			       : "%u scheduled fault(s) never fired: %s at %s matched no target%s",
 		theatre->result->faults_never_fired, text, time_text(fault->at, time),
-		fault->kind == FAULT_ROT && theatre->setup.external
+		fault->kind == FAULT_ROT && theatre->setup.traits.out_of_process
 			? ", or no file has the selected byte"
 			: "");
 }
@@ -394,8 +394,8 @@ static void note_properties(struct theatre *theatre)
 		note(theatre, OBLIGATION_CONSISTENCY_CHECKED, "", compared);
 	if (!theatre->skips_liveness)
 		note(theatre, OBLIGATION_LIVENESS_CHECKED, "",
-		     checks[theatre->setup.groups[0].machine.no_deadlines ? JUDGE_USEFULNESS
-									  : JUDGE_LIVENESS] != 0);
+		     checks[theatre->setup.traits.no_deadlines ? JUDGE_USEFULNESS
+							       : JUDGE_LIVENESS] != 0);
 }
 
 static void note_members(struct run_result *result, enum obligation_kind kind, uint64_t members)

@@ -401,7 +401,8 @@ static bool is_futile(const struct watch *watch, uint64_t events_most)
 	if (!scenario->safety_only)
 		return false;
 	return world->events > events_most ||
-	       (world->setup->external && !watch->answered && !workload_counts(world)->ok &&
+	       (world->setup->traits.out_of_process && !watch->answered &&
+		!workload_counts(world)->ok &&
 		world->now >= scenario->duration + liveness_response_time(scenario));
 }
 

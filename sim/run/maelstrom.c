@@ -141,7 +141,7 @@ bool maelstrom_await_service(struct theatre *theatre)
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
 
-	check_skipped(world, JUDGE_LIVENESS, world_machine_model(world, 0)->no_deadlines);
+	check_skipped(world, JUDGE_LIVENESS, world->setup->traits.no_deadlines);
 	if (!maelstrom_await_operations(theatre) ||
 	    (world->now < scenario->duration &&
 	     !run_advance(theatre, scenario->duration - world->now)))

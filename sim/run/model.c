@@ -212,7 +212,7 @@ static void add_group(struct query *query, group_id id)
 	add_drift(query, id);
 	if (query->effects & FALSE_INPUT && skewed != INT64_MAX && query->world->wall_errors.read)
 		add(query, "clock skew above the declared bound", skewed, INT64_MAX);
-	if (query->effects & ASYNCHRONY && query->world->setup->groups[id].machine.vital_clients &&
+	if (query->effects & ASYNCHRONY && query->world->setup->groups[id].traits.vital_clients &&
 	    clients->kills)
 		add(query, "a killed client program", clients->first_kill, INT64_MAX);
 	if (query->effects & FALSE_INPUT && group->altered.count && !survives->survives_corruption)

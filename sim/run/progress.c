@@ -374,7 +374,7 @@ void safety_phase(struct world *world, const struct scenario *scenario, nanoseco
 {
 	nanoseconds patience = scenario_patience(scenario);
 	nanoseconds bound = progress_window(scenario);
-	const char *no_deadlines = world_machine_model(world, 0)->no_deadlines;
+	const char *no_deadlines = world->setup->traits.no_deadlines;
 	const char *exempt = no_deadlines ? no_deadlines : scenario_overload_reason(scenario);
 	const char *limit;
 
@@ -391,7 +391,7 @@ void safety_phase(struct world *world, const struct scenario *scenario, nanoseco
 		world_run(world, watch->next, &limit);
 		if (world->stop)
 			return;
-		if (scenario->server)
+		if (scenario->traits.slow_start)
 			note_starting_servers(world, watch, bound);
 		struct silence silence = {.world = world,
 					  .scenario = scenario,

@@ -55,19 +55,14 @@ static bool is_running(const struct driver *driver)
 	return run_continues(driver->theatre);
 }
 
-/* Returns NULL if the scenario has no such key in the section `server`. */
-static const json_t *setting(const struct scenario *scenario, const char *key)
-{
-	return server_setting(scenario, scenario->workload.group, key);
-}
-
 /* Returns the result of the last round. */
 static unsigned repeat(struct driver *driver, unsigned (*round)(struct driver *),
 		       enum retry_kind kind)
 {
-	const json_t *replica_lag = setting(driver->theatre->scenario, "replica_lag");
+	const struct scenario *scenario = driver->theatre->scenario;
+	const json_t *stated = server_setting(scenario, scenario->workload.group, "replica_lag");
 	const nanoseconds lag = driver->system->no_deadlines ? MAELSTROM_LAG_NS
-							     : json_integer_value(replica_lag);
+							     : json_integer_value(stated);
 
 	driver->retry = retry_begin(driver->theatre, kind);
 	if (lag)
@@ -256,7 +251,7 @@ static void read_keys(struct driver *driver)
 	struct final_reads *totals = &driver->theatre->result->final_reads;
 	struct world *world = driver->world;
 	/* Without a deadline for recovery, keys may remain unread. */
-	const bool lenient = world_machine_model(world, 0)->no_deadlines != NULL;
+	const bool lenient = world->setup->traits.no_deadlines != NULL;
 	const size_t first = history_count(world);
 
 	driver->keys = final_reads_begin(world, lenient ? scenario->workload.timeout
@@ -519,7 +514,8 @@ static uint64_t damaged_servers(struct world *world, group_id group)
 void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 {
 	const struct scenario *scenario = theatre->scenario;
-	const char *choice = json_string_value(setting(scenario, "final_reads"));
+	const char *choice = json_string_value(
+		server_setting(scenario, scenario->workload.group, "final_reads"));
 	struct driver driver = {.theatre = theatre,
 				.world = theatre->world,
 				.recorded = scenario->traits.recorded ? scenario_workload(scenario)

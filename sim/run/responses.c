@@ -36,11 +36,6 @@ const char *responses_exemption(struct world *world, const struct scenario *scen
 		       : "the heal did not restore the servers of every key";
 }
 
-bool responses_clients_hang_up(const struct scenario *scenario)
-{
-	return scenario->traits.clients_hang_up;
-}
-
 static bool enabled(const struct responses *responses)
 {
 	return !responses->reported && !responses_exemption(responses->world, responses->scenario);

@@ -24,9 +24,6 @@ struct responses {
 /* Returns why single requests need not be served after the heal, or NULL if they must be. */
 const char *responses_exemption(struct world *, const struct scenario *);
 
-/* Returns whether clients close their connection at the timeout, and so see no later response. */
-bool responses_clients_hang_up(const struct scenario *);
-
 /* Call at the heal. With `run.probe_leaders`, sends a request to the leader, and to each node that
  * is elected later. */
 void responses_begin(struct responses *);

@@ -46,25 +46,13 @@ static const json_t *section_of(const struct scenario *scenario)
 	return scenario->server ? json_object_get(scenario->server->settings, "maelstrom") : NULL;
 }
 
-const struct catalog_workload *maelstrom_workload_of(const struct scenario *scenario)
-{
-	const json_t *section = section_of(scenario);
-
-	return section ? catalog_workload_named(json_get_text(section, "workload")) : NULL;
-}
-
 const struct catalog_workload *scenario_workload(const struct scenario *scenario)
 {
-	if (!scenario->server || scenario->server->maelstrom)
-		return maelstrom_workload_of(scenario);
-	return settings_workload(scenario->server->settings);
-}
+	if (!scenario->server)
+		return NULL;
+	const json_t *section = section_of(scenario);
 
-bool maelstrom_is_recorded(const struct scenario *scenario)
-{
-	const struct catalog_workload *workload = scenario_workload(scenario);
-
-	return workload && !workload->app;
+	return settings_workload(section ? section : scenario->server->settings);
 }
 
 bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault fault)
@@ -214,7 +202,7 @@ void maelstrom_adopt(struct reading *reading, const struct node *map, struct clu
 {
 	enum { TIMEOUT_NS = 1000000000 };
 	const struct scenario *scenario = reading->scenario;
-	const struct catalog_workload *workload = maelstrom_workload_of(scenario);
+	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	assert(!workload->servers_only);
 	maelstrom_adopt_app(reading, map, group);
@@ -272,13 +260,6 @@ uint32_t maelstrom_writes_per_key(const struct scenario *scenario)
 	if (!workload || !(workload->transactions || workload->rotates_keys))
 		return 0;
 	return section ? (uint32_t)json_get_integer(section, "writes_per_key") : WRITES_PER_KEY;
-}
-
-bool maelstrom_has_statements(const struct scenario *scenario)
-{
-	const struct catalog_workload *workload = scenario_workload(scenario);
-
-	return workload && workload->transactions && !section_of(scenario);
 }
 
 void maelstrom_check_generator(struct reading *reading, const struct node *root)

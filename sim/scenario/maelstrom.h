@@ -23,18 +23,12 @@ extern const char *const maelstrom_topology_names[];
 /* Returns the set of enum fault_number that one of these faults stands for in such a cluster. */
 uint64_t maelstrom_fault_kinds(enum maelstrom_fault fault, unsigned nodes);
 
-/* Returns NULL unless the scenario has a valid section `maelstrom`. */
-const struct catalog_workload *maelstrom_workload_of(const struct scenario *scenario);
-/* Returns the workload of that section or of the section `server`, or NULL if there is none. */
+/* Returns the workload of the section `maelstrom` or `server`, or NULL if there is none. */
 const struct catalog_workload *scenario_workload(const struct scenario *scenario);
 /* Returns the default of `workload.writes_per_key`. */
 uint32_t maelstrom_writes_per_key(const struct scenario *scenario);
-/* Returns whether a server's clients run transactions, and can pause between their statements. */
-bool maelstrom_has_statements(const struct scenario *scenario);
 /* Refuses `workload.repeats_keys` and `workload.writes_per_key` if they do not apply. */
 void maelstrom_check_generator(struct reading *reading, const struct node *root);
-/* Returns whether that workload is a recorded one. */
-bool maelstrom_is_recorded(const struct scenario *scenario);
 /* Returns whether `maelstrom.faults` lists the fault. The scenario must have the section. */
 bool maelstrom_allows(const struct scenario *scenario, enum maelstrom_fault fault);
 /* These return the keys `require_success` and `clients_per_node` of that section. */

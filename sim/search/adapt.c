@@ -60,7 +60,7 @@ static const char *remove_excluded(struct scenario *finding, const struct scenar
 				   uint64_t sampled)
 {
 	const struct cluster_group *asked = asked_group(finding);
-	uint64_t avoided = external_machine_model(asked->protocol).avoided_faults;
+	uint64_t avoided = external_traits(asked->protocol)->avoided_faults;
 	const bool is_stall = regression_checker(&finding->regression) == JUDGE_PROGRESS;
 	bool needs_all = false, stalls = false;
 

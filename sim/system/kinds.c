@@ -24,5 +24,3 @@ const struct system_traits system_kinds[SYSTEM_KINDS] = {
 		.bound_clients = true, .never_retries = true, .short_values = true,
 		.no_deadlines = "Maelstrom does not require it", .never_settles = true},
 };
-
-/* clang-format on */

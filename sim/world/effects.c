@@ -84,8 +84,8 @@ static never_inline void must_speak_it(struct env *env, const char *call, proces
 	API_REQUIRE(env, to < world->process_count, "destination",
 		    "%s with node ID %u, but the number of nodes is %u", call, to,
 		    world->process_count);
-	bool both_servers = world_machine_model(world, to)->own_files &&
-			    world_machine_model(world, process->id)->own_files;
+	bool both_servers = world_traits(world, to)->own_files &&
+			    world_traits(world, process->id)->own_files;
 
 	API_REQUIRE(env, world_protocol(world, to) == process->protocol || both_servers,
 		    "recipient", "%s and sent %.40s to %s, which runs another protocol (%.40s)",
@@ -889,7 +889,7 @@ static never_inline bool die_in_handler(struct world *world, struct process *pro
 	const bool survived = outside->way_out == SURVIVED;
 	/* After a failed assertion, a message or a write may lack its observation. */
 	const bool discards = outside->way_out == TAKEN ||
-			      (survived && !world_machine_model(world, process->id)->stopping);
+			      (survived && !world_traits(world, process->id)->stopping);
 	bool silent = outside->way_out == TAKEN && !process->crash_armed, sent = false;
 
 	process->exited = outside->way_out == EXITED && !process->crash_armed;

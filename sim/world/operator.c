@@ -21,7 +21,7 @@ void world_operate(struct world *world, process_id node, operator_handler *handl
 {
 	struct process *process = world_process(world, node);
 
-	assert(process->status == UP || handler == world_machine_model(world, node)->inject);
+	assert(process->status == UP || handler == world_traits(world, node)->inject);
 	assert(!world->outside->in_handler);
 	handle(world, process, operate, &(struct operation){handler, argument});
 }

@@ -515,7 +515,7 @@ void process_boot(struct world *world, struct process *process, enum boot boot)
 
 	process->status = UP;
 	process->exited = process->powered = false;
-	if (world_machine_model(world, process->id)->own_files)
+	if (world_traits(world, process->id)->own_files)
 		process->wiped = false; /* The simulated disk cannot tell whether it is empty. */
 	network_forget(world, process->id);
 	process->boots++;
@@ -582,7 +582,7 @@ void process_stop(struct world *world, struct process *process, enum status stat
 	    !process->handler_abandoned && !in_handler_of(world, process))
 		observer->stopping(world, id);
 	process->status = (uint8_t)status;
-	process->powered |= process->exited && world_machine_model(world, id)->stopping;
+	process->powered |= process->exited && world_traits(world, id)->stopping;
 	process->incarnation++;
 	process->crash_armed = false;
 	process->durable_waits = false;
@@ -622,7 +622,7 @@ void process_stop(struct world *world, struct process *process, enum status stat
 static void call_stopping(struct process *process, const void *stop)
 {
 	process->world->outside->may_survive = false;
-	world_machine_model(process->world, process->id)
+	world_traits(process->world, process->id)
 		->stopping(&process->env, process->state, *(const enum machine_stop *)stop);
 }
 
@@ -633,7 +633,7 @@ static void stop_machine(struct world *world, process_id id, enum machine_stop s
 		struct process *process = world_process(world, (process_id)lowest_bit(left));
 		bool affected = process->status != DOWN || (process->powered && stop == STOP_POWER);
 
-		if (affected && world_machine_model(world, process->id)->stopping) {
+		if (affected && world_traits(world, process->id)->stopping) {
 			process->crash_armed = false;
 			handle(world, process, call_stopping, &stop);
 			process->powered = stop == STOP_PROCESS;
@@ -688,7 +688,7 @@ bool world_crash(struct world *world, process_id id)
 	if (process->status == DOWN)
 		return false;
 	assert(!in_handler_of(world, process));
-	if (world_machine_model(world, id)->stopping) {
+	if (world_traits(world, id)->stopping) {
 		stop_machine(world, id, STOP_PROCESS);
 		return true;
 	}

@@ -141,7 +141,7 @@ struct process {
 	ref_t backlog_first, backlog_last; /* Inputs from its base group: see layers.c. */
 	uint64_t base_index;               /* The last input that it has handled. */
 	struct buggify_state *buggify;     /* By point; NULL if none has been enabled. */
-	/* These three are used only with a struct machine_model. */
+	/* These three are used only for an external program. */
 	bool powered;   /* It is down, but its machine has not lost power since it ran. */
 	bool upgraded;  /* It boots its second version. */
 	bool sync_lied; /* A sync has lied since the last power cut. */

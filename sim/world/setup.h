@@ -67,9 +67,9 @@ struct group_setup {
 	uint64_t asks; /* the set of those that it asks as a client, all of them earlier */
 	uint64_t bugs[BUG_WORDS];
 	struct app_extension app_extension; /* Members that the app lacks are zero. */
-	struct system_traits machine;
-	nanoseconds patience; /* The protocol's longest timeout. */
-	uint8_t leader;       /* 1 + the node whose first timers are the shortest, or 0. */
+	struct system_traits traits;        /* Those of the group's program. */
+	nanoseconds patience;               /* The protocol's longest timeout. */
+	uint8_t leader; /* 1 + the node whose first timers are the shortest, or 0. */
 };
 
 /* The CPU cost of a sent message, and the network interface that a node's links share. */
@@ -153,7 +153,6 @@ struct setup {
 	/* Code runs that is not ordeal's own, a plug-in's: whatever is asked of it is guarded, and
 	 * not its handlers alone. */
 	bool foreign;
-	bool external;          /* Some nodes keep their state in another process. */
 	bool has_known_crashes; /* `survives` of struct above applies. */
 	/* After each handler it is asked what it did with memory; what it leaves unwritten is not
 	 * what it was in a run before. For a second look at a run: see zones.c. */

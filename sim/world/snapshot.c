@@ -112,7 +112,7 @@ static void checks_restore(struct world *world, const struct checked_memory *fro
 
 struct snapshot *world_snapshot(struct world *world)
 {
-	if (world->setup->external)
+	if (world->setup->traits.out_of_process)
 		return NULL;
 	size_t size = world->arena.used;
 	size_t lines = (sizeof(struct snapshot) + size + sources_size(world)) / CACHE_LINE_BYTES + 1;

@@ -332,10 +332,9 @@ static inline const struct protocol *world_protocol(const struct world *world, p
 uint64_t world_node_messages(const struct world *world);
 /* Returns a number that grows as a link takes and delivers messages. One end must be a node. */
 uint64_t world_link_traffic(const struct world *world, endpoint_t from, endpoint_t to);
-static inline const struct system_traits *world_machine_model(const struct world *world,
-							      process_id id)
+static inline const struct system_traits *world_traits(const struct world *world, process_id id)
 {
-	return &world->setup->groups[world->processes[id].group].machine;
+	return &world->setup->groups[world->processes[id].group].traits;
 }
 /* Use this table for the fault model and for anything else that `declare` can change. */
 static inline const struct protocol *world_declared(const struct world *world, process_id id)

@@ -205,7 +205,7 @@ static void measure_maelstrom(const struct world *world, const struct run_result
 	metrics->stable_p95 = result->has_stable_latencies ? result->stable_latencies[2] : -1;
 	metrics->stable_p99 = result->has_stable_latencies ? result->stable_latencies[3] : -1;
 	metrics->stable_max = result->has_stable_latencies ? result->stable_latencies[4] : -1;
-	if (!world->setup->groups[0].machine.counts_messages)
+	if (!world->setup->traits.counts_messages)
 		return;
 	metrics->messages_per_invocation = ratio(world->counters.sent - result->probes.messages, invoked);
 	metrics->server_messages_per_invocation = ratio(world_node_messages(world) - result->probes.node_messages, invoked);

@@ -224,14 +224,15 @@ static void choose_faults(struct search *search, FILE *spool)
 		if (fault_has(faults_fault(search->world, i)->kind, FAULT_ON_THREAD) &&
 		    has_begun(search, i))
 			choose(search, i);
-	if (!search->fault_count && search->world->setup->external)
+	if (!search->fault_count && search->world->setup->traits.out_of_process)
 		choose(search, latest_fault(search, NO_PROCESS));
 }
 
 /* The line "CRASHED" of a plug-in's node needs no second line for its fault. */
 static bool is_shown(const struct search *search, uint32_t event)
 {
-	for (size_t i = 0; !search->world->setup->external && i < search->evidence->count; i++)
+	for (size_t i = 0;
+	     !search->world->setup->traits.out_of_process && i < search->evidence->count; i++)
 		if (search->evidence->lines[i].head.event == event &&
 		    trace_is_node_fault(&search->evidence->lines[i].head))
 			return true;
@@ -393,7 +394,7 @@ struct evidence circumstances_damage(struct world *world, const struct violation
 		for (unsigned i = 0; i < violation->fact_count; i++)
 			row = violation->fact[i].fact.process == head->from ? i : row;
 		if (head->from >= PROCESSES_MAX || (row == OTHER && violation->fact_count < 2) ||
-		    world_machine_model(world, (process_id)head->from)->own_files)
+		    world_traits(world, (process_id)head->from)->own_files)
 			continue;
 		if (is_damage(head))
 			last[row][DAMAGE] = line;
@@ -441,7 +442,7 @@ struct evidence circumstances_select(struct world *world, const struct violation
 			search.first = cited_time(&search, i);
 	choose_faults(&search, spool);
 	select_faults(&search, spool);
-	if (!world->setup->external)
+	if (!world->setup->traits.out_of_process)
 		return search.result;
 	const unsigned mentioned = select_losses(&search, spool, true, LOSSES_SHOWN);
 

@@ -321,7 +321,7 @@ static bool is_supervisor_detail(struct world *world, const struct trace_head *h
 {
 	if (head->kind != TRACE_TIMER && head->kind != TRACE_SYNC)
 		return false;
-	return world_machine_model(world, (process_id)head->from)->black_box;
+	return world_traits(world, (process_id)head->from)->black_box;
 }
 
 static json_t *printed_json(const struct trace_line *line,
@@ -389,11 +389,11 @@ void evidence_add_to_json(struct world *world, const struct violation *violation
 	struct evidence evidence = evidence_collect(world, violation, spool);
 
 	merge_and_free(&evidence, circumstances_damage(world, violation, spool));
-	if (world->setup->external)
+	if (world->setup->traits.out_of_process)
 		merge_and_free(&evidence, circumstances_requests(violation, &evidence, spool));
-	if (world->setup->external || has_chains(violation))
+	if (world->setup->traits.out_of_process || has_chains(violation))
 		merge_and_free(&evidence, circumstances_select(world, violation, &evidence, spool));
-	if (world->setup->external)
+	if (world->setup->traits.out_of_process)
 		json_object_set_new(object, "faults", faults_json(world, &evidence));
 	for (size_t i = 0; i < evidence.count; i++)
 		if (!is_supervisor_detail(world, &evidence.lines[i].head))

@@ -179,8 +179,7 @@ static void print_timeline(struct world *world, const struct violation *violatio
 	while (trace_spool_read(spool, &line)) {
 		if (!is_notable(&line, &listed) && !evidence_contains(&evidence, &line))
 			continue;
-		if (line.head.kind == TRACE_NOTE &&
-		    world->setup->groups[0].machine.notes_messages &&
+		if (line.head.kind == TRACE_NOTE && world->setup->traits.notes_messages &&
 		    !keep_message_note(violation, &evidence, &line))
 			continue;
 		if (line.head.kind == TRACE_FRAME && line.head.subtype == 0)

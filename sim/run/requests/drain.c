@@ -110,8 +110,9 @@ static nanoseconds work_off(struct theatre *theatre, const bool *done, uint64_t 
 	struct world *world = theatre->world;
 	struct drain *drain = theatre->options->drain;
 	const nanoseconds patience = scenario_patience(theatre->scenario), began = world->now;
-	const uint64_t events = world->setup->external ? world->events + PROGRAM_EVENTS_MAX
-						       : EVENTS_MAX;
+	const uint64_t events = world->setup->traits.out_of_process
+					? world->events + PROGRAM_EVENTS_MAX
+					: EVENTS_MAX;
 	const int64_t limit = (int64_t)world->events + EVENTS_MAX;
 	nanoseconds busy = began, responded = began, since = began;
 	struct node_work nodes[PROCESSES_MAX] = {0};
@@ -194,7 +195,7 @@ static void continue_without_load(struct theatre *theatre)
 	uint32_t unanswered = 0;
 	uint64_t pace = 0;
 	process_id server = NO_PROCESS;
-	const bool hang_up = responses_clients_hang_up(theatre->scenario);
+	const bool hang_up = theatre->scenario->traits.clients_hang_up;
 
 	for (uint32_t i = 0, count = requests_finish(world); i < count; i++) {
 		const struct slow_request *request = requests_slow(world, i);

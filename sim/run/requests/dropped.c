@@ -23,7 +23,7 @@ struct review {
 	nanoseconds patience, bound;
 	unsigned suspects[2]; /* Requests without a response, by whether one was required. */
 	bool drops;           /* The last drain got no response. */
-	bool hang_up;         /* See responses_clients_hang_up(). */
+	bool hang_up;         /* The trait `clients_hang_up`. */
 	struct health_period disturbance; /* It often excuses the next request too. */
 	bool lost;                        /* Its request was lost. */
 };
@@ -238,7 +238,7 @@ void run_check_requests(struct theatre *theatre)
 	struct review review = {.theatre = theatre,
 				.patience = scenario_patience(scenario),
 				.bound = response_bound(scenario),
-				.hang_up = responses_clients_hang_up(scenario)};
+				.hang_up = scenario->traits.clients_hang_up};
 	uint32_t count = requests_finish(world), slow = 0;
 
 	health_poll(world);

@@ -13,7 +13,7 @@ enum { IDLE_PATIENCES = 10, POLLS_PER_PATIENCE = 4 };
 static nanoseconds idle_time(const struct scenario *scenario)
 {
 	return scenario_patience(scenario) *
-	       (responses_clients_hang_up(scenario) ? LIVENESS_RESPONSE_PATIENCES : IDLE_PATIENCES);
+	       (scenario->traits.clients_hang_up ? LIVENESS_RESPONSE_PATIENCES : IDLE_PATIENCES);
 }
 
 /* Returns the time since which nothing explains a wait, or INT64_MAX. */
@@ -92,7 +92,7 @@ void held_begin(struct theatre *theatre)
 				    .released = check_released};
 
 	theatre->world->long_delays = (struct long_delays){.above = watch.prompt};
-	if (responses_clients_hang_up(scenario) && scenario->workload.timeout > watch.least)
+	if (scenario->traits.clients_hang_up && scenario->workload.timeout > watch.least)
 		watch.idle = send_next_request;
 	if (!scenario->safety_only && !theatre->stepped && watch.prompt)
 		pauses_watch(theatre->world, &watch);

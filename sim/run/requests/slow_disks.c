@@ -14,8 +14,7 @@ enum { SYNCS_PER_REQUEST = 4, BURST_LEAST = 25, SPEED_MARGIN = 4 };
 static uint32_t speed_up_of(const struct theatre *theatre, process_id id)
 {
 	const struct process *node = world_process(theatre->world, id);
-	const bool blocks = node->blocked_until ||
-			    world_machine_model(theatre->world, id)->own_files;
+	const bool blocks = node->blocked_until || world_traits(theatre->world, id)->own_files;
 	const nanoseconds sync = distribution_p99(&node->disk_setup->sync);
 	const nanoseconds normal = health_shortest_timeout(theatre->scenario) / SYNCS_PER_REQUEST /
 				   greater(theatre->scenario->workload.clients, BURST_LEAST);

@@ -79,19 +79,15 @@ static bool has_sentinel(const struct scenario *scenario)
 	return json_object_get(client, "master_name") != NULL;
 }
 
-static bool has_workload(const struct scenario *scenario, const char *name)
-{
-	return scenario_workload(scenario) == catalog_workload_named(name);
-}
-
 static bool only_appends(const struct scenario *scenario)
 {
-	return has_workload(scenario, "txn-list-append");
+	return scenario_workload(scenario) == catalog_workload_named("txn-list-append");
 }
 
 static bool never_compares(const struct scenario *scenario)
 {
-	return only_appends(scenario) || has_workload(scenario, "txn-rw-register");
+	return only_appends(scenario) ||
+	       scenario_workload(scenario) == catalog_workload_named("txn-rw-register");
 }
 
 static bool has_no_lists(const struct scenario *scenario)

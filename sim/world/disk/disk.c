@@ -357,7 +357,7 @@ uint64_t disk_crash(struct world *world, struct process *process)
 	}
 	keep_together(disk, survivors);
 	report_surviving_promises(world, process, survivors);
-	if (world->outside->trace && !world_machine_model(world, process->id)->own_files)
+	if (world->outside->trace && !world_traits(world, process->id)->own_files)
 		trace_losses(world, process, survivors);
 	struct disk_write lost = {.kind = WRITE_STAGE};
 
@@ -435,7 +435,7 @@ static ticket_t failed_ticket(struct world *world, struct process *process, enum
 		*error = WRITE_ERROR;
 		return disk->durable + 1;
 	}
-	if (world_machine_model(world, process->id)->own_files)
+	if (world_traits(world, process->id)->own_files)
 		return 0; /* Its writes fail on a full disk, and not its syncs. */
 	for (ticket_t ticket = disk->durable + 1; disk->full && ticket <= disk->syncing; ticket++) {
 		*error = DISK_FULL;
@@ -655,7 +655,7 @@ void world_disk_note_damaged_file(struct world *world, process_id id)
 {
 	struct process *process = world_process(world, id);
 
-	assert(world_machine_model(world, id)->own_files);
+	assert(world_traits(world, id)->own_files);
 	process->disk.damaged_files = true;
 	harm_note(world, &world->groups[process->group].damaged);
 }

@@ -79,7 +79,7 @@ bool blame_callback(struct world *world, const siginfo_t *info, bool in_callback
 		return true;
 	}
 	/* A built-in protocol is under test too, although the command contains its code. */
-	const bool in_protocol = in_callback && !world->setup->external;
+	const bool in_protocol = in_callback && !world->setup->traits.out_of_process;
 
 	if (in_protocol &&
 	    (stack.overflowed || world->outside->question.function || !is_in_api_call(&stack)))

@@ -161,7 +161,7 @@ static bool is_stuck(void)
 	const struct world *world = guard.run;
 
 	if (!world || !world->outside->looping ||
-	    (world->setup->external && !world->setup->static_count) ||
+	    (world->setup->traits.out_of_process && !world->setup->static_count) ||
 	    world->events != guard.event) {
 		guard.event = world ? world->events : 0;
 		guard.stuck_ticks = 0;
@@ -575,7 +575,7 @@ static void tell_failed(struct world *world, enum failure_kind kind, const char 
 	}
 	crash_set_subject(&crash, world, detail);
 	place_text(world, accused, place);
-	if (!outside->invariant && accused && world_machine_model(world, accused->id)->own_files &&
+	if (!outside->invariant && accused && world_traits(world, accused->id)->own_files &&
 	    (kind == FAILURE_EXIT || kind == FAILURE_SIGNAL)) { /* A server has no handlers. */
 		snprintf(crash.subject, sizeof(crash.subject), "%.*s", 240 + CRASH_TAG_LENGTH, detail);
 		snprintf(what, sizeof(what), "%s", how);
@@ -647,7 +647,8 @@ _Noreturn void fail_run(struct world *world, enum failure_kind kind, const char 
 		fprintf(stderr, "ordeal: a protocol %s, outside a run\n", how);
 		abort();
 	}
-	if (kind == FAILURE_HANG && world->setup->static_count && !world->setup->external)
+	if (kind == FAILURE_HANG && world->setup->static_count &&
+	    !world->setup->traits.out_of_process)
 		backtrace_emit_current(world, outside->current);
 	tell_failed(world, kind, detail, how);
 	longjmp(outside->escape, RAN_FAILED);
@@ -680,7 +681,7 @@ static bool has_unreadable_input(const struct world *world, const char *file)
 	const struct question *call = &world->outside->question;
 	const bool is_in_app = call->function && call->takes_memory;
 
-	return is_built_in && is_in_app && world->setup->external;
+	return is_built_in && is_in_app && world->setup->traits.out_of_process;
 }
 
 /* The detail omits the directory and the line, which change when a plug-in is moved or edited.

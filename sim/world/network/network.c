@@ -343,7 +343,7 @@ void network_init(struct world *world)
 	world->ordinals = arena_bump(&world->arena,
 				     (between * world->type_count + with_clients * MESSAGE_KINDS) *
 					     sizeof(uint32_t));
-	for (size_t i = 0; world->setup->groups[0].machine.local_clients && i < with_clients; i++)
+	for (size_t i = 0; world->setup->traits.local_clients && i < with_clients; i++)
 		world->client_links[i].setup = LINK_LOCAL;
 	place_links(world);
 	for (size_t i = 0; i < between + with_clients; i++) {
@@ -578,7 +578,7 @@ void network_send(struct world *world, struct env_message *message)
 	ref_t ref = arena_ref(&world->arena, message);
 
 	if (message->from == message->to &&
-	    !world_machine_model(world, (process_id)message->to)->loopback_on_link) {
+	    !world_traits(world, (process_id)message->to)->loopback_on_link) {
 		message->arrived = true;
 		message->incarnation = world_process(world, (process_id)message->to)->incarnation;
 		world_push(world, world->now, ref);
@@ -687,7 +687,7 @@ static never_inline void lose_behind(struct world *world, const struct env_messa
 static bool is_deaf(const struct process *process, const struct env_message *message)
 {
 	if (process->powered && message->kind == MESSAGE_PROTOCOL)
-		return !world_machine_model(process->world, process->id)->reachable;
+		return !world_traits(process->world, process->id)->reachable;
 	return process->status == DOWN ||
 	       (process->status == SILENT && message->kind != MESSAGE_REQUEST);
 }

@@ -104,7 +104,7 @@ void decode_message(const struct world *world, const struct env_message *message
 	decoded->name = type->name;
 	decoded->payload = message->body + type->size;
 	decoded->payload_size = decode_element_count(type, message) * type->element;
-	if (!world->setup->groups[message->group].machine.named_payloads || type->size)
+	if (!world->setup->groups[message->group].traits.named_payloads || type->size)
 		return;
 	const uint8_t *space = memchr(decoded->payload, ' ', decoded->payload_size);
 
@@ -186,7 +186,7 @@ static void add_part(struct world *world, const struct decoder *decoder, const v
 		     size_t size)
 {
 	const struct app *app = world->groups[decoder->group].app;
-	const struct system_traits *machine = &world->setup->groups[decoder->group].machine;
+	const struct system_traits *traits = &world->setup->groups[decoder->group].traits;
 	struct decoded_command *command = decoder->command;
 	struct told told = {0};
 	unsigned operations = 0;
@@ -204,8 +204,8 @@ static void add_part(struct world *world, const struct decoder *decoder, const v
 		.expected = told.expected,
 		.adds = app->model && app->model->operations &&
 			app->model->operations[told.operation].act == ACT_ADD,
-		.lacks_key = machine->unsent_keys >> told.operation & 1,
-		.lacks_value = machine->unsent_values >> told.operation & 1,
+		.lacks_key = traits->unsent_keys >> told.operation & 1,
+		.lacks_value = traits->unsent_values >> told.operation & 1,
 	};
 }
 

@@ -265,7 +265,7 @@ static void print_held(const struct page *page)
 static void print_page(struct world *world, void *context)
 {
 	const struct page *page = context;
-	bool own_files = world_machine_model(world, page->process->id)->own_files;
+	bool own_files = world_traits(world, page->process->id)->own_files;
 
 	print_head(page);
 	print_inspectors(page);

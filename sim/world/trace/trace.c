@@ -108,7 +108,7 @@ never_inline void trace_emit_process(const struct process *process, enum trace_k
 
 	if (kind == TRACE_SYNC)
 		entry.head.cause = process->disk.syncing_by;
-	if (world_machine_model(process->world, process->id)->own_files) /* It has no log index. */
+	if (world_traits(process->world, process->id)->own_files) /* It has no log index. */
 		entry.name = kind != TRACE_CRASH ? ""
 			     : process->powered  ? "process killed"
 						 : "power cut";
