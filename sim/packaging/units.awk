@@ -6,8 +6,9 @@
 # unchanged. Prints the variable UNIT_OF_file for each file that is in a unit.
 #
 # Two files share a unit only if neither they nor their headers define a private name that the other
-# also declares at file scope. C would silently merge two variables `static int count;`. A file
-# that configures a header with a macro stays alone, as do those in `alone`.
+# also declares at file scope. C would silently merge two variables `static int count;`. For the
+# same reason, they share no header that has a static variable. A file stays alone if it is in
+# `alone`, configures a header with a macro, or reaches a file whose names are not all known.
 
 BEGIN {
 	LINES_MAX = 3000 # An edit recompiles at most this many lines.
@@ -39,7 +40,7 @@ function without_comments(line,    text, opening) {
 	if (!in_comment && line !~ /[\/"']/)
 		return line
 	for (text = ""; line != ""; line = substr(line, RSTART + RLENGTH)) {
-		if (!match(line, in_comment ? "\\*/" : "/\\*|\"([^\"\\\\]|\\\\.)*\"|'([^'\\\\]|\\\\.)*'"))
+		if (!match(line, in_comment ? "\\*/" : "/\\*|//.*|\"([^\"\\\\]|\\\\.)*\"|'([^'\\\\]|\\\\.)*'"))
 			return in_comment ? text : text line
 		if (!in_comment)
 			text = text substr(line, 1, RSTART - 1) " "
@@ -49,6 +50,7 @@ function without_comments(line,    text, opening) {
 }
 
 function read_directive(path, line,    word) {
+	sub(/^#[ \t]*/, "#", line)
 	split(line, word, /[ \t("]+/)
 	if (word[1] == "#include" && macros_of[path] != "")
 		configures[path] = 1
@@ -67,14 +69,19 @@ function read_symbol(path, token,    is_name) {
 		declare(path, "tag:" previous, 1)
 	if (token == "{" && (before == "enum" || previous == "enum"))
 		enum_depth = braces + 1
-	else if (!braces && !initializer && is_name && ends_declarator(token))
-		declare(path, previous, is_static)
+	else if (!braces && !initializer && is_name && ends_declarator(token)) {
+		declare(path, previous, storage != "")
+		if (is_header && storage == "static" && !is_const && token != "(")
+			has_variable[path] = 1
+	}
+	is_const = is_const && token != "*" && token != ";"
+	is_pointer = (token == "*" && (previous == "(" || is_pointer))
 	braces += (token == "{") - (token == "}")
 	parentheses += (token == "(") - (token == ")")
 	if (braces < enum_depth)
 		enum_depth = 0
 	if (!braces && !parentheses) {
-		is_static = is_static && token != ";"
+		storage = token == ";" ? "" : storage
 		initializer = token == "=" || (initializer && token !~ /^[,;]$/)
 	}
 }
@@ -84,15 +91,16 @@ function read_token(path, token) {
 		read_symbol(path, token)
 	else if (enum_depth && braces == enum_depth && (previous == "{" || previous == ","))
 		declare(path, token, 1)
-	else if (token == "static" || token == "typedef")
-		is_static = is_static || !(braces + parentheses)
-	earlier = before
+	else if ((token == "static" || token == "typedef") && !(braces + parentheses))
+		storage = token
+	else if (token == "const")
+		is_const = 1
 	before = previous
 	previous = token
 }
 
 function ends_declarator(token) {
-	if (parentheses == 1 && earlier == "(" && before == "*") # A pointer to a function.
+	if (parentheses == 1 && is_pointer) # To a function or an array.
 		return token ~ /^[[)]$/
 	return !parentheses && token ~ /^[[(=,;]$/ && before !~ /^(struct|union|enum)$/ &&
 	       previous !~ /^(void|int|bool|char|printf_like|_Alignas|_Static_assert|__attribute__)$/
@@ -106,23 +114,29 @@ function without_members(line) {
 }
 
 # The braces of a function's body are in column 1.
-function read_file(path,    line, token, count, i, in_body, continued) {
-	in_comment = braces = parentheses = enum_depth = initializer = is_static = 0
-	for (lines_of[path] = 0; (getline line <path) > 0; lines_of[path]++) {
-		if (in_body && substr(line, 1, 1) == "\t" && !continued)
-			continue
-		if (continued || (line ~ /^#/ && !in_comment)) {
+function read_file(path,    line, token, count, i, in_body, continued, status) {
+	is_header = path !~ /\.c$/
+	in_comment = braces = parentheses = enum_depth = initializer = is_const = 0
+	storage = ""
+	for (lines_of[path] = 0; (status = getline line <path) > 0; lines_of[path]++) {
+		if (in_body && substr(line, 1, 1) == "\t" && !continued) {
+			if (is_header && line ~ /^\t+static / && line !~ /^\t+static const [^*]*=/)
+				has_variable[path] = 1
+		} else if (continued || (line ~ /^#/ && !in_comment)) {
 			if (!continued)
 				read_directive(path, line)
-			without_comments(line)
+			# A macro may declare a variable. Two functions of one name do not compile.
+			if (without_comments(line) ~ /[ \t]static([ \t][^(]*)?($|[;=[])/)
+				is_opaque[path] = 1
 			continued = line ~ /\\$/
-		} else if (in_body || (line == "{" && !braces)) {
+		} else if (in_body || (line == "{" && !braces && previous == ")")) {
 			in_body = line !~ /^}/
-			is_static = 0
+			storage = is_const = ""
 		} else if (line != "") {
 			line = without_comments(line)
 			if (braces && !enum_depth && (initializer || line !~ /[{}]/))
 				line = without_members(line)
+			gsub(/__attribute__ *\(\(([^()]|\([^()]*\))*\)\)/, "", line)
 			gsub(/\([^()*][^()]*\)/, "()", line)
 			gsub(/[][{}(),;=*]/, " & ", line)
 			count = split(line, token)
@@ -131,6 +145,8 @@ function read_file(path,    line, token, count, i, in_body, continued) {
 		}
 	}
 	close(path)
+	if (status < 0 || braces || parentheses || in_body)
+		is_opaque[path] = 1
 }
 
 # Adds `path` and the headers that it reaches to the set `reached`.
@@ -148,6 +164,9 @@ function reach(path, reached,    header, i) {
 
 # Rivals that one source reaches already compile together.
 function fits(unit, reached,    path, rival, i) {
+	for (path in has_variable)
+		if (path in reached && (unit, path) in holds)
+			return 0
 	for (path in reached)
 		for (i = (unit, path) in holds ? 0 : split(rivals_of[path], rival); i > 0; i--)
 			if ((unit, rival[i]) in holds && !(rival[i] in reached))
@@ -160,6 +179,9 @@ function place(source,    folder, reached, unit, path, i) {
 	reach(source, reached)
 	if (source in configures || index(" " alone " ", " " source " "))
 		return
+	for (path in is_opaque)
+		if (path in reached)
+			return
 	folder = source
 	sub(/\/[^\/]*$/, "", folder)
 	for (i = 1; (unit = folder SUBSEP i) in files_of; i++)

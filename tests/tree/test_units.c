@@ -33,10 +33,24 @@ static void files_share_a_unit_unless_a_name_collides(void)
 		{"struct s {\n\tint a;\n};", "struct s {\n\tint a;\n};", false},
 		{"static int f(void)\n{\n}", "int f(void)\n{\n}", false},
 		{"static int count;", "#define OPTION\n#include <stdio.h>", false},
+		{"static int count;", "static int count __attribute__((aligned(16)));", false},
+		{"static int count;", "static void (**count)(int);", false},
+		{"static int count;", "static void (*const count)(int);", false},
+		{"static int count;", "// m/*.c\nstatic int count;", false},
+		{"static int count;", "static int a[] =\n{\n\t1\n};\nstatic int count;", false},
+		{"static int count;", "#define STATE(name) static int name\nSTATE(count);", false},
+		{"static int count;", "#if 0\nvoid f(void)\n{\n#endif\nstatic int count;", false},
+		{"static int count;", "#include \"relative.h\"", false},
+		{"#include \"m/constant.h\"", "#include \"m/constant.h\"", true},
+		{"#include \"m/variable.h\"", "# include \"m/variable.h\"", false},
+		{"#include \"m/local.h\"", "#include \"m/local.h\"", false},
 	};
 
 	shell_begin();
 	EQUAL(shell("mkdir m && printf '#define LIMIT 1\\nint declared(void);\\n' >m/h.h"), 0);
+	shell_file("m/constant.h", "static const char *const names[2];\nstatic int f(void);\n");
+	shell_file("m/variable.h", "static const char *names[2];\n");
+	shell_file("m/local.h", "static inline int f(void)\n{\n\tstatic int count;\n}\n");
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		shell_file("m/a.c", cases[i].a);
 		shell_file("m/b.c", cases[i].b);
