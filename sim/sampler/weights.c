@@ -2,7 +2,8 @@
 #include "sim/sampler/internal.h"
 
 /* clang-format off */
-#define ROW(kind, ...) [FAULT_##kind] = {true, {__VA_ARGS__}}
+#define ROW(kind, nemesis, failover, burst, point, absence) \
+	[FAULT_##kind] = {true, {nemesis, failover, burst, point, absence}}
 const struct weight_row weight_rows[FAULT_KINDS] = {
 	/*                 nemesis, failover, burst, point, absence: see enum weight_use */
 	ROW(CRASH,              16,        0,     0,     8,      2),
