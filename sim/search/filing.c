@@ -424,6 +424,19 @@ void filing_minimize_replayed(const struct fuzz_options *options, const struct s
 	filing_add_results(options, finding);
 }
 
+/* Removes the link `latest` beside the file `path` if its target no longer exists. */
+static void remove_dangling_latest(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	char *link = text_printf("%.*slatest", slash ? (int)(slash + 1 - path) : 0, path);
+	struct stat status;
+	const bool is_link = lstat(link, &status) == 0 && S_ISLNK(status.st_mode);
+
+	if (is_link && stat(link, &status) != 0 && errno == ENOENT)
+		unlink(link);
+	free(link);
+}
+
 bool filing_delete(const char *path)
 {
 	struct found finding = {0};
@@ -436,6 +449,7 @@ bool filing_delete(const char *path)
 	cut_format(finding.path, FINDING_PATH_MAX, "%s", path);
 	folder_of(&finding, folder);
 	folder_clear(folder);
+	remove_dangling_latest(path);
 	return true;
 }
 

@@ -68,10 +68,12 @@ static void another_bug_becomes_a_new_finding(void)
 	EQUAL(shell(FILES(2) " && " BUILD("evolving") "&& " BLIND), 1);
 	CONTAINS(shell_out(), "still failing");
 	EQUAL(shell(FILES(2) " && cmp old $(grep -L fails_earlier found/*.yaml)"), 0);
+	EQUAL(shell("test -L found/latest"), 0);
 	EQUAL(shell("touch found/notes && " BUILD("evolving") "-DFIXED && " BLIND "&& ls found"),
 	      0);
 	CONTAINS(shell_out(), "notes\n");
 	EQUAL(shell("ls -d found/evolving-*"), 2);
+	EQUAL(shell("test -L found/latest"), 1);
 	shell_end();
 }
 
