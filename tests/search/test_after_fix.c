@@ -260,6 +260,20 @@ static void known_findings_leave_other_failures(void)
 	shell_end();
 }
 
+static void the_summary_precedes_known_findings(void)
+{
+	begin("{protocol: ./p.so, nodes: 1, app: register}",
+	      NO_CLIENTS "faults: [{at: 100ms, crash: n1, for: 10ms}]\n");
+	EQUAL(shell(BUILD("fragile") "&& " RUN "s.yaml " LIST_FIRST), 0);
+	EQUAL(shell(BUILD("fragile") "-DSECOND && $ORDEAL fuzz s.yaml --jobs 1 --runs 99 "
+				     "--shrink-budget 1 --known known"),
+	      1);
+	const char *advice = strstr(shell_out(), "\n  explain ");
+
+	CU_ASSERT(advice && strstr(advice, "] (known)\n"));
+	shell_end();
+}
+
 static void every_template_tolerates_its_planted_bug(void)
 {
 	shell_begin();
@@ -279,6 +293,7 @@ static void every_template_tolerates_its_planted_bug(void)
 
 CU_TestInfo after_fix_tests[] = {
 	{"another bug becomes a new finding", another_bug_becomes_a_new_finding},
+	{"the summary precedes known findings", the_summary_precedes_known_findings},
 	{"a bug of a nearby run is saved", a_bug_of_a_nearby_run_is_saved},
 	{"a plug-in changes its declarations", a_plugin_changes_its_declarations},
 	{"a nemesis loses an excluded fault", a_nemesis_loses_an_excluded_fault},

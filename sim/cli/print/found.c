@@ -489,7 +489,6 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		printf("  slow run      %s\n", fuzz->too_slow);
 	if (fuzz->index[0])
 		printf("  index         %s\n", fuzz->index);
-	print_findings(options, fuzz, true);
 	struct advice_topic topic = {0};
 
 	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++)
@@ -502,6 +501,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 			rule_advice_offer(&topic, fuzz_saved_status(options, at),
 					  at->state != SAVED_STILL_FAILING ? "not-replayed" : at->id);
 	rule_advice_print_command(stdout, "  explain       ", topic.name, &fuzz->obligations);
+	print_findings(options, fuzz, true);
 }
 
 /* Adds the case of a saved file, and returns its status. */
