@@ -53,7 +53,9 @@ static bool recovers(struct theatre *theatre)
 
 bool slow_disks_explain(const struct theatre *theatre, struct drain *drain)
 {
-	const bool is_repeatable = drain->unsettled || !theatre->world->healed;
+	/* A recovery says nothing about a single request that was held or dropped. */
+	const bool lacks_progress = drain->goal == DRAIN_RECOVERY && !theatre->world->healed;
+	const bool is_repeatable = drain->unsettled || lacks_progress;
 	bool applies = drain->slow_leader;
 
 	for (process_id id = 0; is_repeatable && id < theatre->world->process_count; id++)
