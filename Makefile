@@ -49,7 +49,8 @@ SCENARIOS := $(sort $(wildcard scenarios/*/*.yaml))
 GENERATED := plots.c digest.c viewer.c sql_client.c
 # Directories of sim/ that gain little from LTO. Most run before or after a simulation. The
 # supervisor is linked twice, and LTO would also generate its code twice.
-COLD      := base cli histories plugin results scenario search supervisor transactions
+COLD      := base calibrate cli code histories plugin regression results scenario search server_config \
+	     supervisor tables transactions
 # The modules that the in-process supervisor may use: see sim/modules.tsv.
 IMAGE_SOURCES := sql_client.c $(foreach module,base code maelstrom server_config supervisor \
 		 workload/catalog world/core,$(filter sim/$(module)/%,$(SOURCES)))
@@ -117,6 +118,9 @@ endif
 $(eval $(call variant,release,$$(CC),$$(WERROR) $$(LTO) $$(CPPFLAGS) $$(CFLAGS),$$(LDFLAGS)))
 $(foreach directory,$(COLD),$(BUILD)/release/sim/$(directory)/%.o): \
 	FILE_FLAGS = -fno-lto $(if $(filter -O3,$(CFLAGS)),-O2)
+# These only print, or write pages and the scripts of plots.
+$(foreach directory,cli $(addprefix results/,html plots report sweep),$(BUILD)/release/sim/$(directory)/%.o): \
+	FILE_FLAGS = -fno-lto $(if $(filter -O3,$(CFLAGS)),-O1)
 
 # The variant of make demo and make test gives the same results, and builds quickly. It optimizes only
 # the directories that save more time in the tests than they cost to compile.
@@ -160,9 +164,12 @@ $(BUILD)/sql_client.c: $(BUILD)/sql-client
 	   echo '}; const size_t sql_program_size = sizeof(sql_program);'; } > $@
 
 # The build ID is a digest of the sources. It does not depend on the compiler or on git.
-$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT) $(HEADERS) $(SCRIPTS) | $(BUILD)/configured
+# The list changes if a source is removed, which must also cause a new link.
+$(BUILD)/sources.txt: FORCE | $(BUILD)/configured
+	@echo $(SOURCES) | cmp -s - $@ || echo $(SOURCES) > $@
+$(BUILD)/digest.c: $(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT) $(HEADERS) $(SCRIPTS) $(BUILD)/sources.txt
 	@printf '#include "sim/results/io/digest.h"\nconst char build_digest[] = "%s";\n' \
-		$$(sha256sum $^ | sha256sum | cut -c 1-16) > $@
+		$$(sha256sum $(filter-out %.txt,$^) | sha256sum | cut -c 1-16) > $@
 
 # A copy of one variant's command. Renaming replaces the file even while it runs.
 COPIED := release
@@ -281,7 +288,8 @@ include tests/tests.mk
 # A folder's timestamp changes if a file is removed. The files in `alone` have flags or users of
 # their own.
 UNIT_SOURCES := $(SOURCES) $(TESTS)
-$(BUILD)/units.mk: $(UNIT_SOURCES) $(HEADERS) $(sort $(dir $(UNIT_SOURCES))) sim/packaging/units.awk
+$(BUILD)/units.mk: $(UNIT_SOURCES) $(HEADERS) $(wildcard tests/*.h tests/*/*.h) \
+		$(sort $(dir $(UNIT_SOURCES))) sim/packaging/units.awk
 	@mkdir -p $(addprefix $(BUILD)/units/,$(sort $(dir $(UNIT_SOURCES))))
 	@LC_ALL=C awk -v build='$(BUILD)' -v alone='$(MAIN) $(SWITCH) $(SQL_SHARED) $(SHARED) tests/main.c' \
 		-f sim/packaging/units.awk $(UNIT_SOURCES) > $@
