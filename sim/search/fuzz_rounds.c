@@ -31,7 +31,9 @@ static void bury(const struct scenario *frame, int cause, struct fuzz_report *re
 			FINDING_DIED, rule, "");
 	snprintf(failure->sentence, SENTENCE_MAX, "the worker process ended twice with %s %d%s",
 		 cause > 0 ? "signal" : "exit status", abs(cause),
-		 cause == SIGKILL ? "; the machine or its cgroup may be out of memory" : "");
+		 cause == SIGKILL
+			 ? "; the machine or its cgroup may be out of memory"
+			 : "; this is a bug in Ordeal, so please report it with the scenario");
 }
 
 void fuzz_rounds_show_phase(void *context, const struct whereabouts *run)

@@ -54,6 +54,7 @@ static void a_legal_call_of_a_plugin_is_not_blamed(void)
 	CONTAINS(shell_err(), "out/mine/internal-error-3.yaml");
 	expect_defect(PLANTED(0) "run out/mine/internal-error-3.yaml");
 	expect_defect(PLANTED(0) "fuzz" MINE " --runs 2");
+	CONTAINS(shell_out(), "1 internal error in Ordeal; no findings");
 	expect_defect(PLANTED(0) "run found/*.yaml");
 	expect_defect(PLANTED(0) "sweep" MINE " --vary cluster.nodes=1,2 --seeds 1..1");
 	expect_defect(PLANTED(0) "explore --plugin ./mine.so");

@@ -45,6 +45,11 @@ bool found_was_killed(const struct found *finding)
 	return finding->died && strcmp(finding->key.rule, "signal-9") == 0;
 }
 
+static bool is_defect(const struct found *finding)
+{
+	return finding->died && !found_was_killed(finding);
+}
+
 const char *found_state(const struct fuzz *fuzz, const struct found *finding)
 {
 	if (fuzz_count_saved(fuzz, finding, SAVED_STILL_FAILING))
@@ -230,6 +235,7 @@ static void print_heading(const struct found *finding)
 {
 	const struct finding_key *key = &finding->key;
 	const char *outcome = finding->known          ? ""
+			      : is_defect(finding)    ? "internal error "
 			      : finding->died         ? "crashed "
 			      : finding->inconclusive ? "inconclusive "
 						      : "violated ";
@@ -349,26 +355,31 @@ static void print_conditions(const struct fuzz *fuzz, bool verbose)
 
 static void print_headline(const struct fuzz_options *options, const struct fuzz *fuzz)
 {
-	unsigned known = 0, open = 0;
+	unsigned known = 0, open = 0, defects = 0;
 
 	for (unsigned i = 0; i < fuzz->saved_count; i++)
 		open += fuzz_saved_status(options, &fuzz->saved[i]) != STATUS_HELD;
-	for (unsigned i = 0; i < fuzz->finding_count; i++)
+	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		known += fuzz->findings[i].known;
+		defects += !fuzz->findings[i].known && is_defect(&fuzz->findings[i]);
+	}
+	const unsigned findings = fuzz->finding_count - defects;
+
 	printf("%" PRIu64 " run%s, %" PRIu64 " simulated s, %" PRIu64 " event%s: ", fuzz->runs,
 	       plural(fuzz->runs), (uint64_t)(fuzz->simulated / 1000000000), fuzz->events,
 	       plural(fuzz->events));
 	if (fuzz->status == STATUS_INTERRUPTED)
 		fputs("interrupted; ", stdout);
-	if (!fuzz->finding_count && open)
+	if (defects)
+		printf("%u internal error%s in Ordeal; ", defects, plural(defects));
+	if (!findings && open)
 		printf("%u saved finding%s did not pass\n", open, plural(open));
-	else if (!fuzz->finding_count)
+	else if (!findings)
 		puts("no findings");
 	else if (!known)
-		printf("%u finding%s\n", fuzz->finding_count, plural(fuzz->finding_count));
+		printf("%u finding%s\n", findings, plural(findings));
 	else
-		printf("%u finding%s, %u known\n", fuzz->finding_count, plural(fuzz->finding_count),
-		       known);
+		printf("%u finding%s, %u known\n", findings, plural(findings), known);
 }
 
 static void print_saved(const struct fuzz *fuzz)
@@ -528,7 +539,7 @@ int report_found(struct reports *reports, const struct fuzz_options *options,
 
 	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		const struct found *finding = &fuzz->findings[i];
-		bool defect = finding->died && !found_was_killed(finding);
+		bool defect = is_defect(finding);
 		bool passes = finding->known || (finding->inconclusive && reports->allow_unknown);
 		char *text = passes ? finding_text(options, fuzz, finding)
 				    : with_scenario(options, fuzz, finding);
