@@ -59,7 +59,7 @@ struct theatre {
 	/* If it is not empty, the checks' requests start only at these servers. A client could
 	 * otherwise spend a whole bound on those that the heal left out. */
 	uint64_t entry_servers;
-	uint64_t elected_groups;         /* The groups that have elected a leader. */
+	uint64_t elected_groups; /* The groups that have elected a leader. */
 	struct failover_count {
 		process_id leaders[GROUPS_MAX]; /* The latest leader of each of those groups. */
 		uint32_t under_load;            /* Changes of leader before the heal. */

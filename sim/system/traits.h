@@ -18,8 +18,8 @@ enum machine_stop {
 
 struct system_traits {
 	/* ---- Execution. For the first two, see scenario_process_traits(). ---- */
-	bool user_code;      /* It may be nondeterministic, so a failure needs a second execution. */
-	bool shares_memory;  /* It can corrupt the memory of the process that runs it. */
+	bool user_code;     /* It may be nondeterministic, so a failure needs a second execution. */
+	bool shares_memory; /* It can corrupt the memory of the process that runs it. */
 	bool out_of_process; /* The nodes' state is in another process, so it cannot be copied. */
 	bool mode_sensitive; /* It may behave differently under the in-process supervisor. */
 	bool fresh_boots;    /* Each boot starts a new process, so no variable survives a crash. */

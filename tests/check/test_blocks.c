@@ -156,7 +156,8 @@ static void invalid_arguments_of_a_plug_in_are_reported(void)
 		 "not a message or a disk write"},
 		{"PUT; env_sync(env, &(enum disk_error){0}); env_weigh(env, 1);",
 		 "not a message or a disk write"},
-		{"env_erasure_code(env, (char[17]){0}, 1, 2, 17, 3);", "accepted: 1 <= k <= count <= 16"},
+		{"env_erasure_code(env, (char[17]){0}, 1, 2, 17, 3);",
+		 "accepted: 1 <= k <= count <= 16"},
 	};
 
 	outsiders_begin();
