@@ -104,6 +104,10 @@ static void a_plugin_is_blamed_for_its_arguments(void)
 		"env_log_append(state, 1, \"x\", 1);",
 		"env_observe(env, SAW_APPENDED, 1, 1, 0, (void *)16, 64);",
 		"env_log_append(env, 1, \"x\", 1); env_log_read(env, 1, (void *)16);",
+		"env_members(env, 0, NULL);",
+		"env_apply(env, 1, request->command, request->size, NULL);",
+		"uint64_t c[40], k[PARTS_MAX], w; memset(c, 77, sizeof(c)); "
+		"env_keys(env, c, request->size, k, &w);",
 		"env_self(env); memcpy(state, (void *)16, 8);", /* A tail call leaves no frame. */
 		"memset((char *)state + 64, 255, 40000); env_log_append(env, 1, \"x\", 1);",
 	};
@@ -113,6 +117,33 @@ static void a_plugin_is_blamed_for_its_arguments(void)
 	for (size_t i = 0; i < sizeof(requests) / sizeof(requests[0]); i++) {
 		build(requests[i]);
 		EQUAL(100 * i + (size_t)shell("$ORDEAL run" MINE " --seed 1"), 100 * i + 1);
+		CONTAINS(shell_out(), "violated protocol-crashed");
+	}
+	shell_end();
+}
+
+/* The simulator crashes after these callbacks have returned, and their buffers have no red zones.
+ */
+static void an_app_is_blamed_for_overflowing_a_buffer(void)
+{
+	static const char *const edits[] = {
+		"s/told->key = 0;/memset(told + 1, 65, 300);/",
+		"s/return sizeof(command);/memset((char *)bytes + 16, 65, 70000); &/",
+	};
+	char command[400];
+
+	if (!begin())
+		return;
+	shell_file("tally.yaml", "scenario: 1\nname: tally\n"
+				 "cluster: {protocol: ./tally.so, nodes: 1, app: tally}\n"
+				 "workload: {clients: 2, think: 20ms}\nrun: {duration: 300ms}\n");
+	for (size_t i = 0; i < sizeof(edits) / sizeof(edits[0]); i++) {
+		snprintf(command, sizeof(command),
+			 "sed '%s' \"$HERE/tests/plugin/outside/tally.c\" > tally.c && "
+			 "cc -w -shared -fPIC -I\"$HERE\" -o tally.so tally.c && "
+			 "$ORDEAL run tally.yaml --seed 1 --no-plots --trace",
+			 edits[i]);
+		EQUAL(shell(command), 1);
 		CONTAINS(shell_out(), "violated protocol-crashed");
 	}
 	shell_end();
@@ -149,6 +180,7 @@ CU_TestInfo own_crashes_tests[] = {
 	{"a crash after the handler is not blamed", a_crash_after_the_handler_is_not_blamed},
 	{"an external node is never blamed", an_external_node_is_never_blamed},
 	{"a plug-in is blamed for its arguments", a_plugin_is_blamed_for_its_arguments},
+	{"an app is blamed for overflowing a buffer", an_app_is_blamed_for_overflowing_a_buffer},
 	{"every pointer parameter is described", every_pointer_parameter_is_described},
 	CU_TEST_INFO_NULL,
 };

@@ -58,10 +58,16 @@ bool app_allows(struct process *process, const void *command, size_t size)
 bool part_reads(struct process *process, const void *command, size_t size)
 {
 	struct world *world = process->world;
+	const struct app_operation *operations = world->groups[process->group].app->operations;
 	struct told told = {0};
 
 	world_app_tell(world, process->group, command, size, NULL, 0, &told);
-	return world->groups[process->group].app->operations[told.operation].reads;
+	for (unsigned i = 0; i <= told.operation; i++)
+		if (!operations[i].name)
+			fail_run(world, FAILURE_API_MISUSE, "app-input",
+				 "passed a command with operation %u, which the app does not have",
+				 told.operation);
+	return operations[told.operation].reads;
 }
 
 size_t app_does_parts(struct process *process, const void *command, size_t size, void *answer,

@@ -21,7 +21,7 @@
 static const struct {
 	const char *function, *parameters;
 } signatures[] = {
-	{"env_members", "e-o"},
+	{"env_members", "e-p"},
 	{"env_realloc", "e?"},
 	{"env_free", "e?"},
 	{"env_attach_log", "e?"},
@@ -43,8 +43,8 @@ static const struct {
 	{"env_sync", "eo"},
 	{"env_snapshot_get", "ep"},
 	{"env_erasure_code", "eb"},
-	{"env_apply", "e-b-o"},
-	{"env_query", "eb-o"},
+	{"env_apply", "e-b-p"},
+	{"env_query", "eb-p"},
 	{"env_app_image", "ep"},
 	{"env_app_restore", "e-b"},
 	{"env_key_export", "e-p"},
@@ -62,8 +62,7 @@ static const struct {
 enum {
 	ARGUMENTS_MAX = 7,
 	OBJECT_BYTES = 4096, /* More than any object of kind `p`. */
-	UNIT_BYTES = 16,     /* A buffer's length counts bytes, words, or one of 16 fragments. */
-	ADDRESS_BITS = 48    /* A fault at a longer address does not report that address. */
+	UNIT_BYTES = 16      /* A buffer's length counts bytes, words, or one of 16 fragments. */
 };
 
 struct api_call {

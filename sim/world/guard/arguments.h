@@ -12,6 +12,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+enum { ADDRESS_BITS = 48 }; /* No valid address is longer. x86-64 does not report a longer one. */
+
 struct signal_stack;
 struct static_data;
 struct world;

@@ -56,6 +56,16 @@ static bool nodes_are_intact(const struct world *world)
 	return true;
 }
 
+/* Returns whether data has replaced a pointer or a return address. x86-64 reports no address for
+ * such a fault, and other processors report one that no process can have. */
+static bool follows_overwritten_pointer(const siginfo_t *info)
+{
+	const bool is_access = info->si_signo == SIGSEGV || info->si_signo == SIGBUS;
+
+	return is_access && (info->si_code == SI_KERNEL ||
+			     (info->si_code > 0 && (uintptr_t)info->si_addr >> ADDRESS_BITS));
+}
+
 static bool may_be_plugin_callback(const struct world *world)
 {
 	const struct outside *outside = world->outside;
@@ -70,7 +80,9 @@ static bool may_be_plugin_callback(const struct world *world)
 bool blame_callback(struct world *world, const siginfo_t *info, bool in_callback)
 {
 	const struct signal_stack stack = backtrace_signal_stack();
-	const uintptr_t site = nodes_are_intact(world) ? simulator_site(world, &stack) : 0;
+	/* Red zones miss a write into a node, the stack or a buffer of the simulator. */
+	const bool is_overwritten = !nodes_are_intact(world) || follows_overwritten_pointer(info);
+	const uintptr_t site = is_overwritten ? 0 : simulator_site(world, &stack);
 
 	if (in_callback && may_be_plugin_callback(world)) {
 		if (!stack.overflowed && !arguments_may_explain(world, info, &stack))
