@@ -27,12 +27,24 @@ static bool is_survived(const struct scenario *scenario, const struct fault *fau
 	return true;
 }
 
+/* Returns whether the heal would not restart a crashed node that its group cannot do without. */
+static bool is_crash_fatal(const struct scenario *scenario)
+{
+	const struct cluster_group *group = root_group(scenario);
+	const struct fault_model model =
+		declarations_resolve(group->protocol, group_options(group)).survives;
+
+	return model.needs_everyone_back && !model.survives_restart;
+}
+
 /* Fills in the weight of each kind that a nemesis may choose, and returns their number. */
 static unsigned list_kinds(const struct scenario *scenario, unsigned weights[FAULT_KINDS])
 {
 	uint64_t ignored = ignored_faults(scenario);
 	unsigned count = 0;
 
+	if (is_crash_fatal(scenario))
+		ignored |= UINT64_C(1) << FAULT_CRASH;
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
 		bool is_impossible = fault_kinds[kind].datagrams && scenario->connections;
 		bool usable = !is_impossible && !(ignored >> kind & 1) &&

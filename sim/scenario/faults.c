@@ -472,7 +472,8 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 		refuse(reading, what->value,
 		       "corrupt_undetected does not apply to client links; accepted: links between "
 		       "nodes");
-	if (kind->datagrams && reading->scenario->connections)
+	if (kind->datagrams && !regression_drops_reordering(reading, what) &&
+	    reading->scenario->connections)
 		refuse(reading, what, "the %s fault requires network.mode: datagram", kind->name);
 }
 
@@ -484,8 +485,13 @@ bool read_faults(struct reading *reading, const struct key *key, const struct no
 	if (!expect_few(reading, key->name, list, NODE_LIST, FAULTS_MAX))
 		return false;
 	scenario->faults = array_new(list->count, sizeof(*scenario->faults));
-	for (const struct node *item = list->first; item; item = item->next)
-		read_fault(reading, item, &scenario->faults[scenario->fault_count++]);
+	for (const struct node *item = list->first; item; item = item->next) {
+		struct fault *fault = &scenario->faults[scenario->fault_count++];
+
+		read_fault(reading, item, fault);
+		if (fault_kinds[fault->kind].datagrams && scenario->regression.lost_reordering)
+			scenario->faults[--scenario->fault_count] = (struct fault){0};
+	}
 	return true;
 }
 

@@ -26,6 +26,8 @@ static bool may_be_drawn(struct reading *reading, const struct node *entry, unsi
 		protocol = group->protocol;
 		beyond = group_excludes(scenario, group, &fault);
 	}
+	if (fault_kinds[kind].datagrams && regression_drops_reordering(reading, entry))
+		return true; /* A nemesis never injects such a fault into a connection. */
 	if (fault_kinds[kind].datagrams && scenario->connections) {
 		refuse(reading, entry, "the %s fault requires network.mode: datagram",
 		       fault_kinds[kind].name);

@@ -106,6 +106,9 @@ void check_failures(struct reading *, const struct node *root);
 /* regression.c */
 /* Returns whether `node` is part of a saved finding, and may thus be older than the system. */
 bool regression_has_recorded(const struct reading *reading, const struct node *node);
+/* For a node that needs datagrams. Returns true if the caller must ignore it, because a finding has
+ * recorded it and a protocol now declares an ordered transport. Warns once. */
+bool regression_drops_reordering(struct reading *reading, const struct node *node);
 /* Returns whether the finding lists at least half of the protocol's message types. */
 bool regression_resembles(const struct regression *regression, const struct protocol *protocol);
 void check_regression(struct reading *reading, const struct node *root);

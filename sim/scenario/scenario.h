@@ -134,7 +134,8 @@ struct regression {
 	nanoseconds timeout;
 	char *names[NAMED_CHOICES];
 	struct regression_origin origin;
-	/* These two are not keys. */
+	/* The remaining members are not keys. */
+	bool lost_reordering; /* The reader has removed it: the transport is now ordered. */
 	bool states_options;            /* scenario_emit() also writes options with their defaults. */
 	const struct protocol *renamed; /* The protocol of the file's plug-in, if its name is new. */
 };

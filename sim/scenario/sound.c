@@ -213,14 +213,15 @@ static void check_network(struct reading *reading, const struct node *root)
 
 	for (size_t i = 0; i < scenario->link_count; i++)
 		strange |= scenario->links[i].link.duplicate || scenario->links[i].link.reorder;
-	if (ordered && strange && link && regression_has_recorded(reading, link) &&
-	    !scenario->link_count) {
-		warn_of(reading, link,
-			"the fault model of %s now excludes reordering, so the finding runs without it",
-			ordered->name);
+	const bool needs_datagrams = strange || !scenario->connections;
+
+	if (needs_datagrams && network &&
+	    regression_drops_reordering(reading, link ? link : network)) {
 		scenario->link.duplicate = scenario->link.reorder = 0;
+		for (size_t i = 0; i < scenario->link_count; i++)
+			scenario->links[i].link.duplicate = scenario->links[i].link.reorder = 0;
 		scenario->connections = true;
-	} else if (ordered && (strange || !scenario->connections))
+	} else if (ordered && needs_datagrams)
 		refuse(reading, place_in(root, "network", strange ? "default" : "mode"),
 		       "%s declares that its transport never reorders messages; accepted: "
 		       "network.mode: connections, without the link keys duplicate and reorder",

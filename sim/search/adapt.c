@@ -61,7 +61,8 @@ static const char *remove_excluded(struct scenario *finding, const struct scenar
 {
 	const struct cluster_group *asked = asked_group(finding);
 	uint64_t avoided = external_traits(asked->protocol)->avoided_faults;
-	const bool is_stall = regression_checker(&finding->regression) == JUDGE_PROGRESS;
+	const unsigned checker = regression_checker(&finding->regression);
+	const bool is_stall = checker == JUDGE_PROGRESS;
 	bool needs_all = false, stalls = false;
 
 	for (unsigned i = 0; frame && i < finding->group_count; i++) {
@@ -71,6 +72,9 @@ static const char *remove_excluded(struct scenario *finding, const struct scenar
 
 		needs_all |= declared.survives.needs_everyone_back && frame->heal_mode == HEAL_ALL;
 		stalls |= declared.stalls_in_partial_partitions && !frame->nemesis_count;
+		if (checker == JUDGE_LIVENESS && !frame->nemesis_count &&
+		    declared.survives.needs_everyone_back && !declared.survives.survives_restart)
+			avoided |= KIND(CRASH);
 	}
 	if (stalls && is_stall)
 		avoided |= KIND(CUT) | KIND(BRIDGE) | KIND(RING) | KIND(CHAIN);
@@ -80,6 +84,31 @@ static const char *remove_excluded(struct scenario *finding, const struct scenar
 		return removed;
 	finding->heal_mode = HEAL_ALL;
 	return "a heal that restores only a quorum";
+}
+
+/* Without restarts, a crash that the heal used to end is permanent. A search still samples such
+ * crashes of a minority, so they are removed only if they leave the recorded run without a verdict.
+ * Returns whether it has removed a fault. */
+static bool remove_needed_restarts(struct scenario *finding, const struct search_limits *limits)
+{
+	uint64_t kinds = 0;
+
+	for (unsigned i = 0; i < finding->fault_count; i++) {
+		const struct fault *fault = &finding->faults[i];
+		const struct cluster_group *group = group_for_fault(finding, fault);
+		const enum fault_needs needs = fault_kinds[fault->kind].needs;
+		const bool may_crash = needs == NEEDS_RESTART || needs == NEEDS_WRITE_ERRORS;
+
+		if (may_crash && !declarations_resolve(group->protocol, group_options(group))
+					  .survives.survives_restart)
+			kinds |= UINT64_C(1) << fault->kind;
+	}
+	if (!kinds)
+		return false;
+	const struct campaign_options how = {.limits = *limits, .passes_excused = true};
+	const struct campaign *campaign = campaign_examine(finding, finding->first_seed, how);
+
+	return campaign->unknown && remove_faults(finding, kinds);
 }
 
 /* Returns whether the recorded run has another failure than the finding, and serves nothing. */
@@ -127,6 +156,7 @@ void adapt_finding(struct scenario **finding, const struct setting_list *set,
 {
 	if (regression_checker(&(*finding)->regression) >= JUDGES)
 		return;
+	const bool lost_reordering = (*finding)->regression.lost_reordering;
 	struct scenario *original = wider_origin(*finding, WIDER_ORIGINAL, set);
 	struct scenario *frame = wider_origin(*finding, WIDER_FRESH, set);
 	struct scenario *larger = frame ? with_fixed_size(*finding, frame, &options->limits) : NULL;
@@ -137,11 +167,15 @@ void adapt_finding(struct scenario **finding, const struct setting_list *set,
 	}
 	if (original)
 		options->excluded = remove_excluded(*finding, frame, sampled_kinds(original));
-	if (original && options->excluded) { /* The original run had the same faults. */
+	if (remove_needed_restarts(*finding, &options->limits))
+		options->excluded = "a restart";
+	if (options->excluded) { /* The original run had the same faults. */
 		free((*finding)->regression.origin.original);
 		(*finding)->regression.origin.original = NULL;
 		scenario_rehash(*finding);
 	}
+	if (lost_reordering && !options->excluded)
+		options->excluded = "reordering";
 	scenario_free(original);
 	scenario_free(frame);
 }

@@ -110,6 +110,35 @@ static void a_plugin_changes_its_declarations(void)
 	shell_end();
 }
 
+static void a_transport_becomes_ordered(void)
+{
+	static const char *const datagrams[] = {
+		"faults: [{at: 1ms, hold: n1 -> n2, share: 40%}, {at: 2ms, replay: n2 -> n1}]",
+		"nemesis: [{every: 50ms, choose: {reorder: 1, duplicate: 1}}]",
+		"network: {links: [{from: n1, to: n2, reorder: 5%}]}",
+		"network: {mode: datagram}",
+	};
+
+	shell_begin();
+	EQUAL(shell(BUILD("fragile") "-DORDERED=1"), 0);
+	for (size_t i = 0; i < sizeof(datagrams) / sizeof(datagrams[0]); i++) {
+		char text[400];
+
+		snprintf(text, sizeof(text),
+			 "scenario: 1\nname: s\ncluster: {protocol: ./p.so, nodes: 3, app: "
+			 "register}\n" NO_CLIENTS "%s\n",
+			 datagrams[i]);
+		shell_file("s.yaml", text);
+		EQUAL(shell(RUN "s.yaml"), 2);
+		EQUAL(shell("echo 'expect: [safe]\nregression: {finding: "
+			    "fragile/protocol-crashed/assertion}' >> "
+			    "s.yaml && " RUN "s.yaml"),
+		      0);
+		CONTAINS(shell_out(), "the fault model now excludes this finding");
+	}
+	shell_end();
+}
+
 /* A finding that is not minimized still has its nemesis. */
 static void a_nemesis_loses_an_excluded_fault(void)
 {
@@ -220,6 +249,20 @@ static void a_server_changes_its_cluster_and_fault_model(void)
 	shell_end();
 }
 
+/* It needs all its nodes, so the search must not crash one either. */
+static void a_server_no_longer_restarts(void)
+{
+	shell_begin();
+	EQUAL(shell("cp " DATA
+		    "/store/* . && mkdir found && sed s/three.yaml/s.yaml/ lost-write.yaml > "
+		    "found/store-linearizability-dc68048a.yaml && " SHORTEN " && "
+		    "sed 's/lost_unsynced: true/restart: false/' three.yaml > s.yaml && " STORE
+		    "-DSYNCS=0"),
+	      0);
+	expect_exclusion();
+	shell_end();
+}
+
 #define LIST_FIRST "| sed -n 's/^ *finding: //p' | head -1 > known"
 
 static void a_scenario_tolerates_known_findings(void)
@@ -296,6 +339,7 @@ CU_TestInfo after_fix_tests[] = {
 	{"the summary precedes known findings", the_summary_precedes_known_findings},
 	{"a bug of a nearby run is saved", a_bug_of_a_nearby_run_is_saved},
 	{"a plug-in changes its declarations", a_plugin_changes_its_declarations},
+	{"a transport becomes ordered", a_transport_becomes_ordered},
 	{"a nemesis loses an excluded fault", a_nemesis_loses_an_excluded_fault},
 	{"a protocol needs all nodes back", a_protocol_needs_all_nodes_back},
 	{"a protocol stalls in partial partitions", a_protocol_stalls_in_partial_partitions},
@@ -303,6 +347,7 @@ CU_TestInfo after_fix_tests[] = {
 	{"a Maelstrom program excludes a fault", a_maelstrom_program_excludes_a_fault},
 	{"a server changes its cluster and fault model",
 	 a_server_changes_its_cluster_and_fault_model},
+	{"a server no longer restarts", a_server_no_longer_restarts},
 	{"a scenario tolerates known findings", a_scenario_tolerates_known_findings},
 	{"known findings leave other failures", known_findings_leave_other_failures},
 	{"every template tolerates its planted bug", every_template_tolerates_its_planted_bug},

@@ -31,6 +31,22 @@ bool regression_has_recorded(const struct reading *reading, const struct node *n
 	       node->line < FIRST_ORIGIN_LINE;
 }
 
+bool regression_drops_reordering(struct reading *reading, const struct node *node)
+{
+	const struct protocol *ordered = scenario_ordered_protocol(reading->scenario);
+	struct regression *regression = &reading->scenario->regression;
+
+	if (!ordered || !regression_has_recorded(reading, node))
+		return false;
+	if (!regression->lost_reordering)
+		warn_of(reading, node,
+			"the fault model of %s now excludes reordering, so the finding runs "
+			"without it",
+			ordered->name);
+	regression->lost_reordering = true;
+	return true;
+}
+
 bool regression_kills_on_timeout(const struct scenario *scenario)
 {
 	if (!scenario->regression.timeout || !scenario->workload.clients)
