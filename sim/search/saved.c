@@ -113,6 +113,24 @@ static void classify_other(const struct campaign *campaign, const struct finding
 		   other->id);
 }
 
+/* A replay that crashes the simulator says nothing about the file's finding, so it gets the ID that
+ * a search gives such a run. One that was killed has no verdict. */
+static void classify_death(const struct scenario *scenario, const struct campaign *campaign,
+			   struct saved_finding *saved)
+{
+	char rule[FINDING_NAME_MAX];
+	struct finding_key key;
+
+	if (campaign->status != STATUS_DEFECT)
+		return;
+	snprintf(rule, sizeof(rule), "signal-%d", campaign->sample.died);
+	finding_key_set(&key, asked_group(scenario)->protocol->name, FINDING_DIED, rule, "");
+	memcpy(saved->id, key.id, FINDING_ID_MAX);
+	saved->state = SAVED_STILL_FAILING;
+	cut_format(saved->message, SENTENCE_MAX,
+		   "its replay crashes Ordeal; please report this file");
+}
+
 static void classify(const struct scenario *scenario, const struct campaign *campaign,
 		     struct known_findings *known, struct saved_replay *out)
 {
@@ -121,6 +139,10 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 	struct saved_finding *saved = &out->saved;
 	struct finding_key was = {0}, now;
 
+	if (campaign->died) {
+		classify_death(scenario, campaign, saved);
+		return;
+	}
 	if (regression_test_met_other(saved->id, scenario, result, &now)) {
 		classify_other(campaign, &now, known, out);
 		return;
@@ -129,8 +151,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 	finding_of_run(scenario, result, &now);
 	const bool secondary = check->violated && was.id[0] &&
 			       strcmp(was.checker, now.checker) != 0;
-	const bool fails = campaign->died || check->violated ||
-			   (now.id[0] && was_inconclusive(saved));
+	const bool fails = check->violated || (now.id[0] && was_inconclusive(saved));
 
 	saved->state = state_of(campaign, fails);
 	out->events = result->events;
@@ -142,7 +163,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 			   campaign->tolerated.excluded);
 		return;
 	}
-	if (campaign->died || secondary || !now.id[0])
+	if (secondary || !now.id[0])
 		return;
 	cut_format(saved->message, SENTENCE_MAX, "%s",
 		   check->violated ? check->first.sentence : result->reason);

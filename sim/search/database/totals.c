@@ -54,6 +54,8 @@ int fuzz_saved_status(const struct fuzz_options *options, const struct saved_fin
 	if (!options->fail_on_saved || saved->known || saved->state == SAVED_NEW ||
 	    saved_state_passes(saved->state))
 		return STATUS_HELD;
+	if (saved->state == SAVED_STILL_FAILING && strstr(saved->id, "/" FINDING_DIED "/"))
+		return STATUS_DEFECT;
 	return saved->state != SAVED_STILL_FAILING ||
 			       strstr(saved->id, "/" FINDING_INCONCLUSIVE "/")
 		       ? STATUS_INCONCLUSIVE
