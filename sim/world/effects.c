@@ -280,7 +280,7 @@ void env_later(struct env *env, void (*call)(struct env *, void *state, void *ar
 }
 
 /* `call` starts the message of an error: "called env_reply". */
-static void answer_client(struct env *env, const char *call, ticket_t after, enum message_kind kind,
+static always_inline void answer_client(struct env *env, const char *call, ticket_t after, enum message_kind kind,
 			  request_id id, uint32_t whom, const void *answer, size_t size)
 {
 	struct process *process = process_of(env);

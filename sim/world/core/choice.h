@@ -149,7 +149,7 @@ uint64_t choose_chance_asked(const struct choices *, address_t, probability_t);
 uint64_t choose_below_asked(const struct choices *, address_t, uint32_t bound);
 nanoseconds choose_duration_asked(const struct choices *, address_t, const struct distribution *);
 
-static inline bool choose_chance(const struct choices *choices, address_t address,
+static always_inline bool choose_chance(const struct choices *choices, address_t address,
 				 probability_t chance)
 {
 	if (choice_is_asked(choices, address))
