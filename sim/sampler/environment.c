@@ -172,6 +172,8 @@ void sample_latencies(struct sample *sample)
 		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);
+	for (unsigned group = 0; group < scenario->group_count; group++)
+		sample->mistuned |= sample_drift_is_unsound(sample, group);
 	sample->round = 2 * distribution_p99(&scenario->link.latency) + 2 * slowest_sync(scenario) +
 			1;
 	sample->overloaded |= sample->round > sample_longest_round(sample);

@@ -246,6 +246,8 @@ void latent_sample_steps(struct sample *sample);
 
 /* options.c: samples the options of one group. */
 void sample_options(struct sample *sample, unsigned group);
+/* Returns whether the protocol calls its options unsound only as another node's clock sees them. */
+bool sample_drift_is_unsound(const struct sample *sample, unsigned group);
 /* options.c: updates `counts->smallest` with a positive value. */
 void sample_note_smallest(struct option_counts *counts, int64_t value);
 

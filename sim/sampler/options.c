@@ -4,10 +4,13 @@
  * Counts favour small values, because a short run reaches only a small limit. Durations mostly stay
  * near their defaults, because a protocol's timeouts are meant to work together.
  */
+#include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/sampler/internal.h"
 #include "sim/scenario/nodes/per_node.h"
+#include "sim/world/guard/guard.h"
 
 enum { SMALL_COUNT = 8, LARGE_DEFAULT = 256 };
 
@@ -176,4 +179,51 @@ void sample_options(struct sample *sample, unsigned group)
 		if (settings->group == group && settings->options)
 			note_node_options(sample, settings);
 	}
+}
+
+struct drift_query {
+	const struct protocol *protocol; /* It has the function `unsound`. */
+	void *options;                   /* A copy of the group's options. */
+	int64_t drift_ppm;               /* The largest drift of a clock, in either direction. */
+	bool unsound;                    /* The result. */
+};
+
+/* Stretches each period in turn, as a slow clock does for a node with a fast one. */
+static void ask_with_drift(void *context)
+{
+	enum { MILLION = 1000000 };
+	struct drift_query *query = context;
+
+	for (const struct option *option = query->protocol->options; option->name; option++) {
+		if (option->kind != OPT_DURATION)
+			continue;
+		nanoseconds *period = (void *)((char *)query->options + option->offset);
+		const nanoseconds nominal = *period;
+
+		*period += (nanoseconds)((uint128_t)nominal * 2 * (uint64_t)query->drift_ppm /
+					 (uint64_t)(MILLION - query->drift_ppm));
+		*period = sample_clamp(*period, nominal, option->max);
+		query->unsound |= query->protocol->unsound(query->options) != NULL;
+		*period = nominal;
+	}
+}
+
+bool sample_drift_is_unsound(const struct sample *sample, unsigned group)
+{
+	const struct cluster_group *of = &sample->scenario.groups[group];
+	const struct protocol *protocol = of->protocol;
+	char how[GUARD_HOW_MAX];
+
+	if (!sample->scenario.drift_ppm || !protocol->unsound || !protocol->options ||
+	    of->unsound[0] || of->nodes < 2)
+		return false;
+	struct drift_query query = {.protocol = protocol,
+				    .options = array_new(1, protocol->options_size),
+				    .drift_ppm = sample->scenario.drift_ppm};
+
+	memcpy(query.options, of->options, protocol->options_size);
+	const bool returned = guard_call(ask_with_drift, &query, how);
+
+	free(query.options);
+	return returned && query.unsound;
 }

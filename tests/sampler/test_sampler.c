@@ -1,6 +1,7 @@
 /* The configuration sampler: validity, breadth and fixed keys of its samples. */
 #include "sim/sampler/sampler.h"
 
+#include "protocols/raft/raft.h"
 #include "protocols/registry.h"
 #include "sim/sampler/internal.h"
 #include "sim/search/frames.h"
@@ -398,6 +399,32 @@ static void a_layered_group_needs_only_the_quorum_of_its_log(void)
 	shell_end();
 }
 
+/* A follower with a fast clock would depose a leader with a slow one for ever. */
+static void drift_that_defeats_the_heartbeat_is_mistuned(void)
+{
+	unsigned defeated = 0, checked = 0;
+
+	open_frames("raft");
+	for (uint64_t seed = 1; seed <= 3000; seed++) {
+		struct sample *sample = sample_new(frames[0], frames[0], seed);
+		const struct scenario *sampled = sample_scenario(sample);
+		const struct raft_options *options = sampled->groups[0].options;
+		const int64_t drift = sampled->drift_ppm;
+
+		if (sampled->groups[0].nodes > 1 &&
+		    options->heartbeat / 1000 * (1000000 + drift) >
+			    options->election_timeout[0] / 1000 * (1000000 - drift)) {
+			defeated++;
+			CU_ASSERT(sampled->safety_only);
+		} else {
+			checked += drift && !sampled->safety_only;
+		}
+		sample_free(sample);
+	}
+	CU_ASSERT(defeated > 0 && checked > 500);
+	close_frames();
+}
+
 CU_TestInfo sampler_tests[] = {
 	{"the text of a sample gives the same run", the_text_of_a_sample_gives_the_same_run},
 	{"samples reach the extremes", samples_reach_the_extremes},
@@ -421,5 +448,7 @@ CU_TestInfo sampler_tests[] = {
 	{"a layered group needs only the quorum of its log",
 	 a_layered_group_needs_only_the_quorum_of_its_log},
 	{"some runs look for latent damage", some_runs_look_for_latent_damage},
+	{"drift that defeats the heartbeat is mistuned",
+	 drift_that_defeats_the_heartbeat_is_mistuned},
 	CU_TEST_INFO_NULL,
 };
