@@ -111,8 +111,8 @@ static void a_plugin_is_blamed_for_its_arguments(void)
 		"env_log_append(env, 1, \"x\", 1); env_log_read(env, 1, (void *)16);",
 		"env_members(env, 0, NULL);",
 		"env_apply(env, 1, request->command, request->size, NULL);",
-		"uint64_t c[40], k[PARTS_MAX], w; memset(c, 77, sizeof(c)); "
-		"env_keys(env, c, request->size, k, &w);",
+		("uint64_t c[40], k[PARTS_MAX], w; memset(c, 77, sizeof(c)); "
+		 "env_keys(env, c, request->size, k, &w);"),
 		"env_self(env); memcpy(state, (void *)16, 8);", /* A tail call leaves no frame. */
 		"memset((char *)state + 64, 255, 40000); env_log_append(env, 1, \"x\", 1);",
 	};

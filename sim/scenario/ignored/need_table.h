@@ -5,6 +5,10 @@
  * a trait that the system HAS or LACKS, or a function of needs.c for the values of other keys.
  * If several needs of a key are unmet, the warning gives the first reason.
  */
+#ifndef KEY_NEED
+#define KEY_NEED(name, ...)
+#endif
+
 /* clang-format off */
 
 /* The system and its workload. */
