@@ -116,9 +116,9 @@ unit-$(1): $(patsubst %,$(1)/%,$(filter-out real_disks,$(SUITES)))
 $(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal $(FIXTURES) | test-adapters
 	@ORDEAL=$(BUILD)/$(2)/ordeal TEST_PROGRAMS=$(BUILD)/programs \
 		$$(call step,$$@,$(BUILD)/$(1)/suites/$$*.txt) $$< $$*
-$(1)/modules $(1)/units: $(BUILD)/$(2)/sql-client
-$(1)/modules $(1)/units: private export TEST_OBJECTS = $$(filter-out $(GENERATED:%.c=\%/%.o),$$($(2)_OBJECTS)) \
-	$(patsubst %.c,$(BUILD)/$(2)/%.o,$(MAIN) $(IMAGE_MAIN) $(SQL_CLIENT))
+$(1)/modules $(1)/units: $(BUILD)/$(2)/sql-client $(BUILD)/$(2)/objects.txt
+$(BUILD)/$(1)/objects.txt: $(BUILD)/units.mk | $(BUILD)/$(1)/ordeal
+	@echo $$(call objects_of,$(1),$(SOURCES) $(IMAGE_MAIN) $(SQL_CLIENT)) > $$@
 $(1)/sql_client: $(BUILD)/$(1)/sql-client
 .PHONY: unit-$(1) $(SUITES:%=$(1)/%)
 endef
@@ -304,7 +304,8 @@ real-disks: $(BUILD)/nolto/unit $(COMMAND)
 hosts: hosts/container hosts/no-ptrace hosts/arm ## check make test against containers and 64-bit Arm
 HOST_SUITES = $(filter-out real_disks,$(call suites_in,$(shell \
 	grep -lE 'supervisor/|server:|gdb|strace|unshare|fsanitize' $(TESTS))))
-hosts/container hosts/no-ptrace: hosts/%: $(BUILD)/nolto/unit $(COMMAND) $(FIXTURES) | test-adapters
+hosts/container hosts/no-ptrace: hosts/%: $(BUILD)/nolto/unit $(COMMAND) $(FIXTURES) \
+		$(addprefix $(BUILD)/$(TESTED)/,sql-client objects.txt) | test-adapters
 	@ORDEAL=$(COMMAND) TEST_PROGRAMS=$(BUILD)/programs $(STEP) tests/hosts.sh $* $< $(HOST_SUITES)
 SYSTEM_SOURCES = $(shell grep -lE '<(sys|linux|asm)/|supervisor/|__x86_64__' $(SOURCES) $(IMAGE_MAIN) $(TESTS))
 ARM_CHECK = clang --target=aarch64-linux-gnu -isystem /usr/aarch64-linux-gnu/include -fsyntax-only -Werror

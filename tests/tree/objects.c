@@ -12,8 +12,8 @@ void objects_visit_symbols(void (*visit)(const char *source, const char *name, c
 	CU_ASSERT_FATAL(slash != NULL);
 	const size_t folder_length = (size_t)(slash - command) + 1;
 	/* One call reads all objects, because nm takes long to load its plug-ins. */
-	char *output = tool_output(
-		(const char *const[]){"sh", "-c", "nm -PA ${TEST_OBJECTS:?}", NULL});
+	char *output = tool_output((const char *const[]){
+		"sh", "-c", "nm -PA $(cat \"${ORDEAL%/*}\"/objects.txt)", NULL});
 
 	CU_ASSERT_FATAL(output != NULL);
 	for (char *rest = output, *line; (line = strsep(&rest, "\n"));)

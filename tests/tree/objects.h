@@ -1,4 +1,4 @@
-/* Reads the object files of the command under test, which make lists in $TEST_OBJECTS. */
+/* Reads the object files of the command under test, which make lists in objects.txt beside it. */
 #ifndef TESTS_TREE_OBJECTS_H
 #define TESTS_TREE_OBJECTS_H
 
