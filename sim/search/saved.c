@@ -86,9 +86,22 @@ static bool was_inconclusive(const struct saved_finding *saved)
 	       strstr(strrchr(saved->path, '/'), "-" FINDING_INCONCLUSIVE "-");
 }
 
+static bool runs_protocol_of(const struct scenario *scenario, const struct finding_key *finding)
+{
+	struct finding_key key;
+
+	for (unsigned g = 0; g < scenario->group_count; g++) {
+		finding_key_set(&key, scenario->groups[g].protocol->name, "", "", "");
+		if (strcmp(key.protocol, finding->protocol) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Classifies a replay whose last run has the finding `other` in place of its own. */
-static void classify_other(const struct campaign *campaign, const struct finding_key *other,
-			   struct known_findings *known, struct saved_replay *out)
+static void classify_other(const struct scenario *scenario, const struct campaign *campaign,
+			   const struct finding_key *other, struct known_findings *known,
+			   struct saved_replay *out)
 {
 	const struct run_result *result = &campaign->sample.result;
 	struct saved_finding *saved = &out->saved;
@@ -102,10 +115,19 @@ static void classify_other(const struct campaign *campaign, const struct finding
 			   other->id, saved->id);
 		return;
 	}
+	finding_key_parse(&own, saved->id);
+	/* The command may now start another system, which the file's cluster need not fit. */
+	if (!runs_protocol_of(scenario, &own)) {
+		cut_format(
+			saved->message, SENTENCE_MAX,
+			"it was saved for %s, and now fails with %s; delete it if that is another "
+			"system",
+			own.protocol, other->id);
+		return;
+	}
 	out->other = (struct found){*other, .seed = campaign->first, .events = result->events};
 	memcpy(out->other.sentence, result->check.first.sentence, SENTENCE_MAX);
 	/* With the same rule, it may be the old bug after an edit, such as a reworded assertion. */
-	finding_key_parse(&own, saved->id);
 	if (campaign->nearby.reached > campaign->nearby.other_violations &&
 	    strcmp(own.rule, other->rule) != 0)
 		saved->state = SAVED_NOT_REPRODUCED;
@@ -144,7 +166,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 		return;
 	}
 	if (regression_test_met_other(saved->id, scenario, result, &now)) {
-		classify_other(campaign, &now, known, out);
+		classify_other(scenario, campaign, &now, known, out);
 		return;
 	}
 	finding_key_parse(&was, saved->id);

@@ -77,6 +77,17 @@ static void another_bug_becomes_a_new_finding(void)
 	shell_end();
 }
 
+static void the_file_of_another_system_gives_no_finding(void)
+{
+	begin("{protocol: ./p.so, nodes: 3, app: register, options: {caches: 1}}", NO_CLIENTS);
+	EQUAL(shell(BUILD("evolving")), 0);
+	save_finding();
+	EQUAL(shell(BUILD("evolving") "-DNAME=other -DEARLIER=*caches"), 0);
+	EQUAL(shell(FUZZ "--set cluster.options.caches=0 && " FILES(1)), 0);
+	CONTAINS(shell_out(), "it was saved for evolving");
+	shell_end();
+}
+
 static void a_bug_of_a_nearby_run_is_saved(void)
 {
 	begin("{protocol: ./p.so, nodes: 1, app: register}", NO_CLIENTS);
@@ -337,6 +348,8 @@ static void every_template_tolerates_its_planted_bug(void)
 CU_TestInfo after_fix_tests[] = {
 	{"another bug becomes a new finding", another_bug_becomes_a_new_finding},
 	{"the summary precedes known findings", the_summary_precedes_known_findings},
+	{"the file of another system gives no finding",
+	 the_file_of_another_system_gives_no_finding},
 	{"a bug of a nearby run is saved", a_bug_of_a_nearby_run_is_saved},
 	{"a plug-in changes its declarations", a_plugin_changes_its_declarations},
 	{"a transport becomes ordered", a_transport_becomes_ordered},
