@@ -25,7 +25,7 @@ static void check_lease(struct world *world, struct judged *holder, const struct
 	check_fact(world, &lease->fact, "renewed its lease for term %" PRIu64, lease->term);
 	check_fact(world, &takeover->fact,
 		   "%s in term %" PRIu64 ", while that lease had %" PRId64 " us left", deed,
-		   takeover->term, (lease->until - now + 999) / 1000);
+		   takeover->term, (lease->until - now - 1) / 1000 + 1);
 	check_report(world, RULE_LEASE_OUTLIVES_LEADER, holder->id,
 		     "a leader's lease must expire before another leader takes over");
 	lease->until = 0;

@@ -84,7 +84,7 @@ static void session_ended(struct world *world, void *state, const struct monitor
 	check_fact(world, &session->renewed, "renewed session %" PRIu64 " for %" PRIu64 " ms", id,
 		   session->ttl / 1000000);
 	check_fact_now(world, server, "expired it at index %" PRIu64 ", %" PRIu64 " us early",
-		       index, (session->ttl - elapsed + 999) / 1000);
+		       index, (session->ttl - elapsed - 1) / 1000 + 1);
 	check_report(world, RULE_SESSION_EXPIRED_EARLY, server,
 		     "a session must not expire within its TTL after a renewal");
 }

@@ -127,7 +127,7 @@ static void check_overlap(struct world *world, struct token_ledger *ledger, proc
 		check_fact_now(world, client,
 			       "held it with token %" PRIu64 ", while the other lease had %" PRId64
 			       " us left",
-			       token, (other->until - now + 999) / 1000);
+			       token, (other->until - now - 1) / 1000 + 1);
 		check_report(
 			world, RULE_LOCK_LEASES_OVERLAP, client,
 			"two clients must not hold a lock under valid leases at the same time");
