@@ -32,6 +32,15 @@ static void an_election_must_wait_until_the_lease_has_expired(void)
 	court_acquits(world, JUDGE_LEADER_LEASE);
 }
 
+static void an_endless_lease_is_reported_with_its_rest(void)
+{
+	struct world *world = with_lease(false);
+
+	court_says(world, N1, SAW_LEASE_HELD, 1, UINT64_MAX, 0);
+	court_says(world, N2, SAW_LEADER_ELECTED, 2, 0, 0);
+	court_convicts(world, JUDGE_LEADER_LEASE, N1, "lease had 922337203");
+}
+
 static void a_lease_runs_on_the_clock_of_its_holder(void)
 {
 	struct world *world = with_lease(false);
@@ -99,5 +108,6 @@ CU_TestInfo leader_leases_tests[] = {
 	 a_lease_ends_with_a_release_a_step_down_or_a_crash},
 	{"a successor that waits may be elected but must not commit",
 	 a_successor_that_waits_may_be_elected_but_must_not_commit},
+	{"an endless lease is reported with its rest", an_endless_lease_is_reported_with_its_rest},
 	CU_TEST_INFO_NULL,
 };
