@@ -33,7 +33,7 @@ static uintptr_t simulator_site(const struct world *world, const struct signal_s
 	return 0;
 }
 
-/* The command exports only the functions of ordeal.h, so only those have a dynamic symbol. */
+/* The functions of ordeal.h have dynamic symbols. So do those of a sanitizer's runtime. */
 static bool is_in_api_call(const struct signal_stack *stack)
 {
 	Dl_info info;
@@ -41,7 +41,8 @@ static bool is_in_api_call(const struct signal_stack *stack)
 	for (int i = 0; i < stack->count; i++) {
 		const char *code = (const char *)stack->returns[i] - 1;
 
-		if (is_in_command(code) && dladdr(code, &info) && info.dli_sname)
+		if (dladdr(code, &info) && info.dli_sname &&
+		    strncmp(info.dli_sname, "env_", strlen("env_")) == 0)
 			return true;
 	}
 	return false;
