@@ -295,6 +295,9 @@ static always_inline void answer_client(struct env *env, const char *call, ticke
 		API_REQUIRE(env, to < world->process_count, "destination",
 			    "%s for request %" PRIu64 ", which no client or node has made", call,
 			    id);
+		API_REQUIRE(env, world->processes[to].protocol->replied, "request",
+			    "%s for request %" PRIu64 ", which no client or node has made", call,
+			    id);
 	}
 	if (unlikely(size > ANSWER_MAX) && world->setup->parts)
 		world_limit(world, "answer of several parts");
