@@ -123,7 +123,8 @@ static void emit_stack(struct world *world, const struct process *process,
 	entry.head.from = !process || process->id == NO_PROCESS ? ENDPOINTS : process->id;
 	for (int i = 0; i < stack->count && entry.head.subtype < FRAMES_EMITTED; i++) {
 		/* The byte before a return address belongs to the call instruction. */
-		if (!resolve_frame(world->setup, (const char *)stack->returns[i] - 1, &entry) ||
+		if (!resolve_frame(world->setup, (const char *)((uintptr_t)stack->returns[i] - 1),
+				   &entry) ||
 		    is_allocator(entry.name))
 			continue;
 		entry.source = find_source(&entry, source);
@@ -292,7 +293,7 @@ const struct crash_site *backtrace_crash_site(const struct world *world)
 	struct trace_entry frame;
 
 	for (int i = 0; i < remembered.signal.count && !remembered.overflowed; i++) {
-		const char *code = (const char *)remembered.signal.returns[i] - 1;
+		const char *code = (const char *)((uintptr_t)remembered.signal.returns[i] - 1);
 		struct cached_site *entry = &cache[(uintptr_t)code % CACHED];
 
 		if (!resolve_frame(world->setup, code, &frame) || is_allocator(frame.name))

@@ -23,7 +23,7 @@ static bool is_in_command(const void *code)
 static uintptr_t simulator_site(const struct world *world, const struct signal_stack *stack)
 {
 	for (int i = 0; i < stack->count; i++) {
-		const char *code = (const char *)stack->returns[i] - 1;
+		const void *code = (const void *)((uintptr_t)stack->returns[i] - 1);
 
 		if (is_in_command(code))
 			return (uintptr_t)code;
@@ -39,7 +39,7 @@ static bool is_in_api_call(const struct signal_stack *stack)
 	Dl_info info;
 
 	for (int i = 0; i < stack->count; i++) {
-		const char *code = (const char *)stack->returns[i] - 1;
+		const void *code = (const void *)((uintptr_t)stack->returns[i] - 1);
 
 		if (dladdr(code, &info) && info.dli_sname &&
 		    strncmp(info.dli_sname, "env_", strlen("env_")) == 0)
