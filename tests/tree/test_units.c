@@ -132,11 +132,12 @@ static void the_in_process_supervisor_is_linked(void)
 }
 
 CU_TestInfo units_tests[] = {
+	/* It comes first, because shell_begin() replaces $ORDEAL by a link in another folder. */
+	{"no unit merges two variables", no_unit_merges_two_variables},
 	{"files share a unit unless a name collides", files_share_a_unit_unless_a_name_collides},
 	{"a unit keeps macros and file names apart", a_unit_keeps_macros_and_file_names_apart},
 	{"a collision with a system header is compiled separately",
 	 a_collision_with_a_system_header_is_compiled_separately},
-	{"no unit merges two variables", no_unit_merges_two_variables},
 	{"the in-process supervisor is linked on x86-64", the_in_process_supervisor_is_linked},
 	CU_TEST_INFO_NULL,
 };
