@@ -93,10 +93,12 @@ static void a_collision_with_a_system_header_is_compiled_separately(void)
 
 static struct text variables;
 
-/* The name of a function's static variable has a dot. */
+/* Constants have initializers, so they cannot merge. A name with a dot belongs to a function, and
+ * `constinit` is clang's name for the data of a local initializer. */
 static void add_variable(const char *source, const char *name, char type)
 {
-	if (strchr("bdr", type) && !strchr(name, '.') && name[0] != '_')
+	if (strchr("bd", type) && !strchr(name, '.') && name[0] != '_' &&
+	    strcmp(name, "constinit") != 0)
 		text_add(&variables, "%s %s\n", source, name);
 }
 
