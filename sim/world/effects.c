@@ -295,14 +295,13 @@ static always_inline void answer_client(struct env *env, const char *call, ticke
 		API_REQUIRE(env, to < world->process_count, "destination",
 			    "%s for request %" PRIu64 ", which no client or node has made", call,
 			    id);
-		API_REQUIRE(env, world->processes[to].protocol->replied, "request",
-			    "%s for request %" PRIu64 ", which no client or node has made", call,
-			    id);
 	}
 	if (unlikely(size > ANSWER_MAX) && world->setup->parts)
 		world_limit(world, "answer of several parts");
 	API_REQUIRE(env, size <= ANSWER_MAX, "response-size",
 		    "%s with %zu bytes, but the limit is %d", call, size, ANSWER_MAX);
+	API_REQUIRE(env, to >= CLIENT_FIRST || world->processes[to].protocol->replied, "request",
+		    "%s for request %" PRIu64 ", which no client or node has made", call, id);
 	struct env_message *message = message_new(world, kind, process->id, (endpoint_t)to,
 						  sizeof(struct answer_body) + size);
 	struct answer_body *body = (struct answer_body *)message->body;
