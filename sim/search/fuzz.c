@@ -20,11 +20,11 @@
 #include "sim/run/run.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/campaign.h"
-#include "sim/search/confirm/confirm.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/database/unmet.h"
 #include "sim/search/filing.h"
+#include "sim/search/fuzz_examine.h"
 #include "sim/search/fuzz_outages.h"
 #include "sim/search/fuzz_rounds.h"
 #include "sim/search/saved.h"
@@ -37,105 +37,6 @@
 enum { RESULTS_MS = 2000 };
 
 /* ---- Findings -------------------------------------------------------------------------------- */
-
-/* Repeats a run of user code as `ordeal run` does: twice, with memory checks, and watching where
- * its process ends. One repetition of a passing run is enough if it agrees with the worker's: for a
- * supervised program, whose fingerprint covers its system calls, and for a plug-in after the first
- * run, which has tested for state that outlasts a run. Returns false if that was cancelled and the
- * worker's report cannot stand in. */
-static bool examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report)
-{
-	const struct fuzz_options *options = at->options;
-	const struct scenario *frame = aiming_frame(at->aiming, run);
-	const uint64_t seed = aim_run_seed(frame, fuzz_run_seed(options, run));
-	const struct system_traits *system = scenario_process_traits(frame);
-	const bool once = !report->failure_count && !report->died &&
-			  (system->costly_runs ||
-			   (system->shares_memory && run >= options->shards));
-	const struct campaign_options how = {
-		.few_processes = !report->failure_count,
-		.show_progress = fuzz_rounds_show_phase,
-		.progress_context = at,
-		.passed = {once ? report->events : 0, report->fingerprint},
-		.limits = options->limits};
-	char *text = world_text(frame, seed);
-	struct complaints complaints;
-	struct scenario *world = scenario_parse("world", text, strlen(text), &complaints);
-
-	free(text);
-	if (!world)
-		return true;
-	world->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* Its load was sampled. */
-	fuzz_outages_announce(at, report);
-	const struct campaign *campaign = campaign_examine(world, seed, how);
-	const struct run_result *result = &campaign->sample.result;
-
-	if (!campaign->died && (result->verdict == VIOLATED || confirm_diverged(result))) {
-		const unsigned count = report->failure_count;
-		const struct finding_key before = report->failures[0].key;
-
-		report->died = false;
-		report->failures[0].key.id[0] = '\0';
-		fuzz_report_fill(report, world, result);
-		if (count && strcmp(before.id, report->failures[0].key.id) == 0)
-			report->failure_count = count; /* Keep the secondary violations. */
-	}
-	scenario_free(world);
-	if (was_interrupted() || child_ran_out_of_memory())
-		return false;
-	return campaign->status != STATUS_INTERRUPTED || !report->died;
-}
-
-/* Returns how many earlier runs of this shard had the frame of `run`. */
-static uint64_t earlier_runs_of_frame(const struct fuzz_options *options, uint64_t run)
-{
-	uint64_t period = options->shards;
-
-	while (period % options->frame_count)
-		period += options->shards;
-	return run / period;
-}
-
-static bool is_new(const struct fuzz *fuzz, const struct finding_key *key)
-{
-	for (unsigned i = 0; i < fuzz->finding_count; i++)
-		if (strcmp(fuzz->findings[i].key.id, key->id) == 0)
-			return fuzz->findings[i].uncounted;
-	return true;
-}
-
-/* A worker continues after a violation of liveness. `ordeal run` stops there, and reports a
- * violation of safety in the history first. Only a repetition shows whether it would find one. */
-static bool may_be_outranked(const struct fuzz_report *report)
-{
-	for (unsigned i = 1; i < report->failure_count; i++)
-		if (!fuzz_failure_is_liveness(&report->failures[i]))
-			return fuzz_failure_is_liveness(&report->failures[0]);
-	return false;
-}
-
-static bool is_examined(struct fuzzing *at, uint64_t run, const struct fuzz_report *report)
-{
-	const struct system_traits *system = scenario_process_traits(
-		fuzz_run_frame(at->options, run));
-	const bool has_plan = !at->options->ends && at->options->frame_count == 1;
-	struct confirm_report facts = {.of_scenario = earlier_runs_of_frame(at->options, run),
-				       .of_search = run / at->options->shards,
-				       .died = report->died,
-				       .confirmed = report->confirmed,
-				       .failed = report->failure_count > 0,
-				       .is_new = is_new(at->fuzz, &report->failures[0].key),
-				       .restarted = report->restarted,
-				       .planned = has_plan ? at->options->runs / at->options->shards : 0,
-				       .restart_checked = at->restart_checked};
-
-	if (!confirm_examines(CONFIRM_FUZZ, system, &facts))
-		return may_be_outranked(report);
-	/* A server keeps only its files, so its first run is as good as any other. */
-	if (!facts.failed && (facts.of_search || system->fresh_boots))
-		at->restart_checked |= report->restarted;
-	return true;
-}
 
 /* Returns whether a smaller run with the same finding is minimized too. Slow nodes get a second
  * attempt only if the first one could not even list the operations. */
@@ -185,7 +86,7 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 	const bool crashed = strcmp(failure->key.checker, judges[JUDGE_PROTOCOL_CRASHED].name) == 0;
 
 	/* A database holds one new finding for each run, so a known crash gives way. */
-	if (crashed && is_new(at->fuzz, &failure->key) &&
+	if (crashed && fuzz_rounds_is_new(at, &failure->key) &&
 	    known_match(at->options->known, &failure->key) && (*news = find_behind(at, run, report)))
 		return NULL;
 	struct found *finding = fuzz_finding(at->options, at->fuzz, &failure->key, NULL);
@@ -303,7 +204,7 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 
 	/* The workers would otherwise run ahead during the minimization, for nothing. */
 	if (at->options->fail_fast && has_failed(at))
-		pool_stop(&at->pool);
+		fuzz_rounds_stop_workers(at);
 	if (news && !news->known)
 		file(at, run, news);
 	if (found && found != news && wants_example(found))
@@ -369,8 +270,7 @@ static int go_through(struct fuzzing *at, uint64_t run)
 
 	if (at->options->tells)
 		tell_world(at, run);
-	bool finished = fuzz_rounds_await_report(at, run, &report) &&
-			(!is_examined(at, run, &report) || examine(at, run, &report));
+	bool finished = fuzz_rounds_await_report(at, run, &report) && fuzz_examine(at, run, &report);
 
 	fuzz_outages_conclude(at, finished ? &report : NULL);
 	if (finished && !take(at, run, &report))
@@ -402,7 +302,7 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 		at->progress.findings = at->fuzz->finding_count;
 		progress_show(&at->progress, "fuzz", *run + 1, options->runs, options->ends);
 	}
-	pool_stop(&at->pool);
+	fuzz_rounds_stop_workers(at);
 	return status;
 }
 

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/clock.h"
 #include "sim/base/compare.h"
@@ -14,6 +15,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/coverage.h"
 #include "sim/search/database/database.h"
+#include "sim/search/fuzz_examine.h"
 #include "sim/search/fuzz_outages.h"
 #include "sim/search/unfinished.h"
 #include "sim/search/workers/child.h"
@@ -67,8 +69,11 @@ enum heard fuzz_rounds_read_report(struct fuzzing *at, struct child *worker,
 				   struct fuzz_report *report)
 {
 	await_worker(at, worker, INT64_MAX);
-	enum heard heard = child_read(worker, report, sizeof(*report));
+	enum heard heard = child_read(worker, report, FUZZ_REPORT_HEAD);
 
+	if (heard == HEARD)
+		heard = child_read(worker, report->obligations.list,
+				   report->obligations.count * sizeof(struct obligation));
 	if (heard == HEARD)
 		heard = child_read(worker, at->met, report->state_count * sizeof(at->met[0]));
 	if (heard == HEARD)
@@ -125,6 +130,7 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 					      .end = at->pool_end,
 					      .learns_only = at->learns_only,
 					      .situations = at->situations,
+					      .examiner = &at->examiners[worker],
 					      .pending = &at->pending[worker]});
 }
 
@@ -133,9 +139,26 @@ void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end,
 	at->pool.shards = learns_only ? 1 : at->options->shards;
 	at->pool_end = end;
 	at->learns_only = learns_only;
-	for (unsigned i = 0; i < at->pool.jobs; i++)
+	for (unsigned i = 0; i < at->pool.jobs; i++) {
 		at->pending[i].current = at->finishing[i] = 0;
+		fuzz_examiner_start(at, i);
+	}
 	pool_start(&at->pool, first);
+}
+
+void fuzz_rounds_stop_workers(struct fuzzing *at)
+{
+	pool_stop(&at->pool);
+	for (unsigned i = 0; i < at->pool.jobs; i++)
+		child_kill(&at->examiners[i]);
+}
+
+bool fuzz_rounds_is_new(const struct fuzzing *at, const struct finding_key *key)
+{
+	for (unsigned i = 0; i < at->fuzz->finding_count; i++)
+		if (strcmp(at->fuzz->findings[i].key.id, key->id) == 0)
+			return at->fuzz->findings[i].uncounted;
+	return true;
 }
 
 void fuzz_rounds_init(struct fuzzing *at)
@@ -182,7 +205,7 @@ static int learn_from_other_shards(struct fuzzing *at, uint64_t run, uint64_t en
 		stored = fuzz_rounds_learn(at, run, &report) &&
 			 (!at->options->database || database_keep_if_due(at->options->database));
 	}
-	pool_stop(&at->pool);
+	fuzz_rounds_stop_workers(at);
 	for (unsigned i = 0; i < at->options->limits.jobs; i++)
 		at->pending[i].run = 0;
 	if (!stored || run == end)

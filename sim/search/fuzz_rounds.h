@@ -20,10 +20,11 @@ struct fuzzing {
 	struct point_count points[POINTS_MAX]; /* Those of the last report. */
 	struct aiming *aiming;
 	struct pool pool;
-	uint64_t pool_end;            /* The workers stop before this run. */
-	bool learns_only;             /* They perform learning runs of other shards. */
-	struct fuzz_pending *pending; /* One for each worker. */
-	uint64_t awaited;             /* The run whose report comes next. */
+	struct child examiners[JOBS_MAX]; /* One for each worker; see fuzz_examine.h. */
+	uint64_t pool_end;                /* The workers stop before this run. */
+	bool learns_only;                 /* They perform learning runs of other shards. */
+	struct fuzz_pending *pending;     /* One for each worker. */
+	uint64_t awaited;                 /* The run whose report comes next. */
 	uint64_t finishing[JOBS_MAX]; /* Each worker's run that may outlast --for, from 1; or 0. */
 	uint64_t explained;           /* The last such run that a message has named. */
 	struct found *preliminary;    /* The finding of `awaited` until it is confirmed; or NULL. */
@@ -39,6 +40,10 @@ struct fuzzing {
 void fuzz_rounds_init(struct fuzzing *at);
 /* Starts the workers for the runs from `first` to `end` - 1. */
 void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool learns_only);
+/* Kills the workers and their examiners. */
+void fuzz_rounds_stop_workers(struct fuzzing *at);
+/* Returns whether no counted run of the search has had this finding. */
+bool fuzz_rounds_is_new(const struct fuzzing *at, const struct finding_key *key);
 /* Ends a worker whose report is cut off: the rest of its pipe would be misread. */
 enum heard fuzz_rounds_read_report(struct fuzzing *at, struct child *worker,
 				   struct fuzz_report *report);

@@ -5,6 +5,7 @@
 #include "sim/search/aiming/aiming.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/fuzz.h"
+#include "sim/search/workers/child.h"
 
 enum { FUZZ_FAILURES_MAX = 5, FUZZ_STATES_MAX = 1 << 18 };
 
@@ -23,7 +24,6 @@ struct fuzz_report {
 	uint64_t events, checks[JUDGES], operations, answered, faults;
 	nanoseconds simulated;
 	uint64_t sometimes[GROUPS_MAX];
-	struct obligations obligations;
 	uint64_t fingerprint;
 	bool died;            /* The process died, and no plug-in is known to be the cause. */
 	bool killed;          /* It has died of SIGKILL, which depends on the machine. */
@@ -31,11 +31,20 @@ struct fuzz_report {
 	bool unserved;        /* See struct run_result. */
 	bool cut_short;       /* Its failure prevented its last checks. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */
+	bool examined;        /* It passed in the worker. The report includes its spot check. */
 	bool preliminary;     /* The worker repeats the run, and then sends the final report. */
 	bool undrained;       /* With `preliminary`: the system may be only slow. */
 	unsigned state_count; /* This many uint32_t abstract states follow the report. */
 	struct aiming_result aiming; /* Its points follow the states, each a struct point_count. */
+	struct obligations obligations; /* The last member: only its used entries are sent. */
 };
+
+/* The bytes of a report that are always sent. The shorter a report is, the further a worker can be
+ * ahead of one with a long run. */
+enum { FUZZ_REPORT_HEAD = offsetof(struct fuzz_report, obligations.list) };
+_Static_assert(FUZZ_REPORT_HEAD + OBLIGATIONS_MAX * sizeof(struct obligation) ==
+		       sizeof(struct fuzz_report),
+	       "a later member would not be sent");
 
 /* A worker's memory that is shared with the parent, and outlasts the worker's process. */
 struct fuzz_pending {
@@ -56,6 +65,7 @@ struct fuzz_assignment {
 	uint64_t first, step, end;     /* The runs are first, first + step, ... below `end`. */
 	bool learns_only;              /* The runs belong to other shards: see fuzz.c. */
 	struct situations *situations; /* Abstract states that need not be reported. */
+	const struct child *examiner;  /* See fuzz_examine.h. */
 	struct fuzz_pending *pending;
 };
 

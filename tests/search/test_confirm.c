@@ -119,7 +119,7 @@ static void first_new_and_fatal_runs_are_examined(void)
 		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(0), .planned = 10}, false},
 		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(0), .planned = 10, .restarted = true}, true},
 		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(9), .planned = 10}, true},
-		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(200), .restart_checked = true}, true},
+		{CONFIRM_FUZZ, SYSTEM_SERVER, {RUN(202), .restart_checked = true}, true},
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
@@ -286,6 +286,18 @@ static void every_command_blames_only_a_broken_server(void)
 	expect_of_commands("server exits", "protocol-crashed", true);
 }
 
+/* Only a spot check detects this node's flaw. The parent checks run 10, and examiners 1 and 102. */
+static void spot_checks_do_not_depend_on_the_jobs(void)
+{
+	shell_begin();
+	EQUAL(shell("\"$HERE\"/tests/search/programs/prepare.sh node random"), 0);
+	EQUAL(shell("\"$ORDEAL\" fuzz s.yaml --runs 102 --shrink-budget 1 --jobs 1 --found a"), 1);
+	CONTAINS(shell_out(), "seen in 3 of 102 runs, first in run 1\n");
+	EQUAL(shell("\"$ORDEAL\" fuzz s.yaml --runs 102 --shrink-budget 1 --jobs 4 --found b"), 1);
+	CONTAINS(shell_out(), "seen in 3 of 102 runs, first in run 1\n");
+	shell_end();
+}
+
 CU_TestInfo confirm_tests[] = {
 	{"each state has its next step", each_state_has_its_next_step},
 	{"first, new and fatal runs are examined", first_new_and_fatal_runs_are_examined},
@@ -296,5 +308,6 @@ CU_TestInfo confirm_tests[] = {
 	{"every command blames a broken plug-in", every_command_blames_a_broken_plugin},
 	{"every command blames a broken node", every_command_blames_a_broken_node},
 	{"every command blames only a broken server", every_command_blames_only_a_broken_server},
+	{"spot checks do not depend on the jobs", spot_checks_do_not_depend_on_the_jobs},
 	CU_TEST_INFO_NULL,
 };

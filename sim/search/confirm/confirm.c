@@ -88,7 +88,8 @@ bool confirm_run(struct confirm_state *state, struct run_options *options,
  * plug-in. */
 static bool is_spot_checked(const struct system_traits *system, const struct confirm_report *report)
 {
-	enum { FIRST = 10, EVERY = 100 };
+	/* Workers take runs in turn, so a prime spreads the checks over all of them. */
+	enum { FIRST = 10, EVERY = 101 };
 
 	if (report->of_scenario && report->of_scenario % EVERY == 0)
 		return true;
