@@ -359,6 +359,7 @@ enum fault_pattern {
 	PATTERN_UNACKNOWLEDGED,
 	PATTERN_QUICK_RESTART,
 	PATTERN_RESTART_IN_FLIGHT,
+	PATTERN_HANDOVER,
 	FAULT_PATTERNS
 };
 extern const char *const fault_pattern_names[]; /* By enum fault_pattern. Ends with NULL. */

@@ -15,6 +15,7 @@ const char *const fault_pattern_names[] = {[PATTERN_NONE] = "none",
 					   [PATTERN_UNACKNOWLEDGED] = "unacknowledged",
 					   [PATTERN_QUICK_RESTART] = "quick_restart",
 					   [PATTERN_RESTART_IN_FLIGHT] = "restart_in_flight",
+					   [PATTERN_HANDOVER] = "handover",
 					   [FAULT_PATTERNS] = NULL};
 
 /* ---- The tables ------------------------------------------------------------------------------ */
@@ -41,6 +42,9 @@ enum role {
 	PEERS,     /* All nodes except FIRST. */
 	FOLLOWERS, /* Those of PEERS that are in the group. */
 	SUCCESSOR, /* The current leader, unless that is FIRST. */
+	VOTERS,    /* Those of FOLLOWERS that vote. */
+	HEIR,      /* One of VOTERS, from PARTNERS if possible. */
+	UNAWARE,   /* FIRST and the group's learners. */
 	ALL_NODES,
 };
 
@@ -156,6 +160,21 @@ static const struct step restart_in_flight[] = {
 	{.action = FINISH},
 };
 
+/* The leader transfers its role while it hears from no voter, so two nodes lead without any timeout.
+ * In B and C, old acknowledgements reach it after its successor has committed. In D the transfer
+ * comes first, for a leader that waits until its heir has caught up. */
+static const struct step handover[] = {
+	{.action = RECAST},
+	{INJECT, FAULT_TRANSFER, .from = HEIR, .only = D},
+	{WAIT_SHORT, .only = D},
+	{INJECT, FAULT_CUT, .from = VOTERS, .to = UNAWARE, .only = A | D},
+	{INJECT, FAULT_DELAY, .from = VOTERS, .to = UNAWARE, .only = B | C},
+	{WAIT_SHORT, .only = C},
+	{INJECT, FAULT_TRANSFER, .from = HEIR, .only = A | B | C},
+	{.action = WAIT_LONG},
+	{.action = FINISH},
+};
+
 /* clang-format on */
 
 static const struct step *const tables[FAULT_PATTERNS] = {
@@ -163,7 +182,8 @@ static const struct step *const tables[FAULT_PATTERNS] = {
 	[PATTERN_LATE_MESSAGE] = late_message,
 	[PATTERN_UNACKNOWLEDGED] = unacknowledged,
 	[PATTERN_QUICK_RESTART] = quick_restart,
-	[PATTERN_RESTART_IN_FLIGHT] = restart_in_flight};
+	[PATTERN_RESTART_IN_FLIGHT] = restart_in_flight,
+	[PATTERN_HANDOVER] = handover};
 
 /* ---- Roles ----------------------------------------------------------------------------------- */
 
@@ -237,6 +257,8 @@ static uint64_t nodes_of(const struct turn *turn, enum role role)
 	const struct episode *episode = turn->episode;
 	uint64_t peers = set_everyone(world) & ~episode->first;
 	uint64_t both = episode->first | episode->partners;
+	uint64_t voters = peers & world->groups[episode->group].voters.set;
+	uint64_t heirs = voters & episode->partners ? voters & episode->partners : voters;
 
 	switch (role) {
 	case FIRST: return episode->first;
@@ -249,6 +271,9 @@ static uint64_t nodes_of(const struct turn *turn, enum role role)
 	case PEERS: return peers;
 	case FOLLOWERS: return peers & world_members(world, episode->group);
 	case SUCCESSOR: return peers & leader_set(turn);
+	case VOTERS: return voters;
+	case HEIR: return heirs & -heirs;
+	case UNAWARE: return world_members(world, episode->group) & ~voters;
 	case ALL_NODES: return set_everyone(world);
 	case ANY: break;
 	}
@@ -306,14 +331,10 @@ static nanoseconds sample_pause(const struct turn *turn, const struct distributi
 }
 
 /* Connections cannot hold messages, but a delay of all of them has a similar effect. */
-static void hold_by_delay(const struct turn *turn, const struct step *step, struct fault *fault)
+static bool holds_by_delay(const struct turn *turn, const struct step *step)
 {
-	if (step->kind != FAULT_HOLD || !turn->world->setup->connections || step->share ||
-	    step->typed)
-		return;
-	fault->kind = FAULT_DELAY;
-	fault->amount = 1 + sample_pause(turn, &turn->nemesis->lasts) %
-				    fault_kinds[FAULT_DELAY].amount_max;
+	return step->kind == FAULT_HOLD && turn->world->setup->connections && !step->share &&
+	       !step->typed;
 }
 
 static bool inject(const struct turn *turn, const struct step *step)
@@ -329,7 +350,11 @@ static bool inject(const struct turn *turn, const struct step *step)
 
 	if (step->share)
 		fault.amount = ((int64_t)PROBABILITY_ONE * step->share + 50) / 100;
-	hold_by_delay(turn, step, &fault);
+	if (holds_by_delay(turn, step))
+		fault.kind = FAULT_DELAY;
+	if (fault.kind == FAULT_DELAY)
+		fault.amount = 1 + sample_pause(turn, &turn->nemesis->lasts) %
+					   fault_kinds[FAULT_DELAY].amount_max;
 	if (!(budget_kinds(world, turn->nemesis) >> fault.kind & 1) || !aim(turn, step, &fault) ||
 	    (step->typed && !nemesis_sample_type(world, turn->number, turn->draw, &fault)) ||
 	    (fault_asks_leader(step->kind) && turn->episode->group != faults->setup.group))
