@@ -1179,7 +1179,10 @@ enum invariant_builtin_event {
 	INVARIANT_NODE_CRASHED,     /* "node_crashed". The node has lost its volatile state. */
 	INVARIANT_NODE_APPLIED,     /* "node_applied". Fields: index, request ID or 0; `digest`. */
 	/* Plus an enum observation: "saw_voted". The fields are the observation's arguments. */
-	INVARIANT_SAW = 128
+	INVARIANT_SAW = 128,
+	/* Plus an index into `messages`: "delivered_RequestVote". The node handles such a message.
+	 * Fields: the sender, then the message's first seven. `data` is the whole body. */
+	INVARIANT_DELIVERED = 256
 };
 
 /* A monitor may copy an event into its state, but `data` is valid only during the callback. */

@@ -13,6 +13,7 @@
 #include "sim/world/guard/zones.h"
 #include "sim/world/measure.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/reports.h"
 #include "sim/world/timer_index.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/internal.h"
@@ -402,6 +403,8 @@ static always_inline bool deliver(struct world *world, struct process *process,
 		return false;
 	}
 	message_delivered(world, message);
+	if (unlikely(process->monitored_messages))
+		report_delivery(world, process, message);
 	world->outside->received = message;
 	if (likely(process->status == UP) || process->powered)
 		handle(world, process, take_message, message);

@@ -126,6 +126,7 @@ struct process {
 	bool taught;                 /* its app was given something at no index, some time */
 	ref_t *timers;               /* struct timer, by type; keys other than 0 chained behind */
 	const struct telling *tells; /* of its messages, by type */
+	uint64_t monitored_messages; /* The set of types whose deliveries an invariant receives. */
 	/* The highest that it has said to be in, also where a crash took that back: its disk may
 	 * have kept it. */
 	uint64_t term;

@@ -6,6 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/guard/internal.h"
+#include "sim/world/trace/decode.h"
 
 struct report *report_new(struct world *world, const struct invariant_event *event)
 {
@@ -41,15 +42,44 @@ unsigned report_field_count(const struct invariant_event_type *type)
 void report_describe(const struct invariant_event_type *type, const struct invariant_event *event,
 		     char text[REPORT_TEXT_MAX])
 {
-	size_t used = (size_t)snprintf(text, REPORT_TEXT_MAX, "reported %.40s", type->name);
+	const bool is_delivery = event->type >= INVARIANT_DELIVERED;
 
-	for (unsigned i = 0; i < report_field_count(type); i++)
+	if (is_delivery)
+		snprintf(text, REPORT_TEXT_MAX, "received %.40s from n%" PRIu64,
+			 type->name + strlen(REPORT_DELIVERY_PREFIX), event->fields[0] + 1);
+	else
+		snprintf(text, REPORT_TEXT_MAX, "reported %.40s", type->name);
+	size_t used = strlen(text);
+
+	for (unsigned i = is_delivery ? 1 : 0; i < report_field_count(type); i++)
 		used += (size_t)snprintf(text + used, REPORT_TEXT_MAX - used, " %.40s=%" PRIu64,
 					 type->fields[i], event->fields[i]);
 	assert(used < REPORT_TEXT_MAX);
-	if (event->digest)
+	if (event->digest && !is_delivery)
 		snprintf(text + used, REPORT_TEXT_MAX - used, " data=#%08" PRIx32,
 			 (uint32_t)event->digest);
+}
+
+void report_delivery(struct world *world, const struct process *process,
+		     const struct env_message *message)
+{
+	if (message->kind != MESSAGE_PROTOCOL || !(process->monitored_messages >> message->type & 1))
+		return;
+	const struct field *field = process->protocol->messages[message->type].fields;
+	struct invariant_event event = {
+		.type = INVARIANT_DELIVERED + (unsigned)message->type,
+		.node = process->id,
+		.number = world->events,
+		.time = world->now,
+		.fields = {message->from},
+		.digest = message->size ? command_digest(message->body, message->size) : 0,
+		.data = message->body,
+		.size = message->size};
+
+	for (unsigned i = 1; i < INVARIANT_FIELDS_MAX && field && field->name; i++)
+		event.fields[i] = decode_field(field++, message->body);
+	assert(world->above->observer);
+	world->above->observer->reported(world, report_new(world, &event));
 }
 
 static void require_valid(struct process *process, unsigned type, size_t count, size_t size)

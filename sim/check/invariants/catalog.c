@@ -80,6 +80,30 @@ static const struct invariant_event_type *observation_type(unsigned observation)
 	return &types[observation];
 }
 
+static const struct invariant_event_type *delivery_type(const struct protocol *protocol,
+							unsigned index)
+{
+	static struct invariant_event_type type;
+	static char name[SUMMARY_LENGTH_MAX];
+
+	for (unsigned i = 0; i <= index; i++)
+		if (!protocol->messages || !protocol->messages[i].name)
+			return NULL;
+	const struct field *field = protocol->messages[index].fields;
+
+	snprintf(name, sizeof(name), REPORT_DELIVERY_PREFIX "%s", protocol->messages[index].name);
+	for (char *space = name; (space = strchr(space, ' '));)
+		*space = '_';
+	/* A protocol's own event may have this name, and takes precedence. */
+	for (unsigned i = 0; protocol->events && protocol->events[i].name; i++)
+		if (strcmp(protocol->events[i].name, name) == 0)
+			return NULL;
+	type = (struct invariant_event_type){.name = name, .fields = {"from"}};
+	for (unsigned i = 1; i < INVARIANT_FIELDS_MAX && field && field->name; i++, field++)
+		type.fields[i] = field->name;
+	return &type;
+}
+
 const struct invariant_event_type *invariants_event_type(const struct protocol *protocol,
 							 unsigned type)
 {
@@ -89,6 +113,8 @@ const struct invariant_event_type *invariants_event_type(const struct protocol *
 		{.name = "node_applied", .fields = {"index", "request"}},
 	};
 
+	if (type >= INVARIANT_DELIVERED)
+		return delivery_type(protocol, type - INVARIANT_DELIVERED);
 	if (type >= INVARIANT_SAW)
 		return observation_type(type - INVARIANT_SAW);
 	if (type >= INVARIANT_NODE_BOOTED)
@@ -115,6 +141,10 @@ static unsigned type_named(const struct protocol *protocol, const char *word, si
 bool invariants_receives(const struct invariant *invariant, const struct protocol *protocol,
 			 unsigned type)
 {
+	/* Each run asks for every type, and the names of deliveries are costly to build. */
+	if (type >= INVARIANT_DELIVERED &&
+	    !(invariant->events && strstr(invariant->events, REPORT_DELIVERY_PREFIX)))
+		return false;
 	const struct invariant_event_type *found = invariants_event_type(protocol, type);
 
 	if (!found || !invariant->on_event)
@@ -204,8 +234,8 @@ static bool subscription_is_valid(const struct invariant *invariant,
 			return refuse(
 				why,
 				"invariant %s lists the unknown event \"%.*s\"; accepted: the "
-				"events of %.40s, node_booted, node_crashed, node_applied, and "
-				"observations such as saw_voted",
+				"events of %.40s, node_booted, node_crashed, node_applied, "
+				"observations such as saw_voted, and delivered_MESSAGE",
 				invariant->name,
 				length < NAME_LENGTH_MAX ? (int)length : NAME_LENGTH_MAX, word,
 				protocol->name);

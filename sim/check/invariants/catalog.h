@@ -6,7 +6,7 @@
 #include "sim/world/guard/contract.h"
 
 /* Event types are below this number, but not all numbers are types. */
-enum { INVARIANT_TYPE_LIMIT = INVARIANT_SAW + OBSERVATION_LIMIT };
+enum { INVARIANT_TYPE_LIMIT = INVARIANT_DELIVERED + MESSAGE_TYPES_MAX };
 
 /* Checks the protocol's event types, and the invariants that are to monitor it, which may be NULL.
  * Returns false with the reason in `why` (CONTRACT_WHY_MAX bytes). */
@@ -15,7 +15,8 @@ bool invariants_validate(const struct invariant *invariants, const struct protoc
 /* Adds a checker for each valid invariant, unless one has its name. `source` names their origin. */
 void invariants_register(const struct invariant *invariants, const char *source);
 
-/* Returns the description of an event type, or NULL if the number is no type in this protocol. */
+/* Returns the description of an event type, or NULL if the number is no type in this protocol.
+ * It is valid until the next call. */
 const struct invariant_event_type *invariants_event_type(const struct protocol *protocol,
 							 unsigned type);
 /* Returns true if the invariant receives events of this type. */

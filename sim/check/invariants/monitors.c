@@ -228,6 +228,12 @@ static void subscribe(struct world *world, unsigned kind)
 static void add_listeners(struct world *world, unsigned type, uint64_t nodes)
 {
 	monitors_of(world)->listeners[type] |= nodes;
+	if (type >= INVARIANT_DELIVERED) {
+		for (; nodes; nodes &= nodes - 1)
+			world_process(world, (process_id)lowest_bit(nodes))->monitored_messages |=
+				UINT64_C(1) << (type - INVARIANT_DELIVERED);
+		return;
+	}
 	if (type >= INVARIANT_SAW)
 		subscribe(world, type - INVARIANT_SAW);
 	if (type == INVARIANT_NODE_APPLIED)
