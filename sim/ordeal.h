@@ -732,6 +732,17 @@ struct protocol {
 	/* Part of the fault model: the largest difference between two wall clocks, or between one
 	 * and the true time. 0 means any. */
 	nanoseconds clock_skew;
+	/*
+	 * Optional, for a protocol with its own rule instead of majorities: the sizes of its
+	 * PHASE_1 and PHASE_2 quorums for 1, 2, 3, ... voters, up to `members_max`. Each list ends
+	 * with 0, and NULL means majorities. The two sizes must add up to more than the voters.
+	 */
+	const uint8_t *election_quorums, *commit_quorums;
+	/* The most members that are not voters, at the start of a run and after a sampled
+	 * membership change. 0 means any number. */
+	unsigned learners_max;
+	/* Members outside env_voters() replicate without voting. `changes_voters` implies it. */
+	bool learners;
 };
 
 /* ---- Inputs ---------------------------------------------------------------------------------- */

@@ -27,8 +27,16 @@ struct search {
 	unsigned steps;
 };
 
+/* A protocol that declares smaller quorums may still use majorities while its voters change, so
+ * only sets that are majorities too prove a violation. */
 static bool is_quorum(const struct search *search, unsigned side, uint64_t nodes)
 {
+	static const struct quorums majorities = {.kind = MAJORITIES};
+	static const struct group by_majority = {.quorums = &majorities};
+
+	if (search->group->quorums->kind == DECLARED_SIZES &&
+	    !voters_hold(&by_majority, search->voters[side], search->phase[side], nodes))
+		return false;
 	return voters_hold(search->group, search->voters[side], search->phase[side], nodes);
 }
 
@@ -62,7 +70,7 @@ enum overlap overlap_check(const struct group *group, const struct voters *a,
 {
 	struct search search = {.group = group, .voters = {a, b}};
 
-	if (group->quorums->kind == MAJORITIES &&
+	if (quorums_allow_changes(group->quorums) &&
 	    (majorities_intersect(a->set, b->set) || majorities_intersect(a->set, b->also) ||
 	     majorities_intersect(a->also, b->set) || majorities_intersect(a->also, b->also)))
 		return OVERLAP_ALWAYS;

@@ -98,7 +98,8 @@ bool faults_probe_membership(struct world *world, unsigned attempt)
 	const uint64_t voters = group->voters.set, followers = heirs(world, voters);
 	const uint64_t spares = world_members(world, faults->setup.group) & ~voters;
 	const bool may_shrink = count_bits(voters) > SERVERS_FEWEST &&
-				count_bits(voters) > group->protocol->members_min;
+				count_bits(voters) >
+					quorums_fewest_voters(group->protocol, group->count);
 
 	faults->probes_membership = true;
 	return (may_shrink && (attempt % 3 != 2 || !spares) &&

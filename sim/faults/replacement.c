@@ -108,7 +108,8 @@ static uint64_t sample_nodes(struct world *world, const struct fault_entry *entr
 bool replacement_trim(struct world *world, const struct fault_entry *entry, uint64_t impaired,
 		      uint64_t *hit)
 {
-	const struct voters *current = &changing_group(world)->voters;
+	const struct group *group = changing_group(world);
+	const struct voters *current = &group->voters;
 	uint64_t damaged = faults_damaged(world) & current->set, voters;
 
 	if (entry->fault->kind == FAULT_REPLACE) {
@@ -124,9 +125,10 @@ bool replacement_trim(struct world *world, const struct fault_entry *entry, uint
 	}
 	unsigned involved = count_bits(impaired & (voters | current->set | current->also));
 
-	if (count_bits(voters) < changing_group(world)->protocol->members_min ||
+	if (count_bits(voters) < quorums_fewest_voters(group->protocol, group->count) ||
 	    (membership_uses_commands(world) && count_bits(voters) < SERVERS_FEWEST))
 		return false;
-	return voters && voters != current->set && 2 * involved < count_bits(voters) &&
-	       2 * involved < count_bits(current->set);
+	return voters && voters != current->set &&
+	       involved <= quorums_tolerance(group->quorums, voters >> group->first) &&
+	       involved <= quorums_tolerance(group->quorums, current->set >> group->first);
 }

@@ -114,9 +114,9 @@ static bool send_request(struct world *world, uint64_t voters)
 		return false; /* The checkers would miss a configuration from a faulty leader. */
 	/* Any other quorums are made for certain voters. */
 	if (leader == NO_PROCESS || !world_replicas(world, voters) ||
-	    group->quorums->kind != MAJORITIES)
+	    !quorums_allow_changes(group->quorums))
 		return false;
-	unsigned spare = quorums_spare(group->quorums, PHASE_1, voters >> group->first);
+	unsigned spare = quorums_tolerance(group->quorums, voters >> group->first);
 
 	faults->spare_before = voters_spare(world, faults->setup.group);
 	if (voters_settled(world) || spare < faults->spare_then)

@@ -69,15 +69,17 @@ static void sample_members(struct sample *sample, unsigned index)
 		   group->on ? scenario->groups[group->on - 1].nodes
 			     : sample_size(sample, protocol));
 	int64_t voters_least = sample_clamp(group->nodes / 3 + 1 - (group->nodes == 3),
-					    protocol->members_min, PROCESSES_MAX);
+					    quorums_fewest_voters(protocol, group->nodes),
+					    PROCESSES_MAX);
 
-	if (protocol->changes_voters && !scenario->traits.static_config &&
+	if ((protocol->changes_voters || protocol->learners) && !scenario->traits.static_config &&
 	    group->nodes > voters_least && sample_chance(sample, 45))
 		SAMPLE_SET(sample, groups[index].voters,
 			   (unsigned)sample_uniform(sample, voters_least, group->nodes - 1));
-	/* A membership change could remove every node that clients contact. */
-	if (scenario->group_count == 1 && !protocol->changes_voters && group->nodes > 1 &&
-	    sample_chance(sample, 10))
+	/* A membership change could remove every node that clients contact, and the last nodes
+	 * may all be learners. */
+	if (scenario->group_count == 1 && !protocol->changes_voters && !protocol->learners &&
+	    group->nodes > 1 && sample_chance(sample, 10))
 		SAMPLE_SET(sample, groups[index].servers,
 			   (unsigned)sample_uniform(sample, 1, group->nodes - 1));
 	if (protocol->flexible_quorums && sample_chance(sample, 25))

@@ -4,6 +4,7 @@
  *
  * Invariant: reading what was written gives the same quorums.
  */
+#include "protocols/registry.h"
 #include "sim/base/text.h"
 #include "sim/scenario/scan.h"
 #include "sim/scenario/types.h"
@@ -81,12 +82,52 @@ static unsigned voters_needed(const struct quorums *quorums)
 		       : 0;
 }
 
+static bool has_declared_sizes(const struct protocol *protocol)
+{
+	return protocol->election_quorums || protocol->commit_quorums;
+}
+
+/* A scenario may restate the sizes that the protocol declares for its number of voters. */
+static bool supports_quorums(const struct cluster_group *group, bool are_stated)
+{
+	const struct quorums own = quorums_of_protocol(group->protocol), *stated = &group->quorums;
+
+	if (stated->kind == MAJORITIES)
+		return !are_stated || own.kind == MAJORITIES;
+	if (group->protocol->flexible_quorums)
+		return true;
+	return stated->kind == SIZES &&
+	       stated->size[PHASE_1] == own.declared[PHASE_1][voters_of(group)] &&
+	       stated->size[PHASE_2] == own.declared[PHASE_2][voters_of(group)];
+}
+
+static bool supports_learners(const struct protocol *protocol)
+{
+	return protocol->learners || protocol->changes_voters || protocol->flexible_quorums;
+}
+
+static const char *own_quorum_text(const struct protocol *protocol)
+{
+	if (has_declared_sizes(protocol))
+		return "the sizes that it declares";
+	if (protocol->tolerates)
+		return "the nodes that its options select";
+	return protocol->needs_all_members ? "all its nodes" : "a majority of its nodes";
+}
+
+/* Returns the advice for the user's own protocol, and "" for a built-in one or a server. */
+static const char *if_editable(const struct cluster_group *group, const char *advice)
+{
+	return group->exec || registry_brought(group->protocol) ? advice : "";
+}
+
 void check_quorums(struct reading *reading, const struct node *map,
 		   const struct cluster_group *group)
 {
 	const struct quorums *quorums = &group->quorums;
 	const struct node *place = tree_find(map, "quorums");
 	unsigned voters = voters_of(group), needed = voters_needed(quorums);
+	const unsigned learners_max = group->protocol->learners_max;
 
 	if (group->voters > group->nodes && group->nodes)
 		refuse(reading, tree_find(map, "voters"),
@@ -100,14 +141,23 @@ void check_quorums(struct reading *reading, const struct node *map,
 		refuse(reading, place,
 		       "%s needs all its nodes and does not use majorities; remove the quorums key",
 		       group->protocol->name);
-	else if (!group->protocol->flexible_quorums &&
-		 (quorums->kind || (group->voters && !group->protocol->changes_voters)))
-		refuse(reading, place ? place : tree_find(map, "voters"),
-		       "%s always uses %s as its quorum; remove the quorums and voters keys",
+	else if (!supports_quorums(group, place != NULL))
+		refuse(reading, place, "%s always uses %s as its quorum; remove the quorums key%s",
+		       group->protocol->name, own_quorum_text(group->protocol),
+		       if_editable(group, ", or declare `flexible_quorums`, or these sizes in "
+					  "`election_quorums` and `commit_quorums`"));
+	else if (group->voters && !supports_learners(group->protocol))
+		refuse(reading, tree_find(map, "voters"),
+		       "voters: %s does not support learners; remove this key%s",
 		       group->protocol->name,
-		       group->protocol->tolerates           ? "the nodes that its options select"
-		       : group->protocol->needs_all_members ? "all its nodes"
-							    : "a majority of its nodes");
+		       if_editable(group, group->exec ? ", or declare the feature `learners`, or "
+							"`voters` for membership changes"
+						      : ", or declare `learners`"));
+	else if (learners_max && group->nodes > voters + learners_max)
+		refuse(reading, tree_find(map, "voters"),
+		       "voters: %s supports at most %u learner%s; accepted: at least %u",
+		       group->protocol->name, learners_max, plural(learners_max),
+		       group->nodes - learners_max);
 	else if (voters && needed && needed != voters)
 		refuse(reading, place,
 		       "quorums: this quorum system needs %u voter%s, but the group has %u; "

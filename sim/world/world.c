@@ -102,8 +102,15 @@ static struct telling *tellings(struct world *world, const struct protocol *prot
 	return tells;
 }
 
-/* Majorities are what a scenario says that says nothing. */
-static const struct quorums everyone = {.kind = EVERYONE};
+/* MAJORITIES is the scenario's default, which selects the protocol's own quorums. */
+static const struct quorums *resolve_quorums(struct world *world, const struct group_setup *setup)
+{
+	const struct quorums own = quorums_of_protocol(setup->protocol);
+
+	if (setup->quorums.kind != MAJORITIES || own.kind == MAJORITIES)
+		return &setup->quorums;
+	return memcpy(arena_bump(&world->arena, sizeof(own)), &own, sizeof(own));
+}
 
 static void resolve_declarations(struct world *world, struct group *group, const void *options)
 {
@@ -164,10 +171,7 @@ static void lay_out_groups(struct world *world, const struct setup *setup)
 		if (from->protocol->tolerates)
 			group->tolerates = (uint8_t)from->protocol->tolerates(from->options,
 									      from->members);
-		group->quorums = from->protocol->needs_all_members &&
-						 from->quorums.kind == MAJORITIES
-					 ? &everyone
-					 : &from->quorums;
+		group->quorums = resolve_quorums(world, from);
 		group->voters.set = first_bits(from->voters ? from->voters : from->members) << next;
 		group->first_voters = group->voters;
 		group->next_voters.from = UINT64_MAX;

@@ -181,7 +181,7 @@ static void an_external_node_declares_fast_quorums(void)
 	EQUAL(run_fast(",\"ballots\":\"quick\"", ""), 2);
 	CONTAINS(shell_out(), "accepted: classic, fast, preaccept, rewritable");
 	EQUAL(run_fast(",\"ballots\":\"fast\",\"fast_quorums\":[1,3]", ""), 2);
-	CONTAINS(shell_out(), "fast_quorums[1]: invalid size of a fast quorum of 2 voters");
+	CONTAINS(shell_out(), "fast_quorums[1]: invalid size of a quorum of 2 voters");
 	EQUAL(run_fast(",\"ballots\":\"fast\",\"fast_quorums\":[1,2,3]", ""), 2);
 	CONTAINS(shell_out(), "accepted: at most 3");
 	shell_end();

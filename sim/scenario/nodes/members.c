@@ -27,6 +27,10 @@ static const char *find_error(const struct cluster_group *group, struct member_s
 {
 	uint64_t all = first_bits(group->nodes), declared = sets.witnesses | sets.faulty;
 	uint64_t voters = group->voters ? first_bits(group->voters) : all;
+	const struct quorums quorums = group->quorums.kind == MAJORITIES &&
+						       !group->protocol->needs_all_members
+					       ? quorums_of_protocol(group->protocol)
+					       : group->quorums;
 	bool few_serve = group->servers && group->servers < group->nodes;
 
 	if (declared & ~all)
@@ -35,8 +39,8 @@ static const char *find_error(const struct cluster_group *group, struct member_s
 		return "a member both a witness and faulty; accepted: disjoint sets";
 	if (sets.faulty && count_bits(voters & ~declared) < 2)
 		return "too many faulty members; agreement needs two correct voters with data";
-	if (sets.faulty && (quorums_hold(&group->quorums, PHASE_1, voters, sets.faulty) ||
-			    quorums_hold(&group->quorums, PHASE_2, voters, sets.faulty)))
+	if (sets.faulty && (quorums_hold(&quorums, PHASE_1, voters, sets.faulty) ||
+			    quorums_hold(&quorums, PHASE_2, voters, sets.faulty)))
 		return "faulty members that are a quorum; every quorum needs a correct voter";
 	if (!(voters & ~declared))
 		return "every voter a witness; at least one must hold data";

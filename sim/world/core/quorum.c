@@ -2,6 +2,32 @@
 
 #include "sim/gnu.h"
 
+struct quorums quorums_of_protocol(const struct protocol *protocol)
+{
+	const uint8_t *lists[PHASES] = {protocol->election_quorums, protocol->commit_quorums};
+	struct quorums quorums = {.kind = protocol->needs_all_members ? EVERYONE : MAJORITIES};
+
+	if (!lists[PHASE_1] && !lists[PHASE_2])
+		return quorums;
+	quorums.kind = DECLARED_SIZES;
+	for (unsigned phase = 0; phase < PHASES; phase++) {
+		const uint8_t *list = lists[phase];
+
+		for (unsigned voters = 0; voters <= PROCESSES_MAX; voters++)
+			quorums.declared[phase][voters] = (uint8_t)(voters / 2 + 1);
+		for (unsigned i = 0; list && i < PROCESSES_MAX && list[i]; i++)
+			quorums.declared[phase][i + 1] = list[i];
+	}
+	return quorums;
+}
+
+unsigned quorums_fewest_voters(const struct protocol *protocol, unsigned members)
+{
+	if (protocol->learners_max && members > protocol->members_min + protocol->learners_max)
+		return members - protocol->learners_max;
+	return protocol->members_min;
+}
+
 /* ---- The kinds ------------------------------------------------------------------------------- */
 
 static unsigned weight_of(const struct quorums *quorums, uint64_t set)
@@ -40,6 +66,8 @@ bool quorums_hold(const struct quorums *quorums, enum quorum_phase phase, uint64
 		return set == of;
 	if (quorums->kind == SIZES)
 		return count_bits(set) >= quorums->size[phase];
+	if (quorums->kind == DECLARED_SIZES)
+		return count_bits(set) >= quorums->declared[phase][count_bits(of)];
 	if (quorums->kind == GRID)
 		return holds_line(quorums, phase, set);
 	return 2 * weight_of(quorums, set) > weight_of(quorums, of);
@@ -64,6 +92,7 @@ unsigned quorums_spare(const struct quorums *quorums, enum quorum_phase phase, u
 	switch ((enum quorum_kind)quorums->kind) {
 	case MAJORITIES: return (members - 1) / 2;
 	case SIZES: return members - quorums->size[phase];
+	case DECLARED_SIZES: return members - quorums->declared[phase][members];
 	case GRID: return quorums->size[phase] - 1u; /* one of each line, and none is whole */
 	case EVERYONE: return 0;
 	case WEIGHTS: break;
@@ -72,6 +101,14 @@ unsigned quorums_spare(const struct quorums *quorums, enum quorum_phase phase, u
 	     left &= ~heaviest(quorums, left))
 		spare++;
 	return spare;
+}
+
+unsigned quorums_tolerance(const struct quorums *quorums, uint64_t of)
+{
+	unsigned first = quorums_spare(quorums, PHASE_1, of);
+	unsigned second = quorums_spare(quorums, PHASE_2, of);
+
+	return first < second ? first : second;
 }
 
 bool quorums_part(const struct quorums *quorums, unsigned members, uint64_t apart[PHASES])

@@ -4,10 +4,7 @@
 
 static unsigned spare_of(const struct group *group, uint64_t voters)
 {
-	unsigned first = quorums_spare(group->quorums, PHASE_1, voters >> group->first);
-	unsigned second = quorums_spare(group->quorums, PHASE_2, voters >> group->first);
-
-	return first < second ? first : second;
+	return quorums_tolerance(group->quorums, voters >> group->first);
 }
 
 unsigned world_spare(const struct world *world, group_id id)

@@ -378,6 +378,50 @@ static bool ballots_kept(const struct protocol *protocol, char *why)
 	return true;
 }
 
+/* Checks every size, and not only that of one scenario. The checkers rely on these quorums, and
+ * fuzzing would avoid a size that is refused, so a broken protocol would pass. */
+static bool quorums_kept(const struct protocol *protocol, char *why)
+{
+	static const char *const names[PHASES] = {"election_quorums", "commit_quorums"};
+	const uint8_t *lists[PHASES] = {protocol->election_quorums, protocol->commit_quorums};
+	const struct quorums quorums = quorums_of_protocol(protocol);
+	const unsigned most = protocol->members_max ? protocol->members_max : PROCESSES_MAX;
+
+	if (quorums.kind != DECLARED_SIZES)
+		return true;
+	if (protocol->needs_all_members || protocol->tolerates)
+		return refuse(why, "declared quorums exclude `needs_all_members` and `tolerates`");
+	for (unsigned voters = 1; voters <= most && voters <= PROCESSES_MAX; voters++) {
+		const unsigned election = quorums.declared[PHASE_1][voters];
+		const unsigned commit = quorums.declared[PHASE_2][voters];
+
+		for (unsigned phase = 0; phase < PHASES; phase++)
+			if (lists[phase] && lists[phase][voters - 1] - 1U >= voters)
+				return refuse(why,
+					      "`%s[%u]` is %u; accepted: 1 to %u, and one size for "
+					      "each number of voters up to `members_max`",
+					      names[phase], voters - 1, lists[phase][voters - 1],
+					      voters);
+		if (election + commit <= voters)
+			return refuse(
+				why,
+				"unsafe quorums: of %u voters, an election quorum of %u can miss "
+				"a commit quorum of %u; accepted: sizes that add up to at least %u",
+				voters, election, commit, voters + 1);
+	}
+	return true;
+}
+
+static bool learners_kept(const struct protocol *protocol, char *why)
+{
+	if (protocol->learners_max >= PROCESSES_MAX)
+		return refuse(why, "`learners_max` is too large; accepted: at most %d",
+			      PROCESSES_MAX - 1);
+	if (protocol->learners_max && !protocol->learners && !protocol->changes_voters)
+		return refuse(why, "`learners_max` requires `learners` or membership changes");
+	return true;
+}
+
 bool contract_kept(const struct protocol *protocol, char *why)
 {
 	if (!protocol->name || !protocol->boot || !protocol->request || !protocol->patience)
@@ -393,7 +437,8 @@ bool contract_kept(const struct protocol *protocol, char *why)
 	    !is_cost(protocol->idle_cost))
 		return refuse(why, "`event_cost`, `boot_cost` and `idle_cost` are in nanoseconds; "
 				   "accepted: 0 to one hour");
-	return ballots_kept(protocol, why) && buggify_kept(protocol, why) &&
+	return quorums_kept(protocol, why) && learners_kept(protocol, why) &&
+	       ballots_kept(protocol, why) && buggify_kept(protocol, why) &&
 	       metrics_kept(protocol->metrics, why) && messages_kept(protocol, why) &&
 	       options_kept(protocol, why) && tables_kept(protocol, why) &&
 	       apps_kept(protocol, why) && texts_kept(protocol, why);
