@@ -124,6 +124,28 @@ static bool expect_value(struct reading *reading, const struct key *key, const s
 	return false;
 }
 
+/* Returns the list `accepted`, or a reference if it is long and an error before `node` has it. */
+static const char *list_once(const struct reading *reading, const struct node *node,
+			     const char *accepted)
+{
+	enum { REPEATED_MAX = 100 };
+
+	if (strlen(accepted) <= REPEATED_MAX)
+		return accepted;
+	for (unsigned i = 0; i < reading->complaints->count; i++) {
+		const struct complaint *other = &reading->complaints->list[i];
+		const char *list = strstr(other->text, accepted);
+
+		if (!list || other->line > node->line)
+			continue;
+		/* A part of a longer list does not count. */
+		if (!memchr(other->text, ',', (size_t)(list - other->text)) &&
+		    list[strlen(accepted)] != ',')
+			return "as above";
+	}
+	return accepted;
+}
+
 void refuse_key(struct reading *reading, const struct node *node, enum section section,
 		const char *const *more, size_t more_count)
 {
@@ -147,7 +169,7 @@ void refuse_key(struct reading *reading, const struct node *node, enum section s
 	else
 		meant(node->text, names, count, mean);
 	refuse(reading, node, "unknown key \"%s\" in %s; accepted: %s%s", quote(node->text, shown),
-	       section_names[section], accepted.bytes, mean);
+	       section_names[section], list_once(reading, node, accepted.bytes), mean);
 	free(accepted.bytes);
 }
 
@@ -162,7 +184,8 @@ void refuse_name(struct reading *reading, const char *what, const struct node *n
 	if (count)
 		shorten(accepted.bytes);
 	refuse(reading, node, "\"%s\" is not a known %s; accepted: %s%s", quote(node->text, shown),
-	       what, count ? accepted.bytes : "none", meant(node->text, names, count, mean));
+	       what, count ? list_once(reading, node, accepted.bytes) : "none",
+	       meant(node->text, names, count, mean));
 	free(accepted.bytes);
 }
 

@@ -125,14 +125,57 @@ static unsigned distance(const char *a, const char *b)
 	return above[strlen(b)];
 }
 
+/* Words that a user may guess for each other. The best suggestion of a row comes first, and NULL last. */
+static const char *const synonyms[][8] = {
+	{"crash", "kill", "stop", "restart", "reboot", "down", "shutdown"},
+	{"pause", "suspend", "sleep", "hang"},
+	{"partition", "split", "netsplit", "split_brain", "network_partition"},
+	{"isolate", "disconnect"},
+	{"loss", "drop", "packet_loss", "drop_rate"},
+	{"delay", "latency", "lag", "slow_network"},
+	{"clock_jump", "clock", "clock_skew", "skew"},
+	{"full_disk", "disk_full"},
+	{"rot", "bit_flip", "corrupt_disk"},
+	{"admit", "add", "add_node"},
+	{"dismiss", "remove", "remove_node"},
+	{"for", "duration", "length", "time_limit"},
+	{"at", "time", "when", "start"},
+	{"every", "interval", "period"},
+	{"nodes", "replicas", "members", "size", "node_count"},
+	{"clients", "concurrency"},
+	{"app", "state_machine"},
+	{"shows", "description"},
+};
+
+static const char *find_synonym(const char *word, const char *const *names, size_t count)
+{
+	for (size_t row = 0; row < sizeof(synonyms) / sizeof(synonyms[0]); row++) {
+		size_t length = 0;
+
+		while (synonyms[row][length])
+			length++;
+		if (spelling_find_name(word, synonyms[row], length) == length)
+			continue;
+		for (size_t i = 0; i < length; i++) {
+			size_t found = spelling_find_name(synonyms[row][i], names, count);
+
+			if (found < count)
+				return names[found];
+		}
+	}
+	return NULL;
+}
+
 const char *did_you_mean(const char *word, const char *const *names, size_t count)
 {
-	const char *nearest = NULL;
+	const char *nearest = NULL, *synonym = find_synonym(word, names, count);
 	unsigned least = 0;
 	size_t spelled = spelling_find_name(word, names, count);
 
 	if (spelled < count)
 		return names[spelled];
+	if (synonym)
+		return synonym;
 	if (strlen(word) > WORD_MAX)
 		return NULL;
 	for (size_t i = 0; i < count; i++) {

@@ -12,12 +12,12 @@ static char *fold_name(const char *name)
 {
 	struct text folded = {0};
 
-	text_add(&folded, "%s", "");
+	text_append(&folded, "", 0);
 	for (; *name && folded.size < SPELLING_MAX; name++)
 		if (*name == '2' || *name == '3')
 			text_add(&folded, "%s", *name == '2' ? "two" : "three");
 		else if (!strchr("-_ ", *name))
-			text_add(&folded, "%c", tolower((unsigned char)*name));
+			text_append(&folded, &(char){(char)tolower((unsigned char)*name)}, 1);
 	return folded.bytes;
 }
 
