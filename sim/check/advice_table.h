@@ -9,6 +9,9 @@ struct advice {
 	const char *action;  /* NULL if the row of each obligation has one. */
 	const char *page;    /* Below sim/docs. NULL: the reference of such names. */
 	const char *meaning; /* Only for a name that no other table has. */
+	/* Further actions that fit only one kind of system, or NULL. */
+	const char *in_process; /* A built-in protocol or a plug-in. */
+	const char *server;
 };
 
 /* clang-format off */
@@ -61,11 +64,12 @@ static const struct advice advice_rows[] = {
 	{.names = "election-safety|vote-once|term-monotone|ballot-promise|one-value-per-ballot|"
 	 "follower-match|quorum-responses|read-confirmation",
 	 "A restart loses a term, vote or promise, or a late or duplicate reply is counted.",
-	 "Check the term and round of each counted reply, and the node's state after its restart. "
-	 "For a server, check that the group in server.roles.leader matches the term."},
+	 "Check the term and round of each counted reply, and the node's state after its restart.",
+	 .server = "Check that the group in server.roles.leader matches the term."},
 	{.names = "persist-before-send|commit-durable|ack-durable|no-lost-write",
 	 "A write is counted before its sync ends, or an older version replaces it.",
-	 "Find the write and its sync in trace.txt. Check the settings for durability."},
+	 "Find the write and its sync in trace.txt.",
+	 .server = "Check its settings for durability."},
 	{.names = "leader-append-only|log-terms|log-matching|commit-monotone",
 	 "A late message truncates the log or lowers an index, or a conflicting suffix stays. "
 	 "A node may also lose an unsynced entry, and reuse its index in the same term.",
@@ -84,8 +88,9 @@ static const struct advice advice_rows[] = {
 	{.names = "linearizability|fresh-read|sequential-consistency|regular-reads|converged-reads",
 	 "A deposed leader or a lagging or recovering replica serves a read, a failover loses a "
 	 "write, or a retry runs twice. The client may also request weaker reads than you expect.",
-	 "See which node served each reported operation. Check the client's read mode, and that it "
-	 "reports a timeout as an unknown outcome."},
+	 "See which node served each reported operation.",
+	 .server = "Check the client's read mode, and that it reports a timeout as an unknown "
+	 "outcome."},
 	{.names = "refused-took-effect|refused-value|aborted-read|written-values",
 	 "An error counts as a definite failure, but the write took effect or became visible.",
 	 "If the system promises that this error has no effect, it has a bug. Otherwise make the "
@@ -106,8 +111,8 @@ static const struct advice advice_rows[] = {
 	 "Compare the last delivered revision with the one at which the watch resumed."},
 	{.names = "convergence|key-convergence|replica-lags|block-repair",
 	 "A lost message is never sent again, or only new writes start a repair.",
-	 "Read the last messages to that node. For a slow server, raise server.replica_lag; "
-	 "that also hides shorter stalls."},
+	 "Read the last messages to that node.",
+	 .server = "If it is only slow, raise server.replica_lag; that also hides shorter stalls."},
 	{.names = "slot-ownership|no-lost-key|block-recoverable|block-contents",
 	 "A migration or a repair uses stale or corrupt data, or deletes the old copy too early.",
 	 "Follow the slot or block through its last move in trace.txt."},
@@ -117,19 +122,21 @@ static const struct advice advice_rows[] = {
 	{.names = "progress|liveness|usefulness|not-settled|too-slow",
 	 "A retry or a timer is missing, or a node cannot rejoin. A correct system can also be "
 	 "overloaded, or have a longer timeout than it declares.",
-	 "Read any quoted error, node-log.txt and the nodes' last messages. Then run "
+	 "Read any quoted error, and the nodes' last messages and output in run.html. Then run "
 	 "`ordeal calibrate FILE`.", .page = "reference/liveness.md"},
 	{.names = "responsiveness|request-unanswered|request-slow",
 	 "A wake-up is lost, a batch is never flushed, or a new role drops pending requests.",
 	 "Follow the request in trace.txt, from its arrival at the node."},
 	{.names = "protocol-crashed|exit-excused|known-crash",
 	 "The code does not expect a late message, a failed call, or its files after a crash.",
-	 "For a plug-in, use `ordeal run --gdb EVENT`; otherwise read the program's output. If a "
-	 "server stops by design after such a fault, turn the fault off in server.survives. Fuzzing "
-	 "then misses all bugs that need it."},
+	 "Read the reported error, and the node's last events in trace.txt.",
+	 .in_process = "Stop in the handler with `ordeal run --gdb EVENT`.",
+	 .server = "If it stops by design after such a fault, turn the fault off in "
+	 "server.survives. Fuzzing then misses all bugs that need it."},
 	{.names = "memory-leak|memory-limit|invalid-free|invalid-write",
 	 "An error path frees too little or too much, or a buffer or a queue has no bound.",
-	 "Stop in the handler with `ordeal run --gdb EVENT`, and check who owns the memory."},
+	 "Check which code owns the memory, and what limits its size.",
+	 .in_process = "Stop in the handler with `ordeal run --gdb EVENT`."},
 	{.names = "handler-hangs|no-storm",
 	 "A loop or a timer never lets time pass, or each message causes several more.",
 	 "Look for a busy wait, or for a repeating pattern at the end of trace.txt."},
@@ -156,7 +163,8 @@ static const struct advice advice_rows[] = {
 	{.names = "not-served|no-final-read|key-unread|probe-failed|outcome-unknown|"
 	 "operation-never-succeeded|transaction-never-committed",
 	 "A node has not recovered, refuses by design, or does not understand the client.",
-	 "Run without faults. If the requests still fail, check the client's settings."},
+	 "Run without faults, and see whether the requests still fail.",
+	 .server = "If they do, check server.client."},
 	{.names = "client-failed|client-crashed|client-killed",
 	 "The client has a bug, got a response that it does not know, or never times out.",
 	 "Read its errors in node-log.txt.", .page = "reference/server-clients.md"},

@@ -90,6 +90,56 @@ static void every_setting_is_explained(void)
 	}
 }
 
+static void systems_and_observations_are_explained(void)
+{
+	for (unsigned i = 0; protocols[i]; i++)
+		expect_explained("(protocol)", "%s", protocols[i]->name);
+	for (unsigned i = 0; apps[i]; i++)
+		expect_explained(apps[i]->operations[0].name, "%s", apps[i]->name);
+	for (unsigned i = 0; i < OBSERVATION_LIMIT; i++)
+		if (i != OBSERVATION_COUNT && observation_names[i])
+			expect_explained("(observation)", "%s", observation_names[i]);
+}
+
+static void the_manual_defines_terms_and_declarations(void)
+{
+	static const char *const cases[][2] = {
+		{"promises", "Meaning: The message is a promise"},
+		{"promises", "plugin-protocol.md#message-types\n"},
+		{"stalls_in_partial_partitions", "CheckQuorum."},
+		{"StallsInPartialPartitions", "(declaration of an external node)"},
+		{"patience", "Returns the protocol's longest timeout"},
+		{"inapplicable_checkers", "(declaration)"},
+		{"lost_unsynced", "A crash may lose writes"},
+		{"deduplicates", "takes effect once"},
+		{"nodes_max", "largest supported group"},
+		{"read_confirmed", "SAW_READ_CONFIRMED (observation)"},
+		{"not exercised", "The checker made no check."},
+		{"abstract state", "(term)"},
+		{"node", "One member of a group"},
+		{"inconclusive", "for one of these reasons."},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		expect_explained(cases[i][1], "%s", cases[i][0]);
+}
+
+static void advice_fits_the_system(void)
+{
+	shell_begin();
+	shell_file("node.sh", "exec <&3 >&4; read -r hello\n"
+			      "echo '{\"version\":1, \"name\":\"mine\", \"timeout\":1000000}'\n"
+			      "while read -r event; do echo '[]'; done\n");
+	EQUAL(shell("for id in raft/protocol-crashed mine/protocol-crashed etcd/protocol-crashed "
+		    "other/liveness; do $ORDEAL explain --exec 'sh node.sh' $id | "
+		    "grep -oE '^What|--gdb|server.survives|node-log' | xargs; done"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "What --gdb\nWhat\nWhat --gdb server.survives\nWhat\n");
+	EQUAL(shell("$ORDEAL fuzz --exec 'sh node.sh' --runs 1 --coverage"), 2);
+	CONTAINS(shell_err(), "a separate program");
+	shell_end();
+}
+
 static void other_spellings_are_accepted(void)
 {
 	static const char *const cases[][2] = {
@@ -114,6 +164,8 @@ static void unknown_names_get_suggestions(void)
 	shell_begin();
 	EQUAL(shell("$ORDEAL explain run.strikt"), 2);
 	CONTAINS(shell_err(), " run.strict");
+	EQUAL(shell("$ORDEAL explain 'abstract states'"), 2);
+	CONTAINS(shell_err(), " abstract state,");
 	EQUAL(shell("$ORDEAL explain raft/liveness/no-laeder"), 2);
 	CONTAINS(shell_err(), " no-leader");
 	CONTAINS(shell_err(), "\"raft/liveness/no-laeder\"");
@@ -200,6 +252,9 @@ static void an_interrupted_search_says_so(void)
 CU_TestInfo explain_tests[] = {
 	{"every result has advice", every_result_has_advice},
 	{"every setting is explained", every_setting_is_explained},
+	{"systems and observations are explained", systems_and_observations_are_explained},
+	{"the manual defines terms and declarations", the_manual_defines_terms_and_declarations},
+	{"advice fits the system", advice_fits_the_system},
 	{"other spellings are accepted", other_spellings_are_accepted},
 	{"unknown names get suggestions", unknown_names_get_suggestions},
 	{"reports end with a command that works", reports_end_with_a_command_that_works},

@@ -1,4 +1,4 @@
-/* `ordeal explain`: looks a name up in the tables of `ordeal list`, and adds their advice. */
+/* `ordeal explain`: looks a name up in the tables of `ordeal list` and of the manual. */
 #include <ctype.h>
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -10,14 +10,18 @@
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/explain_manual.h"
 #include "sim/cli/commands/list.h"
+#include "sim/external/external.h"
+#include "sim/scenario/yaml/names.h"
 #include "sim/search/database/known.h"
 #include "sim/search/database/legacy_signature.h"
 
 struct query {
 	const char *name;
+	const struct protocol *protocol; /* That of the finding, or NULL if it is not loaded. */
 	unsigned matches;
-	struct text names; /* Those that it was compared with, each before a space. */
+	struct text names; /* Those that it was compared with, each before a newline. */
 };
 
 /* Returns the first row that matches `name`, or NULL. A rule without one uses its checker's. */
@@ -40,7 +44,7 @@ static bool begin_entry(struct query *query, const char *kind, const char *name,
 
 	if (matches)
 		printf("%s%s (%s)\n", query->matches++ ? "\n" : "", name, kind);
-	text_add(&query->names, "%s ", name);
+	text_add(&query->names, "%s\n", name);
 	return matches;
 }
 
@@ -50,10 +54,14 @@ static void print_field(const char *label, const char *text)
 		text_wrap(stdout, (unsigned)printf("%s: ", label), 2, text);
 }
 
-static void end_entry(const struct advice *advice, const char *page)
+static void end_entry(const struct query *query, const struct advice *advice, const char *page)
 {
 	print_field("Usual causes", advice ? advice->causes : NULL);
 	print_field("What to try", advice ? advice->action : NULL);
+	if (advice && !(query->protocol && external_command(query->protocol)))
+		print_field("For a protocol in C", advice->in_process);
+	if (advice && !query->protocol)
+		print_field("For a server", advice->server);
 	printf("Manual: %s/sim/docs/%s\n", shipped_data_dir() ? shipped_data_dir() : ".",
 	       advice && advice->page ? advice->page : page);
 }
@@ -66,14 +74,15 @@ static void explain_checks(struct query *query)
 		if (begin_entry(query, "rule", rule->id, false)) {
 			print_field("Meaning", rule->description);
 			if (rule->checker == JUDGES)
-				end_entry(own, "invariants.md");
+				end_entry(query, own, "invariants.md");
 			else
 				query->name = judges[rule->checker].name;
 		}
 	for (unsigned i = 0; i < JUDGES_BUILTIN; i++)
 		if (begin_entry(query, "checker", judges[i].name, false)) {
 			list_checker(i, TEXT_PLAIN);
-			end_entry(own ? own : advice_find(judges[i].name), "reference/checkers.md");
+			end_entry(query, own ? own : advice_find(judges[i].name),
+				  "reference/checkers.md");
 		}
 	for (unsigned i = 0; i < OBLIGATION_KINDS; i++) {
 		const struct obligation_row *row = &obligation_rows[i];
@@ -87,12 +96,12 @@ static void explain_checks(struct query *query)
 		print_field("Name in run.waive",
 			    row->scope == SCOPE_NONE ? NULL : obligation_names[i]);
 		print_field("First step", row->advice);
-		end_entry(advice_find(row->condition), "reference/verdicts.md#obligations");
+		end_entry(query, advice_find(row->condition), "reference/verdicts.md#obligations");
 	}
 	if (!query->matches && own && own->meaning &&
 	    begin_entry(query, "reason", query->name, true)) {
 		print_field("Meaning", own->meaning);
-		end_entry(own, "reference/verdicts.md#inconclusive-runs");
+		end_entry(query, own, "reference/verdicts.md#inconclusive-runs");
 	}
 }
 
@@ -104,7 +113,8 @@ static void explain_protocol(struct query *query, const struct protocol *protoco
 		snprintf(name, sizeof(name), "%s/%s", protocol->name, each->name);
 		if (begin_entry(query, "invariant", name, !strcmp(query->name, each->name))) {
 			print_field("Requires", each->summary);
-			end_entry(advice_find(each->kind == INVARIANT_SOMETIMES ? "sometimes"
+			end_entry(query,
+				  advice_find(each->kind == INVARIANT_SOMETIMES ? "sometimes"
 										: "always"),
 				  "invariants.md");
 		}
@@ -114,7 +124,7 @@ static void explain_protocol(struct query *query, const struct protocol *protoco
 		if (begin_entry(query, "planted bug", name, !strcmp(query->name, bug->name))) {
 			print_field("Broken rule", bug->breaks);
 			print_field("Reference", bug->cite);
-			end_entry(NULL, "protocols.md#planted-bugs");
+			end_entry(query, NULL, "protocols.md#planted-bugs");
 		}
 	}
 }
@@ -157,23 +167,107 @@ static void explain_rows(struct query *query, void (*print)(FILE *, enum text_fo
 				!strcmp(query->name, key) || !strcmp(query->name, alias) ||
 					path_leads_to(query->name, path))) {
 			puts(row);
-			end_entry(advice_find(path),
+			end_entry(query, advice_find(path),
 				  strstr(section, ".options") ? "protocols.md" : page);
 		}
 	}
 	free(text);
 }
 
-/* Quotes the `argument`, and suggests the names that resemble its part `word`. */
+static void explain_systems(struct query *query)
+{
+	for (size_t i = 0; protocols[i]; i++)
+		if (begin_entry(query, "protocol", protocols[i]->name, false)) {
+			print_field("Meaning", protocols[i]->summary);
+			print_field("Reference", protocols[i]->paper);
+			end_entry(query, NULL, "protocols.md");
+		}
+	for (size_t i = 0; apps[i]; i++)
+		if (begin_entry(query, "app, a replicated state machine", apps[i]->name, false)) {
+			print_field("Meaning", apps[i]->summary);
+			fputs("Operations:", stdout);
+			for (const struct app_operation *op = apps[i]->operations; op->name; op++)
+				printf(" %s", op->name);
+			putchar('\n');
+			end_entry(query, NULL, "reference/plugin-apps.md");
+		}
+}
+
+/* The SDKs omit the prefixes of C names, and spell the rest in their language's style. */
+static void explain_definition(void *context, const struct manual_entry *entry)
+{
+	static const char *const prefixes[] = {"", "SAW_", "FIELD_", "survives_", "succumbs_to_"};
+	struct query *query = context;
+	bool is_alias = false;
+
+	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+		if (strncmp(entry->name, prefixes[i], strlen(prefixes[i])) == 0) {
+			const char *rest = entry->name + strlen(prefixes[i]);
+
+			is_alias |= spelling_find_name(query->name, &rest, 1) == 0;
+		}
+	if (!begin_entry(query, entry->kind, entry->name, is_alias))
+		return;
+	char *text = copy_text(entry->text);
+
+	for (char *rest = text, *line; (line = strsep(&rest, "\n"));)
+		text_wrap(stdout, 0, 2, line);
+	free(text);
+	end_entry(query, NULL, entry->page);
+}
+
+/* Returns the most specific part of a finding ID. */
+static const char *last_part(const struct finding_key *key)
+{
+	return key->rule[0] && strcmp(key->rule, LEGACY_UNCLASSIFIED) != 0 ? key->rule
+									   : key->checker;
+}
+
+/* Prints every entry for `argument`, which was parsed into `key`. The caller frees `names`. */
+static struct query explain_all(const char *argument, const struct finding_key *key)
+{
+	struct query query = {.name = key->checker, .protocol = protocol_named(key->protocol)};
+
+	for (size_t i = 0; protocols[i]; i++)
+		if (!key->protocol[0] || protocols[i] == query.protocol)
+			explain_protocol(&query, protocols[i]);
+	if (!key->protocol[0]) {
+		explain_rows(&query, scenario_faults, "reference/faults.md");
+		explain_rows(&query, scenario_reference, "reference/scenario-keys.md");
+	}
+	query.name = last_part(key);
+	if (query.name == key->checker || !query.matches)
+		explain_checks(&query);
+	query.name = key->checker; /* A known-failures file accepts any reason. */
+	if (!query.matches && strcmp(key->checker, FINDING_INCONCLUSIVE) == 0)
+		explain_checks(&query);
+	query.name = argument; /* A term may have several words. */
+	if (!strpbrk(argument, "/.")) {
+		explain_systems(&query);
+		manual_visit_entries(explain_definition, &query);
+	}
+	return query;
+}
+
+char *explain_list_names(void)
+{
+	const struct finding_key unmatched = {.checker = "?"};
+
+	return explain_all(unmatched.checker, &unmatched).names.bytes;
+}
+
+/* Quotes the `argument`, and suggests the names that resemble it or its part `word`. */
 static void refuse(const char *argument, const char *word, char *names)
 {
 	struct text text = {0};
 
 	text_add(&text, "cannot explain \"%s\"; see: ordeal help explain", argument);
-	for (const char *name; (name = strsep(&names, " "));) {
+	for (const char *name; (name = strsep(&names, "\n"));) {
 		const char *forms[] = {name, strchr(name, '.') ? strrchr(name, '.') + 1 : name};
+		const bool is_phrase = strchr(name, ' ') && strchr(argument, ' ');
 
-		if (did_you_mean(word, forms, 2) && !strstr(strrchr(text.bytes, '"'), name))
+		if (did_you_mean(is_phrase ? argument : word, forms, 2) &&
+		    !strstr(strrchr(text.bytes, '"'), name))
 			text_add(&text, strchr(text.bytes, '\n') ? ", %s" : "\nsimilar: %s", name);
 	}
 	text_wrap(stderr, (unsigned)fprintf(stderr, "ordeal: "), 2, text.bytes);
@@ -189,24 +283,10 @@ static int run_explain(int argc, char **argv)
 		return status;
 	if (at + 1 != argc || !known_parse_line(argv[at], &key))
 		return complain_of("explain takes one name; see: ordeal help explain");
-	bool has_rule = key.rule[0] && strcmp(key.rule, LEGACY_UNCLASSIFIED) != 0;
-	struct query query = {.name = key.checker};
+	struct query query = explain_all(argv[at], &key);
 
-	for (size_t i = 0; protocols[i]; i++)
-		if (!key.protocol[0] || strcmp(key.protocol, protocols[i]->name) == 0)
-			explain_protocol(&query, protocols[i]);
-	if (!key.protocol[0]) {
-		explain_rows(&query, scenario_faults, "reference/faults.md");
-		explain_rows(&query, scenario_reference, "reference/scenario-keys.md");
-	}
-	query.name = has_rule ? key.rule : key.checker;
-	if (!has_rule || !query.matches)
-		explain_checks(&query);
-	query.name = key.checker; /* A known-failures file accepts any reason. */
-	if (!query.matches && strcmp(key.checker, FINDING_INCONCLUSIVE) == 0)
-		explain_checks(&query);
 	if (!query.matches)
-		refuse(argv[at], has_rule ? key.rule : key.checker, query.names.bytes);
+		refuse(argv[at], last_part(&key), query.names.bytes);
 	free(query.names.bytes);
 	return query.matches ? STATUS_HELD : STATUS_UNUSABLE;
 }
@@ -214,12 +294,13 @@ static int run_explain(int argc, char **argv)
 const struct command explain_command = {
 	.name = "explain",
 	.usage = "explain NAME",
-	.summary = "explain a finding, a checker, a condition or a scenario key",
+	.summary = "explain a finding, a checker, a scenario key or a term",
 	.what = "Prints the meaning of NAME and its manual page, and for a result the usual causes "
 		"and "
 		"what to try. NAME is a finding ID, a line of a --known file, a checker, a rule, a "
-		"condition, an obligation, a scenario key, a fault, a protocol option or a planted "
-		"bug.",
+		"condition, an obligation, a scenario key, a fault, a protocol, its option or "
+		"planted "
+		"bug, an app, a declaration, an observation, a verdict or a term of the glossary.",
 	.examples = (const char *const[]){"ordeal explain no-leader", "explain a rule", NULL},
 	.flags = (const struct flag[]){PLUGIN_FLAG, EXEC_FLAG, {.name = NULL}},
 	.statuses = (const struct command_status[]){{STATUS_HELD, "the name was explained"},

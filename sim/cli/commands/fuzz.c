@@ -328,7 +328,7 @@ static int run_fuzz(int argc, char **argv)
 	if (settings.coverage && !settings.lcov)
 		settings.lcov = "coverage.info";
 	if (status == STATUS_GO_ON && settings.lcov)
-		status = coverage_report_begin(settings.lcov, settings.fuzz.limits.jobs);
+		status = coverage_report_begin(settings.lcov, &settings.fuzz);
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)

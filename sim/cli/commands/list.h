@@ -13,6 +13,9 @@ void list_checker(size_t number, enum text_format format);
 /* Returns when an obligation of this kind is required, such as "if strict". */
 const char *list_obligation_required(unsigned kind);
 
+/* Returns the names that `ordeal explain` knows, each before a newline. The caller frees them. */
+char *explain_list_names(void);
+
 /* Prints the limits of a run, of a scenario and of input files to stdout. */
 void list_limits(enum text_format format);
 

@@ -10,7 +10,9 @@
 #include "sim/base/memory.h"
 #include "sim/cli/args/cli.h"
 #include "sim/plugin/coverage.h"
+#include "sim/plugin/plugin.h"
 #include "sim/results/io/folder.h"
+#include "sim/search/fuzz.h"
 
 struct tally {
 	size_t reached, all;
@@ -184,8 +186,21 @@ static FILE *begin_tracefile(struct folder *place, const char *path)
 	return folder_may_replace(place, path, FILE_KIND_LCOV) ? file_begin(place, path) : NULL;
 }
 
-int coverage_report_begin(const char *path, unsigned workers)
+static bool tests_code_in_process(const struct fuzz_options *options)
 {
+	for (unsigned i = 0; i < options->frame_count; i++)
+		if (!options->frames[i]->traits.out_of_process)
+			return true;
+	return plugin_path(0) != NULL;
+}
+
+int coverage_report_begin(const char *path, const struct fuzz_options *options)
+{
+	if (!tests_code_in_process(options))
+		return complain_of("--coverage cannot count the lines of a separate program; "
+				   "accepted: a plug-in in C or C++. Use --verbose to see what the "
+				   "runs reached");
+	const unsigned workers = options->limits.jobs;
 	char why[COVERAGE_WHY_MAX];
 	struct folder place;
 	FILE *file = begin_tracefile(&place, path);
