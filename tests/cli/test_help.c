@@ -146,6 +146,16 @@ static void bash_completes_words(void)
 		{"run --width = c", "column\n"},
 		{"run --seed my", ""},
 		{"check raft/maj", ""},
+		{"run --bug raft.ignores-lo", "raft.ignores-log\n"},
+		{"fuzz --protocol = multi", "multipaxos\n"},
+		{"init --from multi", "multipaxos\n"},
+		{"run --set run.dur", "run.duration=\n"},
+		{"run --set nemesis.1.ev", "nemesis.1.every=\n"},
+		{"sweep --vary cluster.options.pre_v", "cluster.options.pre_vote=\n"},
+		{"run --set name = raft/maj", ""},
+		{"run --set name = x raft/maj", "raft/majority-partition\n"},
+		{"explain no-response-after-h", "no-response-after-heal\n"},
+		{"explain fingerp", "fingerprint\n"},
 	};
 	char line[100];
 
@@ -162,6 +172,10 @@ static void bash_completes_words(void)
 		CU_ASSERT_STRING_EQUAL(shell_out(), cases[i].completions);
 		CU_ASSERT_STRING_EQUAL(shell_err(), "");
 	}
+	EQUAL(shell("bash try init --language '' | grep -vx c >offered && "
+		    "(cd \"$($ORDEAL --data-dir)/sim/cli/template\" && dirname */manifest) | "
+		    "cmp - offered"),
+	      0);
 	shell_end();
 }
 

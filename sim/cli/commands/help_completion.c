@@ -1,10 +1,13 @@
 /* `ordeal help --bash-completion`: a completion script, generated from the command tables. It needs
  * only bash, not the bash-completion package. */
+#include <stdlib.h>
 #include <string.h>
 
+#include "protocols/registry.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
 #include "sim/cli/commands/list.h"
+#include "sim/scenario/reader.h"
 
 /* The function completes `words` that match, and then paths if `paths` is -f or -d. */
 static const char script_begin[] =
@@ -20,8 +23,10 @@ static const char script_begin[] =
 	"\tfi\n";
 
 static const char script_end[] =
+	"\t[[ $previous == -* || ${COMP_WORDS[*]:COMP_CWORD-1:2} != *=* ]] || words=''\n"
 	"\t[[ $current != -* ]] || words=$options paths=''\n"
 	"\tmapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
+	"\t[[ ${COMPREPLY[0]-} != *= ]] || compopt -o nospace 2>/dev/null\n"
 	"\tif [[ $paths ]]; then\n"
 	"\t\tcompopt -o filenames 2>/dev/null\n"
 	"\t\tmapfile -t -O \"${#COMPREPLY[@]}\" COMPREPLY < <(compgen \"$paths\" -- \"$current\")\n"
@@ -61,6 +66,8 @@ static void print_operands(FILE *out, const struct command *command)
 		for (size_t i = 0; list_kind_name(i); i++)
 			fprintf(out, "%s%s", i ? " " : "", list_kind_name(i));
 		fputs("'\n", out);
+	} else if (command == &explain_command) {
+		fputs("\t\tpaths='' words=$(_ordeal_names)\n", out);
 	} else if (command == &help_command) {
 		print_command_names(out);
 	} else if (command == &init_command) {
@@ -68,12 +75,27 @@ static void print_operands(FILE *out, const struct command *command)
 	}
 }
 
-/* The value of an option is completed by the name of its argument: FILE, DIR or "one|other". */
+/* Returns the suffix of the script's function that lists the option's values, or NULL. */
+static const char *value_function(const struct flag *flag)
+{
+	if (strcmp(flag->name, "bug") == 0)
+		return "bugs";
+	if (strcmp(flag->name, "protocol") == 0 || strcmp(flag->argument, "PROTOCOL") == 0)
+		return "protocols";
+	return strcmp(flag->name, "set") == 0 || strcmp(flag->name, "vary") == 0 ? "keys" : NULL;
+}
+
+/* Without such a function, the name of the argument decides: FILE, DIR or "one|other". */
 static void print_value(FILE *out, const struct flag *flag)
 {
 	const char *argument = flag->argument;
 	const char *paths = strstr(argument, "FILE") ? "-f" : strstr(argument, "DIR") ? "-d" : "''";
 
+	if (value_function(flag)) {
+		fprintf(out, "\t\t--%s) paths='' words=$(_ordeal_%s) ;;\n", flag->name,
+			value_function(flag));
+		return;
+	}
 	fprintf(out, "\t\t--%s) paths=%s words='", flag->name, paths);
 	if (!argument[strspn(argument, "abcdefghijklmnopqrstuvwxyz0123456789-|")])
 		for (; *argument; argument++)
@@ -93,20 +115,80 @@ static void print_command(FILE *out, const struct command *command)
 	fputs("\t\tesac\n\t\t;;\n", out);
 }
 
-/* Names that `compgen -W` would split or expand are left out. */
-static void print_scenario_function(FILE *out)
+/* Prints a function that echoes `lines`, and frees them. It omits those that `compgen -W` would
+ * split or expand. */
+static void print_word_function(FILE *out, const char *suffix, char *lines)
 {
 	static const char plain[] =
-		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=";
+
+	fprintf(out, "_ordeal_%s() {\n\techo '\n", suffix);
+	for (char *rest = lines, *word; (word = strsep(&rest, "\n"));)
+		if (*word && !word[strspn(word, plain)])
+			fprintf(out, "%s\n", word);
+	fputs("'\n}\n", out);
+	free(lines);
+}
+
+static char *scenario_words(void)
+{
 	struct shipped_scenarios list;
+	struct text words = {0};
 
 	shipped_scenarios_find(&list);
-	fputs("_ordeal_scenarios() {\n\techo '\n", out);
 	for (size_t i = 0; i < list.count; i++)
-		if (!list.names[i][strspn(list.names[i], plain)])
-			fprintf(out, "%s\n", list.names[i]);
-	fputs("'\n}\n", out);
+		text_add(&words, "%s\n", list.names[i]);
 	shipped_scenarios_free(&list);
+	return words.bytes;
+}
+
+static char *protocol_words(void)
+{
+	struct text words = {0};
+
+	for (size_t i = 0; protocols[i]; i++)
+		text_add(&words, "%s\n", protocols[i]->name);
+	return words.bytes;
+}
+
+static char *bug_words(void)
+{
+	struct text words = {0};
+
+	for (size_t i = 0; protocols[i]; i++)
+		for (const struct bug *bug = protocols[i]->bugs; bug && bug->name; bug++)
+			text_add(&words, "%s.%s\n", protocols[i]->name, bug->name);
+	return words.bytes;
+}
+
+/* Returns the text between a section's path and a key. In a list, it selects the first item. */
+static const char *key_separator(enum section section)
+{
+	static const enum section lists[] = {IN_LINK,    IN_RATE_POINT, IN_STEP,          IN_FAULT,
+					     IN_NEMESIS, IN_OVERRIDE,   IN_SERVER_PROCESS};
+
+	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++)
+		if (section == lists[i])
+			return ".1.";
+	return section == IN_SCENARIO ? "" : ".";
+}
+
+static char *key_words(void)
+{
+	struct text words = {0};
+
+	for (enum section section = 0; section < SECTIONS; section++) {
+		const char *path = section == IN_SCENARIO ? "" : section_names[section];
+
+		for (const struct key *key = NULL; (key = key_next(section, key));)
+			if (key->type != TYPE_NOT_YET)
+				text_add(&words, "%.*s%s%s=\n", (int)strcspn(path, " "), path,
+					 key_separator(section), key->name);
+	}
+	for (size_t i = 0; protocols[i]; i++)
+		for (const struct option *at = protocols[i]->options; at && at->name; at++)
+			text_add(&words, "cluster.options.%s=\n", at->name);
+	return words.bytes;
 }
 
 void help_print_bash_completion(FILE *out)
@@ -120,5 +202,9 @@ void help_print_bash_completion(FILE *out)
 		print_command(out, commands[i]);
 	fputs("\tesac\n", out);
 	fputs(script_end, out);
-	print_scenario_function(out);
+	print_word_function(out, "scenarios", scenario_words());
+	print_word_function(out, "protocols", protocol_words());
+	print_word_function(out, "bugs", bug_words());
+	print_word_function(out, "keys", key_words());
+	print_word_function(out, "names", explain_list_names());
 }
