@@ -443,7 +443,19 @@ enum observation {
 	SAW_VOTES_REQUESTED,
 	/* The node grants such a request, because it considers the candidate's log at least as up
 	 * to date as its own (Raft, 5.4.1). Arguments: the candidate, and the requested term. */
-	SAW_CANDIDATE_ENDORSED
+	SAW_CANDIDATE_ENDORSED,
+	/* The node writes its term and vote, or has read them at a boot. Arguments: the term, and
+	 * the candidate or NO_PROCESS. */
+	SAW_VOTE_STORED,
+	/* The node discards log entries or votes that a snapshot of env_snapshot_commit() replaces.
+	 * Argument: the last index or slot. */
+	SAW_COMPACTED,
+	/* An acceptor responds in phase 1. Arguments: the slot, and the ballot of the last vote
+	 * that the response carries, or 0. */
+	SAW_LAST_VOTE_SENT,
+	/* A leader ends a phase in a slot that has its own acceptors. Arguments: slot, ballot, and
+	 * the set of all its acceptors. `command` is the value in phase 2, and NULL in phase 1. */
+	SAW_MAJORITY_COUNTED
 };
 /*
  * Deprecated observations of release 08a0b99. SAW_CONFIG_ADOPTED only adds a note to the trace; use
@@ -743,6 +755,9 @@ struct protocol {
 	unsigned learners_max;
 	/* Members outside env_voters() replicate without voting. `changes_voters` implies it. */
 	bool learners;
+	/* A step that breaks a guard of the published specification of Raft, Paxos or two-phase
+	 * commit is a violation. Otherwise it is only a condition of the pass. */
+	bool enforces_guards;
 };
 
 /* ---- Inputs ---------------------------------------------------------------------------------- */

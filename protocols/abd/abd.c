@@ -559,6 +559,7 @@ const struct protocol abd_protocol = {
 		     .survives_detected_rot = FALLS_SILENT,
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.patience = patience,

@@ -282,6 +282,7 @@ const struct protocol blockstore_protocol = {
 	.changes_groups = true,
 	.sends_own_commands = true,
 	.asked_protocols = (const char *const[]){"namenode", NULL},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = bs_on_request,
 	.replied = bs_on_reply,

@@ -166,6 +166,7 @@ const struct protocol namenode_protocol = {
 		     .survives_corruption = true,
 		     .clock_drift_ppm = -1},
 	.asked_again = HAPPENS_ONCE,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.applied = on_applied,

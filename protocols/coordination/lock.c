@@ -478,6 +478,7 @@ const struct protocol lock_protocol = {
 	.state_size = sizeof(struct holder),
 	.options_size = sizeof(struct lock_options),
 	.survives = DISKLESS_FAULT_MODEL,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.replied = agent_on_reply,

@@ -296,6 +296,7 @@ const struct protocol registry_protocol = {
 	.state_size = sizeof(struct instance),
 	.options_size = sizeof(struct registry_options),
 	.survives = DISKLESS_FAULT_MODEL,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.replied = on_reply,

@@ -88,6 +88,7 @@ const struct protocol resource_protocol = {
 		     .survives_lost_unsynced = true,
 		     .survives_reordered_unsynced = true,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.patience = patience,

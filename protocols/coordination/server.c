@@ -388,6 +388,7 @@ const struct protocol coordination_protocol = {
 	.state_size = sizeof(struct server),
 	.options_size = sizeof(struct server_options),
 	.survives = DISKLESS_FAULT_MODEL,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.applied = on_applied,

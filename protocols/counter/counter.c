@@ -212,6 +212,7 @@ const struct protocol counter_protocol = {
 		     .survives_detected_rot = true,
 		     .survives_wipe = true,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.asked_again = ONCE_IN_SESSION,
 	.request = on_request,

@@ -244,6 +244,7 @@ const struct protocol dht_protocol = {
 	.moves_keys = true,
 	.changes_groups = true,
 	.asked_again = ONCE_IN_SESSION,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = dht_on_request,
 	.applied = on_applied,

@@ -305,6 +305,7 @@ const struct protocol dynamo_protocol = {
 	.consistency = CONSISTENCY_EVENTUAL,
 	.blind_writes_only = true,
 	.moves_keys = true,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = dynamo_on_request,
 	.patience = patience,

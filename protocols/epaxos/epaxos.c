@@ -243,6 +243,7 @@ const struct protocol epaxos_protocol = {
 		     .survives_detected_rot = FALLS_SILENT,
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = epaxos_on_request,
 	.durable = on_durable,

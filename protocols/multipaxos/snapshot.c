@@ -37,6 +37,8 @@ static void drop_votes(struct env *env, struct multipaxos *paxos)
 {
 	ORDEAL_ASSERT(env, paxos->snapshot >= paxos->dropped);
 	paxos->dropped = paxos->snapshot;
+	if (paxos->dropped)
+		env_observe(env, SAW_COMPACTED, paxos->dropped, 0, 0, NULL, 0);
 	env_cell_drop(env, 1, paxos->dropped);
 }
 

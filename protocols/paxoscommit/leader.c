@@ -69,6 +69,19 @@ static bool is_quorum(const struct env *env, const struct paxoscommit *self, uin
 	return rank_in(acceptors, PROCESSES_MAX) > (BUG(env, MINORITY_QUORUM) ? 0 : self->faults);
 }
 
+/* Reports the end of phase 2 in one instance, or of phase 1 if `chosen` is NULL. */
+static void report_majority(struct env *env, struct paxoscommit *self, const struct job *job,
+			    process_id manager, const struct found *chosen)
+{
+	uint64_t acceptors = 0;
+
+	for (unsigned i = 0; i < 2 * self->faults + 1; i++)
+		acceptors |= (uint64_t)1 << acceptor_of(self, job->txn, i);
+	env_observe(env, SAW_MAJORITY_COUNTED, instance_of(job->txn, manager),
+		    leading_of(self, job)->ballot, acceptors, chosen ? &chosen->vote : NULL,
+		    chosen ? sizeof(chosen->vote) : 0);
+}
+
 /* Reports the end of a phase to `recovery-quorums`. */
 static void leader_assert_quorum(struct env *env, struct paxoscommit *self, const struct job *job,
 				 unsigned phase)
@@ -109,10 +122,11 @@ static void look(struct env *env, struct paxoscommit *self, struct job *job)
 		process_id manager = first_in(left);
 		unsigned rank = job_rank(job, manager);
 
-		if (is_quorum(env, self, leading->of[rank].acceptors))
-			env_observe(env, SAW_CHOSEN, instance_of(job->txn, manager),
-				    leading->ballot, 0, &leading->of[rank].vote,
-				    sizeof(leading->of[rank].vote));
+		if (!is_quorum(env, self, leading->of[rank].acceptors))
+			continue;
+		report_majority(env, self, job, manager, &leading->of[rank]);
+		env_observe(env, SAW_CHOSEN, instance_of(job->txn, manager), leading->ballot, 0,
+			    &leading->of[rank].vote, sizeof(leading->of[rank].vote));
 	}
 	leader_assert_quorum(env, self, job, 2);
 	decide(env, self, job, !aborted);
@@ -197,6 +211,7 @@ static void propose(struct env *env, struct paxoscommit *self, struct job *job)
 			leading->of[rank].vote = VOTES_NO;
 		leading->of[rank].acceptors = 0;
 	}
+	report_majority(env, self, job, first_in(job->who), NULL); /* One promise covers all. */
 	leader_assert_quorum(env, self, job, 1);
 	job_enter(env, &self->work, job, PROPOSING);
 	ask(env, self, job);

@@ -418,6 +418,7 @@ const struct protocol primarybackup_protocol = {
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
 	.members_max = PB_REPLICAS_MAX,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.asked_again = ONCE_IN_SESSION,
 	.request = pb_on_request,

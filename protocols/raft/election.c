@@ -16,6 +16,7 @@ static void persist_vote(struct env *env, struct raft *raft)
 		.voted_for = BUG(env, VOTE_NOT_PERSISTED) ? NO_PROCESS : raft->voted_for, /* 5.2 */
 	};
 
+	env_observe(env, SAW_VOTE_STORED, vote.term, vote.voted_for, 0, NULL, 0);
 	raft->vote_ticket = env_cell_put(env, VOTE_CELL, &vote, sizeof(vote));
 }
 
@@ -31,6 +32,7 @@ void raft_recall_vote(struct env *env, struct raft *raft)
 
 		raft->term = vote->term;
 		raft->voted_for = (process_id)vote->voted_for;
+		env_observe(env, SAW_VOTE_STORED, raft->term, raft->voted_for, 0, NULL, 0);
 	}
 }
 

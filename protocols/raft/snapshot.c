@@ -47,6 +47,7 @@ static void discard_log(struct env *env, struct raft *raft, const struct raft_sn
 	if ((!matches && !BUG(env, KEEPS_CONFLICTING_SUFFIX)) ||
 	    (BUG(env, DROPS_MATCHING_SUFFIX) && cause == SNAPSHOT_RECEIVED))
 		raft_remove_suffix(env, raft, snapshot->index);
+	env_observe(env, SAW_COMPACTED, snapshot->index, 0, 0, NULL, 0);
 	env_log_discard(env, snapshot->index);
 
 	if (matches && last > snapshot->index && cause == SNAPSHOT_RECEIVED)

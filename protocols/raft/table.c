@@ -296,6 +296,7 @@ static const unsigned observes[] = {SAW_TERM_ENTERED,    SAW_VOTED,
 				    SAW_READ_CONFIRMED,  SAW_LEADER_ACKNOWLEDGED,
 				    SAW_LEASE_PROMISED,  SAW_LEASE_USED,
 				    SAW_VOTES_REQUESTED, SAW_CANDIDATE_ENDORSED,
+				    SAW_VOTE_STORED,     SAW_COMPACTED,
 				    OBSERVATION_COUNT};
 
 static const struct rule rules[] = {
@@ -412,6 +413,7 @@ const struct protocol raft_protocol = {
 		     .survives_detected_rot = FALLS_SILENT,
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = raft_on_boot,
 	.asked_again = ONCE_IN_SESSION,
 	.request = raft_on_request,

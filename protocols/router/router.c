@@ -127,6 +127,7 @@ const struct protocol router_protocol = {
 		     .survives_detected_rot = true,
 		     .survives_wipe = true,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.replied = on_replied,

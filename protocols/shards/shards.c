@@ -70,6 +70,7 @@ const struct protocol shards_protocol = {
 		     .survives_wipe = true,
 		     .clock_drift_ppm = -1},
 	.shards = true,
+	.enforces_guards = true,
 	.boot = shards_boot,
 	.request = shards_request,
 	.applied = shards_applied,

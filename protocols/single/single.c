@@ -147,6 +147,7 @@ const struct protocol single_protocol = {
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
 	.members_max = 1,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.durable = on_durable,

@@ -65,6 +65,7 @@ void synod_on_prepare(struct env *env, void *state, process_id from, const void 
 	promise->instance = prepare->instance;
 	promise->ballot = prepare->ballot;
 	promise->accepted = memory.accepted;
+	env_observe(env, SAW_LAST_VOTE_SENT, promise->instance, promise->accepted, 0, NULL, 0);
 	if (memory.accepted)
 		env_attach(env, promise, prepare->instance, memory.accepted, memory.command,
 			   size - HEADER);

@@ -157,10 +157,15 @@ void threepc_on_ack(struct env *env, void *state, process_id from, const void *b
 	if (!job || job->phase != ATTEMPTING || ack->number != bid_of(threepc, job)->number)
 		return;
 	job->heard |= only(from);
-	if (threepc->variant->enough(env, threepc, job)) {
-		threepc_assert_quorum(env, job, bid_of(threepc, job), 2);
-		threepc_decide(env, threepc, job, bid_of(threepc, job)->commits);
-	}
+	if (!threepc->variant->enough(env, threepc, job))
+		return;
+	const struct bid *bid = bid_of(threepc, job);
+
+	if (threepc->variant->recovers)
+		env_observe(env, SAW_MAJORITY_COUNTED, job->txn, bid->number, job->who,
+			    &bid->commits, sizeof(bid->commits));
+	threepc_assert_quorum(env, job, bid, 2);
+	threepc_decide(env, threepc, job, bid->commits);
 }
 
 void threepc_on_state(struct env *env, void *state, process_id from, const void *body, size_t count)

@@ -30,6 +30,8 @@ static void send_state(struct env *env, process_id to, const struct stance *stan
 	told->number = stance->elected;
 	told->attempt = stance->attempt;
 	told->commits = stance->commits;
+	if (stance->elected > FIRST)
+		env_observe(env, SAW_LAST_VOTE_SENT, told->txn, told->attempt, 0, NULL, 0);
 }
 
 /* Does it know more as a coordinator than as a member? The first one keeps in mind whatever it has

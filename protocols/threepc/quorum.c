@@ -30,6 +30,7 @@ static void resolve(struct env *env, struct threepc *threepc, struct job *job)
 {
 	const struct bid *bid = bid_of(threepc, job);
 
+	env_observe(env, SAW_MAJORITY_COUNTED, job->txn, bid->number, job->who, NULL, 0);
 	env_sometimes(env, bid->commits ? MADE_READY : ABORTED_UNCERTAIN);
 	threepc_attempt(env, threepc, job, bid->commits);
 }

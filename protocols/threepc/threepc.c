@@ -128,11 +128,11 @@ static const struct field numbered_fields[] = {
 	.options = (const struct option[]){WORK_OPTIONS_TABLE,                                     \
 					   MANAGER_OUTCOMES_OPTION(struct work_options),           \
 					   {0}},                                                   \
-	.observes = (const unsigned[])                                                             \
-	{                                                                                          \
-		SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED, SAW_UNLOCKED,           \
-			SAW_PROMISED, SAW_ACCEPTED, OBSERVATION_COUNT                              \
-	}
+	.enforces_guards = true
+
+#define BOTH_OBSERVATIONS                                                                          \
+	SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED, SAW_UNLOCKED, SAW_PROMISED,     \
+		SAW_ACCEPTED
 
 /* ---- Whoever is silent is dead --------------------------------------------------------------- */
 
@@ -145,6 +145,7 @@ const struct protocol threepc_protocol = {
 	/* Who crashes stays down; and time-outs tell who it is while clocks run nearly alike. */
 	.survives = {.succumbs_to_delays = true, .clock_drift_ppm = 100000},
 	.boot = boot_skeen,
+	.observes = (const unsigned[]){BOTH_OBSERVATIONS, OBSERVATION_COUNT},
 	.events = skeen_events,
 	.invariants = skeen_invariants,
 	.messages = (const struct message_type[]){BOTH_MESSAGES_TABLE,
@@ -193,6 +194,8 @@ const struct protocol e3pc_protocol = {
 		     .clock_drift_ppm = -1},
 	.needs_all_members = true,
 	.boot = boot_quorum,
+	.observes = (const unsigned[]){BOTH_OBSERVATIONS, SAW_LAST_VOTE_SENT, SAW_MAJORITY_COUNTED,
+				       OBSERVATION_COUNT},
 	.events = recovery_events,
 	.invariants = (const struct invariant[]){RECOVERY_QUORUMS_INVARIANT, {0}},
 	.messages = (const struct message_type[]){BOTH_MESSAGES_TABLE,

@@ -41,6 +41,7 @@ const struct protocol twopc_protocol = {
 		     .clock_drift_ppm = -1},
 	.own_logs = true,
 	.needs_all_members = true,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = work_request,
 	.patience = work_patience,

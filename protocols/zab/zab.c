@@ -408,6 +408,7 @@ const struct protocol zab_protocol = {
 		     .survives_detected_rot = FALLS_SILENT,
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
+	.enforces_guards = true,
 	.boot = on_boot,
 	.asked_again = ONCE_IN_SESSION,
 	.request = zab_on_client_request,

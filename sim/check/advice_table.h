@@ -183,6 +183,11 @@ static const struct advice advice_rows[] = {
 	{.names = "assertion-malformed|assertion-cut-off",
 	 "The program wrote an invalid record, or stopped in the middle of one.",
 	 "Write each line of JSON in one call.", .page = "reference/server-assertions.md"},
+	{.names = "*-guards|guard-broken",
+	 "A node omits a test that the specification makes before this step, or the design "
+	 "differs from the specification.",
+	 "Compare the handler of the reported event with that action of the specification.",
+	 .page = "checkers.md"},
 	{.names = "witness-excused|faulty-excused", "The protocol declares such members.",
 	 "Check that it declares only the intended nodes."},
 };

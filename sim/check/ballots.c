@@ -24,7 +24,7 @@ struct range {
 	ref_t next;
 };
 
-static struct slot *slot_of(struct world *world, struct ledger *ledger, uint64_t number)
+struct slot *ballots_slot(struct world *world, struct ledger *ledger, uint64_t number)
 {
 	ref_t known = ref_map_get(&ledger->slots, number);
 
@@ -177,7 +177,7 @@ void judged_promised(struct world *world, struct judged *judged, uint64_t first,
 			      (struct promise){ballot, fact_now(world, judged->id)});
 		return;
 	}
-	struct slot *slot = slot_of(world, group_ledger(world, judged->ledger), first);
+	struct slot *slot = ballots_slot(world, group_ledger(world, judged->ledger), first);
 	struct acceptor *acceptor = bind_to_ballot(world, judged, slot, ballot);
 
 	if (ballot > acceptor->prepared)
@@ -207,7 +207,7 @@ uint64_t ballots_promised_by(const struct world *world, const struct judged *jud
 struct slot *ballots_note_vote(struct world *world, struct judged *judged, uint64_t number,
 			       uint64_t ballot)
 {
-	struct slot *slot = slot_of(world, group_ledger(world, judged->ledger), number);
+	struct slot *slot = ballots_slot(world, group_ledger(world, judged->ledger), number);
 
 	keeps_promise(world, judged, number, number, ballot, "accepted");
 	bind_to_ballot(world, judged, slot, ballot);
@@ -293,7 +293,7 @@ static void report_unsafe(struct world *world, const struct judged *judged, cons
 void judged_proposed(struct world *world, struct judged *judged, uint64_t number, uint64_t ballot,
 		     uint64_t base, uint64_t digest)
 {
-	struct slot *slot = slot_of(world, group_ledger(world, judged->ledger), number);
+	struct slot *slot = ballots_slot(world, group_ledger(world, judged->ledger), number);
 	struct ballot *proposed = one_value(world, judged, slot, ballot, digest, "proposed");
 	enum ballot_rules rules = ballot_rules_of(world, judged);
 	const struct ballot *against = NULL;
@@ -452,7 +452,7 @@ static void chose_again(struct world *world, const struct judged *judged, struct
 void judged_chose(struct world *world, struct judged *judged, uint64_t number, uint64_t ballot,
 		  uint64_t digest)
 {
-	struct slot *slot = slot_of(world, group_ledger(world, judged->ledger), number);
+	struct slot *slot = ballots_slot(world, group_ledger(world, judged->ledger), number);
 	bool made;
 
 	if (unlikely(ballot_rules_of(world, judged) == BALLOTS_REWRITABLE)) {

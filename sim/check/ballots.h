@@ -56,6 +56,8 @@ static inline enum ballot_rules ballot_rules_of(const struct world *world,
 
 /* ---- ballots.c ------------------------------------------------------------------------------- */
 
+/* Returns a slot of the group's ledger, and creates it on first use. */
+struct slot *ballots_slot(struct world *world, struct ledger *ledger, uint64_t number);
 /* Checks that the node may vote in a ballot, and binds it to that ballot. Returns the slot. */
 struct slot *ballots_note_vote(struct world *world, struct judged *judged, uint64_t number,
 			       uint64_t ballot);

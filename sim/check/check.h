@@ -56,6 +56,7 @@ struct judge_kind {
 	/* It checks the evidence for a decision, which may fail long before any damage. It never
 	 * makes a run inconclusive, and a scenario that expects another violation turns it off. */
 	bool checks_evidence;
+	bool checks_guards; /* It checks the guards of steps: see broken_guards.h. */
 	const char *limits; /* Its exemptions and limits, in Markdown; NULL if it has none. */
 };
 /* The first `judge_count` rows are valid. Only judge_add() changes either. */
@@ -112,6 +113,8 @@ struct check_result {
 	struct violation first; /* of those on which the run stops, or else of all */
 	uint32_t violations;    /* all together ... */
 	uint32_t excused;       /* ... and those that the fault model excuses */
+	/* The sentence of the first broken guard, unless that is `first`. Usually empty. */
+	char broken_guard[SENTENCE_MAX];
 };
 
 struct check_setup {
@@ -137,6 +140,7 @@ struct check_setup {
 	const char *(*qualify)(struct world *, struct violation *);
 	struct checker_set turned_off; /* Among the checkers with `checks_evidence`. */
 	bool safety_only;              /* Violations of liveness rules are ignored. */
+	bool skips_guards;             /* The checkers with `checks_guards` do not run. */
 };
 
 extern const struct observer check_observer;

@@ -6,6 +6,7 @@
  * before any other.
  */
 #include "sim/base/cut.h"
+#include "sim/check/broken_guards.h"
 #include "sim/check/ledger.h"
 #include "sim/transactions/levels.h"
 #include "sim/world/guard/contract.h"
@@ -62,6 +63,8 @@ const char *const observation_names[OBSERVATION_LIMIT] = {
 	NAMED(LEASE_PROMISED),   NAMED(LEASE_USED),
 	NAMED(ROUND_ANSWERED),   NAMED(QUORUM_COUNTED),
 	NAMED(VOTES_REQUESTED),  NAMED(CANDIDATE_ENDORSED),
+	NAMED(VOTE_STORED),      NAMED(COMPACTED),
+	NAMED(LAST_VOTE_SENT),   NAMED(MAJORITY_COUNTED),
 };
 
 /* ---- Begin ----------------------------------------------------------------------------------- */
@@ -322,7 +325,7 @@ static void speak(struct world *world, struct violation *violation, const char *
 
 	if (setup->safety_only && rule_table[violation->rule_id].is_liveness)
 		void_because = "run.safety_only is set";
-	else if (excuse && judges[judge].checks_evidence)
+	else if (excuse && (judges[judge].checks_evidence || judges[judge].checks_guards))
 		void_because = "a fault outside the fault model invalidated the evidence";
 	if (void_because) {
 		check->skipped[judge] = void_because;
@@ -340,20 +343,32 @@ static void speak(struct world *world, struct violation *violation, const char *
 		return;
 	}
 	add_citation(world, violation);
+	if (judges[judge].checks_guards) {
+		broken_guards_keep(world, violation);
+		return;
+	}
 	bool goes_on = !excuse && setup->goes_on &&
 		       setup->goes_on(setup->goes_on_context, violation);
 
 	world->stop = world->stop || (stops && !goes_on);
-	trace_violation(world, violation, excuse != NULL);
 	if (excuse) {
+		trace_violation(world, violation, true);
 		excused(world, judge, excuse);
 		return;
 	}
-	if (keep) {
-		check_texts(world)->first = *violation;
+	if (keep)
 		check->first_stops = stops;
-	}
-	checker_set_add(&check->violated, judge);
+	check_record(world, violation, keep);
+}
+
+void check_record(struct world *world, const struct violation *violation, bool is_first)
+{
+	struct check *check = check_of(world);
+
+	trace_violation(world, violation, false);
+	if (is_first)
+		check_texts(world)->first = *violation;
+	checker_set_add(&check->violated, violation->judge);
 	check->violations++;
 }
 
@@ -542,6 +557,10 @@ void check_result(struct world *world, struct check_result *result)
 	result->first = texts->first;
 	result->violations = check->violations;
 	result->excused = check->excused;
+	const struct violation *broken = broken_guards_first(world);
+
+	if (broken && broken->rule_id != result->first.rule_id)
+		memcpy(result->broken_guard, broken->sentence, SENTENCE_MAX);
 }
 
 bool check_only_liveness_violated(const struct world *world)

@@ -95,7 +95,8 @@ enum doubt {
 	DOUBT_REMOVED = 4,
 	DOUBT_LOST = 8,
 	DOUBT_CONFIGURATION = 16,
-	DOUBT_SUFFIX = 32
+	DOUBT_SUFFIX = 32,
+	DOUBT_STEP = 64 /* A monitor needs ON_HANDLED. */
 };
 
 struct judged {
@@ -161,6 +162,7 @@ struct check {
 	/* Its entry points. `reported` takes ownership of the report. */
 	void (*custom_reported)(struct world *, struct report *);
 	void (*custom_between_events)(struct world *);
+	struct broken_guard *broken_guards; /* See broken_guards.c. */
 	uint64_t checks[JUDGES];
 	struct checker_set violated, unknown;
 	struct checker_set voided; /* Their evidence failed outside the fault model. */
@@ -193,6 +195,8 @@ static inline struct ledger *group_ledger(const struct world *world, const struc
 
 /* Returns why a checker that counted no check was not exercised. */
 const char *check_unexercised_reason(const struct world *, enum judge);
+/* Counts and traces a violation that nothing excuses. With `is_first`, it becomes the finding. */
+void check_record(struct world *world, const struct violation *violation, bool is_first);
 
 /* ---- logs.c: each process's log, and whose disks hold what ----------------------------------- */
 

@@ -437,6 +437,8 @@ void judged_handled(struct world *world, process_id id)
 		check_orphan(world, judged);
 	if (doubts & DOUBT_CONFIGURATION)
 		configuration_check_active(world, judged);
+	if (doubts & DOUBT_STEP)
+		monitor_publish(world, &(struct monitor_event){.kind = ON_HANDLED, .node = id});
 	if (doubts & DOUBT_TRUNCATED) {
 		check_fact_now(world, id,
 			       "truncated its log from index %" PRIu64

@@ -52,6 +52,14 @@ bool monitor_has_evidence(const struct world *world, enum judge checker, uint64_
 	return false;
 }
 
+bool monitor_checks_guards(const struct world *world, bool (*fits)(const struct protocol *))
+{
+	for (unsigned i = 0; !check_of(world)->setup.skips_guards && i < world->group_count; i++)
+		if (fits(world->groups[i].declared))
+			return true;
+	return false;
+}
+
 void monitor_publish(struct world *world, const struct monitor_event *event)
 {
 	assert(event->kind < MONITOR_EVENT_KINDS);

@@ -36,6 +36,7 @@ enum monitor_event_kind {
 	ON_FINAL_STATE, /* The wait for the cluster is over, whether or not it settled: `run`. */
 	ON_ENDED,   /* The history is complete: `run`. Omitted if a violation decided the run. */
 	ON_PROBING, /* The final reads are over, and the probes are about to write to keys. */
+	ON_HANDLED, /* All observations of its handler have arrived. Only after DOUBT_STEP. */
 	MONITOR_EVENT_KINDS
 };
 
@@ -91,6 +92,10 @@ void monitor_add(struct world *world, const struct monitor *monitor);
 /* For `applies` of a checker with `checks_evidence`: returns true if a group's protocol declares
  * one of the `observations`, a set, and the scenario has not turned the checker off. */
 bool monitor_has_evidence(const struct world *world, enum judge checker, uint64_t observations);
+
+/* For `applies` of a checker with `checks_guards`: returns true if the run checks guards, and
+ * `fits` accepts the declarations of some group. */
+bool monitor_checks_guards(const struct world *world, bool (*fits)(const struct protocol *));
 
 /* Passes an event to its subscribers. Does nothing if the checkers are disabled. */
 void monitor_publish(struct world *world, const struct monitor_event *event);

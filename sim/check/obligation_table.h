@@ -157,6 +157,10 @@
 	X(CLIENT_FINISHES, "client-finishes", .scope = SCOPE_NONE, .condition = "client-killed", \
 	  .warns = true, .noun = "client program", .rest = "killed during an operation", \
 	  .advice = "The trace has each cause. See server.survives.client_crashes") \
+	X(GUARDS_HOLD, "guards-hold", .scope = SCOPE_NONE, .condition = "guard-broken", \
+	  .warns = true, .noun = "step", .rest = "broke a guard of the specification", \
+	  .advice = "With enforces_guards, fuzzing reports and minimizes such a step. If the " \
+		    "design differs on purpose, add guards-hold to run.waive") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -1246,6 +1246,87 @@ LIVENESS_RULE(MEMBERSHIP_STUCK, USEFULNESS, "membership-stuck",
 LIVENESS_RULE(LIVELOCK, PROGRESS, "livelock",
 	"The healed cluster did no work for as long as the load lasted.")
 
+CHECKER(ELECTION_GUARDS, "election-guards", .checks = ALGORITHM_RULE,
+	.rule = "A node keeps its vote, and grants none while it has promised not to.",
+	.source = "raft.tla; Ongaro's thesis, 4.2.3",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(VOTED) | HEARS(VOTE_STORED) | HEARS(LEASE_PROMISED),
+	.excused_by = EXCUSED_BY_ANY_FAULT,
+	.checks_guards = true,
+	.unexercised = "no stored vote was reported (SAW_VOTE_STORED)",
+	.limits = "A transfer or a later election ends a promise.")
+RULE(VOTE_CLEARED, ELECTION_GUARDS, "vote-cleared",
+	"A node lost its vote without entering a higher term.")
+RULE(VOTED_DESPITE_LEADER, ELECTION_GUARDS, "voted-despite-leader",
+	"A node voted before its promise to the leader had ended.")
+MONITOR(election_steps_monitor)
+
+CHECKER(LOG_GUARDS, "log-guards", .checks = ALGORITHM_RULE,
+	.rule = "A log changes only to match the leader's log or a durable snapshot.",
+	.source = "raft.tla; Ongaro's thesis, 5.1",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(TERM_ENTERED) | HEARS(VOTED) | HEARS(LEADER_ELECTED) | HEARS(COMPACTED),
+	.excused_by = EXCUSED_BY_ANY_FAULT,
+	.checks_guards = true,
+	.unexercised = "no Raft log changed, and no compaction was reported (SAW_COMPACTED)",
+	.limits = "Appends and truncations are checked only in the simulator's log, and if "
+		  "`commit-rule` applies.")
+RULE(APPENDED_WITHOUT_LEADER, LOG_GUARDS, "appended-without-leader",
+	"A node appended an entry that no leader of its term had.")
+RULE(TRUNCATED_WITHOUT_CONFLICT, LOG_GUARDS, "truncated-without-conflict",
+	"A node removed a durable entry that its leader had.")
+RULE(COMPACTED_BEFORE_SNAPSHOT, LOG_GUARDS, "compacted-before-snapshot",
+	"A crash could have kept a compaction and lost its snapshot.")
+MONITOR(log_steps_monitor)
+
+CHECKER(RECONFIGURATION_GUARDS, "reconfiguration-guards", .checks = ALGORITHM_RULE,
+	.rule = "A leader changes the voters only after the previous change and an entry of "
+		"its term are committed.",
+	.source = "Vanlightly, RaftWithReconfigAddRemove.tla",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(COMMIT_ADVANCED) | HEARS(CONFIG_ACTIVATED),
+	.excused_by = EXCUSED_BY_ANY_FAULT,
+	.checks_guards = true,
+	.unexercised = "no leader appended a configuration (SAW_CONFIG_ACTIVATED)",
+	.limits = "Joint consensus needs only the former.")
+RULE(RECONFIGURED_DURING_CHANGE, RECONFIGURATION_GUARDS, "reconfigured-during-change",
+	"The previous configuration was not committed.")
+RULE(RECONFIGURED_BEFORE_OWN_COMMIT, RECONFIGURATION_GUARDS, "reconfigured-before-own-commit",
+	"The leader had committed no entry of its term.")
+MONITOR(reconfiguration_steps_monitor)
+
+CHECKER(BALLOT_GUARDS, "ballot-guards", .checks = ALGORITHM_RULE,
+	.rule = "A promise carries the last vote, and each phase reaches a majority of the "
+		"slot's acceptors.",
+	.source = "Paxos.tla; PaxosCommit.tla",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(ACCEPTED) | HEARS(LAST_VOTE_SENT) | HEARS(MAJORITY_COUNTED),
+	.excused_by = EXCUSED_BY_ANY_FAULT,
+	.checks_guards = true,
+	.unexercised = "no phase was reported (SAW_LAST_VOTE_SENT, SAW_MAJORITY_COUNTED)",
+	.limits = "A durable promise or vote counts even if its message is lost.")
+RULE(PROMISED_WITHOUT_LAST_VOTE, BALLOT_GUARDS, "promised-without-last-vote",
+	"An acceptor reported an older vote than its last.")
+RULE(PROPOSED_WITHOUT_MAJORITY, BALLOT_GUARDS, "proposed-without-majority",
+	"A leader ended phase 1 without a majority.")
+RULE(DECIDED_WITHOUT_MAJORITY, BALLOT_GUARDS, "decided-without-majority",
+	"A leader ended phase 2 without a majority.")
+MONITOR(ballot_steps_monitor)
+
+CHECKER(TRANSACTION_GUARDS, "transaction-guards", .checks = ALGORITHM_RULE,
+	.rule = "A prepared participant decides only after the coordinator.",
+	.source = "TwoPhase.tla",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(TXN_BEGUN) | HEARS(TXN_VOTED) | HEARS(TXN_DECIDED),
+	.excused_by = EXCUSED_BY_ANY_FAULT,
+	.checks_guards = true,
+	.unexercised = "no prepared participant of a two-phase commit decided",
+	.limits = "Checked from the last vote until the coordinator restarts. Heuristic "
+		  "decisions, shards and non-blocking protocols are exempt.")
+RULE(DECIDED_BEFORE_COORDINATOR, TRANSACTION_GUARDS, "decided-before-coordinator",
+	"A prepared participant decided first.")
+MONITOR(transaction_steps_monitor)
+
 /* clang-format on */
 
 #undef CHECKER

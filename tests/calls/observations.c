@@ -72,6 +72,10 @@ static const char *const signatures[OBSERVATION_LIMIT] = {
 	[SAW_QUORUM_COUNTED] = "kfw",
 	[SAW_VOTES_REQUESTED] = "k00",
 	[SAW_CANDIDATE_ENDORSED] = "nk0",
+	[SAW_VOTE_STORED] = "kn0",
+	[SAW_COMPACTED] = "I00",
+	[SAW_LAST_VOTE_SENT] = "kk0",
+	[SAW_MAJORITY_COUNTED] = "kkm+",
 };
 
 static uint64_t argument(const struct callback *call, char letter, size_t size)

@@ -336,6 +336,12 @@ static const struct observation_format {
 	[SAW_QUORUM_COUNTED] = {"quorum-counted", {"round", "phase", "needed"}, {0}},
 	[SAW_VOTES_REQUESTED] = {"votes-requested", {"term"}, {0}},
 	[SAW_CANDIDATE_ENDORSED] = {"candidate-endorsed", {"candidate", "term"}, {AS_NODE}},
+	[SAW_VOTE_STORED] = {"vote-stored", {"term", "candidate"}, {AS_NUMBER, AS_NODE}},
+	[SAW_COMPACTED] = {"compacted", {"index"}, {0}},
+	[SAW_LAST_VOTE_SENT] = {"last-vote-sent", {"slot", "ballot"}, {0}},
+	[SAW_MAJORITY_COUNTED] = {"majority-counted",
+				  {"slot", "ballot", "acceptors"},
+				  {AS_NUMBER, AS_NUMBER, AS_NODES}},
 };
 _Static_assert(sizeof(observation_formats) / sizeof(observation_formats[0]) == OBSERVATION_LIMIT,
 	       "every observation has a format");

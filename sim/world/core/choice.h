@@ -15,7 +15,7 @@
 #include "sim/world/core/distribution.h"
 
 /* One more than the last value of enum observation: the size of arrays indexed by it. */
-enum { OBSERVATION_LIMIT = SAW_CANDIDATE_ENDORSED + 1 };
+enum { OBSERVATION_LIMIT = SAW_MAJORITY_COUNTED + 1 };
 
 /* False for the list terminator OBSERVATION_COUNT and for values that this build lacks. */
 static inline bool observation_exists(unsigned value)
@@ -26,7 +26,7 @@ static inline bool observation_exists(unsigned value)
 /* True if the observation reports the evidence for a decision, and so must not change a run. */
 static inline bool observation_is_evidence(unsigned value)
 {
-	return value >= SAW_FOLLOWER_MATCHED && value <= SAW_CANDIDATE_ENDORSED;
+	return value >= SAW_FOLLOWER_MATCHED && value <= SAW_MAJORITY_COUNTED;
 }
 
 /* True if the observation's first argument is a member of the reporting node's group. */

@@ -387,6 +387,9 @@ static void print_observation(FILE *out, const struct trace_entry *entry)
 		[SAW_QUORUM_COUNTED] = {"counted a quorum for round", ", phase", ", size"},
 		[SAW_VOTES_REQUESTED] = {"requested votes for term"},
 		[SAW_CANDIDATE_ENDORSED] = {"endorsed the log of", ", term"},
+		[SAW_COMPACTED] = {"compacted up to"},
+		[SAW_LAST_VOTE_SENT] = {"sent its last vote in slot", ", ballot"},
+		[SAW_MAJORITY_COUNTED] = {"counted a majority in slot", ", ballot"},
 	};
 	const char *const *label = labels[entry->head.subtype];
 	char name[8];
@@ -395,6 +398,11 @@ static void print_observation(FILE *out, const struct trace_entry *entry)
 	if (entry->head.subtype == SAW_VOTED)
 		fprintf(out, "voted in term %" PRIu64 " for %s", entry->arguments[0],
 			endpoint_name((endpoint_t)entry->arguments[1], name));
+	if (entry->head.subtype == SAW_VOTE_STORED)
+		fprintf(out, "stored term %" PRIu64 " and a vote for %s", entry->arguments[0],
+			entry->arguments[1] < PROCESSES_MAX
+				? endpoint_name((endpoint_t)entry->arguments[1], name)
+				: "no node");
 	for (unsigned i = 0; i < 3 && label[i]; i++) {
 		uint64_t value = entry->arguments[i];
 
