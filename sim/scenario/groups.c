@@ -160,7 +160,7 @@ static void check_base(struct reading *reading, const struct node *map,
 {
 	const struct cluster_group *base = &reading->scenario->groups[group->on - 1];
 
-	if (!group->protocol->applied)
+	if (!group->protocol->applied && !external_is_placeholder(group->protocol))
 		refuse(reading, place(map, "on"),
 		       "on: %s cannot be layered on another group; accepted: a protocol with an "
 		       "`applied` handler",
@@ -224,7 +224,7 @@ static void check_asked(struct reading *reading, const struct node *map,
 {
 	const struct cluster_group *groups = reading->scenario->groups;
 
-	if (!group->protocol->replied)
+	if (!group->protocol->replied && !external_is_placeholder(group->protocol))
 		refuse(reading, place(map, "asks"),
 		       "asks: %s cannot send requests to other groups; accepted: a protocol with a "
 		       "`replied` handler",
@@ -239,7 +239,8 @@ static void check_asked(struct reading *reading, const struct node *map,
 		       group->protocol->name, group->protocol->asked_app->name);
 	for (unsigned i = 0; &groups[i] < group; i++)
 		if (group->asks >> i & 1 && groups[i].app != group->app &&
-		    !group->protocol->sends_own_commands)
+		    !group->protocol->sends_own_commands &&
+		    !external_is_placeholder(group->protocol))
 			refuse(reading, place(map, "asks"),
 			       "asks: group \"%s\" has app %s, but this group has app %s; "
 			       "accepted: groups with the same app",
