@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "sim/gnu.h"
+#include "sim/plugin/print.h"
 
 /* One string of words; a word that ends with a star stands for all that begins so. */
 static const char allowed[] =
@@ -28,6 +29,8 @@ static const char allowed[] =
 	" ispunct_l isspace_l isupper_l isxdigit_l tolower_l toupper_l strcasecmp_l strncasecmp_l"
 	" strtod_l strtof_l strtold_l __strtod_l __strtof_l __strcoll_l __strxfrm_l __nl_langinfo_l"
 	" __iswctype_l __wctype_l __towlower_l __towupper_l __wcscoll_l __wcsxfrm_l"
+	/* formatting, and the streams for the functions of print.h */
+	" snprintf vsnprintf sprintf vsprintf stdout stderr"
 	/* what IEEE 754 says to the last bit */
 	" floor floorf ceil ceilf trunc truncf round roundf fabs fabsf fmod fmodf sqrt sqrtf"
 	" copysign ldexp frexp modf"
@@ -60,7 +63,7 @@ static const struct {
 	{"allocation", "use env_alloc, env_realloc and env_free",
 	 " malloc calloc realloc reallocarray free posix_memalign aligned_alloc memalign valloc"
 	 " strdup strndup asprintf vasprintf getline sbrk brk obstack_* _Zn* _Zd* "},
-	{"stdio", "use env_note to write to the trace",
+	{"stdio", "use printf or env_note to write to the trace",
 	 " *printf put* puts fput* fwrite fread fopen* fdopen freopen* fclose fflush fseek* ftell*"
 	 " *scanf getc getc_* getchar* gets fget* ungetc perror stdout stdin stderr setvbuf setbuf"
 	 " open_memstream fileno feof ferror rewind __overflow __uflow "},
@@ -136,7 +139,8 @@ bool name_allowed(const char *name)
 
 	if (SANITIZED && among(name, " __asan_* __ubsan_* __sanitizer_* "))
 		return true;
-	return among(name, allowed) || among(plain(name, text), allowed);
+	return plugin_print_function(name) || among(name, allowed) ||
+	       among(plain(name, text), allowed);
 }
 
 void name_family(const char *name, const char **family, const char **instead)

@@ -13,10 +13,12 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "sim/gnu.h"
 #include "sim/plugin/allowed.h"
+#include "sim/plugin/print.h"
 
 #if defined(__x86_64__)
 enum {
@@ -41,6 +43,7 @@ enum { SEGMENTS_MAX = 32, REFUSED_MAX = 3 };
 struct file {
 	const uint8_t *bytes;
 	size_t size;
+	char *base; /* The mapping whose printing functions are to be bound, or NULL. */
 	Elf64_Ehdr head;
 	Elf64_Phdr load[SEGMENTS_MAX];
 	unsigned load_count;
@@ -263,6 +266,17 @@ static bool refuse_threads(const struct file *file)
 		"the plug-in has thread-local variables: keep them in the node's state struct");
 }
 
+/* The dynamic linker may have made the import read-only. Its page stays writable. */
+static bool bind_import(char *import, uintptr_t address)
+{
+	const uintptr_t offset = (uintptr_t)import % (uintptr_t)sysconf(_SC_PAGESIZE);
+
+	if (mprotect(import - offset, offset + sizeof(address), PROT_READ | PROT_WRITE) != 0)
+		return false;
+	memcpy(import, &address, sizeof(address));
+	return true;
+}
+
 /* False: the file is cut off. What is refused stands in `why`. */
 static bool binding_allowed(struct file *file, const Elf64_Rela *relocation, unsigned *refused)
 {
@@ -283,6 +297,8 @@ static bool binding_allowed(struct file *file, const Elf64_Rela *relocation, uns
 
 	if (!name)
 		return refuse_truncated(file);
+	if (file->base && symbol.st_shndx == SHN_UNDEF && plugin_print_function(name))
+		return bind_import(file->base + relocation->r_offset, plugin_print_function(name));
 	file->has_start_files |= !strcmp(name, "__cxa_finalize");
 	file->has_asan |= !strcmp(name, "__asan_init");
 	if (!strcmp(name, "__stack_chk_guard"))
@@ -488,6 +504,16 @@ bool shared_object_read(const void *bytes, size_t size, struct shared_object *ob
 		return refuse(&file, "the file is not a shared object: it has no dynamic section");
 	return read_dynamic(&file) && bindings_allowed(&file) && nothing_runs(&file) &&
 	       find_data(&file, object);
+}
+
+bool shared_object_bind_printing(const void *bytes, size_t size, char *base)
+{
+	char why[SHARED_WHY_MAX];
+	struct file file = {.bytes = bytes, .size = size, .why = why};
+
+	file.base = base;
+	return read_head(&file) && read_segments(&file) && read_dynamic(&file) &&
+	       bindings_allowed(&file);
 }
 
 const char *shared_object_named(const void *bytes, size_t size, uint64_t address)

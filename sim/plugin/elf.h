@@ -21,6 +21,9 @@ struct shared_object {
  * nothing when it is loaded? False, with the reason in `why` (SHARED_WHY_MAX bytes).
  */
 bool shared_object_read(const void *bytes, size_t size, struct shared_object *, char *why);
+/* Binds the imports of print.h in the mapping at `base`. The file must have passed
+ * shared_object_read(). Returns false, with errno set, if its pages cannot be written. */
+bool shared_object_bind_printing(const void *bytes, size_t size, char *base);
 /* Returns the name of the variable or function at `address`, an offset from the load address. The
  * name points into `bytes`. Returns NULL if the symbol table has none. */
 const char *shared_object_named(const void *bytes, size_t size, uint64_t address);

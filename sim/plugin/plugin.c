@@ -303,6 +303,9 @@ static void keep(const struct shared_object *object, struct image *image, const 
 
 	image->base[HERE] = base_of(image->exported);
 	image->base[ELSEWHERE] = load_elsewhere(image);
+	for (unsigned place = 0; place < PLACES; place++)
+		if (!shared_object_bind_printing(image->bytes, image->size, image->base[place]))
+			out_of_memory();
 	ptrdiff_t offset = (const char *)image->exported - image->base[HERE];
 
 	image->protocols[ELSEWHERE] = abi_import(image->base[ELSEWHERE] + offset, why);

@@ -96,6 +96,9 @@ struct tracer {
 	struct trace_sink *sinks;
 	void *values; /* The tree of values.c. */
 	uint32_t value_count;
+	struct traced_requests *requests; /* See requests.c. May be NULL. */
+	uint64_t command_event,
+		commands; /* The last event with traced commands, and their number. */
 	bool tell_failed; /* An app failed to decode a command, and is not called again. */
 };
 

@@ -12,7 +12,6 @@
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/trace/internal.h"
-#include "sim/world/trace/values.h"
 
 /* ---- Opening and laying out ------------------------------------------------------------------ */
 
@@ -48,7 +47,8 @@ void world_close(struct world *world)
 
 	while (outside->snapshots)
 		snapshot_free(world, outside->snapshots);
-	trace_values_forget(world);
+	world_trace_to(world, NULL);
+	trace_attach(world, NULL);
 	for (unsigned kind = 0; kind < RECORDS_KINDS; kind++)
 		region_close(&outside->records[kind]);
 	region_close(&outside->image_buffer);

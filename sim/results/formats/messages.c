@@ -41,12 +41,11 @@ static enum priority priority_of(const struct excerpt *excerpt, const struct tra
 								      : NODE_MESSAGE;
 }
 
-/* Prints the result of the operation that completed in `event`, which only the history has. */
+/* Prints the result of a recorded workload's operation, which only the history has. */
 static void print_result(const struct finished *run, uint32_t event, FILE *out)
 {
 	struct world *world = run->world;
 	const struct scenario *scenario = run->scenario;
-	const struct app *app = scenario->groups[scenario->workload.group].app;
 	size_t i = 0, count = history_count(world);
 
 	while (i < count &&
@@ -56,17 +55,8 @@ static void print_result(const struct finished *run, uint32_t event, FILE *out)
 
 	if (!record || world->setup->parts)
 		return;
-	if (scenario->traits.recorded) {
-		fputs(": ", out);
-		maelstrom_result_print(world, scenario_workload(scenario), record, out);
-		return;
-	}
-	const struct app_operation *operation = &app->operations[record->operation];
-	bool done = !record->refused && (operation->blind || record->matched);
-
-	fputs(operation->reads ? ": " : done ? ": ok" : ": failed", out);
-	if (operation->reads)
-		history_write_value(world, record->result, out);
+	fputs(": ", out);
+	maelstrom_result_print(world, scenario_workload(scenario), record, out);
 }
 
 static void put_description(json_t *step, const struct finished *run, const struct trace_line *line)
@@ -75,7 +65,8 @@ static void put_description(json_t *step, const struct finished *run, const stru
 	FILE *out = text_stream_open(&stream);
 
 	trace_line_print_description(line, out);
-	if (line->head.kind == TRACE_DELIVER && line->head.subtype == MESSAGE_ANSWER)
+	if (line->head.kind == TRACE_DELIVER && line->head.subtype == MESSAGE_ANSWER &&
+	    run->scenario->traits.recorded)
 		print_result(run, line->head.event, out);
 	char *text = text_stream_close(&stream);
 

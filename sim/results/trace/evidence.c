@@ -134,7 +134,6 @@ static bool select_line(struct selection *selection, const struct trace_head *he
 	case TRACE_ALTERED:
 	case TRACE_TIMER:
 	case TRACE_SYNC: return in_chain(selection, head->event);
-	case TRACE_NOTE: return head->subtype == TEXT_BLOCKING_SYNC && in_chain(selection, head->event);
 	case TRACE_OBSERVATION: return select_observation(selection, head);
 	case TRACE_FRAME: return !selection->reported;
 	case TRACE_VIOLATION:
@@ -277,7 +276,12 @@ static void collect_request(const struct violation *violation, FILE *spool,
 
 /* ---- The evidence ---------------------------------------------------------------------------- */
 
-/* Adds lines, sorts all of them and removes duplicates. */
+static bool is_callback(const struct trace_head *head)
+{
+	return trace_is_message(head) && head->subtype == MESSAGE_CALL;
+}
+
+/* Adds lines and sorts all of them. Removes duplicates, and callbacks, which only link a chain. */
 static void merge(struct evidence *evidence, const struct trace_line *lines, size_t count)
 {
 	size_t kept = 0;
@@ -287,7 +291,8 @@ static void merge(struct evidence *evidence, const struct trace_line *lines, siz
 	if (evidence->count)
 		qsort(evidence->lines, evidence->count, sizeof(*lines), by_position);
 	for (size_t i = 0; i < evidence->count; i++)
-		if (!kept || evidence->lines[i].position != evidence->lines[kept - 1].position)
+		if (!is_callback(&evidence->lines[i].head) &&
+		    (!kept || evidence->lines[i].position != evidence->lines[kept - 1].position))
 			evidence->lines[kept++] = evidence->lines[i];
 	evidence->count = kept;
 }

@@ -32,6 +32,11 @@ const char *trace_kind_name(unsigned kind)
 		[TRACE_VIOLATION] = "violation",
 		[TRACE_EXCUSED] = "excused",
 		[TRACE_FRAME] = "frame",
+		[TRACE_APPEND] = "append",
+		[TRACE_APPLY] = "apply",
+		[TRACE_QUERY] = "query",
+		[TRACE_RESTORE] = "restore",
+		[TRACE_PRINT] = "print",
 	};
 
 	return names[kind];
@@ -185,6 +190,24 @@ static void write_request_id(struct json_stream *json, request_id id)
 	}
 }
 
+static void write_result(struct json_stream *json, const struct decoded_result *result)
+{
+	if (result->kind == DECODED_NONE)
+		return;
+	stream_bool(json, "ok", result->kind != DECODED_FAILED);
+	if (result->kind == DECODED_LIST) {
+		stream_open(json, "result", '[');
+		for (size_t i = 0; i < result->length && i < DECODED_LIST_MAX; i++)
+			stream_u64(json, NULL, value_to_number(result->last[i]));
+		stream_close(json, ']');
+		stream_u32(json, "result_length", (uint32_t)result->length);
+	} else if (result->kind == DECODED_VALUE && result->value) {
+		stream_u64(json, "result", value_to_number(result->value));
+	} else if (result->kind == DECODED_VALUE) {
+		stream_text(json, "result", NULL);
+	}
+}
+
 static void write_command(struct json_stream *json, const struct decoded_command *command)
 {
 	char increment[24];
@@ -205,6 +228,7 @@ static void write_command(struct json_stream *json, const struct decoded_command
 		} else if (!part->operation->reads && !part->lacks_value) {
 			stream_u64(json, "value", value_to_number(part->value));
 		}
+		write_result(json, &part->result);
 		stream_close(json, '}');
 	}
 	stream_close(json, ']');
@@ -229,7 +253,8 @@ static void write_message(struct json_stream *json, struct world *world,
 	stream_text(json, "to", endpoint_name(message->to, name));
 	stream_u32(json, "sent", message->sent);
 	stream_text(json, "class", decode_kind_name(message->kind));
-	if (decode_message_command(world, message, &command)) {
+	if (decode_message_command(world, message, &command) ||
+	    decode_response(world, message, &command)) {
 		write_command(json, &command);
 		id = id ? id : command.id;
 	}
@@ -400,6 +425,23 @@ static void write_disk_entry(struct json_stream *json, const struct trace_entry 
 	}
 }
 
+static void write_traced_command(struct json_stream *json, struct world *world,
+				 const struct trace_entry *entry)
+{
+	struct decoded_command command;
+
+	stream_u64(json, "index", entry->command->index);
+	if (entry->head.kind == TRACE_RESTORE)
+		return;
+	if (entry->head.kind == TRACE_APPEND) {
+		stream_u64(json, "term", entry->command->term);
+		stream_u64(json, "write", entry->number);
+	}
+	stream_u64(json, "size", entry->command->size);
+	decode_traced_command(world, entry, &command);
+	trace_command_json(json, &command);
+}
+
 void trace_entry_json(struct json_stream *json, struct world *world,
 		      const struct trace_entry *entry)
 {
@@ -417,6 +459,10 @@ void trace_entry_json(struct json_stream *json, struct world *world,
 	case TRACE_ROT:
 	case TRACE_DISK_FAILED:
 	case TRACE_WRITE: write_disk_entry(json, entry); break;
+	case TRACE_APPEND:
+	case TRACE_APPLY:
+	case TRACE_QUERY:
+	case TRACE_RESTORE: write_traced_command(json, world, entry); break;
 	case TRACE_OBSERVATION: write_observation(json, entry); break;
 	case TRACE_BOOT: stream_text(json, "type", boots[head->subtype]); break;
 	case TRACE_RESUME: stream_u32(json, "waiting", (uint32_t)entry->number); break;
@@ -454,6 +500,7 @@ void trace_entry_json(struct json_stream *json, struct world *world,
 		break;
 	case TRACE_PAUSE:
 	case TRACE_NOTE:
+	case TRACE_PRINT:
 	case TRACE_HEAL:
 	case TRACE_FLOOR:
 	case TRACE_KIND_COUNT: break;

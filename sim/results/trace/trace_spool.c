@@ -81,6 +81,10 @@ static void write_line(struct trace_sink *sink, struct world *world,
 		       const struct trace_entry *entry)
 {
 	struct trace_spool *spool = (struct trace_spool *)sink;
+
+	/* Excerpts follow messages. They are also saved, and a printed line may not repeat. */
+	if (trace_is_command(&entry->head) || entry->head.kind == TRACE_PRINT)
+		return;
 	struct trace_line line = {.head = entry->head,
 				  .position = ++spool->count,
 				  .topic = topic_of_entry(world, entry)};
@@ -92,7 +96,7 @@ static void write_line(struct trace_sink *sink, struct world *world,
 	if (entry->head.kind == TRACE_FAULT_BEGIN || entry->head.kind == TRACE_FAULT_END)
 		line.fault = (unsigned)entry->number;
 	rewind(spool->formatter);
-	trace_print_description(world, entry, spool->formatter);
+	trace_print_excerpt(world, entry, spool->formatter);
 	if (error_of(&line))
 		fprintf(spool->formatter, ": %s", error_of(&line));
 	if (fflush(spool->formatter) != 0 || ferror(spool->formatter))

@@ -62,6 +62,12 @@ struct written env_log_append(struct env *env, uint64_t term, const void *comman
 	disk->log_last = index;
 	write_begin(process, WRITE_APPEND, index);
 	write_charge(process, command, size, RECORD_OVERHEAD);
+	if (unlikely(world->outside->trace != NULL))
+		trace_emit_command(process, TRACE_APPEND,
+				   (struct trace_command){.index = index,
+							  .term = term,
+							  .bytes = record->command,
+							  .size = size});
 	if (world->above->observer)
 		world->above->observer->appended(world, process->id, record);
 	return (struct written){index, disk->ticket};

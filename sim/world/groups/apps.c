@@ -9,6 +9,7 @@
 #include "sim/world/guard/guard.h"
 #include "sim/world/guard/misuse.h"
 #include "sim/world/network/cost.h"
+#include "sim/world/trace/internal.h"
 #include "sim/world/trace/values.h"
 
 #include <inttypes.h>
@@ -135,6 +136,24 @@ static void report_execution(struct process *process, request_id operation, cons
 		observer->executed(process->world, process->id, operation, command, size, is_query);
 }
 
+/* The app's response is in outside->answer. */
+seldom_called static void trace_execution(const struct process *process, enum trace_kind kind,
+					  uint64_t index, const void *command, size_t size,
+					  size_t response_size)
+{
+	struct world *world = process->world;
+
+	if (kind == TRACE_APPLY && index)
+		trace_value_keep(world, process->group, command_digest(command, size), command,
+				 size);
+	trace_emit_command(process, kind,
+			   (struct trace_command){.index = index,
+						  .bytes = command,
+						  .size = size,
+						  .response = world->outside->answer,
+						  .response_size = response_size});
+}
+
 const void *env_apply(struct env *env, uint64_t index, const void *command, size_t size,
 		      size_t *answer_size)
 {
@@ -155,6 +174,8 @@ const void *env_apply(struct env *env, uint64_t index, const void *command, size
 		if (unlikely(!index) && (*answer_size || !parts_in_group(world, process->group)))
 			report_execution(process, operation, body, size - head_size, false);
 	}
+	if (unlikely(world->outside->trace != NULL))
+		trace_execution(process, TRACE_APPLY, index, command, size, *answer_size);
 	if (unlikely(!index || process->protocol->own_logs) && !process->app_overwritten && size)
 		process->applied_set += command_digest(command, size);
 	if (index == 0) {
@@ -165,9 +186,6 @@ const void *env_apply(struct env *env, uint64_t index, const void *command, size
 	voters_reach(world, &world->groups[process->group], index);
 	if (unlikely(world->groups[process->group].carries))
 		hand_up(process, index, command, size);
-	if (unlikely(world->outside->trace != NULL))
-		trace_value_keep(world, process->group, command_digest(command, size), command,
-				 size);
 	if (world->above->observer)
 		world->above->observer->applied(
 			world, process->id, index,
@@ -194,6 +212,10 @@ const void *env_query(struct env *env, const void *command, size_t size, size_t 
 	*answer_size = likely(!parts_in_group(world, process->group))
 			       ? query(process, command, size, answer)
 			       : app_does_parts(process, command, size, answer, query_part);
+	if (unlikely(world->outside->trace != NULL))
+		trace_execution(process, TRACE_QUERY, process->applied,
+				(const uint8_t *)command - head_size, size + head_size,
+				*answer_size);
 	if (world->above->observer && clients)
 		world->above->observer->queried(world, process->id, operation);
 	if (unlikely(!process->applied) && clients)
@@ -260,6 +282,8 @@ void env_app_restore(struct env *env, uint64_t index, const void *image, size_t 
 	else if (process->world->groups[process->group].app)
 		restore_image(process, image, size);
 	process->applied = index;
+	if (unlikely(process->world->outside->trace != NULL))
+		trace_emit_command(process, TRACE_RESTORE, (struct trace_command){.index = index});
 	voters_reach(process->world, &process->world->groups[process->group], index);
 	if (process->world->above->observer && process->world->above->observer->restored)
 		process->world->above->observer->restored(process->world, process->id, index);

@@ -5,6 +5,7 @@
 #include "sim/world/disk/internal.h"
 #include "sim/world/groups/parts.h"
 #include "sim/world/guard/internal.h"
+#include "sim/world/trace/requests.h"
 
 /* ---- Names ----------------------------------------------------------------------------------- */
 
@@ -175,16 +176,49 @@ uint64_t decode_operation(request_id id)
 
 /* ---- Commands -------------------------------------------------------------------------------- */
 
+/* `bytes` is NULL if there is no response. */
+struct response_bytes {
+	const uint8_t *bytes;
+	size_t size;
+};
+
 struct decoder {
 	group_id group;
 	const void *bytes; /* The command without its head. */
 	size_t size;
+	struct response_bytes response;
 	struct decoded_command *command;
 };
 
-static void add_part(struct world *world, const struct decoder *decoder, const void *bytes,
-		     size_t size)
+/* A read of several numbers has their digest as its `result`. */
+static struct decoded_result decode_result(const struct app *app, const struct told *told,
+					   struct response_bytes response)
 {
+	const struct app_operation *operation = &app->operations[told->operation];
+	struct decoded_result result = {.kind = DECODED_VALUE, .value = told->result};
+
+	if (!response.bytes) {
+		result.kind = DECODED_NONE;
+	} else if (told->refused) {
+		result.kind = DECODED_FAILED;
+	} else if (!operation->reads && !operation->tells) {
+		result.kind = operation->blind || told->matched ? DECODED_OK : DECODED_FAILED;
+	} else if (told->result > UINT32_MAX && response.size > sizeof(uint64_t) &&
+		   response.size % sizeof(uint64_t) == 0) {
+		size_t kept = response.size < sizeof(result.last) ? response.size
+								  : sizeof(result.last);
+
+		result.kind = DECODED_LIST;
+		result.length = response.size / sizeof(uint64_t);
+		memcpy(result.last, response.bytes + response.size - kept, kept);
+	}
+	return result;
+}
+
+static void add_part(struct world *world, const struct decoder *decoder, const void *bytes,
+		     size_t size, struct response_bytes response)
+{
+	const bool is_empty_part = !response.size && parts_in_group(world, decoder->group);
 	const struct app *app = world->groups[decoder->group].app;
 	const struct system_traits *traits = &world->setup->groups[decoder->group].traits;
 	struct decoded_command *command = decoder->command;
@@ -194,7 +228,12 @@ static void add_part(struct world *world, const struct decoder *decoder, const v
 	while (app && app->operations && app->operations[operations].name)
 		operations++;
 	if (operations && app->tell)
-		world_app_tell(world, decoder->group, bytes, size, NULL, 0, &told);
+		world_app_tell(world, decoder->group, bytes, size,
+			       is_empty_part ? NULL : response.bytes, response.size, &told);
+	if (is_empty_part) { /* An aborted transaction has an empty response. */
+		told.matched = decoder->response.size != 0;
+		told.refused = !told.matched;
+	}
 	if (told.operation >= operations || command->part_count == PARTS_MAX)
 		return;
 	command->parts[command->part_count++] = (struct decoded_part){
@@ -206,7 +245,18 @@ static void add_part(struct world *world, const struct decoder *decoder, const v
 			app->model->operations[told.operation].act == ACT_ADD,
 		.lacks_key = traits->unsent_keys >> told.operation & 1,
 		.lacks_value = traits->unsent_values >> told.operation & 1,
+		.result = decode_result(app, &told, response),
 	};
+}
+
+static struct response_bytes response_of_part(struct response_bytes whole, uint32_t place)
+{
+	if (!whole.size)
+		return whole;
+	for (const struct part *part = NULL; (part = part_next(whole.bytes, whole.size, part));)
+		if (part->place == place)
+			return (struct response_bytes){part->bytes, part->size};
+	return (struct response_bytes){0};
 }
 
 static void add_parts(struct world *world, void *context)
@@ -215,11 +265,12 @@ static void add_parts(struct world *world, void *context)
 	const struct part *part = NULL;
 
 	if (!parts_in_group(world, decoder->group)) {
-		add_part(world, decoder, decoder->bytes, decoder->size);
+		add_part(world, decoder, decoder->bytes, decoder->size, decoder->response);
 		return;
 	}
 	while ((part = part_next(decoder->bytes, decoder->size, part)))
-		add_part(world, decoder, part->bytes, part->size);
+		add_part(world, decoder, part->bytes, part->size,
+			 response_of_part(decoder->response, part->place));
 }
 
 static size_t upper_head_size(const struct world *world, group_id base)
@@ -233,7 +284,8 @@ static size_t upper_head_size(const struct world *world, group_id base)
 
 /* `head_size` is the size of the command's own head. A wrapped command has its protocol's. */
 static void decode_with_head(struct world *world, group_id group, size_t head_size,
-			     const void *bytes, size_t size, struct decoded_command *command)
+			     const void *bytes, size_t size, struct response_bytes response,
+			     struct decoded_command *command)
 {
 	struct tracer *tracer = &world->outside->tracer;
 	const uint8_t *start = bytes;
@@ -244,6 +296,9 @@ static void decode_with_head(struct world *world, group_id group, size_t head_si
 		size -= head_size;
 		head_size = upper_head_size(world, group);
 	}
+	/* The bytes of these responses are no result of the app. */
+	if (world->groups[group].carries || world->setup->traits.recorded)
+		response = (struct response_bytes){0};
 	if (size >= head_size)
 		memcpy(&head, start, head_size);
 	command->size = size;
@@ -251,7 +306,7 @@ static void decode_with_head(struct world *world, group_id group, size_t head_si
 	command->part_count = 0;
 	if (!command->id || head.session == OPENS_SESSION || tracer->tell_failed)
 		return;
-	struct decoder decoder = {group, start + head_size, size - head_size, command};
+	struct decoder decoder = {group, start + head_size, size - head_size, response, command};
 
 	tracer->tell_failed = !guard_probe(world, add_parts, &decoder);
 }
@@ -259,7 +314,36 @@ static void decode_with_head(struct world *world, group_id group, size_t head_si
 void decode_command(struct world *world, group_id group, const void *bytes, size_t size,
 		    struct decoded_command *command)
 {
-	decode_with_head(world, group, world->groups[group].head_size, bytes, size, command);
+	decode_with_head(world, group, world->groups[group].head_size, bytes, size,
+			 (struct response_bytes){0}, command);
+}
+
+void decode_traced_command(struct world *world, const struct trace_entry *entry,
+			   struct decoded_command *command)
+{
+	const group_id group = world->processes[entry->head.from].group;
+	const struct trace_command *traced = entry->command;
+
+	assert(trace_is_command(&entry->head));
+	decode_with_head(world, group, world->groups[group].head_size, traced->bytes, traced->size,
+			 (struct response_bytes){traced->response, traced->response_size}, command);
+}
+
+bool decode_response(struct world *world, const struct env_message *message,
+		     struct decoded_command *command)
+{
+	const struct answer_body *reply = (const struct answer_body *)message->body;
+
+	if (message->kind != MESSAGE_ANSWER || reply->whom == NOTIFICATION)
+		return false;
+	const struct traced_request *request = trace_request_find(world, reply->id);
+
+	if (!request)
+		return false;
+	decode_with_head(
+		world, request->group, sizeof(struct command_head), request->command, request->size,
+		(struct response_bytes){(const uint8_t *)(reply + 1), reply->size}, command);
+	return true;
 }
 
 bool decode_message_command(struct world *world, const struct env_message *message,
@@ -272,7 +356,8 @@ bool decode_message_command(struct world *world, const struct env_message *messa
 		decode_command(world, message->group, applied + 1, applied->size, command);
 	else if (message->kind == MESSAGE_REQUEST)
 		decode_with_head(world, message->group, sizeof(struct command_head), request + 1,
-				 message->size - sizeof(*request), command);
+				 message->size - sizeof(*request), (struct response_bytes){0},
+				 command);
 	else
 		return false;
 	return true;

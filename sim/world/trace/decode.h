@@ -2,7 +2,17 @@
 #ifndef SIM_WORLD_DECODE_H
 #define SIM_WORLD_DECODE_H
 
-#include "sim/world/world.h"
+#include "sim/world/trace/trace.h"
+
+enum { DECODED_LIST_MAX = 16 };
+
+/* The outcome of one read or write. */
+struct decoded_result {
+	enum { DECODED_NONE, DECODED_OK, DECODED_FAILED, DECODED_VALUE, DECODED_LIST } kind;
+	uint64_t value;                  /* 0 if the key has none. */
+	size_t length;                   /* Of the whole list. */
+	uint64_t last[DECODED_LIST_MAX]; /* The end of the list. */
+};
 
 /* One read or write of a command. */
 struct decoded_part {
@@ -10,6 +20,7 @@ struct decoded_part {
 	uint64_t key, value, expected;
 	bool adds;                   /* `value` is a signed increment. */
 	bool lacks_key, lacks_value; /* The operation has no such argument. */
+	struct decoded_result result;
 };
 
 struct decoded_command {
@@ -27,6 +38,15 @@ void decode_command(struct world *world, group_id group, const void *bytes, size
 /* Decodes the command of a MESSAGE_REQUEST or MESSAGE_APPLIED. Returns false for other kinds. */
 bool decode_message_command(struct world *world, const struct env_message *message,
 			    struct decoded_command *command);
+
+/* Decodes the command of an entry for which trace_is_command(), with the app's results if any. */
+void decode_traced_command(struct world *world, const struct trace_entry *entry,
+			   struct decoded_command *command);
+
+/* Decodes the command that a MESSAGE_ANSWER responds to, with the results that its receiver sees.
+ * Returns false for other messages, and if the command is unknown. */
+bool decode_response(struct world *world, const struct env_message *message,
+		     struct decoded_command *command);
 
 /* Returns the request ID of a request, proposal or reply; 0 for other kinds. */
 request_id decode_request_id(const struct env_message *message);

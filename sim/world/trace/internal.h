@@ -13,6 +13,9 @@ seldom_called void trace_emit_process(const struct process *, enum trace_kind, u
 				      unsigned subtype);
 seldom_called void trace_emit_write(const struct process *, enum trace_write_kind, uint64_t key,
 				    size_t size);
+/* Fills in the command's `digest` and `request`. Call it only if the run is traced. */
+seldom_called void trace_emit_command(const struct process *, enum trace_kind,
+				      struct trace_command command);
 /* Lets the sinks sample the state of the nodes. */
 void trace_between_events(struct world *);
 seldom_called void trace_saw(struct world *, const struct process *, uint32_t what, uint64_t a,

@@ -2,6 +2,8 @@
 #include "sim/world/guard/backtrace.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/trace/internal.h"
+#include "sim/world/trace/printed.h"
+#include "sim/world/trace/requests.h"
 #include "sim/world/trace/trace_text.h"
 #include "sim/world/trace/values.h"
 
@@ -11,7 +13,9 @@ static void set_outputs(struct world *world, FILE *text, struct trace_sink *sink
 {
 	struct outside *outside = world->outside;
 
+	printed_trace(world, text || sinks);
 	trace_values_forget(world);
+	trace_requests_forget(world);
 	outside->tracer = (struct tracer){.text = text, .sinks = sinks};
 	backtrace_forget();
 	outside->trace = text || sinks ? &outside->tracer : NULL;
@@ -57,6 +61,8 @@ never_inline void trace_emit(struct world *world, struct trace_entry entry)
 {
 	const struct tracer *tracer = &world->outside->tracer;
 
+	if (entry.head.kind != TRACE_PRINT)
+		printed_flush();
 	entry.head.time = world->now;
 	entry.head.event = (uint32_t)world->events;
 	if (tracer->text)
@@ -67,6 +73,9 @@ never_inline void trace_emit(struct world *world, struct trace_entry entry)
 
 void trace_between_events(struct world *world)
 {
+	if (!world->outside->trace)
+		return;
+	printed_flush();
 	for (struct trace_sink *sink = world->outside->tracer.sinks; sink; sink = sink->next)
 		if (sink->between_events)
 			sink->between_events(sink, world);
@@ -88,6 +97,8 @@ never_inline void trace_emit_message(struct world *world, enum trace_kind kind,
 	entry.head.to = message->to;
 	entry.head.cause = message->sent;
 	entry.message = message;
+	if (message->kind == MESSAGE_REQUEST)
+		trace_request_keep(world, message);
 	trace_emit(world, entry);
 }
 
@@ -125,6 +136,31 @@ never_inline void trace_emit_write(const struct process *process, enum trace_wri
 	entry.write.key = key;
 	entry.write.size = size;
 	trace_emit(process->world, entry);
+}
+
+never_inline void trace_emit_command(const struct process *process, enum trace_kind kind,
+				     struct trace_command command)
+{
+	enum { COMMANDS_MAX = 10000 }; /* Per event. An endless handler would fill the disk. */
+	struct world *world = process->world;
+	struct tracer *tracer = &world->outside->tracer;
+	struct trace_entry entry = entry_of(kind, process->id, 0);
+
+	assert(trace_is_command(&entry.head));
+	if (tracer->command_event != world->events)
+		tracer->commands = 0;
+	tracer->command_event = world->events;
+	if (tracer->commands++ == COMMANDS_MAX)
+		trace_note(world, ENDPOINTS, TEXT_UNTAGGED,
+			   "further commands of this event are omitted");
+	if (tracer->commands > COMMANDS_MAX)
+		return;
+	command.digest = command_digest(command.bytes, command.size);
+	if (command.size >= world->groups[process->group].head_size)
+		memcpy(&command.request, command.bytes, sizeof(command.request));
+	entry.number = kind == TRACE_APPEND ? process->disk.ticket : 0;
+	entry.command = &command;
+	trace_emit(world, entry);
 }
 
 never_inline void trace_saw(struct world *world, const struct process *process, uint32_t what,

@@ -35,6 +35,11 @@ enum trace_kind {
 	TRACE_VIOLATION, /* checker number */
 	TRACE_EXCUSED,   /* As TRACE_VIOLATION, but outside the protocol's fault model. */
 	TRACE_FRAME,     /* depth in a call stack, innermost first; address within the file */
+	TRACE_APPEND,    /* none; write ticket */
+	TRACE_APPLY,
+	TRACE_QUERY,
+	TRACE_RESTORE, /* An app was restored from a snapshot. */
+	TRACE_PRINT,   /* `text` is a printed line. It may differ between repetitions of the run. */
 	TRACE_KIND_COUNT
 };
 
@@ -68,6 +73,18 @@ struct trace_head {
 	uint16_t subtype;
 };
 
+/* A command that a node appends to its log or passes to its app. A restore has only `index`. */
+struct trace_command {
+	uint64_t index;     /* 0 for none. Of a query: the last applied index. */
+	uint64_t term;      /* Of an append. */
+	uint64_t digest;    /* Of the bytes. */
+	request_id request; /* The ID in the command's head; 0 if it has none. */
+	const void *bytes;  /* The command with its head. */
+	size_t size;
+	const void *response; /* Of the app; NULL for an append. */
+	size_t response_size;
+};
+
 /* All pointers are valid only during the call that receives the entry. */
 struct trace_entry {
 	struct trace_head head;
@@ -76,6 +93,7 @@ struct trace_entry {
 	const char *text; /* For people: a note, fault, heal or violation; or NULL. */
 	union {
 		const struct env_message *message; /* If trace_is_message(). */
+		const struct trace_command *command; /* If trace_is_command(). */
 		uint64_t arguments[3];             /* Of an observation. */
 		uint64_t nodes;                    /* The set of nodes that a fault hits. */
 		const char *rule;                  /* The rule ID of a violation. */
@@ -118,6 +136,12 @@ static inline bool trace_is_message(const struct trace_head *head)
 {
 	return head->kind == TRACE_DELIVER || head->kind == TRACE_LOST ||
 	       head->kind == TRACE_CORRUPT || head->kind == TRACE_ALTERED;
+}
+
+/* Returns true for the kinds that have a `command`. */
+static inline bool trace_is_command(const struct trace_head *head)
+{
+	return head->kind >= TRACE_APPEND && head->kind <= TRACE_RESTORE;
 }
 
 /* Returns true if a node stops, starts or suffers a disk fault. */

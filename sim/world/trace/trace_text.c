@@ -1,6 +1,7 @@
 /* The text form of the trace. The legend appears in the help. */
 #include "sim/world/trace/trace_text.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -22,6 +23,8 @@ static const char *const legend[] = {
 	"   1.206100     320  n1  -~ n2  AppendEntries      term=67 commit=11  ALTERED",
 	"   1.206230     320  n3            write 42: log truncated from 13",
 	"   1.207119     321  c1  -> n2  request            operation 41: put k3 = 1107",
+	"   1.207119     321  n2            printed: a line of stdout or stderr",
+	"   1.207119     321  n2            write 9: appended entry 15/3, operation 41: ...",
 	"   2.000000     321  n2         CRASHED            log ends at 17",
 	"   2.000000     322  ## fault begins: crash n2",
 	"A message is shown when it arrives: sender, receiver, type, fields and log entries",
@@ -33,7 +36,7 @@ static const char *const legend[] = {
 	"ALTERED: one value was changed undetectably. The line shows the message as it is sent.",
 	"Indented lines belong to the event above them. An observation is shown when it takes",
 	"effect. A write is shown when it is made, and is durable after a sync up to its number.",
-	"Log appends are not shown; the messages show the entries. Lines with ## are faults,",
+	"An applied command and an answer end with their result. Lines with ## are faults,",
 	"notes and violations. Names and operation numbers match history.jsonl and the verdict.",
 	NULL,
 };
@@ -97,6 +100,58 @@ static void print_command(FILE *out, const struct decoded_command *command)
 	}
 }
 
+static void print_list_result(FILE *out, const struct decoded_result *result)
+{
+	fputs(result->length > DECODED_LIST_MAX ? "returned [...," : "returned [", out);
+	for (size_t i = 0; i < result->length && i < DECODED_LIST_MAX; i++)
+		trace_print_value(out, i ? "," : "", result->last[i]);
+	fputc(']', out);
+}
+
+/* Prints ": ok", ": returned 17" or, for a transaction, ": k0 returned null, k1 ok". */
+static void print_results(FILE *out, const struct decoded_command *command)
+{
+	for (unsigned i = 0, shown = 0; i < command->part_count; i++) {
+		const struct decoded_result *result = &command->parts[i].result;
+
+		if (result->kind == DECODED_NONE)
+			continue;
+		fputs(shown++ ? ", " : ": ", out);
+		if (command->part_count > 1)
+			fprintf(out, "k%" PRIu64 " ", command->parts[i].key);
+		if (result->kind == DECODED_LIST)
+			print_list_result(out, result);
+		else if (result->kind != DECODED_VALUE)
+			fputs(result->kind == DECODED_OK ? "ok" : "failed", out);
+		else if (result->value)
+			trace_print_value(out, "returned ", result->value);
+		else
+			fputs("returned null", out);
+	}
+}
+
+static void print_traced_command(struct world *world, const struct trace_entry *entry, FILE *out)
+{
+	const uint64_t index = entry->command->index;
+	struct decoded_command command;
+
+	if (entry->head.kind == TRACE_RESTORE) {
+		fprintf(out, "   restored the state machine at index %" PRIu64, index);
+		return;
+	}
+	if (entry->head.kind == TRACE_APPEND)
+		fprintf(out, "   write %" PRIu64 ": appended entry %" PRIu64 "/%" PRIu64 ", ",
+			entry->number, index, entry->command->term);
+	else if (index)
+		fprintf(out, "   %s entry %" PRIu64 ", ",
+			entry->head.kind == TRACE_APPLY ? "applied" : "queried after", index);
+	else
+		fputs(entry->head.kind == TRACE_APPLY ? "   applied " : "   queried ", out);
+	decode_traced_command(world, entry, &command);
+	print_command(out, &command);
+	print_results(out, &command);
+}
+
 void trace_print_command(struct world *world, group_id group, const void *bytes, size_t size,
 			 FILE *out)
 {
@@ -123,23 +178,64 @@ void trace_print_quoted(FILE *out, const void *text, size_t size)
 	fputc('\'', out);
 }
 
-static void print_opaque(FILE *out, const char *name, const uint8_t *bytes, size_t size)
+/* Returns true for a word of hexadecimal digits, or of base64 with zero bytes as in any command. */
+static bool is_encoded_word(const char *word, size_t length)
 {
-	enum { TEXT_SHOWN = 200 };
-	size_t shown = decode_text(bytes, size, TEXT_SHOWN);
+	enum { ENCODED_MIN = 24 }; /* Longer than any 64-bit number. */
+	size_t digits = 0;
 
-	fprintf(out, " %s=", name);
-	if (shown) {
-		trace_print_quoted(out, bytes, shown);
-		if (shown == decode_unpadded_size(bytes, size))
-			return;
-		fputs("...", out);
-	}
-	fprintf(out, "(%zu byte%s, #%08" PRIx32 ")", size, plural(size),
-		decode_digest(bytes, size));
+	while (digits < length && isxdigit((unsigned char)word[digits]))
+		digits++;
+	return length >= ENCODED_MIN && (digits == length || memmem(word, length, "AAAA", 4));
 }
 
-static void print_field(FILE *out, const struct field *field, const uint8_t *at)
+/* Copies text, with "..." for each word of encoded bytes. */
+static void omit_encoded_words(struct text *to, const char *text, size_t size)
+{
+	for (size_t at = 0, end; at < size; at = end) {
+		end = at;
+		while (end < size && (isalnum((unsigned char)text[end]) || strchr("+/", text[end])))
+			end++;
+		end += end == at;
+		if (is_encoded_word(text + at, end - at))
+			text_add(to, "...");
+		else
+			text_append(to, text + at, end - at);
+	}
+}
+
+/* Quotes the start of the bytes if they are text. Returns true if that is all of them. */
+static bool print_text_start(FILE *out, const void *bytes, size_t size)
+{
+	enum { TEXT_SHOWN = 200 };
+	const size_t shown = decode_text(bytes, size, TEXT_SHOWN);
+	const bool is_whole = shown == decode_unpadded_size(bytes, size);
+
+	if (!shown)
+		return false;
+	trace_print_quoted(out, bytes, shown);
+	fputs(is_whole ? "" : "...", out);
+	return is_whole;
+}
+
+/* Here and below, `brief` selects the form of trace_print_excerpt(). */
+static void print_opaque(FILE *out, const char *name, const uint8_t *bytes, size_t size, bool brief)
+{
+	struct text text = {0};
+
+	fprintf(out, " %s=", name);
+	if (brief) {
+		omit_encoded_words(&text, (const char *)bytes, decode_text(bytes, size, size));
+		if (!print_text_start(out, text.bytes, text.size))
+			fprintf(out, "(%zu byte%s)", size, plural(size));
+		free(text.bytes);
+	} else if (!print_text_start(out, bytes, size)) {
+		fprintf(out, "(%zu byte%s, #%08" PRIx32 ")", size, plural(size),
+			decode_digest(bytes, size));
+	}
+}
+
+static void print_field(FILE *out, const struct field *field, const uint8_t *at, bool brief)
 {
 	uint64_t value = decode_field(field, at);
 
@@ -157,19 +253,21 @@ static void print_field(FILE *out, const struct field *field, const uint8_t *at)
 	case FIELD_BALLOT:
 	case FIELD_DURABLE_INDEX:
 	case FIELD_DURABLE_CELL: fprintf(out, " %s=%" PRIu64, field->name, value); break;
-	case FIELD_BYTES: print_opaque(out, field->name, at + field->offset, field->width); break;
+	case FIELD_BYTES:
+		print_opaque(out, field->name, at + field->offset, field->width, brief);
+		break;
 	}
 }
 
-static void print_fields(FILE *out, const struct field *fields, const uint8_t *at)
+static void print_fields(FILE *out, const struct field *fields, const uint8_t *at, bool brief)
 {
 	for (const struct field *field = fields; field && field->name; field++)
 		if (decode_field_is_used(field))
-			print_field(out, field, at);
+			print_field(out, field, at, brief);
 }
 
 static void print_protocol_message(struct world *world, const struct env_message *message,
-				   FILE *out)
+				   bool brief, FILE *out)
 {
 	const struct message_type *type =
 		&world->groups[message->group].protocol->messages[message->type];
@@ -179,13 +277,13 @@ static void print_protocol_message(struct world *world, const struct env_message
 
 	decode_message(world, message, &decoded);
 	fprintf(out, "%-18s", decoded.name);
-	print_fields(out, type->fields, message->body);
+	print_fields(out, type->fields, message->body, brief);
 	if (payload && count)
-		print_opaque(out, payload->name, decoded.payload, decoded.payload_size);
+		print_opaque(out, payload->name, decoded.payload, decoded.payload_size, brief);
 	for (uint32_t i = 0; !payload && i < count; i++) {
 		fputs(" {", out);
 		print_fields(out, type->element_fields,
-			     message->body + type->size + i * type->element);
+			     message->body + type->size + i * type->element, brief);
 		fputs(" }", out);
 	}
 	if (!message->record_count)
@@ -207,7 +305,8 @@ static void print_implied_type(FILE *out, unsigned kind)
 		fprintf(out, "%-18s ", decode_kind_name(kind));
 }
 
-static void print_message(struct world *world, const struct env_message *message, FILE *out)
+static void print_message(struct world *world, const struct env_message *message, bool brief,
+			  FILE *out)
 {
 	const struct answer_body *reply = (const struct answer_body *)message->body;
 	const struct applied_body *applied = (const struct applied_body *)message->body;
@@ -215,7 +314,7 @@ static void print_message(struct world *world, const struct env_message *message
 	char to[8];
 
 	switch ((enum message_kind)message->kind) {
-	case MESSAGE_PROTOCOL: print_protocol_message(world, message, out); return;
+	case MESSAGE_PROTOCOL: print_protocol_message(world, message, brief, out); return;
 	case MESSAGE_BROKEN: fputs("connection broken", out); return;
 	case MESSAGE_CALL: fputs(decode_kind_name(MESSAGE_CALL), out); return;
 	case MESSAGE_APPLIED:
@@ -234,6 +333,8 @@ static void print_message(struct world *world, const struct env_message *message
 		print_command(out, &command);
 	else
 		print_operation(out, decode_request_id(message));
+	if (decode_response(world, message, &command))
+		print_results(out, &command);
 	if (message->kind == MESSAGE_ANSWER && reply->whom == NOTIFICATION)
 		fputs(" (notification)", out);
 	if (message->kind == MESSAGE_REFUSAL && reply->whom == SESSION_OVER)
@@ -251,7 +352,7 @@ static void print_message(struct world *world, const struct env_message *message
 void trace_print_body(struct world *world, const struct env_message *message, FILE *out)
 {
 	print_implied_type(out, message->kind);
-	print_message(world, message, out);
+	print_message(world, message, false, out);
 }
 
 static const struct {
@@ -440,6 +541,12 @@ static void print_frame(FILE *out, const struct trace_entry *entry)
 
 /* ---- Lines ----------------------------------------------------------------------------------- */
 
+/* The simulator's note of a blocking fsync is shown like the node's writes. */
+static bool is_marked_note(const struct trace_head *head)
+{
+	return head->kind == TRACE_NOTE && head->subtype != TEXT_BLOCKING_SYNC;
+}
+
 static void print_columns(const struct trace_head *head, FILE *out)
 {
 	char from[8], to[8];
@@ -449,7 +556,7 @@ static void print_columns(const struct trace_head *head, FILE *out)
 	if (trace_is_message(head))
 		fprintf(out, "%-3s -%c %-3s ", endpoint_name(head->from, from),
 			deliveries[head->kind].arrow, endpoint_name(head->to, to));
-	else if (head->from == ENDPOINTS || head->kind == TRACE_FLOOR || head->kind == TRACE_NOTE ||
+	else if (head->from == ENDPOINTS || head->kind == TRACE_FLOOR || is_marked_note(head) ||
 		 head->kind == TRACE_VIOLATION || head->kind == TRACE_EXCUSED)
 		fputs("## ", out);
 	else
@@ -463,17 +570,25 @@ void trace_print_prefix(const struct trace_head *head, FILE *out)
 		print_implied_type(out, head->subtype);
 }
 
-void trace_print_description(struct world *world, const struct trace_entry *entry, FILE *out)
+static void print_description(struct world *world, const struct trace_entry *entry, bool brief,
+			      FILE *out)
 {
 	char name[8];
 
 	if (trace_is_message(&entry->head)) {
-		print_message(world, entry->message, out);
+		print_message(world, entry->message, brief, out);
 		fputs(deliveries[entry->head.kind].suffix, out);
 		return;
 	}
 	switch (entry->head.kind) {
 	case TRACE_WRITE: print_write(out, entry); break;
+	case TRACE_APPEND:
+	case TRACE_APPLY:
+	case TRACE_QUERY:
+	case TRACE_RESTORE: print_traced_command(world, entry, out); break;
+	case TRACE_PRINT:
+		fputs(entry->head.from == ENDPOINTS ? "printed: " : "   printed: ", out);
+		break;
 	case TRACE_OBSERVATION: print_observation(out, entry); break;
 	case TRACE_FRAME: print_frame(out, entry); break;
 	case TRACE_FAULT_BEGIN: fputs("fault begins: ", out); break;
@@ -484,7 +599,9 @@ void trace_print_description(struct world *world, const struct trace_entry *entr
 		fprintf(out, "%s is violated outside the fault model: ", entry->name);
 		break;
 	case TRACE_NOTE:
-		if (entry->head.from != ENDPOINTS)
+		if (!is_marked_note(&entry->head))
+			fputs("   ", out);
+		else if (entry->head.from != ENDPOINTS)
 			fprintf(out, "%s notes: ", endpoint_name(entry->head.from, name));
 		break;
 	default: print_node_event(out, entry); break;
@@ -492,6 +609,16 @@ void trace_print_description(struct world *world, const struct trace_entry *entr
 	/* A control character in a user's text must not start a new line. */
 	for (const char *at = entry->text; at && *at; at++)
 		fputc((unsigned char)*at < ' ' ? ' ' : *at, out);
+}
+
+void trace_print_description(struct world *world, const struct trace_entry *entry, FILE *out)
+{
+	print_description(world, entry, false, out);
+}
+
+void trace_print_excerpt(struct world *world, const struct trace_entry *entry, FILE *out)
+{
+	print_description(world, entry, true, out);
 }
 
 static void print_line(struct world *world, const struct trace_entry *entry, FILE *out)
