@@ -84,6 +84,7 @@ type event struct {
 	Wall    time.Duration `json:"wall"`
 	Buggify []string      `json:"buggify"`
 	Fire    bool          `json:"fire"`
+	Frames  int           `json:"frames"`
 
 	From   int       `json:"from"`
 	To     int       `json:"to"`

@@ -9,7 +9,6 @@
 package ordeal
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand"
 	"path"
@@ -52,18 +51,28 @@ func Serve(protocol Protocol, boot func(*Env, Boot) Node) {
 	s.monitors = monitors{protocol.Invariants, map[monitorKey]*Monitor{}}
 	var e event
 	for s.channel.read(&e) {
-		if e.Event != "hello" {
+		switch e.Event {
+		case "hello":
+			s.channel.write(hello(protocol, e.Frames > 0))
+		case "frames":
+			s.channel.startFrames()
+		default:
 			s.handle(&e)
-			continue
 		}
-		line, err := json.Marshal(struct {
-			Version int    `json:"version"`
-			SDK     string `json:"sdk"`
-			Protocol
-		}{version, "go", protocol})
-		check(err)
-		s.channel.write(append(line, '\n'))
 	}
+}
+
+func hello(protocol Protocol, framesOffered bool) []byte {
+	reply := struct {
+		Version int    `json:"version"`
+		SDK     string `json:"sdk"`
+		Frames  int    `json:"frames,omitempty"`
+		Protocol
+	}{Version: version, SDK: "go", Protocol: protocol}
+	if framesOffered {
+		reply.Frames = 1
+	}
+	return marshal(reply)
 }
 
 type server struct {
@@ -112,10 +121,14 @@ func (s *server) handle(e *event) {
 			function := path.Base(site.Function)
 			text := fmt.Sprintf("%s (%s:%d): %s", function, path.Base(site.File), site.Line, message)
 			reply.begin("panic").text("text", text).text("name", message).text("function", function)
-			s.channel.write(reply.finish())
+			s.channel.effects = reply
+			s.channel.flushAsJSON() // The finding ID depends on how JSON spells invalid UTF-8.
+			if workerExchange != nil {
+				return // A process repeats the run, and the library serves the next one.
+			}
 			panic(failure)
 		}
-		s.channel.write(s.channel.effects.finish())
+		s.channel.flush()
 	}()
 	if e.Event == "monitor" || e.Event == "check" {
 		s.monitors.dispatch(e, &s.channel.effects)

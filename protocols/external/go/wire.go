@@ -2,114 +2,40 @@ package ordeal
 
 import (
 	"bufio"
-	"encoding/base64"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
-	"strconv"
-	"strings"
 	"syscall"
-	"time"
 	"unsafe"
 )
 
-// effects is an unfinished reply, whose last object is still open.
-type effects struct{ line []byte }
-
-func (e *effects) begin(action string) *effects {
-	if len(e.line) == 0 {
-		e.line = append(e.line, `[{"do":"`...)
-	} else {
-		e.line = append(e.line, `},{"do":"`...)
-	}
-	e.line = append(append(e.line, action...), '"')
-	return e
-}
-
-// finish returns the reply, which is valid until the next call of begin.
-func (e *effects) finish() []byte {
-	end := "}]\n"
-	if len(e.line) == 0 {
-		end = "[]\n"
-	}
-	line := append(e.line, end...)
-	e.line = line[:0]
-	return line
-}
-
-func (e *effects) member(name string) []byte {
-	return append(append(append(e.line, `,"`...), name...), `":`...)
-}
-
-func (e *effects) number(name string, value uint64) *effects {
-	e.line = strconv.AppendUint(e.member(name), value, 10)
-	return e
-}
-
-func (e *effects) duration(name string, value time.Duration) *effects {
-	if value < 0 {
-		value = 0
-	}
-	return e.number(name, uint64(value))
-}
-
-func (e *effects) flag(name string, value bool) *effects {
-	e.line = strconv.AppendBool(e.member(name), value)
-	return e
-}
-
-func (e *effects) text(name, value string) *effects {
-	needsEscape := func(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' }
-	if strings.IndexFunc(value, needsEscape) < 0 {
-		e.line = append(append(append(e.member(name), '"'), value...), '"')
-		return e
-	}
-	quoted, err := json.Marshal(value)
-	check(err)
-	e.line = append(e.member(name), quoted...)
-	return e
-}
-
-func (e *effects) list(name string, values []uint64) *effects {
-	line := append(e.member(name), '[')
-	for i, value := range values {
-		if i > 0 {
-			line = append(line, ',')
-		}
-		line = strconv.AppendUint(line, value, 10)
-	}
-	e.line = append(line, ']')
-	return e
-}
-
-func (e *effects) bytes(name string, data []byte) *effects {
-	if len(data) == 0 {
-		return e
-	}
-	line := append(e.member(name), '"')
-	start := len(line)
-	line = append(line, make([]byte, base64.StdEncoding.EncodedLen(len(data)))...)
-	base64.StdEncoding.Encode(line[start:], data)
-	e.line = append(line, '"')
-	return e
-}
+// workerExchange replaces the two streams if the program is a library in Ordeal's worker. It takes
+// a reply, and returns the next event, which is valid until the next call.
+var workerExchange func(reply []byte) []byte
 
 // channel holds the two streams, and the effects of the current event.
 type channel struct {
 	events  *bufio.Reader
 	replies descriptor
 	effects effects
+	framed  bool   // Frames have replaced JSON lines.
+	buffer  []byte // The last frame. In a library, the reply that the next read passes on.
+	names   names
 }
 
 func openChannel() *channel {
 	const events, replies = descriptor(3), descriptor(4)
+	if workerExchange != nil {
+		return &channel{names: names{}}
+	}
 	var status syscall.Stat_t
 	if syscall.Fstat(int(events), &status) != nil || syscall.Fstat(int(replies), &status) != nil {
 		fmt.Fprintln(os.Stderr, usage)
 		os.Exit(1)
 	}
-	return &channel{events: bufio.NewReaderSize(events, 1<<16), replies: replies}
+	return &channel{events: bufio.NewReaderSize(events, 1<<16), replies: replies, names: names{}}
 }
 
 // descriptor reads and writes without notifying Go's scheduler. The scheduler would wake other
@@ -137,32 +63,98 @@ func (d descriptor) Read(data []byte) (int, error) {
 	return count, err
 }
 
+// receive returns the next line or frame, or nothing at the end of the events.
+func (c *channel) receive() []byte {
+	if workerExchange != nil {
+		return workerExchange(c.buffer)
+	}
+	if !c.framed {
+		line, err := c.events.ReadBytes('\n')
+		if err != io.EOF {
+			check(err)
+		}
+		return line
+	}
+	size, err := c.events.Peek(4)
+	if err == io.EOF {
+		return nil
+	}
+	check(err)
+	c.buffer = append(c.buffer[:0], make([]byte, 4+little.Uint32(size))...)
+	_, err = io.ReadFull(c.events, c.buffer)
+	check(err)
+	return c.buffer[4:]
+}
+
 // read stores the next event in e. It returns false at the end of the events.
 func (c *channel) read(e *event) bool {
-	line, err := c.events.ReadBytes('\n')
-	if err == io.EOF && len(line) == 0 {
+	input := c.receive()
+	switch {
+	case len(input) == 0:
 		return false
+	case c.framed:
+		e.decode(input, c.names)
+	default:
+		*e = event{}
+		check(json.Unmarshal(input, e))
 	}
-	if err != io.EOF {
-		check(err)
-	}
-	*e = event{}
-	check(json.Unmarshal(line, e))
 	return true
 }
 
-func (c *channel) write(line []byte) {
-	for len(line) > 0 {
-		count, err := c.replies.call(syscall.SYS_WRITE, line)
-		check(err)
-		line = line[count:]
+// write sends a line without its newline, or a frame without its size.
+func (c *channel) write(reply []byte) {
+	switch {
+	case workerExchange != nil:
+		c.buffer = reply
+		return
+	case c.framed:
+		c.buffer = append(little.AppendUint32(c.buffer[:0], uint32(len(reply))), reply...)
+	default:
+		c.buffer = append(reply, '\n')
 	}
+	for rest := c.buffer; len(rest) > 0; {
+		count, err := c.replies.call(syscall.SYS_WRITE, rest)
+		check(err)
+		rest = rest[count:]
+	}
+}
+
+// flush sends the effects of the current event.
+func (c *channel) flush() {
+	if c.framed {
+		c.write(c.effects.finish())
+	} else {
+		c.flushAsJSON()
+	}
+}
+
+func (c *channel) flushAsJSON() {
+	reply := effectsToJSON(c.effects.finish())
+	if !c.framed {
+		reply = fmt.Appendf(nil, "[%s]", bytes.TrimPrefix(reply, []byte(",")))
+	}
+	c.write(reply)
+}
+
+// startFrames handles the event "frames". The reply names the program's library.
+func (c *channel) startFrames() {
+	executable, _ := os.Executable() // After an error, Ordeal finds no library.
+	c.write(marshal(map[string]any{"pid": os.Getpid(), "library": executable + ".so"}))
+	c.framed = true
+}
+
+func marshal(value any) []byte {
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	check(encoder.Encode(value))
+	return bytes.TrimSuffix(text.Bytes(), []byte("\n"))
 }
 
 // query ends the reply, whose last effect is a query, and returns the event that responds to it.
 func (c *channel) query() *event {
 	var response event
-	c.write(c.effects.finish())
+	c.flush()
 	if !c.read(&response) {
 		os.Exit(0)
 	}

@@ -11,12 +11,14 @@ from __future__ import annotations
 
 import json
 import os
+import struct
 import sys
 from binascii import a2b_base64, b2a_base64
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
+from functools import lru_cache, partial
 from random import Random
 from typing import IO, Any, ClassVar, Literal, NoReturn, Optional, Union
 
@@ -228,36 +230,153 @@ class _Exit(BaseException):
     """Leaves a handler after Node.exit()."""
 
 
-class _Channel:
-    """The two streams, and the effects of the current event."""
+# ---- Binary frames -------------------------------------------------------------------------------
 
-    def __init__(self, events: IO[bytes], replies: IO[bytes]) -> None:
-        self.events = events
-        self.replies = replies
-        self.effects: list[_Json] = []
+_INTEGER, _FLAG, _TEXT, _BYTES, _INTEGERS = 1, 4, 5, 6, 7  # The kinds of binary members.
+_MESSAGE, _TIMER, _DURABLE, _REQUEST, _MONITOR = range(1, 6)  # The kinds of events.
+_HEAD = struct.Struct("<8B2q5Q")
+_WORDS = [struct.Struct(f"<{count}Q").unpack_from for count in range(32)]
+
+# Frequent effects are binary. After one of these errors, they are JSON like all other effects:
+# the channel has no frames, a field is a set, or Ordeal must explain that a value is invalid.
+_NOT_BINARY = (struct.error, TypeError, ValueError)
+
+
+def _member_head(kind: int, name: bytes, size: int) -> bytes:
+    return struct.pack("<BBI", kind, len(name) + 1, size) + name + b"\0"
+
+
+def _number_encoder(kind: int, name: bytes, count: int = 1) -> Callable[..., bytes]:
+    """Returns a function that encodes `count` integers as a member."""
+    head = _member_head(kind, name, 8 * count)
+    return partial(struct.Struct(f"<{len(head)}s{count}Qx").pack, head)
+
+
+def _text_member(name: bytes, text: str) -> bytes:
+    return _member_head(_TEXT, name, len(text)) + bytes(text, "ascii") + b"\0"
+
+
+def _data(data: bytes) -> bytes:
+    value = b"%b\0" % (data,)
+    return _data_head(len(value) - 1) + value
+
+
+# Each of these encodes the member of its name. _fields(count) returns such an encoder.
+_do, _type, _name = (lru_cache(None)(partial(_text_member, name))
+                     for name in (b"do", b"type", b"name"))
+_to, _key, _after, _latest, _index, _term, _tag, _id, _value = (
+    _number_encoder(_INTEGER, name)
+    for name in b"to key after latest index term tag id value".split())
+_fields = lru_cache(None)(partial(_number_encoder, _INTEGERS, b"fields"))
+_data_head = lru_cache(1024)(partial(_member_head, _BYTES, b"data"))
+_PASSED = _do("assert") + _number_encoder(_FLAG, b"ok")(True)
+
+
+@lru_cache(1024)
+def _nodes_in(bits: int) -> tuple[int, ...]:
+    return tuple(node for node in range(bits.bit_length()) if bits >> node & 1)
+
+
+# ---- Transports ----------------------------------------------------------------------------------
+
+
+class _Channel:
+    """The effects of the current event, and a way to send them."""
+
+    def __init__(self) -> None:
+        self.framed = False  # Frames have replaced JSON lines.
+        self.effects: list[bytes] = []  # Each is binary, or a comma and a JSON object.
+        self.add_binary: Callable[[bytes], None] = self._refuse_binary
         self.encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
-    def read(self) -> Optional[_Json]:
-        line = self.events.readline()
-        event: Optional[_Json] = json.loads(line.decode()) if line else None
-        return event
+    @staticmethod
+    def _refuse_binary(effect: bytes) -> None:
+        raise ValueError("the channel has no frames")
 
-    def write(self, reply: object) -> None:
-        self.replies.write(self.encode(reply).encode() + b"\n")
-        self.replies.flush()
+    def receive(self) -> bytes:
+        """Returns the next line or frame, or nothing at the end of the events."""
+        raise NotImplementedError
+
+    def send(self, reply: bytes) -> None:
+        """Sends a line without its newline, or a frame without its size."""
+        raise NotImplementedError
+
+    def start_frames(self, event: _Json) -> None:
+        self.write(_library_offer() if event.get("library") else {})
+        self.framed, self.add_binary = True, self.effects.append
+
+    def parse(self, event: bytes) -> _Json:
+        """Parses a line, or a frame that has all members as JSON."""
+        members: _Json = json.loads(event[_HEAD.size if self.framed else 0:].decode())
+        return members
+
+    def write(self, reply: _Json) -> None:
+        self.send(self.encode(reply).encode())
+
+    def add(self, effect: _Json) -> None:
+        self.effects.append(b"," + self.encode(effect).encode())
 
     def flush_effects(self) -> None:
-        self.write(self.effects)
-        self.effects = []
+        reply = b"".join(self.effects)
+        self.effects.clear()
+        self.send(reply if self.framed else b"[%b]" % reply[1:])
 
     def query(self, effect: _Json) -> _Json:
         """Ends the reply with a query, and returns the event that responds to it."""
-        self.effects.append(effect)
+        self.add(effect)
         self.flush_effects()
-        event = self.read()
-        if event is None:
-            sys.exit(0)
+        return self.parse(self.receive() or sys.exit(0))
+
+
+class _Pipes(_Channel):
+    """The two streams of a process."""
+
+    def __init__(self, events: IO[bytes], replies: IO[bytes]) -> None:
+        super().__init__()
+        self.events = events
+        self.replies = replies
+
+    def receive(self) -> bytes:
+        if self.framed:
+            return self.events.read(int.from_bytes(self.events.read(4), "little"))
+        return self.events.readline()
+
+    def send(self, reply: bytes) -> None:
+        size = len(reply).to_bytes(4, "little")
+        self.replies.write(size + reply if self.framed else reply + b"\n")
+        self.replies.flush()
+
+
+class _Worker(_Channel):
+    """The exchange function of Ordeal's worker, which has loaded the interpreter as a library."""
+
+    def __init__(self, address: int) -> None:
+        import ctypes
+
+        super().__init__()
+        self.exchange = ctypes.PYFUNCTYPE(ctypes.POINTER(ctypes.c_char))(address)
+        self.size = ctypes.c_size_t()
+        self.size_address = ctypes.byref(self.size)
+        self.reply = b""
+
+    def receive(self) -> bytes:
+        self.size.value = len(self.reply)
+        event: bytes = self.exchange(self.reply, self.size_address)[:self.size.value]
         return event
+
+    def send(self, reply: bytes) -> None:
+        self.reply = reply
+
+
+def _library_offer() -> _Json:
+    """Names the shared library of this interpreter."""
+    from sysconfig import get_config_var
+
+    name = f"libpython{get_config_var('LDVERSION')}.so.1.0"
+    return {"pid": os.getpid(), "library": f"{get_config_var('LIBDIR')}/{name}", "python": True}
+
+
+# ---- Nodes ---------------------------------------------------------------------------------------
 
 
 class Node:
@@ -327,11 +446,21 @@ class Node:
         self, to: int, type: str, fields: Iterable[FieldValue] = (), data: bytes = b""
     ) -> None:
         """Sends a message at once, even if earlier writes are not durable."""
-        self._do(do="send", to=to, type=type, fields=_integers(fields), data=_base64(data))
+        fields = tuple(fields)
+        try:
+            self._channel.add_binary(
+                _do("send") + _to(to) + _type(type) + _fields(len(fields))(*fields) + _data(data))
+        except _NOT_BINARY:
+            self._do(do="send", to=to, type=type, fields=_integers(fields), data=_base64(data))
 
     def set_timer(self, name: str, after: int, latest: Optional[int] = None, key: int = 0) -> None:
         """Sets or moves a timer. With `latest`, Ordeal samples the delay from the range."""
-        self._do(do="timer", name=name, key=key, after=after, latest=latest)
+        latest = after if latest is None else latest
+        try:
+            self._channel.add_binary(
+                _do("timer") + _name(name) + _key(key) + _after(after) + _latest(latest))
+        except _NOT_BINARY:
+            self._do(do="timer", name=name, key=key, after=after, latest=latest)
 
     def cancel_timer(self, name: str, key: int = 0) -> None:
         """Cancels a timer if it is set."""
@@ -341,6 +470,12 @@ class Node:
 
     def append(self, index: int, term: int, data: bytes = b"", tag: int = 0) -> None:
         """Writes a log entry, after removing any entries from `index` on."""
+        try:
+            if self._atomic_writes is None:
+                return self._channel.add_binary(
+                    _do("append") + _index(index) + _term(term) + _data(data) + _tag(tag))
+        except _NOT_BINARY:
+            pass
         self._write(do="append", index=index, term=term, data=_base64(data), tag=tag)
 
     def truncate(self, index: int) -> None:
@@ -378,7 +513,7 @@ class Node:
     def sync(self, then: Optional[Callable[[], None]] = None) -> None:
         """Starts an fsync. Calls `then`, or on_durable(), after all writes so far are durable."""
         self._syncs.append(then)
-        self._do(do="sync")
+        self._channel.effects.append(b',{"do":"sync"}')
 
     def barrier(self) -> None:
         """Performs a blocking fsync: later effects happen after all writes so far are durable."""
@@ -388,7 +523,11 @@ class Node:
 
     def apply(self, index: int, command: bytes = b"", respond_to: Optional[int] = None) -> None:
         """Applies a request's data, or a no-op. Sends the result to the request `respond_to`."""
-        self._do(do="apply", index=index, data=_base64(command), id=respond_to)
+        id = respond_to or 0
+        try:
+            self._channel.add_binary(_do("apply") + _index(index) + _data(command) + _id(id))
+        except _NOT_BINARY:
+            self._do(do="apply", index=index, data=_base64(command), id=id)
 
     def query(self, request: Request) -> None:
         """Responds to a read from the current state of the state machine."""
@@ -413,7 +552,11 @@ class Node:
 
     def redirect(self, id: int, to: Optional[int] = None) -> None:
         """Sends the client to another node. Without `to`, the client tries again later."""
-        self._do(do="redirect", id=id, to=self.id if to is None else to)
+        to = self.id if to is None else to
+        try:
+            self._channel.add_binary(_do("redirect") + _id(id) + _to(to))
+        except _NOT_BINARY:
+            self._do(do="redirect", id=id, to=to)
 
     def refuse(self, id: int) -> None:
         """Tells the client that the request has not taken effect and never will."""
@@ -423,15 +566,26 @@ class Node:
 
     def observe(self, type: str, *fields: FieldValue, data: bytes = b"") -> None:
         """Reports an observation to the checkers."""
-        self._do(do="observe", type=type, fields=_integers(fields), data=_base64(data))
+        try:
+            self._channel.add_binary(
+                _do("observe") + _type(type) + _fields(len(fields))(*fields) + _data(data))
+        except _NOT_BINARY:
+            self._do(do="observe", type=type, fields=_integers(fields), data=_base64(data))
 
     def report(self, type: str, *fields: FieldValue, data: bytes = b"") -> None:
         """Reports an event of a type in Protocol.events to the custom invariants."""
-        self._do(do="report", type=type, fields=_integers(fields), data=_base64(data))
+        try:
+            self._channel.add_binary(
+                _do("report") + _type(type) + _fields(len(fields))(*fields) + _data(data))
+        except _NOT_BINARY:
+            self._do(do="report", type=type, fields=_integers(fields), data=_base64(data))
 
     def status(self, *values: FieldValue) -> None:
         """Reports the values of all inspectors, in the order of their declaration."""
-        self._do(do="status", fields=_integers(values))
+        try:
+            self._channel.add_binary(_do("status") + _fields(len(values))(*values))
+        except _NOT_BINARY:
+            self._do(do="status", fields=_integers(values))
 
     def cover(self, name: str) -> None:
         """Reports that a coverage point was reached."""
@@ -459,13 +613,13 @@ class Node:
     # ---- Internals ----
 
     def _do(self, **effect: object) -> None:
-        self._channel.effects.append(effect)
+        self._channel.add(effect)
 
     def _write(self, **effect: object) -> None:
         if self._atomic_writes is not None:
             effect["joined"] = self._atomic_writes > 0
             self._atomic_writes += 1
-        self._channel.effects.append(effect)
+        self._channel.add(effect)
 
     def _dispatch(self, event: _Json) -> None:
         kind = event["event"]
@@ -481,7 +635,8 @@ class Node:
         elif kind == "durable":
             (self._syncs.popleft() or self.on_durable)()
         elif kind == "request":
-            self.on_request(_parse_request(event))
+            request = Request(int(event["id"]), event["read"], a2b_base64(event["data"]))
+            self.on_request(_complete_request(request, event.get("key", 0), event))
         elif kind == "boot":
             self.on_boot(_parse_boot(event))
         elif kind == "voters":
@@ -568,22 +723,25 @@ class Invariant:
         self._linked.append(first)
         return first
 
-    def _dispatch(self, event: _Json) -> list[_Json]:
-        self.up, self.now = event["up"], event["now"]
-        self._current, self._linked, self._passed, self._failures = None, [], 0, []
-        if event["event"] == "monitor":
-            fields = tuple(int(value) for value in event["fields"])
-            self._current = Event(event["type"], event["node"], fields, a2b_base64(event["data"]),
-                                  int(event["digest"]), event["now"], int(event["id"]))
-            self.on_event(self._current)
+    def _dispatch(self, channel: _Channel, up: list[int], now: int, event: Optional[Event]) -> None:
+        """Without an event, it only calls check()."""
+        self.up, self.now = up, now
+        self._current, self._linked, self._passed, self._failures = event, [], 0, []
+        if event is not None:
+            self.on_event(event)
             self._current = None
-        if event["event"] == "check" or self.kind != "eventually":
+        if event is None or self.kind != "eventually":
             self.check()
-        return [{"do": "assert", "ok": True, "value": self._passed}, *self._failures]
+        if channel.framed:
+            channel.add_binary(_PASSED + _value(self._passed))
+        else:
+            channel.add({"do": "assert", "ok": True, "value": self._passed})
+        for failure in self._failures:
+            channel.add(failure)
 
 
-def _start_invariant(protocol: Protocol, event: _Json) -> Invariant:
-    invariant_class = next(each for each in protocol.invariants if each.name == event["name"])
+def _start_invariant(protocol: Protocol, name: str, event: _Json) -> Invariant:
+    invariant_class = next(each for each in protocol.invariants if each.name == name)
     invariant = invariant_class.__new__(invariant_class)
     invariant.members, invariant.options, invariant._firsts = event["members"], event["options"], {}
     invariant_class.__init__(invariant)
@@ -600,18 +758,20 @@ def _hello(protocol: Protocol) -> _Json:
 # ---- The event loop ------------------------------------------------------------------------------
 
 
-def _parse_request(event: _Json) -> Request:
-    return Request(
-        int(event["id"]),
-        event["read"],
-        a2b_base64(event["data"]),
-        event.get("seen_index", 0),
-        event.get("op", ""),
-        int(event.get("key", 0)),
-        int(event.get("value", 0)),
-        int(event.get("expected", 0)),
-        [int(value) for value in event.get("expected_list", ())],
-    )
+def _complete_request(request: Request, key: Union[int, str], event: _Json) -> Request:
+    request.seen_index = event.get("seen_index", 0)
+    request.op = event.get("op", "")
+    request.key = int(key)
+    request.value = int(event.get("value", 0))
+    request.expected = int(event.get("expected", 0))
+    request.expected_list = [int(value) for value in event.get("expected_list", ())]
+    return request
+
+
+def _parse_reported(event: _Json) -> Event:
+    fields = tuple(int(value) for value in event["fields"])
+    return Event(event["type"], event["node"], fields, a2b_base64(event["data"]),
+                 int(event["digest"]), event["now"], int(event["id"]))
 
 
 def _parse_boot(event: _Json) -> Boot:
@@ -648,7 +808,10 @@ def _describe(error: Exception) -> str:
     return f"{summary}: {error}" if str(error) else summary
 
 
-def _open_streams() -> tuple[IO[bytes], IO[bytes]]:
+def _open_channel() -> _Channel:
+    pid, _, address = os.environ.pop("ORDEAL_EXCHANGE", "").partition(":")
+    if pid == str(os.getpid()):
+        return _Worker(int(address))
     try:
         os.fstat(3)
         os.fstat(4)
@@ -657,7 +820,61 @@ def _open_streams() -> tuple[IO[bytes], IO[bytes]]:
             "This program is an Ordeal node. Run it with `ordeal fuzz --exec COMMAND`, or replay\n"
             "a recorded run with `COMMAND 3<node-events.jsonl 4>/dev/null`."
         )
-    return open(3, "rb"), open(4, "wb")
+    return _Pipes(open(3, "rb"), open(4, "wb"))
+
+
+class _Server:
+    """Delivers events to the nodes and invariants of the current run."""
+
+    def __init__(self, protocol: Protocol, node_class: type[Node], channel: _Channel) -> None:
+        self.protocol, self.node_class, self.channel = protocol, node_class, channel
+        self.nodes: dict[int, Node] = {}
+        self.invariants: dict[tuple[str, int], Invariant] = {}
+
+    def invariant(self, name: str, group: int, event: _Json) -> Invariant:
+        if event.get("start"):
+            self.invariants[name, group] = _start_invariant(self.protocol, name, event)
+        return self.invariants[name, group]
+
+    def deliver_json(self, event: _Json) -> None:
+        if event["event"] in ("monitor", "check"):
+            reported = _parse_reported(event) if event["event"] == "monitor" else None
+            invariant = self.invariant(event["name"], event["group"], event)
+            invariant._dispatch(self.channel, event["up"], event["now"], reported)
+            return
+        if event["event"] == "boot":
+            self.nodes[event["node"]] = self.node_class(self.channel, event)
+        self.nodes[event["node"]]._dispatch(event)
+
+    def deliver_frame(self, frame: bytes) -> None:
+        (kind, number, sender, read, group, field_count, name_size, type_size,
+         now, wall, key, id, digest, up, data_size) = _HEAD.unpack_from(frame)
+        name_at = _HEAD.size + 8 * field_count
+        type_at = name_at + name_size
+        data_at = type_at + type_size
+        end = data_at + data_size
+        others = json.loads(frame[end:].decode()) if len(frame) > end else {}
+        if not kind:
+            return self.deliver_json(others)
+        if kind == _MONITOR:
+            fields = _WORDS[field_count](frame, _HEAD.size)
+            event = Event(frame[type_at:data_at].decode(), number, fields, frame[data_at:end],
+                          digest, now, id)
+            invariant = self.invariant(frame[name_at:type_at].decode(), group, others)
+            return invariant._dispatch(self.channel, list(_nodes_in(up)), now, event)
+        node = self.nodes[number]
+        node.now, node.wall, node._enabled_points = now, wall, others.get("buggify", ())
+        if kind == _MESSAGE:
+            fields = _WORDS[field_count](frame, _HEAD.size)
+            node.on_message(
+                Message(sender, frame[type_at:data_at].decode(), list(fields), frame[data_at:end]))
+        elif kind == _DURABLE:
+            (node._syncs.popleft() or node.on_durable)()
+        elif kind == _TIMER:
+            node.on_timer(frame[name_at:type_at].decode(), key)
+        elif kind == _REQUEST:
+            request = Request(id, read != 0, frame[data_at:end])
+            node.on_request(_complete_request(request, key, others) if others else request)
 
 
 def serve(protocol: Protocol, node_class: type[Node]) -> None:
@@ -666,29 +883,29 @@ def serve(protocol: Protocol, node_class: type[Node]) -> None:
     An exception in a handler is reported to Ordeal as a panic, and is then raised again, so that a
     debugger stops at it during a replay.
     """
-    channel = _Channel(*_open_streams())
-    nodes: dict[int, Node] = {}
-    invariants: dict[tuple[str, int], Invariant] = {}
+    channel = _open_channel()
+    server = _Server(protocol, node_class, channel)
     if hasattr(sys.stdout, "reconfigure"):
         sys.stdout.reconfigure(line_buffering=True)  # Ordeal ends the process without warning.
-    while (event := channel.read()) is not None:
-        if event["event"] == "hello":
-            channel.write(_hello(protocol))
+    while received := channel.receive():
+        event = {} if channel.framed else channel.parse(received)
+        if event and event["event"] == "hello":
+            channel.write({**_hello(protocol), "frames": 1 if event.get("frames") else None})
+            continue
+        if event and event["event"] == "frames":
+            channel.start_frames(event)
             continue
         try:
-            if event["event"] in ("monitor", "check"):
-                key = (event["name"], event["group"])
-                if event.get("start"):
-                    invariants[key] = _start_invariant(protocol, event)
-                channel.effects.extend(invariants[key]._dispatch(event))
+            if event:
+                server.deliver_json(event)
             else:
-                if event["event"] == "boot":
-                    nodes[event["node"]] = node_class(channel, event)
-                nodes[event["node"]]._dispatch(event)
+                server.deliver_frame(received)
         except _Exit:
             pass
         except Exception as error:
-            channel.effects = [{"do": "panic", "text": _describe(error)}]
-            channel.flush_effects()
-            raise
+            channel.effects.clear()
+            channel.add({"do": "panic", "text": _describe(error)})
+            if isinstance(channel, _Pipes):  # In a worker, the interpreter serves the next run.
+                channel.flush_effects()
+                raise
         channel.flush_effects()

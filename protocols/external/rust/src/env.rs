@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use serde_json::{json, Value};
 
+use crate::frames::Input;
+use crate::frames::Item::{Bytes, Flag, Integer, List, Name};
 use crate::protocol::nanoseconds;
 use crate::wire::{encode, Channel, Member};
 use crate::{Entry, NodeId, Request, Snapshot};
@@ -99,8 +101,13 @@ impl Env {
 impl Env {
     /// Sends a message at once, even if earlier writes are not durable.
     pub fn send(&mut self, to: NodeId, name: &str, fields: &[u64], data: &[u8]) {
-        let data = encode(data);
-        self.push(json!({"do": "send", "to": to, "type": name, "fields": fields, "data": data}));
+        let members = [
+            ("to", Integer(to as u64)),
+            ("type", Name(name)),
+            ("fields", List(fields)),
+            ("data", Bytes(data)),
+        ];
+        self.channel.emit("send", &members);
     }
 
     /// Sets a timer that expires once, or moves the timer with the same name and key.
@@ -110,15 +117,19 @@ impl Env {
 
     /// Sets a timer with a delay that Ordeal samples from the range.
     pub fn set_timer_between(&mut self, name: &str, key: u64, delay: RangeInclusive<Duration>) {
-        self.push(json!({
-            "do": "timer", "name": name, "key": key,
-            "after": nanoseconds(*delay.start()), "latest": nanoseconds(*delay.end()),
-        }));
+        let members = [
+            ("name", Name(name)),
+            ("key", Integer(key)),
+            ("after", Integer(nanoseconds(*delay.start()))),
+            ("latest", Integer(nanoseconds(*delay.end()))),
+        ];
+        self.channel.emit("timer", &members);
     }
 
     /// Cancels a timer if it is set.
     pub fn cancel_timer(&mut self, name: &str, key: u64) {
-        self.push(json!({"do": "cancel", "name": name, "key": key}));
+        let members = [("name", Name(name)), ("key", Integer(key))];
+        self.channel.emit("cancel", &members);
     }
 }
 
@@ -126,10 +137,14 @@ impl Env {
 impl Env {
     /// Writes a log entry, after removing any entries from its index on.
     pub fn append(&mut self, entry: &Entry) {
-        self.write(json!({
-            "do": "append", "index": entry.index, "term": entry.term, "tag": entry.tag,
-            "data": encode(&entry.data),
-        }));
+        let members = [
+            ("index", Integer(entry.index)),
+            ("term", Integer(entry.term)),
+            ("tag", Integer(entry.tag.into())),
+            ("data", Bytes(&entry.data)),
+            ("joined", Flag(self.begin_write())),
+        ];
+        self.channel.emit("append", &members);
     }
 
     /// Removes the log entries from `index` on.
@@ -144,7 +159,12 @@ impl Env {
 
     /// Replaces a cell atomically.
     pub fn put(&mut self, key: u64, data: &[u8]) {
-        self.write(json!({"do": "put", "key": key, "data": encode(data)}));
+        let members = [
+            ("key", Integer(key)),
+            ("data", Bytes(data)),
+            ("joined", Flag(self.begin_write())),
+        ];
+        self.channel.emit("put", &members);
     }
 
     /// Removes the cells whose keys are in the range.
@@ -172,12 +192,12 @@ impl Env {
     /// `token`, which can be any number.
     pub fn sync(&mut self, token: u64) {
         self.syncs.push_back(token);
-        self.push(json!({"do": "sync"}));
+        self.channel.emit("sync", &[]);
     }
 
     /// Performs a blocking fsync: later effects happen after all writes so far are durable.
     pub fn barrier(&mut self) {
-        self.push(json!({"do": "barrier"}));
+        self.channel.emit("barrier", &[]);
     }
 }
 
@@ -186,13 +206,18 @@ impl Env {
     /// Applies a request's data, or a no-op if `command` is empty. Sends the result to the client
     /// of the request `respond_to`.
     pub fn apply(&mut self, index: u64, command: &[u8], respond_to: Option<u64>) {
-        let data = encode(command);
-        self.push(json!({"do": "apply", "index": index, "data": data, "id": respond_to}));
+        let members = [
+            ("index", Integer(index)),
+            ("data", Bytes(command)),
+            ("id", Integer(respond_to.unwrap_or(0))),
+        ];
+        self.channel.emit("apply", &members);
     }
 
     /// Responds to a read from the current state of the state machine.
     pub fn query(&mut self, request: &Request) {
-        self.push(json!({"do": "query", "id": request.id, "data": encode(&request.data)}));
+        let members = [("id", Integer(request.id)), ("data", Bytes(&request.data))];
+        self.channel.emit("query", &members);
     }
 
     /// Returns the state of the state machine, for a snapshot.
@@ -216,7 +241,8 @@ impl Env {
 
     /// Sends the client to another node. If that is this node, the client tries again later.
     pub fn redirect(&mut self, id: u64, to: NodeId) {
-        self.push(json!({"do": "redirect", "id": id, "to": to}));
+        let members = [("id", Integer(id)), ("to", Integer(to as u64))];
+        self.channel.emit("redirect", &members);
     }
 
     /// Tells the client that the request has not taken effect and never will.
@@ -234,8 +260,12 @@ impl Env {
 
     /// Reports an observation that includes a command, such as `chosen`.
     pub fn observe_command(&mut self, name: &str, fields: &[u64], command: &[u8]) {
-        let data = encode(command);
-        self.push(json!({"do": "observe", "type": name, "fields": fields, "data": data}));
+        let members = [
+            ("type", Name(name)),
+            ("fields", List(fields)),
+            ("data", Bytes(command)),
+        ];
+        self.channel.emit("observe", &members);
     }
 
     /// Reports an event of a type in [`crate::Protocol::events`] to the custom invariants.
@@ -245,12 +275,17 @@ impl Env {
 
     /// Reports an event that includes bytes.
     pub fn report_data(&mut self, name: &str, fields: &[u64], data: &[u8]) {
-        self.push(json!({"do": "report", "type": name, "fields": fields, "data": encode(data)}));
+        let members = [
+            ("type", Name(name)),
+            ("fields", List(fields)),
+            ("data", Bytes(data)),
+        ];
+        self.channel.emit("report", &members);
     }
 
     /// Reports the values of all inspectors, in the order of their declaration.
     pub fn status(&mut self, values: &[u64]) {
-        self.push(json!({"do": "status", "fields": values}));
+        self.channel.emit("status", &[("fields", List(values))]);
     }
 
     /// Reports that a coverage point was reached.
@@ -283,7 +318,7 @@ impl Env {
 
 impl Env {
     pub(crate) fn new(channel: Channel, boot: &Value) -> Self {
-        let mut env = Self {
+        Self {
             id: boot["node"].node(),
             members: boot["members"].list(Value::node),
             voters: boot["voters"].list(Value::node),
@@ -297,16 +332,14 @@ impl Env {
             syncs: VecDeque::new(),
             atomic_depth: 0,
             joined: false,
-        };
-        env.begin(boot);
-        env
+        }
     }
 
     /// Reads the members that all events have.
-    pub(crate) fn begin(&mut self, event: &Value) {
-        self.now = Duration::from_nanos(event["now"].integer());
-        self.wall = event["wall"].as_i64().unwrap_or_default();
-        self.enabled_points = event["buggify"].list(|name| name.text().to_owned());
+    pub(crate) fn begin(&mut self, event: &Input) {
+        self.now = Duration::from_nanos(event.now);
+        self.wall = event.wall;
+        self.enabled_points = event.json["buggify"].list(|name| name.text().to_owned());
     }
 
     pub(crate) fn finish_sync(&mut self) -> u64 {
@@ -323,9 +356,13 @@ impl Env {
         self.channel.push(effect);
     }
 
+    /// Returns whether this write is atomic with the previous one.
+    fn begin_write(&mut self) -> bool {
+        std::mem::replace(&mut self.joined, self.atomic_depth > 0)
+    }
+
     fn write(&mut self, mut effect: Value) {
-        effect["joined"] = self.joined.into();
-        self.joined = self.atomic_depth > 0;
+        effect["joined"] = self.begin_write().into();
         self.push(effect);
     }
 }

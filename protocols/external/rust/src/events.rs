@@ -1,9 +1,11 @@
 //! The contents of events.
 
 use std::collections::BTreeMap;
+use std::mem::take;
 
 use serde_json::Value;
 
+use crate::frames::Input;
 use crate::wire::Member;
 use crate::NodeId;
 
@@ -130,29 +132,29 @@ impl Boot {
 }
 
 impl Message {
-    pub(crate) fn parse(event: &Value) -> Self {
+    pub(crate) fn parse(event: &mut Input) -> Self {
         Self {
-            from: event["from"].node(),
-            name: event["type"].text().to_owned(),
-            fields: event["fields"].list(Value::integer),
-            data: event["data"].bytes(),
+            from: event.from,
+            name: event.type_name.clone(),
+            fields: take(&mut event.fields),
+            data: take(&mut event.data),
         }
     }
 }
 
 impl Request {
-    pub(crate) fn parse(event: &Value) -> Self {
+    pub(crate) fn parse(event: &mut Input) -> Self {
         Self {
-            id: event["id"].integer(),
-            read: event["read"] == true,
-            data: event["data"].bytes(),
-            seen_index: event["seen_index"].integer(),
-            operation: event.get("op").map(|name| Operation {
+            id: event.id,
+            read: event.read,
+            data: take(&mut event.data),
+            seen_index: event.json["seen_index"].integer(),
+            operation: event.json.get("op").map(|name| Operation {
                 name: name.text().to_owned(),
-                key: event["key"].integer(),
-                value: event["value"].integer(),
-                expected: event["expected"].integer(),
-                expected_list: event["expected_list"].list(Value::integer),
+                key: event.key,
+                value: event.json["value"].integer(),
+                expected: event.json["expected"].integer(),
+                expected_list: event.json["expected_list"].list(Value::integer),
             }),
         }
     }

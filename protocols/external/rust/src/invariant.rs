@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use serde_json::{json, Value};
 
+use crate::frames::{Input, Item};
 use crate::wire::{Channel, Member};
 use crate::NodeId;
 
@@ -79,6 +80,7 @@ pub trait Invariant: Default + 'static {
 /// An item of [`crate::Protocol::invariants`].
 #[derive(Clone, Debug)]
 pub struct InvariantDeclaration {
+    name: &'static str,
     hello: Value,
     start: fn() -> Handler,
 }
@@ -94,6 +96,7 @@ pub fn invariant<I: Invariant>() -> InvariantDeclaration {
         InvariantKind::Sometimes => "sometimes",
     };
     InvariantDeclaration {
+        name: I::NAME,
         hello: json!({
             "name": I::NAME, "summary": I::SUMMARY, "kind": kind, "events": I::EVENTS,
             "across_groups": I::ACROSS_GROUPS,
@@ -191,39 +194,44 @@ impl InvariantDeclaration {
     }
 }
 
-/// The monitors of the current run, by the invariant's name and the group.
+/// The monitors of the current run, by the invariant's position and the group.
 #[derive(Default)]
-pub(crate) struct Monitors(BTreeMap<(String, u64), (Monitor, Handler)>);
+pub(crate) struct Monitors(BTreeMap<(usize, u64), (Monitor, Handler)>);
 
 impl Monitors {
-    pub fn dispatch(&mut self, declared: &[InvariantDeclaration], line: &Value, channel: &Channel) {
-        let key = (line["name"].text().to_string(), line["group"].integer());
-        if line["start"] == true {
-            let found = declared.iter().find(|it| it.hello["name"] == line["name"]);
+    pub fn dispatch(
+        &mut self,
+        declared: &[InvariantDeclaration],
+        input: &mut Input,
+        channel: &Channel,
+    ) {
+        let found = declared.iter().position(|it| it.name == input.name);
+        let key = (found.expect("an undeclared invariant"), input.group);
+        if input.json["start"] == true {
             let monitor = Monitor {
-                members: line["members"].list(Value::node),
-                options: line["options"].clone(),
+                members: input.json["members"].list(Value::node),
+                options: input.json["options"].clone(),
                 ..Monitor::default()
             };
-            let handler = (found.expect("an undeclared invariant").start)();
-            self.0.insert(key.clone(), (monitor, handler));
+            self.0.insert(key, (monitor, (declared[key.0].start)()));
         }
         let (monitor, handler) = self.0.get_mut(&key).expect("a monitor was not started");
-        monitor.up = line["up"].list(Value::node);
-        monitor.now = Duration::from_nanos(line["now"].integer());
-        let event = (line["event"] == "monitor").then(|| Event {
-            name: line["type"].text().to_string(),
-            node: line["node"].node(),
-            fields: line["fields"].list(Value::integer),
-            data: line["data"].bytes(),
-            digest: line["digest"].integer(),
+        monitor.up.clone_from(&input.up);
+        monitor.now = Duration::from_nanos(input.now);
+        let event = (input.kind == "monitor").then(|| Event {
+            name: input.type_name.clone(),
+            node: input.node,
+            fields: std::mem::take(&mut input.fields),
+            data: std::mem::take(&mut input.data),
+            digest: input.digest,
             time: monitor.now,
-            id: line["id"].integer(),
+            id: input.id,
         });
         monitor.call.event = event.clone();
         handler(monitor, event.as_ref());
         let call = std::mem::take(&mut monitor.call);
-        channel.push(json!({"do": "assert", "ok": true, "value": call.passed}));
+        let passed = Item::Integer(call.passed);
+        channel.emit("assert", &[("ok", Item::Flag(true)), ("value", passed)]);
         if let Some(failure) = call.failure {
             channel.push(failure);
         }

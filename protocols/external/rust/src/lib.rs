@@ -9,7 +9,10 @@
 
 mod env;
 mod events;
+mod frames;
 mod invariant;
+#[doc(hidden)]
+pub mod library;
 mod panics;
 mod protocol;
 mod wire;
@@ -21,6 +24,7 @@ use serde_json::{json, Value};
 
 pub use env::{set, Env, Response};
 pub use events::{request_id, Boot, Entry, Message, Operation, Request, Snapshot};
+use frames::Input;
 pub use invariant::{
     invariant, Event, EventType, Invariant, InvariantDeclaration, InvariantKind, Monitor,
 };
@@ -75,51 +79,69 @@ pub trait Node {
 ///
 /// A panic in a handler is reported to Ordeal, and then continues.
 pub fn serve<N: Node>(protocol: &Protocol) {
-    panics::watch();
+    // After a panic in a library, a process repeats the run, and the library serves the next one.
+    let is_process = library::exchange().is_none();
+    if is_process {
+        panics::watch();
+    }
     let channel = Channel::open();
     let mut nodes: BTreeMap<NodeId, (Env, N)> = BTreeMap::new();
     let mut monitors = invariant::Monitors::default();
-    while let Some(event) = channel.read() {
-        if event["event"] == "hello" {
-            channel.write(&protocol.hello());
+    let mut event = Input::default();
+    while channel.read(&mut event) {
+        if event.kind == "hello" {
+            let mut hello = protocol.hello();
+            if event.json["frames"].integer() > 0 {
+                hello["frames"] = json!(1);
+            }
+            channel.write(&hello);
+            continue;
+        }
+        if event.kind == "frames" {
+            channel.start_frames();
             continue;
         }
         let outcome = panic::catch_unwind(AssertUnwindSafe(|| {
-            let id = event["node"].node();
-            if event["event"] == "monitor" || event["event"] == "check" {
-                monitors.dispatch(&protocol.invariants, &event, &channel);
-            } else if event["event"] == "boot" {
-                let mut env = Env::new(channel.clone(), &event);
-                let node = N::boot(&mut env, Boot::parse(&event));
+            let id = event.node;
+            if event.kind == "monitor" || event.kind == "check" {
+                monitors.dispatch(&protocol.invariants, &mut event, &channel);
+            } else if event.kind == "boot" {
+                let mut env = Env::new(channel.clone(), &event.json);
+                env.begin(&event);
+                let node = N::boot(&mut env, Boot::parse(&event.json));
                 nodes.insert(id, (env, node));
             } else {
                 let (env, node) = nodes.get_mut(&id).expect("an event before the boot event");
-                dispatch(env, node, &event);
+                dispatch(env, node, &mut event);
             }
         }));
         match outcome {
             Err(failure) if !failure.is::<env::Exited>() => {
-                channel.write(&json!([panics::effect(&*failure)]));
-                panic::resume_unwind(failure);
+                channel.discard_effects();
+                channel.push(panics::effect(&*failure));
+                channel.flush_effects();
+                if is_process {
+                    panic::resume_unwind(failure);
+                }
             }
             _ => channel.flush_effects(),
         }
     }
 }
 
-fn dispatch(env: &mut Env, node: &mut impl Node, event: &Value) {
+fn dispatch(env: &mut Env, node: &mut impl Node, event: &mut Input) {
     env.begin(event);
-    match event["event"].text() {
+    match event.kind.as_str() {
         "message" => node.on_message(env, Message::parse(event)),
-        "timer" => node.on_timer(env, event["name"].text(), event["key"].integer()),
+        "timer" => node.on_timer(env, &event.name, event.key),
         "request" => node.on_request(env, Request::parse(event)),
         "durable" => {
             let token = env.finish_sync();
             node.on_durable(env, token);
         }
-        "voters" => node.on_voters(env, event["voters"].list(Value::node)),
-        "transfer" => node.on_transfer(env, event["to"].node()),
-        "disconnected" => node.on_disconnected(env, event["from"].node()),
+        "voters" => node.on_voters(env, event.json["voters"].list(Value::node)),
+        "transfer" => node.on_transfer(env, event.json["to"].node()),
+        "disconnected" => node.on_disconnected(env, event.from),
         _ => {}
     }
 }

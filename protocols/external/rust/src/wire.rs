@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 use std::fs::File;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::unix::io::FromRawFd;
 use std::path::Path;
 use std::process;
@@ -13,20 +13,20 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use crate::frames::{Input, Item};
+use crate::library::{self, Exchange};
 use crate::NodeId;
 
-struct Streams {
-    events: BufReader<File>,
-    replies: File,
-    effects: Vec<Value>,
+enum Transport {
+    Pipes(BufReader<File>, File),
+    Worker(Exchange),
 }
 
-/// The streams and the effects of the current event, which all nodes share.
-#[derive(Clone)]
-pub(crate) struct Channel(Rc<RefCell<Streams>>);
-
-impl Channel {
-    pub fn open() -> Self {
+impl Transport {
+    fn open() -> Self {
+        if let Some(exchange) = library::exchange() {
+            return Self::Worker(exchange);
+        }
         if !Path::new("/dev/fd/3").exists() || !Path::new("/dev/fd/4").exists() {
             eprintln!(
                 "This program is an Ordeal node. Run it with `ordeal fuzz --exec COMMAND`, or \
@@ -36,41 +36,147 @@ impl Channel {
         }
         // SAFETY: both descriptors are open, and the wire protocol reserves them for this use.
         let (events, replies) = unsafe { (File::from_raw_fd(3), File::from_raw_fd(4)) };
+        Self::Pipes(BufReader::with_capacity(1 << 16, events), replies)
+    }
+}
+
+struct Streams {
+    transport: Transport,
+    /// Frames have replaced JSON lines.
+    framed: bool,
+    /// The unfinished reply, as the contents of a frame. Without frames, all effects are JSON.
+    effects: Vec<u8>,
+    /// The last line or frame. In a library, the reply that the next read passes on.
+    buffer: Vec<u8>,
+}
+
+impl Streams {
+    /// Returns the next line or frame, or nothing at the end of the events.
+    fn receive(&mut self) -> io::Result<&[u8]> {
+        let events = match &mut self.transport {
+            Transport::Pipes(events, _) => events,
+            // SAFETY: see `library::connect`. The borrow of `self` prevents another call.
+            Transport::Worker(exchange) => unsafe {
+                let mut size = self.buffer.len();
+                let event = exchange(self.buffer.as_ptr(), &mut size);
+                return Ok(std::slice::from_raw_parts(event, size));
+            },
+        };
+        let mut size = [0; 4];
+        self.buffer.clear();
+        if !self.framed {
+            events.read_until(b'\n', &mut self.buffer)?;
+        } else if events.read_exact(&mut size).is_ok() {
+            self.buffer.resize(u32::from_le_bytes(size) as usize, 0);
+            events.read_exact(&mut self.buffer)?;
+        }
+        Ok(&self.buffer)
+    }
+
+    /// Sends `buffer`, which is a line without its newline, or a frame without its size.
+    fn send(&mut self) {
+        if let Transport::Pipes(_, replies) = &mut self.transport {
+            let _ = io::stdout().flush(); // A trace shows the output with its event.
+            if self.framed {
+                let size = self.buffer.len() as u32;
+                self.buffer.splice(..0, size.to_le_bytes());
+            } else {
+                self.buffer.push(b'\n');
+            }
+            let written = replies.write_all(&self.buffer);
+            written.expect("cannot write descriptor 4");
+        }
+    }
+}
+
+/// The streams and the effects of the current event, which all nodes share.
+#[derive(Clone)]
+pub(crate) struct Channel(Rc<RefCell<Streams>>);
+
+impl Channel {
+    pub fn open() -> Self {
         Self(Rc::new(RefCell::new(Streams {
-            events: BufReader::new(events),
-            replies,
+            transport: Transport::open(),
+            framed: false,
             effects: Vec::new(),
+            buffer: Vec::new(),
         })))
     }
 
-    /// Returns `None` at the end of the events.
-    pub fn read(&self) -> Option<Value> {
-        let mut line = String::new();
-        let size = self.0.borrow_mut().events.read_line(&mut line);
-        (size.expect("cannot read descriptor 3") > 0)
-            .then(|| serde_json::from_str(&line).expect("an event is not JSON"))
+    /// Stores the next event. Returns false at the end of the events.
+    pub fn read(&self, event: &mut Input) -> bool {
+        let mut streams = self.0.borrow_mut();
+        let framed = streams.framed;
+        match streams.receive().expect("cannot read descriptor 3") {
+            [] => return false,
+            frame if framed => event.read_frame(frame),
+            line => event.read_json(line),
+        }
+        true
     }
 
+    /// Sends a reply that is not a list of effects.
     pub fn write(&self, reply: &Value) {
-        let line = format!("{}\n", reply);
-        let written = self.0.borrow_mut().replies.write_all(line.as_bytes());
-        written.expect("cannot write descriptor 4");
+        let mut streams = self.0.borrow_mut();
+        streams.buffer = reply.to_string().into_bytes();
+        streams.send();
     }
 
+    /// Handles the event `frames`.
+    pub fn start_frames(&self) {
+        self.write(&library::offer());
+        self.0.borrow_mut().framed = true;
+    }
+
+    /// Adds an effect as JSON.
     pub fn push(&self, effect: Value) {
-        self.0.borrow_mut().effects.push(effect);
+        write!(self.0.borrow_mut().effects, ",{effect}").expect("a vector accepts all bytes");
+    }
+
+    /// Adds a frequent effect, without building a JSON value.
+    pub fn emit(&self, action: &str, members: &[(&str, Item)]) {
+        let streams = &mut *self.0.borrow_mut();
+        let out = &mut streams.effects;
+        if streams.framed {
+            Item::Name(action).write_binary("do", out);
+            for (name, value) in members {
+                value.write_binary(name, out);
+            }
+            return;
+        }
+        out.extend(b",{");
+        Item::Name(action).write_json("do", out);
+        for (name, value) in members {
+            out.push(b',');
+            value.write_json(name, out);
+        }
+        out.push(b'}');
+    }
+
+    pub fn discard_effects(&self) {
+        self.0.borrow_mut().effects.clear();
     }
 
     pub fn flush_effects(&self) {
-        let effects = std::mem::take(&mut self.0.borrow_mut().effects);
-        self.write(&Value::Array(effects));
+        let streams = &mut *self.0.borrow_mut();
+        if streams.framed {
+            std::mem::swap(&mut streams.buffer, &mut streams.effects);
+        } else {
+            streams.buffer = [b"[", streams.effects.get(1..).unwrap_or_default(), b"]"].concat();
+        }
+        streams.effects.clear();
+        streams.send();
     }
 
     /// Ends the reply with a query, and returns the event that responds to it.
     pub fn query(&self, effect: Value) -> Value {
+        let mut response = Input::default();
         self.push(effect);
         self.flush_effects();
-        self.read().unwrap_or_else(|| process::exit(0))
+        if !self.read(&mut response) {
+            process::exit(0);
+        }
+        response.json
     }
 }
 
