@@ -38,6 +38,9 @@ $(SDK_GOPATH)/src/ordeal.invalid:
 
 # Go tracks the prerequisites itself.
 BUILD_ETCD := $(GO) build -buildvcs=false -o $(BUILD)/external/etcd ./protocols/external/etcd
+BUILD_ETCD += && $(GO) build -buildvcs=false -tags ordeal_library -buildmode=c-shared \
+	-o $(BUILD)/external/etcd.so ./protocols/external/etcd \
+	&& touch -r $(BUILD)/external/etcd $(BUILD)/external/etcd.so
 $(BUILD)/external/etcd: FORCE | $(SDK_GOPATH)/src/ordeal.invalid
 	@$(BUILD_ETCD)
 
@@ -102,7 +105,7 @@ GO_DIRECTORIES += ./$(GO_SDK) ./protocols/external/etcd ./sim/cli/template/go ./
 GO_DIRECTORIES += ./tests/invariants/programs/sdk
 $(STAMPS)/go.ok: $(GO_DIRECTORIES) $(wildcard $(GO_DIRECTORIES:=/*)) $(LINT_SETTINGS) \
 		| $(SDK_GOPATH)/src/ordeal.invalid
-	@$(call linter,sh -c '$(GOFMT) && $(GO) vet $(GO_DIRECTORIES)')
+	@$(call linter,sh -c '$(GOFMT) && $(GO) vet -tags ordeal_library $(GO_DIRECTORIES)')
 
 # Cargo needs the template and the SDK in one project. The test programs become its binaries.
 RUST_PROJECT := $(BUILD)/external/rust

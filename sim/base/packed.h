@@ -1,6 +1,7 @@
 /*
- * The members of a JSON object in binary form, for two processes of one executable. Writing and
- * reading need no number conversion, escapes or base64. packed_to_json() gives the JSON text.
+ * The members of a JSON object in binary form. Writing and reading need no number conversion,
+ * escapes or base64. packed_to_json() gives the JSON text. The replies of external programs use
+ * this layout and the numbers of the kinds, so neither may change.
  *
  * Members that no reader needs may be appended as JSON text instead, starting with their comma.
  */

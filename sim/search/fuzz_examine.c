@@ -10,6 +10,7 @@
 
 #include "sim/base/status.h"
 #include "sim/external/external.h"
+#include "sim/external/hosting.h"
 #include "sim/sampler/aim.h"
 #include "sim/search/campaign.h"
 #include "sim/search/confirm/confirm.h"
@@ -48,7 +49,11 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	world->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* Its load was sampled. */
 	const struct campaign *campaign = campaign_examine(world, seed, how);
 	const struct run_result *result = &campaign->sample.result;
+	const bool is_complete = campaign->runs && !campaign->died && !confirm_diverged(result);
 
+	if (report->hosted && is_complete && result->verdict != UNKNOWN &&
+	    result->fingerprint != report->fingerprint)
+		hosting_note_difference();
 	if (!campaign->died && (result->verdict == VIOLATED || confirm_diverged(result))) {
 		const unsigned count = report->failure_count;
 		const struct finding_key before = report->failures[0].key;

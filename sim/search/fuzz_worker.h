@@ -31,6 +31,7 @@ struct fuzz_report {
 	bool unserved;        /* See struct run_result. */
 	bool cut_short;       /* Its failure prevented its last checks. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */
+	bool hosted;          /* It passed with the library of its program. */
 	bool examined;        /* It passed in the worker. The report includes its spot check. */
 	bool preliminary;     /* The worker repeats the run, and then sends the final report. */
 	bool undrained;       /* With `preliminary`: the system may be only slow. */

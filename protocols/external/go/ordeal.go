@@ -40,8 +40,8 @@ type DisconnectHandler interface{ OnDisconnected(peer int) }
 
 // Serve hosts nodes until the events end. It calls boot to create a node from its disk.
 //
-// A panic in a handler is reported to Ordeal. It then continues, so that it prints its stack trace
-// and a debugger stops at it.
+// A panic in a handler is reported to Ordeal. During a replay it then continues, so that a debugger
+// stops at it.
 func Serve(protocol Protocol, boot func(*Env, Boot) Node) {
 	// Handlers run one at a time and the heap is small, so these settings save CPU time.
 	runtime.GOMAXPROCS(1)
@@ -123,8 +123,8 @@ func (s *server) handle(e *event) {
 			reply.begin("panic").text("text", text).text("name", message).text("function", function)
 			s.channel.effects = reply
 			s.channel.flushAsJSON() // The finding ID depends on how JSON spells invalid UTF-8.
-			if workerExchange != nil {
-				return // A process repeats the run, and the library serves the next one.
+			if s.channel.framed {
+				return // Ordeal ends a process. A library serves the next run.
 			}
 			panic(failure)
 		}

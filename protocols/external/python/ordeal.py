@@ -880,8 +880,8 @@ class _Server:
 def serve(protocol: Protocol, node_class: type[Node]) -> None:
     """Hosts nodes of `node_class` until the events end.
 
-    An exception in a handler is reported to Ordeal as a panic, and is then raised again, so that a
-    debugger stops at it during a replay.
+    An exception in a handler is reported to Ordeal as a panic. During a replay it is then raised
+    again, so that a debugger stops at it.
     """
     channel = _open_channel()
     server = _Server(protocol, node_class, channel)
@@ -905,7 +905,7 @@ def serve(protocol: Protocol, node_class: type[Node]) -> None:
         except Exception as error:
             channel.effects.clear()
             channel.add({"do": "panic", "text": _describe(error)})
-            if isinstance(channel, _Pipes):  # In a worker, the interpreter serves the next run.
+            if not channel.framed:  # Otherwise Ordeal ends the process, or reuses the library.
                 channel.flush_effects()
                 raise
         channel.flush_effects()

@@ -15,6 +15,7 @@
 #include "sim/cli/print/coverage_report.h"
 #include "sim/cli/print/found.h"
 #include "sim/external/external.h"
+#include "sim/external/hosting.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/campaign.h"
@@ -256,6 +257,19 @@ static void warn_of_few_runs(const struct settings *settings, const struct fuzz 
 			    each * options->limits.jobs);
 }
 
+/* Returns the status of a search whose passing runs may have tested other code than the user's. */
+static int status_of_library(const struct fuzz *result)
+{
+	if (!hosting_has_doubts())
+		return STATUS_HELD;
+	for (unsigned i = 0; i < result->finding_count; i++)
+		if (!result->findings[i].known)
+			return STATUS_HELD;
+	complain_of("the search is inconclusive, because runs have passed with a library that "
+		    "differs from its executable; build both from the same source");
+	return STATUS_INCONCLUSIVE;
+}
+
 static int search(struct settings *settings, struct fuzz *result)
 {
 	struct fuzz_options *options = &settings->fuzz;
@@ -295,6 +309,7 @@ static int search(struct settings *settings, struct fuzz *result)
 					 coverage_report_end(settings->lcov, prints_text));
 	known_report_unused(options->known);
 	warn_of_few_runs(settings, result);
+	result->status = gravest(result->status, status_of_library(result));
 	if (!reports->allow_unknown && is_incomplete(result))
 		result->status = gravest(result->status, STATUS_INCONCLUSIVE);
 	int found = report_found(reports, options, result);

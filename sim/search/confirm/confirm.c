@@ -2,6 +2,7 @@
 #include "sim/search/confirm/confirm.h"
 
 #include "sim/check/rules.h"
+#include "sim/external/hosting.h"
 
 bool confirm_diverged(const struct run_result *result)
 {
@@ -47,6 +48,30 @@ enum confirm_step confirm_next(const struct confirm_state *state, const struct r
 	return !state->checks && needs_check(state, last) ? CONFIRM_CHECK : CONFIRM_DONE;
 }
 
+/* Performs the first execution. A program's library can only pass it, so processes repeat it after
+ * any other result. */
+static void execute_first(struct confirm_state *state, const struct run_result *result,
+			  void (*execute)(void *context), void *context)
+{
+	hosting_request();
+	execute(context);
+	if (!hosting_is_alone())
+		return;
+	if (result->verdict == HOLDS) {
+		hosting_note_pass();
+		return;
+	}
+	const uint64_t fingerprint = result->fingerprint;
+	const bool crashed = hosting_saw_crash();
+
+	execute(context);
+	assert(!hosting_is_alone());
+	if (crashed ? !hosting_saw_crash() : result->fingerprint != fingerprint) {
+		hosting_note_difference();
+		state->diverged = true;
+	}
+}
+
 bool confirm_run(struct confirm_state *state, struct run_options *options,
 		 const struct run_result *result, void (*execute)(void *context), void *context)
 {
@@ -71,7 +96,10 @@ bool confirm_run(struct confirm_state *state, struct run_options *options,
 			mode_note_divergence(true);
 		}
 		options->held_to = options->closely ? &previous : NULL;
-		execute(context);
+		if (state->started)
+			execute(context);
+		else
+			execute_first(state, result, execute, context);
 		options->held_to = NULL;
 		state->started = true;
 		state->checks = options->closely ? state->checks + 1 : 0;

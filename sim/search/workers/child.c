@@ -24,6 +24,7 @@
 #include "sim/base/clock.h"
 #include "sim/base/status.h"
 #include "sim/external/external.h"
+#include "sim/external/hosting.h"
 
 enum { PIPE_ROOM = 1 << 19 };
 
@@ -220,7 +221,11 @@ int child_end(struct child *child)
 	close(child->from);
 	while (waitpid(child->pid, &status, 0) < 0 && errno == EINTR)
 		;
+	const bool library_failed = hosting_explains_death(child->pid);
+
 	child->pid = 0;
+	if (library_failed) /* It may have exited with any status. */
+		return SIGABRT;
 	memory_exhausted |= WIFEXITED(status) && WEXITSTATUS(status) == MEMORY_EXIT_STATUS;
 	return WIFSIGNALED(status) ? WTERMSIG(status) : -WEXITSTATUS(status);
 }

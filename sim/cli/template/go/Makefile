@@ -4,7 +4,7 @@
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
 ORDEAL    ?= $(if $(realpath ordeal),./ordeal,ordeal)
-FUZZ_RUNS ?= 20
+FUZZ_RUNS ?= 100
 FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
@@ -19,10 +19,16 @@ test: run fuzz
 node:
 	go build -buildvcs=false -o build/node .
 
+# The fuzzer loads the same source as a library, which is several times as fast as a process. That
+# needs a C compiler. Ordeal uses it only while it has the modification time of the executable.
+library: node
+	go build -buildvcs=false -tags ordeal_library -buildmode=c-shared -o build/node.so . && \
+		touch -r build/node build/node.so || rm -f build/node.so
+
 run: node
 	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(NODE)
 
-fuzz: node
+fuzz: library
 	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
@@ -33,5 +39,5 @@ lint:
 clean:
 	rm -rf out build
 
-.PHONY: test node run fuzz lint clean
+.PHONY: test node library run fuzz lint clean
 .NOTPARALLEL:

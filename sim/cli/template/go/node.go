@@ -11,7 +11,6 @@ package main
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"sort"
 	"time"
 
@@ -145,11 +144,7 @@ func (r *replica) replicate() {
 		if len(entries) > batchEntries {
 			entries = entries[:batchEntries]
 		}
-		payload, err := json.Marshal(entries)
-		if err != nil {
-			panic(err)
-		}
-		r.env.Send(peer, "Append", payload, r.commit)
+		r.env.Send(peer, "Append", encode(entries), r.commit)
 		r.sent[peer] += uint64(len(entries))
 	}
 }
@@ -216,11 +211,7 @@ func (r *replica) OnMessage(message ordeal.Message) {
 		}
 		return
 	}
-	var entries []ordeal.Entry
-	if err := json.Unmarshal(message.Data, &entries); err != nil {
-		panic(err)
-	}
-	for _, entry := range entries {
+	for _, entry := range decode(message.Data) {
 		if entry.Index == r.last()+1 {
 			r.addEntry(entry)
 			r.env.Report("copied", entry.Index)
@@ -232,6 +223,28 @@ func (r *replica) OnMessage(message ordeal.Message) {
 	} else {
 		r.sync()
 	}
+}
+
+// encode writes the index, term, size and data of each entry. JSON would halve the fuzzer's speed.
+func encode(entries []ordeal.Entry) []byte {
+	payload := make([]byte, 0, 96*len(entries))
+	for _, entry := range entries {
+		for _, word := range [...]uint64{entry.Index, entry.Term, uint64(len(entry.Data))} {
+			payload = binary.BigEndian.AppendUint64(payload, word)
+		}
+		payload = append(payload, entry.Data...)
+	}
+	return payload
+}
+
+func decode(payload []byte) (entries []ordeal.Entry) {
+	for len(payload) > 0 {
+		word := func(i int) uint64 { return binary.BigEndian.Uint64(payload[8*i:]) }
+		end := 24 + word(2)
+		entry := ordeal.Entry{Index: word(0), Term: word(1), Data: payload[24:end]}
+		entries, payload = append(entries, entry), payload[end:]
+	}
+	return entries
 }
 
 func main() {

@@ -8,7 +8,7 @@ The primary sends only durable entries. A backup's log is therefore always a pre
 log, and no entry ever has to be replaced. The custom invariant PrimarySyncsFirst checks this.
 """
 
-import json
+import marshal
 from functools import partial
 from typing import Optional
 
@@ -17,6 +17,7 @@ from ordeal import MessageType, Node, Protocol, Request, serve
 
 RESEND_INTERVAL = 100 * MILLISECOND
 BATCH_ENTRIES = 256
+MARSHAL_VERSION = 2  # The output of later versions depends on reference counts.
 TERM_CELL = 0  # A cell is a small durable record that is replaced atomically.
 
 
@@ -110,8 +111,8 @@ class Replica(Node):
         last = len(self.log) if "sends-unsynced" in self.bugs else self.durable
         for peer, sent in self.sent.items():
             entries = self.log[sent:min(sent + BATCH_ENTRIES, last)]
-            payload = json.dumps([(term, data.hex()) for term, data in entries])
-            self.send(peer, "Append", [sent + 1, self.commit], payload.encode())
+            payload = marshal.dumps(entries, MARSHAL_VERSION)
+            self.send(peer, "Append", [sent + 1, self.commit], payload)
             self.sent[peer] = sent + len(entries)
 
     def advance_commit(self) -> None:
@@ -149,9 +150,9 @@ class Replica(Node):
             self.advance_commit()
             return
         first_index, commit = message.fields
-        for index, (term, data) in enumerate(json.loads(message.data), first_index):
+        for index, (term, data) in enumerate(marshal.loads(message.data), first_index):
             if index == len(self.log) + 1:
-                self.add_entry(term, bytes.fromhex(data))
+                self.add_entry(term, data)
                 self.report("copied", index)
         self.commit_up_to(min(commit, self.durable))
         if "no-fsync" in self.bugs:

@@ -4,7 +4,7 @@
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
 ORDEAL    ?= $(if $(realpath ordeal),./ordeal,ordeal)
-FUZZ_RUNS ?= 20
+FUZZ_RUNS ?= 200
 FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
@@ -20,8 +20,10 @@ CARGO_FLAGS  = --target-dir target $(if $(CRATES),--offline \
 
 test: run fuzz
 
+# Ordeal uses the library only while it has the modification time of the executable.
 node:
 	cargo build $(CARGO_FLAGS)
+	@touch -r target/debug/node target/debug/libnode.so
 
 run: node
 	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(NODE)

@@ -22,6 +22,28 @@ const TERM_CELL: u64 = 0;
 /// A log entry's term and command.
 type Record = (u64, Vec<u8>);
 
+/// Writes the term, size and command of each record. JSON would halve the fuzzer's speed.
+fn encode(records: &[Record]) -> Vec<u8> {
+    let mut payload = Vec::with_capacity(96 * records.len());
+    for (term, command) in records {
+        payload.extend(term.to_le_bytes());
+        payload.extend((command.len() as u64).to_le_bytes());
+        payload.extend(command);
+    }
+    payload
+}
+
+fn decode(mut payload: &[u8]) -> Vec<Record> {
+    let word = |bytes: &[u8]| u64::from_le_bytes(bytes[..8].try_into().unwrap());
+    let mut records = Vec::new();
+    while !payload.is_empty() {
+        let (command, rest) = payload[16..].split_at(word(&payload[8..]) as usize);
+        records.push((word(payload), command.to_vec()));
+        payload = rest;
+    }
+    records
+}
+
 /// The primary's view of a backup's log.
 struct Backup {
     sent: u64,
@@ -118,8 +140,7 @@ impl Node for Replica {
             return;
         }
         let (first_index, commit) = (message.fields[0], message.fields[1]);
-        let records: Vec<Record> = serde_json::from_slice(&message.data).unwrap();
-        for (index, record) in (first_index..).zip(records) {
+        for (index, record) in (first_index..).zip(decode(&message.data)) {
             if index == self.last() + 1 {
                 self.add_entry(env, record);
                 env.report("copied", &[index]);
@@ -160,7 +181,7 @@ impl Replica {
         for (&peer, backup) in &mut self.backups {
             let last = sendable.min(backup.sent + BATCH_ENTRIES);
             let records = &self.log[backup.sent as usize..last as usize];
-            let payload = serde_json::to_vec(records).unwrap();
+            let payload = encode(records);
             env.send(peer, "Append", &[backup.sent + 1, self.commit], &payload);
             backup.sent = last;
         }
@@ -212,10 +233,13 @@ impl Invariant for PrimarySyncsFirst {
         }
         monitor.require(
             index <= limit,
-            format!("a backup has entry {index}, but the primary has synced only up to {limit}"),
+            format_args!("a backup has entry {index}, but the primary has synced only up to {limit}"),
         );
     }
 }
+
+// The fuzzer loads this file as a library, which is several times as fast as a process.
+ordeal::library!(main);
 
 fn main() {
     let event_type = |name| EventType {
