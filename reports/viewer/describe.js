@@ -8,7 +8,10 @@ const ROUTINE_OBSERVATIONS = new Set([
   "leader-acknowledged", "read-confirmed", "lease-promised", "lease-used", "round-answered",
   "quorum-counted", "votes-requested", "candidate-endorsed",
 ]);
-const ROUTINE_KINDS = new Set(["deliver", "lost", "timer", "write", "sync", "state"]);
+const ROUTINE_KINDS = new Set([
+  "deliver", "lost", "timer", "write", "sync", "state", "append", "apply", "query", "print",
+]);
+const COMMAND_KINDS = new Set(["append", "apply", "query", "restore"]);
 const ENVELOPE = new Set([
   "event", "time", "kind", "node", "from", "to", "class", "type", "sent", "departed",
   "departure_time", "nth", "cause", "fields", "text", "operation", "command", "due",
@@ -77,6 +80,17 @@ function membersText(members) {
 }
 
 /**
+ * Returns text such as " (ok)" or " returned 17", or "" if the read or write has no result.
+ * @param {any} part
+ */
+function resultText({ ok, result, result_length: length }) {
+  if (ok === undefined) return "";
+  if (result === undefined) return ok ? " (ok)" : " (failed)";
+  if (!Array.isArray(result)) return ` returned ${result}`;
+  return ` returned [${length > result.length ? "…, " : ""}${result.join(", ")}]`;
+}
+
+/**
  * Returns text such as "operation 4: put k3 = 17".
  * @param {any} holder A message or a log entry.
  */
@@ -85,7 +99,7 @@ export function commandText(holder) {
     const expected = part.expected ? ` if ${part.expected}` : "";
     if (part.key === undefined) return [part.name, part.value].filter(Boolean).join(" ");
     const value = part.value ? ` = ${part.value}` : part.increment ? ` by ${part.increment}` : "";
-    return `${part.name} k${part.key}${value}${expected}`;
+    return `${part.name} k${part.key}${value}${expected}${resultText(part)}`;
   });
   const operation = holder.operation ? `operation ${holder.operation}` : "";
   return [operation, parts.join(", ")].filter(Boolean).join(": ");
@@ -98,12 +112,17 @@ export function commandText(holder) {
  */
 export function recordDetail(run, record) {
   if (record.text) return "";
+  if (COMMAND_KINDS.has(record.kind)) return record.size === "0" ? "no-op" : commandText(record);
   const { payload_utf8: payload, payload_shortened: shortened } = record;
   const extra = Object.entries(record).filter(([name]) =>
     !ENVELOPE.has(name) && !(payload && !shortened && name.startsWith("payload_")));
   const words = [commandText(record)];
   const operation = run.operationsByNumber.get(Number(record.operation));
-  if (record.class === "answer" && operation && operation.label) words[0] += `: ${operation.label}`;
+  // Only the history has the results of older traces and of recorded workloads.
+  const lacksResult = record.class === "answer" && !(record.command || []).some(resultText);
+  if (lacksResult && operation && operation.label) {
+    words[0] = `operation ${record.operation}: ${operation.label}`;
+  }
   if (record.fields) words.push(membersText(namedFields(record)));
   if (payload) words.push(`${payload}${shortened ? "…" : ""}`);
   if (record.kind !== "timer" || record.key !== "0") {
@@ -114,7 +133,7 @@ export function recordDetail(run, record) {
 
 /** @param {TraceRecord} record */
 export function recordTitle(record) {
-  const { kind, node, type, text } = record;
+  const { kind, node, type, text, index } = record;
   if (record.class) {
     const fate = kind === "deliver" ? "" : ` (${kind})`;
     return `${record.from} → ${record.to} ${typeName(type || record.class)}${fate}`;
@@ -124,6 +143,11 @@ export function recordTitle(record) {
     case "boot": return `${node} ${BOOT_VERBS[type]}`;
     case "observation": return `${node} ${type}`;
     case "write": return `${node} writes ${type}`;
+    case "append": return `${node} appends entry ${index} of term ${record.term}`;
+    case "apply": return `${node} applies${index === "0" ? "" : ` entry ${index}`}`;
+    case "query": return `${node} queries${index === "0" ? "" : ` after entry ${index}`}`;
+    case "restore": return `${node} restores its state machine at index ${index}`;
+    case "print": return `${node ? `${node} prints` : "Printed"}: ${text}`;
     case "fault-begin": return `Fault: ${text}`;
     case "fault-end": return `Fault ends: ${text}`;
     case "heal": return `Heal: ${text}`;
@@ -229,7 +253,8 @@ export function summaryOf(run, step) {
   const [title, detail] = trigger
     ? [recordTitle(trigger), recordDetail(run, trigger)]
     : untriggeredText(run, step);
-  const effects = new Set();
+  // Equal effects are listed once, but each printed line has its own key.
+  const listed = new Map();
   const endpoints = new Set();
   const sent = run.messages.bySender.get(step.event) || [];
   for (const record of step.records) {
@@ -237,13 +262,17 @@ export function summaryOf(run, step) {
       if (name) endpoints.add(endpointOf(name));
     }
     if (record.kind === "state") {
-      effects.add(stateChanges(run, run.nodes[endpointOf(record.node)], step.event));
+      const changes = stateChanges(run, run.nodes[endpointOf(record.node)], step.event);
+      listed.set(changes, changes);
     } else if (record !== trigger && record.kind !== "lost") {
-      effects.add(`${recordTitle(record)} ${recordDetail(run, record)}`.trim());
+      const contents = recordDetail(run, record);
+      const separator = COMMAND_KINDS.has(record.kind) && contents ? ": " : " ";
+      const effect = `${recordTitle(record)}${separator}${contents}`.trim();
+      listed.set(record.kind === "print" ? record : effect, effect);
     }
   }
   for (const message of sent) endpoints.add(run.messages.from[message]);
-  effects.delete("");
+  const effects = Array.from(listed.values()).filter(Boolean);
   const losses = step.records.filter((record) => record.kind === "lost");
   const earlier = losses.filter((loss) => loss.sent !== step.event).map(recordTitle);
   step.summary = {

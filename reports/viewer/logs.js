@@ -1,4 +1,4 @@
-// The lines that the nodes have logged: ticks above their lanes, and a list in the side panel.
+// The nodes' logged and printed lines: ticks above their lanes, and a list in the side panel.
 import { oncePerFrame } from "./canvas.js";
 import { byId, fill, html } from "./dom.js";
 import { endpointOf, firstIndex, formatCounted, formatTime } from "./format.js";
@@ -8,14 +8,17 @@ const LOG_LINES_AROUND = 150;
 const LOG_PROBLEM = /\b(panic|fatal|error|exception|assert)/i;
 
 /**
- * Returns the logged lines with Ordeal's names of the nodes. The program's names may start at n0.
- * @param {Description} description
+ * Returns the lines with Ordeal's names of the nodes. The program's names may start at n0.
+ * @param {Run} run
  * @returns {LogLine[]}
  */
-export function logLines({ log, verdict }) {
+export function logLines({ description: { log }, verdict, steps }) {
   const shift = verdict && verdict.first_node === 0 ? 1 : 0;
-  return (log || []).map(([microseconds, event, node, text]) =>
+  const logged = (log || []).map(([microseconds, event, node, text]) =>
     ({ time: microseconds * 1000, event, node: `n${node + shift}`, text }));
+  const printed = steps.flatMap((step) => step.records.filter(({ kind }) => kind === "print"))
+    .map(({ time, event, node, text }) => ({ time: Number(time), event, node: node || "", text }));
+  return logged.concat(printed).sort((a, b) => a.event - b.event);
 }
 
 /**
@@ -62,7 +65,7 @@ export function startLogList(session) {
       "href": `#event=${line.event}`,
       "class": line.event > step.event ? "muted" : undefined,
       "aria-current": String(line.event === step.event),
-    }, html("b", {}, `${formatTime(line.time)} ${line.node} `), line.text));
+    }, html("b", {}, `#${line.event} ${formatTime(line.time)} ${line.node} `), line.text));
     byId("log-count").textContent = formatCounted(lines.length, "line");
     fill(list, ...rows);
     const latest = rows[Math.max(next - first - 1, 0)];

@@ -40,7 +40,7 @@ export class Session {
   constructor(run) {
     this.run = run;
     this.facts = factsOf(run);
-    this.log = logLines(run.description);
+    this.log = logLines(run);
     this.chainEvents = new Set(this.facts.flatMap((fact) => fact.chain));
     this.step = run.steps[0];
     /** @type {{message?: number, node?: ClusterNode}} The user's choice within the event. */

@@ -208,10 +208,16 @@ static void outline_message(struct converter *converter, const struct json_span 
 
 static bool is_routine(const struct json_span *values)
 {
+	static const char *const kinds[] = {"\"timer\"", "\"sync\"",    "\"write\"",
+					    "\"note\"",  "\"append\"",  "\"apply\"",
+					    "\"query\"", "\"restore\"", "\"print\""};
+
 	if (scan_is(values[KIND], "\"observation\""))
 		return !scan_is(values[TYPE], "\"leader-elected\"");
-	return scan_is(values[KIND], "\"timer\"") || scan_is(values[KIND], "\"sync\"") ||
-	       scan_is(values[KIND], "\"write\"") || scan_is(values[KIND], "\"note\"");
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (scan_is(values[KIND], kinds[i]))
+			return true;
+	return false;
 }
 
 /* Returns true if the event is in a window. A window begins with the state of every node. */
