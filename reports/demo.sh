@@ -71,38 +71,6 @@ indent() {
 	}'
 }
 
-# introduction TOURS: prints the top of the page. TOURS is empty if there is no trace viewer.
-introduction() {
-	cat <<-'END'
-		<h1>Ordeal demo</h1>
-		<p>Ordeal runs distributed protocols in a deterministic simulation, injects faults,
-		and checks every run. <code>make demo</code> has just run the experiments on this
-		page. All times are simulated, and the same command gives the same run again.</p>
-		<ul>
-		<li><a href="#section-1">Raft survives a network partition.</a> The plots show its
-		latency, availability and leaders over time.</li>
-		<li><a href="#section-2">With a planted bug, it serves a stale read.</a> The checker
-		reports the violation and the messages that led to it.</li>
-		<li><a href="#section-3">Raft and Multi-Paxos</a> get the same partition and seeds.
-		<a href="#section-4">A sweep</a> compares Raft with primary-backup and Dynamo on
-		both sides of a partition.</li>
-		<li><a href="#section-5">A coordinator crash</a> blocks
-		<a href="#section-6">two-phase commit</a>, but not
-		<a href="#section-7">Paxos Commit</a>. Both receive 100 transfers per second,
-		and both lose transfers that need the crashed node's accounts. They differ in how
-		long the other nodes stay in doubt.</li>
-		<li><a href="#section-8">Raft, Flexible Paxos and EPaxos</a> serve clients in five
-		regions.</li>
-		<li><a href="#section-9">Fuzzing finds and minimizes another bug.</a></li>
-		</ul>
-	END
-	[ -z "$1" ] || cat <<-'END'
-		<p>To learn how to read a run, start with the
-		<a href="examples/index.html">annotated examples</a> in the trace viewer.</p>
-	END
-	echo "<h2>Contents</h2>"
-}
-
 raft='raft-majority-partition'
 stale=$raft+raft.serves-stale-reads
 paxos=multipaxos-majority-partition
@@ -163,6 +131,7 @@ echo
 echo "6. Fuzzing finds and minimizes another planted bug: voters ignore the candidate's log"
 step 1 fuzz --protocol raft --bug raft.ignores-log --set cluster.options.membership=fixed \
 	--runs 100 --found "$out/found"
+cp "$log" "$out/fuzz.txt"
 awk '/^found in run /, !NF { next }
 	/^(fuzz|minimizing|  needs|  state): / { next }
 	(!NF || /^  note: /) && started { exit } NF { print started++ ? $0 : "  " $0 }' "$log"
@@ -173,17 +142,13 @@ if [ "${examples-}" ]; then
 	rm "$out/examples.log"
 	tours="annotated runs in the trace viewer: $out/examples/index.html"
 fi
+# demo-page.sh has the titles of these sections, in the same order.
 step 0 report "$out/$raft/seed-1" "$out/$stale/seed-1" "$out/raft-vs-multipaxos" "$out/cap" \
 	"$out/coordinator-crash" "$out/twopc/latest" "$out/paxoscommit/latest" \
 	"$out/latency-by-region" "$out/found/latest" \
 	--plots latency,availability,leaders,transactions,messages --html "$out/index.html"
 
-# The introduction replaces the report's heading.
-introduction "${tours-}" >"$log"
-sed -e 's|<title>.*</title>|<title>Ordeal demo</title>|' -e "/^<h1>/{
-r $log
-d
-}" "$out/index.html" >"$out/index.new"
+"$(dirname "$0")/demo-page.sh" "$out" <"$out/index.html" >"$out/index.new"
 mv "$out/index.new" "$out/index.html"
 rm "$log"
 echo

@@ -1,0 +1,158 @@
+#!/bin/sh
+# Turns the report of demo.sh into the demo's page: adds an opening, and gives each section a title
+# and a conclusion. All results are read from OUTDIR.
+#
+#     reports/demo-page.sh OUTDIR <REPORT >PAGE
+set -eu
+
+if [ $# -ne 1 ]; then
+	echo "usage: $0 OUTDIR <REPORT >PAGE" >&2
+	exit 2
+fi
+out=$1
+here=$(dirname "$0")
+
+# median FORMAT FACTOR COLUMN [ROW]: prints a median of the file $table; see median.awk.
+median() {
+	awk -v format="$1" -v factor="$2" -v column="$3" -v row="${4-}" -f "$here/median.awk" \
+		"$out/$table" || echo MISSING
+}
+count() { median %.0f 1 "$@"; }
+percent() { median %.1f%% 100 "$@"; }
+ms() { median '%.0f&nbsp;ms' 1e-6 "$@"; }
+
+# fuzzed PATTERN: prints the group of the first match in the output of `ordeal fuzz`.
+fuzzed() {
+	sed -n "s/.*$1.*/\\1/p" "$out/fuzz.txt" | grep -m 1 . || echo MISSING
+}
+
+# section TITLE WORDS...: prints a title and its conclusion, on one line each.
+section() {
+	echo "$1"
+	shift
+	echo "$*"
+}
+
+partition_sections() {
+	table='raft-majority-partition/runs.csv'
+	section "Raft survives a network partition" \
+		"The majority elected a new leader, and the longest outage lasted $(ms service_gap_ns 1)." \
+		"Availability was $(percent availability 1), because the old leader's clients got no" \
+		"service. No checker found a violation in $(count invoked 1) operations."
+	raft="Raft had an availability of $(percent availability) and a longest outage of $(ms service_gap_ns)"
+
+	table='raft-majority-partition+raft.serves-stale-reads/runs.csv'
+	section "A planted bug causes a stale read" \
+		"If the old leader serves reads from its own state, availability rises to" \
+		"$(percent availability 1), but a read returns an overwritten value. The" \
+		"linearizability checker found it among $(count invoked 1) operations."
+
+	table=multipaxos-majority-partition/runs.csv
+	section "Raft and Multi-Paxos recover about equally well" \
+		"Under the same partition, $raft. Multi-Paxos had $(percent availability) and" \
+		"$(ms service_gap_ns). These are medians over the same seeds."
+
+	table=cap/sweep.csv
+	section "Serving both sides of a partition costs consistency" \
+		"On the minority side, Raft served $(percent availability_minority Raft) of the" \
+		"operations, and Dynamo with sloppy quorums" \
+		"$(percent availability_minority 'Dynamo sloppy'). In return," \
+		"$(percent stale_reads 'Dynamo sloppy') of Dynamo's reads were stale, against" \
+		"$(percent stale_reads Raft) of Raft's. Asynchronous primary-backup lost acknowledged" \
+		"writes to $(count lost_keys 'PB async') keys. These are medians over seeds."
+}
+
+commit_sections() {
+	table=coordinator-crash/sweep.csv
+	section "A coordinator crash hurts two-phase commit more than Paxos Commit" \
+		"Over the whole run, two-phase commit (2PC) served $(percent availability 2PC) of the" \
+		"transfers, and Paxos Commit $(percent availability 'Paxos Commit'). These are medians" \
+		"over seeds. The next two sections show the cause."
+
+	table=twopc/latest/../runs.csv
+	blocked=$(ms in_doubt_longest_ns)
+	section "Two-phase commit blocks until its coordinator returns" \
+		"Participants stayed in doubt, and held their locks, for up to $blocked."
+
+	table=paxoscommit/latest/../runs.csv
+	section "Paxos Commit decides without its coordinator" \
+		"With the same faults and load, participants stayed in doubt for at most" \
+		"$(ms in_doubt_longest_ns) instead of $blocked."
+}
+
+sections() {
+	partition_sections
+	commit_sections
+
+	table=latency-by-region/sweep.csv
+	near=region.us-east-1.latency_p50_ns
+	far=region.ap-northeast-1.latency_p50_ns
+	section "Clients far from the leader gain most from EPaxos" \
+		"In Tokyo, the median write took $(ms $far Raft) with Raft," \
+		"$(ms $far 'Flexible Paxos') with Flexible Paxos and $(ms $far EPaxos) with EPaxos." \
+		"Next to the leader in Virginia, it took $(ms $near Raft)," \
+		"$(ms $near 'Flexible Paxos') and $(ms $near EPaxos)."
+
+	section "Fuzzing finds a bug and minimizes it" \
+		"With this planted bug, voters ignore the candidate's log. Fuzzing needed no scenario," \
+		"and detected it in $(fuzzed 'seen in \([0-9]* of [0-9]*\) runs') runs, first in run" \
+		"$(fuzzed 'first in run \([0-9]*\)'). The minimized run has" \
+		"$(fuzzed 'minimized to.* \([0-9]*\) events') events."
+}
+
+opening() {
+	cat <<-'END'
+		<h1>Ordeal demo</h1>
+		<p>Ordeal runs distributed protocols in a deterministic simulation, injects faults,
+		and checks every run.</p>
+	END
+	if [ -f "$out/examples/figure-8/seed-1/run.html" ]; then
+		table=examples/figure-8/runs.csv
+		cp "$here/viewer.png" "$out/viewer.png"
+		cat <<-END
+			<p><strong>Start with Figure 8 of the Raft paper.</strong> A faulty leader commits
+			an entry of an earlier term, and a later leader lacks that entry. The run has only
+			$(count events) events.
+			<a class="viewer" href="examples/figure-8/seed-1/run.html">Take the tour</a></p>
+			<figure><a href="examples/figure-8/seed-1/run.html"><img src="viewer.png"
+			style="outline: 1px solid #8886" alt="The trace viewer at the faulty commit"></a>
+			<figcaption>The trace viewer at the faulty commit.
+			<a href="examples/index.html">Other tours</a> show an election, a duel of Paxos
+			proposers and a blocked two-phase commit.</figcaption></figure>
+		END
+	else
+		cat <<-'END'
+			<figure><img src="raft-majority-partition/seed-1/leaders.svg"
+			alt="The leaders of Raft during a partition">
+			<figcaption>Raft replaces its leader during a partition. The tour of Figure 8 needs
+			the trace viewer: run <code>make deps demo</code>.</figcaption></figure>
+		END
+	fi
+	cat <<-'END'
+		<h2>Experiments</h2>
+		<p><code>make demo</code> has just run these experiments. All times are simulated, and
+		the same command gives the same run again.</p>
+	END
+}
+
+OPENING=$(opening)
+SECTIONS=$(sections)
+export OPENING SECTIONS
+if echo "$OPENING$SECTIONS" | grep MISSING >&2; then
+	echo "demo: a result for the text above is missing from $out" >&2
+	exit 1
+fi
+
+awk 'BEGIN { split(ENVIRON["SECTIONS"], text, "\n") }
+	/^<title>/ { $0 = "<title>Ordeal demo</title>" }
+	/^<h1>/ { print ENVIRON["OPENING"]; next }
+	/^<li><a href="#section-/ {
+		listed++
+		$0 = "<li><a href=\"#section-" listed "\">" text[2 * listed - 1] "</a></li>"
+	}
+	/^<h2>/ {
+		shown++
+		print "<h2>" shown ". " text[2 * shown - 1] "</h2>"
+		$0 = "<p><strong>Conclusion.</strong> " text[2 * shown] "</p>"
+	}
+	{ print }'
