@@ -302,7 +302,7 @@ static const char *const examples[] = {
 	NULL,
 };
 static const struct flag flags[] = {
-	{"language", "c|python|go|rust", "the project's language (default: c)",
+	{"language", "c|python|go|rust|java", "the project's language (default: c)",
 	 PARSE_TEXT(language)},
 	{"server", NULL, "create a scenario for an unmodified server, with a small example server",
 	 .at = offsetof(struct settings, server)},
