@@ -74,6 +74,15 @@ static void demo_fits_one_screen(void)
 		    "{ test ! -d examples || grep -q 'href=\"examples/index.html' index.html; }"),
 	      0);
 	CONTAINS(shell_text("demo/index.html"), "<h1>Ordeal demo</h1>\n<p>Ordeal runs");
+	EQUAL(shell("test -s demo/$(sed -n '/<h2/q; s/.*<img src=\"\\([^\"]*\\).*/\\1/p' "
+		    "demo/index.html | grep . || echo none)"),
+	      0);
+	EQUAL(shell("grep -A 1 '^<h2>[1-9]' demo/index.html | grep -c 'Conclusion.*[0-9]'"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "9\n");
+	/* The page computes its medians independently of `ordeal report --compare`. */
+	EQUAL(shell("ms=$(awk '/longest outage/ { printf \"%.0f\", $3; exit }' screen) && "
+		    "grep \"a longest outage of $ms&nbsp;ms\" demo/index.html"),
+	      0);
 	CONTAINS(shell_text("demo/index.html"), "raft-majority-partition/seed-1/latency.svg");
 	CONTAINS(shell_text("demo/index.html"), "src=\"latency-by-region/latency-by-region.svg");
 	shell_end();

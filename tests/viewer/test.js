@@ -413,6 +413,21 @@ tests.set("a server's log is on the time axis and in a list", async (page) => {
   assert(lines.some((line) => line.endsWith("n2 <b>hello</b> from n2")), lines);
 });
 
+tests.set("an event shows its printed lines, commands and results", async (page) => {
+  process.env.PYTHONPATH = `${TREE}/protocols/external/python`;
+  await page.open(`${run('"$TREE"/tests/external/printer.yaml', 1).page}#event=6`);
+  const effects = await page.texts("#current li");
+  const markup = "</script><b> é\\xff\\x00";
+  assert.deepStrictEqual(effects.slice(0, 4), [`n1 prints: ${markup}`, `n1 prints: ${markup}`,
+    "n1 prints: entry 2", "n1 appends entry 2 of term 1: operation 2: propose k0 = 2"]);
+  assert(effects.includes("n1 applies entry 2: operation 2: propose k0 = 2 returned 1"), effects);
+  await page.evaluate(() => Array.from(document.querySelectorAll("#tabs button"))
+    .find((button) => button.textContent === "Logs").click());
+  await page.painted();
+  await page.painted();
+  assert.match((await page.texts('#log-lines [aria-current="true"]'))[2], /^#6 .* n1 entry 2$/);
+});
+
 tests.set("a page for Maelstrom explains its node names", async (page) => {
   shell("printf '#!/bin/sh\\nread line\\nexit 1\\n' > exits && chmod +x exits");
   for (const [nodes, reminders] of [["--node-count 2", 1], ["--nodes n1,n2", 0]]) {

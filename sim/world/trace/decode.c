@@ -327,6 +327,10 @@ void decode_traced_command(struct world *world, const struct trace_entry *entry,
 	assert(trace_is_command(&entry->head));
 	decode_with_head(world, group, world->groups[group].head_size, traced->bytes, traced->size,
 			 (struct response_bytes){traced->response, traced->response_size}, command);
+	/* An entry in the protocol's own format does not start with a request ID. */
+	if (!command->part_count && request_number(command->id) != SESSION_NUMBER &&
+	    !trace_request_find(world, command->id))
+		command->id = 0;
 }
 
 bool decode_response(struct world *world, const struct env_message *message,
