@@ -41,28 +41,13 @@ cp "$tour/$tour_source" "$source"
 [ "$2" != go ] || sed -i 's|ordeal.invalid/ordeal|ordeal|' go.mod
 make node
 ln -s "$program" tour
-expect 0 'tour: holds' "$ordeal" run "$tour/tour.yaml" --no-plots --trace
-while read -r note; do
-	grep -qF -- "$note" out/latest/trace.txt
-done <"$tour/notes.txt"
-expect 1 0 grep -c 'alarm 2 detour' out/latest/trace.txt
-[ "$(grep -o '"joined":true' out/latest/node-replies.jsonl | wc -l)" = 1 ]
-for text in '"witnesses":[-3]' '"faulty":[2]' '"do":"charge_cpu","value":7'; do
-	grep -qF "$text" out/latest/node-replies.jsonl
-done
-./tour register 3<out/latest/node-events.jsonl 4>replies.jsonl
-cmp replies.jsonl out/latest/node-replies.jsonl
+python3 "$tour/compare.py" "$ordeal" ./tour
 
 expect 1 'planted panic' "$ordeal" run "$tour/tour.yaml" --no-plots --bug tour.panics
 grep -q "$(basename "$source")" out/latest/node-stderr.txt
 # The report has the place of the panic, and the ID has a hash of its function.
 grep -q "$(basename "$source"):[0-9]*)*: planted panic" out/latest/verdict.json
 grep -qE 'assertion-failed/[0-9a-f]{8}\.[0-9a-f]{6}"' out/latest/verdict.json
-for app in register kv; do
-	expect 0 'tour: holds' "$ordeal" run "$tour/tour.yaml" --no-plots --exec "./tour $app" \
-		--set "cluster.app=$app" --set 'faults=[]' --set 'expect=[linearizable]' \
-		--set 'workload={clients: 2, rate: 50/s, arrival: poisson, keys: 2, random_server: true}'
-done
 
 cp "$invariants/sdk/tickets.${source##*.}" "$source"
 make node

@@ -167,7 +167,60 @@ func (e *Env) Redirect(id uint64, to int) {
 // Refuse tells the client that the request has not taken effect and never will.
 func (e *Env) Refuse(id uint64) { e.do("refuse").number("id", id) }
 
+// Abandon tells the client that the outcome of the request is unknown.
+func (e *Env) Abandon(id uint64) { e.do("abandon").number("id", id) }
+
+// ---- Quorums, metrics and other functions of the simulator ----
+
+// IsQuorum reports whether nodes include a quorum of voters. Phase 1 elects, and phase 2 commits.
+func (e *Env) IsQuorum(phase int, voters, nodes []int) bool {
+	result, _ := e.Get("is_quorum", nil, uint64(phase), Set(voters...), Set(nodes...))
+	return result[0] != 0
+}
+
+// QuorumSize returns the least number such that any that many voters are a quorum.
+func (e *Env) QuorumSize(phase int, voters []int) int {
+	result, _ := e.Get("quorum_size", nil, uint64(phase), Set(voters...))
+	return int(result[0])
+}
+
+// Measure adds a sample to a metric.
+func (e *Env) Measure(metric string, value uint64) { e.sample("measure", metric, value) }
+
+// MeasureRatio adds the sample part / whole to a metric whose Statistic is "mean" or "last".
+func (e *Env) MeasureRatio(metric string, part, whole uint64) {
+	e.sample("measure_ratio", metric, part, whole)
+}
+
+// MeasureStopwatch samples the time since any node called "stopwatch_start" with this key.
+func (e *Env) MeasureStopwatch(metric string, key uint64) {
+	e.sample("stopwatch_measure", metric, key)
+}
+
+// CountStopwatches samples the number of stopwatches that have been started and not cleared.
+func (e *Env) CountStopwatches(metric string) { e.sample("stopwatch_count", metric) }
+
+func (e *Env) sample(function, metric string, fields ...uint64) {
+	e.do("call").text("function", function).text("name", metric).list("fields", fields)
+}
+
+// Call calls a function of the wire protocol, such as "propose", and ignores its result.
+func (e *Env) Call(function string, data []byte, fields ...uint64) {
+	e.do("call").text("function", function).list("fields", fields).bytes("data", data)
+}
+
+// Get calls such a function, and returns its integers and its bytes. It does not return if the
+// node has crashed in an earlier Barrier.
+func (e *Env) Get(function string, data []byte, fields ...uint64) ([]uint64, []byte) {
+	e.do("get").text("function", function).list("fields", fields).bytes("data", data)
+	return e.channel.query().result()
+}
+
 // ---- Reports ----
+
+// Placement reports that the set replicas[k % len(replicas)] holds key k. It needs the feature
+// "placement".
+func (e *Env) Placement(replicas ...uint64) { e.do("placement").list("fields", replicas) }
 
 // Observe reports an observation to the checkers.
 func (e *Env) Observe(observation string, fields ...uint64) {

@@ -54,6 +54,15 @@ type Request struct {
 	ExpectedList         []uint64
 }
 
+// Reply is another group's response to the function "ask". The handler may keep Data.
+type Reply struct {
+	From int
+	ID   uint64
+	Type string // "reply", "redirect", "refuse", "abandon" or "notify"
+	To   int    // The target of a redirect.
+	Data []byte
+}
+
 // RequestID returns the ID of the request whose Data is command.
 func RequestID(command []byte) uint64 {
 	return binary.LittleEndian.Uint64(command)
@@ -114,6 +123,7 @@ type event struct {
 	Snapshot *Snapshot                  `json:"snapshot"`
 
 	Group  int     `json:"group"`
+	Index  uint64  `json:"index"`
 	Start  bool    `json:"start"`
 	Up     []int   `json:"up"`
 	Digest integer `json:"digest"`
@@ -144,6 +154,14 @@ func (e *event) boot() Boot {
 		boot.Log = append(boot.Log, Entry{r.Index, uint64(r.Term), r.Tag, r.Data, r.Corrupt})
 	}
 	return boot
+}
+
+// result returns the response to the query "get". Without one, it leaves the handler.
+func (e *event) result() ([]uint64, []byte) {
+	if len(e.Fields) == 0 {
+		panic(exited{})
+	}
+	return integers(e.Fields), e.Data
 }
 
 func (e *event) request() Request {

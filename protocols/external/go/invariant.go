@@ -59,6 +59,7 @@ type Monitor struct {
 	Up      []int         // The running nodes. For "eventually", Check sees only healed ones.
 	Now     time.Duration // True simulated time.
 
+	channel   *channel
 	invariant *Invariant
 	options   map[string]json.RawMessage
 	state     any
@@ -126,6 +127,14 @@ func (m *Monitor) First(key any) (Event, bool) {
 	return first, found
 }
 
+// Inspect returns the value of a node's inspector, or 0 if the node is not in Up.
+func (m *Monitor) Inspect(node int, inspector string) uint64 {
+	m.channel.effects.begin("get").text("function", "inspect").text("name", inspector).
+		list("fields", []uint64{uint64(node)})
+	result, _ := m.channel.query().result()
+	return result[0]
+}
+
 type monitorKey struct {
 	name  string
 	group int
@@ -136,13 +145,14 @@ type monitors struct {
 	running    map[monitorKey]*Monitor
 }
 
-func (all monitors) dispatch(e *event, reply *effects) {
+func (all monitors) dispatch(e *event, c *channel) {
+	reply := &c.effects
 	key := monitorKey{e.Name, e.Group}
 	for i := range all.invariants {
 		if e.Start && all.invariants[i].Name == e.Name {
 			all.running[key] = &Monitor{
 				Members: e.Members, invariant: &all.invariants[i], options: e.Options,
-				firsts: map[any]Event{},
+				firsts: map[any]Event{}, channel: c,
 			}
 		}
 	}

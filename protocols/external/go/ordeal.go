@@ -38,6 +38,18 @@ type TransferHandler interface{ OnTransfer(to int) }
 // DisconnectHandler is a Node that handles broken connections. The feature "disconnected" needs it.
 type DisconnectHandler interface{ OnDisconnected(peer int) }
 
+// AppliedHandler is a Node that handles its base group's log. The feature "applied" needs it.
+type AppliedHandler interface {
+	OnApplied(group int, index uint64, command []byte)
+}
+
+// ReplyHandler is a Node that sends requests to other groups. The feature "replied" needs it.
+type ReplyHandler interface{ OnReplied(Reply) }
+
+// GroupChangeHandler is a Node whose group can join or leave a sharded store. The feature
+// "changes_groups" needs it.
+type GroupChangeHandler interface{ OnGroupChange(joins bool) }
+
 // Serve hosts nodes until the events end. It calls boot to create a node from its disk.
 //
 // A panic in a handler is reported to Ordeal. During a replay it then continues, so that a debugger
@@ -131,7 +143,7 @@ func (s *server) handle(e *event) {
 		s.channel.flush()
 	}()
 	if e.Event == "monitor" || e.Event == "check" {
-		s.monitors.dispatch(e, &s.channel.effects)
+		s.monitors.dispatch(e, s.channel)
 	} else if e.Event == "boot" {
 		env := newEnv(s.channel, e)
 		s.nodes[e.Node] = hosted{env, s.boot(env, e.boot())}
@@ -175,5 +187,11 @@ func (h hosted) dispatch(e *event) {
 		h.node.(TransferHandler).OnTransfer(e.To)
 	case "disconnected":
 		h.node.(DisconnectHandler).OnDisconnected(e.From)
+	case "applied":
+		h.node.(AppliedHandler).OnApplied(e.Group, e.Index, e.Data)
+	case "replied":
+		h.node.(ReplyHandler).OnReplied(Reply{e.From, uint64(e.ID), e.Type, e.To, e.Data})
+	case "join", "leave":
+		h.node.(GroupChangeHandler).OnGroupChange(e.Event == "join")
 	}
 }

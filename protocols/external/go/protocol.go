@@ -58,6 +58,41 @@ type Protocol struct {
 	// group: 0 is the first member, and -1 is the last.
 	Witnesses []int `json:"witnesses,omitempty"`
 	Faulty    []int `json:"faulty,omitempty"`
+	// LearnersMax limits the members that are not voters. 0 means any number.
+	LearnersMax int `json:"learners_max,omitempty"`
+	// ElectionQuorums and CommitQuorums hold the sizes for 1, 2, 3, ... voters, if they are not
+	// majorities.
+	ElectionQuorums []int    `json:"election_quorums,omitempty"`
+	CommitQuorums   []int    `json:"commit_quorums,omitempty"`
+	Metrics         []Metric `json:"metrics,omitempty"`
+	Paper           string   `json:"paper,omitempty"`
+	Rules           []Rule   `json:"rules,omitempty"`
+	// FuzzScenarios are partial scenarios in YAML, whose other keys the fuzzer samples.
+	FuzzScenarios []string `json:"fuzz_scenarios,omitempty"`
+	// UnusedMessages are never sent, so no nemesis aims at them.
+	UnusedMessages []string `json:"unused_messages,omitempty"`
+	// Implements names a protocol whose requests this one serves.
+	Implements string `json:"implements,omitempty"`
+	// AskedProtocols and AskedApp restrict the groups to which this protocol sends requests.
+	AskedProtocols []string `json:"asked_protocols,omitempty"`
+	AskedApp       string   `json:"asked_app,omitempty"`
+	// Variants replace members of the hello reply if the options match their member "when".
+	Variants []map[string]any `json:"variants,omitempty"`
+}
+
+// Metric is a quantity for Env.Measure. Summaries, result files and sweeps show it.
+type Metric struct {
+	Name string `json:"name"`
+	// Unit is "number" (the default), "duration", "fraction" or "bytes".
+	Unit string `json:"unit,omitempty"`
+	// Statistic is "sum" (the default), "mean", "max", "min" or "last".
+	Statistic string `json:"statistic,omitempty"`
+}
+
+// Rule is the place in the protocol's paper that states the rule of the checker Name.
+type Rule struct {
+	Name string `json:"name"`
+	Cite string `json:"cite"`
 }
 
 // MessageType declares a message. Set Promises if it is a vote or acknowledges durable data.

@@ -85,6 +85,24 @@ class Bug:
 
     name: str
     breaks: str
+    cite: str = ""
+
+
+@dataclass(frozen=True)
+class Rule:
+    """The place in the protocol's paper that states the rule of the checker `name`."""
+
+    name: str
+    cite: str
+
+
+@dataclass(frozen=True)
+class Metric:
+    """A quantity for Node.measure(). Summaries, result files and sweeps show its `statistic`."""
+
+    name: str
+    unit: Literal["number", "duration", "fraction", "bytes"] = "number"
+    statistic: Literal["sum", "mean", "max", "min", "last"] = "sum"
 
 
 @dataclass(frozen=True)
@@ -150,6 +168,20 @@ class Protocol:
     # Positions in the group: 0 is the first member, and -1 is the last.
     witnesses: Optional[Sequence[int]] = None
     faulty: Optional[Sequence[int]] = None
+    learners_max: Optional[int] = None
+    # The sizes for 1, 2, 3, ... voters, if they are not majorities.
+    election_quorums: Optional[Sequence[int]] = None
+    commit_quorums: Optional[Sequence[int]] = None
+    metrics: Optional[Sequence[Metric]] = None
+    paper: Optional[str] = None
+    rules: Optional[Sequence[Rule]] = None
+    fuzz_scenarios: Optional[Sequence[str]] = None
+    unused_messages: Optional[Sequence[str]] = None
+    implements: Optional[str] = None
+    asked_protocols: Optional[Sequence[str]] = None
+    asked_app: Optional[str] = None
+    # Declarations that depend on options: {"when": {"lease": True}, "survives": {...}}.
+    variants: Optional[Sequence[Mapping[str, object]]] = None
 
 
 # ---- Events --------------------------------------------------------------------------------------
@@ -211,6 +243,17 @@ class Request:
     value: int = 0
     expected: int = 0
     expected_list: list[int] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Reply:
+    """Another group's response to the function `ask`. `to` is the target of a redirect."""
+
+    sender: int
+    id: int
+    type: Literal["reply", "redirect", "refuse", "abandon", "notify"]
+    to: int
+    data: bytes
 
 
 def request_id(command: bytes) -> int:
@@ -440,6 +483,18 @@ class Node:
         """Handles a broken connection. Needs the feature "disconnected"."""
         raise NotImplementedError("on_disconnected")
 
+    def on_applied(self, group: int, index: int, command: bytes) -> None:
+        """Handles an entry of the base group's log. Needs the feature "applied"."""
+        raise NotImplementedError("on_applied")
+
+    def on_replied(self, reply: Reply) -> None:
+        """Handles a response from another group. Needs the feature "replied"."""
+        raise NotImplementedError("on_replied")
+
+    def on_group_change(self, joins: bool) -> None:
+        """Handles a request to join or leave a sharded store. Needs "changes_groups"."""
+        raise NotImplementedError("on_group_change")
+
     # ---- Network and timers ----
 
     def send(
@@ -562,7 +617,56 @@ class Node:
         """Tells the client that the request has not taken effect and never will."""
         self._do(do="refuse", id=id)
 
+    def abandon(self, id: int) -> None:
+        """Tells the client that the outcome of the request is unknown."""
+        self._do(do="abandon", id=id)
+
+    # ---- Quorums, metrics and other functions of the simulator ----
+
+    def is_quorum(self, phase: int, voters: FieldValue, nodes: FieldValue) -> bool:
+        """Returns True if `nodes` include a quorum of `voters`. Phase 1 elects, and 2 commits."""
+        return Node.get(self, "is_quorum", phase, voters, nodes)[0][0] != 0
+
+    def quorum_size(self, phase: int, voters: FieldValue) -> int:
+        """Returns the least number such that any that many voters are a quorum."""
+        return Node.get(self, "quorum_size", phase, voters)[0][0]
+
+    def measure(self, metric: str, value: int) -> None:
+        """Adds a sample to a metric."""
+        self._do(do="call", function="measure", name=metric, fields=_integers([value]))
+
+    def measure_ratio(self, metric: str, part: int, whole: int) -> None:
+        """Adds the sample part / whole to a metric whose statistic is "mean" or "last"."""
+        self._do(do="call", function="measure_ratio", name=metric, fields=_integers([part, whole]))
+
+    def measure_stopwatch(self, metric: str, key: int) -> None:
+        """Samples the time since any node called the function `stopwatch_start` with this key."""
+        self._do(do="call", function="stopwatch_measure", name=metric, fields=[key])
+
+    def count_stopwatches(self, metric: str) -> None:
+        """Samples the number of stopwatches that have been started and not cleared."""
+        self._do(do="call", function="stopwatch_count", name=metric)
+
+    def call(self, function: str, *fields: FieldValue, data: bytes = b"") -> None:
+        """Calls a function of the wire protocol, such as `propose`, and ignores its result."""
+        self._do(do="call", function=function, fields=_integers(fields), data=_base64(data))
+
+    def get(self, function: str, *fields: FieldValue, data: bytes = b"") -> tuple[list[int], bytes]:
+        """Calls such a function, and returns its integers and its bytes.
+
+        It does not return if the node has crashed in an earlier barrier().
+        """
+        result = self._channel.query(
+            {"do": "get", "function": function, "fields": _integers(fields), "data": _base64(data)})
+        if "fields" not in result:
+            raise _Exit
+        return [int(value) for value in result["fields"]], a2b_base64(result["data"])
+
     # ---- Reports ----
+
+    def placement(self, *replicas: FieldValue) -> None:
+        """Reports that replicas[k % len(replicas)] hold key k. Needs the feature "placement"."""
+        self._do(do="placement", fields=_integers(replicas))
 
     def observe(self, type: str, *fields: FieldValue, data: bytes = b"") -> None:
         """Reports an observation to the checkers."""
@@ -645,6 +749,13 @@ class Node:
             self.on_transfer(event["to"])
         elif kind == "disconnected":
             self.on_disconnected(event["from"])
+        elif kind == "applied":
+            self.on_applied(event["group"], event["index"], a2b_base64(event["data"]))
+        elif kind == "replied":
+            self.on_replied(Reply(event["from"], int(event["id"]), event["type"], event["to"],
+                                  a2b_base64(event["data"])))
+        elif kind in ("join", "leave"):
+            self.on_group_change(kind == "join")
 
 
 # ---- Custom invariants ---------------------------------------------------------------------------
@@ -681,6 +792,7 @@ class Invariant:
     up: list[int]  # The running nodes. For "eventually", check() sees only healed ones.
     now: int  # True simulated time.
 
+    _channel: _Channel
     _firsts: dict[Hashable, Event]
     _current: Optional[Event]
     _linked: list[Event]
@@ -723,9 +835,14 @@ class Invariant:
         self._linked.append(first)
         return first
 
+    def inspect(self, node: int, inspector: str) -> int:
+        """Returns the value of a node's inspector, or 0 if the node is not in `up`."""
+        query = {"do": "get", "function": "inspect", "name": inspector, "fields": [node]}
+        return int(self._channel.query(query).get("fields", [0])[0])
+
     def _dispatch(self, channel: _Channel, up: list[int], now: int, event: Optional[Event]) -> None:
         """Without an event, it only calls check()."""
-        self.up, self.now = up, now
+        self._channel, self.up, self.now = channel, up, now
         self._current, self._linked, self._passed, self._failures = event, [], 0, []
         if event is not None:
             self.on_event(event)

@@ -1,5 +1,4 @@
-// Command tour uses every declaration, event and effect of the Go SDK, and notes what it receives.
-// Its argument is the state machine. tour.rs does the same, and both must print notes.txt.
+// Command tour is the conformance protocol in Go. README.md describes it.
 package main
 
 import (
@@ -11,6 +10,7 @@ import (
 )
 
 const large = math.MaxUint64 - 1
+const store = 0 // The node that layers.yaml asks.
 
 type tour struct {
 	env    *ordeal.Env
@@ -56,6 +56,8 @@ func (t *tour) noteOptions() {
 	t.env.Option("kind", &kind)
 	t.env.Notef("options %v %d %v %v %s \"quoted\"", on, count, wait, span[1], kind)
 	t.env.Notef("peers %v voters %v", t.env.Peers, t.env.Voters)
+	t.env.Notef("quorum of %d, elects %v", t.env.QuorumSize(2, t.env.Members),
+		t.env.IsQuorum(1, t.env.Members, t.env.Voters))
 }
 
 func (t *tour) writeDisk() {
@@ -80,12 +82,19 @@ func (t *tour) writeDisk() {
 
 func (t *tour) OnMessage(m ordeal.Message) {
 	t.env.Notef("%s from %d: %d %d %d", m.Type, m.From, m.Fields[0], m.Fields[1], m.Data[1])
+	t.env.Notef("clocks %d %d", t.env.Now, t.env.Wall)
+	t.env.MeasureStopwatch("delay", large)
+	t.env.CountStopwatches("samples")
+	t.env.Measure("samples", 10)
+	t.env.MeasureRatio("ratio", 1, 4)
 }
 
 func (t *tour) OnTimer(name string, key uint64) {
 	t.env.Send(1, "Large", []byte{0, 255}, large, ordeal.Set(0, 2))
 	t.env.Cover("a timer expires")
 	t.env.ChargeCPU(7 * time.Nanosecond)
+	t.env.Call("stopwatch_start", nil, large)
+	t.env.ReportData("rang", []byte("bell"), key)
 	t.env.Notef("%s %d detour %v", name, key, t.env.Buggify("detour"))
 	if t.env.Bug("panics") {
 		panic("planted panic")
@@ -105,9 +114,33 @@ func (t *tour) OnTransfer(to int) {
 	t.env.Exit("transferred")
 }
 
+func (t *tour) OnApplied(group int, index uint64, command []byte) {
+	t.env.Notef("group %d applied %d: %s", group, index, command)
+}
+
+func (t *tour) OnReplied(r ordeal.Reply) {
+	t.env.Notef("%s from %d to %d: %d bytes for %d", r.Type, r.From, r.To, len(r.Data), r.ID)
+}
+
+func (t *tour) OnGroupChange(joins bool) {
+	t.env.Notef("joins %v", joins)
+	t.env.Placement(ordeal.Set(t.env.Members...))
+	t.env.Put(1, nil)
+	t.env.Barrier()
+	base, _ := t.env.Get("base", nil)
+	t.env.Call("propose", []byte("proposal"), base[0])
+}
+
 func (t *tour) OnRequest(r ordeal.Request) {
 	old := t.values[r.Key]
 	switch {
+	case r.Op == "" && r.Read:
+		t.env.Call("ask", r.Data, store, 0, 1)
+		_, result := t.env.Get("query", r.Data)
+		t.env.Notef("a result of %d bytes after index %d", len(result), r.SeenIndex)
+		t.env.Query(r)
+	case r.Op == "":
+		t.env.Abandon(r.ID)
 	case t.env.ID != 0:
 		t.env.Redirect(r.ID, 0)
 	case r.Op == "get":
@@ -122,27 +155,84 @@ func (t *tour) OnRequest(r ordeal.Request) {
 	}
 }
 
+var rings = ordeal.Invariant{
+	Name: "rings", Summary: "The leader's alarm rings.",
+	Kind: "eventually", Events: []string{"rang"}, AcrossGroups: true,
+	OnEvent: func(m *ordeal.Monitor, e ordeal.Event) {
+		var count int
+		m.Option("count", &count)
+		_, repeated := m.First(0)
+		*ordeal.State[bool](m) = true
+		m.Link(e)
+		m.Require(!repeated || count != 9, "%s on %d of %d, %d up, role %d: %d %s %d at %d %d",
+			e.Type, e.Node, len(m.Members), len(m.Up), m.Inspect(e.Node, "role"), e.Fields[0],
+			e.Data, e.Digest, e.Time, m.Now)
+	},
+	Check: func(m *ordeal.Monitor) {
+		m.Require(*ordeal.State[bool](m) || m.Members[0] != 0, "silence")
+	},
+}
+
+func declareTheRest(p *ordeal.Protocol) {
+	p.Summary, p.Paper, p.App, p.Isolation = "A tour.", "A paper.", "kv", "serializable"
+	p.Rules = []ordeal.Rule{{Name: "vote-once", Cite: "5.2"}}
+	p.InapplicableCheckers, p.NodesMin = []string{"commit-rule"}, 2
+	p.Observes, p.Ballots, p.FastQuorums = []string{"fast_accepted"}, "fast", []int{1, 2}
+	p.ElectionQuorums, p.CommitQuorums = nil, nil
+	p.Tolerates, p.FewestServing = []int{0, 1}, []int{1}
+	p.ShortestTimeout, p.EventCost, p.BootCost, p.IdleCost = time.Millisecond, 1, 2, 3
+	p.WriteCopies, p.AckCopies, p.NonblockingCrashes, p.RepairDelay, p.ScrubInterval = 4, 5, 6, 7, 8
+	p.Implements, p.AskedProtocols, p.AskedApp = "single", []string{"single"}, "kv"
+	p.UnusedMessages, p.FuzzScenarios = []string{"Ack"}, []string{"cluster: {protocol: $self}"}
+}
+
 func main() {
-	ordeal.Serve(ordeal.Protocol{
-		Name: "tour", Timeout: time.Second, StateMachine: os.Args[1], NodesMax: 2,
+	p := ordeal.Protocol{
+		Name: "tour", Timeout: time.Second, NodesMax: 2,
 		Witnesses: []int{-3}, Faulty: []int{2},
+		ElectionQuorums: []int{1, 2}, CommitQuorums: []int{1, 1}, LearnersMax: 1,
 		Messages: []ordeal.MessageType{
 			{Name: "Large", Fields: []ordeal.Field{{Name: "a"}, {Name: "b"}}},
+			{Name: "Ack", Promises: true,
+				Fields: []ordeal.Field{{Name: "last", Kind: "durable_index"}}},
 		},
 		Timers:     []string{"alarm"},
 		Inspectors: []ordeal.Inspector{{Name: "role", Values: []string{"follower", "leader"}}},
 		Options: []ordeal.Option{
-			{Name: "on", Type: "flag", Default: true},
+			{Name: "on", Type: "flag", Default: true, Help: "A flag."},
 			{Name: "count", Type: "count", Default: 5, Min: 1, Max: 9},
-			{Name: "wait", Type: "duration", Default: "2ms", Max: 9e6, TimeoutFactor: 1},
-			{Name: "span", Type: "range", Default: "1ms..3ms", Max: 9e6},
+			{Name: "wait", Type: "duration", Default: "2ms", Min: 1e6, Max: 9e6,
+				TimeoutFactor: 1, ShortestTimeoutFactor: 1},
+			{Name: "span", Type: "range", Default: "1ms..3ms", Min: 1e6, Max: 9e6},
 			{Name: "kind", Type: "choice", Default: "b", Choices: []string{"a", "b"}},
 		},
 		Observes: []string{"term_entered", "voters_changed"},
-		Bugs:     []ordeal.Bug{{Name: "panics", Breaks: "protocol-crashed"}},
+		Bugs:     []ordeal.Bug{{Name: "panics", Breaks: "protocol-crashed", Cite: "1"}},
 		Coverage: []string{"a timer expires"},
-		Buggify:  []ordeal.BuggifyPoint{{Name: "detour", Help: "Does nothing."}},
-		Features: []string{"voters", "transfer", "disconnected"},
+		Buggify: []ordeal.BuggifyPoint{
+			{Name: "detour", Help: "Does nothing.", HindersProgress: true},
+		},
 		Survives: map[string]any{"loss": false, "clock_drift_ppm": 100, "rot": "no"},
-	}, boot)
+		Metrics: []ordeal.Metric{
+			{Name: "delay", Unit: "duration", Statistic: "max"},
+			{Name: "samples"},
+			{Name: "ratio", Unit: "fraction", Statistic: "mean"},
+		},
+		Events:     []ordeal.EventType{{Name: "rang", Fields: []string{"key"}, Durable: true}},
+		Invariants: []ordeal.Invariant{rings},
+		Variants: []map[string]any{
+			{"when": map[string]any{"count": 9}, "unsound": "Nine is too many."},
+		},
+	}
+	mode := os.Args[1]
+	if mode == "register" || mode == "kv" {
+		p.StateMachine, p.Features = mode, []string{"voters", "transfer", "disconnected"}
+	} else {
+		p.Consistency = "sequential"
+		p.Features = []string{"applied", "replied", "changes_groups", "placement", "learners"}
+	}
+	if mode == "declarations" {
+		declareTheRest(&p)
+	}
+	ordeal.Serve(p, boot)
 }

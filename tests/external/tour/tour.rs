@@ -1,5 +1,4 @@
-//! Uses every declaration, event and effect of the Rust SDK, and notes what it receives. Its
-//! argument is the state machine. tour.go does the same, and both must print notes.txt.
+//! The conformance protocol in Rust. README.md describes it.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,6 +6,9 @@ use std::time::Duration;
 use ordeal::*;
 
 const LARGE: u64 = u64::MAX - 1;
+/// The node that layers.yaml asks.
+const STORE: u64 = 0;
+const NS: Duration = Duration::from_nanos(1);
 const MS: Duration = Duration::from_millis(1);
 
 #[derive(Default)]
@@ -26,6 +28,9 @@ fn note_options(env: &mut Env) {
         env.option_choice("kind")
     ));
     env.note(&format!("peers {:?} voters {:?}", env.peers(), env.voters));
+    let size = env.quorum_size(2, &env.members);
+    let elects = env.is_quorum(1, &env.members, &env.voters);
+    env.note(&format!("quorum of {size}, elects {elects}"));
 }
 
 fn write_disk(env: &mut Env) {
@@ -104,12 +109,19 @@ impl Node for Tour {
             "{} from {}: {a} {b} {}",
             m.name, m.from, m.data[1]
         ));
+        env.note(&format!("clocks {} {}", env.now.as_nanos(), env.wall));
+        env.measure_stopwatch("delay", LARGE);
+        env.count_stopwatches("samples");
+        env.measure("samples", 10);
+        env.measure_ratio("ratio", 1, 4);
     }
 
     fn on_timer(&mut self, env: &mut Env, name: &str, key: u64) {
         env.send(1, "Large", &[LARGE, set(&[0, 2])], &[0, 255]);
         env.cover("a timer expires");
-        env.charge_cpu(Duration::from_nanos(7));
+        env.charge_cpu(7 * NS);
+        env.call("stopwatch_start", &[LARGE], &[]);
+        env.report_data("rang", &[key], b"bell");
         let detour = env.buggify("detour");
         env.note(&format!("{name} {key} detour {detour}"));
         assert!(!env.bug("panics"), "planted panic");
@@ -130,8 +142,39 @@ impl Node for Tour {
         env.exit("transferred");
     }
 
+    fn on_applied(&mut self, env: &mut Env, group: u64, index: u64, command: &[u8]) {
+        env.note(&format!("group {group} applied {index}: {}", text(command)));
+    }
+
+    fn on_replied(&mut self, env: &mut Env, r: Reply) {
+        let size = r.data.len();
+        env.note(&format!(
+            "{} from {} to {}: {size} bytes for {}",
+            r.kind, r.from, r.to, r.id
+        ));
+    }
+
+    fn on_group_change(&mut self, env: &mut Env, joins: bool) {
+        env.note(&format!("joins {joins}"));
+        env.placement(&[set(&env.members)]);
+        env.put(1, &[]);
+        env.barrier();
+        let (base, _) = env.get("base", &[], &[]);
+        env.call("propose", &base, b"proposal");
+    }
+
     fn on_request(&mut self, env: &mut Env, request: Request) {
-        let operation = request.operation.unwrap();
+        let operation = match &request.operation {
+            Some(operation) => operation,
+            None if request.read => {
+                env.call("ask", &[STORE, 0, 1], &request.data);
+                let size = env.get("query", &[], &request.data).1.len();
+                let seen = request.seen_index;
+                env.note(&format!("a result of {size} bytes after index {seen}"));
+                return env.query(&request);
+            }
+            None => return env.abandon(request.id),
+        };
         let list = self.0.entry(operation.key).or_default();
         match operation.name.as_str() {
             _ if env.id != 0 => env.redirect(request.id, 0),
@@ -146,26 +189,108 @@ impl Node for Tour {
     }
 }
 
-fn main() {
-    let own_kv = std::env::args().nth(1).unwrap() == "kv";
+#[derive(Default)]
+struct Rings(bool);
+
+impl Invariant for Rings {
+    const NAME: &'static str = "rings";
+    const SUMMARY: &'static str = "The leader's alarm rings.";
+    const KIND: InvariantKind = InvariantKind::Eventually;
+    const EVENTS: &'static [&'static str] = &["rang"];
+    const ACROSS_GROUPS: bool = true;
+
+    fn on_event(&mut self, m: &mut Monitor, e: &Event) {
+        let first = m.first(&[0]);
+        let message = format!(
+            "{} on {} of {}, {} up, role {}: {} {} {} at {} {}",
+            e.name,
+            e.node,
+            m.members.len(),
+            m.up.len(),
+            m.inspect(e.node, "role"),
+            e.fields[0],
+            text(&e.data),
+            e.digest,
+            e.time.as_nanos(),
+            m.now.as_nanos()
+        );
+        self.0 = true;
+        m.link(e);
+        m.require(first.is_none() || m.options["count"] != 9, message);
+    }
+
+    fn check(&mut self, m: &mut Monitor) {
+        m.require(self.0 || m.members[0] != 0, "silence");
+    }
+}
+
+fn declare_the_rest(protocol: Protocol) -> Protocol {
+    Protocol {
+        summary: Some("A tour."),
+        paper: Some("A paper."),
+        app: Some("kv"),
+        isolation: Some("serializable"),
+        rules: &[("vote-once", "5.2")],
+        inapplicable_checkers: &["commit-rule"],
+        nodes_min: Some(2),
+        observes: &["fast_accepted"],
+        ballots: Some("fast"),
+        fast_quorums: Some(&[1, 2]),
+        election_quorums: None,
+        commit_quorums: None,
+        tolerates: Some(&[0, 1]),
+        fewest_serving: Some(&[1]),
+        shortest_timeout: Some(MS),
+        event_cost: Some(NS),
+        boot_cost: Some(2 * NS),
+        idle_cost: Some(3 * NS),
+        write_copies: Some(4),
+        ack_copies: Some(5),
+        nonblocking_crashes: Some(6),
+        repair_delay: Some(7 * NS),
+        scrub_interval: Some(8 * NS),
+        implements: Some("single"),
+        asked_protocols: Some(&["single"]),
+        asked_app: Some("kv"),
+        unused_messages: Some(&["Ack"]),
+        fuzz_scenarios: Some(&["cluster: {protocol: $self}"]),
+        ..protocol
+    }
+}
+
+fn declare() -> Protocol {
+    let metric = |name, unit, statistic| Metric {
+        name,
+        unit,
+        statistic,
+    };
     let option = |name, kind, default| ProtocolOption {
         name,
         kind,
         default,
-        help: "",
+        help: if name == "on" { "A flag." } else { "" },
     };
-    serve::<Tour>(&Protocol {
+    Protocol {
         name: "tour",
         timeout: 1000 * MS,
-        state_machine: Some(if own_kv { "kv" } else { "register" }),
+        election_quorums: Some(&[1, 2]),
+        commit_quorums: Some(&[1, 1]),
+        learners_max: Some(1),
         nodes_max: Some(2),
         witnesses: Some(&[-3]),
         faulty: Some(&[2]),
-        messages: vec![MessageType {
-            name: "Large",
-            fields: &[Field("a", FieldKind::Number), Field("b", FieldKind::Number)],
-            promises: false,
-        }],
+        messages: vec![
+            MessageType {
+                name: "Large",
+                fields: &[Field("a", FieldKind::Number), Field("b", FieldKind::Number)],
+                promises: false,
+            },
+            MessageType {
+                name: "Ack",
+                fields: &[Field("last", FieldKind::DurableIndex)],
+                promises: true,
+            },
+        ],
         timers: &["alarm"],
         inspectors: vec![Inspector {
             name: "role",
@@ -187,14 +312,49 @@ fn main() {
         buggify: vec![BuggifyPoint {
             name: "detour",
             help: "Does nothing.",
-            hinders_progress: false,
+            hinders_progress: true,
         }],
-        features: &["voters", "transfer", "disconnected"],
         survives: vec![
             ("loss", Tolerance::Flag(false)),
             ("clock_drift_ppm", Tolerance::Number(100)),
             ("rot", Tolerance::Choice("no")),
         ],
+        shortest_timeout_factors: &[("wait", 1)],
+        bug_cites: &[("panics", "1")],
+        metrics: vec![
+            metric("delay", "duration", "max"),
+            metric("samples", "number", "sum"),
+            metric("ratio", "fraction", "mean"),
+        ],
+        events: vec![EventType {
+            name: "rang",
+            fields: &["key"],
+            durable: true,
+        }],
+        invariants: vec![invariant::<Rings>()],
+        variants: &[r#"{"when": {"count": 9}, "unsound": "Nine is too many."}"#],
         ..Protocol::default()
-    });
+    }
+}
+
+fn main() {
+    let mode = std::env::args().nth(1).unwrap();
+    let mut protocol = declare();
+    protocol.state_machine = ["register", "kv"].into_iter().find(|name| *name == mode);
+    if protocol.state_machine.is_some() {
+        protocol.features = &["voters", "transfer", "disconnected"];
+    } else {
+        protocol.consistency = Some("sequential");
+        protocol.features = &[
+            "applied",
+            "replied",
+            "changes_groups",
+            "placement",
+            "learners",
+        ];
+    }
+    if mode == "declarations" {
+        protocol = declare_the_rest(protocol);
+    }
+    serve::<Tour>(&protocol);
 }

@@ -249,10 +249,80 @@ impl Env {
     pub fn refuse(&mut self, id: u64) {
         self.push(json!({"do": "refuse", "id": id}));
     }
+
+    /// Tells the client that the outcome of the request is unknown.
+    pub fn abandon(&mut self, id: u64) {
+        self.push(json!({"do": "abandon", "id": id}));
+    }
+}
+
+/// Quorums, metrics and other functions of the simulator.
+impl Env {
+    /// Returns whether `nodes` include a quorum of `voters`. Phase 1 elects, and phase 2 commits.
+    pub fn is_quorum(&self, phase: u64, voters: &[NodeId], nodes: &[NodeId]) -> bool {
+        let arguments = [phase, set(voters), set(nodes)];
+        self.get("is_quorum", &arguments, &[]).0[0] != 0
+    }
+
+    /// Returns the least number such that any that many voters are a quorum.
+    pub fn quorum_size(&self, phase: u64, voters: &[NodeId]) -> usize {
+        self.get("quorum_size", &[phase, set(voters)], &[]).0[0] as usize
+    }
+
+    /// Adds a sample to a metric.
+    pub fn measure(&mut self, metric: &str, value: u64) {
+        self.sample("measure", metric, &[value]);
+    }
+
+    /// Adds the sample `part / whole` to a metric whose statistic is `mean` or `last`.
+    pub fn measure_ratio(&mut self, metric: &str, part: u64, whole: u64) {
+        self.sample("measure_ratio", metric, &[part, whole]);
+    }
+
+    /// Samples the time since any node called the function `stopwatch_start` with this key.
+    pub fn measure_stopwatch(&mut self, metric: &str, key: u64) {
+        self.sample("stopwatch_measure", metric, &[key]);
+    }
+
+    /// Samples the number of stopwatches that have been started and not cleared.
+    pub fn count_stopwatches(&mut self, metric: &str) {
+        self.sample("stopwatch_count", metric, &[]);
+    }
+
+    fn sample(&mut self, function: &str, metric: &str, fields: &[u64]) {
+        self.push(json!({"do": "call", "function": function, "name": metric, "fields": fields}));
+    }
+
+    /// Calls a function of the wire protocol, such as `propose`, and ignores its result.
+    pub fn call(&mut self, function: &str, fields: &[u64], data: &[u8]) {
+        let data = encode(data);
+        self.push(json!({"do": "call", "function": function, "fields": fields, "data": data}));
+    }
+
+    /// Calls such a function, and returns its integers and its bytes. It does not return if the
+    /// node has crashed in an earlier [`Env::barrier`].
+    pub fn get(&self, function: &str, fields: &[u64], data: &[u8]) -> (Vec<u64>, Vec<u8>) {
+        let data = encode(data);
+        let query = json!({"do": "get", "function": function, "fields": fields, "data": data});
+        let result = self.channel.query(query);
+        if result["fields"].is_null() {
+            std::panic::resume_unwind(Box::new(Exited));
+        }
+        (
+            result["fields"].list(Value::integer),
+            result["data"].bytes(),
+        )
+    }
 }
 
 /// Reports.
 impl Env {
+    /// Reports that the set `replicas[k % replicas.len()]` holds key k. Needs the feature
+    /// `placement`.
+    pub fn placement(&mut self, replicas: &[u64]) {
+        self.push(json!({"do": "placement", "fields": replicas}));
+    }
+
     /// Reports an observation to the checkers.
     pub fn observe(&mut self, name: &str, fields: &[u64]) {
         self.observe_command(name, fields, &[]);

@@ -97,6 +97,22 @@ pub struct Operation {
     pub expected_list: Vec<u64>,
 }
 
+/// Another group's response to the function `ask`.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Reply {
+    /// The sender.
+    pub from: NodeId,
+    /// The result of `ask`.
+    pub id: u64,
+    /// `reply`, `redirect`, `refuse`, `abandon` or `notify`.
+    pub kind: String,
+    /// The target of a redirect.
+    pub to: NodeId,
+    /// The bytes of a reply or notification.
+    pub data: Vec<u8>,
+}
+
 /// Returns the ID of the request whose `data` is `command`, or `None` for a no-op.
 pub fn request_id(command: &[u8]) -> Option<u64> {
     Some(u64::from_le_bytes(command.get(..8)?.try_into().ok()?))
@@ -138,6 +154,18 @@ impl Message {
             name: event.type_name.clone(),
             fields: take(&mut event.fields),
             data: take(&mut event.data),
+        }
+    }
+}
+
+impl Reply {
+    pub(crate) fn parse(event: &Value) -> Self {
+        Self {
+            from: event["from"].node(),
+            id: event["id"].integer(),
+            kind: event["type"].text().to_owned(),
+            to: event["to"].node(),
+            data: event["data"].bytes(),
         }
     }
 }

@@ -128,6 +128,7 @@ pub struct Monitor {
     /// The options, as a JSON object. Times are in nanoseconds.
     pub options: Value,
 
+    channel: Option<Channel>,
     firsts: BTreeMap<Vec<u64>, Event>,
     call: Call,
 }
@@ -180,6 +181,13 @@ impl Monitor {
         }
         first
     }
+
+    /// Returns the value of a node's inspector, or 0 if the node is not in `up`.
+    pub fn inspect(&self, node: NodeId, name: &str) -> u64 {
+        let channel = self.channel.as_ref().expect("the monitor is in no run");
+        let query = json!({"do": "get", "function": "inspect", "name": name, "fields": [node]});
+        channel.query(query)["fields"][0].integer()
+    }
 }
 
 impl EventType {
@@ -211,6 +219,7 @@ impl Monitors {
             let monitor = Monitor {
                 members: input.json["members"].list(Value::node),
                 options: input.json["options"].clone(),
+                channel: Some(channel.clone()),
                 ..Monitor::default()
             };
             self.0.insert(key, (monitor, (declared[key.0].start)()));

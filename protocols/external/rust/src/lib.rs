@@ -6,6 +6,7 @@
 //! One process hosts every node of many runs, so keep all state in the node. Do not use threads,
 //! the real clock or the iteration order of a `HashMap`.
 #![warn(missing_docs)]
+#![recursion_limit = "256"] // For the members of the hello reply in one json!().
 
 mod env;
 mod events;
@@ -23,13 +24,13 @@ use std::panic::{self, AssertUnwindSafe};
 use serde_json::{json, Value};
 
 pub use env::{set, Env, Response};
-pub use events::{request_id, Boot, Entry, Message, Operation, Request, Snapshot};
+pub use events::{request_id, Boot, Entry, Message, Operation, Reply, Request, Snapshot};
 use frames::Input;
 pub use invariant::{
     invariant, Event, EventType, Invariant, InvariantDeclaration, InvariantKind, Monitor,
 };
 pub use protocol::{
-    Bug, BuggifyPoint, Field, FieldKind, Inspector, MessageType, OptionKind, Protocol,
+    Bug, BuggifyPoint, Field, FieldKind, Inspector, MessageType, Metric, OptionKind, Protocol,
     ProtocolOption, Tolerance,
 };
 use wire::{Channel, Member};
@@ -72,6 +73,21 @@ pub trait Node {
     /// Handles a broken connection. Needs the feature `disconnected`.
     fn on_disconnected(&mut self, env: &mut Env, peer: NodeId) {
         unimplemented!("on_disconnected")
+    }
+
+    /// Handles an entry of the base group's log. Needs the feature `applied`.
+    fn on_applied(&mut self, env: &mut Env, group: u64, index: u64, command: &[u8]) {
+        unimplemented!("on_applied")
+    }
+
+    /// Handles a response from another group. Needs the feature `replied`.
+    fn on_replied(&mut self, env: &mut Env, reply: Reply) {
+        unimplemented!("on_replied")
+    }
+
+    /// Handles a request to join or leave a sharded store. Needs the feature `changes_groups`.
+    fn on_group_change(&mut self, env: &mut Env, joins: bool) {
+        unimplemented!("on_group_change")
     }
 }
 
@@ -142,6 +158,9 @@ fn dispatch(env: &mut Env, node: &mut impl Node, event: &mut Input) {
         "voters" => node.on_voters(env, event.json["voters"].list(Value::node)),
         "transfer" => node.on_transfer(env, event.json["to"].node()),
         "disconnected" => node.on_disconnected(env, event.from),
+        "applied" => node.on_applied(env, event.group, event.json["index"].integer(), &event.data),
+        "replied" => node.on_replied(env, Reply::parse(&event.json)),
+        "join" | "leave" => node.on_group_change(env, event.kind == "join"),
         _ => {}
     }
 }

@@ -90,6 +90,43 @@ pub struct Protocol {
     pub witnesses: Option<&'static [isize]>,
     /// The members that may break the protocol, in the same form.
     pub faulty: Option<&'static [isize]>,
+    /// The most members that are not voters.
+    pub learners_max: Option<usize>,
+    /// The size of an election quorum for 1, 2, 3, ... voters, if it is not a majority.
+    pub election_quorums: Option<&'static [usize]>,
+    /// Likewise for a commit quorum.
+    pub commit_quorums: Option<&'static [usize]>,
+    /// A citation of the protocol's paper.
+    pub paper: Option<&'static str>,
+    /// Partial scenarios in YAML, whose other keys the fuzzer samples.
+    pub fuzz_scenarios: Option<Names>,
+    /// The message types that are never sent, so that no nemesis aims at them.
+    pub unused_messages: Option<Names>,
+    /// A protocol whose requests this one serves.
+    pub implements: Option<&'static str>,
+    /// The protocols of the groups to which this one sends requests.
+    pub asked_protocols: Option<Names>,
+    /// The app of the one such group.
+    pub asked_app: Option<&'static str>,
+    /// The quantities for [`crate::Env::measure`].
+    pub metrics: Vec<Metric>,
+    /// Names of checkers, each with the place in the paper that states its rule.
+    pub rules: &'static [(&'static str, &'static str)],
+    /// Names of bugs, each with the place in the paper that forbids it.
+    pub bug_cites: &'static [(&'static str, &'static str)],
+    /// JSON objects that replace members of the hello reply if the options match their `when`.
+    pub variants: Names,
+}
+
+/// A quantity that summaries, result files and sweeps show.
+#[derive(Clone, Debug)]
+pub struct Metric {
+    /// Lower-case letters, digits and underscores.
+    pub name: &'static str,
+    /// `number`, `duration`, `fraction` or `bytes`.
+    pub unit: &'static str,
+    /// `sum`, `mean`, `max`, `min` or `last`.
+    pub statistic: &'static str,
 }
 
 /// A message type.
@@ -200,7 +237,11 @@ pub(crate) fn nanoseconds(time: Duration) -> u64 {
     time.as_nanos().min(i64::MAX as u128) as u64
 }
 
+/// An empty list is absent, so that a release without its member accepts the hello reply.
 fn each<T>(items: &[T], encode: impl Fn(&T) -> Value) -> Value {
+    if items.is_empty() {
+        return Value::Null;
+    }
     items.iter().map(encode).collect()
 }
 
@@ -208,6 +249,12 @@ impl Protocol {
     pub(crate) fn hello(&self) -> Value {
         let survives = self.survives.iter();
         let survives: Map<_, _> = survives.map(|(k, v)| (k.to_string(), v.encode())).collect();
+        let cite = |bug: &Bug| {
+            self.bug_cites
+                .iter()
+                .find(|it| it.0 == bug.name)
+                .map(|it| it.1)
+        };
         json!({
             "version": VERSION,
             "sdk": "rust",
@@ -226,7 +273,9 @@ impl Protocol {
             "inspectors": each(&self.inspectors, |i| json!({"name": i.name, "values": i.values})),
             "options": each(&self.options, |option| option.encode(self.shortest_timeout_factors)),
             "observes": self.observes,
-            "bugs": each(&self.bugs, |bug| json!({"name": bug.name, "breaks": bug.breaks})),
+            "bugs": each(&self.bugs, |bug| json!({
+                "name": bug.name, "breaks": bug.breaks, "cite": cite(bug),
+            })),
             "coverage": self.coverage,
             "buggify": each(&self.buggify, |point| json!({
                 "name": point.name, "help": point.help, "hinders_progress": point.hinders_progress,
@@ -254,6 +303,20 @@ impl Protocol {
             "fewest_serving": self.fewest_serving,
             "witnesses": self.witnesses,
             "faulty": self.faulty,
+            "learners_max": self.learners_max,
+            "election_quorums": self.election_quorums,
+            "commit_quorums": self.commit_quorums,
+            "paper": self.paper,
+            "fuzz_scenarios": self.fuzz_scenarios,
+            "unused_messages": self.unused_messages,
+            "implements": self.implements,
+            "asked_protocols": self.asked_protocols,
+            "asked_app": self.asked_app,
+            "metrics": each(&self.metrics, |metric| json!({
+                "name": metric.name, "unit": metric.unit, "statistic": metric.statistic,
+            })),
+            "rules": each(self.rules, |rule| json!({"name": rule.0, "cite": rule.1})),
+            "variants": each(self.variants, |text| text.parse().expect("a variant is not JSON")),
         })
     }
 }
