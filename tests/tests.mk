@@ -459,6 +459,7 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	$(INSTRUCTIONS) check $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/against_raft.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	tests/bench/early_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/hard_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/races.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/survival/survival.py $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \

@@ -6,7 +6,8 @@ const ROUTINE_OBSERVATIONS = new Set([
   "appended", "commit-advanced", "read-served", "accepted", "proposed", "chosen", "locked",
   "unlocked", "lease-held", "txn-begun", "txn-voted", "txn-decided", "follower-matched",
   "leader-acknowledged", "read-confirmed", "lease-promised", "lease-used", "round-answered",
-  "quorum-counted", "votes-requested", "candidate-endorsed",
+  "quorum-counted", "votes-requested", "candidate-endorsed", "vote-stored", "compacted",
+  "last-vote-sent", "majority-counted",
 ]);
 const ROUTINE_KINDS = new Set([
   "deliver", "lost", "timer", "write", "sync", "state", "append", "apply", "query", "print",

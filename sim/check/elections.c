@@ -191,6 +191,23 @@ static uint64_t voters_of(struct world *world, const struct judged *leader, uint
 	return voters;
 }
 
+bool election_is_unreported(struct world *world, const struct ledger *ledger, uint64_t term)
+{
+	const struct group *group = &world->groups[ledger->group];
+
+	if (fact_of(world, group_ledger(world, ledger)->elections, term))
+		return false;
+	for (unsigned i = 0; i < group->count; i++) {
+		const struct judged *candidate = judged_of(world, group->members[i]);
+		uint64_t voters = voters_of(world, candidate, term) | (uint64_t)1 << candidate->id |
+				  surviving_nodes(world, SAW_VOTED, term, candidate->id, 0);
+
+		if (voters_ever_held(world, candidate, UINT64_MAX, PHASE_1, voters))
+			return true;
+	}
+	return false;
+}
+
 /* Who is elected by voters that his log has, and nobody has committed, says which; and they change
  * one at a time (Ongaro's thesis, 4.1), so that any majority of these meets any of those before. */
 static bool one_change_away(const struct group *group, uint64_t by)

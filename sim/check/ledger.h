@@ -259,6 +259,9 @@ void judged_voted(struct world *, struct judged *, uint64_t term, process_id who
 void judged_term_ahead(struct world *, process_id, const struct env_message *, uint64_t term);
 void judged_elected(struct world *, struct judged *, uint64_t term, struct voters by);
 void judged_stepped_down(struct world *, struct judged *);
+/* Returns whether a member of the group has the votes to lead `term`, although no node has reported
+ * that election. A library may act as the leader before its adapter reports it. */
+bool election_is_unreported(struct world *world, const struct ledger *ledger, uint64_t term);
 /* A process that acts in a term must not have entered a higher one before. */
 void judged_acts_in(struct world *, struct judged *, uint64_t term, const char *what);
 static inline struct term_fact *term_fact_at(const struct world *world, ref_t ref)

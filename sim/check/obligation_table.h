@@ -158,7 +158,7 @@
 	  .warns = true, .noun = "client program", .rest = "killed during an operation", \
 	  .advice = "The trace has each cause. See server.survives.client_crashes") \
 	X(GUARDS_HOLD, "guards-hold", .scope = SCOPE_NONE, .condition = "guard-broken", \
-	  .warns = true, .noun = "step", .rest = "broke a guard of the specification", \
+	  .warns = true, .noun = "run", .rest = "broke the guard of a step", \
 	  .advice = "With enforces_guards, fuzzing reports and minimizes such a step. If the " \
 		    "design differs on purpose, add guards-hold to run.waive") \
 	/* End of the table. */

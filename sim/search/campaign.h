@@ -119,6 +119,8 @@ struct campaign {
 	bool out_of_memory; /* A run exhausted the machine's memory, which ended the campaign. */
 	/* For each checker, the reason in the first run that was unknown or not exercised. */
 	char unknown_reason[JUDGES][REASON_MAX], skip_reason[JUDGES][REASON_MAX];
+	char broken_guard[SENTENCE_MAX]; /* Of the first run that has one, or "". */
+	uint64_t broken_guard_seed;
 };
 
 /* Runs it and writes its results; complains about what stopped it. */

@@ -105,6 +105,19 @@ static void an_entry_comes_from_the_leader_of_the_term(void)
 	expect(appends_under(NO_PROCESS), RULE_APPENDED_WITHOUT_LEADER, N2);
 }
 
+static void a_leader_may_append_before_it_reports_its_election(void)
+{
+	for (int has_quorum = 0; has_quorum < 2; has_quorum++) {
+		struct world *world = open_raft();
+
+		court_says(world, N3, SAW_VOTED, 2, N3, 0);
+		if (has_quorum)
+			court_says(world, N2, SAW_VOTED, 2, N3, 0);
+		court_appends(world, N3, 2, 'x');
+		expect(world, has_quorum ? RULE_NONE : RULE_APPENDED_WITHOUT_LEADER, N3);
+	}
+}
+
 static struct world *truncates_under(process_id leader, bool rewrites)
 {
 	struct world *world = open_raft();
@@ -284,6 +297,8 @@ CU_TestInfo step_guards_tests[] = {
 	{"a vote stays until the term rises", a_vote_stays_until_the_term_rises},
 	{"a vote waits for the promise or a transfer", a_vote_waits_for_the_promise_or_a_transfer},
 	{"an entry comes from the leader of the term", an_entry_comes_from_the_leader_of_the_term},
+	{"a leader may append before it reports its election",
+	 a_leader_may_append_before_it_reports_its_election},
 	{"a truncation needs a conflict", a_truncation_needs_a_conflict},
 	{"no crash may keep a compaction without its snapshot",
 	 no_crash_may_keep_a_compaction_without_its_snapshot},

@@ -353,6 +353,7 @@ static const struct {
 	 "concerns disks, transactions or blocks, and the store has none"},
 	{" shards sends_own_commands ", "describes how several groups divide the work"},
 	{" isolation ", "concerns transactions, and is crossed in test_declared_isolation.c"},
+	{" enforces_guards ", "switches no checker off, and is crossed in test_broken_guards.c"},
 	{" symmetric ", "matters only to `ordeal explore`"},
 	{" ballots ", "matters only with ballots, and the store has none"},
 	{" inapplicable_checkers ", "cannot waive a checker of the clients' results"},

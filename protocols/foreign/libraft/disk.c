@@ -32,6 +32,8 @@ static void wait_for(struct server *server, struct write write)
 static int put_vote(struct server *server, struct vote vote)
 {
 	server->vote = vote;
+	env_observe(env_current(), SAW_VOTE_STORED, vote.term,
+		    vote.whom ? vote.whom - 1 : NO_PROCESS, 0, NULL, 0);
 	server->synchronous = env_cell_put(env_current(), VOTE_CELL, &vote, sizeof(vote));
 	server->untold = server->synchronous;
 	return 0;

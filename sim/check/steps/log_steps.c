@@ -101,6 +101,20 @@ static const struct term_fact *find_leader(const struct world *world,
 	return NULL;
 }
 
+/* The node may follow, or be, a leader whose log is unknown. */
+static bool has_unreported_leader(struct world *world, const struct log_change *change)
+{
+	const struct judged *node = judged_of(world, change->node);
+	const uint64_t terms[] = {change->durable_term, entry_at(world, node->tip)->term,
+				  world->processes[node->id].term};
+
+	for (size_t i = 0; i < sizeof(terms) / sizeof(terms[0]); i++)
+		if (terms[i] >= change->durable_term &&
+		    election_is_unreported(world, node->ledger, terms[i]))
+			return true;
+	return false;
+}
+
 static void check_append(struct world *world, const struct log_change *change)
 {
 	const struct entry *entry = entry_at(world, change->appended);
@@ -162,6 +176,8 @@ static void on_handled(struct world *world, void *state, const struct monitor_ev
 	struct log_change *change = state;
 
 	if (change->event != world->events || change->node != event->node)
+		return;
+	if (has_unreported_leader(world, change))
 		return;
 	if (change->appended)
 		check_append(world, change);

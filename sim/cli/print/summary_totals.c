@@ -487,6 +487,15 @@ static void print_conditions(FILE *out, const struct obligations *obligations, b
 	free(text.bytes);
 }
 
+static void print_broken_guard(FILE *out, const struct campaign *campaign)
+{
+	struct obligation total = obligations_total(&campaign->obligations, OBLIGATION_GUARDS_HOLD);
+
+	if (!campaign->violated && obligation_needs_action(&total))
+		print_row(out, "broken guard:", "seed %" PRIu64 ": %s", campaign->broken_guard_seed,
+			  campaign->broken_guard);
+}
+
 static void print_faults(FILE *out, const struct scenario *scenario,
 			 const struct campaign *campaign)
 {
@@ -599,6 +608,7 @@ void print_totals(FILE *out, const struct scenario *scenario,
 		obligations_print(out, &campaign->obligations, campaign_extent(campaign));
 	if (verbose || !campaign->violated)
 		print_conditions(out, &campaign->obligations, verbose);
+	print_broken_guard(out, campaign);
 	if (detail == SUMMARY_FAILURES)
 		return;
 	/* A violation usually ends its run, so the metrics would describe only a part of it. */
