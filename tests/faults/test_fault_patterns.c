@@ -103,6 +103,35 @@ static void reelection_favours_a_node_of_the_deposed_minority(void)
 	close_theatres();
 }
 
+static void a_handover_is_hidden_from_the_old_leader_and_its_learner(void)
+{
+	const uint64_t learner = 1 << 3;
+	unsigned granted[FAULT_KINDS] = {0};
+
+	open_theatres();
+	parse_pattern("protocol: raft, nodes: 4, voters: 3, app: kv,\n"
+		      "  options: {transfer: true, membership: joint}",
+		      "handover", "choose: {transfer: 1}", "");
+	for (uint64_t seed = 1; seed <= 4; seed++) {
+		run_seed(seed);
+		EQUAL(result.verdict, HOLDS);
+		for (unsigned i = 0; i + 1 < faults_count(world()); i++) {
+			const enum fault_number kind = faults_fault(world(), i)->kind;
+
+			if (kind == FAULT_TRANSFER)
+				continue;
+			EQUAL(count_bits(faults_part(world(), i, 0)->processes), 2);
+			CU_ASSERT(faults_part(world(), i, 1)->processes > learner);
+			if (faults_state(world(), i + 1)->began < faults_state(world(), i)->ended)
+				granted[kind] += faults_request_granted(world(), i + 1);
+		}
+		check_reproduction(seed);
+	}
+	CU_ASSERT(granted[FAULT_CUT] >= 2);
+	CU_ASSERT(granted[FAULT_DELAY] >= 2);
+	close_theatres();
+}
+
 static void a_late_message_is_kept_across_two_failovers(void)
 {
 	open_theatres();
@@ -236,6 +265,8 @@ CU_TestInfo fault_patterns_tests[] = {
 	 every_pattern_holds_and_reproduces_as_scheduled_faults},
 	{"reelection favours a node of the deposed minority",
 	 reelection_favours_a_node_of_the_deposed_minority},
+	{"a handover is hidden from the old leader and its learner",
+	 a_handover_is_hidden_from_the_old_leader_and_its_learner},
 	{"a late message is kept across two failovers",
 	 a_late_message_is_kept_across_two_failovers},
 	{"the cluster changes while acknowledgements are held",
