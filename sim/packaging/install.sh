@@ -26,6 +26,7 @@ data_files() {
 		protocols/coordination/coordination.h protocols/examples protocols/servers \
 		protocols/external reports/story reports/blocked reports/viewer.png reports/viewer/examples scenarios \
 		tests/foreign/logbook tests/external/node.pl tests/plugin/outside/caspaxos.* \
+		tests/plugin/outside/elected.* \
 		tests/plugin/outside/relay.c tests/plugin/outside/votes.* -type f \
 		\( -name README.md -o ! -path 'scenarios/foreign/*' ! -path 'scenarios/external/*' \) \
 		! -path '*/__pycache__/*' ! -name generate.sh ! -name '*.so' | LC_ALL=C sort

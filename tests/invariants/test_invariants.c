@@ -248,6 +248,9 @@ static void built_in_events_reach_a_monitor(void)
 		 "reported saw_appended a=1 b=1 c=0"},
 		{"saw_leader_elected", "invariant_inspect(c, e->node, \"role\") != 2",
 		 "reported saw_leader_elected a=1"},
+		{"delivered_RequestVoteReply",
+		 "e->type != INVARIANT_DELIVERED + 1 || *(uint64_t *)e->data != e->fields[1]",
+		 " term=1 granted=1 (event"},
 	};
 	char code[200], members[100];
 
@@ -262,6 +265,43 @@ static void built_in_events_reach_a_monitor(void)
 		expect(1, "$ORDEAL run s.yaml --plugin ./mine.so", cases[i].says);
 		CONTAINS(shell_out(), "raft/mine/always");
 	}
+	shell_end();
+}
+
+static void a_program_receives_whole_messages(void)
+{
+	begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\nrun: {duration: 100ms}\n"
+			     "cluster: {exec: python3 wide.py, nodes: 2, app: register}\n"
+			     "workload: {clients: 0}\n");
+	expect(1, PYTHON "$ORDEAL run s.yaml --jobs 1",
+	       ": <0 [7] b'' False><1 [0] b'' False><1 [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, "
+	       "13, 14, 15, 16] b'payload' True>");
+	CONTAINS(shell_out(), "n2 received Wide from n1 f0=1 ");
+	shell_end();
+}
+
+static void the_guard_of_the_guide_holds_without_its_bug(void)
+{
+	shell_begin();
+	EQUAL(shell("cp \"$HERE\"/tests/plugin/outside/elected.* . && " COMPILE
+		    "-o elected.so elected.c"),
+	      0);
+	expect(0,
+	       "$ORDEAL run elected.yaml --plugin ./elected.so --jobs 1 --no-plots --seeds 1..20 "
+	       "--set 'bugs=[]' --set 'expect=[{holds: {of: become-leader}}]'",
+	       "elected: holds");
+	shell_end();
+}
+
+/* The leader ignores the second vote, so only the monitor makes it a new state. */
+static void exploration_reports_a_delivery_without_effect(void)
+{
+	shell_begin();
+	attach("raft",
+	       "EVENT { invariant_assert(c, !invariant_first(c, e->node), \"a second vote\"); }",
+	       ".on_event = on, .events = \"delivered_RequestVoteReply\"");
+	expect(1, "$ORDEAL explore --protocol raft --plugin ./mine.so --requests 0", "a second vote");
 	shell_end();
 }
 
@@ -421,7 +461,7 @@ static void the_wire_protocol_is_enforced(void)
 
 static void the_guide_is_true(void)
 {
-	follow_page("sim/docs/invariants.md", 0, 1, 3);
+	follow_page("sim/docs/invariants.md", 0, 2, 6);
 	shell_end();
 }
 
@@ -444,6 +484,11 @@ CU_TestInfo invariants_tests[] = {
 	{"a durable event is lost with its write", a_durable_event_is_lost_with_its_write},
 	{"reports and monitors change no run", reports_and_monitors_change_no_run},
 	{"built in events reach a monitor", built_in_events_reach_a_monitor},
+	{"a program receives whole messages", a_program_receives_whole_messages},
+	{"the guard of the guide holds without its bug",
+	 the_guard_of_the_guide_holds_without_its_bug},
+	{"exploration reports a delivery without effect",
+	 exploration_reports_a_delivery_without_effect},
 	{"each group has a monitor unless it is across groups",
 	 each_group_has_a_monitor_unless_it_is_across_groups},
 	{"fuzzing selects the protocol of an attached invariant",

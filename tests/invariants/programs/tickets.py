@@ -80,11 +80,12 @@ class Skips(ordeal.Invariant):
     name = "skips-tickets"
     summary = "A node misses a ticket and catches up."
     kind = "sometimes"
-    events = ["learned"]
+    events = ["delivered_Announce", "learned"]
 
     def on_event(self, event: ordeal.Event) -> None:
-        ticket, previous = event.fields
-        self.gap = ticket > previous + 1
+        if event.type == "delivered_Announce":
+            self.announced = event.fields[1]
+        self.gap = event.type == "learned" and self.announced > event.fields[1] + 1
 
     def check(self) -> None:
         self.require(self.gap)

@@ -92,13 +92,22 @@ var allLearn = ordeal.Invariant{
 	},
 }
 
+type skipping struct {
+	announced uint64
+	gap       bool
+}
+
 var skips = ordeal.Invariant{
 	Name: "skips-tickets", Summary: "A node misses a ticket and catches up.",
-	Kind: "sometimes", Events: []string{"learned"},
+	Kind: "sometimes", Events: []string{"delivered_Announce", "learned"},
 	OnEvent: func(m *ordeal.Monitor, event ordeal.Event) {
-		*ordeal.State[bool](m) = event.Fields[0] > event.Fields[1]+1
+		state := ordeal.State[skipping](m)
+		if event.Type == "delivered_Announce" {
+			state.announced = event.Fields[1]
+		}
+		state.gap = event.Type == "learned" && state.announced > event.Fields[1]+1
 	},
-	Check: func(m *ordeal.Monitor) { m.Require(*ordeal.State[bool](m), "no gap") },
+	Check: func(m *ordeal.Monitor) { m.Require(ordeal.State[skipping](m).gap, "no gap") },
 }
 
 func main() {

@@ -95,6 +95,7 @@ impl Invariant for AllLearn {
 
 #[derive(Default)]
 struct Skips {
+    announced: u64,
     gap: bool,
 }
 
@@ -102,10 +103,13 @@ impl Invariant for Skips {
     const NAME: &'static str = "skips-tickets";
     const SUMMARY: &'static str = "A node misses a ticket and catches up.";
     const KIND: InvariantKind = InvariantKind::Sometimes;
-    const EVENTS: &'static [&'static str] = &["learned"];
+    const EVENTS: &'static [&'static str] = &["delivered_Announce", "learned"];
 
     fn on_event(&mut self, _: &mut Monitor, event: &Event) {
-        self.gap = event.fields[0] > event.fields[1] + 1;
+        if event.name == "delivered_Announce" {
+            self.announced = event.fields[1];
+        }
+        self.gap = event.name == "learned" && self.announced > event.fields[1] + 1;
     }
 
     fn check(&mut self, monitor: &mut Monitor) {
