@@ -15,6 +15,7 @@
 #include "sim/run/finding.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/liveness.h"
+#include "sim/run/unlogged_reads.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/server.h"
 #include "sim/workload/history.h"
@@ -546,6 +547,7 @@ void run_note_evidence(struct theatre *theatre)
 	if (theatre->sample) {
 		note_properties(theatre);
 		note_failovers(theatre);
+		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);
 		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",
 				 !theatre->slow, theatre->slow);
 	}

@@ -3,6 +3,7 @@
 
 #include "sim/base/text_buffer.h"
 #include "sim/cli/print/found.h"
+#include "sim/cli/print/missing_evidence.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
 #include "sim/search/shrink/shrink.h"
@@ -110,6 +111,7 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put_count(document, "cut_short_runs", fuzz->cut_short);
 	if (fuzz->too_slow[0])
 		put(document, "too_slow_scenario", json_string(fuzz->too_slow));
+	put(document, "missing_evidence", missing_evidence_json(options, fuzz));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

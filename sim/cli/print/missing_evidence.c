@@ -1,0 +1,169 @@
+/* See missing_evidence.h. The checkers that a search has exercised show what the protocol does. */
+#include "sim/cli/print/missing_evidence.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocols/registry.h"
+#include "sim/base/json_read.h"
+#include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
+#include "sim/external/external.h"
+#include "sim/results/io/json.h"
+#include "sim/run/unlogged_reads.h"
+#include "sim/world/guard/contract.h"
+
+enum { SUGGESTIONS_MAX = 2 };
+
+#define SAW(name) (UINT64_C(1) << SAW_##name)
+#define BALLOTS   (SAW(PROMISED) | SAW(PROPOSED) | SAW(ACCEPTED) | SAW(CHOSEN))
+
+/* The most useful rows come first. The sets are of enum observation. */
+static const struct suggestion {
+	const char *behaviour; /* It follows the protocol's name in a sentence. */
+	enum judge shown_by;   /* The behaviour exercises this checker. */
+	enum judge checker;    /* It needs `observations`. */
+	uint64_t observations;
+	uint64_t given;  /* The protocol must declare all of these, */
+	uint64_t unless; /* and none of these, which belong to another design. */
+} suggestions[] = {
+	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_READ_CONFIRMATION,
+	 SAW(LEADER_ACKNOWLEDGED) | SAW(READ_CONFIRMED), .given = SAW(LEADER_ELECTED),
+	 .unless = SAW(LEASE_HELD) | SAW(LEASE_USED)},
+	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_FRESH_READ, SAW(READ_SERVED),
+	 .given = SAW(LEADER_ELECTED)},
+	{"holds leases", JUDGE_LEADER_LEASE, JUDGE_LEASE_PROMISE,
+	 SAW(LEASE_PROMISED) | SAW(LEASE_USED), .given = SAW(LEASE_HELD)},
+	{"replicates a log", JUDGE_LOG_MATCHING, JUDGE_COMMIT_DURABLE, SAW(COMMIT_ADVANCED),
+	 .unless = BALLOTS},
+	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
+	 .given = SAW(VOTED)},
+	{"elects leaders", JUDGE_ELECTION_SAFETY, JUDGE_VOTE_ONCE, SAW(VOTED),
+	 .given = SAW(LEADER_ELECTED) | SAW(TERM_ENTERED), .unless = BALLOTS},
+	{"chooses values", JUDGE_AGREEMENT, JUDGE_SHOWS_SAFE,
+	 SAW(PROMISED) | SAW(PROPOSED) | SAW(ACCEPTED), .given = SAW(CHOSEN)},
+	{"decides transactions", JUDGE_ONE_DECISION, JUDGE_UNANIMITY,
+	 SAW(TXN_BEGUN) | SAW(TXN_VOTED), .given = SAW(TXN_DECIDED)},
+	{"elects leaders for a log", JUDGE_LEADER_COMPLETENESS, JUDGE_ELECTION_RESTRICTION,
+	 SAW(VOTES_REQUESTED) | SAW(CANDIDATE_ENDORSED), .given = SAW(VOTED), .unless = BALLOTS},
+	{"commits replicated entries", JUDGE_COMMIT_DURABLE, JUDGE_FOLLOWER_MATCH,
+	 SAW(FOLLOWER_MATCHED), .given = SAW(COMMIT_ADVANCED) | SAW(VOTED)},
+};
+
+/* Returns the only protocol to which the user can add observations, or NULL. The totals do not tell
+ * several apart. */
+static const struct protocol *own_protocol(const struct fuzz_options *options)
+{
+	const struct protocol *own = NULL;
+
+	for (unsigned f = 0; f < options->frame_count; f++) {
+		const struct scenario *frame = options->frames[f];
+
+		for (unsigned g = 0; g < frame->group_count && !frame->traits.black_box; g++) {
+			const struct protocol *protocol = frame->groups[g].protocol;
+
+			if (!registry_brought(protocol) && !external_command(protocol))
+				continue;
+			if (external_is_placeholder(protocol) || (own && own != protocol))
+				return NULL;
+			own = protocol;
+		}
+	}
+	return own;
+}
+
+static uint64_t declared_observations(const struct protocol *protocol)
+{
+	uint64_t set = 0;
+
+	for (unsigned what = 0; what < OBSERVATION_LIMIT; what++)
+		if (observation_exists(what) && protocol_observes(protocol, what))
+			set |= UINT64_C(1) << what;
+	return set;
+}
+
+static bool is_inapplicable(const struct protocol *protocol, enum judge checker)
+{
+	for (const char *const *name = protocol->inapplicable_checkers; name && *name; name++)
+		if (strcmp(*name, judges[checker].name) == 0)
+			return true;
+	return false;
+}
+
+static bool applies(const struct suggestion *row, const struct protocol *protocol,
+		    const struct fuzz *fuzz)
+{
+	const uint64_t declared = declared_observations(protocol);
+
+	if (row->given & ~declared || row->unless & declared || !(row->observations & ~declared))
+		return false;
+	if (is_inapplicable(protocol, row->checker) || is_inapplicable(protocol, row->shown_by))
+		return false;
+	if (fuzz->checks[row->checker])
+		return false;
+	return fuzz->checks[row->shown_by] ||
+	       (row->shown_by == JUDGE_FRESH_READ && unlogged_reads_noted(&fuzz->obligations));
+}
+
+/* Returns the names as the protocol's source spells them: SAW_VOTED in C, and otherwise voted. */
+static json_t *observations_json(const struct protocol *protocol, uint64_t set)
+{
+	const bool is_external = external_command(protocol) != NULL;
+	json_t *names = json_array();
+
+	for (; set; set &= set - 1) {
+		char *name = copy_text(observation_names[lowest_bit(set)] +
+				       (is_external ? strlen("SAW_") : 0));
+
+		for (char *at = name; is_external && *at; at++)
+			*at = (char)tolower((unsigned char)*at);
+		json_array_append_new(names, json_string(name));
+		free(name);
+	}
+	return names;
+}
+
+json_t *missing_evidence_json(const struct fuzz_options *options, const struct fuzz *fuzz)
+{
+	const struct protocol *protocol = own_protocol(options);
+	json_t *list = json_array();
+
+	for (size_t i = 0; protocol && i < sizeof(suggestions) / sizeof(suggestions[0]); i++) {
+		const struct suggestion *row = &suggestions[i];
+
+		if (json_array_size(list) == SUGGESTIONS_MAX || !applies(row, protocol, fuzz))
+			continue;
+		const uint64_t missing = row->observations & ~declared_observations(protocol);
+		json_t *item = json_object();
+
+		put_text(item, "protocol", protocol->name);
+		put_text(item, "behaviour", row->behaviour);
+		put(item, "observations", observations_json(protocol, missing));
+		put_text(item, "checker", judges[row->checker].name);
+		json_array_append_new(list, item);
+	}
+	return list;
+}
+
+void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz)
+{
+	json_t *list = missing_evidence_json(options, fuzz);
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *item = json_array_get(list, i);
+		const json_t *names = json_object_get(item, "observations");
+		const unsigned column = (unsigned)fprintf(out, "  evidence      ");
+		struct text text = {0};
+
+		text_add(&text, "%s %s, but reports no", json_get_text(item, "protocol"),
+			 json_get_text(item, "behaviour"));
+		for (size_t k = 0; k < json_array_size(names); k++)
+			text_add(&text, "%s %s", k ? " or" : "",
+				 json_string_value(json_array_get(names, k)));
+		text_add(&text, "; see: ordeal explain %s", json_get_text(item, "checker"));
+		text_wrap(out, column, column + 2, text.bytes);
+		free(text.bytes);
+	}
+	json_decref(list);
+}

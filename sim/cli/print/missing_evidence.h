@@ -1,0 +1,18 @@
+/* The observations that would let the checkers detect more bugs of a fuzzed protocol. */
+#ifndef SIM_CLI_PRINT_MISSING_EVIDENCE_H
+#define SIM_CLI_PRINT_MISSING_EVIDENCE_H
+
+#include <jansson.h>
+#include <stdio.h>
+
+#include "sim/search/database/totals.h"
+
+/* Returns a new array of at most two suggestions, the most useful first. Each has `protocol`,
+ * `behaviour`, `observations` and `checker`. It depends only on the totals of the search, and is
+ * empty unless exactly one fuzzed protocol is a plug-in or an external node. */
+json_t *missing_evidence_json(const struct fuzz_options *options, const struct fuzz *fuzz);
+
+/* Prints the same suggestions as lines of the search's summary. */
+void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz);
+
+#endif

@@ -1,0 +1,33 @@
+"""A single leader with a log. Its arguments are its observations, and `logs-reads`."""
+
+import sys
+
+import ordeal
+
+OBSERVES = [word for word in sys.argv[1:] if word != "logs-reads"]
+
+
+class Reader(ordeal.Node):
+    def observe_if_listed(self, name: str, *fields: int) -> None:
+        if name in OBSERVES:
+            self.observe(name, *fields)
+
+    def on_boot(self, boot: ordeal.Boot) -> None:
+        self.last = 0
+        self.observe_if_listed("leader_elected", 1)
+
+    def on_request(self, request: ordeal.Request) -> None:
+        if request.read and "logs-reads" not in sys.argv:
+            self.observe_if_listed("read_confirmed", request.id, 1)
+            self.observe_if_listed("read_served", request.id, self.last)
+            self.query(request)
+            return
+        self.last += 1
+        self.append(self.last, 1, request.data)
+        self.barrier()
+        self.observe_if_listed("commit_advanced", self.last, 1, 1)
+        self.apply(self.last, request.data, request.id)
+
+
+ordeal.serve(ordeal.Protocol(name="reader", timeout=100 * ordeal.MILLISECOND, observes=OBSERVES),
+             Reader)
