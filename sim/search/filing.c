@@ -3,6 +3,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -16,6 +17,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/regression/nearby.h"
 #include "sim/results/io/folder.h"
+#include "sim/results/trace/causes.h"
 #include "sim/sampler/aim.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/directory.h"
@@ -180,6 +182,28 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 	return write_finding(finding, shrunk, text);
 }
 
+/* A single run lists all its circumstances in verdict.json. This keeps only the needed ones. */
+static void record_needs(const struct found *finding, uint64_t seed)
+{
+	char folder[FINDING_PATH_MAX];
+	struct folder place;
+
+	folder_of(finding, folder);
+	char *path = text_printf("%s/seed-%" PRIu64 "/verdict.json", folder, seed);
+	json_t *verdict = json_load_file(path, JSON_ALLOW_NUL, NULL);
+	FILE *file = verdict ? file_begin(&place, path) : NULL;
+
+	if (file) {
+		causes_keep_needed(json_object_get(verdict, "needs"), finding->needs);
+		json_dumpf(verdict, file, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
+		fputc('\n', file);
+	}
+	if (verdict && !(file && file_commit(&place, file)))
+		complain_of("%s", place.error);
+	json_decref(verdict);
+	free(path);
+}
+
 /* Writes the results of found/x.yaml into found/x/. Returns false if they cannot be written. */
 static bool illustrate(const struct fuzz_options *options, const struct found *finding)
 {
@@ -207,6 +231,7 @@ static bool illustrate(const struct fuzz_options *options, const struct found *f
 					     .program = "ordeal"};
 
 	campaign_run(scenario, &how, &campaign);
+	record_needs(finding, scenario->first_seed);
 	free(place);
 	free(replay);
 	scenario_free(scenario);
@@ -272,6 +297,8 @@ static void take_size(struct found *finding, const struct shrunk *shrunk)
 	finding->events = shrunk->is.events;
 	finding->steps = shrunk->steps;
 	finding->whole = shrunk->whole;
+	_Static_assert(sizeof(finding->needs) == sizeof(shrunk->needs), "no key is cut");
+	memcpy(finding->needs, shrunk->needs, sizeof(finding->needs));
 	memcpy(finding->sentence, shrunk->is.violation.sentence, SENTENCE_MAX);
 }
 
@@ -378,6 +405,7 @@ void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
 		database_store_saved(options->database, fuzz);
 		if (options->database)
 			database_keep(options->database);
+		take_size(&example, &shrunk);
 		illustrate(options, &example);
 	}
 	shrunk_free(&shrunk);

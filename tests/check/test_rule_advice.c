@@ -1,4 +1,4 @@
-/* The report of a broken rule gives the line that declares its checker inapplicable. */
+/* Only `ordeal explain` gives the line that declares a checker inapplicable. */
 #include "sim/check/check.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
@@ -31,26 +31,37 @@ static void the_line_is_in_the_language_of_the_sdk(void)
 	write_program();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		shell_file("members", cases[i][0]);
-		EQUAL(shell("$ORDEAL run twice.yaml --no-plots"), 1);
+		EQUAL(shell("$ORDEAL explain vote-once"), 0);
+		CU_ASSERT(i == 3 || strstr(shell_out(), cases[i][1]));
+		EQUAL(shell("$ORDEAL explain twice/vote-once --exec 'sh node.sh'"), 0);
 		CONTAINS(shell_out(), "a correct design may differ");
 		CONTAINS(shell_out(), cases[i][1]);
 	}
-	/* With the line, only a property fails, and its report has no such advice. */
+	/* With the line, only a property fails, and it has no such advice. */
 	shell_file("members", cases[3][1]);
 	EQUAL(shell("$ORDEAL run twice.yaml --no-plots"), 1);
 	CONTAINS(shell_out(), "finding: twice/liveness/");
+	EQUAL(shell("$ORDEAL explain liveness"), 0);
 	CU_ASSERT(!strstr(shell_out(), "inapplicable"));
 	shell_end();
 }
 
-static void searches_give_the_line_too(void)
+static void reports_only_point_to_the_advice(void)
 {
+	static const char *const commands[] = {
+		"$ORDEAL run twice.yaml --no-plots",
+		"$ORDEAL fuzz --exec 'sh node.sh' --runs 1 --jobs 1",
+		"$ORDEAL explore --protocol synod --bug synod.minority-quorum --requests 1"};
+
 	write_program();
 	shell_file("members", "");
-	EQUAL(shell("$ORDEAL fuzz --exec 'sh node.sh' --runs 1 --jobs 1"), 1);
-	CONTAINS(shell_out(), " \"inapplicable_checkers\": [\"vote-once\"],\n");
-	EQUAL(shell("$ORDEAL explore --protocol synod --bug synod.minority-quorum --requests 1"),
-	      1);
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		EQUAL(shell(commands[i]), 1);
+		CONTAINS(shell_out(), "ordeal explain ");
+		CU_ASSERT(!strstr(shell_out(), "inapplicable"));
+	}
+	EQUAL(shell("$ORDEAL explain synod/shows-safe"), 0);
+	CONTAINS(shell_out(), "To exclude a fault: ");
 	CONTAINS(shell_out(),
 		 " .inapplicable_checkers = (const char *const[]){\"shows-safe\", NULL},\n");
 	shell_end();
@@ -73,7 +84,7 @@ static void every_rule_may_be_declared_inapplicable(void)
 
 CU_TestInfo rule_advice_tests[] = {
 	{"the line is in the language of the sdk", the_line_is_in_the_language_of_the_sdk},
-	{"searches give the line too", searches_give_the_line_too},
+	{"reports only point to the advice", reports_only_point_to_the_advice},
 	{"every rule may be declared inapplicable", every_rule_may_be_declared_inapplicable},
 	CU_TEST_INFO_NULL,
 };

@@ -101,8 +101,7 @@ static void minimization_leaves_the_needed_setting(void)
 	shell_file("s.yaml", "scenario: 1\nname: s\nclocks: {offset: 'uniform(-9s, 9s)'}\ncluster: "
 			     "{protocol: synod, nodes: 3, app: decree, quorums: 'sizes(1, 1)'}\n");
 	EQUAL(shell("$ORDEAL fuzz s.yaml --jobs 1 --runs 20 --fail-fast --db a.db"), 1);
-	CONTAINS(shell_out(), "  needs: cluster.quorums=sizes(1, 1); exclude with --set "
-			      "cluster.quorums=majorities\n");
+	CONTAINS(shell_out(), "  needs: cluster.quorums=sizes(1, 1)\n");
 	EQUAL(shell("grep '^# needs: cluster.quorums' found/*.yaml && ! grep 'needs: clocks' "
 		    "found/*.yaml"),
 	      0);
@@ -111,15 +110,46 @@ static void minimization_leaves_the_needed_setting(void)
 	shell_end();
 }
 
+/* Applies the exclusion of each need to the finding's own seed, and to a search. */
 static void a_search_accepts_each_exclusion(void)
 {
 	shell_begin();
-	EQUAL(shell(RAFT "--bug raft.ignores-log --runs 100 --fail-fast --shrink-budget 1"), 1);
-	CONTAINS(shell_out(), "  may need: cluster.options.");
-	EQUAL(shell("sed -n 's/^# needs: .*exclude with //p' found/*.yaml > flags && test -s flags "
-		    "&& "
-		    "xargs -L 1 " RAFT "--runs 1 --found other < flags"),
+	shell_file("flags.py", "import json, sys\n"
+			       "for need in json.load(sys.stdin)['findings'][0]['needs']:\n"
+			       "    assert need['tested']\n"
+			       "    if need['exclude']:\n"
+			       "        print('--set \"{key}={exclude}\"'.format(**need))\n");
+	EQUAL(shell(RAFT "--bug raft.ignores-log --runs 100 --fail-fast --shrink-budget 200 --json "
+			 "| python3 flags.py > flags && test -s flags"),
 	      0);
+	EQUAL(shell("xargs -L 1 $ORDEAL run found/*.yaml --jobs 1 --no-plots --set 'expect=[safe]' "
+		    "--set regression.nearby_runs=0 --set regression.wider_budget=0 < flags"),
+	      0);
+	EQUAL(shell("xargs -L 1 " RAFT "--runs 1 --found other < flags"), 0);
+	shell_end();
+}
+
+/* The bug shows at the first acknowledgement, under any settings and with any state machine. */
+static void a_finding_names_nothing_that_it_does_not_need(void)
+{
+	static const char *const apps[] = {"decree", "bank"};
+	char command[200];
+
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+		   "bugs: [raft.acks-before-durable]\nrun: {duration: 1s}\n"
+		   "network: {default: {latency: 7ms, reorder: 1%, held_back: 900ms}}\n");
+	for (size_t i = 0; i < sizeof(apps) / sizeof(apps[0]); i++) {
+		snprintf(command, sizeof(command),
+			 "rm -rf found; $ORDEAL fuzz s.yaml --jobs 1 --runs 5 --fail-fast "
+			 "--shrink-budget 2000 --set cluster.app=%s >report",
+			 apps[i]);
+		EQUAL(shell(command), 1);
+		EQUAL(shell("grep 'held_back\\|latency\\|exclude\\|inapplicable' report"), 1);
+		EQUAL(shell("$ORDEAL lint found/*.yaml 2>&1 | grep warning"), 1);
+		EQUAL(shell("grep 'app: register' found/*.yaml"), 0);
+	}
 	shell_end();
 }
 
@@ -143,6 +173,8 @@ static void a_long_header_lists_its_faults(void)
 
 CU_TestInfo needs_tests[] = {
 	{"a long header lists its faults", a_long_header_lists_its_faults},
+	{"a finding names nothing that it does not need",
+	 a_finding_names_nothing_that_it_does_not_need},
 	{"a known crash hides no violation", a_known_crash_hides_no_violation},
 	{"a stuck key hides no lost write", a_stuck_key_hides_no_lost_write},
 	{"known findings are no evidence", known_findings_are_no_evidence},

@@ -169,7 +169,6 @@ static void print_verdict(FILE *out, const struct explored *explored)
 	} else if (result->verdict == EXPLORE_VIOLATED) {
 		fprintf(out, "violated: %s\n", result->finding.id);
 		print_wrapped(out, "  ", result->violation.sentence);
-		rule_advice_print(out, 2, explored->scenario, &result->finding);
 	} else {
 		print_wrapped(out, "inconclusive: ",
 			      result->verdict == EXPLORE_INTERRUPTED ? "interrupted"

@@ -15,6 +15,7 @@
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/values.h"
+#include "sim/cli/print/missing_evidence.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/cli/print/summary.h"
 #include "sim/results/formats/program_errors.h"
@@ -151,7 +152,8 @@ static void write_circumstances(FILE *out, const struct found *finding, bool fro
 
 	if (folder)
 		program_errors_print_brief(lines, folder, from_zero);
-	causes_print(lines, finding->whole ? "  " CAUSES_LABEL : "  may need: ", needs, from_zero);
+	causes_print(lines, causes_are_tested(needs) ? "  " CAUSES_LABEL : "  may need: ", needs,
+		     from_zero);
 	char *text = text_stream_close(&stream);
 
 	for (char *rest = text; rest && *rest;)
@@ -206,9 +208,6 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 		write_size(out, options, finding);
 	if (finding->path[0])
 		fprintf(out, "  state: %s\n", found_state(fuzz, finding));
-	for (unsigned i = 0; !finding->known && i < options->frame_count; i++)
-		if (rule_advice_print(out, 2, options->frames[i], &finding->key))
-			break;
 	if (finding->known && fuzz_names_symptom(&finding->key))
 		fputs("  this ID names only a symptom, so --known also hides other bugs that cause it\n", out);
 	return text_stream_close(&stream);
@@ -496,6 +495,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (verbose)
 		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
 	print_conditions(fuzz, verbose);
+	missing_evidence_print(stdout, options, fuzz);
 	if (fuzz->too_slow[0])
 		printf("  slow run      %s\n", fuzz->too_slow);
 	if (fuzz->index[0])

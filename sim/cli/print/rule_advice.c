@@ -7,53 +7,49 @@
 #include "sim/external/external.h"
 #include "sim/scenario/scenario.h"
 
-struct syntax {
+/* The declaration of inapplicable checkers. The last row serves a program without an SDK. */
+static const struct syntax {
 	const char *sdk;            /* The member `sdk` of a hello reply. */
-	const char *place;          /* Where the declaration belongs. */
 	const char *before, *after; /* They surround the quoted names. */
+} syntaxes[] = {
+	{"c", ".inapplicable_checkers = (const char *const[]){", ", NULL},"},
+	{"python", "inapplicable_checkers=[", "],"},
+	{"go", "InapplicableCheckers: []string{", "},"},
+	{"rust", "inapplicable_checkers: &[", "],"},
+	{"java", ".inapplicableCheckers(", ")"},
+	{"hello", "\"inapplicable_checkers\": [", "],"},
 };
+enum { SYNTAXES = sizeof(syntaxes) / sizeof(syntaxes[0]) };
 
-static struct syntax syntax_of(const struct protocol *protocol)
+static const struct syntax *syntax_of(const struct protocol *protocol)
 {
-	static const struct syntax sdks[] = {
-		{"python", "Protocol(...)", "inapplicable_checkers=[", "],"},
-		{"go", "ordeal.Protocol", "InapplicableCheckers: []string{", "},"},
-		{"rust", "Protocol", "inapplicable_checkers: &[", "],"},
-	};
-
 	if (!external_command(protocol))
-		return (struct syntax){NULL, "struct protocol",
-				       ".inapplicable_checkers = (const char *const[]){",
-				       ", NULL},"};
-	for (size_t i = 0; i < sizeof(sdks) / sizeof(sdks[0]); i++)
-		if (strcmp(sdks[i].sdk, external_sdk(protocol)) == 0)
-			return sdks[i];
-	return (struct syntax){NULL, "hello reply", "\"inapplicable_checkers\": [", "],"};
+		return &syntaxes[0];
+	for (size_t i = 1; i < SYNTAXES; i++)
+		if (strcmp(syntaxes[i].sdk, external_sdk(protocol)) == 0)
+			return &syntaxes[i];
+	return &syntaxes[SYNTAXES - 1];
 }
 
-bool rule_advice_print(FILE *out, unsigned indent, const struct scenario *scenario,
-		       const struct finding_key *finding)
+void rule_advice_print(FILE *out, unsigned checker, const struct protocol *protocol)
 {
-	unsigned checker = judge_named(finding->checker, strlen(finding->checker));
-	const struct protocol *protocol = NULL;
+	const char *const *declared = protocol ? protocol->inapplicable_checkers : NULL;
 
-	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (strcmp(scenario->groups[i].protocol->name, finding->protocol) == 0)
-			protocol = scenario->groups[i].protocol;
-	if (!protocol || checker == JUDGES || judges[checker].checks != ALGORITHM_RULE)
-		return false;
-	struct syntax syntax = syntax_of(protocol);
-
-	fprintf(out, "%*snote: %s is a rule of one algorithm, and a correct design may differ.\n",
-		(int)indent, "", finding->checker);
-	fprintf(out, "%*s  If yours is safe without the rule, put this line in its %s:\n",
-		(int)indent, "", syntax.place);
-	fprintf(out, "%*s  %s", (int)indent, "", syntax.before);
-	for (const char *const *name = protocol->inapplicable_checkers; name && *name; name++)
-		if (strcmp(*name, finding->checker) != 0)
-			fprintf(out, "\"%s\", ", *name);
-	fprintf(out, "\"%s\"%s\n", finding->checker, syntax.after);
-	return true;
+	assert(checker < JUDGES);
+	if (judges[checker].checks != ALGORITHM_RULE)
+		return;
+	fputs("To turn it off: This is a rule of one algorithm, and a correct design may differ.\n"
+	      "  If yours is safe without the rule, add this to the protocol's declarations:\n",
+	      out);
+	for (const struct syntax *syntax = syntaxes; syntax < syntaxes + SYNTAXES; syntax++) {
+		if (protocol && syntax != syntax_of(protocol))
+			continue;
+		fprintf(out, "  %-7s %s", syntax->sdk, syntax->before);
+		for (const char *const *name = declared; name && *name; name++)
+			if (strcmp(*name, judges[checker].name) != 0)
+				fprintf(out, "\"%s\", ", *name);
+		fprintf(out, "\"%s\"%s\n", judges[checker].name, syntax->after);
+	}
 }
 
 void rule_advice_offer(struct advice_topic *topic, int status, const char *name)

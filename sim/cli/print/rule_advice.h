@@ -8,13 +8,11 @@
 #include "sim/run/finding.h"
 
 struct obligations;
-struct scenario;
 
-/* Prints the line of source code that declares the finding's checker inapplicable, with an
- * introduction at column `indent`. Returns false, and prints nothing, if the checker verifies a
- * property or the scenario lacks the finding's protocol. */
-bool rule_advice_print(FILE *out, unsigned indent, const struct scenario *scenario,
-		       const struct finding_key *finding);
+/* For `ordeal explain`: prints the line of source code that declares the checker inapplicable, in
+ * the language of `protocol`, or in every language if that is NULL. Prints nothing if the checker
+ * verifies a property. */
+void rule_advice_print(FILE *out, unsigned checker, const struct protocol *protocol);
 
 /* The name in a report's `ordeal explain` line: the first one with the most severe exit status. */
 struct advice_topic {

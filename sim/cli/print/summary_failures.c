@@ -9,7 +9,6 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
-#include "sim/cli/print/rule_advice.h"
 #include "sim/external/external.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/formats/stall.h"
@@ -183,7 +182,6 @@ static void print_failure(FILE *out, const struct scenario *scenario,
 	verdict_finding(scenario, &noted->record.result, &finding);
 	if (finding.id[0])
 		fprintf(out, "    finding: %s\n", finding.id);
-	rule_advice_print(out, DETAIL_INDENT, scenario, &finding);
 }
 
 /* Prints each distinct failure once. Only the first violation comes with its events. */

@@ -245,7 +245,7 @@ void script_write(FILE *out, const struct report *report)
 	      "# written can test only a fix of recovery. The script applies no simulated "
 	      "settings.\n",
 	      out);
-	causes_print(out, "# The failure " CAUSES_LABEL, report->causes, false);
+	causes_print(out, "# The run had: ", report->causes, false);
 	int64_t quiet = report->violation->time - write_set(out, report, RECORDER_BOOT);
 	int64_t wait = WATCH_MIN_S + quiet / SECOND;
 

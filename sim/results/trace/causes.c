@@ -10,6 +10,7 @@
 #include "sim/base/node_names.h"
 #include "sim/base/shell.h"
 #include "sim/base/text.h"
+#include "sim/check/invariants/catalog.h"
 #include "sim/check/ledger.h"
 #include "sim/external/client_errors.h"
 #include "sim/faults/probes.h"
@@ -27,8 +28,9 @@ struct causes {
 static void add(struct causes *causes, const char *key, char *text, const char *exclude)
 {
 	json_array_append_new(causes->list,
-			      json_pack("{s:o, s:o, s:s?}", "key", result_json_text(key), "what",
-					result_json_text(text), "exclude", exclude));
+			      json_pack("{s:o, s:o, s:s?, s:b}", "key", result_json_text(key),
+					"what", result_json_text(text), "exclude", exclude,
+					"tested", false));
 	free(text);
 }
 
@@ -175,18 +177,44 @@ json_t *causes_of_run(struct world *world, const struct scenario *scenario,
 	return causes.list;
 }
 
+void causes_keep_needed(json_t *causes, const char *keys)
+{
+	for (size_t i = json_array_size(causes); i-- > 0;) {
+		json_t *cause = json_array_get(causes, i);
+
+		if (invariants_list_has(keys, json_get_text_or(cause, "key", "")))
+			put(cause, "tested", json_true());
+		else
+			json_array_remove(causes, i);
+	}
+}
+
+bool causes_are_tested(const json_t *causes)
+{
+	return json_is_true(json_object_get(json_array_get(causes, 0), "tested"));
+}
+
+/* Every system must survive crashes, loss and delay, so excluding those would only hide a bug. */
+static bool is_unusual_fault(const char *key)
+{
+	return setting_is_within(key, "clocks") ||
+	       invariants_list_has("network.default.duplicate network.default.corrupt_undetected "
+				   "disk.crash server.survives.client_crashes",
+				   key);
+}
+
 void causes_print(FILE *out, const char *prefix, const json_t *causes, bool from_zero)
 {
 	for (size_t i = 0; i < json_array_size(causes); i++) {
 		const json_t *cause = json_array_get(causes, i);
 		char *what = node_names_translate(json_get_text_or(cause, "what", ""), from_zero);
-		char *setting = text_printf("%s=%s", json_get_text_or(cause, "key", ""),
-					    json_get_text_or(cause, "exclude", ""));
+		const char *key = json_get_text_or(cause, "key", "");
+		char *setting = text_printf("%s=%s", key, json_get_text_or(cause, "exclude", ""));
 
 		text_make_printable(what);
 		text_make_printable(setting);
 		fprintf(out, "%s%s", prefix, what);
-		if (json_get_text(cause, "exclude")) {
+		if (json_get_text(cause, "exclude") && is_unusual_fault(key)) {
 			fputs("; exclude with --set", out);
 			shell_word(out, setting);
 		}

@@ -1,7 +1,6 @@
 /*
- * Lists what a violation needs: the faults, the load and each setting that is not its default.
- * Minimization tries to reset each of them, so the list of a minimized run has those that it had to
- * keep. The list of any other run is a superset.
+ * Lists the possible causes of a violation: the faults, the load and each setting that is not its
+ * default. Minimization tests them, and only one whose removal made the run pass is called a need.
  */
 #ifndef SIM_RESULTS_TRACE_CAUSES_H
 #define SIM_RESULTS_TRACE_CAUSES_H
@@ -16,6 +15,12 @@
  * verdict.json. `scenario` is the scenario as it ran. */
 json_t *causes_of_run(struct world *world, const struct scenario *scenario,
 		      const struct run_result *result);
+
+/* Marks the entries whose key is in `keys` as tested, and removes the others. Spaces separate the
+ * keys. `causes` may be NULL. */
+void causes_keep_needed(json_t *causes, const char *keys);
+/* Returns true if the list has been through causes_keep_needed() and is not empty. */
+bool causes_are_tested(const json_t *causes);
 
 /* Prints one printable line for each entry, after `prefix`. `causes` may be NULL, or come from a
  * file. For `from_zero`, see node_names_translate(). */

@@ -205,7 +205,7 @@ static void print_omission(FILE *out)
 }
 
 static void run_and_print(const struct scenario *scenario, struct run_options options, FILE *file,
-			  FILE *out, char *sentence)
+			  FILE *out, char *sentence, json_t **causes)
 {
 	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
 	struct run_result *result = memory_checked(malloc(sizeof(*result)));
@@ -215,10 +215,7 @@ static void run_and_print(const struct scenario *scenario, struct run_options op
 	options.trace_sinks = &spool.sink;
 	run_scenario(theatre, scenario, &options, result);
 	trace_spool_end(&spool);
-	json_t *causes = causes_of_run(theatre_world(theatre), theatre_scenario(theatre), result);
-
-	causes_print(out, CAUSES_LABEL, causes, false);
-	json_decref(causes);
+	*causes = causes_of_run(theatre_world(theatre), theatre_scenario(theatre), result);
 	if (file_flush(file)) /* A limit on file sizes applies to a file in memory too. */
 		print_timeline(theatre_world(theatre), &result->check.first, file, out, sentence);
 	else
@@ -228,14 +225,14 @@ static void run_and_print(const struct scenario *scenario, struct run_options op
 }
 
 char *timeline_of_run(const struct scenario *scenario, const struct run_options *options,
-		      char sentence[SENTENCE_MAX])
+		      char sentence[SENTENCE_MAX], json_t **causes)
 {
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
 	FILE *file = file_open_in_memory(); /* Works without a writable /tmp. */
 
 	if (file) {
-		run_and_print(scenario, *options, file, out, sentence);
+		run_and_print(scenario, *options, file, out, sentence, causes);
 		fclose(file);
 	} else {
 		print_omission(out);

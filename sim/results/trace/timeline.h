@@ -2,6 +2,8 @@
 #ifndef SIM_RESULTS_TIMELINE_H
 #define SIM_RESULTS_TIMELINE_H
 
+#include <jansson.h>
+
 #include "sim/run/run.h"
 
 /* Runs the scenario and returns selected lines of its trace: client operations, faults, elections,
@@ -9,8 +11,8 @@
  * The middle of a long timeline is omitted, except for the violation's facts and their requests.
  * The caller frees the text. If no temporary file can be written, the text is one line that says
  * so. The call sites of a memory error or crash are appended to `sentence`, the description of the
- * violation. The lines of causes_print() precede the timeline. */
+ * violation. If the scenario was run, `*causes` gets the result of causes_of_run(). */
 char *timeline_of_run(const struct scenario *scenario, const struct run_options *options,
-		      char sentence[SENTENCE_MAX]);
+		      char sentence[SENTENCE_MAX], json_t **causes);
 
 #endif

@@ -13,6 +13,7 @@ enum {
 	FINDING_PATH_MAX = 600,
 	FINDING_TITLE_MAX = 640,
 	OTHER_CHECKERS_MAX = 64,
+	FINDING_NEEDS_MAX = 512,
 	SHARDS_MAX = 1000000
 };
 
@@ -50,6 +51,7 @@ struct found {
 	char title[FINDING_TITLE_MAX]; /* "PROTOCOL CHECKER: description", for people. */
 	char sentence[SENTENCE_MAX];   /* of the run that was filed */
 	char path[FINDING_PATH_MAX];   /* of its scenario; "": the machine does not write it */
+	char needs[FINDING_NEEDS_MAX]; /* See struct shrunk. Databases do not store it. */
 	uint64_t runs;                 /* that are convicted of it; 0: it came behind others */
 	uint64_t operations;           /* of the one that was filed */
 	unsigned filed;                /* The number of minimizations; see database.h. */

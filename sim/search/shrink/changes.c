@@ -4,12 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocols/registry.h"
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/cost.h"
+#include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/schema.h"
+#include "sim/scenario/maelstrom.h"
 
 enum { MILLISECOND = 1000000 };
 
@@ -387,6 +390,69 @@ bool drop_setting(struct scenario *scenario, unsigned which, unsigned how)
 		return true;
 	}
 	return set_plainer(scenario, which - 3 - scenario->per_node_count, how);
+}
+
+void drop_ignored_settings(struct scenario *scenario)
+{
+	static const enum section sections[] = {IN_DEFAULT_LINK, IN_DISK};
+	struct scenario defaults = *scenario;
+
+	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
+		for (const struct key *key = NULL; (key = key_next(sections[i], key));)
+			value_read(key, key->fallback, &defaults);
+	ignored_restore(scenario, &defaults);
+	derive(scenario);
+}
+
+/* ---- The state machine ----------------------------------------------------------------------- */
+
+/* Returns the operation of `app` that reads, compares or writes, as `like` does. */
+static uint32_t similar_operation(const struct app *app, const struct app_operation *like)
+{
+	for (uint32_t i = 0; i < operation_count(app); i++)
+		if (app->operations[i].reads == like->reads &&
+		    app->operations[i].compares == like->compares)
+			return i;
+	return 0;
+}
+
+static void translate_step(struct script_step *step, const struct app *from, const struct app *to)
+{
+	for (struct script_part *part = step->part; part < step->part + step->count; part++)
+		*part = (struct script_part){
+			.key = part->key,
+			.operation = similar_operation(to, &from->operations[part->operation])};
+}
+
+bool simpler_app(struct scenario *scenario, unsigned which, unsigned how)
+{
+	const struct app *from = asked_group(scenario)->app, *to = app_named("register");
+	struct workload_setup *workload = &scenario->workload;
+	const unsigned parts = scenario_parts(scenario);
+
+	(void)which;
+	if (!from || from == to || scenario_workload(scenario) || (how && !parts))
+		return false;
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		struct cluster_group *group = &scenario->groups[i];
+
+		if (group->app != from)
+			continue;
+		/* With an app that it does not support, even a correct protocol could fail. */
+		if (group->protocol->apps || group->protocol->fuzz_scenarios ||
+		    !serves(group->protocol, to))
+			return false;
+		group->app = to;
+	}
+	workload->parts = !how ? 0 : parts > 1 ? parts : 2;
+	for (unsigned i = 0; i < workload->script_count; i++) {
+		if (!how)
+			workload->script[i].count = 1;
+		translate_step(&workload->script[i], from, to);
+	}
+	memset(workload->weight, 0, sizeof(workload->weight));
+	derive(scenario);
+	return true;
 }
 
 /* ---- Times ----------------------------------------------------------------------------------- */

@@ -25,6 +25,9 @@ change_maker certain; /* that fault takes all in place of a share; or tenths, or
 /* That fault's trigger waits for an earlier match, or does without `at`, `wait` or `where`. */
 enum { SIMPLER_CUES = 7 };
 change_maker simpler_cue;
+/* Replaces the state machine with `register`: without transactions, or (1) with them. */
+enum { SIMPLER_APPS = 2 };
+change_maker simpler_app;
 /* Replaces that fault with a milder kind, such as a power cut with a kill. */
 enum { MILDER_FAULTS = 6 };
 change_maker milder_fault;
@@ -36,6 +39,8 @@ enum { FEWER_NAMES = 16 };
 change_maker fewer_names;
 change_maker fewer_behind; /* clients (0) or keys (1) behind the last that is named: likewise */
 
+/* Resets the keys of the default link and the disk that have no effect in the scenario. */
+void drop_ignored_settings(struct scenario *);
 /* Divides the rate of an open-loop workload at all times. */
 void lower_rate(struct workload_setup *, unsigned divisor);
 /* Drops a stall, and lets the later triggers count earlier by its duration. */

@@ -146,6 +146,7 @@ bool take_a_round(struct shrinking *at)
 	any |= take_each(at, drop_bug, 1 + count_of(at, bugs_left), 1);
 	any |= take_from_list(at, drop_steps, steps_left, ALL);
 	any |= take_statements(at);
+	any |= take_each(at, simpler_app, 1, SIMPLER_APPS);
 	any |= take_from_list(at, drop_overrides, overrides_left, ALL);
 	any |= take_each(at, drop_member, count_of(at, members_left), 1);
 	any |= take_each(at, drop_setting, SETTINGS, 2);

@@ -25,6 +25,7 @@
 #include "sim/external/external.h"
 #include "sim/external/memo.h"
 #include "sim/external/mode.h"
+#include "sim/results/trace/causes.h"
 #include "sim/results/trace/timeline.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/shrink/changes.h"
@@ -73,6 +74,7 @@ static void take_all(struct shrinking *at)
 	/* Listing the operations again would only cost two more runs. */
 	bool listed = at->slow && count_of(at, steps_left);
 
+	take_each(at, simpler_app, 1, SIMPLER_APPS);
 	if (!listed && !ask_one_by_one(at)) {
 		shorten_long_run(at);
 		while (!at->over && take_the_crowd(at))
@@ -163,48 +165,59 @@ static void keep_within_input(struct shrinking *at)
 	}
 }
 
-/* The reader warns about a fault that would outlast the heal, so this ends such faults there. */
-static void end_faults_by_the_heal(struct shrinking *at)
+/* The reader warns about a fault that would outlast the heal, and about a key without an effect. This
+ * ends such faults at the heal, and resets such keys. */
+static void remove_warnings(struct shrinking *at)
 {
 	struct scenario *scenario = parse(at->shrunk->text);
 	const nanoseconds heal = scenario->heal ? scenario->heal : scenario->duration;
 	struct convicted is = {0};
-	bool changed = false;
 
 	for (unsigned i = 0; i < scenario->fault_count; i++) {
 		struct fault *fault = &scenario->faults[i];
 
 		if (fault->at <= heal && fault->at + fault->lasts > heal &&
-		    !fault_has_random_timing(fault)) {
+		    !fault_has_random_timing(fault))
 			fault->lasts = heal - fault->at;
-			changed = true;
-		}
 	}
+	drop_ignored_settings(scenario);
 	struct candidate candidate = {scenario_emit(scenario), .seeds = 1,
 				      .limits = at->options->limits};
 
 	scenario_free(scenario);
-	if (changed && trials(&candidate, 1, &TRIAL_UNLIMITED, at->shrunk->finding.id, &is) == 0 &&
+	if (strcmp(candidate.text, at->shrunk->text) != 0 &&
+	    trials(&candidate, 1, &TRIAL_UNLIMITED, at->shrunk->finding.id, &is) == 0 &&
 	    is.events <= at->shrunk->is.events)
 		go_back(at, candidate.text, is);
 	else
 		free(candidate.text);
 }
 
-/* Returns the timeline of the minimized scenario. The caller frees it. */
-static char *story(struct shrunk *shrunk, const struct search_limits *limits)
+/* Returns the needs and the timeline of the minimized scenario. The caller frees the text. */
+static char *story(struct shrinking *at)
 {
+	struct shrunk *shrunk = at->shrunk;
 	struct scenario *scenario = parse(shrunk->text);
 	struct violation *violation = &shrunk->is.violation;
 	struct run_options options = {.seed = scenario->first_seed,
-				      .limits = *limits,
+				      .limits = at->options->limits,
 				      /* Only a run with memory checks detects an invalid write. */
 				      .closely = scenario_process_traits(scenario)->shares_memory &&
 						 violation->judge == JUDGE_PROTOCOL_CRASHED};
-	char *timeline = timeline_of_run(scenario, &options, violation->sentence);
+	json_t *causes = NULL;
+	char *timeline = timeline_of_run(scenario, &options, violation->sentence, &causes);
+	struct text_stream stream;
 
+	find_needs(at, causes);
+	causes_keep_needed(causes, shrunk->needs);
+	FILE *out = text_stream_open(&stream);
+
+	causes_print(out, CAUSES_LABEL, causes, false);
+	fputs(timeline, out);
+	json_decref(causes);
+	free(timeline);
 	scenario_free(scenario);
-	return timeline;
+	return text_stream_close(&stream);
 }
 
 /* A program can notice the in-process supervisor, so a candidate may have failed only because of
@@ -234,8 +247,12 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	struct shrinking at = {
 		.options = &minimizing, .shrunk = shrunk, .luck = 1, .deadline = options->ends};
 
-	if (options->robust && options->ends < INT64_MAX) /* Leave time for the last phase. */
-		minimizing.ends -= (options->ends - wall_ms()) / 8;
+	if (options->ends < INT64_MAX) { /* Leave time for make_robust() and find_needs(). */
+		const int64_t eighth = (options->ends - wall_ms()) / 8;
+
+		at.deadline -= eighth / 2;
+		minimizing.ends = at.deadline - (options->robust ? eighth : 0);
+	}
 	*shrunk = (struct shrunk){.path = scenario->path, .seed = seed};
 	progress_begin(&at.progress);
 	at.progress.unit = "candidates";
@@ -262,7 +279,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 			;
 	while (!at.over && (at.luck *= 4) <= LUCK_MOST && is_rare(&at));
 	keep_within_input(&at);
-	end_faults_by_the_heal(&at);
+	remove_warnings(&at);
 	if (options->robust)
 		make_robust(&at);
 	free(at.fallback);
@@ -278,7 +295,8 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	if (!at.expected)
 		expect_outcome(&at);
 	progress_end(&at.progress);
-	shrunk->story = story(shrunk, &options->limits);
+	at.deadline = options->ends;
+	shrunk->story = story(&at);
 	shrunk->steps = count_of(&at, steps_of);
 	return true;
 }

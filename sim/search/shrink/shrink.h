@@ -27,11 +27,15 @@ struct shrink_options {
 	bool robust;            /* The result becomes a regression test: see robust.c. */
 };
 
+enum { SHRINK_NEEDS_MAX = 512 };
+
 struct shrunk {
 	const char *path; /* of the scenario that it was, and of its run the seed */
 	uint64_t seed;
 	char *text;  /* the scenario, malloced: that one seed, and what is expected of it */
 	char *story; /* what happens in it, a line each, malloced */
+	/* The keys whose removal made the run pass, separated by spaces. */
+	char needs[SHRINK_NEEDS_MAX];
 	struct finding_key finding;
 	struct convicted was, is; /* the run before, and now */
 	unsigned trials, steps;   /* faults, operations and single choices that are left */

@@ -2,6 +2,7 @@
 #ifndef SIM_SEARCH_SHRINK_SHRINKING_H
 #define SIM_SEARCH_SHRINK_SHRINKING_H
 
+#include <jansson.h>
 #include <string.h>
 
 #include "sim/search/shrink/changes.h"
@@ -89,6 +90,10 @@ unsigned startup_ms(const struct scenario *scenario);
 void cut_after_violation(struct shrinking *at);
 bool take_saving(struct shrinking *at, const struct change *list, unsigned count);
 void shorten_long_run(struct shrinking *at);
+
+/* needs.c */
+/* Fills in `needs` of the result. `causes` is causes_of_run() of the minimized scenario. */
+void find_needs(struct shrinking *at, const json_t *causes);
 
 /* robust.c */
 void make_robust(struct shrinking *at);

@@ -1,0 +1,78 @@
+/*
+ * Tests which circumstances of the minimized run its violation needs.
+ *
+ * A setting may remain because the budget ran out, or because a constant is easier to read than its
+ * default. Each circumstance therefore gets an experiment: the same run without it must pass.
+ */
+#include <stdlib.h>
+
+#include "sim/base/json_read.h"
+#include "sim/base/text_buffer.h"
+#include "sim/scenario/reader.h"
+#include "sim/scenario/setting.h"
+#include "sim/search/shrink/shrinking.h"
+
+static bool add_setting(struct setting_list *list, const char *key, const char *value)
+{
+	char error[SETTING_ERROR_MAX], *argument = text_printf("%s=%s", key, value);
+	const bool added = setting_list_add(list, argument, error);
+
+	free(argument);
+	return added;
+}
+
+/* Adds the settings that remove an entry of causes_of_run(). Returns false if one is invalid. */
+static bool add_removal(struct setting_list *list, const json_t *cause)
+{
+	const char *key = json_get_text_or(cause, "key", "");
+
+	if (strcmp(key, "workload.clients") == 0)
+		return add_setting(list, "workload", "{clients: 0}");
+	if (strcmp(key, "faults") == 0)
+		return add_setting(list, "faults", "[]") && add_setting(list, "nemesis", "[]") &&
+		       add_setting(list, "failures", "null");
+	return add_setting(list, key, json_get_text_or(cause, "exclude", "null"));
+}
+
+/* Returns the scenario `text` without the cause, or NULL if that is invalid. The caller frees it. */
+static char *text_without(const char *text, const json_t *cause)
+{
+	struct complaints complaints = {0};
+	struct setting_list list = {0};
+	struct node *root = tree_read(text, strlen(text), &complaints);
+	struct scenario *scenario = NULL;
+
+	assert(root);
+	if (add_removal(&list, cause)) {
+		settings_apply(root, list.settings, list.count, &complaints);
+		if (!complaints.count)
+			scenario = scenario_from_tree("shrunk", root, &complaints);
+	}
+	char *result = scenario ? scenario_emit(scenario) : NULL;
+
+	scenario_free(scenario);
+	setting_list_free(&list);
+	tree_free(root);
+	return result;
+}
+
+void find_needs(struct shrinking *at, const json_t *causes)
+{
+	struct trial_limits limits = {1, at->deadline, at->budget / 2};
+	char *needs = at->shrunk->needs;
+	size_t used = 0;
+
+	for (size_t i = 0; i < json_array_size(causes) && limits.work; i++) {
+		const json_t *cause = json_array_get(causes, i);
+		const char *key = json_get_text_or(cause, "key", "");
+		const struct candidate candidate = {text_without(at->shrunk->text, cause),
+						    .seeds = 1, .limits = at->options->limits};
+		struct convicted unused;
+
+		/* Only a run that passes has the empty finding ID. */
+		if (candidate.text && used + strlen(key) + 1 < SHRINK_NEEDS_MAX &&
+		    trials(&candidate, 1, &limits, "", &unused) == 0)
+			used += (size_t)snprintf(needs + used, SHRINK_NEEDS_MAX - used, "%s ", key);
+		free(candidate.text);
+	}
+}
