@@ -29,7 +29,8 @@ data_files() {
 		tests/plugin/outside/elected.* \
 		tests/plugin/outside/relay.c tests/plugin/outside/votes.* -type f \
 		\( -name README.md -o ! -path 'scenarios/foreign/*' ! -path 'scenarios/external/*' \) \
-		! -path '*/__pycache__/*' ! -name generate.sh ! -name '*.so' | LC_ALL=C sort
+		! -path '*/__pycache__/*' ! -path '*/target/*' ! -name generate.sh ! -name '*.so' |
+		LC_ALL=C sort
 }
 
 # Records PREFIX/$1 in the manifest and creates its directory.

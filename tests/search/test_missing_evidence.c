@@ -34,8 +34,8 @@ static void unlogged_reads_need_their_confirmation(void)
 {
 	begin();
 	CONTAINS(fuzz(LOG "read_served", "--jobs 1"),
-		 "evidence reader serves unlogged reads, but reports no read_confirmed or "
-		 "leader_acknowledged; see: ordeal explain read-confirmation");
+		 "evidence reader serves unlogged reads, but reports no leader_acknowledged or "
+		 "read_confirmed for read-confirmation; see: ordeal explain read_confirmed");
 	CU_ASSERT(!strstr(shell_out(), "no read_served"));
 	shell_end();
 }
@@ -43,7 +43,7 @@ static void unlogged_reads_need_their_confirmation(void)
 static void the_suggestions_follow_the_behaviour(void)
 {
 	begin();
-	CONTAINS(fuzz("leader_elected", "--jobs 2"), "but reports no read_confirmed");
+	CONTAINS(fuzz("leader_elected", "--jobs 2"), "or read_confirmed");
 	CONTAINS(shell_out(), "but reports no read_served");
 	CU_ASSERT(!strstr(shell_out(), "commit_advanced")); /* It would be the third. */
 	CONTAINS(fuzz("leader_elected logs-reads", "--jobs 1 --json"),

@@ -12,6 +12,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/explain_manual.h"
 #include "sim/cli/commands/list.h"
+#include "sim/cli/print/rule_advice.h"
 #include "sim/external/external.h"
 #include "sim/scenario/yaml/names.h"
 #include "sim/search/database/known.h"
@@ -83,6 +84,12 @@ static void explain_checks(struct query *query)
 			list_checker(i, TEXT_PLAIN);
 			end_entry(query, own ? own : advice_find(judges[i].name),
 				  "reference/checkers.md");
+			print_field("To exclude a fault",
+				    "If the system need not survive it, correct the fault model "
+				    "(`survives`). For a setting in a `needs:` line, fuzz with --set "
+				    "KEY=DEFAULT; `ordeal explain KEY` prints the default. "
+				    "Excluding crashes, loss or delay only hides a bug.");
+			rule_advice_print(stdout, i, query->protocol);
 		}
 	for (unsigned i = 0; i < OBLIGATION_KINDS; i++) {
 		const struct obligation_row *row = &obligation_rows[i];

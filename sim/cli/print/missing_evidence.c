@@ -161,7 +161,8 @@ void missing_evidence_print(FILE *out, const struct fuzz_options *options, const
 		for (size_t k = 0; k < json_array_size(names); k++)
 			text_add(&text, "%s %s", k ? " or" : "",
 				 json_string_value(json_array_get(names, k)));
-		text_add(&text, "; see: ordeal explain %s", json_get_text(item, "checker"));
+		text_add(&text, " for %s; see: ordeal explain %s", json_get_text(item, "checker"),
+			 json_string_value(json_array_get(names, json_array_size(names) - 1)));
 		text_wrap(out, column, column + 2, text.bytes);
 		free(text.bytes);
 	}
