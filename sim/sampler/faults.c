@@ -492,6 +492,10 @@ static void sample_usual_faults(struct sample *sample)
 		sample_outage(sample, weights);
 		return;
 	}
+	if (sample->handovers && weights[FAULT_CUT]) {
+		handovers_sample_faults(sample);
+		return;
+	}
 	if (weights[FAULT_CRASH] && !weights[FAULT_POWER_CUT] && sample_chance(sample, 70)) {
 		sample_final_crashes(sample);
 		return;
@@ -562,50 +566,6 @@ static void sample_quiet_outage(struct sample *sample)
 	nemesis->weight[FAULT_CRASH] = 1;
 }
 
-/* Returns whether a client could write to a new leader, and another then read from the old one. */
-static bool suits_handovers(const struct sample *sample)
-{
-	enum { KEYS_MOST = 8 };
-	const struct scenario *scenario = &sample->scenario;
-	const struct cluster_group *group = root_group(scenario);
-
-	if (!declarations_resolve(group->protocol, group_options(group)).transfers_leadership)
-		return false;
-	if (!has_leader(scenario) || scenario->group_count > 1 || group->nodes < 3)
-		return false;
-	if (!sample->fault_weights[FAULT_CUT] || !sample_is_free(sample, &scenario->voters_change))
-		return false;
-	/* An outage needs its own fault, and a server's requests are not visible to triggers. */
-	if (sample->shape == LOAD_OUTAGE || scenario->traits.black_box)
-		return false;
-	return scenario->workload.random_server && scenario->workload.keys <= KEYS_MOST;
-}
-
-/* Replaces the nemeses by leader transfers that the old leader does not hear of. Each episode must
- * end before that leader steps down by itself. */
-static void sample_handovers(struct sample *sample)
-{
-	struct scenario *scenario = &sample->scenario;
-	nanoseconds pause = sample_clamp(sample_log(sample, sample->timeout / 2, sample->timeout),
-					 MILLISECOND, HOUR);
-
-	scenario->nemesis_count = 0;
-	struct nemesis *nemesis = sample_add_nemesis(sample);
-
-	nemesis->pattern = PATTERN_HANDOVER;
-	nemesis->target.count = 0;
-	nemesis->every = every(pause);
-	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
-	nemesis->wait = (struct distribution){
-		UNIFORM, 0, sample_clamp(sample_round(sample->round / 4), 1, pause), 0};
-	nemesis->weight[FAULT_TRANSFER] = 1;
-	/* After a request, the leader may be confirming a read. */
-	nemesis->after = (struct trigger){
-		.kind = TRIGGER_RECEIVED,
-		.name = "request",
-		.types = {UINT64_C(1) << (MESSAGE_TYPES_MAX + MESSAGE_REQUEST)}};
-}
-
 void sample_faults(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
@@ -624,9 +584,4 @@ void sample_faults(struct sample *sample)
 	    !scenario->voters_replace.a &&
 	    sample_chance(sample, root_group(scenario)->nodes == 2 ? 40 : 3))
 		sample_quiet_outage(sample);
-	/* With this evidence, a checker detects an unconfirmed read even under a single leader. */
-	bool confirms = protocol_observes(root_group(scenario)->protocol, SAW_READ_CONFIRMED);
-
-	if (suits_handovers(sample) && sample_chance(sample, confirms ? 10 : 40))
-		sample_handovers(sample);
 }

@@ -72,6 +72,7 @@ struct sample {
 	bool synchronous;         /* Some group relies on timely, reliable delivery. */
 	bool stalls;              /* Some group stalls in a partial partition. */
 	bool no_duplicates;       /* Some group's transport never duplicates messages. */
+	bool handovers;           /* The run is one of handovers.c. */
 	nanoseconds timeout;      /* An estimate of the shortest failure-detection timeout. */
 	nanoseconds recovery;     /* An estimate of the time that one failover takes. */
 	struct option_counts counts;
@@ -269,5 +270,15 @@ void slow_limit_faults(struct sample *sample);
 
 /* sample.c: returns whether the scenario has faults, links or operations that name endpoints. */
 bool sample_names_endpoints(const struct sample *sample);
+
+/* ---- handovers.c ----------------------------------------------------------------------------- */
+
+/* Sets `handovers`. Call it after the cluster has been sampled. */
+void handovers_sample_plan(struct sample *sample);
+/* For such a run: the time until the heal, and the mean time between two operations. */
+nanoseconds handovers_length(const struct sample *sample);
+nanoseconds handovers_interval(const struct sample *sample);
+/* Adds the only nemesis of such a run. */
+void handovers_sample_faults(struct sample *sample);
 
 #endif

@@ -1,0 +1,68 @@
+/*
+ * Samples runs in which leaders transfer their role without hearing of the result.
+ *
+ * A leader that steps down without a quorum does so before any follower's timeout, so only such a
+ * transfer gives the cluster two leaders. A stale read then needs a write at the new leader, and a
+ * read of its key at the old one, within one timeout. These runs are therefore short and busy.
+ */
+#include "sim/sampler/internal.h"
+#include "sim/world/groups/declarations.h"
+#include "sim/world/guard/contract.h"
+
+enum { OPERATIONS_PER_TIMEOUT = 20, TIMEOUTS_PER_RUN = 10 };
+
+static bool suits_handovers(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	const struct cluster_group *group = root_group(scenario);
+
+	if (!declarations_resolve(group->protocol, group_options(group)).transfers_leadership)
+		return false;
+	if (!sample_has_elections(scenario) || scenario->group_count > 1 || group->nodes < 3)
+		return false;
+	if (scenario->traits.black_box) /* No trigger sees the requests to a server. */
+		return false;
+	return !scenario->fault_count && sample_is_free(sample, scenario->nemeses) &&
+	       sample_is_free(sample, &scenario->voters_change);
+}
+
+void handovers_sample_plan(struct sample *sample)
+{
+	/* With this evidence, a checker detects an unconfirmed read even under a single leader. */
+	const bool confirms = protocol_observes(root_group(&sample->scenario)->protocol,
+						SAW_READ_CONFIRMED);
+
+	sample->handovers = suits_handovers(sample) && sample_chance(sample, confirms ? 4 : 20);
+}
+
+nanoseconds handovers_length(const struct sample *sample)
+{
+	return 2 * sample->recovery + TIMEOUTS_PER_RUN * sample->timeout;
+}
+
+/* A leader may refuse a transfer until the heir has its whole log, so writes must leave gaps. */
+nanoseconds handovers_interval(const struct sample *sample)
+{
+	return sample->timeout / OPERATIONS_PER_TIMEOUT + sample->round / 2;
+}
+
+void handovers_sample_faults(struct sample *sample)
+{
+	assert(sample->handovers);
+	const nanoseconds pause = sample_clamp(
+		sample_log(sample, sample->timeout / 2, sample->timeout), 2 * MILLISECOND, HOUR);
+	struct nemesis *nemesis = sample_add_nemesis(sample);
+
+	nemesis->pattern = PATTERN_HANDOVER;
+	nemesis->target.count = 0;
+	nemesis->every = (struct distribution){.kind = EXPONENTIAL, .a = pause / 2};
+	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
+	nemesis->wait = (struct distribution){
+		UNIFORM, 0, sample_clamp(sample_round(sample->round / 4), 1, pause), 0};
+	nemesis->weight[FAULT_TRANSFER] = 1;
+	/* After a request, the leader may be confirming a read. */
+	nemesis->after = (struct trigger){
+		.kind = TRIGGER_RECEIVED,
+		.name = "request",
+		.types = {UINT64_C(1) << (MESSAGE_TYPES_MAX + MESSAGE_REQUEST)}};
+}
