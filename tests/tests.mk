@@ -452,7 +452,8 @@ costs-update: unit-nolto ## record the cost of each suite at LEVEL, which make b
 	@$(call SUITE_COSTS,update)
 
 bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
-	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper raftkv
+	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper raftkv \
+		libpython
 	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
 		$(BUILD)/release/tests/bench/main
 	@export ORDEAL=$(BUILD)/ordeal; status=0; \
@@ -461,6 +462,7 @@ bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
 	tests/bench/against_raft.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/early_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/hard_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
+	tests/bench/languages.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/races.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	tests/bench/survival/survival.py $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
 	node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY) || status=1; \

@@ -89,6 +89,14 @@ ci-steps: etcd-unit $(SDK_INSTALLS)
 sdk-go sdk-rust: sdk-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk.sh $< $* $(BUILD)/$@
 
+# Each project gives the same results with and without its library.
+LIBRARY_TESTS := library-go library-python library-rust
+$(LIBRARY_TESTS): library-%: $(COMMAND)
+	@$(STEP) $(DEBIAN_RUST) tests/external/library.sh $< $* $(BUILD)/$@
+
+ci-steps: $(LIBRARY_TESTS)
+.PHONY: $(LIBRARY_TESTS)
+
 # ---- Linters -------------------------------------------------------------------------------------
 
 FLAKE8 = flake8 --max-line-length 100

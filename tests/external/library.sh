@@ -1,0 +1,145 @@
+#!/bin/sh
+# Tests that the project of `ordeal init` gives the same results with and without its library, and
+# that a wrong library decides nothing. The suite `hosting` tests the policy in more detail.
+#
+#     tests/external/library.sh ORDEAL go|python|rust DIRECTORY
+set -eux
+ordeal=$(realpath "$1")
+case $2 in
+go) program=build/node library=build/node.so ;;
+rust) program=target/debug/node library=target/debug/libnode.so ;;
+python) program='/usr/bin/python3 node.py' ;;
+esac
+export CARGO_PROFILE_DEV_OPT_LEVEL=0
+
+# fuzz STATUS OPTION...: runs a search, which must exit with this status.
+fuzz() {
+	status=$1
+	shift
+	rm -rf found
+	"$ordeal" fuzz --jobs 1 --runs 12 "$@" >output.txt 2>errors.txt && actual=0 || actual=$?
+	cat output.txt errors.txt
+	[ "$actual" = "$status" ]
+}
+
+warned() {
+	tr -s '\n ' ' ' <errors.txt | grep -q "$1"
+}
+
+used_library() {
+	! warned 'through pipes'
+}
+
+rm -rf "$3"
+"$ordeal" init "$3" --language "$2"
+cd "$3"
+make fuzz ORDEAL=true
+
+# `merge` fails if the fingerprints of a run differ.
+for mode in on off; do
+	ORDEAL_LIBRARY=$mode fuzz 0 --exec "$program" --db $mode.db
+	used_library
+done
+"$ordeal" merge on.db off.db
+
+for bug in no-fsync sends-unsynced reads-from-backup; do
+	for mode in on off; do
+		ORDEAL_LIBRARY=$mode fuzz 1 --exec "$program" --bug replicated-log.$bug \
+			--runs 30 --fail-fast
+		used_library
+		grep -o 'replicated-log/[a-z0-9/.-]*' output.txt >$mode.txt
+		cat found/*.yaml >>$mode.txt
+	done
+	cmp on.txt off.txt
+done
+[ "$2" != python ] || exit 0
+
+touch "$program"
+fuzz 0 --exec "$program"
+warned 'is stale'
+echo text >"$library"
+touch -r "$program" "$library"
+fuzz 0 --exec "$program"
+warned 'not a shared object'
+rm "$library"
+[ "$2" != go ] || CGO_ENABLED=0 make library
+fuzz 0 --exec "$program"
+warned 'cannot be opened'
+
+# The program now needs its argument, variable and directory. From its 20th boot on, the library
+# alone commits the fault that $FAULT names.
+if [ "$2" = go ]; then
+	sed -i 's/^func boot(.*/&\n\tmisbehave(env)/' node.go
+	cat >fault.go <<'END'
+package main
+
+import (
+	"os"
+
+	"ordeal.invalid/ordeal"
+)
+
+var argument, fault, boots = os.Args[1], os.Getenv("FAULT"), 0
+
+func misbehave(env *ordeal.Env) {
+	if _, err := os.Stat(argument); err != nil || fault == "" {
+		panic("the command was not honoured")
+	}
+	boots++
+	if executable, _ := os.Executable(); executable[len(executable)-4:] == "node" || boots < 20 {
+		return
+	}
+	switch fault {
+	case "exit":
+		os.Exit(3)
+	case "panic":
+		(*ordeal.Env)(nil).Barrier()
+	case "slow":
+		env.ChargeCPU(1e7)
+	}
+	for fault == "loop" {
+	}
+}
+END
+else
+	sed -i 's/^    fn boot(.*/&\n        misbehave(env);/' src/main.rs
+	cat >>src/main.rs <<'END'
+fn misbehave(env: &mut Env) {
+    use std::sync::atomic::{AtomicU32, Ordering};
+    static BOOTS: AtomicU32 = AtomicU32::new(1);
+    std::fs::metadata(std::env::args().nth(1).unwrap()).unwrap();
+    let boots = BOOTS.fetch_add(1, Ordering::Relaxed);
+    match std::env::var("FAULT").unwrap().as_str() {
+        _ if std::env::current_exe().unwrap().ends_with("node") || boots < 20 => {}
+        "exit" => std::process::exit(3),
+        "panic" => panic!("planted"),
+        "slow" => env.charge_cpu(Duration::from_millis(10)),
+        "loop" => loop {},
+        _ => {}
+    }
+}
+END
+fi
+make fuzz ORDEAL=true
+mkdir below
+touch 'below/a file'
+
+with_fault() {
+	fuzz "$1" --exec "cd below && FAULT=$2 ../$program 'a file'" --runs "${3:-12}"
+}
+
+with_fault 0 none
+used_library
+for fault in exit loop; do
+	with_fault 0 $fault
+	warned 'exited, crashed or hung'
+done
+with_fault 3 panic
+warned 'runs have passed with a library that differs'
+with_fault 3 slow 105 # Only a spot check notices it.
+warned 'runs have passed with a library that differs'
+[ "$2" = rust ] || exit 0
+
+CARGO_PROFILE_DEV_PANIC=abort make node
+with_fault 0 panic
+warned 'exited, crashed or hung'
