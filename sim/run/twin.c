@@ -93,7 +93,7 @@ void convict_of_parting(struct world *world)
 			"two runs of this seed diverge at event %llu (%.120s): %s; the program "
 			"depends on something other than its events, such as a real clock, an "
 			"unseeded generator, hash order, or a global variable (the second run "
-			"has a new process for each boot)",
+			"separates the nodes and their boots)",
 			(unsigned long long)world->events, event, replies->summary);
 		free(event);
 		return;

@@ -38,6 +38,8 @@ def on_boot(event: Json) -> list[Json]:
         effects.append({"do": "note", "text": f"\0 \ud800 {os.getpid()}"})
     if mode == "global":
         effects.append({"do": "put", "key": boots})
+    if mode == "pid":
+        effects.append({"do": "put", "key": os.getpid()})
     if mode == "remembers" and remembers:
         effects.append({"do": "put", "key": 1})
     return effects
@@ -47,6 +49,8 @@ def on_tick(event: Json) -> list[Json]:
     node = nodes[event["node"]]
     if mode in ("late", "large") and event["now"] > 2 * SECOND:
         return [{"do": "panic", "text": "too late"}]
+    if mode == "exits":
+        sys.exit(7)
     effects = [{"do": "send", "to": peer, "type": "Hello"} for peer in node["peers"]]
     if mode == "large":
         return [{"do": "timer", "name": "tick", "after": SECOND // 10},
