@@ -149,7 +149,9 @@ static void who_keeps_the_rules_is_left_alone(void)
 	EQUAL(shell("$ORDEAL fuzz --protocol raft --protocol synod --runs 40 --jobs 3 > three"), 0);
 	EQUAL(shell("cmp one three && ! test -e found"), 0);
 	CONTAINS(shell_text("one"), "40 runs, ");
-	CONTAINS(shell_text("one"), " abstract states, ");
+	CONTAINS(shell_text("one"), " abstract states\n");
+	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 1001 --jobs 1"), 0);
+	CONTAINS(shell_out(), " new in the last 1000 runs\n");
 	shell_end();
 }
 

@@ -1,6 +1,7 @@
 /* The totals in the text summary: runs, expectations, checkers, metrics, faults and files. */
 #include "sim/cli/print/summary_parts.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
@@ -187,8 +188,22 @@ enum verdict judge_over_all(const struct campaign *campaign, unsigned judge)
 	return NOT_EXERCISED;
 }
 
+/* Prints a reason with the names that the system uses: outside C, SAW_VOTED is `voted`. */
+static void print_reason(FILE *out, const struct system_traits *traits, const char *reason)
+{
+	for (const char *name; traits->out_of_process && (name = strstr(reason, "SAW_"));) {
+		fprintf(out, "%.*s`", (int)(name - reason), reason);
+		reason = name + strlen("SAW_");
+		while (isupper((unsigned char)*reason) || *reason == '_')
+			fputc(tolower((unsigned char)*reason++), out);
+		fputc('`', out);
+	}
+	fputs(reason, out);
+}
+
 /* Prints why checkers are UNKNOWN or NOT_EXERCISED: one row per reason, with its checkers. */
-static void print_checker_reasons(FILE *out, const struct campaign *campaign, enum verdict verdict)
+static void print_checker_reasons(FILE *out, const struct system_traits *traits,
+				  const struct campaign *campaign, enum verdict verdict)
 {
 	const char(*reasons)[REASON_MAX] = verdict == UNKNOWN ? campaign->unknown_reason
 							      : campaign->skip_reason;
@@ -213,7 +228,8 @@ static void print_checker_reasons(FILE *out, const struct campaign *campaign, en
 			fprintf(row, ", %s", judges[i].name);
 			checker_set_remove(&left, i);
 		}
-		fprintf(row, "%s%s", reasons[first][0] ? ": " : "", reasons[first]);
+		fputs(reasons[first][0] ? ": " : "", row);
+		print_reason(row, traits, reasons[first]);
 		draft_print_row(&draft, out, label);
 		label = "";
 	}
@@ -239,7 +255,8 @@ static void print_checker(FILE *out, const struct campaign *campaign, unsigned c
 }
 
 /* Violated and unknown checkers are named at every level of detail. */
-static void print_checkers(FILE *out, const struct campaign *campaign, bool verbose)
+static void print_checkers(FILE *out, const struct system_traits *traits,
+			   const struct campaign *campaign, bool verbose)
 {
 	static const enum verdict order[] = {VIOLATED, UNKNOWN, HOLDS, NOT_EXERCISED};
 	unsigned count[VIOLATED + 1] = {0};
@@ -264,9 +281,9 @@ static void print_checkers(FILE *out, const struct campaign *campaign, bool verb
 		if (verdict == VIOLATED || (verbose && verdict != NOT_EXERCISED))
 			print_checker(out, campaign, i);
 	}
-	print_checker_reasons(out, campaign, UNKNOWN);
+	print_checker_reasons(out, traits, campaign, UNKNOWN);
 	if (verbose)
-		print_checker_reasons(out, campaign, NOT_EXERCISED);
+		print_checker_reasons(out, traits, campaign, NOT_EXERCISED);
 }
 
 /* Returns the lowest value of a metric in any run, or NAN. */
@@ -603,7 +620,7 @@ void print_totals(FILE *out, const struct scenario *scenario,
 		print_expectation_table(out, scenario, campaign);
 	else
 		print_expectations(out, scenario, campaign);
-	print_checkers(out, campaign, verbose);
+	print_checkers(out, &scenario->traits, campaign, verbose);
 	if (verbose)
 		obligations_print(out, &campaign->obligations, campaign_extent(campaign));
 	if (verbose || !campaign->violated)
