@@ -47,8 +47,9 @@ static bool explain_limit(const struct world *world, struct run_result *result, 
 		set_reason_id(result, "external-program", id);
 		return true;
 	}
-	if (strcmp(limit, "events") != 0 ||
-	    !storm_describe_stopped_clock(world, result->reason, sizeof(result->reason)))
+	if (strcmp(limit, "events") == 0)
+		storm_describe_limit(world, result->reason, sizeof(result->reason));
+	else
 		snprintf(result->reason, sizeof(result->reason), "the limit '%s' was reached",
 			 limit);
 	set_reason_id(result, "limit", limit);

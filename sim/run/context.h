@@ -3,6 +3,7 @@
 #define SIM_RUN_CONTEXT_H
 
 #include "sim/run/liveness.h"
+#include "sim/run/message_loop.h"
 #include "sim/run/model.h"
 #include "sim/run/progress.h"
 #include "sim/run/requests/drain.h"
@@ -43,6 +44,7 @@ struct theatre {
 	struct scheduler scheduler;
 	struct run_result *result;
 	struct stall stall;
+	struct message_loop message_loop;
 	struct health health;
 	struct held_pause pause;
 	/* A checker may set `id` and `stop` for its next report, or `goal` if it has drained. */

@@ -15,8 +15,9 @@ static double simulated_seconds(const struct unfinished *run)
 
 const char *unfinished_phase(const struct whereabouts *run, char text[UNFINISHED_PHASE_MAX])
 {
-	snprintf(text, UNFINISHED_PHASE_MAX, "%s%s%s", run->is_checked ? "repetition, " : "",
-		 run->phase ? run->phase : "setup", run->is_overdue ? ", overdue" : "");
+	snprintf(text, UNFINISHED_PHASE_MAX, "%s%s%s%s%.*s", run->is_checked ? "repetition, " : "",
+		 run->phase ? run->phase : "setup", run->is_overdue ? ", overdue" : "",
+		 run->repeating[0] ? "; repeating: " : "", (int)sizeof(run->repeating), run->repeating);
 	return text;
 }
 
@@ -24,6 +25,7 @@ static void show_progress(const struct unfinished *run, struct progress *progres
 {
 	char phase[UNFINISHED_PHASE_MAX];
 
+	progress->logs |= run->whereabouts->repeating[0] != '\0';
 	if (run->options->show_progress)
 		run->options->show_progress(run->options->progress_context, run->whereabouts);
 	else

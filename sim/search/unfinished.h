@@ -14,7 +14,7 @@ struct unfinished {
 	const struct whereabouts *whereabouts; /* The worker updates it. */
 };
 
-enum { UNFINISHED_PHASE_MAX = 48 };
+enum { UNFINISHED_PHASE_MAX = 128 };
 /* Describes the phase of a run, such as "repetition, recovery, overdue". Returns `text`. */
 const char *unfinished_phase(const struct whereabouts *run, char text[UNFINISHED_PHASE_MAX]);
 

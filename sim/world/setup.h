@@ -112,6 +112,7 @@ struct whereabouts {
 	uintptr_t stack;       /* where the last of them had its variables */
 	nanoseconds now;       /* A recent simulated time, for the progress line. */
 	uintptr_t defect_site; /* The simulator's instruction that ended the process, or 0. */
+	char repeating[64];    /* The messages that keep slow nodes busy, or "": see storm.c. */
 	/* sim/run/phase.c sets the other members. */
 	uint64_t seed;     /* The seed of the run. */
 	const char *phase; /* The name of its phase; NULL before the first one. */

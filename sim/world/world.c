@@ -236,6 +236,7 @@ void world_begin(struct world *world, const struct setup *setup, const struct ab
 	outside->stepped = false;
 	outside->here = setup->whereabouts ? setup->whereabouts : &outside->nobodys;
 	*outside->here = (struct whereabouts){.handlers = 0};
+	outside->deliveries = NULL;
 	outside->zone = setup->closely ? ZONE : 0;
 	outside->stack_byte = header.junk ? 0xA5 : 0;
 	memset(outside->resting, 0, sizeof(outside->resting));

@@ -7,7 +7,7 @@
 
 /* While a run takes long, its caller shows the progress at this interval. */
 enum { PROGRESS_UPDATE_MS = 250 };
-enum { PROGRESS_DETAIL_MAX = 100 };
+enum { PROGRESS_DETAIL_MAX = 192 };
 
 struct progress {
 	const char *unit; /* what is counted: runs, unless the caller says otherwise */

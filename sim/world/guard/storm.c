@@ -166,34 +166,53 @@ static int describe_record(const struct world *world, const struct trace_record 
 			from, endpoint_name(record->to, to));
 }
 
-/* Writes the time and as many of the most frequent recent events as fit. Returns the node of the
- * most frequent one, or NO_PROCESS. */
-static process_id describe_loop(const struct world *world, char *text, size_t size)
+/* Counts the ring's events since a time. Each count is stored at the first of its repetitions.
+ * Returns their sum. */
+static unsigned count_repetitions(const struct world *world, nanoseconds since,
+				  unsigned count[TRACE_RING])
 {
-	enum { SHOWN_MAX = 6 };
-	unsigned count[TRACE_RING] = {0};
 	unsigned first = world->events < TRACE_RING ? 1 : 0;
 	unsigned end = world->events < TRACE_RING ? (unsigned)world->events + 1 : TRACE_RING;
-	process_id node = NO_PROCESS;
-	char event[80];
+	unsigned sum = 0;
 
 	for (unsigned i = first; i < end; i++) {
 		unsigned like = first;
 
 		while (!is_repetition(&world->ring[like], &world->ring[i]))
 			like++;
-		count[like] += world->ring[i].time == world->now;
+		count[like] += world->ring[i].time >= since;
+		sum += world->ring[i].time >= since;
 	}
+	return sum;
+}
+
+static unsigned most_frequent(const unsigned *count, unsigned size)
+{
+	unsigned most = 0;
+
+	for (unsigned i = 1; i < size; i++)
+		most = count[i] > count[most] ? i : most;
+	return most;
+}
+
+/* Writes the time and as many of the most frequent recent events as fit. Returns the node of the
+ * most frequent one, or NO_PROCESS. */
+static process_id describe_loop(const struct world *world, char *text, size_t size)
+{
+	enum { SHOWN_MAX = 6 };
+	unsigned count[TRACE_RING] = {0};
+	process_id node = NO_PROCESS;
+	char event[80];
+
+	count_repetitions(world, world->now, count);
 	size_t used = (size_t)snprintf(text, size,
 				       "the clock stopped at %" PRId64 ".%03" PRId64
 				       " s, and these events repeat",
 				       world->now / 1000000000, world->now / 1000000 % 1000);
 
 	for (unsigned shown = 0; shown < SHOWN_MAX; shown++) {
-		unsigned most = 0;
+		const unsigned most = most_frequent(count, TRACE_RING);
 
-		for (unsigned i = 1; i < TRACE_RING; i++)
-			most = count[i] > count[most] ? i : most;
 		if (count[most] < (shown ? 2 : 1))
 			break;
 		const struct trace_record *record = &world->ring[most];
@@ -210,17 +229,6 @@ static process_id describe_loop(const struct world *world, char *text, size_t si
 	return node;
 }
 
-bool storm_describe_stopped_clock(const struct world *world, char *text, size_t size)
-{
-	enum { EVIDENCE_LEAST = 100 /* events at one instant */ };
-
-	if (world->calm.near_limit != world->now ||
-	    world->events < near_limit_events(world) + EVIDENCE_LEAST)
-		return false;
-	describe_loop(world, text, size);
-	return true;
-}
-
 /* A slow node would need minutes to exceed the allowance for a burst. */
 static void look_at_clock(struct world *world)
 {
@@ -233,6 +241,87 @@ static void look_at_clock(struct world *world)
 	    events <= world->requests * world->process_count * EVENTS_A_REQUEST)
 		return;
 	report_storm(world, describe_loop(world, what + used, sizeof(what) - used), what);
+}
+
+/* ---- Messages that repeat -------------------------------------------------------------------- */
+
+static bool is_between_nodes(const struct trace_record *record)
+{
+	return record->kind == TRACE_DELIVER && record->type < MESSAGE_TYPES_MAX &&
+	       record->from != record->to;
+}
+
+/* Returns the number of messages of a protocol's type that were sent on a link between nodes. */
+static uint32_t sent_on_link(const struct world *world, unsigned from, unsigned to, unsigned type)
+{
+	assert(type < world->type_count);
+	return world->ordinals[(from * world->process_count + to) * world->type_count + type];
+}
+
+static void describe_repetitions(const struct world *world, char *text, size_t size)
+{
+	enum { SHOWN_MAX = 4 };
+	unsigned count[TRACE_RING] = {0};
+	const unsigned recent = count_repetitions(world, 0, count);
+	char event[80], total[32];
+
+	for (unsigned shown = 0; shown < SHOWN_MAX; shown++) {
+		const unsigned most = most_frequent(count, TRACE_RING);
+		const struct trace_record *record = &world->ring[most];
+		const size_t used = strlen(text);
+
+		if (count[most] < 3)
+			break;
+		describe_record(world, record, event, sizeof(event));
+		total[0] = '\0';
+		if (is_between_nodes(record))
+			snprintf(total, sizeof(total), ", %" PRIu32 " in the run",
+				 sent_on_link(world, record->from, record->to, record->type));
+		snprintf(text + used, size - used, "%s %s (%u%%%s%s)", shown ? "," : "; these repeat:", event, count[most] * 100 / recent, shown ? "" : " of the last events", total);
+		count[most] = 0;
+	}
+}
+
+void storm_describe_limit(const struct world *world, char *text, size_t size)
+{
+	enum { EVIDENCE_LEAST = 100 /* events at one instant */ };
+
+	if (world->calm.near_limit == world->now &&
+	    world->events >= near_limit_events(world) + EVIDENCE_LEAST) {
+		describe_loop(world, text, size);
+		return;
+	}
+	if (world->events < world->setup->max_events)
+		snprintf(text, size, "a growing loop of identical messages would reach the limit 'events', so the run ended after %" PRIu64 " events", world->events);
+	else
+		snprintf(text, size, "the limit 'events' was reached");
+	describe_repetitions(world, text, size);
+}
+
+/* Slow nodes need minutes to reach the limit. Meanwhile, the progress line names two types of
+ * messages, if they account for 80% of all events. */
+static void publish_repetitions(struct world *world)
+{
+	const struct group *group = &world->groups[0];
+	struct whereabouts *here = world->outside->here;
+	unsigned sent[MESSAGE_TYPES_MAX] = {0};
+	const struct message_type *types = group->protocol->messages;
+
+	for (unsigned type = 0; types && types[type].name; type++)
+		for (unsigned link = 0; link < (unsigned)group->count * group->count; link++)
+			sent[type] += sent_on_link(world, link / group->count, link % group->count, type);
+	const unsigned first = most_frequent(sent, MESSAGE_TYPES_MAX), most = sent[first];
+
+	sent[first] = 0;
+	const unsigned second = most_frequent(sent, MESSAGE_TYPES_MAX);
+
+	here->repeating[0] = '\0';
+	if (!types || !most || most + sent[second] < world->events / 5 * 4)
+		return;
+	const size_t used = (size_t)snprintf(here->repeating, sizeof(here->repeating), "%u %.19s", most, types[first].name);
+
+	if (sent[second])
+		snprintf(here->repeating + used, sizeof(here->repeating) - used, ", %u %.19s", sent[second], types[second].name);
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
@@ -315,6 +404,8 @@ void storm_look(struct world *world)
 		schedule_look(world);
 	}
 	if (by_events) {
+		if (look_interval(world) < LOOK_EVENTS && !world_traits(world, 0)->own_transport)
+			publish_repetitions(world);
 		look_at_clock(world);
 		look_at_events(world);
 	}

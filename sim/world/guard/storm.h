@@ -4,8 +4,8 @@
 
 #include "sim/world/world.h"
 
-/* For a run that reached its event limit. If simulated time stood still during its last events,
- * writes a sentence with the time and the most frequent events to `text`, and returns true. */
-bool storm_describe_stopped_clock(const struct world *world, char *text, size_t size);
+/* For a run that has ended at its event limit. Writes a sentence with the events that repeat, and
+ * with the time if the simulated clock has stopped. */
+void storm_describe_limit(const struct world *world, char *text, size_t size);
 
 #endif

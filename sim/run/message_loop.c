@@ -1,0 +1,73 @@
+/* See message_loop.h. */
+#include "sim/run/message_loop.h"
+
+#include <assert.h>
+
+#include "sim/scenario/cost.h"
+
+enum { LOOP_PERIODS = 3, LOOP_MESSAGES_LEAST = 2000, LOOP_COPIES_LEAST = 100 };
+
+static void count_message(void *context, const struct env_message *message)
+{
+	struct message_loop *loop = context;
+
+	if (message->kind != MESSAGE_PROTOCOL)
+		return;
+	const uint64_t words[] = {command_digest(message->body, message->size),
+				  message->records_digest, message->from, message->to,
+				  message->type};
+	const uint64_t digest = command_digest(words, sizeof(words));
+	uint32_t *slot = &loop->digests[digest % MESSAGE_LOOP_SLOTS];
+
+	loop->messages++;
+	loop->distinct += *slot != digest >> 32;
+	*slot = (uint32_t)(digest >> 32);
+}
+
+/* Returns true if the limit is reached within `periods`, of which each has `growth` more events
+ * than the one before. The last period had `events`. */
+static bool will_reach_limit(const struct world *world, uint64_t events, uint64_t growth,
+			     int64_t periods)
+{
+	uint64_t total = world->events;
+
+	assert(growth > 0);
+	for (; periods > 0 && total < world->setup->max_events; periods--) {
+		events += growth;
+		total += events;
+	}
+	return total >= world->setup->max_events;
+}
+
+static bool has_only_copies(const struct message_loop *loop)
+{
+	return loop->messages >= LOOP_MESSAGES_LEAST &&
+	       loop->messages >= LOOP_COPIES_LEAST * loop->distinct;
+}
+
+void message_loop_check(struct message_loop *loop, struct world *world, bool settled,
+			nanoseconds timeout, nanoseconds deadline)
+{
+	const uint64_t events = loop->began ? world->events - loop->first_event : 0;
+	uint64_t applied = 0;
+
+	assert(world->healed); /* Until then, failover.c needs world_deliveries_to(). */
+	if (world->groups[0].protocol->event_cost < SLOW_EVENT_COST ||
+	    world->now < loop->began + timeout)
+		return;
+	for (unsigned id = 0; id < world->process_count; id++)
+		applied += world->processes[id].applied + world->processes[id].applied_set;
+	const bool grows = !settled && applied == loop->applied && events > loop->events_before;
+	const unsigned growing = grows ? loop->growing + 1 : 0;
+
+	if (growing >= LOOP_PERIODS && has_only_copies(loop) &&
+	    will_reach_limit(world, events, events - loop->events_before,
+			     (deadline - world->now) / timeout))
+		world_limit(world, "events");
+	*loop = (struct message_loop){.began = world->now,
+				      .first_event = world->events,
+				      .applied = applied,
+				      .events_before = events,
+				      .growing = growing};
+	world_deliveries_to(world, growing >= LOOP_PERIODS - 1 ? count_message : NULL, loop);
+}
