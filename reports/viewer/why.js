@@ -1,4 +1,4 @@
-// Explains the verdict: the conflicting events, their causes, and the state of a stalled cluster.
+// Explains the verdict: its story, the conflicting events, their causes, and a stalled cluster.
 import { eventAtTime, recordTitle, stepAt, summaryOf } from "./describe.js";
 import { eventLink, html } from "./dom.js";
 import { formatDuration, formatTime } from "./format.js";
@@ -28,6 +28,34 @@ function chainItem(run, event) {
   return eventItem(event, step.time, html("b", {}, title), " ",
     html("span", { class: "muted" }, detail),
     ...effects.slice(0, 6).map((effect) => html("div", { class: "effect" }, effect)));
+}
+
+/**
+ * Lists what each node did with one subject of the story.
+ * @param {any} subject From verdict.json.
+ */
+function subjectSection({ name, nodes }) {
+  const actionLinks = (/** @type {any[]} */ actions) => actions.flatMap((action, index) => [
+    index > 0 && (action.after_gap ? ", …, " : ", "), `${action.verb} `, eventLink(action.event)]);
+  return nodes.length > 0 && html("div", { class: "subject" }, html("h2", {}, `Story of ${name}`),
+    ...nodes.map((/** @type {any} */ { node, actions }) =>
+      html("div", {}, html("b", {}, node), " ", ...actionLinks(actions))));
+}
+
+/** @param {any} story From verdict.json. Results of releases before 1.7.0 have none. */
+function storySections({ results, subjects, waits, steps }) {
+  const stepItem = (/** @type {any} */ { event, time, node, text, cited }) =>
+    eventItem(event, time, cited && html("span", { class: "badge" }, "!"), " ",
+      node && html("b", {}, node), " ", text);
+  return [
+    ...results.map((/** @type {string} */ text) => html("p", {}, html("b", {}, "Result: "), text)),
+    ...subjects.map(subjectSection),
+    waits.length > 0 && html("h2", {}, "Nodes at the end"),
+    ...waits.map((/** @type {any} */ { node, text }) =>
+      html("p", {}, html("b", {}, node), " ", text)),
+    steps.length > 0 && html("div", {}, html("h2", {}, "Steps that led to it"),
+      html("ol", { class: "links steps" }, ...steps.map(stepItem))),
+  ];
 }
 
 /** @param {Session} session */
@@ -97,10 +125,11 @@ export function unmetExpectations(verdict) {
 /** @param {Session} session */
 export function whyContents(session) {
   const { run, facts, failureEvent } = session;
-  const { violation, stall, because } = run.verdict;
+  const { violation, stall, story, because } = run.verdict;
   const reasons = violation ? [] : [because, ...unmetExpectations(run.verdict)].filter(Boolean);
   return [
     ...reasons.map((reason) => html("p", {}, reason)),
+    ...(story ? storySections(story) : []),
     ...(facts.length && !(stall && facts[0].node === null) ? factSections(session) : []),
     stall && stallSection(run, stall),
     faultSection(run, failureEvent === undefined ? Infinity : failureEvent),

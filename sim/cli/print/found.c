@@ -21,6 +21,7 @@
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/report/report.h"
+#include "sim/results/story/story.h"
 #include "sim/results/trace/causes.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
@@ -132,15 +133,29 @@ static char *result_path(const struct found *finding, const char *file)
 	return path;
 }
 
-json_t *found_needs(const struct found *finding)
+/* Returns a new reference to a member of the finding's verdict.json, or to null. */
+static json_t *verdict_member(const struct found *finding, const char *key)
 {
 	char *path = result_path(finding, "verdict.json");
 	json_t *verdict = path ? json_load_file(path, 0, NULL) : NULL;
-	json_t *needs = json_incref(json_object_get(verdict, "needs"));
+	json_t *member = json_incref(json_object_get(verdict, key));
 
 	json_decref(verdict);
 	free(path);
-	return needs ? needs : json_null();
+	return member ? member : json_null();
+}
+
+json_t *found_needs(const struct found *finding)
+{
+	return verdict_member(finding, "needs");
+}
+
+static void write_story(FILE *out, const struct found *finding, bool from_zero)
+{
+	json_t *story = verdict_member(finding, "story");
+
+	story_print(out, story, "  ", from_zero);
+	json_decref(story);
 }
 
 static void write_circumstances(FILE *out, const struct found *finding, bool from_zero)
@@ -198,6 +213,8 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	text_wrap(out, 2, 2, sentence);
 	free(sentence);
 	if (finding->path[0]) {
+		if (!finding->known)
+			write_story(out, finding, from_zero);
 		write_circumstances(out, finding, from_zero);
 		fputs("  reproduce: ", out);
 		write_command(out, shell_run, finding->path, &options->limits);

@@ -15,6 +15,7 @@
 #include "sim/results/formats/writers.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/report/report.h"
+#include "sim/results/story/story.h"
 
 static void print_values(FILE *out, const json_t *facts)
 {
@@ -30,22 +31,27 @@ static void print_values(FILE *out, const json_t *facts)
 	}
 }
 
-/* Prints the stalled operations, the values and the trace lines that the run's verdict.json holds.
- */
-static void print_events(FILE *out, const char *folder, bool violated, bool from_zero)
+/* Prints the stalled operations, the values and the story of the run's verdict.json. If the story
+ * does not suffice, the trace lines take its place. */
+static void print_events(FILE *out, const char *folder, const struct check_result *check,
+			 bool from_zero)
 {
 	json_t *verdict = verdict_of(folder);
-	const json_t *lines = json_object_get(json_object_get(verdict, "violation"), "led_to");
+	const json_t *story = json_object_get(verdict, "story");
+	const bool violated = check->violated, has_story = story_replaces_excerpt(story, check);
 	const json_t *stall = json_object_get(verdict, "stall");
 	const json_t *violation = json_object_get(verdict, "violation");
+	const json_t *lines = has_story ? NULL : json_object_get(violation, "led_to");
 	struct text_stream draft, part;
 	FILE *events = text_stream_open(&draft), *named = text_stream_open(&part);
 
 	if (stall)
-		stall_print(named, stall);
+		stall_print(named, stall, !json_array_size(json_object_get(story, "waits")));
 	if (violated)
 		print_values(named, json_object_get(violation, "facts"));
 	draft_print_translated(&part, events, from_zero);
+	if (has_story || !json_array_size(json_object_get(story, "steps")))
+		story_print(events, story, "    ", from_zero);
 	if (violated && json_array_size(lines))
 		fprintf(events, "    %s:\n",
 			json_object_get(stall, "unanswered")
@@ -98,7 +104,7 @@ static void print_evidence(FILE *out, const struct campaign_options *options,
 	char folder[FOLDER_PATH_MAX], path[FOLDER_PATH_MAX + 32];
 
 	folder_of(folder, options, noted->seed);
-	print_events(out, folder, check->violated, from_zero);
+	print_events(out, folder, check, from_zero);
 	if (from_zero)
 		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON "
 		      "files\n",

@@ -328,7 +328,7 @@ static void print_process(FILE *out, const json_t *of)
 	fputc('\n', out);
 }
 
-void stall_print(FILE *out, const json_t *stall)
+void stall_print(FILE *out, const json_t *stall, bool with_nodes)
 {
 	const json_t *waiting = json_object_get(stall, "waiting");
 	const json_t *processes = json_object_get(stall, "processes");
@@ -338,6 +338,6 @@ void stall_print(FILE *out, const json_t *stall)
 		print_operation(out, json_object_get(stall, "unanswered"), "unanswered");
 	for (size_t i = 0; i < json_array_size(waiting); i++)
 		print_operation(out, json_array_get(waiting, i), "waiting");
-	for (size_t i = 0; i < json_array_size(processes); i++)
+	for (size_t i = 0; with_nodes && i < json_array_size(processes); i++)
 		print_process(out, json_array_get(processes, i));
 }

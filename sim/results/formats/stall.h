@@ -9,7 +9,7 @@
 
 /* `app` is that of the group that clients ask. */
 json_t *stall_json(struct world *, const struct app *, const struct stall *);
-/* The same object, in a line for each operation that waits and each process. */
-void stall_print(FILE *, const json_t *);
+/* The same object, in a line for each operation that waits, and optionally for each node. */
+void stall_print(FILE *out, const json_t *stall, bool with_nodes);
 
 #endif

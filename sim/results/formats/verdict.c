@@ -18,6 +18,7 @@
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/digest.h"
 #include "sim/results/io/json.h"
+#include "sim/results/story/story.h"
 #include "sim/results/trace/causes.h"
 #include "sim/results/trace/evidence.h"
 
@@ -99,6 +100,19 @@ static json_t *violation_json(struct world *world, const struct check_result *ch
 		put(object, "facts", facts_json(first));
 	evidence_add_to_json(world, first, trace, object);
 	return object;
+}
+
+static void put_story(json_t *root, const struct finished *run)
+{
+	FILE *spool = run->trace ? trace_spool_open(run->trace) : NULL;
+
+	if (!spool)
+		return;
+	json_t *story = story_of_run(run->world, run->scenario, &run->record->result, spool);
+
+	if (story)
+		put(root, "story", story);
+	fclose(spool);
 }
 
 static json_t *judges_json(const struct check_result *check)
@@ -462,6 +476,7 @@ void verdict_write(FILE *out, const struct finished *run)
 			       run->stall));
 	else if (run->missed)
 		put(root, "stall", json_incref(run->missed));
+	put_story(root, run);
 	put(root, "judges", judges_json(&result->check));
 	put(root, "linearizability", linearizability_json(&result->linearizability));
 	put(root, "operations", operations_json(&result->operations));

@@ -48,6 +48,6 @@ bool trace_files_open(struct trace_files *files, struct folder *folder, struct e
 void trace_files_close(struct trace_files *files, struct world *world, bool intact)
 {
 	trace_jsonl_end(files->jsonl_sink, world, intact);
-	trace_spool_end(&files->spool);
+	trace_spool_end(&files->spool, intact ? world : NULL);
 	close_files(files);
 }

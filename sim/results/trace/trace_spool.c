@@ -2,6 +2,7 @@
 #include "sim/results/trace/trace_spool.h"
 
 #include <errno.h>
+#include <inttypes.h>
 
 #include "sim/base/cut.h"
 #include "sim/base/encoding.h"
@@ -33,6 +34,54 @@ static void store_held(struct trace_spool *spool)
 	spool->held_count = 0;
 }
 
+/* Moves the formatter's text into the line. */
+static void take_description(struct trace_spool *spool, struct trace_line *line)
+{
+	if (fflush(spool->formatter) != 0 || ferror(spool->formatter))
+		out_of_memory();
+	line->length = spool->length < TRACE_DESCRIPTION_MAX ? (uint16_t)spool->length
+							     : TRACE_DESCRIPTION_MAX - 1;
+	memcpy(line->description, spool->text, line->length);
+	if (spool->length > line->length) {
+		cut_mark(line->description, TRACE_DESCRIPTION_MAX);
+		line->length = (uint16_t)strnlen(line->description, line->length);
+	}
+}
+
+/* Stores the formatter's text as a detail of this kind, unless it is empty. */
+static void store_change(struct trace_spool *spool, struct trace_line *line, uint16_t kind)
+{
+	line->head.kind = kind;
+	take_description(spool, line);
+	if (line->length)
+		store(spool, line);
+	rewind(spool->formatter);
+}
+
+static void store_changes(struct trace_spool *spool, struct process *node)
+{
+	struct node_sample *sample = &spool->samples[node->id];
+	const uint64_t durable = node->disk.log_durable;
+	struct trace_line line = {.head = {.time = node->world->now,
+					   .event = (uint32_t)node->world->events,
+					   .from = node->id},
+				  .arguments = {sample->log_durable + 1, durable}};
+
+	rewind(spool->formatter);
+	if (durable > sample->log_durable)
+		fprintf(spool->formatter, "log durable up to %" PRIu64, durable);
+	sample->log_durable = durable;
+	store_change(spool, &line, TRACE_LINE_DURABLE);
+	if (!process_lives(node))
+		return;
+	trace_changes_print_timers(sample, node, spool->formatter);
+	store_change(spool, &line, TRACE_LINE_TIMERS);
+	if (!spool->inspector_failed)
+		spool->inspector_failed = !trace_changes_print_inspectors(sample, node,
+									  spool->formatter);
+	store_change(spool, &line, TRACE_LINE_INSPECTORS);
+}
+
 static void end_event(struct trace_sink *sink, struct world *world)
 {
 	struct trace_spool *spool = (struct trace_spool *)sink;
@@ -46,6 +95,8 @@ static void end_event(struct trace_sink *sink, struct world *world)
 		delivery->reaction = unchanged ? TRACE_IGNORED : TRACE_NO_EFFECTS;
 	}
 	store_held(spool);
+	for (; spool->active; spool->active &= spool->active - 1)
+		store_changes(spool, world_process(world, (process_id)lowest_bit(spool->active)));
 }
 
 static void hold_or_store(struct trace_spool *spool, struct world *world,
@@ -77,40 +128,79 @@ static const char *error_of(const struct trace_line *line)
 		       : NULL;
 }
 
-static void write_line(struct trace_sink *sink, struct world *world,
-		       const struct trace_entry *entry)
+static uint64_t message_variant(const struct world *world, const struct env_message *message)
 {
-	struct trace_spool *spool = (struct trace_spool *)sink;
+	const struct protocol *protocol = world->groups[message->group].protocol;
+	uint32_t flags = 0;
 
-	/* Excerpts follow messages. They are also saved, and a printed line may not repeat. */
-	if (trace_is_command(&entry->head) || entry->head.kind == TRACE_PRINT)
-		return;
-	struct trace_line line = {.head = entry->head,
-				  .position = ++spool->count,
-				  .topic = topic_of_entry(world, entry)};
+	for (const struct field *field = protocol->messages[message->type].fields;
+	     field && field->name; field++)
+		if (field->kind == FIELD_FLAG)
+			flags = flags << 1 | (decode_field(field, message->body) != 0);
+	return (uint64_t)flags << 8 | message->type;
+}
 
-	if (trace_is_message(&entry->head)) {
-		line.request = decode_request_id(entry->message);
-		line.random_loss = is_random_loss(world, entry);
+static void copy_typed_fields(struct world *world, const struct trace_entry *entry,
+			      struct trace_line *line)
+{
+	const struct trace_head *head = &entry->head;
+
+	line->arguments[0] = head->kind == TRACE_WRITE ? entry->write.key : entry->number;
+	if (trace_is_message(head)) {
+		line->request = decode_request_id(entry->message);
+		line->random_loss = is_random_loss(world, entry);
+		if (head->subtype == MESSAGE_PROTOCOL)
+			line->variant = message_variant(world, entry->message);
+		if (head->subtype == MESSAGE_ANSWER)
+			line->arguments[0] =
+				((const struct answer_body *)entry->message->body)->whom;
+	} else if (trace_is_command(head)) {
+		line->request = entry->command->request;
+		line->arguments[0] = entry->command->index;
+		line->arguments[1] = entry->command->term;
+	} else if (head->kind == TRACE_OBSERVATION) {
+		memcpy(line->arguments, entry->arguments, sizeof(line->arguments));
+	} else if (head->kind == TRACE_FAULT_BEGIN || head->kind == TRACE_FAULT_END) {
+		line->fault = (unsigned)entry->number;
 	}
-	if (entry->head.kind == TRACE_FAULT_BEGIN || entry->head.kind == TRACE_FAULT_END)
-		line.fault = (unsigned)entry->number;
+}
+
+/* Returns the line of an entry, without a position. */
+static struct trace_line spool_line_of(struct trace_spool *spool, struct world *world,
+				       const struct trace_entry *entry)
+{
+	struct trace_line line = {.head = entry->head, .topic = topic_of_entry(world, entry)};
+
+	copy_typed_fields(world, entry, &line);
 	rewind(spool->formatter);
 	trace_print_excerpt(world, entry, spool->formatter);
 	if (error_of(&line))
 		fprintf(spool->formatter, ": %s", error_of(&line));
-	if (fflush(spool->formatter) != 0 || ferror(spool->formatter))
-		out_of_memory();
+	take_description(spool, &line);
 	if (entry->head.kind == TRACE_NOTE || entry->head.kind == TRACE_FAULT_BEGIN)
 		line.text_start = (uint16_t)(spool->length -
 					     (entry->text ? strlen(entry->text) : 0));
-	line.length = spool->length < TRACE_DESCRIPTION_MAX ? (uint16_t)spool->length
-							    : TRACE_DESCRIPTION_MAX - 1;
-	memcpy(line.description, spool->text, line.length);
-	if (spool->length > line.length) {
-		cut_mark(line.description, TRACE_DESCRIPTION_MAX);
-		line.length = (uint16_t)strnlen(line.description, line.length);
-	}
+	return line;
+}
+
+static void write_line(struct trace_sink *sink, struct world *world,
+		       const struct trace_entry *entry)
+{
+	struct trace_spool *spool = (struct trace_spool *)sink;
+	const struct trace_head *head = &entry->head;
+	const endpoint_t node = head->kind == TRACE_DELIVER ? head->to : head->from;
+
+	if (head->kind == TRACE_PRINT) /* Reports are saved, and a printed line may not repeat. */
+		return;
+	struct trace_line line = spool_line_of(spool, world, entry);
+
+	if (!trace_is_command(head))
+		line.position = ++spool->count;
+	if (node < PROCESSES_MAX && !world->setup->traits.black_box)
+		spool->active |= (uint64_t)1 << node;
+	/* A handler may replace entries and sync them before the next sample. */
+	if (head->kind == TRACE_APPEND && line.arguments[0] <= spool->samples[node].log_durable)
+		spool->samples[node].log_durable = line.arguments[0] - 1;
 	hold_or_store(spool, world, &line);
 }
 
@@ -133,9 +223,36 @@ void trace_spool_begin(struct trace_spool *spool, FILE *file)
 	spool->formatter = memory_checked(open_memstream(&spool->text, &spool->length));
 }
 
-void trace_spool_end(struct trace_spool *spool)
+static void store_in_flight(struct trace_spool *spool, struct world *world)
+{
+	enum { RECENT_EVENTS = 1000, STORED_MAX = 10000 };
+
+	for (uint32_t i = 0, stored = 0; i < queue_positions(&world->queue) && stored < STORED_MAX;
+	     i++) {
+		const struct env_message *message = decode_queued_message(
+			world, queue_at(&world->queue, i));
+
+		if (!message || world->events - message->sent > RECENT_EVENTS)
+			continue;
+		const struct trace_entry entry = {.head = {.event = (uint32_t)world->events + 1,
+							   .cause = message->sent,
+							   .from = message->from,
+							   .to = message->to,
+							   .kind = TRACE_DELIVER,
+							   .subtype = message->kind},
+						  .message = message};
+		const struct trace_line line = spool_line_of(spool, world, &entry);
+
+		store(spool, &line);
+		stored++;
+	}
+}
+
+void trace_spool_end(struct trace_spool *spool, struct world *world)
 {
 	store_held(spool);
+	if (world)
+		store_in_flight(spool, world);
 	fclose(spool->formatter);
 	free(spool->text);
 }
@@ -149,13 +266,21 @@ FILE *trace_spool_open(const char *path)
 	return file;
 }
 
-bool trace_spool_read(FILE *file, struct trace_line *line)
+bool trace_spool_read_detailed(FILE *file, struct trace_line *line)
 {
 	if (fread(line, FIXED_BYTES, 1, file) != 1 || line->length >= TRACE_DESCRIPTION_MAX ||
 	    fread(line->description, 1, line->length, file) != line->length)
 		return false;
 	line->description[line->length] = '\0';
 	return true;
+}
+
+bool trace_spool_read(FILE *file, struct trace_line *line)
+{
+	while (trace_spool_read_detailed(file, line))
+		if (line->position)
+			return true;
+	return false;
 }
 
 void trace_line_print_description(const struct trace_line *line, FILE *out)

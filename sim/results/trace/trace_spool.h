@@ -6,6 +6,7 @@
 #ifndef SIM_RESULTS_TRACE_SPOOL_H
 #define SIM_RESULTS_TRACE_SPOOL_H
 
+#include "sim/results/trace/trace_changes.h"
 #include "sim/world/trace/topic.h"
 
 enum { TRACE_DESCRIPTION_MAX = 480, TRACE_HELD_MAX = 4 };
@@ -18,14 +19,25 @@ enum trace_reaction {
 	TRACE_IGNORED     /* It did not, and its memory is unchanged. */
 };
 
+/* Further kinds of lines, for changes of a node that have no trace entry. They end an event. */
+enum {
+	TRACE_LINE_DURABLE = TRACE_KIND_COUNT, /* Arguments: the first and the last synced index. */
+	TRACE_LINE_INSPECTORS,
+	TRACE_LINE_TIMERS
+};
+
 struct trace_line {
 	struct trace_head head;
-	uint64_t position;  /* Of the entry in the trace, from 1. */
-	request_id request; /* Of a request or reply; otherwise 0. */
+	uint64_t position;  /* Of the entry in the trace, from 1; 0 for a detail. */
+	request_id request; /* Of a request, a reply or a command; otherwise 0. */
 	unsigned fault;     /* The number of a fault that begins or ends. */
 	struct topic topic;
-	uint8_t reaction;    /* enum trace_reaction */
-	uint16_t length;     /* Of the description, in bytes. */
+	/* Those of an observation; a command's index and term; a write's key; the applied index of
+	 * a response; or else the entry's number. */
+	uint64_t arguments[3];
+	uint64_t variant; /* Of a protocol message: its type in the lowest byte, then its flags. */
+	uint8_t reaction; /* enum trace_reaction */
+	uint16_t length;  /* Of the description, in bytes. */
 	uint16_t text_start; /* Of a note or a fault's start: the offset of its text below. */
 	bool random_loss;    /* A message was lost although its link and its receiver were up. */
 	char description[TRACE_DESCRIPTION_MAX]; /* Truncated if it is longer. */
@@ -42,6 +54,9 @@ struct trace_spool {
 	struct trace_line held[TRACE_HELD_MAX];
 	unsigned held_count;
 	uint64_t receiver_digest; /* Before the handler of held[0]. */
+	uint64_t active;          /* The set of nodes that have acted in the current event. */
+	struct node_sample samples[PROCESSES_MAX];
+	bool inspector_failed;
 };
 
 /* Prepares `spool->sink` to write to `file`. The caller closes the file and checks it for errors.
@@ -53,14 +68,17 @@ void trace_spool_begin(struct trace_spool *spool, FILE *file);
 void trace_spool_skip(struct trace_spool *spool, struct world *world,
 		      const struct trace_entry *entry);
 
-/* Writes the remaining lines, and frees the spool's buffers. */
-void trace_spool_end(struct trace_spool *spool);
+/* Writes the remaining lines, and frees the spool's buffers. Unless `world` is NULL, its messages
+ * in flight become details, as if they arrived in the next event. */
+void trace_spool_end(struct trace_spool *spool, struct world *world);
 
 /* Opens a spool for reading. Returns NULL if there is none at `path`. */
 FILE *trace_spool_open(const char *path);
 
 /* Reads the next line. Returns false at the end of the file. */
 bool trace_spool_read(FILE *file, struct trace_line *line);
+/* Also reads the details, which only a story needs: commands, changes and messages in flight. */
+bool trace_spool_read_detailed(FILE *file, struct trace_line *line);
 
 /* Prints the description as one line of UTF-8 that is valid in JSON and YAML. Other bytes, which a
  * protocol's notes and names may contain, become "?". */

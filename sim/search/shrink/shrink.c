@@ -26,7 +26,7 @@
 #include "sim/external/memo.h"
 #include "sim/external/mode.h"
 #include "sim/results/trace/causes.h"
-#include "sim/results/trace/timeline.h"
+#include "sim/results/story/timeline.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/choices.h"

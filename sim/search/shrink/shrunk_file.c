@@ -5,6 +5,7 @@
 
 #include "sim/base/encoding.h"
 #include "sim/base/text.h"
+#include "sim/results/story/timeline.h"
 #include "sim/results/trace/causes.h"
 #include "sim/scenario/directory.h"
 #include "sim/search/shrink/shrink.h"
@@ -49,6 +50,8 @@ static void write_story(FILE *out, const char *story)
 	enum { WIDTH = 98 };
 
 	for (const char *line = story, *end; (end = strchr(line, '\n')); line = end + 1) {
+		if (strncmp(line, STORY_COMMENT, strlen(STORY_COMMENT)) == 0)
+			line += strlen(STORY_COMMENT);
 		size_t size = (size_t)(end - line);
 		bool cut = size > WIDTH && !memmem(line, size, " at site ", strlen(" at site ")) &&
 			   strncmp(line, CAUSES_LABEL, strlen(CAUSES_LABEL)) != 0;

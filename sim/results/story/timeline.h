@@ -6,7 +6,11 @@
 
 #include "sim/run/run.h"
 
-/* Runs the scenario and returns selected lines of its trace: client operations, faults, elections,
+/* The lines of a story are already comments. */
+#define STORY_COMMENT "# "
+
+/* Runs the scenario and returns its story. Unless story_replaces_excerpt(), it returns
+ * selected lines of its trace instead: client operations, faults, elections,
  * decisions, random message loss, notes, violations and the events that led to the first violation.
  * The middle of a long timeline is omitted, except for the violation's facts and their requests.
  * The caller frees the text. If no temporary file can be written, the text is one line that says

@@ -1,5 +1,5 @@
 /* Selects the trace lines that summarize a run: see timeline.h. */
-#include "sim/results/trace/timeline.h"
+#include "sim/results/story/timeline.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -10,6 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/io/folder.h"
+#include "sim/results/story/story.h"
 #include "sim/results/trace/causes.h"
 #include "sim/results/trace/evidence.h"
 #include "sim/world/trace/decode.h"
@@ -197,6 +198,19 @@ static void print_timeline(struct world *world, const struct violation *violatio
 	free(evidence.lines);
 }
 
+static void print_account(struct theatre *theatre, const struct run_result *result, FILE *spool,
+			  FILE *out, char *sentence)
+{
+	struct world *world = theatre_world(theatre);
+	json_t *story = story_of_run(world, theatre_scenario(theatre), result, spool);
+
+	if (story_replaces_excerpt(story, &result->check))
+		story_print(out, story, STORY_COMMENT, false);
+	else
+		print_timeline(world, &result->check.first, spool, out, sentence);
+	json_decref(story);
+}
+
 /* Explains a missing timeline with errno. */
 static void print_omission(FILE *out)
 {
@@ -214,10 +228,12 @@ static void run_and_print(const struct scenario *scenario, struct run_options op
 	trace_spool_begin(&spool, file);
 	options.trace_sinks = &spool.sink;
 	run_scenario(theatre, scenario, &options, result);
-	trace_spool_end(&spool);
+	trace_spool_end(&spool, result->check.verdict[JUDGE_PROTOCOL_CRASHED] == VIOLATED
+					? NULL
+					: theatre_world(theatre));
 	*causes = causes_of_run(theatre_world(theatre), theatre_scenario(theatre), result);
 	if (file_flush(file)) /* A limit on file sizes applies to a file in memory too. */
-		print_timeline(theatre_world(theatre), &result->check.first, file, out, sentence);
+		print_account(theatre, result, file, out, sentence);
 	else
 		print_omission(out);
 	free(result);

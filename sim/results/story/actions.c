@@ -1,0 +1,160 @@
+/* Gives each line of the trace spool a subject and a verb. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/results/story/internal.h"
+#include "sim/world/trace/trace_text.h"
+
+/* The observations that have a subject. It is their first argument, except as noted below. */
+static const struct observation_meaning {
+	enum subject_kind kind;
+	const char *verb;
+	const char *round; /* The name of the second argument, if it tells two values apart. */
+} observation_meanings[OBSERVATION_LIMIT] = {
+	[SAW_TERM_ENTERED] = {SUBJECT_TERM, "entered", NULL},
+	[SAW_VOTED] = {SUBJECT_TERM, "voted", NULL},
+	[SAW_LEADER_ELECTED] = {SUBJECT_TERM, "elected", NULL},
+	[SAW_LEADER_STEPPED_DOWN] = {SUBJECT_TERM, "stepped down", NULL},
+	[SAW_PROMISED] = {SUBJECT_INDEX, "promised", "ballot"},
+	[SAW_PROPOSED] = {SUBJECT_INDEX, "proposed", "ballot"},
+	[SAW_ACCEPTED] = {SUBJECT_INDEX, "accepted", "ballot"},
+	[SAW_FAST_ACCEPTED] = {SUBJECT_INDEX, "fast-accepted", "ballot"},
+	[SAW_CHOSEN] = {SUBJECT_INDEX, "chose", "ballot"},
+	[SAW_APPENDED] = {SUBJECT_INDEX, "appended", "term"},
+	[SAW_TRUNCATED] = {SUBJECT_INDEX, "truncated", NULL},
+	[SAW_COMMIT_ADVANCED] = {SUBJECT_INDEX, "committed", NULL},
+	[SAW_CONFIG_ACTIVATED] = {SUBJECT_INDEX, "activated its configuration", NULL},
+	[SAW_SNAPSHOT_TAKEN] = {SUBJECT_INDEX, "took a snapshot", NULL},
+	[SAW_SNAPSHOT_RESTORED] = {SUBJECT_INDEX, "", NULL},
+	[SAW_COMPACTED] = {SUBJECT_INDEX, "compacted", NULL},
+	[SAW_LAST_VOTE_SENT] = {SUBJECT_INDEX, "reported its vote", "ballot"},
+	[SAW_MAJORITY_COUNTED] = {SUBJECT_INDEX, "counted a majority", "ballot"},
+	[SAW_VOTE_STORED] = {SUBJECT_TERM, "", NULL},
+	[SAW_FOLLOWER_MATCHED] = {SUBJECT_INDEX, "", NULL},
+	[SAW_CANDIDATE_ENDORSED] = {SUBJECT_TERM, "", NULL},
+	[SAW_READ_SERVED] = {SUBJECT_REQUEST, "served", NULL},
+	[SAW_READ_CONFIRMED] = {SUBJECT_REQUEST, "confirmed", NULL},
+	[SAW_TXN_BEGUN] = {SUBJECT_TRANSACTION, "began the vote", NULL},
+	[SAW_TXN_VOTED] = {SUBJECT_TRANSACTION, "voted", NULL},
+	[SAW_TXN_DECIDED] = {SUBJECT_TRANSACTION, "decided", NULL},
+	[SAW_LOCKED] = {SUBJECT_TRANSACTION, "locked", NULL},
+	[SAW_UNLOCKED] = {SUBJECT_TRANSACTION, "unlocked", NULL},
+};
+
+static void set_meaning(struct action *action, const char *verb, enum subject_kind kind,
+			uint64_t first, uint64_t last)
+{
+	snprintf(action->verb, sizeof(action->verb), "%s", verb);
+	action->subject = (struct subject){kind, first, last};
+}
+
+static void interpret_observation(struct action *action, unsigned what, const uint64_t *arguments)
+{
+	const struct observation_meaning *meaning = &observation_meanings[what];
+	const uint64_t a = arguments[0], b = arguments[1], c = arguments[2];
+	const bool is_lock = what == SAW_LOCKED || what == SAW_UNLOCKED;
+	const uint64_t item = is_lock || observation_names_peer(what) ? b : a;
+	char name[8];
+
+	if (!meaning->verb)
+		return;
+	set_meaning(action, meaning->verb, meaning->kind, item, item);
+	char *detail = action->verb + strlen(action->verb);
+	const size_t room = sizeof(action->verb) - strlen(action->verb);
+
+	if (meaning->round)
+		snprintf(detail, room, " (%s %" PRIu64 ")", meaning->round,
+			 what == SAW_PROMISED ? c : b);
+	if (is_lock)
+		snprintf(detail, room, " k%" PRIu64, a);
+	switch (what) {
+	case SAW_PROMISED: action->subject.last = b; break;
+	case SAW_TRUNCATED: action->subject.last = UINT64_MAX; break;
+	case SAW_TXN_BEGUN: action->request = c; break;
+	case SAW_VOTED:
+		snprintf(detail, room, " for %s", endpoint_name((endpoint_t)b, name));
+		break;
+	case SAW_TXN_DECIDED: snprintf(detail, room, " %s", b ? "commit" : "abort"); break;
+	case SAW_TXN_VOTED:
+		snprintf(detail, room, " %s",
+			 b == VOTES_YES  ? "yes"
+			 : b == VOTES_NO ? "no"
+					 : "read-only");
+		break;
+	default: break;
+	}
+}
+
+static void interpret_message(struct action *action, const struct trace_line *line)
+{
+	static const char *const verbs[MESSAGE_CALL + 1] = {[MESSAGE_REQUEST] = "received",
+							    [MESSAGE_ANSWER] = "answered",
+							    [MESSAGE_REDIRECT] = "redirected",
+							    [MESSAGE_REFUSAL] = "refused"};
+	const struct topic *topic = &line->topic;
+
+	action->applied = line->arguments[0];
+	if (verbs[line->head.subtype])
+		set_meaning(action, verbs[line->head.subtype], SUBJECT_REQUEST, line->request,
+			    line->request);
+	else if (topic->has_slots)
+		set_meaning(action, "", SUBJECT_INDEX, topic->first_slot, topic->last_slot);
+	else if (topic->has_transaction)
+		set_meaning(action, "", SUBJECT_TRANSACTION, topic->transaction,
+			    topic->transaction);
+}
+
+static void interpret_line(struct action *action, const struct trace_line *line)
+{
+	const uint64_t index = line->arguments[0];
+
+	switch (line->head.kind) {
+	case TRACE_OBSERVATION:
+		interpret_observation(action, line->head.subtype, line->arguments);
+		break;
+	case TRACE_APPEND: interpret_observation(action, SAW_APPENDED, line->arguments); break;
+	case TRACE_APPLY:
+		set_meaning(action, "applied", index ? SUBJECT_INDEX : SUBJECT_NONE, index, index);
+		break;
+	case TRACE_QUERY:
+		set_meaning(action, "read", SUBJECT_REQUEST, line->request, line->request);
+		break;
+	case TRACE_RESTORE:
+		set_meaning(action, "restored from a snapshot", SUBJECT_INDEX, 1, index);
+		break;
+	case TRACE_WRITE:
+		if (line->head.subtype == TRACE_LOG_TRUNCATE)
+			interpret_observation(action, SAW_TRUNCATED, line->arguments);
+		if (line->head.subtype == TRACE_LOG_DISCARD)
+			set_meaning(action, "compacted", SUBJECT_INDEX, 1, index);
+		break;
+	case TRACE_CRASH:
+	case TRACE_EXIT:
+		set_meaning(action, "lost in a crash", SUBJECT_INDEX,
+			    index + 1 - line->head.subtype, UINT64_MAX);
+		break;
+	case TRACE_LINE_DURABLE:
+		set_meaning(action, "synced", SUBJECT_INDEX, index, line->arguments[1]);
+		break;
+	default: break;
+	}
+}
+
+struct action story_action_of(const struct trace_line *line)
+{
+	struct action action = {
+		.head = line->head, .request = line->request, .variant = line->variant};
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
+
+	if (story_is_message(&action, MESSAGE_ANSWER))
+		fputs("answer ", out);
+	trace_line_print_description(line, out);
+	action.text = text_stream_close(&stream);
+	trace_collapse_spaces(action.text);
+	if (trace_is_message(&line->head))
+		interpret_message(&action, line);
+	else
+		interpret_line(&action, line);
+	return action;
+}

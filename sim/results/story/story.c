@@ -1,0 +1,222 @@
+/* Builds the JSON form of a story, and prints it: see story.h. */
+#include "sim/results/story/story.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/json_read.h"
+#include "sim/base/node_names.h"
+#include "sim/base/text.h"
+#include "sim/check/rules.h"
+#include "sim/results/io/json.h"
+#include "sim/results/story/internal.h"
+
+enum { SUBJECTS_SHOWN = 4 };
+
+/* Returns the text as a JSON string, and frees it. */
+static json_t *take_text(struct text *text)
+{
+	json_t *string = result_json_text(text->bytes);
+
+	free(text->bytes);
+	*text = (struct text){0};
+	return string;
+}
+
+static json_t *node_json(endpoint_t node)
+{
+	return node == ENDPOINTS ? json_null() : json_sprintf("n%d", node + 1);
+}
+
+static json_t *subjects_json(const struct story *story)
+{
+	json_t *list = json_array();
+	struct text name = {0};
+
+	for (unsigned i = 0; i < story->subject_count && i < SUBJECTS_SHOWN; i++) {
+		json_t *nodes = json_array();
+
+		for (process_id id = 0; id < story->world->process_count; id++) {
+			json_t *actions = story_summarize(story, &story->subjects[i], id);
+
+			if (json_array_size(actions))
+				json_array_append_new(nodes,
+						      json_pack("{s:o, s:O}", "node", node_json(id),
+								"actions", actions));
+			json_decref(actions);
+		}
+		story_name_subject(story, &story->subjects[i], &name);
+		json_array_append_new(
+			list, json_pack("{s:o, s:o}", "name", take_text(&name), "nodes", nodes));
+	}
+	return list;
+}
+
+static json_t *steps_json(const struct story *story)
+{
+	json_t *list = json_array();
+	struct text text = {0};
+
+	for (size_t i = 0; i < story->step_count; i++) {
+		const struct story_step *step = &story->steps[i];
+
+		if (!step->selected)
+			continue;
+		story_describe_step(story, step, &text);
+		json_array_append_new(list, json_pack("{s:I, s:I, s:o, s:b, s:o}", "event",
+						      (json_int_t)step->input.head.event, "time",
+						      (json_int_t)step->input.head.time, "node",
+						      node_json(step->node), "cited", step->cited,
+						      "text", take_text(&text)));
+	}
+	return list;
+}
+
+static json_t *waits_json(const struct story *story)
+{
+	json_t *list = json_array();
+	struct text text = {0};
+
+	for (process_id id = 0; id < story->world->process_count; id++) {
+		story_describe_wait(story, id, &text);
+		json_array_append_new(list, json_pack("{s:o, s:o}", "node", node_json(id), "text",
+						      take_text(&text)));
+	}
+	return list;
+}
+
+/* A checker of the history reports at the end of the run, but its story ends with its last fact. */
+static uint32_t last_event_of(const struct story *story)
+{
+	const struct violation *violation = story->violation;
+
+	if (violation->fact_count && violation->process == NO_PROCESS && !story->stuck)
+		return violation->fact[violation->fact_count - 1].fact.event;
+	return (uint32_t)(violation->event ? violation->event : story->world->events);
+}
+
+json_t *story_of_run(struct world *world, const struct scenario *scenario,
+		     const struct run_result *result, FILE *spool)
+{
+	static const struct violation no_violation = {.judge = JUDGE_LIVENESS,
+						      .process = NO_PROCESS};
+	const bool violated = result->check.violated, is_visible = !scenario->traits.black_box;
+	const struct violation *violation = violated ? &result->check.first : &no_violation;
+	const struct linearizability *history = &result->linearizability;
+	struct story story = {.world = world,
+			      .violation = violation,
+			      .stuck = !violated || rule_table[violation->rule_id].is_liveness};
+
+	if (!violated && strcmp(result->reason_id, "limit-events") != 0)
+		return NULL;
+	if (violation->judge != JUDGE_LINEARIZABILITY || !history->stuck_count)
+		history = NULL;
+	story.last_event = last_event_of(&story);
+	story_read_steps(&story, spool);
+	story_find_subjects(&story);
+	if (is_visible)
+		story_select_steps(&story);
+	json_t *object = json_object();
+
+	put(object, "results",
+	    story_explain_responses(&story, scenario->groups[scenario->workload.group].app,
+				    history));
+	put(object, "subjects", is_visible ? subjects_json(&story) : json_array());
+	put(object, "waits", story.stuck && is_visible ? waits_json(&story) : json_array());
+	put(object, "steps", steps_json(&story));
+	story_free_steps(&story);
+	return object;
+}
+
+bool story_replaces_excerpt(const json_t *story, const struct check_result *check)
+{
+	if (check->violated && judges[check->first.judge].excused_by == EXCUSED_BY_NOTHING)
+		return false;
+	return json_array_size(json_object_get(story, "steps")) > 0;
+}
+
+/* ---- Text ------------------------------------------------------------------------------------ */
+
+struct story_printer {
+	FILE *out;
+	const char *margin;
+	bool from_zero;
+	struct text line;
+};
+
+/* Prints and clears the line. If it is too long, it continues `indent` columns after the margin. */
+static void flush_line(struct story_printer *printer, unsigned indent)
+{
+	const unsigned margin = (unsigned)strlen(printer->margin);
+	char *line = node_names_translate(printer->line.bytes, printer->from_zero);
+	struct text_stream stream;
+
+	text_wrap(text_stream_open(&stream), margin, margin + indent, line);
+	char *rest = text_stream_close(&stream);
+
+	for (unsigned skipped = 0; *rest; skipped = margin)
+		fprintf(printer->out, "%s%s\n", printer->margin, strsep(&rest, "\n") + skipped);
+	free(stream.text);
+	free(line);
+	printer->line.size = 0;
+}
+
+static void print_subject(struct story_printer *printer, const json_t *subject)
+{
+	const json_t *node, *action;
+	size_t i, k;
+
+	json_array_foreach(json_object_get(subject, "nodes"), i, node)
+	{
+		if (!i)
+			fprintf(printer->out, "%sstory of %s:\n", printer->margin,
+				json_get_text_or(subject, "name", ""));
+		text_add(&printer->line, "| %s", json_get_text_or(node, "node", ""));
+		json_array_foreach(json_object_get(node, "actions"), k, action) text_add(
+			&printer->line, "%s%s %s #%lld", k ? "," : "",
+			json_object_get(action, "after_gap") ? " ...," : "",
+			json_get_text_or(action, "verb", ""), json_get_integer(action, "event"));
+		flush_line(printer, 5);
+	}
+}
+
+void story_print(FILE *out, const json_t *story, const char *margin, bool from_zero)
+{
+	struct story_printer printer = {out, margin, from_zero, {0}};
+	char time[TIME_TEXT_MAX];
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach(json_object_get(story, "results"), i, item)
+	{
+		text_add(&printer.line, "result: %s",
+			 json_is_string(item) ? json_string_value(item) : "");
+		flush_line(&printer, 2);
+	}
+	json_array_foreach(json_object_get(story, "subjects"), i, item)
+		print_subject(&printer, item);
+	json_array_foreach(json_object_get(story, "waits"), i, item)
+	{
+		if (!i)
+			fprintf(out, "%snodes at the end:\n", margin);
+		text_add(&printer.line, "| %s %s", json_get_text_or(item, "node", ""),
+			 json_get_text_or(item, "text", ""));
+		flush_line(&printer, 5);
+	}
+	json_array_foreach(json_object_get(story, "steps"), i, item)
+	{
+		if (!i)
+			fprintf(out,
+				"%ssteps that led to it (#event, input => effects; > marks the "
+				"violation's facts):\n",
+				margin);
+		text_add(&printer.line, "%c #%-4lld %s %s %s",
+			 json_is_true(json_object_get(item, "cited")) ? '>' : '|',
+			 json_get_integer(item, "event"),
+			 time_text(json_get_integer(item, "time"), time),
+			 json_get_text_or(item, "node", "--"), json_get_text_or(item, "text", ""));
+		flush_line(&printer, 10);
+	}
+	free(printer.line.bytes);
+}

@@ -1,0 +1,176 @@
+/*
+ * Finds the subjects of a violation, with one rule for all checkers.
+ *
+ * A checker reports while it examines an action, so the main subject is that of the last action
+ * before the report. Each earlier fact narrows this subject, or adds its own. A request brings in
+ * the entries and the transaction that carried it.
+ */
+#include <inttypes.h>
+
+#include "sim/results/story/internal.h"
+#include "sim/world/trace/decode.h"
+
+static bool subjects_overlap(const struct subject *a, const struct subject *b)
+{
+	return a->kind && a->kind == b->kind && a->first <= b->last && b->first <= a->last;
+}
+
+const struct subject *story_concern(const struct story *story, const struct action *action)
+{
+	const struct subject request = {SUBJECT_REQUEST, action->request, action->request};
+
+	for (unsigned i = 0; i < story->subject_count; i++)
+		if (subjects_overlap(&story->subjects[i], &action->subject))
+			return &story->subjects[i];
+	for (unsigned i = 0; i < story->subject_count; i++)
+		if (subjects_overlap(&story->subjects[i], &request))
+			return &story->subjects[i];
+	return NULL;
+}
+
+/* Narrows a known subject to `subject`. Returns false if none overlaps it. */
+static bool narrow_subject(struct story *story, struct subject subject)
+{
+	for (unsigned i = 0; i < story->subject_count; i++) {
+		struct subject *known = &story->subjects[i];
+
+		if (!subjects_overlap(known, &subject))
+			continue;
+		known->first = subject.first > known->first ? subject.first : known->first;
+		known->last = subject.last < known->last ? subject.last : known->last;
+		return true;
+	}
+	return false;
+}
+
+static void add_subject(struct story *story, struct subject subject)
+{
+	if (!subject.kind || (subject.kind == SUBJECT_REQUEST && !subject.first))
+		return;
+	if (!narrow_subject(story, subject) && story->subject_count < STORY_SUBJECTS_MAX)
+		story->subjects[story->subject_count++] = subject;
+}
+
+static void add_item(struct story *story, enum subject_kind kind, uint64_t item)
+{
+	add_subject(story, (struct subject){kind, item, item});
+}
+
+/* Returns true if the fact may mean this effect. A checker of the history cites the arrival of a
+ * response. */
+static bool is_at_fact(const struct action *effect, const struct fact *fact)
+{
+	const struct trace_head *head = &effect->head;
+
+	if (trace_is_message(head))
+		return head->kind == TRACE_DELIVER && head->to >= CLIENT_FIRST &&
+		       head->event == fact->event;
+	return head->kind != TRACE_LINE_DURABLE &&
+	       (head->event == fact->event || head->cause == fact->event);
+}
+
+/* Marks the step of a fact. Among several, one that concerns a known subject is preferred. */
+static void cite_fact(struct story *story, const struct fact *fact)
+{
+	struct story_step *cited = story_find_step(story, fact->event, fact->process);
+	struct subject subject = {0};
+
+	for (size_t i = story->step_count; i-- > 0;) {
+		struct story_step *step = &story->steps[i];
+
+		for (size_t e = step->effect_count; step->node == fact->process && e-- > 0;) {
+			const struct action *effect = &step->effects[e];
+
+			if (!effect->subject.kind || !is_at_fact(effect, fact))
+				continue;
+			if (narrow_subject(story, effect->subject)) {
+				step->cited = true;
+				return;
+			}
+			cited = step;
+			subject = effect->subject;
+		}
+	}
+	if (!cited)
+		return;
+	cited->cited = true;
+	add_subject(story, subject.kind || story->subject_count ? subject : cited->input.subject);
+}
+
+/* Adds the entries and transactions that hold the request, or whose execution answered it. */
+static void add_carriers(struct story *story, request_id request)
+{
+	for (size_t i = 0; i < story->step_count; i++) {
+		const struct story_step *step = &story->steps[i];
+
+		for (size_t e = 0; e < step->effect_count; e++)
+			if (step->effects[e].request == request)
+				add_subject(story, step->effects[e].subject);
+		const struct action *source = story_foreign_source(story, step, request);
+
+		if (source)
+			add_subject(story, source->subject);
+	}
+}
+
+/* The subject of a stuck cluster is the first entry that some live node has not applied. */
+static void add_first_unapplied(struct story *story)
+{
+	uint64_t least = UINT64_MAX, most = 0;
+
+	for (process_id id = 0; id < story->world->groups[0].count; id++) {
+		const struct process *node = world_process(story->world, id);
+
+		if (!process_lives(node) || node->protocol->own_logs)
+			continue;
+		least = node->applied < least ? node->applied : least;
+		most = node->applied > most ? node->applied : most;
+		most = node->disk.log_last > most ? node->disk.log_last : most;
+	}
+	if (least < most)
+		add_item(story, SUBJECT_INDEX, least + 1);
+}
+
+void story_find_subjects(struct story *story)
+{
+	const struct violation *violation = story->violation;
+
+	add_item(story, SUBJECT_REQUEST, violation->request);
+	if (!story->stuck && violation->process != NO_PROCESS) {
+		add_subject(story, story->rejected);
+		if (!violation->fact_count)
+			cite_fact(story, &(struct fact){.event = story->last_event,
+							.process = violation->process});
+	}
+	for (unsigned i = violation->fact_count; i-- > 0;)
+		cite_fact(story, &violation->fact[i].fact);
+	if (story->stuck && !story->subject_count)
+		add_first_unapplied(story);
+	for (unsigned i = 0; i < story->subject_count; i++) {
+		struct subject *subject = &story->subjects[i];
+
+		if (subject->last > UINT32_MAX) /* A promise for all later slots. */
+			subject->last = subject->first;
+		subject->first = subject->last;
+		if (subject->kind == SUBJECT_REQUEST)
+			add_carriers(story, subject->first);
+	}
+}
+
+void story_name_subject(const struct story *story, const struct subject *subject, struct text *text)
+{
+	static const char *const nouns[] = {[SUBJECT_TERM] = "term",
+					    [SUBJECT_INDEX] = "entry",
+					    [SUBJECT_TRANSACTION] = "transaction"};
+	const uint32_t *observed = story->world->observed;
+
+	assert(subject->kind != SUBJECT_NONE);
+	if (subject->kind == SUBJECT_REQUEST)
+		text_add(text, "%s %" PRIu64,
+			 decode_operation(subject->first) ? "operation" : "request",
+			 request_number(subject->first));
+	else if (subject->kind == SUBJECT_INDEX && observed[SAW_PROMISED] + observed[SAW_ACCEPTED])
+		text_add(text, "slot %" PRIu64, subject->first);
+	else
+		text_add(text, "%s %" PRIu64, nouns[subject->kind], subject->first);
+}

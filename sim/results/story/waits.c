@@ -1,0 +1,139 @@
+/* Describes a node of a stuck cluster: its state, its timers, and the input that it lacks. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/text.h"
+#include "sim/check/rules.h"
+#include "sim/results/story/internal.h"
+#include "sim/world/trace/decode.h"
+
+static void describe_state(struct process *node, struct text *text)
+{
+	struct text_stream stream;
+
+	trace_changes_print_inspectors(NULL, node, text_stream_open(&stream));
+	char *inspectors = text_stream_close(&stream);
+
+	text_add(text, "%s%s", inspectors[0] ? "," : "", inspectors);
+	if (node->applied && !find_inspector(node->protocol, "applied"))
+		text_add(text, ", applied %" PRIu64, node->applied);
+	if (node->disk.log_last && !find_inspector(node->protocol, "last_index"))
+		text_add(text, ", log ends at %" PRIu64, node->disk.log_last);
+	free(inspectors);
+}
+
+static void describe_timers(const struct process *node, struct text *text)
+{
+	const struct timer_type *types = node->protocol->timers;
+	char due[TIME_TEXT_MAX];
+	unsigned count = 0;
+
+	for (unsigned i = 0; types && types[i].name; i++) {
+		const struct timer *timer = trace_changes_latest_timer(node, i);
+
+		if (timer)
+			text_add(text, "%s %s (set in #%" PRIu32 ", due from %s)",
+				 count++ ? "," : "; waits for timer", types[i].name,
+				 timer->armed_in, time_text(decode_timer_due(node, timer), due));
+	}
+	if (!count)
+		text_add(text, "; has no timer");
+}
+
+/* The messages to one peer since that peer last reacted to one, or sent one on its own. */
+struct unanswered {
+	const struct action *last;
+	unsigned count, lost;
+	uint32_t since;
+};
+
+static void count_unanswered(const struct story_step *step, struct unanswered peers[PROCESSES_MAX])
+{
+	const struct action *input = &step->input;
+	const endpoint_t sender = story_is_message(input, MESSAGE_PROTOCOL) ? input->head.from
+									    : step->node;
+
+	peers[sender] = (struct unanswered){0};
+	for (size_t i = 0; i < step->effect_count; i++) {
+		const struct action *sent = &step->effects[i];
+
+		if (!story_is_message(sent, MESSAGE_PROTOCOL) || sent->head.to == sender)
+			continue;
+		struct unanswered *peer = &peers[sent->head.to];
+
+		if (!peer->count++)
+			peer->since = input->head.event;
+		peer->lost += sent->head.kind == TRACE_LOST;
+		peer->last = sent;
+	}
+}
+
+static void describe_peers(const struct story *story, process_id node, struct text *text)
+{
+	enum { SILENCE_LEAST = 3 /* messages */ };
+	struct unanswered peers[PROCESSES_MAX] = {0};
+	const struct action *heard = NULL;
+
+	for (size_t i = 0; i < story->step_count; i++) {
+		const struct story_step *step = &story->steps[i];
+
+		if (step->node != node)
+			continue;
+		count_unanswered(step, peers);
+		if (story_is_message(&step->input, MESSAGE_PROTOCOL))
+			heard = &step->input;
+	}
+	for (unsigned id = 0; id < story->world->process_count; id++) {
+		const struct unanswered *peer = &peers[id];
+
+		if (peer->count >= SILENCE_LEAST)
+			text_add(text,
+				 "; waits for n%u: no reply to %u messages (%.*s) since #%" PRIu32
+				 ", %u lost",
+				 id + 1, peer->count, story_type_length(peer->last),
+				 peer->last->text, peer->since, peer->lost);
+	}
+	if (heard)
+		text_add(text, "; last received %.*s from n%d in #%" PRIu32,
+			 story_type_length(heard), heard->text, heard->head.from + 1,
+			 heard->head.event);
+}
+
+struct open_doubts {
+	process_id node;
+	unsigned count;
+	struct told_doubt oldest;
+};
+
+static void count_doubt(void *context, const struct told_doubt *doubt)
+{
+	struct open_doubts *open = context;
+
+	if (doubt->voted.process != open->node || doubt->until >= 0)
+		return;
+	if (!open->count++ || doubt->voted.event < open->oldest.voted.event)
+		open->oldest = *doubt;
+}
+
+void story_describe_wait(const struct story *story, process_id id, struct text *text)
+{
+	struct process *node = world_process(story->world, id);
+	struct open_doubts doubts = {.node = id};
+
+	text_add(text, "%s", status_names[node->status]);
+	if (!process_lives(node))
+		return;
+	describe_state(node, text);
+	describe_timers(node, text);
+	if (node->disk.syncing)
+		text_add(text, "; waits for its disk to sync the writes of #%" PRIu32,
+			 node->disk.syncing_by);
+	check_doubts(story->world, count_doubt, &doubts);
+	if (doubts.count)
+		text_add(text,
+			 "; waits for %u decision%s, first on transaction %" PRIu64
+			 " (voted in #%" PRIu32 ")",
+			 doubts.count, plural(doubts.count), doubts.oldest.txn,
+			 doubts.oldest.voted.event);
+	describe_peers(story, id, text);
+}

@@ -1,0 +1,164 @@
+/* The text of a step, and of a node's actions on a subject. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/results/story/internal.h"
+
+enum { LIKE_EFFECTS_SHOWN = 2, EFFECTS_SHOWN = 12, VERBS_SHOWN = 12 };
+
+int story_type_length(const struct action *message)
+{
+	return (int)strcspn(message->text, " ");
+}
+
+static bool are_alike(const struct action *a, const struct action *b)
+{
+	if (a->head.subtype != b->head.subtype || a->variant != b->variant)
+		return false;
+	return trace_is_message(&a->head) ? trace_is_message(&b->head)
+					  : a->head.kind == b->head.kind;
+}
+
+static void describe_input(const struct story_step *step, struct text *text)
+{
+	const struct action *input = &step->input;
+	char sender[8];
+
+	if (story_is_message(input, MESSAGE_CALL)) {
+		text_add(text, "continued #%" PRIu32, input->head.cause);
+	} else if (input->head.kind == TRACE_DELIVER) {
+		text_add(text, "%s %s from %s", step->ignored ? "ignored" : "received", input->text,
+			 endpoint_name(input->head.from, sender));
+		if (input->head.from < PROCESSES_MAX && input->head.cause)
+			text_add(text, " #%" PRIu32, input->head.cause);
+	} else {
+		text_add(text, "%s", input->text);
+	}
+}
+
+/* Describes all protocol messages of the step that are like `first`. The fields are omitted for a
+ * broadcast, and if the receiver's step shows them. */
+static void describe_sending(const struct story *story, const struct story_step *step,
+			     const struct action *first, struct text *text)
+{
+	const struct story_step *arrival = story_find_step(story, first->head.event,
+							   first->head.to);
+	const char *separator = " to";
+	uint64_t receivers = 0, reached = 0;
+
+	for (const struct action *sent = first; sent < step->effects + step->effect_count; sent++)
+		if (are_alike(first, sent)) {
+			receivers |= (uint64_t)1 << sent->head.to;
+			reached |= (uint64_t)(sent->head.kind != TRACE_LOST) << sent->head.to;
+		}
+	if (count_bits(receivers) > 1 || first->head.kind == TRACE_LOST ||
+	    (arrival && arrival->selected))
+		text_add(text, "sent %.*s", story_type_length(first), first->text);
+	else
+		text_add(text, "sent %s", first->text);
+	for (uint64_t left = receivers; left; left &= left - 1) {
+		text_add(text, "%s n%u%s", separator, lowest_bit(left) + 1,
+			 reached >> lowest_bit(left) & 1 ? "" : " (lost)");
+		separator = ",";
+	}
+}
+
+static void describe_effect(const struct story *story, const struct story_step *step,
+			    const struct action *effect, struct text *text)
+{
+	if (story_is_message(effect, MESSAGE_PROTOCOL))
+		describe_sending(story, step, effect, text);
+	else if (trace_is_message(&effect->head))
+		text_add(text, "sent %s", effect->text);
+	else if (effect->head.kind == TRACE_LINE_INSPECTORS)
+		text_add(text, "now %s", effect->text);
+	else if (effect->head.event != step->input.head.event)
+		text_add(text, "%s (durable in #%" PRIu32 ")", effect->text, effect->head.event);
+	else
+		text_add(text, "%s", effect->text);
+}
+
+/* Timers matter only for progress, and evidence only where a checker has rejected it. */
+static bool is_minor(const struct story *story, const struct story_step *step,
+		     const struct action *effect)
+{
+	const struct trace_head *head = &effect->head;
+
+	if (head->kind == TRACE_LINE_TIMERS)
+		return !story->stuck;
+	if (head->kind == TRACE_WRITE && head->subtype == TRACE_SNAPSHOT_STAGE)
+		return true;
+	return head->kind == TRACE_OBSERVATION && observation_is_evidence(head->subtype) &&
+	       !step->cited;
+}
+
+void story_describe_step(const struct story *story, const struct story_step *step,
+			 struct text *text)
+{
+	unsigned shown = 0, omitted = 0;
+
+	describe_input(step, text);
+	for (size_t i = 0; i < step->effect_count; i++) {
+		const struct action *effect = &step->effects[i];
+		const bool is_send = story_is_message(effect, MESSAGE_PROTOCOL);
+		unsigned earlier = 0;
+
+		for (size_t k = 0; k < i && earlier < LIKE_EFFECTS_SHOWN; k++)
+			earlier += are_alike(effect, &step->effects[k]);
+		if (is_minor(story, step, effect) || (is_send && earlier))
+			continue;
+		if ((earlier == LIKE_EFFECTS_SHOWN || shown >= EFFECTS_SHOWN) &&
+		    !story_concern(story, effect)) {
+			omitted++;
+			continue;
+		}
+		text_add(text, "%s", shown++ ? "; " : " => ");
+		describe_effect(story, step, effect, text);
+	}
+	if (omitted)
+		text_add(text, "; %u more", omitted);
+	if (!shown && step->input.head.kind == TRACE_DELIVER && !step->ignored && !step->cited)
+		text_add(text, " => no output");
+	if (step->repeats)
+		text_add(text, " [%u such steps]", step->repeats);
+}
+
+/* Appends an action to a summary, unless it repeats the last one. */
+static void add_verb(json_t *verbs, const char *verb, uint32_t event)
+{
+	const json_t *last = json_array_get(verbs, json_array_size(verbs) - 1);
+
+	if (last && strcmp(json_string_value(json_object_get(last, "verb")), verb) == 0)
+		return;
+	json_array_append_new(verbs,
+			      json_pack("{s:s, s:I}", "verb", verb, "event", (json_int_t)event));
+}
+
+json_t *story_summarize(const struct story *story, const struct subject *subject, process_id node)
+{
+	json_t *verbs = json_array();
+
+	for (size_t i = 0; i < story->step_count; i++) {
+		const struct story_step *step = &story->steps[i];
+		const struct trace_head *input = &step->input.head;
+
+		if (step->node != node)
+			continue;
+		if (input->kind == TRACE_BOOT && json_array_size(verbs))
+			add_verb(verbs,
+				 input->subtype == BOOT_EMPTY ? "lost its disk" : "restarted",
+				 input->event);
+		for (size_t e = 0; e <= step->effect_count; e++) {
+			const struct action *action = e ? &step->effects[e - 1] : &step->input;
+
+			if (action->verb[0] && story_concern(story, action) == subject)
+				add_verb(verbs, action->verb, input->event);
+		}
+	}
+	while (json_array_size(verbs) > VERBS_SHOWN) { /* Keep both ends. */
+		json_array_remove(verbs, VERBS_SHOWN / 2);
+		json_object_set_new(json_array_get(verbs, VERBS_SHOWN / 2), "after_gap",
+				    json_true());
+	}
+	return verbs;
+}
