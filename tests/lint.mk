@@ -3,7 +3,7 @@
 # Files in tests/lint-exempt.txt predate the linters, or are frozen samples of a release.
 LINTED := $(or $(ONLY),$(filter-out $(file < tests/lint-exempt.txt), \
 	  $(shell find sim protocols reports tests -name '*.[ch]' -o -name '*.sh' -o -name '*.py')) \
-	  viewer go rust)
+	  viewer go rust java)
 
 # The static analyzer explores at most 15,000 nodes of a function, except in make test-all. It takes
 # half of clang-tidy's time, so .ci/run turns it off with ANALYZER=.
@@ -25,7 +25,8 @@ lint-steps: $(LINTED:%=lint/%)
 
 # A file is checked again only if it, one of its headers or a setting is newer than its stamp.
 STAMPS        := $(BUILD)/lint
-LINTERS       := clang-format clang-tidy shellcheck flake8 mypy eslint tsc go rustfmt cargo-clippy
+LINTERS       := clang-format clang-tidy shellcheck flake8 mypy eslint tsc go rustfmt cargo-clippy \
+		 javac checkstyle
 LINT_SETTINGS := $(STAMPS)/settings tests/lint.mk protocols/external/external.mk
 $(STAMPS)/settings: FORCE
 	@mkdir -p $(@D)

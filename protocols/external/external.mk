@@ -79,14 +79,14 @@ etcd-unit: | $(SDK_GOPATH)/src/ordeal.invalid
 	@$(STEP) $(GO) test ./protocols/external/etcd
 
 # Each SDK installs from a path and from a Git repository.
-SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust
+SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-java
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk_install.sh $< $* $(BUILD)/$@
 
-ci-steps: etcd-unit $(SDK_INSTALLS)
+ci-steps: etcd-unit sdk-java $(SDK_INSTALLS)
 
 # The projects of `ordeal init` and their SDKs work.
-sdk-go sdk-rust: sdk-%: $(COMMAND)
+sdk-go sdk-rust sdk-java: sdk-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk.sh $< $* $(BUILD)/$@
 
 # Each project gives the same results with and without its library.
@@ -125,5 +125,12 @@ $(STAMPS)/rust.ok: $(RUST_FILES) $(RUST_SOURCES) $(LINT_SETTINGS)
 		while read -r target source; do install -Dp -m 644 $$source $(RUST_PROJECT)/$$target; done
 	@$(call linter,$(DEBIAN_RUST) make -C $(RUST_PROJECT) lint)
 
+JAVA_SOURCES := $(shell find protocols/external/java sim/cli/template/java tests/external \
+		tests/invariants -name '*.java')
+JAVA_STYLE   := protocols/external/java/checkstyle.xml
+$(STAMPS)/java.ok: $(JAVA_SOURCES) $(JAVA_STYLE) $(LINT_SETTINGS)
+	@$(call linter,sh -c 'checkstyle -c $(JAVA_STYLE) $(JAVA_SOURCES) && javac --release 17 \
+		-Werror -Xlint:all -Xdoclint:all -Xdoclint:-missing -d $(BUILD)/external/java $(JAVA_SOURCES)')
+
 .PHONY: external external-programs external-scenarios test-etcd-adapter pysyncobj-patched etcd-fuzz \
-	etcd-unit sdk-go sdk-rust $(SDK_INSTALLS)
+	etcd-unit sdk-go sdk-rust sdk-java $(SDK_INSTALLS)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Fuzzes the templates in Go, Rust and Python, and etcd's Raft, side by side with release 1.6.0.
+# Fuzzes the templates in four languages, and etcd's Raft, side by side with release 1.6.0.
 # Fails below a multiple of that release's events per CPU second, or on a warning or a finding.
 # Usage: languages.sh ORDEAL FILE.tsv [TEXT]. It appends to the file. TEXT selects benchmarks.
 # BASELINE names a built tree of 1.6.0. By default, the script builds one from the Git history.
@@ -54,14 +54,14 @@ prepare() {
 	fi
 }
 
-# compare NAME LIMIT RUNS COMMAND: reports the median ratio of three pairs of searches.
+# compare NAME LIMIT RUNS COMMAND [OLD_NAME]: reports the median ratio of three pairs of searches.
 compare() {
 	name=languages.$1 runs=$3
 	case $name in *"$selection"*) ;; *) return 0 ;; esac
 	mkdir -p "$folder"
 	build_baseline
 	prepare "$1" "$folder/new-$1" "$root" "$ordeal"
-	prepare "$1" "$folder/old-$1" "$baseline" "$baseline/build/ordeal"
+	prepare "${5-$1}" "$folder/old-$1" "$baseline" "$baseline/build/ordeal"
 	for seed in 1 $((1 + runs)) $((1 + 2 * runs)); do
 		new=$(rate "$folder/new-$1" "$ordeal" "$4")
 		old=$(rate "$folder/old-$1" "$baseline/build/ordeal" "$4")
@@ -80,5 +80,6 @@ compare() {
 compare go 5 500 build/node
 compare rust 8 500 target/debug/node
 compare python 2.5 500 'python3 node.py'
+compare java 1 500 build/node go
 compare etcd 3 200 external/etcd
 exit $status

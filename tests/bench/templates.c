@@ -57,6 +57,7 @@ void bench_templates(void)
 {
 	measure_template("c", "make -C " PROJECT " protocol.so");
 	measure_template("go", "make -C " PROJECT " node");
+	measure_template("java", "make -C " PROJECT " node");
 	measure_template("python", "true");
 	measure_template("rust", "make -C " PROJECT " node");
 }

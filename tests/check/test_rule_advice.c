@@ -23,6 +23,7 @@ static void the_line_is_in_the_language_of_the_sdk(void)
 	static const char *const cases[][2] = {
 		{"\"sdk\":\"python\",", " inapplicable_checkers=[\"vote-once\"],\n"},
 		{"\"sdk\":\"go\",", " InapplicableCheckers: []string{\"vote-once\"},\n"},
+		{"\"sdk\":\"java\",", " .inapplicableCheckers(\"vote-once\")\n"},
 		{"\"sdk\":\"rust\",", " inapplicable_checkers: &[\"vote-once\"],\n"},
 		{"\"inapplicable_checkers\":[\"log-terms\"],",
 		 " \"inapplicable_checkers\": [\"log-terms\", \"vote-once\"],\n"},

@@ -197,6 +197,17 @@ static void recipes_pass_and_fail(void)
 		      "cmake -B build && cd build && ctest --output-on-failure --no-tests=error");
 }
 
+static void the_junit_recipe_passes_and_fails(void)
+{
+	REQUIRE("java junit");
+	follow_recipe("OrdealTest.java", "",
+		      "export CLASSPATH=.:$(ls /usr/share/java/junit-jupiter-[ae]*[a-z].jar "
+		      "/usr/share/java/junit-platform-[celr]*[a-z].jar /usr/share/java/picocli.jar "
+		      "/usr/share/java/open*test*.jar /usr/share/java/apiguardian* | tr '\\n' :)\n"
+		      "test -e OrdealTest.class || javac OrdealTest.java\n"
+		      "java org.junit.platform.console.ConsoleLauncher -c OrdealTest");
+}
+
 CU_TestInfo ci_tests[] = {
 	{"init joins a repository", init_joins_a_repository},
 	{"the workflow follows work trees, ignored folders and branches", the_workflow_follows_git},
@@ -205,5 +216,6 @@ CU_TestInfo ci_tests[] = {
 	{"the workflow fails until a finding is fixed or known", green_means_fixed},
 	{"every source gives the pinned version", every_source_gives_the_pinned_version},
 	{"the recipes for test frameworks pass and fail", recipes_pass_and_fail},
+	{"the recipe for JUnit passes and fails", the_junit_recipe_passes_and_fails},
 	CU_TEST_INFO_NULL,
 };

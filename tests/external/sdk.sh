@@ -1,14 +1,16 @@
 #!/bin/sh
-# Tests the project that `ordeal init` creates for Go or Rust, and then the whole SDK.
+# Tests the project that `ordeal init` creates for Go, Rust or Java, and then the whole SDK.
 #
-#     tests/external/sdk.sh ORDEAL go|rust DIRECTORY
+#     tests/external/sdk.sh ORDEAL go|rust|java DIRECTORY
 set -eux
 ordeal=$(realpath "$1")
 tour=$(realpath tests/external/tour)
 invariants=$(realpath tests/invariants/programs)
+mistakes=$(realpath tests/external/java)
 case $2 in
-go) source=node.go program=build/node tour_source=tour.go ;;
-rust) source=src/main.rs program=target/debug/node tour_source=tour.rs ;;
+go) source=node.go program=build/node tour_source=tour.go tickets=tickets.go ;;
+rust) source=src/main.rs program=target/debug/node tour_source=tour.rs tickets=tickets.rs ;;
+java) source=src/Replica.java program=build/node tour_source=Tour.java tickets=Tickets.java ;;
 esac
 
 # Runs a command, which must exit with the status $1 and print the text $2.
@@ -18,6 +20,17 @@ expect() {
 	"$@" >output.txt 2>&1 && actual=0 || actual=$?
 	cat output.txt
 	[ "$actual" = "$status" ] && grep -qF -- "$text" output.txt
+}
+
+# Replaces the project's protocol with the file $1. In Java, that also names the main class.
+use() {
+	case $1 in *.java)
+		rm "$source"
+		source=src/${1##*/}
+		sed -i "s/^MAIN .*/MAIN := $(basename "$1" .java)/" Makefile
+		;;
+	esac
+	cp "$1" "$source"
 }
 
 rm -rf "$3"
@@ -32,11 +45,12 @@ expect 1 'This program is an Ordeal node' "$program" 3<&- 4>&-
 
 # A quorum of one: the primary commits the highest index that any node has stored.
 sed -i -e 's|stored\[len(stored)/2\]|stored[0]|' \
+	-e 's|stored\[(stored.length - 1) / 2\]|stored[stored.length - 1]|' \
 	-e 's|stored\[(stored.len() - 1) / 2\]|stored[stored.len() - 1]|' "$source"
 expect 2 'violated commit-durable' make test
 expect 2 'commit-durable' make fuzz FUZZ_RUNS=3
 
-cp "$tour/$tour_source" "$source"
+use "$tour/$tour_source"
 # The tour imports the Go SDK by its earlier name.
 [ "$2" != go ] || sed -i 's|ordeal.invalid/ordeal|ordeal|' go.mod
 make node
@@ -46,11 +60,17 @@ python3 "$tour/compare.py" "$ordeal" ./tour
 expect 1 'planted panic' "$ordeal" run "$tour/tour.yaml" --no-plots --bug tour.panics
 grep -q "$(basename "$source")" out/latest/node-stderr.txt
 # The report has the place of the panic, and the ID has a hash of its function.
-grep -q "$(basename "$source"):[0-9]*)*: planted panic" out/latest/verdict.json
+grep -q "$(basename "$source"):[0-9]*)*: [a-zA-Z.: ]*planted panic" out/latest/verdict.json
 grep -qE 'assertion-failed/[0-9a-f]{8}\.[0-9a-f]{6}"' out/latest/verdict.json
 
-cp "$invariants/sdk/tickets.${source##*.}" "$source"
+use "$invariants/sdk/$tickets"
 make node
 "$invariants/check.sh" "$ordeal" --exec "$program"
 expect 1 'the invariant unique-tickets panicked' "$ordeal" run "$invariants/tickets.yaml" \
 	--exec "$program panics"
+
+if [ "$2" = java ]; then
+	use "$mistakes/Mistakes.java"
+	make node
+	"$mistakes/check.sh" "$ordeal" "$program"
+fi

@@ -2,7 +2,7 @@
 # Installs an SDK with its usual tool, from a path and from a local Git repository, and runs the
 # template of `ordeal init` with it. It needs no network.
 #
-#     tests/external/sdk_install.sh ORDEAL python|go|rust DIRECTORY
+#     tests/external/sdk_install.sh ORDEAL python|go|rust|java DIRECTORY
 set -eux
 ordeal=$(realpath "$1")
 language=$2
@@ -80,9 +80,46 @@ install_rust() {
 	grep 'source = "git+file:' Cargo.lock
 }
 
+# Prints the block of the SDKs' README that belongs in the file $1.
+recipe() {
+	awk -v file="$1" '/^```/ { on = $2 == file; next } on' "$sdk/../README.md"
+}
+
+# Enters a new project with the layout of Maven and Gradle.
+java_project() {
+	project "$1"
+	mkdir -p src/test/java
+	mv src/Replica.java src/test/java
+}
+
+install_java() {
+	export JAVA_TOOL_OPTIONS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1'
+	export MAVEN_OPTS="-Dmaven.repo.local=$top/maven" GRADLE_USER_HOME="$top/gradle"
+	cp -Rs /usr/share/maven-repo "$top/maven"
+	java_project with-maven
+	mvn --offline -q -f "$sdk" install
+	[ -z "$(git -C "$repository" status --porcelain)" ]
+	cat >pom.xml <<-END
+		<project>
+		<modelVersion>4.0.0</modelVersion>
+		<groupId>test</groupId><artifactId>node</artifactId><version>1</version>
+		<properties><maven.compiler.release>17</maven.compiler.release></properties>
+		<dependencies>$(recipe pom.xml)</dependencies>
+		</project>
+	END
+	mvn --offline -q test-compile
+	holds --exec "java -cp 'target/test-classes:$top/maven/invalid/ordeal/ordeal/1.0.0/*' Replica"
+
+	java_project with-gradle
+	{ echo "apply plugin: 'java'" && recipe build.gradle; } >build.gradle
+	PATH=${ordeal%/*}:$PATH gradle --offline --no-daemon -q ordealClasspath
+	holds --exec 'java @build/ordeal.args Replica'
+}
+
 case $language in
 python) install_python ;;
 go) install_go ;;
 rust) install_rust ;;
+java) install_java ;;
 *) exit 2 ;;
 esac

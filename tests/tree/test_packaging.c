@@ -95,7 +95,8 @@ static void a_released_workflow_can_still_build(void)
 static void the_workflow_fits_its_time_limit(void)
 {
 	shell_begin();
-	EQUAL(shell("for kind in language=c language=go language=python language=rust server; do "
+	EQUAL(shell("for kind in language=c language=go language=python language=rust "
+		    "language=java server; do "
 		    "rm -rf p; $ORDEAL init p --$kind || exit; "
 		    "workflow=p/.github/workflows/ci.yml; "
 		    "limit=$(sed -n 's/.*timeout-minutes: //p' $workflow); "
