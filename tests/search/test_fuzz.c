@@ -150,7 +150,9 @@ static void who_keeps_the_rules_is_left_alone(void)
 	EQUAL(shell("cmp one three && ! test -e found"), 0);
 	CONTAINS(shell_text("one"), "40 runs, ");
 	CONTAINS(shell_text("one"), " abstract states\n");
-	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 1001 --jobs 1"), 0);
+	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 1001 --jobs 1 --set workload.clients=1 "
+		    "--set workload.operations=3"),
+	      0);
 	CONTAINS(shell_out(), " new in the last 1000 runs\n");
 	shell_end();
 }

@@ -478,8 +478,6 @@ static void print_failovers(const struct obligations *obligations)
 void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		 const char *other_build, bool verbose)
 {
-	uint64_t recent = fuzz->runs < LATELY ? fuzz->runs : LATELY;
-
 	print_findings(options, fuzz, false);
 	print_headline(options, fuzz);
 	print_saved(fuzz);
@@ -496,9 +494,11 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		       fuzz->cut_short, fuzz->runs, plural(fuzz->runs));
 	printf("  faults        %" PRIu64 " injected\n", fuzz->faults);
 	print_failovers(&fuzz->obligations);
-	printf("  states        %" PRIu64 " abstract states, %" PRIu64 " new in the last %" PRIu64
-	       " run%s\n",
-	       fuzz->situations, fuzz->lately, recent, plural(recent));
+	printf("  states        %" PRIu64 " abstract state%s", fuzz->situations,
+	       plural(fuzz->situations));
+	if (fuzz->runs > LATELY)
+		printf(", %" PRIu64 " new in the last %d runs", fuzz->lately, LATELY);
+	putchar('\n');
 	if (fuzz->points)
 		printf("  points        %" PRIu64 " seen, %" PRIu64 " hit by an aimed fault\n",
 		       fuzz->points, fuzz->points_hit);
