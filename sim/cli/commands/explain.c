@@ -84,11 +84,12 @@ static void explain_checks(struct query *query)
 			list_checker(i, TEXT_PLAIN);
 			end_entry(query, own ? own : advice_find(judges[i].name),
 				  "reference/checkers.md");
-			print_field("To exclude a fault",
-				    "If the system need not survive it, correct the fault model "
-				    "(`survives`). For a setting in a `needs:` line, fuzz with --set "
-				    "KEY=DEFAULT; `ordeal explain KEY` prints the default. "
-				    "Excluding crashes, loss or delay only hides a bug.");
+			print_field(
+				"To exclude a fault",
+				"If the system need not survive it, correct the fault model "
+				"(`survives`). For a setting in a `needs:` line, fuzz with --set "
+				"KEY=DEFAULT; `ordeal explain KEY` prints the default. "
+				"Excluding crashes, loss or delay only hides a bug.");
 			rule_advice_print(stdout, i, query->protocol);
 		}
 	for (unsigned i = 0; i < OBLIGATION_KINDS; i++) {
