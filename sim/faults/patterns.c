@@ -26,6 +26,7 @@ enum step_action {
 	CHANGE,     /* Injects one of the nemesis's own kinds, on the role `from`. */
 	END,        /* Ends the fault in `slot`. */
 	RECAST,     /* Gives the roles to the current leader and its followers. */
+	IF_LEADS,   /* Finishes if the protocol has leaders and FIRST is not the current one. */
 	WAIT_SHORT, /* For the nemesis's `wait`. */
 	WAIT_BRIEF, /* For a random fraction of a quarter of its `for`. */
 	WAIT_SOME,  /* For a random fraction of its `for`. */
@@ -164,14 +165,14 @@ static const struct step restart_in_flight[] = {
  * In B and C, old acknowledgements reach it after its successor has committed. In D the transfer
  * comes first, for a leader that waits until its heir has caught up. */
 static const struct step handover[] = {
-	{.action = RECAST},
+	{.action = IF_LEADS},
 	{INJECT, FAULT_TRANSFER, .from = HEIR, .only = D},
 	{WAIT_SHORT, .only = D},
 	{INJECT, FAULT_CUT, .from = VOTERS, .to = UNAWARE, .only = A | D},
 	{INJECT, FAULT_DELAY, .from = VOTERS, .to = UNAWARE, .only = B | C},
 	{WAIT_SHORT, .only = C},
 	{INJECT, FAULT_TRANSFER, .from = HEIR, .only = A | B | C},
-	{.action = WAIT_LONG},
+	{.action = WAIT_LONG}, {WAIT_SOME, .only = B | C},
 	{.action = FINISH},
 };
 
@@ -421,6 +422,13 @@ static bool is_taken(const struct turn *turn, const struct step *step)
 	return !step->percent || below(turn, CHOOSE_STEP, 100) < step->percent;
 }
 
+static bool finishes(const struct turn *turn, const struct step *step)
+{
+	if (step->action == IF_LEADS)
+		return has_elections(turn) && !(leader_set(turn) & turn->episode->first);
+	return step->action == FINISH;
+}
+
 void pattern_start(struct world *world, unsigned nemesis, uint32_t draw, uint64_t nodes)
 {
 	const struct faults *faults = world->faults;
@@ -455,7 +463,7 @@ bool pattern_due(struct world *world, unsigned nemesis)
 		step = &tables[turn.nemesis->pattern][episode->step++];
 	} while (!is_taken(&turn, step));
 	episode->awaits_election = step->action == WAIT_ELECTION;
-	if (step->action == FINISH || world->now > turn.nemesis->between[1]) {
+	if (finishes(&turn, step) || world->now > turn.nemesis->between[1]) {
 		for (unsigned slot = 0; slot < EPISODE_SLOTS; slot++)
 			end_slot(&turn, slot);
 		episode->running = episode->awaits_election = false;

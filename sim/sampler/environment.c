@@ -29,6 +29,8 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
+	if (sample->handovers) /* An election and several operations must fit into one timeout. */
+		return sample_log(sample, timeout / 1000, timeout / 100);
 	if (sample->synchronous || sample->healthy)
 		return sample_log(sample, timeout / 500, timeout / 16);
 	switch (SAMPLE_PICK(sample, [NEGLIGIBLE] = 5, [SHORT] = 40, [LONG] = long_weight,
@@ -168,7 +170,7 @@ void sample_latencies(struct sample *sample)
 	    sample_chance(sample, 20))
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
-	if (!sample->contended && !sample->healthy)
+	if (!sample->contended && !sample->healthy && !sample->handovers)
 		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);

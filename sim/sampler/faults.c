@@ -476,7 +476,7 @@ static void sample_usual_faults(struct sample *sample)
 	/* Many sources of faults together can keep the cluster from doing anything. */
 	bool focused = sample_chance(sample, 45);
 
-	if (!focused || sample_chance(sample, sample->light ? 60 : 30))
+	if (!sample->handovers && (!focused || sample_chance(sample, sample->light ? 60 : 30)))
 		sample_membership(sample);
 	if (sample->shape != LOAD_OUTAGE && sample_chance(sample, focused ? 30 : 60))
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));

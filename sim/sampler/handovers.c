@@ -11,6 +11,16 @@
 
 enum { OPERATIONS_PER_TIMEOUT = 20, TIMEOUTS_PER_RUN = 10 };
 
+static bool has_reads(const struct scenario *scenario)
+{
+	const struct app *app = asked_group(scenario)->app;
+
+	for (unsigned i = 0; i < operation_count(app); i++)
+		if (app->operations[i].reads && scenario->workload.weight[i])
+			return true;
+	return false;
+}
+
 static bool suits_handovers(const struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
@@ -22,6 +32,8 @@ static bool suits_handovers(const struct sample *sample)
 		return false;
 	if (scenario->traits.black_box) /* No trigger sees the requests to a server. */
 		return false;
+	if (sample->harsh || !has_reads(scenario))
+		return false;
 	return !scenario->fault_count && sample_is_free(sample, scenario->nemeses) &&
 	       sample_is_free(sample, &scenario->voters_change);
 }
@@ -32,7 +44,7 @@ void handovers_sample_plan(struct sample *sample)
 	const bool confirms = protocol_observes(root_group(&sample->scenario)->protocol,
 						SAW_READ_CONFIRMED);
 
-	sample->handovers = suits_handovers(sample) && sample_chance(sample, confirms ? 4 : 20);
+	sample->handovers = suits_handovers(sample) && sample_chance(sample, confirms ? 6 : 30);
 }
 
 nanoseconds handovers_length(const struct sample *sample)
@@ -55,10 +67,11 @@ void handovers_sample_faults(struct sample *sample)
 
 	nemesis->pattern = PATTERN_HANDOVER;
 	nemesis->target.count = 0;
-	nemesis->every = (struct distribution){.kind = EXPONENTIAL, .a = pause / 2};
+	nemesis->every = (struct distribution){
+		.kind = EXPONENTIAL, .a = sample_clamp(pause / 8, 2 * MILLISECOND, HOUR)};
 	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
 	nemesis->wait = (struct distribution){
-		UNIFORM, 0, sample_clamp(sample_round(sample->round / 4), 1, pause), 0};
+		UNIFORM, 0, sample_clamp(sample_round(sample->round / 8), 1, pause), 0};
 	nemesis->weight[FAULT_TRANSFER] = 1;
 	/* After a request, the leader may be confirming a read. */
 	nemesis->after = (struct trigger){
