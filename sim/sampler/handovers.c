@@ -67,8 +67,8 @@ void handovers_sample_faults(struct sample *sample)
 
 	nemesis->pattern = PATTERN_HANDOVER;
 	nemesis->target.count = 0;
-	nemesis->every = (struct distribution){
-		.kind = EXPONENTIAL, .a = sample_clamp(pause / 8, 2 * MILLISECOND, HOUR)};
+	nemesis->every = (struct distribution){.kind = EXPONENTIAL,
+					       .a = sample_clamp(pause / 8, 2 * MILLISECOND, HOUR)};
 	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
 	nemesis->wait = (struct distribution){
 		UNIFORM, 0, sample_clamp(sample_round(sample->round / 8), 1, pause), 0};

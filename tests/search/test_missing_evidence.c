@@ -46,10 +46,11 @@ static void the_suggestions_follow_the_behaviour(void)
 	CONTAINS(fuzz("leader_elected", "--jobs 2"), "or read_confirmed");
 	CONTAINS(shell_out(), "but reports no read_served");
 	CU_ASSERT(!strstr(shell_out(), "commit_advanced")); /* It would be the third. */
-	CONTAINS(fuzz("leader_elected logs-reads", "--jobs 1 --json"),
-		 "\"missing_evidence\": [ { \"protocol\": \"reader\", \"behaviour\": \"replicates a "
-		 "log\", \"observations\": [ \"commit_advanced\" ], \"checker\": "
-		 "\"commit-durable\" } ]");
+	CONTAINS(
+		fuzz("leader_elected logs-reads", "--jobs 1 --json"),
+		"\"missing_evidence\": [ { \"protocol\": \"reader\", \"behaviour\": \"replicates a "
+		"log\", \"observations\": [ \"commit_advanced\" ], \"checker\": "
+		"\"commit-durable\" } ]");
 	CU_ASSERT(!strstr(fuzz(LOG "read_served read_confirmed leader_acknowledged", "--jobs 1"),
 			  "reports no"));
 	shell_end();

@@ -136,10 +136,9 @@ static void a_finding_names_nothing_that_it_does_not_need(void)
 	char command[200];
 
 	shell_begin();
-	shell_file("s.yaml",
-		   "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-		   "bugs: [raft.acks-before-durable]\nrun: {duration: 1s}\n"
-		   "network: {default: {latency: 7ms, reorder: 1%, held_back: 900ms}}\n");
+	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+			     "bugs: [raft.acks-before-durable]\nrun: {duration: 1s}\n"
+			     "network: {default: {latency: 7ms, reorder: 1%, held_back: 900ms}}\n");
 	for (size_t i = 0; i < sizeof(apps) / sizeof(apps[0]); i++) {
 		snprintf(command, sizeof(command),
 			 "rm -rf found; $ORDEAL fuzz s.yaml --jobs 1 --runs 5 --fail-fast "

@@ -33,8 +33,8 @@ static const struct suggestion {
 	 .unless = SAW(LEASE_HELD) | SAW(LEASE_USED)},
 	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_FRESH_READ, SAW(READ_SERVED),
 	 .given = SAW(LEADER_ELECTED)},
-	{"holds leases", JUDGE_LEADER_LEASE, JUDGE_LEASE_PROMISE,
-	 SAW(LEASE_PROMISED) | SAW(LEASE_USED), .given = SAW(LEASE_HELD)},
+	{"holds leases", JUDGE_LEADER_LEASE, JUDGE_LEASE_PROMISE, SAW(LEASE_PROMISED),
+	 .given = SAW(LEASE_HELD)},
 	{"replicates a log", JUDGE_LOG_MATCHING, JUDGE_COMMIT_DURABLE, SAW(COMMIT_ADVANCED),
 	 .unless = BALLOTS},
 	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
@@ -48,7 +48,13 @@ static const struct suggestion {
 	{"elects leaders for a log", JUDGE_LEADER_COMPLETENESS, JUDGE_ELECTION_RESTRICTION,
 	 SAW(VOTES_REQUESTED) | SAW(CANDIDATE_ENDORSED), .given = SAW(VOTED), .unless = BALLOTS},
 	{"commits replicated entries", JUDGE_COMMIT_DURABLE, JUDGE_FOLLOWER_MATCH,
-	 SAW(FOLLOWER_MATCHED), .given = SAW(COMMIT_ADVANCED) | SAW(VOTED)},
+	 SAW(FOLLOWER_MATCHED), .given = SAW(COMMIT_ADVANCED) | SAW(VOTED),
+	 .unless = SAW(FOLLOWER_CAUGHT_UP)},
+	{"runs ballots", JUDGE_SHOWS_SAFE, JUDGE_BALLOT_GUARDS,
+	 SAW(LAST_VOTE_SENT) | SAW(MAJORITY_COUNTED), .given = BALLOTS,
+	 .unless = SAW(FAST_ACCEPTED)},
+	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_GUARDS, SAW(VOTE_STORED),
+	 .given = SAW(VOTED)},
 };
 
 /* Returns the only protocol to which the user can add observations, or NULL. The totals do not tell
@@ -99,8 +105,6 @@ static bool applies(const struct suggestion *row, const struct protocol *protoco
 	if (row->given & ~declared || row->unless & declared || !(row->observations & ~declared))
 		return false;
 	if (is_inapplicable(protocol, row->checker) || is_inapplicable(protocol, row->shown_by))
-		return false;
-	if (fuzz->checks[row->checker])
 		return false;
 	return fuzz->checks[row->shown_by] ||
 	       (row->shown_by == JUDGE_FRESH_READ && unlogged_reads_noted(&fuzz->obligations));

@@ -34,7 +34,8 @@ static bool add_removal(struct setting_list *list, const json_t *cause)
 	return add_setting(list, key, json_get_text_or(cause, "exclude", "null"));
 }
 
-/* Returns the scenario `text` without the cause, or NULL if that is invalid. The caller frees it. */
+/* Returns the scenario `text` without the cause, or NULL if that is invalid. The caller frees it.
+ */
 static char *text_without(const char *text, const json_t *cause)
 {
 	struct complaints complaints = {0};
