@@ -6,7 +6,7 @@
 #define PYTHON_SDK "PYTHONPATH=$HERE/protocols/external/python "
 #define RUN_PRINTER(ending)                                                                        \
 	"cp $HERE/tests/external/printer.* . && " PYTHON_SDK                                       \
-	"$ORDEAL run printer.yaml --exec 'python3 -B printer.py " ending "' "
+	"$ORDEAL run printer.yaml --exec 'exec python3 -B printer.py " ending "' "
 #define RUN_PLUGIN "$ORDEAL run mine.yaml --plugin ./mine.so --until 10 "
 
 /* Returns the lines of an event in trace.txt, without their times, numbers and alignment. */

@@ -114,8 +114,10 @@ static uint64_t run(bool traced)
 static void a_line_an_event_as_the_legend_says(void)
 {
 	run(true);
-	/* The note stands first: it is told at once. */
-	const char *note = "   0.000000       0  ## n1 notes: count is 12\n";
+	/* Writes and notes are traced at once, before the handler's other effects. */
+	const char *note = "   0.000000       0  n1            write 1: appended entry 1/3, 1 byte\n"
+			   "   0.000000       0  n1            write 2: appended entry 2/3, 1 byte\n"
+			   "   0.000000       0  ## n1 notes: count is 12\n";
 	bool same = !strncmp(text, note, strlen(note)) && !strcmp(text + strlen(note), golden);
 
 	if (!same)
@@ -124,9 +126,12 @@ static void a_line_an_event_as_the_legend_says(void)
 	free(text);
 }
 
-static void every_write_but_appends_is_told_and_what_rots(void)
+static void every_write_is_told_and_what_rots(void)
 {
 	static const char expected[] =
+		"   0.000000       0  n1            write 1: appended entry 1/1, 1 byte\n"
+		"   0.000000       0  n1            write 2: appended entry 2/1, 1 byte\n"
+		"   0.000000       0  n1            write 3: appended entry 3/1, 1 byte\n"
 		"   0.000000       0  n1            write 4: log truncated from 3\n"
 		"   0.000000       0  n1            write 5: log discarded up to 1\n"
 		"   0.000000       0  n1            write 6: cell 7, 2 bytes\n"
@@ -228,8 +233,8 @@ static void the_last_event_is_printed(void)
 
 CU_TestInfo trace_tests[] = {
 	{"a line an event, as the legend says", a_line_an_event_as_the_legend_says},
-	{"every write but appends is told, and what rots",
-	 every_write_but_appends_is_told_and_what_rots},
+	{"every write is told, and what rots",
+	 every_write_is_told_and_what_rots},
 	{"a trace changes no digest", a_trace_changes_no_digest},
 	{"the ring keeps the last events, traced or not",
 	 the_ring_keeps_the_last_events_traced_or_not},
