@@ -59,6 +59,8 @@ python3 "$tour/compare.py" "$ordeal" ./tour
 
 expect 1 'planted panic' "$ordeal" run "$tour/tour.yaml" --no-plots --bug tour.panics
 grep -q "$(basename "$source")" out/latest/node-stderr.txt
+grep -q " n[0-9]  *printed: .*$(basename "$source")" out/latest/trace.txt
+[ "$2" = java ] || grep -q ' 0  n2  *printed: an unfinished line$' out/latest/trace.txt
 # The report has the place of the panic, and the ID has a hash of its function.
 grep -q "$(basename "$source"):[0-9]*)*: [a-zA-Z.: ]*planted panic" out/latest/verdict.json
 grep -qE 'assertion-failed/[0-9a-f]{8}\.[0-9a-f]{6}"' out/latest/verdict.json

@@ -3,7 +3,7 @@
 
 #include "tests/plugin/outsiders.h"
 
-#define PYTHON_SDK "PYTHONPATH=$HERE/protocols/external/python "
+#define PYTHON_SDK "PYTHONUNBUFFERED= PYTHONPATH=$HERE/protocols/external/python "
 #define RUN_PRINTER(ending)                                                                        \
 	"cp $HERE/tests/external/printer.* . && " PYTHON_SDK                                       \
 	"$ORDEAL run printer.yaml --exec 'exec python3 -B printer.py " ending "' "

@@ -172,6 +172,7 @@ never_inline void trace_saw(struct world *world, const struct process *process, 
 	if (what == SAW_PROPOSED || what == SAW_ACCEPTED || what == SAW_CHOSEN)
 		entry.name = trace_value_text(world, digest, value);
 	entry.head.cause = world->observed_in ? world->observed_in : (uint32_t)world->events;
+	entry.number = digest;
 	entry.arguments[0] = a;
 	entry.arguments[1] = b;
 	entry.arguments[2] = what == SAW_APPENDED ? 0 : c; /* An arena offset must not be output. */

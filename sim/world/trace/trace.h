@@ -27,7 +27,7 @@ enum trace_kind {
 	TRACE_SILENT,      /* as TRACE_CRASH */
 	TRACE_EXIT,        /* as TRACE_CRASH */
 	TRACE_WRITE,       /* enum trace_write_kind; write ticket */
-	TRACE_OBSERVATION, /* enum observation */
+	TRACE_OBSERVATION, /* enum observation; the digest of its value */
 	TRACE_NOTE,        /* enum text_tag */
 	TRACE_FAULT_BEGIN, /* none; fault number */
 	TRACE_FAULT_END,   /* none; fault number */

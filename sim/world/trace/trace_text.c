@@ -11,6 +11,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/world/core/value.h"
 #include "sim/world/trace/decode.h"
+#include "sim/world/trace/values.h"
 
 static const char *const legend[] = {
 	"  time in s   event  description",
@@ -618,7 +619,12 @@ void trace_print_description(struct world *world, const struct trace_entry *entr
 
 void trace_print_excerpt(struct world *world, const struct trace_entry *entry, FILE *out)
 {
-	print_description(world, entry, true, out);
+	struct trace_entry brief = *entry;
+	char value[TRACE_VALUE_TEXT_MAX];
+
+	if (entry->head.kind == TRACE_OBSERVATION && entry->name)
+		brief.name = trace_value_excerpt(world, entry->number, value);
+	print_description(world, &brief, true, out);
 }
 
 static void print_line(struct world *world, const struct trace_entry *entry, FILE *out)

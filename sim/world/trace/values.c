@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/world/kernel.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/trace_text.h"
@@ -71,7 +72,7 @@ void trace_value_keep(struct world *world, group_id group, uint64_t digest, cons
 	tracer->value_count++;
 }
 
-static void print_value(struct world *world, const struct kept_value *value, FILE *out)
+static void print_value(struct world *world, const struct kept_value *value, bool brief, FILE *out)
 {
 	size_t kept = value->size < VALUE_BYTES_KEPT ? value->size : VALUE_BYTES_KEPT;
 	size_t shown = decode_text(value->bytes, kept, VALUE_TEXT_SHOWN);
@@ -88,6 +89,10 @@ static void print_value(struct world *world, const struct kept_value *value, FIL
 		trace_print_command(world, value->group, value->bytes, value->size, out);
 		return;
 	}
+	if (brief) {
+		fprintf(out, "of %zu byte%s", value->size, plural(value->size));
+		return;
+	}
 	fputs("bytes", out);
 	for (size_t i = 0; i < kept && i < VALUE_BYTES_SHOWN; i++)
 		fprintf(out, " %02x", value->bytes[i]);
@@ -95,7 +100,8 @@ static void print_value(struct world *world, const struct kept_value *value, FIL
 		fprintf(out, "... (%zu in all)", value->size);
 }
 
-const char *trace_value_text(struct world *world, uint64_t digest, char text[TRACE_VALUE_TEXT_MAX])
+static const char *describe_value(struct world *world, uint64_t digest, bool brief,
+				  char text[TRACE_VALUE_TEXT_MAX])
 {
 	enum { DIGEST_TEXT_MAX = sizeof(" #01234567") };
 	const struct kept_value *value = find_value(&world->outside->tracer, digest);
@@ -107,10 +113,21 @@ const char *trace_value_text(struct world *world, uint64_t digest, char text[TRA
 		FILE *out = memory_checked(
 			fmemopen(text, TRACE_VALUE_TEXT_MAX - DIGEST_TEXT_MAX, "w"));
 
-		print_value(world, value, out);
+		print_value(world, value, brief, out);
 		fclose(out);
 	}
 	snprintf(text + strlen(text), DIGEST_TEXT_MAX, "%s#%08" PRIx32, value ? " " : "",
 		 (uint32_t)digest);
 	return text;
+}
+
+const char *trace_value_text(struct world *world, uint64_t digest, char text[TRACE_VALUE_TEXT_MAX])
+{
+	return describe_value(world, digest, false, text);
+}
+
+const char *trace_value_excerpt(struct world *world, uint64_t digest,
+				char text[TRACE_VALUE_TEXT_MAX])
+{
+	return describe_value(world, digest, true, text);
 }

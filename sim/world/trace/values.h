@@ -18,6 +18,10 @@ void trace_value_keep(struct world *world, group_id group, uint64_t digest, cons
  * Only the digest is shown if the command was not kept. Returns `text`. */
 const char *trace_value_text(struct world *world, uint64_t digest, char text[TRACE_VALUE_TEXT_MAX]);
 
+/* Likewise for an excerpt: a command that is neither text nor an operation shows only its size. */
+const char *trace_value_excerpt(struct world *world, uint64_t digest,
+				char text[TRACE_VALUE_TEXT_MAX]);
+
 /* Frees all copies. */
 void trace_values_forget(struct world *world);
 

@@ -18,6 +18,7 @@ type tour struct {
 }
 
 func boot(env *ordeal.Env, disk ordeal.Boot) ordeal.Node {
+	os.Stdout.WriteString("an unfinished line")
 	t := &tour{env, map[uint64][]uint64{}}
 	if env.ID != 0 {
 		return t

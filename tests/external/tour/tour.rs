@@ -65,6 +65,7 @@ fn write_disk(env: &mut Env) {
 
 impl Node for Tour {
     fn boot(env: &mut Env, disk: Boot) -> Self {
+        print!("an unfinished line");
         if env.id != 0 {
             return Self::default();
         }
