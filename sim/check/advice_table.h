@@ -66,7 +66,12 @@ static const struct advice advice_rows[] = {
 	 "A restart loses a term, vote or promise, or a late or duplicate reply is counted.",
 	 "Check the term and round of each counted reply, and the node's state after its restart.",
 	 .server = "Check that the group in server.roles.leader matches the term."},
-	{.names = "persist-before-send|commit-durable|ack-durable|no-lost-write",
+	{.names = "commit-durable",
+	 "A write is counted before its sync ends, or the leader counts too few voters.",
+	 "Find the write and its sync in trace.txt. If the protocol commits without a majority by "
+	 "design, declare `commit_quorums`.",
+	 .server = "Check its settings for durability."},
+	{.names = "persist-before-send|ack-durable|no-lost-write",
 	 "A write is counted before its sync ends, or an older version replaces it.",
 	 "Find the write and its sync in trace.txt.",
 	 .server = "Check its settings for durability."},

@@ -559,6 +559,19 @@ bool group_recheck(struct scenario *scenario, struct cluster_group *group)
 
 /* ---- Reading --------------------------------------------------------------------------------- */
 
+/* A saved finding may be older than the protocol's `learners_max`. */
+static void limit_recorded_learners(struct reading *reading, const struct node *map,
+				    struct cluster_group *group)
+{
+	const unsigned fewest = quorums_fewest_voters(group->protocol, group->nodes);
+
+	if (group->voters >= fewest)
+		return;
+	group->voters = fewest;
+	warn_of(reading, place(map, "voters"), "voters: %s now needs %u, so the finding uses %u",
+		group->protocol->name, fewest, fewest);
+}
+
 static void read_group(struct reading *reading, const struct node *map, struct cluster_group *group)
 {
 	unsigned complaints = reading->complaints->count;
@@ -573,6 +586,9 @@ static void read_group(struct reading *reading, const struct node *map, struct c
 		warn_of(reading, place(map, "nodes"), "nodes: %s now needs %u, so the finding uses %u",
 			group->protocol->name, group->nodes, group->nodes);
 	}
+	if (group->protocol && group->voters &&
+	    regression_has_recorded(reading, place(map, "voters")))
+		limit_recorded_learners(reading, map, group);
 	if (reading->complaints->count == complaints)
 		check_group(reading, map, group);
 	/* It has none where its text was refused before it was looked at. */
