@@ -6,7 +6,7 @@
 
 #include "sim/base/compare.h"
 #include "sim/base/status.h"
-#include "sim/external/client_errors.h"
+#include "sim/external/clients/client_errors.h"
 #include "sim/results/io/json.h"
 #include "sim/results/metrics/judgement.h"
 #include "sim/run/finding.h"

@@ -14,7 +14,7 @@
 #include "sim/check/history/refusal.h"
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
-#include "sim/external/rejections.h"
+#include "sim/external/clients/rejections.h"
 #include "sim/workload/history.h"
 
 enum { VALUE_MAX = 36, NAMED_MAX = 2, OPERATION_MAX = 140 };

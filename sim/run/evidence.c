@@ -6,7 +6,7 @@
 #include "sim/base/cut.h"
 #include "sim/check/invariants/monitors.h"
 #include "sim/check/ledger.h"
-#include "sim/external/client_errors.h"
+#include "sim/external/clients/client_errors.h"
 #include "sim/external/commands.h"
 #include "sim/external/external.h"
 #include "sim/faults/commands.h"

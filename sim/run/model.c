@@ -8,7 +8,7 @@
  */
 #include "sim/run/model.h"
 
-#include "sim/external/client_errors.h"
+#include "sim/external/clients/client_errors.h"
 #include "sim/faults/skew.h"
 #include "sim/run/progress.h"
 #include "sim/world/guard/contract.h"

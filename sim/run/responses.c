@@ -11,7 +11,7 @@
 #include "sim/run/responses.h"
 
 #include "sim/check/rules.h"
-#include "sim/external/rejections.h"
+#include "sim/external/clients/rejections.h"
 #include "sim/run/context.h"
 #include "sim/run/requests/retry.h"
 #include "sim/world/groups/declarations.h"

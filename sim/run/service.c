@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "sim/check/rules.h"
-#include "sim/external/rejections.h"
+#include "sim/external/clients/rejections.h"
 #include "sim/run/context.h"
 #include "sim/run/requests/retry.h"
 

@@ -13,8 +13,9 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from fnmatch import filter as matching
+from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, Optional
 
 LANGUAGES = ("python", "go", "rust", "java")
 # For each language: its sources, the parts that belong to TYPE, and a public declaration of NAME.
@@ -43,11 +44,16 @@ def header_names(header: str) -> Iterator[str]:
         yield from (f"{struct}.{member}" for member in re.findall(r"(\w+)\s*[,;]", body))
 
 
+@cache
+def sdk_scope(language: str, source: str, owner: str) -> str:
+    return "\n".join(re.findall(SYNTAX[language][1].replace("TYPE", owner), source, re.M))
+
+
 def sdk_has(language: str, source: str, symbol: str) -> bool:
-    _, scope, declaration = SYNTAX[language]
+    declaration = SYNTAX[language][2]
     owner, _, name = symbol.rpartition(".")
     if owner:
-        source = "\n".join(re.findall(scope.replace("TYPE", owner), source, re.M))
+        source = sdk_scope(language, source, owner)
     return bool(name and re.search(declaration.replace("NAME", name), source, re.M))
 
 
@@ -97,7 +103,7 @@ class Wire:
         return not value or (self.rejects(path, value + "x") and not self.rejects(path, value))
 
 
-def gaps(tree: Path, wire: Any) -> Iterator[str]:
+def gaps(tree: Path, wire: Optional[Wire]) -> Iterator[str]:
     sdks = tree / "protocols/external"
     sources = {}
     for language in LANGUAGES:

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "sim/check/rules.h"
-#include "sim/external/client_errors.h"
+#include "sim/external/clients/client_errors.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/formats/stall.h"

@@ -12,7 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/check/invariants/catalog.h"
 #include "sim/check/ledger.h"
-#include "sim/external/client_errors.h"
+#include "sim/external/clients/client_errors.h"
 #include "sim/faults/probes.h"
 #include "sim/results/io/json.h"
 #include "sim/scenario/setting.h"

@@ -7,7 +7,7 @@
 #include "sim/base/cut.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
-#include "sim/external/rejections.h"
+#include "sim/external/clients/rejections.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/trace_text.h"
 
