@@ -111,7 +111,11 @@ install_java() {
 	holds --exec "java -cp 'target/test-classes:$top/maven/invalid/ordeal/ordeal/1.0.0/*' Replica"
 
 	java_project with-gradle
-	{ echo "apply plugin: 'java'" && recipe build.gradle; } >build.gradle
+	cat >build.gradle <<-END
+		apply plugin: 'java'
+		compileTestJava.options.compilerArgs += ['--release', '17']
+		$(recipe build.gradle)
+	END
 	PATH=${ordeal%/*}:$PATH gradle --offline --no-daemon -q ordealClasspath
 	holds --exec 'java @build/ordeal.args Replica'
 }

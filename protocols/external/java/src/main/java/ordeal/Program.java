@@ -18,6 +18,10 @@ record Program(Class<?> main, String[] args, Protocol protocol, Node.Factory fac
             .orElseThrow(() -> new IllegalStateException(
                 "Ordeal.serve must be called from a static method main(String[])"))
             .getDeclaringClass();
+        if (main.getPackageName().equals(Program.class.getPackageName())) {
+            throw new IllegalStateException("all nodes share the classes of the package ordeal; "
+                + "move " + main.getName() + " to another package");
+        }
         var program = new Program(main, args.clone(), protocol, factory);
         if (Thread.currentThread().getContextClassLoader() instanceof BootLoader loader) {
             loader.program = program;
