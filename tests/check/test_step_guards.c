@@ -36,10 +36,10 @@ static void elect(struct world *world, process_id leader, uint64_t term)
 /* n1 leads term 1, and has the log "ab". n2 has "a". */
 static struct world *open_raft(void)
 {
-	static const unsigned observes[] = {SAW_TERM_ENTERED,     SAW_VOTED,
-					    SAW_LEADER_ELECTED,   SAW_COMMIT_ADVANCED,
-					    SAW_CONFIG_ACTIVATED, SAW_LEASE_HELD,
-					    OBSERVATION_COUNT};
+	static const unsigned observes[] = {
+		SAW_TERM_ENTERED,     SAW_VOTED,        SAW_LEADER_ELECTED, SAW_COMMIT_ADVANCED,
+		SAW_CONFIG_ACTIVATED, SAW_LEASE_HELD,   SAW_LEASE_PROMISED, SAW_VOTE_STORED,
+		SAW_COMPACTED,        OBSERVATION_COUNT};
 	struct world *world = open_with(3, observes);
 
 	elect(world, N1, 1);
@@ -207,7 +207,8 @@ static const char value[VALUE_SIZE] = "commit", other_value[VALUE_SIZE] = "abort
 /* The nodes promise the ballot, and accept its value. */
 static struct world *accepted_by(uint64_t nodes)
 {
-	static const unsigned observes[] = {SAW_PROMISED, SAW_ACCEPTED, OBSERVATION_COUNT};
+	static const unsigned observes[] = {SAW_PROMISED, SAW_ACCEPTED, SAW_LAST_VOTE_SENT,
+					    SAW_MAJORITY_COUNTED, OBSERVATION_COUNT};
 	struct world *world = open_with(5, observes);
 
 	for (; nodes; nodes &= nodes - 1) {

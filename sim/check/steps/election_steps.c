@@ -61,12 +61,12 @@ static void on_lease_promised(struct world *world, void *state, const struct mon
 
 	if (event->a == NO_PROCESS || event->a == event->node)
 		return;
-	steps->contacts[event->node] =
-		(struct leader_contact){.term = event->b,
-					.since = env_now(&world->processes[event->node].env),
-					.duration = event->c,
-					.leader = (process_id)event->a,
-					.fact = fact_now(world, event->node)};
+	steps->contacts[event->node] = (struct leader_contact){
+		.term = event->b,
+		.since = env_now(&world->processes[event->node].env),
+		.duration = event->c,
+		.leader = (process_id)event->a,
+		.fact = fact_now(world, event->node)};
 }
 
 static void on_lease_held(struct world *world, void *state, const struct monitor_event *event)

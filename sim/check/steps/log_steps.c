@@ -1,7 +1,8 @@
 /*
  * The log-guards checker. In Ongaro's raft.tla, only ClientRequest and HandleAppendEntriesRequest
  * change a log. So a node appends only entries that the leader of its term has, and removes only
- * entries that this leader lacks. It discards entries after it has written a snapshot (thesis, 5.1).
+ * entries that this leader lacks. It discards entries after it has written a snapshot
+ * (thesis, 5.1).
  *
  * A library may write its log some time after the step. The checker therefore accepts the leader of
  * any term from the node's durable term to its latest one.

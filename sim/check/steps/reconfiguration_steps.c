@@ -64,8 +64,9 @@ static void on_handled(struct world *world, void *state, const struct monitor_ev
 			       "appended the configuration %s at index %" PRIu64
 			       " before the one at index %" PRIu64 " was committed",
 			       voters_text(next, text), entry->index, previous.from);
-		check_report(world, RULE_RECONFIGURED_DURING_CHANGE, leader->id,
-			     "a leader may change the voters only after the previous change commits");
+		check_report(
+			world, RULE_RECONFIGURED_DURING_CHANGE, leader->id,
+			"a leader may change the voters only after the previous change commits");
 	} else if (!previous.also && !next->also && !has_own_commit) {
 		check_fact_now(world, leader->id,
 			       "appended the configuration %s at index %" PRIu64

@@ -11,7 +11,8 @@
 #include <inttypes.h>
 
 struct transaction_steps {
-	uint64_t begun_at_boot[PROCESSES_MAX]; /* The number of transactions before its last boot. */
+	uint64_t
+		begun_at_boot[PROCESSES_MAX]; /* The number of transactions before its last boot. */
 };
 
 /* In the other commit protocols, a participant can replace the coordinator. */
