@@ -120,6 +120,10 @@ static void make_ready(struct env *env, struct threepc *threepc, process_id from
 
 	/* It has promised a later coordinator not to (KD, 4). */
 	if (!stance || (asked->number < stance->elected && !BUG(env, OBEYS_EARLIER))) {
+		/* A coordinator may count this response for its own, later election. */
+		if (stance && from == env_self(env))
+			env_observe(env, SAW_PROMISED, asked->txn, asked->txn, stance->elected,
+				    NULL, 0);
 		threepc_tell_state(env, threepc, from, asked->txn);
 		return;
 	}

@@ -174,6 +174,10 @@ static void print_cause(FILE *out, const struct scenario *scenario, const struct
 	}
 	text_wrap(out, (unsigned)column, DETAIL_INDENT, reason);
 	free(reason);
+	if (check->violated && check->broken_guard[0]) {
+		column = fprintf(out, "%*sbroken guard: ", DETAIL_INDENT, "");
+		text_wrap(out, (unsigned)column, DETAIL_INDENT + 2, check->broken_guard);
+	}
 }
 
 static void print_failure(FILE *out, const struct scenario *scenario,
