@@ -1,4 +1,4 @@
-/* See calls.h. sim/external/codec.c writes the events. */
+/* See calls.h. sim/external/clients/codec.c writes the events. */
 #include "sim/supervisor/calls.h"
 
 #include <stdlib.h>

@@ -79,7 +79,7 @@ def observe(program: str, folder: str) -> list[str]:
         print(folder, name, fingerprint)
         replies = normalized_lines((out / "node-replies.jsonl").read_text())
         # The run has used binary frames, and its replay uses JSON lines.
-        replayed = run(f"{program} {mode} 3<{out}/node-events.jsonl 4>&1")
+        replayed = run(f"{program} {mode} 3<{out}/node-events.jsonl 4>&1 >/dev/null")
         require_equal(replies, normalized_lines(replayed))
         lines += [f"{name} {fingerprint}", *replies]
         traces += (out / "trace.txt").read_text()
