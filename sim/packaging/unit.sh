@@ -15,8 +15,11 @@ if "$@" -Wno-shadow -fmacro-prefix-map=./= -MMD -MP -c -o "$object" "$unit" 2>"$
 	exec cat "$stem.log" >&2
 fi
 rm -rf "$stem.parts" && mkdir "$stem.parts"
+# make would read the dependencies of the parts even after their sources have moved.
+trap 'rm -f "$stem.parts"/*.d' EXIT
 sed -n 's/^#include "\(.*\)"$/\1/p' "$unit" | while read -r source; do
 	"$@" -MMD -MP -MT "$object" -c -o "$stem.parts/$(basename "$source" .c).o" "$source"
 done
 cat "$stem.parts"/*.d >"$stem.d"
+sed -n 's/^#include "\(.*\)"$/\1:/p' "$unit" >>"$stem.d"
 "$@" -r -nostdlib -o "$object" "$stem.parts"/*.o
