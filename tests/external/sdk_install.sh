@@ -99,22 +99,24 @@ install_java() {
 	java_project with-maven
 	mvn --offline -q -f "$sdk" install
 	[ -z "$(git -C "$repository" status --porcelain)" ]
+	text=$(recipe pom.xml)
 	cat >pom.xml <<-END
 		<project>
 		<modelVersion>4.0.0</modelVersion>
 		<groupId>test</groupId><artifactId>node</artifactId><version>1</version>
 		<properties><maven.compiler.release>17</maven.compiler.release></properties>
-		<dependencies>$(recipe pom.xml)</dependencies>
+		<dependencies>$text</dependencies>
 		</project>
 	END
 	mvn --offline -q test-compile
 	holds --exec "java -cp 'target/test-classes:$top/maven/invalid/ordeal/ordeal/1.0.0/*' Replica"
 
 	java_project with-gradle
+	text=$(recipe build.gradle)
 	cat >build.gradle <<-END
 		apply plugin: 'java'
 		compileTestJava.options.compilerArgs += ['--release', '17']
-		$(recipe build.gradle)
+		$text
 	END
 	PATH=${ordeal%/*}:$PATH gradle --offline --no-daemon -q ordealClasspath
 	holds --exec 'java @build/ordeal.args Replica'
