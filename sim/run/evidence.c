@@ -15,7 +15,7 @@
 #include "sim/run/finding.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/liveness.h"
-#include "sim/run/unlogged_reads.h"
+#include "sim/run/requests/unlogged_reads.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/server.h"
 #include "sim/workload/history.h"

@@ -11,7 +11,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
 #include "sim/results/io/json.h"
-#include "sim/run/unlogged_reads.h"
+#include "sim/run/requests/unlogged_reads.h"
 #include "sim/world/guard/contract.h"
 
 enum { SUGGESTIONS_MAX = 2 };

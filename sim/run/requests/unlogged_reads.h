@@ -1,8 +1,8 @@
 /* Detects that a protocol with leaders serves reads outside its log without reporting them. The
  * fact is stored with the obligations, so that it reaches the totals of resumed and merged
  * searches. */
-#ifndef SIM_RUN_UNLOGGED_READS_H
-#define SIM_RUN_UNLOGGED_READS_H
+#ifndef SIM_RUN_REQUESTS_UNLOGGED_READS_H
+#define SIM_RUN_REQUESTS_UNLOGGED_READS_H
 
 #include "sim/run/run.h"
 
