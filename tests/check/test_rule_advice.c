@@ -28,18 +28,19 @@ static void the_line_is_in_the_language_of_the_sdk(void)
 		{"\"inapplicable_checkers\":[\"log-terms\"],",
 		 " \"inapplicable_checkers\": [\"log-terms\", \"vote-once\"],\n"},
 	};
+	const size_t last = sizeof(cases) / sizeof(cases[0]) - 1;
 
 	write_program();
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i <= last; i++) {
 		shell_file("members", cases[i][0]);
 		EQUAL(shell("$ORDEAL explain vote-once"), 0);
-		CU_ASSERT(i == 3 || strstr(shell_out(), cases[i][1]));
+		CU_ASSERT(i == last || strstr(shell_out(), cases[i][1]));
 		EQUAL(shell("$ORDEAL explain twice/vote-once --exec 'sh node.sh'"), 0);
 		CONTAINS(shell_out(), "a correct design may differ");
 		CONTAINS(shell_out(), cases[i][1]);
 	}
 	/* With the line, only a property fails, and it has no such advice. */
-	shell_file("members", cases[3][1]);
+	shell_file("members", cases[last][1]);
 	EQUAL(shell("$ORDEAL run twice.yaml --no-plots"), 1);
 	CONTAINS(shell_out(), "finding: twice/liveness/");
 	EQUAL(shell("$ORDEAL explain liveness"), 0);

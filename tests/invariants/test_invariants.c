@@ -301,7 +301,8 @@ static void exploration_reports_a_delivery_without_effect(void)
 	attach("raft",
 	       "EVENT { invariant_assert(c, !invariant_first(c, e->node), \"a second vote\"); }",
 	       ".on_event = on, .events = \"delivered_RequestVoteReply\"");
-	expect(1, "$ORDEAL explore --protocol raft --plugin ./mine.so --requests 0", "a second vote");
+	expect(1, "$ORDEAL explore --protocol raft --plugin ./mine.so --requests 0 --timeouts 1",
+	       "a second vote");
 	shell_end();
 }
 
@@ -461,7 +462,7 @@ static void the_wire_protocol_is_enforced(void)
 
 static void the_guide_is_true(void)
 {
-	follow_page("sim/docs/invariants.md", 0, 2, 6);
+	follow_page("sim/docs/invariants.md", 0, 2, 4);
 	shell_end();
 }
 

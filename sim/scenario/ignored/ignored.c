@@ -200,6 +200,17 @@ static void reset_key(const struct key_need *need, const struct key *key, struct
 			value_read(key, key->fallback, &scenario->nemeses[i]);
 }
 
+void ignored_reset_hardware(struct scenario *scenario)
+{
+	for (const struct key_need *need = key_needs; need < key_needs + KEY_NEEDS; need++) {
+		if (need->is_unmet_for || !may_be_unmet(need, scenario))
+			continue;
+		for (const struct key *key = schema; (key = key_with(need, key)); key++)
+			if (key->section == IN_DEFAULT_LINK || key->section == IN_DISK)
+				value_read(key, key->fallback, scenario);
+	}
+}
+
 void ignored_restore(struct scenario *sampled, const struct scenario *base)
 {
 	struct distribution *patience = &sampled->workload.patience, usual = derived_patience(base);

@@ -21,6 +21,10 @@ uint64_t ignored_faults(const struct scenario *scenario);
  * Call derive() afterwards. */
 void ignored_restore(struct scenario *sampled, const struct scenario *base);
 
+/* Gives each key of the default link and the disk that does not apply its default. Call derive()
+ * afterwards. */
+void ignored_reset_hardware(struct scenario *scenario);
+
 /* Appends the keys that the scenario sets and exploration ignores to a list that is separated by
  * commas. It omits `run.duration`, which every scenario has, and `sweep`, which none keeps.
  * `complaints` has the scenario's warnings. */

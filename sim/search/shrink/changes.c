@@ -7,8 +7,8 @@
 #include "protocols/registry.h"
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/scenario/cost.h"
-#include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/schema.h"
@@ -392,18 +392,6 @@ bool drop_setting(struct scenario *scenario, unsigned which, unsigned how)
 	return set_plainer(scenario, which - 3 - scenario->per_node_count, how);
 }
 
-void drop_ignored_settings(struct scenario *scenario)
-{
-	static const enum section sections[] = {IN_DEFAULT_LINK, IN_DISK};
-	struct scenario defaults = *scenario;
-
-	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
-		for (const struct key *key = NULL; (key = key_next(sections[i], key));)
-			value_read(key, key->fallback, &defaults);
-	ignored_restore(scenario, &defaults);
-	derive(scenario);
-}
-
 /* ---- The state machine ----------------------------------------------------------------------- */
 
 /* Returns the operation of `app` that reads, compares or writes, as `like` does. */
@@ -422,6 +410,19 @@ static void translate_step(struct script_step *step, const struct app *from, con
 		*part = (struct script_part){
 			.key = part->key,
 			.operation = similar_operation(to, &from->operations[part->operation])};
+}
+
+/* A search without a scenario file names its scenarios PROTOCOL-APP. */
+static void rename_for_app(struct scenario *scenario, const struct app *from, const struct app *to)
+{
+	const char *protocol = asked_group(scenario)->protocol->name;
+	char *prefix = text_printf("%s-%s-", protocol, from->name), *name = scenario->name;
+
+	if (strncmp(name, prefix, strlen(prefix)) == 0) {
+		scenario->name = text_printf("%s-%s-%s", protocol, to->name, name + strlen(prefix));
+		free(name);
+	}
+	free(prefix);
 }
 
 bool simpler_app(struct scenario *scenario, unsigned which, unsigned how)
@@ -444,6 +445,7 @@ bool simpler_app(struct scenario *scenario, unsigned which, unsigned how)
 			return false;
 		group->app = to;
 	}
+	rename_for_app(scenario, from, to);
 	workload->parts = !how ? 0 : parts > 1 ? parts : 2;
 	for (unsigned i = 0; i < workload->script_count; i++) {
 		if (!how)

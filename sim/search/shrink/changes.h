@@ -39,8 +39,6 @@ enum { FEWER_NAMES = 16 };
 change_maker fewer_names;
 change_maker fewer_behind; /* clients (0) or keys (1) behind the last that is named: likewise */
 
-/* Resets the keys of the default link and the disk that have no effect in the scenario. */
-void drop_ignored_settings(struct scenario *);
 /* Divides the rate of an open-loop workload at all times. */
 void lower_rate(struct workload_setup *, unsigned divisor);
 /* Drops a stall, and lets the later triggers count earlier by its duration. */

@@ -57,6 +57,26 @@ static char *text_without(const char *text, const json_t *cause)
 	return result;
 }
 
+/* Returns true if the scenario's seed passes. Any change of timing can do that by chance, so if
+ * runs are cheap, the next seeds must not have the finding either. */
+static bool passes(const struct shrinking *at, char *text, struct trial_limits *limits)
+{
+	enum { SEEDS = 32, RUNS_PER_BUDGET = 1000 };
+	const uint64_t affordable = at->budget / RUNS_PER_BUDGET / (at->shrunk->is.work + 1);
+	struct candidate candidate = {.seeds = 1, .limits = at->options->limits};
+	struct convicted unused;
+
+	candidate.text = text;
+	/* Only a run that passes has the empty finding ID. */
+	if (trials(&candidate, 1, limits, "", &unused) != 0)
+		return false;
+	candidate.seeds = affordable < SEEDS ? (unsigned)affordable : SEEDS;
+	candidate.events_max = 4 * at->shrunk->is.events + LONG;
+	candidate.events_total = at->slow ? 2 * LONG : COARSE_EVENTS;
+	return candidate.seeds < 2 ||
+	       trials(&candidate, 1, limits, at->shrunk->finding.id, &unused) != 0;
+}
+
 void find_needs(struct shrinking *at, const json_t *causes)
 {
 	struct trial_limits limits = {1, at->deadline, at->budget / 2};
@@ -66,14 +86,10 @@ void find_needs(struct shrinking *at, const json_t *causes)
 	for (size_t i = 0; i < json_array_size(causes) && limits.work; i++) {
 		const json_t *cause = json_array_get(causes, i);
 		const char *key = json_get_text_or(cause, "key", "");
-		const struct candidate candidate = {text_without(at->shrunk->text, cause),
-						    .seeds = 1, .limits = at->options->limits};
-		struct convicted unused;
+		char *text = text_without(at->shrunk->text, cause);
 
-		/* Only a run that passes has the empty finding ID. */
-		if (candidate.text && used + strlen(key) + 1 < SHRINK_NEEDS_MAX &&
-		    trials(&candidate, 1, &limits, "", &unused) == 0)
+		if (text && used + strlen(key) + 1 < SHRINK_NEEDS_MAX && passes(at, text, &limits))
 			used += (size_t)snprintf(needs + used, SHRINK_NEEDS_MAX - used, "%s ", key);
-		free(candidate.text);
+		free(text);
 	}
 }

@@ -28,6 +28,8 @@
 #include "sim/results/trace/causes.h"
 #include "sim/results/story/timeline.h"
 #include "sim/scenario/cost.h"
+#include "sim/scenario/ignored/ignored.h"
+#include "sim/scenario/reader.h"
 #include "sim/search/shrink/changes.h"
 #include "sim/search/shrink/choices.h"
 #include "sim/search/shrink/shrinking.h"
@@ -180,7 +182,8 @@ static void remove_warnings(struct shrinking *at)
 		    !fault_has_random_timing(fault))
 			fault->lasts = heal - fault->at;
 	}
-	drop_ignored_settings(scenario);
+	ignored_reset_hardware(scenario);
+	derive(scenario);
 	struct candidate candidate = {scenario_emit(scenario), .seeds = 1,
 				      .limits = at->options->limits};
 
