@@ -22,6 +22,7 @@ faults:
 bugs: [raft.step-down-clears-vote]
 expect:
   - violation: {of: vote-once, within: 12}
+  - violation: {of: election-guards, within: 12}
   - linearizable
   - live
 plots: [leaders]

@@ -14,5 +14,6 @@ faults:
 bugs: [raft.overlaps-changes]
 expect:
   - violation: {of: configuration-overlap, within: 3}
+  - violation: {of: reconfiguration-guards, within: 3}
   - linearizable
   - live

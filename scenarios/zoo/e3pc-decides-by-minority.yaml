@@ -16,6 +16,7 @@ faults:
 bugs: [e3pc.decides-by-minority]
 expect:
   - violation: {of: one-decision, within: 10}
+  - violation: {of: ballot-guards, within: 10}
   - linearizable
   - live
 plots: [latency]

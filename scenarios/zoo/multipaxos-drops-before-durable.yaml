@@ -19,5 +19,6 @@ faults:
 bugs: [multipaxos.drops-before-durable]
 expect:
   - violation: {of: shows-safe, within: 40}
+  - violation: {of: log-guards, within: 40}
   - linearizable
 plots: [leaders]

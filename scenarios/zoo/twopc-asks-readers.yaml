@@ -19,6 +19,7 @@ faults:
 bugs: [twopc.asks-readers]
 expect:
   - violation: {of: one-decision, within: 1}
+  - violation: {of: transaction-guards, within: 1}
   - linearizable
   - live
 plots: []

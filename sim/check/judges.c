@@ -6,8 +6,8 @@
  * before any other.
  */
 #include "sim/base/cut.h"
-#include "sim/check/broken_guards.h"
 #include "sim/check/ledger.h"
+#include "sim/check/steps/broken_guards.h"
 #include "sim/transactions/levels.h"
 #include "sim/world/guard/contract.h"
 #include "sim/world/trace/trace.h"

@@ -2,6 +2,7 @@
 #include "tests/check/court.h"
 
 #include "sim/check/ledger.h"
+#include "sim/check/steps/broken_guards.h"
 #include "sim/transactions/transactions.h"
 #include "tests/tests.h"
 
@@ -29,7 +30,8 @@ static void safety_only_ignores_exactly_the_rules_of_liveness(void)
 		struct world *world = court_open(1);
 
 		check_of(world)->setup.safety_only = true;
-		check_report(world, rule, NO_PROCESS, "planted");
+		check_report(world, rule, N1, "planted");
+		broken_guards_conclude(world, checker_set_all(), &(struct obligations){0});
 		EQUAL(check_convicted(world),
 		      judges[rule_table[rule].checker].part_of != PART_OF_LIVE ||
 			      rule == RULE_SNAPSHOT_ROUND_TRIP || rule == RULE_REPLAY_MISMATCH);

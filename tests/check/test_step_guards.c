@@ -1,7 +1,7 @@
 /* The guards of steps: for each rule, an execution that breaks it and similar ones that do not. */
 #include "tests/check/court.h"
 
-#include "sim/check/broken_guards.h"
+#include "sim/check/steps/broken_guards.h"
 #include "tests/tests.h"
 
 static struct world *open_with(unsigned members, const unsigned *observes)

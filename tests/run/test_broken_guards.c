@@ -1,7 +1,7 @@
 /* Broken guards in whole runs: planted bugs, the opt-in, and the precedence of other checkers. */
 #include "tests/run/stage.h"
 
-#include "sim/check/broken_guards.h"
+#include "sim/check/steps/broken_guards.h"
 #include "tests/cli/shell.h"
 
 /* No node crashes, so the bug does no damage. */

@@ -1,5 +1,5 @@
 /* See broken_guards.h. */
-#include "sim/check/broken_guards.h"
+#include "sim/check/steps/broken_guards.h"
 
 #include "sim/check/ledger.h"
 

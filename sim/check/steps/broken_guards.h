@@ -1,12 +1,12 @@
 /*
  * The consequences of a broken guard: a step that the published specification does not allow. The
- * monitors in steps/ report one with check_report(), which passes it here.
+ * monitors here report one with check_report(), which passes it to this file.
  *
  * Invariant: until the run is over, a broken guard is not a violation. So the run and the verdicts
  * of all other checkers are the same as without these monitors.
  */
-#ifndef SIM_CHECK_BROKEN_GUARDS_H
-#define SIM_CHECK_BROKEN_GUARDS_H
+#ifndef SIM_CHECK_STEPS_BROKEN_GUARDS_H
+#define SIM_CHECK_STEPS_BROKEN_GUARDS_H
 
 #include "sim/check/obligations.h"
 #include "sim/check/rules.h"
