@@ -63,7 +63,8 @@ void report_describe(const struct invariant_event_type *type, const struct invar
 void report_delivery(struct world *world, const struct process *process,
 		     const struct env_message *message)
 {
-	if (message->kind != MESSAGE_PROTOCOL || !(process->monitored_messages >> message->type & 1))
+	if (message->kind != MESSAGE_PROTOCOL ||
+	    !(process->monitored_messages >> message->type & 1))
 		return;
 	const struct field *field = process->protocol->messages[message->type].fields;
 	struct invariant_event event = {
