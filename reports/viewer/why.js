@@ -43,11 +43,12 @@ function subjectSection({ name, nodes }) {
 }
 
 /** @param {any} story From verdict.json. Results of releases before 1.7.0 have none. */
-function storySections({ results, subjects, waits, steps }) {
+function storySections({ broken_guard: guard, results, subjects, waits, steps }) {
   const stepItem = (/** @type {any} */ { event, time, node, text, cited }) =>
     eventItem(event, time, cited && html("span", { class: "badge" }, "!"), " ",
       node && html("b", {}, node), " ", text);
   return [
+    guard && html("p", {}, html("b", {}, "Earlier broken guard: "), guard),
     ...results.map((/** @type {string} */ text) => html("p", {}, html("b", {}, "Result: "), text)),
     ...subjects.map(subjectSection),
     waits.length > 0 && html("h2", {}, "Nodes at the end"),

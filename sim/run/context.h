@@ -3,7 +3,7 @@
 #define SIM_RUN_CONTEXT_H
 
 #include "sim/run/liveness.h"
-#include "sim/run/message_loop.h"
+#include "sim/run/requests/message_loop.h"
 #include "sim/run/model.h"
 #include "sim/run/progress.h"
 #include "sim/run/requests/drain.h"

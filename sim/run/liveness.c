@@ -453,16 +453,6 @@ static void note_settling(const struct watch *watch)
 			 count_bits(state->voters & ~unsettled), count_bits(unsettled));
 }
 
-/* Returns false if the wait may end early, or is part of an experiment with its own limits. */
-static bool waits_until_deadline(const struct watch *watch)
-{
-	const struct run_options *options = theatre_of(watch->world)->options;
-
-	if (options->drain || options->events_max || options->duration_max)
-		return false;
-	return !watch->scenario->safety_only && !watch->result->settled;
-}
-
 bool liveness_await_settling(struct world *world, const struct scenario *scenario,
 			     nanoseconds until, struct run_result *result, struct stall *stall)
 {
@@ -503,8 +493,7 @@ bool liveness_await_settling(struct world *world, const struct scenario *scenari
 		watch.deadline += world->now - before; /* The clients could not retry meanwhile. */
 		watch.deadline += is_syncing_at_startup(&watch) ? poll : 0;
 		look(&watch);
-		if (waits_until_deadline(&watch))
-			message_loop_check(&theatre_of(world)->message_loop, world, watch.state.settled && watch.answered, patience, watch.deadline);
+		message_loop_check(theatre_of(world), watch.state.settled && watch.answered);
 		watch.violated |= is_futile(&watch, events_most);
 	} while (!over(&watch));
 	if (!watch.violated && (world->stop || result->cut_short))

@@ -95,6 +95,7 @@ static enum wait_result wait_for_responses(struct responses *responses)
 		}
 		if (!retry_poll(theatre_of(world), &interval))
 			return RUN_ENDED;
+		message_loop_check(theatre_of(world), false);
 	}
 	return RESPONDED;
 }

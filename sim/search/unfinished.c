@@ -17,7 +17,8 @@ const char *unfinished_phase(const struct whereabouts *run, char text[UNFINISHED
 {
 	snprintf(text, UNFINISHED_PHASE_MAX, "%s%s%s%s%.*s", run->is_checked ? "repetition, " : "",
 		 run->phase ? run->phase : "setup", run->is_overdue ? ", overdue" : "",
-		 run->repeating[0] ? "; repeating: " : "", (int)sizeof(run->repeating), run->repeating);
+		 run->repeating[0] ? "; repeating: " : "", (int)sizeof(run->repeating),
+		 run->repeating);
 	return text;
 }
 

@@ -294,7 +294,7 @@ static void a_hunt_ends_at_the_first_conviction(void)
 	EQUAL(shell("$ORDEAL run hunt.yaml --out a --jobs 1"), 0);
 	CONTAINS(shell_out(), "hunt: violation found, as expected");
 	CONTAINS(shell_out(), "violated state-machine-safety:");
-	CONTAINS(shell_out(), "events that led to it:");
+	CONTAINS(shell_out(), "steps that led to it");
 	CONTAINS(shell_out(), "AppendEntries");
 	CONTAINS(shell_out(), "ordeal run hunt.yaml --seed ");
 	EQUAL(shell("tail -n 1 a/hunt/runs.csv | grep -q ,violated,state-machine-safety,"), 0);
@@ -315,7 +315,7 @@ static void a_conviction_names_its_facts_and_what_led_to_them(void)
 
 	shell_begin();
 	EQUAL(shell("$ORDEAL run \"$HERE/scenarios/zoo/01-vote-not-persisted.yaml\""), 0);
-	at = strstr(shell_out(), "events that led to it:");
+	at = strstr(shell_text("out/latest/verdict.json"), "\"led_to\"");
 	for (size_t i = 0; at && i < sizeof(led_to) / sizeof(led_to[0]); i++) {
 		CONTAINS(at, led_to[i]);
 		at = strstr(at, led_to[i]);
@@ -659,10 +659,9 @@ static void a_stall_is_told(void)
 	CONTAINS(shell_out(), "violated liveness:");
 	CONTAINS(shell_out(), "after the heal\n    | last response: operation ");
 	CONTAINS(shell_out(), "    | open operations: ");
-	CONTAINS(shell_out(), "    | n3   ");
-	CU_ASSERT(!strstr(shell_out(), "    | n3  ,"));
-	CONTAINS(shell_out(), "; last received: AppendEntries");
-	CONTAINS(shell_out(), "last messages between the nodes:");
+	CONTAINS(shell_out(), "    | n3 up, role=");
+	CONTAINS(shell_out(), "waits for timer");
+	CONTAINS(shell_out(), "timer election => ");
 	json_t *verdict = json_loads(shell_text("out/latest/verdict.json"), 0, NULL);
 	json_t *stall = json_object_get(verdict, "stall");
 	json_t *last = json_array_get(json_object_get(stall, "processes"), 2);

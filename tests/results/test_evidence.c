@@ -92,8 +92,8 @@ static void an_ignored_message_about_the_same_transaction_is_listed(void)
 	shell_file("mine.c", deaf_participant);
 	shell_file("mine.yaml", mine_yaml);
 	EQUAL(shell(BUILD_MINE RUN_MINE), 1);
-	CONTAINS(shell_out(), "n1  -> n2  ignored: Abort              txn=7\n");
-	CONTAINS(shell_out(), "n1  -> n2  Count              txn=7\n");
+	CONTAINS(shell_out(), "n2 ignored Abort txn=7 from n1");
+	CONTAINS(shell_out(), "n2 received Count txn=7 from n1");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "txn=8"));
 	shell_end();
 }
@@ -107,7 +107,7 @@ static void an_ignored_message_about_the_same_slot_is_listed(void)
 		    "env_self(env) ? \"a\" : \"b\", 1/; s/SAW_TXN_DECIDED/SAW_PROPOSED/' mine.c "
 		    "&& " BUILD_MINE RUN_MINE),
 	      1);
-	CONTAINS(shell_out(), "n1  -> n2  ignored: Abort              slot=7\n");
+	CONTAINS(shell_out(), "n2 ignored Abort slot=7 from n1");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "slot=8"));
 	shell_end();
 }

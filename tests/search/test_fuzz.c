@@ -44,7 +44,7 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 	EQUAL(atoi(shell_out()), 2);
 	/* Each is convicted again, says how it comes to that, and has its trace beside it. */
 	EQUAL(shell("for file in found/*.yaml; do $ORDEAL run $file --no-plots || exit 1; "
-		    "grep -q '^#.*was elected, term' $file || exit 2; "
+		    "grep -q '^# > #[0-9]' $file || exit 2; "
 		    "test -s ${file%.yaml}/seed-*/messages.txt || exit 3; done"),
 	      0);
 	/* Whoever knows of them hears no complaint. */

@@ -162,7 +162,7 @@ static void a_long_header_lists_its_faults(void)
 		   "           random_server: true}\n"
 		   "faults: [{at: 1s, partition: [leader, rest], for: 1500ms}]\n");
 	shell("$ORDEAL shrink s.yaml --seed 1 --jobs 1 --shrink-budget 1 > small.yaml");
-	CONTAINS(shell_text("small.yaml"), " lines omitted ...");
+	CONTAINS(shell_text("small.yaml"), "# steps that led to it");
 	CONTAINS(shell_text("small.yaml"), "fault begins: partition");
 	/* No key that `safety_only` disables is left to cause a warning. */
 	CONTAINS(shell_text("small.yaml"), "safety_only: true");

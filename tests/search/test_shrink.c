@@ -28,7 +28,7 @@ static void a_stale_read_takes_two_operations_and_a_partition(void)
 	EQUAL(shell("grep -c '  - {at: .*partition:' small.yaml"), 0);
 	EQUAL(atoi(shell_out()), 1);
 	/* And how it comes to that: who leads, and what made them so sure. */
-	EQUAL(shell("grep -q '^#.*was elected, term 2' small.yaml && "
+	EQUAL(shell("grep -q '^#.*role=leader' small.yaml && "
 		    "grep -q '^#.*AppendEntriesReply term=2 success=yes' small.yaml"),
 	      0);
 	EQUAL(shell("grep -q 'nodes: 3' small.yaml && $ORDEAL run small.yaml"), 0);
@@ -134,7 +134,7 @@ static void its_story_is_told_in_order(void)
 	EQUAL(shell("$ORDEAL shrink --for 1h \"$HERE\"/scenarios/zoo/01-vote-not-persisted.yaml > "
 		    "small.yaml"),
 	      0);
-	EQUAL(shell("grep -o '^#  *[0-9.]* ' small.yaml > times && grep -q 'fault begins' "
+	EQUAL(shell("grep -o ' [0-9.]* s [n-]' small.yaml > times && grep -q 'BOOTED' "
 		    "small.yaml "
 		    "&& sort -c times"),
 	      0);

@@ -73,6 +73,10 @@ tests.set("Raft: the page opens at the violation, steps and searches", async (pa
   assert.strictEqual(await currentEvent(page), violation.event);
   assert.deepStrictEqual(await page.texts("#why .facts .when"), violation.facts.map((fact) =>
     `#${fact.event} · ${(fact.time / 1e9).toFixed(6)} s`));
+  assert.match((await page.texts("#why .subject")).join(), /Story of entry[^]*n1 appended/i);
+  assert.deepStrictEqual(
+    (await page.texts("#why .steps .when")).map((text) => parseInt(text.slice(1))),
+    result.verdict.story.steps.map((step) => step.event));
   assert.match(await page.text("#why .chain"), /n\d → n5 RequestVoteReply[^]*n5 timer election/);
   await page.press("ArrowLeft");
   assert.strictEqual(await currentEvent(page), violation.event - 1);

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/check/rules.h"
 #include "sim/results/story/internal.h"
 #include "sim/world/trace/trace_text.h"
 
@@ -29,7 +30,8 @@ static const struct observation_meaning {
 	[SAW_COMPACTED] = {SUBJECT_INDEX, "compacted", NULL},
 	[SAW_LAST_VOTE_SENT] = {SUBJECT_INDEX, "reported its vote", "ballot"},
 	[SAW_MAJORITY_COUNTED] = {SUBJECT_INDEX, "counted a majority", "ballot"},
-	[SAW_VOTE_STORED] = {SUBJECT_TERM, "", NULL},
+	[SAW_LEASE_HELD] = {SUBJECT_TERM, "held a lease", NULL},
+	[SAW_LEASE_PROMISED] = {SUBJECT_TERM, "promised a lease", NULL},
 	[SAW_FOLLOWER_MATCHED] = {SUBJECT_INDEX, "", NULL},
 	[SAW_CANDIDATE_ENDORSED] = {SUBJECT_TERM, "", NULL},
 	[SAW_READ_SERVED] = {SUBJECT_REQUEST, "served", NULL},
@@ -56,7 +58,7 @@ static void interpret_observation(struct action *action, unsigned what, const ui
 	const uint64_t item = is_lock || observation_names_peer(what) ? b : a;
 	char name[8];
 
-	if (!meaning->verb)
+	if (!meaning->verb || (what == SAW_FOLLOWER_MATCHED && !item))
 		return;
 	set_meaning(action, meaning->verb, meaning->kind, item, item);
 	char *detail = action->verb + strlen(action->verb);
@@ -69,6 +71,7 @@ static void interpret_observation(struct action *action, unsigned what, const ui
 		snprintf(detail, room, " k%" PRIu64, a);
 	switch (what) {
 	case SAW_PROMISED: action->subject.last = b; break;
+	case SAW_COMPACTED: action->subject.first = 1; break;
 	case SAW_TRUNCATED: action->subject.last = UINT64_MAX; break;
 	case SAW_TXN_BEGUN: action->request = c; break;
 	case SAW_VOTED:
@@ -93,7 +96,6 @@ static void interpret_message(struct action *action, const struct trace_line *li
 							    [MESSAGE_REFUSAL] = "refused"};
 	const struct topic *topic = &line->topic;
 
-	action->applied = line->arguments[0];
 	if (verbs[line->head.subtype])
 		set_meaning(action, verbs[line->head.subtype], SUBJECT_REQUEST, line->request,
 			    line->request);
@@ -117,7 +119,7 @@ static void interpret_line(struct action *action, const struct trace_line *line)
 		set_meaning(action, "applied", index ? SUBJECT_INDEX : SUBJECT_NONE, index, index);
 		break;
 	case TRACE_QUERY:
-		set_meaning(action, "read", SUBJECT_REQUEST, line->request, line->request);
+		set_meaning(action, "queried", SUBJECT_REQUEST, line->request, line->request);
 		break;
 	case TRACE_RESTORE:
 		set_meaning(action, "restored from a snapshot", SUBJECT_INDEX, 1, index);
@@ -140,21 +142,69 @@ static void interpret_line(struct action *action, const struct trace_line *line)
 	}
 }
 
+static void print_voters(const char *label, const uint64_t *arguments, FILE *out)
+{
+	char nodes[SET_TEXT_MAX];
+
+	fprintf(out, "%s index %" PRIu64, label, arguments[0]);
+	if (arguments[1])
+		fprintf(out, " {%s}", set_text(arguments[1], nodes));
+	if (arguments[2])
+		fprintf(out, " jointly with {%s}", set_text(arguments[2], nodes));
+}
+
+/* Prints an observation whose trace line has encoded arguments. Returns false for any other. */
+static bool print_plainly(const struct action *action, const uint64_t *arguments, FILE *out)
+{
+	switch (action->head.subtype) {
+	case SAW_VOTERS_CHANGED: print_voters("changed the voters from", arguments, out); break;
+	case SAW_CONFIG_ACTIVATED:
+		print_voters("activated the configuration at", arguments, out);
+		break;
+	case SAW_SNAPSHOT_TAKEN: print_voters("took a snapshot at", arguments, out); break;
+	case SAW_SNAPSHOT_RESTORED: print_voters("restored a snapshot at", arguments, out); break;
+	case SAW_TXN_VOTED:
+	case SAW_TXN_DECIDED:
+	case SAW_UNLOCKED:
+		fprintf(out, "%s for transaction %" PRIu64, action->verb, action->subject.first);
+		break;
+	case SAW_READ_SERVED:
+		fprintf(out, "served operation %" PRIu64 " at index %" PRIu64,
+			request_number(arguments[0]), arguments[1]);
+		break;
+	case SAW_READ_CONFIRMED:
+		fprintf(out, "confirmed operation %" PRIu64 " in term %" PRIu64,
+			request_number(arguments[0]), arguments[1]);
+		break;
+	case SAW_PROMISED:
+		if (arguments[1] != UINT64_MAX)
+			return false;
+		fprintf(out, "promised ballot %" PRIu64 " from slot %" PRIu64, arguments[2],
+			arguments[0]);
+		break;
+	default: return false;
+	}
+	return true;
+}
+
 struct action story_action_of(const struct trace_line *line)
 {
-	struct action action = {
-		.head = line->head, .request = line->request, .variant = line->variant};
+	struct action action = {.head = line->head,
+				.request = line->request,
+				.variant = line->variant,
+				.argument = line->arguments[0]};
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
 
-	if (story_is_message(&action, MESSAGE_ANSWER))
-		fputs("answer ", out);
-	trace_line_print_description(line, out);
-	action.text = text_stream_close(&stream);
-	trace_collapse_spaces(action.text);
 	if (trace_is_message(&line->head))
 		interpret_message(&action, line);
 	else
 		interpret_line(&action, line);
+	if (story_is_message(&action, MESSAGE_ANSWER))
+		fputs("answer ", out);
+	if (line->head.kind != TRACE_OBSERVATION || !print_plainly(&action, line->arguments, out))
+		trace_line_print_description(line, out);
+	action.text = text_stream_close(&stream);
+	trace_collapse_spaces(action.text);
 	return action;
 }

@@ -11,10 +11,11 @@ enum subject_kind {
 	SUBJECT_TERM,
 	SUBJECT_INDEX, /* A log entry or a slot. */
 	SUBJECT_TRANSACTION,
-	SUBJECT_REQUEST
+	SUBJECT_REQUEST,
+	SUBJECT_KEY
 };
 
-/* An inclusive range of terms, indexes, transactions or request IDs. */
+/* An inclusive range of terms, indexes, transactions, request IDs or keys. */
 struct subject {
 	enum subject_kind kind;
 	uint64_t first, last;
@@ -28,7 +29,7 @@ struct action {
 	struct subject subject;
 	request_id request;        /* The operation that it carries, or 0. */
 	uint64_t variant;          /* See struct trace_line. */
-	uint64_t applied;          /* Of a response: the sender's last applied index. */
+	uint64_t argument;         /* The first one of struct trace_line. */
 	char verb[STORY_VERB_MAX]; /* "appended"; empty if a node's summary omits the action. */
 	char *text;                /* Owned. */
 };
@@ -43,12 +44,14 @@ struct story_step {
 	bool cited;       /* It contains a fact of the violation. */
 	bool selected;    /* The report shows it. */
 	int weight;       /* Its relevance: see selection.c. */
-	unsigned repeats; /* The number of steps of the same shape, if it is the last of them. */
+	unsigned repeats; /* The number of recent steps of its shape, if it is the last of them. */
+	uint64_t repeated_by; /* The set of their nodes. */
 };
 
 struct story {
 	struct world *world;
 	const struct violation *violation; /* Without facts if the run only reached a limit. */
+	const struct violation *guard;     /* An earlier broken guard, or NULL. */
 	uint32_t last_event;
 	bool stuck;               /* The failure is a lack of progress. */
 	struct story_step *steps; /* In the order of their events. */
@@ -64,17 +67,27 @@ static inline bool story_is_message(const struct action *action, enum message_ki
 	return trace_is_message(&action->head) && action->head.subtype == kind;
 }
 
+/* Returns true for a request that the simulator has sent in the name of its receiver. */
+static inline bool story_is_from_operator(const struct trace_head *head)
+{
+	return trace_is_message(head) && head->subtype == MESSAGE_PROPOSAL &&
+	       head->from == head->to;
+}
+
 /* actions.c: converts a line of the spool. The caller frees `text`. */
 struct action story_action_of(const struct trace_line *line);
 
 /* steps.c: reads the steps that precede the facts and the violation. */
 void story_read_steps(struct story *story, FILE *spool);
 void story_free_steps(struct story *story);
-/* Returns the node's first step in that event, or NULL. */
+/* Returns the node's first handler in that event, or NULL. */
 struct story_step *story_find_step(const struct story *story, uint32_t event, endpoint_t node);
 
-/* subject.c: marks the cited steps, and sets `subjects`. */
-void story_find_subjects(struct story *story);
+/* subject.c: marks the cited steps, and sets `subjects`. `history` is the violation of
+ * linearizability, or NULL. */
+void story_find_subjects(struct story *story, const struct linearizability *history);
+/* Returns true if the action executes or answers an operation on this key. */
+bool story_uses_key(const struct story *story, const struct action *action, uint64_t key);
 /* Returns the first of the story's subjects that the action concerns, or NULL. */
 const struct subject *story_concern(const struct story *story, const struct action *action);
 /* Appends a name such as "entry 3". */

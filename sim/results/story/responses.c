@@ -145,7 +145,7 @@ const struct action *story_foreign_source(const struct story *story, const struc
 	for (size_t i = 0; i < step->effect_count; i++)
 		if (story_is_message(&step->effects[i], MESSAGE_ANSWER) &&
 		    step->effects[i].request == request)
-			index = step->effects[i].applied;
+			index = step->effects[i].argument;
 	if (!index || world_protocol(story->world, (process_id)step->node)->serves)
 		return NULL; /* A node with its own state machine may answer from anywhere. */
 	for (size_t i = 0; i < step->effect_count; i++) {

@@ -3,11 +3,12 @@
  * promise when it is durable. Here both belong to the handler that decided on them.
  */
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/results/story/internal.h"
 
-/* The number of events that are read before each fact. It limits the memory for a long trace. */
+/* The number of events that are read at the start and before each fact. It limits the memory. */
 enum { STORY_WINDOW = 20000 };
 
 /* The indexes that a node's actions have reached so far. */
@@ -18,9 +19,10 @@ struct log_marks {
 struct step_reader {
 	struct story *story;
 	struct log_marks marks[PROCESSES_MAX];
-	struct action
-		lost_writes; /* The note that precedes a crash. `text` is NULL if none does. */
-	bool reported;       /* The violation's own line has been read. */
+	/* The trace has the effects of a crash or a boot before the crash or boot itself. */
+	struct story_step early;
+	uint64_t running; /* The set of nodes between their boot and their crash. */
+	bool reported;    /* The violation's own line has been read. */
 };
 
 struct story_step *story_find_step(const struct story *story, uint32_t event, endpoint_t node)
@@ -36,7 +38,8 @@ struct story_step *story_find_step(const struct story *story, uint32_t event, en
 			high = middle;
 	}
 	for (; low < story->step_count && story->steps[low].input.head.event == event; low++)
-		if (story->steps[low].node == node)
+		if (story->steps[low].node == node &&
+		    story->steps[low].input.head.kind != TRACE_CRASH)
 			return &story->steps[low];
 	return NULL;
 }
@@ -46,7 +49,10 @@ static bool is_in_window(const struct story *story, uint32_t event)
 	for (unsigned i = 0; i < story->violation->fact_count; i++)
 		if (story->violation->fact[i].fact.event - event < STORY_WINDOW)
 			return true;
-	return story->last_event - event < STORY_WINDOW;
+	if (story->guard && story->guard->event - event < STORY_WINDOW)
+		return true;
+	return event <= story->last_event &&
+	       (event < STORY_WINDOW || story->last_event - event < STORY_WINDOW);
 }
 
 /* Limits an action such as "committed up to 7" to the entries for which it changes something. */
@@ -63,7 +69,8 @@ static void limit_range(struct log_marks *marks, struct action *action)
 		if (marks->committed < range->last)
 			range->first = marks->committed + 1;
 		marks->committed = range->last;
-	} else if (head->kind == TRACE_WRITE && head->subtype == TRACE_LOG_DISCARD) {
+	} else if (trace_observes(head, SAW_COMPACTED) ||
+		   (head->kind == TRACE_WRITE && head->subtype == TRACE_LOG_DISCARD)) {
 		range->first = marks->compacted + 1;
 		marks->compacted = range->last;
 	} else if (range->last == UINT64_MAX && !trace_observes(head, SAW_PROMISED)) {
@@ -86,7 +93,22 @@ static struct action read_action(struct step_reader *reader, const struct trace_
 static void append_effect(struct story_step *step, struct action effect)
 {
 	step->effects = array_reserve(step->effects, step->effect_count, 1, sizeof(effect));
-	step->effects[step->effect_count++] = effect;
+	size_t place = step->effect_count++;
+
+	/* The sync precedes its handler, although the spool has its indexes at the end. */
+	if (effect.head.kind == TRACE_LINE_DURABLE && step->input.head.kind == TRACE_SYNC)
+		for (; place > 0; place--)
+			step->effects[place] = step->effects[place - 1];
+	step->effects[place] = effect;
+}
+
+static void free_step(struct story_step *step)
+{
+	while (step->effect_count)
+		free(step->effects[--step->effect_count].text);
+	free(step->effects);
+	free(step->input.text);
+	*step = (struct story_step){0};
 }
 
 static void begin_step(struct step_reader *reader, endpoint_t node, const struct trace_line *line)
@@ -96,10 +118,16 @@ static void begin_step(struct step_reader *reader, endpoint_t node, const struct
 				  .input = read_action(reader, line),
 				  .ignored = line->reaction == TRACE_IGNORED};
 
-	if (reader->lost_writes.text && reader->lost_writes.head.from == node) {
-		append_effect(&step, reader->lost_writes);
-		reader->lost_writes.text = NULL;
+	if (reader->early.effect_count && reader->early.effects[0].head.from == node) {
+		step.effects = reader->early.effects;
+		step.effect_count = reader->early.effect_count;
+		reader->early = (struct story_step){0};
 	}
+	free_step(&reader->early);
+	if (line->head.kind == TRACE_BOOT)
+		reader->running |= (uint64_t)1 << node;
+	if (line->head.kind == TRACE_CRASH || line->head.kind == TRACE_EXIT)
+		reader->running &= ~((uint64_t)1 << node);
 	story->steps = array_reserve(story->steps, story->step_count, 1, sizeof(step));
 	story->steps[story->step_count++] = step;
 }
@@ -115,11 +143,22 @@ static struct story_step *origin_of(const struct story *story, const struct trac
 	return NULL;
 }
 
+static bool is_early(const struct step_reader *reader, const struct trace_head *head)
+{
+	if (head->from >= PROCESSES_MAX || trace_is_message(head) || head->kind >= TRACE_KIND_COUNT)
+		return false;
+	return !(reader->running >> head->from & 1) ||
+	       (head->kind == TRACE_NOTE && head->subtype == TEXT_LOST_WRITE);
+}
+
 static void read_effect(struct step_reader *reader, const struct trace_line *line)
 {
 	struct story *story = reader->story;
 	struct story_step *step = origin_of(story, &line->head);
+	const struct trace_head *head = &line->head;
 
+	if (is_early(reader, head))
+		step = &reader->early;
 	if (!step)
 		return;
 	const struct action effect = read_action(reader, line);
@@ -127,7 +166,7 @@ static void read_effect(struct step_reader *reader, const struct trace_line *lin
 	append_effect(step, effect);
 	if (reader->reported || !effect.subject.kind || trace_is_message(&line->head))
 		return;
-	if (line->head.event == story->last_event)
+	if (head->event == story->last_event && head->kind != TRACE_LINE_DURABLE)
 		story->rejected = effect.subject;
 }
 
@@ -135,7 +174,8 @@ static void read_message(struct step_reader *reader, const struct trace_line *li
 {
 	const struct trace_head *head = &line->head;
 
-	if (head->subtype != MESSAGE_CALL && head->subtype != MESSAGE_BROKEN)
+	if (head->subtype != MESSAGE_CALL && head->subtype != MESSAGE_BROKEN &&
+	    !story_is_from_operator(head))
 		read_effect(reader, line);
 	if (head->kind == TRACE_DELIVER && head->to < PROCESSES_MAX &&
 	    is_in_window(reader->story, head->event))
@@ -160,12 +200,8 @@ static void read_other_line(struct step_reader *reader, const struct trace_line 
 		break;
 	case TRACE_EXCUSED: break;
 	case TRACE_NOTE:
-		if (head->subtype == TEXT_LOST_WRITE) {
-			free(reader->lost_writes.text);
-			reader->lost_writes = story_action_of(line);
-		} else if (head->subtype != TEXT_BLOCKING_SYNC) {
+		if (head->subtype != TEXT_BLOCKING_SYNC)
 			read_effect(reader, line);
-		}
 		break;
 	default:
 		if (trace_is_node_fault(head))
@@ -187,18 +223,19 @@ void story_read_steps(struct story *story, FILE *spool)
 		else if (line.head.event <= story->last_event && line.length)
 			read_other_line(&reader, &line);
 	}
-	free(reader.lost_writes.text);
+	if (reader.early.effect_count) { /* The run has ended during a boot. */
+		line = (struct trace_line){.head = reader.early.effects[0].head,
+					   .description = "booting"};
+		line.length = (uint16_t)strlen(line.description);
+		line.head.kind = TRACE_BOOT;
+		line.head.subtype = BOOT_FIRST;
+		begin_step(&reader, line.head.from, &line);
+	}
 }
 
 void story_free_steps(struct story *story)
 {
-	for (size_t i = 0; i < story->step_count; i++) {
-		struct story_step *step = &story->steps[i];
-
-		while (step->effect_count)
-			free(step->effects[--step->effect_count].text);
-		free(step->effects);
-		free(step->input.text);
-	}
+	for (size_t i = 0; i < story->step_count; i++)
+		free_step(&story->steps[i]);
 	free(story->steps);
 }

@@ -8,6 +8,7 @@
 #include "sim/base/json_read.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
+#include "sim/check/broken_guards.h"
 #include "sim/check/rules.h"
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
@@ -34,7 +35,12 @@ static json_t *subjects_json(const struct story *story)
 	json_t *list = json_array();
 	struct text name = {0};
 
-	for (unsigned i = 0; i < story->subject_count && i < SUBJECTS_SHOWN; i++) {
+	for (unsigned i = 0; i < story->subject_count && json_array_size(list) < SUBJECTS_SHOWN;
+	     i++) {
+		/* The story of a key includes its operations. */
+		if (story->subjects[0].kind == SUBJECT_KEY &&
+		    story->subjects[i].kind == SUBJECT_REQUEST)
+			continue;
 		json_t *nodes = json_array();
 
 		for (process_id id = 0; id < story->world->process_count; id++) {
@@ -96,6 +102,15 @@ static uint32_t last_event_of(const struct story *story)
 	return (uint32_t)(violation->event ? violation->event : story->world->events);
 }
 
+/* A broken guard does not end the run, but it is often the cause of a later violation. */
+static const struct violation *earlier_guard(const struct story *story)
+{
+	const struct violation *guard = story->world->check ? broken_guards_first(story->world)
+							    : NULL;
+
+	return guard && guard->event < story->last_event ? guard : NULL;
+}
+
 json_t *story_of_run(struct world *world, const struct scenario *scenario,
 		     const struct run_result *result, FILE *spool)
 {
@@ -113,12 +128,14 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	if (violation->judge != JUDGE_LINEARIZABILITY || !history->stuck_count)
 		history = NULL;
 	story.last_event = last_event_of(&story);
+	story.guard = earlier_guard(&story);
 	story_read_steps(&story, spool);
-	story_find_subjects(&story);
+	story_find_subjects(&story, history);
 	if (is_visible)
 		story_select_steps(&story);
 	json_t *object = json_object();
 
+	put_text(object, "broken_guard", story.guard ? story.guard->sentence : NULL);
 	put(object, "results",
 	    story_explain_responses(&story, scenario->groups[scenario->workload.group].app,
 				    history));
@@ -188,6 +205,11 @@ void story_print(FILE *out, const json_t *story, const char *margin, bool from_z
 	const json_t *item;
 	size_t i;
 
+	if (json_get_text(story, "broken_guard")) {
+		text_add(&printer.line, "earlier broken guard: %s",
+			 json_get_text(story, "broken_guard"));
+		flush_line(&printer, 2);
+	}
 	json_array_foreach(json_object_get(story, "results"), i, item)
 	{
 		text_add(&printer.line, "result: %s",

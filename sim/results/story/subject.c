@@ -15,6 +15,20 @@ static bool subjects_overlap(const struct subject *a, const struct subject *b)
 	return a->kind && a->kind == b->kind && a->first <= b->last && b->first <= a->last;
 }
 
+bool story_uses_key(const struct story *story, const struct action *action, uint64_t key)
+{
+	const unsigned kind = action->head.kind;
+
+	if (kind != TRACE_APPLY && kind != TRACE_QUERY && !story_is_message(action, MESSAGE_ANSWER))
+		return false;
+	const struct history_record *invoked = decode_operation(action->request)
+						       ? history_invocation(story->world,
+									    action->request)
+						       : NULL;
+
+	return invoked && invoked->key == key;
+}
+
 const struct subject *story_concern(const struct story *story, const struct action *action)
 {
 	const struct subject request = {SUBJECT_REQUEST, action->request, action->request};
@@ -25,6 +39,9 @@ const struct subject *story_concern(const struct story *story, const struct acti
 	for (unsigned i = 0; i < story->subject_count; i++)
 		if (subjects_overlap(&story->subjects[i], &request))
 			return &story->subjects[i];
+	if (story->subjects[0].kind == SUBJECT_KEY &&
+	    story_uses_key(story, action, story->subjects[0].first))
+		return &story->subjects[0];
 	return NULL;
 }
 
@@ -69,11 +86,12 @@ static bool is_at_fact(const struct action *effect, const struct fact *fact)
 	       (head->event == fact->event || head->cause == fact->event);
 }
 
-/* Marks the step of a fact. Among several, one that concerns a known subject is preferred. */
+/* Marks the steps of a fact that concern a known subject. If none does, adds their subject. */
 static void cite_fact(struct story *story, const struct fact *fact)
 {
 	struct story_step *cited = story_find_step(story, fact->event, fact->process);
 	struct subject subject = {0};
+	bool is_known = false;
 
 	for (size_t i = story->step_count; i-- > 0;) {
 		struct story_step *step = &story->steps[i];
@@ -83,15 +101,16 @@ static void cite_fact(struct story *story, const struct fact *fact)
 
 			if (!effect->subject.kind || !is_at_fact(effect, fact))
 				continue;
-			if (narrow_subject(story, effect->subject)) {
-				step->cited = true;
-				return;
-			}
+			if (narrow_subject(story, effect->subject))
+				step->cited = is_known = true;
+			if (subject.kind && subject.kind == story->subjects[0].kind &&
+			    effect->subject.kind != subject.kind)
+				continue; /* Conflicting facts are usually of one kind. */
 			cited = step;
 			subject = effect->subject;
 		}
 	}
-	if (!cited)
+	if (!cited || is_known)
 		return;
 	cited->cited = true;
 	add_subject(story, subject.kind || story->subject_count ? subject : cited->input.subject);
@@ -127,14 +146,32 @@ static void add_first_unapplied(struct story *story)
 		most = node->applied > most ? node->applied : most;
 		most = node->disk.log_last > most ? node->disk.log_last : most;
 	}
-	if (least < most)
+	if (least < most || (least == most && story->world->observed[SAW_ACCEPTED]))
 		add_item(story, SUBJECT_INDEX, least + 1);
 }
 
-void story_find_subjects(struct story *story)
+/* Cites the last step that received the request, and the step that broke a guard. */
+static void cite_other_steps(struct story *story)
+{
+	const request_id request = story->violation->request;
+	const struct violation *guard = story->guard;
+
+	for (size_t i = story->step_count; request && i-- > 0;)
+		if (story->steps[i].input.request == request) {
+			story->steps[i].cited = true;
+			break;
+		}
+	if (guard)
+		cite_fact(story, &(struct fact){.event = (uint32_t)guard->event,
+						.process = guard->process});
+}
+
+void story_find_subjects(struct story *story, const struct linearizability *history)
 {
 	const struct violation *violation = story->violation;
 
+	if (history)
+		add_item(story, SUBJECT_KEY, history->key);
 	add_item(story, SUBJECT_REQUEST, violation->request);
 	if (!story->stuck && violation->process != NO_PROCESS) {
 		add_subject(story, story->rejected);
@@ -146,6 +183,7 @@ void story_find_subjects(struct story *story)
 		cite_fact(story, &violation->fact[i].fact);
 	if (story->stuck && !story->subject_count)
 		add_first_unapplied(story);
+	cite_other_steps(story);
 	for (unsigned i = 0; i < story->subject_count; i++) {
 		struct subject *subject = &story->subjects[i];
 
@@ -169,6 +207,8 @@ void story_name_subject(const struct story *story, const struct subject *subject
 		text_add(text, "%s %" PRIu64,
 			 decode_operation(subject->first) ? "operation" : "request",
 			 request_number(subject->first));
+	else if (subject->kind == SUBJECT_KEY)
+		text_add(text, "key k%" PRIu64, subject->first);
 	else if (subject->kind == SUBJECT_INDEX && observed[SAW_PROMISED] + observed[SAW_ACCEPTED])
 		text_add(text, "slot %" PRIu64, subject->first);
 	else

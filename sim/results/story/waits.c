@@ -40,7 +40,7 @@ static void describe_timers(const struct process *node, struct text *text)
 		text_add(text, "; has no timer");
 }
 
-/* The messages to one peer since that peer last reacted to one, or sent one on its own. */
+/* The messages to one peer since the last message from that peer, without direct replies. */
 struct unanswered {
 	const struct action *last;
 	unsigned count, lost;

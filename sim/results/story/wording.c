@@ -2,6 +2,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/json_read.h"
+#include "sim/check/rules.h"
 #include "sim/results/story/internal.h"
 
 enum { LIKE_EFFECTS_SHOWN = 2, EFFECTS_SHOWN = 12, VERBS_SHOWN = 12 };
@@ -26,6 +28,8 @@ static void describe_input(const struct story_step *step, struct text *text)
 
 	if (story_is_message(input, MESSAGE_CALL)) {
 		text_add(text, "continued #%" PRIu32, input->head.cause);
+	} else if (story_is_from_operator(&input->head)) {
+		text_add(text, "received an operator's request");
 	} else if (input->head.kind == TRACE_DELIVER) {
 		text_add(text, "%s %s from %s", step->ignored ? "ignored" : "received", input->text,
 			 endpoint_name(input->head.from, sender));
@@ -70,12 +74,21 @@ static void describe_effect(const struct story *story, const struct story_step *
 		describe_sending(story, step, effect, text);
 	else if (trace_is_message(&effect->head))
 		text_add(text, "sent %s", effect->text);
-	else if (effect->head.kind == TRACE_LINE_INSPECTORS)
-		text_add(text, "now %s", effect->text);
-	else if (effect->head.event != step->input.head.event)
+	else if (effect->head.event != step->input.head.event && step->cited)
 		text_add(text, "%s (durable in #%" PRIu32 ")", effect->text, effect->head.event);
 	else
 		text_add(text, "%s", effect->text);
+}
+
+/* Returns true if the next effect says the same or more. */
+static bool is_implied(const struct action *effect, const struct action *next)
+{
+	if (trace_observes(&effect->head, SAW_TERM_ENTERED))
+		return trace_observes(&next->head, SAW_VOTED) && effect->argument == next->argument;
+	if (!are_alike(effect, next) || story_is_message(effect, MESSAGE_PROTOCOL))
+		return false;
+	return effect->head.kind == TRACE_WRITE ? effect->argument == next->argument
+						: strcmp(effect->text, next->text) == 0;
 }
 
 /* Timers matter only for progress, and evidence only where a checker has rejected it. */
@@ -84,18 +97,24 @@ static bool is_minor(const struct story *story, const struct story_step *step,
 {
 	const struct trace_head *head = &effect->head;
 
+	if (effect + 1 < step->effects + step->effect_count && is_implied(effect, effect + 1))
+		return true;
 	if (head->kind == TRACE_LINE_TIMERS)
 		return !story->stuck;
 	if (head->kind == TRACE_WRITE && head->subtype == TRACE_SNAPSHOT_STAGE)
 		return true;
-	return head->kind == TRACE_OBSERVATION && observation_is_evidence(head->subtype) &&
-	       !step->cited;
+	if (step->cited || head->kind != TRACE_OBSERVATION)
+		return false;
+	return observation_is_evidence(head->subtype) &&
+	       !(effect->verb[0] && story_concern(story, effect));
 }
 
 void story_describe_step(const struct story *story, const struct story_step *step,
 			 struct text *text)
 {
 	unsigned shown = 0, omitted = 0;
+	const char *state = NULL;
+	char nodes[SET_TEXT_MAX];
 
 	describe_input(step, text);
 	for (size_t i = 0; i < step->effect_count; i++) {
@@ -103,6 +122,10 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 		const bool is_send = story_is_message(effect, MESSAGE_PROTOCOL);
 		unsigned earlier = 0;
 
+		if (effect->head.kind == TRACE_LINE_INSPECTORS) {
+			state = effect->text;
+			continue;
+		}
 		for (size_t k = 0; k < i && earlier < LIKE_EFFECTS_SHOWN; k++)
 			earlier += are_alike(effect, &step->effects[k]);
 		if (is_minor(story, step, effect) || (is_send && earlier))
@@ -117,10 +140,14 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 	}
 	if (omitted)
 		text_add(text, "; %u more", omitted);
-	if (!shown && step->input.head.kind == TRACE_DELIVER && !step->ignored && !step->cited)
-		text_add(text, " => no output");
+	if (state)
+		text_add(text, "%s now %s", shown++ ? ";" : " =>", state);
+	if (!shown && step->input.head.kind == TRACE_DELIVER && !step->ignored &&
+	    step->input.head.event < story->last_event)
+		text_add(text, " => no immediate effect");
 	if (step->repeats)
-		text_add(text, " [%u such steps]", step->repeats);
+		text_add(text, " [%u times lately on %s]", step->repeats,
+			 set_text(step->repeated_by, nodes));
 }
 
 /* Appends an action to a summary, unless it repeats the last one. */
@@ -128,7 +155,7 @@ static void add_verb(json_t *verbs, const char *verb, uint32_t event)
 {
 	const json_t *last = json_array_get(verbs, json_array_size(verbs) - 1);
 
-	if (last && strcmp(json_string_value(json_object_get(last, "verb")), verb) == 0)
+	if (last && strcmp(json_get_text_or(last, "verb", ""), verb) == 0)
 		return;
 	json_array_append_new(verbs,
 			      json_pack("{s:s, s:I}", "verb", verb, "event", (json_int_t)event));
@@ -137,6 +164,7 @@ static void add_verb(json_t *verbs, const char *verb, uint32_t event)
 json_t *story_summarize(const struct story *story, const struct subject *subject, process_id node)
 {
 	json_t *verbs = json_array();
+	char verb[2 * STORY_VERB_MAX];
 
 	for (size_t i = 0; i < story->step_count; i++) {
 		const struct story_step *step = &story->steps[i];
@@ -151,8 +179,14 @@ json_t *story_summarize(const struct story *story, const struct subject *subject
 		for (size_t e = 0; e <= step->effect_count; e++) {
 			const struct action *action = e ? &step->effects[e - 1] : &step->input;
 
-			if (action->verb[0] && story_concern(story, action) == subject)
+			if (subject->kind == SUBJECT_KEY &&
+			    story_uses_key(story, action, subject->first)) {
+				snprintf(verb, sizeof(verb), "%s operation %" PRIu64, action->verb,
+					 request_number(action->request));
+				add_verb(verbs, verb, input->event);
+			} else if (action->verb[0] && story_concern(story, action) == subject) {
 				add_verb(verbs, action->verb, input->event);
+			}
 		}
 	}
 	while (json_array_size(verbs) > VERBS_SHOWN) { /* Keep both ends. */

@@ -72,8 +72,10 @@ static void store_changes(struct trace_spool *spool, struct process *node)
 		fprintf(spool->formatter, "log durable up to %" PRIu64, durable);
 	sample->log_durable = durable;
 	store_change(spool, &line, TRACE_LINE_DURABLE);
-	if (!process_lives(node))
+	if (!process_lives(node)) {
+		sample->armed_timers = 0;
 		return;
+	}
 	trace_changes_print_timers(sample, node, spool->formatter);
 	store_change(spool, &line, TRACE_LINE_TIMERS);
 	if (!spool->inspector_failed)

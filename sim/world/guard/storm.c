@@ -277,7 +277,9 @@ static void describe_repetitions(const struct world *world, char *text, size_t s
 		if (is_between_nodes(record))
 			snprintf(total, sizeof(total), ", %" PRIu32 " in the run",
 				 sent_on_link(world, record->from, record->to, record->type));
-		snprintf(text + used, size - used, "%s %s (%u%%%s%s)", shown ? "," : "; these repeat:", event, count[most] * 100 / recent, shown ? "" : " of the last events", total);
+		snprintf(text + used, size - used, "%s %s (%u%%%s%s)",
+			 shown ? "," : "; these repeat:", event, count[most] * 100 / recent,
+			 shown ? "" : " of the last events", total);
 		count[most] = 0;
 	}
 }
@@ -292,7 +294,10 @@ void storm_describe_limit(const struct world *world, char *text, size_t size)
 		return;
 	}
 	if (world->events < world->setup->max_events)
-		snprintf(text, size, "a growing loop of identical messages would reach the limit 'events', so the run ended after %" PRIu64 " events", world->events);
+		snprintf(text, size,
+			 "a growing loop of identical messages would reach the limit 'events', so "
+			 "the run ended after %" PRIu64 " events",
+			 world->events);
 	else
 		snprintf(text, size, "the limit 'events' was reached");
 	describe_repetitions(world, text, size);
@@ -309,7 +314,8 @@ static void publish_repetitions(struct world *world)
 
 	for (unsigned type = 0; types && types[type].name; type++)
 		for (unsigned link = 0; link < (unsigned)group->count * group->count; link++)
-			sent[type] += sent_on_link(world, link / group->count, link % group->count, type);
+			sent[type] += sent_on_link(world, link / group->count, link % group->count,
+						   type);
 	const unsigned first = most_frequent(sent, MESSAGE_TYPES_MAX), most = sent[first];
 
 	sent[first] = 0;
@@ -318,10 +324,12 @@ static void publish_repetitions(struct world *world)
 	here->repeating[0] = '\0';
 	if (!types || !most || most + sent[second] < world->events / 5 * 4)
 		return;
-	const size_t used = (size_t)snprintf(here->repeating, sizeof(here->repeating), "%u %.19s", most, types[first].name);
+	const size_t used = (size_t)snprintf(here->repeating, sizeof(here->repeating), "%u %.19s",
+					     most, types[first].name);
 
 	if (sent[second])
-		snprintf(here->repeating + used, sizeof(here->repeating) - used, ", %u %.19s", sent[second], types[second].name);
+		snprintf(here->repeating + used, sizeof(here->repeating) - used, ", %u %.19s",
+			 sent[second], types[second].name);
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */

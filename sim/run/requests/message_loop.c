@@ -1,8 +1,9 @@
 /* See message_loop.h. */
-#include "sim/run/message_loop.h"
+#include "sim/run/requests/message_loop.h"
 
 #include <assert.h>
 
+#include "sim/run/context.h"
 #include "sim/scenario/cost.h"
 
 enum { LOOP_PERIODS = 3, LOOP_MESSAGES_LEAST = 2000, LOOP_COPIES_LEAST = 100 };
@@ -45,15 +46,32 @@ static bool has_only_copies(const struct message_loop *loop)
 	       loop->messages >= LOOP_COPIES_LEAST * loop->distinct;
 }
 
-void message_loop_check(struct message_loop *loop, struct world *world, bool settled,
-			nanoseconds timeout, nanoseconds deadline)
+/* Returns false if the wait may end before its deadline, or is part of an experiment with limits of
+ * its own. Before the heal, failover.c also needs world_deliveries_to(). */
+static bool waits_until_deadline(const struct theatre *theatre)
 {
+	const struct run_options *options = theatre->options;
+
+	if (options->drain || options->events_max || options->duration_max)
+		return false;
+	return theatre->world->healed && !theatre->scenario->safety_only &&
+	       !theatre->result->settled;
+}
+
+void message_loop_check(struct theatre *theatre, bool settled)
+{
+	struct message_loop *loop = &theatre->message_loop;
+	struct world *world = theatre->world;
+
+	if (world->groups[0].protocol->event_cost < SLOW_EVENT_COST ||
+	    !waits_until_deadline(theatre))
+		return;
+	const nanoseconds timeout = scenario_patience(theatre->scenario);
+	const nanoseconds deadline = theatre->result->healed + LIVENESS_SETTLE_PATIENCES * timeout;
 	const uint64_t events = loop->began ? world->events - loop->first_event : 0;
 	uint64_t applied = 0;
 
-	assert(world->healed); /* Until then, failover.c needs world_deliveries_to(). */
-	if (world->groups[0].protocol->event_cost < SLOW_EVENT_COST ||
-	    world->now < loop->began + timeout)
+	if (world->now < loop->began + timeout)
 		return;
 	for (unsigned id = 0; id < world->process_count; id++)
 		applied += world->processes[id].applied + world->processes[id].applied_set;

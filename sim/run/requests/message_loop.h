@@ -6,10 +6,10 @@
  * three protocol timeouts, with more events in each. In the last one, 99% of the messages must be
  * exact copies. At that growth, the event limit must come before the deadline for settling.
  */
-#ifndef SIM_RUN_MESSAGE_LOOP_H
-#define SIM_RUN_MESSAGE_LOOP_H
+#ifndef SIM_RUN_REQUESTS_MESSAGE_LOOP_H
+#define SIM_RUN_REQUESTS_MESSAGE_LOOP_H
 
-#include "sim/world/world.h"
+#include "sim/run/run.h"
 
 enum { MESSAGE_LOOP_SLOTS = 1024 };
 
@@ -23,9 +23,7 @@ struct message_loop {
 	uint32_t digests[MESSAGE_LOOP_SLOTS]; /* A collision counts as a distinct message. */
 };
 
-/* Call it regularly while a healed cluster should settle. It may call world_limit(). `loop` must
- * stay valid until the run ends. */
-void message_loop_check(struct message_loop *loop, struct world *world, bool settled,
-			nanoseconds timeout, nanoseconds deadline);
+/* Call it regularly during each wait for a healed cluster. It may call world_limit(). */
+void message_loop_check(struct theatre *theatre, bool settled);
 
 #endif

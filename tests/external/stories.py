@@ -1,0 +1,31 @@
+"""Nodes whose mistake only a story explains. The argument selects it."""
+import sys
+
+from ordeal import MILLISECOND, Boot, Message, MessageType, Node, Protocol, Request, serve
+
+MISTAKE = sys.argv[1]
+
+
+class Replica(Node):
+    """n1 polls n2, which rejects each poll. No node ever responds to a client."""
+
+    def on_boot(self, boot: Boot) -> None:
+        if self.id == 0:
+            self.set_timer("poll", 10 * MILLISECOND)
+
+    def on_timer(self, name: str, key: int) -> None:
+        self.send(1, "Poll", [0])
+        self.set_timer("poll", 10 * MILLISECOND)
+
+    def on_request(self, request: Request) -> None:
+        pass
+
+    def on_message(self, message: Message) -> None:
+        if MISTAKE != "deaf":
+            attempt = message.fields[0] + (MISTAKE == "counts")
+            self.send(message.sender, "Reject" if message.type == "Poll" else "Poll", [attempt])
+
+
+serve(Protocol(name="stories", timeout=50 * MILLISECOND, timers=["poll"], event_cost=50000,
+               messages=[MessageType("Poll", ["attempt"]), MessageType("Reject", ["attempt"])]),
+      Replica)

@@ -1,0 +1,172 @@
+/* The story of a violation: its subjects, results and steps, stuck nodes, and repeating messages.
+ */
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+#define WITH_SDK  "PYTHONPATH=$HERE/protocols/external/python "
+#define ZOO(name) "$ORDEAL run zoo/" name " --no-plots --jobs 1"
+#define RUN_POLLER(mistake)                                                                        \
+	WITH_SDK "$ORDEAL run s.yaml --no-plots --exec 'python3 -B stories.py " mistake "' "
+
+/* Runs a line. shell_out() then has its output with one line for each item of a story. */
+static int report(const char *line)
+{
+	char whole[1000];
+
+	snprintf(whole, sizeof(whole),
+		 "%s >log; status=$?; sed 's/^#//' log | tr -s ' \\n' ' ' | "
+		 "sed -E 's/ ([|>] [#n]|story of)/\\n\\1/g' | tee story; exit $status",
+		 line);
+	return shell(whole);
+}
+
+/* Returns true if a line of the last report matches the regular expression. */
+static bool has_line(const char *pattern)
+{
+	shell_file("pattern", pattern);
+	return shell("grep -Eqf pattern story") == 0;
+}
+
+static void a_term_has_its_votes(void)
+{
+	shell_begin();
+	EQUAL(report(ZOO("01-vote-not-persisted")), 0);
+	CU_ASSERT(has_line("^story of term 1:"));
+	CU_ASSERT(has_line("^. n3 .*voted for n. #[0-9]+, restarted #[0-9]+, voted for n. #"));
+	CU_ASSERT(has_line("^> #.* n3 received RequestVote term=1 .* => .*granted=yes"));
+	shell_end();
+}
+
+static void entries_slots_and_transactions_are_subjects(void)
+{
+	shell_begin();
+	EQUAL(report(ZOO("14-truncates-matching-suffix")), 0);
+	CU_ASSERT(has_line("^story of entry [0-9]+:"));
+	CU_ASSERT(has_line("^. n. appended .term [0-9]+. #.*, truncated #"));
+	CU_ASSERT(has_line("^. n. appended .*, synced #.*, committed #"));
+	EQUAL(report(ZOO("multipaxos-trusts-old-vote")), 0);
+	CU_ASSERT(has_line("^story of slot [0-9]+:"));
+	CU_ASSERT(has_line("^. n. .*accepted .ballot [0-9]+. #.*, chose "));
+	EQUAL(report(ZOO("84-aborts-prepared")), 0);
+	CU_ASSERT(has_line("^story of transaction [0-9]+:"));
+	CU_ASSERT(has_line("^. n. .*voted yes #.*decided abort #"));
+	CU_ASSERT(has_line("^> #.* timer take part => .*decided abort"));
+	shell_end();
+}
+
+static void a_crash_loses_an_entry(void)
+{
+	shell_begin();
+	shell_file("n.py", "from ordeal import Node, Protocol, serve\n"
+			   "class Server(Node):\n"
+			   "    def on_boot(self, boot): self.last = len(boot.log)\n"
+			   "    def on_request(self, r):\n"
+			   "        self.last += 1\n"
+			   "        self.append(self.last, 1, r.data)\n"
+			   "        self.apply(self.last, r.data)\n"
+			   "serve(Protocol(name='lossy', timeout=10**8), Server)\n");
+	shell_file("s.yaml", "scenario: 1\nname: s\n"
+			     "cluster: {exec: python3 -B n.py, nodes: 1, app: register}\n"
+			     "workload: {clients: 1, timeout: 50ms, mix: {write: 100%}}\n"
+			     "disk: {sync: 10s}\nrun: {duration: 1s, seeds: 1..8}\n"
+			     "faults: [{at: 20ms, crash: n1, for: 100ms}]\n");
+	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots --jobs 1 --fail-fast"), 1);
+	CU_ASSERT(has_line(
+		"^. n1 appended .*, lost in a crash #[0-9]+, restarted #[0-9]+, appended"));
+	shell_end();
+}
+
+static void a_wrong_response_has_its_result_and_source(void)
+{
+	static const char *const commands[] = {"run printer.yaml --no-plots",
+					       "shrink printer.yaml --shrink-budget 1"};
+	char line[300];
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		snprintf(line, sizeof(line),
+			 "cp $HERE/tests/external/printer.* . && " WITH_SDK
+			 "$ORDEAL %s --jobs 1 --exec 'python3 -B printer.py no-op'",
+			 commands[i]);
+		report(line);
+		CONTAINS(shell_out(),
+			 "operation 3 (propose k0) returned null; it could have returned 1 ");
+		CONTAINS(shell_out(), "came from entry 3, which does not hold operation 3");
+		CONTAINS(shell_out(), "story of key k0:\n| n1 applied operation 1 #");
+	}
+	shell_end();
+}
+
+static void a_finding_has_its_story(void)
+{
+	shell_begin();
+	EQUAL(report("$ORDEAL fuzz --protocol raft --bug raft.acks-before-durable --runs 20 --jobs "
+		     "1 --fail-fast --shrink-budget 20"),
+	      1);
+	CU_ASSERT(has_line("^> #.* received AppendEntries .* => .*sent AppendEntriesReply"));
+	EQUAL(shell("$ORDEAL run raft/calm --seed 1 --until 50 --trace --no-plots && ! grep "
+		    "'\"story\"' out/latest/verdict.json"),
+	      0);
+	shell_end();
+}
+
+static void begin_poller(void)
+{
+	shell_begin();
+	shell("cp $HERE/tests/external/stories.py .");
+	shell_file("s.yaml", "scenario: 1\nname: s\n"
+			     "cluster: {exec: python3 stories.py, nodes: 2, app: register}\n"
+			     "network: {default: {latency: 300us}}\n"
+			     "workload: {clients: 1, timeout: 100ms}\n"
+			     "run: {duration: 20ms, heal: 10ms, max_events: 9000}\n");
+}
+
+static void a_stuck_node_has_its_wait(void)
+{
+	begin_poller();
+	EQUAL(report(RUN_POLLER("deaf")), 1);
+	CU_ASSERT(has_line("^. n1 up; waits for timer poll .*waits for n2: no reply to [0-9]+ "
+			   "messages .Poll."));
+	CU_ASSERT(has_line("^. n2 up; has no timer; last received Poll from n1"));
+	CU_ASSERT(has_line("n2 received Poll attempt=0 from n1 .* times lately on n2"));
+	shell_end();
+}
+
+static void the_event_limit_counts_messages(void)
+{
+	begin_poller();
+	EQUAL(report(RUN_POLLER("repeats") "--set run.max_events=400"), 3);
+	CU_ASSERT(has_line("was reached; these repeat:.* Poll n1 -> n2 .[45][0-9]%[a-z ]*, "
+			   "(19|20). in the run"));
+	CU_ASSERT(has_line("n1 received Reject .* => sent Poll .* times lately on n1"));
+	shell_end();
+}
+
+static void only_a_hopeless_loop_ends_early(void)
+{
+	begin_poller();
+	EQUAL(report(RUN_POLLER("repeats")), 3);
+	CONTAINS(shell_out(), "a growing loop of identical messages");
+	CONTAINS(shell_out(), "finding: stories/unknown/limit-events");
+	/* Messages that differ may be making progress. */
+	EQUAL(report(RUN_POLLER("counts")), 3);
+	CONTAINS(shell_out(), "the limit 'events' was reached");
+	/* Without clients, the same busy cluster owes nothing. */
+	EQUAL(report(RUN_POLLER("repeats") "--set workload.clients=0 --set run.duration=200ms "
+					   "--set expect=[safe]"),
+	      0);
+	shell_end();
+}
+
+CU_TestInfo story_tests[] = {
+	{"a term has its votes", a_term_has_its_votes},
+	{"entries, slots and transactions are subjects",
+	 entries_slots_and_transactions_are_subjects},
+	{"a crash loses an entry", a_crash_loses_an_entry},
+	{"a wrong response has its result and source", a_wrong_response_has_its_result_and_source},
+	{"a finding has its story", a_finding_has_its_story},
+	{"a stuck node has its wait", a_stuck_node_has_its_wait},
+	{"the event limit counts messages", the_event_limit_counts_messages},
+	{"only a hopeless loop ends early", only_a_hopeless_loop_ends_early},
+	CU_TEST_INFO_NULL,
+};
