@@ -21,7 +21,7 @@ static const struct advice advice_rows[] = {
 	 "Read its output. If it is only slow, raise ORDEAL_EXEC_TIMEOUT.",
 	 .meaning = "An external node or a server could not continue, so the run is inconclusive."},
 	{.names = "limit-*", "The run is too long or too busy, or messages multiply.",
-	 "Rule out a message storm with --trace. Then shorten the run, lower its load, or for "
+	 "Check why the reported messages repeat. Then shorten the run, lower its load, or for "
 	 "events raise run.max_events.",
 	 .page = "reference/limits.md",
 	 .meaning = "The run reached one of Ordeal's limits, so it is inconclusive."},

@@ -3,12 +3,12 @@
 #define SIM_RUN_CONTEXT_H
 
 #include "sim/run/liveness.h"
-#include "sim/run/requests/message_loop.h"
 #include "sim/run/model.h"
 #include "sim/run/progress.h"
 #include "sim/run/requests/drain.h"
 #include "sim/run/requests/health.h"
 #include "sim/run/requests/held.h"
+#include "sim/run/requests/message_loop.h"
 #include "sim/run/series.h"
 #include "sim/run/stall.h"
 #include "sim/scenario/maelstrom.h"

@@ -8,8 +8,8 @@
 #include "sim/base/json_read.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
-#include "sim/check/broken_guards.h"
 #include "sim/check/rules.h"
+#include "sim/check/steps/broken_guards.h"
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
@@ -148,7 +148,10 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 
 bool story_replaces_excerpt(const json_t *story, const struct check_result *check)
 {
-	if (check->violated && judges[check->first.judge].excused_by == EXCUSED_BY_NOTHING)
+	const enum judge checker = check->first.judge;
+
+	if (check->violated &&
+	    (checker == JUDGE_PROTOCOL_CRASHED || judges[checker].excused_by == EXCUSED_BY_NOTHING))
 		return false;
 	return json_array_size(json_object_get(story, "steps")) > 0;
 }
