@@ -31,7 +31,7 @@ final class Channel {
     static Channel open() {
         try (var info = new FileInputStream("/proc/self/fdinfo/4")) {
             String text = new String(info.readAllBytes(), StandardCharsets.US_ASCII);
-            var events = new BufferedInputStream(new FileInputStream("/dev/fd/3"), 1 << 16);
+            var events = new BufferedInputStream(new FileInputStream("/dev/fd/3"));
             if (text.matches("(?s).*flags:\\s*[0-7]*[12]\\n.*") && startsWithObject(events)) {
                 return new Channel(events, new FileOutputStream("/dev/fd/4", true));
             }
@@ -74,7 +74,7 @@ final class Channel {
     private Members readFrame() throws IOException {
         ByteBuffer size = readBytes(Integer.BYTES);
         ByteBuffer frame = size == null ? null : readBytes(size.getInt());
-        return frame == null ? null : Members.ofFrame(frame);
+        return frame == null ? null : new EventFrame(frame);
     }
 
     private ByteBuffer readBytes(int count) throws IOException {

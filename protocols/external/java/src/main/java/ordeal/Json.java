@@ -15,10 +15,12 @@ final class Json {
     private static final int DEPTH_MAX = 64;
 
     private final String text;
+    private final boolean hasEscapes;
     private int at;
 
     private Json(String text) {
         this.text = text;
+        hasEscapes = text.indexOf('\\') >= 0;
     }
 
     /** Writes a duration in nanoseconds. It sorts maps, whose order can differ between JVMs. */
@@ -90,12 +92,9 @@ final class Json {
             expect("\"");
             String name = string();
             expect(":");
-            Object value = value(depth + 1);
-            if (value != null) {
-                members.put(name, value);
-            }
+            members.put(name, value(depth + 1));
         }
-        return new Members(members);
+        return members::get;
     }
 
     private List<Object> array(int depth) {
@@ -121,6 +120,12 @@ final class Json {
     }
 
     private String string() {
+        int end = text.indexOf('"', at);
+        if (end >= 0 && !hasEscapes) { // The usual case, and the bulk of a boot event.
+            String plain = text.substring(at, end);
+            at = end + 1;
+            return plain;
+        }
         var string = new StringBuilder();
         for (char next = take(); next != '"'; next = take()) {
             string.append(next == '\\' ? unescape(take()) : next);

@@ -69,7 +69,7 @@ public final class Option<T> {
 
     T valueIn(Members event) {
         Members options = event.object("options");
-        if (options == null || !options.values().containsKey(name)) {
+        if (options == null || options.get(name) == null) {
             throw new IllegalArgumentException("the option " + name + " is not declared");
         }
         return reader.apply(options, name);

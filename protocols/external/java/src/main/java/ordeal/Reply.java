@@ -1,7 +1,5 @@
 package ordeal;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -91,77 +89,96 @@ interface Reply {
         }
     }
 
-    /** A binary frame, which starts with its size. */
+    /** A binary frame, which starts with its size. A ByteBuffer is slower at these small writes. */
     final class Frame implements Reply {
         private static final byte INTEGER = 1;
         private static final byte FLAG = 4;
         private static final byte TEXT = 5;
         private static final byte BYTES = 6;
         private static final byte INTEGERS = 7;
-        private static final byte END = 0;
         private static final int MEMBER_OVERHEAD = 8;
 
-        private ByteBuffer frame = allocate(1 << 12).putInt(0);
-
-        private static ByteBuffer allocate(int size) {
-            return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
-        }
+        private byte[] frame = new byte[1 << 12];
+        private int end = Integer.BYTES;
 
         @Override
         public byte[] finish() {
-            int size = frame.position();
-            frame.clear().putInt(size - Integer.BYTES);
-            return Arrays.copyOf(frame.array(), size);
+            int size = end;
+            end = put(0, size - Integer.BYTES, Integer.BYTES);
+            return Arrays.copyOf(frame, size);
         }
 
         @Override
         public Reply begin(String action) {
-            return text("do", action);
+            putAscii(member(TEXT, "do", action.length()), action);
+            return this;
         }
 
         @Override
         public Reply number(String name, long value) {
-            member(INTEGER, name, Long.BYTES).putLong(value).put(END);
+            put(member(INTEGER, name, Long.BYTES), value, Long.BYTES);
             return this;
         }
 
         @Override
         public Reply flag(String name, boolean value) {
-            member(FLAG, name, Long.BYTES).putLong(value ? 1 : 0).put(END);
+            put(member(FLAG, name, Long.BYTES), value ? 1 : 0, Long.BYTES);
             return this;
         }
 
         @Override
         public Reply text(String name, String value) {
-            byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-            member(TEXT, name, bytes.length).put(bytes).put(END);
-            return this;
+            return copy(TEXT, name, value.getBytes(StandardCharsets.UTF_8));
         }
 
         @Override
         public Reply list(String name, long[] values) {
-            member(INTEGERS, name, values.length * Long.BYTES);
+            int at = member(INTEGERS, name, values.length * Long.BYTES);
             for (long value : values) {
-                frame.putLong(value);
+                at = put(at, value, Long.BYTES);
             }
-            frame.put(END);
             return this;
         }
 
         @Override
         public Reply requiredBytes(String name, byte[] value) {
-            member(BYTES, name, value.length).put(value).put(END);
+            return copy(BYTES, name, value);
+        }
+
+        private Reply copy(byte kind, String name, byte[] value) {
+            int at = member(kind, name, value.length);
+            System.arraycopy(value, 0, frame, at, value.length);
             return this;
         }
 
-        /** Writes a member's head, and returns the buffer with room for the value and its end. */
-        private ByteBuffer member(byte kind, String name, int size) {
-            int needed = MEMBER_OVERHEAD + name.length() + size;
-            if (frame.remaining() < needed) {
-                frame = allocate(2 * frame.capacity() + needed).put(frame.flip());
+        /** Appends a member except for its value, and returns the offset of that. */
+        private int member(byte kind, String name, int size) {
+            int at = end;
+            end += MEMBER_OVERHEAD + name.length() + size;
+            if (end > frame.length) {
+                frame = Arrays.copyOf(frame, 2 * end);
             }
-            return frame.put(kind).put((byte) (name.length() + 1)).putInt(size)
-                .put(name.getBytes(StandardCharsets.ISO_8859_1)).put(END);
+            frame[at++] = kind;
+            frame[at++] = (byte) (name.length() + 1);
+            at = putAscii(put(at, size, Integer.BYTES), name);
+            frame[at++] = 0;
+            frame[end - 1] = 0;
+            return at;
+        }
+
+        /** Writes a little-endian integer, and returns the offset after it. */
+        private int put(int at, long value, int size) {
+            for (int i = 0; i < size; i++) {
+                frame[at + i] = (byte) (value >>> Byte.SIZE * i);
+            }
+            return at + size;
+        }
+
+        private int putAscii(int at, String text) {
+            for (int i = 0; i < text.length(); i++) {
+                frame[at + i] = (byte) text.charAt(i);
+            }
+            return at + text.length();
         }
     }
 }
