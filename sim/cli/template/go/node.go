@@ -51,6 +51,7 @@ var protocol = ordeal.Protocol{
 		{Name: "no-fsync", Breaks: "persist-before-send"},
 		{Name: "sends-unsynced", Breaks: "primary-syncs-first"},
 	},
+	Features: []string{"enforces_guards"}, // See `ordeal explain guard-broken`.
 	Survives: map[string]any{"needs_everyone_back": true},
 }
 

@@ -22,8 +22,9 @@ test: run fuzz
 
 # Ordeal uses the library only while it has the modification time of the executable.
 node:
+	@rm -f target/debug/libnode.so
 	cargo build $(CARGO_FLAGS)
-	@touch -r target/debug/node target/debug/libnode.so
+	@touch -c -r target/debug/node target/debug/libnode.so
 
 run: node
 	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(NODE)

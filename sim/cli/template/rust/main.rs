@@ -290,6 +290,7 @@ fn main() {
                 breaks: "primary-syncs-first",
             },
         ],
+        features: &["enforces_guards"], // See `ordeal explain guard-broken`.
         survives: vec![("needs_everyone_back", Tolerance::Flag(true))],
         ..Protocol::default()
     });
