@@ -1,37 +1,11 @@
-/*
- * See packed.h. A member is its head, its name and its value. A zero byte follows the name and the
- * value. Each kind is a control character, so it cannot occur in JSON text without white space.
- */
+/* See packed.h. */
 #include "sim/base/packed.h"
 
 #include <assert.h>
 
 #include "sim/base/json_text.h"
 
-enum { HEAD_KIND, HEAD_NAME_SIZE, HEAD_VALUE_SIZE, HEAD_BYTES = HEAD_VALUE_SIZE + 4 };
 enum { TRIPLE_BYTES = 3 * sizeof(uint64_t) };
-
-static const struct packed_member absent = {.name = "", .bytes = ""};
-
-void packed_add(struct text *out, enum packed_kind kind, const char *name, const void *bytes,
-		size_t size)
-{
-	const size_t name_size = strlen(name) + 1, total = HEAD_BYTES + name_size + size + 1;
-	const uint32_t value_size = (uint32_t)size;
-	char *to = text_reserve(out, total);
-
-	assert(kind < PACKED_JSON);
-	assert(name_size <= INT8_MAX);
-	assert(value_size == size);
-	to[HEAD_KIND] = (char)kind;
-	to[HEAD_NAME_SIZE] = (char)name_size;
-	memcpy(to + HEAD_VALUE_SIZE, &value_size, sizeof(value_size));
-	to = mempcpy(to + HEAD_BYTES, name, name_size);
-	if (size)
-		memcpy(to, bytes, size);
-	to[size] = '\0';
-	out->size += total;
-}
 
 void packed_add_set(struct text *out, const char *name, uint64_t set)
 {
@@ -43,50 +17,16 @@ void packed_add_set(struct text *out, const char *name, uint64_t set)
 	packed_add(out, PACKED_INTEGERS, name, members, count * sizeof(*members));
 }
 
-static inline struct packed_member take(struct packed *rest)
-{
-	const char *head = rest->bytes;
-	struct packed_member member = {PACKED_JSON, "", head, 0};
-	size_t total = 0;
-	uint32_t size;
-
-	if (*head == ',') {
-		while (total < rest->size && (unsigned char)head[total] >= PACKED_JSON)
-			total++;
-		member.size = total;
-	} else {
-		if (rest->size <= HEAD_BYTES)
-			return absent;
-		const size_t name_size = (unsigned char)head[HEAD_NAME_SIZE];
-
-		memcpy(&size, head + HEAD_VALUE_SIZE, sizeof(size));
-		total = HEAD_BYTES + name_size + size + 1;
-		if (!*head || (unsigned char)*head >= PACKED_JSON || !name_size ||
-		    total > rest->size || head[HEAD_BYTES + name_size - 1] || head[total - 1])
-			return absent;
-		member = (struct packed_member){(enum packed_kind)head[HEAD_KIND],
-						head + HEAD_BYTES, head + HEAD_BYTES + name_size,
-						size};
-	}
-	*rest = (struct packed){head + total, rest->size - total};
-	return member;
-}
-
-struct packed_member packed_take(struct packed *rest)
-{
-	return rest->size ? take(rest) : absent;
-}
-
 struct packed_member packed_find(struct packed object, const char *name)
 {
 	while (object.size) {
-		struct packed_member member = take(&object);
+		struct packed_member member = packed_take(&object);
 
 		assert(member.kind);
 		if (member.name[0] == name[0] && strcmp(member.name, name) == 0)
 			return member;
 	}
-	return absent;
+	return PACKED_ABSENT;
 }
 
 static void add_triples(struct text *out, struct packed_member member)
@@ -122,9 +62,9 @@ void packed_member_to_json(struct text *out, const char *prefix, struct packed_m
 void packed_to_json(struct text *out, struct packed object)
 {
 	assert(object.size);
-	packed_member_to_json(out, "{", take(&object));
+	packed_member_to_json(out, "{", packed_take(&object));
 	while (object.size) {
-		struct packed_member member = take(&object);
+		struct packed_member member = packed_take(&object);
 
 		assert(member.kind);
 		if (member.kind == PACKED_JSON)

@@ -8,6 +8,7 @@
 #ifndef SIM_BASE_PACKED_H
 #define SIM_BASE_PACKED_H
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
@@ -41,9 +42,39 @@ struct packed_member {
 	size_t size;
 };
 
+#define PACKED_ABSENT ((struct packed_member){.name = "", .bytes = ""})
+
+/* A member is a head with these offsets, its name and its value. A zero byte follows the name and
+ * the value. Each kind is a control character, so it cannot occur in JSON text without tabs. */
+enum {
+	PACKED_HEAD_KIND,
+	PACKED_HEAD_NAME_SIZE,
+	PACKED_HEAD_VALUE_SIZE,
+	PACKED_HEAD_BYTES = PACKED_HEAD_VALUE_SIZE + 4
+};
+
 /* Appends a member. `name` must not need escapes, and `bytes` must not point into `out`. */
-void packed_add(struct text *out, enum packed_kind kind, const char *name, const void *bytes,
-		size_t size);
+static inline void packed_add(struct text *out, enum packed_kind kind, const char *name,
+			      const void *bytes, size_t size)
+{
+	const size_t name_size = strlen(name) + 1, total = PACKED_HEAD_BYTES + name_size + size + 1;
+	const uint32_t value_size = (uint32_t)size;
+	char *to = total < out->capacity - out->size ? out->bytes + out->size
+						     : text_reserve(out, total);
+
+	assert(kind < PACKED_JSON);
+	assert(name_size <= INT8_MAX);
+	assert(value_size == size);
+	to[PACKED_HEAD_KIND] = (char)kind;
+	to[PACKED_HEAD_NAME_SIZE] = (char)name_size;
+	memcpy(to + PACKED_HEAD_VALUE_SIZE, &value_size, sizeof(value_size));
+	to = mempcpy(to + PACKED_HEAD_BYTES, name, name_size);
+	if (size)
+		memcpy(to, bytes, size);
+	to[size] = '\0';
+	out->size += total;
+}
+
 /* Appends the positions of the set bits as PACKED_INTEGERS. */
 void packed_add_set(struct text *out, const char *name, uint64_t set);
 
@@ -70,7 +101,36 @@ static inline void packed_add_text(struct text *out, const char *name, const cha
 
 /* Removes the first member from `rest` and returns it. At the end or at malformed bytes,
  * it returns an absent member and removes nothing. The other functions need well-formed bytes. */
-struct packed_member packed_take(struct packed *rest);
+static inline struct packed_member packed_take(struct packed *rest)
+{
+	const char *head = rest->bytes;
+	struct packed_member member = {PACKED_JSON, "", head, 0};
+	size_t total = 0;
+	uint32_t size;
+
+	if (rest->size && *head == ',') {
+		while (total < rest->size && (unsigned char)head[total] >= PACKED_JSON)
+			total++;
+		member.size = total;
+	} else {
+		if (rest->size <= PACKED_HEAD_BYTES)
+			return PACKED_ABSENT;
+		const size_t name_size = (unsigned char)head[PACKED_HEAD_NAME_SIZE];
+
+		memcpy(&size, head + PACKED_HEAD_VALUE_SIZE, sizeof(size));
+		total = PACKED_HEAD_BYTES + name_size + size + 1;
+		if (!*head || (unsigned char)*head >= PACKED_JSON || !name_size ||
+		    total > rest->size || head[PACKED_HEAD_BYTES + name_size - 1] ||
+		    head[total - 1])
+			return PACKED_ABSENT;
+		member = (struct packed_member){(enum packed_kind)head[PACKED_HEAD_KIND],
+						head + PACKED_HEAD_BYTES,
+						head + PACKED_HEAD_BYTES + name_size, size};
+	}
+	*rest = (struct packed){head + total, rest->size - total};
+	return member;
+}
+
 /* Returns the first member of this name. An absent member has an empty string of bytes. */
 struct packed_member packed_find(struct packed object, const char *name);
 

@@ -45,7 +45,7 @@ done
 for bug in no-fsync sends-unsynced reads-from-backup; do
 	for mode in on off; do
 		ORDEAL_LIBRARY=$mode fuzz 1 --exec "$program" --bug replicated-log.$bug \
-			--runs 30 --fail-fast
+			--runs 30 --fail-fast --shrink-budget 1000
 		used_library
 		grep -o 'replicated-log/[a-z0-9/.-]*' output.txt >$mode.txt
 		cat found/*.yaml >>$mode.txt
@@ -62,7 +62,7 @@ touch -r "$program" "$library"
 fuzz 0 --exec "$program"
 warned 'not a shared object'
 rm "$library"
-[ "$2" != go ] || CGO_ENABLED=0 make library
+[ "$2" != go ] || CC=no-compiler make library
 fuzz 0 --exec "$program"
 warned 'cannot be opened'
 

@@ -3,6 +3,8 @@ package ordeal
 // This file implements the section "Binary frames" of reference/wire-protocol.md.
 
 import (
+	"bytes"
+	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"math/bits"
@@ -163,6 +165,37 @@ func (e *event) decode(frame []byte, known names) {
 	e.Type = known.intern(take(int(head[7])))
 	e.Data = append([]byte{}, take(int(word(7)))...)
 	if len(frame) > 0 {
+		e.Log, frame = cutLog(frame)
 		check(json.Unmarshal(frame, e))
 	}
+}
+
+// cutLog removes the member "log" from an event, because encoding/json would spend a tenth of a
+// search on it. If an entry has any other than the usual form, it returns the event unchanged.
+func cutLog(text []byte) (log []record, others []byte) {
+	start, rest, usual := bytes.Cut(text, []byte(`,"log":[`))
+	value := func(prefix string, end byte) (part []byte) {
+		if usual = usual && bytes.HasPrefix(rest, []byte(prefix)); usual {
+			part, rest, usual = bytes.Cut(rest[len(prefix):], []byte{end})
+		}
+		return part
+	}
+	number := func(prefix string) uint64 {
+		parsed, err := strconv.ParseUint(string(value(prefix, ',')), 10, 64)
+		usual = usual && err == nil
+		return parsed
+	}
+	for opening := `{"index":`; usual; opening = `},{"index":` {
+		index, term, tag := number(opening), number(`"term":`), number(`"tag":`)
+		encoded := value(`"data":"`, '"')
+		data := make([]byte, base64.StdEncoding.DecodedLen(len(encoded)))
+		size, err := base64.StdEncoding.Decode(data, encoded)
+		check(err)
+		log = append(log,
+			record{Index: index, Term: integer(term), Tag: uint32(tag), Data: data[:size]})
+		if usual && bytes.HasPrefix(rest, []byte("}]")) {
+			return log, bytes.Join([][]byte{start, rest[len("}]"):]}, nil)
+		}
+	}
+	return nil, text
 }

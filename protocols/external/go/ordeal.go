@@ -57,6 +57,9 @@ type GroupChangeHandler interface{ OnGroupChange(joins bool) }
 func Serve(protocol Protocol, boot func(*Env, Boot) Node) {
 	// Handlers run one at a time and the heap is small, so these settings save CPU time.
 	runtime.GOMAXPROCS(1)
+	if workerExchange != nil {
+		runtime.GOMAXPROCS(2) // Without an idle processor, the runtime keeps polling cgo calls.
+	}
 	debug.SetGCPercent(400)
 
 	s := server{channel: openChannel(), boot: boot, nodes: map[int]hosted{}}

@@ -18,7 +18,8 @@ pub(crate) enum Item<'a> {
 }
 
 impl Item<'_> {
-    /// Appends a binary member.
+    /// Appends a binary member. Once it is inlined, most sizes are constants.
+    #[inline(always)]
     pub fn write_binary(self, name: &str, out: &mut Vec<u8>) {
         let (kind, size) = match self {
             Self::Integer(_) => (1, 8),
@@ -27,16 +28,20 @@ impl Item<'_> {
             Self::Bytes(data) => (6, data.len()),
             Self::List(values) => (7, 8 * values.len()),
         };
-        out.extend([kind, name.len() as u8 + 1]);
-        out.extend((size as u32).to_le_bytes());
-        out.extend(name.as_bytes());
+        out.extend_from_slice(&[kind, name.len() as u8 + 1]);
+        out.extend_from_slice(&(size as u32).to_le_bytes());
+        out.extend_from_slice(name.as_bytes());
         out.push(0);
         match self {
-            Self::Integer(value) => out.extend(value.to_le_bytes()),
-            Self::Flag(value) => out.extend(u64::from(value).to_le_bytes()),
-            Self::Name(text) => out.extend(text.as_bytes()),
-            Self::Bytes(data) => out.extend(data),
-            Self::List(values) => values.iter().for_each(|it| out.extend(it.to_le_bytes())),
+            Self::Integer(value) => out.extend_from_slice(&value.to_le_bytes()),
+            Self::Flag(value) => out.extend_from_slice(&u64::from(value).to_le_bytes()),
+            Self::Name(text) => out.extend_from_slice(text.as_bytes()),
+            Self::Bytes(data) => out.extend_from_slice(data),
+            Self::List(values) => {
+                for value in values {
+                    out.extend_from_slice(&value.to_le_bytes());
+                }
+            }
         }
         out.push(0);
     }
