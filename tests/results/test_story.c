@@ -44,6 +44,8 @@ static void entries_slots_and_transactions_are_subjects(void)
 	CU_ASSERT(has_line("^story of entry [0-9]+:"));
 	CU_ASSERT(has_line("^. n. appended .term [0-9]+. #.*, truncated #"));
 	CU_ASSERT(has_line("^. n. appended .*, synced #.*, committed #"));
+	EQUAL(report(ZOO("22-acks-before-durable")), 0);
+	CU_ASSERT(has_line("^story of entry [0-9]+:"));
 	EQUAL(report(ZOO("multipaxos-trusts-old-vote")), 0);
 	CU_ASSERT(has_line("^story of slot [0-9]+:"));
 	CU_ASSERT(has_line("^. n. .*accepted .ballot [0-9]+. #.*, chose "));

@@ -98,7 +98,7 @@ void story_name_subject(const struct story *story, const struct subject *subject
 void story_select_steps(struct story *story);
 
 /* waits.c: appends the state of a node in a stuck cluster, its timers and what it waits for. */
-void story_describe_wait(const struct story *story, process_id node, struct text *text);
+void story_describe_wait(const struct story *story, process_id id, struct text *text);
 
 /* wording.c: appends the input and the effects of a step. */
 void story_describe_step(const struct story *story, const struct story_step *step,

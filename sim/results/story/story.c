@@ -151,7 +151,7 @@ bool story_replaces_excerpt(const json_t *story, const struct check_result *chec
 	const enum judge checker = check->first.judge;
 
 	if (check->violated &&
-	    (checker == JUDGE_PROTOCOL_CRASHED || judges[checker].excused_by == EXCUSED_BY_NOTHING))
+	    (checker == JUDGE_PROTOCOL_CRASHED || checker == JUDGE_NOT_DETERMINISTIC))
 		return false;
 	return json_array_size(json_object_get(story, "steps")) > 0;
 }
