@@ -56,7 +56,7 @@ static void measure_template(const char *language, const char *build)
 void bench_templates(void)
 {
 	measure_template("c", "make -C " PROJECT " protocol.so");
-	measure_template("go", "make -C " PROJECT " node");
+	measure_template("go", "make -C " PROJECT " library");
 	measure_template("java", "make -C " PROJECT " node");
 	measure_template("python", "true");
 	measure_template("rust", "make -C " PROJECT " node");

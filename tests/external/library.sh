@@ -66,7 +66,7 @@ rm "$library"
 fuzz 0 --exec "$program"
 warned 'cannot be opened'
 
-# The program now needs its argument, variable and directory. From its 20th boot on, the library
+# The program now needs its argument, variable and directory. From its 60th boot on, the library
 # alone commits the fault that $FAULT names.
 if [ "$2" = go ]; then
 	sed -i 's/^func boot(.*/&\n\tmisbehave(env)/' node.go
@@ -86,7 +86,7 @@ func misbehave(env *ordeal.Env) {
 		panic("the command was not honoured")
 	}
 	boots++
-	if executable, _ := os.Executable(); executable[len(executable)-4:] == "node" || boots < 20 {
+	if executable, _ := os.Executable(); executable[len(executable)-4:] == "node" || boots < 60 {
 		return
 	}
 	switch fault {
@@ -110,7 +110,7 @@ fn misbehave(env: &mut Env) {
     std::fs::metadata(std::env::args().nth(1).unwrap()).unwrap();
     let boots = BOOTS.fetch_add(1, Ordering::Relaxed);
     match std::env::var("FAULT").unwrap().as_str() {
-        _ if std::env::current_exe().unwrap().ends_with("node") || boots < 20 => {}
+        _ if std::env::current_exe().unwrap().ends_with("node") || boots < 60 => {}
         "exit" => std::process::exit(3),
         "panic" => panic!("planted"),
         "slow" => env.charge_cpu(Duration::from_millis(10)),

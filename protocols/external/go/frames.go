@@ -1,6 +1,6 @@
 package ordeal
 
-// This file implements the section "Binary frames" of reference/wire-protocol.md.
+// This file implements the section "Binary frames" of protocols/external/frames.md.
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-//! The section "Binary frames" of `reference/wire-protocol.md`, and the same members as JSON.
+//! The section "Binary frames" of `protocols/external/frames.md`, and the same members as JSON.
 
 use std::io::Write;
 

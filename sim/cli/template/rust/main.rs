@@ -233,7 +233,9 @@ impl Invariant for PrimarySyncsFirst {
         }
         monitor.require(
             index <= limit,
-            format_args!("a backup has entry {index}, but the primary has synced only up to {limit}"),
+            format_args!(
+                "a backup has entry {index}, but the primary has synced only up to {limit}"
+            ),
         );
     }
 }
