@@ -125,7 +125,8 @@ mkdir below
 touch 'below/a file'
 
 with_fault() {
-	fuzz "$1" --exec "cd below && FAULT=$2 ../$program 'a file'" --runs "${3:-12}"
+	fuzz "$1" --exec "cd below && FAULT=$2 ../$program 'a file'" --runs "${3:-12}" \
+		--set cluster.app=register
 }
 
 with_fault 0 none
