@@ -6,6 +6,7 @@
  * before any other.
  */
 #include "sim/base/cut.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/ledger.h"
 #include "sim/check/steps/broken_guards.h"
 #include "sim/transactions/levels.h"
@@ -173,7 +174,11 @@ unsigned judge_named(const char *name, size_t size)
 
 void judge_add(const struct judge_kind *checker)
 {
+	unsigned namesake = judge_named(checker->name, strlen(checker->name));
+
 	assert(judge_count < JUDGES);
+	if (namesake < JUDGES_BUILTIN) /* The invariant may be older, so it keeps its IDs. */
+		judges[namesake].name = text_printf("builtin-%s", checker->name);
 	judges[judge_count++] = *checker;
 }
 

@@ -387,6 +387,20 @@ static void a_faulty_python_monitor_is_blamed(void)
 	shell_end();
 }
 
+static void names_that_became_built_in_stay_usable(void)
+{
+	begin();
+	EQUAL(shell("sed -i 's/unique-tickets/log-guards/; s/\"issued/\"saw_compacted/' "
+		    "tickets.c *.yaml check.sh && " COMPILE "-o tickets.so tickets.c"),
+	      0);
+	expect(1,
+	       "$ORDEAL run " TICKETS "--bug tickets.forgets-counter --set 'stop_on=[log-guards]'",
+	       "tickets/log-guards/always");
+	CONTAINS(shell_out(), "reported saw_compacted");
+	expect(0, "$ORDEAL list checkers --plugin ./tickets.so", "builtin-log-guards");
+	shell_end();
+}
+
 static void an_invalid_table_is_refused(void)
 {
 	static const struct {
@@ -484,6 +498,7 @@ CU_TestInfo invariants_tests[] = {
 	 lint_accepts_the_invariants_of_a_program_that_it_does_not_start},
 	{"a durable event is lost with its write", a_durable_event_is_lost_with_its_write},
 	{"reports and monitors change no run", reports_and_monitors_change_no_run},
+	{"names that became built in stay usable", names_that_became_built_in_stay_usable},
 	{"built in events reach a monitor", built_in_events_reach_a_monitor},
 	{"a program receives whole messages", a_program_receives_whole_messages},
 	{"the guard of the guide holds without its bug",

@@ -94,14 +94,20 @@ static const struct invariant_event_type *delivery_type(const struct protocol *p
 	snprintf(name, sizeof(name), REPORT_DELIVERY_PREFIX "%s", protocol->messages[index].name);
 	for (char *space = name; (space = strchr(space, ' '));)
 		*space = '_';
-	/* A protocol's own event may have this name, and takes precedence. */
-	for (unsigned i = 0; protocol->events && protocol->events[i].name; i++)
-		if (strcmp(protocol->events[i].name, name) == 0)
-			return NULL;
 	type = (struct invariant_event_type){.name = name, .fields = {"from"}};
 	for (unsigned i = 1; i < INVARIANT_FIELDS_MAX && field && field->name; i++, field++)
 		type.fields[i] = field->name;
 	return &type;
+}
+
+/* A protocol's own event hides a built-in type that is newer than release 1.6.0. */
+static const struct invariant_event_type *unless_hidden(const struct protocol *protocol,
+							const struct invariant_event_type *type)
+{
+	for (unsigned i = 0; type && protocol->events && protocol->events[i].name; i++)
+		if (strcmp(protocol->events[i].name, type->name) == 0)
+			return NULL;
+	return type;
 }
 
 const struct invariant_event_type *invariants_event_type(const struct protocol *protocol,
@@ -114,7 +120,9 @@ const struct invariant_event_type *invariants_event_type(const struct protocol *
 	};
 
 	if (type >= INVARIANT_DELIVERED)
-		return delivery_type(protocol, type - INVARIANT_DELIVERED);
+		return unless_hidden(protocol, delivery_type(protocol, type - INVARIANT_DELIVERED));
+	if (type >= INVARIANT_SAW + SAW_VOTE_STORED)
+		return unless_hidden(protocol, observation_type(type - INVARIANT_SAW));
 	if (type >= INVARIANT_SAW)
 		return observation_type(type - INVARIANT_SAW);
 	if (type >= INVARIANT_NODE_BOOTED)
@@ -196,10 +204,19 @@ static enum invariant_kind kind_of_checker(const struct judge_kind *checker)
 	return checker->part_of == PART_OF_LIVE ? INVARIANT_EVENTUALLY : INVARIANT_ALWAYS;
 }
 
+/* Returns the checker that has the name, or JUDGES if an invariant may take it. Invariants for
+ * release 1.6.0 could use the name of any later built-in checker. */
+static unsigned owner_of_name(const char *name)
+{
+	unsigned checker = judge_named(name, strlen(name));
+
+	return checker >= JUDGE_ELECTION_GUARDS && checker < JUDGES_BUILTIN ? JUDGES : checker;
+}
+
 static bool name_is_valid(const struct invariant *invariant, char *why)
 {
 	const char *name = invariant->name;
-	unsigned checker = judge_named(name, strlen(name));
+	unsigned checker = owner_of_name(name);
 
 	if (!is_name(name, LOWER_CASE DIGITS "-"))
 		return refuse(why,
@@ -286,7 +303,7 @@ bool invariants_validate(const struct invariant *invariants, const struct protoc
 		for (const struct invariant *other = invariants; other != each; other++)
 			if (strcmp(other->name, each->name) == 0)
 				return refuse(why, "two invariants are named %s", each->name);
-		checkers += judge_named(each->name, strlen(each->name)) == JUDGES;
+		checkers += owner_of_name(each->name) == JUDGES;
 		if (checkers > JUDGES)
 			return refuse(why, "more than %d custom invariants are loaded",
 				      CUSTOM_CHECKERS_MAX);
@@ -306,7 +323,7 @@ void invariants_register(const struct invariant *invariants, const char *source)
 		bool eventually = each->kind == INVARIANT_EVENTUALLY;
 		bool sometimes = each->kind == INVARIANT_SOMETIMES;
 
-		if (judge_named(each->name, strlen(each->name)) < JUDGES)
+		if (owner_of_name(each->name) < JUDGES)
 			continue;
 		judge_add(&(struct judge_kind){
 			.name = each->name,
