@@ -5,6 +5,7 @@
 
 #include "sim/run/context.h"
 #include "sim/scenario/cost.h"
+#include "sim/world/trace/decode.h"
 
 enum { LOOP_PERIODS = 3, LOOP_MESSAGES_LEAST = 2000, LOOP_COPIES_LEAST = 100 };
 
@@ -46,6 +47,33 @@ static bool has_only_copies(const struct message_loop *loop)
 	       loop->messages >= LOOP_COPIES_LEAST * loop->distinct;
 }
 
+/* Returns true if a node has waited during the whole period for a sync, or for a timer that may
+ * fire within `left`. Either may end the loop. */
+static bool awaits_other_input(const struct world *world, const struct process *node,
+			       const struct message_loop *loop, nanoseconds left)
+{
+	const struct timer_type *types = node->protocol->timers;
+	const struct timer *timer;
+
+	for (unsigned type = 0; node->timers && types && types[type].name; type++)
+		for (ref_t at = node->timers[type]; at; at = timer->next) {
+			timer = arena_at(&world->arena, at);
+			if (timer->armed && timer->armed_in <= loop->first_event &&
+			    decode_timer_due(node, timer) - world->now <= left)
+				return true;
+		}
+	return node->disk.syncing && node->disk.syncing_by <= loop->first_event;
+}
+
+static bool may_end(const struct world *world, const struct message_loop *loop, nanoseconds left)
+{
+	for (unsigned id = 0; id < world->process_count; id++)
+		if (process_lives(&world->processes[id]) &&
+		    awaits_other_input(world, &world->processes[id], loop, left))
+			return true;
+	return false;
+}
+
 /* Returns false if the wait may end before its deadline, or is part of an experiment with limits of
  * its own. Before the heal, failover.c also needs world_deliveries_to(). */
 static bool waits_until_deadline(const struct theatre *theatre)
@@ -63,6 +91,10 @@ void message_loop_check(struct theatre *theatre, bool settled)
 	struct message_loop *loop = &theatre->message_loop;
 	struct world *world = theatre->world;
 
+	/* A forecast can be wrong, so it applies only to a run with a budget of events, as in
+	 * fuzzing. A saved finding has that key too, and must replay identically. */
+	if (!theatre->scenario->heal_events)
+		return;
 	if (world->groups[0].protocol->event_cost < SLOW_EVENT_COST ||
 	    !waits_until_deadline(theatre))
 		return;
@@ -79,6 +111,7 @@ void message_loop_check(struct theatre *theatre, bool settled)
 	const unsigned growing = grows ? loop->growing + 1 : 0;
 
 	if (growing >= LOOP_PERIODS && has_only_copies(loop) &&
+	    !may_end(world, loop, deadline - world->now) &&
 	    will_reach_limit(world, events, events - loop->events_before,
 			     (deadline - world->now) / timeout))
 		world_limit(world, "events");
