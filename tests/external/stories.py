@@ -10,6 +10,8 @@ class Replica(Node):
     """n1 polls n2, which rejects each poll. No node ever responds to a client."""
 
     def on_boot(self, boot: Boot) -> None:
+        if self.id == 1 and MISTAKE == "waits":
+            self.set_timer("poll", 900 * MILLISECOND)
         if self.id == 0:
             self.set_timer("poll", 10 * MILLISECOND)
 

@@ -99,6 +99,42 @@ static void a_wrong_response_has_its_result_and_source(void)
 	shell_end();
 }
 
+static void a_refused_write_is_no_possible_result(void)
+{
+	shell_begin();
+	shell_file("n.py", "from ordeal import Node, Protocol, serve\n"
+			   "class Server(Node):\n"
+			   "    last = 0\n"
+			   "    def on_timer(self, name, key): self.refuse(key)\n"
+			   "    def on_request(self, r):\n"
+			   "        if r.read: return self.query(r)\n"
+			   "        self.last += 1\n"
+			   "        self.apply(self.last, r.data)\n"
+			   "        self.set_timer('no', 10**8, key=r.id)\n"
+			   "serve(Protocol(name='late', timeout=10**8, timers=['no']), Server)\n");
+	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 200ms}\n"
+			     "cluster: {exec: python3 -B n.py, nodes: 1, app: register}\n"
+			     "workload: {clients: 6, keys: 1, patience: 0s}\n"
+			     "stop_on: [linearizability]\n");
+	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots"), 1);
+	CONTAINS(shell_out(), "it could have returned null\n");
+	shell_end();
+}
+
+static void groups_and_layers_are_kept_apart(void)
+{
+	shell_begin();
+	EQUAL(report(ZOO("dht-forgets-imported-keys")), 0);
+	CU_ASSERT(has_line("^story of entry"));
+	/* n3 and n5 have different logs, so no entry is in both. */
+	EQUAL(shell("awk '/^story/ {n = 0} /^. n[35] appended/ && n++ {exit 1}' story"), 0);
+	CU_ASSERT(!has_line("operator"));
+	EQUAL(report(ZOO("blockstore-repairs-from-corrupt")), 0);
+	CU_ASSERT(has_line("^story of request"));
+	CU_ASSERT(!has_line("does not hold|operation [0-9]{6}"));
+	shell_end();
+}
+
 static void a_finding_has_its_story(void)
 {
 	shell_begin();
@@ -144,14 +180,22 @@ static void the_event_limit_counts_messages(void)
 	shell_end();
 }
 
+#define AS_SAMPLED "--set run.heal_events=5000"
+
 static void only_a_hopeless_loop_ends_early(void)
 {
 	begin_poller();
-	EQUAL(report(RUN_POLLER("repeats")), 3);
+	EQUAL(report(RUN_POLLER("repeats") AS_SAMPLED), 3);
 	CONTAINS(shell_out(), "a growing loop of identical messages");
 	CONTAINS(shell_out(), "finding: stories/unknown/limit-events");
 	/* Messages that differ may be making progress. */
-	EQUAL(report(RUN_POLLER("counts")), 3);
+	EQUAL(report(RUN_POLLER("counts") AS_SAMPLED), 3);
+	CONTAINS(shell_out(), "the limit 'events' was reached");
+	/* A pending timer may end the loop. */
+	EQUAL(report(RUN_POLLER("waits") AS_SAMPLED), 3);
+	CONTAINS(shell_out(), "the limit 'events' was reached");
+	/* An ordinary scenario gets all of its events. */
+	EQUAL(report(RUN_POLLER("repeats")), 3);
 	CONTAINS(shell_out(), "the limit 'events' was reached");
 	/* Without clients, the same busy cluster owes nothing. */
 	EQUAL(report(RUN_POLLER("repeats") "--set workload.clients=0 --set run.duration=200ms "
@@ -166,6 +210,8 @@ CU_TestInfo story_tests[] = {
 	 entries_slots_and_transactions_are_subjects},
 	{"a crash loses an entry", a_crash_loses_an_entry},
 	{"a wrong response has its result and source", a_wrong_response_has_its_result_and_source},
+	{"a refused write is no possible result", a_refused_write_is_no_possible_result},
+	{"groups and layers are kept apart", groups_and_layers_are_kept_apart},
 	{"a finding has its story", a_finding_has_its_story},
 	{"a stuck node has its wait", a_stuck_node_has_its_wait},
 	{"the event limit counts messages", the_event_limit_counts_messages},

@@ -123,6 +123,8 @@ static void a_report_names_the_step_before_the_damage(void)
 	EQUAL(shell("$ORDEAL run zoo/36-changes-before-own-commit --jobs 1 --no-plots"), 0);
 	CONTAINS(shell_out(), "raft/configuration-overlap/disjoint-configurations");
 	CONTAINS(shell_out(), "broken guard: n");
+	shell("$ORDEAL run zoo/01-vote-not-persisted --jobs 1 --no-plots | grep -c 'broken guard'");
+	EQUAL(strcmp(shell_out(), "1\n"), 0);
 	shell_end();
 }
 
@@ -136,6 +138,7 @@ static void an_external_node_opts_in_with_a_feature(void)
 	EQUAL(shell(RUN_EXTERNAL), 0);
 	CONTAINS(shell_out(), "(vote-cleared)");
 	CONTAINS(shell_out(), "seed 1: n1 voted for n1 in term 1");
+	EQUAL(shell("grep 'broken_guard.*n1 voted for n1' out/latest/verdict.json"), 0);
 	EQUAL(shell(RUN_EXTERNAL " --set 'run.waive=[guards-hold]'"), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "guard"));
 	EQUAL(shell(RUN_EXTERNAL " --exec 'python3 -B clears_vote.py enforces_guards'"), 1);

@@ -37,7 +37,7 @@ static void print_events(FILE *out, const char *folder, const struct check_resul
 			 bool from_zero)
 {
 	json_t *verdict = verdict_of(folder);
-	const json_t *story = json_object_get(verdict, "story");
+	json_t *story = json_object_get(verdict, "story");
 	const bool violated = check->violated, has_story = story_replaces_excerpt(story, check);
 	const json_t *stall = json_object_get(verdict, "stall");
 	const json_t *violation = json_object_get(verdict, "violation");
@@ -45,6 +45,8 @@ static void print_events(FILE *out, const char *folder, const struct check_resul
 	struct text_stream draft, part;
 	FILE *events = text_stream_open(&draft), *named = text_stream_open(&part);
 
+	if (violated) /* print_cause() has printed it. */
+		json_object_del(story, "broken_guard");
 	if (stall)
 		stall_print(named, stall, !json_array_size(json_object_get(story, "waits")));
 	if (violated)

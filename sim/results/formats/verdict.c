@@ -477,6 +477,8 @@ void verdict_write(FILE *out, const struct finished *run)
 	else if (run->missed)
 		put(root, "stall", json_incref(run->missed));
 	put_story(root, run);
+	if (result->check.broken_guard[0])
+		put_text(root, "broken_guard", result->check.broken_guard);
 	put(root, "judges", judges_json(&result->check));
 	put(root, "linearizability", linearizability_json(&result->linearizability));
 	put(root, "operations", operations_json(&result->operations));

@@ -47,7 +47,7 @@ static void set_meaning(struct action *action, const char *verb, enum subject_ki
 			uint64_t first, uint64_t last)
 {
 	snprintf(action->verb, sizeof(action->verb), "%s", verb);
-	action->subject = (struct subject){kind, first, last};
+	action->subject = (struct subject){.kind = kind, .first = first, .last = last};
 }
 
 static void interpret_observation(struct action *action, unsigned what, const uint64_t *arguments)

@@ -19,7 +19,11 @@ enum subject_kind {
 struct subject {
 	enum subject_kind kind;
 	uint64_t first, last;
+	group_id group; /* The group that numbers the terms or indexes; otherwise 0. */
 };
+
+/* The number of events that are read at the start and before each fact. It limits the memory. */
+enum { STORY_WINDOW = 20000 };
 
 enum { STORY_VERB_MAX = 48, STORY_SUBJECTS_MAX = 8 };
 
@@ -67,7 +71,8 @@ static inline bool story_is_message(const struct action *action, enum message_ki
 	return trace_is_message(&action->head) && action->head.subtype == kind;
 }
 
-/* Returns true for a request that the simulator has sent in the name of its receiver. */
+/* Returns true for a request that the simulator has sent in the name of its receiver. With several
+ * groups, it may also be a proposal of another node on the same machine. */
 static inline bool story_is_from_operator(const struct trace_head *head)
 {
 	return trace_is_message(head) && head->subtype == MESSAGE_PROPOSAL &&

@@ -90,6 +90,18 @@ static void print_outcomes(struct world *world, struct key_past *past, FILE *out
 	room_close(room);
 }
 
+/* Returns a new array that is true at the invocation of each operation that definitely failed. Its
+ * client may have learned that after the wrong response. */
+static bool *find_failures(struct world *world)
+{
+	bool *failed = memory_checked(calloc(history_count(world), sizeof(*failed)));
+
+	for (size_t i = 0; i < history_count(world); i++)
+		if (history_at(world, i)->type == HISTORY_FAIL)
+			failed[history_at(world, i)->invocation] = true;
+	return failed;
+}
+
 static void explain_result(struct world *world, const struct app *app, uint32_t invocation,
 			   json_t *sentences)
 {
@@ -103,9 +115,12 @@ static void explain_result(struct world *world, const struct app *app, uint32_t 
 	struct key_past past = {.model = app->model,
 				.type = history_operation(app, invoked->operation),
 				.history.operations = operations};
+	bool *failed = find_failures(world);
 	struct text_stream stream;
 
 	for (size_t i = 0; i < count; i++) {
+		if (failed[operations[i].source])
+			continue;
 		if (operations[i].source == invocation)
 			past.accused = &operations[past.history.count];
 		if (operations[i].told.key == invoked->key)
@@ -119,6 +134,7 @@ static void explain_result(struct world *world, const struct app *app, uint32_t 
 		json_array_append_new(sentences, result_json_text(text_stream_close(&stream)));
 		free(stream.text);
 	}
+	free(failed);
 	linearizability_room_free(room);
 }
 
@@ -137,6 +153,16 @@ static bool has_executed(const struct story *story, const struct story_step *las
 	return false;
 }
 
+/* The entries of a layered node, a commit protocol or a node with its own state machine need not
+ * be the clients' commands. */
+static bool applies_client_commands(const struct world *world, endpoint_t id)
+{
+	const struct process *node = &world->processes[id];
+
+	return world->groups[node->group].base == node->group && !node->protocol->own_logs &&
+	       !node->protocol->serves;
+}
+
 const struct action *story_foreign_source(const struct story *story, const struct story_step *step,
 					  request_id request)
 {
@@ -146,8 +172,8 @@ const struct action *story_foreign_source(const struct story *story, const struc
 		if (story_is_message(&step->effects[i], MESSAGE_ANSWER) &&
 		    step->effects[i].request == request)
 			index = step->effects[i].argument;
-	if (!index || world_protocol(story->world, (process_id)step->node)->serves)
-		return NULL; /* A node with its own state machine may answer from anywhere. */
+	if (!index || !applies_client_commands(story->world, step->node))
+		return NULL;
 	for (size_t i = 0; i < step->effect_count; i++) {
 		const struct action *effect = &step->effects[i];
 

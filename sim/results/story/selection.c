@@ -125,7 +125,7 @@ static void weigh_steps(const struct story *story, uint64_t cited_nodes)
 			raise_weight(step, WEIGHT_LOSS);
 		if (step->ignored && story_concern(story, &step->input))
 			raise_weight(step, WEIGHT_SUBJECT);
-		if (story_is_from_operator(&step->input.head))
+		if (story_is_from_operator(&step->input.head) && story->world->group_count == 1)
 			raise_weight(step, WEIGHT_LANDMARK);
 		if (acts_on_subject(story, step))
 			holders |= node_bit(step);

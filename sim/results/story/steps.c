@@ -8,9 +8,6 @@
 #include "sim/base/array.h"
 #include "sim/results/story/internal.h"
 
-/* The number of events that are read at the start and before each fact. It limits the memory. */
-enum { STORY_WINDOW = 20000 };
-
 /* The indexes that a node's actions have reached so far. */
 struct log_marks {
 	uint64_t appended, committed, compacted;
@@ -81,12 +78,25 @@ static void limit_range(struct log_marks *marks, struct action *action)
 		range->kind = SUBJECT_NONE;
 }
 
+/* Each group has its own terms. A layered group shares the indexes of its base. */
+static group_id numbering_group(const struct world *world, endpoint_t node, enum subject_kind kind)
+{
+	group_id group = world->processes[node].group;
+
+	while (kind == SUBJECT_INDEX && world->groups[group].base != group)
+		group = world->groups[group].base;
+	return kind == SUBJECT_INDEX || kind == SUBJECT_TERM ? group : 0;
+}
+
 static struct action read_action(struct step_reader *reader, const struct trace_line *line)
 {
 	struct action action = story_action_of(line);
+	const struct world *world = reader->story->world;
 
-	if (line->head.from < PROCESSES_MAX)
-		limit_range(&reader->marks[line->head.from], &action);
+	if (line->head.from >= world->process_count)
+		return action;
+	limit_range(&reader->marks[line->head.from], &action);
+	action.subject.group = numbering_group(world, line->head.from, action.subject.kind);
 	return action;
 }
 

@@ -12,7 +12,8 @@
 
 static bool subjects_overlap(const struct subject *a, const struct subject *b)
 {
-	return a->kind && a->kind == b->kind && a->first <= b->last && b->first <= a->last;
+	return a->kind && a->kind == b->kind && a->group == b->group && a->first <= b->last &&
+	       b->first <= a->last;
 }
 
 bool story_uses_key(const struct story *story, const struct action *action, uint64_t key)
@@ -31,7 +32,7 @@ bool story_uses_key(const struct story *story, const struct action *action, uint
 
 const struct subject *story_concern(const struct story *story, const struct action *action)
 {
-	const struct subject request = {SUBJECT_REQUEST, action->request, action->request};
+	const struct subject request = {SUBJECT_REQUEST, action->request, action->request, 0};
 
 	for (unsigned i = 0; i < story->subject_count; i++)
 		if (subjects_overlap(&story->subjects[i], &action->subject))
@@ -70,7 +71,7 @@ static void add_subject(struct story *story, struct subject subject)
 
 static void add_item(struct story *story, enum subject_kind kind, uint64_t item)
 {
-	add_subject(story, (struct subject){kind, item, item});
+	add_subject(story, (struct subject){kind, item, item, 0});
 }
 
 /* Returns true if the fact may mean this effect. A checker of the history cites the arrival of a

@@ -77,7 +77,9 @@ static void describe_peers(const struct story *story, process_id node, struct te
 	for (size_t i = 0; i < story->step_count; i++) {
 		const struct story_step *step = &story->steps[i];
 
-		if (step->node != node)
+		/* A reply to an older message may be among the events that were not read. */
+		if (step->node != node ||
+		    story->last_event - step->input.head.event >= STORY_WINDOW)
 			continue;
 		count_unanswered(step, peers);
 		if (story_is_message(&step->input, MESSAGE_PROTOCOL))

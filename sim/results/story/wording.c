@@ -21,7 +21,8 @@ static bool are_alike(const struct action *a, const struct action *b)
 					  : a->head.kind == b->head.kind;
 }
 
-static void describe_input(const struct story_step *step, struct text *text)
+static void describe_input(const struct story *story, const struct story_step *step,
+			   struct text *text)
 {
 	const struct action *input = &step->input;
 	char sender[8];
@@ -29,7 +30,8 @@ static void describe_input(const struct story_step *step, struct text *text)
 	if (story_is_message(input, MESSAGE_CALL)) {
 		text_add(text, "continued #%" PRIu32, input->head.cause);
 	} else if (story_is_from_operator(&input->head)) {
-		text_add(text, "received an operator's request");
+		text_add(text, "received %s",
+			 story->world->group_count > 1 ? "a proposal" : "an operator's request");
 	} else if (input->head.kind == TRACE_DELIVER) {
 		text_add(text, "%s %s from %s", step->ignored ? "ignored" : "received", input->text,
 			 endpoint_name(input->head.from, sender));
@@ -116,7 +118,7 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 	const char *state = NULL;
 	char nodes[SET_TEXT_MAX];
 
-	describe_input(step, text);
+	describe_input(story, step, text);
 	for (size_t i = 0; i < step->effect_count; i++) {
 		const struct action *effect = &step->effects[i];
 		const bool is_send = story_is_message(effect, MESSAGE_PROTOCOL);

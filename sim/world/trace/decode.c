@@ -318,6 +318,14 @@ void decode_command(struct world *world, group_id group, const void *bytes, size
 			 (struct response_bytes){0}, command);
 }
 
+/* An entry in the protocol's own format does not start with a request ID. */
+static void drop_unknown_id(struct world *world, struct decoded_command *command)
+{
+	if (!command->part_count && request_number(command->id) != SESSION_NUMBER &&
+	    !trace_request_find(world, command->id))
+		command->id = 0;
+}
+
 void decode_traced_command(struct world *world, const struct trace_entry *entry,
 			   struct decoded_command *command)
 {
@@ -327,10 +335,7 @@ void decode_traced_command(struct world *world, const struct trace_entry *entry,
 	assert(trace_is_command(&entry->head));
 	decode_with_head(world, group, world->groups[group].head_size, traced->bytes, traced->size,
 			 (struct response_bytes){traced->response, traced->response_size}, command);
-	/* An entry in the protocol's own format does not start with a request ID. */
-	if (!command->part_count && request_number(command->id) != SESSION_NUMBER &&
-	    !trace_request_find(world, command->id))
-		command->id = 0;
+	drop_unknown_id(world, command);
 }
 
 bool decode_response(struct world *world, const struct env_message *message,
@@ -364,6 +369,8 @@ bool decode_message_command(struct world *world, const struct env_message *messa
 				 command);
 	else
 		return false;
+	if (message->kind == MESSAGE_APPLIED)
+		drop_unknown_id(world, command);
 	return true;
 }
 
