@@ -92,11 +92,11 @@ struct trace_entry {
 	const char *name; /* The timer, fault kind, checker, function or observed value; or NULL. */
 	const char *text; /* For people: a note, fault, heal or violation; or NULL. */
 	union {
-		const struct env_message *message; /* If trace_is_message(). */
+		const struct env_message *message;   /* If trace_is_message(). */
 		const struct trace_command *command; /* If trace_is_command(). */
-		uint64_t arguments[3];             /* Of an observation. */
-		uint64_t nodes;                    /* The set of nodes that a fault hits. */
-		const char *rule;                  /* The rule ID of a violation. */
+		uint64_t arguments[3];               /* Of an observation. */
+		uint64_t nodes;                      /* The set of nodes that a fault hits. */
+		const char *rule;                    /* The rule ID of a violation. */
 		struct {
 			const char
 				*file; /* The plug-in of a stack frame; NULL if none was found. */
