@@ -37,6 +37,8 @@ record Mistakes(Env env) implements Node {
         switch (mode) {
             case "static" -> env.put(env.id() % 2 == 0 ? Owner.node : 0, null);
             case "identity" -> env.put(new Object().hashCode(), null);
+            case "origin" -> env.put(0, (getClass().getProtectionDomain().getCodeSource()
+                + getClass().getPackage().getImplementationVersion()).getBytes());
             case "cast" -> env.note((String) (Object) this);
             case "address" -> throw new IllegalStateException("lost " + new Object());
             case "initializer" -> env.put(Unloadable.VALUE, null);

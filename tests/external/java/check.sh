@@ -30,6 +30,7 @@ expect 0 holds prints --trace
 grep -q 'café in 2001-' out/latest/trace.txt
 expect 0 holds exit --trace
 grep -q 'on purpose' out/latest/trace.txt
+expect 0 holds origin
 expect 1 not-deterministic static
 expect 1 not-deterministic identity
 expect 2 'started twice.*ordeal.shared' once

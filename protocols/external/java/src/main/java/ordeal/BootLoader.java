@@ -39,10 +39,19 @@ final class BootLoader extends ClassLoader {
             return loaded;
         }
         byte[] file = FILES.computeIfAbsent(name, this::read);
+        Class<?> original = getParent().loadClass(name);
         if (file.length == 0) {
-            return getParent().loadClass(name);
+            return original;
         }
-        return defineClass(name, file, 0, file.length);
+        // Libraries read their version from their package, and find files beside their JAR.
+        Package from = original.getPackage();
+        if (getDefinedPackage(from.getName()) == null) {
+            definePackage(from.getName(), from.getSpecificationTitle(),
+                from.getSpecificationVersion(), from.getSpecificationVendor(),
+                from.getImplementationTitle(), from.getImplementationVersion(),
+                from.getImplementationVendor(), null);
+        }
+        return defineClass(name, file, 0, file.length, original.getProtectionDomain());
     }
 
     private static boolean isShared(String name) {
