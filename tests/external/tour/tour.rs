@@ -1,6 +1,7 @@
 //! The conformance protocol in Rust. README.md describes it.
 
 use std::collections::BTreeMap;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
 use ordeal::*;
@@ -10,6 +11,12 @@ const LARGE: u64 = u64::MAX - 1;
 const STORE: u64 = 0;
 const NS: Duration = Duration::from_nanos(1);
 const MS: Duration = Duration::from_millis(1);
+
+/// The auto traits of a released type are part of the API.
+const _: fn() = || {
+    fn has_all<T: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe>() {}
+    has_all::<(Monitor, Event, Protocol, Boot, Message, Request, Reply)>();
+};
 
 #[derive(Default)]
 struct Tour(BTreeMap<u64, Vec<u64>>);

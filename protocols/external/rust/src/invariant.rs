@@ -1,5 +1,6 @@
 //! Custom invariants.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::time::Duration;
@@ -116,6 +117,11 @@ pub fn invariant<I: Invariant>() -> InvariantDeclaration {
     }
 }
 
+thread_local! {
+    /// For [`Monitor::inspect`]. As a field, it would remove `Send` and `Sync` from `Monitor`.
+    static CHANNEL: RefCell<Option<Channel>> = RefCell::default();
+}
+
 /// An invariant's access to the run.
 #[derive(Default)]
 pub struct Monitor {
@@ -128,7 +134,6 @@ pub struct Monitor {
     /// The options, as a JSON object. Times are in nanoseconds.
     pub options: Value,
 
-    channel: Option<Channel>,
     firsts: BTreeMap<Vec<u64>, Event>,
     call: Call,
 }
@@ -184,7 +189,8 @@ impl Monitor {
 
     /// Returns the value of a node's inspector, or 0 if the node is not in `up`.
     pub fn inspect(&self, node: NodeId, name: &str) -> u64 {
-        let channel = self.channel.as_ref().expect("the monitor is in no run");
+        let channel = CHANNEL.with(|it| it.borrow().clone());
+        let channel = channel.expect("only the thread that called serve() can inspect a node");
         let query = json!({"do": "get", "function": "inspect", "name": name, "fields": [node]});
         channel.query(query)["fields"][0].integer()
     }
@@ -216,10 +222,10 @@ impl Monitors {
         let found = declared.iter().position(|it| it.name == input.name);
         let key = (found.expect("an undeclared invariant"), input.group);
         if input.json["start"] == true {
+            CHANNEL.with(|it| it.replace(Some(channel.clone())));
             let monitor = Monitor {
                 members: input.json["members"].list(Value::node),
                 options: input.json["options"].clone(),
-                channel: Some(channel.clone()),
                 ..Monitor::default()
             };
             self.0.insert(key, (monitor, (declared[key.0].start)()));
