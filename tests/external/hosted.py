@@ -1,22 +1,31 @@
-"""One server that commits a fault: hosted.py FAULT library|both FIRST_BOOT.
+"""One server that commits a fault: hosted.py FAULT library|both FIRST_BOOT|alone.
 
-The fault starts with that boot of the process. Each boot appends its form to the file $BOOTS.
+The fault starts with that boot of the process, or after the library has run without a process.
+Each boot appends its form to the file $BOOTS.
 """
 
 import os
 import signal
+import subprocess
 import sys
 import time
 
 from ordeal import serve
 from probe import Compacting
 
-FAULT, FORMS, FIRST_BOOT = sys.argv[1], sys.argv[2], int(sys.argv[3])
+FAULT, FORMS, FIRST_BOOT = sys.argv[1:]
 FORM = "process" if "python" in os.path.basename(os.readlink("/proc/self/exe")) else "library"
 
 
+def is_due(boot: int) -> bool:
+    if FIRST_BOOT != "alone":
+        return boot >= int(FIRST_BOOT)
+    with open(os.environ["BOOTS"]) as boots:  # The forms alternate while they are compared.
+        return "library library" in " ".join(line.split()[0] for line in boots)
+
+
 class Faulty(Compacting):
-    boots = 0
+    boots = faults = 0
 
     def on_boot(self, boot):
         super().on_boot(boot)
@@ -26,7 +35,8 @@ class Faulty(Compacting):
         self.note(FORM)
         with open(os.environ["BOOTS"], "a") as boots:
             print(FORM, os.path.basename(sys.prefix), file=boots)
-        if FORMS in (FORM, "both") and Faulty.boots >= FIRST_BOOT:
+        if FORMS in (FORM, "both") and is_due(Faulty.boots):
+            Faulty.faults += 1
             self.commit_fault()
 
     def commit_fault(self):
@@ -36,7 +46,18 @@ class Faulty(Compacting):
             os.kill(os.getpid(), signal.SIGSEGV)
         elif FAULT == "sleep":
             time.sleep(1000)
-        elif FAULT == "raise":
+        elif FAULT == "fork":
+            os.fork() or time.sleep(1000)
+            os._exit(3)
+        elif FAULT == "spawn":
+            subprocess.Popen(["flock", "lock", "sh", "-c", "echo; sleep 60"],
+                             stdout=subprocess.PIPE).stdout.readline()
+            os._exit(3)
+        elif FAULT == "ignore-stop":
+            signal.signal(signal.SIGUSR1, signal.SIG_IGN)
+            os.kill(os.getppid(), signal.SIGTERM)
+            time.sleep(0.3)
+        elif FAULT == "raise" or (FAULT == "raise-once" and Faulty.faults == 1):
             raise KeyError
         elif FAULT == "invalid":
             self.send(-1, "Ping")

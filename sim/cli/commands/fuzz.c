@@ -127,9 +127,13 @@ static int add_protocol(struct settings *settings, const char *name)
 	/* An earlier protocol may have added the same frames. */
 	if (settings->fuzz.frame_count > before || (before && name && protocol_named(name)))
 		return STATUS_GO_ON;
+	if (!name || protocol_named(name))
+		return complain_of(
+			"none of the fuzzer's clusters fits the protocol's declarations; "
+			"pass a scenario file, or declare `fuzz_scenarios`");
 	for (; protocols[count]; count++)
 		names[count] = protocols[count]->name;
-	return complain_unknown("protocol", name ? name : "", names, count);
+	return complain_unknown("protocol", name, names, count);
 }
 
 /* Applies --set to the frames from `first` on, which come from no file. */
@@ -257,16 +261,15 @@ static void warn_of_few_runs(const struct settings *settings, const struct fuzz 
 			    each * options->limits.jobs);
 }
 
-/* Returns the status of a search whose passing runs may have tested other code than the user's. */
+/* Returns the status of a search whose library has disagreed with the processes. */
 static int status_of_library(const struct fuzz *result)
 {
-	if (!hosting_has_doubts())
+	if (!hosting_doubt())
 		return STATUS_HELD;
 	for (unsigned i = 0; i < result->finding_count; i++)
 		if (!result->findings[i].known)
 			return STATUS_HELD;
-	complain_of("the search is inconclusive, because runs have passed with a library that "
-		    "differs from its executable; build both from the same source");
+	complain_of("the search is inconclusive, because %s", hosting_doubt());
 	return STATUS_INCONCLUSIVE;
 }
 
@@ -297,8 +300,9 @@ static int search(struct settings *settings, struct fuzz *result)
 	database_end(options->database);
 	fuzz_add_replay_findings(options, result);
 	/* After the last file is deleted, the page must not list it as failing. */
-	result->status = gravest(result->status,
-				 found_write_index(result, options->prune_saved ? options->found : NULL));
+	result->status = gravest(
+		result->status,
+		found_write_index(result, options->prune_saved ? options->found : NULL));
 	if (result->status == STATUS_HELD)
 		unmet_add_findings(options, result,
 				   options->shards == 1 ? EXTENT_SEARCH : EXTENT_SHARD);
@@ -383,12 +387,14 @@ static const struct flag flags[] = {
 	JOBS_FLAG(fuzz.limits.jobs, "number of worker processes; it does not affect the runs "
 				    "(default: one per available CPU)"),
 	STRATEGY_FLAG(strategy),
-	{"found", "DIR", "save findings in this folder, and replay its earlier ones first (default: found)",
+	{"found", "DIR",
+	 "save findings in this folder, and replay its earlier ones first (default: found)",
 	 .at = offsetof(struct settings, fuzz.found)},
 	{"fail-on-saved", NULL, FAIL_ON_SAVED_HELP "; --for then starts after the replays",
 	 .at = offsetof(struct settings, fuzz.fail_on_saved)},
 	{"prune-saved", NULL,
-	 "delete the saved findings that are fixed or that the fault model now excludes, with their "
+	 "delete the saved findings that are fixed or that the fault model now excludes, with "
+	 "their "
 	 "results",
 	 .at = offsetof(struct settings, fuzz.prune_saved)},
 	KNOWN_FLAG,

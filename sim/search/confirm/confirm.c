@@ -62,14 +62,22 @@ static void execute_first(struct confirm_state *state, const struct run_result *
 		return;
 	}
 	const uint64_t fingerprint = result->fingerprint;
-	const bool crashed = hosting_saw_crash();
+	const bool crashed = hosting_saw_crash(), failed = crashed || result->verdict == VIOLATED;
 
 	execute(context);
 	assert(!hosting_is_alone());
-	if (crashed ? !hosting_saw_crash() : result->fingerprint != fingerprint) {
-		hosting_note_difference();
-		state->diverged = true;
+	if (crashed ? hosting_saw_crash() : result->fingerprint == fingerprint)
+		return;
+	/* If the library passes too, its form did not cause the failure. */
+	if (failed && result->verdict == HOLDS) {
+		hosting_request();
+		execute(context);
+		if (hosting_is_alone() && result->verdict == HOLDS)
+			hosting_note_flaky_run();
+		execute(context); /* The checks compare with an execution by processes. */
 	}
+	hosting_note_difference();
+	state->diverged = true;
 }
 
 bool confirm_run(struct confirm_state *state, struct run_options *options,

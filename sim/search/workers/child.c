@@ -223,6 +223,8 @@ int child_end(struct child *child)
 		;
 	const bool library_failed = hosting_explains_death(child->pid);
 
+	if (library_failed) /* No keeper ends the processes that a library has started. */
+		kill(-child->pid, SIGKILL);
 	child->pid = 0;
 	if (library_failed) /* It may have exited with any status. */
 		return SIGABRT;
