@@ -422,6 +422,14 @@ def _library_offer() -> _Json:
 # ---- Nodes ---------------------------------------------------------------------------------------
 
 
+def _prefer_mixins(subclass: type, base: type, names: str) -> None:
+    """Lets a mixin keep these names, even if it follows `base`, which once lacked them."""
+    for name in names.split():
+        owners = [each for each in subclass.__mro__ if name in vars(each)]
+        if owners[0] is base and len(owners) > 1:
+            setattr(subclass, name, vars(owners[1])[name])
+
+
 class Node:
     """One node from its boot to its crash. Override the on_ methods, and not __init__.
 
@@ -437,6 +445,12 @@ class Node:
     random: Random  # Seeded by Ordeal. Use no other source of randomness.
     now: int  # The monotonic clock.
     wall: int  # The wall clock, which faults can step.
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        _prefer_mixins(cls, Node, "abandon call count_stopwatches get is_quorum measure "
+                       "measure_ratio measure_stopwatch on_applied on_group_change on_replied "
+                       "placement quorum_size")
 
     def __init__(self, channel: _Channel, event: _Json) -> None:
         self.id = event["node"]
@@ -792,12 +806,16 @@ class Invariant:
     up: list[int]  # The running nodes. For "eventually", check() sees only healed ones.
     now: int  # True simulated time.
 
-    _channel: _Channel
+    __channel: _Channel
     _firsts: dict[Hashable, Event]
     _current: Optional[Event]
     _linked: list[Event]
     _passed: int
     _failures: list[_Json]  # The first false requirement of this call, if there is one.
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        _prefer_mixins(cls, Invariant, "inspect")
 
     def on_event(self, event: Event) -> None:
         """Handles an event."""
@@ -838,11 +856,11 @@ class Invariant:
     def inspect(self, node: int, inspector: str) -> int:
         """Returns the value of a node's inspector, or 0 if the node is not in `up`."""
         query = {"do": "get", "function": "inspect", "name": inspector, "fields": [node]}
-        return int(self._channel.query(query).get("fields", [0])[0])
+        return int(self.__channel.query(query).get("fields", [0])[0])
 
     def _dispatch(self, channel: _Channel, up: list[int], now: int, event: Optional[Event]) -> None:
         """Without an event, it only calls check()."""
-        self._channel, self.up, self.now = channel, up, now
+        self.__channel, self.up, self.now = channel, up, now
         self._current, self._linked, self._passed, self._failures = event, [], 0, []
         if event is not None:
             self.on_event(event)
