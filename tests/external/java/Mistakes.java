@@ -19,6 +19,12 @@ record Mistakes(Env env) implements Node {
         private static final int VALUE = Integer.parseInt("none");
     }
 
+    private static final class Preconditions {
+        static void positive(long number) {
+            require(number > 0);
+        }
+    }
+
     Mistakes {
         if (env.id() % 2 == 0) { // These nodes share a process in a repeated run too.
             Owner.node = env.id();
@@ -44,9 +50,21 @@ record Mistakes(Env env) implements Node {
             case "initializer" -> env.put(Unloadable.VALUE, null);
             case "recursion" -> onTimer(name, key);
             case "logged" -> env.fail(new AssertionError("only logged"));
+            case "helper" -> Preconditions.positive(key);
+            case "quorum" -> checkQuorum();
             case "exit" -> exitInsideFuture();
             default -> System.out.print("caf\u00e9 in " + env.clock().instant());
         }
+    }
+
+    private static void require(boolean condition) {
+        if (!condition) {
+            throw new IllegalStateException();
+        }
+    }
+
+    private static void checkQuorum() {
+        require(false);
     }
 
     private void exitInsideFuture() {

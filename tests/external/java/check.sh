@@ -44,5 +44,11 @@ expect 1 "${crashed}only logged" logged
 expect 1 "${crashed}NumberFormatException" initializer --set run.seeds=1..2
 [ "$(grep -c 'not-deterministic\|NoClassDefFound' output.txt)" = 0 ]
 
+# The callers of an assertion helper have different findings.
+expect 1 "${crashed}onTimer (Mistakes.java" helper
+first=$(grep 'finding:' output.txt)
+expect 1 "${crashed}checkQuorum (Mistakes.java" quorum
+[ "$(grep 'finding:' output.txt)" != "$first" ]
+
 export JDK_JAVA_OPTIONS="-Dordeal.shared=other.,Mistakes"
 expect 0 holds static

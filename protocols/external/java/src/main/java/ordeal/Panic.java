@@ -7,7 +7,14 @@ import java.util.List;
 final class Panic {
     private static final int CAUSES_MAX = 16;
     private static final String LIBRARY_CLASS = "(java|javax|jdk|sun|kotlin|scala)\\..*"
-        + "|ordeal\\.[^.]*";
+        + "|ordeal\\.[^.]*|(.*\\.)?(com\\.google\\.common|io\\.netty\\.util|junit"
+        + "|org\\.(apache\\.commons|assertj|hamcrest))\\..*";
+    /** Assertion helpers fail on behalf of their callers. A method such as checkQuorum is none. */
+    private static final String HELPER_CLASS = "(.*[.$])?(Preconditions?|Assert(ion)?s?|Checks?"
+        + "|Requires?|Invariants?|Validate|Verify)(Utils?|Kt)?";
+    private static final String HELPER_METHOD = "(assert|check|ensure|require|verify)"
+        + "(State|Argument|That|True|False|Equals?|Null|No[nt]Null)?"
+        + "|invariant|fail|fatal|panic|unreachable";
     /** An identity hash code, the name of a lambda's class, and the loaders of a failed cast. */
     private static final String VARYING_TEXT = "@[0-9a-f]{4,8}\\b|\\$\\$Lambda[$0-9]*/0x[0-9a-f]+"
         + "| \\(\\S+ (is|and \\S+ are) in .*loader.*\\)";
@@ -49,13 +56,18 @@ final class Panic {
             .text("name", message).text("function", function);
     }
 
-    /** Returns the innermost frame of the user's code, or null if none is to blame. */
+    private static boolean isHelper(StackTraceElement frame) {
+        return frame.getClassName().matches(HELPER_CLASS)
+            || frame.getMethodName().matches(HELPER_METHOD);
+    }
+
+    /** Returns the user's innermost frame outside assertion helpers, or null if there is none. */
     private static StackTraceElement siteOf(Throwable cause) {
         if (cause instanceof VirtualMachineError) { // The stack or the heap ends anywhere.
             return null;
         }
         for (StackTraceElement frame : cause.getStackTrace()) {
-            if (!frame.getClassName().matches(LIBRARY_CLASS)) {
+            if (!frame.getClassName().matches(LIBRARY_CLASS) && !isHelper(frame)) {
                 return frame;
             }
         }
