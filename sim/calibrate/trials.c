@@ -443,7 +443,7 @@ void calibrate_trials(struct calibration *state, json_t *rows)
 	struct progress progress;
 
 	progress_begin(&progress);
-	progress.unit = "trials";
+	progress.unit = "trial";
 	for (size_t i = 0; i < count && !child_work_cancelled(); i++) {
 		progress_show(&progress, trials[i].name, i, count, 0);
 		state->row = json_pack("{s:s}", "name", trials[i].name);

@@ -204,7 +204,7 @@ static int gather(struct child *workers, const struct exhibit *exhibits, unsigne
 	int status = STATUS_HELD;
 
 	progress_begin(&progress);
-	progress.unit = "streams";
+	progress.unit = "stream";
 	for (unsigned i = 0; i < tasks && status == STATUS_HELD; i++) {
 		const struct exhibit *exhibit = &exhibits[i / options->streams];
 		unsigned stream = i % options->streams;

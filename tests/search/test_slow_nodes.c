@@ -223,12 +223,15 @@ static void progress_is_logged_without_a_terminal(void)
 	progress.findings = 1;
 	progress_show(&progress, "fuzz", 10, 10, 0);
 	progress_show(&progress, "again", 10, 10, 0);
+	progress.last = progress.began;
+	progress_show(&progress, "one", 1, 0, 0);
 	progress_end(&progress);
 	dup2(saved, STDERR_FILENO);
 	close(saved);
 	rewind(log);
 	CU_ASSERT(fread(text, 1, sizeof(text) - 1, log) > 0);
-	CU_ASSERT_STRING_EQUAL(text, "fuzz: 10 of 10 runs, 1 finding, about 0 s left\n");
+	CU_ASSERT_STRING_EQUAL(text, "fuzz: 10 of 10 runs, 1 finding, about 0 s left\n"
+				     "one: 1 run, 1 finding\n");
 	fclose(log);
 }
 

@@ -253,7 +253,7 @@ static void explore_with_progress(const struct scenario *scenario, struct settin
 	options.progress = show_progress;
 	options.progress_context = &line;
 	progress_begin(&line.progress);
-	line.progress.unit = "states";
+	line.progress.unit = "state";
 	line.progress.logs = true;
 	explore(scenario, &options, result);
 	progress_end(&line.progress);

@@ -258,7 +258,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	}
 	*shrunk = (struct shrunk){.path = scenario->path, .seed = seed};
 	progress_begin(&at.progress);
-	at.progress.unit = "candidates";
+	at.progress.unit = "candidate";
 	at.progress.logs = true;
 	if (!write_out(&at, scenario, seed)) {
 		free(at.sampled);

@@ -15,7 +15,7 @@ enum { LOG_LEAST_MS = 10000, LOG_MOST_MS = 60000 };
 
 void progress_begin(struct progress *progress)
 {
-	progress->unit = "runs";
+	progress->unit = "run";
 	progress->before = 0;
 	progress->findings = 0;
 	progress->logs = false;
@@ -57,7 +57,7 @@ void progress_show(struct progress *progress, const char *name, uint64_t done, u
 	fprintf(stderr, "%s%s: %" PRIu64, progress->terminal ? "\r\033[K" : "", name, done);
 	if (of && !timed)
 		fprintf(stderr, " of %" PRIu64, of);
-	fprintf(stderr, " %s", progress->unit);
+	fprintf(stderr, " %s%s", progress->unit, plural(of && !timed ? of : done));
 	if (progress->findings)
 		fprintf(stderr, ", %u finding%s", progress->findings, plural(progress->findings));
 	if (timed)

@@ -10,7 +10,7 @@ enum { PROGRESS_UPDATE_MS = 250 };
 enum { PROGRESS_DETAIL_MAX = 192 };
 
 struct progress {
-	const char *unit; /* what is counted: runs, unless the caller says otherwise */
+	const char *unit; /* A singular noun; "run" by default. */
 	uint64_t before;  /* done when it began: 0, likewise */
 	unsigned findings; /* Shown unless it is 0. The caller updates it. */
 	bool logs; /* Set by the caller: without a terminal, print a line from time to time. */
