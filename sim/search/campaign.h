@@ -42,11 +42,12 @@ struct campaign_options {
 	 * Without `trace`, a bound adds these events to a partial trace (trace_plan.h). */
 	uint64_t trace_first, trace_end;
 	bool few_processes; /* See struct external_run. */
-	/* If `events` is not 0, another process has performed the only run, which passed. One close
-	 * execution with the same result then shows that it is deterministic. */
+	/* If `events` is not 0, another process has performed the only run, which passed or reached
+	 * its event limit. One checked execution with the same result shows it to be deterministic. */
 	struct {
 		uint64_t events, fingerprint;
-	} passed;
+		bool at_limit;
+	} prior;
 	bool may_be_known; /* See struct run_options. */
 	bool logs_progress; /* Progress lines are printed without a terminal too. */
 	/* If not NULL, it replaces the progress line of a long run. */

@@ -20,8 +20,8 @@
 /* Repeats a run of user code as `ordeal run` does: twice, with memory checks, and watching where
  * its process ends. One repetition of a passing run is enough if it agrees with the worker's: for a
  * supervised program, whose fingerprint covers its system calls, and for a plug-in after the first
- * run, which has tested for state that outlasts a run. Returns false if that was cancelled and the
- * worker's report cannot stand in. */
+ * run, which has tested for state that outlasts a run. So is one of a program's run that reached
+ * the event limit. Returns false if that was cancelled and the worker's report cannot stand in. */
 static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *report,
 		    void (*show_progress)(void *, const struct whereabouts *),
 		    void *progress_context)
@@ -33,11 +33,12 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	const bool once = !report->failure_count && !report->died &&
 			  (system->costly_runs ||
 			   (system->shares_memory && run >= options->shards));
+	const bool at_limit = fuzz_report_is_at_limit(report) && !system->shares_memory;
 	const struct campaign_options how = {
 		.few_processes = !report->failure_count,
 		.show_progress = show_progress,
 		.progress_context = progress_context,
-		.passed = {once ? report->events : 0, report->fingerprint},
+		.prior = {once || at_limit ? report->events : 0, report->fingerprint, at_limit},
 		.limits = options->limits};
 	char *text = world_text(frame, seed);
 	struct complaints complaints;

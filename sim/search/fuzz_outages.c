@@ -59,6 +59,8 @@ static void withdraw_if_refuted(struct fuzzing *at, const struct fuzz_report *re
 {
 	if (!at->preliminary)
 		return;
+	if (at->preliminary->inconclusive && fuzz_report_is_at_limit(report))
+		return;
 	if (report->verdict != VIOLATED)
 		withdraw(at, "a repetition of the run did not confirm it", false);
 	else if (strcmp(report->failures[0].key.id, at->preliminary->key.id) != 0)
@@ -69,7 +71,7 @@ void fuzz_outages_announce(struct fuzzing *at, const struct fuzz_report *report)
 {
 	const struct finding_key *key = &report->failures[0].key;
 
-	if (!fuzz_report_is_outage(report))
+	if (!fuzz_report_is_outage(report) && !fuzz_report_is_at_limit(report))
 		return;
 	withdraw_if_refuted(at, report);
 	at->preliminary_is_drained = !report->undrained;
@@ -83,7 +85,8 @@ void fuzz_outages_announce(struct fuzzing *at, const struct fuzz_report *report)
 	struct scenario frame = *aiming_frame(at->aiming, report->run);
 
 	without_database.database = NULL;
-	frame.waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	if (report->verdict == VIOLATED)
+		frame.waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
 	progress_end(&at->progress);
 	filing_save(&without_database, at->fuzz, &frame, at->preliminary);
 }

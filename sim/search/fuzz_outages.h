@@ -8,8 +8,8 @@
 
 #include "sim/search/fuzz_rounds.h"
 
-/* If the report on the awaited run has a new violation of liveness, saves and announces it. It
- * stays `uncounted` until fuzz_outages_conclude(). */
+/* If the report on the awaited run has a new violation of liveness, or is the first at the event
+ * limit, saves and announces it. It stays `uncounted` until fuzz_outages_conclude(). */
 void fuzz_outages_announce(struct fuzzing *at, const struct fuzz_report *report);
 /* Confirms or withdraws that finding, if there is one. `report` is the run's final report, or NULL
  * if the run was cancelled. */

@@ -81,6 +81,8 @@ void fuzz_report_fill(struct fuzz_report *report, const struct scenario *scenari
 bool fuzz_failure_is_liveness(const struct fuzz_failure *failure);
 /* Returns whether the run has violated liveness, and no later violation can outrank that. */
 bool fuzz_report_is_outage(const struct fuzz_report *report);
+/* Returns whether the run is inconclusive because of its event limit. */
+bool fuzz_report_is_at_limit(const struct fuzz_report *report);
 /* Makes `run` the example of `finding`. The first run also provides its message and its verdict. */
 void fuzz_report_note(const struct fuzz_options *options, uint64_t run,
 		      const struct fuzz_report *report, const struct fuzz_failure *failure,

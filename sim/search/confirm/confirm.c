@@ -35,6 +35,9 @@ enum confirm_step confirm_next(const struct confirm_state *state, const struct r
 	if ((state->prior == PRIOR_PASSED && last->verdict != HOLDS) ||
 	    (state->prior == PRIOR_FAILED && confirm_diverged(last)))
 		return CONFIRM_EXECUTE;
+	if (state->prior == PRIOR_AT_LIMIT &&
+	    (last->verdict != UNKNOWN || last->fingerprint != state->prior_fingerprint))
+		return CONFIRM_EXECUTE;
 	if (state->checks && confirm_diverged(last))
 		return state->in_process ? CONFIRM_USE_PTRACE : CONFIRM_DONE;
 	/* The fuzzer's callbacks have also collected the violations of the void execution. */

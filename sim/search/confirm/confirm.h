@@ -30,7 +30,8 @@ struct confirm_state {
 	enum confirm_purpose purpose;
 	const struct system_traits *system; /* The result of scenario_process_traits(). */
 	/* The run's result in another process. It replaces the first execution. */
-	enum { PRIOR_NONE, PRIOR_PASSED, PRIOR_FAILED, PRIOR_DIED } prior;
+	enum { PRIOR_NONE, PRIOR_PASSED, PRIOR_FAILED, PRIOR_DIED, PRIOR_AT_LIMIT } prior;
+	uint64_t prior_fingerprint; /* For PRIOR_AT_LIMIT: a run that reached its event limit. */
 
 	/* About the last execution: */
 	bool reported;          /* It will be reported or traced, whatever its verdict is. */

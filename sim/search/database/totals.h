@@ -69,6 +69,8 @@ struct found {
 	bool repeats;    /* It was announced with such a file, so its own path may still change. */
 	bool lacks_size; /* `events`, `steps` and `whole` are unknown. */
 	bool voids_search; /* See struct obligation_row. */
+	/* That of its first run, if it reached the event limit; or 0. Databases do not store it. */
+	uint64_t limit_fingerprint;
 };
 
 /* Databases store these numbers. */
