@@ -52,7 +52,7 @@ static void entries_slots_and_transactions_are_subjects(void)
 	EQUAL(report(ZOO("84-aborts-prepared")), 0);
 	CU_ASSERT(has_line("^story of transaction [0-9]+:"));
 	CU_ASSERT(has_line("^. n. .*voted yes #.*decided abort #"));
-	CU_ASSERT(has_line("^> #.* timer take part => .*decided abort"));
+	CU_ASSERT(has_line("^> #.* timer take part.[0-9]+. => .*decided abort"));
 	shell_end();
 }
 
@@ -170,6 +170,49 @@ static void a_stuck_node_has_its_wait(void)
 	shell_end();
 }
 
+static void a_stuck_election_has_the_last_steps(void)
+{
+	begin_poller();
+	shell_file("stories.py",
+		   "from ordeal import Inspector, MessageType, Node, Protocol, serve\n"
+		   "class Candidate(Node):\n"
+		   "    def on_boot(self, boot):\n"
+		   "        if self.id: self.append(1, 1, b'')\n"
+		   "        for key in 7, 8, 9: self.set_timer('t', 100**(key - 4), key=key)\n"
+		   "    def on_timer(self, name, key): self.send(1 - self.id, 'Vote', [])\n"
+		   "    def on_message(self, message): pass\n"
+		   "    def on_request(self, request): self.redirect(request.id, self.id)\n"
+		   "serve(Protocol(name='e', timeout=10**7, timers=['t'],\n"
+		   "    inspectors=[Inspector('role', ['candidate', 'leader'])],\n"
+		   "    messages=[MessageType('Vote', [])]), Candidate)\n");
+	EQUAL(report(RUN_POLLER("")), 1);
+	CU_ASSERT(!has_line("story of entry"));
+	CU_ASSERT(has_line("^. n1 up.* waits for timer t.9. "));
+	CU_ASSERT(has_line("set timer t.7."));
+	CU_ASSERT(has_line("n1 timer t.8. => sent Vote"));
+	CU_ASSERT(has_line("n2 received Vote from n1"));
+	shell_end();
+}
+
+#define FUZZ_POLLER(mistake)                                                                       \
+	WITH_SDK "$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --set run.max_events=200 --set "           \
+		 "nemesis=[] --set workload.clients=0 --set run.duration=1s --shrink-budget 1 "    \
+		 "--exec 'python3 -B stories.py " mistake "'"
+
+static void a_run_at_the_limit_is_checked_once(void)
+{
+	begin_poller();
+	EQUAL(report("ORDEAL_LIBRARY=off " FUZZ_POLLER("logs-boots")), 3);
+	CU_ASSERT(has_line("n1 received Reject .* times lately on n1"));
+	CU_ASSERT(!has_line("withdrawn"));
+	/* The search, the check and the trace. */
+	EQUAL(shell("test $(grep -c 0 boots) = 3 && rm -r found"), 0);
+	EQUAL(report(FUZZ_POLLER("shares")), 1);
+	CONTAINS(shell_out(), "withdrawn in run 1: stories/unknown/limit-events");
+	CONTAINS(shell_out(), "stories/not-deterministic");
+	shell_end();
+}
+
 static void the_event_limit_counts_messages(void)
 {
 	begin_poller();
@@ -214,6 +257,8 @@ CU_TestInfo story_tests[] = {
 	{"groups and layers are kept apart", groups_and_layers_are_kept_apart},
 	{"a finding has its story", a_finding_has_its_story},
 	{"a stuck node has its wait", a_stuck_node_has_its_wait},
+	{"a stuck election has the last steps", a_stuck_election_has_the_last_steps},
+	{"a run at the limit is checked once", a_run_at_the_limit_is_checked_once},
 	{"the event limit counts messages", the_event_limit_counts_messages},
 	{"only a hopeless loop ends early", only_a_hopeless_loop_ends_early},
 	CU_TEST_INFO_NULL,

@@ -82,7 +82,7 @@ static const char golden[] =
 	"   0.005000      15  n1         CRASHED            log ends at 2\n"
 	"   0.005000      15  n1         BOOTED             restart\n"
 	"   0.005000      15  n3         RESUMED            0 messages waiting\n"
-	"   0.005000      15  n3         CRASHED            log ends at 0\n"
+	"   0.005000      15  n3         CRASHED\n"
 	"   0.005000      15  n3         BOOTED             with an empty disk\n";
 
 static char *text;

@@ -58,6 +58,7 @@ struct story {
 	const struct violation *guard;     /* An earlier broken guard, or NULL. */
 	uint32_t last_event;
 	bool stuck;               /* The failure is a lack of progress. */
+	bool lacks_leader;        /* It is stuck in an election. */
 	struct story_step *steps; /* In the order of their events. */
 	size_t step_count;
 	/* The subject of the accused node's last action before the checker's report. */

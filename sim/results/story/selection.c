@@ -7,7 +7,7 @@
 #include "sim/base/array.h"
 #include "sim/results/story/internal.h"
 
-enum { STEPS_SHOWN = 18, CAUSES_FOLLOWED = 3, EARLIER_INPUTS = 4 };
+enum { STEPS_SHOWN = 18, CAUSES_FOLLOWED = 3, EARLIER_INPUTS = 4, LAST_STEPS = 4 };
 
 enum {
 	WEIGHT_CITED = 200,
@@ -297,6 +297,53 @@ static void weigh_last_change(const struct story *story, unsigned kind)
 	}
 }
 
+/* Shows a node's last timers and protocol messages, one of each shape, from the step `first` on. */
+static void weigh_last_steps(const struct story *story, process_id node, size_t first)
+{
+	uint64_t shapes[LAST_STEPS];
+	unsigned count = 0;
+
+	for (size_t s = story->step_count; s-- > first && count < LAST_STEPS;) {
+		struct story_step *step = &story->steps[s];
+		unsigned same = 0;
+
+		if (step->node != node || (step->input.head.kind != TRACE_TIMER &&
+					   !story_is_message(&step->input, MESSAGE_PROTOCOL)))
+			continue;
+		shapes[count] = shape_of(step, 0);
+		while (shapes[same] != shapes[count])
+			same++;
+		if (same == count)
+			raise_weight(step, WEIGHT_LOSS - (int)count++);
+	}
+}
+
+static bool has_observation(const struct story_step *step, enum observation what)
+{
+	for (size_t i = 0; i < step->effect_count; i++)
+		if (trace_observes(&step->effects[i].head, what))
+			return true;
+	return false;
+}
+
+/* A stuck election begins after the last successful one. Of the earlier steps, only the changes of
+ * the voters and each node's last change matter. */
+static void weigh_election(const struct story *story)
+{
+	size_t first = 0;
+
+	for (size_t s = 0; s < story->step_count; s++)
+		if (has_observation(&story->steps[s], SAW_LEADER_ELECTED))
+			first = s;
+	for (struct story_step *step = story->steps; step != story->steps + first; step++)
+		if (step->weight < WEIGHT_LOSS && !has_observation(step, SAW_CONFIG_ACTIVATED) &&
+		    !has_observation(step, SAW_VOTERS_CHANGED))
+			step->weight = 0;
+	for (process_id id = 0; id < story->world->process_count; id++)
+		if (process_lives(&story->world->processes[id]))
+			weigh_last_steps(story, id, first);
+}
+
 /* Selects the heaviest remaining step, or the latest of several. Returns false if none is left. */
 static bool select_heaviest(struct story *story)
 {
@@ -339,6 +386,8 @@ void story_select_steps(struct story *story)
 		weigh_last_change(story, TRACE_LINE_TIMERS);
 	}
 	weigh_shapes(story, cited_nodes);
+	if (story->lacks_leader && story->step_count)
+		weigh_election(story);
 	for (size_t i = 0; i < story->step_count; i++)
 		if (story->steps[i].cited)
 			weigh_causes(story, &story->steps[i]);

@@ -111,6 +111,25 @@ static const struct violation *earlier_guard(const struct story *story)
 	return guard && guard->event < story->last_event ? guard : NULL;
 }
 
+/* Returns true if the group has the role "leader", but no live node has it. */
+static bool lacks_leader(struct world *world, const struct group *group)
+{
+	const struct inspector *role = find_inspector(group->protocol, "role");
+	uint64_t leader = 0, value;
+
+	if (!role || !role->values)
+		return false;
+	while (role->values[leader] && strcmp(role->values[leader], "leader") != 0)
+		leader++;
+	for (unsigned i = 0; i < group->count; i++) {
+		struct process *node = world_process(world, group->members[i]);
+
+		if (process_lives(node) && (!trace_inspect(node, role, &value) || value == leader))
+			return false;
+	}
+	return role->values[leader] != NULL;
+}
+
 json_t *story_of_run(struct world *world, const struct scenario *scenario,
 		     const struct run_result *result, FILE *spool)
 {
@@ -127,6 +146,7 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 		return NULL;
 	if (violation->judge != JUDGE_LINEARIZABILITY || !history->stuck_count)
 		history = NULL;
+	story.lacks_leader = story.stuck && is_visible && lacks_leader(world, &world->groups[0]);
 	story.last_event = last_event_of(&story);
 	story.guard = earlier_guard(&story);
 	story_read_steps(&story, spool);

@@ -133,7 +133,7 @@ static void add_carriers(struct story *story, request_id request)
 	}
 }
 
-/* The subject of a stuck cluster is the first entry that some live node has not applied. */
+/* The subject of stuck replication is the first entry that some live node has not applied. */
 static void add_first_unapplied(struct story *story)
 {
 	uint64_t least = UINT64_MAX, most = 0;
@@ -182,7 +182,7 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 	}
 	for (unsigned i = violation->fact_count; i-- > 0;)
 		cite_fact(story, &violation->fact[i].fact);
-	if (story->stuck && !story->subject_count)
+	if (story->stuck && !story->lacks_leader && !story->subject_count)
 		add_first_unapplied(story);
 	cite_other_steps(story);
 	for (unsigned i = 0; i < story->subject_count; i++) {

@@ -29,12 +29,20 @@ static void describe_timers(const struct process *node, struct text *text)
 	unsigned count = 0;
 
 	for (unsigned i = 0; types && types[i].name; i++) {
-		const struct timer *timer = trace_changes_latest_timer(node, i);
+		const struct timer *timer = NULL;
+		unsigned keys = 0;
 
-		if (timer)
-			text_add(text, "%s %s (set in #%" PRIu32 ", due from %s)",
-				 count++ ? "," : "; waits for timer", types[i].name,
-				 timer->armed_in, time_text(decode_timer_due(node, timer), due));
+		while ((timer = trace_changes_next_timer(node, i, timer))) {
+			if (keys++ >= TIMER_KEYS_SHOWN)
+				continue;
+			text_add(text, "%s %s", count++ ? "," : "; waits for timer", types[i].name);
+			if (timer->key)
+				text_add(text, "[%" PRIu64 "]", timer->key);
+			text_add(text, " (set in #%" PRIu32 ", due from %s)", timer->armed_in,
+				 time_text(decode_timer_due(node, timer), due));
+		}
+		if (keys > TIMER_KEYS_SHOWN)
+			text_add(text, " and %u more", keys - TIMER_KEYS_SHOWN);
 	}
 	if (!count)
 		text_add(text, "; has no timer");

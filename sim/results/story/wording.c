@@ -37,6 +37,8 @@ static void describe_input(const struct story *story, const struct story_step *s
 			 endpoint_name(input->head.from, sender));
 		if (input->head.from < PROCESSES_MAX && input->head.cause)
 			text_add(text, " #%" PRIu32, input->head.cause);
+	} else if (input->head.kind == TRACE_TIMER && input->argument) {
+		text_add(text, "%s[%" PRIu64 "]", input->text, input->argument);
 	} else {
 		text_add(text, "%s", input->text);
 	}

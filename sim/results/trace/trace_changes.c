@@ -49,18 +49,19 @@ bool trace_changes_print_inspectors(struct node_sample *sample, struct process *
 	return true;
 }
 
-const struct timer *trace_changes_latest_timer(const struct process *node, unsigned type)
+const struct timer *trace_changes_next_timer(const struct process *node, unsigned type,
+					     const struct timer *previous)
 {
-	const struct timer *latest = NULL;
-
-	for (ref_t at = node->timers ? node->timers[type] : 0; at;) {
+	if (!node->timers)
+		return NULL;
+	for (ref_t at = previous ? previous->next : node->timers[type]; at;) {
 		const struct timer *timer = arena_at(&node->world->arena, at);
 
-		if (timer->armed && (!latest || timer->armed_in > latest->armed_in))
-			latest = timer;
+		if (timer->armed)
+			return timer;
 		at = timer->next;
 	}
-	return latest;
+	return NULL;
 }
 
 void trace_changes_print_timers(struct node_sample *sample, const struct process *node, FILE *out)
@@ -71,13 +72,20 @@ void trace_changes_print_timers(struct node_sample *sample, const struct process
 
 	sample->armed_timers = 0;
 	for (unsigned i = 0; types && types[i].name && i < 64; i++) {
-		const struct timer *timer = trace_changes_latest_timer(node, i);
+		const struct timer *timer = trace_changes_next_timer(node, i, NULL);
 
 		sample->armed_timers |= (uint64_t)(timer != NULL) << i;
-		if (timer ? timer->armed_in != node->world->events : !(armed_before >> i & 1))
-			continue;
-		fprintf(out, timer ? "%sset timer %s" : "%stimer %s is off", separator,
-			types[i].name);
-		separator = "; ";
+		if (!timer && armed_before >> i & 1) {
+			fprintf(out, "%stimer %s is off", separator, types[i].name);
+			separator = "; ";
+		}
+		for (unsigned keys = 0; timer; timer = trace_changes_next_timer(node, i, timer)) {
+			if (timer->armed_in != node->world->events || keys++ >= TIMER_KEYS_SHOWN)
+				continue;
+			fprintf(out, "%sset timer %s", separator, types[i].name);
+			if (timer->key)
+				fprintf(out, "[%" PRIu64 "]", timer->key);
+			separator = "; ";
+		}
 	}
 }

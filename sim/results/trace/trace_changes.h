@@ -4,7 +4,7 @@
 
 #include "sim/world/trace/trace.h"
 
-enum { SAMPLED_INSPECTORS_MAX = 16 };
+enum { SAMPLED_INSPECTORS_MAX = 16, TIMER_KEYS_SHOWN = 3 /* for each type */ };
 
 /* The last sample of one node. It starts zeroed, and survives the node's crashes. */
 struct node_sample {
@@ -17,8 +17,9 @@ struct node_sample {
  * updates it. If `sample` is NULL, prints all of them. Returns false if one fails or hangs. */
 bool trace_changes_print_inspectors(struct node_sample *sample, struct process *node, FILE *out);
 
-/* Returns the node's armed timer of this type that was set last, or NULL. */
-const struct timer *trace_changes_latest_timer(const struct process *node, unsigned type);
+/* Returns the node's next armed timer of this type, or NULL. Pass NULL for the first one. */
+const struct timer *trace_changes_next_timer(const struct process *node, unsigned type,
+					     const struct timer *previous);
 
 /* Prints the timers that the current event has set or ended, and updates `sample`. */
 void trace_changes_print_timers(struct node_sample *sample, const struct process *node, FILE *out);

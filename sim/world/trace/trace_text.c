@@ -373,7 +373,9 @@ static void print_stop(FILE *out, const struct trace_entry *entry)
 {
 	const char *label = entry->head.kind == TRACE_CRASH ? "CRASHED" : "EXITED";
 
-	if (!entry->name)
+	if (!entry->name && !entry->number)
+		fprintf(out, entry->head.subtype ? "%-18s (torn write)" : "%s", label);
+	else if (!entry->name)
 		fprintf(out, "%-18s log ends at %" PRIu64 "%s", label, entry->number,
 			entry->head.subtype ? " (torn write)" : "");
 	else
