@@ -239,7 +239,7 @@ static void advice_says_what_it_may_hide(void)
 	expect_explained("misses", "protocol-crashed");
 	expect_explained("hides", "replica-lags");
 	expect_explained("new races", "race-reported");
-	expect_explained("storm", "limit-events");
+	expect_explained("messages repeat", "limit-events");
 	expect_explained("if outside the fault model: ", "linearizability");
 	expect_explained("unnoticed", "not-replayed");
 }

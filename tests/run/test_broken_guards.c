@@ -143,6 +143,10 @@ static void an_external_node_opts_in_with_a_feature(void)
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "guard"));
 	EQUAL(shell(RUN_EXTERNAL " --exec 'python3 -B clears_vote.py enforces_guards'"), 1);
 	CONTAINS(shell_out(), "clears-vote/election-guards/vote-cleared");
+	EQUAL(shell("PYTHONPATH=\"$HERE\"/protocols/external/python $ORDEAL fuzz clears_vote.yaml "
+		    "--runs 1 --jobs 1 --verbose --set nemesis=[] --set run.strict=false"),
+	      0);
+	CONTAINS(shell_out(), "to see the step, add enforces_guards");
 	shell_end();
 }
 

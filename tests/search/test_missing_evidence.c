@@ -53,6 +53,8 @@ static void the_suggestions_follow_the_behaviour(void)
 		"\"commit-durable\" } ]");
 	CU_ASSERT(!strstr(fuzz(LOG "read_served read_confirmed leader_acknowledged", "--jobs 1"),
 			  "reports no"));
+	CONTAINS(fuzz("promised proposed accepted chosen logs-reads", "--jobs 1"),
+		 "no last_vote_sent for ballot-guards; see: ordeal explain last_vote_sent");
 	shell_end();
 }
 

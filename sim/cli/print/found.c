@@ -367,6 +367,11 @@ static void print_conditions(const struct fuzz *fuzz, bool verbose)
 		text_wrap(stdout, column, column + 2, text.bytes);
 	}
 	free(text.bytes);
+	struct obligation guards = obligations_total(&fuzz->obligations, OBLIGATION_GUARDS_HOLD);
+
+	if (obligation_needs_action(&guards))
+		puts("  broken guard  to see the step, add enforces_guards to the protocol's features\n"
+		     "                  (in C: .enforces_guards = true), and repeat the search");
 }
 
 static void print_headline(const struct fuzz_options *options, const struct fuzz *fuzz)

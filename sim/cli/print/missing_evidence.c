@@ -50,9 +50,8 @@ static const struct suggestion {
 	{"commits replicated entries", JUDGE_COMMIT_DURABLE, JUDGE_FOLLOWER_MATCH,
 	 SAW(FOLLOWER_MATCHED), .given = SAW(COMMIT_ADVANCED) | SAW(VOTED),
 	 .unless = SAW(FOLLOWER_CAUGHT_UP)},
-	{"runs ballots", JUDGE_SHOWS_SAFE, JUDGE_BALLOT_GUARDS,
-	 SAW(LAST_VOTE_SENT) | SAW(MAJORITY_COUNTED), .given = BALLOTS,
-	 .unless = SAW(FAST_ACCEPTED)},
+	{"runs ballots", JUDGE_SHOWS_SAFE, JUDGE_BALLOT_GUARDS, SAW(LAST_VOTE_SENT),
+	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
 	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_GUARDS, SAW(VOTE_STORED),
 	 .given = SAW(VOTED)},
 };

@@ -23,6 +23,13 @@ class Reader(ordeal.Node):
             self.query(request)
             return
         self.last += 1
+        if "chosen" in OBSERVES:
+            self.put(self.last, b"promise")
+            self.observe("promised", self.last, self.last, 1)
+            for name in "proposed", "accepted", "chosen":
+                self.barrier()
+                self.put(self.last, request.data)
+                self.observe(name, self.last, 1, data=request.data)
         self.append(self.last, 1, request.data)
         self.barrier()
         self.observe_if_listed("commit_advanced", self.last, 1, 1)
