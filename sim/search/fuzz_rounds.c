@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -112,6 +113,10 @@ bool fuzz_rounds_await_report(struct fuzzing *at, uint64_t run, struct fuzz_repo
 	at->awaited = run;
 	enum pool_result result = pool_wait(&at->pool, run, &cause);
 
+	/* The worker may not have begun its next run, but this one needs no more time. */
+	if (result != POOL_CANCELLED)
+		atomic_compare_exchange_strong(&at->pending[pool_worker_of(&at->pool, run)].current,
+					       &(uint64_t){run + 1}, 0);
 	if (result == POOL_DIED)
 		bury(fuzz_run_frame(at->options, run), cause, report);
 	return result != POOL_CANCELLED;

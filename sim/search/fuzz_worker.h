@@ -49,7 +49,7 @@ _Static_assert(FUZZ_REPORT_HEAD + OBLIGATIONS_MAX * sizeof(struct obligation) ==
 
 /* A worker's memory that is shared with the parent, and outlasts the worker's process. */
 struct fuzz_pending {
-	_Atomic uint64_t current;       /* The run that it has begun last, numbered from 1. */
+	_Atomic uint64_t current;       /* Its latest run, from 1; 0 once that is reported. */
 	_Atomic int64_t began_ms;       /* The wall_ms() time at which it began that run. */
 	struct whereabouts whereabouts; /* The phase of that run. */
 	/* The first violation of its last run that had one. `run` is numbered from 1. It is 0 while
