@@ -34,7 +34,7 @@ double bench_rate_with_children(uint64_t (*work)(void))
 	if (child == 0) {
 		bench_failed = false; /* An earlier benchmark may have set it. */
 		count = work();
-		fflush(stdout);
+		fflush(NULL);
 		_exit(bench_failed || write(ends[1], &count, sizeof(count)) != sizeof(count));
 	}
 	bool finished = child > 0 && wait4(child, &status, 0, &usage) == child && status == 0 &&

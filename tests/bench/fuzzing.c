@@ -1,6 +1,8 @@
 /* The speed of default fuzzing, and the fraction of its CPU time that the slowest runs take. */
 #include "tests/bench/bench.h"
 
+#include <sys/times.h>
+
 #include "sim/base/status.h"
 #include "sim/search/fuzz.h"
 #include "sim/search/fuzz_worker.h"
@@ -35,6 +37,20 @@ static void print_replay(FILE *out, const char *path, const struct search_limits
 	fprintf(out, "build/ordeal run %s", path);
 }
 
+/* The parent's work is serial, so its fraction of the CPU time limits the gain from more cores. */
+static void report_serial_fraction(void)
+{
+	enum { PERCENT_LIMIT = 5 };
+	struct tms cpu;
+
+	times(&cpu);
+	const double parent = (double)(cpu.tms_utime + cpu.tms_stime);
+	const double workers = (double)(cpu.tms_cutime + cpu.tms_cstime);
+
+	bench_report_at_most("fuzz.rate.parent", 100 * parent / (parent + workers),
+			     "% of the CPU time", PERCENT_LIMIT);
+}
+
 /* Searches as `ordeal fuzz` does, with a worker process. Returns the number of events. */
 static uint64_t search(void)
 {
@@ -44,6 +60,7 @@ static uint64_t search(void)
 	options.replay = print_replay;
 	fuzz(&options, &result);
 	bench_failed |= result.status != STATUS_HELD || result.finding_count != 0;
+	report_serial_fraction();
 	free_frames(&options);
 	return result.events;
 }
