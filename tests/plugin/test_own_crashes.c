@@ -127,8 +127,7 @@ static void a_plugin_is_blamed_for_its_arguments(void)
 	shell_end();
 }
 
-/* The simulator crashes after these callbacks have returned, and their buffers have no red zones.
- */
+/* A canary detects the first overflow. After the second, the simulator crashes later. */
 static void an_app_is_blamed_for_overflowing_a_buffer(void)
 {
 	static const char *const edits[] = {

@@ -357,9 +357,21 @@ void world_app_tell(struct world *world, group_id group, const void *command, si
 		    const void *answer, size_t answer_size, struct told *told)
 {
 	const struct app *app = world->groups[group].app;
+	/* Without the canary, the stack's layout would decide whether an overflow is noticed. */
+	const uint64_t canary = UINT64_C(0x9e3779b97f4a7c15);
+	struct {
+		struct told told;
+		uint64_t canary;
+		char slack[512];
+	} guarded;
 
+	guarded.told = *told;
+	guarded.canary = canary;
 	app_begin(world, app, NULL, "tell", false);
-	app->tell(command, size, answer, answer_size, told);
+	app->tell(command, size, answer, answer_size, &guarded.told);
+	if (unlikely(guarded.canary != canary))
+		fail_run(world, FAILURE_API_MISUSE, "told", "wrote beyond its struct told");
+	*told = guarded.told;
 	question_end(world);
 }
 
