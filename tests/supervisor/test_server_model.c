@@ -3,7 +3,8 @@
 #include "tests/tests.h"
 
 #define RUN    "$ORDEAL run s.yaml --jobs 1 --no-plots "
-#define FUZZ   "rm -rf found; $ORDEAL fuzz s.yaml --jobs 1 --shrink-budget 1 --set 'nemesis=[]' "
+#define SEARCH "rm -rf found; $ORDEAL fuzz s.yaml --jobs 1 --set 'nemesis=[]' "
+#define FUZZ   SEARCH "--shrink-budget 1 "
 #define IDLE   "--set 'workload={clients: 0}' --set 'expect=[safe, live]' "
 #define VITAL  "--set server.survives.client_crashes=false "
 #define SKEW   "--set server.survives.clock_skew="
@@ -60,8 +61,9 @@ static void a_late_program_finishes(void)
 	EQUAL(shell(RUN "--set workload.kill_on_timeout=true"), 1);
 	CONTAINS(shell_text("out/latest/report/report.md"), "server.survives.client_crashes=false");
 	EQUAL(shell(RUN VITAL "--set workload.kill_on_timeout=true"), 3);
-	EQUAL(shell(FUZZ SKEW "0s --runs 6 --fail-fast"), 1);
+	EQUAL(shell(SEARCH SKEW "0s --runs 6 --fail-fast"), 1);
 	CONTAINS(shell_out(), "workload.kill_on_timeout=true");
+	CONTAINS(shell_out(), "server.survives.client_crashes=false");
 	EQUAL(shell(FUZZ VITAL SKEW "0s --runs 6"), 0);
 	shell_end();
 }

@@ -28,6 +28,9 @@ static bool add_removal(struct setting_list *list, const json_t *cause)
 
 	if (strcmp(key, "workload.clients") == 0)
 		return add_setting(list, "workload", "{clients: 0}");
+	/* This key would only excuse the violation. */
+	if (strcmp(key, "server.survives.client_crashes") == 0)
+		return add_setting(list, "workload.kill_on_timeout", "false");
 	if (strcmp(key, "faults") == 0)
 		return add_setting(list, "faults", "[]") && add_setting(list, "nemesis", "[]") &&
 		       add_setting(list, "failures", "null");
