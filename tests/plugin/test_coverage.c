@@ -26,7 +26,7 @@ static void check_compiler(const char *build)
 	EQUAL(shell(FUZZ_MINE " --coverage --jobs 1"), 1);
 	CONTAINS(shell_out(), "code coverage, written to coverage.info\n");
 	CONTAINS(shell_out(), "\n  never called  never (mine.c:2)\n");
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "always"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "always (mine.c"));
 	CONTAINS(shell_text("coverage.info"), "/mine.c\nFN:2,never\nFNDA:0,never\n");
 	CONTAINS(shell_text("coverage.info"), "\nDA:6,0\n");
 	/* The lines around the branch ran once per call. Shrinking adds no counts. */

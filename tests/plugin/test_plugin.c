@@ -242,7 +242,7 @@ static void what_it_may_not_call_is_refused_by_name(void)
 		{"#include <stdlib.h>\nstatic void *volatile at;",
 		 "at = malloc(9); free(at);",
 		 {"malloc (allocation: use env_alloc", "free (allocation"}},
-		{"#include <stdio.h>", "printf(\"%d\", 7);", {"printf (stdio: use env_note", ""}},
+		{"#include <stdio.h>", "fopen(\"a\", \"r\");", {"fopen (stdio: use printf", ""}},
 		{"double log(double);\nstatic volatile double x;",
 		 "x = log(x);",
 		 {"log (floating point", "libm results differ"}},

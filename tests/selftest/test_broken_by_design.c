@@ -354,6 +354,7 @@ static const struct {
 	{" shards sends_own_commands ", "describes how several groups divide the work"},
 	{" isolation ", "concerns transactions, and is crossed in test_declared_isolation.c"},
 	{" enforces_guards ", "switches no checker off, and is crossed in test_broken_guards.c"},
+	{" learners ", "only lets a scenario have fewer voters, and switches no checker off"},
 	{" symmetric ", "matters only to `ordeal explore`"},
 	{" ballots ", "matters only with ballots, and the store has none"},
 	{" inapplicable_checkers ", "cannot waive a checker of the clients' results"},
