@@ -377,8 +377,8 @@ tests.set("the conflicting values of a violation are shown", async (page) => {
 });
 
 tests.set("a text payload is shown and can be searched", async (page) => {
-  shell('"$ORDEAL" init text --language python && cp text/*.py .');
-  await openPassing(page, "text/scenario.yaml --seed 1 --until 60");
+  process.env.PYTHONPATH = `${TREE}/protocols/external/python`;
+  await openPassing(page, '"$TREE"/tests/data/viewer/text-payload.yaml --seed 1 --until 50ms');
   await search(page, "Append [[1,");
   assert.match(await page.text("#current"), /commit=\d+ \[\[1, "[0-9a-f]*"\]/);
   assert.doesNotMatch(await page.text("#current"), /payload_/);
