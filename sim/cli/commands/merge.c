@@ -210,12 +210,12 @@ static int run_merge(int argc, char **argv)
 	if (!usable && database && settings.into)
 		unlink(settings.into);
 	database_end(database);
-	database_merged_free(&merged);
 	paths_free(&paths);
-	known_free(options.known);
 	status = gravest(status, reports_end(&settings.reports));
 	if (settings.json && status != STATUS_UNUSABLE)
 		found_print_json(&options, &fuzz, status);
+	database_merged_free(&merged);
+	known_free(options.known);
 	return status;
 }
 
