@@ -45,8 +45,12 @@ static void sample_calls(void)
 	if (one_in(4) || plan.illegal)
 		return; /* Without observations. */
 	/* Related observations are neighbours, so a case has ranges of them. */
-	for (unsigned ranges = up_to(3); ranges > 0; ranges--)
-		plan.observations |= first_bits(observed) << up_to(OBSERVATION_LIMIT + 4) >> 5;
+	for (unsigned ranges = up_to(3); ranges > 0; ranges--) {
+		const uint128_t range = (uint128_t)first_bits(observed)
+					<< up_to(OBSERVATION_LIMIT + 4);
+
+		plan.observations |= (uint64_t)(range >> 5);
+	}
 	plan.observations &= first_bits(OBSERVATION_LIMIT) & ~(UINT64_C(1) << OBSERVATION_COUNT);
 }
 
