@@ -17,6 +17,7 @@ thread_local! {
 macro_rules! library {
     ($main:path) => {
         #[no_mangle]
+        #[allow(clippy::main_recursion)] // A library has no other entry point.
         unsafe extern "C" fn ordeal_main(exchange: $crate::library::Exchange) {
             unsafe { $crate::library::connect(exchange) };
             let _ = $main();
