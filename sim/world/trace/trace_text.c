@@ -614,11 +614,6 @@ static void print_description(struct world *world, const struct trace_entry *ent
 		fputc((unsigned char)*at < ' ' ? ' ' : *at, out);
 }
 
-void trace_print_description(struct world *world, const struct trace_entry *entry, FILE *out)
-{
-	print_description(world, entry, false, out);
-}
-
 void trace_print_excerpt(struct world *world, const struct trace_entry *entry, FILE *out)
 {
 	struct trace_entry brief = *entry;
@@ -632,7 +627,7 @@ void trace_print_excerpt(struct world *world, const struct trace_entry *entry, F
 static void print_line(struct world *world, const struct trace_entry *entry, FILE *out)
 {
 	trace_print_prefix(&entry->head, out);
-	trace_print_description(world, entry, out);
+	print_description(world, entry, false, out);
 	fputc('\n', out);
 }
 

@@ -11,10 +11,8 @@ void trace_print_line(struct world *world, const struct trace_entry *entry, FILE
 /* Prints the time, event and endpoints, and the type of a request or answer. */
 void trace_print_prefix(const struct trace_head *head, FILE *out);
 
-/* Prints the rest of the line, without a newline. */
-void trace_print_description(struct world *world, const struct trace_entry *entry, FILE *out);
-
-/* Likewise for an excerpt, which omits the digests and encoded bytes of a message's payload. */
+/* Prints the rest of an excerpt's line, without a newline. It omits the digests and encoded bytes
+ * of a message's payload. */
 void trace_print_excerpt(struct world *world, const struct trace_entry *entry, FILE *out);
 
 /* Prints the last event of a run, traced or not, as one line without a newline or message fields.
