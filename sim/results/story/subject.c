@@ -12,8 +12,9 @@
 
 static bool subjects_overlap(const struct subject *a, const struct subject *b)
 {
-	return a->kind && a->kind == b->kind && a->group == b->group && a->first <= b->last &&
-	       b->first <= a->last;
+	const bool are_comparable = a->kind && a->kind == b->kind && a->group == b->group;
+
+	return are_comparable && a->first <= b->last && b->first <= a->last;
 }
 
 bool story_uses_key(const struct story *story, const struct action *action, uint64_t key)

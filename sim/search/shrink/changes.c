@@ -430,9 +430,10 @@ bool simpler_app(struct scenario *scenario, unsigned which, unsigned how)
 	const struct app *from = asked_group(scenario)->app, *to = app_named("register");
 	struct workload_setup *workload = &scenario->workload;
 	const unsigned parts = scenario_parts(scenario);
+	const bool is_replaceable = from && from != to && !scenario_workload(scenario);
 
 	(void)which;
-	if (!from || from == to || scenario_workload(scenario) || (how && !parts))
+	if (!is_replaceable || (how && !parts))
 		return false;
 	for (unsigned i = 0; i < scenario->group_count; i++) {
 		struct cluster_group *group = &scenario->groups[i];
