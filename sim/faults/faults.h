@@ -220,6 +220,8 @@ struct file_selection {
 	char pattern[FILE_PATTERN_MAX + 1];
 };
 
+enum { FAULT_LABEL_MAX = 79 }; /* In bytes. */
+
 /* One scheduled fault. */
 struct fault {
 	enum fault_number kind;
@@ -239,6 +241,7 @@ struct fault {
 	 * then, that member holds the distribution's minimum, and `lasts` at least 1. */
 	struct distribution at_distribution, lasts_distribution;
 	struct cue cue;
+	char label[FAULT_LABEL_MAX + 1]; /* The user's name for it in plots, or empty. */
 };
 static inline bool fault_has_random_timing(const struct fault *fault)
 {

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/scenario/types.h"
 
 /* ---- Is it the default? ---------------------------------------------------------------------- */
@@ -154,6 +155,12 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 		world.groups[i].options = NULL;
 		memset(world.groups[i].bugs, 0, sizeof(world.groups[i].bugs));
 	}
+	world.faults = array_new(world.fault_count + 1, sizeof(*world.faults));
+	for (unsigned i = 0; i < world.fault_count; i++) {
+		world.faults[i] = scenario->faults[i];
+		world.faults[i].label[0] = '\0';
+	}
 	scenario_rehash(&world);
+	free(world.faults);
 	return world.hash;
 }

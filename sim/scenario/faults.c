@@ -433,6 +433,15 @@ static void complete_stall(struct reading *reading, const struct node *map, stru
 		       "after: this event has no thread to stall; accepted: site, call or logged");
 }
 
+static void read_label(struct reading *reading, const struct node *node, struct fault *fault)
+{
+	char *label = NULL;
+
+	if (node && read_key(reading, key_named(IN_FAULT, "label"), node, &label))
+		snprintf(fault->label, sizeof(fault->label), "%s", label);
+	free(label);
+}
+
 static void read_fault(struct reading *reading, const struct node *map, struct fault *fault)
 {
 	unsigned before = reading->complaints->count;
@@ -460,6 +469,7 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 
 	read_amount(reading, map, what, kind, fault);
 	read_files(reading, map, kind, fault);
+	read_label(reading, tree_find(map, "label"), fault);
 	if (whom && (kind->typed || (kind->optional_type && tree_find(map, type_key))))
 		read_type(reading, map, what, fault);
 	if (fault->kind == FAULT_BUGGIFY)
@@ -558,6 +568,12 @@ static void write_fault(const struct scenario *scenario, const struct fault *fau
 	if (fault->lasts) {
 		text_add(out, ", for: ");
 		write_timing(fault->lasts, &fault->lasts_distribution, out);
+	}
+	if (fault->label[0]) {
+		const char *label = fault->label;
+
+		text_add(out, ", label: ");
+		value_write(key_named(IN_FAULT, "label"), &label, out);
 	}
 	text_add(out, "}");
 }

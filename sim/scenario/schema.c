@@ -693,6 +693,8 @@ const struct key schema[] = {
 		"The nodes whose events count: `all` or node names."},
 	{IN_FAULT, "wait", TYPE_DURATION, AT(struct fault, cue.wait), TO_AN_HOUR, "0s",
 		"Time from the event to the fault."},
+	{IN_FAULT, "label", TYPE_TEXT, 0, sizeof(char *), 0, FAULT_LABEL_MAX, "",
+		"The fault's name in plots. By default, they show its kind and target."},
 	{IN_SCENARIO, "nemesis", TYPE_NEMESES, OF(nemeses), ANY, "[]",
 		"Generators of random faults.", .inner = IN_NEMESIS},
 	{IN_NEMESIS, "every", TYPE_DISTRIBUTION, AT(struct nemesis, every), TO_AN_HOUR, NULL,

@@ -113,7 +113,8 @@ static void take_faults(struct recorded *to, const json_t *list)
 		to->fault_count++;
 		fault->began = time_of(from, "began");
 		fault->ended = time_of(from, "ended");
-		take_text(fault->label, sizeof(fault->label), from, "what");
+		take_text(fault->what, sizeof(fault->what), from, "what");
+		take_text(fault->label, sizeof(fault->label), from, "label");
 	}
 }
 

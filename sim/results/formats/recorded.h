@@ -18,7 +18,8 @@ enum {
 
 struct recorded_fault {
 	nanoseconds began, ended; /* -1: it lasted until the run's end */
-	char label[FAULT_TEXT_MAX];
+	char what[FAULT_TEXT_MAX];       /* Its kind and target. */
+	char label[FAULT_LABEL_MAX + 1]; /* The user's name for it, or empty. */
 };
 
 /* From `time` on, this is what the process was. */

@@ -240,6 +240,8 @@ static json_t *faults_json(struct world *world, unsigned nemeses)
 		put(object, "hit", hit_json(&state->hit));
 		if (fired && !faults_had_effect(world, i))
 			put(object, "no_effect", json_true());
+		if (fault->label[0])
+			put_text(object, "label", fault->label);
 		json_array_append_new(list, object);
 	}
 	return list;

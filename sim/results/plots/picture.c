@@ -56,7 +56,7 @@ static double label_seconds(const struct show *show, const char *label)
 	return axis_seconds(show, (double)strlen(label) * LETTER_CM + 0.35);
 }
 
-/* "crash n1", "crash" or "3"; the heal is no fault, and has no number. */
+/* Sets "crash n1", "crash" or "3". The user's label replaces the first two. */
 static void set_label(const struct show *show, struct band *band)
 {
 	int length = show->naming == NAMED_WHOLLY ? LABEL_MAX : (int)strcspn(band->what, " ");
@@ -65,6 +65,8 @@ static void set_label(const struct show *show, struct band *band)
 		snprintf(band->label, LABEL_MAX, "heal: %s", band->what);
 	else if (show->naming == NAMED_BY_NUMBER)
 		snprintf(band->label, LABEL_MAX, "%td", band - show->bands + 1);
+	else if (band->name)
+		snprintf(band->label, LABEL_MAX, "%s", band->name);
 	else
 		snprintf(band->label, LABEL_MAX, "%.*s", length, band->what);
 }
@@ -162,7 +164,8 @@ void place_faults(struct show *show)
 
 		show->bands[i] = (struct band){.from = fault->began,
 					       .to = fault->ended < 0 ? run->ended : fault->ended,
-					       .what = fault->label};
+					       .what = fault->what,
+					       .name = fault->label[0] ? fault->label : NULL};
 	}
 	qsort(show->bands, run->fault_count, sizeof(*show->bands), by_beginning);
 	show->band_count = run->fault_count;

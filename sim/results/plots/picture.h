@@ -13,7 +13,7 @@ enum { LABEL_MAX = 120, LANES_MAX = 8 };
 /* A fault, or whom the heal left behind, in a lane where its bar and its name have room. */
 struct band {
 	nanoseconds from, to;
-	const char *what;
+	const char *what, *name; /* Its kind and target, and the user's label or NULL. */
 	bool to_the_left; /* its name ends at its beginning */
 	bool after_heal;
 	unsigned lane;
