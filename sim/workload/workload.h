@@ -127,6 +127,11 @@ struct workload_setup {
 	struct distribution pause;
 	/* After a stall of a thread, new operations wait for the open ones: see pauses.h. */
 	bool quiet_after_stall;
+	/* The scenario keys of the same names. In a run, `partitions` has its default filled in. */
+	bool connect, exact_parts;
+	optional_probability local_transactions;
+	unsigned partitions;
+	unsigned warmup_clients; /* Only in a run: the first N clients connect in the warm-up. */
 };
 
 /* Returns true if the workload needs patterns.c, which constrains its keys, clients and parts. */
