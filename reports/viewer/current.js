@@ -6,6 +6,7 @@ import {
 import { byId, copyable, eventLink, fill, html } from "./dom.js";
 import { endpointOf, formatDuration, formatTime } from "./format.js";
 import { stateAt } from "./nodes.js";
+import { pathSummary } from "./path.js";
 
 /** @typedef {import("./session.js").Session} Session */
 
@@ -112,7 +113,7 @@ function renderCurrent(session) {
       html("h2", {}, `Event ${step.event}`),
       html("span", { class: "muted" }, formatTime(step.time))),
     html("h3", { "aria-live": "polite" }, lost ? messageTitle(run, selected) : summary.title),
-    chosen, ...details, ...lines);
+    !lost && pathSummary(session), chosen, ...details, ...lines);
   byId("current").scrollTop = 0;
 }
 

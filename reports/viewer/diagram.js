@@ -15,6 +15,7 @@ import {
   paintLanes, paintLocalEvents, paintOperations,
 } from "./lanes.js";
 import { paintLog } from "./logs.js";
+import { paintPath } from "./path.js";
 import { latencyRange, paintSeries, paintSeriesLabels } from "./series.js";
 
 const POINTER_REACH = 6;
@@ -254,6 +255,7 @@ export class Diagram {
     paintOperations(frame, run);
     if (this.hasSeries) paintSeries(frame, run, this.latencies);
     paintLocalEvents(frame, session);
+    paintPath(frame, step);
     const current = selection.message === undefined
       ? this.deliveredIn(step.event)
       : [selection.message];

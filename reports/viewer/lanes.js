@@ -223,6 +223,10 @@ export function paintOperations(frame, run) {
       const start = Math.max(x(invoked, firstEvent), left);
       const width = Math.min(open ? endPixel(frame, run) : x(completed, lastEvent), right) - start;
       if (width <= 0) continue;
+      if (lastEvent !== undefined) {
+        const text = operation.label;
+        frame.targets.push({ x1: start, y1: y, x2: start + width, y2: y, event: lastEvent, text });
+      }
       context.fillStyle = color("surface");
       context.fillRect(start, y - 5.5, width, 11);
       context.fillStyle = color(ok || open ? "accent-wash" : "bad-wash");

@@ -169,6 +169,15 @@ interface Operation {
   label?: string;
 }
 
+/** The member `path` of a response's record. */
+interface CriticalPath {
+  messages: number;
+  fsyncs: number;
+  parts: Record<string, string>;
+  from: string;
+  segments: [part: string, to: string, duration: string][];
+}
+
 interface Run {
   description: Description;
   verdict: any;

@@ -10,6 +10,7 @@
 #include "sim/workload/internal.h"
 
 #include "sim/world/groups/parts.h"
+#include "sim/world/path/path.h"
 
 #include <string.h>
 
@@ -319,6 +320,10 @@ static void write_record(struct world *world, const struct slot *slot, enum hist
 							 .value = told->value,
 							 .expected = told->expected,
 							 .result = told->result};
+	if (type != HISTORY_INVOKE)
+		path_close_operation(world, slot->id, type == HISTORY_OK);
+	else if (!slot->probe && !workload(world)->final.active)
+		path_open_operation(world, slot->id);
 	if (type == HISTORY_OK || type == HISTORY_FAIL)
 		return; /* the answer itself was digested as it arrived */
 	world_digest(world, (uint64_t)type << 60 ^ slot->id,

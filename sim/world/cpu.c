@@ -12,6 +12,7 @@
 #include "sim/world/kernel.h"
 #include "sim/world/load.h"
 #include "sim/world/network/cost.h"
+#include "sim/world/path/hooks.h"
 
 enum { NORMAL_SPEED = 1000 };
 
@@ -110,6 +111,7 @@ static void schedule_service(struct world *world, struct process *process,
 	nanoseconds time = service_time(world, process, message, process->cpu.service,
 					process->cpu.bandwidth);
 
+	PATH_NOTE(path_message_scheduled, world, message, time);
 	world_push(world, occupy(world, &process->busy_until, time),
 		   arena_ref(&world->arena, message));
 }
@@ -131,6 +133,7 @@ void cpu_enqueue(struct world *world, struct process *process, struct env_messag
 	}
 	set_queue_length(world, process, cpu->queued + 1);
 	message->cpu = CPU_QUEUED;
+	PATH_NOTE(path_message_queued, world, message);
 	if ((cpu->charges_sends || cpu->charged) && cpu->queued > 1 && !world->delay_max)
 		list_add(world, &cpu->backlog_first, &cpu->backlog_last, message);
 	else
@@ -150,16 +153,17 @@ nanoseconds cpu_send(struct world *world, struct env_message *message)
 {
 	struct process *process = world_process(world, (process_id)message->from);
 	struct cpu *cpu = &process->cpu;
+	nanoseconds time = 0;
 
 	if (cpu->charges_sends) {
-		nanoseconds time = service_time(world, process, message, &cpu->transport->send,
-						cpu->transport->send_bandwidth);
-
+		time = service_time(world, process, message, &cpu->transport->send,
+				    cpu->transport->send_bandwidth);
 		if (world->setup->load)
 			load_count_cpu(world, process);
 		cpu->sending_until = occupy(world, &process->busy_until, time);
 		cpu->nic_sent = greater(cpu->nic_sent, cpu->sending_until);
 	}
+	PATH_NOTE(path_message_charged, world, message, time);
 	occupy(world, &cpu->nic_sent_alone, nic_time(world, cpu, message));
 	return occupy(world, &cpu->nic_sent, nic_time(world, cpu, message)) - world->now;
 }
@@ -284,6 +288,7 @@ void cpu_charge(struct world *world, struct process *process, nanoseconds durati
 		duration += process->blocked_until - start;
 	}
 	world_note_delay(world, occupy(world, &cpu->sending_until, duration));
+	PATH_NOTE(path_cpu_charged, world, process, duration);
 	occupy(world, &process->busy_until, duration);
 	cpu->nic_sent = greater(cpu->nic_sent, cpu->sending_until);
 	if (cpu->queued && !world->delay_max) /* Repeated delays would exceed that bound. */

@@ -3,6 +3,7 @@
 
 #include "sim/world/disk/disk_writes.h"
 #include "sim/world/guard/internal.h"
+#include "sim/world/path/hooks.h"
 
 struct process *world_handler_node(struct env *env)
 {
@@ -38,6 +39,7 @@ void world_request_sync(struct env *env)
 	struct disk *disk = &process_of(env)->disk;
 
 	disk->forced = disk->ticket;
+	PATH_NOTE(path_write_issued, process_of(env)->world, process_of(env), disk->ticket);
 }
 
 void world_handler_waits(struct env *env)

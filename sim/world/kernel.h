@@ -132,6 +132,8 @@ struct outside {
 	bool probing;      /* guard_probe() is running. */
 	uint64_t noted_at; /* the event of the last note ... */
 	uint32_t notes;    /* ... and how many it has */
+	struct path_graph *paths;       /* NULL unless the run records critical paths. */
+	struct path_graph *path_memory; /* The graph that runs reuse; NULL before the first. */
 	void (*digests)(void *, uint64_t, uint64_t);
 	void *digests_context;
 	uint64_t digests_mask; /* An event is skipped if its number has one of these bits. */

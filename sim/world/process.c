@@ -13,6 +13,7 @@
 #include "sim/world/guard/zones.h"
 #include "sim/world/measure.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/reports.h"
 #include "sim/world/timer_index.h"
 #include "sim/world/trace/decode.h"
@@ -225,6 +226,7 @@ void process_arm(struct world *world, struct process *process, const struct effe
 	timer->armed_in = (uint32_t)world->events;
 	timer->armed = true;
 	timer->drawn = false;
+	PATH_NOTE(path_timer_armed, world, timer);
 	if (unlikely(timer->key - (uintptr_t)world <= world->arena.used))
 		timer->serial = ++world->sequence;
 	if (unlikely(world->choices.source != NULL)) /* which may say less than the least */
@@ -270,6 +272,7 @@ bool process_timer(struct world *world, struct timer *timer, uint32_t sequence)
 			  (uint64_t)ITEM_TIMER << 32 | (uint64_t)process->id << 8 | timer->type,
 			  stable_key(&fired));
 	trace_timer(world, &fired);
+	PATH_NOTE(path_timer_fired, world, timer);
 	handle(world, process, fire, &fired);
 	return true;
 }
@@ -433,6 +436,7 @@ link_inline bool process_receive(struct world *world, struct process *process,
 			return false;
 		}
 		process->inbox_count++;
+		PATH_NOTE(path_message_queued, world, message);
 		message->arrived = true;
 		message->incarnation = process->incarnation;
 		list_add(world, &process->inbox_first, &process->inbox_last, message);

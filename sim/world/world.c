@@ -11,6 +11,7 @@
 #include "sim/world/guard/guard.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/trace/internal.h"
 
 /* ---- Opening and laying out ------------------------------------------------------------------ */
@@ -49,6 +50,7 @@ void world_close(struct world *world)
 		snapshot_free(world, outside->snapshots);
 	world_trace_to(world, NULL);
 	trace_attach(world, NULL);
+	path_free(world);
 	for (unsigned kind = 0; kind < RECORDS_KINDS; kind++)
 		region_close(&outside->records[kind]);
 	region_close(&outside->image_buffer);
@@ -242,6 +244,7 @@ void world_begin(struct world *world, const struct setup *setup, const struct ab
 	memset(outside->resting, 0, sizeof(outside->resting));
 	outside->effects_max = outside->foreign ? 0 : EFFECTS_MAX;
 	outside->notes = 0;
+	outside->paths = NULL;
 	queue_init(&world->arena, &world->queue);
 	lay_out_groups(world, setup);
 	resolve_compaction(world);
@@ -304,6 +307,7 @@ static bool sync_due(struct world *world, uint32_t ref)
 	fingerprint_words(world, (uint64_t)ITEM_SYNC << 32 | process->id, process->disk.syncing);
 	trace_process(world, TRACE_SYNC, process, process->disk.syncing, 0);
 	caused_by(world, process->disk.syncing_by);
+	PATH_NOTE(path_sync_ended, world, process);
 	disk_synced(world, process);
 	return true;
 }

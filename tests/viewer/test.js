@@ -323,6 +323,26 @@ async function openPassing(page, words) {
   return result;
 }
 
+tests.set("a click on an operation shows its critical path", async (page) => {
+  const result = await openPassing(page, '"$TREE"/tests/data/viewer/path.yaml');
+  const response = result.trace().filter((one) => one.path).pop();
+  const fsyncPixels = () => pixelsOf(page, "fault-strong", [0, 0, 1, 1]);
+  await search(page, `#${response.event}`);
+  await page.click("#path button");
+  assert.deepStrictEqual(await page.texts("#path b, #path span"), [
+    "Critical path: 24.3 ms, 4 message delays, 1 fsync", "network 20 ms", "fsync 4 ms", "CPU 300 µs",
+  ]);
+  assert(await fsyncPixels() > 300);
+  await search(page, `#${response.sent}`);
+  assert.deepStrictEqual([await page.texts("#path"), await fsyncPixels()], [[], 0]);
+  // The middle of the diagram has no arrow to the client, so only the operation can be hit.
+  const { x, y, width, height } = await page.box("#diagram");
+  for (let down = 20; down < height && await currentEvent(page) !== response.event; down += 10) {
+    await page.clickAt(x + width / 2, y + down);
+  }
+  assert.strictEqual((await page.texts("#path")).length, 1);
+});
+
 tests.set("without latency, the axis is by order and separates events", async (page) => {
   const result = await openPassing(page, '"$TREE"/tests/data/viewer/no-latency.yaml');
   const pressed = () => page.texts("#by-order[aria-pressed=true]");

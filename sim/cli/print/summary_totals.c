@@ -10,8 +10,9 @@
 
 #include "sim/base/status.h"
 #include "sim/base/text.h"
-#include "sim/results/plots/plots.h"
 #include "sim/results/io/digest.h"
+#include "sim/results/plots/plots.h"
+#include "sim/world/path/path.h"
 
 /* Says whether the runs reached the point that --until names. */
 static void print_until(FILE *out, const struct campaign_options *options,
@@ -410,6 +411,51 @@ static void print_stable_latencies(FILE *out, const struct tally *tally, const s
 			  p50 / ms, p95 / ms, p99 / ms, max / ms, scope);
 }
 
+/* Unlike medians, the means of a breakdown's parts add up. Returns NAN if no run has a value. */
+static double mean_over_runs(const struct tally *tally, const struct metrics *first,
+			     unsigned metric)
+{
+	double sum = 0, count = 0;
+
+	if (!tally)
+		return figure_value(first, &run_figures[metric]);
+	for (size_t i = 0; i < tally->count; i++)
+		if (isfinite(tally->run[i][metric])) {
+			sum += tally->run[i][metric];
+			count++;
+		}
+	return count > 0 ? sum / count : NAN;
+}
+
+/* `total` is FIGURE_PATH_LATENCY or FIGURE_TAIL_LATENCY, which the parts and counts follow. */
+static void print_path(FILE *out, const struct tally *tally, const struct metrics *first,
+		       unsigned total, const char *scope)
+{
+	const unsigned parts = total + 1, counts = parts + PATH_PARTS;
+	const double latency = mean_over_runs(tally, first, total);
+	char text[DURATION_TEXT_MAX], sign = '=';
+	struct text_stream draft;
+
+	if (!isfinite(latency))
+		return;
+	FILE *row = text_stream_open(&draft);
+
+	fprintf(row, "mean %s", duration_text((nanoseconds)latency, text));
+	for (unsigned part = 0; part < PATH_PARTS; part++) {
+		nanoseconds time = (nanoseconds)mean_over_runs(tally, first, parts + part);
+
+		if (!time)
+			continue;
+		fprintf(row, " %c %s %s", sign, path_part_titles[part], duration_text(time, text));
+		sign = '+';
+	}
+	fprintf(row, "; %.1f message delays, %.1f fsyncs%s%s", mean_over_runs(tally, first, counts),
+		mean_over_runs(tally, first, counts + 1),
+		mean_over_runs(tally, first, FIGURE_PATH_APPROXIMATE) > 0 ? " (approximate)" : "",
+		tally ? "" : scope);
+	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown:" : "slowest 1%:");
+}
+
 /* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
 static void print_metrics(FILE *out, const struct campaign_options *options,
 			  const struct campaign *campaign, bool verbose)
@@ -442,6 +488,9 @@ static void print_metrics(FILE *out, const struct campaign_options *options,
 		print_row(out, "latency:", "p50 %s, p99 %s%s",
 			  latency_text((nanoseconds)p50, first->deadline, p50_text),
 			  latency_text((nanoseconds)p99, first->deadline, p99_text), scope);
+	print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
+	if (verbose)
+		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
 	if (first->retried >= METRICS_RETRIES_FREQUENT)
 		print_row(out, "warning:", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
 	print_messages(out, medians ? tally : NULL, first, scope);

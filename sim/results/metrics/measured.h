@@ -63,6 +63,10 @@ void windowed(const struct measured *measured, struct metrics *metrics);
 /* outages.c */
 void list_outages(const struct measured *measured, struct metrics *metrics);
 
+/* path_metrics.c. `sorted` has the latencies of the `count` measured successes. */
+void path_metrics_compute(const struct measured *run, const nanoseconds *sorted, size_t count,
+			  struct metrics *metrics);
+
 /* run_slices.c. Returns a new object. The run needs `load_width` of struct run_options. */
 json_t *run_slices_json(const struct measured *run);
 /* Returns a new series that has only one slice, for a sweep without plots against time. */

@@ -124,6 +124,7 @@ static void figures_of_calls(const struct measured *measured, struct metrics *me
 								    (struct selection){-1, -1});
 	metrics->throughput = (double)second *
 			      ratio(ok, (uint64_t)(measured->until - measured->from));
+	path_metrics_compute(measured, latency, ok, metrics);
 	free(latency);
 }
 

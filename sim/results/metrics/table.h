@@ -149,6 +149,54 @@ METRIC(WRITE_GAP, "write_gap", write_gap, TIME,
        DURATION, "longest write outage", "write_gap_censored", .held = false)
 METRIC(WRITE_GAP_CENSORED, "write_gap_censored", write_gap_censored, COUNT,
        FRACTION, "censored write gaps", NULL, .held = false)
+/* The latency breakdown: means over the successes. The parts follow enum path_part. */
+METRIC(PATH_LATENCY, "path_latency", path_latency, TIME,
+       DURATION, "mean latency of successes", NULL, .held = false)
+METRIC(PATH_NETWORK, "path_network", path_network, TIME,
+       DURATION, "network time", NULL, .held = false)
+METRIC(PATH_FSYNC, "path_fsync", path_fsync, TIME,
+       DURATION, "fsync time", NULL, .held = false)
+METRIC(PATH_DISK_WAIT, "path_disk_wait", path_disk_wait, TIME,
+       DURATION, "disk wait", NULL, .held = false)
+METRIC(PATH_CPU, "path_cpu", path_cpu, TIME,
+       DURATION, "CPU time", NULL, .held = false)
+METRIC(PATH_CPU_WAIT, "path_cpu_wait", path_cpu_wait, TIME,
+       DURATION, "CPU wait", NULL, .held = false)
+METRIC(PATH_TIMER, "path_timer", path_timer, TIME,
+       DURATION, "timer wait", NULL, .held = false)
+METRIC(PATH_CLIENT, "path_client", path_client, TIME,
+       DURATION, "client time", NULL, .held = false)
+METRIC(PATH_NODE_WAIT, "path_node_wait", path_node_wait, TIME,
+       DURATION, "node wait", NULL, .held = false)
+METRIC(PATH_MESSAGES, "path_messages", path_messages, RATIO,
+       NUMBER, "message delays", NULL, .held = true)
+METRIC(PATH_FSYNCS, "path_fsyncs", path_fsyncs, RATIO,
+       NUMBER, "fsyncs on the path", NULL, .held = true)
+/* The same for the slowest 1% of them. */
+METRIC(TAIL_LATENCY, "tail_latency", tail_latency, TIME,
+       DURATION, "mean latency, slowest 1%", NULL, .held = false)
+METRIC(TAIL_NETWORK, "tail_network", tail_network, TIME,
+       DURATION, "network time, slowest 1%", NULL, .held = false)
+METRIC(TAIL_FSYNC, "tail_fsync", tail_fsync, TIME,
+       DURATION, "fsync time, slowest 1%", NULL, .held = false)
+METRIC(TAIL_DISK_WAIT, "tail_disk_wait", tail_disk_wait, TIME,
+       DURATION, "disk wait, slowest 1%", NULL, .held = false)
+METRIC(TAIL_CPU, "tail_cpu", tail_cpu, TIME,
+       DURATION, "CPU time, slowest 1%", NULL, .held = false)
+METRIC(TAIL_CPU_WAIT, "tail_cpu_wait", tail_cpu_wait, TIME,
+       DURATION, "CPU wait, slowest 1%", NULL, .held = false)
+METRIC(TAIL_TIMER, "tail_timer", tail_timer, TIME,
+       DURATION, "timer wait, slowest 1%", NULL, .held = false)
+METRIC(TAIL_CLIENT, "tail_client", tail_client, TIME,
+       DURATION, "client time, slowest 1%", NULL, .held = false)
+METRIC(TAIL_NODE_WAIT, "tail_node_wait", tail_node_wait, TIME,
+       DURATION, "node wait, slowest 1%", NULL, .held = false)
+METRIC(TAIL_MESSAGES, "tail_messages", tail_messages, RATIO,
+       NUMBER, "message delays, slowest 1%", NULL, .held = false)
+METRIC(TAIL_FSYNCS, "tail_fsyncs", tail_fsyncs, RATIO,
+       NUMBER, "fsyncs on the path, slowest 1%", NULL, .held = false)
+METRIC(PATH_APPROXIMATE, "path_approximate", path_approximate, COUNT,
+       FRACTION, "approximate breakdowns", NULL, .held = false)
 /* clang-format on */
 
 #undef METRIC

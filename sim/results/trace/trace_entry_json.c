@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "sim/world/core/value.h"
+#include "sim/world/path/path.h"
 #include "sim/world/trace/decode.h"
 
 const char *trace_kind_name(unsigned kind)
@@ -240,6 +241,42 @@ void trace_command_json(struct json_stream *json, const struct decoded_command *
 	write_request_id(json, command->id);
 }
 
+/* Writes the critical path of the operation that the current event completes, if there is one. */
+static void write_path(struct json_stream *json, const struct world *world)
+{
+	enum { SEGMENTS_MAX = 200 };
+	const struct path_detail *path = path_of_event(world);
+	char name[8];
+
+	if (!path)
+		return;
+	stream_open(json, "path", '{');
+	stream_u32(json, "messages", path->totals.messages);
+	stream_u32(json, "fsyncs", path->totals.fsyncs);
+	stream_open(json, "parts", '{');
+	for (unsigned part = 0; part < PATH_PARTS; part++)
+		if (path->totals.parts[part])
+			stream_u64(json, path_part_names[part], (uint64_t)path->totals.parts[part]);
+	stream_close(json, '}');
+	const bool is_cut = path->count > SEGMENTS_MAX;
+	const endpoint_t client = (endpoint_t)(CLIENT_FIRST + request_client(path->totals.id));
+
+	stream_text(json, "from",
+		    endpoint_name(is_cut ? path->segments[SEGMENTS_MAX].endpoint : client, name));
+	stream_open(json, "segments", '[');
+	for (size_t i = is_cut ? SEGMENTS_MAX : path->count; i-- > 0;) {
+		const struct path_segment *segment = &path->segments[i];
+
+		stream_open(json, NULL, '[');
+		stream_text(json, NULL, path_part_names[segment->part]);
+		stream_text(json, NULL, endpoint_name(segment->endpoint, name));
+		stream_u64(json, NULL, (uint64_t)segment->duration);
+		stream_close(json, ']');
+	}
+	stream_close(json, ']');
+	stream_close(json, '}');
+}
+
 static void write_message(struct json_stream *json, struct world *world,
 			  const struct env_message *message)
 {
@@ -452,6 +489,9 @@ void trace_entry_json(struct json_stream *json, struct world *world,
 		write_node(json, "node", head->from);
 	switch ((enum trace_kind)head->kind) {
 	case TRACE_DELIVER:
+		write_message(json, world, entry->message);
+		write_path(json, world);
+		break;
 	case TRACE_LOST:
 	case TRACE_CORRUPT:
 	case TRACE_ALTERED: write_message(json, world, entry->message); break;

@@ -7,6 +7,7 @@
  */
 #include "sim/world/disk/internal.h"
 #include "sim/world/guard/internal.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/trace/internal.h"
 
 /* Distinguishes this choice from the others of kind CHOICE_CRASH. */
@@ -35,6 +36,7 @@ static void end_sync(struct world *world, struct process *process)
 	process->blocked = BLOCKED_DRAINING; /* After the event has counted the disk as busy. */
 	trace_process(world, TRACE_SYNC, process, process->disk.durable, 0);
 	caused_by(world, process->disk.syncing_by);
+	PATH_NOTE(path_sync_ended, world, process);
 	/* Messages and timers take turns, so that neither starves if every handler blocks. */
 	if (!process->blocked_in_message)
 		blocking_schedule(world, process, world->now);

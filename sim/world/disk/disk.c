@@ -15,6 +15,7 @@
 #include "sim/world/external_nodes.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/trace/internal.h"
 
 #include <inttypes.h>
@@ -99,6 +100,7 @@ void disk_issue(struct world *world, struct process *process, ticket_t ticket)
 	disk->issued = ticket;
 	disk->issued_by = (uint32_t)world->events;
 	world->counters.writes++;
+	PATH_NOTE(path_write_issued, world, process, ticket);
 	if (setup->write.kind == CONSTANT && setup->write.a == 0)
 		return;
 	nanoseconds took = slowed(disk, choose_duration(&world->choices,
@@ -137,6 +139,7 @@ static always_inline nanoseconds start_sync(struct world *world, struct process 
 
 	disk->syncing = disk->issued;
 	disk->syncing_by = disk->issued_by;
+	PATH_NOTE(path_sync_started, world, process);
 	return world_note_delay(world, world_bounded(world, start + took));
 }
 
@@ -535,6 +538,7 @@ ticket_t disk_sync_blocking(struct world *world, struct process *process, enum d
 	disk->busy_until = due;
 	process->blocked = BLOCKED_IN_SYNC;
 	blocking_schedule(world, process, due);
+	PATH_NOTE(path_sync_blocks, world, process);
 	if (world->outside->trace) {
 		char text[64];
 

@@ -6,6 +6,7 @@
  */
 #include "sim/world/disk/internal.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/reports.h"
 #include "sim/world/trace/internal.h"
 
@@ -16,6 +17,8 @@ link_inline void held_add(struct world *world, struct process *process, const st
 
 	*held = *what;
 	held->next = 0;
+	if (held->message)
+		PATH_NOTE(path_message_held, world, message_at(world, held->message));
 	/* In order of ticket; nearly always the last. */
 	struct held *last = arena_at(&world->arena, process->held_last);
 
@@ -54,6 +57,7 @@ void held_send(struct world *world, struct process *process, struct env_message 
 	}
 	if (process->blocked == BLOCKED_IN_SYNC)
 		check_promise_now(world, process, message);
+	PATH_NOTE(path_message_held, world, message);
 	ref_t ref = arena_ref(&world->arena, message);
 
 	message->next = 0;
@@ -84,10 +88,14 @@ void held_release(struct world *world, struct process *process, ticket_t durable
 		if (held->after > durable)
 			break;
 		process->held_first = held->next;
-		if (held->message)
-			held_send(world, process, message_at(world, held->message));
-		else
+		if (held->message) {
+			struct env_message *message = message_at(world, held->message);
+
+			PATH_NOTE(path_message_released, world, process, message);
+			held_send(world, process, message);
+		} else {
 			release_observation(world, process, held);
+		}
 		arena_give(&world->arena, held, sizeof(*held));
 	}
 }

@@ -3,6 +3,7 @@
 #define SIM_WORLD_NETWORK_INTERNAL_H
 
 #include "sim/world/kernel.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/trace/internal.h"
 
 /* ---- network.c ------------------------------------------------------------------------------- */
@@ -37,6 +38,7 @@ static always_inline void message_delivered(struct world *world, struct env_mess
 {
 	world->counters.delivered++;
 	caused_by(world, message->sent);
+	PATH_NOTE(path_message_delivered, world, message);
 	message->at = world->now;
 	fingerprint(world, &message->records_digest,
 		    sizeof(*message) - offsetof(struct env_message, records_digest) +

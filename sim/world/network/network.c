@@ -165,6 +165,7 @@ struct env_message *message_copy(struct world *world, const struct env_message *
 		record->holders++;
 		message_attach(world, copy, record);
 	}
+	PATH_NOTE(path_message_copied, world, message, copy);
 	return copy;
 }
 
@@ -493,6 +494,7 @@ static bool tell_broken(struct world *world, endpoint_t whom, endpoint_t peer, r
 	message->arrived = true;
 	if (whom < CLIENT_FIRST)
 		message->incarnation = world_process(world, (process_id)whom)->incarnation;
+	PATH_NOTE(path_message_sent, world, message);
 	world_push(world, link->last > world->now + delay ? link->last : world->now + delay,
 		   arena_ref(&world->arena, message));
 	return true;
@@ -577,6 +579,7 @@ void network_send(struct world *world, struct env_message *message)
 {
 	ref_t ref = arena_ref(&world->arena, message);
 
+	PATH_NOTE(path_message_sent, world, message);
 	if (message->from == message->to &&
 	    !world_traits(world, (process_id)message->to)->loopback_on_link) {
 		message->arrived = true;

@@ -1,0 +1,99 @@
+/* The graph of recent steps, which record.c builds and walk.c follows. */
+#ifndef SIM_WORLD_PATH_INTERNAL_H
+#define SIM_WORLD_PATH_INTERNAL_H
+
+#include "sim/world/kernel.h"
+#include "sim/world/path/path.h"
+
+/* Steps are numbered from 1 in order of creation, so a cause has a lower number. 0 means none. */
+typedef uint64_t path_step_id;
+
+enum path_link {
+	LINK_PLAIN,
+	LINK_COUNTED, /* A whole message delay or fsync. */
+	LINK_WRITE,   /* `other` is the previous write of the same sync. */
+	LINK_SYNC     /* The start of a sync. `cause` is its last write, and `other` its first. */
+};
+
+/* The interval from the end of `cause` to `end`. Work that a handler has charged ends in the
+ * future, so a step can end later than one that it causes. */
+struct path_step {
+	nanoseconds end;
+	path_step_id cause, other;
+	path_step_id earlier_anchor; /* Of an anchor: the owner's previous one. */
+	uint32_t owner;    /* The operation whose request leads here without a timer, or 0. */
+	uint32_t searched; /* The last operation that walk.c has looked for behind this step. */
+	endpoint_t endpoint;
+	uint8_t part; /* enum path_part */
+	uint8_t link; /* enum path_link */
+};
+
+struct path_operation {
+	nanoseconds invoked;
+	path_step_id first; /* No earlier step belongs to it. 0 unless the operation is open. */
+	/* The latest of its anchors: the deliveries to another node and the writes that it owns. */
+	path_step_id anchor;
+};
+
+struct path_disk {
+	path_step_id first_write, last_write; /* Of the next sync. */
+	path_step_id sync;      /* The start of the latest sync, or its end if it blocks. */
+	nanoseconds start, end; /* Of that sync. `end` is set before it releases a message. */
+};
+
+enum { PATH_STEPS_MAX = 1 << 23 };
+enum {
+	PATH_STEPS,
+	PATH_MARKS,
+	PATH_OPERATIONS,
+	PATH_RESULTS,
+	PATH_CHAIN,
+	PATH_SEGMENTS,
+	PATH_SELF,
+	PATH_REGIONS
+};
+
+struct path_graph {
+	struct path_step *steps;
+	path_step_id base, next, limit; /* The IDs of steps[0], of the next step, and of no room. */
+	path_step_id current;           /* The cause of the effects of event `current_event`. */
+	uint64_t current_event;
+	nanoseconds current_time;          /* The heal runs handlers later, without a new event. */
+	struct path_operation *operations; /* By number. */
+	uint64_t oldest, operation_end;    /* All open operations are in this range. */
+	size_t result_count;
+	struct path_detail detail; /* Of the response in event `detail_event`. */
+	uint64_t detail_event;
+	struct path_disk disks[PROCESSES_MAX];
+	struct region regions[PATH_REGIONS];
+};
+
+static inline struct path_step *path_step_at(const struct path_graph *graph, path_step_id id)
+{
+	assert(id >= graph->base);
+	return &graph->steps[id - graph->base];
+}
+
+/* Returns an element of one of the graph's arrays, which grow in place. */
+static inline void *path_element(struct path_graph *graph, unsigned region, size_t index,
+				 size_t size)
+{
+	return region_reserve(&graph->regions[region], (index + 1) * size) + index * size;
+}
+
+/* Returns the open operation with that number, or NULL. */
+static inline struct path_operation *path_operation_of(const struct path_graph *graph,
+						       uint64_t number)
+{
+	bool is_open = number < graph->operation_end && graph->operations[number].first;
+
+	return is_open ? &graph->operations[number] : NULL;
+}
+
+/* Raises `limit`, and discards the steps that no open operation needs. */
+void path_make_room(struct path_graph *graph);
+
+/* Fills in `detail` for the open operation whose response arrives in step `current`. */
+void path_follow(struct path_graph *graph, request_id id);
+
+#endif

@@ -1,0 +1,321 @@
+/* Adds a step to the graph whenever a message, a timer, a sync or CPU work makes progress. */
+#include "sim/base/compare.h"
+#include "sim/world/path/hooks.h"
+#include "sim/world/path/internal.h"
+
+/* The progress of a message or a timer. A table by arena offset keeps it out of the arena. */
+struct path_mark {
+	path_step_id step; /* Its latest step. */
+	union {
+		nanoseconds held_since;
+		nanoseconds service; /* In a CPU queue: its own CPU time. */
+	};
+	uint8_t part; /* Of a message after it is sent: the part of the time since `step`. */
+};
+enum { BYTES_PER_MARK = 64 };
+_Static_assert(sizeof(struct timer) >= BYTES_PER_MARK, "each timer has its own mark");
+_Static_assert(sizeof(struct env_message) >= BYTES_PER_MARK, "each message has its own mark");
+
+static inline struct path_mark *mark_of(struct world *world, const void *object)
+{
+	return path_element(world->outside->paths, PATH_MARKS,
+			    arena_ref(&world->arena, object) / BYTES_PER_MARK,
+			    sizeof(struct path_mark));
+}
+
+/* Appends a step to the chain that ends in `*last`. The result is valid until the next step. */
+static inline struct path_step *extend(struct path_graph *graph, path_step_id *last,
+				       enum path_part part, endpoint_t endpoint, nanoseconds end)
+{
+	if (unlikely(graph->next == graph->limit))
+		path_make_room(graph);
+	struct path_step *step = &graph->steps[graph->next - graph->base];
+
+	*step = (struct path_step){.end = end,
+				   .cause = *last,
+				   .owner = *last >= graph->base ? path_step_at(graph, *last)->owner
+								 : 0,
+				   .endpoint = endpoint,
+				   .part = (uint8_t)part};
+	*last = graph->next++;
+	return step;
+}
+
+/* A discarded step precedes all open operations, so its time does not matter. */
+static nanoseconds step_end(const struct path_graph *graph, path_step_id id)
+{
+	return id >= graph->base ? path_step_at(graph, id)->end : 0;
+}
+
+/* As extend(), but only if time passes. */
+static inline void spend(struct path_graph *graph, path_step_id *last, enum path_part part,
+			 endpoint_t endpoint, nanoseconds end)
+{
+	if (end > step_end(graph, *last))
+		extend(graph, last, part, endpoint, end);
+}
+
+static void spend_cpu(struct path_graph *graph, path_step_id *last, endpoint_t node,
+		      nanoseconds duration, nanoseconds end)
+{
+	spend(graph, last, PATH_CPU_WAIT, node, end - duration);
+	spend(graph, last, PATH_CPU, node, end);
+}
+
+static void begin_event(struct world *world, path_step_id cause)
+{
+	world->outside->paths->current = cause;
+	world->outside->paths->current_event = world->events;
+	world->outside->paths->current_time = world->now;
+}
+
+/* Returns the end of the current event's chain. A boot or a fault starts a new chain. */
+static inline path_step_id *current_step(struct world *world, endpoint_t node)
+{
+	struct path_graph *graph = world->outside->paths;
+
+	if (unlikely(graph->current_event != world->events || graph->current_time != world->now)) {
+		begin_event(world, 0);
+		extend(graph, &graph->current, PATH_NODE_WAIT, node, world->now);
+	}
+	return &graph->current;
+}
+
+/* Makes the latest step an anchor of its owner. */
+static void add_anchor(struct path_graph *graph)
+{
+	struct path_step *step = path_step_at(graph, graph->next - 1);
+	struct path_operation *owner = path_operation_of(graph, step->owner);
+
+	if (!owner)
+		return;
+	step->earlier_anchor = owner->anchor;
+	owner->anchor = graph->next - 1;
+}
+
+/* ---- Messages -------------------------------------------------------------------------------- */
+
+never_inline void path_message_held(struct world *world, const struct env_message *message)
+{
+	if (message->sent == (uint32_t)world->events)
+		*mark_of(world, message) = (struct path_mark){
+			.step = *current_step(world, message->from), .held_since = world->now};
+}
+
+never_inline void path_message_released(struct world *world, const struct process *node,
+					const struct env_message *message)
+{
+	struct path_graph *graph = world->outside->paths;
+	const struct path_disk *disk = &graph->disks[node->id];
+	struct path_mark *mark = mark_of(world, message);
+	const bool was_running = disk->start < mark->held_since;
+
+	spend(graph, &mark->step, PATH_DISK_WAIT, node->id, was_running ? disk->end : disk->start);
+	if (!was_running && disk->end >= step_end(graph, mark->step))
+		extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end)->link = LINK_COUNTED;
+}
+
+/* Each attempt of a client starts a new chain. A request for a session has no owner. */
+static void begin_attempt(struct world *world, const struct env_message *message,
+			  struct path_mark *mark)
+{
+	struct path_graph *graph = world->outside->paths;
+	uint64_t number = request_number(((const struct request_body *)message->body)->id);
+
+	mark->step = 0;
+	extend(graph, &mark->step, PATH_CLIENT, message->from, world->now)->owner =
+		path_operation_of(graph, number) ? (uint32_t)number : 0;
+}
+
+/* An operation does not wait in a node that has redirected it. */
+static void drop_anchor(struct path_graph *graph, const struct env_message *redirect)
+{
+	struct path_operation *operation = path_operation_of(
+		graph, request_number(((const struct answer_body *)redirect->body)->id));
+
+	if (operation && operation->anchor == graph->current && graph->current >= graph->base)
+		operation->anchor = path_step_at(graph, graph->current)->earlier_anchor;
+}
+
+never_inline void path_message_sent(struct world *world, const struct env_message *message)
+{
+	struct path_graph *graph = world->outside->paths;
+	struct path_mark *mark = mark_of(world, message);
+	const endpoint_t from = message->from;
+	const bool is_local = from == message->to &&
+			      !world_traits(world, (process_id)from)->loopback_on_link;
+
+	if (from >= CLIENT_FIRST)
+		begin_attempt(world, message, mark);
+	else if (message->sent == (uint32_t)world->events)
+		mark->step = *current_step(world, from);
+	else /* A fault has prolonged a blocking fsync, or has paused the node. */
+		spend(graph, &mark->step,
+		      world->processes[from].blocked ? PATH_FSYNC : PATH_NODE_WAIT, from,
+		      world->now);
+	if (message->kind == MESSAGE_REDIRECT)
+		drop_anchor(graph, message);
+	mark->part = is_local ? PATH_NODE_WAIT : PATH_NETWORK;
+}
+
+never_inline void path_message_charged(struct world *world, const struct env_message *message,
+				       nanoseconds duration)
+{
+	const struct cpu *cpu = &world->processes[message->from].cpu;
+
+	if (cpu->sending_until > world->now)
+		spend_cpu(world->outside->paths, &mark_of(world, message)->step, message->from,
+			  duration, cpu->sending_until);
+}
+
+never_inline void path_message_copied(struct world *world, const struct env_message *message,
+				      const struct env_message *copy)
+{
+	*mark_of(world, copy) = *mark_of(world, message);
+}
+
+/* Ends the message's flight or its time in a queue, always with a new step at its receiver. */
+static always_inline struct path_mark *reach_receiver(struct world *world,
+						      const struct env_message *message)
+{
+	struct path_graph *graph = world->outside->paths;
+	struct path_mark *mark = mark_of(world, message);
+
+	if (mark->part == PATH_CPU)
+		spend(graph, &mark->step, PATH_CPU_WAIT, message->to, world->now - mark->service);
+	extend(graph, &mark->step, (enum path_part)mark->part, message->to, world->now)->link =
+		mark->part == PATH_NETWORK ? LINK_COUNTED : LINK_PLAIN;
+	return mark;
+}
+
+never_inline void path_message_queued(struct world *world, const struct env_message *message)
+{
+	struct path_mark *mark = reach_receiver(world, message);
+
+	if (message->cpu == CPU_QUEUED)
+		mark->part = PATH_CPU;
+	else
+		mark->part = world->processes[message->to].status == PAUSED ? PATH_NODE_WAIT
+									    : PATH_DISK_WAIT;
+	mark->service = 0;
+}
+
+never_inline void path_message_scheduled(struct world *world, const struct env_message *message,
+					 nanoseconds duration)
+{
+	mark_of(world, message)->service = duration;
+}
+
+/* A message between the layers of a machine names its receiver as its sender. */
+static bool changes_node(const struct env_message *message)
+{
+	return message->from != message->to || message->kind == MESSAGE_PROPOSAL ||
+	       message->kind == MESSAGE_APPLIED;
+}
+
+never_inline void path_message_delivered(struct world *world, const struct env_message *message)
+{
+	struct path_graph *graph = world->outside->paths;
+	const struct answer_body *answer = (const struct answer_body *)message->body;
+
+	begin_event(world, reach_receiver(world, message)->step);
+	if (message->to < CLIENT_FIRST) {
+		if (changes_node(message))
+			add_anchor(graph);
+	} else if (message->kind == MESSAGE_ANSWER &&
+		   path_operation_of(graph, request_number(answer->id))) {
+		path_follow(graph, answer->id);
+		graph->detail_event = world->events;
+	}
+}
+
+/* ---- Timers and the CPU ---------------------------------------------------------------------- */
+
+never_inline void path_timer_armed(struct world *world, const struct timer *timer)
+{
+	mark_of(world, timer)->step = *current_step(world, timer->process);
+}
+
+never_inline void path_timer_fired(struct world *world, const struct timer *timer)
+{
+	struct path_graph *graph = world->outside->paths;
+	const struct process *node = &world->processes[timer->process];
+	nanoseconds due = clock_true(&node->clock, timer->deadline);
+
+	begin_event(world, mark_of(world, timer)->step);
+	due = lesser(greater(due, step_end(graph, graph->current)), world->now);
+	/* A request that rearms a periodic timer does not own all later heartbeats. */
+	extend(graph, &graph->current, PATH_TIMER, node->id, due)->owner = 0;
+	spend(graph, &graph->current,
+	      node->blocked_until == world->now ? PATH_DISK_WAIT : PATH_NODE_WAIT, node->id,
+	      world->now);
+}
+
+never_inline void path_cpu_charged(struct world *world, const struct process *node,
+				   nanoseconds duration)
+{
+	spend_cpu(world->outside->paths, current_step(world, node->id), node->id, duration,
+		  node->cpu.sending_until);
+}
+
+/* ---- The disk -------------------------------------------------------------------------------- */
+
+never_inline void path_write_issued(struct world *world, const struct process *node,
+				    ticket_t ticket)
+{
+	struct path_graph *graph = world->outside->paths;
+	struct path_disk *disk = &graph->disks[node->id];
+	path_step_id id = *current_step(world, node->id);
+	const bool is_covered = ticket <= node->disk.durable || ticket <= node->disk.syncing;
+	const bool is_recorded = disk->last_write > id;
+
+	if (ticket > node->disk.forced || is_covered || is_recorded)
+		return;
+	struct path_step *step = extend(graph, &id, PATH_DISK_WAIT, node->id,
+					greater(world->now, step_end(graph, id)));
+
+	step->link = LINK_WRITE;
+	step->other = disk->last_write;
+	add_anchor(graph);
+	disk->last_write = id;
+	if (!disk->first_write)
+		disk->first_write = id;
+}
+
+never_inline void path_sync_started(struct world *world, const struct process *node)
+{
+	struct path_graph *graph = world->outside->paths;
+	struct path_disk *disk = &graph->disks[node->id];
+	path_step_id id = disk->last_write;
+	struct path_step *step = extend(graph, &id, PATH_DISK_WAIT, node->id,
+					greater(world->now, step_end(graph, id)));
+
+	step->link = LINK_SYNC;
+	step->other = disk->first_write;
+	*disk = (struct path_disk){.sync = id, .start = world->now};
+}
+
+never_inline void path_sync_blocks(struct world *world, const struct process *node)
+{
+	struct path_graph *graph = world->outside->paths;
+	struct path_disk *disk = &graph->disks[node->id];
+
+	disk->end = node->blocked_until;
+	extend(graph, current_step(world, node->id), PATH_FSYNC, node->id, disk->end)->link =
+		LINK_COUNTED;
+	disk->sync = graph->current;
+	for (ref_t ref = node->released_first; ref; ref = message_at(world, ref)->next)
+		path_message_released(world, node, message_at(world, ref));
+}
+
+never_inline void path_sync_ended(struct world *world, const struct process *node)
+{
+	struct path_graph *graph = world->outside->paths;
+	struct path_disk *disk = &graph->disks[node->id];
+
+	disk->end = world->now;
+	begin_event(world, disk->sync);
+	/* A blocking fsync was counted when it started. */
+	extend(graph, &graph->current, PATH_FSYNC, node->id, world->now)->link =
+		node->disk.syncing ? LINK_COUNTED : LINK_PLAIN;
+}

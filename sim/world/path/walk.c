@@ -1,0 +1,180 @@
+/*
+ * Follows the causes of a response back to the operation's request. Invariant: the segments cover
+ * the time from the invocation to the response without gaps or overlaps.
+ */
+#include "sim/base/compare.h"
+#include "sim/world/path/internal.h"
+
+/* The most steps that one operation examines to choose among the writes of shared syncs. */
+enum { SEARCH_STEPS_MAX = 2048 };
+
+struct walk {
+	struct path_graph *graph;
+	const struct path_operation *operation;
+	uint32_t number;
+	path_step_id first;  /* The operation's first step that is still stored. */
+	unsigned budget;     /* The rest of SEARCH_STEPS_MAX. */
+	path_step_id *chain; /* From the response backwards. */
+	size_t length;
+	nanoseconds time; /* All later time has been attributed. */
+};
+
+static void chain_append(struct walk *walk, path_step_id id)
+{
+	*(path_step_id *)path_element(walk->graph, PATH_CHAIN, walk->length++, sizeof(id)) = id;
+}
+
+/* Returns the cause of a step. Of the writes that share a sync, it prefers the operation's own. */
+static inline path_step_id cause_of(const struct walk *walk, const struct path_step *step)
+{
+	if (step->link != LINK_SYNC || step->other == step->cause)
+		return step->cause;
+	for (path_step_id id = walk->operation->anchor; id >= step->other && id >= walk->first;) {
+		const struct path_step *anchor = path_step_at(walk->graph, id);
+
+		if (id <= step->cause && anchor->link == LINK_WRITE &&
+		    anchor->endpoint == step->endpoint)
+			return id;
+		id = anchor->earlier_anchor;
+	}
+	return step->cause;
+}
+
+/* Extends the chain from `id`. Returns true if it reaches a request of the operation. */
+static bool follow_causes(struct walk *walk, path_step_id id)
+{
+	while (id >= walk->first) {
+		const struct path_step *step = path_step_at(walk->graph, id);
+
+		chain_append(walk, id);
+		if (step->part == PATH_CLIENT)
+			return step->owner == walk->number;
+		id = cause_of(walk, step);
+	}
+	return false;
+}
+
+/* Searches depth first through the other writes of the syncs on the chain. Returns true if the
+ * chain then reaches a request of the operation. Otherwise the chain is invalid. */
+static bool try_other_writes(struct walk *walk)
+{
+	for (; walk->length && walk->budget; walk->budget--) {
+		struct path_step *step = path_step_at(walk->graph, walk->chain[--walk->length]);
+
+		if (step->link != LINK_WRITE || step->searched == walk->number)
+			continue;
+		step->searched = walk->number;
+		if (follow_causes(walk, step->other))
+			return true;
+	}
+	return false;
+}
+
+/* Returns the length of the chain down to its earliest step after an anchor, or 0 if it has none.
+ * The step must be on the anchor's node, unless `anywhere` is set. */
+static size_t find_join(const struct walk *walk, path_step_id id, bool anywhere)
+{
+	const struct path_step *anchor = path_step_at(walk->graph, id);
+	size_t length = 0;
+
+	for (size_t i = 1; i < walk->length && walk->chain[i] > id; i++) {
+		const struct path_step *step = path_step_at(walk->graph, walk->chain[i]);
+		bool is_eligible = anywhere ? step->endpoint < CLIENT_FIRST
+					    : step->endpoint == anchor->endpoint;
+
+		if (is_eligible && step->end >= anchor->end)
+			length = i + 1;
+	}
+	return length;
+}
+
+/* Replaces the start of the chain by the path to the operation's latest delivery that it can join.
+ * Returns the position of the step for which the operation waited, or 0 if there is none. */
+static size_t join_own_path(struct walk *walk, bool anywhere)
+{
+	for (path_step_id id = walk->operation->anchor; id >= walk->first;) {
+		const struct path_step *anchor = path_step_at(walk->graph, id);
+		size_t length = anchor->link == LINK_WRITE ? 0 : find_join(walk, id, anywhere);
+
+		if (length) {
+			walk->length = length;
+			follow_causes(walk, id);
+			return length - 1;
+		}
+		id = anchor->earlier_anchor;
+	}
+	return 0;
+}
+
+/* Returns the part of the time for which an operation waits for a step that it has not caused. */
+static enum path_part wait_for_step(const struct path_step *step)
+{
+	if (step->part == PATH_FSYNC || step->part == PATH_DISK_WAIT)
+		return PATH_DISK_WAIT;
+	return step->part == PATH_TIMER ? PATH_TIMER : PATH_NODE_WAIT;
+}
+
+/* Attributes the time from `start` to the earliest segment so far. */
+static inline void attribute(struct walk *walk, enum path_part part, endpoint_t endpoint,
+			     nanoseconds start)
+{
+	struct path_detail *detail = &walk->graph->detail;
+
+	start = lesser(greater(start, walk->operation->invoked), walk->time);
+	if (start == walk->time && part != PATH_NETWORK)
+		return;
+	struct path_segment *segment = path_element(walk->graph, PATH_SEGMENTS, detail->count++,
+						    sizeof(*segment));
+
+	*segment = (struct path_segment){walk->time - start, endpoint, (uint8_t)part};
+	detail->totals.parts[part] += walk->time - start;
+	walk->time = start;
+}
+
+static void attribute_chain(struct walk *walk, size_t join)
+{
+	struct operation_path *totals = &walk->graph->detail.totals;
+	const struct path_step *step = path_step_at(walk->graph, walk->chain[0]);
+
+	walk->time = step->end;
+	for (size_t i = 0; i + 1 < walk->length; i++) {
+		const struct path_step *cause = path_step_at(walk->graph, walk->chain[i + 1]);
+		enum path_part part = join && i == join ? wait_for_step(step)
+							: (enum path_part)step->part;
+
+		totals->messages += step->link == LINK_COUNTED && part == PATH_NETWORK;
+		totals->fsyncs += step->link == LINK_COUNTED && part == PATH_FSYNC;
+		attribute(walk, part, step->endpoint, cause->end);
+		step = cause;
+	}
+	const bool complete = step->part == PATH_CLIENT && step->owner == walk->number;
+
+	totals->truncated = !complete && walk->first > walk->operation->first;
+	attribute(walk, complete ? PATH_CLIENT : PATH_NODE_WAIT, step->endpoint, totals->invoked);
+}
+
+never_inline void path_follow(struct path_graph *graph, request_id id)
+{
+	const struct path_operation *operation = path_operation_of(graph, request_number(id));
+	size_t join = 0;
+
+	assert(operation);
+	struct walk walk = {.graph = graph,
+			    .operation = operation,
+			    .number = (uint32_t)request_number(id),
+			    .first = operation->first > graph->base ? operation->first
+								    : graph->base,
+			    .budget = SEARCH_STEPS_MAX,
+			    .chain = (path_step_id *)graph->regions[PATH_CHAIN].base};
+
+	if (!follow_causes(&walk, graph->current) && !try_other_writes(&walk)) {
+		walk.length = 0;
+		follow_causes(&walk, graph->current);
+		join = join_own_path(&walk, false);
+		if (!join)
+			join = join_own_path(&walk, true);
+	}
+	graph->detail.totals = (struct operation_path){.id = id, .invoked = operation->invoked};
+	graph->detail.count = 0;
+	attribute_chain(&walk, join);
+}
