@@ -316,8 +316,8 @@ enum observation {
 	SAW_TXN_BEGUN,
 	SAW_TXN_VOTED,   /* transaction, enum txn_vote                          promise */
 	SAW_TXN_DECIDED, /* transaction, commit?, by itself?; again on restart  promise */
-	SAW_LOCKED,      /* key, transaction, to write?; again after a restart  promise */
-	SAW_UNLOCKED,    /* key, transaction                                    promise */
+	SAW_LOCKED,      /* key, transaction, to write?; again after a restart */
+	SAW_UNLOCKED,    /* key, transaction */
 	SAW_TOKEN_HELD,  /* lock, token, remaining lease: see SAW_TOKEN_REQUESTED */
 	/* Terminates `observes`. Plug-ins compile it in, so further observations start at 20. */
 	OBSERVATION_COUNT = 19,
@@ -1117,10 +1117,10 @@ extern const struct model model_consensus;
 /* ---- What a handler says that it did: the same words for every protocol ---------------------- */
 
 /*
- * Judged when the handler has returned. Those marked "promise" bind only once every write of their
- * handler, and of those before it, is durable, wherever in the handler they stand: a crash before
- * that takes them back, and that is legal. Each may stand before or after the message that it
- * tells of: no crash lets that leave untold.
+ * Checked after the handler returns, so it may precede or follow the message that announces it. A
+ * "promise" binds after all writes of this and earlier handlers are durable; an earlier crash
+ * withdraws it. A read-only vote needs no write. If the handler forces no write, a transaction's
+ * vote or decision binds as soon as the handler's last message or response has left.
  */
 void env_observe(struct env *, enum observation, uint64_t a, uint64_t b, uint64_t c,
 		 const void *command, size_t size);

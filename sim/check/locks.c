@@ -3,9 +3,13 @@
  *
  * Locks are volatile. A node that restarts in doubt must reacquire its write locks before it grants
  * them to another transaction.
+ *
+ * Locks and unlocks arrive when they happen, so their order across nodes is exact. They can
+ * overtake the node's earlier vote or decision, which arrives after it is durable.
  */
 #include "sim/check/commitment.h"
 #include "sim/check/shadow_digest.h"
+#include "sim/world/disk/txn_promise.h"
 
 #include <inttypes.h>
 
@@ -23,12 +27,38 @@ static struct part_in *part_of(struct world *world, process_id id, uint64_t txn)
 	return commitment_part(world, commitment_of(world, txn), id);
 }
 
+/* A participant's state in its own memory, whether or not that state is durable. */
+struct volatile_part {
+	uint8_t vote; /* 1 + enum txn_vote; 0 before the vote */
+	uint32_t vote_incarnation;
+	bool decided;
+};
+
+static struct volatile_part volatile_part_of(struct world *world, process_id id, uint64_t txn)
+{
+	const struct process *process = world_process(world, id);
+	const struct part_in *durable = part_of(world, id, txn);
+	struct volatile_part part = {durable->vote, durable->vote_incarnation, durable->decided};
+
+	for (const struct held *pending = txn_promise_next(world, process, txn, NULL); pending;
+	     pending = txn_promise_next(world, process, txn, pending)) {
+		if (pending->what == SAW_TXN_DECIDED) {
+			part.decided = true;
+		} else if (!part.vote || (pending->b == VOTES_YES && part.vote != 1 + VOTES_YES)) {
+			part.vote = (uint8_t)(1 + pending->b);
+			part.vote_incarnation = commitments_of(world)->of[id].incarnation;
+		}
+	}
+	return part;
+}
+
 /* Transaction `txn` acquires a lock that conflicts with `lock`. */
 static void check_conflict(struct world *world, process_id id, const struct lock *lock,
 			   uint64_t txn)
 {
 	/* A node that replays its log reacquires the locks of earlier transactions. */
-	if (lock->lost && (part_of(world, id, lock->txn)->decided || part_of(world, id, txn)->vote))
+	if (lock->lost && (volatile_part_of(world, id, lock->txn).decided ||
+			   volatile_part_of(world, id, txn).vote))
 		return;
 	check_fact(world, &lock->fact, "locked k%" PRIu64 " for transaction %" PRIu64, lock->key,
 		   lock->txn);
@@ -48,17 +78,17 @@ static struct lock_step next_step(struct world *world, struct commitment *commit
 /* Does a lock after the vote only repeat one from before it? Recovery, a lagging shard replica and
  * a delayed request all do this. */
 static bool repeats_lock(struct world *world, process_id id, const struct part_in *part,
-			 bool writes)
+			 struct volatile_part now, bool writes)
 {
 	uint32_t incarnation = commitments_of(world)->of[id].incarnation;
-	bool replays = part->vote_incarnation != incarnation || world_protocol(world, id)->shards;
+	bool replays = now.vote_incarnation != incarnation || world_protocol(world, id)->shards;
 	/* A vote whose write was pending at a crash is first observed during recovery. */
 	bool recovers = part->last_lock.order ? part->last_lock.incarnation != incarnation
 					      : world_process(world, id)->crashes != 0;
 
-	if (part->vote == 1 + VOTES_YES)
-		return replays || recovers || part->decided;
-	return part->vote == 1 + ONLY_HAS_READ && !writes && replays;
+	if (now.vote == 1 + VOTES_YES)
+		return replays || recovers || now.decided;
+	return now.vote == 1 + ONLY_HAS_READ && !writes && replays;
 }
 
 static void record_growth(struct world *world, process_id id, uint64_t txn, bool writes)
@@ -66,12 +96,13 @@ static void record_growth(struct world *world, process_id id, uint64_t txn, bool
 	struct commitment *commitment = commitment_of(world, txn);
 	struct part_in *part = commitment_part(world, commitment, id);
 	struct lock_step step = next_step(world, commitment, id);
+	const struct volatile_part now = volatile_part_of(world, id, txn);
 
 	/* A node that gave up before its vote and then crashed executes its part from scratch. */
-	if (!part->vote && part->first_unlock.fact.process == id &&
+	if (!now.vote && part->first_unlock.fact.process == id &&
 	    part->first_unlock.incarnation != step.incarnation)
 		part->first_unlock.order = 0;
-	if (!repeats_lock(world, id, part, writes))
+	if (!repeats_lock(world, id, part, now, writes))
 		part->last_lock = step;
 }
 
@@ -131,14 +162,17 @@ void judged_unlocked(struct world *world, process_id id, uint64_t key, uint64_t 
 	struct commitments *all = commitments_of(world);
 	struct commitment *commitment = commitment_of(world, txn);
 	struct part_in *part = commitment_part(world, commitment, id);
+	const struct volatile_part now = volatile_part_of(world, id, txn);
 	ref_t *at = &all->of[id].locks;
 
 	for (struct lock *lock; *at; at = &lock->next) {
 		lock = arena_at(&world->arena, *at);
 		if (lock->key != key || lock->txn != txn)
 			continue;
-		if (lock->writes && part->vote == 1 + VOTES_YES && !part->decided) {
-			check_fact(world, &part->voted, "voted for transaction %" PRIu64, txn);
+		if (lock->writes && now.vote == 1 + VOTES_YES && !now.decided) {
+			struct fact voted = part->vote ? part->voted : fact_now(world, id);
+
+			check_fact(world, &voted, "voted for transaction %" PRIu64, txn);
 			check_fact_now(world, id, "released its write lock on k%" PRIu64, key);
 			check_report(world, RULE_UNLOCK_IN_DOUBT, id,
 				     "a participant in doubt must keep its write locks until the "
@@ -179,7 +213,7 @@ void check_locks(struct world *world, uint64_t core)
 
 	for (unsigned id = 0; all && id < world->process_count; id++) {
 		const struct process *process = &world->processes[id];
-		/* An unlock is observed only after the pending writes are durable. */
+		/* A node may keep its locks until its pending writes are durable. */
 		bool counts = members_that_count(world, process->group, core) >> id & 1 &&
 			      process->disk.forced <= process->disk.durable;
 

@@ -8,6 +8,7 @@
 #include "sim/base/cut.h"
 #include "sim/world/disk/blocks.h"
 #include "sim/world/disk/internal.h"
+#include "sim/world/disk/txn_promise.h"
 #include "sim/world/external_nodes.h"
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/contract.h"
@@ -70,7 +71,12 @@ void effect_message(struct process *process, struct env_message *message, ticket
 
 	message->group = process->group;
 	message->after = after;
-	effect_add(&process->env, EFFECT_MESSAGE)->message = arena_ref(&world->arena, message);
+	struct effect *effect = effect_add(&process->env, EFFECT_MESSAGE);
+
+	effect->message = arena_ref(&world->arena, message);
+	/* txn_promise_ticket() needs these after the network may have freed the message. */
+	effect->what = message->kind;
+	effect->a = after;
 }
 
 /* A node of another protocol would misread the message. All servers send the same packets. */
@@ -439,8 +445,8 @@ static bool is_promise(uint32_t what)
 {
 	const uint64_t promises = 1u << SAW_TERM_ENTERED | 1u << SAW_VOTED | 1u << SAW_PROMISED |
 				  1u << SAW_ACCEPTED | 1u << SAW_TXN_VOTED | 1u << SAW_TXN_DECIDED |
-				  1u << SAW_LOCKED | 1u << SAW_UNLOCKED | 1u << SAW_APPENDED |
-				  UINT64_C(1) << SAW_TOKEN_USED | UINT64_C(1) << SAW_FAST_ACCEPTED;
+				  1u << SAW_APPENDED | UINT64_C(1) << SAW_TOKEN_USED |
+				  UINT64_C(1) << SAW_FAST_ACCEPTED;
 
 	return promises >> what & 1;
 }
@@ -683,13 +689,17 @@ static inline void carry_observation(struct world *world, struct process *proces
 {
 	const struct observer *observer = world->above->observer;
 	bool promise = is_promise(effect->what);
-	bool writing = process->disk.forced > process->disk.durable;
+	ticket_t after = process->disk.forced;
+
+	if (txn_promise_is(effect->what) && after > process->disk.durable)
+		after = txn_promise_ticket(world, process, effect);
+	bool writing = after > process->disk.durable;
 
 	if (promise && observer && !writing)
 		observer->unwritten(world, process->id, effect->what, effect->a, effect->b);
 	if (promise && writing) {
 		held_add(world, process,
-			 &(struct held){.after = process->disk.forced,
+			 &(struct held){.after = after,
 					.first = first_write(world->outside),
 					.event = (uint32_t)world->events,
 					.what = effect->what,

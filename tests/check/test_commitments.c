@@ -407,7 +407,108 @@ static void unanimity_is_checked_once_the_participants_are_known(void)
 	court_expect(world, RULE_COMMIT_WITHOUT_ALL_VOTES, N1);
 }
 
+/* ---- Reports while the disk is busy ---------------------------------------------------------- */
+
+/* One handler. It may force a write, and sends a message that waits for `ticket`. */
+static void reports(struct world *world, process_id id, enum observation what, uint64_t value,
+		    bool writes, ticket_t ticket)
+{
+	struct env *env = court_begins(world, id);
+
+	if (writes)
+		env_cell_put(env, 0, "", 0);
+	env_observe(env, what, TXN, value, 0, NULL, 0);
+	env_send_after(env, ticket, N3, COURT_ENTRIES, 0);
+	court_ends(world, id);
+}
+
+static struct world *with_unrelated_write(process_id id)
+{
+	struct world *world = participants();
+
+	env_cell_put(court_begins(world, id), 1, "", 0);
+	court_ends(world, id);
+	return world;
+}
+
+static void a_busy_disk_does_not_reorder_locks(void)
+{
+	for (unsigned busy = N1; busy <= N2; busy++) {
+		for (unsigned late = 0; late < 2; late++) {
+			struct world *world = with_unrelated_write((process_id)busy);
+
+			court_says(world, N2, SAW_LOCKED, KEY, TXN, false);
+			if (!late)
+				court_says(world, N1, SAW_LOCKED, KEY, TXN, false);
+			court_says(world, N2, SAW_UNLOCKED, KEY, TXN, 0);
+			if (late)
+				court_says(world, N1, SAW_LOCKED, KEY, TXN, false);
+			court_rests(world);
+			court_says(world, N3, SAW_TXN_DECIDED, TXN, true, false);
+			court_expect(world, late ? RULE_LOCK_AFTER_UNLOCK : RULE_NONE, N3);
+		}
+	}
+}
+
+static void an_unlock_follows_the_pending_vote_and_decision(void)
+{
+	for (unsigned decided = 0; decided < 2; decided++) {
+		struct world *world = participants();
+
+		court_says(world, N1, SAW_LOCKED, KEY, TXN, true);
+		reports(world, N1, SAW_TXN_VOTED, VOTES_YES, true, AFTER_ALL);
+		if (decided)
+			reports(world, N1, SAW_TXN_DECIDED, false, true, AFTER_ALL);
+		court_says(world, N1, SAW_UNLOCKED, KEY, TXN, 0);
+		court_expect(world, decided ? RULE_NONE : RULE_UNLOCK_IN_DOUBT, N1);
+	}
+}
+
+static void a_vote_waits_only_for_the_writes_that_it_depends_on(void)
+{
+	static const struct {
+		ticket_t ticket;
+		enum txn_vote vote;
+		bool writes, repeats, counts;
+	} cases[] = {{.vote = ONLY_HAS_READ, .writes = true, .counts = true},
+		     {.vote = VOTES_YES, .counts = true},
+		     {.vote = VOTES_YES, .ticket = AFTER_ALL},
+		     {.vote = VOTES_YES, .ticket = 1},
+		     {.vote = VOTES_YES, .writes = true},
+		     {.vote = VOTES_YES, .writes = true, .repeats = true}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct world *world = with_unrelated_write(N1);
+
+		court_says(world, N2, SAW_TXN_BEGUN, TXN, 1, 0);
+		reports(world, N1, SAW_TXN_VOTED, cases[i].vote, cases[i].writes, cases[i].ticket);
+		if (cases[i].repeats)
+			reports(world, N1, SAW_TXN_VOTED, cases[i].vote, false, 0);
+		court_says(world, N2, SAW_TXN_DECIDED, TXN, true, false);
+		court_expect(world, cases[i].counts ? RULE_NONE : RULE_COMMIT_WITHOUT_ALL_VOTES,
+			     N2);
+	}
+}
+
+static void an_announced_decision_binds_across_a_crash(void)
+{
+	for (unsigned announced = 0; announced < 2; announced++) {
+		struct world *world = with_unrelated_write(N1);
+
+		reports(world, N1, SAW_TXN_DECIDED, true, false, announced ? 0 : AFTER_ALL);
+		court_restarts(world, N1);
+		court_says(world, N2, SAW_TXN_DECIDED, TXN, false, false);
+		court_expect(world, announced ? RULE_CONFLICTING_DECISIONS : RULE_NONE, N2);
+	}
+}
+
 CU_TestInfo commitments_tests[] = {
+	{"a busy disk does not reorder locks", a_busy_disk_does_not_reorder_locks},
+	{"an unlock follows the pending vote and decision",
+	 an_unlock_follows_the_pending_vote_and_decision},
+	{"a vote waits only for the writes that it depends on",
+	 a_vote_waits_only_for_the_writes_that_it_depends_on},
+	{"an announced decision binds across a crash", an_announced_decision_binds_across_a_crash},
 	{"who forgets that he has read reads on", who_forgets_that_he_has_read_reads_on},
 	{"who forgets that he gave up executes anew", who_forgets_that_he_gave_up_executes_anew},
 	{"all participants must vote for it", all_participants_must_vote_for_it},

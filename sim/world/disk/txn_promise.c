@@ -1,0 +1,57 @@
+/* See txn_promise.h. */
+#include "sim/world/disk/txn_promise.h"
+
+#include "sim/world/disk/internal.h"
+
+const struct held *txn_promise_next(const struct world *world, const struct process *process,
+				    uint64_t txn, const struct held *previous)
+{
+	for (ref_t at = previous ? previous->next : process->held_first; at;) {
+		const struct held *held = arena_at(&world->arena, at);
+
+		if (!held->message && txn_promise_is(held->what) && held->a == txn)
+			return held;
+		at = held->next;
+	}
+	return NULL;
+}
+
+/* Returns the latest write that the handler's messages and responses wait for. Returns AFTER_ALL if
+ * there are none, or if the handler has forced a write. Refusals and redirects take no ticket, so
+ * they do not count. */
+static ticket_t announced_after(struct outside *outside, const struct disk *disk)
+{
+	const ticket_t own_write = first_write(outside);
+	ticket_t latest = 0;
+	bool announced = false;
+
+	if (own_write && own_write <= disk->forced)
+		return AFTER_ALL;
+	for (uint32_t i = 0; i < outside->effect_count; i++) {
+		const struct effect *effect = &outside->effects[i];
+
+		if (effect->kind != EFFECT_MESSAGE ||
+		    (effect->what != MESSAGE_PROTOCOL && effect->what != MESSAGE_ANSWER))
+			continue;
+		announced = true;
+		if (effect->a > latest)
+			latest = effect->a;
+	}
+	return announced ? latest : AFTER_ALL;
+}
+
+ticket_t txn_promise_ticket(const struct world *world, const struct process *process,
+			    const struct effect *saw)
+{
+	assert(txn_promise_is(saw->what));
+	const bool read_only = saw->what == SAW_TXN_VOTED && saw->b == ONLY_HAS_READ;
+	ticket_t ticket = read_only ? 0 : announced_after(world->outside, &process->disk);
+
+	if (ticket >= process->disk.forced)
+		return process->disk.forced;
+	for (const struct held *earlier = txn_promise_next(world, process, saw->a, NULL); earlier;
+	     earlier = txn_promise_next(world, process, saw->a, earlier))
+		if (earlier->after > ticket)
+			ticket = earlier->after;
+	return ticket;
+}
