@@ -9,6 +9,14 @@ static const struct work_options *options_of(const struct env *env)
 	return env_options(env); /* they begin with these */
 }
 
+/* Sends a message that depends on no log record. A participant may even read the result of a commit
+ * whose record is still being written: after a crash, it would learn that commit again. */
+static void *send_unlogged(struct env *env, const struct work *work, process_id to, unsigned type,
+			   size_t count)
+{
+	return env_send_after(env, work->manager.boot_write, to, type, count);
+}
+
 /* ---- Jobs ------------------------------------------------------------------------------------ */
 
 static struct job **place_of(struct work *work, uint64_t txn)
@@ -34,7 +42,7 @@ static struct job *job_create(struct env *env, struct work *work, struct job **p
 			      uint64_t who)
 {
 	*place = env_alloc(env, sizeof(**place));
-	**place = (struct job){.txn = txn, .who = who};
+	**place = (struct job){.txn = txn, .who = who, .depends_on = ALL_WRITES};
 	work->coordinates++;
 	return *place;
 }
@@ -74,6 +82,21 @@ void job_end(struct env *env, struct work *work, struct job *job)
 	env_free(env, job->answer);
 	env_free(env, job->command);
 	env_free(env, job);
+}
+
+void *job_send(struct env *env, const struct job *job, process_id to, unsigned type)
+{
+	if (job->depends_on == ALL_WRITES)
+		return env_send(env, to, type, 0);
+	return env_send_after(env, job->depends_on, to, type, 0);
+}
+
+void job_depend_on_all(const struct work *work, uint64_t txn)
+{
+	struct job *job = job_of(work, txn);
+
+	if (job)
+		job->depends_on = ALL_WRITES;
 }
 
 unsigned job_rank(const struct job *job, process_id id)
@@ -133,10 +156,10 @@ static struct keepers keepers_of(const struct env *env, const struct work *work,
 	return keepers;
 }
 
-static void send_execute(struct env *env, const struct job *job, const struct keepers *keepers,
-			 process_id to)
+static void send_execute(struct env *env, const struct work *work, const struct job *job,
+			 const struct keepers *keepers, process_id to)
 {
-	struct execute *execute = env_send(env, to, EXECUTE, 0);
+	struct execute *execute = send_unlogged(env, work, to, EXECUTE, 0);
 	uint8_t part[COMMAND_MAX];
 	uint64_t parts = 0;
 
@@ -154,7 +177,7 @@ static void execute_all(struct env *env, struct work *work, struct job *job)
 
 	for (unsigned i = 0; i < work->member_count; i++)
 		if (job->who & ~job->heard & (uint64_t)1 << work->members[i])
-			send_execute(env, job, &keepers, work->members[i]);
+			send_execute(env, work, job, &keepers, work->members[i]);
 	job_wait(env, work, job);
 }
 
@@ -163,6 +186,8 @@ static bool begin_anew(struct env *env, struct work *work, struct job *job)
 	uint64_t txn = manager_name_txn(env, &work->manager, ++work->begun);
 	struct job *next = NULL;
 
+	if (work->begun % TXNS_PER_BOOT == 0) /* This handler has now forced a write. */
+		job->depends_on = ALL_WRITES;
 	if (job->request && job->restarts < options_of(env)->restarts &&
 	    !manager_is_stale(env, options_of(env)->timeout, job->asked))
 		next = job_start(env, work, txn,
@@ -186,12 +211,14 @@ static void answer(struct env *env, struct job *job)
 {
 	if (!job->request)
 		return;
-	if (job->commit)
-		env_reply(env, job->request, job->answer, job->answer_size);
-	else if (job->refused) /* that nothing of it was done is an answer, too */
-		env_reply(env, job->request, NULL, 0);
-	else
+	size_t size = job->commit ? job->answer_size : 0; /* Empty if an app refused its part. */
+
+	if (!job->commit && !job->refused)
 		env_refuse(env, job->request);
+	else if (job->depends_on == ALL_WRITES)
+		env_reply(env, job->request, job->answer, size);
+	else
+		env_reply_after(env, job->depends_on, job->request, job->answer, size);
 	job->request = 0;
 }
 
@@ -237,9 +264,9 @@ static void take_answer(struct env *env, struct job *job, const void *body)
 }
 
 /* Nobody has voted, and nobody must hear of it; but they hold locks. */
-static void release(struct env *env, process_id member, uint64_t txn)
+static void release(struct env *env, const struct work *work, process_id member, uint64_t txn)
 {
-	struct about *about = env_send(env, member, RELEASE, 0);
+	struct about *about = send_unlogged(env, work, member, RELEASE, 0);
 
 	about->txn = txn;
 }
@@ -248,7 +275,7 @@ static void give_up_job(struct env *env, struct work *work, struct job *job)
 {
 	for (unsigned i = 0; i < work->member_count; i++)
 		if (job->who >> work->members[i] & 1)
-			release(env, work->members[i], job->txn);
+			release(env, work, work->members[i], job->txn);
 	job_answer(env, work, job);
 	job_end(env, work, job);
 }
@@ -261,7 +288,7 @@ void on_executed(struct env *env, void *state, process_id from, const void *body
 
 	(void)count;
 	if (!job && executed->how != GAVE_UP) /* it was asked after it had been released */
-		release(env, from, executed->txn);
+		release(env, work, from, executed->txn);
 	if (!job || job->phase != WORK_EXECUTING)
 		return;
 	if (executed->how == GAVE_UP) {
@@ -312,7 +339,7 @@ void branch_wait(struct env *env, const struct work *work, const struct branch *
 
 static struct executed *tell(struct env *env, const struct work *work, uint64_t txn, unsigned how)
 {
-	struct executed *executed = env_send(env, txn_coordinator(txn), EXECUTED, 0);
+	struct executed *executed = send_unlogged(env, work, txn_coordinator(txn), EXECUTED, 0);
 
 	*executed = (struct executed){.txn = txn, .boots = work->manager.boots, .how = how};
 	return executed;
@@ -462,6 +489,14 @@ bool work_vote(struct env *env, struct work *work, uint64_t txn, uint64_t boots,
 		return outcome == HAS_READ;
 	}
 	return true;
+}
+
+void *work_send_vote(struct env *env, const struct work *work, enum txn_vote vote, process_id to,
+		     unsigned type, size_t count)
+{
+	if (vote == VOTES_YES)
+		return env_send(env, to, type, count);
+	return send_unlogged(env, work, to, type, count);
 }
 
 /* ---- Boot ------------------------------------------------------------------------------------ */

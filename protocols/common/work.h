@@ -34,7 +34,11 @@ struct job {
 	bool commit;     /* The outcome, once it is decided. */
 	uint64_t out;    /* The participants that need no decision: they only read, or voted no. */
 	uint64_t record; /* Only for a planted bug: the last log index after twopc's decision. */
+	/* The write that job_send() and job_answer() wait for, or 0. It starts as ALL_WRITES. A
+	 * protocol that lowers it must raise it with each forced write for the transaction. */
+	ticket_t depends_on;
 };
+#define ALL_WRITES UINT64_MAX /* In place of a ticket: wait as env_send() does. */
 enum { WORK_EXECUTING };
 
 /* Client requests may use only the first CLIENT_JOBS slots. The other slots are reserved for
@@ -184,6 +188,11 @@ struct job *job_take_over(struct env *, struct work *, uint64_t txn, uint64_t wh
 /* Returns true if no client slot is free, or if the buggify point `coordinator-full` says so. */
 bool work_is_full(struct env *, struct work *);
 void job_end(struct env *, struct work *, struct job *);
+/* Like env_send() without elements, but waits only for `job->depends_on`. */
+void *job_send(struct env *, const struct job *, process_id to, unsigned type);
+/* Sets `depends_on` to ALL_WRITES if this node coordinates `txn`. Call it if the node logs an
+ * outcome as a participant, which its job may then announce. */
+void job_depend_on_all(const struct work *, uint64_t txn);
 /* Of those who take part, which one it is. */
 unsigned job_rank(const struct job *, process_id);
 /* A phase begins: nobody has answered yet; `again` is called when the wait is in vain. */
@@ -197,6 +206,9 @@ void job_answer(struct env *, struct work *, struct job *);
  * written down, and leaves when it is. False: it is decided already, and there is nothing to say.
  */
 bool work_vote(struct env *, struct work *, uint64_t txn, uint64_t boots, enum txn_vote *);
+/* Like env_send(), for the message that carries a vote. Only a yes has a record to wait for. */
+void *work_send_vote(struct env *, const struct work *, enum txn_vote, process_id to, unsigned type,
+		     size_t count);
 /* So many time-outs from now `in_doubt` is called, or it gives up. */
 void branch_wait(struct env *, const struct work *, const struct branch *, unsigned times);
 /* Whoever waits for locks that are free now goes on: at the end of each handler that ends a branch.

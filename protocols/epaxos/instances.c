@@ -220,11 +220,26 @@ void epaxos_observe(struct env *env, const struct epaxos *epaxos, enum observati
 	env_observe(env, observation, id, ballot, 0, bytes, epaxos->vector_size + value.size);
 }
 
+/* A Commit depends only on the record of a fast commit. The Accept of ballot 0 depends only on the
+ * record that its PreAccept has waited for. */
+static void *begin_message(struct env *env, const struct epaxos *epaxos, process_id to,
+			   unsigned type, struct header header, size_t count)
+{
+	const struct instance *committed = type == COMMIT ? instance_find(epaxos, header.instance)
+							  : NULL;
+
+	if (committed)
+		return env_send_after(env, committed->commit_ticket, to, type, count);
+	if (type == ACCEPT && header.ballot == 0)
+		return env_send_after(env, 0, to, type, count);
+	return env_send(env, to, type, count);
+}
+
 void *epaxos_send(struct env *env, const struct epaxos *epaxos, process_id to, unsigned type,
 		  struct header header, struct value value)
 {
 	size_t fixed_size = type == PREPARE_OK ? sizeof(struct prepare_ok) : sizeof(header);
-	char *body = env_send(env, to, type, value.deps ? epaxos->size : 0);
+	char *body = begin_message(env, epaxos, to, type, header, value.deps ? epaxos->size : 0);
 
 	memcpy(body, &header, sizeof(header));
 	if (value.deps)

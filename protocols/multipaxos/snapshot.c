@@ -39,7 +39,11 @@ static void drop_votes(struct env *env, struct multipaxos *paxos)
 	paxos->dropped = paxos->snapshot;
 	if (paxos->dropped)
 		env_observe(env, SAW_COMPACTED, paxos->dropped, 0, 0, NULL, 0);
-	env_cell_drop(env, 1, paxos->dropped);
+	ticket_t first = env_log_ticket(env) + 1;
+
+	/* The deletions need no fsync, because a boot repeats them. */
+	if (env_cell_drop(env, 1, paxos->dropped) >= first)
+		env_write_lazily(env, first);
 }
 
 void paxos_snapshot_boots(struct env *env, struct multipaxos *paxos)

@@ -25,20 +25,21 @@ static struct found *found_of(struct paxoscommit *self, const struct job *job,
 
 /* ---- The decision ---------------------------------------------------------------------------- */
 
-static void end(struct env *env, struct work *work, struct job *job, bool commit)
+static void conclude(struct env *env, struct work *work, struct job *job, bool commit)
 {
 	job->commit = commit;
 	env_observe(env, SAW_TXN_DECIDED, job->txn, commit, 0, NULL, 0);
 	job_answer(env, work, job);
-	job_end(env, work, job);
 }
 
 void leader_told(struct env *env, struct work *work, uint64_t txn, bool commit)
 {
 	struct job *job = job_of(work, txn);
 
-	if (job)
-		end(env, work, job, commit);
+	if (!job)
+		return;
+	conclude(env, work, job, commit);
+	job_end(env, work, job);
 }
 
 /* All who take part, but for those who have only read; and the client's coordinator. */
@@ -49,6 +50,7 @@ static void decide(struct env *env, struct paxoscommit *self, struct job *job, b
 
 	if (leading->ballot && commit)
 		env_sometimes(env, FINISHED_COMMIT);
+	conclude(env, &self->work, job, commit);
 	for (unsigned i = 0; i < self->work.member_count; i++) {
 		process_id to = self->work.members[i];
 		bool needs = job->who >> to & 1 &&
@@ -56,11 +58,11 @@ static void decide(struct env *env, struct paxoscommit *self, struct job *job, b
 
 		if (!needs && (to != coordinator || to == env_self(env)))
 			continue;
-		struct decision *decision = env_send(env, to, DECISION, 0);
+		struct decision *decision = job_send(env, job, to, DECISION);
 
 		*decision = (struct decision){job->txn, commit};
 	}
-	end(env, &self->work, job, commit);
+	job_end(env, &self->work, job);
 }
 
 /* F + 1 of 2F + 1 acceptors: any two such sets share one (GL 4.1). */
@@ -141,7 +143,7 @@ static void ask_to_prepare(struct env *env, const struct work *work, const struc
 
 		if (!(job->who >> to & 1))
 			continue;
-		struct prepare *prepare = env_send(env, to, PREPARE, 0);
+		struct prepare *prepare = job_send(env, job, to, PREPARE);
 
 		*prepare = (struct prepare){job->txn, job->boots[job_rank(job, to)], job->who};
 	}
@@ -152,6 +154,7 @@ void paxoscommit_begun(struct env *env, struct work *work, struct job *job)
 	struct paxoscommit *self = (struct paxoscommit *)work;
 
 	*leading_of(self, job) = (struct leading){0};
+	job->depends_on = 0; /* A leader logs nothing. */
 	job_enter(env, work, job, VOTING);
 	ask_to_prepare(env, work, job);
 	sweep_later(env, self);

@@ -25,8 +25,8 @@ static void propose(struct env *env, const struct paxoscommit *self, const struc
 	unsigned acceptors = options->thrifty ? self->faults + 1 : 2 * self->faults + 1;
 
 	for (unsigned i = 0; i < acceptors; i++) {
-		struct phase_a *phase_2a = env_send(env, acceptor_of(self, asked->txn, i), PHASE_2A,
-						    1);
+		struct phase_a *phase_2a = work_send_vote(
+			env, &self->work, vote, acceptor_of(self, asked->txn, i), PHASE_2A, 1);
 		struct value *value = (struct value *)(phase_2a + 1);
 
 		*phase_2a = (struct phase_a){.txn = asked->txn, .who = asked->who};
@@ -81,6 +81,7 @@ void paxoscommit_on_decision(struct env *env, void *state, process_id from, cons
 	if (branch) /* who also leads it tells others */
 		manager_decide(env, &work->manager, branch, decision->commit,
 			       !job_of(work, decision->txn));
+	job_depend_on_all(work, decision->txn);
 	leader_told(env, work, decision->txn, decision->commit);
 	work_wake(env, work);
 	manager_tidy(env, &work->manager, nothing_more, work);

@@ -4,7 +4,8 @@
  * Its main invariant: it applies and answers only what its disk can't lose any more. A write goes
  * to a write-ahead log (Gray 1978), and is applied and answered when the disk reports it durable; a
  * read looks at what is applied. Each boot takes a new term, so that an entry that a crash took
- * back and the one in its place never share an (index, term).
+ * back and the one in its place never share an (index, term). A response therefore waits for no
+ * further write.
  */
 #include "protocols/common/backlog.h"
 #include "protocols/common/inspect.h"
@@ -47,7 +48,7 @@ static void commit_up_to(struct env *env, struct single *single, uint64_t last)
 		request_id request = pending_take(&single->pending, entry.index, entry.term);
 
 		if (request)
-			env_reply(env, request, answer, size);
+			env_reply_after(env, 0, request, answer, size);
 	}
 }
 
@@ -97,7 +98,7 @@ static void on_request(struct env *env, void *state, const struct request *reque
 		size_t size;
 		const void *answer = env_query(env, request->command, request->size, &size);
 		env_observe(env, SAW_READ_SERVED, request->id, single->commit, 0, NULL, 0);
-		env_reply(env, request->id, answer, size);
+		env_reply_after(env, 0, request->id, answer, size);
 	} else {
 		struct written entry = env_log_append(env, single->term, request->command,
 						      request->size);

@@ -33,7 +33,9 @@ static void to_acceptors(struct env *env, const struct synod *synod, uint64_t se
 			prepare->instance = proposal->instance;
 			prepare->ballot = proposal->ballot;
 		} else {
-			struct accept *accept = env_send(env, synod->members[i], ACCEPT, 0);
+			/* The ballot was durable before its Prepare left. */
+			struct accept *accept = env_send_after(env, 0, synod->members[i], ACCEPT,
+							       0);
 
 			accept->instance = proposal->instance;
 			accept->ballot = proposal->ballot;
@@ -129,7 +131,7 @@ static void tell_chosen(struct env *env, struct value proposed, request_id reque
 	size_t size;
 	const void *answer = env_apply(env, 0, proposed.command, proposed.size, &size);
 
-	env_reply(env, request, answer, size);
+	env_reply_after(env, 0, request, answer, size);
 }
 
 void synod_proposer_learned(struct env *env, struct synod *synod, uint64_t instance)

@@ -21,17 +21,19 @@ void threepc_tell_decision(struct env *env, process_id to, uint64_t txn, bool co
 static void ask_one(struct env *env, struct threepc *threepc, const struct job *job, process_id to)
 {
 	if (job->phase == TELLING) {
-		threepc_tell_decision(env, to, job->txn, job->commit);
+		struct decision *decision = job_send(env, job, to, DECISION);
+
+		*decision = (struct decision){job->txn, job->commit};
 	} else if (job->phase == VOTING) {
-		struct prepare *prepare = env_send(env, to, PREPARE, 0);
+		struct prepare *prepare = job_send(env, job, to, PREPARE);
 
 		prepare->txn = job->txn;
 		prepare->boots = job->boots[job_rank(job, to)];
 	} else {
 		const struct bid *bid = bid_of(threepc, job);
 		unsigned attempt = bid->commits ? PRECOMMIT : PREABORT;
-		struct numbered *numbered = env_send(env, to,
-						     job->phase == ASKING ? STATE_REQ : attempt, 0);
+		struct numbered *numbered = job_send(env, job, to,
+						     job->phase == ASKING ? STATE_REQ : attempt);
 
 		numbered->txn = job->txn;
 		numbered->number = bid->number;
@@ -59,6 +61,7 @@ void threepc_ask(struct env *env, struct threepc *threepc, const struct job *job
 
 void threepc_begun(struct env *env, struct work *work, struct job *job)
 {
+	job->depends_on = 0;
 	job_enter(env, work, job, VOTING);
 	threepc_ask(env, (struct threepc *)work, job);
 }
@@ -113,6 +116,8 @@ void threepc_attempt(struct env *env, struct threepc *threepc, struct job *job, 
 
 	bid->commits = commit;
 	threepc_assert_quorum(env, job, bid, 1);
+	if (threepc->variant->recovers) /* Each further phase starts with a forced write. */
+		job->depends_on = ALL_WRITES;
 	if (job->phase == VOTING)
 		threepc_keep(env, threepc, RECORD_ATTEMPTS, job->txn, job->who);
 	job_enter(env, &threepc->work, job, ATTEMPTING);

@@ -78,7 +78,7 @@ void threepc_on_prepare(struct env *env, void *state, process_id from, const voi
 
 	(void)count;
 	if (work_vote(env, &threepc->work, prepare->txn, prepare->boots, &vote)) {
-		struct vote *told = env_send(env, from, VOTE, 0);
+		struct vote *told = work_send_vote(env, &threepc->work, vote, from, VOTE, 0);
 
 		told->txn = prepare->txn;
 		told->vote = vote;
@@ -135,7 +135,8 @@ static void make_ready(struct env *env, struct threepc *threepc, process_id from
 	env_observe(env, SAW_ACCEPTED, asked->txn, asked->number, 0, &commits, sizeof(commits));
 	branch_wait(env, &threepc->work, branch, PATIENCE);
 	threepc_assert_response(env, stance, 2);
-	struct numbered *ack = env_send(env, from, ACK, 0);
+	struct numbered *ack = threepc->variant->recovers ? env_send(env, from, ACK, 0)
+							  : env_send_after(env, 0, from, ACK, 0);
 
 	*ack = *asked;
 }
@@ -167,6 +168,7 @@ void threepc_on_decision(struct env *env, void *state, process_id from, const vo
 	if (branch) /* who also coordinates it tells others */
 		manager_decide(env, &threepc->work.manager, branch, decision->commit,
 			       !recovers && !job);
+	job_depend_on_all(&threepc->work, decision->txn);
 	if (job && job->phase != TELLING) /* the rules TR1 and TR2: so have all others */
 		threepc_decide(env, threepc, job, decision->commit);
 	if (recovers) {

@@ -35,13 +35,14 @@ static void ask(struct env *env, const struct work *work, const struct job *job)
 		if (!(job->who & ~job->heard & (uint64_t)1 << to))
 			continue;
 		if (job->phase == TELLING) {
+			struct decision *decision = job_send(env, job, to, DECISION);
+
+			*decision = (struct decision){job->txn, job->commit};
 			if (BUG(env, RECOVERS_WRONG_ID))
-				send_decision(env, to, wrong_id(work, job->txn), job->commit);
-			else
-				send_decision(env, to, job->txn, job->commit);
+				decision->txn = wrong_id(work, job->txn);
 			continue;
 		}
-		struct prepare *prepare = env_send(env, to, PREPARE, 0);
+		struct prepare *prepare = job_send(env, job, to, PREPARE);
 
 		prepare->txn = job->txn;
 		prepare->boots = job->boots[job_rank(job, to)];
@@ -60,17 +61,20 @@ bool wants_acks(const struct env *env, bool commit)
 	return presumes(env) == PRESUMES_NOTHING || commit == (presumes(env) == PRESUMES_ABORT);
 }
 
-static void write_down(struct env *env, uint64_t kind, const struct job *job, bool lazily)
+/* The job's later messages wait for the record, unless it is lazy. */
+static void write_down(struct env *env, uint64_t kind, struct job *job, bool lazily)
 {
 	ticket_t ticket = manager_write(
 		env, (struct manager_record){.kind = kind, .txn = job->txn, .who = job->who});
 
 	if (lazily)
 		env_write_lazily(env, ticket);
+	else
+		job->depends_on = ticket;
 }
 
 /* MLO, 3.1 to 3.3: which presumption needs which record. */
-static void log_decision(struct env *env, const struct job *job)
+static void log_decision(struct env *env, struct job *job)
 {
 	bool any = job->who != 0; /* needs it */
 
@@ -80,13 +84,6 @@ static void log_decision(struct env *env, const struct job *job)
 		write_down(env, RECORD_REJECTED, job, false);
 	else if (!job->commit && !any && presumes(env) == PRESUMES_COMMIT)
 		write_down(env, RECORD_END, job, true); /* of what it was collecting for */
-}
-
-/* All have heard of it who must. */
-static void end(struct env *env, struct work *work, struct job *job)
-{
-	job_end(env, work, job);
-	manager_tidy(env, &work->manager, coordinator_rest, work);
 }
 
 static void decide(struct env *env, struct work *work, struct job *job, bool commit)
@@ -100,13 +97,17 @@ static void decide(struct env *env, struct work *work, struct job *job, bool com
 	job_enter(env, work, job, TELLING);
 	ask(env, work, job);
 	if (!job->who || !wants_acks(env, commit))
-		end(env, work, job);
+		job_end(env, work, job);
 }
 
 void twopc_begun(struct env *env, struct work *work, struct job *job)
 {
-	if (presumes(env) == PRESUMES_COMMIT)
+	job->depends_on = 0;
+	if (presumes(env) == PRESUMES_COMMIT) {
+		/* Its commits get no acknowledgements, so on_ack() would not compact the log. */
+		manager_tidy(env, &work->manager, coordinator_rest, work);
 		write_down(env, RECORD_COLLECTING, job, false);
+	}
 	job_enter(env, work, job, VOTING);
 	ask(env, work, job);
 }
@@ -148,7 +149,8 @@ void on_ack(struct env *env, void *state, process_id from, const void *body, siz
 	if (job->who & ~job->heard && !BUG(env, ENDS_TOO_SOON))
 		return;
 	write_down(env, RECORD_END, job, true);
-	end(env, work, job);
+	job_end(env, work, job);
+	manager_tidy(env, &work->manager, coordinator_rest, work);
 }
 
 void coordinator_asked(struct env *env, struct work *work, process_id from, uint64_t txn)
@@ -236,7 +238,7 @@ void coordinator_rest(struct env *env, void *state)
 
 	env_sometimes(env, TIDIED);
 	for (unsigned i = 0; i < JOBS; i++) {
-		const struct job *job = work->jobs[i];
+		struct job *job = work->jobs[i];
 
 		if (job && job->commit && BUG(env, CHECKPOINT_OMITS_COMMIT) &&
 		    job->record > env_log_durable(env))

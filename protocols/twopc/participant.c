@@ -19,7 +19,7 @@ void on_prepare(struct env *env, void *state, process_id from, const void *body,
 	(void)count;
 	if (work_vote(env, work, prepare->txn, prepare->boots, &vote)) {
 		const struct branch *branch = manager_branch(&work->manager, prepare->txn);
-		struct vote *told = env_send(env, from, VOTE, 0);
+		struct vote *told = work_send_vote(env, work, vote, from, VOTE, 0);
 
 		told->txn = prepare->txn;
 		told->vote = vote == VOTES_NO && BUG(env, VOTES_AFTER_ABORT) ? VOTES_YES : vote;
@@ -47,6 +47,7 @@ void on_decision(struct env *env, void *state, process_id from, const void *body
 	if (branch) /* who also coordinates it is about to tell others */
 		manager_decide(env, &work->manager, branch, decision->commit,
 			       !acks && !job_of(work, decision->txn));
+	job_depend_on_all(work, decision->txn);
 	if (acks) {
 		struct about *about = env_send(env, txn_coordinator(decision->txn), ACK, 0);
 
@@ -117,5 +118,6 @@ void twopc_in_doubt(struct env *env, struct work *work, struct branch *branch)
 		return;
 	env_sometimes(env, GUESSED);
 	manager_guess(env, branch, options->heuristic == GUESSES_COMMIT);
+	job_depend_on_all(work, branch->txn);
 	work_wake(env, work);
 }
