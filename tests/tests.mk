@@ -62,8 +62,8 @@ test-adapters:
 FIXTURES := $(addprefix maelstrom/programs/,ids store workloads) \
 	    $(addprefix selftest/programs/,limited lock_server watch_server workload_server) \
 	    $(addprefix selftest/programs/stalling_,maelstrom node server) \
-	    $(addprefix supervisor/servers/,fragile owner router store) \
-	    supervisor/clients/store supervisor/network/peer tools/container
+	    $(addprefix supervisor/servers/,fragile mesh owner router store) \
+	    supervisor/clients/store supervisor/network/peer supervisor/network/silence tools/container
 PORTABLE_FIXTURES := $(FIXTURES:%=tests/%.c)
 ifeq ($(shell uname -m),x86_64)
 FIXTURES += $(addprefix supervisor/servers/,intrusive machine without_cpuid_fault)

@@ -143,7 +143,7 @@ static const char *describe(struct world *world, unsigned number, bool command_l
 		say_point(&to, world, entry);
 		return text;
 	}
-	if (entry->fault->kind != FAULT_ROT || !world->setup->traits.visible_files)
+	if (kind->amount != AMOUNT_COUNT || !servers_describe(entry)) /* That text is more exact. */
 		say_amount(&to, kind, entry->fault->amount);
 	if (entry->fault->type)
 		say(&to, " %s", entry->fault->type);
@@ -164,6 +164,8 @@ static const char *describe(struct world *world, unsigned number, bool command_l
 	else if (entry->fault->files.pattern[0])
 		say(&to, " (%s)", entry->fault->files.pattern);
 	say_point(&to, world, entry);
+	if (entry->detected_by)
+		say(&to, ", left dead by the heal");
 	return text;
 }
 

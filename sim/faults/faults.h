@@ -196,6 +196,8 @@ enum fault_number {
 	FAULT_FREEZE,
 	FAULT_READ_ERROR,
 	FAULT_STALL,
+	FAULT_DEAD_CONNECTION,
+	FAULT_RESET_CONNECTION,
 	FAULT_KINDS
 };
 
@@ -290,7 +292,8 @@ enum fault_trait {
 	FAULT_IS_SLOWDOWN = 1 << 6,   /* Its targets only work more slowly. */
 	FAULT_IS_OUTAGE = 1 << 7,     /* The other nodes can reach a calm state while it lasts. */
 	FAULT_IS_HARMLESS = 1 << 8,   /* It delays no response, whatever its amount. */
-	FAULT_IN_SCRIPT = 1 << 9      /* The script of a bug report can inject it. */
+	FAULT_IN_SCRIPT = 1 << 9,     /* The script of a bug report can inject it. */
+	FAULT_ON_CONNECTION = 1 << 10 /* It breaks one TCP connection of its links. */
 };
 
 struct fault_kind {
@@ -384,7 +387,7 @@ struct nemesis {
 	uint32_t nth, until_count;
 	struct distribution wait;
 	uint32_t burst, repeat, limit;
-	probability_t same_target, single_link, split_clients;
+	probability_t same_target, single_link, split_clients, growing_files;
 	uint32_t amounts; /* enum amounts */
 	uint32_t pattern; /* enum fault_pattern */
 	uint32_t shapes;  /* enum shapes */

@@ -22,11 +22,10 @@ static void add_to_core(struct world *world, group_id group, uint64_t *core, uin
 }
 
 /*
- * A random quorum of the group; who has no vote and the other groups stay whole. Those that rightly
- * vote no more, or are about to because their disk was lost or rots, are taken only where no quorum
- * is left without them.
+ * Returns a random quorum of the group, its non-voters and all other groups. Healthy `preferred`
+ * voters come first. Voters that are silent or damaged are included only if the quorum needs them.
  */
-static uint64_t choose_core(struct world *world, group_id group)
+static uint64_t choose_core(struct world *world, group_id group, uint64_t preferred)
 {
 	const struct faults *faults = world->faults;
 	uint64_t voters = world->groups[group].voters.set & ~faults->gone;
@@ -37,6 +36,8 @@ static uint64_t choose_core(struct world *world, group_id group)
 			fit &= ~(left & -left);
 	uint64_t core = fit & ~voters;
 
+	add_to_core(world, group, &core, fit & voters & preferred,
+		    choice_address(CHOICE_CORE, 0, 0, 7, 0));
 	add_to_core(world, group, &core, fit & voters, choice_address(CHOICE_CORE, 0, 0, 0, 0));
 	add_to_core(world, group, &core, voters, choice_address(CHOICE_CORE, 0, 0, 1, 0));
 	return set_everyone(world) & ~set_machines(world, voters & ~core) & ~faults->gone;
@@ -230,8 +231,11 @@ void faults_heal(struct world *world)
 	faults->gone = faults->dead = gone_for_good(world);
 	faults->gone_since = world->now;
 	faults->core &= ~faults->gone;
+	/* A dead connection matters most if the quorum needs both of its nodes. */
+	const uint64_t disconnected = connections_prepare_heal(world);
+
 	if (heals_a_core(world)) {
-		faults->core = old_voters_can_go(world) ? choose_core(world, reduced_group(world))
+		faults->core = old_voters_can_go(world) ? choose_core(world, reduced_group(world), disconnected)
 							: choose_core_during_change(world);
 		keep_every_group(world);
 		faults->dead |= choose_dead(world, faults->core);

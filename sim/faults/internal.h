@@ -36,6 +36,7 @@ struct fault_entry {
 	nanoseconds ends_early;    /* The time at which `until` ends it, or 0. */
 	uint64_t affected_before;  /* This and the next member belong to effect.c. */
 	bool had_effect;
+	nanoseconds detected_by; /* See faults_detection_deadline(). */
 	/* Until its request is granted: the nodes that are to join or leave. See voters.c. */
 	uint64_t joins, leaves;
 	process_id successor;        /* Of a transfer. */
@@ -473,6 +474,11 @@ fault_begin begin_crash, begin_wipe, begin_pause, begin_power_cut, begin_upgrade
 fault_end end_crash, end_wipe, end_pause, end_freeze;
 /* servers.c */
 fault_begin begin_stall;
+/* connections.c */
+fault_begin connections_break;
+fault_end connections_reset;
+/* Decides which dead connections outlast the heal. Returns the nodes of the first, or 0. */
+uint64_t connections_prepare_heal(struct world *);
 /* groups.c */
 fault_begin begin_join, begin_leave;
 /* buggify.c */

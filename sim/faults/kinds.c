@@ -29,6 +29,10 @@
 	ACCEPTS(SHARE, "share", fallback, 1, CERTAIN), SAMPLED(least, most)
 #define SLOWDOWN_FACTOR ACCEPTS(FACTOR, "times", 10000, 1000, 10000000), SAMPLED(2000, 100000)
 #define CHANGES_LINKS   .shape = FAULT_ON_LINKS, .lasts = true, .begin = begin_bend, .end = end_bend
+#define BREAKS_CONNECTION                                                                          \
+	ACCEPTS(COUNT, "connection", 1, 1, 1000), SAMPLED(1, 60),                                  \
+		.shape = FAULT_ON_LINKS, .needs = NEEDS_CUT, .spares_clients = true,               \
+		.opt_in = true
 
 static const char *const client_names[] = {
 	[CLIENTS_CUT] = "cut", [CLIENTS_STAY] = "stay", [CLIENTS_STAY + 1] = NULL};
@@ -474,6 +478,24 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 		       "sleep at that place, or use `ordeal run scenario.yaml`."),
 		 .begin = begin_stall,
 		 .end = end_freeze},
+	/* connections.c */
+	[FAULT_DEAD_CONNECTION] =
+		{.name = "dead_connection",
+		 .help = "Silently drops all packets of one TCP connection between servers. The "
+			 "connection is reset when the fault ends.",
+		 BREAKS_CONNECTION,
+		 .lasts = true,
+		 FACTS(REPORTED, FAULT_ON_CONNECTION | FAULT_SUPERVISED,
+		       "A firewall silently drops all packets of this TCP connection.\n"
+		       "Other connections work. If the fault ends, both sides get a reset."),
+		 .begin = connections_break,
+		 .end = connections_reset},
+	[FAULT_RESET_CONNECTION] =
+		{.name = "reset_connection",
+		 .help = "Resets one TCP connection between servers, on both sides.",
+		 BREAKS_CONNECTION,
+		 FACTS(REPORTED, FAULT_ON_CONNECTION | FAULT_SUPERVISED, AS_HELP),
+		 .begin = connections_break},
 };
 
 const char *fault_name(unsigned kind)

@@ -257,6 +257,16 @@ static void aim_at_links(struct world *world, unsigned number, uint32_t draw, st
 	}
 }
 
+/* At a point, the peer may be any node, because the call determines the connection. */
+static void aim_at_connection(const struct nemesis *nemesis, struct fault *fault)
+{
+	if (takes_all(&fault->part[0]))
+		fault->part[0] = (struct target){1, {{TARGET_RANDOM, 0}}};
+	add_item(&fault->part[1], nemesis->after.kind == TRIGGER_CALL ? TARGET_REST : TARGET_RANDOM, 0);
+	fault->part_count = 2;
+	fault->both_ways = true;
+}
+
 /* Who is alone has links to clients, and no others. */
 static void aim_at_clients_links(struct fault *fault)
 {
@@ -294,6 +304,7 @@ static void aim_at_nodes(struct world *world, unsigned number, uint32_t draw, ui
 static void aim(struct world *world, unsigned number, uint32_t draw, uint64_t nodes,
 		struct fault *fault)
 {
+	const struct faults *faults = world->faults;
 	enum fault_shape shape = fault_kinds[fault->kind].shape;
 
 	fault->part_count = 1;
@@ -302,6 +313,8 @@ static void aim(struct world *world, unsigned number, uint32_t draw, uint64_t no
 		return;
 	if (world->process_count == 1)
 		aim_at_clients_links(fault);
+	else if (fault_has(fault->kind, FAULT_ON_CONNECTION))
+		aim_at_connection(&faults->setup.nemeses[number], fault);
 	else if (shape == FAULT_ON_PARTS)
 		aim_at_parts(world, number, draw, fault);
 	else

@@ -2,6 +2,7 @@
 #include "sim/faults/probes.h"
 
 #include "sim/faults/internal.h"
+#include "sim/faults/servers.h"
 
 unsigned faults_count_measured(const struct world *world)
 {
@@ -49,15 +50,21 @@ static enum fault_number loss_kind(const struct world *world)
 	return is_allowed(world, FAULT_CRASH) ? FAULT_CRASH : FAULT_KINDS;
 }
 
+/* A server with damaged files may be part of the quorum, unless the loss is a crash: the fault
+ * budget counts crashed and damaged nodes together. */
 bool faults_can_lose(struct world *world, uint64_t nodes, uint64_t available)
 {
 	const uint64_t lost = set_machines(world, nodes);
+	const enum fault_number kind = loss_kind(world);
+	uint64_t unfit = faults_damaged(world);
 
+	for (group_id id = 0; kind != FAULT_CRASH && id < world->group_count; id++)
+		unfit &= ~faults_restored_with_damage(world, id);
 	for (group_id id = 0; id < world->group_count; id++)
 		if (world_members(world, id) & lost &&
-		    !heal_group_can_work(world, id, available & ~lost & ~faults_damaged(world)))
+		    !heal_group_can_work(world, id, available & ~lost & ~unfit))
 			return false;
-	return loss_kind(world) != FAULT_KINDS;
+	return kind != FAULT_KINDS;
 }
 
 bool faults_lose(struct world *world, process_id node)

@@ -45,6 +45,16 @@ static void sample_damage(struct world *world, process_id id, struct file_select
 		files->position = (position + POSITIONS / 2) / POSITIONS;
 }
 
+static bool selects_by_growth(struct world *world, const struct fault_entry *entry, process_id id)
+{
+	enum { STEPS = 1 << 20 };
+	const struct nemesis *nemesis = drawn_by(world, entry);
+
+	return nemesis && nemesis->growing_files &&
+	       sample(world, id, FILE_KEYS, STEPS) * (PROBABILITY_ONE / STEPS) <
+		       nemesis->growing_files;
+}
+
 bool servers_inject(struct world *world, const struct endpoint_set *hit)
 {
 	struct fault_entry *entry = fault_entry_of(world, hit);
@@ -63,6 +73,7 @@ bool servers_inject(struct world *world, const struct endpoint_set *hit)
 			request.seed = sample(world, id, FILE_PATTERN, UINT32_MAX);
 		if (damages)
 			sample_damage(world, id, &files);
+		request.by_growth = damages && selects_by_growth(world, entry, id);
 		world_operate(world, id, world_traits(world, id)->inject, &request);
 		if (!damages || !entry->on_files || !(entry->on_files->nodes >> id & 1))
 			continue;
@@ -120,7 +131,7 @@ bool faults_has_hit(const struct world *world, uint64_t number, process_id node)
 	/* A sampled fault has an entry before faults_count() includes it. */
 	const ref_t *entry = pages_find(&world->arena, &faults->entries, number);
 
-	return entry && *entry && set_has(&fault_entry(world, (unsigned)number)->hit[0], node);
+	return entry && *entry && set_has(&fault_entry(world, (unsigned)number)->state.hit, node);
 }
 
 void faults_affected_file(struct world *world, unsigned number, process_id node, const char *path,

@@ -11,8 +11,15 @@ struct server_fault {
 	bool ends;
 	uint32_t seed;                      /* Selects the file of `rot`, and failing reads. */
 	const struct file_selection *files; /* With the sampled values of `rot`. */
+	bool by_growth;                     /* `rot` prefers the files that have grown. */
+	/* A fault of a connection selects one that the node has opened to the first set of nodes,
+	 * or accepted from the second. */
+	uint64_t connects_to, accepts_from;
 };
 
+/* If the heal has left the fault's connection dead, returns the time by which the servers claim to
+ * have detected that. Otherwise returns 0. */
+nanoseconds faults_detection_deadline(const struct world *world, unsigned number);
 /* Returns whether a fault with this number exists, and has the node among its targets. */
 bool faults_has_hit(const struct world *world, uint64_t number, process_id node);
 /* For the node's handler: the fault with this number has affected the file `path`. `text` says how.

@@ -165,18 +165,28 @@ bool maelstrom_await_service(struct theatre *theatre)
 
 /* ---- Final reads ----------------------------------------------------------------------------- */
 
+static bool has_views(struct theatre *theatre)
+{
+	return scenario_workload(theatre->scenario)->final &&
+	       liveness_servers(theatre->world, theatre->scenario);
+}
+
 void maelstrom_read_back(struct theatre *theatre)
 {
-	const struct scenario *scenario = theatre->scenario;
-	const struct catalog_workload *workload = scenario_workload(scenario);
 	struct world *world = theatre->world;
 	nanoseconds recovered = theatre->result->healed + RECOVERY;
-	const bool has_views = workload->final && liveness_servers(world, scenario);
 
-	if (has_views && world->now < recovered && !run_advance(theatre, recovered - world->now))
+	if (has_views(theatre) && world->now < recovered &&
+	    !run_advance(theatre, recovered - world->now))
 		return;
 	run_read_back(theatre);
-	if (!has_views || !run_continues(theatre))
+}
+
+void maelstrom_end_history(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+
+	if (!has_views(theatre) || !run_continues(theatre))
 		return;
 	/* An earlier check could make the nodes repair a loss that Maelstrom would report. */
 	final_reads_end_history(world);

@@ -15,6 +15,8 @@ struct history_record;
 bool maelstrom_await_service(struct theatre *theatre);
 /* Waits as long as Maelstrom does, and then calls run_read_back(). */
 void maelstrom_read_back(struct theatre *theatre);
+/* Ends the history of a set, counter or log, and then checks the service of each node. */
+void maelstrom_end_history(struct theatre *theatre);
 /* Waits until no operation is open, which its timeout ensures. Returns false if the run ends. */
 bool maelstrom_await_operations(struct theatre *theatre);
 

@@ -501,9 +501,9 @@ static bool find_recorded_keys(const struct driver *driver)
 	return true;
 }
 
-static uint64_t damaged_servers(struct world *world, group_id group)
+uint64_t read_back_damaged_nodes(struct world *world, group_id group)
 {
-	uint64_t nodes = faults_restored_with_damage(world, group) & world->groups[group].servers;
+	uint64_t nodes = faults_restored_with_damage(world, group);
 
 	for (uint64_t left = nodes; left; left &= left - 1)
 		if (world_process(world, (process_id)lowest_bit(left))->status != UP)
@@ -511,7 +511,7 @@ static uint64_t damaged_servers(struct world *world, group_id group)
 	return nodes;
 }
 
-void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
+static struct driver begin_driver(struct theatre *theatre, struct read_back_evidence *evidence)
 {
 	const struct scenario *scenario = theatre->scenario;
 	const char *choice = json_string_value(
@@ -523,17 +523,45 @@ void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 				.evidence = evidence,
 				.servers = liveness_servers(theatre->world, scenario),
 				.system = &scenario->traits};
-	const bool has_keys = !driver.recorded || find_recorded_keys(&driver);
 
 	*evidence = (struct read_back_evidence){.incomplete = !driver.servers};
 	if (scenario->traits.replica_reads) {
 		driver.every_node = choice ? strcmp(choice, "every_node") == 0
 					   : driver.recorded != NULL;
-		driver.damaged = damaged_servers(driver.world, scenario->workload.group);
+		driver.damaged = read_back_damaged_nodes(driver.world, scenario->workload.group) &
+				 driver.world->groups[scenario->workload.group].servers;
 	}
+	return driver;
+}
+
+void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
+{
+	const struct scenario *scenario = theatre->scenario;
+	struct driver driver = begin_driver(theatre, evidence);
+	const bool has_keys = !driver.recorded || find_recorded_keys(&driver);
+
 	if (driver.recorded && driver.recorded->final && driver.servers &&
 	    scenario->workload.clients)
 		read_views(&driver);
 	if (has_keys && is_running(&driver))
 		read_keys(&driver);
+}
+
+void read_back_repeat_views(struct theatre *theatre)
+{
+	struct read_back_evidence unused;
+	struct driver driver = begin_driver(theatre, &unused);
+
+	assert(driver.recorded);
+	assert(!faults_any_active(theatre->world));
+	if (driver.servers && is_running(&driver))
+		read_views(&driver);
+}
+
+unsigned read_back_first_operation(const struct scenario *scenario)
+{
+	const struct catalog_workload *workload = scenario_workload(scenario);
+	const char *name = workload->before_final ? workload->before_final : workload->final;
+
+	return name ? operation_named(workload, name) : 0;
 }

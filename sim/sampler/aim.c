@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/sampler/internal.h"
+#include "sim/server_config/names.h"
 
 /* A fixed environment gets only aimed stalls. */
 bool aim_applies(const struct scenario *frame)
@@ -15,11 +16,23 @@ bool aim_is_site(const char *point)
 	return !strncmp(point, "site ", strlen("site "));
 }
 
+static bool is_socket_point(const char *point)
+{
+	if (strncmp(point, "call ", strlen("call ")) != 0)
+		return false;
+	for (unsigned call = SOCKET_CONNECT; call < POINT_CALLS; call++)
+		if (!strncmp(point + strlen("call "), point_call_names[call],
+			     strlen(point_call_names[call])))
+			return true;
+	return false;
+}
+
 bool aim_is_storage_point(const char *point)
 {
 	size_t size = strcspn(point, " ") + 1;
 
-	return !strncmp(point, "wrote ", size) || !strncmp(point, "call ", size);
+	return !strncmp(point, "wrote ", size) ||
+	       (!strncmp(point, "call ", size) && !is_socket_point(point));
 }
 
 /* The window around a point is mostly one in which the node must not stop, or must not be late.
@@ -173,6 +186,14 @@ static void inject_any_fault(struct sample *sample, struct nemesis *nemesis, boo
 		nemesis->weight[sample_kind(sample, storage)]++;
 }
 
+/* Breaks the connection between this call and the next one. */
+static void break_after_call(struct sample *sample, struct nemesis *nemesis)
+{
+	nemesis->target.count = 0;
+	nemesis->weight[sample_chance(sample, 85) ? FAULT_RESET_CONNECTION
+						  : FAULT_DEAD_CONNECTION] = 1;
+}
+
 static void add_nemesis(struct sample *sample, const struct aim_target *target)
 {
 	const bool storage = aim_is_storage_point(target->point);
@@ -195,7 +216,9 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 	nemesis->aimed = true;
 	sample_attempts(sample, target, nemesis);
 	nemesis->lasts = sample_length(sample);
-	if (error != FAULT_KINDS && sample_chance(sample, 50))
+	if (is_socket_point(target->point) && server_may_break_connections(sample))
+		break_after_call(sample, nemesis);
+	else if (error != FAULT_KINDS && sample_chance(sample, 50))
 		fail_call(sample, nemesis, error);
 	else if ((storage || sample->scenario.traits.visible_files) &&
 		 sample->fault_weights[FAULT_POWER_CUT] && sample_chance(sample, 50))

@@ -577,6 +577,7 @@ void sample_faults(struct sample *sample)
 	sample_usual_faults(sample);
 	latent_sample_lag(sample);
 	races_sample_faults(sample);
+	server_sample_connections(sample);
 	/* The survivor of a pair gets no message that could release a request, so pairs matter
 	 * most. */
 	if (may_pause && sample->fault_weights[FAULT_POWER_CUT] &&

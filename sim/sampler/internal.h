@@ -198,6 +198,10 @@ void server_adjust_kinds(const struct scenario *scenario, unsigned weights[FAULT
 unsigned server_vary_failover(struct sample *sample, const unsigned weights[FAULT_KINDS],
 			      unsigned kind);
 void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KINDS]);
+/* Returns whether the fault model allows dead and reset connections. It needs `fault_weights`. */
+bool server_may_break_connections(const struct sample *sample);
+/* May add a nemesis of such faults, or replace the others with it. */
+void server_sample_connections(struct sample *sample);
 
 /* server.c: sets `healthy` and `clean_start`, and moves the nemeses past a clean start. */
 void server_sample_health(struct sample *sample);

@@ -1,5 +1,6 @@
 /* Samples the settings that expose latent damage: large values, and two steps after the heal. */
 #include "sim/sampler/internal.h"
+#include "sim/scenario/maelstrom.h"
 #include "sim/world/guard/contract.h"
 
 /* A large value takes many round trips, so it needs a fast network. Stalls need many
@@ -48,6 +49,35 @@ void latent_sample_lag(struct sample *sample)
 	SAMPLE_SET(sample, heal_mode, HEAL_ALL);
 }
 
+/* Makes each `rot` prefer the files with the clients' data. Returns whether there is one. */
+static bool aim_rot(struct scenario *scenario)
+{
+	bool any = false;
+
+	for (unsigned i = 0; scenario->traits.visible_files && i < scenario->nemesis_count; i++) {
+		if (!scenario->nemeses[i].weight[FAULT_ROT])
+			continue;
+		scenario->nemeses[i].growing_files = PROBABILITY_ONE * 3 / 4;
+		any = true;
+	}
+	return any;
+}
+
+/* Without reported elections, a rotation cannot end early. Each loss then costs a recorded workload
+ * a whole recovery. An echo has no state to check. */
+static unsigned rotation_count(const struct scenario *scenario)
+{
+	enum { BLIND_RECOVERIES = 3 };
+	const unsigned nodes = root_group(scenario)->nodes;
+
+	if (scenario->traits.recorded &&
+	    scenario_workload(scenario) == catalog_workload_named("echo"))
+		return 0;
+	if (sample_has_elections(scenario))
+		return nodes + 1;
+	return scenario->traits.recorded ? BLIND_RECOVERIES : 2 * nodes;
+}
+
 void latent_sample_steps(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
@@ -59,12 +89,14 @@ void latent_sample_steps(struct sample *sample)
 						   : is_observed              ? 3
 									      : 15) ||
 			     races_change_leaders(sample);
+	const bool tests_damage = aim_rot(&sample->scenario) && sample_chance(sample, 70);
 
 	if (scenario->safety_only || !scenario->workload.clients)
 		return;
-	if (rotates && scenario_nodes(scenario) > 1 && !scenario->traits.recorded)
-		SAMPLE_SET(sample, leader_rotations,
-			   sample_has_elections(scenario) ? group->nodes + 1 : 2 * group->nodes);
+	if ((rotates || tests_damage) && scenario_nodes(scenario) > 1)
+		SAMPLE_SET(sample, leader_rotations, rotation_count(scenario));
+	if (tests_damage && scenario->leader_rotations) /* A partial heal omits the damaged node. */
+		SAMPLE_SET(sample, heal_mode, HEAL_ALL);
 	if (sample_chance(sample, 30) && group->protocol->changes_voters &&
 	    (sample_is_free(sample, &scenario->voters_change) ||
 	     !distribution_is_zero(&scenario->voters_change)))

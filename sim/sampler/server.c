@@ -215,3 +215,48 @@ void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KI
 	    sample_chance(sample, 60))
 		sample_bad_disk(sample, weights);
 }
+
+static bool detects_dead_connections(const struct scenario *scenario)
+{
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		if (external_traits(scenario->groups[i].protocol)->dead_connection_timeout)
+			return true;
+	return false;
+}
+
+/* If nodes never restart, a server may take a closed connection for the end of its peer. */
+bool server_may_break_connections(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+
+	if (!scenario->traits.peer_sockets || scenario_nodes(scenario) < 2 ||
+	    !sample->fault_weights[FAULT_PARTITION])
+		return false;
+	return sample->model.survives_restart || detects_dead_connections(scenario);
+}
+
+/* A restart replaces a node's connections, so a test of their detection mostly gets no other fault.
+ */
+void server_sample_connections(struct sample *sample)
+{
+	struct scenario *scenario = &sample->scenario;
+
+	if (!server_may_break_connections(sample) || sample->race || sample->large_value)
+		return;
+	const bool tests_detection = detects_dead_connections(scenario) &&
+				     sample_chance(sample, 35);
+
+	if (tests_detection && sample_chance(sample, 70))
+		scenario->nemesis_count = 0;
+	if (scenario->nemesis_count == NEMESES_MAX ||
+	    !(tests_detection || sample_chance(sample, 20)))
+		return;
+	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 2, 8));
+
+	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0}}};
+	nemesis->weight[FAULT_DEAD_CONNECTION] = 1;
+	nemesis->weight[FAULT_RESET_CONNECTION] = !tests_detection;
+	nemesis->lasts = (struct distribution){
+		.a = sample_clamp(tests_detection ? scenario->heal : 2 * sample->recovery, 1,
+				  HOUR)};
+}

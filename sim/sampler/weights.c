@@ -49,6 +49,8 @@ const struct weight_row weight_rows[FAULT_KINDS] = {
 	ROW(FREEZE,              4,        0,     0,     2,      3),
 	ROW(READ_ERROR,          2,        0,     0,     0,      0),
 	ROW(STALL,               0,        0,     0,     0,      0),
+	ROW(DEAD_CONNECTION,     0,        0,     0,     0,      0),
+	ROW(RESET_CONNECTION,    0,        0,     0,     0,      0),
 };
 /* clang-format on */
 

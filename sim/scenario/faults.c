@@ -478,10 +478,12 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 		complete_stall(reading, map, fault);
 	if (fault->kind == FAULT_RUN)
 		commands_read_fault(reading, map, what, fault);
-	if (fault->kind == FAULT_CORRUPT_UNDETECTED && whom && !fault_meets(fault, 0))
+	const bool needs_peers = fault->kind == FAULT_CORRUPT_UNDETECTED ||
+				 fault_has(fault->kind, FAULT_ON_CONNECTION);
+
+	if (needs_peers && whom && !fault_meets(fault, 0))
 		refuse(reading, what->value,
-		       "corrupt_undetected does not apply to client links; accepted: links between "
-		       "nodes");
+		       "%s does not apply to client links; accepted: links between nodes", kind->name);
 	if (kind->datagrams && !regression_drops_reordering(reading, what) &&
 	    reading->scenario->connections)
 		refuse(reading, what, "the %s fault requires network.mode: datagram", kind->name);

@@ -645,8 +645,8 @@ const struct key schema[] = {
 		"0 disables these probes.", .needs = REQUEST_NEEDS},
 	{IN_RUN, "leader_rotations", TYPE_COUNT, OF(leader_rotations), 0, 128, "0",
 		"After the final reads, each group loses its leader up to this many times, and a "
-		"client reads the keys under each leader.",
-		.needs = REQUEST_NEEDS | NEED(REPEATED_READS)},
+		"client reads the data under each leader.",
+		.needs = REQUEST_NEEDS},
 	{IN_RUN, "probe_membership", TYPE_FLAG, OF(probe_membership), ANY, "false",
 		"At the end of the run, request a membership change of the settled cluster.",
 		.needs = NEED(MEMBERSHIP) | NEED(SCHEDULER) | NEED(LIVENESS)},
@@ -772,6 +772,9 @@ const struct key schema[] = {
 		"`target`: a `partition` separates the target from the rest. `jepsen`: it has one of "
 		"the four shapes of Jepsen's nemesis, on random nodes.",
 		shapes_names, .needs = NEED(PARTITIONS)},
+	{IN_NEMESIS, "growing_files", TYPE_PROBABILITY, AT(struct nemesis, growing_files), CHANCE,
+		"0%", "Probability that a `rot` selects a server's file by its growth since the first "
+		"client write.", .needs = NEED(FILE_DAMAGE)},
 	{IN_NEMESIS, "aimed", TYPE_FLAG, AT(struct nemesis, aimed), ANY, "false",
 		"Appending this nemesis keeps the random choices of other faults and of membership "
 		"requests, and it gets no turns of `run.guided`. Fuzzing sets it for aimed "

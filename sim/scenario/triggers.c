@@ -63,9 +63,18 @@ static bool find_types(const struct scenario *scenario, const char *wanted, stru
 /* Returns the system call that the first word names, or NULL. Sets `rest` to the other words. */
 static const char *split_call(const char *text, const char **rest)
 {
-	unsigned call = split_word(text, file_operation_names, FILE_OPERATIONS, rest);
+	unsigned call = split_word(text, point_call_names, POINT_CALLS, rest);
 
-	return call < FILE_OPERATIONS ? file_operation_names[call] : NULL;
+	return call < POINT_CALLS ? point_call_names[call] : NULL;
+}
+
+/* Returns whether the text is a socket call with a pattern that matches no port. */
+static bool has_bad_port(const char *text)
+{
+	const char *rest;
+	const unsigned call = split_word(text, point_call_names, POINT_CALLS, &rest);
+
+	return call >= SOCKET_CONNECT && call < POINT_CALLS && rest[strspn(rest, "0123456789*")];
 }
 
 static bool is_pattern(const char *text)
@@ -100,6 +109,8 @@ static bool is_site(const char *text)
 
 static bool find_point(const struct scenario *scenario, const char *rest, struct trigger *trigger)
 {
+	if (trigger->kind == TRIGGER_CALL && has_bad_port(rest))
+		return false;
 	if (trigger->kind == TRIGGER_CALL)
 		trigger->name = split_call(rest, &rest);
 	if (!scenario->traits.threads || !is_pattern(rest))
@@ -170,7 +181,11 @@ static void refuse_point(struct reading *reading, const struct key *key, struct 
 		       key->name, trigger_names[kind]);
 	} else if (kind == TRIGGER_CALL && !split_call(word->text, &rest)) {
 		word->text[strcspn(word->text, " ")] = '\0';
-		refuse_name(reading, "file operation", word, file_operation_names, FILE_OPERATIONS);
+		refuse_name(reading, "system call", word, point_call_names, POINT_CALLS);
+	} else if (kind == TRIGGER_CALL && has_bad_port(word->text)) {
+		refuse(reading, word,
+		       "%s: invalid port; accepted: the listener's port, such as 2380 or 23*",
+		       key->name);
 	} else if (kind == TRIGGER_CALL && is_pattern(rest)) {
 		refuse(reading, word, FILE_PATTERN_ERROR, key->name, rest);
 	} else if (kind == TRIGGER_SITE) {

@@ -7,9 +7,10 @@
 const char *const net_packet_names[NET_PACKET_KINDS] = {"Syn",   "Data",     "Ack",        "Fin",
 							"Reset", "Datagram", "Unreachable"};
 
-const char *const file_operation_names[FILE_OPERATIONS] = {
-	"open",      "read",   "write", "fsync",  "fdatasync", "ftruncate",
-	"fallocate", "rename", "link",  "unlink", "mkdir"};
+const char *const point_call_names[POINT_CALLS] = {
+	"open",   "read",       "write",      "fsync",       "fdatasync", "ftruncate", "fallocate",
+	"rename", "link",       "unlink",     "mkdir",       "connect",   "accept",    "send",
+	"recv",   "getsockopt", "setsockopt", "getpeername", "shutdown"};
 
 const char *net_node_name(unsigned node, char *text)
 {

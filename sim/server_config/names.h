@@ -1,4 +1,4 @@
-/* The names that a scenario has for nodes, packets, folders and file operations. */
+/* The names that a scenario has for nodes, packets, folders and system calls. */
 #ifndef SIM_SERVER_CONFIG_NAMES_H
 #define SIM_SERVER_CONFIG_NAMES_H
 
@@ -43,6 +43,19 @@ enum file_operation {
 	FILE_MKDIR,
 	FILE_OPERATIONS
 };
-extern const char *const file_operation_names[FILE_OPERATIONS];
+/* Likewise for the calls on a TCP connection between servers. They continue that numbering. */
+enum socket_operation {
+	SOCKET_CONNECT = FILE_OPERATIONS,
+	SOCKET_ACCEPT,
+	SOCKET_SEND,
+	SOCKET_RECV,
+	SOCKET_GETSOCKOPT,
+	SOCKET_SETSOCKOPT,
+	SOCKET_GETPEERNAME,
+	SOCKET_SHUTDOWN,
+	POINT_CALLS
+};
+/* The names of both kinds of operation in the trigger `call`. */
+extern const char *const point_call_names[POINT_CALLS];
 
 #endif

@@ -137,3 +137,8 @@ bool descendants_report(struct supervised_node *node)
 	crash->program.ended = false;
 	return true;
 }
+
+bool descendants_is_server(const struct process *process)
+{
+	return descendants_owner(process) != NULL;
+}

@@ -1,4 +1,4 @@
-/* The faults of a node's processes and single files, such as freeze, stall and rot. */
+/* The faults of a node's processes, files and connections, such as freeze, stall and rot. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,6 +50,15 @@ static void spare_configuration(struct supervised_node *node)
 			files_forget_syncs(node->files, path);
 }
 
+void node_faults_watch_growth(struct supervised_node *node)
+{
+	if (node->faults.measures_growth || !node->host->first_write || !node->installed)
+		return;
+	node->faults.measures_growth = true;
+	if (json_is_true(json_object_get(json_object_get(node->settings, "survives"), "rot")))
+		files_begin_growth(node->files);
+}
+
 static void damage(struct supervised_node *node, struct packed event)
 {
 	const char *kind = packed_find(event, "damage").bytes;
@@ -59,6 +68,7 @@ static void damage(struct supervised_node *node, struct packed event)
 						    : FILES_TRUNCATE,
 		.pattern = packed_find(event, "file").bytes,
 		.choice = (uint32_t)packed_integer(event, "seed"),
+		.by_growth = packed_integer(event, "by_growth"),
 		.offset = packed_find(event, "offset").kind
 				  ? (int64_t)packed_integer(event, "offset")
 				  : -1,
@@ -105,6 +115,25 @@ static void stall_thread(struct supervised_node *node, unsigned id, bool ends)
 	points_note_stall(node);
 }
 
+static void break_connection(struct supervised_node *node, struct packed event)
+{
+	const unsigned id = (unsigned)packed_integer(event, "id");
+	const struct net_selection selection = {
+		.connects_to = packed_integer(event, "connects_to"),
+		.accepts_from = packed_integer(event, "accepts_from"),
+		.preferred = points_halted_connection(node),
+		.ordinal = (unsigned)packed_integer(event, "connection")};
+	struct text description = {0};
+
+	if (!node->machine)
+		return;
+	if (packed_integer(event, "ends"))
+		net_reset_connection(node->machine, id);
+	else if (net_drop_connection(node->machine, id, &selection, &description))
+		report(id, NULL, description.bytes);
+	free(description.bytes);
+}
+
 void node_faults_on_event(struct supervised_node *node, struct packed event)
 {
 	const char *kind = packed_find(event, "kind").bytes;
@@ -118,6 +147,9 @@ void node_faults_on_event(struct supervised_node *node, struct packed event)
 		wakes = ends;
 	} else if (strcmp(kind, "stall") == 0) {
 		stall_thread(node, (unsigned)packed_integer(event, "id"), ends);
+		wakes = ends;
+	} else if (packed_integer(event, "connection")) {
+		break_connection(node, event);
 		wakes = ends;
 	} else if (node->files && ends) {
 		wakes = files_end_fault(node->files, (unsigned)packed_integer(event, "id"));

@@ -9,6 +9,7 @@
 #include "sim/supervisor/crash_log.h"
 #include "sim/supervisor/files/files.h"
 #include "sim/supervisor/kernel/machine.h"
+#include "sim/supervisor/net/net.h"
 
 /* The wall clock at time 0 of the simulation, in nanoseconds: 2026-01-01 00:00 UTC. */
 #define NODE_EPOCH INT64_C(1767225600000000000)
@@ -38,6 +39,7 @@ struct host {
 	bool throttled;       /* A machine of this run was slowed although it made progress. */
 	uint16_t closed_port; /* The first port that Linux would have refused to bind, or 0. */
 	struct maelstrom_run *maelstrom; /* NULL unless the run has programs for Maelstrom. */
+	struct net_firewall firewall;
 	struct client_redirects redirects;
 	struct client_memory clients;
 	struct call_memory call_memory;
@@ -100,6 +102,7 @@ struct node_boot {
 struct node_faults {
 	unsigned freezes, stalls; /* The numbers of active faults. */
 	unsigned damaged_exits;   /* Since the last wipe. */
+	bool measures_growth;     /* files_begin_growth() has been called. */
 };
 
 /* The state of delays.c. */
@@ -194,6 +197,8 @@ void node_faults_on_event(struct supervised_node *node, struct packed event);
 /* For `affected` and `met_damage` of struct files_setup. */
 void node_faults_on_affected(unsigned fault, const char *path);
 void node_faults_on_damage_met(void);
+/* Once a client's write has succeeded, starts to measure the growth of files that may rot. */
+void node_faults_watch_growth(struct supervised_node *node);
 /* Applies the active faults to the programs that have just started. */
 void node_faults_apply(struct supervised_node *node);
 
@@ -214,6 +219,8 @@ struct exit_cause exits_find_cause(const struct node_program *program);
 /* Returns the server program to which a process belongs. Set-up commands, clients and an operator's
  * commands belong to none. */
 struct node_program *descendants_owner(const struct process *process);
+/* Returns whether there is such a program. */
+bool descendants_is_server(const struct process *process);
 /* For `on_end` of struct machine. */
 void descendants_on_end(const struct process *process, const struct process_ending *ending);
 /* Reports the node's `crashed_child`. Returns false if there is none. */

@@ -14,7 +14,7 @@ const struct system_traits system_kinds[SYSTEM_KINDS] = {
 	[SYSTEM_PLUGIN] = {.user_code = true, .shares_memory = true},
 	[SYSTEM_EXTERNAL] = {.user_code = true, .out_of_process = true, .drops_torn_entries = true},
 	[SYSTEM_SERVER] = {SUPERVISED,
-		.bug_reports = true, .configurable = true, .may_hide_leader = true,
+		.bug_reports = true, .configurable = true, .may_hide_leader = true, .peer_sockets = true,
 		.native_clients = true, .clients_hang_up = true, .replica_reads = true},
 	[SYSTEM_MAELSTROM] = {SUPERVISED,
 		.fixed_environment = true, .survives_brief_stalls = true,

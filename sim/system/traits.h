@@ -36,7 +36,9 @@ struct system_traits {
 	/* A handler that carries out a struct server_fault (sim/faults/servers.h), even while the
 	 * node is down or paused. It is not NULL if `threads` or `visible_files` is set. */
 	void (*inject)(struct env *env, void *state, const void *fault);
-	uint64_t avoided_faults;    /* The set of enum fault_number that no nemesis injects. */
+	uint64_t avoided_faults; /* The set of enum fault_number that no nemesis injects. */
+	/* It detects a silently dead connection within this time. 0 if it makes no such claim. */
+	nanoseconds dead_connection_timeout;
 	bool survives_brief_stalls; /* See fault_is_brief_stall(). */
 	bool slow_start;            /* After a boot, a node needs time and I/O to become ready. */
 	bool upgrades;              /* It has a second version. In a scenario: some group has. */
@@ -54,6 +56,7 @@ struct system_traits {
 	/* ---- Messages ---- */
 	const char *protocol_rule; /* The rule that a malformed message violates, or NULL. */
 	bool own_transport;        /* It has its own connections on top of the network's packets. */
+	bool peer_sockets;         /* Its nodes may connect to each other with TCP. */
 	bool reachable;        /* After a process crash, it still handles other nodes' messages. */
 	bool loopback_on_link; /* A node's messages to itself cross the network. */
 	bool named_payloads;   /* The payload of a message starts with the name of its type. */

@@ -184,7 +184,7 @@ static void errors_name_the_cause(void)
 {
 	static const char *const cases[][2] = {
 		{"{after: call renam, crash: n1}", "did you mean \"rename\"?"},
-		{"{after: call, crash: n1}", "is not a known file operation; accepted: open, read"},
+		{"{after: call, crash: n1}", "is not a known system call; accepted: open, read"},
 		{"{after: logged, crash: n1}", "the pattern is missing or invalid"},
 		{"{after: \"logged a\\nb\", crash: n1}", "without control characters"},
 		{"{after: call write ./x, crash: n1}", "the pattern \"./x\" matches no path"},

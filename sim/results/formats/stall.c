@@ -2,6 +2,7 @@
  * Who waits for whom in a run that did not finish: for verdict.json, and, read from there, for a
  * person.
  */
+#include "sim/faults/servers.h"
 #include "sim/results/formats/stall.h"
 
 #include <inttypes.h>
@@ -160,7 +161,7 @@ static json_t *faults_json(struct world *world)
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < faults_count(world); i++)
-		if (faults_state(world, i)->state == FAULT_ACTIVE)
+		if (faults_state(world, i)->state == FAULT_ACTIVE || faults_detection_deadline(world, i))
 			json_array_append_new(list,
 					      result_json_text(faults_describe(world, i, text)));
 	return list;

@@ -238,7 +238,7 @@ static struct steps collect(const struct report *report)
 			add(&steps, report, (struct moment){state->began, FAULT_BEGINS, i});
 		if (state->state == FAULT_OVER && state->ended > state->began &&
 		    fault_kinds[faults_fault(world, i)->kind].lasts &&
-		    !outlasts_heal(report, state))
+		    !outlasts_heal(report, state) && !faults_detection_deadline(world, i))
 			add(&steps, report, (struct moment){state->ended, FAULT_ENDS, i});
 	}
 	for (unsigned i = 0; i < json_array_size(recorded); i++) {

@@ -1,5 +1,5 @@
 /*
- * Loses one leader after another, and reads the written keys under each. The history's checker then
+ * Loses one leader after another, and reads the data under each. The history's checker then
  * detects a replica that has silently diverged. This step itself requires nothing of the system.
  *
  * A former leader returns only when the quorum needs it, and leaves again with the next leader. Its
@@ -10,6 +10,7 @@
 #include "sim/run/context.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/liveness.h"
+#include "sim/run/read_back.h"
 #include "sim/workload/final_reads.h"
 #include "sim/workload/tracking.h"
 
@@ -43,9 +44,30 @@ static process_id next_of(uint64_t nodes, unsigned first)
 	return (process_id)lowest_bit(later ? later : nodes);
 }
 
+static uint64_t damaged_nodes(struct world *world)
+{
+	uint64_t nodes = 0;
+
+	for (group_id group = 0; group < world->group_count; group++)
+		nodes |= read_back_damaged_nodes(world, group);
+	return nodes;
+}
+
+/* Returns the nodes that are the most likely to have diverged: the damaged ones among `nodes`, or
+ * else those that have restarted. */
+static uint64_t suspects_among(struct world *world, uint64_t nodes)
+{
+	uint64_t restarted = 0;
+
+	for (uint64_t left = nodes; left; left &= left - 1)
+		if (world_process(world, (process_id)lowest_bit(left))->boots > 1)
+			restarted |= left & -left;
+	return nodes & damaged_nodes(world) ? nodes & damaged_nodes(world) : restarted;
+}
+
 static uint64_t present_nodes(struct world *world)
 {
-	return liveness_available(world) & ~faults_lost(world);
+	return (liveness_available(world) | damaged_nodes(world)) & ~faults_lost(world);
 }
 
 /* Returns the leader that the group reports as a set, which is empty if that node is lost. */
@@ -61,8 +83,12 @@ static bool read_once(struct rotation *rotation, struct script_step step)
 {
 	const struct scenario *scenario = rotation->theatre->scenario;
 	struct world *world = rotation->world;
-	const uint64_t servers = liveness_servers(world, scenario) & ~faults_lost(world);
+	const uint64_t servers = present_nodes(world) &
+				 world->groups[scenario->workload.group].servers;
 	const nanoseconds began = world->now;
+	/* Maelstrom's checker of `echo` would take an abandoned request for a lost one. */
+	const nanoseconds wait = rotation->patience +
+				 (scenario->traits.no_final_reads ? scenario->workload.timeout : 0);
 
 	if (!servers)
 		return false;
@@ -72,8 +98,7 @@ static bool read_once(struct rotation *rotation, struct script_step step)
 						   .step = &step,
 						   .timeout = liveness_response_time(scenario)});
 	while (workload_open(world) &&
-	       advance(rotation, (world->now - began) / 4 + rotation->poll / 64 + 1,
-		       began + rotation->patience))
+	       advance(rotation, (world->now - began) / 4 + rotation->poll / 64 + 1, began + wait))
 		;
 	workload_end(world);
 	const struct tracked_operation *read = tracking_operation(world, 0);
@@ -101,64 +126,38 @@ static bool read_keys(struct rotation *rotation, nanoseconds deadline)
 	return served;
 }
 
+/* Makes an ordinary request of a recorded workload. Returns whether it succeeds within the turn. */
+static bool await_service(struct rotation *rotation, nanoseconds deadline)
+{
+	const struct script_step step = {
+		.count = 1,
+		.part = {{.operation = read_back_first_operation(rotation->theatre->scenario)}}};
+
+	for (nanoseconds pause = 1; advance(rotation, pause, deadline); pause = 4 * rotation->poll)
+		if (read_once(rotation, step))
+			return true;
+	return false;
+}
+
 /* Reads under the current leader. Some systems elect one only for a request, so the wait for a
- * `reported` election is short. */
+ * `reported` election is short. A recorded workload may be served without a leader, so it also
+ * waits for an unreported one. */
 static bool read_under_leader(struct rotation *rotation, group_id group, bool reported)
 {
 	struct world *world = rotation->world;
 	const nanoseconds began = world->now;
+	const bool recorded = rotation->theatre->scenario->traits.recorded;
+	const bool waits = reported || (recorded && faults_lost(world));
 
-	while (reported && !present_leader(world, group) &&
+	while (waits && !present_leader(world, group) &&
 	       advance(rotation, rotation->poll, began + rotation->turn / 2))
 		;
 	if (present_leader(world, group))
 		rotation->server = world_leader(world, group);
-	return read_keys(rotation, began + rotation->turn) && !world->stop;
-}
+	const bool served = read_keys(rotation, began + rotation->turn) ||
+			    (recorded && await_service(rotation, began + rotation->turn));
 
-static void lose(struct world *world, process_id node, uint64_t available)
-{
-	while (!faults_can_lose(world, UINT64_C(1) << node | faults_lost(world), available))
-		faults_end_oldest_loss(world);
-	faults_lose(world, node);
-}
-
-/* If the nodes report no leader, the rotation loses the node that has served the reads. That is the
- * leader if the others redirect, and otherwise each node in turn. */
-static void rotate_group(struct rotation *rotation, group_id group)
-{
-	struct world *world = rotation->world;
-	const uint64_t available = liveness_available(world);
-	const uint64_t voters = world->groups[group].voters.set & available;
-	const bool reported = present_leader(world, group) != 0;
-	uint64_t led = 0;
-	unsigned next = 0;
-
-	if (!voters || !faults_can_lose(world, voters & -voters, available))
-		return;
-	for (unsigned losses = 0; read_under_leader(rotation, group, reported); losses++) {
-		uint64_t leader = present_leader(world, group);
-
-		if (losses && rotation->theatre->given->leader_rotations)
-			obligations_note(&rotation->theatre->result->obligations,
-					 OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT, 1, 0);
-		led |= leader;
-		next = voters >> rotation->server % PROCESSES_MAX & 1 ? rotation->server : next + 1;
-		if (!leader)
-			leader = UINT64_C(1) << next_of(voters & ~faults_lost(world), next);
-		if (losses == rotation->theatre->scenario->leader_rotations || !(voters & ~led) ||
-		    !faults_can_lose(world, leader, available))
-			break;
-		uint64_t former = led & ~leader & ~faults_lost(world);
-
-		while (!faults_can_lose(world, former | leader, available))
-			former &= former - 1;
-		for (; former; former &= former - 1)
-			lose(world, (process_id)lowest_bit(former), available);
-		next = lowest_bit(leader);
-		lose(world, (process_id)next, available);
-		health_note_change(rotation->theatre);
-	}
+	return served && !world->stop;
 }
 
 /* A returning node may cause an election, and a probe that is lost in it would cost a long wait. */
@@ -178,12 +177,81 @@ static void restore(struct rotation *rotation)
 			      faults_core(world), 0, &state);
 }
 
+/* A set, counter or log may be stale during a fault, so its final reads need all nodes back. The
+ * new leader usually stays. A program for Maelstrom does not settle, and gets a whole turn to
+ * recover. */
+static void read_views(struct rotation *rotation)
+{
+	const struct system_traits *traits = &rotation->theatre->scenario->traits;
+
+	if (!traits->recorded || traits->no_final_reads)
+		return;
+	restore(rotation);
+	if (advance(rotation, traits->never_settles ? rotation->turn : 1, INT64_MAX))
+		read_back_repeat_views(rotation->theatre);
+}
+
+static void lose(struct world *world, process_id node, uint64_t available)
+{
+	while (!faults_can_lose(world, UINT64_C(1) << node | faults_lost(world), available))
+		faults_end_oldest_loss(world);
+	faults_lose(world, node);
+}
+
+/* Loses the leader, and as many `rivals` of the preferred successors as the quorum allows. */
+static void depose(struct world *world, uint64_t leader, uint64_t rivals, uint64_t available)
+{
+	rivals &= ~leader & ~faults_lost(world);
+	while (!faults_can_lose(world, rivals | leader, available))
+		rivals &= rivals - 1;
+	for (; rivals; rivals &= rivals - 1)
+		lose(world, (process_id)lowest_bit(rivals), available);
+	lose(world, (process_id)lowest_bit(leader), available);
+}
+
+/* If the nodes report no leader, the rotation loses the node that has served the reads. That is the
+ * leader if the others redirect, and otherwise each node in turn. */
+static void rotate_group(struct rotation *rotation, group_id group)
+{
+	struct world *world = rotation->world;
+	const uint64_t available = present_nodes(world);
+	const uint64_t voters = world->groups[group].voters.set & available;
+	const bool reported = present_leader(world, group) != 0;
+	uint64_t led = 0;
+	unsigned next = 0;
+
+	if (!voters || !faults_can_lose(world, voters & -voters, available))
+		return;
+	for (unsigned losses = 0; read_under_leader(rotation, group, reported); losses++) {
+		uint64_t leader = present_leader(world, group);
+
+		if (losses && rotation->theatre->given->leader_rotations)
+			obligations_note(&rotation->theatre->result->obligations,
+					 OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT, 1, 0);
+		if (losses && !(led & leader))
+			read_views(rotation);
+		led |= leader;
+		leader = present_leader(world, group);
+		next = voters >> rotation->server % PROCESSES_MAX & 1 ? rotation->server : next + 1;
+		if (!leader)
+			leader = UINT64_C(1) << next_of(voters & ~faults_lost(world), next);
+		if (losses == rotation->theatre->scenario->leader_rotations || !(voters & ~led) ||
+		    !run_continues(rotation->theatre) || !faults_can_lose(world, leader, available))
+			break;
+		const uint64_t suspects = reported ? suspects_among(world, voters & ~led) : 0;
+
+		next = lowest_bit(leader);
+		depose(world, leader, suspects ? voters & ~suspects : led, available);
+		health_note_change(rotation->theatre);
+	}
+}
+
 void latent_rotate_leaders(struct theatre *theatre)
 {
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
 
-	if (!scenario->leader_rotations || scenario->traits.recorded || workload_open(world) ||
+	if (!scenario->leader_rotations || !scenario->workload.clients || workload_open(world) ||
 	    !theatre->has_read_back)
 		return;
 	const nanoseconds patience = scenario_patience(scenario);

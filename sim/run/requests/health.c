@@ -2,6 +2,7 @@
 #include "sim/run/requests/health.h"
 
 #include "sim/base/compare.h"
+#include "sim/faults/servers.h"
 #include "sim/run/context.h"
 #include "sim/run/liveness.h"
 #include "sim/world/groups/declarations.h"
@@ -141,6 +142,8 @@ static nanoseconds hinders_until(const struct theatre *theatre, unsigned number)
 
 	if (is_harmless(theatre->scenario, fault))
 		return 0;
+	if (faults_detection_deadline(world, number))
+		return faults_detection_deadline(world, number);
 	nanoseconds until = state->state == FAULT_ACTIVE
 				    ? INT64_MAX
 				    : state->ended + aftermath(theatre->scenario, fault);

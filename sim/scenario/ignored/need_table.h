@@ -19,12 +19,13 @@ KEY_NEED(KNOWN_DATA, UNLESS(hides_its_files), "the program keeps its own files",
 KEY_NEED(FILE_READS, HAS(visible_files), "only an unmodified server's reads can fail",
 	.faults = KIND(READ_ERROR))
 KEY_NEED(THREADS, HAS(threads), "only an unmodified server has threads", .faults = KIND(STALL))
+KEY_NEED(SOCKETS, HAS(peer_sockets), "only unmodified servers have TCP connections",
+	.faults = KIND(DEAD_CONNECTION) | KIND(RESET_CONNECTION))
 KEY_NEED(TORN_ENTRIES, LACKS(drops_torn_entries),
 	"Ordeal removes a torn entry before an external node boots")
 KEY_NEED(LONG_VALUES, LACKS(short_values), "the program gets each value as a short number")
 KEY_NEED(REAL_VALUES, HAS(real_values),
 	"only an unmodified server stores values at their full size")
-KEY_NEED(REPEATED_READS, LACKS(recorded), "this workload's final reads cannot be repeated")
 KEY_NEED(MEMBERSHIP, UNLESS(has_fixed_voters), "this cluster cannot change its voters")
 KEY_NEED(PROGRAM, HAS(out_of_process), "only an external program reports the files that it uses")
 KEY_NEED(BUGGIFY, HAS(buggify_points), "the protocol has no buggify points",
@@ -71,6 +72,7 @@ KEY_NEED(LINK_FAULTS, NEMESIS_UNLESS(has_no_link_faults), "this nemesis chooses 
 KEY_NEED(PARTS, NEMESIS_UNLESS(has_no_parts),
 	"this nemesis chooses no partition, bridge, ring or chain")
 KEY_NEED(PARTITIONS, NEMESIS_UNLESS(has_no_partitions), "this nemesis chooses no partition")
+KEY_NEED(FILE_DAMAGE, NEMESIS_UNLESS(damages_no_files), "this nemesis damages no file of a server")
 KEY_NEED(AMOUNTS, NEMESIS_UNLESS(has_no_amounts),
 	"the faults of this nemesis have no random amount")
 KEY_NEED(DURATIONS, NEMESIS_UNLESS(has_no_durations),

@@ -175,6 +175,12 @@ static bool has_no_partitions(const struct scenario *scenario, unsigned item)
 	return !(kinds_of(&scenario->nemeses[item]) >> FAULT_PARTITION & 1);
 }
 
+static bool damages_no_files(const struct scenario *scenario, unsigned item)
+{
+	return !scenario->traits.visible_files ||
+	       !(kinds_of(&scenario->nemeses[item]) >> FAULT_ROT & 1);
+}
+
 static bool has_no_amounts(const struct scenario *scenario, unsigned item)
 {
 	const struct nemesis *nemesis = &scenario->nemeses[item];

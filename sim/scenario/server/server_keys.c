@@ -304,6 +304,10 @@ const struct key server_schema[] = {
 		"A client program may die during an operation."},
 	{IN_SERVER_SURVIVES, "needs_everyone_back", TYPE_FLAG, IN_JSON, ANY, "false",
 		"Progress needs every node, so the heal restores all of them."},
+	{IN_SERVER_SURVIVES, "dead_connections", TYPE_DURATION, IN_JSON, MS, HOUR,
+		"(none; the heal resets them)",
+		"The server detects a silently dead connection within this time, so the heal leaves "
+		"it dead."},
 	{IN_SERVER, "cost", TYPE_SERVER_SECTION, NOWHERE, "(the defaults of its keys)",
 		"Estimates of real CPU time. They set the sizes of fuzzed runs and the budget of "
 		"minimization.", .inner = IN_SERVER_COST},

@@ -113,6 +113,45 @@ static unsigned rank_of(const struct inode *inode)
 	return inode->sync_history ? RANK_SYNCED : inode->was_written ? RANK_WRITTEN : RANK_UNUSED;
 }
 
+static bool is_named_file(const struct inode *inode)
+{
+	return inode->volume == VOLUME_DISK && S_ISREG(inode->mode) && inode->parent;
+}
+
+/* Unlike the size or the calls of write(), this also measures preallocated and mapped logs. */
+static uint64_t nonzero_bytes(const struct inode *inode)
+{
+	uint64_t count;
+
+	content_find_nonzero(&inode->content, UINT64_MAX, &count);
+	return count;
+}
+
+void files_begin_growth(struct files *files)
+{
+	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older)
+		if (is_named_file(inode))
+			inode->initial_bytes = nonzero_bytes(inode);
+}
+
+/* Returns the index of a file, weighted by growth. If none has grown, returns `choice`. */
+static size_t select_by_growth(struct inode *const *inodes, size_t count, uint32_t choice)
+{
+	uint64_t *sums = array_new(count + 1, sizeof(*sums)), total = 0;
+	size_t index = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		const uint64_t bytes = nonzero_bytes(inodes[i]);
+
+		total += bytes > inodes[i]->initial_bytes ? bytes - inodes[i]->initial_bytes : 0;
+		sums[i] = total;
+	}
+	while (total && sums[index] <= (uint128_t)total * choice >> 32)
+		index++;
+	free(sums);
+	return total ? index : choice;
+}
+
 /* Damages one of the matching files that have at least this rank. */
 static struct inode *damage_one(struct files *files, const struct files_damage *damage,
 				unsigned rank, struct text *description)
@@ -121,14 +160,17 @@ static struct inode *damage_one(struct files *files, const struct files_damage *
 	size_t count = 0;
 
 	for (struct inode *inode = files->disk.inodes; inode; inode = inode->older) {
-		if (inode->volume != VOLUME_DISK || !S_ISREG(inode->mode) || !inode->parent ||
-		    rank_of(inode) < rank || !file_faults_match(damage->pattern, inode))
+		if (!is_named_file(inode) || rank_of(inode) < rank ||
+		    !file_faults_match(damage->pattern, inode))
 			continue;
 		matches = array_reserve(matches, count, 1, sizeof(*matches));
 		matches[count++] = inode;
 	}
+	const size_t first = damage->by_growth ? select_by_growth(matches, count, damage->choice)
+					       : damage->choice;
+
 	for (size_t i = 0; i < count && !damaged; i++) {
-		struct inode *inode = matches[(damage->choice + i) % count];
+		struct inode *inode = matches[(first + i) % count];
 		int64_t offset = select_byte(&inode->content, damage);
 
 		if (offset < 0 || content_descriptor(&inode->content) < 0)

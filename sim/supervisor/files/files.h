@@ -122,7 +122,11 @@ struct files_damage {
 	int64_t offset;      /* Of the byte, or -1 to use `position`. */
 	uint64_t position;   /* Among the file's nonzero bytes, from 0 to 2^32. */
 	unsigned bit;
+	bool by_growth; /* A file's chance is proportional to its growth, if any file has grown. */
 };
+/* From now on, a file's growth is the number of nonzero bytes that it has gained. Before this call,
+ * all of them count. It reads every file. */
+void files_begin_growth(struct files *files);
 /* Damages a file durably, and appends its path and a description. Returns false if no matching file
  * has such a byte. */
 bool files_damage(struct files *files, const struct files_damage *damage, struct text *path,

@@ -70,9 +70,10 @@ struct inode {
 	/* Whether a program has synced the file, and whether such a sync had writes to cover. */
 	enum { NEVER_SYNCED, SYNCED_UNCHANGED, SYNCED_WRITES } sync_history;
 	bool was_written,
-		was_read;    /* By a running server; and opened for reading by any program. */
-	bool was_mapped;     /* Since the node's processes have last started. */
-	struct range damage; /* It spans all bytes that `rot` has changed, and no write since. */
+		was_read;       /* By a running server; and opened for reading by any program. */
+	bool was_mapped;        /* Since the node's processes have last started. */
+	uint64_t initial_bytes; /* Its nonzero bytes at files_begin_growth(), or 0. */
+	struct range damage;    /* It spans all bytes that `rot` has changed, and no write since. */
 	struct range durable_damage; /* The same without the changes that may be unsynced. */
 };
 

@@ -61,7 +61,8 @@ enum segment_flag {
 	SEGMENT_PROBE = 8, /* Requests an acknowledgement at once. */
 	SEGMENT_GAP = 16,  /* Later bytes have arrived, but those at `acknowledged` have not. */
 	SEGMENT_UDP = 32,
-	SEGMENT_UNREACHABLE = 64
+	SEGMENT_UNREACHABLE = 64,
+	SEGMENT_FROM_SERVER = 128 /* In a SYN: see `between_servers` in struct connection. */
 };
 
 /*
@@ -148,6 +149,9 @@ long net_write_int(struct task *task, uint64_t address, int value);
 /* Installs two files and writes their descriptors to `address`. It takes over both references. */
 long net_install_pair(struct task *task, struct file *first, struct file *second,
 		      bool close_on_exec, uint64_t address);
+
+/* Whether a fault has broken the connection of this TCP segment. */
+bool firewall_drops(const struct net *net, const struct segment *segment);
 
 /* Appends the response to a DNS query. Appends nothing if the query is malformed. */
 void names_respond(const struct net *net, const uint8_t *query, size_t size, struct text *response);

@@ -82,6 +82,8 @@ static void deliver(struct net *net, const char *bytes, size_t size)
 			return;
 		if (segment.flags & SEGMENT_UDP)
 			udp_input(net, &segment, bytes);
+		else if (firewall_drops(net, &segment))
+			net->setup.firewall->dropped++;
 		else
 			tcp_input(net, &segment, bytes);
 		bytes += segment.size;

@@ -31,6 +31,14 @@ struct net_packet {
 	size_t size;
 };
 
+/* The connections whose packets are dropped. The machines of a run share it, so it outlasts their
+ * sockets and reboots. It starts zeroed, and the host frees `rules`. */
+struct net_firewall {
+	struct firewall_rule *rules;
+	size_t count;
+	uint64_t dropped; /* The number of dropped segments. */
+};
+
 struct net_setup {
 	unsigned node, node_count;
 	uint64_t seed;    /* Of this boot. It selects ports, sequence numbers and short reads. */
@@ -41,6 +49,9 @@ struct net_setup {
 	bool (*refuses_closed_port)(struct machine *machine, uint16_t port);
 	/* Unless it is NULL, gets a copy of the bytes that a program has written to a socket. */
 	void (*sent)(const struct process *process, const struct text *bytes);
+	/* Only the connections that such a process opens to another node have faults and points. */
+	bool (*is_server)(const struct process *process); /* May be NULL. */
+	struct net_firewall *firewall;                    /* NULL if `is_server` is. */
 };
 
 /* Registers the module's system calls with the kernel module. Call it once. */
@@ -89,6 +100,29 @@ int net_find_node(struct machine *machine, const char *host);
  * caller releases, or NULL if the node is this one and no socket listens there. The socket's `read`
  * and `write` need no task. */
 struct file *net_connect(struct machine *machine, unsigned node, uint16_t port);
+
+/* Selects one of a machine's connections between servers. */
+struct net_selection {
+	/* It was opened to a node of the first set, or accepted from one of the second. */
+	uint64_t connects_to, accepts_from;
+	uint64_t preferred; /* The `connection` of a struct net_call, or 0. */
+	unsigned ordinal;   /* Otherwise the Nth oldest open one is selected, cyclically from 1. */
+};
+/* Drops all later packets of the connection, and appends its endpoints to `description`. Returns
+ * false if none matches. */
+bool net_drop_connection(struct machine *machine, unsigned fault,
+			 const struct net_selection *selection, struct text *description);
+/* Resets the machine's side of the connection that this fault has dropped, if it still exists. */
+void net_reset_connection(struct machine *machine, unsigned fault);
+
+/* A call on a connection between servers. */
+struct net_call {
+	enum socket_operation operation;
+	uint64_t connection; /* Never 0. */
+	uint16_t port;       /* Of the listener. */
+};
+/* Returns false unless the thread is about to make such a call, or is finishing it. */
+bool net_describe_call(struct task *task, struct net_call *call);
 
 /* The file system's part in named Unix sockets. Each stores the socket's inode number and returns
  * 0, or returns -errno. */

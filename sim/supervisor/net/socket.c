@@ -338,6 +338,7 @@ static long accept_with(struct task *task, const uint64_t *arguments, int flags)
 				    flags & SOCK_CLOEXEC);
 	if (result < 0)
 		return result;
+	task->call.progress[0] = (uint64_t)result + 1; /* For net_describe_call(). */
 	socket = listener->family->accept(listener);
 	file_release(socket->file);
 	if (flags & SOCK_NONBLOCK)

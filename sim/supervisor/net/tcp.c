@@ -324,7 +324,8 @@ void tcp_add_acknowledgements(struct net *net, struct packet *packet)
 
 static void send_syn(struct connection *connection)
 {
-	send_flags(connection, SEGMENT_SYN);
+	send_flags(connection,
+		   SEGMENT_SYN | (connection->between_servers ? SEGMENT_FROM_SERVER : 0));
 	connection->retransmit_at = now(connection) + retransmit_interval(connection);
 	schedule(connection);
 }
@@ -451,7 +452,8 @@ static void receive_syn(struct net *net, const struct segment *segment)
 	} else if (listener->waiting_count <= listener->backlog && node >= 0) {
 		connection = create(net, &segment->destination, &segment->source, (unsigned)node);
 		connection->state = SYN_RECEIVED;
-		connection->has_fixed_port = true;
+		connection->has_fixed_port = connection->accepted = true;
+		connection->between_servers = segment->flags & SEGMENT_FROM_SERVER;
 		connection->serves_locally = is_local(connection);
 		connection->peer_id = segment->source_id;
 		note_segment(connection, segment);
@@ -579,6 +581,12 @@ static int reset_error(const struct connection *connection)
 	return connection->fin_queued ? 0 : EPIPE;
 }
 
+void tcp_receive_reset(struct connection *connection)
+{
+	assert(connection->state != CLOSED);
+	finish(connection, reset_error(connection));
+}
+
 static void receive_when_open(struct connection *connection, const struct segment *segment,
 			      const void *payload)
 {
@@ -623,7 +631,7 @@ void tcp_input(struct net *net, const struct segment *segment, const void *paylo
 		return;
 	}
 	if (segment->flags & SEGMENT_RESET) {
-		finish(connection, reset_error(connection));
+		tcp_receive_reset(connection);
 		return;
 	}
 	if (connection->state == SYN_SENT) {
@@ -639,7 +647,7 @@ void tcp_input(struct net *net, const struct segment *segment, const void *paylo
 
 /* ---- Opening and closing ---- */
 
-void tcp_open(struct socket *socket, unsigned peer_node)
+void tcp_open(struct socket *socket, unsigned peer_node, bool by_server)
 {
 	struct connection *connection = create(socket->net, &socket->local, &socket->remote,
 					       peer_node);
@@ -648,6 +656,7 @@ void tcp_open(struct socket *socket, unsigned peer_node)
 	socket->connection = connection;
 	connection->socket = socket;
 	connection->has_fixed_port = socket->port_chosen;
+	connection->between_servers = by_server && !is_local(connection);
 	send_syn(connection);
 }
 

@@ -19,8 +19,10 @@ struct connection {
 	struct binding binding; /* Of its socket, once that is closed. */
 	unsigned peer_node;
 	uint64_t id, peer_id;
-	bool serves_locally; /* A listener has accepted it from a client on the same machine. */
-	bool due;            /* It is in the network's list of connections that may have to send. */
+	bool serves_locally;  /* A listener has accepted it from a client on the same machine. */
+	bool accepted;        /* The peer has opened it. */
+	bool between_servers; /* A server has opened it to another node. */
+	bool due; /* It is in the network's list of connections that may have to send. */
 	struct alarm alarm;
 
 	/* Sending. `unacknowledged` starts at the offset `acknowledged`. */
@@ -43,7 +45,9 @@ struct connection {
 };
 
 /* Starts a connection between the socket's endpoints. */
-void tcp_open(struct socket *socket, unsigned peer_node);
+void tcp_open(struct socket *socket, unsigned peer_node, bool by_server);
+/* Handles a reset from the network. This frees a connection that has no socket. */
+void tcp_receive_reset(struct connection *connection);
 /* Sends queued bytes, a FIN or a window update: at once on loopback, otherwise in tcp_flush(). */
 void tcp_push(struct connection *connection);
 /* Takes the connection from its socket. It is reset if `abort` is set or bytes are unread. */

@@ -25,7 +25,7 @@ static void disconnect(struct socket *socket, bool abort)
 	net_run_loopback(socket->net);
 }
 
-static long start_connection(struct socket *socket, const struct endpoint *remote)
+static long start_connection(struct socket *socket, const struct endpoint *remote, bool by_server)
 {
 	int node = address_node(socket->net, &remote->address);
 	struct address source;
@@ -39,17 +39,18 @@ static long start_connection(struct socket *socket, const struct endpoint *remot
 	socket->remote = *remote;
 	socket->error = 0;
 	socket->read_shut = socket->write_shut = false;
-	tcp_open(socket, (unsigned)node);
+	tcp_open(socket, (unsigned)node, by_server);
 	net_run_loopback(socket->net);
 	return 0;
 }
 
 static long tcp_connect(struct socket *socket, struct task *task, const struct socket_name *name)
 {
+	const struct net_setup *setup = &socket->net->setup;
+	const bool by_server = setup->is_server && setup->is_server(task->process);
 	struct endpoint remote;
 	long error;
 
-	(void)task;
 	if (name->storage.ss_family == AF_UNSPEC) {
 		disconnect(socket, true);
 		return 0;
@@ -68,7 +69,7 @@ static long tcp_connect(struct socket *socket, struct task *task, const struct s
 	if (socket->connection || socket->listening)
 		return -EISCONN;
 	if ((error = inet_parse_destination(socket, name, &remote)) ||
-	    (error = start_connection(socket, &remote)))
+	    (error = start_connection(socket, &remote, by_server)))
 		return error;
 	socket->connecting = true;
 	return -EINPROGRESS;
@@ -299,7 +300,7 @@ struct file *net_connect(struct machine *machine, unsigned node, uint16_t port)
 	struct socket *socket = socket_new(net, &tcp_family, AF_INET6, SOCK_STREAM, IPPROTO_TCP);
 
 	socket->file->flags |= O_NONBLOCK;
-	if (start_connection(socket, &endpoint) == 0)
+	if (start_connection(socket, &endpoint, false) == 0)
 		return socket->file;
 	file_release(socket->file);
 	return NULL;

@@ -1,5 +1,5 @@
 /*
- * The points of a server: its operations on the node's own disk, its log lines and its sites. This
+ * The points of a server: its file operations, its socket calls, its log lines and its sites. This
  * file matches them against the triggers of an event, and counts them for the run's census.
  * sim/external/points.c is the other side.
  */
@@ -17,6 +17,8 @@ void points_attach(const struct supervised_node *node);
 void points_note_line(struct supervised_node *node, const char *line);
 /* A thread has begun to stall at the point at which the node has halted. */
 void points_note_stall(struct supervised_node *node);
+/* If the node has halted at a socket call, returns its connection. Otherwise returns 0. */
+uint64_t points_halted_connection(const struct supervised_node *node);
 /* The server has ended. Its last lines are rare, but no fault at them could affect it, so the
  * census drops those of this instant. */
 void points_note_exit(const struct supervised_node *node);

@@ -62,6 +62,7 @@ server:
     clock_jumps: false
     clock_drift: false
     clock_skew: 0s
+    dead_connections: 35s
     client_crashes: false
     needs_everyone_back: true
   cost: {event: 1ms, boot: 1s, idle: 100ms}
@@ -77,10 +78,13 @@ faults:
   - {at: 11s, read_error: n2, share: 10%, file: "data/*", for: 1s}
   - {at: 11s, rot: n3, file: db, damage: flip, offset: 4096, bit: 0}
   - {at: 11s, rot: n3, damage: truncate, position: 12.5%}
+  - {at: 11s, dead_connection: n1 -> n2, connection: 2, for: 1s}
+  - {after: call accept 2380, reset_connection: n1 <-> rest}
   - {at: 12s, run: random, command: [sh, -c, "echo '{{node}}', #"]}
   - {at: 13s, before: call rename *.snap, nth: 2, where: n2, wait: 1ms, power_cut: n1, for: 1s}
   - {after: 'logged a: "b" \ #*', crash: n1, for: 1s}
 nemesis:
   - {every: 1s, choose: {run: 1}, command: store-admin flush}
+  - {every: 1s, choose: {rot: 1}, growing_files: 75%}
 host_files:
   - 0123456789abcdef /usr/bin/store
