@@ -18,6 +18,7 @@
 #include "sim/run/requests/retry.h"
 
 enum {
+	ROUNDS_WITHOUT_PAUSE = 2,
 	ROUNDS_FOR_WARNING = 3,
 	EXPIRED_SESSIONS = 2, /* A request may meet that of its client and that of a router. */
 	PAIRS = OPERATIONS_MAX * PROCESSES_MAX, /* Of an operation type and a server. */
@@ -78,6 +79,23 @@ static bool works(const struct service *service, unsigned operation)
 	return is_accepted(service, operation) && !(service->unmatched >> operation & 1);
 }
 
+/* Returns whether the server refuses the operation type, and has never served it in this run. */
+static bool is_standby(const struct service *service, unsigned operation, process_id server)
+{
+	const struct tracked_operation *last = &service->failed[server][operation];
+
+	if (last->rejection != REJECTION_REFUSAL && last->rejection != REJECTION_NOT_NOW)
+		return false;
+	for (size_t i = 0; i < history_count(service->world); i++) {
+		const struct history_record *record = history_at(service->world, i);
+
+		if (record->type == HISTORY_OK && record->server == server &&
+		    record->operation == operation)
+			return false;
+	}
+	return true;
+}
+
 static bool is_needed(const struct service *service, unsigned operation, process_id server)
 {
 	const struct scenario *scenario = service->responses->scenario;
@@ -88,9 +106,13 @@ static bool is_needed(const struct service *service, unsigned operation, process
 		return true;
 	if (!(service->members >> server & 1))
 		return false;
-	return !(service->responded >> server & 1) ||
-	       (!(service->serving[operation] >> server & 1) &&
-		(must_serve || service->round < ROUNDS_FOR_WARNING));
+	if (!(service->responded >> server & 1))
+		return true;
+	if (service->serving[operation] >> server & 1)
+		return false;
+	if (must_serve || service->round < ROUNDS_WITHOUT_PAUSE)
+		return true;
+	return service->round < ROUNDS_FOR_WARNING && !is_standby(service, operation, server);
 }
 
 /* Returns the app's first read of a single key, or else `otherwise`. */

@@ -190,6 +190,43 @@ static void a_node_may_refuse_unless_every_node_must_serve(void)
 	close_theatres();
 }
 
+static void stands_by(struct env *env, void *state, const struct request *request)
+{
+	if (env_self(env) == 0)
+		original->request(env, state, request);
+	else
+		env_refuse(env, request->id);
+}
+
+/* Returns the length of a run in which n2 and n3 refuse every request, or serve like n1. */
+static nanoseconds length_with(bool standbys, const char *run)
+{
+	prepare("protocol: abd, nodes: 3, app: register", "clients: 1, think: 50ms, keys: 1", run,
+		"");
+	changed.request = standbys ? stands_by : original->request;
+	run_seed(1);
+	EQUAL(obligations_entry(&result.obligations, OBLIGATION_NODE_SERVES, "n2, n3")->missed,
+	      standbys);
+	return result.ended;
+}
+
+static void standbys_lengthen_only_a_run_that_they_fail(void)
+{
+	open_theatres();
+	const nanoseconds usual = length_with(false, ""), timeout = scenario_patience(scenario);
+
+	CU_ASSERT(length_with(true, "") < usual + timeout);
+	EQUAL(result.verdict, HOLDS);
+	const nanoseconds strict = length_with(false, ", strict: true");
+
+	CU_ASSERT(length_with(true, ", strict: true, waive: [node-serves]") < strict + timeout);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(length_with(true, ", strict: true") >
+		  usual + LIVENESS_SETTLE_PATIENCES * timeout);
+	EQUAL(result.verdict, UNKNOWN);
+	close_theatres();
+}
+
 static void a_redirect_to_the_leader_counts_as_service(void)
 {
 	open_theatres();
@@ -293,6 +330,8 @@ CU_TestInfo service_tests[] = {
 	 a_heal_of_a_quorum_checks_exactly_the_restored_nodes},
 	{"a node may refuse unless every node must serve",
 	 a_node_may_refuse_unless_every_node_must_serve},
+	{"standbys lengthen only a run that they fail",
+	 standbys_lengthen_only_a_run_that_they_fail},
 	{"a redirect to the leader counts as service", a_redirect_to_the_leader_counts_as_service},
 	{"an error with an unknown outcome is a response",
 	 an_error_with_an_unknown_outcome_is_a_response},
