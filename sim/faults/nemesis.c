@@ -12,6 +12,7 @@
  * of calm, in which things recover, and storms, in which accidents meet.
  */
 #include "sim/faults/internal.h"
+#include "sim/faults/watches.h"
 #include "sim/workload/pauses.h"
 #include "sim/world/situation.h"
 
@@ -568,7 +569,7 @@ void nemeses_begin(struct world *world)
 
 		state->kinds = draw_members(world, i);
 		state->rate = 1;
-		if (state->kinds)
+		if (state->kinds && !watches_start_at_boot(&faults->setup.nemeses[i]))
 			schedule_next(world, i, begins);
 	}
 }

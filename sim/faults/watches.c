@@ -30,6 +30,13 @@ struct watches {
 	uint64_t rounds; /* The attempts and listed faults that sample a site. */
 };
 
+bool watches_start_at_boot(const struct nemesis *nemesis)
+{
+	if (!trigger_is_server_point(&nemesis->after) || nemesis->between[0])
+		return false;
+	return nemesis->limit == 1 && distribution_is_zero(&nemesis->every);
+}
+
 void watches_begin(struct world *world)
 {
 	struct faults *faults = world->faults;
@@ -47,9 +54,15 @@ void watches_begin(struct world *world)
 	faults->watches = world_take(world, sizeof(*faults->watches));
 	for (unsigned i = 0; i < setup->count; i++)
 		faults->watches->rounds += trigger_samples_site(&setup->list[i].cue.trigger);
-	for (unsigned i = 0; i < setup->nemesis_count; i++)
-		faults->watches->attempts[i].matches = world_take(
-			world, world->process_count * sizeof(struct matches));
+	for (unsigned i = 0; i < setup->nemesis_count; i++) {
+		struct attempt *attempt = &faults->watches->attempts[i];
+
+		attempt->matches = world_take(world, world->process_count * sizeof(struct matches));
+		if (faults->nemeses[i].kinds && watches_start_at_boot(&setup->nemeses[i])) {
+			watches_arm(world, i, faults->nemeses[i].draws++);
+			attempt->begins = 0;
+		}
+	}
 }
 
 void watches_arm(struct world *world, unsigned nemesis, uint32_t draw)

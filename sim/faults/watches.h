@@ -44,4 +44,8 @@ bool watches_hold(const struct world *, process_id);
  * run's faults would omit that halt, and give another run. */
 bool watches_can_be_listed(const struct world *);
 
+/* Returns whether the nemesis has one attempt, which begins before the first boot. Any other first
+ * attempt comes after at least 1 ms, when a server may have written its files. */
+bool watches_start_at_boot(const struct nemesis *);
+
 #endif

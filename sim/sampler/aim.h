@@ -37,6 +37,9 @@ struct aim {
 	uint64_t run_seed;             /* Decides the random events of the run itself. */
 	uint64_t own_seed;             /* The run's seed in the search. It is never inherited. */
 	bool calm;                     /* The nemeses of the targets replace the sampled ones. */
+	/* A node stops just before the only target, a file operation of its first boot. The
+	 * target's times are fractions of the protocol's longest timeout. */
+	bool at_boot;
 	unsigned target_count;
 	struct aim_target targets[AIM_TARGETS_MAX];
 };

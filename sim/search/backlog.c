@@ -1,6 +1,8 @@
 /* See backlog.h. */
 #include "sim/search/backlog.h"
 
+#include <string.h>
+
 #include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/compare.h"
@@ -47,6 +49,20 @@ static void minimize(struct backlog *backlog, struct backlog_entry *entry, int64
 		free(entry->points[i]);
 }
 
+/* Minimizes the runs that need not wait. */
+static void minimize_due(struct backlog *backlog)
+{
+	if (backlog->is_held)
+		return;
+	while (backlog->count && (!backlog->options->ends || !backlog->has_minimized)) {
+		struct backlog_entry entry = backlog->entries[0];
+
+		memmove(backlog->entries, backlog->entries + 1, --backlog->count * sizeof(entry));
+		backlog->has_minimized = !entry.finding || is_latest(&entry);
+		minimize(backlog, &entry, INT64_MAX, 1);
+	}
+}
+
 void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding,
 		 const struct found *example)
 {
@@ -58,13 +74,15 @@ void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct f
 	for (unsigned i = 0; i < entry.aim.target_count; i++)
 		entry.aim.targets[i].point = entry.points[i] = copy_text(
 			entry.aim.targets[i].point);
-	if (!backlog->options->ends || !backlog->has_minimized) {
-		backlog->has_minimized = true;
-		minimize(backlog, &entry, INT64_MAX, 1);
-		return;
-	}
 	backlog->entries = array_reserve(backlog->entries, backlog->count, 1, sizeof(entry));
 	backlog->entries[backlog->count++] = entry;
+	minimize_due(backlog);
+}
+
+void backlog_hold(struct backlog *backlog, bool holds)
+{
+	backlog->is_held = holds;
+	minimize_due(backlog);
 }
 
 /* Findings that are not minimized at all come first. The other runs share the time that they leave.

@@ -291,6 +291,9 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 
 	if (status != STATUS_HELD || at->fuzz->abandoned)
 		return status;
+	if (at->backlog.count)
+		progress_end(&at->progress);
+	backlog_hold(&at->backlog, !options->fail_fast && aiming_surveys_boot(at->aiming));
 	fuzz_rounds_start_workers(at, *run, round_end < end ? round_end : end, false);
 	for (; status == STATUS_HELD && *run < at->pool_end && !is_finished(at, *run);
 	     *run += options->shards) {

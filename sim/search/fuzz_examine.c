@@ -8,6 +8,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "sim/base/clock.h"
+#include "sim/base/compare.h"
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/external/hosting.h"
@@ -81,19 +83,32 @@ static uint64_t earlier_runs_of_frame(const struct fuzz_options *options, uint64
 	return run / period;
 }
 
+/* Returns a low estimate of this shard's runs, or 0 if the search has several frames. */
+static uint64_t planned_runs(const struct fuzz_options *options)
+{
+	enum { COSTLY_RUN_MS = 30000 };
+	const uint64_t runs = options->runs / options->shards;
+
+	if (options->frame_count > 1)
+		return 0;
+	if (!options->ends)
+		return runs;
+	const uint64_t in_time = (uint64_t)greater(options->ends - wall_ms(), 0) / COSTLY_RUN_MS;
+
+	return options->runs && runs < in_time ? runs : in_time;
+}
+
 /* Returns the facts about a run that do not depend on the results of other runs. */
 static struct confirm_report facts_of(const struct fuzz_options *options, uint64_t run,
 				      const struct fuzz_report *report)
 {
-	const bool has_plan = !options->ends && options->frame_count == 1;
-
 	return (struct confirm_report){.of_scenario = earlier_runs_of_frame(options, run),
 				       .of_search = run / options->shards,
 				       .died = report->died,
 				       .confirmed = report->confirmed,
 				       .failed = report->failure_count > 0 && !report->examined,
 				       .restarted = report->restarted,
-				       .planned = has_plan ? options->runs / options->shards : 0};
+				       .planned = planned_runs(options)};
 }
 
 /* ---- In the parent --------------------------------------------------------------------------- */

@@ -91,7 +91,7 @@ static enum heard read_next_report(void *context, struct child *worker)
 
 	for (;;) {
 		/* A slow run must not use up the time that is reserved for minimization. */
-		if (at->backlog.count &&
+		if (at->backlog.count && at->options->ends &&
 		    !await_worker(at, worker, at->options->ends - at->backlog.time_left_ms)) {
 			progress_end(&at->progress);
 			backlog_finish(&at->backlog);

@@ -4,6 +4,7 @@
 #include "sim/external/external.h"
 #include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
+#include "sim/search/aiming/aiming.h"
 #include "sim/search/frames.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
@@ -187,6 +188,110 @@ static void stalls_are_sampled_within_the_fault_model(void)
 	shell_end();
 }
 
+enum { BOOT_POINTS = 12, RENAMES = 4, SURVEY_POINTS = 17, EARLY_RUNS = 24 };
+
+/* Checks that a run at the boot is valid, has one nemesis, and is shorter than without its aim. */
+static void check_brief_run(const struct scenario *frame, const struct scenario *aimed,
+			    uint64_t seed)
+{
+	struct complaints complaints;
+	struct sample *usual = sample_new(frame, frame, seed);
+	char *text = world_text(aimed, seed);
+	struct scenario *saved = scenario_parse("saved", text, strlen(text), &complaints);
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(saved);
+	EQUAL(saved->nemesis_count, 1);
+	CU_ASSERT(2 * saved->duration < sample_scenario(usual)->duration);
+	CU_ASSERT(!saved->safety_only);
+	scenario_free(saved);
+	sample_free(usual);
+	free(text);
+}
+
+/* Every run reaches the same invented points. Their names end in their index. */
+static void check_survey(struct scenario *frame, uint64_t seed)
+{
+	const struct aiming_result reached = {
+		.heal = 1000000000, .timeout = 100000000, .point_count = SURVEY_POINTS};
+	struct aiming *aiming = aiming_new(&frame, 1, seed);
+	struct point_count points[SURVEY_POINTS];
+	uint64_t covered = 0;
+
+	for (unsigned i = 0; i < SURVEY_POINTS; i++) {
+		const nanoseconds time = i < BOOT_POINTS ? i : reached.heal / 2;
+
+		points[i] = (struct point_count){.count = 1, .first = time, .last = time};
+		snprintf(points[i].text, POINT_TEXT_MAX, "call %s f.%u",
+			 i < RENAMES ? "rename" : "fsync", i);
+	}
+	for (uint64_t run = 0; run < EARLY_RUNS; run++) {
+		EQUAL(aiming_prepare(aiming, run), run);
+		const struct scenario *chosen = aiming_frame(aiming, run);
+
+		if (run < 2)
+			EQUAL(chosen->aim != NULL, run == 1);
+		if (chosen->aim) {
+			const long point = strtol(strchr(chosen->aim->targets[0].point, '.') + 1,
+						  NULL, 10);
+
+			CU_ASSERT(!(covered >> point & 1));
+			EQUAL(chosen->aim->at_boot, point < BOOT_POINTS);
+			if (point >= RENAMES && point < BOOT_POINTS)
+				EQUAL(covered & first_bits(RENAMES), first_bits(RENAMES));
+			covered |= UINT64_C(1) << point;
+			if (chosen->aim->at_boot)
+				check_brief_run(frame, chosen, seed + run);
+		}
+		aiming_add_result(aiming, run, &reached, points);
+	}
+	EQUAL(covered, first_bits(SURVEY_POINTS));
+	aiming_free(aiming);
+}
+
+static void the_survey_takes_each_point_once(void)
+{
+	REQUIRE("x86-64");
+	begin();
+	EQUAL(shell("sed 's/nodes: 1/nodes: 3/; /^run:/d; /^workload:/d' small.yaml > free.yaml"),
+	      0);
+	struct scenario *frame = read_frame("free.yaml");
+
+	for (uint64_t seed = 1; seed < 2000; seed += 100)
+		check_survey(frame, seed);
+	scenario_free(frame);
+	shell_end();
+}
+
+/* The first boot creates two files within a millisecond. The faulty version needs both or none. */
+static void a_short_search_interrupts_the_first_boot(void)
+{
+	REQUIRE("x86-64");
+	begin();
+	shell_file("boot.c",
+		   "#include <stdio.h>\n#include <unistd.h>\n"
+		   "static void make(const char *name)\n"
+		   "{ fclose(fopen(\"new\", \"w\")); rename(\"new\", name); sync(); }\n"
+		   "int main(void) {\n"
+		   "	if (access(MARKER, F_OK)) { make(\"identity\"); make(\"peers\"); }\n"
+		   "	if (access(\"peers\", F_OK)) return 1;\n"
+		   "	puts(\"ready\"); fflush(stdout); return pause();\n}\n");
+	shell_file("boot.yaml",
+		   "scenario: 1\nname: boot\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+		   "server: {command: ./boot, ready: ready, survives: {disk_errors: false}}\n");
+	EQUAL(shell("cc -DMARKER='\"peers\"' boot.c -o boot && $ORDEAL fuzz boot.yaml --runs 6 "
+		    "--jobs 1"),
+	      0);
+	EQUAL(shell("cc -DMARKER='\"identity\"' boot.c -o boot && $ORDEAL fuzz boot.yaml --runs 6 "
+		    "--jobs 2 --shrink-budget 1"),
+	      1);
+	CONTAINS(shell_out(), "minimized");
+	EQUAL(shell("grep 'before: call rename peers' found/*.yaml && ! grep ^nemesis "
+		    "found/*.yaml"),
+	      0);
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots --jobs 1"), 1);
+	shell_end();
+}
+
 #define FUZZ "$ORDEAL fuzz small.yaml --jobs 1 "
 
 /* `merge` fails if two databases have different fingerprints for one run. */
@@ -227,5 +332,7 @@ CU_TestInfo aimed_servers_tests[] = {
 	{"samples range from single faults to a hostile start",
 	 samples_range_from_single_faults_to_a_hostile_start},
 	{"shards and resuming give the same search", shards_and_resuming_give_the_same_search},
+	{"the survey takes each point once", the_survey_takes_each_point_once},
+	{"a short search interrupts the first boot", a_short_search_interrupts_the_first_boot},
 	CU_TEST_INFO_NULL,
 };

@@ -34,12 +34,16 @@ uint64_t aiming_prepare(struct aiming *aiming, uint64_t run);
  * is valid until the next call. */
 const struct scenario *aiming_frame(struct aiming *aiming, uint64_t run);
 
+/* Returns whether some run of the prepared round aims at the first boot of a server. */
+bool aiming_surveys_boot(const struct aiming *aiming);
+
 /* ---- Profiles: the points that a learning run has reached ---- */
 
 /* One point of a profile. Databases store arrays of it. The members are those of an aim_target. */
 struct aiming_visit {
 	uint64_t point; /* The ID. */
-	uint16_t count, first, last, unused;
+	uint16_t count, first, last;
+	uint16_t boot; /* Like `first`, but as a fraction of the protocol's longest timeout. */
 };
 
 struct aiming_profile {
@@ -59,9 +63,9 @@ void aiming_add_profile(struct aiming *aiming, uint64_t run, const struct aiming
 /* What a finished run contributes. It has no pointers, so a worker can send it. */
 struct aiming_result {
 	uint64_t events;
-	nanoseconds heal;
-	unsigned hit;         /* The set of the aim's targets at which a fault was injected. */
-	unsigned point_count; /* 0 unless it is a learning run without a failure. */
+	nanoseconds heal, timeout; /* The latter is the protocol's longest. */
+	unsigned hit;              /* The set of the aim's targets at which a fault was injected. */
+	unsigned point_count;      /* 0 unless it is a learning run without a failure. */
 };
 
 /* Describes the run that the theatre has just finished. Writes its points to `points` if

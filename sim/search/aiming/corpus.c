@@ -27,7 +27,7 @@ enum {
 
 enum point_class { CLASS_EVENTS, CLASS_STORAGE, CLASS_SITES };
 
-static struct pcg32 random_for(const struct aiming *aiming, uint64_t run, uint64_t point)
+struct pcg32 corpus_random(const struct aiming *aiming, uint64_t run, uint64_t point)
 {
 	return choice_pcg(&(struct choices){.seed = aiming->seed + run / aiming->frame_count},
 			  point ^ choice_address(CHOICE_WORLD, 2, 0, 0,
@@ -51,6 +51,17 @@ static struct corpus_entry *entry_of(struct corpus *corpus, uint64_t point)
 	memmove(entry + 1, entry, (corpus->count++ - at) * sizeof(*entry));
 	*entry = (struct corpus_entry){.point = point};
 	return entry;
+}
+
+/* A point that never recurs, such as a log line with a random name, must lose its appeal. A point
+ * of the survey may have no entry, and must not get one without a parent. */
+static void count_aim(struct corpus *corpus, uint64_t point)
+{
+	size_t at = aiming_position(corpus->entries, corpus->count, sizeof(*corpus->entries),
+				    point);
+
+	if (at < corpus->count && corpus->entries[at].point == point)
+		corpus->entries[at].frequency += 2;
 }
 
 static void offer_parent(struct corpus_entry *entry, struct parent parent)
@@ -119,16 +130,20 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
 	const bool sites = offers_only_sites(aiming, frame, learning);
 
-	if (!aim_applies(frame))
+	/* A brief run would be a cheap parent, but its seeds alone give a run of the usual length.
+	 */
+	if (!aim_applies(frame) || learning->aim.at_boot)
 		return;
 	for (unsigned i = 0; i < profile->count; i++) {
 		const struct aiming_visit *visit = &profile->visits[i];
 		const char *text = aiming_find_point(aiming, visit->point)->text;
 
+		if (aiming->surveys && run < SURVEY_RUNS && !aim_is_site(text))
+			survey_add_visit(corpus, visit);
 		if (aim_is_site(text) != sites)
 			continue;
 		struct corpus_entry *entry = entry_of(corpus, visit->point);
-		struct pcg32 pcg = random_for(aiming, run, visit->point);
+		struct pcg32 pcg = corpus_random(aiming, run, visit->point);
 		uint64_t visits = visit->count < USEFUL_VISITS ? visit->count : USEFUL_VISITS;
 
 		entry->storage = aim_is_storage_point(text);
@@ -138,11 +153,8 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 				    (sites ? 1 : count_simultaneous(aiming, profile, visit));
 		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
 	}
-	/* A point that never recurs, such as a log line with a random name, must lose its appeal.
-	 */
 	for (unsigned i = 0; i < learning->aim.target_count; i++)
-		entry_of(corpus, aiming_point_id(aiming, run, learning->aim.targets[i].point))
-			->frequency += 2;
+		count_aim(corpus, aiming_point_id(aiming, run, learning->aim.targets[i].point));
 }
 
 /* Only some runs watch a given site, so a low frequency says less there. */
@@ -245,13 +257,20 @@ static void aim_at_site(const struct aiming *aiming, const struct corpus *corpus
 bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *aim)
 {
 	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
-	struct pcg32 pcg = random_for(aiming, run, 0);
+	struct pcg32 pcg = corpus_random(aiming, run, 0);
 	const uint64_t seed = aiming->seed + run / aiming->frame_count;
 
 	assert(run >= aiming->round.first && run < aiming->round.end);
 	*aim = (struct aim){.run_seed = seed, .own_seed = seed};
 	for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
 		aim->seeds[stage] = aim->run_seed;
+	if (run < SURVEY_RUNS && aiming->survey[run].target.count) {
+		aim->at_boot = aiming->survey[run].at_boot;
+		add_target(aiming, &aiming->survey[run].target, &pcg, aim);
+		return true;
+	}
+	if (run < SLOW_ROUND_RUNS)
+		return false;
 	const bool has_events = corpus->count > corpus->site_count;
 
 	if (corpus->site_count && chance(&pcg, has_events ? AT_SITE : AT_SITE_ONLY)) {

@@ -4,7 +4,25 @@
 
 #include "sim/search/aiming/aiming.h"
 
-enum { PARENTS_MAX = 8 };
+enum {
+	PARENTS_MAX = 8,
+	SLOW_ROUND_RUNS =
+		24, /* A slow cluster needs this many runs to show which points are rare. */
+	SURVEY_RUNS = 2 * SLOW_ROUND_RUNS,
+};
+
+/* A point can occur during the first boot, and after it. */
+enum survey_phase { SURVEY_BOOT, SURVEY_LATER, SURVEY_PHASES };
+
+struct survey_point {
+	struct aiming_visit visit;   /* That of the first run to reach the point. */
+	bool planned[SURVEY_PHASES]; /* A run aims at the point in this phase. */
+};
+
+struct survey_run {
+	struct aiming_visit target; /* Its count is 0 if the run is not part of the survey. */
+	bool at_boot;               /* See struct aim. */
+};
 
 struct learning_run {
 	struct aiming_profile profile;
@@ -28,22 +46,25 @@ struct corpus_entry {
 struct corpus {
 	struct corpus_entry *entries; /* In the order of their IDs. */
 	size_t count, site_count;
+	struct survey_point *survey_points; /* Likewise. Runs with stalls add to these too. */
+	size_t survey_count;
 };
 
 struct aiming {
 	struct scenario *const *frames;
 	unsigned frame_count;
 	uint64_t seed;
-	bool enabled, slow;
+	bool enabled, slow, surveys;
 
 	struct aiming_point *points;
 	size_t point_count;
 	struct learning_run *learning; /* In order, through the latest round that was prepared. */
 	size_t learning_count;
 
-	struct aiming_round round; /* The prepared one. */
-	size_t round_offset;       /* The index of its first run in `learning`. */
-	struct corpus *corpora;    /* By frame. They contain the earlier rounds. */
+	struct aiming_round round;             /* The prepared one. */
+	size_t round_offset;                   /* The index of its first run in `learning`. */
+	struct corpus *corpora;                /* By frame. They contain the earlier rounds. */
+	struct survey_run survey[SURVEY_RUNS]; /* By run, through the prepared round. */
 
 	struct aim aim; /* This and the next member are the result of aiming_frame(). */
 	struct scenario frame;
@@ -56,8 +77,19 @@ size_t aiming_position(const void *array, size_t count, size_t size, uint64_t id
 struct aiming_point *aiming_find_point(const struct aiming *aiming, uint64_t id);
 uint64_t aiming_point_id(const struct aiming *aiming, uint64_t run, const char *text);
 
+/* survey.c */
+
+/* Returns whether the frame is that of a server, and lets the search choose its faults. */
+bool survey_applies(const struct scenario *frame);
+/* Makes the visit's point a candidate, unless it is one. */
+void survey_add_visit(struct corpus *corpus, const struct aiming_visit *visit);
+/* Sets `survey` for the prepared round. Call it once, when the corpus has all earlier rounds. */
+void survey_plan_round(struct aiming *aiming);
+
 /* corpus.c */
 
+/* Returns a random stream that depends only on the first seed, the run and the point. */
+struct pcg32 corpus_random(const struct aiming *aiming, uint64_t run, uint64_t point);
 /* Adds the learning run `run`, which has the index `index`, to the corpus of its frame. */
 void corpus_add(struct aiming *aiming, uint64_t run, size_t index);
 /* Sets the aim of a run of the prepared round, and returns true. If the run is not aimed, sets an

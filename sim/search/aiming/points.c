@@ -9,6 +9,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/scenario/reader.h"
 
 size_t aiming_position(const void *array, size_t count, size_t size, uint64_t id)
 {
@@ -80,6 +81,7 @@ struct aiming_result aiming_result_of(struct theatre *theatre, const struct run_
 	return (struct aiming_result){
 		.events = run->events,
 		.heal = theatre_scenario(theatre)->heal,
+		.timeout = scenario_patience(theatre_scenario(theatre)),
 		.hit = theatre_targets_hit(theatre),
 		.point_count = options->counts_points
 				       ? points_of_run(theatre_world(theatre), points)
@@ -127,7 +129,8 @@ void aiming_add_result(struct aiming *aiming, uint64_t run, const struct aiming_
 			.point = aiming_point_id(aiming, run, point->text),
 			.count = point->count < UINT16_MAX ? (uint16_t)point->count : UINT16_MAX,
 			.first = fraction(point->first, result->heal),
-			.last = fraction(point->last, result->heal)};
+			.last = fraction(point->last, result->heal),
+			.boot = fraction(point->first, result->timeout)};
 		aiming_add_point(aiming, visits[count++].point, point->text);
 	}
 	aiming_add_profile(aiming, run, &(struct aiming_profile){result->events, count, visits});

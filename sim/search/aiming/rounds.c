@@ -9,11 +9,22 @@
 /* The first round has `shortest` runs. About `learning` * sqrt(N) of N runs are learning runs. */
 static const struct pace {
 	uint64_t shortest, learning;
-} fast_pace = {128, 16}, slow_pace = {24, 6};
+} fast_pace = {128, 16}, slow_pace = {SLOW_ROUND_RUNS, 6};
 
 static uint64_t square_root(uint64_t value)
 {
 	return value ? fixed_exp2(fixed_log2(value) / 2) : 0;
+}
+
+/* A survey divides the first round. It starts after one run of each frame. If that run fails, a
+ * few more provide the points. Further rounds would keep parallel workers waiting. */
+static uint64_t early_round_end(const struct aiming *aiming, uint64_t first)
+{
+	enum { SECOND_ROUND_END = 8 };
+
+	if (first == 0 && aiming->frame_count < SLOW_ROUND_RUNS)
+		return aiming->frame_count;
+	return first < SECOND_ROUND_END ? SECOND_ROUND_END : SLOW_ROUND_RUNS;
 }
 
 static struct aiming_round round_from(const struct aiming *aiming, uint64_t first)
@@ -22,6 +33,11 @@ static struct aiming_round round_from(const struct aiming *aiming, uint64_t firs
 
 	if (!aiming->enabled || first >= UINT64_MAX / 2)
 		return (struct aiming_round){first, first, UINT64_MAX};
+	if (aiming->surveys && first < SLOW_ROUND_RUNS) {
+		const uint64_t end = early_round_end(aiming, first);
+
+		return (struct aiming_round){first, end, end};
+	}
 	uint64_t length = first / 2 > pace->shortest ? first / 2 : pace->shortest;
 	uint64_t learning = pace->learning * (square_root(first + length) - square_root(first));
 
@@ -50,12 +66,14 @@ static void enter_round(struct aiming *aiming, uint64_t first, size_t offset)
 						 sizeof(*aiming->learning));
 		aiming->learning[aiming->learning_count++] = (struct learning_run){0};
 	}
+	survey_plan_round(aiming);
 }
 
 static void empty_corpora(struct aiming *aiming)
 {
 	for (unsigned i = 0; i < aiming->frame_count; i++) {
 		free(aiming->corpora[i].entries);
+		free(aiming->corpora[i].survey_points);
 		aiming->corpora[i] = (struct corpus){0};
 	}
 }
@@ -72,6 +90,7 @@ struct aiming *aiming_new(struct scenario *const *frames, unsigned frame_count, 
 	for (unsigned i = 0; i < frame_count; i++) {
 		aiming->enabled |= aim_applies(frames[i]);
 		aiming->slow |= cluster_cost_of(frames[i]).slow;
+		aiming->surveys |= survey_applies(frames[i]);
 	}
 	enter_round(aiming, 0, 0);
 	return aiming;
