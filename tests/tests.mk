@@ -211,6 +211,8 @@ all-steps: $(if $(has_mysql),scenarios/servers/mysql-group mysql-stale-read)
 # A scenario in scenarios/bugs needs the version that has the bug. These run with Debian 12's.
 CEPH_BUGS := $(filter scenarios/bugs/ceph%,$(SERVER_BUGS:.yaml=))
 all-steps: $(if $(call reports_version,ceph-mon,16.2.15),$(CEPH_BUGS))
+DQLITE_BUGS := $(filter scenarios/bugs/dqlite%,$(SERVER_BUGS:.yaml=))
+all-steps: $(if $(call reports_version,dpkg-query -W go-dqlite --,1.11.5),$(DQLITE_BUGS))
 ETCD_BUGS := compaction-crash defragment-full-disk first-boot flipped-bit retried-read stalled-leader
 all-steps: $(if $(call reports_version,etcd,3.4.23),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
 REDIS_BUGS := $(filter scenarios/bugs/redis%,$(SERVER_BUGS:.yaml=))
