@@ -31,7 +31,7 @@ static int64_t take_unit(char *label)
 	return 0;
 }
 
-static bool is_same_name(const char *a, const char *b)
+bool table_names_match(const char *a, const char *b)
 {
 	static const char ignored[] = " -_.,()*`\u00a0";
 
@@ -53,13 +53,13 @@ static bool names_region(const struct table_cells *cells, unsigned column, const
 	const char *code = strrchr(label.text, ' ');
 	char *remark = strstr(label.text, " (");
 
-	if (is_same_name(label.text, name) ||
-	    (code && strchr(code, '-') && is_same_name(code, name)))
+	if (table_names_match(label.text, name) ||
+	    (code && strchr(code, '-') && table_names_match(code, name)))
 		return true;
 	if (!remark || remark == label.text || !isdigit((unsigned char)remark[-1]))
 		return false;
 	*remark = '\0';
-	return is_same_name(label.text, name);
+	return table_names_match(label.text, name);
 }
 
 unsigned table_matrix_region(const struct table_matrix *matrix, const struct table_cells *cells,

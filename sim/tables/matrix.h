@@ -22,4 +22,7 @@ struct table_matrix {
 /* Returns false with a message in `table.error`. */
 bool table_read_matrix(const char *path, struct table_matrix *matrix);
 
+/* Compares two names without regard to case, spaces and punctuation. */
+bool table_names_match(const char *a, const char *b);
+
 #endif

@@ -64,8 +64,34 @@ static void durations_need_a_unit(void)
 	expect_point(plot, "", 0, "expected a header");
 }
 
+static void an_ambiguous_layout_needs_the_option(void)
+{
+	static const char plot[] = "throughput vs nodes";
+
+	expect_point(plot, "nodes,a,b\n3,12,9\n", 0, "r.csv:1: the first column may hold x");
+	expect_point(plot, "servers,a,b\n3,12,9\n5,8,7\n", 0, "layout=wide");
+	expect_point(plot, "servers,a\n3,12\n", 0, "layout=wide");
+	expect_point(plot, ",nodes,rate\na,3,12\n", 12, "");
+	expect_point("throughput vs nodes reference=r layout=long", "nodes,x,y\na,3,12\n", 12, "");
+}
+
+static void wide_headings_have_names_and_units(void)
+{
+	static const char rate[] = "throughput vs nodes reference=r layout=wide";
+	static const char time[] = "failover vs nodes reference=r layout=wide";
+
+	expect_point(rate, "servers,a,b\n3,12,9\n5,,7\n", 12, "");
+	expect_point(rate, ",nodes,a (kops/s)\n0,3,12\n", 12000, "");
+	expect_point(rate, "nodes,a,a\n3,12,9\n", 0, "two columns");
+	expect_point(time, "nodes;a_ms;b [s]\n3;1,5;2\n", 1.5e6, "");
+	expect_point(time, "nodes,a,latency\n,ms,s\n3,4,2\n", 4e6, "");
+	expect_point(time, "nodes,a,b\n3,4,2\n", 0, "has no unit");
+}
+
 CU_TestInfo reference_curves_tests[] = {
 	{"rates have the unit of their heading", rates_have_the_unit_of_their_heading},
 	{"durations need a unit", durations_need_a_unit},
+	{"an ambiguous layout needs the option", an_ambiguous_layout_needs_the_option},
+	{"wide headings have names and units", wide_headings_have_names_and_units},
 	CU_TEST_INFO_NULL,
 };

@@ -142,7 +142,7 @@ static void cdf_keeps_censored_runs(void)
 	CU_ASSERT_STRING_EQUAL(block("reference-02"), "100 0\n200 100\n");
 	CONTAINS(shell_text("s/p.txt"), "n = 7 (4 censored), median at least 160.0 ms");
 	CONTAINS(shell_text("s/p.txt"),
-		 "Source: A. Author. Series of this source that are not shown: 1.");
+		 "Source: A. Author. Series of this source that are not shown: \"1-2\".");
 	EQUAL(shell("mv s/p.dat first && rm paper.csv && PATH=/nowhere $ORDEAL report s && "
 		    "cmp first s/p.dat"),
 	      0);

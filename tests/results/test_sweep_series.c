@@ -187,6 +187,29 @@ static void plots_are_legible(void)
 	shell_end();
 }
 
+static void references_find_their_curves(void)
+{
+	static const char *const tables[] = {
+		"clients,multi_paxos,Zab,RAFT\n2,55,1,60\n8,210,2,230\n",
+		"threads,Raft,Multi-Paxos,Zab\n2,60,55,1\n8,230,210,2\n",
+		"series,x,y\nZab,2,1\nraft,2,60\nraft,8,230\nMultiPaxos,2,55\nMultiPaxos,8,210\n"};
+
+	shell_begin();
+	shell_file("sweep.csv", "system,clients,seed,throughput\nRaft,2,1,9\nMulti-Paxos,8,1,9\n");
+	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+		shell_file("r.csv", tables[i]);
+		EQUAL(shell(REPORT ". --plot 'throughput vs clients reference=r.csv name=p'"), 0);
+		CONTAINS(shell_out(),
+			 "warning: r.csv: omitting series that match no curve: \"Zab\"\n");
+		CU_ASSERT_STRING_EQUAL(block("reference-01"), "2 60\n8 230\n");
+		CU_ASSERT_STRING_EQUAL(block("reference-02"), "2 55\n8 210\n");
+	}
+	/* Release 1.6.0 saved ambiguous files. */
+	EQUAL(shell("sed -i s/series,x/clients,x/ plots.json && " REPORT "."), 0);
+	CONTAINS(shell_out(), "warning: omitting the reference curves: r.csv:1:");
+	shell_end();
+}
+
 CU_TestInfo sweep_series_tests[] = {
 	{"a naive program recomputes the clients' metrics", metrics_match_a_naive_program},
 	{"a gap in service outlasts a lease read, and excludes idle time", lease_read_hides_no_gap},
@@ -197,5 +220,6 @@ CU_TestInfo sweep_series_tests[] = {
 	{"series survive shards, resuming and replotting", series_survive_shards_and_resuming},
 	{"curves have gaps, faults and censored tails", curves_summarize_seeds},
 	{"labels wrap, series have names, and panels share scales", plots_are_legible},
+	{"reference series of either layout find their curves", references_find_their_curves},
 	CU_TEST_INFO_NULL,
 };

@@ -54,26 +54,78 @@ static void plot(const char *spec)
 	EQUAL(shell(line), 0);
 }
 
-static void compare_with_truth(const char *part)
+static void compare_with_truth(const char *script, const char *part)
 {
 	char line[200];
 
 	shell_begin();
-	snprintf(line, sizeof(line),
-		 "python3 $HERE/tests/results/series_truth.py $ORDEAL %s %d >log", part,
-		 (int)by_level(0, 1, 2));
+	snprintf(line, sizeof(line), "python3 -B $HERE/tests/results/%s $ORDEAL %s %d >log", script,
+		 part, (int)by_level(0, 1, 2));
 	EQUAL(shell(line), 0);
 	shell_end();
 }
 
 static void queues_match(void)
 {
-	compare_with_truth("queue");
+	compare_with_truth("series_truth.py", "queue");
 }
 
 static void outages_match(void)
 {
-	compare_with_truth("outage");
+	compare_with_truth("series_truth.py", "outage");
+}
+
+static void spikes_match_the_histories(void)
+{
+	compare_with_truth("changes_truth.py", "faults");
+}
+
+static void rates_match_the_histories(void)
+{
+	compare_with_truth("changes_truth.py", "rates");
+}
+
+static void every_fault_is_identified(void)
+{
+	shell_begin();
+	shell_file("s.yaml", SINGLE
+		   "run: {duration: 4s}\nworkload: {arrival: poisson, rate: 20/s}\n"
+		   "nemesis: [{beyond_model: true, every: 'uniform(1s, 2s)', for: 5ms, choose: "
+		   "{slow_disk: 1}}]\n"
+		   "faults:\n- {at: 'uniform(3s, 3100ms)', pause: n1, for: 9ms, label: 40 ms}\n");
+	EQUAL(shell("for i in 0 1 2 3 4; do echo \"- {at: 1.${i}s, pause: n1, for: 9ms, label: the "
+		    "long name of fault $i}\"; done >>s.yaml; " SWEEP
+		    "--seeds 1..2 --width column --plot 'throughput vs time name=p'"),
+	      0);
+	for (int i = 0; i < 5; i++) {
+		char text[80];
+
+		snprintf(text, sizeof(text), "\"%d\"", i + 1);
+		CONTAINS(shell_text("p.dat"), text);
+		snprintf(text, sizeof(text), "  %d: the long name of fault %d, starting at %g s\n",
+			 i + 1, i, 1 + i / 10.0);
+		CONTAINS(shell_text("p.txt"), text);
+	}
+	CONTAINS(shell_text("p.dat"), "\"40 ms\"");
+	CONTAINS(shell_text("p.txt"), "  6: 40 ms, starting at 3.0");
+	CONTAINS(shell_text("p.txt"), "random faults without a line: slow_disk");
+	shell_end();
+}
+
+static void a_label_stays_text(void)
+{
+	shell_begin();
+	shell_file("s.yaml", SINGLE
+		   "run: {duration: 1s}\nplots: [latency]\nfaults:\n"
+		   "- {at: 100ms, pause: n1, for: 9ms, label: '`touch x` <b>, \"a_b\" @c %s'}\n");
+	EQUAL(shell("$ORDEAL run s.yaml && $ORDEAL sweep out/latest/scenario.yaml --jobs 1 --dir d "
+		    "--vary disk.sync=1ms --plot 'throughput vs time name=p'"),
+	      0);
+	CONTAINS(shell_text("out/latest/latency.svg"), "`touch x` &lt;b>, \"a_b\" @c %s");
+	CONTAINS(shell_text("d/p.svg"), "`touch x` &lt;b>, \"a_b\" @c %s");
+	EQUAL(shell("$ORDEAL lint s.yaml --set faults.1.label=$(printf %080d 0)"), 2);
+	CONTAINS(shell_err(), "too long");
+	shell_end();
 }
 
 static void lost_operations_count_once(void)
@@ -265,6 +317,10 @@ static void old_sweeps_plot(void)
 CU_TestInfo time_series_tests[] = {
 	{"lines and bands match a queue's closed form", queues_match},
 	{"an outage has its known length", outages_match},
+	{"spikes of latency are where the histories have them", spikes_match_the_histories},
+	{"steps of the load have the rates of the histories", rates_match_the_histories},
+	{"every fault is identified in the plot or its caption", every_fault_is_identified},
+	{"a fault's label stays text in runs and sweeps", a_label_stays_text},
 	{"lost operations count once", lost_operations_count_once},
 	{"runs with blocked clients keep their weight", blocked_runs_keep_their_weight},
 	{"a long tail of a healthy run is no outage", a_long_tail_is_no_outage},

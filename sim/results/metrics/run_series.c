@@ -110,6 +110,8 @@ static json_t *fault_label(const struct measured *run, unsigned number)
 	char text[FAULT_TEXT_MAX];
 	bool has_role = false;
 
+	if (fault->label[0])
+		return json_string(fault->label);
 	text_add(&label, "%s", fault_kinds[fault->kind].name);
 	for (unsigned part = 0; part < fault->part_count; part++) {
 		for (unsigned i = 0; i < fault->part[part].count; i++)
@@ -138,13 +140,18 @@ static json_t *series_of(const struct measured *run, nanoseconds longest)
 				 (json_int_t)run->scenario->workload.timeout, "invoked",
 				 (json_int_t)(run->end - run->first), "faults", fired_faults(run),
 				 "latency", histogram_of(run, latency));
-	json_t *labels = json_array();
+	json_t *labels = json_array(), *entries = json_array();
 
 	add_windows(root, run, width, latency);
-	for (unsigned i = 0; i < faults_count_measured(run->world); i++)
-		if (fault_has_fired(faults_state(run->world, i)))
-			json_array_append_new(labels, fault_label(run, i));
+	for (unsigned i = 0; i < faults_count_measured(run->world); i++) {
+		if (!fault_has_fired(faults_state(run->world, i)))
+			continue;
+		json_array_append_new(labels, fault_label(run, i));
+		json_array_append_new(entries,
+				      json_integer(i < run->scenario->fault_count ? i + 1 : 0));
+	}
 	json_object_set_new(root, "fault_labels", labels);
+	json_object_set_new(root, "fault_entries", entries);
 	json_object_set_new(root, "slices", run_slices_json(run));
 	free(latency);
 	return root;

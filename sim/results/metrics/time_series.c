@@ -30,8 +30,12 @@ struct time_series time_series_new(const struct slices *runs, size_t count)
 		series.runs[i] = slices_pool(&grid, &runs[i], 1);
 	series.pooled = slices_pool(&grid, runs, count);
 	series.service = array_new(series.pooled.count + 1, sizeof(*series.service));
-	series.starts = array_new(series.pooled.count + 1, sizeof(bool));
-	series.ends = array_new(series.pooled.count + 1, sizeof(bool));
+	series.run_starts = array_new(count, (series.pooled.count + 1) * sizeof(bool));
+	series.starts = array_new(series.pooled.count + 1, sizeof(size_t));
+	series.ends = array_new(series.pooled.count + 1, sizeof(size_t));
+	series.near_cause = array_new(series.pooled.count + 1, sizeof(bool));
+	series.rate_changes = array_new(series.pooled.count + 1, sizeof(bool));
+	series.latency_changes = array_new(series.pooled.count + 1, sizeof(bool));
 	series.disturbed = array_new(series.pooled.count + 1, sizeof(bool));
 	series.disturbed[0] = !grid.from; /* The nodes boot. */
 	return series;
@@ -44,26 +48,30 @@ void time_series_free(struct time_series *series)
 	slices_free(&series->pooled);
 	free(series->runs);
 	free(series->service);
+	free(series->run_starts);
+	free(series->near_cause);
+	free(series->rate_changes);
+	free(series->latency_changes);
 	free(series->starts);
 	free(series->ends);
 	free(series->disturbed);
 }
 
-void time_series_add_fault(struct time_series *series, nanoseconds start, nanoseconds end)
+void time_series_add_fault(struct time_series *series, size_t run, nanoseconds start,
+			   nanoseconds end)
 {
 	const struct slices *all = &series->pooled;
 
-	if (start >= all->from && start < all->until)
-		series->starts[(start - all->from) / all->width] = true;
+	assert(run < series->run_count);
+	if (start >= all->from && start < all->until) {
+		size_t slice = (size_t)((start - all->from) / all->width);
+
+		series->starts[slice]++;
+		series->run_starts[run * all->count + slice] = true;
+	}
 	if (end > all->from && end < all->until) /* The fault keeps its last, partial slice. */
-		series->ends[(end - all->from - 1) / all->width + 1] = true;
-}
-
-void time_series_add_disturbance(struct time_series *series, nanoseconds start, nanoseconds end)
-{
-	const struct slices *all = &series->pooled;
-
-	for (size_t i = 0; i < all->count; i++)
+		series->ends[(end - all->from - 1) / all->width + 1]++;
+	for (size_t i = 0; start >= 0 && i < all->count; i++)
 		series->disturbed[i] |= slices_time(all, i + 1) > start &&
 					(end < 0 || slices_time(all, i) - all->deadline <= end);
 }
@@ -87,6 +95,15 @@ static bool is_unserved(const struct slice *slice)
 	return slice->sum[SLICE_WAITING] > 0 || slice->sum[SLICE_OK] < slice->sum[SLICE_INVOKED];
 }
 
+/* `slices` is one of the runs, or their pool. */
+static bool fault_starts_in(const struct time_series *series, const struct slices *slices,
+			    size_t at)
+{
+	if (slices == &series->pooled)
+		return series->starts[at] > 0;
+	return series->run_starts[(size_t)(slices - series->runs) * slices->count + at];
+}
+
 /* Sets `down` in each period without a success that neither the arrivals nor the usual latency
  * explain, from the first to the last slice in which an operation waits or fails. Without a
  * fault, one or two slow operations belong to the usual tail. */
@@ -96,12 +113,13 @@ static void mark_outages(const struct time_series *series, const struct slices *
 	double usual = invoked_per_slice(slices);
 
 	for (size_t first = 0, end; first < slices->count; first = end + 1) {
-		bool at_fault = first && series->starts[first - 1], disturbed = at_fault;
+		bool at_fault = first && fault_starts_in(series, slices, first - 1);
+		bool disturbed = at_fault;
 		size_t from = 0, to = 0, unserved = 0;
 
 		end = next_with(slices, SLICE_COMPLETED, first);
 		for (size_t i = first; i < end; i++) {
-			at_fault |= series->starts[i];
+			at_fault |= fault_starts_in(series, slices, i);
 			disturbed |= series->disturbed[i];
 			if (is_unserved(&slices->list[i])) {
 				from = unserved++ ? from : i;
@@ -203,7 +221,8 @@ static void mark_slow_bursts(struct time_series *series, unsigned slow_bin)
 		if (series->starts[i] ||
 		    (later < all->count && (series->starts[later] || series->ends[later])))
 			limit = later + 2;
-		bool continues = i && series->service[i - 1] == SERVICE_SLOW && !series->ends[i];
+		bool continues = i && series->service[i - 1] == SERVICE_SLOW &&
+				 series->ends[i] < series->run_count;
 
 		if (i < limit && series->service[i] == SERVICE_NORMAL && (continues || slow > 1) &&
 		    slow >= count * fmax(2 * usual, 0.1))
@@ -213,7 +232,24 @@ static void mark_slow_bursts(struct time_series *series, unsigned slow_bin)
 	}
 }
 
-bool time_series_find_outages(struct time_series *series, bool may_block)
+/* A cause affects the operations in flight, and may take a client timeout to show. */
+static void mark_causes(struct time_series *series)
+{
+	const struct slices *all = &series->pooled;
+	const size_t before = series->in_flight, after = (size_t)(all->deadline / all->width) + 1;
+
+	for (size_t at = 0; at < all->count; at++) {
+		bool fault_ends = at && series->ends[at] && series->disturbed[at - 1];
+
+		if (!series->starts[at] && !fault_ends && !series->rate_changes[at])
+			continue;
+		for (size_t i = at > before ? at - before : 0; i <= at + after && i < all->count;
+		     i++)
+			series->near_cause[i] = true;
+	}
+}
+
+bool time_series_analyze(struct time_series *series, bool may_block)
 {
 	struct slices all = series->pooled;
 	double counts[SLICE_BINS] = {0}, ok = slices_total(&all, SLICE_OK, 0, all.count);
@@ -226,7 +262,7 @@ bool time_series_find_outages(struct time_series *series, bool may_block)
 
 	series->in_flight = (size_t)fmin(2 * median / (double)all.width, (double)all.count) + 1;
 	mark_idle_time(series);
-	mark_outages(series, &all, median, all_down);
+	mark_outages(series, &series->pooled, median, all_down);
 	for (struct slices *run = series->runs; run < series->runs + series->run_count; run++) {
 		memcpy(down, all_down, all.count * sizeof(bool));
 		mark_outages(series, run, median, down);
@@ -242,10 +278,17 @@ bool time_series_find_outages(struct time_series *series, bool may_block)
 			series->service[i] = all_down[i] ? SERVICE_DOWN : SERVICE_MOSTLY_DOWN;
 	mark_edges(series, runs_down);
 	mark_slow_bursts(series, slice_bin_of(OUTAGE_MEDIAN_LATENCIES * median));
+	time_series_find_changes(series, SLICE_INVOKED);
+	mark_causes(series);
+	time_series_find_changes(series, SLICE_COMPLETED);
+	time_series_find_changes(series, SLICE_WEIGHT);
 	if (filled) {
 		series->pooled = slices_pool(&all, series->runs, series->run_count);
 		slices_free(&all);
 	}
+	for (size_t i = 1; i < series->pooled.count; i++)
+		series->latency_changes[i] = series->service[i] != series->service[i - 1];
+	time_series_find_changes(series, SLICE_LATENCY);
 	free(all_down);
 	free(down);
 	free(runs_down);

@@ -1,7 +1,7 @@
 /*
  * Divides the slices of one or more runs into windows, and estimates a metric in each. A window
- * holds enough samples for its statistic, and never mixes an outage with normal service.
- * sim/docs/reference/plots.md states the rules.
+ * holds enough samples for its statistic, and never spans a change of the service, the rate or the
+ * latency. sim/docs/reference/plots.md states the rules.
  */
 #ifndef SIM_RESULTS_TIME_SERIES_H
 #define SIM_RESULTS_TIME_SERIES_H
@@ -21,9 +21,12 @@ struct time_series {
 	struct slices *runs, pooled; /* All have the same times. */
 	size_t run_count;
 	enum service *service; /* By slice. */
-	bool *starts, *ends;   /* By slice: a fault starts or ends in it. */
+	bool *run_starts;      /* By run, and then by slice: a fault starts in it. */
+	size_t *starts, *ends; /* By slice: the faults of all runs that start or end in it. */
 	bool *disturbed;       /* By slice: some run has a fault, or has just had one. */
-	size_t in_flight;      /* The slices that an operation usually spans. */
+	bool *near_cause;      /* By slice: it is near a fault's start or end, or a new load. */
+	bool *rate_changes, *latency_changes; /* By slice: it differs from the one before. */
+	size_t in_flight;                     /* The slices that an operation usually spans. */
 };
 
 struct time_window {
@@ -36,13 +39,16 @@ struct time_window {
 /* Copies at least one run. The caller calls time_series_free(). */
 struct time_series time_series_new(const struct slices *runs, size_t count);
 void time_series_free(struct time_series *series);
-/* Notes the times of a fault. A time is negative unless all runs share it. */
-void time_series_add_fault(struct time_series *series, nanoseconds start, nanoseconds end);
-/* Notes a fault of any one run. `end` is negative if the fault never ended. */
-void time_series_add_disturbance(struct time_series *series, nanoseconds start, nanoseconds end);
-/* Sets `service`. Call it once, after the faults are added. If clients `may_block`, it also
- * adds the operations that they did not invoke during outages. Returns true if it added any. */
-bool time_series_find_outages(struct time_series *series, bool may_block);
+/* Notes a fault of the run with this index. `end` is negative if the fault never ended. With a
+ * negative `start`, `end` is only a time at which a window should end. */
+void time_series_add_fault(struct time_series *series, size_t run, nanoseconds start,
+			   nanoseconds end);
+/* Sets `service` and the changes. Call it once, after the faults are added. If clients `may_block`,
+ * it also adds the operations that they did not invoke during outages. Returns true if it did. */
+bool time_series_analyze(struct time_series *series, bool may_block);
+/* A step of the analysis. Adds the changes of a sum's rate to `rate_changes`. With SLICE_LATENCY,
+ * it adds to `latency_changes` instead, and marks slow intervals as SERVICE_SLOW. */
+void time_series_find_changes(struct time_series *series, enum slice_sum sum);
 
 /* Returns `*count` adjacent windows, which the caller frees. Unless `window` is 0, it is their
  * width, rounded to whole slices. With STATISTIC_MEAN the runs are pooled. Any other `statistic` is

@@ -8,8 +8,6 @@
 
 /* Runs with periodic arrivals are in step, so pooling them does not smooth a rate. */
 enum { RATE_SAMPLES_PER_RUN = 4, RATE_WINDOWS_MIN = 5 };
-/* Chance passes one comparison of is_slower() with a probability below exp(-N). */
-enum { SLOWER_EVIDENCE = 6 };
 
 struct division {
 	const struct time_series *series;
@@ -41,59 +39,51 @@ static enum service service_at(const struct division *division, size_t slice)
 		       : service;
 }
 
-/* A fault also hits the operations in flight, which must not spoil a wide window before it. */
+static bool is_in_most_runs(const struct time_series *series, size_t faults)
+{
+	return 2 * faults > series->run_count;
+}
+
+/* Whether a window should end before this slice, if it has enough samples. A fault also hits the
+ * operations in flight, which must not spoil a wide window before it. */
 static bool is_boundary(const struct division *division, size_t slice)
 {
 	const struct time_series *series = division->series;
 	size_t later = slice + series->in_flight;
 
-	if (series->starts[slice] || series->ends[slice])
+	if (is_in_most_runs(series, series->starts[slice]) ||
+	    is_in_most_runs(series, series->ends[slice]))
 		return true;
-	return later < series->pooled.count && series->starts[later] &&
+	if (!division->is_rate && (series->rate_changes[slice] || series->latency_changes[slice]))
+		return true;
+	return later < series->pooled.count && is_in_most_runs(series, series->starts[later]) &&
 	       division->estimator->whole == SLICE_INVOKED &&
 	       (division->estimator->form != ESTIMATE_PROPORTION ||
 		slices_total(&series->pooled, SLICE_OK, slice, later) <
 			samples_in(division, slice, later));
 }
 
-/* Whether the slices `first` to `end` have too many of the slowest operations of the enclosing
- * slices `from` to `to`. It applies the Chernoff bound to the operations above each latency. */
-static bool is_slower(const struct division *division, size_t first, size_t end, size_t from,
-		      size_t to)
+/* Whether the plotted quantity changes at the start of a slice. */
+static bool changes_at(const struct division *division, size_t slice)
 {
-	double own[SLICE_BINS] = {0}, all[SLICE_BINS] = {0};
-	double part = samples_in(division, first, end), whole = samples_in(division, from, to);
-	const double fair = part / fmax(whole, 1);
-
-	if (!division->is_latency || part >= whole)
-		return false;
-	slices_histogram(&division->series->pooled, first, end, own);
-	slices_histogram(&division->series->pooled, from, to, all);
-	for (unsigned i = 0; i < SLICE_BINS && part >= 1; part -= own[i], whole -= all[i++]) {
-		double p = fmin(part / whole, 1 - 1e-9);
-
-		if (p > fair && part * log(p / fair) + (whole - part) * log((1 - p) / (1 - fair)) >
-					SLOWER_EVIDENCE)
-			return true;
-	}
-	return false;
+	if (service_at(division, slice) != service_at(division, slice - 1))
+		return true;
+	if (division->is_rate)
+		return division->series->rate_changes[slice];
+	return division->is_latency && division->series->latency_changes[slice];
 }
 
-/* A period ends if the service changes, or at a fault that has enough samples on both sides or
- * changes the latency. */
+/* A period ends at a change, or at a boundary that has enough samples on both sides. */
 static size_t period_end(const struct division *division, size_t first)
 {
 	size_t end = first + 1;
 
-	while (end < division->series->pooled.count &&
-	       service_at(division, end) == service_at(division, first))
+	while (end < division->series->pooled.count && !changes_at(division, end))
 		end++;
 	for (size_t i = first + 1; i < end; i++)
 		if (is_boundary(division, i) &&
-		    (fmin(samples_in(division, first, i), samples_in(division, i, end)) >=
-			     division->least ||
-		     is_slower(division, first, i, first, end) ||
-		     (division->series->starts[i] && is_slower(division, i, end, first, end))))
+		    fmin(samples_in(division, first, i), samples_in(division, i, end)) >=
+			    division->least)
 			return i;
 	return end;
 }
@@ -149,9 +139,6 @@ static struct time_window estimate_window(const struct division *division, size_
 		return window;
 	for (size_t i = first; i < end; i++)
 		outage |= service_at(division, i) >= SERVICE_SLOW;
-	outage |= (series->starts[first] || series->ends[end]) &&
-		  (is_slower(division, first, end, 0, end) ||
-		   is_slower(division, first, end, first, series->pooled.count));
 	window.too_few = !outage;
 	if (window.too_few)
 		window.y = (struct statistic){.value = NAN, .low = NAN, .high = NAN};

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/text_buffer.h"
 #include "sim/results/plots/picture.h"
+#include "sim/results/sweep/chart_faults.h"
 
 #define ARROW_CM          0.38
 #define MARKER_CM         0.1 /* A shorter error bar is hidden by its marker. */
@@ -64,6 +64,7 @@ void chart_free(struct chart *chart)
 		free(chart->curves[i].reference.list);
 	}
 	free(chart->faults);
+	free(chart->onsets);
 	chart->curve_count = 0;
 }
 
@@ -255,6 +256,7 @@ static struct layout lay_out(struct chart *chart, bool column)
 	if (chart->boxes && !chart->y.options.has_range)
 		chart->y.min = 0;
 	chart_axis_fit_labels(&chart->x, layout.left);
+	chart_faults_place(chart, layout.left, layout.width);
 	place_legend(chart, &layout);
 	layout.rows += chart->title[0] != '\0'; /* The last row. */
 	layout.bottom = 1.08 + LEGEND_ROW_CM * layout.rows + chart_axis_extra_height(&chart->x);
@@ -299,67 +301,33 @@ static void write_shade(const struct chart *chart, FILE *out)
 	end_block(out);
 }
 
-/* Joins the distinct names of the faults that start at `time`, as in "crash / partition". */
-static void name_onset(const struct chart *chart, double time, struct text *names)
-{
-	for (size_t i = 0; i < chart->fault_count; i++) {
-		const struct chart_fault *fault = &chart->faults[i];
-		bool is_new = fault->named && fault->from == time;
-
-		for (const struct chart_fault *other = chart->faults; is_new && other < fault;
-		     other++)
-			is_new = !other->named || other->from != time ||
-				 strcmp(other->name, fault->name) != 0;
-		if (is_new)
-			text_add(names, "%s%s", names->size ? " / " : "", fault->name);
-	}
-	assert(names->bytes);
-}
-
-enum { FAULT_ROWS = 3 };
-
-/* A name is right of its line, or left of it near the right edge, in the lowest row with room. It
- * is omitted if there is none. Extends `top` of the layout. */
+/* The line of a fault continues above the panel, up to its label. Extends `top` of the layout. */
 static void write_onsets(const struct chart *chart, struct layout *layout,
 			 struct chart_labels *labels, FILE *out)
 {
-	double used[FAULT_ROWS] = {0}; /* From the right edge. */
-	double base = layout->top, previous = chart->x.max;
+	const double base = layout->top, edge = layout->bottom + layout->panel;
 
 	begin_curve_block(chart, out, "onsets", 0, "start of a fault");
-	for (;;) { /* From right to left. */
-		const struct chart_fault *fault = NULL;
+	for (size_t i = chart->onset_count; i--;)
+		if (chart->onsets[i].text[0])
+			fprintf(out, "%.9g\n", chart->onsets[i].first / chart->x.unit.size);
+	end_block(out);
+	begin_curve_block(chart, out, "callouts", 0, "x (cm), y (cm), height (cm)");
+	for (size_t i = 0; i < chart->onset_count; i++) {
+		const struct chart_onset *onset = &chart->onsets[i];
 
-		for (size_t i = 0; i < chart->fault_count; i++)
-			if (chart->faults[i].named && chart->faults[i].from < previous &&
-			    (!fault || chart->faults[i].from > fault->from))
-				fault = &chart->faults[i];
-		if (!fault || fault->from < chart->x.min)
-			break;
-		double x = layout->left + chart_axis_cm(&chart->x, fault->from);
-		struct text names = {0};
+		if (!onset->row)
+			continue;
+		const double y = base + 0.2 + FAULT_ROW_CM * (onset->row - 1);
+		const bool on_left = onset->left < onset->x;
 
-		previous = fault->from;
-		fprintf(out, "%.9g\n", fault->from / chart->x.unit.size);
-		name_onset(chart, fault->from, &names);
-		double length = fmin(chart_text_cm(names.bytes) + 0.15, fmax(x, layout->width - x));
-		double start = x + length > layout->width + 1e-9 ? x - length : x;
-		unsigned row = 0;
-
-		while (row < FAULT_ROWS && start + length > layout->width - used[row] + 1e-9)
-			row++;
-		if (row < FAULT_ROWS) {
-			double y = base + 0.2 + FAULT_ROW_CM * row;
-
-			used[row] = layout->width - start;
-			layout->top = fmax(layout->top, y);
-			chart_labels_add(
-				labels,
-				(struct chart_label){.x = start,
-						     .y = layout->bottom + layout->panel + y},
-				names.bytes, length);
-		}
-		free(names.bytes);
+		layout->top = fmax(layout->top, y);
+		fprintf(out, "%.3f %.3f %.3f\n", onset->x, edge, y + 0.11);
+		chart_labels_add(labels,
+				 (struct chart_label){.x = onset->x + (on_left ? -0.06 : 0.06),
+						      .y = edge + y,
+						      .align = on_left ? CHART_RIGHT : CHART_LEFT},
+				 onset->text, INFINITY);
 	}
 	end_block(out);
 }

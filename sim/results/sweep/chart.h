@@ -28,7 +28,8 @@ struct chart_fault {
 	double from, to;
 	const char *name, *kind; /* Borrowed: "crash n1" and "crash". */
 	size_t run;              /* From 1. The faults of a run are adjacent. */
-	bool named;              /* Its start gets a line and a label. */
+	int64_t entry;           /* Its number in the scenario's `faults`, or 0. */
+	bool has_onset;          /* It belongs to one of the chart's onsets. */
 };
 
 /* The extent of all axes of a plot that show one quantity. */
@@ -41,7 +42,8 @@ struct chart_scale {
 struct chart {
 	struct chart_scale *scales; /* Two entries for each panel, shared by all; or NULL. */
 	struct chart_fault *faults;
-	size_t fault_count, runs;
+	struct chart_onset *onsets; /* See chart_faults.h. */
+	size_t fault_count, onset_count, runs;
 	const char *reference_label; /* NULL means "reference". */
 	bool bands;                  /* The limits of each line's y values are drawn as a band. */
 	struct chart_axis x, y;

@@ -29,6 +29,7 @@ struct parser {
 	size_t next;
 	bool used[SWEEP_DATA_PARAMETERS_MAX];
 	char *name, *log, *statistic, *base, *ranges[2], *titles[2], *reference, *credit, *window;
+	char *layout;
 };
 
 /* ---- Words ----------------------------------------------------------------------------------- */
@@ -346,11 +347,11 @@ static bool parse_option(struct parser *parser, char *word)
 {
 	static const char *const names[] = {"name",      "log",    "stat",   "base",
 					    "xrange",    "yrange", "xlabel", "ylabel",
-					    "reference", "credit", "window"};
+					    "reference", "credit", "window", "layout"};
 	char **const targets[] = {&parser->name,      &parser->log,       &parser->statistic,
 				  &parser->base,      &parser->ranges[0], &parser->ranges[1],
 				  &parser->titles[0], &parser->titles[1], &parser->reference,
-				  &parser->credit,    &parser->window};
+				  &parser->credit,    &parser->window,    &parser->layout};
 	const size_t count = sizeof(names) / sizeof(names[0]);
 	const char *key = strsep(&word, "=");
 
@@ -658,6 +659,17 @@ static bool set_window(struct parser *parser)
 	return true;
 }
 
+static bool set_layout(struct parser *parser)
+{
+	if (!parser->layout)
+		return true;
+	if (!parser->reference)
+		return sweep_plot_error(parser->error, "layout needs reference=FILE");
+	parser->spec->layout = !strcmp(parser->layout, "wide") ? REFERENCE_WIDE : REFERENCE_LONG;
+	return parser->spec->layout == REFERENCE_WIDE || !strcmp(parser->layout, "long") ||
+	       sweep_plot_error(parser->error, "invalid layout; accepted: long, wide");
+}
+
 static bool set_options(struct parser *parser)
 {
 	struct plot_spec *spec = parser->spec;
@@ -676,7 +688,7 @@ static bool set_options(struct parser *parser)
 		return sweep_plot_error(parser->error, "credit needs reference=FILE");
 	spec->reference = parser->reference;
 	spec->credit = parser->credit;
-	if (!set_statistic(parser) || !set_scales(parser) ||
+	if (!set_statistic(parser) || !set_scales(parser) || !set_layout(parser) ||
 	    (parser->window && !set_window(parser)))
 		return false;
 	for (unsigned axis = 0; axis < 2; axis++) {

@@ -30,6 +30,9 @@ enum plot_form {
 	PLOT_FORM_TIME
 };
 
+/* A long reference file has a row for each point, and a wide one a column for each series. */
+enum reference_layout { REFERENCE_AUTO, REFERENCE_LONG, REFERENCE_WIDE };
+
 enum axis_scale { AXIS_SCALE_AUTO, AXIS_SCALE_LINEAR, AXIS_SCALE_LOG };
 
 struct axis_options {
@@ -59,9 +62,10 @@ struct plot_spec {
 	bool has_statistic;             /* The user chose it. */
 	struct axis_options axes[2];    /* x and y. */
 	const char *reference, *credit; /* Or NULL. */
-	char name[PLOT_NAME_MAX + 1];   /* The stem of the plot's files. */
-	bool named;                     /* The user chose it. */
-	const char *next;               /* The rest of the parsed text after `and`, or NULL. */
+	enum reference_layout layout;
+	char name[PLOT_NAME_MAX + 1]; /* The stem of the plot's files. */
+	bool named;                   /* The user chose it. */
+	const char *next;             /* The rest of the parsed text after `and`, or NULL. */
 	char words[PLOT_SPEC_MAX];
 	struct sweep_protocol_metric protocol_metrics[2]; /* Storage for `metrics`. */
 };

@@ -2,6 +2,8 @@
 #include "sim/results/sweep/reference.h"
 
 #include <assert.h>
+#include <ctype.h>
+#include <fnmatch.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +11,7 @@
 #include "sim/base/array.h"
 #include "sim/scenario/spelling.h"
 #include "sim/tables/latencies.h"
+#include "sim/tables/matrix.h"
 #include "sim/tables/rates.h"
 
 enum { SERIES_MAX = 256 };
@@ -17,10 +20,12 @@ struct column {
 	enum quantity_kind kind; /* QUANTITY_TEXT for categories. */
 	unsigned index;
 	double unit; /* Of bare numbers, in the axis's base unit. 0 until the first one is read. */
+	bool is_series; /* Its heading names a series, and `unit` is final. */
 };
 
 struct curve_reader {
 	struct reference *reference;
+	const struct plot_spec *spec;
 	unsigned series; /* The index of that column. */
 	struct column columns[2];
 	struct chart_axis categories;
@@ -92,6 +97,29 @@ static bool fail_cell(struct table *table, const struct column *column, const ch
 			  table_text(&table->row, column->index).text, cause);
 }
 
+bool reference_names_match(const char *a, const char *b)
+{
+	static const char number[] = "*[0-9][-.,][0-9]*";
+
+	if (!fnmatch(number, a, 0) || !fnmatch(number, b, 0))
+		return !strcasecmp(a, b);
+	return table_names_match(a, b);
+}
+
+/* Returns the index of the parameter's value with this name, or -1. An exact match wins. */
+static int value_named(const struct sweep_plot_parameter *parameter, const char *name)
+{
+	int found = -1;
+
+	for (size_t i = 0; *name && i < parameter->value_count; i++) {
+		if (sweep_parameter_matches(parameter, i, name))
+			return (int)i;
+		if (reference_names_match(parameter->values[i], name))
+			found = (int)i;
+	}
+	return found;
+}
+
 /* An empty cell, and a category that the sweep does not have, give NAN. */
 static bool read_cell(struct table *table, const struct chart_axis *categories,
 		      struct column *column, double *value)
@@ -101,16 +129,22 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 	long double count;
 
 	*value = NAN;
-	for (size_t i = 0; column->kind == QUANTITY_TEXT && i < categories->parameter->value_count;
-	     i++)
-		if (sweep_parameter_matches(categories->parameter, i, cell.text))
-			*value = chart_axis_place(categories, i);
+	if (column->kind == QUANTITY_TEXT && *cell.text) {
+		const int found = value_named(categories->parameter, cell.text);
+
+		if (found >= 0)
+			*value = chart_axis_place(categories, (size_t)found);
+		else
+			table_warn(table, table->header.line,
+				   "omitting \"%.40s\", which is not a value of %s", cell.text,
+				   categories->parameter->key);
+	}
 	if (column->kind == QUANTITY_TEXT || table_is_missing(cell.text))
 		return true;
 	if (column->kind == QUANTITY_DURATION && table_parse_clock(cell.text, &count)) {
 		*value = (double)(count * TABLE_SECOND);
 	} else if (table_number_parse(cell.text, &number)) {
-		if (!*number.suffix && column->unit == 0)
+		if (!*number.suffix && column->unit == 0 && !column->is_series)
 			column->unit = unit_of_heading(table, column);
 		const double unit = *number.suffix ? unit_named_for(column->kind, number.suffix)
 						   : column->unit;
@@ -149,12 +183,11 @@ static struct reference_series *series_named(struct reference *reference, const 
 	return &reference->series[reference->count++];
 }
 
-static bool read_row(struct table *table, struct curve_reader *reading)
+/* Adds the current row's point to the series with this name. */
+static bool read_point(struct table *table, struct curve_reader *reading, const char *name)
 {
 	double values[2];
 
-	if (table->row.count <= reading->columns[1].index)
-		return table_fail(table, table->row.line, "expected three fields: series, x and y");
 	if (table->row.count > table->width && table_is_value(&table->row, table->width))
 		table_warn(table, table->header.line,
 			   "ignoring numbers beyond the last heading; quote a number that contains "
@@ -162,8 +195,7 @@ static bool read_row(struct table *table, struct curve_reader *reading)
 	for (unsigned i = 0; i < 2; i++)
 		if (!read_cell(table, &reading->categories, &reading->columns[i], &values[i]))
 			return false;
-	struct reference_series *series = series_named(
-		reading->reference, table_text(&table->row, reading->series).text);
+	struct reference_series *series = series_named(reading->reference, name);
 
 	if (!series)
 		return table_fail(table, table->row.line, "there are more than %d series",
@@ -173,44 +205,179 @@ static bool read_row(struct table *table, struct curve_reader *reading)
 	return true;
 }
 
-static bool names_x(const struct table *table, const struct curve_reader *reading, unsigned axis)
+/* ---- Layouts --------------------------------------------------------------------------------- */
+
+/* Whether a heading is the last part of a key, with or without a unit. */
+static bool heading_names(const struct table *table, unsigned column, const char *key)
 {
-	const char *dot = strrchr(reading->x_name, '.'), *name = dot ? dot + 1 : reading->x_name;
-	const struct table_text heading = table_text(&table->header, reading->columns[axis].index);
+	const char *dot = strrchr(key, '.'), *name = dot ? dot + 1 : key;
+	const struct table_text heading = table_text(&table->header, column);
 
 	return !strncasecmp(heading.text, name, strlen(name)) &&
 	       strchr(" ([", heading.text[strlen(name)]);
 }
 
-/* The series are in the column with that heading, or else in the first. x and y are the next two,
- * after any index or margin without a heading. x is first, unless the second has its name. */
+/* Whether `name` is a value of a parameter that distinguishes or selects the plot's curves. */
+static bool names_curve(const struct plot_spec *spec, const char *name)
+{
+	for (int i = 0; i < SWEEP_DATA_PARAMETERS_MAX; i++)
+		if (i != spec->x && value_named(&spec->parameters[i], name) >= 0)
+			return true;
+	return false;
+}
+
+/* Splits a heading of the wide layout, such as "Raft (ms)" or "raft_ms", into a name and a unit. */
+static struct column series_column(const struct table *table, const struct curve_reader *reading,
+				   unsigned index, struct table_text *name)
+{
+	struct column column = {reading->columns[1].kind, index, .is_series = true};
+
+	*name = table_text(&table->header, index);
+	for (char *at = name->text;
+	     !names_curve(reading->spec, name->text) && (at = strpbrk(at, " _([")); at++) {
+		char unit[TABLE_TEXT_SIZE];
+
+		snprintf(unit, sizeof(unit), "%s", at + strspn(at, " _(["));
+		unit[strcspn(unit, ")]")] = '\0';
+		/* The ends of "Raft 2" and "Plan B" are not units. */
+		if (strlen(at) <= (*at == ' ' ? 2 : 1) || isdigit((unsigned char)*unit))
+			continue;
+		column.unit = unit_named_for(column.kind, unit);
+		if (column.unit > 0) {
+			*at = '\0';
+			return column;
+		}
+	}
+	column.is_series = !*table_text(&table->units, index).text;
+	column.unit = column.is_series && column.kind != QUANTITY_DURATION;
+	return column;
+}
+
+/* x is in the column `first`, and each later column with a heading is a series. */
+static bool read_wide(struct table *table, struct curve_reader *reading, unsigned first)
+{
+	struct table_text name;
+
+	reading->columns[0] = (struct column){reading->columns[0].kind, .index = first};
+	for (unsigned i = first; i < table->header.count; i++)
+		table_survey(table, i);
+	while (table_next_row(table))
+		for (unsigned i = first + 1, count = 0; i < table->header.count; i++) {
+			reading->columns[1] = series_column(table, reading, i, &name);
+			if (*name.text && !read_point(table, reading, name.text))
+				return false;
+			if (*name.text && ++count > reading->reference->count)
+				return table_fail(table, table->header.line,
+						  "two columns name the series \"%.40s\"",
+						  name.text);
+		}
+	return true;
+}
+
+/* x and y are the first two columns apart from the series, after any index or margin without a
+ * heading. x is first, unless the second has its name. */
+static bool read_long(struct table *table, struct curve_reader *reading)
+{
+	struct column *columns = reading->columns;
+	unsigned next = 0;
+
+	for (struct column *column = columns; column < columns + 2; column++) {
+		while (next == reading->series ||
+		       (next < reading->series && !table->header.list[next].size))
+			next++;
+		*column = (struct column){column->kind, .index = next++};
+		table_survey(table, column->index);
+	}
+	if (heading_names(table, columns[1].index, reading->x_name) &&
+	    !heading_names(table, columns[0].index, reading->x_name) &&
+	    columns[0].kind != columns[1].kind) {
+		columns[1].index = columns[0].index;
+		columns[0].index = next - 1;
+	}
+	while (next <= table->header.count && !table_is_value(&table->header, next - 1) &&
+	       table_next_row(table)) {
+		if (table->row.count <= columns[1].index)
+			return table_fail(table, table->row.line,
+					  "expected three fields: series, x and y");
+		if (!read_point(table, reading, table_text(&table->row, reading->series).text))
+			return false;
+	}
+	return true;
+}
+
+/* Whether the first column looks like x, and not like series: no value repeats or names a curve. */
+static bool starts_with_x(struct table *table, const struct curve_reader *reading)
+{
+	const struct table_cursor start = table->next;
+	json_t *seen = json_object();
+	bool is_x = true, are_curves = true;
+
+	while (is_x && table_next_row(table)) {
+		const struct table_text cell = table_text(&table->row, 0);
+
+		is_x = reading->columns[0].kind == QUANTITY_TEXT
+			       ? value_named(reading->categories.parameter, cell.text) >= 0
+			       : table_is_value(&table->row, 0);
+		is_x &= !json_object_get(seen, cell.text);
+		are_curves &= names_curve(reading->spec, cell.text);
+		json_object_set_new(seen, cell.text, json_true());
+	}
+	json_decref(seen);
+	table->next = start;
+	table->rows = 0;
+	return is_x && !are_curves;
+}
+
+/* Returns REFERENCE_AUTO if a table without the heading `series` is ambiguous. */
+static enum reference_layout infer_layout(struct table *table, const struct curve_reader *reading,
+					  unsigned first)
+{
+	struct table_text name;
+
+	if (heading_names(table, first + 1, reading->x_name))
+		return REFERENCE_LONG;
+	const bool may_be_wide = heading_names(table, first, reading->x_name) ||
+				 starts_with_x(table, reading);
+
+	for (unsigned i = first + 1; may_be_wide && i < table->header.count; i++) {
+		series_column(table, reading, i, &name);
+		if (names_curve(reading->spec, name.text) && !table_is_value(&table->header, first))
+			return REFERENCE_WIDE;
+	}
+	/* The heading of the series may be empty, as in ",clients,throughput". */
+	return (first ? starts_with_x(table, reading) : may_be_wide) ? REFERENCE_AUTO
+								     : REFERENCE_LONG;
+}
+
 static bool read_rows(struct table *table, void *context)
 {
 	struct curve_reader *reading = context;
-	unsigned next = 0;
+	enum reference_layout layout = reading->spec->layout;
+	unsigned first = 0; /* The column of x if the table is wide. */
 
 	reference_free(reading->reference);
 	reading->reference->series = array_new(SERIES_MAX, sizeof(struct reference_series));
 	reading->series = 0;
 	for (unsigned i = table->header.count; i--;)
-		if (!strcasecmp(table_text(&table->header, i).text, "series"))
+		if (!strcasecmp(table_text(&table->header, i).text, "series")) {
 			reading->series = i;
-	for (struct column *column = reading->columns; column < reading->columns + 2; column++) {
-		while (next == reading->series ||
-		       (next < reading->series && !table->header.list[next].size))
-			next++;
-		*column = (struct column){column->kind, next++, 0};
-		table_survey(table, column->index);
-	}
-	if (names_x(table, reading, 1) && !names_x(table, reading, 0) &&
-	    reading->columns[0].kind != reading->columns[1].kind) {
-		reading->columns[1].index = reading->columns[0].index;
-		reading->columns[0].index = next - 1;
-	}
-	while (next <= table->header.count && !table_is_value(&table->header, next - 1) &&
-	       table_next_row(table))
-		if (!read_row(table, reading))
-			return false;
+			layout = layout ? layout : REFERENCE_LONG;
+		}
+	while (first < table->header.count && !table->header.list[first].size)
+		first++;
+	if (!heading_names(table, first, reading->x_name))
+		first = 0;
+	if (!layout)
+		layout = table->header.count > 1 ? infer_layout(table, reading, first)
+						 : REFERENCE_LONG;
+	if (!layout)
+		return table_fail(
+			table, table->header.line,
+			"the first column may hold x or the series; add layout=wide to the "
+			"plot for the columns x,y1,y2,..., or layout=long for series,x,y");
+	if (!(layout == REFERENCE_WIDE ? read_wide(table, reading, first)
+				       : read_long(table, reading)))
+		return false;
 	return reading->reference->count ||
 	       table_fail(table, table->header.count ? table->header.line : 1,
 			  "expected a header such as series,downtime_ms,cdf, and then one row per "
@@ -222,7 +389,7 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 		     char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct table table = {.path = file, .text = text, .guesses_thousands = true};
-	struct curve_reader reading = {.reference = reference};
+	struct curve_reader reading = {.reference = reference, .spec = spec};
 
 	reading.x_name = spec->form == PLOT_FORM_LINES ? parameters[spec->x].key
 			 : spec->metrics[1]            ? spec->metrics[1]->name

@@ -16,12 +16,14 @@ struct reference {
 	size_t count;
 };
 
-/* Parses a header and rows of `series,x,y` for the plot `spec`. A header suffix such as _ms gives
- * the unit of a column's plain numbers. `file` names the text in messages. Returns false with a
- * message if it is invalid. Call reference_free() in either case. */
+/* Parses a header and rows of `series,x,y` or `x,y1,y2,...` for the plot `spec`. A header suffix
+ * such as _ms gives the unit of a column's plain numbers. `file` names the text in messages.
+ * Returns false with a message if it is invalid. Call reference_free() in either case. */
 bool reference_parse(const char *text, const char *file, const struct plot_spec *spec,
 		     const struct sweep_plot_parameter *parameters, struct reference *reference,
 		     char error[SWEEP_PLOT_ERROR_MAX]);
 void reference_free(struct reference *reference);
+/* Compares names without regard to case, spaces and punctuation, unless that is inside a number. */
+bool reference_names_match(const char *a, const char *b);
 
 #endif

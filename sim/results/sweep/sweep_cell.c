@@ -138,6 +138,7 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 		.estimator = estimator_find(key),
 		.faults = json_incref(json_object_get(root, "faults")),
 		.fault_labels = json_incref(json_object_get(root, "fault_labels")),
+		.fault_entries = json_incref(json_object_get(root, "fault_entries")),
 		.may_block = json_is_true(json_object_get(stored, "may_block"))};
 	if (stored)
 		valid = read_classes(json_object_get(stored, "classes"), which, &read->slices) &&
@@ -161,6 +162,7 @@ void sweep_cell_free(struct sweep_cell *cell)
 	slices_free(&cell->slices);
 	json_decref(cell->faults);
 	json_decref(cell->fault_labels);
+	json_decref(cell->fault_entries);
 	json_decref(cell->latency);
 	free(cell);
 }

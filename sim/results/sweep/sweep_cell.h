@@ -8,8 +8,8 @@
 
 struct sweep_cell {
 	struct slices slices;
-	const struct estimator *estimator; /* NULL for a distribution. */
-	json_t *faults, *fault_labels;     /* The latter may be NULL. */
+	const struct estimator *estimator;             /* NULL for a distribution. */
+	json_t *faults, *fault_labels, *fault_entries; /* The last two may be NULL. */
 	/* Of a distribution: bins of [latency, successes], and the number of all operations. */
 	json_t *latency;
 	double invoked;

@@ -22,7 +22,7 @@ struct builder {
 	uint32_t values[PLOT_CURVES_MAX][SWEEP_DATA_PARAMETERS_MAX];
 	size_t measured;
 	struct statistic medians[PLOT_CURVES_MAX]; /* Of a CDF. */
-	size_t unused_references;
+	struct text omitted; /* The quoted names of the reference series that are not drawn. */
 	struct text bounds, unbounded; /* The censored points of a difference, for the caption. */
 };
 
@@ -313,19 +313,27 @@ static void add_latencies(struct builder *builder, size_t curve)
 
 /* ---- Reference curves ------------------------------------------------------------------------ */
 
-static bool belongs_to(const struct builder *builder, size_t curve, const char *name)
+static bool is_value_named(const struct sweep_plot_parameter *parameter, size_t value,
+			   const char *name, bool loosely)
+{
+	return loosely ? reference_names_match(parameter->values[value], name)
+		       : sweep_parameter_matches(parameter, value, name);
+}
+
+static bool belongs_to(const struct builder *builder, size_t curve, const char *name, bool loosely)
 {
 	const struct plot_spec *spec = builder->spec;
+	const char *label = builder->chart.curves[curve].label;
 
-	if (!strcmp(name, builder->chart.curves[curve].label) ||
+	if ((loosely ? reference_names_match(name, label) : !strcmp(name, label)) ||
 	    (builder->measured == 1 && builder->figure->reference->count == 1))
 		return true;
 	if (spec->by_count == 1)
-		return sweep_parameter_matches(&builder->parameters[spec->by[0]],
-					       builder->values[curve][spec->by[0]], name);
+		return is_value_named(&builder->parameters[spec->by[0]],
+				      builder->values[curve][spec->by[0]], name, loosely);
 	for (size_t i = 0; !spec->by_count && i < builder->figure->data->parameter_count; i++)
 		if (spec->fixed[i] >= 0 &&
-		    sweep_parameter_matches(&builder->parameters[i], (size_t)spec->fixed[i], name))
+		    is_value_named(&builder->parameters[i], (size_t)spec->fixed[i], name, loosely))
 			return true;
 	return false;
 }
@@ -344,6 +352,25 @@ static void copy_reference(const struct builder *builder, const struct reference
 	}
 }
 
+/* Gives each unused series to a free curve of its name. Returns false if there was no match. */
+static bool match_references(struct builder *builder, bool *used, bool loosely)
+{
+	const struct reference *reference = builder->figure->reference;
+	bool any = false;
+
+	for (size_t i = 0; i < reference->count; i++)
+		for (size_t c = 0; !used[i] && c < builder->measured; c++) {
+			struct chart_curve *curve = &builder->chart.curves[c];
+
+			if (curve->reference.count ||
+			    !belongs_to(builder, c, reference->series[i].name, loosely))
+				continue;
+			copy_reference(builder, &reference->series[i], curve);
+			any = used[i] = true;
+		}
+	return any;
+}
+
 /* If no series belongs to a curve, all of them become curves of their own. */
 static void add_references(struct builder *builder)
 {
@@ -357,29 +384,27 @@ static void add_references(struct builder *builder)
 	    reference->series[0].name[0] &&
 	    strcmp(reference->series[0].name, chart->curves[0].label) != 0)
 		chart->reference_label = reference->series[0].name;
-	for (size_t i = 0; i < reference->count; i++) {
-		size_t curve = 0;
+	bool *used = memory_checked(calloc(reference->count + 1, sizeof(bool)));
+	bool matched = match_references(builder, used, false);
 
-		while (curve < builder->measured &&
-		       (chart->curves[curve].reference.count ||
-			!belongs_to(builder, curve, reference->series[i].name)))
-			curve++;
-		if (curve < builder->measured)
-			copy_reference(builder, &reference->series[i], &chart->curves[curve]);
-		else
-			builder->unused_references++;
-	}
-	if (builder->unused_references < reference->count)
-		return;
-	if (reference->count && reference->series[0].name[0])
+	matched |= match_references(builder, used, true);
+	if (!matched && reference->count && reference->series[0].name[0])
 		chart->reference_label = ""; /* Each series has its own key. */
-	for (size_t i = 0; i < reference->count && i < PLOT_CURVES_MAX; i++) {
-		struct chart_curve *curve = &chart->curves[chart->curve_count++];
+	for (size_t i = 0; i < reference->count; i++)
+		if (!matched && i < PLOT_CURVES_MAX) {
+			struct chart_curve *curve = &chart->curves[chart->curve_count++];
 
-		memcpy(curve->label, reference->series[i].name, sizeof(curve->label));
-		copy_reference(builder, &reference->series[i], curve);
-		builder->unused_references--;
-	}
+			memcpy(curve->label, reference->series[i].name, sizeof(curve->label));
+			copy_reference(builder, &reference->series[i], curve);
+		} else if (!used[i]) {
+			text_add(&builder->omitted, "%s\"%s\"", builder->omitted.size ? ", " : "",
+				 reference->series[i].name);
+		}
+	if (builder->omitted.size && builder->figure->log)
+		fprintf(builder->figure->log,
+			"warning: %s: omitting series that match no curve: %s\n",
+			builder->spec->reference, builder->omitted.bytes);
+	free(used);
 }
 
 /* ---- Axes ------------------------------------------------------------------------------------ */
@@ -728,16 +753,16 @@ static void write_caption(const struct builder *builder)
 		      "operation.\n",
 		      out);
 	sweep_figure_describe_runs(builder->figure);
-	if (!spec->reference)
+	if (!spec->reference || !builder->figure->reference->count)
 		return;
 	const char *slash = strrchr(spec->reference, '/');
 	const char *credit = spec->credit ? spec->credit : slash ? slash + 1 : spec->reference;
 
 	fprintf(out, "Dashed lines are reference data. Source: %s%s", credit,
 		*credit && credit[strlen(credit) - 1] == '.' ? "" : ".");
-	if (builder->unused_references)
-		fprintf(out, " Series of this source that are not shown: %zu.",
-			builder->unused_references);
+	if (builder->omitted.size)
+		fprintf(out, " Series of this source that are not shown: %s.",
+			builder->omitted.bytes);
 	fputc('\n', out);
 }
 
@@ -780,6 +805,7 @@ const char *const *sweep_curves_write(struct sweep_figure *figure)
 	}
 	chart_free(&builder->chart);
 	free(figure->curve_notes.bytes);
+	free(builder->omitted.bytes);
 	free(builder->bounds.bytes);
 	free(builder->unbounded.bytes);
 	free(builder);

@@ -18,9 +18,9 @@ struct sweep_figure {
 	struct text curve_notes;           /* A line of the caption for each. */
 	const struct estimator *estimator; /* NULL if there is no curve. */
 	nanoseconds timeout;               /* The longest. */
-	bool reduced, filled; /* See struct sweep_cell and time_series_find_outages(). */
-	bool too_few;         /* No curve has enough samples for any value. */
-	FILE *log;            /* For warnings; or NULL. */
+	bool reduced, filled;              /* See struct sweep_cell and time_series_analyze(). */
+	bool too_few;                      /* No curve has enough samples for any value. */
+	FILE *log;                         /* For warnings; or NULL. */
 	FILE *values, *script, *caption;
 	/* Totals for the caption, which sweep_figure_values() collects. */
 	size_t least_count, most_count; /* Values per plotted point. */

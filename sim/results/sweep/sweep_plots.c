@@ -498,11 +498,25 @@ static bool check_series(const char *table, const char *text, struct sweep_shape
 	return valid;
 }
 
+/* An earlier release may have saved a file that it misread. The plot then omits it. */
+static void read_saved_reference(const json_t *entry, const struct plot_spec *spec,
+				 struct reference *reference, FILE *log)
+{
+	const char *text = json_get_text(entry, "reference");
+	char error[SWEEP_PLOT_ERROR_MAX];
+
+	if (reference_parse(text ? text : "", spec->reference, spec, spec->parameters, reference,
+			    error))
+		return;
+	if (log)
+		fprintf(log, "warning: omitting the reference curves: %s\n", error);
+	reference_free(reference);
+}
+
 static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 				     struct sweep_shape shape, const json_t *entry, bool column,
 				     FILE *log)
 {
-	const char *text = json_get_text(entry, "reference");
 	struct plot_spec spec;
 	struct sweep_data data = {.points = NULL};
 	struct reference reference = {NULL, 0};
@@ -516,11 +530,10 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 	bool valid = plot_spec_parse(json_get_text(entry, "spec"), shape.parameters, shape.count,
 				     shape.metrics, &spec, folder->error) &&
 		     sweep_data_read(table, spec.metrics, spec.dimension, &data, folder->error) &&
-		     check_series(table, spec.next, shape, folder->error) &&
-		     (!spec.reference ||
-		      reference_parse(text ? text : "", spec.reference, &spec, spec.parameters,
-				      &reference, folder->error));
+		     check_series(table, spec.next, shape, folder->error);
 
+	if (valid && spec.reference)
+		read_saved_reference(entry, &spec, &reference, log);
 	snprintf(spec.name, sizeof(spec.name), "%s", json_get_text(entry, "name"));
 	valid = valid && write_files(folder, &figure);
 	reference_free(&reference);

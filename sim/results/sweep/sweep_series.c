@@ -9,6 +9,7 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 #include "sim/results/metrics/time_series.h"
+#include "sim/results/sweep/chart_faults.h"
 
 enum { MARKERS = 6 }; /* Of a curve. */
 
@@ -40,11 +41,10 @@ static struct cells list_cells(struct sweep_figure *figure, const struct sweep_d
 	return cells;
 }
 
-/* A fault is named if it starts at the same time in all runs of the curve, and the name has its
- * target if that is the same too. Times that all runs share become boundaries of windows. */
-static void add_faults(struct chart *chart, struct cells cells, struct time_series *series)
+static void add_faults(struct chart *chart, size_t curve, struct cells cells,
+		       struct time_series *series)
 {
-	size_t first = chart->fault_count, first_run = chart->runs + 1;
+	size_t first = chart->fault_count;
 
 	for (size_t i = 0; i < cells.count; i++) {
 		struct chart_fault fault = {.run = ++chart->runs};
@@ -55,29 +55,15 @@ static void add_faults(struct chart *chart, struct cells cells, struct time_seri
 			fault.name = json_string_value(
 				json_array_get(cells.list[i]->fault_labels, f));
 			fault.name = fault.name ? fault.name : fault.kind;
+			fault.entry = json_integer_value(
+				json_array_get(cells.list[i]->fault_entries, f));
 			chart->faults = array_reserve(chart->faults, chart->fault_count, 1,
 						      sizeof(fault));
 			chart->faults[chart->fault_count++] = fault;
-			time_series_add_disturbance(series, llround(fault.from), llround(fault.to));
+			time_series_add_fault(series, i, llround(fault.from), llround(fault.to));
 		}
 	}
-	for (size_t i = first; i < chart->fault_count && chart->faults[i].run == first_run; i++) {
-		struct chart_fault *fault = &chart->faults[i];
-		/* The last run up to which each is the same. */
-		size_t start = first_run, end = first_run, name = first_run;
-
-		for (const struct chart_fault *other = fault;
-		     other < chart->faults + chart->fault_count; other++) {
-			start += other->run == start + 1 && other->from == fault->from;
-			end += other->run == end + 1 && other->to == fault->to;
-			name += other->run == name + 1 && other->from == fault->from &&
-				!strcmp(other->name, fault->name);
-		}
-		fault->named = start == chart->runs;
-		fault->name = name == chart->runs ? fault->name : fault->kind;
-		time_series_add_fault(series, fault->named ? llround(fault->from) : -1,
-				      end == chart->runs ? llround(fault->to) : -1);
-	}
+	chart_faults_group(chart, curve, first, cells.count);
 }
 
 static struct statistic time_of(const struct time_series *series, size_t slice)
@@ -85,7 +71,7 @@ static struct statistic time_of(const struct time_series *series, size_t slice)
 	return chart_exact((double)slices_time(&series->pooled, slice));
 }
 
-/* Each curve has its markers at other times. The first censored window always gets one. */
+/* Each curve has its markers at other times. The highest censored window always gets one. */
 static void add_line(struct chart *chart, size_t index, const struct time_series *series,
 		     const struct time_window *windows, size_t count)
 {
@@ -93,8 +79,12 @@ static void add_line(struct chart *chart, size_t index, const struct time_series
 	double period = (double)(series->pooled.until - series->pooled.from) / MARKERS;
 	double phase = ((double)index + 0.5) / (double)chart->curve_count;
 	double marker = (double)series->pooled.from + phase * period;
-	bool censored = false, down = false;
+	const struct time_window *highest = NULL;
+	bool down = false;
 
+	for (const struct time_window *window = windows; window < windows + count; window++)
+		if (window->y.censoring && (!highest || window->y.value > highest->y.value))
+			highest = window;
 	for (const struct time_window *window = windows; window < windows + count; window++) {
 		struct statistic from = time_of(series, window->first);
 		struct statistic to = time_of(series, window->end), y = window->y;
@@ -104,9 +94,8 @@ static void add_line(struct chart *chart, size_t index, const struct time_series
 		chart_points_add(&curve->line, from, y);
 		chart_points_add(&curve->line, to, y);
 		y.low = y.high = NAN;
-		if (y.censoring && !censored)
+		if (window == highest)
 			marker = from.value + phase * fmin(to.value - from.value, period);
-		censored |= y.censoring != CENSORED_NOT;
 		for (unsigned i = 0; i < MARKERS && marker < to.value; i++) {
 			chart_points_add(&curve->markers, chart_exact(marker), y);
 			marker += period;
@@ -166,12 +155,12 @@ static void add_cells(struct sweep_figure *figure, struct cells cells, struct ch
 		runs[i] = cells.list[i]->slices;
 	struct time_series series = time_series_new(runs, cells.count);
 
-	add_faults(chart, cells, &series);
+	add_faults(chart, index, cells, &series);
 	figure->estimator = cell->estimator;
 	figure->reduced = cell->reduced;
 	figure->timeout = greater(figure->timeout, series.pooled.deadline);
-	figure->filled |= time_series_find_outages(
-		&series, cell->may_block && cell->estimator->whole == SLICE_INVOKED);
+	figure->filled |= time_series_analyze(&series, cell->may_block && cell->estimator->whole ==
+										  SLICE_INVOKED);
 	struct time_window *windows = time_series_windows(&series, cell->estimator, spec->window,
 							  spec->statistic, &count);
 
@@ -294,4 +283,5 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		      "clients did not invoke.",
 		      out);
 	fprintf(out, "\n%s", figure->curve_notes.bytes);
+	chart_faults_describe(chart, out);
 }
