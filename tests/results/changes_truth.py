@@ -63,7 +63,7 @@ def check_faults(level: int) -> None:
         pause = {"at": "uniform(6s, 12s)", "pause": "n1", "for": "uniform(300ms, 600ms)"}
         check_spikes(f"{seeds} scattered pauses", seeds, "100/s", faults=[pause])
     nemesis = {"every": "uniform(5s, 9s)", "for": "500ms", "choose": {"pause": 1}}
-    check_spikes("nemesis", 3, "200/s", nemesis=[{**nemesis, "beyond_model": True}])
+    check_spikes("nemesis", 3, "200/s", nemesis=[{**nemesis, "target": "n1", "beyond_model": True}])
     burst = [{"at": f"{at}s", "rate": f"{n}/s"} for at, n in ((0, 40), (9, 400), (9.4, 40))]
     check_spikes("overload", 2, burst, process={"service": "4ms"})
 

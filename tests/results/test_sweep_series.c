@@ -191,6 +191,7 @@ static void references_find_their_curves(void)
 {
 	static const char *const tables[] = {
 		"clients,multi_paxos,Zab,RAFT\n2,55,1,60\n8,210,2,230\n",
+		"Multi-Paxos,Zab,Raft,clients\n55,1,60,2\n210,2,230,8\n",
 		"threads,Raft,Multi-Paxos,Zab\n2,60,55,1\n8,230,210,2\n",
 		"series,x,y\nZab,2,1\nraft,2,60\nraft,8,230\nMultiPaxos,2,55\nMultiPaxos,8,210\n"};
 
@@ -210,6 +211,48 @@ static void references_find_their_curves(void)
 	shell_end();
 }
 
+/* A write takes two messages of 2 ms and one fsync. */
+static void stacked_bars_have_the_known_costs(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: single, nodes: 1, app: kv}\n"
+		   "network: {default: {latency: 2ms}}\nrun: {duration: 1s, warmup: 200ms}\n"
+		   "workload: {clients: 1, mix: {put: 100%}}\n");
+	EQUAL(shell("$ORDEAL sweep s.yaml --jobs 1 --dir . --vary disk.sync=3ms,7ms --seeds 1..2 "
+		    "--plot 'stack path_latency vs sync name=p' && grep -q '>network<' p.svg"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(block("part-01"), "0 4 -0.36 0.36 0 4 1\n1 4 0.64 1.36 0 4 1\n");
+	CU_ASSERT_STRING_EQUAL(block("part-02"), "0 3 -0.36 0.36 4 7 1\n1 7 0.64 1.36 4 11 1\n");
+	CU_ASSERT_PTR_NULL(strstr(shell_text("p.svg"), "timer"));
+	CU_ASSERT_PTR_NULL(strstr(shell_text("p.txt"), "approximate"));
+	EQUAL(shell(REPORT ". --plot 'stack latency_p99 vs sync'"), 2);
+	CONTAINS(shell_err(), "tail_latency for the slowest 1%");
+	EQUAL(shell(REPORT ". --plot 'stack path_latency vs sync stat=median'"), 2);
+	shell_end();
+}
+
+static void stacked_bars_state_their_limits(void)
+{
+	shell_begin();
+	shell_file("sweep.csv",
+		   "system,case,seed,invoked,availability,path_approximate,tail_latency_ns,"
+		   "tail_network_ns,tail_fsync_ns,tail_disk_wait_ns,tail_cpu_ns,tail_cpu_wait_ns,"
+		   "tail_timer_ns,tail_client_ns,tail_node_wait_ns\n"
+		   "A,x,1,90,1,0,3e6,1e6,0,0,0,0,0,0,2e6\nA,x,2,90,1,0,7e6,3e6,0,0,0,0,0,0,4e6\n"
+		   "B,x,1,90,1,1,9e6,0,0,0,0,0,0,0,9e6\nB,x,2,90,0,1,,,,,,,,,\n");
+	EQUAL(shell(REPORT ". --plot 'stack tail_latency vs case name=p'"), 0);
+	CU_ASSERT_STRING_EQUAL(block("part-08"),
+			       "-0.2 3 -0.38 -0.02 2 5 1\n0.2 9 0.02 0.38 0 9 2\n");
+	CONTAINS(block("text-center"), "\"B\"");
+	CONTAINS(block("text-left"), "\"approximate:\"");
+	CONTAINS(shell_text("p.txt"), "left out: up to 50%");
+	CONTAINS(shell_text("p.txt"), "only about 90 operations");
+	EQUAL(shell("sed -i s/2e6/x/ sweep.csv && " REPORT "."), 2);
+	CONTAINS(shell_err(), "sweep.csv:2: tail_node_wait_ns is missing or invalid");
+	shell_end();
+}
+
 CU_TestInfo sweep_series_tests[] = {
 	{"a naive program recomputes the clients' metrics", metrics_match_a_naive_program},
 	{"a gap in service outlasts a lease read, and excludes idle time", lease_read_hides_no_gap},
@@ -221,5 +264,7 @@ CU_TestInfo sweep_series_tests[] = {
 	{"curves have gaps, faults and censored tails", curves_summarize_seeds},
 	{"labels wrap, series have names, and panels share scales", plots_are_legible},
 	{"reference series of either layout find their curves", references_find_their_curves},
+	{"stacked bars have the known costs of a write", stacked_bars_have_the_known_costs},
+	{"stacked bars average seeds, and state their limits", stacked_bars_state_their_limits},
 	CU_TEST_INFO_NULL,
 };

@@ -90,7 +90,7 @@ static void every_fault_is_identified(void)
 	shell_begin();
 	shell_file("s.yaml", SINGLE
 		   "run: {duration: 4s}\nworkload: {arrival: poisson, rate: 20/s}\n"
-		   "nemesis: [{beyond_model: true, every: 'uniform(1s, 2s)', for: 5ms, choose: "
+		   "nemesis: [{target: n1, every: 'uniform(1s, 2s)', for: 5ms, choose: "
 		   "{slow_disk: 1}}]\n"
 		   "faults:\n- {at: 'uniform(3s, 3100ms)', pause: n1, for: 9ms, label: 40 ms}\n");
 	EQUAL(shell("for i in 0 1 2 3 4; do echo \"- {at: 1.${i}s, pause: n1, for: 9ms, label: the "

@@ -16,18 +16,30 @@
 #define SAMPLE_CM         0.6 /* The length of a line in the legend. */
 #define OUTAGE_ROW_CM     0.11
 #define FAULT_ROW_CM      0.33
-#define GROUP_WIDTH       0.8 /* Of a group of bars, in categories. */
-#define TITLE_OVERHANG_CM 1.2 /* The y title may be longer than the panel. */
+#define BAR_NAME_CM       3.4  /* The longest name below a stacked bar. */
+#define UPRIGHT_PITCH_CM  0.25 /* The least distance between upright names. */
+#define GROUP_WIDTH       0.8  /* Of a group of bars, in categories. */
+#define TITLE_OVERHANG_CM 1.2  /* The y title may be longer than the panel. */
 
 /* The legend's entries after those of the curves. */
-enum { KEY_REFERENCE = 2 * PLOT_CURVES_MAX, KEY_BOUND, KEY_FAULT, KEY_OUTAGE, KEY_TITLE, KEYS };
+enum {
+	KEY_REFERENCE = 2 * PLOT_CURVES_MAX,
+	KEY_BOUND,
+	KEY_FAULT,
+	KEY_OUTAGE,
+	KEY_PART,
+	KEY_TITLE = KEY_PART + PATH_PARTS,
+	KEYS
+};
 
 enum { PREFIX_MAX = 24 };
 
 struct layout {
 	char prefix[PREFIX_MAX]; /* Of the names of its blocks. */
 	double width, left, bottom, panel;
-	double top; /* The height of the outages and the names of faults above the panel. */
+	double top;       /* The height of the outages and the names of faults above the panel. */
+	double bar_names; /* The height of the names below stacked bars, or 0. */
+	bool upright_names;
 	unsigned rows;
 	struct {
 		bool shown;
@@ -59,6 +71,7 @@ void chart_free(struct chart *chart)
 {
 	for (size_t i = 0; i < chart->curve_count; i++) {
 		free(chart->curves[i].markers.list);
+		free(chart->curves[i].stacks);
 		free(chart->curves[i].line.list);
 		free(chart->curves[i].outages.list);
 		free(chart->curves[i].reference.list);
@@ -120,6 +133,15 @@ static void include_points(struct chart *chart, const struct chart_points *point
 	}
 }
 
+static bool has_part(const struct chart *chart, unsigned part)
+{
+	for (size_t i = 0; chart->stacked && i < chart->curve_count; i++)
+		for (size_t p = 0; p < chart->curves[i].markers.count; p++)
+			if (chart->curves[i].stacks[p].parts[part] > 0)
+				return true;
+	return false;
+}
+
 static const char *key_text(const struct chart *chart, unsigned key)
 {
 	bool references = false;
@@ -128,6 +150,8 @@ static const char *key_text(const struct chart *chart, unsigned key)
 		references |= chart->curves[i].reference.count > 0;
 	if (key == KEY_TITLE)
 		return chart->legend_title;
+	if (key >= KEY_PART)
+		return has_part(chart, key - KEY_PART) ? path_part_titles[key - KEY_PART] : "";
 	if (key == KEY_BOUND)
 		return chart_has_bounds(chart) ? "censored" : "";
 	if (key == KEY_OUTAGE)
@@ -138,7 +162,7 @@ static const char *key_text(const struct chart *chart, unsigned key)
 		return chart->reference_label;
 	if (key == KEY_REFERENCE)
 		return references ? "reference" : "";
-	return key < chart->curve_count ? chart->curves[key].label : "";
+	return key < chart->curve_count && !chart->stacked ? chart->curves[key].label : "";
 }
 
 static double key_cm(const struct chart *chart, unsigned key)
@@ -233,6 +257,22 @@ static double share_scale(const struct chart *chart, struct chart_axis *axis, bo
 	return own.bounds ? ARROW_CM + 0.1 : 0;
 }
 
+/* If the bars are too narrow even for upright names, only the caption gives their order. */
+static void fit_bar_names(const struct chart *chart, struct layout *layout)
+{
+	double pitch = chart_axis_cm(&chart->x,
+				     chart->x.min + GROUP_WIDTH / (double)chart->curve_count);
+	double longest = 0;
+
+	for (size_t i = 0; i < chart->curve_count; i++)
+		longest = fmax(longest, chart_text_cm(chart->curves[i].label));
+	layout->upright_names = longest + 0.1 > pitch;
+	if (longest > 0 && pitch >= UPRIGHT_PITCH_CM)
+		layout->bar_names = layout->upright_names ? fmin(longest, BAR_NAME_CM) + 0.1
+							  : LEGEND_ROW_CM;
+	layout->bottom += layout->bar_names;
+}
+
 static struct layout lay_out(struct chart *chart, bool column)
 {
 	struct layout layout = {.width = column ? COLUMN_CM : PAGE_CM, .panel = panel_cm(column)};
@@ -260,6 +300,8 @@ static struct layout lay_out(struct chart *chart, bool column)
 	place_legend(chart, &layout);
 	layout.rows += chart->title[0] != '\0'; /* The last row. */
 	layout.bottom = 1.08 + LEGEND_ROW_CM * layout.rows + chart_axis_extra_height(&chart->x);
+	if (chart->stacked)
+		fit_bar_names(chart, &layout);
 	layout.top = chart_has_outages(chart) ? OUTAGE_ROW_CM * (double)chart->curve_count + 0.05
 					      : 0;
 	return layout;
@@ -332,6 +374,37 @@ static void write_onsets(const struct chart *chart, struct layout *layout,
 	end_block(out);
 }
 
+/* Curves are shifted apart on an axis of categories, so that their markers do not overlap. */
+static double shifted_x(const struct chart *chart, size_t curve, const struct chart_point *point)
+{
+	double count = (double)chart->curve_count;
+
+	if (chart->x.kind != QUANTITY_TEXT)
+		return point->x.value;
+	double step = chart->boxes ? GROUP_WIDTH / count
+				   : fmin(0.6 / count,
+					  0.14 * (chart->x.max - chart->x.min) / chart->x.cm);
+
+	return point->x.value + step * ((double)curve - (count - 1) / 2);
+}
+
+static void label_bars(const struct chart *chart, const struct layout *layout,
+		       struct chart_labels *labels)
+{
+	struct chart_label label = {.y = layout->bottom - 0.3, .align = CHART_CENTER};
+
+	if (layout->upright_names)
+		label = (struct chart_label){
+			.y = layout->bottom - 0.17, .align = CHART_RIGHT, .angle = 90};
+	for (size_t i = 0; layout->bar_names > 0 && i < chart->curve_count; i++)
+		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
+			double x = shifted_x(chart, i, &chart->curves[i].markers.list[p]);
+
+			label.x = layout->left + chart_axis_cm(&chart->x, x);
+			chart_labels_add(labels, label, chart->curves[i].label, BAR_NAME_CM);
+		}
+}
+
 static void write_labels(const struct chart *chart, struct layout *layout, FILE *out)
 {
 	struct chart_labels labels = {NULL, 0};
@@ -362,7 +435,9 @@ static void write_labels(const struct chart *chart, struct layout *layout, FILE 
 		write_shade(chart, out);
 		write_onsets(chart, layout, &labels, out);
 	}
-	chart_axis_label_values(&chart->x, layout->left, layout->bottom, &labels);
+	label_bars(chart, layout, &labels);
+	chart_axis_label_values(&chart->x, layout->left, layout->bottom - layout->bar_names,
+				&labels);
 	for (unsigned key = 0; key < KEYS; key++) {
 		double x = layout->keys[key].x + (key == KEY_TITLE ? 0 : SAMPLE_CM + 0.1);
 
@@ -393,20 +468,6 @@ static void write_xy(const struct chart *chart, double x, double y, FILE *out)
 	fprintf(out, "%.9g %.9g", x / chart->x.unit.size, y / chart->y.unit.size);
 }
 
-/* Curves are shifted apart on an axis of categories, so that their markers do not overlap. */
-static double shifted_x(const struct chart *chart, size_t curve, const struct chart_point *point)
-{
-	double count = (double)chart->curve_count;
-
-	if (chart->x.kind != QUANTITY_TEXT)
-		return point->x.value;
-	double step = chart->boxes ? GROUP_WIDTH / count
-				   : fmin(0.6 / count,
-					  0.14 * (chart->x.max - chart->x.min) / chart->x.cm);
-
-	return point->x.value + step * ((double)curve - (count - 1) / 2);
-}
-
 static void write_markers(const struct chart *chart, size_t curve, bool bounds, FILE *out)
 {
 	const struct chart_points *markers = &chart->curves[curve].markers;
@@ -432,17 +493,22 @@ static void write_markers(const struct chart *chart, size_t curve, bool bounds, 
 	end_block(out);
 }
 
+static double half_bar_width(const struct chart *chart)
+{
+	return 0.45 * GROUP_WIDTH / (double)chart->curve_count;
+}
+
 /* A symbol at the foot of a bar tells the curves apart without colour. A small bar has none. */
 static void write_boxes(const struct chart *chart, size_t curve, FILE *out)
 {
 	const struct chart_points *markers = &chart->curves[curve].markers;
 	const struct chart_axis *y = &chart->y;
-	double half = 0.45 * GROUP_WIDTH / (double)chart->curve_count;
+	double half = half_bar_width(chart);
 	bool wide = chart_axis_cm(&chart->x, chart->x.min + 2 * half) > 2 * MARKER_CM;
 
 	begin_curve_block(chart, out, "boxes", curve,
 			  "x, y of the symbol, left, right, bottom, top, 1 if it has the symbol");
-	for (size_t i = 0; chart->boxes && i < markers->count; i++) {
+	for (size_t i = 0; chart->boxes && !chart->stacked && i < markers->count; i++) {
 		double x = shifted_x(chart, curve, &markers->list[i]);
 		double top = markers->list[i].y.value;
 
@@ -456,6 +522,34 @@ static void write_boxes(const struct chart *chart, size_t curve, FILE *out)
 			fmin(top, y->max) / y->unit.size, marked);
 	}
 	end_block(out);
+}
+
+/* Writes one part of all stacked bars, and its key. */
+static void write_part(const struct chart *chart, const struct layout *layout, unsigned part,
+		       FILE *out)
+{
+	const double half = half_bar_width(chart), unit = chart->y.unit.size;
+	char text[80];
+
+	snprintf(text, sizeof(text), "x, %s, left, right, bottom, top, curve",
+		 path_part_titles[part]);
+	begin_curve_block(chart, out, "part", part, text);
+	for (size_t i = 0; i < chart->curve_count; i++)
+		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
+			const double *parts = chart->curves[i].stacks[p].parts;
+			double x = shifted_x(chart, i, &chart->curves[i].markers.list[p]),
+			       below = 0;
+
+			for (unsigned lower = 0; lower < part; lower++)
+				below += parts[lower];
+			if (parts[part] > 0)
+				fprintf(out, "%.9g %.9g %.9g %.9g %.9g %.9g %zu\n", x,
+					parts[part] / unit, x - half, x + half, below / unit,
+					(below + parts[part]) / unit, i + 1);
+		}
+	end_block(out);
+	snprintf(text, sizeof(text), "key-part-%02u", part + 1);
+	write_key(layout, KEY_PART + part, text, out);
 }
 
 /* Writes a vector between two positions that are in cm from the panel's corner. */
@@ -662,6 +756,8 @@ void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 		if (curve->markers.count || curve->line.count || !curve->reference.count)
 			measured = i + 1;
 	}
+	for (unsigned part = 0; chart->stacked && part < PATH_PARTS; part++)
+		write_part(chart, &layout, part, data);
 	write_key(&layout, KEY_REFERENCE, "key-reference", data);
 	write_key(&layout, KEY_BOUND, "key-censored", data);
 	write_key(&layout, KEY_FAULT, "key-fault", data);
@@ -676,6 +772,7 @@ void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 	fprintf(script, "has_lines = %d\nhas_zero_line = %d\nx_grid = %d\n", lines,
 		chart->y.signed_values, !chart->x.parameter);
 	fprintf(script, "has_boxes = %d\nright = %g\n", chart->boxes, CHART_RIGHT_CM);
+	fprintf(script, "parts = %d\n", chart->stacked ? PATH_PARTS : 0);
 	chart_axis_write(&chart->x, 'x', script);
 	chart_axis_write(&chart->y, 'y', script);
 	if (chart->panel)

@@ -15,12 +15,17 @@ struct chart_points {
 	size_t count;
 };
 
+struct chart_stack {
+	double parts[PATH_PARTS];
+};
+
 struct chart_curve {
 	char label[SWEEP_LABEL_MAX];
 	struct chart_points markers;
 	struct chart_points line;      /* If it is empty, a line may connect the markers. */
 	struct chart_points reference; /* Third-party values for the same curve. */
 	struct chart_points outages;   /* The x values of each start and end. */
+	struct chart_stack *stacks;    /* For each marker, if the chart is stacked. */
 	bool too_few;                  /* Most of the line is missing for lack of samples. */
 };
 
@@ -49,6 +54,7 @@ struct chart {
 	struct chart_axis x, y;
 	bool connect; /* Lines connect the markers. */
 	bool boxes;   /* Each marker is a bar from the x axis. The x axis has categories. */
+	bool stacked; /* The bars have parts, and the names of the curves are below them. */
 	char title[SWEEP_LABEL_MAX]; /* Below the legend, or empty. */
 	char legend_title[SWEEP_LABEL_MAX];
 	struct chart_curve curves[2 * PLOT_CURVES_MAX]; /* The second half: unmatched references. */

@@ -16,8 +16,8 @@ enum { WORDS_MAX = 128, LIST_MAX = 1700 };
 
 static const char forms[] =
 	"METRIC vs PARAMETER, METRIC vs METRIC, METRIC vs time, cdf METRIC, heatmap METRIC vs "
-	"PARAMETER by PARAMETER, diff METRIC by PARAMETER, or bars METRIC vs "
-	"PARAMETER";
+	"PARAMETER by PARAMETER, diff METRIC by PARAMETER, bars METRIC vs PARAMETER, or stack "
+	"path_latency vs PARAMETER";
 
 struct parser {
 	struct plot_spec *spec;
@@ -392,7 +392,14 @@ static bool parse_words(struct parser *parser)
 		     : accept_word(parser, "heatmap") ? PLOT_FORM_HEATMAP
 		     : accept_word(parser, "diff")    ? PLOT_FORM_DIFFERENCE
 						      : PLOT_FORM_LINES;
-	spec->bars = spec->form == PLOT_FORM_LINES && accept_word(parser, "bars");
+	/* In `stack vs nodes`, the first word is a protocol's metric. */
+	bool starts_with_metric = parser->words[1] && !strcmp(parser->words[1], "vs") &&
+				  set_metric(parser, 0, parser->words[0]);
+
+	spec->stacked = spec->form == PLOT_FORM_LINES && !starts_with_metric &&
+			accept_word(parser, "stack");
+	spec->bars = spec->stacked ||
+		     (spec->form == PLOT_FORM_LINES && accept_word(parser, "bars"));
 	char *word = next_word(parser);
 
 	if (!word)
@@ -400,6 +407,11 @@ static bool parse_words(struct parser *parser)
 	if (!set_metric(parser, 0, word) && spec->form == PLOT_FORM_CDF && !strcmp(word, "latency"))
 		use_series(spec, (struct sweep_metric){word, word, QUANTITY_DURATION,
 						       .series_key = word});
+	if (spec->stacked && !sweep_metric_parts(spec->metrics[0]))
+		return sweep_plot_error(parser->error,
+					"cannot stack \"%.80s\"; accepted: path_latency for all "
+					"operations, or tail_latency for the slowest 1%%",
+					word);
 	if (!spec->metrics[0])
 		return reject_name(parser, word, false, true);
 	while ((word = next_word(parser)))
@@ -457,7 +469,10 @@ static bool set_name(struct parser *parser)
 					PLOT_NAME_MAX);
 	}
 	assert(spec->metrics[0]); /* Every form has a metric. */
-	extend_name(spec->name, spec->bars ? "bars-" : prefixes[spec->form],
+	extend_name(spec->name,
+		    spec->stacked ? "stack-"
+		    : spec->bars  ? "bars-"
+				  : prefixes[spec->form],
 		    spec->metrics[0]->name);
 	if (spec->form == PLOT_FORM_TIME)
 		extend_name(spec->name, "vs-", "time");
@@ -569,7 +584,7 @@ enum quantity_kind plot_spec_axis_kind(const struct plot_spec *spec,
 
 static bool set_statistic(struct parser *parser)
 {
-	const char *text = parser->statistic;
+	const char *text = parser->spec->stacked ? "mean" : parser->statistic;
 	struct plot_spec *spec = parser->spec;
 	/* The median of a fraction hides rare outages: it is 100% if most runs have none. */
 	bool has_fraction = spec->form != PLOT_FORM_CDF &&
@@ -678,6 +693,9 @@ static bool set_options(struct parser *parser)
 		return sweep_plot_error(parser->error, "base applies only to diff");
 	if (parser->statistic && spec->form == PLOT_FORM_CDF)
 		return sweep_plot_error(parser->error, "stat does not apply to cdf");
+	if (parser->statistic && spec->stacked && strcmp(parser->statistic, "mean") != 0)
+		return sweep_plot_error(parser->error,
+					"only means add up, so stack needs stat=mean");
 	if (parser->reference &&
 	    (spec->form == PLOT_FORM_HEATMAP || spec->form == PLOT_FORM_DIFFERENCE))
 		return sweep_plot_error(parser->error,

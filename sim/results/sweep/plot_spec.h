@@ -5,6 +5,7 @@
  *     METRIC vs METRIC [by PARAMETER,...]
  *     METRIC vs time [by PARAMETER,...]
  *     bars METRIC vs PARAMETER [by PARAMETER,...]
+ *     stack path_latency|tail_latency vs PARAMETER [by PARAMETER,...]
  *     cdf METRIC|latency [by PARAMETER,...]
  *     heatmap METRIC vs PARAMETER by PARAMETER
  *     diff METRIC [vs PARAMETER] by PARAMETER,...
@@ -47,6 +48,7 @@ struct axis_options {
 struct plot_spec {
 	enum plot_form form;
 	bool bars;          /* PLOT_FORM_LINES is drawn as groups of bars. */
+	bool stacked;       /* The bars are divided into their metric's parts. */
 	bool series;        /* It is `METRIC vs time` or `cdf latency`. */
 	nanoseconds window; /* The width of windows of time, or 0 to choose it. */
 	/* Those that plot_spec_parse() was given, followed by the dimension if the plot has one. */

@@ -253,20 +253,22 @@ static struct column series_column(const struct table *table, const struct curve
 	return column;
 }
 
-/* x is in the column `first`, and each later column with a heading is a series. */
-static bool read_wide(struct table *table, struct curve_reader *reading, unsigned first)
+/* Each column with a heading is a series, except for the column `x`. */
+static bool read_wide(struct table *table, struct curve_reader *reading, unsigned x)
 {
 	struct table_text name;
 
-	reading->columns[0] = (struct column){reading->columns[0].kind, .index = first};
-	for (unsigned i = first; i < table->header.count; i++)
+	reading->columns[0] = (struct column){reading->columns[0].kind, .index = x};
+	for (unsigned i = 0; i < table->header.count; i++)
 		table_survey(table, i);
 	while (table_next_row(table))
-		for (unsigned i = first + 1, count = 0; i < table->header.count; i++) {
+		for (unsigned i = 0, count = 0; i < table->header.count; i++) {
 			reading->columns[1] = series_column(table, reading, i, &name);
-			if (*name.text && !read_point(table, reading, name.text))
+			if (i == x || !*name.text)
+				continue;
+			if (!read_point(table, reading, name.text))
 				return false;
-			if (*name.text && ++count > reading->reference->count)
+			if (++count > reading->reference->count)
 				return table_fail(table, table->header.line,
 						  "two columns name the series \"%.40s\"",
 						  name.text);
@@ -330,30 +332,31 @@ static bool starts_with_x(struct table *table, const struct curve_reader *readin
 
 /* Returns REFERENCE_AUTO if a table without the heading `series` is ambiguous. */
 static enum reference_layout infer_layout(struct table *table, const struct curve_reader *reading,
-					  unsigned first)
+					  unsigned x)
 {
+	const bool x_is_named = heading_names(table, x, reading->x_name);
 	struct table_text name;
+	unsigned curves = 0;
 
-	if (heading_names(table, first + 1, reading->x_name))
-		return REFERENCE_LONG;
-	const bool may_be_wide = heading_names(table, first, reading->x_name) ||
-				 starts_with_x(table, reading);
-
-	for (unsigned i = first + 1; may_be_wide && i < table->header.count; i++) {
+	for (unsigned i = 0; i < table->header.count; i++) {
 		series_column(table, reading, i, &name);
-		if (names_curve(reading->spec, name.text) && !table_is_value(&table->header, first))
-			return REFERENCE_WIDE;
+		curves += i != x && names_curve(reading->spec, name.text);
 	}
-	/* The heading of the series may be empty, as in ",clients,throughput". */
-	return (first ? starts_with_x(table, reading) : may_be_wide) ? REFERENCE_AUTO
-								     : REFERENCE_LONG;
+	if (x_is_named && curves > 1)
+		return REFERENCE_WIDE;
+	if (!(x_is_named && !x) && !starts_with_x(table, reading))
+		return REFERENCE_LONG;
+	if (curves && !table_is_value(&table->header, x))
+		return REFERENCE_WIDE;
+	/* "year,clients,throughput" is long, but an empty heading may be that of an index. */
+	return x == 1 && table->header.list[0].size ? REFERENCE_LONG : REFERENCE_AUTO;
 }
 
 static bool read_rows(struct table *table, void *context)
 {
 	struct curve_reader *reading = context;
 	enum reference_layout layout = reading->spec->layout;
-	unsigned first = 0; /* The column of x if the table is wide. */
+	unsigned x = 0; /* The column of x if the table is wide. */
 
 	reference_free(reading->reference);
 	reading->reference->series = array_new(SERIES_MAX, sizeof(struct reference_series));
@@ -363,20 +366,17 @@ static bool read_rows(struct table *table, void *context)
 			reading->series = i;
 			layout = layout ? layout : REFERENCE_LONG;
 		}
-	while (first < table->header.count && !table->header.list[first].size)
-		first++;
-	if (!heading_names(table, first, reading->x_name))
-		first = 0;
+	for (unsigned i = 0; i < table->header.count; i++)
+		if (heading_names(table, i, reading->x_name))
+			x = i;
 	if (!layout)
-		layout = table->header.count > 1 ? infer_layout(table, reading, first)
-						 : REFERENCE_LONG;
+		layout = table->header.count > 1 ? infer_layout(table, reading, x) : REFERENCE_LONG;
 	if (!layout)
 		return table_fail(
 			table, table->header.line,
 			"the first column may hold x or the series; add layout=wide to the "
 			"plot for the columns x,y1,y2,..., or layout=long for series,x,y");
-	if (!(layout == REFERENCE_WIDE ? read_wide(table, reading, first)
-				       : read_long(table, reading)))
+	if (!(layout == REFERENCE_WIDE ? read_wide(table, reading, x) : read_long(table, reading)))
 		return false;
 	return reading->reference->count ||
 	       table_fail(table, table->header.count ? table->header.line : 1,

@@ -168,6 +168,8 @@ static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 	if (base && y.censoring)
 		list_point(builder, curve, values[spec->x],
 			   isnan(y.value) ? &builder->unbounded : &builder->bounds);
+	if (spec->stacked)
+		sweep_stack_add(figure, point, &builder->chart.curves[curve]);
 	chart_points_add(&builder->chart.curves[curve].markers, x, y);
 }
 
@@ -456,6 +458,7 @@ static void set_axes(struct builder *builder)
 						     &spec->axes[0]);
 	chart->y = chart_axis_of_metric(spec->metrics[0], &spec->axes[1]);
 	if (spec->bars) {
+		chart->stacked = spec->stacked;
 		chart->boxes = chart->y.from_zero = true;
 		chart->y.log_ratio = 0;
 		return;
@@ -720,6 +723,8 @@ static void describe_statistics(const struct builder *builder)
 	else if (chart_has_bounds(&builder->chart))
 		fprintf(out, " %s.", bound_sentence);
 	fputc('\n', out);
+	if (spec->stacked)
+		sweep_stack_describe(figure, &builder->chart);
 	chart_axis_describe_labels(&builder->chart.x, out);
 }
 
@@ -800,6 +805,8 @@ const char *const *sweep_curves_write(struct sweep_figure *figure)
 	} else if (figure->most_count) {
 		add_references(builder);
 		mark_empty_curves(builder);
+		if (figure->spec->stacked)
+			sweep_stack_set_titles(figure, &builder->chart);
 		chart_write(&builder->chart, figure->column, figure->values, figure->script);
 		write_caption(builder);
 	}

@@ -18,6 +18,7 @@
 struct layout {
 	unsigned count;
 	int seed, verdict, invoked, censor[2];
+	int parts[PATH_PARTS], approximate, availability; /* If the first metric has parts. */
 	enum dimension dimension;
 	unsigned samples;           /* Of a row: one for each class of the dimension, or 1. */
 	int metric[CLASSES_MAX][2]; /* For each sample. */
@@ -101,6 +102,18 @@ static bool add_sample_columns(const struct csv_reader *csv,
 	return true;
 }
 
+static void find_breakdown(const struct csv_reader *csv, struct layout *layout)
+{
+	const struct sweep_metric *parts = sweep_metric_parts(layout->metrics[0]);
+	char name[SWEEP_METRIC_COLUMN_MAX];
+
+	layout->approximate = find_result(csv, layout->seed, "path_approximate");
+	layout->availability = find_result(csv, layout->seed, "availability");
+	for (unsigned i = 0; parts && i < PATH_PARTS; i++)
+		layout->parts[i] = find_result(csv, layout->seed,
+					       sweep_metric_column(&parts[i], name));
+}
+
 static bool read_header(const struct csv_reader *csv, const struct sweep_metric *const metrics[2],
 			struct sweep_data *data, struct layout *layout,
 			char cause[SWEEP_PLOT_ERROR_MAX])
@@ -123,6 +136,7 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 		.series_parts = find_result(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
 		.metrics = metrics,
 		.dimension = layout->dimension};
+	find_breakdown(csv, layout);
 	for (int i = 0; i < seed; i++)
 		data->parameters[data->parameter_count++].key = memory_checked(
 			strdup(cell_text(csv->field[i])));
@@ -217,6 +231,34 @@ static json_t *parse_series(const struct csv_reader *csv, const struct layout *l
 	return series;
 }
 
+/* Reads the parts of the first metric, if it has any. */
+static bool read_breakdown(const struct csv_reader *csv, const struct layout *layout,
+			   const json_t *series, struct sweep_sample *sample,
+			   char cause[SWEEP_PLOT_ERROR_MAX])
+{
+	const struct sweep_metric *parts = sweep_metric_parts(layout->metrics[0]);
+	char name[SWEEP_METRIC_COLUMN_MAX];
+
+	if (!parts)
+		return true;
+	struct slices totals = sweep_pooled_read(series, sweep_metric_find("availability"), NULL);
+
+	if (totals.count) /* The column `invoked` also counts operations that are not measured. */
+		sample->operations = totals.list->sum[SLICE_OK];
+	slices_free(&totals);
+	read_number(csv, layout->approximate, &sample->approximate);
+	read_number(csv, layout->availability, &sample->availability);
+	for (unsigned i = 0; i < PATH_PARTS && !isnan(sample->metric[0].least); i++) {
+		if (!read_number(csv, layout->parts[i], &sample->parts[i]) ||
+		    isnan(sample->parts[i]))
+			return sweep_plot_error(
+				cause,
+				"%s is missing or invalid; accepted: a number that is not negative",
+				sweep_metric_column(&parts[i], name));
+	}
+	return true;
+}
+
 /* Reads the nth sample of a row. */
 static bool read_sample(const struct csv_reader *csv, const struct layout *layout, unsigned nth,
 			const json_t *series, struct sweep_data *data,
@@ -256,6 +298,8 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 	}
 	if (sample.totals->count)
 		sample.operations = sample.totals->list->sum[SLICE_INVOKED];
+	if (!read_breakdown(csv, layout, series, &sample, cause))
+		return false;
 	sample.passed = layout->verdict < 0 || !strcmp(csv->field[layout->verdict], "holds");
 	sample.point = point_index(data, csv, layout, nth);
 	data->samples = array_reserve(data->samples, data->sample_count, 1, sizeof(sample));

@@ -9,6 +9,7 @@
 #include "sim/results/sweep/sweep_cell.h"
 #include "sim/results/sweep/sweep_metric.h"
 #include "sim/results/sweep/sweep_plots.h"
+#include "sim/world/path/path.h"
 
 /* The parameter columns of a table, and with them a dimension. */
 enum { SWEEP_DATA_COLUMNS_MAX = 32, SWEEP_DATA_PARAMETERS_MAX = SWEEP_DATA_COLUMNS_MAX + 1 };
@@ -19,6 +20,8 @@ struct sweep_sample {
 	struct sweep_cell *series; /* Only with `whole_series`. The metric's value is then 0. */
 	struct slices totals[2]; /* One slice of operations if the metric can be pooled, or none. */
 	double operations, retried; /* NAN and 0 if unknown. See struct metrics for the latter. */
+	/* Only if the first metric has parts. Each is NAN if the run has no value. */
+	double parts[PATH_PARTS], approximate, availability;
 	uint32_t point;
 	bool passed; /* The verdict is `holds`. */
 };

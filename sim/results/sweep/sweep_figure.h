@@ -29,6 +29,9 @@ struct sweep_figure {
 	bool has_interval, lacks_interval;
 	bool has_estimate;        /* Some point has a value or a bound. */
 	double operations_needed; /* The minimum that some point has missed, or 0. */
+	/* Of stacked bars. */
+	bool approximate;
+	double most_unsuccessful; /* The largest fraction of operations that a bar leaves out. */
 };
 
 /* Each returns the script that draws the plot, or NULL if no run has a value to plot. */
@@ -74,5 +77,13 @@ struct survivors *sweep_series_latencies(struct sweep_figure *figure,
 					 double *timeout);
 /* Writes the caption of either plot. */
 void sweep_series_describe(const struct sweep_figure *figure, const struct chart *chart);
+
+/* Stores the parts of the curve's next marker. `point` may be NULL. */
+void sweep_stack_add(struct sweep_figure *figure, const struct sweep_data_point *point,
+		     struct chart_curve *curve);
+/* The legend lists the parts, so its title moves to the x axis. Call it after the last marker. */
+void sweep_stack_set_titles(const struct sweep_figure *figure, struct chart *chart);
+/* Adds to the caption of the bars. */
+void sweep_stack_describe(const struct sweep_figure *figure, const struct chart *chart);
 
 #endif

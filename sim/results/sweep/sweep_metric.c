@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/results/metrics/metrics.h"
+
 const struct sweep_metric sweep_metrics[] = {
 #define METRIC(id, name, member, type, quantity, title, censored_by, ...)                          \
 	{name, title, QUANTITY_##quantity, censored_by, .column = NULL},
@@ -42,6 +44,14 @@ const struct sweep_metric *sweep_metric_find(const char *name)
 		    !strcmp(name, sweep_metric_column(&sweep_metrics[i], column)))
 			return &sweep_metrics[i];
 	return NULL;
+}
+
+const struct sweep_metric *sweep_metric_parts(const struct sweep_metric *metric)
+{
+	if (metric == &sweep_metrics[FIGURE_PATH_LATENCY])
+		return &sweep_metrics[FIGURE_PATH_NETWORK];
+	return metric == &sweep_metrics[FIGURE_TAIL_LATENCY] ? &sweep_metrics[FIGURE_TAIL_NETWORK]
+							     : NULL;
 }
 
 const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS] = {

@@ -35,6 +35,9 @@ const char *sweep_metric_column(const struct sweep_metric *metric,
 /* Finds a metric by its name or its column. Returns NULL if there is none. */
 const struct sweep_metric *sweep_metric_find(const char *name);
 
+/* Returns the PATH_PARTS metrics that add up to `metric`, or NULL if it has no breakdown. */
+const struct sweep_metric *sweep_metric_parts(const struct sweep_metric *metric);
+
 /* These have no column, because they are computed from a run's series. */
 enum { SWEEP_DERIVED_METRICS = 3 };
 extern const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS];
