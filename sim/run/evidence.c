@@ -311,11 +311,14 @@ void run_count_failover(struct theatre *theatre, process_id leader)
 	const struct workload_counts *load = workload_counts(theatre->world);
 	const group_id group = world_process(theatre->world, leader)->group;
 	const bool is_open = load->invoked > load->ok + load->failed + load->unknown;
+	const bool changed = theatre->elected_groups >> group & 1 &&
+			     count->leaders[group] != leader;
 
 	count_idle_failovers(theatre);
-	if (theatre->elected_groups >> group & 1 && count->leaders[group] != leader &&
-	    load->invoked)
-		++*(is_open ? &count->under_load : &count->idle);
+	if (is_open || !theatre->scenario->workload.clients)
+		count->under_load += changed;
+	else if (load->invoked)
+		count->idle += changed;
 	count->leaders[group] = leader;
 	count->record = history_count(theatre->world);
 }
@@ -327,7 +330,7 @@ static void note_failovers(struct theatre *theatre)
 	nanoseconds timeout = 0;
 	bool elects = false, is_fixed = !scenario->traits.black_box;
 
-	for (unsigned i = 0; scenario->workload.clients && i < scenario->group_count; i++) {
+	for (unsigned i = 0; i < scenario->group_count; i++) {
 		const struct cluster_group *group = &scenario->groups[i];
 		const bool reports = protocol_observes(group->protocol, SAW_LEADER_ELECTED);
 		const json_t *stated = server_setting(scenario, i, "timeout");

@@ -57,9 +57,20 @@ static void a_strict_search_warns_and_passes(void)
 	shell_end();
 }
 
+static void a_search_without_clients_counts_and_warns(void)
+{
+	begin();
+	EQUAL(shell("sed -i 's/^workload.*/workload: {clients: 0}/' s.yaml && " FUZZ "--json"), 0);
+	CONTAINS(shell_out(), "\"failovers\": 12");
+	EQUAL(shell(CALM), 0);
+	CONTAINS(shell_out(), "leader-changes");
+	shell_end();
+}
+
 CU_TestInfo failover_counts_tests[] = {
 	{"only changes under load count", only_changes_under_load_count},
 	{"databases keep the count", databases_keep_the_count},
 	{"a strict search warns and passes", a_strict_search_warns_and_passes},
+	{"a search without clients counts and warns", a_search_without_clients_counts_and_warns},
 	CU_TEST_INFO_NULL,
 };
