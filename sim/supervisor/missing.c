@@ -8,6 +8,7 @@
 #include "sim/base/path.h"
 #include "sim/server_config/placeholders.h"
 #include "sim/supervisor/effects.h"
+#include "sim/supervisor/search_path.h"
 
 /* A program that outlives the line by this many nanoseconds did not need the file. */
 enum { EXIT_WITHIN = 1000000000 };
@@ -74,6 +75,7 @@ void missing_note_line(struct node_program *program, const char *line)
 	const struct supervised_node *node = program->node;
 	char *path = reports_absence(line) ? find_missing(node, node->settings, line, false) : NULL;
 
+	search_path_check_line(node, line);
 	if (!path)
 		return;
 	snprintf(program->missing, sizeof(program->missing), "%s", path);

@@ -16,8 +16,8 @@
 #include "sim/supervisor/kernel/file.h"
 #include "sim/supervisor/node.h"
 #include "sim/supervisor/recorder.h"
+#include "sim/supervisor/search_path.h"
 
-#define DEFAULT_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 /* Debian keeps these programs out of PATH, so that several versions can be installed. */
 #define VERSIONED_PATH "/usr/lib/postgresql/*/bin"
 
@@ -138,25 +138,6 @@ bool programs_write_files(struct supervised_node *node, const json_t *other)
 
 /* ---- Commands -------------------------------------------------------------------------------- */
 
-/* Returns an absolute path, which the caller frees, or NULL if `directory`/`name` is no program. */
-static char *host_program(const struct host *host, const char *directory, int length,
-			  const char *name)
-{
-	char *working = directory[0] == '/' ? NULL : placeholders_directory(host->settings);
-	struct text path = {0};
-	struct stat status;
-
-	while (!strncmp(name, "./", 2))
-		name += 2;
-	text_add(&path, "%s%s%.*s%s%s", working ? working : "", working ? "/" : "", length,
-		 directory, length ? "/" : "", name);
-	free(working);
-	if (stat(path.bytes, &status) == 0 && S_ISREG(status.st_mode))
-		return path.bytes;
-	free(path.bytes);
-	return NULL;
-}
-
 /* Returns the host's path with the highest version that matches, or NULL. The caller frees it. */
 static char *newest_match(const char *directory, const char *name)
 {
@@ -187,14 +168,9 @@ static char *find_program(struct supervised_node *node, const char *name, bool h
 	else if (name[0] == '/')
 		found = copy_text(name);
 	else if (strchr(name, '/') && !files_exists(node->files, name))
-		found = host_program(node->host, "", 0, name);
-	for (const char *at = has_path || strchr(name, '/') ? NULL : getenv("PATH");
-	     at && *at && !found; at += strspn(at, ":")) {
-		int length = (int)strcspn(at, ":");
-
-		found = host_program(node->host, at, length, name);
-		at += length;
-	}
+		found = search_path_find(node->host, "", name);
+	else if (!has_path && !strchr(name, '/'))
+		found = search_path_find(node->host, getenv("PATH"), name);
 	if (!found && !has_path && !strchr(name, '/'))
 		found = newest_match(VERSIONED_PATH, name);
 	if (found)
@@ -205,7 +181,7 @@ static char *find_program(struct supervised_node *node, const char *name, bool h
 /* Returns strings of the form NAME=VALUE. Later objects override earlier ones. */
 static json_t *environment_of(json_t *shared, json_t *own, bool assertions)
 {
-	json_t *env = json_pack("{s:s, s:s, s:s, s:s, s:s}", "PATH", DEFAULT_PATH, "HOME",
+	json_t *env = json_pack("{s:s, s:s, s:s, s:s, s:s}", "PATH", SEARCH_PATH_DEFAULT, "HOME",
 				FILES_HOME, "USER", "node", "LANG", "C.UTF-8", "TZ", "UTC");
 	json_t *list = json_array(), *value;
 	const char *name;

@@ -10,6 +10,7 @@
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/host_limits.h"
 #include "sim/supervisor/net/net.h"
+#include "sim/supervisor/search_path.h"
 #include "sim/supervisor/seed_cache.h"
 
 enum { OUTPUT_LINES = 30, OUTPUT_LINE_BYTES = 1000 };
@@ -73,8 +74,16 @@ static void on_line(void *program, const char *line, size_t size)
 	struct preparation *preparation = program;
 
 	(void)size;
+	search_path_check_line(&preparation->node, line);
 	snprintf(preparation->lines[preparation->line_count++ % OUTPUT_LINES], OUTPUT_LINE_BYTES,
 		 "%s", line);
+}
+
+static void on_exec(const struct machine *machine, const char *name, const char *path)
+{
+	const struct preparation *preparation = machine->config.host;
+
+	search_path_check(&preparation->node, name, path);
 }
 
 static void on_sync(struct machine *machine)
@@ -109,6 +118,7 @@ static void power_on(struct preparation *preparation)
 					 .realtime_ns = NODE_EPOCH - HEAD_START_S * SECOND,
 					 .spin_limit_ms = node->host->spin_limit_ms,
 					 .host = preparation});
+	node->machine->on_exec = on_exec;
 	net_boot(node->machine, &(struct net_setup){.node = node->number,
 						    .node_count = node->number + 1,
 						    .seed = RANDOM_SEED,
