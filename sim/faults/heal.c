@@ -7,6 +7,7 @@
  * survives no restart, and is down, stays so whatever is healed.
  */
 #include "sim/faults/internal.h"
+#include "sim/faults/servers.h"
 #include "sim/world/guard/contract.h"
 #include "sim/world/trace/trace.h"
 
@@ -77,8 +78,9 @@ static uint64_t choose_dead(struct world *world, uint64_t core)
 	return dead;
 }
 
-/* From the core and from clients, for ever; such processes still reach each other. */
-static void cut_off(struct world *world, process_id id)
+/* Applies `change` to the links between a node outside the core, and the core and the clients. */
+static void change_links(struct world *world, process_id id,
+			 void (*change)(struct world *, endpoint_t, endpoint_t))
 {
 	struct faults *faults = world->faults;
 
@@ -87,8 +89,8 @@ static void cut_off(struct world *world, process_id id)
 
 		if (i < CLIENT_FIRST && !(faults->core >> i & 1))
 			continue;
-		world_cut(world, id, other);
-		world_cut(world, other, id);
+		change(world, id, other);
+		change(world, other, id);
 	}
 }
 
@@ -102,7 +104,7 @@ static void abandon_rest(struct world *world)
 		if (faults->dead >> id & 1)
 			world_crash_now(world, id);
 		else
-			cut_off(world, id);
+			change_links(world, id, world_cut);
 	}
 }
 
@@ -220,6 +222,25 @@ static bool heals_a_core(struct world *world)
 	return faults->setup.heal_mode == HEAL_CORE;
 }
 
+static void end_faults(struct world *world)
+{
+	const struct faults *faults = world->faults;
+
+	for (unsigned i = 0; i < faults->count; i++) {
+		struct fault_state *state = &fault_entry(world, i)->state;
+
+		if (state->state == FAULT_WAITING)
+			state->state = FAULT_NEVER_FIRED;
+		if (state->state == FAULT_ACTIVE)
+			faults_end(world, i);
+	}
+	/* Nodes that are down or paused for any other reason return too. */
+	for (uint64_t left = set_everyone(world); left; left &= left - 1) {
+		world_resume(world, (process_id)lowest_bit(left));
+		faults_release(world, (process_id)lowest_bit(left));
+	}
+}
+
 void faults_heal(struct world *world)
 {
 	struct faults *faults = world->faults;
@@ -245,21 +266,25 @@ void faults_heal(struct world *world)
 		trace_emit(world, (struct trace_entry){.head.kind = TRACE_HEAL,
 						       .head.from = ENDPOINTS,
 						       .text = faults_describe_heal(world, text)});
-	for (unsigned i = 0; i < faults->count; i++) {
-		struct fault_state *state = &fault_entry(world, i)->state;
-
-		if (state->state == FAULT_WAITING)
-			state->state = FAULT_NEVER_FIRED;
-		if (state->state == FAULT_ACTIVE)
-			faults_end(world, i);
-	}
-	/* Who is down or paused for any other reason comes back too. */
-	for (uint64_t left = set_everyone(world); left; left &= left - 1) {
-		world_resume(world, (process_id)lowest_bit(left));
-		faults_release(world, (process_id)lowest_bit(left));
-	}
+	end_faults(world);
 	abandon_rest(world);
 	world_heal(world);
+}
+
+void faults_restore_all(struct world *world)
+{
+	struct faults *faults = world->faults;
+
+	if (!faults->healed) {
+		faults->setup.heal_mode = HEAL_ALL;
+		faults_heal(world);
+		return;
+	}
+	for (uint64_t left = faults_cut_for_ever(world); left; left &= left - 1)
+		change_links(world, (process_id)lowest_bit(left), world_mend);
+	faults->dead = faults->gone;
+	faults->core = set_everyone(world) & ~faults->gone;
+	end_faults(world);
 }
 
 /* ---- Whom it has left ------------------------------------------------------------------------ */

@@ -44,5 +44,7 @@ bool faults_damage_explains_outage(struct world *world);
 uint64_t faults_restored_with_damage(struct world *world, group_id group);
 /* Whether nodes that the cluster needs have stopped on damaged files, in any number. */
 bool faults_damage_has_stopped_cluster(struct world *world);
+/* Ends all faults, even those that a heal has kept, and restarts the members that are down. */
+void faults_restore_all(struct world *world);
 
 #endif

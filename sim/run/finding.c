@@ -29,6 +29,21 @@ uint32_t finding_hash(const char *text)
 	return (uint32_t)XXH3_64bits(text, strlen(text));
 }
 
+/* Returns the length of the FINDING_RESTARTS at the end of a crash's subject or ID, or 0. */
+static size_t restarts_length(const char *checker, const char *text)
+{
+	const char *last = strrchr(text, '.');
+
+	if (!last || strcmp(checker, judges[JUDGE_PROTOCOL_CRASHED].name) != 0)
+		return 0;
+	return strcmp(last, FINDING_RESTARTS) == 0 ? strlen(last) : 0;
+}
+
+bool finding_restarts(const struct finding_key *key)
+{
+	return restarts_length(key->checker, key->id) > 0;
+}
+
 void finding_key_set(struct finding_key *key, const char *protocol, const char *checker,
 		     const char *rule, const char *subject)
 {
@@ -39,6 +54,9 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 	copy_name(key->checker, checker);
 	copy_name(key->rule, rule);
 	snprintf(key->subject, SUBJECT_MAX, "%.*s", SUBJECT_MAX - 1, subject);
+	const size_t restarts = restarts_length(checker, key->subject);
+
+	key->subject[strlen(key->subject) - restarts] = '\0';
 	for (size_t used = 0; used + 1 < sizeof(tags); used += CRASH_TAG_LENGTH) {
 		char *mark = strchr(key->subject, CRASH_TAG_MARK);
 
@@ -59,8 +77,8 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 		snprintf(suffix, sizeof(suffix), "/%08" PRIx32, finding_hash(key->subject));
 	else if (length)
 		snprintf(suffix, sizeof(suffix), "/%.*s", PLAIN_SUBJECT_MAX, key->subject);
-	snprintf(key->id, FINDING_ID_MAX, "%s/%s/%s%s%s", key->protocol, key->checker, key->rule,
-		 suffix, tags);
+	snprintf(key->id, FINDING_ID_MAX, "%s/%s/%s%s%s%s", key->protocol, key->checker, key->rule,
+		 suffix, tags, restarts ? FINDING_RESTARTS : "");
 }
 
 bool finding_key_parse(struct finding_key *key, const char *id)

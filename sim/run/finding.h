@@ -12,6 +12,8 @@ enum { FINDING_NAME_MAX = 65, FINDING_ID_MAX = 256 };
 /* Values of CHECKER for an inconclusive run, and for a run whose process died. */
 #define FINDING_INCONCLUSIVE "unknown"
 #define FINDING_DIED         "died"
+/* Ends the ID of a server's crash if the node starts again. The ID without it matches both. */
+#define FINDING_RESTARTS ".restarts"
 
 struct finding_key {
 	char id[FINDING_ID_MAX]; /* Empty if there is no finding. */
@@ -34,6 +36,9 @@ bool finding_key_parse(struct finding_key *key, const char *id);
 /* Returns true if an ID that a user has stored is that of `key`, or was so in an earlier release.
  */
 bool finding_matches(const struct finding_key *stored, const struct finding_key *key);
+
+/* Returns whether the ID ends with FINDING_RESTARTS. */
+bool finding_restarts(const struct finding_key *key);
 
 /* Identifies a violation. `scenario` is the scenario as it ran, with its random values chosen. */
 void finding_of_violation(const struct scenario *scenario, const struct violation *violation,

@@ -4,6 +4,7 @@
 #include "sim/base/cut.h"
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
+#include "sim/run/blame/restart.h"
 #include "sim/run/context.h"
 
 const struct known_crashes *known_crashes_of(const struct theatre *theatre)
@@ -25,6 +26,21 @@ static bool is_listed(const struct scenario *scenario, const char *id)
 	return tested < JUDGES && tested != JUDGE_PROTOCOL_CRASHED && !scenario->sampling;
 }
 
+/* Returns whether the run continues after this crash. An entry with FINDING_RESTARTS adds that
+ * suffix to `key`. It stops applying if the node keeps crashing after the heal, so that
+ * restart_test() decides. */
+static bool is_known(const struct theatre *theatre, process_id node, struct finding_key *key)
+{
+	const size_t length = strlen(key->id);
+
+	if (is_listed(theatre->given, key->id))
+		return true;
+	if (theatre->crashes && theatre->crashes->after_heal[node] >= RESTART_ATTEMPTS)
+		return false;
+	snprintf(key->id + length, FINDING_ID_MAX - length, FINDING_RESTARTS);
+	return is_listed(theatre->given, key->id);
+}
+
 bool known_crashes_survive(struct world *world, process_id node, const char *what,
 			   const struct protocol_crash *crash)
 {
@@ -36,21 +52,39 @@ bool known_crashes_survive(struct world *world, process_id node, const char *wha
 	/* Such final reads must see every write, which a restarted node needs time to fetch. */
 	const bool needs_calm = run_history_checker(theatre) == JUDGE_WORKLOAD_PROPERTY ||
 				run_history_checker(theatre) == JUDGE_CONVERGENCE;
+	const struct drain *drain = theatre->options->drain;
+	const bool tests_restart = drain && drain->goal == DRAIN_RESTART;
 
+	if (tests_restart && world->now + 1 >= drain->stop)
+		return true;
 	finding_key_set(&entry.key, world_process(world, node)->protocol->name,
 			judges[JUDGE_PROTOCOL_CRASHED].name, rule_table[rule].id, crash->subject);
-	if (theatre->stepped || (needs_calm && world->healed) ||
-	    !is_listed(theatre->given, entry.key.id) || !faults_admit_crash(world, node))
+	if (theatre->stepped || (needs_calm && world->healed))
+		return false;
+	if (!(tests_restart || is_known(theatre, node, &entry.key)) ||
+	    !faults_admit_crash(world, node))
 		return false;
 	if (!theatre->crashes) {
 		theatre->crashes = arena_bump(&world->arena, sizeof(*theatre->crashes));
 		obligations_note(&theatre->result->obligations, OBLIGATION_NO_KNOWN_CRASH, "", 0,
 				 1);
 	}
+	if (world->healed)
+		theatre->crashes->after_heal[node]++;
 	cut_format(entry.sentence, SENTENCE_MAX, "n%u %s", node + 1U, what);
 	if (theatre->crashes->count < KNOWN_CRASHES_LISTED)
 		theatre->crashes->list[theatre->crashes->count++] = entry;
 	return true;
+}
+
+/* Shortens the sentence if the clause does not fit. */
+static void append(struct violation *violation, const char *clause)
+{
+	const size_t size = strlen(clause) + 1;
+
+	if (strlen(violation->sentence) > SENTENCE_MAX - size)
+		cut_mark(violation->sentence, SENTENCE_MAX - size);
+	memcpy(violation->sentence + strlen(violation->sentence), clause, size);
 }
 
 const char *known_crashes_qualify(struct world *world, struct violation *violation)
@@ -58,6 +92,8 @@ const char *known_crashes_qualify(struct world *world, struct violation *violati
 	const struct known_crashes *crashes = theatre_of(world)->crashes;
 	char time[TIME_TEXT_MAX], suffix[SENTENCE_MAX / 2];
 
+	if (restart_test(theatre_of(world), violation, suffix))
+		append(violation, suffix);
 	if (!crashes)
 		return NULL;
 	if (rule_table[violation->rule_id].is_liveness ||
@@ -67,9 +103,6 @@ const char *known_crashes_qualify(struct world *world, struct violation *violati
 		   "; the run continued after a known crash of n%u at %s (%s)",
 		   crashes->list[0].node + 1U, time_text(crashes->list[0].time, time),
 		   crashes->list[0].key.id);
-	const size_t size = strlen(suffix) + 1;
-
-	memcpy(violation->sentence + strnlen(violation->sentence, SENTENCE_MAX - size), suffix,
-	       size);
+	append(violation, suffix);
 	return NULL;
 }

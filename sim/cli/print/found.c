@@ -266,16 +266,31 @@ static void print_heading(const struct found *finding)
 	printf("%s%s[%s]%s\n", fits && strcmp(key->protocol, "_") != 0 ? names : "", outcome, key->id, mark);
 }
 
+/* Fills `order` with the known findings or the others, and returns their number. Crashes after
+ * which the node starts again come last. */
+static unsigned order_findings(const struct fuzz *fuzz, bool known,
+			       const struct found *order[FINDINGS_MAX])
+{
+	unsigned count = 0;
+
+	for (int restarts = 0; restarts <= 1; restarts++)
+		for (unsigned i = 0; i < fuzz->finding_count; i++)
+			if (fuzz->findings[i].known == known &&
+			    finding_restarts(&fuzz->findings[i].key) == restarts)
+				order[count++] = &fuzz->findings[i];
+	return count;
+}
+
 /* Prints the known findings or the others, with a blank line towards the totals. */
 static void print_findings(const struct fuzz_options *options, const struct fuzz *fuzz, bool known)
 {
-	for (unsigned i = 0; i < fuzz->finding_count; i++) {
-		if (fuzz->findings[i].known != known)
-			continue;
-		char *text = finding_text(options, fuzz, &fuzz->findings[i]);
+	const struct found *order[FINDINGS_MAX];
+
+	for (unsigned i = 0, count = order_findings(fuzz, known, order); i < count; i++) {
+		char *text = finding_text(options, fuzz, order[i]);
 
 		fputs(known ? "\n" : "", stdout);
-		print_heading(&fuzz->findings[i]);
+		print_heading(order[i]);
 		printf("%s%s", text, known ? "" : "\n");
 		free(text);
 	}
@@ -523,12 +538,12 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (fuzz->index[0])
 		printf("  index         %s\n", fuzz->index);
 	struct advice_topic topic = {0};
+	const struct found *order[FINDINGS_MAX];
 
-	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++)
-		if (!at->known)
-			rule_advice_offer(&topic,
-					  at->inconclusive ? STATUS_INCONCLUSIVE : STATUS_VIOLATED,
-					  at->key.id);
+	for (unsigned i = 0, count = order_findings(fuzz, false, order); i < count; i++)
+		rule_advice_offer(&topic,
+				  order[i]->inconclusive ? STATUS_INCONCLUSIVE : STATUS_VIOLATED,
+				  order[i]->key.id);
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++)
 		if (fuzz_saved_status(options, at) != STATUS_HELD)
 			rule_advice_offer(&topic, fuzz_saved_status(options, at),

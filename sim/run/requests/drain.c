@@ -274,14 +274,18 @@ static void repeat(int parent, void *context)
 				      .drain = drain,
 				      .unjudged = true};
 	static struct run_result result;
+	static struct scenario scenario;
+	static char any_crash[] = "*";
 
+	scenario = *(drain->control ? drain->control : of->given);
+	if (drain->goal == DRAIN_RESTART) /* Only a run with a list is prepared for crashes. */
+		scenario.known_crashes = any_crash;
 	if (!drain->control) {
 		options.seed = of->options->seed;
 		options.source = of->options->source;
 		options.heal_after = of->options->heal_after;
 	}
-	run_scenario(theatre_open(ARENA_BASE), drain->control ? drain->control : of->given,
-		     &options, &result);
+	run_scenario(theatre_open(ARENA_BASE), &scenario, &options, &result);
 	drain->events = result.events;
 	child_tell(parent, drain, sizeof(*drain));
 }

@@ -8,11 +8,14 @@
 
 #include "sim/run/run.h"
 
+enum restart_outcome { RESTART_UNKNOWN, RESTART_WORKS, RESTART_NOT_READY, RESTART_FAILS };
+
 struct drain {
 	enum drain_goal {
 		DRAIN_RESPONSE = 1, /* The request gets any response, or is disturbed. */
 		DRAIN_RESULT,       /* The operation succeeds. */
 		DRAIN_RECOVERY,     /* The same, or the cluster works off a backlog and recovers. */
+		DRAIN_RESTART,      /* See sim/run/blame/restart.h. No crash ends the repetition. */
 	} goal;
 	request_id id;     /* 0 if the cluster only has to settle. */
 	nanoseconds sent;  /* The time of its request. */
@@ -26,7 +29,9 @@ struct drain {
 	 * reached its own goal. */
 	bool (*experiment)(struct theatre *theatre);
 	const struct scenario *control; /* If set, this runs in place of the run's scenario. */
+	process_id crashed;             /* The node of DRAIN_RESTART. */
 	/* The results: */
+	enum restart_outcome restart;
 	nanoseconds completed; /* The time at which the goal was reached, or 0. */
 	uint64_t syncing;      /* The nodes whose fsync outlasted `stop` by a protocol timeout. */
 	uint64_t events;       /* Of the whole repetition. */

@@ -1,0 +1,116 @@
+/* Whether a crashed server starts again, and which programs its start script finds. */
+#include "sim/base/text_buffer.h"
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+#define RUN  "$ORDEAL run s.yaml --jobs 1 --no-plots "
+#define FUZZ "$ORDEAL fuzz s.yaml --jobs 1 --shrink-budget 1 "
+/* Release 1.6.0 prints this ID for each of these exits. */
+#define ID "server/protocol-crashed/program-exited/79e60aad.575849d9"
+
+/* The server exits if the shell's `condition` holds. $n is the number of the boot. */
+static void write_server(const char *condition)
+{
+	char *text = text_printf(
+		"scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+		"run: {duration: 3s}\nfaults: [{at: 1s, crash: n1, for: 100ms}]\nnemesis: []\n"
+		"expect: [safe, live]\nserver:\n  command: sh start\n  ready: serving\n"
+		"  files:\n    start: |\n      echo >> boots; n=$(wc -l < boots)\n"
+		"      if %s; then echo 'Error: the leader closed the connection'; exit 1; fi\n"
+		"      echo serving; exec sleep 1000\n",
+		condition);
+
+	shell_file("s.yaml", text);
+	free(text);
+}
+
+/* Runs a command, and joins the lines of its two outputs. */
+static int joined(const char *command)
+{
+	char *text = text_printf("%s >all 2>&1; s=$?; tr -s ' \\n' '  ' <all; exit $s", command);
+	const int status = shell(text);
+
+	free(text);
+	return status;
+}
+
+static void a_deliberate_exit_names_restart_on(void)
+{
+	shell_begin();
+	write_server("[ $n = 2 ]");
+	EQUAL(joined(RUN), 1);
+	CONTAINS(shell_out(), "n1 starts again");
+	CONTAINS(shell_out(), "server.restart_on");
+	CONTAINS(shell_out(), ID ".restarts ");
+	EQUAL(joined("$ORDEAL explain " ID ".123456.restarts"), 0);
+	CONTAINS(shell_out(), "starts again after a restart");
+	CONTAINS(shell_out(), "server.restart_on");
+	EQUAL(shell(RUN "--set server.restart_on=^Error"), 0);
+	shell_end();
+}
+
+static void restarts_are_classified(void)
+{
+	static const char *const cases[][2] = {
+		{"[ $n = 1 ]", "starts again"},
+		{"[ $n -le 3 ]", "starts again"},
+		{"[ $(date +%S) -lt 6 ]", "starts again"},
+		{"[ $n = 2 ] && kill -SEGV $$", "starts again after a restart reproduce:"},
+		{"[ $n = 2 ] && echo serving && sleep 4", "starts again"},
+		{"[ $n -ge 2 ]", "cannot start again"},
+		{"[ $n -ge 2 ] && echo serving && sleep 1", "cannot start again"},
+		{"[ $n = 3 ] && sleep 999 || [ $n = 2 ]", "does not become ready"},
+	};
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		write_server(cases[i][0]);
+		EQUAL(joined(RUN), 1);
+		CONTAINS(shell_out(), cases[i][1]);
+		EQUAL(!strstr(shell_out(), ".restarts"), !strstr(cases[i][1], "starts again"));
+	}
+	shell_end();
+}
+
+/* The seed decides whether the same exit occurs once, or in every later boot. */
+static void a_transient_crash_hides_no_permanent_one(void)
+{
+	shell_begin();
+	write_server("[ $n = 2 ] && [ $(od -An -N1 -tu1 /dev/urandom) -lt 100 ] && :>broken; "
+		     "[ $n = 2 -o -e broken ]");
+	EQUAL(joined(FUZZ "--runs 6 --found a"), 1);
+	CONTAINS(shell_out(), "[" ID "]");
+	CONTAINS(shell_out(), "[" ID ".restarts]");
+	CONTAINS(shell_out(), "explain " ID " ");
+	shell_file("known", ID ".restarts\n");
+	EQUAL(joined(FUZZ "--runs 6 --found b --known known"), 1);
+	CONTAINS(shell_out(), "cannot start again");
+	write_server("[ $n = 2 ]");
+	EQUAL(joined(FUZZ "--runs 2 --found c --known known"), 0);
+	CONTAINS(shell_out(), "cut short 0 of 2");
+	shell_file("known", ID "\n");
+	EQUAL(shell(RUN "--known known"), 0);
+	shell_end();
+}
+
+static void a_script_that_misses_the_users_program_causes_a_warning(void)
+{
+	shell_begin();
+	write_server("false");
+	EQUAL(shell("mkdir old && cp /bin/false old/sleep && cp /bin/true old/own-tool"), 0);
+	EQUAL(joined("PATH=$PWD/old:$PATH " RUN "--set 'server.seed=[[sh, -c, sleep 1]]'"), 0);
+	CONTAINS(shell_out(), "/old/sleep; scripts get a fixed PATH, so set server.env.PATH");
+	EQUAL(joined("PATH=$PWD/old:$PATH " RUN "--set 'server.seed=[[sh, -c, own-tool]]'"), 2);
+	CONTAINS(shell_out(), "did not find own-tool");
+	EQUAL(joined("PATH=$PWD/old:$PATH " RUN "--set server.env.PATH=/usr/bin:/bin"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "fixed PATH"));
+	shell_end();
+}
+
+CU_TestInfo server_starts_tests[] = {
+	{"a deliberate exit names restart_on", a_deliberate_exit_names_restart_on},
+	{"restarts are classified", restarts_are_classified},
+	{"a transient crash hides no permanent one", a_transient_crash_hides_no_permanent_one},
+	{"a script that misses the user's program causes a warning",
+	 a_script_that_misses_the_users_program_causes_a_warning},
+	CU_TEST_INFO_NULL};
