@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/calibrate/internal.h"
+#include "sim/run/requests/health.h"
 
 json_t *calibrate_server(const struct calibration *state, unsigned group)
 {
@@ -17,11 +18,10 @@ static json_t *seconds(nanoseconds time)
 	return json_sprintf("%" PRId64 "s", (time + SECOND - 1) / SECOND);
 }
 
-/* Sets a key of the clients' server in the advice and in later runs. It takes over `value`. */
-static void advise_server(struct calibration *state, const char *key, json_t *value)
+void calibrate_advise_server(struct calibration *state, const char *key, json_t *value)
 {
 	const struct scenario *scenario = state->scenario;
-	char *path = tree_find(scenario->server->groups[scenario->workload.group].written, key)
+	char *path = tree_path_find(scenario->server->groups[scenario->workload.group].written, key)
 			     ? text_printf("cluster.%s.server.%s", asked_group(scenario)->name, key)
 			     : text_printf("server.%s", key);
 
@@ -35,7 +35,8 @@ void calibrate_note_outage(struct calibration *state, nanoseconds outage)
 	state->outage = greater(state->outage, outage);
 	if (state->scenario->traits.configurable &&
 	    state->outage > scenario_patience(state->scenario))
-		advise_server(state, "timeout", seconds(lesser(state->outage, 1800 * SECOND)));
+		calibrate_advise_server(state, "timeout",
+					seconds(lesser(state->outage, 1800 * SECOND)));
 }
 
 void calibrate_advise_load(struct calibration *state, nanoseconds period)
@@ -61,6 +62,27 @@ void calibrate_advise_load(struct calibration *state, nanoseconds period)
 	}
 }
 
+/* Fuzzing scales its delays to the shortest timeout. A failover cannot be faster than that, and a
+ * randomized timeout is often up to twice its minimum. */
+static void check_shortest_timeout(struct calibration *state)
+{
+	const struct system_traits *traits = &state->scenario->traits;
+	const nanoseconds stated = health_shortest_timeout(state->scenario);
+	const bool is_declared = traits->out_of_process && !traits->fixed_environment;
+
+	if (!is_declared || !state->detection || state->detection >= stated)
+		return;
+	const int64_t milliseconds = greater(state->detection / 2 / MILLISECOND, 1);
+
+	calibrate_report(state, WARNING,
+			 "the longest recovery took %s; a failover took only %s, but "
+			 "`shortest_timeout` is %s",
+			 SHOWN(state->outage), SHOWN(state->detection), SHOWN(stated));
+	if (traits->configurable)
+		calibrate_advise_server(state, "shortest_timeout",
+					json_sprintf("%" PRId64 "ms", milliseconds));
+}
+
 void calibrate_check_timeout(struct calibration *state)
 {
 	const struct scenario *scenario = state->scenario;
@@ -78,8 +100,9 @@ void calibrate_check_timeout(struct calibration *state)
 		put_text(state->row, "hint", "raise the timeout that the protocol declares");
 	/* Its default would grow with `timeout`, and so would the sampled delays. */
 	if (is_short && server && !json_get_integer(server, "shortest_timeout"))
-		advise_server(state, "shortest_timeout",
-			      json_string(SHOWN(greater(stated / 2, MILLISECOND))));
+		calibrate_advise_server(state, "shortest_timeout",
+					json_string(SHOWN(greater(stated / 2, MILLISECOND))));
+	check_shortest_timeout(state);
 	if (scenario->workload.timeout < 4 * state->latency)
 		put(state->settings, "workload.timeout",
 		    seconds(greater(state->client_timeout, state->outage)));

@@ -42,8 +42,7 @@ struct node *calibrate_prepare(struct calibration *state)
 	return state->last = tree_copy(state->base, NULL);
 }
 
-/* Returns NULL, and makes the run inconclusive, if the file's other keys forbid the trial. */
-static struct scenario *read_last(struct calibration *state)
+struct scenario *calibrate_read_last(struct calibration *state)
 {
 	struct complaints complaints = {0};
 	struct scenario *scenario = scenario_from_tree(state->scenario->path, state->last,
@@ -59,7 +58,7 @@ static struct scenario *read_last(struct calibration *state)
 
 bool calibrate_run(struct calibration *state)
 {
-	struct scenario *scenario = read_last(state);
+	struct scenario *scenario = calibrate_read_last(state);
 
 	if (scenario)
 		calibrate_observe(state, scenario);
@@ -89,7 +88,7 @@ void calibrate_report(struct calibration *state, enum trial_outcome outcome, con
 static struct scenario *make_replay(struct calibration *state)
 {
 	const struct trial_result *seen = &state->seen;
-	struct scenario *scenario = read_last(state);
+	struct scenario *scenario = calibrate_read_last(state);
 
 	if (!scenario)
 		return NULL;
@@ -106,7 +105,7 @@ static struct scenario *make_replay(struct calibration *state)
 				      ? 90 * state->baseline.ok / state->baseline.completed
 				      : 90);
 	scenario_free(scenario);
-	return read_last(state);
+	return calibrate_read_last(state);
 }
 
 static void save(struct calibration *state, const struct scenario *scenario)
@@ -178,8 +177,8 @@ void calibrate_fail(struct calibration *state)
 static json_t *perform_trials(struct calibration *state)
 {
 	const struct scenario *scenario = state->scenario;
-	json_t *rows = json_array();
 
+	state->rows = json_array();
 	state->bound = greater(BOUND_SECONDS * SECOND,
 			       BOUND_TIMEOUTS * scenario_patience(scenario));
 	state->settings = json_object();
@@ -197,13 +196,13 @@ static json_t *perform_trials(struct calibration *state)
 		      "end_on_recovery: true, probe_keys: 2, seeds: %" PRIu64 ", safety_only: %s}",
 		      scenario->first_seed, scenario->safety_only ? "true" : "false");
 	tree_put(tree_find(state->base, "run"), "waive", tree_path_find(state->file, "run.waive"));
-	calibrate_trials(state, rows);
+	calibrate_trials(state);
 	if (child_work_cancelled())
 		state->status = gravest(gravest(state->status, external_error_status()),
 					was_interrupted() ? STATUS_INTERRUPTED
 							  : STATUS_INCONCLUSIVE);
 	return json_pack("{s:i, s:i, s:s, s:o, s:o}", "version", DOCUMENT_VERSION, "status",
-			 state->status, "name", scenario->name, "trials", rows, "settings",
+			 state->status, "name", scenario->name, "trials", state->rows, "settings",
 			 state->settings);
 }
 

@@ -22,6 +22,8 @@
 /* A rounded time for people. The text lives until the end of the enclosing block. */
 #define SHOWN(time) duration_text(time, (char[DURATION_TEXT_MAX]){0})
 
+enum { LIGHT_OPERATIONS = 40 };
+
 /* With `workload.operations`, a run lasts until they have ended. Otherwise it lasts until the
  * system has recovered: the nodes are ready, each group has its leader, and new writes succeed. */
 struct trial_result {
@@ -36,6 +38,9 @@ struct trial_result {
 	uint32_t
 		failing_types; /* The operation types that were tried often, and never succeeded. */
 	uint64_t spare_nodes;  /* The nodes without which their group has a quorum. */
+	bool stalled; /* After `since`, an available node has not served a request promptly. */
+	char refusing[OBLIGATION_SUBJECT_MAX]; /* The nodes that have missed `node-serves`. */
+	bool all_serve;                        /* The run has met that obligation. */
 	bool fault_missed, client_failed, unpadded;
 	struct finding_key finding;
 	char reason[SENTENCE_MAX], client_error[CLIENT_ERROR_TEXT_MAX];
@@ -49,12 +54,16 @@ struct calibration {
 	struct node *last; /* The scenario of the latest run, whose result is `seen`. */
 	struct trial_result seen, baseline; /* `baseline` is a light load without faults. */
 	bool serves;
+	bool awaits_effect; /* A run ends once its fault has had an effect, or is over. */
 	const char *out;
 	nanoseconds bound;                    /* The longest wait for a recovery. */
 	nanoseconds interval, client_timeout; /* Of the light load. */
 	nanoseconds boot, latency, failover;
+	nanoseconds detection; /* The shortest time to replace an isolated leader, or 0. */
 	nanoseconds outage; /* The longest boot, failover or restart. */
+	int64_t value_limit; /* The bytes of the largest stored value, or 0 if unknown. */
 	struct text log;    /* The nodes' output in the runs that awaited a recovery. */
+	json_t *rows;       /* The finished trials. */
 	json_t *row;        /* The current trial in the document. */
 	json_t *settings;   /* The advice, by key path. */
 	int status;
@@ -69,6 +78,9 @@ void calibrate_observe(struct calibration *state, const struct scenario *scenari
 void calibrate_set(struct node *root, const char *format, ...) printf_like(2, 3);
 /* Makes `last` a new copy of `base`, and returns it. */
 struct node *calibrate_prepare(struct calibration *state);
+/* Returns `last` as a scenario, which the caller frees. Returns NULL, and makes `seen`
+ * inconclusive, if the file's other keys forbid the trial. */
+struct scenario *calibrate_read_last(struct calibration *state);
 /* Runs `last`, and returns whether it has passed. */
 bool calibrate_run(struct calibration *state);
 /* Sets the outcome of the current trial, and the text of its measurement. */
@@ -78,7 +90,11 @@ void calibrate_report(struct calibration *state, enum trial_outcome outcome, con
 void calibrate_fail(struct calibration *state);
 
 /* Performs all trials, and appends their rows. */
-void calibrate_trials(struct calibration *state, json_t *rows);
+void calibrate_trials(struct calibration *state);
+/* Measures the CPU time of a search with the advice of the other trials, so it comes last. */
+void calibrate_try_cost(struct calibration *state);
+/* Sets a key of the clients' server in the advice and in later runs. It takes over `value`. */
+void calibrate_advise_server(struct calibration *state, const char *key, json_t *value);
 /* Returns the settings of a group's server, or NULL if it has none. */
 json_t *calibrate_server(const struct calibration *state, unsigned group);
 /* Notes the length of an outage, and lets later runs of a server wait for that long. */

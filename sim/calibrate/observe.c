@@ -20,6 +20,7 @@ struct watch {
 	size_t records;      /* Of the history that have been counted. */
 	unsigned tries[OPERATION_READS + 1];
 	uint32_t succeeded;
+	uint64_t lost; /* The nodes of the active fault. */
 	nanoseconds heal_after;
 };
 
@@ -40,6 +41,18 @@ static bool only_reads(const struct scenario *scenario)
 	return true;
 }
 
+/* Without `roles`, only the clients show that the other nodes have waited for a lost one. */
+static void note_stall(struct watch *watch, const struct history_record *record)
+{
+	const struct history_record *invocation = history_at(watch->world, record->invocation);
+	const bool is_prompt = record->type == HISTORY_OK &&
+			       record->time - invocation->time < watch->state->interval;
+
+	if (is_prompt || invocation->time < watch->seen.since || invocation->server == NO_PROCESS)
+		return;
+	watch->seen.stalled |= !(watch->lost >> invocation->server & 1);
+}
+
 static void count_completion(struct watch *watch, const struct history_record *record)
 {
 	const struct scenario *scenario = watch->scenario;
@@ -48,6 +61,8 @@ static void count_completion(struct watch *watch, const struct history_record *r
 	const nanoseconds invoked = history_at(watch->world, record->invocation)->time;
 	struct trial_result *seen = &watch->seen;
 
+	if (!type->compares)
+		note_stall(watch, record);
 	if (seen->served < 0 && invoked >= seen->since && record->type == HISTORY_OK &&
 	    (!type->reads || only_reads(scenario)))
 		seen->served = record->time - seen->since;
@@ -116,6 +131,9 @@ static void on_event(void *context, uint64_t event, uint64_t digest)
 	if (event < watch->event) /* The supervisor has fallen back to ptrace. */
 		reset(watch);
 	watch->event = event;
+	if (watch->state->awaits_effect && fault && fault_has_fired(fault))
+		world->stop |= fault->state == FAULT_OVER || faults_had_effect(world, 0);
+	watch->lost = fault && fault->state == FAULT_ACTIVE ? fault->hit.processes : 0;
 	/* A recovery starts at the end of a fault, or at its start if it lasts until the heal. */
 	if (!fault || load->operations)
 		seen->since = load->starts;
@@ -131,7 +149,7 @@ static void on_event(void *context, uint64_t event, uint64_t digest)
 		if (record->type >= HISTORY_OK && record->type <= HISTORY_INFO)
 			count_completion(watch, record);
 	}
-	check_nodes(watch, fault && fault->state == FAULT_ACTIVE ? fault->hit.processes : 0);
+	check_nodes(watch, watch->lost);
 	watch->changed = world->now;
 	if (load->operations && seen->completed >= load->operations)
 		seen->outcome = is_degraded(seen, &watch->state->baseline) ? RUN_DEGRADED
@@ -161,6 +179,18 @@ static void note_clients(struct trial_result *seen)
 		seen->unpadded |= !strcmp(json_string_value(json_array_get(warnings, i)),
 					  CLIENT_UNPADDED_WARNING);
 	json_decref(errors);
+}
+
+static void note_service(struct trial_result *seen, const struct obligations *obligations)
+{
+	const struct obligation total = obligations_total(obligations, OBLIGATION_NODE_SERVES);
+
+	seen->all_serve = total.met && !total.missed;
+	for (unsigned i = 0; i < obligations->count; i++)
+		if (obligations->list[i].kind == OBLIGATION_NODE_SERVES &&
+		    obligations->list[i].missed)
+			memcpy(seen->refusing, obligations->list[i].subject,
+			       sizeof(seen->refusing));
 }
 
 static void perform(int parent, void *context)
@@ -193,6 +223,7 @@ static void perform(int parent, void *context)
 		if (world_can_decide(world, world_process(world, id)->group, ~(UINT64_C(1) << id)))
 			seen->spare_nodes |= UINT64_C(1) << id;
 	note_clients(seen);
+	note_service(seen, &result.obligations);
 	seen->log_size = watch->scenario->workload.operations
 				 ? 0
 				 : external_run_diagnostics()->log.size;

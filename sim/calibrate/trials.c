@@ -11,7 +11,7 @@
 #include "sim/server_config/defaults.h"
 #include "sim/world/groups/declarations.h"
 
-enum { LIGHT_OPERATIONS = 40, OPERATIONS_BEFORE_FAULT = 20 };
+enum { OPERATIONS_BEFORE_FAULT = 20 };
 
 static struct declarations declared(const struct cluster_group *group)
 {
@@ -150,17 +150,29 @@ static void try_serving(struct calibration *state)
 		put_text(state->row, "client_error", state->seen.client_error);
 }
 
+static nanoseconds fault_start(const struct calibration *state)
+{
+	return state->boot + state->client_timeout + OPERATIONS_BEFORE_FAULT * state->interval;
+}
+
 /* Injects a fault under the light load. If `lasts` is 0, it lasts until the heal. */
 static bool run_fault(struct calibration *state, enum fault_number kind, const char *target,
 		      nanoseconds lasts)
 {
 	calibrate_set(calibrate_prepare(state), "faults: [{%s: %s, at: " NS "}]", fault_name(kind),
-		      target,
-		      state->boot + state->client_timeout +
-			      OPERATIONS_BEFORE_FAULT * state->interval);
+		      target, fault_start(state));
 	if (lasts)
 		calibrate_set(state->last, "faults.1.for: " NS, lasts);
 	return calibrate_run(state);
+}
+
+/* Returns the time in which the latest run has replaced a leader, or 0 if it shows no such change.
+ */
+static nanoseconds time_to_replace(const struct calibration *state, bool has_leader)
+{
+	if (has_leader)
+		return state->seen.led;
+	return state->seen.stalled && !state->baseline.stalled ? state->seen.served : 0;
 }
 
 /* Removes the group's leader, or each of its first nodes in turn, because one may lead unnoticed.
@@ -175,6 +187,7 @@ static bool fail_over_group(struct calibration *state, const struct cluster_grou
 	/* A Maelstrom program never promises a failover, but may have one. */
 	const bool may_recover = state->scenario->traits.may_hide_leader ? must_recover : has_spare;
 	const int64_t tries = has_leader ? 1 : may_recover ? lesser(group->nodes, NODES_TRIED) : 0;
+	nanoseconds detection = 0;
 
 	for (unsigned i = 0; i < tries; i++) {
 		char *target = has_leader ? text_printf("%s.leader", group->name)
@@ -183,6 +196,8 @@ static bool fail_over_group(struct calibration *state, const struct cluster_grou
 
 		free(target);
 		state->failover = greater(state->failover, measure_recovery(state));
+		if (passed && kind == FAULT_ISOLATE)
+			detection = greater(detection, time_to_replace(state, has_leader));
 		if (passed)
 			continue;
 		if (state->seen.outcome == RUN_STUCK && !must_recover) {
@@ -197,6 +212,9 @@ static bool fail_over_group(struct calibration *state, const struct cluster_grou
 				       json_false());
 		return false;
 	}
+	/* An instant change means that a second node has claimed the role all along. */
+	if (detection > MILLISECOND && (!state->detection || detection < state->detection))
+		state->detection = detection;
 	return true;
 }
 
@@ -220,13 +238,31 @@ static void try_failover(struct calibration *state)
 		calibrate_report(state, SKIPPED, "the system needs every node");
 }
 
+/* Returns the length of a full disk that outlasts its first failed call, or 0 if no call fails. A
+ * server's writes may fit into the last page of a file, or into preallocated space. */
+static nanoseconds time_to_fill(struct calibration *state)
+{
+	enum { OPERATIONS_MOST = 1000, OPERATIONS_AFTER = 10 };
+	const nanoseconds after = OPERATIONS_AFTER * state->interval;
+
+	if (!state->scenario->traits.own_files)
+		return after;
+	state->awaits_effect = true;
+	run_fault(state, FAULT_FULL_DISK, "n1",
+		  lesser(OPERATIONS_MOST * state->interval, 1800 * SECOND));
+	state->awaits_effect = false;
+	if (!state->seen.fault_missed)
+		return greater(state->seen.ended - fault_start(state), 0) + after;
+	calibrate_report(state, SKIPPED, "the fault had no effect: n1 needed no new space for %s",
+			 SHOWN(state->seen.ended - fault_start(state)));
+	return 0;
+}
+
 /* `key: value` in `survives` excludes the fault. */
 static void try_recovery(struct calibration *state, enum fault_number kind, const char *target,
 			 const char *key, bool value)
 {
-	const nanoseconds lasts = (kind == FAULT_FULL_DISK ? 10 : 1) * state->interval;
-
-	if (!allows(state, kind, lasts))
+	if (!allows(state, kind, state->interval))
 		return;
 	for (unsigned i = 0; i < state->scenario->group_count; i++)
 		if (declared(&state->scenario->groups[i]).survives.forgets_on_restart &&
@@ -234,6 +270,10 @@ static void try_recovery(struct calibration *state, enum fault_number kind, cons
 			calibrate_report(state, SKIPPED, "only a minority may restart");
 			return;
 		}
+	const nanoseconds lasts = kind == FAULT_FULL_DISK ? time_to_fill(state) : state->interval;
+
+	if (!lasts)
+		return;
 	const bool passed = run_fault(state, kind, target, lasts);
 	const nanoseconds time = state->seen.fault_missed ? 0 : measure_recovery(state);
 
@@ -265,7 +305,15 @@ static void try_power_cut(struct calibration *state)
 
 static void try_full_disk(struct calibration *state)
 {
+	struct node *usual = tree_copy(state->base, NULL);
+
+	/* Large values soon need a new block. */
+	if (state->value_limit)
+		calibrate_set(state->base, "workload.value_size: %" PRId64 "B",
+			      lesser(state->value_limit, 10000));
 	try_recovery(state, FAULT_FULL_DISK, "n1", "disk_errors", false);
+	tree_free(state->base);
+	state->base = usual;
 }
 
 /* Returns the largest amount that passes, or 0. It tries `most`, and then bisects the smaller ones
@@ -402,9 +450,7 @@ static void try_values(struct calibration *state)
 	if (stated)
 		put(state->row, "declared", json_sprintf("%" PRId64 " bytes", stated));
 	put(state->row, "bytes", json_integer(limit));
-	/* The next trial needs values that do not fit into a file's last block. */
-	calibrate_set(state->base, "workload.value_size: %" PRId64 "B",
-		      greater(lesser(limit, 10000), 8));
+	state->value_limit = greater(limit, 8);
 	if (violated) {
 		calibrate_fail(state);
 		json_object_set(state->row, "exclusion", setting);
@@ -415,6 +461,48 @@ static void try_values(struct calibration *state)
 	if (!violated && limit != stated && !tree_path_find(state->file, "workload.value_size"))
 		json_object_update(state->settings, setting);
 	json_decref(setting);
+}
+
+/* The offer keeps the file's other waivers. */
+static void offer_standbys(struct calibration *state)
+{
+	struct text list = {0};
+
+	text_add(&list, "[");
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		if (state->scenario->waived >> kind & 1)
+			text_add(&list, "%s, ", obligation_names[kind]);
+	text_add(&list, "%s]", obligation_names[OBLIGATION_NODE_SERVES]);
+	put(state->row, "exclusion", json_pack("{s:s}", "run.waive", list.bytes));
+	put_text(state->row, "hint",
+		 "if standbys refuse by design, waive `node-serves`; otherwise a strict run waits "
+		 "for them, and is inconclusive");
+	free(list.bytes);
+}
+
+/* Only the full wait after the heal sends each operation type to each node. */
+static void try_nodes(struct calibration *state)
+{
+	const struct trial_result *seen = &state->seen;
+	const bool is_waived = state->scenario->waived >> OBLIGATION_NODE_SERVES & 1;
+
+	calibrate_set(calibrate_prepare(state), "run.end_on_recovery: false");
+	const bool passed = calibrate_run(state);
+
+	if (seen->refusing[0]) {
+		put_text(state->row, "not_serving", seen->refusing);
+		calibrate_report(state, is_waived ? PASSED : WARNING,
+				 "%s did not serve every operation type; the other nodes did",
+				 seen->refusing);
+		if (!is_waived)
+			offer_standbys(state);
+	} else if (seen->all_serve) {
+		calibrate_report(state, PASSED, "every node serves");
+	} else if (!passed && seen->reason[0]) {
+		calibrate_report(state, WARNING, "%s", seen->reason);
+	} else {
+		calibrate_report(state, SKIPPED, "the run does not check single nodes");
+	}
 }
 
 static const struct {
@@ -435,9 +523,11 @@ static const struct {
 	{"patterns", calibrate_check_patterns, ALWAYS},
 	{"timeout", calibrate_check_timeout, IF_SERVING},
 	{"duration", calibrate_check_duration, IF_SERVING},
+	{"nodes", try_nodes, WITH_CLIENTS},
+	{"cost", calibrate_try_cost, IF_SERVING},
 };
 
-void calibrate_trials(struct calibration *state, json_t *rows)
+void calibrate_trials(struct calibration *state)
 {
 	const size_t count = sizeof(trials) / sizeof(trials[0]);
 	struct progress progress;
@@ -454,7 +544,7 @@ void calibrate_trials(struct calibration *state, json_t *rows)
 		else
 			trials[i].perform(state);
 		if (!child_work_cancelled())
-			json_array_append(rows, state->row);
+			json_array_append(state->rows, state->row);
 		json_decref(state->row);
 	}
 	progress_end(&progress);

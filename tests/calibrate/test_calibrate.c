@@ -7,7 +7,10 @@
 #define HTTP                                                                                       \
 	"ports: {client: 7000}, client: {type: http, read: {path: '/{{key}}/0', refused: ^503}, "  \
 	"write: {path: '/{{key}}/{{value}}', body: '', refused: ^503}}"
-#define LIMITED "cluster: {nodes: 1}\nserver: {command: ./limited 3000 30, " HTTP "}"
+/* No computer is so slow that calibration would propose higher costs. */
+#define COSTLY  "cost: {event: 100ms, boot: 1s, idle: 1s}, "
+#define LIMITED "cluster: {nodes: 1}\nserver: {command: ./limited 3000 30, " COSTLY HTTP "}"
+#define FRAGILE "--set workload.value_size_max=20B --set server.survives.restart=false "
 
 static json_t *document;
 
@@ -195,6 +198,69 @@ static void printed_advice_can_be_merged(void)
 	shell_end();
 }
 
+static void the_disk_fills_despite_short_records(void)
+{
+	begin(LIMITED);
+	EQUAL(calibrate(FRAGILE "--set 'server.command=./limited 3000 9999 log'"), 1);
+	CONTAINS(text_of(member("full-disk", "outcome")), "failed");
+	CONTAINS(text_of(member("nodes", "observed")), "every node serves");
+	EQUAL(shell("$ORDEAL run --no-plots out/s+calibrate/full-disk-*"), 1);
+	end();
+}
+
+static void standbys_get_a_waiver(void)
+{
+	begin("cluster: {nodes: 3}\nrun: {strict: true, waive: [leader-changes]}\n"
+	      "server: {command: './limited 3000 {{skew}}', vars: {skew: {n1: 9999, default: -1}}, "
+	      "survives: {needs_everyone_back: true, disk_errors: false}, " COSTLY HTTP "}");
+	EQUAL(calibrate(FRAGILE), 0);
+	CU_ASSERT_STRING_EQUAL(text_of(member("nodes", "not_serving")), "n2, n3");
+	CU_ASSERT_STRING_EQUAL(text_of(json_object_get(member("nodes", "exclusion"), "run.waive")),
+			       "[leader-changes, node-serves]");
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 3);
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots --set 'run.waive=[node-serves]'"), 0);
+	end();
+}
+
+/* The election timeouts are 200 to 400 ms. */
+static void a_fast_failover_lowers_the_shortest_timeout(void)
+{
+	static const char *const options[] = {FRAGILE, FRAGILE "--set server.roles.leader=leads"};
+
+	begin("cluster: {nodes: 3}\nserver: {command: './program {{id}} 1000 0 0 400 0', "
+	      "ready: ready, survives: {disk_errors: false}, " COSTLY HTTP "}");
+	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+		EQUAL(calibrate(options[i]), 0);
+		const long milliseconds = strtol(setting("server.shortest_timeout"), NULL, 10);
+
+		CONTAINS(text_of(member("timeout", "outcome")), "warning");
+		CU_ASSERT(milliseconds >= 50 && milliseconds <= 400);
+	}
+	end();
+}
+
+/* Each poll starts a process. On any computer, that costs more than the scenario states. */
+static void polling_is_measured(void)
+{
+	begin("cluster: {nodes: 1}\nrun: {duration: 1s, safety_only: true}\nfaults: []\nexpect: "
+	      "[safe]\n"
+	      "server: {command: [sh, -c, 'while sleep 0.5; do :; done'], timeout: 100ms, "
+	      "cost: {event: 1us}, survives: {restart: false, disk_errors: false}}");
+	EQUAL(calibrate("--set 'workload={clients: 0}'"), 0);
+	CU_ASSERT(json_number_value(member("cost", "runs_per_cpu_minute")) > 0);
+	CU_ASSERT(json_get_integer(member("cost", "cost"), "idle") > 0);
+	CONTAINS(text_of(member("cost", "observed")), "runs per CPU minute");
+	char *command = text_printf("$ORDEAL run s.yaml --no-plots --set 'workload={clients: 0}' "
+				    "--set 'server.cost={event: %s, boot: %s, idle: %s}'",
+				    setting("server.cost.event"), setting("server.cost.boot"),
+				    setting("server.cost.idle"));
+
+	CU_ASSERT(strtol(setting("server.cost.event"), NULL, 10) > 0);
+	EQUAL(shell(command), 0);
+	free(command);
+	end();
+}
+
 CU_TestInfo calibrate_tests[] = {
 	{"a plug-in's boot, failover and capacity are measured", a_plugin_is_measured},
 	{"external nodes, Maelstrom programs and servers are measured", programs_are_measured},
@@ -202,4 +268,9 @@ CU_TestInfo calibrate_tests[] = {
 	{"wrong patterns and clients are named", wrong_patterns_and_clients_are_named},
 	{"only a stated value size causes a warning", only_a_stated_value_size_causes_a_warning},
 	{"the printed advice can be merged", printed_advice_can_be_merged},
+	{"the disk fills despite short records", the_disk_fills_despite_short_records},
+	{"standbys get a waiver", standbys_get_a_waiver},
+	{"a fast failover lowers the shortest timeout",
+	 a_fast_failover_lowers_the_shortest_timeout},
+	{"polling is measured", polling_is_measured},
 	CU_TEST_INFO_NULL};

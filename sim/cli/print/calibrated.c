@@ -91,11 +91,10 @@ void calibrated_print(const json_t *document)
 	}
 	print_yaml("Measured settings. Merge them into the scenario.", settings);
 	if (status != STATUS_UNUSABLE)
-		print_yaml("Your decision: a failed trial may be a bug. Exclude its fault only if "
-			   "the system\n"
-			   "# does not claim to tolerate it.",
+		print_yaml("Your decision: these keys may hide a bug. Add one only if the system\n"
+			   "# behaves that way by design.",
 			   exclusions);
-	if (!json_object_size(settings) && !status)
+	if (!json_object_size(settings) && !json_object_size(exclusions) && !status)
 		puts("\nThe scenario needs no new settings.");
 	if (!finding && (status == STATUS_VIOLATED || status == STATUS_INCONCLUSIVE))
 		finding = "trial-failed";

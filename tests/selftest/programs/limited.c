@@ -1,6 +1,7 @@
 /*
- * Registers over HTTP, in the memory of one node: limited VALUE_BYTES SKEW_SECONDS
+ * Registers over HTTP, in the memory of one node: limited VALUE_BYTES SKEW_SECONDS [LOG]
  * It rejects longer values, and all requests if it has booted with a larger clock skew.
+ * It appends 32 bytes to LOG for each request, and refuses all requests after that has failed.
  */
 #include <netinet/in.h>
 #include <stdio.h>
@@ -10,7 +11,7 @@
 
 enum { START_OF_2026 = 1767225600, KEYS = 64, LINE_MAX_BYTES = 1 << 16 };
 
-static void serve(FILE *client, long value_bytes, int is_skewed)
+static void serve(FILE *client, long value_bytes, int refuses)
 {
 	static char line[LINE_MAX_BYTES];
 	static long values[KEYS];
@@ -23,7 +24,7 @@ static void serve(FILE *client, long value_bytes, int is_skewed)
 		continue;
 	long *stored = &values[strtol(line + strlen("GET /"), &value, 10) % KEYS];
 
-	if (is_skewed)
+	if (refuses)
 		status = 503;
 	else if (*line == 'G')
 		status = *stored ? 200 : 404;
@@ -42,17 +43,20 @@ int main(int argc, char **argv)
 	const int listener = socket(AF_INET, SOCK_STREAM, 0);
 
 	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
-	if (argc != 3 || bind(listener, (const struct sockaddr *)&address, sizeof(address)) ||
+	if (argc < 3 || bind(listener, (const struct sockaddr *)&address, sizeof(address)) ||
 	    listen(listener, 64))
 		return 1;
 	fputs("loading\nlistening on 7000\n", stderr);
 	nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 	const long skew = time(NULL) - START_OF_2026;
+	FILE *log = argc > 3 ? fopen(argv[3], "a") : NULL;
+	int refuses = labs(skew) > strtol(argv[2], NULL, 10);
 
 	for (;;) {
 		FILE *client = fdopen(accept(listener, NULL, NULL), "r");
 
-		serve(client, strtol(argv[1], NULL, 10), labs(skew) > strtol(argv[2], NULL, 10));
+		refuses |= log && (fprintf(log, "%31s\n", "request") < 0 || fflush(log));
+		serve(client, strtol(argv[1], NULL, 10), refuses);
 		fclose(client);
 	}
 }
