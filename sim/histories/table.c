@@ -10,8 +10,8 @@ enum { TIME_TEXT_SIZE = 128 };
 
 bool table_read_row(struct notation *notation, char delimiter, struct table_row *row)
 {
-	struct table_cursor cursor = {notation->at, notation->end, notation->line, delimiter,
-				      false};
+	struct table_cursor cursor = {notation->at, notation->end, notation->line,
+				      delimiter,    false,         false};
 	struct table_cells cells;
 
 	notation->line_begins = notation->at;

@@ -2,7 +2,10 @@
 #include "sim/tables/cells.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <string.h>
+
+#include "sim/tables/units.h"
 
 static bool ends_line(const struct table_cursor *cursor, const char *at)
 {
@@ -72,8 +75,26 @@ static struct table_cell read_bare(struct table_cursor *cursor)
 	return (struct table_cell){start, (size_t)(end - start), false};
 }
 
+/* Extends the last cell by `cell` if that is its unit, as in "70 ms" and "RTT (ms)". */
+static bool join_unit(struct table_cells *cells, const struct table_cell *cell)
+{
+	if (!cells->count || !cell->size)
+		return false;
+	struct table_cell *last = &cells->list[cells->count - 1];
+	const bool follows_number = isdigit((unsigned char)last->text[*last->text == '-']);
+	char word[TABLE_WORD_SIZE];
+
+	table_cell_copy(cell, word, sizeof(word));
+	if (!strchr("([", *word) && !(follows_number && table_time_unit(word)))
+		return false;
+	last->size = (size_t)(cell->text + cell->size - last->text);
+	return true;
+}
+
 void table_split_row(struct table_cursor *cursor, struct table_cells *cells)
 {
+	const bool joins_units = cursor->has_words && cursor->delimiter == ' ';
+
 	assert(cursor->delimiter);
 	cells->line = cursor->line;
 	cells->count = 0;
@@ -88,10 +109,10 @@ void table_split_row(struct table_cursor *cursor, struct table_cells *cells)
 			break;
 		if (*cursor->at != '"' || !read_quoted(cursor, cells, &cell))
 			cell = read_bare(cursor);
-		if (cells->count < TABLE_COLUMNS_MAX)
-			cells->list[cells->count++] = cell;
-		else
+		if (cells->count == TABLE_COLUMNS_MAX)
 			note_flaw(cells, cell.text, "a row has more than 1024 columns");
+		else if (!joins_units || !join_unit(cells, &cell))
+			cells->list[cells->count++] = cell;
 		if (ends_line(cursor, cursor->at))
 			break;
 	}

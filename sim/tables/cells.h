@@ -12,6 +12,8 @@ struct table_cursor {
 	unsigned line;        /* Of `at`, from 1. */
 	char delimiter;       /* A space stands for any run of spaces. */
 	bool cr_ends_line;    /* Otherwise a carriage return is a blank. */
+	bool has_words; /* Spaces may also separate names, but not a unit from the preceding cell.
+			 */
 };
 
 /* It points into the text, and excludes the quotes and the blanks around the cell. */

@@ -20,6 +20,19 @@ bool table_is_missing(const char *cell)
 	return false;
 }
 
+bool table_skips_lost_probe(struct table *table, const char *cell)
+{
+	struct table_number number;
+
+	if (!table_number_parse(cell, &number) || table_number_value(&number, false) != -1 ||
+	    (*number.suffix && !table_time_unit(number.suffix)))
+		return false;
+	if (!table->has_loss_warning)
+		table_warn(table, table->row.line, "skipping each -1 as a lost probe");
+	table->has_loss_warning = true;
+	return true;
+}
+
 /* ---- The column ------------------------------------------------------------------------------ */
 
 /* What the heading and the first rows show. */
@@ -306,7 +319,7 @@ static bool read_values(struct table_latencies *latencies, unsigned index, int64
 				table->width == 1
 					? "; if a comma is the decimal mark, add decimal=comma"
 					: "");
-		if (table_is_missing(cell.text))
+		if (table_is_missing(cell.text) || table_skips_lost_probe(table, cell.text))
 			continue;
 		if (!table_read_duration(table, index, cell.text, unit, &value, has_bare))
 			return false;

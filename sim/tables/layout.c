@@ -162,7 +162,7 @@ static bool spaces_separate_columns(const struct table *table)
 	for (unsigned i = 0; i < table->header.count; i++)
 		if (strchr("([", *table->header.list[i].text))
 			return false;
-	return count_values(&table->row) >= 2;
+	return table->next.has_words || count_values(&table->row) >= 2;
 }
 
 /* Reads the rows from `start`, under the header that the table has. */
@@ -188,7 +188,7 @@ static void attempt(struct search *search, struct table_cursor start)
 	table->next = start;
 	table->rows = table->messages.size = 0;
 	table->marks = (struct table_marks){0};
-	table->has_mark_warning = false;
+	table->has_mark_warning = table->has_loss_warning = false;
 	if (search->full_header && search->full_header < table->header.line)
 		table_warn(table, search->full_header,
 			   "reading line %u as the header, but this line looks like one too; merge "
@@ -312,6 +312,20 @@ static void search_layout(struct search *search)
 	}
 }
 
+/* Rows such as "east west 70 ms" resemble titles, so this layout is the last resort. */
+static void search_words(struct search *search)
+{
+	struct search words = {.table = search->table,
+			       .read = search->read,
+			       .context = search->context,
+			       .top = search->top};
+
+	words.top.has_words = true;
+	search_layout(&words);
+	if (words.has_succeeded || words.error_rank > search->error_rank)
+		*search = words;
+}
+
 struct text table_decode(const char *bytes)
 {
 	const size_t length = strlen(bytes);
@@ -349,8 +363,14 @@ bool table_read(struct table *table, bool (*read)(struct table *, void *), void 
 	struct text text = table_decode(table->text ? table->text : input.text);
 
 	free(input.text);
-	search.top = (struct table_cursor){text.bytes, text.bytes + text.size, 1, ',', true};
+	search.top = (struct table_cursor){.at = text.bytes,
+					   .end = text.bytes + text.size,
+					   .line = 1,
+					   .delimiter = ',',
+					   .cr_ends_line = true};
 	search_layout(&search);
+	if (!search.is_over)
+		search_words(&search);
 	if (!search.error_rank) { /* The reader reports that the file has no rows. */
 		table->header.count = 0;
 		search.top.end = search.top.at;

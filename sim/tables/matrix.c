@@ -150,6 +150,8 @@ bool table_matrix_cell(struct table_matrix *matrix, unsigned title, unsigned col
 	if (table_is_missing(cell.text) || !strcmp(cell.text, "-") ||
 	    !strcmp(cell.text, "\u2013") || !strcmp(cell.text, "\u2014"))
 		return true;
+	if (table_skips_lost_probe(table, cell.text))
+		return true;
 	if (strcmp(cell.text, "0") != 0 &&
 	    !table_read_duration(table, column, cell.text, unit, &value, &(bool){false}))
 		return false;

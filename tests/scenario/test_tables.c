@@ -607,6 +607,8 @@ static void only_a_doubtful_unit_gives_a_warning(void)
 	expect_samples("RTT (US)\n1\n", 1e3, "in us");
 	expect_samples("RTT (1 s interval)\n1\n", 1e9, "in s");
 	expect_samples("RTT (us-east-1)\n1\n", 0, "");
+	expect_samples("probe,avg_ms\n1,-1\n2,1\n", 1e6, "lost probe");
+	expect_samples("host rtt\neast 1 ms\n", 1e6, "");
 	expect_rates("time_s (US),ops/sec (k=3),ramp", 1e9, 1e9, "");
 	expect_rates("time_s (us),rps,ramp", 1e9, 1e9, "also says us");
 	expect_rates("time,rps (1000s run),ramp", 1e9, 1e9, "\"1000s\"");
@@ -665,6 +667,14 @@ static void a_matrix_needs_a_clear_unit(void)
 		{",src,dst,timestamp_ms,min_ms,avg_ms,mdev_ms\n0,a,b1,9,1,2,3\n", 2000, ""},
 		{"from,to,rtt\na,b1,1ms\na,b1,NA\na,b1,3ms\n", 2000, "the mean of the rows"},
 		{"a,b1,4 ms\n", 4000, ""},
+		{"a b1 4ms\na c 5ms\n", 4000, ""},
+		{"a   c  5 ms\na  b1  4 us\n", 4, ""},
+		{"Our sites\nfrom to RTT (ms)\na b1 4\n", 4000, ""},
+		{"a b1 4\n", 0, "unit: ms"},
+		{"from to tcp_ms icmp_ms\na b1 4 5\n", 0, "column: avg"},
+		{"from,to,rtt_ms\na,b1,-1\na,b1,4\n", 4000, "lost probe"},
+		{"rtt_ms,a,b1\na,1,-1.0\nb1,4,1\n", 4000, "lost probe"},
+		{"from,to,rtt_ms\na,b1,-2\n", 0, "out of range"},
 		{"from,to,one_way_ms\na,b1,4\n", 4000, "one-way"},
 		{"from,to,rtt\na,b1,4\n", 0, "unit: ms"},
 		{"from,to,tcp_ms,icmp_ms\na,b1,4,5\n", 0, "column: avg"},
