@@ -395,6 +395,8 @@ bool file_check_run(struct room *room, struct file_check *checked,
 		return false;
 	if (!checked->model_given && !options->permits)
 		guesses_review(room, checked, options);
+	if (file_check_verdict(checked).legality == ILLEGAL)
+		guesses_try_start(room, checked, options);
 	judge_final_state(checked);
 	if (file_check_verdict(checked).legality == LEGAL)
 		caveats_find(checked, options, checked->caveats);

@@ -51,6 +51,7 @@ struct file_check {
 	struct trouble warnings[FIELD_WARNINGS]; /* The caller fills them with fields_check(). */
 	struct trouble caveats[CAVEATS];         /* Set only if the history passes. */
 	struct datum start_declined;             /* A value that the first reads suggest, or nil. */
+	bool passes_with_start;                  /* With that value, the violation disappears. */
 	uint64_t budget_units;                   /* The work limit. */
 	uint64_t steps;                          /* Spent from that budget. */
 	struct explanation explanation;

@@ -192,6 +192,29 @@ static void try_alternatives(struct room *room, struct file_check *checked,
 	}
 }
 
+void guesses_try_start(struct room *room, struct file_check *checked,
+		       const struct file_check_options *options)
+{
+	const struct subject *subject = &checked->subject;
+	const struct alternative_found same = {.subject = *subject,
+					       .permits = checked->recording.permits};
+	const bool is_known = options->initial_given || checked->recording.fields.is_simulated;
+	struct file_check_options with_start = *options;
+
+	if (is_known || subject->workload || !start_can_be_said(&checked->recording, subject))
+		return;
+	if (subject->model && history_model_of(subject->model)->initial != INITIAL_INFERRED)
+		return;
+	with_start.initial_given = true;
+	with_start.initial = start_candidate(&checked->recording, subject);
+	if (with_start.initial.kind == DATUM_NIL ||
+	    datum_equal(&with_start.initial, &checked->recording.start))
+		return;
+	checked->passes_with_start = passes_as(room, checked, &with_start, &same);
+	if (checked->passes_with_start)
+		checked->start_declined = with_start.initial;
+}
+
 void guesses_review(struct room *room, struct file_check *checked,
 		    const struct file_check_options *options)
 {

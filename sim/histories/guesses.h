@@ -14,5 +14,7 @@
  */
 void guesses_review(struct room *room, struct file_check *checked,
 		    const struct file_check_options *options);
+/* Sets `start_declined` if a history with a violation passes with another initial value. */
+void guesses_try_start(struct room *, struct file_check *, const struct file_check_options *);
 
 #endif

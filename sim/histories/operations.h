@@ -61,6 +61,9 @@ void operations_nest_cas(struct recording *);
 bool start_can_be_said(const struct recording *, const struct subject *);
 /* What stood there at first, as the first reads say; nil: nothing. */
 struct datum start_of_reads(const struct recording *, const struct subject *);
+/* Returns the result of the read that most likely preceded all writes of its key, or nil. The
+ * recording owns it. Unlike start_of_reads(), this is too weak to be assumed. */
+struct datum start_candidate(const struct recording *, const struct subject *);
 /* Returns the line of the first response that shows `value` before any write of it to that key
  * begins, or 0. `value` is one that start_of_reads() can infer. */
 unsigned start_first_shown(const struct recording *, const struct subject *,

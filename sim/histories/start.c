@@ -21,6 +21,9 @@ static const struct datum plain[PLAIN] = {
  * begin? */
 struct first {
 	uint32_t read[PLAIN], written[PLAIN];
+	const struct datum *value; /* Of the read that ended first, or NULL. */
+	const struct recorded_call *reader;
+	const struct recorded_call *writer; /* The first write that did not fail, or NULL. */
 };
 
 struct firsts {
@@ -37,10 +40,12 @@ static struct first *first_of(struct firsts *firsts, const struct datum *key)
 		uint32_t room = firsts->room ? 2 * firsts->room : 64;
 
 		firsts->list = memory_checked(realloc(firsts->list, room * sizeof(*firsts->list)));
-		for (uint32_t i = firsts->room; i < room; i++)
+		for (uint32_t i = firsts->room; i < room; i++) {
+			firsts->list[i] = (struct first){.value = NULL};
 			for (unsigned value = 0; value < PLAIN; value++)
 				firsts->list[i].read[value] = firsts->list[i].written[value] =
 					NEVER_RETURNED;
+		}
 		firsts->room = room;
 	}
 	return &firsts->list[number];
@@ -49,10 +54,17 @@ static struct first *first_of(struct firsts *firsts, const struct datum *key)
 static void note(struct firsts *firsts, const struct datum *key, const struct datum *value,
 		 const struct recorded_call *call, bool writes)
 {
+	struct first *first = first_of(firsts, key);
+
+	if (writes && !first->writer && call->answer != ANSWER_FAIL)
+		first->writer = call;
+	if (!writes && (!first->reader || call->returned < first->reader->returned)) {
+		first->reader = call;
+		first->value = value;
+	}
 	for (unsigned i = 0; i < PLAIN; i++) {
 		if (!datum_equal(value, &plain[i]))
 			continue;
-		struct first *first = first_of(firsts, key);
 		uint32_t *at = writes ? &first->written[i] : &first->read[i];
 		uint32_t position = writes ? call->invoked : call->returned;
 
@@ -172,6 +184,29 @@ unsigned start_first_shown(const struct recording *recording, const struct subje
 		if (recording->calls[i].returned == position)
 			return recording->calls[i].returned_line;
 	return 0;
+}
+
+struct datum start_candidate(const struct recording *recording, const struct subject *subject)
+{
+	struct firsts firsts = find_firsts(recording, subject);
+	struct datum candidate = plain[0];
+
+	for (uint32_t key = 0; key < firsts.room; key++) {
+		const struct recorded_call *reader = firsts.list[key].reader,
+					   *writer = firsts.list[key].writer;
+
+		if (!reader)
+			continue;
+		const bool precedes = !writer || reader->returned < writer->invoked;
+
+		if (precedes || writer->answer != ANSWER_OK || reader->invoked < writer->returned)
+			candidate = *firsts.list[key].value;
+		if (precedes)
+			break;
+	}
+	free(firsts.list);
+	names_free(&firsts.keys);
+	return candidate;
 }
 
 /* A read of nil from a key to which no client writes nil shows that keys start as nil. The other

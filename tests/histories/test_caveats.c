@@ -121,6 +121,13 @@ static void initial_and_missing_values(void)
 {
 	static const struct example examples[] = {
 		{"", OP("read", "[7 nil]", "[7 0]"), 1, "pass --initial '0'"},
+		{"", OP("read", "nil", "42") OP("write", "1", "1"), 1, "pass --initial '42'"},
+		{"", OP("txn", "[[:r 1 nil] [:w 1 2]]", "[[:r 1 9] [:w 1 2]]"), 1,
+		 "pass --initial '9'"},
+		{"",
+		 "{:process 0, :type :invoke, :f :cas, :value [2 0]}\n"
+		 "{:process 0, :type :fail, :f :cas, :value [2 0]}\n" OP("read", "nil", "0"),
+		 1, "pass --initial '0'"},
 		{"--initial 0", OP("read", "[7 nil]", "[7 0]"), 0, "register: 1 operation ("},
 		{"--quiet", READ("0"), 0, "--initial nil"},
 		{"--initial nil", TXN("[[:read 1 nil]]", "[[:read 1 0]]"), 1, "not serializable"},

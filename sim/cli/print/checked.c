@@ -216,6 +216,22 @@ static void print_weaker_levels(FILE *out, const struct file_check *checked)
 			weaker);
 }
 
+static void print_other_start(FILE *out, const struct file_check *checked)
+{
+	const bool may_help = checked->passes_with_start || checked->finding.legality == ILLEGAL;
+
+	if (!may_help || checked->start_declined.kind == DATUM_NIL)
+		return;
+	char *text = datum_format(&checked->start_declined);
+
+	fputs(checked->passes_with_start
+		      ? "  note: it passes with another initial value; if your keys start so, "
+		      : "  note: keys start as nil; if yours do not, ",
+	      out);
+	fprintf(out, "pass --initial '%s'\n", strchr(text, '\'') ? "VALUE" : text);
+	free(text);
+}
+
 void checked_print(FILE *out, const struct file_check *checked, bool times)
 {
 	fprintf(out, "%s: %s\n", checked->path, file_check_verdict(checked).words);
@@ -224,11 +240,7 @@ void checked_print(FILE *out, const struct file_check *checked, bool times)
 	explanation_print(out, &checked->explanation);
 	print_other_models(out, checked);
 	print_weaker_levels(out, checked);
-	if (checked->start_declined.kind != DATUM_NIL && checked->finding.legality == ILLEGAL) {
-		fputs("  note: keys start as nil; if yours do not, pass --initial '", out);
-		datum_print(out, &checked->start_declined);
-		fputs("'\n", out);
-	}
+	print_other_start(out, checked);
 	if (times)
 		fprintf(out, "  read in %.3f s, checked in %.3f s\n", checked->read_seconds,
 			checked->judge_seconds);
