@@ -112,6 +112,14 @@ static void fix_dependencies(struct scenario *frame)
 	for (size_t i = 0; i < sizeof(pattern_keys) / sizeof(pattern_keys[0]); i++)
 		if (workload_has_pattern(&frame->workload))
 			fix(frame, pattern_keys[i]);
+	if (frame->workload.exact_parts || frame->workload.local_transactions) {
+		fix(frame, offsetof(struct scenario, workload.keys));
+		fix(frame, offsetof(struct scenario, workload.parts));
+		fix(frame, offsetof(struct scenario, workload.repeats_keys));
+	}
+	for (unsigned i = 0; frame->workload.local_transactions && i < frame->group_count; i++)
+		fix(frame,
+		    offsetof(struct scenario, groups[0].nodes) + i * sizeof(frame->groups[0]));
 	for (unsigned i = 0; i < frame->per_node_count; i++) {
 		const struct node_settings *settings = &frame->per_node[i];
 		const struct option *options = frame->groups[settings->group].protocol->options;

@@ -10,6 +10,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/workload/clients.h"
 
 /* ---- Is it the default? ---------------------------------------------------------------------- */
 
@@ -149,6 +150,9 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 	world.name = world.shows = (char[]){""};
 	world.plots = 0;
 	world.expectation_count = 0;
+	/* The default depends on the expectations. Only a deviation from it changes the hash. */
+	world.workload.connect ^= scenario_connects_by_default(scenario) !=
+				  scenario_connects_by_default(&world);
 	world.names_bugs = false;
 	world.first_seed = world.last_seed = 1;
 	for (unsigned i = 0; i < world.group_count; i++) {

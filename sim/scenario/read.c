@@ -14,6 +14,7 @@
 #include "sim/scenario/server.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdarg.h>
@@ -448,6 +449,8 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 				scenario->expect[1].kind = EXPECT_CONSISTENT;
 			if (!tree_find(tree_find(root, "workload"), "kill_on_timeout"))
 				scenario->kill_on_timeout = regression_kills_on_timeout(scenario);
+			if (!tree_find(tree_find(root, "workload"), "connect"))
+				scenario->workload.connect = scenario_connects_by_default(scenario);
 			derive(scenario);
 			if (!tree_find(root, "expect"))
 				drop_unchecked_liveness(scenario);

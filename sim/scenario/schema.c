@@ -14,8 +14,9 @@
 #include <string.h>
 
 #include "sim/external/external.h"
-#include "sim/world/schedules.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/transactions/levels.h"
+#include "sim/world/schedules.h"
 
 #define LINK_IS    "(the value for the two regions, or else network.default)"
 
@@ -182,6 +183,11 @@ static bool has_no_isolation(const struct writing *to)
 	const struct protocol *protocol = asked_group(to->scenario)->protocol;
 
 	return !to->scenario->isolation && !(protocol && protocol->isolation);
+}
+
+static bool connects_as_usual(const struct writing *to)
+{
+	return to->scenario->workload.connect == scenario_connects_by_default(to->scenario);
 }
 
 static bool has_usual_repeats(const struct writing *to)
@@ -511,6 +517,17 @@ const struct key schema[] = {
 		"disables transactions, unless the state machine has its own. A commit protocol, "
 		"or a declared isolation level, uses 2 if the key is omitted.",
 		.needs = NEED(CLIENTS), .is_default = has_no_isolation},
+	{IN_WORKLOAD, "exact_parts", TYPE_FLAG, OF(workload.exact_parts), ANY, "false",
+		"Every transaction has exactly `parts` operations.",
+		.needs = REQUEST_NEEDS | NEED(GENERATED_KEYS)},
+	{IN_WORKLOAD, "local_transactions", TYPE_OPTIONAL_PROBABILITY,
+		OF(workload.local_transactions), OPTIONAL_CHANCE, "none",
+		"Probability that a transaction uses only one partition. The others use at least "
+		"two.", .needs = REQUEST_NEEDS | NEED(GENERATED_KEYS)},
+	{IN_WORKLOAD, "partitions", TYPE_COUNT, OF(workload.partitions), 0, KEYS_MAX, "0",
+		"Number of partitions for `local_transactions`. Key k is in partition k mod this "
+		"number. 0 means the number of participants or shards.",
+		.needs = REQUEST_NEEDS | NEED(GENERATED_KEYS) | NEED(LOCAL_TRANSACTIONS)},
 	{IN_WORKLOAD, "repeats_keys", TYPE_FLAG, OF(workload.repeats_keys), ANY,
 		"(true for the workloads of servers and Maelstrom programs)",
 		"Whether several operations of a transaction may use the same key.",
@@ -561,6 +578,11 @@ const struct key schema[] = {
 		.needs = TIMING_NEEDS | NEED(FREE_CLIENTS)},
 	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR, "0s",
 		"Earliest start time of an operation.", .needs = TIMING_NEEDS},
+	{IN_WORKLOAD, "connect", TYPE_FLAG, OF(workload.connect), ANY,
+		"(true, except in fuzzing and regression tests)",
+		"Clients connect during `run.warmup`. If necessary, each invokes one extra "
+		"operation to open its session and find the leader.",
+		.needs = TIMING_NEEDS | NEED(WARMUP), .is_default = connects_as_usual},
 	{IN_WORKLOAD, "script", TYPE_SCRIPT, OF(workload.script), ANY, "[]",
 		"Explicit list of operations, in time order. It replaces the random workload.",
 		.inner = IN_STEP},

@@ -185,6 +185,8 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 		written = sweep_plots_draw(&folder, plots, plot_count,
 					   json_is_true(json_object_get(stored, "column")),
 					   log) != PLOTS_UNWRITTEN;
+	else if (written && log)
+		sweep_plots_warn(&folder, log);
 	written = written && write_index(&folder, log);
 	json_decref(stored);
 	fflush(stdout);

@@ -243,6 +243,7 @@ never_inline void redirected(struct world *world, uint32_t index, process_id fro
 	if (!w->driven && whom != from && whom - w->group_first < w->group_count &&
 	    slot->asked % REQUESTS_PER_PAUSE != REQUESTS_PER_PAUSE - 1) {
 		w->counts.redirects++;
+		client->first_redirected |= slot->ordinal == 1;
 		client->server = (process_id)whom;
 		ask(world, index, client->server);
 		return;
@@ -267,6 +268,8 @@ static void session_opened(struct world *world, unsigned client, process_id by, 
 
 	if (w->clients[client].session)
 		return;
+	if (!w->clients[client].first_session)
+		w->clients[client].first_session = world->now;
 	w->clients[client].session = session;
 	w->clients[client].server = by;
 	world_count_scan(world, w->open);

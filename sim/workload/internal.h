@@ -17,7 +17,7 @@
 #define NEVER  INT64_MAX
 
 /* What is scheduled; below it in an argument: the client, nothing, nothing, the slot, the client,
- * the elected node, nothing. */
+ * the elected node, nothing, a number of operations. */
 enum due {
 	DUE_ARRIVAL,
 	DUE_DEADLINE,
@@ -25,7 +25,8 @@ enum due {
 	DUE_ASK,
 	DUE_FINAL_READ,
 	DUE_ELECTION_PROBE,
-	DUE_PAUSE
+	DUE_PAUSE,
+	DUE_WARMUP
 };
 enum { DUE_SHIFT = 20 };
 
@@ -61,6 +62,9 @@ struct client {
 	uint32_t begun, open;
 	uint32_t next_process; /* With `serial_clients`: its idle process plus 1, or 0 if it has none. */
 	process_id server; /* that it would ask; NO_PROCESS: it has no idea */
+	uint8_t extras; /* Of `begun`, those of the warm-up. They shift no generated operation. */
+	bool first_redirected;     /* Its first operation was redirected. */
+	nanoseconds first_session; /* The time at which it first got a session, or 0. */
 	uint64_t session;  /* 0: it has none */
 	request_id opener; /* the operation that asks for one, for all that are open */
 	uint64_t seen_index; /* See struct request. */
@@ -189,6 +193,7 @@ struct workload {
 	struct pauses pauses;
 	struct requests requests;
 	struct values values;
+	struct warmup *warmup; /* NULL unless clients need extra operations: see warmup.h. */
 	struct pages statement_pauses; /* By number of operation; see statement_pauses.c. */
 	struct pages errors;           /* struct workload_error, by number of operation. */
 };
@@ -230,6 +235,16 @@ uint32_t find_slot(struct world *, request_id);
 void end_operation(struct world *, uint32_t index, enum history_type, const void *answer, size_t);
 /* Records that the operation has had a response, in case it is a probe. */
 void workload_note_response(struct workload *, request_id);
+/* Invokes an operation of an idle client, beyond the limit on operations. Returns its slot, or
+ * NOBODY if no operation may begin now. */
+uint32_t workload_invoke_extra(struct world *, unsigned client, unsigned operation);
+
+/* ---- warmup.c: only if `warmup` is not NULL -------------------------------------------------- */
+
+/* Invokes at most `most` extra operations. Returns whether it invoked any. */
+bool warmup_due(struct world *, unsigned most);
+/* Call at the end of each operation. Returns whether it was an extra one. */
+bool warmup_note_outcome(struct world *, uint32_t index, bool ok);
 
 /* ---- bursts.c -------------------------------------------------------------------------------- */
 

@@ -38,10 +38,17 @@ void key_rotation_begin(struct world *world)
 		w->rotation.slots[key] = (struct key_slot){.key = key};
 }
 
-static void replace_key(struct key_rotation *rotation, struct key_slot *slot)
+/* With local transactions, the new key is in the partition of the old one. */
+static void replace_key(struct workload *w, struct key_slot *slot)
 {
-	if (rotation->key_end < KEYS_MAX)
-		*slot = (struct key_slot){.key = rotation->key_end++};
+	const uint32_t stride = w->setup.local_transactions ? w->setup.partitions : 1;
+	const uint32_t key = slot->key +
+			     (w->rotation.key_end - slot->key + stride - 1) / stride * stride;
+
+	if (key >= KEYS_MAX)
+		return;
+	*slot = (struct key_slot){.key = key};
+	w->rotation.key_end = key + 1;
 }
 
 void key_rotation_note_unknown(struct workload *w, uint32_t key)
@@ -50,7 +57,7 @@ void key_rotation_note_unknown(struct workload *w, uint32_t key)
 		struct key_slot *slot = &w->rotation.slots[i];
 
 		if (slot->key == key && ++slot->unknown >= w->setup.values.unknown_limit)
-			replace_key(&w->rotation, slot);
+			replace_key(w, slot);
 	}
 }
 
@@ -71,7 +78,7 @@ uint32_t key_rotation_map(struct workload *w, uint32_t key, unsigned operation)
 				      slot->appends >= APPENDS_PER_KEY;
 
 	if (full)
-		replace_key(rotation, slot);
+		replace_key(w, slot);
 	slot->appends++;
 	rotation->appends++;
 	return slot->key;

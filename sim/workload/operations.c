@@ -71,8 +71,47 @@ static uint32_t draw_key(struct world *world, struct slot *slot,
 	return zipf_draw(&w->zipf, &pcg);
 }
 
+/* The number of partitions that a transaction must use. Key k is in partition k % partitions. */
+enum spread { SPREAD_ANY, SPREAD_ONE, SPREAD_SEVERAL };
+
+/* With the same seed, a higher probability only makes more transactions local. */
+static enum spread choose_spread(struct world *world, const struct slot *slot,
+				 const struct invocation *invocation)
+{
+	const struct workload *w = workload(world);
+
+	if (!w->setup.local_transactions || invocation->kind != INVOKE_SAMPLED ||
+	    w->app->operations[slot->operation].parts == EVERY_KEY)
+		return SPREAD_ANY;
+	struct pcg32 pcg = choice_pcg(&world->choices,
+				      address(CHOICE_PARTS, slot->client, 1, slot->ordinal));
+
+	return pcg32_next(&pcg) < w->setup.local_transactions - 1 ? SPREAD_ONE : SPREAD_SEVERAL;
+}
+
+/* Moves a further key of a transaction to the nearest key of a suitable partition. */
+static uint32_t spread_key(struct world *world, const struct slot *slot, enum spread spread,
+			   unsigned part, uint32_t key)
+{
+	const struct workload_setup *setup = &workload(world)->setup;
+	const uint32_t count = setup->partitions;
+
+	assert(count > 0 && count <= setup->keys);
+	uint32_t partition = slot->key % count;
+
+	if (spread == SPREAD_SEVERAL) {
+		if (part > 1 || key % count != partition)
+			return key;
+		partition += 1 + choose_below(&world->choices,
+					      address(CHOICE_PARTS, slot->client, 2, slot->ordinal),
+					      count - 1);
+	}
+	key = key - key % count + partition % count;
+	return key < setup->keys ? key : key - count;
+}
+
 static unsigned draw_count(struct world *world, const struct slot *slot,
-			   const struct invocation *invocation)
+			   const struct invocation *invocation, enum spread spread)
 {
 	const struct workload *w = workload(world);
 	unsigned by_nature = w->app->operations[slot->operation].parts;
@@ -82,21 +121,23 @@ static unsigned draw_count(struct world *world, const struct slot *slot,
 	if (invocation->kind == INVOKE_SINGLE && !by_nature)
 		return 1;
 	unsigned most = w->setup.keys < PARTS_MAX && !w->setup.repeats_keys ? w->setup.keys : PARTS_MAX;
+	unsigned least = w->setup.exact_parts ? w->setup.parts : 1u + (spread == SPREAD_SEVERAL);
 	unsigned drawn = by_nature ? by_nature
-				   : 1 + choose_below(&world->choices,
-						      address(CHOICE_PARTS, slot->client, 0,
-							      slot->ordinal),
-						      w->setup.parts);
+				   : least + choose_below(&world->choices,
+							  address(CHOICE_PARTS, slot->client, 0,
+								  slot->ordinal),
+							  w->setup.parts + 1 - least);
 
 	return drawn < most ? drawn : most;
 }
 
-/* No two of the same key: the next one that is free. */
-static uint32_t other_key(const struct workload *w, const struct parts_drawn *parts, uint32_t key)
+/* Returns the first key from `key` on, in steps of `stride`, that no earlier part uses. */
+static uint32_t other_key(const struct workload *w, const struct parts_drawn *parts, uint32_t key,
+			  uint32_t stride)
 {
 	for (unsigned i = 0; i < parts->count && !w->setup.repeats_keys; i++)
 		if (parts->part[i].key == key) {
-			key = (key + 1) % w->setup.keys;
+			key = key + stride < w->setup.keys ? key + stride : key % stride;
 			i = UINT32_MAX;
 		}
 	return key;
@@ -123,7 +164,9 @@ static void draw_parts(struct world *world, struct slot *slot, const struct invo
 	const struct script_step *step = invocation->step;
 	struct workload *w = workload(world);
 	const struct app_operation *operations = w->app->operations;
-	unsigned count = draw_count(world, slot, invocation), first = slot->operation;
+	const enum spread spread = choose_spread(world, slot, invocation);
+	const uint32_t stride = spread == SPREAD_ONE ? w->setup.partitions : 1;
+	unsigned count = draw_count(world, slot, invocation, spread), first = slot->operation;
 
 	*parts = (struct parts_drawn){0};
 	for (; parts->count < count; parts->count++) {
@@ -137,8 +180,11 @@ static void draw_parts(struct world *world, struct slot *slot, const struct invo
 			kind = first;
 		if (i && operations[first].parts != EVERY_KEY)
 			key = draw_key(world, slot, invocation, i);
-		parts->part[i].key = step && has_exact_keys(w, slot) ? step->part[i].key
-								     : other_key(w, parts, key);
+		if (i && spread != SPREAD_ANY)
+			key = spread_key(world, slot, spread, i, key);
+		parts->part[i].key = step && has_exact_keys(w, slot)
+					     ? step->part[i].key
+					     : other_key(w, parts, key, stride);
 		parts->part[i].operation = kind;
 		slot->reads &= operations[kind].reads;
 	}

@@ -176,7 +176,7 @@ static void begin_operation(struct world *world, uint32_t index,
 			      .wakes = slot->wakes,
 			      .process = process,
 			      .record = (uint32_t)history_count(world),
-			      .ordinal = ordinal,
+			      .ordinal = ordinal - w->clients[client].extras,
 			      .client = (uint16_t)client,
 			      .operation = (uint8_t)invocation->operation,
 			      .probe = invocation->kind == INVOKE_PROBE};
@@ -186,6 +186,7 @@ static void begin_operation(struct world *world, uint32_t index,
 	slot->server = server != NO_PROCESS ? server : any_server(world, slot, NO_PROCESS);
 	if (unlikely(invocation->servers) && server == NO_PROCESS)
 		slot->server = next_member(invocation->servers, slot->server);
+	slot->ordinal = ordinal; /* Retries count all operations, as those of a script do. */
 	list_newest(world, index);
 	remember_slot(world, w->counts.invoked, index);
 	note_operation(world, index, HISTORY_INVOKE, NULL, 0);
@@ -213,12 +214,12 @@ static void begin_next(struct world *world, unsigned client, uint32_t index, uin
 {
 	const struct client *of = &workload(world)->clients[client];
 
-	begin_operation(
-		world, index,
-		&(struct invocation){.client = client,
-				     .operation = draw_operation(world, client, of->begun + 1),
-				     .server = first_server(world, client),
-				     .servers = servers});
+	begin_operation(world, index,
+			&(struct invocation){.client = client,
+					     .operation = draw_operation(
+						     world, client, of->begun - of->extras + 1),
+					     .server = first_server(world, client),
+					     .servers = servers});
 }
 
 static bool over(const struct workload *w)
@@ -233,9 +234,9 @@ static void think(struct world *world, unsigned client, nanoseconds from)
 
 	if (over(w))
 		return;
+	const uint32_t ordinal = w->clients[client].begun - w->clients[client].extras + 1;
 	nanoseconds thought = choose_duration(
-		&world->choices, address(CHOICE_ARRIVAL, client, 0, w->clients[client].begun + 1),
-		&w->setup.think);
+		&world->choices, address(CHOICE_ARRIVAL, client, 0, ordinal), &w->setup.think);
 
 	schedule(world, from + thought, DUE_ARRIVAL, client);
 }
@@ -284,10 +285,13 @@ void end_operation(struct world *world, uint32_t index, enum history_type type, 
 	if (unlikely(w->pattern != NULL) && write_after_read(world, index, slot->id, type))
 		return;
 	slot->id = 0;
-	if (w->setup.arrival == ARRIVAL_CLOSED)
-		think(world, slot->client, world->now);
-	else
+	const bool is_extra = unlikely(w->warmup != NULL) &&
+			      warmup_note_outcome(world, index, type == HISTORY_OK);
+
+	if (w->setup.arrival != ARRIVAL_CLOSED)
 		give_slot(w, index);
+	else if (!is_extra) /* Otherwise the client's next arrival is already scheduled. */
+		think(world, slot->client, world->now);
 	if (unlikely(w->final.active)) {
 		w->final.progress.timeouts += type == HISTORY_INFO &&
 					      world->now >= deadline(world, slot);
@@ -393,8 +397,13 @@ static bool arrive(struct world *world, uint32_t client)
 	if (w->setup.script_count)
 		return arrive_by_script(world);
 	if (w->setup.arrival == ARRIVAL_CLOSED) {
-		begin_next(world, client, client, 0);
-		return true;
+		const bool has_extra = w->warmup && w->clients[client].open;
+
+		if (unlikely(has_extra))
+			postpone_arrival(world, client);
+		else
+			begin_next(world, client, client, 0);
+		return !has_extra;
 	}
 	bool begins = !unlikely(w->setup.serial_clients) || find_free_client(w, &client);
 
@@ -402,6 +411,24 @@ static bool arrive(struct world *world, uint32_t client)
 		begin_next(world, client, take_slot(world), 0);
 	next_arrival(world);
 	return begins;
+}
+
+uint32_t workload_invoke_extra(struct world *world, unsigned client, unsigned operation)
+{
+	struct workload *w = workload(world);
+
+	assert(!w->clients[client].open);
+	if (over(w) || w->held || w->pauses.quiet_until || workload_awaits_servers(world))
+		return NOBODY;
+	const uint32_t index = w->setup.arrival == ARRIVAL_CLOSED ? client : take_slot(world);
+
+	w->setup.operations += w->setup.operations != 0;
+	begin_operation(world, index,
+			&(struct invocation){.client = client,
+					     .operation = operation,
+					     .server = first_server(world, client)});
+	w->clients[client].extras++;
+	return index;
 }
 
 static never_inline bool expire(struct world *world)
@@ -437,6 +464,7 @@ bool workload_due(struct world *world, uint32_t argument)
 	case DUE_FINAL_READ: return final_reads_due(world, index);
 	case DUE_ELECTION_PROBE: return tracking_election_probe_due(world, (process_id)index);
 	case DUE_PAUSE: return pauses_due(world);
+	case DUE_WARMUP: return warmup_due(world, index);
 	}
 	return false;
 }

@@ -383,7 +383,8 @@ static void other_readers_know_on_for_a_key(void)
 static void every_key_is_in_everything(void)
 {
 	static const char *const paths[] = {GOOD "/everything.yaml", GOOD "/server.yaml",
-					    GOOD "/maelstrom.yaml", GOOD "/sql.yaml"};
+					    GOOD "/maelstrom.yaml", GOOD "/sql.yaml",
+					    GOOD "/transactions.yaml"};
 	struct text all = {0};
 
 	for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {

@@ -238,6 +238,57 @@ static void saved_patterns_repeat_the_run(void)
 	close_theatres();
 }
 
+/* The second part of a distributed transaction is in another of the N partitions, and the later
+ * ones are in any. With K parts, it therefore uses exactly two with probability (2 / N)^(K - 2). */
+static void check_transactions(const char *cluster, const char *more, unsigned partitions,
+			       unsigned parts, unsigned percent)
+{
+	const struct history_record *record;
+	unsigned count = 0, by_partitions[PARTS_MAX + 1] = {0};
+	char text[300];
+
+	snprintf(text, sizeof(text),
+		 "workload: {arrival: constant, rate: 1K/s, local_transactions: %u%%, %s}\n"
+		 "run: {duration: 1s}\n",
+		 percent, more);
+	parse(cluster, text);
+	scenario->workload.writes_per_key = strstr(more, "append") ? 2 : 0;
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	for (size_t at = 0; (record = next(&at, HISTORY_INVOKE)); count++) {
+		uint64_t used = 0, keys[PARTS_MAX];
+
+		EQUAL(record->value, parts);
+		for (unsigned i = 0; i < record->value; i++) {
+			keys[i] = history_part(theatre_world(here), record, i)->key;
+			used |= UINT64_C(1) << keys[i] % partitions;
+			for (unsigned j = 0; j < i; j++)
+				CU_ASSERT(keys[i] != keys[j]);
+		}
+		by_partitions[count_bits(used)]++;
+	}
+	CU_ASSERT(is_near(by_partitions[1], count, percent / 100.0));
+	CU_ASSERT(is_near(by_partitions[2], count,
+			  (1 - percent / 100.0) * pow(2.0 / partitions, parts - 2)));
+}
+
+static void transactions_have_their_size_and_partitions(void)
+{
+	open_theatres();
+	for (unsigned percent = 0; percent <= 100; percent += 50) {
+		check_transactions("protocol: twopc, nodes: 4, app: kv",
+				   "keys: 9999, parts: 4, exact_parts: true", 4, 4, percent);
+		check_transactions(
+			kv,
+			"keys: 7, skew: zipf(1), parts: 3, exact_parts: true, partitions: 2, "
+			"mix: {get: 50%, append: 50%}",
+			2, 3, percent);
+		check_transactions("protocol: single, nodes: 1, app: bank",
+				   "keys: 7, partitions: 3, mix: {transfer: 100%}", 3, 2, percent);
+	}
+	close_theatres();
+}
+
 static void contradictions_are_rejected(void)
 {
 	static const char *const cases[][3] = {
@@ -251,6 +302,14 @@ static void contradictions_are_rejected(void)
 		{"kv", "mix: ycsb", "or ycsb-a, ycsb-b"},
 		{"bank", "mix: ycsb-a", "bank lacks a read or a blind write"},
 		{"register", "mix: ycsb-f, parts: 2", "does not apply to transactions"},
+		{"kv", "exact_parts: true", "set workload.parts"},
+		{"bank", "exact_parts: true", "the app sets the size"},
+		{"kv", "exact_parts: true, parts: 6", "keys of at least 6"},
+		{"kv", "local_transactions: 5%", "has no transactions"},
+		{"bank", "local_transactions: 5%", "set workload.partitions"},
+		{"bank", "local_transactions: 5%, partitions: 1", "with one partition"},
+		{"bank", "local_transactions: 5%, partitions: 3", "keys of at least 6"},
+		{"kv", "local_transactions: 5%, parts: 2, keys: 9, conflicts: 1%", "remove one"},
 		{"kv", "inserts: 5%, keys: 65536", "no key is left for inserts"},
 	};
 	struct complaints complaints;
@@ -298,6 +357,8 @@ CU_TestInfo patterns_tests[] = {
 	{"a run without keys for its inserts is inconclusive", inserts_stop_at_the_key_limit},
 	{"YCSB F writes the key that it has just read", ycsb_f_writes_the_key_that_it_has_read},
 	{"a saved scenario repeats a run with a YCSB workload", saved_patterns_repeat_the_run},
+	{"transactions have their size and partitions",
+	 transactions_have_their_size_and_partitions},
 	{"contradictory access patterns are rejected", contradictions_are_rejected},
 	{"too few private keys for an open loop get a warning", too_few_private_keys_get_a_warning},
 	CU_TEST_INFO_NULL,

@@ -493,6 +493,9 @@ static void print_metrics(FILE *out, const struct campaign_options *options,
 		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
 	if (first->retried >= METRICS_RETRIES_FREQUENT)
 		print_row(out, "warning:", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
+	if (first->first_operations > 0)
+		print_row(out, "warning:", METRICS_FIRST_OPERATIONS_WARNING(" "),
+			  ceil(100 * first->first_operations));
 	print_messages(out, medians ? tally : NULL, first, scope);
 	print_stable_latencies(out, medians ? tally : NULL, first, scope);
 	print_classes(out, medians ? tally : NULL, first, DIMENSION_REGION);

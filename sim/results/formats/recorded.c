@@ -213,6 +213,7 @@ static bool read_verdict(struct reader *reader)
 	for (unsigned i = 0; i < RUN_FIGURES; i++)
 		to->figure[i] = read_metric(metrics, i);
 	to->retried = json_number_value(json_object_get(metrics, "retried_without_fault"));
+	to->first_operations = json_number_value(json_object_get(metrics, "first_operations"));
 	json_decref(root);
 	if (to->deadline < 0 && !read_legacy_deadline(reader))
 		return false;

@@ -78,7 +78,7 @@ struct recorded {
 	nanoseconds warmup, healed, ended; /* healed: -1 where it was not */
 	char heal[FAULT_TEXT_MAX];         /* "core n2 n3, n1 dead"; "": nobody was left behind */
 	double figure[RUN_FIGURES];        /* NAN: not known */
-	double retried; /* As in struct metrics, but 0 if it is absent. */
+	double retried, first_operations;  /* As in struct metrics, but 0 if absent. */
 	nanoseconds deadline;              /* of each operation */
 	struct timed_call *calls;          /* in order of invocation */
 	size_t count;

@@ -327,6 +327,8 @@ static json_t *metrics_json(const struct world *world, const struct metrics *met
 	put_share(object, "availability_outside_faults", metrics->availability_outside);
 	put_share(object, "available_slices", metrics->slices);
 	put_share(object, "retried_without_fault", metrics->retried);
+	if (metrics->first_operations > 0)
+		put_share(object, "first_operations", metrics->first_operations);
 	for (unsigned i = 0; i < sizeof(windows) / sizeof(windows[0]); i++)
 		put_share(windowed, windows[i], metrics->windowed[i]);
 	put(object, "worst_window", windowed);

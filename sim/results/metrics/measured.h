@@ -75,6 +75,10 @@ json_t *run_totals_json(const struct measured *run);
 /* retries.c. The start-up does not count. Returns NAN for fewer than 20 operations. */
 double metrics_retried_fraction(const struct measured *run);
 
+/* first_operations.c. Returns the fraction of the successes after the start-up that also connected
+ * their client, if they raise a latency percentile. Otherwise it returns 0. */
+double metrics_first_operations(const struct measured *run);
+
 /* servable.c */
 void sweep_series(const struct measured *measured, struct metrics *metrics);
 

@@ -238,6 +238,7 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 	windowed(&measured, metrics);
 	metrics->slices = good_slices(&measured, metrics);
 	metrics->retried = metrics_retried_fraction(&measured);
+	metrics->first_operations = metrics_first_operations(&measured);
 	list_outages(&measured, metrics);
 	sweep_series(&measured, metrics);
 	storage_metrics_of_reads(world, scenario, result, metrics);

@@ -75,6 +75,7 @@ struct metrics {
 	nanoseconds silence[2];    /* the longest time without a success: from, to */
 	double throughput;         /* successes a second */
 	double retried;            /* The fraction of operations retried before any fault, or NAN. */
+	double first_operations;   /* See metrics_first_operations() in measured.h. */
 	unsigned outage_count;
 	struct outage *outages; /* malloced, one for each fault that fired */
 	/* Latency of the successful operations alone: p50, p95, p99, maximum. -1 if there is none.
@@ -119,6 +120,11 @@ const char *figure_column(const struct run_figure *, char text[FIGURE_COLUMN_MAX
 	"Retries add load; raise workload.patience, or set it to 0s to disable them."
 /* Writes a warning about `subject`, such as "this run", if its `retried` is high. */
 void metrics_warn_of_retries(const char *subject, double fraction, FILE *out);
+/* Likewise if `first_operations` is above 0. */
+#define METRICS_FIRST_OPERATIONS_WARNING(separator)                                                \
+	"clients' first operations (%.0f%% of all) raise the latency." separator                   \
+	"Use fewer clients, or a longer run.warmup with workload.connect: true."
+void metrics_warn_of_first_operations(const char *subject, double fraction, FILE *out);
 
 /* The time at which the final reads began, or the run's end if it had none. */
 static inline nanoseconds metrics_end(const struct run_result *result)

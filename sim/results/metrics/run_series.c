@@ -164,10 +164,12 @@ char *metrics_series_json(struct theatre *theatre, const struct scenario *scenar
 
 	measured_init(&run, theatre_world(theatre), scenario, result);
 	json_t *root = over_time ? series_of(&run, longest) : run_totals_json(&run);
-	double retried = metrics_retried_fraction(&run);
+	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);
 
 	if (retried > 0)
 		json_object_set_new(root, "retried_without_fault", json_real(retried));
+	if (first > 0)
+		json_object_set_new(root, "first_operations", json_real(first));
 	char *text = memory_checked(json_dumps(root, JSON_COMPACT | JSON_REAL_PRECISION(12)));
 
 	json_decref(root);

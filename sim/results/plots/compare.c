@@ -555,6 +555,7 @@ static void write_warnings(const struct compared *of, const char *tag, FILE *out
 				digits(pooled_bin_limit(bin) / 1e6), pooled_bin_limit(bin) / 1e6);
 	}
 	metrics_warn_of_retries(tag, of->run.retried, out);
+	metrics_warn_of_first_operations(tag, of->run.first_operations, out);
 }
 
 void compare_words(const struct compared *list, unsigned count, FILE *out)

@@ -272,6 +272,9 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 		.retried = json_number_value(json_object_get(series, "retried_without_fault"))};
 	char *end;
 
+	data->most_first_operations = fmax(
+		data->most_first_operations,
+		json_number_value(json_object_get(series, "first_operations")));
 	sample.seed = strtoull(csv->field[layout->seed], &end, 10);
 	if (*end || end == csv->field[layout->seed])
 		return sweep_plot_error(cause, "the seed is not a whole number");

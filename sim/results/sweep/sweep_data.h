@@ -45,6 +45,7 @@ struct sweep_data {
 	bool lacks_totals;                      /* Some value of a metric has no `totals`. */
 	bool has_series;                        /* Some run has recorded more than its totals. */
 	double fewest_operations, most_retried; /* Of the means of the points. */
+	double most_first_operations;           /* Of all runs. See struct metrics. */
 };
 
 /* Reads the table at `path` with up to two metrics; the others are NULL. Unless `dimension` is

@@ -464,6 +464,8 @@ static void write_figure(const struct folder *folder, struct sweep_figure *figur
 	}
 	script_end(figure->script, script ? script : script_nothing);
 	metrics_warn_of_retries("part of this sweep", figure->data->most_retried, figure->caption);
+	metrics_warn_of_first_operations("part of this sweep", figure->data->most_first_operations,
+					 figure->caption);
 	write_source(folder, figure->data->run_count, figure->caption);
 }
 
@@ -567,6 +569,19 @@ static enum plots_outcome draw_entries(struct folder *folder, const char *table,
 	return worst;
 }
 
+void sweep_plots_warn(const struct folder *folder, FILE *log)
+{
+	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
+	char table[PATH_MAX], error[SWEEP_PLOT_ERROR_MAX];
+	struct sweep_data data;
+
+	snprintf(table, sizeof(table), "%s/sweep.csv", folder->now);
+	if (sweep_data_read(table, no_metrics, DIMENSIONS, &data, error))
+		metrics_warn_of_first_operations("part of this sweep", data.most_first_operations,
+						 log);
+	sweep_data_free(&data);
+}
+
 enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
 				    bool column, FILE *log)
@@ -590,6 +605,8 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 		if (log) {
 			warn_if_incomplete(folder, data.sample_count, log);
 			metrics_warn_of_retries("part of this sweep", data.most_retried, log);
+			metrics_warn_of_first_operations("part of this sweep",
+							 data.most_first_operations, log);
 		}
 		drop_outdated(saved, shape, log);
 		if (!count && !json_array_size(saved))

@@ -51,6 +51,9 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
 				    bool column, FILE *log);
 
+/* Prints the warning about first operations for a sweep whose plots are not drawn. */
+void sweep_plots_warn(const struct folder *folder, FILE *log);
+
 /* Deletes plots.json and the plots that it lists. A plot stays if a user has replaced one of its
  * files. */
 void sweep_plots_delete(const struct folder *folder);

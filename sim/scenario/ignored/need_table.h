@@ -63,6 +63,8 @@ KEY_NEED(PAUSES, UNLESS(never_pauses), "workload.pause is 0s", .resettable = tru
 KEY_NEED(LIVENESS, UNLESS(skips_liveness), "run.safety_only is set", .resettable = true)
 KEY_NEED(RETRIES, UNLESS(never_retries), "workload.patience is 0s", .resettable = true)
 KEY_NEED(TRANSACTIONS, UNLESS(has_no_transactions), "the workload has no transactions")
+KEY_NEED(LOCAL_TRANSACTIONS, UNLESS(ignores_partitions), "workload.local_transactions is not set")
+KEY_NEED(WARMUP, UNLESS(has_no_warmup), "no operation may start during run.warmup")
 KEY_NEED(LOST_WRITES, UNLESS(keeps_unsynced_writes), "disk.crash is keep", .resettable = true)
 KEY_NEED(REORDERING, UNLESS(never_reorders),
 	"no link or fault has `reorder`, unless fuzzing adds one")

@@ -129,6 +129,17 @@ static bool never_pauses(const struct scenario *scenario)
 	       !is_drawn(scenario, "workload.pause");
 }
 
+static bool ignores_partitions(const struct scenario *scenario)
+{
+	return !scenario->workload.local_transactions &&
+	       !is_drawn(scenario, "workload.local_transactions");
+}
+
+static bool has_no_warmup(const struct scenario *scenario)
+{
+	return scenario->warmup <= scenario->workload.starts;
+}
+
 static bool has_no_transactions(const struct scenario *scenario)
 {
 	return !scenario_parts(scenario) && !is_drawn(scenario, "workload.parts") &&

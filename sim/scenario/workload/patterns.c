@@ -1,6 +1,7 @@
 /* The workload's access patterns: YCSB's workloads by name, and the rules for combining keys. */
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/workload/clients.h"
 
 #include <string.h>
 
@@ -176,11 +177,76 @@ static void check_single_key(struct reading *reading, const struct node *root, c
 		       name);
 }
 
+static void check_exact_parts(struct reading *reading, const struct node *root)
+{
+	const struct workload_setup *workload = &reading->scenario->workload;
+	const struct node *place = place_in(root, "workload", "exact_parts");
+
+	if (!workload->parts)
+		refuse(reading, place, "exact_parts: %s",
+		       scenario_parts(reading->scenario)
+			       ? "the app sets the size of its transactions; accepted: false"
+			       : "the workload has no transactions; set workload.parts");
+	else if (workload->keys < workload->parts && !workload->repeats_keys)
+		refuse(reading, place,
+		       "exact_parts: each part needs its own key; accepted: workload.keys of at "
+		       "least %u",
+		       workload->parts);
+}
+
+/* Returns the most parts of a transaction, apart from one that has a part for every key. */
+static unsigned largest_transaction(const struct scenario *scenario)
+{
+	const struct app *app = asked_group(scenario)->app;
+	unsigned most = scenario->workload.parts;
+
+	for (unsigned i = 0; i < operation_count(app); i++)
+		if (app->operations[i].parts != EVERY_KEY && app->operations[i].parts > most)
+			most = app->operations[i].parts;
+	return most;
+}
+
+static void check_local_transactions(struct reading *reading, const struct node *root)
+{
+	const struct workload_setup *workload = &reading->scenario->workload;
+	const struct node *place = place_in(root, "workload", "local_transactions");
+	const probability_t local = workload->local_transactions - 1;
+	const unsigned parts = largest_transaction(reading->scenario);
+	const unsigned partitions = scenario_partitions(reading->scenario);
+	const unsigned each = local && !workload->repeats_keys ? parts : 1;
+
+	if (!parts)
+		refuse(reading, place,
+		       "local_transactions: the workload has no transactions; set workload.parts");
+	else if (workload->conflicts || workload->locality)
+		refuse(reading, place,
+		       "local_transactions: %s also determines the keys; remove one of them",
+		       workload->conflicts ? "conflicts" : "locality");
+	else if (!partitions)
+		refuse(reading, place,
+		       "local_transactions: the cluster declares no fixed participants or shards; "
+		       "if key k is in partition k mod N, set workload.partitions: N");
+	else if (local < PROBABILITY_ONE && (parts < 2 || partitions < 2))
+		refuse(reading, place,
+		       "local_transactions: with one %s, every transaction is local; accepted: "
+		       "100%%",
+		       parts < 2 ? "part" : "partition");
+	else if (workload->keys < partitions * each)
+		refuse(reading, place,
+		       "local_transactions: each of the %u partitions needs %u key%s; accepted: "
+		       "workload.keys of at least %u",
+		       partitions, each, plural(each), partitions * each);
+}
+
 void patterns_check(struct reading *reading, const struct node *root)
 {
 	const struct workload_setup *workload = &reading->scenario->workload;
 	const struct app *app = asked_group(reading->scenario)->app;
 
+	if (workload->exact_parts)
+		check_exact_parts(reading, root);
+	if (workload->local_transactions)
+		check_local_transactions(reading, root);
 	if (workload->conflicts)
 		check_conflicts(reading, root);
 	else if (workload->locality)

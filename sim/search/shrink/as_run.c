@@ -27,6 +27,10 @@ void write_script(struct world *world, struct scenario *scenario)
 	workload->interval = 0;
 	workload->starts = 0;
 	workload->quiet_after_stall = false;
+	if (workload->connect) /* The script has the extra operations, which the limit excludes. */
+		workload->operations = 0;
+	workload->connect = workload->exact_parts = false;
+	workload->local_transactions = workload->partitions = 0;
 	value_read(think, think->fallback, scenario);
 	free(workload->placement.of_client);
 	workload->placement = (struct placement){0};

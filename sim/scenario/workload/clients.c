@@ -1,0 +1,74 @@
+/* See clients.h. */
+#include "sim/scenario/workload/clients.h"
+
+#include <string.h>
+
+#include "sim/scenario/reader.h"
+
+bool scenario_can_connect(const struct scenario *scenario)
+{
+	return scenario->warmup > scenario->workload.starts && !scenario->workload.script_count;
+}
+
+/* Extra operations change the totals of a run. They also change the effect of a fault, because a
+ * connected client first tries the old leader. */
+static bool depends_on_connecting(const struct scenario *scenario, enum expectation_kind kind)
+{
+	switch (kind) {
+	case EXPECT_VIOLATION:
+	case EXPECT_BASELINE:
+	case EXPECT_MESSAGES: return true;
+	case EXPECT_AVAILABILITY:
+	case EXPECT_RECOVERS:
+	case EXPECT_LATENCY:
+	case EXPECT_ELECTIONS:
+		return scenario->fault_count || scenario->nemesis_count ||
+		       failures_enabled(&scenario->failures);
+	default: return false;
+	}
+}
+
+bool scenario_connects_by_default(const struct scenario *scenario)
+{
+	if (regression_is_finding(&scenario->regression) || scenario->override_count)
+		return false;
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		if (depends_on_connecting(scenario, scenario->expect[i].kind))
+			return false;
+	return scenario_can_connect(scenario);
+}
+
+/* A session beyond a protocol's limit would evict that of a client which has yet to use it. */
+unsigned scenario_warmup_clients(const struct scenario *scenario)
+{
+	const struct cluster_group *group = asked_group(scenario);
+	unsigned count = scenario->workload.clients;
+
+	if (!scenario->workload.connect || !scenario_can_connect(scenario))
+		return 0;
+	for (const struct option *option = group->protocol->options; option && option->name;
+	     option++) {
+		int64_t limit;
+
+		if (option->kind != OPT_COUNT || !strstr(option->name, "sessions"))
+			continue;
+		memcpy(&limit, (const char *)group->options + option->offset, sizeof(limit));
+		if (limit > 0 && limit < count)
+			count = (unsigned)limit;
+	}
+	return count;
+}
+
+unsigned scenario_partitions(const struct scenario *scenario)
+{
+	const struct cluster_group *group = asked_group(scenario);
+	unsigned shards = 0;
+
+	if (scenario->workload.partitions || group->protocol->moves_keys)
+		return scenario->workload.partitions;
+	if (!group->protocol->shards)
+		return group->protocol->own_logs ? group->nodes : 0;
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		shards += scenario->groups[i].protocol == group->protocol;
+	return shards;
+}
