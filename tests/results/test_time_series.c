@@ -205,6 +205,23 @@ static void a_sparse_fault_keeps_its_length(void)
 	shell_end();
 }
 
+/* Reads do not use the slow disk. The queue has random bursts, and its p99 is 50 ms x ln(100). */
+static void a_harmless_fault_keeps_the_tail(void)
+{
+	shell_begin();
+	shell_file(
+		"s.yaml", SINGLE
+		"run: {duration: 22s, warmup: 2s, safety_only: true}\n"
+		"network: {default: {latency: 1us}}\nprocess: {service: exponential(mean=25ms)}\n"
+		"faults: [{at: 8s, slow_disk: n1, times: 2x, for: 4s}]\n"
+		"workload: {arrival: poisson, rate: 20/s, mix: {get: 100%}, patience: 0s,\n"
+		"  timeout: 2500ms}\n");
+	EQUAL(shell(SWEEP "--seeds 1..6 --plot 'latency_p99 vs time name=p'"), 0);
+	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 2, 22), 230, 35);
+	CU_ASSERT_PTR_NULL(strstr(shell_text("p.txt"), "too few"));
+	shell_end();
+}
+
 static void windows_can_be_set(void)
 {
 	shell_begin();
@@ -326,6 +343,7 @@ CU_TestInfo time_series_tests[] = {
 	{"a long tail of a healthy run is no outage", a_long_tail_is_no_outage},
 	{"a burst of slow operations stays short", a_burst_stays_short},
 	{"a fault with few operations keeps its length", a_sparse_fault_keeps_its_length},
+	{"a harmless fault does not split a queue's tail", a_harmless_fault_keeps_the_tail},
 	{"the user can set windows, and sparse ones have no value", windows_can_be_set},
 	{"regions and operations have their own curves", classes_have_their_own_curves},
 	{"aborts are the failed operations", aborts_are_failed_operations},

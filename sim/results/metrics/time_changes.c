@@ -16,6 +16,9 @@
 enum { CHANGE_EVIDENCE = 6 };
 /* A slow interval has at least N times the fraction of slow operations that the rest has. */
 enum { SLOW_RATIO = 2 };
+/* Random bursts in a queue stay below this evidence, and their latencies below the third quartile
+ * plus N times its distance from the median. An exponential tail has 0.02% above that limit. */
+enum { BURST_EVIDENCE = 100, BURST_SPREADS = 10 };
 #define CHI_SQUARED_MEDIAN 0.455 /* With one degree of freedom. */
 
 struct slice_span {
@@ -27,6 +30,7 @@ struct change_scan {
 	struct time_series *series;
 	enum slice_sum sum;        /* The events of a rate, or SLICE_LATENCY. */
 	double *events, *exposure; /* Running totals before each slice. */
+	bool are_outliers; /* The events are operations that are too slow for a random burst. */
 };
 
 /* Returns the exponent of the Chernoff bound for `part` of `all` events, if the fraction `fair` is
@@ -66,18 +70,36 @@ static double dispersion_of(const struct change_scan *scan, struct slice_span pe
 	return fmax(median / CHI_SQUARED_MEDIAN, 1);
 }
 
-/* Slow operations also come in random bursts, which belong to the usual tail. So an interval must
- * start or end near a possible cause, or be the warm-up. `ratio` compares its fraction of slow
- * operations with that of the rest. Only a slow period is split around a fast interval. */
-static bool may_change_latency(const struct time_series *series, size_t first, size_t end,
-			       double ratio)
+/* Whether a fault or a rate begins or ends at the start of this slice, or the period does. */
+static bool is_at_cause(const struct time_series *series, struct slice_span period, size_t at)
 {
-	const bool is_warmup = !first && series->ends[end];
+	if (at == period.first || at == period.end)
+		return true;
+	return series->starts[at] || series->ends[at] || series->rate_changes[at];
+}
 
-	if (!is_warmup && !series->near_cause[first] && !series->near_cause[end - 1])
+/* Slow operations also come in random bursts, which belong to the usual tail. So an interval must
+ * have a possible cause near one end, and exactly at both ends if it could be such a burst. */
+static bool has_latency_cause(const struct change_scan *scan, struct slice_span period,
+			      struct slice_span span)
+{
+	const struct time_series *series = scan->series;
+
+	if (is_at_cause(series, period, span.first) && is_at_cause(series, period, span.end))
+		return true;
+	if (!scan->are_outliers && span.evidence < BURST_EVIDENCE)
 		return false;
-	return ratio >= SLOW_RATIO ||
-	       (series->service[first] >= SERVICE_SLOW && ratio * SLOW_RATIO <= 1);
+	return series->near_cause[span.first] || series->near_cause[span.end - 1];
+}
+
+/* An interval has the fraction `fair` of the operations, and `slow` of the slow ones. Only a slow
+ * period is split around a fast interval. */
+static bool latency_differs(enum service service, double slow, double fair)
+{
+	const double inside = slow / fair, outside = (1 - slow) / (1 - fair);
+
+	return inside >= SLOW_RATIO * outside ||
+	       (service >= SERVICE_SLOW && outside >= SLOW_RATIO * inside);
 }
 
 /* Updates `best` with the intervals of a period. Periodic arrivals are in step in all runs, so one
@@ -109,11 +131,12 @@ static void scan_intervals(const struct change_scan *scan, struct slice_span per
 
 			if (evidence < best->evidence)
 				continue;
-			double ratio = part < all ? part * (1 - fair) / ((all - part) * fair)
-						  : INFINITY;
+			const struct slice_span span = {first, end, evidence};
 
-			if (!is_latency || may_change_latency(scan->series, first, end, ratio))
-				*best = (struct slice_span){first, end, evidence};
+			if (!is_latency ||
+			    (has_latency_cause(scan, period, span) &&
+			     latency_differs(scan->series->service[first], part / all, fair)))
+				*best = span;
 		}
 }
 
@@ -132,10 +155,18 @@ static struct slice_span find_other_rate(const struct change_scan *scan, struct 
 	return best;
 }
 
+/* Returns the last bin that a random burst may reach. */
+static unsigned last_usual_bin(const double counts[SLICE_BINS], double successes)
+{
+	const double median = slice_bin_latency(slice_bin_at_rank(counts, 0.5 * successes));
+	const double quartile = slice_bin_latency(slice_bin_at_rank(counts, 0.75 * successes));
+
+	return slice_bin_of(fmax(quartile + BURST_SPREADS * (quartile - median), 2 * quartile));
+}
+
 /* Returns the interval with too many of the slowest half, quarter, and so on, of the operations, or
  * an empty one. Unsuccessful operations are the slowest. */
-static struct slice_span find_slow_interval(const struct change_scan *scan,
-					    struct slice_span period)
+static struct slice_span find_slow_interval(struct change_scan *scan, struct slice_span period)
 {
 	const struct slices *all = &scan->series->pooled;
 	double counts[SLICE_BINS] = {0}, causes = 0;
@@ -146,14 +177,17 @@ static struct slice_span find_slow_interval(const struct change_scan *scan,
 	}
 	struct slice_span best = {.evidence = CHANGE_EVIDENCE + log(fmax(causes, 1))};
 	double slower = slices_total(all, SLICE_INVOKED, period.first, period.end), tested = slower;
-	const double failed = slower - slices_total(all, SLICE_OK, period.first, period.end);
+	const double successes = slices_total(all, SLICE_OK, period.first, period.end);
 
 	slices_histogram(all, period.first, period.end, counts);
+	const unsigned usual = last_usual_bin(counts, successes);
+
 	for (unsigned bin = 0; causes > 0 && bin < SLICE_BINS; bin++) {
 		slower -= counts[bin];
-		if (counts[bin] <= 0 || slower > fmax(tested / 2, failed + 0.5))
+		if (bin != usual && (counts[bin] <= 0 || slower > tested / 2))
 			continue;
 		tested = slower;
+		scan->are_outliers = bin >= usual;
 		for (size_t i = period.first; i < period.end; i++)
 			scan->events[i + 1] = scan->events[i] + all->list[i].sum[SLICE_INVOKED] -
 					      slices_successes_up_to(all, bin, i, i + 1);
@@ -179,8 +213,10 @@ void time_series_find_changes(struct time_series *series, enum slice_sum sum)
 {
 	const size_t count = series->pooled.count;
 	const bool is_latency = sum == SLICE_LATENCY;
-	const struct change_scan scan = {series, sum, array_new(count + 1, sizeof(double)),
-					 array_new(count + 1, sizeof(double))};
+	struct change_scan scan = {.series = series,
+				   .sum = sum,
+				   .events = array_new(count + 1, sizeof(double)),
+				   .exposure = array_new(count + 1, sizeof(double))};
 	bool *changes = is_latency ? series->latency_changes : series->rate_changes;
 
 	for (size_t first = 0; first < count;) {
