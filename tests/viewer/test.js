@@ -325,7 +325,7 @@ async function openPassing(page, words) {
 
 tests.set("a click on an operation shows its critical path", async (page) => {
   const result = await openPassing(page, '"$TREE"/tests/data/viewer/path.yaml');
-  const response = result.trace().filter((one) => one.path).pop();
+  const response = result.trace().filter((one) => one.path)[2];
   const fsyncPixels = () => pixelsOf(page, "fault-strong", [0, 0, 1, 1]);
   await search(page, `#${response.event}`);
   await page.click("#path button");
