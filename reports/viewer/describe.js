@@ -16,7 +16,7 @@ const COMMAND_KINDS = new Set(["append", "apply", "query", "restore"]);
 const ENVELOPE = new Set([
   "event", "time", "kind", "node", "from", "to", "class", "type", "sent", "departed",
   "departure_time", "nth", "cause", "fields", "text", "operation", "command", "due",
-  "payload_utf8", "payload_shortened",
+  "payload_utf8", "payload_shortened", "path",
 ]);
 /** @type {Record<string, string>} */
 const NODE_VERBS = {

@@ -47,7 +47,7 @@ export function paintPath({ context, layout, x, color }, step) {
     const [part, to, duration] = segments[i];
     const from = part !== "network" ? to : i ? segments[i - 1][1] : path.from;
     time -= Number(duration);
-    context.globalAlpha = part === "network" ? 0.4 : 1;
+    context.globalAlpha = part === "network" || part === "client" ? 0.4 : 1;
     context.strokeStyle = color(partStyle(part)[1]);
     strokeLine(context, x(time), yOf(from), right, yOf(to));
     right = x(time);

@@ -34,8 +34,9 @@ static void expect_narrow(const char *file)
 static void pass_is_short(void)
 {
 	begin();
-	EQUAL(shell("$ORDEAL run cut.yaml >text && cut -d: -f1 text | xargs"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "cut runs met checkers availability latency results\n");
+	EQUAL(shell("$ORDEAL run cut.yaml >text && cut -s -d: -f1 text | xargs"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(),
+			       "cut runs met checkers availability latency breakdown results\n");
 	CONTAINS(shell_text("text"), "  met:           safe, linearizable, live\n");
 	EQUAL(shell("$ORDEAL run cut.yaml --verbose >text"), 0);
 	CONTAINS(shell_text("text"), "A partition isolates the leader.");

@@ -330,9 +330,11 @@ tests.set("a click on an operation shows its critical path", async (page) => {
   await search(page, `#${response.event}`);
   await page.click("#path button");
   assert.deepStrictEqual(await page.texts("#path b, #path span"), [
-    "Critical path: 24.3 ms, 4 message delays, 1 fsync", "network 20 ms", "fsync 4 ms", "CPU 300 µs",
+    "Critical path: 24.3 ms, 4 message delays, 1 fsync",
+    "network 20 ms", "fsync 4 ms", "CPU 300 µs",
   ]);
   assert(await fsyncPixels() > 300);
+  assert.doesNotMatch(await page.text("#current"), /segments/);
   await search(page, `#${response.sent}`);
   assert.deepStrictEqual([await page.texts("#path"), await fsyncPixels()], [[], 0]);
   // The middle of the diagram has no arrow to the client, so only the operation can be hit.

@@ -2,6 +2,8 @@
 #include <math.h>
 
 #include "sim/world/path/internal.h"
+#include "tests/cli/shell.h"
+#include "tests/maelstrom/store.h"
 #include "tests/protocols/storage_runs.h"
 #include "tests/samples.h"
 
@@ -263,6 +265,67 @@ static void batches_wait_in_their_node(void)
 	close_theatres();
 }
 
+/* The leader's own write outlasts the round trip to its followers. */
+static void slow_own_write_is_critical(void)
+{
+	open_theatres();
+	storage_parse("cluster: {protocol: raft, nodes: 3, app: kv, leader: n1}\n"
+		      "per_node: {n1: {disk: {sync: 9ms}}}\ndisk: {sync: 1ms}\n"
+		      "network: {default: {latency: 1ms}}\nrun: {duration: 2s, warmup: 1s}\n"
+		      "workload: {clients: 1, think: 20ms, mix: {put: 100%%}}\n");
+	run_with_paths(1);
+	EQUAL(means.path_network + means.path_fsync, means.mean);
+	CU_ASSERT_DOUBLE_EQUAL(means.path_fsyncs, 1, 0);
+	close_theatres();
+}
+
+/* Followers reject reordered entries, so another request's message often carries a write. */
+static void reordered_writes_keep_their_round(void)
+{
+	open_theatres();
+	storage_parse("cluster: {protocol: raft, nodes: 5, app: kv}\ndisk: {sync: 2ms}\n"
+		      "network: {default: {latency: \"uniform(4ms, 6ms)\"}}\n"
+		      "workload: {clients: 40, keys: 500, mix: {put: 100%%}}\n"
+		      "run: {duration: 2s, warmup: 1s}\n");
+	struct world *world = run_with_paths(1);
+	size_t diskless = 0;
+
+	/* The acknowledgement of a resent entry may wait for only the rest of its fsync, or
+	 * may rarely overtake the one that waited. */
+	for (size_t i = 0; i < path_count(world); i++)
+		diskless += !path_at(world, i)->fsyncs && !path_at(world, i)->parts[PATH_DISK_WAIT];
+	CU_ASSERT(diskless < path_count(world) / 50);
+	CU_ASSERT(means.path_node_wait > 0);
+	CU_ASSERT_DOUBLE_EQUAL(means.path_messages, 4, 0.4);
+	close_theatres();
+}
+
+static void external_nodes_have_paths(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL init . --language python"), 0);
+	shell_file("calm.yaml", "scenario: 1\nname: calm\n"
+				"cluster: {exec: python3 node.py, nodes: 3, app: kv}\n"
+				"network: {default: {latency: 5ms}}\ndisk: {sync: 2ms}\n"
+				"workload: {clients: 1, think: 50ms, mix: {put: 100%}}\n"
+				"run: {duration: 1s, warmup: 500ms}\n");
+	EQUAL(shell("$ORDEAL run calm.yaml --seed 1 --no-plots --exec 'python3 node.py'"), 0);
+	CONTAINS(shell_out(),
+		 "mean 24ms = network 20ms + fsync 4ms; 4.0 message delays, 2.0 fsyncs\n");
+	shell_end();
+}
+
+static void supervised_paths_are_approximate(void)
+{
+	store_begin();
+	EQUAL(shell("$ORDEAL maelstrom test -w lin-kv --bin store --node-count 3 --latency 10 "
+		    "--time-limit 3 --no-plots"),
+	      0);
+	CONTAINS(shell_out(), "ms = network ");
+	CONTAINS(shell_out(), "(approximate)");
+	shell_end();
+}
+
 /* ---- Faults and memory ----------------------------------------------------------------------- */
 
 static void assert_means_add_up(unsigned total)
@@ -384,6 +447,11 @@ CU_TestInfo critical_path_tests[] = {
 	{"a group commit costs the rest of one fsync and a whole one", group_commit_waits_for_disk},
 	{"a batch waits for its timer, or in its node for another request",
 	 batches_wait_in_their_node},
+	{"a write that another request carries still waits for a disk",
+	 reordered_writes_keep_their_round},
+	{"the summary has the breakdown of external nodes", external_nodes_have_paths},
+	{"an operation's own running fsync is no wait", slow_own_write_is_critical},
+	{"a supervised program's breakdown is approximate", supervised_paths_are_approximate},
 	{"under faults the parts add up, and the run does not change", parts_add_up_under_faults},
 	{"heartbeats use bounded memory, also while an operation is open", memory_is_bounded},
 	CU_TEST_INFO_NULL};

@@ -93,6 +93,10 @@ static inline struct path_operation *path_operation_of(const struct path_graph *
 /* Raises `limit`, and discards the steps that no open operation needs. */
 void path_make_room(struct path_graph *graph);
 
+/* Returns the operation's last write among those of a sync, or 0 if it has none. */
+path_step_id path_own_write(const struct path_graph *graph, const struct path_operation *operation,
+			    const struct path_step *sync);
+
 /* Fills in `detail` for the open operation whose response arrives in step `current`. */
 void path_follow(struct path_graph *graph, request_id id);
 

@@ -102,17 +102,36 @@ never_inline void path_message_held(struct world *world, const struct env_messag
 			.step = *current_step(world, message->from), .held_since = world->now};
 }
 
+/* A message has waited for a sync that was already running. If that sync has a write of the same
+ * operation, then the write was critical, and not the message's handler. Returns true if so. */
+static bool follow_own_write(struct path_graph *graph, path_step_id sync, struct path_mark *mark)
+{
+	if (sync < graph->base || mark->step < graph->base)
+		return false;
+	const struct path_operation *owner = path_operation_of(
+		graph, path_step_at(graph, mark->step)->owner);
+	path_step_id write = owner ? path_own_write(graph, owner, path_step_at(graph, sync)) : 0;
+
+	if (write)
+		mark->step = write;
+	return write != 0;
+}
+
 never_inline void path_message_released(struct world *world, const struct process *node,
 					const struct env_message *message)
 {
 	struct path_graph *graph = world->outside->paths;
 	const struct path_disk *disk = &graph->disks[node->id];
 	struct path_mark *mark = mark_of(world, message);
-	const bool was_running = disk->start < mark->held_since;
 
-	spend(graph, &mark->step, PATH_DISK_WAIT, node->id, was_running ? disk->end : disk->start);
-	if (!was_running && disk->end >= step_end(graph, mark->step))
-		extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end)->link = LINK_COUNTED;
+	if (disk->end < step_end(graph, mark->step))
+		return; /* The handler's CPU work takes longer. */
+	if (disk->start < mark->held_since && !follow_own_write(graph, disk->sync, mark)) {
+		spend(graph, &mark->step, PATH_DISK_WAIT, node->id, disk->end);
+		return;
+	}
+	spend(graph, &mark->step, PATH_DISK_WAIT, node->id, disk->start);
+	extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end)->link = LINK_COUNTED;
 }
 
 /* Each attempt of a client starts a new chain. A request for a session has no owner. */
@@ -292,7 +311,7 @@ never_inline void path_sync_started(struct world *world, const struct process *n
 
 	step->link = LINK_SYNC;
 	step->other = disk->first_write;
-	*disk = (struct path_disk){.sync = id, .start = world->now};
+	*disk = (struct path_disk){.sync = id, .start = world->now, .end = world->now};
 }
 
 never_inline void path_sync_blocks(struct world *world, const struct process *node)

@@ -24,20 +24,29 @@ static void chain_append(struct walk *walk, path_step_id id)
 	*(path_step_id *)path_element(walk->graph, PATH_CHAIN, walk->length++, sizeof(id)) = id;
 }
 
-/* Returns the cause of a step. Of the writes that share a sync, it prefers the operation's own. */
-static inline path_step_id cause_of(const struct walk *walk, const struct path_step *step)
+path_step_id path_own_write(const struct path_graph *graph, const struct path_operation *operation,
+			    const struct path_step *sync)
 {
-	if (step->link != LINK_SYNC || step->other == step->cause)
-		return step->cause;
-	for (path_step_id id = walk->operation->anchor; id >= step->other && id >= walk->first;) {
-		const struct path_step *anchor = path_step_at(walk->graph, id);
+	assert(sync->link == LINK_SYNC);
+	for (path_step_id id = operation->anchor; id >= sync->other && id >= graph->base;) {
+		const struct path_step *anchor = path_step_at(graph, id);
 
-		if (id <= step->cause && anchor->link == LINK_WRITE &&
-		    anchor->endpoint == step->endpoint)
+		if (id <= sync->cause && anchor->link == LINK_WRITE &&
+		    anchor->endpoint == sync->endpoint)
 			return id;
 		id = anchor->earlier_anchor;
 	}
-	return step->cause;
+	return 0;
+}
+
+/* Returns the cause of a step. Of the writes that share a sync, it prefers the operation's own. */
+static inline path_step_id cause_of(const struct walk *walk, const struct path_step *step)
+{
+	if (step->link != LINK_SYNC)
+		return step->cause;
+	path_step_id own = path_own_write(walk->graph, walk->operation, step);
+
+	return own ? own : step->cause;
 }
 
 /* Extends the chain from `id`. Returns true if it reaches a request of the operation. */
@@ -70,31 +79,37 @@ static bool try_other_writes(struct walk *walk)
 	return false;
 }
 
-/* Returns the length of the chain down to its earliest step after an anchor, or 0 if it has none.
- * The step must be on the anchor's node, unless `anywhere` is set. */
-static size_t find_join(const struct walk *walk, path_step_id id, bool anywhere)
+/* The places at which an operation may join another chain, in order of preference. The first keeps
+ * the round that produced the result, even if a rejection or a minority responded earlier. */
+enum join_rule { JOIN_BEFORE_LAST_MESSAGE, JOIN_ON_SAME_NODE, JOIN_ON_ANY_NODE, JOIN_RULES };
+
+/* Returns the length of the chain down to its earliest step after an anchor that the rule allows,
+ * or 0 if there is no such step. */
+static size_t find_join(const struct walk *walk, path_step_id id, enum join_rule rule)
 {
 	const struct path_step *anchor = path_step_at(walk->graph, id);
+	bool may_join = rule != JOIN_BEFORE_LAST_MESSAGE;
 	size_t length = 0;
 
 	for (size_t i = 1; i < walk->length && walk->chain[i] > id; i++) {
 		const struct path_step *step = path_step_at(walk->graph, walk->chain[i]);
-		bool is_eligible = anywhere ? step->endpoint < CLIENT_FIRST
-					    : step->endpoint == anchor->endpoint;
+		bool node_fits = rule == JOIN_ON_ANY_NODE ? step->endpoint < CLIENT_FIRST
+							  : step->endpoint == anchor->endpoint;
 
-		if (is_eligible && step->end >= anchor->end)
+		if (may_join && node_fits && step->end >= anchor->end)
 			length = i + 1;
+		may_join |= step->part == PATH_NETWORK;
 	}
 	return length;
 }
 
 /* Replaces the start of the chain by the path to the operation's latest delivery that it can join.
  * Returns the position of the step for which the operation waited, or 0 if there is none. */
-static size_t join_own_path(struct walk *walk, bool anywhere)
+static size_t join_own_path(struct walk *walk, enum join_rule rule)
 {
 	for (path_step_id id = walk->operation->anchor; id >= walk->first;) {
 		const struct path_step *anchor = path_step_at(walk->graph, id);
-		size_t length = anchor->link == LINK_WRITE ? 0 : find_join(walk, id, anywhere);
+		size_t length = anchor->link == LINK_WRITE ? 0 : find_join(walk, id, rule);
 
 		if (length) {
 			walk->length = length;
@@ -170,9 +185,8 @@ never_inline void path_follow(struct path_graph *graph, request_id id)
 	if (!follow_causes(&walk, graph->current) && !try_other_writes(&walk)) {
 		walk.length = 0;
 		follow_causes(&walk, graph->current);
-		join = join_own_path(&walk, false);
-		if (!join)
-			join = join_own_path(&walk, true);
+		for (unsigned rule = 0; rule < JOIN_RULES && !join; rule++)
+			join = join_own_path(&walk, (enum join_rule)rule);
 	}
 	graph->detail.totals = (struct operation_path){.id = id, .invoked = operation->invoked};
 	graph->detail.count = 0;
