@@ -162,16 +162,17 @@ void paxoscommit_begun(struct env *env, struct work *work, struct job *job)
 
 /* ---- Higher ballots -------------------------------------------------------------------------- */
 
-/* To all acceptors, in the leader's ballot. */
+/* Sends phase 1a or 2a to all acceptors. The ballot depends only on the boot count. */
 static void ask(struct env *env, struct paxoscommit *self, const struct job *job)
 {
 	const struct leading *leading = leading_of(self, job);
 	bool proposes = job->phase == PROPOSING;
 
 	for (unsigned i = 0; i < 2 * self->faults + 1; i++) {
-		struct phase_a *asks = env_send(env, acceptor_of(self, job->txn, i),
-						proposes ? PHASE_2A : PHASE_1A,
-						proposes ? rank_in(job->who, PROCESSES_MAX) : 0);
+		struct phase_a *asks = env_send_after(
+			env, self->work.manager.boot_write, acceptor_of(self, job->txn, i),
+			proposes ? PHASE_2A : PHASE_1A,
+			proposes ? rank_in(job->who, PROCESSES_MAX) : 0);
 		struct value *value = (struct value *)(asks + 1);
 
 		*asks = (struct phase_a){job->txn, job->who, leading->ballot};
@@ -198,6 +199,7 @@ void leader_takes_over(struct env *env, struct paxoscommit *self, uint64_t txn, 
 	if (!job)
 		return;
 	env_sometimes(env, TOOK_OVER);
+	job->depends_on = 0;
 	begin_ballot(env, self, job);
 }
 
