@@ -249,8 +249,8 @@ static void check_reads(const struct row *row)
 static void read_cells(const char *line, struct row *row)
 {
 	for (unsigned column = 0; column < COLUMNS; column++) {
-		line = strchr(line, '|');
-		CU_ASSERT_PTR_NOT_NULL_FATAL(line);
+		line += strcspn(line, "|");
+		CU_ASSERT_FATAL(*line == '|');
 		line += 1 + strspn(line + 1, " `");
 		int length = (int)strcspn(line, "`|");
 
