@@ -235,6 +235,20 @@ bool server_may_break_connections(const struct sample *sample)
 	return sample->model.survives_restart || detects_dead_connections(scenario);
 }
 
+/* Servers reconnect after other faults. An error in the middle of that is rarely tested.
+ * getsockopt() reports the end of a non-blocking connect(). */
+static void reset_new_connections(struct sample *sample)
+{
+	static const char *const calls[] = {"call accept", "call getsockopt", "call connect"};
+	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 4, 8));
+	const bool parsed = trigger_parse(&sample->scenario, calls[SAMPLE_PICK(sample, 2, 2, 1)],
+					  &nemesis->after);
+
+	assert(parsed);
+	nemesis->target.count = 0;
+	nemesis->weight[FAULT_RESET_CONNECTION] = 1;
+}
+
 /* A restart replaces a node's connections, so a test of their detection mostly gets no other fault.
  */
 void server_sample_connections(struct sample *sample)
@@ -259,4 +273,6 @@ void server_sample_connections(struct sample *sample)
 	nemesis->lasts = (struct distribution){
 		.a = sample_clamp(tests_detection ? scenario->heal : 2 * sample->recovery, 1,
 				  HOUR)};
+	if (!tests_detection && scenario->nemesis_count < NEMESES_MAX)
+		reset_new_connections(sample);
 }

@@ -55,6 +55,21 @@ static void every_voter_leads(void)
 	close_theatres();
 }
 
+/* In a cluster of five, each election has four candidates unless the rotation excludes some. */
+static void a_restarted_node_leads_early(void)
+{
+	open_theatres();
+	parse("protocol: raft, nodes: 5, app: register",
+	      "faults: [{at: 500ms, crash: n4, for: 10ms}]\nrun: {duration: 1s, leader_rotations: "
+	      "2}\n");
+	for (unsigned seed = 1; seed <= 20; seed++) {
+		run_seed(seed);
+		EQUAL(result.verdict, HOLDS);
+		CU_ASSERT(nodes_that_served_probes() >> 3 & 1);
+	}
+	close_theatres();
+}
+
 static void no_spare_node_means_no_rotation(void)
 {
 	const char *const clusters[] = {single, "protocol: raft, nodes: 2, app: register",
@@ -169,6 +184,7 @@ static void only_a_refusal_after_faults_is_a_violation(void)
 
 CU_TestInfo latent_tests[] = {
 	{"every voter leads and serves reads", every_voter_leads},
+	{"a restarted node leads early", a_restarted_node_leads_early},
 	{"a cluster without a spare node is not rotated", no_spare_node_means_no_rotation},
 	{"the rotation stays within the fault model", rotation_respects_the_fault_model},
 	{"the steps replay, and change no metric", steps_replay_and_leave_the_metrics},

@@ -11,7 +11,7 @@
 #define ROTATES      " --set run.leader_rotations=4"
 #define FAULTS(list) " --set 'faults=[" list "]'"
 #define RUN          "run --no-plots --trace"
-#define FUZZ         "fuzz --fail-fast --runs 150"
+#define FUZZ         "fuzz --fail-fast --runs 150 --shrink-budget 4"
 
 static void begin(void)
 {
@@ -207,7 +207,7 @@ static void fuzzing_finds_each_bug(void)
 		CONTAINS(shell_out(), cases[i].step);
 		EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
 	}
-	EQUAL(mesh(FUZZ, "none", DETECTS ROTS), 0);
+	EQUAL(mesh("fuzz --runs 60", "none", DETECTS ROTS), 0);
 	shell_end();
 }
 

@@ -3,7 +3,8 @@
  * and its traffic. Without arguments, it uses only the disk and the clocks.
  *
  * With arguments, it also sends datagrams to the other nodes, and accepts requests for HTTP, Redis,
- * Sentinel and ZooKeeper, to which it gives fixed responses.
+ * Sentinel and ZooKeeper, to which it gives fixed responses. With the argument `dial`, it also
+ * keeps a TCP connection to n1.
  */
 #include <arpa/inet.h>
 #include <dirent.h>
@@ -93,6 +94,15 @@ static void open_sockets(void)
 	}
 }
 
+static void dial(void)
+{
+	const struct sockaddr_in n1 = {AF_INET, htons(SENTINEL), {inet_addr("10.0.0.1")}, {0}};
+	const int fd = socket(AF_INET, SOCK_STREAM, 0);
+
+	if (used < SOCKETS && connect(fd, (const struct sockaddr *)&n1, sizeof(n1)) == 0)
+		sockets[used++] = (struct pollfd){fd, POLLIN, 0};
+}
+
 static void serve(nfds_t i)
 {
 	/* ZooKeeper's ConnectResponse: its size, timeout, session ID and password size. */
@@ -143,6 +153,8 @@ int main(int count, char **arguments)
 		next = microseconds(CLOCK_MONOTONIC) + TICK_MS * 1000L;
 		if (count > 1)
 			gossip();
+		if (tick == 1 && strcmp(arguments[count - 1], "dial") == 0)
+			dial();
 		write_files(tick++);
 	}
 	return 1;

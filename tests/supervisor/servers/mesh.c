@@ -41,6 +41,7 @@ struct message {
 static struct entry {
 	struct record record;
 	struct sockaddr_in client; /* It waits for the add, unless its port is 0. */
+	bool replicated;           /* A peer has sent it, so reads may return it. */
 } entries[ELEMENTS_MAX];
 static struct peer {
 	int socket;
@@ -167,8 +168,10 @@ static void receive_from(struct peer *peer)
 		enter_term(message.term);
 	if (message.element == NO_ELEMENT)
 		return;
-	struct sockaddr_in *client = &store(message.element)->client;
+	struct entry *entry = store(message.element);
+	struct sockaddr_in *client = &entry->client;
 
+	entry->replicated = true;
 	if (client->sin_port)
 		sendto(clients, "", 0, 0, (struct sockaddr *)client, sizeof(*client));
 	client->sin_port = 0;
@@ -222,7 +225,8 @@ static void serve_client(void)
 		store(element)->client = client;
 	} else if (term % NODES == self) {
 		for (size_t i = has_bug("forgets") ? loaded : 0; i < entry_count; i++)
-			view[count++] = ~entries[i].record.copy;
+			if (entries[i].replicated)
+				view[count++] = ~entries[i].record.copy;
 		sendto(clients, view, count * sizeof(*view), 0, (struct sockaddr *)&client,
 		       sizeof(client));
 	}

@@ -10,6 +10,7 @@ server:
   workload: g-set
   roles: {leader: now leading, follower: now following}
   timeout: 700ms
+  replica_lag: 8s
   sample_stalls: false
   survives: {disk_errors: false}
 
