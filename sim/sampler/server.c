@@ -235,17 +235,19 @@ bool server_may_break_connections(const struct sample *sample)
 	return sample->model.survives_restart || detects_dead_connections(scenario);
 }
 
-/* Servers reconnect after other faults. An error in the middle of that is rarely tested.
- * getsockopt() reports the end of a non-blocking connect(). */
-static void reset_new_connections(struct sample *sample)
+/* Resets a few of the connections with which servers replace broken ones, right after this call. */
+static void reset_new_connections(struct sample *sample, const char *call)
 {
-	static const char *const calls[] = {"call accept", "call getsockopt", "call connect"};
-	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 4, 8));
-	const bool parsed = trigger_parse(&sample->scenario, calls[SAMPLE_PICK(sample, 2, 2, 1)],
-					  &nemesis->after);
+	enum { ATTEMPTS = 16 };
+
+	if (sample->scenario.nemesis_count == NEMESES_MAX)
+		return;
+	struct nemesis *nemesis = add_after_startup(sample, ATTEMPTS);
+	const bool parsed = trigger_parse(&sample->scenario, call, &nemesis->after);
 
 	assert(parsed);
 	nemesis->target.count = 0;
+	nemesis->limit = (uint32_t)sample_uniform(sample, 1, 3);
 	nemesis->weight[FAULT_RESET_CONNECTION] = 1;
 }
 
@@ -273,6 +275,10 @@ void server_sample_connections(struct sample *sample)
 	nemesis->lasts = (struct distribution){
 		.a = sample_clamp(tests_detection ? scenario->heal : 2 * sample->recovery, 1,
 				  HOUR)};
-	if (!tests_detection && scenario->nemesis_count < NEMESES_MAX)
-		reset_new_connections(sample);
+	if (tests_detection)
+		return;
+	reset_new_connections(sample, "call accept");
+	/* getsockopt() reports the end of a non-blocking connect(). */
+	reset_new_connections(sample,
+			      sample_chance(sample, 60) ? "call getsockopt" : "call connect");
 }

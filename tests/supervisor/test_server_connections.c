@@ -211,6 +211,29 @@ static void fuzzing_finds_each_bug(void)
 	shell_end();
 }
 
+/* These programs have no leader, so each node is lost in turn. */
+static void maelstrom_workloads_rotate(void)
+{
+	static const char *const workloads[] = {"echo", "unique-ids", "broadcast", "pn-counter"};
+	char text[300];
+
+	begin();
+	EQUAL(shell("cp $BUILT/maelstrom/programs/workloads ."), 0);
+	for (size_t i = 0; i < sizeof(workloads) / sizeof(*workloads); i++) {
+		snprintf(
+			text, sizeof(text),
+			"scenario: 1\nname: m\ncluster: {nodes: 3}\nrun: {duration: 2s, "
+			"leader_rotations: 2}\n"
+			"maelstrom: {command: ./workloads %s, workload: %s, faults: [partition]}\n",
+			workloads[i], workloads[i]);
+		shell_file("m.yaml", text);
+		EQUAL(shell("$ORDEAL run m.yaml --no-plots && $ORDEAL check out/latest"), 0);
+		EQUAL(shell("grep -c 'partition.*begin' out/latest/history.jsonl"), 0);
+		CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
+	}
+	shell_end();
+}
+
 CU_TestInfo server_connections_tests[] = {
 	{"timeouts are those of Linux", timeouts_are_those_of_linux},
 	{"only the selected connection breaks", only_the_selected_connection_breaks},
@@ -219,4 +242,5 @@ CU_TestInfo server_connections_tests[] = {
 	{"restarted and damaged nodes lead", restarted_and_damaged_nodes_lead},
 	{"rot prefers growing files", rot_prefers_growing_files},
 	{"fuzzing finds each bug, and none in the correct server", fuzzing_finds_each_bug},
+	{"the workloads of Maelstrom rotate", maelstrom_workloads_rotate},
 	CU_TEST_INFO_NULL};
