@@ -123,13 +123,13 @@ static void stop_at_limit(void *context, uint64_t event, uint64_t digest)
 		pilot->world->stop = pilot->sums.unfinished = true;
 }
 
-/* One of four runs has the full wait after the heal, so fewer runs give a biased mean. */
+/* The first seven runs include each kind: with the full wait, with the short one, and brief. */
 static bool is_enough(const struct cpu_search *sums)
 {
-	enum { RUNS_LEAST = 4, RUNS_USUAL = 12, SECONDS_USUAL = 15 };
+	enum { RUNS_LEAST = 7, RUNS_USUAL = 12, RUNS_MOST = 200, SECONDS_USUAL = 15 };
 
 	if (sums->runs >= RUNS_USUAL)
-		return sums->cpu > SECOND / 2;
+		return sums->cpu > SECOND / 2 || sums->runs >= RUNS_MOST;
 	return sums->cpu > (sums->runs < RUNS_LEAST ? SEARCH_SECONDS_MAX : SECONDS_USUAL) * SECOND;
 }
 

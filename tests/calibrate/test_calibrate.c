@@ -261,6 +261,22 @@ static void polling_is_measured(void)
 	end();
 }
 
+/* The boot loops in a process that stays alive. Its native CPU time is the oracle. */
+static void a_running_server_counts(void)
+{
+	begin("cluster: {nodes: 1}\nrun: {duration: 1s, safety_only: true}\nfaults: []\n"
+	      "server: {command: 'sh {{cwd}}/boot sleep 9999', "
+	      "survives: {restart: false, disk_errors: false}}");
+	shell_file("boot", "i=0; while [ $i -lt 100000 ]; do i=$((i + 1)); done; \"$@\"\n");
+	EQUAL(shell("sh boot times | cut -dm -f2"), 0);
+	const double native = 1e9 * strtod(shell_out(), NULL);
+
+	CU_ASSERT(native > 0);
+	EQUAL(calibrate("--set 'workload={clients: 0}'"), 0);
+	CU_ASSERT((double)json_get_integer(member("cost", "cost"), "boot") > native / 4);
+	end();
+}
+
 CU_TestInfo calibrate_tests[] = {
 	{"a plug-in's boot, failover and capacity are measured", a_plugin_is_measured},
 	{"external nodes, Maelstrom programs and servers are measured", programs_are_measured},
@@ -273,4 +289,5 @@ CU_TestInfo calibrate_tests[] = {
 	{"a fast failover lowers the shortest timeout",
 	 a_fast_failover_lowers_the_shortest_timeout},
 	{"polling is measured", polling_is_measured},
+	{"a running server counts", a_running_server_counts},
 	CU_TEST_INFO_NULL};
