@@ -100,7 +100,7 @@ static void every_fault_is_identified(void)
 	for (int i = 0; i < 5; i++) {
 		char text[80];
 
-		snprintf(text, sizeof(text), "\"%d\"", i + 1);
+		snprintf(text, sizeof(text), "\"%d: pause\"", i + 1);
 		CONTAINS(shell_text("p.dat"), text);
 		snprintf(text, sizeof(text), "  %d: the long name of fault %d, starting at %g s\n",
 			 i + 1, i, 1 + i / 10.0);

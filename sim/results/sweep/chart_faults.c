@@ -22,7 +22,10 @@ static bool is_same_fault(const struct chart_fault *a, const struct chart_fault 
 static struct chart_onset gather_onset(struct chart *chart, size_t index, bool has_onset)
 {
 	const struct chart_fault *fault = &chart->faults[index];
-	struct chart_onset onset = {.first = fault->from, .last = fault->from, .name = fault->name};
+	struct chart_onset onset = {.first = fault->from,
+				    .last = fault->from,
+				    .name = fault->name,
+				    .kind = fault->kind};
 
 	for (size_t i = index, run = 0; i < chart->fault_count; i++) {
 		struct chart_fault *other = &chart->faults[i];
@@ -89,27 +92,32 @@ static int by_first_start(const void *a, const void *b)
 }
 
 /* Onsets at one position share a label, as in "crash / partition". A label that is longer than
- * `room` cm becomes their numbers. */
+ * `room` cm becomes their numbers, and their kind if that needs only half of the room. */
 static void name_onsets(struct chart *chart, double room)
 {
 	struct chart_onset *onsets = chart->onsets;
 
 	for (size_t first = 0, end; first < chart->onset_count; first = end) {
-		struct text names = {0};
+		struct text names = {0}, numbers = {0};
+		const char *kind = onsets[first].kind;
 
 		end = first + 1;
 		if (isnan(onsets[first].x))
 			continue;
 		text_add(&names, "%s", onsets[first].name);
-		for (; end < chart->onset_count && onsets[end].x - onsets[first].x < 0.03; end++)
+		for (; end < chart->onset_count && onsets[end].x - onsets[first].x < 0.03; end++) {
+			kind = strcmp(onsets[end].kind, kind) != 0 ? "" : kind;
 			if (strcmp(onsets[end].name, onsets[end - 1].name) != 0)
 				text_add(&names, " / %s", onsets[end].name);
-		if (chart_text_cm(names.bytes) <= room)
-			snprintf(onsets[first].text, SWEEP_LABEL_MAX, "%s", names.bytes);
-		else if (end == first + 1)
-			snprintf(onsets[first].text, SWEEP_LABEL_MAX, "%zu", end);
-		else
-			snprintf(onsets[first].text, SWEEP_LABEL_MAX, "%zu–%zu", first + 1, end);
+		}
+		text_add(&numbers, "%zu", first + 1);
+		if (end > first + 1)
+			text_add(&numbers, "–%zu", end);
+		if (*kind && chart_text_cm(numbers.bytes) + chart_text_cm(kind) <= room / 2)
+			text_add(&numbers, ": %s", kind);
+		snprintf(onsets[first].text, SWEEP_LABEL_MAX, "%s",
+			 chart_text_cm(names.bytes) <= room ? names.bytes : numbers.bytes);
+		free(numbers.bytes);
 		free(names.bytes);
 	}
 }

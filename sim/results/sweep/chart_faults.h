@@ -6,8 +6,8 @@
 
 /* A fault that runs have in common. */
 struct chart_onset {
-	double first, last; /* Its earliest and latest start. */
-	const char *name;   /* Borrowed. */
+	double first, last;      /* Its earliest and latest start. */
+	const char *name, *kind; /* Borrowed. */
 	size_t runs;
 	unsigned curves; /* A set. */
 	/* Set by chart_faults_place(). Positions are in cm from the left edge of the image. */
