@@ -20,6 +20,7 @@ median() {
 count() { median %.0f 1 "$@"; }
 percent() { median %.1f%% 100 "$@"; }
 ms() { median '%.0f&nbsp;ms' 1e-6 "$@"; }
+tenths() { median '%.1f&nbsp;ms' 1e-6 "$@"; }
 
 # fuzzed PATTERN: prints the group of the first match in the output of `ordeal fuzz`.
 fuzzed() {
@@ -92,6 +93,14 @@ sections() {
 		"$(ms $far 'Flexible Paxos') with Flexible Paxos and $(ms $far EPaxos) with EPaxos." \
 		"Next to the leader in Virginia, it took $(ms $near Raft)," \
 		"$(ms $near 'Flexible Paxos') and $(ms $near EPaxos)."
+
+	table=latency-breakdown/sweep.csv
+	section "Under load, a write waits for the disk and the CPU" \
+		"Ordeal follows each operation's critical path. A Raft write spent" \
+		"$(tenths path_network_ns Raft) on the network and $(tenths path_fsync_ns Raft) in" \
+		"fsync, and waited $(tenths path_disk_wait_ns Raft) for the disk. EPaxos spent" \
+		"$(tenths path_fsync_ns EPaxos) in $(count path_fsyncs EPaxos) successive fsyncs." \
+		"These are medians over loads and seeds."
 
 	section "Fuzzing finds a bug and minimizes it" \
 		"With this planted bug, voters ignore the candidate's log. Fuzzing needed no scenario," \

@@ -126,6 +126,7 @@ awk -F, '
 		printf "%s%s %.0f to %.0f ms", count++ ? "; " : "  ", $1, least / 1e6, most / 1e6
 	}
 	END { print "" }' "$out/latency-by-region/sweep.csv"
+step 0 sweep studies/latency-breakdown --seeds 1..2 --dir "$out/latency-breakdown"
 
 echo
 echo "6. Fuzzing finds and minimizes another planted bug: voters ignore the candidate's log"
@@ -146,7 +147,7 @@ fi
 # demo-page.sh has the titles of these sections, in the same order.
 step 0 report "$out/$raft/seed-1" "$out/$stale/seed-1" "$out/raft-vs-multipaxos" "$out/cap" \
 	"$out/coordinator-crash" "$out/twopc/latest" "$out/paxoscommit/latest" \
-	"$out/latency-by-region" "$out/found/latest" \
+	"$out/latency-by-region" "$out/latency-breakdown" "$out/found/latest" \
 	--plots latency,availability,leaders,transactions,messages --html "$out/index.html"
 
 "$(dirname "$0")/demo-page.sh" "$out" <"$out/index.html" >"$out/index.new"

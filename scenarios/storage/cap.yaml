@@ -13,7 +13,8 @@ workload: {clients: 8, rate: 200/s, arrival: poisson, keys: 200, timeout: 500ms,
   mix: {get: 50%, put: 50%}}
 run: {duration: 7s, heal: 6s, warmup: 1s}
 faults:
-  - {at: 2s, partition: [[n1, n2, c1, c2, c3, c4], [rest, c5, c6, c7, c8]], for: 3s}
+  - {at: 2s, partition: [[n1, n2, c1, c2, c3, c4], [rest, c5, c6, c7, c8]], for: 3s,
+    label: partition}
 expect: [safe, consistent, live]
 plots: []
 sweep:

@@ -11,8 +11,8 @@ workload:
   {clients: 100, arrival: poisson, rate: 100/s, keys: 64, timeout: 500ms, mix: {transfer: 100%}}
 run: {duration: 12s, warmup: 1s}
 faults:
-  - {at: 4700ms, drop: n1 -> all, type: Decision, for: 310ms}
-  - {at: 5s, crash: n1, for: 3s}
+  - {at: 4700ms, drop: n1 -> all, type: Decision, for: 310ms, label: decisions lost}
+  - {at: 5s, crash: n1, for: 3s, label: coordinator down}
 sweep:
   seeds: 1..20
   vary:

@@ -60,7 +60,7 @@ static void demo_fits_one_screen(void)
 	EQUAL(shell("test $(wc -l < screen) -le 40 && test $(wc -L < screen) -le 100"), 0);
 	EQUAL(shell("tail -n 1 screen | grep -x 'plots: demo/index.html'"), 0);
 	EQUAL(shell("grep -c '^ *reproduce: ' screen; grep -c '<section' demo/index.html"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n9\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n10\n");
 	EQUAL(shell("grep -rl '^sentence = ' --include='*.gp' demo"), 1); /* No plot is empty. */
 	CONTAINS(shell_text("demo/index.html"), "src=\"coordinator-crash/coordinator-crash.svg");
 	CONTAINS(shell_text("screen"), "linearizability violated: ");
@@ -78,13 +78,14 @@ static void demo_fits_one_screen(void)
 		    "demo/index.html | grep . || echo none)"),
 	      0);
 	EQUAL(shell("grep -A 1 '^<h2>[1-9]' demo/index.html | grep -c 'Conclusion.*[0-9]'"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "9\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "10\n");
 	/* The page computes its medians independently of `ordeal report --compare`. */
 	EQUAL(shell("ms=$(awk '/longest outage/ { printf \"%.0f\", $3; exit }' screen) && "
 		    "grep \"a longest outage of $ms&nbsp;ms\" demo/index.html"),
 	      0);
 	CONTAINS(shell_text("demo/index.html"), "raft-majority-partition/seed-1/latency.svg");
 	CONTAINS(shell_text("demo/index.html"), "src=\"latency-by-region/latency-by-region.svg");
+	CONTAINS(shell_text("demo/index.html"), "src=\"latency-breakdown/latency-breakdown.svg");
 	shell_end();
 }
 
