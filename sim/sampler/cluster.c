@@ -194,6 +194,7 @@ static void intersect_model(struct sample *sample, const struct fault_model *mod
 {
 	struct fault_model *all = &sample->model;
 
+	all->survives_restart &= model->survives_restart;
 	all->survives_lost_unsynced &= model->survives_lost_unsynced;
 	all->survives_reordered_unsynced &= model->survives_reordered_unsynced;
 	all->survives_corruption &= model->survives_corruption;
@@ -262,7 +263,8 @@ static void summarize(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
 
-	sample->model = (struct fault_model){.survives_lost_unsynced = true,
+	sample->model = (struct fault_model){.survives_restart = true,
+					     .survives_lost_unsynced = true,
 					     .survives_reordered_unsynced = true,
 					     .survives_corruption = true,
 					     .clock_drift_ppm = INT32_MAX};
