@@ -136,8 +136,8 @@ static const struct advice advice_rows[] = {
 	 "The code does not expect a late message, a failed call, or its files after a crash.",
 	 "Read the reported error, and the node's last events in trace.txt.",
 	 .in_process = "Stop in the handler with `ordeal run --gdb EVENT`.",
-	 .server = "The report says whether the node can start again. If it cannot, the ID lacks "
-	 "`.restarts`, and the finding is more serious. If it can, and the exit is deliberate, match "
+	 .server = "The report says whether the node can start again. If it cannot, the finding "
+	 "is more serious. If it can, and the exit is deliberate, match "
 	 "its log line with server.restart_on. Turning the fault off in server.survives hides all "
 	 "bugs that need it."},
 	{.names = "memory-leak|memory-limit|invalid-free|invalid-write",

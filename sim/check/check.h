@@ -87,6 +87,10 @@ struct told_fact {
 };
 
 enum { SENTENCE_MAX = 800, REASON_MAX = 128, SUBJECT_MAX = 320 };
+
+/* Whether a crashed server starts again, in order of severity. Databases store these numbers. */
+enum restart_outcome { RESTART_UNKNOWN, RESTART_WORKS, RESTART_NOT_READY, RESTART_FAILS };
+
 struct violation {
 	enum judge judge;
 	unsigned rule_id; /* enum rule_id (rules.h) */
@@ -103,6 +107,7 @@ struct violation {
 	unsigned newest_fact; /* The index of the fact that was added last. */
 	request_id request;   /* The operation that got no response, or 0. */
 	nanoseconds invoked;  /* The time of its invocation. */
+	enum restart_outcome restart;
 };
 
 struct check_result {

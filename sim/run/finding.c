@@ -29,21 +29,6 @@ uint32_t finding_hash(const char *text)
 	return (uint32_t)XXH3_64bits(text, strlen(text));
 }
 
-/* Returns the length of the FINDING_RESTARTS at the end of a crash's subject or ID, or 0. */
-static size_t restarts_length(const char *checker, const char *text)
-{
-	const char *last = strrchr(text, '.');
-
-	if (!last || strcmp(checker, judges[JUDGE_PROTOCOL_CRASHED].name) != 0)
-		return 0;
-	return strcmp(last, FINDING_RESTARTS) == 0 ? strlen(last) : 0;
-}
-
-bool finding_restarts(const struct finding_key *key)
-{
-	return restarts_length(key->checker, key->id) > 0;
-}
-
 void finding_key_set(struct finding_key *key, const char *protocol, const char *checker,
 		     const char *rule, const char *subject)
 {
@@ -54,9 +39,6 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 	copy_name(key->checker, checker);
 	copy_name(key->rule, rule);
 	snprintf(key->subject, SUBJECT_MAX, "%.*s", SUBJECT_MAX - 1, subject);
-	const size_t restarts = restarts_length(checker, key->subject);
-
-	key->subject[strlen(key->subject) - restarts] = '\0';
 	for (size_t used = 0; used + 1 < sizeof(tags); used += CRASH_TAG_LENGTH) {
 		char *mark = strchr(key->subject, CRASH_TAG_MARK);
 
@@ -77,8 +59,8 @@ void finding_key_set(struct finding_key *key, const char *protocol, const char *
 		snprintf(suffix, sizeof(suffix), "/%08" PRIx32, finding_hash(key->subject));
 	else if (length)
 		snprintf(suffix, sizeof(suffix), "/%.*s", PLAIN_SUBJECT_MAX, key->subject);
-	snprintf(key->id, FINDING_ID_MAX, "%s/%s/%s%s%s%s", key->protocol, key->checker, key->rule,
-		 suffix, tags, restarts ? FINDING_RESTARTS : "");
+	snprintf(key->id, FINDING_ID_MAX, "%s/%s/%s%s%s", key->protocol, key->checker, key->rule,
+		 suffix, tags);
 }
 
 bool finding_key_parse(struct finding_key *key, const char *id)
@@ -106,6 +88,21 @@ bool finding_matches(const struct finding_key *stored, const struct finding_key 
 				    strcmp(key->checker, judges[JUDGE_PROTOCOL_CRASHED].name) == 0);
 }
 
+bool finding_is_worse(const struct finding_key *key, enum restart_outcome other)
+{
+	return key->restart > RESTART_WORKS && key->restart > other;
+}
+
+/* A plug-in may have overwritten the violation, so the value indexes no table. */
+const char *finding_restart_name(const struct finding_key *key)
+{
+	if (key->restart == RESTART_WORKS)
+		return "works";
+	if (key->restart == RESTART_NOT_READY)
+		return "not-ready";
+	return key->restart == RESTART_FAILS ? "fails" : NULL;
+}
+
 /* NO_PROCESS selects the group that clients talk to. */
 static const char *protocol_name(const struct scenario *scenario, unsigned process)
 {
@@ -126,6 +123,7 @@ void finding_of_violation(const struct scenario *scenario, const struct violatio
 
 	finding_key_set(key, protocol_name(scenario, process), judges[violation->judge].name,
 			rule_table[violation->rule_id].id, violation->subject);
+	key->restart = violation->restart;
 }
 
 void finding_of_run(const struct scenario *scenario, const struct run_result *result,

@@ -12,8 +12,6 @@ enum { FINDING_NAME_MAX = 65, FINDING_ID_MAX = 256 };
 /* Values of CHECKER for an inconclusive run, and for a run whose process died. */
 #define FINDING_INCONCLUSIVE "unknown"
 #define FINDING_DIED         "died"
-/* Ends the ID of a server's crash if the node starts again. The ID without it matches both. */
-#define FINDING_RESTARTS ".restarts"
 
 struct finding_key {
 	char id[FINDING_ID_MAX]; /* Empty if there is no finding. */
@@ -23,6 +21,7 @@ struct finding_key {
 	 * The end of a server may have two hashes, OLD.NEW: that of release 1.3.0, and its cause.
 	 */
 	char subject[SUBJECT_MAX];
+	enum restart_outcome restart; /* Of one run. It is not a part of the ID. */
 };
 
 /* Fills `key` from its parts, none of which may point into it. `subject` may be empty. */
@@ -37,8 +36,10 @@ bool finding_key_parse(struct finding_key *key, const char *id);
  */
 bool finding_matches(const struct finding_key *stored, const struct finding_key *key);
 
-/* Returns whether the ID ends with FINDING_RESTARTS. */
-bool finding_restarts(const struct finding_key *key);
+/* Returns whether a crashed node stays out of service, and less so with the outcome `other`. */
+bool finding_is_worse(const struct finding_key *key, enum restart_outcome other);
+/* Returns the value of the JSON key `restart`, or NULL if the outcome is unknown. */
+const char *finding_restart_name(const struct finding_key *key);
 
 /* Identifies a violation. `scenario` is the scenario as it ran, with its random values chosen. */
 void finding_of_violation(const struct scenario *scenario, const struct violation *violation,

@@ -26,21 +26,6 @@ static bool is_listed(const struct scenario *scenario, const char *id)
 	return tested < JUDGES && tested != JUDGE_PROTOCOL_CRASHED && !scenario->sampling;
 }
 
-/* Returns whether the run continues after this crash. An entry with FINDING_RESTARTS adds that
- * suffix to `key`. It stops applying if the node keeps crashing after the heal, so that
- * restart_test() decides. */
-static bool is_known(const struct theatre *theatre, process_id node, struct finding_key *key)
-{
-	const size_t length = strlen(key->id);
-
-	if (is_listed(theatre->given, key->id))
-		return true;
-	if (theatre->crashes && theatre->crashes->after_heal[node] >= RESTART_ATTEMPTS)
-		return false;
-	snprintf(key->id + length, FINDING_ID_MAX - length, FINDING_RESTARTS);
-	return is_listed(theatre->given, key->id);
-}
-
 bool known_crashes_survive(struct world *world, process_id node, const char *what,
 			   const struct protocol_crash *crash)
 {
@@ -61,7 +46,7 @@ bool known_crashes_survive(struct world *world, process_id node, const char *wha
 			judges[JUDGE_PROTOCOL_CRASHED].name, rule_table[rule].id, crash->subject);
 	if (theatre->stepped || (needs_calm && world->healed))
 		return false;
-	if (!(tests_restart || is_known(theatre, node, &entry.key)) ||
+	if (!(tests_restart || is_listed(theatre->given, entry.key.id)) ||
 	    !faults_admit_crash(world, node))
 		return false;
 	if (!theatre->crashes) {
@@ -69,8 +54,6 @@ bool known_crashes_survive(struct world *world, process_id node, const char *wha
 		obligations_note(&theatre->result->obligations, OBLIGATION_NO_KNOWN_CRASH, "", 0,
 				 1);
 	}
-	if (world->healed)
-		theatre->crashes->after_heal[node]++;
 	cut_format(entry.sentence, SENTENCE_MAX, "n%u %s", node + 1U, what);
 	if (theatre->crashes->count < KNOWN_CRASHES_LISTED)
 		theatre->crashes->list[theatre->crashes->count++] = entry;

@@ -19,7 +19,6 @@ struct known_crashes {
 		nanoseconds time;
 		process_id node;
 	} list[KNOWN_CRASHES_LISTED];
-	uint8_t after_heal[PROCESSES_MAX]; /* The number of each node's crashes since the heal. */
 };
 
 /* Returns those of the last run, or NULL if it had none. They are valid until the next run. */

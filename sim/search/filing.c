@@ -169,6 +169,7 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 		saved_replay(options, finding->path, false, &earlier);
 		if (earlier.saved.state != SAVED_STILL_FAILING ||
 		    strcmp(earlier.saved.id, finding->key.id) != 0 ||
+		    finding->key.restart != earlier.restart ||
 		    is_less(finding->steps, finding->events, earlier.steps, earlier.events))
 			continue;
 		adopt(finding, &earlier);
@@ -299,6 +300,7 @@ static void take_size(struct found *finding, const struct shrunk *shrunk)
 	finding->events = shrunk->is.events;
 	finding->steps = shrunk->steps;
 	finding->whole = shrunk->whole;
+	finding->key.restart = shrunk->is.violation.restart;
 	_Static_assert(sizeof(finding->needs) == sizeof(shrunk->needs), "no key is cut");
 	memcpy(finding->needs, shrunk->needs, sizeof(finding->needs));
 	memcpy(finding->sentence, shrunk->is.violation.sentence, SENTENCE_MAX);

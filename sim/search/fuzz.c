@@ -45,6 +45,8 @@ static bool is_worth_filing(const struct fuzz_options *options, const struct fou
 {
 	if (finding->steps < UNTOLD && cluster_cost_of(options->frames[finding->frame]).slow)
 		return false;
+	if (finding_is_worse(&finding->key, failure->key.restart))
+		return false;
 	return !finding->known && !finding->whole && finding->filed < FILED_MOST &&
 	       2 * failure->operations < finding->operations;
 }
@@ -93,10 +95,19 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 
 	if (!finding)
 		return NULL;
+	const bool is_worse = finding_is_worse(&failure->key, finding->key.restart);
+
+	if (is_worse) { /* This run gets a new file, which the search then reports. */
+		finding->key.restart = failure->key.restart;
+		finding->events = failure->events;
+		finding->path[0] = finding->needs[0] = '\0';
+		memcpy(finding->sentence, failure->sentence, SENTENCE_MAX);
+	}
 	/* How far shrinking has come depends on the machine, and may not decide what is found. */
-	if (finding->runs++ && (crashed || most_are_convicted(at->fuzz)))
+	if (finding->runs++ && !is_worse && (crashed || most_are_convicted(at->fuzz)))
 		*news = find_behind(at, run, report);
-	if (finding->runs == 1 || (!*news && is_worth_filing(at->options, finding, failure))) {
+	if (finding->runs == 1 || is_worse ||
+	    (!*news && is_worth_filing(at->options, finding, failure))) {
 		fuzz_report_note(at->options, run, report, failure, finding);
 		*news = finding;
 	}

@@ -177,6 +177,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 
 	saved->state = state_of(campaign, fails);
 	out->events = result->events;
+	out->restart = now.restart;
 	out->is_settled = saved_state_passes(saved->state) &&
 			  campaign->nearby.other_violations <= campaign->nearby.reached;
 	if (saved->state == SAVED_EXCLUDED) {

@@ -14,6 +14,7 @@ struct saved_replay {
 	bool is_settled;    /* Its test passes, and other bugs have not ended most of its runs. */
 	struct found other; /* A finding that the replay has met and that is not known, if it has an
 			       ID. */
+	enum restart_outcome restart; /* Of its violation. */
 };
 
 /* Runs the file as `ordeal run` does, but writes no results. A child process reads the file, so

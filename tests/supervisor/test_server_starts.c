@@ -41,9 +41,10 @@ static void a_deliberate_exit_names_restart_on(void)
 	EQUAL(joined(RUN), 1);
 	CONTAINS(shell_out(), "n1 starts again");
 	CONTAINS(shell_out(), "server.restart_on");
-	CONTAINS(shell_out(), ID ".restarts ");
-	EQUAL(joined("$ORDEAL explain " ID ".123456.restarts"), 0);
-	CONTAINS(shell_out(), "starts again after a restart");
+	CONTAINS(shell_out(), ID " ");
+	CONTAINS(shell_text("out/latest/verdict.json"), "\"restart\": \"works\"");
+	EQUAL(joined("$ORDEAL explain " ID), 0);
+	CONTAINS(shell_out(), "can start again");
 	CONTAINS(shell_out(), "server.restart_on");
 	EQUAL(shell(RUN "--set server.restart_on=^Error"), 0);
 	shell_end();
@@ -67,7 +68,6 @@ static void restarts_are_classified(void)
 		write_server(cases[i][0]);
 		EQUAL(joined(RUN), 1);
 		CONTAINS(shell_out(), cases[i][1]);
-		EQUAL(!strstr(shell_out(), ".restarts"), !strstr(cases[i][1], "starts again"));
 	}
 	shell_end();
 }
@@ -78,16 +78,17 @@ static void a_transient_crash_hides_no_permanent_one(void)
 	shell_begin();
 	write_server("[ $n = 2 ] && [ $(od -An -N1 -tu1 /dev/urandom) -lt 100 ] && :>broken; "
 		     "[ $n = 2 -o -e broken ]");
-	EQUAL(joined(FUZZ "--runs 6 --found a"), 1);
-	CONTAINS(shell_out(), "[" ID "]");
-	CONTAINS(shell_out(), "[" ID ".restarts]");
-	CONTAINS(shell_out(), "explain " ID " ");
-	shell_file("known", ID ".restarts\n");
-	EQUAL(joined(FUZZ "--runs 6 --found b --known known"), 1);
+	/* The first run of this search is transient, and a later one is permanent. */
+	EQUAL(shell("for seed in $(seq 20); do " FUZZ "--seed $seed --runs 3 --found f$seed --db "
+		    "$seed.db >log; tr -s ' \\n' '  ' <log | grep -q 'n1 starts again.*cannot "
+		    "start' "
+		    "&& mv $seed.db both.db && break; done"),
+	      0);
+	EQUAL(shell("$ORDEAL merge both.db --json"), 1);
+	CONTAINS(shell_out(), "\"restart\": \"fails\"");
+	CONTAINS(shell_out(), "\"" ID "\"");
+	EQUAL(joined("$ORDEAL run --no-plots $(grep -o 'f[0-9]*/.*yaml' log | tail -1)"), 1);
 	CONTAINS(shell_out(), "cannot start again");
-	write_server("[ $n = 2 ]");
-	EQUAL(joined(FUZZ "--runs 2 --found c --known known"), 0);
-	CONTAINS(shell_out(), "cut short 0 of 2");
 	shell_file("known", ID "\n");
 	EQUAL(shell(RUN "--known known"), 0);
 	shell_end();

@@ -293,8 +293,6 @@ static int run_explain(int argc, char **argv)
 		return complain_of("explain takes one name; see: ordeal help explain");
 	struct query query = explain_all(argv[at], &key);
 
-	if (query.matches && finding_restarts(&key))
-		print_field("This finding", "The node starts again after a restart.");
 	if (!query.matches)
 		refuse(argv[at], last_part(&key), query.names.bytes);
 	free(query.names.bytes);

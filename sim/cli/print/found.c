@@ -267,16 +267,16 @@ static void print_heading(const struct found *finding)
 }
 
 /* Fills `order` with the known findings or the others, and returns their number. Crashes after
- * which the node starts again come last. */
+ * which the node cannot start again come first. */
 static unsigned order_findings(const struct fuzz *fuzz, bool known,
 			       const struct found *order[FINDINGS_MAX])
 {
 	unsigned count = 0;
 
-	for (int restarts = 0; restarts <= 1; restarts++)
+	for (int stays_down = 1; stays_down >= 0; stays_down--)
 		for (unsigned i = 0; i < fuzz->finding_count; i++)
 			if (fuzz->findings[i].known == known &&
-			    finding_restarts(&fuzz->findings[i].key) == restarts)
+			    finding_is_worse(&fuzz->findings[i].key, RESTART_WORKS) == stays_down)
 				order[count++] = &fuzz->findings[i];
 	return count;
 }

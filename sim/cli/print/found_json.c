@@ -49,6 +49,8 @@ static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding
 	if (finding->path[0])
 		put_scenario(object, finding, limits);
 	put_text(object, "state", found_state(fuzz, finding));
+	if (finding->key.restart)
+		put_text(object, "restart", finding_restart_name(&finding->key));
 	return object;
 }
 

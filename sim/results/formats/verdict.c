@@ -433,6 +433,8 @@ void verdict_put_ids(json_t *object, const struct scenario *scenario,
 	put_text(object, "rule_id",
 		 result->check.violated ? rule_table[result->check.first.rule_id].id : NULL);
 	put_text(object, "reason_id", result->reason_id);
+	if (finding.restart)
+		put_text(object, "restart", finding_restart_name(&finding));
 }
 
 /* What was loaded belongs to the build. */

@@ -1,16 +1,13 @@
 /* See restart.h. */
 #include "sim/run/blame/restart.h"
 
-#include <string.h>
-
 #include "sim/base/cut.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/faults/servers.h"
 #include "sim/run/context.h"
-#include "sim/run/finding.h"
 
-enum { POLLS_PER_TIMEOUT = 8, EVENTS_MAX = 200000 };
+enum { RESTART_ATTEMPTS = 3, POLLS_PER_TIMEOUT = 8, EVENTS_MAX = 200000 };
 
 static void stay_down(struct world *world, process_id node)
 {
@@ -94,7 +91,6 @@ bool restart_test(const struct theatre *theatre, struct violation *violation,
 	if (!applies(theatre, violation) || !drain_completes(theatre, &drain))
 		return false;
 	const bool works = drain.restart == RESTART_WORKS;
-	const size_t length = strlen(violation->subject);
 
 	assert(drain.restart != RESTART_UNKNOWN);
 	cut_format(
@@ -102,7 +98,6 @@ bool restart_test(const struct theatre *theatre, struct violation *violation,
 		works && violation->rule_id == RULE_PROGRAM_EXITED
 			? "; if the exit is deliberate, match its log line with server.restart_on"
 			: "");
-	if (works)
-		snprintf(violation->subject + length, SUBJECT_MAX - length, FINDING_RESTARTS);
+	violation->restart = drain.restart;
 	return true;
 }

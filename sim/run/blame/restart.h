@@ -7,10 +7,8 @@
 
 #include "sim/run/run.h"
 
-enum { RESTART_ATTEMPTS = 3 };
-
 /* If `violation` is a server's crash in the current event, this performs the experiment and writes
- * its result as a clause. If the node starts again, the subject gets FINDING_RESTARTS. Returns
+ * its result as a clause and into `violation->restart`. Returns
  * false, and changes nothing, for other violations or without a result. */
 bool restart_test(const struct theatre *theatre, struct violation *violation,
 		  char clause[SENTENCE_MAX / 2]);

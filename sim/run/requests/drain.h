@@ -8,8 +8,6 @@
 
 #include "sim/run/run.h"
 
-enum restart_outcome { RESTART_UNKNOWN, RESTART_WORKS, RESTART_NOT_READY, RESTART_FAILS };
-
 struct drain {
 	enum drain_goal {
 		DRAIN_RESPONSE = 1, /* The request gets any response, or is disturbed. */

@@ -16,6 +16,7 @@ enum { KEEP_EVERY_MS = 1000, TOTAL_NAME_MAX = 80 };
 /* The names in the table `totals` are stored keys, not messages. They never change. */
 #define CHECKS_KEY "checks of "
 #define RUNS_KEY   "runs judged by "
+#define RESTART_KEY  "restart after " /* A finding's ID, frame and seed follow. */
 #define REQUIRED_KEY "required "
 #define POINT_KEY    "point %lld " /* Of a sweep, from 1. Release 1.5.0 has no such prefix. */
 
@@ -318,6 +319,15 @@ bool database_keep_if_due(struct database *database)
 	return wall_ms() - database->began < KEEP_EVERY_MS || database_keep(database);
 }
 
+static bool put_restart(struct database *database, const struct found *found)
+{
+	return !finding_restart_name(&found->key) ||
+	       sql_execute(database,
+			   "REPLACE INTO totals VALUES ('" RESTART_KEY "%q %u %lld', %u, %d)",
+			   found->key.id, found->frame, (long long)found->seed,
+			   database->options->shard + 1, (int)found->key.restart);
+}
+
 bool database_file(struct database *database, const struct found *found)
 {
 	return !database->failed && database_begin_transaction(database) &&
@@ -328,7 +338,7 @@ bool database_file(struct database *database, const struct found *found)
 			   found->frame, (long long)found->seed, (long long)found->operations,
 			   found->filed, found->whole, found->steps, (long long)found->events,
 			   found->inconclusive, found->died, found->key.id, found->key.subject) &&
-	       database_keep(database);
+	       put_restart(database, found) && database_keep(database);
 }
 
 bool database_add(struct database *database, const struct performed *run)
@@ -402,7 +412,7 @@ static void read_key(const char *id, const char *subject, const char *signature,
 		finding_key_set(key, "_", FINDING_INCONCLUSIVE, LEGACY_UNCLASSIFIED, signature);
 }
 
-/* What several shards have found is told as shortly as any has it. */
+/* If several shards have a finding, the most serious run is reported, and then the shortest. */
 static void read_findings(struct database *database, struct fuzz *fuzz)
 {
 	long long end = fuzz->gap_end ? (long long)fuzz->gap_end : INT64_MAX;
@@ -410,7 +420,8 @@ static void read_findings(struct database *database, struct fuzz *fuzz)
 		database,
 		"SELECT signature, f.run, count(r.run), steps, f.events, sentence, path,"
 		" f.frame, f.seed, operations, filed, whole, inconclusive, died, id, subject,"
-		" f.run NOT IN (SELECT run FROM runs)"
+		" f.run NOT IN (SELECT run FROM runs), (SELECT max(value) FROM totals"
+		" WHERE total = '" RESTART_KEY "' || id || ' ' || f.frame || ' ' || f.seed)"
 		" FROM findings f LEFT JOIN runs r ON r.finding = f.run AND r.run < %lld"
 		" WHERE f.run < %lld GROUP BY f.run ORDER BY f.run",
 		end, end);
@@ -419,6 +430,7 @@ static void read_findings(struct database *database, struct fuzz *fuzz)
 		struct finding_key key;
 
 		read_key(sql_text(query, 14), sql_text(query, 15), sql_text(query, 0), &key);
+		key.restart = (enum restart_outcome)sqlite3_column_int(query, 17);
 		struct found *found = fuzz_finding(database->options, fuzz, &key,
 						   sql_text(query, 0));
 		unsigned steps = (unsigned)sqlite3_column_int(query, 3);
@@ -427,8 +439,13 @@ static void read_findings(struct database *database, struct fuzz *fuzz)
 		if (!found)
 			continue;
 		found->runs += (uint64_t)sqlite3_column_int64(query, 2);
-		if (found->first && (!filed || (found->path[0] && steps >= found->steps)))
+		const bool is_shorter = steps < found->steps &&
+					!finding_is_worse(&found->key, key.restart);
+		const bool is_better = is_shorter || finding_is_worse(&key, found->key.restart);
+
+		if (found->first && (!filed || (found->path[0] && !is_better)))
 			continue;
+		found->key.restart = key.restart;
 		if (!found->first)
 			found->first = (uint64_t)sqlite3_column_int64(query, 1);
 		found->steps = steps;

@@ -143,7 +143,7 @@ bool reproduces(const struct candidate *candidate, struct shrunk *shrunk)
 {
 	struct trial_limits unlimited = TRIAL_UNLIMITED;
 
-	return trials(candidate, 1, &unlimited, shrunk->finding.id, &shrunk->is) == 0;
+	return trials(candidate, 1, &unlimited, &shrunk->finding, &shrunk->is) == 0;
 }
 
 /* Returns whether the finding remains if slowness is waived. Fuzzing always waives it. */

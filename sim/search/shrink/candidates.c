@@ -166,7 +166,7 @@ unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned 
 
 	for (unsigned i = 0; i < count; i++)
 		limit_candidate(at, &candidates[i]);
-	found = trials(candidates, count, &at->limits, shrunk->finding.id, &convicted);
+	found = trials(candidates, count, &at->limits, &shrunk->finding, &convicted);
 	shrunk->trials += found < count ? found + 1 : count;
 	if (found < count) {
 		free(shrunk->text);

@@ -71,13 +71,13 @@ static bool passes(const struct shrinking *at, char *text, struct trial_limits *
 
 	candidate.text = text;
 	/* Only a run that passes has the empty finding ID. */
-	if (trials(&candidate, 1, limits, "", &unused) != 0)
+	if (trials(&candidate, 1, limits, &(struct finding_key){0}, &unused) != 0)
 		return false;
 	candidate.seeds = affordable < SEEDS ? (unsigned)affordable : SEEDS;
 	candidate.events_max = 4 * at->shrunk->is.events + LONG;
 	candidate.events_total = at->slow ? 2 * LONG : COARSE_EVENTS;
 	return candidate.seeds < 2 ||
-	       trials(&candidate, 1, limits, at->shrunk->finding.id, &unused) != 0;
+	       trials(&candidate, 1, limits, &at->shrunk->finding, &unused) != 0;
 }
 
 void find_needs(struct shrinking *at, const json_t *causes)

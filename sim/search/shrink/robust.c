@@ -95,7 +95,7 @@ static bool keep_if(struct shrinking *at, struct scenario *changed, unsigned per
 		.limits = at->options->limits,    .nearby_work = at->measurement_work};
 	struct convicted is;
 	const bool kept = (!percent || strcmp(candidate.text, shrunk->text) != 0) &&
-			  trials(&candidate, 1, &at->limits, shrunk->finding.id, &is) == 0 &&
+			  trials(&candidate, 1, &at->limits, &shrunk->finding, &is) == 0 &&
 			  rate_of(&is.nearby) >=
 				  rate_of(&shrunk->is.nearby) * percent / 100 + (percent > 100);
 

@@ -189,7 +189,7 @@ static void remove_warnings(struct shrinking *at)
 
 	scenario_free(scenario);
 	if (strcmp(candidate.text, at->shrunk->text) != 0 &&
-	    trials(&candidate, 1, &TRIAL_UNLIMITED, at->shrunk->finding.id, &is) == 0 &&
+	    trials(&candidate, 1, &TRIAL_UNLIMITED, &at->shrunk->finding, &is) == 0 &&
 	    is.events <= at->shrunk->is.events)
 		go_back(at, candidate.text, is);
 	else

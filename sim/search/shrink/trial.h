@@ -60,6 +60,6 @@ void trials_keep_workers(bool keep);
 /* Returns the first candidate that has the finding. Returns `count` if none does, if a limit is
  * reached first, or after an interrupt. The work that is charged does not depend on `jobs`. */
 unsigned trials(const struct candidate *, unsigned count, struct trial_limits *limits,
-		const char *finding_id, struct convicted *);
+		const struct finding_key *finding, struct convicted *);
 
 #endif
