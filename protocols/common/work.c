@@ -181,9 +181,18 @@ static void execute_all(struct env *env, struct work *work, struct job *job)
 	job_wait(env, work, job);
 }
 
-static bool begin_anew(struct env *env, struct work *work, struct job *job)
+static uint64_t next_txn_id(struct env *env, struct work *work)
 {
 	uint64_t txn = manager_name_txn(env, &work->manager, ++work->begun);
+
+	if (work->begun % TXNS_PER_BOOT == 0)
+		work->manager.boot_write = env_log_ticket(env);
+	return txn;
+}
+
+static bool begin_anew(struct env *env, struct work *work, struct job *job)
+{
+	uint64_t txn = next_txn_id(env, work);
 	struct job *next = NULL;
 
 	if (work->begun % TXNS_PER_BOOT == 0) /* This handler has now forced a write. */
@@ -238,8 +247,7 @@ void work_request(struct env *env, void *state, const struct request *request)
 		env_refuse(env, request->id);
 		return;
 	}
-	struct job *job = job_start(env, work, manager_name_txn(env, &work->manager, ++work->begun),
-				    who);
+	struct job *job = job_start(env, work, next_txn_id(env, work), who);
 
 	if (!job) {
 		env_redirect(env, request->id, env_self(env)); /* not now */
