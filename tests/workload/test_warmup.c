@@ -135,7 +135,8 @@ static void regression_tests_keep_their_runs(void)
 	static const char *const tests[] = {
 		"expect: [baseline]\n",
 		"expect: [{messages_per_operation: {max: 99}}]\n",
-		"expect: [{latency: {p99: 1s}}]\nfaults: [{at: 2s, crash: n1}]\n",
+		"expect: [{latency: {p99: 1s}}]\n",
+		"expect: [{availability: {min: 99%}}]\n",
 		"regression: {finding: raft/log-matching/x}\n",
 	};
 
@@ -146,7 +147,7 @@ static void regression_tests_keep_their_runs(void)
 	for (size_t i = 0; i < sizeof(tests) / sizeof(tests[0]); i++) {
 		measure(OPEN "operations: 5", tests[i]);
 		CU_ASSERT_FALSE(scenario->workload.connect);
-		CU_ASSERT(i > 1 || scenario_world_hash(scenario) == hash);
+		CU_ASSERT(i > 3 || scenario_world_hash(scenario) == hash);
 	}
 	close_theatres();
 }

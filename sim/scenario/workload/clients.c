@@ -10,22 +10,12 @@ bool scenario_can_connect(const struct scenario *scenario)
 	return scenario->warmup > scenario->workload.starts && !scenario->workload.script_count;
 }
 
-/* Extra operations change the totals of a run. They also change the effect of a fault, because a
- * connected client first tries the old leader. */
-static bool depends_on_connecting(const struct scenario *scenario, enum expectation_kind kind)
+/* Extra operations change totals, timing and evicted sessions, so any metric can get worse. */
+static bool depends_on_connecting(enum expectation_kind kind)
 {
-	switch (kind) {
-	case EXPECT_VIOLATION:
-	case EXPECT_BASELINE:
-	case EXPECT_MESSAGES: return true;
-	case EXPECT_AVAILABILITY:
-	case EXPECT_RECOVERS:
-	case EXPECT_LATENCY:
-	case EXPECT_ELECTIONS:
-		return scenario->fault_count || scenario->nemesis_count ||
-		       failures_enabled(&scenario->failures);
-	default: return false;
-	}
+	const bool bounds_metric = kind >= EXPECT_AVAILABILITY && kind <= EXPECT_ELECTIONS;
+
+	return bounds_metric || kind == EXPECT_BASELINE || kind == EXPECT_VIOLATION;
 }
 
 bool scenario_connects_by_default(const struct scenario *scenario)
@@ -33,7 +23,7 @@ bool scenario_connects_by_default(const struct scenario *scenario)
 	if (regression_is_finding(&scenario->regression) || scenario->override_count)
 		return false;
 	for (unsigned i = 0; i < scenario->expectation_count; i++)
-		if (depends_on_connecting(scenario, scenario->expect[i].kind))
+		if (depends_on_connecting(scenario->expect[i].kind))
 			return false;
 	return scenario_can_connect(scenario);
 }
