@@ -14,6 +14,7 @@
 #include "sim/world/guard/contract.h"
 #include "sim/world/guard/misuse.h"
 #include "sim/world/network/internal.h"
+#include "sim/world/path/hooks.h"
 #include "sim/world/reports.h"
 #include "sim/world/trace/internal.h"
 #include "sim/world/trace/values.h"
@@ -286,8 +287,9 @@ void env_later(struct env *env, void (*call)(struct env *, void *state, void *ar
 }
 
 /* `call` starts the message of an error: "called env_reply". */
-static always_inline void answer_client(struct env *env, const char *call, ticket_t after, enum message_kind kind,
-			  request_id id, uint32_t whom, const void *answer, size_t size)
+static always_inline void answer_client(struct env *env, const char *call, ticket_t after,
+					enum message_kind kind, request_id id, uint32_t whom,
+					const void *answer, size_t size)
 {
 	struct process *process = process_of(env);
 	struct world *world = process->world;
@@ -691,8 +693,11 @@ static inline void carry_observation(struct world *world, struct process *proces
 	bool promise = is_promise(effect->what);
 	ticket_t after = process->disk.forced;
 
-	if (txn_promise_is(effect->what) && after > process->disk.durable)
-		after = txn_promise_ticket(world, process, effect);
+	if (effect->what >= SAW_TXN_BEGUN && effect->what <= SAW_UNLOCKED) {
+		PATH_NOTE(path_txn_observed, world, process, effect);
+		if (txn_promise_is(effect->what) && after > process->disk.durable)
+			after = txn_promise_ticket(world, process, effect);
+	}
 	bool writing = after > process->disk.durable;
 
 	if (promise && observer && !writing)
@@ -790,8 +795,8 @@ void handler_may_end(struct process *process, handler_call *call, const void *wi
 	outside->way_out = SHUT;
 }
 
-/* A node can crash before any effect but a report, a charge or evidence, so that adding one of those
- * to a protocol moves no crash. */
+/* A node can crash before any effect but a report, a charge or evidence, so that adding one of
+ * those to a protocol moves no crash. */
 static bool is_crash_point(const struct effect *effect)
 {
 	return effect->kind != EFFECT_REPORT && effect->kind != EFFECT_CHARGE &&

@@ -300,6 +300,29 @@ static void reordered_writes_keep_their_round(void)
 	close_theatres();
 }
 
+/* With one key, all clients but one wait for its lock. Each still pays for only one commit. */
+static void lock_queue_is_node_wait(void)
+{
+	static const struct {
+		const char *protocol;
+		unsigned fsyncs, most_messages;
+	} commits[] = {{"twopc", 2, 6}, {"threepc", 1, 8}, {"paxoscommit", 2, 7}};
+
+	open_theatres();
+	for (size_t i = 0; i < sizeof(commits) / sizeof(commits[0]); i++) {
+		storage_parse("cluster: {protocol: %s, nodes: 3, app: kv}\ndisk: {sync: 2ms}\n"
+			      "network: {mode: connections, default: {latency: 1ms}}\n"
+			      "workload: {clients: 6, keys: 1, patience: 0s, mix: {put: 100%%}}\n"
+			      "run: {duration: 2s, warmup: 1s}\n",
+			      commits[i].protocol);
+		run_with_paths(1);
+		CU_ASSERT_DOUBLE_EQUAL(means.path_fsyncs, commits[i].fsyncs, 0.05);
+		CU_ASSERT(means.path_messages <= commits[i].most_messages);
+		CU_ASSERT(means.path_node_wait > means.path_latency / 2);
+	}
+	close_theatres();
+}
+
 static void external_nodes_have_paths(void)
 {
 	shell_begin();
@@ -449,6 +472,7 @@ CU_TestInfo critical_path_tests[] = {
 	 batches_wait_in_their_node},
 	{"a write that another request carries still waits for a disk",
 	 reordered_writes_keep_their_round},
+	{"the commits of a lock's earlier holders are node wait", lock_queue_is_node_wait},
 	{"the summary has the breakdown of external nodes", external_nodes_have_paths},
 	{"an operation's own running fsync is no wait", slow_own_write_is_critical},
 	{"a supervised program's breakdown is approximate", supervised_paths_are_approximate},

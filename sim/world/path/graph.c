@@ -37,7 +37,7 @@ void path_enable(struct world *world)
 	memset(graph->disks, 0, sizeof(graph->disks));
 	graph->oldest = graph->operation_end = graph->result_count = 0;
 	graph->base = graph->next = graph->limit = 1;
-	graph->current_event = graph->detail_event = UINT64_MAX;
+	graph->current_event = graph->detail_event = graph->unlock_event = UINT64_MAX;
 	world->outside->paths = graph;
 }
 

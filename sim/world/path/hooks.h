@@ -36,6 +36,9 @@ void path_sync_ended(struct world *, const struct process *);
 /* The current handler has charged `duration` of the CPU, which ends at `sending_until`. */
 void path_cpu_charged(struct world *, const struct process *, nanoseconds duration);
 
+/* The current handler reports an observation about a transaction or its locks. */
+void path_txn_observed(struct world *, const struct process *, const struct effect *saw);
+
 /* Frees the graph, if any run has had one. */
 void path_free(struct world *);
 

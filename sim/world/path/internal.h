@@ -10,9 +10,10 @@ typedef uint64_t path_step_id;
 
 enum path_link {
 	LINK_PLAIN,
-	LINK_COUNTED, /* A whole message delay or fsync. */
-	LINK_WRITE,   /* `other` is the previous write of the same sync. */
-	LINK_SYNC     /* The start of a sync. `cause` is its last write, and `other` its first. */
+	LINK_COUNTED,  /* A whole message delay or fsync. */
+	LINK_HANDOVER, /* A handler releases a lock, and grants one to the transaction `other`. */
+	LINK_WRITE,    /* `other` is the previous write of the same sync. */
+	LINK_SYNC      /* The start of a sync. `cause` is its last write, and `other` its first. */
 };
 
 /* The interval from the end of `cause` to `end`. Work that a handler has charged ends in the
@@ -33,6 +34,7 @@ struct path_operation {
 	path_step_id first; /* No earlier step belongs to it. 0 unless the operation is open. */
 	/* The latest of its anchors: the deliveries to another node and the writes that it owns. */
 	path_step_id anchor;
+	uint64_t txn; /* Its latest transaction, if the protocol reports one. */
 };
 
 struct path_disk {
@@ -64,6 +66,7 @@ struct path_graph {
 	size_t result_count;
 	struct path_detail detail; /* Of the response in event `detail_event`. */
 	uint64_t detail_event;
+	uint64_t unlock_event; /* The latest event that released a lock. */
 	struct path_disk disks[PROCESSES_MAX];
 	struct region regions[PATH_REGIONS];
 };

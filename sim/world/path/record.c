@@ -277,6 +277,30 @@ never_inline void path_cpu_charged(struct world *world, const struct process *no
 		  node->cpu.sending_until);
 }
 
+/* ---- Locks ----------------------------------------------------------------------------------- */
+
+never_inline void path_txn_observed(struct world *world, const struct process *node,
+				    const struct effect *saw)
+{
+	struct path_graph *graph = world->outside->paths;
+
+	if (saw->what == SAW_TXN_BEGUN) {
+		struct path_operation *operation = path_operation_of(graph, request_number(saw->c));
+
+		if (operation)
+			operation->txn = saw->a;
+	} else if (saw->what == SAW_UNLOCKED) {
+		graph->unlock_event = world->events;
+	} else if (saw->what == SAW_LOCKED && graph->unlock_event == world->events) {
+		path_step_id *current = current_step(world, node->id);
+		struct path_step *step = extend(graph, current, PATH_NODE_WAIT, node->id,
+						greater(world->now, step_end(graph, *current)));
+
+		step->link = LINK_HANDOVER;
+		step->other = saw->b;
+	}
+}
+
 /* ---- The disk -------------------------------------------------------------------------------- */
 
 never_inline void path_write_issued(struct world *world, const struct process *node,

@@ -49,6 +49,13 @@ static inline path_step_id cause_of(const struct walk *walk, const struct path_s
 	return own ? own : step->cause;
 }
 
+/* Returns true if another chain hands a lock to the operation's transaction in this step. */
+static inline bool waited_for_lock(const struct walk *walk, const struct path_step *step)
+{
+	return step->link == LINK_HANDOVER && step->other == walk->operation->txn &&
+	       step->owner != walk->number;
+}
+
 /* Extends the chain from `id`. Returns true if it reaches a request of the operation. */
 static bool follow_causes(struct walk *walk, path_step_id id)
 {
@@ -58,6 +65,8 @@ static bool follow_causes(struct walk *walk, path_step_id id)
 		chain_append(walk, id);
 		if (step->part == PATH_CLIENT)
 			return step->owner == walk->number;
+		if (waited_for_lock(walk, step))
+			return false;
 		id = cause_of(walk, step);
 	}
 	return false;
