@@ -40,6 +40,7 @@ struct aim {
 	/* A node stops just before the only target, a file operation of its first boot. The
 	 * target's times are fractions of the protocol's longest timeout. */
 	bool at_boot;
+	bool full_wait; /* The run gets all liveness checks. It is never inherited. */
 	unsigned target_count;
 	struct aim_target targets[AIM_TARGETS_MAX];
 };

@@ -248,6 +248,34 @@ static void check_survey(struct scenario *frame, uint64_t seed)
 	aiming_free(aiming);
 }
 
+/* The points of this server's boot outlast the survey. */
+static unsigned count_long_runs_with_full_wait(struct scenario *frame, uint64_t seed)
+{
+	enum { RUNS = 40 };
+	const struct aiming_result reached = {
+		.heal = 1000000000, .timeout = 100000000, .point_count = RUNS};
+	struct aiming *aiming = aiming_new(&frame, 1, seed);
+	struct point_count points[RUNS];
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < RUNS; i++) {
+		points[i] = (struct point_count){.count = 2, .last = reached.heal / 2};
+		snprintf(points[i].text, POINT_TEXT_MAX, "call rename f.%u", i);
+	}
+	for (uint64_t run = 0; run < RUNS; run++) {
+		EQUAL(aiming_prepare(aiming, run), run);
+		const struct scenario *chosen = aiming_frame(aiming, run);
+		struct sample *sample = sample_new(chosen, frame, seed + run);
+
+		if (!chosen->aim || !chosen->aim->at_boot)
+			count += !sample_scenario(sample)->end_on_recovery;
+		sample_free(sample);
+		aiming_add_result(aiming, run, &reached, points);
+	}
+	aiming_free(aiming);
+	return count;
+}
+
 static void the_survey_takes_each_point_once(void)
 {
 	REQUIRE("x86-64");
@@ -258,6 +286,8 @@ static void the_survey_takes_each_point_once(void)
 
 	for (uint64_t seed = 1; seed < 2000; seed += 100)
 		check_survey(frame, seed);
+	for (uint64_t seed = 1; seed < 10; seed++)
+		CU_ASSERT(count_long_runs_with_full_wait(frame, seed) >= 3);
 	scenario_free(frame);
 	shell_end();
 }

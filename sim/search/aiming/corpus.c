@@ -266,6 +266,7 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 		aim->seeds[stage] = aim->run_seed;
 	if (run < SURVEY_RUNS && aiming->survey[run].target.count) {
 		aim->at_boot = aiming->survey[run].at_boot;
+		aim->full_wait = aiming->survey[run].full_wait;
 		add_target(aiming, &aiming->survey[run].target, &pcg, aim);
 		return true;
 	}
@@ -290,6 +291,7 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	    chance(&pcg, entry->parent_count < PARENTS_MAX ? REPLAYS_RARE : REPLAYS_OTHER)) {
 		*aim = parent->aim;
 		aim->own_seed = seed;
+		aim->full_wait = false;
 		add_target(aiming, visit_of(&parent->profile, entry->point), &pcg, aim);
 		return true;
 	}

@@ -21,7 +21,7 @@ struct survey_point {
 
 struct survey_run {
 	struct aiming_visit target; /* Its count is 0 if the run is not part of the survey. */
-	bool at_boot;               /* See struct aim. */
+	bool at_boot, full_wait;    /* See struct aim. */
 };
 
 struct learning_run {

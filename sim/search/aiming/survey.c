@@ -111,7 +111,7 @@ static bool plan_run(struct aiming *aiming, uint64_t run, enum survey_phase phas
 		visit.first = visit.last = visit.boot;
 	else if (visit.first < visit.last / 2) /* The nemesis must not wait during the boot. */
 		visit.first = visit.last / 2;
-	aiming->survey[run] = (struct survey_run){visit, phase == SURVEY_BOOT};
+	aiming->survey[run] = (struct survey_run){.target = visit, .at_boot = phase == SURVEY_BOOT};
 	entry->planned[phase] = true;
 	return true;
 }
@@ -123,7 +123,8 @@ static void take_turn(struct aiming *aiming, uint64_t run)
 	enum turn { USUAL, BOOT, LATER, CHEAPER };
 	static const enum turn turns[] = {USUAL, CHEAPER, BOOT, LATER, BOOT, CHEAPER, BOOT};
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
-	const enum turn turn = turns[run / aiming->frame_count % (sizeof(turns) / sizeof(*turns))];
+	const uint64_t nth = run / aiming->frame_count, period = sizeof(turns) / sizeof(*turns);
+	const enum turn turn = turns[nth % period];
 
 	if (turn == USUAL || !survey_applies(frame))
 		return;
@@ -135,6 +136,10 @@ static void take_turn(struct aiming *aiming, uint64_t run)
 		return;
 	if (turn != BOOT)
 		plan_run(aiming, run, SURVEY_LATER);
+	/* The seeds with the full wait can all fall on brief runs. While those last, every fourth
+	 * of the other runs gets it too. */
+	if (turn == LATER && nth / period % 2 && !fixes_length)
+		aiming->survey[run].full_wait = aiming->survey[run - aiming->frame_count].at_boot;
 }
 
 void survey_plan_round(struct aiming *aiming)
