@@ -129,6 +129,8 @@ struct supervised_node {
 	bool installed;    /* The set-up commands have finished. */
 	bool has_restarted;
 	bool has_been_ready; /* At any time of the run. */
+	unsigned starts;     /* Of the servers, since the set-up. */
+	bool bootstrapped;   /* The server has refused to repeat `first_boot`, since the set-up. */
 	bool has_followed;   /* It has matched the pattern of a follower or of the leader. */
 	bool joins;          /* It has not been ready since it joined with an empty disk. */
 	int last_id;         /* Of the processes and threads of earlier machines. */

@@ -109,6 +109,31 @@ static void boot_arguments_follow_the_disk(void)
 	shell_end();
 }
 
+/* The server performs `refusal` if it has data and at least this many arguments. */
+#define REFUSES(arguments, refusal)                                                                \
+	"  command: [sh, -c, 'echo boot \"$@\".; [ -e data -a $# -ge " arguments " ] && " refusal  \
+	"; :>data; sleep 0.2; echo up; sleep 999', sh]\n"                                          \
+	"  ready: ^up\n  first_boot: '{{new}}'\n  vars: {new: {n1: new, default: ''}}\n"
+#define INTERRUPTS(node) "faults: [{at: 100ms, crash: " node ", for: 1ms}]"
+
+static void a_server_may_refuse_a_second_bootstrap(void)
+{
+	REQUIRE("x86-64");
+	shell_begin();
+	write_scenario(REFUSES("1", "exit 1"), INTERRUPTS("n1"));
+	EQUAL(shell(RUN " --set run.strict=true"), 0);
+	CU_ASSERT_STRING_EQUAL(logged("n1 boot"), "n1 boot new.\nn1 boot new.\nn1 boot .\n");
+	write_scenario(REFUSES("0", "exit 1"), INTERRUPTS("n1"));
+	EQUAL(shell(RUN), 1);
+	write_scenario(REFUSES("1", "kill -ABRT $$"), INTERRUPTS("n1"));
+	EQUAL(shell(RUN), 1);
+	write_scenario(REFUSES("0", "rm data && exit 1"), INTERRUPTS("n2"));
+	EQUAL(shell(RUN), 1);
+	write_scenario(REFUSES("1", "exit 1") "  setup: touch data\n", "");
+	EQUAL(shell(RUN), 1);
+	shell_end();
+}
+
 static void a_failing_command_is_no_violation(void)
 {
 	REQUIRE("x86-64");
@@ -460,6 +485,7 @@ static void fuzzing_finds_a_bug_of_a_membership_change(void)
 CU_TestInfo operator_commands_tests[] = {
 	{"errors name the line and the cause", errors_name_the_line_and_the_cause},
 	{"first_boot and join_boot apply until the node is ready", boot_arguments_follow_the_disk},
+	{"a server may refuse a second bootstrap", a_server_may_refuse_a_second_bootstrap},
 	{"a command may fail, hang or stop with its node", a_failing_command_is_no_violation},
 	{"a missing program is an error", a_missing_program_is_an_error},
 	{"a command line stays text in all results", a_command_line_stays_text},
