@@ -58,6 +58,8 @@ static void restarts_are_classified(void)
 		{"[ $(date +%S) -lt 6 ]", "starts again"},
 		{"[ $n = 2 ] && kill -SEGV $$", "starts again after a restart reproduce:"},
 		{"[ $n = 2 ] && echo serving && sleep 4", "starts again"},
+		{"[ $n -ge 2 ] && echo serving && sleep 4", "cannot start again"},
+		{"[ $n -ge 2 ] && sleep 10 && [ $n = 2 ]", "starts again"},
 		{"[ $n -ge 2 ]", "cannot start again"},
 		{"[ $n -ge 2 ] && echo serving && sleep 1", "cannot start again"},
 		{"[ $n = 3 ] && sleep 999 || [ $n = 2 ]", "does not become ready"},

@@ -1,13 +1,14 @@
 /* See restart.h. */
 #include "sim/run/blame/restart.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/cut.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/faults/servers.h"
 #include "sim/run/context.h"
 
-enum { RESTART_ATTEMPTS = 3, POLLS_PER_TIMEOUT = 8, EVENTS_MAX = 200000 };
+enum { RESTART_ATTEMPTS = 3, POLLS_PER_TIMEOUT = 8, EXTRA_TIMEOUTS_MAX = 8, EVENTS_MAX = 200000 };
 
 static void stay_down(struct world *world, process_id node)
 {
@@ -15,20 +16,25 @@ static void stay_down(struct world *world, process_id node)
 	(void)node;
 }
 
-/* A start has succeeded once the node has been ready for one protocol timeout. */
-static enum restart_outcome await_start(struct theatre *theatre, process_id node)
+/* A start has succeeded once the node stays ready. A boot may be slow, or fail only after a while.
+ * The run until the crash was long enough for both, so its length extends the waits. */
+static enum restart_outcome await_start(struct theatre *theatre, process_id node,
+					nanoseconds crashed_at)
 {
 	struct world *world = theatre->world;
 	const nanoseconds timeout = scenario_patience(theatre->scenario);
-	const nanoseconds deadline = world->now + LIVENESS_RESPONSE_PATIENCES * timeout;
+	const nanoseconds deadline = world->now + LIVENESS_RESPONSE_PATIENCES * timeout +
+				     crashed_at;
+	const nanoseconds enough = timeout + lesser(crashed_at, EXTRA_TIMEOUTS_MAX * timeout);
+	const nanoseconds poll = timeout / POLLS_PER_TIMEOUT + 1;
 
-	for (unsigned ready_polls = 0; ready_polls <= POLLS_PER_TIMEOUT;) {
-		if (!run_advance(theatre, timeout / POLLS_PER_TIMEOUT))
+	for (nanoseconds ready_for = 0; ready_for <= enough;) {
+		if (!run_advance(theatre, poll))
 			return RESTART_UNKNOWN;
 		if (world_process(world, node)->status == DOWN)
 			return RESTART_FAILS;
 		if (!world_inspect(world, node, "awaits_readiness", 0))
-			ready_polls++;
+			ready_for += poll;
 		else if (world->now >= deadline)
 			return RESTART_NOT_READY;
 	}
@@ -57,7 +63,7 @@ static bool restart_repeatedly(struct theatre *theatre)
 
 		run_advance(theatre, i * timeout);
 		faults_restore_all(world);
-		outcome = await_start(theatre, drain->crashed);
+		outcome = await_start(theatre, drain->crashed, drain->stop);
 		if (world_process(world, drain->crashed)->boots == boots)
 			return false; /* The node has left the cluster. */
 	}
@@ -82,7 +88,7 @@ bool restart_test(const struct theatre *theatre, struct violation *violation,
 	static const char *const results[] = {
 		[RESTART_WORKS] = "starts again after a restart",
 		[RESTART_NOT_READY] = "runs after a restart, but does not become ready",
-		[RESTART_FAILS] = "cannot start again: every restart fails, even without faults"};
+		[RESTART_FAILS] = "cannot start again: three restarts fail, even without faults"};
 	struct drain drain = {.goal = DRAIN_RESTART,
 			      .stop = theatre->world->now + 1,
 			      .experiment = restart_repeatedly,
