@@ -558,6 +558,18 @@ void read_back_repeat_views(struct theatre *theatre)
 		read_views(&driver);
 }
 
+bool read_back_lags(struct theatre *theatre)
+{
+	const struct driver driver = {.world = theatre->world};
+
+	if (!theatre->scenario->traits.recorded)
+		return false;
+	for (unsigned client = 0; client < theatre->scenario->workload.clients; client++)
+		if (latest(&driver, client, true) && !has_caught_up(&driver, client))
+			return true;
+	return false;
+}
+
 unsigned read_back_first_operation(const struct scenario *scenario)
 {
 	const struct catalog_workload *workload = scenario_workload(scenario);

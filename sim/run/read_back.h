@@ -22,6 +22,8 @@ void read_back_run(struct theatre *theatre, struct read_back_evidence *evidence)
 /* Repeats the final reads of a recorded workload, except those of single keys. No fault may be
  * active. A read that fails is not held against the system. */
 void read_back_repeat_views(struct theatre *theatre);
+/* Returns whether the latest poll of some client lacks an acknowledged write. */
+bool read_back_lags(struct theatre *theatre);
 /* Returns the first operation of a recorded workload's final reads, or else its only operation. */
 unsigned read_back_first_operation(const struct scenario *scenario);
 /* Returns the group's restored nodes that run despite damaged files. */

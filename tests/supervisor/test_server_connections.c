@@ -234,6 +234,20 @@ static void maelstrom_workloads_rotate(void)
 	shell_end();
 }
 
+/* The messages appear after the final polls, but before a rotation would repeat them. */
+static void a_rotation_hides_no_unseen_message(void)
+{
+	begin();
+	EQUAL(shell("cp $BUILT/maelstrom/programs/workloads ."), 0);
+	shell_file("m.yaml", "scenario: 1\nname: m\ncluster: {nodes: 3}\n"
+			     "run: {duration: 2s, leader_rotations: 2}\n"
+			     "maelstrom: {command: ./workloads kafka hides, workload: kafka, "
+			     "faults: [partition]}\n");
+	EQUAL(shell("$ORDEAL run m.yaml --no-plots"), 1);
+	CONTAINS(shell_out(), "log-anomaly/unseen");
+	shell_end();
+}
+
 CU_TestInfo server_connections_tests[] = {
 	{"timeouts are those of Linux", timeouts_are_those_of_linux},
 	{"only the selected connection breaks", only_the_selected_connection_breaks},
@@ -243,4 +257,5 @@ CU_TestInfo server_connections_tests[] = {
 	{"rot prefers growing files", rot_prefers_growing_files},
 	{"fuzzing finds each bug, and none in the correct server", fuzzing_finds_each_bug},
 	{"the workloads of Maelstrom rotate", maelstrom_workloads_rotate},
+	{"a rotation hides no unseen message", a_rotation_hides_no_unseen_message},
 	CU_TEST_INFO_NULL};

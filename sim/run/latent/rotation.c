@@ -222,14 +222,20 @@ static void rotate_group(struct rotation *rotation, group_id group)
 
 	if (!voters || !faults_can_lose(world, voters & -voters, available))
 		return;
+	/* Only the last polls of a log or watch count, so further ones could hide a loss. */
+	if (read_back_lags(rotation->theatre))
+		return;
 	for (unsigned losses = 0; read_under_leader(rotation, group, reported); losses++) {
 		uint64_t leader = present_leader(world, group);
 
 		if (losses && rotation->theatre->given->leader_rotations)
 			obligations_note(&rotation->theatre->result->obligations,
 					 OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT, 1, 0);
-		if (losses && !(led & leader))
+		if (losses && !(led & leader)) {
 			read_views(rotation);
+			if (read_back_lags(rotation->theatre))
+				break;
+		}
 		led |= leader;
 		leader = present_leader(world, group);
 		next = voters >> rotation->server % PROCESSES_MAX & 1 ? rotation->server : next + 1;

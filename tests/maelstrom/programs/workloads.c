@@ -17,6 +17,7 @@
  *               had another key.
  *   narrow      A set or a log stores only the lowest 6 bits of a value.
  *   stops       A node ignores every request but `read` and `poll` after its 40th.
+ *   hides       A poll returns nothing in the first 30 s, and each node lists only its own offsets.
  *   racy        `generate` runs in a thread, which logs between reading and writing the counter.
  */
 #include <jansson.h>
@@ -33,6 +34,7 @@ enum {
 	ECHO_BYTES = 13,
 	POLL_MESSAGES = 3,
 	STOPS_AFTER = 40,
+	HIDES_UNTIL_S = 1767225600 + 30,
 	NAME_BYTES = 48,
 	INPUT_BYTES = 1 << 20
 };
@@ -174,7 +176,8 @@ static json_t *poll_messages(json_t *offsets)
 	const char *key;
 
 	json_object_foreach (offsets, key, first) {
-		const json_t *log = json_object_get(state, key);
+		const bool is_hidden = has_flaw("hides") && time(NULL) < HIDES_UNTIL_S;
+		const json_t *log = is_hidden ? NULL : json_object_get(state, key);
 		json_t *pairs = json_array();
 
 		for (size_t at = (size_t)json_integer_value(first);
@@ -290,7 +293,9 @@ static void receive(const json_t *message)
 			pthread_detach(thread);
 		return;
 	}
-	if (runs("kafka") && !broken && self && !json_equal(self, json_array_get(nodes, 0))) {
+	const bool is_local = broken || (has_flaw("hides") && is(type, "list_committed_offsets"));
+
+	if (runs("kafka") && !is_local && self && !json_equal(self, json_array_get(nodes, 0))) {
 		send_message(source, json_array_get(nodes, 0), json_incref(body));
 		return;
 	}
