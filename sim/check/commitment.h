@@ -51,8 +51,8 @@ struct commitments {
 		nanoseconds since;   /* sum of their `doubted_from` */
 		nanoseconds stopped; /* time of the crash, if `down` */
 		nanoseconds missed;  /* total downtime before that */
-		/* Number of crashes. A crash shares its event number with the handler that it
-		 * interrupts, so event numbers cannot tell which came first. */
+		/* Number of crashes and failed writes. A crash shares its event number with the
+		 * handler that it interrupts, so event numbers cannot tell which came first. */
 		uint32_t incarnation;
 		bool down;
 	} of[PROCESSES_MAX];
@@ -71,5 +71,8 @@ struct part_in *commitment_part(struct world *world, struct commitment *commitme
 void locks_check_phases(struct world *world, process_id id, const struct commitment *commitment);
 /* Drops a crashed node's locks, except those that it must recover. */
 void locks_crashed(struct world *world, process_id id);
+/* The node may roll back to its state before the write `failed`. Forgets the locks that it has
+ * acquired since, and lets it reacquire others as after a restart. */
+void locks_write_failed(struct world *world, process_id id, ticket_t failed);
 
 #endif

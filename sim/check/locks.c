@@ -17,6 +17,7 @@
 struct lock {
 	ref_t next;
 	uint64_t key, txn;
+	ticket_t after; /* The node's latest forced write when it acquired or upgraded the lock. */
 	bool writes;
 	bool lost; /* in a crash while in doubt, and not yet reacquired */
 	struct fact fact;
@@ -130,6 +131,7 @@ void judged_locked(struct world *world, process_id id, uint64_t key, uint64_t tx
 {
 	struct commitments *all = commitments_of(world);
 	struct lock *lock, *held = NULL;
+	const ticket_t after = world_process(world, id)->disk.forced;
 
 	check_of(world)->checks[JUDGE_LOCKS]++;
 	for (ref_t at = all->of[id].locks; at; at = lock->next) {
@@ -144,6 +146,8 @@ void judged_locked(struct world *world, process_id id, uint64_t key, uint64_t tx
 	if (!held || (writes && !held->writes))
 		record_growth(world, id, txn, writes);
 	if (held) {
+		if (writes && !held->writes)
+			held->after = after;
 		held->writes |= writes;
 		held->lost = false;
 		return;
@@ -152,6 +156,7 @@ void judged_locked(struct world *world, process_id id, uint64_t key, uint64_t tx
 	*lock = (struct lock){.next = all->of[id].locks,
 			      .key = key,
 			      .txn = txn,
+			      .after = after,
 			      .writes = writes,
 			      .fact = fact_now(world, id)};
 	all->of[id].locks = arena_ref(&world->arena, lock);
@@ -199,6 +204,26 @@ void locks_crashed(struct world *world, process_id id)
 		lock->lost = lock->writes && part->vote == 1 + VOTES_YES && !part->decided &&
 			     !knows_more;
 		if (lock->lost) {
+			lock->after = 0;
+			at = &lock->next;
+		} else {
+			*at = lock->next;
+			arena_give(&world->arena, lock, sizeof(*lock));
+		}
+	}
+}
+
+void locks_write_failed(struct world *world, process_id id, ticket_t failed)
+{
+	struct commitments *all = check_of(world)->commitments;
+
+	if (!all)
+		return;
+	all->of[id].incarnation++;
+	for (ref_t *at = &all->of[id].locks; *at;) {
+		struct lock *lock = arena_at(&world->arena, *at);
+
+		if (lock->after < failed) {
 			at = &lock->next;
 		} else {
 			*at = lock->next;

@@ -502,7 +502,49 @@ static void an_announced_decision_binds_across_a_crash(void)
 	}
 }
 
+/* N1 reports a lock or an unlock together with a write, and any decision that the unlock needs. */
+static void logs_lock_step(struct world *world, enum observation what, bool fails)
+{
+	world_disk_failing(world, N1, fails ? PROBABILITY_ONE : 0);
+	struct env *env = court_begins(world, N1);
+
+	if (what == SAW_UNLOCKED)
+		env_observe(env, SAW_TXN_DECIDED, TXN, true, false, NULL, 0);
+	env_observe(env, what, KEY, TXN, what == SAW_LOCKED, NULL, 0);
+	env_cell_put(env, 0, "", 0);
+	court_ends(world, N1);
+	court_rests(world);
+	world_disk_failing(world, N1, 0);
+}
+
+static void a_failed_write_withdraws_only_later_locks(void)
+{
+	for (unsigned held = 0; held < 2; held++) {
+		struct world *world = participants();
+
+		if (held)
+			logs_lock_step(world, SAW_LOCKED, false);
+		logs_lock_step(world, SAW_LOCKED, true);
+		court_says(world, N1, SAW_LOCKED, KEY, TXN + 1, true);
+		court_expect(world, held ? RULE_LOCK_CONFLICT : RULE_NONE, N1);
+	}
+}
+
+static void a_node_may_lock_again_after_a_failed_write(void)
+{
+	struct world *world = participants();
+
+	court_says(world, N1, SAW_LOCKED, KEY, TXN, true);
+	court_says(world, N1, SAW_TXN_VOTED, TXN, VOTES_YES, 0);
+	logs_lock_step(world, SAW_UNLOCKED, true);
+	court_says(world, N1, SAW_LOCKED, KEY, TXN, true);
+	logs_lock_step(world, SAW_UNLOCKED, false);
+	court_expect(world, RULE_NONE, N1);
+}
+
 CU_TestInfo commitments_tests[] = {
+	{"a failed write withdraws only later locks", a_failed_write_withdraws_only_later_locks},
+	{"a node may lock again after a failed write", a_node_may_lock_again_after_a_failed_write},
 	{"a busy disk does not reorder locks", a_busy_disk_does_not_reorder_locks},
 	{"an unlock follows the pending vote and decision",
 	 an_unlock_follows_the_pending_vote_and_decision},
