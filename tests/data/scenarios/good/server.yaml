@@ -81,7 +81,7 @@ faults:
   - {at: 11s, dead_connection: n1 -> n2, connection: 2, for: 1s}
   - {after: call accept 2380, reset_connection: n1 <-> rest}
   - {at: 12s, run: random, command: [sh, -c, "echo '{{node}}', #"]}
-  - {at: 13s, before: call rename *.snap, nth: 2, where: n2, wait: 1ms, power_cut: n1, for: 1s}
+  - {at: 13s, before: call rename *.snap, nth: 2, where: n2, wait: 1ms, power_cut: n1, for: 1s, label: rack A}
   - {after: 'logged a: "b" \ #*', crash: n1, for: 1s}
 nemesis:
   - {every: 1s, choose: {run: 1}, command: store-admin flush}
