@@ -248,6 +248,10 @@ static void stacked_bars_state_their_limits(void)
 	CONTAINS(block("text-left"), "\"approximate:\"");
 	CONTAINS(shell_text("p.txt"), "left out: up to 50%");
 	CONTAINS(shell_text("p.txt"), "only about 90 operations");
+	CU_ASSERT_PTR_NULL(strstr(shell_text("p.dat"), "\"no value\""));
+	EQUAL(shell("echo C,x,1,1,0,0,,,,,,,,, >>sweep.csv && " REPORT "."), 0);
+	CONTAINS(block("text-left"), "\"no value\"");
+	CONTAINS(shell_text("p.txt"), "only about 90 operations");
 	EQUAL(shell("sed -i s/2e6/x/ sweep.csv && " REPORT "."), 2);
 	CONTAINS(shell_err(), "sweep.csv:2: tail_node_wait_ns is missing or invalid");
 	shell_end();

@@ -46,6 +46,19 @@ static double first_of(const char *block, unsigned column)
 	return strtod(shell_out(), NULL);
 }
 
+/* Returns the least ("head") or greatest ("tail") value in a column of the first line of p.dat. */
+static double extreme_of(unsigned column, const char *end)
+{
+	char line[200];
+
+	snprintf(line, sizeof(line),
+		 "sed -n '/^# line-01/,/^NaN/p' p.dat | grep -v '^#' | "
+		 "cut -d' ' -f%u | grep '^[0-9]' | sort -g | %s -1",
+		 column, end);
+	EQUAL(shell(line), 0);
+	return strtod(shell_out(), NULL);
+}
+
 static void plot(const char *spec)
 {
 	char line[200];
@@ -222,6 +235,45 @@ static void a_harmless_fault_keeps_the_tail(void)
 	shell_end();
 }
 
+/* The first step has 40 operations. A p95 needs 100, and a window of the throughput wants 50. */
+static void a_light_load_has_its_own_window(void)
+{
+	shell_begin();
+	shell_file("s.yaml", SINGLE "run: {duration: 4s}\nplots: [ribbon]\n"
+				    "network: {default: {latency: 1ms}}\n"
+				    "workload: {arrival: constant, mix: {get: 100%},\n"
+				    "  rate: [{at: 0s, rate: 20/s}, {at: 2s, rate: 200/s}]}\n");
+	EQUAL(shell(SWEEP "--plot 'latency_p95 vs time name=p'"), 0);
+	CU_ASSERT(isnan(mean_of("p", 1, 0, 1.9)));
+	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 2, 4), 2, 0.1);
+	plot("throughput vs time");
+	CONTAINS(shell_text("p.txt"), " to 2000 ms\n");
+	EQUAL(shell("PATH= $ORDEAL run s.yaml >log && grep p95: out/latest/ribbon.txt"), 0);
+	CONTAINS(shell_out(), "too few samples for 2000 ms");
+	shell_end();
+}
+
+/* No read is faster than 20 ms. Each seed completes its backlog in a different window. */
+static void scattered_pauses_stay_readable(void)
+{
+	shell_begin();
+	shell_file("s.yaml", SINGLE
+		   "run: {duration: 5s, warmup: 1s}\n"
+		   "network: {default: {latency: 10ms}}\n"
+		   "faults: [{at: 'uniform(3s, 4s)', pause: n1, for: 300ms}]\n"
+		   "workload: {arrival: poisson, rate: 50/s, mix: {get: 100%}, patience: 0s}\n");
+	EQUAL(shell(SWEEP "--seeds 1..6 --plot 'latency_mean vs time name=p'"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_text("p.txt"), "too few"));
+	CU_ASSERT_DOUBLE_EQUAL(extreme_of(3, "head"), 20, 0.6);
+	plot("throughput vs time window=50ms");
+	EQUAL(shell("sed -n 's/^y_most = //p' p.gp"), 0);
+	const double top = strtod(shell_out(), NULL), peak = extreme_of(2, "tail");
+
+	CU_ASSERT(peak < top && top < 2.2 * peak);
+	CU_ASSERT(extreme_of(4, "tail") > top);
+	shell_end();
+}
+
 static void windows_can_be_set(void)
 {
 	shell_begin();
@@ -344,6 +396,8 @@ CU_TestInfo time_series_tests[] = {
 	{"a burst of slow operations stays short", a_burst_stays_short},
 	{"a fault with few operations keeps its length", a_sparse_fault_keeps_its_length},
 	{"a harmless fault does not split a queue's tail", a_harmless_fault_keeps_the_tail},
+	{"a light load has its own window in sweeps and runs", a_light_load_has_its_own_window},
+	{"scattered pauses leave a whole line and a readable band", scattered_pauses_stay_readable},
 	{"the user can set windows, and sparse ones have no value", windows_can_be_set},
 	{"regions and operations have their own curves", classes_have_their_own_curves},
 	{"aborts are the failed operations", aborts_are_failed_operations},

@@ -8,6 +8,8 @@
 
 /* Runs with periodic arrivals are in step, so pooling them does not smooth a rate. */
 enum { RATE_SAMPLES_PER_RUN = 4, RATE_WINDOWS_MIN = 5 };
+/* A step of the load is long if it fills 1/N of the plot. */
+enum { LONG_STEP_DIVISOR = 10 };
 
 struct division {
 	const struct time_series *series;
@@ -15,6 +17,7 @@ struct division {
 	unsigned statistic;
 	bool is_rate, is_latency;
 	double wanted, least;
+	double fastest; /* No latency of the series is lower. */
 	double *before; /* The samples before each slice, and after the last. */
 };
 
@@ -63,6 +66,28 @@ static bool is_boundary(const struct division *division, size_t slice)
 			samples_in(division, slice, later));
 }
 
+/* Whether a step of the load that has enough samples meets a long step here. The long step must not
+ * show its neighbour's latency, even if it gets no value. Short or sparse steps, as in a ramp, may
+ * share a window. */
+static bool separates_loads(const struct division *division, size_t slice)
+{
+	const struct time_series *series = division->series;
+	const size_t count = series->pooled.count;
+	size_t first = slice - 1, end = slice + 1;
+
+	if (!series->rate_changes[slice])
+		return false;
+	while (first && !series->rate_changes[first] && !series->latency_changes[first])
+		first--;
+	while (end < count && !series->rate_changes[end] && !series->latency_changes[end])
+		end++;
+	const double before = samples_in(division, first, slice);
+	const double after = samples_in(division, slice, end);
+	const size_t sparser = before < after ? slice - first : end - slice;
+
+	return fmax(before, after) >= division->least && LONG_STEP_DIVISOR * sparser >= count;
+}
+
 /* Whether the plotted quantity changes at the start of a slice. */
 static bool changes_at(const struct division *division, size_t slice)
 {
@@ -70,7 +95,8 @@ static bool changes_at(const struct division *division, size_t slice)
 		return true;
 	if (division->is_rate)
 		return division->series->rate_changes[slice];
-	return division->is_latency && division->series->latency_changes[slice];
+	return division->is_latency &&
+	       (division->series->latency_changes[slice] || separates_loads(division, slice));
 }
 
 /* A period ends at a change, or at a boundary that has enough samples on both sides. */
@@ -88,16 +114,26 @@ static size_t period_end(const struct division *division, size_t first)
 	return end;
 }
 
+/* Returns the samples_in() that each window of a period should have. A period below the mean load
+ * needs wider windows than the mean predicts. */
+static double wanted_in_period(const struct division *division, size_t first, size_t end)
+{
+	const double actual = division->before[end] - division->before[first];
+
+	if (!division->is_rate || division->estimator->samples != SLICE_INVOKED || actual <= 0)
+		return division->wanted;
+	return division->wanted * fmax(samples_in(division, first, end) / actual, 1);
+}
+
 /* The last window of a period includes a small remainder. */
-static size_t window_end(const struct division *division, size_t first, size_t limit)
+static size_t window_end(const struct division *division, size_t first, size_t limit, double wanted)
 {
 	size_t end = first + 1;
 
-	while (end < limit && samples_in(division, first, end) < division->wanted)
+	while (end < limit && samples_in(division, first, end) < wanted)
 		end++;
-	return samples_in(division, end, limit) < fmax(0.75 * division->wanted, division->least)
-		       ? limit
-		       : end;
+	return samples_in(division, end, limit) < fmax(0.75 * wanted, division->least) ? limit
+										       : end;
 }
 
 static struct statistic over_runs(const struct division *division, size_t first, size_t end)
@@ -120,6 +156,28 @@ static struct statistic over_runs(const struct division *division, size_t first,
 	return result;
 }
 
+/* Whether these slices lie between two slow periods, during a fault or the recovery from it. */
+static bool is_inside_slow_fault(const struct division *division, size_t first, size_t end)
+{
+	for (size_t i = first; i < end; i++)
+		if (!division->series->disturbed[i])
+			return false;
+	return first && service_at(division, first - 1) >= SERVICE_SLOW &&
+	       service_at(division, end) >= SERVICE_SLOW;
+}
+
+/* Returns a lower bound of the successes' latencies, or 0 if there are none. */
+static double fastest_latency(const struct slices *slices)
+{
+	double counts[SLICE_BINS] = {0};
+
+	slices_histogram(slices, 0, slices->count, counts);
+	for (unsigned bin = 0; bin < SLICE_BINS; bin++)
+		if (counts[bin] > 0)
+			return bin ? slice_bin_latency(bin - 1) : 0;
+	return 0;
+}
+
 /* An outage, a slow burst or a slow fault is shown however few operations it has. A high percentile
  * is then a lower bound. */
 static struct time_window estimate_window(const struct division *division, size_t first, size_t end)
@@ -128,12 +186,14 @@ static struct time_window estimate_window(const struct division *division, size_
 	struct time_window window = {.first = first,
 				     .end = end,
 				     .samples = division->before[end] - division->before[first]};
-	bool outage = false;
+	bool outage = is_inside_slow_fault(division, first, end);
 
 	window.y = division->statistic == STATISTIC_MEAN
 			   ? slices_estimate(series->runs, series->run_count, division->estimator,
 					     first, end)
 			   : over_runs(division, first, end);
+	if (division->is_latency && window.y.low < division->fastest)
+		window.y.low = fmin(division->fastest, window.y.value);
 	if (isnan(window.y.value) || (division->is_rate ? division->before[series->pooled.count]
 							: window.samples) >= division->least)
 		return window;
@@ -165,7 +225,9 @@ struct time_window *time_series_windows(const struct time_series *series,
 						  estimator->part == SLICE_LATENCY,
 				    .wanted = sets * estimator->wanted,
 				    .least = sets * estimator->least,
+				    .fastest = fastest_latency(&series->pooled),
 				    .before = before};
+	double wanted = 0;
 
 	for (size_t i = 0; i < slices; i++)
 		before[i + 1] = before[i] + series->pooled.list[i].sum[estimator->samples];
@@ -176,12 +238,14 @@ struct time_window *time_series_windows(const struct time_series *series,
 				       2 * division.least);
 	*count = 0;
 	for (size_t first = 0, limit = 0, end; first < slices; first = end) {
-		if (first == limit)
+		if (first == limit) {
 			limit = period_end(&division, first);
+			wanted = wanted_in_period(&division, first, limit);
+		}
 		if (window)
 			end = width < slices - first ? first + width : slices;
 		else
-			end = window_end(&division, first, limit);
+			end = window_end(&division, first, limit, wanted);
 		windows[(*count)++] = estimate_window(&division, first, end);
 	}
 	free(before);

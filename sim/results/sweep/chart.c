@@ -19,6 +19,7 @@
 #define BAR_NAME_CM       3.4  /* The longest name below a stacked bar. */
 #define UPRIGHT_PITCH_CM  0.25 /* The least distance between upright names. */
 #define GROUP_WIDTH       0.8  /* Of a group of bars, in categories. */
+#define BAND_REACH        2    /* A band extends the y axis to at most N times its line's peak. */
 #define TITLE_OVERHANG_CM 1.2  /* The y title may be longer than the panel. */
 
 /* The legend's entries after those of the curves. */
@@ -125,11 +126,21 @@ static void include_statistic(struct chart_axis *axis, const struct statistic *s
 	chart_axis_include(axis, statistic->high);
 }
 
+/* One uncertain window must not flatten a line. Latencies get a logarithmic axis instead. */
 static void include_points(struct chart *chart, const struct chart_points *points)
 {
+	const bool clips_band = chart->bands && chart->y.kind != QUANTITY_DURATION;
+	double reach = 0;
+
+	for (size_t i = 0; clips_band && i < points->count; i++)
+		reach = fmax(reach, BAND_REACH * points->list[i].y.value);
 	for (size_t i = 0; i < points->count; i++) {
+		struct statistic y = points->list[i].y;
+
+		if (reach > 0 && y.high > reach)
+			y.high = reach;
 		include_statistic(&chart->x, &points->list[i].x);
-		include_statistic(&chart->y, &points->list[i].y);
+		include_statistic(&chart->y, &y);
 	}
 }
 
@@ -388,20 +399,26 @@ static double shifted_x(const struct chart *chart, size_t curve, const struct ch
 	return point->x.value + step * ((double)curve - (count - 1) / 2);
 }
 
+/* Names the stacked bars. Marks each missing bar, which would otherwise look like 0. */
 static void label_bars(const struct chart *chart, const struct layout *layout,
 		       struct chart_labels *labels)
 {
 	struct chart_label label = {.y = layout->bottom - 0.3, .align = CHART_CENTER};
+	struct chart_label missing = {.y = layout->bottom + 0.1, .align = CHART_LEFT, .angle = 90};
 
 	if (layout->upright_names)
 		label = (struct chart_label){
 			.y = layout->bottom - 0.17, .align = CHART_RIGHT, .angle = 90};
-	for (size_t i = 0; layout->bar_names > 0 && i < chart->curve_count; i++)
+	for (size_t i = 0; chart->boxes && i < chart->curve_count; i++)
 		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
 			double x = shifted_x(chart, i, &chart->curves[i].markers.list[p]);
 
-			label.x = layout->left + chart_axis_cm(&chart->x, x);
-			chart_labels_add(labels, label, chart->curves[i].label, BAR_NAME_CM);
+			label.x = missing.x = layout->left + chart_axis_cm(&chart->x, x);
+			if (isnan(chart->curves[i].markers.list[p].y.value))
+				chart_labels_add(labels, missing, "no value", INFINITY);
+			if (layout->bar_names > 0)
+				chart_labels_add(labels, label, chart->curves[i].label,
+						 BAR_NAME_CM);
 		}
 }
 

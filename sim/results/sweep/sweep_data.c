@@ -347,14 +347,18 @@ static void group_samples(struct sweep_data *data)
 	data->fewest_operations = INFINITY;
 	for (size_t p = 0; p < data->point_count; p++) {
 		const struct sweep_data_point *point = &data->points[p];
-		double operations = 0, retried = 0;
+		double operations = 0, runs_with_value = 0, retried = 0;
 
 		for (size_t i = 0; i < point->sample_count; i++) {
-			operations += point->samples[i].operations / (double)point->sample_count;
+			if (!isnan(point->samples[i].metric[0].least)) {
+				operations += point->samples[i].operations;
+				runs_with_value++;
+			}
 			retried += point->samples[i].retried / (double)point->sample_count;
 		}
 		if (operations > 0)
-			data->fewest_operations = fmin(data->fewest_operations, operations);
+			data->fewest_operations = fmin(data->fewest_operations,
+						       operations / runs_with_value);
 		data->most_retried = fmax(data->most_retried, retried);
 	}
 }
