@@ -333,8 +333,8 @@ static void external_nodes_have_paths(void)
 				"workload: {clients: 1, think: 50ms, mix: {put: 100%}}\n"
 				"run: {duration: 1s, warmup: 500ms}\n");
 	EQUAL(shell("$ORDEAL run calm.yaml --seed 1 --no-plots --exec 'python3 node.py'"), 0);
-	CONTAINS(shell_out(),
-		 "mean 24ms = network 20ms + fsync 4ms; 4.0 message delays, 2.0 fsyncs\n");
+	CONTAINS(shell_out(), "mean of successes 24ms = network 20ms + fsync 4ms; "
+			      "4.0 message delays, 2.0 fsyncs\n");
 	shell_end();
 }
 

@@ -440,7 +440,7 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 		return;
 	FILE *row = text_stream_open(&draft);
 
-	fprintf(row, "mean %s", duration_text((nanoseconds)latency, text));
+	fprintf(row, "mean of successes %s", duration_text((nanoseconds)latency, text));
 	for (unsigned part = 0; part < PATH_PARTS; part++) {
 		nanoseconds time = (nanoseconds)mean_over_runs(tally, first, parts + part);
 
