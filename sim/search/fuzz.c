@@ -238,12 +238,30 @@ static void abandon(struct fuzzing *at, uint64_t slow)
 	fuzz_outages_salvage(at, slow);
 }
 
+/* Returns whether only an unmet obligation keeps the search from passing. */
+static bool lacks_evidence(const struct fuzzing *at)
+{
+	const enum obligation_extent extent = at->options->shards == 1 ? EXTENT_SEARCH
+								       : EXTENT_SHARD;
+
+	return !has_failed(at) && obligations_failed(&at->fuzz->obligations, extent, NULL);
+}
+
+/* Returns the end that --runs sets when `run` is next. Brief runs meet few obligations, so they do
+ * not count while the search lacks evidence. */
+static uint64_t run_limit(const struct fuzzing *at, uint64_t run)
+{
+	const uint64_t runs = at->options->runs ? at->options->runs : UINT64_MAX;
+
+	return run >= runs && lacks_evidence(at) ? runs + aiming_brief_runs(at->aiming, run) : runs;
+}
+
 /* Returns whether the search ends before `run`, however much time is left. */
 static bool is_finished(const struct fuzzing *at, uint64_t run)
 {
 	const struct fuzz_options *options = at->options;
 
-	return (options->runs && run >= options->runs) || at->fuzz->abandoned ||
+	return run >= run_limit(at, run) || at->fuzz->abandoned ||
 	       (options->fail_fast && has_failed(at));
 }
 
@@ -305,6 +323,8 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 	if (at->backlog.count)
 		progress_end(&at->progress);
 	backlog_hold(&at->backlog, !options->fail_fast && aiming_surveys_boot(at->aiming));
+	if (run_limit(at, *run) < end)
+		end = run_limit(at, *run);
 	fuzz_rounds_start_workers(at, *run, round_end < end ? round_end : end, false);
 	for (; status == STATUS_HELD && *run < at->pool_end && !is_finished(at, *run);
 	     *run += options->shards) {
@@ -328,11 +348,11 @@ static int go_on(struct fuzzing *at)
 	uint64_t end = at->fuzz->gap_end ? at->fuzz->gap_end - 1 : UINT64_MAX;
 	int status = STATUS_HELD;
 
-	if (options->runs && options->runs < end)
-		end = options->runs;
 	progress_begin(&at->progress);
 	at->progress.before = run - options->shard;
 	at->progress.logs = true;
+	if (at->fuzz->runs && lacks_evidence(at)) /* A resumed search must know its brief runs. */
+		status = fuzz_rounds_prepare(at, run - options->shards);
 	while (status == STATUS_HELD && run < end && !over(at, run))
 		status = go_through_round(at, &run, end);
 	progress_end(&at->progress);

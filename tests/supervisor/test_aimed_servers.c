@@ -322,6 +322,24 @@ static void a_short_search_interrupts_the_first_boot(void)
 	shell_end();
 }
 
+#define TWO_RUNS "$ORDEAL fuzz s.yaml --runs 2 --jobs 1 "
+
+/* The boot has one point, so only the second run is brief. No node matches the command's target. */
+static void brief_runs_do_not_count_while_evidence_is_missing(void)
+{
+	REQUIRE("x86-64");
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+			     "server:\n  command: sh -c 'echo >f; echo up; exec sleep 9999'\n"
+			     "  roles: {leader: up}\n  survives: {disk_errors: false}\n"
+			     "  commands: {a: {command: echo, when: settled, target: follower}}\n");
+	EQUAL(shell(TWO_RUNS), 0);
+	CONTAINS(shell_out(), "2 runs, ");
+	EQUAL(shell(TWO_RUNS "--set run.strict=true"), 3);
+	CONTAINS(shell_out(), "3 runs, ");
+	shell_end();
+}
+
 #define FUZZ "$ORDEAL fuzz small.yaml --jobs 1 "
 
 /* `merge` fails if two databases have different fingerprints for one run. */
@@ -362,6 +380,8 @@ CU_TestInfo aimed_servers_tests[] = {
 	{"samples range from single faults to a hostile start",
 	 samples_range_from_single_faults_to_a_hostile_start},
 	{"shards and resuming give the same search", shards_and_resuming_give_the_same_search},
+	{"brief runs do not count while evidence is missing",
+	 brief_runs_do_not_count_while_evidence_is_missing},
 	{"the survey takes each point once", the_survey_takes_each_point_once},
 	{"a short search interrupts the first boot", a_short_search_interrupts_the_first_boot},
 	CU_TEST_INFO_NULL,

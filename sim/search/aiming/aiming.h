@@ -36,6 +36,8 @@ const struct scenario *aiming_frame(struct aiming *aiming, uint64_t run);
 
 /* Returns whether some run of the prepared round aims at the first boot of a server. */
 bool aiming_surveys_boot(const struct aiming *aiming);
+/* Counts the runs before `end`, through the prepared round, that such an aim makes brief. */
+uint64_t aiming_brief_runs(const struct aiming *aiming, uint64_t end);
 
 /* ---- Profiles: the points that a learning run has reached ---- */
 

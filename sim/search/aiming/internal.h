@@ -22,6 +22,7 @@ struct survey_point {
 struct survey_run {
 	struct aiming_visit target; /* Its count is 0 if the run is not part of the survey. */
 	bool at_boot, full_wait;    /* See struct aim. */
+	bool is_brief;              /* The run ends soon after the boot. */
 };
 
 struct learning_run {

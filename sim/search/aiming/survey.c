@@ -132,8 +132,10 @@ static void take_turn(struct aiming *aiming, uint64_t run)
 				  sampler_keeps(frame, &frame->heal);
 	const bool tries_boot = turn == BOOT || (turn == CHEAPER && !fixes_length);
 
-	if (tries_boot && survives_restart(frame) && plan_run(aiming, run, SURVEY_BOOT))
+	if (tries_boot && survives_restart(frame) && plan_run(aiming, run, SURVEY_BOOT)) {
+		aiming->survey[run].is_brief = !fixes_length;
 		return;
+	}
 	if (turn != BOOT)
 		plan_run(aiming, run, SURVEY_LATER);
 	/* The seeds with the full wait can all fall on brief runs. While those last, every fourth
@@ -149,6 +151,15 @@ void survey_plan_round(struct aiming *aiming)
 		aiming->survey[run] = (struct survey_run){0};
 		take_turn(aiming, run);
 	}
+}
+
+uint64_t aiming_brief_runs(const struct aiming *aiming, uint64_t end)
+{
+	uint64_t count = 0;
+
+	for (uint64_t run = 0; run < end && run < SURVEY_RUNS; run++)
+		count += aiming->survey[run].is_brief;
+	return count;
 }
 
 bool aiming_surveys_boot(const struct aiming *aiming)

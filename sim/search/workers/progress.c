@@ -55,7 +55,7 @@ void progress_show(struct progress *progress, const char *name, uint64_t done, u
 	if (!is_due(progress, now))
 		return;
 	fprintf(stderr, "%s%s: %" PRIu64, progress->terminal ? "\r\033[K" : "", name, done);
-	if (of && !timed)
+	if (of && done <= of && !timed)
 		fprintf(stderr, " of %" PRIu64, of);
 	fprintf(stderr, " %s%s", progress->unit, plural(of && !timed ? of : done));
 	if (progress->findings)
