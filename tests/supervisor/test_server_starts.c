@@ -42,6 +42,7 @@ static void a_deliberate_exit_names_restart_on(void)
 	CONTAINS(shell_out(), "n1 starts again");
 	CONTAINS(shell_out(), "server.restart_on");
 	CONTAINS(shell_out(), ID " ");
+	CONTAINS(shell_text("out/latest/report/report.md"), "n1 starts again");
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"restart\": \"works\"");
 	EQUAL(joined("$ORDEAL explain " ID), 0);
 	CONTAINS(shell_out(), "can start again");
@@ -91,6 +92,7 @@ static void a_transient_crash_hides_no_permanent_one(void)
 	CONTAINS(shell_out(), "\"" ID "\"");
 	EQUAL(joined("$ORDEAL run --no-plots $(grep -o 'f[0-9]*/.*yaml' log | tail -1)"), 1);
 	CONTAINS(shell_out(), "cannot start again");
+	CONTAINS(shell_text("out/latest/report/report.md"), "n1 cannot start again");
 	shell_file("known", ID "\n");
 	EQUAL(shell(RUN "--known known"), 0);
 	shell_end();

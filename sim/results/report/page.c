@@ -16,6 +16,7 @@
 #include "sim/faults/faults.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/report/parts.h"
+#include "sim/run/blame/restart.h"
 #include "sim/scenario/reader.h"
 #include "sim/transactions/levels.h"
 
@@ -99,6 +100,9 @@ static void write_observed(FILE *out, const struct report *report)
 			violation->fact[i].fact.process + 1u, violation->fact[i].what);
 	if (is_register)
 		fputs("No order of the operations on this key explains these results.\n", out);
+	if (violation->restart != RESTART_UNKNOWN)
+		fprintf(out, "n%u %s.\n", violation->process + 1U,
+			restart_texts[violation->restart]);
 }
 
 static void write_log(FILE *out, const struct report *report)

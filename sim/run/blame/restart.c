@@ -82,13 +82,14 @@ static bool applies(const struct theatre *theatre, const struct violation *viola
 	       world_declared(theatre->world, violation->process)->survives.survives_restart;
 }
 
+const char *const restart_texts[] = {
+	[RESTART_WORKS] = "starts again after a restart",
+	[RESTART_NOT_READY] = "runs after a restart, but does not become ready",
+	[RESTART_FAILS] = "cannot start again: three restarts fail, even without faults"};
+
 bool restart_test(const struct theatre *theatre, struct violation *violation,
 		  char clause[SENTENCE_MAX / 2])
 {
-	static const char *const results[] = {
-		[RESTART_WORKS] = "starts again after a restart",
-		[RESTART_NOT_READY] = "runs after a restart, but does not become ready",
-		[RESTART_FAILS] = "cannot start again: three restarts fail, even without faults"};
 	struct drain drain = {.goal = DRAIN_RESTART,
 			      .stop = theatre->world->now + 1,
 			      .experiment = restart_repeatedly,
@@ -100,7 +101,8 @@ bool restart_test(const struct theatre *theatre, struct violation *violation,
 
 	assert(drain.restart != RESTART_UNKNOWN);
 	cut_format(
-		clause, SENTENCE_MAX / 2, "; n%u %s%s", drain.crashed + 1U, results[drain.restart],
+		clause, SENTENCE_MAX / 2, "; n%u %s%s", drain.crashed + 1U,
+		restart_texts[drain.restart],
 		works && violation->rule_id == RULE_PROGRAM_EXITED
 			? "; if the exit is deliberate, match its log line with server.restart_on"
 			: "");

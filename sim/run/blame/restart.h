@@ -12,5 +12,7 @@
  * false, and changes nothing, for other violations or without a result. */
 bool restart_test(const struct theatre *theatre, struct violation *violation,
 		  char clause[SENTENCE_MAX / 2]);
+/* By enum restart_outcome, except RESTART_UNKNOWN: the text that follows a node's name. */
+extern const char *const restart_texts[];
 
 #endif
