@@ -68,13 +68,40 @@ static const char *split_call(const char *text, const char **rest)
 	return call < POINT_CALLS ? point_call_names[call] : NULL;
 }
 
+/* The smallest match omits each `*`, but has no leading zero. */
+static bool can_match_port(const char *pattern)
+{
+	unsigned least = pattern[strspn(pattern, "*")] == '0';
+
+	if (*pattern == '0' || pattern[strspn(pattern, "0123456789*")])
+		return false;
+	for (; *pattern && least <= UINT16_MAX; pattern++)
+		if (*pattern != '*')
+			least = 10 * least + (unsigned)(*pattern - '0');
+	return least <= UINT16_MAX;
+}
+
 /* Returns whether the text is a socket call with a pattern that matches no port. */
 static bool has_bad_port(const char *text)
 {
 	const char *rest;
 	const unsigned call = split_word(text, point_call_names, POINT_CALLS, &rest);
 
-	return call >= SOCKET_CONNECT && call < POINT_CALLS && rest[strspn(rest, "0123456789*")];
+	return call >= SOCKET_CONNECT && call < POINT_CALLS && !can_match_port(rest);
+}
+
+/* This is no error, because a file can have a number as its name. */
+static void warn_of_port_as_file(struct reading *reading, const struct node *node,
+				 const struct trigger *trigger)
+{
+	const bool writes = trigger->name == point_call_names[FILE_WRITE];
+	const bool reads = trigger->name == point_call_names[FILE_READ];
+	const char *pattern = trigger->pattern;
+	const bool is_port = *pattern && !strchr(pattern, '*') && can_match_port(pattern);
+
+	if (trigger->kind == TRIGGER_CALL && (writes || reads) && is_port)
+		warn_of(reading, node, "\"%s\" matches only a file; for a port, use \"call %s %s\"",
+			node->text, writes ? "send" : "recv", pattern);
 }
 
 static bool is_pattern(const char *text)
@@ -252,8 +279,10 @@ bool read_trigger(struct reading *reading, const struct key *key, const struct n
 	if (trigger.before && !trigger_allows_before(&trigger)) {
 		refuse(reading, node,
 		       "before: a fault cannot precede \"%s\", because that event is not known in "
-		       "advance; accepted: received TYPE, or call NAME for a server",
-		       node->text);
+		       "advance; accepted: %s",
+		       node->text,
+		       trigger.kind == TRIGGER_CALL ? "this call in \"after\""
+						    : "received TYPE, or call NAME for a server");
 		return false;
 	}
 	if (stored->kind && stored->before != trigger.before) {
@@ -261,6 +290,7 @@ bool read_trigger(struct reading *reading, const struct key *key, const struct n
 		       "\"before\" cannot be combined with \"after\"; remove one of them");
 		return false;
 	}
+	warn_of_port_as_file(reading, node, &trigger);
 	*stored = trigger;
 	return true;
 }

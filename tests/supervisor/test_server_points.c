@@ -192,6 +192,11 @@ static void errors_name_the_cause(void)
 		{"{after: call write /node//x, crash: n1}", "matches no path"},
 		{"{at: 0s, rot: n1, file: a/../x}", "file: the pattern \"a/../x\" matches no path"},
 		{"{before: logged a, crash: n1}", "a fault cannot precede \"logged a\""},
+		{"{before: call accept, crash: n1}", "accepted: this call in \"after\""},
+		{"{before: call connect 80, crash: n1}", "a fault cannot precede"},
+		{"{after: call send 65536, crash: n1}", "invalid port"},
+		{"{after: call send 9*9999, crash: n1}", "invalid port"},
+		{"{after: call recv 080, crash: n1}", "invalid port"},
 		{"{after: rare, crash: n1}", "a listed fault cannot wait for \"rare\""},
 		{"{after: call link, before: call link, crash: n1}", "cannot be combined"},
 		{"{at: 0s, nth: 2, crash: n1}", "\"nth\" requires the key \"after\" or \"before\""},
@@ -210,6 +215,11 @@ static void errors_name_the_cause(void)
 		EQUAL(complaints.list[0].line, 11);
 		CONTAINS(complaints.list[0].text, cases[i][1]);
 	}
+	scenario_free(parse_server("true", "faults: [{after: call write 65535, crash: n1}]",
+				   &complaints));
+	EQUAL(complaints.count, 0);
+	CU_ASSERT_FATAL(complaints.odd_count > 0);
+	CONTAINS(complaints.odd[complaints.odd_count - 1].text, "use \"call send 65535\"");
 	shell_end();
 }
 
