@@ -90,18 +90,28 @@ void calibrate_check_timeout(struct calibration *state)
 	const nanoseconds patience = scenario_patience(scenario);
 	const nanoseconds stated = server ? json_get_integer(server, "timeout") : patience;
 	/* A protocol declares its timers exactly, and a recovery may take several of them. */
-	const bool is_short = state->outage > (server ? 1 : 4) * patience;
+	const nanoseconds allowed = (server ? 1 : 4) * patience;
+	const bool is_short = state->outage > allowed;
 
 	put_text(state->row, "declared", SHOWN(stated));
 	put(state->row, "time", json_integer(state->outage));
 	calibrate_report(state, is_short ? WARNING : PASSED, "the longest recovery took %s",
 			 SHOWN(state->outage));
+	if (!is_short && state->outage > stated)
+		put(state->row, "hint",
+		    json_sprintf("a recovery may take %s, because %s", SHOWN(allowed),
+				 server ? "TCP retransmissions add to the timeout"
+					: "it can need several timeouts"));
 	if (is_short && !scenario->traits.black_box)
 		put_text(state->row, "hint", "raise the timeout that the protocol declares");
 	/* Its default would grow with `timeout`, and so would the sampled delays. */
-	if (is_short && server && !json_get_integer(server, "shortest_timeout"))
+	if (is_short && server && !json_get_integer(server, "shortest_timeout")) {
 		calibrate_advise_server(state, "shortest_timeout",
 					json_string(SHOWN(greater(stated / 2, MILLISECOND))));
+		put_text(state->row, "hint",
+			 "`shortest_timeout` is only a cautious bound; set it to the server's "
+			 "shortest election or peer timeout, if you know that");
+	}
 	check_shortest_timeout(state);
 	if (scenario->workload.timeout < 4 * state->latency)
 		put(state->settings, "workload.timeout",

@@ -169,6 +169,12 @@ void calibrate_fail(struct calibration *state)
 		put_text(state->row, "finding", seen->finding.id);
 	else
 		put_text(state->row, "client_error", seen->client_error);
+	if (seen->log_error[0])
+		put_text(state->row, "log_error", seen->log_error);
+	if (replay && seen->outcome == RUN_STUCK)
+		put_text(state->row, "hint",
+			 "the trial stopped before the liveness checks; reproduce it for a finding "
+			 "ID and the full log");
 	if (replay)
 		save(state, replay);
 	scenario_free(replay);

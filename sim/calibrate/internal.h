@@ -44,6 +44,7 @@ struct trial_result {
 	bool fault_missed, client_failed, unpadded;
 	struct finding_key finding;
 	char reason[SENTENCE_MAX], client_error[CLIENT_ERROR_TEXT_MAX];
+	char log_error[SENTENCE_MAX]; /* The last error that a node logged after the fault began. */
 	size_t log_size; /* The bytes of the nodes' log, which follow in the pipe. */
 };
 

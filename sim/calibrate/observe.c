@@ -1,8 +1,11 @@
 /* Measures one run from its history and its nodes' states. Observing changes no event, so the same
  * scenario with a fixed time of the heal gives the same run. */
+#include "sim/base/cut.h"
+#include "sim/base/log_line.h"
 #include "sim/calibrate/internal.h"
 #include "sim/external/external.h"
 #include "sim/faults/commands.h"
+#include "sim/results/io/node_log.h"
 #include "sim/run/failover.h"
 #include "sim/search/workers/child.h"
 #include "sim/server_config/defaults.h"
@@ -181,6 +184,22 @@ static void note_clients(struct trial_result *seen)
 	json_decref(errors);
 }
 
+static void note_log_error(struct trial_result *seen, nanoseconds since)
+{
+	const struct text *log = &external_run_diagnostics()->log;
+	char line[LOG_LINE_EXAMINED];
+	struct node_log_line parsed;
+
+	for (size_t at = 0, length; at < log->size; at += length + 1) {
+		length = strcspn(log->bytes + at, "\n");
+		cut_format(line, sizeof(line), "%.*s", (int)length, log->bytes + at);
+		if (node_log_parse(line, &parsed) && parsed.time_us >= since / 1000 &&
+		    log_line_quoted_severity(parsed.text) >= SEVERITY_ERROR)
+			cut_format(seen->log_error, SENTENCE_MAX, "n%u: %s", parsed.node,
+				   parsed.text);
+	}
+}
+
 static void note_service(struct trial_result *seen, const struct obligations *obligations)
 {
 	const struct obligation total = obligations_total(obligations, OBLIGATION_NODE_SERVES);
@@ -223,6 +242,8 @@ static void perform(int parent, void *context)
 		if (world_can_decide(world, world_process(world, id)->group, ~(UINT64_C(1) << id)))
 			seen->spare_nodes |= UINT64_C(1) << id;
 	note_clients(seen);
+	if (seen->outcome != RUN_PASSED)
+		note_log_error(seen, result.faults_fired ? faults_state(world, 0)->began : 0);
 	note_service(seen, &result.obligations);
 	seen->log_size = watch->scenario->workload.operations
 				 ? 0

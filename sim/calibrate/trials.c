@@ -49,7 +49,7 @@ static void fail_and_offer(struct calibration *state, const char *key, json_t *v
 				 : "the protocol's `survives` can exclude this fault");
 	if (state->scenario->traits.configurable && state->seen.outcome == RUN_VIOLATED)
 		put_text(state->row, "hint",
-			 strstr(state->seen.finding.id, "/liveness/")
+			 strstr(state->seen.finding.id, "/liveness/") && state->seen.log_error[0]
 				 ? "if the server logs an error and waits for a restart by design, "
 				   "match that line with `server.restart_on`"
 				 : "to keep testing this fault, list the finding in a file for "
@@ -534,6 +534,7 @@ void calibrate_trials(struct calibration *state)
 
 	progress_begin(&progress);
 	progress.unit = "trial";
+	progress.logs = true;
 	for (size_t i = 0; i < count && !child_work_cancelled(); i++) {
 		progress_show(&progress, trials[i].name, i, count, 0);
 		state->row = json_pack("{s:s}", "name", trials[i].name);

@@ -116,6 +116,7 @@ static void programs_are_measured(void)
 		      "0', ready: ready, survives: {disk_errors: false}, " HTTP "}",
 		      "--set workload.value_size_max=20B");
 	CU_ASSERT(strtol(setting("server.timeout"), NULL, 10) >= 80);
+	CONTAINS(text_of(member("timeout", "hint")), "only a cautious bound");
 	end();
 }
 
@@ -188,7 +189,7 @@ static void printed_advice_can_be_merged(void)
 	shell_file("s.yaml", "scenario: 1\nname: s\nprocess: {service: 20ms}\ncluster: {protocol: "
 			     "single, nodes: 1, app: register}\n");
 	EQUAL(shell("$ORDEAL calibrate s.yaml >a && $ORDEAL calibrate s.yaml | cmp - a && "
-		    "sed -n '/^# Measured/,$p' a >>s.yaml && $ORDEAL calibrate s.yaml && ! test -e "
+		    "sed -n '/^# Proposed/,$p' a >>s.yaml && $ORDEAL calibrate s.yaml && ! test -e "
 		    "out"),
 	      0);
 	CONTAINS(shell_text("s.yaml"), "workload:\n  rate: 12/s\n");
@@ -203,6 +204,8 @@ static void the_disk_fills_despite_short_records(void)
 	begin(LIMITED);
 	EQUAL(calibrate(FRAGILE "--set 'server.command=./limited 3000 9999 log'"), 1);
 	CONTAINS(text_of(member("full-disk", "outcome")), "failed");
+	CONTAINS(text_of(member("full-disk", "log_error")), "n1: error: cannot append");
+	CONTAINS(text_of(member("full-disk", "hint")), "finding ID");
 	CONTAINS(text_of(member("nodes", "observed")), "every node serves");
 	EQUAL(shell("$ORDEAL run --no-plots out/s+calibrate/full-disk-*"), 1);
 	end();

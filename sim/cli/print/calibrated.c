@@ -11,8 +11,10 @@ enum { DETAIL_INDENT = 6 };
 
 static void print_row(const json_t *row)
 {
-	static const char *const details[][2] = {
-		{"finding", "finding"}, {"client_error", "client error"}, {"hint", "hint"}};
+	static const char *const details[][2] = {{"finding", "finding"},
+						 {"client_error", "client error"},
+						 {"log_error", "last logged error"},
+						 {"hint", "hint"}};
 	const char *declared = json_get_text(row, "declared"),
 		   *path = json_get_text(row, "scenario");
 	const json_t *lines = json_object_get(row, "lines");
@@ -89,7 +91,7 @@ void calibrated_print(const json_t *document)
 		json_object_update(exclusions,
 				   json_object_get(json_array_get(rows, i), "exclusion"));
 	}
-	print_yaml("Measured settings. Merge them into the scenario.", settings);
+	print_yaml("Proposed settings. Merge them into the scenario.", settings);
 	if (status != STATUS_UNUSABLE)
 		print_yaml("Your decision: these keys may hide a bug. Add one only if the system\n"
 			   "# behaves that way by design.",

@@ -55,7 +55,10 @@ int main(int argc, char **argv)
 	for (;;) {
 		FILE *client = fdopen(accept(listener, NULL, NULL), "r");
 
-		refuses |= log && (fprintf(log, "%31s\n", "request") < 0 || fflush(log));
+		if (log && (fprintf(log, "%31s\n", "request") < 0 || fflush(log))) {
+			perror("error: cannot append");
+			refuses = 1;
+		}
 		serve(client, strtol(argv[1], NULL, 10), refuses);
 		fclose(client);
 	}
