@@ -1,5 +1,6 @@
 /* Routes the simulator's events to the shadow state and the monitors, and reports the violations
  * that the simulator detects itself. */
+#include "sim/check/commitment.h"
 #include "sim/check/configurations.h"
 #include "sim/check/executions.h"
 #include "sim/check/promises/surviving_promises.h"
@@ -242,6 +243,7 @@ static void between_events(struct world *world)
 const struct observer check_observer = {
 	.observed = observed,
 	.withdrawn = judged_withdrawn,
+	.write_failed = locks_write_failed,
 	.survived = surviving_note,
 	.unwritten = judged_unwritten,
 	.kept = judged_kept,

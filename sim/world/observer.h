@@ -55,6 +55,8 @@ struct observer {
 	void (*left_early)(struct world *, process_id, const struct env_message *, ticket_t needed);
 	/* A promise was never `observed`: its write has failed, or the process has just stopped. */
 	void (*withdrawn)(struct world *, process_id, enum observation, uint64_t a, uint64_t b);
+	/* The write `failed` and all later ones have failed, and the node stays up. May be NULL. */
+	void (*write_failed)(struct world *, process_id, ticket_t failed);
 	/* A crash has cancelled a promise that counts towards quorums, but has kept a write of its
 	 * handler. May be NULL. */
 	void (*survived)(struct world *, process_id, const struct held *promise);

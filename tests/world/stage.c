@@ -341,9 +341,8 @@ static void queried(struct world *world, process_id id, request_id operation)
 static void withdrawn(struct world *world, process_id id, enum observation what, uint64_t a,
 		      uint64_t b)
 {
-	(void)b;
-	/* The log shows a crash anyway, and every failed write withdraws SAW_LOCKED. */
-	if (world_process(world, id)->status == UP && what != SAW_LOCKED)
+	(void)world, (void)what, (void)b;
+	if (world_process(world, id)->status == UP) /* The log shows a crash anyway. */
 		tell(".withdrawn(%" PRIu64 ")", id, a);
 }
 

@@ -8,7 +8,6 @@
  * That does not follow for a promise whose write was once pending at a crash. The write may have
  * reached the disk unobserved, so a later failure does not withdraw the promise.
  */
-#include "sim/check/commitment.h"
 #include "sim/check/ledger.h"
 #include "sim/consistency/consistency.h"
 
@@ -24,9 +23,7 @@ void judged_withdrawn(struct world *world, process_id id, enum observation what,
 	enum status status = world->processes[id].status;
 	uint64_t key = promise_key(what, a, b);
 
-	if (what == SAW_LOCKED)
-		locks_write_failed(world, id, a);
-	else if (status == DOWN || status == SILENT)
+	if (status == DOWN || status == SILENT)
 		ref_map_put(&world->arena, &judged->interrupted, key, 1);
 	else if (!ref_map_get(&judged->interrupted, key))
 		ref_map_put(&world->arena, &judged->withdrawn, key, 1);

@@ -480,8 +480,8 @@ static bool undo_failed(struct world *world, struct process *process, ticket_t f
 	}
 	held_release(world, process, failed - 1);
 	held_drop(world, process, failed);
-	if (observer) /* Locks are not held back, so one call withdraws all since that ticket. */
-		observer->withdrawn(world, process->id, SAW_LOCKED, failed, 0);
+	if (observer && observer->write_failed)
+		observer->write_failed(world, process->id, failed);
 	uint64_t changed = undo_beyond(world, process, (uint32_t[]){survive, survive, survive});
 
 	if (observer && changed != UINT64_MAX)
