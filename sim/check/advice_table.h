@@ -137,9 +137,9 @@ static const struct advice advice_rows[] = {
 	 "Read the reported error, and the node's last events in trace.txt.",
 	 .in_process = "Stop in the handler with `ordeal run --gdb EVENT`.",
 	 .server = "The report says whether the node can start again. If it cannot, the finding "
-	 "is more serious. If it can, and the exit is deliberate, match "
-	 "its log line with server.restart_on. Turning the fault off in server.survives hides all "
-	 "bugs that need it."},
+	 "is more serious. If it can, and the exit is deliberate, match its log line with "
+	 "server.restart_on. If you turn the fault off in server.survives, fuzzing misses all bugs "
+	 "that need it."},
 	{.names = "memory-leak|memory-limit|invalid-free|invalid-write",
 	 "An error path frees too little or too much, or a buffer or a queue has no bound.",
 	 "Check which code owns the memory, and what limits its size.",

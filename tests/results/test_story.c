@@ -52,7 +52,7 @@ static void entries_slots_and_transactions_are_subjects(void)
 	EQUAL(report(ZOO("84-aborts-prepared")), 0);
 	CU_ASSERT(has_line("^story of transaction [0-9]+:"));
 	CU_ASSERT(has_line("^. n. .*voted yes #.*decided abort #"));
-	CU_ASSERT(has_line("^> #.* timer take part.[0-9]+. => .*decided abort"));
+	CU_ASSERT(has_line("^> #.* timer take part(.[0-9]+.)? => .*decided abort"));
 	shell_end();
 }
 

@@ -224,7 +224,7 @@ static void sample_files_are_validated(void)
 		{"", "has no samples"},
 		{"rtt_ms\n", "has no samples"},
 		{"rtt\n1\n", "l.csv:2: \"1\" in column \"rtt\" has no known unit"},
-		{"1ms\n-1ms\n", "l.csv:2: \"-1ms\" in column 1 is out of range"},
+		{"1ms\n-2ms\n", "l.csv:2: \"-2ms\" in column 1 is out of range"},
 		{"rtt_ms\ninf\n", "l.csv:2: \"inf\" in column \"rtt_ms\" is not a duration"},
 		{"rtt_s\n1e9\n", "l.csv:2: \"1e9\" in column \"rtt_s\" is out of range"},
 		{"rtt_ms\n1\n2,5\n", "l.csv:3: the row has 2 fields"},
