@@ -60,9 +60,9 @@ struct sent_request {
 
 struct client {
 	uint32_t begun, open;
+	uint32_t extras; /* Operations that the warm-up added minus those it skipped, modulo 2^32. */
 	uint32_t next_process; /* With `serial_clients`: its idle process plus 1, or 0 if it has none. */
 	process_id server; /* that it would ask; NO_PROCESS: it has no idea */
-	uint8_t extras; /* Of `begun`, those of the warm-up. They shift no generated operation. */
 	bool first_redirected;     /* Its first operation was redirected. */
 	nanoseconds first_session; /* The time at which it first got a session, or 0. */
 	uint64_t session;  /* 0: it has none */
@@ -243,6 +243,8 @@ uint32_t workload_invoke_extra(struct world *, unsigned client, unsigned operati
 
 /* Invokes at most `most` extra operations. Returns whether it invoked any. */
 bool warmup_due(struct world *, unsigned most);
+/* Call at each arrival. Returns whether to skip it, so that the cluster's queues drain. */
+bool warmup_skips_arrival(struct world *, unsigned client);
 /* Call at the end of each operation. Returns whether it was an extra one. */
 bool warmup_note_outcome(struct world *, uint32_t index, bool ok);
 

@@ -1,6 +1,7 @@
 /*
  * See warmup.h. The extra operations must not leave a backlog, and the cluster's capacity is
  * unknown. As in TCP's slow start, only a prompt success therefore raises their concurrency.
+ * Near saturation, even a short queue persists, so the warm-up ends with a drain period.
  */
 #include "sim/workload/warmup.h"
 
@@ -19,8 +20,10 @@ struct warmup {
 	unsigned next, end; /* The range of clients that may still need an operation. */
 	unsigned open;      /* Extra operations without an outcome. */
 	unsigned samples;   /* The number of latencies in `total`. */
-	nanoseconds total;  /* Their sum. */
-	uint8_t write;      /* If writes need a session: one of them. */
+	nanoseconds total, usual, lowest; /* Their sum, mean and minimum. */
+	nanoseconds latest;               /* The latency of the last successful operation. */
+	unsigned surplus; /* Extra operations minus skipped arrivals since the cluster was idle. */
+	uint8_t write;    /* If writes need a session: one of them. */
 	bool needs_session; /* The mix has such a write. */
 	struct warmup_client {
 		uint32_t extra_slot; /* 1 + the slot of its open extra operation, or 0. */
@@ -117,13 +120,35 @@ static bool is_useful(const struct world *world)
 	return remembers_leader(w) && (traits->reports_elections || w->counts.redirects);
 }
 
+/* The drain period is the end of the warm-up. It is long enough for the open operations to end. */
+static nanoseconds time_until_drain(const struct world *world)
+{
+	const struct warmup *warmup = workload(world)->warmup;
+
+	return world->setup->warmup - world->now - greater(warmup->usual, warmup->latest) * 3 / 2;
+}
+
+bool warmup_skips_arrival(struct world *world, unsigned client)
+{
+	struct workload *w = workload(world);
+
+	if (!w->open)
+		w->warmup->surplus = 0;
+	if (!w->warmup->surplus || world->now >= world->setup->warmup ||
+	    time_until_drain(world) > 0)
+		return false;
+	w->warmup->surplus--;
+	w->clients[client].extras--;
+	w->setup.operations -= w->setup.operations != 0;
+	return true;
+}
+
 /* Returns the concurrency that connects the remaining clients in half of the remaining time. It is
  * 0 if another operation might end after the warm-up. */
 static int64_t concurrency_limit(const struct world *world)
 {
 	const struct warmup *warmup = workload(world)->warmup;
-	const nanoseconds usual = warmup->samples ? warmup->total / warmup->samples : 0;
-	const nanoseconds left = world->setup->warmup - world->now - usual * 3 / 2;
+	const nanoseconds usual = warmup->usual, left = time_until_drain(world);
 
 	return left > 0 ? 1 + 2 * usual * (warmup->end - warmup->next + warmup->open) / left : 0;
 }
@@ -152,6 +177,7 @@ bool warmup_due(struct world *world, unsigned most)
 			break;
 		warmup->clients[id] = (struct warmup_client){.extra_slot = slot + 1, .done = true};
 		warmup->open++;
+		warmup->surplus++;
 	}
 	return warmup->open > before;
 }
@@ -162,10 +188,11 @@ static bool note_latency(struct warmup *warmup, const struct slot *slot, nanosec
 	if (slot->silences || slot->asked > DIRECT_REQUESTS)
 		return false;
 	if (warmup->samples < LATENCY_SAMPLES) {
-		warmup->samples++;
+		warmup->lowest = warmup->samples++ ? lesser(warmup->lowest, latency) : latency;
 		warmup->total += latency;
+		warmup->usual = warmup->total / warmup->samples;
 	}
-	return latency <= warmup->total / warmup->samples * 5 / 4;
+	return latency <= lesser(warmup->usual * 5 / 4, warmup->lowest * 2);
 }
 
 bool warmup_note_outcome(struct world *world, uint32_t index, bool ok)
@@ -188,12 +215,15 @@ bool warmup_note_outcome(struct world *world, uint32_t index, bool ok)
 	client->done |= is_connected;
 	if (!client->done && slot->client < warmup->next) /* It was busy at its turn. */
 		warmup->next = slot->client;
-	const bool grows = is_first &&
-			   note_latency(warmup, slot,
-					world->now - history_at(world, slot->record)->time);
+	if (ok)
+		warmup->latest = world->now - history_at(world, slot->record)->time;
+	const bool grows = is_first && note_latency(warmup, slot, warmup->latest);
+	/* At worst, N times the concurrency has N times the latency. */
+	const int64_t growth = greater(1, time_until_drain(world) / (warmup->latest + 1));
 
 	if (warmup->next < warmup->end && (grows || (ok && !warmup->open)))
-		schedule(world, world->now, DUE_WARMUP, grows ? GROWTH : 1);
+		schedule(world, world->now, DUE_WARMUP,
+			 grows ? (uint32_t)lesser(growth, GROWTH) : 1);
 	return is_extra;
 }
 

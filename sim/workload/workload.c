@@ -398,15 +398,20 @@ static bool arrive(struct world *world, uint32_t client)
 		return arrive_by_script(world);
 	if (w->setup.arrival == ARRIVAL_CLOSED) {
 		const bool has_extra = w->warmup && w->clients[client].open;
+		const uint64_t before = w->counts.invoked;
 
 		if (unlikely(has_extra))
 			postpone_arrival(world, client);
+		else if (unlikely(w->warmup != NULL) && warmup_skips_arrival(world, client))
+			think(world, client, world->now);
 		else
 			begin_next(world, client, client, 0);
-		return !has_extra;
+		return w->counts.invoked > before;
 	}
 	bool begins = !unlikely(w->setup.serial_clients) || find_free_client(w, &client);
 
+	if (unlikely(w->warmup != NULL) && begins)
+		begins = !warmup_skips_arrival(world, client);
 	if (begins)
 		begin_next(world, client, take_slot(world), 0);
 	next_arrival(world);

@@ -11,18 +11,23 @@
 enum { MS = 1000000 };
 static struct metrics metrics;
 
-static void measure(const char *workload, const char *more)
+static void measure_cluster(const char *cluster, const char *workload, const char *more)
 {
 	char text[500];
 
 	snprintf(text, sizeof(text),
 		 "workload: {keys: 1000, %s}\nrun: {duration: 3s, warmup: 1500ms}\n%s", workload,
 		 more);
-	parse("protocol: raft, nodes: 3, app: kv", text);
+	parse(cluster, text);
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
 	metrics_of(here, scenario, &result, &metrics);
 	metrics_free(&metrics);
+}
+
+static void measure(const char *workload, const char *more)
+{
+	measure_cluster("protocol: raft, nodes: 3, app: kv", workload, more);
 }
 
 /* An operation takes four message delays. A redirect adds two, and a session adds four. */
@@ -85,6 +90,27 @@ static void a_slow_cluster_gets_no_backlog(void)
 
 	measure(OPEN "connect: true", WAN "process: {service: 1ms}\n");
 	CU_ASSERT(metrics.availability == 1 && metrics.p99 <= p99 * 5 / 4);
+	close_theatres();
+}
+
+static void a_busy_cluster_drains_before_the_measurement(void)
+{
+	char workload[200];
+	nanoseconds worst[2];
+
+	open_theatres();
+	for (unsigned rate = 4; rate <= 24; rate += 4) {
+		for (unsigned connect = 0; connect < 2; connect++) {
+			snprintf(workload, sizeof(workload),
+				 "clients: 300, arrival: constant, rate: %u/s, connect: %s, "
+				 "patience: 0s, timeout: 5s, %s",
+				 rate, connect ? "true" : "false", WRITES);
+			measure_cluster("protocol: raft, nodes: 1, app: kv", workload,
+					"process: {service: 20ms}\n");
+			worst[connect] = metrics.max;
+		}
+		CU_ASSERT(worst[1] <= worst[0] + MS);
+	}
 	close_theatres();
 }
 
@@ -157,6 +183,8 @@ CU_TestInfo warmup_tests[] = {
 	 no_measured_operation_connects},
 	{"the measured operations stay the same, also with a limit", the_measured_load_stays},
 	{"a slow cluster gets no backlog", a_slow_cluster_gets_no_backlog},
+	{"a busy cluster drains before the measurement",
+	 a_busy_cluster_drains_before_the_measurement},
 	{"no session is evicted before its use", no_session_is_evicted_before_its_use},
 	{"a violation in an extra operation shrinks and replays", a_violation_shrinks_and_replays},
 	{"a run, a sweep and its caption warn", sweeps_and_runs_warn},
