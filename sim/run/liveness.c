@@ -8,6 +8,7 @@
  */
 #include "sim/run/liveness.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/text.h"
 #include "sim/check/monitor.h"
 #include "sim/check/rules.h"
@@ -26,6 +27,7 @@ enum {
 	SEARCH_PATIENCES = 10,            /* After this long, probes go only to restored servers. */
 	SETTLING_EVENTS = 5000,           /* The least that `run.safety_only` waits for. */
 	STARTUP_SYNCS = 5000,             /* The most for which a starting server gets more time. */
+	FEW_CLIENTS = 16,                 /* This many clients always probe at once. */
 };
 
 struct watch {
@@ -43,6 +45,7 @@ struct watch {
 	bool asking, everyone_answered;
 	nanoseconds asking_until;
 	unsigned probes;         /* Started in that round. */
+	unsigned batch, probed;  /* The most probes of a round, and their sum in earlier batches. */
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
 	struct responses responses;
 	bool round_is_quiet; /* The clients' retries were held back in the last round. */
@@ -126,6 +129,37 @@ nanoseconds liveness_response_time(const struct scenario *scenario)
 	       LIVENESS_RESPONSE_PATIENCES * scenario_patience(scenario);
 }
 
+/* Returns how many clients may probe at once without overloading the cluster: the workload's peak
+ * concurrency, or as many as it can serve in sequence before a client retries by default.
+ * Fuzzing, in which slowness is no violation, keeps the full burst, and so do its findings. */
+static unsigned probe_batch(struct world *world, const struct scenario *scenario)
+{
+	enum { RETRIES_PER_TIMEOUT = 20 };
+	const struct workload_setup *workload = &scenario->workload;
+	const bool is_burst = workload->clients <= FEW_CLIENTS || theatre_of(world)->sample ||
+			      regression_is_finding(&scenario->regression) ||
+			      scenario->waived >> OBLIGATION_REQUEST_PROMPT & 1;
+	int64_t open = 0, peak = 1, served = 0;
+	nanoseconds total = 0;
+
+	for (size_t i = 0; !is_burst && i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+
+		if (record->type <= HISTORY_INFO)
+			open += record->type == HISTORY_INVOKE ? 1 : -1;
+		peak = greater(peak, open);
+		if (record->type == HISTORY_OK) {
+			served++;
+			total += record->time - history_at(world, record->invocation)->time;
+		}
+	}
+	if (!served)
+		return workload->clients;
+	const int64_t in_sequence = workload->timeout / RETRIES_PER_TIMEOUT / (total / served + 1);
+
+	return (unsigned)lesser(greater(peak, in_sequence), workload->clients);
+}
+
 static void start_probes(struct watch *watch, unsigned most)
 {
 	struct world *world = watch->world;
@@ -164,12 +198,19 @@ static bool heard_everyone(struct watch *watch)
 	unsigned missing = workload_probes_unanswered(world);
 
 	if (watch->round_is_quiet && watch->responses.round_overdue) {
-		start_probes(watch,
-			     watch->scenario->workload.clients); /* This time with retries. */
+		start_probes(watch, watch->batch); /* This time with retries. */
 		return true;
 	}
 	if (missing && world->now < watch->asking_until)
 		return true;
+	if (!missing &&
+	    watch->probed + watch->batch < lesser(watch->scenario->workload.clients, PROBES_MAX)) {
+		watch->probed += watch->batch;
+		watch->deadline += world->now -
+				   (watch->asking_until - liveness_response_time(watch->scenario));
+		start_probes(watch, watch->batch);
+		return true;
+	}
 	watch->everyone_answered = !missing || !liveness_all_available(world);
 	if (watch->everyone_answered)
 		return true;
@@ -281,8 +322,10 @@ static bool over(struct watch *watch)
 		return true;
 	nanoseconds now = watch->world->now;
 
+	if (result->settled && !watch->batch)
+		watch->batch = probe_batch(watch->world, watch->scenario);
 	if (result->settled && !watch->asking)
-		start_probes(watch, watch->scenario->workload.clients);
+		start_probes(watch, watch->batch);
 	if (watch->asking && !watch->everyone_answered && !heard_everyone(watch)) {
 		report_unanswered_probe(watch);
 		return true;

@@ -55,8 +55,25 @@ static void probes_that_overload_the_cluster_are_repeated(void)
 {
 	open_theatres();
 	load("contended-probes", NULL);
+	scenario->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* All probe at once. */
 	run_seed(scenario->first_seed);
+	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
 	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(result.operations.unknown > 0);
+	close_theatres();
+}
+
+static void idle_clients_probe_in_batches(void)
+{
+	open_theatres();
+	parse("protocol: raft, nodes: 3, app: kv",
+	      "process: {service: 5ms}\nrun: {duration: 3s}\n"
+	      "workload: {clients: 300, arrival: constant, rate: 2/s, timeout: 2s}\n");
+	run_seed(1);
+	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
+	CU_ASSERT(result.operations.ok > PROBES_MAX && !result.operations.unknown);
+	scenario->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* As in fuzzing. */
+	run_seed(1);
 	CU_ASSERT(result.operations.unknown > 0);
 	close_theatres();
 }
@@ -549,5 +566,6 @@ CU_TestInfo false_alarms_tests[] = {
 	 a_new_bandwidth_does_not_move_replayed_messages},
 	{"unknown appends to a full list need no search",
 	 unknown_appends_to_a_full_list_need_no_search},
+	{"many idle clients probe in batches", idle_clients_probe_in_batches},
 	CU_TEST_INFO_NULL,
 };
