@@ -45,7 +45,7 @@ struct trial_result {
 	struct finding_key finding;
 	char reason[SENTENCE_MAX], client_error[CLIENT_ERROR_TEXT_MAX];
 	char log_error[SENTENCE_MAX]; /* The last error that a node logged after the fault began. */
-	size_t log_size; /* The bytes of the nodes' log, which follow in the pipe. */
+	size_t log_size;              /* The bytes of the nodes' log, which follow in the pipe. */
 };
 
 struct calibration {
@@ -61,12 +61,12 @@ struct calibration {
 	nanoseconds interval, client_timeout; /* Of the light load. */
 	nanoseconds boot, latency, failover;
 	nanoseconds detection; /* The shortest time to replace an isolated leader, or 0. */
-	nanoseconds outage; /* The longest boot, failover or restart. */
-	int64_t value_limit; /* The bytes of the largest stored value, or 0 if unknown. */
-	struct text log;    /* The nodes' output in the runs that awaited a recovery. */
-	json_t *rows;       /* The finished trials. */
-	json_t *row;        /* The current trial in the document. */
-	json_t *settings;   /* The advice, by key path. */
+	nanoseconds outage;    /* The longest boot, failover or restart. */
+	int64_t value_limit;   /* The bytes of the largest stored value, or 0 if unknown. */
+	struct text log;       /* The nodes' output in the runs that awaited a recovery. */
+	json_t *rows;          /* The finished trials. */
+	json_t *row;           /* The current trial in the document. */
+	json_t *settings;      /* The advice, by key path. */
 	int status;
 };
 
