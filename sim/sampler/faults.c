@@ -576,6 +576,7 @@ void sample_faults(struct sample *sample)
 
 	sample_usual_faults(sample);
 	latent_sample_lag(sample);
+	losses_sample_faults(sample);
 	races_sample_faults(sample);
 	server_sample_connections(sample);
 	/* The survivor of a pair gets no message that could release a request, so pairs matter

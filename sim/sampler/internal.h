@@ -81,6 +81,10 @@ struct sample {
 	int64_t log_entries;
 	nanoseconds jitter; /* The smallest width of a range option that was narrowed, or 0. */
 
+	/* Set by losses_sample_plan(). */
+	bool loses_leaders; /* A nemesis deposes one leader after another. */
+	bool stays_short;   /* The run expects few failovers, so it gets little idle time. */
+
 	/* Set by sample_latencies(): a high percentile of one round trip with its disk syncs. */
 	nanoseconds round;
 
@@ -248,6 +252,11 @@ void latent_sample_lag(struct sample *sample);
 int64_t latent_limit_operations(const struct sample *sample, int64_t operations);
 /* latent.c: samples the leader rotation and the membership probe. It follows the stages. */
 void latent_sample_steps(struct sample *sample);
+
+/* losses.c: the first follows sample_cluster(). If it has set `loses_leaders`, the second adds a
+ * nemesis, or replaces the others with it. */
+void losses_sample_plan(struct sample *sample);
+void losses_sample_faults(struct sample *sample);
 
 /* options.c: samples the options of one group. */
 void sample_options(struct sample *sample, unsigned group);

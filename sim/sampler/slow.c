@@ -62,7 +62,7 @@ nanoseconds slow_limit_length(const struct sample *sample, nanoseconds heal)
 	int64_t failovers = TARGETS_MOST * target_cost(sample) /
 			    (cluster_cost_idle(&sample->cost, recovery) + 1);
 
-	if (failovers < FAILOVERS_ALLOWED)
+	if (failovers < FAILOVERS_ALLOWED || sample->stays_short)
 		failovers = FAILOVERS_ALLOWED;
 	if (heal / recovery >= failovers)
 		heal = failovers * recovery;

@@ -1,5 +1,7 @@
 /* Each shard of a search gets its share of the runs that check a server's liveness, and some runs
- * get large values. */
+ * get large values or repeated failovers. */
+#include <string.h>
+
 #include "sim/base/text_buffer.h"
 #include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
@@ -121,10 +123,66 @@ static void large_values_stay_within_their_limit(void)
 	shell_end();
 }
 
+/* Returns the percentage of runs with a nemesis that deposes each leader in turn. */
+static unsigned percent_with_losses(const char *boot_cost, const char *more_keys)
+{
+	enum { SAMPLES = 400 };
+	struct complaints complaints = {0};
+	struct text text = {0}, path = {0};
+	unsigned count = 0;
+
+	text_add(&text,
+		 "scenario: 1\nname: s\ncluster: {nodes: 3}\nserver:\n  command: sleep 1000\n"
+		 "  ports: {client: 6379}\n  client: {type: redis}\n"
+		 "  roles: {leader: leads}\n  timeout: 2s\n  cost: {boot: %s}\n%s",
+		 boot_cost, more_keys);
+	shell_file("s.yaml", text.bytes);
+	text_add(&path, "%s/s.yaml", getenv("T"));
+	struct scenario *frame = frame_read(path.bytes, &(struct setting_list){0}, &complaints);
+
+	free(text.bytes);
+	free(path.bytes);
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	guard_open();
+	for (unsigned seed = 1; seed <= SAMPLES; seed++) {
+		struct sample *sample = sample_new(frame, frame, seed);
+		const struct scenario *sampled = sample_scenario(sample);
+
+		for (unsigned i = 0; i < sampled->nemesis_count; i++)
+			count += sampled->nemeses[i].until.kind == TRIGGER_OBSERVED &&
+				 sampled->nemeses[i].every.kind == UNIFORM;
+		sample_free(sample);
+	}
+	guard_close();
+	for (unsigned seed = 1; seed <= SAMPLES / 10; seed++) {
+		char *written = world_text(frame, seed);
+		struct scenario *read = scenario_parse("world", written, strlen(written),
+						       &complaints);
+
+		CU_ASSERT_PTR_NOT_NULL(read);
+		scenario_free(read);
+		free(written);
+	}
+	scenario_free(frame);
+	return 100 * count / SAMPLES;
+}
+
+static void an_expensive_server_loses_leaders(void)
+{
+	shell_begin();
+	const unsigned percent = percent_with_losses("500ms", "");
+
+	CU_ASSERT(percent > 40 && percent < 65);
+	EQUAL(percent_with_losses("50ms", ""), 0);
+	EQUAL(percent_with_losses("500ms", "faults: [{at: 1s, isolate: n1}]\n"), 0);
+	shell_end();
+}
+
 CU_TestInfo full_waits_tests[] = {
 	{"every Nth seed has its share of full waits", every_nth_seed_has_its_share},
 	{"a short shard detects a server that never writes",
 	 a_short_shard_detects_a_server_that_never_writes},
 	{"large values stay within their limit", large_values_stay_within_their_limit},
+	{"an expensive server loses leaders", an_expensive_server_loses_leaders},
 	CU_TEST_INFO_NULL,
 };
