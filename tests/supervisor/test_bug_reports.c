@@ -329,6 +329,19 @@ static void the_steps_show_roles_and_a_partial_heal(void)
 	shell_end();
 }
 
+/* The client takes each successful write for a mismatch. */
+static void the_steps_show_a_failed_comparison(void)
+{
+	REQUIRE("x86-64");
+	shell_begin();
+	EQUAL(shell("\"$HERE\"/tests/search/programs/prepare.sh server none"), 0);
+	EQUAL(shell(RUN "--seed 1 --set 'workload.mix={cas: 100%}' --set 'server.client.cas={path: "
+			"\"/write/{{key}}/{{value}}?{{expected}}\", mismatch: ^200}'"),
+	      1);
+	CONTAINS(shell_text(REPORT "report.md"), "-> comparison failed");
+	shell_end();
+}
+
 static void the_steps_show_the_grant_of_a_lease(void)
 {
 	REQUIRE("x86-64 etcd");
@@ -382,6 +395,7 @@ CU_TestInfo bug_reports_tests[] = {
 	{"failing syncs are repeated and a node stays down",
 	 failing_syncs_are_repeated_and_a_node_stays_down},
 	{"the steps show roles and a partial heal", the_steps_show_roles_and_a_partial_heal},
+	{"the steps show a failed comparison", the_steps_show_a_failed_comparison},
 	{"the steps show the grant of a lease", the_steps_show_the_grant_of_a_lease},
 	{"the page shows statements and levels", the_page_shows_statements_and_levels},
 	CU_TEST_INFO_NULL,

@@ -70,6 +70,17 @@ static void add_value(struct text *text, const json_t *value)
 	free(json);
 }
 
+/* A history gives a failed comparison the type `ok`, because the server has executed it. */
+static const char *outcome_of(const json_t *completion)
+{
+	const char *type = json_get_text(completion, "type");
+	const bool compares = strcmp(json_get_text_or(completion, "f", ""), "cas") == 0;
+
+	if (strcmp(type, "ok") == 0 && json_is_false(json_object_get(completion, "result")))
+		return compares ? "comparison failed" : "rejected";
+	return strcmp(type, "info") == 0 ? "outcome unknown" : type;
+}
+
 /* The arguments are lines of history.jsonl. */
 static json_t *describe_operation(const json_t *invocation, const json_t *completion)
 {
@@ -84,7 +95,7 @@ static json_t *describe_operation(const json_t *invocation, const json_t *comple
 	add_value(&text, json_object_get(completion, "f"));
 	add_value(&text, json_object_get(completion, "key"));
 	add_value(&text, argument);
-	text_add(&text, " -> %s", strcmp(type, "info") == 0 ? "outcome unknown" : type);
+	text_add(&text, " -> %s", outcome_of(completion));
 	if (strcmp(type, "ok") == 0 && json_is_null(result) && json_is_null(argument))
 		text_add(&text, " null");
 	else if (strcmp(type, "ok") == 0 && !json_equal(argument, result))
