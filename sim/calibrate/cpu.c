@@ -5,7 +5,6 @@
 #include "sim/external/external.h"
 #include "sim/external/hosting.h"
 #include "sim/external/keeper.h"
-#include "sim/search/aiming/aiming.h"
 #include "sim/search/workers/child.h"
 #include "sim/world/world.h"
 
@@ -123,7 +122,7 @@ static void stop_at_limit(void *context, uint64_t event, uint64_t digest)
 		pilot->world->stop = pilot->sums.unfinished = true;
 }
 
-/* The first seven runs include each kind: with the full wait, with the short one, and brief. */
+/* The first seven runs include two with the full wait, which is their usual fraction. */
 static bool is_enough(const struct cpu_search *sums)
 {
 	enum { RUNS_LEAST = 7, RUNS_USUAL = 12, RUNS_MOST = 200, SECONDS_USUAL = 15 };
@@ -133,31 +132,25 @@ static bool is_enough(const struct cpu_search *sums)
 	return sums->cpu > (sums->runs < RUNS_LEAST ? SEARCH_SECONDS_MAX : SECONDS_USUAL) * SECOND;
 }
 
+/* The runs have no aims. Those that aim at the first boot are brief, but a search soon has no more
+ * of them, so they would overstate its speed. */
 static void run_search(int parent, void *context)
 {
 	struct scenario *frame = context;
 	struct theatre *theatre = warm_up(frame);
-	struct aiming *aiming = aiming_new(&frame, 1, frame->first_seed);
 	struct pilot pilot = {theatre_world(theatre), keeper_total_cpu(), {0}};
 	struct cpu_search *sums = &pilot.sums;
-	static struct point_count points[POINTS_MAX];
 
 	hosting_allow();
-	for (uint64_t run = 0; !is_enough(sums) && aiming_prepare(aiming, run) == run; run++) {
-		const struct run_options options = {
-			.seed = frame->first_seed + run,
-			.unjudged = true,
-			.counts_points = aiming_learns_from(aiming, run),
-			.digests = stop_at_limit,
-			.digests_context = &pilot,
-			.digests_every = EVENTS_PER_READING};
+	for (uint64_t run = 0; !is_enough(sums); run++) {
+		const struct run_options options = {.seed = frame->first_seed + run,
+						    .unjudged = true,
+						    .digests = stop_at_limit,
+						    .digests_context = &pilot,
+						    .digests_every = EVENTS_PER_READING};
 
 		hosting_request();
-		run_scenario(theatre, aiming_frame(aiming, run), &options, &last_result);
-		const struct aiming_result aimed = aiming_result_of(theatre, &options, &last_result,
-								    points);
-
-		aiming_add_result(aiming, run, &aimed, points);
+		run_scenario(theatre, frame, &options, &last_result);
 		sums->runs++;
 		sums->boots += (int64_t)pilot.world->counters.boots;
 		sums->simulated += last_result.ended;
@@ -167,7 +160,6 @@ static void run_search(int parent, void *context)
 	}
 	if (!external_error_status())
 		child_tell(parent, sums, sizeof(*sums));
-	aiming_free(aiming);
 	theatre_close(theatre);
 }
 

@@ -24,7 +24,7 @@ struct cpu_search {
 	bool unfinished;       /* The last run was stopped at the limit of CPU time. */
 };
 
-/* Performs the first runs of `ordeal fuzz` for this frame. Returns false if that has failed. */
+/* Performs unaimed runs of `ordeal fuzz` for this frame. Returns false if that has failed. */
 bool cpu_measure_search(struct scenario *frame, struct cpu_search *search);
 
 #endif
