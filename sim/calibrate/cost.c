@@ -145,7 +145,9 @@ static void report(struct calibration *state, const struct cpu_costs *costs,
 {
 	assert(search->runs > 0);
 	const nanoseconds boots = costs->boot * search->boots;
-	const nanoseconds idle = costs->idle / 1000 * (search->node_time / MILLISECOND);
+	/* The idle cost was measured soon after a boot, when a server may still be busy. */
+	const nanoseconds idle_cost = lesser(costs->idle, search->idle_most);
+	const nanoseconds idle = idle_cost / 1000 * (search->node_time / MILLISECOND);
 	const double total = (double)greater(search->cpu, boots + idle);
 	const double booting = (double)boots / total, waiting = (double)idle / total;
 	const double rest = (total - (double)(boots + idle)) / total;
@@ -174,7 +176,7 @@ static void report(struct calibration *state, const struct cpu_costs *costs,
 				"second costs %s per node. In the system's own configuration, "
 				"divide the timeouts by %d, or poll %d times less often, for up to "
 				"%.1f times as many runs. Then calibrate again",
-				SHOWN(state->outage), SHOWN(rounded(costs->idle)), SHORTENING,
+				SHOWN(state->outage), SHOWN(rounded(idle_cost)), SHORTENING,
 				SHORTENING, 1 / (1 - waiting + waiting / SHORTENING)));
 }
 

@@ -138,7 +138,7 @@ static void run_search(int parent, void *context)
 {
 	struct scenario *frame = context;
 	struct theatre *theatre = warm_up(frame);
-	struct pilot pilot = {theatre_world(theatre), keeper_total_cpu(), {0}};
+	struct pilot pilot = {theatre_world(theatre), keeper_total_cpu(), {.idle_most = INT64_MAX}};
 	struct cpu_search *sums = &pilot.sums;
 
 	hosting_allow();
@@ -151,12 +151,17 @@ static void run_search(int parent, void *context)
 
 		hosting_request();
 		run_scenario(theatre, frame, &options, &last_result);
+		const nanoseconds cpu = greater(keeper_total_cpu() - pilot.began - sums->cpu, 1);
+		const nanoseconds node_time = last_result.ended * pilot.world->process_count;
+
 		sums->runs++;
 		sums->boots += (int64_t)pilot.world->counters.boots;
 		sums->simulated += last_result.ended;
 		sums->after_heal += last_result.healed ? last_result.ended - last_result.healed : 0;
-		sums->node_time += last_result.ended * pilot.world->process_count;
-		sums->cpu = greater(keeper_total_cpu() - pilot.began, 1);
+		sums->node_time += node_time;
+		sums->cpu += cpu;
+		sums->idle_most = lesser(sums->idle_most,
+					 cpu * 1000 / (node_time / MILLISECOND + 1));
 	}
 	if (!external_error_status())
 		child_tell(parent, sums, sizeof(*sums));

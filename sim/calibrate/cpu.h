@@ -21,6 +21,7 @@ struct cpu_search {
 	int64_t runs, boots;
 	nanoseconds cpu, simulated, after_heal;
 	nanoseconds node_time; /* The simulated time of each run, multiplied by its nodes. */
+	nanoseconds idle_most; /* The least CPU time per node and simulated second in any run. */
 	bool unfinished;       /* The last run was stopped at the limit of CPU time. */
 };
 
