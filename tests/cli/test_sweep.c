@@ -39,7 +39,7 @@ static void rows_equal_those_of_run(void)
 	EQUAL(shell("$ORDEAL run a.yaml --set cluster.nodes=4 --set 'disk.sync=uniform(1ms, 9ms)' "
 		    "--seeds 4..6 --quiet && sed -n '1s/^cluster.nodes,disk.sync,//p;"
 		    "11,$s/^4,\"uniform(1ms, 9ms)\",//p' one/sweep.csv | "
-		    "sed 's/,series,conditions$//; s/,\"{.*//' | cmp - out/a+*/runs.csv"),
+		    "sed 's/,series,conditions//; s/,\"{.*}\",[^,]*//' | cmp - out/a+*/runs.csv"),
 	      0);
 	EQUAL(shell("$ORDEAL sweep one/scenario.yaml --no-plots --dir saved && "
 		    "cmp one/sweep.csv saved/sweep.csv"),

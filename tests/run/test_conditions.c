@@ -271,7 +271,7 @@ static void each_point_of_a_sweep_needs_its_own_evidence(void)
 	      0);
 	expect(0, SWEEP "--dir lax", "conditions: at pauses=never: 1 listed fault never");
 	expect(3, SWEEP STRICT "--dir whole", NEVER);
-	expect(0, "sed 's/,.*,/:/' whole/sweep.csv | uniq",
+	expect(0, "sed -E 's/,.*(series|\"),([^,]*).*/:\\2/' whole/sweep.csv | uniq",
 	       "pauses:conditions rare: never:fault-never-took-effect");
 	EQUAL(shell("for i in 1 2 3 4; do " SWEEP STRICT
 		    "--shard $i/4 --db $i.db --dir s >log; echo $?; done | sort -u | xargs"),

@@ -214,10 +214,9 @@ static void write_conditions(const struct obligations *point, FILE *out)
 		}
 }
 
-/* Writes a quoted series, the conditions unless `point` is NULL, and `parts` more cells. The slices
- * of a long series move to those, cut before commas, so that its own cell stays a JSON object. */
-static void write_series(const char *cell, const struct obligations *point, int64_t parts,
-			 FILE *out)
+/* Writes a quoted series. A long one is written without its slices, so that the cell stays a JSON
+ * object. Returns those slices, or NULL. */
+static const char *write_series(const char *cell, FILE *out)
 {
 	const char *rest = strlen(cell) > CELL_BYTES_MAX ? strstr(cell, ",\"\"slices\"\":") : NULL;
 
@@ -225,8 +224,12 @@ static void write_series(const char *cell, const struct obligations *point, int6
 		fprintf(out, ",%.*s}\"", (int)(rest - cell), cell);
 	else
 		fprintf(out, ",%s", cell);
-	if (point)
-		write_conditions(point, out);
+	return rest;
+}
+
+/* Writes the result of write_series() as `parts` cells, cut before commas. */
+static void write_series_parts(const char *rest, int64_t parts, FILE *out)
+{
 	for (; parts > 0; parts--) {
 		const char *end = rest && parts > 1 && strlen(rest) > CELL_BYTES_MAX
 					  ? strchr(rest + CELL_BYTES_MAX, ',')
@@ -240,14 +243,35 @@ static void write_series(const char *cell, const struct obligations *point, int6
 	}
 }
 
-/* Writes a stored line without its newline. Returns the text after that, which is a row's series.
- */
-static const char *write_cells(const char *line, FILE *out)
+/* Returns the number of metrics that are newer than the columns `series` and `conditions`. They end
+ * a stored line, but follow those columns in the table, so that no released column moves. */
+static unsigned count_newer_metrics(const char *header)
 {
-	const char *end = strrchr(line, '\n');
+	unsigned count = 0;
 
-	fwrite(line, 1, end ? (size_t)(end - line) : strlen(line), out);
-	return end ? end + 1 : "";
+	for (const char *at = strstr(header, ",path_latency_ns,path_network_ns,"); at;
+	     at = strchr(at + 1, ','))
+		count++;
+	return count;
+}
+
+/* The end of a stored line. The pointers refer to that line. */
+struct line_end {
+	const char *metrics; /* The newer metrics, each after a comma. They have no quotes. */
+	size_t metrics_size;
+	const char *series; /* The text after the newline. */
+};
+
+/* Writes a stored line up to its last `newer` cells, and returns the rest. */
+static struct line_end write_cells(const char *line, unsigned newer, FILE *out)
+{
+	const char *newline = strrchr(line, '\n');
+	const char *end = newline ? newline : line + strlen(line), *metrics = end;
+
+	while (newer && metrics > line)
+		newer -= *--metrics == ',';
+	fwrite(line, 1, (size_t)(metrics - line), out);
+	return (struct line_end){metrics, (size_t)(end - metrics), newline ? newline + 1 : ""};
 }
 
 bool database_sweep_write_table(struct database *database, FILE *out)
@@ -262,22 +286,27 @@ bool database_sweep_write_table(struct database *database, FILE *out)
 		database, "SELECT csv, run - 1 FROM runs JOIN sweep_rows USING (run) ORDER BY run");
 	uint64_t loaded = SWEEP_ALL_POINTS;
 	struct obligations sum = {0};
+	const unsigned newer = count_newer_metrics(database->header.sweep.columns);
+	const struct line_end names = write_cells(database->header.sweep.columns, newer, out);
 
-	write_cells(database->header.sweep.columns, out);
 	fputs(has_points ? ",series,conditions" : longest ? ",series" : "", out);
+	fwrite(names.metrics, 1, names.metrics_size, out);
 	for (int64_t part = 1; part <= parts; part++)
 		fprintf(out, ",series_part_%" PRId64, part);
 	putc('\n', out);
 	while (sql_next(database, query)) {
-		const char *series = write_cells(sql_text(query, 0), out);
+		const struct line_end row = write_cells(sql_text(query, 0), newer, out);
+		const char *slices = longest || has_points ? write_series(row.series, out) : NULL;
 		uint64_t point = (uint64_t)sqlite3_column_int64(query, 1) /
 				 database->header.sweep.seeds;
 
 		if (point != loaded)
 			database_sweep_obligations(database, point, &sum);
 		loaded = point;
-		if (longest || has_points)
-			write_series(series, has_points ? &sum : NULL, parts, out);
+		if (has_points)
+			write_conditions(&sum, out);
+		fwrite(row.metrics, 1, row.metrics_size, out);
+		write_series_parts(slices, parts, out);
 		putc('\n', out);
 	}
 	return !database->failed;
