@@ -541,7 +541,7 @@ static void an_output_folder_that_takes_nothing_is_refused(void)
 static void a_disk_that_fills_up_leaves_nothing_half_written(void)
 {
 	begin_with_pictures();
-	EQUAL(shell("trap '' XFSZ; ulimit -f 8; $ORDEAL run raft.yaml --seeds 1..3"), 2);
+	EQUAL(shell("trap '' XFSZ; ulimit -f 12; $ORDEAL run raft.yaml --seeds 1..3"), 2);
 	CONTAINS(shell_err(), "cannot write out/raft/seed-1/");
 	CONTAINS(shell_out(), "raft: holds");
 	EQUAL(shell("ls -A out/raft"), 0);
