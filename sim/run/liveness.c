@@ -131,14 +131,12 @@ nanoseconds liveness_response_time(const struct scenario *scenario)
 
 /* Returns how many clients may probe at once without overloading the cluster: the workload's peak
  * concurrency, or as many as it can serve in sequence before a client retries by default.
- * Fuzzing, in which slowness is no violation, keeps the full burst, and so do its findings. */
+ * Without `connect`, as in fuzzing and regression tests, all clients probe at once. */
 static unsigned probe_batch(struct world *world, const struct scenario *scenario)
 {
 	enum { RETRIES_PER_TIMEOUT = 20 };
 	const struct workload_setup *workload = &scenario->workload;
-	const bool is_burst = workload->clients <= FEW_CLIENTS || theatre_of(world)->sample ||
-			      regression_is_finding(&scenario->regression) ||
-			      scenario->waived >> OBLIGATION_REQUEST_PROMPT & 1;
+	const bool is_burst = workload->clients <= FEW_CLIENTS || !workload->connect;
 	int64_t open = 0, peak = 1, served = 0;
 	nanoseconds total = 0;
 

@@ -55,7 +55,6 @@ static void probes_that_overload_the_cluster_are_repeated(void)
 {
 	open_theatres();
 	load("contended-probes", NULL);
-	scenario->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* All probe at once. */
 	run_seed(scenario->first_seed);
 	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
 	EQUAL(result.verdict, HOLDS);
@@ -67,12 +66,12 @@ static void idle_clients_probe_in_batches(void)
 {
 	open_theatres();
 	parse("protocol: raft, nodes: 3, app: kv",
-	      "process: {service: 5ms}\nrun: {duration: 3s}\n"
+	      "process: {service: 5ms}\nrun: {duration: 3s, warmup: 1s}\n"
 	      "workload: {clients: 300, arrival: constant, rate: 2/s, timeout: 2s}\n");
 	run_seed(1);
 	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
 	CU_ASSERT(result.operations.ok > PROBES_MAX && !result.operations.unknown);
-	scenario->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* As in fuzzing. */
+	scenario->workload.connect = false; /* As in fuzzing. */
 	run_seed(1);
 	CU_ASSERT(result.operations.unknown > 0);
 	close_theatres();
