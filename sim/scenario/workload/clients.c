@@ -5,7 +5,8 @@
 
 #include "sim/scenario/reader.h"
 
-bool scenario_can_connect(const struct scenario *scenario)
+/* Returns whether the warm-up has generated operations, so that `workload.connect` applies. */
+static bool can_connect(const struct scenario *scenario)
 {
 	return scenario->warmup > scenario->workload.starts && !scenario->workload.script_count;
 }
@@ -25,7 +26,7 @@ bool scenario_connects_by_default(const struct scenario *scenario)
 	for (unsigned i = 0; i < scenario->expectation_count; i++)
 		if (depends_on_connecting(scenario->expect[i].kind))
 			return false;
-	return scenario_can_connect(scenario);
+	return can_connect(scenario);
 }
 
 /* A session beyond a protocol's limit would evict that of a client which has yet to use it. */
@@ -34,7 +35,7 @@ unsigned scenario_warmup_clients(const struct scenario *scenario)
 	const struct cluster_group *group = asked_group(scenario);
 	unsigned count = scenario->workload.clients;
 
-	if (!scenario->workload.connect || !scenario_can_connect(scenario))
+	if (!scenario->workload.connect || !can_connect(scenario))
 		return 0;
 	for (const struct option *option = group->protocol->options; option && option->name;
 	     option++) {

@@ -4,8 +4,6 @@
 
 #include "sim/scenario/scenario.h"
 
-/* Returns whether the warm-up has generated operations, so that `workload.connect` applies. */
-bool scenario_can_connect(const struct scenario *);
 /* Returns the default of `workload.connect`. */
 bool scenario_connects_by_default(const struct scenario *);
 /* Returns the largest number of clients that may connect during the warm-up. */
