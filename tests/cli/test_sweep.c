@@ -30,6 +30,9 @@ static void execute(const char *name, const char *statement)
 	sqlite3_close(database);
 }
 
+/* Removes the two columns that sweep.csv has between those of runs.csv. */
+#define DROP_SERIES "sed 's/,series,conditions//; s/,\"{.*}\",[^,]*//'"
+
 static void rows_equal_those_of_run(void)
 {
 	begin();
@@ -38,8 +41,8 @@ static void rows_equal_those_of_run(void)
 	EQUAL(shell("cmp one/sweep.csv many/sweep.csv"), 0);
 	EQUAL(shell("$ORDEAL run a.yaml --set cluster.nodes=4 --set 'disk.sync=uniform(1ms, 9ms)' "
 		    "--seeds 4..6 --quiet && sed -n '1s/^cluster.nodes,disk.sync,//p;"
-		    "11,$s/^4,\"uniform(1ms, 9ms)\",//p' one/sweep.csv | "
-		    "sed 's/,series,conditions//; s/,\"{.*}\",[^,]*//' | cmp - out/a+*/runs.csv"),
+		    "11,$s/^4,\"uniform(1ms, 9ms)\",//p' one/sweep.csv | " DROP_SERIES
+		    " | cmp - out/a+*/runs.csv"),
 	      0);
 	EQUAL(shell("$ORDEAL sweep one/scenario.yaml --no-plots --dir saved && "
 		    "cmp one/sweep.csv saved/sweep.csv"),
@@ -131,8 +134,9 @@ static void violations_can_be_reproduced(void)
 		 "bugs=[raft.stamps-old-term]\n");
 	CONTAINS(shell_text("report.xml"), "<failure");
 	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce: //p' report.txt)\""), 1);
-	EQUAL(shell("grep -F \"[raft.stamps-old-term],$(tail -n 1 out/a+*/runs.csv),\" "
-		    "d/sweep.csv"),
+	EQUAL(shell(DROP_SERIES
+		    " d/sweep.csv | "
+		    "grep -xF \"[raft.stamps-old-term],$(tail -n 1 out/a+*/runs.csv)\""),
 	      0);
 	EQUAL(shell("$ORDEAL merge d/sweep.db --dir d | diff report.txt -"), 0);
 	EQUAL(shell(BUGGY "--resume --findings-exit 0"), 0);
