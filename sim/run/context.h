@@ -122,6 +122,14 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
  * world_enter(). */
 bool run_fault_phase(struct theatre *, nanoseconds until);
 
+/* heal.c: heals the faults, and runs all later phases. Call it inside world_enter(), after
+ * workload_stop(). */
+void run_heal(struct theatre *);
+/* Sets the event limit to `most`, or to run_options.events_max if that is lower. */
+void run_bound_events(struct theatre *, uint64_t most);
+/* Copies the counters that metrics use into the result. The final reads do not add to them. */
+void run_end_measurement(struct theatre *);
+
 /* missing_reads.c: runs the final reads, and notes the missing ones. Call it inside world_enter().
  */
 void run_read_back(struct theatre *);
