@@ -13,12 +13,14 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "protocols/registry.h"
 #include "sim/base/array.h"
+#include "sim/base/host_limit.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/base/text_buffer.h"
@@ -253,9 +255,13 @@ static char *reserve(size_t size)
  * Reserves a hole and fills the gaps before it, so that the next mapping lies beyond it. Its size
  * derives from `base`, which makes most bits of the next address differ. The order of its halves
  * shows whether this host allocates addresses upwards, as QEMU and Linux's legacy layout do.
+ *
+ * There is no hole under ulimit -v, because it would use up a random part of that limit.
  */
 static void leave_hole(const char *base)
 {
+	if (host_limit_describe(RLIMIT_AS, NULL))
+		return;
 	const size_t half = (uintptr_t)base % ((uintptr_t)1 << 35);
 	char *first = reserve(half), *second = reserve(half), *next;
 

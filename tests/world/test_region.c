@@ -1,9 +1,13 @@
 /* Memory that is mapped on demand, and the commands under an address space limit. */
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/host_limit.h"
+#include "sim/plugin/plugin.h"
 #include "tests/plugin/outsiders.h"
+#include "tests/skip.h"
 #include "tests/tests.h"
 #include "tests/world/stage.h"
 
@@ -88,6 +92,39 @@ static void results_do_not_depend_on_the_limit(void)
 	shell_end();
 }
 
+/* Returns whether nearly all of a large limit is still available after loading the plug-in. */
+static bool loads_without_reserving(const char *path)
+{
+	const size_t limit = (size_t)65 << 30, used_max = (size_t)1 << 30;
+	char why[PLUGIN_WHY_MAX];
+
+	if (setrlimit(RLIMIT_AS, &(struct rlimit){limit, limit}) || !plugin_load(path, why))
+		return false;
+	return mmap(NULL, limit - used_max, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) !=
+	       MAP_FAILED;
+}
+
+static void a_plug_in_leaves_the_limit_to_the_runs(void)
+{
+	char path[4096];
+	int status = 0;
+
+	if (host_limit_describe(RLIMIT_AS, NULL))
+		skip_test("needs an unlimited address space");
+	outsiders_begin();
+	plug_in_write("", "", "");
+	EQUAL(shell("make -s mine.so"), 0);
+	snprintf(path, sizeof(path), "%s/mine.so", getenv("T"));
+	fflush(NULL);
+	pid_t child = fork();
+
+	if (!child)
+		_exit(!loads_without_reserving(path));
+	EQUAL(waitpid(child, &status, 0), child);
+	EQUAL(status, 0);
+	shell_end();
+}
+
 static void running_out_of_memory_is_inconclusive(void)
 {
 	static const char *const commands[] = {"run", "run --seeds 1..4", "fuzz --runs 4",
@@ -118,6 +155,7 @@ CU_TestInfo region_tests[] = {
 	{"a stack that cannot grow is not a protocol crash",
 	 a_stack_that_cannot_grow_is_not_a_protocol_crash},
 	{"results do not depend on the limit", results_do_not_depend_on_the_limit},
+	{"a plug-in leaves the limit to the runs", a_plug_in_leaves_the_limit_to_the_runs},
 	{"running out of memory is inconclusive", running_out_of_memory_is_inconclusive},
 #endif
 	CU_TEST_INFO_NULL,
