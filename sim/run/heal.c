@@ -100,7 +100,7 @@ void run_heal(struct theatre *theatre)
 	struct world *world = theatre->world;
 	const nanoseconds until = theatre->options->duration_max;
 
-	assert(!world->stop && !theatre->stepped);
+	assert(!theatre->stepped);
 	faults_heal(world);
 	theatre->result->healed = world->now;
 	theatre->result->unserved = world->client_count && !workload_counts(world)->ok;
