@@ -74,21 +74,6 @@ $(FIXTURES): $(BUILD)/programs/%: tests/%.c | $(BUILD)/configured
 	@cc -D_GNU_SOURCE -I. -pthread -MMD -MP -o $@ $< -Wl,--as-needed -ljansson -lresolv
 -include $(wildcard $(FIXTURES:=.d))
 
-DEFECTS  := selftest/defects
-FIXTURES += $(addprefix $(BUILD)/programs/$(DEFECTS)/,program plugin.so)
-$(BUILD)/programs/$(DEFECTS)/program: $(addprefix tests/$(DEFECTS)/,program.c store.c store.h defect.h)
-	@mkdir -p $(@D) && cc -I. -o $@ $(filter %.c,$^) -ljansson
-$(BUILD)/programs/$(DEFECTS)/plugin.so: $(addprefix tests/$(DEFECTS)/,plugin.c defect.h) sim/ordeal.h
-	@mkdir -p $(@D) && cc -I. -shared -fPIC -o $@ $<
-
-AWKWARD  := selftest/awkward
-FIXTURES += $(addprefix $(BUILD)/programs/$(AWKWARD)/,program plugin.so blocking.so)
-$(BUILD)/programs/$(AWKWARD)/program: $(addprefix tests/$(AWKWARD)/,program.c replica.c replica.h)
-	@mkdir -p $(@D) && cc -D_GNU_SOURCE -I. -o $@ $(filter %.c,$^) -ljansson
-$(addprefix $(BUILD)/programs/$(AWKWARD)/,plugin.so blocking.so): \
-		$(addprefix tests/$(AWKWARD)/,plugin.c replica.c replica.h) sim/ordeal.h
-	@mkdir -p $(@D) && cc -I. $(if $(filter blocking.so,$(@F)),-DBLOCKS=1) -shared -fPIC -o $@ $(filter %.c,$^)
-
 FIXTURES += $(BUILD)/programs/external/random/node
 $(BUILD)/programs/external/random/node: $(wildcard tests/external/random/*.[ch])
 	@mkdir -p $(@D) && cc -D_GNU_SOURCE -I. -o $@ $(filter %.c,$^) -ljansson
@@ -96,6 +81,9 @@ $(BUILD)/programs/external/random/node: $(wildcard tests/external/random/*.[ch])
 FIXTURES += $(BUILD)/programs/hotstuff.so
 $(BUILD)/programs/hotstuff.so: $(wildcard protocols/examples/hotstuff/*.[ch]) sim/ordeal.h
 	@mkdir -p $(@D) && cc -O1 -I. -shared -fPIC -o $@ $(filter %.c,$^)
+
+# A folder's programs.mk adds its own programs to FIXTURES.
+include $(sort $(wildcard tests/*/programs.mk tests/*/*/programs.mk))
 
 # ---- Build variants ------------------------------------------------------------------------------
 
@@ -438,42 +426,17 @@ mutants: $(BUILD)/gcc/ordeal $(BUILD)/gcc/tests/mutants/list ## fuzz mutants of 
 fleet: $(BUILD)/ordeal ## test the manual's Slurm recipe on this machine
 	@$(STEP) env ORDEAL="$(abspath $<)" tests/fleet.sh
 
-$(BUILD)/maelstrom/store: tests/maelstrom/programs/store.c
-	@mkdir -p $(@D) && $(CC) -O2 -D_GNU_SOURCE -o $@ $< -ljansson
-
-INSTRUCTIONS = CC='$(CC)' FLAGS='$(strip $(CPPFLAGS) $(CFLAGS) $(if $(LTO),,-fno-lto))' \
-	       tests/bench/instructions.sh
-
-bench-update: $(BUILD)/ordeal ## record the instructions per event that make bench enforces
-	@$(INSTRUCTIONS) update $<
-
 SUITE_COSTS = tests/bench/suites.sh $(1) $(LEVEL) tests/costs.tsv $(BUILD)/nolto/suites
 costs-check: unit-nolto
 	@$(call SUITE_COSTS,check)
 costs-update: unit-nolto ## record the cost of each suite at LEVEL, which make bench enforces
 	@$(call SUITE_COSTS,update)
 
-bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
-	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper raftkv \
-		libpython
-	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
-		$(BUILD)/release/tests/bench/main
-	@export ORDEAL=$(BUILD)/ordeal; status=0; \
-	$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	$(INSTRUCTIONS) check $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/against_raft.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/early_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/hard_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/languages.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/races.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/survival/survival.py $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	case suites in *'$(ONLY)'*) $(MAKE) costs-check || status=1 ;; esac; \
-	tests/searches.sh $(ONLY) && exit $$status
+include tests/bench/bench.mk
 
 .PHONY: ceph-stale-read mysql-stale-read
 .PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps all-steps canary zoo-off \
 	regressions third-party $(SCENARIO_STEPS) manual determinism \
 	costs-check costs-update baselines asan fuzzers zoo crash-ids \
-	msan soak mutants fleet bench bench-update browser server-scenarios zookeeper-watches real-disks \
+	msan soak mutants fleet browser server-scenarios zookeeper-watches real-disks \
 	hosts hosts/container hosts/no-ptrace hosts/arm

@@ -3,8 +3,8 @@
 
 #include "sim/calibrate/internal.h"
 #include "sim/external/external.h"
-#include "sim/external/hosting.h"
-#include "sim/external/keeper.h"
+#include "sim/external/transport/hosting.h"
+#include "sim/external/transport/keeper.h"
 #include "sim/search/workers/child.h"
 #include "sim/world/world.h"
 

@@ -9,7 +9,7 @@
 #include "sim/external/clients/client_errors.h"
 #include "sim/results/io/json.h"
 #include "sim/results/metrics/judgement.h"
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"

@@ -22,7 +22,7 @@ enum checker_part {
 	PART_OF_ISOLATION,  /* `expect: consistent`, if an isolation level is declared. */
 };
 
-/* The faults outside a protocol's fault model that can explain a violation (sim/run/model.c). */
+/* The faults outside a protocol's fault model that can explain a violation (sim/run/verdict/model.c). */
 enum checker_excuse {
 	EXCUSED_BY_ALL_BUT_DRIFT,
 	EXCUSED_BY_ANY_FAULT,      /* The property may depend on leases or timeouts. */

@@ -6,7 +6,7 @@
 #define SIM_EXPLORE_EXPLORE_H
 
 #include "sim/base/text_buffer.h"
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 
 enum { EXPLORE_NODES_MAX = 9, EXPLORE_REQUESTS_MAX = 8 };
 

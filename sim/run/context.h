@@ -2,15 +2,15 @@
 #ifndef SIM_RUN_CONTEXT_H
 #define SIM_RUN_CONTEXT_H
 
-#include "sim/run/liveness.h"
-#include "sim/run/model.h"
+#include "sim/run/after_heal/liveness.h"
+#include "sim/run/experiments/drain.h"
+#include "sim/run/message_loop.h"
 #include "sim/run/progress.h"
-#include "sim/run/requests/drain.h"
 #include "sim/run/requests/health.h"
 #include "sim/run/requests/held.h"
-#include "sim/run/requests/message_loop.h"
 #include "sim/run/series.h"
 #include "sim/run/stall.h"
+#include "sim/run/verdict/model.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/promises.h"
@@ -122,22 +122,23 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
  * world_enter(). */
 bool run_fault_phase(struct theatre *, nanoseconds until);
 
-/* heal.c: heals the faults, and runs all later phases. Call it inside world_enter(), after
- * workload_stop(). */
+/* after_heal/heal.c: heals the faults, and runs all later phases. Call it inside world_enter(),
+ * after workload_stop(). */
 void run_heal(struct theatre *);
 /* Sets the event limit to `most`, or to run_options.events_max if that is lower. */
 void run_bound_events(struct theatre *, uint64_t most);
 /* Copies the counters that metrics use into the result. The final reads do not add to them. */
 void run_end_measurement(struct theatre *);
 
-/* missing_reads.c: runs the final reads, and notes the missing ones. Call it inside world_enter().
+/* after_heal/missing_reads.c: runs the final reads, and notes the missing ones. Call it inside
+ * world_enter().
  */
 void run_read_back(struct theatre *);
 /* Notes whether the finished run has read back its data. */
 void run_note_final_reads(struct theatre *);
 
-/* repairs.c: continues the run until a block store has rebuilt its missing fragments, and checks
- * `block-repair`. Call it inside world_enter(), after the final reads. */
+/* after_heal/repairs.c: continues the run until a block store has rebuilt its missing fragments,
+ * and checks `block-repair`. Call it inside world_enter(), after the final reads. */
 void run_await_repairs(struct theatre *);
 
 /* invariants.c: starts the monitors of all custom invariants that apply to the run's groups. */
@@ -146,9 +147,9 @@ void run_add_invariants(struct theatre *);
  * world_enter(), after the final reads. */
 void run_await_invariants(struct theatre *);
 
-/* probes.c: checks that keys can be written and that each operation type succeeds. In a cluster
- * that has not `settled`, it gives up on a request sooner. Call it
- * inside world_enter(), after all other phases. */
+/* after_heal/probes.c: checks that keys can be written and that each operation type succeeds. In a
+ * cluster that has not `settled`, it gives up on a request sooner. Call it inside world_enter(),
+ * after all other phases. */
 void run_probes(struct theatre *, bool settled);
 
 /* requests/dropped.c: starts to follow every request. Call it after workload_begin(). */
@@ -157,7 +158,7 @@ void run_watch_requests(struct theatre *);
  * after the last phase. */
 void run_check_requests(struct theatre *);
 
-/* requests/shedding.c: tests whether each node's responses with status 503 depend on its load.
+/* after_heal/shedding.c: tests whether each node's responses with status 503 depend on its load.
  * Call it after the probes of a settled cluster. */
 void run_test_shedding(struct theatre *);
 /* requests/outcomes.c: notes the hang-ups and errors of an undisturbed cluster, after the run. */
@@ -165,18 +166,19 @@ void run_check_outcomes(struct theatre *);
 
 /* steps.c: takes the scenario's steps, in place of all phases. Call it inside world_enter(). */
 void run_take_steps(struct theatre *);
-/* blocking.c: checks `non-blocking` on the finished run. */
+/* verdict/blocking.c: checks `non-blocking` on the finished run. */
 void run_check_blocking(struct theatre *);
 
-/* history_check.c: checks the recorded history, which may be partial. It calls the app's code, so
- * it is a body for world_enter(), with the theatre as its context. */
+/* verdict/history_check.c: checks the recorded history, which may be partial. It calls the app's
+ * code, so it is a body for world_enter(), with the theatre as its context. */
 void run_check_history(struct world *, void *context);
 
-/* conclusion.c: fills in the verdict and its reason. `limit` names the limit that ended the run,
- * or is NULL. */
+/* verdict/conclusion.c: fills in the verdict and its reason. `limit` names the limit that ended the
+ * run, or is NULL. */
 void run_conclude(struct theatre *, const char *limit);
 
-/* evidence.c: applies the policy of the scenario as its author wrote it, before any sampling. */
+/* verdict/evidence.c: applies the policy of the scenario as its author wrote it, before any
+ * sampling. */
 void run_begin_evidence(struct theatre *, const struct scenario *);
 /* Notes the obligations of the finished run. It needs the checkers' verdicts. */
 void run_note_evidence(struct theatre *);

@@ -5,8 +5,8 @@
 #include "sim/check/invariants/monitors.h"
 #include "sim/check/ledger.h"
 #include "sim/plugin/plugin.h"
+#include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
 
 enum { POLLS_PER_PATIENCE = 4 };
 /* On slow hardware, the wait is extended by this many of its longest delays, within two limits. */

@@ -4,8 +4,8 @@
 #include "sim/base/cut.h"
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
-#include "sim/run/blame/restart.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/restart.h"
 
 const struct known_crashes *known_crashes_of(const struct theatre *theatre)
 {

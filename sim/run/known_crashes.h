@@ -5,7 +5,7 @@
 #ifndef SIM_RUN_KNOWN_CRASHES_H
 #define SIM_RUN_KNOWN_CRASHES_H
 
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 
 #define KNOWN_CRASH_REASON "a known crash has occurred"
 

@@ -7,9 +7,9 @@
 #include "sim/base/memory.h"
 #include "sim/check/rules.h"
 #include "sim/maelstrom/message.h"
+#include "sim/run/after_heal/retry.h"
+#include "sim/run/after_heal/service.h"
 #include "sim/run/context.h"
-#include "sim/run/requests/retry.h"
-#include "sim/run/service.h"
 #include "sim/workload/final_reads.h"
 
 #define MILLISECOND INT64_C(1000000)

@@ -2,8 +2,8 @@
 #include "sim/run/phase.h"
 
 #include "sim/base/compare.h"
+#include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
 
 void phase_enter(const struct theatre *theatre, const char *name, bool is_overdue)
 {

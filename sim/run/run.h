@@ -6,8 +6,8 @@
 
 #include "sim/check/history/linearizability.h"
 #include "sim/check/history/serializability.h"
-#include "sim/external/mode.h"
 #include "sim/check/obligations.h"
+#include "sim/external/transport/mode.h"
 #include "sim/run/twin.h"
 #include "sim/scenario/scenario.h"
 #include "sim/world/counters.h"

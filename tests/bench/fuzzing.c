@@ -4,8 +4,8 @@
 #include <sys/times.h>
 
 #include "sim/base/status.h"
-#include "sim/search/fuzz.h"
-#include "sim/search/fuzz_worker.h"
+#include "sim/search/fuzz/fuzz.h"
+#include "sim/search/fuzz/fuzz_worker.h"
 
 enum { FUZZ_RUNS = 6000 };
 

@@ -4,7 +4,7 @@
 #include "protocols/registry.h"
 #include "sim/check/rules.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 #include "sim/scenario/reader.h"
 #include "tests/cli/shell.h"
 

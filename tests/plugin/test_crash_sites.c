@@ -3,7 +3,7 @@
 #include "tests/plugin/outsiders.h"
 #include "tests/tests.h"
 
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 #include "sim/world/guard/crash.h"
 
 #define EARLIER_ID "mine/protocol-crashed/fatal-signal/dccad9a0"

@@ -1,6 +1,6 @@
 /* A fault outside the fault model excuses only the checkers, nodes and times that it can affect. */
-#include "sim/run/model.h"
 #include "sim/run/progress.h"
+#include "sim/run/verdict/model.h"
 #include "tests/run/stage.h"
 
 static const nanoseconds second = 1000000000;

@@ -1,8 +1,8 @@
 /*
- * The bounds of sim/run/liveness.c, to the probe: a patience is 100 ms, so a probe 25 ms, and the
+ * The bounds of sim/run/after_heal/liveness.c, to the probe: a patience is 100 ms, so a probe 25 ms, and the
  * heal is at 1 s. The protocol holds elections, answers, delays and falls silent as a test plans.
  */
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 #include "sim/world/message.h"
 #include "tests/tests.h"
 

@@ -2,8 +2,8 @@
 #include "sim/histories/recording.h"
 #include "sim/histories/transactions.h"
 
-#include "sim/run/conviction.h"
-#include "sim/run/finding.h"
+#include "sim/run/verdict/conviction.h"
+#include "sim/run/verdict/finding.h"
 #include "tests/tests.h"
 
 static struct theatre *theatre;

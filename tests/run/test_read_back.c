@@ -1,5 +1,5 @@
 /* The final reads after the heal, and the check of a history that a limit cut short. */
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 #include "tests/run/stage.h"
 
 static const nanoseconds duration = 3 * (nanoseconds)1000000000;

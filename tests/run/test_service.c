@@ -1,6 +1,6 @@
 /* The service check, on protocols with a changed handler and on a small server. */
 #include "sim/check/rules.h"
-#include "sim/run/liveness.h"
+#include "sim/run/after_heal/liveness.h"
 #include "sim/world/world.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"

@@ -3,7 +3,7 @@
 #include "tests/tests.h"
 
 #include "sim/base/clock.h"
-#include "sim/search/fuzz_outages.h"
+#include "sim/search/fuzz/fuzz_outages.h"
 #include "tests/cli/shell.h"
 
 #define FUZZ    "$ORDEAL fuzz good.yaml bad.yaml --shrink-budget 1 "

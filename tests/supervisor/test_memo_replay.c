@@ -2,7 +2,7 @@
 #include "tests/tests.h"
 
 #include "sim/external/external.h"
-#include "sim/external/memo.h"
+#include "sim/external/transport/memo.h"
 #include "sim/run/run.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"

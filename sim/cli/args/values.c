@@ -12,7 +12,7 @@
 #include "sim/results/plots/plots.h"
 #include "sim/scenario/setting.h"
 #include "sim/search/campaign.h"
-#include "sim/search/fuzz.h"
+#include "sim/search/fuzz/fuzz.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/cpu_quota.h"
 #include "sim/world/schedules.h"

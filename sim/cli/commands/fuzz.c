@@ -15,13 +15,13 @@
 #include "sim/cli/print/coverage_report.h"
 #include "sim/cli/print/found.h"
 #include "sim/external/external.h"
-#include "sim/external/hosting.h"
+#include "sim/external/transport/hosting.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/unmet.h"
-#include "sim/search/fuzz.h"
+#include "sim/search/fuzz/fuzz.h"
 #include "sim/search/workers/child.h"
 
 enum { MINUTE_MS = 60000, NAMED_MAX = 32, FILES_MAX = 64 };

@@ -12,7 +12,7 @@
 #include "sim/plugin/coverage.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/folder.h"
-#include "sim/search/fuzz.h"
+#include "sim/search/fuzz/fuzz.h"
 
 struct tally {
 	size_t reached, all;

@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "sim/cli/print/reports.h"
-#include "sim/search/fuzz.h"
+#include "sim/search/fuzz/fuzz.h"
 
 #define KNOWN_FLAG                                                                                 \
 	{                                                                                          \

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 
 struct obligations;
 

@@ -9,8 +9,8 @@
 
 #include "sim/results/metrics/judgement.h"
 #include "sim/results/trace/trace_plan.h"
-#include "sim/run/finding.h"
 #include "sim/run/stall.h"
+#include "sim/run/verdict/finding.h"
 
 #include <jansson.h>
 

@@ -11,7 +11,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "sim/run/liveness.h"
+#include "sim/run/after_heal/liveness.h"
 
 const char *const fulfilment_names[] = {"met", "not judged", "unknown", "unmet"};
 

@@ -16,7 +16,7 @@
 #include "sim/faults/faults.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/report/parts.h"
-#include "sim/run/blame/restart.h"
+#include "sim/run/experiments/restart.h"
 #include "sim/scenario/reader.h"
 #include "sim/transactions/levels.h"
 

@@ -8,9 +8,9 @@
 
 #include "sim/check/rules.h"
 #include "sim/faults/probes.h"
+#include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
 #include "sim/run/latent/latent.h"
-#include "sim/run/liveness.h"
 #include "sim/run/written.h"
 #include "sim/search/workers/child.h"
 

@@ -7,10 +7,10 @@
  */
 #include "sim/check/monitor.h"
 #include "sim/faults/probes.h"
+#include "sim/run/after_heal/liveness.h"
+#include "sim/run/after_heal/read_back.h"
 #include "sim/run/context.h"
 #include "sim/run/latent/latent.h"
-#include "sim/run/liveness.h"
-#include "sim/run/read_back.h"
 #include "sim/workload/final_reads.h"
 #include "sim/workload/tracking.h"
 

@@ -6,9 +6,9 @@
  */
 #include "sim/base/compare.h"
 #include "sim/check/rules.h"
+#include "sim/run/after_heal/liveness.h"
+#include "sim/run/after_heal/responses.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
-#include "sim/run/responses.h"
 #include "sim/workload/requests.h"
 #include "sim/world/groups/declarations.h"
 

@@ -3,8 +3,8 @@
 
 #include "sim/base/compare.h"
 #include "sim/faults/servers.h"
+#include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
 #include "sim/world/groups/declarations.h"
 
 enum { HARMLESS_DELAYS_PER_PATIENCE = 100, HARMLESS_DRIFT_PPM = 100000 };

@@ -1,9 +1,9 @@
 /* See held.h. The simulation is the same with and without checkers. */
 #include "sim/run/requests/held.h"
 
+#include "sim/run/after_heal/liveness.h"
+#include "sim/run/after_heal/responses.h"
 #include "sim/run/context.h"
-#include "sim/run/liveness.h"
-#include "sim/run/responses.h"
 #include "sim/workload/pauses.h"
 #include "sim/world/world.h"
 

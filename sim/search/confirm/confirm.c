@@ -2,7 +2,7 @@
 #include "sim/search/confirm/confirm.h"
 
 #include "sim/check/rules.h"
-#include "sim/external/hosting.h"
+#include "sim/external/transport/hosting.h"
 
 bool confirm_diverged(const struct run_result *result)
 {

@@ -11,7 +11,7 @@
 #ifndef SIM_SEARCH_KNOWN_H
 #define SIM_SEARCH_KNOWN_H
 
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 
 struct known_findings;
 

@@ -6,7 +6,7 @@
 #ifndef SIM_SEARCH_LEGACY_SIGNATURE_H
 #define SIM_SEARCH_LEGACY_SIGNATURE_H
 
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 
 /* The rule of a signature whose text is in no table. The text becomes the subject. */
 #define LEGACY_UNCLASSIFIED "unclassified"

@@ -8,7 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
-#include "sim/external/memo.h"
+#include "sim/external/transport/memo.h"
 #include "sim/run/written.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/promises.h"

@@ -5,7 +5,7 @@
 #ifndef SIM_SEARCH_TRIAL_H
 #define SIM_SEARCH_TRIAL_H
 
-#include "sim/run/finding.h"
+#include "sim/run/verdict/finding.h"
 
 enum { TRIALS_MAX = 64 };
 

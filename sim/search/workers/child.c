@@ -24,7 +24,7 @@
 #include "sim/base/clock.h"
 #include "sim/base/status.h"
 #include "sim/external/external.h"
-#include "sim/external/hosting.h"
+#include "sim/external/transport/hosting.h"
 
 enum { PIPE_ROOM = 1 << 19 };
 

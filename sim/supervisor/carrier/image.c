@@ -95,7 +95,8 @@ static void *build_stack(char *region, const Elf64_Ehdr *header)
 }
 
 /* In a container, Linux may load this executable at a random address inside the region. The chance
- * is at most 0.1%, so one new start is enough. The arguments are those of sim/external/keeper.c. */
+ * is at most 0.1%, so one new start is enough. The arguments are those of
+ * sim/external/transport/keeper.c. */
 static _Noreturn void restart_elsewhere(void)
 {
 	static const char name[] = "ordeal-restarted";

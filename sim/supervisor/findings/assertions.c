@@ -1,4 +1,4 @@
-/* Checks the local output of Antithesis's SDKs. sim/run/evidence.c evaluates the lists. */
+/* Checks the local output of Antithesis's SDKs. sim/run/verdict/evidence.c evaluates the lists. */
 #define XXH_INLINE_ALL
 #include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
 

@@ -1,0 +1,408 @@
+/* See drain.h. The repetition has no checkers, so it starts no experiment of its own. */
+#include "sim/run/experiments/drain.h"
+
+#include "sim/base/compare.h"
+#include "sim/check/rules.h"
+#include "sim/faults/commands.h"
+#include "sim/run/after_heal/liveness.h"
+#include "sim/run/after_heal/responses.h"
+#include "sim/run/context.h"
+#include "sim/run/experiments/livelock.h"
+#include "sim/run/experiments/slow_disks.h"
+#include "sim/run/phase.h"
+#include "sim/search/workers/child.h"
+#include "sim/workload/requests.h"
+
+/* The limits of a wait without any response. A program's events cost far more than a plug-in's. */
+enum { PATIENCES_MAX = 2000, EVENTS_MAX = 4000000, PROGRAM_EVENTS_MAX = 20000, EXTENSIONS_MAX = 4 };
+
+/* Returns a number that changes if a node applies a command or uses its disk. */
+static uint64_t work_done(struct world *world)
+{
+	uint64_t work = world->counters.writes + world->counters.syncs;
+
+	for (process_id id = 0; id < world->process_count; id++)
+		work += world_process(world, id)->applied;
+	return work;
+}
+
+/* Work on a request whose client has hung up is invisible. Returns an upper bound of its duration:
+ * the shortest latency of the slowest operation type. */
+static nanoseconds service_time(struct world *world)
+{
+	nanoseconds shortest[OPERATIONS_MAX] = {0}, longest = 0;
+
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+
+		if (record->type != HISTORY_OK)
+			continue;
+		nanoseconds *least = &shortest[record->operation % OPERATIONS_MAX];
+		nanoseconds latency = record->time - history_at(world, record->invocation)->time;
+
+		*least = *least && *least < latency ? *least : latency;
+	}
+	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
+		longest = greater(longest, shortest[i]);
+	return longest;
+}
+
+/* Returns whether the work falls below half of `pace`. Periodic writes, unlike a backlog, do not.
+ */
+static bool work_subsides(struct theatre *theatre, uint64_t pace)
+{
+	struct world *world = theatre->world;
+	const nanoseconds window = LIVENESS_SETTLE_PATIENCES * scenario_patience(theatre->scenario);
+
+	theatre->setup.max_events += world->events;
+	for (unsigned i = 0; i < PATIENCES_MAX / LIVENESS_SETTLE_PATIENCES; i++) {
+		const uint64_t work = work_done(world);
+
+		liveness_advance(world, window, 0, theatre->result);
+		if (2 * (work_done(world) - work) < pace)
+			return true;
+	}
+	return false;
+}
+
+struct node_work {
+	uint64_t work, term;
+	nanoseconds election_ends;
+};
+
+/* Updates `nodes`, and returns whether one has worked outside its own elections. A node that is cut
+ * off may campaign forever, while the others work off a backlog. */
+static bool any_node_worked(struct theatre *theatre, struct node_work *nodes, bool new_terms)
+{
+	struct world *world = theatre->world;
+	bool worked = false;
+
+	for (process_id id = 0; id < world->process_count; id++) {
+		const struct process *node = world_process(world, id);
+		const uint64_t work = node->disk.issued + node->disk.syncs + node->applied;
+
+		if (new_terms && node->term != nodes[id].term)
+			nodes[id].election_ends = world->now + scenario_patience(theatre->scenario);
+		worked |= work != nodes[id].work && world->now > nodes[id].election_ends;
+		nodes[id].work = work;
+		nodes[id].term = node->term;
+	}
+	return worked;
+}
+
+/* Like liveness_advance(), but pauses just before the event limit, which a response may extend. */
+static bool advance(struct theatre *theatre, nanoseconds duration)
+{
+	struct world *world = theatre->world;
+	const int64_t left = (int64_t)theatre->setup.max_events - (int64_t)world->events;
+
+	world_interrupt_at(world, world_work(world) + (uint64_t)greater(left - 1, 1));
+	liveness_advance(world, duration, 0, theatre->result);
+	return world_take_interrupt(world) || !world->stop;
+}
+
+/* Runs until `*done` is set, the cluster is idle or a limit is reached. Returns how long the
+ * cluster worked before it became idle, or 0 at a limit. Elections do not count as work. If only
+ * work has justified the wait for a settling bound, `*pace` is the work within that time.
+ */
+static nanoseconds work_off(struct theatre *theatre, const bool *done, uint64_t *pace)
+{
+	struct world *world = theatre->world;
+	struct drain *drain = theatre->options->drain;
+	const nanoseconds patience = scenario_patience(theatre->scenario), began = world->now;
+	const uint64_t events = world->setup->traits.out_of_process
+					? world->events + PROGRAM_EVENTS_MAX
+					: EVENTS_MAX;
+	const int64_t limit = (int64_t)world->events + EVENTS_MAX;
+	nanoseconds busy = began, responded = began, since = began;
+	struct node_work nodes[PROCESSES_MAX] = {0};
+	uint64_t work_before = work_done(world);
+	unsigned extensions = 0;
+	const nanoseconds idle = LIVENESS_RESPONSE_PATIENCES * patience;
+
+	any_node_worked(theatre, nodes, false);
+	theatre->setup.max_events = world->events + events;
+	while (!*done && world->now < greater(busy, drain->least) + idle) {
+		const uint64_t responses = workload_counts(world)->late;
+		const uint32_t terms = world->observed[SAW_TERM_ENTERED];
+		const nanoseconds delay = world_longest_delay(world);
+
+		if (world->now > greater(responded, drain->least) + PATIENCES_MAX * patience ||
+		    !advance(theatre, greater(patience, delay) / 2 + 1))
+			return 0;
+		if (workload_counts(world)->late != responses) {
+			busy = responded = world->now;
+			theatre->setup.max_events = (uint64_t)lesser(
+				(int64_t)(world->events + events), limit);
+		}
+		if (any_node_worked(theatre, nodes, world->observed[SAW_TERM_ENTERED] != terms) ||
+		    delay > patience)
+			busy = world->now;
+		drain->busy = busy > began && world->now < busy + idle;
+		/* Heartbeats may use up the events before `least`, the upper bound of a backlog
+		 * without responses. A busy cluster then continues, and an idle one may recover. */
+		if (world->events + 1 >= theatre->setup.max_events && world->now <= drain->least &&
+		    extensions++ < EXTENSIONS_MAX) {
+			theatre->setup.max_events += events;
+			if (!drain->busy)
+				break;
+		}
+		const bool explained = delay > patience || responded == world->now ||
+				       world->now <= drain->least;
+
+		if (!explained && world->now < since + LIVENESS_SETTLE_PATIENCES * patience)
+			continue;
+		if (!explained && work_done(world) > work_before)
+			*pace = work_done(world) - work_before;
+		since = world->now;
+		work_before = work_done(world);
+	}
+	return busy - began;
+}
+
+/* A client may have needed a retry or a session for the overdue operation. */
+bool drain_recovers(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	const struct history_record *overdue = history_invocation(world,
+								  theatre->options->drain->id);
+	const struct tracked_operation like = {.operation = overdue ? overdue->operation : 0};
+	const unsigned type = responses_operation_like(
+		&(struct responses){.scenario = theatre->scenario}, &like);
+	const uint64_t successes = workload_counts(world)->ok + (overdue != NULL);
+	struct invocation invocation = tracking_invocation(world, type, NO_PROCESS);
+	struct unsettled state = {.settled = true};
+
+	invocation.servers = theatre->entry_servers;
+	for (unsigned i = 0; i < LIVENESS_SETTLE_PATIENCES; i++) {
+		if (world->healed)
+			check_settled(world, theatre->scenario->workload.group, faults_core(world),
+				      0, &state);
+		if (workload_counts(world)->ok < successes)
+			workload_invoke(world, invocation);
+		else if (state.settled && !commands_busy(world))
+			return true;
+		liveness_advance(world, scenario_patience(theatre->scenario), 0, theatre->result);
+	}
+	return false;
+}
+
+static void continue_without_load(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	struct drain *drain = theatre->options->drain;
+	const bool *done = requests_await_result(world, drain->id);
+	uint32_t unanswered = 0;
+	uint64_t pace = 0;
+	process_id server = NO_PROCESS;
+	const bool hang_up = theatre->scenario->traits.clients_hang_up;
+
+	for (uint32_t i = 0, count = requests_finish(world); i < count; i++) {
+		const struct slow_request *request = requests_slow(world, i);
+
+		unanswered += !request->answered;
+		if (drain->goal != DRAIN_RESPONSE || request->id != drain->id)
+			continue;
+		/* A node may send one response for a request and its retry. */
+		if (request->sent == drain->sent || (!hang_up && request->server == server)) {
+			done = &request->answered;
+			server = request->server;
+		}
+	}
+	if (hang_up) {
+		nanoseconds each = service_time(world);
+
+		/* No request may have completed, or only the fast ones. */
+		if (!each || drain->goal == DRAIN_RESPONSE)
+			each = greater(each, scenario_patience(theatre->scenario));
+		drain->least = greater(drain->least, world->now + 2 * each * unanswered);
+	}
+	for (process_id id = 0; id < world->process_count; id++)
+		if (world_process(world, id)->disk.syncing &&
+		    world_process(world, id)->disk.sync_due >
+			    world->now + scenario_patience(theatre->scenario))
+			drain->syncing |= UINT64_C(1) << id;
+	if (drain->before_heal) /* A thread may be stalled. */
+		faults_heal(world);
+	tracking_begin(world, 0, false);
+	const uint32_t terms = world->observed[SAW_TERM_ENTERED];
+	const nanoseconds worked = work_off(theatre, done, &pace);
+	/* An election or a full buffer may rightly lose a request that was only queued. */
+	const bool disturbed = !tracking_same_leader(world) || !tracking_lossless(world) ||
+			       world->observed[SAW_TERM_ENTERED] != terms;
+	/* Brief work may be that of a failing request or of an election. */
+	const bool had_backlog =
+		worked > (drain->id || disturbed ? scenario_patience(theatre->scenario) : 0);
+
+	if (!*done && !(drain->goal == DRAIN_RESPONSE && disturbed) &&
+	    !(drain->goal == DRAIN_RECOVERY && had_backlog && drain_recovers(theatre)))
+		return;
+	const nanoseconds completed = world->now;
+
+	if (drain->goal != DRAIN_RECOVERY || !pace || work_subsides(theatre, pace))
+		drain->completed = completed;
+}
+
+void drain_continue(struct world *world, void *context)
+{
+	struct theatre *theatre = context;
+	struct drain *drain = theatre->options->drain;
+	static struct run_options unlimited;
+
+	unlimited = *theatre->options;
+	unlimited.duration_max = 0;
+	theatre->options = &unlimited;
+	theatre->result->cut_short = false;
+	if (!drain->experiment)
+		continue_without_load(theatre);
+	else if (drain->experiment(theatre))
+		drain->completed = world->now;
+}
+
+struct repetition {
+	const struct theatre *of;
+	struct drain *drain;
+};
+
+static void repeat(int parent, void *context)
+{
+	const struct repetition *repetition = context;
+	const struct theatre *of = repetition->of;
+	struct drain *drain = repetition->drain;
+	struct run_options options = {.seed = of->setup.seed,
+				      .duration_max = drain->stop,
+				      .drain = drain,
+				      .unjudged = true};
+	static struct run_result result;
+	static struct scenario scenario;
+	static char any_crash[] = "*";
+
+	scenario = *(drain->control ? drain->control : of->given);
+	if (drain->goal == DRAIN_RESTART) /* Only a run with a list is prepared for crashes. */
+		scenario.known_crashes = any_crash;
+	if (!drain->control) {
+		options.seed = of->options->seed;
+		options.source = of->options->source;
+		options.heal_after = of->options->heal_after;
+	}
+	run_scenario(theatre_open(ARENA_BASE), &scenario, &options, &result);
+	drain->events = result.events;
+	child_tell(parent, drain, sizeof(*drain));
+}
+
+bool drain_completes(const struct theatre *theatre, struct drain *drain)
+{
+	assert(!theatre->options->drain && !drain->completed);
+	phase_enter(theatre, "drain", true);
+	if (!child_call(repeat, &(struct repetition){theatre, drain}, drain, sizeof(*drain)))
+		drain->failed = true;
+	phase_update(theatre);
+	theatre->result->repetitions++;
+	theatre->result->repeated_events += drain->events;
+	if (drain->failed)
+		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
+				 "a response was overdue, and the process that waited for it died");
+	return drain->completed != 0;
+}
+
+/* Returns the last operation that ended without a result, or 0 if a later one succeeded. */
+static request_id last_failure(struct world *world)
+{
+	for (size_t i = history_count(world); i-- > 0 && history_at(world, i)->type != HISTORY_OK;)
+		if (history_at(world, i)->type == HISTORY_INFO ||
+		    history_at(world, i)->type == HISTORY_FAIL)
+			return history_at(world, i)->id;
+	return 0;
+}
+
+/* Completes the experiment for a violation. Returns false if none applies. */
+static bool plan(const struct theatre *theatre, const struct violation *violation,
+		 struct drain *drain)
+{
+	struct world *world = theatre->world;
+	const bool is_recovery = violation->judge == JUDGE_LIVENESS ||
+				 violation->judge == JUDGE_PROGRESS;
+
+	if (drain->goal || violation->rule_id == RULE_FINAL_CHECK_FAILED ||
+	    violation->rule_id == RULE_MEMBERSHIP_STUCK || theatre->stepped)
+		return false;
+	if (violation->request)
+		drain->id = violation->request;
+	else if (violation->judge == JUDGE_USEFULNESS ||
+		 violation->rule_id == RULE_NO_RESPONSE_AFTER_HEAL)
+		drain->id = last_failure(world);
+	const struct history_record *invocation = history_invocation(world, drain->id);
+
+	drain->goal = is_recovery ? DRAIN_RECOVERY : DRAIN_RESULT;
+	drain->least = world->now;
+	drain->sent = invocation ? invocation->time : world->now;
+	if (!drain->stop)
+		drain->stop =
+			lesser(world->now, drain->sent + theatre->scenario->workload.timeout) - 1;
+	return is_recovery || invocation;
+}
+
+/* Adds the result of an experiment that the system has passed to the violation's message. */
+static void describe_slowness(const struct drain *drain, struct violation *violation)
+{
+	const size_t length = strlen(violation->sentence);
+	const char *change = "without requests";
+	char stop[TIME_TEXT_MAX], completed[TIME_TEXT_MAX], nodes[SET_TEXT_MAX];
+
+	if (drain->experiment)
+		change = drain->slow_leader ? "without its slow leader's faults"
+					    : "with fast disks";
+	snprintf(violation->sentence + length, SENTENCE_MAX - length,
+		 "; the system is slow, not stuck: %s after %s, it finished by %s%s%s", change,
+		 time_text(drain->stop, stop), time_text(drain->completed, completed),
+		 drain->syncing ? ", after a long fsync of " : "",
+		 drain->syncing ? set_text(drain->syncing, nodes) : "");
+}
+
+/* Performs the experiments for a planned drain, and adds their result to the message. */
+static bool is_slow(const struct theatre *theatre, struct drain *drain, struct violation *violation)
+{
+	const size_t length = strlen(violation->sentence);
+
+	if (drain->breaks_claim)
+		return false;
+	if (!drain_completes(theatre, drain) && !slow_disks_explain(theatre, drain))
+		return false;
+	if (violation->judge == JUDGE_RESPONSIVENESS || !livelock_confirmed(theatre, drain)) {
+		describe_slowness(drain, violation);
+		return true;
+	}
+	snprintf(violation->sentence + length, SENTENCE_MAX - length,
+		 "; this is a livelock: it ends with the load, but until then no node commits, "
+		 "applies or serves anything");
+	return false;
+}
+
+bool drain_excuses(struct world *world, struct violation *violation)
+{
+	struct theatre *theatre = theatre_of(world);
+	struct drain drain = theatre->overdue;
+	const bool is_bound = violation->judge != JUDGE_RESPONSIVENESS;
+	const bool stands = is_bound && !theatre->sample &&
+			    !(theatre->scenario->waived >> OBLIGATION_REQUEST_PROMPT & 1);
+
+	theatre->overdue = (struct drain){0};
+	if (theatre->slow || (stands && theatre->options->verdict_only) ||
+	    !plan(theatre, violation, &drain) || !is_slow(theatre, &drain, violation))
+		return theatre->slow || (drain.failed && !is_bound);
+	obligations_note(&theatre->result->obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
+	/* A later finding would not reproduce, because its saved scenario would fail here. */
+	if (is_bound && !stands)
+		theatre->slow = world->stop = true;
+	return !stands;
+}
+
+bool drain_excuses_operation(struct world *world, request_id id)
+{
+	const struct theatre *theatre = theatre_of(world);
+	const struct violation miss = {.judge = JUDGE_USEFULNESS, .request = id};
+	struct drain drain = {0};
+
+	return theatre->sample && !theatre->options->unjudged && plan(theatre, &miss, &drain) &&
+	       drain_completes(theatre, &drain);
+}

@@ -1,0 +1,19 @@
+/*
+ * Decides whether slow disks explain a missed bound. A repetition of the run (see drain.h) makes
+ * them normal only at the time of the miss, so a bug that they have triggered remains.
+ */
+#ifndef SIM_RUN_EXPERIMENTS_SLOW_DISKS_H
+#define SIM_RUN_EXPERIMENTS_SLOW_DISKS_H
+
+#include "sim/run/experiments/drain.h"
+
+/* Returns whether the system recovers with normal disks. `drain` has the checker's description of
+ * the miss, and gets the results. It applies to a slow leader, and to slow syncs that block a node.
+ */
+bool slow_disks_explain(const struct theatre *theatre, struct drain *drain);
+
+/* Shortens the syncs that block a node for a significant part of a timeout. A disk that a fault has
+ * slowed stays slow. */
+void slow_disks_speed_up(struct theatre *theatre);
+
+#endif

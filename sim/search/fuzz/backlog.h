@@ -1,0 +1,33 @@
+/*
+ * Decides when a search minimizes its findings. Without --for, that is at once. With it, only the
+ * first finding is minimized at once. The others wait for the last quarter of the time, and share
+ * it. All findings wait while the search aims at a server's boot, because one minimization costs
+ * more than all those runs.
+ */
+#ifndef SIM_SEARCH_FUZZ_BACKLOG_H
+#define SIM_SEARCH_FUZZ_BACKLOG_H
+
+#include "sim/search/fuzz/fuzz.h"
+
+struct backlog {
+	const struct fuzz_options *options;
+	struct fuzz *fuzz;
+	int64_t time_left_ms; /* Of the quarter. */
+	bool has_minimized;
+	bool is_held; /* Set by backlog_hold(). */
+	struct backlog_entry *entries;
+	size_t count;
+};
+
+/* Minimizes a run of a saved finding, now or later. `aimed` is its frame, which is copied. If
+ * `finding` is NULL, `example` has the key, frame number and seed of a further example. */
+void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding,
+		 const struct found *example);
+
+/* Makes all new runs wait, or else minimizes those that have waited only for that reason. */
+void backlog_hold(struct backlog *backlog, bool holds);
+
+/* Minimizes the waiting runs, unless the search is interrupted, and frees them. */
+void backlog_finish(struct backlog *backlog);
+
+#endif

@@ -1,0 +1,511 @@
+/* Findings, shrunk and filed: see filing.h. */
+#include "sim/search/fuzz/filing.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "sim/base/clock.h"
+#include "sim/base/cut.h"
+#include "sim/base/memory.h"
+#include "sim/base/path.h"
+#include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
+#include "sim/regression/nearby.h"
+#include "sim/results/io/folder.h"
+#include "sim/results/trace/causes.h"
+#include "sim/sampler/aim.h"
+#include "sim/scenario/cost.h"
+#include "sim/scenario/directory.h"
+#include "sim/search/campaign.h"
+#include "sim/search/database/database.h"
+#include "sim/search/fuzz/origin.h"
+#include "sim/search/replay/saved.h"
+#include "sim/search/shrink/shrink.h"
+#include "sim/search/workers/child.h"
+
+enum { SHRINKING_MS = 15000, QUICK_EVENTS_MAX = 50000 };
+enum { NOT_MINIMIZED = UNTOLD + 1 }; /* A value of `steps`. */
+/* The trace of a longer run would take hundreds of megabytes. */
+enum { TRACED_EVENTS_MAX = 1 << 20 };
+
+/* Sets the path of the finding to the `nth` file name of its ID, from 1. */
+static void name_finding(const struct fuzz_options *options, struct found *finding, unsigned nth)
+{
+	const struct finding_key *key = &finding->key;
+	char suffix[16] = "";
+
+	if (nth > 1)
+		snprintf(suffix, sizeof(suffix), "-%u", nth);
+	snprintf(finding->path, sizeof(finding->path), "%s%s/%s-%s-%08x%s.yaml",
+		 options->found[0] == '-' ? "./" : "", options->found, key->protocol, key->checker,
+		 (unsigned)finding_hash(key->id), suffix);
+}
+
+static void write_world(FILE *out, const struct found *finding, const struct shrunk *shrunk,
+			const char *text)
+{
+	if (shrunk) {
+		shrunk_write(out, shrunk);
+	} else {
+		fprintf(out, "# Finding: %s\n", finding->key.id);
+		fputs("# Run `ordeal run` on this file for a report, or `ordeal shrink` to reduce it.\n",
+		      out);
+		scenario_text_save(out, text, NULL);
+	}
+}
+
+/* The folder beside a finding's file: found/x/ of found/x.yaml. */
+static void folder_of(const struct found *finding, char folder[FINDING_PATH_MAX])
+{
+	snprintf(folder, FINDING_PATH_MAX, "%s", finding->path);
+	if (strrchr(folder, '.'))
+		*strrchr(folder, '.') = '\0';
+}
+
+/* What finds no place is told all the same. */
+static bool write_finding(struct found *finding, const struct shrunk *shrunk, const char *text)
+{
+	struct folder place;
+	FILE *file = file_begin(&place, finding->path);
+	char folder[FINDING_PATH_MAX];
+
+	if (file)
+		write_world(file, finding, shrunk, text);
+	if (file && file_commit(&place, file)) {
+		folder_of(finding, folder);
+		folder_clear(folder); /* it was of a larger run of the same */
+		return true;
+	}
+	complain_of("%s; printing the scenario instead:", place.error);
+	write_world(stderr, finding, shrunk, text);
+	finding->path[0] = '\0';
+	return false;
+}
+
+/* What is so much smaller that it takes the place of another. */
+static bool is_less(unsigned steps, uint64_t events, unsigned than_steps, uint64_t than_events)
+{
+	return steps < than_steps || (steps == than_steps && 2 * events < than_events);
+}
+
+/* Returns true if an earlier finding had the name of this missing file: it is in the folder `tests`,
+ * or a release up to 1.5.0 has renamed it. A copy of the new file would overwrite its test. */
+static bool was_used(const char *path)
+{
+	char *test = text_printf("tests%s", strrchr(path, '/'));
+	char *renamed = text_printf("%.*s-before.yaml", (int)(strlen(path) - strlen(".yaml")), path);
+	bool used = access(test, F_OK) == 0 || access(renamed, F_OK) == 0;
+
+	free(test);
+	free(renamed);
+	return used;
+}
+
+/* Replaces `*text` with the text to save. A minimized run has its frame and its original work. */
+static void add_origin(const struct fuzz_options *options, const struct found *finding,
+		       const struct scenario *aimed, uint64_t run_work, char **text)
+{
+	char *bare = *text, *original = NULL;
+
+	if (aimed) {
+		struct scenario frame = *aimed;
+
+		frame.regression.states_options = true;
+		original = world_text(&frame, finding->seed);
+	}
+	*text = origin_record(bare, finding->key.id,
+			      &(struct origin){options->frames[finding->frame],
+					       finding->frame < options->file_count, options->set,
+					       original, run_work});
+	free(original);
+	free(bare);
+}
+
+/* Reports the file of an earlier search in place of the finding's own scenario. */
+static void adopt(struct found *finding, const struct saved_replay *earlier)
+{
+	finding->events = earlier->events;
+	finding->steps = earlier->steps;
+	finding->filed = FILED_MOST; /* A smaller run must not replace this file. */
+	if (!finding->inconclusive && earlier->saved.message[0])
+		memcpy(finding->sentence, earlier->saved.message, SENTENCE_MAX);
+}
+
+/* A database error fails the next call too, which reports it. */
+static void remember(const struct fuzz_options *options, const struct fuzz *fuzz,
+		     const struct found *finding)
+{
+	database_store_saved(options->database, fuzz);
+	if (options->database && !finding->borrowed)
+		database_file(options->database, finding);
+}
+
+/* Saves the scenario `text`, which is that of `shrunk` unless this is NULL. It replaces only the
+ * finding's own file. Returns false if it adopts an earlier file instead, or after an error, which
+ * leaves the path empty. */
+static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct found *finding,
+		 const struct shrunk *shrunk, const char *text)
+{
+	const struct found own = *finding;
+	struct saved_replay earlier;
+	struct stat file;
+
+	/* A printed path stays valid. That of a resumed search comes from its database. */
+	if (!own.repeats && path_below(options->found, own.path) && saved_is_finding(own.path))
+		return write_finding(finding, shrunk, text);
+	for (unsigned nth = 1;; nth++) {
+		name_finding(options, finding, nth);
+		bool exists = stat(finding->path, &file) == 0 && S_ISREG(file.st_mode);
+
+		if (exists ? path_is_same_file(finding->path, own.path) : !was_used(finding->path))
+			break;
+		if (!exists || !saved_is_alike(finding->path, text, shrunk != NULL))
+			continue;
+		saved_replay(options, finding->path, false, &earlier);
+		if (earlier.saved.state != SAVED_STILL_FAILING ||
+		    strcmp(earlier.saved.id, finding->key.id) != 0 ||
+		    finding->key.restart != earlier.restart ||
+		    is_less(finding->steps, finding->events, earlier.steps, earlier.events))
+			continue;
+		adopt(finding, &earlier);
+		if (own.repeats && own.path[0])
+			filing_delete(own.path);
+		return false;
+	}
+	/* After a kill, a resumed search must not take the new file for that of an earlier search. */
+	if (strcmp(finding->path, own.path) != 0)
+		remember(options, fuzz, finding);
+	return write_finding(finding, shrunk, text);
+}
+
+/* A single run lists all its circumstances in verdict.json. This keeps only the needed ones. */
+static void record_needs(const struct found *finding, uint64_t seed)
+{
+	char folder[FINDING_PATH_MAX];
+	struct folder place;
+
+	folder_of(finding, folder);
+	char *path = text_printf("%s/seed-%" PRIu64 "/verdict.json", folder, seed);
+	json_t *verdict = json_load_file(path, JSON_ALLOW_NUL, NULL);
+	FILE *file = verdict ? file_begin(&place, path) : NULL;
+
+	if (file) {
+		causes_keep_needed(json_object_get(verdict, "needs"), finding->needs);
+		json_dumpf(verdict, file, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
+		fputc('\n', file);
+	}
+	if (verdict && !(file && file_commit(&place, file)))
+		complain_of("%s", place.error);
+	json_decref(verdict);
+	free(path);
+}
+
+/* Writes the results of found/x.yaml into found/x/. Returns false if they cannot be written. */
+static bool illustrate(const struct fuzz_options *options, const struct found *finding)
+{
+	struct complaints complaints;
+	struct scenario *scenario = scenario_read(finding->path, &complaints);
+
+	if (!scenario) /* Another process has moved the file. */
+		return true;
+	char *place = copy_text(strrchr(finding->path, '/') + 1);
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
+	static struct campaign campaign;
+
+	options->replay(out, finding->path, &options->limits);
+	char *replay = text_stream_close(&stream);
+
+	*strrchr(place, '.') = '\0';
+	scenario->plots = 1u << PLOT_MESSAGES;
+	const uint64_t fingerprint = finding->limit_fingerprint;
+	const struct campaign_options how = {.first = scenario->first_seed,
+					     .last = scenario->first_seed,
+					     .limits = options->limits,
+					     .prior = {fingerprint ? finding->events : 0, fingerprint, true},
+					     .out = options->found,
+					     .place = place,
+					     .replay = replay,
+					     .program = "ordeal"};
+
+	campaign_run(scenario, &how, &campaign);
+	record_needs(finding, scenario->first_seed);
+	free(place);
+	free(replay);
+	scenario_free(scenario);
+	return campaign.status != STATUS_UNUSABLE;
+}
+
+static enum judge judge_of(const struct found *finding)
+{
+	return (enum judge)judge_named(finding->key.checker, strlen(finding->key.checker));
+}
+
+/* Returns the frame in which the finding's run reports that finding. */
+static struct scenario frame_for(const struct scenario *aimed, const struct found *finding)
+{
+	struct scenario frame = *aimed;
+
+	if (!finding->runs && !finding->uncounted) { /* Earlier violations must not end its run. */
+		frame.stop_on = checker_set_empty();
+		if (judge_of(finding) < JUDGES)
+			checker_set_add(&frame.stop_on, judge_of(finding));
+	}
+	return frame;
+}
+
+void filing_save(const struct fuzz_options *options, struct fuzz *fuzz,
+		 const struct scenario *aimed, struct found *finding)
+{
+	struct scenario frame = frame_for(aimed, finding);
+
+	assert(!finding->path[0]);
+	if (!finding->inconclusive)
+		expect_finding(&frame, judge_of(finding));
+	char *text = world_text(&frame, finding->seed);
+
+	if (!finding->inconclusive && judge_of(finding) < JUDGES) {
+		char *sampled = text;
+
+		text = shrink_regression_text(sampled, finding->key.id, NULL);
+		free(sampled);
+	}
+	add_origin(options, finding, NULL, 0, &text);
+	finding->steps = finding->inconclusive ? UNTOLD : NOT_MINIMIZED;
+	finding->filed = 0;
+	finding->whole = false;
+	finding->repeats = !save(options, fuzz, finding, NULL, text) && finding->path[0];
+	finding->borrowed = finding->repeats && !finding->inconclusive;
+	free(text);
+	remember(options, fuzz, finding);
+	if (!finding->path[0])
+		fuzz->status = STATUS_UNUSABLE;
+	else if (options->announce)
+		options->announce(options->announcements, options, finding);
+}
+
+bool filing_is_pending(const struct found *finding)
+{
+	return finding->borrowed || !finding->filed ||
+	       (finding->steps == NOT_MINIMIZED && finding->filed < FILED_MOST);
+}
+
+static void take_size(struct found *finding, const struct shrunk *shrunk)
+{
+	finding->events = shrunk->is.events;
+	finding->steps = shrunk->steps;
+	finding->whole = shrunk->whole;
+	finding->key.restart = shrunk->is.violation.restart;
+	_Static_assert(sizeof(finding->needs) == sizeof(shrunk->needs), "no key is cut");
+	memcpy(finding->needs, shrunk->needs, sizeof(finding->needs));
+	memcpy(finding->sentence, shrunk->is.violation.sentence, SENTENCE_MAX);
+}
+
+/* Saves the minimized scenario with its results. Returns true if it has written a file. */
+static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
+			struct found *finding, const struct shrunk *shrunk)
+{
+	take_size(finding, shrunk);
+	bool written = save(options, fuzz, finding, shrunk, shrunk->text);
+
+	if (written && (!options->ends || wall_ms() < options->ends))
+		illustrate(options, finding);
+	return written;
+}
+
+/* A search that is limited by --runs or --shrink-budget limits the work, so that its findings are
+ * the same on every machine. So does a search of slow nodes, for which a fixed time could be too
+ * short. */
+static struct shrink_options shrink_limits(const struct fuzz_options *options,
+					   const struct found *finding, int64_t ends)
+{
+	struct shrink_options how = {.ends = ends,
+				     .finding_id = finding->key.id,
+				     .limits = options->limits,
+				     .budget = options->shrink_budget,
+				     .robust = true};
+	int64_t now = wall_ms();
+
+	if (!how.budget && (options->runs || cluster_cost_of(options->frames[finding->frame]).slow))
+		how.budget = SHRINK_BUDGET_AUTOMATIC;
+	if (!how.budget && now + SHRINKING_MS < ends)
+		how.ends = now + SHRINKING_MS;
+	return how;
+}
+
+void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
+		     const struct scenario *aimed, struct found *finding, int64_t ends)
+{
+	const struct scenario frame = frame_for(aimed, finding);
+	const struct shrink_options how = shrink_limits(options, finding, ends);
+	const unsigned finished = filing_is_pending(finding) ? 0 : finding->filed;
+	/* Without time, shrinking only lists the faults. A short run can afford that. */
+	const bool quick = !finished && !cluster_cost_of(&frame).slow &&
+			   finding->events <= QUICK_EVENTS_MAX && !finding->uncounted;
+	bool owns_file = !finding->borrowed;
+	struct shrunk shrunk;
+
+	finding->filed++;
+	if (finished || finding->steps == NOT_MINIMIZED) /* It counts even if it is killed. */
+		remember(options, fuzz, finding);
+	const bool tries = (quick || wall_ms() < ends) && !child_work_cancelled();
+	const bool has_result = tries && shrink(&frame, aim_run_seed(&frame, finding->seed), &how, &shrunk);
+
+	/* The earlier file is better than an unfinished attempt that is no smaller. */
+	const bool improves = has_result &&
+			      (is_less(shrunk.steps, shrunk.is.events, finding->steps, finding->events) ||
+			       (!finished && (owns_file || !child_work_cancelled())));
+
+	finding->borrowed = false;
+	finding->filed = owns_file || improves ? finished + 1 : FILED_MOST;
+	if (improves) {
+		add_origin(options, finding, &frame, shrunk.was.work, &shrunk.text);
+		if (!owns_file)
+			finding->path[0] = '\0';
+		owns_file = file_shrunk(options, fuzz, finding, &shrunk);
+	} else if (finding->steps == NOT_MINIMIZED && tries && !child_work_cancelled()) {
+		finding->steps = UNTOLD;
+		finding->whole = true; /* Its run does not repeat, or it kills the process. */
+	}
+	if (has_result)
+		shrunk_free(&shrunk);
+	if (was_interrupted() && owns_file) /* A resumed search repeats a first attempt. */
+		finding->filed = finished;
+	if (!finding->path[0])
+		fuzz->status = STATUS_UNUSABLE;
+	remember(options, fuzz, finding);
+}
+
+void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
+			const struct scenario *aimed, struct found example, int64_t ends)
+{
+	enum { FURTHER_EXAMPLES_MAX = 2 };
+	const struct shrink_options how = shrink_limits(options, &example, ends);
+	struct saved_finding saved = {.state = SAVED_NEW};
+	struct shrunk shrunk;
+	unsigned nth = 0;
+
+	if (fuzz_count_saved(fuzz, &example, SAVED_NEW) +
+	    fuzz_count_saved(fuzz, &example, SAVED_STILL_FAILING) >= FURTHER_EXAMPLES_MAX ||
+	    wall_ms() >= ends || child_work_cancelled() ||
+	    !shrink(aimed, aim_run_seed(aimed, example.seed), &how, &shrunk))
+		return;
+	add_origin(options, &example, aimed, shrunk.was.work, &shrunk.text);
+	do
+		name_finding(options, &example, ++nth);
+	while (access(example.path, F_OK) == 0 ? !saved_is_alike(example.path, shrunk.text, true)
+					       : was_used(example.path));
+	if (access(example.path, F_OK) != 0 && !child_work_cancelled() &&
+	    write_finding(&example, &shrunk, NULL)) {
+		memcpy(saved.path, example.path, FINDING_PATH_MAX);
+		memcpy(saved.id, example.key.id, FINDING_ID_MAX);
+		memcpy(saved.message, shrunk.is.violation.sentence, SENTENCE_MAX);
+		fuzz_add_saved(options, fuzz, &saved);
+		database_store_saved(options->database, fuzz);
+		if (options->database)
+			database_keep(options->database);
+		take_size(&example, &shrunk);
+		illustrate(options, &example);
+	}
+	shrunk_free(&shrunk);
+}
+
+void filing_save_replayed(const struct fuzz_options *options, const struct scenario *from,
+			  const struct scenario *scenario, struct found *finding)
+{
+	struct scenario *nearby = nearby_new(scenario, finding->seed);
+	struct scenario run = nearby ? *nearby : *scenario;
+	unsigned nth = 0;
+
+	expect_finding(&run, judge_of(finding));
+	char *bare = scenario_emit(&run);
+	char *test = shrink_regression_text(bare, finding->key.id, NULL);
+	char *text = origin_record(test, finding->key.id, &(struct origin){.scenario = from});
+
+	do
+		name_finding(options, finding, ++nth);
+	while (access(finding->path, F_OK) == 0 || was_used(finding->path));
+	finding->steps = NOT_MINIMIZED;
+	write_finding(finding, NULL, text);
+	free(text);
+	free(test);
+	free(bare);
+	nearby_free(nearby);
+}
+
+void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
+			      const struct scenario *scenario, struct found *finding, int64_t ends)
+{
+	const struct shrink_options how = shrink_limits(options, finding, ends);
+	struct shrunk shrunk;
+
+	if (shrink(scenario, finding->seed, &how, &shrunk)) {
+		char *bare = shrunk.text;
+
+		shrunk.text = origin_record(bare, finding->key.id, &(struct origin){.scenario = from});
+		take_size(finding, &shrunk);
+		write_finding(finding, &shrunk, NULL);
+		shrunk_free(&shrunk);
+		free(bare);
+	}
+	filing_add_results(options, finding);
+}
+
+/* Removes the link `latest` beside the file `path` if its target no longer exists. */
+static void remove_dangling_latest(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	char *link = text_printf("%.*slatest", slash ? (int)(slash + 1 - path) : 0, path);
+	struct stat status;
+	const bool is_link = lstat(link, &status) == 0 && S_ISLNK(status.st_mode);
+
+	if (is_link && stat(link, &status) != 0 && errno == ENOENT)
+		unlink(link);
+	free(link);
+}
+
+bool filing_delete(const char *path)
+{
+	struct found finding = {0};
+	char folder[FINDING_PATH_MAX];
+
+	if (unlink(path) != 0 && errno != ENOENT) {
+		complain_of("warning: cannot delete %s: %s", path, strerror(errno));
+		return false;
+	}
+	cut_format(finding.path, FINDING_PATH_MAX, "%s", path);
+	folder_of(&finding, folder);
+	folder_clear(folder);
+	remove_dangling_latest(path);
+	return true;
+}
+
+static bool has_results(const struct found *finding)
+{
+	char folder[FINDING_PATH_MAX];
+	bool found = false;
+
+	folder_of(finding, folder);
+	DIR *directory = opendir(folder);
+
+	if (!directory)
+		return false;
+	for (const struct dirent *entry; !found && (entry = readdir(directory));)
+		found = !strncmp(entry->d_name, "seed-", strlen("seed-"));
+	closedir(directory);
+	return found;
+}
+
+bool filing_add_results(const struct fuzz_options *options, const struct found *finding)
+{
+	if (finding->path[0] && !finding->known && !finding->died &&
+	    finding->events <= TRACED_EVENTS_MAX && !child_work_cancelled() &&
+	    !has_results(finding))
+		return illustrate(options, finding);
+	return true;
+}

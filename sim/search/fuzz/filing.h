@@ -1,0 +1,51 @@
+/*
+ * Saves each finding at once as a scenario that fails again, and later replaces that file atomically
+ * with a minimized one. An earlier search's file is never replaced: see "Saved findings" in
+ * sim/docs/reference/searches.md.
+ *
+ *     found/raft-linearizability-1f3a5c79.yaml   the scenario; its name depends on the finding ID
+ *     found/raft-linearizability-1f3a5c79/       its trace, history and diagram
+ */
+#ifndef SIM_SEARCH_FUZZ_FILING_H
+#define SIM_SEARCH_FUZZ_FILING_H
+
+#include "sim/search/fuzz/fuzz.h"
+
+enum { FILED_MOST = 3 }; /* times, for smaller runs of the same */
+
+/* In these functions, `aimed` is the frame of the finding's run, from aiming_frame(). If a file
+ * cannot be written, they print an error and set fuzz->status. */
+
+/* Saves and announces the sampled scenario of a finding that has no file. */
+void filing_save(const struct fuzz_options *options, struct fuzz *fuzz,
+		 const struct scenario *aimed, struct found *finding);
+
+/* Returns true if the first minimization of a saved finding has yet to finish. */
+bool filing_is_pending(const struct found *finding);
+
+/* Minimizes the run of a saved finding until `ends` at the latest, on the wall clock. Saves the
+ * result if it is smaller. */
+void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
+		     const struct scenario *aimed, struct found *finding, int64_t ends);
+
+/* Minimizes another run of a finding likewise, and saves it unless a file with its ID is alike. */
+void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
+			const struct scenario *aimed, struct found example, int64_t ends);
+
+/* Saves the run finding->seed of `scenario` under a new name. `scenario` is
+ * the earlier finding `from`, or one of its wider runs. Leaves the path empty after an error. */
+void filing_save_replayed(const struct fuzz_options *options, const struct scenario *from,
+			  const struct scenario *scenario, struct found *finding);
+/* Replaces that file with a minimized one, until `ends` at the latest, and writes its results. */
+void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
+			      const struct scenario *scenario, struct found *finding, int64_t ends);
+
+/* Deletes a saved finding and its results. Returns false, after printing an error, if it cannot. */
+bool filing_delete(const char *path);
+
+/* Writes the result folder of a saved finding that has none, because it was not minimized or time
+ * ran out. Skips a run that kills the simulator, which leaves no trace, and a very long one.
+ * Returns false, after printing an error, if the folder cannot be written. */
+bool filing_add_results(const struct fuzz_options *, const struct found *);
+
+#endif
