@@ -377,37 +377,6 @@ MSAN := arena queue choice distribution effects guard statics library network wi
 
 msan: $(MSAN:%=msan/%) ## run the simulator and protocol suites under MemorySanitizer
 
-# Runs a libFuzzer target. $(1): name; $(2): number of inputs; $(3): initial corpus.
-libfuzzer = new=$$(mktemp -d) && $(BUILD)/fuzzers/$(1) -runs=$(2) -max_len=12000 -timeout=20 \
-	-artifact_prefix=$(BUILD)/fuzzers/ $$new $(3) >$(BUILD)/fuzzers/log.txt 2>&1 || \
-	{ grep -v '^\#' $(BUILD)/fuzzers/log.txt; exit 1; }; rm -r $$new
-
-CHAOS      ?= 100000
-SOAK_SEEDS  = $(shell expr 10000 / $(words $(CORRECT)) + 1)
-soak: msan $(BUILD)/ordeal $(BUILD)/release/tests/soak $(BUILD)/release/tests/agreement
-soak: export ASAN_OPTIONS := detect_leaks=1
-soak: fuzzers unit-san
-soak: $(COMPARED:%=$(BUILD)/%/tests/fingerprints) ## run the long tests; CHAOS=runs with a nemesis
-	@echo "== history checker against a reference implementation, 1,000,000 histories per model"
-	@$(BUILD)/release/tests/agreement 1000000
-	@echo "== 100,000 inputs for each file reader, with sanitizers"
-	@$(call libfuzzer,scenario,100000,tests/data/scenarios)
-	@$(call libfuzzer,history,100000,tests/data/histories)
-	@$(call libfuzzer,database,100000)
-	@for tape in $(TAPES); do $(call libfuzzer,$$tape,8000,tests/data/corpora/*); done
-	@$(BUILD)/release/tests/soak $(filter-out $(CHAOTIC),$(CORRECT)) $(BEYOND) $(ZOO) \
-		--chaos $(CHAOS) $(CHAOTIC)
-	@$(BUILD)/ordeal zoo --canary --streams 30
-	@echo "== determinism of $(words $(CORRECT)) scenarios, $(SOAK_SEEDS) seeds each, in three builds"
-	@for v in $(COMPARED); do \
-		printf '%s\n' $(CORRECT) | \
-			xargs -P 2 -n 1 $(BUILD)/$$v/tests/fingerprints --seeds $(SOAK_SEEDS) \
-			> $(BUILD)/soak-$$v.txt || { cat $(BUILD)/soak-$$v.txt; exit 1; }; \
-		sort -k 2 -o $(BUILD)/soak-$$v.txt $(BUILD)/soak-$$v.txt; \
-	done
-	@diff --from-file $(COMPARED:%=$(BUILD)/soak-%.txt)
-	@cat $(BUILD)/soak-gcc.txt
-
 # See tests/mutants/README.md. The coverage build shows which lines the runs reach.
 SAMPLE ?= 100
 SEED   ?= 1
@@ -432,11 +401,12 @@ costs-check: unit-nolto
 costs-update: unit-nolto ## record the cost of each suite at LEVEL, which make bench enforces
 	@$(call SUITE_COSTS,update)
 
+include tests/soak.mk
 include tests/bench/bench.mk
 
 .PHONY: ceph-stale-read mysql-stale-read
 .PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps all-steps canary zoo-off \
 	regressions third-party $(SCENARIO_STEPS) manual determinism \
 	costs-check costs-update baselines asan fuzzers zoo crash-ids \
-	msan soak mutants fleet browser server-scenarios zookeeper-watches real-disks \
+	msan mutants fleet browser server-scenarios zookeeper-watches real-disks \
 	hosts hosts/container hosts/no-ptrace hosts/arm
