@@ -9,8 +9,8 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79", "11997ba5",
-				       "90c6f51d", "737a3950", "72b5c77c"};
+static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79",  "11997ba5",
+				       "90c6f51d", "737a3950", "72b5c77c", "7c0186e5"};
 enum { RELEASES = sizeof(releases) / sizeof(releases[0]), LINE_SIZE = 1000 };
 enum {
 	FIRST_NUMBERED = 2
@@ -125,6 +125,16 @@ static void binaries_of_numbered_releases(void)
 	check_plugins("-I72b5c77c");
 }
 
+/* It declares learners and enforces guards, and reports the observations that those need. */
+static void raft_of_7c0186e5(void)
+{
+	begin();
+	expect(0, "tar -xzf 7c0186e5/projects.tar.gz raft && cd raft && "
+		  "cc -shared -fPIC -Isrc -I../7c0186e5 -o protocol.so $(find src -name '*.c')");
+	expect(0, "cd raft && $ORDEAL run scenario.yaml --seed 1 --no-plots");
+	shell_end();
+}
+
 /* It declares a faulty member and charges CPU time. */
 static void hotstuff_of_72b5c77c(void)
 {
@@ -164,7 +174,11 @@ static void helper_binaries_run(void)
 
 static void check_helper_sources(void)
 {
-	check_helper_plugins("$HERE");
+	/* Several releases share the sources of the latest, which are built only once. */
+	setenv("LATEST", releases[RELEASES - 1], 1);
+	if (shell("[ $R != $LATEST ] && cmp $R/plugins.tar.gz $LATEST/plugins.tar.gz") != 0)
+		check_helper_plugins("$HERE");
+	unsetenv("LATEST");
 }
 
 static void helper_sources_run(void)
@@ -196,6 +210,50 @@ static void check_external_node(void)
 static void external_nodes_run(void)
 {
 	for_numbered_releases(check_external_node);
+}
+
+/* Fuzzes a project of 7c0186e5 with its own copy of the SDK, and then with the current one. These
+ * SDKs use binary frames. All but Java's are also libraries, and Ordeal warns if one is unusable.
+ */
+static void check_project(const char *language, const char *sdk)
+{
+	static const char fuzz[] =
+		"PATH=/usr/bin:$PATH MAKEFLAGS= CARGO_HOME=$T/cargo CARGO_PROFILE_DEV_OPT_LEVEL=0 "
+		"make -s -C %s fuzz ORDEAL=$ORDEAL FUZZ_RUNS=4 FUZZ_FLAGS='--jobs 1'";
+
+	begin();
+	expect(0, "tar -xzf 7c0186e5/projects.tar.gz %s", language);
+	expect(0, fuzz, language);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "pipes"));
+	expect(0, "$ORDEAL init now --language %s", language);
+	expect(0, "cd %s && rm -r %s && cp -R ../now/%s .", language, sdk, sdk);
+	expect(0, fuzz, language);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "pipes"));
+	shell_end();
+}
+
+static void python_project_runs(void)
+{
+	REQUIRE("libpython");
+	check_project("python", "ordeal.py");
+}
+
+static void java_project_runs(void)
+{
+	REQUIRE("java");
+	check_project("java", "sdk");
+}
+
+static void go_project_runs(void)
+{
+	REQUIRE("go");
+	check_project("go", "sdk");
+}
+
+static void rust_project_runs(void)
+{
+	REQUIRE("lint");
+	check_project("rust", "sdk");
 }
 
 /* `{{cwd}}` is the working directory, also if the scenario is in another one. */
@@ -471,10 +529,12 @@ static void fuzzing_keys_remain(void)
 	check_json("90c6f51d", "fuzz.json", "now.json");
 	check_json("737a3950", "fuzz.json", "now.json");
 	check_json("72b5c77c", "fuzz.json", "now.json");
+	check_json("7c0186e5", "fuzz.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	expect(1, "$ORDEAL merge now.db --json > now.json");
 	check_json("737a3950", "merge.json", "now.json");
 	check_json("72b5c77c", "merge.json", "now.json");
+	check_json("7c0186e5", "merge.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
@@ -484,6 +544,7 @@ static void calibration_keys_remain(void)
 	begin();
 	expect(0, "$ORDEAL calibrate small.yaml --json > now.json");
 	check_json("72b5c77c", "calibrate.json", "now.json");
+	check_json("7c0186e5", "calibrate.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
@@ -574,7 +635,9 @@ static void check_stored_data(void)
 	expect(0, "cd $R/results && PATH= $ORDEAL report . --html ../index.html && "
 		  "ls small/tail.dat small/seed-1/leaders.dat finding/seed-*/messages.dat "
 		  "sweep/latency_p50-vs-sync.dat");
-	expect(0, "PATH= $ORDEAL report */results/small --compare --out d && ls d/compare.dat");
+	expect(0,
+	       "PATH= $ORDEAL report 08a0b99/results/small $R/results/small --compare --out d && "
+	       "ls d/compare.dat");
 	expect(0, "$ORDEAL run $R/held.yaml");
 	expect(1, "cd $R && sed -i 's/\\(\"latency_p50_ns\": \\)[0-9]*/\\11000/' "
 		  "held.baseline.json && $ORDEAL run held.yaml");
@@ -610,6 +673,14 @@ static void check_databases(void)
 static void databases_open(void)
 {
 	for_numbered_releases(check_databases);
+}
+
+static void wide_references_keep_their_points(void)
+{
+	begin();
+	expect(0, "cd 7c0186e5/wide && PATH= $ORDEAL report . && cat inferred.dat declared.dat | "
+		  "sed -n '/^# reference-/,/^NaN/p' | grep '^[0-9]' | diff points.txt -");
+	shell_end();
 }
 
 /* Each path below the folder `old` must also exist below `now`. */
@@ -668,8 +739,10 @@ static void check_saved_findings(const char *release)
 
 static void saved_findings_are_replayed(void)
 {
-	check_saved_findings("737a3950");
-	check_saved_findings("72b5c77c");
+	static const char *const with_folder[] = {"7c0186e5", "737a3950", "72b5c77c"};
+
+	for (unsigned i = 0; i < by_level(1, 2, 3); i++)
+		check_saved_findings(with_folder[i]);
 }
 
 /* Release 1.6.0 printed these IDs. */
@@ -748,6 +821,12 @@ CU_TestInfo compat_tests[] = {
 	{"HotStuff compiled for 72b5c77c runs", hotstuff_of_72b5c77c},
 	{"the JSON keys of calibration remain", calibration_keys_remain},
 	{"illegal calls keep their finding IDs", illegal_calls_keep_their_ids},
+	{"Raft compiled for 7c0186e5 runs", raft_of_7c0186e5},
+	{"a Python project of 7c0186e5 runs as a library", python_project_runs},
+	{"a Java project of 7c0186e5 runs", java_project_runs},
+	{"a Go project of 7c0186e5 runs as a library", go_project_runs},
+	{"a Rust project of 7c0186e5 runs as a library", rust_project_runs},
+	{"wide reference files keep their points", wide_references_keep_their_points},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };
