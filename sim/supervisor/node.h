@@ -171,10 +171,6 @@ uint64_t node_set_of(struct packed_member list);
 /* Must precede each of the others. */
 void node_begin_event(struct supervised_node *node, int64_t now, int64_t wall, bool disk_full);
 void node_boot(struct supervised_node *node, const struct node_boot *boot);
-void node_request(struct supervised_node *node, const struct client_request *request);
-/* Adds the effect `reply` for a request that has succeeded. `result` is a boolean, an integer, an
- * array of integers, the object of a recorded workload, or NULL. */
-void node_reply(uint64_t id, const json_t *result);
 void node_receive(struct supervised_node *node, unsigned from, const void *bytes, size_t size);
 /* Lets the machine compute, after the caller has given it input. */
 void node_run(struct supervised_node *node);
@@ -191,6 +187,18 @@ void node_report_end(const struct node_program *program, const char *end,
 		     const struct exit_cause *cause);
 /* Ends the node's part in the run, and zeroes it again. */
 void node_end(struct supervised_node *node);
+
+/* node_clients.c */
+
+/* Creates `node->clients`, after the servers have started. The node must have a `client_config`. */
+void node_clients_start(struct supervised_node *node);
+/* Handles the event `request`. A node that is not ready redirects the client to itself. */
+void node_request(struct supervised_node *node, const struct client_request *request);
+/* Notes that a client program was killed during an operation. `why` ends that sentence. */
+void node_clients_note_kill(const char *why);
+/* Adds the effect `reply` for a request that has succeeded. `result` is a boolean, an integer, an
+ * array of integers, the object of a recorded workload, or NULL. */
+void node_reply(uint64_t id, const json_t *result);
 
 /* faults.c */
 
