@@ -305,9 +305,8 @@ void cpu_bound_delays(struct world *, struct process *);
 void effect_message(struct process *, struct env_message *, ticket_t after);
 /* Carries out the effects that the running handler has recorded so far. */
 void effects_flush(struct world *, struct process *);
-/* Returns the least number of effects, from `count` on, after which a crash of the ended handler
- * may leave a state that no later crash in it can. The number of all its effects always qualifies. */
-uint32_t effects_next_distinct_crash(const struct world *, uint32_t count);
+/* Carries out one recorded effect. */
+void effect_carry_out(struct world *, struct process *, const struct effect *);
 
 /* ---- stepping.c ------------------------------------------------------------------------------ */
 

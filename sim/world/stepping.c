@@ -1,4 +1,5 @@
 /* See stepping.h. The event queue is empty between two steps. */
+#include "sim/world/crash_points.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/network/internal.h"
 
