@@ -3,7 +3,6 @@
 #define SIM_RUN_CONTEXT_H
 
 #include "sim/run/after_heal/liveness.h"
-#include "sim/run/experiments/drain.h"
 #include "sim/run/message_loop.h"
 #include "sim/run/progress.h"
 #include "sim/run/requests/health.h"
@@ -47,8 +46,7 @@ struct theatre {
 	struct message_loop message_loop;
 	struct health health;
 	struct held_pause pause;
-	/* A checker may set `id` and `stop` for its next report, or `goal` if it has drained. */
-	struct drain overdue;
+	const struct missed_bound *miss; /* Private to experiments/slowness.c. */
 	struct series series;
 	struct known_crashes *crashes;   /* In the arena. NULL until the first one. */
 	struct progress_watch *progress; /* In the arena. */

@@ -5,6 +5,7 @@
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/repetition.h"
 #include "sim/run/experiments/restart.h"
 
 const struct known_crashes *known_crashes_of(const struct theatre *theatre)
@@ -37,10 +38,10 @@ bool known_crashes_survive(struct world *world, process_id node, const char *wha
 	/* Such final reads must see every write, which a restarted node needs time to fetch. */
 	const bool needs_calm = run_history_checker(theatre) == JUDGE_WORKLOAD_PROPERTY ||
 				run_history_checker(theatre) == JUDGE_CONVERGENCE;
-	const struct drain *drain = theatre->options->drain;
-	const bool tests_restart = drain && drain->goal == DRAIN_RESTART;
+	const struct repetition *repetition = theatre->options->repetition;
+	const bool tests_restart = repetition && repetition->survives_crashes;
 
-	if (tests_restart && world->now + 1 >= drain->stop)
+	if (tests_restart && world->now + 1 >= repetition->stop)
 		return true;
 	finding_key_set(&entry.key, world_process(world, node)->protocol->name,
 			judges[JUDGE_PROTOCOL_CRASHED].name, rule_table[rule].id, crash->subject);

@@ -80,7 +80,7 @@ static bool waits_until_deadline(const struct theatre *theatre)
 {
 	const struct run_options *options = theatre->options;
 
-	if (options->drain || options->events_max || options->duration_max)
+	if (options->repetition || options->events_max || options->duration_max)
 		return false;
 	return theatre->world->healed && !theatre->scenario->safety_only &&
 	       !theatre->result->settled;

@@ -15,6 +15,7 @@
 #include "sim/check/configurations.h"
 #include "sim/check/rules.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/slowness.h"
 #include "sim/world/groups/declarations.h"
 
 enum { PATIENCES = 20, GRACE = 10 /* of these */, TIMEOUTS = 5 };
@@ -236,25 +237,25 @@ static const char *say_faults(struct world *world, char text[FAULTS_TEXT_MAX])
 /* A slowed leader that reaches a quorum still sends heartbeats, so most protocols keep it. A claim
  * to replace it applies only if the requests would be owed a result with a healthy leader too: no
  * protocol replaces a slightly slow leader because its clients are cut off. */
-static void note_slow_leader(const struct silence *silence, unsigned operation)
+static struct missed_bound describe_miss(const struct silence *silence, unsigned operation)
 {
 	const struct scenario *scenario = silence->scenario;
 	const struct cluster_group *group = root_group(scenario);
-	struct drain *overdue = &theatre_of(silence->world)->overdue;
+	struct missed_bound miss = {.request = silence->last[operation]};
 	const bool is_hidden = scenario->traits.may_hide_leader &&
 			       !silence->world->observed[SAW_LEADER_ELECTED];
 	struct silence healthy = *silence;
 
 	healthy.hit.processes &= ~silence->slowed;
 	healthy.majority = healthy.asked[operation] = 0;
-	overdue->slow_leader = silence->slowed &
-			       (is_hidden ? UINT64_MAX : working_leaders(&healthy));
-	if (!overdue->slow_leader ||
+	miss.slow_leader = silence->slowed & (is_hidden ? UINT64_MAX : working_leaders(&healthy));
+	if (!miss.slow_leader ||
 	    !declarations_resolve(group->protocol, group->options).replaces_slow_leader)
-		return;
+		return miss;
 	if (find_majority(&healthy))
 		count_asked(&healthy);
-	overdue->breaks_claim = healthy.asked[operation] >= ANY_IN_VAIN;
+	miss.is_stuck = healthy.asked[operation] >= ANY_IN_VAIN;
+	return miss;
 }
 
 static void convict(const struct silence *silence, unsigned operation, nanoseconds served,
@@ -265,10 +266,8 @@ static void convict(const struct silence *silence, unsigned operation, nanosecon
 	char time[TIME_TEXT_MAX], set[SET_TEXT_MAX], faults[FAULTS_TEXT_MAX];
 
 	stall_capture(world, 0, stall);
-	theatre_of(world)->overdue.id = silence->last[operation];
-	note_slow_leader(silence, operation);
-	check_report(
-		world, RULE_NO_PROGRESS, NO_PROCESS,
+	slowness_report(
+		world, describe_miss(silence, operation), RULE_NO_PROGRESS,
 		"no %.40s has succeeded since %.40s%.160s, although a majority (%.256s) was "
 		"healthy and connected and received %u request%s: such a majority must serve a "
 		"request within %d protocol timeouts of %lld ms plus %d client timeouts",

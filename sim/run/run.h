@@ -84,7 +84,7 @@ struct run_options {
 	bool counts_points; /* For points_of_run() of sim/faults/points.h. It changes no result. */
 	bool verdict_only;  /* The text of a violation need not say whether the system is slow. */
 	bool may_be_known;  /* The command can pass despite a violation, so it needs evidence. */
-	struct drain *drain; /* If not NULL, the run is the repetition for this experiment. */
+	const struct repetition *repetition; /* If not NULL, the run is part of an experiment. */
 };
 
 /* A change in what a process is, for the lanes of the leaders' picture. */

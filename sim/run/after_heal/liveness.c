@@ -18,6 +18,7 @@
 #include "sim/run/after_heal/recovery.h"
 #include "sim/run/after_heal/service.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/slowness.h"
 #include "sim/run/known_crashes.h"
 #include "sim/run/phase.h"
 
@@ -243,34 +244,35 @@ static void convict(struct watch *watch, enum rule_id rule, const char *why)
 	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	stall_capture(watch->world, result->healed, watch->stall);
-	theatre_of(watch->world)->overdue.unsettled = true;
-	check_report(watch->world, rule, NO_PROCESS,
-		     "%s (%lld ms after the heal at %lld ms): a healed cluster must respond and "
-		     "converge within 30 protocol timeouts of %lld ms plus one client timeout",
-		     why, (long long)((watch->world->now - result->healed) / 1000000),
-		     (long long)(result->healed / 1000000), (long long)(watch->patience / 1000000));
+	slowness_report(watch->world, (struct missed_bound){.unsettled = true}, rule,
+			"%s (%lld ms after the heal at %lld ms): a healed cluster must respond and "
+			"converge within 30 protocol timeouts of %lld ms plus one client timeout",
+			why, (long long)((watch->world->now - result->healed) / 1000000),
+			(long long)(result->healed / 1000000),
+			(long long)(watch->patience / 1000000));
 }
 
-void liveness_report_unanswered(struct world *world, const struct scenario *scenario,
-				struct run_result *result,
-				const struct tracked_operation *operation, struct stall *stall)
+void liveness_report_unanswered(struct world *world, const struct tracked_operation *operation,
+				bool unsettled)
 {
+	struct theatre *theatre = theatre_of(world);
+	const struct missed_bound miss = {.unsettled = unsettled};
 	char text[STALL_TEXT_MAX], response[RESPONSE_TEXT_MAX];
 
-	stall_capture(world, result->healed, stall);
-	stall_blame(world, scenario, operation, stall, text);
+	stall_capture(world, theatre->result->healed, &theatre->stall);
+	stall_blame(world, theatre->scenario, operation, &theatre->stall, text);
 	if (operation->rejection && !operation->waiting) {
-		check_report(world, RULE_NO_RESPONSE_WHEN_SETTLED, NO_PROCESS,
-			     "%s was retried until its timeout, and %s: a settled cluster must "
-			     "complete a request",
-			     text, responses_describe(operation, response));
+		slowness_report(world, miss, RULE_NO_RESPONSE_WHEN_SETTLED,
+				"%s was retried until its timeout, and %s: a settled cluster must "
+				"complete a request",
+				text, responses_describe(operation, response));
 		return;
 	}
-	check_report(world, RULE_NO_RESPONSE_WHEN_SETTLED, NO_PROCESS,
-		     "%s got no result: a settled cluster must respond within %d protocol "
-		     "timeouts of %lld ms plus one client timeout",
-		     text, LIVENESS_RESPONSE_PATIENCES,
-		     (long long)(scenario_patience(scenario) / 1000000));
+	slowness_report(world, miss, RULE_NO_RESPONSE_WHEN_SETTLED,
+			"%s got no result: a settled cluster must respond within %d protocol "
+			"timeouts of %lld ms plus one client timeout",
+			text, LIVENESS_RESPONSE_PATIENCES,
+			(long long)(scenario_patience(theatre->scenario) / 1000000));
 }
 
 static void report_unanswered_probe(struct watch *watch)
@@ -290,9 +292,7 @@ static void report_unanswered_probe(struct watch *watch)
 	if (watch->world->stop || watch->result->cut_short ||
 	    liveness_exemption(watch->world, watch->scenario))
 		return;
-	theatre_of(watch->world)->overdue.unsettled = true;
-	liveness_report_unanswered(watch->world, watch->scenario, watch->result, &unanswered,
-				   watch->stall);
+	liveness_report_unanswered(watch->world, &unanswered, true);
 }
 
 /* The final checks precede the last requests, whose failure would be only a symptom. Returns

@@ -50,8 +50,8 @@ uint64_t liveness_servers(struct world *, const struct scenario *);
 /* Whether those servers must serve every key. Unreplicated keys are lost with their node. */
 bool liveness_serves_all_keys(struct world *, const struct scenario *);
 
-/* Reports that the settled cluster did not respond to an operation, and captures the stall. */
-void liveness_report_unanswered(struct world *, const struct scenario *, struct run_result *,
-				const struct tracked_operation *, struct stall *);
+/* Reports that the settled cluster did not respond to an operation, and captures the stall.
+ * `unsettled` is as in struct missed_bound. */
+void liveness_report_unanswered(struct world *, const struct tracked_operation *, bool unsettled);
 
 #endif

@@ -4,6 +4,7 @@
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/after_heal/read_back.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/slowness.h"
 #include "sim/workload/final_reads.h"
 
 static void report_timeout(struct theatre *theatre, const struct history_record *end)
@@ -19,8 +20,7 @@ static void report_timeout(struct theatre *theatre, const struct history_record 
 					       .server = end->server};
 
 	assert(end->type == HISTORY_INFO);
-	liveness_report_unanswered(world, theatre->scenario, theatre->result, &read,
-				   &theatre->stall);
+	liveness_report_unanswered(world, &read, false);
 }
 
 /* If the obligation makes the run inconclusive, the history's checker must not hold either. */
@@ -69,7 +69,7 @@ void run_read_back(struct theatre *theatre)
 		history_at(world, evidence.failure)->overdue = true;
 		report_timeout(theatre, history_at(world, evidence.failure));
 	} else if (evidence.failure &&
-		   drain_excuses_operation(world, history_at(world, evidence.failure)->id)) {
+		   slowness_excuses_operation(world, history_at(world, evidence.failure)->id)) {
 		theatre->has_read_back = false;
 	} else {
 		note_required_reads(theatre, &evidence);

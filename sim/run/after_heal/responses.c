@@ -14,6 +14,7 @@
 #include "sim/external/clients/rejections.h"
 #include "sim/run/after_heal/retry.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/slowness.h"
 #include "sim/world/groups/declarations.h"
 
 enum { MILLISECOND = 1000000 };
@@ -154,10 +155,11 @@ static bool send_next_request(struct responses *responses, const struct tracked_
 	return true;
 }
 
-void responses_report_held(struct world *world, const char *operation, nanoseconds waited)
+void responses_report_held(struct world *world, const char *operation, nanoseconds waited,
+			   nanoseconds stop)
 {
-	check_report(
-		world, RULE_REQUEST_HELD, NO_PROCESS,
+	slowness_report(
+		world, (struct missed_bound){.stop = stop}, RULE_REQUEST_HELD,
 		"%s waited for %lld ms in a stable, idle cluster, and succeeded only after the "
 		"next request: a response must not depend on later requests",
 		operation, (long long)(waited / MILLISECOND));
@@ -189,7 +191,7 @@ static void check_overdue(struct responses *responses, bool alone)
 	stall_capture(world, responses->result->healed, responses->stall);
 	stall_blame(world, responses->scenario, overdue, responses->stall, text);
 	if (overdue->succeeded)
-		responses_report_held(world, text, waited);
+		responses_report_held(world, text, waited, 0);
 	else
 		check_report(world, RULE_REQUEST_DROPPED, NO_PROCESS,
 			     "%s got no response for %lld ms in a healthy, idle cluster: %s", text,

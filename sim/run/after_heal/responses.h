@@ -47,7 +47,9 @@ unsigned responses_operation_like(const struct responses *, const struct tracked
  * `n1 responded with a refusal (409 busy)`. Returns `text`. */
 const char *responses_describe(const struct tracked_operation *, char text[RESPONSE_TEXT_MAX]);
 
-/* Reports `request-held` for an operation that stall_blame() has described. */
-void responses_report_held(struct world *, const char *operation, nanoseconds waited);
+/* Reports `request-held` for an operation that stall_blame() has described. `stop` is as in struct
+ * missed_bound. */
+void responses_report_held(struct world *, const char *operation, nanoseconds waited,
+			   nanoseconds stop);
 
 #endif

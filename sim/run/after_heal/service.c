@@ -16,6 +16,7 @@
 #include "sim/external/clients/rejections.h"
 #include "sim/run/after_heal/retry.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/slowness.h"
 
 enum {
 	ROUNDS_WITHOUT_PAUSE = 2,
@@ -309,7 +310,7 @@ static bool check_members(const struct service *service)
 		struct tracked_operation request = service->failed[lowest_bit(refusing)][operation];
 
 		if (request.waiting && !responses->scenario->every_node_serves &&
-		    drain_excuses_operation(service->world, request.id))
+		    slowness_excuses_operation(service->world, request.id))
 			continue;
 		request.succeeded &= request.entry == lowest_bit(refusing); /* Not elsewhere. */
 		responses_describe(&request, response);

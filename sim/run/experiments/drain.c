@@ -1,16 +1,12 @@
-/* See drain.h. The repetition has no checkers, so it starts no experiment of its own. */
+/* See drain.h. */
 #include "sim/run/experiments/drain.h"
 
 #include "sim/base/compare.h"
-#include "sim/check/rules.h"
 #include "sim/faults/commands.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/after_heal/responses.h"
 #include "sim/run/context.h"
-#include "sim/run/experiments/livelock.h"
-#include "sim/run/experiments/slow_disks.h"
-#include "sim/run/phase.h"
-#include "sim/search/workers/child.h"
+#include "sim/run/experiments/repetition.h"
 #include "sim/workload/requests.h"
 
 /* The limits of a wait without any response. A program's events cost far more than a plug-in's. */
@@ -105,10 +101,10 @@ static bool advance(struct theatre *theatre, nanoseconds duration)
  * cluster worked before it became idle, or 0 at a limit. Elections do not count as work. If only
  * work has justified the wait for a settling bound, `*pace` is the work within that time.
  */
-static nanoseconds work_off(struct theatre *theatre, const bool *done, uint64_t *pace)
+static nanoseconds work_off(struct theatre *theatre, struct drain *drain, const bool *done,
+			    uint64_t *pace)
 {
 	struct world *world = theatre->world;
-	struct drain *drain = theatre->options->drain;
 	const nanoseconds patience = scenario_patience(theatre->scenario), began = world->now;
 	const uint64_t events = world->setup->traits.out_of_process
 					? world->events + PROGRAM_EVENTS_MAX
@@ -161,11 +157,10 @@ static nanoseconds work_off(struct theatre *theatre, const bool *done, uint64_t 
 }
 
 /* A client may have needed a retry or a session for the overdue operation. */
-bool drain_recovers(struct theatre *theatre)
+bool drain_recovers(struct theatre *theatre, const struct drain *drain)
 {
 	struct world *world = theatre->world;
-	const struct history_record *overdue = history_invocation(world,
-								  theatre->options->drain->id);
+	const struct history_record *overdue = history_invocation(world, drain->id);
 	const struct tracked_operation like = {.operation = overdue ? overdue->operation : 0};
 	const unsigned type = responses_operation_like(
 		&(struct responses){.scenario = theatre->scenario}, &like);
@@ -187,10 +182,10 @@ bool drain_recovers(struct theatre *theatre)
 	return false;
 }
 
-static void continue_without_load(struct theatre *theatre)
+static void continue_without_load(struct theatre *theatre, void *state)
 {
 	struct world *world = theatre->world;
-	struct drain *drain = theatre->options->drain;
+	struct drain *drain = state;
 	const bool *done = requests_await_result(world, drain->id);
 	uint32_t unanswered = 0;
 	uint64_t pace = 0;
@@ -226,7 +221,7 @@ static void continue_without_load(struct theatre *theatre)
 		faults_heal(world);
 	tracking_begin(world, 0, false);
 	const uint32_t terms = world->observed[SAW_TERM_ENTERED];
-	const nanoseconds worked = work_off(theatre, done, &pace);
+	const nanoseconds worked = work_off(theatre, drain, done, &pace);
 	/* An election or a full buffer may rightly lose a request that was only queued. */
 	const bool disturbed = !tracking_same_leader(world) || !tracking_lossless(world) ||
 			       world->observed[SAW_TERM_ENTERED] != terms;
@@ -235,7 +230,7 @@ static void continue_without_load(struct theatre *theatre)
 		worked > (drain->id || disturbed ? scenario_patience(theatre->scenario) : 0);
 
 	if (!*done && !(drain->goal == DRAIN_RESPONSE && disturbed) &&
-	    !(drain->goal == DRAIN_RECOVERY && had_backlog && drain_recovers(theatre)))
+	    !(drain->goal == DRAIN_RECOVERY && had_backlog && drain_recovers(theatre, drain)))
 		return;
 	const nanoseconds completed = world->now;
 
@@ -243,166 +238,17 @@ static void continue_without_load(struct theatre *theatre)
 		drain->completed = completed;
 }
 
-void drain_continue(struct world *world, void *context)
-{
-	struct theatre *theatre = context;
-	struct drain *drain = theatre->options->drain;
-	static struct run_options unlimited;
-
-	unlimited = *theatre->options;
-	unlimited.duration_max = 0;
-	theatre->options = &unlimited;
-	theatre->result->cut_short = false;
-	if (!drain->experiment)
-		continue_without_load(theatre);
-	else if (drain->experiment(theatre))
-		drain->completed = world->now;
-}
-
-struct repetition {
-	const struct theatre *of;
-	struct drain *drain;
-};
-
-static void repeat(int parent, void *context)
-{
-	const struct repetition *repetition = context;
-	const struct theatre *of = repetition->of;
-	struct drain *drain = repetition->drain;
-	struct run_options options = {.seed = of->setup.seed,
-				      .duration_max = drain->stop,
-				      .drain = drain,
-				      .unjudged = true};
-	static struct run_result result;
-	static struct scenario scenario;
-	static char any_crash[] = "*";
-
-	scenario = *(drain->control ? drain->control : of->given);
-	if (drain->goal == DRAIN_RESTART) /* Only a run with a list is prepared for crashes. */
-		scenario.known_crashes = any_crash;
-	if (!drain->control) {
-		options.seed = of->options->seed;
-		options.source = of->options->source;
-		options.heal_after = of->options->heal_after;
-	}
-	run_scenario(theatre_open(ARENA_BASE), &scenario, &options, &result);
-	drain->events = result.events;
-	child_tell(parent, drain, sizeof(*drain));
-}
-
 bool drain_completes(const struct theatre *theatre, struct drain *drain)
 {
-	assert(!theatre->options->drain && !drain->completed);
-	phase_enter(theatre, "drain", true);
-	if (!child_call(repeat, &(struct repetition){theatre, drain}, drain, sizeof(*drain)))
-		drain->failed = true;
-	phase_update(theatre);
-	theatre->result->repetitions++;
-	theatre->result->repeated_events += drain->events;
-	if (drain->failed)
-		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
-				 "a response was overdue, and the process that waited for it died");
+	assert(!drain->completed);
+	drain->failed = !repetition_perform(theatre,
+					    &(struct repetition){.phase = REPETITION_DRAIN,
+								 .stop = drain->stop,
+								 .patient_from = drain->id,
+								 .heals_all = drain->before_heal,
+								 .awaits_response = true,
+								 .resume = continue_without_load,
+								 .state = drain,
+								 .size = sizeof(*drain)});
 	return drain->completed != 0;
-}
-
-/* Returns the last operation that ended without a result, or 0 if a later one succeeded. */
-static request_id last_failure(struct world *world)
-{
-	for (size_t i = history_count(world); i-- > 0 && history_at(world, i)->type != HISTORY_OK;)
-		if (history_at(world, i)->type == HISTORY_INFO ||
-		    history_at(world, i)->type == HISTORY_FAIL)
-			return history_at(world, i)->id;
-	return 0;
-}
-
-/* Completes the experiment for a violation. Returns false if none applies. */
-static bool plan(const struct theatre *theatre, const struct violation *violation,
-		 struct drain *drain)
-{
-	struct world *world = theatre->world;
-	const bool is_recovery = violation->judge == JUDGE_LIVENESS ||
-				 violation->judge == JUDGE_PROGRESS;
-
-	if (drain->goal || violation->rule_id == RULE_FINAL_CHECK_FAILED ||
-	    violation->rule_id == RULE_MEMBERSHIP_STUCK || theatre->stepped)
-		return false;
-	if (violation->request)
-		drain->id = violation->request;
-	else if (violation->judge == JUDGE_USEFULNESS ||
-		 violation->rule_id == RULE_NO_RESPONSE_AFTER_HEAL)
-		drain->id = last_failure(world);
-	const struct history_record *invocation = history_invocation(world, drain->id);
-
-	drain->goal = is_recovery ? DRAIN_RECOVERY : DRAIN_RESULT;
-	drain->least = world->now;
-	drain->sent = invocation ? invocation->time : world->now;
-	if (!drain->stop)
-		drain->stop =
-			lesser(world->now, drain->sent + theatre->scenario->workload.timeout) - 1;
-	return is_recovery || invocation;
-}
-
-/* Adds the result of an experiment that the system has passed to the violation's message. */
-static void describe_slowness(const struct drain *drain, struct violation *violation)
-{
-	const size_t length = strlen(violation->sentence);
-	const char *change = "without requests";
-	char stop[TIME_TEXT_MAX], completed[TIME_TEXT_MAX], nodes[SET_TEXT_MAX];
-
-	if (drain->experiment)
-		change = drain->slow_leader ? "without its slow leader's faults"
-					    : "with fast disks";
-	snprintf(violation->sentence + length, SENTENCE_MAX - length,
-		 "; the system is slow, not stuck: %s after %s, it finished by %s%s%s", change,
-		 time_text(drain->stop, stop), time_text(drain->completed, completed),
-		 drain->syncing ? ", after a long fsync of " : "",
-		 drain->syncing ? set_text(drain->syncing, nodes) : "");
-}
-
-/* Performs the experiments for a planned drain, and adds their result to the message. */
-static bool is_slow(const struct theatre *theatre, struct drain *drain, struct violation *violation)
-{
-	const size_t length = strlen(violation->sentence);
-
-	if (drain->breaks_claim)
-		return false;
-	if (!drain_completes(theatre, drain) && !slow_disks_explain(theatre, drain))
-		return false;
-	if (violation->judge == JUDGE_RESPONSIVENESS || !livelock_confirmed(theatre, drain)) {
-		describe_slowness(drain, violation);
-		return true;
-	}
-	snprintf(violation->sentence + length, SENTENCE_MAX - length,
-		 "; this is a livelock: it ends with the load, but until then no node commits, "
-		 "applies or serves anything");
-	return false;
-}
-
-bool drain_excuses(struct world *world, struct violation *violation)
-{
-	struct theatre *theatre = theatre_of(world);
-	struct drain drain = theatre->overdue;
-	const bool is_bound = violation->judge != JUDGE_RESPONSIVENESS;
-	const bool stands = is_bound && !theatre->sample &&
-			    !(theatre->scenario->waived >> OBLIGATION_REQUEST_PROMPT & 1);
-
-	theatre->overdue = (struct drain){0};
-	if (theatre->slow || (stands && theatre->options->verdict_only) ||
-	    !plan(theatre, violation, &drain) || !is_slow(theatre, &drain, violation))
-		return theatre->slow || (drain.failed && !is_bound);
-	obligations_note(&theatre->result->obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
-	/* A later finding would not reproduce, because its saved scenario would fail here. */
-	if (is_bound && !stands)
-		theatre->slow = world->stop = true;
-	return !stands;
-}
-
-bool drain_excuses_operation(struct world *world, request_id id)
-{
-	const struct theatre *theatre = theatre_of(world);
-	const struct violation miss = {.judge = JUDGE_USEFULNESS, .request = id};
-	struct drain drain = {0};
-
-	return theatre->sample && !theatre->options->unjudged && plan(theatre, &miss, &drain) &&
-	       drain_completes(theatre, &drain);
 }

@@ -13,27 +13,15 @@ struct drain {
 		DRAIN_RESPONSE = 1, /* The request gets any response, or is disturbed. */
 		DRAIN_RESULT,       /* The operation succeeds. */
 		DRAIN_RECOVERY,     /* The same, or the cluster works off a backlog and recovers. */
-		DRAIN_RESTART, /* See sim/run/experiments/restart.h. No crash ends the repetition.
-				*/
 	} goal;
 	request_id id;     /* 0 if the cluster only has to settle. */
 	nanoseconds sent;  /* The time of its request. */
 	nanoseconds stop;  /* The end of the load, the retries and new faults. */
 	nanoseconds least; /* The wait lasts at least until this time. */
 	bool before_heal;  /* The repetition heals all faults at `stop`. */
-	bool unsettled;    /* The wait after the heal has missed its bound. */
-	bool slow_leader;  /* A leader that a fault has slowed may explain the lack of progress. */
-	bool breaks_claim; /* The protocol declares that it replaces such a leader. */
-	/* If set, this continues the repetition from `stop` instead, and returns whether it has
-	 * reached its own goal. */
-	bool (*experiment)(struct theatre *theatre);
-	const struct scenario *control; /* If set, this runs in place of the run's scenario. */
-	process_id crashed;             /* The node of DRAIN_RESTART. */
 	/* The results: */
-	enum restart_outcome restart;
 	nanoseconds completed; /* The time at which the goal was reached, or 0. */
 	uint64_t syncing;      /* The nodes whose fsync outlasted `stop` by a protocol timeout. */
-	uint64_t events;       /* Of the whole repetition. */
 	bool busy;             /* The cluster still worked when the wait ended. */
 	bool failed;           /* The child process died, so `request-answered` is unmet. */
 };
@@ -41,14 +29,8 @@ struct drain {
 /* Performs the experiment on the current run, and sets the results. Returns whether it reached the
  * goal. Ends the process with STATUS_INCONCLUSIVE if no child can be started. */
 bool drain_completes(const struct theatre *theatre, struct drain *drain);
-/* Continues a repetition from `stop`. It is a body for world_enter(). */
-void drain_continue(struct world *world, void *context);
 /* In a repetition: gives the cluster the usual time to settle, and to serve an operation like the
  * overdue one. Returns whether it did. */
-bool drain_recovers(struct theatre *theatre);
-/* For `is_slow` of struct check_setup. It uses and clears `overdue` of the theatre. */
-bool drain_excuses(struct world *world, struct violation *violation);
-/* Returns whether the run was sampled, and this operation without a result was only slow. */
-bool drain_excuses_operation(struct world *world, request_id id);
+bool drain_recovers(struct theatre *theatre, const struct drain *drain);
 
 #endif

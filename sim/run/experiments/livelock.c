@@ -5,8 +5,8 @@
 #include "sim/check/rules.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/repetition.h"
 #include "sim/run/experiments/slow_disks.h"
-#include "sim/run/written.h"
 #include "sim/workload/requests.h"
 
 enum { POLLS_PER_PATIENCE = 4, EVENTS_MAX = 4000000, PROGRAM_EVENTS_MAX = 200000 };
@@ -14,6 +14,13 @@ enum { POLLS_PER_PATIENCE = 4, EVENTS_MAX = 4000000, PROGRAM_EVENTS_MAX = 200000
  */
 enum { SUSPECT_REQUESTS = 3 };
 enum { SUCCESSES_PER_TIMEOUT = 3 }; /* The least for a load that counts as served. */
+
+/* The state of a repetition in which the load continues. */
+struct load_test {
+	nanoseconds backlog; /* The duration of a backlog that may precede the first result. */
+	bool heals;          /* All faults heal at the start. */
+	bool does_no_work;   /* The result. */
+};
 
 /* Returns the time of the last result, even if its client had given up. */
 static nanoseconds last_result(const struct world *world)
@@ -49,8 +56,6 @@ static void begin_load(struct theatre *theatre)
 	struct world *world = theatre->world;
 	const bool is_program = theatre->scenario->traits.out_of_process;
 
-	if (theatre->options->drain->before_heal)
-		faults_heal(world);
 	slow_disks_speed_up(theatre);
 	if (!workload_continues(theatre))
 		workload_stop(world);
@@ -76,13 +81,13 @@ static bool continue_load(struct theatre *theatre)
 
 /* Returns whether the system does no work for a whole bound. That period may start a little late,
  * because replicas catch up and old messages arrive at first. */
-static bool does_no_work(struct theatre *theatre)
+static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
 {
 	struct world *world = theatre->world;
 	const struct scenario *scenario = theatre->scenario;
 	const nanoseconds began = world->now, timeout = health_shortest_timeout(scenario);
 	const nanoseconds bound = LIVENESS_SETTLE_PATIENCES * scenario_patience(scenario) +
-				  scenario->workload.timeout + theatre->options->drain->least;
+				  scenario->workload.timeout + backlog;
 	const uint64_t invoked = workload_counts(world)->invoked;
 	nanoseconds idle_since = began;
 
@@ -103,9 +108,19 @@ static bool does_no_work(struct theatre *theatre)
 	return workload_counts(world)->invoked >= invoked + SUSPECT_REQUESTS;
 }
 
-/* Returns whether few operations time out. All nodes but one may refuse their requests. */
-static bool serves_load(struct theatre *theatre)
+static void watch_for_work(struct theatre *theatre, void *state)
 {
+	struct load_test *test = state;
+
+	if (test->heals)
+		faults_heal(theatre->world);
+	test->does_no_work = does_no_work(theatre, test->backlog);
+}
+
+/* Sets the flag `state` if few operations time out. All nodes but one may refuse their requests. */
+static void watch_service(struct theatre *theatre, void *state)
+{
+	bool *serves = state;
 	struct world *world = theatre->world;
 	const nanoseconds until = world->now + liveness_response_time(theatre->scenario);
 	const struct workload_counts before = *workload_counts(world);
@@ -113,48 +128,49 @@ static bool serves_load(struct theatre *theatre)
 	begin_load(theatre);
 	while (world->now < until)
 		if (!continue_load(theatre))
-			return false;
+			return;
 	const struct workload_counts *after = workload_counts(world);
 	const uint64_t successes = after->ok - before.ok;
 
-	return successes > SUCCESSES_PER_TIMEOUT * (after->unknown - before.unknown) &&
-	       successes * 2 * world->process_count > after->failed - before.failed;
+	*serves = successes > SUCCESSES_PER_TIMEOUT * (after->unknown - before.unknown) &&
+		  successes * 2 * world->process_count > after->failed - before.failed;
 }
 
-/* The control run. Its network does not lose or reorder messages either. */
 static bool serves_load_without_faults(const struct theatre *theatre)
 {
-	static struct scenario calm;
+	bool serves = false;
 
-	calm = *theatre->scenario;
-	scenario_drop_random_faults(&calm);
-	calm.fault_count = calm.override_count = 0;
-	calm.link_count = 0;
-	calm.regression = (struct regression){0};
-	calm.strategy.schedule = 0;
-	calm.link.loss = calm.link.duplicate = calm.link.reorder = 0;
-	calm.link.corrupt = calm.link.alter = 0;
-	calm.link.latency = (struct distribution){.kind = CONSTANT,
-						  .a = distribution_typical(&calm.link.latency)};
-	return drain_completes(theatre,
-			       &(struct drain){.experiment = serves_load,
-					       .control = &calm,
-					       .stop = lesser(theatre->world->now, calm.heal)});
+	repetition_perform(
+		theatre,
+		&(struct repetition){.phase = REPETITION_DRAIN,
+				     .control = repetition_control(theatre, true),
+				     .stop = lesser(theatre->world->now, theatre->scenario->heal),
+				     .awaits_response = true,
+				     .resume = watch_service,
+				     .state = &serves,
+				     .size = sizeof(serves)});
+	return serves;
 }
 
 bool livelock_confirmed(const struct theatre *theatre, const struct drain *from)
 {
-	struct drain drain = {.experiment = does_no_work,
-			      .stop = from->stop,
-			      .id = from->id,
-			      .least = greater(from->completed - from->stop, 0),
-			      .before_heal = from->before_heal || from->slow_leader};
+	const request_id next = request_name(workload_counts(theatre->world)->invoked + 1, 0);
+	struct load_test test = {.backlog = greater(from->completed - from->stop, 0),
+				 .heals = from->before_heal};
 
-	/* From this operation on, a server's clients wait, so that a late result is visible. */
-	if (!drain.id)
-		drain.id = request_name(workload_counts(theatre->world)->invoked + 1, 0);
 	/* The control is the shorter repetition, and an overloaded system fails it. */
-	return serves_load_without_faults(theatre) && drain_completes(theatre, &drain);
+	if (!serves_load_without_faults(theatre))
+		return false;
+	/* A server's clients wait, so that a late result is visible. */
+	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
+							 .stop = from->stop,
+							 .patient_from = from->id ? from->id : next,
+							 .heals_all = test.heals,
+							 .awaits_response = true,
+							 .resume = watch_for_work,
+							 .state = &test,
+							 .size = sizeof(test)});
+	return test.does_no_work;
 }
 
 /* Returns the last operation before the heal if the cluster had stalled by then, or else 0. Sets
@@ -205,10 +221,10 @@ void livelock_check_heal(struct theatre *theatre)
 	if (!heal.id || !livelock_confirmed(theatre, &heal))
 		return;
 	check_count(world, JUDGE_PROGRESS, 1);
-	theatre->overdue.goal = DRAIN_RECOVERY; /* The report needs no further experiment. */
-	check_report(world, RULE_LIVELOCK, NO_PROCESS,
-		     "no operation succeeded from %s until the heal stopped the load. If the load "
-		     "continues, the healed cluster commits, applies and serves nothing for %d "
-		     "protocol timeouts, although it serves that load without faults",
-		     since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES);
+	slowness_report(
+		world, (struct missed_bound){.is_stuck = true}, RULE_LIVELOCK,
+		"no operation succeeded from %s until the heal stopped the load. If the load "
+		"continues, the healed cluster commits, applies and serves nothing for %d "
+		"protocol timeouts, although it serves that load without faults",
+		since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES);
 }

@@ -1,6 +1,6 @@
 /*
  * Distinguishes a livelock from overload. Both end with the load, but an overloaded system
- * completes work meanwhile. The experiments are repetitions of the run: see drain.h.
+ * completes work meanwhile. The experiments are repetitions of the run: see repetition.h.
  */
 #ifndef SIM_RUN_EXPERIMENTS_LIVELOCK_H
 #define SIM_RUN_EXPERIMENTS_LIVELOCK_H

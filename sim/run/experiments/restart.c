@@ -7,8 +7,14 @@
 #include "sim/external/external.h"
 #include "sim/faults/servers.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/repetition.h"
 
 enum { RESTART_ATTEMPTS = 3, POLLS_PER_TIMEOUT = 8, EXTRA_TIMEOUTS_MAX = 8, EVENTS_MAX = 200000 };
+
+struct restart_trial {
+	process_id node;              /* It has crashed. */
+	enum restart_outcome outcome; /* The result. */
+};
 
 static void stay_down(struct world *world, process_id node)
 {
@@ -42,16 +48,16 @@ static enum restart_outcome await_start(struct theatre *theatre, process_id node
 }
 
 /* The pauses grow, because a start may depend on an election or on the end of a lease. */
-static bool restart_repeatedly(struct theatre *theatre)
+static void restart_repeatedly(struct theatre *theatre, void *state)
 {
 	static struct above without_restarts;
 	struct world *world = theatre->world;
-	struct drain *drain = theatre->options->drain;
+	struct restart_trial *trial = state;
 	const nanoseconds timeout = scenario_patience(theatre->scenario);
 	enum restart_outcome outcome = RESTART_FAILS;
 
-	if (world_process(world, drain->crashed)->status != DOWN)
-		return false;
+	if (world_process(world, trial->node)->status != DOWN)
+		return;
 	external_isolate_errors();
 	without_restarts = *world->above;
 	without_restarts.exited = stay_down;
@@ -59,16 +65,15 @@ static bool restart_repeatedly(struct theatre *theatre)
 	theatre->setup.max_events = world->events + EVENTS_MAX;
 	workload_stop(world);
 	for (unsigned i = 0; i < RESTART_ATTEMPTS && outcome == RESTART_FAILS; i++) {
-		const uint32_t boots = world_process(world, drain->crashed)->boots;
+		const uint32_t boots = world_process(world, trial->node)->boots;
 
 		run_advance(theatre, i * timeout);
 		faults_restore_all(world);
-		outcome = await_start(theatre, drain->crashed, drain->stop);
-		if (world_process(world, drain->crashed)->boots == boots)
-			return false; /* The node has left the cluster. */
+		outcome = await_start(theatre, trial->node, theatre->options->repetition->stop);
+		if (world_process(world, trial->node)->boots == boots)
+			return; /* The node has left the cluster. */
 	}
-	drain->restart = outcome;
-	return outcome != RESTART_UNKNOWN;
+	trial->outcome = outcome;
 }
 
 static bool applies(const struct theatre *theatre, const struct violation *violation)
@@ -76,7 +81,7 @@ static bool applies(const struct theatre *theatre, const struct violation *viola
 	const bool has_ended = violation->rule_id == RULE_PROGRAM_EXITED ||
 			       violation->rule_id == RULE_FATAL_SIGNAL;
 
-	if (!has_ended || violation->process == NO_PROCESS || theatre->options->drain)
+	if (!has_ended || violation->process == NO_PROCESS || theatre->options->repetition)
 		return false;
 	return theatre->scenario->traits.configurable &&
 	       world_declared(theatre->world, violation->process)->survives.survives_restart;
@@ -90,22 +95,26 @@ const char *const restart_texts[] = {
 bool restart_test(const struct theatre *theatre, struct violation *violation,
 		  char clause[SENTENCE_MAX / 2])
 {
-	struct drain drain = {.goal = DRAIN_RESTART,
-			      .stop = theatre->world->now + 1,
-			      .experiment = restart_repeatedly,
-			      .crashed = violation->process};
+	struct restart_trial trial = {.node = violation->process};
 
-	if (!applies(theatre, violation) || !drain_completes(theatre, &drain))
+	if (!applies(theatre, violation))
 		return false;
-	const bool works = drain.restart == RESTART_WORKS;
+	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
+							 .stop = theatre->world->now + 1,
+							 .survives_crashes = true,
+							 .resume = restart_repeatedly,
+							 .state = &trial,
+							 .size = sizeof(trial)});
+	if (trial.outcome == RESTART_UNKNOWN)
+		return false;
+	const bool works = trial.outcome == RESTART_WORKS;
 
-	assert(drain.restart != RESTART_UNKNOWN);
 	cut_format(
-		clause, SENTENCE_MAX / 2, "; n%u %s%s", drain.crashed + 1U,
-		restart_texts[drain.restart],
+		clause, SENTENCE_MAX / 2, "; n%u %s%s", trial.node + 1U,
+		restart_texts[trial.outcome],
 		works && violation->rule_id == RULE_PROGRAM_EXITED
 			? "; if the exit is deliberate, match its log line with server.restart_on"
 			: "");
-	violation->restart = drain.restart;
+	violation->restart = trial.outcome;
 	return true;
 }

@@ -4,6 +4,7 @@
 #include "sim/base/compare.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/repetition.h"
 
 enum { NORMAL_SPEED = 1000 }; /* The unit of world_disk_slower(). */
 /* Each client sends a request at once after the heal, and each request may take a few syncs. */
@@ -33,11 +34,12 @@ void slow_disks_speed_up(struct theatre *theatre)
 
 /* Repeats the check that has failed. A slow leader keeps its followers even if a cut separates it
  * from the clients or from a faster node, so that case heals all faults. */
-static bool recovers(struct theatre *theatre)
+static void continue_with_fast_disks(struct theatre *theatre, void *state)
 {
 	struct world *world = theatre->world;
+	struct drain *drain = state;
 
-	if (theatre->options->drain->before_heal) {
+	if (drain->before_heal) {
 		workload_stop(world);
 		faults_heal(world);
 		theatre->result->healed = world->now;
@@ -45,26 +47,34 @@ static bool recovers(struct theatre *theatre)
 	slow_disks_speed_up(theatre);
 	theatre->setup.max_events = world->events + theatre->scenario->max_events;
 	theatre->result->settled = 0;
-	if (!world->healed)
-		return drain_recovers(theatre);
-	return liveness_await_settling(world, theatre->scenario, 0, theatre->result,
-				       &theatre->stall);
+	if (world->healed ? liveness_await_settling(world, theatre->scenario, 0, theatre->result,
+						    &theatre->stall)
+			  : drain_recovers(theatre, drain))
+		drain->completed = world->now;
 }
 
-bool slow_disks_explain(const struct theatre *theatre, struct drain *drain)
+bool slow_disks_explain(const struct theatre *theatre, const struct missed_bound *miss,
+			struct drain *drain)
 {
 	/* A recovery says nothing about a single request that was held or dropped. */
 	const bool lacks_progress = drain->goal == DRAIN_RECOVERY && !theatre->world->healed;
-	const bool is_repeatable = drain->unsettled || lacks_progress;
-	bool applies = drain->slow_leader;
+	const bool is_repeatable = miss->unsettled || lacks_progress;
+	bool applies = miss->slow_leader;
 
 	for (process_id id = 0; is_repeatable && id < theatre->world->process_count; id++)
 		applies |= speed_up_of(theatre, id) != 0;
 	if (!applies)
 		return false;
-	drain->experiment = recovers;
-	drain->before_heal = drain->slow_leader;
-	if (drain->unsettled)
+	drain->before_heal = miss->slow_leader;
+	if (miss->unsettled)
 		drain->stop = theatre->world->now - 1;
-	return drain_completes(theatre, drain);
+	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
+							 .stop = drain->stop,
+							 .patient_from = drain->id,
+							 .heals_all = drain->before_heal,
+							 .awaits_response = true,
+							 .resume = continue_with_fast_disks,
+							 .state = drain,
+							 .size = sizeof(*drain)});
+	return drain->completed != 0;
 }

@@ -10,9 +10,8 @@
 #include "sim/faults/probes.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/repetition.h"
 #include "sim/run/latent/latent.h"
-#include "sim/run/written.h"
-#include "sim/search/workers/child.h"
 
 enum { POLLS_PER_PATIENCE = 16 };
 
@@ -48,32 +47,26 @@ static bool is_refused(struct theatre *theatre, unsigned patiences)
 	return liveness_all_available(world) && !liveness_exemption(world, theatre->scenario);
 }
 
-/* Sends one byte if the control run removes a voter. Without faults, it starts no such run itself.
- */
-static void run_control(int parent, void *context)
+static void count_voters(struct theatre *control, void *voters)
 {
-	const struct theatre *theatre = context;
-	const struct run_options options = {.seed = theatre->setup.seed, .unjudged = true};
-	static struct scenario calm;
-	static struct run_result result;
-	struct cluster_group *group = &calm.groups[changing_group(theatre)];
-
-	calm = *theatre->scenario;
-	group->voters = count_bits(chosen_voters(theatre));
-	scenario_drop_random_faults(&calm);
-	calm.fault_count = calm.override_count = calm.leader_rotations = group->leader = 0;
-	calm.regression = (struct regression){0};
-	calm.heal_mode = HEAL_ALL;
-	struct theatre *control = theatre_open(ARENA_BASE);
-
-	run_scenario(control, &calm, &options, &result);
-	if (count_bits(chosen_voters(control)) < group->voters)
-		child_tell(parent, "", 1);
+	*(unsigned *)voters = count_bits(chosen_voters(control));
 }
 
+/* Returns whether the control run removes a voter. */
 static bool changes_without_faults(struct theatre *theatre)
 {
-	return child_call(run_control, theatre, &(char){0}, 1);
+	struct scenario *control = repetition_control(theatre, false);
+	struct cluster_group *group = &control->groups[changing_group(theatre)];
+	unsigned voters = count_bits(chosen_voters(theatre));
+
+	group->voters = voters;
+	control->leader_rotations = group->leader = 0;
+	repetition_perform(theatre, &(struct repetition){.control = control,
+							 .heals_all = true,
+							 .conclude = count_voters,
+							 .state = &voters,
+							 .size = sizeof(voters)});
+	return voters < group->voters;
 }
 
 void latent_probe_membership(struct theatre *theatre)
@@ -91,8 +84,8 @@ void latent_probe_membership(struct theatre *theatre)
 
 	/* A system whose bounded log is full also fails the probes. */
 	if (is_refused(theatre, LIVENESS_RESPONSE_PATIENCES) && had_faults &&
-	    !theatre->probe_failed && changes_without_faults(theatre) &&
-	    is_refused(theatre, LIVENESS_SETTLE_PATIENCES))
+	    !theatre->probe_failed && !theatre->options->repetition &&
+	    changes_without_faults(theatre) && is_refused(theatre, LIVENESS_SETTLE_PATIENCES))
 		check_report(
 			world, RULE_MEMBERSHIP_STUCK, NO_PROCESS,
 			"the voters remained %s despite requests for %d protocol timeouts; "

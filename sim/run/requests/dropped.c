@@ -9,6 +9,8 @@
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/after_heal/responses.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/drain.h"
+#include "sim/run/experiments/slowness.h"
 #include "sim/workload/requests.h"
 #include "sim/world/groups/declarations.h"
 
@@ -159,12 +161,12 @@ static void report_dropped(const struct review *review, const struct slow_reques
 	check_count(world, JUDGE_RESPONSIVENESS, 1);
 	stall_blame_invocation(review->theatre, history_invocation(world, request->id),
 			       request->server, text);
-	review->theatre->overdue.goal = DRAIN_RESPONSE;
-	check_report(world, RULE_REQUEST_DROPPED, NO_PROCESS,
-		     "%s got no response from n%u for %lld ms, although that healthy node served "
-		     "later requests: %s",
-		     text, request->server + 1U,
-		     (long long)(wait_of(review, request) / MILLISECOND), why);
+	slowness_report(
+		world, (struct missed_bound){.is_stuck = true}, RULE_REQUEST_DROPPED,
+		"%s got no response from n%u for %lld ms, although that healthy node served "
+		"later requests: %s",
+		text, request->server + 1U, (long long)(wait_of(review, request) / MILLISECOND),
+		why);
 }
 
 /* A drain repeats the run, so only the 1st, 8th, 64th... suspect gets one. The others share the

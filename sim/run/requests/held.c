@@ -68,8 +68,7 @@ static void check_released(struct world *world, const struct released_operation 
 	if (since < invocation->time)
 		since = invocation->time;
 	stall_blame_invocation(theatre, invocation, released->server, text);
-	theatre->overdue.stop = released->resumed - 1;
-	responses_report_held(world, text, released->resumed - since);
+	responses_report_held(world, text, released->resumed - since, released->resumed - 1);
 }
 
 /* Sends the next request while the client of the oldest operation is still connected. */

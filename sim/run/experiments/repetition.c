@@ -1,0 +1,121 @@
+/* See repetition.h. */
+#include "sim/run/experiments/repetition.h"
+
+#include <limits.h>
+#include <string.h>
+
+#include "sim/run/context.h"
+#include "sim/run/phase.h"
+#include "sim/run/written.h"
+#include "sim/search/workers/child.h"
+
+struct repetition_call {
+	const struct theatre *original;
+	const struct repetition *repetition;
+};
+
+struct repetition_reply {
+	uint64_t events;
+	char state[PIPE_BUF - sizeof(uint64_t)];
+};
+
+static bool continue_after_violation(void *context, const struct violation *violation)
+{
+	(void)context, (void)violation;
+	return true;
+}
+
+static void repeat_in_child(int parent, void *context)
+{
+	const struct repetition_call *call = context;
+	const struct repetition *repetition = call->repetition;
+	const struct run_options *original = call->original->options;
+	struct run_options options = {.seed = call->original->setup.seed,
+				      .closely = repetition->closely,
+				      .duration_max = repetition->stop,
+				      .unjudged = !repetition->checks_safety,
+				      .goes_on = continue_after_violation,
+				      .repetition = repetition};
+	static struct run_result result;
+	static struct scenario scenario;
+	static char any_crash[] = "*";
+
+	scenario = *(repetition->control ? repetition->control : call->original->given);
+	if (repetition->survives_crashes) /* Only a run with a list is prepared for crashes. */
+		scenario.known_crashes = any_crash;
+	if (!repetition->control) {
+		options.seed = original->seed;
+		options.source = original->source;
+		options.heal_after = original->heal_after;
+	}
+	if (repetition->prepare)
+		repetition->prepare(repetition->state);
+	struct theatre *theatre = theatre_open(ARENA_BASE);
+
+	run_scenario(theatre, &scenario, &options, &result);
+	if (repetition->conclude)
+		repetition->conclude(theatre, repetition->state);
+	struct repetition_reply reply = {.events = result.events};
+
+	memcpy(reply.state, repetition->state, repetition->size);
+	child_tell(parent, &reply, sizeof(reply));
+}
+
+bool repetition_perform(const struct theatre *theatre, const struct repetition *repetition)
+{
+	struct repetition_reply reply = {0};
+
+	assert(!theatre->options->repetition);
+	assert(repetition->size <= sizeof(reply.state));
+	if (repetition->phase)
+		phase_enter(theatre, repetition->phase, true);
+	const bool has_replied = child_call(repeat_in_child,
+					    &(struct repetition_call){theatre, repetition}, &reply,
+					    sizeof(reply));
+
+	if (repetition->phase)
+		phase_update(theatre);
+	theatre->result->repetitions++;
+	theatre->result->repeated_events += reply.events;
+	if (has_replied)
+		memcpy(repetition->state, reply.state, repetition->size);
+	else if (repetition->awaits_response)
+		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
+				 "a response was overdue, and the process that waited for it died");
+	return has_replied;
+}
+
+void repetition_resume(struct world *world, void *context)
+{
+	struct theatre *theatre = context;
+	const struct repetition *repetition = theatre->options->repetition;
+	static struct run_options unlimited;
+
+	assert(world == theatre->world);
+	if (!repetition->resume)
+		return;
+	unlimited = *theatre->options;
+	unlimited.duration_max = 0;
+	theatre->options = &unlimited;
+	theatre->result->cut_short = false;
+	repetition->resume(theatre, repetition->state);
+}
+
+struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links)
+{
+	static struct scenario control;
+
+	control = *theatre->scenario;
+	scenario_drop_random_faults(&control);
+	control.fault_count = control.override_count = 0;
+	control.regression = (struct regression){0};
+	if (!reliable_links)
+		return &control;
+	control.link_count = 0;
+	control.strategy.schedule = 0;
+	control.link.loss = control.link.duplicate = control.link.reorder = 0;
+	control.link.corrupt = control.link.alter = 0;
+	control.link.latency = (struct distribution){
+		.kind = CONSTANT, .a = distribution_typical(&control.link.latency)};
+	return &control;
+}

@@ -1,0 +1,45 @@
+/*
+ * Repeats the current run in a child process, with one thing changed. Every experiment uses this.
+ * The run itself is not disturbed, and a repetition starts no experiment of its own.
+ */
+#ifndef SIM_RUN_EXPERIMENTS_REPETITION_H
+#define SIM_RUN_EXPERIMENTS_REPETITION_H
+
+#include "sim/run/run.h"
+
+/* The phase of the repetitions that distinguish a slow system from a stuck one. */
+#define REPETITION_DRAIN "drain"
+
+struct repetition {
+	const char *phase; /* A string literal that names it in progress lines, or NULL. */
+	const struct scenario *control; /* If not NULL, it runs in place of the run's scenario. */
+	/* The time at which `resume` takes over. No scheduled fault begins or ends from then until
+	 * the heal. With 0, the run continues to its end. */
+	nanoseconds stop;
+	request_id patient_from; /* If not 0, a server's clients never hang up from this ID on. */
+	bool heals_all;          /* The heal restores all nodes, whatever the scenario says. */
+	bool survives_crashes;   /* No crash of a node ends the repetition. */
+	bool checks_safety;      /* The checkers of safety run, and no violation ends it. */
+	bool closely;            /* See struct run_options. */
+	bool awaits_response;    /* If the child dies, `request-answered` is unmet. */
+	/* Each function may be NULL. They run in the child, and receive its copy of `state`. */
+	void (*prepare)(void *state);                           /* Before the run. */
+	void (*resume)(struct theatre *theatre, void *state);   /* Inside world_enter(). */
+	void (*conclude)(struct theatre *theatre, void *state); /* After the run. */
+	void *state; /* The experiment's inputs and results. It has fewer than PIPE_BUF bytes. */
+	size_t size; /* Of `state`. */
+};
+
+/* Performs the repetition, and copies `state` back. A limit may end `resume` at any event. Returns
+ * false, and leaves `state` unchanged, if the child has died. Ends the process with
+ * STATUS_INCONCLUSIVE if no child can be started. */
+bool repetition_perform(const struct theatre *theatre, const struct repetition *repetition);
+
+/* Calls `resume`. It is a body for world_enter(), with the theatre as its context. */
+void repetition_resume(struct world *world, void *context);
+
+/* Returns a copy of the run's scenario without faults, which is valid until the next call. With
+ * `reliable_links`, all links are alike, and neither lose, change nor reorder messages. */
+struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links);
+
+#endif
