@@ -4,6 +4,7 @@ The fault starts with that boot of the process, or after the library has run wit
 Each boot appends its form to the file $BOOTS.
 """
 
+import ctypes
 import os
 import signal
 import subprocess
@@ -22,6 +23,18 @@ def is_due(boot: int) -> bool:
         return boot >= int(FIRST_BOOT)
     with open(os.environ["BOOTS"]) as boots:  # The forms alternate while they are compared.
         return "library library" in " ".join(line.split()[0] for line in boots)
+
+
+def is_inside_reported_stack() -> bool:
+    """CPython 3.14 relies on these bounds."""
+    libc, attributes = ctypes.CDLL(None), (ctypes.c_long * 32)()
+    start, size = ctypes.c_size_t(), ctypes.c_size_t()
+    libc.pthread_self.restype = ctypes.c_void_p
+    libc.pthread_getattr_np(ctypes.c_void_p(libc.pthread_self()), attributes)
+    libc.pthread_attr_getstack(attributes, ctypes.byref(start), ctypes.byref(size))
+    with open("/proc/self/syscall") as call:
+        stack_pointer = int(call.read().split()[-2], 16)
+    return 0 <= stack_pointer - start.value < size.value
 
 
 class Faulty(Compacting):
@@ -69,4 +82,6 @@ class Faulty(Compacting):
             raise KeyError
 
 
+if FAULT == "none" and not is_inside_reported_stack():
+    sys.exit("the thread reports another stack")
 serve(Faulty.protocol, Faulty)

@@ -13,6 +13,8 @@ NODE       = --exec build/node $(BUG:%=--bug %)
 
 # A go.work of an enclosing repository does not list this module.
 export GOWORK ?= off
+# Add build flags here, such as -tags=invariants. They apply to the executable and the library.
+export GOFLAGS +=
 
 test: run fuzz
 
@@ -20,9 +22,11 @@ node:
 	go build -buildvcs=false -o build/node .
 
 # The fuzzer loads the same source as a library, which is several times as fast as a process. That
-# needs a C compiler. Ordeal uses it only while it has the modification time of the executable.
+# needs a C compiler. Ordeal uses it only while it has the modification time and the build
+# settings of the executable. Its flag -tags replaces that of GOFLAGS, so it repeats those tags.
+TAGS = $(shell go version -m build/node | sed -n 's/^\tbuild\t-tags=\(.*\)/\1,/p')
 library: node
-	go build -buildvcs=false -tags ordeal_library -buildmode=c-shared -o build/node.so . && \
+	go build -buildvcs=false -tags $(TAGS)ordeal_library -buildmode=c-shared -o build/node.so . && \
 		touch -r build/node build/node.so || rm -f build/node.so
 
 run: node
