@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Defines its own copy of every class, except those of the JDK, the SDK and ordeal.shared. */
@@ -19,6 +20,9 @@ final class BootLoader extends ClassLoader {
                 + "; to load some classes only once, pass -Dordeal.shared=PREFIX,... to java");
         }
     }
+
+    /** The classes on the stack of {@code serve}. Their copies must not handle its exit. */
+    static final Set<String> CALLERS = ConcurrentHashMap.newKeySet();
 
     private static final String[] SHARED = System.getProperty("ordeal.shared", "").split(",");
     /** Class files by class name. That of a shared or missing class is empty. */
@@ -66,7 +70,8 @@ final class BootLoader extends ClassLoader {
             return new byte[0];
         }
         try (InputStream file = url.openStream()) {
-            return file.readAllBytes();
+            byte[] bytes = file.readAllBytes();
+            return CALLERS.contains(name) ? HandlerBypass.add(bytes, Program.Served.class) : bytes;
         } catch (IOException error) {
             throw new UncheckedIOException(error);
         }

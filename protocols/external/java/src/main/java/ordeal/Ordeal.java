@@ -27,6 +27,7 @@ public final class Ordeal {
     private final Map<Integer, Hosted> nodes = new HashMap<>();
     private final Map<MonitorKey, Monitor> monitors = new HashMap<>();
     private Program program;
+    private volatile boolean isReloading;
 
     private Ordeal(Program program) {
         this.program = program;
@@ -37,8 +38,9 @@ public final class Ordeal {
      * method. An exception in a handler violates {@code protocol-crashed}.
      *
      * <p>In a repeated run, each boot loads your classes again and runs {@code main} up to this
-     * call, so no two nodes share a static field. The system property {@code ordeal.shared} exempts
-     * classes, such as those with native code: {@code -Dordeal.shared=org.rocksdb.,io.netty.}
+     * call, so no two nodes share a static field. That copy of {@code main} stops here, and runs no
+     * catch or finally block. The system property {@code ordeal.shared} exempts classes, such as
+     * those with native code: {@code -Dordeal.shared=org.rocksdb.,io.netty.}
      */
     public static void serve(String[] args, Protocol protocol, Node.Factory factory) {
         Program program = Program.ofCaller(args, protocol, factory);
@@ -51,7 +53,25 @@ public final class Ordeal {
         return new PrintStream(new FileOutputStream(descriptor), true, StandardCharsets.UTF_8);
     }
 
+    private Program reload() {
+        isReloading = true;
+        try {
+            return program.reload();
+        } finally {
+            isReloading = false;
+        }
+    }
+
+    /** An exit of a repeated {@code main} is no crash of the protocol. */
+    private void reportExit() {
+        if (isReloading) {
+            channel.fail(new BootLoader.Failure("main called System.exit", null));
+            channel.finishEvent();
+        }
+    }
+
     private void run() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::reportExit));
         for (Members event = channel.read(); event != null; event = channel.read()) {
             switch (event.text("event")) {
                 case "hello" -> channel.writeLine(program.protocol().hello(event));
@@ -69,7 +89,7 @@ public final class Ordeal {
         }
         // A class whose initializer has failed would throw another error in the next run.
         if (channel.failure() instanceof LinkageError) {
-            program = program.reload();
+            program = reload();
         }
         channel.finishEvent();
     }
@@ -93,7 +113,7 @@ public final class Ordeal {
     }
 
     private void boot(Members event) throws Exception {
-        Program own = event.flag("isolate") ? program.reload() : program;
+        Program own = event.flag("isolate") ? reload() : program;
         var env = new Env(channel, event);
         Thread.currentThread().setContextClassLoader(own.loader());
         nodes.put(env.id(), new Hosted(env, own.factory().boot(env, Boot.of(event)), own.loader()));
