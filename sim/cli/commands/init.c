@@ -23,7 +23,8 @@ enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 64 };
 #define SUBFOLDER "simulation"
 
 /* A template is a manifest, whose lines name a file of the project and its source in the data
- * directory. No source is a hidden file, so that packaging and Git treat it like any other data. */
+ * directory. No source is a hidden file, so that packaging and Git treat it like any other data.
+ * A line that repeats the previous source names a link to the previous file, in the same folder. */
 struct project {
 	struct project_file {
 		const char *target;
@@ -106,6 +107,16 @@ static void link_executable(const char *path, struct new_files *created)
 	free(executable);
 }
 
+/* Returns false if the file is no link, or if the file system needs a copy instead. */
+static bool link_to_previous(const struct project *project, size_t index, const char *path,
+			     struct new_files *created)
+{
+	const struct project_file *file = &project->files[index];
+
+	return index > 0 && strcmp(file->source, file[-1].source) == 0 &&
+	       new_files_link(created, path, basename(file[-1].target));
+}
+
 /* Writes the whole project, and returns the path of its workflow, which the caller frees. After an
  * error, it removes the new files and returns NULL. */
 static char *write_project(const struct project *project, const char *data_dir,
@@ -122,7 +133,8 @@ static char *write_project(const struct project *project, const char *data_dir,
 		if (source && project->generated)
 			written = new_files_write(&created, path, source, strlen(source));
 		else if (source)
-			written = copy_file(data_dir, source, path, &created);
+			written = link_to_previous(project, i, path, &created) ||
+				  copy_file(data_dir, source, path, &created);
 		else
 			link_executable(path, &created);
 		free(path);

@@ -20,8 +20,11 @@ CARGO_FLAGS  = --target-dir target $(if $(CRATES),--offline \
 
 test: run fuzz
 
+# One command builds the executable and the library, so both get the same features and flags.
 # Ordeal uses the library only while it has the modification time of the executable.
 node:
+	@[ ! -f src/.main.rs ] || cmp -s src/main.rs src/.main.rs || \
+		{ echo 'src/.main.rs must be a link: ln -sf main.rs src/.main.rs' >&2; exit 1; }
 	@rm -f target/debug/libnode.so
 	cargo build $(CARGO_FLAGS)
 	@touch -c -r target/debug/node target/debug/libnode.so
