@@ -22,6 +22,18 @@ from functools import lru_cache, partial
 from random import Random
 from typing import IO, Any, ClassVar, Literal, NoReturn, Optional, Union
 
+# `from ordeal import *` gives the names that it gave in 1.7.0. Do not add one: it could replace a
+# name of the importing program.
+__all__ = [
+    "Any", "Boot", "Bug", "BuggifyPoint", "Callable", "ClassVar", "Entry", "Event", "EventType",
+    "Field", "FieldKind", "FieldValue", "Hashable", "IO", "Inspector", "Invariant", "Iterable",
+    "Iterator", "Literal", "MICROSECOND", "MILLISECOND", "Mapping", "Message", "MessageType",
+    "Metric", "NoReturn", "Node", "Option", "Optional", "Protocol", "Random", "Reply", "Request",
+    "Result", "Rule", "SECOND", "Sequence", "Snapshot", "Union", "VERSION", "a2b_base64",
+    "annotations", "asdict", "b2a_base64", "contextmanager", "dataclass", "deque", "field", "json",
+    "lru_cache", "os", "partial", "request_id", "serve", "struct", "sys",
+]
+
 VERSION = 1
 MICROSECOND = 1_000
 MILLISECOND = 1_000_000
