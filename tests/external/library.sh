@@ -4,13 +4,14 @@
 #
 #     tests/external/library.sh ORDEAL go|python|rust DIRECTORY
 set -eux
+# shellcheck source=tests/external/toolchains.sh
+. tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 case $2 in
 go) program=build/node library=build/node.so ;;
 rust) program=target/debug/node library=target/debug/libnode.so ;;
 python) program='/usr/bin/python3 node.py' ;;
 esac
-export CARGO_PROFILE_DEV_OPT_LEVEL=0
 
 # fuzz STATUS OPTION...: runs a search, which must exit with this status.
 fuzz() {
@@ -33,7 +34,9 @@ used_library() {
 rm -rf "$3"
 "$ordeal" init "$3" --language "$2"
 cd "$3"
-make fuzz ORDEAL=true
+[ "$2" != rust ] || share_crates "$PWD"
+make fuzz ORDEAL=true >build.txt 2>&1 || { cat build.txt; exit 1; }
+if grep -i warning build.txt; then exit 1; fi
 
 # `merge` fails if the fingerprints of a run differ.
 for mode in on off; do
@@ -42,7 +45,7 @@ for mode in on off; do
 done
 "$ordeal" merge on.db off.db
 
-for bug in no-fsync sends-unsynced reads-from-backup; do
+for bug in no-fsync $(by_level "" "sends-unsynced reads-from-backup"); do
 	for mode in on off; do
 		ORDEAL_LIBRARY=$mode fuzz 1 --exec "$program" --bug replicated-log.$bug \
 			--runs 30 --fail-fast --shrink-budget 1000
@@ -52,18 +55,73 @@ for bug in no-fsync sends-unsynced reads-from-backup; do
 	done
 	cmp on.txt off.txt
 done
-[ "$2" != python ] || exit 0
+
+if [ "$2" = python ]; then
+	# The library gets the interpreter's flags. Otherwise it would exit.
+	sed -i 's/^if __name__ == .*/assert False\n&/' node.py
+	grep -q '^assert False' node.py
+	for command in '/usr/bin/python3 -O' 'PYTHONOPTIMIZE=1 /usr/bin/python3'; do
+		fuzz 0 --exec "$command node.py" --runs 2
+		used_library
+	done
+	exit
+fi
+
+# Builds with the arguments of make. The library must be used, or be refused with the warning $1.
+build_and_expect() {
+	warning=$1
+	shift
+	make fuzz ORDEAL=true "$@"
+	fuzz 0 --exec "$program" --runs 2
+	if [ "$warning" ]; then warned "$warning"; else used_library; fi
+}
+
+if [ "$2" = go ]; then
+	# The rules of 1.7.0, with the flags that a user may have added to one of them.
+	cat >released.mk <<'END'
+fuzz:
+	go build -buildvcs=false $(NODE) -o build/node .
+	go build -buildvcs=false -tags ordeal_library -buildmode=c-shared $(LIBRARY) -o build/node.so .
+	touch -r build/node build/node.so
+END
+	build_and_expect '' -f released.mk
+	build_and_expect 'only the executable has -tags=checked' -f released.mk NODE=-tags=checked
+	build_and_expect 'only the library has -ldflags=' -f released.mk LIBRARY=-ldflags=-X=main.a=b
+	build_and_expect '' GOFLAGS='-tags=checked,other -ldflags=-X=main.a=b'
+	grep -qF -- -tags=checked,other,ordeal_library "$library"
+elif [ "${TEST_LEVEL-}" = all ]; then
+	# Both files get each feature, although Cargo keeps the executables of earlier builds.
+	printf '[features]\nchecked = []\n' >>Cargo.toml
+	sed -i 's/^fn main() {/&\n#[cfg(feature = "checked")] println!("has the feature");/' src/main.rs
+	make node
+	sed 's/^\tcargo build/& $(MORE)/' Makefile >flags.mk
+	build_and_expect '' -f flags.mk MORE='--features checked'
+	[ "$(grep -l 'has the feature' "$program" "$library" | wc -l)" = 2 ]
+	build_and_expect 'cannot be opened' -f flags.mk MORE='--features checked --bin node'
+	build_and_expect ''
+	[ "$(grep -l 'has the feature' "$program" "$library" | wc -l)" = 0 ]
+fi
+
+if [ "$2" = rust ]; then
+	# Cargo 1.95 warns about two paths that are equal after normalization. A copy in place of the
+	# link would give the library an outdated source.
+	[ -L src/.main.rs ]
+	mv src/.main.rs link
+	echo >src/.main.rs
+	make node 2>&1 | grep 'must be a link'
+	mv link src/.main.rs
+fi
 
 touch "$program"
-fuzz 0 --exec "$program"
+fuzz 0 --exec "$program" --runs 2
 warned 'is stale'
 echo text >"$library"
 touch -r "$program" "$library"
-fuzz 0 --exec "$program"
+fuzz 0 --exec "$program" --runs 2
 warned 'not a shared object'
 rm "$library"
 [ "$2" != go ] || CC=no-compiler make library
-fuzz 0 --exec "$program"
+fuzz 0 --exec "$program" --runs 2
 warned 'cannot be opened'
 
 # The program now needs its argument, variable and directory. From its 60th boot on, the library
@@ -141,6 +199,6 @@ with_fault 3 slow 105 # Only a spot check notices it.
 warned 'runs have passed with a library that differs'
 [ "$2" = rust ] || exit 0
 
-CARGO_PROFILE_DEV_PANIC=abort make node
+sed 's/^\tcargo build\(.*\)/&\n\tcargo rustc \1 --lib -- -C panic=abort/' Makefile | make -f - node
 with_fault 0 panic
 warned 'exited, crashed or hung'

@@ -3,6 +3,8 @@
 #
 #     tests/external/sdk.sh ORDEAL go|rust|java DIRECTORY
 set -eux
+# shellcheck source=tests/external/toolchains.sh
+. tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 tour=$(realpath tests/external/tour)
 invariants=$(realpath tests/invariants/programs)
@@ -36,7 +38,11 @@ use() {
 rm -rf "$3"
 "$ordeal" init "$3" --language "$2"
 cd "$3"
-expect 0 'no findings' make test FUZZ_RUNS="${FUZZ_RUNS:-20}"
+# Only the level `all` builds Rust with the template's own profile.
+[ "$2" != rust ] || [ "${TEST_LEVEL-}" = all ] || share_crates "$PWD"
+expect 0 'no findings' make test FUZZ_RUNS="${FUZZ_RUNS:-$(by_level 5 20)}"
+RUN_FLAGS=$(by_level '--no-plots --seed 1' '') FUZZ_FLAGS=$(by_level '--fail-fast --shrink-budget 1' '')
+export RUN_FLAGS FUZZ_FLAGS
 expect 2 'violated persist-before-send' make run BUG=replicated-log.no-fsync
 expect 2 'violated primary-syncs-first' make run BUG=replicated-log.sends-unsynced
 expect 1 'violated' "$ordeal" run scenario.yaml --no-plots --bug replicated-log.reads-from-backup \

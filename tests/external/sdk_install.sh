@@ -4,6 +4,8 @@
 #
 #     tests/external/sdk_install.sh ORDEAL python|go|rust|java DIRECTORY
 set -eux
+# shellcheck source=tests/external/toolchains.sh
+. tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 language=$2
 rm -rf "$3"
@@ -72,8 +74,9 @@ install_rust() {
 	printf '%s\n' '[source.crates-io]' 'replace-with = "debian"' '[source.debian]' \
 		'directory = "/usr/share/cargo/registry"' >"$CARGO_HOME/config.toml"
 	project from-path-and-git
+	share_crates "$top"
 	for source in "path = \"$sdk\"" "git = \"file://$repository\""; do
-		sed -i -e "s|^ordeal = .*|ordeal = { $source }|" -e '/^opt-level/d' Cargo.toml
+		sed -i -e "s|^ordeal = .*|ordeal = { $source }|" Cargo.toml
 		cargo build
 		holds
 	done
