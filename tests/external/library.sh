@@ -4,7 +4,7 @@
 #
 #     tests/external/library.sh ORDEAL go|python|rust DIRECTORY
 set -eux
-# shellcheck source=tests/external/toolchains.sh
+# shellcheck source=/dev/null
 . tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 case $2 in
@@ -47,7 +47,7 @@ done
 
 for bug in no-fsync $(by_level "" "sends-unsynced reads-from-backup"); do
 	for mode in on off; do
-		ORDEAL_LIBRARY=$mode fuzz 1 --exec "$program" --bug replicated-log.$bug \
+		ORDEAL_LIBRARY=$mode fuzz 1 --exec "$program" --bug "replicated-log.$bug" \
 			--runs 30 --fail-fast --shrink-budget 1000
 		used_library
 		grep -o 'replicated-log/[a-z0-9/.-]*' output.txt >$mode.txt
@@ -94,7 +94,7 @@ elif [ "${TEST_LEVEL-}" = all ]; then
 	printf '[features]\nchecked = []\n' >>Cargo.toml
 	sed -i 's/^fn main() {/&\n#[cfg(feature = "checked")] println!("has the feature");/' src/main.rs
 	make node
-	sed 's/^\tcargo build/& $(MORE)/' Makefile >flags.mk
+	sed "s/^\tcargo build/& \$(MORE)/" Makefile >flags.mk
 	build_and_expect '' -f flags.mk MORE='--features checked'
 	[ "$(grep -l 'has the feature' "$program" "$library" | wc -l)" = 2 ]
 	build_and_expect 'cannot be opened' -f flags.mk MORE='--features checked --bin node'

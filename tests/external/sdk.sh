@@ -3,7 +3,7 @@
 #
 #     tests/external/sdk.sh ORDEAL go|rust|java DIRECTORY
 set -eux
-# shellcheck source=tests/external/toolchains.sh
+# shellcheck source=/dev/null
 . tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 tour=$(realpath tests/external/tour)

@@ -4,7 +4,7 @@
 #
 #     tests/external/sdk_install.sh ORDEAL python|go|rust|java DIRECTORY
 set -eux
-# shellcheck source=tests/external/toolchains.sh
+# shellcheck source=/dev/null
 . tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 language=$2
