@@ -301,6 +301,48 @@ static void folders_are_small_and_have_a_readme(void)
 	}
 }
 
+/* Returns true if a word of the text names a source or its header. It may be a pattern: `plot*.c`.
+ */
+static bool names_file(const char *text, const char *name)
+{
+	static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789_.*/";
+	char word[NAME_MAX];
+
+	for (size_t length; *text; text += length ? length : 1) {
+		length = strspn(text, letters);
+		snprintf(word, sizeof(word), "%.*s", (int)length, text);
+		if (fnmatch("*.h", word, 0) == 0)
+			word[strlen(word) - 1] = 'c';
+		if (isalnum((unsigned char)word[0]) && fnmatch(word, name, 0) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void check_readme_names(const char *path)
+{
+	const char *name = strrchr(path, '/') + 1;
+	char readme[PATH_MAX];
+	struct input input;
+
+	if (fnmatch("*.c", name, 0) != 0)
+		return;
+	snprintf(readme, sizeof(readme), "%.*sREADME.md", (int)(name - path), path);
+	CU_ASSERT_FATAL(input_read(readme, FILE_SIZE_MAX, &input));
+	if (!names_file(input.text, name))
+		reject(readme, "does not name", name);
+	free(input.text);
+}
+
+static void a_readme_names_each_source_of_its_folder(void)
+{
+	CU_ASSERT(names_file("| `plot.c`, `tail*.c` |", "tail_cdf.c"));
+	CU_ASSERT(names_file("[plot.h](plot.h)", "plot.c"));
+	CU_ASSERT_FALSE(names_file("`replot.c`, `other/plot.c`, `plot.md` and `*.c`", "plot.c"));
+	CU_ASSERT(sources_visit("sim", check_readme_names) > 0);
+	CU_ASSERT(sources_visit("protocols", check_readme_names) > 0);
+}
+
 /* A stale path would exempt a new file of that name from the linters. */
 static void lint_exemptions_name_existing_files(void)
 {
@@ -433,6 +475,7 @@ CU_TestInfo modules_tests[] = {
 	{"the core names no workload", the_core_names_no_workload},
 	{"few lines ask for the kind of system", few_lines_ask_for_the_kind_of_system},
 	{"folders are small and have a README", folders_are_small_and_have_a_readme},
+	{"a README names each source of its folder", a_readme_names_each_source_of_its_folder},
 	{"every file that is exempt from the linters exists", lint_exemptions_name_existing_files},
 	CU_TEST_INFO_NULL,
 };
