@@ -222,9 +222,10 @@ static void the_map_has_every_folder(void)
 static void the_manual_is_short(void)
 {
 	expect_silence("cd sim/docs\n"
-		       "guides=$(cat *.md | wc -w) all=$(cat *.md reference/*.md | wc -w)\n"
+		       "words() { sed '/^<!-- generated: /,/^<!-- end gen/d' \"$@\" | wc -w; }\n"
+		       "guides=$(words *.md) all=$(words *.md reference/*.md)\n"
 		       "[ $guides -le 45000 ] || echo \"the guides have $guides words\"\n"
-		       "[ $all -le 120000 ] || echo \"the manual has $all words\"\n");
+		       "[ $all -le 110000 ] || echo \"the manual has $all words\"\n");
 }
 
 /* Split a longer guide by the reader's task, or move its tables to sim/docs/reference. */
@@ -299,7 +300,8 @@ CU_TestInfo manual_tests[] = {
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
 	{"no guide has more than 3,500 words", guides_are_short},
 	{"contents.md lists every page", contents_list_every_page},
-	{"the manual has at most 120,000 words, and its guides 45,000", the_manual_is_short},
+	{"without generated tables, the manual has at most 110,000 words, and its guides 45,000",
+	 the_manual_is_short},
 	{"sim/README.md lists every folder", the_map_has_every_folder},
 	{"no hand-written table cell has more than 50 words", table_cells_are_short},
 	{"every image is used, and a documented command regenerates it",
