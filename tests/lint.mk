@@ -5,23 +5,37 @@ LINTED := $(or $(ONLY),$(filter-out $(file < tests/lint-exempt.txt), \
 	  $(shell find sim protocols reports tests -name '*.[ch]' -o -name '*.sh' -o -name '*.py')) \
 	  viewer go rust java)
 
-# The static analyzer explores at most 15,000 nodes of a function, except in make test-all. It takes
-# half of clang-tidy's time, so .ci/run turns it off with ANALYZER=.
+LINTED_C := $(filter %.c %.h,$(LINTED))
+
+# clang-tidy checks the units of sim/packaging/units.awk, and each source that is in none. It checks
+# a header through its includers.
+C_SOURCES  := $(shell find sim protocols tests -name '*.c' ! -path 'tests/compat/samples/*')
+LINT_UNITS := $(addprefix lint/units/,$(sort $(foreach file,$(C_SOURCES),$(or $(UNIT_OF_$(file)),$(file)))))
+
+# The static analyzer needs each file alone, and is slow. So it gets only the files that differ from
+# the last release in more than their includes. Without that commit, it gets all files.
+RELEASED := 7c0186e5
+ANALYZED  = $(filter $(shell git cat-file -e $(RELEASED) 2>/dev/null && \
+	    git diff -I '^.include ' --no-prefix $(RELEASED) | sed -n 's/^+++ //p' && \
+	    git ls-files --others --exclude-standard || echo %),$(LINTED_C))
+
+# It explores at most 15,000 nodes of a function, except in make test-all. ANALYZER= turns it off.
 ANALYZER   := yes
 NODE_LIMIT := -Xclang -analyzer-config -Xclang max-nodes=15000
 TIDY_FLAGS := $(if $(ANALYZER),,--checks="-clang-analyzer-*") -- -xc $(LANGUAGE) \
 	      $(call by_level,$(NODE_LIMIT),$(NODE_LIMIT),)
 
 format-check: ## check only the formatting of new files, which takes seconds
-	@echo $(filter %.c %.h,$(LINTED)) | xargs -r -n 50 -P $$(nproc) clang-format --dry-run -Werror
+	@echo $(LINTED_C) | xargs -r -n 50 -P $$(nproc) clang-format --dry-run -Werror
 	@echo $(filter %.py,$(LINTED)) | xargs -r $(FLAKE8)
 	@$(GOFMT)
 	@$(DEBIAN_RUST) rustfmt --check --edition 2021 $(filter %.rs,$(RUST_SOURCES))
 
 lint: ## run the linters for all languages on new files; ONLY='FILE...'
 	@$(DEPENDENCIES) install build lint
-	@$(MAKE) -k lint-steps
-lint-steps: $(LINTED:%=lint/%)
+	@$(MAKE) -k $(if $(ONLY),$(ONLY:%=lint/%),format-check lint-steps $(if $(ANALYZER),analyzer-steps))
+lint-steps: $(addprefix lint/,$(filter-out %.c %.h,$(LINTED))) $(LINT_UNITS)
+analyzer-steps: $(if $(filter analyzer-steps all-steps,$(MAKECMDGOALS)),$(ANALYZED:%=lint/%))
 
 # A file is checked again only if it, one of its headers or a setting is newer than its stamp.
 STAMPS        := $(BUILD)/lint
@@ -33,7 +47,7 @@ $(STAMPS)/settings: FORCE
 	@{ echo $(TIDY_FLAGS); for tool in $(LINTERS); do \
 		ls -lL "$$(command -v $$tool)"; done; } > $@.new 2>&1; \
 		cmp -s $@.new $@ || cp $@.new $@
-.PRECIOUS: $(STAMPS)/%.ok $(STAMPS)/%.js.ok $(STAMPS)/%.sh.ok $(STAMPS)/%.py.ok
+.PRECIOUS: $(STAMPS)/%.ok $(STAMPS)/units/%.ok $(STAMPS)/%.js.ok $(STAMPS)/%.sh.ok $(STAMPS)/%.py.ok
 -include $(shell find $(STAMPS) -name '*.d' 2>/dev/null)
 
 # Runs the linter command $(1), and writes the stamp if it passes. The stamp replaces STEP_RESUME.
@@ -55,6 +69,12 @@ $(STAMPS)/%.js.ok: %.js $(VIEWER_FILES) $(LINT_SETTINGS)
 	@$(call linter,$(ESLINT) $<)
 $(STAMPS)/%.sh.ok: %.sh $(LINT_SETTINGS)
 	@$(call linter,shellcheck $<)
+UNIT_SETTINGS := .clang-tidy tests/lint-exempt.txt tests/lint_unit.sh $(LINT_SETTINGS)
+LINT_UNIT      = $(call linter,tests/lint_unit.sh tests/lint-exempt.txt $< $@ $(LANGUAGE) -I$(BUILD))
+$(STAMPS)/units/%.ok: $(BUILD)/units/% $(UNIT_SETTINGS) | $(BUILD)/suites.h
+	@$(LINT_UNIT)
+$(STAMPS)/units/%.ok: % $(UNIT_SETTINGS) | $(BUILD)/suites.h
+	@$(LINT_UNIT)
 $(STAMPS)/%.ok: % .clang-format .clang-tidy tests/.clang-tidy $(LINT_SETTINGS)
 	@$(call linter,sh -c 'clang-format --dry-run -Werror $< && \
 		clang-tidy --quiet --header-filter= $< $(TIDY_FLAGS) && \
@@ -63,4 +83,4 @@ $(STAMPS)/%.ok: % .clang-format .clang-tidy tests/.clang-tidy $(LINT_SETTINGS)
 tidy: ## run clang-format and clang-tidy on all C sources, including the exempt ones
 	@$(MAKE) lint ONLY='$(filter-out tests/main.c,$(SOURCES) $(TESTS) $(PROGRAMS) $(BENCH))'
 
-.PHONY: format-check lint lint-steps tidy
+.PHONY: format-check lint lint-steps analyzer-steps tidy
