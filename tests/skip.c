@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/gnu.h"
 #include "sim/supervisor/kernel/machine.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
@@ -67,12 +68,23 @@ void skip_if_refused(void)
 		skip_test(state.refusal);
 }
 
-/* tests/step.sh reads this line. */
-void skip_test(const char *reason)
+/* tests/step.sh counts the lines with each label. */
+static _Noreturn void end_test(const char *label, const char *reason)
 {
 	assert(getpid() == state.runner);
-	printf("\nSKIPPED: %s\n", reason);
+	printf("\n%s: %s\n", label, reason);
 	longjmp(state.end_of_test, 1);
+}
+
+void skip_test(const char *reason)
+{
+	end_test("SKIPPED", reason);
+}
+
+void test_require_unsanitized(const char *reason)
+{
+	if (SANITIZED)
+		end_test("NOT FOR THIS BUILD", reason);
 }
 
 /* A skipped test does not reach its own clean-up, so its folder and variables are removed here. */
@@ -88,8 +100,12 @@ void skip_run_test(void (*test)(void))
 	if (state.refusal[0] && truncate(state.path, 0) != 0)
 		abort();
 	if (setjmp(state.end_of_test) == 0) {
+		const unsigned assertions = CU_get_number_of_asserts();
+
 		test();
 		skip_if_refused();
+		if (CU_get_number_of_asserts() == assertions)
+			CU_FAIL("the test has asserted nothing");
 		return;
 	}
 	shell_end();

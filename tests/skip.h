@@ -9,7 +9,7 @@
 /* Finds out whether a supervisor starts on this host. Call it once, before the first test. */
 void skip_probe_host(void);
 
-/* Runs a test, which skip_test() may end early. */
+/* Runs a test, which skip_test() may end early. A test that returns without an assertion fails. */
 void skip_run_test(void (*test)(void));
 
 /* Ends the current test as skipped. Assertions that have already failed still count. */

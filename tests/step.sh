@@ -1,28 +1,32 @@
 #!/bin/sh
 # Runs one step of the tests, and records its result for tests/summary.sh.
 #
-#     tests/step.sh [--require 'GROUP...'] [--timeout SECONDS] [--rerun 'ARGUMENT...'] LOG COMMAND...
+#     tests/step.sh [--require 'GROUP...'] [--timeout SECONDS] [--rerun 'ARGUMENT...']
+#                   [--inputs 'FILE...'] LOG COMMAND...
 #
 # The command's output goes to LOG, and is printed only if the command fails or exceeds the timeout.
 # If a required group of sim/packaging/dependencies.sh is missing, the step is skipped. A log has a
 # line "SKIPPED: REASON" for each skipped test.
 #
 # LOG.count gets one line: the numbers of passed, failed and skipped tests, the CPU seconds of the
-# command and its children, and the number of deferred tests. A step that is not a CUnit suite counts
-# as one test. Until the step passes, LOG.failed holds the arguments of make that rerun it.
+# command and its children, and the numbers of tests that are deferred and that are not for this
+# build. A step that is not a CUnit suite counts as one test. Until the step passes, LOG.failed holds
+# the arguments of make that rerun it.
 #
 # If STEP_PROGRESS names a file, its first line is the number of steps, or empty if that is unknown.
 # Each step appends a line.
 #
-# If STEP_RESUME is a key, a step that passes without a skipped test stores it and the counts in
-# LOG.passed. With that key, the step does not run again.
+# STEP_RESUME, if it is not empty, is a key for the inputs that all steps share. The step adds its
+# command, its level and the contents of its own inputs. If it passes without a skipped test, it
+# stores that key and the counts in LOG.passed. With the same key, it does not run again.
 set -u
-groups='' limit=0 rerun=''
+groups='' limit=0 rerun='' inputs=''
 while :; do
 	case $1 in
 	--require) groups=$2 ;;
 	--timeout) limit=$2 ;;
 	--rerun) rerun=$2 ;;
+	--inputs) inputs=$2 ;;
 	*) break ;;
 	esac
 	shift 2
@@ -34,6 +38,8 @@ progress=${STEP_PROGRESS-} key=${STEP_RESUME-}
 unset MAKEFLAGS MAKELEVEL MFLAGS STEP_PROGRESS STEP_RESUME
 # A selection of tests says nothing about the whole step.
 [ -z "${ONLY_TEST-}" ] || rerun='' key=''
+# shellcheck disable=SC2086 # The variable holds several files.
+[ -z "$key" ] || key=$({ echo "$key $rerun $*" && cksum /dev/null $inputs; } | cksum)
 if [ "$key" ] && [ "$(head -n 1 "$log.passed" 2>/dev/null)" = "$key" ]; then
 	tail -n 1 "$log.passed" >"$log.count"
 	[ -z "$progress" ] || echo "$log" >>"$progress"
@@ -69,15 +75,17 @@ fi
 times >"$log.count"
 seconds=$(awk -F '[ms ]+' 'NR == 2 { printf "%.1f", 60 * ($1 + $3) + $2 + $4 }' "$log.count")
 
-# CUnit counts a skipped test as passed.
+# CUnit counts a test that has ended early as passed.
 awk -v status="$status" -v seconds="$seconds" '
 	$1 == "tests" && NF == 6 && $2 ~ /^[0-9]+$/ { passed = $4; failed = $5; suite = 1 }
 	/^SKIPPED: / { skipped++ }
 	/^DEFERRED: / { deferred++ }
+	/^NOT FOR THIS BUILD: / { excluded++ }
 	END {
 		if (status && !failed) failed = 1
 		if (!status && !suite) passed = 1
-		print (passed > skipped ? passed - skipped : 0), failed + 0, skipped + 0, seconds, deferred + 0
+		passed -= skipped + excluded
+		print (passed > 0 ? passed : 0), failed + 0, skipped + 0, seconds, deferred + 0, excluded + 0
 	}' "$log" >"$log.count"
 
 [ ! -t 1 ] || printf '\033[K'

@@ -20,10 +20,11 @@ find "$1" -name '*.count' -exec awk '$3 { print FILENAME }' {} + | while read -r
 	sed -n 's/^SKIPPED: //p' "${count%.count}"
 done | LC_ALL=C sort | uniq -c | sed 's/^ *\([0-9]*\)/skipped \1:/'
 find "$1" -name '*.count' -exec cat {} + | awk -v status="$2" -v strict=$strict '
-	{ passed += $1; failed += $2; skipped += $3; deferred += $5 }
+	{ passed += $1; failed += $2; skipped += $3; deferred += $5; excluded += $6 }
 	END {
 		if (status && !failed) failed = 1
 		if (deferred) printf "%d tests are deferred to a higher level; see tests/README.md\n", deferred
+		if (excluded) printf "%d tests are not for the build with sanitizers\n", excluded
 		if (strict && skipped) {
 			printf "skipped tests count as failures: %d\n", skipped
 			failed += skipped

@@ -27,6 +27,10 @@
 #define REQUIRE(groups) test_require(groups)
 void test_require(const char *groups);
 
+/* In a build with sanitizers, ends the test as "not for this build". It is not counted as passed. */
+#define REQUIRE_UNSANITIZED(reason) test_require_unsanitized(reason)
+void test_require_unsanitized(const char *reason);
+
 /* Every assertion goes through this function, so that a host's refusal is no failure (skip.h). */
 #define CU_assertImplementation(holds, line, what, file, function, fatal) \
 	test_assert(holds, line, what, file, fatal)

@@ -86,16 +86,13 @@ static void size_and_version(void)
 
 static void memory_runs_out(void)
 {
+	REQUIRE_UNSANITIZED("ASan cannot start under a limit on memory");
 	shell_begin();
-	/* A sanitized build cannot start under an address space limit. */
-	if (shell("ulimit -v 30000; $ORDEAL list formats") == 0) {
-		EQUAL(shell("yes '{:type :invoke}' | head -n 500000 >many; ulimit -v 30000; "
-			    "$ORDEAL check many"),
-		      3);
-		CONTAINS(shell_err(), "memory");
-	} else {
-		CU_ASSERT(shell("grep -q __asan_init $ORDEAL") == 0);
-	}
+	EQUAL(shell("ulimit -v 30000; $ORDEAL list formats"), 0);
+	EQUAL(shell("yes '{:type :invoke}' | head -n 500000 >many; ulimit -v 30000; "
+		    "$ORDEAL check many"),
+	      3);
+	CONTAINS(shell_err(), "memory");
 	shell_end();
 }
 

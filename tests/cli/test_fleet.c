@@ -347,8 +347,7 @@ static long memory_of(const char *line)
 /* Half a kilobyte a run would show. */
 static void memory_is_the_same_for_many_runs(void)
 {
-	if (SANITIZED) /* which keeps for a while what is freed */
-		return;
+	REQUIRE_UNSANITIZED("ASan keeps freed memory");
 	begin();
 	shell_file("blink.yaml",
 		   "scenario: 1\nname: blink\n"

@@ -239,8 +239,7 @@ static void who_breaks_ordeals_memory_is_convicted(void)
 	};
 	char body[300];
 
-	if (SANITIZED) /* which has much to say of each death */
-		return;
+	REQUIRE_UNSANITIZED("the sanitizers report a fatal signal themselves");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(wrongs) / sizeof(wrongs[0]); i++) {
@@ -317,8 +316,7 @@ static void who_kills_the_process_is_convicted_and_no_bystander(void)
 /* Of a whole protocol, all that it may do is let be until it does what it may not; in bulk, too. */
 static void what_is_right_is_not_taken_for_wrong(void)
 {
-	if (SANITIZED) /* which has much to say of each death */
-		return;
+	REQUIRE_UNSANITIZED("the sanitizers report a fatal signal themselves");
 	outsiders_begin();
 	shell_file("hurts.yaml",
 		   "scenario: 1\nname: hurts\ncluster: {protocol: hurts, nodes: 3, app: kv}\n"

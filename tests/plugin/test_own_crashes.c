@@ -21,16 +21,13 @@ static const char defect_source[] =
 #define PLANTED(copies) "COPIES=" #copies " LD_PRELOAD=./defect.so $ORDEAL "
 #define MINE            " mine.yaml --plugin ./mine.so --jobs 1"
 
-/* A sanitizer's runtime must be the first library, and reports fatal signals by itself. */
-static bool begin(void)
+static void begin(void)
 {
-	if (SANITIZED)
-		return false;
+	REQUIRE_UNSANITIZED("the sanitizers report a fatal signal themselves");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	shell_file("defect.c", defect_source);
 	EQUAL(shell("cc -fno-builtin -shared -fPIC -o defect.so defect.c"), 0);
-	return true;
 }
 
 static void build(const char *request)
@@ -47,8 +44,7 @@ static void expect_defect(const char *command)
 
 static void a_legal_call_of_a_plugin_is_not_blamed(void)
 {
-	if (!begin())
-		return;
+	begin();
 	build("env_cell_put(env, 1, \"planted\", 7);");
 	expect_defect(PLANTED(0) "run" MINE " --seed 3");
 	CONTAINS(shell_err(), "out/mine/internal-error-3.yaml");
@@ -70,8 +66,7 @@ static void a_legal_call_of_a_plugin_is_not_blamed(void)
 /* The simulator copies a response again when the client receives it. */
 static void a_crash_after_the_handler_is_not_blamed(void)
 {
-	if (!begin())
-		return;
+	begin();
 	plug_in_write("", "", "");
 	EQUAL(shell("sed -i 's/env_refuse(env, request->id)/env_reply(env, request->id, "
 		    "\"planted\", 7)/' "
@@ -84,8 +79,7 @@ static void a_crash_after_the_handler_is_not_blamed(void)
 
 static void an_external_node_is_never_blamed(void)
 {
-	if (!begin())
-		return;
+	begin();
 	shell_file("node.py", "from ordeal import Node, Protocol, serve\n"
 			      "class Writer(Node):\n"
 			      "    def on_boot(self, boot):\n"
@@ -117,8 +111,7 @@ static void a_plugin_is_blamed_for_its_arguments(void)
 		"memset((char *)state + 64, 255, 40000); env_log_append(env, 1, \"x\", 1);",
 	};
 
-	if (!begin())
-		return;
+	begin();
 	for (size_t i = 0; i < sizeof(requests) / sizeof(requests[0]); i++) {
 		build(requests[i]);
 		EQUAL(100 * i + (size_t)shell("$ORDEAL run" MINE " --seed 1"), 100 * i + 1);
@@ -136,8 +129,7 @@ static void an_app_is_blamed_for_overflowing_a_buffer(void)
 	};
 	char command[400];
 
-	if (!begin())
-		return;
+	begin();
 	shell_file("tally.yaml", "scenario: 1\nname: tally\n"
 				 "cluster: {protocol: ./tally.so, nodes: 1, app: tally}\n"
 				 "workload: {clients: 2, think: 20ms}\nrun: {duration: 300ms}\n");

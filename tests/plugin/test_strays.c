@@ -80,8 +80,7 @@ static void a_word_written_too_far_is_a_memory_error(void)
 		 "request from c"},
 	};
 
-	if (SANITIZED) /* which has its own say */
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
@@ -116,8 +115,7 @@ static void what_is_lent_is_not_written_to(void)
 		 "handler for"},
 	};
 
-	if (SANITIZED) /* which has its own say */
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
@@ -159,8 +157,7 @@ static void what_the_seed_does_not_decide_is_seen_in_the_second_run(void)
 		"void *code = (void *)on_hint; env_reply(env, request->id, &code, 8);",
 	};
 
-	if (SANITIZED) /* which has its own say */
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
@@ -182,8 +179,7 @@ static void a_search_tells_the_same(void)
 		{"leave();", "[mine/protocol-crashed/fatal-signal/"},
 	};
 
-	if (SANITIZED) /* which has its own say */
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -202,8 +198,7 @@ static void a_search_tells_the_same(void)
 
 static void who_leaves_by_himself_has_crashed(void)
 {
-	if (SANITIZED)
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	is_told("leave();", "seed 1 violated protocol-crashed:",

@@ -25,8 +25,7 @@ static void memory_errors_and_crashes_name_their_source_lines(void)
 		{"obtain(env);", "leaked", "allocated in obtain (mine.c:2)"},
 	};
 
-	if (SANITIZED) /* AddressSanitizer reports these errors itself. */
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -41,8 +40,7 @@ static void memory_errors_and_crashes_name_their_source_lines(void)
 
 static void a_finding_names_the_allocation_of_an_overrun_block(void)
 {
-	if (SANITIZED)
-		return;
+	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	plug_in_write(helpers, "obtain(env)[16] = 1;", "");
 	shell_file("mine.yaml", mine_yaml);

@@ -259,8 +259,10 @@ static void every_command_blames_a_broken_plugin(void)
 	/* A build with sanitizers fills freed memory alike in every execution. It detects such a
 	 * read only in an instrumented plug-in. */
 	expect_of_commands(SANITIZED ? "plugin stack" : "plugin freed", "not-deterministic", false);
-	if (test_level() < LEVEL_FULL)
-		return;
+}
+
+static void every_command_blames_other_flaws_of_a_plugin(void)
+{
 	expect_of_commands("plugin stack", "not-deterministic", false);
 	expect_of_commands("plugin address", "not-deterministic", false);
 	/* A build with sanitizers has red zones in every execution. */
@@ -271,8 +273,6 @@ static void every_command_blames_a_broken_plugin(void)
 static void every_command_blames_a_broken_node(void)
 {
 	expect_of_commands("node random", "not-deterministic", false);
-	if (test_level() < LEVEL_FULL)
-		return;
 	expect_of_commands("node correct", NULL, false);
 	expect_of_commands("node exit", "protocol-crashed", true);
 }
@@ -281,8 +281,6 @@ static void every_command_blames_only_a_broken_server(void)
 {
 	REQUIRE("x86-64");
 	expect_of_commands("intrusive checksum", NULL, false);
-	if (test_level() < LEVEL_FULL)
-		return;
 	expect_of_commands("intrusive disarm", NULL, false);
 	expect_of_commands("intrusive random", "not-deterministic", false);
 	expect_of_commands("server exits", "protocol-crashed", true);
@@ -308,6 +306,8 @@ CU_TestInfo confirm_tests[] = {
 	 a_divergence_from_a_worker_gets_more_checks},
 	{"a larger budget decides a history", a_larger_budget_decides_a_history},
 	{"every command blames a broken plug-in", every_command_blames_a_broken_plugin},
+	{"every command blames other flaws of a plug-in",
+	 every_command_blames_other_flaws_of_a_plugin},
 	{"every command blames a broken node", every_command_blames_a_broken_node},
 	{"every command blames only a broken server", every_command_blames_only_a_broken_server},
 	{"spot checks do not depend on the jobs", spot_checks_do_not_depend_on_the_jobs},

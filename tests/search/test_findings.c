@@ -96,8 +96,7 @@ static void shrink_takes_a_bug_and_both_take_a_check_budget(void)
 
 static void a_worker_out_of_memory_is_inconclusive(void)
 {
-	if (SANITIZED) /* Sanitizers cannot start under an address space limit. */
-		return;
+	REQUIRE_UNSANITIZED("ASan cannot start under a limit on memory");
 	build_plugin();
 	EQUAL(shell("sed -i 's/nodes: 1/nodes: 16/' crashes.yaml; ulimit -v 200000; " FUZZ
 		    "--bug crashes.hungry --findings-exit 0 --db a.db"),

@@ -71,8 +71,7 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 /* Whoever promises before he has written it down is convicted in nearly every run. */
 static void what_strikes_everywhere_hides_nothing(void)
 {
-	if (SANITIZED) /* others shrink there, and it takes long */
-		return;
+	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	EQUAL(shell("$ORDEAL fuzz --protocol synod --bug synod.promises-before-durable "
 		    "--bug synod.mixes-ballots --runs 30"),
@@ -91,8 +90,7 @@ static void another_search_tells_it_no_longer(void)
 	static const char again[] =
 		"$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --seed 90";
 
-	if (SANITIZED) /* others shrink there, and it takes long */
-		return;
+	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	shell_file("small.yaml", small);
 	EQUAL(shell(again), 1);

@@ -112,8 +112,7 @@ static void a_file_name_stays_inside_its_comment(void)
 /* Twelve clients may take fewer events than two. */
 static void what_is_named_counts_for_more_than_what_happens(void)
 {
-	if (SANITIZED) /* others shrink there, and it takes long */
-		return;
+	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 \"$HERE\"/scenarios/zoo/69-skips-holes.yaml "
 		    "> "
@@ -169,8 +168,7 @@ static void what_nobody_has_planted_fails_until_it_is_mended(void)
 
 static void whom_clients_ask_may_go(void)
 {
-	if (SANITIZED) /* others shrink there, and it takes long */
-		return;
+	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 "
 		    "\"$HERE\"/scenarios/zoo/threepc-skips-precommit.yaml > small.yaml"),
@@ -182,8 +180,7 @@ static void whom_clients_ask_may_go(void)
 /* Who never elects anybody since he was left no time for it is not guilty of the bug. */
 static void what_is_left_needs_the_bug(void)
 {
-	if (SANITIZED) /* others shrink there, and it takes long */
-		return;
+	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	EQUAL(shell("$ORDEAL shrink --for 1h "
 		    "\"$HERE\"/scenarios/zoo/100-refusal-keeps-timer.yaml > small.yaml"),

@@ -305,8 +305,7 @@ static void a_fallback_does_not_hide_nondeterminism(void)
 	unsigned misses = 0;
 
 	REQUIRE("x86-64");
-	if (SANITIZED) /* There is no fallback. */
-		return;
+	REQUIRE_UNSANITIZED("there is no in-process supervisor");
 	begin_intrusive();
 	write_intrusive("coin", "10ms");
 	for (unsigned i = 0; i < count; i++)

@@ -119,6 +119,74 @@ static void an_edited_file_is_linted_again(void)
 	shell_end();
 }
 
+static void a_unit_is_linted_with_its_headers(void)
+{
+#define MISTAKE(name) "static inline int " #name "(int x) { return x == x; }\n"
+#define LINT_UNIT     "$HERE/tests/lint_unit.sh exempt %s stamp.ok -I."
+	char command[200];
+
+	REQUIRE("lint");
+	shell_begin();
+	EQUAL(shell("mkdir sim && cp $HERE/.clang-tidy ."), 0);
+	shell_file("a.unit.c", "#include \"sim/new.c\"\n#include \"sim/old.c\"\n");
+	shell_file("sim/new.c", "int twice(void);\n" MISTAKE(in_source));
+	shell_file("sim/old.c", "#include \"sim/new.h\"\nint twice(void);\n" MISTAKE(in_exempt));
+	shell_file("sim/new.h", MISTAKE(in_header));
+	shell_file("exempt", "sim/old.c\n");
+	for (int alone = 1; alone >= 0; alone--) {
+		snprintf(command, sizeof(command), LINT_UNIT, alone ? "sim/old.c" : "a.unit.c");
+		EQUAL(shell(command), 1);
+		CONTAINS(shell_out(), "sim/new.h:1:");
+		EQUAL(strstr(shell_out(), "sim/new.c:2:") != NULL, !alone);
+		CU_ASSERT_PTR_NULL(strstr(shell_out(), "in_exempt"));
+	}
+	CONTAINS(shell_text("stamp.d"), "sim/new.h");
+
+	/* Only the unit has a redundant declaration. */
+	shell_file("sim/new.c", "int twice(void);\n");
+	shell_file("sim/new.h", "int twice(void);\n");
+	EQUAL(shell(command), 0);
+	shell_file(".clang-tidy", "Checks: [\n");
+	EQUAL(shell(command), 1);
+	shell_end();
+}
+
+static void a_test_for_another_build_is_not_a_pass(void)
+{
+	shell_begin();
+	shell_file("suite", "Suite: a\nNOT FOR THIS BUILD: reason\nRun Summary\ntests 3 3 3 0 0\n");
+	EQUAL(shell(STEP "./log cat suite && $HERE/tests/summary.sh --no-skips . 0"), 0);
+	CONTAINS(shell_out(), "1 tests are not for the build with sanitizers\n2 passed, 0 failed");
+	shell_end();
+}
+
+static void an_edit_repeats_only_the_steps_that_read_the_file(void)
+{
+#define READER(file)                                                                               \
+	"STEP_RESUME=key " STEP "--inputs " file " ./" file ".log sh -c 'echo " file " >>ran'"
+#define READERS READER("a") " && " READER("b")
+	shell_begin();
+	unsetenv("ONLY_TEST");
+	EQUAL(shell("touch a b && " READERS " && " READERS " && echo edit >b && " READERS), 0);
+	CU_ASSERT_STRING_EQUAL(shell_text("ran"), "a\nb\nb\n");
+	shell_end();
+}
+
+static void the_times_of_the_steps_are_grouped(void)
+{
+	shell_begin();
+	EQUAL(shell("mkdir -p san/suites steps/lint/sim"), 0);
+	shell_file("san/suites/raft.txt", "  Test: elects ... 100 ms, passed\n"
+					  "  Test: commits ...\nsome output 42000 ms, passed\n");
+	shell_file("san/suites/raft.txt.count", "2 0 0 42.1 0 0\n");
+	shell_file("steps/lint/sim/a.c.txt.count", "1 0 0 60 0 0\n");
+	shell_file("steps/lint/b.sh.txt.count", "1 0 0 30 0 0\n");
+	EQUAL(shell("$HERE/tests/times.sh . 600"), 0);
+	CONTAINS(shell_out(), "7.8  compiling and make\n     1.5  lint\n     0.7  suites (san)\n");
+	CONTAINS(shell_out(), "42.0  san/raft: commits\n     0.1  san/raft: elects\n");
+	shell_end();
+}
+
 static void an_unfinished_suite_fails(void)
 {
 	shell_begin();
@@ -129,12 +197,12 @@ static void an_unfinished_suite_fails(void)
 
 static void a_skipped_or_replaced_result_is_not_kept(void)
 {
-#define RESUMED "STEP_RESUME=key " STEP "./log "
+#define RESUMED "STEP_RESUME=key " STEP "./log cat a"
 	shell_begin();
 	unsetenv("ONLY_TEST");
-	EQUAL(shell(RESUMED "echo SKIPPED: reason && " RESUMED "false"), 1);
-	EQUAL(shell(RESUMED "true && " RESUMED "false"), 0);
-	EQUAL(shell(STEP "./log true && " RESUMED "false"), 1);
+	EQUAL(shell("echo SKIPPED: reason >a && " RESUMED " && rm a && " RESUMED), 1);
+	EQUAL(shell("touch a && " RESUMED " && rm a && " RESUMED), 0);
+	EQUAL(shell(STEP "./log true && " RESUMED), 1);
 	shell_end();
 }
 
@@ -180,6 +248,12 @@ CU_TestInfo runner_tests[] = {
 	 a_slower_suite_fails_the_guard},
 	{"make test-all continues with the steps that have not passed", test_all_continues},
 	{"a resumed check lints an edited file again", an_edited_file_is_linted_again},
+	{"a unit is linted with its headers, but without exempt files",
+	 a_unit_is_linted_with_its_headers},
+	{"a test for another build is not a pass", a_test_for_another_build_is_not_a_pass},
+	{"an edit repeats only the steps that read the file",
+	 an_edit_repeats_only_the_steps_that_read_the_file},
+	{"the times of the steps are grouped", the_times_of_the_steps_are_grouped},
 	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},

@@ -40,8 +40,8 @@ static void the_arena_grows_again_after_a_restore(void)
 	CU_ASSERT_PTR_EQUAL(arena_bump(&play.world->arena, 14 << 20), first);
 }
 
-/* AddressSanitizer reserves terabytes and cannot start under a limit. */
-#ifndef HAS_SANITIZER
+#define CANNOT_BE_LIMITED "ASan cannot start under a limit on memory"
+
 static void use_a_large_stack_frame(struct env *env)
 {
 	char frame[6 << 20];
@@ -53,6 +53,7 @@ static void use_a_large_stack_frame(struct env *env)
 
 static void a_stack_that_cannot_grow_is_not_a_protocol_crash(void)
 {
+	REQUIRE_UNSANITIZED(CANNOT_BE_LIMITED);
 	int status = 0;
 
 	play_prepare();
@@ -72,6 +73,7 @@ static void a_stack_that_cannot_grow_is_not_a_protocol_crash(void)
 
 static void results_do_not_depend_on_the_limit(void)
 {
+	REQUIRE_UNSANITIZED(CANNOT_BE_LIMITED);
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	plug_in_write("", "ORDEAL_ASSERT(env, env_now(env) < 50000000);", "");
@@ -106,6 +108,7 @@ static bool loads_without_reserving(const char *path)
 
 static void a_plug_in_leaves_the_limit_to_the_runs(void)
 {
+	REQUIRE_UNSANITIZED(CANNOT_BE_LIMITED);
 	char path[4096];
 	int status = 0;
 
@@ -127,6 +130,7 @@ static void a_plug_in_leaves_the_limit_to_the_runs(void)
 
 static void running_out_of_memory_is_inconclusive(void)
 {
+	REQUIRE_UNSANITIZED(CANNOT_BE_LIMITED);
 	static const char *const commands[] = {"run", "run --seeds 1..4", "fuzz --runs 4",
 					       "shrink --seed 1"};
 	char line[160];
@@ -146,17 +150,14 @@ static void running_out_of_memory_is_inconclusive(void)
 	}
 	shell_end();
 }
-#endif
 
 CU_TestInfo region_tests[] = {
 	{"regions grow in place without overlapping", regions_grow_in_place_without_overlapping},
 	{"the arena grows again after a restore", the_arena_grows_again_after_a_restore},
-#ifndef HAS_SANITIZER
 	{"a stack that cannot grow is not a protocol crash",
 	 a_stack_that_cannot_grow_is_not_a_protocol_crash},
 	{"results do not depend on the limit", results_do_not_depend_on_the_limit},
 	{"a plug-in leaves the limit to the runs", a_plug_in_leaves_the_limit_to_the_runs},
 	{"running out of memory is inconclusive", running_out_of_memory_is_inconclusive},
-#endif
 	CU_TEST_INFO_NULL,
 };
