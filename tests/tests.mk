@@ -41,12 +41,13 @@ TESTED  := nolto
 COMMAND := $(BUILD)/$(TESTED)/ordeal
 
 # Runs a command as the step $(1), with the log $(2), for at most STEP_TIMEOUT seconds. A target sets
-# REQUIRE to the optional dependency groups that it needs.
+# REQUIRE to the optional dependency groups that it needs, and INPUTS to the files of OWN_INPUTS that
+# it reads.
 STEP_TIMEOUT ?= $(call by_level,900,1800,14400)
 SAMPLING = $(TEST_SCALE:%=TEST_SCALE=%) $(TEST_SEED:%=TEST_SEED=%)
 step = $(check_level)TEST_LEVEL=$(LEVEL) $(SAMPLING) tests/step.sh --timeout $(STEP_TIMEOUT) \
        --rerun '$(strip $(1) LEVEL=$(LEVEL) TESTED=$(TESTED) $(SAMPLING))' \
-       $(if $(REQUIRE),--require '$(REQUIRE)') $(2)
+       $(if $(REQUIRE),--require '$(REQUIRE)') $(if $(STEP_RESUME),--inputs '$(INPUTS)') $(2)
 STEP = $(call step,$@,$(BUILD)/steps/$@.txt)
 # Succeeds if the dependency groups $(1) are installed.
 installed = $(DEPENDENCIES) probe $(1) >/dev/null
@@ -146,24 +147,46 @@ test-deps:
 all-deps:
 	@$(DEPENDENCIES) install all
 
-test: STEPS := steps COPIED=$(TESTED)
-test-all: STEPS := all-steps LEVEL=all TESTED=release WERROR=-Werror
+# The goals in STEPS run one after the other. The sanitizers come first, because they find the most.
+test: STEPS := steps
+test: ARGUMENTS := COPIED=$(TESTED)
+test-all: STEPS := sanitized-steps all-steps
+test-all: ARGUMENTS := LEVEL=all TESTED=release WERROR=-Werror
 test-all: SUMMARY := --no-skips
 test-all: export TEST_SCALE ?= 20
-# Steps that have passed with this key and the same sampling do not run again; see step.sh.
-test-all: RESUME = $(shell { echo $(CC) $(CPPFLAGS) $(CFLAGS); find Makefile README.md sim protocols \
-	scenarios reports tests -type f -exec cksum {} + | sort; } | cksum | cut -d ' ' -f 1)
+# The key of the inputs that all steps share; see step.sh.
+test-all: RESUME = $(shell { echo $(CC) $(CPPFLAGS) $(CFLAGS); \
+	cksum $(filter-out $(OWN_INPUTS),$(TREE)); } | cksum | cut -d ' ' -f 1)
 test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
-test-all: all-deps ## the checks of .ci/run, plus a third build, more seeds and longer tests
+test-all: all-deps ## the checks that a release needs besides .ci/run
 test test-all:
 	@$(if $(SUMMARY),! env | grep -E '^ONLY(_[A-Z]+)?=.' || { echo 'make $@ takes no selection'; exit 2; })
 	@$(check_level)mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
 	@echo $(STEP_COUNT) > $(BUILD)/progress.txt
 	@export STEP_RESUME='$(if $(SUMMARY),$(strip $(RESUME) $(SAMPLING)))' \
 		STEP_PROGRESS=$(BUILD)/progress.txt; \
-	[ -z "$$STEP_RESUME" ] || echo "to continue after an edit: make $@ RESUME=$$STEP_RESUME"; \
-	$(MAKE) -k $(STEPS); tests/summary.sh $(SUMMARY) $(BUILD) $$?
+	[ -z "$$STEP_RESUME" ] || echo "to keep these results after any edit: make $@ RESUME=$$STEP_RESUME"; \
+	status=0; for goal in $(STEPS); do $(MAKE) -k $$goal $(ARGUMENTS) || status=$$?; done; \
+	tests/summary.sh $(SUMMARY) $(BUILD) $$status
 	@$(if $(SUMMARY),find $(BUILD) -name '*.passed' -delete)
+
+# An edit of one of these files repeats only the steps of make test-all that name it in INPUTS.
+TREE       = $(sort $(shell find Makefile README.md sim protocols scenarios reports tests -type f))
+PAGES      = $(filter-out sim/cli/template/% tests/compat/%,$(filter %.md,$(TREE)))
+SUITE_FILES = $(shell grep -l ^CU_TestInfo $(TESTS))
+OWN_INPUTS = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% costs.tsv levels.tsv lint%)
+ifneq ($(STEP_RESUME),)
+PAGES := $(PAGES)
+# A suite reads its source. It may read the pages if that source mentions one, or a command that does.
+PAGE_READERS := $(shell grep -lE '[.]md|docs|markdown|explain|install|manual|[.]py' $(SUITE_FILES))
+$(foreach suite,$(shell grep -o '^CU_TestInfo .*_tests' $(TESTS) | sed 's/CU_TestInfo //; s/_tests$$//'), \
+	$(eval source := $(firstword $(subst :, ,$(suite)))) \
+	$(eval $(addsuffix /$(lastword $(subst :, ,$(suite))),nolto san gcc): private INPUTS := \
+		$(source) $(if $(filter tests/tree/%,$(source)),$(filter $(OWN_INPUTS),$(TREE)), \
+			$(if $(filter $(source),$(PAGE_READERS)),$(PAGES)))))
+manual fleet: private INPUTS := $(PAGES)
+real-disks: private INPUTS := tests/supervisor/test_real_disks.c
+endif
 
 retest: ## run only the failed steps again, each at its level
 	@steps=$$(find $(BUILD) -name '*.failed' -exec cat {} + 2>/dev/null); \
@@ -181,18 +204,26 @@ test: STEP_COUNT = $(words canary zoo-off regressions manual $(SCENARIO_FOLDERS)
 ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san
 ci-steps: server-scenarios real-disks hosts
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
-# There, the sanitizers get the quick level of the self-tests and of the suites that start commands,
-# except for file readers.
+# The sources of the suites that start commands, which take nearly all the time.
+STARTERS = $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(TESTS))
+# In .ci/run, the sanitizers get the quick level of those suites, except for file readers.
 ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
 READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
-SAMPLED := $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(filter-out $(READERS),$(TESTS)))
-$(addprefix san/,$(call suites_in,$(SAMPLED))): private override LEVEL := quick
+$(addprefix san/,$(call suites_in,$(filter-out $(READERS),$(STARTERS)))): private override LEVEL := quick
 endif
 
 reports_version = $(and $(filter all-steps,$(MAKECMDGOALS)),$(findstring $(2),$(shell $(1) --version 2>&1 || true)))
+# .ci/run has a scenario for each unmodified server, and make test-all has the others.
+CI_SERVERS := $(addprefix scenarios/servers/,etcd-chaos redis-sentinel zookeeper-chaos raftkv-chaos \
+	postgres galera postgres-2pc etcd-members zookeeper-locks)
+server-scenarios: $(CI_SERVERS) zookeeper-watches
+
+# make test-all leaves out the steps of .ci/run that do not depend on the level.
+sanitized-steps: unit-san
+all-steps: steps determinism real-disks fleet analyzer-steps $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 # No target installs Consul, Ceph or MySQL, so they run only if they are in PATH.
 has_mysql = $(and $(call reports_version,mysqld,Ver),$(if $(call reports_version,mysqld,MariaDB),,yes))
-all-steps: $(filter-out %/consul %/ceph %/mysql-group,$(SERVERS:.yaml=))
+all-steps: $(filter-out %/consul %/ceph %/mysql-group $(CI_SERVERS),$(SERVERS:.yaml=))
 all-steps: $(if $(shell command -v consul),scenarios/servers/consul)
 all-steps: $(if $(shell command -v ceph-mon),scenarios/servers/ceph ceph-stale-read)
 all-steps: $(if $(has_mysql),scenarios/servers/mysql-group mysql-stale-read)
@@ -208,14 +239,16 @@ all-steps: $(if $(call reports_version,redis-server,v=7.0.15),$(REDIS_BUGS))
 all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
 MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
 all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
-ifeq ($(MAKECMDGOALS),all-steps)
+ifneq ($(filter sanitized-steps all-steps,$(MAKECMDGOALS)),)
 # The further builds run every test, but with the cases of the full level.
 $(SUITES:%=san/%) $(SUITES:%=gcc/%): private override LEVEL := full
 $(SUITES:%=san/%) $(SUITES:%=gcc/%): private SAMPLING += EVERY_TEST=1
+# The tested command is already optimized by gcc, but the code of the other suites is only there.
+all-steps: $(addprefix gcc/,$(filter-out $(call suites_in,$(STARTERS)),$(SUITES)))
 endif
-all-steps: steps ci-steps unit-gcc determinism fleet $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+all-steps:
 	@echo 'not run, for lack of their server or version:' \
-		$(notdir $(filter-out $^,$(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=) crash-ids))
+		$(notdir $(filter-out $^ $(CI_SERVERS),$(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=) crash-ids))
 
 all-steps: $(if $(call reports_version,etcd,3.4.23),crash-ids)
 crash-ids: $(COMMAND)
@@ -240,10 +273,6 @@ third-party: $(filter-out $(DEFERRED),$(THIRD_PARTY:.yaml=))
 $(THIRD_PARTY:.yaml=): private REQUIRE := libraft
 $(THIRD_PARTY:.yaml=): | test-adapters
 
-# .ci/run runs a scenario for each unmodified server, and make test-all runs all of them.
-server-scenarios: $(addprefix scenarios/servers/,etcd-chaos redis-sentinel zookeeper-chaos raftkv-chaos)
-server-scenarios: $(addprefix scenarios/servers/,postgres galera postgres-2pc etcd-members)
-server-scenarios: scenarios/servers/zookeeper-locks zookeeper-watches
 $(filter scenarios/servers/etcd%,$(SERVERS:.yaml=)): private REQUIRE := etcd-server
 $(filter scenarios/servers/redis%,$(SERVERS:.yaml=)): private REQUIRE := redis
 $(filter scenarios/servers/zookeeper%,$(SERVERS:.yaml=)): private REQUIRE := zookeeper
@@ -406,7 +435,7 @@ include tests/bench/bench.mk
 
 .PHONY: ceph-stale-read mysql-stale-read
 .PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps all-steps canary zoo-off \
-	regressions third-party $(SCENARIO_STEPS) manual determinism \
+	sanitized-steps regressions third-party $(SCENARIO_STEPS) manual determinism \
 	costs-check costs-update baselines asan fuzzers zoo crash-ids \
 	msan mutants fleet browser server-scenarios zookeeper-watches real-disks \
 	hosts hosts/container hosts/no-ptrace hosts/arm
