@@ -28,10 +28,10 @@ find . -name '*.count' -exec awk '{ print $4, FILENAME }' {} + | awk -v total="$
 	}' | sort -rn
 
 echo 'CPU seconds of the dearest tests:'
-find . -path '*/suites/*.txt.count' | sed 's/[.]count$//' | xargs -r awk '
+find . -path '*/suites/*.txt' -exec awk '
 	/^  Test: / { test = $0; sub(/^  Test: /, "", test); sub(/ [.][.][.].*/, "", test) }
 	/ [0-9]+ ms, (passed|FAILED)$/ {
 		suite = FILENAME
 		gsub(/^[.]\/|suites\/|[.]txt$/, "", suite)
 		printf "%8.1f  %s: %s\n", $(NF - 2) / 1000, suite, test
-	}' | sort -rn | head -n 10
+	}' {} + | sort -rn | head -n 10
