@@ -21,8 +21,8 @@ share_crates() {
 			'[profile.dev]' 'incremental = false' >Cargo.toml
 		rm -f Cargo.lock
 		cargo build --offline --target-dir target \
-			--config 'source.crates-io.replace-with="local"' \
-			--config 'source.local.directory="/usr/share/cargo/registry"' &&
+			--config 'source.crates-io.replace-with="debian"' \
+			--config 'source.debian.directory="/usr/share/cargo/registry"' &&
 			cp -a target "$OLDPWD"
 	) 9>"$crates/lock"
 }
