@@ -161,6 +161,10 @@
 	  .warns = true, .noun = "run", .rest = "broke the guard of a step", \
 	  .advice = "With enforces_guards, fuzzing reports and minimizes such a step. If the " \
 		    "design differs on purpose, add guards-hold to run.waive") \
+	X(ROOM_FOR_PROGRESS, "room-for-progress", .scope = SCOPE_NONE, \
+	  .condition = "no-room-for-progress", .warns = true, .noun = "run", \
+	  .rest = "checked only safety, because the fixed keys left no room for progress", \
+	  .advice = "Fix fewer keys, or choose timeouts that fit each other") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -28,6 +28,8 @@ unsigned theatre_targets_hit(const struct theatre *theatre);
 struct world *theatre_world(struct theatre *); /* of the last run; good until the next */
 /* As it was run, with all that was drawn for it: likewise. */
 const struct scenario *theatre_scenario(const struct theatre *);
+/* Returns the sample of that scenario, or NULL if it does not come from a frame. */
+const struct sample *theatre_sample(const struct theatre *);
 
 /* A reduced work budget for searches that make many runs, in units of --check-budget. */
 enum { CHECK_BUDGET_REDUCED = 100 };

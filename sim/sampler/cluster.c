@@ -187,7 +187,7 @@ static nanoseconds shortest_timeout(const struct cluster_group *group)
 		if (least > 0 && least < shortest)
 			shortest = least;
 	}
-	return sample_clamp(shortest, 100 * MICROSECOND, HOUR / 100);
+	return sample_clamp(shortest, 100 * MICROSECOND, TIMEOUT_LONGEST);
 }
 
 static void intersect_model(struct sample *sample, const struct fault_model *model)
@@ -222,7 +222,8 @@ static void summarize_options(struct sample *sample, const struct cluster_group 
 		sample->clock_skew = declared.clock_skew;
 	sample->stalls |= declared.stalls_in_partial_partitions;
 	if (declared.shortest_timeout) {
-		timeout = sample_clamp(declared.shortest_timeout, 100 * MICROSECOND, HOUR / 100);
+		timeout = sample_clamp(declared.shortest_timeout, 100 * MICROSECOND,
+				       TIMEOUT_LONGEST);
 		recovery = sample_clamp(recovery, 2 * timeout, HOUR);
 	}
 	if (timeout < sample->timeout)
@@ -269,6 +270,8 @@ static void summarize(struct sample *sample)
 					     .survives_corruption = true,
 					     .clock_drift_ppm = INT32_MAX};
 	sample->timeout = HOUR;
+	sample->recovery = sample->clock_skew = 0;
+	sample->synchronous = sample->stalls = false;
 	sample->cost = cluster_cost_of(scenario);
 	for (unsigned i = 0; i < scenario->group_count; i++) {
 		const struct cluster_group *group = &scenario->groups[i];
@@ -278,19 +281,26 @@ static void summarize(struct sample *sample)
 		else
 			summarize_options(sample, group);
 		sample->no_duplicates |= group->protocol->succumbs_to_duplicates;
-		/* The liveness bounds ignore the groups that clients do not depend on. */
-		sample->mistuned |= group->patience > 4 * scenario_patience(scenario);
 	}
 	summarize_nodes(sample);
 }
 
 void sample_cluster(struct sample *sample)
 {
+	const struct scenario *scenario = &sample->scenario;
+
 	sample->counts = (struct option_counts){.smallest = {COUNT_UNLIMITED, COUNT_UNLIMITED},
 						.growth = 1};
 	if (!sample_names_endpoints(sample))
 		sample_sizes(sample);
-	for (unsigned i = 0; i < sample->scenario.group_count; i++)
+	if (agreement_has_fixed_times(sample)) {
+		summarize(sample);
+		agreement_scale_options(sample);
+	}
+	for (unsigned i = 0; i < scenario->group_count; i++)
 		sample_group_options(sample, i);
 	summarize(sample);
+	/* The liveness bounds ignore the groups that clients do not depend on. */
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		sample->mistuned |= scenario->groups[i].patience > 4 * scenario_patience(scenario);
 }

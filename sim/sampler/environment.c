@@ -6,11 +6,12 @@
  */
 #include <string.h>
 
+#include "sim/base/compare.h"
 #include "sim/sampler/internal.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/world/network/cost.h"
 
-enum { PERCENT_PPM = 10000, HEADER_BYTES = 200 };
+enum { PERCENT_PPM = 10000 };
 
 /* Candidates keep splitting the vote unless their timeouts differ by about a round trip. */
 nanoseconds sample_longest_round(const struct sample *sample)
@@ -25,7 +26,9 @@ nanoseconds sample_longest_round(const struct sample *sample)
 static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 {
 	enum { NEGLIGIBLE, SHORT, LONG, EXCESSIVE };
-	nanoseconds timeout = sample->harsh ? sample->timeout : sample_longest_round(sample);
+	nanoseconds timeout = sample->harsh ? sample->timeout
+					    : lesser(sample_longest_round(sample),
+						     agreement_longest_round(sample));
 
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
@@ -150,8 +153,7 @@ static void sample_clocks(struct sample *sample)
 					     : sample_log(sample, drift / 1000, drift)));
 }
 
-/* Returns the 99th percentile of a sync on the slowest disk. */
-static nanoseconds slowest_sync(const struct scenario *scenario)
+nanoseconds sample_slowest_sync(const struct scenario *scenario)
 {
 	nanoseconds slowest = distribution_p99(&scenario->disk.sync);
 
@@ -176,8 +178,8 @@ void sample_latencies(struct sample *sample)
 	sample_clocks(sample);
 	for (unsigned group = 0; group < scenario->group_count; group++)
 		sample->mistuned |= sample_drift_is_unsound(sample, group);
-	sample->round = 2 * distribution_p99(&scenario->link.latency) + 2 * slowest_sync(scenario) +
-			1;
+	sample->round = 2 * distribution_p99(&scenario->link.latency) +
+			2 * sample_slowest_sync(scenario) + 1;
 	sample->overloaded |= sample->round > sample_longest_round(sample);
 }
 
@@ -269,8 +271,7 @@ void sample_topology(struct sample *sample)
 
 /* ---- Costs ----------------------------------------------------------------------------------- */
 
-/* Returns the time per message or write at which a node would be busy all the time. */
-static nanoseconds saturating_cost(const struct sample *sample)
+nanoseconds sample_saturating_cost(const struct sample *sample)
 {
 	nanoseconds period = sample->interval < sample->timeout / 4 ? sample->interval
 								    : sample->timeout / 4;
@@ -281,7 +282,7 @@ static nanoseconds saturating_cost(const struct sample *sample)
 /* Returns a time per message or write. It takes a small part of a node's capacity, or too much. */
 static nanoseconds sample_cost(struct sample *sample)
 {
-	nanoseconds capacity = saturating_cost(sample);
+	nanoseconds capacity = sample_saturating_cost(sample);
 
 	if (!sample->harsh || sample_chance(sample, 60))
 		return sample_log(sample, capacity / 100, capacity / 5);
@@ -338,32 +339,33 @@ static nanoseconds transport_cost(const struct scenario *scenario, const struct 
 	       cost_of(scenario, &(struct distribution){0}, of->nic_bandwidth);
 }
 
-/* Returns whether any node takes longer than `limit` to receive or to send a message. */
-static bool has_slower_cpu(const struct scenario *scenario, nanoseconds limit)
+/* Returns the longest time that a node takes to receive or to send a message. */
+static nanoseconds slowest_cpu(const struct scenario *scenario)
 {
-	bool slower = cost_of(scenario, &scenario->service, scenario->service_bandwidth) > limit ||
-		      transport_cost(scenario, &scenario->transport) > limit;
+	nanoseconds slowest = greater(
+		cost_of(scenario, &scenario->service, scenario->service_bandwidth),
+		transport_cost(scenario, &scenario->transport));
 
 	for (unsigned i = 0; i < scenario->per_node_count; i++) {
-		const struct cpu_setup *cpu = &scenario->per_node[i].values.cpu;
+		const struct node_setup *node = &scenario->per_node[i].values;
 
-		slower |= cost_of(scenario, &cpu->service, cpu->bandwidth) > limit ||
-			  transport_cost(scenario, &scenario->per_node[i].values.transport) > limit;
+		slowest = greater(slowest,
+				  cost_of(scenario, &node->cpu.service, node->cpu.bandwidth));
+		slowest = greater(slowest, transport_cost(scenario, &node->transport));
 	}
-	return slower;
+	return slowest;
 }
 
-/* Returns whether any node's disk takes longer than `limit` for a write. */
-static bool has_slower_disk(const struct scenario *scenario, nanoseconds limit)
+nanoseconds sample_slowest_node(const struct scenario *scenario)
 {
-	bool slower = cost_of(scenario, &scenario->disk.write, scenario->disk.bandwidth) > limit;
+	nanoseconds slowest = cost_of(scenario, &scenario->disk.write, scenario->disk.bandwidth);
 
 	for (unsigned i = 0; i < scenario->per_node_count; i++) {
 		const struct disk_setup *disk = &scenario->per_node[i].values.disk;
 
-		slower |= cost_of(scenario, &disk->write, disk->bandwidth) > limit;
+		slowest = greater(slowest, cost_of(scenario, &disk->write, disk->bandwidth));
 	}
-	return slower;
+	return greater(slowest, slowest_cpu(scenario));
 }
 
 /* Returns the largest factor of the scenario's `slow_cpu` faults in thousandths, or 0. */
@@ -384,14 +386,13 @@ static int64_t largest_cpu_slowdown(const struct scenario *scenario)
 void sample_costs(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
-	nanoseconds capacity = saturating_cost(sample);
+	nanoseconds capacity = sample_saturating_cost(sample);
 	int64_t slowdown = largest_cpu_slowdown(scenario);
 
-	/* The load was sampled without regard to the costs that the user has fixed. */
-	sample->overloaded |= has_slower_cpu(scenario, capacity / 5) ||
-			      has_slower_disk(scenario, capacity / 5);
+	/* The load or the timeouts may be fixed too. */
+	sample->overloaded |= sample_slowest_node(scenario) > capacity / 5;
 	if (!sample->synchronous) /* Any queue is an unbounded delay. */
 		sample_free_costs(sample);
 	/* A CPU with costs needs time for the backlog that remains after the fault. */
-	sample->overloaded |= slowdown && has_slower_cpu(scenario, capacity * 1000 / slowdown);
+	sample->overloaded |= slowdown && slowest_cpu(scenario) > capacity * 1000 / slowdown;
 }

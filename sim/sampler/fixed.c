@@ -1,5 +1,6 @@
 /* The keys of a frame that the sampler must not change. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
@@ -9,7 +10,11 @@
 
 /* A place is the offset of a member of struct scenario, or a number that option_place() gives. */
 struct sampling {
+	bool is_unrelaxed;
 	size_t count;
+	/* The first places come from the protocol's `fuzz_scenarios`, and the others from the user.
+	 * A place may be in both parts. */
+	size_t declared;
 	uint32_t fixed[];
 };
 
@@ -19,12 +24,38 @@ static uint32_t option_place(unsigned group, unsigned option)
 }
 _Static_assert(sizeof(struct scenario) < 1 << 24, "offsets and options have distinct places");
 
-static bool is_fixed(const struct sampling *sampling, size_t place)
+static bool is_listed(const struct sampling *sampling, size_t first, size_t end, size_t place)
 {
-	for (size_t i = 0; i < sampling->count; i++)
+	for (size_t i = first; i < end; i++)
 		if (sampling->fixed[i] == place)
 			return true;
 	return false;
+}
+
+static bool is_fixed(const struct sampling *sampling, size_t place)
+{
+	return is_listed(sampling, 0, sampling->count, place);
+}
+
+static bool is_fixed_by_user(const struct sampling *sampling, size_t place)
+{
+	return is_listed(sampling, sampling->declared, sampling->count, place);
+}
+
+bool sample_has_user_keys(const struct sample *sample)
+{
+	return sample->sampling->count > sample->sampling->declared;
+}
+
+bool sample_user_fixes(const struct sample *sample, const void *member)
+{
+	return is_fixed_by_user(sample->sampling,
+				(size_t)((const char *)member - (const char *)&sample->scenario));
+}
+
+bool sample_user_fixes_option(const struct sample *sample, unsigned group, unsigned option)
+{
+	return is_fixed_by_user(sample->sampling, option_place(group, option));
 }
 
 bool sample_is_free(const struct sample *sample, const void *member)
@@ -58,7 +89,7 @@ static void fix(struct scenario *frame, size_t place)
 {
 	size_t size = sizeof(struct sampling) + frame->sampling->count * sizeof(uint32_t);
 
-	if (is_fixed(frame->sampling, place))
+	if (is_fixed_by_user(frame->sampling, place))
 		return;
 	frame->sampling = memory_checked(realloc(frame->sampling, size + sizeof(uint32_t)));
 	frame->sampling->fixed[frame->sampling->count++] = (uint32_t)place;
@@ -129,14 +160,19 @@ static void fix_dependencies(struct scenario *frame)
 	}
 }
 
+static struct sampling *copy_of(const struct sampling *sampling)
+{
+	const size_t size = sizeof(*sampling) + sampling->count * sizeof(sampling->fixed[0]);
+
+	return memcpy(array_new(1, size), sampling, size);
+}
+
 void sampler_attach(struct scenario *scenario, struct node *fixed, const struct sampling *inherited,
 		    bool sizes)
 {
 	const struct node *draw = tree_find(fixed, "draw");
 
-	scenario->sampling = array_new(1, sizeof(struct sampling));
-	for (size_t i = 0; inherited && i < inherited->count; i++)
-		fix(scenario, inherited->fixed[i]);
+	scenario->sampling = inherited ? copy_of(inherited) : array_new(1, sizeof(struct sampling));
 	for (const struct node *path = draw ? draw->first : NULL; path; path = path->next)
 		tree_path_make(fixed, path, &(struct complaints){0});
 	fix_tree(scenario, fixed);
@@ -153,6 +189,24 @@ void sampler_attach(struct scenario *scenario, struct node *fixed, const struct 
 		!is_fixed(scenario->sampling, offsetof(struct scenario, strategy.guided));
 }
 
+void sampler_mark_declared(struct scenario *frame)
+{
+	frame->sampling->declared = frame->sampling->count;
+}
+
+struct sampling *sampler_unrelaxed(const struct sampling *sampling)
+{
+	struct sampling *copy = copy_of(sampling);
+
+	copy->is_unrelaxed = true;
+	return copy;
+}
+
+bool sample_is_unrelaxed(const struct sample *sample)
+{
+	return sample->sampling->is_unrelaxed;
+}
+
 uint64_t sampler_digest(const struct sampling *sampling)
 {
 	uint64_t digest = 0;
@@ -160,7 +214,8 @@ uint64_t sampler_digest(const struct sampling *sampling)
 	for (size_t i = 0; i < sampling->count; i++) {
 		struct pcg32 pcg = choice_pcg(&(struct choices){0}, sampling->fixed[i]);
 
-		digest ^= pcg32_next64(&pcg);
+		if (!is_listed(sampling, 0, i, sampling->fixed[i]))
+			digest ^= pcg32_next64(&pcg);
 	}
 	return digest;
 }

@@ -12,7 +12,11 @@
 #define SECOND      INT64_C(1000000000)
 #define HOUR        (3600 * SECOND)
 
+/* The largest value of `timeout` in struct sample. */
+#define TIMEOUT_LONGEST (HOUR / 100)
+
 enum { SAMPLED_LINKS_MAX = 4, SAMPLED_RATE_POINTS_MAX = 33 };
+enum { HEADER_BYTES = 200 }; /* An estimate of the size of a message without its value. */
 
 /* The overall form of a run's load. */
 enum load_shape {
@@ -41,6 +45,21 @@ struct option_counts {
 	int64_t capacity;
 };
 
+/* A summary of the times and speeds that a frame fixes. Each is 0 if the frame fixes none. */
+struct fixed_times {
+	nanoseconds delay;     /* A high percentile of the longest latency or sync. */
+	nanoseconds link_cost; /* The longest time for which a message occupies a link. */
+	nanoseconds cost;      /* The same for a link, a CPU or a disk. */
+	bool misfits;          /* Some fixed options are far from the scale of the others. */
+};
+
+/* The result of making a sample agree with the fixed keys. */
+enum misfit {
+	MISFIT_NONE,
+	MISFIT_OVERLOAD, /* The delays or the load may be too much for the timeouts. */
+	MISFIT_NO_ROOM,  /* A correct system may make no progress, even without delays. */
+};
+
 struct sample {
 	struct scenario scenario; /* A shallow copy of the base, but for the storage below. */
 	void *options[GROUPS_MAX];
@@ -64,6 +83,10 @@ struct sample {
 	bool clean_start;
 	enum race_plan race;
 	uint64_t large_value; /* The sampled `value_size` of a server, or 0. */
+
+	struct fixed_times fixed;
+	enum misfit misfit;
+	bool is_relaxed; /* Only `misfit` has caused `overloaded` or `mistuned`. */
 
 	/* Set by sample_cluster(). */
 	struct cluster_cost cost;
@@ -111,12 +134,37 @@ struct sample {
 bool sample_is_free(const struct sample *sample, const void *member);
 bool sample_option_is_free(const struct sample *sample, unsigned group, unsigned option);
 
+/* These ignore the keys that only a protocol's `fuzz_scenarios` fixes. */
+bool sample_has_user_keys(const struct sample *sample);
+bool sample_user_fixes(const struct sample *sample, const void *member);
+bool sample_user_fixes_option(const struct sample *sample, unsigned group, unsigned option);
+
+/* Returns whether the frame comes from sampler_unrelaxed(). */
+bool sample_is_unrelaxed(const struct sample *sample);
+
 /* Assigns to a member of sample->scenario, unless its key is fixed. */
 #define SAMPLE_SET(sample, member, value)                                                          \
 	do {                                                                                       \
 		if (sample_is_free(sample, &(sample)->scenario.member))                            \
 			(sample)->scenario.member = (value);                                       \
 	} while (0)
+
+/* ---- agreement.c ---- */
+
+/* Sets `fixed`. Call it before the stages. */
+void agreement_measure(struct sample *sample);
+/* Returns whether a fixed key may need other timeouts than the protocol's defaults. */
+bool agreement_has_fixed_times(const struct sample *sample);
+/* Multiplies all free duration options by one factor that suits the fixed keys. It needs `timeout`
+ * and `synchronous` for the present options. */
+void agreement_scale_options(struct sample *sample);
+/* Returns the longest round trip that a fixed `workload.timeout` allows, or an hour. */
+nanoseconds agreement_longest_round(const struct sample *sample);
+/* Each returns its last argument, or a longer time if the fixed costs or backoff need one. */
+nanoseconds agreement_interval(const struct sample *sample, nanoseconds interval);
+nanoseconds agreement_timeout(const struct sample *sample, nanoseconds timeout);
+/* Call it after the stages. */
+enum misfit agreement_misfit(const struct sample *sample);
 
 /* ---- random.c. C does not order the evaluation of operands, so use one call per expression. ----
  */
@@ -164,6 +212,13 @@ nanoseconds sample_recovery_delay(const struct sample *sample);
 
 /* environment.c: returns the longest round trip that allows an election. */
 nanoseconds sample_longest_round(const struct sample *sample);
+
+/* environment.c: high percentiles of a sync on the slowest disk, and of the time for which one
+ * message or write occupies the slowest CPU or disk. */
+nanoseconds sample_slowest_sync(const struct scenario *scenario);
+nanoseconds sample_slowest_node(const struct scenario *scenario);
+/* environment.c: returns the time per message or write at which a node would always be busy. */
+nanoseconds sample_saturating_cost(const struct sample *sample);
 
 /* environment.c: returns whether the nodes of some group are clients of another group. */
 bool sample_has_asking_group(const struct scenario *scenario);
@@ -262,6 +317,8 @@ void losses_sample_faults(struct sample *sample);
 void sample_options(struct sample *sample, unsigned group);
 /* Returns whether the protocol calls its options unsound only as another node's clock sees them. */
 bool sample_drift_is_unsound(const struct sample *sample, unsigned group);
+/* options.c: returns the default of a count or a duration, or the lower end of a range's. */
+int64_t sample_option_default(const struct option *option);
 /* options.c: updates `counts->smallest` with a positive value. */
 void sample_note_smallest(struct option_counts *counts, int64_t value);
 

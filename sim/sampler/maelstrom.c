@@ -34,11 +34,13 @@ static void sample_load(struct sample *sample, const struct catalog_workload *wo
 		SAMPLE_SET(sample, workload.keys, (unsigned)sample_log(sample, 8, 32));
 	else if (workload->keys > 1)
 		SAMPLE_SET(sample, workload.keys, (unsigned)sample_log(sample, 1, workload->keys));
-	if (!sample_is_free(sample, &scenario->workload.arrival) ||
+	if (!sample_is_free(sample, &scenario->workload.interval) ||
 	    !sample_is_free(sample, &scenario->workload.think))
 		return;
-	scenario->workload.arrival = ARRIVAL_POISSON;
-	scenario->workload.interval = SECOND / sample_clamp(sample_round(per_second), 1, 1000);
+	SAMPLE_SET(sample, workload.arrival, ARRIVAL_POISSON);
+	if (scenario->workload.arrival != ARRIVAL_CLOSED)
+		scenario->workload.interval = SECOND /
+					      sample_clamp(sample_round(per_second), 1, 1000);
 }
 
 static void sample_nemesis(struct sample *sample, uint64_t kinds)

@@ -128,16 +128,23 @@ static void sample_option(struct sample *sample, const struct option *option, ch
 	memcpy(place, value, size);
 }
 
+int64_t sample_option_default(const struct option *option)
+{
+	struct key key = key_of_option(option);
+	int64_t usual[2] = {0};
+
+	key.offset = 0;
+	value_read(&key, option->fallback, usual);
+	return usual[0];
+}
+
 /* A count that the user has fixed affects the estimates of the later stages too. */
 static void note_fixed_count(struct sample *sample, const struct option *option, const char *place)
 {
-	struct key key = key_of_option(option);
-	int64_t value, usual = 0;
+	int64_t value;
 
-	key.offset = 0;
-	value_read(&key, option->fallback, &usual);
 	memcpy(&value, place, sizeof(value));
-	note_count(&sample->counts, value, usual);
+	note_count(&sample->counts, value, sample_option_default(option));
 }
 
 /* Likewise for the counts and the ranges that single nodes have. */

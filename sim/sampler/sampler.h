@@ -16,8 +16,15 @@
 void sampler_attach(struct scenario *scenario, struct node *fixed, const struct sampling *inherited,
 		    bool sizes);
 
+/* Records that the keys fixed so far are the protocol's own choice, which needs no adaptation. */
+void sampler_mark_declared(struct scenario *frame);
+
 /* Returns whether the key of `member`, which points into `frame`, stays fixed. */
 bool sampler_keeps(const struct scenario *frame, const void *member);
+
+/* Returns a copy for which the samples are the same, except that sample_is_relaxed() is false. The
+ * caller frees it. */
+struct sampling *sampler_unrelaxed(const struct sampling *sampling);
 
 /* Returns a hash of the set of fixed keys. Frames with equal text and hash give equal runs. */
 uint64_t sampler_digest(const struct sampling *sampling);
@@ -38,6 +45,11 @@ const struct scenario *sample_scenario(const struct sample *sample);
 bool sample_speeds_up_network(const struct sample *sample);
 /* Returns whether the load, the delays or the timeouts may be too much for a correct system. */
 bool sample_may_stall(const struct sample *sample);
+/* Returns whether the sampler has relaxed the liveness checks only because the sample may not agree
+ * with the fixed keys. That is an estimate, so the sample may pass the usual checks too. */
+bool sample_is_relaxed(const struct sample *sample);
+/* Returns whether the sampler has found no values that leave room for progress. */
+bool sample_lacks_room(const struct sample *sample);
 /* Returns whether the nemeses are those of the frame, and not sampled. */
 bool sample_keeps_nemeses(const struct sample *sample);
 /* Returns 1 + the index of the nemesis for a target of the frame's aim, or 0 if there is none. */

@@ -143,6 +143,22 @@ static void check_workload(struct reading *reading, const struct node *root)
 		       "closed");
 }
 
+/* Clients would omit some parts of such a transfer, and so change the sum of the balances. */
+static bool lacks_accounts(const struct scenario *scenario, unsigned operation)
+{
+	const struct workload_setup *workload = &scenario->workload;
+	const struct app *app = asked_group(scenario)->app;
+	const unsigned parts = app->operations[operation].parts;
+
+	if (!workload->clients || !workload->weight[operation] || workload->repeats_keys ||
+	    parts == EVERY_KEY || parts <= workload->keys || !app->model || !app->model->operations)
+		return false;
+	for (unsigned i = 0; i <= operation; i++)
+		if (!app->model->operations[i].name)
+			return false;
+	return app->model->operations[operation].act == ACT_ADD;
+}
+
 static void check_parts(struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
@@ -180,6 +196,12 @@ static void check_parts(struct reading *reading, const struct node *root)
 			       "keys: too many keys for \"%s\", which accesses all of them in one "
 			       "transaction; accepted: 2 to %d",
 			       app->operations[i].name, PARTS_MAX);
+	for (unsigned i = 0; i < operation_count(app); i++)
+		if (lacks_accounts(scenario, i))
+			refuse(reading, place_in(root, "workload", "keys"),
+			       "keys: too few keys for \"%s\", which moves an amount between "
+			       "them; accepted: at least %u",
+			       app->operations[i].name, (unsigned)app->operations[i].parts);
 }
 
 bool scenario_duplicates(const struct scenario *scenario)

@@ -11,6 +11,7 @@
 #include "sim/scenario/regression/source.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
+#include "sim/search/completion.h"
 
 /* The last group that has a bug enabled. It may be layered on others. */
 static const struct cluster_group *buggy_group(const struct scenario *scenario)
@@ -50,7 +51,7 @@ struct scenario *frame_from_tree(const char *path, const struct node *tree,
 	/* Only fuzzing refuses a port in TIME-WAIT by default. Findings save the key. */
 	if (root->kind == NODE_MAP && tree_find(root, "server"))
 		tree_path_default(root, "server.time_wait", "true");
-	struct scenario *frame = scenario_from_tree(path, root, complaints);
+	struct scenario *frame = completion_read(path, root, fixed, NULL, complaints);
 
 	if (frame)
 		sampler_attach(frame, fixed, NULL, false);
@@ -121,17 +122,15 @@ struct scenario *frame_with_settings(const struct scenario *frame, const struct 
 		return NULL;
 	char *text = scenario_emit(frame);
 	struct node *root = tree_read(text, strlen(text), complaints);
+	struct node *fixed = keys_of_settings(frame, list);
 
 	settings_apply(root, list->settings, list->count, complaints);
 	if (!complaints->count)
-		result = scenario_from_tree(frame->path, root, complaints);
-	if (result) {
-		struct node *fixed = keys_of_settings(frame, list);
-
+		result = completion_read(frame->path, root, fixed, frame, complaints);
+	if (result)
 		sampler_attach(result, fixed, frame->sampling, true);
-		tree_free(fixed);
-	}
 	setting_name_origins(list, complaints);
+	tree_free(fixed);
 	tree_free(root);
 	free(text);
 	return result;

@@ -213,6 +213,7 @@ static struct scenario *make_frame(const char *template, struct filling *filling
 	if (frame) {
 		frame->plots = 0;
 		sampler_attach(frame, fixed, NULL, true);
+		sampler_mark_declared(frame);
 	}
 	tree_free(fixed);
 	return frame;

@@ -136,34 +136,71 @@ static int add_protocol(struct settings *settings, const char *name)
 	return complain_unknown("protocol", name, names, count);
 }
 
-/* Applies --set to the frames from `first` on, which come from no file. */
+/* The frames that --set makes invalid. */
+struct refusals {
+	unsigned count;
+	/* The name and the errors of the last one among those with the fewest errors. */
+	char name[SCENARIO_NAME_MAX + 1];
+	struct complaints errors;
+};
+
+static void note_refusal(struct refusals *refusals, const char *name,
+			 const struct complaints *errors)
+{
+	if (refusals->count++ && errors->count > refusals->errors.count)
+		return;
+	snprintf(refusals->name, sizeof(refusals->name), "%s", name);
+	refusals->errors = *errors;
+}
+
+static int print_refusal(struct refusals *refusals)
+{
+	/* Lines would refer to a generated scenario, which the user cannot see. */
+	for (unsigned i = 0; i < refusals->errors.count; i++)
+		refusals->errors.list[i].line = 0;
+	refusals->errors.odd_count = 0;
+	scenario_print_errors(refusals->name, &refusals->errors, NULL);
+	return STATUS_UNUSABLE;
+}
+
+/* Applies --set to the frames from `first` on, which come from no file. It omits a frame whose app
+ * or groups do not fit the settings, but each protocol of --protocol must keep one. */
 static int fix_settings(struct settings *settings, unsigned first)
 {
-	unsigned count = settings->fuzz.frame_count, kept = first;
+	unsigned count = settings->fuzz.frame_count, kept = first, kept_before = first;
+	struct refusals all = {0}, own = {0};
 
 	for (unsigned i = first; i < count; i++) {
-		struct complaints complaints = {0};
-		struct scenario *frame = frame_with_settings(frames[i], &settings->set,
-							     &complaints);
+		struct complaints errors = {0};
+		struct scenario *frame = frames[i];
+		struct scenario *fixed = frame_with_settings(frame, &settings->set, &errors);
+		bool ends_protocol = i + 1 == count || strcmp(frame->path, frames[i + 1]->path) != 0;
 
-		if (complaints.count) {
-			/* Lines would refer to a generated scenario, which the user cannot see. */
-			for (unsigned c = 0; c < complaints.count; c++)
-				complaints.list[c].line = 0;
-			complaints.odd_count = 0;
-			scenario_print_errors(frames[i]->name, &complaints, NULL);
-			return STATUS_UNUSABLE;
+		if (errors.count) {
+			note_refusal(&all, frame->name, &errors);
+			note_refusal(&own, frame->name, &errors);
 		}
-		scenario_free(frames[i]);
+		scenario_free(frame);
 		frames[i] = NULL;
-		if (frame)
-			frames[kept++] = frame;
+		if (fixed)
+			frames[kept++] = fixed;
+		if (!ends_protocol)
+			continue;
+		if (settings->protocols && own.count && kept == kept_before)
+			return print_refusal(&own);
+		kept_before = kept;
+		own.count = 0;
 	}
 	settings->fuzz.frame_count = kept;
+	if (kept == first && all.count)
+		return print_refusal(&all);
 	if (kept == first && count > first)
 		return complain_of(
 			"--set: no selected protocol runs with this cluster.protocol and "
 			"cluster.app; see: ordeal list protocols, ordeal list apps");
+	if (all.count)
+		complain_of("note: the search omits %u of %u clusters, such as %s: %s", all.count,
+			    count - first, all.name, all.errors.list[0].text);
 	return STATUS_GO_ON;
 }
 
@@ -191,7 +228,7 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 					     "\"%s\"; see: ordeal list bugs",
 					     settings->bug[i]);
 	}
-	for (unsigned f = 0; f < settings->fuzz.frame_count; f++)
+	for (unsigned f = 0; f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
 		follow_strategy(frames[f], &settings->strategy);
 	settings->fuzz.frames = frames;
 	settings->fuzz.file_count = (unsigned)argc;

@@ -10,6 +10,7 @@
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
 #include "sim/run/known_crashes.h"
+#include "sim/sampler/sampler.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/reader.h"
 #include "sim/search/confirm/confirm.h"
@@ -296,6 +297,34 @@ static void add_known_crashes(struct fuzz_worker *worker)
 	}
 }
 
+/* Repeats a relaxed run with the usual liveness checks. A pass supplies the run's evidence. A miss
+ * is no finding, because the fixed keys can explain it. */
+static void try_unrelaxed(struct fuzz_worker *worker)
+{
+	const bool lacks_room = sample_lacks_room(theatre_sample(worker->theatre));
+	const struct run_options options = {.seed = worker->options.seed,
+					    .limits = worker->options.limits,
+					    .reduced_budget = CHECK_BUDGET_REDUCED,
+					    .on_suspicion = true,
+					    .verdict_only = true,
+					    .whereabouts = worker->options.whereabouts};
+	struct fuzz_report *report = &worker->report;
+	struct run_result *result = &worker->result;
+	struct scenario frame = *worker->frame;
+
+	assert(report->verdict == HOLDS);
+	frame.sampling = sampler_unrelaxed(frame.sampling);
+	run_scenario(worker->theatre, &frame, &options, result);
+	free(frame.sampling);
+	if (result->verdict == HOLDS &&
+	    !obligations_total(&result->obligations, OBLIGATION_BOUNDS_MET).missed) {
+		report->obligations = result->obligations;
+		memcpy(report->checks, result->check.checks, sizeof(report->checks));
+	} else if (lacks_room) {
+		obligations_note(&report->obligations, OBLIGATION_ROOM_FOR_PROGRESS, "", 0, 1);
+	}
+}
+
 static void simulate(struct fuzz_worker *worker)
 {
 	const struct fuzz_options *options = worker->assignment->options;
@@ -341,6 +370,8 @@ static void simulate(struct fuzz_worker *worker)
 	       sizeof(report->sometimes));
 	report->aiming = aiming_result_of(worker->theatre, &worker->options, &worker->result,
 					  worker->points);
+	if (report->verdict == HOLDS && sample_is_relaxed(theatre_sample(worker->theatre)))
+		try_unrelaxed(worker);
 }
 
 void fuzz_worker_main(int to, void *assignment)

@@ -1,0 +1,293 @@
+/*
+ * Makes the sampled keys agree with the fixed ones, and decides whether a sample has succeeded.
+ *
+ * Without fixed keys, the sampler derives the delays, the load and the clients' timeouts from the
+ * protocol's timeouts. A fixed key reverses one of these steps. No function here uses the random
+ * stream, or changes a sample in which the user has fixed no time or speed.
+ */
+#include <string.h>
+
+#include "sim/base/compare.h"
+#include "sim/sampler/internal.h"
+#include "sim/world/network/cost.h"
+
+enum {
+	UNSCALED = 1 << 20, /* A scale is a factor in these units. */
+	/* The sampler's own durations are within this factor of their defaults. */
+	SPREAD_MOST = 20,
+	ROUNDS_PER_OPERATION = 4,
+	RETRIES_LEAST = 8, /* A client's timeout must allow this many backoffs. */
+};
+
+/* ---- The fixed delays and costs -------------------------------------------------------------- */
+
+static nanoseconds transfer_time(const struct scenario *scenario, uint64_t bandwidth)
+{
+	return bandwidth ? cost_transfer_time(scenario->value_size + HEADER_BYTES, bandwidth) : 0;
+}
+
+static void note_link(struct sample *sample, const struct link_setup *link, bool has_latency)
+{
+	struct fixed_times *fixed = &sample->fixed;
+
+	if (has_latency)
+		fixed->delay = greater(fixed->delay,
+				       link->distance + distribution_p99(&link->latency));
+	fixed->link_cost = greater(fixed->link_cost,
+				   transfer_time(&sample->scenario, link->bandwidth));
+}
+
+void agreement_measure(struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	const struct regions *regions = &scenario->regions;
+	struct fixed_times *fixed = &sample->fixed;
+
+	if (!sample_has_user_keys(sample))
+		return;
+	note_link(sample, &scenario->link, sample_user_fixes(sample, &scenario->link.latency));
+	for (size_t i = 0; i < scenario->link_count; i++)
+		note_link(sample, &scenario->links[i].link, true);
+	for (unsigned i = 0; i < regions->count * regions->count; i++) {
+		const unsigned from = i / regions->count, to = i % regions->count;
+		const struct link_setup link = {
+			.latency = regions->jitter,
+			.distance = regions->rtt[from][to] / 2,
+			.bandwidth = (uint64_t)greater(regions->bandwidth[from][to], 0)};
+
+		note_link(sample, &link, true);
+	}
+	if (sample_user_fixes(sample, &scenario->disk.sync) || scenario->per_node_count)
+		fixed->delay = greater(fixed->delay, sample_slowest_sync(scenario));
+	fixed->cost = greater(fixed->link_cost, sample_slowest_node(scenario));
+}
+
+/* Returns the time for which one operation occupies the slowest node or link. */
+static nanoseconds operation_cost(const struct sample *sample)
+{
+	return lesser(sample->fixed.cost, HOUR) * (2 * scenario_nodes(&sample->scenario) + 2);
+}
+
+nanoseconds agreement_interval(const struct sample *sample, nanoseconds interval)
+{
+	enum { OPERATIONS_LEAST = 8, IDLE_FACTOR = 8 };
+	const nanoseconds suitable = lesser(IDLE_FACTOR * operation_cost(sample),
+					    sample->scenario.heal / OPERATIONS_LEAST);
+
+	return sample->harsh ? interval : greater(interval, suitable);
+}
+
+nanoseconds agreement_timeout(const struct sample *sample, nanoseconds timeout)
+{
+	const struct workload_setup *workload = &sample->scenario.workload;
+
+	if (sample_user_fixes(sample, &workload->backoff))
+		timeout = greater(timeout,
+				  2 * RETRIES_LEAST * distribution_p99(&workload->backoff));
+	return greater(timeout, ROUNDS_PER_OPERATION * operation_cost(sample));
+}
+
+nanoseconds agreement_longest_round(const struct sample *sample)
+{
+	const nanoseconds *timeout = &sample->scenario.workload.timeout;
+
+	return sample_user_fixes(sample, timeout) ? *timeout / ROUNDS_PER_OPERATION : HOUR;
+}
+
+/* ---- The scale of the protocol's timeouts ---------------------------------------------------- */
+
+static int64_t scaled(int64_t value, int64_t numerator, int64_t denominator)
+{
+	assert(value >= 0);
+	assert(denominator > 0);
+	const uint128_t result = (uint128_t)value * (uint64_t)numerator / (uint64_t)denominator;
+
+	return result < DURATION_MAX ? (int64_t)result : DURATION_MAX;
+}
+
+/* The least and the greatest ratio of a duration to its default. Both are 0 if there is none. */
+struct ratios {
+	int64_t least, most;
+};
+
+/* Covers the options that the user has fixed. A value or a default of 0 disables a feature, and so
+ * has no ratio. */
+static struct ratios duration_ratios(const struct sample *sample, bool with_free)
+{
+	struct ratios ratios = {0};
+
+	for (unsigned g = 0; g < sample->scenario.group_count; g++) {
+		const struct cluster_group *group = &sample->scenario.groups[g];
+		const struct option *options = group->protocol->options;
+
+		for (unsigned i = 0; options && options[i].name; i++) {
+			if ((options[i].kind != OPT_DURATION && options[i].kind != OPT_RANGE) ||
+			    !(sample_user_fixes_option(sample, g, i) ||
+			      (with_free && sample_option_is_free(sample, g, i))))
+				continue;
+			const nanoseconds usual = sample_option_default(&options[i]);
+			nanoseconds value;
+
+			memcpy(&value, (char *)group->options + options[i].offset, sizeof(value));
+			if (!value || !usual)
+				continue;
+			const int64_t ratio = greater(scaled(value, UNSCALED, usual), 1);
+
+			ratios.least = ratios.least ? lesser(ratios.least, ratio) : ratio;
+			ratios.most = greater(ratios.most, ratio);
+		}
+	}
+	return ratios;
+}
+
+static void scale_free_durations(struct sample *sample, unsigned index, int64_t scale)
+{
+	struct cluster_group *group = &sample->scenario.groups[index];
+	const struct option *options = group->protocol->options;
+
+	for (unsigned i = 0; options && options[i].name; i++) {
+		const struct option *option = &options[i];
+		const size_t count = option->kind == OPT_RANGE ? 2 : option->kind == OPT_DURATION;
+		nanoseconds *value = (void *)((char *)group->options + option->offset);
+
+		for (size_t end = 0; end < count && sample_option_is_free(sample, index, i); end++)
+			if (value[end])
+				value[end] = sample_clamp(
+					sample_round(scaled(value[end], scale, UNSCALED)),
+					greater(option->min, 1), option->max);
+	}
+	group_recheck(&sample->scenario, group);
+}
+
+/* Returns the shortest timeout that suits the fixed delays and costs. */
+static nanoseconds timeout_for_delays(const struct sample *sample)
+{
+	return (sample->synchronous ? 16 : 4) * (sample->fixed.delay + operation_cost(sample));
+}
+
+/* Returns the scale that suits the fixed delays and the clients' timeout. A harsh run keeps
+ * timeouts that are too short, unless safety depends on them. So does a run of a fixed length. */
+static int64_t scale_for_environment(const struct sample *sample)
+{
+	const nanoseconds client = agreement_longest_round(sample) * ROUNDS_PER_OPERATION;
+	const bool may_grow = timeout_for_delays(sample) <= TIMEOUT_LONGEST &&
+			      (sample->synchronous ||
+			       (!sample->harsh && sample_length_is_free(sample)));
+	nanoseconds wanted = sample->harsh ? sample->timeout : lesser(sample->timeout, 2 * client);
+
+	wanted = greater(wanted, may_grow ? timeout_for_delays(sample)
+					  : lesser(sample->timeout, timeout_for_delays(sample)));
+	return greater(scaled(wanted, UNSCALED, sample->timeout), 1);
+}
+
+bool agreement_has_fixed_times(const struct sample *sample)
+{
+	return sample->fixed.delay || sample->fixed.cost || duration_ratios(sample, false).most ||
+	       sample_user_fixes(sample, &sample->scenario.workload.timeout);
+}
+
+void agreement_scale_options(struct sample *sample)
+{
+	const struct ratios fixed = duration_ratios(sample, false);
+	int64_t scale = scale_for_environment(sample);
+
+	/* Each fixed duration should be from 2/3 to twice its scaled default, like a sampled one.
+	 */
+	if (fixed.most && !sample->harsh)
+		scale = sample_clamp(scale, lesser(fixed.most / 2, fixed.least * 3 / 2),
+				     greater(fixed.most / 2, fixed.least * 3 / 2));
+	for (unsigned i = 0; scale != UNSCALED && i < sample->scenario.group_count; i++)
+		if (sample->options[i])
+			scale_free_durations(sample, i, scale);
+	const struct ratios all = duration_ratios(sample, true);
+
+	sample->fixed.misfits = fixed.most &&
+				all.most / all.least >= (sample->harsh ? 3 : SPREAD_MOST);
+}
+
+/* ---- The result ------------------------------------------------------------------------------ */
+
+static bool has_unsound_options(const struct sample *sample)
+{
+	for (unsigned g = 0; g < sample->scenario.group_count; g++) {
+		const struct cluster_group *group = &sample->scenario.groups[g];
+
+		for (unsigned i = 0; group->unsound[0] && group->protocol->options &&
+				     group->protocol->options[i].name;
+		     i++)
+			if (sample_user_fixes_option(sample, g, i))
+				return true;
+	}
+	return false;
+}
+
+/* Returns whether each node that clients contact may be a learner, or be removed. */
+static bool may_lose_servers(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	const struct cluster_group *group = asked_group(scenario);
+	bool changes = scenario->voters_change.a || scenario->voters_replace.a || group->voters;
+
+	for (unsigned i = 0; i < scenario->nemesis_count; i++)
+		for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+			changes |= scenario->nemeses[i].weight[kind] &&
+				   fault_kinds[kind].needs == NEEDS_VOTERS;
+	return changes && group->servers && group->servers < group->nodes &&
+	       sample_user_fixes(sample, &group->servers);
+}
+
+/* Returns whether clients give up too early, even if all delays are short. */
+static bool has_hasty_clients(const struct sample *sample)
+{
+	const struct workload_setup *workload = &sample->scenario.workload;
+
+	if (sample_user_fixes(sample, &workload->backoff) &&
+	    RETRIES_LEAST * distribution_typical(&workload->backoff) > workload->timeout)
+		return true;
+	return sample_user_fixes(sample, &workload->timeout) &&
+	       workload->timeout < sample->timeout / SPREAD_MOST;
+}
+
+static bool lacks_room(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+
+	if (sample_user_fixes(sample, &scenario->heal_mode) && scenario->heal_mode != HEAL_ALL &&
+	    sample->model.needs_everyone_back)
+		return true;
+	if (sample->synchronous && timeout_for_delays(sample) > 4 * sample->timeout)
+		return true;
+	return sample->fixed.misfits || has_unsound_options(sample) || may_lose_servers(sample) ||
+	       has_hasty_clients(sample);
+}
+
+/* Catching up after a fault may move many values at once, so a link needs much spare capacity. */
+static bool is_overloaded(const struct sample *sample)
+{
+	enum { SPARE_CAPACITY = 50 };
+	const nanoseconds round = greater(sample->round, 2 * sample->fixed.delay);
+
+	return round > agreement_longest_round(sample) ||
+	       2 * sample->fixed.delay > sample_longest_round(sample) ||
+	       sample->fixed.link_cost > sample_saturating_cost(sample) / SPARE_CAPACITY;
+}
+
+enum misfit agreement_misfit(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	const bool overloaded = is_overloaded(sample);
+
+	if (sample_user_fixes(sample, &scenario->safety_only))
+		return !scenario->safety_only && (overloaded || sample_may_stall(sample) ||
+						  lacks_room(sample))
+			       ? MISFIT_NO_ROOM
+			       : MISFIT_NONE;
+	if (lacks_room(sample))
+		return MISFIT_NO_ROOM;
+	/* The remedy for overload may be fixed too. */
+	if ((overloaded || sample->overloaded) &&
+	    sample_user_fixes(sample, &scenario->delay_after_heal) &&
+	    scenario->delay_after_heal > SPREAD_MOST * sample_recovery_delay(sample))
+		return MISFIT_NO_ROOM;
+	return overloaded ? MISFIT_OVERLOAD : MISFIT_NONE;
+}
