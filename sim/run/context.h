@@ -123,6 +123,9 @@ bool run_fault_phase(struct theatre *, nanoseconds until);
 /* after_heal/heal.c: heals the faults, and runs all later phases. Call it inside world_enter(),
  * after workload_stop(). */
 void run_heal(struct theatre *);
+/* Only heals the faults, and waits until the servers can have noticed. Returns whether the run
+ * continues. */
+bool run_heal_faults(struct theatre *);
 /* Sets the event limit to `most`, or to run_options.events_max if that is lower. */
 void run_bound_events(struct theatre *, uint64_t most);
 /* Copies the counters that metrics use into the result. The final reads do not add to them. */

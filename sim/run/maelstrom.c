@@ -171,15 +171,15 @@ static bool has_views(struct theatre *theatre)
 	       liveness_servers(theatre->world, theatre->scenario);
 }
 
-void maelstrom_read_back(struct theatre *theatre)
+bool maelstrom_await_recovery(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
 	nanoseconds recovered = theatre->result->healed + RECOVERY;
 
-	if (has_views(theatre) && world->now < recovered &&
-	    !run_advance(theatre, recovered - world->now))
-		return;
-	run_read_back(theatre);
+	if (!theatre->scenario->traits.no_deadlines || !has_views(theatre) ||
+	    world->now >= recovered)
+		return true;
+	return run_advance(theatre, recovered - world->now);
 }
 
 void maelstrom_end_history(struct theatre *theatre)

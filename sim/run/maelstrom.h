@@ -13,8 +13,9 @@ struct history_record;
 /* Waits for the open operations, and checks that each type of operation can succeed. Returns false
  * if the run has ended. */
 bool maelstrom_await_service(struct theatre *theatre);
-/* Waits as long as Maelstrom does, and then calls run_read_back(). */
-void maelstrom_read_back(struct theatre *theatre);
+/* Waits as long as Maelstrom does before its final reads, unless the system is of another kind.
+ * Returns whether the run continues. */
+bool maelstrom_await_recovery(struct theatre *theatre);
 /* Ends the history of a set, counter or log, and then checks the service of each node. */
 void maelstrom_end_history(struct theatre *theatre);
 /* Waits until no operation is open, which its timeout ensures. Returns false if the run ends. */

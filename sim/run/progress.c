@@ -241,7 +241,7 @@ static struct missed_bound describe_miss(const struct silence *silence, unsigned
 {
 	const struct scenario *scenario = silence->scenario;
 	const struct cluster_group *group = root_group(scenario);
-	struct missed_bound miss = {.request = silence->last[operation]};
+	struct missed_bound miss = {.request = silence->last[operation], .quorum = silence->majority};
 	const bool is_hidden = scenario->traits.may_hide_leader &&
 			       !silence->world->observed[SAW_LEADER_ELECTED];
 	struct silence healthy = *silence;

@@ -95,17 +95,24 @@ static bool await_detection(struct theatre *theatre)
 	return continues;
 }
 
-void run_heal(struct theatre *theatre)
+bool run_heal_faults(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	const nanoseconds until = theatre->options->duration_max;
 
 	assert(!theatre->stepped);
 	faults_heal(world);
 	theatre->result->healed = world->now;
 	theatre->result->unserved = world->client_count && !workload_counts(world)->ok;
 	theatre->stall.elections_before_heal = world->observed[SAW_LEADER_ELECTED];
-	if (!await_detection(theatre) || !held_after_heal(theatre))
+	return await_detection(theatre);
+}
+
+void run_heal(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	const nanoseconds until = theatre->options->duration_max;
+
+	if (!run_heal_faults(theatre) || !held_after_heal(theatre))
 		return;
 	if (world->setup->traits.no_deadlines ? !maelstrom_await_service(theatre)
 					      : !liveness_phase(world, theatre->scenario, until,
@@ -117,9 +124,7 @@ void run_heal(struct theatre *theatre)
 	run_end_measurement(theatre);
 	/* The final reads have an event limit of their own. */
 	run_bound_events(theatre, world->events + theatre->scenario->max_events);
-	if (theatre->scenario->traits.no_deadlines)
-		maelstrom_read_back(theatre);
-	else
+	if (maelstrom_await_recovery(theatre))
 		run_read_back(theatre);
 	run_await_repairs(theatre);
 	run_await_invariants(theatre);

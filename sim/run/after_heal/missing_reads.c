@@ -69,7 +69,8 @@ void run_read_back(struct theatre *theatre)
 		history_at(world, evidence.failure)->overdue = true;
 		report_timeout(theatre, history_at(world, evidence.failure));
 	} else if (evidence.failure &&
-		   slowness_excuses_operation(world, history_at(world, evidence.failure)->id)) {
+		   slowness_excuses_operation(world, history_at(world, evidence.failure)->id,
+					      true)) {
 		theatre->has_read_back = false;
 	} else {
 		note_required_reads(theatre, &evidence);

@@ -310,7 +310,7 @@ static bool check_members(const struct service *service)
 		struct tracked_operation request = service->failed[lowest_bit(refusing)][operation];
 
 		if (request.waiting && !responses->scenario->every_node_serves &&
-		    slowness_excuses_operation(service->world, request.id))
+		    slowness_excuses_operation(service->world, request.id, false))
 			continue;
 		request.succeeded &= request.entry == lowest_bit(refusing); /* Not elsewhere. */
 		responses_describe(&request, response);

@@ -6,6 +6,7 @@
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/after_heal/responses.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/delays.h"
 #include "sim/run/experiments/repetition.h"
 #include "sim/workload/requests.h"
 
@@ -156,19 +157,42 @@ static nanoseconds work_off(struct theatre *theatre, struct drain *drain, const 
 	return busy - began;
 }
 
-/* A client may have needed a retry or a session for the overdue operation. */
-bool drain_recovers(struct theatre *theatre, const struct drain *drain)
+/* Describes an operation of the overdue one's type. A write after the heal could hide a lost one,
+ * so proof.c tests the key later. Before the heal, a node outside the quorum may own the key. */
+static struct invocation repeated_invocation(struct theatre *theatre, const struct drain *drain)
 {
 	struct world *world = theatre->world;
 	const struct history_record *overdue = history_invocation(world, drain->id);
 	const struct tracked_operation like = {.operation = overdue ? overdue->operation : 0};
 	const unsigned type = responses_operation_like(
 		&(struct responses){.scenario = theatre->scenario}, &like);
-	const uint64_t successes = workload_counts(world)->ok + (overdue != NULL);
 	struct invocation invocation = tracking_invocation(world, type, NO_PROCESS);
-	struct unsettled state = {.settled = true};
 
 	invocation.servers = theatre->entry_servers;
+	if (world->healed || !drain->quorum || !overdue)
+		return invocation;
+	const uint64_t key = world->setup->parts ? history_part(world, overdue, 0)->key
+						 : overdue->key;
+
+	invocation.servers = drain->quorum &
+			     world->groups[theatre->scenario->workload.group].servers;
+	if (drain->quorum == first_bits(world->process_count))
+		invocation.key = (uint32_t)(key % theatre->scenario->workload.keys);
+	else if (!world->setup->parts)
+		invocation.kind = INVOKE_SAMPLED;
+	return invocation;
+}
+
+/* Gives the cluster the usual time to settle, and to serve an operation like the overdue one, whose
+ * client may have needed a retry or a session. Returns whether it did. */
+static bool recovers(struct theatre *theatre, const struct drain *drain)
+{
+	struct world *world = theatre->world;
+	const uint64_t successes = workload_counts(world)->ok +
+				   (history_invocation(world, drain->id) != NULL);
+	const struct invocation invocation = repeated_invocation(theatre, drain);
+	struct unsettled state = {.settled = true};
+
 	for (unsigned i = 0; i < LIVENESS_SETTLE_PATIENCES; i++) {
 		if (world->healed)
 			check_settled(world, theatre->scenario->workload.group, faults_core(world),
@@ -182,10 +206,9 @@ bool drain_recovers(struct theatre *theatre, const struct drain *drain)
 	return false;
 }
 
-static void continue_without_load(struct theatre *theatre, void *state)
+static void continue_without_load(struct theatre *theatre, struct drain *drain)
 {
 	struct world *world = theatre->world;
-	struct drain *drain = state;
 	const bool *done = requests_await_result(world, drain->id);
 	uint32_t unanswered = 0;
 	uint64_t pace = 0;
@@ -230,7 +253,7 @@ static void continue_without_load(struct theatre *theatre, void *state)
 		worked > (drain->id || disturbed ? scenario_patience(theatre->scenario) : 0);
 
 	if (!*done && !(drain->goal == DRAIN_RESPONSE && disturbed) &&
-	    !(drain->goal == DRAIN_RECOVERY && had_backlog && drain_recovers(theatre, drain)))
+	    !(drain->goal == DRAIN_RECOVERY && had_backlog && recovers(theatre, drain)))
 		return;
 	const nanoseconds completed = world->now;
 
@@ -238,17 +261,64 @@ static void continue_without_load(struct theatre *theatre, void *state)
 		drain->completed = completed;
 }
 
+/* Repeats the check that has failed. A slow leader keeps its followers even if a cut separates it
+ * from the clients or from a faster node, so that case heals all faults. */
+static void continue_with_fast_disks(struct theatre *theatre, struct drain *drain)
+{
+	struct world *world = theatre->world;
+
+	if (drain->before_heal) {
+		workload_stop(world);
+		faults_heal(world);
+		theatre->result->healed = world->now;
+	}
+	delays_shorten_syncs(theatre);
+	theatre->setup.max_events = world->events + theatre->scenario->max_events;
+	theatre->result->settled = 0;
+	if (world->healed ? liveness_await_settling(world, theatre->scenario, 0, theatre->result,
+						    &theatre->stall)
+			  : recovers(theatre, drain))
+		drain->completed = world->now;
+}
+
+static void resume_drain(struct theatre *theatre, void *state)
+{
+	struct drain *drain = state;
+
+	if (drain->goal == DRAIN_FAST_DISKS)
+		continue_with_fast_disks(theatre, drain);
+	else
+		continue_without_load(theatre, drain);
+	if (drain->completed && drain->needs_proof)
+		proof_check_service(theatre, drain->id, &drain->proof);
+}
+
+static void conclude_drain(struct theatre *theatre, void *state)
+{
+	struct drain *drain = state;
+
+	if (drain->completed && drain->needs_proof)
+		proof_check_safety(theatre, &drain->proof);
+}
+
 bool drain_completes(const struct theatre *theatre, struct drain *drain)
 {
-	assert(!drain->completed);
-	drain->failed = !repetition_perform(theatre,
-					    &(struct repetition){.phase = REPETITION_DRAIN,
-								 .stop = drain->stop,
-								 .patient_from = drain->id,
-								 .heals_all = drain->before_heal,
-								 .awaits_response = true,
-								 .resume = continue_without_load,
-								 .state = drain,
-								 .size = sizeof(*drain)});
-	return drain->completed != 0;
+	struct world *world = theatre->world;
+	const request_id next = request_name(workload_counts(world)->invoked + 1, 0);
+	const struct repetition repetition = {
+		.phase = REPETITION_DRAIN,
+		.stop = drain->stop,
+		.patient_from = drain->id ? drain->id : next,
+		.heals_all = drain->before_heal || !world->healed,
+		/* The repetition of a run that has already failed would only fail again. */
+		.checks_safety = drain->needs_proof && !check_convicted(world),
+		.awaits_response = true,
+		.resume = resume_drain,
+		.conclude = conclude_drain,
+		.state = drain,
+		.size = sizeof(*drain)};
+
+	assert(!drain->completed && !drain->proof.refutation[0]);
+	drain->failed = !repetition_perform(theatre, &repetition);
+	return drain->completed && !drain->proof.refutation[0];
 }

@@ -5,11 +5,12 @@
 #include "sim/check/rules.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/delays.h"
 #include "sim/run/experiments/repetition.h"
-#include "sim/run/experiments/slow_disks.h"
+#include "sim/run/experiments/slowness.h"
 #include "sim/workload/requests.h"
 
-enum { POLLS_PER_PATIENCE = 4, EVENTS_MAX = 4000000, PROGRAM_EVENTS_MAX = 200000 };
+enum { POLLS_PER_PATIENCE = 4 };
 /* A stall is suspect if this many requests follow a protocol timeout without a fault or a result.
  */
 enum { SUSPECT_REQUESTS = 3 };
@@ -17,9 +18,14 @@ enum { SUCCESSES_PER_TIMEOUT = 3 }; /* The least for a load that counts as serve
 
 /* The state of a repetition in which the load continues. */
 struct load_test {
+	nanoseconds stop;    /* The time from which the load continues. */
 	nanoseconds backlog; /* The duration of a backlog that may precede the first result. */
-	bool heals;          /* All faults heal at the start. */
-	bool does_no_work;   /* The result. */
+	request_id request;  /* A server's clients wait from this one on, so a late result is
+				visible. */
+	uint64_t quorum;     /* See struct drain. */
+	bool heals;          /* All faults heal at `stop`. */
+	bool is_fast;        /* All delays become short at `stop`. */
+	bool is_stuck;       /* The result. */
 };
 
 /* Returns the time of the last result, even if its client had given up. */
@@ -54,9 +60,8 @@ static bool workload_continues(const struct theatre *theatre)
 static void begin_load(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	const bool is_program = theatre->scenario->traits.out_of_process;
 
-	slow_disks_speed_up(theatre);
+	delays_shorten_syncs(theatre);
 	if (!workload_continues(theatre))
 		workload_stop(world);
 	if (theatre->measured) /* The final reads or the probes have begun. */
@@ -65,7 +70,7 @@ static void begin_load(struct theatre *theatre)
 		theatre->entry_servers = liveness_servers(world, theatre->scenario);
 	tracking_follow_elections(world, 0);
 	tracking_begin(world, 0, false);
-	theatre->setup.max_events = world->events + (is_program ? PROGRAM_EVENTS_MAX : EVENTS_MAX);
+	repetition_extend_limit(theatre);
 }
 
 /* Runs for one poll. Without the workload, a client adds an operation, as in the wait after the
@@ -108,13 +113,44 @@ static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
 	return workload_counts(world)->invoked >= invoked + SUSPECT_REQUESTS;
 }
 
+/* Returns whether `part` is over half of the requests that one node gets of `others`. */
+static bool is_one_nodes_share(const struct world *world, uint64_t part, uint64_t others)
+{
+	return part * 2 * world->process_count > others;
+}
+
+/* Returns whether one of `servers` leaves its requests since `began` without a response. An
+ * overloaded system may refuse all of them instead. In any system, all nodes but one may. */
+static bool ignores_requests(struct world *world, uint64_t servers, nanoseconds began,
+			     uint64_t operations)
+{
+	uint64_t ignored = 0;
+
+	for (uint32_t i = 0, count = requests_finish(world); i < count; i++) {
+		const struct slow_request *request = requests_slow(world, i);
+
+		ignored += request->sent >= began && !request->heard &&
+			   servers >> request->server & 1;
+	}
+	return is_one_nodes_share(world, ignored, operations);
+}
+
 static void watch_for_work(struct theatre *theatre, void *state)
 {
+	struct world *world = theatre->world;
 	struct load_test *test = state;
+	const uint64_t invoked = workload_counts(world)->invoked;
 
 	if (test->heals)
-		faults_heal(theatre->world);
-	test->does_no_work = does_no_work(theatre, test->backlog);
+		faults_heal(world);
+	if (test->is_fast)
+		delays_shorten_all(theatre);
+	if (!does_no_work(theatre, test->backlog))
+		return;
+	test->is_stuck = !test->is_fast ||
+			 ignores_requests(world,
+					  world->healed ? liveness_available(world) : test->quorum,
+					  test->stop, workload_counts(world)->invoked - invoked);
 }
 
 /* Sets the flag `state` if few operations time out. All nodes but one may refuse their requests. */
@@ -133,7 +169,7 @@ static void watch_service(struct theatre *theatre, void *state)
 	const uint64_t successes = after->ok - before.ok;
 
 	*serves = successes > SUCCESSES_PER_TIMEOUT * (after->unknown - before.unknown) &&
-		  successes * 2 * world->process_count > after->failed - before.failed;
+		  is_one_nodes_share(world, successes, after->failed - before.failed);
 }
 
 static bool serves_load_without_faults(const struct theatre *theatre)
@@ -152,25 +188,24 @@ static bool serves_load_without_faults(const struct theatre *theatre)
 	return serves;
 }
 
-bool livelock_confirmed(const struct theatre *theatre, const struct drain *from)
+/* Performs the test, and returns the clause of livelock_explains(). A cluster that serves the load
+ * without faults is not overloaded. Any other may be, unless it also fails without delays. */
+static const char *confirm_livelock(const struct theatre *theatre, struct load_test test,
+				    bool control_serves)
 {
-	const request_id next = request_name(workload_counts(theatre->world)->invoked + 1, 0);
-	struct load_test test = {.backlog = greater(from->completed - from->stop, 0),
-				 .heals = from->before_heal};
-
-	/* The control is the shorter repetition, and an overloaded system fails it. */
-	if (!serves_load_without_faults(theatre))
-		return false;
-	/* A server's clients wait, so that a late result is visible. */
+	test.is_fast = !control_serves;
 	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
-							 .stop = from->stop,
-							 .patient_from = from->id ? from->id : next,
+							 .stop = test.stop,
+							 .patient_from = test.request,
 							 .heals_all = test.heals,
 							 .awaits_response = true,
 							 .resume = watch_for_work,
 							 .state = &test,
 							 .size = sizeof(test)});
-	return test.does_no_work;
+	if (!test.is_stuck)
+		return NULL;
+	return control_serves ? "although the cluster serves that load without faults"
+			      : "even with fast disks and links";
 }
 
 /* Returns the last operation before the heal if the cluster had stalled by then, or else 0. Sets
@@ -202,29 +237,77 @@ static request_id stall_at_heal(struct theatre *theatre, nanoseconds *since)
 	return suspects == SUSPECT_REQUESTS ? last : 0;
 }
 
+/* Describes the test for a stall at the heal, which had ended by `recovered`. Its `request` is 0 if
+ * there was none. `since` is as in stall_at_heal(). */
+static struct load_test plan_heal_test(struct theatre *theatre, nanoseconds recovered,
+				       nanoseconds *since)
+{
+	const nanoseconds healed = theatre->result->healed;
+
+	if (!healed || scenario_overload_reason(theatre->scenario))
+		return (struct load_test){0};
+	return (struct load_test){.stop = healed,
+				  .backlog = greater(recovered - healed, 0),
+				  .request = stall_at_heal(theatre, since),
+				  .heals = true};
+}
+
+const char *livelock_explains(struct theatre *theatre, const struct drain *drain, bool heals)
+{
+	const request_id next = request_name(workload_counts(theatre->world)->invoked + 1, 0);
+	const bool control_serves = serves_load_without_faults(theatre);
+	const struct load_test at_miss = {.stop = drain->stop,
+					  .backlog = greater(drain->completed - drain->stop, 0),
+					  .request = drain->id ? drain->id : next,
+					  .quorum = drain->quorum,
+					  .heals = heals};
+	const char *clause = confirm_livelock(theatre, at_miss, control_serves);
+	nanoseconds since;
+
+	/* The backlog of a livelock may outlast a bound after the heal. */
+	const struct load_test at_heal = plan_heal_test(theatre, drain->completed, &since);
+
+	return clause || !at_heal.request ? clause
+					  : confirm_livelock(theatre, at_heal, control_serves);
+}
+
+/* Returns the time of the first success after the heal, or else of the last late result. */
+static nanoseconds recovery_time(const struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	nanoseconds first = last_result(world);
+
+	for (size_t i = history_count(world);
+	     i-- > 0 && history_at(world, i)->time > theatre->result->healed;)
+		if (history_at(world, i)->type == HISTORY_OK)
+			first = history_at(world, i)->time;
+	return first;
+}
+
 void livelock_check_heal(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	const struct scenario *scenario = theatre->scenario;
-	const nanoseconds healed = theatre->result->healed;
 	const bool has_passed = !world->stop && !theatre->result->cut_short &&
 				!theatre->options->unjudged && !check_convicted(world);
 	char time[TIME_TEXT_MAX];
-	nanoseconds since;
+	nanoseconds since = 0;
 
-	if (!healed || !has_passed || last_result(world) <= healed ||
-	    scenario_overload_reason(scenario) || liveness_exemption(world, scenario))
+	if (!theatre->result->healed || !has_passed ||
+	    last_result(world) <= theatre->result->healed ||
+	    liveness_exemption(world, theatre->scenario))
 		return;
-	const struct drain heal = {
-		.id = stall_at_heal(theatre, &since), .stop = healed, .before_heal = true};
+	const struct load_test test = plan_heal_test(theatre, recovery_time(theatre), &since);
+	const char *control = test.request ? confirm_livelock(theatre, test,
+							      serves_load_without_faults(theatre))
+					   : NULL;
 
-	if (!heal.id || !livelock_confirmed(theatre, &heal))
+	if (!control)
 		return;
 	check_count(world, JUDGE_PROGRESS, 1);
 	slowness_report(
 		world, (struct missed_bound){.is_stuck = true}, RULE_LIVELOCK,
-		"no operation succeeded from %s until the heal stopped the load. If the load "
-		"continues, the healed cluster commits, applies and serves nothing for %d "
-		"protocol timeouts, although it serves that load without faults",
-		since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES);
+		"no operation succeeded from %s until the heal stopped the load. This is a "
+		"livelock: if the load continues, no node commits, applies or serves anything "
+		"for %d protocol timeouts, %s",
+		since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES, control);
 }

@@ -7,11 +7,11 @@
 
 #include "sim/run/experiments/drain.h"
 
-/* Repeats the run until `from->stop`, and continues its load. Returns true if no node then commits,
- * applies or serves a request for a whole liveness bound, although all delays are below the
- * shortest timeout, and the cluster serves the same load without faults. `from` is the experiment
- * that the system has passed without load, so its duration is that of any invisible backlog. */
-bool livelock_confirmed(const struct theatre *theatre, const struct drain *from);
+/* Repeats the run with its load continuing, from the end of a drain's load or from a stall at the
+ * heal. `heals` ends all faults at the former. In a livelock, no node then commits, applies or
+ * serves a request for a whole liveness bound. Returns a static clause on the evidence against
+ * overload, or NULL if there is no livelock. The system must have passed `drain`. */
+const char *livelock_explains(struct theatre *theatre, const struct drain *drain, bool heals);
 
 /* The heal stops the workload, which may end a livelock before any bound is missed. This reports
  * one if the healthy cluster had stopped serving by then. Call it inside world_enter(), after the

@@ -9,6 +9,8 @@
 #include "sim/run/written.h"
 #include "sim/search/workers/child.h"
 
+enum { FURTHER_EVENTS = 4000000, FURTHER_PROGRAM_EVENTS = 200000 };
+
 struct repetition_call {
 	const struct theatre *original;
 	const struct repetition *repetition;
@@ -33,6 +35,9 @@ static void repeat_in_child(int parent, void *context)
 	struct run_options options = {.seed = call->original->setup.seed,
 				      .closely = repetition->closely,
 				      .duration_max = repetition->stop,
+				      .reduced_budget = original->reduced_budget,
+				      .on_suspicion = original->on_suspicion,
+				      .limits = original->limits,
 				      .unjudged = !repetition->checks_safety,
 				      .goes_on = continue_after_violation,
 				      .repetition = repetition};
@@ -99,6 +104,15 @@ void repetition_resume(struct world *world, void *context)
 	theatre->options = &unlimited;
 	theatre->result->cut_short = false;
 	repetition->resume(theatre, repetition->state);
+}
+
+void repetition_extend_limit(struct theatre *theatre)
+{
+	const bool is_program = theatre->scenario->traits.out_of_process;
+
+	assert(theatre->options->repetition);
+	run_bound_events(theatre, theatre->world->events +
+					  (is_program ? FURTHER_PROGRAM_EVENTS : FURTHER_EVENTS));
 }
 
 struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links)

@@ -38,6 +38,9 @@ bool repetition_perform(const struct theatre *theatre, const struct repetition *
 /* Calls `resume`. It is a body for world_enter(), with the theatre as its context. */
 void repetition_resume(struct world *world, void *context);
 
+/* In a repetition: allows 4 million further events, or 200,000 of a program. */
+void repetition_extend_limit(struct theatre *theatre);
+
 /* Returns a copy of the run's scenario without faults, which is valid until the next call. With
  * `reliable_links`, all links are alike, and neither lose, change nor reorder messages. */
 struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links);

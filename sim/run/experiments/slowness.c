@@ -4,10 +4,11 @@
 #include <stdarg.h>
 
 #include "sim/base/compare.h"
+#include "sim/base/cut.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/delays.h"
 #include "sim/run/experiments/drain.h"
 #include "sim/run/experiments/livelock.h"
-#include "sim/run/experiments/slow_disks.h"
 
 /* The argument of slowness_report(), during that call. */
 static const struct missed_bound *reported_miss(const struct theatre *theatre)
@@ -53,7 +54,10 @@ static bool plan_drain(const struct theatre *theatre, const struct violation *vi
 	if (miss->is_stuck || violation->rule_id == RULE_FINAL_CHECK_FAILED ||
 	    violation->rule_id == RULE_MEMBERSHIP_STUCK || theatre->stepped)
 		return false;
-	*drain = (struct drain){.id = miss->request, .stop = miss->stop};
+	*drain = (struct drain){.id = miss->request,
+				.stop = miss->stop,
+				.quorum = miss->quorum,
+				.needs_proof = violation->judge != JUDGE_RESPONSIVENESS};
 	if (violation->request)
 		drain->id = violation->request;
 	else if (violation->judge == JUDGE_USEFULNESS ||
@@ -70,41 +74,69 @@ static bool plan_drain(const struct theatre *theatre, const struct violation *vi
 	return is_recovery || invocation;
 }
 
-/* Adds the result of an experiment that the system has passed to the violation's message. */
-static void describe_slowness(const struct drain *drain, const char *change,
-			      struct violation *violation)
+/* Describes the drain with fast disks that follows a failed one. Returns false if none applies. A
+ * recovery says nothing about a single request that was held or dropped. */
+static bool plan_fast_disks(const struct theatre *theatre, struct drain *drain)
 {
-	const size_t length = strlen(violation->sentence);
+	const struct missed_bound *miss = reported_miss(theatre);
+	const bool lacks_progress = drain->goal == DRAIN_RECOVERY && !theatre->world->healed;
+
+	if (!miss->slow_leader &&
+	    !((miss->unsettled || lacks_progress) && delays_have_slow_syncs(theatre)))
+		return false;
+	drain->goal = DRAIN_FAST_DISKS;
+	drain->before_heal = miss->slow_leader;
+	drain->completed = 0;
+	drain->proof = (struct proof){0};
+	if (miss->unsettled)
+		drain->stop = theatre->world->now - 1;
+	return true;
+}
+
+/* Writes a clause on the experiment that the system has passed. */
+static void describe_slowness(const struct drain *drain, char *text, size_t size)
+{
+	const char *change = "without requests";
 	char stop[TIME_TEXT_MAX], completed[TIME_TEXT_MAX], nodes[SET_TEXT_MAX];
 
-	snprintf(violation->sentence + length, SENTENCE_MAX - length,
-		 "; the system is slow, not stuck: %s after %s, it finished by %s%s%s", change,
-		 time_text(drain->stop, stop), time_text(drain->completed, completed),
+	if (drain->goal == DRAIN_FAST_DISKS)
+		change = drain->before_heal ? "without its slow leader's faults"
+					    : "with fast disks";
+	snprintf(text, size, "; the system is slow, not stuck: %s after %s, it finished by %s%s%s",
+		 change, time_text(drain->stop, stop), time_text(drain->completed, completed),
 		 drain->syncing ? ", after a long fsync of " : "",
 		 drain->syncing ? set_text(drain->syncing, nodes) : "");
 }
 
 /* Performs the experiments for a planned drain, and adds their result to the message. */
-static bool is_slow(const struct theatre *theatre, struct drain *drain, struct violation *violation)
+static bool is_slow(struct theatre *theatre, struct drain *drain, struct violation *violation)
 {
-	const size_t length = strlen(violation->sentence);
-	const struct missed_bound *miss = reported_miss(theatre);
-	const char *change = "without requests";
+	char *end = violation->sentence + strlen(violation->sentence);
+	const size_t room = SENTENCE_MAX - strlen(violation->sentence);
 
-	if (!drain_completes(theatre, drain)) {
-		if (!slow_disks_explain(theatre, miss, drain))
+	while (!drain_completes(theatre, drain)) {
+		if (drain->proof.refutation[0])
+			cut_format(end, room,
+				   "; slowness does not explain this: in a repetition without load "
+				   "or delays, %s",
+				   drain->proof.refutation);
+		if (drain->goal == DRAIN_FAST_DISKS || drain->proof.is_unsafe ||
+		    !plan_fast_disks(theatre, drain))
 			return false;
-		change = miss->slow_leader ? "without its slow leader's faults" : "with fast disks";
 	}
-	drain->before_heal = miss->slow_leader;
-	if (violation->judge == JUDGE_RESPONSIVENESS || !livelock_confirmed(theatre, drain)) {
-		describe_slowness(drain, change, violation);
-		return true;
-	}
-	snprintf(violation->sentence + length, SENTENCE_MAX - length,
-		 "; this is a livelock: it ends with the load, but until then no node commits, "
-		 "applies or serves anything");
-	return false;
+	/* A slow leader must not count as a livelock either. */
+	const bool heals = reported_miss(theatre)->slow_leader;
+	const char *control = drain->needs_proof ? livelock_explains(theatre, drain, heals) : NULL;
+
+	if (control)
+		snprintf(end, room,
+			 "; this is a livelock: it ends with the load, but until then no node "
+			 "commits, "
+			 "applies or serves anything, %s",
+			 control);
+	else
+		describe_slowness(drain, end, room);
+	return !control;
 }
 
 bool slowness_excuses(struct world *world, struct violation *violation)
@@ -125,12 +157,15 @@ bool slowness_excuses(struct world *world, struct violation *violation)
 	return !stands;
 }
 
-bool slowness_excuses_operation(struct world *world, request_id id)
+bool slowness_excuses_operation(struct world *world, request_id id, bool skips_checks)
 {
 	const struct theatre *theatre = theatre_of(world);
 	const struct violation miss = {.judge = JUDGE_USEFULNESS, .request = id};
 	struct drain drain = {0};
 
-	return theatre->sample && !theatre->options->unjudged && !theatre->options->repetition &&
-	       plan_drain(theatre, &miss, &drain) && drain_completes(theatre, &drain);
+	if (!theatre->sample || theatre->options->unjudged || theatre->options->repetition ||
+	    !plan_drain(theatre, &miss, &drain))
+		return false;
+	drain.needs_proof = skips_checks;
+	return drain_completes(theatre, &drain);
 }

@@ -12,6 +12,7 @@
 struct missed_bound {
 	request_id request; /* The operation that failed, unless check_request() has named it. */
 	nanoseconds stop;   /* The time at which a drain must end the load. */
+	uint64_t quorum;    /* The healthy, connected nodes that have made no progress. */
 	bool is_stuck;      /* An experiment or a declaration has ruled out slowness. */
 	bool unsettled;     /* The wait after the heal has missed its bound. */
 	bool slow_leader;   /* A leader that a fault has slowed may explain the lack of progress. */
@@ -23,7 +24,8 @@ seldom_called void slowness_report(struct world *world, struct missed_bound miss
 
 /* For `is_slow` of struct check_setup. */
 bool slowness_excuses(struct world *world, struct violation *violation);
-/* Returns whether the run was sampled, and this operation without a result was only slow. */
-bool slowness_excuses_operation(struct world *world, request_id id);
+/* Returns whether the run was sampled, and this operation without a result was only slow. If the
+ * excuse `skips_checks` of the run, the system must pass them in the repetition. */
+bool slowness_excuses_operation(struct world *world, request_id id, bool skips_checks);
 
 #endif
