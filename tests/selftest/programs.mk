@@ -9,8 +9,9 @@ $(BUILD)/programs/$(DEFECTS)/plugin.so: $(addprefix tests/$(DEFECTS)/,plugin.c d
 
 AWKWARD  := selftest/awkward
 FIXTURES += $(addprefix $(BUILD)/programs/$(AWKWARD)/,program plugin.so blocking.so)
-$(BUILD)/programs/$(AWKWARD)/program: $(addprefix tests/$(AWKWARD)/,program.c replica.c replica.h)
+$(BUILD)/programs/$(AWKWARD)/program: $(addprefix tests/$(AWKWARD)/,program.c replica.c replica.h) \
+		tests/$(DEFECTS)/defect.h
 	@mkdir -p $(@D) && cc -D_GNU_SOURCE -I. -o $@ $(filter %.c,$^) -ljansson
 $(addprefix $(BUILD)/programs/$(AWKWARD)/,plugin.so blocking.so): \
-		$(addprefix tests/$(AWKWARD)/,plugin.c replica.c replica.h) sim/ordeal.h
+		$(addprefix tests/$(AWKWARD)/,plugin.c replica.c replica.h) tests/$(DEFECTS)/defect.h sim/ordeal.h
 	@mkdir -p $(@D) && cc -I. $(if $(filter blocking.so,$(@F)),-DBLOCKS=1) -shared -fPIC -o $@ $(filter %.c,$^)

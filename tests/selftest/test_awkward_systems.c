@@ -11,14 +11,10 @@
 
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
-#include "tests/selftest/awkward/replica.h"
+#include "tests/selftest/awkward_scenario.h"
 #include "tests/tests.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
-enum kind { PLUGIN, EXTERNAL, MAELSTROM, SERVER };
-/* A Maelstrom program cannot declare its timeouts. Ordeal assumes half of this to all of it. */
-enum { MAELSTROM_TIMEOUT_MS = 1000 };
 
 static const struct {
 	const char *name;
@@ -36,7 +32,7 @@ static const struct {
 };
 
 struct test_case {
-	enum kind kind;
+	enum awkward_kind kind;
 	struct design design;
 	char name[60];
 	uLong hash;
@@ -45,38 +41,6 @@ struct test_case {
 static struct totals {
 	unsigned systems, strict_passes, false_alarms, inconclusive, false_passes;
 } totals;
-
-static void write_system(FILE *file, enum kind kind, const struct design *design)
-{
-	char words[100];
-
-	snprintf(words, sizeof(words), "%ld %ld %ld %ld %ld", design->capacity, design->queueing,
-		 design->boot_ms, design->failover_ms, design->dropping);
-	fprintf(file, "cluster:\n  nodes: %d\n", design->failover_ms ? 3 : 1);
-	if (kind == PLUGIN)
-		fprintf(file,
-			"  app: register\n  protocol: ./plugin.so\n  options: {capacity: %ld, "
-			"queueing: %ld, boot_ms: %ld, failover_ms: %ld, dropping: %ld}\n",
-			design->capacity, design->queueing, design->boot_ms, design->failover_ms,
-			design->dropping);
-	else if (kind == EXTERNAL)
-		fprintf(file, "  app: register\n  exec: ./program external %s <&3 >&4\n", words);
-	else if (kind == MAELSTROM)
-		fprintf(file,
-			"maelstrom:\n  command: ./program maelstrom %s\n"
-			"  faults: [partition, kill, pause, clock, loss]\n",
-			words);
-	else
-		fprintf(file,
-			"server:\n  command: ./program {{id}} %s\n  ports: {client: 7000}\n"
-			"  ready: ready\n  roles: {leader: 'leads ([0-9]+)', follower: follows}\n"
-			"  client: {type: http, read: {path: '/{{key}}/0', refused: ^503},\n"
-			"    write: {path: '/{{key}}/{{value}}', refused: ^503}}\n"
-			"  survives: {disk_errors: false}\n  timeout: %ldms\n",
-			words, design_timeout(design) / NS_PER_MS);
-	if (kind == SERVER && design->failover_ms)
-		fprintf(file, "  shortest_timeout: %ldms\n", design->failover_ms / 2);
-}
 
 /* Returns the exit status of a search. The sampler chooses the load, the delays and the faults.
  * PATH hides gnuplot, whose diagram of a finding costs more than the search. */
@@ -93,7 +57,7 @@ static int fuzz(const struct test_case *test, bool strict)
 		 kinds[test->kind].runs, test->hash);
 	fprintf(file, "# %s\nscenario: 1\nname: s\nworkload: {keys: %d%s}\nrun: {strict: %s}\n",
 		command, STORE_KEYS, skew, strict ? "true" : "false");
-	write_system(file, test->kind, &test->design);
+	awkward_write_system(file, test->kind, &test->design);
 	fclose(file);
 	shell_file("s.yaml", text);
 	const int status = shell(command);
@@ -172,7 +136,7 @@ static bool is_selected(const struct test_case *test, const char *only)
 	       (!only && test->hash % 100 < samples_count(0, 0, 100));
 }
 
-static void cross(enum kind kind)
+static void cross(enum awkward_kind kind)
 {
 	const char *only = getenv("ONLY_CASE");
 	struct test_case test = {.kind = kind};
@@ -212,7 +176,7 @@ static void servers(void)
 	cross(SERVER);
 }
 
-static int rotate(enum kind kind, int64_t dropping, const char *options)
+static int rotate(enum awkward_kind kind, int64_t dropping, const char *options)
 {
 	char text[1000];
 	FILE *file = fmemopen(text, sizeof(text), "w");
@@ -221,7 +185,8 @@ static int rotate(enum kind kind, int64_t dropping, const char *options)
 		"scenario: 1\nname: s\nrun: {duration: 2s, leader_rotations: 6}\n"
 		"workload: {keys: %d, skew: scrambled_zipf, rate: 20/s, arrival: constant}\n",
 		STORE_KEYS);
-	write_system(file, kind, &(struct design){500, FAIR, 100, MAELSTROM_TIMEOUT_MS, dropping});
+	awkward_write_system(file, kind,
+			     &(struct design){500, FAIR, 100, MAELSTROM_TIMEOUT_MS, dropping});
 	fclose(file);
 	shell_file("s.yaml", text);
 	snprintf(text, sizeof(text), "PATH=. $ORDEAL run s.yaml --no-plots %s", options);
@@ -234,7 +199,7 @@ static void diverged_followers(void)
 	shell_begin();
 	EQUAL(shell("cp $BUILT/selftest/awkward/* ."), 0);
 	for (unsigned i = PLUGIN; i <= SERVER + 1; i++) {
-		const enum kind kind = i > SERVER ? SERVER : i;
+		const enum awkward_kind kind = i > SERVER ? SERVER : i;
 		const char *options = i > SERVER ? "--set server.roles=null" : "";
 		unsigned detected = 0, last = 0;
 
@@ -262,8 +227,8 @@ static void a_silent_backlog_outlasts_many_heartbeats(void)
 	      "workload: {clients: 3, keys: 4, rate: 27/s, arrival: poisson, patience: 300ms,\n"
 	      "  mix: {read: 67%, write: 33%}, timeout: 13s}\n",
 	      file);
-	write_system(file, SERVER,
-		     &(struct design){.capacity = 5, .boot_ms = 100, .failover_ms = 100});
+	awkward_write_system(file, SERVER,
+			     &(struct design){.capacity = 5, .boot_ms = 100, .failover_ms = 100});
 	fclose(file);
 	shell_begin();
 	shell_file("s.yaml", text);
@@ -273,14 +238,14 @@ static void a_silent_backlog_outlasts_many_heartbeats(void)
 }
 
 /* Fuzzes a scenario with these settings and this system. Returns the exit status. */
-static int fuzz_with(const char *settings, enum kind kind, const struct design *design,
+static int fuzz_with(const char *settings, enum awkward_kind kind, const struct design *design,
 		     const char *options)
 {
 	char text[1500];
 	FILE *file = fmemopen(text, sizeof(text), "w");
 
 	fprintf(file, "scenario: 1\nname: s\n%s", settings);
-	write_system(file, kind, design);
+	awkward_write_system(file, kind, design);
 	fclose(file);
 	shell_file("s.yaml", text);
 	snprintf(text, sizeof(text),
@@ -289,7 +254,7 @@ static int fuzz_with(const char *settings, enum kind kind, const struct design *
 }
 
 /* The load is light, because a livelock must last for 30 protocol timeouts. */
-static void livelock(enum kind kind, unsigned shrink_budget)
+static void livelock(enum awkward_kind kind, unsigned shrink_budget)
 {
 	static const char *const retries[] = {[PLUGIN] = ", backoff: 100ms",
 					      [EXTERNAL] = ", backoff: 100ms",

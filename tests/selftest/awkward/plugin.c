@@ -30,6 +30,8 @@ void host_respond(const struct replica *replica, const struct job *job)
 
 	if (job->outcome == JOB_NOT_EXECUTED)
 		env_redirect(env_current(), (request_id)job->id, (process_id)next);
+	else if (job->outcome == JOB_REFUSED)
+		env_refuse(env_current(), (request_id)job->id);
 	else if (job->outcome == JOB_UNKNOWN)
 		env_session_over(env_current(), (request_id)job->id);
 	else

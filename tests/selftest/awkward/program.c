@@ -90,8 +90,9 @@ static void respond_external(const struct replica *replica, const struct job *jo
 	if (job->outcome == JOB_NOT_EXECUTED)
 		EFFECT("{s:s, s:I, s:I}", "redirect", "id", job->id, "to",
 		       replica->leader == NO_LEADER ? replica->self : replica->leader);
-	else if (job->outcome == JOB_UNKNOWN)
-		EFFECT("{s:s, s:I}", "abandon", "id", job->id);
+	else if (job->outcome == JOB_UNKNOWN || job->outcome == JOB_REFUSED)
+		EFFECT("{s:s, s:I}", job->outcome == JOB_UNKNOWN ? "abandon" : "refuse", "id",
+		       job->id);
 	else if (job->type == JOB_READ)
 		EFFECT("{s:s, s:I, s:I}", "reply", "id", job->id, "value", job->value);
 	else
@@ -102,8 +103,10 @@ static void respond_external(const struct replica *replica, const struct job *jo
 static void respond_maelstrom(const struct job *job)
 {
 	static const char *const types[] = {"read_ok", "write_ok", "cas_ok"};
-	static const int codes[] = {
-		[JOB_MISMATCH] = 22, [JOB_NOT_EXECUTED] = 11, [JOB_UNKNOWN] = 13};
+	static const int codes[] = {[JOB_MISMATCH] = 22,
+				    [JOB_NOT_EXECUTED] = 11,
+				    [JOB_UNKNOWN] = 13,
+				    [JOB_REFUSED] = 14};
 	const int code = job->outcome == JOB_DONE && !job->value ? 20 : codes[job->outcome];
 	json_t *body = json_pack("{s:s, s:I}", "type", code ? "error" : types[job->type],
 				 "in_reply_to", job->id >> 16);
@@ -116,8 +119,10 @@ static void respond_maelstrom(const struct job *job)
 
 static void respond_http(const struct job *job)
 {
-	static const int codes[] = {
-		[JOB_DONE] = 200, [JOB_NOT_EXECUTED] = 503, [JOB_UNKNOWN] = 500};
+	static const int codes[] = {[JOB_DONE] = 200,
+				    [JOB_NOT_EXECUTED] = 503,
+				    [JOB_UNKNOWN] = 500,
+				    [JOB_REFUSED] = 503};
 	const int socket = (int)(job->id % SOCKETS_MAX);
 	char text[100];
 	const int size = snprintf(

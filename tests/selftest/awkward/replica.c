@@ -7,7 +7,8 @@
 
 #include <string.h>
 
-enum { NODES = 3, HEARTBEATS_PER_FAILOVER = 6 };
+enum { NODES = 3, HEARTBEATS_PER_FAILOVER = 6, POSTPONEMENTS_MAX = 2 };
+enum { WRONG_VALUE = 987654, BURST_MAX = 30 };
 enum packet_type { POLL, SUPPORT, PREPARE, PROMISE, ACCEPT, ACCEPTED, FORWARD, RESULT };
 
 static int64_t failover(const struct replica *replica)
@@ -40,6 +41,39 @@ static void respond(const struct replica *replica, struct job job, enum job_outc
 		send_packet(replica, job.origin, RESULT, &job);
 }
 
+/* Returns how the node treats the job. ONE_REQUEST and ONE_CHILD count the leader's arrivals. */
+static enum defect_mode defect_of(const struct replica *replica, const struct job *job)
+{
+	const int64_t code = replica->design.dropping - DEFECTIVE;
+
+	if (code < 0 || !replica->restarted)
+		return WORKS;
+	return defect_mode_of(
+		&(struct defect){.scope = code / 10 % 10, .mode = code % 10, .node = 1},
+		(struct defect_request){.node = replica->self + 1,
+					.number = replica->arrivals,
+					.has_key = job->key == DEFECT_KEY,
+					.has_operation = job->type == code / 100,
+					.is_spent = replica->defect_spent});
+}
+
+/* Returns whether the node refuses or ignores the job. */
+static bool rejects(struct replica *replica, const struct job *job)
+{
+	const bool is_close = replica->now <
+			      replica->arrived_at + design_service_time(&replica->design);
+
+	replica->close_arrivals = is_close ? replica->close_arrivals + 1 : 0;
+	const bool sheds = replica->design.dropping == SHEDS && replica->close_arrivals > BURST_MAX;
+	const enum defect_mode mode = sheds ? REFUSES : defect_of(replica, job);
+
+	replica->arrived_at = replica->now;
+	if (mode == REFUSES)
+		respond(replica, *job, JOB_REFUSED);
+	replica->defect_spent |= mode != WORKS;
+	return mode == REFUSES || mode == HANGS;
+}
+
 static void enqueue(struct replica *replica, struct job job)
 {
 	const int64_t dropping = replica->design.dropping;
@@ -47,7 +81,11 @@ static void enqueue(struct replica *replica, struct job job)
 				       ? replica->executed + replica->in_service
 				       : replica->count;
 
-	if ((dropping == DROPS_TENTH && ++replica->arrivals % 10 == 0) ||
+	replica->arrivals++;
+	if (dropping == DEBOUNCES ||
+	    (dropping == DEBOUNCES_BRIEFLY && replica->postponements++ < POSTPONEMENTS_MAX))
+		replica->done_at = replica->now + design_service_time(&replica->design);
+	if (rejects(replica, &job) || (dropping == DROPS_TENTH && replica->arrivals % 10 == 0) ||
 	    (dropping == DROPS_BUSY_READS && job.type == JOB_READ && replica->count))
 		return;
 	if (replica->count == QUEUE_MAX) {
@@ -66,6 +104,12 @@ static void restart_election_timer(struct replica *replica)
 	replica->timeout_at = replica->now + half + half / 1000 * (host_random() % 1000);
 }
 
+static bool is_node_defective(const struct replica *replica)
+{
+	return replica->design.dropping >= DEFECTIVE &&
+	       replica->design.dropping / 10 % 10 == ONE_NODE;
+}
+
 void replica_request(struct replica *replica, struct job job)
 {
 	const bool awaits_leader = replica->role != LEADING && replica->role != BOOTING;
@@ -76,6 +120,8 @@ void replica_request(struct replica *replica, struct job job)
 	job.origin = replica->self;
 	if (replica->role == LEADING)
 		enqueue(replica, job);
+	else if (is_node_defective(replica) && rejects(replica, &job))
+		return;
 	else if (replica->forwards && replica->leader != NO_LEADER && !livelocks)
 		send_packet(replica, replica->leader, FORWARD, &job);
 	else
@@ -123,8 +169,9 @@ static void replicate(struct replica *replica)
 
 static void execute(struct replica *replica, struct job *job)
 {
-	struct store *store = &replica->disk.store;
+	struct registers *store = &replica->disk.store;
 	int64_t *value = &store->values[job->key];
+	const enum defect_mode defect = defect_of(replica, job);
 
 	job->version = ++store->version;
 	job->outcome = job->type == JOB_CAS && *value != job->expected ? JOB_MISMATCH : JOB_DONE;
@@ -132,7 +179,9 @@ static void execute(struct replica *replica, struct job *job)
 	if (job->type == JOB_READ)
 		job->value = replica->diverged[job->key] ? 0 : *value;
 	else if (job->outcome == JOB_DONE)
-		*value = job->value;
+		*value = defect == LOSES ? 0 : job->value;
+	if (job->type == JOB_READ && defect != WORKS)
+		job->value = defect == LIES ? WRONG_VALUE : 0;
 }
 
 static void serve(struct replica *replica)
@@ -146,8 +195,11 @@ static void serve(struct replica *replica)
 
 		replica->in_service = waiting < most ? waiting : most;
 		replica->done_at = replica->now + design_service_time(&replica->design);
+		replica->postponements = 0;
 	}
-	if ((replica->executed && replica->jobs[0].version > replica->sent_version) ||
+	const bool defers = replica->design.dropping == SYNCS_WHEN_IDLE && replica->in_service;
+
+	if ((replica->executed && !defers && replica->jobs[0].version > replica->sent_version) ||
 	    (failover(replica) && replica->now >= replica->heartbeat_at))
 		replicate(replica);
 }
@@ -178,9 +230,9 @@ static void promise(struct replica *replica, int64_t ballot)
 }
 
 /* Returns whether `store` was newer than the node's own. */
-static bool adopt(struct replica *replica, const struct store *store)
+static bool adopt(struct replica *replica, const struct registers *store)
 {
-	struct store *own = &replica->disk.store;
+	struct registers *own = &replica->disk.store;
 
 	if (store->ballot == own->ballot ? store->version <= own->version
 					 : store->ballot < own->ballot)
@@ -248,7 +300,11 @@ void replica_receive(struct replica *replica, const struct packet *packet)
 	} else if (type == ACCEPTED && replica->role == LEADING &&
 		   packet->store.ballot == replica->disk.promised) {
 		replica->timeout_at = replica->now + failover(replica);
-		commit(replica, packet->store.version);
+		replica->acknowledged[packet->from] = packet->store.version;
+		if (replica->design.dropping != AWAITS_EVERY_NODE ||
+		    replica->acknowledged[NODES - replica->self - packet->from] >=
+			    packet->store.version)
+			commit(replica, packet->store.version);
 	} else if (type == FORWARD) {
 		on_forward(replica, packet);
 	} else if (type == RESULT) {
@@ -276,6 +332,7 @@ int64_t replica_advance(struct replica *replica)
 {
 	if (!replica->timeout_at) {
 		replica->leader = NO_LEADER;
+		replica->restarted = replica->disk.promised != 0;
 		replica->timeout_at = replica->now + replica->design.boot_ms * NS_PER_MS;
 	}
 	if (replica->now >= replica->timeout_at)

@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "tests/selftest/defects/defect.h"
+
 enum { STORE_KEYS = 4, BATCH_SIZE = 4, QUEUE_MAX = 4096, NS_PER_MS = 1000000, NO_LEADER = -1 };
 
 /* Oldest first, newest first, or in batches that take as long whether they are full or not. */
@@ -21,6 +23,17 @@ enum { DIVERGES = 100 };
  * restarts its election timer, so no failover happens under load. With WEDGES, a leader that has
  * lost its lease ignores all packets until it restarts. */
 enum { LIVELOCKS = 200, WEDGES };
+/* These values of `dropping` need no fault. */
+enum {
+	DEBOUNCES = 300,   /* Each request restarts the timer of the batch in service. */
+	DEBOUNCES_BRIEFLY, /* Likewise, but only twice for each batch. */
+	SYNCS_WHEN_IDLE,   /* Only a heartbeat or an empty queue triggers the replication. */
+	SHEDS,             /* It refuses all requests during a lasting overload. */
+	AWAITS_EVERY_NODE, /* A commit needs both followers. */
+};
+/* With a `dropping` of DEFECTIVE + 100 * job type + 10 * scope + mode, a node that has restarted
+ * has that defect of defect.h. ONE_NODE is the first node. */
+enum { DEFECTIVE = 1000 };
 
 struct design {
 	int64_t capacity; /* Requests per second. */
@@ -30,7 +43,7 @@ struct design {
 };
 
 enum job_type { JOB_READ, JOB_WRITE, JOB_CAS };
-enum job_outcome { JOB_DONE, JOB_MISMATCH, JOB_NOT_EXECUTED, JOB_UNKNOWN };
+enum job_outcome { JOB_DONE, JOB_MISMATCH, JOB_NOT_EXECUTED, JOB_UNKNOWN, JOB_REFUSED };
 
 /* A client's request. `origin` is the node that received it. A read stores its result in `value`.
  */
@@ -38,18 +51,18 @@ struct job {
 	int64_t id, origin, type, key, value, expected, outcome, version;
 };
 
-struct store {
+struct registers {
 	int64_t ballot, version, values[STORE_KEYS];
 };
 
 struct durable {
 	int64_t promised;
-	struct store store;
+	struct registers store;
 };
 
 struct packet {
 	int64_t type, from, ballot, nonce;
-	struct store store;
+	struct registers store;
 	struct job job;
 };
 
@@ -64,8 +77,9 @@ struct replica {
 	int64_t leader, heard_at, timeout_at, heartbeat_at, done_at, sent_version;
 	/* `jobs` has those that await replication, then those in service, and then the queue. */
 	unsigned executed, in_service, count;
-	unsigned arrivals, writes, forwarded;
-	bool diverged[STORE_KEYS], wedged;
+	unsigned arrivals, writes, forwarded, postponements, close_arrivals;
+	int64_t arrived_at, acknowledged[3]; /* The last request's time, and each node's version. */
+	bool diverged[STORE_KEYS], wedged, restarted, defect_spent;
 	struct job jobs[QUEUE_MAX];
 	int64_t nonces[QUEUE_MAX]; /* Of the latest forwarded requests. */
 };
