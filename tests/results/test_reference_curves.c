@@ -3,9 +3,10 @@
 #include "sim/tables/log.h"
 #include "tests/tests.h"
 
-/* Expects one point at 3 nodes with the value `y` and the warning `message`, or that error if `y`
- * is 0. */
-static void expect_point(const char *plot, const char *text, double y, const char *message)
+/* Expects a first series with one point at 3 nodes with the value `y`, and the warning `message`;
+ * or that error if `y` is 0. */
+static void expect_series(const char *plot, const char *text, const char *name, double y,
+			  const char *message)
 {
 	static const char *const values[] = {"3", "5"};
 	static const struct sweep_plot_parameter nodes = {
@@ -22,7 +23,7 @@ static void expect_point(const char *plot, const char *text, double y, const cha
 
 	EQUAL(valid, y > 0);
 	if (valid) {
-		CU_ASSERT_STRING_EQUAL(reference.series->name, "a");
+		CU_ASSERT_STRING_EQUAL(reference.series->name, name);
 		EQUAL(reference.series->points.count, 1);
 		CU_ASSERT_DOUBLE_EQUAL(reference.series->points.list->x.value, 3, 0);
 		CU_ASSERT_DOUBLE_EQUAL(reference.series->points.list->y.value, y, y * 1e-9);
@@ -33,6 +34,11 @@ static void expect_point(const char *plot, const char *text, double y, const cha
 	EQUAL(!*error, !*message);
 	fclose(log);
 	reference_free(&reference);
+}
+
+static void expect_point(const char *plot, const char *text, double y, const char *message)
+{
+	expect_series(plot, text, "a", y, message);
 }
 
 static void rates_have_the_unit_of_their_heading(void)
@@ -64,12 +70,14 @@ static void durations_need_a_unit(void)
 	expect_point(plot, "", 0, "expected a header");
 }
 
-static void an_ambiguous_layout_needs_the_option(void)
+static void an_ambiguous_layout_is_long_with_a_warning(void)
 {
 	static const char plot[] = "throughput vs nodes";
 
-	expect_point(plot, "nodes,a,b\n3,12,9\n", 0, "r.csv:1: the first column may hold x");
-	expect_point(plot, "servers,a,b\n3,12,9\n5,8,7\n", 0, "layout=wide");
+	expect_point(plot, "nodes,x,y\na,3,12\n", 12, "r.csv:1: warning: assuming the columns");
+	expect_series(plot, "\nyear,load,rate\n2014,3,12\n2019,5,7\n", "2014", 12, "layout=wide");
+	expect_point(plot, "servers,a,b\n3,12,9s\n", 0, "r.csv:1: the first column may hold x");
+	expect_point(plot, "servers,a,b\n3,12,9s\n", 0, "with layout=long, r.csv:2: \"9s\"");
 	expect_point(plot, "servers,a\n3,12\n", 0, "layout=wide");
 	expect_point(plot, ",nodes,rate\na,3,12\n", 12, "");
 	expect_point("throughput vs nodes reference=r layout=long", "nodes,x,y\na,3,12\n", 12, "");
@@ -91,7 +99,7 @@ static void wide_headings_have_names_and_units(void)
 CU_TestInfo reference_curves_tests[] = {
 	{"rates have the unit of their heading", rates_have_the_unit_of_their_heading},
 	{"durations need a unit", durations_need_a_unit},
-	{"an ambiguous layout needs the option", an_ambiguous_layout_needs_the_option},
+	{"an ambiguous layout is long, with a warning", an_ambiguous_layout_is_long_with_a_warning},
 	{"wide headings have names and units", wide_headings_have_names_and_units},
 	CU_TEST_INFO_NULL,
 };

@@ -30,6 +30,8 @@ struct curve_reader {
 	struct column columns[2];
 	struct chart_axis categories;
 	const char *x_name; /* The key or metric of the x axis. */
+	bool is_ambiguous;  /* No layout could be inferred. */
+	bool assumes_long;  /* The first attempt has failed. */
 };
 
 /* Returns the size of a unit such as "ms", "K req/s", "%" or "KiB", or 0 if `kind` has no such
@@ -369,8 +371,16 @@ static bool read_rows(struct table *table, void *context)
 	for (unsigned i = 0; i < table->header.count; i++)
 		if (heading_names(table, i, reading->x_name))
 			x = i;
+	if (reading->assumes_long) {
+		layout = REFERENCE_LONG;
+		table_warn(
+			table, table->header.line,
+			"assuming the columns series,x,y; add layout=long to the plot to confirm "
+			"that, or layout=wide for the columns x,y1,y2,...");
+	}
 	if (!layout)
 		layout = table->header.count > 1 ? infer_layout(table, reading, x) : REFERENCE_LONG;
+	reading->is_ambiguous |= !layout;
 	if (!layout)
 		return table_fail(
 			table, table->header.line,
@@ -389,6 +399,7 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 		     char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct table table = {.path = file, .text = text, .guesses_thousands = true};
+	struct table second_attempt = table;
 	struct curve_reader reading = {.reference = reference, .spec = spec};
 
 	reading.x_name = spec->form == PLOT_FORM_LINES ? parameters[spec->x].key
@@ -400,8 +411,16 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 	if (reading.columns[0].kind == QUANTITY_TEXT)
 		reading.categories = chart_axis_of_parameter(&parameters[spec->x], true, -1,
 							     &spec->axes[0]);
-	return table_read(&table, read_rows, &reading) ||
-	       sweep_plot_error(error, "%s", table.error);
+	if (table_read(&table, read_rows, &reading))
+		return true;
+	/* Release 1.6.0 read every file in the long layout, and its files must remain valid. */
+	reading.assumes_long = true;
+	if (spec->layout == REFERENCE_AUTO && table_read(&second_attempt, read_rows, &reading))
+		return true;
+	if (reading.is_ambiguous)
+		return sweep_plot_error(error, "%s; with layout=long, %s", table.error,
+					second_attempt.error);
+	return sweep_plot_error(error, "%s", table.error);
 }
 
 void reference_free(struct reference *reference)
