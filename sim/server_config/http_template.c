@@ -59,6 +59,41 @@ static bool uses(const struct http_template *template, enum placeholder placehol
 	return mentions(template->path, placeholder) || mentions(template->body, placeholder);
 }
 
+/* ---- Responses ---- */
+
+/* Gives the result of the default pattern of `value`. glibc needs about 0.3 s to track its group
+ * through 1 MB. */
+static bool match_body(const char *subject, regmatch_t *group)
+{
+	static const char spaces[] = " \t\n\v\f\r";
+	enum { STATUS_LENGTH = 3 };
+	size_t end = strlen(subject);
+
+	if (end <= STATUS_LENGTH || subject[STATUS_LENGTH] != ' ')
+		return false;
+	const size_t start = STATUS_LENGTH + strspn(subject + STATUS_LENGTH, spaces);
+
+	while (end > start && strchr(spaces, subject[end - 1]))
+		end--;
+	*group = start < end ? (regmatch_t){(regoff_t)start, (regoff_t)end} : (regmatch_t){-1, -1};
+	return true;
+}
+
+bool http_template_match(const struct http_template *template, enum pattern pattern,
+			 const char *subject, regmatch_t *group)
+{
+	regmatch_t found[2];
+
+	if (pattern == PATTERN_VALUE && template->has_default_value && group)
+		return match_body(subject, group);
+	if (!template->has[pattern] ||
+	    regexec(&template->patterns[pattern], subject, group ? 2 : 0, found, 0) != 0)
+		return false;
+	if (group)
+		*group = found[1];
+	return true;
+}
+
 /* ---- Configuration ---- */
 
 void http_template_free(struct http_template *template)
@@ -82,6 +117,9 @@ static bool read_patterns(struct http_template *template, json_t *mapping, enum 
 		if (regcomp(&template->patterns[i], text, REG_EXTENDED) != 0)
 			return config_reject(error, name, pattern_keys[i], "cannot compile it");
 		template->has[i] = true;
+		if (i == PATTERN_VALUE)
+			template->has_default_value = !strcmp(text,
+							      default_patterns[CLIENT_GET][i]);
 		if (i >= PATTERN_VALUE && !template->patterns[i].re_nsub)
 			return config_reject(error, name, pattern_keys[i],
 					     "`%s` needs a group in parentheses, such as ([0-9]+)",

@@ -78,13 +78,12 @@ static void send_request(struct connection *connection, struct operation *operat
 static bool matches(const struct http_template *template, enum pattern pattern, const char *subject,
 		    struct text *group)
 {
-	regmatch_t found[2];
+	regmatch_t found;
 
-	if (!template->has[pattern] || regexec(&template->patterns[pattern], subject, 2, found, 0))
+	if (!http_template_match(template, pattern, subject, group ? &found : NULL))
 		return false;
-	if (group && found[1].rm_so >= 0)
-		client_set_text(group, subject + found[1].rm_so,
-				(size_t)(found[1].rm_eo - found[1].rm_so));
+	if (group && found.rm_so >= 0)
+		client_set_text(group, subject + found.rm_so, (size_t)(found.rm_eo - found.rm_so));
 	return true;
 }
 
