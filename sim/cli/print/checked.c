@@ -257,7 +257,7 @@ static void put_datum(json_t *object, const char *key, const struct datum *datum
 		return;
 	text = datum_format(datum);
 	put(object, key,
-	    datum->kind == DATUM_NUMBER ? json_integer(datum->number) : json_string(text));
+	    datum->kind == DATUM_NUMBER ? json_integer(datum->number) : result_json_text(text));
 	free(text);
 }
 
@@ -325,7 +325,7 @@ static json_t *answers_json(const struct explanation *explanation)
 		for (unsigned a = 0; a < shown->answer_count; a++) {
 			char *text = datum_format(&shown->answers[a]);
 
-			json_array_append_new(answers, json_string(text));
+			json_array_append_new(answers, result_json_text(text));
 			free(text);
 		}
 		put_count(read, "line", shown->call->invoked_line);
@@ -345,7 +345,7 @@ static json_t *near_json(const struct explanation *explanation)
 		json_t *near = json_object();
 
 		put_count(near, "line", explanation->near[i].disturbance->line);
-		put(near, "fault", json_string(explanation->near[i].label));
+		put(near, "fault", result_json_text(explanation->near[i].label));
 		json_array_append_new(json, near);
 	}
 	return json;
@@ -466,7 +466,7 @@ static void append_warnings(json_t *json, const struct trouble *warnings, const 
 
 		put(warning, "id", json_string(ids[i]));
 		put_count(warning, "line", warnings[i].line);
-		put(warning, "message", json_string(warnings[i].text));
+		put(warning, "message", result_json_text(warnings[i].text));
 		json_array_append_new(json, warning);
 	}
 }
@@ -493,7 +493,7 @@ static void put_other_models(json_t *json, const struct file_check *checked)
 		json_t *other = json_object();
 
 		put(other, "model", json_string(found->subject.name));
-		put(other, "flags", json_string(alternative_flags(found, flags)));
+		put(other, "flags", result_json_text(alternative_flags(found, flags)));
 		put(other, "passes", json_boolean(found->passes));
 		json_array_append_new(list, other);
 	}
@@ -505,7 +505,7 @@ void checked_print_json(FILE *out, const struct file_check *checked, bool times)
 {
 	json_t *json = json_object();
 
-	put(json, "file", json_string(checked->path));
+	put(json, "file", result_json_text(checked->path));
 	put(json, "verdict", json_string(file_check_verdict(checked).words));
 	put(json, "format",
 	    checked->format_known ? json_string(formats[checked->recording.format].name)

@@ -112,7 +112,7 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put_count(document, "unserved_runs", fuzz->unserved);
 	put_count(document, "cut_short_runs", fuzz->cut_short);
 	if (fuzz->too_slow[0])
-		put(document, "too_slow_scenario", json_string(fuzz->too_slow));
+		put(document, "too_slow_scenario", result_json_text(fuzz->too_slow));
 	put(document, "missing_evidence", missing_evidence_json(options, fuzz));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');

@@ -71,7 +71,7 @@ static void put_description(json_t *step, const struct finished *run, const stru
 	char *text = text_stream_close(&stream);
 
 	trace_collapse_spaces(text);
-	put(step, "what", json_string(text));
+	put(step, "what", result_json_text(text));
 	free(text);
 }
 

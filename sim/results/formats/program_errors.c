@@ -16,6 +16,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
 #include "sim/external/external.h"
+#include "sim/results/io/json.h"
 #include "sim/results/io/node_log.h"
 
 enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
@@ -280,9 +281,10 @@ static json_t *legacy_faults(const json_t *lines)
 		(void)sscanf(line, "%*s %*s ## fault begins: %n", &fault);
 		(void)sscanf(line, "%*s %*s ## %*s notes: %nlost %n", &note, &loss);
 		if (fault || loss)
-			json_array_append_new(faults, json_pack("{s:I, s:b, s:s}", "time", time,
-								"lost_write", loss, "what",
-								line + (loss ? note : fault)));
+			json_array_append_new(
+				faults,
+				json_pack("{s:I, s:b, s:o}", "time", time, "lost_write", loss,
+					  "what", result_json_text(line + (loss ? note : fault))));
 	}
 	return faults;
 }

@@ -41,7 +41,7 @@ static json_t *waiting_json(const struct app *app, const struct stall *stall)
 		put(object, "client", name_of((endpoint_t)(CLIENT_FIRST + request_client(of->id))));
 		put(object, "operation", json_integer((json_int_t)request_number(of->id)));
 		put(object, "asks",
-		    json_sprintf("%s k%" PRIu64, history_operation(app, of->operation)->name,
+		    result_json_format("%s k%" PRIu64, history_operation(app, of->operation)->name,
 				 of->key));
 		put(object, "since", json_integer(of->since));
 		put(object, "asked", name_of(of->server));
@@ -62,7 +62,7 @@ static json_t *unanswered_json(const struct app *app, const struct tracked_opera
 	put(object, "client", name_of((endpoint_t)(CLIENT_FIRST + request_client(of->id))));
 	put(object, "operation", json_integer((json_int_t)request_number(of->id)));
 	put(object, "asks",
-	    json_sprintf("%s k%" PRIu64, history_operation(app, of->operation)->name, of->key));
+	    result_json_format("%s k%" PRIu64, history_operation(app, of->operation)->name, of->key));
 	put(object, "since", json_integer(of->invoked));
 	put(object, "asked", name_of(of->server));
 	put(object, "times", of->attempts ? json_integer(of->attempts) : json_null());

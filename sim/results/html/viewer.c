@@ -226,9 +226,10 @@ static json_t *log_json(const struct source *source)
 
 	while (rest)
 		if (node_log_parse(strsep(&rest, "\n"), &line))
-			json_array_append_new(json, json_pack("[I I i s]", (json_int_t)line.time_us,
-							      (json_int_t)line.event,
-							      (int)line.node, line.text));
+			json_array_append_new(json,
+					      json_pack("[I I i o]", (json_int_t)line.time_us,
+							(json_int_t)line.event, (int)line.node,
+							result_json_text(line.text)));
 	free(input.text);
 	return json;
 }

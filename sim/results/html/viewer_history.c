@@ -141,8 +141,8 @@ static void put_anomaly(json_t *json, json_t *operations,
 	}
 	put(json, "edges", edges);
 	put(json, "anomaly",
-	    json_sprintf("%s%s: %s", anomalies[found->kind].name,
-			 anomaly_qualifier(found->realtime, found->in_session), found->what));
+	    result_json_format("%s%s: %s", anomalies[found->kind].name,
+			       anomaly_qualifier(found->realtime, found->in_session), found->what));
 }
 
 json_t *viewer_counterexample_json(const struct viewer_counterexample *counterexample)

@@ -4,6 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
+
 /* A signed quantity such as -5ms is not a formula. */
 static bool is_formula(const char *text)
 {
@@ -20,10 +22,18 @@ void csv_write_text(FILE *out, const char *text, bool quote)
 	const char *delimiter = (quote && *text) || strpbrk(text, ",\"") ? "\"" : "";
 
 	fprintf(out, "%s%s", delimiter, is_formula(text) ? "'" : "");
-	for (; *text; text++) {
+	for (const char *end = text + strlen(text); text < end;) {
+		const size_t length = text_character(text, (size_t)(end - text));
+
 		if (*text == '"')
 			fputc('"', out);
-		fputc(iscntrl((unsigned char)*text) ? ' ' : *text, out);
+		if ((unsigned char)*text < ' ' || *text == '\x7f')
+			fputc(' ', out);
+		else if (length)
+			fwrite(text, 1, length, out);
+		else
+			fprintf(out, "\\x%02x", (unsigned char)*text);
+		text += length ? length : 1;
 	}
 	fputs(delimiter, out);
 }

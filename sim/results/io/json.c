@@ -1,6 +1,7 @@
 /* See json.h. */
 #include "sim/results/io/json.h"
 
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,6 +29,21 @@ json_t *result_json_text(const char *text)
 	}
 	string = memory_checked(json_string(copy));
 	free(copy);
+	return string;
+}
+
+json_t *result_json_format(const char *format, ...)
+{
+	va_list arguments;
+	char *text;
+
+	va_start(arguments, format);
+	const int length = vasprintf(&text, format, arguments);
+
+	va_end(arguments);
+	json_t *string = result_json_text(memory_checked(length < 0 ? NULL : text));
+
+	free(text);
 	return string;
 }
 

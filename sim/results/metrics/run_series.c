@@ -10,6 +10,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/faults/commands.h"
+#include "sim/results/io/json.h"
 #include "sim/run/series.h"
 #include "sim/scenario/reader.h"
 
@@ -123,11 +124,11 @@ static json_t *fault_label(const struct measured *run, unsigned number)
 			text_add(&label, part ? " | " : " ");
 		write_target(run->scenario, &fault->part[part], &label);
 	}
-	json_t *result = json_string(has_role ? label.bytes
-					      : commands_describe_fault(run->world, number, text));
+	json_t *result = result_json_text(
+		has_role ? label.bytes : commands_describe_fault(run->world, number, text));
 
 	free(label.bytes);
-	return result ? result : json_null();
+	return result;
 }
 
 static json_t *series_of(const struct measured *run, nanoseconds longest)

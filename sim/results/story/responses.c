@@ -197,7 +197,7 @@ static void explain_source(const struct story *story, request_id request, json_t
 		story_name_subject(story, &source->subject, &text);
 		text_add(&text, ", which does not hold operation %" PRIu64,
 			 request_number(request));
-		json_array_append_new(sentences, json_string(text.bytes));
+		json_array_append_new(sentences, result_json_text(text.bytes));
 		free(text.bytes);
 	}
 }

@@ -33,7 +33,7 @@ json_t *facts_json(const struct violation *violation)
 		put(object, "event", json_integer(told->fact.event));
 		put(object, "time", json_integer(told->fact.time));
 		put(object, "process", json_sprintf("n%d", told->fact.process + 1));
-		put(object, "what", json_string(told->what));
+		put(object, "what", result_json_text(told->what));
 		if (told->value[0])
 			put_text(object, "value", told->value);
 		json_array_append_new(list, object);
@@ -338,7 +338,7 @@ static json_t *printed_json(const struct trace_line *line,
 	assert(start <= line->length);
 	print(line, out);
 	fclose(out);
-	return json_string(text + start);
+	return result_json_text(text + start);
 }
 
 /* Returns the part of a stall's last line that says what happened meanwhile, or NULL. */
