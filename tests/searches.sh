@@ -1,52 +1,52 @@
 #!/bin/bash
-# The figures of searches, for `make bench`: the command itself measures them. An argument names a
-# part, as for tests/bench/. RUNS=1000000 is the long form of search.swarm and search.loaded;
-# with KEEP=folder these go on where they were stopped.
+# The long searches of `make soak`.
+#
+#     tests/searches.sh ORDEAL swarm|loaded|zoo|worlds|mixed|killed
+#
+# RUNS is the number of runs of `swarm`, by default 10,000; `loaded` has half as many. With
+# KEEP=FOLDER, both continue after an interruption. ZOO replaces the folder of planted bugs.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-ordeal=${ORDEAL:-$PWD/build/ordeal} zoo=$PWD/scenarios/zoo only=${1:-}
-place=${KEEP:-$(mktemp -d)}
-mkdir -p "$place"
-[ "${KEEP:-}" ] || trap 'rm -rf "$place"' EXIT
+ordeal=$1 zoo=${ZOO:-scenarios/zoo}
+folder=${KEEP:-$(mktemp -d)}
+mkdir -p "$folder"
+[ "${KEEP:-}" ] || trap 'rm -rf "$folder"' EXIT
 
-# Nobody is convicted where no bug is on; and a merge objects where a run is not what it was.
-# Arguments: a name, its share of all runs in percent, and more arguments of `fuzz`, if any.
-acquitted() {
-	local fuzz=("$ordeal" fuzz "${@:3}" --found out/found --resume) db=$place/$1
+# expect_no_finding NAME PERCENT_OF_RUNS OPTION...: fuzzes the correct protocols, and repeats the
+# first runs. The merge fails if a repeated run differs.
+expect_no_finding() {
+	local fuzz=("$ordeal" fuzz "${@:3}" --found out/found --resume) database=$folder/$1
 	local runs=$((${RUNS:-10000} * $2 / 100))
-	local again=$((runs < 100 * $2 ? runs : 100 * $2))
+	local repeated=$((runs < 100 * $2 ? runs : 100 * $2))
 
-	"${fuzz[@]}" --runs $runs --db "$db.db"
-	"${fuzz[@]}" --runs $again --db "$db-again.db" >/dev/null
-	"$ordeal" merge "$db.db" "$db-again.db" >/dev/null
-	echo "$1: no violation and no inconclusive run; $again repeated runs were identical"
-}
-swarm() { acquitted all 100; }
-
-# Every run has 100 operations a second for ten seconds.
-loaded() {
-	acquitted loaded 50 --set workload.arrival=poisson --set workload.rate=100/s \
-		--set workload.operations=0 --set run.duration=10s
+	"${fuzz[@]}" --runs $runs --db "$database.db"
+	"${fuzz[@]}" --runs $repeated --db "$database-again.db" >/dev/null
+	"$ordeal" merge "$database.db" "$database-again.db" >/dev/null
+	echo "$1: no violation and no inconclusive run; $repeated repeated runs were identical"
 }
 
-# Within 100 million events: a minute of one core, in drawn worlds.
-convicted() {
-	"$ordeal" zoo "$zoo" --streams 1 --budget 1000000,100000000 --csv "$place/zoo.csv" "$@" \
-		>/dev/null || [ $? = 1 ]
-	awk -F, 'NR > 1 && $3 != "nobody" { bugs++; found += $5; if (!$5) print "not detected:", $1 }
-		END { print found, "of", bugs, "bugs detected" }' "$place/zoo.csv"
+# expect_detections PERCENT OPTION...: searches for each planted bug for at most 100 million events,
+# and fails unless this percentage is detected. The checker of a control is named "nobody".
+expect_detections() {
+	"$ordeal" zoo "$zoo" --streams 1 --budget 1000000,100000000 --csv "$folder/zoo.csv" "${@:2}" \
+		>"$folder/zoo.txt" || { cat "$folder/zoo.txt" && return 1; }
+	awk -F , -v percent="$1" '
+		NR > 1 && $3 != "nobody" { bugs++; found += $5; if (!$5) print "not detected:", $1 }
+		END {
+			printf "%d of %d bugs detected; accepted: at least %d%%\n", found, bugs, percent
+			exit !bugs || 100 * found < percent * bugs
+		}' "$folder/zoo.csv"
 }
-zoo() { convicted; }
-worlds() { convicted --worlds; }
 
-mixed() {
-	"$ordeal" zoo "$zoo" --worlds --strategy mixed --compare --streams 40 --budget 100000,500000
+# Fails if the default strategy needs over 1.5 times the events of a random search.
+compare_strategies() {
+	"$ordeal" zoo "$zoo" --worlds --strategy mixed --compare --streams 40 --budget 100000,500000 |
+		awk '{ print } /^random search needs / { ratio = $4 } END { exit 1.5 * ratio < 1 }'
 }
 
-# The search has no end, so each kill finds it at work. A last one says how far it has come.
-killed() {
+# Kills an endless search many times. Its totals must equal those of an uninterrupted one.
+kill_and_resume() {
 	local fuzz=("$ordeal" fuzz --protocol synod --jobs 1 --found out/found --verbose) runs
-	local resumed=("${fuzz[@]}" --db "$place/killed.db" --resume)
+	local resumed=("${fuzz[@]}" --db "$folder/killed.db" --resume)
 
 	for _ in $(seq 200); do
 		"${resumed[@]}" --for 1h &
@@ -54,15 +54,21 @@ killed() {
 		kill -9 $!
 		wait $! || [ $? = 137 ]
 	done 2>/dev/null
-	"${resumed[@]}" --for 1s >"$place/killed.txt"
-	read -r runs _ <"$place/killed.txt"
-	"${fuzz[@]}" --runs "$runs" | diff - "$place/killed.txt"
+	"${resumed[@]}" --for 1s >"$folder/killed.txt"
+	read -r runs _ <"$folder/killed.txt"
+	"${fuzz[@]}" --runs "$runs" | diff - "$folder/killed.txt"
 	echo "killed 200 times in $runs runs: the totals equal those of an uninterrupted search"
 }
 
-for part in swarm loaded zoo worlds mixed killed; do
-	if [[ search.$part == *"$only"* ]]; then
-		echo "== search.$part"
-		$part
-	fi
-done
+case $2 in
+swarm) expect_no_finding swarm 100 ;;
+loaded)
+	expect_no_finding loaded 50 --set workload.arrival=poisson --set workload.rate=100/s \
+		--set workload.operations=0 --set run.duration=10s
+	;;
+zoo) expect_detections 100 ;;
+worlds) expect_detections 98 --worlds ;;
+mixed) compare_strategies ;;
+killed) kill_and_resume ;;
+*) echo "$0: there is no search '$2'" >&2 && exit 2 ;;
+esac

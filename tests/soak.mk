@@ -30,5 +30,29 @@ soak: $(COMPARED:%=$(BUILD)/%/tests/fingerprints) ## run the long tests; CHAOS=r
 	done
 	@diff --from-file $(COMPARED:%=$(BUILD)/soak-%.txt)
 	@cat $(BUILD)/soak-gcc.txt
+	@$(MAKE) soak-searches
 
-.PHONY: soak
+# Each long search is a step, such as soak/search.worlds.
+SEARCH_STEPS   := $(addprefix soak/search.,swarm loaded zoo worlds mixed killed)
+SURVIVAL_STEPS := soak/survival.plugins soak/survival.raftkv
+SOAK_LOGS      := $(BUILD)/steps/soak
+
+soak-searches: $(BUILD)/ordeal ## run only the long searches of make soak
+	@rm -rf $(SOAK_LOGS)
+	@$(MAKE) -k $(SEARCH_STEPS) $(SURVIVAL_STEPS); tests/summary.sh $(SOAK_LOGS) $$?
+
+# A search uses all cores.
+ifneq ($(filter soak/%,$(MAKECMDGOALS)),)
+.NOTPARALLEL:
+endif
+
+$(SEARCH_STEPS) $(SURVIVAL_STEPS): private STEP_TIMEOUT := 14400
+$(SEARCH_STEPS): soak/search.%: $(BUILD)/ordeal
+	@$(STEP) tests/searches.sh $< $* && cat $(BUILD)/steps/$@.txt
+
+soak/survival.raftkv: private REQUIRE := raftkv
+$(SURVIVAL_STEPS): soak/survival.%: $(BUILD)/ordeal
+	@BENCH_SLOWNESS=$$(tests/bench/reference.sh $< /dev/null reference) \
+		$(STEP) tests/bench/survival/survival.py $< $* && cat $(BUILD)/steps/$@.txt
+
+.PHONY: soak soak-searches $(SEARCH_STEPS) $(SURVIVAL_STEPS)

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Measures whether saved findings still fail after unrelated edits, and pass after the fix.
 
-Usage, from the top of the source tree: survival.py ORDEAL FILE.tsv [TEXT]. It appends to the file.
-TEXT selects benchmarks. SURVIVAL_SEED sets the first seed and selects other bugs. If
-SURVIVAL_FOLDER is set, builds and findings stay in that folder, and are used again.
+Usage, from the top of the source tree: survival.py ORDEAL plugins|raftkv. SURVIVAL_SEED sets the
+first seed and selects other bugs. If SURVIVAL_FOLDER is set, builds and findings stay in that
+folder, and are used again. BENCH_SLOWNESS scales the limits on time.
 """
 
 import json
@@ -21,7 +21,7 @@ from typing import NamedTuple
 ROOT = Path.cwd()
 HERE = ROOT / "tests/bench/survival"
 ORDEAL = os.path.abspath(sys.argv[1])
-TABLE = os.path.abspath(sys.argv[2])
+SLOWNESS = float(os.environ.get("BENCH_SLOWNESS", "1"))
 SEED = int(os.environ.get("SURVIVAL_SEED", "1"))
 CC = ["cc", "-O1", "-fPIC", "-I.", f"-I{ROOT}"]
 
@@ -209,8 +209,6 @@ def replay(path: Path, label: str, status: int) -> Replay:
 
 def report(name: str, value: float, unit: str, good: bool) -> bool:
     print(f"{name:32} {value:16.2f}  {unit}{'' if good else '  BEYOND THE LIMIT'}", flush=True)
-    with open(TABLE, "a", encoding="utf-8") as table:
-        print(f"{name}\t{value:.2f}\t{unit}", file=table)
     return good
 
 
@@ -219,6 +217,11 @@ def report_share(name: str, replays: list[Replay], least: int) -> bool:
     stages = Counter(stage for good, _, stage in replays if good).most_common()
     unit = f"% of {len(replays)} replays: " + ", ".join(f"{n} {stage}" for stage, n in stages)
     return report(name, share, unit, share >= least)
+
+
+def report_cost(name: str, replays: list[Replay], limit: float) -> bool:
+    median = statistics.median(seconds for _, seconds, _ in replays)
+    return report(name, median, "CPU seconds on fixed code (median)", median < limit * SLOWNESS)
 
 
 def measure_plugins() -> list[bool]:
@@ -243,7 +246,6 @@ def measure_plugins() -> list[bool]:
         for edit in "none", edits[len(fixed) // 2 % len(edits)]:
             build_plugin(protocol, -1, edit)
             fixed.append(replay(path, f"{edit}, fixed", 0))
-    median = statistics.median(seconds for _, seconds, _ in fixed)
     return [
         *(
             report_share(f"survival.plugins.{edit}", results, 95)
@@ -251,7 +253,7 @@ def measure_plugins() -> list[bool]:
         ),
         report_share("survival.plugins.fixed", fixed, 100),
         report("survival.plugins.findings", len(fixed) / 2, "bugs", len(fixed) >= 2 * 33),
-        report("survival.plugins.cost", median, "CPU seconds on fixed code (median)", median < 2),
+        report_cost("survival.plugins.cost", fixed, 2),
     ]
 
 
@@ -267,24 +269,18 @@ def measure_server() -> list[bool]:
             edited += [replay(path, edit, 1) for path in paths]
         build_server(SERVER_EDITS["flag"] + SERVER_EDITS["ready"])
         fixed += [replay(path, "fixed", 0) for path in paths]
-    median = statistics.median(seconds for _, seconds, _ in fixed)
     return [
         report_share("survival.raftkv", edited, 95),
         report_share("survival.raftkv.fixed", fixed, 100),
-        report("survival.raftkv.cost", median, "CPU seconds on fixed code (median)", median < 240),
+        report_cost("survival.raftkv.cost", fixed, 240),
     ]
 
 
 def main() -> None:
-    results = []
+    measure = {"plugins": measure_plugins, "raftkv": measure_server}[sys.argv[2]]
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(os.environ.get("SURVIVAL_FOLDER", folder))
-        for name, measure in ("survival.plugins", measure_plugins), (
-            "survival.raftkv",
-            measure_server,
-        ):
-            if "".join(sys.argv[3:]) in name:
-                results += measure()
+        results = measure()
     sys.exit(0 if all(results) else 1)
 
 
