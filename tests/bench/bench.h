@@ -11,6 +11,10 @@
 /* A benchmark reports the best of this many rounds, because other load only ever slows it. */
 enum { BENCH_ROUNDS = 10 };
 
+/* The most CPU time for ten times the duration of a run, as a multiple. Quadratic growth gives 100.
+ */
+enum { BENCH_CPU_GROWTH_MAX = 17 };
+
 /* The standard workload. */
 #define BENCH_WRITES_100 "clients: 4, rate: 100/s, arrival: poisson, keys: 10, mix: {write: 100%}"
 
@@ -32,12 +36,16 @@ enum { BENCH_ROUNDS = 10 };
 /* Set it if a run fails or a limit is exceeded. The program then exits with status 1. */
 extern bool bench_failed;
 
-/* Returns whether the command line selects the benchmark. */
+/* Returns whether the command line selects the benchmark. A row of costs.tsv must match `name`. */
 bool bench_wanted(const char *name);
 /* Prints one result, and adds it to the output file. */
 void bench_report(const char *name, double value, const char *unit);
 /* Reports a result, and sets bench_failed if it is above `limit`. */
 void bench_report_at_most(const char *name, double value, const char *unit, double limit);
+/* The same for a time, whose limit is scaled to this machine: see speed_limits.h. */
+void bench_report_time(const char *name, double value, const char *unit, double limit);
+/* Reports a rate, and sets bench_failed if it is below `limit`, scaled to this machine. */
+void bench_report_rate(const char *name, double value, const char *unit, double limit);
 /* Returns the CPU time of this thread, in seconds. */
 double bench_cpu_seconds(void);
 /* Calls `work` in a child process. Returns its result per CPU second of that process and all its

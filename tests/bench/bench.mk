@@ -3,28 +3,63 @@
 $(BUILD)/maelstrom/store: tests/maelstrom/programs/store.c
 	@mkdir -p $(@D) && $(CC) -O2 -D_GNU_SOURCE -o $@ $< -ljansson
 
-INSTRUCTIONS = CC='$(CC)' FLAGS='$(strip $(CPPFLAGS) $(CFLAGS) $(if $(LTO),,-fno-lto))' \
+INSTRUCTIONS = env CC='$(CC)' FLAGS='$(strip $(CPPFLAGS) $(CFLAGS) $(if $(LTO),,-fno-lto))' \
 	       tests/bench/instructions.sh
 
 bench-update: $(BUILD)/ordeal ## record the instructions per event that make bench enforces
 	@$(INSTRUCTIONS) update $<
 
-bench: ## measure speed and memory; ONLY=TEXT selects benchmarks by name
-	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper raftkv \
-		libpython
-	@$(MAKE) all adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store \
-		$(BUILD)/release/tests/bench/main
-	@export ORDEAL=$(BUILD)/ordeal; status=0; \
-	$(BUILD)/release/tests/bench/main $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	$(INSTRUCTIONS) check $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/against_raft.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/early_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/hard_bugs.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/languages.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/races.sh $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	tests/bench/survival/survival.py $$ORDEAL $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	node tests/viewer/bench.js $(BUILD)/bench.tsv $(ONLY) || status=1; \
-	case suites in *'$(ONLY)'*) $(MAKE) costs-check || status=1 ;; esac; \
-	tests/searches.sh $(ONLY) && exit $$status
+# Each row of the table is a step, such as bench/fuzz.rate.
+BENCH_COSTS := tests/bench/costs.tsv
+BENCH_STEPS := $(addprefix bench/,$(shell grep '^[a-z]' $(BENCH_COSTS) | cut -f 1))
+BENCH_MAIN  := $(BUILD)/release/tests/bench/main
+BENCH_LOGS  := $(BUILD)/steps/bench
+SLOWNESS    := $(BENCH_LOGS)/slowness.txt
+BENCH_WANTED = $(strip $(foreach name,$(BENCH_STEPS), \
+		$(if $(if $(ONLY),$(findstring $(ONLY),$(name)),all),$(name))))
 
-.PHONY: bench bench-update
+bench: ## measure speed and memory; ONLY=TEXT selects steps by name
+	@$(if $(BENCH_WANTED),,$(error no step of $(BENCH_COSTS) has '$(ONLY)' in its name))
+	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper \
+		libpython
+	@$(MAKE) bench-programs
+	@rm -rf $(BENCH_LOGS)
+	@$(MAKE) -k $(BENCH_WANTED); tests/summary.sh $(BENCH_LOGS) $$?
+
+bench-programs: $(BUILD)/ordeal adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store $(BENCH_MAIN)
+
+bench-costs-update: ## record the cost of each step of the latest make bench
+	@tests/bench/costs.sh update $(BENCH_COSTS) $(BENCH_LOGS) "$$(cat $(SLOWNESS))"
+
+# A measurement needs an idle machine.
+ifneq ($(filter bench/%,$(MAKECMDGOALS)),)
+.NOTPARALLEL:
+endif
+
+$(SLOWNESS): bench-programs
+	@mkdir -p $(@D) && rm -f $(@D)/reference.tsv
+	@tests/bench/reference.sh $(BUILD)/ordeal $(@D)/reference.tsv reference >$@
+
+# The command of each step. It appends its results to the file RESULTS.
+RESULTS      = $(BENCH_LOGS)/$*.tsv
+bench_script = tests/bench/$(1).sh $(BUILD)/ordeal $(RESULTS) $*
+BENCHMARK    = $(BENCH_MAIN) $(RESULTS) $*
+bench/costs: private BENCHMARK = tests/bench/costs.sh check $(BENCH_COSTS) $$($(BENCH_MAIN) --list)
+bench/instructions: private BENCHMARK = $(INSTRUCTIONS) check $(BUILD)/ordeal $(RESULTS)
+bench/leaderless bench/fuzz_epaxos bench/fuzz_copy: private BENCHMARK = $(call bench_script,against_raft)
+bench/hard_bugs: private BENCHMARK = $(call bench_script,hard_bugs)
+bench/hard_bugs.early: private BENCHMARK = $(call bench_script,early_bugs)
+bench/languages.%: private BENCHMARK = $(call bench_script,languages)
+bench/races.%: private BENCHMARK = $(call bench_script,races)
+bench/viewer: private BENCHMARK = node tests/viewer/bench.js $(RESULTS)
+bench/suites: private BENCHMARK = $(MAKE) costs-check BUILD=$(BUILD)
+bench/suites: $(BUILD)/nolto/unit $(COMMAND) $(FIXTURES)
+
+$(BENCH_STEPS): private STEP_TIMEOUT := 1800
+$(BENCH_STEPS): bench/%: $(SLOWNESS)
+	@: >$(RESULTS)
+	@ORDEAL=$(BUILD)/ordeal BENCH_SLOWNESS=$$(cat $<) $(STEP) $(BENCHMARK); status=$$?; \
+	cat $(BENCH_LOGS)/*.tsv >$(BUILD)/bench.tsv; \
+	[ $$status = 0 ] && sed '/^SKIPPED: /d' $(BENCH_LOGS)/$*.txt
+
+.PHONY: bench bench-programs bench-update bench-costs-update $(BENCH_STEPS)

@@ -37,6 +37,7 @@ static void measure(const struct exploration_benchmark *benchmark)
 	struct explore_options options = {.has_bounds = true, .reductions = benchmark->reductions};
 	struct exploration *result = array_new(1, sizeof(*result));
 	uint8_t *bounds = options.bounds.of;
+	char rate_name[64];
 	double began = bench_cpu_seconds();
 
 	memset(bounds, benchmark->all_timers ? BOUND_UNLIMITED : 0, BOUND_COUNT);
@@ -50,14 +51,11 @@ static void measure(const struct exploration_benchmark *benchmark)
 
 	if (result->verdict == EXPLORE_NO_VIOLATION) {
 		report(benchmark->name, "time", seconds, "CPU seconds");
-		report(benchmark->name, "rate", states / seconds, "distinct states per CPU second");
+		snprintf(rate_name, sizeof(rate_name), "%s_rate", benchmark->name);
+		bench_report_rate(rate_name, states / seconds, "distinct states per CPU second",
+				  BENCH_EXPLORE_RATE_MIN);
 		report(benchmark->name, "memory", (double)result->memory / states,
 		       "bytes per state");
-		if (states / seconds < BENCH_EXPLORE_RATE_MIN) {
-			printf("%s: TOO SLOW; accepted: at least %d states/s\n", benchmark->name,
-			       BENCH_EXPLORE_RATE_MIN);
-			bench_failed = true;
-		}
 	} else {
 		printf("%s DID NOT PASS: %s %s\n", benchmark->name, result->reason,
 		       result->violation.sentence);

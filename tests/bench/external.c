@@ -13,7 +13,7 @@
 #define ETCD_SCENARIO "scenarios/external/etcd-chaos.yaml"
 
 /* LINE_BYTES is about the mean size of etcd's events and replies. */
-enum { ROUNDS = 3, ETCD_SEEDS = 3, ROUND_TRIPS = 50000, LINE_BYTES = 170 };
+enum { ROUNDS = 2, ETCD_SEEDS = 3, ROUND_TRIPS = 50000, LINE_BYTES = 170 };
 
 static double seconds(struct timeval time)
 {
@@ -118,7 +118,7 @@ void bench_external(void)
 {
 	cpu_set_t all, one;
 
-	if (!bench_wanted("external.etcd") && !bench_wanted("external.pipe_round_trip"))
+	if (!bench_wanted("external.etcd"))
 		return;
 	if (access(ETCD_PROGRAM, X_OK) != 0) {
 		printf("external.etcd: DID NOT RUN; \"make external\" builds " ETCD_PROGRAM "\n");

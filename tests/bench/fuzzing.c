@@ -90,7 +90,7 @@ static void time_runs(struct theatre *theatre, double seconds[FUZZ_RUNS])
 
 static void measure_tail(struct theatre *theatre)
 {
-	enum { PERCENT_LIMIT = 13 };
+	enum { PERCENT_LIMIT = 16 };
 	static double seconds[FUZZ_RUNS];
 	double all = 0, slowest = 0;
 

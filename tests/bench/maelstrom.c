@@ -42,10 +42,5 @@ void bench_maelstrom(void)
 		return;
 	for (unsigned round = 0; round < ROUNDS; round++)
 		bench_keep_max(&speed, bench_rate_with_children(run_store) / 1e6);
-	bench_report(NAME, speed, "simulated s/s");
-	if (speed < BENCH_MAELSTROM_SPEED_MIN) {
-		printf("%s: TOO SLOW; accepted: at least %d simulated s/s\n", NAME,
-		       BENCH_MAELSTROM_SPEED_MIN);
-		bench_failed = true;
-	}
+	bench_report_rate(NAME, speed, "simulated s/s", BENCH_MAELSTROM_SPEED_MIN);
 }

@@ -1,4 +1,7 @@
-/* Runs the benchmarks whose name contains a text, and writes their results to a file. */
+/*
+ * Runs the benchmarks whose name starts with a prefix, and appends their results to a file. With
+ * --list, it prints their names instead.
+ */
 #include "tests/bench/bench.h"
 
 #include "sim/external/external.h"
@@ -11,12 +14,15 @@
 #include "tests/consistency/figures.h"
 
 bool bench_failed;
-static const char *only = "";
+static const char *prefix;  /* NULL for --list. */
+static double slowness = 1; /* See reference.sh. */
 static FILE *table;
 
 bool bench_wanted(const char *name)
 {
-	return strstr(name, only) != NULL;
+	if (!prefix)
+		puts(name);
+	return prefix && !strncmp(name, prefix, strlen(prefix));
 }
 
 void bench_report(const char *name, double value, const char *unit)
@@ -32,6 +38,20 @@ void bench_report_at_most(const char *name, double value, const char *unit, doub
 	if (value <= limit)
 		return;
 	printf("%s: EXCEEDS THE LIMIT OF %g\n", name, limit);
+	bench_failed = true;
+}
+
+void bench_report_time(const char *name, double value, const char *unit, double limit)
+{
+	bench_report_at_most(name, value, unit, limit * slowness);
+}
+
+void bench_report_rate(const char *name, double value, const char *unit, double limit)
+{
+	bench_report(name, value, unit);
+	if (value >= limit / slowness)
+		return;
+	printf("%s: BELOW THE LIMIT OF %g\n", name, limit / slowness);
 	bench_failed = true;
 }
 
@@ -106,15 +126,28 @@ struct scenario *bench_raft_scenario(const char *nodes, const char *workload, co
 	return bench_scenario(cluster, workload, rest);
 }
 
+/* Returns false if the arguments or the environment are invalid. */
+static bool read_arguments(int argc, char **argv)
+{
+	const char *factor = getenv("BENCH_SLOWNESS");
+
+	if (argc == 2 && !strcmp(argv[1], "--list"))
+		return true;
+	if (argc != 3)
+		return false;
+	slowness = factor ? strtod(factor, NULL) : 1;
+	prefix = argv[2];
+	table = fopen(argv[1], "a");
+	return table && slowness >= 1;
+}
+
 int main(int argc, char **argv)
 {
 	if (argc == 2 && !strcmp(argv[1], EXTERNAL_SUPERVISE_COMMAND))
 		return supervisor_main();
-	if (argc > 2)
-		only = argv[2];
-	table = argc > 1 ? fopen(argv[1], "w") : NULL;
-	if (!table) {
-		fprintf(stderr, "usage: bench FILE.tsv [TEXT]\n");
+	if (!read_arguments(argc, argv)) {
+		fputs("usage: [BENCH_SLOWNESS=FACTOR] main FILE.tsv PREFIX, or main --list\n",
+		      stderr);
 		return 2;
 	}
 	/* These come first, because a child's peak memory includes that of this process. */
@@ -140,6 +173,6 @@ int main(int argc, char **argv)
 	bench_witness(theatre);
 	theatre_close(theatre);
 	bench_isolation();
-	bench_failed |= !history_figures(only, bench_cpu_seconds, bench_report);
-	return fclose(table) != 0 || bench_failed;
+	bench_failed |= !history_figures(bench_wanted, bench_cpu_seconds, bench_report);
+	return (table && fclose(table) != 0) || bench_failed;
 }

@@ -243,10 +243,10 @@ void bench_models(void)
 		const double valid = measure(names[i], OPERATIONS, false);
 		const double invalid = measure(names[i], OPERATIONS, true);
 
-		bench_report_at_most(name, valid * 1e3, "ms for 100,000 operations",
-				     BENCH_MODEL_MS_MAX);
+		bench_report_time(name, valid * 1e3, "ms for 100,000 operations",
+				  BENCH_MODEL_MS_MAX);
 		snprintf(full, sizeof(full), "%s.invalid", name);
-		bench_report_at_most(full, invalid * 1e3, "ms", BENCH_MODEL_MS_MAX);
+		bench_report_time(full, invalid * 1e3, "ms", BENCH_MODEL_MS_MAX);
 		snprintf(full, sizeof(full), "%s.growth", name);
 		bench_report_at_most(full, measure(names[i], 4 * OPERATIONS, false) / valid,
 				     "times as long for 4 times the operations", GROWTH_MAX);

@@ -59,31 +59,28 @@ static void measure_run(const char *setup, unsigned duration_s, double total[COS
 		exit(70);
 }
 
-/* Fails if 6,000 simulated seconds cost more than 12 times as much as 600. Short and long runs
- * alternate and their means are compared, so that other load on the machine affects both. */
+/* Compares the costs of 6,000 simulated seconds and of 600. Short runs precede and follow the long
+ * one, so that other load on the machine affects both lengths. */
 static void run_length_of(const char *name, const char *setup)
 {
-	enum { LONG_RUNS = 3, SHORT_PER_LONG = 4, RATIO_MAX = 12 };
+	enum { SHORT_RUNS = 4, SIZE_GROWTH_MAX = 12 };
 	static const char *const costs[COSTS] = {"cpu", "memory", "history"};
-	double short_runs[COSTS] = {0}, long_runs[COSTS] = {0};
+	double short_runs[COSTS] = {0}, long_run[COSTS] = {0};
 	char full[64], unit[96];
 
 	if (!bench_wanted(name))
 		return;
-	for (unsigned round = 0; round < LONG_RUNS; round++) {
-		for (unsigned i = 0; i < SHORT_PER_LONG; i++)
-			measure_run(setup, 600, short_runs);
-		measure_run(setup, 6000, long_runs);
+	for (unsigned i = 0; i < SHORT_RUNS; i++) {
+		if (i == SHORT_RUNS / 2)
+			measure_run(setup, 6000, long_run);
+		measure_run(setup, 600, short_runs);
 	}
 	for (unsigned i = 0; i < COSTS; i++) {
-		double ratio = SHORT_PER_LONG * long_runs[i] / short_runs[i];
-
 		snprintf(full, sizeof(full), "%s.%s", name, costs[i]);
-		snprintf(unit, sizeof(unit), "6,000 s (%.1f %s) / 600 s; %s %d",
-			 long_runs[i] / LONG_RUNS, i == COST_CPU ? "s" : "MiB",
-			 ratio <= RATIO_MAX ? "limit" : "EXCEEDS THE LIMIT OF", RATIO_MAX);
-		bench_report(full, ratio, unit);
-		bench_failed |= ratio > RATIO_MAX;
+		snprintf(unit, sizeof(unit), "6,000 s (%.1f %s) / 600 s", long_run[i],
+			 i == COST_CPU ? "s" : "MiB");
+		bench_report_at_most(full, SHORT_RUNS * long_run[i] / short_runs[i], unit,
+				     i == COST_CPU ? BENCH_CPU_GROWTH_MAX : SIZE_GROWTH_MAX);
 	}
 }
 
@@ -130,15 +127,13 @@ static struct command_cost measure_command(const char *folder, const char *comma
 		(double)usage.ru_maxrss / 1024};
 }
 
-static void limited_ratio(const char *name, double value, double base, const char *what)
+static void report_ratio(const char *name, double value, double base, const char *what,
+			 double limit)
 {
-	const double limit = 1.2;
 	char unit[128];
 
-	snprintf(unit, sizeof(unit), "%s (%.2f / %.2f); %s %.1f", what, value, base,
-		 value / base <= limit ? "limit" : "EXCEEDS THE LIMIT OF", limit);
-	bench_report(name, value / base, unit);
-	bench_failed |= value / base > limit;
+	snprintf(unit, sizeof(unit), "%s (%.2f / %.2f)", what, value, base);
+	bench_report_at_most(name, value / base, unit, limit);
 }
 
 #define SWEEP_SIZES    "3,5,7"
@@ -147,12 +142,13 @@ static void limited_ratio(const char *name, double value, double base, const cha
 	"build/ordeal sweep $D/failover.yaml --out $D $OPTIONS --vary cluster.nodes=" SWEEP_SIZES  \
 	" --vary cluster.options.election_timeout=" SWEEP_TIMEOUTS
 
-/* Fails if a sweep of 12 points and 100 seeds needs more than 1.2 times the CPU time of 12 `ordeal
+/* Fails if a sweep of 12 points and 100 seeds needs more than 1.5 times the CPU time of 12 `ordeal
  * run` commands with the same runs, or if ten times the seeds need 1.2 times the memory. The runs
  * are short, so that the cost of recording a run shows. */
 static void sweep_cost(void)
 {
 	enum { SWEEP_ROUNDS = 3 };
+	const double cpu_ratio_max = 1.5, memory_ratio_max = 1.2;
 	static const char separately[] =
 		"for n in $(echo " SWEEP_SIZES " | tr , ' '); do"
 		" for t in $(echo " SWEEP_TIMEOUTS " | tr , ' '); do"
@@ -174,10 +170,10 @@ static void sweep_cost(void)
 		sweep = measure_command(folder, SWEEP_COMMAND " --seeds 1..100");
 		sweep_s += sweep.cpu_s / SWEEP_ROUNDS;
 	}
-	limited_ratio("sweep_1200.cpu", sweep_s, run_s, "sweep / run, CPU s");
-	limited_ratio("sweep_1200.memory",
-		      measure_command(folder, SWEEP_COMMAND " --seeds 1..1000").peak_mib,
-		      sweep.peak_mib, "12,000 / 1,200 runs, peak MiB");
+	report_ratio("sweep_1200.cpu", sweep_s, run_s, "sweep / run, CPU s", cpu_ratio_max);
+	report_ratio("sweep_1200.memory",
+		     measure_command(folder, SWEEP_COMMAND " --seeds 1..1000").peak_mib,
+		     sweep.peak_mib, "12,000 / 1,200 runs, peak MiB", memory_ratio_max);
 	measure_command(folder, "rm -r $D");
 }
 

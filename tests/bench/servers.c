@@ -12,7 +12,7 @@
 #define SCENARIO    "scenarios/servers/etcd-chaos.yaml"
 #define SHRINK_NAME "servers.minimize.etcd"
 
-enum { ROUNDS = 2, SHORT_SECONDS = 30, LONG_SECONDS = 300, GROWTH_MOST = 12 };
+enum { SHORT_SECONDS = 30, LONG_SECONDS = 300 };
 enum { SHRINK_STEPS_MOST = 10, MYSQL_TO_CEPH_MOST = 15 };
 
 static struct {
@@ -56,35 +56,26 @@ static double speed(unsigned seconds, bool restarts)
 	return bench_rate_with_children(run_etcd) / 1e6;
 }
 
-/* The growth compares the means of alternating runs. The speed of a shared machine varies within
- * seconds, so the best short run would have an advantage over the best long one. */
+/* The speed of a shared machine varies within seconds, so the growth compares a long run with the
+ * mean of the short runs before and after it. */
 static void report(const char *name, bool restarts)
 {
-	enum { SHORT_PER_LONG = 5 };
-	double short_cost = 0, long_cost = 0, longer = 0;
+	enum { SHORT_RUNS = 4 };
+	double short_cost = 0, longer = 0;
 	char growth_name[64];
 
 	if (!bench_wanted(name))
 		return;
-	for (unsigned round = 0; round < ROUNDS; round++) {
-		for (unsigned i = 0; i < SHORT_PER_LONG; i++)
-			short_cost += 1 / speed(SHORT_SECONDS, restarts) / SHORT_PER_LONG;
-		const double rate = speed(LONG_SECONDS, restarts);
-
-		long_cost += 1 / rate;
-		bench_keep_max(&longer, rate);
+	for (unsigned i = 0; i < SHORT_RUNS; i++) {
+		if (i == SHORT_RUNS / 2)
+			longer = speed(LONG_SECONDS, restarts);
+		short_cost += 1 / speed(SHORT_SECONDS, restarts) / SHORT_RUNS;
 	}
-	const double growth = 10 * long_cost / short_cost;
+	const double growth = 10 / longer / short_cost;
 
 	snprintf(growth_name, sizeof(growth_name), "%s.growth", name);
-	bench_report(name, longer, "simulated s/s");
-	bench_report(growth_name, growth, "x CPU for 10x");
-	if (growth > GROWTH_MOST || (!restarts && longer < BENCH_ETCD_SPEED_MIN)) {
-		printf("%s: TOO SLOW; accepted: at least %d simulated s/s, and a growth of at most "
-		       "%d\n",
-		       name, BENCH_ETCD_SPEED_MIN, GROWTH_MOST);
-		bench_failed = true;
-	}
+	bench_report_rate(name, longer, "simulated s/s", restarts ? 0 : BENCH_ETCD_SPEED_MIN);
+	bench_report_at_most(growth_name, growth, "x CPU for 10x", BENCH_CPU_GROWTH_MAX);
 }
 
 /* ---- Whole commands -------------------------------------------------------------------------- */
@@ -155,11 +146,7 @@ static void report_search(void)
 		return;
 	double rate = 60 * bench_rate_with_children(run_search);
 
-	bench_report(search->name, rate, "runs per CPU minute");
-	if (rate < search->runs_least) {
-		printf("%s: TOO SLOW; accepted: at least %.0f\n", search->name, search->runs_least);
-		bench_failed = true;
-	}
+	bench_report_rate(search->name, rate, "runs per CPU minute", search->runs_least);
 }
 
 /* Minimizes a stale read, and returns 1. The result must list its operations, and few of them. */
@@ -183,13 +170,8 @@ static void report_minimization(void)
 {
 	double rate = bench_wanted(SHRINK_NAME) ? bench_rate_with_children(run_minimization) : 0;
 
-	if (rate <= 0)
-		return;
-	bench_report(SHRINK_NAME, 1 / rate, "CPU seconds");
-	if (1 / rate > BENCH_SHRINK_SECONDS_MAX) {
-		printf(SHRINK_NAME ": TOO SLOW; accepted: at most %d\n", BENCH_SHRINK_SECONDS_MAX);
-		bench_failed = true;
-	}
+	if (rate > 0)
+		bench_report_time(SHRINK_NAME, 1 / rate, "CPU seconds", BENCH_SHRINK_SECONDS_MAX);
 }
 
 static const char *calm_scenario;
@@ -214,7 +196,7 @@ static void report_mysql_cost(void)
 	/* NOLINTNEXTLINE(cert-env33-c): the text is a constant. */
 	if (system("{ command -v ceph-mon && mysqld --version | grep -v MariaDB; } >/dev/null "
 		   "2>&1")) {
-		printf("%s: not measured; it needs ceph-mon and MySQL's mysqld in PATH\n", name);
+		puts("SKIPPED: needs ceph-mon and MySQL's mysqld in PATH");
 		return;
 	}
 	calm_scenario = "servers/ceph";

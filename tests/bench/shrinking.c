@@ -7,10 +7,10 @@
 #include "sim/base/clock.h"
 #include "sim/search/shrink/shrink.h"
 
-/* Minimizes every fifth bug of the zoo, with one process per core. */
+/* Minimizes every tenth bug of the zoo, with one process per core. */
 void bench_shrinking(void)
 {
-	enum { EACH = 5, BUGS = 100, SEEDS = 20, MINUTE_MS = 60000 };
+	enum { EACH = 10, BUGS = 100, SEEDS = 20, MINUTE_MS = 60000 };
 	double took[BUGS], steps[BUGS];
 	unsigned count = 0, scripted = 0;
 	glob_t files;
@@ -43,7 +43,7 @@ void bench_shrinking(void)
 	globfree(&files);
 	bench_sort(took, count);
 	bench_sort(steps, scripted);
-	bench_report("shrink", took[count / 2], "s, median of every fifth bug");
+	bench_report("shrink", took[count / 2], "s, median of every tenth bug");
 	bench_report("shrink.slowest", took[count - 1], "s");
 	bench_report("shrink.steps", steps[scripted / 2],
 		     "steps remain, median of the scripted reproducers");

@@ -44,13 +44,10 @@ static void measure_template(const char *language, const char *build)
 	double seconds = children_cpu_seconds() - before;
 
 	if (passed)
-		bench_report(name, seconds, "CPU s");
-	if (!passed)
+		bench_report_time(name, seconds, "CPU s", BENCH_TEMPLATE_SECONDS_MAX);
+	else
 		printf("%s: DID NOT PASS\n", name);
-	else if (seconds >= BENCH_TEMPLATE_SECONDS_MAX)
-		printf("%s: EXCEEDS the limit of %d CPU seconds\n", name,
-		       BENCH_TEMPLATE_SECONDS_MAX);
-	bench_failed |= !passed || seconds >= BENCH_TEMPLATE_SECONDS_MAX;
+	bench_failed |= !passed;
 }
 
 void bench_templates(void)

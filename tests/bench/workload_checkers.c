@@ -144,10 +144,11 @@ void bench_workload_checkers(void)
 		const double growth = measure(&benchmarks[i], GROWTH * OPERATIONS) / GROWTH /
 				      seconds;
 
-		bench_report(name, seconds, "s to read and check 100,000 operations (at most 2)");
+		bench_report_time(name, seconds, "s to read and check 100,000 operations",
+				  BENCH_WORKLOAD_SECONDS_MAX);
 		snprintf(name, sizeof(name), "check_workload_%s.growth",
 			 benchmarks[i].checker->name);
-		bench_report(name, growth, "x the time per operation at 400,000 (at most 2)");
-		bench_failed |= seconds > BENCH_WORKLOAD_SECONDS_MAX || growth > growth_max;
+		bench_report_at_most(name, growth, "x the time per operation at 400,000",
+				     growth_max);
 	}
 }

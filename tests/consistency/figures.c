@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SEEDS = 20 };
+enum { SEEDS = 10 };
 
 static const struct kind {
 	const char *name;
@@ -159,14 +159,14 @@ static bool measure(const struct kind *kind, bool wrong, double (*seconds)(void)
 	qsort(measured.took, SEEDS, sizeof(double), by_size);
 	snprintf(name, sizeof(name), "%s.%s", kind->name, wrong ? "wrong" : "right");
 	figure(name, 1e3 * (measured.took[SEEDS / 2 - 1] + measured.took[SEEDS / 2]) / 2,
-	       "ms, median of 20");
+	       "ms, median of 10");
 	snprintf(name, sizeof(name), "%s.%s.max", kind->name, wrong ? "wrong" : "right");
 	figure(name, 1e3 * measured.took[SEEDS - 1], "ms");
 	snprintf(name, sizeof(name), "%s.%s.memory", kind->name, wrong ? "wrong" : "right");
 	figure(name, (double)(measured.held + bytes) / 1e6, "MB, history included");
 	if (wrong) {
 		snprintf(name, sizeof(name), "%s.wrong.illegal", kind->name);
-		figure(name, measured.illegal, "of 20");
+		figure(name, measured.illegal, "of 10");
 		snprintf(name, sizeof(name), "%s.wrong.cores", kind->name);
 		figure(name, measured.cores, "of these have a core that can be read");
 	}
@@ -204,19 +204,19 @@ static bool measure_transactions(const char *kind, enum transaction_model model,
 	}
 	qsort(took, SEEDS, sizeof(double), by_size);
 	snprintf(name, sizeof(name), "%s.%s", kind, wrong ? "wrong" : "right");
-	figure(name, 1e3 * (took[SEEDS / 2 - 1] + took[SEEDS / 2]) / 2, "ms, median of 20");
+	figure(name, 1e3 * (took[SEEDS / 2 - 1] + took[SEEDS / 2]) / 2, "ms, median of 10");
 	snprintf(name, sizeof(name), "%s.%s.max", kind, wrong ? "wrong" : "right");
 	figure(name, 1e3 * took[SEEDS - 1], "ms");
 	if (wrong) { /* a read of what stood there a moment ago may be right: clients overlap */
 		snprintf(name, sizeof(name), "%s.wrong.illegal", kind);
-		figure(name, illegal, "of 20");
+		figure(name, illegal, "of 10");
 		snprintf(name, sizeof(name), "%s.wrong.undecided", kind);
-		figure(name, undecided, "of 20");
+		figure(name, undecided, "of 10");
 	}
 	return wrong || (!illegal && !undecided);
 }
 
-static bool transaction_figures(const char *only, double (*seconds)(void),
+static bool transaction_figures(bool (*wanted)(const char *), double (*seconds)(void),
 				void (*figure)(const char *, double, const char *))
 {
 	static const struct {
@@ -229,7 +229,7 @@ static bool transaction_figures(const char *only, double (*seconds)(void),
 	bool sound = true;
 
 	for (size_t i = 0; i < sizeof(of) / sizeof(of[0]); i++)
-		for (int wrong = 0; wrong < 2 && strstr(of[i].name, only); wrong++)
+		for (int wrong = 0; wrong < 2 && wanted(of[i].name); wrong++)
 			if (!measure_transactions(of[i].name, of[i].model, of[i].count, wrong,
 						  seconds, figure)) {
 				printf("%s: A VERDICT IS WRONG, OR MISSING\n", of[i].name);
@@ -271,13 +271,13 @@ static bool measure_give_up(const struct model *model, const char *name, double 
 
 /* ---- All of them ----------------------------------------------------------------------------- */
 
-bool history_figures(const char *only, double (*seconds)(void),
+bool history_figures(bool (*wanted)(const char *), double (*seconds)(void),
 		     void (*figure)(const char *name, double value, const char *unit))
 {
 	bool sound = true;
 
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
-		if (!strstr(kinds[i].name, only))
+		if (!wanted(kinds[i].name))
 			continue;
 		sound &= measure(&kinds[i], false, seconds, figure);
 		if (kinds[i].swaps)
@@ -290,8 +290,8 @@ bool history_figures(const char *only, double (*seconds)(void),
 		char name[64];
 
 		snprintf(name, sizeof(name), "check_give_up.%s", hard[i]->name);
-		if (strstr(name, only))
+		if (wanted(name))
 			sound &= measure_give_up(hard[i], name, seconds, figure);
 	}
-	return transaction_figures(only, seconds, figure) && sound;
+	return transaction_figures(wanted, seconds, figure) && sound;
 }

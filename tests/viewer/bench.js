@@ -1,5 +1,5 @@
-// Measures the size and the opening time of run.html, for `make bench`. Arguments: the table to
-// append to, and optionally text that selects benchmarks by name.
+// Measures the size and the opening time of run.html, for `make bench`. The argument is the table
+// to append to. BENCH_SLOWNESS scales the limits on time.
 "use strict";
 const fs = require("fs");
 const { Browser } = require("./browser.js");
@@ -10,7 +10,8 @@ const CASES = [
   { name: "viewer.10k", events: 1e4, megabytes: 1, seconds: 1 },
   { name: "viewer.1m", events: 1e6, megabytes: Infinity, seconds: 5 },
 ];
-const [table, only = ""] = process.argv.slice(2);
+const table = process.argv[2];
+const slowness = Number(process.env.BENCH_SLOWNESS || 1);
 
 function report(name, value, unit, limit = Infinity) {
   console.log(`${name.padEnd(32)} ${value.toFixed(2).padStart(16)}  ${unit}`);
@@ -30,15 +31,13 @@ async function measure(page, { name, events, megabytes, seconds }) {
   report(`${name}.size`, fs.statSync(result.page).size / 1e6, "MB", megabytes);
   let best = Infinity;
   for (let round = 0; round < ROUNDS; round++) best = Math.min(best, await page.open(result.page));
-  report(`${name}.open`, best / 1000, "s", seconds);
+  report(`${name}.open`, best / 1000, "s", seconds * slowness);
 }
 
 async function main() {
-  const selected = CASES.filter(({ name }) => name.includes(only));
-  if (!selected.length) return;
   const page = await Browser.start();
   try {
-    for (const one of selected) await measure(page, one);
+    for (const one of CASES) await measure(page, one);
     if (page.problems.length) throw new Error(page.problems.join("\n"));
   } finally {
     await page.close();
