@@ -4,9 +4,9 @@
 #     tests/searches.sh ORDEAL swarm|loaded|zoo|worlds|mixed|killed
 #
 # RUNS is the number of runs of `swarm`, by default 10,000; `loaded` has half as many. With
-# KEEP=FOLDER, both continue after an interruption. ZOO replaces the folder of planted bugs.
+# KEEP=FOLDER, both continue after an interruption. ZOO_FOLDER replaces scenarios/zoo.
 set -euo pipefail
-ordeal=$1 zoo=${ZOO:-scenarios/zoo}
+ordeal=$1 zoo=${ZOO_FOLDER:-scenarios/zoo}
 folder=${KEEP:-$(mktemp -d)}
 mkdir -p "$folder"
 [ "${KEEP:-}" ] || trap 'rm -rf "$folder"' EXIT
