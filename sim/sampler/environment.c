@@ -26,10 +26,10 @@ nanoseconds sample_longest_round(const struct sample *sample)
 static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 {
 	enum { NEGLIGIBLE, SHORT, LONG, EXCESSIVE };
-	nanoseconds timeout = sample->harsh ? sample->timeout
-					    : lesser(sample_longest_round(sample),
-						     agreement_longest_round(sample));
+	nanoseconds timeout = sample->harsh ? sample->timeout : sample_longest_round(sample);
 
+	if (sample->is_retry)
+		timeout = lesser(timeout, agreement_longest_round(sample));
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
 	if (sample->handovers) /* An election and several operations must fit into one timeout. */

@@ -86,6 +86,7 @@ struct sample {
 
 	struct fixed_times fixed;
 	enum misfit misfit;
+	bool is_retry;   /* An earlier sample of this seed did not agree with the fixed keys. */
 	bool is_relaxed; /* Only `misfit` has caused `overloaded` or `mistuned`. */
 
 	/* Set by sample_cluster(). */

@@ -31,6 +31,18 @@ bool scenario_loses(const struct scenario *scenario, unsigned group)
 	return loses && !scenario->connections;
 }
 
+static bool check_end(struct reading *reading, const struct node *place, endpoint_t end)
+{
+	const struct scenario *scenario = reading->scenario;
+
+	if (is_endpoint(scenario, end))
+		return true;
+	refuse(reading, place,
+	       "this link names a node or client that does not exist; accepted: n1 to n%u, c1 to c%u",
+	       scenario_nodes(scenario), scenario->workload.clients);
+	return false;
+}
+
 /* Runs once all is read: the schema has `workload` after `network`. */
 void check_links(struct reading *reading, const struct node *list)
 {
@@ -39,13 +51,11 @@ void check_links(struct reading *reading, const struct node *list)
 
 	for (size_t i = 0; item && i < scenario->link_count; i++, item = item->next) {
 		const struct link_override *link = &scenario->links[i];
+		const bool has_sender = check_end(reading, tree_find(item, "from"), link->from);
 
-		if (!is_endpoint(scenario, link->from) || !is_endpoint(scenario, link->to))
-			refuse(reading, item,
-			       "this link names a node or client that does not exist; accepted: n1 "
-			       "to n%u, c1 to c%u",
-			       scenario_nodes(scenario), scenario->workload.clients);
-		else if (link->from == link->to)
+		if (!check_end(reading, tree_find(item, "to"), link->to) || !has_sender)
+			continue;
+		if (link->from == link->to)
 			refuse(reading, item,
 			       "a node has no link to itself; accepted: two different nodes");
 		else if (link->from >= CLIENT_FIRST && link->to >= CLIENT_FIRST)
