@@ -417,6 +417,8 @@ void judged_applied(struct world *world, process_id id, uint64_t index, uint64_t
 	if (unlikely(index != judged->applied + 1))
 		applied_out_of_order(world, judged, index);
 	judge_faithful(world, judged, index, digest, operation);
+	if (unlikely(judged->commit_awaits_sync))
+		commits_check_awaited(world, judged, index);
 	judged->applied = index;
 	if (!position->is_applied) {
 		first_applied(world, judged, position, index, digest, operation);

@@ -155,12 +155,18 @@ static struct acceptor *bind_to_ballot(struct world *world, struct judged *judge
 	return acceptor;
 }
 
+bool ballots_is_bound(const struct world *world, const struct judged *judged, uint64_t first,
+		      uint64_t last, uint64_t ballot)
+{
+	return !ballot || range_bound(world, judged, first, last).ballot >= ballot ||
+	       slot_bound_above(world, judged, first, last, ballot - 1);
+}
+
 /* A repeated promise needs no write if the node is already bound to that ballot. */
 static void check_repeated_promise(struct world *world, const struct judged *judged, uint64_t first,
 				   uint64_t last, uint64_t ballot)
 {
-	if (!ballot || range_bound(world, judged, first, last).ballot >= ballot ||
-	    slot_bound_above(world, judged, first, last, ballot - 1))
+	if (ballots_is_bound(world, judged, first, last, ballot))
 		return;
 	check_fact_now(world, judged->id, "promised ballot %" PRIu64 FAILED_WRITE, ballot);
 	failed_writes_report(world, judged->id);

@@ -61,6 +61,10 @@ struct slot *ballots_slot(struct world *world, struct ledger *ledger, uint64_t n
 /* Checks that the node may vote in a ballot, and binds it to that ballot. Returns the slot. */
 struct slot *ballots_note_vote(struct world *world, struct judged *judged, uint64_t number,
 			       uint64_t ballot);
+/* Returns true if the node has durably promised or accepted at least `ballot` in any of the slots.
+ */
+bool ballots_is_bound(const struct world *world, const struct judged *judged, uint64_t first,
+		      uint64_t last, uint64_t ballot);
 /* Returns the members that have promised `ballot` or a higher one in phase 1. */
 uint64_t ballots_promised_by(const struct world *world, const struct judged *judged,
 			     struct slot *slot, uint64_t ballot);

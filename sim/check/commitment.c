@@ -185,6 +185,14 @@ void judged_txn_voted(struct world *world, process_id id, uint64_t txn, enum txn
 	all->of[voice].since += part->doubted_from;
 }
 
+bool commitment_is_two_phase(const struct protocol *protocol)
+{
+	if (protocol->shards || protocol->nonblocking_crashes)
+		return false;
+	return protocol_observes(protocol, SAW_TXN_BEGUN) &&
+	       !protocol_observes(protocol, SAW_ACCEPTED);
+}
+
 /* ---- Decisions ------------------------------------------------------------------------------- */
 
 static const char *word(bool commit)

@@ -67,6 +67,9 @@ struct commitments *commitments_of(struct world *world);
 struct commitment *commitment_of(struct world *world, uint64_t txn);
 struct part_in *commitment_part(struct world *world, struct commitment *commitment, process_id id);
 
+/* Returns false for the commit protocols in which a participant can replace the coordinator. */
+bool commitment_is_two_phase(const struct protocol *protocol);
+
 /* Checks that the transaction, which node `id` commits, acquired no lock after releasing one. */
 void locks_check_phases(struct world *world, process_id id, const struct commitment *commitment);
 /* Drops a crashed node's locks, except those that it must recover. */

@@ -80,13 +80,29 @@ static uint64_t with_the_lost(const struct world *world, const struct ledger *le
 	return holders;
 }
 
+/* A leader may count the previous voters, unless it had applied the change before its election.
+ * The time at which it switches is not known, because its adapter may report commits late. */
+static never_inline bool is_lagging_quorum(const struct world *world, const struct judged *node,
+					   uint64_t index, uint64_t holders)
+{
+	const struct ledger *ledger = node->ledger;
+	bool counts = node->is_leader && index > ledger->committed;
+	struct voters voters = voters_lagging(world, ledger, index, counts ? node->adopted : 0);
+
+	return voters_hold(&world->groups[ledger->group], &voters, PHASE_2, holders);
+}
+
 /* `tip` is as in configuration_commits(). */
-static bool is_commit_quorum(const struct world *world, const struct ledger *ledger, ref_t entry,
+static bool is_commit_quorum(const struct world *world, const struct judged *node, ref_t entry,
 			     ref_t tip, uint64_t holders)
 {
+	const struct ledger *ledger = node->ledger;
+	uint64_t index = entry_at(world, entry)->index;
+
 	if (unlikely(ledger->configurations != 0))
 		return configuration_commits(world, ledger, entry, tip, holders);
-	return ledger_is_quorum(world, ledger, entry_at(world, entry)->index, PHASE_2, holders);
+	return ledger_is_quorum(world, ledger, index, PHASE_2, holders) ||
+	       is_lagging_quorum(world, node, index, holders);
 }
 
 /* No other node can be elected and overwrite a sole voter's entries (Raft, 5.4.2). */
@@ -123,7 +139,7 @@ static bool own_entry_on_quorum(const struct world *world, const struct judged *
 {
 	for (ref_t entry; (entry = judged_entry(world, leader, ++after)) != 0;)
 		if (entry_at(world, entry)->term == term)
-			return is_commit_quorum(world, leader->ledger, entry, leader->tip,
+			return is_commit_quorum(world, leader, entry, leader->tip,
 						with_the_lost(world, leader->ledger, entry));
 	return false;
 }
@@ -159,17 +175,13 @@ static void commit_rule(struct world *world, const struct judged *judged, ref_t 
 		     "a leader may commit by counting replicas only for entries of its own term");
 }
 
-static void commit_durable(struct world *world, const struct judged *judged, ref_t committed)
+static void report_no_quorum(struct world *world, const struct judged *judged, ref_t committed,
+			     uint64_t holders)
 {
 	const struct ledger *ledger = judged->ledger;
 	const struct entry *entry = entry_at(world, committed);
 	char set[SET_TEXT_MAX];
 
-	check_of(world)->checks[JUDGE_COMMIT_DURABLE]++;
-	if (likely(is_commit_quorum(world, ledger, committed, judged->tip, entry->holders)) ||
-	    is_commit_quorum(world, ledger, committed, judged->tip,
-			     with_the_lost(world, ledger, committed)))
-		return;
 	if (ledger->configurations) {
 		struct voters voters = configuration_of_log(world, ledger, committed, UINT64_MAX);
 		char text[VOTERS_TEXT_MAX];
@@ -183,13 +195,43 @@ static void commit_durable(struct world *world, const struct judged *judged, ref
 	}
 	check_fact_now(world, judged->id,
 		       "committed entry %" PRIu64 " while it was durable on %u of %u node%s (%s)",
-		       entry->index, count_bits(entry->holders), ledger->members,
-		       plural(ledger->members), set_text(entry->holders, set));
+		       entry->index, count_bits(holders), ledger->members, plural(ledger->members),
+		       set_text(holders, set));
 	if (!ledger->configurations)
 		voters_explain_shortfall(world, ledger, ledger_voters(world, ledger, entry->index),
-					 PHASE_2, entry->holders);
+					 PHASE_2, holders);
 	check_report(world, RULE_COMMIT_WITHOUT_QUORUM, judged->id,
 		     "a committed entry must be durable on a quorum, counting crashed nodes");
+}
+
+static void commit_durable(struct world *world, struct judged *judged, ref_t committed)
+{
+	const struct ledger *ledger = judged->ledger;
+	const struct entry *entry = entry_at(world, committed);
+
+	check_of(world)->checks[JUDGE_COMMIT_DURABLE]++;
+	if (likely(is_commit_quorum(world, judged, committed, judged->tip, entry->holders)))
+		return;
+	uint64_t holders = with_the_lost(world, ledger, committed);
+
+	if (is_commit_quorum(world, judged, committed, judged->tip, holders))
+		return;
+	if (ledger->configurations || !world_declared(world, judged->id)->changes_voters) {
+		report_no_quorum(world, judged, committed, entry->holders);
+		return;
+	}
+	/* One report may cover a change of voters and entries that the new voters have committed. */
+	judged->unproven = committed;
+	judged->unproven_holders = holders;
+	doubt(world, judged, DOUBT_QUORUM);
+}
+
+void commits_check_unproven(struct world *world, const struct judged *judged)
+{
+	assert(judged->unproven);
+	if (!is_commit_quorum(world, judged, judged->unproven, judged->tip,
+			      judged->unproven_holders))
+		report_no_quorum(world, judged, judged->unproven, judged->unproven_holders);
 }
 
 /* ---- Leader completeness --------------------------------------------------------------------- */
@@ -375,7 +417,7 @@ static bool needs(struct world *world, const struct judged *judged, uint64_t ind
 	if (!entry || entry != position_at(world, ledger, index)->committed)
 		return false; /* another one was committed here */
 	check_of(world)->checks[JUDGE_COMMIT_DURABLE]++;
-	return !is_commit_quorum(world, ledger, entry, 0,
+	return !is_commit_quorum(world, judged, entry, 0,
 				 holders_of(world, ledger, entry) & ~((uint64_t)1 << judged->id));
 }
 
@@ -413,6 +455,43 @@ void committed_lost(struct world *world, const struct judged *judged, uint64_t i
 		     "a committed entry must stay durable on a quorum");
 }
 
+static inline void record_commit(struct world *world, struct judged *judged, uint64_t up_to,
+				 uint64_t term)
+{
+	struct ledger *ledger = judged->ledger;
+
+	check_of(world)->checks[JUDGE_STATE_MACHINE_SAFETY]++;
+	if (up_to <= ledger->committed)
+		agrees(world, judged, up_to, up_to);
+	else if (agrees(world, judged, ledger->committed, up_to))
+		extend(world, judged, up_to, term);
+}
+
+/* A sole voter may advance its commit index as it appends an entry. That binds nothing until a node
+ * applies the entry or learns of the commit, which must happen after the sync. */
+static bool awaits_sync(const struct world *world, const struct judged *leader, ref_t entry)
+{
+	uint64_t index = entry_at(world, entry)->index;
+
+	return index > leader->ledger->committed && leader->applied <= leader->durable &&
+	       is_commit_quorum(world, leader, entry, leader->tip, (uint64_t)1 << leader->id);
+}
+
+void commits_check_awaited(struct world *world, struct judged *judged, uint64_t index)
+{
+	uint64_t durable = judged->durable < judged->commit ? judged->durable : judged->commit;
+	uint64_t up_to = index > durable ? index : durable;
+	ref_t entry = judged_entry(world, judged, up_to);
+	ref_t last = judged_entry(world, judged, judged->commit);
+
+	assert(judged->commit_awaits_sync);
+	if (!entry || !last || up_to > judged->commit || up_to <= judged->ledger->committed)
+		return;
+	judged->commit_awaits_sync = up_to < judged->commit;
+	commit_durable(world, judged, entry);
+	record_commit(world, judged, up_to, entry_at(world, last)->term);
+}
+
 void judged_advanced(struct world *world, struct judged *judged, uint64_t up_to, uint64_t term,
 		     bool leads)
 {
@@ -429,15 +508,15 @@ void judged_advanced(struct world *world, struct judged *judged, uint64_t up_to,
 		ref_t entry = judged_entry(world, judged, up_to);
 
 		commit_rule(world, judged, entry, term);
+		judged->commit_awaits_sync = unlikely(up_to > judged->durable) &&
+					     awaits_sync(world, judged, entry);
+		if (judged->commit_awaits_sync)
+			return;
 		commit_durable(world, judged, entry);
 	} else if (unlikely(up_to > ledger->committed) && ledger->elections) {
 		/* A follower is the first to commit. Before the first election, a library may treat
 		 * its bootstrap entries as committed. */
 		commit_durable(world, judged, judged_entry(world, judged, up_to));
 	}
-	check_of(world)->checks[JUDGE_STATE_MACHINE_SAFETY]++;
-	if (up_to <= ledger->committed)
-		agrees(world, judged, up_to, up_to);
-	else if (agrees(world, judged, ledger->committed, up_to))
-		extend(world, judged, up_to, term);
+	record_commit(world, judged, up_to, term);
 }

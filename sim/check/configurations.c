@@ -240,6 +240,7 @@ void configuration_activated(struct world *world, struct judged *judged, struct 
 	ref_t entry = entry_in_use(world, judged, voters.from);
 
 	judged->configuration = voters;
+	judged->configuration_due = 0;
 	if (defines_entry(world, judged, entry, &voters))
 		define_entry(world, judged, entry, &voters);
 	doubt(world, judged, DOUBT_CONFIGURATION);
@@ -259,6 +260,17 @@ static bool uses_stored_snapshot(struct world *world, const struct judged *judge
 	return voters_equal(&judged->configuration, &stored);
 }
 
+/* A node with a `durable` handler may switch to a configuration after it has synced the entry. */
+static bool awaits_sync(struct world *world, struct judged *judged)
+{
+	const struct process *process = world_process(world, judged->id);
+
+	if (!judged->configuration_due)
+		judged->configuration_due = process->disk.ticket;
+	return process->protocol->durable &&
+	       (judged->configuration_due > process->disk.durable || process->durable_waits);
+}
+
 void configuration_check_active(struct world *world, struct judged *judged)
 {
 	struct ledger *ledger = judged->ledger;
@@ -275,7 +287,13 @@ void configuration_check_active(struct world *world, struct judged *judged)
 	struct voters expected = configuration_of_log(world, ledger, tip, UINT64_MAX);
 
 	check_of(world)->checks[JUDGE_ACTIVE_CONFIGURATION]++;
-	if (voters_equal(&judged->configuration, &expected) || uses_stored_snapshot(world, judged))
+	bool is_current = voters_equal(&judged->configuration, &expected) ||
+			  uses_stored_snapshot(world, judged);
+
+	if (!is_current && awaits_sync(world, judged))
+		return;
+	judged->configuration_due = 0;
+	if (is_current)
 		return;
 	check_fact_now(world, judged->id,
 		       "used the configuration %s, but its log and snapshot end with %s (index "

@@ -73,9 +73,18 @@ void judged_term_ahead(struct world *world, process_id id, const struct env_mess
 		     "a message's term must not exceed its sender's term");
 }
 
-/* It is in that term from now on, and can't be the leader of an earlier one. */
-static void raise_term(struct world *world, struct judged *judged, uint64_t term)
+/* Handles a durable report that the node was in `term`. One handler may report a batch of steps in
+ * any order, so `term` is compared with the node's term before that handler. */
+static void raise_term(struct world *world, struct judged *judged, uint64_t term, const char *what)
 {
+	uint32_t handler = world->observed_in ? world->observed_in : (uint32_t)world->events;
+
+	if (handler != judged->entered_by) {
+		judged->entered_by = handler;
+		judged->entered_from = judged->term;
+	}
+	if (term >= judged->term || term < judged->entered_from)
+		judged_acts_in(world, judged, term, what);
 	if (term > judged->term) {
 		judged->term = term;
 		judged->entered = fact_now(world, judged->id);
@@ -86,8 +95,7 @@ static void raise_term(struct world *world, struct judged *judged, uint64_t term
 
 void judged_entered(struct world *world, struct judged *judged, uint64_t term)
 {
-	judged_acts_in(world, judged, term, "entered");
-	raise_term(world, judged, term);
+	raise_term(world, judged, term, "entered");
 }
 
 /* ---- Votes ----------------------------------------------------------------------------------- */
@@ -118,8 +126,7 @@ void judged_voted(struct world *world, struct judged *judged, uint64_t term, pro
 	char name[8];
 	bool made;
 
-	judged_acts_in(world, judged, term, "voted in");
-	raise_term(world, judged, term);
+	raise_term(world, judged, term, "voted in");
 	if (whom == NO_PROCESS)
 		return; /* The node reset its vote for a new term. */
 	check_of(world)->checks[JUDGE_VOTE_ONCE]++;
@@ -208,6 +215,12 @@ bool election_is_unreported(struct world *world, const struct ledger *ledger, ui
 	return false;
 }
 
+bool election_vote_is_settled(struct world *world, const struct judged *node, uint64_t term)
+{
+	return fact_of(world, node->votes, term) ||
+	       fact_of(world, group_ledger(world, node->ledger)->elections, term);
+}
+
 /* Who is elected by voters that his log has, and nobody has committed, says which; and they change
  * one at a time (Ongaro's thesis, 4.1), so that any majority of these meets any of those before. */
 static bool one_change_away(const struct group *group, uint64_t by)
@@ -236,6 +249,26 @@ static struct voters electorate(const struct world *world, const struct ledger *
 	if (joins_known_voters(group, &by))
 		return by;
 	return one_change_away(group, by.set) ? (struct voters){.set = by.set} : group->voters;
+}
+
+/* Without SAW_CONFIG_ACTIVATED, a candidate may also use the last committed voters in its log, or
+ * the previous ones. The latter are two changes behind any uncommitted voters that it names. */
+static bool has_lagging_quorum(struct world *world, const struct judged *leader, struct voters by,
+			       uint64_t votes)
+{
+	const struct ledger *ledger = group_ledger(world, leader->ledger);
+	const struct group *group = &world->groups[ledger->group];
+
+	if (ledger->configurations || !ledger->changes)
+		return false;
+	struct voters latest = voters_of_log(world, ledger, log_last_held(world, leader));
+	struct voters previous = voters_lagging(world, ledger, latest.from, leader->adopted);
+
+	if (voters_hold(group, &latest, PHASE_1, votes))
+		return true;
+	if (by.set && !voters_equal(&by, &latest) && !voters_equal(&by, &previous))
+		return false;
+	return voters_hold(group, &previous, PHASE_1, votes);
 }
 
 /* Returns true if it has reported a quorum of only one of the two sets. */
@@ -270,11 +303,14 @@ static void by_quorum(struct world *world, const struct judged *judged, struct t
 	const struct group *group = &world->groups[ledger->group];
 	struct voters counted = electorate(world, ledger, election, log_last_held(world, judged),
 					   by);
-	uint64_t voters = voters_of(world, judged, term);
+	uint64_t voters = voters_of(world, judged, term), self = (uint64_t)1 << judged->id;
 	char set[SET_TEXT_MAX];
 
-	if (!voters && voters_hold(group, &counted, PHASE_1, (uint64_t)1 << judged->id))
-		return; /* a sole voter needs no election */
+	if (voters_hold(group, &counted, PHASE_1, self) ||
+	    has_lagging_quorum(world, judged, by, self)) {
+		election->alone = true;
+		return; /* A sole voter needs no votes. */
+	}
 	if (!voters && term < ledger->first_voted_term) {
 		election->appointed = true;
 		return;
@@ -282,8 +318,11 @@ static void by_quorum(struct world *world, const struct judged *judged, struct t
 	voters |= surviving_nodes(world, SAW_VOTED, term, judged->id, 0) &
 		  world_members(world, ledger->group);
 	if (!ledger->tells_own_votes)
-		voters |= (uint64_t)1 << judged->id;
+		voters |= self;
 	voters |= world->faulty & world_members(world, ledger->group); /* See members/filter.c. */
+	if (!voters_hold(group, &counted, PHASE_1, voters) &&
+	    has_lagging_quorum(world, judged, by, voters))
+		return;
 	if (counted.also && check_joint_election(world, judged, term, &counted, voters))
 		return;
 	if (voters_hold(group, &counted, PHASE_1, voters))
@@ -301,6 +340,10 @@ void judged_elected(struct world *world, struct judged *judged, uint64_t term, s
 	struct takeover *elected = &group_ledger(world, judged->ledger)->last_elected;
 
 	judged_acts_in(world, judged, term, "was elected in");
+	/* The handler's commands are applied before its observations arrive. */
+	judged->adopted = judged->ledger->tells_commits && judged->commit < judged->applied
+				  ? judged->commit
+				  : judged->applied;
 	by_quorum(world, judged, one_leader(world, judged, term), by);
 	log_within(world, judged, term);
 	completeness_of(world, judged, term);
@@ -311,6 +354,37 @@ void judged_elected(struct world *world, struct judged *judged, uint64_t term, s
 	if (!judged->ledger->tells_step_downs)
 		check_skipped(world, JUDGE_LEADER_APPEND_ONLY,
 			      "the protocol does not report SAW_LEADER_STEPPED_DOWN");
+}
+
+static bool holds_entry_of_term(const struct world *world, const struct ledger *ledger,
+				uint64_t term)
+{
+	const struct group *group = &world->groups[ledger->group];
+
+	for (unsigned i = 0; i < group->count; i++)
+		if (entry_at(world, judged_of(world, group->members[i])->tip)->term == term)
+			return true;
+	return false;
+}
+
+void election_forget_unsynced(struct world *world, const struct judged *crashed)
+{
+	struct ledger *ledger = crashed->ledger;
+
+	if (!ledger->tells_terms)
+		return;
+	for (ref_t *at = &ledger->elections; *at && term_fact_at(world, *at)->term > crashed->term;) {
+		struct term_fact *election = term_fact_at(world, *at);
+
+		if (election->whom != crashed->id || !election->alone ||
+		    surviving_nodes(world, SAW_TERM_ENTERED, election->term, 0, 0) >> crashed->id & 1 ||
+		    holds_entry_of_term(world, ledger, election->term)) {
+			at = &election->older;
+			continue;
+		}
+		entries_forget_term(world, &ledger->entries, election->term);
+		*at = election->older;
+	}
 }
 
 void judged_stepped_down(struct world *world, struct judged *judged)

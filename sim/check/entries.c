@@ -7,6 +7,7 @@
  * is then longer, never wrong.
  */
 #include "sim/check/ledger.h"
+#include "sim/check/shadow_digest.h"
 
 void entries_init(struct world *world, struct entries *entries)
 {
@@ -81,6 +82,22 @@ ref_t entry_place(struct world *world, struct entries *entries, ref_t parent,
 	/* Another member may append the same record, and must then have its command compared. */
 	record->node = world->witnesses >> writer & 1 ? 0 : *at;
 	return *at;
+}
+
+void entries_forget_term(struct world *world, struct entries *entries, uint64_t term)
+{
+	for (uint64_t index = shadow_used_length(world, &entries->first); index-- > 0;) {
+		ref_t *at = pages_find(&world->arena, &entries->first, index);
+
+		while (at && *at) {
+			struct entry *entry = entry_at(world, *at);
+
+			if (entry->term == term && !entry->ever_held)
+				*at = entry->next;
+			else
+				at = &entry->next;
+		}
+	}
 }
 
 bool entry_holds(const struct world *world, ref_t ref, ref_t above)

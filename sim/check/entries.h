@@ -52,5 +52,7 @@ bool entry_holds(const struct world *, ref_t entry, ref_t above);
 /* The lowest index at which the logs that end in `a` and `b`, which have the same index, hold
  * different commands; 0: nowhere. Takes time with the way to where they part. */
 uint64_t entries_part(const struct world *, ref_t a, ref_t b);
+/* Removes the entries of `term` that were never durable, so that later ones are not their rivals. */
+void entries_forget_term(struct world *, struct entries *, uint64_t term);
 
 #endif

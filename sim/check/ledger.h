@@ -22,6 +22,7 @@ struct term_fact {
 	ref_t entry;         /* of an election: the last of the leader's log */
 	process_id whom;     /* elected, or voted for first */
 	bool appointed;      /* of an election: it was accepted without any vote */
+	bool alone;          /* of an election: the leader was the sole voter */
 	uint64_t candidates; /* of a vote: all nodes voted for in this term */
 };
 
@@ -96,7 +97,8 @@ enum doubt {
 	DOUBT_LOST = 8,
 	DOUBT_CONFIGURATION = 16,
 	DOUBT_SUFFIX = 32,
-	DOUBT_STEP = 64 /* A monitor needs ON_HANDLED. */
+	DOUBT_STEP = 64,   /* A monitor needs ON_HANDLED. */
+	DOUBT_QUORUM = 128 /* See `unproven`. */
 };
 
 struct judged {
@@ -116,6 +118,8 @@ struct judged {
 	/* What it promised binds it for ever, over crashes and lost disks too. */
 	uint64_t term; /* the highest that it has entered */
 	struct fact entered;
+	uint64_t entered_from; /* Its term before the handler of the event `entered_by`. */
+	uint32_t entered_by;
 	ref_t votes;             /* struct term_fact, the highest term first */
 	uint64_t highest_ballot; /* promised or accepted for any single slot */
 	ref_t promises;          /* of ballots, for many slots at once: see ballots.c */
@@ -124,14 +128,23 @@ struct judged {
 	/* Of this incarnation. */
 	struct ref_map withdrawn; /* The set of promises whose write failed: see failed_writes.c. */
 	bool repeats_withdrawn;   /* The current observation repeats one of them without a write. */
+	bool skips_write;         /* The current observation is a promise that skips pending writes. */
+	uint32_t unsettled_in;    /* 1 + the last event in which such a promise was new. */
 	bool is_leader;
 	uint64_t leads;    /* its term, if is_leader */
+	uint64_t adopted;  /* If is_leader: the index that it had applied at its election. */
 	uint64_t restored; /* index of the last snapshot restored into its state machine */
 	uint64_t commit, applied;
 	struct fact advanced; /* its commit index, last */
+	bool commit_awaits_sync; /* As a sole voter, it has reported a commit before its sync. */
+	/* The entry of a commit that lacks a quorum unless its handler reports new voters, and the
+	 * nodes that held it at the commit. */
+	ref_t unproven;
+	uint64_t unproven_holders;
 	uint64_t kept; /* of what it has committed, what its log must keep: not what a failed write
 			* took back, for what stands there then was never committed */
 	struct voters configuration; /* The latest SAW_CONFIG_ACTIVATED, or the initial voters. */
+	ticket_t configuration_due;  /* If not 0, `configuration` may lag until this is durable. */
 	uint64_t image_index[2];     /* Of the latest image that it took, and that it restored. */
 	struct shadow *shadow;       /* See snapshots.c; NULL until it is needed. */
 	ref_t orphan; /* The entry after one that conflicted with an installed snapshot, or 0. */
@@ -262,6 +275,11 @@ void judged_stepped_down(struct world *, struct judged *);
 /* Returns whether a member of the group has the votes to lead `term`, although no node has reported
  * that election. A library may act as the leader before its adapter reports it. */
 bool election_is_unreported(struct world *world, const struct ledger *ledger, uint64_t term);
+/* A sole voter may lead before its term is durable. If a crash has taken that term, and no log has
+ * its entries, forgets the election and the entries, because the term can be used again. */
+void election_forget_unsynced(struct world *world, const struct judged *crashed);
+/* Returns true if the node's vote in `term` is durable, or if that term has a leader. */
+bool election_vote_is_settled(struct world *world, const struct judged *node, uint64_t term);
 /* A process that acts in a term must not have entered a higher one before. */
 void judged_acts_in(struct world *, struct judged *, uint64_t term, const char *what);
 static inline struct term_fact *term_fact_at(const struct world *world, ref_t ref)
@@ -311,6 +329,8 @@ void judged_unwritten(struct world *, process_id, enum observation, uint64_t a, 
 /* Reports a promise that is new to the checkers while `repeats_withdrawn` is set. The caller
  * describes the promise first, with a fact that ends in FAILED_WRITE. */
 void failed_writes_report(struct world *, process_id);
+/* Returns true if a crash or a failed write has cancelled this promise while it was pending. */
+bool failed_writes_cancelled(const struct judged *, enum observation, uint64_t a, uint64_t b);
 #define FAILED_WRITE " although the write of that state had failed"
 
 /* ---- voters.c -------------------------------------------------------------------------------- */
@@ -318,6 +338,13 @@ void failed_writes_report(struct world *, process_id);
 void judged_voters(struct world *, const struct judged *, struct voters);
 /* Returns the voters of an index or slot according to SAW_VOTERS_CHANGED. */
 struct voters ledger_voters(const struct world *, const struct ledger *, uint64_t index);
+/* Returns the voters of the last committed change in the log that ends at `tip`. */
+struct voters voters_of_log(const struct world *, const struct ledger *, ref_t tip);
+/* Returns the voters that a node may use in place of those of `index`, if it has applied its log up
+ * to `adopted`: the previous ones if it has not applied the change, and otherwise those of `index`.
+ */
+struct voters voters_lagging(const struct world *, const struct ledger *, uint64_t index,
+			     uint64_t adopted);
 /* Returns the voters by which the node decides now: its active configuration if the protocol reports
  * those, or else the voters of the index after the last one that it has applied. */
 struct voters voters_of_node(const struct world *, const struct judged *);
@@ -335,6 +362,10 @@ void voters_explain_shortfall(struct world *, const struct ledger *, struct vote
 /* ---- commits.c ------------------------------------------------------------------------------- */
 
 void judged_advanced(struct world *, struct judged *, uint64_t up_to, uint64_t term, bool leads);
+/* Checks the commit that awaits a sync. Call it before the node's state machine uses `index`. */
+void commits_check_awaited(struct world *, struct judged *, uint64_t index);
+/* Resolves DOUBT_QUORUM. */
+void commits_check_unproven(struct world *, const struct judged *);
 /* From `first` on, does a quorum need what it holds? If so, from `lost` to `lost_to`. */
 bool committed_needs(struct world *, struct judged *, uint64_t first);
 void committed_lost(struct world *, const struct judged *, uint64_t index);

@@ -357,6 +357,8 @@ void judged_durable(struct world *world, process_id id, uint64_t last)
 		log_hold(world, judged, last);
 	if (unlikely(judged->orphan != 0))
 		check_orphan(world, judged);
+	if (unlikely(judged->configuration_due != 0))
+		configuration_may_change(world, judged);
 }
 
 void judged_recovered(struct world *world, process_id id, uint64_t first_changed)
@@ -381,6 +383,7 @@ void judged_recovered(struct world *world, process_id id, uint64_t first_changed
 		if ((forgets || process->wiped) && judged->durable > judged->forgot)
 			judged->forgot = judged->durable;
 		log_drop(world, judged, forgets ? 1 : judged->durable + 1);
+		election_forget_unsynced(world, judged);
 		return;
 	}
 	if (process->wiped && judged->durable > judged->forgot)
@@ -395,6 +398,8 @@ void judged_recovered(struct world *world, process_id id, uint64_t first_changed
 	for (uint64_t index = first_changed; (record = world_log(world, id, index)); index++)
 		log_append(world, judged, record);
 	log_hold(world, judged, process->disk.log_durable);
+	if (!process_lives(process))
+		election_forget_unsynced(world, judged);
 	/* A corrupt record has ended the log early, but its acknowledgements may be in flight. */
 	if (was_durable > judged->last && was_durable > judged->forgot &&
 	    world_disk_rotten(world, id))
@@ -410,6 +415,8 @@ void judged_booted(struct world *world, process_id id, enum boot boot)
 	judged->is_leader = false;
 	judged->doubts = 0;
 	judged->commit = judged->kept = 0;
+	judged->commit_awaits_sync = false;
+	judged->configuration_due = 0;
 	judged->applied = judged->restored = 0;
 	/* A later write of a withdrawn promise may have survived the crash without being observed.
 	 */
@@ -432,6 +439,8 @@ void judged_handled(struct world *world, process_id id)
 	if (likely(!doubts))
 		return; /* all is explained */
 	judged->doubts = 0;
+	if (doubts & DOUBT_QUORUM)
+		commits_check_unproven(world, judged);
 	judge_loss(world, judged, doubts);
 	if (doubts & DOUBT_SUFFIX && judged->orphan)
 		check_orphan(world, judged);
@@ -439,7 +448,8 @@ void judged_handled(struct world *world, process_id id)
 		configuration_check_active(world, judged);
 	if (doubts & DOUBT_STEP)
 		monitor_publish(world, &(struct monitor_event){.kind = ON_HANDLED, .node = id});
-	if (doubts & DOUBT_TRUNCATED) {
+	/* A leader that has entered a later term may report after its sync that it stepped down. */
+	if (doubts & DOUBT_TRUNCATED && world->processes[id].term <= judged->leads) {
 		check_fact_now(world, id,
 			       "truncated its log from index %" PRIu64
 			       " as leader of term %" PRIu64,

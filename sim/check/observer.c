@@ -3,6 +3,7 @@
 #include "sim/check/commitment.h"
 #include "sim/check/configurations.h"
 #include "sim/check/executions.h"
+#include "sim/check/promises/settled_promises.h"
 #include "sim/check/promises/surviving_promises.h"
 #include "sim/world/disk/write_name.h"
 #include "sim/world/reports.h"
@@ -14,6 +15,8 @@ static void update_ledger(struct world *world, process_id id, enum observation w
 {
 	struct judged *judged = judged_of(world, id);
 
+	if (unlikely(judged->skips_write))
+		promise_note_unsynced(world, judged, what, a, b, c);
 	switch (what) {
 	case SAW_TERM_ENTERED: judged_entered(world, judged, a); break;
 	case SAW_VOTED: judged_voted(world, judged, a, (process_id)b); break;
@@ -272,4 +275,5 @@ const struct observer check_observer = {
 	.between_events = between_events,
 	.executed = executions_note,
 	.stopping = stopping,
+	.is_settled = promise_is_settled,
 };

@@ -91,7 +91,7 @@ static uint64_t term_facts_digest(const struct world *world, ref_t at)
 	for (; at; at = term_fact_at(world, at)->older) {
 		const struct term_fact *fact = term_fact_at(world, at);
 
-		digest = DIGEST_OF(digest, fact->term, fact->whom, fact->appointed,
+		digest = DIGEST_OF(digest, fact->term, fact->whom, fact->appointed, fact->alone,
 				   fact->candidates, shadow_entry_digest(world, fact->entry));
 	}
 	return digest;
@@ -144,6 +144,7 @@ static uint64_t log_digest(const struct world *world, const struct judged *judge
 static uint64_t node_digest(const struct world *world, const struct judged *judged)
 {
 	const struct process *process = &world->processes[judged->id];
+	bool lags = judged->is_leader && judged->ledger->changes && !judged->ledger->configurations;
 
 	assert(!judged->withdrawn.count);
 	return DIGEST_OF(log_digest(world, judged), judged->doubts, judged->term,
@@ -151,7 +152,8 @@ static uint64_t node_digest(const struct world *world, const struct judged *judg
 			 judged->is_leader, judged->is_leader ? judged->leads : 0, judged->restored,
 			 judged->commit, judged->applied, judged->kept,
 			 log_stored_snapshot(world, judged), process->disk.log_first,
-			 process->taught, process->status);
+			 process->taught, process->status, judged->commit_awaits_sync,
+			 judged->configuration_due != 0, lags ? judged->adopted : 0);
 }
 
 uint64_t shadow_digest(struct world *world)

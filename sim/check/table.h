@@ -33,7 +33,10 @@ CHECKER(ELECTION_SAFETY, "election-safety", .checks = ALGORITHM_RULE,
 	.unexercised = "no election was reported (SAW_LEADER_ELECTED)",
 	.limits = "A sole voter needs no votes. A leader without any votes is also accepted if "
 		  "its term precedes the first vote that the group reported. If the protocol "
-		  "never reports a candidate's vote for itself, the checker assumes that vote.")
+		  "never reports a candidate's vote for itself, the checker assumes that vote. "
+		  "Without `SAW_CONFIG_ACTIVATED`, a candidate that has not applied the last change "
+		  "in its log may use the previous voters. A sole voter's election does not count "
+		  "if a crash takes its term and all its entries.")
 RULE(TWO_LEADERS, ELECTION_SAFETY, "two-leaders",
 	"Two nodes were elected in the same term.")
 RULE(ELECTED_WITHOUT_QUORUM, ELECTION_SAFETY, "elected-without-quorum",
@@ -61,7 +64,10 @@ CHECKER(PERSIST_BEFORE_SEND, "persist-before-send", .checks = ALGORITHM_RULE,
 	.unexercised = "no message declared a promise that depends on a write",
 	.limits = "Only message types that set `promises` are checked. The checker verifies only "
 		  "the state that the message's fields or the sending handler's observations "
-		  "refer to. After a failed write, it also detects two errors: acknowledging an "
+		  "refer to. An acknowledgement stays true if a snapshot or a later term replaces "
+		  "its entry. A promise that is durable already, a no vote and a coordinator's "
+		  "abort need no write, except in `ordeal explore`. After a failed write, it "
+		  "also detects two errors: acknowledging an "
 		  "index beyond the end of the log, and repeating a vote, promise or accept "
 		  "without writing it again. It does not detect a message that carries a term "
 		  "whose write failed.")
@@ -83,7 +89,8 @@ CHECKER(TERM_MONOTONE, "term-monotone", .checks = ALGORITHM_RULE,
 	.unexercised = "no term was reported (SAW_TERM_ENTERED)",
 	.limits = "The checker takes a node's current term only from `SAW_TERM_ENTERED` and "
 		  "`SAW_VOTED`. An election or a commit in a lower term is a violation, but one "
-		  "in a higher term does not raise the recorded term.")
+		  "in a higher term does not raise the recorded term. One handler may report its "
+		  "terms and votes in any order.")
 RULE(TERM_DECREASED, TERM_MONOTONE, "term-decreased",
 	"A node acted in a term lower than its current term.")
 RULE(MESSAGE_TERM_AHEAD, TERM_MONOTONE, "message-term-ahead",
@@ -97,7 +104,7 @@ CHECKER(LEADER_APPEND_ONLY, "leader-append-only", .checks = ALGORITHM_RULE,
 		 HEARS(TRUNCATED),
 	.unexercised = "no leader changed a replicated log",
 	.limits = "Not exercised without `SAW_LEADER_STEPPED_DOWN`. A leader may truncate in the "
-		  "handler in which it steps down.")
+		  "handler in which it steps down, or after it has entered a later term.")
 RULE(LEADER_TRUNCATED, LEADER_APPEND_ONLY, "leader-truncated",
 	"A leader removed entries from its own log.")
 
@@ -179,7 +186,9 @@ CHECKER(COMMIT_DURABLE, "commit-durable", .checks = ALGORITHM_RULE,
 		  "indexes, an entry that the node appends later counts before it is durable. A "
 		  "follower's commit is checked only if it is the first commit of that index and "
 		  "a leader has been elected. Log compaction is assumed to keep entries in a "
-		  "snapshot. Writes are durable after `env_sync`.")
+		  "snapshot. Writes are durable after `env_sync`. A sole voter's commit is checked "
+		  "when it applies the entry. Without `SAW_CONFIG_ACTIVATED`, a leader may count "
+		  "the previous voters, unless it had applied the change before its election.")
 RULE(COMMIT_WITHOUT_QUORUM, COMMIT_DURABLE, "commit-without-quorum",
 	"A node committed an entry that was not durable on a quorum.")
 RULE(COMMIT_LOST_QUORUM, COMMIT_DURABLE, "commit-lost-quorum",
@@ -635,7 +644,8 @@ CHECKER(ACTIVE_CONFIGURATION, "active-configuration", .checks = ALGORITHM_RULE,
 	.part_of = PART_OF_SAFE,
 	.hears = HEARS(APPENDED) | HEARS(TRUNCATED) | HEARS(CONFIG_ACTIVATED),
 	.unexercised = "no configuration was reported (SAW_CONFIG_ACTIVATED)",
-	.limits = "A node is checked after each handler that changes its log. It may adopt the "
+	.limits = "A node is checked after each handler that changes its log. If it has a "
+		  "`durable` handler, it may switch after that write is durable. It may adopt the "
 		  "configuration of a stored snapshot that replaces its log, even if it has not "
 		  "restored the app.")
 RULE(STALE_CONFIGURATION, ACTIVE_CONFIGURATION, "stale-configuration",
@@ -1125,8 +1135,8 @@ CHECKER(FOLLOWER_MATCH, "follower-match", .checks = ALGORITHM_RULE,
 	.limits = "The checker reads the follower's disk. An entry that the follower has removed "
 		  "still counts if the follower has entered a later term, if the protocol reports "
 		  "no terms, or if the group has lost state, because the acknowledgement may be in "
-		  "flight. `SAW_FOLLOWER_CAUGHT_UP` is not checked after a later leader has taken "
-		  "over.")
+		  "flight. In a later term, it need not have written the entry at all. "
+		  "`SAW_FOLLOWER_CAUGHT_UP` is not checked after a later leader has taken over.")
 RULE(FALSE_MATCH_INDEX, FOLLOWER_MATCH, "false-match-index",
 	"A leader believed that a follower had stored an entry that the follower lacked.")
 RULE(NOT_CAUGHT_UP, FOLLOWER_MATCH, "not-caught-up",
@@ -1142,7 +1152,8 @@ CHECKER(READ_CONFIRMATION, "read-confirmation", .checks = ALGORITHM_RULE,
 	.checks_evidence = true,
 	.unexercised = "no confirmation of a client's read was reported (SAW_READ_CONFIRMED)",
 	.limits = "The leader counts itself. An acknowledgement of an earlier round counts if it was "
-		  "sent after the invocation, because it proves the same. A read is not checked if "
+		  "sent after the invocation, by a node that had no later term at the invocation. "
+		  "A read is not checked if "
 		  "another group sent it, or if the leader has activated a configuration since its "
 		  "invocation. Without `SAW_CONFIG_ACTIVATED`, a quorum of earlier voters is "
 		  "accepted.")
@@ -1322,7 +1333,8 @@ CHECKER(TRANSACTION_GUARDS, "transaction-guards", .checks = ALGORITHM_RULE,
 	.checks_guards = true,
 	.unexercised = "no prepared participant of a two-phase commit decided",
 	.limits = "Checked from the last vote until the coordinator restarts. Heuristic "
-		  "decisions, shards and non-blocking protocols are exempt.")
+		  "decisions, shards and non-blocking protocols are exempt. The coordinator's "
+		  "decision need not be durable.")
 RULE(DECIDED_BEFORE_COORDINATOR, TRANSACTION_GUARDS, "decided-before-coordinator",
 	"A prepared participant decided first.")
 MONITOR(transaction_steps_monitor)

@@ -6,7 +6,7 @@
  * decided before.
  */
 #include "sim/base/cut.h"
-#include "sim/check/ledger.h"
+#include "sim/check/configurations.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/world/core/quorum_text.h"
 
@@ -40,6 +40,39 @@ struct voters ledger_voters(const struct world *world, const struct ledger *ledg
 	while (change_at(world, at)->voters.from > index)
 		at = change_at(world, at)->earlier;
 	return change_at(world, at)->voters;
+}
+
+struct voters voters_of_log(const struct world *world, const struct ledger *ledger, ref_t tip)
+{
+	struct voters voters = ledger_voters(world, ledger, UINT64_MAX);
+
+	for (; voters.from > 1; voters = ledger_voters(world, ledger, voters.from - 1)) {
+		const struct position *change = pages_find(&world->arena, &ledger->positions,
+							   voters.from - 1);
+
+		if (!change || !change->committed || entry_holds(world, tip, change->committed))
+			break;
+	}
+	return voters;
+}
+
+/*
+ * Most libraries switch to new voters when they apply the change. A node then lags by at most one
+ * change: the next one is proposed only after this one is committed, and a node that knows of that
+ * commit does not campaign until it has applied it. Consecutive configurations have intersecting
+ * quorums, so the previous voters are safe. A report that repeats the voters is not a change.
+ */
+struct voters voters_lagging(const struct world *world, const struct ledger *ledger, uint64_t index,
+			     uint64_t adopted)
+{
+	const struct voters current = ledger_voters(world, ledger, index);
+
+	for (struct voters it = current; it.from > adopted;) {
+		it = ledger_voters(world, ledger, it.from - 1);
+		if (!voters_equal(&it, &current))
+			return it;
+	}
+	return current;
 }
 
 bool ledger_is_quorum(const struct world *world, const struct ledger *ledger, uint64_t index,

@@ -87,6 +87,10 @@ struct observer {
 			 size_t size, bool is_query);
 	/* The node is about to lose its memory, between two handlers. May be NULL. */
 	void (*stopping)(struct world *, process_id);
+	/* Returns true if this promise needs none of the node's pending writes. May be NULL. It is
+	 * not called in an exploration, whose steps must not depend on the observer. */
+	bool (*is_settled)(struct world *, process_id, enum observation, uint64_t a, uint64_t b,
+			   uint64_t c);
 };
 
 /* The events on a node that can trigger a fault. The comments give the meaning of `type`. */

@@ -79,7 +79,7 @@ static void only_a_later_term_or_a_lost_disk_explains_a_removed_entry(void)
 			court_appends(world, N2, 1 + i % 3, i % 3 == 2 ? 'c' : 'y');
 		court_says(world, N2, SAW_TERM_ENTERED, 3 + i / 3, 0, 0);
 		court_truncates(world, N2, 2);
-		court_expect(matches(world, N2, 3), i == 5 ? RULE_NONE : RULE_FALSE_MATCH_INDEX,
+		court_expect(matches(world, N2, 3), i >= 3 ? RULE_NONE : RULE_FALSE_MATCH_INDEX,
 			     N1);
 	}
 	for (uint64_t index = 2; index <= 3; index++) {
@@ -110,7 +110,8 @@ static void a_follower_that_has_caught_up_stores_the_committed_entries(void)
 
 /* ---- read-confirmation ----------------------------------------------------------------------- */
 
-/* Five nodes. n2 acknowledged the leader before the read was invoked, and n3 afterwards. */
+/* Five nodes. n2 acknowledged the leader before the read was invoked, and n3 afterwards.
+ * n5 entered a later term before the invocation. */
 static struct world *with_read(void)
 {
 	static const unsigned observes[] = {SAW_LEADER_ACKNOWLEDGED, SAW_READ_CONFIRMED,
@@ -118,6 +119,7 @@ static struct world *with_read(void)
 	struct world *world = open_with(5, observes);
 
 	court_says(world, N2, SAW_LEADER_ACKNOWLEDGED, N1, 2, 0);
+	court_says(world, N5, SAW_TERM_ENTERED, 3, 0, 0);
 	*history_append(world) = (struct history_record){.time = world->now,
 							 .type = HISTORY_INVOKE,
 							 .event = (uint32_t)++world->events,
@@ -150,13 +152,14 @@ static void a_read_needs_a_quorum_after_its_invocation(void)
 	court_expect(confirms(acknowledged(N4, N5, 2)), RULE_READ_UNCONFIRMED, N1);
 }
 
-static void a_node_in_a_later_term_confirms_nothing(void)
+static void a_node_in_a_later_term_confirms_only_earlier_reads(void)
 {
 	struct world *world = with_read();
 
 	court_says(world, N4, SAW_TERM_ENTERED, 3, 0, 0);
 	court_says(world, N4, SAW_LEADER_ACKNOWLEDGED, N1, 2, 0);
-	court_expect(confirms(world), RULE_READ_UNCONFIRMED, N1);
+	court_acquits(confirms(world), JUDGE_READ_CONFIRMATION);
+	court_expect(confirms(acknowledged(N5, N1, 2)), RULE_READ_UNCONFIRMED, N1);
 }
 
 static void a_read_may_have_been_confirmed_by_earlier_voters(void)
@@ -414,7 +417,8 @@ CU_TestInfo evidence_checkers_tests[] = {
 	{"a follower that has caught up stores the committed entries",
 	 a_follower_that_has_caught_up_stores_the_committed_entries},
 	{"a read needs a quorum after its invocation", a_read_needs_a_quorum_after_its_invocation},
-	{"a node in a later term confirms nothing", a_node_in_a_later_term_confirms_nothing},
+	{"a node in a later term confirms only earlier reads",
+	 a_node_in_a_later_term_confirms_only_earlier_reads},
 	{"a read may have been confirmed by earlier voters",
 	 a_read_may_have_been_confirmed_by_earlier_voters},
 	{"a lease ends before the promises of a quorum",

@@ -48,6 +48,11 @@ static bool has_stored(struct world *world, const struct judged *follower, ref_t
 	if (may_truncate && follower->was_tip && entry->index > follower->was_durable &&
 	    entry_holds(world, follower->was_tip, ref))
 		return true;
+	/* A library may replace an entry of an earlier term in memory, and acknowledge it
+	 * unwritten. */
+	if (may_truncate && follower->ledger->tells_terms &&
+	    judged_entry(world, follower, entry->index) != ref)
+		return true;
 	ref_t committed = position_at(world, follower->ledger, entry->index)->committed;
 
 	if (snapshot_covers(world, follower, entry->index))

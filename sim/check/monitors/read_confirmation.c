@@ -31,13 +31,15 @@ static bool applies(const struct world *world)
 static void on_acknowledged(struct world *world, void *state, const struct monitor_event *event)
 {
 	struct acknowledgement **latest = &((struct read_confirmation *)state)->latest[event->a];
+	const struct judged *node = judged_of(world, event->node);
+	/* A response may wait for a sync, during which the node enters a later term. It then
+	 * vouches for this leader only until that time. */
+	uint32_t until = node->term > event->b ? node->entered.event : (uint32_t)world->events;
 
-	/* A node that has entered a later term cannot vouch for this leader. */
-	if (judged_of(world, event->node)->term > event->b)
-		return;
 	if (!*latest)
 		*latest = arena_bump(&world->arena, world->process_count * sizeof(**latest));
-	(*latest)[event->node] = (struct acknowledgement){event->b, (uint32_t)world->events};
+	if (until >= (*latest)[event->node].event)
+		(*latest)[event->node] = (struct acknowledgement){event->b, until};
 }
 
 static void on_reconfigured(struct world *world, void *state, const struct monitor_event *event)

@@ -33,9 +33,19 @@ void judged_unwritten(struct world *world, process_id id, enum observation what,
 		      uint64_t b)
 {
 	struct judged *judged = judged_of(world, id);
+	const struct disk *disk = &world->processes[id].disk;
 
+	judged->skips_write = disk->ticket > disk->durable && what != SAW_APPENDED;
 	judged->repeats_withdrawn = judged->withdrawn.count &&
 				    ref_map_get(&judged->withdrawn, promise_key(what, a, b));
+}
+
+bool failed_writes_cancelled(const struct judged *judged, enum observation what, uint64_t a,
+			     uint64_t b)
+{
+	uint64_t key = promise_key(what, a, b);
+
+	return ref_map_get(&judged->interrupted, key) || ref_map_get(&judged->withdrawn, key);
 }
 
 void failed_writes_report(struct world *world, process_id id)

@@ -53,13 +53,15 @@ static void on_handled(struct world *world, void *state, const struct monitor_ev
 		return;
 	const struct voters *next = &leader->configuration;
 	struct voters previous = configuration_of_log(world, ledger, entry->parent, UINT64_MAX);
-	ref_t committed = position_at(world, ledger, leader->commit)->committed;
+	bool awaits_sync = leader->commit_awaits_sync && leader->commit > ledger->committed;
+	ref_t committed = awaits_sync ? judged_entry(world, leader, leader->commit)
+				      : position_at(world, ledger, leader->commit)->committed;
 	bool has_own_commit = committed && entry_at(world, committed)->term == entry->term;
 
 	if (voters_equal(&previous, next))
 		return; /* Only the learners change. */
 	check_count(world, JUDGE_RECONFIGURATION_GUARDS, 1);
-	if (previous.from > ledger->committed) {
+	if (previous.from > (awaits_sync ? leader->commit : ledger->committed)) {
 		check_fact_now(world, leader->id,
 			       "appended the configuration %s at index %" PRIu64
 			       " before the one at index %" PRIu64 " was committed",

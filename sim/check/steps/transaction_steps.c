@@ -4,9 +4,11 @@
  *
  * Two usual extensions take no reported decision. A restarted coordinator presumes the outcome, and
  * in cooperative termination a participant that has not voted tells the others to abort.
+ *
+ * A decision need not be durable if recovery would make the same one. `one-decision` checks that.
  */
 #include "sim/check/commitment.h"
-#include "sim/world/guard/contract.h"
+#include "sim/world/disk/txn_promise.h"
 
 #include <inttypes.h>
 
@@ -15,18 +17,9 @@ struct transaction_steps {
 		begun_at_boot[PROCESSES_MAX]; /* The number of transactions before its last boot. */
 };
 
-/* In the other commit protocols, a participant can replace the coordinator. */
-static bool is_two_phase_commit(const struct protocol *protocol)
-{
-	if (protocol->shards || protocol->nonblocking_crashes)
-		return false;
-	return protocol_observes(protocol, SAW_TXN_BEGUN) &&
-	       !protocol_observes(protocol, SAW_ACCEPTED);
-}
-
 static bool applies(const struct world *world)
 {
-	return monitor_checks_guards(world, is_two_phase_commit);
+	return monitor_checks_guards(world, commitment_is_two_phase);
 }
 
 static void on_booted(struct world *world, void *state, const struct monitor_event *event)
@@ -35,6 +28,19 @@ static void on_booted(struct world *world, void *state, const struct monitor_eve
 	const struct commitments *all = check_of(world)->commitments;
 
 	steps->begun_at_boot[event->node] = all ? all->begun : 0;
+}
+
+/* Has the coordinator made this decision, although its record is pending or was lost? */
+static bool has_unsynced_decision(struct world *world, const struct commitment *txn, bool commit)
+{
+	const struct process *coordinator = world_process(world, txn->begun_by);
+
+	for (const struct held *it = txn_promise_next(world, coordinator, txn->txn, NULL); it;
+	     it = txn_promise_next(world, coordinator, txn->txn, it))
+		if (it->what == SAW_TXN_DECIDED && (it->b != 0) == commit)
+			return true;
+	return failed_writes_cancelled(judged_of(world, txn->begun_by), SAW_TXN_DECIDED, txn->txn,
+				       commit);
 }
 
 static void on_decided(struct world *world, void *state, const struct monitor_event *event)
@@ -49,11 +55,11 @@ static void on_decided(struct world *world, void *state, const struct monitor_ev
 	if (txn->place <= steps->begun_at_boot[txn->begun_by] || txn->who & ~txn->voted)
 		return;
 	check_count(world, JUDGE_TRANSACTION_GUARDS, 1);
-	if (txn->told || !is_two_phase_commit(world_declared(world, event->node)))
+	if (txn->told || !commitment_is_two_phase(world_declared(world, event->node)))
 		return;
 	const struct part_in *part = commitment_part(world, txn, event->node);
 
-	if (part->vote != 1 + VOTES_YES)
+	if (part->vote != 1 + VOTES_YES || has_unsynced_decision(world, txn, event->b != 0))
 		return;
 	check_fact(world, &part->voted, "voted for transaction %" PRIu64, txn->txn);
 	check_fact_now(world, event->node, "%s it before the coordinator %s had decided",

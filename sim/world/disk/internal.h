@@ -78,7 +78,7 @@ static inline bool promise_counts_in_quorums(uint32_t what)
 /* The first write of the handler that has just returned; 0: there was none. */
 ticket_t first_write(struct outside *);
 /* The write that what it promises rests on, as far as the disk does not have it: 0: none. */
-ticket_t promised_write(const struct world *, struct process *, const struct env_message *);
+ticket_t promised_write(struct world *, struct process *, const struct env_message *);
 /* Of a type that has a FIELD_TERM. */
 static inline uint64_t message_term(const struct process *sender, const struct env_message *message)
 {

@@ -19,6 +19,11 @@ static ticket_t later(ticket_t a, ticket_t b)
 	return a > b ? a : b;
 }
 
+static ticket_t earlier(ticket_t a, ticket_t b)
+{
+	return a < b ? a : b;
+}
+
 /* ---- What is on the disk --------------------------------------------------------------------- */
 
 static ticket_t ticket_at(const struct disk *disk, uint32_t waiting)
@@ -49,12 +54,12 @@ static ticket_t write_of_snapshot(const struct world *world, struct disk *disk, 
 }
 
 /* Returns the write that extends the log to `index`, or NEVER: the append of that entry, or else
- * the first discard beyond it. */
-static ticket_t write_of_entry(struct disk *disk, uint64_t index)
+ * the first discard beyond it. Only the first `count` pending writes are considered. */
+static ticket_t write_of_entry(struct disk *disk, uint64_t index, uint32_t count)
 {
 	ticket_t needed = NEVER;
 
-	for (uint32_t i = disk->waiting_count; i-- > 0;) {
+	for (uint32_t i = count; i-- > 0;) {
 		const struct disk_write *write = waiting_at(disk, i);
 
 		if (write->kind == WRITE_APPEND && write->key == index)
@@ -67,15 +72,61 @@ static ticket_t write_of_entry(struct disk *disk, uint64_t index)
 	return needed;
 }
 
-/* A disk holds an index as soon as either its log or its snapshot does. */
-static ticket_t write_of_log(const struct world *world, struct disk *disk, uint64_t index)
+/*
+ * May an acknowledgement of `index` in `term` refer to an entry that a pending truncation removes?
+ * It does if the node has left that term. Within a term, only a snapshot replaces acknowledged
+ * entries. An acknowledgement of the snapshot's own index refers to the snapshot, unless the
+ * removed entry is the leader's own.
+ */
+static bool refers_to_removed(const struct world *world, const struct process *process,
+			      const struct log_slot *removed, uint64_t index, uint64_t term)
 {
+	const struct snapshot_block *snapshot = arena_at(&world->arena, process->disk.snapshot);
+
+	if (removed->state != WHOLE)
+		return false;
+	if (term && term < process->term)
+		return true;
+	if (!process->disk.snapshot || snapshot->index < index)
+		return false;
+	const struct log_record *record = arena_at(&world->arena, removed->record);
+
+	return snapshot->index > index || (term && record->term == term);
+}
+
+/* An acknowledgement that was true before a pending truncation is like a delayed message. Returns
+ * the write of the removed entry, 0 if that entry is durable, or NEVER. */
+static ticket_t write_of_removed(const struct world *world, struct process *process, uint64_t index,
+				 uint64_t term)
+{
+	struct disk *disk = &process->disk;
+
+	for (uint32_t i = 0; disk->truncations && i < disk->waiting_count; i++) {
+		const struct disk_write *write = waiting_at(disk, i);
+		const struct log_slot *removed = arena_at(&world->arena, write->before);
+
+		if (write->kind != WRITE_TRUNCATE || index - write->key >= write->count ||
+		    !refers_to_removed(world, process, &removed[index - write->key], index, term))
+			continue;
+		ticket_t append = write_of_entry(disk, index, i);
+
+		return append == NEVER ? 0 : append;
+	}
+	return NEVER;
+}
+
+/* A disk holds an index as soon as either its log or its snapshot does. `term` is that of the
+ * acknowledgement, or 0. */
+static ticket_t write_of_log(const struct world *world, struct process *process, uint64_t index,
+			     uint64_t term)
+{
+	struct disk *disk = &process->disk;
+
 	if (index <= disk->log_durable)
 		return 0;
-	ticket_t entry = write_of_entry(disk, index);
-	ticket_t snapshot = write_of_snapshot(world, disk, index);
-
-	return entry < snapshot ? entry : snapshot;
+	return earlier(earlier(write_of_entry(disk, index, disk->waiting_count),
+			       write_of_snapshot(world, disk, index)),
+		       write_of_removed(world, process, index, term));
 }
 
 /* The write that made the cell what it is now. */
@@ -112,13 +163,23 @@ static const struct held *held_like(const struct world *world, const struct proc
 	return NULL;
 }
 
+static bool is_settled(struct world *world, const struct process *process, uint32_t what, uint64_t a,
+		       uint64_t b, uint64_t c)
+{
+	const struct observer *observer = world->above->observer;
+
+	return observer && observer->is_settled && !world->outside->stepped &&
+	       observer->is_settled(world, process->id, (enum observation)what, a, b, c);
+}
+
 /* Which write has it, only the protocol knows: none before the first of its handler. */
-static ticket_t write_of_promise(const struct world *world, const struct process *process,
-				 uint32_t what, uint64_t a, uint64_t b, uint64_t c)
+static ticket_t write_of_promise(struct world *world, const struct process *process, uint32_t what,
+				 uint64_t a, uint64_t b, uint64_t c)
 {
 	const struct held *held = held_like(world, process, what, a, b, c);
+	ticket_t write = held ? held->first : first_write(world->outside);
 
-	return held ? held->first : first_write(world->outside);
+	return write && !is_settled(world, process, what, a, b, c) ? write : 0;
 }
 
 /* ---- The message ----------------------------------------------------------------------------- */
@@ -126,6 +187,7 @@ static ticket_t write_of_promise(const struct world *world, const struct process
 struct promising { /* one of its structs: the fixed part, or an element */
 	const struct field *fields;
 	const uint8_t *at;
+	uint64_t term; /* The message's FIELD_TERM, or 0. */
 };
 
 static uint64_t value_of(const struct promising *part, const struct field *field)
@@ -158,7 +220,7 @@ static bool is_promise(const struct effect *saw)
 static bool tells_of(const struct promising *part, const struct effect *saw)
 {
 	switch (saw->what) {
-	case SAW_VOTED: return true;
+	case SAW_VOTED: return !part->term || part->term >= saw->a;
 	case SAW_PROMISED: return names(part, saw->c);
 	case SAW_FAST_ACCEPTED:
 	case SAW_ACCEPTED: return names(part, saw->a) && names(part, saw->b);
@@ -168,16 +230,17 @@ static bool tells_of(const struct promising *part, const struct effect *saw)
 	}
 }
 
-static ticket_t write_of_fields(const struct world *world, struct disk *disk,
+static ticket_t write_of_fields(const struct world *world, struct process *process,
 				const struct promising *part)
 {
 	ticket_t write = 0;
 
 	for (const struct field *field = part->fields; field && field->name; field++) {
 		if (field->kind == FIELD_DURABLE_INDEX)
-			write = later(write, write_of_log(world, disk, value_of(part, field)));
+			write = later(write, write_of_log(world, process, value_of(part, field),
+							  part->term));
 		else if (field->kind == FIELD_DURABLE_CELL)
-			write = later(write, write_of_cell(disk, value_of(part, field)));
+			write = later(write, write_of_cell(&process->disk, value_of(part, field)));
 	}
 	return write;
 }
@@ -187,12 +250,14 @@ struct elements {
 	const uint8_t *first;
 	uint32_t count;
 	uint32_t matched; /* The last one that named an observation. */
+	uint64_t term;    /* As in struct promising. */
 };
 
 static struct promising element_at(const struct elements *elements, uint32_t position)
 {
 	return (struct promising){elements->type->element_fields,
-				  elements->first + (size_t)position * elements->type->element};
+				  elements->first + (size_t)position * elements->type->element,
+				  elements->term};
 }
 
 /* Elements and observations usually have the same order, so the search resumes where it ended. */
@@ -210,7 +275,7 @@ static bool any_tells_of(struct elements *elements, const struct effect *saw)
 	return false;
 }
 
-static ticket_t write_of_observations(const struct world *world, const struct process *process,
+static ticket_t write_of_observations(struct world *world, const struct process *process,
 				      const struct promising *fixed, struct elements *elements)
 {
 	const struct outside *outside = world->outside;
@@ -241,26 +306,35 @@ static ticket_t write_of_term(const struct world *world, const struct process *p
 	return held ? held->first : 0;
 }
 
-ticket_t promised_write(const struct world *world, struct process *process,
+ticket_t promised_write(struct world *world, struct process *process,
 			const struct env_message *message)
 {
 	/* Release 08a0b99 had no FIELD_DURABLE_ kinds: a promise rested on all earlier writes. */
 	if (unlikely(process->legacy))
 		return process->disk.ticket;
 	const struct message_type *type = &process->protocol->messages[message->type];
-	struct promising part = {type->fields, message->body};
+	const bool has_term = process->tells[message->type].term_at != 0;
+	struct promising part = {type->fields, message->body,
+				 has_term ? message_term(process, message) : 0};
 	struct elements elements = {
 		.type = type,
 		.first = message->body + type->size,
-		.count = decode_payload(type) ? 0 : decode_element_count(type, message)};
-	ticket_t write = later(write_of_fields(world, &process->disk, &part),
+		.count = decode_payload(type) ? 0 : decode_element_count(type, message),
+		.term = part.term};
+
+	/* After a later term is durable, so is every write of the message's term. An entry that a
+	 * later leader has replaced since then could never have been committed. */
+	if (part.term && part.term < process->term &&
+	    is_settled(world, process, SAW_TERM_ENTERED, part.term + 1, 0, 0))
+		return 0;
+	ticket_t write = later(write_of_fields(world, process, &part),
 			       write_of_observations(world, process, &part, &elements));
 
-	if (process->tells[message->type].term_at)
-		write = later(write, write_of_term(world, process, message_term(process, message)));
+	if (has_term && !is_settled(world, process, SAW_TERM_ENTERED, part.term, 0, 0))
+		write = later(write, write_of_term(world, process, part.term));
 	for (uint32_t i = 0; i < elements.count; i++) {
 		part = element_at(&elements, i);
-		write = later(write, write_of_fields(world, &process->disk, &part));
+		write = later(write, write_of_fields(world, process, &part));
 	}
 	return write;
 }
