@@ -1,0 +1,225 @@
+/* The rules that admit the designs in README.md, each at its boundary. Fuzzing rarely gets there.
+ */
+#include "sim/check/ledger.h"
+#include "tests/check/court.h"
+#include "tests/tests.h"
+
+enum { ALL_FIVE = 0x1f, WITHOUT_N5 = 0x0f, WITHOUT_N4_AND_N5 = 0x07 };
+
+static void observe(struct env *env, enum observation what, uint64_t a, uint64_t b)
+{
+	env_observe(env, what, a, b, 0, NULL, 0);
+}
+
+static void elect(struct world *world, process_id leader, uint64_t term, unsigned voters)
+{
+	for (; voters; voters &= voters - 1)
+		court_says(world, (process_id)lowest_bit(voters), SAW_VOTED, term, leader, 0);
+	court_says(world, leader, SAW_LEADER_ELECTED, term, 0, 0);
+}
+
+/* Five nodes hold three entries of n1. The first removes n5, and the second may remove n4. */
+static struct world *remove_voters(unsigned changes)
+{
+	struct world *world = court_open(5);
+
+	elect(world, N1, 1, ALL_FIVE);
+	for (process_id node = N1; node <= N5; node++)
+		court_log(world, node, "abc", "111");
+	court_commits(world, N1, 3, 1, true);
+	court_says(world, N1, SAW_VOTERS_CHANGED, 2, WITHOUT_N5, 0);
+	court_says(world, N1, SAW_VOTERS_CHANGED, 3, changes == 2 ? WITHOUT_N4_AND_N5 : WITHOUT_N5,
+		   0);
+	return world;
+}
+
+static void apply_all(struct world *world, process_id node)
+{
+	court_commits(world, node, 3, 1, false);
+	for (unsigned index = 1; index <= 3; index++)
+		court_applies(world, node, index, (char)('a' + index - 1));
+}
+
+static void a_candidate_may_lag_by_one_unapplied_change(void)
+{
+	for (unsigned changes = 1; changes <= 2; changes++)
+		for (unsigned applied = 0; applied <= 1; applied++) {
+			struct world *world = remove_voters(changes);
+
+			if (applied)
+				apply_all(world, N5);
+			elect(world, N5, 2, 1 << N3 | 1 << N4 | 1 << N5);
+			court_expect(world,
+				     changes == 1 && !applied ? RULE_NONE
+							      : RULE_ELECTED_WITHOUT_QUORUM,
+				     N5);
+		}
+}
+
+static void a_leader_may_lag_by_one_change_after_its_election(void)
+{
+	for (unsigned changes = 1; changes <= 2; changes++)
+		for (unsigned applied = 0; applied <= 1; applied++) {
+			struct world *world = remove_voters(changes);
+
+			if (applied)
+				apply_all(world, N3);
+			elect(world, N3, 2, ALL_FIVE);
+			for (process_id node = N3; node <= N5; node++)
+				court_log(world, node, "d", "2");
+			court_commits(world, N3, 4, 2, true);
+			court_expect(world,
+				     changes == 1 && !applied ? RULE_NONE
+							      : RULE_COMMIT_WITHOUT_QUORUM,
+				     N3);
+		}
+}
+
+static void acknowledge(struct env *env, uint64_t index)
+{
+	*(struct court_held *)env_send_after(env, 0, N1, COURT_HELD,
+					     0) = (struct court_held){.log = index};
+}
+
+/* The log has the entries 1 and 2 when a snapshot of index 2 replaces it. */
+static void an_acknowledgement_may_precede_a_pending_snapshot(void)
+{
+	for (unsigned synced = 0; synced <= 1; synced++)
+		for (uint64_t index = 1; index <= 2; index++) {
+			struct world *world = court_open(3);
+
+			court_appends(world, N2, 1, 'a');
+			court_appends(world, N2, 1, 'b');
+			if (synced)
+				court_rests(world);
+			struct env *env = court_begins(world, N2);
+
+			env_snapshot_commit(env, 2, 0, NULL, 0);
+			env_log_truncate(env, 1);
+			env_log_discard(env, 2);
+			acknowledge(env, index);
+			court_ends(world, N2);
+			court_expect(world,
+				     synced && index == 1 ? RULE_NONE : RULE_SENT_BEFORE_DURABLE,
+				     N2);
+		}
+}
+
+static void only_a_durable_vote_may_be_repeated_during_a_write(void)
+{
+	for (unsigned repeated = 0; repeated <= 1; repeated++)
+		for (unsigned lazy = 0; lazy <= 1; lazy++) {
+			struct world *world = court_open(3);
+
+			if (repeated)
+				court_says(world, N2, SAW_VOTED, 1, N1, 0);
+			struct env *env = court_begins(world, N2);
+			ticket_t ticket = env_cell_put(env, 0, "x", 1);
+
+			if (lazy)
+				env_write_lazily(env, ticket);
+			observe(env, SAW_VOTED, 1, N1);
+			*(struct court_vote *)env_send_after(env, 0, N1, COURT_VOTE,
+							     0) = (struct court_vote){1};
+			court_ends(world, N2);
+			court_expect(world, repeated ? RULE_NONE : RULE_SENT_BEFORE_DURABLE, N2);
+		}
+}
+
+static void a_batch_may_report_its_terms_in_any_order(void)
+{
+	for (uint64_t term = 1; term <= 2; term++) {
+		struct world *world = court_open(3);
+
+		court_says(world, N2, SAW_TERM_ENTERED, 2, 0, 0);
+		struct env *env = court_begins(world, N2);
+
+		observe(env, SAW_TERM_ENTERED, 3, 0);
+		observe(env, SAW_VOTED, term, N1);
+		court_ends(world, N2);
+		court_expect(world, term == 2 ? RULE_NONE : RULE_TERM_DECREASED, N2);
+	}
+}
+
+static void only_a_later_term_lets_a_leader_truncate(void)
+{
+	for (uint64_t term = 1; term <= 2; term++) {
+		struct world *world = court_open(3);
+
+		elect(world, N1, 1, 1 << N1 | 1 << N2);
+		court_log(world, N1, "a", "1");
+		struct env *env = court_begins(world, N1);
+
+		env_log_truncate(env, 1);
+		observe(env, SAW_TERM_ENTERED, term, 0);
+		court_ends(world, N1);
+		court_expect(world, term == 2 ? RULE_NONE : RULE_LEADER_TRUNCATED, N1);
+	}
+}
+
+static void a_sole_voter_may_commit_but_not_apply_before_its_sync(void)
+{
+	for (unsigned synced = 0; synced <= 1; synced++) {
+		struct world *world = court_open(1);
+
+		elect(world, N1, 1, 1 << N1);
+		court_appends(world, N1, 1, 'a');
+		court_commits(world, N1, 1, 1, true);
+		if (synced)
+			court_rests(world);
+		court_applies(world, N1, 1, 'a');
+		court_expect(world, synced ? RULE_NONE : RULE_COMMIT_WITHOUT_QUORUM, N1);
+	}
+}
+
+/* Leads term 1, and appends the command without a sync. */
+static void lead_alone(struct world *world, bool syncs_term, char command)
+{
+	struct env *env = court_begins(world, N1);
+
+	env_cell_put(env, 0, "x", 1);
+	observe(env, SAW_TERM_ENTERED, 1, 0);
+	observe(env, SAW_LEADER_ELECTED, 1, 0);
+	court_ends(world, N1);
+	if (syncs_term)
+		court_rests(world);
+	court_appends(world, N1, 1, command);
+}
+
+static void a_sole_voter_may_reuse_only_a_lost_term(void)
+{
+	unsigned reused = 0;
+
+	for (unsigned seed = 1; seed <= 40; seed++) {
+		struct world *world = court_watched(1, &check_observer, seed);
+		const struct disk *disk = &world_process(world, N1)->disk;
+		bool syncs_term = seed % 2;
+
+		lead_alone(world, syncs_term, 'a');
+		court_restarts(world, N1);
+		bool lost_term = !disk->cell_count, lost_entry = !disk->log_last;
+
+		if (lost_entry)
+			lead_alone(world, true, 'b');
+		reused += lost_term;
+		court_expect(world, lost_entry && !lost_term ? RULE_LOG_MISMATCH : RULE_NONE, N1);
+	}
+	CU_ASSERT(reused > 0);
+}
+
+CU_TestInfo design_rules_tests[] = {
+	{"a candidate may lag by one unapplied change",
+	 a_candidate_may_lag_by_one_unapplied_change},
+	{"a leader may lag by one change after its election",
+	 a_leader_may_lag_by_one_change_after_its_election},
+	{"an acknowledgement may precede a pending snapshot",
+	 an_acknowledgement_may_precede_a_pending_snapshot},
+	{"only a durable vote may be repeated during a write",
+	 only_a_durable_vote_may_be_repeated_during_a_write},
+	{"a batch may report its terms in any order", a_batch_may_report_its_terms_in_any_order},
+	{"only a later term lets a leader truncate", only_a_later_term_lets_a_leader_truncate},
+	{"a sole voter may commit but not apply before its sync",
+	 a_sole_voter_may_commit_but_not_apply_before_its_sync},
+	{"a sole voter may reuse only a lost term", a_sole_voter_may_reuse_only_a_lost_term},
+	CU_TEST_INFO_NULL,
+};
