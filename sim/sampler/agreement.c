@@ -265,8 +265,13 @@ static bool lacks_room(const struct sample *sample)
 static bool is_overloaded(const struct sample *sample)
 {
 	enum { SPARE_CAPACITY = 50 };
+	const struct distribution *retransmit = &sample->scenario.retransmit;
 	const nanoseconds round = greater(sample->round, 2 * sample->fixed.delay);
 
+	/* A message that was lost before the heal blocks its connection for this long. */
+	if (sample_user_fixes(sample, retransmit) &&
+	    distribution_p99(retransmit) > 4 * sample->timeout)
+		return true;
 	return round > agreement_longest_round(sample) ||
 	       2 * sample->fixed.delay > sample_longest_round(sample) ||
 	       sample->fixed.link_cost > sample_saturating_cost(sample) / SPARE_CAPACITY;
