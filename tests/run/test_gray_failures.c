@@ -302,7 +302,7 @@ static void fuzzing_allows_for_slow_and_hasty_nodes(void)
 			 frames[i]);
 		shell_file("t.yaml", text);
 		EQUAL(shell("$ORDEAL fuzz t.yaml --runs 60 --jobs 1 --shrink-budget 1"), 0);
-		CU_ASSERT_PTR_NULL(strstr(shell_out(), "checked in 0 of"));
+		CU_ASSERT_PTR_NULL(strstr(shell_out(), "heal checked in 0 of"));
 	}
 	shell_end();
 }

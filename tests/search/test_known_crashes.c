@@ -114,7 +114,7 @@ static void a_crash_at_each_boot_causes_no_finding(void)
 	      0);
 	CONTAINS(shell_out(), "1 finding, 1 known");
 	CONTAINS(shell_out(), "cut short     0 of 1 run");
-	CONTAINS(shell_out(), "checked in 0 of 1 run");
+	CONTAINS(shell_out(), "heal checked in 0 of 1 run");
 	shell_end();
 }
 

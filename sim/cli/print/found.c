@@ -495,6 +495,14 @@ static void print_failovers(const struct obligations *obligations)
 		puts("  failovers     not counted without server.roles.leader");
 }
 
+static void print_liveness(const char *label, const char *property, const struct fuzz *fuzz,
+			   enum judge checker)
+{
+	printf("  %-13s %s checked in %" PRIu64 " of %" PRIu64 " run%s (%" PRIu64 "%%)\n", label,
+	       property, fuzz->judged[checker], fuzz->runs, plural(fuzz->runs),
+	       fuzz->judged[checker] * 100 / fuzz->runs);
+}
+
 void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		 const char *other_build, bool verbose)
 {
@@ -524,11 +532,10 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		       fuzz->points, fuzz->points_hit);
 	print_coverage_points(options, fuzz, !other_build, verbose);
 	print_checkers(fuzz, verbose);
-	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !lacks_deadlines(options)))
-		printf("  liveness      checked in %" PRIu64 " of %" PRIu64 " run%s (%" PRIu64
-		       "%%)\n",
-		       fuzz->judged[JUDGE_LIVENESS], fuzz->runs, plural(fuzz->runs),
-		       fuzz->judged[JUDGE_LIVENESS] * 100 / fuzz->runs);
+	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !lacks_deadlines(options))) {
+		print_liveness("liveness", "recovery after the heal", fuzz, JUDGE_LIVENESS);
+		print_liveness("", "progress under faults", fuzz, JUDGE_PROGRESS);
+	}
 	if (verbose)
 		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
 	print_conditions(fuzz, verbose);

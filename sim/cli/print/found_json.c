@@ -110,6 +110,7 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put(document, "failovers",
 	    failovers.runs ? json_integer((json_int_t)failovers.met) : json_null());
 	put_count(document, "unserved_runs", fuzz->unserved);
+	put_count(document, "progress_runs", fuzz->judged[JUDGE_PROGRESS]);
 	put_count(document, "cut_short_runs", fuzz->cut_short);
 	if (fuzz->too_slow[0])
 		put(document, "too_slow_scenario", result_json_text(fuzz->too_slow));
