@@ -204,6 +204,17 @@ void cpu_bound_delays(struct world *world, struct process *process)
 		schedule_service(world, process, list_take(world, &cpu->backlog_first));
 }
 
+nanoseconds cpu_backlog_end(const struct process *process)
+{
+	const struct cpu *cpu = &process->cpu;
+	nanoseconds each = distribution_typical(cpu->service);
+
+	if (!cpu->backlog_first)
+		return 0;
+	each = scaled(greater(each, CPU_NOMINAL_SERVICE), time_factor(cpu), NORMAL_SPEED);
+	return process->busy_until + scaled(each, cpu->queued, 1);
+}
+
 static bool is_queued_at(void *context, struct queue_item item)
 {
 	const struct process *process = context;

@@ -74,6 +74,7 @@ nanoseconds world_longest_delay(struct world *world)
 		const struct disk *disk = &world->processes[i].disk;
 
 		last = greater(last, greater(disk->busy_until, disk->syncing ? disk->sync_due : 0));
+		last = greater(last, cpu_backlog_end(&world->processes[i]));
 	}
 	return last - world->now;
 }

@@ -297,6 +297,8 @@ void cpu_clear(struct world *, struct process *);
 nanoseconds cpu_send(struct world *, struct env_message *);
 /* Carries out env_charge_cpu(). If `then_writes` is set, the disk waits for the work. */
 void cpu_charge(struct world *, struct process *, nanoseconds duration, bool then_writes);
+/* Estimates when the messages in the CPU's backlog will have been served. Returns 0 without one. */
+nanoseconds cpu_backlog_end(const struct process *);
 /* Applies `delay_max` to the work of the CPU and the interface. */
 void cpu_bound_delays(struct world *, struct process *);
 

@@ -124,6 +124,7 @@ static nanoseconds work_off(struct theatre *theatre, struct drain *drain, const 
 		const uint32_t terms = world->observed[SAW_TERM_ENTERED];
 		const nanoseconds delay = world_longest_delay(world);
 
+		drain->busy |= delay > patience; /* A limit may end the next step. */
 		if (world->now > greater(responded, drain->least) + PATIENCES_MAX * patience ||
 		    !advance(theatre, greater(patience, delay) / 2 + 1))
 			return 0;
