@@ -1,6 +1,7 @@
 /*
  * Ends a run of slow nodes early if a loop of messages is taking it to its event limit. Reaching
- * the limit would take minutes, and give the same inconclusive result.
+ * the limit would take minutes, and give the same inconclusive result. Timers feed such a loop;
+ * sim/world/guard/multiplication.h detects one that multiplies by itself.
  *
  * A busy cluster is no such loop. The healed cluster must stay unsettled and apply nothing for
  * three protocol timeouts, with more events in each. In the last one, 99% of the messages must be

@@ -14,6 +14,7 @@
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/contract.h"
 #include "sim/world/guard/misuse.h"
+#include "sim/world/guard/multiplication.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/path/hooks.h"
 #include "sim/world/reports.h"
@@ -666,6 +667,8 @@ static always_inline void carry_message(struct world *world, struct process *pro
 	if (likely(message->kind == MESSAGE_PROTOCOL))
 		tells = process->tells[message->type];
 	world->counters.promises += tells.promises;
+	if (unlikely(world->calm.multiplication != NULL))
+		multiplication_note_send(world->calm.multiplication, message);
 	if (tells.term_at)
 		look_at_term(world, process, message);
 	bool all = message->after == AFTER_ALL;

@@ -154,6 +154,7 @@ struct setup {
 	/* Code runs that is not ordeal's own, a plug-in's: whatever is asked of it is guarded, and
 	 * not its handlers alone. */
 	bool foreign;
+	bool awaits_storm;      /* The scenario is about `no-storm`, so no loop ends it earlier. */
 	bool has_known_crashes; /* `survives` of struct above applies. */
 	/* After each handler it is asked what it did with memory; what it leaves unwritten is not
 	 * what it was in a run before. For a second look at a run: see zones.c. */

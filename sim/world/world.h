@@ -47,6 +47,9 @@ struct world { /* stands at the arena's start */
 		int64_t saved;
 		nanoseconds
 			near_limit; /* The time shortly before the event limit; -1 until then. */
+		/* For slow nodes, it is checked after each event. Otherwise it is NULL. */
+		struct multiplication *multiplication;
+		uint64_t limits_events; /* The event count of the next check of the other limits. */
 	} calm;
 	uint32_t sequence;
 	uint32_t observed[OBSERVATION_LIMIT]; /* how many of each; anchors count from these */

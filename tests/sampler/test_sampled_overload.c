@@ -156,7 +156,8 @@ static void fuzz_reports_the_runs_that_checked_liveness(void)
 	CONTAINS(shell_out(), "liveness      recovery after the heal checked in 0 of 10 runs (0%)");
 	CONTAINS(shell_out(), "progress under faults checked in 0 of 10 runs (0%)");
 	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 40 --jobs 1 --worlds > all && "
-		    "grep \"heal checked in $((40 - $(grep -c 'safety_only: true' all))) of 40\" all"),
+		    "grep \"heal checked in $((40 - $(grep -c 'safety_only: true' all))) of 40\" "
+		    "all"),
 	      0);
 	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 40 --jobs 1 --worlds "
 		    "--set run.safety_only=false | grep delay_after_heal"),

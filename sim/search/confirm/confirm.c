@@ -1,6 +1,8 @@
 /* See confirm.h. */
 #include "sim/search/confirm/confirm.h"
 
+#include <string.h>
+
 #include "sim/check/rules.h"
 #include "sim/external/transport/hosting.h"
 
@@ -11,10 +13,19 @@ bool confirm_diverged(const struct run_result *result)
 	return verdict == VIOLATED || verdict == UNKNOWN;
 }
 
+bool confirm_repeats_once(const struct system_traits *system, const struct run_result *result)
+{
+	return system->out_of_process && result->verdict == UNKNOWN &&
+	       result->events >= CONFIRM_LONG_RUN_EVENTS &&
+	       strcmp(result->reason_id, "limit-events") == 0;
+}
+
 static bool needs_check(const struct confirm_state *state, const struct run_result *last)
 {
 	if (state->purpose == CONFIRM_EXAMINE)
 		return state->reported || state->system->user_code;
+	if (confirm_repeats_once(state->system, last))
+		return false; /* CONFIRM_EXAMINE is its repetition. */
 	/* Outside a plug-in, a check can reveal only nondeterminism. */
 	if (!state->system->user_code || (state->known && !state->system->shares_memory))
 		return false;

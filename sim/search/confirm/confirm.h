@@ -61,6 +61,12 @@ bool confirm_run(struct confirm_state *state, struct run_options *options,
  * or UNKNOWN if a limit of the host could be the cause. */
 bool confirm_diverged(const struct run_result *result);
 
+/* No loop of messages ends a run earlier: see sim/world/guard/multiplication.h. */
+enum { CONFIRM_LONG_RUN_EVENTS = 5000 };
+/* Returns whether a program's run was long, and has ended at the event limit or in a loop of
+ * messages. Each command repeats such a run at most once. */
+bool confirm_repeats_once(const struct system_traits *system, const struct run_result *result);
+
 /* A worker's finished run. */
 struct confirm_report {
 	/* The number of earlier runs of its scenario, and of all scenarios. */

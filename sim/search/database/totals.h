@@ -71,6 +71,7 @@ struct found {
 	bool voids_search; /* See struct obligation_row. */
 	/* That of its first run, if it reached the event limit; or 0. Databases do not store it. */
 	uint64_t limit_fingerprint;
+	bool repeats_once; /* That run gets no result folder. Databases do not store it. */
 };
 
 /* Databases store these numbers. */

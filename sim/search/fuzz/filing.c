@@ -503,7 +503,7 @@ static bool has_results(const struct found *finding)
 
 bool filing_add_results(const struct fuzz_options *options, const struct found *finding)
 {
-	if (finding->path[0] && !finding->known && !finding->died &&
+	if (finding->path[0] && !finding->known && !finding->died && !finding->repeats_once &&
 	    finding->events <= TRACED_EVENTS_MAX && !child_work_cancelled() &&
 	    !has_results(finding))
 		return illustrate(options, finding);

@@ -27,6 +27,7 @@ struct fuzz_worker {
 	uint64_t run;
 	bool user_code; /* It may overwrite the arena, so `events` follows every event. */
 	uint64_t events;
+	unsigned executions; /* Of the current run. */
 	struct run_options options;
 	struct run_result result;
 	struct checker_set violated;
@@ -206,6 +207,7 @@ void fuzz_report_note(const struct fuzz_options *options, uint64_t run,
 	finding->events = failure->events;
 	finding->died = report->died;
 	finding->limit_fingerprint = fuzz_report_is_at_limit(report) ? report->fingerprint : 0;
+	finding->repeats_once = report->repeats_once;
 	finding->inconclusive = report->verdict == UNKNOWN;
 	memcpy(finding->sentence, failure->sentence, SENTENCE_MAX);
 }
@@ -265,6 +267,7 @@ static void execute(void *context)
 					      .state_count = worker->report.state_count};
 	worker->violated = checker_set_empty();
 	worker->events = 0;
+	worker->executions++;
 	worker->options.reduced_budget = CHECK_BUDGET_REDUCED;
 	run_scenario(worker->theatre, worker->frame, &worker->options, &worker->result);
 	/* A plug-in may have overwritten the violation. */
@@ -350,10 +353,12 @@ static void simulate(struct fuzz_worker *worker)
 					       .goes_on = record_violation,
 					       .goes_on_context = worker};
 	worker->options.counts_points = aiming_learns_from(aiming, worker->run);
-	report->state_count = 0;
+	report->state_count = worker->executions = 0;
 	report->confirmed = confirm_run(&worker->confirm, &worker->options, &worker->result,
 					execute, worker);
 	report->hosted = hosting_is_alone();
+	report->repeats_once = confirm_repeats_once(worker->confirm.system, &worker->result);
+	report->examined = report->repeats_once && worker->executions > 1;
 	report->events = event_count(worker);
 	/* All lookups in the large set come together, so that their cache misses overlap. */
 	report->state_count = situations_add(worker->assignment->situations, worker->states,
@@ -390,7 +395,8 @@ void fuzz_worker_main(int to, void *assignment)
 			worker->report = (struct fuzz_report){.run = worker->run};
 		else
 			simulate(worker);
-		fuzz_spot_check(runs, &worker->report);
+		if (!worker->report.examined)
+			fuzz_spot_check(runs, &worker->report);
 		if (!send_report(worker, &worker->report))
 			break;
 	}

@@ -32,7 +32,8 @@ struct fuzz_report {
 	bool cut_short;       /* Its failure prevented its last checks. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */
 	bool hosted;          /* It passed with the library of its program. */
-	bool examined;        /* It passed in the worker. The report includes its spot check. */
+	bool examined;        /* The report includes its spot check, or its only repetition. */
+	bool repeats_once;    /* See confirm_repeats_once(). */
 	bool preliminary;     /* The worker repeats the run, and then sends the final report. */
 	bool undrained;       /* With `preliminary`: the system may be only slow. */
 	unsigned state_count; /* This many uint32_t abstract states follow the report. */

@@ -13,7 +13,9 @@
 
 #include <inttypes.h>
 
+#include "sim/base/compare.h"
 #include "sim/world/guard/internal.h"
+#include "sim/world/guard/multiplication.h"
 
 enum {
 	LOOK_EVENTS = 1 << 18, /* from one look to the next ... */
@@ -61,7 +63,8 @@ static void schedule_look(struct world *world)
 		if (world->events + left < next)
 			next = world->events + left;
 	}
-	world->calm.look_events = next;
+	world->calm.limits_events = next;
+	world->calm.look_events = world->calm.multiplication ? world->events + 1 : next;
 }
 
 static void look_again(struct world *world)
@@ -76,7 +79,15 @@ static void look_again(struct world *world)
 
 void storm_begin(struct world *world)
 {
+	/* A multiplication takes several events. Only a limit above the default raises the budget.
+	 */
+	enum { EVENTS_EACH = 4, LIMIT_PER_BUDGET = 10000 };
+	const int64_t budget = greater((int64_t)look_interval(world) / EVENTS_EACH,
+				       (int64_t)world->setup->max_events / LIMIT_PER_BUDGET);
+
 	world->calm = (struct calm){.saved = BURST_MAX, .near_limit = -1};
+	if (look_interval(world) < LOOK_EVENTS && !world->setup->awaits_storm)
+		world->calm.multiplication = multiplication_new(world, (uint64_t)budget);
 	look_again(world);
 }
 
@@ -240,6 +251,9 @@ static void look_at_clock(struct world *world)
 	    look_interval(world) == LOOK_EVENTS ||
 	    events <= world->requests * world->process_count * EVENTS_A_REQUEST)
 		return;
+	if (world->calm.multiplication &&
+	    multiplication_immediate_events(world->calm.multiplication) < look_interval(world))
+		return;
 	report_storm(world, describe_loop(world, what + used, sizeof(what) - used), what);
 }
 
@@ -288,6 +302,10 @@ void storm_describe_limit(const struct world *world, char *text, size_t size)
 {
 	enum { EVIDENCE_LEAST = 100 /* events at one instant */ };
 
+	if (multiplication_describe(world, world->calm.multiplication, text, size)) {
+		describe_repetitions(world, text, size);
+		return;
+	}
 	if (world->calm.near_limit == world->now &&
 	    world->events >= near_limit_events(world) + EVIDENCE_LEAST) {
 		describe_loop(world, text, size);
@@ -405,6 +423,12 @@ void storm_look(struct world *world)
 	bool by_events = world->events >= world->calm.storm_events;
 	bool by_memory = world->arena.used >= world->calm.look_used;
 
+	if (world->calm.multiplication) {
+		multiplication_check(world, world->calm.multiplication);
+		world->calm.look_events = world->events + 1;
+		if (world->events < world->calm.limits_events && !by_memory)
+			return;
+	}
 	if (world->events >= world->setup->max_events)
 		world_limit(world, "events");
 	if (world->calm.near_limit < 0 && world->events >= near_limit_events(world)) {
