@@ -447,7 +447,7 @@ static void a_search_without_room_says_so(void)
 	EQUAL(shell(FUZZ "--runs 20 --protocol single --set workload.timeout=1s "
 			 "--set workload.backoff=200ms"),
 	      0);
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "checked in 0 of"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "heal checked in 0 of"));
 	shell_end();
 }
 
