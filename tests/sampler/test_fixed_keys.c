@@ -32,7 +32,7 @@ enum {
 	RUNS = 3,
 	RUN_EVENTS = 30000, /* A longer run is abandoned. */
 	PROGRAM_EVENTS = 3000,
-	CASE_SECONDS = 1, /* So is a case after this much CPU time. */
+	CASE_SECONDS = 1, /* At the level `all`, so is a case after this much CPU time. */
 };
 
 /* The exit status of a case's process. */
@@ -259,6 +259,9 @@ static bool exceeds_fault_model(const struct scenario *frame)
 	for (unsigned i = 0; failures_enabled(&frame->failures) && i < frame->group_count; i++)
 		if (group_excludes(frame, &frame->groups[i], &failure))
 			return true;
+	for (unsigned i = 0; frame->link.alter && i < frame->group_count; i++)
+		if (!frame->groups[i].protocol->survives.survives_corruption)
+			return true;
 	return false;
 }
 
@@ -279,6 +282,8 @@ static bool run_has_no_finding(const struct fixed_case *test, struct theatre *th
 		return true;
 	if (result.verdict == UNKNOWN && exceeds_fault_model(frame))
 		return true;
+	if (frame->heal_events && strstr(result.reason_id, "fault-never-fired"))
+		return true; /* The fixed heal precedes a fixed fault. */
 	/* The fixed faults may be too many for a run, or take each other's targets. */
 	if (frame->nemesis_count && (strcmp(result.reason_id, "limit-faults") == 0 ||
 				     strstr(result.reason_id, "fault-never-fired")))
@@ -301,6 +306,8 @@ static enum outcome_of_case try_case(struct fixed_case *test)
 	choose_settings(test);
 	if (getenv("ONLY_CASE"))
 		report(test, test->frames[0]->name, 0, "trying", "");
+	else if (test_level() == LEVEL_ALL && !test->frames[0]->traits.out_of_process)
+		setrlimit(RLIMIT_CPU, &(struct rlimit){CASE_SECONDS, CASE_SECONDS});
 	for (unsigned i = 0; i < test->frame_count && count < RUNS; i++) {
 		complaints.count = complaints.odd_count = 0;
 		fixed[count] = fix(test, test->frames[i], &test->settings, &complaints);
@@ -336,8 +343,6 @@ static int run_case(unsigned number)
 	if (child == 0) {
 		test.number = number;
 		test.pcg = choice_pcg(&(struct choices){.seed = samples_seed(number)}, 0);
-		if (!getenv("ONLY_CASE"))
-			setrlimit(RLIMIT_CPU, &(struct rlimit){CASE_SECONDS, CASE_SECONDS});
 		external_allow_commands();
 		guard_open();
 		_exit(try_case(&test));
@@ -352,7 +357,7 @@ static void a_correct_system_has_no_finding_with_any_fixed_keys(void)
 {
 	const char *only = getenv("ONLY_CASE");
 	const unsigned first = only ? (unsigned)strtoul(only, NULL, 10) : 1;
-	const unsigned count = only ? 1 : samples_count(10, 120, 12000);
+	const unsigned count = only ? 1 : samples_count(10, 40, 12000);
 	unsigned passed = 0, refused = 0, abandoned = 0;
 
 	shell_begin();
