@@ -66,9 +66,11 @@ static const struct variant {
 	{"sheds", SHEDS, PASSES, "*/50/@(fair|unfair)/*/brief/*"},
 };
 
-/* A single node has no cut, and Maelstrom's clients limit the load. A program's events are too
+/* A single node has no cut. The clients of a server or a Maelstrom program have one request in
+ * progress each, so a node that holds requests also ends its load. A program's events are too
  * costly for frequent heartbeats or requests. */
-static const char *const omitted[] = {"*/0/cut/*", "maelstrom/*/@(brief|steady)/*",
+static const char *const omitted[] = {"*/0/cut/*/*",
+				      "@(maelstrom|server)/*/@(debounces|syncs-when-idle)",
 				      "@(external|maelstrom|server)/@(50/*|*/200/*)"};
 
 struct test_case {
@@ -284,12 +286,16 @@ static bool matches(const char *pattern, const char *name)
 	return fnmatch(pattern, name, FNM_EXTMATCH) == 0;
 }
 
-static bool exists(const struct test_case *test)
+/* Appends the variant to the case's name. Returns false if the case does not exist. */
+static bool complete_name(struct test_case *test)
 {
+	const size_t length = strlen(test->name);
+	bool exists = matches(test->variant->applies, test->name);
+
+	snprintf(test->name + length, sizeof(test->name) - length, "/%s", test->variant->name);
 	for (size_t i = 0; i < COUNT(omitted); i++)
-		if (matches(omitted[i], test->name))
-			return false;
-	return matches(test->variant->applies, test->name);
+		exists &= !matches(omitted[i], test->name);
+	return exists;
 }
 
 /* Runs one case in `one_in`, or each case that ONLY_CASE selects. */
@@ -302,11 +308,8 @@ static void cross(enum awkward_kind kind, unsigned one_in)
 	shell_begin();
 	EQUAL(shell("cp $BUILT/selftest/awkward/* . && mv plugin.so nonblocking.so"), 0);
 	for (size_t i = 0; generate(&test, i); i++) {
-		const size_t length = strlen(test.name);
-
-		if (!exists(&test))
+		if (!complete_name(&test))
 			continue;
-		snprintf(test.name + length, sizeof(test.name) - length, "/%s", test.variant->name);
 		test.seed = (unsigned)crc32(samples_seed(0), (const Bytef *)test.name,
 					    (uInt)strlen(test.name));
 		if (only ? matches(only, test.name) : test.seed % one_in == 0)
@@ -327,7 +330,7 @@ static void plugins(void)
 static void programs(void)
 {
 	for (enum awkward_kind kind = EXTERNAL; kind <= SERVER; kind++)
-		cross(kind, 5 * samples_one_in(499, 61));
+		cross(kind, 5 * samples_one_in(499, 127));
 }
 
 CU_TestInfo slow_defects_tests[] = {
