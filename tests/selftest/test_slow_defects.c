@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/run/run.h"
 #include "sim/search/workers/child.h"
 #include "tests/cli/shell.h"
@@ -123,7 +124,8 @@ static void write_scenario(FILE *file, const struct test_case *test)
 	const long restart = 20000 + 4 * patience, start = restart + 4 * patience;
 	const long sync_us = test->slow_disks ? 30 * timeout : 100;
 	const bool is_regular = test->load >= BRIEF && test->variant->expectation != PASSES;
-	const long slow_latency_us = is_regular ? design_service_time(&test->design) / 8000
+	const long service_us = design_service_time(&test->design) / 1000;
+	const long slow_latency_us = is_regular ? lesser(30 * timeout, service_us / 8)
 						: 30 * timeout;
 	const long latency_us = test->slow_links ? slow_latency_us : 100;
 
