@@ -67,10 +67,10 @@ static const struct variant {
 	{"sheds", SHEDS, PASSES, "*/50/@(fair|unfair)/*/brief/*"},
 };
 
-/* A single node has no cut. The clients of a server or a Maelstrom program have one request in
- * progress each, so a node that holds requests also ends its load. A program's events are too
- * costly for frequent heartbeats or requests. */
-static const char *const omitted[] = {"*/0/cut/*/*",
+/* A single node has no cut. A long, dense livelock fills the queue, and may then refuse requests.
+ * The clients of a server or a Maelstrom program have one request in progress each, so a node that
+ * holds requests also ends its load. A program's events are too costly for frequent heartbeats. */
+static const char *const omitted[] = {"*/0/cut/*/*", "*/50/@(fair|unfair)/1000/*/debounces",
 				      "@(maelstrom|server)/*/@(debounces|syncs-when-idle)",
 				      "@(external|maelstrom|server)/@(50/*|*/200/*)"};
 

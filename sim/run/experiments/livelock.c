@@ -193,6 +193,9 @@ static bool serves_load_without_faults(const struct theatre *theatre)
 static const char *confirm_livelock(const struct theatre *theatre, struct load_test test,
 				    bool control_serves)
 {
+	/* A server that holds its requests occupies all connections, which ends its load. */
+	if (!control_serves && theatre->scenario->traits.clients_hang_up)
+		return NULL;
 	test.is_fast = !control_serves;
 	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
 							 .stop = test.stop,
