@@ -223,15 +223,20 @@ static void commit_durable(struct world *world, struct judged *judged, ref_t com
 	/* One report may cover a change of voters and entries that the new voters have committed. */
 	judged->unproven = committed;
 	judged->unproven_holders = holders;
+	judged->unproven_voters = ledger_voters(world, ledger, UINT64_MAX).from;
 	doubt(world, judged, DOUBT_QUORUM);
 }
 
 void commits_check_unproven(struct world *world, const struct judged *judged)
 {
-	assert(judged->unproven);
-	if (!is_commit_quorum(world, judged, judged->unproven, judged->tip,
-			      judged->unproven_holders))
-		report_no_quorum(world, judged, judged->unproven, judged->unproven_holders);
+	const ref_t entry = judged->unproven;
+
+	assert(entry);
+	/* The change may also have made the node the sole voter: see awaits_sync(). */
+	if (!is_commit_quorum(world, judged, entry, judged->tip, judged->unproven_holders) &&
+	    !(judged->unproven_voters != ledger_voters(world, judged->ledger, UINT64_MAX).from &&
+	      is_commit_quorum(world, judged, entry, judged->tip, (uint64_t)1 << judged->id)))
+		report_no_quorum(world, judged, entry, judged->unproven_holders);
 }
 
 /* ---- Leader completeness --------------------------------------------------------------------- */

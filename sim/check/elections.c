@@ -198,6 +198,18 @@ static uint64_t voters_of(struct world *world, const struct judged *leader, uint
 	return voters;
 }
 
+/* Could the candidate have won `term` with these votes, by voters that it may not have reported? */
+static bool could_win(struct world *world, const struct judged *candidate, ref_t tip, uint64_t term,
+		      uint64_t votes)
+{
+	const struct ledger *ledger = group_ledger(world, candidate->ledger);
+	struct voters voters = ledger->configurations
+				       ? configuration_of_log(world, ledger, tip, term)
+				       : voters_of_node(world, candidate);
+
+	return voters_hold(&world->groups[ledger->group], &voters, PHASE_1, votes);
+}
+
 bool election_is_unreported(struct world *world, const struct ledger *ledger, uint64_t term)
 {
 	const struct group *group = &world->groups[ledger->group];
@@ -209,7 +221,8 @@ bool election_is_unreported(struct world *world, const struct ledger *ledger, ui
 		uint64_t voters = voters_of(world, candidate, term) | (uint64_t)1 << candidate->id |
 				  surviving_nodes(world, SAW_VOTED, term, candidate->id, 0);
 
-		if (voters_ever_held(world, candidate, UINT64_MAX, PHASE_1, voters))
+		if (voters_ever_held(world, candidate, UINT64_MAX, PHASE_1, voters) ||
+		    could_win(world, candidate, candidate->tip, term, voters))
 			return true;
 	}
 	return false;
@@ -356,29 +369,36 @@ void judged_elected(struct world *world, struct judged *judged, uint64_t term, s
 			      "the protocol does not report SAW_LEADER_STEPPED_DOWN");
 }
 
-static bool holds_entry_of_term(const struct world *world, const struct ledger *ledger,
-				uint64_t term)
+/* Has the crash taken the node's term, and has no log an entry of that term? */
+static bool is_term_lost(const struct world *world, const struct judged *crashed, uint64_t term)
 {
-	const struct group *group = &world->groups[ledger->group];
+	const struct group *group = &world->groups[crashed->ledger->group];
 
+	if (term <= crashed->term ||
+	    surviving_nodes(world, SAW_TERM_ENTERED, term, 0, 0) >> crashed->id & 1)
+		return false;
 	for (unsigned i = 0; i < group->count; i++)
 		if (entry_at(world, judged_of(world, group->members[i])->tip)->term == term)
-			return true;
-	return false;
+			return false;
+	return true;
 }
 
-void election_forget_unsynced(struct world *world, const struct judged *crashed)
+void election_forget_unsynced(struct world *world, const struct judged *crashed, ref_t old_tip)
 {
 	struct ledger *ledger = crashed->ledger;
+	const struct entry *last = entry_at(world, old_tip);
 
 	if (!ledger->tells_terms)
 		return;
+	/* The node may have crashed before it reported its election. */
+	if (last->appended.process == crashed->id && is_term_lost(world, crashed, last->term) &&
+	    could_win(world, crashed, old_tip, last->term, (uint64_t)1 << crashed->id))
+		entries_forget_term(world, &ledger->entries, last->term);
 	for (ref_t *at = &ledger->elections; *at && term_fact_at(world, *at)->term > crashed->term;) {
 		struct term_fact *election = term_fact_at(world, *at);
 
 		if (election->whom != crashed->id || !election->alone ||
-		    surviving_nodes(world, SAW_TERM_ENTERED, election->term, 0, 0) >> crashed->id & 1 ||
-		    holds_entry_of_term(world, ledger, election->term)) {
+		    !is_term_lost(world, crashed, election->term)) {
 			at = &election->older;
 			continue;
 		}

@@ -141,6 +141,7 @@ struct judged {
 	 * nodes that held it at the commit. */
 	ref_t unproven;
 	uint64_t unproven_holders;
+	uint64_t unproven_voters; /* The first index of the latest voters at that commit. */
 	uint64_t kept; /* of what it has committed, what its log must keep: not what a failed write
 			* took back, for what stands there then was never committed */
 	struct voters configuration; /* The latest SAW_CONFIG_ACTIVATED, or the initial voters. */
@@ -276,8 +277,9 @@ void judged_stepped_down(struct world *, struct judged *);
  * that election. A library may act as the leader before its adapter reports it. */
 bool election_is_unreported(struct world *world, const struct ledger *ledger, uint64_t term);
 /* A sole voter may lead before its term is durable. If a crash has taken that term, and no log has
- * its entries, forgets the election and the entries, because the term can be used again. */
-void election_forget_unsynced(struct world *world, const struct judged *crashed);
+ * its entries, forgets the election and the entries, because the term can be used again.
+ * `old_tip` is the node's last entry before the crash. */
+void election_forget_unsynced(struct world *world, const struct judged *crashed, ref_t old_tip);
 /* Returns true if the node's vote in `term` is durable, or if that term has a leader. */
 bool election_vote_is_settled(struct world *world, const struct judged *node, uint64_t term);
 /* A process that acts in a term must not have entered a higher one before. */

@@ -228,6 +228,10 @@ void log_within(struct world *world, struct judged *judged, uint64_t term)
 	check_of(world)->checks[JUDGE_LOG_TERMS] += tip->index != 0;
 	if (likely(tip->term <= term))
 		return;
+	/* The rest of the handler may have written the next batch, with its term and its entries. */
+	if (term >= judged->term && tip->term <= world->processes[judged->id].term &&
+	    !(tip->ever_held >> judged->id & 1))
+		return;
 	check_fact(world, &tip->appended, "appended entry %" PRIu64 " of term %" PRIu64, tip->index,
 		   tip->term);
 	check_fact_now(world, judged->id,
@@ -365,6 +369,7 @@ void judged_recovered(struct world *world, process_id id, uint64_t first_changed
 {
 	struct judged *judged = judged_of(world, id);
 	const struct process *process = world_process(world, id);
+	const ref_t old_tip = judged->tip;
 	struct log_record *record;
 
 	if (!process_lives(process)) {
@@ -383,7 +388,7 @@ void judged_recovered(struct world *world, process_id id, uint64_t first_changed
 		if ((forgets || process->wiped) && judged->durable > judged->forgot)
 			judged->forgot = judged->durable;
 		log_drop(world, judged, forgets ? 1 : judged->durable + 1);
-		election_forget_unsynced(world, judged);
+		election_forget_unsynced(world, judged, old_tip);
 		return;
 	}
 	if (process->wiped && judged->durable > judged->forgot)
@@ -399,7 +404,7 @@ void judged_recovered(struct world *world, process_id id, uint64_t first_changed
 		log_append(world, judged, record);
 	log_hold(world, judged, process->disk.log_durable);
 	if (!process_lives(process))
-		election_forget_unsynced(world, judged);
+		election_forget_unsynced(world, judged, old_tip);
 	/* A corrupt record has ended the log early, but its acknowledgements may be in flight. */
 	if (was_durable > judged->last && was_durable > judged->forgot &&
 	    world_disk_rotten(world, id))

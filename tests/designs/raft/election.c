@@ -35,7 +35,8 @@ void raft_follow(struct raft *raft, uint64_t term, process_id leader)
 static bool may_campaign(const struct raft *raft)
 {
 	struct configuration now = raft_configuration(raft);
-	uint64_t voters = now.voters | now.old;
+	/* A new voter that has lost its commit index may be the only one with a complete log. */
+	uint64_t voters = now.voters | now.old | raft->log[raft->last]->configuration.voters;
 
 	/* A removed node may be needed to commit its removal (Ongaro's thesis, 4.2.2). */
 	if (now.index > raft->commit) {

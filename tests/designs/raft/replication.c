@@ -88,6 +88,10 @@ static bool has_own_commit(const struct raft *raft)
 
 static void confirm_reads(struct raft *raft)
 {
+	/* The manual allows no evidence that depends on voters which the adapter has not seen. */
+	if (raft_configuration(raft).index >
+	    (raft->design->membership <= WHEN_SYNCED ? raft->persisted : raft->applied))
+		return;
 	raft->rounds[raft->self] = raft->round;
 	uint64_t round = raft->reads ? reached_by_quorum(raft, raft->rounds) : 0;
 
@@ -187,6 +191,14 @@ static void respond(struct raft *raft, process_id to, enum message_kind kind, ui
 	body->round = request->round;
 }
 
+/* The outcome of a replaced entry is unknown. */
+static void abandon_requests(const struct raft *raft, uint64_t first)
+{
+	for (uint64_t index = first; index <= raft->last; index++)
+		if (raft->log[index]->request)
+			env_session_over(raft->env, raft->log[index]->request);
+}
+
 static void on_append(struct raft *raft, process_id from, const struct body *body)
 {
 	uint64_t index = body->index;
@@ -199,6 +211,7 @@ static void on_append(struct raft *raft, process_id from, const struct body *bod
 		index = entry.index;
 		if (index <= raft->commit || raft_has(raft, index, entry.term))
 			continue;
+		abandon_requests(raft, index);
 		raft->last = index - 1;
 		raft_append(raft, entry.term, entry.tag, entry.command, entry.size);
 	}
@@ -209,6 +222,7 @@ static void on_append(struct raft *raft, process_id from, const struct body *bod
 static void on_snapshot(struct raft *raft, process_id from, const struct body *body, size_t size)
 {
 	if (body->index > raft->commit && !raft_has(raft, body->index, body->log_term)) {
+		abandon_requests(raft, max(raft->applied, raft->base) + 1);
 		raft_reset_log(raft, body);
 		raft->image = env_realloc(raft->env, raft->image, size + 1);
 		raft->image_size = size;
