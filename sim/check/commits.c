@@ -476,9 +476,10 @@ static inline void record_commit(struct world *world, struct judged *judged, uin
  * applies the entry or learns of the commit, which must happen after the sync. */
 static bool awaits_sync(const struct world *world, const struct judged *leader, ref_t entry)
 {
-	uint64_t index = entry_at(world, entry)->index;
+	uint64_t committed = leader->ledger->committed;
 
-	return index > leader->ledger->committed && leader->applied <= leader->durable &&
+	return entry_at(world, entry)->index > committed &&
+	       (leader->applied <= leader->durable || leader->applied <= committed) &&
 	       is_commit_quorum(world, leader, entry, leader->tip, (uint64_t)1 << leader->id);
 }
 
