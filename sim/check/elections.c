@@ -265,7 +265,7 @@ static struct voters electorate(const struct world *world, const struct ledger *
 }
 
 /* Without SAW_CONFIG_ACTIVATED, a candidate may also use the last committed voters in its log, or
- * the previous ones. The latter are two changes behind any uncommitted voters that it names. */
+ * the previous ones. A candidate that names other voters needs their quorum. */
 static bool has_lagging_quorum(struct world *world, const struct judged *leader, struct voters by,
 			       uint64_t votes)
 {
@@ -277,11 +277,10 @@ static bool has_lagging_quorum(struct world *world, const struct judged *leader,
 	struct voters latest = voters_of_log(world, ledger, log_last_held(world, leader));
 	struct voters previous = voters_lagging(world, ledger, latest.from, leader->adopted);
 
-	if (voters_hold(group, &latest, PHASE_1, votes))
-		return true;
 	if (by.set && !voters_equal(&by, &latest) && !voters_equal(&by, &previous))
 		return false;
-	return voters_hold(group, &previous, PHASE_1, votes);
+	return voters_hold(group, &latest, PHASE_1, votes) ||
+	       voters_hold(group, &previous, PHASE_1, votes);
 }
 
 /* Returns true if it has reported a quorum of only one of the two sets. */

@@ -3,6 +3,7 @@
 
 #include "sim/check/ballots.h"
 #include "sim/check/commitment.h"
+#include "sim/check/promises/surviving_promises.h"
 
 static bool has_accepted(const struct world *world, const struct judged *node, uint64_t number,
 			 uint64_t ballot)
@@ -35,6 +36,11 @@ bool promise_is_settled(struct world *world, process_id id, enum observation wha
 
 	if (node->unsettled_in == (uint32_t)world->events + 1)
 		return false;
+	/* A write that survived a crash is durable, although its promise was never observed. */
+	if (what == SAW_PROMISED
+		    ? surviving_promisers(world, a, c) >> id & 1
+		    : surviving_nodes(world, what, a, b, SURVIVING_ANY_COMMAND) >> id & 1)
+		return true;
 	switch (what) {
 	case SAW_TERM_ENTERED: return a <= node->term;
 	case SAW_VOTED: return election_vote_is_settled(world, node, a);

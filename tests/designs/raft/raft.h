@@ -118,6 +118,7 @@ struct raft {
 	uint64_t round, active, wanted, heartbeats, transfer_deadline;
 	uint64_t commit_at_change; /* The commit index when it last proposed a change. */
 	struct read *reads;
+	struct configuration elected_by;
 };
 
 /* The library's changes since the previous batch. */

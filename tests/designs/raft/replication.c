@@ -72,6 +72,7 @@ void raft_lead(struct raft *raft)
 {
 	raft->role = LEADER;
 	raft->leader = raft->self;
+	raft->elected_by = raft_configuration(raft);
 	raft->active = raft->wanted = raft->heartbeats = raft->transfer_deadline = 0;
 	for (unsigned i = 0; raft->members >> i; i++) {
 		raft->next[i] = raft->last + 1;

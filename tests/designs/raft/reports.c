@@ -75,7 +75,7 @@ static void report_role(struct node *node)
 	if (!node->leads || node->reported_leader)
 		return;
 	if (node->raft.design->names_voters)
-		voters = raft_configuration(&node->raft);
+		voters = node->raft.elected_by;
 	node->reported_leader = node->term;
 	report_voters(node, SAW_LEADER_ELECTED, node->term, &voters);
 }
