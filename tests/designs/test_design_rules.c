@@ -75,6 +75,17 @@ static void a_leader_may_lag_by_one_change_after_its_election(void)
 		}
 }
 
+/* A lagging node may report the voters of its snapshot after a later change. */
+static void a_late_report_does_not_undo_a_change(void)
+{
+	struct world *world = court_open(5);
+
+	court_says(world, N1, SAW_VOTERS_CHANGED, 9, WITHOUT_N4_AND_N5, 0);
+	court_says(world, N2, SAW_VOTERS_CHANGED, 7, WITHOUT_N5, 0);
+	EQUAL(world->groups[0].next_voters.set, WITHOUT_N4_AND_N5);
+	court_close(world);
+}
+
 static void acknowledge(struct env *env, uint64_t index)
 {
 	*(struct court_held *)env_send_after(env, 0, N1, COURT_HELD,
@@ -212,6 +223,7 @@ CU_TestInfo design_rules_tests[] = {
 	 a_candidate_may_lag_by_one_unapplied_change},
 	{"a leader may lag by one change after its election",
 	 a_leader_may_lag_by_one_change_after_its_election},
+	{"a late report does not undo a change", a_late_report_does_not_undo_a_change},
 	{"an acknowledgement may precede a pending snapshot",
 	 an_acknowledgement_may_precede_a_pending_snapshot},
 	{"only a durable vote may be repeated during a write",

@@ -44,8 +44,9 @@ void voters_change(struct world *world, const struct process *process, struct vo
 	struct group *group = &world->groups[process->group];
 
 	group->later_voters |= voters.set | voters.also;
-	if (voters.from <= group->voters.from || voters.from == group->next_voters.from)
-		return; /* others have told it before */
+	if (voters.from <= group->voters.from ||
+	    (group->next_voters.from != UINT64_MAX && voters.from <= group->next_voters.from))
+		return; /* This change, or a later one, is known already. */
 	if (group->next_voters.from != UINT64_MAX)
 		group->voters = group->next_voters; /* they have decided already */
 	group->next_voters = voters;

@@ -172,6 +172,17 @@ static void on_chosen(struct env *env, void *state, process_id from, const void 
 
 /* ---- The acceptor ---------------------------------------------------------------------------- */
 
+/* The outcome of a deposed leader's open requests is unknown. */
+static void step_down(struct env *env, struct node *node)
+{
+	for (uint64_t i = node->applied + 1; node->role == LEADER && i <= node->proposed; i++) {
+		if (node->slots[i].request)
+			env_session_over(env, node->slots[i].request);
+		node->slots[i].request = 0;
+	}
+	node->role = FOLLOWER;
+}
+
 /* Returns false after it has rejected the ballot. */
 static bool follow(struct env *env, struct node *node, process_id from, uint64_t ballot)
 {
@@ -182,7 +193,7 @@ static bool follow(struct env *env, struct node *node, process_id from, uint64_t
 	if (ballot > node->highest)
 		node->highest = ballot;
 	if (ballot > node->ballot)
-		node->role = FOLLOWER;
+		step_down(env, node);
 	if (from != node->self && node->role == FOLLOWER) {
 		node->leader = from;
 		await_leader(env, node);
@@ -393,7 +404,7 @@ static void on_nack(struct env *env, void *state, process_id from, const void *m
 	if (ballot <= node->highest)
 		return;
 	node->highest = ballot;
-	node->role = FOLLOWER;
+	step_down(env, node);
 	node->leader = NO_PROCESS;
 }
 

@@ -51,6 +51,10 @@ static void commit(struct raft *raft)
 {
 	bool eager = raft->design->eager_sole_voter && raft_is_quorum(raft, bit(raft->self));
 
+	/* The adapter must not report an unsynced change as final. */
+	if (raft->design->membership != WHEN_APPLIED &&
+	    raft->log[raft->last]->configuration.index > raft->persisted)
+		eager = false;
 	raft->match[raft->self] = eager ? raft->last : raft->persisted;
 	uint64_t index = reached_by_quorum(raft, raft->match);
 
