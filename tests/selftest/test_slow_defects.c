@@ -61,7 +61,9 @@ static const struct variant {
 	{"child-hangs", DEFECT(0, ONE_CHILD, HANGS), IS_NOTICED, "*/" RESTARTS "/*"},
 	{"awaits-every-node", AWAITS_EVERY_NODE, FAILS, "!(maelstrom*)/cut/*"},
 	{"debounces", DEBOUNCES, LIVELOCK, "*/@(brief|steady)/*"},
-	{"debounces-briefly", DEBOUNCES_BRIEFLY, PASSES, "*/@(brief|steady)/*"},
+	/* Its batch takes up to three service times, which must not exceed the declared timeout. */
+	{"debounces-briefly", DEBOUNCES_BRIEFLY, PASSES,
+	 "*/@(50/@(fair|unfair)/*|50/batched/1000|5/@(fair|unfair)/1000)/@(brief|steady)/*"},
 	{"syncs-when-idle", SYNCS_WHEN_IDLE, FAILS, "*/@(fair|unfair)/0/@(brief|steady)/*"},
 	{"syncs-with-heartbeats", SYNCS_WHEN_IDLE, PASSES, "*/@(200|1000)/@(brief|steady)/*"},
 	{"sheds", SHEDS, PASSES, "*/50/@(fair|unfair)/*/brief/*"},
