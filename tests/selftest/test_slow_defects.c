@@ -138,7 +138,7 @@ static void write_scenario(FILE *file, const struct test_case *test)
 	/* With this skew, `lin-kv` does not replace its keys by new ones. */
 	fprintf(file,
 		"workload: {keys: %d, clients: 12, timeout: %ldms%s%s,\n"
-		"  arrival: constant, rate: [{at: 0s, rate: 2/s}, ",
+		"  mix: {read: 25%%, write: 75%%}, arrival: constant, rate: [{at: 0s, rate: 2/s}, ",
 		STORE_KEYS, 2 * patience, is_regular ? ", patience: 0s" : "",
 		test->kind == MAELSTROM ? ", skew: scrambled_zipf" : "");
 	const long heal = write_load(file, test, start);
