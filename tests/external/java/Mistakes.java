@@ -19,33 +19,6 @@ record Mistakes(Env env) implements Node {
         private static final int VALUE = Integer.parseInt("none");
     }
 
-    private static final class Resource implements AutoCloseable {
-        private static boolean isClosed;
-
-        @Override
-        public void close() {
-            isClosed = true;
-        }
-    }
-
-    /** Calls its action inside each kind of handler. */
-    private static final class Launcher {
-        private static int finished;
-
-        Launcher(Runnable action) {
-            var resource = new Resource();
-            try (resource) {
-                synchronized (resource) {
-                    action.run();
-                }
-            } catch (Error error) {
-                System.exit(1);
-            } finally {
-                finished++;
-            }
-        }
-    }
-
     private static final class Preconditions {
         static void positive(long number) {
             require(number > 0);
@@ -80,7 +53,6 @@ record Mistakes(Env env) implements Node {
             case "helper" -> Preconditions.positive(key);
             case "quorum" -> checkQuorum();
             case "exit" -> exitInsideFuture();
-            case "handlers" -> useHandlers();
             default -> System.out.print("caf\u00e9 in " + env.clock().instant());
         }
     }
@@ -89,18 +61,6 @@ record Mistakes(Env env) implements Node {
         if (!condition) {
             throw new IllegalStateException();
         }
-    }
-
-    /** The handlers around serve have not run, but they still work for other exceptions. */
-    private static void useHandlers() {
-        require(!Resource.isClosed && Launcher.finished == 0);
-        try {
-            new Launcher(Mistakes::checkQuorum);
-        } catch (IllegalStateException expected) {
-            require(Resource.isClosed && Launcher.finished == 1);
-        }
-        Resource.isClosed = false;
-        Launcher.finished = 0;
     }
 
     private static void checkQuorum() {
@@ -115,24 +75,17 @@ record Mistakes(Env env) implements Node {
 
     public static void main(String[] args) {
         mode = args[0];
-        boolean isRepeated = System.setProperty("started", "yes") != null;
-        if (mode.equals("once") && isRepeated) {
+        if (mode.equals("once") && System.setProperty("started", "yes") != null) {
             throw new IllegalStateException("started twice");
-        } else if (mode.equals("quits") && isRepeated) {
-            System.exit(1);
-        } else if (mode.equals("handlers")) {
-            try {
-                new Launcher(() -> serve(args));
-            } catch (Throwable error) {
+        }
+        try {
+            Ordeal.serve(args, new Protocol("mistakes", Duration.ofSeconds(1)).timers("tick"),
+                (env, disk) -> new Mistakes(env));
+        } catch (Throwable error) {
+            if (mode.equals("quits")) {
                 System.exit(1);
             }
-        } else {
-            serve(args);
+            throw new IllegalStateException(error);
         }
-    }
-
-    private static void serve(String[] args) {
-        Ordeal.serve(args, new Protocol("mistakes", Duration.ofSeconds(1)).timers("tick"),
-            (env, disk) -> new Mistakes(env));
     }
 }

@@ -34,8 +34,7 @@ expect 0 holds origin
 expect 1 not-deterministic static
 expect 1 not-deterministic identity
 expect 2 'started twice.*ordeal.shared' once
-expect 2 'main called System.exit in a new class loader' quits
-expect 0 holds handlers
+expect 2 'main called System.exit.*catch Exception' quits
 
 # An exception is the same in a repeated run, and in a later run of its JVM.
 crashed='violated protocol-crashed.*'

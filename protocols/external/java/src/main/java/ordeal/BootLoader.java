@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Defines its own copy of every class, except those of the JDK, the SDK and ordeal.shared. */
@@ -19,10 +18,11 @@ final class BootLoader extends ClassLoader {
             super(what + " in a new class loader" + (cause == null ? "" : " (" + cause + ")")
                 + "; to load some classes only once, pass -Dordeal.shared=PREFIX,... to java");
         }
-    }
 
-    /** The classes on the stack of {@code serve}. Their copies must not handle its exit. */
-    static final Set<String> CALLERS = ConcurrentHashMap.newKeySet();
+        Failure(String message) {
+            super(message);
+        }
+    }
 
     private static final String[] SHARED = System.getProperty("ordeal.shared", "").split(",");
     /** Class files by class name. That of a shared or missing class is empty. */
@@ -70,8 +70,7 @@ final class BootLoader extends ClassLoader {
             return new byte[0];
         }
         try (InputStream file = url.openStream()) {
-            byte[] bytes = file.readAllBytes();
-            return CALLERS.contains(name) ? HandlerBypass.add(bytes, Program.Served.class) : bytes;
+            return file.readAllBytes();
         } catch (IOException error) {
             throw new UncheckedIOException(error);
         }

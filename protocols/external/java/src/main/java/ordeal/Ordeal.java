@@ -38,9 +38,10 @@ public final class Ordeal {
      * method. An exception in a handler violates {@code protocol-crashed}.
      *
      * <p>In a repeated run, each boot loads your classes again and runs {@code main} up to this
-     * call, so no two nodes share a static field. That copy of {@code main} stops here, and runs no
-     * catch or finally block. The system property {@code ordeal.shared} exempts classes, such as
-     * those with native code: {@code -Dordeal.shared=org.rocksdb.,io.netty.}
+     * call, so no two nodes share a static field. This method leaves that copy of {@code main} with
+     * an {@link Error}, whose handlers must not call {@code System.exit}. The system property
+     * {@code ordeal.shared} exempts classes, such as those with native code:
+     * {@code -Dordeal.shared=org.rocksdb.,io.netty.}
      */
     public static void serve(String[] args, Protocol protocol, Node.Factory factory) {
         Program program = Program.ofCaller(args, protocol, factory);
@@ -65,7 +66,9 @@ public final class Ordeal {
     /** An exit of a repeated {@code main} is no crash of the protocol. */
     private void reportExit() {
         if (isReloading) {
-            channel.fail(new BootLoader.Failure("main called System.exit", null));
+            channel.fail(new BootLoader.Failure("main called System.exit when it was repeated. "
+                + "Ordeal.serve leaves it with an Error, so catch Exception, not Throwable, "
+                + "and do not exit in a finally block"));
             channel.finishEvent();
         }
     }

@@ -3,20 +3,18 @@ package ordeal;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.stream.Stream;
 
 /** The arguments of {@link Ordeal#serve}, from one copy of the user's classes. */
 record Program(Class<?> main, String[] args, Protocol protocol, Node.Factory factory) {
-    /** Leaves a repeated {@code main} at its call of {@code serve}. See {@link HandlerBypass}. */
-    public static final class Served extends Error {
+    /** Leaves a repeated {@code main} at its call of {@code serve}. */
+    private static final class Served extends Error {
         private static final long serialVersionUID = 1;
     }
 
     /** Describes the program that is calling {@code serve}. In a reload, it does not return. */
     static Program ofCaller(String[] args, Protocol protocol, Node.Factory factory) {
-        var frames = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-            .walk(Stream::toList);
-        Class<?> main = frames.stream().filter(Program::isMain).findFirst()
+        Class<?> main = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(frames -> frames.filter(Program::isMain).findFirst())
             .orElseThrow(() -> new IllegalStateException(
                 "Ordeal.serve must be called from a static method main(String[])"))
             .getDeclaringClass();
@@ -29,7 +27,6 @@ record Program(Class<?> main, String[] args, Protocol protocol, Node.Factory fac
             loader.program = program;
             throw new Served();
         }
-        frames.forEach(frame -> BootLoader.CALLERS.add(frame.getClassName()));
         return program;
     }
 
