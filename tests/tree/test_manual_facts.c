@@ -25,11 +25,12 @@ static void expect_listed(const char *passage, const char *name, bool expected)
 	struct text quoted = {0};
 
 	text_add(&quoted, "`%s`", name);
-	if ((strstr(passage, quoted.bytes) != NULL) != expected) {
+	const bool is_listed = strstr(passage, quoted.bytes) != NULL;
+
+	if (is_listed != expected)
 		printf("\n  %s %s: %s", name, expected ? "is missing from" : "does not belong in",
 		       passage);
-		CU_FAIL("a list differs from the code");
-	}
+	EQUAL(is_listed, expected);
 	free(quoted.bytes);
 }
 
