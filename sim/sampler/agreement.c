@@ -240,9 +240,11 @@ static bool may_lose_servers(const struct sample *sample)
 static bool has_hasty_clients(const struct sample *sample)
 {
 	const struct workload_setup *workload = &sample->scenario.workload;
+	/* A client may have to try each node before it is redirected to the leader. */
+	const unsigned tries = asked_group(&sample->scenario)->nodes + 1;
 
 	if (sample_user_fixes(sample, &workload->backoff) &&
-	    RETRIES_LEAST * distribution_typical(&workload->backoff) > workload->timeout)
+	    tries * distribution_typical(&workload->backoff) > workload->timeout)
 		return true;
 	return sample_user_fixes(sample, &workload->timeout) &&
 	       workload->timeout < sample->timeout / SPREAD_MOST;
