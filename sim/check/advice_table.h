@@ -186,6 +186,9 @@ static const struct advice advice_rows[] = {
 	 "The heal comes before the system has started, or has replaced its leader."},
 	{.names = "ended-on-recovery|*-never-checked|data-unread|never-probed",
 	 "The runs ended early, or their settings skip this check."},
+	{.names = "no-room-for-progress",
+	 "Fixed timeouts are too short for the delays or the clients' retries, or contradict each "
+	 "other.", .page = "reference/searches.md"},
 	{.names = "digests-never-compared", "The pattern is wrong, or the nodes log too rarely."},
 	{.names = "assertion-malformed|assertion-cut-off",
 	 "The program wrote an invalid record, or stopped in the middle of one.",
