@@ -21,6 +21,7 @@ struct twin {
 	struct prefix log[MEMBERS];
 	struct prefix written[PREFIXES_MAX]; /* every prefix that was ever appended to */
 	unsigned written_count;
+	uint64_t was_durable_on[PREFIXES_MAX]; /* The nodes, for each prefix of `written`. */
 	struct prefix latest[MEMBERS][LENGTH_MAX]; /* The last prefix of each length in each log. */
 	uint64_t wiped_up_to[MEMBERS];             /* The longest durable log lost to a wipe. */
 	struct prefix committed[LENGTH_MAX];       /* [i]: what was committed up to index i + 1 */
@@ -81,7 +82,30 @@ static void twin_append(process_id id, uint64_t term, uint64_t digest, bool judg
 	twin->convictions[JUDGE_LOG_TERMS] += at > 0 && term < log->term[at - 1];
 }
 
-static void twin_elect(process_id id, uint64_t term)
+static void twin_note_durable(struct world *world, process_id id)
+{
+	for (unsigned i = 0; i < twin->written_count; i++)
+		if (twin->written[i].length <= world_process(world, id)->disk.log_durable &&
+		    same_prefix(&twin->written[i], &twin->log[id], twin->written[i].length))
+			twin->was_durable_on[i] |= (uint64_t)1 << id;
+}
+
+/* A node may act in `term` with a later entry only if it has reported that entry's term, and the
+ * entry has never been durable on it. */
+static bool twin_is_ahead(struct world *world, process_id id, uint64_t term)
+{
+	const struct prefix *log = &twin->log[id];
+
+	if (!log->length || log->term[log->length - 1] <= term)
+		return false;
+	for (unsigned i = 0; i < twin->written_count; i++)
+		if (twin->was_durable_on[i] >> id & 1 && twin->written[i].length == log->length &&
+		    same_prefix(&twin->written[i], log, log->length))
+			return true;
+	return log->term[log->length - 1] > world_process(world, id)->term;
+}
+
+static void twin_elect(struct world *world, process_id id, uint64_t term)
 {
 	const struct prefix *log = &twin->log[id];
 	unsigned length = twin->committed_count;
@@ -98,8 +122,7 @@ static void twin_elect(process_id id, uint64_t term)
 		twin->elections[twin->election_count].leader = id;
 		twin->elections[twin->election_count++].log = *log;
 	}
-	if (log->length && log->term[log->length - 1] > term)
-		twin->convictions[JUDGE_LOG_TERMS]++;
+	twin->convictions[JUDGE_LOG_TERMS] += twin_is_ahead(world, id, term);
 	while (length && twin->commit_term[length - 1] >= term)
 		length--;
 	if (length && !same_prefix(log, &twin->committed[length - 1], length))
@@ -169,8 +192,7 @@ static void twin_advance(struct world *world, process_id id, unsigned up_to, uin
 	const struct prefix *log = &twin->log[id];
 	unsigned known = twin->committed_count, both = up_to < known ? up_to : known;
 
-	if (log->length && log->term[log->length - 1] > term)
-		twin->convictions[JUDGE_LOG_TERMS]++;
+	twin->convictions[JUDGE_LOG_TERMS] += twin_is_ahead(world, id, term);
 	if (leads || (judged_of(world, id)->is_leader && judged_of(world, id)->leads == term)) {
 		twin->convictions[JUDGE_COMMIT_RULE] += !twin_may_commit(world, log, up_to, term);
 		twin->convictions[JUDGE_COMMIT_DURABLE] += twin_may_hold(world, log, up_to) <=
@@ -232,6 +254,7 @@ static void on_recovered(struct world *world, process_id id, uint64_t first_chan
 	twin->log[id].length = 0;
 	for (uint64_t index = 1; (record = world_log(world, id, index)); index++)
 		twin_append(id, record->term, record->digest, false);
+	twin_note_durable(world, id);
 	check_observer.recovered(world, id, first_changed);
 }
 
@@ -311,7 +334,7 @@ static void some_deed(struct world *world, struct pcg32 *pcg, unsigned mischief)
 	} else if (draw < 63) {
 		loses_its_disk(world, id);
 	} else if (draw < 66 && twin->election_count < ELECTIONS_MAX) {
-		twin_elect(id, term);
+		twin_elect(world, id, term);
 		court_says(world, id, SAW_LEADER_ELECTED, term, 0, 0);
 		court_says(world, id, SAW_LEADER_STEPPED_DOWN, term, 0, 0);
 	} else if (draw < 72) {
@@ -374,6 +397,8 @@ static unsigned one_run(uint64_t seed, unsigned mischief, unsigned convictions[J
 
 	for (unsigned i = 0; i < 300 && !wrong; i++) {
 		some_deed(world, &pcg, mischief);
+		for (process_id id = 0; id < MEMBERS; id++)
+			twin_note_durable(world, id);
 		wrong += wrong_logs(world) + convictions_missed(world);
 	}
 	for (unsigned judge = 0; judge < judge_count; judge++)
