@@ -88,9 +88,11 @@ static void memory_runs_out(void)
 {
 	REQUIRE_UNSANITIZED("ASan cannot start under a limit on memory");
 	shell_begin();
-	EQUAL(shell("ulimit -v 30000; $ORDEAL list formats"), 0);
-	EQUAL(shell("yes '{:type :invoke}' | head -n 500000 >many; ulimit -v 30000; "
-		    "$ORDEAL check many"),
+	/* The limit is the first multiple of 10 MB under which the command starts. */
+	EQUAL(shell("for kb in $(seq 10000 10000 200000); do "
+		    "(ulimit -v $kb; $ORDEAL list formats) >/dev/null 2>&1 && break; done; "
+		    "yes '{:type :invoke}' | head -n 500000 >many; ulimit -v $kb; $ORDEAL check "
+		    "many"),
 	      3);
 	CONTAINS(shell_err(), "memory");
 	shell_end();
