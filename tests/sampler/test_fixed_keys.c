@@ -335,7 +335,7 @@ static enum outcome_of_case try_case(struct fixed_case *test)
 static int run_case(unsigned number)
 {
 	static struct fixed_case test;
-	int status;
+	int status = 0;
 
 	fflush(NULL);
 	const pid_t child = fork();
@@ -345,7 +345,7 @@ static int run_case(unsigned number)
 		test.pcg = choice_pcg(&(struct choices){.seed = samples_seed(number)}, 0);
 		external_allow_commands();
 		guard_open();
-		_exit(try_case(&test));
+		_exit((int)try_case(&test));
 	}
 	CU_ASSERT_FATAL(child > 0 && waitpid(child, &status, 0) == child);
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)

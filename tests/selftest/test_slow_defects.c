@@ -272,7 +272,7 @@ static bool generate(struct test_case *test, size_t number)
 
 	test->slow_disks = delay & 1;
 	test->slow_links = delay & 2;
-	test->load = take_digit(&number, COUNT(loads));
+	test->load = (enum load)take_digit(&number, COUNT(loads));
 	test->variant = &variants[take_digit(&number, COUNT(variants))];
 	design->capacity = capacities[take_digit(&number, COUNT(capacities))];
 	design->queueing = (int64_t)take_digit(&number, QUEUEINGS);
