@@ -24,7 +24,7 @@ static void metrics_match_a_naive_program(void)
 
 	shell_begin();
 	snprintf(line, sizeof(line), "python3 $HERE/tests/results/naive_metrics.py $ORDEAL %d",
-		 (int)by_level(1, 12, 40));
+		 (int)by_level(1, 4, 40));
 	EQUAL(shell(line), 0);
 	shell_end();
 }

@@ -352,6 +352,12 @@ static void test_progress_after_a_slow_start(void)
 	EQUAL(run(BOOTS_AFTER("sync $(yes . | head -300)"), ""), HOLDS);
 	EQUAL(run(BOOTS_AFTER("sync $(yes . | head -100); sleep 40"), ""), VIOLATED);
 	CONTAINS(shell_out(), "violated progress");
+	shell_end();
+}
+
+static void test_endless_syncs_at_a_start(void)
+{
+	begin("replica");
 	EQUAL(run(BOOTS_AFTER("yes . | xargs -n 1000 sync"), ""), VIOLATED);
 	CONTAINS(shell_out(), "violated liveness");
 	shell_end();
@@ -427,6 +433,7 @@ CU_TestInfo server_faults_tests[] = {
 	{"damage that was never read excuses no outage", test_unread_damage},
 	{"damage excuses a failed request only after it was read", test_requests_after_damage},
 	{"progress waits for the syncs of a starting server", test_progress_after_a_slow_start},
+	{"endless syncs of a starting server are a violation", test_endless_syncs_at_a_start},
 	{"a lone node may stop, but must not lose data", test_lone_node},
 	{"fuzzing finds a server that drops a damaged file", test_fuzzing},
 	{"damage excuses no unrelated crash", test_unrelated_crash},
