@@ -27,7 +27,7 @@ rows=$(awk 'NR == FNR { quick[$1] = $2; full[$1] = $3; next }
 if [ "$1" = update ]; then
 	{
 		grep '^#' "$table"
-		echo "$rows" | awk -v OFS='\t' -v c="$column" '{ $c = $4 } $2 + $3 > 0 { print $1, $2, $3 }'
+		echo "$rows" | awk -v OFS='\t' -v c="$column" '{ $c = $4; print $1, $2, $3 }'
 	} >"$table.new"
 	mv "$table.new" "$table"
 	exit
