@@ -8,8 +8,10 @@ LINTED := $(or $(ONLY),$(filter-out $(file < tests/lint-exempt.txt), \
 LINTED_C := $(filter %.c %.h,$(LINTED))
 
 # clang-tidy checks the units of sim/packaging/units.awk, and each source that is in none. It checks
-# a header through its includers.
-C_SOURCES  := $(shell find sim protocols tests -name '*.c' ! -path 'tests/compat/samples/*')
+# a header through its includers; edits.h has none. Its check of redundant preprocessor conditions
+# does not apply to units.
+C_SOURCES  := $(shell find sim protocols tests -name '*.c' ! -path 'tests/compat/samples/*') \
+	      $(filter tests/compat/samples/%.c,$(LINTED)) tests/bench/survival/edits.h
 LINT_UNITS := $(addprefix lint/units/,$(sort $(foreach file,$(C_SOURCES),$(or $(UNIT_OF_$(file)),$(file)))))
 
 # The static analyzer needs each file alone, and is slow. So it gets only the files that differ from

@@ -122,7 +122,7 @@ void test_require(const char *groups)
 	snprintf(command, sizeof(command), "sim/packaging/dependencies.sh probe %s", groups);
 	FILE *probe = popen(command, "re");
 
-	CU_ASSERT_PTR_NOT_NULL_FATAL(probe);
+	assert(probe); /* CUnit would count this as an assertion of the test. */
 	bool listed = fgets(reason + start, (int)(sizeof(reason) - start), probe) != NULL;
 
 	if (pclose(probe) == 0)

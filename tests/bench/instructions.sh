@@ -57,7 +57,7 @@ check() {
 	printf '%s\t%.2f\t%s\n' "$1" "$2" 'instructions/event' >>"$table"
 	recorded=$(rows "$1" == | cut -f 2)
 	if [ -z "$recorded" ]; then
-		echo "$1: not compared, because no value is recorded for $platform"
+		echo "SKIPPED: no count of instructions is recorded for $platform"
 	elif [ $(($2 * 100)) -gt $((recorded * 102)) ]; then
 		echo "$1: EXCEEDS the recorded $recorded by more than 2%; \`make bench-update\` accepts this"
 		status=1

@@ -18,11 +18,16 @@ static const char *prefix;  /* NULL for --list. */
 static double slowness = 1; /* See reference.sh. */
 static FILE *table;
 
+static bool has_selected; /* The prefix has matched a benchmark. */
+
 bool bench_wanted(const char *name)
 {
 	if (!prefix)
 		puts(name);
-	return prefix && !strncmp(name, prefix, strlen(prefix));
+	const bool is_wanted = prefix && !strncmp(name, prefix, strlen(prefix));
+
+	has_selected |= is_wanted;
+	return is_wanted;
 }
 
 void bench_report(const char *name, double value, const char *unit)
@@ -174,5 +179,9 @@ int main(int argc, char **argv)
 	theatre_close(theatre);
 	bench_isolation();
 	bench_failed |= !history_figures(bench_wanted, bench_cpu_seconds, bench_report);
+	if (prefix && !has_selected) {
+		fprintf(stderr, "no benchmark starts with '%s'\n", prefix);
+		return 2;
+	}
 	return (table && fclose(table) != 0) || bench_failed;
 }
