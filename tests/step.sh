@@ -35,7 +35,7 @@ log=$1
 shift
 mkdir -p "${log%/*}"
 progress=${STEP_PROGRESS-} key=${STEP_RESUME-}
-unset MAKEFLAGS MAKELEVEL MFLAGS STEP_PROGRESS STEP_RESUME
+unset MAKEFLAGS MAKELEVEL MFLAGS ROTATION STEP_PROGRESS STEP_RESUME
 # A selection of tests says nothing about the whole step.
 [ -z "${ONLY_TEST-}" ] || rerun='' key=''
 # shellcheck disable=SC2086 # The variable holds several files.

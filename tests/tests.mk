@@ -56,6 +56,9 @@ installed = $(DEPENDENCIES) probe $(1) >/dev/null
 BY_COST := $(shell grep '^[a-z]' tests/costs.tsv | sort -rn -k $(call by_level,2,3,3) | cut -f 1)
 SUITES  := $(filter $(SUITES),$(BY_COST)) $(filter-out $(BY_COST),$(SUITES))
 
+# The sources of the suites that start commands, which take nearly all the time.
+STARTERS = $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(TESTS))
+
 test-adapters:
 	@if $(call installed,libraft); then $(MAKE) -s adapters; fi
 
@@ -160,7 +163,7 @@ test-all: RESUME = $(shell { echo $(CC) $(CPPFLAGS) $(CFLAGS); \
 test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
 test-all: all-deps ## the checks that a release needs besides .ci/run
 test test-all:
-	@$(if $(SUMMARY),! env | grep -E '^ONLY(_[A-Z]+)?=.' || { echo 'make $@ takes no selection'; exit 2; })
+	@$(if $(SUMMARY),! env | grep -E '^(ONLY(_[A-Z]+)?|ROTATION)=.' || { echo 'make $@ takes no selection'; exit 2; })
 	@$(check_level)mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
 	@echo $(STEP_COUNT) > $(BUILD)/progress.txt
 	@export STEP_RESUME='$(if $(SUMMARY),$(strip $(RESUME) $(SAMPLING)))' \
@@ -171,10 +174,10 @@ test test-all:
 	@$(if $(SUMMARY),find $(BUILD) -name '*.passed' -delete)
 
 # An edit of one of these files repeats only the steps of make test-all that name it in INPUTS.
-TREE       = $(sort $(shell find Makefile README.md sim protocols scenarios reports tests -type f))
-PAGES      = $(filter-out sim/cli/template/% tests/compat/%,$(filter %.md,$(TREE)))
+TREE        = $(sort $(shell find Makefile README.md sim protocols scenarios reports tests -type f))
+PAGES       = $(filter-out sim/cli/template/% tests/compat/%,$(filter %.md,$(TREE)))
 SUITE_FILES = $(shell grep -l ^CU_TestInfo $(TESTS))
-OWN_INPUTS = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% costs.tsv levels.tsv lint%)
+OWN_INPUTS  = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% costs.tsv levels.tsv lint%)
 ifneq ($(STEP_RESUME),)
 PAGES := $(PAGES)
 # A suite reads its source. It may read the pages if that source mentions one, or a command that does.
@@ -184,7 +187,8 @@ $(foreach suite,$(shell grep -o '^CU_TestInfo .*_tests' $(TESTS) | sed 's/CU_Tes
 	$(eval $(addsuffix /$(lastword $(subst :, ,$(suite))),nolto san gcc): private INPUTS := \
 		$(source) $(if $(filter tests/tree/%,$(source)),$(filter $(OWN_INPUTS),$(TREE)), \
 			$(if $(filter $(source),$(PAGE_READERS)),$(PAGES)))))
-manual fleet: private INPUTS := $(PAGES)
+manual fleet sdk-install-java: private INPUTS := $(PAGES)
+hosts/container hosts/no-ptrace: private INPUTS := $(SUITE_FILES) $(PAGES) tests/levels.tsv
 real-disks: private INPUTS := tests/supervisor/test_real_disks.c
 endif
 
@@ -202,10 +206,8 @@ test: STEP_COUNT = $(words canary zoo-off regressions manual $(SCENARIO_FOLDERS)
 
 # .ci/run runs these after make test.
 ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san
-ci-steps: server-scenarios real-disks hosts
+ci-steps: server-scenarios real-disks hosts/arm
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
-# The sources of the suites that start commands, which take nearly all the time.
-STARTERS = $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(TESTS))
 # In .ci/run, the sanitizers get the quick level of those suites, except for file readers.
 ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
 READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
@@ -221,6 +223,7 @@ server-scenarios: $(CI_SERVERS) zookeeper-watches
 # make test-all leaves out the steps of .ci/run that do not depend on the level.
 sanitized-steps: unit-san
 all-steps: steps determinism real-disks fleet analyzer-steps $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+all-steps: sdk-go sdk-rust sdk-java
 # No target installs Consul, Ceph or MySQL, so they run only if they are in PATH.
 has_mysql = $(and $(call reports_version,mysqld,Ver),$(if $(call reports_version,mysqld,MariaDB),,yes))
 all-steps: $(filter-out %/consul %/ceph %/mysql-group $(CI_SERVERS),$(SERVERS:.yaml=))
@@ -378,6 +381,7 @@ baselines: $(COMMAND) ## rewrite the baselines of the shipped scenarios
 
 include tests/lint.mk
 include protocols/external/external.mk
+include tests/rotation.mk
 
 # ---- Long tests and measurements -----------------------------------------------------------------
 

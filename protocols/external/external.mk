@@ -83,7 +83,7 @@ SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-j
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk_install.sh $< $* $(BUILD)/$@
 
-ci-steps: etcd-unit sdk-java $(SDK_INSTALLS)
+ci-steps: etcd-unit sdk-java
 
 # The projects of `ordeal init` and their SDKs work.
 sdk-go sdk-rust sdk-java: sdk-%: $(COMMAND)
@@ -94,7 +94,6 @@ LIBRARY_TESTS := library-go library-python library-rust
 $(LIBRARY_TESTS): library-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/library.sh $< $* $(BUILD)/$@
 
-ci-steps: $(LIBRARY_TESTS)
 .PHONY: $(LIBRARY_TESTS)
 
 # ---- Linters -------------------------------------------------------------------------------------

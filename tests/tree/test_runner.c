@@ -187,6 +187,28 @@ static void the_times_of_the_steps_are_grouped(void)
 	shell_end();
 }
 
+static void each_dear_test_is_in_one_part_of_the_rotation(void)
+{
+	shell_begin();
+	EQUAL(shell("mkdir tests"), 0);
+	shell_file("tests/costs.tsv", "# suite\na\t1\t50\nb\t1\t40\nc\t1\t30\nd\t1\t20\ne\t1\t19\n"
+				      "cheap\t1\t2\ninternal\t1\t60\n");
+	shell_file("Makefile",
+		   "LEVEL := full\nsuites_in = a b c d e cheap\n"
+		   "all: $(addprefix nolto/,$(suites_in) internal) ci-steps\n"
+		   "include $(HERE)/tests/rotation.mk\n"
+		   "nolto/%:\n\t@echo $* $(LEVEL)\n$(ROTATED_STEPS):\n\t@echo $@ full\n");
+	EQUAL(shell("make | sort >all && for part in 0 1 2 3; do make ROTATION=$part; done >parts"),
+	      0);
+	EQUAL(shell("grep full parts | sort -u | cmp - all && grep -c quick parts"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "15\n");
+	EQUAL(shell("grep full parts | sort | uniq -d"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "cheap full\ninternal full\n");
+	EQUAL(shell("make ROTATION=4"), 2);
+	CONTAINS(shell_err(), "accepted: 0, 1, 2, 3");
+	shell_end();
+}
+
 static void an_unfinished_suite_fails(void)
 {
 	shell_begin();
@@ -254,6 +276,8 @@ CU_TestInfo runner_tests[] = {
 	{"an edit repeats only the steps that read the file",
 	 an_edit_repeats_only_the_steps_that_read_the_file},
 	{"the times of the steps are grouped", the_times_of_the_steps_are_grouped},
+	{"each dear test is in one part of the rotation",
+	 each_dear_test_is_in_one_part_of_the_rotation},
 	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},
