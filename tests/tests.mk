@@ -174,7 +174,8 @@ test test-all:
 	@$(if $(SUMMARY),find $(BUILD) -name '*.passed' -delete)
 
 # An edit of one of these files repeats only the steps of make test-all that name it in INPUTS.
-TREE        = $(sort $(shell find Makefile README.md sim protocols scenarios reports tests -type f))
+TREE        = $(sort $(shell find Makefile README.md sim protocols scenarios reports tests -type f \
+	      ! -name '*~' ! -name '*.swp'))
 PAGES       = $(filter-out sim/cli/template/% tests/compat/%,$(filter %.md,$(TREE)))
 SUITE_FILES = $(shell grep -l ^CU_TestInfo $(TESTS))
 OWN_INPUTS  = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% costs.tsv levels.tsv lint%)

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Prints the CPU time of each group of steps, and of the ten dearest tests, from the results that
-# tests/step.sh recorded.
+# Prints the CPU time of each group of steps, and of the ten most expensive tests, from the results
+# that tests/step.sh recorded.
 #
 #     tests/times.sh BUILD_DIRECTORY TOTAL_CPU_SECONDS
 #
@@ -27,7 +27,7 @@ find . -name '*.count' -exec awk '{ print $4, FILENAME }' {} + | awk -v total="$
 		for (group in seconds) printf "%8.1f  %s\n", seconds[group] / 60, group
 	}' | sort -rn
 
-echo 'CPU seconds of the dearest tests:'
+echo 'CPU seconds of the most expensive tests:'
 find . -path '*/suites/*.txt' -exec awk '
 	/^  Test: / { test = $0; sub(/^  Test: /, "", test); sub(/ [.][.][.].*/, "", test) }
 	/ [0-9]+ ms, (passed|FAILED)$/ {
