@@ -7,6 +7,7 @@
  */
 #include "sim/base/cut.h"
 #include "sim/check/configurations.h"
+#include "sim/check/overlap.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/world/core/quorum_text.h"
 
@@ -59,18 +60,23 @@ struct voters voters_of_log(const struct world *world, const struct ledger *ledg
 /*
  * Most libraries switch to new voters when they apply the change. A node then lags by at most one
  * change: the next one is proposed only after this one is committed, and a node that knows of that
- * commit does not campaign until it has applied it. Consecutive configurations have intersecting
- * quorums, so the previous voters are safe. A report that repeats the voters is not a change.
+ * commit does not campaign until it has applied it. The previous voters are safe only if their
+ * quorums intersect those of the new ones. A report that repeats the voters is not a change.
  */
 struct voters voters_lagging(const struct world *world, const struct ledger *ledger, uint64_t index,
 			     uint64_t adopted)
 {
 	const struct voters current = ledger_voters(world, ledger, index);
+	const struct group *group = &world->groups[ledger->group];
+	uint64_t quorums[2];
 
 	for (struct voters it = current; it.from > adopted;) {
 		it = ledger_voters(world, ledger, it.from - 1);
-		if (!voters_equal(&it, &current))
-			return it;
+		if (voters_equal(&it, &current))
+			continue;
+		if (overlap_check(group, &it, &current, quorums) == OVERLAP_DISJOINT)
+			break;
+		return it;
 	}
 	return current;
 }

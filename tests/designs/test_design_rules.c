@@ -75,6 +75,31 @@ static void a_leader_may_lag_by_one_change_after_its_election(void)
 		}
 }
 
+/* n3, n4 and n5 are a quorum of the five previous voters, and n1 and n2 one of three new voters. */
+static void no_node_may_lag_if_the_quorums_are_disjoint(void)
+{
+	for (unsigned commits = 0; commits <= 1; commits++) {
+		struct world *world = court_open(5);
+
+		elect(world, N3, 1, ALL_FIVE);
+		for (process_id node = N1; node <= N5; node++)
+			court_log(world, node, node < N3 ? "a" : "ab", "11");
+		court_commits(world, N3, 1, 1, true);
+		court_says(world, N3, SAW_VOTERS_CHANGED, 2, WITHOUT_N4_AND_N5, 0);
+		for (process_id node = N1; node <= N3; node++) {
+			court_commits(world, node, 1, 1, node == N3);
+			court_applies(world, node, 1, 'a');
+		}
+		if (commits)
+			court_commits(world, N3, 2, 1, true);
+		else
+			elect(world, N5, 2, 1 << N3 | 1 << N4 | 1 << N5);
+		court_expect(world,
+			     commits ? RULE_COMMIT_WITHOUT_QUORUM : RULE_ELECTED_WITHOUT_QUORUM,
+			     commits ? N3 : N5);
+	}
+}
+
 /* A lagging node may report the voters of its snapshot after a later change. */
 static void a_late_report_does_not_undo_a_change(void)
 {
@@ -135,6 +160,70 @@ static void only_a_durable_vote_may_be_repeated_during_a_write(void)
 			court_ends(world, N2);
 			court_expect(world, repeated ? RULE_NONE : RULE_SENT_BEFORE_DURABLE, N2);
 		}
+}
+
+/* The node reports a promise, and sends a message with the numbers 1 and 2 during a write. */
+static struct world *promise_early(struct world *world, process_id node, enum observation what,
+				   uint64_t b, uint64_t c)
+{
+	struct env *env = court_begins(world, node);
+
+	env_cell_put(env, 0, "x", 1);
+	env_observe(env, what, 1, b, c, NULL, 0);
+	struct court_accepted *body = env_send_after(env, 0, N3, COURT_ACCEPTED, 0);
+
+	*body = (struct court_accepted){1, 2};
+	court_ends(world, node);
+	return world;
+}
+
+static void a_vote_needs_its_write_until_the_term_has_a_leader(void)
+{
+	for (unsigned has_leader = 0; has_leader <= 1; has_leader++) {
+		struct world *world = court_open(3);
+
+		if (has_leader)
+			elect(world, N1, 1, 1 << N1 | 1 << N3);
+		court_expect(promise_early(world, N2, SAW_VOTED, N1, 0),
+			     has_leader ? RULE_NONE : RULE_SENT_BEFORE_DURABLE, N2);
+	}
+}
+
+static void only_a_higher_ballot_needs_a_write(void)
+{
+	for (uint64_t durable = 1; durable <= 2; durable++) {
+		struct world *world = court_open(3);
+
+		court_says(world, N2, SAW_PROMISED, 1, UINT64_MAX, durable);
+		court_expect(promise_early(world, N2, SAW_PROMISED, UINT64_MAX, 2),
+			     durable == 2 ? RULE_NONE : RULE_SENT_BEFORE_DURABLE, N2);
+	}
+}
+
+/* n1 coordinates transaction 1, and n2 participates. */
+static struct world *with_transaction(void)
+{
+	static const unsigned observes[] = {SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED,
+					    OBSERVATION_COUNT};
+
+	court_observes = observes;
+	struct world *world = court_open(3);
+
+	court_observes = NULL;
+	court_says(world, N1, SAW_TXN_BEGUN, 1, 1 << N2, 0);
+	return world;
+}
+
+static void only_a_no_vote_or_an_abort_by_the_coordinator_needs_no_write(void)
+{
+	court_expect(promise_early(with_transaction(), N2, SAW_TXN_VOTED, VOTES_NO, 0), RULE_NONE,
+		     N2);
+	court_expect(promise_early(with_transaction(), N2, SAW_TXN_VOTED, VOTES_YES, 0),
+		     RULE_SENT_BEFORE_DURABLE, N2);
+	court_expect(promise_early(with_transaction(), N1, SAW_TXN_DECIDED, false, 0), RULE_NONE,
+		     N1);
+	court_expect(promise_early(with_transaction(), N2, SAW_TXN_DECIDED, false, 0),
+		     RULE_SENT_BEFORE_DURABLE, N2);
 }
 
 static void a_batch_may_report_its_terms_in_any_order(void)
@@ -233,5 +322,12 @@ CU_TestInfo design_rules_tests[] = {
 	{"a sole voter may commit but not apply before its sync",
 	 a_sole_voter_may_commit_but_not_apply_before_its_sync},
 	{"a sole voter may reuse only a lost term", a_sole_voter_may_reuse_only_a_lost_term},
+	{"no node may lag if the quorums are disjoint",
+	 no_node_may_lag_if_the_quorums_are_disjoint},
+	{"a vote needs its write until the term has a leader",
+	 a_vote_needs_its_write_until_the_term_has_a_leader},
+	{"only a higher ballot needs a write", only_a_higher_ballot_needs_a_write},
+	{"only a no vote or an abort by the coordinator needs no write",
+	 only_a_no_vote_or_an_abort_by_the_coordinator_needs_no_write},
 	CU_TEST_INFO_NULL,
 };
