@@ -79,7 +79,7 @@ static void only_a_later_term_or_a_lost_disk_explains_a_removed_entry(void)
 			court_appends(world, N2, 1 + i % 3, i % 3 == 2 ? 'c' : 'y');
 		court_says(world, N2, SAW_TERM_ENTERED, 3 + i / 3, 0, 0);
 		court_truncates(world, N2, 2);
-		court_expect(matches(world, N2, 3), i >= 3 ? RULE_NONE : RULE_FALSE_MATCH_INDEX,
+		court_expect(matches(world, N2, 3), i == 5 ? RULE_NONE : RULE_FALSE_MATCH_INDEX,
 			     N1);
 	}
 	for (uint64_t index = 2; index <= 3; index++) {
@@ -89,6 +89,25 @@ static void only_a_later_term_or_a_lost_disk_explains_a_removed_entry(void)
 		world_wipe(world, N2);
 		court_expect(matches(world, N2, index),
 			     index == 2 ? RULE_NONE : RULE_FALSE_MATCH_INDEX, N1);
+	}
+}
+
+/* A follower in a later term rejects the leader's entries. The leader must not count that response.
+ */
+static void only_a_later_leader_explains_an_unwritten_entry(void)
+{
+	enum { NO_LEADER, REPORTED, UNREPORTED };
+
+	for (unsigned leader = NO_LEADER; leader <= UNREPORTED; leader++) {
+		struct world *world = with_logs();
+
+		court_says(world, N2, SAW_TERM_ENTERED, 4, 0, 0);
+		if (leader == REPORTED)
+			court_says(world, N3, SAW_LEADER_ELECTED, 4, 0, 0);
+		if (leader == UNREPORTED)
+			court_appends(world, N2, 4, 'y');
+		court_expect(matches(world, N2, 3),
+			     leader == NO_LEADER ? RULE_FALSE_MATCH_INDEX : RULE_NONE, N1);
 	}
 }
 
@@ -160,6 +179,15 @@ static void a_node_in_a_later_term_confirms_only_earlier_reads(void)
 	court_says(world, N4, SAW_LEADER_ACKNOWLEDGED, N1, 2, 0);
 	court_acquits(confirms(world), JUDGE_READ_CONFIRMATION);
 	court_expect(confirms(acknowledged(N5, N1, 2)), RULE_READ_UNCONFIRMED, N1);
+}
+
+static void a_late_acknowledgement_does_not_hide_a_newer_one(void)
+{
+	struct world *world = acknowledged(N4, N1, 2);
+
+	court_says(world, N4, SAW_TERM_ENTERED, 3, 0, 0);
+	court_says(world, N4, SAW_LEADER_ACKNOWLEDGED, N1, 1, 0);
+	court_acquits(confirms(world), JUDGE_READ_CONFIRMATION);
 }
 
 static void a_read_may_have_been_confirmed_by_earlier_voters(void)
@@ -440,5 +468,9 @@ CU_TestInfo evidence_checkers_tests[] = {
 	{"a lease may rest on committed voters", a_lease_may_rest_on_committed_voters},
 	{"a candidate may endorse itself before it requests votes",
 	 a_candidate_may_endorse_itself_before_it_requests_votes},
+	{"only a later leader explains an unwritten entry",
+	 only_a_later_leader_explains_an_unwritten_entry},
+	{"a late acknowledgement does not hide a newer one",
+	 a_late_acknowledgement_does_not_hide_a_newer_one},
 	CU_TEST_INFO_NULL,
 };

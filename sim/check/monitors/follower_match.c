@@ -31,6 +31,19 @@ static bool snapshot_covers(const struct world *world, const struct judged *foll
 	       index <= log_snapshot(world, follower);
 }
 
+/* Can a leader after `term` have replaced the entry? If its election is not reported yet, the
+ * follower's log must conflict with the entry. */
+static bool may_be_replaced(const struct world *world, const struct judged *follower, ref_t ref,
+			    uint64_t term)
+{
+	ref_t election = follower->ledger->elections;
+
+	if (judged_entry(world, follower, entry_at(world, ref)->index) == ref)
+		return false;
+	return (election && term_fact_at(world, election)->term > term) ||
+	       !entry_holds(world, ref, follower->tip);
+}
+
 /* Can the follower have truthfully acknowledged the entry to the leader of `term`? */
 static bool has_stored(struct world *world, const struct judged *follower, ref_t ref, uint64_t term)
 {
@@ -51,7 +64,7 @@ static bool has_stored(struct world *world, const struct judged *follower, ref_t
 	/* A library may replace an entry of an earlier term in memory, and acknowledge it
 	 * unwritten. */
 	if (may_truncate && follower->ledger->tells_terms &&
-	    judged_entry(world, follower, entry->index) != ref)
+	    may_be_replaced(world, follower, ref, term))
 		return true;
 	ref_t committed = position_at(world, follower->ledger, entry->index)->committed;
 

@@ -38,8 +38,10 @@ static void on_acknowledged(struct world *world, void *state, const struct monit
 
 	if (!*latest)
 		*latest = arena_bump(&world->arena, world->process_count * sizeof(**latest));
-	if (until >= (*latest)[event->node].event)
-		(*latest)[event->node] = (struct acknowledgement){event->b, until};
+	struct acknowledgement *known = &(*latest)[event->node];
+
+	if (node->term <= event->b || (event->b >= known->term && until >= known->event))
+		*known = (struct acknowledgement){event->b, until};
 }
 
 static void on_reconfigured(struct world *world, void *state, const struct monitor_event *event)
