@@ -18,7 +18,8 @@
 #
 # STEP_RESUME, if it is not empty, is a key for the inputs that all steps share. The step adds its
 # command, its level and the contents of its own inputs. If it passes without a skipped test, it
-# stores that key and the counts in LOG.passed. With the same key, it does not run again.
+# stores that key and the counts in LOG.passed. With the same key, it does not run again. It stores
+# nothing if an input is newer than STEP_PROGRESS.start, because the build may precede that edit.
 set -u
 groups='' limit=0 rerun='' inputs=''
 while :; do
@@ -46,6 +47,10 @@ if [ "$key" ] && [ "$(head -n 1 "$log.passed" 2>/dev/null)" = "$key" ]; then
 	exit 0
 fi
 rm -f "$log.passed"
+# shellcheck disable=SC2086 # The variable holds several files.
+if [ "$progress" ] && [ "$inputs" ] && [ "$(find $inputs -newer "$progress.start")" ]; then
+	key=''
+fi
 [ -z "$rerun" ] || echo "$rerun" >"$log.failed"
 
 status=0

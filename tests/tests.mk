@@ -165,7 +165,7 @@ test-all: all-deps ## the checks that a release needs besides .ci/run
 test test-all:
 	@$(if $(SUMMARY),! env | grep -E '^(ONLY(_[A-Z]+)?|ROTATION)=.' || { echo 'make $@ takes no selection'; exit 2; })
 	@$(check_level)mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
-	@echo $(STEP_COUNT) > $(BUILD)/progress.txt
+	@echo $(STEP_COUNT) > $(BUILD)/progress.txt && touch $(BUILD)/progress.txt.start
 	@export STEP_RESUME='$(if $(SUMMARY),$(strip $(RESUME) $(SAMPLING)))' \
 		STEP_PROGRESS=$(BUILD)/progress.txt; \
 	[ -z "$$STEP_RESUME" ] || echo "to keep these results after any edit: make $@ RESUME=$$STEP_RESUME"; \

@@ -36,8 +36,11 @@ count() {
 		exit 1
 	}
 	events=$(sed -n 's/.*\(seed 1:\|simulated s,\) \([0-9]*\) events.*/\2/p' "$folder/log")
-	awk -v events="$events" '/^totals:/ { sum += $2 } END { printf "%.0f\n", sum / events }' \
-		"$folder"/counts.*
+	awk -v events="$events" '/^totals:/ { sum += $2 }
+		END { if (!sum || !events) exit 1; printf "%.0f\n", sum / events }' "$folder"/counts.* || {
+		echo 'instructions.sh: no instructions or no events were counted' >&2
+		exit 1
+	}
 }
 
 # rows NAME ==|!=: prints the rows of instructions.tsv for NAME on this platform, or all others.

@@ -108,6 +108,22 @@ static void test_all_continues(void)
 	shell_end();
 }
 
+/* The first run tests a program that was built before the edit of its source. */
+static void an_edit_during_a_run_leaves_no_stale_pass(void)
+{
+	shell_begin();
+	shell_file("steps.mk",
+		   "good: private INPUTS := $(T)/source\n"
+		   "good:\n\t@cd $(T) && cp source program && sleep 0.05 && echo false >source\n"
+		   "\t@$(STEP) sh $(T)/program\n"
+		   "bad:\n\t@$(STEP) test -e $(T)/bad\n");
+	unsetenv("ONLY_TEST");
+	EQUAL(shell("echo true >source && " TEST_ALL "RESUME=a"), 2);
+	EQUAL(shell("touch bad && " TEST_ALL "RESUME=a"), 2);
+	CONTAINS(shell_out(), "(make good ");
+	shell_end();
+}
+
 static void an_edited_file_is_linted_again(void)
 {
 #define LINT "STEP_RESUME=key " MAKE "$T/b/lint/file.ok"
@@ -281,5 +297,6 @@ CU_TestInfo runner_tests[] = {
 	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},
+	{"an edit during a run leaves no stale pass", an_edit_during_a_run_leaves_no_stale_pass},
 	CU_TEST_INFO_NULL,
 };
