@@ -125,7 +125,11 @@ static void check_workload(struct reading *reading, const struct node *root)
 	const struct node *section = tree_find(root, "workload");
 	bool open = workload->arrival != ARRIVAL_CLOSED;
 
-	if (!open && workload->interval)
+	if (!open && workload->interval && tree_find(section, "think"))
+		refuse(reading, place_in(root, "workload", "rate"),
+		       "rate: an open-loop workload has a rate, and a closed-loop one has a think "
+		       "time; remove either rate or think");
+	else if (!open && workload->interval)
 		refuse(reading, place_in(root, "workload", "rate"),
 		       "rate: a closed-loop workload has no rate; remove it, or set arrival to "
 		       "poisson or constant");
@@ -179,12 +183,7 @@ static void check_parts(struct reading *reading, const struct node *root)
 	if (protocol->blind_writes_only || protocol->moves_keys || protocol->single_key_only)
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: %s does not support transactions; accepted: 0", protocol->name);
-	const uint32_t scripted = script_operations(workload);
-	uint32_t used[OPERATIONS_MAX];
-
-	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
-		used[i] = workload->weight[i] | (scripted >> i & 1);
-	if (transactions_of(app, used) == TRANSACTION_MODELS)
+	if (transactions_of(app, workload->weight, script_operations(workload)) == TRANSACTION_MODELS)
 		refuse(reading, place_in(root, "workload", "mix"),
 		       "mix: no checker supports transactions that combine these operations of %s; "
 		       "accepted: reads and appends, or reads, writes and cas",

@@ -82,15 +82,17 @@ void conditions_begin(struct world *world)
 {
 	struct workload *w = workload(world);
 	unsigned transfer = 0, kinds = 0;
+	bool has_accounts = false;
 	struct audit audit;
 
 	for (unsigned i = 0; w->setup.parts && w->app->operations[i].name; i++) {
+		has_accounts |= act_of(world, i) == ACT_ADD;
 		if (w->setup.weight[i] && act_of(world, i) == ACT_ADD) {
 			transfer = i;
 			kinds++;
 		}
 	}
-	if (!kinds)
+	if (!has_accounts)
 		return;
 	world_audit_begin(world, &audit, w->setup.group);
 	w->bank.has_initial_balance = read_initial_balance(&audit, w->setup.keys,

@@ -41,6 +41,19 @@ static void play(const char *cluster, const char *workload, const char *bug)
 	play_text(text, bug);
 }
 
+static void a_mix_of_reads_keeps_the_model_of_the_data(void)
+{
+	play("protocol: single, nodes: 1, app: bank", "keys: 3, mix: {read: 100%}", NULL);
+	EQUAL(result.serializability.verdict, HOLDS);
+	play_text("scenario: 1\nname: parts\ncluster: {protocol: single, nodes: 1, app: kv}\n"
+		  "workload: {clients: 1, keys: 2, parts: 2, mix: {get: 100%}, script: [\n"
+		  "  {at: 100ms, client: c1, asks: n1, to: append k0},\n"
+		  "  {at: 200ms, client: c1, asks: n1, to: append k0},\n"
+		  "  {at: 300ms, client: c1, asks: n1, to: get k0}]}\nrun: {duration: 1s}\n",
+		  NULL);
+	EQUAL(result.serializability.verdict, HOLDS);
+}
+
 static struct told part_of(const struct history_record *record, uint64_t i)
 {
 	return *history_part(theatre_world(theatre), record, i);
@@ -265,6 +278,7 @@ CU_TestInfo parts_tests[] = {
 	{"a log makes them strictly serializable", a_log_makes_them_strictly_serializable},
 	{"a stale read of a transaction is convicted", a_stale_read_of_a_transaction_is_convicted},
 	{"the sum of a bank stays and nobody owes", the_sum_of_a_bank_stays_and_nobody_owes},
+	{"a mix of reads keeps the model of the data", a_mix_of_reads_keeps_the_model_of_the_data},
 	{"a stale read names whom it contradicts", a_stale_read_names_whom_it_contradicts},
 	{"each anomaly has a signature, however long its transactions are",
 	 each_anomaly_has_a_signature_however_long_its_transactions_are},

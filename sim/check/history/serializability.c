@@ -14,13 +14,15 @@
 
 /* ---- Models ---------------------------------------------------------------------------------- */
 
-enum transaction_model transactions_of(const struct app *app, const uint32_t *weight)
+enum transaction_model transactions_of(const struct app *app, const uint32_t *weight,
+				       uint32_t scripted)
 {
 	const struct model_operation *operations = app->model ? app->model->operations : NULL;
-	bool done[ACT_ADD + 1] = {false};
+	bool done[ACT_ADD + 1] = {false}, has_accounts = false;
 
 	for (unsigned i = 0; app->operations[i].name; i++) {
-		if (!weight[i])
+		has_accounts |= operations && operations[i].act == ACT_ADD;
+		if (!weight[i] && !(scripted >> i & 1))
 			continue;
 		if (!operations || (app->model == &model_kv && i == KV_DELETE))
 			return TRANSACTION_MODELS; /* what is deleted twice looks alike */
@@ -29,9 +31,11 @@ enum transaction_model transactions_of(const struct app *app, const uint32_t *we
 	if (done[ACT_OTHER] ||
 	    done[ACT_APPEND] + done[ACT_ADD] + (done[ACT_WRITE] | done[ACT_CAS]) > 1)
 		return TRANSACTION_MODELS;
-	return done[ACT_APPEND] ? TRANSACTION_LIST_APPEND
-	       : done[ACT_ADD]  ? TRANSACTION_BANK
-				: TRANSACTION_RW_REGISTER;
+	if (done[ACT_APPEND])
+		return TRANSACTION_LIST_APPEND;
+	/* Accounts have initial balances even if the clients only read them. */
+	return has_accounts && !done[ACT_WRITE] && !done[ACT_CAS] ? TRANSACTION_BANK
+								  : TRANSACTION_RW_REGISTER;
 }
 
 /* ---- From the history ------------------------------------------------------------------------ */

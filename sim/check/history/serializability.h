@@ -32,9 +32,10 @@ struct serializability {
 	unsigned involved_count;
 };
 
-/* How transactions of an app are judged, whose operations have these shares; TRANSACTION_MODELS:
- * they cannot be, for nobody knows what such operations, taken together, do. */
-enum transaction_model transactions_of(const struct app *, const uint32_t *weight);
+/* Returns the model for transactions of those operations that have a weight, or a bit in
+ * `scripted`. Returns TRANSACTION_MODELS if no checker supports their combination. */
+enum transaction_model transactions_of(const struct app *, const uint32_t *weight,
+				       uint32_t scripted);
 
 /* Checks part of a history against a set of isolation levels. `budget` is in units of
  * --check-budget. Call it inside world_enter(). */

@@ -10,6 +10,7 @@
 #include "sim/run/context.h"
 #include "sim/run/maelstrom.h"
 #include "sim/run/verdict/conviction.h"
+#include "sim/scenario/reader.h"
 
 #include <inttypes.h>
 
@@ -112,7 +113,9 @@ static void check_operations(struct theatre *theatre, const struct app *app)
 static void check_transactions(struct theatre *theatre, const struct app *app)
 {
 	struct world *world = theatre->world;
-	enum transaction_model model = transactions_of(app, theatre->scenario->workload.weight);
+	const struct workload_setup *workload = &theatre->scenario->workload;
+	enum transaction_model model = transactions_of(app, workload->weight,
+						       script_operations(workload));
 	struct serializability *found = &theatre->result->serializability, unaffected;
 	uint32_t levels = run_history_checker(theatre) == JUDGE_ISOLATION
 				  ? theatre->result->isolation
