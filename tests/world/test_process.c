@@ -503,6 +503,8 @@ static void memory_that_nothing_points_to_is_lost(void)
 	EQUAL(world_lost_memory(play.world, 0), 0);
 	player->term = 0;
 	EQUAL(world_lost_memory(play.world, 0), 2);
+	memcpy((char *)next + 3, &first, sizeof(first)); /* As in a packed struct. */
+	EQUAL(world_lost_memory(play.world, 0), 0);
 	player->heard = 0;
 	EQUAL(world_lost_memory(play.world, 0), 4);
 	EQUAL(world_lost_memory(play.world, 1), 0);

@@ -17,6 +17,7 @@ struct piece { /* a block */
 struct search {
 	struct piece *pieces; /* by address */
 	size_t count;
+	size_t alignment; /* Of the pointers that this pass finds, in bytes. */
 	uint32_t next;
 };
 
@@ -78,7 +79,7 @@ static void look_through(struct search *search, const void *memory, size_t size)
 {
 	uint64_t word;
 
-	for (size_t at = 0; at + sizeof(word) <= size; at += sizeof(word)) {
+	for (size_t at = 0; at + sizeof(word) <= size; at += search->alignment) {
 		memcpy(&word, (const char *)memory + at, sizeof(word));
 		reach(search, word);
 	}
@@ -113,6 +114,20 @@ static void look_from(struct search *search, const struct process *process)
 	}
 }
 
+/* Marks the blocks that the process reaches by pointers with this alignment. Returns whether those
+ * are all. */
+static bool reaches_all(struct search *search, const struct process *process, size_t alignment)
+{
+	for (size_t i = 0; i < search->count; i++)
+		search->pieces[i].reached = false;
+	search->alignment = alignment;
+	look_from(search, process);
+	for (size_t i = 0; i < search->count; i++)
+		if (!search->pieces[i].reached)
+			return false;
+	return true;
+}
+
 uint64_t world_lost_memory(struct world *world, process_id id)
 {
 	const struct process *process = world_process(world, id);
@@ -133,7 +148,9 @@ uint64_t world_lost_memory(struct world *world, process_id id)
 	for (const void *at = NULL; (at = memory_next(process, at, &size)); piece++)
 		*piece = (struct piece){.first = (uintptr_t)at, .end = (uintptr_t)at + size};
 	sort(search.pieces, search.count);
-	look_from(&search, process);
+	/* A packed struct may hold a pointer at any address, but that pass is slower. */
+	if (!reaches_all(&search, process, sizeof(void *)))
+		reaches_all(&search, process, 1);
 	for (size_t i = 0; i < search.count; i++)
 		if (!search.pieces[i].reached && lost++ == 0)
 			backtrace_emit_block(world, process, (const void *)search.pieces[i].first);
