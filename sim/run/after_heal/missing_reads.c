@@ -43,8 +43,9 @@ static void note_required_reads(struct theatre *theatre, const struct read_back_
 	history_at(theatre->world, evidence->failure)->decisive = true;
 	if (!unread)
 		return;
-	snprintf(reason, sizeof(reason), "%u of %u written keys could not be read after the heal",
-		 unread, keys);
+	snprintf(reason, sizeof(reason),
+		 "%u of %u written keys could not be read after the heal, including k%u", unread,
+		 keys, final_reads_key(theatre->world, history_at(theatre->world, evidence->failure)));
 	check_unknown(theatre->world, checker, reason);
 	theatre->history_reason_id = "final-reads";
 }
