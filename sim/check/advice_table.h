@@ -188,7 +188,7 @@ static const struct advice advice_rows[] = {
 	 "The runs ended early, or their settings skip this check."},
 	{.names = "no-room-for-progress",
 	 "Fixed timeouts are too short for the delays or the clients' retries, or contradict each "
-	 "other.", .page = "reference/searches.md"},
+	 "other. Or the system has a liveness bug.", .page = "reference/searches.md"},
 	{.names = "digests-never-compared", "The pattern is wrong, or the nodes log too rarely."},
 	{.names = "assertion-malformed|assertion-cut-off",
 	 "The program wrote an invalid record, or stopped in the middle of one.",

@@ -161,10 +161,10 @@
 	  .warns = true, .noun = "run", .rest = "broke the guard of a step", \
 	  .advice = "With enforces_guards, fuzzing reports and minimizes such a step. If the " \
 		    "design differs on purpose, add guards-hold to run.waive") \
-	X(ROOM_FOR_PROGRESS, "room-for-progress", .scope = SCOPE_NONE, \
-	  .condition = "no-room-for-progress", .warns = true, .noun = "run", \
-	  .rest = "checked only safety, because the fixed keys left no room for progress", \
-	  .advice = "Fix fewer keys, or choose timeouts that fit each other") \
+	X(ROOM_FOR_PROGRESS, "room-for-progress", .scope = SCOPE_SOME_RUN, .required = true, \
+	  .reports_each_miss = true, .condition = "no-room-for-progress", .warns = true, \
+	  .noun = "run", .rest = "stalled, but the fixed keys may leave no room for progress", \
+	  .advice = "Fix fewer keys, or set run.safety_only=false to get such runs as findings") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -186,27 +186,6 @@ bool agreement_has_fixed_times(const struct sample *sample)
 	       sample_user_fixes(sample, &sample->scenario.workload.timeout);
 }
 
-void agreement_scale_options(struct sample *sample)
-{
-	const struct ratios fixed = duration_ratios(sample, false);
-	int64_t scale = scale_for_environment(sample);
-
-	/* Each fixed duration should be from 2/3 to twice its scaled default, like a sampled one.
-	 */
-	if (fixed.most && !sample->harsh)
-		scale = sample_clamp(scale, lesser(fixed.most / 2, fixed.least * 3 / 2),
-				     greater(fixed.most / 2, fixed.least * 3 / 2));
-	for (unsigned i = 0; scale != UNSCALED && i < sample->scenario.group_count; i++)
-		if (sample->options[i])
-			scale_free_durations(sample, i, scale);
-	const struct ratios all = duration_ratios(sample, true);
-
-	sample->fixed.misfits = fixed.most &&
-				all.most / all.least >= (sample->harsh ? 3 : SPREAD_MOST);
-}
-
-/* ---- The result ------------------------------------------------------------------------------ */
-
 static bool has_unsound_options(const struct sample *sample)
 {
 	for (unsigned g = 0; g < sample->scenario.group_count; g++) {
@@ -220,6 +199,44 @@ static bool has_unsound_options(const struct sample *sample)
 	}
 	return false;
 }
+
+static void scale_options(struct sample *sample, int64_t scale)
+{
+	for (unsigned i = 0; scale != UNSCALED && i < sample->scenario.group_count; i++)
+		if (sample->options[i])
+			scale_free_durations(sample, i, scale);
+	sample_summarize_cluster(sample);
+}
+
+void agreement_scale_options(struct sample *sample)
+{
+	enum { DELAY_MARGIN = 2 }; /* The stages add sampled delays to the fixed ones. */
+	const struct ratios fixed = duration_ratios(sample, false);
+	const int64_t scale = scale_for_environment(sample);
+
+	if (fixed.most && !sample->harsh) {
+		const bool suits_defaults = !has_unsound_options(sample);
+		const nanoseconds least = lesser(
+			scaled(sample->timeout, lesser(scale, UNSCALED), UNSCALED),
+			DELAY_MARGIN * timeout_for_delays(sample));
+
+		/* A fixed duration should be from 2/3 to twice its scaled default. */
+		scale_options(sample,
+			      sample_clamp(scale, lesser(fixed.most / 2, fixed.least * 3 / 2),
+					   greater(fixed.most / 2, fixed.least * 3 / 2)));
+		/* But a short heartbeat must not make the timeouts too short for a fixed delay. */
+		if (suits_defaults && sample->timeout < least)
+			scale_options(sample, scaled(least, UNSCALED, sample->timeout));
+	} else {
+		scale_options(sample, scale);
+	}
+	const struct ratios all = duration_ratios(sample, true);
+
+	sample->fixed.misfits = fixed.most &&
+				all.most / all.least >= (sample->harsh ? 3 : SPREAD_MOST);
+}
+
+/* ---- The result ------------------------------------------------------------------------------ */
 
 /* Returns whether each node that clients contact may be a learner, or be removed. */
 static bool may_lose_servers(const struct sample *sample)

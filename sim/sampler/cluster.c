@@ -260,7 +260,7 @@ static void summarize_nodes(struct sample *sample)
 	}
 }
 
-static void summarize(struct sample *sample)
+void sample_summarize_cluster(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
 
@@ -294,12 +294,12 @@ void sample_cluster(struct sample *sample)
 	if (!sample_names_endpoints(sample))
 		sample_sizes(sample);
 	if (agreement_has_fixed_times(sample)) {
-		summarize(sample);
+		sample_summarize_cluster(sample);
 		agreement_scale_options(sample);
 	}
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		sample_group_options(sample, i);
-	summarize(sample);
+	sample_summarize_cluster(sample);
 	/* The liveness bounds ignore the groups that clients do not depend on. */
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		sample->mistuned |= scenario->groups[i].patience > 4 * scenario_patience(scenario);

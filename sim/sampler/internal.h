@@ -150,6 +150,11 @@ bool sample_is_unrelaxed(const struct sample *sample);
 			(sample)->scenario.member = (value);                                       \
 	} while (0)
 
+/* ---- cluster.c ---- */
+
+/* Derives the sample's timeouts and fault model from the present options of its groups. */
+void sample_summarize_cluster(struct sample *sample);
+
 /* ---- agreement.c ---- */
 
 /* Sets `fixed`. Call it before the stages. */

@@ -17,6 +17,7 @@
 #include "sim/external/external.h"
 #include "sim/run/run.h"
 #include "sim/run/verdict/finding.h"
+#include "sim/sampler/sampler.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/frames.h"
@@ -446,7 +447,7 @@ static void a_search_without_room_says_so(void)
 			 "--set cluster.nodes=3 --set cluster.options.heartbeat=2s "
 			 "--set cluster.options.election_timeout=20ms..20ms"),
 	      3);
-	CONTAINS(shell_out(), "left no room for progress");
+	CONTAINS(shell_out(), "no-room-for-progress");
 	CONTAINS(shell_out(), "liveness-checked is unmet");
 	/* The estimate is the same here, but the runs pass all checks. */
 	EQUAL(shell(FUZZ "--runs 20 --protocol single --set workload.timeout=1s "
@@ -454,6 +455,66 @@ static void a_search_without_room_says_so(void)
 	      0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "heal checked in 0 of"));
 	shell_end();
+}
+
+/* The sampler rates this backoff as too long for the timeout. */
+#define HASTY                                                                                      \
+	FUZZ "--runs 12 --protocol primary-backup --set cluster.nodes=3 "                          \
+	     "--set workload.timeout=1s --set workload.backoff=500ms "
+
+/* The broken primary never serves after its third boot, so some runs pass all checks. */
+static void a_lack_of_room_hides_no_bug(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL init c && cc -shared -fPIC -I$HERE -o correct.so c/protocol.c && "
+		    "sed -i 's/if (!is_serving(node) /&\\&\\& node->term < 3 /' c/protocol.c && "
+		    "cc -shared -fPIC -I$HERE -o stuck.so c/protocol.c"),
+	      0);
+	EQUAL(shell(HASTY "--plugin ./correct.so"), 0);
+	EQUAL(shell(HASTY "--plugin ./stuck.so"), 3);
+	CONTAINS(shell_out(), "room-for-progress is unmet");
+	EQUAL(shell(HASTY "--plugin ./stuck.so --set run.safety_only=false --fail-fast "
+			  "--shrink-budget 1"),
+	      1);
+	shell_end();
+}
+
+/* Returns how many of 100 samples of Raft may stall with these settings, which end with NULL. */
+static unsigned count_stalling_samples(const char *const *texts)
+{
+	static struct scenario *frames[FRAMES_MAX];
+	struct setting_list settings = {0};
+	char error[SETTING_ERROR_MAX];
+	int count = frames_add("raft", frames, 0);
+	unsigned stalling = 0;
+
+	for (; *texts; texts++)
+		setting_list_add(&settings, *texts, error);
+	struct scenario *frame = frame_with_settings(frames[0], &settings, &(struct complaints){0});
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	for (uint64_t seed = 1; seed <= 100; seed++) {
+		struct sample *sample = sample_new(frame, frame, seed);
+
+		stalling += sample_may_stall(sample);
+		sample_free(sample);
+	}
+	scenario_free(frame);
+	while (count > 0)
+		scenario_free(frames[--count]);
+	setting_list_free(&settings);
+	return stalling;
+}
+
+static void sampled_keys_add_no_needless_stall(void)
+{
+	static const char *const short_heartbeat[] = {"cluster.options.heartbeat=5ms",
+						      "network.default.latency=20ms", NULL};
+	static const char *const unrelaxed[] = {"workload.timeout=1s", "workload.backoff=600ms",
+						"run.safety_only=false", NULL};
+
+	CU_ASSERT(count_stalling_samples(short_heartbeat) < 70);
+	EQUAL(count_stalling_samples(unrelaxed), 0);
 }
 
 static void planted_bugs_are_detected_with_a_fixed_key(void)
@@ -482,6 +543,8 @@ CU_TestInfo fixed_keys_tests[] = {
 	{"searches with one fixed key pass", searches_with_one_fixed_key_pass},
 	{"only fixed keys contradict each other", only_fixed_keys_contradict_each_other},
 	{"a search without room says so", a_search_without_room_says_so},
+	{"a lack of room hides no bug", a_lack_of_room_hides_no_bug},
+	{"sampled keys add no needless stall", sampled_keys_add_no_needless_stall},
 	{"planted bugs are detected with a fixed key", planted_bugs_are_detected_with_a_fixed_key},
 	CU_TEST_INFO_NULL,
 };

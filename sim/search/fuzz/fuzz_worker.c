@@ -300,11 +300,13 @@ static void add_known_crashes(struct fuzz_worker *worker)
 	}
 }
 
-/* Repeats a relaxed run with the usual liveness checks. A pass supplies the run's evidence. A miss
- * is no finding, because the fixed keys can explain it. */
+/* Repeats a relaxed run with the usual liveness checks. A pass supplies the run's evidence. A
+ * failure may be due to a bug or to the fixed keys, so it makes the search inconclusive. Overload
+ * is only a condition, because the relaxed run has checked the recovery. */
 static void try_unrelaxed(struct fuzz_worker *worker)
 {
 	const bool lacks_room = sample_lacks_room(theatre_sample(worker->theatre));
+	const bool is_overloaded = !theatre_scenario(worker->theatre)->safety_only;
 	const struct run_options options = {.seed = worker->options.seed,
 					    .limits = worker->options.limits,
 					    .reduced_budget = CHECK_BUDGET_REDUCED,
@@ -323,8 +325,11 @@ static void try_unrelaxed(struct fuzz_worker *worker)
 	    !obligations_total(&result->obligations, OBLIGATION_BOUNDS_MET).missed) {
 		report->obligations = result->obligations;
 		memcpy(report->checks, result->check.checks, sizeof(report->checks));
-	} else if (lacks_room) {
+	} else if (lacks_room && result->verdict != HOLDS && !result->out_of_check_budget) {
 		obligations_note(&report->obligations, OBLIGATION_ROOM_FOR_PROGRESS, "", 0, 1);
+	} else if (lacks_room || (is_overloaded && result->verdict == VIOLATED)) {
+		obligations_note(&report->obligations, OBLIGATION_ROOM_FOR_PROGRESS, "overload", 1,
+				 1);
 	}
 }
 
