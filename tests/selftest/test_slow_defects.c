@@ -32,10 +32,12 @@ enum known_verdict {
 
 /* All nodes restart before the first three loads. A burst leaves a backlog that outlasts the bound
  * for settling, and an overload lasts longer than the bound for progress. A cut isolates n3 for
- * that long. The last two loads have no fault, and end before and after that bound. */
-enum load { LIGHT, BURST, OVERLOAD, CUT, BRIEF, STEADY };
-static const char *const loads[] = {"light", "burst", "overload", "cut", "brief", "steady"};
-static const long load_timeouts[] = {8, 2, 40, 100, 8, 40}; /* Their durations. */
+ * that long. The next two loads have no fault, and end before and after that bound. The last is
+ * brief, and sets `run.delay_after_heal`, as fuzzing does if it expects overload. */
+enum load { LIGHT, BURST, OVERLOAD, CUT, BRIEF, STEADY, RELAXED };
+static const char *const loads[] = {"light", "burst",  "overload", "cut",
+				    "brief", "steady", "relaxed"};
+static const long load_timeouts[] = {8, 2, 40, 100, 8, 40, 8}; /* Their durations. */
 #define RESTARTS "@(light|burst|overload)"
 
 static const struct variant {
@@ -60,13 +62,15 @@ static const struct variant {
 	{"request-hangs", DEFECT(0, ONE_REQUEST, HANGS), IS_NOTICED, "*/light/*"},
 	{"child-hangs", DEFECT(0, ONE_CHILD, HANGS), IS_NOTICED, "*/" RESTARTS "/*"},
 	{"awaits-every-node", AWAITS_EVERY_NODE, FAILS, "!(maelstrom*)/cut/*"},
-	{"debounces", DEBOUNCES, LIVELOCK, "*/@(brief|steady)/*"},
+	{"debounces", DEBOUNCES, LIVELOCK, "*/@(brief|steady|relaxed)/*"},
 	/* Its batch takes up to three service times, which must not exceed the declared timeout. */
 	{"debounces-briefly", DEBOUNCES_BRIEFLY, PASSES,
-	 "*/@(50/@(fair|unfair)/*|50/batched/1000|5/@(fair|unfair)/1000)/@(brief|steady)/*"},
-	{"syncs-when-idle", SYNCS_WHEN_IDLE, FAILS, "*/@(fair|unfair)/0/@(brief|steady)/*"},
-	{"syncs-with-heartbeats", SYNCS_WHEN_IDLE, PASSES, "*/@(200|1000)/@(brief|steady)/*"},
-	{"sheds", SHEDS, PASSES, "*/50/@(fair|unfair)/*/brief/*"},
+	 "*/@(50/@(fair|unfair)/*|50/batched/1000|5/@(fair|unfair)/1000)/@(brief|steady|relaxed)/"
+	 "*"},
+	{"syncs-when-idle", SYNCS_WHEN_IDLE, FAILS, "*/@(fair|unfair)/0/@(brief|steady|relaxed)/*"},
+	{"syncs-with-heartbeats", SYNCS_WHEN_IDLE, PASSES,
+	 "*/@(200|1000)/@(brief|steady|relaxed)/*"},
+	{"sheds", SHEDS, PASSES, "*/50/@(fair|unfair)/*/@(brief|relaxed)/*"},
 };
 
 /* A single node has no cut. A long, dense livelock fills the queue, and may then refuse requests.
@@ -143,8 +147,8 @@ static void write_scenario(FILE *file, const struct test_case *test)
 		test->kind == MAELSTROM ? ", skew: scrambled_zipf" : "");
 	const long heal = write_load(file, test, start);
 
-	fprintf(file, "]}\nrun: {duration: %ldms, heal: %ldms, waive: [request-prompt]}\n", heal,
-		heal);
+	fprintf(file, "]}\nrun: {duration: %ldms, heal: %ldms, waive: [request-prompt]%s}\n", heal,
+		heal, test->load == RELAXED ? ", delay_after_heal: 100us" : "");
 	fputs("expect: [safe, linearizable]\n", file);
 	if (test->load == CUT)
 		fprintf(file, "faults: [{at: %ldms, isolate: n3}]\n", start);

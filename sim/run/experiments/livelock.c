@@ -85,7 +85,7 @@ static bool continue_load(struct theatre *theatre)
 }
 
 /* Returns whether the system does no work for a whole bound. That period may start a little late,
- * because replicas catch up and old messages arrive at first. */
+ * because replicas catch up, and earlier operations may still get their results. */
 static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
 {
 	struct world *world = theatre->world;
@@ -99,12 +99,13 @@ static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
 	begin_load(theatre);
 	world->long_delays.above = timeout;
 	for (uint64_t done = commands_done(world); world->now < idle_since + bound;) {
-		if (!continue_load(theatre) || last_result(world) > began)
+		if (!continue_load(theatre) ||
+		    (last_result(world) > began && workload_freshest(world) > invoked))
 			return false;
 		const bool delayed = world->long_delays.until > idle_since ||
 				     world_longest_delay(world) > timeout;
 
-		if (delayed || commands_done(world) != done)
+		if (delayed || commands_done(world) != done || last_result(world) > idle_since)
 			idle_since = world->now;
 		if (idle_since > began + liveness_response_time(scenario))
 			return false;
@@ -176,6 +177,8 @@ static bool serves_load_without_faults(const struct theatre *theatre)
 {
 	bool serves = false;
 
+	if (theatre->scenario->delay_after_heal) /* The scenario expects overload. */
+		return false;
 	repetition_perform(
 		theatre,
 		&(struct repetition){.phase = REPETITION_DRAIN,
@@ -247,7 +250,7 @@ static struct load_test plan_heal_test(struct theatre *theatre, nanoseconds reco
 {
 	const nanoseconds healed = theatre->result->healed;
 
-	if (!healed || scenario_overload_reason(theatre->scenario))
+	if (!healed || theatre->scenario->safety_only)
 		return (struct load_test){0};
 	return (struct load_test){.stop = healed,
 				  .backlog = greater(recovered - healed, 0),
