@@ -1,11 +1,14 @@
 /* `overrides`: single choices that are not left to the seed, as {choice: loss, of: AppendEntries,
  * from: n1, to: n2, nth: 3}. */
-#include "sim/scenario/types.h"
+#include "sim/scenario/overrides.h"
 
 #include "sim/base/array.h"
+#include "sim/base/text.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/types.h"
 #include "sim/world/core/choice.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -254,4 +257,65 @@ void emit_overrides(const struct writing *to, struct text *out)
 		text_add(out, "%s- ", to->lead);
 		write_override(to->scenario, &to->scenario->overrides[i], out);
 	}
+}
+
+/* ---- Effects --------------------------------------------------------------------------------- */
+
+/* Returns a singular noun phrase, which the caller frees. */
+static char *override_effect(const struct scenario *scenario, const struct override *override,
+			     unsigned choice)
+{
+	const address_t address = override->address;
+	const nanoseconds value = (nanoseconds) override->value;
+
+	if (kind_at(address) == CHOICE_SYNC)
+		return text_printf("%s sync", value < distribution_typical(&scenario->disk.sync)
+						      ? "fast"
+						      : "slow");
+	const endpoint_t node = from_at(address) < CLIENT_FIRST ? from_at(address) : to_at(address);
+	const char *type = type_name(scenario, choice, node, type_at(address));
+	const nanoseconds usual = distribution_typical(
+		scenario->regions.count ? &scenario->regions.jitter : &scenario->link.latency);
+
+	if (kind_at(address) == CHOICE_TIMER)
+		return text_printf("rescheduled %s timer", type);
+	if (kind_at(address) == CHOICE_LATENCY)
+		return text_printf("%s %s message", value < usual ? "early" : "delayed", type);
+	if (kind_at(address) == CHOICE_LOSS)
+		return text_printf("%s %s message", value ? "lost" : "delivered", type);
+	return text_printf("%s %s message", value ? "duplicated" : "unduplicated", type);
+}
+
+char *overrides_describe(const struct scenario *scenario)
+{
+	enum { NAMED_MAX = 3 };
+	json_t *counts = json_object(), *count;
+	unsigned others = scenario->override_count, named = 0;
+	struct text text = {0};
+	const char *name;
+
+	assert(scenario->override_count);
+	for (unsigned choice = 0; choice < CHOOSABLE; choice++) /* Messages come first. */
+		for (unsigned i = 0; i < scenario->override_count; i++) {
+			if (kind_at(scenario->overrides[i].address) != choosable[choice].kind)
+				continue;
+			char *effect = override_effect(scenario, &scenario->overrides[i], choice);
+
+			count = json_object_get(counts, effect);
+			json_object_set_new(counts, effect,
+					    json_integer(json_integer_value(count) + 1));
+			free(effect);
+		}
+	json_object_foreach (counts, name, count) {
+		const unsigned alike = (unsigned)json_integer_value(count);
+
+		text_add(&text, "%s%u %s%s", named ? ", " : "", alike, name, plural(alike));
+		others -= alike;
+		if (++named == NAMED_MAX)
+			break;
+	}
+	if (others)
+		text_add(&text, ", %u other override%s", others, plural(others));
+	json_decref(counts);
+	return text.bytes;
 }

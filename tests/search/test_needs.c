@@ -1,4 +1,9 @@
 /* What a finding needs, and what a known failure must not hide. */
+#include <stdlib.h>
+
+#include "sim/base/text_buffer.h"
+#include "sim/results/trace/causes.h"
+#include "sim/scenario/overrides.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -170,7 +175,51 @@ static void a_long_header_lists_its_faults(void)
 	shell_end();
 }
 
+static void timing_is_counted_and_stays_in_json(void)
+{
+	json_t *needs = json_pack("[{ss, ss, ss}, {ss, ss, ss}, {ss}]", "key",
+				  "network.default.duplicate", "what", "duplicates", "exclude",
+				  "0%", "key", "disk.sync", "what", "slow syncs", "exclude", "1ms",
+				  "key", "buggify");
+	struct text_stream stream;
+
+	causes_keep_needed(needs, "network.default.duplicate " CAUSES_TIMING_MARK "disk.sync ");
+	causes_print(text_stream_open(&stream), CAUSES_LABEL, needs, false);
+	char *text = text_stream_close(&stream);
+
+	CU_ASSERT_STRING_EQUAL(text, "needs: duplicates\nneeds: 1 setting for this run's timing\n");
+	EQUAL(json_array_size(needs), 2);
+	CU_ASSERT(json_is_string(json_object_get(json_array_get(needs, 1), "exclude")));
+	json_decref(needs);
+	free(text);
+}
+
+static void overrides_are_described_by_their_effects(void)
+{
+	static const char yaml[] =
+		"scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+		"run: {duration: 1s}\noverrides:\n"
+		"- {choice: timer, of: election, from: n1, is: 10ms}\n"
+		"- {choice: latency, of: AppendEntries, from: n1, to: n2, is: 1s}\n"
+		"- {choice: latency, of: AppendEntries, from: n1, to: n3, is: 1us}\n"
+		"- {choice: loss, of: RequestVote, from: n1, to: n2}\n"
+		"- {choice: loss, of: RequestVote, from: n1, to: n3}\n";
+	struct scenario *scenario = scenario_parse("s", yaml, sizeof(yaml) - 1,
+						   &(struct complaints){0});
+
+	CU_ASSERT_FATAL(scenario != NULL);
+	char *text = overrides_describe(scenario);
+
+	CU_ASSERT_STRING_EQUAL(text,
+			       "2 lost RequestVote messages, 1 delayed AppendEntries message, "
+			       "1 early AppendEntries message, 1 other override");
+	scenario_free(scenario);
+	free(text);
+}
+
 CU_TestInfo needs_tests[] = {
+	{"timing is counted, and stays in JSON", timing_is_counted_and_stays_in_json},
+	{"overrides are described by their effects", overrides_are_described_by_their_effects},
 	{"a long header lists its faults", a_long_header_lists_its_faults},
 	{"a finding names nothing that it does not need",
 	 a_finding_names_nothing_that_it_does_not_need},

@@ -15,6 +15,7 @@
 #include "sim/external/clients/client_errors.h"
 #include "sim/faults/probes.h"
 #include "sim/results/io/json.h"
+#include "sim/scenario/overrides.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"
 
@@ -118,7 +119,7 @@ static void add_faults(struct causes *causes, const struct run_result *result)
 	if (text.size)
 		add(causes, "faults", text.bytes, NULL);
 	if (causes->scenario->override_count)
-		add(causes, "overrides", text_printf("the scenario's overrides"), NULL);
+		add(causes, "overrides", overrides_describe(causes->scenario), NULL);
 	if (result->healed && result->healed <= time &&
 	    (faults_dead(world) | faults_cut_for_ever(world)))
 		add(causes, "run.heal_mode",
@@ -181,11 +182,15 @@ void causes_keep_needed(json_t *causes, const char *keys)
 {
 	for (size_t i = json_array_size(causes); i-- > 0;) {
 		json_t *cause = json_array_get(causes, i);
+		const char *key = json_get_text_or(cause, "key", "");
+		char *marked = text_printf(CAUSES_TIMING_MARK "%s", key);
+		const bool is_timing = invariants_list_has(keys, marked);
 
-		if (invariants_list_has(keys, json_get_text_or(cause, "key", "")))
-			put(cause, "tested", json_true());
-		else
+		put(cause, "tested", json_true());
+		put(cause, "timing", json_boolean(is_timing));
+		if (!is_timing && !invariants_list_has(keys, key))
 			json_array_remove(causes, i);
+		free(marked);
 	}
 }
 
@@ -194,19 +199,26 @@ bool causes_are_tested(const json_t *causes)
 	return json_is_true(json_object_get(json_array_get(causes, 0), "tested"));
 }
 
-/* Every system must survive crashes, loss and delay, so excluding those would only hide a bug. */
+/* Every system must survive crashes, loss, duplication and delay. Excluding those hides a bug. */
 static bool is_unusual_fault(const char *key)
 {
 	return setting_is_within(key, "clocks") ||
-	       invariants_list_has("network.default.duplicate network.default.corrupt_undetected "
+	       invariants_list_has("network.default.corrupt_undetected "
 				   "disk.crash server.survives.client_crashes",
 				   key);
 }
 
 void causes_print(FILE *out, const char *prefix, const json_t *causes, bool from_zero)
 {
+	unsigned timing = 0;
+
 	for (size_t i = 0; i < json_array_size(causes); i++) {
 		const json_t *cause = json_array_get(causes, i);
+
+		if (json_is_true(json_object_get(cause, "timing"))) {
+			timing++;
+			continue;
+		}
 		char *what = node_names_translate(json_get_text_or(cause, "what", ""), from_zero);
 		const char *key = json_get_text_or(cause, "key", "");
 		char *setting = text_printf("%s=%s", key, json_get_text_or(cause, "exclude", ""));
@@ -222,4 +234,7 @@ void causes_print(FILE *out, const char *prefix, const json_t *causes, bool from
 		free(setting);
 		free(what);
 	}
+	if (timing)
+		fprintf(out, "%s%u setting%s for this run's timing\n", prefix, timing,
+			plural(timing));
 }

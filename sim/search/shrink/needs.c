@@ -3,11 +3,15 @@
  *
  * A setting may remain because the budget ran out, or because a constant is easier to read than its
  * default. Each circumstance therefore gets an experiment: the same run without it must pass.
+ * Any change of timing can make one run pass, so a second experiment tries other seeds.
  */
 #include <stdlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/json_read.h"
 #include "sim/base/text_buffer.h"
+#include "sim/check/invariants/catalog.h"
+#include "sim/results/trace/causes.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/setting.h"
 #include "sim/search/shrink/shrinking.h"
@@ -80,9 +84,53 @@ static bool passes(const struct shrinking *at, char *text, struct trial_limits *
 	       trials(&candidate, 1, limits, &at->shrunk->finding, &unused) != 0;
 }
 
+/* Returns true if the key only changes when events happen. */
+static bool is_speed(const char *key)
+{
+	return setting_is_within(key, "process") ||
+	       invariants_list_has("network.schedule network.retransmit network.jitter network.rtt "
+				   "network.bandwidth network.default.latency "
+				   "network.default.held_back network.default.bandwidth "
+				   "disk.write disk.sync disk.bandwidth workload.rate "
+				   "workload.arrival workload.think workload.backoff "
+				   "workload.patience workload.patience_max workload.starts "
+				   "workload.timeout",
+				   key);
+}
+
+/*
+ * Returns true if the need `key` only sets the timing: `text`, which lacks it, has the finding in
+ * another seed. With the need, the seeds should have FAILURES findings. If that many seeds are too
+ * costly, a speed counts as timing, and another need gets the affordable seeds.
+ */
+static bool is_timing(const struct shrinking *at, const char *key, char *text,
+		      struct trial_limits *limits)
+{
+	enum { FAILURES = 4, SEEDS_MAX = 64, BUDGET_PARTS = 16, SPEED_BUDGET_PARTS = 64 };
+	const struct convicted *run = &at->shrunk->is;
+	const uint64_t work = at->budget / (is_speed(key) ? SPEED_BUDGET_PARTS : BUDGET_PARTS);
+	const int64_t affordable = lesser((int64_t)(work / (run->work + 1)), SEEDS_MAX);
+	const int64_t wanted = run->nearby.failures
+				       ? (int64_t)FAILURES * run->nearby.runs / run->nearby.failures
+				       : INT64_MAX;
+	struct candidate candidate = {.seeds = (unsigned)lesser(wanted, affordable),
+				      .events_max = 4 * run->events + LONG,
+				      .limits = at->options->limits,
+				      .other_seeds = true};
+
+	/* Each round of minimization has tried a run without faults, or with less load. */
+	if (invariants_list_has("faults workload.clients", key))
+		return false;
+	if (is_speed(key) && (wanted > affordable || !limits->work))
+		return true;
+	candidate.text = text;
+	return trials(&candidate, 1, limits, &at->shrunk->finding, &(struct convicted){0}) == 0;
+}
+
 void find_needs(struct shrinking *at, const json_t *causes)
 {
 	struct trial_limits limits = {1, at->deadline, at->budget / 2};
+	struct trial_limits other_seeds = {1, at->deadline, at->budget / 4};
 	char *needs = at->shrunk->needs;
 	size_t used = 0;
 
@@ -91,8 +139,13 @@ void find_needs(struct shrinking *at, const json_t *causes)
 		const char *key = json_get_text_or(cause, "key", "");
 		char *text = text_without(at->shrunk->text, cause);
 
-		if (text && used + strlen(key) + 1 < SHRINK_NEEDS_MAX && passes(at, text, &limits))
-			used += (size_t)snprintf(needs + used, SHRINK_NEEDS_MAX - used, "%s ", key);
+		if (text &&
+		    used + strlen(key) + strlen(CAUSES_TIMING_MARK " ") < SHRINK_NEEDS_MAX &&
+		    passes(at, text, &limits))
+			used += (size_t)snprintf(
+				needs + used, SHRINK_NEEDS_MAX - used, "%s%s ",
+				is_timing(at, key, text, &other_seeds) ? CAUSES_TIMING_MARK : "",
+				key);
 		free(text);
 	}
 }

@@ -34,7 +34,7 @@ struct shrunk {
 	uint64_t seed;
 	char *text;  /* the scenario, malloced: that one seed, and what is expected of it */
 	char *story; /* what happens in it, a line each, malloced */
-	/* The keys whose removal made the run pass, separated by spaces. */
+	/* The keys whose removal made the run pass, as for causes_keep_needed(). */
 	char needs[SHRINK_NEEDS_MAX];
 	struct finding_key finding;
 	struct convicted was, is; /* the run before, and now */

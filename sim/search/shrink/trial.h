@@ -17,6 +17,7 @@ struct candidate {
 	struct search_limits limits; /* Those of its runs. */
 	uint64_t events_total; /* If not 0, no further seed starts after this many events. */
 	uint64_t nearby_work;  /* If it has the finding, its nearby runs may take this much work. */
+	bool other_seeds;      /* Its runs are the nearby runs that have new random choices. */
 };
 
 /* Work is a deterministic estimate of CPU time, in events of a built-in protocol. */
