@@ -448,7 +448,7 @@ enum observation {
 	 * the candidate or NO_PROCESS. */
 	SAW_VOTE_STORED,
 	/* The node discards log entries or votes that a snapshot of env_snapshot_commit() replaces.
-	 * Argument: the last index or slot. */
+	 * Argument: the last index or slot. env_log_discard() is checked without it. */
 	SAW_COMPACTED,
 	/* An acceptor responds in phase 1. Arguments: the slot, and the ballot of the last vote
 	 * that the response carries, or 0. */
@@ -758,6 +758,8 @@ struct protocol {
 	/* A step that breaks a guard of the published specification of Raft, Paxos or two-phase
 	 * commit is a violation. Otherwise it is only a condition of the pass. */
 	bool enforces_guards;
+	/* The same for those guards and for the ones that release 1.8.0 added. */
+	bool enforces_guards_v2;
 };
 
 /* ---- Inputs ---------------------------------------------------------------------------------- */

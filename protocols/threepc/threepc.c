@@ -128,7 +128,7 @@ static const struct field numbered_fields[] = {
 	.options = (const struct option[]){WORK_OPTIONS_TABLE,                                     \
 					   MANAGER_OUTCOMES_OPTION(struct work_options),           \
 					   {0}},                                                   \
-	.enforces_guards = true
+	.enforces_guards_v2 = true
 
 #define BOTH_OBSERVATIONS                                                                          \
 	SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED, SAW_UNLOCKED, SAW_PROMISED,     \

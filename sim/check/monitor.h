@@ -37,6 +37,7 @@ enum monitor_event_kind {
 	ON_ENDED,   /* The history is complete: `run`. Omitted if a violation decided the run. */
 	ON_PROBING, /* The final reads are over, and the probes are about to write to keys. */
 	ON_HANDLED, /* All observations of its handler have arrived. Only after DOUBT_STEP. */
+	ON_LOG_DISCARDED, /* It discards the start of its log on the simulated disk: `write`. */
 	MONITOR_EVENT_KINDS
 };
 
@@ -63,6 +64,7 @@ struct monitor_event {
 	request_id operation;
 	union {
 		enum boot boot;
+		ticket_t write;
 		const struct log_record *record;
 		const struct stored_block *block;
 		const struct monitor_run *run;

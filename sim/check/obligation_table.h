@@ -159,7 +159,7 @@
 	  .advice = "The trace has each cause. See server.survives.client_crashes") \
 	X(GUARDS_HOLD, "guards-hold", .scope = SCOPE_NONE, .condition = "guard-broken", \
 	  .warns = true, .noun = "run", .rest = "broke the guard of a step", \
-	  .advice = "With enforces_guards, fuzzing reports and minimizes such a step. If the " \
+	  .advice = "With enforces_guards_v2, fuzzing reports and minimizes such a step. If the " \
 		    "design differs on purpose, add guards-hold to run.waive") \
 	X(ROOM_FOR_PROGRESS, "room-for-progress", .scope = SCOPE_SOME_RUN, .required = true, \
 	  .reports_each_miss = true, .condition = "no-room-for-progress", .warns = true, \

@@ -148,6 +148,12 @@ static void replied(struct world *world, process_id id, request_id request)
 				       .kind = ON_REPLIED, .node = id, .operation = request});
 }
 
+static void discarded(struct world *world, process_id id, ticket_t write)
+{
+	monitor_publish(world, &(struct monitor_event){
+				       .kind = ON_LOG_DISCARDED, .node = id, .write = write});
+}
+
 static void stopping(struct world *world, process_id id)
 {
 	monitor_publish(world, &(struct monitor_event){.kind = ON_STOPPING, .node = id});
@@ -276,4 +282,5 @@ const struct observer check_observer = {
 	.executed = executions_note,
 	.stopping = stopping,
 	.is_settled = promise_is_settled,
+	.discarded = discarded,
 };

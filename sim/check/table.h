@@ -1279,9 +1279,9 @@ CHECKER(LOG_GUARDS, "log-guards", .checks = ALGORITHM_RULE,
 	.hears = HEARS(TERM_ENTERED) | HEARS(VOTED) | HEARS(LEADER_ELECTED) | HEARS(COMPACTED),
 	.excused_by = EXCUSED_BY_ANY_FAULT,
 	.checks_guards = true,
-	.unexercised = "no Raft log changed, and no compaction was reported (SAW_COMPACTED)",
+	.unexercised = "no Raft log changed, and no compaction was checked (SAW_COMPACTED)",
 	.limits = "Appends and truncations are checked only in the simulator's log, and if "
-		  "`commit-rule` applies.")
+		  "`commit-rule` applies. A discard of that log needs no observation.")
 RULE(APPENDED_WITHOUT_LEADER, LOG_GUARDS, "appended-without-leader",
 	"A node appended an entry that no leader of its term had.")
 RULE(TRUNCATED_WITHOUT_CONFLICT, LOG_GUARDS, "truncated-without-conflict",
@@ -1289,6 +1289,7 @@ RULE(TRUNCATED_WITHOUT_CONFLICT, LOG_GUARDS, "truncated-without-conflict",
 RULE(COMPACTED_BEFORE_SNAPSHOT, LOG_GUARDS, "compacted-before-snapshot",
 	"A crash could have kept a compaction and lost its snapshot.")
 MONITOR(log_steps_monitor)
+MONITOR(discard_steps_monitor)
 
 CHECKER(RECONFIGURATION_GUARDS, "reconfiguration-guards", .checks = ALGORITHM_RULE,
 	.rule = "A leader changes the voters only after the previous change and an entry of "

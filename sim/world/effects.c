@@ -434,6 +434,15 @@ static never_inline void carry_charge(struct world *world, struct process *proce
 	}
 }
 
+static never_inline void announce_discard(struct world *world, const struct process *process,
+					  ticket_t write)
+{
+	const struct observer *observer = world->above->observer;
+
+	if (observer && observer->discarded)
+		observer->discarded(world, process->id, write);
+}
+
 /* ---- Observations ---------------------------------------------------------------------------- */
 
 /* Who says this is in that term. */
@@ -732,6 +741,8 @@ static always_inline void carry_out(struct world *world, struct process *process
 		disk_issue(world, process, effect->a);
 		if (unlikely(effect->b != 0))
 			disk_transfer(world, process, effect->b);
+		if (unlikely(effect->what == WRITE_DISCARD))
+			announce_discard(world, process, effect->a);
 		break;
 	case EFFECT_OBSERVE: carry_observation(world, process, effect); break;
 	case EFFECT_ARM: process_arm(world, process, effect); break;

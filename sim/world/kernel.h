@@ -39,7 +39,7 @@ enum effect_kind {
 enum { HELD_REPORT = OBSERVATION_LIMIT }; /* The `what` of a struct held whose `c` is a report. */
 struct effect {
 	uint32_t kind;
-	uint32_t what; /* observation, or timer type */
+	uint32_t what; /* The observation, the timer type, or the enum write_kind. */
 	ref_t message;
 	uint32_t unused;
 	uint64_t a, b, c,

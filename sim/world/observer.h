@@ -91,6 +91,9 @@ struct observer {
 	 * not called in an exploration, whose steps must not depend on the observer. */
 	bool (*is_settled)(struct world *, process_id, enum observation, uint64_t a, uint64_t b,
 			   uint64_t c);
+	/* The write of env_log_discard() goes to the disk. The handler's writes up to its next sync
+	 * are still pending, and their atomic groups are final. May be NULL. */
+	void (*discarded)(struct world *, process_id, ticket_t write);
 };
 
 /* The events on a node that can trigger a fault. The comments give the meaning of `type`. */

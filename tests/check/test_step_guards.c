@@ -177,6 +177,89 @@ static void no_crash_may_keep_a_compaction_without_its_snapshot(void)
 	expect(compacts(AFTER_SYNC, 2), RULE_COMPACTED_BEFORE_SNAPSHOT, N1);
 }
 
+/*
+ * n1 has two entries, and takes these steps without SAW_COMPACTED: `s` and `S` store a snapshot at
+ * index 1 and 2, `d` and `D` discard up to these, `a` appends, and `c` writes a cell. Parentheses
+ * enclose an atomic write, and `|` waits for the disk.
+ */
+static struct world *discards(const char *steps, bool reorders, bool reports_commits)
+{
+	static const unsigned observes[] = {SAW_COMMIT_ADVANCED, OBSERVATION_COUNT};
+	static struct protocol declared;
+	struct world *world = open_with(3, observes + !reports_commits);
+	ticket_t first = 0;
+
+	declared = *world->groups[0].declared;
+	declared.survives.survives_reordered_unsynced = reorders;
+	declared.survives.survives_restart = true;
+	declared.enforces_guards_v2 = true;
+	world->processes[N1].protocol = world->groups[0].declared = &declared;
+	court_log(world, N1, "ab", "11");
+	for (struct env *env = court_begins(world, N1); *steps; steps++)
+		switch (*steps) {
+		case 's':
+		case 'S': env_snapshot_commit(env, *steps == 's' ? 1 : 2, 0, NULL, 0); break;
+		case 'd':
+		case 'D': env_log_discard(env, *steps == 'd' ? 1 : 2); break;
+		case 'a': env_log_append(env, 1, "c", 1); break;
+		case 'c': env_cell_put(env, 0, "c", 1); break;
+		case '(': first = env_log_ticket(env) + 1; break;
+		case ')': env_write_as_one(env, first); break;
+		default:
+			court_ends(world, N1);
+			court_rests(world);
+			env = court_begins(world, N1);
+		}
+	court_ends(world, N1);
+	return world;
+}
+
+static void a_discard_needs_no_observation(void)
+{
+	static const struct {
+		const char *steps;
+		bool breaks[2]; /* On an ordered disk, and on one that reorders. */
+	} cases[] = {
+		{"s|d", {false, false}},   {"S|d", {false, false}},  {"s|dS", {false, false}},
+		{"(sd)", {false, false}},  {"(ds)", {false, false}}, {"(dcs)", {false, false}},
+		{"(sa)d", {false, false}}, {"c|d", {false, false}},  {"sd", {false, true}},
+		{"(sc)d", {false, true}},  {"s(ad)", {false, true}}, {"sdS", {false, true}},
+		{"ds", {true, true}},      {"dS", {true, true}},     {"d(sa)", {true, true}},
+		{"s|D", {true, true}},     {"s|D|S", {true, true}},  {"(sD)S", {true, true}},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		for (unsigned reorders = 0; reorders <= 1; reorders++)
+			expect(discards(cases[i].steps, reorders, true),
+			       cases[i].breaks[reorders] ? RULE_COMPACTED_BEFORE_SNAPSHOT
+							 : RULE_NONE,
+			       N1);
+	/* The snapshot of a write-ahead log may count something other than its records. */
+	expect(discards("s|D", false, false), RULE_NONE, N1);
+	expect(discards("dS", false, false), RULE_NONE, N1);
+	expect(discards("ds", false, false), RULE_COMPACTED_BEFORE_SNAPSHOT, N1);
+}
+
+static void an_advisory_guard_hides_no_other(void)
+{
+	for (unsigned reported = 0; reported <= 1; reported++) {
+		struct world *world = open_raft();
+		struct protocol declared = *world->groups[0].declared;
+		struct env *env = court_begins(world, N2);
+
+		declared.survives.survives_restart = true;
+		world->groups[0].declared = &declared;
+		env_log_discard(env, 1);
+		env_snapshot_commit(env, 1, 0, NULL, 0);
+		court_ends(world, N2);
+		if (reported)
+			court_says(world, N1, SAW_COMPACTED, 1, 0, 0);
+		CU_ASSERT_PTR_NOT_NULL_FATAL(broken_guards_first(world));
+		EQUAL(broken_guards_first(world)->process, reported ? N1 : N2);
+		expect(world, reported ? RULE_COMPACTED_BEFORE_SNAPSHOT : RULE_NONE, N1);
+	}
+}
+
 /* With `commits`, the handler reports the commit of entry 1 after the configuration. */
 static struct world *configures(struct world *world, uint64_t voters, uint64_t old, bool commits)
 {
@@ -309,5 +392,7 @@ CU_TestInfo step_guards_tests[] = {
 	 each_phase_needs_a_majority_of_the_slots_acceptors},
 	{"a prepared participant waits for the coordinator",
 	 a_prepared_participant_waits_for_the_coordinator},
+	{"a discard needs no observation", a_discard_needs_no_observation},
+	{"an advisory guard hides no other", an_advisory_guard_hides_no_other},
 	CU_TEST_INFO_NULL,
 };

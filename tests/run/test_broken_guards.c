@@ -26,7 +26,7 @@ static void only_the_verdict_depends_on_the_opt_in(void)
 	uint64_t fingerprint = result.fingerprint;
 
 	replace();
-	changed.enforces_guards = false;
+	changed.enforces_guards_v2 = false;
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
 	EQUAL(result.fingerprint, fingerprint);

@@ -134,6 +134,7 @@ static void reported(struct world *world, struct report *report)
 	X(left_early, FAULTY, (NODE, const struct env_message *m, ticket_t write), id, m, write) \
 	X(term_ahead, FAULTY, (NODE, const struct env_message *m, uint64_t term), id, m, term) \
 	X(imaged, NO_DATA, (NODE, uint64_t index), id, index) \
+	X(discarded, NO_DATA, (NODE, ticket_t write), id, write) \
 	X(stopping, NO_DATA, (NODE), id) \
 	X(executed, NO_DATA, (NODE, request_id request, const void *command, size_t size, bool query), \
 	  id, request, command, size, query)

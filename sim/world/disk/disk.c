@@ -59,8 +59,8 @@ link_inline struct disk_write *write_begin(struct process *process, enum write_k
 	struct disk_write *write = waiting_at(disk, disk->waiting_count++);
 
 	*write = (struct disk_write){.kind = kind, .key = key};
-	outside->effects[outside->effect_count++] = (struct effect){.kind = EFFECT_WRITE,
-								    .a = ++disk->ticket};
+	outside->effects[outside->effect_count++] = (struct effect){
+		.kind = EFFECT_WRITE, .what = kind, .a = ++disk->ticket};
 	disk->forced = disk->ticket;
 	return write;
 }

@@ -59,7 +59,7 @@ PROTOCOL = Protocol(
         Bug("no-fsync", breaks="persist-before-send"),
         Bug("sends-unsynced", breaks="primary-syncs-first"),
     ],
-    features=["enforces_guards"],  # See `ordeal explain guard-broken`.
+    features=["enforces_guards_v2"],  # See `ordeal explain guard-broken`.
     survives={"needs_everyone_back": True},
 )
 

@@ -292,7 +292,7 @@ fn main() {
                 breaks: "primary-syncs-first",
             },
         ],
-        features: &["enforces_guards"], // See `ordeal explain guard-broken`.
+        features: &["enforces_guards_v2"], // See `ordeal explain guard-broken`.
         survives: vec![("needs_everyone_back", Tolerance::Flag(true))],
         ..Protocol::default()
     });
