@@ -56,6 +56,10 @@ sed -i -e 's|stored\[len(stored)/2\]|stored[0]|' \
 expect 2 'violated commit-durable' make test
 expect 2 'commit-durable' make fuzz FUZZ_RUNS=3
 
+python3 "$tour/../calls.py" "$ordeal" write "$2" >"$source"
+make node
+python3 "$tour/../calls.py" "$ordeal" check --exec "$program"
+
 use "$tour/$tour_source"
 # The tour imports the Go SDK by its earlier name.
 [ "$2" != go ] || sed -i 's|ordeal.invalid/ordeal|ordeal|' go.mod

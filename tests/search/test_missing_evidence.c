@@ -1,4 +1,5 @@
-/* The summary of a search names the observations that would add most. */
+/* The summary of a search names all missing observations, and the command that prints their calls.
+ */
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -33,28 +34,70 @@ static const char *fuzz(const char *arguments, const char *flags)
 static void unlogged_reads_need_their_confirmation(void)
 {
 	begin();
-	CONTAINS(fuzz(LOG "read_served", "--jobs 1"),
-		 "evidence reader serves unlogged reads, but reports no leader_acknowledged or "
-		 "read_confirmed for read-confirmation; see: ordeal explain read_confirmed");
-	CU_ASSERT(!strstr(shell_out(), "no read_served"));
+	CONTAINS(fuzz(LOG "read_served", "--jobs 1"), "evidence reader lacks 2 observations");
+	EQUAL(shell("grep -e --calls output | sh | grep '^self'"), 0);
+	EQUAL(strcmp(shell_out(), "self.observe(\"leader_acknowledged\", leader, term)\n"
+				  "self.observe(\"read_confirmed\", request, term)\n"),
+	      0);
 	shell_end();
 }
 
 static void the_suggestions_follow_the_behaviour(void)
 {
 	begin();
-	CONTAINS(fuzz("leader_elected", "--jobs 2"), "or read_confirmed");
-	CONTAINS(shell_out(), "but reports no read_served");
-	CU_ASSERT(!strstr(shell_out(), "commit_advanced")); /* It would be the third. */
+	CONTAINS(fuzz("leader_elected", "--jobs 2"),
+		 "python commit_advanced leader_acknowledged read_confirmed read_served");
 	CONTAINS(
 		fuzz("leader_elected logs-reads", "--jobs 1 --json"),
 		"\"missing_evidence\": [ { \"protocol\": \"reader\", \"behaviour\": \"replicates a "
 		"log\", \"observations\": [ \"commit_advanced\" ], \"checker\": "
 		"\"commit-durable\" } ]");
 	CU_ASSERT(!strstr(fuzz(LOG "read_served read_confirmed leader_acknowledged", "--jobs 1"),
-			  "reports no"));
+			  "--calls"));
 	CONTAINS(fuzz("promised proposed accepted chosen logs-reads", "--jobs 1"),
-		 "no last_vote_sent for ballot-guards; see: ordeal explain last_vote_sent");
+		 "explain --calls python last_vote_sent");
+	shell_end();
+}
+
+#define RAFT "votes_requested candidate_endorsed voted vote_stored follower_matched commit_advanced"
+
+static void one_search_names_the_later_suggestions_too(void)
+{
+	begin();
+	CONTAINS(fuzz("logs-reads term_entered leader_elected", "--jobs 1"),
+		 "--calls python " RAFT);
+	CU_ASSERT(!strstr(fuzz("logs-reads term_entered leader_elected " RAFT, "--jobs 1"),
+			  "--calls"));
+	shell_end();
+}
+
+#define CALLS "python3 \"$HERE\"/tests/external/calls.py $ORDEAL "
+
+/* tests/external/sdk.sh does the same for Go, Rust and Java. */
+static void the_printed_calls_work(void)
+{
+	begin();
+	EQUAL(shell(CALLS "write c >calls.c && cc -Werror -shared -fPIC -I\"$HERE\" calls.c -o "
+			  "calls.so && " CALLS "check --plugin ./calls.so"),
+	      0);
+	EQUAL(shell("for language in python wire; do rm -r out && " CALLS
+		    "write $language >node.py && " CALLS
+		    "check --exec 'python3 node.py' || exit; done"),
+	      0);
+	shell_end();
+}
+
+static void calls_need_a_known_language_and_known_names(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL explain --calls c SAW_VOTED"), 0);
+	CONTAINS(shell_out(),
+		 "no pre-vote.\nenv_observe(env, SAW_VOTED, term, candidate, 0, NULL, 0);");
+	EQUAL(shell("$ORDEAL explain --calls pyton voted"), 2);
+	CONTAINS(shell_err(), "python");
+	EQUAL(shell("$ORDEAL explain --calls go voted vote_stord"), 2);
+	CONTAINS(shell_err(), "vote_stored");
+	EQUAL(strlen(shell_out()), 0);
 	shell_end();
 }
 
@@ -70,5 +113,9 @@ CU_TestInfo missing_evidence_tests[] = {
 	{"unlogged reads need their confirmation", unlogged_reads_need_their_confirmation},
 	{"the suggestions follow the behaviour", the_suggestions_follow_the_behaviour},
 	{"a built-in protocol gets no suggestion", a_built_in_protocol_gets_no_suggestion},
+	{"one search names the later suggestions too", one_search_names_the_later_suggestions_too},
+	{"the printed calls work", the_printed_calls_work},
+	{"calls need a known language and known names",
+	 calls_need_a_known_language_and_known_names},
 	CU_TEST_INFO_NULL,
 };

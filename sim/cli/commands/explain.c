@@ -12,6 +12,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/explain_manual.h"
 #include "sim/cli/commands/list.h"
+#include "sim/cli/print/observation_calls.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/external/external.h"
 #include "sim/scenario/yaml/names.h"
@@ -282,13 +283,23 @@ static void refuse(const char *argument, const char *word, char *names)
 	free(text.bytes);
 }
 
+static bool parse_calls(void *target, const char *value, char complaint[COMPLAINT_MAX])
+{
+	(void)complaint;
+	*(const char **)target = value;
+	return true;
+}
+
 static int run_explain(int argc, char **argv)
 {
-	int at = 0, status = command_read_options(&explain_command, argc, argv, NULL, &at);
+	const char *language = NULL;
+	int at = 0, status = command_read_options(&explain_command, argc, argv, &language, &at);
 	struct finding_key key;
 
 	if (status != STATUS_GO_ON)
 		return status;
+	if (language)
+		return observation_calls_print(stdout, language, argv + at, (unsigned)(argc - at));
 	if (at + 1 != argc || !known_parse_line(argv[at], &key))
 		return complain_of("explain takes one name; see: ordeal help explain");
 	struct query query = explain_all(argv[at], &key);
@@ -309,8 +320,18 @@ const struct command explain_command = {
 		"condition, an obligation, a scenario key, a fault, a protocol, its option or "
 		"planted "
 		"bug, an app, a declaration, an observation, a verdict or a term of the glossary.",
-	.examples = (const char *const[]){"ordeal explain no-leader", "explain a rule", NULL},
-	.flags = (const struct flag[]){PLUGIN_FLAG, EXEC_FLAG, {.name = NULL}},
+	.examples = (const char *const[]){"ordeal explain no-leader", "explain a rule",
+					  "ordeal explain --calls go voted vote_stored",
+					  "print the calls that report two observations", NULL},
+	.flags =
+		(const struct flag[]){
+			{"calls", "c|python|go|rust|java|wire",
+			 "print the calls that report the named observations, and when to make "
+			 "them; without a name, all that fuzzing can suggest",
+			 .parse = parse_calls},
+			PLUGIN_FLAG,
+			EXEC_FLAG,
+			{.name = NULL}},
 	.statuses = (const struct command_status[]){{STATUS_HELD, "the name was explained"},
 						    {STATUS_UNUSABLE, "the name is unknown"},
 						    {0, NULL}},

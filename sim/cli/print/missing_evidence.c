@@ -6,15 +6,13 @@
 #include <string.h>
 
 #include "protocols/registry.h"
-#include "sim/base/json_read.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
+#include "sim/cli/print/observation_calls.h"
 #include "sim/external/external.h"
 #include "sim/results/io/json.h"
 #include "sim/run/requests/unlogged_reads.h"
 #include "sim/world/guard/contract.h"
-
-enum { SUGGESTIONS_MAX = 2 };
 
 #define SAW(name) (UINT64_C(1) << SAW_##name)
 #define BALLOTS   (SAW(PROMISED) | SAW(PROPOSED) | SAW(ACCEPTED) | SAW(CHOSEN))
@@ -54,6 +52,17 @@ static const struct suggestion {
 	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
 	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_GUARDS, SAW(VOTE_STORED),
 	 .given = SAW(VOTED)},
+	{"takes snapshots", JUDGE_SNAPSHOT_CONTENTS, JUDGE_LOG_GUARDS, SAW(COMPACTED),
+	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
+};
+enum { SUGGESTIONS = sizeof(suggestions) / sizeof(suggestions[0]) };
+
+/* The state of a protocol after its author has followed `rows`. */
+struct evidence_plan {
+	const struct suggestion *rows[SUGGESTIONS];
+	unsigned count;
+	uint64_t declared;
+	struct checker_set exercised;
 };
 
 /* Returns the only protocol to which the user can add observations, or NULL. The totals do not tell
@@ -97,16 +106,42 @@ static bool is_inapplicable(const struct protocol *protocol, enum judge checker)
 }
 
 static bool applies(const struct suggestion *row, const struct protocol *protocol,
-		    const struct fuzz *fuzz)
+		    const struct evidence_plan *plan)
 {
-	const uint64_t declared = declared_observations(protocol);
+	const uint64_t declared = plan->declared;
 
 	if (row->given & ~declared || row->unless & declared || !(row->observations & ~declared))
 		return false;
 	if (is_inapplicable(protocol, row->checker) || is_inapplicable(protocol, row->shown_by))
 		return false;
-	return fuzz->checks[row->shown_by] ||
-	       (row->shown_by == JUDGE_FRESH_READ && unlogged_reads_noted(&fuzz->obligations));
+	return checker_set_has(plan->exercised, row->shown_by);
+}
+
+/* Follows the suggestions in rounds, as repeated searches would, until none is left. */
+static struct evidence_plan plan_evidence(const struct protocol *protocol, const struct fuzz *fuzz)
+{
+	struct evidence_plan plan = {.declared = declared_observations(protocol)}, before;
+
+	for (unsigned checker = 0; checker < JUDGES_BUILTIN; checker++)
+		if (fuzz->checks[checker])
+			checker_set_add(&plan.exercised, checker);
+	if (unlogged_reads_noted(&fuzz->obligations))
+		checker_set_add(&plan.exercised, JUDGE_FRESH_READ);
+	do {
+		before = plan;
+		for (const struct suggestion *row = suggestions; row < suggestions + SUGGESTIONS;
+		     row++) {
+			if (!applies(row, protocol, &before))
+				continue;
+			plan.rows[plan.count++] = row;
+			plan.declared |= row->observations;
+			checker_set_add(&plan.exercised, row->checker);
+		}
+		if (checker_set_has(plan.exercised, JUDGE_ELECTION_SAFETY) &&
+		    checker_set_has(plan.exercised, JUDGE_COMMIT_DURABLE))
+			checker_set_add(&plan.exercised, JUDGE_LEADER_COMPLETENESS);
+	} while (plan.count > before.count);
+	return plan;
 }
 
 /* Returns the names as the protocol's source spells them: SAW_VOTED in C, and otherwise voted. */
@@ -132,11 +167,12 @@ json_t *missing_evidence_json(const struct fuzz_options *options, const struct f
 	const struct protocol *protocol = own_protocol(options);
 	json_t *list = json_array();
 
-	for (size_t i = 0; protocol && i < sizeof(suggestions) / sizeof(suggestions[0]); i++) {
-		const struct suggestion *row = &suggestions[i];
+	if (!protocol)
+		return list;
+	const struct evidence_plan plan = plan_evidence(protocol, fuzz);
 
-		if (json_array_size(list) == SUGGESTIONS_MAX || !applies(row, protocol, fuzz))
-			continue;
+	for (unsigned i = 0; i < plan.count; i++) {
+		const struct suggestion *row = plan.rows[i];
 		const uint64_t missing = row->observations & ~declared_observations(protocol);
 		json_t *item = json_object();
 
@@ -151,23 +187,21 @@ json_t *missing_evidence_json(const struct fuzz_options *options, const struct f
 
 void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz)
 {
-	json_t *list = missing_evidence_json(options, fuzz);
+	const struct protocol *protocol = own_protocol(options);
 
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		const json_t *item = json_array_get(list, i);
-		const json_t *names = json_object_get(item, "observations");
-		const unsigned column = (unsigned)fprintf(out, "  evidence      ");
-		struct text text = {0};
+	if (!protocol)
+		return;
+	const struct evidence_plan plan = plan_evidence(protocol, fuzz);
+	const uint64_t missing = plan.declared & ~declared_observations(protocol);
 
-		text_add(&text, "%s %s, but reports no", json_get_text(item, "protocol"),
-			 json_get_text(item, "behaviour"));
-		for (size_t k = 0; k < json_array_size(names); k++)
-			text_add(&text, "%s %s", k ? " or" : "",
-				 json_string_value(json_array_get(names, k)));
-		text_add(&text, " for %s; see: ordeal explain %s", json_get_text(item, "checker"),
-			 json_string_value(json_array_get(names, json_array_size(names) - 1)));
-		text_wrap(out, column, column + 2, text.bytes);
-		free(text.bytes);
-	}
-	json_decref(list);
+	if (!missing)
+		return;
+	const unsigned column = (unsigned)fprintf(out, "  evidence      ");
+	char *text = text_printf("%s lacks %u observation%s that would detect more bugs; see:",
+				 protocol->name, count_bits(missing), plural(count_bits(missing)));
+
+	text_wrap(out, column, column + 2, text);
+	free(text);
+	fprintf(out, "%*s", (int)column + 2, "");
+	observation_calls_print_command(out, protocol, missing);
 }

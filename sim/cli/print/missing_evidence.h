@@ -7,12 +7,14 @@
 
 #include "sim/search/database/totals.h"
 
-/* Returns a new array of at most two suggestions, the most useful first. Each has `protocol`,
- * `behaviour`, `observations` and `checker`. It depends only on the totals of the search, and is
- * empty unless exactly one fuzzed protocol is a plug-in or an external node. */
+/* Returns a new array of all suggestions, the most useful first. Those that apply only after others
+ * have been followed come last. Each has `protocol`, `behaviour`, `observations` and `checker`. It
+ * depends only on the totals of the search, and is empty unless exactly one fuzzed protocol is a
+ * plug-in or an external node. */
 json_t *missing_evidence_json(const struct fuzz_options *options, const struct fuzz *fuzz);
 
-/* Prints the same suggestions as lines of the search's summary. */
+/* For the search's summary: prints the number of these observations, and the command that prints
+ * their calls. */
 void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz);
 
 #endif

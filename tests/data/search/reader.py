@@ -14,6 +14,8 @@ class Reader(ordeal.Node):
 
     def on_boot(self, boot: ordeal.Boot) -> None:
         self.last = 0
+        self.observe_if_listed("term_entered", 1)
+        self.observe_if_listed("voted", 1, self.id)
         self.observe_if_listed("leader_elected", 1)
 
     def on_request(self, request: ordeal.Request) -> None:

@@ -1,0 +1,19 @@
+/* The source code that reports an observation, in each language, for `ordeal explain --calls`. */
+#ifndef SIM_CLI_PRINT_OBSERVATION_CALLS_H
+#define SIM_CLI_PRINT_OBSERVATION_CALLS_H
+
+#include <stdio.h>
+
+#include "sim/ordeal.h"
+
+/* Prints the call of each named observation under a comment that says when to make it, or of all
+ * that a search can suggest if `count` is 0. Returns an exit status, and reports an unknown name.
+ */
+int observation_calls_print(FILE *out, const char *language, char *const *names, unsigned count);
+
+/* Prints the command that prints the calls of `observations`, a set of enum observation, in the
+ * protocol's language. */
+void observation_calls_print_command(FILE *out, const struct protocol *protocol,
+				     uint64_t observations);
+
+#endif
