@@ -28,8 +28,9 @@ static void boot(struct env *env, void *state, enum boot how) {
     $body
 }
 static void on_request(struct env *env, void *state, const struct request *request) {}
+static nanoseconds patience(const void *options) { return 1000000000; }
 const struct protocol ordeal_protocol = {ORDEAL_VERSION, sizeof(struct protocol), .name = "calls",
-    .state_size = 8, .boot = boot, .request = on_request,
+    .state_size = 8, .patience = patience, .boot = boot, .request = on_request,
     .observes = (const unsigned[]){$names, OBSERVATION_COUNT}};"""),
     "python": ("{} = {}", """import ordeal
 def boot(self, disk, command=b"abc"):
@@ -107,7 +108,8 @@ def write(ordeal: str, language: str) -> None:
 
 def check(ordeal: str, flags: list[str]) -> None:
     Path("calls.yaml").write_text(
-        "scenario: 1\nname: calls\ncluster: {protocol: calls, nodes: 3, app: register}\n")
+        "scenario: 1\nname: calls\ncluster: {protocol: calls, nodes: 3, app: register}\n"
+        "run: {duration: 1ms}\n")
     # The calls describe no legal execution, so a checker ends the run after the boot.
     subprocess.run([ordeal, "run", "calls.yaml", "--seed", "1", "--jobs", "1", "--no-plots",
                     "--trace", *flags], check=False)
@@ -116,8 +118,8 @@ def check(ordeal: str, flags: list[str]) -> None:
     assert seen and [line["type"].upper().replace("-", "_") for line in seen] == names(ordeal), seen
     for line in seen:
         expected = dict(FIELDS, leader=True) if line["type"] == "commit-advanced" else FIELDS
-        assert all(value == expected[key] for key, value in line["fields"].items()), line
-        assert ("3 bytes" in line.get("value", "")) == (line["type"] in ("proposed", "accepted")), line
+        assert all(str(value) == str(expected[key]) for key, value in line["fields"].items()), line
+        assert ("abc" in line.get("value", "")) == (line["type"] in ("proposed", "accepted")), line
 
 
 if sys.argv[2] == "write":

@@ -385,8 +385,8 @@ static void print_conditions(const struct fuzz *fuzz, bool verbose)
 	struct obligation guards = obligations_total(&fuzz->obligations, OBLIGATION_GUARDS_HOLD);
 
 	if (obligation_needs_action(&guards))
-		puts("  broken guard  to see the step, add enforces_guards to the protocol's features\n"
-		     "                  (in C: .enforces_guards = true), and repeat the search");
+		puts("  broken guard  to see the step, add enforces_guards_v2 to the features\n"
+		     "                  (in C: .enforces_guards_v2 = true), and repeat the search");
 }
 
 static void print_headline(const struct fuzz_options *options, const struct fuzz *fuzz)
