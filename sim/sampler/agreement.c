@@ -170,9 +170,9 @@ static nanoseconds timeout_for_delays(const struct sample *sample)
 static int64_t scale_for_environment(const struct sample *sample)
 {
 	const nanoseconds client = agreement_longest_round(sample) * ROUNDS_PER_OPERATION;
-	const bool may_grow = timeout_for_delays(sample) <= TIMEOUT_LONGEST &&
-			      (sample->synchronous ||
-			       (!sample->harsh && sample_length_is_free(sample)));
+	const bool may_grow = sample->synchronous ||
+			      (timeout_for_delays(sample) <= TIMEOUT_LONGEST && !sample->harsh &&
+			       sample_length_is_free(sample));
 	nanoseconds wanted = sample->harsh ? sample->timeout : lesser(sample->timeout, 2 * client);
 
 	wanted = greater(wanted, may_grow ? timeout_for_delays(sample)

@@ -109,8 +109,19 @@ static bool may_change(const struct completion *completion, struct node *root,
 	return true;
 }
 
-/* Returns whether `others` lacks one of `errors`. Unless `exactly` is set, any error in the same
- * place counts as the same one. */
+/* Returns whether two messages differ only in their numbers and in their advice. */
+static bool have_same_cause(const char *a, const char *b)
+{
+	for (;; a++, b++) {
+		a += strspn(a, "0123456789");
+		b += strspn(b, "0123456789");
+		if (*a != *b || *a == ';' || !*a)
+			return *a == *b;
+	}
+}
+
+/* Returns whether `others` lacks one of `errors`. Unless `exactly` is set, an error with the same
+ * place and cause counts as the same one. */
 static bool lacks_any(const struct complaints *errors, const struct complaints *others,
 		      bool exactly)
 {
@@ -120,7 +131,8 @@ static bool lacks_any(const struct complaints *errors, const struct complaints *
 		for (const struct complaint *other = others->list;
 		     other < others->list + others->count; other++)
 			found |= other->line == at->line && other->column == at->column &&
-				 (!exactly || strcmp(other->text, at->text) == 0);
+				 (exactly ? strcmp(other->text, at->text) == 0
+					  : have_same_cause(other->text, at->text));
 		if (!found)
 			return true;
 	}

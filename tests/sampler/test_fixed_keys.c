@@ -283,7 +283,8 @@ static bool run_has_no_finding(const struct fixed_case *test, struct theatre *th
 		return true;
 	if (result.verdict == UNKNOWN && exceeds_fault_model(frame))
 		return true;
-	if (frame->heal_events && strstr(result.reason_id, "fault-never-fired"))
+	if ((frame->heal_events || frame->heal_cost) &&
+	    strstr(result.reason_id, "fault-never-fired"))
 		return true; /* The fixed heal precedes a fixed fault. */
 	/* The fixed faults may be too many for a run, or take each other's targets. */
 	if (frame->nemesis_count && (strcmp(result.reason_id, "limit-faults") == 0 ||
@@ -406,8 +407,11 @@ static void searches_with_one_fixed_key_pass(void)
 		"raft --set workload.arrival=poisson",
 		"raft --set 'workload.mix={read: 90%, write: 10%}'",
 		"raft --set workload.keys=1000",
+		"raft --set failures.target=n6",
+		"raft --set 'workload.mix={read: 100%}'",
 		"threepc --set network.default.latency=300ms",
 		"threepc --set disk.sync=200ms",
+		"threepc --set 'process.service=exponential(mean=60ms)'",
 		"epaxos --set network.default.bandwidth=10KB/s",
 		"shards --set network.default.bandwidth=10KB/s",
 		"multipaxos --set workload.timeout=20ms",
