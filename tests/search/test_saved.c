@@ -1,4 +1,5 @@
 /* Findings across searches: replays, further examples and merged reports. */
+#include "sim/search/fuzz/examples.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -117,6 +118,74 @@ static void a_symptom_keeps_different_examples(void)
 	shell_end();
 }
 
+#define BOTH "$ORDEAL fuzz crash.yaml clock.yaml --plugin ./p.so --shrink-budget 200 "
+
+/* Odd runs have a crash, and even runs a clock jump. */
+static void begin_two_causes(void)
+{
+	begin(BUILD "-DTWO_CAUSES");
+	EQUAL(shell("sed '$a faults: [{at: 100ms, crash: n1, for: 1ms}]' s.yaml > crash.yaml && "
+		    "sed '$a faults: [{at: 100ms, clock_jump: n1, by: 1h}]' s.yaml > clock.yaml"),
+	      0);
+}
+
+static void expect_two_causes(const char *command)
+{
+	EQUAL(shell(command), 1);
+	CONTAINS(shell_out(), ": 1 finding\n  examples      2 ");
+	CONTAINS(shell_out(), " needs crash\n");
+	CONTAINS(shell_out(), " needs clock error\n");
+	EQUAL(shell("find found -name 'forgetful-*.yaml' | wc -l | grep -x 2"), 0);
+}
+
+static void each_cause_gets_one_example(void)
+{
+	begin_two_causes();
+	expect_two_causes(BOTH "--runs 12 --jobs 1");
+	EQUAL(shell("cat found/*.yaml > expected; rm -r found"), 0);
+	EQUAL(shell(BOTH "--runs 1 --db a.db"), 1);
+	expect_two_causes(BOTH "--runs 8 --jobs 3 --db a.db --resume");
+	expect_two_causes(BOTH "--runs 12 --jobs 2 --db a.db --resume");
+	expect_two_causes(BOTH "--runs 12 --jobs 1"); /* It reuses the earlier files. */
+	EQUAL(shell("cat found/*.yaml | cmp - expected && rm -r found"), 0);
+	expect_two_causes(BOTH "--runs 12 --jobs 1 --for 1h");
+	shell_end();
+}
+
+static void merge_lists_the_causes_of_all_shards(void)
+{
+	begin_two_causes();
+	expect_two_causes("for i in 1 2; do " BOTH "--runs 8 --jobs 1 --shard $i/2 --db $i.db "
+			  "--found found/$i > log; done; $ORDEAL merge 2.db 1.db");
+	EQUAL(shell("rm -r found; $ORDEAL merge 1.db 2.db 1.db --json"), 1);
+	CONTAINS(shell_out(), "\"description\": \"clock error\"");
+	shell_end();
+}
+
+static void only_a_few_unexplained_runs_are_minimized(void)
+{
+	static struct fuzz fuzz;
+	static struct scenario frame;
+	const struct fuzz_options options = {.frames = (struct scenario *[]){&frame}};
+	const struct found finding = {.key.id = "id", .path = "first"};
+	static const struct {
+		struct circumstances run;
+		bool wanted;
+	} cases[] = {{{3, 1, 7}, false}, {{7, 3, 7}, false}, {{6, 1, 7}, true},
+		     {{3, 2, 7}, true},  {{3, 1, 8}, true},  {{3, 1, 0}, true}};
+
+	examples_add(&options, &fuzz, &(struct finding_example){"first", "id", {3, 1, 7}, "needs"});
+	examples_add(&options, &fuzz, &(struct finding_example){"other", "id2", {0}, "no fault"});
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		EQUAL(examples_want(&options, &fuzz, &finding, &cases[i].run), cases[i].wanted);
+	for (unsigned i = 0; i < 4; i++) {
+		const struct finding_example attempt = {.id = "id", .needs.guard = i};
+
+		EQUAL(examples_want(&options, &fuzz, &finding, &attempt.needs), i < 3);
+		examples_add(&options, &fuzz, &attempt);
+	}
+}
+
 static void merge_writes_one_page(void)
 {
 	begin(BUILD);
@@ -142,6 +211,9 @@ CU_TestInfo saved_tests[] = {
 	{"two bugs with one ID keep their files", two_bugs_with_one_id_keep_their_files},
 	{"an unusable file does not stop the search", an_unusable_file_does_not_stop_the_search},
 	{"a symptom keeps different examples", a_symptom_keeps_different_examples},
+	{"each cause gets one example", each_cause_gets_one_example},
+	{"merge lists the causes of all shards", merge_lists_the_causes_of_all_shards},
+	{"only a few unexplained runs are minimized", only_a_few_unexplained_runs_are_minimized},
 	{"merge writes one page", merge_writes_one_page},
 	CU_TEST_INFO_NULL,
 };

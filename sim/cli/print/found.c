@@ -418,6 +418,26 @@ static void print_headline(const struct fuzz_options *options, const struct fuzz
 		printf("%u finding%s, %u known\n", findings, plural(findings), known);
 }
 
+/* Lists the files of each finding that has several with different needs. */
+static void print_examples(const struct fuzz *fuzz)
+{
+	const struct finding_example *list[EXAMPLES_MAX];
+
+	for (unsigned f = 0; f < fuzz->finding_count; f++) {
+		const unsigned count = fuzz_examples_of(fuzz, &fuzz->findings[f], list);
+
+		if (count)
+			printf("  examples      %u with one ID but different needs, which may be "
+			       "different bugs:\n",
+			       count);
+		for (unsigned i = 0; i < count; i++) {
+			printf("%16s%s\n", "", list[i]->path);
+			text_wrap(stdout, (unsigned)printf("%18sneeds ", ""), 20,
+				  list[i]->description);
+		}
+	}
+}
+
 static void print_saved(const struct fuzz *fuzz)
 {
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
@@ -508,6 +528,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 {
 	print_findings(options, fuzz, false);
 	print_headline(options, fuzz);
+	print_examples(fuzz);
 	print_saved(fuzz);
 	if (other_build)
 		printf("  build         %s (differs from this program or its plug-ins)\n",

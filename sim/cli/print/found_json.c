@@ -29,6 +29,18 @@ static void put_scenario(json_t *object, const struct found *finding,
 	free(command);
 }
 
+static json_t *examples_json(const struct fuzz *fuzz, const struct found *finding)
+{
+	const struct finding_example *list[EXAMPLES_MAX];
+	json_t *array = json_array();
+
+	for (unsigned i = 0, count = fuzz_examples_of(fuzz, finding, list); i < count; i++)
+		json_array_append_new(
+			array, json_pack("{s:o, s:o}", "scenario", result_json_text(list[i]->path),
+					 "description", result_json_text(list[i]->description)));
+	return array;
+}
+
 static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding,
 			    const struct search_limits *limits)
 {
@@ -51,6 +63,7 @@ static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding
 	put_text(object, "state", found_state(fuzz, finding));
 	if (finding->key.restart)
 		put_text(object, "restart", finding_restart_name(&finding->key));
+	put(object, "examples", examples_json(fuzz, finding));
 	return object;
 }
 

@@ -500,6 +500,7 @@ bool database_read(struct database *database, struct fuzz *fuzz, struct situatio
 	read_totals(database, fuzz);
 	read_findings(database, fuzz);
 	read_saved(database, fuzz);
+	database_examples_read(database, fuzz);
 	database_points_count(database, fuzz);
 	return !database->failed;
 }

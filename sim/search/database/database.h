@@ -9,6 +9,7 @@
  *               found the same first, and `situations` has those that are new in the shard
  *     findings  what that run found, and where it was filed
  *     saved     the results of replaying earlier findings, and further examples; optional
+ *     examples  the needs of the files of each finding; optional
  *     totals    over the runs of a shard
  *     points    the points that learning runs have reached, and whether a fault has hit each
  *     profiles  the points of each learning run, also of those that belong to other shards
@@ -59,6 +60,8 @@ bool database_add(struct database *, const struct performed *);
 bool database_file(struct database *, const struct found *);
 /* Replaces the table `saved`, unless `database` is NULL. An error fails the next call too. */
 void database_store_saved(struct database *database, const struct fuzz *fuzz);
+/* Likewise for the table `examples`. */
+void database_store_examples(struct database *database, const struct fuzz *fuzz);
 bool database_keep(struct database *); /* all that was told is safe */
 /* Calls database_keep() if the open transaction is a second old. */
 bool database_keep_if_due(struct database *database);

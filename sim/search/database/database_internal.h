@@ -93,6 +93,13 @@ bool database_programs_have_moved(struct database *database);
 	"CREATE TABLE IF NOT EXISTS main.saved"                                                    \
 	" (path TEXT PRIMARY KEY, id TEXT, message TEXT, state INTEGER);"
 
+/* database_examples.c */
+
+/* Fills fuzz->examples. */
+void database_examples_read(struct database *database, struct fuzz *fuzz);
+/* Adds the examples of the attached database `other`. Call it in a transaction. */
+bool database_examples_merge(struct database *database);
+
 /* database_points.c */
 
 /* Stores the points that have changed. Call it before each commit. */

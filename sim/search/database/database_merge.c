@@ -171,7 +171,7 @@ static bool import_file(struct database *database, struct database *source, stru
 	free(name);
 	bool imported = !database->failed && create_views(database, source->header.version) &&
 			import_rows(database) && import_saved(database) &&
-			database_points_merge(database) &&
+			database_examples_merge(database) && database_points_merge(database) &&
 			sql_execute(database, "COMMIT; DETACH other");
 
 	database->other = NULL;

@@ -117,6 +117,27 @@ unsigned fuzz_count_saved(const struct fuzz *fuzz, const struct found *finding,
 	return count;
 }
 
+bool fuzz_example_is_distinct(const struct fuzz *fuzz, const struct finding_example *example)
+{
+	for (const struct finding_example *other = fuzz->examples; other < example; other++)
+		if (other->description[0] && strcmp(other->id, example->id) == 0 &&
+		    memcmp(&other->needs, &example->needs, sizeof(other->needs)) == 0)
+			return false;
+	return example->description[0] != '\0';
+}
+
+unsigned fuzz_examples_of(const struct fuzz *fuzz, const struct found *finding,
+			  const struct finding_example *list[EXAMPLES_MAX])
+{
+	unsigned count = 0;
+
+	for (unsigned i = 0; i < fuzz->example_count; i++)
+		if (strcmp(fuzz->examples[i].id, finding->key.id) == 0 &&
+		    fuzz_example_is_distinct(fuzz, &fuzz->examples[i]))
+			list[count++] = &fuzz->examples[i];
+	return count > 1 ? count : 0;
+}
+
 bool fuzz_names_symptom(const struct finding_key *key)
 {
 	return !fnmatch(

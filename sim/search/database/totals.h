@@ -10,6 +10,7 @@ enum {
 	FRAMES_MAX = 256,
 	FINDINGS_MAX = 200,
 	SAVED_MAX = 1000,
+	EXAMPLES_MAX = 400,
 	FINDING_PATH_MAX = 600,
 	FINDING_TITLE_MAX = 640,
 	OTHER_CHECKERS_MAX = 64,
@@ -104,6 +105,21 @@ struct saved_finding {
 	bool whole;      /* Its minimization has finished. */
 };
 
+/* See sim/search/fuzz/circumstances.h. The numbers are valid only within one build. */
+struct circumstances {
+	uint64_t faults;   /* A set of enum fault_number. */
+	uint64_t settings; /* One bit, chosen by a hash, for each setting and planted bug. */
+	uint64_t guard;    /* 1 + the rule of the first broken guard, or 0. */
+};
+
+/* A file of a finding, with its needs. See sim/search/fuzz/examples.h. */
+struct finding_example {
+	char path[FINDING_PATH_MAX]; /* Empty for a run whose minimization gave nothing new. */
+	char id[FINDING_ID_MAX];
+	struct circumstances needs;
+	char description[FINDING_NEEDS_MAX]; /* Of the needs. Empty unless the file's run fails. */
+};
+
 enum { REQUIRED_MAX = 4 * CUSTOM_CHECKERS_MAX }; /* Pairs of a protocol and an invariant. */
 
 /* All runs together. */
@@ -121,6 +137,8 @@ struct fuzz {
 	struct found findings[FINDINGS_MAX];
 	unsigned saved_count;
 	struct saved_finding saved[SAVED_MAX];
+	unsigned example_count;
+	struct finding_example examples[EXAMPLES_MAX];
 	char index[FINDING_PATH_MAX + 16]; /* The path of the index page, once it is written. */
 	bool has_too_slow;                 /* This process has met a `too-slow` run. */
 	char too_slow[FINDING_PATH_MAX];   /* The path of its scenario, or "". */
@@ -158,6 +176,11 @@ int fuzz_saved_status(const struct fuzz_options *options, const struct saved_fin
 /* Returns the number of files, saved for the finding's checker, that have its ID and this state. */
 unsigned fuzz_count_saved(const struct fuzz *fuzz, const struct found *finding,
 			  enum saved_state state);
+/* Returns true if this entry of fuzz->examples is the first failing file with its ID and needs. */
+bool fuzz_example_is_distinct(const struct fuzz *fuzz, const struct finding_example *example);
+/* Fills `list` with the finding's distinct examples. Returns their number, or 0 for only one. */
+unsigned fuzz_examples_of(const struct fuzz *fuzz, const struct found *finding,
+			  const struct finding_example *list[EXAMPLES_MAX]);
 /* Returns true if the ID describes an effect that unrelated bugs commonly share. */
 bool fuzz_names_symptom(const struct finding_key *key);
 

@@ -8,11 +8,15 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/sampler/aim.h"
+#include "sim/search/fuzz/circumstances.h"
+#include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/filing.h"
 
 struct backlog_entry {
-	struct found *finding; /* NULL for a further example. */
+	struct found *finding;
 	struct found run;
+	bool is_example;                    /* The run may become a further example. */
+	struct circumstances circumstances; /* Those of such a run. */
 	bool is_aimed;
 	struct aim aim;
 	char *points[AIM_TARGETS_MAX]; /* The copies that `aim` borrows. */
@@ -26,7 +30,7 @@ static bool is_latest(const struct backlog_entry *entry)
 
 static bool is_pending(const struct backlog_entry *entry)
 {
-	return entry->finding && is_latest(entry) && filing_is_pending(entry->finding);
+	return !entry->is_example && is_latest(entry) && filing_is_pending(entry->finding);
 }
 
 /* One share of the time is held back, because a minimization ends with some unlimited runs. */
@@ -41,10 +45,15 @@ static void minimize(struct backlog *backlog, struct backlog_entry *entry, int64
 	struct found *finding = entry->finding;
 
 	frame.aim = entry->is_aimed ? &entry->aim : NULL;
-	if (!finding)
-		filing_add_example(options, backlog->fuzz, &frame, entry->run, ends);
-	else if (is_latest(entry))
+	if (!entry->is_example && is_latest(entry)) {
 		filing_minimize(options, backlog->fuzz, &frame, finding, ends);
+		backlog->has_minimized = true;
+	} else if (entry->is_example && now < ends && !filing_is_pending(finding) &&
+		   examples_want(options, backlog->fuzz, finding, &entry->circumstances)) {
+		filing_add_example(options, backlog->fuzz, &frame, entry->run,
+				   &entry->circumstances, ends);
+		backlog->has_minimized = true;
+	}
 	for (unsigned i = 0; i < entry->aim.target_count; i++)
 		free(entry->points[i]);
 }
@@ -58,17 +67,14 @@ static void minimize_due(struct backlog *backlog)
 		struct backlog_entry entry = backlog->entries[0];
 
 		memmove(backlog->entries, backlog->entries + 1, --backlog->count * sizeof(entry));
-		backlog->has_minimized = !entry.finding || is_latest(&entry);
 		minimize(backlog, &entry, INT64_MAX, 1);
 	}
 }
 
-void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding,
-		 const struct found *example)
+static void append(struct backlog *backlog, const struct scenario *aimed,
+		   struct backlog_entry entry)
 {
-	struct backlog_entry entry = {finding, finding ? *finding : *example,
-				      .is_aimed = aimed->aim != NULL};
-
+	entry.is_aimed = aimed->aim != NULL;
 	if (aimed->aim)
 		entry.aim = *aimed->aim;
 	for (unsigned i = 0; i < entry.aim.target_count; i++)
@@ -79,6 +85,37 @@ void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct f
 	minimize_due(backlog);
 }
 
+void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding)
+{
+	append(backlog, aimed, (struct backlog_entry){finding, .run = *finding});
+}
+
+void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed,
+			   struct found *finding, const struct performed *run,
+			   const struct circumstances *circumstances)
+{
+	enum { WAITING_MAX = 100 };
+	unsigned waiting = 0;
+
+	/* A run that has all the circumstances of a waiting one will also meet its needs. */
+	for (size_t i = 0; i < backlog->count; i++) {
+		const struct backlog_entry *other = &backlog->entries[i];
+
+		if (other->is_example && other->finding == finding &&
+		    (++waiting == WAITING_MAX ||
+		     circumstances_meet(circumstances, &other->circumstances)))
+			return;
+	}
+	if (filing_is_pending(finding) ||
+	    examples_want(backlog->options, backlog->fuzz, finding, circumstances))
+		append(backlog, aimed,
+		       (struct backlog_entry){
+			       finding,
+			       {finding->key, .frame = run->frame, .seed = run->seed},
+			       .is_example = true,
+			       .circumstances = *circumstances});
+}
+
 void backlog_hold(struct backlog *backlog, bool holds)
 {
 	backlog->is_held = holds;
@@ -86,11 +123,11 @@ void backlog_hold(struct backlog *backlog, bool holds)
 }
 
 /* Findings that are not minimized at all come first. The other runs share the time that they leave.
- */
+ * Most waiting examples turn out to be unwanted, so no time is reserved for them. */
 void backlog_finish(struct backlog *backlog)
 {
 	const int64_t ends = wall_ms() + backlog->time_left_ms;
-	size_t pending = 0, others = 0;
+	size_t pending = 0, others = 0, smaller = 0;
 
 	for (size_t i = 0; i < backlog->count; i++)
 		pending += is_pending(&backlog->entries[i]);
@@ -100,7 +137,10 @@ void backlog_finish(struct backlog *backlog)
 		else
 			backlog->entries[others++] = backlog->entries[i];
 	for (size_t i = 0; i < others; i++)
-		minimize(backlog, &backlog->entries[i], ends - wall_ms(), others - i);
+		smaller += !backlog->entries[i].is_example;
+	for (size_t i = 0; i < others; i++)
+		minimize(backlog, &backlog->entries[i], ends - wall_ms(),
+			 backlog->entries[i].is_example ? smaller + 1 : smaller--);
 	free(backlog->entries);
 	backlog->entries = NULL;
 	backlog->count = 0;

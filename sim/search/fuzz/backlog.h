@@ -7,6 +7,7 @@
 #ifndef SIM_SEARCH_FUZZ_BACKLOG_H
 #define SIM_SEARCH_FUZZ_BACKLOG_H
 
+#include "sim/search/database/database.h"
 #include "sim/search/fuzz/fuzz.h"
 
 struct backlog {
@@ -19,10 +20,13 @@ struct backlog {
 	size_t count;
 };
 
-/* Minimizes a run of a saved finding, now or later. `aimed` is its frame, which is copied. If
- * `finding` is NULL, `example` has the key, frame number and seed of a further example. */
-void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding,
-		 const struct found *example);
+/* Minimizes the run of a saved finding, now or later. `aimed` is its frame, which is copied. */
+void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding);
+
+/* Likewise for another run of the finding, if examples_want() it when its turn comes. */
+void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed,
+			   struct found *finding, const struct performed *run,
+			   const struct circumstances *circumstances);
 
 /* Makes all new runs wait, or else minimizes those that have waited only for that reason. */
 void backlog_hold(struct backlog *backlog, bool holds);

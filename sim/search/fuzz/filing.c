@@ -23,6 +23,8 @@
 #include "sim/scenario/directory.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
+#include "sim/search/fuzz/circumstances.h"
+#include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/origin.h"
 #include "sim/search/replay/saved.h"
 #include "sim/search/shrink/shrink.h"
@@ -155,6 +157,7 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 	struct saved_replay earlier;
 	struct stat file;
 
+	examples_forget(options, fuzz, own.path);
 	/* A printed path stays valid. That of a resumed search comes from its database. */
 	if (!own.repeats && path_below(options->found, own.path) && saved_is_finding(own.path))
 		return write_finding(finding, shrunk, text);
@@ -177,7 +180,9 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 			filing_delete(own.path);
 		return false;
 	}
-	/* After a kill, a resumed search must not take the new file for that of an earlier search. */
+	examples_forget(options, fuzz, finding->path); /* The user may have deleted such a file. */
+	/* After a kill, a resumed search must not take the new file for that of an earlier search.
+	 */
 	if (strcmp(finding->path, own.path) != 0)
 		remember(options, fuzz, finding);
 	return write_finding(finding, shrunk, text);
@@ -381,38 +386,70 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 	remember(options, fuzz, finding);
 }
 
-void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
-			const struct scenario *aimed, struct found example, int64_t ends)
+/* Returns true if the file, which another shard may have just saved, is the same example. */
+static bool is_same_example(const struct fuzz_options *options, const char *path,
+			    const struct finding_example *example, const char *text)
 {
-	enum { FURTHER_EXAMPLES_MAX = 2 };
-	const struct shrink_options how = shrink_limits(options, &example, ends);
+	struct finding_example other = *example;
+
+	cut_format(other.path, FINDING_PATH_MAX, "%s", path);
+	return options->shards > 1 && saved_is_alike(path, text, true) &&
+	       circumstances_measure(&other, NULL, &options->limits) &&
+	       memcmp(&other.needs, &example->needs, sizeof(other.needs)) == 0;
+}
+
+/* Sets run->path to the example's file, or leaves it empty after an error. */
+static void save_example(const struct fuzz_options *options, struct fuzz *fuzz, struct found *run,
+			 const struct finding_example *example, const struct shrunk *shrunk)
+{
 	struct saved_finding saved = {.state = SAVED_NEW};
-	struct shrunk shrunk;
 	unsigned nth = 0;
 
-	if (fuzz_count_saved(fuzz, &example, SAVED_NEW) +
-	    fuzz_count_saved(fuzz, &example, SAVED_STILL_FAILING) >= FURTHER_EXAMPLES_MAX ||
-	    wall_ms() >= ends || child_work_cancelled() ||
-	    !shrink(aimed, aim_run_seed(aimed, example.seed), &how, &shrunk))
-		return;
-	add_origin(options, &example, aimed, shrunk.was.work, &shrunk.text);
 	do
-		name_finding(options, &example, ++nth);
-	while (access(example.path, F_OK) == 0 ? !saved_is_alike(example.path, shrunk.text, true)
-					       : was_used(example.path));
-	if (access(example.path, F_OK) != 0 && !child_work_cancelled() &&
-	    write_finding(&example, &shrunk, NULL)) {
-		memcpy(saved.path, example.path, FINDING_PATH_MAX);
-		memcpy(saved.id, example.key.id, FINDING_ID_MAX);
-		memcpy(saved.message, shrunk.is.violation.sentence, SENTENCE_MAX);
-		fuzz_add_saved(options, fuzz, &saved);
-		database_store_saved(options->database, fuzz);
-		if (options->database)
-			database_keep(options->database);
-		take_size(&example, &shrunk);
-		illustrate(options, &example);
+		name_finding(options, run, ++nth);
+	while (access(run->path, F_OK) == 0
+		       ? !is_same_example(options, run->path, example, shrunk->text)
+		       : was_used(run->path));
+	if (access(run->path, F_OK) == 0 || !write_finding(run, shrunk, NULL))
+		return;
+	memcpy(saved.path, run->path, FINDING_PATH_MAX);
+	memcpy(saved.id, run->key.id, FINDING_ID_MAX);
+	memcpy(saved.message, shrunk->is.violation.sentence, SENTENCE_MAX);
+	fuzz_add_saved(options, fuzz, &saved);
+	database_store_saved(options->database, fuzz);
+	if (options->database)
+		database_keep(options->database);
+	take_size(run, shrunk);
+	illustrate(options, run);
+}
+
+void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
+			const struct scenario *aimed, struct found run,
+			const struct circumstances *circumstances, int64_t ends)
+{
+	const struct shrink_options how = shrink_limits(options, &run, ends);
+	struct finding_example attempt = {.needs = *circumstances};
+	struct shrunk shrunk;
+
+	assert(!run.path[0]);
+	memcpy(attempt.id, run.key.id, FINDING_ID_MAX);
+	struct finding_example example = attempt;
+
+	if (!child_work_cancelled() &&
+	    shrink(aimed, aim_run_seed(aimed, run.seed), &how, &shrunk)) {
+		if (circumstances_measure(&example, shrunk.text, &options->limits) &&
+		    !examples_have(fuzz, example.id, &example.needs)) {
+			add_origin(options, &run, aimed, shrunk.was.work, &shrunk.text);
+			save_example(options, fuzz, &run, &example, &shrunk);
+		}
+		shrunk_free(&shrunk);
 	}
-	shrunk_free(&shrunk);
+	memcpy(example.path, run.path, FINDING_PATH_MAX);
+	/* Similar runs would give the same result, so an attempt without a file excludes them. */
+	attempt.needs.faults &= example.needs.faults;
+	attempt.needs.settings &= example.needs.settings;
+	if (run.path[0] || !child_work_cancelled())
+		examples_add(options, fuzz, run.path[0] ? &example : &attempt);
 }
 
 void filing_save_replayed(const struct fuzz_options *options, const struct scenario *from,

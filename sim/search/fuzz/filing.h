@@ -28,9 +28,11 @@ bool filing_is_pending(const struct found *finding);
 void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 		     const struct scenario *aimed, struct found *finding, int64_t ends);
 
-/* Minimizes another run of a finding likewise, and saves it unless a file with its ID is alike. */
+/* Minimizes another run of a finding likewise, and saves it unless an example with its ID has the
+ * same needs. */
 void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
-			const struct scenario *aimed, struct found example, int64_t ends);
+			const struct scenario *aimed, struct found run,
+			const struct circumstances *circumstances, int64_t ends);
 
 /* Saves the run finding->seed of `scenario` under a new name. `scenario` is
  * the earlier finding `from`, or one of its wider runs. Leaves the path empty after an error. */

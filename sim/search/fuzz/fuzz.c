@@ -23,6 +23,7 @@
 #include "sim/search/database/database.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/database/unmet.h"
+#include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/filing.h"
 #include "sim/search/fuzz/fuzz_examine.h"
 #include "sim/search/fuzz/fuzz_outages.h"
@@ -172,13 +173,6 @@ static bool has_failed(const struct fuzzing *at)
 	return false;
 }
 
-/* Several bugs can share the ID of a symptom, so a few of its later runs are minimized too. */
-static bool wants_example(const struct found *finding)
-{
-	return (finding->runs == 5 || finding->runs == 25 || finding->runs == 125) &&
-	       !finding->known && fuzz_names_symptom(&finding->key);
-}
-
 /* Saves the finding of `run` if it has no file, and has that run minimized. */
 static void file(struct fuzzing *at, uint64_t run, struct found *finding)
 {
@@ -188,7 +182,7 @@ static void file(struct fuzzing *at, uint64_t run, struct found *finding)
 	if (!finding->path[0])
 		filing_save(at->options, at->fuzz, aimed, finding);
 	if (finding->path[0] && !finding->inconclusive)
-		backlog_add(&at->backlog, aimed, finding, NULL);
+		backlog_add(&at->backlog, aimed, finding);
 }
 
 /* Once it counts, there is time to file what it found. */
@@ -218,9 +212,10 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 		fuzz_rounds_stop_workers(at);
 	if (news && !news->known)
 		file(at, run, news);
-	if (found && found != news && wants_example(found))
-		backlog_add(&at->backlog, aiming_frame(at->aiming, run), NULL,
-			    &(struct found){found->key, .frame = performed.frame, .seed = performed.seed});
+	/* This includes a smaller run, because it may not have replaced the finding's file. */
+	if (found && found->runs > 1 && report->has_circumstances && examples_apply_to(found))
+		backlog_offer_example(&at->backlog, aiming_frame(at->aiming, run), found,
+				      &performed, &report->circumstances);
 	return stored;
 }
 
@@ -476,6 +471,10 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 	for (unsigned i = 0; i < fuzz->finding_count; i++)
 		if (!filing_add_results(options, &fuzz->findings[i]))
 			status = gravest(status, STATUS_UNUSABLE);
+	/* Another shard may have saved another bug under the same ID, and a merge lists both. */
+	for (unsigned i = 0; options->shards > 1 && i < fuzz->finding_count; i++)
+		if (examples_apply_to(&fuzz->findings[i]) && !filing_is_pending(&fuzz->findings[i]))
+			examples_list_files(options, fuzz, &fuzz->findings[i]);
 	child_set_deadline(0);
 	shared_memory_free(at.pending, options->limits.jobs * sizeof(*at.pending));
 	fuzz->status = gravest(fuzz->status, status); /* a finding may have had no place */

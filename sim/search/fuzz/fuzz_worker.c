@@ -14,6 +14,7 @@
 #include "sim/scenario/cost.h"
 #include "sim/scenario/reader.h"
 #include "sim/search/confirm/confirm.h"
+#include "sim/search/fuzz/circumstances.h"
 #include "sim/search/fuzz/fuzz_examine.h"
 #include "sim/world/world.h"
 
@@ -115,6 +116,15 @@ static void report_suspicion(void *context, const struct violation *violation)
 	send_report(worker, &report);
 }
 
+/* Skips a crash, after which the simulator's memory may be damaged. */
+static void note_circumstances(struct fuzz_worker *worker, const struct violation *violation)
+{
+	if (violation->judge >= JUDGES || violation->judge == JUDGE_PROTOCOL_CRASHED)
+		return;
+	worker->report.circumstances = circumstances_of(worker->theatre, violation, NULL);
+	worker->report.has_circumstances = true;
+}
+
 /* Returns whether the run continues. It does, so that a frequent violation hides no rare one,
  * except after a message storm, which would be slow. */
 static bool record_violation(void *context, const struct violation *violation)
@@ -131,6 +141,8 @@ static bool record_violation(void *context, const struct violation *violation)
 		pending->failure = report->failures[0];
 		pending->run = worker->run + 1;
 	}
+	if (checker_set_is_empty(worker->violated))
+		note_circumstances(worker, violation);
 	checker_set_add(&worker->violated, violation->judge);
 	/* The run has failed already, so its history deserves little effort. */
 	worker->options.reduced_budget = CHECK_BUDGET_REDUCED / 20;
@@ -369,6 +381,8 @@ static void simulate(struct fuzz_worker *worker)
 	report->state_count = situations_add(worker->assignment->situations, worker->states,
 					     report->state_count);
 	fuzz_report_fill(report, theatre_scenario(worker->theatre), &worker->result);
+	if (report->verdict == VIOLATED && !report->has_circumstances)
+		note_circumstances(worker, &worker->result.check.first);
 	/* A restart during the first boot recovers no data, so its spot check would show little. */
 	if (worker->frame->aim && worker->frame->aim->at_boot)
 		report->restarted = worker->result.counters.boots >

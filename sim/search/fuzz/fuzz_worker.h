@@ -21,6 +21,8 @@ struct fuzz_report {
 	enum verdict verdict;
 	struct fuzz_failure failures[FUZZ_FAILURES_MAX]; /* The first of each checker. */
 	unsigned failure_count;
+	bool has_circumstances;
+	struct circumstances circumstances; /* Of the first violation. */
 	uint64_t events, checks[JUDGES], operations, answered, faults;
 	nanoseconds simulated;
 	uint64_t sometimes[GROUPS_MAX];

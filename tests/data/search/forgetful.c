@@ -1,4 +1,5 @@
-/* One node with two bugs that share a finding ID. -DBROKEN has the first without a planted bug. */
+/* One node with two bugs that share a finding ID. -DBROKEN has the first without a planted bug.
+ * With -DTWO_CAUSES, it wrongly claims to survive restarts, and drops writes after a clock jump. */
 #include "sim/ordeal.h"
 
 #ifndef BROKEN
@@ -14,6 +15,7 @@ static const struct bug bugs[] = {{"drops-writes", "linearizability", "test"},
 
 struct node {
 	uint64_t writes;
+	nanoseconds offset; /* Of the wall clock, at the first write. */
 	size_t size;
 	unsigned char response[64];
 };
@@ -35,6 +37,11 @@ static void on_request(struct env *env, void *state, const struct request *reque
 	bool drops = (node->writes >= 1 && (BROKEN || BUG(env, DROPS_WRITES))) ||
 		     (node->writes >= 2 && BUG(env, DROPS_LATER_WRITES));
 
+#ifdef TWO_CAUSES
+	if (!node->writes)
+		node->offset = env_wall(env) - env_now(env);
+	drops |= env_wall(env) - env_now(env) > node->offset + 1000000000;
+#endif
 	if (!drops) {
 		const void *response = env_apply(env, 0, request->command, request->size,
 						 &node->size);
@@ -67,4 +74,7 @@ const struct protocol ordeal_protocol = {
 	.request = on_request,
 	.patience = patience,
 	.bugs = bugs,
+#ifdef TWO_CAUSES
+	.survives = {.survives_restart = true, .survives_lost_unsynced = true},
+#endif
 };

@@ -1,0 +1,56 @@
+/* The optional table `examples`, which stores fuzz->examples in order. */
+#include "sim/search/database/database_internal.h"
+
+#define CREATE_EXAMPLES                                                                            \
+	"CREATE TABLE IF NOT EXISTS main.examples (path TEXT, id TEXT, needs TEXT,"                \
+	" faults INTEGER, settings INTEGER, guard INTEGER);"
+#define HAS_EXAMPLES(schema) "SELECT count(*) FROM " schema ".sqlite_schema WHERE name = 'examples'"
+
+void database_store_examples(struct database *database, const struct fuzz *fuzz)
+{
+	if (!database || database->failed || !database_begin_transaction(database))
+		return;
+	sql_execute(database, CREATE_EXAMPLES "DELETE FROM examples");
+	for (unsigned i = 0; i < fuzz->example_count && !database->failed; i++) {
+		const struct finding_example *each = &fuzz->examples[i];
+
+		sql_execute(database, "INSERT INTO examples VALUES (%Q, %Q, %Q, %lld, %lld, %lld)",
+			    each->path, each->id, each->description, (long long)each->needs.faults,
+			    (long long)each->needs.settings, (long long)each->needs.guard);
+	}
+}
+
+void database_examples_read(struct database *database, struct fuzz *fuzz)
+{
+	if (!sql_number(database, HAS_EXAMPLES("main")))
+		return;
+	sqlite3_stmt *query = sql_query(database,
+					"SELECT path, id, needs, faults, settings, guard"
+					" FROM examples ORDER BY rowid LIMIT %d",
+					EXAMPLES_MAX);
+
+	for (fuzz->example_count = 0; sql_next(database, query); fuzz->example_count++) {
+		struct finding_example *each = &fuzz->examples[fuzz->example_count];
+
+		snprintf(each->path, sizeof(each->path), "%s", sql_text(query, 0));
+		snprintf(each->id, sizeof(each->id), "%s", sql_text(query, 1));
+		snprintf(each->description, sizeof(each->description), "%s", sql_text(query, 2));
+		each->needs = (struct circumstances){(uint64_t)sqlite3_column_int64(query, 3),
+						     (uint64_t)sqlite3_column_int64(query, 4),
+						     (uint64_t)sqlite3_column_int64(query, 5)};
+	}
+}
+
+/* Keeps one file for each ID and needs, whatever the order of the databases. */
+bool database_examples_merge(struct database *database)
+{
+	return !sql_number(database, HAS_EXAMPLES("other")) ||
+	       sql_execute(database, CREATE_EXAMPLES
+			   "CREATE TEMP TABLE all_examples AS"
+			   " SELECT * FROM main.examples UNION SELECT * FROM other.examples;"
+			   "DELETE FROM main.examples;"
+			   "INSERT INTO main.examples"
+			   " SELECT min(path), id, needs, faults, settings, guard FROM all_examples"
+			   " WHERE needs != '' GROUP BY id, needs ORDER BY length(min(path)), 1, 3;"
+			   "DROP TABLE all_examples");
+}

@@ -1,0 +1,220 @@
+/* See circumstances.h. */
+#include "sim/search/fuzz/circumstances.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/cut.h"
+#include "sim/base/memory.h"
+#include "sim/check/steps/broken_guards.h"
+#include "sim/external/external.h"
+#include "sim/faults/probes.h"
+#include "sim/plugin/plugin.h"
+#include "sim/scenario/cost.h"
+#include "sim/search/shrink/trial.h"
+#include "sim/search/workers/child.h"
+#include "sim/world/world.h"
+
+#define KIND(name) (UINT64_C(1) << FAULT_##name)
+_Static_assert(FAULT_KINDS <= 64, "a set of kinds is one word");
+
+/* Faults that commonly expose the same bugs count as one kind. Each other fault is its own kind. */
+static const struct family {
+	const char *name;
+	uint64_t kinds;
+} families[] = {
+	{"crash", KIND(CRASH) | KIND(POWER_CUT)},
+	{"loss or delay", KIND(PARTITION) | KIND(CUT) | KIND(LOSS) | KIND(BRIDGE) | KIND(RING) |
+				  KIND(CHAIN) | KIND(ISOLATE) | KIND(DROP) | KIND(CORRUPT) |
+				  KIND(FLAKY) | KIND(DEAD_CONNECTION) | KIND(RESET_CONNECTION) |
+				  KIND(DELAY) | KIND(REORDER) | KIND(HOLD) | KIND(BANDWIDTH) |
+				  KIND(PAUSE) | KIND(FREEZE) | KIND(SLOW_CPU) | KIND(SLOW_DISK) |
+				  KIND(STALLED_SYNC)},
+	{"duplication", KIND(DUPLICATE) | KIND(REPLAY)},
+	{"disk error", KIND(WRITE_ERROR) | KIND(FULL_DISK) | KIND(READ_ERROR)},
+	{"clock error", KIND(CLOCK_JUMP) | KIND(CLOCK_DRIFT)},
+	{"membership change", KIND(ADMIT) | KIND(DISMISS) | KIND(REPLACE) | KIND(RECONFIGURE) |
+				      KIND(JOIN) | KIND(LEAVE)},
+};
+
+static struct family family_of(unsigned kind)
+{
+	for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
+		if (families[i].kinds >> kind & 1)
+			return families[i];
+	return (struct family){fault_name(kind), UINT64_C(1) << kind};
+}
+
+/* Returns the faults up to `time`. A setting or an override counts as the fault with its effect. */
+static uint64_t faults_before(struct world *world, const struct scenario *scenario,
+			      nanoseconds time)
+{
+	const struct counters *count = &world->counters;
+	const struct link_setup *link = &scenario->link;
+	const bool overrides = scenario->override_count || scenario->link_count;
+	uint64_t kinds = 0;
+
+	for (unsigned i = 0; i < faults_count_measured(world); i++)
+		if (fault_has_fired(faults_state(world, i)) &&
+		    faults_state(world, i)->began <= time)
+			kinds |= UINT64_C(1) << faults_fault(world, i)->kind;
+	if ((link->loss || link->corrupt || overrides) && count->lost + count->corrupted)
+		kinds |= KIND(LOSS);
+	if ((link->duplicate || overrides) && count->duplicated)
+		kinds |= KIND(DUPLICATE);
+	if ((link->reorder || overrides) && count->reordered)
+		kinds |= KIND(REORDER);
+	if ((link->alter || overrides) && count->altered)
+		kinds |= KIND(CORRUPT_UNDETECTED);
+	if (scenario->buggify && count->buggified)
+		kinds |= KIND(BUGGIFY);
+	if (scenario->drift_ppm || !distribution_is_zero(&scenario->clock_offset))
+		kinds |= KIND(CLOCK_DRIFT);
+	if (kinds & (KIND(WIPE) | KIND(UPGRADE)) || count->exits)
+		kinds |= KIND(CRASH);
+	return kinds;
+}
+
+static void add_name(struct text *names, const char *name, const char *link, const char *value)
+{
+	if (names)
+		text_add(names, "%s%s%s%s", names->size ? ", " : "", name, link, value);
+}
+
+/* Returns the bit of a setting. */
+static uint64_t add_setting(struct text *names, const char *name, const char *link,
+			    const char *value)
+{
+	add_name(names, name, link, value);
+	return UINT64_C(1) << (finding_hash(name) + finding_hash(value)) % 64;
+}
+
+/* Returns the options that select other code than their defaults. Sizes and timeouts do not. */
+static uint64_t options_of(const struct cluster_group *group, struct text *names)
+{
+	uint64_t settings = 0;
+
+	for (const struct option *each = group->protocol->options; each && each->name; each++) {
+		const uint8_t *stored = (const uint8_t *)group->options + each->offset;
+		int64_t number = *stored;
+
+		if (each->kind != OPT_FLAG)
+			memcpy(&number, stored, sizeof(number));
+		const char *value = each->kind == OPT_CHOICE ? each->choices[number]
+				    : each->kind == OPT_FLAG ? (number ? "true" : "false")
+							     : NULL;
+
+		if (value && strcmp(value, each->fallback) != 0)
+			settings |= add_setting(names, each->name, "=", value);
+		else if (!value && number > 0 && strcmp(each->fallback, "0") == 0)
+			settings |= add_setting(names, each->name, ">", "0");
+	}
+	return settings;
+}
+
+static uint64_t settings_of(const struct scenario *scenario, enum judge checker, struct text *names)
+{
+	/* Minimization keeps the options of a timing violation, and seldom reaches those of slow
+	 * nodes. */
+	const bool has_options = !judges[checker].depends_on_timing &&
+				 !cluster_cost_of(scenario).slow;
+	uint64_t settings = 0;
+
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		const struct cluster_group *group = &scenario->groups[i];
+
+		if (protocol_repeated(scenario, i))
+			continue;
+		settings |= has_options ? options_of(group, names) : 0;
+		for (unsigned bug = 0; bug < 64 * BUG_WORDS; bug++)
+			if (group->bugs[bug / 64] >> bug % 64 & 1)
+				settings |= add_setting(names, "planted bug", " ",
+							group->protocol->bugs[bug].name);
+	}
+	return settings;
+}
+
+struct circumstances circumstances_of(struct theatre *theatre, const struct violation *violation,
+				      struct text *names)
+{
+	assert(violation->judge < JUDGES);
+	struct world *world = theatre_world(theatre);
+	const struct scenario *scenario = theatre_scenario(theatre);
+	const uint64_t kinds = faults_before(world, scenario, violation->time);
+	const struct violation *guard = broken_guards_first(world);
+	struct circumstances result = {0};
+
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+		if ((kinds & ~result.faults) >> kind & 1) {
+			result.faults |= family_of(kind).kinds;
+			add_name(names, family_of(kind).name, "", "");
+		}
+	if (!kinds)
+		add_name(names, "no fault", "", "");
+	if (kinds && world->counters.crashes && scenario->disk.crash == CRASH_REORDER)
+		result.settings = add_setting(names, "disk.crash", "=", "reorder");
+	result.settings |= settings_of(scenario, violation->judge, names);
+	if (guard && guard->time <= violation->time && guard->rule_id != violation->rule_id) {
+		result.guard = guard->rule_id + 1;
+		add_name(names, "broken guard", " ", rule_table[guard->rule_id].id);
+	}
+	return result;
+}
+
+bool circumstances_meet(const struct circumstances *run, const struct circumstances *needs)
+{
+	return !(needs->faults & ~run->faults) && !(needs->settings & ~run->settings) &&
+	       needs->guard == run->guard;
+}
+
+struct measurement {
+	struct finding_example example;
+	const char *text;
+	const struct search_limits *limits;
+};
+
+static void measure_in_child(int to, void *context)
+{
+	struct measurement *task = context;
+	struct finding_example *example = &task->example;
+	struct complaints complaints;
+	static struct run_result result;
+	struct finding_key finding;
+	struct text names = {0};
+
+	external_isolate_errors();
+	plugin_refuse_named();
+	struct scenario *scenario = task->text ? scenario_parse("example", task->text,
+								strlen(task->text), &complaints)
+					       : scenario_read(example->path, &complaints);
+
+	if (!scenario)
+		return;
+	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
+	struct run_options how = {.seed = scenario->first_seed, .limits = *task->limits};
+
+	run_candidate(theatre, scenario, &how, example->id, &result, &finding);
+	if (result.check.violated && strcmp(finding.id, example->id) == 0) {
+		example->needs = circumstances_of(theatre, &result.check.first, &names);
+		cut_format(example->description, sizeof(example->description), "%s", names.bytes);
+		child_tell(to, example, sizeof(*example));
+	}
+	free(names.bytes);
+	theatre_close(theatre);
+	scenario_free(scenario);
+}
+
+bool circumstances_measure(struct finding_example *example, const char *text,
+			   const struct search_limits *limits)
+{
+	struct measurement task = {*example, text, limits};
+	struct child child = {0};
+	const bool measured = !child_work_cancelled() &&
+			      child_start(&child, measure_in_child, &task) &&
+			      child_read(&child, &task.example, sizeof(task.example)) == HEARD;
+
+	child_kill(&child);
+	if (measured)
+		*example = task.example;
+	return measured;
+}
