@@ -431,8 +431,9 @@ void page_write(FILE *out, const struct report *report)
 	write_setup(out, report);
 	write_block(out,
 		    "## Steps\n\nTimes are in seconds. A long history is reduced to the operations "
-		    "that show the failure.\nEach is listed when its reply arrives, which can be "
-		    "after its server has stopped.\n`steps.txt` also lists each lost write.",
+		    "on the failing keys.\nEach is listed when its reply arrives, which can be "
+		    "after its server has stopped.\nOne that was still open is listed at its "
+		    "invocation. `steps.txt` also lists each lost write.",
 		    write_steps, report);
 	write_needs(out, report);
 	write_reproduction(out, report);

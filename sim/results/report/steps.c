@@ -33,6 +33,8 @@ struct steps {
 	json_t *operations; /* Their descriptions. */
 	json_t *clients;    /* By the ID of a listed operation: its client. */
 	json_t *owners;     /* Its keys are the owners of locks that the cited operations name. */
+	json_t *keys;       /* Its keys are those of the cited operations, as JSON texts. */
+	json_t *is_context; /* By operation: true if only its key links it to the violation. */
 	uint64_t leaders;   /* The nodes that lead at the current step, according to their logs. */
 };
 
@@ -151,9 +153,56 @@ static bool matters(struct steps *steps, const struct report *report, const json
 	return true;
 }
 
-/* Adds each operation at its completion. Returns their number, including those that `only_cited`
- * omits. */
-static size_t add_operations(struct steps *steps, const struct report *report, bool only_cited)
+static bool is_failing_key(struct steps *steps, const json_t *key, bool cited)
+{
+	char *name = memory_checked(json_dumps(key ? key : json_null(), JSON_ENCODE_ANY));
+
+	if (cited)
+		json_object_set(steps->keys, name, json_true());
+	const bool fails = json_object_get(steps->keys, name) != NULL;
+
+	free(name);
+	return fails;
+}
+
+/* Returns true if the operation shares a key with a cited one, whose keys it records. The value of
+ * a transaction is a list of [function, key, value]. */
+static bool uses_failing_key(struct steps *steps, const json_t *invocation, bool cited)
+{
+	const json_t *parts = json_object_get(invocation, "value");
+	bool uses = false;
+
+	if (!json_is_array(json_array_get(parts, 0)))
+		return is_failing_key(steps, json_object_get(invocation, "key"), cited);
+	for (size_t i = 0; i < json_array_size(parts); i++)
+		uses |= is_failing_key(steps, json_array_get(json_array_get(parts, i), 1), cited);
+	return uses;
+}
+
+/* Lists an operation at its completion, or at its invocation if it was open at the violation. */
+static void add_operation(struct steps *steps, const struct report *report,
+			  const json_t *invocation, const json_t *completion, bool only_related)
+{
+	const nanoseconds time = json_get_integer(completion, "time");
+	const bool is_open = time > report->violation->time;
+	const bool is_main = !is_open &&
+			     (!only_related || matters(steps, report, invocation, completion));
+	char id[ID_BYTES];
+
+	if (!uses_failing_key(steps, invocation, is_cited(report->violation, time)) && !is_main)
+		return;
+	if (is_main)
+		json_object_set(steps->clients, id_of(completion, "operation", id),
+				json_object_get(completion, "client"));
+	add(steps, report,
+	    (struct moment){is_open ? json_get_integer(invocation, "time") : time, OPERATION,
+			    (unsigned)json_array_size(steps->operations)});
+	json_array_append_new(steps->operations, describe_operation(invocation, completion));
+	json_array_append_new(steps->is_context, json_boolean(!is_main));
+}
+
+/* Returns the number of completed operations, including those that `only_related` omits. */
+static size_t add_operations(struct steps *steps, const struct report *report, bool only_related)
 {
 	char *path = path_join(report->folder, "history.jsonl"), *line = NULL, id[ID_BYTES];
 	FILE *history = fopen(path, "re");
@@ -169,22 +218,13 @@ static size_t add_operations(struct steps *steps, const struct report *report, b
 		id_of(entry, "operation", id);
 		if (type && strcmp(type, "invoke") == 0) {
 			json_object_set(open, id, entry);
-			if (!only_cited)
+			if (!only_related)
 				json_object_set(steps->clients, id,
 						json_object_get(entry, "client"));
-		} else if (type && time <= report->violation->time) {
-			count++;
-			if (!only_cited ||
-			    matters(steps, report, json_object_get(open, id), entry)) {
-				json_object_set(steps->clients, id,
-						json_object_get(entry, "client"));
-				add(steps, report,
-				    (struct moment){time, OPERATION,
-						    (unsigned)json_array_size(steps->operations)});
-				json_array_append_new(
-					steps->operations,
-					describe_operation(json_object_get(open, id), entry));
-			}
+		} else if (type) {
+			count += time <= report->violation->time;
+			add_operation(steps, report, json_object_get(open, id), entry,
+				      only_related);
 			json_object_del(open, id);
 		}
 		json_decref(entry);
@@ -233,11 +273,14 @@ static struct steps collect(const struct report *report)
 {
 	struct world *world = report->run->world;
 	const json_t *recorded = json_object_get(report->record, "steps");
-	struct steps steps = {
-		.operations = json_array(), .clients = json_object(), .owners = json_object()};
+	struct steps steps = {.operations = json_array(),
+			      .clients = json_object(),
+			      .owners = json_object(),
+			      .keys = json_object(),
+			      .is_context = json_array()};
 	const bool is_long = add_operations(&steps, report, true) > FEW_OPERATIONS;
 
-	steps.count = 0; /* That pass has counted the operations, and found the owners. */
+	steps.count = 0; /* That pass has counted the operations, and found owners and keys. */
 	add_operations(&steps, report, is_long);
 	if (steps_have_partial_heal(report))
 		add(&steps, report,
@@ -381,18 +424,44 @@ static void write_step(FILE *out, const struct report *report, const struct step
 		write_lines(out, json_object_get(recorded, "writes"), SIZE_MAX);
 }
 
+static bool is_context(const struct steps *steps, struct moment step)
+{
+	return step.kind == OPERATION &&
+	       json_is_true(json_array_get(steps->is_context, step.number));
+}
+
+static void write_omission(FILE *out, size_t *count)
+{
+	if (*count)
+		fprintf(out, "%12s(%zu more in steps.txt)\n", "", *count);
+	*count = 0;
+}
+
 void steps_write(FILE *out, const struct report *report, bool brief)
 {
 	struct steps steps = collect(report);
+	/* Context has its own limit, so that it displaces no fault and no cited operation. */
+	struct {
+		size_t seen, total;
+	} context = {0}, others = {0}, *kind;
+	size_t omitted = 0;
 
+	for (size_t i = 0; i < steps.count; i++)
+		context.total += is_context(&steps, steps.list[i]);
+	others.total = steps.count - context.total;
 	for (size_t i = 0; i < steps.count; i++) {
+		kind = is_context(&steps, steps.list[i]) ? &context : &others;
 		follow_leaders(&steps, recorded_step(report, steps.list[i]));
-		if (!brief || i < BRIEF_FIRST || i + BRIEF_LAST >= steps.count)
+		if (!brief || kind->seen < BRIEF_FIRST || kind->seen + BRIEF_LAST >= kind->total) {
+			write_omission(out, &omitted);
 			write_step(out, report, &steps, steps.list[i], brief);
-		else if (i == BRIEF_FIRST)
-			fprintf(out, "%12s(%zu more in steps.txt)\n", "",
-				steps.count - BRIEF_FIRST - BRIEF_LAST);
+		} else {
+			omitted++;
+		}
+		kind->seen++;
 	}
+	json_decref(steps.keys);
+	json_decref(steps.is_context);
 	json_decref(steps.operations);
 	json_decref(steps.clients);
 	json_decref(steps.owners);
