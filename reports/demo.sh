@@ -134,7 +134,7 @@ step 1 fuzz --protocol raft --bug raft.ignores-log --set cluster.options.members
 	--runs 100 --found "$out/found"
 cp "$log" "$out/fuzz.txt"
 awk '/^found in run /, !NF { next }
-	/^  (story of|steps that) /, /^  reproduce: / { if (!/^  reproduce: /) next }
+	/^  decisive steps /, /^  reproduce: / { if (!/^  reproduce: /) next }
 	/^(fuzz|minimizing|  needs|  state): / { next }
 	(!NF || /^  note: /) && started { exit } NF { print started++ ? $0 : "  " $0 }' "$log"
 

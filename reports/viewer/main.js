@@ -84,7 +84,7 @@ async function startRunPage(description) {
   } else if (session.failureEvent === undefined) {
     session.goTo(run.windows[0].first);
   } else {
-    session.showFailure();
+    session.showCause();
   }
 }
 

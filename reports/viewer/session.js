@@ -176,6 +176,16 @@ export class Session {
     return stall ? eventAtTime(this.run, stall.at) : undefined;
   }
 
+  /** Goes to the earliest decisive step that the page has in detail, or else to the violation. */
+  showCause() {
+    const { verdict, windows } = this.run;
+    const first = (verdict.story ? verdict.story.steps : []).find(
+      (/** @type {any} */ { brief, event, node }) =>
+        brief && node && windows.some((one) => one.first <= event && event <= one.last));
+    this.showFailure();
+    if (first) this.goTo(first.event);
+  }
+
   /** Goes to the violation, and shows as much of its causal chains as stays legible. */
   showFailure() {
     const event = this.failureEvent;

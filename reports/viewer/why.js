@@ -43,13 +43,16 @@ function subjectSection({ name, nodes }) {
 }
 
 /** @param {any} story From verdict.json. Results of releases before 1.7.0 have none. */
-function storySections({ broken_guard: guard, results, subjects, waits, steps }) {
-  const stepItem = (/** @type {any} */ { event, time, node, text, cited }) =>
+function storySections({ broken_guard: guard, results, subjects, waits, steps, hint }) {
+  const stepItem = (/** @type {any} */ { event, time, node, text, cited, brief, printed = [] }) =>
     eventItem(event, time, cited && html("span", { class: "badge" }, "!"), " ",
-      node && html("b", {}, node), " ", text);
+      node && html("b", {}, node), " ", html("span", { class: brief ? "" : "muted" }, text),
+      ...printed.map((/** @type {string} */ line) =>
+        html("div", { class: "effect" }, `printed: ${line}`)));
   return [
     guard && html("p", {}, html("b", {}, "Earlier broken guard: "), guard),
     ...results.map((/** @type {string} */ text) => html("p", {}, html("b", {}, "Result: "), text)),
+    hint && html("p", {}, html("b", {}, "Hint: "), hint),
     ...subjects.map(subjectSection),
     waits.length > 0 && html("h2", {}, "Nodes at the end"),
     ...waits.map((/** @type {any} */ { node, text }) =>

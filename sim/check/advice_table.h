@@ -61,6 +61,10 @@ static const struct advice advice_rows[] = {
 	{.names = "died|signal-*",
 	 "Signal 9 usually means too little memory; others, a bug in Ordeal.",
 	 "Use fewer --jobs, or report the bug.", .meaning = "The worker process of the run died."},
+	{.names = "message-term-ahead|log-term-ahead",
+	 "The node uses a term before it reports it. A crash can also cut off the report of a term "
+	 "whose write survives.",
+	 "Report `term_entered` before storing the term, or again at boot."},
 	{.names = "election-safety|vote-once|term-monotone|ballot-promise|one-value-per-ballot|"
 	 "follower-match|quorum-responses|read-confirmation",
 	 "A restart loses a term, vote or promise, or a late or duplicate reply is counted.",
@@ -126,7 +130,8 @@ static const struct advice advice_rows[] = {
 	 "Find the reported value in the history, and the faults near its write."},
 	{.names = "progress|liveness|usefulness|not-settled|too-slow",
 	 "A retry or a timer is missing, or a node cannot rejoin. A correct system can also be "
-	 "overloaded, or have a longer timeout than it declares.",
+	 "overloaded, or have a longer timeout than it declares. If a leader that can send but not "
+	 "receive blocks progress by design, declare `stalls_in_partial_partitions`.",
 	 "Read any quoted error, and the nodes' last messages and output in run.html. Then run "
 	 "`ordeal calibrate FILE`.", .page = "reference/liveness.md"},
 	{.names = "responsiveness|request-unanswered|request-slow",

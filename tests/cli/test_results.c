@@ -294,7 +294,7 @@ static void a_hunt_ends_at_the_first_conviction(void)
 	EQUAL(shell("$ORDEAL run hunt.yaml --out a --jobs 1"), 0);
 	CONTAINS(shell_out(), "hunt: violation found, as expected");
 	CONTAINS(shell_out(), "violated state-machine-safety:");
-	CONTAINS(shell_out(), "steps that led to it");
+	CONTAINS(shell_out(), "decisive steps");
 	CONTAINS(shell_out(), "AppendEntries");
 	CONTAINS(shell_out(), "ordeal run hunt.yaml --seed ");
 	EQUAL(shell("tail -n 1 a/hunt/runs.csv | grep -q ,violated,state-machine-safety,"), 0);

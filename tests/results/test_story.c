@@ -4,7 +4,7 @@
 #include "tests/tests.h"
 
 #define WITH_SDK  "PYTHONPATH=$HERE/protocols/external/python "
-#define ZOO(name) "$ORDEAL run zoo/" name " --no-plots --jobs 1"
+#define ZOO(name) "$ORDEAL run zoo/" name " --no-plots --jobs 1 --verbose"
 #define RUN_POLLER(mistake)                                                                        \
 	WITH_SDK "$ORDEAL run s.yaml --no-plots --exec 'python3 -B stories.py " mistake "' "
 
@@ -72,7 +72,7 @@ static void a_crash_loses_an_entry(void)
 			     "workload: {clients: 1, timeout: 50ms, mix: {write: 100%}}\n"
 			     "disk: {sync: 10s}\nrun: {duration: 1s, seeds: 1..8}\n"
 			     "faults: [{at: 20ms, crash: n1, for: 100ms}]\n");
-	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots --jobs 1 --fail-fast"), 1);
+	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots --jobs 1 --fail-fast --verbose"), 1);
 	CU_ASSERT(has_line(
 		"^. n1 appended .*, lost in a crash #[0-9]+, restarted #[0-9]+, appended"));
 	shell_end();
@@ -80,7 +80,7 @@ static void a_crash_loses_an_entry(void)
 
 static void a_wrong_response_has_its_result_and_source(void)
 {
-	static const char *const commands[] = {"run printer.yaml --no-plots",
+	static const char *const commands[] = {"run printer.yaml --no-plots --verbose",
 					       "shrink printer.yaml --shrink-budget 1"};
 	char line[300];
 
@@ -117,7 +117,8 @@ static void a_refused_write_is_no_possible_result(void)
 			     "workload: {clients: 6, keys: 1, patience: 0s}\n"
 			     "stop_on: [linearizability]\n");
 	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots"), 1);
-	CONTAINS(shell_out(), "it could have returned null\n");
+	CONTAINS(shell_out(), "it could have returned null decisive");
+	CU_ASSERT(has_line("received operation 1: write k0 = 1 .* => applied 1"));
 	shell_end();
 }
 
@@ -162,7 +163,7 @@ static void begin_poller(void)
 static void a_stuck_node_has_its_wait(void)
 {
 	begin_poller();
-	EQUAL(report(RUN_POLLER("deaf")), 1);
+	EQUAL(report(RUN_POLLER("deaf") "--verbose"), 1);
 	CU_ASSERT(has_line("^. n1 up; waits for timer poll .*waits for n2: no reply to [0-9]+ "
 			   "messages .Poll."));
 	CU_ASSERT(has_line("^. n2 up; has no timer; last received Poll from n1"));
@@ -185,7 +186,7 @@ static void a_stuck_election_has_the_last_steps(void)
 		   "serve(Protocol(name='e', timeout=10**7, timers=['t'],\n"
 		   "    inspectors=[Inspector('role', ['candidate', 'leader'])],\n"
 		   "    messages=[MessageType('Vote', [])]), Candidate)\n");
-	EQUAL(report(RUN_POLLER("")), 1);
+	EQUAL(report(RUN_POLLER("") "--verbose"), 1);
 	CU_ASSERT(!has_line("story of entry"));
 	CU_ASSERT(has_line("^. n1 up.* waits for timer t.9. "));
 	CU_ASSERT(has_line("set timer t.7."));
@@ -247,6 +248,86 @@ static void only_a_hopeless_loop_ends_early(void)
 	shell_end();
 }
 
+/* Runs a program of causes.py. `keys` are further lines of its scenario. */
+static int run_cause(const char *program, const char *keys, const char *flags)
+{
+	char text[600];
+
+	snprintf(text, sizeof(text),
+		 "scenario: 1\nname: s\nnetwork: {default: {latency: 1ms}}\n"
+		 "cluster: {exec: python3 -B causes.py %s, nodes: 3, app: register}\n%s",
+		 program, keys);
+	shell_file("s.yaml", text);
+	snprintf(text, sizeof(text),
+		 "cp $HERE/tests/data/story/causes.py . && " WITH_SDK
+		 "$ORDEAL run s.yaml --no-plots --jobs 1 --fail-fast %s",
+		 flags);
+	return report(text);
+}
+
+static void the_short_report_omits_the_background(void)
+{
+	shell_begin();
+	EQUAL(report("$ORDEAL run zoo/14-truncates-matching-suffix --no-plots --jobs 1"), 0);
+	CU_ASSERT(has_line("truncated"));
+	CU_ASSERT(!has_line("story of|write [0-9]+:"));
+	EQUAL(shell("test $(sed -n '/ violated .*:$/,/trace:/p' log | wc -w) -le 280"), 0);
+	CONTAINS(shell_text("out/latest/verdict.json"), "\"verb\"");
+	shell_end();
+}
+
+#define NO_CLIENTS "workload: {clients: 0}\nrun: {duration: 500ms, seeds: 1..8}\nexpect: [safe]\n"
+
+static void a_decision_has_its_replies_and_printed_lines(void)
+{
+	shell_begin();
+	EQUAL(run_cause("Counter",
+			NO_CLIENTS "faults: [{at: 1ms, cut: n2 -> n3, for: 1ms}]\n"
+				   "overrides: [{choice: latency, of: Ack, from: n2, to: n1, nth: "
+				   "1, is: 170ms}]\n",
+			""),
+	      1);
+	CU_ASSERT(has_line("n1 received Ack round=1 from n2 #[0-9]+ .reordered, took 0.170 s."));
+	CU_ASSERT(has_line("n1 received Ack round=8 from n2"));
+	CU_ASSERT(has_line("^> .*n1 received Ack round=8 from n3.* printed: 16 replies"));
+	CU_ASSERT(!has_line("round=[2-7]|fault begins"));
+	EQUAL(run_cause("Counter", NO_CLIENTS "faults: [{at: 40ms, pause: n3, for: 30ms}]\n",
+			"--verbose"),
+	      1);
+	CU_ASSERT(has_line("n3 received Beat round=1 from n1 #[0-9]+ .took 0.020 s."));
+	shell_end();
+}
+
+static void a_crash_has_its_handler(void)
+{
+	shell_begin();
+	EQUAL(run_cause("LateReport",
+			NO_CLIENTS
+			"disk: {sync: 20ms}\nfaults: [{at: 95ms, crash: n1, for: 150ms}]\n",
+			""),
+	      1);
+	CU_ASSERT(has_line("n1 timer tick => wrote cell 0; CRASHED"));
+	CU_ASSERT(has_line("hint: n1 may have loaded a term that it never reported"));
+	EQUAL(run_cause("Gap", NO_CLIENTS "faults: [{at: 95ms, crash: n1, for: 150ms}]\n", ""), 1);
+	CU_ASSERT(has_line(
+		"^> .* n1 BOOTED restart with a gap between its snapshot .1. and its log .4."));
+	shell_end();
+}
+
+static void lost_replies_are_counted(void)
+{
+	shell_begin();
+	EQUAL(run_cause("Counter",
+			"workload: {clients: 2, timeout: 200ms}\nrun: {duration: 6s}\n"
+			"faults: [{at: 0s, cut: n2 + n3 -> n1}]\n",
+			""),
+	      1);
+	CU_ASSERT(has_line(
+		"waits for n2: sent [0-9]+ messages .Beat. since #[0-9]+, [0-9]{2} replies lost"));
+	CU_ASSERT(has_line("hint: n1 can send but not receive.* stalls_in_partial_partitions"));
+	shell_end();
+}
+
 CU_TestInfo story_tests[] = {
 	{"a term has its votes", a_term_has_its_votes},
 	{"entries, slots and transactions are subjects",
@@ -261,5 +342,10 @@ CU_TestInfo story_tests[] = {
 	{"a run at the limit is checked once", a_run_at_the_limit_is_checked_once},
 	{"the event limit counts messages", the_event_limit_counts_messages},
 	{"only a hopeless loop ends early", only_a_hopeless_loop_ends_early},
+	{"the short report omits the background", the_short_report_omits_the_background},
+	{"a decision has its replies and printed lines",
+	 a_decision_has_its_replies_and_printed_lines},
+	{"a crash has its handler", a_crash_has_its_handler},
+	{"lost replies are counted", lost_replies_are_counted},
 	CU_TEST_INFO_NULL,
 };

@@ -31,7 +31,7 @@ static void a_failing_run_has_lines_and_commands(void)
 	EQUAL(shell("grep 'blocking fsync' out/latest/verdict.json"), 1);
 	CONTAINS(event_lines(0), "n1 BOOTED first\nn1 printed: I am 1 at ");
 	CU_ASSERT_STRING_EQUAL(event_lines(6),
-			       "c1 -> n1 request operation 2: propose k0 = 2\n"
+			       "c1 -> n1 request operation 2: propose k0 = 2 (ID 131072)\n"
 			       "n1 printed: </script><b> \xc3\xa9\\xff\\x00\n"
 			       "n1 printed: </script><b> \xc3\xa9\\xff\\x00\n"
 			       "n1 printed: entry 2\n"
@@ -68,7 +68,7 @@ static void a_program_needs_no_sdk_and_no_flush(void)
 		    "$ORDEAL run printer.yaml --exec 'perl node.pl' --set cluster.app=register "
 		    "--set 'workload.mix={write: 100%}' --trace"),
 	      0);
-	CONTAINS(event_lines(2), "write k0 = 1\nn1 printed: write k0\n");
+	CONTAINS(event_lines(2), "write k0 = 1 (ID 65536)\nn1 printed: write k0\n");
 	shell_end();
 }
 

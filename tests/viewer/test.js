@@ -62,7 +62,7 @@ async function messagesInView(page) {
   return Number(/(\d+) messages? (are|in view)/.exec(text)[1]);
 }
 
-tests.set("Raft: the page opens at the violation, steps and searches", async (page) => {
+tests.set("Raft: the page opens at the first cause, steps and searches", async (page) => {
   const result = run(`${EXAMPLES}/figure-8.yaml`, 0);
   const { violation, replay } = result.verdict;
   const elections = result.trace().filter((record) => record.type === "leader-elected");
@@ -70,6 +70,10 @@ tests.set("Raft: the page opens at the violation, steps and searches", async (pa
   assert.match(await page.text("#title"), /^Violated leader-completeness figure-8, seed 1/);
   assert.strictEqual(await page.text("#message"), violation.sentence);
   assert.strictEqual(await page.text("#command code"), replay);
+  const first = result.verdict.story.steps.find((step) => step.brief && step.node);
+  assert(first.event < violation.event);
+  assert.strictEqual(await currentEvent(page), first.event);
+  await page.press("v");
   assert.strictEqual(await currentEvent(page), violation.event);
   assert.deepStrictEqual(await page.texts("#why .facts .when"), violation.facts.map((fact) =>
     `#${fact.event} · ${(fact.time / 1e9).toFixed(6)} s`));
@@ -177,6 +181,7 @@ tests.set("Paxos: the cause follows the chain, and the legend has the colors", a
     Array.from(document.querySelectorAll(selector), (one) => getComputedStyle(one).background),
   query);
   await page.open(result.page);
+  await page.press("v");
   const legend = await looks(".legend .cell");
   const slots = await looks(".cell[title*=ballot]");
   assert(slots.length && slots.every((look) => legend.includes(look)));

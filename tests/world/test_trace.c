@@ -59,10 +59,10 @@ static void crash_and_restart(struct world *world)
 
 static const char golden[] =
 	"   0.000000       0  n1            was elected, term 4\n"
-	"   0.001000       1  c1  -> n2  request            operation 1\n"
-	"   0.001000       2  c1  -> n2  request            operation 2\n"
-	"   0.001000       3  c1  -> n2  request            operation 3\n"
-	"   0.001000       4  c1  -> n2  request            operation 4\n"
+	"   0.001000       1  c1  -> n2  request            operation 1 (ID 65536)\n"
+	"   0.001000       2  c1  -> n2  request            operation 2 (ID 131072)\n"
+	"   0.001000       3  c1  -> n2  request            operation 3 (ID 196608)\n"
+	"   0.001000       4  c1  -> n2  request            operation 4 (ID 262144)\n"
 	"   0.001000       5  n1         disk synced        up to write 2\n"
 	"   0.001000       5  n1            voted in term 4 for n2\n"
 	"   0.001000       5  n1            accepted slot 5, ballot 6, value 'x' #80b2cd11\n"

@@ -217,7 +217,8 @@ static const struct flag flags[] = {
 	{"no-plots", NULL, "skip the plots; `ordeal report` can create them later",
 	 .at = offsetof(struct settings, plots_off)},
 	{"verbose", NULL,
-	 "also print every expectation, every checker, and counts of operations and faults",
+	 "also print the full story of a violation, every expectation, every checker, and counts of "
+	 "operations and faults",
 	 .at = offsetof(struct settings, verbose)},
 	{"quiet", NULL, "print only the scenarios that did not pass",
 	 .at = offsetof(struct settings, quiet)},

@@ -154,7 +154,7 @@ static void write_story(FILE *out, const struct found *finding, bool from_zero)
 {
 	json_t *story = verdict_member(finding, "story");
 
-	story_print(out, story, "  ", from_zero);
+	story_print(out, story, STORY_BRIEF, "  ", from_zero);
 	json_decref(story);
 }
 

@@ -160,7 +160,7 @@ void summary_print(FILE *out, const struct scenario *scenario,
 		  headline(scenario, campaign));
 	if (campaign->status == STATUS_VIOLATED && scenario_hunts(scenario))
 		print_other_checkers(out, campaign);
-	print_failures(out, scenario, options, campaign);
+	print_failures(out, scenario, options, campaign, detail);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */
 		return;
 	print_unmet_obligations(out, campaign);

@@ -34,12 +34,15 @@ static void print_values(FILE *out, const json_t *facts)
 /* Prints the stalled operations, the values and the story of the run's verdict.json. If the story
  * does not suffice, the trace lines take its place. */
 static void print_events(FILE *out, const char *folder, const struct check_result *check,
-			 bool from_zero)
+			 const struct scenario *scenario, enum story_length length)
 {
+	const bool from_zero = summary_counts_from_zero(scenario);
 	json_t *verdict = verdict_of(folder);
 	json_t *story = json_object_get(verdict, "story");
-	const bool violated = check->violated, has_story = story_replaces_excerpt(story, check);
+	const bool violated = check->violated,
+		   has_story = story_replaces_excerpt(story, scenario, check);
 	const json_t *stall = json_object_get(verdict, "stall");
+	json_t *waiting = json_object_get(stall, "waiting");
 	const json_t *violation = json_object_get(verdict, "violation");
 	const json_t *lines = has_story ? NULL : json_object_get(violation, "led_to");
 	struct text_stream draft, part;
@@ -47,13 +50,15 @@ static void print_events(FILE *out, const char *folder, const struct check_resul
 
 	if (violated) /* print_cause() has printed it. */
 		json_object_del(story, "broken_guard");
+	while (has_story && length == STORY_BRIEF && json_array_size(waiting) > 1)
+		json_array_remove(waiting, 1);
 	if (stall)
 		stall_print(named, stall, !json_array_size(json_object_get(story, "waits")));
 	if (violated)
 		print_values(named, json_object_get(violation, "facts"));
 	draft_print_translated(&part, events, from_zero);
 	if (has_story || !json_array_size(json_object_get(story, "steps")))
-		story_print(events, story, "    ", from_zero);
+		story_print(events, story, length, "    ", from_zero);
 	if (violated && json_array_size(lines))
 		fprintf(events, "    %s:\n",
 			json_object_get(stall, "unanswered")
@@ -100,14 +105,15 @@ static void print_trace_limit(FILE *out, const char *folder)
 }
 
 static void print_evidence(FILE *out, const struct campaign_options *options,
-			   const struct noted *noted, bool from_zero)
+			   const struct noted *noted, const struct scenario *scenario,
+			   enum story_length length)
 {
 	const struct check_result *check = &noted->record.result.check;
 	char folder[FOLDER_PATH_MAX], path[FOLDER_PATH_MAX + 32];
 
 	folder_of(folder, options, noted->seed);
-	print_events(out, folder, check, from_zero);
-	if (from_zero)
+	print_events(out, folder, check, scenario, length);
+	if (summary_counts_from_zero(scenario))
 		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON "
 		      "files\n",
 		      out);
@@ -198,7 +204,8 @@ static void print_failure(FILE *out, const struct scenario *scenario,
 
 /* Prints each distinct failure once. Only the first violation comes with its events. */
 void print_failures(FILE *out, const struct scenario *scenario,
-		    const struct campaign_options *options, const struct campaign *campaign)
+		    const struct campaign_options *options, const struct campaign *campaign,
+		    enum summary_detail detail)
 {
 	uint64_t all = campaign->violated + campaign->unmet + campaign->unknown, printed = 0;
 	bool explained = false;
@@ -215,7 +222,8 @@ void print_failures(FILE *out, const struct scenario *scenario,
 			print_program_errors(out, options, noted,
 					     summary_counts_from_zero(scenario));
 		if (noted->kept && !(violated && explained))
-			print_evidence(out, options, noted, summary_counts_from_zero(scenario));
+			print_evidence(out, options, noted, scenario,
+				       detail == SUMMARY_VERBOSE ? STORY_FULL : STORY_BRIEF);
 		explained |= violated;
 		printed += noted->alike;
 	}

@@ -18,7 +18,8 @@ void draft_print_row(struct text_stream *draft, FILE *out, const char *label);
 
 /* summary_failures.c */
 void print_failures(FILE *out, const struct scenario *scenario,
-		    const struct campaign_options *options, const struct campaign *campaign);
+		    const struct campaign_options *options, const struct campaign *campaign,
+		    enum summary_detail detail);
 void print_inspection(FILE *out, const struct campaign_options *options,
 		      const struct campaign *campaign);
 

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/check/rules.h"
 #include "sim/results/story/internal.h"
 #include "sim/world/trace/trace_text.h"
@@ -135,6 +136,11 @@ static void interpret_line(struct action *action, const struct trace_line *line)
 		set_meaning(action, "lost in a crash", SUBJECT_INDEX,
 			    index + 1 - line->head.subtype, UINT64_MAX);
 		break;
+	case TRACE_BOOT:
+		if (line->arguments[1])
+			set_meaning(action, "missing from the disk", SUBJECT_INDEX,
+				    line->arguments[1], line->arguments[2]);
+		break;
 	case TRACE_LINE_DURABLE:
 		set_meaning(action, "synced", SUBJECT_INDEX, index, line->arguments[1]);
 		break;
@@ -187,11 +193,46 @@ static bool print_plainly(const struct action *action, const uint64_t *arguments
 	return true;
 }
 
+/* Returns a new text without commands, sizes and write numbers, or NULL if the line has none. */
+static char *brief_text(const struct trace_line *line)
+{
+	static const char *const writes[] = {[TRACE_LOG_TRUNCATE] = "truncated log from",
+					     [TRACE_LOG_DISCARD] = "discarded log up to",
+					     [TRACE_CELL_PUT] = "wrote cell",
+					     [TRACE_CELL_DROP] = "dropped cell",
+					     [TRACE_SNAPSHOT_STAGE] = "staged snapshot at",
+					     [TRACE_SNAPSHOT_COMMIT] = "wrote snapshot"};
+	const uint64_t index = line->arguments[0], round = line->arguments[1];
+	const unsigned subtype = line->head.subtype;
+
+	switch (line->head.kind) {
+	case TRACE_WRITE: return text_printf("%s %" PRIu64, writes[subtype], index);
+	case TRACE_APPEND: return text_printf("appended %" PRIu64 "/%" PRIu64, index, round);
+	case TRACE_LINE_DURABLE: return text_printf("synced log");
+	case TRACE_QUERY: return index ? text_printf("queried after entry %" PRIu64, index) : NULL;
+	case TRACE_APPLY: return index ? text_printf("applied %" PRIu64, index) : NULL;
+	case TRACE_OBSERVATION:
+		if (subtype == SAW_COMMIT_ADVANCED)
+			return text_printf("committed %" PRIu64, index);
+		if (subtype != SAW_PROPOSED && subtype != SAW_ACCEPTED && subtype != SAW_CHOSEN &&
+		    subtype != SAW_FAST_ACCEPTED)
+			return NULL;
+		if (!line->digest) /* A no-op. */
+			return NULL;
+		return text_printf("%s slot=%" PRIu64 " ballot=%" PRIu64 " value=#%08" PRIx32,
+				   observation_meanings[subtype].verb, index, round,
+				   (uint32_t)line->digest);
+	default: return NULL;
+	}
+}
+
 struct action story_action_of(const struct trace_line *line)
 {
 	struct action action = {.head = line->head,
 				.request = line->request,
 				.variant = line->variant,
+				.address = trace_is_message(&line->head) ? line->arguments[1] : 0,
+				.brief = brief_text(line),
 				.argument = line->arguments[0]};
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
@@ -204,6 +245,10 @@ struct action story_action_of(const struct trace_line *line)
 		fputs("answer ", out);
 	if (line->head.kind != TRACE_OBSERVATION || !print_plainly(&action, line->arguments, out))
 		trace_line_print_description(line, out);
+	if (line->head.kind == TRACE_BOOT && line->arguments[1])
+		fprintf(out,
+			" with a gap between its snapshot (%" PRIu64 ") and its log (%" PRIu64 ")",
+			line->arguments[1] - 1, line->arguments[2] + 1);
 	action.text = text_stream_close(&stream);
 	trace_collapse_spaces(action.text);
 	return action;

@@ -34,8 +34,41 @@ struct action {
 	request_id request;        /* The operation that it carries, or 0. */
 	uint64_t variant;          /* See struct trace_line. */
 	uint64_t argument;         /* The first one of struct trace_line. */
+	address_t address;         /* Identifies a message and its duplicates; otherwise 0. */
+	bool overwrites;           /* An append at an index that the log already had. */
+	char *brief;               /* Owned. A shorter text, or NULL. */
 	char verb[STORY_VERB_MAX]; /* "appended"; empty if a node's summary omits the action. */
 	char *text;                /* Owned. */
+};
+
+/* The reason why a message arrived late or twice. */
+enum story_delay { DELAY_NONE, DELAY_FAULT, DELAY_OVERRIDE };
+
+/* The classes of a step, as bits of a set. */
+enum {
+	STEP_ELECTION = 1 << 0, /* The node becomes leader. */
+	STEP_RESTART = 1 << 1,
+	STEP_CRASH = 1 << 2,
+	STEP_WRITES = 1 << 3,       /* It writes to the disk. */
+	STEP_LOSES_WRITES = 1 << 4, /* A crash that undoes unsynced writes. */
+	STEP_CHANGES_INSPECTOR = 1 << 5,
+	STEP_CHANGES_TIMER = 1 << 6,
+	STEP_CHANGES_VOTERS = 1 << 7,
+	STEP_REPLACES_STATE = 1 << 8, /* A truncation, a restored snapshot or corruption. */
+	STEP_LANDMARK = 1 << 9, /* A node fault, a leader's resignation or an operator's request. */
+	STEP_ON_SUBJECT = 1 << 10,       /* It acts on a subject of the violation, or fails to. */
+	STEP_HEARS_OF_SUBJECT = 1 << 11, /* Such a step has sent its message. */
+	STEP_OVERRIDDEN =
+		1 << 12,        /* An override delays or repeats its input, or drops its output. */
+	STEP_DELAYED = 1 << 13, /* A fault has delayed its message. */
+	STEP_OVERTAKEN = 1 << 14,     /* Its message is out of order, or a duplicate. */
+	STEP_REPLY = 1 << 15,         /* Its message responds to one of the node's own. */
+	STEP_PROTOCOL = 1 << 16,      /* It handles a timer or a protocol message. */
+	STEP_PROTOCOL_LOOP = 1 << 17, /* A stuck cluster repeats such a step. */
+	STEP_REQUEST_LOOP = 1 << 18,  /* It repeats the handling of a client's request. */
+	STEP_STALE = 1 << 19,         /* It is overtaken because of a fault or an override. */
+	STEP_ON_KEY = 1 << 20,  /* It applies the subject, or any operation on the failing key. */
+	STEP_DECIDES = 1 << 21, /* It commits, decides or responds, which usually needs a quorum. */
 };
 
 /* One handler of a node, a crash or a fault. */
@@ -46,14 +79,23 @@ struct story_step {
 	size_t effect_count;
 	bool ignored;     /* The message has changed nothing. */
 	bool cited;       /* It contains a fact of the violation. */
-	bool selected;    /* The report shows it. */
-	int weight;       /* Its relevance: see selection.c. */
+	bool selected;    /* The full story shows it. */
+	bool decisive;    /* The short report shows it too. */
+	bool interrupted; /* The node crashed in this handler. */
+	bool overtaken;   /* The node has received a later message of that sender before. */
+	bool duplicate;   /* The node has received this message before. */
+	enum story_delay delay;
+	unsigned classes;
+	/* A hash of the types of its input and effects, and of its node if that is a suspect. */
+	uint64_t shape;
+	json_t *printed;  /* Owned. The last lines that a cited step printed, or NULL. */
 	unsigned repeats; /* The number of recent steps of its shape, if it is the last of them. */
 	uint64_t repeated_by; /* The set of their nodes. */
 };
 
 struct story {
 	struct world *world;
+	const struct scenario *scenario;
 	const struct violation *violation; /* Without facts if the run only reached a limit. */
 	const struct violation *guard;     /* An earlier broken guard, or NULL. */
 	uint32_t last_event;
@@ -61,11 +103,34 @@ struct story {
 	bool lacks_leader;        /* It is stuck in an election. */
 	struct story_step *steps; /* In the order of their events. */
 	size_t step_count;
+	uint64_t suspects; /* The cited nodes, and those that lag behind in a stuck cluster. */
 	/* The subject of the accused node's last action before the checker's report. */
 	struct subject rejected;
 	struct subject subjects[STORY_SUBJECTS_MAX]; /* Single items; the main one is first. */
 	unsigned subject_count;
 };
+
+/* Each loop declares its last argument as a pointer. */
+#define STORY_FOR_EACH(story, step)                                                                \
+	for (struct story_step *step = (story)->steps;                                             \
+	     step && step < (story)->steps + (story)->step_count; step++)
+#define STORY_FOR_EACH_BACKWARDS(story, step)                                                      \
+	for (struct story_step *step =                                                             \
+		     (story)->step_count ? &(story)->steps[(story)->step_count - 1] : NULL;        \
+	     step; step = step == (story)->steps ? NULL : step - 1)
+#define STORY_FOR_EACH_EFFECT(step, effect)                                                        \
+	for (const struct action *effect = (step)->effects;                                        \
+	     effect && effect < (step)->effects + (step)->effect_count; effect++)
+
+static inline bool story_step_is(const struct story_step *step, unsigned classes)
+{
+	return (step->classes & classes) != 0;
+}
+
+static inline uint64_t story_node_bit(const struct story_step *step)
+{
+	return step->node == ENDPOINTS ? 0 : (uint64_t)1 << step->node;
+}
 
 static inline bool story_is_message(const struct action *action, enum message_kind kind)
 {
@@ -80,11 +145,13 @@ static inline bool story_is_from_operator(const struct trace_head *head)
 	       head->from == head->to;
 }
 
-/* actions.c: converts a line of the spool. The caller frees `text`. */
+/* actions.c: converts a line of the spool. The caller frees `text` and `brief`. */
 struct action story_action_of(const struct trace_line *line);
 
 /* steps.c: reads the steps that precede the facts and the violation. */
 void story_read_steps(struct story *story, FILE *spool);
+/* Sets `printed` of the cited steps. */
+void story_read_printed(struct story *story, FILE *spool);
 void story_free_steps(struct story *story);
 /* Returns the node's first handler in that event, or NULL. */
 struct story_step *story_find_step(const struct story *story, uint32_t event, endpoint_t node);
@@ -100,15 +167,32 @@ const struct subject *story_concern(const struct story *story, const struct acti
 void story_name_subject(const struct story *story, const struct subject *subject,
 			struct text *text);
 
-/* selection.c: sets `weight`, `repeats` and `selected` of each step. */
-void story_select_steps(struct story *story);
+/* links.c: sets `suspects`, and each step's `shape`, `delay`, `overtaken`, `duplicate` and
+ * `repeats`. */
+void story_link_steps(struct story *story);
+/* Returns the step that sent the message or began the sync, or NULL. `step` may be NULL. */
+struct story_step *story_cause_of(const struct story *story, const struct story_step *step);
+/* Returns true if an override of this kind names the message. */
+bool story_is_overridden(const struct story *story, const struct action *message,
+			 enum choice_kind kind);
+
+/* classes.c: sets `classes` of each step, after story_link_steps(). */
+void story_classify_steps(struct story *story);
+
+/* selection.c: sets `selected` and `decisive`. The decisive steps have room for `words` words. */
+void story_select_steps(struct story *story, unsigned words);
 
 /* waits.c: appends the state of a node in a stuck cluster, its timers and what it waits for. */
-void story_describe_wait(const struct story *story, process_id id, struct text *text);
+void story_describe_wait(const struct story *story, process_id id, enum story_length length,
+			 struct text *text);
+/* Returns true if a peer receives the node's messages, but all of its recent replies were lost. */
+bool story_loses_replies(const struct story *story, process_id node);
 
 /* wording.c: appends the input and the effects of a step. */
 void story_describe_step(const struct story *story, const struct story_step *step,
-			 struct text *text);
+			 enum story_length length, struct text *text);
+/* Returns the number of words, which single spaces separate. `text` may be NULL. */
+unsigned story_count_words(const char *text);
 /* Returns a new list of the node's actions on one of the story's subjects. */
 json_t *story_summarize(const struct story *story, const struct subject *subject, process_id node);
 /* Returns the length of the type's name, with which the text of a protocol message starts. */

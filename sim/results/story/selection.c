@@ -1,396 +1,382 @@
 /*
- * Chooses the steps that a story shows. Each step gets the weight of its strongest link to the
- * violation, and loses weight if later steps have the same shape. The heaviest steps are shown.
+ * Chooses the steps of a story. Each rule names one way in which a step can cause a violation, and
+ * the rules run from the most direct cause to the least. A chosen step is decisive if the short
+ * report still has room for it. A step that no rule chooses, such as a heartbeat, is left out.
  */
+#include <limits.h>
 #include <stdlib.h>
 
-#include "sim/base/array.h"
+#include "sim/faults/faults.h"
 #include "sim/results/story/internal.h"
 
-enum { STEPS_SHOWN = 18, CAUSES_FOLLOWED = 3, EARLIER_INPUTS = 4, LAST_STEPS = 4 };
-
 enum {
-	WEIGHT_CITED = 200,
-	WEIGHT_CAUSE = 100,     /* It led to a cited step. */
-	WEIGHT_LOSS = 80,       /* It may have removed the subject from a node. */
-	WEIGHT_INPUT = 76,      /* A cited step may have counted it towards a quorum. */
-	WEIGHT_LANDMARK = 60,   /* A fault, election, snapshot, truncation or configuration. */
-	WEIGHT_SUBJECT = 56,    /* It did something with the subject. */
-	WEIGHT_LOOP = 64,       /* A stuck cluster repeats it. */
-	WEIGHT_MESSAGE = 28,    /* It only received a message about the entry. */
-	WEIGHT_CHANGE = 32,     /* It changed an inspector. */
-	WEIGHT_CITED_NODE = 16, /* Added for a node that the violation cites. */
-	WEIGHT_PRELUDE = 18,    /* Subtracted if the subject did not exist yet. */
-	WEIGHT_REPEAT = 12,     /* Subtracted for each later step of the same shape. */
-	WEIGHT_LEAST = 40       /* A lighter step is never shown. */
+	STEPS_MAX = 24,        /* Only required steps exceed it. */
+	REQUIRED_MAX = 64,     /* A scenario may have thousands of overrides. */
+	DECISIVE_MIN = 6,      /* This many steps are decisive, however long their text is. */
+	DECISIVE_PER_RULE = 3, /* One rule must not fill the short report. */
+	CAUSES_FOLLOWED = 4
 };
 
-static void raise_weight(struct story_step *step, int weight)
-{
-	if (step && weight > step->weight)
-		step->weight = weight;
-}
+/* A required step is in the story even if the story is full. Background is never decisive. */
+enum importance { BACKGROUND, RELEVANT, REQUIRED };
 
-static bool is_landmark_action(const struct trace_head *head)
-{
-	if (head->kind == TRACE_BOOT)
-		return head->subtype != BOOT_FIRST;
-	if (head->kind == TRACE_WRITE)
-		return head->subtype == TRACE_SNAPSHOT_COMMIT ||
-		       head->subtype == TRACE_LOG_TRUNCATE;
-	if (trace_observes(head, SAW_CONFIG_ACTIVATED))
-		return head->event != 0;
-	return trace_is_node_fault(head) || head->kind == TRACE_RESTORE ||
-	       trace_observes(head, SAW_LEADER_ELECTED) ||
-	       trace_observes(head, SAW_LEADER_STEPPED_DOWN) ||
-	       trace_observes(head, SAW_VOTERS_CHANGED);
-}
-
-static int action_weight(const struct story *story, const struct action *action)
-{
-	const struct trace_head *head = &action->head;
-	const bool concerns = story_concern(story, action) != NULL;
-
-	if (concerns && (trace_is_node_fault(head) || head->kind == TRACE_WRITE ||
-			 trace_observes(head, SAW_TRUNCATED)))
-		return WEIGHT_LOSS;
-	if (is_landmark_action(head))
-		return WEIGHT_LANDMARK;
-	if (concerns && !action->verb[0] && action->subject.kind == SUBJECT_INDEX)
-		return WEIGHT_MESSAGE;
-	if (concerns && head->kind != TRACE_LINE_DURABLE) /* The summary lists the syncs. */
-		return WEIGHT_SUBJECT;
-	return head->kind == TRACE_LINE_INSPECTORS && head->event ? WEIGHT_CHANGE : 0;
-}
-
-static uint64_t node_bit(const struct story_step *step)
-{
-	return step->node == ENDPOINTS ? 0 : (uint64_t)1 << step->node;
-}
-
-/* Returns true if a step at the same time shows the fault already, as a crash or the heal does. */
-static bool is_shown_nearby(const struct story *story, const struct story_step *step)
-{
-	const struct trace_head *fault = &step->input.head;
-	const struct story_step *other = step;
-
-	while (other > story->steps && other[-1].input.head.time == fault->time)
-		other--;
-	for (; other < story->steps + story->step_count && other->input.head.time == fault->time;
-	     other++) {
-		const struct trace_head *head = &other->input.head;
-
-		if (fault->kind == TRACE_FAULT_END &&
-		    (head->kind == TRACE_HEAL || head->kind == TRACE_BOOT))
-			return true;
-		if (fault->kind == TRACE_FAULT_END && head->kind == TRACE_FAULT_BEGIN &&
-		    other->input.argument == step->input.argument)
-			return true;
-		if (fault->kind == TRACE_FAULT_BEGIN && other + 1 == step &&
-		    head->kind == TRACE_CRASH)
-			return true;
-	}
-	return false;
-}
-
-static bool acts_on_subject(const struct story *story, const struct story_step *step)
-{
-	for (size_t i = 0; i < step->effect_count; i++)
-		if (step->effects[i].verb[0] && story_concern(story, &step->effects[i]))
-			return true;
-	return step->cited;
-}
-
-static void weigh_steps(const struct story *story, uint64_t cited_nodes)
-{
-	uint64_t holders = 0; /* The nodes that have acted on a subject so far. */
-	const bool has_prelude = story->subject_count && !story->stuck;
-	bool has_faults = false;
-
-	for (size_t s = 0; s < story->step_count; s++) {
-		struct story_step *step = &story->steps[s];
-
-		if (step->node == ENDPOINTS) {
-			has_faults |= step->input.head.kind == TRACE_FAULT_BEGIN;
-			if (has_faults && !is_shown_nearby(story, step))
-				step->weight = WEIGHT_LANDMARK + WEIGHT_CITED_NODE;
-			continue;
-		}
-		step->weight = action_weight(story, &step->input);
-		for (size_t i = 0; i < step->effect_count; i++)
-			if (!story_is_message(&step->effects[i], MESSAGE_PROTOCOL))
-				raise_weight(step, action_weight(story, &step->effects[i]));
-		if (!story->stuck && trace_is_node_fault(&step->input.head) &&
-		    (holders & node_bit(step)))
-			raise_weight(step, WEIGHT_LOSS);
-		if (step->ignored && story_concern(story, &step->input))
-			raise_weight(step, WEIGHT_SUBJECT);
-		if (story_is_from_operator(&step->input.head) && story->world->group_count == 1)
-			raise_weight(step, WEIGHT_LANDMARK);
-		if (acts_on_subject(story, step))
-			holders |= node_bit(step);
-		if (story->stuck || (cited_nodes & node_bit(step)))
-			step->weight += WEIGHT_CITED_NODE;
-		if (!holders && has_prelude && step->weight < WEIGHT_LANDMARK + WEIGHT_CITED_NODE)
-			step->weight -= WEIGHT_PRELUDE;
-	}
-}
-
-/* ---- Repetitions ----------------------------------------------------------------------------- */
-
-struct step_shape {
-	uint64_t hash;
-	struct story_step *step;
+struct selection {
+	struct story *story;
+	struct story_step *chosen[REQUIRED_MAX]; /* In the order of their choice. */
+	unsigned count, decisive_count;
+	unsigned words;    /* The room for decisive steps. */
+	uint64_t involved; /* The suspects, and the nodes of the decisive steps. */
 };
 
-static uint64_t action_bit(const struct action *action)
+static bool has_room(const struct selection *selection)
 {
-	const uint64_t kind = trace_is_message(&action->head) ? 0 : action->head.kind;
-	const uint64_t key = action->variant << 16 | kind << 8 | action->head.subtype;
+	struct text text = {0};
 
-	return (uint64_t)1 << (key * UINT64_C(0x9e3779b97f4a7c15) >> 58);
-}
-
-/* Steps have the same shape if their inputs and effects have the same types. Only a cited node
- * has shapes of its own. A collision only affects the choice of steps. */
-static uint64_t shape_of(const struct story_step *step, uint64_t cited_nodes)
-{
-	const struct trace_head *head = &step->input.head;
-	uint64_t words[] = {0, node_bit(step) & cited_nodes, head->kind, head->subtype,
-			    step->input.variant};
-
-	for (size_t i = 0; i < step->effect_count; i++)
-		words[0] |= action_bit(&step->effects[i]);
-	return command_digest(words, sizeof(words));
-}
-
-static int by_shape_latest_first(const void *a, const void *b)
-{
-	const struct step_shape *x = a, *y = b;
-
-	if (x->hash != y->hash)
-		return x->hash < y->hash ? -1 : 1;
-	return (x->step < y->step) - (x->step > y->step);
-}
-
-/* Returns true for the second half of the run, by both events and time. */
-static bool is_recent(const struct story *story, const struct story_step *step)
-{
-	const struct trace_head *last = &story->steps[story->step_count - 1].input.head;
-
-	return step->input.head.event >= last->event / 2 && step->input.head.time >= last->time / 2;
-}
-
-/* Weighs `count` steps of one shape, of which the latest comes first. */
-static void weigh_repetitions(const struct story *story, struct step_shape *shapes, size_t count)
-{
-	struct story_step *latest = shapes[0].step;
-	const struct trace_head *input = &latest->input.head;
-	unsigned recent = 0;
-	int heaviest = 0, penalty = 0;
-
-	for (size_t i = 0; i < count; i++) {
-		struct story_step *step = shapes[i].step;
-
-		if (step->weight > heaviest) {
-			heaviest = step->weight;
-			penalty = 0;
-		} else if (step->weight >= WEIGHT_LEAST) {
-			penalty += WEIGHT_REPEAT;
+	for (unsigned i = 0; i < selection->count; i++)
+		if (selection->chosen[i]->decisive) {
+			text_add(&text, " | #event node ");
+			story_describe_step(selection->story, selection->chosen[i], STORY_BRIEF,
+					    &text);
 		}
-		step->weight -= penalty;
-		if (is_recent(story, step)) {
-			latest->repeated_by |= node_bit(step);
-			recent++;
-		}
-	}
-	if (!story->stuck || !latest->repeated_by || recent < 3)
+	const unsigned words = story_count_words(text.bytes);
+
+	free(text.bytes);
+	return words <= selection->words;
+}
+
+/* Adds a step, which may be NULL or chosen already. */
+static void choose(struct selection *selection, struct story_step *step, enum importance importance)
+{
+	if (!step || step->decisive)
 		return;
-	latest->repeats = recent;
-	if (input->kind == TRACE_TIMER || story_is_message(&latest->input, MESSAGE_PROTOCOL))
-		raise_weight(latest, WEIGHT_LOOP + WEIGHT_CITED_NODE);
-	else if (story_is_message(&latest->input, MESSAGE_REQUEST))
-		raise_weight(latest, WEIGHT_LOOP);
-}
-
-static void weigh_shapes(struct story *story, uint64_t cited_nodes)
-{
-	const size_t count = story->step_count;
-	struct step_shape *shapes = array_new(count + 1, sizeof(*shapes));
-
-	for (size_t i = 0; i < count; i++)
-		shapes[i] = (struct step_shape){shape_of(&story->steps[i], cited_nodes),
-						&story->steps[i]};
-	qsort(shapes, count, sizeof(*shapes), by_shape_latest_first);
-	for (size_t first = 0, end = 0; first < count; first = end) {
-		while (end < count && shapes[end].hash == shapes[first].hash)
-			end++;
-		weigh_repetitions(story, &shapes[first], end - first);
+	if (!step->selected) {
+		if (selection->count >= (importance == REQUIRED ? REQUIRED_MAX : STEPS_MAX))
+			return;
+		selection->chosen[selection->count++] = step;
+		step->selected = true;
 	}
-	free(shapes);
-}
-
-/* ---- Causes ---------------------------------------------------------------------------------- */
-
-/* Returns the step that sent the message or began the sync, or NULL. */
-static struct story_step *cause_of(const struct story *story, const struct story_step *step)
-{
-	const struct trace_head *head = &step->input.head;
-
-	if ((head->kind != TRACE_DELIVER && head->kind != TRACE_SYNC) ||
-	    story_is_from_operator(head))
-		return NULL;
-	return story_find_step(story, head->cause, head->from);
-}
-
-/* A decision may rest on earlier messages. If a message has caused it, they have the same type. */
-static void weigh_earlier_inputs(const struct story *story, struct story_step *cited)
-{
-	const bool any_type = cited->input.head.kind == TRACE_SYNC ||
-			      story_is_message(&cited->input, MESSAGE_CALL);
-	int found = 0;
-
-	if (!any_type && !story_is_message(&cited->input, MESSAGE_PROTOCOL))
+	if (importance == BACKGROUND ||
+	    (selection->decisive_count >= DECISIVE_MIN && !step->cited && !has_room(selection)))
 		return;
-	for (struct story_step *step = cited; step > story->steps && found < EARLIER_INPUTS;) {
-		step--;
-		if (step->input.subject.kind == SUBJECT_TRANSACTION &&
-		    !story_concern(story, &step->input))
-			continue;
-		if (step->node == cited->node && step->weight >= WEIGHT_SUBJECT &&
-		    step->input.head.kind == TRACE_TIMER && found)
-			return; /* It has probably begun the round. */
-		if (step->node == cited->node && story_is_message(&step->input, MESSAGE_PROTOCOL) &&
-		    (any_type || (uint8_t)step->input.variant == (uint8_t)cited->input.variant))
-			raise_weight(step, WEIGHT_INPUT - WEIGHT_REPEAT / 2 * found++);
-	}
+	step->decisive = true;
+	selection->decisive_count++;
+	selection->involved |= story_node_bit(step);
 }
 
-static void weigh_causes(const struct story *story, struct story_step *cited)
+/* Returns the node's last step before `step` in one of the classes, or NULL. */
+static struct story_step *previous(const struct story *story, struct story_step *step,
+				   unsigned classes)
 {
-	struct story_step *step = cited;
-
-	raise_weight(cited, WEIGHT_CITED);
-	weigh_earlier_inputs(story, cited);
-	for (int depth = 0; step && depth < CAUSES_FOLLOWED; depth++) {
-		step = cause_of(story, step);
-		raise_weight(step, WEIGHT_CAUSE - WEIGHT_REPEAT * depth);
-	}
+	for (struct story_step *other = step; step && other != story->steps;)
+		if ((--other)->node == step->node && story_step_is(other, classes))
+			return other;
+	return NULL;
 }
 
-/* A stuck node has its state from its last change, and its timers from the last step that set or
- * ended one. */
-static void weigh_last_change(const struct story *story, unsigned kind)
+/* Chooses up to `limit` of the latest steps in one of the classes, one of each shape. */
+static void choose_latest(struct selection *selection, unsigned classes, uint64_t nodes,
+			  unsigned limit, enum importance importance)
 {
-	uint64_t seen = 0;
-
-	for (unsigned id = 0; id < story->world->process_count; id++)
-		seen |= (uint64_t)!process_lives(&story->world->processes[id]) << id;
-	for (size_t s = story->step_count; s-- > 0;) {
-		struct story_step *step = &story->steps[s];
-
-		for (size_t i = 0; i < step->effect_count && !(seen & node_bit(step)); i++)
-			if (step->effects[i].head.kind == kind) {
-				raise_weight(step, WEIGHT_CAUSE);
-				seen |= node_bit(step);
-			}
-	}
-}
-
-/* Shows a node's last timers and protocol messages, one of each shape, from the step `first` on. */
-static void weigh_last_steps(const struct story *story, process_id node, size_t first)
-{
-	uint64_t shapes[LAST_STEPS];
+	uint64_t shapes[STEPS_MAX];
 	unsigned count = 0;
 
-	for (size_t s = story->step_count; s-- > first && count < LAST_STEPS;) {
-		struct story_step *step = &story->steps[s];
+	assert(limit <= STEPS_MAX);
+	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
 		unsigned same = 0;
 
-		if (step->node != node || (step->input.head.kind != TRACE_TIMER &&
-					   !story_is_message(&step->input, MESSAGE_PROTOCOL)))
+		if (count == limit)
+			return;
+		if (step->decisive || !(story_node_bit(step) & nodes) ||
+		    !story_step_is(step, classes))
 			continue;
-		shapes[count] = shape_of(step, 0);
-		while (shapes[same] != shapes[count])
+		shapes[count] = step->shape;
+		while (shapes[same] != step->shape)
 			same++;
-		if (same == count)
-			raise_weight(step, WEIGHT_LOSS - (int)count++);
+		if (same == count) {
+			choose(selection, step, importance);
+			count++;
+		}
 	}
 }
 
-static bool has_observation(const struct story_step *step, enum observation what)
+static void choose_last_of_each(struct selection *selection, unsigned classes, uint64_t nodes)
 {
-	for (size_t i = 0; i < step->effect_count; i++)
-		if (trace_observes(&step->effects[i].head, what))
-			return true;
-	return false;
+	STORY_FOR_EACH_BACKWARDS (selection->story, step)
+		if (nodes & story_node_bit(step) && story_step_is(step, classes)) {
+			nodes &= ~story_node_bit(step);
+			choose(selection, step, RELEVANT);
+		}
 }
 
-/* A stuck election begins after the last successful one. Of the earlier steps, only the changes of
- * the voters and each node's last change matter. */
-static void weigh_election(const struct story *story)
-{
-	size_t first = 0;
+/* ---- Rules ----------------------------------------------------------------------------------- */
 
-	for (size_t s = 0; s < story->step_count; s++)
-		if (has_observation(&story->steps[s], SAW_LEADER_ELECTED))
-			first = s;
-	for (struct story_step *step = story->steps; step != story->steps + first; step++)
-		if (step->weight < WEIGHT_LOSS && !has_observation(step, SAW_CONFIG_ACTIVATED) &&
-		    !has_observation(step, SAW_VOTERS_CHANGED))
-			step->weight = 0;
-	for (process_id id = 0; id < story->world->process_count; id++)
-		if (process_lives(&story->world->processes[id]))
-			weigh_last_steps(story, id, first);
+static bool is_about_other_transaction(const struct story *story, const struct action *message)
+{
+	return story->subjects[0].kind == SUBJECT_TRANSACTION && message->subject.kind &&
+	       !story_concern(story, message);
 }
 
-/* Selects the heaviest remaining step, or the latest of several. Returns false if none is left. */
-static bool select_heaviest(struct story *story)
+/* Chooses the last reply that the node has from each peer, and the original of a duplicate. If a
+ * message has led to the decision, only replies of its type and about its subject count. */
+static void choose_quorum(struct selection *selection, struct story_step *decision)
 {
-	struct story_step *best = NULL;
+	const struct story *story = selection->story;
+	const struct action *input = &decision->input;
+	const bool has_type = story_is_message(input, MESSAGE_PROTOCOL);
+	const struct story_step *boot = previous(story, decision, STEP_RESTART);
+	uint64_t counted = 0;
 
-	for (size_t i = 0; i < story->step_count; i++) {
-		struct story_step *step = &story->steps[i];
+	if (!story_step_is(decision, has_type ? STEP_REPLY : STEP_DECIDES) ||
+	    input->head.kind == TRACE_BOOT)
+		return;
+	for (struct story_step *reply = has_type ? decision : previous(story, decision, STEP_REPLY);
+	     reply && (!boot || reply > boot); reply = previous(story, reply, STEP_REPLY)) {
+		const uint64_t peer = (uint64_t)1 << reply->input.head.from;
 
-		if (!step->selected && step->weight >= (best ? best->weight : WEIGHT_LEAST))
-			best = step;
+		if (counted & peer ||
+		    (has_type && (uint8_t)reply->input.variant != (uint8_t)input->variant) ||
+		    (reply != decision && is_about_other_transaction(story, &reply->input)))
+			continue;
+		counted |= reply->duplicate ? 0 : peer;
+		choose(selection, reply, REQUIRED);
 	}
-	if (best)
-		best->selected = true;
-	return best != NULL;
 }
 
-/* In a stuck cluster, the nodes that lag behind count as cited. */
-static uint64_t find_cited_nodes(const struct story *story)
+/* Chooses up to `depth` steps of the chain of messages and syncs that led to the step. */
+static void choose_causes(struct selection *selection, struct story_step *step, unsigned depth)
 {
-	const struct world *world = story->world;
-	uint64_t nodes = 0, applied = 0;
-
-	for (size_t i = 0; i < story->step_count; i++)
-		nodes |= story->steps[i].cited ? node_bit(&story->steps[i]) : 0;
-	for (unsigned id = 0; id < world->process_count; id++)
-		if (world->processes[id].applied > applied)
-			applied = world->processes[id].applied;
-	for (unsigned id = 0; story->stuck && id < world->process_count; id++)
-		nodes |= (uint64_t)(world->processes[id].applied < applied) << id;
-	return nodes;
-}
-
-void story_select_steps(struct story *story)
-{
-	const uint64_t cited_nodes = find_cited_nodes(story);
-
-	weigh_steps(story, cited_nodes);
-	if (story->stuck) {
-		weigh_last_change(story, TRACE_LINE_INSPECTORS);
-		weigh_last_change(story, TRACE_LINE_TIMERS);
+	while (depth && (step = story_cause_of(selection->story, step))) {
+		choose(selection, step, RELEVANT);
+		depth -= step->input.head.kind != TRACE_SYNC &&
+			 !story_is_message(&step->input, MESSAGE_CALL);
 	}
-	weigh_shapes(story, cited_nodes);
-	if (story->lacks_leader && story->step_count)
-		weigh_election(story);
-	for (size_t i = 0; i < story->step_count; i++)
-		if (story->steps[i].cited)
-			weigh_causes(story, &story->steps[i]);
-	for (unsigned shown = 0; shown < STEPS_SHOWN && select_heaviest(story);)
-		shown++;
+}
+
+/* Chooses a restart, its crash, and the handler whose work the crash has cut off or undone. */
+static void choose_restart(struct selection *selection, struct story_step *boot)
+{
+	const struct story *story = selection->story;
+	struct story_step *crash = previous(story, boot, STEP_CRASH);
+	struct story_step *handler = crash ? story_find_step(story, crash->input.head.event,
+							     crash->node)
+					   : NULL;
+	const bool loses = crash && story_step_is(crash, STEP_LOSES_WRITES);
+
+	choose(selection, boot, RELEVANT);
+	if (handler && handler->interrupted)
+		choose(selection, handler, REQUIRED);
+	choose(selection, crash, loses ? RELEVANT : BACKGROUND);
+	if (loses)
+		choose(selection, previous(story, crash, STEP_WRITES), RELEVANT);
+}
+
+/* A node's later steps rest on the state that it has loaded. */
+static void choose_restarts(struct selection *selection, uint64_t nodes)
+{
+	uint64_t active = selection->story->stuck ? nodes : 0;
+
+	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
+		active |= step->decisive ? story_node_bit(step) : 0;
+		if (nodes & active & story_node_bit(step) && story_step_is(step, STEP_RESTART)) {
+			nodes &= ~story_node_bit(step);
+			choose_restart(selection, step);
+		}
+	}
+}
+
+/* A crash has steps of its own, which show it better. */
+static void choose_faults(struct selection *selection, enum importance importance, unsigned limit)
+{
+	struct world *world = selection->story->world;
+
+	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
+		const unsigned number = (unsigned)step->input.argument;
+
+		if (!limit || step->input.head.kind != TRACE_FAULT_BEGIN ||
+		    faults_fault(world, number)->kind == FAULT_CRASH ||
+		    !faults_had_effect(world, number))
+			continue;
+		choose(selection, step, importance);
+		limit--;
+	}
+}
+
+static void choose_ends_of_faults(struct selection *selection)
+{
+	for (unsigned i = 0, count = selection->count; i < count; i++) {
+		const struct action *begin = &selection->chosen[i]->input;
+
+		if (begin->head.kind != TRACE_FAULT_BEGIN)
+			continue;
+		STORY_FOR_EACH (selection->story, step)
+			if (step->input.head.kind == TRACE_FAULT_END &&
+			    step->input.argument == begin->argument &&
+			    step->input.head.time > begin->head.time)
+				choose(selection, step, BACKGROUND);
+	}
+}
+
+/* Chooses the senders of lost messages whose type they never sent to that live node again. */
+static void choose_final_losses(struct selection *selection, uint64_t live)
+{
+	uint64_t types[PROCESSES_MAX][PROCESSES_MAX] = {0};
+	unsigned count = 0;
+
+	STORY_FOR_EACH_BACKWARDS (selection->story, step)
+		STORY_FOR_EACH_EFFECT (step, sent) {
+			if (!story_is_message(sent, MESSAGE_PROTOCOL) ||
+			    !(live >> sent->head.to & 1))
+				continue;
+			uint64_t *later = &types[step->node][sent->head.to];
+			const uint64_t type = (uint64_t)1 << (uint8_t)sent->variant;
+
+			if (sent->head.kind == TRACE_LOST && !(*later & type) &&
+			    live & story_node_bit(step) && count++ < DECISIVE_PER_RULE)
+				choose(selection, step, RELEVANT);
+			*later |= type;
+		}
+}
+
+/* Chooses the last expiry of each timer that a node has not set again. */
+static void choose_final_timeouts(struct selection *selection, uint64_t nodes)
+{
+	uint64_t types[PROCESSES_MAX] = {0};
+	unsigned count = 0;
+
+	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
+		const unsigned type = step->input.head.subtype;
+
+		if (story_step_is(step, STEP_RESTART))
+			nodes &= ~story_node_bit(step);
+		if (step->input.head.kind != TRACE_TIMER || !(nodes & story_node_bit(step)) ||
+		    types[step->node] >> type & 1)
+			continue;
+		types[step->node] |= (uint64_t)1 << type;
+		if (!trace_changes_next_timer(&selection->story->world->processes[step->node], type,
+					      NULL))
+			choose(selection, step,
+			       count++ < DECISIVE_PER_RULE ? RELEVANT : BACKGROUND);
+	}
+}
+
+/* Chooses an election, which may be NULL, with its last voter and its quorum. */
+static void choose_election(struct selection *selection, struct story_step *election)
+{
+	if (!election)
+		return;
+	choose(selection, election, RELEVANT);
+	choose_causes(selection, election, 1);
+	choose_quorum(selection, election);
+}
+
+/* A leader change between two conflicting steps should have carried over the earlier one. */
+static struct story_step *election_between(const struct story_step *first, struct story_step *last)
+{
+	for (; last > first; last--)
+		if (story_step_is(last, STEP_ELECTION))
+			return last;
+	return NULL;
+}
+
+/* The steps chosen so far are the facts, the latest first. */
+static void explain_wrong_step(struct selection *selection)
+{
+	const struct story *story = selection->story;
+	const uint64_t suspects = story->suspects;
+	const unsigned count = selection->count;
+	struct story_step **facts = selection->chosen;
+
+	assert(count > 0);
+	choose_restarts(selection, suspects);
+	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
+	choose_causes(selection, facts[0], 1);
+	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
+	choose_quorum(selection, facts[0]);
+	choose_election(selection, election_between(facts[count - 1], facts[0]));
+	choose_restarts(selection, selection->involved);
+	choose_latest(selection, STEP_ON_SUBJECT, suspects, 2, RELEVANT);
+	choose_last_of_each(selection, STEP_ON_KEY, story_node_bit(facts[0]));
+	for (unsigned i = 1; i < count; i++) {
+		choose_quorum(selection, facts[i]);
+		choose_causes(selection, facts[i], 1);
+	}
+	choose_latest(selection, STEP_OVERRIDDEN, UINT64_MAX, DECISIVE_PER_RULE, REQUIRED);
+	choose_last_of_each(selection, STEP_CHANGES_VOTERS, suspects);
+	choose_faults(selection, RELEVANT, DECISIVE_PER_RULE);
+	choose_latest(selection, STEP_OVERTAKEN | STEP_DELAYED, suspects, 1, RELEVANT);
+	choose_latest(selection, STEP_ON_SUBJECT | STEP_ON_KEY, UINT64_MAX, DECISIVE_PER_RULE,
+		      RELEVANT);
+	choose_restarts(selection, selection->involved);
+	choose_latest(selection, STEP_HEARS_OF_SUBJECT, suspects, DECISIVE_PER_RULE, RELEVANT);
+	for (unsigned i = 0; i < count; i++)
+		choose(selection, previous(story, facts[i], STEP_ELECTION), RELEVANT);
+	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR, suspects);
+	for (unsigned i = 0; i < count; i++)
+		choose_causes(selection, facts[i], CAUSES_FOLLOWED);
+}
+
+/* A stuck node has its state from its last change, and then repeats steps that do not help. */
+static void explain_lack_of_progress(struct selection *selection)
+{
+	const struct story *story = selection->story;
+	uint64_t live = 0;
+
+	for (unsigned id = 0; id < story->world->process_count; id++)
+		live |= (uint64_t)process_lives(&story->world->processes[id]) << id;
+	live &= ~faults_cut_for_ever(story->world);
+	const uint64_t stuck = story->suspects & live ? story->suspects & live : live;
+
+	choose_latest(selection, STEP_PROTOCOL_LOOP, stuck, 2, RELEVANT);
+	choose_latest(selection, STEP_PROTOCOL_LOOP, live, DECISIVE_PER_RULE, RELEVANT);
+	choose_final_timeouts(selection, live);
+	choose_restarts(selection, stuck);
+	choose_latest(selection, STEP_CHANGES_INSPECTOR, stuck, 2, RELEVANT);
+	choose_final_losses(selection, live);
+	choose_latest(selection, STEP_OVERRIDDEN, UINT64_MAX, DECISIVE_PER_RULE, REQUIRED);
+	choose_latest(selection, STEP_ON_SUBJECT, live, DECISIVE_PER_RULE, RELEVANT);
+	choose_restarts(selection, live);
+	choose_latest(selection, STEP_ELECTION, live, 1, RELEVANT);
+	choose_latest(selection, STEP_CHANGES_VOTERS, live, 1, RELEVANT);
+	choose_faults(selection, RELEVANT, DECISIVE_PER_RULE);
+	choose_latest(selection, STEP_REQUEST_LOOP, live, DECISIVE_PER_RULE, RELEVANT);
+	choose_last_of_each(selection, STEP_CHANGES_TIMER, live);
+	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR, live);
+	choose_latest(selection, STEP_PROTOCOL_LOOP, live, STEPS_MAX, RELEVANT);
+	choose_last_of_each(selection, STEP_PROTOCOL, live);
+	for (uint64_t left = story->lacks_leader ? live : 0; left; left &= left - 1)
+		choose_latest(selection, STEP_PROTOCOL, left & -left, DECISIVE_PER_RULE, RELEVANT);
+}
+
+static void choose_background(struct selection *selection)
+{
+	const struct story *story = selection->story;
+
+	choose_faults(selection, BACKGROUND, STEPS_MAX / 4);
+	choose_latest(selection, STEP_ON_SUBJECT | STEP_ON_KEY, UINT64_MAX, STEPS_MAX / 2,
+		      BACKGROUND);
+	choose_ends_of_faults(selection);
+	choose_latest(selection,
+		      STEP_LANDMARK | STEP_ELECTION | STEP_REPLACES_STATE | STEP_CHANGES_VOTERS,
+		      UINT64_MAX, STEPS_MAX, BACKGROUND);
+	STORY_FOR_EACH_BACKWARDS (story, step)
+		if (step->interrupted || story_step_is(step, STEP_OVERRIDDEN))
+			choose(selection, step, REQUIRED);
+	choose_latest(selection, STEP_DELAYED, UINT64_MAX, STEPS_MAX, REQUIRED);
+}
+
+void story_select_steps(struct story *story, unsigned words)
+{
+	struct selection selection = {.story = story, .words = words, .involved = story->suspects};
+
+	STORY_FOR_EACH_BACKWARDS (story, step)
+		if (step->cited)
+			choose(&selection, step, REQUIRED);
+	if (!story->stuck && !selection.count) /* No handler contains a fact. */
+		choose_last_of_each(&selection, UINT_MAX,
+				    story->suspects ? story->suspects : UINT64_MAX);
+	if (story->stuck)
+		explain_lack_of_progress(&selection);
+	else if (selection.count)
+		explain_wrong_step(&selection);
+	choose_background(&selection);
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
 /* The indexes that a node's actions have reached so far. */
@@ -58,9 +59,12 @@ static void limit_range(struct log_marks *marks, struct action *action)
 	const struct trace_head *head = &action->head;
 	struct subject *range = &action->subject;
 
+	if (head->kind == TRACE_BOOT && head->subtype == BOOT_EMPTY)
+		marks->appended = 0;
 	if (range->kind != SUBJECT_INDEX || trace_is_message(head))
 		return;
 	if (head->kind == TRACE_APPEND || trace_observes(head, SAW_APPENDED)) {
+		action->overwrites = head->kind == TRACE_APPEND && range->last <= marks->appended;
 		marks->appended = range->last;
 	} else if (trace_observes(head, SAW_COMMIT_ADVANCED)) {
 		if (marks->committed < range->last)
@@ -114,10 +118,14 @@ static void append_effect(struct story_step *step, struct action effect)
 
 static void free_step(struct story_step *step)
 {
-	while (step->effect_count)
-		free(step->effects[--step->effect_count].text);
+	STORY_FOR_EACH_EFFECT (step, effect) {
+		free(effect->text);
+		free(effect->brief);
+	}
 	free(step->effects);
 	free(step->input.text);
+	free(step->input.brief);
+	json_decref(step->printed);
 	*step = (struct story_step){0};
 }
 
@@ -136,8 +144,14 @@ static void begin_step(struct step_reader *reader, endpoint_t node, const struct
 	free_step(&reader->early);
 	if (line->head.kind == TRACE_BOOT)
 		reader->running |= (uint64_t)1 << node;
-	if (line->head.kind == TRACE_CRASH || line->head.kind == TRACE_EXIT)
+	if (line->head.kind == TRACE_CRASH || line->head.kind == TRACE_EXIT) {
+		struct story_step *handler = story_find_step(story, line->head.event, node);
+
+		if (handler && handler->input.head.time == line->head.time &&
+		    !trace_is_node_fault(&handler->input.head))
+			handler->interrupted = true;
 		reader->running &= ~((uint64_t)1 << node);
+	}
 	story->steps = array_reserve(story->steps, story->step_count, 1, sizeof(step));
 	story->steps[story->step_count++] = step;
 }
@@ -208,6 +222,7 @@ static void read_other_line(struct step_reader *reader, const struct trace_line 
 	case TRACE_VIOLATION:
 		reader->reported |= head->subtype == reader->story->violation->judge;
 		break;
+	case TRACE_PRINT:
 	case TRACE_EXCUSED: break;
 	case TRACE_NOTE:
 		if (head->subtype != TEXT_BLOCKING_SYNC)
@@ -240,6 +255,28 @@ void story_read_steps(struct story *story, FILE *spool)
 		line.head.kind = TRACE_BOOT;
 		line.head.subtype = BOOT_FIRST;
 		begin_step(&reader, line.head.from, &line);
+	}
+}
+
+void story_read_printed(struct story *story, FILE *spool)
+{
+	enum { LINES_KEPT = 10 };
+	struct trace_line line;
+
+	rewind(spool);
+	while (trace_spool_read_detailed(spool, &line)) {
+		if (line.head.kind != TRACE_PRINT)
+			continue;
+		struct story_step *step = story_find_step(story, line.head.event, line.head.from);
+
+		if (!step || !step->cited)
+			continue;
+		if (!step->printed)
+			step->printed = json_array();
+		if (json_array_size(step->printed) == LINES_KEPT)
+			json_array_remove(step->printed, 0);
+		json_array_append_new(step->printed,
+				      result_json_text(line.description + line.text_start));
 	}
 }
 

@@ -13,7 +13,11 @@
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
-enum { SUBJECTS_SHOWN = 4 };
+enum { SUBJECTS_SHOWN = 4, BRIEF_PRINTED_LINES = 3 };
+
+/* No step becomes decisive after the violation and the decisive steps have this many words. A whole
+ * report then has about 250. */
+enum { BRIEF_WORDS = 180 };
 
 /* Returns the text as a JSON string, and frees it. */
 static json_t *take_text(struct text *text)
@@ -69,12 +73,20 @@ static json_t *steps_json(const struct story *story)
 
 		if (!step->selected)
 			continue;
-		story_describe_step(story, step, &text);
-		json_array_append_new(list, json_pack("{s:I, s:I, s:o, s:b, s:o}", "event",
-						      (json_int_t)step->input.head.event, "time",
-						      (json_int_t)step->input.head.time, "node",
-						      node_json(step->node), "cited", step->cited,
-						      "text", take_text(&text)));
+		story_describe_step(story, step, STORY_FULL, &text);
+		json_t *item = json_pack("{s:I, s:I, s:o, s:b, s:o, s:O*}", "event",
+					 (json_int_t)step->input.head.event, "time",
+					 (json_int_t)step->input.head.time, "node",
+					 node_json(step->node), "cited", step->cited, "text",
+					 take_text(&text), "printed", step->printed);
+
+		if (step->printed && step->input.request)
+			put(item, "request", json_sprintf("%" PRIu64, step->input.request));
+		if (step->decisive) {
+			story_describe_step(story, step, STORY_BRIEF, &text);
+			put(item, "brief", take_text(&text));
+		}
+		json_array_append_new(list, item);
 	}
 	return list;
 }
@@ -85,9 +97,13 @@ static json_t *waits_json(const struct story *story)
 	struct text text = {0};
 
 	for (process_id id = 0; id < story->world->process_count; id++) {
-		story_describe_wait(story, id, &text);
-		json_array_append_new(list, json_pack("{s:o, s:o}", "node", node_json(id), "text",
-						      take_text(&text)));
+		struct text brief = {0};
+
+		story_describe_wait(story, id, STORY_FULL, &text);
+		story_describe_wait(story, id, STORY_BRIEF, &brief);
+		json_array_append_new(list,
+				      json_pack("{s:o, s:o, s:o}", "node", node_json(id), "text",
+						take_text(&text), "brief", take_text(&brief)));
 	}
 	return list;
 }
@@ -130,6 +146,37 @@ static bool lacks_leader(struct world *world, const struct group *group)
 	return role->values[leader] != NULL;
 }
 
+/* Returns a new sentence if a correct protocol can fail in this way, or else null. */
+static json_t *hint_json(const struct story *story)
+{
+	const unsigned rule = story->violation->rule_id;
+	const process_id accused = story->violation->process;
+
+	if ((rule == RULE_MESSAGE_TERM_AHEAD || rule == RULE_LOG_TERM_AHEAD) &&
+	    world_process(story->world, accused)->boots > 1)
+		return json_sprintf("n%d may have loaded a term that it never reported. Report "
+				    "term_entered before storing a term, or again at boot.",
+				    accused + 1);
+	for (process_id id = 0; rule == RULE_NO_PROGRESS && id < story->world->process_count; id++)
+		if (process_lives(world_process(story->world, id)) &&
+		    story_loses_replies(story, id))
+			return json_sprintf(
+				"n%d can send but not receive. If such a leader blocks progress by "
+				"design, declare stalls_in_partial_partitions.",
+				id + 1);
+	return json_null();
+}
+
+static unsigned words_for_steps(const struct story *story)
+{
+	const unsigned used = story_count_words(story->violation->sentence) +
+			      story_count_words(story->guard ? story->guard->sentence : NULL);
+
+	if (story->stuck) /* Its loop takes many words, and the cause comes before the loop. */
+		return BRIEF_WORDS;
+	return used < BRIEF_WORDS ? BRIEF_WORDS - used : 0;
+}
+
 json_t *story_of_run(struct world *world, const struct scenario *scenario,
 		     const struct run_result *result, FILE *spool)
 {
@@ -139,6 +186,7 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	const struct violation *violation = violated ? &result->check.first : &no_violation;
 	const struct linearizability *history = &result->linearizability;
 	struct story story = {.world = world,
+			      .scenario = scenario,
 			      .violation = violation,
 			      .stuck = !violated || rule_table[violation->rule_id].is_liveness};
 
@@ -151,8 +199,13 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	story.guard = earlier_guard(&story);
 	story_read_steps(&story, spool);
 	story_find_subjects(&story, history);
-	if (is_visible)
-		story_select_steps(&story);
+	if (is_visible) {
+		story_link_steps(&story);
+		story_classify_steps(&story);
+		story_select_steps(&story, words_for_steps(&story));
+	}
+	if (is_visible && violation->judge != JUDGE_NOT_DETERMINISTIC)
+		story_read_printed(&story, spool);
 	json_t *object = json_object();
 
 	put_text(object, "broken_guard", story.guard ? story.guard->sentence : NULL);
@@ -162,16 +215,19 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	put(object, "subjects", is_visible ? subjects_json(&story) : json_array());
 	put(object, "waits", story.stuck && is_visible ? waits_json(&story) : json_array());
 	put(object, "steps", steps_json(&story));
+	put(object, "hint", is_visible ? hint_json(&story) : json_null());
 	story_free_steps(&story);
 	return object;
 }
 
-bool story_replaces_excerpt(const json_t *story, const struct check_result *check)
+bool story_replaces_excerpt(const json_t *story, const struct scenario *scenario,
+			    const struct check_result *check)
 {
 	const enum judge checker = check->first.judge;
 
 	if (check->violated &&
-	    (checker == JUDGE_PROTOCOL_CRASHED || checker == JUDGE_NOT_DETERMINISTIC))
+	    ((checker == JUDGE_PROTOCOL_CRASHED && !scenario->traits.out_of_process) ||
+	     checker == JUDGE_NOT_DETERMINISTIC))
 		return false;
 	return json_array_size(json_object_get(story, "steps")) > 0;
 }
@@ -221,13 +277,66 @@ static void print_subject(struct story_printer *printer, const json_t *subject)
 	}
 }
 
-void story_print(FILE *out, const json_t *story, const char *margin, bool from_zero)
+static void print_printed(struct story_printer *printer, const json_t *step,
+			  enum story_length length)
+{
+	const json_t *lines = json_object_get(step, "printed");
+	const size_t count = json_array_size(lines);
+	const size_t first = length == STORY_BRIEF && count > BRIEF_PRINTED_LINES
+				     ? count - BRIEF_PRINTED_LINES
+				     : 0;
+
+	for (size_t i = first; i < count; i++) {
+		const char *line = json_string_value(json_array_get(lines, i));
+
+		text_add(&printer->line, "|       printed");
+		if (i == first && json_get_text(step, "request"))
+			text_add(&printer->line, " (request ID %s)",
+				 json_get_text(step, "request"));
+		text_add(&printer->line, ": %s", line ? line : "");
+		flush_line(printer, 10);
+	}
+}
+
+static void print_steps(struct story_printer *printer, const json_t *steps,
+			enum story_length length)
+{
+	char time[TIME_TEXT_MAX];
+	const json_t *step;
+	size_t i;
+
+	if (json_array_size(steps))
+		fprintf(printer->out, "%s%s:\n", printer->margin,
+			length == STORY_BRIEF ? "decisive steps (> marks facts)"
+					      : "steps that led to it (#event, input => effects; > "
+						"marks the violation's facts)");
+	json_array_foreach(steps, i, step)
+	{
+		const char *text = json_get_text(step, length == STORY_BRIEF ? "brief" : "text");
+
+		if (!text)
+			continue;
+		text_add(&printer->line, "%c #%-4lld ",
+			 json_is_true(json_object_get(step, "cited")) ? '>' : '|',
+			 json_get_integer(step, "event"));
+		if (length == STORY_FULL)
+			text_add(&printer->line, "%s ",
+				 time_text(json_get_integer(step, "time"), time));
+		text_add(&printer->line, "%s %s", json_get_text_or(step, "node", "--"), text);
+		flush_line(printer, 10);
+		print_printed(printer, step, length);
+	}
+}
+
+void story_print(FILE *out, const json_t *story, enum story_length length, const char *margin,
+		 bool from_zero)
 {
 	struct story_printer printer = {out, margin, from_zero, {0}};
-	char time[TIME_TEXT_MAX];
 	const json_t *item;
 	size_t i;
 
+	if (!json_object_get(story, "hint")) /* Release 1.7.0 saved no brief form. */
+		length = STORY_FULL;
 	if (json_get_text(story, "broken_guard")) {
 		text_add(&printer.line, "earlier broken guard: %s",
 			 json_get_text(story, "broken_guard"));
@@ -240,28 +349,22 @@ void story_print(FILE *out, const json_t *story, const char *margin, bool from_z
 		flush_line(&printer, 2);
 	}
 	json_array_foreach(json_object_get(story, "subjects"), i, item)
-		print_subject(&printer, item);
+	{
+		if (length == STORY_FULL)
+			print_subject(&printer, item);
+	}
 	json_array_foreach(json_object_get(story, "waits"), i, item)
 	{
 		if (!i)
 			fprintf(out, "%snodes at the end:\n", margin);
 		text_add(&printer.line, "| %s %s", json_get_text_or(item, "node", ""),
-			 json_get_text_or(item, "text", ""));
+			 json_get_text_or(item, length == STORY_BRIEF ? "brief" : "text", ""));
 		flush_line(&printer, 5);
 	}
-	json_array_foreach(json_object_get(story, "steps"), i, item)
-	{
-		if (!i)
-			fprintf(out,
-				"%ssteps that led to it (#event, input => effects; > marks the "
-				"violation's facts):\n",
-				margin);
-		text_add(&printer.line, "%c #%-4lld %s %s %s",
-			 json_is_true(json_object_get(item, "cited")) ? '>' : '|',
-			 json_get_integer(item, "event"),
-			 time_text(json_get_integer(item, "time"), time),
-			 json_get_text_or(item, "node", "--"), json_get_text_or(item, "text", ""));
-		flush_line(&printer, 10);
+	print_steps(&printer, json_object_get(story, "steps"), length);
+	if (json_get_text(story, "hint")) {
+		text_add(&printer.line, "hint: %s", json_get_text(story, "hint"));
+		flush_line(&printer, 2);
 	}
 	free(printer.line.bytes);
 }

@@ -10,17 +10,22 @@
 
 #include "sim/run/stall.h"
 
+/* The brief form has only the decisive steps, in fewer words. */
+enum story_length { STORY_BRIEF, STORY_FULL };
+
 /* Returns a new object for the member `story` of verdict.json, or NULL if the run has neither a
  * violation nor reached its event limit. `world` has just finished the run that wrote `spool`. */
 json_t *story_of_run(struct world *world, const struct scenario *scenario,
 		     const struct run_result *result, FILE *spool);
 
 /* Returns true if the story, which may be NULL, makes an excerpt of the trace redundant.
- * The steps of a black box are unknown, and a crash is better explained by its stack. */
-bool story_replaces_excerpt(const json_t *story, const struct check_result *check);
+ * The steps of a black box are unknown, and a crash of C code is better explained by its stack. */
+bool story_replaces_excerpt(const json_t *story, const struct scenario *scenario,
+			    const struct check_result *check);
 
 /* Prints the story, which may be NULL, in lines of at most TEXT_COLUMNS. Each starts with `margin`.
  * For `from_zero`, see sim/base/node_names.h. */
-void story_print(FILE *out, const json_t *story, const char *margin, bool from_zero);
+void story_print(FILE *out, const json_t *story, enum story_length length, const char *margin,
+		 bool from_zero);
 
 #endif

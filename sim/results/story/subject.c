@@ -152,7 +152,7 @@ static void add_first_unapplied(struct story *story)
 		add_item(story, SUBJECT_INDEX, least + 1);
 }
 
-/* Cites the last step that received the request, and the step that broke a guard. */
+/* Cites the last step that received the request, and the steps that broke a guard. */
 static void cite_other_steps(struct story *story)
 {
 	const request_id request = story->violation->request;
@@ -163,9 +163,37 @@ static void cite_other_steps(struct story *story)
 			story->steps[i].cited = true;
 			break;
 		}
+	for (unsigned i = 0; guard && i < guard->fact_count; i++)
+		cite_fact(story, &guard->fact[i].fact);
 	if (guard)
 		cite_fact(story, &(struct fact){.event = (uint32_t)guard->event,
 						.process = guard->process});
+}
+
+/* If the accused node last booted without some entries, the first of them is the subject. */
+static void cite_log_gap(struct story *story)
+{
+	STORY_FOR_EACH_BACKWARDS (story, step) {
+		struct subject gap = step->input.subject;
+
+		if (step->node != story->violation->process || step->input.head.kind != TRACE_BOOT)
+			continue;
+		gap.last = gap.first;
+		step->cited = gap.kind != SUBJECT_NONE;
+		add_subject(story, gap);
+		return;
+	}
+}
+
+/* A violation without a node or a fact may have been caused by a response as it arrived. */
+static void cite_last_response(struct story *story)
+{
+	STORY_FOR_EACH (story, step)
+		STORY_FOR_EACH_EFFECT (step, effect)
+			if (story_is_message(effect, MESSAGE_ANSWER) &&
+			    effect->head.event == story->last_event)
+				cite_fact(story, &(struct fact){.event = story->last_event,
+								.process = (process_id)step->node});
 }
 
 void story_find_subjects(struct story *story, const struct linearizability *history)
@@ -176,11 +204,14 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 		add_item(story, SUBJECT_KEY, history->key);
 	add_item(story, SUBJECT_REQUEST, violation->request);
 	if (!story->stuck && violation->process != NO_PROCESS) {
+		cite_log_gap(story);
 		add_subject(story, story->rejected);
 		if (!violation->fact_count)
 			cite_fact(story, &(struct fact){.event = story->last_event,
 							.process = violation->process});
 	}
+	if (!story->stuck && violation->process == NO_PROCESS && !violation->fact_count)
+		cite_last_response(story);
 	for (unsigned i = violation->fact_count; i-- > 0;)
 		cite_fact(story, &violation->fact[i].fact);
 	if (story->stuck && !story->lacks_leader && !story->subject_count)

@@ -204,8 +204,8 @@ static void print_account(struct theatre *theatre, const struct run_result *resu
 	struct world *world = theatre_world(theatre);
 	json_t *story = story_of_run(world, theatre_scenario(theatre), result, spool);
 
-	if (story_replaces_excerpt(story, &result->check))
-		story_print(out, story, STORY_COMMENT, false);
+	if (story_replaces_excerpt(story, theatre_scenario(theatre), &result->check))
+		story_print(out, story, STORY_FULL, STORY_COMMENT, false);
 	else
 		print_timeline(world, &result->check.first, spool, out, sentence);
 	json_decref(story);
@@ -226,6 +226,7 @@ static void run_and_print(const struct scenario *scenario, struct run_options op
 	struct trace_spool spool;
 
 	trace_spool_begin(&spool, file);
+	spool.omits_printed = true; /* A saved finding must not depend on them. */
 	options.trace_sinks = &spool.sink;
 	run_scenario(theatre, scenario, &options, result);
 	trace_spool_end(&spool, result->check.verdict[JUDGE_PROTOCOL_CRASHED] == VIOLATED

@@ -7,6 +7,8 @@
 #include "sim/results/story/internal.h"
 #include "sim/world/trace/decode.h"
 
+enum { SILENCE_LEAST = 3 /* messages */ };
+
 static void describe_state(struct process *node, struct text *text)
 {
 	struct text_stream stream;
@@ -22,7 +24,7 @@ static void describe_state(struct process *node, struct text *text)
 	free(inspectors);
 }
 
-static void describe_timers(const struct process *node, struct text *text)
+static void describe_timers(const struct process *node, enum story_length length, struct text *text)
 {
 	const struct timer_type *types = node->protocol->timers;
 	char due[TIME_TEXT_MAX];
@@ -38,8 +40,10 @@ static void describe_timers(const struct process *node, struct text *text)
 			text_add(text, "%s %s", count++ ? "," : "; waits for timer", types[i].name);
 			if (timer->key)
 				text_add(text, "[%" PRIu64 "]", timer->key);
-			text_add(text, " (set in #%" PRIu32 ", due from %s)", timer->armed_in,
-				 time_text(decode_timer_due(node, timer), due));
+			if (length == STORY_FULL)
+				text_add(text, " (set in #%" PRIu32 ", due from %s)",
+					 timer->armed_in,
+					 time_text(decode_timer_due(node, timer), due));
 		}
 		if (keys > TIMER_KEYS_SHOWN)
 			text_add(text, " and %u more", keys - TIMER_KEYS_SHOWN);
@@ -52,6 +56,7 @@ static void describe_timers(const struct process *node, struct text *text)
 struct unanswered {
 	const struct action *last;
 	unsigned count, lost;
+	unsigned lost_replies; /* At most one for each message that was not lost. */
 	uint32_t since;
 };
 
@@ -76,34 +81,79 @@ static void count_unanswered(const struct story_step *step, struct unanswered pe
 	}
 }
 
-static void describe_peers(const struct story *story, process_id node, struct text *text)
+static void count_lost_replies(const struct story_step *step, process_id node,
+			       struct unanswered *peer)
 {
-	enum { SILENCE_LEAST = 3 /* messages */ };
-	struct unanswered peers[PROCESSES_MAX] = {0};
+	STORY_FOR_EACH_EFFECT (step, sent)
+		if (story_is_message(sent, MESSAGE_PROTOCOL) && sent->head.to == node &&
+		    (sent->head.kind == TRACE_LOST || sent->head.kind == TRACE_CORRUPT) &&
+		    step->input.head.kind != TRACE_TIMER &&
+		    peer->lost + peer->lost_replies < peer->count)
+			peer->lost_replies++;
+}
+
+/* Fills `peers`, which starts as zeros. Returns the node's last protocol input, or NULL. */
+static const struct action *find_unanswered(const struct story *story, process_id node,
+					    struct unanswered peers[PROCESSES_MAX])
+{
 	const struct action *heard = NULL;
 
-	for (size_t i = 0; i < story->step_count; i++) {
-		const struct story_step *step = &story->steps[i];
-
+	STORY_FOR_EACH (story, step) {
 		/* A reply to an older message may be among the events that were not read. */
-		if (step->node != node ||
+		if (step->node == ENDPOINTS ||
 		    story->last_event - step->input.head.event >= STORY_WINDOW)
 			continue;
+		if (step->node != node) {
+			count_lost_replies(step, node, &peers[step->node]);
+			continue;
+		}
 		count_unanswered(step, peers);
 		if (story_is_message(&step->input, MESSAGE_PROTOCOL))
 			heard = &step->input;
 	}
+	return heard;
+}
+
+bool story_loses_replies(const struct story *story, process_id node)
+{
+	struct unanswered peers[PROCESSES_MAX] = {0};
+
+	find_unanswered(story, node, peers);
+	for (unsigned id = 0; id < story->world->process_count; id++)
+		if (peers[id].lost_replies >= SILENCE_LEAST)
+			return true;
+	return false;
+}
+
+static void describe_peers(const struct story *story, process_id node, enum story_length length,
+			   struct text *text)
+{
+	struct unanswered peers[PROCESSES_MAX] = {0};
+	const struct action *heard = find_unanswered(story, node, peers);
+	uint64_t unreachable = 0;
+	char names[SET_TEXT_MAX];
+
 	for (unsigned id = 0; id < story->world->process_count; id++) {
 		const struct unanswered *peer = &peers[id];
 
-		if (peer->count >= SILENCE_LEAST)
-			text_add(text,
-				 "; waits for n%u: no reply to %u messages (%.*s) since #%" PRIu32
-				 ", %u lost",
-				 id + 1, peer->count, story_type_length(peer->last),
-				 peer->last->text, peer->since, peer->lost);
+		if (peer->count < SILENCE_LEAST)
+			continue;
+		if (length == STORY_BRIEF && peer->lost > peer->count / 2) {
+			unreachable |= (uint64_t)1 << id;
+			continue;
+		}
+		text_add(text, "; waits for n%u: %s %u messages (%.*s) since #%" PRIu32, id + 1,
+			 peer->lost_replies ? "sent" : "no reply to", peer->count,
+			 story_type_length(peer->last), peer->last->text, peer->since);
+		if (peer->lost || !peer->lost_replies)
+			text_add(text, ", %u lost", peer->lost);
+		if (peer->lost_replies)
+			text_add(text, ", %u %s lost", peer->lost_replies,
+				 peer->lost_replies == 1 ? "reply" : "replies");
 	}
-	if (heard)
+	if (unreachable)
+		text_add(text, "; its messages to %s were lost", set_text(unreachable, names));
+	if (heard && length == STORY_FULL)
 		text_add(text, "; last received %.*s from n%d in #%" PRIu32,
 			 story_type_length(heard), heard->text, heard->head.from + 1,
 			 heard->head.event);
@@ -125,7 +175,8 @@ static void count_doubt(void *context, const struct told_doubt *doubt)
 		open->oldest = *doubt;
 }
 
-void story_describe_wait(const struct story *story, process_id id, struct text *text)
+void story_describe_wait(const struct story *story, process_id id, enum story_length length,
+			 struct text *text)
 {
 	struct process *node = world_process(story->world, id);
 	struct open_doubts doubts = {.node = id};
@@ -134,7 +185,7 @@ void story_describe_wait(const struct story *story, process_id id, struct text *
 	if (!process_lives(node))
 		return;
 	describe_state(node, text);
-	describe_timers(node, text);
+	describe_timers(node, length, text);
 	if (node->disk.syncing)
 		text_add(text, "; waits for its disk to sync the writes of #%" PRIu32,
 			 node->disk.syncing_by);
@@ -145,5 +196,5 @@ void story_describe_wait(const struct story *story, process_id id, struct text *
 			 " (voted in #%" PRIu32 ")",
 			 doubts.count, plural(doubts.count), doubts.oldest.txn,
 			 doubts.oldest.voted.event);
-	describe_peers(story, id, text);
+	describe_peers(story, id, length, text);
 }

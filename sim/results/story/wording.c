@@ -13,6 +13,30 @@ int story_type_length(const struct action *message)
 	return (int)strcspn(message->text, " ");
 }
 
+unsigned story_count_words(const char *text)
+{
+	unsigned count = 0;
+
+	for (const char *at = text; at && *at; at++)
+		count += *at != ' ' && (at == text || at[-1] == ' ');
+	return count;
+}
+
+static void describe_delay(const struct story *story, const struct story_step *step,
+			   struct text *text)
+{
+	const struct story_step *sender = story_cause_of(story, step);
+	char time[TIME_TEXT_MAX];
+
+	if (step->duplicate)
+		text_add(text, " (duplicate)");
+	else if ((step->delay || step->overtaken) && sender)
+		text_add(text, " (%stook %s)", step->overtaken ? "reordered, " : "",
+			 time_text(step->input.head.time - sender->input.head.time, time));
+	else if (step->delay)
+		text_add(text, " (delayed)");
+}
+
 static bool are_alike(const struct action *a, const struct action *b)
 {
 	if (a->head.subtype != b->head.subtype || a->variant != b->variant)
@@ -37,6 +61,7 @@ static void describe_input(const struct story *story, const struct story_step *s
 			 endpoint_name(input->head.from, sender));
 		if (input->head.from < PROCESSES_MAX && input->head.cause)
 			text_add(text, " #%" PRIu32, input->head.cause);
+		describe_delay(story, step, text);
 	} else if (input->head.kind == TRACE_TIMER && input->argument) {
 		text_add(text, "%s[%" PRIu64 "]", input->text, input->argument);
 	} else {
@@ -47,7 +72,8 @@ static void describe_input(const struct story *story, const struct story_step *s
 /* Describes all protocol messages of the step that are like `first`. The fields are omitted for a
  * broadcast, and if the receiver's step shows them. */
 static void describe_sending(const struct story *story, const struct story_step *step,
-			     const struct action *first, struct text *text)
+			     const struct action *first, enum story_length length,
+			     struct text *text)
 {
 	const struct story_step *arrival = story_find_step(story, first->head.event,
 							   first->head.to);
@@ -60,7 +86,7 @@ static void describe_sending(const struct story *story, const struct story_step 
 			reached |= (uint64_t)(sent->head.kind != TRACE_LOST) << sent->head.to;
 		}
 	if (count_bits(receivers) > 1 || first->head.kind == TRACE_LOST ||
-	    (arrival && arrival->selected))
+	    (arrival && (length == STORY_BRIEF ? arrival->decisive : arrival->selected)))
 		text_add(text, "sent %.*s", story_type_length(first), first->text);
 	else
 		text_add(text, "sent %s", first->text);
@@ -71,17 +97,48 @@ static void describe_sending(const struct story *story, const struct story_step 
 	}
 }
 
+/* The brief form has one range, such as "applied 3..7", for all such effects of a step. */
+static bool is_part_of_range(const struct action *effect, enum story_length length)
+{
+	return length == STORY_BRIEF && effect->brief &&
+	       (effect->head.kind == TRACE_APPEND || effect->head.kind == TRACE_APPLY);
+}
+
+/* A single command that the violation cites keeps its text. */
+static void describe_range(const struct story *story, const struct story_step *step,
+			   const struct action *first, struct text *text)
+{
+	const struct action *last = first;
+
+	STORY_FOR_EACH_EFFECT (step, effect)
+		if (are_alike(effect, first) && effect->brief)
+			last = effect;
+	if (last != first)
+		text_add(text, "%s..%s", first->brief, strrchr(last->brief, ' ') + 1);
+	else if (first->head.kind == TRACE_APPLY && step->cited && story_concern(story, first))
+		text_add(text, "%s", first->text);
+	else
+		text_add(text, "%s", first->brief);
+}
+
 static void describe_effect(const struct story *story, const struct story_step *step,
-			    const struct action *effect, struct text *text)
+			    const struct action *effect, enum story_length length,
+			    struct text *text)
 {
 	if (story_is_message(effect, MESSAGE_PROTOCOL))
-		describe_sending(story, step, effect, text);
+		describe_sending(story, step, effect, length, text);
 	else if (trace_is_message(&effect->head))
 		text_add(text, "sent %s", effect->text);
-	else if (effect->head.event != step->input.head.event && step->cited)
-		text_add(text, "%s (durable in #%" PRIu32 ")", effect->text, effect->head.event);
+	else if (is_part_of_range(effect, length))
+		describe_range(story, step, effect, text);
 	else
-		text_add(text, "%s", effect->text);
+		text_add(text, "%s",
+			 length == STORY_BRIEF && effect->brief ? effect->brief : effect->text);
+	if (effect->overwrites)
+		text_add(text, " (overwriting)");
+	if (!trace_is_message(&effect->head) && effect->head.event != step->input.head.event &&
+	    step->cited)
+		text_add(text, " (durable in #%" PRIu32 ")", effect->head.event);
 }
 
 /* Returns true if the next effect says the same or more. */
@@ -107,14 +164,15 @@ static bool is_minor(const struct story *story, const struct story_step *step,
 		return !story->stuck;
 	if (head->kind == TRACE_WRITE && head->subtype == TRACE_SNAPSHOT_STAGE)
 		return true;
-	if (step->cited || head->kind != TRACE_OBSERVATION)
+	if ((step->cited && story->subjects[0].kind != SUBJECT_KEY) ||
+	    head->kind != TRACE_OBSERVATION)
 		return false;
 	return observation_is_evidence(head->subtype) &&
 	       !(effect->verb[0] && story_concern(story, effect));
 }
 
 void story_describe_step(const struct story *story, const struct story_step *step,
-			 struct text *text)
+			 enum story_length length, struct text *text)
 {
 	unsigned shown = 0, omitted = 0;
 	const char *state = NULL;
@@ -123,29 +181,41 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 	describe_input(story, step, text);
 	for (size_t i = 0; i < step->effect_count; i++) {
 		const struct action *effect = &step->effects[i];
-		const bool is_send = story_is_message(effect, MESSAGE_PROTOCOL);
+		const bool is_merged = story_is_message(effect, MESSAGE_PROTOCOL) ||
+				       is_part_of_range(effect, length);
+		const unsigned like_shown = length == STORY_BRIEF &&
+							    effect->head.kind != TRACE_WRITE
+						    ? 1
+						    : LIKE_EFFECTS_SHOWN;
 		unsigned earlier = 0;
 
 		if (effect->head.kind == TRACE_LINE_INSPECTORS) {
 			state = effect->text;
 			continue;
 		}
-		for (size_t k = 0; k < i && earlier < LIKE_EFFECTS_SHOWN; k++)
-			earlier += are_alike(effect, &step->effects[k]);
-		if (is_minor(story, step, effect) || (is_send && earlier))
+		for (size_t k = 0; k < i && earlier < like_shown; k++)
+			earlier += are_alike(effect, &step->effects[k]) &&
+				   !is_minor(story, step, &step->effects[k]);
+		if (is_minor(story, step, effect) || (is_merged && earlier))
 			continue;
-		if ((earlier == LIKE_EFFECTS_SHOWN || shown >= EFFECTS_SHOWN) &&
+		const bool is_aside = length == STORY_BRIEF && !is_merged &&
+				      effect->subject.kind == SUBJECT_TRANSACTION &&
+				      story->subjects[0].kind == SUBJECT_TRANSACTION;
+
+		if ((is_aside || earlier == like_shown || shown >= EFFECTS_SHOWN) &&
 		    !story_concern(story, effect)) {
 			omitted++;
 			continue;
 		}
 		text_add(text, "%s", shown++ ? "; " : " => ");
-		describe_effect(story, step, effect, text);
+		describe_effect(story, step, effect, length, text);
 	}
 	if (omitted)
 		text_add(text, "; %u more", omitted);
 	if (state)
 		text_add(text, "%s now %s", shown++ ? ";" : " =>", state);
+	if (step->interrupted)
+		text_add(text, "%s CRASHED", shown++ ? ";" : " =>");
 	if (!shown && step->input.head.kind == TRACE_DELIVER && !step->ignored &&
 	    step->input.head.event < story->last_event)
 		text_add(text, " => no immediate effect");

@@ -142,6 +142,20 @@ static uint64_t message_variant(const struct world *world, const struct env_mess
 	return (uint64_t)flags << 8 | message->type;
 }
 
+/* A protocol without snapshots keeps the state of its discarded entries elsewhere. */
+static void find_log_gap(struct world *world, const struct disk *disk, struct trace_line *boot)
+{
+	const struct snapshot_block *snapshot = disk->snapshot
+							? arena_at(&world->arena, disk->snapshot)
+							: NULL;
+	const uint64_t next = snapshot ? snapshot->index + 1 : 1;
+
+	if ((snapshot || world->snapshot_bytes) && next < disk->log_first) {
+		boot->arguments[1] = next;
+		boot->arguments[2] = disk->log_first - 1;
+	}
+}
+
 static void copy_typed_fields(struct world *world, const struct trace_entry *entry,
 			      struct trace_line *line)
 {
@@ -150,6 +164,10 @@ static void copy_typed_fields(struct world *world, const struct trace_entry *ent
 	line->arguments[0] = head->kind == TRACE_WRITE ? entry->write.key : entry->number;
 	if (trace_is_message(head)) {
 		line->request = decode_request_id(entry->message);
+		if (head->subtype == MESSAGE_PROTOCOL || head->subtype == MESSAGE_REQUEST)
+			line->arguments[1] = link_address(0, head->from, head->to,
+							  message_sort(entry->message),
+							  entry->message->ordinal);
 		line->random_loss = is_random_loss(world, entry);
 		if (head->subtype == MESSAGE_PROTOCOL)
 			line->variant = message_variant(world, entry->message);
@@ -160,7 +178,10 @@ static void copy_typed_fields(struct world *world, const struct trace_entry *ent
 		line->request = entry->command->request;
 		line->arguments[0] = entry->command->index;
 		line->arguments[1] = entry->command->term;
+	} else if (head->kind == TRACE_BOOT) {
+		find_log_gap(world, &world->processes[head->from].disk, line);
 	} else if (head->kind == TRACE_OBSERVATION) {
+		line->digest = entry->number;
 		memcpy(line->arguments, entry->arguments, sizeof(line->arguments));
 	} else if (head->kind == TRACE_FAULT_BEGIN || head->kind == TRACE_FAULT_END) {
 		line->fault = (unsigned)entry->number;
@@ -179,7 +200,8 @@ static struct trace_line spool_line_of(struct trace_spool *spool, struct world *
 	if (error_of(&line))
 		fprintf(spool->formatter, ": %s", error_of(&line));
 	take_description(spool, &line);
-	if (entry->head.kind == TRACE_NOTE || entry->head.kind == TRACE_FAULT_BEGIN)
+	if (entry->head.kind == TRACE_NOTE || entry->head.kind == TRACE_PRINT ||
+	    entry->head.kind == TRACE_FAULT_BEGIN)
 		line.text_start = (uint16_t)(spool->length -
 					     (entry->text ? strlen(entry->text) : 0));
 	return line;
@@ -192,10 +214,14 @@ static void write_line(struct trace_sink *sink, struct world *world,
 	const struct trace_head *head = &entry->head;
 	const endpoint_t node = head->kind == TRACE_DELIVER ? head->to : head->from;
 
-	if (head->kind == TRACE_PRINT) /* Reports are saved, and a printed line may not repeat. */
+	if (head->kind == TRACE_PRINT && spool->omits_printed)
 		return;
 	struct trace_line line = spool_line_of(spool, world, entry);
 
+	if (head->kind == TRACE_PRINT) { /* It is no reaction, so a held delivery keeps waiting. */
+		store(spool, &line);
+		return;
+	}
 	if (!trace_is_command(head))
 		line.position = ++spool->count;
 	if (node < PROCESSES_MAX && !world->setup->traits.black_box)

@@ -33,8 +33,10 @@ struct trace_line {
 	unsigned fault;     /* The number of a fault that begins or ends. */
 	struct topic topic;
 	/* Those of an observation; a command's index and term; a write's key; the applied index of
-	 * a response; or else the entry's number. */
+	 * a response; or else the entry's number. The second of a message is its link_address().
+	 * The last two of a boot are the first and last index missing between snapshot and log. */
 	uint64_t arguments[3];
+	uint64_t digest;  /* Of an observed value. */
 	uint64_t variant; /* Of a protocol message: its type in the lowest byte, then its flags. */
 	uint8_t reaction; /* enum trace_reaction */
 	uint16_t length;  /* Of the description, in bytes. */
@@ -57,6 +59,8 @@ struct trace_spool {
 	uint64_t active;          /* The set of nodes that have acted in the current event. */
 	struct node_sample samples[PROCESSES_MAX];
 	bool inspector_failed;
+	bool omits_printed; /* The caller may set it. Printed lines can differ between repetitions.
+			     */
 };
 
 /* Prepares `spool->sink` to write to `file`. The caller closes the file and checks it for errors.
@@ -77,7 +81,8 @@ FILE *trace_spool_open(const char *path);
 
 /* Reads the next line. Returns false at the end of the file. */
 bool trace_spool_read(FILE *file, struct trace_line *line);
-/* Also reads the details, which only a story needs: commands, changes and messages in flight. */
+/* Also reads the details, which only a story needs: commands, changes, printed lines and messages
+ * in flight. */
 bool trace_spool_read_detailed(FILE *file, struct trace_line *line);
 
 /* Prints the description as one line of UTF-8 that is valid in JSON and YAML. Other bytes, which a

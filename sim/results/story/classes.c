@@ -1,0 +1,130 @@
+/* Sorts the steps into the classes to which the rules of selection.c refer. */
+#include "sim/results/story/internal.h"
+
+/* A promise for all slots is part of an election. */
+static bool affects_subject(const struct story *story, const struct action *effect)
+{
+	const struct subject *subject = effect->verb[0] ? story_concern(story, effect) : NULL;
+
+	if (!subject || effect->head.kind == TRACE_LINE_DURABLE ||
+	    effect->subject.last == UINT64_MAX)
+		return false;
+	return subject->kind != SUBJECT_KEY;
+}
+
+static bool acts_on_subject(const struct story *story, const struct story_step *step)
+{
+	STORY_FOR_EACH_EFFECT (step, effect) {
+		if (story_is_message(effect, MESSAGE_REDIRECT) &&
+		    effect->request == step->input.request)
+			return false;
+		if (affects_subject(story, effect))
+			return true;
+	}
+	if (!story_concern(story, &step->input))
+		return false;
+	return step->ignored || step->input.verb[0] || step->input.subject.kind != SUBJECT_INDEX;
+}
+
+/* Returns the last step of another node that led to this one, or NULL. */
+static struct story_step *sender_of(const struct story *story, const struct story_step *step)
+{
+	struct story_step *cause = story_cause_of(story, step);
+
+	while (cause && cause->node == step->node)
+		cause = story_cause_of(story, cause);
+	return cause;
+}
+
+static bool is_reply(const struct story *story, const struct story_step *step)
+{
+	if (!story_is_message(&step->input, MESSAGE_PROTOCOL))
+		return false;
+	const struct story_step *request = sender_of(story, sender_of(story, step));
+
+	return request && request->node == step->node;
+}
+
+static unsigned observation_classes(const struct story_step *step, unsigned observation)
+{
+	switch (observation) {
+	case SAW_LEADER_ELECTED: return STEP_ELECTION | STEP_DECIDES;
+	case SAW_COMMIT_ADVANCED:
+	case SAW_CHOSEN:
+	case SAW_MAJORITY_COUNTED:
+	case SAW_READ_CONFIRMED:
+	case SAW_LEASE_HELD:
+	case SAW_TXN_DECIDED: return STEP_DECIDES;
+	case SAW_LEADER_STEPPED_DOWN: return STEP_LANDMARK;
+	case SAW_TRUNCATED: return STEP_REPLACES_STATE;
+	case SAW_CONFIG_ACTIVATED:
+	case SAW_VOTERS_CHANGED:
+		return step->input.head.kind == TRACE_BOOT ? 0 : STEP_CHANGES_VOTERS;
+	default: return 0;
+	}
+}
+
+static unsigned effect_classes(const struct story *story, const struct story_step *step,
+			       const struct action *effect)
+{
+	const unsigned subtype = effect->head.subtype;
+
+	switch (effect->head.kind) {
+	case TRACE_OBSERVATION: return observation_classes(step, subtype);
+	case TRACE_APPEND: return STEP_WRITES | (effect->overwrites ? STEP_REPLACES_STATE : 0);
+	case TRACE_APPLY: return STEP_DECIDES | (story_concern(story, effect) ? STEP_ON_KEY : 0);
+	case TRACE_QUERY: return STEP_DECIDES;
+	case TRACE_DELIVER: return subtype == MESSAGE_ANSWER ? STEP_DECIDES : 0;
+	case TRACE_WRITE:
+		return STEP_WRITES | (subtype == TRACE_LOG_TRUNCATE ? STEP_REPLACES_STATE : 0);
+	case TRACE_RESTORE: return STEP_REPLACES_STATE;
+	case TRACE_NOTE: return subtype == TEXT_LOST_WRITE ? STEP_LOSES_WRITES : 0;
+	case TRACE_LOST:
+		return story_is_overridden(story, effect, CHOICE_LOSS) ? STEP_OVERRIDDEN : 0;
+	case TRACE_LINE_INSPECTORS: return effect->head.event ? STEP_CHANGES_INSPECTOR : 0;
+	case TRACE_LINE_TIMERS: return STEP_CHANGES_TIMER;
+	default: return 0;
+	}
+}
+
+static unsigned input_classes(const struct story *story, const struct story_step *step)
+{
+	const struct trace_head *head = &step->input.head;
+
+	if (head->kind == TRACE_TIMER || story_is_message(&step->input, MESSAGE_PROTOCOL))
+		return STEP_PROTOCOL | (step->repeats ? STEP_PROTOCOL_LOOP : 0);
+	if (story_is_message(&step->input, MESSAGE_REQUEST))
+		return step->repeats ? STEP_REQUEST_LOOP : 0;
+	if (story_is_from_operator(head))
+		return story->world->group_count == 1 ? STEP_LANDMARK : 0;
+	switch (head->kind) {
+	case TRACE_BOOT: return head->subtype == BOOT_FIRST ? 0 : STEP_LANDMARK | STEP_RESTART;
+	case TRACE_CRASH:
+	case TRACE_EXIT: return STEP_LANDMARK | STEP_CRASH;
+	case TRACE_ROT: return STEP_REPLACES_STATE;
+	default: return trace_is_node_fault(head) ? STEP_LANDMARK : 0;
+	}
+}
+
+void story_classify_steps(struct story *story)
+{
+	static const unsigned delay_classes[] = {
+		[DELAY_FAULT] = STEP_DELAYED, [DELAY_OVERRIDE] = STEP_OVERRIDDEN};
+
+	STORY_FOR_EACH (story, step) {
+		const struct story_step *sender = story_cause_of(story, step);
+
+		step->classes = input_classes(story, step) | delay_classes[step->delay];
+		STORY_FOR_EACH_EFFECT (step, effect)
+			step->classes |= effect_classes(story, step, effect);
+		if (step->cited || acts_on_subject(story, step))
+			step->classes |= STEP_ON_SUBJECT;
+		if (step->overtaken || step->duplicate)
+			step->classes |= STEP_OVERTAKEN | (step->delay ? STEP_STALE : 0);
+		if (is_reply(story, step))
+			step->classes |= STEP_REPLY;
+		if (sender && story_step_is(sender, STEP_ON_SUBJECT) &&
+		    story_step_is(step, STEP_PROTOCOL))
+			step->classes |= STEP_HEARS_OF_SUBJECT;
+	}
+}
