@@ -342,22 +342,22 @@ static void the_steps_show_a_failed_comparison(void)
 	shell_end();
 }
 
-/* The client takes the last write of k0 for a failed comparison, which is impossible. */
+/* The client takes the last write of k0 for a failed comparison, but a final read sees it. */
 static void the_steps_have_every_operation_on_the_key(void)
 {
 	REQUIRE("x86-64");
 	shell_begin();
 	EQUAL(shell("\"$HERE\"/tests/search/programs/prepare.sh server none && "
 		    "sed -i '/^workload/d' s.yaml && "
-		    "op() { echo \"  - {at: ${1}0ms, client: c1, asks: n1, to: '$2'}\"; } && "
+		    "op() { echo \"  - {at: ${1}0ms, client: c1, asks: n1, to: $2}\"; } && "
 		    "{ printf 'workload:\\n  clients: 1\\n  keys: 2\\n  script:\\n'; "
-		    "for i in $(seq 20 2 38); do op $i \"write k0 = $i\"; "
-		    "op $((i + 1)) 'read k1'; done; op 45 'cas k0: 38 -> 99'; } >>s.yaml"),
+		    "for i in $(seq 20 2 38); do op $i 'write k0'; "
+		    "op $((i + 1)) 'read k1'; done; op 45 'cas k0'; } >>s.yaml"),
 	      0);
 	EQUAL(shell(RUN "--seed 1 --set 'server.client.cas={path: "
 			"\"/write/{{key}}/{{value}}?{{expected}}\", mismatch: ^200}'"),
 	      1);
-	EQUAL(shell("test $(grep -c ': write k0 [23][02468] ' " REPORT "report.md) = 10"), 0);
+	EQUAL(shell("test $(grep -c ': write k0 ' " REPORT "report.md) = 10"), 0);
 	EQUAL(shell("grep 'read k1' " REPORT "steps.txt"), 1);
 	shell_end();
 }

@@ -91,6 +91,8 @@ static unsigned input_classes(const struct story *story, const struct story_step
 {
 	const struct trace_head *head = &step->input.head;
 
+	if (head->kind == TRACE_TIMER && step->repeats)
+		return STEP_PROTOCOL | STEP_PROTOCOL_LOOP | STEP_TIMER_LOOP;
 	if (head->kind == TRACE_TIMER || story_is_message(&step->input, MESSAGE_PROTOCOL))
 		return STEP_PROTOCOL | (step->repeats ? STEP_PROTOCOL_LOOP : 0);
 	if (story_is_message(&step->input, MESSAGE_REQUEST))
@@ -124,7 +126,8 @@ void story_classify_steps(struct story *story)
 		if (is_reply(story, step))
 			step->classes |= STEP_REPLY;
 		if (sender && story_step_is(sender, STEP_ON_SUBJECT) &&
-		    story_step_is(step, STEP_PROTOCOL))
+		    story_step_is(step, STEP_PROTOCOL) &&
+		    (!step->input.subject.kind || story_concern(story, &step->input)))
 			step->classes |= STEP_HEARS_OF_SUBJECT;
 	}
 }

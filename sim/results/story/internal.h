@@ -69,6 +69,7 @@ enum {
 	STEP_STALE = 1 << 19,         /* It is overtaken because of a fault or an override. */
 	STEP_ON_KEY = 1 << 20,  /* It applies the subject, or any operation on the failing key. */
 	STEP_DECIDES = 1 << 21, /* It commits, decides or responds, which usually needs a quorum. */
+	STEP_TIMER_LOOP = 1 << 22, /* A timer that starts the loop of a stuck cluster again. */
 };
 
 /* One handler of a node, a crash or a fault. */

@@ -291,6 +291,7 @@ static void explain_wrong_step(struct selection *selection)
 	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
 	choose_causes(selection, facts[0], 1);
 	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
+	choose_faults(selection, RELEVANT, 1);
 	choose_quorum(selection, facts[0]);
 	choose_election(selection, election_between(facts[count - 1], facts[0]));
 	choose_restarts(selection, selection->involved);
@@ -327,6 +328,7 @@ static void explain_lack_of_progress(struct selection *selection)
 	const uint64_t stuck = story->suspects & live ? story->suspects & live : live;
 
 	choose_latest(selection, STEP_PROTOCOL_LOOP, stuck, 2, RELEVANT);
+	choose_latest(selection, STEP_TIMER_LOOP, live, 1, RELEVANT);
 	choose_latest(selection, STEP_PROTOCOL_LOOP, live, DECISIVE_PER_RULE, RELEVANT);
 	choose_final_timeouts(selection, live);
 	choose_restarts(selection, stuck);
