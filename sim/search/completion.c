@@ -4,6 +4,7 @@
  */
 #include "sim/search/completion.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -240,6 +241,36 @@ static struct scenario *search(struct completion *completion, struct node *root,
 	return scenario;
 }
 
+/* A protocol's `fuzz_scenarios` may draw the size of a group from a list, and the reader requires
+ * that all its values fit. Returns the scenario with only the first one that does, or NULL. */
+static struct scenario *read_with_drawn_size(struct completion *completion, const struct node *root)
+{
+	const struct node *draw = tree_find(root, "draw");
+	struct complaints *errors = array_new(1, sizeof(*errors));
+	struct scenario *scenario = NULL;
+
+	for (const struct node *key = draw && draw->kind == NODE_MAP ? draw->first : NULL; key;
+	     key = key->next) {
+		if (fnmatch("cluster*.nodes", key->text, 0) != 0)
+			continue;
+		for (const struct node *size = key->value->first; size && !scenario;
+		     size = size->next) {
+			struct node *changed = tree_copy(root, key);
+			struct node *value = tree_path_make(changed, key, errors);
+
+			if (value)
+				tree_assign(value, size);
+			errors->count = errors->odd_count = 0;
+			scenario = scenario_from_tree(completion->path, changed, errors);
+			if (!scenario)
+				scenario = search(completion, changed, errors);
+			tree_free(changed);
+		}
+	}
+	free(errors);
+	return scenario;
+}
+
 struct scenario *completion_read(const char *path, const struct node *root, struct node *fixed,
 				 const struct scenario *inherited, struct complaints *complaints)
 {
@@ -253,6 +284,10 @@ struct scenario *completion_read(const char *path, const struct node *root, stru
 
 	scenario = search(&completion, copy, complaints);
 	tree_free(copy);
+	if (!scenario && inherited && !tree_find(fixed, "draw"))
+		scenario = read_with_drawn_size(&completion, root);
+	if (scenario)
+		complaints->count = 0;
 	for (unsigned i = 0; i < complaints->odd_count; i++)
 		if (complaints->odd[i].line != CANDIDATE_LINE)
 			complaints->odd[kept++] = complaints->odd[i];

@@ -315,8 +315,8 @@ static enum outcome_of_case try_case(struct fixed_case *test)
 		fixed[count] = fix(test, test->frames[i], &test->settings, &complaints);
 		count += fixed[count] != NULL;
 	}
-	if (!count) /* A template's file fixes other keys too, and may thus be contradicted. */
-		return (test->template && test->in_file) ||
+	if (!count) /* A template's file or a `draw` in a file fixes other keys too. */
+		return (test->in_file && (test->template || test->frames[0]->draw)) ||
 				       refusal_is_right(test, complaints.list[0].text)
 			       ? CASE_REFUSED
 			       : CASE_FAILED;
@@ -410,6 +410,7 @@ static void searches_with_one_fixed_key_pass(void)
 		"raft --set failures.target=n6",
 		"raft --set 'workload.mix={read: 100%}'",
 		"threepc --set network.default.latency=300ms",
+		"registry --set cluster.instances.servers=3",
 		"threepc --set disk.sync=200ms",
 		"threepc --set 'process.service=exponential(mean=60ms)'",
 		"epaxos --set network.default.bandwidth=10KB/s",
