@@ -7,6 +7,7 @@
 #include "sim/scenario/cost.h"
 #include "sim/search/frames.h"
 #include "sim/search/shrink/shrink.h"
+#include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 #include "sim/world/guard/contract.h"
 #include "sim/world/world.h"
@@ -235,7 +236,45 @@ static void progress_is_logged_without_a_terminal(void)
 	fclose(log);
 }
 
+static void report_and_hang(int to, void *context)
+{
+	struct progress progress;
+
+	(void)to, (void)context;
+	progress_begin(&progress);
+	progress_show(&progress, "", 3, 0, 0);
+	pause();
+}
+
+/* Neither task lasts long enough for a line of its own. */
+static void perform_two_tasks(int to, void *context)
+{
+	struct child child;
+
+	dup2(to, STDERR_FILENO);
+	for (unsigned i = 0; i < 2; i++) {
+		progress_task_begin("replaying");
+		child_start_or_exit(&child, report_and_hang, context);
+		child_speaks(&child, wall_ms() + 7000);
+		child_kill(&child);
+		progress_task_end();
+	}
+}
+
+static void a_task_shows_the_progress_of_a_busy_child(void)
+{
+	static const char expected[] = "replaying: 3 runs\n";
+	char text[sizeof(expected)] = "";
+	struct child child;
+
+	child_start_or_exit(&child, perform_two_tasks, NULL);
+	EQUAL(child_read(&child, text, strlen(expected)), HEARD);
+	CU_ASSERT_STRING_EQUAL(text, expected);
+	child_kill(&child);
+}
+
 CU_TestInfo slow_nodes_tests[] = {
+	{"a task shows the progress of a busy child", a_task_shows_the_progress_of_a_busy_child},
 	{"samples respect the declared size, transport and timeout",
 	 samples_respect_the_declarations},
 	{"an ordered transport gets connections", an_ordered_transport_gets_connections},

@@ -148,6 +148,7 @@ static bool find_failure(struct test *test, struct stage *stage)
 
 	assert(jobs > 0 && jobs <= JOBS_MAX);
 	progress_begin(&progress);
+	progress.unit = stage->kind == WIDER_NONE ? "nearby run" : "wider run";
 	for (unsigned w = 0; w < jobs && stage->runs + w < stage->total; w++)
 		child_start_or_exit(&workers[w], run_share,
 				    &(struct share){test, stage, stage->runs + w + 1});
@@ -162,7 +163,7 @@ static bool find_failure(struct test *test, struct stage *stage)
 		if (heard == HEARD_INTERRUPT)
 			break;
 		count_run(test, stage, &result);
-		progress_show(&progress, test->scenario->name, stage->runs,
+		progress_show(&progress, "", stage->runs,
 			      stage->kind == WIDER_NONE ? stage->total : 0, 0);
 	}
 	for (unsigned w = 0; w < jobs; w++)
@@ -282,6 +283,7 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 	struct test test = {scenario, &how, set, known, .campaign = campaign};
 
 	how.passes_excused |= regression_checker(regression) < JUDGES;
+	how.logs_progress |= regression->nearby_runs > 0;
 	campaign_run(scenario, &how, campaign);
 	if (options->excluded && !campaign->sample.result.check.violated)
 		cut_format(campaign->tolerated.excluded, sizeof(campaign->tolerated.excluded),
@@ -291,6 +293,7 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 		return NULL;
 	const bool reached = reached_situation(scenario, &campaign->sample.result);
 
+	progress_task_begin(scenario->name);
 	test.counts.runs = run_stage(&test, (struct stage){WIDER_NONE, scenario, 0,
 							   regression->nearby_runs, UINT64_MAX});
 	/* The ID of a crash hashes source text, which an unrelated edit can change. A much rarer
@@ -304,6 +307,7 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 		repeat(&test, test.unsafe_seed);
 	if (test.clean_run && !is_open(campaign)) /* It replaces a masked run. */
 		repeat(&test, wider_seed(scenario, WIDER_NONE, test.clean_run));
+	progress_task_end();
 	campaign->nearby = test.counts;
 	if (is_open(campaign))
 		conclude(scenario, campaign, reached);

@@ -25,6 +25,7 @@
 #include "sim/search/replay/wider.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
+#include "sim/search/workers/progress.h"
 
 #define HEX4     "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
 #define NAME_END "-" HEX4 HEX4 "?(-+([0-9])).yaml"
@@ -214,7 +215,6 @@ static void replay_in_child(int to, void *context)
 	const struct fuzz_options *options = request->options;
 	struct saved_replay *out = &request->result;
 	struct campaign_options how = {.replay = "",
-				       .logs_progress = true,
 				       .limits = options->limits,
 				       .passes_excused = !was_inconclusive(&out->saved)};
 	struct scenario *scenario = read_isolated(out->saved.path), *wider = NULL;
@@ -255,14 +255,21 @@ void saved_replay(const struct fuzz_options *options, const char *path, bool wid
 	cut_format(request.result.saved.path, FINDING_PATH_MAX, "%s", path);
 	if (read_header(path, &key))
 		memcpy(request.result.saved.id, key.id, FINDING_ID_MAX);
+	char *label = text_printf("replaying %s", path);
+
+	progress_task_begin(label);
 	if (child_work_cancelled() || !child_start(&child, replay_in_child, &request) ||
 	    child_read(&child, out, sizeof(*out)) != HEARD)
 		*out = request.result;
 	child_kill(&child);
+	progress_task_end();
+	free(label);
 	if (out->saved.state == SAVED_NOT_REPLAYED && !out->saved.message[0])
 		cut_format(out->saved.message, SENTENCE_MAX, "%s",
-			   child_work_cancelled() ? "no time was left for this file"
-						  : "there is no verdict; `ordeal run` shows why");
+			   was_interrupted() ? "the search was interrupted"
+			   : child_deadline_passed()
+				   ? "no time was left for this file"
+				   : "there is no verdict; `ordeal run` shows why");
 }
 
 static bool names_fuzzed_protocol(const struct fuzz_options *options, const char *name)
@@ -436,6 +443,8 @@ static void save_other(const struct fuzz_options *options, struct fuzz *fuzz,
 
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 {
+	enum { NOTICEABLE_MS = 10000 };
+	int64_t settled_ms = 0;
 	struct dirent **entries = NULL;
 	int count = scandir(options->found, &entries, NULL, versionsort);
 	char path[FINDING_PATH_MAX];
@@ -443,11 +452,14 @@ void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 	size_t replay_count = 0;
 
 	for (int i = 0; i < count; free(entries[i++])) {
+		const int64_t began = wall_ms();
+
 		cut_format(path, sizeof(path), "%s%s/%s", options->found[0] == '-' ? "./" : "",
 			   options->found, entries[i]->d_name);
 		if (file_is_stream(path) || !replay_file(options, path, &replay))
 			continue;
 		fuzz_add_saved(options, fuzz, &replay.saved);
+		settled_ms += replay.is_settled ? wall_ms() - began : 0;
 		if (options->prune_saved && replay.is_settled && filing_delete(path))
 			complain_of("deleted %s (%s)", path, saved_state_names[replay.saved.state]);
 		if (!replay.other.key.id[0])
@@ -455,6 +467,10 @@ void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 		replays = array_reserve(replays, replay_count, 1, sizeof(*replays));
 		replays[replay_count++] = replay;
 	}
+	if (settled_ms >= NOTICEABLE_MS && !options->prune_saved)
+		complain_of("note: replaying the findings that now pass took %d s; --prune-saved "
+			    "deletes them, which avoids that next time",
+			    (int)(settled_ms / 1000));
 	/* Only now is it known which findings have a file that still fails. */
 	for (size_t i = 0; i < replay_count; i++)
 		save_other(options, fuzz, &replays[i]);

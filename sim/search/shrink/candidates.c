@@ -176,7 +176,7 @@ unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned 
 	}
 	for (unsigned i = 0; i < count; i++)
 		free(candidates[i].text);
-	progress_show(&at->progress, "minimizing", shrunk->trials, 0, at->options->ends);
+	progress_show(&at->progress, "", shrunk->trials, 0, at->options->ends);
 	at->over = child_work_cancelled() || wall_ms() >= at->options->ends || !at->limits.work;
 	return found;
 }

@@ -259,7 +259,6 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	*shrunk = (struct shrunk){.path = scenario->path, .seed = seed};
 	progress_begin(&at.progress);
 	at.progress.unit = "candidate";
-	at.progress.logs = true;
 	if (!write_out(&at, scenario, seed)) {
 		free(at.sampled);
 		return false;
@@ -283,8 +282,10 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	while (!at.over && (at.luck *= 4) <= LUCK_MOST && is_rare(&at));
 	keep_within_input(&at);
 	remove_warnings(&at);
+	progress_task_begin("measuring nearby runs");
 	if (options->robust)
 		make_robust(&at);
+	progress_task_end();
 	free(at.fallback);
 	free_spare(&at);
 	if (scenario->traits.mode_sensitive && mode_allows_in_process() &&
@@ -299,7 +300,9 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 		expect_outcome(&at);
 	progress_end(&at.progress);
 	at.deadline = options->ends;
+	progress_task_begin("testing its needs");
 	shrunk->story = story(&at);
+	progress_task_end();
 	shrunk->steps = count_of(&at, steps_of);
 	return true;
 }
@@ -345,8 +348,8 @@ static char *read_text(struct child *child, size_t size)
 }
 
 /* Uses a child process if a plug-in could corrupt this one, or a slow run could miss a deadline. */
-bool shrink(const struct scenario *scenario, uint64_t seed, const struct shrink_options *options,
-	    struct shrunk *shrunk)
+static bool shrink_isolated(const struct scenario *scenario, uint64_t seed,
+			    const struct shrink_options *options, struct shrunk *shrunk)
 {
 	struct task task = {scenario, seed, options};
 	struct child child;
@@ -363,6 +366,16 @@ bool shrink(const struct scenario *scenario, uint64_t seed, const struct shrink_
 
 	child_kill(&child);
 	return read;
+}
+
+bool shrink(const struct scenario *scenario, uint64_t seed, const struct shrink_options *options,
+	    struct shrunk *shrunk)
+{
+	progress_task_begin("minimizing");
+	const bool reproduced = shrink_isolated(scenario, seed, options, shrunk);
+
+	progress_task_end();
+	return reproduced;
 }
 
 void shrunk_free(struct shrunk *shrunk)

@@ -25,6 +25,7 @@
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
+#include "sim/search/workers/progress.h"
 
 enum { PIPE_ROOM = 1 << 19 };
 
@@ -84,11 +85,14 @@ bool child_work_cancelled(void)
 	       external_error_status();
 }
 
-/* The poll() timeout that expires at `ends_ms` or at the deadline, whichever is earlier. */
+/* The poll() timeout that expires at `ends_ms` or at the deadline, whichever is earlier. During
+ * a task, this shows its progress, and the timeout expires in time for the next update. */
 static int timeout_ms(int64_t ends_ms)
 {
 	int64_t left = (ends_ms < wait_deadline_ms ? ends_ms : wait_deadline_ms) - wall_ms();
 
+	if (progress_task_poll() && left > PROGRESS_UPDATE_MS)
+		return PROGRESS_UPDATE_MS;
 	return left < 0 ? 0 : left < INT_MAX ? (int)left : INT_MAX;
 }
 

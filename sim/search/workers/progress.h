@@ -28,4 +28,14 @@ void progress_show_run(struct progress *, const char *name, uint64_t seed, doubl
 		       const char *phase);
 void progress_end(struct progress *); /* wipes the line */
 
+/*
+ * A task is work that spans several loops and child processes, such as a replay. During a task,
+ * those loops only update its status. The process that began the task prints `label` and that
+ * status, with or without a terminal. `label` is copied. A nested task only sets the status.
+ */
+void progress_task_begin(const char *label);
+void progress_task_end(void);
+/* Prints the line of this process's task if it is due. Returns false if it has no task. */
+bool progress_task_poll(void);
+
 #endif
