@@ -192,8 +192,9 @@ static void progress_lines_name_a_long_run_and_its_phase(void)
 			"^fuzz: 1 of 2 runs.*; run 2 at 1.[0-9] s (recovery, overdue)$"));
 	EQUAL(finish(), 1);
 	EQUAL(shell("mv found earlier"), 0);
-	CU_ASSERT(start("hold-1", FUZZ "--runs 1 --jobs 1 --found earlier --fail-on-saved",
-			"^s.*: seed [0-9]* is at 0.000 s of simulated time (faults)$"));
+	CU_ASSERT(start(
+		"hold-1", FUZZ "--runs 1 --jobs 1 --found earlier --fail-on-saved",
+		"^replaying earlier/.*: seed [0-9]* is at 0.000 s of simulated time (faults)$"));
 	EQUAL(finish(), 1);
 	shell_end();
 }

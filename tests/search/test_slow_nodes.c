@@ -121,7 +121,8 @@ static void server_runs_are_short_but_have_faults_and_elections(void)
 	end();
 }
 
-static void a_finding_of_a_server_shrinks_in_few_runs(void)
+/* `as_servers` enables the shortcuts of has_few_runs(). Returns the number of candidates. */
+static unsigned shrink_stale_read(bool as_servers)
 {
 	const struct shrink_options options = {
 		.limits.jobs = 1, .ends = INT64_MAX, .budget = SHRINK_BUDGET_AUTOMATIC};
@@ -144,6 +145,7 @@ static void a_finding_of_a_server_shrinks_in_few_runs(void)
 	EQUAL(result.check.verdict[JUDGE_LINEARIZABILITY], VIOLATED);
 	struct scenario *kept = scenario;
 
+	kept->traits.costly_runs = as_servers;
 	scenario = NULL;
 	close_theatres(); /* Minimization opens its own. */
 	CU_ASSERT_FATAL(shrink(kept, 1, &options, &shrunk));
@@ -154,6 +156,12 @@ static void a_finding_of_a_server_shrinks_in_few_runs(void)
 	open_theatres();
 	scenario = kept;
 	end();
+	return shrunk.trials;
+}
+
+static void a_finding_of_a_server_shrinks_in_few_runs(void)
+{
+	CU_ASSERT(shrink_stale_read(true) < shrink_stale_read(false));
 }
 
 static void restart_timer(struct env *env, void *state, uint64_t key)

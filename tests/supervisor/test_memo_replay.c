@@ -3,6 +3,7 @@
 
 #include "sim/external/external.h"
 #include "sim/external/transport/memo.h"
+#include "sim/external/transport/process_pool.h"
 #include "sim/run/run.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
@@ -172,7 +173,29 @@ static void etcd_is_replayed(void)
 	end();
 }
 
+static void a_costly_program_is_replayed(void)
+{
+	begin();
+	shell_file("node.py", "from ordeal import Node, Protocol, serve\n"
+			      "class Counter(Node):\n"
+			      "    def on_boot(self, boot):\n"
+			      "        self.count = 0\n"
+			      "        self.on_timer('tick', 0)\n"
+			      "    def on_timer(self, name, key):\n"
+			      "        self.count += 1\n"
+			      "        self.set_timer('tick', self.count * 10**7)\n"
+			      "serve(Protocol(name='ticker', timeout=10**8, timers=['tick'],\n"
+			      "               features=['costly_start']), Counter)\n");
+	check_chain(parse("scenario: 1\nname: s\ncluster: {nodes: 2, app: register, exec: '"
+			  "PYTHONPATH=$HERE/protocols/external/python python3 -B $T/node.py'}\n"
+			  "workload: {clients: 0}\nexpect: [safe]\nrun: {duration: 1s}\n"),
+		    1);
+	process_pool_finish();
+	end();
+}
+
 CU_TestInfo memo_replay_tests[] = {
+	{"a costly program is replayed", a_costly_program_is_replayed},
 	{"faults of files and processes are replayed", faults_of_files_and_processes_are_replayed},
 	{"threads, forks, files, mappings and shared memory are replayed",
 	 all_kinds_of_state_are_replayed},

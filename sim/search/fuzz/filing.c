@@ -229,14 +229,16 @@ static bool illustrate(const struct fuzz_options *options, const struct found *f
 	*strrchr(place, '.') = '\0';
 	scenario->plots = 1u << PLOT_MESSAGES;
 	const uint64_t fingerprint = finding->limit_fingerprint;
-	const struct campaign_options how = {.first = scenario->first_seed,
-					     .last = scenario->first_seed,
-					     .limits = options->limits,
-					     .prior = {fingerprint ? finding->events : 0, fingerprint, true},
-					     .out = options->found,
-					     .place = place,
-					     .replay = replay,
-					     .program = "ordeal"};
+	const struct campaign_options how = {
+		.first = scenario->first_seed,
+		.last = scenario->first_seed,
+		.limits = options->limits,
+		.prior = {fingerprint ? finding->events : 0, fingerprint, true},
+		.out = options->found,
+		.place = place,
+		.replay = replay,
+		.logs_progress = true,
+		.program = "ordeal"};
 
 	campaign_run(scenario, &how, &campaign);
 	record_needs(finding, scenario->first_seed);

@@ -365,6 +365,23 @@ static bool set_plainer(struct scenario *scenario, unsigned which, bool constant
 	return false;
 }
 
+bool plain_settings(struct scenario *scenario, unsigned which, unsigned how)
+{
+	static const enum section sections[] = {IN_NETWORK, IN_DEFAULT_LINK, IN_DISK, IN_CLOCKS,
+						IN_PROCESS};
+	struct distribution *latency = &scenario->link.latency;
+
+	(void)which, (void)how;
+	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
+		for (const struct key *key = NULL; (key = key_next(sections[i], key));)
+			to_default(key, scenario);
+	if (!scenario->regions.count)
+		*latency = (struct distribution){.kind = CONSTANT,
+						 .a = distribution_typical(latency)};
+	derive(scenario);
+	return true;
+}
+
 bool drop_setting(struct scenario *scenario, unsigned which, unsigned how)
 {
 	if (which == 0) {

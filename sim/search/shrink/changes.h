@@ -41,6 +41,8 @@ change_maker fewer_behind; /* clients (0) or keys (1) behind the last that is na
 
 /* Divides the rate of an open-loop workload at all times. */
 void lower_rate(struct workload_setup *, unsigned divisor);
+/* Resets the network, disks, clocks and processors at once, and makes the latency constant. */
+change_maker plain_settings;
 /* Drops a stall, and lets the later triggers count earlier by its duration. */
 change_maker drop_stall;
 

@@ -149,12 +149,13 @@ bool take_a_round(struct shrinking *at)
 	any |= take_each(at, simpler_app, 1, SIMPLER_APPS);
 	any |= take_from_list(at, drop_overrides, overrides_left, ALL);
 	any |= take_each(at, drop_member, count_of(at, members_left), 1);
+	any |= take_each(at, plain_settings, has_few_runs(at), 1);
 	any |= take_each(at, drop_setting, SETTINGS, 2);
 	any |= take_each(at, drop_target, count_of(at, faults_left), TARGETS);
 	any |= take_each(at, fewer_names, 1, FEWER_NAMES);
 	any |= take_each(at, fewer_behind, 2, FEWER_NAMES);
 	items = count_of(at, faults_left) + count_of(at, steps_left) + 1;
-	any |= take_each(at, closer, items, 3);
+	any |= has_few_runs(at) ? take_long_gaps(at, items) : take_each(at, closer, items, 3);
 	any |= take_each(at, shorter, count_of(at, faults_left), 3);
 	any |= take_each(at, certain, count_of(at, faults_left), 3);
 	any |= take_each(at, rounder, items, 1);
@@ -189,7 +190,7 @@ void take_chance(struct shrinking *at)
 	uint64_t seed = scenario->first_seed;
 	struct without_chance list[WAYS] = {
 		{1, false, NULL}, {1, true, NULL}, {seed, false, NULL}, {seed, true, NULL}};
-	struct candidate candidates[WAYS];
+	struct candidate candidates[WAYS] = {0};
 	struct convicted before = at->shrunk->is;
 	char *text = copy_text(at->shrunk->text);
 	unsigned ready = 0;

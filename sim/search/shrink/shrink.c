@@ -101,9 +101,16 @@ static uint64_t size_of(const struct shrinking *at)
 	return size;
 }
 
+static unsigned chance_left(const struct scenario *scenario)
+{
+	return has_chance(scenario);
+}
+
 /* Without chance, more may go that only served it. What makes it no smaller is taken back. */
 static bool take_more(struct shrinking *at)
 {
+	if (has_few_runs(at) && at->luck == 1 && !count_of(at, chance_left))
+		return false; /* It would only repeat the last round with seed 1. */
 	struct convicted is = at->shrunk->is;
 	char *text = copy_text(at->shrunk->text);
 	uint64_t before = size_of(at);
@@ -224,19 +231,22 @@ static char *story(struct shrinking *at)
 }
 
 /* A program can notice the in-process supervisor, so a candidate may have failed only because of
- * it. The result must also fail in a whole run under ptrace. */
+ * it. The result must also fail in a whole run under ptrace. A trace selects ptrace and, unlike a
+ * checked run, fills the memo, so the story needs no further execution. */
 static bool is_confirmed(const struct shrinking *at)
 {
 	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
 	struct scenario *scenario = parse(at->shrunk->text);
+	FILE *discarded = memory_checked(fopencookie(NULL, "w", (cookie_io_functions_t){0}));
 	struct run_options options = {.seed = scenario->first_seed,
-				      .closely = true,
+				      .trace = discarded,
 				      .limits = at->options->limits,
 				      .reduced_budget = CHECK_BUDGET_REDUCED};
 	static struct run_result result;
 	struct finding_key finding;
 
 	run_scenario(theatre, scenario, &options, &result);
+	fclose(discarded);
 	finding_of_run(theatre_scenario(theatre), &result, &finding);
 	theatre_close(theatre);
 	scenario_free(scenario);
@@ -265,6 +275,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	}
 	update_fallback(&at);
 	at.slow = cluster_cost_of(scenario).slow;
+	at.servers = scenario->traits.costly_runs;
 	at.budget = work_budget(&at);
 	at.limits = (struct trial_limits){options->limits.jobs, minimizing.ends, at.budget};
 	at.over = wall_ms() >= options->ends;
@@ -322,7 +333,7 @@ static void shrink_there(int to, void *context)
 	struct shrunk shrunk;
 
 	trials_keep_workers(scenario_process_traits(task->scenario)->out_of_process);
-	if (task->scenario->traits.costly_runs)
+	if (scenario_process_traits(task->scenario)->out_of_process)
 		memo_open(MEMO_BYTES);
 	bool reproduced = shrink_here(task->scenario, task->seed, task->options, &shrunk);
 

@@ -29,6 +29,7 @@ struct shrinking {
 	struct trial_limits limits;
 	char *sampled;   /* The scenario before its faults were listed; NULL if it samples none. */
 	bool slow;       /* The cluster is slow. */
+	bool servers;    /* Its nodes are servers. */
 	bool big_steps;  /* The first phase for a slow cluster is in progress. */
 	bool bounded;    /* No candidate may have more than `events_max` events. */
 	uint64_t budget; /* The work that was available at the start. */
@@ -99,6 +100,10 @@ void find_needs(struct shrinking *at, const json_t *causes);
 void make_robust(struct shrinking *at);
 
 /* slow_nodes.c */
+/* Returns true if the nodes are servers, and the budget allows only one seed for each candidate. */
+bool has_few_runs(const struct shrinking *at);
+/* Shortens the gaps before the first `items` faults, operations and the heal. See `closer`. */
+bool take_long_gaps(struct shrinking *at, unsigned items);
 void take_kinds_of_steps(struct shrinking *at);
 void take_big_steps(struct shrinking *at);
 

@@ -1,4 +1,5 @@
-/* The first phase for slow nodes, in which each candidate gets one run. */
+/* The first phase for slow nodes, in which each candidate gets one run, and shortcuts for servers.
+ */
 #include "sim/search/shrink/shrinking.h"
 
 #include <limits.h>
@@ -89,4 +90,39 @@ void take_big_steps(struct shrinking *at)
 		while (!at->over && take_saving(at, &halve[i], 1))
 			;
 	at->big_steps = false;
+}
+
+/* ---- Rounds with few runs -------------------------------------------------------------------- */
+
+bool has_few_runs(const struct shrinking *at)
+{
+	enum { RUNS = 600 };
+
+	return at->servers && at->shrunk->is.work > at->budget / RUNS;
+}
+
+/* Shortens a gap by the smallest step of `closer` that saves 3% of the run. */
+static bool noticeably_closer(struct scenario *scenario, unsigned item, unsigned unused)
+{
+	const nanoseconds goal = scenario->duration - scenario->duration / 32;
+
+	(void)unused;
+	while (scenario->duration > goal)
+		if (!closer(scenario, item, 2))
+			return false;
+	return true;
+}
+
+/* A gap that cannot lose a small step usually waits for a timeout, so it gets no larger steps. */
+bool take_long_gaps(struct shrinking *at, unsigned items)
+{
+	bool any = false;
+
+	while (items-- > 0 && !at->over) {
+		if (take(at, &(struct change){noticeably_closer, items, 0}, 1) != 0)
+			continue;
+		take(at, (struct change[]){{closer, items, 0}, {closer, items, 1}}, 2);
+		any = true;
+	}
+	return any;
 }
