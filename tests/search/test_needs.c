@@ -217,7 +217,21 @@ static void overrides_are_described_by_their_effects(void)
 	free(text);
 }
 
+/* The small budget leaves settings that this bug of snapshots does not need. */
+static void other_seeds_separate_causes_from_timing(void)
+{
+	shell_begin();
+	EQUAL(shell(RAFT
+		    "--bug raft.drops-matching-suffix --runs 40 --fail-fast --shrink-budget 400"),
+	      1);
+	CONTAINS(shell_out(), "cluster.options.snapshot=");
+	CONTAINS(shell_out(), " for this run's timing");
+	EQUAL(shell("grep '^# needs: .*\\(latency\\|disk.sync\\|exclude\\)' found/*.yaml"), 1);
+	shell_end();
+}
+
 CU_TestInfo needs_tests[] = {
+	{"other seeds separate causes from timing", other_seeds_separate_causes_from_timing},
 	{"timing is counted, and stays in JSON", timing_is_counted_and_stays_in_json},
 	{"overrides are described by their effects", overrides_are_described_by_their_effects},
 	{"a long header lists its faults", a_long_header_lists_its_faults},
