@@ -108,7 +108,7 @@ struct saved_finding {
 /* See sim/search/fuzz/circumstances.h. The numbers are valid only within one build. */
 struct circumstances {
 	uint64_t faults;   /* A set of enum fault_number. */
-	uint64_t settings; /* One bit, chosen by a hash, for each setting and planted bug. */
+	uint64_t settings; /* A set of options, planted bugs and disk settings. */
 	uint64_t guard;    /* 1 + the rule of the first broken guard, or 0. */
 };
 

@@ -81,16 +81,20 @@ static void add_name(struct text *names, const char *name, const char *link, con
 		text_add(names, "%s%s%s%s", names->size ? ", " : "", name, link, value);
 }
 
-/* Returns the bit of a setting. */
-static uint64_t add_setting(struct text *names, const char *name, const char *link,
+/* The layout of `settings`. If a range overflows, its members share bits and are not told apart. */
+enum { OPTION_BITS = 47, BUG_BITS = 16, DISK_BIT = OPTION_BITS + BUG_BITS };
+
+/* Returns the set that has only `bit`. */
+static uint64_t add_setting(unsigned bit, struct text *names, const char *name, const char *link,
 			    const char *value)
 {
 	add_name(names, name, link, value);
-	return UINT64_C(1) << (finding_hash(name) + finding_hash(value)) % 64;
+	return UINT64_C(1) << bit;
 }
 
-/* Returns the options that select other code than their defaults. Sizes and timeouts do not. */
-static uint64_t options_of(const struct cluster_group *group, struct text *names)
+/* Returns the options that select other code than their defaults. Sizes and timeouts do not.
+ * Each option, or each of its choices, takes one bit from `*next` on. */
+static uint64_t options_of(const struct cluster_group *group, unsigned *next, struct text *names)
 {
 	uint64_t settings = 0;
 
@@ -103,11 +107,16 @@ static uint64_t options_of(const struct cluster_group *group, struct text *names
 		const char *value = each->kind == OPT_CHOICE ? each->choices[number]
 				    : each->kind == OPT_FLAG ? (number ? "true" : "false")
 							     : NULL;
+		const unsigned bit = (*next + (each->kind == OPT_CHOICE ? (unsigned)number : 0)) %
+				     OPTION_BITS;
 
+		++*next;
+		for (unsigned i = 1; each->kind == OPT_CHOICE && each->choices[i]; i++)
+			++*next;
 		if (value && strcmp(value, each->fallback) != 0)
-			settings |= add_setting(names, each->name, "=", value);
+			settings |= add_setting(bit, names, each->name, "=", value);
 		else if (!value && number > 0 && strcmp(each->fallback, "0") == 0)
-			settings |= add_setting(names, each->name, ">", "0");
+			settings |= add_setting(bit, names, each->name, ">", "0");
 	}
 	return settings;
 }
@@ -120,15 +129,16 @@ static uint64_t settings_of(const struct scenario *scenario, enum judge checker,
 				 !cluster_cost_of(scenario).slow;
 	uint64_t settings = 0;
 
-	for (unsigned i = 0; i < scenario->group_count; i++) {
+	for (unsigned i = 0, next = 0; i < scenario->group_count; i++) {
 		const struct cluster_group *group = &scenario->groups[i];
 
 		if (protocol_repeated(scenario, i))
 			continue;
-		settings |= has_options ? options_of(group, names) : 0;
+		settings |= has_options ? options_of(group, &next, names) : 0;
 		for (unsigned bug = 0; bug < 64 * BUG_WORDS; bug++)
 			if (group->bugs[bug / 64] >> bug % 64 & 1)
-				settings |= add_setting(names, "planted bug", " ",
+				settings |= add_setting(OPTION_BITS + bug % BUG_BITS, names,
+							"planted bug", " ",
 							group->protocol->bugs[bug].name);
 	}
 	return settings;
@@ -152,7 +162,7 @@ struct circumstances circumstances_of(struct theatre *theatre, const struct viol
 	if (!kinds)
 		add_name(names, "no fault", "", "");
 	if (kinds && world->counters.crashes && scenario->disk.crash == CRASH_REORDER)
-		result.settings = add_setting(names, "disk.crash", "=", "reorder");
+		result.settings = add_setting(DISK_BIT, names, "disk.crash", "=", "reorder");
 	result.settings |= settings_of(scenario, violation->judge, names);
 	if (guard && guard->time <= violation->time && guard->rule_id != violation->rule_id) {
 		result.guard = guard->rule_id + 1;
