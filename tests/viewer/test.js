@@ -400,6 +400,7 @@ tests.set("the conflicting values of a violation are shown", async (page) => {
   assert.strictEqual(new Set(values).size, 2);
   assert(values.every((value) => /^operation \d+: propose k\d+ = \d+ #/.test(value)), values);
   assert.deepStrictEqual(await page.texts("#why .facts .value code"), values);
+  await page.press("v");
   assert((await page.text("#current")).includes(`value=${values[1]}`));
 });
 
