@@ -26,21 +26,11 @@ static bool acts_on_subject(const struct story *story, const struct story_step *
 	return step->ignored || step->input.verb[0] || step->input.subject.kind != SUBJECT_INDEX;
 }
 
-/* Returns the last step of another node that led to this one, or NULL. */
-static struct story_step *sender_of(const struct story *story, const struct story_step *step)
+static bool is_reply(const struct story_step *step)
 {
-	struct story_step *cause = story_cause_of(story, step);
-
-	while (cause && cause->node == step->node)
-		cause = story_cause_of(story, cause);
-	return cause;
-}
-
-static bool is_reply(const struct story *story, const struct story_step *step)
-{
-	if (!story_is_message(&step->input, MESSAGE_PROTOCOL))
+	if (!story_is_message(&step->input, MESSAGE_PROTOCOL) || !step->remote_cause)
 		return false;
-	const struct story_step *request = sender_of(story, sender_of(story, step));
+	const struct story_step *request = step->remote_cause->remote_cause;
 
 	return request && request->node == step->node;
 }
@@ -116,6 +106,8 @@ void story_classify_steps(struct story *story)
 	STORY_FOR_EACH (story, step) {
 		const struct story_step *sender = story_cause_of(story, step);
 
+		step->remote_cause = sender && sender->node == step->node ? sender->remote_cause
+									  : sender;
 		step->classes = input_classes(story, step) | delay_classes[step->delay];
 		STORY_FOR_EACH_EFFECT (step, effect)
 			step->classes |= effect_classes(story, step, effect);
@@ -123,7 +115,7 @@ void story_classify_steps(struct story *story)
 			step->classes |= STEP_ON_SUBJECT;
 		if (step->overtaken || step->duplicate)
 			step->classes |= STEP_OVERTAKEN | (step->delay ? STEP_STALE : 0);
-		if (is_reply(story, step))
+		if (is_reply(step))
 			step->classes |= STEP_REPLY;
 		if (sender && story_step_is(sender, STEP_ON_SUBJECT) &&
 		    story_step_is(step, STEP_PROTOCOL) &&

@@ -87,6 +87,8 @@ struct story_step {
 	bool duplicate;   /* The node has received this message before. */
 	enum story_delay delay;
 	unsigned classes;
+	/* The last step of another node that led to this one, or NULL. */
+	const struct story_step *remote_cause;
 	/* A hash of the types of its input and effects, and of its node if that is a suspect. */
 	uint64_t shape;
 	json_t *printed;  /* Owned. The last lines that a cited step printed, or NULL. */
@@ -177,7 +179,7 @@ struct story_step *story_cause_of(const struct story *story, const struct story_
 bool story_is_overridden(const struct story *story, const struct action *message,
 			 enum choice_kind kind);
 
-/* classes.c: sets `classes` of each step, after story_link_steps(). */
+/* classes.c: sets `classes` and `remote_cause` of each step, after story_link_steps(). */
 void story_classify_steps(struct story *story);
 
 /* selection.c: sets `selected` and `decisive`. The decisive steps have room for `words` words. */
