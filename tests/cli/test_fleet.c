@@ -63,10 +63,7 @@ static void who_is_killed_goes_on_to_the_same_totals(void)
 	EQUAL(shell(FUZZ "--runs 200 --found undisturbed --db a.db --resume" TOTALS "> killed.txt"),
 	      0);
 	EQUAL(shell("diff undisturbed.txt killed.txt"), 0);
-	/* A resumed search does not repeat the minimization of a further example. */
-	EQUAL(shell("ls undisturbed/*.yaml | diff saved.txt - | grep '^[<>]' | grep -v "
-		    "'^<.*-2.yaml'"),
-	      1);
+	EQUAL(shell("ls undisturbed/*.yaml | diff saved.txt -"), 0);
 	/* Nothing is left to do, and more can be asked for. */
 	EQUAL(shell(FUZZ "--runs 200 --found nowhere --db a.db --resume" TOTALS
 			 "| diff undisturbed.txt -"),

@@ -152,6 +152,23 @@ static void each_cause_gets_one_example(void)
 	shell_end();
 }
 
+#define TWO_RUNS BOTH "--runs 2 --jobs 1 --db a.db --resume"
+
+/* Only the last run has the second cause. Each child process needs a pipe, and the signal comes at
+ * the last one before the second example is saved. */
+static void an_interrupted_example_is_resumed(void)
+{
+	REQUIRE("strace");
+	begin_two_causes();
+	expect_two_causes("strace -o calls -e 'trace=/^(pipe|rename)' " TWO_RUNS);
+	EQUAL(shell("rm -r found a.db; n=$(sed /-2.yaml/q calls | grep -c ^pipe); "
+		    "strace -o calls -e inject=/^pipe:signal=INT:when=$n " TWO_RUNS
+		    "; test -e " FIRST " && test ! -e found/*-2.yaml"),
+	      0);
+	expect_two_causes(TWO_RUNS);
+	shell_end();
+}
+
 static void merge_lists_the_causes_of_all_shards(void)
 {
 	begin_two_causes();
@@ -212,6 +229,7 @@ CU_TestInfo saved_tests[] = {
 	{"an unusable file does not stop the search", an_unusable_file_does_not_stop_the_search},
 	{"a symptom keeps different examples", a_symptom_keeps_different_examples},
 	{"each cause gets one example", each_cause_gets_one_example},
+	{"an interrupted example is resumed", an_interrupted_example_is_resumed},
 	{"merge lists the causes of all shards", merge_lists_the_causes_of_all_shards},
 	{"only a few unexplained runs are minimized", only_a_few_unexplained_runs_are_minimized},
 	{"merge writes one page", merge_writes_one_page},

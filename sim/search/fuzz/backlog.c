@@ -11,12 +11,14 @@
 #include "sim/search/fuzz/circumstances.h"
 #include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/filing.h"
+#include "sim/search/fuzz/fuzz_worker.h"
+#include "sim/search/workers/child.h"
 
 struct backlog_entry {
 	struct found *finding;
 	struct found run;
 	bool is_example;                    /* The run may become a further example. */
-	struct circumstances circumstances; /* Those of such a run. */
+	struct example_candidate candidate; /* Only for such a run. */
 	bool is_aimed;
 	struct aim aim;
 	char *points[AIM_TARGETS_MAX]; /* The copies that `aim` borrows. */
@@ -48,11 +50,15 @@ static void minimize(struct backlog *backlog, struct backlog_entry *entry, int64
 	if (!entry->is_example && is_latest(entry)) {
 		filing_minimize(options, backlog->fuzz, &frame, finding, ends);
 		backlog->has_minimized = true;
-	} else if (entry->is_example && now < ends && !filing_is_pending(finding) &&
-		   examples_want(options, backlog->fuzz, finding, &entry->circumstances)) {
-		filing_add_example(options, backlog->fuzz, &frame, entry->run,
-				   &entry->circumstances, ends);
-		backlog->has_minimized = true;
+	} else if (entry->is_example && now < ends && !filing_is_pending(finding)) {
+		const struct circumstances *had = &entry->candidate.circumstances;
+
+		if (examples_want(options, backlog->fuzz, finding, had)) {
+			filing_add_example(options, backlog->fuzz, &frame, entry->run, had, ends);
+			backlog->has_minimized = true;
+		}
+		if (!child_work_cancelled())
+			database_remove_candidate(options->database, entry->candidate.run);
 	}
 	for (unsigned i = 0; i < entry->aim.target_count; i++)
 		free(entry->points[i]);
@@ -90,9 +96,8 @@ void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct f
 	append(backlog, aimed, (struct backlog_entry){finding, .run = *finding});
 }
 
-void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed,
-			   struct found *finding, const struct performed *run,
-			   const struct circumstances *circumstances)
+static bool may_want(const struct backlog *backlog, const struct found *finding,
+		     const struct circumstances *circumstances)
 {
 	enum { WAITING_MAX = 100 };
 	unsigned waiting = 0;
@@ -103,17 +108,29 @@ void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed
 
 		if (other->is_example && other->finding == finding &&
 		    (++waiting == WAITING_MAX ||
-		     circumstances_meet(circumstances, &other->circumstances)))
-			return;
+		     circumstances_meet(circumstances, &other->candidate.circumstances)))
+			return false;
 	}
-	if (filing_is_pending(finding) ||
-	    examples_want(backlog->options, backlog->fuzz, finding, circumstances))
+	return filing_is_pending(finding) ||
+	       examples_want(backlog->options, backlog->fuzz, finding, circumstances);
+}
+
+void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed,
+			   struct found *finding, const struct example_candidate *candidate)
+{
+	const struct fuzz_options *options = backlog->options;
+	const uint64_t run = candidate->run - 1;
+
+	if (may_want(backlog, finding, &candidate->circumstances))
 		append(backlog, aimed,
-		       (struct backlog_entry){
-			       finding,
-			       {finding->key, .frame = run->frame, .seed = run->seed},
-			       .is_example = true,
-			       .circumstances = *circumstances});
+		       (struct backlog_entry){finding,
+					      {finding->key,
+					       .frame = (unsigned)(run % options->frame_count),
+					       .seed = fuzz_run_seed(options, run)},
+					      .is_example = true,
+					      .candidate = *candidate});
+	else
+		database_remove_candidate(options->database, candidate->run);
 }
 
 void backlog_hold(struct backlog *backlog, bool holds)

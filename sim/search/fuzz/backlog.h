@@ -7,7 +7,7 @@
 #ifndef SIM_SEARCH_FUZZ_BACKLOG_H
 #define SIM_SEARCH_FUZZ_BACKLOG_H
 
-#include "sim/search/database/database.h"
+#include "sim/search/database/candidates.h"
 #include "sim/search/fuzz/fuzz.h"
 
 struct backlog {
@@ -23,10 +23,10 @@ struct backlog {
 /* Minimizes the run of a saved finding, now or later. `aimed` is its frame, which is copied. */
 void backlog_add(struct backlog *backlog, const struct scenario *aimed, struct found *finding);
 
-/* Likewise for another run of the finding, if examples_want() it when its turn comes. */
+/* Likewise for another run of the finding, if examples_want() it when its turn comes. The run
+ * stays among the candidates of the database if the search ends before that is settled. */
 void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed,
-			   struct found *finding, const struct performed *run,
-			   const struct circumstances *circumstances);
+			   struct found *finding, const struct example_candidate *candidate);
 
 /* Makes all new runs wait, or else minimizes those that have waited only for that reason. */
 void backlog_hold(struct backlog *backlog, bool holds);

@@ -90,7 +90,8 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 
 	/* A database holds one new finding for each run, so a known crash gives way. */
 	if (crashed && fuzz_rounds_is_new(at, &failure->key) &&
-	    known_match(at->options->known, &failure->key) && (*news = find_behind(at, run, report)))
+	    known_match(at->options->known, &failure->key) &&
+	    (*news = find_behind(at, run, report)))
 		return NULL;
 	struct found *finding = fuzz_finding(at->options, at->fuzz, &failure->key, NULL);
 
@@ -204,18 +205,26 @@ static bool take(struct fuzzing *at, uint64_t run, const struct fuzz_report *rep
 	too_slow_note_run(at->fuzz, aiming_frame(at->aiming, run), performed.seed,
 			  &report->obligations);
 	performed.situation_count = situations_add(at->situations, at->met, report->state_count);
-	bool stored = fuzz_rounds_learn(at, run, report) &&
-		      (!at->options->database || database_add(at->options->database, &performed));
+	bool stored = fuzz_rounds_learn(at, run, report);
+	/* This includes a smaller run, because it may not replace the finding's file. */
+	const bool is_candidate = found && found->runs > 1 && report->has_circumstances &&
+				  examples_apply_to(found);
+	const struct example_candidate candidate = {run + 1, found ? found->first : 0,
+						    report->circumstances};
+
+	if (is_candidate)
+		database_add_candidate(at->options->database, &candidate);
+	stored = stored &&
+		 (!at->options->database || database_add(at->options->database, &performed));
 
 	/* The workers would otherwise run ahead during the minimization, for nothing. */
 	if (at->options->fail_fast && has_failed(at))
 		fuzz_rounds_stop_workers(at);
 	if (news && !news->known)
 		file(at, run, news);
-	/* This includes a smaller run, because it may not have replaced the finding's file. */
-	if (found && found->runs > 1 && report->has_circumstances && examples_apply_to(found))
+	if (is_candidate)
 		backlog_offer_example(&at->backlog, aiming_frame(at->aiming, run), found,
-				      &performed, &report->circumstances);
+				      &candidate);
 	return stored;
 }
 
@@ -294,7 +303,8 @@ static int go_through(struct fuzzing *at, uint64_t run)
 
 	if (at->options->tells)
 		tell_world(at, run);
-	bool finished = fuzz_rounds_await_report(at, run, &report) && fuzz_examine(at, run, &report);
+	bool finished = fuzz_rounds_await_report(at, run, &report) &&
+			fuzz_examine(at, run, &report);
 
 	fuzz_outages_conclude(at, finished ? &report : NULL);
 	if (finished && !take(at, run, &report))
@@ -411,6 +421,26 @@ static void file_the_rest(struct fuzzing *at, bool minimizes)
 	}
 }
 
+/* Takes up the further examples that an interrupted search has left. */
+static void resume_examples(struct fuzzing *at)
+{
+	struct example_candidate candidate = {0};
+
+	while (!child_work_cancelled() &&
+	       database_next_candidate(at->options->database, &candidate))
+		for (unsigned i = 0; i < at->fuzz->finding_count; i++) {
+			struct found *found = &at->fuzz->findings[i];
+			const uint64_t run = candidate.run - 1;
+
+			if (found->first == candidate.finding && found->runs &&
+			    examples_apply_to(found) &&
+			    fuzz_rounds_prepare(at, run) == STATUS_HELD &&
+			    aiming_prepare(at->aiming, run) == run)
+				backlog_offer_example(&at->backlog, aiming_frame(at->aiming, run),
+						      found, &candidate);
+		}
+}
+
 /* Takes at most half of --for, unless the status needs every verdict: --for then starts afterwards.
  * A resumed search has the results in its database. */
 static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
@@ -420,7 +450,8 @@ static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
 	if (fuzz->runs || fuzz->finding_count)
 		return;
 	fuzz->saved_count = 0;
-	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2 : 0);
+	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2
+								    : 0);
 	saved_replay_all(options, fuzz);
 	if (options->ends && options->fail_on_saved)
 		options->ends += wall_ms() - began;
@@ -445,7 +476,8 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 
 	at.options = options;
 	at.fuzz = fuzz;
-	at.backlog = (struct backlog){options, fuzz, .time_left_ms = (options->ends - wall_ms()) / 4};
+	at.backlog = (struct backlog){options, fuzz,
+				      .time_left_ms = (options->ends - wall_ms()) / 4};
 	at.restart_checked = false;
 	at.explained = at.withdrawn_count = 0;
 	fuzz_rounds_init(&at);
@@ -462,6 +494,7 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 	if (status == STATUS_HELD) {
 		replay_saved(options, fuzz);
 		file_the_rest(&at, true);
+		resume_examples(&at);
 		status = go_on(&at);
 	}
 	if (fuzz->abandoned)
