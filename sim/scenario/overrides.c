@@ -24,8 +24,7 @@ static const struct {
 		 {CHOICE_LATENCY, OF_MESSAGES, true},
 		 {CHOICE_TIMER, OF_TIMERS, true},
 		 {CHOICE_SYNC, OF_A_DISK, true}};
-static const enum trigger_kind events[] = {
-	[OF_MESSAGES] = TRIGGER_SENT, [OF_TIMERS] = TRIGGER_TIMER};
+static const enum trigger_kind events[] = {[OF_MESSAGES] = TRIGGER_SENT, [OF_TIMERS] = TRIGGER_TIMER};
 enum { CHOOSABLE = sizeof(choosable) / sizeof(choosable[0]) };
 
 const char *const override_names[CHOOSABLE + 1] = {"loss", "duplicate", "latency", "timer", "sync"};

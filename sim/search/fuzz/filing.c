@@ -55,8 +55,7 @@ static void write_world(FILE *out, const struct found *finding, const struct shr
 		shrunk_write(out, shrunk);
 	} else {
 		fprintf(out, "# Finding: %s\n", finding->key.id);
-		fputs("# Run `ordeal run` on this file for a report, or `ordeal shrink` to reduce "
-		      "it.\n",
+		fputs("# Run `ordeal run` on this file for a report, or `ordeal shrink` to reduce it.\n",
 		      out);
 		scenario_text_save(out, text, NULL);
 	}
@@ -96,14 +95,12 @@ static bool is_less(unsigned steps, uint64_t events, unsigned than_steps, uint64
 	return steps < than_steps || (steps == than_steps && 2 * events < than_events);
 }
 
-/* Returns true if an earlier finding had the name of this missing file: it is in the folder
- * `tests`, or a release up to 1.5.0 has renamed it. A copy of the new file would overwrite its
- * test. */
+/* Returns true if an earlier finding had the name of this missing file: it is in the folder `tests`,
+ * or a release up to 1.5.0 has renamed it. A copy of the new file would overwrite its test. */
 static bool was_used(const char *path)
 {
 	char *test = text_printf("tests%s", strrchr(path, '/'));
-	char *renamed = text_printf("%.*s-before.yaml", (int)(strlen(path) - strlen(".yaml")),
-				    path);
+	char *renamed = text_printf("%.*s-before.yaml", (int)(strlen(path) - strlen(".yaml")), path);
 	bool used = access(test, F_OK) == 0 || access(renamed, F_OK) == 0;
 
 	free(test);
@@ -364,13 +361,12 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 	if (finished || finding->steps == NOT_MINIMIZED) /* It counts even if it is killed. */
 		remember(options, fuzz, finding);
 	const bool tries = (quick || wall_ms() < ends) && !child_work_cancelled();
-	const bool has_result = tries &&
-				shrink(&frame, aim_run_seed(&frame, finding->seed), &how, &shrunk);
+	const bool has_result = tries && shrink(&frame, aim_run_seed(&frame, finding->seed), &how, &shrunk);
 
 	/* The earlier file is better than an unfinished attempt that is no smaller. */
-	const bool improves = has_result && (is_less(shrunk.steps, shrunk.is.events, finding->steps,
-						     finding->events) ||
-					     (!finished && (owns_file || !child_work_cancelled())));
+	const bool improves = has_result &&
+			      (is_less(shrunk.steps, shrunk.is.events, finding->steps, finding->events) ||
+			       (!finished && (owns_file || !child_work_cancelled())));
 
 	finding->borrowed = false;
 	finding->filed = owns_file || improves ? finished + 1 : FILED_MOST;
@@ -490,8 +486,7 @@ void filing_minimize_replayed(const struct fuzz_options *options, const struct s
 	if (shrink(scenario, finding->seed, &how, &shrunk)) {
 		char *bare = shrunk.text;
 
-		shrunk.text = origin_record(bare, finding->key.id,
-					    &(struct origin){.scenario = from});
+		shrunk.text = origin_record(bare, finding->key.id, &(struct origin){.scenario = from});
 		take_size(finding, &shrunk);
 		write_finding(finding, &shrunk, NULL);
 		shrunk_free(&shrunk);

@@ -90,8 +90,7 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 
 	/* A database holds one new finding for each run, so a known crash gives way. */
 	if (crashed && fuzz_rounds_is_new(at, &failure->key) &&
-	    known_match(at->options->known, &failure->key) &&
-	    (*news = find_behind(at, run, report)))
+	    known_match(at->options->known, &failure->key) && (*news = find_behind(at, run, report)))
 		return NULL;
 	struct found *finding = fuzz_finding(at->options, at->fuzz, &failure->key, NULL);
 
@@ -303,8 +302,7 @@ static int go_through(struct fuzzing *at, uint64_t run)
 
 	if (at->options->tells)
 		tell_world(at, run);
-	bool finished = fuzz_rounds_await_report(at, run, &report) &&
-			fuzz_examine(at, run, &report);
+	bool finished = fuzz_rounds_await_report(at, run, &report) && fuzz_examine(at, run, &report);
 
 	fuzz_outages_conclude(at, finished ? &report : NULL);
 	if (finished && !take(at, run, &report))
@@ -450,8 +448,7 @@ static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
 	if (fuzz->runs || fuzz->finding_count)
 		return;
 	fuzz->saved_count = 0;
-	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2
-								    : 0);
+	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2 : 0);
 	saved_replay_all(options, fuzz);
 	if (options->ends && options->fail_on_saved)
 		options->ends += wall_ms() - began;
@@ -476,8 +473,7 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 
 	at.options = options;
 	at.fuzz = fuzz;
-	at.backlog = (struct backlog){options, fuzz,
-				      .time_left_ms = (options->ends - wall_ms()) / 4};
+	at.backlog = (struct backlog){options, fuzz, .time_left_ms = (options->ends - wall_ms()) / 4};
 	at.restart_checked = false;
 	at.explained = at.withdrawn_count = 0;
 	fuzz_rounds_init(&at);

@@ -9,10 +9,10 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/scenario/cost.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/schema.h"
+#include "sim/scenario/maelstrom.h"
 
 enum { MILLISECOND = 1000000 };
 
@@ -69,8 +69,7 @@ bool drop_script(struct scenario *scenario, unsigned which, unsigned how)
 
 	(void)which, (void)how;
 	scenario->workload.script_count = 0;
-	scenario->workload.starts =
-		scenario->heal; /* No random operation may replace the script. */
+	scenario->workload.starts = scenario->heal; /* No random operation may replace the script. */
 	return scenario->heal <= AT_ONCE;
 }
 
@@ -311,8 +310,7 @@ static void to_default(const struct key *key, void *base)
 	if (key->offset == offsetof(struct scenario, delay_after_heal) &&
 	    expects_timing_violation(scenario))
 		return;
-	/* A cluster that is too slow for the probes would be inconclusive after the bug is fixed.
-	 */
+	/* A cluster that is too slow for the probes would be inconclusive after the bug is fixed. */
 	if (key->offset == offsetof(struct scenario, probe_keys) && scenario->safety_only &&
 	    !scenario->probe_keys)
 		return;

@@ -174,8 +174,8 @@ static void keep_within_input(struct shrinking *at)
 	}
 }
 
-/* The reader warns about a fault that would outlast the heal, and about a key without an effect.
- * This ends such faults at the heal, and resets such keys. */
+/* The reader warns about a fault that would outlast the heal, and about a key without an effect. This
+ * ends such faults at the heal, and resets such keys. */
 static void remove_warnings(struct shrinking *at)
 {
 	struct scenario *scenario = parse(at->shrunk->text);

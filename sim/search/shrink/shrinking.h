@@ -27,15 +27,15 @@ struct shrinking {
 	bool coarse;    /* The coarse phase is in progress. */
 	bool must_save; /* A candidate counts only if it has clearly fewer events. */
 	struct trial_limits limits;
-	char *sampled;    /* The scenario before its faults were listed; NULL if it samples none. */
-	bool slow;        /* The cluster is slow. */
-	bool servers;     /* Its nodes are servers. */
-	bool big_steps;   /* The first phase for a slow cluster is in progress. */
-	bool bounded;     /* No candidate may have more than `events_max` events. */
-	uint64_t budget;  /* The work that was available at the start. */
+	char *sampled;   /* The scenario before its faults were listed; NULL if it samples none. */
+	bool slow;       /* The cluster is slow. */
+	bool servers;    /* Its nodes are servers. */
+	bool big_steps;  /* The first phase for a slow cluster is in progress. */
+	bool bounded;    /* No candidate may have more than `events_max` events. */
+	uint64_t budget; /* The work that was available at the start. */
 	int64_t deadline; /* Of the last phase, in wall_ms(). */
 	uint64_t measurement_work; /* For the nearby runs of each candidate of that phase. */
-	uint64_t events_max;       /* Of the input, or of a longer run with fewer stalls. */
+	uint64_t events_max; /* Of the input, or of a longer run with fewer stalls. */
 	/* The latest scenario within that limit, and its number of stalls. */
 	char *fallback;
 	unsigned stalls;

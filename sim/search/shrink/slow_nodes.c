@@ -70,8 +70,7 @@ void take_kinds_of_steps(struct shrinking *at)
 	take_each(at, coarse_drop_operation, OPERATIONS_MAX, 1);
 }
 
-/* Truncates the run, drops or softens faults and halves the load, with one run for each candidate.
- */
+/* Truncates the run, drops or softens faults and halves the load, with one run for each candidate. */
 void take_big_steps(struct shrinking *at)
 {
 	enum { FAULT_PARTS = 8 };

@@ -12,12 +12,12 @@ enum { TRIALS_MAX = 64 };
 struct candidate {
 	char *text;     /* a scenario */
 	unsigned seeds; /* so many runs, from its first seed on: one that is convicted is enough */
-	uint64_t events_max;         /* a run that needs more is none; 0: its own bound */
-	bool needs_bug;              /* with its planted bugs off it may not be convicted of that */
+	uint64_t events_max;   /* a run that needs more is none; 0: its own bound */
+	bool needs_bug;        /* with its planted bugs off it may not be convicted of that */
 	struct search_limits limits; /* Those of its runs. */
-	uint64_t events_total;       /* If not 0, no further seed starts after this many events. */
-	uint64_t nearby_work; /* If it has the finding, its nearby runs may take this much work. */
-	bool other_seeds;     /* Its runs are the nearby runs that have new random choices. */
+	uint64_t events_total; /* If not 0, no further seed starts after this many events. */
+	uint64_t nearby_work;  /* If it has the finding, its nearby runs may take this much work. */
+	bool other_seeds;      /* Its runs are the nearby runs that have new random choices. */
 };
 
 /* Work is a deterministic estimate of CPU time, in events of a built-in protocol. */
@@ -47,9 +47,8 @@ struct convicted {
 
 /* Performs the run as CONFIRM_SHRINK, and identifies its failure. `finding_id` is the finding that
  * is being minimized, or NULL if it is not known yet. */
-void run_candidate(struct theatre *theatre, const struct scenario *scenario,
-		   struct run_options *how, const char *finding_id, struct run_result *result,
-		   struct finding_key *finding);
+void run_candidate(struct theatre *theatre, const struct scenario *scenario, struct run_options *how,
+		   const char *finding_id, struct run_result *result, struct finding_key *finding);
 /* Returns the work of a finished run, with its checks. */
 uint64_t trial_work(const struct scenario *scenario, const struct run_options *options,
 		    const struct run_result *result);

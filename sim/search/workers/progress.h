@@ -10,13 +10,13 @@ enum { PROGRESS_UPDATE_MS = 250 };
 enum { PROGRESS_DETAIL_MAX = 192 };
 
 struct progress {
-	const char *unit;  /* A singular noun; "run" by default. */
-	uint64_t before;   /* done when it began: 0, likewise */
+	const char *unit; /* A singular noun; "run" by default. */
+	uint64_t before;  /* done when it began: 0, likewise */
 	unsigned findings; /* Shown unless it is 0. The caller updates it. */
 	bool logs; /* Set by the caller: without a terminal, print a line from time to time. */
 	bool terminal, shown;
 	char detail[PROGRESS_DETAIL_MAX]; /* The caller's text for the end of the line, or "". */
-	int64_t began, last;              /* wall clock, in milliseconds */
+	int64_t began, last; /* wall clock, in milliseconds */
 };
 
 void progress_begin(struct progress *);
