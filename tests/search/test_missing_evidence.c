@@ -66,6 +66,8 @@ static void one_search_names_the_later_suggestions_too(void)
 	begin();
 	CONTAINS(fuzz("logs-reads term_entered leader_elected", "--jobs 1"),
 		 "--calls python " RAFT);
+	CONTAINS(fuzz("logs-reads term_entered", "--jobs 1"),
+		 "vote_stored leader_elected follower_matched");
 	CU_ASSERT(!strstr(fuzz("logs-reads term_entered leader_elected " RAFT, "--jobs 1"),
 			  "--calls"));
 	shell_end();

@@ -37,6 +37,8 @@ static const struct suggestion {
 	 .unless = BALLOTS},
 	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
 	 .given = SAW(VOTED)},
+	{"enters terms", JUDGE_TERM_MONOTONE, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
+	 .given = SAW(TERM_ENTERED), .unless = SAW(VOTED) | BALLOTS},
 	{"elects leaders", JUDGE_ELECTION_SAFETY, JUDGE_VOTE_ONCE, SAW(VOTED),
 	 .given = SAW(LEADER_ELECTED) | SAW(TERM_ENTERED), .unless = BALLOTS},
 	{"chooses values", JUDGE_AGREEMENT, JUDGE_SHOWS_SAFE,

@@ -337,7 +337,8 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 		}
 		status = go_through(at, *run);
 		at->progress.findings = at->fuzz->finding_count;
-		progress_show(&at->progress, "fuzz", *run + 1, options->runs, options->ends);
+		if (!options->fail_fast || !has_failed(at))
+			progress_show(&at->progress, "fuzz", *run + 1, options->runs, options->ends);
 	}
 	fuzz_rounds_stop_workers(at);
 	return status;
