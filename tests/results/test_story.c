@@ -167,7 +167,7 @@ static void a_stuck_node_has_its_wait(void)
 	CU_ASSERT(has_line("^. n1 up; waits for timer poll .*waits for n2: no reply to [0-9]+ "
 			   "messages .Poll."));
 	CU_ASSERT(has_line("^. n2 up; has no timer; last received Poll from n1"));
-	CU_ASSERT(has_line("n2 received Poll attempt=0 from n1 .* times lately on n2"));
+	CU_ASSERT(has_line("n2 received Poll attempt=0 from n1 .*repeated [0-9]+ times]"));
 	shell_end();
 }
 
@@ -204,7 +204,7 @@ static void a_run_at_the_limit_is_checked_once(void)
 {
 	begin_poller();
 	EQUAL(report("ORDEAL_LIBRARY=off " FUZZ_POLLER("logs-boots")), 3);
-	CU_ASSERT(has_line("n1 received Reject .* times lately on n1"));
+	CU_ASSERT(has_line("n1 received Reject .*repeated [0-9]+ times]"));
 	CU_ASSERT(!has_line("withdrawn"));
 	/* The search, the check and the trace. */
 	EQUAL(shell("test $(grep -c 0 boots) = 3 && rm -r found"), 0);
@@ -220,7 +220,7 @@ static void the_event_limit_counts_messages(void)
 	EQUAL(report(RUN_POLLER("repeats") "--set run.max_events=400"), 3);
 	CU_ASSERT(has_line("was reached; these repeat:.* Poll n1 -> n2 .[45][0-9]%[a-z ]*, "
 			   "(19|20). in the run"));
-	CU_ASSERT(has_line("n1 received Reject .* => sent Poll .* times lately on n1"));
+	CU_ASSERT(has_line("n1 received Reject .* => sent Poll .*repeated [0-9]+ times]"));
 	shell_end();
 }
 
@@ -298,6 +298,35 @@ static void a_decision_has_its_replies_and_printed_lines(void)
 	shell_end();
 }
 
+static void a_quorum_has_the_replies_that_counted(void)
+{
+	shell_begin();
+	EQUAL(run_cause("Matcher", NO_CLIENTS, ""), 1);
+	CONTAINS(shell_out(), "> marks facts");
+	CU_ASSERT(has_line("^> .*n1 received Ack round=8 from n3"));
+	CU_ASSERT(has_line("n1 received Ack round=1 from n2 .* => matched follower n2"));
+	CU_ASSERT(!has_line("Ack round=[2-8] from n2"));
+	shell_end();
+}
+
+static void a_repeated_rejection_has_its_request(void)
+{
+	shell_begin();
+	EQUAL(run_cause("Rejecter",
+			"workload: {clients: 1, timeout: 200ms}\n"
+			"run: {duration: 200ms, heal: 100ms}\n"
+			"faults: [{at: 0s, cut: n3 -> n2, for: 90ms}]\n",
+			""),
+	      1);
+	CU_ASSERT(has_line("n1 received Nack from n2 .*repeated [0-9]+ times]"));
+	CU_ASSERT(has_line("n2 received Copy count=[0-9]+ from n1 .* => sent Nack"));
+	CU_ASSERT(has_line("n3 BOOTED.* sent Beat to n2 .lost."));
+	CU_ASSERT(!has_line("were lost|marks facts"));
+	EQUAL(report("$ORDEAL run zoo/53-candidate-rejects-snapshot --no-plots --jobs 1"), 0);
+	CU_ASSERT(has_line("n3 ignored InstallSnapshot .*repeated"));
+	shell_end();
+}
+
 static void a_crash_has_its_handler(void)
 {
 	shell_begin();
@@ -345,6 +374,8 @@ CU_TestInfo story_tests[] = {
 	{"the short report omits the background", the_short_report_omits_the_background},
 	{"a decision has its replies and printed lines",
 	 a_decision_has_its_replies_and_printed_lines},
+	{"a quorum has the replies that counted", a_quorum_has_the_replies_that_counted},
+	{"a repeated rejection has its request", a_repeated_rejection_has_its_request},
 	{"a crash has its handler", a_crash_has_its_handler},
 	{"lost replies are counted", lost_replies_are_counted},
 	CU_TEST_INFO_NULL,

@@ -45,6 +45,7 @@ static unsigned observation_classes(const struct story_step *step, unsigned obse
 	case SAW_READ_CONFIRMED:
 	case SAW_LEASE_HELD:
 	case SAW_TXN_DECIDED: return STEP_DECIDES;
+	case SAW_FOLLOWER_MATCHED: return is_reply(step) ? STEP_COUNTED : 0;
 	case SAW_LEADER_STEPPED_DOWN: return STEP_LANDMARK;
 	case SAW_TRUNCATED: return STEP_REPLACES_STATE;
 	case SAW_CONFIG_ACTIVATED:
@@ -98,6 +99,24 @@ static unsigned input_classes(const struct story *story, const struct story_step
 	}
 }
 
+/* A node may count replies silently, and report the matches only when it commits. If it also
+ * reports them between commits, a reply of that type without effects is no part of its quorum.
+ * Reads have their own count, so this holds only for a violation about an entry. */
+static void find_uncounted_replies(struct story *story)
+{
+	uint64_t counted_types[PROCESSES_MAX] = {0};
+
+	if (story->subjects[0].kind != SUBJECT_INDEX)
+		return;
+	STORY_FOR_EACH (story, step)
+		if (story_step_is(step, STEP_COUNTED) && !story_step_is(step, STEP_DECIDES))
+			counted_types[step->node] |= (uint64_t)1 << (uint8_t)step->input.variant;
+	STORY_FOR_EACH (story, step)
+		if (story_step_is(step, STEP_REPLY) && !step->effect_count && !step->cited &&
+		    counted_types[step->node] >> (uint8_t)step->input.variant & 1)
+			step->classes = (step->classes & ~(unsigned)STEP_STALE) | STEP_UNCOUNTED;
+}
+
 void story_classify_steps(struct story *story)
 {
 	static const unsigned delay_classes[] = {
@@ -117,9 +136,15 @@ void story_classify_steps(struct story *story)
 			step->classes |= STEP_OVERTAKEN | (step->delay ? STEP_STALE : 0);
 		if (is_reply(step))
 			step->classes |= STEP_REPLY;
+		if (is_reply(step) && step->repeats && !step->input_varies)
+			step->classes |= STEP_REPLY_LOOP;
+		if (!is_reply(step) && step->repeats && !step->effect_count &&
+		    story_is_message(&step->input, MESSAGE_PROTOCOL))
+			step->classes |= STEP_IGNORED_LOOP;
 		if (sender && story_step_is(sender, STEP_ON_SUBJECT) &&
 		    story_step_is(step, STEP_PROTOCOL) &&
 		    (!step->input.subject.kind || story_concern(story, &step->input)))
 			step->classes |= STEP_HEARS_OF_SUBJECT;
 	}
+	find_uncounted_replies(story);
 }

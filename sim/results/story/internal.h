@@ -69,7 +69,11 @@ enum {
 	STEP_STALE = 1 << 19,         /* It is overtaken because of a fault or an override. */
 	STEP_ON_KEY = 1 << 20,  /* It applies the subject, or any operation on the failing key. */
 	STEP_DECIDES = 1 << 21, /* It commits, decides or responds, which usually needs a quorum. */
-	STEP_TIMER_LOOP = 1 << 22, /* A timer that starts the loop of a stuck cluster again. */
+	STEP_TIMER_LOOP = 1 << 22,   /* A timer that starts the loop of a stuck cluster again. */
+	STEP_COUNTED = 1 << 23,      /* A reply after which the node reports a follower's match. */
+	STEP_UNCOUNTED = 1 << 24,    /* A reply without effects, although its type is counted. */
+	STEP_REPLY_LOOP = 1 << 25,   /* A stuck cluster repeats this reply with the same fields. */
+	STEP_IGNORED_LOOP = 1 << 26, /* It repeats this request, which has no effects. */
 };
 
 /* One handler of a node, a crash or a fault. */
@@ -94,6 +98,7 @@ struct story_step {
 	json_t *printed;  /* Owned. The last lines that a cited step printed, or NULL. */
 	unsigned repeats; /* The number of recent steps of its shape, if it is the last of them. */
 	uint64_t repeated_by; /* The set of their nodes. */
+	bool input_varies;    /* Their inputs differ, even for the same sender and receiver. */
 };
 
 struct story {
@@ -170,8 +175,8 @@ const struct subject *story_concern(const struct story *story, const struct acti
 void story_name_subject(const struct story *story, const struct subject *subject,
 			struct text *text);
 
-/* links.c: sets `suspects`, and each step's `shape`, `delay`, `overtaken`, `duplicate` and
- * `repeats`. */
+/* links.c: sets `suspects`, and each step's `shape`, `delay`, `overtaken`, `duplicate`,
+ * `repeats` and `input_varies`. */
 void story_link_steps(struct story *story);
 /* Returns the step that sent the message or began the sync, or NULL. `step` may be NULL. */
 struct story_step *story_cause_of(const struct story *story, const struct story_step *step);

@@ -1,5 +1,6 @@
 /* Relates each step to others: its cause, its repetitions, and the fate of its message. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/faults/faults.h"
@@ -127,6 +128,12 @@ static bool is_recent(const struct story *story, const struct story_step *step)
 	return step->input.head.event >= last->event / 2 && step->input.head.time >= last->time / 2;
 }
 
+static bool inputs_vary(const struct story_step *a, const struct story_step *b)
+{
+	return a->node == b->node && a->input.head.from == b->input.head.from &&
+	       strcmp(a->input.text, b->input.text) != 0;
+}
+
 static void count_repetitions(struct story *story)
 {
 	const size_t count = story->step_count;
@@ -141,6 +148,7 @@ static void count_repetitions(struct story *story)
 		for (; i < count && sorted[i]->shape == latest->shape; i++)
 			if (is_recent(story, sorted[i])) {
 				latest->repeated_by |= story_node_bit(sorted[i]);
+				latest->input_varies |= inputs_vary(latest, sorted[i]);
 				latest->repeats++;
 			}
 		if (!latest->repeated_by || latest->repeats < LOOP_REPEATS_MIN)

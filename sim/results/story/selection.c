@@ -116,7 +116,7 @@ static bool is_about_other_transaction(const struct story *story, const struct a
 	       !story_concern(story, message);
 }
 
-/* Chooses the last reply that the node has from each peer, and the original of a duplicate. If a
+/* Chooses each peer's last reply that may have counted, and the original of a duplicate. If a
  * message has led to the decision, only replies of its type and about its subject count. */
 static void choose_quorum(struct selection *selection, struct story_step *decision)
 {
@@ -133,7 +133,7 @@ static void choose_quorum(struct selection *selection, struct story_step *decisi
 	     reply && (!boot || reply > boot); reply = previous(story, reply, STEP_REPLY)) {
 		const uint64_t peer = (uint64_t)1 << reply->input.head.from;
 
-		if (counted & peer ||
+		if (counted & peer || story_step_is(reply, STEP_UNCOUNTED) ||
 		    (has_type && (uint8_t)reply->input.variant != (uint8_t)input->variant) ||
 		    (reply != decision && is_about_other_transaction(story, &reply->input)))
 			continue;
@@ -316,6 +316,35 @@ static void explain_wrong_step(struct selection *selection)
 		choose_causes(selection, facts[i], CAUSES_FOLLOWED);
 }
 
+/* Chooses repeating steps, and for each reply among them the step that handled the request. */
+static void choose_loop(struct selection *selection, unsigned classes, uint64_t nodes,
+			unsigned limit)
+{
+	const unsigned first = selection->count;
+
+	choose_latest(selection, classes, nodes, limit, RELEVANT);
+	for (unsigned i = first, count = selection->count; i < count; i++)
+		if (story_step_is(selection->chosen[i], STEP_REPLY))
+			choose_causes(selection, selection->chosen[i], 1);
+}
+
+/* A reply that never changes shows an exchange without progress. If a stuck node is part of it,
+ * the other loops are probably healthy traffic. */
+static void choose_loops(struct selection *selection, uint64_t stuck, uint64_t live)
+{
+	const unsigned first = selection->count;
+	uint64_t explained = 0;
+
+	choose_loop(selection, STEP_REPLY_LOOP, live, 2);
+	for (unsigned i = first; i < selection->count; i++)
+		explained |= story_node_bit(selection->chosen[i]);
+	if (!(explained & stuck))
+		choose_loop(selection, STEP_PROTOCOL_LOOP, stuck, 2);
+	choose_latest(selection, STEP_TIMER_LOOP, live, 1, RELEVANT);
+	if (!(explained & stuck))
+		choose_loop(selection, STEP_PROTOCOL_LOOP, live, DECISIVE_PER_RULE);
+}
+
 /* A stuck node has its state from its last change, and then repeats steps that do not help. */
 static void explain_lack_of_progress(struct selection *selection)
 {
@@ -327,9 +356,8 @@ static void explain_lack_of_progress(struct selection *selection)
 	live &= ~faults_cut_for_ever(story->world);
 	const uint64_t stuck = story->suspects & live ? story->suspects & live : live;
 
-	choose_latest(selection, STEP_PROTOCOL_LOOP, stuck, 2, RELEVANT);
-	choose_latest(selection, STEP_TIMER_LOOP, live, 1, RELEVANT);
-	choose_latest(selection, STEP_PROTOCOL_LOOP, live, DECISIVE_PER_RULE, RELEVANT);
+	choose_latest(selection, STEP_IGNORED_LOOP, live, 2, RELEVANT);
+	choose_loops(selection, stuck, live);
 	choose_final_timeouts(selection, live);
 	choose_restarts(selection, stuck);
 	choose_latest(selection, STEP_CHANGES_INSPECTOR, stuck, 2, RELEVANT);

@@ -298,6 +298,21 @@ static void print_printed(struct story_printer *printer, const json_t *step,
 	}
 }
 
+/* The heading explains the mark only if a step has it. */
+static const char *steps_heading(const json_t *steps, enum story_length length)
+{
+	bool has_mark = false;
+
+	for (size_t i = 0; i < json_array_size(steps); i++)
+		has_mark |= json_is_true(json_object_get(json_array_get(steps, i), "cited"));
+	if (length == STORY_BRIEF)
+		return has_mark ? "decisive steps (> marks facts)"
+				: "decisive steps (input => effects)";
+	return has_mark ? "steps that led to it (#event, input => effects; > marks the violation's "
+			  "facts)"
+			: "steps that led to it (#event, input => effects)";
+}
+
 static void print_steps(struct story_printer *printer, const json_t *steps,
 			enum story_length length)
 {
@@ -306,10 +321,7 @@ static void print_steps(struct story_printer *printer, const json_t *steps,
 	size_t i;
 
 	if (json_array_size(steps))
-		fprintf(printer->out, "%s%s:\n", printer->margin,
-			length == STORY_BRIEF ? "decisive steps (> marks facts)"
-					      : "steps that led to it (#event, input => effects; > "
-						"marks the violation's facts)");
+		fprintf(printer->out, "%s%s:\n", printer->margin, steps_heading(steps, length));
 	json_array_foreach(steps, i, step)
 	{
 		const char *text = json_get_text(step, length == STORY_BRIEF ? "brief" : "text");

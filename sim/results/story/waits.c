@@ -92,6 +92,14 @@ static void count_lost_replies(const struct story_step *step, process_id node,
 			peer->lost_replies++;
 }
 
+/* A loss before the heal says nothing about the link at the end, so its count starts again. */
+static void forget_losses(struct unanswered peers[PROCESSES_MAX])
+{
+	for (unsigned id = 0; id < PROCESSES_MAX; id++)
+		if (peers[id].lost || peers[id].lost_replies)
+			peers[id] = (struct unanswered){0};
+}
+
 /* Fills `peers`, which starts as zeros. Returns the node's last protocol input, or NULL. */
 static const struct action *find_unanswered(const struct story *story, process_id node,
 					    struct unanswered peers[PROCESSES_MAX])
@@ -99,6 +107,8 @@ static const struct action *find_unanswered(const struct story *story, process_i
 	const struct action *heard = NULL;
 
 	STORY_FOR_EACH (story, step) {
+		if (step->input.head.kind == TRACE_HEAL)
+			forget_losses(peers);
 		/* A reply to an older message may be among the events that were not read. */
 		if (step->node == ENDPOINTS ||
 		    story->last_event - step->input.head.event >= STORY_WINDOW)
@@ -139,7 +149,9 @@ static void describe_peers(const struct story *story, process_id node, enum stor
 		if (peer->count < SILENCE_LEAST)
 			continue;
 		if (length == STORY_BRIEF && peer->lost > peer->count / 2) {
-			unreachable |= (uint64_t)1 << id;
+			/* A peer that is down has its own line. */
+			if (process_lives(&story->world->processes[id]))
+				unreachable |= (uint64_t)1 << id;
 			continue;
 		}
 		text_add(text, "; waits for n%u: %s %u messages (%.*s) since #%" PRIu32, id + 1,

@@ -152,7 +152,8 @@ static bool is_implied(const struct action *effect, const struct action *next)
 						: strcmp(effect->text, next->text) == 0;
 }
 
-/* Timers matter only for progress, and evidence only where a checker has rejected it. */
+/* Timers matter only for progress, and evidence only if a checker has rejected it or it shows
+ * how a reply was counted. */
 static bool is_minor(const struct story *story, const struct story_step *step,
 		     const struct action *effect)
 {
@@ -164,6 +165,9 @@ static bool is_minor(const struct story *story, const struct story_step *step,
 		return !story->stuck;
 	if (head->kind == TRACE_WRITE && head->subtype == TRACE_SNAPSHOT_STAGE)
 		return true;
+	if (story_step_is(step, STEP_COUNTED) && trace_observes(head, SAW_FOLLOWER_MATCHED) &&
+	    step->effect_count == 1)
+		return false;
 	if ((step->cited && story->subjects[0].kind != SUBJECT_KEY) ||
 	    head->kind != TRACE_OBSERVATION)
 		return false;
@@ -219,8 +223,10 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 	if (!shown && step->input.head.kind == TRACE_DELIVER && !step->ignored &&
 	    step->input.head.event < story->last_event)
 		text_add(text, " => no immediate effect");
-	if (step->repeats)
-		text_add(text, " [%u times lately on %s]", step->repeats,
+	if (step->repeats && step->repeated_by == story_node_bit(step))
+		text_add(text, " [repeated %u times]", step->repeats);
+	else if (step->repeats)
+		text_add(text, " [repeated %u times on %s]", step->repeats,
 			 set_text(step->repeated_by, nodes));
 }
 

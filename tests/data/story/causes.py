@@ -33,6 +33,38 @@ class Counter(Node):
             self.apply(3, b"")
 
 
+class Matcher(Counter):
+    """Only the first Ack of n2 advances its match index. n1 skips an index in round 8."""
+
+    def on_message(self, message: Message) -> None:
+        if message.type == "Beat":
+            self.send(message.sender, "Ack", message.fields)
+        elif (message.sender, message.fields[0]) == (1, 1):
+            self.observe("follower_matched", 1, 0, 0)
+        elif (message.sender, message.fields[0]) == (2, 8):
+            self.apply(3, b"")
+
+
+class Rejecter(Counter):
+    """n2 rejects every Copy, between healthy heartbeats. n3 sends only at its boot."""
+
+    def on_boot(self, boot: Boot) -> None:
+        super().on_boot(boot)
+        if self.id == 2:
+            for _ in range(3):
+                self.send(1, "Beat", [0])
+
+    def on_timer(self, name: str, key: int) -> None:
+        self.send(1, "Copy", [self.round])
+        super().on_timer(name, key)
+
+    def on_message(self, message: Message) -> None:
+        if message.type == "Copy":
+            self.send(message.sender, "Nack", [])
+        elif message.type == "Beat":
+            self.send(message.sender, "Ack", message.fields)
+
+
 class LateReport(Node):
     """Reports a term only after it has stored it."""
 
@@ -73,6 +105,8 @@ MESSAGES = [
     MessageType("Beat", ["round"]),
     MessageType("Ack", ["round"]),
     MessageType("Ask", [Field("term", "term")]),
+    MessageType("Copy", ["count"]),
+    MessageType("Nack", []),
 ]
 serve(
     Protocol(
@@ -80,7 +114,7 @@ serve(
         timeout=100 * MILLISECOND,
         timers=["tick"],
         messages=MESSAGES,
-        observes=["term_entered"],
+        observes=["term_entered", "follower_matched"],
     ),
     globals()[sys.argv[1]],
 )
