@@ -45,7 +45,8 @@ static void note_required_reads(struct theatre *theatre, const struct read_back_
 		return;
 	snprintf(reason, sizeof(reason),
 		 "%u of %u written keys could not be read after the heal, including k%u", unread,
-		 keys, final_reads_key(theatre->world, history_at(theatre->world, evidence->failure)));
+		 keys,
+		 final_reads_key(theatre->world, history_at(theatre->world, evidence->failure)));
 	check_unknown(theatre->world, checker, reason);
 	theatre->history_reason_id = "final-reads";
 }

@@ -23,7 +23,7 @@ static const char *const legend[] = {
 	"   1.206001     320  n1  -x n3  AppendEntries      term=3 commit=11  LOST",
 	"   1.206100     320  n1  -~ n2  AppendEntries      term=67 commit=11  ALTERED",
 	"   1.206230     320  n3            write 42: log truncated from 13",
-	"   1.207119     321  c1  -> n2  request            operation 41: put k3 = 1107 (ID 2686976)",
+	"   1.207119     321  c1  -> n2  request            operation 41: put k3 = 7 (ID 2686976)",
 	"   1.207119     321  n2            printed: a line of stdout or stderr",
 	"   1.207119     321  n2            write 9: appended entry 15/3, operation 41: ...",
 	"   2.000000     321  n2         CRASHED            log ends at 17",
