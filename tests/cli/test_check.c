@@ -233,7 +233,7 @@ static void the_sentence_is_made_of_its_evidence(void)
 	CU_ASSERT_FATAL(said &&
 			sscanf(said, ", then n%*u completed c%*u's operation %lu, put %7s = %lu",
 			       &operation, key, &value) == 3);
-	snprintf(put, sizeof(put), "operation %lu: put %s = %lu from c", operation, key, value);
+	snprintf(put, sizeof(put), "operation %lu: put %s = %lu: ok", operation, key, value);
 	CONTAINS(said, put);
 	CONTAINS(said, "/ordeal check 'o "
 		       "x/raft-majority-partition+raft.serves-stale-reads/seed-1/history.jsonl'\n");
