@@ -50,6 +50,16 @@ type ReplyHandler interface{ OnReplied(Reply) }
 // "changes_groups" needs it.
 type GroupChangeHandler interface{ OnGroupChange(joins bool) }
 
+// InspectHandler is a Node that describes its goroutines after a run. The feature "tasks" needs it.
+type InspectHandler interface{ OnInspect() string }
+
+// Failure is the value with which a handler panics on behalf of another goroutine. The handler has
+// already printed that goroutine's stack.
+type Failure struct {
+	Value any           // The value of the original panic.
+	Site  runtime.Frame // The place that reports name.
+}
+
 // Serve hosts nodes until the events end. It calls boot to create a node from its disk.
 //
 // A panic in a handler is reported to Ordeal. During a replay it then continues, so that a debugger
@@ -128,11 +138,18 @@ func panicSite() runtime.Frame {
 func (s *server) handle(e *event) {
 	defer func() {
 		failure := recover()
+		original, forwarded := failure.(Failure)
+		if forwarded {
+			failure = original.Value
+		}
 		if _, onPurpose := failure.(exited); failure != nil && !onPurpose {
-			// Ordeal may end the process as soon as it has the reply, so print the stack first.
-			debug.PrintStack()
+			site, message := original.Site, fmt.Sprint(failure)
+			if !forwarded {
+				// Ordeal may end the process as soon as it has the reply, so print the stack first.
+				debug.PrintStack()
+				site = panicSite()
+			}
 			var reply effects
-			site, message := panicSite(), fmt.Sprint(failure)
 			function := path.Base(site.Function)
 			text := fmt.Sprintf("%s (%s:%d): %s", function, path.Base(site.File), site.Line, message)
 			reply.begin("panic").text("text", text).text("name", message).text("function", function)
@@ -196,5 +213,7 @@ func (h hosted) dispatch(e *event) {
 		h.node.(ReplyHandler).OnReplied(Reply{e.From, uint64(e.ID), e.Type, e.To, e.Data})
 	case "join", "leave":
 		h.node.(GroupChangeHandler).OnGroupChange(e.Event == "join")
+	case "inspect":
+		h.env.do("inspect").text("text", h.node.(InspectHandler).OnInspect())
 	}
 }
