@@ -209,16 +209,19 @@ static process_id first_server(struct world *world, unsigned client)
 											: server;
 }
 
-/* What comes next in the client's mix, of the server that it knows. */
+/* Starts the client's next operation at its usual server, unless `servers` excludes that one. */
 static void begin_next(struct world *world, unsigned client, uint32_t index, uint64_t servers)
 {
 	const struct client *of = &workload(world)->clients[client];
+	process_id server = first_server(world, client);
 
+	if (servers && server != NO_PROCESS && !(servers >> server & 1))
+		server = NO_PROCESS;
 	begin_operation(world, index,
 			&(struct invocation){.client = client,
 					     .operation = draw_operation(
 						     world, client, of->begun - of->extras + 1),
-					     .server = first_server(world, client),
+					     .server = server,
 					     .servers = servers});
 }
 

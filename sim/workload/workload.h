@@ -153,8 +153,8 @@ void workload_begin(struct world *, const struct workload_setup *);
  * index N before its commit. Returns NULL if it never waits. The world owns the array. */
 const uint32_t *workload_statement_pauses(struct world *, request_id);
 void workload_stop(struct world *); /* no more operations begin */
-/* One more operation of a client that has none open, even after the stop: is anybody answered?
- * `servers` is as in struct invocation. False: every client has one open. */
+/* Starts one more operation, even after the stop. It starts at one of `servers`, unless that set is
+ * empty. Returns false if no client is idle. */
 bool workload_probe(struct world *, uint64_t servers);
 /* Starts a round of at most `most` probes (at most PROBES_MAX), each by another client. */
 void workload_probe_round(struct world *, unsigned most, uint64_t servers);

@@ -239,6 +239,21 @@ static void a_redirect_to_the_leader_counts_as_service(void)
 	close_theatres();
 }
 
+/* Each probe uses another client, and all of them remember the leader that the heal has cut off. */
+static void probes_avoid_a_leader_that_the_heal_left_out(void)
+{
+	open_theatres();
+	parse("protocol: raft, nodes: 3, app: register, options: {check_quorum: false}",
+	      "workload: {clients: 200, rate: 1000/s, arrival: poisson, operations: 400,\n"
+	      "  starts: 500ms, timeout: 2s, patience: 0s}\n"
+	      "run: {duration: 2s, heal_mode: random}\n");
+	for (unsigned seed = 1; seed <= 12; seed++) {
+		run_seed(seed);
+		EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
+	}
+	close_theatres();
+}
+
 /* ---- Programs -------------------------------------------------------------------------------- */
 
 /* A client program with one file for each register. Each write takes 10 ms.
@@ -335,6 +350,8 @@ CU_TestInfo service_tests[] = {
 	{"a redirect to the leader counts as service", a_redirect_to_the_leader_counts_as_service},
 	{"an error with an unknown outcome is a response",
 	 an_error_with_an_unknown_outcome_is_a_response},
+	{"probes avoid a leader that the heal left out",
+	 probes_avoid_a_leader_that_the_heal_left_out},
 	{"the report quotes a persistent error", the_report_quotes_a_persistent_error},
 	{"a lost write is reported before a liveness violation",
 	 a_lost_write_is_reported_before_a_liveness_violation},
