@@ -46,13 +46,23 @@ static uint64_t message_range(unsigned first, unsigned last)
 	return ((uint64_t)2 << last) - ((uint64_t)1 << first);
 }
 
+/* Without PreVote, a candidate that receives nothing still gets votes, and each vote restarts the
+ * voter's timer. If it retries sooner than the voters time out, they never campaign. */
+static bool candidate_can_block(const struct raft_options *with)
+{
+	const nanoseconds *retry = with->candidate_timeout, *election = with->election_timeout;
+
+	return !with->pre_vote && retry[1] && (retry[0] < election[0] || retry[1] < election[1]);
+}
+
 static void declare(const void *chosen, struct declarations *declarations)
 {
 	const struct raft_options *with = chosen;
 
 	declarations->changes_voters = with->membership != MEMBERSHIP_FIXED;
 	declarations->transfers_leadership = with->transfer;
-	declarations->stalls_in_partial_partitions = !with->check_quorum;
+	declarations->stalls_in_partial_partitions = !with->check_quorum ||
+						     candidate_can_block(with);
 	declarations->replaces_slow_leader = with->check_quorum;
 	declarations->leader_responds = true;
 	if (with->reads == READS_LEASE)

@@ -353,6 +353,10 @@ extern const char *const weather_names[]; /* "changing", "steady"; ended by NULL
 enum amounts { AMOUNTS_USUAL, AMOUNTS_WIDE };
 extern const char *const amounts_names[]; /* By enum amounts. Ends with NULL. */
 
+/* The messages of its target that a nemesis's link fault affects. */
+enum link_direction { DIRECTION_RANDOM, DIRECTION_OUTBOUND, DIRECTION_INBOUND, DIRECTION_BOTH };
+extern const char *const link_direction_names[]; /* By enum link_direction. Ends with NULL. */
+
 /* How a nemesis's partitions divide the nodes: see shapes.c. */
 enum shapes { SHAPES_TARGET, SHAPES_JEPSEN };
 extern const char *const shapes_names[]; /* By enum shapes. Ends with NULL. */
@@ -391,6 +395,7 @@ struct nemesis {
 	uint32_t amounts; /* enum amounts */
 	uint32_t pattern; /* enum fault_pattern */
 	uint32_t shapes;  /* enum shapes */
+	uint32_t direction; /* enum link_direction */
 	const struct command_line *command; /* For `run`. If NULL, each fault samples one. */
 };
 

@@ -31,6 +31,11 @@ const char *const weather_names[] = {
 
 const char *const amounts_names[] = {[AMOUNTS_USUAL] = "usual", [AMOUNTS_WIDE] = "wide", NULL};
 
+const char *const link_direction_names[] = {[DIRECTION_RANDOM] = "random",
+					    [DIRECTION_OUTBOUND] = "outbound",
+					    [DIRECTION_INBOUND] = "inbound",
+					    [DIRECTION_BOTH] = "both", NULL};
+
 /* ---- Which kinds ----------------------------------------------------------------------------- */
 
 static uint32_t weight_of(const struct nemesis *nemesis, unsigned kind)
@@ -228,14 +233,16 @@ static void aim_at_parts(struct world *world, unsigned number, uint32_t draw, st
 	nemesis_place_clients(world, number, draw, fault);
 }
 
-/* Its links to all others, to clients too or not; one way, the other, or both. */
+/* Selects the links between the target and one node, or all other nodes and perhaps the clients. */
 static void aim_at_links(struct world *world, unsigned number, uint32_t draw, struct fault *fault)
 {
-	enum { THERE, BACK, BOTH, WAYS };
-	uint32_t way = choose_below(&world->choices, draw_address(number, DRAW_WAY, 0, draw), WAYS);
 	const struct faults *faults = world->faults;
+	uint32_t direction = faults->setup.nemeses[number].direction;
 	struct target *others = &fault->part[1];
 
+	if (direction == DIRECTION_RANDOM)
+		direction = DIRECTION_OUTBOUND +
+			    choose_below(&world->choices, draw_address(number, DRAW_WAY, 0, draw), 3);
 	fault->part_count = 2;
 	if (happens(world, draw_address(number, DRAW_SINGLE_LINK, 0, draw),
 		    faults->setup.nemeses[number].single_link)) {
@@ -249,8 +256,8 @@ static void aim_at_links(struct world *world, unsigned number, uint32_t draw, st
 		    !world->setup->traits.spares_clients)
 			add_item(others, TARGET_CLIENTS, 0);
 	}
-	fault->both_ways = way == BOTH;
-	if (way == BACK) {
+	fault->both_ways = direction == DIRECTION_BOTH;
+	if (direction == DIRECTION_INBOUND) {
 		struct target from = fault->part[0];
 
 		fault->part[0] = *others;

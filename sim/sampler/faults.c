@@ -489,7 +489,8 @@ static void sample_usual_faults(struct sample *sample)
 		weights[FAULT_CUT] = weights[FAULT_BRIDGE] = weights[FAULT_RING] =
 			weights[FAULT_CHAIN] = 0;
 	if (sample->shape == LOAD_OUTAGE) {
-		sample_outage(sample, weights);
+		if (!lasting_sample_fault(sample))
+			sample_outage(sample, weights);
 		return;
 	}
 	if (sample->handovers && weights[FAULT_CUT]) {

@@ -105,6 +105,10 @@ struct sample {
 	int64_t log_entries;
 	nanoseconds jitter; /* The smallest width of a range option that was narrowed, or 0. */
 
+	/* Set by lasting_sample_plan(): the run's only fault, or NULL. */
+	const struct lasting_fault *lasting;
+	bool wants_lasting; /* The seed has selected one, even if it does not suit the cluster. */
+
 	/* Set by losses_sample_plan(). */
 	bool loses_leaders; /* A nemesis deposes one leader after another. */
 	bool stays_short;   /* The run expects few failovers, so it gets little idle time. */
@@ -346,6 +350,19 @@ void slow_limit_faults(struct sample *sample);
 
 /* sample.c: returns whether the scenario has faults, links or operations that name endpoints. */
 bool sample_names_endpoints(const struct sample *sample);
+
+/* ---- lasting.c ------------------------------------------------------------------------------- */
+
+/* Sets `lasting` for some seeds, and makes their runs light. Call it before the stages. */
+void lasting_sample_plan(struct sample *sample, uint64_t seed);
+/* Clears `lasting` if the sampled cluster owes no progress under that fault. */
+void lasting_check_cluster(struct sample *sample);
+/* For such a run: the time until the heal, which depends on the clients' timeout. */
+nanoseconds lasting_length(const struct sample *sample);
+/* Adds the nemesis. Returns false if the run has no such fault, or may not use its kind. */
+bool lasting_sample_fault(struct sample *sample);
+/* Returns whether a finished sample should have checked progress under such a fault, but cannot. */
+bool lasting_is_missed(const struct sample *sample);
 
 /* ---- handovers.c ----------------------------------------------------------------------------- */
 

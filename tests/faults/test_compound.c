@@ -347,6 +347,27 @@ static void clients_are_split_and_single_links_are_hit(void)
 	close_theatres();
 }
 
+static void link_faults_have_a_direction(void)
+{
+	static const char *const directions[] = {"outbound", "inbound", "both"};
+	char text[256];
+
+	open_theatres();
+	for (unsigned way = 0; way < 3; way++) {
+		snprintf(text, sizeof(text), "%s%s}]",
+			 NEMESIS
+			 "every: 100ms, for: 10ms, choose: {cut: 1}, target: n2, direction: ",
+			 directions[way]);
+		run_raft(text, 1);
+		CU_ASSERT(faults_count(world()) > 10);
+		for (unsigned i = 0; i < faults_count(world()); i++) {
+			EQUAL(fault_entry(world(), i)->hit[way == 1].processes, 2);
+			EQUAL(faults_fault(world(), i)->both_ways, way == 2);
+		}
+	}
+	close_theatres();
+}
+
 enum { SHAPE_NODES_MAX = 9 };
 
 /* Applies the faults that start together with fault `*number`, and advances that number. `hears`
@@ -519,6 +540,7 @@ CU_TestInfo compound_tests[] = {
 	{"a crash repeats during recovery", a_crash_repeats_during_recovery},
 	{"a power cut respects the fault model", a_power_cut_respects_the_fault_model},
 	{"old messages arrive when the fault ends", old_messages_arrive_when_the_fault_ends},
+	{"link faults have a direction", link_faults_have_a_direction},
 	{"clients are split, and single links are hit", clients_are_split_and_single_links_are_hit},
 	{"wide amounts reach the extremes within the fault model",
 	 wide_amounts_reach_the_extremes_within_the_model},

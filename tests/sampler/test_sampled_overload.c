@@ -133,6 +133,43 @@ static void a_fixed_rate_of_membership_changes_bounds_the_length(void)
 	for_each_sample("blockstore", check_membership_changes);
 }
 
+static unsigned seeds_since_cut, longest_gap;
+
+static void measure_gap_between_cuts(const struct scenario *sampled)
+{
+	const struct nemesis *first = &sampled->nemeses[0];
+
+	if (++seeds_since_cut > longest_gap)
+		longest_gap = seeds_since_cut;
+	if (sampled->nemesis_count == 1 && first->direction == DIRECTION_INBOUND &&
+	    first->target.item[0].kind == TARGET_LEADER && !sampled->delay_after_heal &&
+	    !sampled->safety_only &&
+	    sampled->heal > first->between[0] + first->every.b + progress_window(sampled))
+		seeds_since_cut = 0;
+}
+
+static void a_leader_regularly_receives_nothing_for_a_whole_window(void)
+{
+	for_each_sample("multipaxos", measure_gap_between_cuts);
+	CU_ASSERT(longest_gap > 0 && longest_gap <= 120);
+}
+
+static void a_short_search_finds_a_leader_that_never_steps_down(void)
+{
+	shell_begin();
+	for (unsigned seed = 1001; seed < 10000; seed += 4000) {
+		char line[200];
+
+		snprintf(line, sizeof(line),
+			 "ordeal fuzz --protocol raft --bug raft.leads-unheard --runs 100 --jobs 1 "
+			 "--fail-fast --shrink-budget 1 --seed %u --found found-%u",
+			 seed, seed);
+		EQUAL(shell(line), 1);
+		CONTAINS(shell_out(), "progress/no-progress");
+	}
+	shell_end();
+}
+
 static void check_no_long_cut(const struct scenario *sampled)
 {
 	bool checks_progress = !sampled->safety_only && !sampled->delay_after_heal &&
@@ -418,6 +455,10 @@ CU_TestInfo sampled_overload_tests[] = {
 	 a_burst_is_short_if_every_operation_causes_a_snapshot},
 	{"a fixed rate of membership changes bounds the length",
 	 a_fixed_rate_of_membership_changes_bounds_the_length},
+	{"a leader regularly receives nothing for a whole window",
+	 a_leader_regularly_receives_nothing_for_a_whole_window},
+	{"a short search finds a leader that never steps down",
+	 a_short_search_finds_a_leader_that_never_steps_down},
 	{"locks need not progress in partial partitions",
 	 locks_need_not_progress_in_partial_partitions},
 	CU_TEST_INFO_NULL,

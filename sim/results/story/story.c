@@ -161,7 +161,7 @@ static json_t *hint_json(const struct story *story)
 		if (process_lives(world_process(story->world, id)) &&
 		    story_loses_replies(story, id))
 			return json_sprintf(
-				"n%d can send but not receive. If such a leader blocks progress by "
+				"n%d can send but not receive. If such a node blocks progress by "
 				"design, declare stalls_in_partial_partitions.",
 				id + 1);
 	return json_null();
