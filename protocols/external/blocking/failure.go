@@ -1,0 +1,83 @@
+package blocking
+
+// This file describes the failure of a goroutine by a message and a place in the user's code.
+// Neither depends on the event that woke the goroutine.
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"ordeal.invalid/ordeal"
+)
+
+var alternatives = map[runtime.SimResource]string{
+	runtime.SimFile:    "uses a real file: use Node.Save and Node.Load, or log to os.Stderr",
+	runtime.SimSocket:  "uses the real network: use Node.Call, Node.Dial or Node.Listen",
+	runtime.SimProcess: "uses a real process or pipe: use a goroutine and io.Pipe",
+}
+
+// isExit reports whether a panic comes from Env.Exit, or from a query of a crashed node.
+func isExit(value any) bool {
+	t := reflect.TypeOf(value)
+	return t != nil && t.Name() == "exited" && t.PkgPath() == eventSDKPath
+}
+
+// Panicking stops an exiting node at once, before a deferred call can run or recover.
+func (s *scheduler) Panicking(value any) {
+	if isExit(value) {
+		runtime.SimFail(value)
+	}
+}
+
+// Fail records why the calling goroutine stops the node.
+func (s *scheduler) Fail(value any) {
+	if isExit(value) {
+		s.failure = &ordeal.Failure{Value: value}
+		return
+	}
+	debug.PrintStack()
+	callers := make([]uintptr, framesMax)
+	stack := framesOf(callers[:runtime.Callers(0, callers)])
+	switch reason := value.(type) {
+	case runtime.SimResource:
+		value = libraryCall(stack) + " " + alternatives[reason]
+	case runtime.SimExit:
+		value = fmt.Sprintf("%s ended the node with status %d", libraryCall(stack), reason)
+	case nil:
+		value, stack = "panic(nil)", fromFirstPanic(stack)
+	default:
+		stack = fromFirstPanic(stack)
+	}
+	s.failure = &ordeal.Failure{Value: value, Site: failureSite(stack)}
+}
+
+// fromFirstPanic removes the frames of deferred calls, which may have panicked again.
+func fromFirstPanic(stack []runtime.Frame) []runtime.Frame {
+	for i := len(stack) - 1; i > 0; i-- {
+		if stack[i].Function == "runtime.gopanic" {
+			return stack[i:]
+		}
+	}
+	return stack
+}
+
+// failureSite returns the innermost frame of the user's code, or else the outermost frame. It skips
+// functions such as a logger's Panicf and Fatalf, which fail on behalf of their callers.
+func failureSite(stack []runtime.Frame) runtime.Frame {
+	for _, frame := range stack {
+		name := path.Ext(frame.Function)
+		if isUsers(frame) && !strings.HasPrefix(name, ".Panic") && !strings.HasPrefix(name, ".Fatal") {
+			return frame
+		}
+	}
+	return stack[len(stack)-1]
+}
+
+// libraryCall names the function through which the user's code has entered the standard library.
+func libraryCall(stack []runtime.Frame) string {
+	return path.Base(fromLibraryCall(stack)[0].Function)
+}

@@ -1,0 +1,120 @@
+package main
+
+// This file lists the edits of the standard library. They call the code in the folder added.
+// Outside package runtime, the name sim refers to that package.
+
+const (
+	channelPoint = "SimPoint(SimChannel, nil)"
+	skipInNode   = "if SimActive() { return }"
+
+	forbidFile    = "sim.SimForbid(sim.SimFile)"
+	forbidSocket  = "sim.SimForbid(sim.SimSocket)"
+	forbidProcess = "sim.SimForbid(sim.SimProcess)"
+)
+
+var edits = []edit{
+	// Scheduling. A node's goroutines have a run queue of their own, and are never preempted.
+	replace("runtime/runtime2.go", `(?s)(\ntype g struct \{.*?\n)\}`, "${1}sim simG }"),
+	replace("runtime/proc.go", `newg\.startpc = fn\.fn`, "$0; simInherit(newg)"),
+	prepend("runtime/proc.go", "runqput", "if simEnqueue(gp) { return }"),
+	prepend("runtime/proc.go", "schedule", "simSchedule()"),
+	prepend("runtime/proc.go", "retake", "if SimStarted { return 0 }"),
+	prepend("runtime/proc.go", "Gosched", "if simInNode() { simCurrent.Host.Gosched(); return }"),
+	prepend("runtime/proc.go", "LockOSThread", skipInNode),
+	prepend("runtime/sema.go", "semacquire1", "getg().sim.semaphore = addr; defer simAcquired()"),
+	prepend("runtime/debug.go", "GOMAXPROCS", "if SimActive() { return 1 }"),
+	prepend("runtime/debug.go", "NumCPU", "if SimActive() { return 1 }"),
+	prepend("runtime/debug.go", "NumGoroutine", "if SimActive() { return simCurrent.count() }"),
+
+	// Scheduling points.
+	replace("sync/mutex.go", `(\*Mutex\) )(\w*[lL]ock\()`, "${1}real$2"),
+	replace("sync/rwmutex.go", `(\*RWMutex\) |rw\.w\.)(\w*[lL]ock\()`, "${1}real$2"),
+	prepend("runtime/chan.go", "chansend1", channelPoint),
+	prepend("runtime/chan.go", "chanrecv[12]", channelPoint),
+	prepend("runtime/chan.go", "closechan", channelPoint),
+	prepend("runtime/chan.go", "selectnb(send|recv)", channelPoint),
+	prepend("runtime/select.go", "selectgo", channelPoint),
+	prepend("context/context.go", "cancelCtx.Err", "sim.SimPoint(sim.SimPoll, nil)"),
+	replace("runtime/sim_hooks.go", `getcallersp\(`, "sys.GetCallerSP(").since(24),
+	addImport("runtime/sim_hooks.go", "sys", "internal/runtime/sys").since(24),
+
+	// Garbage is collected between events, at times that depend on earlier runs. So a node's
+	// finalizers never run, and its pools are its own.
+	prepend("runtime/mgc.go", "GC", skipInNode),
+	prepend("runtime/mgc.go", "gcStart", skipInNode),
+	prepend("runtime/debug/garbage.go", "SetGCPercent", "if sim.SimActive() { return -1 }"),
+	prepend("runtime/debug/garbage.go", "SetMemoryLimit", "if sim.SimActive() { limit = -1 }"),
+	prepend("runtime/mfinal.go", "SetFinalizer", skipInNode),
+	prepend("runtime/mcleanup.go", "AddCleanup", "if SimActive() { return Cleanup{} }").since(24),
+	prepend("sync/pool.go", "Pool.Get", "if sim.SimActive() { return p.simGet() }"),
+	prepend("sync/pool.go", "Pool.Put", "if sim.SimActive() { p.simPut(x); return }"),
+
+	// Other state that outlives a run.
+	prepend("sync/once.go", "Once.doSlow", "if o.simDetach() { defer sim.SimAttach() }"),
+	replace("encoding/gob/encoder.go", `type Encoder struct \{`, "$0 simTypes []typeId;"),
+	replace("encoding/gob/encoder.go", `info\.id\b`, "enc.simID($0)"),
+	replace("encoding/gob/encoder.go", `info\.wire\b`, "enc.simWire($0, actual)"),
+
+	// Time.
+	prepend("runtime/time.go", "timeSleep", "if simInNode() { SimSleep(ns); return }"),
+	prepend("runtime/sema.go", "(internal_)?sync_nanotime", "return SimNow().Monotonic"),
+	replace("time/time.go", `\nfunc (Now|Since|Until)\(`, "\nfunc real$1("),
+	prepend("time/zoneinfo_unix.go", "initLocal", `localLoc.name = "UTC"; return`),
+	replace("runtime/chan.go", `(?s)(\ntype hchan struct \{.*?\n)\}`, "${1}simHidesBuffer bool }"),
+	prepend("runtime/chan.go", "chan(len|cap)",
+		"if c != nil && c.simHidesBuffer { return 0 }").since(23),
+	prepend("runtime/sim_timers.go", "simSynchronousTimers",
+		"return debug.asynctimerchan.Load() == 0").since(23),
+
+	// Hashes are constant, so a map's layout does not depend on the run that created it. The seed
+	// selects the start of an iteration, and the case of a select.
+	prepend("runtime/stubs.go", "fastrand", "return simConstant >> 32").until(21),
+	prepend("runtime/stubs.go", "fastrand64", "return simConstant").until(21),
+	prepend("runtime/rand.go", "rand", "return simConstant").since(22),
+	replace("runtime/alg.go", `getRandomData\(`, "SimRead(").until(21),
+	replace("runtime/alg.go", `bootstrapRand\(\)`, "simOutside.Next()").since(22),
+	replace("runtime/map.go", `(\br :?= uintptr\()\w*rand\w*\(\)`, "${1}simMapOffset").until(23),
+	replace("internal/runtime/maps/table.go", `(Offset = )rand\(\)`, "${1}SimOffset").since(24),
+	replace("runtime/sim.go", `simMapOffset =`, "maps.SimOffset =").since(24),
+	addImport("runtime/sim.go", "maps", "internal/runtime/maps").since(24),
+	replace("runtime/select.go", `(fast|cheap)randn\(`, "SimNow().below("),
+
+	// Random numbers.
+	replace("math/rand/rand.go", `globalRand(\(\))?\.([A-Z])`, "simGlobal().$2"),
+	replace("math/rand/rand.go", `\bNewSource\(`, "realNewSource("),
+	prepend("math/rand/rand.go", "Seed", "simGlobal().Seed(seed); return").until(23),
+	replace("math/rand/rand.go", `randseednop\.IncNonDefault\(\)`,
+		"simGlobal().Seed(seed); return").since(24),
+	prepend("math/rand/rand.go", "Rand.Read", "r = r.simReader()"),
+	replace("math/rand/v2/rand.go", `return runtime_rand\(\)`,
+		"return sim.SimNow().Next()").since(22),
+	prepend("math/rand/v2/rand.go", "New", "src = simShare(src)").since(22),
+	prepend("crypto/rand/rand_unix.go", "reader.Read",
+		"sim.SimRead(b); return len(b), nil").until(23),
+	prepend("crypto/internal/sysrand/rand.go", "Read", "sim.SimRead(b); return").since(24),
+
+	// A failure stops one node.
+	prepend("runtime/panic.go", "gopanic", "simPanicking(e)"),
+	prepend("runtime/panic.go", "preprintpanics", "simUnrecovered(p)"),
+	prepend("runtime/panic.go", "fatal", "simFatal(s)"),
+	prepend("os/proc.go", "Exit", "sim.SimFail(sim.SimExit(code))"),
+
+	// The operating system.
+	prepend("os/file.go", "OpenFile",
+		`switch name { case DevNull, "/dev/stdout", "/dev/stderr": default: `+forbidFile+" }"),
+	prepend("os/file.go", "(Mkdir|Rename|Chdir|Chmod)", forbidFile),
+	prepend("os/file_unix.go", "(Remove|Truncate|Link|Symlink)", forbidFile),
+	prepend("os/path.go", "RemoveAll", forbidFile),
+	prepend("os/stat.go", "(Stat|Lstat)", forbidFile),
+	prepend("os/dir.go", "ReadDir", forbidFile),
+	prepend("os/root.go", "OpenRoot", forbidFile).since(24),
+	prepend("os/pipe2_unix.go", "Pipe", forbidProcess),
+	prepend("os/exec/exec.go", "Command", forbidProcess),
+	prepend("os/exec.go", "StartProcess", forbidProcess),
+	prepend("os/signal/signal.go", "Notify", "if sim.SimActive() { return }"),
+	prepend("syscall/syscall_unix.go", "Socket(pair)?", forbidSocket),
+	prepend("net/dial.go", "Dialer.DialContext", forbidSocket),
+	prepend("net/dial.go", "ListenConfig.Listen(Packet)?", forbidSocket),
+	prepend("net/lookup.go", "Resolver.getLookupGroup", forbidSocket),
+	prepend("net/lookup_unix.go", "Resolver.lookup(Host|Addr|CNAME|SRV|MX|NS|TXT)", forbidSocket),
+}

@@ -1,0 +1,94 @@
+package main
+
+// This file finds and runs the go command.
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// The supported minor versions of Go. The edits depend on the runtime's internals, so a new
+// version must pass tests/blocking/oracle first.
+const oldestGo, newestGo = 19, 26
+
+type toolchain struct {
+	// The values of `go env`.
+	GOROOT, GOVERSION, GOMODCACHE, GOFLAGS, GOOS, GOARCH, CGO_ENABLED string
+
+	minor       int // 19 for Go 1.19.8.
+	program     string
+	environment []string
+	overlay     string // The file for the flag -overlay.
+}
+
+// findToolchain returns the toolchain that the go command selects in the current directory.
+func findToolchain() (*toolchain, error) {
+	t := &toolchain{program: "go", environment: os.Environ()}
+	output, err := t.output("env", "-json",
+		"GOROOT", "GOVERSION", "GOMODCACHE", "GOFLAGS", "GOOS", "GOARCH", "CGO_ENABLED")
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(output, t); err != nil {
+		return nil, fmt.Errorf("go env: %w", err)
+	}
+	_, err = fmt.Sscanf(t.GOVERSION, "go1.%d", &t.minor)
+	if err != nil || t.minor < oldestGo || t.minor > newestGo {
+		return nil, t.unsupported("")
+	}
+	if t.GOOS != "linux" || t.GOARCH != "amd64" && t.GOARCH != "arm64" {
+		return nil, fmt.Errorf("%s/%s is not supported: use linux/amd64 or linux/arm64",
+			t.GOOS, t.GOARCH)
+	}
+	if t.GOMODCACHE != "" && strings.HasPrefix(t.GOROOT, filepath.Clean(t.GOMODCACHE)+"/") {
+		return t, t.linkRoot()
+	}
+	return t, nil
+}
+
+func (t *toolchain) unsupported(detail string) error {
+	return fmt.Errorf("%s is not supported%s: use Go 1.%d to 1.%d, for example with "+
+		"GOTOOLCHAIN=go1.%[4]d.0", t.GOVERSION, detail, oldestGo, newestGo)
+}
+
+// linkRoot replaces GOROOT with a symbolic link to it. Go downloads toolchains into its module
+// cache, and refuses to overlay paths there. The link is permanent, because stack traces name it.
+func (t *toolchain) linkRoot() error {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return err
+	}
+	name := fmt.Sprintf("goroot-%08x", crc32.ChecksumIEEE([]byte(t.GOROOT)))
+	link := filepath.Join(cache, "ordeal", name)
+	if err := os.MkdirAll(filepath.Dir(link), 0o777); err != nil {
+		return err
+	}
+	if err := os.Symlink(t.GOROOT, link); err != nil && !os.IsExist(err) {
+		return err
+	}
+	t.GOROOT, t.program = link, filepath.Join(link, "bin", "go")
+	t.environment = append(t.environment, "GOROOT="+link, "GOTOOLCHAIN=local")
+	return nil
+}
+
+func (t *toolchain) command(arguments []string) *exec.Cmd {
+	command := exec.Command(t.program, arguments...)
+	command.Env, command.Stderr = t.environment, os.Stderr
+	return command
+}
+
+func (t *toolchain) output(arguments ...string) ([]byte, error) {
+	return t.command(arguments).Output()
+}
+
+// run runs a subcommand with the overlay.
+func (t *toolchain) run(subcommand, userArguments []string) error {
+	command := t.command(append(append(subcommand, "-overlay", t.overlay), userArguments...))
+	command.Stdout = os.Stdout
+	return command.Run()
+}

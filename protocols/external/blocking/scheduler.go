@@ -1,0 +1,118 @@
+package blocking
+
+// This file runs a node's goroutines during an event. The names runtime.Sim* come from the overlay:
+// if they are undefined, build with `go run ordeal.invalid/blocking/overlay build`.
+
+import (
+	"math"
+	"runtime"
+	"runtime/debug"
+
+	"ordeal.invalid/ordeal"
+)
+
+const (
+	wakeTimer      = "wake"
+	stallPoint     = "stall"
+	scheduleOption = "schedule"
+
+	wallEpoch  = 1e18     // The wall clock starts in September 2001.
+	stackMax   = 64 << 20 // Endless recursion fails sooner than with Go's limit of 1 GB.
+	garbageMin = 16 << 20 // At least this many bytes are allocated between two collections.
+)
+
+// scheduler runs the goroutines of one boot of one node. It implements runtime.SimHost.
+type scheduler struct {
+	env        *ordeal.Env
+	sim        runtime.SimNode
+	wallOffset int64
+	timers     timerHeap
+	wakeAt     int64 // The deadline for which Ordeal's timer is set, or 0.
+	points     pointState
+	failure    *ordeal.Failure
+}
+
+var (
+	schedulers     = map[int]*scheduler{} // The last boot of each node.
+	nextCollection uint64                 // The size of the heap that starts a collection.
+)
+
+// prepareRuntime adds the scheduler's declarations to a protocol. Call it once, before
+// ordeal.Serve. The functions whose names have a prefix in explore get scheduling points; the
+// default is package main and the main module.
+func prepareRuntime(protocol *ordeal.Protocol, explore []string) {
+	protocol.Timers = append(protocol.Timers, wakeTimer)
+	protocol.Buggify = append(protocol.Buggify, ordeal.BuggifyPoint{
+		Name: stallPoint, HindersProgress: true,
+		Help: "A goroutine stalls at a lock or channel operation.",
+	})
+	protocol.Options = append(protocol.Options, ordeal.Option{
+		Name: scheduleOption, Type: "choice",
+		Default: "locks", Choices: []string{"fifo", "random", "locks"},
+		Help: "The order of runnable goroutines. With locks, it is random, and goroutines also " +
+			"yield at lock and channel operations.",
+	})
+	if explored = explore; len(explore) == 0 {
+		explored = []string{"main.", mainModule + ".", mainModule + "/"}
+	}
+	runtime.SimStarted = true
+}
+
+// newScheduler starts a boot, and ends the goroutines of the node's previous boot.
+func newScheduler(env *ordeal.Env) *scheduler {
+	if len(schedulers) == 0 { // This overrides the settings of ordeal.Serve.
+		runtime.GOMAXPROCS(1)
+		debug.SetMaxStack(stackMax)
+		debug.SetMemoryLimit(math.MaxInt64)
+		debug.SetGCPercent(-1)
+		collectGarbage()
+	}
+	if previous := schedulers[env.ID]; previous != nil {
+		runtime.SimKill(&previous.sim)
+	}
+	var schedule string
+	env.Option(scheduleOption, &schedule)
+	s := &scheduler{env: env, points: pointState{yields: schedule == "locks"}}
+	s.sim = runtime.SimNode{Host: s, Shuffle: schedule != "fifo"}
+	s.sim.State = env.Rand.Uint64()
+	// Nodes that seed a generator from the clock must get different seeds, so their clocks differ
+	// by less than a microsecond.
+	s.wallOffset = wallEpoch + int64(s.random()%15*64) + int64(env.ID%64)
+	schedulers[env.ID] = s
+	return s
+}
+
+func (s *scheduler) random() uint64 { return s.sim.Next() }
+
+// run fires the due timers, calls start, and runs the goroutines until all are blocked. The
+// function start must not block. If the node fails, run panics.
+func (s *scheduler) run(start func()) {
+	s.sim.Monotonic = int64(s.env.Now) + 1 // Package sync takes 0 for "no time".
+	s.sim.Wall = int64(s.env.Wall) + s.wallOffset
+	s.points.operations = 0
+	runtime.SimRun(&s.sim, func() {
+		s.fireTimers()
+		start()
+	})
+	if s.sim.Shared {
+		panic("a node has used a channel, lock or timer of a goroutine outside the node, " +
+			"probably through a package variable")
+	}
+	if s.failure != nil {
+		panic(*s.failure)
+	}
+}
+
+// finish ends an event.
+func (s *scheduler) finish() {
+	s.setWakeTimer()
+	collectGarbage()
+}
+
+// collectGarbage replaces Go's concurrent collector, which would preempt goroutines.
+func collectGarbage() {
+	if runtime.SimHeap() > nextCollection {
+		runtime.GC()
+		nextCollection = 3*runtime.SimHeap() + garbageMin
+	}
+}
