@@ -18,7 +18,7 @@
 #include "sim/run/experiments/slowness.h"
 #include "sim/world/groups/declarations.h"
 
-enum { PATIENCES = 20, GRACE = 10 /* of these */, TIMEOUTS = 5 };
+enum { GRACE = 10 }; /* Requests in this many protocol timeouts of a window do not count. */
 /* So many that links which lose one message in a hundred cannot have lost them all. */
 enum { ANY = OPERATIONS_MAX, ANY_IN_VAIN = 5, ONE_KIND_IN_VAIN = 10 };
 enum { FAULTS_NAMED = 2, FAULTS_TEXT_MAX = 160 };
@@ -274,8 +274,8 @@ static void convict(const struct silence *silence, unsigned operation, nanosecon
 		operation == ANY ? "operation" : app->operations[operation].name,
 		served ? time_text(served, time) : "the start", say_faults(world, faults),
 		set_text(silence->majority, set), silence->asked[operation],
-		plural(silence->asked[operation]), PATIENCES,
-		(long long)(silence->patience / 1000000), TIMEOUTS);
+		plural(silence->asked[operation]), PROGRESS_PATIENCES,
+		(long long)(silence->patience / 1000000), PROGRESS_TIMEOUTS);
 }
 
 /* What never had an answer is for `usefulness` to judge, in a cluster that is well. */
@@ -361,11 +361,6 @@ static void note_starting_servers(struct world *world, struct progress_watch *wa
 			watch->startup_seen = world->now;
 		}
 	}
-}
-
-nanoseconds progress_window(const struct scenario *scenario)
-{
-	return PATIENCES * scenario_patience(scenario) + TIMEOUTS * scenario->workload.timeout;
 }
 
 void safety_phase(struct world *world, const struct scenario *scenario, nanoseconds until,

@@ -5,9 +5,7 @@
 #define SIM_RUN_PROGRESS_H
 
 #include "sim/run/stall.h"
-
-/* The time within which a healthy majority must serve a request. */
-nanoseconds progress_window(const struct scenario *);
+#include "sim/scenario/progress_window.h"
 
 /* The state of the checker `progress` between calls of safety_phase(). It starts zeroed. */
 struct progress_watch {

@@ -4,8 +4,8 @@
  * A system that mishandles such a fault nearly always does so, and there are few of them. So the
  * seeds take them in turn, and even a short search tries the important ones.
  */
-#include "sim/run/progress.h"
 #include "sim/sampler/internal.h"
+#include "sim/scenario/progress_window.h"
 
 struct lasting_fault {
 	unsigned per_thousand; /* Its share of the seeds. */

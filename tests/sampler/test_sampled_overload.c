@@ -160,10 +160,11 @@ static void a_short_search_finds_a_leader_that_never_steps_down(void)
 	for (unsigned seed = 1001; seed < 10000; seed += 4000) {
 		char line[200];
 
-		snprintf(line, sizeof(line),
-			 "ordeal fuzz --protocol raft --bug raft.leads-unheard --runs 100 --jobs 1 "
-			 "--fail-fast --shrink-budget 1 --seed %u --found found-%u",
-			 seed, seed);
+		snprintf(
+			line, sizeof(line),
+			"$ORDEAL fuzz --protocol raft --bug raft.leads-unheard --runs 100 --jobs 1 "
+			"--fail-fast --shrink-budget 1 --seed %u --found found-%u",
+			seed, seed);
 		EQUAL(shell(line), 1);
 		CONTAINS(shell_out(), "progress/no-progress");
 	}

@@ -1,0 +1,16 @@
+/* The bound of the checker `progress`. The sampler also needs it, for the length of a run. */
+#ifndef SIM_SCENARIO_PROGRESS_WINDOW_H
+#define SIM_SCENARIO_PROGRESS_WINDOW_H
+
+#include "sim/scenario/scenario.h"
+
+enum { PROGRESS_PATIENCES = 20, PROGRESS_TIMEOUTS = 5 };
+
+/* Returns the time within which a healthy majority must serve a request. */
+static inline nanoseconds progress_window(const struct scenario *scenario)
+{
+	return PROGRESS_PATIENCES * scenario_patience(scenario) +
+	       PROGRESS_TIMEOUTS * scenario->workload.timeout;
+}
+
+#endif
