@@ -5,7 +5,7 @@
 #define SIM_RUN_PROGRESS_H
 
 #include "sim/run/stall.h"
-#include "sim/scenario/progress_window.h"
+#include "sim/scenario/workload/progress_window.h"
 
 /* The state of the checker `progress` between calls of safety_phase(). It starts zeroed. */
 struct progress_watch {

@@ -5,7 +5,7 @@
  * seeds take them in turn, and even a short search tries the important ones.
  */
 #include "sim/sampler/internal.h"
-#include "sim/scenario/progress_window.h"
+#include "sim/scenario/workload/progress_window.h"
 
 struct lasting_fault {
 	unsigned per_thousand; /* Its share of the seeds. */

@@ -1,6 +1,6 @@
 /* The bound of the checker `progress`. The sampler also needs it, for the length of a run. */
-#ifndef SIM_SCENARIO_PROGRESS_WINDOW_H
-#define SIM_SCENARIO_PROGRESS_WINDOW_H
+#ifndef SIM_SCENARIO_WORKLOAD_PROGRESS_WINDOW_H
+#define SIM_SCENARIO_WORKLOAD_PROGRESS_WINDOW_H
 
 #include "sim/scenario/scenario.h"
 
