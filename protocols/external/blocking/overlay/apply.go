@@ -89,6 +89,9 @@ func addedSources(t *toolchain) sources {
 	return s
 }
 
+// overlayFile is the format of the flag -overlay.
+type overlayFile struct{ Replace map[string]string }
+
 // writeOverlay fills the folder, and returns the path for the flag -overlay.
 func writeOverlay(t *toolchain, folder string) (string, error) {
 	s := addedSources(t)
@@ -97,7 +100,7 @@ func writeOverlay(t *toolchain, folder string) (string, error) {
 			return "", err
 		}
 	}
-	overlay := struct{ Replace map[string]string }{map[string]string{}}
+	overlay := overlayFile{map[string]string{}}
 	for file, content := range s {
 		path := filepath.Join(folder, strings.ReplaceAll(file, "/", "+"))
 		if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
