@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/base/input.h"
@@ -16,7 +17,7 @@
 #include "sim/cli/commands/init_workflow.h"
 #include "sim/results/io/new_files.h"
 
-enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 64 };
+enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 128, INCLUDE_DEPTH_MAX = 4 };
 
 #define TEMPLATES "sim/cli/template"
 #define LINK      "ordeal"
@@ -24,7 +25,8 @@ enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 64 };
 
 /* A template is a manifest, whose lines name a file of the project and its source in the data
  * directory. No source is a hidden file, so that packaging and Git treat it like any other data.
- * A line that repeats the previous source names a link to the previous file, in the same folder. */
+ * A line that repeats the previous source names a link to the previous file, in the same folder.
+ * "TARGET/ SOURCE/" stands for the files of a folder, and "@ SOURCE" includes another manifest. */
 struct project {
 	struct project_file {
 		const char *target;
@@ -178,20 +180,77 @@ static char *find_manifest(const char *data_dir, const char *language)
 	return found;
 }
 
-static bool read_manifest(const char *path, struct project *project)
+/* Adds a manifest line for each file of a folder, except for hidden files and subfolders. */
+static bool expand_folder(const char *data_dir, const char *target, const char *source,
+			  struct text *lines)
 {
+	char *folder = join_path(data_dir, source);
+	struct dirent **entries = NULL;
+	const int count = scandir(folder, &entries, NULL, alphasort);
+
+	if (count < 0)
+		complain_of("cannot read %s: %s", folder, strerror(errno));
+	for (int i = 0; i < count; i++) {
+		const char *name = entries[i]->d_name;
+		char *path = join_path(folder, name);
+		struct stat status;
+
+		if (name[0] != '.' && stat(path, &status) == 0 && S_ISREG(status.st_mode))
+			text_add(lines, "%s%s %s%s\n", target, name, source, name);
+		free(path);
+		free(entries[i]);
+	}
+	free(entries);
+	free(folder);
+	return count >= 0;
+}
+
+/* Adds the lines of a manifest, without comments, and with its folders and inclusions expanded. */
+static bool expand_manifest(const char *data_dir, const char *path, unsigned depth,
+			    struct text *lines)
+{
+	struct input manifest;
+	bool valid = input_read(path, TEMPLATE_BYTES_MAX, &manifest);
+
+	if (!valid)
+		complain_of("cannot read %s: %s", path, manifest.error);
+	for (char *rest = manifest.text; valid && rest;) {
+		char *source = strsep(&rest, "\n"), *target = strsep(&source, " ");
+		const bool includes = strcmp(target, "@") == 0;
+
+		if (target[0] == '#')
+			continue;
+		if (!source || !source[0] || (includes && depth == INCLUDE_DEPTH_MAX)) {
+			text_add(lines, "%s\n", target); /* The caller rejects it. */
+		} else if (includes) {
+			char *included = join_path(data_dir, source);
+
+			valid = expand_manifest(data_dir, included, depth + 1, lines);
+			free(included);
+		} else if (source[strlen(source) - 1] == '/') {
+			valid = expand_folder(data_dir, target, source, lines);
+		} else {
+			text_add(lines, "%s %s\n", target, source);
+		}
+	}
+	free(manifest.text);
+	return valid;
+}
+
+static bool read_manifest(const char *data_dir, const char *path, struct project *project)
+{
+	struct text lines = {0};
+	const bool valid = expand_manifest(data_dir, path, 0, &lines);
 	char *rest = NULL;
 
-	if (!input_read(path, TEMPLATE_BYTES_MAX, &project->manifest)) {
-		complain_of("cannot read %s: %s", path, project->manifest.error);
+	text_append(&lines, "", 1);
+	project->manifest.text = lines.bytes;
+	if (!valid)
 		return false;
-	}
 	for (char *line = strtok_r(project->manifest.text, "\n", &rest); line;
 	     line = strtok_r(NULL, "\n", &rest)) {
 		char *space = strchr(line, ' ');
 
-		if (line[0] == '#')
-			continue;
 		if (!space || project->count == FILES_MAX) {
 			complain_of("%s is damaged; accepted: up to %d lines \"TARGET SOURCE\"",
 				    path, FILES_MAX);
@@ -203,12 +262,33 @@ static bool read_manifest(const char *path, struct project *project)
 	return true;
 }
 
+/* Replaces the path of a language's manifest with that of its template for blocking code, or with
+ * NULL after an error. */
+static void select_blocking(char **manifest)
+{
+	char *blocking = text_printf("%.*s/blocking/manifest",
+				     (int)(strrchr(*manifest, '/') - *manifest), *manifest);
+
+	free(*manifest);
+	*manifest = blocking;
+	if (access(blocking, F_OK) == 0)
+		return;
+	complain_of("--blocking needs --language go or --language python; to test blocking code in "
+		    "another language, use --server instead");
+	free(blocking);
+	*manifest = NULL;
+}
+
 /* `language` is NULL for the project with an unmodified server. */
-static bool read_template(const char *data_dir, const char *language, struct project *project)
+static bool read_template(const char *data_dir, const char *language, bool blocking,
+			  struct project *project)
 {
 	char *manifest = language ? find_manifest(data_dir, language)
 				  : join_path(data_dir, TEMPLATES "/server/server.manifest");
-	bool valid = manifest && read_manifest(manifest, project);
+
+	if (manifest && blocking)
+		select_blocking(&manifest);
+	bool valid = manifest && read_manifest(data_dir, manifest, project);
 
 	free(manifest);
 	return valid;
@@ -239,7 +319,7 @@ static bool generate_copy(const char *data_dir, const char *protocol, struct pro
 
 struct settings {
 	const char *language, *from, *source;
-	bool server;
+	bool server, blocking;
 };
 
 static void print_next_steps(const struct settings *settings, const char *folder,
@@ -262,7 +342,8 @@ static bool create_project(const char *data_dir, const struct settings *settings
 {
 	struct project project = {.count = 0};
 	bool created = settings->from ? generate_copy(data_dir, settings->from, &project)
-				      : read_template(data_dir, settings->language, &project);
+				      : read_template(data_dir, settings->language,
+						      settings->blocking, &project);
 
 	project.files[project.count++] = (struct project_file){LINK, NULL};
 	char *folder = choose_folder(&project, directory), *workflow = NULL;
@@ -293,6 +374,8 @@ static int run_init(int argc, char **argv)
 	if (settings.server && settings.language)
 		return complain_of("--server and --language exclude each other: a server can be in "
 				   "any language");
+	if (settings.blocking && (settings.server || settings.from))
+		return complain_of("--blocking excludes --server and --from");
 	if (!settings.server && !settings.language)
 		settings.language = "c";
 	if (settings.from && (settings.server || strcasecmp(settings.language, "c") != 0))
@@ -316,6 +399,8 @@ static const char *const examples[] = {
 static const struct flag flags[] = {
 	{"language", "c|python|go|rust|java", "the project's language (default: c)",
 	 PARSE_TEXT(language)},
+	{"blocking", NULL, "with go or python: write the nodes with goroutines or asyncio",
+	 .at = offsetof(struct settings, blocking)},
 	{"server", NULL, "create a scenario for an unmodified server, with a small example server",
 	 .at = offsetof(struct settings, server)},
 	{"from", "PROTOCOL",
@@ -336,7 +421,7 @@ static const struct command_status statuses[] = {
 };
 const struct command init_command = {
 	.name = "init",
-	.usage = "init DIR [--language NAME | --server | --from PROTOCOL]",
+	.usage = "init DIR [--language NAME [--blocking] | --server | --from PROTOCOL]",
 	.summary = "create a project with an example protocol",
 	.what = "Creates a working project in DIR: a small primary-backup protocol with a custom "
 		"invariant and planted bugs, a scenario, a Makefile, a README, a `.gitignore` and "
