@@ -9,6 +9,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
+#include "sim/external/tasks.h"
 #include "sim/world/trace/trace_text.h"
 
 enum { STEPS_MAX = 1 << 23 }; /* 128 MiB of them: what comes later is not compared */
@@ -91,10 +92,10 @@ void convict_of_parting(struct world *world)
 		check_report(
 			world, RULE_RUNS_DIVERGE, NO_PROCESS,
 			"two runs of this seed diverge at event %llu (%.120s): %s; the program "
-			"depends on something other than its events, such as a real clock, an "
-			"unseeded generator, hash order, or a global variable (the second run "
+			"depends on something other than its events, such as %s (the second run "
 			"separates the nodes and their boots)",
-			(unsigned long long)world->events, event, replies->summary);
+			(unsigned long long)world->events, event, replies->summary,
+			external_run_nondeterminism());
 		free(event);
 		return;
 	}

@@ -14,6 +14,7 @@
  */
 #include "sim/world/guard/guard.h"
 #include "sim/base/cut.h"
+#include "sim/world/external_nodes.h"
 #include "sim/world/guard/arguments.h"
 #include "sim/world/guard/backtrace.h"
 #include "sim/world/guard/blame.h"
@@ -557,9 +558,10 @@ static bool is_survivable(const struct world *world, enum failure_kind kind)
 	return kind == FAILURE_ASSERTION || kind == FAILURE_EXIT || kind == FAILURE_SIGNAL;
 }
 
-/* Reports the failure. After a known crash, it leaves the handler instead of returning. */
+/* Reports the failure. After a known crash, it leaves the handler instead of returning. With
+ * `in_task`, the finding ID omits the handler. */
 static void tell_failed(struct world *world, enum failure_kind kind, const char *detail,
-			const char *how)
+			const char *how, bool in_task)
 {
 	const struct observer *observer = world->above->observer;
 	struct outside *outside = world->outside;
@@ -574,6 +576,9 @@ static void tell_failed(struct world *world, enum failure_kind kind, const char 
 		outside->invariant = NULL;
 	}
 	crash_set_subject(&crash, world, detail);
+	if (in_task)
+		snprintf(crash.subject, sizeof(crash.subject), "%.*s @ task",
+			 240 + 2 * CRASH_TAG_LENGTH, detail);
 	place_text(world, accused, place);
 	if (!outside->invariant && accused && world_traits(world, accused->id)->own_files &&
 	    (kind == FAILURE_EXIT || kind == FAILURE_SIGNAL)) { /* A server has no handlers. */
@@ -624,11 +629,11 @@ void guard_told(struct world *world)
 	}
 	if (outside->strayed)
 		tell_failed(world, FAILURE_INVALID_WRITE, "stray",
-			    "wrote to memory that it does not own");
+			    "wrote to memory that it does not own", false);
 	else if (signal == SIGPROF)
-		tell_failed(world, FAILURE_HANG, "cpu-time", how);
+		tell_failed(world, FAILURE_HANG, "cpu-time", how, false);
 	else
-		tell_failed(world, FAILURE_SIGNAL, name, how);
+		tell_failed(world, FAILURE_SIGNAL, name, how, false);
 }
 
 _Noreturn void fail_run(struct world *world, enum failure_kind kind, const char *detail,
@@ -650,8 +655,17 @@ _Noreturn void fail_run(struct world *world, enum failure_kind kind, const char 
 	if (kind == FAILURE_HANG && world->setup->static_count &&
 	    !world->setup->traits.out_of_process)
 		backtrace_emit_current(world, outside->current);
-	tell_failed(world, kind, detail, how);
+	tell_failed(world, kind, detail, how, false);
 	longjmp(outside->escape, RAN_FAILED);
+}
+
+void world_task_failed(struct env *env, enum failure_kind kind, const char *detail, const char *how)
+{
+	struct world *world = process_of(env)->world;
+
+	assert(world->outside->in_handler);
+	tell_failed(world, kind, detail, how, true);
+	longjmp(world->outside->escape, RAN_FAILED);
 }
 
 _Noreturn void effects_refused(const struct env *env, const char *effect)
