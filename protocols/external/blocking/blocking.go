@@ -1,0 +1,83 @@
+// Package blocking runs ordinary Go code as nodes of Ordeal, a deterministic simulator.
+//
+// A node may use goroutines, channels, select, sync, time, context, maps and random numbers. It
+// gets calls, streams and storage from its Node. It must not use real sockets or files, or share a
+// variable with other nodes: one process hosts all nodes of many runs.
+//
+// The package needs additions to Go's runtime, so build the program with this command:
+//
+//	go run ordeal.invalid/blocking/overlay build -o build/node .
+//
+// The manual page blocking-code.md has an example.
+package blocking
+
+import (
+	"time"
+
+	"ordeal.invalid/ordeal"
+)
+
+// Program describes the nodes. Only Boot is required.
+type Program struct {
+	// Boot starts a node from its disk, in a goroutine. It sets the node's handlers, and need not
+	// return.
+	Boot func(*Node, ordeal.Boot)
+	// Methods are the names for Node.Call. Each declares the message types NAME and NAMEReply.
+	Methods []string
+	// Streams enables Node.Listen and Node.Dial. The network then never reorders or duplicates
+	// the messages of a link.
+	Streams bool
+	// Explore has prefixes of function names, such as "example.com/raft.". At the lock and channel
+	// operations of those functions, another goroutine may run first. The default is the main
+	// module.
+	Explore []string
+}
+
+// defaultEventCost is the CPU time of a typical event, which wakes a few goroutines.
+const defaultEventCost = 25 * time.Microsecond
+
+// routes maps each message type that this package declares to its handler.
+type routes map[string]func(*Node, ordeal.Message)
+
+func (r routes) declare(protocol *ordeal.Protocol, name string,
+	handle func(*Node, ordeal.Message), fields ...string) {
+	message := ordeal.MessageType{Name: name}
+	for _, field := range fields {
+		message.Fields = append(message.Fields, ordeal.Field{Name: field})
+	}
+	protocol.Messages = append(protocol.Messages, message)
+	r[name] = handle
+}
+
+func addFeature(protocol *ordeal.Protocol, feature string) {
+	for _, declared := range protocol.Features {
+		if declared == feature {
+			return
+		}
+	}
+	protocol.Features = append(protocol.Features, feature)
+}
+
+// Serve hosts nodes until the events end. It adds its own message types, timer, option and buggify
+// point to those of the protocol.
+func Serve(protocol ordeal.Protocol, program Program) {
+	if program.Boot == nil {
+		panic("blocking.Serve needs Program.Boot")
+	}
+	if protocol.EventCost == 0 {
+		protocol.EventCost = defaultEventCost
+	}
+	addFeature(&protocol, "tasks")
+	messages := routes{}
+	declareCalls(&protocol, messages, program.Methods)
+	if program.Streams {
+		declareStreams(&protocol, messages)
+	}
+	prepareRuntime(&protocol, program.Explore)
+
+	ordeal.Serve(protocol, func(env *ordeal.Env, disk ordeal.Boot) ordeal.Node {
+		n := newNode(env, disk, messages, protocol.Timeout)
+		n.step(func() { go program.Boot(n, disk) })
+		return dispatcher{n}
+	})
+}

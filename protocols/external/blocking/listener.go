@@ -1,0 +1,171 @@
+package blocking
+
+// This file opens streams: addresses, listeners and dialing.
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"syscall"
+	"time"
+
+	"ordeal.invalid/ordeal"
+)
+
+const (
+	portMax          = 65535
+	firstDynamicPort = 49152
+)
+
+// Addr is a port of a node. It implements net.Addr.
+type Addr struct{ Node, Port int }
+
+// Network returns "tcp".
+func (Addr) Network() string { return "tcp" }
+
+// String names the node as scenarios do: port 7000 of node 0 is "n1:7000".
+func (a Addr) String() string { return fmt.Sprintf("n%d:%d", a.Node+1, a.Port) }
+
+// ParseAddr is the inverse of Addr.String.
+func ParseAddr(address string) (Addr, error) {
+	var a Addr
+	_, err := fmt.Sscanf(address, "n%d:%d", &a.Node, &a.Port)
+	a.Node--
+	if err != nil || a.Node < 0 || !isPort(a.Port) || a.String() != address {
+		return Addr{}, &net.AddrError{Err: "expected the form n1:7000", Addr: address}
+	}
+	return a, nil
+}
+
+func isPort(port int) bool { return port > 0 && port <= portMax }
+
+// dialerPort returns the port of the end that has opened a stream.
+func dialerPort(id uint64) int { return firstDynamicPort + int(id%(portMax+1-firstDynamicPort)) }
+
+func opError(operation string, address Addr, cause error) error {
+	return &net.OpError{Op: operation, Net: address.Network(), Addr: address, Err: cause}
+}
+
+func (n *Node) requireStreams() {
+	if n.routes[streamOpen] == nil {
+		panic("Listen and Dial need Program.Streams")
+	}
+}
+
+// listener implements net.Listener.
+type listener struct {
+	node    *Node
+	address Addr
+	backlog []*stream
+	closed  bool
+	changed condition
+}
+
+// Listen accepts streams on a port from 1 to 65535.
+func (n *Node) Listen(port int) (net.Listener, error) {
+	n.requireStreams()
+	address := Addr{n.ID, port}
+	if !isPort(port) {
+		return nil, opError("listen", address, syscall.EINVAL)
+	}
+	if n.listeners[port] != nil {
+		return nil, opError("listen", address, syscall.EADDRINUSE)
+	}
+	n.listeners[port] = &listener{node: n, address: address}
+	return n.listeners[port], nil
+}
+
+func (l *listener) Addr() net.Addr { return l.address }
+
+func (l *listener) Accept() (net.Conn, error) {
+	for len(l.backlog) == 0 {
+		if l.closed {
+			return nil, opError("accept", l.address, net.ErrClosed)
+		}
+		<-l.changed.next()
+	}
+	s := l.backlog[0]
+	l.backlog = l.backlog[1:]
+	return s, nil
+}
+
+func (l *listener) Close() error {
+	if l.closed {
+		return opError("close", l.address, net.ErrClosed)
+	}
+	for _, s := range l.backlog {
+		s.reset()
+	}
+	l.closed, l.backlog = true, nil
+	delete(l.node.listeners, l.address.Port)
+	l.changed.broadcast()
+	return nil
+}
+
+func (n *Node) receiveOpen(message ordeal.Message) {
+	key, port := keyOf(message), int(message.Fields[3])
+	if n.streams[key] != nil {
+		return // A fault has replayed the message.
+	}
+	s, l := n.newStream(key, port, dialerPort(key.id)), n.listeners[port]
+	if l == nil {
+		s.reset()
+		return
+	}
+	s.deliver(message)
+	l.backlog = append(l.backlog, s)
+	l.changed.broadcast()
+}
+
+// Dial opens a stream to a port of a member. A timeout of 0 means none.
+//
+// The stream behaves like a TCP connection: its bytes arrive in order, or it breaks. It also has
+// the method CloseWrite.
+func (n *Node) Dial(to, port int, timeout time.Duration) (net.Conn, error) {
+	if timeout == 0 {
+		return n.dial(context.Background(), Addr{to, port})
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	return n.dial(ctx, Addr{to, port})
+}
+
+// DialContext is Dial with the signature of net.Dialer's method. The network must be "tcp", and the
+// address has the form "n1:7000".
+func (n *Node) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	remote, err := ParseAddr(address)
+	if err != nil {
+		return nil, err
+	}
+	if network != remote.Network() {
+		return nil, net.UnknownNetworkError(network)
+	}
+	return n.dial(ctx, remote)
+}
+
+func (n *Node) dial(ctx context.Context, remote Addr) (net.Conn, error) {
+	n.requireStreams()
+	n.pace(0)
+	switch {
+	case !isPort(remote.Port):
+		return nil, opError("dial", remote, syscall.EINVAL)
+	case remote.Node < 0 || ordeal.Set(n.Members...)&ordeal.Set(remote.Node) == 0:
+		return nil, opError("dial", remote, syscall.EHOSTUNREACH)
+	}
+	id := n.newID()
+	s := n.newStream(streamKey{remote.Node, id, dialerSide}, dialerPort(id), remote.Port)
+	s.readLimit = windowSize
+	s.send(streamOpen, nil, uint64(remote.Port))
+	for s.writeLimit == 0 {
+		if s.broken {
+			return nil, opError("dial", remote, syscall.ECONNREFUSED)
+		}
+		select {
+		case <-s.changed.next():
+		case <-ctx.Done():
+			s.reset()
+			return nil, opError("dial", remote, ctx.Err())
+		}
+	}
+	return s, nil
+}
