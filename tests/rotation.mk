@@ -12,6 +12,7 @@ selected = $(if $(ROTATION),$(shell printf '%s\n' $(1) | awk 'NR % 4 == $(ROTATI
 # These steps do not run outside their part.
 ROTATED_STEPS := hosts/container hosts/no-ptrace library-rust library-go \
 		 sdk-install-go sdk-install-python sdk-install-java sdk-install-rust library-python
+ROTATED_STEPS += mit-lab-old mit-lab-new
 ci-steps: $(call selected,$(ROTATED_STEPS))
 all-steps: $(ROTATED_STEPS)
 

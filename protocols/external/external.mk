@@ -96,6 +96,11 @@ $(LIBRARY_TESTS): library-%: $(COMMAND)
 
 .PHONY: $(LIBRARY_TESTS)
 
+# The kit for MIT's labs works with the layouts before and since 2025.
+.PHONY: mit-lab-old mit-lab-new
+mit-lab-old mit-lab-new: mit-lab-%: $(COMMAND)
+	@$(STEP) tests/blocking/lab.sh $< $* $(BUILD)/$@
+
 # ---- Linters -------------------------------------------------------------------------------------
 
 FLAKE8 = flake8 --max-line-length 100

@@ -14,6 +14,7 @@
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/init_lab.h"
 #include "sim/cli/commands/init_workflow.h"
 #include "sim/results/io/new_files.h"
 
@@ -30,11 +31,12 @@ enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 128, INCLUDE_DEPTH_MAX = 4 };
 struct project {
 	struct project_file {
 		const char *target;
-		const char *source; /* A path, or NULL for the link to this executable. */
-	} files[FILES_MAX + 1];
+		const char *source; /* A path, or NULL for LINK and INIT_LAB_FILE. */
+	} files[FILES_MAX + 2];
 	size_t count;
 	bool generated;        /* Each source is the text of the file, not a path. */
 	struct input manifest; /* Owns the names. */
+	char *lab_solution;    /* With --mit-lab: the folder of the solution's Raft. */
 };
 
 static char *join_path(const char *directory, const char *name)
@@ -137,6 +139,8 @@ static char *write_project(const struct project *project, const char *data_dir,
 		else if (source)
 			written = link_to_previous(project, i, path, &created) ||
 				  copy_file(data_dir, source, path, &created);
+		else if (strcmp(project->files[i].target, INIT_LAB_FILE) == 0)
+			written = init_lab_write(project->lab_solution, directory, &created);
 		else
 			link_executable(path, &created);
 		free(path);
@@ -317,8 +321,20 @@ static bool generate_copy(const char *data_dir, const char *protocol, struct pro
 	return project->generated;
 }
 
+static bool read_lab_template(const char *data_dir, const char *solution, struct project *project)
+{
+	char *manifest = join_path(data_dir, TEMPLATES "/mitlab/lab.manifest");
+
+	project->lab_solution = init_lab_find(solution);
+	bool valid = project->lab_solution && read_manifest(data_dir, manifest, project);
+
+	project->files[project->count++] = (struct project_file){INIT_LAB_FILE, NULL};
+	free(manifest);
+	return valid;
+}
+
 struct settings {
-	const char *language, *from, *source;
+	const char *language, *from, *source, *mit_lab;
 	bool server, blocking;
 };
 
@@ -342,8 +358,10 @@ static bool create_project(const char *data_dir, const struct settings *settings
 {
 	struct project project = {.count = 0};
 	bool created = settings->from ? generate_copy(data_dir, settings->from, &project)
-				      : read_template(data_dir, settings->language,
-						      settings->blocking, &project);
+		       : settings->mit_lab
+			       ? read_lab_template(data_dir, settings->mit_lab, &project)
+			       : read_template(data_dir, settings->language, settings->blocking,
+					       &project);
 
 	project.files[project.count++] = (struct project_file){LINK, NULL};
 	char *folder = choose_folder(&project, directory), *workflow = NULL;
@@ -359,6 +377,7 @@ static bool create_project(const char *data_dir, const struct settings *settings
 	free(workflow);
 	free(folder);
 	free(project.manifest.text);
+	free(project.lab_solution);
 	return created;
 }
 
@@ -377,7 +396,11 @@ static int run_init(int argc, char **argv)
 	if (settings.blocking && (settings.server || settings.from))
 		return complain_of("--blocking excludes --server and --from");
 	if (!settings.server && !settings.language)
-		settings.language = "c";
+		settings.language = settings.mit_lab ? "go" : "c";
+	if (settings.mit_lab &&
+	    (settings.server || settings.from || strcasecmp(settings.language, "go") != 0))
+		return complain_of("--mit-lab creates a project in Go; omit --server, --from and "
+				   "--language");
 	if (settings.from && (settings.server || strcasecmp(settings.language, "c") != 0))
 		return complain_of("--from creates a plug-in in C; omit --server and --language");
 	const char *directory = argv[at], *data_dir = shipped_require_data_dir();
@@ -407,6 +430,10 @@ static const struct flag flags[] = {
 	 "copy a built-in protocol, such as raft, without its planted bugs; `make compare` plots "
 	 "the copy against it",
 	 PARSE_TEXT(from)},
+	{"mit-lab", "SRC",
+	 "test the solution of MIT's Raft and key-value labs in the folder SRC, without changing "
+	 "it",
+	 PARSE_TEXT(mit_lab)},
 	{"source", "URL",
 	 "where the workflow gets Ordeal: a Git URL, or an archive from `make dist`, as a URL or a "
 	 "path from the repository's root",
@@ -421,7 +448,8 @@ static const struct command_status statuses[] = {
 };
 const struct command init_command = {
 	.name = "init",
-	.usage = "init DIR [--language NAME [--blocking] | --server | --from PROTOCOL]",
+	.usage = "init DIR [--language NAME [--blocking] | --server | --from PROTOCOL | --mit-lab "
+		 "SRC]",
 	.summary = "create a project with an example protocol",
 	.what = "Creates a working project in DIR: a small primary-backup protocol with a custom "
 		"invariant and planted bugs, a scenario, a Makefile, a README, a `.gitignore` and "

@@ -1,0 +1,3 @@
+module ordeal.invalid/mitlab
+
+go 1.19

@@ -1,0 +1,152 @@
+package mitlab
+
+// This file connects a solution's Raft to Ordeal's state machine, in place of the lab's tester.
+
+import (
+	"bytes"
+	"encoding/gob"
+	"fmt"
+	"reflect"
+	"time"
+
+	"ordeal.invalid/ordeal"
+)
+
+// The lab's leader commits earlier entries only with a new command, so it gets a no-op after this
+// time. An immediate one would hide the bug in figure 8 of the Raft paper.
+const noOpDelay = time.Second
+
+type replica struct {
+	*node
+	applied int
+	waiting map[uint64]int // The term of each started request, or 0 during Start.
+}
+
+func bootRaft(n *node) {
+	r := &replica{node: n, waiting: map[uint64]int{}}
+	if snapshot := n.persister.ReadSnapshot(); len(snapshot) > 0 && r.takesSnapshots() {
+		r.restore(decodeSnapshot(snapshot))
+	}
+	messages := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, r.messageType()), 0)
+	n.raft = invoke(n.solution.Make, n.peers(), n.ID, n.persister, messages.Interface())[0].Interface().(raft)
+	n.network.serve(n.raft)
+	n.OnRequest, n.OnIdle = r.start, r.followRole
+	for m, open := messages.Recv(); open; m, open = messages.Recv() {
+		if field(m, "SnapshotValid", false) {
+			r.install(field(m, "SnapshotTerm", 0), field(m, "SnapshotIndex", 0), field(m, "Snapshot", []byte{}))
+		} else if field(m, "CommandValid", !field(m, "UseSnapshot", false)) {
+			// A command that is not a string is a no-op.
+			r.apply(field(m, "CommandIndex", field(m, "Index", 0)), []byte(field(m, "Command", "")))
+		}
+	}
+}
+
+// field returns a field of an ApplyMsg, or the fallback if it has none with that name and type.
+func field[T any](message reflect.Value, name string, fallback T) T {
+	if f := reflect.Indirect(message).FieldByName(name); f.IsValid() {
+		if value, ok := f.Interface().(T); ok {
+			return value
+		}
+	}
+	return fallback
+}
+
+// messageType returns the type ApplyMsg.
+func (r *replica) messageType() reflect.Type { return reflect.TypeOf(r.solution.Make).In(3).Elem() }
+
+func (r *replica) start(request ordeal.Request) {
+	r.waiting[request.ID] = 0
+	if _, term, leads := r.raft.Start(string(request.Data)); !leads {
+		delete(r.waiting, request.ID)
+		r.Redirect(request.ID, r.network.lastCaller) // Most calls are from the leader.
+	} else if _, unanswered := r.waiting[request.ID]; unanswered {
+		r.waiting[request.ID] = term
+	}
+}
+
+func (r *replica) followRole() {
+	if !r.observe() {
+		return
+	}
+	term := r.term
+	for id, started := range r.waiting {
+		if started != 0 && started < term {
+			delete(r.waiting, id)
+			r.Abandon(id)
+		}
+	}
+	if r.leads {
+		time.AfterFunc(noOpDelay, func() {
+			if r.term == term {
+				r.raft.Start(term)
+			}
+		})
+	}
+}
+
+func (r *replica) apply(index int, command []byte) {
+	if index <= r.applied && !r.solution.AppliesOnce {
+		return
+	}
+	var respondTo uint64
+	if len(command) >= 8 {
+		if _, found := r.waiting[ordeal.RequestID(command)]; found {
+			respondTo = ordeal.RequestID(command)
+			delete(r.waiting, respondTo)
+		}
+	}
+	r.applied = index
+	r.Apply(uint64(index), command, respondTo)
+	if r.snapshotEvery > 0 && index%r.snapshotEvery == 0 && r.takesSnapshots() {
+		r.raft.(snapshotter).Snapshot(index, encodeSnapshot(index, r.Image()))
+	}
+}
+
+type snapshotter interface {
+	Snapshot(index int, snapshot []byte)
+}
+
+// takesSnapshots is false before 2021, when each solution had its own interface for snapshots.
+func (r *replica) takesSnapshots() bool {
+	_, takes := r.solution.Raft.(snapshotter)
+	_, delivers := r.messageType().FieldByName("SnapshotValid")
+	return takes && delivers
+}
+
+func (r *replica) install(term, index int, snapshot []byte) {
+	type confirmer interface{ CondInstallSnapshot(int, int, []byte) bool }
+	c, ok := r.raft.(confirmer)
+	if ok && !c.CondInstallSnapshot(term, index, snapshot) {
+		return
+	}
+	taken, image := decodeSnapshot(snapshot)
+	if taken != index {
+		panic(fmt.Sprintf("SnapshotIndex is %d, but the snapshot was taken at index %d", index, taken))
+	}
+	r.restore(index, image)
+}
+
+func (r *replica) restore(index int, image []byte) {
+	if index != r.applied {
+		r.applied = index
+		r.Restore(uint64(index), image)
+	}
+}
+
+// encodeSnapshot starts with the index, as the lab's tester does. Some solutions read it.
+func encodeSnapshot(index int, image []byte) []byte {
+	var data bytes.Buffer
+	if err := gob.NewEncoder(&data).Encode(index); err != nil {
+		panic(err)
+	}
+	return append(data.Bytes(), image...)
+}
+
+// decodeSnapshot returns index 0 for an empty snapshot.
+func decodeSnapshot(snapshot []byte) (index int, image []byte) {
+	data := bytes.NewBuffer(snapshot)
+	if err := gob.NewDecoder(data).Decode(&index); err != nil && len(snapshot) > 0 {
+		panic("Raft saved or delivered a snapshot that the service did not create")
+	}
+	return index, data.Bytes()
+}

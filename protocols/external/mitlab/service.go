@@ -1,0 +1,166 @@
+package mitlab
+
+// This file runs a solution's key-value server. Each node also has a few of the solution's clerks,
+// which perform the requests of Ordeal's clients. A value is a list of numbers, such as "4 7 ".
+
+import (
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"ordeal.invalid/mitlab/labrpc"
+	"ordeal.invalid/mitlab/process"
+	"ordeal.invalid/ordeal"
+)
+
+const (
+	clerksPerNode = 2
+	clerkTimeout  = time.Second // For one call, and for a request that waits for a clerk.
+)
+
+func declareService(protocol *ordeal.Protocol) {
+	protocol.Name, protocol.StateMachine = "lab-kv", "kv"
+	protocol.FuzzScenarios[0] += "workload: {mix: {get: 45%, put: 15%, append: 40%}}\n"
+}
+
+func bootService(n *node) {
+	startServer(n)
+	if n.raft == nil {
+		panic("the key-value server has no field that holds its Raft")
+	}
+	n.network.serve(n.raft)
+	n.OnIdle = func() { n.observe() }
+
+	idle := make(chan *clerk, clerksPerNode)
+	n.OnRequest = func(request ordeal.Request) {
+		timer := time.NewTimer(clerkTimeout)
+		select {
+		case c := <-idle:
+			timer.Stop()
+			c.perform(request)
+			idle <- c
+		case <-timer.C:
+			n.Refuse(request.ID)
+		}
+	}
+	for i := 0; i < clerksPerNode; i++ {
+		time.Sleep(time.Duration(1 + n.Rand.Intn(1e7))) // Some clerks take their ID from the clock.
+		idle <- newClerk(n)
+	}
+}
+
+// startServer calls StartKVServer, and finds the server's Raft.
+func startServer(n *node) {
+	maxRaftState := -1
+	if n.snapshotEvery > 0 {
+		maxRaftState = 500 + 50*n.snapshotEvery // An empty log takes a few hundred bytes.
+	}
+	start := n.solution.StartKVServer
+	if reflect.TypeOf(start).NumIn() == 4 { // Before 2025.
+		server := invoke(start, n.peers(), n.ID, n.persister, maxRaftState)[0].Interface()
+		n.network.serve(server)
+		for _, f := range process.Fields(server) {
+			if rf, ok := f.Interface().(raft); ok && n.raft == nil {
+				n.raft = rf
+			}
+		}
+		return
+	}
+	const group = 0
+	services := invoke(start, n.peers(), group, n.ID, n.persister, maxRaftState)[0]
+	for i := 0; i < services.Len(); i++ {
+		service := services.Index(i).Interface()
+		n.network.serve(service)
+		if rf, ok := service.(raft); ok {
+			n.raft = rf
+		}
+	}
+}
+
+type clerk struct {
+	node      *node
+	object    reflect.Value // The result of MakeClerk.
+	versioned bool          // Since 2025, Put takes a version, and there is no Append.
+	calls     int           // For the current request.
+}
+
+func newClerk(n *node) *clerk {
+	c := &clerk{node: n, versioned: reflect.TypeOf(n.solution.MakeClerk).NumIn() == 2}
+	ends := n.ends(c.pace)
+	if !c.versioned {
+		c.object = invoke(n.solution.MakeClerk, ends)[0]
+		return c
+	}
+	client, names := &labrpc.Client{Ends: map[string]*labrpc.ClientEnd{}}, []string{}
+	for i, end := range ends {
+		names = append(names, fmt.Sprint("server-0-", i))
+		client.Ends[names[i]] = end
+	}
+	c.object = invoke(n.solution.MakeClerk, client, names)[0]
+	return c
+}
+
+// pace delays repeated calls, because many clerks retry without a pause. It returns the timeout.
+func (c *clerk) pace() time.Duration {
+	if c.calls++; c.calls > 2*len(c.node.Members) {
+		time.Sleep(40 * time.Millisecond)
+	}
+	return clerkTimeout
+}
+
+func (c *clerk) invoke(method string, arguments ...any) []reflect.Value {
+	return invoke(c.object.MethodByName(method).Interface(), arguments...)
+}
+
+func (c *clerk) perform(request ordeal.Request) {
+	key, value := fmt.Sprint(request.Key), fmt.Sprint(request.Value, " ")
+	if request.Op == "delete" {
+		value = ""
+	}
+	c.calls = 0
+	switch {
+	case request.Op == "cas":
+		c.node.Refuse(request.ID)
+	case request.Op == "get":
+		c.node.ReplyList(request.ID, parseList(c.invoke("Get", key)[0].String()))
+	case c.versioned:
+		c.update(request, key, value)
+	case request.Op == "append":
+		c.invoke("Append", key, value)
+		c.node.ReplyOK(request.ID, true)
+	default:
+		c.invoke("Put", key, value)
+		c.node.ReplyOK(request.ID, true)
+	}
+}
+
+// update reads a key's version, and writes with that version.
+func (c *clerk) update(request ordeal.Request, key, value string) {
+	old := c.invoke("Get", key)
+	if request.Op == "append" {
+		value = old[0].String() + value
+	}
+	switch result := c.invoke("Put", key, value, old[1].Interface())[0].String(); result {
+	case "OK":
+		c.node.ReplyOK(request.ID, true)
+	case "ErrVersion": // This promises that the write had no effect.
+		c.node.Refuse(request.ID)
+	case "ErrMaybe":
+		c.node.Abandon(request.ID)
+	default:
+		panic(fmt.Sprintf("Clerk.Put returned %q for a version that Clerk.Get had returned", result))
+	}
+}
+
+func parseList(value string) (list []uint64) {
+	for _, word := range strings.Fields(value) {
+		number, err := strconv.ParseUint(word, 10, 64)
+		if err != nil {
+			panic(fmt.Sprintf("Clerk.Get returned %q, which no client wrote", word))
+		}
+		list = append(list, number)
+	}
+	return list
+}

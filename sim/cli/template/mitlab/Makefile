@@ -1,0 +1,40 @@
+# make test    builds the solution, runs the scenario and tests/*.yaml, and fuzzes the solution
+# make fuzz-raft, make fuzz-kv    fuzz only Raft, or only the key-value service
+
+# ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
+ORDEAL    ?= $(if $(realpath ordeal),./ordeal,ordeal)
+FUZZ_RUNS ?= 200
+FUZZ_TIME ?=
+# Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
+KNOWN      = $(addprefix --known ,$(wildcard known.txt))
+FUZZ       = "$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
+	--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS)
+
+# The copy is a module of its own, even if the solution is in a GOPATH or a workspace.
+export GO111MODULE = on
+export GOWORK = off
+
+test: run fuzz
+
+node:
+	cd mitlab && go build -buildvcs=false -o ../build/prepare ./prepare
+	build/prepare "$$(cat solution.txt)"
+	cd build/solution && go run -mod=mod ordeal.invalid/blocking/overlay build -o ../node \
+		-mod=mod -buildvcs=false .
+
+run: node
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS)
+
+fuzz: fuzz-raft fuzz-kv
+
+fuzz-raft: node
+	$(FUZZ) --exec build/node
+
+fuzz-kv: node
+	test ! -e build/solution/has-kv || $(FUZZ) --exec 'build/node kv'
+
+clean:
+	rm -rf out build
+
+.PHONY: test node run fuzz fuzz-raft fuzz-kv clean
+.NOTPARALLEL:
