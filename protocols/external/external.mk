@@ -4,6 +4,7 @@
 # Debian installs Python libraries for this interpreter only.
 DEBIAN_PYTHON ?= /usr/bin/python3
 PYTHON_SDK    := protocols/external/python
+ASYNCIO_SDK   := protocols/external/asyncio
 GO_SDK        := protocols/external/go
 
 # Debian installs Go libraries in a GOPATH. A second one has the SDK, under its module path and
@@ -101,15 +102,25 @@ $(LIBRARY_TESTS): library-%: $(COMMAND)
 mit-lab-old mit-lab-new: mit-lab-%: $(COMMAND)
 	@$(STEP) tests/blocking/lab.sh $< $* $(BUILD)/$@
 
+# asyncio behaves as on CPython's own loop, repeats exactly, and explains its failures.
+ASYNCIO_TESTS := asyncio-oracle asyncio-template asyncio-repeats asyncio-failures
+$(ASYNCIO_TESTS): asyncio-%: $(COMMAND)
+	@$(STEP) tests/blocking/asyncio/test.sh $< $* $(BUILD)/$@
+
+ci-steps all-steps: asyncio-oracle
+.PHONY: $(ASYNCIO_TESTS)
+
 # ---- Linters -------------------------------------------------------------------------------------
 
 FLAKE8 = flake8 --max-line-length 100
 GOFMT  = ! gofmt -d $(GO_DIRECTORIES) | grep .
 
-# Type annotations are checked outside tests/. Only the adapted library may lack them.
+# Type annotations are checked outside tests/. Only the adapted library may lack them. mypy checks
+# ordeal_asyncio once, through the template that imports it.
+$(STAMPS)/sim/cli/template/python/blocking/node.py.ok: $(wildcard $(ASYNCIO_SDK)/*/*.py)
 $(STAMPS)/%.py.ok: %.py $(wildcard $(PYTHON_SDK)/*.py) $(PYTHON_SDK)/mypy.ini $(LINT_SETTINGS)
-	@$(call linter,sh -c '$(FLAKE8) $< && case $< in (tests/*) ;; (*) \
-		MYPYPATH=$(PYTHON_SDK) mypy --config-file $(PYTHON_SDK)/mypy.ini \
+	@$(call linter,sh -c '$(FLAKE8) $< && case $< in (tests/* | $(ASYNCIO_SDK)/*) ;; (*) \
+		MYPYPATH=$(PYTHON_SDK):$(ASYNCIO_SDK) mypy --config-file $(PYTHON_SDK)/mypy.ini \
 		--cache-dir $(BUILD)/mypy/$* $<; esac')
 
 GO_DIRECTORIES := ./protocols/servers/raftkv

@@ -43,6 +43,10 @@ install_python() {
 			--target site "$source"
 		holds --exec 'PYTHONPATH=site /usr/bin/python3 node.py'
 	done
+	cp "$repository/sim/cli/template/python/blocking/node.py" .
+	/usr/bin/python3 -m pip install --no-index --no-build-isolation --no-cache-dir \
+		--target site "$sdk/../asyncio"
+	holds --exec 'PYTHONPATH=site /usr/bin/python3 node.py'
 	[ -z "$(git -C "$repository" status --porcelain)" ]
 }
 

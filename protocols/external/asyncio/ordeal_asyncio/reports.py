@@ -1,0 +1,53 @@
+"""Describes a node's exceptions and blocked tasks by the frames of the program's own code."""
+
+from __future__ import annotations
+
+import os
+import traceback
+from collections import Counter
+from types import FrameType
+from typing import Any
+
+from .loop import Loop
+
+_STANDARD_LIBRARY = os.path.dirname(traceback.__file__) + os.sep
+
+
+def _is_own(frame: FrameType) -> bool:
+    path, module = frame.f_code.co_filename, frame.f_globals.get("__name__", "")
+    is_standard = path.startswith((_STANDARD_LIBRARY, "<frozen")) and "-packages" not in path
+    return not is_standard and module.partition(".")[0] not in ("ordeal", __package__)
+
+
+def _place(frame: FrameType, line: int) -> str:
+    return f"{frame.f_code.co_name} ({os.path.basename(frame.f_code.co_filename)}:{line})"
+
+
+def describe_error(error: BaseException) -> tuple[str, str]:
+    """Returns a name for the finding's ID, and the name followed by the exception's message."""
+    while type(error).__name__.endswith("ExceptionGroup"):
+        error = getattr(error, "exceptions")[0]
+    places = [_place(*each) for each in traceback.walk_tb(error.__traceback__) if _is_own(each[0])]
+    name = " in ".join([type(error).__name__, *places[-1:]])
+    return name, f"{name}: {error}" if str(error) else name
+
+
+def _stack(coroutine: Any) -> str:
+    """Returns the awaited library function, and then the frames from the innermost one."""
+    awaited, lines = "", ""
+    while frame := getattr(coroutine, "cr_frame", None):
+        if _is_own(frame):
+            awaited, lines = "", f"  {_place(frame, frame.f_lineno)}\n{lines}"
+        else:
+            awaited = awaited or coroutine.__qualname__
+        coroutine = coroutine.cr_await
+    return f"[{awaited or 'Future'}]:\n{lines}"
+
+
+def describe_tasks(loop: Loop) -> str:
+    """Lists the failed and the blocked tasks, with equal stacks merged. It runs no task."""
+    stacks = Counter(f"[failed, not awaited]:\n  {describe_error(error)[1]}\n"
+                     for error in loop.unawaited_errors())
+    stacks.update(_stack(task.get_coro()) for task in loop.tasks.values())
+    return "".join(f"{count} {'task' if count == 1 else 'tasks'} {stack}"
+                   for stack, count in stacks.items())
