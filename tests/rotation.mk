@@ -14,6 +14,7 @@ ROTATED_STEPS := hosts/container hosts/no-ptrace library-rust library-go \
 		 sdk-install-go sdk-install-python sdk-install-java sdk-install-rust library-python
 ROTATED_STEPS += mit-lab-old mit-lab-new
 ROTATED_STEPS += asyncio-template asyncio-repeats asyncio-failures
+ROTATED_STEPS += blocking-api
 ci-steps: $(call selected,$(ROTATED_STEPS))
 all-steps: $(ROTATED_STEPS)
 

@@ -110,10 +110,17 @@ $(ASYNCIO_TESTS): asyncio-%: $(COMMAND)
 ci-steps all-steps: asyncio-oracle
 .PHONY: $(ASYNCIO_TESTS)
 
+# The project of `ordeal init --language go --blocking` works, and so does its whole package.
+blocking-template blocking-api: blocking-%: $(COMMAND)
+	@$(STEP) tests/blocking/sdk.sh $< $* $(BUILD)/$@
+
+ci-steps all-steps: blocking-template
+.PHONY: blocking-template blocking-api
+
 # ---- Linters -------------------------------------------------------------------------------------
 
 FLAKE8 = flake8 --max-line-length 100
-GOFMT  = ! gofmt -d $(GO_DIRECTORIES) | grep .
+GOFMT  = ! gofmt -d $(GO_SOURCES) | grep .
 
 # Type annotations are checked outside tests/. Only the adapted library may lack them. mypy checks
 # ordeal_asyncio once, through the template that imports it.
@@ -126,7 +133,10 @@ $(STAMPS)/%.py.ok: %.py $(wildcard $(PYTHON_SDK)/*.py) $(PYTHON_SDK)/mypy.ini $(
 GO_DIRECTORIES := ./protocols/servers/raftkv
 GO_DIRECTORIES += ./$(GO_SDK) ./protocols/external/etcd ./sim/cli/template/go ./tests/external/tour
 GO_DIRECTORIES += ./tests/invariants/programs/sdk
-$(STAMPS)/go.ok: $(GO_DIRECTORIES) $(wildcard $(GO_DIRECTORIES:=/*)) $(LINT_SETTINGS) \
+# Code that needs the overlay is only formatted here. Its test steps run `go vet`.
+GO_SOURCES := $(sort $(shell find $(GO_DIRECTORIES) ./protocols/external ./sim/cli/template \
+		./tests/blocking -name '*.go'))
+$(STAMPS)/go.ok: $(GO_SOURCES) $(GO_DIRECTORIES) $(wildcard $(GO_DIRECTORIES:=/*)) $(LINT_SETTINGS) \
 		| $(SDK_GOPATH)/src/ordeal.invalid
 	@$(call linter,sh -c '$(GOFMT) && $(GO) vet -tags ordeal_library $(GO_DIRECTORIES)')
 

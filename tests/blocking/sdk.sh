@@ -35,10 +35,10 @@ test_template() {
 }
 
 test_api() {
-	make lint
+	go run ordeal.invalid/blocking/overlay vet . ordeal.invalid/blocking/...
 	rm node.go
 	cp "$api"/*.go .
-	make node
+	make lint node
 	expect 0 ': holds' run --seed 1 --bug api.contract --trace --set network.default.loss=0%
 	grep -q 'n3 .*the contract holds' out/latest/trace.txt
 	# No node learns of these losses from the network. The crash makes the nodes dial again.
@@ -49,10 +49,9 @@ test_api() {
 	expect 0 'no findings' fuzz --runs "$(by_level 40 1000)"
 
 	expect 1 'or a package variable' run --seed 1 --bug api.shares
-	expect 1 'main.boot (main.go:[0-9]*): planted panic' \
+	expect 1 'main.boot (main.go:[0-9]*): planted panic.*seen in 10 of 10 runs' \
 		fuzz scenario.yaml --runs 10 --bug api.panics --found panics
-	[ "$(find panics -name '*.yaml' | wc -l)" = 1 ]
-	expect 3 '12 runs.*reply-too-large' fuzz scenario.yaml --runs 12 --bug api.floods
+	expect 3 'reply-too-large.*seen in [0-9]* of 12 runs' fuzz scenario.yaml --runs 12 --bug api.floods
 }
 
 rm -rf "$3"

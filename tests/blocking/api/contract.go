@@ -42,6 +42,11 @@ func checkContract(n *blocking.Node) {
 	}
 	_, replied := n.Call(1, "Read", nil, time.Millisecond)
 	require(!replied, "a timeout without OnCall")
+	if n.ID == 1 { // Together, these calls exceed the limit of one event.
+		for i := 0; i < 17; i++ {
+			go n.Call(n.ID, "Read", make([]byte, 1<<20), time.Millisecond)
+		}
+	}
 
 	// Each handler may block.
 	n.OnTimer = func(string, uint64) { n.Flush(); n.Send(n.ID, "Own", nil) }
