@@ -32,3 +32,6 @@ finds() {
 finds send-before-persist persist-before-send 5
 finds no-fsync persist-before-send 5
 finds read-before-apply fresh-read "${FUZZ_RUNS:-100}"
+
+"$ordeal" fuzz --exec ./etcd --bug etcd.repeated-read-index --runs 1000 --found repeated --fail-fast \
+	--shrink-budget 1 | grep etcd/read-confirmation/read-unconfirmed

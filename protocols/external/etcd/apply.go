@@ -7,17 +7,31 @@ import (
 )
 
 // enqueue passes committed entries to the state machine, which may lag behind, like the apply loop
-// of etcd's server. A membership change takes effect before the next batch.
+// of etcd's server. Without asynchronous writes, a membership change takes effect before the next
+// batch, because the library then counts it as applied.
 func (n *node) enqueue(entries []pb.Entry) {
 	if len(entries) == 0 {
 		return
 	}
 	idle := len(n.unapplied) == 0
 	n.unapplied = append(n.unapplied, entries...)
-	if n.options.applyDelay == 0 || hasChange(entries) {
+	if n.options.applyDelay == 0 || !n.options.asyncWrites && hasChange(entries) {
 		n.applyCommitted()
 	} else if idle {
 		n.env.SetTimerBetween("apply", 0, 0, n.options.applyDelay)
+	}
+}
+
+// acknowledge passes the responses to asynchronous work to the library. A response with entries
+// reports that they are applied, so it waits for the state machine.
+func (n *node) acknowledge(responses []pb.Message) {
+	responses, n.responses = append(n.responses, responses...), nil
+	for _, m := range responses {
+		if len(m.Entries) > 0 && m.Entries[len(m.Entries)-1].Index > n.applied {
+			n.responses = append(n.responses, m)
+		} else {
+			must(n.library().Step(m))
+		}
 	}
 }
 

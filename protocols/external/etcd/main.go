@@ -5,22 +5,19 @@
 package main
 
 import (
-	"time"
-
 	pb "go.etcd.io/etcd/raft/raftpb"
 
 	"ordeal.invalid/ordeal"
 )
 
-// The ratio of etcd's default election timeout to its heartbeat interval.
-const electionTicks = 10
-
 const (
 	bugSendBeforePersist = "send-before-persist"
 	bugNoFsync           = "no-fsync"
 	bugReadBeforeApply   = "read-before-apply"
-	// This one is the library's own, and shows only with version 3.6.
+	// Each of these turns off a precaution against a bug of the library.
 	bugSingleVoterReadsEarly = "single-voter-reads-early"
+	bugRepeatedReadIndex     = "repeated-read-index"
+	bugWritesBeforeStepDown  = "writes-before-step-down"
 
 	coverSnapshotInstalled = "a follower installs a snapshot"
 	coverSnapshotAtBoot    = "a node restarts from a snapshot"
@@ -36,29 +33,6 @@ const (
 	// The adapter's only message of its own passes a membership change to the next leader.
 	messageChangeVoters = "ChangeVoters"
 )
-
-type options struct {
-	tick           time.Duration
-	applyDelay     time.Duration
-	preVote        bool
-	snapshot       uint64
-	catchUpEntries uint64
-	messageBytes   uint64
-	inflight       int
-	membership     string
-}
-
-func readOptions(env *ordeal.Env) (o options) {
-	env.Option("tick", &o.tick)
-	env.Option("apply_delay", &o.applyDelay)
-	env.Option("pre_vote", &o.preVote)
-	env.Option("snapshot", &o.snapshot)
-	env.Option("catch_up_entries", &o.catchUpEntries)
-	env.Option("message_bytes", &o.messageBytes)
-	env.Option("inflight", &o.inflight)
-	env.Option("membership", &o.membership)
-	return o
-}
 
 // messageTypes gives each of the library's messages the fields that (*node).send fills in.
 func messageTypes() []ordeal.MessageType {
@@ -83,8 +57,11 @@ func messageTypes() []ordeal.MessageType {
 		declare(pb.MsgReadIndexResp, "term", "number", false),
 		declare(pb.MsgTimeoutNow, "term", "number", false),
 		{Name: messageChangeVoters, Fields: []ordeal.Field{{Name: "voters"}}},
+		declare(pb.MsgProp, "ballot", "number", false),
 	}
 }
+
+var features = []string{"voters", "transfer", "disconnected", "enforces_guards_v2"}
 
 var protocol = ordeal.Protocol{
 	Name:     "etcd",
@@ -96,28 +73,12 @@ var protocol = ordeal.Protocol{
 		{Name: "role", Values: []string{"follower", "candidate", "leader", "pre-candidate"}},
 		{Name: "term"}, {Name: "commit"}, {Name: "learners"},
 	},
-	Options: []ordeal.Option{
-		{Name: "tick", Type: "duration", Default: "30ms", TimeoutFactor: 2 * electionTicks,
-			Min: int64(10 * time.Millisecond), Max: int64(100 * time.Millisecond),
-			Help: "The heartbeat interval. The election timeout is 10 to 19 ticks."},
-		{Name: "apply_delay", Type: "duration", Default: "10ms", Max: int64(30 * time.Millisecond),
-			TimeoutFactor: 1, Help: "The longest time that a committed entry waits to be applied."},
-		{Name: "pre_vote", Type: "flag", Default: true,
-			Help: "A node polls the voters before it increases its term."},
-		{Name: "snapshot", Type: "count", Default: 100, Max: 10000,
-			Help: "Applied entries between snapshots; 0 for none."},
-		{Name: "catch_up_entries", Type: "count", Default: 10, Max: 5000,
-			Help: "Entries that stay in the log before a snapshot, for slow followers."},
-		{Name: "message_bytes", Type: "count", Default: 65536, Min: 1024, Max: 1 << 18,
-			Help: "The size limit of the entries in one message, and in one batch to apply."},
-		{Name: "inflight", Type: "count", Default: 64, Min: 4, Max: 512,
-			Help: "Unacknowledged append messages per follower."},
-		{Name: "membership", Type: "choice", Default: "single", Choices: []string{"single", "joint"},
-			Help: "Change one voter at a time, or all at once by joint consensus."},
-	},
+	Options:  append(commonOptions, versionOptions...),
+	Variants: variants,
 	Observes: []string{
 		"term_entered", "voted", "leader_elected", "leader_stepped_down", "commit_advanced",
 		"read_served", "voters_changed", "snapshot_taken", "snapshot_restored",
+		"leader_acknowledged", "read_confirmed",
 	},
 	Bugs: []ordeal.Bug{
 		{Name: bugSendBeforePersist, Breaks: "persist-before-send",
@@ -128,6 +89,10 @@ var protocol = ordeal.Protocol{
 			Cite: "etcd raft, node.go: Ready.ReadStates"},
 		{Name: bugSingleVoterReadsEarly, Breaks: "fresh-read",
 			Cite: "etcd raft 3.6, raft.go: MsgReadIndex in stepLeader"},
+		{Name: bugRepeatedReadIndex, Breaks: "read-confirmation",
+			Cite: "etcd raft, read_only.go: advance"},
+		{Name: bugWritesBeforeStepDown, Breaks: "liveness",
+			Cite: "etcd raft 3.6, raft.go: switchToConfig"},
 	},
 	Coverage: []string{
 		coverSnapshotInstalled, coverSnapshotAtBoot, coverEntriesReplaced, coverFollowerRead,
@@ -138,7 +103,7 @@ var protocol = ordeal.Protocol{
 		{Name: buggifyCampaign, Help: "Starts an election before the timeout.",
 			HindersProgress: true},
 	},
-	Features: []string{"voters", "transfer", "disconnected"},
+	Features: features,
 	// The library switches to a configuration when it applies the entry. Until then, the previous
 	// voters commit later entries too, so no fixed quorum belongs to a log index.
 	InapplicableCheckers: []string{"commit-durable"},

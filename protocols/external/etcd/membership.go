@@ -16,9 +16,11 @@ const changeTicks = 4 * electionTicks
 
 // change is an operator's request for other voters. Every member that does not vote is a learner.
 type change struct {
-	voters   uint64 // A set of nodes.
-	deadline time.Duration
-	proposed bool // This leader has proposed a step and not applied it yet.
+	voters      uint64 // A set of nodes.
+	deadline    time.Duration
+	leaveAt     time.Duration // The earliest end of the joint configuration.
+	demotesSelf bool          // The last proposed step demotes only this node.
+	proposed    bool          // This leader has proposed a step and not applied it yet.
 }
 
 func setOf(ids []uint64) (set uint64) {
@@ -60,8 +62,8 @@ func (n *node) requestChange(voters uint64) {
 	n.processReady()
 }
 
-// continueChange lets a leader take the next step. The library does not make a demoted leader step
-// down, so a leader hands over before it leaves the voters.
+// continueChange lets a leader take the next step. Unless the library makes a demoted leader step
+// down, a leader hands over before it leaves the voters.
 func (n *node) continueChange() {
 	if n.env.Now > n.change.deadline {
 		n.change.voters = 0
@@ -72,21 +74,28 @@ func (n *node) continueChange() {
 		return
 	}
 	self, current, wanted := ordeal.Set(n.env.ID), setOf(n.conf.Voters), n.change.voters
-	added, removed := wanted&^current, current&^wanted&^self
+	added, removed := wanted&^current, current&^wanted
 	switch {
-	case current&self == 0:
+	case current&self == 0 && !n.options.stepDown:
 		n.handOver(current)
 	case n.isJoint():
-		n.propose(pb.ConfChangeV2{}) // An empty change leaves the joint configuration.
+		if !n.conf.AutoLeave && n.env.Now >= n.change.leaveAt {
+			n.propose(pb.ConfChangeV2{}) // An empty change leaves the joint configuration.
+		}
 	case wanted == 0 || wanted == current:
 		n.change.voters = 0
-	case wanted&self == 0 && wanted&current != 0:
+	case wanted&self == 0 && wanted&current != 0 && !n.options.stepDown:
 		n.handOver(wanted & current)
+	case n.options.membership == "joint" && n.options.autoLeave:
+		n.propose(confChange(added, removed, pb.ConfChangeTransitionJointImplicit))
 	case n.options.membership == "joint":
-		n.propose(confChange(added, current&^wanted, pb.ConfChangeTransitionJointExplicit))
+		n.propose(confChange(added, removed, pb.ConfChangeTransitionJointExplicit))
 	case added != 0:
 		n.propose(confChange(added&-added, 0, pb.ConfChangeTransitionAuto))
 	default:
+		if removed != self { // The leader goes last.
+			removed &^= self
+		}
 		n.propose(confChange(0, removed&-removed, pb.ConfChangeTransitionAuto))
 	}
 }
@@ -106,6 +115,23 @@ func confChange(promoted, demoted uint64, transition pb.ConfChangeTransition) pb
 
 func (n *node) propose(step pb.ConfChangeV2) {
 	n.change.proposed = n.library().ProposeConfChange(step) == nil
+	n.change.demotesSelf = len(step.Changes) == 1 && nodeOf(step.Changes[0].NodeID) == n.env.ID
+}
+
+// mayAppendWrites is false for a leader that may be about to step down as a learner. If its log were
+// then the longest, it would refuse its vote to the nodes that still count it as a voter.
+func (n *node) mayAppendWrites() bool {
+	status := n.library().BasicStatus()
+	if !n.options.stepDown || status.RaftState != raft.StateLeader || n.env.Bug(bugWritesBeforeStepDown) {
+		return true
+	}
+	if n.appliedTerm != status.Term { // It may have inherited a change.
+		return false
+	}
+	if n.isJoint() && setOf(n.conf.Voters)&ordeal.Set(n.env.ID) == 0 {
+		return !n.conf.AutoLeave && !n.change.proposed
+	}
+	return !n.change.proposed || !n.change.demotesSelf
 }
 
 // handOver transfers leadership, and any unfinished change, to the most up-to-date active node of a
@@ -136,6 +162,9 @@ func (n *node) applyChange(entry *pb.Entry) {
 	n.observeConf("voters_changed", entry.Index+1)
 	if n.isJoint() {
 		n.env.Cover(coverJoint)
+		n.change.leaveAt = n.env.Now + n.options.jointTime
+	} else if setOf(n.conf.Voters) == n.change.voters {
+		n.change.voters = 0
 	}
 	n.change.proposed = false
 	n.change.deadline = n.env.Now + changeTicks*n.options.tick

@@ -16,23 +16,27 @@ type node struct {
 	raw     *raft.RawNode
 	storage *storage
 
-	syncing    bool           // A Ready waits for the disk.
+	syncing    int            // The batches that wait for the disk.
+	withheld   int            // The committed entries in those batches.
 	soft       raft.SoftState // As of the latest Ready.
 	hard       pb.HardState   // As of the latest Ready.
 	leaderTerm uint64         // The term for which leader_elected was observed, or 0.
 	commit     uint64         // The last index for which commit_advanced was observed.
 	status     [4]uint64      // The last reported values of the inspectors.
 
-	unapplied     []pb.Entry // Committed entries that wait for the timer "apply".
+	unapplied     []pb.Entry   // Committed entries that wait for the timer "apply".
+	responses     []pb.Message // With asynchronous writes: the responses that wait for them.
 	applied       uint64
 	appliedTerm   uint64
 	snapshotIndex uint64
 	snapshotsSent []uint64     // The followers that were sent a snapshot since the last tick.
 	conf          pb.ConfState // As of the applied index.
 
-	writes map[uint64]bool // The requests that this node proposed and has not applied.
-	reads  reads
-	change change
+	writes    map[uint64]bool // The requests that this node proposed and has not applied.
+	forwarded map[string]bool // The proposals and the contexts of reads that other nodes have sent.
+	retries   []forwardedWrite
+	reads     reads
+	change    change
 }
 
 // The library reserves the ID 0.
@@ -53,25 +57,16 @@ func marshal(value interface{ Marshal() ([]byte, error) }) []byte {
 
 func boot(env *ordeal.Env, disk ordeal.Boot) ordeal.Node {
 	n := &node{env: env, options: readOptions(env), writes: map[uint64]bool{}, reads: newReads(env)}
+	n.forwarded = map[string]bool{}
 	n.conf = initialConf(env)
 	n.load(disk)
 
-	var err error
+	config := n.options.library
+	config.ID, config.Storage, config.Applied = raftID(env.ID), n.storage, n.applied
+	config.Logger = quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}
 	setLibraryRand(env.Rand)
-	n.raw, err = raft.NewRawNode(&raft.Config{
-		ID:              raftID(env.ID),
-		ElectionTick:    electionTicks,
-		HeartbeatTick:   1,
-		Storage:         n.storage,
-		Applied:         n.applied,
-		MaxSizePerMsg:   n.options.messageBytes,
-		MaxInflightMsgs: n.options.inflight,
-		CheckQuorum:     true,
-		PreVote:         n.options.preVote,
-		// The network may duplicate a forwarded proposal, which would then be applied twice.
-		DisableProposalForwarding: true,
-		Logger:                    quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
-	})
+	var err error
+	n.raw, err = raft.NewRawNode(&config)
 	must(err)
 	env.SetTimerBetween("tick", 0, 0, n.options.tick)
 	n.reportStatus()
@@ -91,9 +86,9 @@ func (n *node) library() *raft.RawNode {
 }
 
 // mayCampaign is false until the adapter has seen all committed entries. One of them may be a
-// ConfChangeV2, which the library's own test for pending changes does not count.
+// ConfChangeV2, which the test for pending changes in version 3.4 does not count.
 func (n *node) mayCampaign() bool {
-	return n.applied+uint64(len(n.unapplied)) >= n.library().BasicStatus().Commit
+	return !version34 || n.applied+uint64(len(n.unapplied)) >= n.library().BasicStatus().Commit
 }
 
 func (n *node) OnTimer(name string, _ uint64) {
@@ -103,6 +98,7 @@ func (n *node) OnTimer(name string, _ uint64) {
 		n.tick()
 	case "apply":
 		n.applyCommitted()
+		n.acknowledge(nil)
 	}
 	n.processReady()
 }
@@ -124,6 +120,7 @@ func (n *node) tick() {
 	n.snapshotsSent = nil
 	n.reads.calling = false
 	n.requestReadIndex()
+	n.retryWrites()
 	n.continueChange()
 }
 
@@ -134,12 +131,43 @@ func (n *node) OnMessage(message ordeal.Message) {
 	}
 	var m pb.Message
 	must(m.Unmarshal(message.Data))
-	if m.Type == pb.MsgTimeoutNow && !n.mayCampaign() ||
-		m.Type == pb.MsgReadIndex && (!n.mayConfirmReads() || n.reads.isDuplicate(m)) {
+	if !n.accepts(&m) {
 		return
 	}
-	must(n.library().Step(m))
+	if err := n.library().Step(m); err == raft.ErrProposalDropped {
+		delete(n.forwarded, string(m.Entries[0].Data)) // The follower will retry.
+	} else {
+		must(err)
+	}
 	n.processReady()
+}
+
+// accepts filters the messages that the library would mishandle.
+func (n *node) accepts(m *pb.Message) bool {
+	switch m.Type {
+	case pb.MsgTimeoutNow:
+		return n.mayCampaign()
+	case pb.MsgSnap:
+		// The library adopts a snapshot's voters at once, and would apply older changes to them.
+		return n.withheld == 0 && !hasChange(n.unapplied)
+	case pb.MsgReadIndex:
+		// Delayed heartbeat responses for the first copy would count for the second.
+		return n.mayConfirmReads() && (n.env.Bug(bugRepeatedReadIndex) || n.isFirstCopy(m))
+	case pb.MsgProp:
+		// A copy would be applied twice. Only one leader can recognize all copies.
+		status := n.library().BasicStatus()
+		return status.RaftState == raft.StateLeader && status.Term == m.LogTerm &&
+			n.mayAppendWrites() && n.isFirstCopy(m)
+	}
+	return true
+}
+
+// isFirstCopy records a forwarded request, and returns false if it has arrived before.
+func (n *node) isFirstCopy(m *pb.Message) bool {
+	key := string(m.Entries[0].Data)
+	seen := n.forwarded[key]
+	n.forwarded[key] = true
+	return !seen
 }
 
 func (n *node) OnRequest(request ordeal.Request) {
@@ -150,11 +178,10 @@ func (n *node) OnRequest(request ordeal.Request) {
 	case request.Read && n.mayConfirmReads():
 		n.reads.add(request)
 		n.requestReadIndex()
-	case status.Lead != status.ID:
+	case status.Lead != status.ID && n.options.library.DisableProposalForwarding:
 		n.env.Redirect(request.ID, nodeOf(status.Lead))
-	case !request.Read && n.library().Propose(request.Data) == nil:
-		n.writes[request.ID] = true
-	default: // The leader is handing over.
+	case request.Read || !n.proposeWrite(request):
+		// The leader is handing over, or has too many uncommitted entries.
 		n.env.Redirect(request.ID, n.env.ID)
 	}
 	n.processReady()

@@ -12,13 +12,11 @@ import (
 // reads holds the reads that wait for ReadIndex. Any node serves a read, after the leader has
 // confirmed a commit index for it and the node has applied that index.
 type reads struct {
-	// Each ReadIndex call needs a unique context: this number, then a sequence number.
 	incarnation uint64
 	sequence    uint64
 	calling     bool // The last call is unconfirmed, and was made since the last tick.
 	unconfirmed []read
 	confirmed   []read
-	forwarded   map[string]bool // The contexts that other nodes have sent.
 }
 
 type read struct {
@@ -27,8 +25,27 @@ type read struct {
 	index    uint64
 }
 
+// readContext accompanies a ReadIndex call.
+type readContext struct {
+	incarnation, sequence uint64 // Together they are unique, as the library requires.
+	request               uint64 // The ID of the last read that the call covers.
+	leaderTerm            uint64 // The caller's term if it leads, or 0.
+}
+
+func (c readContext) encode() (data []byte) {
+	for _, word := range [...]uint64{c.incarnation, c.sequence, c.request, c.leaderTerm} {
+		data = binary.BigEndian.AppendUint64(data, word)
+	}
+	return data
+}
+
+func decodeContext(data []byte) readContext {
+	word := func(i int) uint64 { return binary.BigEndian.Uint64(data[8*i:]) }
+	return readContext{word(0), word(1), word(2), word(3)}
+}
+
 func newReads(env *ordeal.Env) reads {
-	return reads{incarnation: env.Rand.Uint64()<<8 | uint64(env.ID), forwarded: map[string]bool{}}
+	return reads{incarnation: env.Rand.Uint64()<<8 | uint64(env.ID)}
 }
 
 // add queues a read for the next ReadIndex call.
@@ -45,28 +62,39 @@ func (n *node) requestReadIndex() {
 	}
 	r.calling = true
 	r.sequence++
-	context := binary.BigEndian.AppendUint64(nil, r.incarnation)
-	n.library().ReadIndex(binary.BigEndian.AppendUint64(context, r.sequence))
+	context := readContext{r.incarnation, r.sequence, r.unconfirmed[len(r.unconfirmed)-1].request.ID, 0}
+	if status := n.library().BasicStatus(); status.RaftState == raft.StateLeader {
+		context.leaderTerm = status.Term
+	}
+	n.library().ReadIndex(context.encode())
 }
 
-// isDuplicate keeps contexts unique if the network duplicates a MsgReadIndex. Otherwise, delayed
-// heartbeat responses for the first copy would count for the second.
-func (r *reads) isDuplicate(m pb.Message) bool {
-	context := string(m.Entries[0].Data)
-	seen := r.forwarded[context]
-	r.forwarded[context] = true
-	return seen
+// observeReads reports the reads that a batch confirms as a leader, for this node or for others.
+func (n *node) observeReads(ready *raft.Ready) {
+	if n.options.library.ReadOnlyOption != raft.ReadOnlySafe {
+		return
+	}
+	for _, state := range ready.ReadStates {
+		if context := decodeContext(state.RequestCtx); context.leaderTerm != 0 {
+			n.env.Observe("read_confirmed", context.request, context.leaderTerm)
+		}
+	}
+	for i := range ready.Messages {
+		if m := &ready.Messages[i]; m.Type == pb.MsgReadIndexResp {
+			n.env.Observe("read_confirmed", decodeContext(m.Entries[0].Data).request, m.Term)
+		}
+	}
 }
 
 // confirm also confirms all earlier reads, whose messages may have been lost.
 func (r *reads) confirm(states []raft.ReadState) {
 	for _, state := range states {
-		if binary.BigEndian.Uint64(state.RequestCtx) != r.incarnation {
+		context := decodeContext(state.RequestCtx)
+		if context.incarnation != r.incarnation {
 			continue
 		}
-		sequence := binary.BigEndian.Uint64(state.RequestCtx[8:])
-		r.calling = r.calling && sequence != r.sequence
-		for len(r.unconfirmed) > 0 && r.unconfirmed[0].sequence <= sequence {
+		r.calling = r.calling && context.sequence != r.sequence
+		for len(r.unconfirmed) > 0 && r.unconfirmed[0].sequence <= context.sequence {
 			r.unconfirmed[0].index = state.Index
 			r.confirmed = append(r.confirmed, r.unconfirmed[0])
 			r.unconfirmed = r.unconfirmed[1:]

@@ -12,24 +12,36 @@ import (
 // processReady performs the library's next batch in the order that its documentation requires:
 // write, sync, send, apply, Advance. As in etcd's server, the library keeps receiving messages and
 // ticks during the sync, and their results form the next batch.
+//
+// With asynchronous writes, the next batch does not wait. Batches still finish in order.
 func (n *node) processReady() {
-	if n.syncing || !n.library().HasReady() {
+	if n.syncing > 0 && !n.options.asyncWrites || !n.library().HasReady() {
 		return
 	}
 	ready := n.library().Ready()
+	n.observeReads(&ready)
+	var early []pb.Message
+	early, ready.Messages = n.splitMessages(ready.Messages)
 	n.observeElection(&ready)
 	n.persist(&ready)
-	if n.env.Bug(bugSendBeforePersist) {
-		n.send(ready.Messages)
-		ready.Messages = nil
+	if n.options.asyncWrites {
+		n.observeLeader()
+		n.send(early)
+		n.observeCommit()
 	}
-	if !needsSync(&ready) || n.env.Bug(bugNoFsync) {
+	if n.env.Bug(bugSendBeforePersist) {
+		ready.Messages = n.send(ready.Messages)
+	}
+	mustWait := needsSync(&ready) || n.syncing > 0 && len(ready.Messages) > 0
+	if !mustWait || n.env.Bug(bugNoFsync) {
 		n.finish(&ready)
 		return
 	}
-	n.syncing = true
+	n.syncing++
+	n.withheld += len(ready.CommittedEntries)
 	n.env.Sync(func() {
-		n.syncing = false
+		n.syncing--
+		n.withheld -= len(ready.CommittedEntries)
 		n.finish(&ready)
 	})
 }
@@ -51,7 +63,7 @@ func votesIn(messages []pb.Message) (votes []vote) {
 	for i := range messages {
 		switch m := &messages[i]; {
 		case m.Type == pb.MsgVoteResp && !m.Reject:
-			votes = append(votes, vote{m.Term, m.To, false})
+			votes = append(votes, vote{m.Term, m.To, m.To == m.From})
 		case m.Type == pb.MsgVote:
 			votes = append(votes, vote{m.Term, m.From, true})
 		}
@@ -93,26 +105,37 @@ func (n *node) observeElection(ready *raft.Ready) {
 	}
 }
 
-// finish performs the part of a batch that must wait for the disk.
-func (n *node) finish(ready *raft.Ready) {
+func (n *node) observeLeader() {
 	if n.soft.RaftState == raft.StateLeader && n.leaderTerm == 0 {
 		n.leaderTerm = n.hard.Term
 		n.env.Observe("leader_elected", n.leaderTerm, setOf(n.conf.Voters),
 			setOf(n.conf.VotersOutgoing))
 		n.change.proposed = false
 	}
-	n.send(ready.Messages)
-	if !raft.IsEmptySnap(ready.Snapshot) {
-		n.restore(ready.Snapshot)
-	}
+}
+
+func (n *node) observeCommit() {
 	if n.hard.Commit > n.commit {
 		n.commit = n.hard.Commit
 		n.env.Observe("commit_advanced", n.commit, n.hard.Term, flag(n.leaderTerm != 0))
 	}
+}
+
+// finish performs the part of a batch that must wait for the disk.
+func (n *node) finish(ready *raft.Ready) {
+	n.observeLeader()
+	local := n.send(ready.Messages)
+	if !raft.IsEmptySnap(ready.Snapshot) {
+		n.restore(ready.Snapshot)
+	}
+	n.observeCommit()
 	n.enqueue(ready.CommittedEntries)
 	n.reads.confirm(ready.ReadStates)
 	n.serveReads()
-	n.library().Advance(*ready)
+	n.acknowledge(local)
+	if !n.options.asyncWrites {
+		n.library().Advance(*ready)
+	}
 	n.requestReadIndex()
 	n.reportStatus()
 	// Ordeal checks a reply as a unit, so the next batch gets an event of its own.
@@ -128,11 +151,22 @@ const (
 	batchBytesMax    = 4 << 20
 )
 
-func (n *node) send(messages []pb.Message) {
+// send sends the messages for other nodes, and returns those for this node.
+func (n *node) send(messages []pb.Message) (local []pb.Message) {
 	count, size := 0, 0
 	for i := range messages {
 		m := &messages[i]
+		if nodeOf(m.To) == n.env.ID {
+			local = append(local, *m)
+			continue
+		}
 		index := m.Index
+		switch m.Type {
+		case pb.MsgHeartbeatResp:
+			n.env.Observe("leader_acknowledged", uint64(nodeOf(m.To)), m.Term)
+		case pb.MsgSnap:
+			n.snapshotsSent = append(n.snapshotsSent, m.To)
+		}
 		// A rejection promises no entries, and a later term may have replaced acknowledged ones.
 		if m.Type == pb.MsgAppResp && (m.Reject || m.Term != n.hard.Term) {
 			index = 0
@@ -142,10 +176,8 @@ func (n *node) send(messages []pb.Message) {
 			count, size = count+1, size+len(data)
 			n.env.Send(nodeOf(m.To), m.Type.String(), data, m.Term, index, flag(m.Reject))
 		}
-		if m.Type == pb.MsgSnap {
-			n.snapshotsSent = append(n.snapshotsSent, m.To)
-		}
 	}
+	return local
 }
 
 func (n *node) reportStatus() {

@@ -73,6 +73,9 @@ func (n *node) saveSnapshot(snapshot pb.Snapshot) {
 func (n *node) install(snapshot pb.Snapshot) {
 	index := snapshot.Metadata.Index
 	n.unapplied = nil
+	for _, write := range n.retries { // The snapshot may include it, but has no result.
+		n.abandon(write.request.ID)
+	}
 	n.saveSnapshot(snapshot)
 	if n.storage.last() > index {
 		n.env.Truncate(index + 1)
@@ -92,8 +95,8 @@ func (n *node) restore(snapshot pb.Snapshot) {
 
 // snapshotIfDue compacts the log. The next sync makes that durable.
 func (n *node) snapshotIfDue() {
-	// The library ignores a snapshot in which its node is only an outgoing voter.
-	if n.options.snapshot == 0 || n.isJoint() {
+	// Version 3.4 ignores a snapshot in which its node is only an outgoing voter.
+	if n.options.snapshot == 0 || version34 && n.isJoint() {
 		return
 	}
 	if n.applied-n.snapshotIndex < n.options.snapshot && !n.env.Buggify(buggifySnapshot) {
