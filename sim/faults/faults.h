@@ -370,6 +370,7 @@ enum fault_pattern {
 	PATTERN_QUICK_RESTART,
 	PATTERN_RESTART_IN_FLIGHT,
 	PATTERN_HANDOVER,
+	PATTERN_REPLAYED_ROUND,
 	FAULT_PATTERNS
 };
 extern const char *const fault_pattern_names[]; /* By enum fault_pattern. Ends with NULL. */

@@ -16,6 +16,7 @@ const char *const fault_pattern_names[] = {[PATTERN_NONE] = "none",
 					   [PATTERN_QUICK_RESTART] = "quick_restart",
 					   [PATTERN_RESTART_IN_FLIGHT] = "restart_in_flight",
 					   [PATTERN_HANDOVER] = "handover",
+					   [PATTERN_REPLAYED_ROUND] = "replayed_round",
 					   [FAULT_PATTERNS] = NULL};
 
 /* ---- The tables ------------------------------------------------------------------------------ */
@@ -176,6 +177,22 @@ static const struct step handover[] = {
 	{.action = FINISH},
 };
 
+/* The leader hears nothing while new requests queue up. Then it gets copies of earlier requests, and
+ * of the replies that completed them. In A and B it has transferred its role meanwhile. In C and D
+ * the others elect a leader, and in D a pause keeps the old one from stepping down. */
+static const struct step replayed_round[] = {
+	{.action = IF_LEADS},
+	{INJECT, FAULT_REPLAY, .from = PEERS, .to = FIRST, .slot = 2},
+	{.action = WAIT_LONG},
+	{INJECT, FAULT_CUT, .from = PEERS, .to = FIRST},
+	{INJECT, FAULT_TRANSFER, .from = HEIR, .only = A | B},
+	{INJECT, FAULT_CUT, .from = FIRST, .to = PEERS, .slot = 1, .only = C},
+	{INJECT, FAULT_PAUSE, .from = FIRST, .slot = 1, .only = D},
+	{WAIT_ELECTION, .only = C | D}, {.action = WAIT_SOME},
+	{END, .slot = 1}, {.action = WAIT_BRIEF},
+	{.action = FINISH},
+};
+
 /* clang-format on */
 
 static const struct step *const tables[FAULT_PATTERNS] = {
@@ -184,7 +201,8 @@ static const struct step *const tables[FAULT_PATTERNS] = {
 	[PATTERN_UNACKNOWLEDGED] = unacknowledged,
 	[PATTERN_QUICK_RESTART] = quick_restart,
 	[PATTERN_RESTART_IN_FLIGHT] = restart_in_flight,
-	[PATTERN_HANDOVER] = handover};
+	[PATTERN_HANDOVER] = handover,
+	[PATTERN_REPLAYED_ROUND] = replayed_round};
 
 /* ---- Roles ----------------------------------------------------------------------------------- */
 

@@ -169,7 +169,7 @@ void sample_latencies(struct sample *sample)
 	nanoseconds latency = sample_delay(sample, 55);
 
 	if (!needs_datagrams(scenario) && !scenario->traits.own_transport &&
-	    sample_chance(sample, 20))
+	    sample_chance(sample, 20) && !sample->replays)
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
 	if (!sample->contended && !sample->healthy && !sample->handovers)

@@ -4,6 +4,9 @@
  * A leader that steps down without a quorum does so before any follower's timeout, so only such a
  * transfer gives the cluster two leaders. A stale read then needs a write at the new leader, and a
  * read of its key at the old one, within one timeout. These runs are therefore short and busy.
+ *
+ * Some of them replay messages to the old leader. If it identifies a round of confirmations by a
+ * follower's request, copies of that request and of the replies confirm the reads that wait.
  */
 #include "sim/sampler/internal.h"
 #include "sim/world/groups/declarations.h"
@@ -26,8 +29,6 @@ static bool suits_handovers(const struct sample *sample)
 	const struct scenario *scenario = &sample->scenario;
 	const struct cluster_group *group = root_group(scenario);
 
-	if (!declarations_resolve(group->protocol, group_options(group)).transfers_leadership)
-		return false;
 	if (!sample_has_elections(scenario) || scenario->group_count > 1 || group->nodes < 3)
 		return false;
 	if (scenario->traits.black_box) /* No trigger sees the requests to a server. */
@@ -38,13 +39,29 @@ static bool suits_handovers(const struct sample *sample)
 	       sample_is_free(sample, &scenario->voters_change);
 }
 
+static bool allows_replays(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	const struct fault replay = {.kind = FAULT_REPLAY, .amount = PROBABILITY_ONE};
+
+	return !scenario->connections && !sample->no_duplicates &&
+	       !group_excludes(scenario, root_group(scenario), &replay);
+}
+
 void handovers_sample_plan(struct sample *sample)
 {
+	const struct cluster_group *group = root_group(&sample->scenario);
 	/* With this evidence, a checker detects an unconfirmed read even under a single leader. */
-	const bool confirms = protocol_observes(root_group(&sample->scenario)->protocol,
-						SAW_READ_CONFIRMED);
+	const bool confirms = protocol_observes(group->protocol, SAW_READ_CONFIRMED);
 
-	sample->handovers = suits_handovers(sample) && sample_chance(sample, confirms ? 6 : 30);
+	if (!suits_handovers(sample))
+		return;
+	const bool transfers =
+		declarations_resolve(group->protocol, group_options(group)).transfers_leadership &&
+		sample_chance(sample, confirms ? 6 : 30);
+
+	sample->replays = !transfers && allows_replays(sample) && sample_chance(sample, 6);
+	sample->handovers = transfers || sample->replays;
 }
 
 nanoseconds handovers_length(const struct sample *sample)
@@ -65,7 +82,7 @@ void handovers_sample_faults(struct sample *sample)
 		sample_log(sample, sample->timeout / 2, sample->timeout), 2 * MILLISECOND, HOUR);
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
-	nemesis->pattern = PATTERN_HANDOVER;
+	nemesis->pattern = sample->replays ? PATTERN_REPLAYED_ROUND : PATTERN_HANDOVER;
 	nemesis->target.count = 0;
 	nemesis->every = (struct distribution){.kind = EXPONENTIAL,
 					       .a = sample_clamp(pause / 8, 2 * MILLISECOND, HOUR)};

@@ -97,6 +97,7 @@ struct sample {
 	bool stalls;              /* Some group stalls in a partial partition. */
 	bool no_duplicates;       /* Some group's transport never duplicates messages. */
 	bool handovers;           /* The run is one of handovers.c. */
+	bool replays;             /* Such a run replays messages to the old leader. */
 	nanoseconds timeout;      /* An estimate of the shortest failure-detection timeout. */
 	nanoseconds recovery;     /* An estimate of the time that one failover takes. */
 	struct option_counts counts;
@@ -366,7 +367,7 @@ bool lasting_is_missed(const struct sample *sample);
 
 /* ---- handovers.c ----------------------------------------------------------------------------- */
 
-/* Sets `handovers`. Call it after the cluster has been sampled. */
+/* Sets `handovers` and `replays`. Call it after the cluster has been sampled. */
 void handovers_sample_plan(struct sample *sample);
 /* For such a run: the time until the heal, and the mean time between two operations. */
 nanoseconds handovers_length(const struct sample *sample);

@@ -132,6 +132,28 @@ static void a_handover_is_hidden_from_the_old_leader_and_its_learner(void)
 	close_theatres();
 }
 
+#define ROUNDS     " --exec 'python3 rounds.py' --jobs 1 --set run.safety_only=true"
+#define ROUNDS_BUG " --bug rounds.request-names-round"
+
+static void a_replayed_request_meets_its_old_replies(void)
+{
+	shell_begin();
+	EQUAL(shell("cp \"$HERE\"/protocols/external/python/ordeal.py "
+		    "\"$HERE\"/tests/data/search/rounds.py ."),
+	      0);
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: rounds, nodes: 3, app: register}\n"
+		   "workload: {clients: 8, rate: 200/s, arrival: poisson, random_server: true}\n"
+		   "run: {duration: 1s, seeds: 1..3}\nexpect: [safe]\n"
+		   "nemesis: [{every: 20ms, pattern: replayed_round, for: 80ms, wait: 1ms}]\n");
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots" ROUNDS), 0);
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots" ROUNDS ROUNDS_BUG), 1);
+	CONTAINS(shell_out(), "read-confirmation");
+	EQUAL(shell("$ORDEAL fuzz --runs 300 --fail-fast --shrink-budget 1" ROUNDS ROUNDS_BUG), 1);
+	CONTAINS(shell_out(), "rounds/read-confirmation/read-unconfirmed");
+	shell_end();
+}
+
 static void a_late_message_is_kept_across_two_failovers(void)
 {
 	open_theatres();
@@ -267,6 +289,7 @@ CU_TestInfo fault_patterns_tests[] = {
 	 reelection_favours_a_node_of_the_deposed_minority},
 	{"a handover is hidden from the old leader and its learner",
 	 a_handover_is_hidden_from_the_old_leader_and_its_learner},
+	{"a replayed request meets its old replies", a_replayed_request_meets_its_old_replies},
 	{"a late message is kept across two failovers",
 	 a_late_message_is_kept_across_two_failovers},
 	{"the cluster changes while acknowledgements are held",
