@@ -122,8 +122,9 @@ static void print_blocked_tasks(FILE *out, const char *folder, process_id node)
 		return;
 	while (fgets(line, sizeof(line), file)) {
 		if (strncmp(line, EXTERNAL_TASKS_HEADING, prefix) == 0) {
-			selected = node == NO_PROCESS ? !has_stacks
-						      : strtoul(line + prefix, NULL, 10) == node + 1U;
+			selected = node == NO_PROCESS
+					   ? !has_stacks
+					   : strtoul(line + prefix, NULL, 10) == node + 1U;
 			has_stacks = true;
 		}
 		line[strcspn(line, "\n")] = '\0';
@@ -147,7 +148,8 @@ static void print_evidence(FILE *out, const struct campaign_options *options,
 	folder_of(folder, options, noted->seed);
 	print_events(out, folder, check, scenario, length);
 	if (!options->inspect && (!check->violated || rule_table[check->first.rule_id].is_liveness))
-		print_blocked_tasks(out, folder, check->violated ? check->first.process : NO_PROCESS);
+		print_blocked_tasks(out, folder,
+				    check->violated ? check->first.process : NO_PROCESS);
 	if (summary_counts_from_zero(scenario))
 		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON "
 		      "files\n",
