@@ -1293,14 +1293,15 @@ MONITOR(discard_steps_monitor)
 
 CHECKER(RECONFIGURATION_GUARDS, "reconfiguration-guards", .checks = ALGORITHM_RULE,
 	.rule = "A leader changes the voters only after the previous change and an entry of "
-		"its term are committed.",
-	.source = "Vanlightly, RaftWithReconfigAddRemove.tla",
+		"its term are committed. A candidate uses each committed change.",
+	.source = "Vanlightly, RaftWithReconfigAddRemove.tla; etcd-io/raft",
 	.part_of = PART_OF_SAFE,
 	.hears = HEARS(COMMIT_ADVANCED) | HEARS(CONFIG_ACTIVATED),
 	.excused_by = EXCUSED_BY_ANY_FAULT,
 	.checks_guards = true,
 	.unexercised = "no leader appended a configuration (SAW_CONFIG_ACTIVATED)",
-	.limits = "Joint consensus needs only the former.")
+	.limits = "Joint consensus needs no entry of the term, nor does a change that takes "
+		  "effect when it is applied.")
 RULE(RECONFIGURED_DURING_CHANGE, RECONFIGURATION_GUARDS, "reconfigured-during-change",
 	"The previous configuration was not committed.")
 RULE(RECONFIGURED_BEFORE_OWN_COMMIT, RECONFIGURATION_GUARDS, "reconfigured-before-own-commit",
@@ -1339,6 +1340,10 @@ CHECKER(TRANSACTION_GUARDS, "transaction-guards", .checks = ALGORITHM_RULE,
 RULE(DECIDED_BEFORE_COORDINATOR, TRANSACTION_GUARDS, "decided-before-coordinator",
 	"A prepared participant decided first.")
 MONITOR(transaction_steps_monitor)
+
+RULE(CAMPAIGNED_BEFORE_CHANGE_APPLIED, RECONFIGURATION_GUARDS, "campaigned-before-change-applied",
+	"A candidate had not switched to voters that it knew to be committed.")
+MONITOR(applied_change_steps_monitor)
 
 /* clang-format on */
 

@@ -1,6 +1,7 @@
 /* The guards of steps: for each rule, an execution that breaks it and similar ones that do not. */
 #include "tests/check/court.h"
 
+#include "sim/check/monitor.h"
 #include "sim/check/steps/broken_guards.h"
 #include "tests/tests.h"
 
@@ -282,6 +283,62 @@ static void a_configuration_waits_for_two_commits(void)
 	       RULE_RECONFIGURED_DURING_CHANGE, N1);
 }
 
+extern const struct monitor applied_change_steps_monitor;
+
+/* Entry 2 removes n3, and n1 reports the new voters for index `from`. With `overlaps`, it has
+ * appended entry 3 before that commit. */
+static struct world *commits_change(uint64_t from, bool overlaps)
+{
+	static struct protocol declared;
+	struct world *world = open_raft();
+
+	declared = *world->groups[0].declared;
+	declared.changes_voters = declared.enforces_guards_v2 = true;
+	world->processes[N1].protocol = world->processes[N2].protocol = &declared;
+	world->groups[0].declared = &declared;
+	monitor_add(world, &applied_change_steps_monitor);
+	court_log(world, N2, "b", "1");
+	if (overlaps)
+		court_log(world, N1, "c", "1");
+	court_commits(world, N1, 2, 1, true);
+	court_says(world, N1, SAW_VOTERS_CHANGED, from, 3, 0);
+	return world;
+}
+
+static struct world *campaigns(uint64_t from, uint64_t commit, uint64_t commit_term, bool switched)
+{
+	struct world *world = commits_change(from, false);
+
+	court_commits(world, N2, commit, commit_term, false);
+	if (switched)
+		court_says(world, N2, SAW_VOTERS_CHANGED, from, 3, 0);
+	court_says(world, N2, SAW_VOTED, 2, N2, 0);
+	return world;
+}
+
+static void a_campaign_waits_for_committed_changes(void)
+{
+	expect(campaigns(3, 2, 1, false), RULE_CAMPAIGNED_BEFORE_CHANGE_APPLIED, N2);
+	expect(campaigns(3, 2, 1, true), RULE_NONE, N2);
+	expect(campaigns(3, 1, 1, false), RULE_NONE, N2); /* It does not know of the commit. */
+	expect(campaigns(3, 2, 2, false), RULE_NONE, N2); /* It may have campaigned first. */
+	expect(campaigns(2, 2, 1, false), RULE_NONE, N2); /* It has switched at the append. */
+}
+
+static void an_applied_change_waits_for_the_previous_commit(void)
+{
+	for (int overlaps = 0; overlaps < 2; overlaps++) {
+		struct world *world = commits_change(3, overlaps);
+
+		if (!overlaps)
+			court_log(world, N1, "c", "1");
+		court_log(world, N2, "c", "1");
+		court_commits(world, N1, 3, 1, true);
+		court_says(world, N1, SAW_VOTERS_CHANGED, 4, 7, 0);
+		expect(world, overlaps ? RULE_RECONFIGURED_DURING_CHANGE : RULE_NONE, N1);
+	}
+}
+
 /* ---- Ballots --------------------------------------------------------------------------------- */
 
 enum { SLOT = 9, BALLOT = 4, VALUE_SIZE = 32 };
@@ -387,6 +444,9 @@ CU_TestInfo step_guards_tests[] = {
 	{"no crash may keep a compaction without its snapshot",
 	 no_crash_may_keep_a_compaction_without_its_snapshot},
 	{"a configuration waits for two commits", a_configuration_waits_for_two_commits},
+	{"a campaign waits for committed changes", a_campaign_waits_for_committed_changes},
+	{"an applied change waits for the previous commit",
+	 an_applied_change_waits_for_the_previous_commit},
 	{"a promise carries the last vote", a_promise_carries_the_last_vote},
 	{"each phase needs a majority of the slot's acceptors",
 	 each_phase_needs_a_majority_of_the_slots_acceptors},

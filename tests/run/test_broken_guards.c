@@ -109,7 +109,9 @@ static void each_rule_detects_a_planted_bug(void)
 
 	open_theatres();
 	for (enum rule_id rule = RULE_NONE + 1; rule < RULE_COUNT; rule++) {
-		if (!judges[rule_table[rule].checker].checks_guards)
+		/* The built-in Raft switches at the append. tests/designs has that rule's bug. */
+		if (!judges[rule_table[rule].checker].checks_guards ||
+		    rule == RULE_CAMPAIGNED_BEFORE_CHANGE_APPLIED)
 			continue;
 		CU_ASSERT_PTR_NOT_NULL_FATAL(bugs[rule]);
 		EQUAL(guard_broken_in_zoo(bugs[rule]), rule);

@@ -112,7 +112,8 @@ static void continue_change(struct raft *raft)
 	struct configuration next = raft->log[raft->last]->configuration;
 	uint64_t added = raft->wanted & ~next.voters, removed = next.voters & ~raft->wanted;
 
-	if (next.index > raft->applied || !has_own_commit(raft))
+	if ((next.index > raft->applied && !BUG(raft->env, OVERLAPS_CHANGES)) ||
+	    !has_own_commit(raft))
 		return;
 	if (next.old) {
 		next.old = 0;
@@ -173,6 +174,8 @@ void raft_request(struct raft *raft, const struct request *request)
 		env_redirect(raft->env, request->id, raft->leader);
 	} else if (request->kind == REQUEST_VOTERS) {
 		memcpy(&raft->wanted, request->command, sizeof(raft->wanted));
+	} else if (request->kind == REQUEST_TRANSFER && BUG(raft->env, RESIGNS_FOR_TRANSFER)) {
+		raft_follow(raft, raft->term, NO_PROCESS);
 	} else if (request->kind == REQUEST_TRANSFER) {
 		memcpy(&raft->successor, request->command, sizeof(raft->successor));
 		raft->transfer_deadline = raft->heartbeats + HEARTBEATS_PER_TRANSFER;
@@ -284,7 +287,8 @@ void raft_step(struct raft *raft, process_id from, enum message_kind kind, const
 		raft_follow(raft, body->term, from);
 		on_snapshot(raft, from, body, size);
 	} else if (kind == TIMEOUT_NOW) {
-		raft_campaign(raft, false);
+		raft_campaign(raft,
+			      raft->design->pre_vote && BUG(raft->env, TRANSFERS_BY_PRE_VOTE));
 	} else if (raft->role == LEADER) {
 		on_response(raft, from, kind == ACK, body);
 	}

@@ -185,6 +185,9 @@ static const struct bug bugs[] = {
 				    "a truncation restores the previous voters", "4.1"},
 	[VOTES_IN_OLD_TERM] = {"votes-in-old-term", "a node votes only in its term", "3.3"},
 	[ACKS_OLD_LEADER] = {"acks-old-leader", "a node rejects a deposed leader", "6.4"},
+	[OVERLAPS_CHANGES] = {"overlaps-changes", "a change waits for the previous one", "4.1"},
+	[TRANSFERS_BY_PRE_VOTE] = {"transfers-by-pre-vote", "a transfer skips PreVote", "3.10"},
+	[RESIGNS_FOR_TRANSFER] = {"resigns-for-transfer", "a transfer elects its target", "3.10"},
 	{0},
 };
 
