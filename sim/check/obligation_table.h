@@ -165,6 +165,13 @@
 	  .reports_each_miss = true, .condition = "no-room-for-progress", .warns = true, \
 	  .noun = "run", .rest = "stalled, but the fixed keys may leave no room for progress", \
 	  .advice = "Fix fewer keys, or set run.safety_only=false to get such runs as findings") \
+	X(TRANSFER_WORKS, "transfer-works", .scope = SCOPE_EACH_RUN, .condition = "transfers-fail", \
+	  .noun = "run", .rest = "failed every transfer in an undisturbed cluster", \
+	  .advice = "With enforces_guards_v2, a strict search saves such a run") \
+	X(EACH_TRANSFER, "each-transfer-completes", .scope = SCOPE_NONE, \
+	  .condition = "transfer-incomplete", .noun = "transfer", .rest = "did not complete") \
+	X(EACH_CHANGE, "each-change-completes", .scope = SCOPE_NONE, \
+	  .condition = "change-incomplete", .noun = "requested change", .rest = "did not complete") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -94,6 +94,22 @@ void obligations_describe_conditions(const struct obligations *obligations, bool
 		obligations_describe_kind(obligations, kind, verbose, text);
 }
 
+void obligations_describe_requests(const struct obligations *obligations, struct text *text)
+{
+	const struct obligation transfers = obligations_total(obligations,
+							      OBLIGATION_EACH_TRANSFER);
+	const struct obligation changes = obligations_total(obligations, OBLIGATION_EACH_CHANGE);
+	const uint64_t all_transfers = transfers.met + transfers.missed;
+	const uint64_t all_changes = changes.met + changes.missed;
+
+	if (all_transfers)
+		text_add(text, "%" PRIu64 " of %" PRIu64 " transfer%s %s", transfers.met,
+			 all_transfers, plural(all_transfers), all_changes ? "and " : "completed");
+	if (all_changes)
+		text_add(text, "%" PRIu64 " of %" PRIu64 " change%s completed", changes.met,
+			 all_changes, plural(all_changes));
+}
+
 void obligations_print(FILE *out, const struct obligations *obligations,
 		       enum obligation_extent extent)
 {

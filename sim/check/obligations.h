@@ -136,6 +136,8 @@ void obligations_describe_kind(const struct obligations *obligations, enum oblig
 /* Does that for each kind. `text` must be empty. */
 void obligations_describe_conditions(const struct obligations *obligations, bool verbose,
 				     struct text *text);
+/* Appends the requested and completed transfers and membership changes, if any were requested. */
+void obligations_describe_requests(const struct obligations *obligations, struct text *text);
 /* Prints an indented list of the obligations, each with its status and its evidence. */
 void obligations_print(FILE *out, const struct obligations *obligations,
 		       enum obligation_extent extent);

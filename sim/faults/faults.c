@@ -397,7 +397,7 @@ void faults_elected(struct world *world, process_id leader)
 
 	if (!faults)
 		return;
-	faults->elections[leader]++;
+	voters_note_election(world, leader);
 	for (unsigned at = 0; faults->watches && next_active(world, FAULT_STALL, &at);)
 		fault_entry(world, at - 1)->elected = leader + 1U;
 	patterns_elected(world, leader);

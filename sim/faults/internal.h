@@ -41,6 +41,7 @@ struct fault_entry {
 	uint64_t joins, leaves;
 	process_id successor;        /* Of a transfer. */
 	uint32_t successor_election; /* The value of its `elections` that grants the transfer. */
+	nanoseconds successor_elected; /* See faults_successor_elected(). */
 	struct fault_entry *next_request;
 	unsigned elected; /* 1 + the latest node that became leader during a stall, or 0. */
 	uint32_t matches_left; /* Until the trigger of a listed fault fires. */
@@ -115,6 +116,7 @@ struct faults {
 	uint64_t asked_for;                  /* the voters to be, as asked last ... */
 	unsigned asks;                       /* ... and how many requests may still be granted */
 	struct fault_entry *requests;        /* The list of those that are not granted yet. */
+	struct fault_entry *transfers;       /* The list of transfers since the last election. */
 	uint32_t elections[PROCESSES_MAX];   /* How many each node has won. */
 	unsigned spare_then;                 /* see voters_spare */
 	/* The limit before the latest request, and `from` of the latest voters for which
@@ -124,6 +126,7 @@ struct faults {
 	bool healed;
 	unsigned probe_count;  /* The last N faults belong to probes: see probes.h. */
 	bool probes_membership; /* The operator may begin a change although the cluster is healed. */
+	bool probes_transfers;  /* Elections no longer grant the earlier transfers. */
 	uint32_t glances;      /* of a guided run: at the situation that it is in ... */
 	uint8_t guided[NEMESES_MAX + OPERATORS_MAX], guided_count; /* Nemeses that take turns. */
 	uint64_t met[MET_MAX]; /* ... and those that it has been in, a bit each */
@@ -503,6 +506,8 @@ fault_begin begin_stalled_sync, begin_read_error;
 fault_end end_write_error, end_full_disk, end_lying_sync, end_stalled_sync, end_read_error;
 /* voters.c */
 fault_begin begin_admit, begin_dismiss, begin_transfer;
+/* Ends the transfers that wait for an election. */
+void voters_note_election(struct world *world, process_id leader);
 /* Sends REQUEST_VOTERS to the leader. Returns false if the request cannot be made now. */
 bool voters_request(struct world *, const struct endpoint_set *hit, uint64_t voters);
 /* Returns the fault whose `begin` or `end` has received `hit`. */

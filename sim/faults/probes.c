@@ -113,3 +113,18 @@ bool faults_probe_membership(struct world *world, unsigned attempt)
 		request(world, FAULT_DISMISS, followers ? followers : voters, attempt)) ||
 	       request(world, FAULT_ADMIT, spares, attempt / 3);
 }
+
+bool faults_probe_transfer(struct world *world, unsigned attempt)
+{
+	struct faults *faults = world->faults;
+
+	faults->probes_transfers = true;
+	return !membership_changing(world) && !world->groups[faults->setup.group].voters.also &&
+	       request(world, FAULT_TRANSFER, heirs(world, UINT64_MAX), attempt);
+}
+
+nanoseconds faults_successor_elected(const struct world *world, unsigned number)
+{
+	assert(fault_entry(world, number)->fault->kind == FAULT_TRANSFER);
+	return fault_entry(world, number)->successor_elected;
+}

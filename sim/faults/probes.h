@@ -25,5 +25,10 @@ uint64_t faults_lost(const struct world *world);
 /* Requests the removal of a follower or the addition of a spare node, depending on `attempt`, which
  * starts at 0. Returns false if no such request is possible now. */
 bool faults_probe_membership(struct world *world, unsigned attempt);
+/* Requests a transfer to a voter that depends on `attempt`. Returns false if none is possible now.
+ */
+bool faults_probe_transfer(struct world *world, unsigned attempt);
+/* Returns the time of the first election after a transfer if its target won, and otherwise 0. */
+nanoseconds faults_successor_elected(const struct world *world, unsigned number);
 
 #endif

@@ -175,7 +175,7 @@ uint64_t heirs(struct world *world, uint64_t set)
 
 bool begin_transfer(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
-	const struct faults *faults = world->faults;
+	struct faults *faults = world->faults;
 	uint64_t set = heirs(world, hit->processes);
 
 	(void)fault;
@@ -192,5 +192,19 @@ bool begin_transfer(struct world *world, const struct fault *fault, const struct
 
 	entry->successor = heir;
 	entry->successor_election = faults->elections[heir] + 1;
+	entry->next_request = faults->transfers;
+	faults->transfers = entry;
 	return true;
+}
+
+void voters_note_election(struct world *world, process_id leader)
+{
+	struct faults *faults = world->faults;
+
+	faults->elections[leader] += !faults->probes_transfers;
+	if (world_process(world, leader)->group != faults->setup.group)
+		return;
+	for (; faults->transfers; faults->transfers = faults->transfers->next_request)
+		if (faults->transfers->successor == leader)
+			faults->transfers->successor_elected = world->now;
 }

@@ -515,6 +515,16 @@ static void print_failovers(const struct obligations *obligations)
 		puts("  failovers     not counted without server.roles.leader");
 }
 
+static void print_membership(const struct obligations *obligations)
+{
+	struct text text = {0};
+
+	obligations_describe_requests(obligations, &text);
+	if (text.size)
+		printf("  membership    %s\n", text.bytes);
+	free(text.bytes);
+}
+
 static void print_liveness(const char *label, const char *property, const struct fuzz *fuzz,
 			   enum judge checker)
 {
@@ -543,6 +553,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		       fuzz->cut_short, fuzz->runs, plural(fuzz->runs));
 	printf("  faults        %" PRIu64 " injected\n", fuzz->faults);
 	print_failovers(&fuzz->obligations);
+	print_membership(&fuzz->obligations);
 	printf("  states        %" PRIu64 " abstract state%s", fuzz->situations,
 	       plural(fuzz->situations));
 	if (fuzz->runs > LATELY)

@@ -128,6 +128,9 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	if (fuzz->too_slow[0])
 		put(document, "too_slow_scenario", result_json_text(fuzz->too_slow));
 	put(document, "missing_evidence", missing_evidence_json(options, fuzz));
+	put(document, "transfers", completions_json(&fuzz->obligations, OBLIGATION_EACH_TRANSFER));
+	put(document, "membership_changes",
+	    completions_json(&fuzz->obligations, OBLIGATION_EACH_CHANGE));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

@@ -190,5 +190,7 @@ json_t *summary_json(const struct scenario *scenario, const struct campaign_opti
 	put(object, "conditions", conditions_json(&campaign->obligations));
 	put(object, "obligations",
 	    obligations_json(&campaign->obligations, campaign_extent(campaign)));
+	put(object, "transfers", completions_json(&campaign->obligations, OBLIGATION_EACH_TRANSFER));
+	put(object, "membership_changes", completions_json(&campaign->obligations, OBLIGATION_EACH_CHANGE));
 	return object;
 }

@@ -556,6 +556,16 @@ static void print_conditions(FILE *out, const struct obligations *obligations, b
 	free(text.bytes);
 }
 
+static void print_membership(FILE *out, const struct obligations *obligations)
+{
+	struct text text = {0};
+
+	obligations_describe_requests(obligations, &text);
+	if (text.size)
+		print_row(out, "membership:", "%s", text.bytes);
+	free(text.bytes);
+}
+
 static void print_broken_guard(FILE *out, const struct campaign *campaign)
 {
 	struct obligation total = obligations_total(&campaign->obligations, OBLIGATION_GUARDS_HOLD);
@@ -686,6 +696,8 @@ void print_totals(FILE *out, const struct scenario *scenario,
 	if (verbose)
 		print_operations(out, campaign);
 	print_incidents(out, campaign);
+	if (verbose || !campaign->violated)
+		print_membership(out, &campaign->obligations);
 	if (verbose || campaign->faults_never_fired)
 		print_faults(out, scenario, campaign);
 	if (verbose)

@@ -412,6 +412,17 @@ json_t *obligations_json(const struct obligations *obligations, enum obligation_
 	return list;
 }
 
+json_t *completions_json(const struct obligations *obligations, enum obligation_kind kind)
+{
+	assert(kind == OBLIGATION_EACH_TRANSFER || kind == OBLIGATION_EACH_CHANGE);
+	const struct obligation total = obligations_total(obligations, kind);
+	json_t *object = json_object();
+
+	put_count(object, "requested", total.met + total.missed);
+	put_count(object, "completed", total.met);
+	return object;
+}
+
 void verdict_finding(const struct scenario *scenario, const struct run_result *result,
 		     struct finding_key *key)
 {

@@ -53,6 +53,8 @@ void verdict_put_ids(json_t *object, const struct scenario *, const struct run_r
 json_t *conditions_json(const struct obligations *);
 /* Returns a new list with the status and the evidence of each obligation. */
 json_t *obligations_json(const struct obligations *, enum obligation_extent);
+/* Returns a new object with `requested` and `completed`, for OBLIGATION_EACH_TRANSFER or _CHANGE. */
+json_t *completions_json(const struct obligations *obligations, enum obligation_kind kind);
 
 /* "holds", "violated", "unmet", "unknown" or "died": of one run, its expectations included. */
 const char *record_verdict(const struct scenario *, const struct run_record *);

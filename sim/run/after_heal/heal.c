@@ -73,6 +73,7 @@ static void begin_probes(struct theatre *theatre, bool settled)
 
 	run_probes(theatre, settled);
 	latent_probe_membership(theatre);
+	latent_check_transfers(theatre);
 	theatre->result->probes = totals_without(world, others);
 }
 

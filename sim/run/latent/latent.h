@@ -10,7 +10,13 @@
 /* Performs `run.leader_rotations`. It must precede the probes, whose writes can repair a replica.
  */
 void latent_rotate_leaders(struct theatre *theatre);
-/* Performs `run.probe_membership`. It leaves the cluster unsettled, so it must be the last step. */
+/* Performs `run.probe_membership`. It leaves the cluster unsettled, so it follows the probes. */
 void latent_probe_membership(struct theatre *theatre);
+/* Notes whether transfers work, and requests more if that is in doubt. An election can repair a
+ * cluster, so this must be the last step. */
+void latent_check_transfers(struct theatre *theatre);
+/* Returns whether the target of this transfer won the next election, within a few timeouts. It may
+ * be called at any time after the fault has fired. */
+bool latent_transfer_completed(const struct theatre *theatre, unsigned fault);
 
 #endif

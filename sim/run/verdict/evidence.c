@@ -184,6 +184,17 @@ static void note_unfired_faults(struct theatre *theatre)
 			note_unfired_fault(theatre, (first + i) % count);
 }
 
+static void count_request(struct theatre *theatre, unsigned index)
+{
+	const bool is_transfer = faults_fault(theatre->world, index)->kind == FAULT_TRANSFER;
+	const bool completed = is_transfer ? latent_transfer_completed(theatre, index)
+					   : faults_request_granted(theatre->world, index);
+
+	obligations_note(&theatre->result->obligations,
+			 is_transfer ? OBLIGATION_EACH_TRANSFER : OBLIGATION_EACH_CHANGE, "",
+			 completed, !completed);
+}
+
 static void note_fired_fault(struct theatre *theatre, unsigned index)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -197,6 +208,8 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 	const bool is_listed = index < theatre->scenario->fault_count;
 	const bool is_request = fault_asks_leader(faults_fault(world, index)->kind);
 
+	if (is_request)
+		count_request(theatre, index);
 	if (is_listed)
 		obligations_note(obligations, OBLIGATION_FAULT_FIRES, name, 1, 0);
 	else if (!is_request)
