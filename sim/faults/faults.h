@@ -371,6 +371,7 @@ enum fault_pattern {
 	PATTERN_RESTART_IN_FLIGHT,
 	PATTERN_HANDOVER,
 	PATTERN_REPLAYED_ROUND,
+	PATTERN_RECONFIGURATION,
 	FAULT_PATTERNS
 };
 extern const char *const fault_pattern_names[]; /* By enum fault_pattern. Ends with NULL. */

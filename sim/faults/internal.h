@@ -72,15 +72,30 @@ struct follow_up {
 enum { FOLLOW_UPS_MAX = 64 };
 
 /* One pass of a nemesis through its pattern: see patterns.c. */
-enum { EPISODE_SLOTS = 4 };
+enum { EPISODE_SLOTS = 4, EPISODE_TABLES = 3 };
 struct episode {
 	bool running;
 	bool awaits_election;
-	uint8_t step, variant; /* The next step in the pattern's table, and the variant. */
+	uint8_t variant;
+	uint8_t depth; /* The index of the innermost of the nested `tables`. */
+	struct table_position {
+		const struct step *steps;
+		unsigned next;
+	} tables[EPISODE_TABLES];
+	const struct step *current; /* The latest step, or NULL. */
 	group_id group;
 	nanoseconds due;               /* The time of the next step. Other events are outdated. */
 	uint64_t first, partners;      /* The nodes in these roles, with their whole machines. */
 	unsigned slots[EPISODE_SLOTS]; /* 1 + the number of a fault that it has to end, or 0. */
+	nanoseconds deadline;          /* Of a wait for a condition. */
+	uint64_t watched;              /* The nodes whose events a wait counts. */
+	uint32_t events_left;          /* Until that wait ends. 0 without such a wait. */
+	/* The voters, and the applied index of `first`, when the roles were assigned. */
+	uint64_t old_voters, applied;
+	/* The nodes of the latest change and the latest transfer, or 0 if it was skipped. */
+	uint64_t new_voters, heir;
+	bool was_joint; /* `first` has reported a joint configuration since the latest request. */
+	bool compacted; /* Its latest snapshot is from that change, and from any joint part of it. */
 };
 
 /* What a nemesis has drawn so far. */
@@ -136,6 +151,7 @@ struct faults {
 	uint64_t replaced; /* The voters that a `replace` or `reconfigure` was to remove. */
 	struct activity_counts *activity; /* By group: see triggers.c. */
 	bool has_listed_events; /* A listed fault waits for an event of a protocol. */
+	bool has_step_events;   /* The steps of a pattern wait for such events. */
 	struct census *census;            /* NULL unless the run counts points. */
 	struct watches *watches;          /* NULL unless a trigger names a point of a server. */
 	struct fired_point next_point;    /* For the next fault that a nemesis starts. */
@@ -276,6 +292,8 @@ void pattern_start(struct world *, unsigned nemesis, uint32_t draw, uint64_t nod
 bool pattern_due(struct world *, unsigned nemesis);
 /* Continues the patterns that wait for an election in the leader's group. */
 void patterns_elected(struct world *, process_id leader);
+/* Counts an event of a protocol for the steps that wait for it. */
+void patterns_count_event(struct world *, process_id node, enum activity, unsigned type);
 
 /* shapes.c */
 /* Injects a partition of one of Jepsen's shapes. Returns whether it has started. */

@@ -6,7 +6,7 @@
  * of its own and injects at most one ordinary fault, so a scenario that lists those faults gives
  * the same run. A step whose fault is outside the fault model is skipped.
  */
-#include "sim/faults/internal.h"
+#include "sim/faults/steps.h"
 #include "sim/world/guard/contract.h"
 
 const char *const fault_pattern_names[] = {[PATTERN_NONE] = "none",
@@ -17,53 +17,13 @@ const char *const fault_pattern_names[] = {[PATTERN_NONE] = "none",
 					   [PATTERN_RESTART_IN_FLIGHT] = "restart_in_flight",
 					   [PATTERN_HANDOVER] = "handover",
 					   [PATTERN_REPLAYED_ROUND] = "replayed_round",
+					   [PATTERN_RECONFIGURATION] = "reconfiguration",
 					   [FAULT_PATTERNS] = NULL};
 
 /* ---- The tables ------------------------------------------------------------------------------ */
 
-enum step_action {
-	FINISH,     /* Ends the episode and its faults. */
-	INJECT,     /* Injects `kind` between or on the roles. */
-	CHANGE,     /* Injects one of the nemesis's own kinds, on the role `from`. */
-	END,        /* Ends the fault in `slot`. */
-	RECAST,     /* Gives the roles to the current leader and its followers. */
-	IF_LEADS,   /* Finishes if the protocol has leaders and FIRST is not the current one. */
-	WAIT_SHORT, /* For the nemesis's `wait`. */
-	WAIT_BRIEF, /* For a random fraction of a quarter of its `for`. */
-	WAIT_SOME,  /* For a random fraction of its `for`. */
-	WAIT_LONG,  /* For its `for`. */
-	WAIT_ELECTION,
-};
-
-enum role {
-	ANY,       /* In a CHANGE: a random role. */
-	FIRST,     /* The leader at the start of the episode. Without leaders, a random node. */
-	PARTNERS,  /* Some followers. In a large group, they and FIRST are a minority. */
-	MINORITY,  /* FIRST, and PARTNERS if the other nodes can do without them. */
-	OTHERS,    /* All nodes except FIRST and PARTNERS. */
-	PEERS,     /* All nodes except FIRST. */
-	FOLLOWERS, /* Those of PEERS that are in the group. */
-	SUCCESSOR, /* The current leader, unless that is FIRST. */
-	VOTERS,    /* Those of FOLLOWERS that vote. */
-	HEIR,      /* One of VOTERS, from PARTNERS if possible. */
-	UNAWARE,   /* FIRST and the group's learners. */
-	ALL_NODES,
-};
-
 /* Variants, as bits. A step without any belongs to all of them. */
 enum { A = 1, B = 2, C = 4, D = 8, VARIANTS = 4 };
-
-struct step {
-	enum step_action action;
-	enum fault_number kind;
-	enum role from, to;
-	unsigned slot;    /* Of an INJECT: the place of its fault, until an END or FINISH. */
-	unsigned only;    /* The variants that perform the step. */
-	unsigned percent; /* The probability that they do. 0 means always. */
-	unsigned share;   /* The `share` of a hold or a replay in percent. 0 means all messages. */
-	bool typed;       /* The fault affects one random message type. */
-	bool both_ways;
-};
 
 /* clang-format off */
 
@@ -202,7 +162,8 @@ static const struct step *const tables[FAULT_PATTERNS] = {
 	[PATTERN_QUICK_RESTART] = quick_restart,
 	[PATTERN_RESTART_IN_FLIGHT] = restart_in_flight,
 	[PATTERN_HANDOVER] = handover,
-	[PATTERN_REPLAYED_ROUND] = replayed_round};
+	[PATTERN_REPLAYED_ROUND] = replayed_round,
+	[PATTERN_RECONFIGURATION] = changes_steps};
 
 /* ---- Roles ----------------------------------------------------------------------------------- */
 
@@ -215,7 +176,15 @@ struct turn {
 	uint32_t draw;
 };
 
-enum { CHOOSE_GROUP, CHOOSE_FIRST, CHOOSE_COUNT, CHOOSE_PARTNERS, CHOOSE_VARIANT, CHOOSE_STEP };
+enum {
+	CHOOSE_GROUP,
+	CHOOSE_FIRST,
+	CHOOSE_COUNT,
+	CHOOSE_PARTNERS,
+	CHOOSE_VARIANT,
+	CHOOSE_STEP,
+	CHOOSE_ROLE
+};
 
 static struct turn turn_of(struct world *world, unsigned number, uint32_t draw)
 {
@@ -267,6 +236,8 @@ static bool cast(const struct turn *turn, uint64_t first)
 	episode->first = set_machines(world, first);
 	episode->partners = set_machines(world, set_choose(world, address_of(turn, CHOOSE_PARTNERS),
 							   members & ~episode->first, count));
+	episode->old_voters = world->groups[episode->group].voters.set;
+	episode->applied = world_process(world, (process_id)lowest_bit(first))->applied;
 	return true;
 }
 
@@ -294,9 +265,20 @@ static uint64_t nodes_of(const struct turn *turn, enum role role)
 	case HEIR: return heirs & -heirs;
 	case UNAWARE: return world_members(world, episode->group) & ~voters;
 	case ALL_NODES: return set_everyone(world);
-	case ANY: break;
+	case NO_PARTNER: return set_everyone(world) & ~episode->partners;
+	case ANY: return 0;
+	default: return changes_nodes(world, episode, role, address_of(turn, CHOOSE_ROLE));
 	}
-	return 0;
+}
+
+static void select_partner(const struct turn *turn, enum role role)
+{
+	const uint64_t nodes = nodes_of(turn, role);
+	const address_t address = address_of(turn, CHOOSE_PARTNERS);
+
+	if (nodes)
+		turn->episode->partners = set_machines(turn->world,
+						       set_choose(turn->world, address, nodes, 1));
 }
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
@@ -392,6 +374,20 @@ static bool inject(const struct turn *turn, const struct step *step)
 	return true;
 }
 
+/* Records a request for the conditions of later steps. If it has fired, it is the latest fault. */
+static void note_request(const struct turn *turn, enum fault_number kind, bool fired)
+{
+	const struct world *world = turn->world;
+	const uint64_t nodes = fired ? faults_part(world, faults_count(world) - 1, 0)->processes
+				     : 0;
+
+	if (kind == FAULT_TRANSFER)
+		turn->episode->heir = nodes;
+	else
+		turn->episode->new_voters = nodes;
+	turn->episode->compacted = turn->episode->was_joint = false;
+}
+
 static void end_slot(const struct turn *turn, unsigned slot)
 {
 	assert(slot < EPISODE_SLOTS);
@@ -433,6 +429,41 @@ static nanoseconds pause_of(const struct turn *turn, enum step_action action)
 	}
 }
 
+/* Schedules the next test of the awaited condition. Returns false if the wait is over. */
+static bool keep_waiting(const struct turn *turn)
+{
+	enum { TESTS_PER_TIMEOUT = 64 };
+	const struct faults *faults = turn->world->faults;
+	const struct episode *episode = turn->episode;
+
+	if (!episode->current || episode->current->action != WAIT_UNTIL ||
+	    turn->world->now >= episode->deadline ||
+	    changes_reached(turn->world, episode, episode->current->condition))
+		return false;
+	continue_after(turn, faults->setup.patience / TESTS_PER_TIMEOUT);
+	return true;
+}
+
+/* Starts a wait for a condition or for events. Returns the time until the episode is due again. */
+static nanoseconds begin_wait(const struct turn *turn, const struct step *step)
+{
+	enum { MESSAGES_PER_NODE = 3 };
+	const struct faults *faults = turn->world->faults;
+	const nanoseconds longest = pause_of(turn, WAIT_LONG) +
+				    step->timeouts * faults->setup.patience;
+	struct episode *episode = turn->episode;
+
+	episode->deadline = turn->world->now + longest;
+	if (step->action == WAIT_UNTIL)
+		return 0;
+	episode->watched = nodes_of(turn, step->from);
+	episode->events_left = 1;
+	if (step->action == WAIT_MESSAGES)
+		episode->events_left += below(turn, CHOOSE_COUNT,
+					      1 + MESSAGES_PER_NODE * count_bits(episode->watched));
+	return longest;
+}
+
 static bool is_taken(const struct turn *turn, const struct step *step)
 {
 	if (step->only && !(step->only >> turn->episode->variant & 1))
@@ -444,7 +475,70 @@ static bool finishes(const struct turn *turn, const struct step *step)
 {
 	if (step->action == IF_LEADS)
 		return has_elections(turn) && !(leader_set(turn) & turn->episode->first);
+	if (step->action == REQUIRE)
+		return !changes_reached(turn->world, turn->episode, step->condition);
 	return step->action == FINISH;
+}
+
+/* Returns the next step to perform. Each step that it considers gets a draw of its own. */
+static const struct step *next_step(struct turn *turn, struct nemesis_state *state)
+{
+	struct table_position *position = &turn->episode->tables[turn->episode->depth];
+	const struct step *step;
+
+	do {
+		turn->draw = state->draws++;
+		step = &position->steps[position->next++];
+	} while (!is_taken(turn, step));
+	while (step->action == ONE_OF) {
+		turn->draw = state->draws++;
+		unsigned left = below(turn, CHOOSE_STEP, 100);
+
+		for (step = step->steps; left >= step->weight; step++)
+			left -= step->weight;
+	}
+	return step;
+}
+
+/* Performs the step, and schedules the next one. Returns whether a fault has started. */
+static bool perform(const struct turn *turn, const struct step *step, uint64_t own_kinds)
+{
+	struct episode *episode = turn->episode;
+	nanoseconds pause = 0;
+	bool fired = false;
+
+	switch (step->action) {
+	case INJECT:
+		fired = inject(turn, step);
+		if (fault_asks_leader(step->kind))
+			note_request(turn, step->kind, fired);
+		break;
+	case CHANGE:
+		fired = nemesis_inject(turn->world, turn->number, turn->draw, own_kinds,
+				       nodes_of(turn, step->from));
+		break;
+	case END: end_slot(turn, step->slot); break;
+	case RECAST: cast(turn, 0); break;
+	case SELECT: select_partner(turn, step->from); break;
+	case PERFORM:
+		assert(episode->depth + 1 < EPISODE_TABLES);
+		episode->tables[++episode->depth] = (struct table_position){.steps = step->steps};
+		break;
+	case RETURN:
+		assert(episode->depth > 0);
+		episode->depth--;
+		break;
+	case REPEAT:
+		if (!changes_reached(turn->world, episode, step->condition))
+			episode->tables[episode->depth].next = 0;
+		break;
+	case WAIT_UNTIL:
+	case WAIT_OBSERVED:
+	case WAIT_MESSAGES: pause = begin_wait(turn, step); break;
+	default: pause = pause_of(turn, step->action);
+	}
+	continue_after(turn, pause);
+	return fired;
 }
 
 void pattern_start(struct world *world, unsigned nemesis, uint32_t draw, uint64_t nodes)
@@ -456,6 +550,7 @@ void pattern_start(struct world *world, unsigned nemesis, uint32_t draw, uint64_
 	if (turn.episode->running)
 		return;
 	*turn.episode = (struct episode){
+		.tables = {{.steps = tables[turn.nemesis->pattern]}},
 		.variant = (uint8_t)below(&turn, CHOOSE_VARIANT, VARIANTS),
 		.group = nodes ? world_process(world, (process_id)lowest_bit(nodes))->group
 			       : (group_id)lowest_bit(set_choose(
@@ -470,16 +565,14 @@ bool pattern_due(struct world *world, unsigned nemesis)
 	struct faults *faults = world->faults;
 	struct nemesis_state *state = &faults->nemeses[nemesis];
 	struct episode *episode = &state->episode;
-	const struct step *step;
-	struct turn turn;
-	bool fired = false;
+	struct turn turn = turn_of(world, nemesis, state->draws);
 
-	if (!episode->running || world->now != episode->due)
+	if (!episode->running || world->now != episode->due || keep_waiting(&turn))
 		return false;
-	do {
-		turn = turn_of(world, nemesis, state->draws++);
-		step = &tables[turn.nemesis->pattern][episode->step++];
-	} while (!is_taken(&turn, step));
+	const struct step *step = next_step(&turn, state);
+
+	episode->current = step;
+	episode->events_left = 0;
 	episode->awaits_election = step->action == WAIT_ELECTION;
 	if (finishes(&turn, step) || world->now > turn.nemesis->between[1]) {
 		for (unsigned slot = 0; slot < EPISODE_SLOTS; slot++)
@@ -487,17 +580,31 @@ bool pattern_due(struct world *world, unsigned nemesis)
 		episode->running = episode->awaits_election = false;
 		return false;
 	}
-	if (step->action == INJECT)
-		fired = inject(&turn, step);
-	else if (step->action == CHANGE)
-		fired = nemesis_inject(world, nemesis, turn.draw, state->kinds,
-				       nodes_of(&turn, step->from));
-	else if (step->action == END)
-		end_slot(&turn, step->slot);
-	else if (step->action == RECAST)
-		cast(&turn, 0);
-	continue_after(&turn, pause_of(&turn, step->action));
-	return fired;
+	return perform(&turn, step, state->kinds);
+}
+
+static bool awaits(const struct step *step, enum activity activity, unsigned type)
+{
+	if (step->action == WAIT_MESSAGES)
+		return activity == ACTIVITY_RECEIVED && type < MESSAGE_TYPES_MAX;
+	return activity == ACTIVITY_OBSERVED && type == step->observation;
+}
+
+void patterns_count_event(struct world *world, process_id node, enum activity activity,
+			  unsigned type)
+{
+	const struct faults *faults = world->faults;
+
+	for (unsigned i = 0; i < faults->setup.nemesis_count; i++) {
+		const struct turn turn = turn_of(world, i, 0);
+		struct episode *episode = turn.episode;
+
+		if (activity == ACTIVITY_OBSERVED && episode->first >> node & 1)
+			changes_observe(world, episode, (enum observation)type);
+		if (episode->events_left && episode->watched >> node & 1 &&
+		    awaits(episode->current, activity, type) && --episode->events_left == 0)
+			continue_after(&turn, 0);
+	}
 }
 
 void patterns_elected(struct world *world, process_id leader)

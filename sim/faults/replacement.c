@@ -116,6 +116,8 @@ bool replacement_trim(struct world *world, const struct fault_entry *entry, uint
 		*hit = sample_nodes(world, entry, damaged ? damaged : *hit & current->set,
 				    count_bits(spare_nodes(world)));
 		voters = replacement_voters(world, *hit);
+	} else if (drawn_by(world, entry)->pattern == PATTERN_RECONFIGURATION) {
+		*hit = voters = *hit & all_members(world); /* The step has chosen them. */
 	} else {
 		bool aimed = drawn_by(world, entry)->target.count != 0;
 

@@ -32,7 +32,8 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 		timeout = lesser(timeout, agreement_longest_round(sample));
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
-	if (sample->handovers) /* An election and several operations must fit into one timeout. */
+	/* An election and several operations or changes must fit into one timeout. */
+	if (sample->handovers || sample->reconfigures)
 		return sample_log(sample, timeout / 1000, timeout / 100);
 	if (sample->synchronous || sample->healthy)
 		return sample_log(sample, timeout / 500, timeout / 16);
@@ -172,7 +173,7 @@ void sample_latencies(struct sample *sample)
 	    sample_chance(sample, 20) && !sample->replays)
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
-	if (!sample->contended && !sample->healthy && !sample->handovers)
+	if (!sample->contended && !sample->healthy && !sample->handovers && !sample->reconfigures)
 		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);

@@ -476,7 +476,8 @@ static void sample_usual_faults(struct sample *sample)
 	/* Many sources of faults together can keep the cluster from doing anything. */
 	bool focused = sample_chance(sample, 45);
 
-	if (!sample->handovers && (!focused || sample_chance(sample, sample->light ? 60 : 30)))
+	if (!sample->handovers && !sample->reconfigures &&
+	    (!focused || sample_chance(sample, sample->light ? 60 : 30)))
 		sample_membership(sample);
 	if (sample->shape != LOAD_OUTAGE && sample_chance(sample, focused ? 30 : 60))
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));
@@ -491,6 +492,11 @@ static void sample_usual_faults(struct sample *sample)
 	if (sample->shape == LOAD_OUTAGE) {
 		if (!lasting_sample_fault(sample))
 			sample_outage(sample, weights);
+		return;
+	}
+	if (sample->reconfigures) {
+		sample->overloaded |= changes_slowly(sample);
+		changes_sample_faults(sample);
 		return;
 	}
 	if (sample->handovers && weights[FAULT_CUT]) {
@@ -582,7 +588,7 @@ void sample_faults(struct sample *sample)
 	server_sample_connections(sample);
 	/* The survivor of a pair gets no message that could release a request, so pairs matter
 	 * most. */
-	if (may_pause && sample->fault_weights[FAULT_POWER_CUT] &&
+	if (may_pause && !sample->reconfigures && sample->fault_weights[FAULT_POWER_CUT] &&
 	    !failures_enabled(&scenario->failures) && !scenario->voters_change.a &&
 	    !scenario->voters_replace.a &&
 	    sample_chance(sample, root_group(scenario)->nodes == 2 ? 40 : 3))

@@ -81,6 +81,7 @@ struct sample {
 	/* Neither faults nor extreme delays keep a server from starting. Set in all healthy runs.
 	 */
 	bool clean_start;
+	bool reconfigures; /* The run is one of changes.c. */
 	enum race_plan race;
 	uint64_t large_value; /* The sampled `value_size` of a server, or 0. */
 
@@ -364,6 +365,15 @@ nanoseconds lasting_length(const struct sample *sample);
 bool lasting_sample_fault(struct sample *sample);
 /* Returns whether a finished sample should have checked progress under such a fault, but cannot. */
 bool lasting_is_missed(const struct sample *sample);
+
+/* ---- changes.c ------------------------------------------------------------------------------- */
+
+/* Returns whether to replace this finished sample by one with `reconfigures`. */
+bool changes_sample_plan(struct sample *sample);
+/* May enlarge a small cluster, so that old and new quorums can be disjoint. */
+void changes_add_spares(struct sample *sample);
+/* Adds the only nemesis of such a run. */
+void changes_sample_faults(struct sample *sample);
 
 /* ---- handovers.c ----------------------------------------------------------------------------- */
 

@@ -36,6 +36,18 @@ static int64_t sample_count(struct sample *sample, const struct option *option, 
 	}
 }
 
+/* Any count may be the distance between snapshots, and a change takes only a few entries. This uses
+ * a stream of its own, so that the options that enable changes keep their values. */
+static int64_t reduce_count(const struct sample *sample, const struct option *option, int64_t value)
+{
+	struct pcg32 pcg = sample->pcg;
+
+	pcg = choice_pcg(&(struct choices){.seed = pcg32_next64(&pcg)}, 0);
+	const int64_t small = uniform_draw(SMALL_COUNT / 2, SMALL_COUNT * 3 / 2, &pcg);
+
+	return option->min <= small && small < value && pcg32_below(&pcg, 100) < 70 ? small : value;
+}
+
 /* `usual` is 0 for a feature that is off by default. */
 static nanoseconds sample_duration(struct sample *sample, const struct option *option,
 				   nanoseconds usual, nanoseconds patience)
@@ -117,6 +129,8 @@ static void sample_option(struct sample *sample, const struct option *option, ch
 		value[0] = sample_uniform(sample, 0, choices - 1);
 	} else if (option->kind == OPT_COUNT) {
 		value[0] = sample_count(sample, option, usual);
+		if (sample->reconfigures)
+			value[0] = reduce_count(sample, option, value[0]);
 		note_count(&sample->counts, value[0], usual);
 	} else if (option->kind == OPT_DURATION) {
 		value[0] = sample_duration(sample, option, usual, patience);

@@ -105,10 +105,23 @@ static void broken_neighbours_fail(void)
 	shell_end();
 }
 
+/* No option is fixed, and the guards do not count. */
+static void default_searches_detect_bugs_of_changes(void)
+{
+	shell_begin();
+	shell_file("known", "reconfiguration-guards\n");
+	EQUAL(fuzz("raft", "--bug raft-designs.takes-over-unapplied --runs 6000 --known known"), 1);
+	CONTAINS(shell_out(), "election-safety/elected-without-quorum");
+	EQUAL(fuzz("raft", "--bug raft-designs.outgoing-refuses-snapshot --runs 6000"), 1);
+	CONTAINS(shell_out(), "after the heal");
+	shell_end();
+}
+
 CU_TestInfo designs_tests[] = {
 	{"the designs of Raft libraries pass", raft_designs_pass},
 	{"the designs of two-phase commit pass", two_phase_commit_designs_pass},
 	{"the designs of Multi-Paxos pass", paxos_designs_pass},
 	{"fuzzing detects each broken neighbour", broken_neighbours_fail},
+	{"default searches detect bugs of changes", default_searches_detect_bugs_of_changes},
 	CU_TEST_INFO_NULL,
 };

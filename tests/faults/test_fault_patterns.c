@@ -154,6 +154,49 @@ static void a_replayed_request_meets_its_old_replies(void)
 	shell_end();
 }
 
+static bool began_during_another_fault(unsigned number)
+{
+	for (unsigned i = 0; i < number; i++)
+		if (faults_state(world(), i)->ended > faults_state(world(), number)->began)
+			return true;
+	return false;
+}
+
+static void reconfiguration_makes_requests_with_and_without_faults(void)
+{
+	unsigned disturbed[FAULT_KINDS] = {0}, undisturbed[FAULT_KINDS] = {0};
+
+	open_theatres();
+	parse_pattern("protocol: raft, nodes: 5, voters: 3, app: kv,\n"
+		      "  options: {transfer: true, membership: joint}",
+		      "reconfiguration", "choose: {crash: 1}", "");
+	for (uint64_t seed = 1; seed <= 8; seed++) {
+		run_seed(seed);
+		EQUAL(result.verdict, HOLDS);
+		for (unsigned i = 0; i < faults_count(world()); i++) {
+			unsigned *counts = began_during_another_fault(i) ? disturbed : undisturbed;
+
+			counts[faults_fault(world(), i)->kind]++;
+		}
+		check_reproduction(seed);
+	}
+	CU_ASSERT(disturbed[FAULT_RECONFIGURE] >= 10);
+	CU_ASSERT(disturbed[FAULT_TRANSFER] >= 4);
+	CU_ASSERT(undisturbed[FAULT_TRANSFER] >= 2);
+	close_theatres();
+}
+
+static void reconfiguration_waits_while_a_voter_is_behind(void)
+{
+	open_theatres();
+	parse_pattern(raft5, "reconfiguration", "choose: {crash: 1}",
+		      "faults: [{at: 0s, isolate: n5}]\n");
+	run_seed(1);
+	EQUAL(result.verdict, HOLDS);
+	EQUAL(faults_count(world()), 1);
+	close_theatres();
+}
+
 static void a_late_message_is_kept_across_two_failovers(void)
 {
 	open_theatres();
@@ -290,6 +333,10 @@ CU_TestInfo fault_patterns_tests[] = {
 	{"a handover is hidden from the old leader and its learner",
 	 a_handover_is_hidden_from_the_old_leader_and_its_learner},
 	{"a replayed request meets its old replies", a_replayed_request_meets_its_old_replies},
+	{"reconfiguration makes requests with and without faults",
+	 reconfiguration_makes_requests_with_and_without_faults},
+	{"reconfiguration waits while a voter is behind",
+	 reconfiguration_waits_while_a_voter_is_behind},
 	{"a late message is kept across two failovers",
 	 a_late_message_is_kept_across_two_failovers},
 	{"the cluster changes while acknowledgements are held",

@@ -32,6 +32,12 @@ void raft_follow(struct raft *raft, uint64_t term, process_id leader)
 	redirect_unconfirmed_reads(raft);
 }
 
+static bool has_leader(const struct raft *raft)
+{
+	return raft->role == LEADER || (raft->leader != NO_PROCESS &&
+					env_now(raft->env) - raft->leader_heard < ELECTION_MIN);
+}
+
 static bool may_campaign(const struct raft *raft)
 {
 	struct configuration now = raft_configuration(raft);
@@ -44,8 +50,10 @@ static bool may_campaign(const struct raft *raft)
 
 		voters |= before->voters | before->old;
 	}
+	/* Only a transfer makes a node campaign while it has a leader. */
 	if (raft->log[raft->commit]->configuration.index > now.index &&
-	    !BUG(raft->env, CAMPAIGNS_UNAPPLIED))
+	    !BUG(raft->env, CAMPAIGNS_UNAPPLIED) &&
+	    !(has_leader(raft) && BUG(raft->env, TAKES_OVER_UNAPPLIED)))
 		return false;
 	return raft->role != LEADER && voters & bit(raft->self) && raft->applied >= raft->base;
 }
@@ -119,12 +127,6 @@ static bool is_up_to_date(const struct raft *raft, const struct body *body)
 	uint64_t term = raft->log[raft->last]->term;
 
 	return body->log_term != term ? body->log_term > term : body->index >= raft->last;
-}
-
-static bool has_leader(const struct raft *raft)
-{
-	return raft->role == LEADER || (raft->leader != NO_PROCESS &&
-					env_now(raft->env) - raft->leader_heard < ELECTION_MIN);
 }
 
 static void on_request_vote(struct raft *raft, process_id from, const struct body *body)

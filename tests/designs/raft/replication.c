@@ -229,6 +229,10 @@ static void on_append(struct raft *raft, process_id from, const struct body *bod
 
 static void on_snapshot(struct raft *raft, process_id from, const struct body *body, size_t size)
 {
+	const uint64_t outgoing = body->configuration.old & ~body->configuration.voters;
+
+	if (outgoing & bit(raft->self) && BUG(raft->env, OUTGOING_REFUSES_SNAPSHOT))
+		return;
 	if (body->index > raft->commit && !raft_has(raft, body->index, body->log_term)) {
 		abandon_requests(raft, max(raft->applied, raft->base) + 1);
 		raft_reset_log(raft, body);

@@ -173,6 +173,10 @@ static const struct option options[] = {
 static const struct bug bugs[] = {
 	[CAMPAIGNS_UNAPPLIED] = {"campaigns-unapplied",
 				 "a node applies committed changes before it campaigns", "hup"},
+	[TAKES_OVER_UNAPPLIED] = {"takes-over-unapplied",
+				  "a transfer's target applies committed changes first", "hup"},
+	[OUTGOING_REFUSES_SNAPSHOT] = {"outgoing-refuses-snapshot",
+				       "an outgoing voter installs snapshots", "restore"},
 	[KEEPS_FIRST_VOTERS] = {"keeps-first-voters", "a leader counts the current voters", "4.1"},
 	[COUNTS_LEARNERS] = {"counts-learners", "a candidate counts only voters", "4.2.1"},
 	[ACKS_REPLACEMENT_EARLY] = {"acks-replacement-early",
