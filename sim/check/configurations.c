@@ -70,6 +70,18 @@ struct voters configuration_of_log(const struct world *world, const struct ledge
 	return found ? found->voters : group_of(world, ledger)->first_voters;
 }
 
+/* A sole voter that switches after its sync has by then committed the configuration `entry` alone.
+ * That is safe if the new voters cannot elect a leader without it. */
+static bool sole_voter_commits(const struct world *world, const struct ledger *ledger, ref_t entry,
+			       const struct voters *added, uint64_t holders)
+{
+	struct voters old = configuration_of_log(world, ledger, entry_at(world, entry)->parent,
+						 UINT64_MAX);
+
+	return count_bits(old.set | old.also) == 1 && holders & old.set &&
+	       !voters_hold(group_of(world, ledger), added, PHASE_1, ~old.set);
+}
+
 bool configuration_commits(const struct world *world, const struct ledger *ledger, ref_t entry,
 			   ref_t tip, uint64_t holders)
 {
@@ -83,7 +95,8 @@ bool configuration_commits(const struct world *world, const struct ledger *ledge
 		    (!tip || entry_holds(world, tip, it->entry)) &&
 		    voters_hold(group, &it->voters, PHASE_2, holders))
 			return true;
-	return voters_hold(group, &own, PHASE_2, holders);
+	return voters_hold(group, &own, PHASE_2, holders) ||
+	       (own.from == index && sole_voter_commits(world, ledger, entry, &own, holders));
 }
 
 /* ---- Live configurations --------------------------------------------------------------------- */

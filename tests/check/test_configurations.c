@@ -159,6 +159,18 @@ static void the_overlap_search_agrees_with_enumeration(void)
 
 /* ---- Elections and commits ------------------------------------------------------------------- */
 
+static void a_sole_voter_may_commit_the_addition_of_a_second_one_but_nothing_later(void)
+{
+	for (uint64_t index = 2; index <= 3; index++) {
+		struct world *world = cluster_of("1");
+
+		append_config(world, "1", 1, "12", "");
+		replicate(world, "1", 1);
+		court_commits(world, N1, index, 1, true);
+		court_expect(world, index == 2 ? RULE_NONE : RULE_COMMIT_WITHOUT_QUORUM, N1);
+	}
+}
+
 static void an_election_in_a_joint_configuration_needs_both_quorums(void)
 {
 	static const struct {
@@ -500,6 +512,8 @@ CU_TestInfo configurations_tests[] = {
 	{"several voters change only through a committed joint configuration",
 	 several_voters_change_only_through_a_committed_joint_configuration},
 	{"the overlap search agrees with enumeration", the_overlap_search_agrees_with_enumeration},
+	{"a sole voter may commit the addition of a second one but nothing later",
+	 a_sole_voter_may_commit_the_addition_of_a_second_one_but_nothing_later},
 	{"an election in a joint configuration needs both quorums",
 	 an_election_in_a_joint_configuration_needs_both_quorums},
 	{"a candidate without the joint entry needs only the old quorum",
