@@ -15,10 +15,10 @@ GO            := env GO111MODULE=off GOFLAGS= GOPATH="$(abspath $(SDK_GOPATH)):$
 # Selects Debian's Rust, which is the oldest supported version, even if rustup has installed another.
 DEBIAN_RUST   := env PATH="/usr/bin:$$PATH" CARGO_HOME="$(abspath $(BUILD))/external/cargo"
 
-EXTERNAL_PROGRAMS := $(BUILD)/external/pysyncobj $(BUILD)/external/etcd
+EXTERNAL_PROGRAMS := $(BUILD)/external/pysyncobj $(BUILD)/external/etcd $(BUILD)/external/hashicorp
 
 external: ## build the command and the adapters for libraries in other languages, build/external/
-	@$(DEPENDENCIES) install build pysyncobj etcd
+	@$(DEPENDENCIES) install build pysyncobj etcd hashicorp
 	@$(MAKE) all external-programs
 external-programs: $(EXTERNAL_PROGRAMS)
 
@@ -44,6 +44,13 @@ BUILD_ETCD += && $(GO) build -buildvcs=false -tags ordeal_library -buildmode=c-s
 	&& touch -r $(BUILD)/external/etcd $(BUILD)/external/etcd.so
 $(BUILD)/external/etcd: FORCE | $(SDK_GOPATH)/src/ordeal.invalid
 	@$(BUILD_ETCD)
+
+$(SDK_GOPATH)/src/ordeal.invalid/blocking: | $(SDK_GOPATH)/src/ordeal.invalid
+	@ln -sfn "$(abspath protocols/external/blocking)" $@
+
+GO_WITH_OVERLAY := $(GO) run ordeal.invalid/blocking/overlay
+$(BUILD)/external/hashicorp: FORCE | $(SDK_GOPATH)/src/ordeal.invalid/blocking
+	@$(GO_WITH_OVERLAY) build -o $@ -buildvcs=false ./protocols/external/hashicorp
 
 # The example of an unmodified server.
 BUILD_RAFTKV := $(GO) build -buildvcs=false -o $(BUILD)/servers/raftkv ./protocols/servers/raftkv
@@ -78,6 +85,17 @@ etcd-fuzz: $(COMMAND) test-etcd-adapter
 
 etcd-unit: | $(SDK_GOPATH)/src/ordeal.invalid
 	@$(STEP) $(GO) test ./protocols/external/etcd
+
+# The adapter for hashicorp/raft works, and fuzzing finds its planted bug.
+hashicorp-adapter: $(COMMAND) $(BUILD)/external/hashicorp
+	@$(STEP) tests/blocking/hashicorp.sh $< $(BUILD)/external/hashicorp $(BUILD)/$@
+
+hashicorp-vet: | $(SDK_GOPATH)/src/ordeal.invalid/blocking
+	@$(STEP) $(GO_WITH_OVERLAY) vet ./protocols/external/hashicorp
+
+ci-steps all-steps: hashicorp-adapter
+all-steps: hashicorp-vet
+.PHONY: hashicorp-adapter hashicorp-vet
 
 # Each SDK installs from a path and from a Git repository.
 SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-java

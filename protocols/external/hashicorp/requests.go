@@ -52,8 +52,7 @@ func (n *node) verifyReads() {
 		batch, term, commit := n.reads, n.observer.leaderTerm, n.observer.commit
 		n.reads = nil
 		// A leader knows the commit index only after it has committed an entry of its own term.
-		fresh := term != 0 && n.machine.term == term &&
-			(n.Bug(bugUnverifiedRead) || n.raft.VerifyLeader().Error() == nil) &&
+		fresh := term != 0 && n.machine.term == term && n.raft.VerifyLeader().Error() == nil &&
 			n.observer.leaderTerm == term && n.machine.index >= commit
 		for _, request := range batch {
 			if fresh {

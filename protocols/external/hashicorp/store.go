@@ -46,11 +46,12 @@ func openStore(n *node, disk ordeal.Boot) *store {
 	return s
 }
 
-// commit performs the writes atomically, and blocks until they are durable. The caller holds writer.
-func (s *store) commit(writes func()) {
+// commit performs the writes atomically. If durable is true, it blocks until they are synced. The
+// caller holds writer.
+func (s *store) commit(durable bool, writes func()) {
 	s.node.observer.poll()
 	s.node.Atomic(writes)
-	if !s.node.Bug(bugNoFsync) {
+	if durable {
 		s.node.Flush()
 	}
 }
@@ -73,7 +74,7 @@ func (s *store) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log
 func (s *store) StoreLogs(entries []*raft.Log) error {
 	s.writer.Lock()
 	defer s.writer.Unlock()
-	s.commit(func() {
+	s.commit(!s.node.Bug(bugNoFsync), func() {
 		for _, e := range entries {
 			if e.Index > s.next {
 				s.discard(e.Index - 1)
@@ -108,7 +109,7 @@ func (s *store) cache(e *raft.Log) {
 func (s *store) DeleteRange(from, to uint64) error {
 	s.writer.Lock()
 	defer s.writer.Unlock()
-	s.commit(func() {
+	s.commit(true, func() {
 		if from <= s.first && to <= s.node.snapshots.newest.Index {
 			s.discard(to)
 		} else if from < s.next {
@@ -158,7 +159,7 @@ func (s *store) Set(key, value []byte) error {
 	s.writer.Lock()
 	defer s.writer.Unlock()
 	cell := cellOf(key)
-	s.commit(func() {
+	s.commit(true, func() {
 		s.node.Put(cell, value)
 		if cell == cellTerm && number(value) != number(s.cells[cell]) {
 			s.node.Observe("term_entered", number(value))
