@@ -34,7 +34,8 @@ check_level = $(if $(filter quick full all,$(LEVEL)),,$(error LEVEL is '$(LEVEL)
 by_level = $(if $(filter quick,$(LEVEL)),$(1),$(if $(filter full,$(LEVEL)),$(2),$(3)))
 
 # The quick level leaves out these searches for bugs of third-party libraries.
-DEFERRED := $(call by_level,%/pysyncobj-restarts %/libraft-chaos %/libraft-busy-commits-nothing,,)
+DEFERRED := $(call by_level,%/pysyncobj-restarts %/libraft-chaos %/libraft-busy-commits-nothing \
+	%/etcd-demoted-leader,,)
 
 # The variant of the command under test: nolto or release.
 TESTED  := nolto

@@ -118,11 +118,12 @@ func (n *node) propose(step pb.ConfChangeV2) {
 	n.change.demotesSelf = len(step.Changes) == 1 && nodeOf(step.Changes[0].NodeID) == n.env.ID
 }
 
-// mayAppendWrites is false for a leader that may be about to step down as a learner. If its log were
-// then the longest, it would refuse its vote to the nodes that still count it as a voter.
+// mayAppendWrites is false for a leader that may be about to step down as a learner. If its log
+// were then the longest, it would refuse its vote to the nodes that still count it as a voter.
 func (n *node) mayAppendWrites() bool {
 	status := n.library().BasicStatus()
-	if !n.options.stepDown || status.RaftState != raft.StateLeader || n.env.Bug(bugWritesBeforeStepDown) {
+	if !n.options.stepDown || status.RaftState != raft.StateLeader ||
+		n.env.Bug(bugWritesBeforeStepDown) {
 		return true
 	}
 	if n.appliedTerm != status.Term { // It may have inherited a change.

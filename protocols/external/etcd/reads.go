@@ -62,7 +62,8 @@ func (n *node) requestReadIndex() {
 	}
 	r.calling = true
 	r.sequence++
-	context := readContext{r.incarnation, r.sequence, r.unconfirmed[len(r.unconfirmed)-1].request.ID, 0}
+	last := r.unconfirmed[len(r.unconfirmed)-1].request
+	context := readContext{incarnation: r.incarnation, sequence: r.sequence, request: last.ID}
 	if status := n.library().BasicStatus(); status.RaftState == raft.StateLeader {
 		context.leaderTerm = status.Term
 	}

@@ -16,4 +16,6 @@ var versionOptions []ordeal.Option
 func (*options) readVersionOptions(*ordeal.Env) {}
 
 // splitMessages holds all messages until the sync, because this version has no asynchronous writes.
-func (*node) splitMessages(messages []pb.Message) (early, late []pb.Message) { return nil, messages }
+func (*node) splitMessages(messages []pb.Message) (early, late []pb.Message) {
+	return nil, messages
+}
