@@ -56,6 +56,16 @@ for bug in no-fsync $(by_level "" "sends-unsynced reads-from-backup"); do
 	cmp on.txt off.txt
 done
 
+# A shard records the same failing run after it has seen the failure in other shards' learning runs.
+if [ "$2" = go ]; then
+	for shards in 1 28; do
+		fuzz 1 --exec "$program" --bug replicated-log.no-fsync --set run.duration=200ms \
+			--set cluster.nodes=3 --runs 28 --shrink-budget 1 --shard $shards/$shards --db $shards.db
+		sqlite3 $shards.db 'SELECT fingerprint, events FROM runs WHERE run = 28' >$shards.txt
+	done
+	cmp 1.txt 28.txt
+fi
+
 if [ "$2" = python ]; then
 	# The library gets the interpreter's flags. Otherwise it would exit.
 	sed -i 's/^if __name__ == .*/assert False\n&/' node.py

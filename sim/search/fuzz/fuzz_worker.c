@@ -240,12 +240,18 @@ static uint64_t larger_check_budget(const struct fuzz_worker *worker)
 	return (uint64_t)10 * CHECK_BUDGET_RUN;
 }
 
-/* Returns whether an earlier checked execution had the same failure. Records that of this one. */
+/* Returns whether a failure needs no check, usually because an earlier checked execution had it.
+ * Records the failure of a checked execution. */
 static bool note_failure(struct fuzz_worker *worker)
 {
 	struct fuzz_pending *shared = worker->assignment->pending;
 	struct finding_key key;
 
+	/* Another shard reports this run. If it were recorded, this shard's first such failure
+	 * would go unchecked. The parent would replace it with a repetition that ends at the
+	 * violation. */
+	if (worker->assignment->learns_only && worker->result.verdict == VIOLATED)
+		return true;
 	finding_of_run(theatre_scenario(worker->theatre), &worker->result, &key);
 	uint32_t hash = finding_hash(key.id);
 
