@@ -111,8 +111,16 @@ func (s *scheduler) finish() {
 
 // collectGarbage replaces Go's concurrent collector, which would preempt goroutines.
 func collectGarbage() {
-	if runtime.SimHeap() > nextCollection {
-		runtime.GC()
-		nextCollection = 3*runtime.SimHeap() + garbageMin
+	if runtime.SimHeap() <= nextCollection {
+		return
 	}
+	// runtime.GC yields after each span that it sweeps. In a library, this goroutine is locked to
+	// its thread, so each of its yields would switch threads twice.
+	done := make(chan struct{})
+	go func() {
+		runtime.GC()
+		close(done)
+	}()
+	<-done
+	nextCollection = 3*runtime.SimHeap() + garbageMin
 }
