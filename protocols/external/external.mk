@@ -132,8 +132,12 @@ ci-steps all-steps: asyncio-oracle
 blocking-template blocking-api: blocking-%: $(COMMAND)
 	@$(STEP) tests/blocking/sdk.sh $< $* $(BUILD)/$@
 
-ci-steps all-steps: blocking-template
-.PHONY: blocking-template blocking-api
+# Goroutines behave as Go allows, repeat exactly, and explain their failures.
+blocking-oracle: $(COMMAND)
+	@$(STEP) tests/blocking/oracle.sh $< $(BUILD)/$@
+
+ci-steps all-steps: blocking-template blocking-oracle
+.PHONY: blocking-template blocking-api blocking-oracle
 
 # ---- Linters -------------------------------------------------------------------------------------
 

@@ -1,0 +1,103 @@
+#!/bin/sh
+# Tests the overlay of Go's runtime with the `go` in PATH. The page tests/oracles.md describes it.
+#
+#     [TEST_LEVEL=all] tests/blocking/oracle.sh ORDEAL DIRECTORY
+set -eux
+# shellcheck source=/dev/null
+. tests/external/toolchains.sh
+ordeal=$(realpath "$1")
+runs=$(by_level 100 2000)
+programs=$(by_level 100 1000)
+export GOWORK=off GOFLAGS=-buildvcs=false GOTOOLCHAIN=local
+# The model of one program can take seconds on a busy machine, and runs within one event.
+export ORDEAL_EXEC_TIMEOUT=300
+
+rm -rf "$2"
+mkdir -p "$2"
+cp -R tests/blocking/oracle/. protocols/external/blocking protocols/external/go "$2"
+cd "$2"
+# The version in go.mod selects the semantics of timers.
+minor=$(go env GOVERSION | sed 's/^go1\.\([0-9]*\).*/\1/')
+go mod edit -go "1.$minor" -replace ordeal.invalid/blocking=./blocking \
+	-replace ordeal.invalid/ordeal=./go
+go build -o tools/ ordeal.invalid/blocking/overlay ./native
+tools/overlay build -o node -tags unused .
+grep -qF -- -tags=unused,ordeal_library node.so
+tools/overlay vet ./...
+
+# expect STATUS PATTERN COMMAND...: the command exits with this status, and prints the pattern.
+expect() {
+	status=$1 pattern=$2
+	shift 2
+	"$@" >output.txt 2>&1 && actual=0 || actual=$?
+	cat output.txt
+	[ "$actual" = "$status" ]
+	tr -s '\n ' ' ' <output.txt | grep -q -- "$pattern"
+}
+
+# run ARGUMENTS OPTION...: runs the node once without faults.
+run() {
+	arguments=$1
+	shift
+	rm -rf out
+	"$ordeal" run crashes.yaml --no-plots --jobs 1 --exec "./node $arguments" \
+		--set faults=null --set nemesis=null --set buggify=0% "$@"
+}
+
+survey() {
+	run "survey $programs" --set run.duration=60s --trace
+}
+
+# Both runtimes give only outcomes that the model allows, with the same semantics of timers.
+check_outcomes() {
+	expect 0 "Programs:$programs " tools/native -programs "$programs"
+	timers=$(grep timers output.txt)
+	expect 0 holds survey
+	expect 0 "$timers .*Programs:$programs " cat out/latest/node-stderr.txt
+}
+
+check_outcomes
+[ "$minor" -lt 23 ] || (export GODEBUG=asynctimerchan=1 && check_outcomes)
+
+# fuzz DATABASE OPTION...: the search passes without falling back to pipes.
+fuzz() {
+	expect 0 '' "$ordeal" fuzz crashes.yaml --jobs 1 --runs "$runs" --db "$@"
+	! tr -s '\n ' ' ' <output.txt | grep 'through pipes'
+}
+
+# The shards give each run different predecessors in its process.
+fuzz library.db
+ORDEAL_LIBRARY=off fuzz process-1.db --shard 1/2
+ORDEAL_LIBRARY=off fuzz process-2.db --shard 2/2
+"$ordeal" merge process-?.db --into process.db
+expect 0 "^$runs " sqlite3 library.db "ATTACH 'process.db' AS other;
+	SELECT count(*) FROM runs JOIN other.runs USING (run, verdict, fingerprint)"
+
+site='(failures.go:[0-9]*):'
+expect 1 "main.panicTwice $site first" run panic
+expect 1 "main.giveUp $site log.Fatal ended the node with status 1" run fatal
+expect 1 "main.unlockTwice $site sync: unlock of unlocked mutex" run unlock
+expect 1 "main.readFile $site os.ReadFile uses a real file: use Node.Save" run file
+expect 1 "main.listen $site net.Listen uses the real network: use Node.Call" run socket
+expect 1 "main.startProcess $site exec.Command uses a real process" run process
+expect 1 'package variable' run share
+expect 0 holds run exit
+expect 1 'no update is lost' run race
+expect 0 holds run race --set cluster.options.schedule=random
+expect 0 holds run stuck
+expect 0 '3 goroutines \[chan send\]: main.getStuck.func1 (failures.go:[0-9]*) 1 goroutine' \
+	cat out/latest/inspect.txt
+
+expect 2 'needs -o FILE' tools/overlay build
+expect 2 'flag -race' tools/overlay build -o node -race
+mkdir future
+printf '#!/bin/sh\necho %s\n' "'{\"GOVERSION\": \"go1.99.0\"}'" >future/go
+chmod +x future/go
+expect 2 'go1.99.0 is not supported: use Go 1.19 to' env PATH="$PWD/future" tools/overlay vet
+
+[ "${TEST_LEVEL-}" = all ] || exit 0
+
+# The oracle detects a planted bug: Stop returns true after a timer has expired.
+sed -i 's/return running$/return true/' blocking/timers.go
+tools/overlay build -o node -no-library .
+expect 1 'Go does not allow this outcome' survey

@@ -1,0 +1,72 @@
+package main
+
+// This file has nodes that fail or get stuck. ../oracle.sh has the expected reports.
+
+import (
+	"log"
+	"net"
+	"os"
+	"os/exec"
+	"sync"
+	"time"
+
+	"ordeal.invalid/blocking"
+)
+
+var failures = map[string]func(*blocking.Node){
+	"panic": panicTwice, "fatal": giveUp, "unlock": unlockTwice, "exit": exit, "share": share,
+	"file": readFile, "socket": listen, "process": startProcess, "race": race, "stuck": getStuck,
+}
+
+var sharedChannel = make(chan int)
+
+func giveUp(*blocking.Node)       { log.Fatal("giving up") }
+func unlockTwice(*blocking.Node)  { new(sync.Mutex).Unlock() }
+func readFile(*blocking.Node)     { os.ReadFile("missing") }
+func listen(*blocking.Node)       { net.Listen("tcp", "127.0.0.1:0") }
+func startProcess(*blocking.Node) { exec.Command("true").Run() }
+
+func panicTwice(*blocking.Node) {
+	defer func() { panic("second") }()
+	log.Panic("first")
+}
+
+func exit(n *blocking.Node) {
+	defer panic("a deferred call has run after Exit")
+	n.Exit("on purpose")
+}
+
+func share(*blocking.Node) {
+	select {
+	case sharedChannel <- 1:
+	case <-sharedChannel:
+	}
+}
+
+// race fails only if a goroutine is interrupted between two critical sections.
+func race(*blocking.Node) {
+	var mutex sync.Mutex
+	counter := 0
+	for i := 0; i < 30; i++ {
+		go func() {
+			mutex.Lock()
+			value := counter
+			mutex.Unlock()
+			mutex.Lock()
+			counter = value + 1
+			mutex.Unlock()
+		}()
+	}
+	time.Sleep(quiet)
+	require(counter == 30, "no update is lost")
+}
+
+func getStuck(*blocking.Node) {
+	var group sync.WaitGroup
+	results := make(chan int)
+	for i := 0; i < 3; i++ {
+		group.Add(1)
+		go func() { results <- 1; group.Done() }()
+	}
+	group.Wait()
+}

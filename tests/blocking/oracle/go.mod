@@ -1,0 +1,13 @@
+module ordeal.invalid/oracle
+
+go 1.19
+
+require (
+	ordeal.invalid/blocking v0.0.0
+	ordeal.invalid/ordeal v0.0.0
+)
+
+replace (
+	ordeal.invalid/blocking => ../../../protocols/external/blocking
+	ordeal.invalid/ordeal => ../../../protocols/external/go
+)
