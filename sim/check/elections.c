@@ -389,8 +389,10 @@ void election_forget_unsynced(struct world *world, const struct judged *crashed,
 
 	if (!ledger->tells_terms)
 		return;
-	/* The node may have crashed before it reported its election. */
-	if (last->appended.process == crashed->id && is_term_lost(world, crashed, last->term) &&
+	/* The node may have crashed before it reported its election. Bootstrap entries count as
+	 * committed and will be written again, so they keep their identity. */
+	if (last->appended.process == crashed->id && last->index > ledger->committed &&
+	    is_term_lost(world, crashed, last->term) &&
 	    could_win(world, crashed, old_tip, last->term, (uint64_t)1 << crashed->id))
 		entries_forget_term(world, &ledger->entries, last->term);
 	for (ref_t *at = &ledger->elections; *at && term_fact_at(world, *at)->term > crashed->term;) {

@@ -307,6 +307,39 @@ static void a_sole_voter_may_reuse_only_a_lost_term(void)
 	CU_ASSERT(reused > 0);
 }
 
+/* Writes term 1 and one entry without a sync, and treats the entry as committed. */
+static void bootstrap(struct world *world)
+{
+	struct env *env = court_begins(world, N1);
+
+	env_cell_put(env, 0, "x", 1);
+	observe(env, SAW_TERM_ENTERED, 1, 0);
+	court_ends(world, N1);
+	court_appends(world, N1, 1, 'a');
+	court_commits(world, N1, 1, 1, false);
+}
+
+static void a_sole_voter_may_repeat_a_lost_bootstrap(void)
+{
+	unsigned repeated = 0;
+
+	for (unsigned seed = 1; seed <= 20; seed++) {
+		struct world *world = court_watched(1, &check_observer, seed);
+		const struct disk *disk = &world_process(world, N1)->disk;
+
+		bootstrap(world);
+		court_restarts(world, N1);
+		repeated += !disk->cell_count && !disk->log_last;
+		if (!disk->log_last) { /* An entry that remains may be torn. */
+			bootstrap(world);
+			court_rests(world);
+			elect(world, N1, 2, 1 << N1);
+		}
+		court_expect(world, RULE_NONE, N1);
+	}
+	CU_ASSERT(repeated > 0);
+}
+
 CU_TestInfo design_rules_tests[] = {
 	{"a candidate may lag by one unapplied change",
 	 a_candidate_may_lag_by_one_unapplied_change},
@@ -329,5 +362,6 @@ CU_TestInfo design_rules_tests[] = {
 	{"only a higher ballot needs a write", only_a_higher_ballot_needs_a_write},
 	{"only a no vote or an abort by the coordinator needs no write",
 	 only_a_no_vote_or_an_abort_by_the_coordinator_needs_no_write},
+	{"a sole voter may repeat a lost bootstrap", a_sole_voter_may_repeat_a_lost_bootstrap},
 	CU_TEST_INFO_NULL,
 };
