@@ -10,7 +10,7 @@
 #include "sim/world/groups/declarations.h"
 #include "sim/world/guard/contract.h"
 
-static bool has_leader(const struct scenario *scenario)
+bool sample_has_leader(const struct scenario *scenario)
 {
 	return scenario->traits.peer_groups
 		       ? sample_has_elections(scenario)
@@ -67,7 +67,7 @@ static struct target sample_target(struct sample *sample)
 					 [ONE_NODE] = TARGET_ENDPOINT,
 					 [ALL] = TARGET_ALL};
 	const struct scenario *scenario = &sample->scenario;
-	unsigned led = has_leader(scenario);
+	unsigned led = sample_has_leader(scenario);
 	/* Roles refer to the group that clients use, so only named nodes reach the others. */
 	unsigned choice = SAMPLE_PICK(
 		sample, [ANY] = 45, [LEADER] = 25 * led, [FOLLOWER] = 4 * led, [RANDOM] = 10,
@@ -138,7 +138,7 @@ static struct trigger leader_elected(const struct scenario *scenario)
 /* Ties the start and the end of the faults to events, and groups them into bursts. */
 static void sample_timing(struct sample *sample, struct nemesis *nemesis)
 {
-	bool led = has_leader(&sample->scenario);
+	bool led = sample_has_leader(&sample->scenario);
 
 	nemesis->after.kind = SAMPLE_PICK(
 		sample, [TRIGGER_NONE] = 50, [TRIGGER_RARE] = 12, [TRIGGER_ANY] = 7,
@@ -278,7 +278,7 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 	nemesis->every = every(interval > least ? interval : least);
 	nemesis->lasts = sample_distribution(sample, sample->timeout / 10, true);
 	nemesis->weight[FAULT_CRASH] = 1;
-	unsigned led = has_leader(&sample->scenario);
+	unsigned led = sample_has_leader(&sample->scenario);
 
 	switch (SAMPLE_PICK(sample, [AS_SAMPLED] = led ? 2 : 6, [FOLLOWER] = 2 * led,
 			    [FOLLOWERS] = 3 * led * (root_group(&sample->scenario)->nodes > 2),
@@ -400,7 +400,8 @@ static void sample_outage(struct sample *sample, const unsigned *weights)
 		struct nemesis *nemesis = sample_add_nemesis(sample);
 		bool precedes = i > 0 && sample_chance(sample, 50);
 
-		if (i == 0 && has_leader(scenario) && sample_chance(sample, partial ? 70 : 50))
+		if (i == 0 && sample_has_leader(scenario) &&
+		    sample_chance(sample, partial ? 70 : 50))
 			nemesis->target = (struct target){1, {{TARGET_LEADER, 0}}};
 		nemesis->every = (struct distribution){.a = precedes ? start / 2 : start};
 		nemesis->between[1] = sample_clamp(2 * start, 0, scenario->heal);
@@ -516,7 +517,7 @@ static void sample_usual_faults(struct sample *sample)
 		sample_pattern(sample, weights);
 		if (focused && sample_chance(sample, 70))
 			return;
-	} else if (has_leader(scenario) && sample_chance(sample, focused ? 65 : 30)) {
+	} else if (sample_has_leader(scenario) && sample_chance(sample, focused ? 65 : 30)) {
 		sample_failovers(sample, weights);
 	}
 	if (sample_chance(sample, 30))
@@ -578,7 +579,7 @@ void sample_faults(struct sample *sample)
 	const struct scenario *scenario = &sample->scenario;
 	bool may_pause = sample->shape == LOAD_STEADY && sample_length_is_free(sample) &&
 			 sample_is_free(sample, &scenario->workload.arrival) &&
-			 scenario->workload.clients && has_leader(scenario) &&
+			 scenario->workload.clients && sample_has_leader(scenario) &&
 			 !scenario->traits.costly_runs && !sample_may_stall(sample);
 
 	sample_usual_faults(sample);

@@ -240,6 +240,8 @@ bool sample_has_elections(const struct scenario *scenario);
 
 /* faults.c: adds a nemesis without kinds or times. */
 struct nemesis *sample_add_nemesis(struct sample *sample);
+/* faults.c: returns whether a nemesis may have the targets `leader` and `follower`. */
+bool sample_has_leader(const struct scenario *scenario);
 
 /* weights.c */
 enum weight_use {

@@ -46,8 +46,8 @@ void lasting_sample_plan(struct sample *sample, uint64_t seed)
 {
 	const struct scenario *scenario = &sample->scenario;
 
-	if (scenario->traits.costly_runs || scenario->safety_only ||
-	    !sample_has_elections(scenario) || !sample_length_is_free(sample))
+	if (scenario->traits.costly_runs || scenario->safety_only || !sample_has_leader(scenario) ||
+	    !sample_length_is_free(sample))
 		return;
 	sample->lasting = fault_of_seed(seed);
 	if (!sample->lasting)
