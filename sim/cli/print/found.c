@@ -14,7 +14,9 @@
 #include "sim/base/path.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
+#include "sim/check/rules.h"
 #include "sim/cli/args/values.h"
+#include "sim/cli/print/blocked_tasks.h"
 #include "sim/cli/print/missing_evidence.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/cli/print/summary.h"
@@ -158,6 +160,18 @@ static void write_story(FILE *out, const struct found *finding, bool from_zero)
 	json_decref(story);
 }
 
+static void write_blocked_tasks(FILE *out, const struct found *finding)
+{
+	const enum rule_id rule = rule_find(finding->key.rule, strlen(finding->key.rule));
+	char *folder = rule_table[rule].is_liveness ? result_path(finding, "") : NULL;
+
+	if (!folder)
+		return;
+	folder[strlen(folder) - strlen("/")] = '\0';
+	blocked_tasks_print(out, "  ", folder);
+	free(folder);
+}
+
 static void write_circumstances(FILE *out, const struct found *finding, bool from_zero)
 {
 	char *folder = result_path(finding, "."), *report = result_path(finding, REPORT_PAGE);
@@ -213,8 +227,10 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	text_wrap(out, 2, 2, sentence);
 	free(sentence);
 	if (finding->path[0]) {
-		if (!finding->known)
+		if (!finding->known) {
 			write_story(out, finding, from_zero);
+			write_blocked_tasks(out, finding);
+		}
 		write_circumstances(out, finding, from_zero);
 		fputs("  reproduce: ", out);
 		write_command(out, shell_run, finding->path, &options->limits);

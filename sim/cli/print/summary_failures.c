@@ -10,8 +10,8 @@
 #include "sim/base/text.h"
 #include "sim/check/rules.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/print/blocked_tasks.h"
 #include "sim/external/external.h"
-#include "sim/external/tasks.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/formats/stall.h"
 #include "sim/results/formats/writers.h"
@@ -106,38 +106,6 @@ static void print_trace_limit(FILE *out, const char *folder)
 	json_decref(verdict);
 }
 
-/* Prints the start of a node's stacks. For NO_PROCESS, it takes the first node that has any. */
-static void print_blocked_tasks(FILE *out, const char *folder, process_id node)
-{
-	enum { LINES_MAX = 24 };
-	const size_t prefix = strlen(EXTERNAL_TASKS_HEADING);
-	char path[FOLDER_PATH_MAX + 16], line[INSPECT_LINE_MAX];
-	unsigned printed = 0;
-	bool has_stacks = false, selected = false;
-
-	snprintf(path, sizeof(path), "%s/" INSPECT_FILE, folder);
-	FILE *file = fopen(path, "re");
-
-	if (!file)
-		return;
-	while (fgets(line, sizeof(line), file)) {
-		if (strncmp(line, EXTERNAL_TASKS_HEADING, prefix) == 0) {
-			selected = node == NO_PROCESS
-					   ? !has_stacks
-					   : strtoul(line + prefix, NULL, 10) == node + 1U;
-			has_stacks = true;
-		}
-		line[strcspn(line, "\n")] = '\0';
-		if (!selected || !line[0] || printed > LINES_MAX)
-			continue;
-		fprintf(out, "    %s%s\n", printed ? "  " : "", printed < LINES_MAX ? line : "...");
-		printed++;
-	}
-	fclose(file);
-	if (has_stacks)
-		fprintf(out, "    stacks of all nodes: %s\n", path);
-}
-
 static void print_evidence(FILE *out, const struct campaign_options *options,
 			   const struct noted *noted, const struct scenario *scenario,
 			   enum story_length length)
@@ -148,8 +116,7 @@ static void print_evidence(FILE *out, const struct campaign_options *options,
 	folder_of(folder, options, noted->seed);
 	print_events(out, folder, check, scenario, length);
 	if (!options->inspect && (!check->violated || rule_table[check->first.rule_id].is_liveness))
-		print_blocked_tasks(out, folder,
-				    check->violated ? check->first.process : NO_PROCESS);
+		blocked_tasks_print(out, "    ", folder);
 	if (summary_counts_from_zero(scenario))
 		fputs("    names: the program's n0 is n1 in the scenario, the viewer and JSON "
 		      "files\n",
