@@ -76,7 +76,7 @@ func Serve(protocol ordeal.Protocol, program Program) {
 	prepareRuntime(&protocol, program.Explore)
 
 	ordeal.Serve(protocol, func(env *ordeal.Env, disk ordeal.Boot) ordeal.Node {
-		n := newNode(env, disk, messages, protocol.Timeout)
+		n := newNode(env, disk, messages, &protocol)
 		n.step(func() { go program.Boot(n, disk) })
 		return dispatcher{n}
 	})

@@ -14,6 +14,10 @@ import (
 //
 // Each event calls its handler in a new goroutine. While the handler is nil, a client is told to
 // retry later, and any other event is dropped.
+//
+// Ordered events instead wait for their handler to be set, and for its previous call to return.
+// These are the entries for OnApplied, and one peer's messages for OnMessage if the network does
+// not reorder. OnDisconnected also waits for that peer's earlier messages.
 type Node struct {
 	*ordeal.Env
 
@@ -46,20 +50,29 @@ type Node struct {
 	listeners map[int]*listener // By port.
 	files     files
 
+	atomicDepth int // The number of unfinished calls of Atomic.
+
+	orderedLinks bool                  // The protocol does not survive reordering.
+	lastOrdered  map[int]chan struct{} // By source. It is closed after the handler has returned.
+	eventHandled condition
+
 	keepAliveInterval time.Duration
 	keepAliveDue      bool // Its timer is set.
 }
 
-func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, timeout time.Duration) *Node {
+func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, protocol *ordeal.Protocol) *Node {
 	n := &Node{
 		Env: env, scheduler: newScheduler(env), routes: messages, files: openFiles(disk),
 		calls:     map[uint64]*call{},
 		streams:   map[streamKey]*stream{},
 		listeners: map[int]*listener{},
+
+		orderedLinks: protocol.Survives["reordering"] == false,
+		lastOrdered:  map[int]chan struct{}{},
 	}
 	n.lastID = n.scheduler.random() >> 24 // A message for an earlier boot must not match.
-	n.keepAliveInterval = timeout
-	if timeout == 0 { // The options determine the protocol's timeout.
+	n.keepAliveInterval = protocol.Timeout
+	if protocol.Timeout == 0 { // The options determine the protocol's timeout.
 		n.keepAliveInterval = time.Second
 	}
 	return n
@@ -81,6 +94,12 @@ func (n *Node) step(start func()) {
 	currentNode, n.sentBytes = n, 0
 	defer func() { currentNode = nil }()
 	n.scheduler.run(start)
+	if n.eventHandled.changed != nil {
+		n.scheduler.run(n.eventHandled.broadcast)
+	}
+	if n.atomicDepth > 0 {
+		panic("a goroutine has blocked inside Atomic")
+	}
 	if n.OnIdle != nil && !n.inOnIdle {
 		n.inOnIdle = true
 		n.scheduler.run(func() { go n.idle() })
@@ -91,6 +110,22 @@ func (n *Node) step(start func()) {
 func (n *Node) idle() {
 	n.scheduler.uninterrupted(n.OnIdle)
 	n.inOnIdle = false
+}
+
+// appliedSource is the source of the entries for OnApplied. The other sources are peers.
+const appliedSource = -1
+
+// inOrder calls handle in a new goroutine, after the previous call for this source has returned.
+func (n *Node) inOrder(source int, handle func()) {
+	previous, done := n.lastOrdered[source], make(chan struct{})
+	n.lastOrdered[source] = done
+	go func() {
+		defer close(done)
+		if previous != nil {
+			<-previous
+		}
+		handle()
+	}()
 }
 
 // pace blocks until the node may send a message of this size. One event can wake thousands of
@@ -131,6 +166,18 @@ func spawn[Event any](n *Node, handler func(Event), event Event) {
 	}
 }
 
+// enqueue passes an ordered event to its handler, after that has been set.
+func (d dispatcher) enqueue(source int, hasHandler func() bool, handle func()) {
+	d.n.step(func() {
+		d.n.inOrder(source, func() {
+			for !hasHandler() {
+				<-d.n.eventHandled.next()
+			}
+			handle()
+		})
+	})
+}
+
 func (d dispatcher) OnVoters(voters []int)        { spawn(d.n, d.n.OnVoters, voters) }
 func (d dispatcher) OnTransfer(to int)            { spawn(d.n, d.n.OnTransfer, to) }
 func (d dispatcher) OnReplied(reply ordeal.Reply) { spawn(d.n, d.n.OnReplied, reply) }
@@ -147,6 +194,9 @@ func (d dispatcher) OnRequest(request ordeal.Request) {
 func (d dispatcher) OnMessage(message ordeal.Message) {
 	if handle := d.n.routes[message.Type]; handle != nil {
 		d.n.step(func() { handle(d.n, message) })
+	} else if d.n.orderedLinks {
+		d.enqueue(message.From, func() bool { return d.n.OnMessage != nil },
+			func() { d.n.OnMessage(message) })
 	} else {
 		spawn(d.n, d.n.OnMessage, message)
 	}
@@ -162,16 +212,17 @@ func (d dispatcher) OnTimer(name string, key uint64) {
 }
 
 func (d dispatcher) OnApplied(group int, index uint64, command []byte) {
-	if d.n.OnApplied != nil {
-		d.n.step(func() { go d.n.OnApplied(group, index, command) })
-	}
+	d.enqueue(appliedSource, func() bool { return d.n.OnApplied != nil },
+		func() { d.n.OnApplied(group, index, command) })
 }
 
 func (d dispatcher) OnDisconnected(peer int) {
 	d.n.step(func() {
 		d.n.resetStreams(peer)
-		if d.n.OnDisconnected != nil {
-			go d.n.OnDisconnected(peer)
-		}
+		d.n.inOrder(peer, func() {
+			if d.n.OnDisconnected != nil {
+				d.n.OnDisconnected(peer)
+			}
+		})
 	})
 }

@@ -54,6 +54,8 @@ func (n *Node) Sync(then func()) {
 
 // Atomic calls writes, which must not block. A crash keeps all of its writes, or none of them.
 func (n *Node) Atomic(writes func()) {
+	n.atomicDepth++
+	defer func() { n.atomicDepth-- }()
 	n.scheduler.uninterrupted(func() { n.Env.Atomic(writes) })
 }
 

@@ -48,10 +48,28 @@ func checkContract(n *blocking.Node) {
 		}
 	}
 
+	checkOrder(n)
+
 	// Each handler may block.
 	n.OnTimer = func(string, uint64) { n.Flush(); n.Send(n.ID, "Own", nil) }
 	n.OnMessage = func(ordeal.Message) { n.Flush(); n.Notef("the contract holds") }
 	n.Sync(func() { n.Flush(); n.SetTimer("own", 0, time.Millisecond) })
+}
+
+// checkOrder sends messages before their handler is set. The earlier ones take longer to handle.
+func checkOrder(n *blocking.Node) {
+	sent, received := []byte{3, 2, 1}, make(chan byte)
+	for _, delay := range sent {
+		n.Send(n.ID, "Own", []byte{delay})
+	}
+	time.Sleep(10 * time.Millisecond)
+	n.OnMessage = func(message ordeal.Message) {
+		time.Sleep(time.Duration(message.Data[0]) * time.Millisecond)
+		received <- message.Data[0]
+	}
+	for _, delay := range sent {
+		require(<-received == delay, "the order of the link")
+	}
 }
 
 func checkDeadlines(a, b net.Conn) {
