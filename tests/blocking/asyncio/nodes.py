@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import os
 import random
 import socket
 import subprocess
@@ -11,7 +12,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from datetime import datetime
-from time import monotonic, sleep, time
+from time import CLOCK_REALTIME, asctime, clock_gettime, ctime, monotonic, sleep, strftime, time
 
 import programs
 from ordeal import MILLISECOND, SECOND, Boot, Message, Protocol
@@ -61,6 +62,7 @@ class Busy(Node, asyncio.DatagramProtocol):
             self.publish(time(), datetime.now(), uuid.uuid4(), random.Random().random(), {*"abcd"},
                          [task.get_name() for task in asyncio.all_tasks()],
                          [writer.get_extra_info("peername") for writer in self.writers])
+            self.publish(os.getpid(), clock_gettime(CLOCK_REALTIME))
             naps = [asyncio.sleep(0, number) for number in range(4)]
             self.publish([await each for each in asyncio.as_completed(naps)])
             cycle = [self.generate()]
@@ -83,6 +85,7 @@ class Busy(Node, asyncio.DatagramProtocol):
             self.publish("collected")
 
     async def check_time(self) -> None:
+        assert asctime()[-4:] == ctime()[-4:] == strftime("%Y") == "2001"
         start, order, loop = monotonic(), [], asyncio.get_running_loop()
         sleep(0.01)
         await asyncio.sleep(0.01)
@@ -166,8 +169,33 @@ class Faulty(Node):
     async def held_task(self) -> None:
         self.task = asyncio.create_task(self.fail(asyncio.sleep(0), AssertionError))
 
+    async def held_typo(self) -> None:
+        self.task = asyncio.create_task(self.fail(asyncio.sleep(0), NameError))
+
+    async def held_gather(self) -> None:
+        self.task = asyncio.gather(self.fail(asyncio.sleep(0), AttributeError))
+
+    async def waits_in_atomic(self) -> None:
+        with self.atomic():
+            await self.flush()
+
+    async def harmless(self) -> None:
+        """None of these exceptions fails the run."""
+        asyncio.get_running_loop().create_future().set_exception(RuntimeError("not the leader"))
+        if sys.version_info >= (3, 11):
+            asyncio.create_task(self.lose_connection_in_group())
+        self.task = asyncio.create_task(self.fail(asyncio.sleep(0), RuntimeError))
+        awaited_later = asyncio.create_task(self.fail(asyncio.sleep(0), KeyError))
+        await asyncio.sleep(0.5)
+        with suppress(KeyError):
+            await awaited_later
+
+    async def lose_connection_in_group(self) -> None:
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self.fail(asyncio.sleep(0), ConnectionResetError))
+
     async def stuck(self) -> None:
-        self.task = asyncio.create_task(self.fail(asyncio.sleep(0), KeyError))
+        self.task = asyncio.create_task(self.fail(asyncio.sleep(0), ValueError))
 
     async def handle_request(self, request: object) -> None:
         await asyncio.Queue().get()

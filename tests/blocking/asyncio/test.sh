@@ -63,10 +63,19 @@ repeats() {
 	for event in stream datagram call message timer; do
 		grep -rq "got a $event" out/latest/
 	done
+	cp out/latest/node-events.jsonl recorded.jsonl
 	for mode in on off; do
 		ORDEAL_LIBRARY=$mode expect 0 fuzz "$@" --runs "${RUNS:-3}" --db $mode.db
 	done
 	"$ordeal" merge on.db off.db
+
+	# Node 1 is the first node of one run, and the second node of the next. Node 0 must survive that.
+	for node in 1 0 1; do
+		grep -m 1 "\"boot\",\"node\":$node" recorded.jsonl
+	done >events.jsonl
+	echo '{"event":"timer","node":0,"now":1,"wall":1,"name":"own","key":0}' >>events.jsonl
+	"$python" nodes.py Busy 3<events.jsonl 4>replies.jsonl
+	grep -q 'got a timer' replies.jsonl
 }
 
 fails() {
@@ -75,7 +84,7 @@ fails() {
 }
 
 failures() {
-	scenario 1 1 >probe.yaml
+	scenario 1 2 >probe.yaml
 	fails file 'in file (nodes.py:[0-9]*): open is not simulated; use Node.save'
 	[ ! -e forbidden ]
 	fails thread 'Thread.start is not simulated; use a task'
@@ -83,15 +92,20 @@ failures() {
 	fails blocking_socket "socket.accept is not simulated; use asyncio's streams"
 	fails system_exit 'SystemExit in system_exit'
 	fails held_task 'AssertionError in fail'
+	fails held_typo 'NameError in fail'
+	fails held_gather 'AttributeError in fail'
+	fails waits_in_atomic 'a task waits inside atomic'
+	expect 0 run probe.yaml --no-plots --exec "$python nodes.py Faulty harmless"
+	printed 'not awaited: RuntimeError in fail'
 	for event in timer sync; do
 		fails after_$event 'KeyError in fail'
 		grep -o 'probe/protocol-crashed[a-z0-9/.-]*' output.txt >$event.txt
 	done
 	cmp timer.txt sync.txt
 
-	sed -i 's/clients: 0/clients: 3/; s/\[safe/[live/; s/duration: 1s/&, heal: 500ms/' probe.yaml
+	sed -i 's/clients: 0/clients: 3/; s/\[safe/[live/; s/duration: 2s/&, heal: 500ms/' probe.yaml
 	fails stuck '[0-9] tasks \[Queue.get\]: handle_request (nodes.py'
-	printed '1 task \[failed, not awaited\]: KeyError in fail'
+	printed '1 task \[failed, not awaited\]: ValueError in fail'
 }
 
 template() {

@@ -20,7 +20,8 @@ from typing import Any, ClassVar, NoReturn, Optional
 import ordeal
 from ordeal import MILLISECOND, SECOND
 
-from .network import Network, address_info
+from .network import Network, address_info, longest_timeout
+from .reports import describe_error, ungrouped
 
 WAKE_TIMER = "wake"
 TIMER_SLACK = MILLISECOND  # epoll rounds a timeout up to this unit.
@@ -28,6 +29,10 @@ CLOCK_READ_TIME = 100  # Each reading advances the clock, so equal delays expire
 ITERATIONS_MAX = 200  # In one event. A task that polls with sleep(0) must let time pass.
 EXECUTOR_SECONDS_MAX = 0.002
 WAIT_SECONDS_MAX = 3600  # A sleep may be infinite.
+WALL_EPOCH = 10**9 * SECOND  # September 2001. Ordeal's own wall clock can be negative.
+WALL_NODE_OFFSET = 250  # Nodes that seed a generator from the clock must get different seeds.
+UNAWAITED_TIMEOUTS = 2  # The time to await a failed task, in protocol timeouts.
+_PROGRAMMING_ERRORS = (ArithmeticError, AttributeError, LookupError, NameError, TypeError)
 # A real program logs these if no code catches them, and injected faults are bound to cause them.
 _NETWORK_ERRORS = (ConnectionError, TimeoutError, asyncio.TimeoutError, asyncio.IncompleteReadError)
 
@@ -49,6 +54,12 @@ class Future(asyncio.Future[Any]):
 
     __hash__ = seeded_hash
 
+    def set_exception(self, exception: Any) -> None:
+        """gather() and executors pass exceptions on with this method."""
+        super().set_exception(exception)
+        if Loop.current:
+            Loop.current.on_exception(self)
+
 
 class Task(asyncio.Task[Any], Future):
     """Replaces asyncio.Task. Each boot numbers and lists its own tasks."""
@@ -64,6 +75,19 @@ class Task(asyncio.Task[Any], Future):
         if loop:
             loop.tasks[id(self)] = self
             self.add_done_callback(loop.on_task_done)
+
+
+def _is_network_error(error: BaseException) -> bool:
+    return all(isinstance(each, _NETWORK_ERRORS) for each in ungrouped(error))
+
+
+def _unawaited_error(reference: weakref.ref[Future]) -> Optional[BaseException]:
+    """Returns a future's exception, if some code has raised it and none has retrieved it."""
+    future = reference()
+    error = future._exception if future and future._log_traceback else None
+    if error and error.__traceback__ and not isinstance(error, asyncio.CancelledError):
+        return ungrouped(error)[0]
+    return None
 
 
 class _Selector(selectors.SelectSelector):
@@ -100,7 +124,10 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         self.tasks: dict[int, Task] = {}  # The unfinished ones.
         self.unnamed_tasks = 0
         self.failure: Optional[BaseException] = None  # The first reason to end the node.
-        self.unawaited: list[weakref.ref[Task]] = []  # Tasks that ended with an exception.
+        self.process_id = self.random.randrange(2, 1 << 22)
+        self._just_failed: list[weakref.ref[Future]] = []  # In this event.
+        self._failed: list[weakref.ref[Future]] = []  # Those that their event did not await.
+        self._await_seconds = UNAWAITED_TIMEOUTS * longest_timeout(protocol, node.options) / SECOND
         self._clock = 0
         self._wake_at: Optional[float] = None
         self._jobs_end: dict[object, float] = {}  # For each executor with one thread.
@@ -135,9 +162,10 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
                 break
         else:
             self.call_later(TIMER_SLACK / SECOND, lambda: None)
-        for error in self.unawaited_errors():
-            if isinstance(error, AssertionError):
-                self.fail(error)
+        if self._just_failed:
+            self._watch_failed_futures()
+        if self.node._atomic_writes is not None:
+            self.fail(RuntimeError("a task waits inside atomic()"))
         if self.failure:
             raise self.failure
         if self._scheduled and (when := self._scheduled[0].when()) != self._wake_at:
@@ -161,7 +189,8 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         return self._clock
 
     def wall_ns(self) -> int:
-        return self.monotonic_ns() - self.node.now + self.node.wall
+        offset = WALL_EPOCH + self.node.id * WALL_NODE_OFFSET
+        return self.monotonic_ns() - self.node.now + self.node.wall + offset
 
     def time(self) -> float:
         return self.monotonic_ns() / SECOND
@@ -186,24 +215,44 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
 
     def on_task_done(self, task: Task) -> None:
         del self.tasks[id(task)]
-        if isinstance(task._exception, ordeal._Exit):
-            self.fail(task._exception)
-        elif task._exception:
-            self.unawaited.append(weakref.ref(task))
+        if task._exception:
+            self.on_exception(task)
+
+    def on_exception(self, future: Future) -> None:
+        if isinstance(future._exception, ordeal._Exit):
+            self.fail(future._exception)
+        else:
+            self._just_failed.append(weakref.ref(future))
+
+    def _watch_failed_futures(self) -> None:
+        """asyncio reports an exception only when it frees the task, which may never happen."""
+        for future in self._just_failed:
+            if isinstance(error := _unawaited_error(future), AssertionError):
+                self.fail(error)
+            elif error:
+                self._failed.append(future)
+                if not _is_network_error(error):
+                    self.call_later(self._await_seconds, self._report_if_unawaited, future)
+        self._just_failed.clear()
+
+    def _report_if_unawaited(self, future: weakref.ref[Future]) -> None:
+        if isinstance(error := _unawaited_error(future), _PROGRAMMING_ERRORS):
+            self.call_exception_handler({"message": "Task exception was never retrieved",
+                                         "exception": error, "future": future()})
+        elif error:  # The program may expect this one, and await it later.
+            name = describe_error(error)[0]
+            self.node._do(do="warn", text=f"a task failed and was not awaited: {name}")
 
     def unawaited_errors(self) -> list[BaseException]:
         """Returns the exceptions of the tasks that the program holds but has not awaited."""
-        if not self.unawaited:
-            return []
-        tasks = [task for each in self.unawaited if (task := each()) and task._log_traceback]
-        self.unawaited = [weakref.ref(task) for task in tasks]
-        return [task._exception for task in tasks if task._exception]
+        return [error for future in self._failed if (error := _unawaited_error(future))]
 
     def default_exception_handler(self, context: dict[str, Any]) -> None:
         error = context.get("exception")
         if error is None or isinstance(error, asyncio.CancelledError):
             return
-        if isinstance(error, _NETWORK_ERRORS):
+        # An exception that was never raised is only a result, such as that of a rejected proposal.
+        if _is_network_error(error) or not error.__traceback__:
             self.node.note(f"uncaught {error!r}")
         else:
             self.fail(error)

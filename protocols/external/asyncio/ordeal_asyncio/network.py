@@ -71,7 +71,8 @@ def _error(code: int) -> OSError:
     return OSError(code, os.strerror(code))
 
 
-def _longest_timeout(protocol: ordeal.Protocol, options: dict[str, Any]) -> int:
+def longest_timeout(protocol: ordeal.Protocol, options: dict[str, Any]) -> int:
+    """Returns the protocol's timeout with these options, in nanoseconds."""
     timeout = protocol.timeout
     for option in protocol.options:
         if option.timeout_factor:
@@ -93,7 +94,7 @@ class Network:
         self.descriptor_numbers = itertools.count(1 << 20)  # No real descriptor is this high.
         self.ephemeral_ports = itertools.cycle(EPHEMERAL_PORTS)
         # A retransmission must be quick in relation to the protocol's timeouts.
-        self.tick = max(MILLISECOND, min(TICK_MAX, _longest_timeout(protocol, node.options) // 4))
+        self.tick = max(MILLISECOND, min(TICK_MAX, longest_timeout(protocol, node.options) // 4))
 
     def open(self, family: int = -1, type: int = -1, proto: int = -1,
              fileno: Optional[int] = None) -> _Socket:

@@ -40,6 +40,7 @@ class Node(ordeal.Node):
     _served_protocol: ClassVar[Protocol]
     _served_methods: ClassVar[Sequence[str]]
     __boots: ClassVar[list[Node]] = []  # Of this run. A crashed one must not be finalized early.
+    __last_first_boot: ClassVar[int] = 0  # A node's ID.
 
     # ---- Handlers ----
 
@@ -154,8 +155,10 @@ class Node(ordeal.Node):
     # ---- Ordeal's events ----
 
     def on_boot(self, boot: Boot) -> None:
-        if boot.reason == "first" and any(node.id == self.id for node in self.__boots):
-            self.__free_previous_run()
+        if boot.reason == "first":
+            if self.__begins_another_run():
+                self.__free_previous_run()
+            Node.__last_first_boot = self.id
         self.__boots.append(self)
         self.__loop = Loop(self, self._served_protocol)
         self.__calls: dict[int, asyncio.Future[Optional[bytes]]] = {}
@@ -236,6 +239,11 @@ class Node(ordeal.Node):
     async def __respond(self, call: Message) -> None:
         result = await self.handle_call(call.sender, call.type, call.data)
         self.send(call.sender, call.type + "Reply", call.fields, result)
+
+    def __begins_another_run(self) -> bool:
+        """A run boots its nodes in the order of their IDs, but a group need not start at 0."""
+        has_booted = any(node.id == self.id for node in self.__boots)
+        return has_booted and self.id <= self.__last_first_boot
 
     def __free_previous_run(self) -> None:
         """Collects cyclic garbage. This is the only time at which no node is alive.

@@ -6,9 +6,10 @@ import os
 import traceback
 from collections import Counter
 from types import FrameType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from .loop import Loop
+if TYPE_CHECKING:
+    from .loop import Loop
 
 _STANDARD_LIBRARY = os.path.dirname(traceback.__file__) + os.sep
 
@@ -23,10 +24,16 @@ def _place(frame: FrameType, line: int) -> str:
     return f"{frame.f_code.co_name} ({os.path.basename(frame.f_code.co_filename)}:{line})"
 
 
+def ungrouped(error: BaseException) -> list[BaseException]:
+    """Returns the exceptions in a group, such as that of a TaskGroup, or else the exception."""
+    if not type(error).__name__.endswith("ExceptionGroup"):
+        return [error]
+    return [each for member in getattr(error, "exceptions") for each in ungrouped(member)]
+
+
 def describe_error(error: BaseException) -> tuple[str, str]:
     """Returns a name for the finding's ID, and the name followed by the exception's message."""
-    while type(error).__name__.endswith("ExceptionGroup"):
-        error = getattr(error, "exceptions")[0]
+    error = ungrouped(error)[0]
     places = [_place(*each) for each in traceback.walk_tb(error.__traceback__) if _is_own(each[0])]
     name = " in ".join([type(error).__name__, *places[-1:]])
     return name, f"{name}: {error}" if str(error) else name

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from functools import partial, update_wrapper
 from importlib.machinery import SourceFileLoader
 from types import CodeType, ModuleType
-from typing import Any
+from typing import Any, Optional
 
 from ordeal import SECOND
 
@@ -106,7 +106,20 @@ def _install_time() -> None:
     def utcnow(cls: Any) -> Any:
         return now(cls, datetime.timezone.utc).replace(tzinfo=None)
 
-    for name in "monotonic", "perf_counter", "process_time":
+    def clock_ns(loop: Loop, clock: int) -> int:
+        return loop.wall_ns() if clock == time.CLOCK_REALTIME else loop.monotonic_ns()
+
+    def convert(real: Callable[[float], Any], loop: Loop, seconds: Optional[float] = None) -> Any:
+        return real(time.time() if seconds is None else seconds)
+
+    for name in "gmtime", "localtime", "ctime":
+        _replace_function(getattr(time, name), partial(convert, getattr(time, name)))
+    asctime, strftime = time.asctime, time.strftime
+    _replace_function(asctime, lambda loop, at=None: asctime(at or time.localtime()))
+    _replace_function(strftime, lambda loop, form, at=None: strftime(form, at or time.localtime()))
+    _replace_function(time.clock_gettime, lambda loop, clock: clock_ns(loop, clock) / SECOND)
+    _replace_function(time.clock_gettime_ns, clock_ns)
+    for name in "monotonic", "perf_counter", "process_time", "thread_time":
         _replace_function(getattr(time, name), Loop.time)
         _replace_function(getattr(time, name + "_ns"), Loop.monotonic_ns)
     _replace_function(time.time, lambda loop: loop.wall_ns() / SECOND)
@@ -167,6 +180,7 @@ def _install_system() -> None:
     _replace_function(socket.getaddrinfo, lambda _, *rest, **named: address_info(*rest, **named))
     _replace_function(socket.gethostbyname, lambda loop, name: resolve(name))
     _replace_function(socket.gethostname, lambda loop: f"n{loop.node.id + 1}")
+    _replace_function(os.getpid, lambda loop: loop.process_id)
     _replace_function(gc.collect, lambda loop, generation=2: 0)  # It would affect other nodes.
     _replace_method(SourceFileLoader, "exec_module", _import_in_node)
     _replace_method(threading.Thread, "start", _refusal("Thread.start", _USE_TASKS))
