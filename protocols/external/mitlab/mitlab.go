@@ -47,8 +47,8 @@ func Serve(solution Solution) {
 	})
 }
 
-// The lab's persister takes no time, and its tests have up to seven servers.
-const fuzzScenario = `cluster: {protocol: $self, app: kv}
+// The lab's persister takes no time.
+const fuzzScenario = `cluster: {protocol: $self, app: register}
 disk: {sync: 0ms}
 `
 

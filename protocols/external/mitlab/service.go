@@ -1,7 +1,11 @@
 package mitlab
 
 // This file runs a solution's key-value server. Each node also has a few of the solution's clerks,
-// which perform the requests of Ordeal's clients. A value is a list of numbers, such as "4 7 ".
+// which perform the requests of Ordeal's clients.
+//
+// Each write adds a word to a key's string: "op3=7 op5=2 ". Ordeal checks the last word as a
+// register, and an invariant checks the others. A check of whole strings would take exponential
+// time in the number of appends that time out.
 
 import (
 	"fmt"
@@ -21,8 +25,24 @@ const (
 )
 
 func declareService(protocol *ordeal.Protocol) {
-	protocol.Name, protocol.StateMachine = "lab-kv", "kv"
-	protocol.FuzzScenarios[0] += "workload: {mix: {get: 45%, put: 15%, append: 40%}}\n"
+	protocol.Name, protocol.StateMachine = "lab-kv", "register"
+	protocol.FuzzScenarios[0] += "workload: {mix: {read: 50%, write: 50%}}\n"
+	protocol.Events = []ordeal.EventType{{Name: "get_returned", Fields: []string{"key"}}}
+	protocol.Invariants = []ordeal.Invariant{{Name: "append-order", OnEvent: checkAppendOrder,
+		Summary: "Each append takes effect once, and all reads show it at the same place."}}
+}
+
+func checkAppendOrder(m *ordeal.Monitor, get ordeal.Event) {
+	predecessors := ordeal.State[map[string]string](m)
+	if *predecessors == nil {
+		*predecessors = map[string]string{}
+	}
+	previous := fmt.Sprint("the start of key ", get.Fields[0])
+	for _, word := range strings.Fields(string(get.Data)) {
+		known, seen := (*predecessors)[word]
+		m.Require(!seen || known == previous, "Get has returned %s after %s, and also after %s", word, known, previous)
+		(*predecessors)[word], previous = previous, word
+	}
 }
 
 func bootService(n *node) {
@@ -115,52 +135,51 @@ func (c *clerk) invoke(method string, arguments ...any) []reflect.Value {
 }
 
 func (c *clerk) perform(request ordeal.Request) {
-	key, value := fmt.Sprint(request.Key), fmt.Sprint(request.Value, " ")
-	if request.Op == "delete" {
-		value = ""
+	operation := request.ID >> 16 // Its number in traces.
+	key, word := fmt.Sprint(request.Key), fmt.Sprintf("op%d=%d ", operation, request.Value)
+	method := "Append"
+	if operation%4 == 0 {
+		method = "Put"
 	}
 	c.calls = 0
 	switch {
 	case request.Op == "cas":
 		c.node.Refuse(request.ID)
-	case request.Op == "get":
-		c.node.ReplyList(request.ID, parseList(c.invoke("Get", key)[0].String()))
+	case request.Op == "read":
+		text := c.invoke("Get", key)[0].String()
+		c.node.ReportData("get_returned", []byte(text), request.Key)
+		c.node.ReplyValue(request.ID, lastValue(text))
 	case c.versioned:
-		c.update(request, key, value)
-	case request.Op == "append":
-		c.invoke("Append", key, value)
-		c.node.ReplyOK(request.ID, true)
+		c.update(request.ID, method, key, word)
 	default:
-		c.invoke("Put", key, value)
+		c.invoke(method, key, word)
 		c.node.ReplyOK(request.ID, true)
 	}
 }
 
 // update reads a key's version, and writes with that version.
-func (c *clerk) update(request ordeal.Request, key, value string) {
+func (c *clerk) update(id uint64, method, key, text string) {
 	old := c.invoke("Get", key)
-	if request.Op == "append" {
-		value = old[0].String() + value
+	if method == "Append" {
+		text = old[0].String() + text
 	}
-	switch result := c.invoke("Put", key, value, old[1].Interface())[0].String(); result {
+	switch result := c.invoke("Put", key, text, old[1].Interface())[0].String(); result {
 	case "OK":
-		c.node.ReplyOK(request.ID, true)
+		c.node.ReplyOK(id, true)
 	case "ErrVersion": // This promises that the write had no effect.
-		c.node.Refuse(request.ID)
+		c.node.Refuse(id)
 	case "ErrMaybe":
-		c.node.Abandon(request.ID)
+		c.node.Abandon(id)
 	default:
 		panic(fmt.Sprintf("Clerk.Put returned %q for a version that Clerk.Get had returned", result))
 	}
 }
 
-func parseList(value string) (list []uint64) {
-	for _, word := range strings.Fields(value) {
-		number, err := strconv.ParseUint(word, 10, 64)
-		if err != nil {
-			panic(fmt.Sprintf("Clerk.Get returned %q, which no client wrote", word))
-		}
-		list = append(list, number)
+// lastValue returns 0 for the empty string.
+func lastValue(text string) uint64 {
+	value, err := strconv.ParseUint(strings.TrimSpace(text[strings.LastIndex(text, "=")+1:]), 10, 64)
+	if err != nil && text != "" {
+		panic(fmt.Sprintf("Clerk.Get returned %q, which no client wrote", text))
 	}
-	return list
+	return value
 }

@@ -3,12 +3,12 @@ scenario: 1
 name: isolated-leader
 shows: The leader is cut off, and returns after the others have elected a new one.
 directory: .  # Paths start in the folder of this file.
-cluster: {exec: build/node, nodes: 3, app: kv}  # `build/node kv` is the key-value service.
+cluster: {exec: build/node, nodes: 3, app: register}  # `build/node kv` is the key-value service.
 network:
   default: {latency: "uniform(1ms, 10ms)", loss: 1%}
 disk: {sync: 0ms}
 workload: {clients: 3, rate: 10/s, arrival: poisson, keys: 3, timeout: 3s,
-           mix: {get: 50%, put: 10%, append: 40%}}
+           mix: {read: 50%, write: 50%}}
 run: {duration: 8s, heal: 8s, seeds: 1..3, strict: true}
 faults:
   - {at: 3s, isolate: leader, for: 3s}
