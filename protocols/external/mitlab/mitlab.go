@@ -22,6 +22,7 @@ type Solution struct {
 	Raft                any  // A nil pointer of the type that has Raft's handlers.
 	Persists            bool // Raft saves its state, so a node can restart.
 	AppliesOnce         bool // The tester rejects a repeated index, as it does since 2022.
+	ConfirmsSnapshots   bool // The tester calls CondInstallSnapshot, as it did until 2022.
 
 	// These are nil without a key-value service.
 	StartKVServer, MakeClerk any
@@ -47,9 +48,11 @@ func Serve(solution Solution) {
 	})
 }
 
-// The lab's persister takes no time.
+// The lab's persister takes no time. Its interfaces allow unknown outcomes without any fault: a clerk
+// returns ErrMaybe after a conflict, and an early election deposes a leader.
 const fuzzScenario = `cluster: {protocol: $self, app: register}
 disk: {sync: 0ms}
+run: {waive: [outcome-known]}
 `
 
 func newProtocol(solution *Solution) ordeal.Protocol {
@@ -98,20 +101,29 @@ func newNode(host *blocking.Node, solution *Solution) *node {
 }
 
 // ends returns a ClientEnd for each server. Each call first gets its timeout from begin.
-func (n *node) ends(begin func() time.Duration) (ends []*labrpc.ClientEnd) {
+func (n *node) ends(begin func(to int) time.Duration) (ends []*labrpc.ClientEnd) {
 	for _, member := range n.Members {
 		member := member
 		ends = append(ends, &labrpc.ClientEnd{Transport: func(method string, arguments, reply any) bool {
-			return n.network.call(member, method, arguments, reply, begin())
+			return n.network.call(member, method, arguments, reply, begin(member))
 		}})
 	}
 	return ends
 }
 
 // peers returns the ends for Raft. As in the lab, most lost calls fail soon, but some replies can
-// arrive several terms later.
+// arrive several terms later. Frequent calls get the lab's longest delay, because an endless
+// exchange of rejections would otherwise take minutes to reach the bound of liveness.
 func (n *node) peers() []*labrpc.ClientEnd {
-	return n.ends(func() time.Duration {
+	const promptCalls, delay = 40, 27 * time.Millisecond // For each peer and second.
+	second, calls := n.Now, map[int]int{}
+	return n.ends(func(to int) time.Duration {
+		if n.Now > second+time.Second {
+			second, calls = n.Now, map[int]int{}
+		}
+		if calls[to]++; calls[to] > promptCalls {
+			time.Sleep(delay)
+		}
 		if n.Rand.Intn(3) == 0 {
 			return 2500 * time.Millisecond
 		}

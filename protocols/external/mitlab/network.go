@@ -26,7 +26,8 @@ type handler struct {
 // A message is the message type for a handler's arguments or reply.
 type message struct {
 	ordeal.MessageType
-	shown []int // The indexes of the struct's fields that traces show.
+	structType reflect.Type
+	shown      []int // The indexes of the struct's fields that traces show.
 }
 
 // handlers has each handler under the name of its calls, "Raft.RequestVote", and under that of its
@@ -56,6 +57,7 @@ func describe(name string, t reflect.Type) (m message) {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+	m.structType = t
 	for i := 0; t.Kind() == reflect.Struct && i < t.NumField() && len(m.Fields) < maxFields; i++ {
 		if _, ok := integer(reflect.Zero(t.Field(i).Type)); ok && t.Field(i).IsExported() {
 			m.Fields = append(m.Fields, ordeal.Field{Name: shorten(t.Field(i).Name)})
@@ -143,7 +145,9 @@ func (net *network) send(to int, m *message, id uint64, deadline time.Duration, 
 		value = value.Elem()
 	}
 	for i, field := range m.shown {
-		fields[i+1], _ = integer(value.Field(field))
+		if value.Type() == m.structType { // gob lets a caller pass a similar type.
+			fields[i+1], _ = integer(value.Field(field))
+		}
 	}
 	net.node.Send(to, m.Name, data.Bytes(), fields...)
 }

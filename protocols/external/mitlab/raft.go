@@ -28,9 +28,18 @@ func bootRaft(n *node) {
 		r.restore(decodeSnapshot(snapshot))
 	}
 	messages := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, r.messageType()), 0)
+	if !r.takesSnapshots() {
+		go r.receive(messages) // Before 2021, Make itself could send.
+	}
 	n.raft = invoke(n.solution.Make, n.peers(), n.ID, n.persister, messages.Interface())[0].Interface().(raft)
 	n.network.serve(n.raft)
 	n.OnRequest, n.OnIdle = r.start, r.followRole
+	if r.takesSnapshots() {
+		r.receive(messages)
+	}
+}
+
+func (r *replica) receive(messages reflect.Value) {
 	for m, open := messages.Recv(); open; m, open = messages.Recv() {
 		if field(m, "SnapshotValid", false) {
 			r.install(field(m, "SnapshotTerm", 0), field(m, "SnapshotIndex", 0), field(m, "Snapshot", []byte{}))
@@ -43,7 +52,7 @@ func bootRaft(n *node) {
 
 // field returns a field of an ApplyMsg, or the fallback if it has none with that name and type.
 func field[T any](message reflect.Value, name string, fallback T) T {
-	if f := reflect.Indirect(message).FieldByName(name); f.IsValid() {
+	if f := message.FieldByName(name); f.IsValid() {
 		if value, ok := f.Interface().(T); ok {
 			return value
 		}
@@ -85,7 +94,8 @@ func (r *replica) followRole() {
 }
 
 func (r *replica) apply(index int, command []byte) {
-	if index <= r.applied && !r.solution.AppliesOnce {
+	// Index 0 is the placeholder at the start of many logs.
+	if index == 0 || index <= r.applied && !r.solution.AppliesOnce {
 		return
 	}
 	var respondTo uint64
@@ -116,7 +126,7 @@ func (r *replica) takesSnapshots() bool {
 func (r *replica) install(term, index int, snapshot []byte) {
 	type confirmer interface{ CondInstallSnapshot(int, int, []byte) bool }
 	c, ok := r.raft.(confirmer)
-	if ok && !c.CondInstallSnapshot(term, index, snapshot) {
+	if ok && r.solution.ConfirmsSnapshots && !c.CondInstallSnapshot(term, index, snapshot) {
 		return
 	}
 	taken, image := decodeSnapshot(snapshot)

@@ -75,7 +75,7 @@ func bootService(n *node) {
 func startServer(n *node) {
 	maxRaftState := -1
 	if n.snapshotEvery > 0 {
-		maxRaftState = 500 + 50*n.snapshotEvery // An empty log takes a few hundred bytes.
+		maxRaftState = 950 + 50*n.snapshotEvery // The lab uses 1000.
 	}
 	start := n.solution.StartKVServer
 	if reflect.TypeOf(start).NumIn() == 4 { // Before 2025.
@@ -123,7 +123,7 @@ func newClerk(n *node) *clerk {
 }
 
 // pace delays repeated calls, because many clerks retry without a pause. It returns the timeout.
-func (c *clerk) pace() time.Duration {
+func (c *clerk) pace(int) time.Duration {
 	if c.calls++; c.calls > 2*len(c.node.Members) {
 		time.Sleep(40 * time.Millisecond)
 	}

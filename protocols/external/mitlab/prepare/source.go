@@ -196,14 +196,28 @@ func receiverType(function *ast.FuncDecl) (name string) {
 	return name
 }
 
-// function returns a function or a method with this name, or nil.
-func (p *pkg) function(name string) *ast.FuncDecl {
+func mentions(root ast.Node, name string) (found bool) {
+	ast.Inspect(root, func(node ast.Node) bool {
+		ident, ok := node.(*ast.Ident)
+		found = found || ok && ident.Name == name
+		return !found
+	})
+	return found
+}
+
+func (p *pkg) uses(name string) bool {
+	return p.declarations[name] != nil && p.declarations[name][0].used
+}
+
+// function returns the function with this name, or else such a method, or nil.
+func (p *pkg) function(name string) (found *ast.FuncDecl) {
 	for _, f := range p.files {
 		for _, node := range f.Decls {
-			if function, ok := node.(*ast.FuncDecl); ok && function.Name.Name == name {
-				return function
+			function, ok := node.(*ast.FuncDecl)
+			if ok && function.Name.Name == name && (found == nil || function.Recv == nil) {
+				found = function
 			}
 		}
 	}
-	return nil
+	return found
 }

@@ -82,6 +82,10 @@ func (v visitor) Visit(node ast.Node) ast.Visitor {
 	switch node := node.(type) {
 	case *ast.FuncLit:
 		v.inFunction = true
+	case *ast.ForStmt:
+		if node.Post == nil {
+			v.file.insert(node.Body.Lbrace+1, processName+".Iterate();")
+		}
 	case *ast.Field: // Its names are not references.
 		ast.Walk(v, node.Type)
 		return nil

@@ -4,6 +4,7 @@ package process
 
 import (
 	"reflect"
+	"time"
 
 	"ordeal.invalid/blocking"
 )
@@ -14,6 +15,9 @@ type boot struct {
 	variables map[any]any // From the address of a package variable to that of its copy.
 	persister any
 	files     []*[]byte // The fields of the persister.
+
+	instant    time.Duration
+	iterations int // Of all loops, at that instant.
 }
 
 var boots = map[int]*boot{} // By node.
@@ -27,6 +31,22 @@ func current() *boot {
 		return boots[n.ID]
 	}
 	return nil
+}
+
+// Iterate lets time pass in a busy loop, such as the skeleton's empty ticker. Only preemption would
+// interrupt a loop without locks and channels.
+func Iterate() {
+	const busyIterations, pause = 3000, 20 * time.Millisecond
+	b := current()
+	if b == nil {
+		return
+	}
+	if b.instant != b.node.Now {
+		b.instant, b.iterations = b.node.Now, 0
+	}
+	if b.iterations++; b.iterations%busyIterations == 0 {
+		time.Sleep(pause)
+	}
 }
 
 // Variable returns the running boot's copy of a package variable. The copy is shallow, but a map

@@ -70,6 +70,8 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 		rf.Log.Entries = []Entry{{}}
 	}
 	rf.changed = sync.NewCond(&rf.mu)
+	for start := time.Now(); time.Since(start) < time.Millisecond; { // A busy loop must end.
+	}
 	rf.postpone()
 	go rf.tick()
 	go rf.apply(applyCh)
