@@ -24,9 +24,7 @@ type replica struct {
 
 func bootRaft(n *node) {
 	r := &replica{node: n, waiting: map[uint64]int{}}
-	if snapshot := n.persister.ReadSnapshot(); len(snapshot) > 0 && r.takesSnapshots() {
-		r.restore(decodeSnapshot(snapshot))
-	}
+	r.restore(decodeSnapshot(n.persister.ReadSnapshot()))
 	messages := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, r.messageType()), 0)
 	if !r.takesSnapshots() {
 		go r.receive(messages) // Before 2021, Make itself could send.
@@ -143,20 +141,30 @@ func (r *replica) restore(index int, image []byte) {
 	}
 }
 
+// snapshotMark precedes the contents of a snapshot. In 2021, Raft could wrap it in its own format.
+const snapshotMark = "<snapshot>"
+
 // encodeSnapshot starts with the index, as the lab's tester does. Some solutions read it.
 func encodeSnapshot(index int, image []byte) []byte {
 	var data bytes.Buffer
-	if err := gob.NewEncoder(&data).Encode(index); err != nil {
-		panic(err)
+	encode := func(value any) {
+		if err := gob.NewEncoder(&data).Encode(value); err != nil {
+			panic(err)
+		}
 	}
-	return append(data.Bytes(), image...)
+	encode(index)
+	data.WriteString(snapshotMark)
+	encode(index)
+	encode(image)
+	return data.Bytes()
 }
 
 // decodeSnapshot returns index 0 for an empty snapshot.
 func decodeSnapshot(snapshot []byte) (index int, image []byte) {
-	data := bytes.NewBuffer(snapshot)
-	if err := gob.NewDecoder(data).Decode(&index); err != nil && len(snapshot) > 0 {
-		panic("Raft saved or delivered a snapshot that the service did not create")
+	_, contents, found := bytes.Cut(snapshot, []byte(snapshotMark))
+	input := gob.NewDecoder(bytes.NewReader(contents))
+	if found && (input.Decode(&index) != nil || input.Decode(&image) != nil) {
+		panic("Raft saved or delivered a damaged snapshot")
 	}
-	return index, data.Bytes()
+	return index, image
 }

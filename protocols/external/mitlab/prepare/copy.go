@@ -10,6 +10,7 @@ import (
 	"go/token"
 	"path"
 	"path/filepath"
+	"runtime"
 	"sort"
 	"strings"
 )
@@ -63,8 +64,10 @@ func (s *solution) editImport(f *file, spec *ast.ImportSpec) {
 		f.replace(spec.Path, fmt.Sprintf("%q", s.copyPath(p)))
 	} else if s.prefix != "" && strings.HasPrefix(name, s.prefix) {
 		fail("%s imports %s, which is missing", f.path, name)
-	} else if !standard(name) {
+	} else if host, _, _ := strings.Cut(name, "/"); strings.Contains(strings.Trim(host, "."), ".") {
 		s.thirdParty = true
+	} else if !standard(name) {
+		fail("%s imports %s, which is missing or needs a newer Go than %s", f.path, name, runtime.Version())
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"math/rand"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lab/labgob"
@@ -70,7 +71,9 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 		rf.Log.Entries = []Entry{{}}
 	}
 	rf.changed = sync.NewCond(&rf.mu)
-	for start := time.Now(); time.Since(start) < time.Millisecond; { // A busy loop must end.
+	var started atomic.Bool
+	go started.Store(true)
+	for !started.Load() { // A busy loop must end.
 	}
 	rf.postpone()
 	go rf.tick()
