@@ -131,6 +131,7 @@ func (n *node) OnMessage(message ordeal.Message) {
 	}
 	var m pb.Message
 	must(m.Unmarshal(message.Data))
+	n.notifyOldLeader(&m)
 	if !n.accepts(&m) {
 		return
 	}
@@ -140,6 +141,17 @@ func (n *node) OnMessage(message ordeal.Message) {
 		must(err)
 	}
 	n.processReady()
+}
+
+// notifyOldLeader answers a heartbeat of an earlier term, as the library does only with PreVote or
+// CheckQuorum. A node that never requests that leader's vote would otherwise ignore it forever.
+func (n *node) notifyOldLeader(m *pb.Message) {
+	if n.options.library.PreVote || n.options.library.CheckQuorum {
+		return
+	}
+	if m.Type == pb.MsgHeartbeat && m.Term < n.hard.Term && n.syncing == 0 {
+		n.send([]pb.Message{{Type: pb.MsgAppResp, From: m.To, To: m.From, Term: n.hard.Term}})
+	}
 }
 
 // accepts filters the messages that the library would mishandle.
