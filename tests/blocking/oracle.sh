@@ -76,6 +76,7 @@ expect 0 "^$runs " sqlite3 library.db "ATTACH 'process.db' AS other;
 site='(failures.go:[0-9]*):'
 expect 1 "main.panicTwice $site first" run panic
 expect 1 "main.giveUp $site log.Fatal ended the node with status 1" run fatal
+grep -q 'printed: .*giving up' output.txt
 expect 1 "main.unlockTwice $site sync: unlock of unlocked mutex" run unlock
 expect 1 "main.readFile $site os.ReadFile uses a real file: use Node.Save" run file
 expect 1 "main.listen $site net.Listen uses the real network: use Node.Call" run socket

@@ -39,7 +39,10 @@ func (s *scheduler) Fail(value any) {
 		s.failure = &ordeal.Failure{Value: value}
 		return
 	}
-	debug.PrintStack()
+	// Reports quote the last lines of output, so a stack would hide the message of log.Fatal.
+	if _, exits := value.(runtime.SimExit); !exits {
+		debug.PrintStack()
+	}
 	callers := make([]uintptr, framesMax)
 	stack := framesOf(callers[:runtime.Callers(0, callers)])
 	switch reason := value.(type) {
