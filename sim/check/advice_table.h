@@ -135,7 +135,8 @@ static const struct advice advice_rows[] = {
 	 "Read any quoted error, and the nodes' last messages and output in run.html. Then run "
 	 "`ordeal calibrate FILE`.", .page = "reference/liveness.md"},
 	{.names = "responsiveness|request-unanswered|request-slow",
-	 "A wake-up is lost, a batch is never flushed, or a new role drops pending requests.",
+	 "A wake-up is lost, a batch is never flushed, or a new role drops pending requests. "
+	 "A new Raft leader without a no-op commits older entries only with the next request.",
 	 "Follow the request in trace.txt, from its arrival at the node."},
 	{.names = "protocol-crashed|exit-excused|known-crash",
 	 "The code does not expect a late message, a failed call, or its files after a crash.",
@@ -182,8 +183,10 @@ static const struct advice advice_rows[] = {
 	 "Start the faults later, widen the election timeout, or remove cluster.leader."},
 	{.names = "not-served|no-final-read|key-unread|probe-failed|outcome-unknown|"
 	 "operation-never-succeeded|transaction-never-committed",
-	 "A node has not recovered, refuses by design, or does not understand the client.",
-	 "Run without faults, and see whether the requests still fail.",
+	 "A node has not recovered, refuses by design, redirects to an unreachable node, or does "
+	 "not understand the client.",
+	 "Look for redirects in trace.txt, because the history omits them. Run without faults, and "
+	 "see whether the requests still fail.",
 	 .server = "If they do, check server.client."},
 	{.names = "client-failed|client-crashed|client-killed",
 	 "The client has a bug, got a response that it does not know, or never times out.",

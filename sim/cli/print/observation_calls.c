@@ -7,12 +7,14 @@
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
 
-/* Every observation that missing_evidence.c can suggest needs a row. */
+/* Every observation that missing_evidence.c or the manual suggests needs a row. */
 static const struct observation_call {
 	enum observation observation;
 	const char *name, *arguments, *when;
 	bool has_command;
 } observation_calls[] = {
+	{SAW_TERM_ENTERED, "term_entered", "term", "With the write of a new term, before the sync.",
+	 false},
 	{SAW_VOTES_REQUESTED, "votes_requested", "term",
 	 "Each time a candidate requests votes or pre-votes for this term.", false},
 	{SAW_CANDIDATE_ENDORSED, "candidate_endorsed", "candidate, term",
