@@ -89,7 +89,7 @@ void handovers_sample_faults(struct sample *sample)
 	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
 	nemesis->wait = (struct distribution){
 		UNIFORM, 0, sample_clamp(sample_round(sample->round / 8), 1, pause), 0};
-	nemesis->weight[FAULT_TRANSFER] = 1;
+	nemesis->weight[sample->replays ? FAULT_CUT : FAULT_TRANSFER] = 1;
 	/* After a request, the leader may be confirming a read. */
 	nemesis->after = (struct trigger){
 		.kind = TRIGGER_RECEIVED,

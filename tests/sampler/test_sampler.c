@@ -125,6 +125,33 @@ static void samples_reach_the_extremes(void)
 	close_frames();
 }
 
+/* A pattern may be too rare for the few samples of the first test. */
+static void the_samples_of_each_pattern_are_valid(void)
+{
+	enum { SEEDS = 200, SAMPLES_PER_PATTERN = 3 };
+
+	open_frames(NULL);
+	for (int i = 0; i < frame_count; i++) {
+		unsigned seen[FAULT_PATTERNS] = {0};
+
+		for (uint64_t seed = 1; seed <= SEEDS && !frames[i]->draw; seed++) {
+			struct sample *sample = sample_new(frames[i], frames[i], seed);
+			const uint32_t pattern = sample_scenario(sample)->nemeses[0].pattern;
+			struct complaints complaints;
+
+			sample_free(sample);
+			if (seen[pattern]++ >= SAMPLES_PER_PATTERN)
+				continue;
+			char *text = world_text(frames[i], seed);
+
+			scenario_free(scenario_parse("sample", text, strlen(text), &complaints));
+			assert_equal(complaints.count, 0, text, __FILE__, __LINE__);
+			free(text);
+		}
+	}
+	close_frames();
+}
+
 /* Returns the percentage of samples with a small budget, and adds their patterns to a set. */
 static unsigned percent_light(const char *protocol, unsigned *patterns)
 {
@@ -430,6 +457,7 @@ static void drift_that_defeats_the_heartbeat_is_mistuned(void)
 CU_TestInfo sampler_tests[] = {
 	{"the text of a sample gives the same run", the_text_of_a_sample_gives_the_same_run},
 	{"samples reach the extremes", samples_reach_the_extremes},
+	{"the samples of each pattern are valid", the_samples_of_each_pattern_are_valid},
 	{"most runs are light, and patterns suit the protocol",
 	 most_runs_are_light_and_patterns_suit_the_protocol},
 	{"each protocol gets quiet periods after the heal", each_protocol_gets_quiet_periods},

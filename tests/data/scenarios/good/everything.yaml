@@ -123,7 +123,7 @@ nemesis:
   - {every: 1ms, between: 0s..1m, beyond_model: true, choose: {wipe: 1}, weather: steady}
   - {every: 2s, amounts: wide, after: reached a leader was deposed, until: rare, until_count: 2,
      aimed: true, burst: 2, same_target: 50%, repeat: 1, wait: 1ms, limit: 9, single_link: 5%, split_clients: 5%,
-     shapes: jepsen}
+     shapes: jepsen, direction: inbound}
   - {every: 3s, pattern: reelection}
   - {every: 4s, before: received RequestVote, nth: 2}
 buggify: 25%
