@@ -785,8 +785,8 @@ const struct key schema[] = {
 		"Probability that a link fault applies between the target and one random node, "
 		"instead of all other nodes.", .needs = NEED(LINK_FAULTS)},
 	{IN_NEMESIS, "direction", TYPE_CHOICE, AT(struct nemesis, direction), ANY, "random",
-		"Whether a link fault affects the messages that the target sends, those that it "
-		"receives, or both.", link_direction_names, .needs = NEED(LINK_FAULTS)},
+		"Whether a link fault, such as `cut`, affects the messages that the target sends, "
+		"those that it receives, or both.", link_direction_names, .needs = NEED(LINK_FAULTS)},
 	{IN_NEMESIS, "split_clients", TYPE_PROBABILITY, AT(struct nemesis, split_clients), CHANCE,
 		"0%", "Probability that a `partition`, `bridge`, `ring` or `chain` divides the "
 		"clients among its parts.", .needs = NEED(PARTS)},
