@@ -132,6 +132,7 @@ static void check_pattern(struct reading *reading, const struct node *map,
 			{"until", nemesis->until.kind != TRIGGER_NONE},
 			{"burst", nemesis->burst > 1},
 			{"repeat", nemesis->repeat != 0},
+			{"direction", nemesis->direction != DIRECTION_RANDOM},
 			{"shapes", nemesis->shapes != SHAPES_TARGET}};
 
 	for (size_t i = 0; nemesis->pattern && i < sizeof(excluded) / sizeof(excluded[0]); i++)

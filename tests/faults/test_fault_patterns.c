@@ -186,6 +186,27 @@ static void reconfiguration_makes_requests_with_and_without_faults(void)
 	close_theatres();
 }
 
+static void reconfiguration_without_any_request_leaves_an_obligation_unmet(void)
+{
+	static const char *const clusters[] = {
+		"protocol: abd, nodes: 3, app: register",
+		"protocol: raft, nodes: 3, app: kv, options: {transfer: true, membership: joint}"};
+
+	open_theatres();
+	for (unsigned i = 0; i < 2; i++) {
+		parse_pattern(clusters[i], "reconfiguration", "choose: {crash: 1}", "");
+		run_seed(1);
+		const struct obligation *requests = obligations_entry(&result.obligations,
+								      OBLIGATION_MEMBERSHIP_CHANGES,
+								      "nemesis 1: any request");
+
+		EQUAL(requests->runs, 1);
+		EQUAL(obligation_status(requests, EXTENT_RUN),
+		      i ? OBLIGATION_MET : OBLIGATION_UNMET);
+	}
+	close_theatres();
+}
+
 static void reconfiguration_waits_while_a_voter_is_behind(void)
 {
 	open_theatres();
@@ -309,6 +330,8 @@ static void invalid_patterns_and_types_are_refused(void)
 		{"nemesis: [{every: 1s, pattern: reelection, until: rare}]", "\"until\" cannot"},
 		{"nemesis: [{every: 1s, pattern: reelection, burst: 2}]", "\"burst\" cannot"},
 		{"nemesis: [{every: 1s, pattern: reelection, repeat: 1}]", "\"repeat\" cannot"},
+		{"nemesis: [{every: 1s, pattern: handover, direction: both}]",
+		 "\"direction\" cannot"},
 		{"nemesis: [{every: 1s, pattern: chaos}]", "late_message"},
 		{"faults: [{at: 1s, replay: n1 -> n2, type: Gossip}]", "AppendEntries"}};
 
@@ -335,6 +358,8 @@ CU_TestInfo fault_patterns_tests[] = {
 	{"a replayed request meets its old replies", a_replayed_request_meets_its_old_replies},
 	{"reconfiguration makes requests with and without faults",
 	 reconfiguration_makes_requests_with_and_without_faults},
+	{"reconfiguration without any request leaves an obligation unmet",
+	 reconfiguration_without_any_request_leaves_an_obligation_unmet},
 	{"reconfiguration waits while a voter is behind",
 	 reconfiguration_waits_while_a_voter_is_behind},
 	{"a late message is kept across two failovers",

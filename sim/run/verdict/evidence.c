@@ -129,6 +129,17 @@ static void note_injected(struct theatre *theatre, unsigned number, unsigned kin
 				 count_injected(theatre->world, number, kind, false) - effective);
 }
 
+/* The pattern `reconfiguration` skips the requests that a protocol does not declare. */
+static void note_pattern_requests(struct theatre *theatre, unsigned number)
+{
+	char subject[OBLIGATION_SUBJECT_MAX];
+
+	snprintf(subject, sizeof(subject), "nemesis %u: any request", number);
+	note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
+	     count_injected(theatre->world, number, FAULT_RECONFIGURE, false) +
+		     count_injected(theatre->world, number, FAULT_TRANSFER, false));
+}
+
 /* A mistake in a trigger or a target would otherwise pass as a run without faults. */
 static void note_nemesis(struct theatre *theatre, unsigned number)
 {
@@ -144,6 +155,8 @@ static void note_nemesis(struct theatre *theatre, unsigned number)
 		if (!fired)
 			return;
 	}
+	if (nemesis->pattern == PATTERN_RECONFIGURATION)
+		note_pattern_requests(theatre, number);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		if (nemesis->weight[kind]) {
 			lists_kinds = true;
