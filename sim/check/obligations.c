@@ -15,6 +15,17 @@ const char *const obligation_names[OBLIGATION_KINDS + 1] = {OBLIGATION_TABLE(NAM
 
 /* ---- Decisions ------------------------------------------------------------------------------- */
 
+/* A sampled option may turn transfers off, so a few runs do not show that they never work.
+ * sim/run/latent/transfers.c notes this subject. */
+static bool has_too_few_runs(const struct obligation *obligation)
+{
+	enum { FAILED_RUNS_LEAST = 12 };
+
+	return obligation->kind == OBLIGATION_MEMBERSHIP_CHANGES &&
+	       obligation->runs < FAILED_RUNS_LEAST &&
+	       strcmp(obligation->subject, "undisturbed transfer in a search") == 0;
+}
+
 enum obligation_status obligation_status(const struct obligation *obligation,
 					 enum obligation_extent extent)
 {
@@ -28,7 +39,7 @@ enum obligation_status obligation_status(const struct obligation *obligation,
 		return OBLIGATION_MET;
 	if (obligation->waived && obligation->waived == obligation->runs)
 		return OBLIGATION_WAIVED;
-	if (row->advisory || (some_run && extent == EXTENT_RUN))
+	if (row->advisory || (some_run && extent == EXTENT_RUN) || has_too_few_runs(obligation))
 		return OBLIGATION_UNMET;
 	if (row->required || obligation->strict ||
 	    (searched && row->search_runs && obligation->runs >= row->search_runs))

@@ -7,7 +7,7 @@
 #define BY_PREVOTE " --bug raft-designs.transfers-by-pre-vote"
 #define SEARCH                                                                                     \
 	"rm -rf found; $ORDEAL fuzz --set run.strict=true --fail-fast --shrink-budget 1" PLUGIN
-#define TRANSFER "{at: 1s, transfer: follower}"
+#define TRANSFER "{at: 1s, transfer: all}" /* To the first voter that does not lead. */
 
 static void write_scenario(const char *faults)
 {
@@ -66,6 +66,43 @@ static void a_slow_network_excuses_failed_transfers(void)
 	shell_end();
 }
 
+/* This waiver gives the verdicts of a system without `enforces_guards_v2`. */
+#define RELEASED WAIVE(", transfer-works")
+
+static void a_slow_transfer_has_happened(void)
+{
+	shell_begin();
+	write_scenario(TRANSFER);
+	EQUAL(shell(RUN RELEASED " --bug raft-designs.delays-transfer"), 0);
+	CONTAINS(shell_out(), "0 of 1 transfer completed");
+	write_scenario(TRANSFER ", {at: 2s, crash: n4, for: 100ms}");
+	EQUAL(shell(RUN RELEASED " --bug raft-designs.delays-transfer"), 0);
+	shell_end();
+}
+
+/* Only n2 gets TimeoutNow, and the seed decides whether it is the target. The crash disturbs it. */
+static void a_transfer_in_one_seed_is_enough(void)
+{
+	shell_begin();
+	write_scenario("{at: 900ms, drop: all -> n1 + n3, type: TimeoutNow}, "
+		       "{at: 900ms, crash: n4, for: 200ms}, " TRANSFER);
+	EQUAL(shell(RUN RELEASED " --bug raft-designs.transfers-once --seeds 1..8"), 0);
+	EQUAL(strstr(shell_out(), "8 of 8 transfers") != NULL, false);
+	shell_end();
+}
+
+static void a_search_needs_many_runs_to_show_that_transfers_never_work(void)
+{
+#define NEVER   SEARCH RELEASED BY_PREVOTE " --set cluster.options.pre_vote=true --seed 1 --json"
+#define SUBJECT "\"undisturbedtransferinasearch\",\"status\":"
+	shell_begin();
+	shell(NEVER " --runs 20 | tr -d ' \\n' | grep -o '" SUBJECT "[^,]*'");
+	CONTAINS(shell_out(), "unmet");
+	shell(NEVER " --runs 200 | tr -d ' \\n' | grep -o '" SUBJECT "[^,]*'");
+	CONTAINS(shell_out(), "inconclusive");
+	shell_end();
+}
+
 static void a_search_detects_transfers_that_work_only_sometimes(void)
 {
 	shell_begin();
@@ -92,6 +129,10 @@ CU_TestInfo transfers_tests[] = {
 	{"a late election does not hide broken transfers",
 	 a_late_election_does_not_hide_broken_transfers},
 	{"a slow network excuses failed transfers", a_slow_network_excuses_failed_transfers},
+	{"a slow transfer has happened", a_slow_transfer_has_happened},
+	{"a transfer in one seed is enough", a_transfer_in_one_seed_is_enough},
+	{"a search needs many runs to show that transfers never work",
+	 a_search_needs_many_runs_to_show_that_transfers_never_work},
 	{"a search detects transfers that work only sometimes",
 	 a_search_detects_transfers_that_work_only_sometimes},
 	{"shards and jobs give the same counts", shards_and_jobs_give_the_same_counts},

@@ -19,13 +19,11 @@ enum {
 	DELAYS_PER_TRANSFER = 10, /* This many messages and syncs must fit into any timeout. */
 };
 
-static const char undisturbed_subject[] = "undisturbed transfer";
-
 struct transfer_probe {
 	struct theatre *theatre;
 	const struct group *group;
 	uint64_t events_most;
-	bool has_completed; /* An earlier transfer has completed, but possibly by chance. */
+	bool may_work; /* An earlier transfer has elected its target, but possibly by chance. */
 };
 
 enum attempt_result { ATTEMPT_COMPLETED, ATTEMPT_FAILED, ATTEMPT_DISTURBED };
@@ -38,13 +36,13 @@ bool latent_transfer_completed(const struct theatre *theatre, unsigned fault)
 				  TRANSFER_PATIENCES * scenario_patience(theatre->scenario);
 }
 
-/* Returns whether only the completed transfer can have caused its election. */
+/* Returns whether only the transfer can have caused the election of its target. */
 static bool was_undisturbed(const struct theatre *theatre, unsigned fault)
 {
 	const nanoseconds began = faults_state(theatre->world, fault)->began;
 	const nanoseconds elected = faults_successor_elected(theatre->world, fault);
 
-	return health_last_disturbance(theatre, elected - 1, false).until <= began &&
+	return elected && health_last_disturbance(theatre, elected - 1, false).until <= began &&
 	       health_last_disturbance(theatre, began - 1, false).until <=
 		       began - scenario_patience(theatre->scenario);
 }
@@ -115,16 +113,47 @@ static void note_failed_run(const struct transfer_probe *probe, unsigned attempt
 	obligations->strict = strict;
 }
 
-static void note_success(struct obligations *obligations)
+/* obligation_status() tolerates a few failed runs under the subject of a search. */
+static void note_evidence(struct theatre *theatre, unsigned met, unsigned missed)
 {
-	obligations_note(obligations, OBLIGATION_MEMBERSHIP_CHANGES, undisturbed_subject, 1, 0);
-	obligations_note(obligations, OBLIGATION_TRANSFER_WORKS, "", 1, 0);
+	obligations_note(&theatre->result->obligations, OBLIGATION_MEMBERSHIP_CHANGES,
+			 theatre->sample ? "undisturbed transfer in a search"
+					 : "undisturbed transfer",
+			 met, missed);
+}
+
+static void note_success(struct theatre *theatre)
+{
+	note_evidence(theatre, 1, 0);
+	obligations_note(&theatre->result->obligations, OBLIGATION_TRANSFER_WORKS, "", 1, 0);
+}
+
+/* A written scenario asks only that its transfer happens in some run. In a search, some election
+ * always follows a transfer by chance. */
+static void note_possible_success(struct theatre *theatre)
+{
+	if (!theatre->sample)
+		note_evidence(theatre, 1, 0);
+}
+
+/* Returns whether the number of elections stays at `elections` for long. A system may be slow to
+ * transfer, and each request may have cancelled the previous one. */
+static bool keeps_leader(const struct transfer_probe *probe, uint64_t elections)
+{
+	const struct world *world = probe->theatre->world;
+
+	for (unsigned polls = 0; world->observed[SAW_LEADER_ELECTED] == elections; polls++) {
+		if (polls == LIVENESS_SETTLE_PATIENCES * POLLS_PER_PATIENCE)
+			return true;
+		if (!advance(probe))
+			break;
+	}
+	return false;
 }
 
 /* A system may keep some voters from leading, so each gets a turn. */
 static void repeat_transfers(const struct transfer_probe *probe)
 {
-	struct obligations *obligations = &probe->theatre->result->obligations;
 	const struct world *world = probe->theatre->world;
 	const unsigned attempts = (unsigned)greater(ATTEMPTS_LEAST, probe->group->count - 1);
 	const uint64_t elections = world->observed[SAW_LEADER_ELECTED];
@@ -133,17 +162,19 @@ static void repeat_transfers(const struct transfer_probe *probe)
 	for (unsigned i = 0; result == ATTEMPT_FAILED && i < attempts; i++)
 		result = attempt_transfer(probe, i);
 	if (result == ATTEMPT_COMPLETED)
-		note_success(obligations);
+		note_success(probe->theatre);
 	if (result != ATTEMPT_FAILED)
 		return;
 	note_failed_run(probe, attempts);
-	/* A released system may be slower, or may only make its leader step down. */
-	if (!probe->has_completed && world->observed[SAW_LEADER_ELECTED] == elections)
-		obligations_note(obligations, OBLIGATION_MEMBERSHIP_CHANGES, undisturbed_subject, 0,
-				 attempts);
+	if (probe->may_work)
+		return;
+	if (keeps_leader(probe, elections))
+		note_evidence(probe->theatre, 0, attempts);
+	else if (world->observed[SAW_LEADER_ELECTED] != elections)
+		note_possible_success(probe->theatre);
 }
 
-static void probe_transfers(struct theatre *theatre, bool has_completed)
+static void probe_transfers(struct theatre *theatre, bool may_work)
 {
 	const struct scenario *scenario = theatre->scenario;
 	struct world *world = theatre->world;
@@ -158,14 +189,14 @@ static void probe_transfers(struct theatre *theatre, bool has_completed)
 	world->long_delays.above = health_shortest_timeout(scenario) / DELAYS_PER_TRANSFER;
 	repeat_transfers(&(struct transfer_probe){theatre, &world->groups[group],
 						  world->events + scenario->max_events / 4,
-						  has_completed});
+						  may_work});
 	world->long_delays.above = long_delay;
 }
 
 void latent_check_transfers(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	bool requested = false, completed = false;
+	bool requested = false, may_work = false;
 
 	if (!run_continues(theatre) || theatre->scenario->safety_only)
 		return;
@@ -174,14 +205,17 @@ void latent_check_transfers(struct theatre *theatre)
 		    !fault_has_fired(faults_state(world, i)))
 			continue;
 		requested = true;
-		if (!latent_transfer_completed(theatre, i))
-			continue;
-		completed = true;
-		if (was_undisturbed(theatre, i)) {
-			note_success(&theatre->result->obligations);
+		const bool completed = latent_transfer_completed(theatre, i);
+		const bool undisturbed = was_undisturbed(theatre, i);
+
+		if (completed && undisturbed) {
+			note_success(theatre);
 			return;
 		}
+		may_work |= completed || undisturbed;
 	}
+	if (may_work)
+		note_possible_success(theatre);
 	if (requested)
-		probe_transfers(theatre, completed);
+		probe_transfers(theatre, may_work);
 }

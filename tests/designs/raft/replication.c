@@ -4,6 +4,7 @@
 #include <string.h>
 
 enum { ENTRIES_PER_MESSAGE = 64, HEARTBEATS_PER_QUORUM_CHECK = 24, HEARTBEATS_PER_TRANSFER = 6 };
+enum { HEARTBEATS_PER_DELAY = 32 }; /* More than five election timeouts. */
 
 static void replicate(struct raft *raft, process_id to)
 {
@@ -168,6 +169,23 @@ static void begin_read(struct raft *raft, const struct request *request)
 	broadcast(raft);
 }
 
+static void begin_transfer(struct raft *raft, const struct request *request)
+{
+	if ((raft->transfer_deadline || raft->term > 1) && BUG(raft->env, TRANSFERS_ONCE))
+		return;
+	memcpy(&raft->successor, request->command, sizeof(raft->successor));
+	raft->transfer_deadline = raft->heartbeats + HEARTBEATS_PER_TRANSFER;
+	if (BUG(raft->env, DELAYS_TRANSFER))
+		raft->transfer_deadline += HEARTBEATS_PER_DELAY;
+	replicate(raft, raft->successor);
+}
+
+static bool is_transferring(const struct raft *raft)
+{
+	return raft->heartbeats < raft->transfer_deadline &&
+	       raft->transfer_deadline <= raft->heartbeats + HEARTBEATS_PER_TRANSFER;
+}
+
 void raft_request(struct raft *raft, const struct request *request)
 {
 	if (raft->role != LEADER) {
@@ -177,10 +195,8 @@ void raft_request(struct raft *raft, const struct request *request)
 	} else if (request->kind == REQUEST_TRANSFER && BUG(raft->env, RESIGNS_FOR_TRANSFER)) {
 		raft_follow(raft, raft->term, NO_PROCESS);
 	} else if (request->kind == REQUEST_TRANSFER) {
-		memcpy(&raft->successor, request->command, sizeof(raft->successor));
-		raft->transfer_deadline = raft->heartbeats + HEARTBEATS_PER_TRANSFER;
-		replicate(raft, raft->successor);
-	} else if (raft->heartbeats < raft->transfer_deadline) {
+		begin_transfer(raft, request);
+	} else if (is_transferring(raft)) {
 		env_redirect(raft->env, request->id, raft->self);
 	} else if (request->kind == REQUEST_READ && raft->design->read_index &&
 		   has_own_commit(raft)) {
@@ -260,8 +276,7 @@ static void on_response(struct raft *raft, process_id from, bool accepted, const
 		observe(raft->env, SAW_FOLLOWER_MATCHED, from, raft->match[from], raft->term);
 	if (is_news && raft->next[from] <= raft->last)
 		replicate(raft, from);
-	if (from == raft->successor && raft->heartbeats < raft->transfer_deadline &&
-	    body->index == raft->last)
+	if (from == raft->successor && is_transferring(raft) && body->index == raft->last)
 		raft_send(raft, from, TIMEOUT_NOW);
 }
 

@@ -192,6 +192,8 @@ static const struct bug bugs[] = {
 	[OVERLAPS_CHANGES] = {"overlaps-changes", "a change waits for the previous one", "4.1"},
 	[TRANSFERS_BY_PRE_VOTE] = {"transfers-by-pre-vote", "a transfer skips PreVote", "3.10"},
 	[RESIGNS_FOR_TRANSFER] = {"resigns-for-transfer", "a transfer elects its target", "3.10"},
+	[DELAYS_TRANSFER] = {"delays-transfer", "a transfer starts at once", "3.10"},
+	[TRANSFERS_ONCE] = {"transfers-once", "a leader accepts further transfers", "3.10"},
 	{0},
 };
 
