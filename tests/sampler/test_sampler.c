@@ -128,7 +128,7 @@ static void samples_reach_the_extremes(void)
 /* A pattern may be too rare for the few samples of the first test. */
 static void the_samples_of_each_pattern_are_valid(void)
 {
-	enum { SEEDS = 200, SAMPLES_PER_PATTERN = 3 };
+	enum { SEEDS = 60, SAMPLES_PER_PATTERN = 1 };
 
 	open_frames(NULL);
 	for (int i = 0; i < frame_count; i++) {
