@@ -49,6 +49,7 @@ test_api() {
 	expect 0 'no findings' fuzz --runs "$(by_level 40 1000)"
 
 	expect 1 'blocked inside Atomic' run --seed 1 --bug api.blocks
+	expect 1 'stack overflow in main.recurse' run --seed 1 --bug api.recurses
 	expect 1 'or a package variable' run --seed 1 --bug api.shares
 	expect 1 'main.boot (main.go:[0-9]*): planted panic.*seen in 10 of 10 runs' \
 		fuzz scenario.yaml --runs 10 --bug api.panics --found panics

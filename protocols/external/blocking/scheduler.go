@@ -18,6 +18,7 @@ const (
 
 	wallEpoch  = 1e18     // The wall clock starts in September 2001.
 	stackMax   = 64 << 20 // Endless recursion fails sooner than with Go's limit of 1 GB.
+	processIDs = 1 << 21  // Each boot gets one of this many.
 	garbageMin = 16 << 20 // At least this many bytes are allocated between two collections.
 )
 
@@ -75,6 +76,7 @@ func newScheduler(env *ordeal.Env) *scheduler {
 	s := &scheduler{env: env, points: pointState{yields: schedule == "locks"}}
 	s.sim = runtime.SimNode{Host: s, Shuffle: schedule != "fifo"}
 	s.sim.State = env.Rand.Uint64()
+	s.sim.ProcessID = 2 + int(s.sim.State%processIDs)
 	// Nodes that seed a generator from the clock must get different seeds, so their clocks differ
 	// by less than a microsecond.
 	s.wallOffset = wallEpoch + int64(s.random()%15*64) + int64(env.ID%64)

@@ -12,6 +12,7 @@ import (
 	"log"
 	"math/rand"
 	"net"
+	"os"
 	"reflect"
 	"runtime"
 	"sync"
@@ -177,7 +178,7 @@ func useCollector(see observer) {
 	runtime.GC()
 	runtime.ReadMemStats(new(runtime.MemStats))
 	time.Sleep(time.Millisecond)
-	see(runtime.NumGoroutine(), runtime.NumCPU(), runtime.GOMAXPROCS(4))
+	see(runtime.NumGoroutine(), runtime.NumCPU(), runtime.GOMAXPROCS(4), os.Getpid())
 }
 
 // spin polls until time has passed.

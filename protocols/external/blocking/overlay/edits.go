@@ -97,9 +97,12 @@ var edits = []edit{
 	prepend("runtime/panic.go", "gopanic", "simPanicking(e)"),
 	prepend("runtime/panic.go", "preprintpanics", "simUnrecovered(p)"),
 	prepend("runtime/panic.go", "fatal", "simFatal(s)"),
+	replace("runtime/stack.go", `throw\("stack overflow"\)`, "simStackOverflow(gp); $0"),
 	prepend("os/proc.go", "Exit", "sim.SimFail(sim.SimExit(code))"),
 
 	// The operating system.
+	prepend("os/exec.go", "Getpid",
+		"if sim.SimActive() || !sim.SimStarted { return sim.SimNow().ProcessID }"),
 	prepend("os/file.go", "OpenFile",
 		`switch name { case DevNull, "/dev/stdout", "/dev/stderr": default: `+forbidFile+" }"),
 	prepend("os/file.go", "(Mkdir|Rename|Chdir|Chmod)", forbidFile),
