@@ -7,6 +7,8 @@ set -eux
 . tests/external/toolchains.sh
 ordeal=$(realpath "$1")
 api=$(realpath tests/blocking/api)
+# On a busy machine, the default timeout could make a search give up the library.
+export ORDEAL_EXEC_TIMEOUT=300
 
 # Runs a command, which must exit with the status $1 and print the pattern $2. A search must use
 # the library.

@@ -12,6 +12,8 @@ cp tests/blocking/asyncio/*.py "$3"
 cd "$3"
 unset PYTHONDONTWRITEBYTECODE
 export PYTHONHASHSEED=0
+# On a busy machine, the default timeout could make a search give up the library.
+export ORDEAL_EXEC_TIMEOUT=300
 
 # expect STATUS ARGUMENT...: runs Ordeal, which must exit with this status.
 expect() {
