@@ -16,6 +16,17 @@ import (
 // time. An immediate one would hide the bug in figure 8 of the Raft paper.
 const noOpDelay = time.Second
 
+// operation is a client's command. A solution's debug log shows it by its number in traces.
+type operation string
+
+func (o operation) String() string {
+	return fmt.Sprint("op", operationNumber(ordeal.RequestID([]byte(o))))
+}
+
+func operationNumber(requestID uint64) uint64 { return requestID >> 16 }
+
+func init() { gob.RegisterName("ordeal", operation("")) }
+
 type replica struct {
 	*node
 	applied int
@@ -42,8 +53,8 @@ func (r *replica) receive(messages reflect.Value) {
 		if field(m, "SnapshotValid", false) {
 			r.install(field(m, "SnapshotTerm", 0), field(m, "SnapshotIndex", 0), field(m, "Snapshot", []byte{}))
 		} else if field(m, "CommandValid", !field(m, "UseSnapshot", false)) {
-			// A command that is not a string is a no-op.
-			r.apply(field(m, "CommandIndex", field(m, "Index", 0)), []byte(field(m, "Command", "")))
+			command := field(m, "Command", operation("")) // Any other type is a no-op.
+			r.apply(field(m, "CommandIndex", field(m, "Index", 0)), []byte(command))
 		}
 	}
 }
@@ -63,7 +74,7 @@ func (r *replica) messageType() reflect.Type { return reflect.TypeOf(r.solution.
 
 func (r *replica) start(request ordeal.Request) {
 	r.waiting[request.ID] = 0
-	if _, term, leads := r.raft.Start(string(request.Data)); !leads {
+	if _, term, leads := r.raft.Start(operation(request.Data)); !leads {
 		delete(r.waiting, request.ID)
 		r.Redirect(request.ID, r.network.lastCaller) // Most calls are from the leader.
 	} else if _, unanswered := r.waiting[request.ID]; unanswered {

@@ -135,10 +135,10 @@ func (c *clerk) invoke(method string, arguments ...any) []reflect.Value {
 }
 
 func (c *clerk) perform(request ordeal.Request) {
-	operation := request.ID >> 16 // Its number in traces.
-	key, word := fmt.Sprint(request.Key), fmt.Sprintf("op%d=%d ", operation, request.Value)
+	number := operationNumber(request.ID)
+	key, word := fmt.Sprint(request.Key), fmt.Sprintf("op%d=%d ", number, request.Value)
 	method := "Append"
-	if operation%4 == 0 {
+	if number%4 == 0 {
 		method = "Put"
 	}
 	c.calls = 0
