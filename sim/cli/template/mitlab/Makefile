@@ -8,7 +8,7 @@ FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
 FUZZ       = "$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
-	--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS)
+	--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %)
 
 # The copy is a module of its own, even if the solution is in a GOPATH or a workspace.
 export GO111MODULE = on
@@ -28,10 +28,11 @@ run: node
 fuzz: fuzz-raft fuzz-kv
 
 fuzz-raft: node
-	$(FUZZ) --exec build/node
+	$(FUZZ) --exec build/node $(FUZZ_FLAGS)
 
+# The service gets a JUnit report of its own.
 fuzz-kv: node
-	test ! -e build/solution/has-kv || $(FUZZ) --exec 'build/node kv'
+	test ! -e build/solution/has-kv || $(FUZZ) --exec 'build/node kv' $(FUZZ_FLAGS:%.xml=%-kv.xml)
 
 clean:
 	rm -rf out build
