@@ -59,9 +59,11 @@ void lasting_sample_plan(struct sample *sample, uint64_t seed)
 
 void lasting_check_cluster(struct sample *sample)
 {
+	const struct cluster_group *group = root_group(&sample->scenario);
+
 	if (!sample->lasting)
 		return;
-	if (root_group(&sample->scenario)->nodes < 3 ||
+	if ((group->voters ? group->voters : group->nodes) < 3 ||
 	    (sample->stalls && sample->lasting->kind == FAULT_CUT))
 		sample->lasting = NULL;
 }
