@@ -56,6 +56,7 @@ test_api() {
 	expect 1 'main.boot (main.go:[0-9]*): planted panic.*seen in 10 of 10 runs' \
 		fuzz scenario.yaml --runs 10 --bug api.panics --found panics
 	expect 3 'reply-too-large.*seen in [0-9]* of 12 runs' fuzz scenario.yaml --runs 12 --bug api.floods
+	expect 0 ': holds' run --seed 1 --bug api.paces
 }
 
 rm -rf "$3"

@@ -32,7 +32,7 @@ func (n *Node) Call(to int, method string, arguments []byte, timeout time.Durati
 	if n.routes[method+replySuffix] == nil {
 		panic(fmt.Sprintf("Program.Methods does not list %q", method))
 	}
-	n.pace(len(arguments))
+	n.Pace(len(arguments))
 	id, pending := n.newID(), &call{}
 	n.calls[id] = pending
 	n.Send(to, method, arguments, id)
@@ -50,7 +50,7 @@ func (n *Node) receiveCall(message ordeal.Message) {
 	}
 	go func() {
 		reply := handler(message.From, message.Type, message.Data)
-		n.pace(len(reply))
+		n.Pace(len(reply))
 		n.Send(message.From, message.Type+replySuffix, reply, message.Fields[0])
 	}()
 }

@@ -145,7 +145,7 @@ func (n *Node) DialContext(ctx context.Context, network, address string) (net.Co
 
 func (n *Node) dial(ctx context.Context, remote Addr) (net.Conn, error) {
 	n.requireStreams()
-	n.pace(0)
+	n.Pace(0)
 	switch {
 	case !isPort(remote.Port):
 		return nil, opError("dial", remote, syscall.EINVAL)

@@ -128,9 +128,9 @@ func (n *Node) inOrder(source int, handle func()) {
 	}()
 }
 
-// pace blocks until the node may send a message of this size. One event can wake thousands of
-// senders, but Ordeal limits the effects of an event.
-func (n *Node) pace(size int) {
+// Pace blocks until the node may send a message of this size. One event can wake thousands of
+// senders, but Ordeal limits the effects of an event. Calls and streams use it, but Send does not.
+func (n *Node) Pace(size int) {
 	const bytesPerEvent, messageOverhead = 1 << 20, 1000
 	for n.sentBytes > bytesPerEvent {
 		time.Sleep(time.Millisecond)

@@ -236,7 +236,7 @@ func (s *stream) Write(data []byte) (count int, err error) {
 		s.writing = false
 		s.changed.broadcast()
 	}()
-	s.node.pace(len(data))
+	s.node.Pace(len(data))
 	writable := func() bool { return s.finished || !s.broken && s.written < s.writeLimit }
 	for rest := bytes.NewBuffer(data); rest.Len() > 0; {
 		if err := s.await(&s.writeDeadline, writable); err != nil {

@@ -149,6 +149,7 @@ func (net *network) send(to int, m *message, id uint64, deadline time.Duration, 
 			fields[i+1], _ = integer(value.Field(field))
 		}
 	}
+	net.node.Pace(data.Len())
 	net.node.Send(to, m.Name, data.Bytes(), fields...)
 }
 
