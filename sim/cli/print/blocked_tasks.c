@@ -27,8 +27,9 @@ static const json_t *select_process(const json_t *processes, bool lagging)
 		const bool leads = strcmp(json_get_text_or(process, "role", ""), "leader") == 0;
 		const json_int_t rank = lagging ? -json_get_integer(process, "applied")
 						: json_get_integer(process, "term");
+		const bool is_eligible = runs && (lagging || leads);
 
-		if (runs && (lagging || leads) && (!best || rank > best_rank)) {
+		if (is_eligible && (!best || rank > best_rank)) {
 			best = process;
 			best_rank = rank;
 		}

@@ -79,7 +79,7 @@ static enum attempt_result attempt_transfer(const struct transfer_probe *probe, 
 	const unsigned fault = faults_count(world) - 1;
 	const nanoseconds began = world->now;
 	const uint64_t voters_from = probe->group->voters.from;
-	const uint64_t accidents = tracking_losses(world) + world->counters.exits;
+	const uint64_t disturbances = tracking_losses(world) + world->counters.exits;
 
 	for (unsigned i = 0; i < TRANSFER_PATIENCES * POLLS_PER_PATIENCE; i++) {
 		if (!advance(probe))
@@ -89,7 +89,7 @@ static enum attempt_result attempt_transfer(const struct transfer_probe *probe, 
 	}
 	const struct command_run *command = commands_latest(world);
 
-	if (tracking_losses(world) + world->counters.exits != accidents ||
+	if (tracking_losses(world) + world->counters.exits != disturbances ||
 	    world->long_delays.until > began || probe->group->voters.from != voters_from ||
 	    (command && command->state <= RUN_STARTED))
 		return ATTEMPT_DISTURBED;
