@@ -710,6 +710,27 @@ static void write_line(const struct chart *chart, const struct chart_points *lin
 	}
 }
 
+/* A dense reference, such as a CDF, has markers on only some points, so that its line shows. */
+static void write_reference_markers(const struct chart *chart, size_t curve, FILE *out)
+{
+	const struct chart_points *points = &chart->curves[curve].reference;
+	const double gap_cm = points->count > 16 ? 1.2 : 0;
+	double last[2] = {INFINITY, INFINITY};
+
+	begin_curve_block(chart, out, "open", curve, "x, y: the markers of the reference");
+	for (size_t i = 0; i < points->count; i++) {
+		const double x = points->list[i].x.value, y = points->list[i].y.value;
+		const double at[2] = {chart_axis_cm(&chart->x, x), chart_axis_cm(&chart->y, y)};
+
+		if (!isfinite(at[0] + at[1]) || hypot(at[0] - last[0], at[1] - last[1]) < gap_cm)
+			continue;
+		write_xy(chart, x, y, out);
+		fputc('\n', out);
+		memcpy(last, at, sizeof(last));
+	}
+	end_block(out);
+}
+
 /* Each curve has a row above the panel. */
 static void write_outages(const struct chart *chart, const struct layout *layout, size_t curve,
 			  FILE *out)
@@ -753,6 +774,7 @@ static void write_curve(const struct chart *chart, const struct layout *layout, 
 	begin_curve_block(chart, out, "reference", curve, "x, y");
 	write_line(chart, &chart->curves[curve].reference, out);
 	end_block(out);
+	write_reference_markers(chart, curve, out);
 	write_decorations(chart, curve, false, out);
 	write_decorations(chart, curve, true, out);
 	snprintf(name, sizeof(name), "key-%02zu", curve + 1);

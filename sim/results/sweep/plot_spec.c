@@ -29,7 +29,7 @@ struct parser {
 	size_t next;
 	bool used[SWEEP_DATA_PARAMETERS_MAX];
 	char *name, *log, *statistic, *base, *ranges[2], *titles[2], *reference, *credit, *window;
-	char *layout;
+	char *layout, *columns;
 };
 
 /* ---- Words ----------------------------------------------------------------------------------- */
@@ -345,13 +345,14 @@ static bool parse_where(struct parser *parser, char *condition)
 
 static bool parse_option(struct parser *parser, char *word)
 {
-	static const char *const names[] = {"name",      "log",    "stat",   "base",
-					    "xrange",    "yrange", "xlabel", "ylabel",
-					    "reference", "credit", "window", "layout"};
+	static const char *const names[] = {"name",   "log",    "stat",   "base",      "xrange",
+					    "yrange", "xlabel", "ylabel", "reference", "credit",
+					    "window", "layout", "columns"};
 	char **const targets[] = {&parser->name,      &parser->log,       &parser->statistic,
 				  &parser->base,      &parser->ranges[0], &parser->ranges[1],
 				  &parser->titles[0], &parser->titles[1], &parser->reference,
-				  &parser->credit,    &parser->window,    &parser->layout};
+				  &parser->credit,    &parser->window,    &parser->layout,
+				  &parser->columns};
 	const size_t count = sizeof(names) / sizeof(names[0]);
 	const char *key = strsep(&word, "=");
 
@@ -704,8 +705,11 @@ static bool set_options(struct parser *parser)
 		return sweep_plot_error(parser->error, "reference does not apply to bars");
 	if (parser->credit && !parser->reference)
 		return sweep_plot_error(parser->error, "credit needs reference=FILE");
+	if (parser->columns && !parser->reference)
+		return sweep_plot_error(parser->error, "columns needs reference=FILE");
 	spec->reference = parser->reference;
 	spec->credit = parser->credit;
+	spec->columns = parser->columns;
 	if (!set_statistic(parser) || !set_scales(parser) || !set_layout(parser) ||
 	    (parser->window && !set_window(parser)))
 		return false;

@@ -64,6 +64,7 @@ struct plot_spec {
 	bool has_statistic;             /* The user chose it. */
 	struct axis_options axes[2];    /* x and y. */
 	const char *reference, *credit; /* Or NULL. */
+	const char *columns;            /* Of the reference, separated by commas; or NULL. */
 	enum reference_layout layout;
 	char name[PLOT_NAME_MAX + 1]; /* The stem of the plot's files. */
 	bool named;                   /* The user chose it. */
