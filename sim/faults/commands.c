@@ -11,8 +11,10 @@
 
 enum {
 	POLLS_PER_PATIENCE = 100,
+	/* Failures without an active fault, after which a preparation is postponed or ends. */
 	PREPARATION_ATTEMPTS = 10,
 	LAST_ATTEMPT_PATIENCES = 10, /* After the heal. Settling may take 30. */
+	/* The time after the heal in which a membership change or a preparation must finish. */
 	GIVE_UP_PATIENCES = 15,
 	SLOW_DELAY = 20000000, /* In nanoseconds, for a message and a sync. */
 	FAST_DELAY = 1000000,

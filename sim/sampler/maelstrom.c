@@ -101,6 +101,7 @@ bool sample_maelstrom(struct sample *sample, const struct scenario *frame)
 		return false;
 	scenario->strategy.mixed = false;
 	races_sample_plan(sample, frame);
+	/* A run has 2 to 5 nodes, and lasts 5 to 20 s. */
 	if (!sample_names_endpoints(sample) && !maelstrom_named_nodes(scenario))
 		SAMPLE_SET(sample, groups[0].nodes,
 			   races_replace_faults(sample) ? 3

@@ -12,6 +12,7 @@
 #define DIVERGENCE_FILE "node-divergence.jsonl"
 #define TRUNCATED_FILE  "node-truncated.txt"
 
+/* Without --trace, the recording keeps only this much of the start of a run. */
 enum { RECORDING_MAX_MIB = 16 };
 
 /* A stream that passes only whole lines on to its file. */
