@@ -41,6 +41,7 @@ void calibrate_note_outage(struct calibration *state, nanoseconds outage)
 
 void calibrate_advise_load(struct calibration *state, nanoseconds period)
 {
+	/* A sampled rate needs a capacity of SAMPLED_RATE. The proposal is capacity / HEADROOM. */
 	enum { SAMPLED_RATE = 100, HEADROOM = 4 };
 	const struct workload_setup *load = &state->scenario->workload;
 	const bool is_sampled = !tree_path_find(state->file, "workload.arrival") &&
@@ -120,6 +121,7 @@ void calibrate_check_timeout(struct calibration *state)
 
 void calibrate_check_duration(struct calibration *state)
 {
+	/* The load of a run should last for this many of the longest recovery. */
 	enum { RECOVERIES = 4 };
 	const struct scenario *scenario = state->scenario;
 	const bool has_faults = scenario->fault_count || scenario->nemesis_count;

@@ -242,6 +242,7 @@ static void try_failover(struct calibration *state)
  * server's writes may fit into the last page of a file, or into preallocated space. */
 static nanoseconds time_to_fill(struct calibration *state)
 {
+	/* The most operations before a call fails, and the number that follow it. */
 	enum { OPERATIONS_MOST = 1000, OPERATIONS_AFTER = 10 };
 	const nanoseconds after = OPERATIONS_AFTER * state->interval;
 

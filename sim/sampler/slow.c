@@ -78,6 +78,7 @@ unsigned slow_limit_outages(const struct sample *sample, unsigned weight)
 void slow_limit_events(struct sample *sample, int64_t budget, int64_t usual_most)
 {
 	enum {
+		/* The limit allows this much CPU time, and BUDGETS times the expected events. */
 		LIMIT_SECONDS = 30,
 		LIMIT_LEAST = 50000,
 		BUDGETS = 20,

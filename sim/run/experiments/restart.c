@@ -9,6 +9,7 @@
 #include "sim/run/context.h"
 #include "sim/run/experiments/repetition.h"
 
+/* A restarted node must stay ready for one protocol timeout, plus up to EXTRA_TIMEOUTS_MAX. */
 enum { RESTART_ATTEMPTS = 3, POLLS_PER_TIMEOUT = 8, EXTRA_TIMEOUTS_MAX = 8, EVENTS_MAX = 200000 };
 
 struct restart_trial {

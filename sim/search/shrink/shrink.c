@@ -148,6 +148,7 @@ static void expect_outcome(struct shrinking *at)
 /* By default a long run gets a larger budget, so that it can be repeated often enough. */
 static uint64_t work_budget(const struct shrinking *at)
 {
+	/* Slow nodes get at least SLOW_REPETITIONS runs, whatever these cost. */
 	enum { REPETITIONS = 60, GROWTH_MAX = 5, SLOW_REPETITIONS = 40, THOROUGH = 3 };
 	const uint64_t usual = (uint64_t)SHRINK_BUDGET_USUAL * TRIAL_UNIT_WORK;
 	const uint64_t given = at->options->budget, run = at->shrunk->was.work;

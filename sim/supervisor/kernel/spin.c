@@ -115,6 +115,7 @@ void spin_handle(struct task *task)
 	} else if (is_endless(task)) {
 		machine_fail(machine, "spin loop in %s can never leave it", place = describe(task));
 	} else {
+		/* The longest turn takes about 1 ms, so a warning needs over 0.2 s of waiting. */
 		/* A stalled thread may hold the lock, which is not the program's fault. */
 		if (state->yields == YIELD_DOUBLINGS_MAX && !machine->state->stall_count &&
 		    ++state->spin_turns == TURNS_BEFORE_WARNING && !machine->long_spin)

@@ -126,6 +126,7 @@ struct sampled_hit sampling_hit(const struct supervised_node *node, struct break
 	struct sampler *sampler = &samplers[node->number];
 	const bool rare = sampler->tracks_rare &&
 			  node->now - breakpoint->sampled_since >= sampler->timeout;
+	/* Soon after a node becomes ready, its sites do not count as points. */
 	struct sampled_hit hit = {.at_startup = node->now - node->ready_since <
 						STARTUP_TIMEOUTS * sampler->timeout};
 
