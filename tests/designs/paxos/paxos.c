@@ -1,5 +1,5 @@
 /*
- * Multi-Paxos with a switch for each design in ../README.md. Cell N holds the vote in slot N. A
+ * Multi-Paxos with a switch for each design of `options`. Cell N holds the vote in slot N. A
  * node sends messages to itself, and never compacts.
  */
 #include "tests/designs/declare.h"

@@ -1,5 +1,5 @@
 /*
- * Two-phase commit with a switch for each design in ../README.md. The built-in protocols' resource
+ * Two-phase commit with a switch for each design of `options`. The built-in protocols' resource
  * manager executes and locks. The log is never compacted, and no outcome is forgotten.
  */
 #include "protocols/common/work.h"
