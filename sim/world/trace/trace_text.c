@@ -227,7 +227,7 @@ static void print_opaque(FILE *out, const char *name, const uint8_t *bytes, size
 	fprintf(out, " %s=", name);
 	if (brief) {
 		omit_encoded_words(&text, (const char *)bytes, decode_text(bytes, size, size));
-		if (!print_text_start(out, text.bytes, text.size))
+		if (!text.bytes || !print_text_start(out, text.bytes, text.size))
 			fprintf(out, "(%zu byte%s)", size, plural(size));
 		free(text.bytes);
 	} else if (!print_text_start(out, bytes, size)) {
