@@ -150,7 +150,9 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 	world.name = world.shows = (char[]){""};
 	world.plots = 0;
 	world.expectation_count = 0;
-	/* The default depends on the expectations. Only a deviation from it changes the hash. */
+	/* These defaults depend on the expectations. Only a deviation changes the hash. */
+	world.workload.shuffle ^= scenario_shuffles_by_default(scenario) !=
+				  scenario_shuffles_by_default(&world);
 	world.workload.connect ^= scenario_connects_by_default(scenario) !=
 				  scenario_connects_by_default(&world);
 	world.names_bugs = false;

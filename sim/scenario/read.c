@@ -451,6 +451,8 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 				scenario->kill_on_timeout = regression_kills_on_timeout(scenario);
 			if (!tree_find(tree_find(root, "workload"), "connect"))
 				scenario->workload.connect = scenario_connects_by_default(scenario);
+			if (!tree_find(tree_find(root, "workload"), "shuffle"))
+				scenario->workload.shuffle = scenario_shuffles_by_default(scenario);
 			derive(scenario);
 			if (!tree_find(root, "expect"))
 				drop_unchecked_liveness(scenario);

@@ -185,6 +185,11 @@ static bool has_no_isolation(const struct writing *to)
 	return !to->scenario->isolation && !(protocol && protocol->isolation);
 }
 
+static bool shuffles_as_usual(const struct writing *to)
+{
+	return to->scenario->workload.shuffle == scenario_shuffles_by_default(to->scenario);
+}
+
 static bool connects_as_usual(const struct writing *to)
 {
 	return to->scenario->workload.connect == scenario_connects_by_default(to->scenario);
@@ -579,10 +584,15 @@ const struct key schema[] = {
 	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR, "0s",
 		"Earliest start time of an operation.", .needs = TIMING_NEEDS},
 	{IN_WORKLOAD, "connect", TYPE_FLAG, OF(workload.connect), ANY,
-		"(true, except in fuzzing and regression tests)",
+		"(true, except in fuzzing, in regression tests and if `expect` bounds a metric)",
 		"Clients connect during `run.warmup`. If necessary, each invokes one extra "
 		"operation to open its session and find the leader.",
 		.needs = TIMING_NEEDS | NEED(WARMUP), .is_default = connects_as_usual},
+	{IN_WORKLOAD, "shuffle", TYPE_FLAG, OF(workload.shuffle), ANY,
+		"(true if the clients differ, except in fuzzing and regression tests)",
+		"Clients take open-loop arrivals, and connect, in a random order instead of by name. "
+		"Clients can differ in their region, server, links or faults.",
+		.needs = TIMING_NEEDS, .is_default = shuffles_as_usual},
 	{IN_WORKLOAD, "script", TYPE_SCRIPT, OF(workload.script), ANY, "[]",
 		"Explicit list of operations, in time order. It replaces the random workload.",
 		.inner = IN_STEP},

@@ -16,21 +16,6 @@ static uint32_t decide(struct world *world, enum decision decision, uint32_t bou
 		bound);
 }
 
-/* Advances `*client` to an idle client of `server`, or of any for NO_PROCESS, if there is one. */
-static bool find_idle(const struct workload *w, process_id server, uint32_t *client)
-{
-	for (unsigned i = 0; i < w->setup.clients; i++) {
-		uint32_t other = (*client + i) % w->setup.clients;
-
-		if (!w->clients[other].open &&
-		    (server == NO_PROCESS || server == w->server_first + other % w->server_count)) {
-			*client = other;
-			return true;
-		}
-	}
-	return false;
-}
-
 void bursts_schedule_arrival(struct world *world)
 {
 	const struct workload *w = workload(world);
@@ -38,10 +23,10 @@ void bursts_schedule_arrival(struct world *world)
 	uint32_t client = decide(world, DECIDE_CLIENT, w->setup.clients);
 	bool joins = latest && history_at(world, latest->record)->time == world->now &&
 		     !decide(world, DECIDE_BURST, BURST_ONE_IN) &&
-		     find_idle(w, NO_PROCESS, &client);
+		     turns_find_idle(w, NO_PROCESS, &client);
 
 	assert(w->setup.bound_clients);
 	if (joins && decide(world, DECIDE_SAME_SERVER, 2))
-		find_idle(w, latest->server, &client);
+		turns_find_idle(w, latest->server, &client);
 	schedule(world, joins ? world->now : w->next_arrival, DUE_ARRIVAL, client);
 }

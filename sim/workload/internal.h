@@ -194,6 +194,7 @@ struct workload {
 	struct requests requests;
 	struct values values;
 	struct warmup *warmup; /* NULL unless clients need extra operations: see warmup.h. */
+	struct turn *turns;    /* NULL unless the clients are shuffled: see turns.c. */
 	struct pages statement_pauses; /* By number of operation; see statement_pauses.c. */
 	struct pages errors;           /* struct workload_error, by number of operation. */
 };
@@ -247,6 +248,19 @@ bool warmup_due(struct world *, unsigned most);
 bool warmup_skips_arrival(struct world *, unsigned client);
 /* Call at the end of each operation. Returns whether it was an extra one. */
 bool warmup_note_outcome(struct world *, uint32_t index, bool ok);
+
+/* ---- turns.c --------------------------------------------------------------------------------- */
+
+/* Chooses the initial order of the clients. */
+void turns_begin(struct world *);
+/* Returns the client of the arrival with the number `arrivals`. Call it once for each arrival. */
+uint32_t turns_next(struct world *);
+/* These convert between a client and its rank, which is its position in the initial order. */
+unsigned turns_client(const struct workload *, unsigned rank);
+unsigned turns_rank(const struct workload *, unsigned client);
+/* Advances `*client` by rank to an idle client that is bound to `server`, or to any idle client for
+ * NO_PROCESS. Returns false if there is none. */
+bool turns_find_idle(const struct workload *, process_id server, uint32_t *client);
 
 /* ---- bursts.c -------------------------------------------------------------------------------- */
 

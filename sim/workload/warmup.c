@@ -17,7 +17,7 @@ enum {
 };
 
 struct warmup {
-	unsigned next, end; /* The range of clients that may still need an operation. */
+	unsigned next, end; /* The ranks of the clients that may still need an operation. */
 	unsigned open;      /* Extra operations without an outcome. */
 	unsigned samples;   /* The number of latencies in `total`. */
 	nanoseconds total, usual, lowest; /* Their sum, mean and minimum. */
@@ -61,7 +61,7 @@ static int64_t expected_arrivals(struct world *world, nanoseconds time)
 	return count;
 }
 
-/* An open loop takes the clients in order, so a light one never reaches the last ones. */
+/* An open loop takes the clients by rank, so a light one never reaches the last ones. */
 static unsigned clients_in_use(struct world *world, nanoseconds heal)
 {
 	enum {
@@ -163,7 +163,7 @@ bool warmup_due(struct world *world, unsigned most)
 	if (!is_useful(world))
 		return false;
 	for (; warmup->next < warmup->end && warmup->open < limit; warmup->next++) {
-		const unsigned id = warmup->next;
+		const unsigned id = turns_client(w, warmup->next);
 
 		if (warmup->clients[id].done || w->clients[id].open)
 			continue;
@@ -213,8 +213,8 @@ bool warmup_note_outcome(struct world *world, uint32_t index, bool ok)
 	if (world->now >= world->setup->warmup || w->stopped)
 		return is_extra;
 	client->done |= is_connected;
-	if (!client->done && slot->client < warmup->next) /* It was busy at its turn. */
-		warmup->next = slot->client;
+	if (!client->done) /* It may have been busy at its turn. */
+		warmup->next = (unsigned)lesser(warmup->next, turns_rank(w, slot->client));
 	if (ok)
 		warmup->latest = world->now - history_at(world, slot->record)->time;
 	const bool grows = is_first && note_latency(warmup, slot, warmup->latest);

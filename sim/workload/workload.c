@@ -346,17 +346,8 @@ static void next_arrival(struct world *world)
 	if (unlikely(w->setup.bursts) && w->setup.arrival == ARRIVAL_POISSON)
 		bursts_schedule_arrival(world);
 	else
-		schedule(world, w->next_arrival, DUE_ARRIVAL,
-			 (uint32_t)(w->arrivals % w->setup.clients));
+		schedule(world, w->next_arrival, DUE_ARRIVAL, turns_next(world));
 	w->arrivals++;
-}
-
-/* Advances `*client` to the next client without an open operation, if there is one. */
-static never_inline bool find_free_client(const struct workload *w, uint32_t *client)
-{
-	for (unsigned i = 0; i < w->setup.clients && w->clients[*client].open; i++)
-		*client = (*client + 1) % w->setup.clients;
-	return !w->clients[*client].open;
 }
 
 bool workload_awaits_servers(struct world *world)
@@ -411,7 +402,7 @@ static bool arrive(struct world *world, uint32_t client)
 			begin_next(world, client, client, 0);
 		return w->counts.invoked > before;
 	}
-	bool begins = !unlikely(w->setup.serial_clients) || find_free_client(w, &client);
+	bool begins = !unlikely(w->setup.serial_clients) || turns_find_idle(w, NO_PROCESS, &client);
 
 	if (unlikely(w->warmup != NULL) && begins)
 		begins = !warmup_skips_arrival(world, client);
@@ -666,6 +657,7 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 	if (!setup->clients || !w->weights)
 		return;
 	conditions_begin(world);
+	turns_begin(world);
 	if (w->setup.arrival == ARRIVAL_CLOSED)
 		begin_closed(world);
 	else
@@ -691,15 +683,15 @@ void workload_stop(struct world *world)
 	workload(world)->stopped = true;
 }
 
-/* Finds a client that may begin another operation, starting at `first`, and its slot. Returns false
- * if all have an open operation, or are held. */
+/* Finds a client that may begin another operation, starting at the rank `first`, and its slot.
+ * Returns false if all have an open operation, or are held. */
 static bool idle_client(struct world *world, uint64_t first, unsigned *client, uint32_t *index)
 {
 	struct workload *w = workload(world);
 	bool closed = w->setup.arrival == ARRIVAL_CLOSED;
 
 	for (unsigned i = 0; i < w->setup.clients && !w->held; i++) {
-		*client = (unsigned)((first + i) % w->setup.clients);
+		*client = turns_client(w, (unsigned)((first + i) % w->setup.clients));
 		if (closed && slot_at(world, *client)->id)
 			continue;
 		*index = closed ? *client : take_slot(world);
@@ -773,7 +765,8 @@ bool workload_invoke(struct world *world, struct invocation invocation)
 		invocation.operation = step->part[0].operation;
 		invocation.server = step->server;
 		index = w->setup.arrival == ARRIVAL_CLOSED ? step->client : take_slot(world);
-	} else if (!idle_client(world, invocation.client, &invocation.client, &index)) {
+	} else if (!idle_client(world, turns_rank(w, invocation.client), &invocation.client,
+				&index)) {
 		return false;
 	}
 	assert(invocation.operation < OPERATIONS_MAX);

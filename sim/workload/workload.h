@@ -128,7 +128,7 @@ struct workload_setup {
 	/* After a stall of a thread, new operations wait for the open ones: see pauses.h. */
 	bool quiet_after_stall;
 	/* The scenario keys of the same names. In a run, `partitions` has its default filled in. */
-	bool connect, exact_parts;
+	bool connect, exact_parts, shuffle;
 	optional_probability local_transactions;
 	unsigned partitions;
 	unsigned warmup_clients; /* Only in a run: the first N clients connect in the warm-up. */

@@ -6,6 +6,12 @@
 
 /* Returns the default of `workload.connect`. */
 bool scenario_connects_by_default(const struct scenario *);
+/* Returns the first of the scenario's expectations that makes this default false, or NULL. */
+const struct expectation *scenario_prevents_connecting(const struct scenario *);
+/* Returns the default of `workload.shuffle`. */
+bool scenario_shuffles_by_default(const struct scenario *);
+/* Returns whether all clients have the same region, server, links and faults. */
+bool scenario_clients_are_alike(const struct scenario *);
 /* Returns the largest number of clients that may connect during the warm-up. */
 unsigned scenario_warmup_clients(const struct scenario *);
 /* Returns `workload.partitions`, or else the number of participants or shards; 0 if unknown. */

@@ -53,6 +53,7 @@ workload:
   voters_change_on_election: 50%
   voters_replace: 1h
   random_server: true
+  shuffle: true
   server: any
   clients: 12
   rate: 7/m

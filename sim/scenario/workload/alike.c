@@ -1,0 +1,59 @@
+/* Decides whether a scenario treats all clients alike, by a digest of each client's settings. */
+#include <xxhash.h>
+
+#include "sim/scenario/workload/clients.h"
+
+static uint64_t digest_of_link(const struct link_override *entry)
+{
+	const struct link_setup *link = &entry->link;
+	const uint64_t values[] = {entry->from < CLIENT_FIRST ? entry->from : CLIENT_FIRST,
+				   entry->to < CLIENT_FIRST ? entry->to : CLIENT_FIRST,
+				   link->latency.kind,
+				   (uint64_t)link->latency.a,
+				   (uint64_t)link->latency.b,
+				   (uint64_t)distribution_typical(&link->latency),
+				   (uint64_t)distribution_typical(&link->held_back),
+				   link->loss,
+				   link->duplicate,
+				   link->reorder,
+				   link->corrupt,
+				   link->bandwidth,
+				   link->buffer};
+
+	return XXH3_64bits(values, sizeof(values));
+}
+
+static void digest_targets(const struct fault *fault, unsigned number, uint64_t digests[ENDPOINTS])
+{
+	for (unsigned part = 0; part < fault->part_count; part++)
+		for (unsigned i = 0; i < fault->part[part].count; i++) {
+			const struct target_item *item = &fault->part[part].item[i];
+
+			if (item->kind == TARGET_ENDPOINT)
+				digests[item->endpoint] += XXH3_64bits_withSeed(&part, sizeof(part),
+										number);
+		}
+}
+
+bool scenario_clients_are_alike(const struct scenario *scenario)
+{
+	const uint8_t *servers = scenario->workload.placement.of_client;
+	const uint8_t *regions = &scenario->regions.of[CLIENT_FIRST];
+	uint64_t digests[ENDPOINTS] = {0}; /* Sums, so that the order of entries does not matter. */
+
+	for (unsigned i = 0; i < scenario->nemesis_count; i++)
+		if (scenario->nemeses[i].split_clients)
+			return false;
+	for (size_t i = 0; i < scenario->link_count; i++) {
+		const struct link_override *link = &scenario->links[i];
+
+		digests[link->from < CLIENT_FIRST ? link->to : link->from] += digest_of_link(link);
+	}
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		digest_targets(&scenario->faults[i], i, digests);
+	for (unsigned i = 1; i < scenario->workload.clients; i++)
+		if (digests[CLIENT_FIRST + i] != digests[CLIENT_FIRST] ||
+		    regions[i] != regions[0] || (servers && servers[i] != servers[0]))
+			return false;
+	return true;
+}
