@@ -63,6 +63,22 @@ static uint64_t slice_work_limit(const struct world *world, const struct scenari
 	return !by_cost || (by_events && by_events < by_cost) ? by_events : by_cost;
 }
 
+/* Runs until `until`, and records the costs of the warm-up if it ends by then. */
+static void run_past_warmup(struct theatre *theatre, nanoseconds until)
+{
+	const struct scenario *scenario = theatre->scenario;
+	struct world *world = theatre->world;
+
+	if (world->now < scenario->warmup && scenario->warmup <= until) {
+		safety_phase(world, scenario, scenario->warmup - 1, theatre->progress,
+			     &theatre->stall);
+		if (world->stop)
+			return;
+		theatre->result->costs_at_warmup = run_cost_counts(&world->counters);
+	}
+	safety_phase(world, scenario, until, theatre->progress, &theatre->stall);
+}
+
 /* Runs until `until`. An interrupted slice ends with the current microsecond, so that a scenario
  * can name that time as its heal. */
 static void run_slice(struct theatre *theatre, nanoseconds until)
@@ -72,15 +88,14 @@ static void run_slice(struct theatre *theatre, nanoseconds until)
 	struct world *world = theatre->world;
 
 	world_interrupt_at(world, slice_work_limit(world, scenario));
-	safety_phase(world, scenario, until, theatre->progress, &theatre->stall);
+	run_past_warmup(theatre, until);
 	if (!world_take_interrupt(world))
 		return;
 	nanoseconds end = world->now - world->now % MICROSECOND + MICROSECOND;
 
 	if (end < EARLIEST_HEAL)
 		end = EARLIEST_HEAL;
-	safety_phase(world, scenario, end < until ? end : until, theatre->progress,
-		     &theatre->stall);
+	run_past_warmup(theatre, end < until ? end : until);
 }
 
 /* Returns the end of the first slice in which the run has a queued item. */

@@ -121,6 +121,19 @@ struct probe_counts {
 	uint64_t operations, messages, node_messages;
 };
 
+/* The totals from which the costs per operation are computed. */
+struct cost_counts {
+	uint64_t messages, bytes, link_bytes, forced_writes, fsyncs;
+};
+static inline struct cost_counts run_cost_counts(const struct counters *counters)
+{
+	return (struct cost_counts){.messages = counters->sent,
+				    .bytes = counters->bytes,
+				    .link_bytes = counters->bytes + counters->record_bytes,
+				    .forced_writes = counters->writes - counters->lazy,
+				    .fsyncs = counters->syncs};
+}
+
 /* The first loss of a leader between the warm-up and the heal. It needs run_options.series. */
 struct failover {
 	enum { FAILOVER_NONE, FAILOVER_LEADER_LOST, FAILOVER_ELECTED, FAILOVER_KNOWN } stage;
@@ -151,6 +164,7 @@ struct run_result {
 	struct serializability serializability; /* where operations are transactions */
 	struct workload_counts operations;
 	struct counters counters;
+	struct cost_counts costs_at_warmup, costs_at_heal; /* Zero until the run gets there. */
 	struct blocked blocked;
 	struct final_reads final_reads;
 	struct probe_counts probes;

@@ -73,6 +73,39 @@ static void censored_operations(void)
 	shell_end();
 }
 
+/* Returns the number of lines of a file in out/latest that match `pattern`, and whose time `key` is
+ * from 1 to 2 seconds. */
+static double count_measured(const char *file, const char *pattern, const char *key)
+{
+	char command[300];
+
+	snprintf(command, sizeof(command),
+		 "grep -E '%s' out/latest/%s | grep -Ec '\"%s\":\"?1[0-9]{9}[^0-9]'", pattern, file,
+		 key);
+	EQUAL(shell(command), 0);
+	return strtod(shell_out(), NULL);
+}
+
+static void measured_costs_match_the_trace(void)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+			     "workload: {clients: 20, rate: 50/s, arrival: poisson}\n"
+			     "run: {duration: 2s, warmup: 1s}\n");
+	EQUAL(shell("$ORDEAL run s.yaml --trace --no-plots"), 0);
+	const double ok = count_measured("history.jsonl", "\"ok\"", "time");
+	const double messages = count_measured("trace.jsonl", "\"deliver\"", "departure_time");
+	const double fsyncs = count_measured("trace.jsonl", "\"sync\"", "time");
+
+	CU_ASSERT_DOUBLE_EQUAL(
+		atof(fixture_field("out/s/runs.csv", 1, "measured_messages_per_operation")),
+		messages / ok, 1e-5);
+	CU_ASSERT_DOUBLE_EQUAL(
+		atof(fixture_field("out/s/runs.csv", 1, "measured_fsyncs_per_operation")),
+		fsyncs / ok, 1e-5);
+	shell_end();
+}
+
 static void final_reads(void)
 {
 	fixture_begin();
@@ -172,5 +205,6 @@ CU_TestInfo result_values_tests[] = {
 	{"every checker that was not exercised has a reason", skip_reasons},
 	{"the check budget is validated, and is part of the reproduce command", check_budget},
 	{"--for does not wait for a long run", time_limit},
+	{"costs of the measured interval match the trace", measured_costs_match_the_trace},
 	CU_TEST_INFO_NULL,
 };

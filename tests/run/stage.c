@@ -27,7 +27,7 @@ static const char workload[] =
 void parse(const char *cluster, const char *more)
 {
 	struct complaints complaints = {0};
-	char text[2000];
+	char text[8000];
 
 	if (scenario)
 		scenario_free(scenario);

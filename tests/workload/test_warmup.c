@@ -148,6 +148,10 @@ static void sweeps_and_runs_warn(void)
 			     "workload: {" OPEN WRITES "}\nrun: {duration: 1s}\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
 	CONTAINS(shell_out(), "first operations");
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots --set run.warmup=500ms "
+		    "--set expect.availability.min=90%"),
+	      0);
+	CONTAINS(shell_out(), "`availability:");
 	EQUAL(shell("$ORDEAL sweep s.yaml --vary disk.sync=1ms,2ms --jobs 1 --dir s "
 		    "--plot 'latency_p50 vs sync name=p' 2>&1"),
 	      0);

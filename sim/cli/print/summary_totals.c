@@ -12,6 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/results/io/digest.h"
 #include "sim/results/plots/plots.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/world/path/path.h"
 
 /* Says whether the runs reached the point that --until names. */
@@ -456,9 +457,25 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown:" : "slowest 1%:");
 }
 
+static void warn_of_first_operations(FILE *out, const struct scenario *scenario, double percentage)
+{
+	const struct expectation *cause = scenario_prevents_connecting(scenario);
+	char text[EXPECTATION_TEXT_MAX];
+
+	if (cause && !scenario->workload.connect)
+		print_row(out, "warning:",
+			  "clients' first operations (%.0f%% of all) raise the latency. With the "
+			  "expectation `%s`, clients connect during the warm-up only if you set "
+			  "workload.connect: true.",
+			  percentage, expectation_text(cause, text));
+	else
+		print_row(out, "warning:", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
+}
+
 /* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
-static void print_metrics(FILE *out, const struct campaign_options *options,
-			  const struct campaign *campaign, bool verbose)
+static void print_metrics(FILE *out, const struct scenario *scenario,
+			  const struct campaign_options *options, const struct campaign *campaign,
+			  bool verbose)
 {
 	const struct metrics *first = &campaign->sample.metrics;
 	const struct tally *tally = options->tally;
@@ -494,8 +511,7 @@ static void print_metrics(FILE *out, const struct campaign_options *options,
 	if (first->retried >= METRICS_RETRIES_FREQUENT)
 		print_row(out, "warning:", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
 	if (first->first_operations > 0)
-		print_row(out, "warning:", METRICS_FIRST_OPERATIONS_WARNING(" "),
-			  ceil(100 * first->first_operations));
+		warn_of_first_operations(out, scenario, ceil(100 * first->first_operations));
 	print_messages(out, medians ? tally : NULL, first, scope);
 	print_stable_latencies(out, medians ? tally : NULL, first, scope);
 	print_classes(out, medians ? tally : NULL, first, DIMENSION_REGION);
@@ -522,9 +538,9 @@ static void print_operations(FILE *out, const struct campaign *campaign)
 	if (campaign->runs == 1 && sample->max >= 0)
 		print_row(out, "max latency:", "%s",
 			  latency_text(sample->max, sample->deadline, slowest));
-	if (campaign->runs == 1 && isfinite(sample->messages_per_operation))
+	if (campaign->runs == 1 && isfinite(sample->measured_messages))
 		print_row(out, "cost:", "%.1f messages and %.1f forced writes per operation",
-			  sample->messages_per_operation, sample->forced_writes_per_operation);
+			  sample->measured_messages, sample->measured_forced_writes);
 }
 
 /* Prints the facts that only some protocols and runs have. */
@@ -692,7 +708,7 @@ void print_totals(FILE *out, const struct scenario *scenario,
 		return;
 	/* A violation usually ends its run, so the metrics would describe only a part of it. */
 	if (verbose || !campaign->violated)
-		print_metrics(out, options, campaign, verbose);
+		print_metrics(out, scenario, options, campaign, verbose);
 	if (verbose)
 		print_operations(out, campaign);
 	print_incidents(out, campaign);

@@ -160,7 +160,8 @@ static void measure_blocked(const struct blocked *blocked, struct metrics *metri
 	metrics->blocked_longest = blocked->decided ? blocked->longest : -1;
 }
 
-static void count_completions(const struct measured *measured, struct metrics *metrics)
+/* Returns the number of successes that completed in the measured interval. */
+static uint64_t count_completions(const struct measured *measured, struct metrics *metrics)
 {
 	uint64_t completed = 0;
 
@@ -175,6 +176,30 @@ static void count_completions(const struct measured *measured, struct metrics *m
 	}
 	metrics->completion_rate = (double)second *
 				   ratio(completed, (uint64_t)(measured->until - measured->from));
+	return completed;
+}
+
+static void measure_costs(const struct measured *measured, uint64_t completed,
+			  struct metrics *metrics)
+{
+	const struct run_result *result = measured->result;
+	const struct cost_counts all = run_cost_counts(&result->counters);
+	const struct cost_counts from = result->costs_at_warmup;
+	const struct cost_counts until = result->healed ? result->costs_at_heal : all;
+	const size_t ok = successes(measured->calls, measured->count);
+
+	metrics->messages_per_operation = ratio(all.messages, ok);
+	metrics->bytes_per_operation = ratio(all.bytes, ok);
+	metrics->link_bytes_per_operation = ratio(all.link_bytes, ok);
+	metrics->forced_writes_per_operation = ratio(all.forced_writes, ok);
+	metrics->events_per_operation = ratio(result->events - result->final_reads.events, ok);
+	if (measured->from == measured->until) /* The run ended in its warm-up. */
+		completed = 0;
+	metrics->measured_messages = ratio(until.messages - from.messages, completed);
+	metrics->measured_bytes = ratio(until.bytes - from.bytes, completed);
+	metrics->measured_link_bytes = ratio(until.link_bytes - from.link_bytes, completed);
+	metrics->measured_forced_writes = ratio(until.forced_writes - from.forced_writes, completed);
+	metrics->measured_fsyncs = ratio(until.fsyncs - from.fsyncs, completed);
 }
 
 /* A stage that was not reached is censored at the end of the measured interval. */
@@ -216,7 +241,6 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 		      const struct run_result *result, struct metrics *metrics)
 {
 	struct measured measured;
-	size_t ok;
 
 	measured_init(&measured, world, scenario, result);
 	*metrics = (struct metrics){.deadline = scenario->workload.timeout,
@@ -231,7 +255,7 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 	fill_buckets(&measured, metrics);
 	figures_of_calls(&measured, metrics);
 	measure_classes(&measured, metrics);
-	count_completions(&measured, metrics);
+	measure_costs(&measured, count_completions(&measured, metrics), metrics);
 	measure_failover(&measured, metrics);
 	protocol_metrics_collect(world, &metrics->protocol);
 	longest_silence(&measured, metrics);
@@ -244,16 +268,8 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 	storage_metrics_of_reads(world, scenario, result, metrics);
 	storage_metrics_of_partitions(world, scenario, measured.calls + measured.first,
 				      measured.end - measured.first, metrics);
-	ok = successes(measured.calls, measured.count);
-	metrics->messages_per_operation = ratio(result->counters.sent, ok);
-	metrics->bytes_per_operation = ratio(result->counters.bytes, ok);
-	metrics->link_bytes_per_operation = ratio(
-		result->counters.bytes + result->counters.record_bytes, ok);
-	metrics->forced_writes_per_operation = ratio(
-		result->counters.writes - result->counters.lazy, ok);
 	measure_blocked(&result->blocked, metrics);
 	measure_maelstrom(world, result, metrics);
-	metrics->events_per_operation = ratio(result->events - result->final_reads.events, ok);
 	free(measured.calls);
 	free(measured.faulty);
 }

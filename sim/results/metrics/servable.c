@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/run/series.h"
 #include "sim/world/world.h"
@@ -62,27 +63,38 @@ static struct normal_service normal_service_of(const struct measured *measured,
 	return normal;
 }
 
-/* Returns the clients that had an overdue operation in each bucket. The set is empty if a success
- * arrived in the bucket, or was invoked in it and took at most one bucket width. */
+/* Returns the length of the steps in which service is examined. Unlike the width of a bucket, it
+ * does not depend on the time around the measured interval, unless the warm-up is extremely long. */
+static nanoseconds step_length(const struct measured *measured)
+{
+	enum { WARMUP_RATIO_MAX = 100 };
+
+	return series_bucket_width(
+		greater(measured->until - measured->from, measured->from / WARMUP_RATIO_MAX));
+}
+
+/* Returns the clients that had an overdue operation in each step. The set is empty if a success
+ * arrived in the step, or was invoked in it and took at most one step. */
 static uint64_t *unserved_clients(const struct measured *measured, const struct metrics *metrics,
 				  size_t words)
 {
-	unsigned count = metrics->bucket_count;
+	const nanoseconds step = step_length(measured);
+	unsigned count = (unsigned)(measured->until / step) + 1;
 	uint64_t *unserved = memory_checked(calloc(count, words * sizeof(*unserved)));
 	bool *lit = memory_checked(calloc(count, sizeof(*lit)));
 	struct normal_service normal = normal_service_of(measured, metrics->deadline);
 
 	for (size_t i = 0; i < measured->count; i++) {
 		const struct timed_call *call = &measured->calls[i];
-		nanoseconds first = call->invoked / metrics->width;
-		nanoseconds last = call->ended / metrics->width;
+		nanoseconds first = call->invoked / step;
+		nanoseconds last = call->ended / step;
 		nanoseconds due = call->invoked + (call->success ? normal.latency : 0);
 		bool overdue = due <= call->ended && !is_normal(&normal, call, metrics->deadline);
 
-		for (nanoseconds b = due / metrics->width; overdue && b <= last && b < count; b++)
+		for (nanoseconds b = due / step; overdue && b <= last && b < count; b++)
 			unserved[(size_t)b * words + call->client / 64] |= (uint64_t)1
 									   << call->client % 64;
-		if (call->success && first < count && call->ended - call->invoked <= metrics->width)
+		if (call->success && first < count && call->ended - call->invoked <= step)
 			lit[first] = true;
 		if (call->success && last < count)
 			lit[last] = true;
@@ -102,7 +114,7 @@ struct sweep {
 	uint64_t unlinked[PROCESSES_MAX]; /* See struct series_record. */
 	/* The clients that have links to and from each process. NULL before its first record. */
 	const struct client_set *reach[PROCESSES_MAX];
-	const uint64_t *unserved; /* A set of `words` words for each bucket. */
+	const uint64_t *unserved; /* A set of `words` words for each step. */
 	size_t words;
 };
 
@@ -160,30 +172,41 @@ static struct client_set servable(const struct measured *measured, const struct 
 	return all;
 }
 
+static void add_avoidable(struct metrics *metrics, nanoseconds from, nanoseconds to)
+{
+	const nanoseconds width = metrics->width;
+
+	for (nanoseconds b = from / width; b * width < to; b++) {
+		const nanoseconds shared = overlap(from, to, b * width, (b + 1) * width);
+
+		assert(b < metrics->bucket_count);
+		metrics->buckets[b].avoidable += shared;
+		metrics->avoidable += shared;
+	}
+}
+
 /* Nothing changed from `from` to `to`; what follows the end of arrivals does not count. */
 static void sweep_over(const struct measured *measured, const struct sweep *sweep, nanoseconds from,
 		       nanoseconds to, struct metrics *metrics)
 {
+	const nanoseconds step = step_length(measured);
 	struct client_set clients = {{0}};
 	bool known = false; /* Most intervals have no unserved client, and need no `clients`. */
 
 	to = to < measured->until ? to : measured->until;
 	if (!sweep->leads && metrics->leaderless >= 0)
 		metrics->leaderless += overlap(from, to, measured->from, measured->until);
-	for (nanoseconds b = from / metrics->width;
-	     b < metrics->bucket_count && b * metrics->width < to; b++) {
-		nanoseconds start = b * metrics->width;
-		nanoseconds shared = overlap(from, to, start, start + metrics->width);
+	for (nanoseconds b = from / step;
+	     b * step < to; b++) {
+		nanoseconds start = b * step;
 		const uint64_t *unserved = &sweep->unserved[(size_t)b * sweep->words];
 
 		if (!known && share_a_client(unserved, unserved, sweep->words)) {
 			clients = servable(measured, sweep);
 			known = true;
 		}
-		if (!share_a_client(clients.set, unserved, sweep->words))
-			continue;
-		metrics->buckets[b].avoidable += shared;
-		metrics->avoidable += shared;
+		if (share_a_client(clients.set, unserved, sweep->words))
+			add_avoidable(metrics, greater(from, start), lesser(to, start + step));
 	}
 }
 

@@ -46,17 +46,17 @@ METRIC(AVOIDABLE, "avoidable_unavailability", avoidable, TIME,
 /* Totals of the whole run, per success. Events include timers, disk completions and messages of a
  * node to itself. */
 METRIC(MESSAGES, "messages_per_operation", messages_per_operation, RATIO,
-       NUMBER, "messages per operation", NULL, .held = true, .alias = "messages_per_commit")
+       NUMBER, "messages per operation, whole run", NULL, .held = true, .alias = "messages_per_commit")
 METRIC(BYTES, "bytes_per_operation", bytes_per_operation, RATIO,
-       NUMBER, "bytes per operation", NULL, .held = true, .alias = "bytes_per_commit")
+       NUMBER, "bytes per operation, whole run", NULL, .held = true, .alias = "bytes_per_commit")
 METRIC(EVENTS, "events_per_operation", events_per_operation, RATIO,
-       NUMBER, "events per operation", NULL, .held = true)
+       NUMBER, "events per operation, whole run", NULL, .held = true)
 /* Elections that a node won. */
 METRIC(ELECTIONS, "elections", elections, COUNT,
        NUMBER, "elections", NULL, .held = true, .alias = "leader_changes")
 /* Writes that a message waited for. */
 METRIC(FORCED, "forced_writes_per_operation", forced_writes_per_operation, RATIO,
-       NUMBER, "forced writes per operation", NULL, .held = true)
+       NUMBER, "forced writes per operation, whole run", NULL, .held = true)
 /* The time for which running members waited for the outcome of a transaction after their vote: the
  * total and the longest. Absent if no member voted; the longest also if no wait ended. */
 METRIC(BLOCKED, "in_doubt", blocked, TIME,
@@ -128,7 +128,7 @@ METRIC(STABLE_MAX, "stable_latency_max", stable_max, TIME,
        DURATION, "maximum stable latency", NULL, .held = false)
 /* All bytes that the links are charged for, per success. BYTES omits attached log records. */
 METRIC(LINK_BYTES, "link_bytes_per_operation", link_bytes_per_operation, RATIO,
-       NUMBER, "link bytes per operation", NULL, .held = true)
+       NUMBER, "link bytes per operation, whole run", NULL, .held = true)
 /* From here on, the columns follow those of regions and operation types. */
 METRIC(P999, "latency_p999", p999, TIME,
        DURATION, "p99.9 latency", "deadline_ns", .over_time = true)
@@ -197,6 +197,17 @@ METRIC(TAIL_FSYNCS, "tail_fsyncs", tail_fsyncs, RATIO,
        NUMBER, "fsyncs on the path, slowest 1%", NULL, .held = false)
 METRIC(PATH_APPROXIMATE, "path_approximate", path_approximate, COUNT,
        FRACTION, "approximate breakdowns", NULL, .held = false)
+/* Totals of the measured interval, per success that completed in it. */
+METRIC(MEASURED_MESSAGES, "measured_messages_per_operation", measured_messages, RATIO,
+       NUMBER, "messages per operation", NULL, .held = false)
+METRIC(MEASURED_BYTES, "measured_bytes_per_operation", measured_bytes, RATIO,
+       NUMBER, "bytes per operation", NULL, .held = false)
+METRIC(MEASURED_LINK_BYTES, "measured_link_bytes_per_operation", measured_link_bytes, RATIO,
+       NUMBER, "link bytes per operation", NULL, .held = false)
+METRIC(MEASURED_FORCED, "measured_forced_writes_per_operation", measured_forced_writes, RATIO,
+       NUMBER, "forced writes per operation", NULL, .held = false)
+METRIC(MEASURED_FSYNCS, "measured_fsyncs_per_operation", measured_fsyncs, RATIO,
+       NUMBER, "fsyncs per operation", NULL, .held = false)
 /* clang-format on */
 
 #undef METRIC

@@ -101,6 +101,7 @@ bool run_heal_faults(struct theatre *theatre)
 	struct world *world = theatre->world;
 
 	assert(!theatre->stepped);
+	theatre->result->costs_at_heal = run_cost_counts(&world->counters);
 	faults_heal(world);
 	theatre->result->healed = world->now;
 	theatre->result->unserved = world->client_count && !workload_counts(world)->ok;
