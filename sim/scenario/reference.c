@@ -145,6 +145,8 @@ void scenario_faults(FILE *out, enum text_format format)
 
 		text_add(&description, "%s%s", kind->help,
 			 kind->lasts ? "" : " Instantaneous: takes no `for`.");
+		if (kind->opt_in)
+			text_add(&description, " Not in a nemesis's default `choose`.");
 		write_parameters(kind, code_mark(&table), &parameters);
 		text_table_row(&table, (const char *[]){kind->name, description.bytes,
 							targets[kind->shape], parameters.bytes});

@@ -1,6 +1,7 @@
 /* Compares lists and numbers that are written by hand with the code that they describe. */
 #include "sim/faults/faults.h"
 #include "tests/bench/speed_limits.h"
+#include "tests/cli/shell.h"
 #include "tests/run/stage.h"
 #include "tests/tests.h"
 #include "tests/tree/markdown.h"
@@ -36,11 +37,12 @@ static void expect_listed(const char *passage, const char *name, bool expected)
 
 static void opt_in_faults_are_listed(void)
 {
-	char *list = read_passage("sim/docs/nemesis.md", "Without `choose`", ".\n");
-
+	shell_begin();
+	EQUAL(shell("$ORDEAL list faults --markdown | grep 'Not in a nemesis' | cut -d '|' -f 2"),
+	      0);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
-		expect_listed(list, fault_name(kind), fault_kinds[kind].opt_in);
-	free(list);
+		expect_listed(shell_out(), fault_name(kind), fault_kinds[kind].opt_in);
+	shell_end();
 }
 
 static void liveness_checkers_are_listed(void)
@@ -167,7 +169,7 @@ static void benchmark_limits_have_a_margin(void)
 }
 
 CU_TestInfo manual_facts_tests[] = {
-	{"the manual lists the faults that a nemesis must name", opt_in_faults_are_listed},
+	{"`list faults` marks the faults that a nemesis must name", opt_in_faults_are_listed},
 	{"the manual lists the checkers of `live`", liveness_checkers_are_listed},
 	{"the manual lists every condition of a pass", conditions_are_listed},
 	{"the manual and the help list the checks that an overload skips",
