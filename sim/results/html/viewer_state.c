@@ -9,6 +9,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/ordeal.h"
 
+/* A window starts with the last LOG_ENTRIES_KEPT entries of each node's log. */
 enum { LOG_ENTRIES_KEPT = 256, MEMBERS_MAX = 256 };
 
 struct members {

@@ -6,6 +6,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
+/* For a result that is not linearizable: the other results to test, and the valid ones to print. */
 enum { OUTCOMES_TRIED = 24, OUTCOMES_SHOWN = 4 };
 
 /* The operations on one key, up to the response that made them illegal. */

@@ -13,6 +13,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
+/* The short report has the last BRIEF_PRINTED_LINES lines that a marked step printed. */
 enum { SUBJECTS_SHOWN = 4, BRIEF_PRINTED_LINES = 3 };
 
 /* No step becomes decisive after the violation and the decisive steps have this many words. A whole

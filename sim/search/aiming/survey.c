@@ -121,6 +121,7 @@ static bool plan_run(struct aiming *aiming, uint64_t run, enum survey_phase phas
 static void take_turn(struct aiming *aiming, uint64_t run)
 {
 	enum turn { USUAL, BOOT, LATER, CHEAPER };
+	/* Up to six in seven runs are aimed. */
 	static const enum turn turns[] = {USUAL, CHEAPER, BOOT, LATER, BOOT, CHEAPER, BOOT};
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
 	const uint64_t nth = run / aiming->frame_count, period = sizeof(turns) / sizeof(*turns);

@@ -10,6 +10,7 @@
 #include "sim/search/shrink/trial.h"
 #include "sim/search/workers/child.h"
 
+/* The most examples that a shard minimizes for one ID, including the first. */
 enum { PER_ID_MAX = 4, PER_ID_SLOW_MAX = 3 };
 
 bool examples_apply_to(const struct found *finding)
