@@ -191,12 +191,7 @@ static void expect(const struct row *row, const char *metric, long actual, long 
 
 static long network_us(const struct row *row)
 {
-	return (evaluate(row, DELAYS) + (row->executes ? 4 : 2)) * DELAY_US;
-}
-
-static long messages_of(const struct row *row)
-{
-	return evaluate(row, MESSAGES) + 2 + (row->executes ? 2 * row->nodes - 2 : 0);
+	return evaluate(row, DELAYS) * DELAY_US;
 }
 
 static void check_one_client(const struct row *row)
@@ -204,7 +199,7 @@ static void check_one_client(const struct row *row)
 	const struct load load = {.clients = 1, .operations = 10, .interval_us = 103700};
 	const struct costs costs = measure(row, load);
 	long latency = network_us(row) + evaluate(row, FSYNCS) * FSYNC_US;
-	long messages = messages_of(row) * load.operations;
+	long messages = evaluate(row, MESSAGES) * load.operations;
 	long writes = evaluate(row, WRITES) * load.operations;
 
 	expect(row, "the lowest latency", costs.fastest_us, latency, latency);
@@ -229,7 +224,7 @@ static void check_many_clients(const struct row *row)
 
 	expect(row, "the highest latency", costs.slowest_us, idle_us + 1, idle_us + fsyncs_us);
 	expect(row, "the number of messages", costs.messages, 2 * operations,
-	       messages_of(row) * operations);
+	       evaluate(row, MESSAGES) * operations);
 	/* A node may take one snapshot, which consists of four writes. */
 	expect(row, "the number of forced writes", costs.writes, writes, writes + 4L * row->nodes);
 }

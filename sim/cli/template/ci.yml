@@ -17,6 +17,7 @@ permissions:
 # Runs of one branch take turns, so that each one restores the findings of the previous one.
 concurrency:
   group: @NAME@:${{ github.ref }}
+  # actionlint 1.7.12 wrongly rejects this key.
   queue: max # Otherwise a new run cancels the one that is waiting.
 defaults: {run: {shell: bash}}
 jobs:
