@@ -1,4 +1,5 @@
 /* Decides whether a scenario treats all clients alike, by a digest of each client's settings. */
+#define XXH_INLINE_ALL
 #include <xxhash.h>
 
 #include "sim/scenario/workload/clients.h"
