@@ -35,6 +35,9 @@ void path_enable(struct world *world)
 	assert(!world->outside->paths);
 	memset(graph->operations, 0, graph->operation_end * sizeof(*graph->operations));
 	memset(graph->disks, 0, sizeof(graph->disks));
+	for (unsigned node = 0; node < PROCESSES_MAX; node++)
+		graph->references[node][false].latency = graph->references[node][true].latency =
+			INT64_MAX;
 	graph->oldest = graph->operation_end = graph->result_count = 0;
 	graph->base = graph->next = graph->limit = 1;
 	graph->current_event = graph->detail_event = graph->unlock_event = UINT64_MAX;

@@ -16,6 +16,15 @@ enum path_link {
 	LINK_SYNC      /* The start of a sync. `cause` is its last write, and `other` its first. */
 };
 
+/* The event in which a step ends. A delivery adds its message_sort() to STAGE_MESSAGE. */
+enum path_stage {
+	STAGE_NONE,
+	STAGE_FSYNC,
+	STAGE_TIMER,
+	STAGE_MESSAGE,
+	STAGES = STAGE_MESSAGE + MESSAGE_TYPES_MAX + MESSAGE_CALL + 1
+};
+
 /* The interval from the end of `cause` to `end`. Work that a handler has charged ends in the
  * future, so a step can end later than one that it causes. */
 struct path_step {
@@ -25,8 +34,10 @@ struct path_step {
 	uint32_t owner;    /* The operation whose request leads here without a timer, or 0. */
 	uint32_t searched; /* The last operation that walk.c has looked for behind this step. */
 	endpoint_t endpoint;
-	uint8_t part; /* enum path_part */
-	uint8_t link; /* enum path_link */
+	uint8_t part;       /* enum path_part */
+	uint8_t link;       /* enum path_link */
+	uint8_t stage;      /* enum path_stage */
+	uint16_t responses; /* If it has a stage: the graph's `responses` at its creation. */
 };
 
 struct path_operation {
@@ -35,6 +46,14 @@ struct path_operation {
 	/* The latest of its anchors: the deliveries to another node and the writes that it owns. */
 	path_step_id anchor;
 	uint64_t txn; /* Its latest transaction, if the protocol reports one. */
+	bool is_read;
+};
+
+/* The fastest operation so far whose request caused its whole path. */
+struct path_reference {
+	nanoseconds latency;  /* From its successful request. INT64_MAX if there is none yet. */
+	size_t length;        /* Of its chain. */
+	int64_t work[STAGES]; /* The number of steps of each stage, but the duration of timers. */
 };
 
 struct path_disk {
@@ -67,6 +86,8 @@ struct path_graph {
 	struct path_detail detail; /* Of the response in event `detail_event`. */
 	uint64_t detail_event;
 	uint64_t unlock_event; /* The latest event that released a lock. */
+	uint16_t responses;    /* Sent so far, to clients or to an upper layer. It wraps around. */
+	struct path_reference references[PROCESSES_MAX][2]; /* By responding node and `is_read`. */
 	struct path_disk disks[PROCESSES_MAX];
 	struct region regions[PATH_REGIONS];
 };
@@ -100,7 +121,30 @@ void path_make_room(struct path_graph *graph);
 path_step_id path_own_write(const struct path_graph *graph, const struct path_operation *operation,
 			    const struct path_step *sync);
 
+/* A path under construction. */
+struct path_chain {
+	path_step_id *steps; /* From the response backwards. */
+	size_t length;
+	/* The operation waited for steps[join], and caused only the steps at higher positions.
+	 * 0 if it has not joined another chain. */
+	size_t join;
+	enum path_part wait; /* The part of that wait. */
+};
+
+/* Makes a chain without a join the new reference. */
+void path_set_reference(const struct path_graph *graph, const struct path_chain *chain,
+			nanoseconds latency, struct path_reference *reference);
+
+/* Removes the rounds that served earlier requests from a chain with a join. */
+void path_skip_earlier_rounds(const struct path_graph *graph, struct path_chain *chain,
+			      const struct path_reference *reference);
+
+/* The same for a chain without a join that is much longer than its reference. A write that shares
+ * a sync with an earlier request's round appears to cause all later rounds. */
+void path_skip_rounds_after_sync(const struct path_graph *graph, struct path_chain *chain,
+				 const struct path_reference *reference);
+
 /* Fills in `detail` for the open operation whose response arrives in step `current`. */
-void path_follow(struct path_graph *graph, request_id id);
+void path_follow(struct path_graph *graph, request_id id, endpoint_t responder);
 
 #endif

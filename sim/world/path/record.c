@@ -62,6 +62,19 @@ static void spend_cpu(struct path_graph *graph, path_step_id *last, endpoint_t n
 	spend(graph, last, PATH_CPU, node, end);
 }
 
+static inline void set_stage(const struct path_graph *graph, struct path_step *step, unsigned stage)
+{
+	step->stage = (uint8_t)stage;
+	step->responses = graph->responses;
+}
+
+/* Marks a step as a whole fsync. */
+static inline void count_fsync(const struct path_graph *graph, struct path_step *step)
+{
+	step->link = LINK_COUNTED;
+	set_stage(graph, step, STAGE_FSYNC);
+}
+
 static void begin_event(struct world *world, path_step_id cause)
 {
 	world->outside->paths->current = cause;
@@ -131,7 +144,7 @@ never_inline void path_message_released(struct world *world, const struct proces
 		return;
 	}
 	spend(graph, &mark->step, PATH_DISK_WAIT, node->id, disk->start);
-	extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end)->link = LINK_COUNTED;
+	count_fsync(graph, extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end));
 }
 
 /* Each attempt of a client starts a new chain. A request for a session has no owner. */
@@ -139,11 +152,15 @@ static void begin_attempt(struct world *world, const struct env_message *message
 			  struct path_mark *mark)
 {
 	struct path_graph *graph = world->outside->paths;
-	uint64_t number = request_number(((const struct request_body *)message->body)->id);
+	const struct request_body *request = (const struct request_body *)message->body;
+	const uint64_t number = request_number(request->id);
+	struct path_operation *operation = path_operation_of(graph, number);
 
+	if (operation)
+		operation->is_read = request->kind == REQUEST_READ;
 	mark->step = 0;
 	extend(graph, &mark->step, PATH_CLIENT, message->from, world->now)->owner =
-		path_operation_of(graph, number) ? (uint32_t)number : 0;
+		operation ? (uint32_t)number : 0;
 }
 
 /* An operation does not wait in a node that has redirected it. */
@@ -174,6 +191,8 @@ never_inline void path_message_sent(struct world *world, const struct env_messag
 		      world->now);
 	if (message->kind == MESSAGE_REDIRECT)
 		drop_anchor(graph, message);
+	if (message->kind == MESSAGE_ANSWER || message->kind == MESSAGE_APPLIED)
+		graph->responses++;
 	mark->part = is_local ? PATH_NODE_WAIT : PATH_NETWORK;
 }
 
@@ -239,11 +258,13 @@ never_inline void path_message_delivered(struct world *world, const struct env_m
 
 	begin_event(world, reach_receiver(world, message)->step);
 	if (message->to < CLIENT_FIRST) {
+		set_stage(graph, path_step_at(graph, graph->current),
+			  STAGE_MESSAGE + message_sort(message));
 		if (changes_node(message))
 			add_anchor(graph);
 	} else if (message->kind == MESSAGE_ANSWER &&
 		   path_operation_of(graph, request_number(answer->id))) {
-		path_follow(graph, answer->id);
+		path_follow(graph, answer->id, message->from);
 		graph->detail_event = world->events;
 	}
 }
@@ -263,8 +284,11 @@ never_inline void path_timer_fired(struct world *world, const struct timer *time
 
 	begin_event(world, mark_of(world, timer)->step);
 	due = lesser(greater(due, step_end(graph, graph->current)), world->now);
+	struct path_step *step = extend(graph, &graph->current, PATH_TIMER, node->id, due);
+
+	set_stage(graph, step, STAGE_TIMER);
 	/* A request that rearms a periodic timer does not own all later heartbeats. */
-	extend(graph, &graph->current, PATH_TIMER, node->id, due)->owner = 0;
+	step->owner = 0;
 	spend(graph, &graph->current,
 	      node->blocked_until == world->now ? PATH_DISK_WAIT : PATH_NODE_WAIT, node->id,
 	      world->now);
@@ -344,8 +368,8 @@ never_inline void path_sync_blocks(struct world *world, const struct process *no
 	struct path_disk *disk = &graph->disks[node->id];
 
 	disk->end = node->blocked_until;
-	extend(graph, current_step(world, node->id), PATH_FSYNC, node->id, disk->end)->link =
-		LINK_COUNTED;
+	count_fsync(graph,
+		    extend(graph, current_step(world, node->id), PATH_FSYNC, node->id, disk->end));
 	disk->sync = graph->current;
 	for (ref_t ref = node->released_first; ref; ref = message_at(world, ref)->next)
 		path_message_released(world, node, message_at(world, ref));
@@ -358,7 +382,8 @@ never_inline void path_sync_ended(struct world *world, const struct process *nod
 
 	disk->end = world->now;
 	begin_event(world, disk->sync);
-	/* A blocking fsync was counted when it started. */
-	extend(graph, &graph->current, PATH_FSYNC, node->id, world->now)->link =
-		node->disk.syncing ? LINK_COUNTED : LINK_PLAIN;
+	struct path_step *step = extend(graph, &graph->current, PATH_FSYNC, node->id, world->now);
+
+	if (node->disk.syncing) /* A blocking fsync was counted when it started. */
+		count_fsync(graph, step);
 }

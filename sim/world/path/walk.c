@@ -12,16 +12,16 @@ struct walk {
 	struct path_graph *graph;
 	const struct path_operation *operation;
 	uint32_t number;
-	path_step_id first;  /* The operation's first step that is still stored. */
-	unsigned budget;     /* The rest of SEARCH_STEPS_MAX. */
-	path_step_id *chain; /* From the response backwards. */
-	size_t length;
+	path_step_id first; /* The operation's first step that is still stored. */
+	unsigned budget;    /* The rest of SEARCH_STEPS_MAX. */
+	struct path_chain chain;
 	nanoseconds time; /* All later time has been attributed. */
 };
 
 static void chain_append(struct walk *walk, path_step_id id)
 {
-	*(path_step_id *)path_element(walk->graph, PATH_CHAIN, walk->length++, sizeof(id)) = id;
+	*(path_step_id *)path_element(walk->graph, PATH_CHAIN, walk->chain.length++,
+				      sizeof(id)) = id;
 }
 
 path_step_id path_own_write(const struct path_graph *graph, const struct path_operation *operation,
@@ -76,8 +76,9 @@ static bool follow_causes(struct walk *walk, path_step_id id)
  * chain then reaches a request of the operation. Otherwise the chain is invalid. */
 static bool try_other_writes(struct walk *walk)
 {
-	for (; walk->length && walk->budget; walk->budget--) {
-		struct path_step *step = path_step_at(walk->graph, walk->chain[--walk->length]);
+	for (; walk->chain.length && walk->budget; walk->budget--) {
+		struct path_step *step = path_step_at(walk->graph,
+						      walk->chain.steps[--walk->chain.length]);
 
 		if (step->link != LINK_WRITE || step->searched == walk->number)
 			continue;
@@ -100,8 +101,8 @@ static size_t find_join(const struct walk *walk, path_step_id id, enum join_rule
 	bool may_join = rule != JOIN_BEFORE_LAST_MESSAGE;
 	size_t length = 0;
 
-	for (size_t i = 1; i < walk->length && walk->chain[i] > id; i++) {
-		const struct path_step *step = path_step_at(walk->graph, walk->chain[i]);
+	for (size_t i = 1; i < walk->chain.length && walk->chain.steps[i] > id; i++) {
+		const struct path_step *step = path_step_at(walk->graph, walk->chain.steps[i]);
 		bool node_fits = rule == JOIN_ON_ANY_NODE ? step->endpoint < CLIENT_FIRST
 							  : step->endpoint == anchor->endpoint;
 
@@ -121,7 +122,7 @@ static size_t join_own_path(struct walk *walk, enum join_rule rule)
 		size_t length = anchor->link == LINK_WRITE ? 0 : find_join(walk, id, rule);
 
 		if (length) {
-			walk->length = length;
+			walk->chain.length = length;
 			follow_causes(walk, id);
 			return length - 1;
 		}
@@ -155,15 +156,16 @@ static inline void attribute(struct walk *walk, enum path_part part, endpoint_t 
 	walk->time = start;
 }
 
-static void attribute_chain(struct walk *walk, size_t join)
+static void attribute_chain(struct walk *walk)
 {
+	const size_t join = walk->chain.join;
 	struct operation_path *totals = &walk->graph->detail.totals;
-	const struct path_step *step = path_step_at(walk->graph, walk->chain[0]);
+	const struct path_step *step = path_step_at(walk->graph, walk->chain.steps[0]);
 
 	walk->time = step->end;
-	for (size_t i = 0; i + 1 < walk->length; i++) {
-		const struct path_step *cause = path_step_at(walk->graph, walk->chain[i + 1]);
-		enum path_part part = join && i == join ? wait_for_step(step)
+	for (size_t i = 0; i + 1 < walk->chain.length; i++) {
+		const struct path_step *cause = path_step_at(walk->graph, walk->chain.steps[i + 1]);
+		enum path_part part = join && i == join ? walk->chain.wait
 							: (enum path_part)step->part;
 
 		totals->messages += step->link == LINK_COUNTED && part == PATH_NETWORK;
@@ -177,27 +179,50 @@ static void attribute_chain(struct walk *walk, size_t join)
 	attribute(walk, complete ? PATH_CLIENT : PATH_NODE_WAIT, step->endpoint, totals->invoked);
 }
 
-never_inline void path_follow(struct path_graph *graph, request_id id)
+/* Builds the chain of a response that another request or a heartbeat has caused. */
+static void join_other_chain(struct walk *walk, const struct path_reference *reference)
+{
+	struct path_chain *chain = &walk->chain;
+
+	chain->length = 0;
+	follow_causes(walk, walk->graph->current);
+	const bool follows_lock = waited_for_lock(
+		walk, path_step_at(walk->graph, chain->steps[chain->length - 1]));
+
+	for (unsigned rule = 0; rule < JOIN_RULES && !chain->join; rule++)
+		chain->join = join_own_path(walk, (enum join_rule)rule);
+	chain->wait = wait_for_step(path_step_at(walk->graph, chain->steps[chain->join]));
+	if (chain->join && !follows_lock)
+		path_skip_earlier_rounds(walk->graph, chain, reference);
+}
+
+never_inline void path_follow(struct path_graph *graph, request_id id, endpoint_t responder)
 {
 	const struct path_operation *operation = path_operation_of(graph, request_number(id));
-	size_t join = 0;
 
 	assert(operation);
+	assert(responder < PROCESSES_MAX);
+	struct path_reference *reference = &graph->references[responder][operation->is_read];
 	struct walk walk = {.graph = graph,
 			    .operation = operation,
 			    .number = (uint32_t)request_number(id),
 			    .first = operation->first > graph->base ? operation->first
 								    : graph->base,
 			    .budget = SEARCH_STEPS_MAX,
-			    .chain = (path_step_id *)graph->regions[PATH_CHAIN].base};
+			    .chain.steps = (path_step_id *)graph->regions[PATH_CHAIN].base};
 
-	if (!follow_causes(&walk, graph->current) && !try_other_writes(&walk)) {
-		walk.length = 0;
-		follow_causes(&walk, graph->current);
-		for (unsigned rule = 0; rule < JOIN_RULES && !join; rule++)
-			join = join_own_path(&walk, (enum join_rule)rule);
+	if (follow_causes(&walk, graph->current) || try_other_writes(&walk)) {
+		const path_step_id request = walk.chain.steps[walk.chain.length - 1];
+		const nanoseconds latency = graph->current_time - path_step_at(graph, request)->end;
+
+		if (latency < reference->latency)
+			path_set_reference(graph, &walk.chain, latency, reference);
+		else if (walk.chain.length > 2 * reference->length)
+			path_skip_rounds_after_sync(graph, &walk.chain, reference);
+	} else {
+		join_other_chain(&walk, reference);
 	}
 	graph->detail.totals = (struct operation_path){.id = id, .invoked = operation->invoked};
 	graph->detail.count = 0;
-	attribute_chain(&walk, join);
+	attribute_chain(&walk);
 }
