@@ -44,12 +44,15 @@ static void advance(struct env *env, union batch batch)
 			write = env_cell_put(env, 1, "", 0);
 		} else if (action == 'r') {
 			for (unsigned i = batch.first; i < batch.first + batch.count; i++)
-				env_reply_after(env, write, server.queue[i % QUEUE_MAX], &value, sizeof(value));
+				env_reply_after(env, write, server.queue[i % QUEUE_MAX], &value,
+						sizeof(value));
 		} else if (action == 't') {
-			env_arm(env, 0, batch.timer_key, (nanoseconds)TIMER_MS * MS, (nanoseconds)TIMER_MS * MS);
+			env_arm(env, 0, batch.timer_key, (nanoseconds)TIMER_MS * MS,
+				(nanoseconds)TIMER_MS * MS);
 			return;
 		} else {
-			*(union batch *)env_send_after(env, write, (process_id)(action - '0'), 0, 0) = batch;
+			*(union batch *)env_send_after(env, write, (process_id)(action - '0'), 0,
+						       0) = batch;
 			return;
 		}
 	}
@@ -59,8 +62,9 @@ static void advance(struct env *env, union batch batch)
 static void start_batch(struct env *env)
 {
 	const unsigned waiting = server.arrived - server.started;
-	const union batch batch = {.first = server.started,
-				   .count = (uint16_t)(waiting < server.batch ? waiting : server.batch)};
+	const union batch batch = {
+		.first = server.started,
+		.count = (uint16_t)(waiting < server.batch ? waiting : server.batch)};
 
 	if (!waiting || server.open == server.depth)
 		return;
@@ -92,7 +96,8 @@ static void on_timer(struct env *env, void *state, uint64_t key)
 	start_batch(env);
 }
 
-static void on_message(struct env *env, void *state, process_id from, const void *body, size_t count)
+static void on_message(struct env *env, void *state, process_id from, const void *body,
+		       size_t count)
 {
 	(void)state, (void)from, (void)count;
 	advance(env, *(const union batch *)body);
@@ -101,7 +106,9 @@ static void on_message(struct env *env, void *state, process_id from, const void
 
 static void measure(unsigned seed)
 {
-	run_scenario(here, scenario, &(struct run_options){.seed = seed, .series = true, .unjudged = true}, &result);
+	run_scenario(here, scenario,
+		     &(struct run_options){.seed = seed, .series = true, .unjudged = true},
+		     &result);
 	metrics_of(here, theatre_scenario(here), &result, &means);
 	metrics_free(&means);
 }
@@ -109,8 +116,11 @@ static void measure(unsigned seed)
 static void run_server(const char *load, unsigned warmup_ms, unsigned measured_ms)
 {
 	static const struct field fields[] = {{0}};
-	static const struct message_type messages[] = {
-		{.name = "Batch", .size = sizeof(union batch), .fields = fields, .handle = on_message}, {0}};
+	static const struct message_type messages[] = {{.name = "Batch",
+							.size = sizeof(union batch),
+							.fields = fields,
+							.handle = on_message},
+						       {0}};
 	static const struct timer_type timers[] = {{.name = "work", .fire = on_timer}, {0}};
 
 	storage_parse("cluster: {protocol: abd, nodes: 3, app: register}\ndisk: {sync: %dms}\n"
@@ -136,7 +146,8 @@ static void assert_wait(double expected_ms)
 	const double error = fabs(mean_wait_ms() / expected_ms - 1);
 
 	if (error >= 0.05)
-		printf("%s, batch %u, depth %u: the wait is %.2f ms, expected %.2f ms\n", server.route, server.batch, server.depth, mean_wait_ms(), expected_ms);
+		printf("%s, batch %u, depth %u: the wait is %.2f ms, expected %.2f ms\n",
+		       server.route, server.batch, server.depth, mean_wait_ms(), expected_ms);
 	CU_ASSERT(error < 0.05);
 	largest_error = fmax(largest_error, error);
 }
@@ -166,7 +177,8 @@ static void assert_own_work(const struct design *design)
 
 /* A saturated server completes batch x depth operations per round. By Little's law, `backlog` times
  * that many clients have a latency of `backlog` rounds. */
-static void check_saturated(const struct design *design, unsigned batch, unsigned depth, unsigned backlog)
+static void check_saturated(const struct design *design, unsigned batch, unsigned depth,
+			    unsigned backlog)
 {
 	const unsigned latency_ms = backlog * design->round_ms;
 	char load[40];
@@ -175,7 +187,8 @@ static void check_saturated(const struct design *design, unsigned batch, unsigne
 	(void)snprintf(load, sizeof(load), "clients: %u, think: 0s", backlog * batch * depth);
 	run_server(load, 4 * latency_ms, 4 * latency_ms);
 	assert_own_work(design);
-	assert_wait(latency_ms - design->delays * LINK_MS - design->fsyncs * FSYNC_MS - design->timers * TIMER_MS);
+	assert_wait(latency_ms - design->delays * LINK_MS - design->fsyncs * FSYNC_MS -
+		    design->timers * TIMER_MS);
 }
 
 static void saturated_server_follows_little(void)
@@ -204,7 +217,8 @@ static void poisson_arrivals_follow_closed_forms(void)
 		const double u = rate * design->round_ms / 1000.0;
 		char load[60];
 
-		server = (struct server){.route = design->route, .batch = is_limited ? 1 : QUEUE_MAX, .depth = 1};
+		server = (struct server){
+			.route = design->route, .batch = is_limited ? 1 : QUEUE_MAX, .depth = 1};
 		(void)snprintf(load, sizeof(load), "rate: %u/s, arrival: poisson", rate);
 		run_server(load, 1000, (is_limited ? 100000 : 10000) / rate * 1000);
 		assert_own_work(design);
@@ -216,11 +230,12 @@ static void poisson_arrivals_follow_closed_forms(void)
 
 static void run_protocol(const char *cluster, unsigned clients)
 {
-	storage_parse("cluster: {app: kv, protocol: %s}\ndisk: {sync: 1ms}\n"
-		      "network: {mode: connections, default: {latency: \"uniform(4ms, 6ms)\"}}\n"
-		      "workload: {clients: %u, think: 0s, keys: 1000, timeout: 5s, patience: 0s,"
-		      " starts: 1s, mix: {put: 100%%}}\nrun: {warmup: 3s, duration: 4s}\n",
-		      cluster, clients);
+	storage_parse(
+		"cluster: {app: kv, protocol: %s}\ndisk: {sync: 1ms}\n"
+		"network: {mode: connections, default: {latency: \"uniform(4ms, 6ms)\"}}\n"
+		"workload: {clients: %u, think: 0s, keys: 1000, timeout: 5s, patience: 0s,"
+		" server: n3, starts: 1s, mix: {put: 100%%}}\nrun: {warmup: 3s, duration: 4s}\n",
+		cluster, clients);
 	measure(1);
 }
 
@@ -238,7 +253,6 @@ static void protocols_keep_their_counts(void)
 	for (size_t i = 0; i < sizeof(clusters) / sizeof(clusters[0]); i++) {
 		for (unsigned clients = 1; clients <= 100; clients *= 10) {
 			run_protocol(clusters[i], clients);
-printf("DBG %s %u %f %f %f %f\n",clusters[i],clients,means.path_messages,means.path_fsyncs,mean_wait_ms(),(double)means.mean/1e6);
 			CU_ASSERT_DOUBLE_EQUAL(means.path_messages, 4, 0.1);
 			CU_ASSERT_DOUBLE_EQUAL(means.path_fsyncs, 1, 0.1);
 		}
@@ -251,24 +265,29 @@ static void external_chain_keeps_its_counts(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL init . --language python && "
-	"cp $HERE/tests/data/protocols/batching_chain.py node.py"), 0);
-	shell_file("queue.yaml", "scenario: 1\nname: queue\n"
-		"cluster: {exec: python3 node.py, nodes: 3, app: kv}\n"
-		"network: {default: {latency: 2ms}}\ndisk: {sync: 4ms}\n"
-		"workload: {clients: 40, think: exponential(mean=10ms), keys: 50,\n"
-		"  server: n1, patience: 0s, mix: {put: 100%}}\n"
-		"run: {duration: 3s, warmup: 1s}\n");
+		    "cp $HERE/tests/data/protocols/batching_chain.py node.py"),
+	      0);
+	shell_file("queue.yaml",
+		   "scenario: 1\nname: queue\n"
+		   "cluster: {exec: python3 node.py, nodes: 3, app: kv}\n"
+		   "network: {default: {latency: 2ms}}\ndisk: {sync: 4ms}\n"
+		   "workload: {clients: 40, think: exponential(mean=10ms), keys: 50,\n"
+		   "  server: n1, patience: 0s, mix: {put: 100%}}\n"
+		   "run: {duration: 3s, warmup: 1s}\n");
 	EQUAL(shell("$ORDEAL run queue.yaml --seed 1 --no-plots --exec 'python3 node.py'"), 0);
 	CONTAINS(shell_out(), "= network 8ms + fsync 12ms + node wait ");
 	EQUAL(shell("sed -i 's/node.py/& --journal/' queue.yaml && $ORDEAL run queue.yaml "
-	"--seed 1 --no-plots --exec 'python3 node.py --journal'"), 0);
+		    "--seed 1 --no-plots --exec 'python3 node.py --journal'"),
+	      0);
 	CONTAINS(shell_out(), "= network 8ms + fsync 12ms + disk wait ");
 	shell_end();
 }
 
 CU_TestInfo path_queues_tests[] = {
 	{"a saturated server's wait follows Little's law", saturated_server_follows_little},
-	{"the wait of Poisson arrivals follows its closed form", poisson_arrivals_follow_closed_forms},
-	{"the counts of built-in protocols do not grow with the backlog", protocols_keep_their_counts},
+	{"the wait of Poisson arrivals follows its closed form",
+	 poisson_arrivals_follow_closed_forms},
+	{"the counts of built-in protocols do not grow with the backlog",
+	 protocols_keep_their_counts},
 	{"an external chain with one open batch keeps its counts", external_chain_keeps_its_counts},
-CU_TEST_INFO_NULL};
+	CU_TEST_INFO_NULL};
