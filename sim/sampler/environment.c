@@ -354,6 +354,13 @@ static nanoseconds slowest_cpu(const struct scenario *scenario)
 				  cost_of(scenario, &node->cpu.service, node->cpu.bandwidth));
 		slowest = greater(slowest, transport_cost(scenario, &node->transport));
 	}
+	for (unsigned i = 0; i < scenario->transport.cost_count; i++) {
+		const struct cpu_setup *in = &scenario->transport.costs[i].receive;
+		const struct cpu_setup *out = &scenario->transport.costs[i].send;
+
+		slowest = greater(slowest, cost_of(scenario, &in->service, in->bandwidth));
+		slowest = greater(slowest, cost_of(scenario, &out->service, out->bandwidth));
+	}
 	return slowest;
 }
 

@@ -4,6 +4,7 @@
  */
 #include "sim/base/array.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/server/commands.h"
 #include "sim/scenario/types.h"
 #include "sim/server_config/file_pattern.h"
@@ -219,11 +220,8 @@ static void write_files(const struct fault *fault, struct text *out)
 
 /* ---- Which messages -------------------------------------------------------------------------- */
 
-enum { NAMES_MAX = GROUPS_MAX * MESSAGE_TYPES_MAX + MESSAGE_SORTS - MESSAGE_TYPES_MAX };
-
-/* All that is sent in this cluster, first by those whom clients ask. Proposals are, where one group
- * stands on another. */
-static unsigned sent_here(const struct scenario *scenario, const char *names[NAMES_MAX])
+unsigned cluster_message_names(const struct scenario *scenario,
+			       const char *names[MESSAGE_NAMES_MAX])
 {
 	const struct protocol *asked = asked_group(scenario)->protocol;
 	unsigned count = message_names_add(asked, names, 0), stand = 0;
@@ -262,7 +260,7 @@ static void read_type(struct reading *reading, const struct node *map, const str
 {
 	const struct scenario *scenario = reading->scenario;
 	const struct node *said = tree_find(map, type_key);
-	const char *names[NAMES_MAX];
+	const char *names[MESSAGE_NAMES_MAX];
 
 	for (unsigned group = 0; group < scenario->group_count; group++)
 		if (!scenario->groups[group].protocol)
@@ -270,7 +268,7 @@ static void read_type(struct reading *reading, const struct node *map, const str
 	if (said && !expect_kind(reading, type_key, said, NODE_TEXT))
 		return;
 	exec_assume_name(scenario, said ? said->text : NULL);
-	unsigned count = sent_here(scenario, names), i = 0;
+	unsigned count = cluster_message_names(scenario, names), i = 0;
 
 	while (said && i < count && strcmp(names[i], said->text) != 0)
 		i++;

@@ -7,6 +7,7 @@
  * (`100 ms`, `1_000`, `0`). Rules that span keys, such as the sum of a mix, are left to the reader.
  */
 #include "sim/scenario/json_schema.h"
+#include "sim/scenario/nodes/message_costs.h"
 
 #include "protocols/registry.h"
 #include "sim/scenario/network/rtt_tables.h"
@@ -207,6 +208,11 @@ static json_t *by_name(json_t *value)
 	return json_pack("{s:s, s:{}, s:{s:o}, s:b}", "type", "object", "properties",
 			 "patternProperties", "^[A-Za-z0-9][A-Za-z0-9_-]*$", value,
 			 "additionalProperties", 0);
+}
+
+json_t *schema_of_message_costs(const struct key *key)
+{
+	return by_name(of_section_keys(key->inner));
 }
 
 json_t *schema_of_regions(const struct key *key)

@@ -33,7 +33,7 @@ static void odd_clients(const struct reading *reading, const struct node *root)
 	if (!workload->clients)
 		return;
 	if (workload->arrival == ARRIVAL_CLOSED && distribution_is_zero(&workload->think) &&
-	    distribution_is_zero(&scenario->link.latency) &&
+	    distribution_is_zero(&scenario->link.latency) && !scenario->transport.cost_count &&
 	    distribution_is_zero(&scenario->service) && distribution_is_zero(&scenario->transport.send))
 		warn_of(reading, place_in(root, "workload", "think"),
 			"think time, network latency and service time are all zero, so simulated "
@@ -62,6 +62,9 @@ static bool limits_bandwidth(const struct scenario *scenario)
 			  scenario->per_node[i].values.transport.send_bandwidth ||
 			  scenario->per_node[i].values.transport.nic_bandwidth ||
 			  scenario->per_node[i].values.cpu.bandwidth;
+	for (unsigned i = 0; i < scenario->transport.cost_count; i++)
+		limits |= scenario->transport.costs[i].receive.bandwidth ||
+			  scenario->transport.costs[i].send.bandwidth;
 	for (size_t i = 0; i < scenario->link_count; i++)
 		limits |= scenario->links[i].link.bandwidth != 0;
 	for (unsigned i = 0; i < regions->count * regions->count; i++)

@@ -380,6 +380,7 @@ void scenario_free(struct scenario *scenario)
 	free(scenario->faults);
 	free(scenario->workload.script);
 	free(scenario->workload.rate_points);
+	free(scenario->transport.costs);
 	per_node_free(scenario);
 	free(scenario->overrides);
 	free(scenario->steps);

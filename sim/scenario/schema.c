@@ -29,6 +29,7 @@ const char *const section_names[SECTIONS] = {
 	[IN_DISK] = "disk",
 	[IN_CLOCKS] = "clocks",
 	[IN_PROCESS] = "process",
+	[IN_MESSAGE_COST] = "process.messages.KIND",
 	[IN_NODE] = "per_node.NODE",
 	[IN_NODE_DISK] = "per_node.NODE.disk",
 	[IN_NODE_PROCESS] = "per_node.NODE.process",
@@ -401,6 +402,11 @@ const struct key schema[] = {
 	{IN_DISK, "bandwidth", TYPE_BANDWIDTH, OF(disk.bandwidth), 0, BANDWIDTH_MAX, "none",
 		"Write bandwidth. A write occupies the disk for size / bandwidth, in addition to "
 		"`write`.", .needs = NEED(SIMULATED_DISK) | NEED(SCHEDULER)},
+	{IN_DISK, "concurrent_syncs", TYPE_COUNT, OF(disk.concurrent_syncs), 1,
+		CONCURRENT_SYNCS_MAX, "1",
+		"Maximum number of fsyncs in progress on one disk. They complete in order. A node "
+		"that waits for each fsync, as in `env_sync`, uses only one.",
+		.needs = NEED(SCHEDULER)},
 
 	{IN_SCENARIO, "clocks", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The clock model, which applies to every node.", .inner = IN_CLOCKS},
@@ -425,6 +431,19 @@ const struct key schema[] = {
 		BANDWIDTH_MAX, "none", "Per-byte CPU cost of sending."},
 	{IN_PROCESS, "nic_bandwidth", TYPE_BANDWIDTH, OF(transport.nic_bandwidth), 0, BANDWIDTH_MAX,
 		"none", "Capacity that a node's links share, in each direction."},
+	{IN_PROCESS, "messages", TYPE_MESSAGE_COSTS, OF(transport.cost_count), ANY, "(none)",
+		"CPU costs by kind of message: `clients` (from or to a client), `nodes` (all "
+		"others), or a message type, such as `request`, `answer` or `AppendEntries`. A "
+		"type overrides `clients` and `nodes`, and `per_node` overrides all three.",
+		.inner = IN_MESSAGE_COST},
+	{IN_MESSAGE_COST, "service", TYPE_DISTRIBUTION, AT(struct message_cost, receive.service),
+		TO_AN_HOUR, "(inherited)", "CPU time per received message of this kind."},
+	{IN_MESSAGE_COST, "bandwidth", TYPE_BANDWIDTH, AT(struct message_cost, receive.bandwidth),
+		0, BANDWIDTH_MAX, "(inherited)", "Per-byte CPU cost of receiving."},
+	{IN_MESSAGE_COST, "send", TYPE_DISTRIBUTION, AT(struct message_cost, send.service),
+		TO_AN_HOUR, "(inherited)", "CPU time per sent message of this kind."},
+	{IN_MESSAGE_COST, "send_bandwidth", TYPE_BANDWIDTH, AT(struct message_cost, send.bandwidth),
+		0, BANDWIDTH_MAX, "(inherited)", "Per-byte CPU cost of sending."},
 
 	{IN_SCENARIO, "per_node", TYPE_PER_NODE, OF(per_node), ANY, "(none)",
 		"Disk, CPU and protocol settings of individual nodes.", .inner = IN_NODE},
@@ -437,6 +456,9 @@ const struct key schema[] = {
 	{IN_NODE_DISK, "bandwidth", TYPE_BANDWIDTH, AT(struct node_setup, disk.bandwidth), 0,
 		BANDWIDTH_MAX, "(disk.bandwidth)", "Write bandwidth of this node.",
 		.needs = NEED(SIMULATED_DISK)},
+	{IN_NODE_DISK, "concurrent_syncs", TYPE_COUNT, AT(struct node_setup, disk.concurrent_syncs),
+		1, CONCURRENT_SYNCS_MAX, "(disk.concurrent_syncs)",
+		"Maximum number of fsyncs in progress on this node."},
 	{IN_NODE, "process", TYPE_SECTION, NOWHERE, "(the section `process`)",
 		"The processing speed of this node.",
 		.inner = IN_NODE_PROCESS, .needs = NEED(SCHEDULER)},

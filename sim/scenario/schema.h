@@ -50,6 +50,7 @@ enum type {
 	TYPE_GROUPS,
 	TYPE_MIX,
 	TYPE_RATE_CURVE,
+	TYPE_MESSAGE_COSTS,
 	TYPE_PER_NODE,
 	TYPE_NODE_OPTIONS,
 	TYPE_LINKS,
@@ -119,6 +120,7 @@ enum section {
 	IN_DISK,
 	IN_CLOCKS,
 	IN_PROCESS,
+	IN_MESSAGE_COST, /* of struct message_cost */
 	IN_NODE, /* per_node.NODE. This and the next two are of struct node_setup. */
 	IN_NODE_DISK,
 	IN_NODE_PROCESS,

@@ -5,6 +5,7 @@
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/network/placement.h"
+#include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/scan.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/server.h"
@@ -103,6 +104,9 @@ const struct value_type value_types[TYPES] = {
 	[TYPE_RATE_CURVE] = {"a rate such as 200/s, 30/m or 1/50ms, a list such as "
 		"[{at: 0s, rate: 200/s}, {at: 5s, rate: 1K/s, ramp: true}], or FILE.csv",
 		.parse = read_rate_curve, .emit = emit_rate_curve, .schema = schema_of_rate_curve},
+	[TYPE_MESSAGE_COSTS] = {"a mapping such as {clients: {service: 20us}, nodes: {send: 5us}}",
+		.parse = read_message_costs, .emit = emit_message_costs,
+		.schema = schema_of_message_costs},
 	[TYPE_PER_NODE] = {"a mapping such as {n1: {disk: {sync: 20ms}}}",
 		.parse = read_per_node, .emit = emit_per_node, .schema = schema_of_per_node},
 	[TYPE_NODE_OPTIONS] = {"a mapping of options", .schema = schema_of_options},

@@ -16,10 +16,58 @@
 
 enum { NORMAL_SPEED = 1000 };
 
+/* The entries of `process.messages` for one node's protocol. NULL means no entry. */
+struct cost_index {
+	const struct message_cost *of_scope[SCOPE_TYPE], *of_sort[MESSAGE_SORTS];
+};
+
 static bool has_costs(const struct cpu *cpu)
 {
-	return cpu->service->kind != CONSTANT || cpu->service->a || cpu->bandwidth ||
-	       cpu->charges_sends;
+	return cpu->charges_receives || cpu->charges_sends;
+}
+
+static bool takes_time(const struct distribution *fixed, uint64_t bandwidth)
+{
+	return fixed->kind != CONSTANT || fixed->a || bandwidth;
+}
+
+static void index_costs(struct world *world, struct process *process)
+{
+	struct cpu *cpu = &process->cpu;
+	struct cost_index *index = arena_take(&world->arena, sizeof(*index));
+
+	for (unsigned i = 0; i < cpu->transport->cost_count; i++) {
+		const struct message_cost *cost = &cpu->transport->costs[i];
+		unsigned sort = message_sort_named(process->protocol, cost->name);
+
+		if (cost->scope != SCOPE_TYPE)
+			index->of_scope[cost->scope] = cost;
+		else if (sort < MESSAGE_SORTS)
+			index->of_sort[sort] = cost;
+		else
+			continue; /* Only another group has this type. */
+		cpu->charges_receives |= takes_time(&cost->receive.service,
+						    cost->receive.bandwidth);
+		cpu->charges_sends |= takes_time(&cost->send.service, cost->send.bandwidth);
+	}
+	cpu->by_kind = index;
+}
+
+/* Returns the most specific setting of that cost for the message, or NULL for the node's own. */
+static inline const struct cpu_setup *
+cost_by_kind(const struct cpu *cpu, const struct env_message *message, enum cpu_cost which)
+{
+	if (likely(!cpu->by_kind) || cpu->transport->own_costs & which)
+		return NULL;
+	const unsigned sort = message_sort(message);
+	const bool has_client = message->from >= CLIENT_FIRST || message->to >= CLIENT_FIRST;
+	const struct message_cost *cost = sort < MESSAGE_SORTS ? cpu->by_kind->of_sort[sort] : NULL;
+
+	if (!cost || !(cost->given & which))
+		cost = cpu->by_kind->of_scope[has_client ? SCOPE_CLIENTS : SCOPE_NODES];
+	if (!cost || !(cost->given & which))
+		return NULL;
+	return which & (COST_SEND | COST_SEND_BANDWIDTH) ? &cost->send : &cost->receive;
 }
 
 /* Makes a node's outgoing links wait for its queues. */
@@ -47,8 +95,10 @@ void cpu_init(struct world *world, struct process *process)
 	process->cpu = (struct cpu){.service = own ? &own->service : &setup->service,
 				    .bandwidth = own ? own->bandwidth : setup->service_bandwidth,
 				    .transport = transport};
-	process->cpu.charges_sends = transport->send.kind != CONSTANT || transport->send.a ||
-				     transport->send_bandwidth;
+	process->cpu.charges_sends = takes_time(&transport->send, transport->send_bandwidth);
+	process->cpu.charges_receives = takes_time(process->cpu.service, process->cpu.bandwidth);
+	if (transport->cost_count)
+		index_costs(world, process);
 	process->cpu.in_use = has_costs(&process->cpu) || transport->nic_bandwidth;
 	if (process->cpu.charges_sends || transport->nic_bandwidth)
 		mark_links(world, process->id, false);
@@ -108,8 +158,12 @@ static nanoseconds nic_time(struct world *world, const struct cpu *cpu, struct e
 static void schedule_service(struct world *world, struct process *process,
 			     struct env_message *message)
 {
-	nanoseconds time = service_time(world, process, message, process->cpu.service,
-					process->cpu.bandwidth);
+	const struct cpu *cpu = &process->cpu;
+	const struct cpu_setup *fixed = cost_by_kind(cpu, message, COST_SERVICE);
+	const struct cpu_setup *per_byte = cost_by_kind(cpu, message, COST_BANDWIDTH);
+	nanoseconds time = service_time(world, process, message,
+					fixed ? &fixed->service : cpu->service,
+					per_byte ? per_byte->bandwidth : cpu->bandwidth);
 
 	PATH_NOTE(path_message_scheduled, world, message, time);
 	world_push(world, occupy(world, &process->busy_until, time),
@@ -156,8 +210,12 @@ nanoseconds cpu_send(struct world *world, struct env_message *message)
 	nanoseconds time = 0;
 
 	if (cpu->charges_sends) {
-		time = service_time(world, process, message, &cpu->transport->send,
-				    cpu->transport->send_bandwidth);
+		const struct cpu_setup *fixed = cost_by_kind(cpu, message, COST_SEND);
+		const struct cpu_setup *per_byte = cost_by_kind(cpu, message, COST_SEND_BANDWIDTH);
+
+		time = service_time(
+			world, process, message, fixed ? &fixed->service : &cpu->transport->send,
+			per_byte ? per_byte->bandwidth : cpu->transport->send_bandwidth);
 		if (world->setup->load)
 			load_count_cpu(world, process);
 		cpu->sending_until = occupy(world, &process->busy_until, time);
@@ -211,6 +269,9 @@ nanoseconds cpu_backlog_end(const struct process *process)
 
 	if (!cpu->backlog_first)
 		return 0;
+	for (unsigned i = 0; i < cpu->transport->cost_count; i++)
+		each = greater(each,
+			       distribution_typical(&cpu->transport->costs[i].receive.service));
 	each = scaled(greater(each, CPU_NOMINAL_SERVICE), time_factor(cpu), NORMAL_SPEED);
 	return process->busy_until + scaled(each, cpu->queued, 1);
 }

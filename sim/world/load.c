@@ -22,10 +22,10 @@ void load_add(const struct load_series *series, uint64_t sums[LOAD_BUCKETS], nan
 }
 
 static void add_busy(const struct load_series *series, struct resource_load *load, nanoseconds from,
-		     nanoseconds to, struct idle_period except)
+		     nanoseconds to, struct idle_period except, uint64_t weight)
 {
-	load_add(series, load->busy, from, lesser(to, except.from), 1);
-	load_add(series, load->busy, greater(from, greater(except.from, except.until)), to, 1);
+	load_add(series, load->busy, from, lesser(to, except.from), weight);
+	load_add(series, load->busy, greater(from, greater(except.from, except.until)), to, weight);
 }
 
 struct measure_samples *load_measures(struct load_series *series, group_id group, size_t bucket)
@@ -43,9 +43,17 @@ void load_count_cpu(struct world *world, struct process *process)
 	bool busy = cpu->queued || cpu->sending_until > world->now;
 
 	add_busy(series, load, cpu->counted_until, busy ? world->now : cpu->sending_until,
-		 cpu->awaits_disk);
+		 cpu->awaits_disk, 1);
 	load_add(series, load->queue, cpu->counted_until, world->now, cpu->queued);
 	cpu->counted_until = world->now;
+}
+
+/* A blocking fsync counts for all slots, because its node cannot use the others. */
+static uint64_t busy_slots(const struct process *process)
+{
+	if (process->disk.running_count && process->blocked != BLOCKED_IN_SYNC)
+		return process->disk.running_count;
+	return (uint64_t)greater(process->disk_setup->concurrent_syncs, 1);
 }
 
 void load_count_disks(struct world *world)
@@ -60,7 +68,7 @@ void load_count_disks(struct world *world)
 
 		if (busy)
 			add_busy(series, &series->disk[id], from, world->now,
-				 process->cpu.delays_disk);
+				 process->cpu.delays_disk, busy_slots(process));
 		load_add(series, series->disk[id].queue, from, world->now, unsynced);
 	}
 	series->disks_counted_until = world->now;
@@ -78,9 +86,17 @@ void load_end(struct world *world)
 {
 	struct load_series *series = world->setup->load;
 
+	if (series->ended)
+		return;
+	series->ended = true;
 	load_count_disks(world);
-	for (unsigned id = 0; id < world->process_count; id++)
+	for (unsigned id = 0; id < world->process_count; id++) {
+		const uint32_t slots = world->processes[id].disk_setup->concurrent_syncs;
+
 		load_count_cpu(world, &world->processes[id]);
+		for (unsigned bucket = 0; slots > 1 && bucket < LOAD_BUCKETS; bucket++)
+			series->disk[id].busy[bucket] /= slots;
+	}
 	if (world->now < series->end)
 		series->end = world->now;
 }

@@ -21,9 +21,10 @@ struct load_series {
 	nanoseconds end; /* Later load is ignored. At most LOAD_BUCKETS * width after `start`. */
 	size_t measured_buckets; /* Those for which `measures` has room. */
 	nanoseconds disks_counted_until;
+	bool ended; /* load_end() has been called. */
 	uint64_t retries[LOAD_BUCKETS];
 	/* A CPU's queue holds messages. A disk's holds unsynced writes, and it is busy while a sync
-	 * is in progress. */
+	 * is in progress. Concurrent syncs add up, until load_end() divides by their limit. */
 	struct resource_load cpu[PROCESSES_MAX], disk[PROCESSES_MAX];
 	struct measure_samples measures[][METRICS_MAX]; /* See load_measures(). */
 };

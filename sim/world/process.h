@@ -65,6 +65,7 @@ struct cpu {
 	const struct distribution *service;
 	uint64_t bandwidth;
 	const struct transport_setup *transport;
+	const struct cost_index *by_kind;   /* NULL unless `transport` has costs by kind. */
 	nanoseconds sending_until;          /* The end of the last send or env_charge_cpu(). */
 	nanoseconds nic_sent, nic_received; /* The interface is busy until then, by direction. */
 	nanoseconds nic_sent_alone;         /* `nic_sent` if no message had waited for the CPU. */
@@ -72,7 +73,7 @@ struct cpu {
 	nanoseconds counted_until; /* The load series includes the queue up to this time. */
 	uint32_t queued;           /* Messages that are waiting or being served. */
 	uint32_t slowdown;         /* Of `slow_cpu` faults, in thousandths. 0 if there is none. */
-	bool charges_sends;
+	bool charges_receives, charges_sends;
 	bool in_use;  /* If false, messages bypass the queue. */
 	bool charged; /* A handler has called env_charge_cpu(). */
 	/* The latest periods in which charged work waited for a blocking fsync, and a write waited

@@ -72,16 +72,33 @@ struct group_setup {
 	uint8_t leader; /* 1 + the node whose first timers are the shortest, or 0. */
 };
 
-/* The CPU cost of a sent message, and the network interface that a node's links share. */
-struct transport_setup {
-	struct distribution send;
-	uint64_t send_bandwidth, nic_bandwidth; /* Bytes per second. 0: no limit. */
-};
-
-/* The CPU cost of a received message. */
+/* The CPU cost of receiving a message, or of sending one. */
 struct cpu_setup {
 	struct distribution service;
 	uint64_t bandwidth; /* Bytes per second. 0: no limit. */
+};
+
+/* The keys of an entry of `process.messages`, in the order of the schema. */
+enum cpu_cost { COST_SERVICE = 1, COST_BANDWIDTH = 2, COST_SEND = 4, COST_SEND_BANDWIDTH = 8 };
+/* The messages from or to a client, all other messages, or those of one type. */
+enum cost_scope { SCOPE_CLIENTS, SCOPE_NODES, SCOPE_TYPE };
+
+/* CPU costs that replace the general ones for one kind of message. */
+struct message_cost {
+	const char *name; /* Borrowed. With SCOPE_TYPE, see message_sort_named(). */
+	enum cost_scope scope;
+	unsigned given; /* A set of enum cpu_cost. The other costs are inherited, and zero here. */
+	struct cpu_setup receive, send;
+};
+
+/* The CPU cost of a sent message, the costs by kind, and the interface that a node's links share.
+ */
+struct transport_setup {
+	struct distribution send;
+	uint64_t send_bandwidth, nic_bandwidth; /* Bytes per second. 0: no limit. */
+	struct message_cost *costs;             /* The scenario owns them. */
+	unsigned cost_count;
+	unsigned own_costs; /* The set of enum cpu_cost from `per_node`, which override `costs`. */
 };
 
 /* The settings of one node, if nodes differ. */

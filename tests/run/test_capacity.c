@@ -97,6 +97,19 @@ static void two_writes_share_the_cpu_and_the_interface(void)
 		{NIC_1MB, 1064 + 24, 2 * 1064 + 24},
 		{"process: {send_bandwidth: 1MB/s}\n", 24, 48},
 		{SLOW_SEND, 10000, 20000},
+		{"process: {messages: {request: {service: 3ms}}}\n", 3000, 6000},
+		{"process: {messages: {answer: {send_bandwidth: 1MB/s}}}\n", 24, 48},
+		{"process: {send: 1ms, messages: {nodes: {send: 5ms}}}\n", 1000, 2000},
+		{"process: {send: 1ms, messages: {clients: {send: 0s}}}\n", 0, 0},
+		{"process: {messages: {answer: {send: 2ms}, clients: {send: 5ms}}}\n", 2000, 4000},
+		{"process: {messages: {request: {service: 1ms}, clients: {bandwidth: 1MB/s}}}\n",
+		 2064, 4128},
+		{"process: {messages: {answer: {send: 2ms, send_bandwidth: 1MB/s}}}\n"
+		 "per_node: {n1: {process: {send: 5ms}, disk: {bandwidth: none}}}\n",
+		 5024, 10048},
+		{"process: {messages: {request: {service: 3ms}}}\n"
+		 "faults: [{at: 50ms, slow_cpu: n1, times: 2x, for: 99ms}]\n",
+		 6000, 12000},
 		{SLOW_SEND "faults: [{at: 50ms, slow_cpu: n1, times: 100x, for: 61ms}]\n", 29900,
 		 29900},
 		{NIC_1MB "per_node: {n1: {process: {send: 10ms}}}\n", 11088, 21088},
@@ -122,6 +135,31 @@ static void two_writes_share_the_cpu_and_the_interface(void)
 		run_seed(1);
 		EQUAL(success_time(1), 102 * MS + cases[i / 2].first_us * US);
 		EQUAL(success_time(2), 102 * MS + cases[i / 2].second_us * US);
+	}
+	close_theatres();
+}
+
+/* For each write, the leader receives a request, exchanges two messages with each follower, and
+ * responds. */
+static void costs_by_kind_give_the_peak_throughput(void)
+{
+	char cluster[200];
+
+	open_theatres();
+	for (int64_t nodes = 3; nodes <= 7; nodes += 2) {
+		snprintf(cluster, sizeof(cluster),
+			 "protocol: multipaxos, nodes: %d, app: kv, options: {snapshot: 0}",
+			 (int)nodes);
+		parse(cluster, "network: {default: {latency: 10us}}\ndisk: {sync: 0s}\n"
+			       "process: {messages: {clients: {service: 100us, send: 50us},\n"
+			       "  Accept: {send: 40us}, Accepted: {service: 20us}}}\n"
+			       "workload: {clients: 10, think: 0s, keys: 10000, mix: {put: 100%},\n"
+			       "  starts: 1s}\nrun: {duration: 1400ms}\n");
+		run_seed(1);
+		const double each = (double)((150 + 60 * (nodes - 1)) * US);
+
+		CU_ASSERT_DOUBLE_EQUAL((double)(success_time(600) - success_time(100)) / 500, each,
+				       each / 50);
 	}
 	close_theatres();
 }
@@ -180,6 +218,7 @@ static void utilization_includes_sending(void)
 CU_TestInfo capacity_tests[] = {
 	{"throughput stays within every limit", throughput_stays_within_every_limit},
 	{"two writes share the CPU and the interface", two_writes_share_the_cpu_and_the_interface},
+	{"costs by kind give the peak throughput", costs_by_kind_give_the_peak_throughput},
 	{"a crash loses the messages that wait for the CPU", a_crash_loses_unsent_messages},
 	{"queues survive faults", queues_survive_faults},
 	{"utilization includes sending", utilization_includes_sending},

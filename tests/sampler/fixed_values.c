@@ -21,6 +21,7 @@ static const struct {
 	{IN_DISK, "disk.", NULL},
 	{IN_CLOCKS, "clocks.", NULL},
 	{IN_PROCESS, "process.", NULL},
+	{IN_MESSAGE_COST, "process.messages.nodes.", NULL},
 	{IN_NODE_DISK, "per_node.n1.disk.", NULL},
 	{IN_NODE_PROCESS, "per_node.n2.process.", NULL},
 	{IN_WORKLOAD, "workload.", NULL},
@@ -63,6 +64,7 @@ static const char *const values_of_type[TYPES] = {
 	[TYPE_KINDS] = "{crash: 1};{partition: 1};{duplicate: 1}",
 	[TYPE_TARGET] = "all;n1;n6",
 	[TYPE_TRIGGER] = "any",
+	[TYPE_MESSAGE_COSTS] = "{clients: {service: 5ms}};{answer: {send: 300ms}}",
 	[TYPE_PER_NODE] = "{n6: {disk: {sync: 30ms}}}",
 };
 

@@ -250,6 +250,8 @@ static void add_case(struct settings *settings, const struct setting_case *tried
 			 others ? others + strlen("faults=[") : "");
 	} else if (starts_with(key, "per_node.NODE")) {
 		text_add(&path, "per_node.n1%s", key + strlen("per_node.NODE"));
+	} else if (starts_with(key, "process.messages.KIND")) {
+		text_add(&path, "process.messages.clients%s", strrchr(key, '.'));
 	} else if (starts_with(key, "server.commands.NAME")) {
 		text_add(&path, "server.commands.a%s", key + strlen("server.commands.NAME"));
 	} else if (starts_with(key, "server.client.")) {

@@ -2,6 +2,7 @@
 #include "sim/scenario/nodes/per_node.h"
 
 #include "sim/base/array.h"
+#include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/types.h"
 #include "sim/world/groups/declarations.h"
 
@@ -271,8 +272,11 @@ static void copy_given(const struct node_settings *settings, enum section sectio
 		       struct node_setup *to)
 {
 	for (const struct key *key = NULL; (key = key_next(section, key));)
-		if (settings->given & key_bit(key))
+		if (settings->given & key_bit(key)) {
 			copy_value(key, to, &settings->values);
+			if (section == IN_NODE_PROCESS)
+				to->transport.own_costs |= message_cost_bit(key->name);
+		}
 }
 
 const struct node_setup *per_node_resolve(const struct scenario *scenario,

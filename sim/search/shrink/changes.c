@@ -326,6 +326,8 @@ static void to_default(const struct key *key, void *base)
 		scenario->known_crashes[0] = '\0';
 	else if (key->type == TYPE_RATE_CURVE)
 		scenario->workload.rate_point_count = 0; /* The highest rate remains. */
+	else if (key->type == TYPE_MESSAGE_COSTS)
+		scenario->transport.cost_count = 0;
 	else if (key->type == TYPE_MIX)
 		memset(scenario->workload.weight, 0, sizeof(scenario->workload.weight));
 	else if (key->fallback && !key_derived(key) && key->type < TYPE_SECTION)

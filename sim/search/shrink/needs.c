@@ -94,7 +94,7 @@ static bool is_speed(const char *key)
 				   "disk.write disk.sync disk.bandwidth workload.rate "
 				   "workload.arrival workload.think workload.backoff "
 				   "workload.patience workload.patience_max workload.starts "
-				   "workload.timeout",
+				   "workload.timeout disk.concurrent_syncs",
 				   key);
 }
 

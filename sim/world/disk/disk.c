@@ -6,6 +6,10 @@
  * has returned, its writes are issued; a sync then makes durable all that was issued before it
  * began. A crash undoes the waiting writes from the last one backwards, down to a chosen survivor.
  *
+ * Writes become durable in order, so concurrent syncs exchange their sampled end times: the oldest
+ * sync gets the earliest one. The number in progress and the mean latency are then exactly those of
+ * independent servers, but the latency varies less.
+ *
  * Main invariant: waiting holds the writes with tickets really + 1 .. ticket, in that order.
  */
 #include "sim/world/disk/blocks.h"
@@ -143,9 +147,62 @@ static always_inline nanoseconds start_sync(struct world *world, struct process 
 	return world_note_delay(world, world_bounded(world, start + took));
 }
 
+/* Derives `syncing`, `syncing_by` and `sync_due` from the concurrent syncs. */
+static void summarize_running(struct disk *disk)
+{
+	assert(disk->running_count > 0);
+	assert(disk->running[0].covers > disk->durable);
+	disk->syncing = disk->running[0].covers;
+	disk->syncing_by = disk->running[0].issued_by;
+	disk->sync_due = disk->running[disk->running_count - 1].due;
+}
+
+/* Appends the sync that has just started, and keeps the end times sorted. */
+static never_inline void add_running(struct world *world, struct disk *disk, uint32_t slots)
+{
+	uint32_t at = disk->running_count++;
+
+	assert(at < slots);
+	if (!disk->running)
+		disk->running = arena_take(&world->arena, slots * sizeof(*disk->running));
+	disk->running[at].covers = disk->issued;
+	disk->running[at].issued_by = disk->issued_by;
+	for (; at > 0 && disk->running[at - 1].due > disk->sync_due; at--)
+		disk->running[at].due = disk->running[at - 1].due;
+	disk->running[at].due = disk->sync_due;
+	summarize_running(disk);
+}
+
+static never_inline void remove_oldest_running(struct disk *disk)
+{
+	if (--disk->running_count == 0)
+		return;
+	memmove(disk->running, disk->running + 1, disk->running_count * sizeof(*disk->running));
+	summarize_running(disk);
+}
+
 void disk_begin_sync(struct world *world, struct process *process)
 {
 	sync_at(world, process, start_sync(world, process));
+	if (unlikely(process->disk_setup->concurrent_syncs > 1) && !world->outside->stepped)
+		add_running(world, &process->disk, process->disk_setup->concurrent_syncs);
+}
+
+never_inline void disk_overlap_sync(struct world *world, struct process *process)
+{
+	const struct disk *disk = &process->disk;
+	const ticket_t covered = disk_last_syncing(disk);
+
+	if (disk->running_count < process->disk_setup->concurrent_syncs && disk->issued > covered &&
+	    disk->forced > covered)
+		disk_begin_sync(world, process);
+}
+
+static void cancel_syncs(struct disk *disk)
+{
+	disk->syncing = 0;
+	disk->running_count = 0;
+	disk->generation++;
 }
 
 /* The first index that a truncation still on its way removes: what was appended there before, and
@@ -244,8 +301,7 @@ static uint64_t undo_beyond(struct world *world, struct process *process,
 	disk->waiting_first = disk->waiting_count = 0;
 	disk->truncations = 0;
 	disk->forced = disk->issued = disk->durable = disk->really = disk->ticket;
-	disk->syncing = 0;
-	disk->generation++;
+	cancel_syncs(disk);
 	disk->log_durable = disk->log_last;
 	for (struct log_slot *slot;
 	     (slot = disk_slot(world, disk, disk->log_durable)) && slot->state == TORN;)
@@ -344,8 +400,7 @@ uint64_t disk_crash(struct world *world, struct process *process)
 								   : world->setup->disk.crash;
 
 	if (disk->waiting_count == 0) {
-		disk->syncing = 0;
-		disk->generation++;
+		cancel_syncs(disk);
 		return UINT64_MAX;
 	}
 	for (unsigned store = 0; mode != CRASH_KEEP && store < STORES; store++) {
@@ -389,6 +444,7 @@ void disk_wipe(struct world *world, struct process *process)
 			     .syncs = disk->syncs,
 			     .generation = disk->generation,
 			     .unsynced_torn = disk->unsynced_torn,
+			     .running = disk->running,
 			     .waiting = disk->waiting,
 			     .waiting_capacity = disk->waiting_capacity};
 
@@ -432,7 +488,8 @@ static ticket_t first_of_one(struct disk *disk, ticket_t ticket)
 static ticket_t failed_ticket(struct world *world, struct process *process, enum disk_error *error)
 {
 	struct disk *disk = &process->disk;
-	address_t address = choice_address(CHOICE_DISK, process->id, 0, 0, disk->syncs);
+	uint32_t newer = disk->running_count ? disk->running_count - 1 : 0;
+	address_t address = choice_address(CHOICE_DISK, process->id, 0, 0, disk->syncs - newer);
 
 	if (disk->failing && choose_chance(&world->choices, address, disk->failing)) {
 		*error = WRITE_ERROR;
@@ -513,6 +570,8 @@ static always_inline void complete_sync(struct world *world, struct process *pro
 
 	disk->durable = disk->syncing;
 	disk->syncing = 0;
+	if (unlikely(disk->running_count))
+		remove_oldest_running(disk);
 	if (unlikely(disk->lying))
 		lie_up_to(disk, disk->durable);
 	else
@@ -525,10 +584,11 @@ static always_inline void complete_sync(struct world *world, struct process *pro
 ticket_t disk_sync_blocking(struct world *world, struct process *process, enum disk_error *error)
 {
 	struct disk *disk = &process->disk;
+
+	cancel_syncs(disk); /* This sync replaces those in the background. */
 	nanoseconds due = start_sync(world, process);
 	ticket_t failed = failed_ticket(world, process, error);
 
-	disk->generation++; /* This sync replaces one that was running in the background. */
 	world->counters.syncs++;
 	if (failed) {
 		world->counters.failed_syncs++;
@@ -605,7 +665,14 @@ void world_disk_slower(struct world *world, process_id id, uint32_t times_thousa
 	if (!disk->syncing)
 		return;
 	disk->generation++;
-	sync_at(world, process, rescaled(world, disk->sync_due, before, times_thousandth));
+	if (!disk->running_count)
+		sync_at(world, process, rescaled(world, disk->sync_due, before, times_thousandth));
+	for (uint32_t i = 0; i < disk->running_count; i++) {
+		struct running_sync *sync = &disk->running[i];
+
+		sync->due = rescaled(world, sync->due, before, times_thousandth);
+		sync_at(world, process, sync->due);
+	}
 }
 
 void disk_bound_delays(struct world *world, struct process *process)
@@ -618,7 +685,12 @@ void disk_bound_delays(struct world *world, struct process *process)
 	if (!disk->syncing)
 		return;
 	disk->generation++;
-	sync_at(world, process, world_bounded(world, disk->sync_due));
+	if (!disk->running_count)
+		sync_at(world, process, world_bounded(world, disk->sync_due));
+	for (uint32_t i = 0; i < disk->running_count; i++) {
+		disk->running[i].due = world_bounded(world, disk->running[i].due);
+		sync_at(world, process, disk->running[i].due);
+	}
 }
 
 /* Who died of its disk boots when the disk works again. */

@@ -63,12 +63,22 @@ struct disk_write {
 
 enum crash_mode { CRASH_LOSE_UNSYNCED, CRASH_REORDER, CRASH_KEEP };
 
-/* The behaviour of a disk. Only `write`, `sync` and `bandwidth` may differ between nodes. */
+enum { CONCURRENT_SYNCS_MAX = 1024 };
+
+/* The behaviour of a disk. All nodes have the same `crash` and `torn`. */
 struct disk_setup {
 	struct distribution write, sync;
 	enum crash_mode crash;
 	probability_t torn; /* of the first lost append */
 	uint64_t bandwidth; /* Bytes written per second. 0: no limit. */
+	uint32_t concurrent_syncs; /* The most syncs in progress. 0 means 1. */
+};
+
+/* A sync in progress on a disk that allows several. */
+struct running_sync {
+	ticket_t covers; /* The last write that it makes durable. */
+	nanoseconds due;
+	uint32_t issued_by; /* The event of that write. */
 };
 
 struct disk {
@@ -90,12 +100,15 @@ struct disk {
 	ticket_t issued;        /* all up to it were handed to the platter */
 	ticket_t durable;       /* all up to it are, or were said to be */
 	ticket_t really;        /* all up to it are: lags behind durable while syncs lie */
-	ticket_t syncing;       /* the sync under way covers up to it; 0: none is */
+	ticket_t syncing;       /* The last write of the oldest sync in progress, or 0. */
 	nanoseconds busy_until; /* the platter has taken all writes queued so far */
-	nanoseconds sync_due;   /* of the sync under way */
+	nanoseconds sync_due;   /* The end of the newest sync. */
 	uint32_t writes, syncs; /* ordinals of choices */
 	uint32_t generation;    /* of its syncs: a crash ends the one under way */
 	uint32_t issued_by, syncing_by; /* the events of the last writes issued, and in the sync */
+	/* The syncs in progress, oldest first. Empty unless `concurrent_syncs` is above 1. */
+	uint32_t running_count;
+	struct running_sync *running;
 
 	/* Faults. */
 	uint32_t slower;       /* times as slow, in thousandths; 0: as ever */
@@ -104,5 +117,11 @@ struct disk {
 	bool stalled;       /* No sync finishes. */
 	bool damaged_files; /* `rot` has changed a file of a server since its last wipe. */
 };
+
+/* Returns the last write that any sync in progress covers, or 0. */
+static inline ticket_t disk_last_syncing(const struct disk *disk)
+{
+	return disk->running_count ? disk->running[disk->running_count - 1].covers : disk->syncing;
+}
 
 #endif

@@ -10,15 +10,20 @@ void disk_init(struct world *, struct disk *);
 void disk_issue(struct world *, struct process *, ticket_t);
 /* Occupies the disk for the time that `bytes` take at its bandwidth. */
 void disk_transfer(struct world *, struct process *, uint64_t bytes);
-/* Ends a running fsync by the time that world_bounded() allows. */
+/* Ends the running fsyncs by the time that world_bounded() allows. */
 void disk_bound_delays(struct world *, struct process *);
 void disk_begin_sync(struct world *, struct process *);
-static inline void disk_sync(struct world *world, struct process *process) /* if one is due */
+/* Starts a sync beside those in progress, if a write needs one and the disk has a free slot. */
+void disk_overlap_sync(struct world *, struct process *);
+/* Starts a sync if one is due. */
+static inline void disk_sync(struct world *world, struct process *process)
 {
 	const struct disk *disk = &process->disk;
 
 	if (!disk->syncing && disk->issued > disk->durable && disk->forced > disk->durable)
 		disk_begin_sync(world, process);
+	else if (disk->syncing && unlikely(disk->running_count))
+		disk_overlap_sync(world, process);
 }
 void disk_synced(struct world *, struct process *);
 /* Syncs all issued writes from within a handler, and blocks the node for the sync's latency.
