@@ -6,7 +6,7 @@
 . tests/bench/common.sh
 
 count_min=64
-rate_min=38 # Detections per CPU minute, on the machine of the published values.
+rate_min=38 # Detections per CPU minute, on the reference machine.
 
 set --
 for bug in 05-step-down-clears-vote 36-changes-before-own-commit 52-votes-only-for-members \

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Fuzzes the template of a language, or etcd's Raft. A program with a library is also compared with
-# the same program through pipes. A finding, or a warning about the library, is a failure.
+# Fuzzes the template of a language, or etcd's Raft, each with the same number of runs. A shorter
+# search compares in-process mode with pipes. A finding, or a fallback to pipes, is a failure.
 # Usage: languages.sh ORDEAL FILE.tsv NAME. It appends to the file. etcd's adapter must be in the
 # folder `external` beside ORDEAL.
 # shellcheck source=tests/bench/common.sh
@@ -9,54 +9,70 @@
 unset MAKEFLAGS PYTHONDONTWRITEBYTECODE
 # Debian's Python and Rust.
 export PATH="/usr/bin:$PATH"
+runs=500 # The JVM needs many runs to compile its code.
 
+# enter_project LANGUAGE [OPTION...]
 enter_project() {
-	"$ordeal" init project --language "${name#languages.}" >log.txt
+	"$ordeal" init project --language "$@" >log.txt
 	cd project
-	make -s fuzz ORDEAL=true
+	if [ "$1" = c ]; then make -s protocol.so; else make -s fuzz ORDEAL=true; fi
 }
 
-# rate on|off RUNS COMMAND: prints the events per CPU second, with or without the library.
+# rate on|off RUNS OPTION...: prints the events per CPU second, with or without in-process mode.
 rate() (
 	export ORDEAL_LIBRARY="$1"
-	fuzz_rate events "$2" --exec "$3"
+	shift
+	fuzz_rate events "$@"
 	! tr -s '\n ' ' ' <log.txt | grep 'through pipes' >&2
 )
 
-# report_rate VALUE LIMIT: the limit is for the machine of the published values.
-report_rate() {
-	report_at_least "$name" "$1" 'events per CPU second' "$(calculate "$2 / $slowness")"
+# measure LIMIT OPTION...: the limit is for the reference machine.
+measure() {
+	limit=$(calculate "$1 / $slowness")
+	shift
+	value=$(rate on $runs "$@")
+	report_at_least "$name" "$value" 'events per CPU second' "$limit"
 }
 
 # compare COMMAND RATE_LIMIT RATIO_LIMIT
 compare() {
-	library=$(rate on 100 "$1")
-	pipes=$(rate off 100 "$1")
-	status=0
-	report_rate "$library" "$2" || status=1
-	report_at_least "$name.ratio" "$(calculate "$library / $pipes")" 'times the rate through pipes' "$3"
-	return $status
+	measure "$2" --exec "$1"
+	in_process=$(rate on 100 --exec "$1")
+	pipes=$(rate off 100 --exec "$1")
+	report_at_least "$name.ratio" "$(calculate "$in_process / $pipes")" \
+		'times the rate through pipes' "$3"
 }
 
 # Each limit is about two thirds of the measured value.
 case $name in
+languages.c)
+	enter_project c
+	measure 850000 --plugin ./protocol.so --protocol primary-backup
+	;;
 languages.go)
-	enter_project
+	enter_project go
 	compare build/node 180000 2.4
 	;;
 languages.rust)
-	enter_project
+	enter_project rust
 	compare target/debug/node 200000 2.5
 	;;
 languages.python)
-	enter_project
+	enter_project python
 	compare 'python3 node.py' 38000 0.9
 	;;
-languages.etcd) compare "'${ordeal%/*}/external/etcd'" 75000 1.5 ;;
 languages.java)
-	enter_project
-	pipes=$(rate off 500 build/node) # The JVM needs many runs to compile its code.
-	report_rate "$pipes" 40000
+	enter_project java
+	measure 40000 --exec build/node
 	;;
+languages.blocking-go)
+	enter_project go --blocking
+	measure 130000 --exec build/node
+	;;
+languages.blocking-python)
+	enter_project python --blocking
+	measure 12000 --exec 'PYTHONHASHSEED=0 python3 node.py'
+	;;
+languages.etcd) compare "'${ordeal%/*}/external/etcd'" 75000 1.5 ;;
 *) unknown_name ;;
 esac

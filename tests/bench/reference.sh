@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints how many times slower this machine is than that of sim/docs/benchmarks.md, and at least 1.
+# Prints how many times slower this machine is than the reference machine, and at least 1.
 # Every limit on a time or a rate is scaled by that factor.
 # Usage: reference.sh ORDEAL FILE.tsv NAME. It appends the factor to the file.
 #
@@ -8,15 +8,15 @@
 # shellcheck source=tests/bench/common.sh
 . tests/bench/common.sh
 
-published_rate=3700000
+reference_rate=3700000
 
 for seed in $(seq 11); do
 	seconds=$(cpu_seconds "$ordeal" run "$root/tests/bench/scenarios/raft_n3_100wps.yaml" \
 		--seed "$seed" --no-plots)
 	events=$(sed -n 's/.*: \([0-9]*\) events in .*/\1/p' log.txt)
-	calculate "$published_rate * $seconds / ${events:?}"
+	calculate "$reference_rate * $seconds / ${events:?}"
 done >factors.txt
 factor=$(median_line factors.txt)
 factor=$(calculate "($factor > 1 ? $factor : 1)")
-report "$name" "$factor" 'times slower than the published machine' >&2
+report "$name" "$factor" 'times slower than the reference machine' >&2
 echo "$factor"
