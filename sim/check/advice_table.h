@@ -42,7 +42,7 @@ static const struct advice advice_rows[] = {
 	 "If the report names a limit, raise it or lower the bounds. Otherwise use `ordeal fuzz`.",
 	 .page = "exploring.md#bounds", .meaning = "The exploration has no verdict."},
 	{.names = "unknown|inconclusive|*-undecided",
-	 "A checker or an expectation lacks evidence, as after a client error.",
+	 "A checker or an expectation has too few results, as after a client error.",
 	 "Read the reason in `ordeal run --verbose`.", .meaning = "The run is inconclusive."},
 	{.names = "unmet", "The system has regressed, or the limit does not allow for the faults.",
 	 "Compare the run with one without faults before you relax a limit or save a new baseline.",

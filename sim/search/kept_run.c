@@ -106,7 +106,7 @@ static void save_defect(struct crew *crew, uint64_t seed)
 
 static void died(struct crew *crew, uint64_t seed, const struct ending *ending)
 {
-	const char *seen = plugin_path(0) ? "; no evidence points to a plug-in" : "";
+	const char *seen = plugin_path(0) ? "; nothing points to a plug-in" : "";
 
 	if (ending->of == SIGKILL)
 		complain_of("%s: seed %" PRIu64 " was killed twice (SIGKILL); the machine or its "

@@ -96,7 +96,7 @@ fuzz:
 END
 	build_and_expect '' -f released.mk
 	build_and_expect 'only the executable has -tags=checked' -f released.mk NODE=-tags=checked
-	build_and_expect 'only the library has -ldflags=' -f released.mk LIBRARY=-ldflags=-X=main.a=b
+	build_and_expect 'only the shared object has -ldflags=' -f released.mk LIBRARY=-ldflags=-X=main.a=b
 	build_and_expect '' GOFLAGS='-tags=checked,other -ldflags=-X=main.a=b'
 	grep -qF -- -tags=checked,other,ordeal_library "$library"
 elif [ "${TEST_LEVEL-}" = all ]; then
@@ -204,9 +204,9 @@ for fault in exit loop; do
 	warned 'exited, crashed or hung'
 done
 with_fault 3 panic
-warned 'runs have passed with a library that differs'
+warned 'runs have passed with a shared object that differs'
 with_fault 3 slow 105 # Only a spot check notices it.
-warned 'runs have passed with a library that differs'
+warned 'runs have passed with a shared object that differs'
 [ "$2" = rust ] || exit 0
 
 sed 's/^\tcargo build\(.*\)/&\n\tcargo rustc \1 --lib -- -C panic=abort/' Makefile | make -f - node

@@ -73,7 +73,7 @@ static void a_crash_after_the_handler_is_not_blamed(void)
 		    "mine.c && cc -w -shared -fPIC -I\"$HERE\" -o mine.so mine.c"),
 	      0);
 	expect_defect(PLANTED(1) "run" MINE " --seed 1");
-	CONTAINS(shell_err(), "no evidence points to a plug-in");
+	CONTAINS(shell_err(), "nothing points to a plug-in");
 	shell_end();
 }
 

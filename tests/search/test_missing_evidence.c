@@ -34,7 +34,7 @@ static const char *fuzz(const char *arguments, const char *flags)
 static void unlogged_reads_need_their_confirmation(void)
 {
 	begin();
-	CONTAINS(fuzz(LOG "read_served", "--jobs 1"), "evidence reader lacks 2 observations");
+	CONTAINS(fuzz(LOG "read_served", "--jobs 1"), "observations reader lacks 2 observations");
 	EQUAL(shell("grep -e --calls output | sh | grep '^self'"), 0);
 	EQUAL(strcmp(shell_out(), "self.observe(\"leader_acknowledged\", leader, term)\n"
 				  "self.observe(\"read_confirmed\", request, term)\n"),

@@ -425,7 +425,7 @@ const struct command check_command = {
 		"the history invalid.\n\n"
 		"Files may be UTF-8 or UTF-16, and compressed with gzip. Unrecognized fields and "
 		"missing keys or values give a warning. So does a pass that rests on a guess, on "
-		"skipped input or on no evidence. A malformed history, or one with no values, is "
+		"skipped input or on no results. A malformed history, or one with no values, is "
 		"an error.\n",
 	.statuses = statuses,
 	.examples = examples,

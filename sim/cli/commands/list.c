@@ -389,7 +389,7 @@ static const struct {
 	{"formats", "the history formats that `ordeal check` reads", list_formats},
 	{"models", "the data models that `ordeal check` supports", list_models},
 	{"limits", "the limits on runs, protocols and input files", list_limits},
-	{"obligations", "the evidence that a pass needs, as named in `run.waive`",
+	{"obligations", "the requirements of a pass, as named in `run.waive`",
 	 list_obligations},
 };
 enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };

@@ -198,7 +198,7 @@ void missing_evidence_print(FILE *out, const struct fuzz_options *options, const
 
 	if (!missing)
 		return;
-	const unsigned column = (unsigned)fprintf(out, "  evidence      ");
+	const unsigned column = (unsigned)fprintf(out, "  observations  ");
 	char *text = text_printf("%s lacks %u observation%s that would detect more bugs; see:",
 				 protocol->name, count_bits(missing), plural(count_bits(missing)));
 

@@ -7,7 +7,7 @@
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
 
-/* Every observation that missing_evidence.c or the manual suggests needs a row. */
+/* Every observation that missing_evidence.c suggests needs a row. */
 static const struct observation_call {
 	enum observation observation;
 	const char *name, *arguments, *when;

@@ -37,7 +37,7 @@ jobs:
           echo "key=ordeal-$ORDEAL_VERSION-${digest%% *}" >> "$GITHUB_OUTPUT"
           go=$(if [ -f "$PROJECT/go.mod" ]; then go env GOVERSION; fi)
           echo "go=$go" >> "$GITHUB_OUTPUT"
-      - uses: actions/cache@v5 # The first build of a Go library compiles the standard library.
+      - uses: actions/cache@v5 # The first build of a shared object compiles the standard library.
         if: steps.identify.outputs.go != ''
         with: {path: ~/.cache/go-build, key: "@NAME@:${{ steps.identify.outputs.go }}"}
       - uses: actions/cache/restore@v5

@@ -13,7 +13,7 @@ NODE       = --exec build/node $(BUG:%=--bug %)
 
 # A go.work of an enclosing repository does not list this module.
 export GOWORK ?= off
-# Add build flags here, such as -tags=invariants. They apply to the executable and the library.
+# Add build flags here, such as -tags=invariants. They also apply to the shared object.
 export GOFLAGS +=
 
 test: run fuzz
@@ -21,7 +21,7 @@ test: run fuzz
 node:
 	go build -buildvcs=false -o build/node .
 
-# The fuzzer loads the same source as a library, which is several times as fast as a process. That
+# The fuzzer loads the same source as a shared object, which is faster than a process. That
 # needs a C compiler. Ordeal uses it only while it has the modification time and the build
 # settings of the executable. Its flag -tags replaces that of GOFLAGS, so it repeats those tags.
 TAGS = $(shell go version -m build/node | sed -n 's/^\tbuild\t-tags=\(.*\)/\1,/p')

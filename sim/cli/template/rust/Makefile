@@ -20,8 +20,8 @@ CARGO_FLAGS  = --target-dir target $(if $(CRATES),--offline \
 
 test: run fuzz
 
-# One command builds the executable and the library, so both get the same features and flags.
-# Ordeal uses the library only while it has the modification time of the executable.
+# One command builds the executable and the shared object, so both get the same features and flags.
+# Ordeal uses the shared object only while it has the modification time of the executable.
 node:
 	@[ ! -f src/.main.rs ] || cmp -s src/main.rs src/.main.rs || \
 		{ echo 'src/.main.rs must be a link: ln -sf main.rs src/.main.rs' >&2; exit 1; }

@@ -240,7 +240,7 @@ impl Invariant for PrimarySyncsFirst {
     }
 }
 
-// The fuzzer loads this file as a library, which is several times as fast as a process.
+// The fuzzer loads this file as a shared object, which is faster than a process.
 ordeal::library!(main);
 
 fn main() {

@@ -13,7 +13,7 @@ NODE       = --exec build/node $(BUG:%=--bug %)
 
 # A go.work of an enclosing repository does not list this module.
 export GOWORK ?= off
-# Add build flags here, such as -tags=invariants. They apply to the executable and the library.
+# Add build flags here, such as -tags=invariants. They also apply to the shared object.
 export GOFLAGS +=
 
 test: run fuzz
