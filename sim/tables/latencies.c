@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/tables/statistics.h"
 
 enum { FILE_MAX = 64 << 20, PREVIEW_ROWS = 100 };
 #define VALUE_MAX (3600 * TABLE_SECOND)
@@ -294,16 +295,47 @@ bool table_read_duration(struct table *table, unsigned index, const char *cell, 
 	return (*value >= 0 && *value <= VALUE_MAX) || fail_cell(table, index, "is out of range");
 }
 
+/* A table of only statistics, such as min, mean and max, has no other samples. */
+static bool has_only_summaries(struct table *table)
+{
+	const struct table_cursor start = table->next;
+	const size_t messages = table->messages.size;
+	bool only = true;
+
+	while (only && table_next_row(table))
+		only = table_skips_summary(table);
+	table->next = start;
+	table->rows = table->summaries = 0;
+	table->messages.size = messages;
+	return only;
+}
+
+/* A total may have no label, or one in an unknown language. */
+static void warn_of_total(struct table_latencies *latencies)
+{
+	const size_t others = latencies->count - 1;
+	long double sum = 0;
+
+	for (size_t i = 0; i < others; i++)
+		sum += latencies->values[i];
+	if (others >= 3 && fabsl(sum - latencies->values[others]) < sum / 10000)
+		table_warn(&latencies->table, latencies->table.row.line,
+			   "the last sample is the sum of the others; remove it if it is a total");
+}
+
 static bool read_values(struct table_latencies *latencies, unsigned index, int64_t unit,
 			bool *has_bare)
 {
 	struct table *table = &latencies->table;
+	const bool keeps_summaries = has_only_summaries(table);
 	bool has_error = false;
 
 	while (table_next_row(table)) {
 		struct table_text cell = table_text(&table->row, index);
 		long double value = 0;
 
+		if (!keeps_summaries && table_skips_summary(table))
+			continue;
 		if (table_is_error(*cell.text ? cell.text : table->row.list[0].text)) {
 			if (!has_error)
 				table_warn(table, table->row.line,
@@ -356,6 +388,7 @@ static bool read_rows(struct table *table, void *context)
 	if (!latencies->count)
 		return table_fail(table, table->header.count ? table->header.line : 1,
 				  "the file has no samples");
+	warn_of_total(latencies);
 	if (has_bare && !latencies->unit && (*heading.multiplier || heading.factor > 1))
 		table_warn(table, table->header.line,
 			   "reading column %s in units of 1%s, but its heading may state a factor; "
@@ -369,7 +402,7 @@ static bool read_rows(struct table *table, void *context)
 			   name.text, table_time_symbol(unit), table_time_symbol(stated));
 	table_note(table, "samples from column %s, in %s: %zu read, %zu missing", name.text,
 		   has_bare ? table_time_symbol(unit) : "the units of its cells", latencies->count,
-		   table->rows - latencies->count);
+		   table->rows - table->summaries - latencies->count);
 	return true;
 }
 

@@ -186,7 +186,7 @@ static void attempt(struct search *search, struct table_cursor start)
 		table->unit_line = find_stated_unit(
 			search->top, table->header.count ? table->header.line : start.line);
 	table->next = start;
-	table->rows = table->messages.size = 0;
+	table->rows = table->summaries = table->messages.size = 0;
 	table->marks = (struct table_marks){0};
 	table->has_mark_warning = table->has_loss_warning = false;
 	if (search->full_header && search->full_header < table->header.line)

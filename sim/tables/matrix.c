@@ -72,7 +72,7 @@ unsigned table_matrix_region(const struct table_matrix *matrix, const struct tab
 	return i;
 }
 
-static bool find_column(struct table *table, const char *name, unsigned *column)
+bool table_matrix_column(struct table *table, const char *name, unsigned *column)
 {
 	struct text labels = {0};
 	char shown[TABLE_TEXT_SIZE];
@@ -155,7 +155,7 @@ bool table_matrix_cell(struct table_matrix *matrix, unsigned title, unsigned col
 	if (strcmp(cell.text, "0") != 0 &&
 	    !table_read_duration(table, column, cell.text, unit, &value, &(bool){false}))
 		return false;
-	*rtt = value > 0 || is_diagonal ? llroundl(value) : -1;
+	*rtt = value > 0 || is_diagonal ? llroundl(matrix->is_one_way ? 2 * value : value) : -1;
 	return true;
 }
 
@@ -180,14 +180,15 @@ static bool read_row(struct table_matrix *matrix, unsigned from, unsigned labels
 static void merge_directions(struct table_matrix *matrix, unsigned a, unsigned b, unsigned line)
 {
 	int64_t *there = &matrix->values[a][b], *back = &matrix->values[b][a];
+	const double scale = matrix->is_one_way ? 2e6 : 1e6;
 
 	if (*there < 0 || *back < 0)
 		*there = *back = *there < 0 ? *back : *there;
 	else if (*there > 2 * *back || *back > 2 * *there)
 		table_warn(&matrix->table, line,
 			   "using the mean of %g ms from %s to %s and %g ms back",
-			   (double)*there / 1e6, matrix->names[a], matrix->names[b],
-			   (double)*back / 1e6);
+			   (double)*there / scale, matrix->names[a], matrix->names[b],
+			   (double)*back / scale);
 	*there = *back = (*there + *back) / 2;
 }
 
@@ -197,15 +198,14 @@ static bool read_matrix(struct table_matrix *matrix, unsigned labels)
 	unsigned columns[TABLE_MATRIX_MAX] = {0}, lines[TABLE_MATRIX_MAX] = {0};
 
 	if (table->header.count < 2)
-		return table_fail(table, 1, "no matrix; accepted: a header such as rtt_ms,a,b");
+		return table_fail(
+			table, 1,
+			"no matrix; accepted: a header such as rtt_ms,a,b, or a square of numbers");
 	for (unsigned i = 0; i < matrix->count; i++) {
-		if (!find_column(table, matrix->names[i], &columns[i]))
+		if (!table_matrix_column(table, matrix->names[i], &columns[i]))
 			return false;
 		table_survey(table, columns[i]);
 	}
-	if (matrix->column)
-		return table_fail(table, table->header.line,
-				  "`column` does not apply to a matrix; remove it");
 	while (table_next_row(table))
 		for (unsigned i = 0; i < matrix->count; i++) {
 			if (!names_region(&table->row, labels, matrix->names[i]))
@@ -240,18 +240,29 @@ static bool read_rows(struct table *table, void *context)
 	    table_matrix_region(matrix, &table->header, 0) < matrix->count)
 		return table_fail(table, table->header.line,
 				  "no header; accepted: one such as from,to,rtt_ms");
-	is_matrix = is_matrix || !table_pairs_find(matrix, ends);
-	if (is_matrix ? !read_matrix(matrix, title) : !table_pairs_read(matrix, ends, &title))
+	const struct table_grid grid = table_grid_survey(table);
+	const bool is_grid = matrix->size ||
+			     (grid.is_square && (is_matrix || !table->header.count));
+	const bool has_pairs = !is_grid && !is_matrix && table_pairs_find(matrix, ends);
+
+	if (matrix->column && (is_grid || is_matrix))
+		return table_fail(table, table->header.line,
+				  "`column` does not apply to a matrix; remove it");
+	if (is_grid     ? !table_grid_read(matrix, grid)
+	    : has_pairs ? !table_pairs_read(matrix, ends, &title)
+			: !read_matrix(matrix, title))
 		return false;
 	const struct table_text corner = table_text(&table->header, title);
 
 	for (unsigned a = 0; a < matrix->count; a++)
 		for (unsigned b = 0; b < a; b++)
 			merge_directions(matrix, a, b, table->header.line);
-	if (strcasestr(corner.text, "owd") ||
-	    (strcasestr(corner.text, "one") && strcasestr(corner.text, "way")))
+	if (!matrix->is_one_way &&
+	    (strcasestr(corner.text, "owd") ||
+	     (strcasestr(corner.text, "one") && strcasestr(corner.text, "way"))))
 		table_warn(table, table->header.line,
-			   "reading round-trip times, but the heading suggests one-way delays");
+			   "reading round-trip times, but the heading suggests one-way delays; "
+			   "declare those with {file: FILE, one_way: true}");
 	if (!matrix->count)
 		table_warn(
 			table, table->header.line,

@@ -13,6 +13,9 @@ struct table_matrix {
 	unsigned count;
 	int64_t unit;       /* Of numbers without one, in nanoseconds; 0 for that of the heading. */
 	const char *column; /* The heading of the times in a table of pairs; NULL to detect it. */
+	bool is_one_way;    /* The file has one-way delays, which are doubled. */
+	/* If `size` is not 0, the matrix has that many rows, and no names. */
+	unsigned size, positions[TABLE_MATRIX_MAX]; /* The row of each region, from 0. */
 
 	/* The mean of both directions in nanoseconds, or -1 if the file has neither. */
 	int64_t values[TABLE_MATRIX_MAX][TABLE_MATRIX_MAX];

@@ -12,10 +12,18 @@ static bool heading_matches(const struct table *table, unsigned column, const ch
 			FNM_EXTMATCH | FNM_CASEFOLD);
 }
 
-/* A number names a region only under a heading such as "source". */
+/* A number names a region only under a heading such as "source", or in a row such as "1,2,66". */
+static bool may_number_regions(const struct table *table, unsigned column)
+{
+	return (table->width == 3 && !table->header.count && column < 2 &&
+		table_is_value(&table->row, !column)) ||
+	       heading_matches(table, column,
+			       "@(from|to|source|src|dest|destination|dst|target|sender|receiver|"
+			       "region|site|node|i|j)?(?(?)@(id|region|site|node|[12ab]))");
+}
+
 bool table_pairs_find(struct table_matrix *matrix, unsigned ends[2])
 {
-	static const char end[] = "@(from|to|source|src|dest|destination|dst|target)?(?(?)id)";
 	struct table *table = &matrix->table;
 	const struct table_cursor start = table->next;
 	unsigned found = 0;
@@ -24,7 +32,7 @@ bool table_pairs_find(struct table_matrix *matrix, unsigned ends[2])
 		found = 0;
 		for (unsigned i = 0; i < table->row.count; i++)
 			if (table_matrix_region(matrix, &table->row, i) < matrix->count &&
-			    (!table_is_value(&table->row, i) || heading_matches(table, i, end)))
+			    (!table_is_value(&table->row, i) || may_number_regions(table, i)))
 				ends[found++ > 0] = i;
 	}
 	table->next = start;

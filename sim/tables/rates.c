@@ -4,12 +4,15 @@
  */
 #include "sim/tables/rates.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/tables/dates.h"
+#include "sim/tables/statistics.h"
 
 enum { FILE_MAX = 4 << 20, NO_COLUMN = TABLE_COLUMNS_MAX };
 enum role { TIME, RATE, RAMP, ROLES };
@@ -22,6 +25,7 @@ struct reading {
 	bool has_bare[ROLES]; /* A cell has no unit of its own. */
 	int64_t epoch_unit;   /* Not 0 if the times count from 1970. */
 	long double origin;   /* The first of such times. */
+	bool day_first;       /* 01/02/2024 is in February. */
 };
 
 /* ---- The header ------------------------------------------------------------------------------ */
@@ -132,7 +136,8 @@ static bool check_unit(struct reading *reading, enum role role)
 static bool fail_cell(const struct reading *reading, enum role role, const char *cause)
 {
 	static const char *const accepted[ROLES] = {
-		"a number or a duration from 0 to 1000h, or under a header a date or Unix time",
+		"a number or a duration from 0 to 1000h, or under a header a Unix time or a date "
+		"such as 2024-05-21 12:00:00",
 		"a number, or a rate such as 200/s, which is 0 or from 1/h to 1M/s",
 		"true, false or nothing"};
 	struct table *table = reading->table;
@@ -163,6 +168,38 @@ static int64_t epoch_unit(long double number, int64_t stated)
 	return 0;
 }
 
+/* Decides whether the day or the month comes first. Only differences between dates matter, so a
+ * table of a single day needs no decision. */
+static bool find_date_order(struct reading *reading)
+{
+	struct table *table = reading->table;
+	const struct table_cursor start = table->next;
+	long double shift = NAN, times[2];
+	unsigned ambiguous_line = 0;
+
+	while (table_next_row(table)) {
+		const struct table_text cell = table_text(&table->row, reading->column[TIME]);
+		const bool month_first = table_parse_any_date(cell.text, false, &times[0]);
+
+		if (month_first != table_parse_any_date(cell.text, true, &times[1])) {
+			reading->day_first = !month_first;
+			ambiguous_line = 0;
+			break;
+		}
+		if (month_first && isnan(shift))
+			shift = times[1] - times[0];
+		if (month_first && !ambiguous_line && fabsl(times[1] - times[0] - shift) > 1)
+			ambiguous_line = table->row.line;
+	}
+	if (ambiguous_line)
+		return table_fail(table, ambiguous_line,
+				  "the dates may start with the day or the month; write them as "
+				  "2024-05-21 12:00:00");
+	table->next = start;
+	table->rows = 0;
+	return true;
+}
+
 static bool read_time(struct reading *reading, int64_t *at)
 {
 	const struct table_text cell = table_text(&reading->table->row, reading->column[TIME]);
@@ -171,7 +208,7 @@ static bool read_time(struct reading *reading, int64_t *at)
 	long double time = 0;
 	int64_t unit = TABLE_SECOND;
 
-	if (table_parse_date(cell.text, &time)) {
+	if (table_parse_any_date(cell.text, reading->day_first, &time)) {
 		reading->epoch_unit = may_be_origin ? unit : reading->epoch_unit;
 	} else if (!table_parse_clock(cell.text, &time)) {
 		if (!table_number_parse(cell.text, &number))
@@ -268,6 +305,9 @@ static bool read_row(struct reading *reading)
 	const unsigned count = table->row.count, line = table->row.line;
 	struct table_rate point = {0};
 
+	if (!isdigit((unsigned char)*table_text(&table->row, reading->column[TIME]).text) &&
+	    table_skips_summary(table))
+		return true;
 	if (count > table->width || (!table->header.count && count > ROLES) ||
 	    count <= reading->column[TIME] || count <= reading->column[RATE])
 		return table_fail(table, line,
@@ -283,6 +323,11 @@ static bool read_row(struct reading *reading)
 		return table_fail(
 			table, line,
 			"this row is earlier than the previous one; accepted: rows in time order");
+	if (reading->epoch_unit && reading->column[RAMP] == NO_COLUMN && rates->count &&
+	    point.at == rates->points[rates->count - 1].at)
+		table_warn(table, table->header.line,
+			   "several rows have the same time, so only the last of them applies; a "
+			   "spreadsheet may have dropped the seconds");
 	rates->points = array_reserve(rates->points, rates->count, 1, sizeof(point));
 	rates->points[rates->count++] = point;
 	return true;
@@ -379,6 +424,8 @@ static void describe(const struct reading *reading, enum role role)
 static bool read_rows(struct table *table, void *context)
 {
 	struct reading reading = {.rates = context, .table = table, .column = {TIME, RATE, RAMP}};
+	const struct table_text first = table_text(&table->header, 0);
+	long double date;
 
 	free(reading.rates->points);
 	reading.rates->points = NULL;
@@ -392,6 +439,13 @@ static bool read_rows(struct table *table, void *context)
 		reading.heading[role] = table_heading(table, reading.column[role]);
 		table_survey(table, reading.column[role]);
 	}
+	if (table_is_value(&table->header, reading.column[RATE]) &&
+	    (table_parse_any_date(first.text, false, &date) ||
+	     table_parse_any_date(first.text, true, &date)))
+		return table_fail(table, table->header.line,
+				  "dates need a header, such as time,rate");
+	if (!find_date_order(&reading))
+		return false;
 	while (table_next_row(table))
 		if (!read_row(&reading))
 			return false;

@@ -28,6 +28,7 @@ struct table {
 	size_t rows;              /* The number that table_next_row() has returned. */
 	struct table_cursor next; /* To look ahead, save and restore this and `rows`. */
 	struct table_marks marks;
+	size_t summaries; /* The number of rows that table_skips_summary() has recognized. */
 	bool has_mark_warning, has_loss_warning;
 	struct text messages; /* Each ends with a zero byte, and starts with 'w' if it warns. */
 	char error[TABLE_ERROR_SIZE]; /* "FILE:LINE: cause" */

@@ -79,7 +79,7 @@ static void fault(struct told_run *run, nanoseconds at, nanoseconds lasts)
 
 	*added = (struct fault){.kind = FAULT_PAUSE, .at = at, .lasts = lasts, .part_count = 1};
 	added->part[0] = (struct target){.count = 1};
-	added->part[0].item[0] = (struct target_item){TARGET_ENDPOINT, N1};
+	added->part[0].item[0] = (struct target_item){TARGET_ENDPOINT, N1, 0};
 }
 
 /* After all faults, and before all operations, are told. */

@@ -96,10 +96,43 @@ static void wide_headings_have_names_and_units(void)
 	expect_point(time, "nodes,a,b\n3,4,2\n", 0, "has no unit");
 }
 
+static void columns_are_chosen_by_name(void)
+{
+	static const char p99[] = "latency_p99 vs nodes";
+	static const char wide[] = "year,system,kops/s,nodes,median_ms,99th (ms),p99.9_ms,avg_ms\n"
+				   "2020,a,7,3,1,2,4,5\nTotal,,7,,1,2,4,5\n";
+
+	expect_point(p99, wide, 2e6, "skipping the row \"Total\"");
+	expect_point("latency_p50 vs nodes", wide, 1e6, "");
+	expect_point("latency_p999 vs nodes", wide, 4e6, "");
+	expect_point("latency_mean vs nodes", wide, 5e6, "");
+	expect_point("failover vs nodes stat=p99", wide, 2e6, "");
+	expect_point("throughput vs nodes", wide, 7000, "");
+	expect_point("failover vs nodes reference=r columns=avg_ms", wide, 5e6, "");
+	expect_series("failover vs nodes reference=r columns=year,4,7", wide, "2020", 4e6, "");
+	expect_point("failover vs nodes reference=r columns=9", wide, 0, "no column \"9\"");
+	expect_point("failover vs nodes reference=r columns=1,2,3,4", wide, 0, "too many");
+	expect_point("throughput vs nodes reference=r layout=wide columns=n,a",
+		     "note,n,b,a\nold,3,1,2\n", 2, "");
+	expect_series(p99, "nodes,p50_ms,p99_ms\n3,1,2\n", "", 2e6, "");
+	expect_series(p99, "series,nodes,ms\nmean,3,2\n", "mean", 2e6, "");
+}
+
+static void a_doubtful_column_is_read_with_a_warning(void)
+{
+	static const char p99[] = "latency_p99 vs nodes";
+
+	expect_point(p99, "series,nodes,p50_ms\na,3,1\n", 1e6, "\"p50_ms\"");
+	expect_point(p99, "series,nodes,old_ms,new_ms\na,3,1,2\n", 1e6, "\"old_ms\"");
+	expect_point(p99, "series,nodes,p90_ms,p99_ms\na,3,1,slow\n", 1e6, "\"slow\"");
+}
+
 CU_TestInfo reference_curves_tests[] = {
 	{"rates have the unit of their heading", rates_have_the_unit_of_their_heading},
 	{"durations need a unit", durations_need_a_unit},
 	{"an ambiguous layout is long, with a warning", an_ambiguous_layout_is_long_with_a_warning},
 	{"wide headings have names and units", wide_headings_have_names_and_units},
+	{"columns are chosen by name", columns_are_chosen_by_name},
+	{"a doubtful column is read with a warning", a_doubtful_column_is_read_with_a_warning},
 	CU_TEST_INFO_NULL,
 };

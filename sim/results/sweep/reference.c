@@ -13,8 +13,9 @@
 #include "sim/tables/latencies.h"
 #include "sim/tables/matrix.h"
 #include "sim/tables/rates.h"
+#include "sim/tables/statistics.h"
 
-enum { SERIES_MAX = 256 };
+enum { SERIES_MAX = 256, NO_COLUMN = TABLE_COLUMNS_MAX };
 
 struct column {
 	enum quantity_kind kind; /* QUANTITY_TEXT for categories. */
@@ -26,12 +27,14 @@ struct column {
 struct curve_reader {
 	struct reference *reference;
 	const struct plot_spec *spec;
-	unsigned series; /* The index of that column. */
+	unsigned series; /* The index of that column, or NO_COLUMN. */
 	struct column columns[2];
 	struct chart_axis categories;
-	const char *x_name; /* The key or metric of the x axis. */
-	bool is_ambiguous;  /* No layout could be inferred. */
-	bool assumes_long;  /* The first attempt has failed. */
+	const char *x_name;      /* The key or metric of the x axis. */
+	bool is_ambiguous;       /* No layout could be inferred. */
+	bool assumes_long;       /* The inferred layout has failed. */
+	const char *names_error; /* Why the columns with the axes' names are unreadable, or NULL. */
+	unsigned selected[SERIES_MAX], selected_count; /* By the option `columns`. */
 };
 
 /* Returns the size of a unit such as "ms", "K req/s", "%" or "KiB", or 0 if `kind` has no such
@@ -207,7 +210,7 @@ static bool read_point(struct table *table, struct curve_reader *reading, const 
 	return true;
 }
 
-/* ---- Layouts --------------------------------------------------------------------------------- */
+/* ---- Columns --------------------------------------------------------------------------------- */
 
 /* Whether a heading is the last part of a key, with or without a unit. */
 static bool heading_names(const struct table *table, unsigned column, const char *key)
@@ -226,6 +229,183 @@ static bool names_curve(const struct plot_spec *spec, const char *name)
 		if (i != spec->x && value_named(&spec->parameters[i], name) >= 0)
 			return true;
 	return false;
+}
+
+/* Returns the name of the metric or parameter on an axis: 0 for x, 1 for y. */
+static const char *axis_name(const struct curve_reader *reading, unsigned axis)
+{
+	const struct plot_spec *spec = reading->spec;
+
+	if (spec->form == PLOT_FORM_CDF)
+		return axis ? "cdf" : spec->series ? "latency" : spec->metrics[0]->name;
+	return axis ? spec->metrics[0]->name : reading->x_name;
+}
+
+/* Returns the statistic in the metric's name, or else the one over seeds. */
+static struct table_text axis_statistic(const struct curve_reader *reading, unsigned axis)
+{
+	const unsigned per_mille = reading->spec->statistic;
+	struct table_text name = table_statistic(axis_name(reading, axis));
+
+	if (*name.text || !axis || reading->spec->form == PLOT_FORM_CDF)
+		return name;
+	snprintf(name.text, sizeof(name.text), "p%g", per_mille / 10.0);
+	return table_statistic(per_mille == STATISTIC_MEAN ? "mean" : name.text);
+}
+
+/* Whether a heading such as p50_ms contradicts a metric such as latency_p99. */
+static bool has_other_statistic(const char *heading, const char *metric)
+{
+	const struct table_text has = table_statistic(heading), wanted = table_statistic(metric);
+
+	return *has.text && *wanted.text && strcmp(has.text, wanted.text) != 0;
+}
+
+/* Returns how clearly a heading names an axis; 0 if it does not. */
+static unsigned clarity(const struct table *table, const struct curve_reader *reading,
+			unsigned axis, unsigned column)
+{
+	const struct table_text text = table_text(&table->header, column);
+	const struct table_text statistic = table_statistic(text.text);
+	const struct table_heading heading = table_heading(table, column);
+	const enum quantity_kind kind = reading->columns[axis].kind;
+	const char *key = axis_name(reading, axis), *dot = strrchr(key, '.');
+	const bool is_rate = heading.period || heading.kinds & WORD_RATE;
+	const bool is_duration = !is_rate &&
+				 (heading.duration.length || heading.kinds & WORD_LATENCY);
+
+	if (heading_names(table, column, key) && !*statistic.text)
+		return 8;
+	if (has_other_statistic(text.text, key) || !strcmp(statistic.text, "spread") ||
+	    (is_rate && kind == QUANTITY_DURATION) || (is_duration && kind != QUANTITY_DURATION))
+		return 0;
+	const bool has_name = strlen(dot ? dot + 1 : key) > 2 &&
+			      strcasestr(text.text, dot ? dot + 1 : key);
+	const bool has_statistic = *statistic.text &&
+				   !strcmp(statistic.text, axis_statistic(reading, axis).text);
+	const bool has_kind = is_rate ? kind == QUANTITY_RATE
+				      : heading.kinds & WORD_LATENCY && strstr(key, "latency");
+
+	return 4U * has_name + 2U * has_statistic + has_kind;
+}
+
+/* Returns the only column other than `taken` that names an axis most clearly, or NO_COLUMN. */
+static unsigned find_axis(const struct table *table, const struct curve_reader *reading,
+			  unsigned axis, unsigned taken)
+{
+	unsigned best = 0, found = NO_COLUMN;
+
+	for (unsigned i = 0; i < table->header.count; i++) {
+		const unsigned rank = i == taken ? 0 : clarity(table, reading, axis, i);
+
+		if (rank >= best)
+			found = rank > best ? i : NO_COLUMN;
+		best = rank > best ? rank : best;
+	}
+	return found;
+}
+
+/* Returns the column apart from x and y that has the heading `series` or that of a `by` parameter,
+ * or else the first with text in the first row. The first column may also have numbers. */
+static unsigned find_series(struct table *table, const struct curve_reader *reading, unsigned x,
+			    unsigned y)
+{
+	const struct plot_spec *spec = reading->spec;
+	const struct table_cursor start = table->next;
+	const unsigned count = table_next_row(table) ? table->header.count : 0;
+	unsigned best = 0, found = NO_COLUMN;
+
+	for (unsigned i = 0; i < count; i++) {
+		const struct table_text cell = table_text(&table->row, i);
+		unsigned rank = !i && table->header.list[0].size && x != NO_COLUMN;
+
+		if (isalpha((unsigned char)*cell.text) && !table_is_missing(cell.text))
+			rank = names_curve(spec, cell.text) ? 3 : 2;
+		for (unsigned by = 0; by < spec->by_count; by++)
+			rank = heading_names(table, i, spec->parameters[spec->by[by]].key) ? 4
+											   : rank;
+		rank = heading_names(table, i, "series") ? 5 : rank;
+		if (i != x && i != y && rank > best) {
+			best = rank;
+			found = i;
+		}
+	}
+	table->next = start;
+	table->rows = 0;
+	return found;
+}
+
+/* Resolves the headings or numbers of the option `columns`. */
+static bool select_columns(struct table *table, struct curve_reader *reading)
+{
+	const unsigned most = reading->spec->layout == REFERENCE_WIDE ? SERIES_MAX : 3;
+	char list[PLOT_SPEC_MAX], *rest = list, *end = NULL;
+
+	snprintf(list, sizeof(list), "%s", reading->spec->columns);
+	for (reading->selected_count = 0; rest;) {
+		const char *name = strsep(&rest, ",");
+		const unsigned long number = strtoul(name, &end, 10);
+		unsigned long column = *end ? NO_COLUMN : number - 1;
+
+		for (unsigned i = table->header.count; i--;)
+			if (reference_names_match(table_text(&table->header, i).text, name))
+				column = i;
+		if (column >= table->header.count)
+			return table_fail(table, table->header.line,
+					  "there is no column \"%.40s\"; accepted: a heading, or a "
+					  "number from 1 to %u",
+					  name, table->header.count);
+		if (reading->selected_count == most)
+			return table_fail(table, table->header.line,
+					  "too many columns; accepted: Y, X,Y or SERIES,X,Y, or "
+					  "X,Y1,Y2,... with layout=wide");
+		reading->selected[reading->selected_count++] = (unsigned)column;
+	}
+	return true;
+}
+
+static bool is_selected(const struct curve_reader *reading, unsigned column)
+{
+	for (unsigned i = 0; i < reading->selected_count; i++)
+		if (reading->selected[i] == column)
+			return true;
+	return !reading->selected_count;
+}
+
+/* ---- Layouts --------------------------------------------------------------------------------- */
+
+/* Skips summary rows. These have no x, whereas a series that is named "mean" has one. */
+static bool next_row(struct table *table, const struct curve_reader *reading)
+{
+	const struct column *x = &reading->columns[0];
+
+	while (table_next_row(table)) {
+		const struct table_text cell = table_text(&table->row, x->index);
+		struct table_number number;
+		const bool has_x = x->kind == QUANTITY_TEXT
+					   ? value_named(reading->categories.parameter,
+							 cell.text) >= 0
+					   : table_number_parse(cell.text, &number);
+
+		if (has_x || !table_skips_summary(table))
+			return true;
+	}
+	return false;
+}
+
+/* Shortens "raft_p99" to the curve "raft" in a plot of p99. */
+static void drop_statistic(const struct curve_reader *reading, struct table_text *name)
+{
+	const struct table_text wanted = axis_statistic(reading, 1);
+	struct table_text start = *name;
+
+	for (size_t i = strlen(name->text); *wanted.text && !reading->names_error && i--;) {
+		start.text[i] = '\0';
+		if (strchr(" _", name->text[i]) && names_curve(reading->spec, start.text) &&
+		    !names_curve(reading->spec, name->text) &&
+		    !strcmp(table_statistic(name->text + i).text, wanted.text))
+			*name = start;
+	}
 }
 
 /* Splits a heading of the wide layout, such as "Raft (ms)" or "raft_ms", into a name and a unit. */
@@ -247,15 +427,17 @@ static struct column series_column(const struct table *table, const struct curve
 		column.unit = unit_named_for(column.kind, unit);
 		if (column.unit > 0) {
 			*at = '\0';
+			drop_statistic(reading, name);
 			return column;
 		}
 	}
+	drop_statistic(reading, name);
 	column.is_series = !*table_text(&table->units, index).text;
 	column.unit = column.is_series && column.kind != QUANTITY_DURATION;
 	return column;
 }
 
-/* Each column with a heading is a series, except for the column `x`. */
+/* Each selected column with a heading is a series, except for the column `x`. */
 static bool read_wide(struct table *table, struct curve_reader *reading, unsigned x)
 {
 	struct table_text name;
@@ -263,10 +445,10 @@ static bool read_wide(struct table *table, struct curve_reader *reading, unsigne
 	reading->columns[0] = (struct column){reading->columns[0].kind, .index = x};
 	for (unsigned i = 0; i < table->header.count; i++)
 		table_survey(table, i);
-	while (table_next_row(table))
+	while (next_row(table, reading))
 		for (unsigned i = 0, count = 0; i < table->header.count; i++) {
 			reading->columns[1] = series_column(table, reading, i, &name);
-			if (i == x || !*name.text)
+			if (i == x || !*name.text || !is_selected(reading, i))
 				continue;
 			if (!read_point(table, reading, name.text))
 				return false;
@@ -280,27 +462,82 @@ static bool read_wide(struct table *table, struct curve_reader *reading, unsigne
 
 /* x and y are the first two columns apart from the series, after any index or margin without a
  * heading. x is first, unless the second has its name. */
-static bool read_long(struct table *table, struct curve_reader *reading)
+static void choose_by_position(const struct table *table, const struct curve_reader *reading,
+			       unsigned axes[2])
 {
-	struct column *columns = reading->columns;
 	unsigned next = 0;
 
-	for (struct column *column = columns; column < columns + 2; column++) {
+	for (unsigned i = 0; i < 2; i++) {
 		while (next == reading->series ||
 		       (next < reading->series && !table->header.list[next].size))
 			next++;
-		*column = (struct column){column->kind, .index = next++};
-		table_survey(table, column->index);
+		axes[i] = next++;
 	}
-	if (heading_names(table, columns[1].index, reading->x_name) &&
-	    !heading_names(table, columns[0].index, reading->x_name) &&
-	    columns[0].kind != columns[1].kind) {
-		columns[1].index = columns[0].index;
-		columns[0].index = next - 1;
+	if (heading_names(table, axes[1], reading->x_name) &&
+	    !heading_names(table, axes[0], reading->x_name) &&
+	    reading->columns[0].kind != reading->columns[1].kind) {
+		axes[1] = axes[0];
+		axes[0] = next - 1;
 	}
-	while (next <= table->header.count && !table_is_value(&table->header, next - 1) &&
-	       table_next_row(table)) {
-		if (table->row.count <= columns[1].index)
+}
+
+/* Chooses the columns that the user or the headings name. Returns false if y has no name. Without
+ * a name, x is the first remaining column. */
+static bool choose_by_name(struct table *table, struct curve_reader *reading, unsigned axes[2])
+{
+	const unsigned count = reading->selected_count, *selected = reading->selected;
+	const unsigned y = count ? selected[count - 1] : find_axis(table, reading, 1, NO_COLUMN);
+	unsigned x = count > 1 ? selected[count - 2] : find_axis(table, reading, 0, y);
+	const unsigned series = count > 2 ? selected[0] : find_series(table, reading, x, y);
+
+	/* A first column of numbers may hold x or the series. */
+	if (y == NO_COLUMN || (!count && x == NO_COLUMN && series == NO_COLUMN))
+		return false;
+	for (unsigned i = 0; x == NO_COLUMN && i < table->header.count; i++)
+		if (i != y && i != series && table->header.list[i].size)
+			x = i;
+	axes[0] = x;
+	axes[1] = y;
+	reading->series = series;
+	return true;
+}
+
+/* Warns if the user has not selected a column that may be the wrong one. */
+static void warn_of_choice(struct table *table, const struct curve_reader *reading,
+			   const unsigned axes[2])
+{
+	unsigned headings = 0;
+
+	for (unsigned i = 0; i < table->header.count; i++)
+		headings += i != reading->series && table->header.list[i].size;
+	for (unsigned axis = 0; axis + reading->selected_count < 2; axis++) {
+		const char *name = axis_name(reading, axis);
+		const unsigned named = find_axis(table, reading, axis, axes[!axis]);
+
+		if (named != axes[axis] && named != NO_COLUMN && reading->names_error)
+			table_warn(table, table->header.line, "cannot use column %s: %s",
+				   table_column_name(table, named).text, reading->names_error);
+		if ((named != axes[axis] && headings > 2) ||
+		    has_other_statistic(table_text(&table->header, axes[axis]).text, name))
+			table_warn(table, table->header.line,
+				   "reading %s from column %s; to select the columns, add "
+				   "columns=X,Y to the plot",
+				   name, table_column_name(table, axes[axis]).text);
+	}
+}
+
+static bool read_long(struct table *table, struct curve_reader *reading, const unsigned axes[2])
+{
+	const unsigned last = axes[0] > axes[1] ? axes[0] : axes[1];
+
+	for (unsigned i = 0; i < 2; i++) {
+		reading->columns[i] = (struct column){reading->columns[i].kind, .index = axes[i]};
+		table_survey(table, axes[i]);
+	}
+	warn_of_choice(table, reading, axes);
+	while (last < table->header.count && !table_is_value(&table->header, last) &&
+	       next_row(table, reading)) {
+		if (table->row.count <= axes[1])
 			return table_fail(table, table->row.line,
 					  "expected three fields: series, x and y");
 		if (!read_point(table, reading, table_text(&table->row, reading->series).text))
@@ -359,6 +596,7 @@ static bool read_rows(struct table *table, void *context)
 	struct curve_reader *reading = context;
 	enum reference_layout layout = reading->spec->layout;
 	unsigned x = 0; /* The column of x if the table is wide. */
+	unsigned axes[2] = {0};
 
 	reference_free(reading->reference);
 	reading->reference->series = array_new(SERIES_MAX, sizeof(struct reference_series));
@@ -371,6 +609,12 @@ static bool read_rows(struct table *table, void *context)
 	for (unsigned i = 0; i < table->header.count; i++)
 		if (heading_names(table, i, reading->x_name))
 			x = i;
+	if (reading->spec->columns) {
+		if (!select_columns(table, reading))
+			return false;
+		layout = layout ? layout : REFERENCE_LONG;
+		x = reading->selected[0];
+	}
 	if (reading->assumes_long) {
 		layout = REFERENCE_LONG;
 		table_warn(
@@ -380,13 +624,22 @@ static bool read_rows(struct table *table, void *context)
 	}
 	if (!layout)
 		layout = table->header.count > 1 ? infer_layout(table, reading, x) : REFERENCE_LONG;
+	/* In three columns of a known layout, the positions decide. */
+	const bool needs_names = reading->selected_count || !layout || table->header.count > 3;
+
+	if (layout != REFERENCE_WIDE && needs_names && !reading->names_error &&
+	    choose_by_name(table, reading, axes))
+		layout = REFERENCE_LONG;
+	else
+		choose_by_position(table, reading, axes);
 	reading->is_ambiguous |= !layout;
 	if (!layout)
 		return table_fail(
 			table, table->header.line,
 			"the first column may hold x or the series; add layout=wide to the "
 			"plot for the columns x,y1,y2,..., or layout=long for series,x,y");
-	if (!(layout == REFERENCE_WIDE ? read_wide(table, reading, x) : read_long(table, reading)))
+	if (!(layout == REFERENCE_WIDE ? read_wide(table, reading, x)
+				       : read_long(table, reading, axes)))
 		return false;
 	return reading->reference->count ||
 	       table_fail(table, table->header.count ? table->header.line : 1,
@@ -399,7 +652,7 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 		     char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct table table = {.path = file, .text = text, .guesses_thousands = true};
-	struct table second_attempt = table;
+	struct table by_position = table, as_long = table;
 	struct curve_reader reading = {.reference = reference, .spec = spec};
 
 	reading.x_name = spec->form == PLOT_FORM_LINES ? parameters[spec->x].key
@@ -413,13 +666,19 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 							     &spec->axes[0]);
 	if (table_read(&table, read_rows, &reading))
 		return true;
+	if (spec->columns)
+		return sweep_plot_error(error, "%s", table.error);
+	/* Release 1.7.0 ignored further columns, so an error in one must not refuse the file. */
+	reading.names_error = table.error;
+	if (table_read(&by_position, read_rows, &reading))
+		return true;
 	/* Release 1.6.0 read every file in the long layout, and its files must remain valid. */
 	reading.assumes_long = true;
-	if (spec->layout == REFERENCE_AUTO && table_read(&second_attempt, read_rows, &reading))
+	if (spec->layout == REFERENCE_AUTO && table_read(&as_long, read_rows, &reading))
 		return true;
 	if (reading.is_ambiguous)
 		return sweep_plot_error(error, "%s; with layout=long, %s", table.error,
-					second_attempt.error);
+					as_long.error);
 	return sweep_plot_error(error, "%s", table.error);
 }
 

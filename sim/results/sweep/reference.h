@@ -16,7 +16,8 @@ struct reference {
 	size_t count;
 };
 
-/* Parses a header and rows of `series,x,y` or `x,y1,y2,...` for the plot `spec`. A header suffix
+/* Parses a header and rows of `series,x,y` or `x,y1,y2,...` for the plot `spec`, which selects
+ * among any further columns. A header suffix
  * such as _ms gives the unit of a column's plain numbers. `file` names the text in messages.
  * Returns false with a message if it is invalid. Call reference_free() in either case. */
 bool reference_parse(const char *text, const char *file, const struct plot_spec *spec,
