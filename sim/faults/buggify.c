@@ -99,7 +99,7 @@ void buggify_begin(struct world *world)
 		fault->type = names[i];
 		fault->amount = sample_share(world, fault, i);
 		fault->part_count = 1;
-		fault->part[0] = (struct target){1, {{TARGET_ALL, 0}}};
+		fault->part[0] = (struct target){1, {{TARGET_ALL, 0, 0}}};
 		faults_add_scheduled(world, fault);
 	}
 }

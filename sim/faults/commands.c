@@ -238,9 +238,9 @@ bool commands_sample(struct world *world, unsigned number, uint32_t draw, bool a
 	if (!nodes)
 		return false;
 	nodes = set_choose(world, draw_address(number, DRAW_TYPE, 1, draw), nodes, 1);
-	fault->part[0] = (struct target){1, {{TARGET_ENDPOINT, (endpoint_t)lowest_bit(nodes)}}};
+	fault->part[0] = (struct target){1, {{TARGET_ENDPOINT, (endpoint_t)lowest_bit(nodes), 0}}};
 	if (runs_everywhere(world, fault->command))
-		fault->part[0].item[0] = (struct target_item){TARGET_ALL, 0};
+		fault->part[0].item[0] = (struct target_item){TARGET_ALL, 0, 0};
 	return true;
 }
 

@@ -38,7 +38,7 @@ struct fault failure_fault(const struct failures *failures)
 	fault.amount = fault_kinds[fault.kind].amount_fallback;
 	fault.part[0] = failures->target;
 	if (!fault.part[0].count)
-		fault.part[0] = (struct target){1, {{TARGET_ALL, 0}}};
+		fault.part[0] = (struct target){1, {{TARGET_ALL, 0, 0}}};
 	return fault;
 }
 
@@ -149,6 +149,6 @@ bool failure_due(struct world *world, unsigned number)
 
 	fault.at = world->now;
 	fault.lasts = planned->lasts;
-	fault.part[0] = (struct target){1, {{TARGET_ENDPOINT, planned->node}}};
+	fault.part[0] = (struct target){1, {{TARGET_ENDPOINT, planned->node, 0}}};
 	return faults_fire_now(world, 0, 0, 0, &fault);
 }

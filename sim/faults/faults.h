@@ -36,6 +36,7 @@ struct target {
 	struct target_item {
 		uint16_t kind; /* enum target_kind */
 		endpoint_t endpoint; /* For a role: 1 + the group that the target names, or 0. */
+		uint16_t further; /* The clients after `endpoint` in a range: 99 in c1..c100. */
 	} item[TARGET_ITEMS_MAX];
 };
 

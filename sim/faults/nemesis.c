@@ -134,7 +134,7 @@ static void schedule_next(struct world *world, unsigned number, nanoseconds afte
 
 static void add_item(struct target *target, enum target_kind kind, endpoint_t endpoint)
 {
-	target->item[target->count++] = (struct target_item){(uint16_t)kind, endpoint};
+	target->item[target->count++] = (struct target_item){(uint16_t)kind, endpoint, 0};
 }
 
 static void aim_at_a_role(struct world *world, unsigned number, uint32_t draw,
@@ -225,7 +225,7 @@ static void aim_at_parts(struct world *world, unsigned number, uint32_t draw, st
 		return;
 	}
 	if (takes_all(&fault->part[0]))
-		fault->part[0] = (struct target){1, {{TARGET_RANDOM_MINORITY, 0}}};
+		fault->part[0] = (struct target){1, {{TARGET_RANDOM_MINORITY, 0, 0}}};
 	fault->part_count = fault_kinds[fault->kind].parts_min;
 	for (unsigned part = 1; part + 1 < fault->part_count; part++)
 		add_item(&fault->part[part], TARGET_RANDOM_MINORITY, 0);
@@ -247,7 +247,7 @@ static void aim_at_links(struct world *world, unsigned number, uint32_t draw, st
 	if (happens(world, draw_address(number, DRAW_SINGLE_LINK, 0, draw),
 		    faults->setup.nemeses[number].single_link)) {
 		if (takes_all(&fault->part[0]))
-			fault->part[0] = (struct target){1, {{TARGET_RANDOM, 0}}};
+			fault->part[0] = (struct target){1, {{TARGET_RANDOM, 0, 0}}};
 		add_item(others, TARGET_RANDOM, 0);
 	} else {
 		add_item(others, takes_all(&fault->part[0]) ? TARGET_ALL : TARGET_REST, 0);
@@ -269,7 +269,7 @@ static void aim_at_links(struct world *world, unsigned number, uint32_t draw, st
 static void aim_at_connection(const struct nemesis *nemesis, struct fault *fault)
 {
 	if (takes_all(&fault->part[0]))
-		fault->part[0] = (struct target){1, {{TARGET_RANDOM, 0}}};
+		fault->part[0] = (struct target){1, {{TARGET_RANDOM, 0, 0}}};
 	add_item(&fault->part[1], nemesis->after.kind == TRIGGER_CALL ? TARGET_REST : TARGET_RANDOM, 0);
 	fault->part_count = 2;
 	fault->both_ways = true;

@@ -286,8 +286,8 @@ static void select_partner(const struct turn *turn, enum role role)
 static void add_nodes(struct target *target, uint64_t nodes)
 {
 	for (; nodes; nodes &= nodes - 1)
-		target->item[target->count++] = (struct target_item){TARGET_ENDPOINT,
-								     (endpoint_t)lowest_bit(nodes)};
+		target->item[target->count++] = (struct target_item){
+			TARGET_ENDPOINT, (endpoint_t)lowest_bit(nodes), 0};
 }
 
 /* Gives each other machine a part of its own, so that only `nodes` can reach a quorum. */

@@ -37,7 +37,7 @@ static process_id move_node(struct attempt *attempt, uint64_t *set, struct targe
 	process_id node = choose_node(attempt, *set);
 
 	*set &= ~((uint64_t)1 << node);
-	target->item[target->count++] = (struct target_item){TARGET_ENDPOINT, node};
+	target->item[target->count++] = (struct target_item){TARGET_ENDPOINT, node, 0};
 	return node;
 }
 
@@ -122,7 +122,7 @@ struct fault shapes_cut(const struct world *world, uint64_t senders, process_id 
 	assert(senders && !(senders >> receiver & 1));
 	for (; senders; senders &= senders - 1)
 		fault.part[0].item[fault.part[0].count++] = (struct target_item){
-			TARGET_ENDPOINT, (endpoint_t)lowest_bit(senders)};
+			TARGET_ENDPOINT, (endpoint_t)lowest_bit(senders), 0};
 	return fault;
 }
 

@@ -379,7 +379,7 @@ void watches_pin_site(const struct world *world, unsigned number, struct fault *
 	copy->at = point->since;
 	copy->cue.nth = 1;
 	if (watched_nodes(copy) != UINT64_C(1) << point->node)
-		copy->cue.where = (struct target){1, {{TARGET_ENDPOINT, point->node}}};
+		copy->cue.where = (struct target){1, {{TARGET_ENDPOINT, point->node, 0}}};
 }
 
 void watches_list(const struct world *world, const struct fault_entry *entry, struct fault *fault)
@@ -395,6 +395,6 @@ void watches_list(const struct world *world, const struct fault_entry *entry, st
 		.nth = point->nth,
 		.wait = point->wait};
 	if (watched_nodes(fault) != UINT64_C(1) << point->node)
-		fault->cue.where = (struct target){1, {{TARGET_ENDPOINT, point->node}}};
+		fault->cue.where = (struct target){1, {{TARGET_ENDPOINT, point->node, 0}}};
 	watches_pin_site(world, entry->number, fault);
 }

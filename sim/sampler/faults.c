@@ -72,7 +72,7 @@ static struct target sample_target(struct sample *sample)
 	unsigned choice = SAMPLE_PICK(
 		sample, [ANY] = 45, [LEADER] = 25 * led, [FOLLOWER] = 4 * led, [RANDOM] = 10,
 		[ONE_NODE] = asked_group(scenario)->asks ? 50 : 8, [ALL] = 5);
-	struct target target = {.count = choice != ANY, .item = {{roles[choice], 0}}};
+	struct target target = {.count = choice != ANY, .item = {{roles[choice], 0, 0}}};
 
 	if (choice == ONE_NODE)
 		target.item[0].endpoint = (endpoint_t)sample_uniform(sample, 0,
@@ -220,7 +220,7 @@ static void sample_failovers(struct sample *sample, const unsigned *weights)
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
 	length = sample_clamp(length, MILLISECOND, HOUR);
-	nemesis->target = (struct target){1, {{TARGET_LEADER, 0}}};
+	nemesis->target = (struct target){1, {{TARGET_LEADER, 0, 0}}};
 	nemesis->every = every(sample_log(sample, length / 2, length * 2));
 	nemesis->lasts = (struct distribution){UNIFORM, length / 2, length, 0};
 	nemesis->single_link = 0;
@@ -283,9 +283,10 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 	switch (SAMPLE_PICK(sample, [AS_SAMPLED] = led ? 2 : 6, [FOLLOWER] = 2 * led,
 			    [FOLLOWERS] = 3 * led * (root_group(&sample->scenario)->nodes > 2),
 			    [AT_EVENT] = sample->scenario.traits.visible_files ? 4 : 8)) {
-	case FOLLOWER: nemesis->target = (struct target){1, {{TARGET_FOLLOWER, 0}}}; break;
+	case FOLLOWER: nemesis->target = (struct target){1, {{TARGET_FOLLOWER, 0, 0}}}; break;
 	case FOLLOWERS:
-		nemesis->target = (struct target){2, {{TARGET_FOLLOWER, 0}, {TARGET_FOLLOWER, 0}}};
+		nemesis->target = (struct target){
+			2, {{TARGET_FOLLOWER, 0, 0}, {TARGET_FOLLOWER, 0, 0}}};
 		nemesis->weight[FAULT_CRASH] = 0;
 		nemesis->weight[FAULT_POWER_CUT] = 1; /* It is not limited to a minority. */
 		break;
@@ -402,7 +403,7 @@ static void sample_outage(struct sample *sample, const unsigned *weights)
 
 		if (i == 0 && sample_has_leader(scenario) &&
 		    sample_chance(sample, partial ? 70 : 50))
-			nemesis->target = (struct target){1, {{TARGET_LEADER, 0}}};
+			nemesis->target = (struct target){1, {{TARGET_LEADER, 0, 0}}};
 		nemesis->every = (struct distribution){.a = precedes ? start / 2 : start};
 		nemesis->between[1] = sample_clamp(2 * start, 0, scenario->heal);
 		nemesis->lasts.a = sample_clamp(precedes ? start * 2 / 3 : scenario->heal, 1, HOUR);
@@ -567,7 +568,7 @@ static void sample_quiet_outage(struct sample *sample)
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
 	nemesis->target = (struct target){
-		1, {{sample_chance(sample, 70) ? TARGET_FOLLOWER : TARGET_LEADER, 0}}};
+		1, {{sample_chance(sample, 70) ? TARGET_FOLLOWER : TARGET_LEADER, 0, 0}}};
 	nemesis->every = (struct distribution){.a = crash};
 	nemesis->between[1] = nemesis->lasts.a = scenario->heal;
 	nemesis->limit = 1;

@@ -90,7 +90,7 @@ bool lasting_sample_fault(struct sample *sample)
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 	const nanoseconds start = lasting_start(sample);
 
-	nemesis->target = (struct target){1, {{(uint16_t)fault->target, 0}}};
+	nemesis->target = (struct target){1, {{(uint16_t)fault->target, 0, 0}}};
 	nemesis->direction = fault->direction;
 	nemesis->single_link = fault->single_link ? PROBABILITY_ONE : 0;
 	nemesis->every = (struct distribution){UNIFORM, start / 4, start, 0};

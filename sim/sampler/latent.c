@@ -40,7 +40,7 @@ void latent_sample_lag(struct sample *sample)
 	scenario->nemesis_count = 0;
 	struct nemesis *absence = sample_add_nemesis(sample);
 
-	absence->target = (struct target){1, {{TARGET_RANDOM, 0}}};
+	absence->target = (struct target){1, {{TARGET_RANDOM, 0, 0}}};
 	absence->every.a = sample_clamp(scenario->heal / 8, MILLISECOND, HOUR);
 	absence->lasts.a = sample_clamp(scenario->heal, MILLISECOND, HOUR);
 	absence->limit = 1;

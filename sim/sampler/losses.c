@@ -47,7 +47,7 @@ void losses_sample_faults(struct sample *sample)
 		HOUR / 2);
 
 	assert(parsed);
-	losses->target = (struct target){1, {{TARGET_LEADER, 0}}};
+	losses->target = (struct target){1, {{TARGET_LEADER, 0, 0}}};
 	losses->every = (struct distribution){UNIFORM, interval * 3 / 4, interval * 5 / 4, 0};
 	losses->lasts.a = sample_clamp(2 * sample->recovery, MILLISECOND, HOUR);
 	losses->limit = LOSSES_MAX;

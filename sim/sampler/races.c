@@ -116,7 +116,7 @@ static void sample_rejoins(struct sample *sample, struct nemesis *first)
 			       *cut = sample_add_nemesis(sample);
 
 		*stall = *first;
-		stall->target = (struct target){1, {{TARGET_ENDPOINT, node}}};
+		stall->target = (struct target){1, {{TARGET_ENDPOINT, node, 0}}};
 		stall->between[0] = start;
 		stall->between[1] = start + turn;
 		*cut = *stall;
@@ -158,7 +158,7 @@ static void sample_failovers(struct sample *sample, struct nemesis *stalls)
 		return;
 	}
 	/* Otherwise a node has learned the new term, but gets no entry of that term. */
-	losses->target = (struct target){1, {{TARGET_FOLLOWER, 0}}};
+	losses->target = (struct target){1, {{TARGET_FOLLOWER, 0, 0}}};
 	stalls->lasts = uniform(4 * timeout, 8 * timeout);
 	/* The new leader needs time to commit before it stalls too. */
 	set_pace(sample, stalls, sample_log(sample, 3 * timeout, 8 * timeout));
@@ -205,7 +205,7 @@ static void sample_returns(struct sample *sample, const struct aim_target *targe
 	stalls->limit = STALLS_MAX / 3;
 	*absences = *stalls;
 	absences->after = (struct trigger){0};
-	absences->target = (struct target){1, {{TARGET_LEADER, 0}}};
+	absences->target = (struct target){1, {{TARGET_LEADER, 0, 0}}};
 	absences->weight[freezes ? FAULT_FREEZE : FAULT_PARTITION] = 1;
 	absences->lasts.a = 4 * timeout;
 	stalls->weight[FAULT_STALL] = 1;
@@ -254,7 +254,7 @@ void races_add_stalls(struct sample *sample, const struct aim_target *target)
 	stalls->limit = scenario->nemesis_count > 1 ? STALLS_MAX / 3 : STALLS_MAX;
 	if (!target && sample_has_elections(scenario) &&
 	    sample_chance(sample, races_replace_faults(sample) ? 75 : 25))
-		stalls->target = (struct target){1, {{TARGET_LEADER, 0}}};
+		stalls->target = (struct target){1, {{TARGET_LEADER, 0, 0}}};
 	if (is_long && separable && sample->race == RACE_FAILOVERS) {
 		if (survives_stall(scenario, 6 * sample->timeout))
 			sample_failovers(sample, stalls);

@@ -124,7 +124,8 @@ bool server_sample_absences(struct sample *sample, const unsigned weights[FAULT_
 		struct nemesis *nemesis = sample_add_nemesis(sample);
 		bool leader = sample_has_elections(scenario) && sample_chance(sample, 75);
 
-		nemesis->target = (struct target){1, {{leader ? TARGET_LEADER : TARGET_RANDOM, 0}}};
+		nemesis->target = (struct target){1,
+						  {{leader ? TARGET_LEADER : TARGET_RANDOM, 0, 0}}};
 		nemesis->between[0] = start;
 		nemesis->every.a = sample_log(sample, failover / 3, failover * 2 / 3);
 		nemesis->lasts.a = sample_log(sample, failover, 2 * failover);
@@ -150,7 +151,7 @@ static void sample_cuts_after_responses(struct sample *sample)
 		.name = message_sort_name(root_group(scenario)->protocol, answer)};
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		nemesis->after.types[i] = UINT64_C(1) << answer;
-	nemesis->target = (struct target){sample_chance(sample, 60), {{TARGET_ALL, 0}}};
+	nemesis->target = (struct target){sample_chance(sample, 60), {{TARGET_ALL, 0, 0}}};
 	nemesis->weight[sample_chance(sample, 80) ? FAULT_POWER_CUT : FAULT_CRASH] = 1;
 }
 
@@ -161,7 +162,7 @@ static void sample_rolling_upgrade(struct sample *sample)
 	struct nemesis *nemesis = add_after_startup(sample,
 						    sample_uniform(sample, 2, 2 * nodes + 1));
 
-	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0}}};
+	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0, 0}}};
 	nemesis->weight[FAULT_UPGRADE] = 1;
 }
 
@@ -191,7 +192,7 @@ static void sample_bad_disk(struct sample *sample, const unsigned weights[FAULT_
 	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 1, 4));
 	bool fails_reads = weights[FAULT_READ_ERROR] && sample_chance(sample, 20);
 
-	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0}}};
+	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0, 0}}};
 	nemesis->weight[fails_reads ? FAULT_READ_ERROR : FAULT_ROT] = 8;
 	nemesis->weight[FAULT_CRASH] = 1;
 	nemesis->burst = 2;
@@ -269,7 +270,7 @@ void server_sample_connections(struct sample *sample)
 		return;
 	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 2, 8));
 
-	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0}}};
+	nemesis->target = (struct target){1, {{TARGET_RANDOM, 0, 0}}};
 	nemesis->weight[FAULT_DEAD_CONNECTION] = 1;
 	nemesis->weight[FAULT_RESET_CONNECTION] = !tests_detection;
 	nemesis->lasts = (struct distribution){

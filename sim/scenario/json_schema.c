@@ -11,6 +11,7 @@
 
 #include "protocols/registry.h"
 #include "sim/scenario/network/rtt_tables.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/workload/catalog/catalog.h"
 
 #include <stdlib.h>
@@ -198,7 +199,7 @@ json_t *schema_of_optional_probability(const struct key *key)
 json_t *schema_of_per_node(const struct key *key)
 {
 	return json_pack("{s:s, s:{}, s:{s:o}, s:b}", "type", "object", "properties",
-			 "patternProperties", "^n[1-9][0-9]?$", of_section_keys(key->inner),
+			 "patternProperties", "^" A_NODE_RANGE "$", of_section_keys(key->inner),
 			 "additionalProperties", 0);
 }
 
@@ -217,7 +218,7 @@ json_t *schema_of_message_costs(const struct key *key)
 
 json_t *schema_of_regions(const struct key *key)
 {
-	json_t *list = list_of(json_matching(AN_ENDPOINT)), *made = by_name(list);
+	json_t *list = list_of(json_matching(AN_ENDPOINT_RANGE)), *made = by_name(list);
 
 	(void)key;
 	put(list, "minItems", json_integer(1));
@@ -240,7 +241,10 @@ json_t *schema_of_round_trips(const struct key *key)
 				 "required", "file", "additionalProperties", false, "properties",
 				 "file", json_matching(".+"), "unit", json_matching(".+"), "within",
 				 json_matching("[0-9].*"), "column", json_matching(".+"));
+	json_t *options = json_object_get(file, "properties");
 
+	put(options, "one_way", json_typed("boolean"));
+	put(options, "names", json_any_of(json_typed("array"), json_typed("object")));
 	return json_pack("{s:[o, o, o, o]}", "anyOf", schema_of_matrix(key), menu_end(&tables),
 			 json_matching(".+[.]csv([.]gz)?"), file);
 }
@@ -264,8 +268,8 @@ static json_t *of_whom(bool processes)
 		if (!processes || is_process(i))
 			menu_add(&roles, target_names[i], NULL);
 	json_t *one = json_any_of(menu_end(&roles),
-				  json_matching(processes ? "n[1-9][0-9]?|" A_GROUP_TARGET
-							  : AN_ENDPOINT "|" A_GROUP_TARGET));
+				  json_matching(processes ? A_NODE_RANGE "|" A_GROUP_TARGET
+							  : AN_ENDPOINT_RANGE "|" A_GROUP_TARGET));
 	json_t *many = list_of(one);
 
 	put(many, "minItems", json_integer(1));
@@ -278,7 +282,7 @@ static json_t *of_link_expression(void)
 {
 	struct text side = {0}, pattern = {0};
 
-	text_add(&side, "(" AN_ENDPOINT "|" A_GROUP_TARGET);
+	text_add(&side, "(" AN_ENDPOINT_RANGE "|" A_GROUP_TARGET);
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		text_add(&side, "|%s", target_names[i]);
 	text_add(&side, ")");
@@ -498,7 +502,8 @@ static json_t *description(const struct key *key)
 
 static json_t *of_key(const struct key *key)
 {
-	json_t *made = json_of_value(key);
+	const bool is_range = key->section == IN_LINK && key->type == TYPE_ENDPOINT;
+	json_t *made = is_range ? json_matching(AN_ENDPOINT_RANGE) : json_of_value(key);
 
 	put(made, "description", description(key));
 	return made;

@@ -25,13 +25,15 @@ bool setting_is_within(const char *path, const char *section)
 	return !strncmp(path, section, length) && (!path[length] || path[length] == '.');
 }
 
+/* Returns the number of components, or 0 if one is empty. */
 static unsigned path_depth(const char *path)
 {
-	unsigned depth = 1;
-
-	for (; *path; path++)
-		depth += *path == '.';
-	return depth;
+	for (unsigned depth = 1; tree_path_component(path); depth++) {
+		path += tree_path_component(path);
+		if (!*path++)
+			return depth;
+	}
+	return 0;
 }
 
 static const char *last_component(const char *path)
@@ -117,8 +119,7 @@ bool setting_check_path(const char *path, char error[SETTING_ERROR_MAX])
 	char first[PATH_LENGTH_MAX + 1], shown[QUOTE_MAX];
 
 	if (!length || length > PATH_LENGTH_MAX || strspn(path, allowed) != length ||
-	    path[0] == '.' || path[length - 1] == '.' || strstr(path, "..") ||
-	    path_depth(path) > NESTING_MAX) {
+	    !path_depth(path) || path_depth(path) > NESTING_MAX) {
 		snprintf(error, SETTING_ERROR_MAX,
 			 "\"%s\" is not a key path; accepted: keys and item numbers joined by "
 			 "dots, such as disk.sync or faults.1.for",

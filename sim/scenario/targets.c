@@ -1,29 +1,27 @@
 /*
- * Whom a fault hits, as text: `n3`, `[n1, c2]`, `leader`, `shards.leader`, and of links `n1 + n2 ->
- * rest`.
+ * Reads and writes the targets of faults: `n3`, `[n1, c1..c9]`, `leader`, `shards.leader`, and for
+ * links `n1 + n2 -> rest`.
  */
 #include "sim/scenario/reader.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/scenario/nodes/range.h"
 #include "sim/world/guard/contract.h"
 
 static const char arrow[] = "->", both_arrow[] = "<->";
 
 /* ---- One target ------------------------------------------------------------------------------ */
 
-static const struct key endpoint_key = {
-	.name = "target", .type = TYPE_ENDPOINT, .width = sizeof(endpoint_t)};
-
 bool names_target(const char *text)
 {
-	endpoint_t endpoint;
+	struct endpoint_range range;
 
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (!strcasecmp(target_names[i], text))
 			return true;
-	return !value_read(&endpoint_key, text, &endpoint);
+	return !range_parse(text, &range);
 }
 
 static bool any_has_leader(const struct scenario *scenario)
@@ -138,10 +136,25 @@ static bool add_role_of_group(struct reading *reading, const struct node *node, 
 		return false;
 	if (kind != TARGET_ALL)
 		target->item[target->count++] = (struct target_item){(uint16_t)kind,
-								     (endpoint_t)(index + 1)};
+								     (endpoint_t)(index + 1), 0};
 	for (unsigned i = 0; kind == TARGET_ALL && i < group->nodes; i++)
 		target->item[target->count++] = (struct target_item){
-			TARGET_ENDPOINT, (endpoint_t)(first_node(reading->scenario, index) + i)};
+			TARGET_ENDPOINT, (endpoint_t)(first_node(reading->scenario, index) + i), 0};
+	return true;
+}
+
+/* A range of nodes becomes their list. A range of clients is one item, because it may be long. */
+static bool add_range(struct reading *reading, const struct node *node, struct endpoint_range range,
+		      struct target *target)
+{
+	const bool are_nodes = range.first < CLIENT_FIRST;
+	const uint16_t further = are_nodes ? 0 : (uint16_t)(range.last - range.first);
+
+	for (endpoint_t at = range.first; at + further <= range.last; at++) {
+		if (!has_room(reading, node, target, 1))
+			return false;
+		target->item[target->count++] = (struct target_item){TARGET_ENDPOINT, at, further};
+	}
 	return true;
 }
 
@@ -149,25 +162,22 @@ static bool add_item(struct reading *reading, const struct node *node, const cha
 		     struct target *target)
 {
 	const struct cluster_group *group = group_named_by(reading->scenario, text);
-	struct target_item *item = &target->item[target->count];
+	struct endpoint_range range;
 
 	if (group)
 		return add_role_of_group(reading, node, strrchr(text, '.') + 1, group, target);
 	if (!has_room(reading, node, target, 1))
 		return false;
-	item->endpoint = 0;
-	item->kind = TARGET_ENDPOINT;
+	if (!range_parse(text, &range) && exists(reading->scenario, range.last))
+		return add_range(reading, node, range, target);
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
-		if (!strcasecmp(target_names[i], text))
-			item->kind = (uint16_t)i;
-	if (!has_role(reading->scenario, item->kind) ||
-	    (item->kind == TARGET_ENDPOINT && (value_read(&endpoint_key, text, &item->endpoint) ||
-					       !exists(reading->scenario, item->endpoint)))) {
+		if (!strcasecmp(target_names[i], text) && has_role(reading->scenario, i)) {
+			target->item[target->count++] = (struct target_item){.kind = (uint16_t)i};
+			return true;
+		}
+	if (!range_refuse_malformed(reading, node, text))
 		refuse_target(reading, node, text);
-		return false;
-	}
-	target->count++;
-	return true;
+	return false;
 }
 
 bool read_target(struct reading *reading, const struct node *node, struct target *target)
@@ -246,15 +256,25 @@ static bool repeats(enum target_kind kind)
 	return kind == TARGET_FOLLOWER || kind == TARGET_RANDOM || kind == TARGET_RANDOM_MINORITY;
 }
 
-static const char *item_name(const struct target_item *item, char *name)
+enum { ITEM_NAME_SIZE = sizeof("c8191..c8192") };
+
+static const char *item_name(const struct target_item *item, char name[ITEM_NAME_SIZE])
 {
-	return item->kind == TARGET_ENDPOINT ? endpoint_name(item->endpoint, name)
-					     : target_names[item->kind];
+	char first[8], last[8];
+
+	if (item->kind != TARGET_ENDPOINT)
+		return target_names[item->kind];
+	if (!item->further)
+		return endpoint_name(item->endpoint, name);
+	snprintf(name, ITEM_NAME_SIZE, "%.5s..%.5s", endpoint_name(item->endpoint, first),
+		 endpoint_name((endpoint_t)(item->endpoint + item->further), last));
+	return name;
 }
 
 static bool same(const struct target_item *a, const struct target_item *b)
 {
-	return a->kind == b->kind && a->endpoint == b->endpoint && !repeats(a->kind);
+	return a->kind == b->kind && a->endpoint <= b->endpoint + b->further &&
+	       b->endpoint <= a->endpoint + a->further && !repeats(a->kind);
 }
 
 /* Do the two overlap for certain? Of links only within a side: `n1 -> all` is meant so. */
@@ -290,7 +310,7 @@ static bool only_clients(const struct target *target)
 static bool sound_processes(struct reading *reading, const struct node *node,
 			    const struct target *target)
 {
-	char name[8];
+	char name[ITEM_NAME_SIZE];
 
 	for (unsigned i = 0; i < target->count; i++)
 		if (is_client(&target->item[i]) || target->item[i].kind == TARGET_REST) {
@@ -325,7 +345,7 @@ bool sound_parts(struct reading *reading, const struct node *node, const struct 
 		 enum fault_shape shape)
 {
 	const struct target_item *twice = find_clash(fault, shape == FAULT_ON_LINKS);
-	char name[8];
+	char name[ITEM_NAME_SIZE];
 
 	if (twice) {
 		refuse(reading, node,
@@ -346,7 +366,7 @@ bool sound_parts(struct reading *reading, const struct node *node, const struct 
 static void write_items(const struct scenario *scenario, const struct target *target,
 			const char *between, struct text *out)
 {
-	char name[8];
+	char name[ITEM_NAME_SIZE];
 
 	for (unsigned i = 0; i < target->count; i++) {
 		const struct target_item *item = &target->item[i];

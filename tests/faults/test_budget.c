@@ -489,7 +489,7 @@ static const char *hit_three_for(nanoseconds lasts, enum fault_number kind, bool
 
 		*fault = (struct fault){
 			.kind = kind, .at = (i + 1) * S, .lasts = lasts, .part_count = 1};
-		fault->part[0] = (struct target){1, {{TARGET_ENDPOINT, (endpoint_t)i}}};
+		fault->part[0] = (struct target){1, {{TARGET_ENDPOINT, (endpoint_t)i, 0}}};
 	}
 	trial_begin(&trial);
 	all_have_applied(&trial, 10);
@@ -548,7 +548,7 @@ static void who_forgets_has_not_caught_up_with_nothing(void)
 					.at = S + i * 20 * MS,
 					.lasts = 10 * MS,
 					.part_count = 1};
-		fault->part[0] = (struct target){1, {{TARGET_ENDPOINT, (endpoint_t)i}}};
+		fault->part[0] = (struct target){1, {{TARGET_ENDPOINT, (endpoint_t)i, 0}}};
 	}
 	trial_begin(&trial);
 	trial_play(&trial, 2 * S);

@@ -66,7 +66,7 @@ void trial_choose(struct trial *trial, enum fault_number kind)
 
 void trial_aim(struct trial *trial, enum target_kind role)
 {
-	trial->nemesis.target = (struct target){1, {{(uint16_t)role, 0}}};
+	trial->nemesis.target = (struct target){1, {{(uint16_t)role, 0, 0}}};
 }
 
 void trial_begin(struct trial *trial)

@@ -6,6 +6,7 @@
 #include <math.h>
 #include <stdint.h>
 
+#include "sim/scenario/scenario.h"
 #include "sim/tables/latencies.h"
 #include "sim/tables/log.h"
 #include "sim/tables/matrix.h"
@@ -727,6 +728,97 @@ static void the_output_of_ping_gets_advice(void)
 	expect_samples("70.125 ms\n2ms\n", 72125e3, "");
 }
 
+static void summary_rows_are_not_data(void)
+{
+	expect_samples("host,rtt_ms\na,1\nb,2\nTotal,3\nAverage:,1.5\n", 3e6, "\"Total\"");
+	expect_samples("host,rtt_ms\nGrand Total,3\nmax-1,3\nEast Total,3\n", 3e6, "summary");
+	expect_samples(",host,rtt_ms\n0,a,1\n1,Mean,1\n", 1e6, "\"Mean\"");
+	expect_samples("phase,rtt_ms\ntotal,1\ntotal,2\n", 3e6, "");
+	expect_samples("rtt_ms\n1\n2\n4\n7\n", 14e6, "sum of the others");
+	expect_rates("time,rate,ramp\nTotal,6,", 1e9, 1e9, "\"Total\"");
+}
+
+static void dates_have_their_common_forms(void)
+{
+	static const struct {
+		const char *first, *second;
+		int64_t ms; /* Between them, or 0 for an error. */
+	} cases[] = {
+		{"2024/05/21 12:00:00", "2024/05/21 12:00:01.5", 1500},
+		{"2024-05-21", "2024-05-21 00:01 UTC", 60000},
+		{"31.05.2024 23:59:59,75", "1.6.24", 250},
+		{"5/12/2024 11:59 PM", "5/13/2024 12:00 AM", 60000},
+		{"12/05/24 23:59", "13/05/24 00:00", 60000},
+		{"01/02/2024 11:59:59 am", "01/02/2024 12:00:00 pm", 1000},
+		{"21/May/2024:12:00:00 +0200", "May 21, 2024 @ 10:00:02.000", 2000},
+		{"01/02/2024", "01/03/2024", 0},
+		{"2024/02/28", "2024/02/30", 0},
+	};
+	static struct table_rates read;
+	char text[200];
+
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		snprintf(text, sizeof(text), "time,rps\n\"%s\",1\n\"%s\",2\n", cases[i].first,
+			 cases[i].second);
+		const char *path = new_file(text);
+
+		read = (struct table_rates){
+			.count_max = 2, .at_max = INT64_MAX, .interval_max = INT64_MAX};
+		EQUAL(table_read_rates(path, &read) ? read.points[1].at : 0, cases[i].ms * 1000000);
+		if (!cases[i].ms)
+			CONTAINS(read.table.error, "2024-05-21 12:00:00");
+		free(read.points);
+		remove(path);
+	}
+}
+
+static void delays_may_be_one_way_unnamed_or_numbered(void)
+{
+	static const char square[] = "0 5 66\n5 0 9\n66 9 0\n";
+	/* A table, its options, and the error unless the regions are 66 ms apart. */
+	static const char *const cases[][3] = {
+		{"owd,a,b\na,0,30\nb,36,0\n", "one_way: true"},
+		{"a,b\n0,66\n66,0\n", "one_way: false"},
+		{square, "names: [b, c, a]"},
+		{square, "names: {a: 1, b: 3}"},
+		{"-,66\n66,-\n", "names: [a, b]"},
+		{",0,1\n0,0,66\n1,66,0\n", "names: [a, b]"},
+		{",0,1\n0,0,66\n1,66,0\n", "names: {a: 0, b: 1}"},
+		{"0,1,2\n0,5,66\n5,0,9\n66,9,0\n", "names: {a: 0, b: 2}"},
+		{"1 2 5\n1 3 66\n2 3 9\n", "names: {a: 1, b: 3}"},
+		{"node1,node2,rtt\n0,1,66\n", "names: {a: 0, b: 1}"},
+		{",a,Ohio\na,0,66\nOhio,66,0\n", "names: {b: Ohio}"},
+		{"0,66,\n66,0,\n", "names: [a, b]"},
+		{"0,66,7\n66,0,8\n", "names: [a, b]", "3 columns"},
+		{square, "", "has no names"},
+		{square, "names: [a, b]", "lists 2"},
+		{square, "names: [a, b, a]", "2 times"},
+		{square, "names: {a: 0, b: 1}", "from 1 to 3"},
+		{",b,a\nb,0,66\na,66,0\n", "names: [a, b]", "its own names"},
+	};
+	char text[600];
+
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		const char *path = new_file(cases[i][0]);
+		struct complaints complaints = {0};
+
+		snprintf(text, sizeof(text),
+			 "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+			 "run: {duration: 1s}\nnetwork:\n  regions: {a: [n1], b: [n2]}\n"
+			 "  rtt: {file: %s, unit: ms, %s}\n",
+			 path, cases[i][1]);
+		struct scenario *scenario = scenario_parse("s", text, strlen(text), &complaints);
+
+		if (cases[i][2])
+			CONTAINS(complaints.list[0].text, cases[i][2]);
+		else
+			check_reading(cases[i][0],
+				      scenario && scenario->regions.rtt[0][1] == 66000000, "");
+		scenario_free(scenario);
+		remove(path);
+	}
+}
+
 CU_TestInfo tables_tests[] = {
 	{"generated tables of samples are never misread silently",
 	 samples_are_never_misread_silently},
@@ -739,5 +831,8 @@ CU_TestInfo tables_tests[] = {
 	{"a row of units completes the header", a_row_of_units_completes_the_header},
 	{"the output of ping gets advice", the_output_of_ping_gets_advice},
 	{"a matrix needs a clear unit", a_matrix_needs_a_clear_unit},
+	{"summary rows are not data", summary_rows_are_not_data},
+	{"dates have their common forms", dates_have_their_common_forms},
+	{"delays may be one-way, unnamed or numbered", delays_may_be_one_way_unnamed_or_numbered},
 	CU_TEST_INFO_NULL,
 };

@@ -25,6 +25,7 @@
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
 #include "sim/run/verdict/finding.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/regression_test.h"
 #include "sim/search/replay/saved.h"
@@ -101,19 +102,25 @@ static bool take_until(void *context, const char *value, char complaint[COMPLAIN
 static bool add_node(struct settings *settings, uint64_t *nodes, const char *value,
 		     char complaint[COMPLAINT_MAX])
 {
-	unsigned long long process = 0;
+	unsigned long long number = 0;
+	struct endpoint_range range;
 
 	if (!strcmp(value, "all")) {
 		*nodes = UINT64_MAX;
-	} else if (value[0] == 'n' && parse_count(value + 1, PROCESSES_MAX, &process) && process) {
-		*nodes |= (uint64_t)1 << (process - 1);
-		if (process > settings->inspected)
-			settings->inspected = (unsigned)process;
-	} else {
-		snprintf(complaint, COMPLAINT_MAX, "expected a node from n1 to n%d, or all",
+		return true;
+	}
+	/* Unlike a scenario, a flag accepts a number with leading zeros. */
+	if (value[0] == 'n' && parse_count(value + 1, PROCESSES_MAX, &number) && number) {
+		range.first = range.last = (endpoint_t)(number - 1);
+	} else if (range_parse(value, &range) || range.last >= CLIENT_FIRST) {
+		snprintf(complaint, COMPLAINT_MAX,
+			 "expected a node from n1 to n%d, a range such as n1..n3, or all",
 			 PROCESSES_MAX);
 		return false;
 	}
+	*nodes |= first_bits(range.last - range.first + 1u) << range.first;
+	if (range.last >= settings->inspected)
+		settings->inspected = range.last + 1u;
 	return true;
 }
 

@@ -1,7 +1,11 @@
 /* `network.links`: each entry is its region's link, or the default one, but for what it says. */
 #include "sim/base/array.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/yaml/tree_edit.h"
 
+#include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { LINKS_MAX = 8192 };
@@ -43,65 +47,133 @@ static bool check_end(struct reading *reading, const struct node *place, endpoin
 	return false;
 }
 
-/* Runs once all is read: the schema has `workload` after `network`. */
-void check_links(struct reading *reading, const struct node *list)
+/* Returns the endpoints of an entry's `from` or `to`, or n1 if the key is invalid. */
+static struct endpoint_range end_of(const struct node *item, const char *key)
 {
-	const struct scenario *scenario = reading->scenario;
-	const struct node *item = list ? list->first : NULL;
+	const struct node *name = tree_find(item, key);
+	struct endpoint_range range;
 
-	for (size_t i = 0; item && i < scenario->link_count; i++, item = item->next) {
-		const struct link_override *link = &scenario->links[i];
-		const bool has_sender = check_end(reading, tree_find(item, "from"), link->from);
-
-		if (!check_end(reading, tree_find(item, "to"), link->to) || !has_sender)
-			continue;
-		if (link->from == link->to)
-			refuse(reading, item,
-			       "a node has no link to itself; accepted: two different nodes");
-		else if (link->from >= CLIENT_FIRST && link->to >= CLIENT_FIRST)
-			refuse(reading, item,
-			       "there are no links between clients; accepted: a node on at least "
-			       "one side");
-		else if (tree_find(item, "corrupt_undetected") && link->link.alter &&
-			 (link->from >= CLIENT_FIRST || link->to >= CLIENT_FIRST))
-			refuse(reading, tree_key(item, "corrupt_undetected"),
-			       "corrupt_undetected does not apply to client links; accepted: links "
-			       "between nodes");
-		for (size_t j = 0; j < i; j++)
-			if (scenario->links[j].from == link->from &&
-			    scenario->links[j].to == link->to)
-				refuse(reading, item,
-				       "duplicate link; accepted: one entry per direction");
-	}
+	if (!name || name->kind != NODE_TEXT || range_parse(name->text, &range))
+		return (struct endpoint_range){0};
+	return range;
 }
 
-static void read_link(struct reading *reading, const struct node *item, struct link_override *link)
+/* Returns the number of pairs of different endpoints. */
+static size_t count_links(struct endpoint_range from, struct endpoint_range to)
 {
-	read_section(reading, IN_LINK, item, item, link);
-	struct link_setup usual = region_link(reading->scenario, link->from, link->to);
+	size_t count = 0;
 
-	if (!tree_find(item, "latency")) {
-		link->link.latency = usual.latency;
-		link->link.distance = usual.distance;
+	for (unsigned at = from.first; at <= from.last; at++)
+		count += (size_t)(to.last - to.first) + (at < to.first || at > to.last);
+	return count;
+}
+
+static bool repeats_earlier_link(const struct link_override *links, size_t first, size_t count)
+{
+	for (size_t i = first; i < first + count; i++)
+		for (size_t j = 0; j < first; j++)
+			if (links[j].from == links[i].from && links[j].to == links[i].to)
+				return true;
+	return false;
+}
+
+/* Checks the entry whose links start at the index `first`, and returns their number. */
+static size_t check_entry(struct reading *reading, const struct node *item, size_t first)
+{
+	const struct link_override *links = reading->scenario->links;
+	const struct endpoint_range from = end_of(item, "from"), to = end_of(item, "to");
+	const size_t count = count_links(from, to);
+	const bool has_sender = check_end(reading, tree_find(item, "from"), from.last);
+
+	assert(first + count <= reading->scenario->link_count);
+	if (!check_end(reading, tree_find(item, "to"), to.last) || !has_sender)
+		return count;
+	if (!count)
+		refuse(reading, item,
+		       "a node has no link to itself; accepted: two different nodes");
+	else if (from.first >= CLIENT_FIRST && to.first >= CLIENT_FIRST)
+		refuse(reading, item,
+		       "there are no links between clients; accepted: a node on at least one side");
+	else if (tree_find(item, "corrupt_undetected") && links[first].link.alter &&
+		 (from.first >= CLIENT_FIRST || to.first >= CLIENT_FIRST))
+		refuse(reading, tree_key(item, "corrupt_undetected"),
+		       "corrupt_undetected does not apply to client links; accepted: links between "
+		       "nodes");
+	if (repeats_earlier_link(links, first, count))
+		refuse(reading, item, "duplicate link; accepted: one entry per direction");
+	return count;
+}
+
+/* Runs after all keys are read without errors, because `workload` follows `network`. */
+void check_links(struct reading *reading, const struct node *list)
+{
+	size_t checked = 0;
+
+	for (const struct node *item = list ? list->first : NULL; item; item = item->next)
+		checked += check_entry(reading, item, checked);
+}
+
+/* The section's keys take single names, so a copy of the entry has n1 in place of each range. */
+static struct link_setup read_settings(struct reading *reading, const struct node *item)
+{
+	struct link_override link = {.link = reading->scenario->link};
+	struct node *copy = tree_copy(item, NULL);
+
+	for (unsigned i = 0; i < 2; i++) {
+		struct node *name = tree_find(copy, i ? "to" : "from");
+
+		if (name && name->kind == NODE_TEXT && strstr(name->text, "..")) {
+			range_refuse_malformed(reading, name, name->text);
+			free(name->text);
+			name->text = copy_text("n1");
+		}
 	}
-	if (!tree_find(item, "bandwidth"))
-		link->link.bandwidth = usual.bandwidth;
+	read_section(reading, IN_LINK, copy, copy, &link);
+	tree_free(copy);
+	return link.link;
+}
+
+static void read_entry(struct reading *reading, const struct node *item)
+{
+	struct scenario *scenario = reading->scenario;
+	const struct endpoint_range from = end_of(item, "from"), to = end_of(item, "to");
+	struct link_setup link = read_settings(reading, item);
+
+	for (endpoint_t a = from.first; a <= from.last; a++)
+		for (endpoint_t b = to.first; b <= to.last; b++) {
+			const struct link_setup usual = region_link(scenario, a, b);
+
+			if (!tree_find(item, "latency")) {
+				link.latency = usual.latency;
+				link.distance = usual.distance;
+			}
+			if (!tree_find(item, "bandwidth"))
+				link.bandwidth = usual.bandwidth;
+			if (a != b)
+				scenario->links[scenario->link_count++] =
+					(struct link_override){.from = a, .to = b, .link = link};
+		}
 }
 
 bool read_links(struct reading *reading, const struct key *key, const struct node *list, void *base)
 {
 	struct scenario *scenario = base;
+	size_t count = 0;
 
 	if (!expect_few(reading, key->name, list, NODE_LIST, LINKS_MAX))
 		return false;
-	scenario->links = array_new(list->count, sizeof(*scenario->links));
-	for (const struct node *item = list->first; item; item = item->next) {
-		struct link_override *link = &scenario->links[scenario->link_count++];
-
-		link->link = scenario->link;
-		if (expect_section(reading, key->name, item, key->inner))
-			read_link(reading, item, link);
+	for (const struct node *item = list->first; item; item = item->next)
+		count += count_links(end_of(item, "from"), end_of(item, "to"));
+	if (count > LINKS_MAX) {
+		refuse(reading, list,
+		       "links: the ranges give %zu links; accepted: at most %d, or network.regions",
+		       count, LINKS_MAX);
+		return false;
 	}
+	scenario->links = array_new(count, sizeof(*scenario->links));
+	for (const struct node *item = list->first; item; item = item->next)
+		if (expect_section(reading, key->name, item, key->inner))
+			read_entry(reading, item);
 	return true;
 }
 

@@ -5,6 +5,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/json_schema.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/world/guard/contract.h"
 
 enum { OPERATION_TYPES = OPERATION_READS + 1 };
@@ -147,14 +148,19 @@ static void assign_clients(struct reading *reading, const struct node *item, uin
 {
 	const struct scenario *scenario = reading->scenario;
 	uint8_t *of_client = scenario->workload.placement.of_client;
-	endpoint_t named = endpoint_named(item);
-	int region = named == ENDPOINTS ? scenario_region_named(scenario, item->text) : -1;
+	struct endpoint_range range;
+	const bool is_range = !range_parse(item->text, &range);
+	const int region = scenario_region_named(scenario, item->text);
 	char shown[QUOTE_MAX];
 	bool any = false, repeated = false;
 
+	if (range_refuse_malformed(reading, item, item->text))
+		return;
 	for (unsigned i = 0; i < scenario->workload.clients; i++) {
-		if (region < 0 ? CLIENT_FIRST + i != named
-			       : scenario->regions.of[CLIENT_FIRST + i] != region + 1)
+		const unsigned client = CLIENT_FIRST + i;
+
+		if (is_range ? client < range.first || client > range.last
+			     : region < 0 || scenario->regions.of[client] != region + 1)
 			continue;
 		any = true;
 		repeated |= of_client[i] != 0;
@@ -164,6 +170,10 @@ static void assign_clients(struct reading *reading, const struct node *item, uin
 		refuse(reading, item,
 		       "server: \"%s\" names no client; accepted: c1 to c%u, or a region that has "
 		       "clients",
+		       quote(item->text, shown), scenario->workload.clients);
+	else if (is_range && !is_endpoint(scenario, range.last))
+		refuse(reading, item,
+		       "server: \"%s\" ends after the last client; accepted: c1 to c%u",
 		       quote(item->text, shown), scenario->workload.clients);
 	if (repeated)
 		refuse(reading, item,

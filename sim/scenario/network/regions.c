@@ -7,6 +7,7 @@
  */
 #include "sim/base/array.h"
 #include "sim/scenario/network/rtt_tables.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/scenario/types.h"
 #include "sim/tables/matrix.h"
 
@@ -77,20 +78,28 @@ void free_regions(struct regions *regions)
 static void read_member(struct reading *reading, const struct node *item)
 {
 	struct regions *regions = &reading->scenario->regions;
-	endpoint_t endpoint;
+	struct endpoint_range range;
+	char name[8];
 
-	if (!expect_kind(reading, "regions", item, NODE_TEXT))
+	if (!expect_kind(reading, "regions", item, NODE_TEXT) ||
+	    range_refuse_malformed(reading, item, item->text))
 		return;
-	const char *wrong = value_read(&endpoint_key, item->text, &endpoint);
+	const char *wrong = range_parse(item->text, &range);
 
-	if (wrong)
+	if (wrong) {
 		refuse_value(reading, &endpoint_key, item, wrong);
-	else if (regions->of[endpoint])
-		refuse(reading, item,
-		       "regions: \"%s\" is already in %s; accepted: one region per node or client",
-		       item->text, regions->name[regions->of[endpoint] - 1]);
-	else
-		regions->of[endpoint] = (uint8_t)(regions->count + 1);
+		return;
+	}
+	for (endpoint_t at = range.first; at <= range.last; at++) {
+		if (regions->of[at]) {
+			refuse(reading, item,
+			       "regions: \"%s\" is already in %s; accepted: one region per node or "
+			       "client",
+			       endpoint_name(at, name), regions->name[regions->of[at] - 1]);
+			return;
+		}
+		regions->of[at] = (uint8_t)(regions->count + 1);
+	}
 }
 
 bool read_regions(struct reading *reading, const struct key *key, const struct node *map,
@@ -239,17 +248,51 @@ struct node *rtt_file_name(const struct node *rtt)
 	return NULL;
 }
 
+/* `names` lists the rows of a matrix, or maps regions to their labels in the file. */
+static bool read_names(struct reading *reading, const struct node *names, const char **labels,
+		       struct table_matrix *matrix)
+{
+	if (names && names->kind == NODE_LIST)
+		matrix->size = names->count;
+	for (unsigned i = 0; i < matrix->count; i++) {
+		const char *region = reading->scenario->regions.name[i];
+		const struct node *label = tree_find(names, region);
+		unsigned row = 0, matches = 0;
+
+		if (label && !expect_kind(reading, "names", label, NODE_TEXT))
+			return false;
+		labels[i] = label ? label->text : region;
+		if (!names || !matrix->size)
+			continue;
+		for (const struct node *item = names->first; item; item = item->next, row++)
+			if (item->kind == NODE_TEXT && !strcmp(item->text, region) && !matches++)
+				matrix->positions[i] = row;
+		if (matches != 1) {
+			refuse(reading, names,
+			       "names: the list has \"%s\" %u times; accepted: each region once",
+			       region, matches);
+			return false;
+		}
+	}
+	return true;
+}
+
 static bool read_file_option(const struct key *key, const struct node *entry,
 			     struct table_matrix *matrix, int64_t *within)
 {
 	const struct key duration = key_of_part(key, key->name, sizeof(*within));
+	static const struct key flag = {.type = TYPE_FLAG, .width = sizeof(bool), .max = 1};
 
+	if (!strcmp(entry->text, "names"))
+		return entry->value->count > 0;
 	if (entry->value->kind != NODE_TEXT)
 		return false;
 	if (!strcmp(entry->text, "unit"))
 		return (matrix->unit = table_time_unit(entry->value->text)) != 0;
 	if (!strcmp(entry->text, "within"))
 		return !value_read(&duration, entry->value->text, within);
+	if (!strcmp(entry->text, "one_way"))
+		return !value_read(&flag, entry->value->text, &matrix->is_one_way);
 	if (!strcmp(entry->text, "column"))
 		return (matrix->column = entry->value->text) != NULL;
 	return !strcmp(entry->text, "file");
@@ -259,8 +302,8 @@ static bool read_file_option(const struct key *key, const struct node *entry,
 static bool read_file(struct reading *reading, const struct key *key, const struct node *node)
 {
 	struct regions *regions = &reading->scenario->regions;
-	struct table_matrix matrix = {.names = (const char *const *)regions->name,
-				      .count = regions->count};
+	const char *labels[REGIONS_MAX];
+	struct table_matrix matrix = {.names = labels, .count = regions->count};
 	const struct node *name = rtt_file_name(node);
 	int64_t within = NOT_SAID;
 	char shown[QUOTE_MAX];
@@ -269,10 +312,12 @@ static bool read_file(struct reading *reading, const struct key *key, const stru
 		if (!read_file_option(key, entry, &matrix, &within)) {
 			refuse(reading, entry,
 			       "rtt: invalid \"%s\"; accepted: options as in {file: rtt.csv, "
-			       "unit: ms, within: 1ms, column: avg}",
+			       "unit: ms, within: 1ms, column: avg, one_way: true, names: [a, b]}",
 			       quote(entry->text, shown));
 			return false;
 		}
+	if (!read_names(reading, tree_find(node, "names"), labels, &matrix))
+		return false;
 	char *path = csv_file_path(name ? name : node, reading->scenario->path);
 	const bool read = table_read_matrix(path, &matrix);
 
@@ -306,16 +351,16 @@ bool read_round_trips(struct reading *reading, const struct key *key, const stru
 static void check_members(struct reading *reading, const struct node *map)
 {
 	const struct scenario *scenario = reading->scenario;
-	endpoint_t endpoint;
+	struct endpoint_range range;
+	char name[8];
 
 	for (const struct node *entry = map ? map->first : NULL; entry; entry = entry->next)
 		for (const struct node *item = entry->value->first; item; item = item->next)
-			if (!value_read(&endpoint_key, item->text, &endpoint) &&
-			    !is_endpoint(scenario, endpoint))
+			if (!range_parse(item->text, &range) && !is_endpoint(scenario, range.last))
 				refuse(reading, item,
 				       "regions: \"%s\" does not exist in this cluster; accepted: "
 				       "n1 to n%u, c1 to c%u",
-				       item->text, scenario_nodes(scenario),
+				       endpoint_name(range.last, name), scenario_nodes(scenario),
 				       scenario->workload.clients);
 }
 

@@ -3,6 +3,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/nodes/message_costs.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/scenario/types.h"
 #include "sim/world/groups/declarations.h"
 
@@ -188,10 +189,29 @@ static int by_node(const void *a, const void *b)
 	return ((const struct node_settings *)a)->node - ((const struct node_settings *)b)->node;
 }
 
+/* Gives each node of the range the settings of `entry`. An error is reported only once. */
+static void read_nodes(struct reading *reading, const struct node *entry,
+		       struct endpoint_range range)
+{
+	struct scenario *scenario = reading->scenario;
+	const unsigned errors = reading->complaints->count;
+
+	for (endpoint_t at = range.first; at <= range.last && reading->complaints->count == errors;
+	     at++) {
+		struct node_settings *settings = &scenario->per_node[scenario->per_node_count];
+
+		settings->node = at;
+		settings->group = 0;
+		while (first_node(scenario, settings->group + 1u) <= at)
+			settings->group++;
+		read_node(reading, IN_NODE, entry->text, entry->value, settings);
+		scenario->per_node_count += settings->given || settings->options;
+	}
+}
+
 bool read_per_node(struct reading *reading, const struct key *key, const struct node *map,
 		   void *base)
 {
-	static const struct key name_key = {.type = TYPE_ENDPOINT, .width = sizeof(endpoint_t)};
 	struct scenario *scenario = base;
 	unsigned nodes = scenario_nodes(scenario);
 	uint64_t seen = 0;
@@ -200,25 +220,26 @@ bool read_per_node(struct reading *reading, const struct key *key, const struct 
 	if (!expect_like(reading, key->name, map, NODE_MAP, value_types[key->type].accepts) ||
 	    !nodes || nodes > PROCESSES_MAX)
 		return false;
-	scenario->per_node = array_new(map->count, sizeof(*scenario->per_node));
+	scenario->per_node = array_new(nodes, sizeof(*scenario->per_node));
 	for (const struct node *entry = map->first; entry; entry = entry->next) {
-		struct node_settings *settings = &scenario->per_node[scenario->per_node_count];
+		struct endpoint_range range;
+		const bool exists = !range_parse(entry->text, &range) && range.last < nodes;
+		const uint64_t named = exists ? first_bits(range.last - range.first + 1u)
+							<< range.first
+					      : 0;
 		char shown[QUOTE_MAX];
 
-		if (value_read(&name_key, entry->text, &settings->node) ||
-		    settings->node >= nodes || seen >> settings->node & 1) {
+		if (range_refuse_malformed(reading, entry, entry->text))
+			continue;
+		if (!named || seen & named) {
 			refuse(reading, entry,
 			       "per_node: \"%s\" is not a valid node; accepted: n1 to n%u, each "
 			       "once",
 			       quote(entry->text, shown), nodes);
 			continue;
 		}
-		seen |= (uint64_t)1 << settings->node;
-		settings->group = 0;
-		while (first_node(scenario, settings->group + 1u) <= settings->node)
-			settings->group++;
-		read_node(reading, IN_NODE, entry->text, entry->value, settings);
-		scenario->per_node_count += settings->given || settings->options;
+		seen |= named;
+		read_nodes(reading, entry, range);
 	}
 	qsort(scenario->per_node, scenario->per_node_count, sizeof(*scenario->per_node), by_node);
 	return true;

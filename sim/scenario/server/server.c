@@ -9,6 +9,7 @@
 #include "sim/external/external.h"
 #include "sim/scenario/client/client.h"
 #include "sim/scenario/maelstrom.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/scenario/server/commands.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/server_config/placeholders.h"
@@ -187,13 +188,14 @@ static void check_node_name(struct reading *reading, unsigned group, const char 
 			    const struct node *name)
 {
 	const struct scenario *scenario = reading->scenario;
-	unsigned first = first_node(scenario, group), end = first_node(scenario, group + 1), node;
+	unsigned first = first_node(scenario, group), end = first_node(scenario, group + 1);
+	struct endpoint_range range;
 	bool several = scenario->group_count > 1;
 
-	if (placeholders_scan_node(name->text, &node) && (node < first || node >= end))
-		refuse(reading, name, "%s: the %s%s has no node %s; accepted: n%u to n%u", what,
+	if (!range_parse(name->text, &range) && (range.first < first || range.last >= end))
+		refuse(reading, name, "%s: the %s%s has no node n%u; accepted: n%u to n%u", what,
 		       several ? "group " : "cluster", several ? scenario->groups[group].name : "",
-		       name->text, first + 1, end);
+		       1u + (range.first < first ? range.first : range.last), first + 1, end);
 }
 
 /* A process of the shared section may name the nodes of any group. */
@@ -206,11 +208,11 @@ static void check_node_names(struct reading *reading, unsigned group)
 	for (const struct node *item = processes ? processes->first : NULL; item;
 	     item = item->next) {
 		const struct node *nodes = tree_find(item, "nodes");
-		unsigned node;
+		struct endpoint_range range;
 
 		for (const struct node *name = nodes ? nodes->first : NULL; name; name = name->next)
-			if (is_own || (placeholders_scan_node(name->text, &node) &&
-				       node >= scenario_nodes(reading->scenario)))
+			if (is_own || (!range_parse(name->text, &range) &&
+				       range.last >= scenario_nodes(reading->scenario)))
 				check_node_name(reading, group, "nodes", name);
 	}
 }

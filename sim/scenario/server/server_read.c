@@ -7,6 +7,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/path.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/server_config/placeholders.h"
@@ -452,21 +453,34 @@ bool read_server_pattern(struct reading *reading, const struct key *key, const s
 	return store(base, key->name, json_string_nocheck(node->text));
 }
 
-static json_t *node_of(struct reading *reading, const char *what, const struct node *node)
+/* Appends the numbers of a node or a range of nodes. */
+static bool add_nodes(struct reading *reading, const char *what, const struct node *item,
+		      json_t *numbers)
 {
-	unsigned number;
-	const char *rest = node->kind == NODE_TEXT ? placeholders_scan_node(node->text, &number)
-						   : NULL;
+	const char *text = item->kind == NODE_TEXT ? item->text : "";
+	struct endpoint_range range;
 
-	if (rest && !*rest)
-		return json_integer(number);
-	refuse(reading, node, "%s: invalid item; accepted: a node's name, such as n2", what);
-	return NULL;
+	if (range_refuse_malformed(reading, item, text))
+		return false;
+	if (range_parse(text, &range) || range.last >= CLIENT_FIRST) {
+		refuse(reading, item,
+		       "%s: invalid item; accepted: a node's name, such as n2, or a range", what);
+		return false;
+	}
+	for (unsigned at = range.first; at <= range.last; at++)
+		json_array_append_new(numbers, json_integer(at));
+	return true;
 }
 
 bool read_server_nodes(struct reading *reading, const struct key *key, const struct node *node,
 		       void *base)
 {
-	return expect_typed(reading, key, node, NODE_LIST) &&
-	       store(base, key->name, convert_all(reading, key->name, node, node_of));
+	if (!expect_typed(reading, key, node, NODE_LIST))
+		return false;
+	json_t *numbers = json_array();
+	bool valid = true;
+
+	for (const struct node *item = node->first; item; item = item->next)
+		valid &= add_nodes(reading, key->name, item, numbers);
+	return store(base, key->name, numbers) && valid;
 }

@@ -4,6 +4,7 @@
 
 #include "sim/base/path.h"
 #include "sim/scenario/json_schema.h"
+#include "sim/scenario/nodes/range.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
@@ -158,7 +159,7 @@ json_t *schema_of_server_nodes(const struct key *key)
 	if (key->type == TYPE_MAELSTROM_NODE_IDS)
 		return array_of(scalar());
 	return array_of(key->type == TYPE_HOST_FILES ? json_typed("string")
-						     : json_matching("n[1-9][0-9]*"));
+						     : json_matching(A_NODE_RANGE));
 }
 
 json_t *schema_of_server_mapping(const struct key *key)

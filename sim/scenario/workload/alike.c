@@ -30,9 +30,10 @@ static void digest_targets(const struct fault *fault, unsigned number, uint64_t 
 		for (unsigned i = 0; i < fault->part[part].count; i++) {
 			const struct target_item *item = &fault->part[part].item[i];
 
-			if (item->kind == TARGET_ENDPOINT)
-				digests[item->endpoint] += XXH3_64bits_withSeed(&part, sizeof(part),
-										number);
+			for (unsigned j = 0; item->kind == TARGET_ENDPOINT && j <= item->further;
+			     j++)
+				digests[item->endpoint + j] += XXH3_64bits_withSeed(
+					&part, sizeof(part), number);
 		}
 }
 

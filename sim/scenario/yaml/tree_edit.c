@@ -335,6 +335,15 @@ static struct node *step(const struct walk *walk, struct node *node)
 	return !walk->last && is_group(node, walk->name) ? node : step_to_key(walk, node);
 }
 
+size_t tree_path_component(const char *path)
+{
+	const size_t length = strcspn(path, ".");
+	const bool is_range = *path == 'n' &&
+			      !strncmp(path + 1 + strspn(path + 1, "0123456789"), "..n", 3);
+
+	return is_range ? length + 2 + strcspn(path + length + 2, ".") : length;
+}
+
 static struct node *walk_path(struct walk *walk, struct node *node)
 {
 	assert(walk->path);
@@ -343,7 +352,7 @@ static struct node *walk_path(struct walk *walk, struct node *node)
 	while (node && !walk->last) {
 		bool is_one_key = has_walked(walk, "draw") || has_walked(walk, "sweep.vary") ||
 				  has_walked(walk, "sweep.set");
-		size_t length = is_one_key ? strlen(name) : strcspn(name, ".");
+		size_t length = is_one_key ? strlen(name) : tree_path_component(name);
 
 		walk->last = !name[length];
 		name[length] = '\0';

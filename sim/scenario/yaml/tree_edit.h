@@ -36,6 +36,8 @@ void tree_write_text(const char *text, struct text *out);
  * After `draw`, `sweep.vary` and `sweep.set`, the rest of the path is a single key.
  */
 
+/* Returns the length of the first component. The dots of a range such as n1..n3 do not end it. */
+size_t tree_path_component(const char *path);
 /* Returns the value at `path`, or NULL if there is none. */
 struct node *tree_path_find(struct node *root, const char *path);
 /* Returns the value at the path `key->text`, and adds it as an empty scalar if it is missing. New

@@ -222,10 +222,10 @@ static void use_roles(struct fault *fault, process_id leader, unsigned nodes)
 			nodes--;
 			followers += item->endpoint != leader;
 			*item = (struct target_item){
-				item->endpoint == leader ? TARGET_LEADER : TARGET_FOLLOWER, 0};
+				item->endpoint == leader ? TARGET_LEADER : TARGET_FOLLOWER, 0, 0};
 		}
 		if (part && !nodes && followers == target->count)
-			*target = (struct target){1, {{TARGET_REST, 0}}};
+			*target = (struct target){1, {{TARGET_REST, 0, 0}}};
 	}
 }
 

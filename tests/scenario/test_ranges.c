@@ -1,0 +1,109 @@
+/* A range such as c1..c100 means the same as the list of its members. */
+#include "sim/scenario/scenario.h"
+#include "tests/cli/shell.h"
+#include "tests/tests.h"
+
+#define HEAD                                                                                       \
+	"scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\nrun: {duration: "     \
+	"1s}\n"
+
+/* Returns the scenario's hash, or 0 if it is invalid. */
+static uint64_t hash_of(const char *keys, struct complaints *complaints)
+{
+	char text[600];
+
+	snprintf(text, sizeof(text), HEAD "%s\n", keys);
+	struct scenario *scenario = scenario_parse("s", text, strlen(text), complaints);
+	const uint64_t hash = scenario ? scenario_hash(scenario) : 0;
+
+	scenario_free(scenario);
+	return hash;
+}
+
+static void a_range_equals_its_list(void)
+{
+	static const char *const cases[][2] = {
+		{"network: {rtt: aws-2020, regions: {us-east-1: [n1 .. n3, c2..c3, c1..c1]}}",
+		 "network: {rtt: aws-2020, regions: {us-east-1: [n1, n2, n3, c1, c2, c3]}}"},
+		{"network: {links: [{from: n1..n2, to: n1..n2, loss: 1%}]}",
+		 "network: {links: [{from: n1, to: n2, loss: 1%}, {from: n2, to: n1, loss: 1%}]}"},
+		{"per_node: {n2..n3: {disk: {sync: 9ms}}}",
+		 "per_node: {n2: {disk: {sync: 9ms}}, n3: {disk: {sync: 9ms}}}"},
+		{"workload: {server: {n2: [c2..c3]}}", "workload: {server: {n2: [c2, c3]}}"},
+		{"faults: [{at: 1ms, crash: n1..n2}]", "faults: [{at: 1ms, crash: [n1, n2]}]"},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct complaints complaints = {0};
+
+		EQUAL(hash_of(cases[i][0], &complaints), hash_of(cases[i][1], &complaints));
+		EQUAL(complaints.count, 0);
+	}
+}
+
+static void a_bad_range_gets_one_error(void)
+{
+	static const char *const cases[][2] = {
+		{"network: {regions: {a: [c3..c1]}}", "is reversed"},
+		{"network: {rtt: aws-2020, regions: {us-east-1: [c1..c99]}}", "\"c99\" does not"},
+		{"network: {regions: {a: [c2..c3], b: [c1..c3]}}", "\"c2\" is already in a"},
+		{"network: {links: [{from: n1..c3, to: n1}]}", "mixes nodes and clients"},
+		{"network: {links: [{from: c1..c8192, to: n1..n3}]}", "24576 links"},
+		{"network: {links: [{from: n1..n3, to: n1}, {from: n3, to: n1..n2}]}", "duplicate"},
+		{"per_node: {n1..n2: {}, n2..n3: {}}", "each once"},
+		{"per_node: {n1..n3: {disk: {sync: soon}}}", "soon"},
+		{"workload: {server: {n1: [c1..c99]}}", "after the last client"},
+		{"faults: [{at: 1ms, crash: n1..n99999999999}]", "within n1..n64"},
+		{"faults: [{at: 1ms, crash: n1..n4}]", "not a valid target"},
+		{"faults: [{at: 1ms, partition: [[n1, c1..c3], [n2, c2]]}]", "overlaps"},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct complaints complaints = {0};
+
+		EQUAL(hash_of(cases[i][0], &complaints), 0);
+		EQUAL(complaints.count, 1);
+		CONTAINS(complaints.list[0].text, cases[i][1]);
+	}
+}
+
+static void long_ranges_survive_saving(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   HEAD "workload: {clients: 200, rate: 50/s, arrival: poisson}\n"
+			"faults: [{at: 500ms, partition: [[n1, c1..c100], [rest, c102..c200]]}]\n");
+	EQUAL(shell("$ORDEAL sweep s.yaml --vary per_node.n2..n3.disk.sync=7ms --dir s --no-plots "
+		    "&& "
+		    "$ORDEAL sweep s/scenario.yaml --dir t --no-plots && "
+		    "$ORDEAL run s.yaml --set per_node.n2..n3.disk.sync=7ms --no-plots"),
+	      0);
+	CONTAINS(shell_text("out/latest/scenario.yaml"), "n3:\n    disk:\n      sync: 7ms");
+	EQUAL(shell("$ORDEAL run out/latest/scenario.yaml --no-plots --trace --out o && "
+		    "grep -r partition o/latest/"),
+	      0);
+	CONTAINS(shell_out(), "n1 c1..c100");
+	CONTAINS(shell_out(), "n3 c102..c200");
+	shell_end();
+}
+
+static void the_minimizer_lists_a_long_range(void)
+{
+	shell_begin();
+	shell_file("s.yaml", HEAD
+		   "workload: {clients: 140, rate: 100/s, arrival: poisson, keys: 1}\n"
+		   "faults: [{at: 400ms, partition: [[leader, c1..c70], [rest, c71..c140]]}]\n");
+	EQUAL(shell("$ORDEAL shrink s.yaml --bug raft.serves-stale-reads --set run.seeds=1..50 "
+		    "--shrink-budget 20 --jobs 1 >small.yaml && $ORDEAL run small.yaml --no-plots"),
+	      0);
+	CONTAINS(shell_out(), "violation found, as expected");
+	shell_end();
+}
+
+CU_TestInfo ranges_tests[] = {
+	{"a range equals its list", a_range_equals_its_list},
+	{"a bad range gets one error", a_bad_range_gets_one_error},
+	{"long ranges survive saving", long_ranges_survive_saving},
+	{"the minimizer lists a long range", the_minimizer_lists_a_long_range},
+	CU_TEST_INFO_NULL,
+};
