@@ -1,7 +1,7 @@
 /* A range such as c1..c100 means the same as the list of its members. */
 #include "sim/scenario/scenario.h"
 #include "tests/cli/shell.h"
-#include "tests/tests.h"
+#include "tests/run/stage.h"
 
 #define HEAD                                                                                       \
 	"scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\nrun: {duration: "     \
@@ -87,23 +87,30 @@ static void long_ranges_survive_saving(void)
 	shell_end();
 }
 
-static void the_minimizer_lists_a_long_range(void)
+/* The minimizer replaces each fault by one that names the endpoints that it hit. */
+static void a_listed_fault_keeps_only_long_ranges(void)
 {
-	shell_begin();
-	shell_file("s.yaml", HEAD
-		   "workload: {clients: 140, rate: 100/s, arrival: poisson, keys: 1}\n"
-		   "faults: [{at: 400ms, partition: [[leader, c1..c70], [rest, c71..c140]]}]\n");
-	EQUAL(shell("$ORDEAL shrink s.yaml --bug raft.serves-stale-reads --set run.seeds=1..50 "
-		    "--shrink-budget 20 --jobs 1 >small.yaml && $ORDEAL run small.yaml --no-plots"),
-	      0);
-	CONTAINS(shell_out(), "violation found, as expected");
-	shell_end();
+	struct fault listed;
+
+	open_theatres();
+	parse(raft3,
+	      "run: {duration: 1s}\n"
+
+	      "workload: {clients: 200, rate: 20/s, arrival: poisson}\n"
+	      "faults: [{at: 400ms, partition: [[n1, c1..c3], [n2, c101..c200]], for: 50ms}]\n");
+	run_seed(1);
+	faults_as_scheduled(theatre_world(here), 0, &listed);
+	EQUAL(listed.part[0].count, 4);
+	EQUAL(listed.part[1].count, 2);
+	EQUAL(listed.part[1].item[1].endpoint, CLIENT_FIRST + 100);
+	EQUAL(listed.part[1].item[1].further, 99);
+	close_theatres();
 }
 
 CU_TestInfo ranges_tests[] = {
 	{"a range equals its list", a_range_equals_its_list},
 	{"a bad range gets one error", a_bad_range_gets_one_error},
 	{"long ranges survive saving", long_ranges_survive_saving},
-	{"the minimizer lists a long range", the_minimizer_lists_a_long_range},
+	{"a listed fault keeps only long ranges", a_listed_fault_keeps_only_long_ranges},
 	CU_TEST_INFO_NULL,
 };

@@ -56,6 +56,7 @@ static void errors_name_the_line_and_the_cause(void)
 		{"{a: {when: any}}", "", 5, "missing the required key \"command\""},
 		{"{a: {command: b, when: never}}", "", 5, "any, scheduled, ready"},
 		{"{a: {command: b, target: rest}}", "", 5, "\"rest\" is invalid"},
+		{"{a: {command: b, target: [n2..n4]}}", "", 5, "n4 does not run this server"},
 		{"{a: {command: b, target: n4}}", "", 5, "n4 does not run this server"},
 		{"{a: {command: b, target: leader}}", "", 5, "add server.roles.leader"},
 		{"{a: {command: b, target: member}}", "", 5, "needs the key \"performs\""},
