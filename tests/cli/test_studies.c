@@ -99,6 +99,17 @@ static void logcabin_needs_the_cost_of_sending(void)
 	shell_end();
 }
 
+static void zookeeper_needs_costs_by_kind(void)
+{
+#define SEVEN_SERVERS                                                                              \
+	"zookeeper-throughput --vary cluster.nodes=7 --vary requests=writes --seeds 1 "            \
+	"--set run.duration=600ms"
+	shell_begin();
+	EQUAL(compare_with_paper(SEVEN_SERVERS), 0);
+	EQUAL(compare_with_paper(SEVEN_SERVERS " --set 'process={service: 15us, send: 15us}'"), 1);
+	shell_end();
+}
+
 static void shipped_sweeps_are_valid(void)
 {
 	shell_begin();
@@ -126,5 +137,6 @@ CU_TestInfo studies_tests[] = {
 	{"the shipped sweeps and their plots are valid", shipped_sweeps_are_valid},
 	{"the commands of Studies print what it shows", study_commands_work},
 	{"LogCabin needs the cost of sending", logcabin_needs_the_cost_of_sending},
+	{"ZooKeeper's writes need costs by kind of message", zookeeper_needs_costs_by_kind},
 	CU_TEST_INFO_NULL,
 };

@@ -221,7 +221,9 @@ static void a_value_size_without_effect_is_reported(void)
 
 static void manual_page(void)
 {
-	follow_page("sim/docs/cost-model.md", 1, 1, 5);
+	follow_page("sim/docs/cost-model.md", 1, 0, 0);
+	EQUAL(shell("$ORDEAL run costs.yaml --no-plots"), 0);
+	follow_page("sim/docs/wide-area.md", 1, 1, 5);
 	shell_file("ping.csv", "seq,rtt_ms\n1,20.4\n2,21.0\n3,\n4,20.8\n5,35.2\n");
 	EQUAL(shell("$ORDEAL run wan.yaml --no-plots --out o --set expect=[safe] --set 'network."
 		    "links=[{from: n1, to: n3, latency: \"samples(ping.csv, scale=50%)\"}]'"),
@@ -244,6 +246,6 @@ CU_TestInfo cost_tests[] = {
 	{"a snapshot transfer sends every value", a_snapshot_transfer_sends_every_value},
 	{"values are found at any offset", values_are_found_at_any_offset},
 	{"a value size without effect is reported", a_value_size_without_effect_is_reported},
-	{"the examples in cost-model.md and csv-files.md work", manual_page},
+	{"the examples in cost-model.md, wide-area.md and csv-files.md work", manual_page},
 	CU_TEST_INFO_NULL,
 };
