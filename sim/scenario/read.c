@@ -373,6 +373,8 @@ void scenario_free(struct scenario *scenario)
 		free(scenario->expect[i].file);
 		free(scenario->expect[i].region);
 		free(scenario->expect[i].operation);
+		free(scenario->expect[i].period);
+		free(scenario->expect[i].metric);
 	}
 	free(scenario->workload.placement.of_client);
 	free(scenario->links);

@@ -76,7 +76,8 @@ struct expectation {
 	bool beyond_model; /* what the fault model excuses counts, too */
 	char *file;        /* "": the scenario's name for it */
 	probability_t slack;
-	char *region, *operation; /* These select the measured operations, unless NULL or empty. */
+	char *region, *operation, *period; /* These select operations, unless NULL or empty. */
+	char *metric; /* The metric that `slowest` limits. NULL or empty means the maximum. */
 };
 /* "availability: {min: 99%}", as a scenario says it, cut off where it is too long. */
 enum { EXPECTATION_TEXT_MAX = 160 };

@@ -266,7 +266,10 @@ static bool lasts_until_heal(const struct writing *to)
 	{in, "region", TYPE_TEXT, AT(struct expectation, region), 0, 64, "", \
 		"Count only the operations of the clients in this region."}, \
 	{in, "operation", TYPE_TEXT, AT(struct expectation, operation), 0, 64, "", \
-		"Count only the operations of this type, such as `put`."}
+		"Count only the operations of this type, such as `put`."}, \
+	{in, "period", TYPE_TEXT, AT(struct expectation, period), 0, 64, "", \
+		"Count only the operations invoked `before`, `during` or `after` faults, or " \
+		"between two times, such as `2s..3s`."}
 
 const struct key schema[] = {
 	{IN_SCENARIO, "scenario", TYPE_COUNT, 0, 0, SCENARIO_VERSION, SCENARIO_VERSION, NULL,
@@ -608,7 +611,9 @@ const struct key schema[] = {
 	{IN_WORKLOAD, "connect", TYPE_FLAG, OF(workload.connect), ANY,
 		"(true, except in fuzzing, in regression tests and if `expect` bounds a metric)",
 		"Clients connect during `run.warmup`. If necessary, each invokes one extra "
-		"operation to open its session and find the leader.",
+		"operation to open its session and find the leader. These count in the history "
+		"and in totals, but not against `workload.operations`. The warm-up skips its last "
+		"arrivals until queues have drained.",
 		.needs = TIMING_NEEDS | NEED(WARMUP), .is_default = connects_as_usual},
 	{IN_WORKLOAD, "shuffle", TYPE_FLAG, OF(workload.shuffle), ANY,
 		"(true if the clients differ, except in fuzzing and regression tests)",
@@ -918,6 +923,10 @@ const struct key schema[] = {
 		"Maximum 99th percentile latency. `0s` sets no limit."},
 	{IN_LATENCY, "max", TYPE_DURATION, AT(struct expectation, slowest), TO_AN_HOUR, "0s",
 		"Maximum latency of any operation. `0s` sets no limit."},
+	{IN_LATENCY, "metric", TYPE_TEXT, AT(struct expectation, metric), 0, 64, "",
+		"The metric that `max` limits instead: any percentile such as `latency_p90`, "
+		"`latency_mean`, or a time of the breakdown such as `path_fsync`. A mean or a "
+		"breakdown misses its limit if an operation timed out or failed."},
 	SELECTION_KEYS(IN_LATENCY),
 	{IN_MESSAGES, "max", TYPE_COUNT, AT(struct expectation, most), 1, 1000000, NULL,
 		"Maximum number of messages per successful operation."},

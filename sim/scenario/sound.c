@@ -5,6 +5,7 @@
 #include "sim/check/history/serializability.h"
 #include "sim/scenario/network/placement.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/workload/measures.h"
 #include "sim/world/guard/contract.h"
 
 #include <string.h>
@@ -266,6 +267,29 @@ bool expects(const struct scenario *scenario, enum expectation_kind kind)
 	return false;
 }
 
+static void check_period_and_metric(struct reading *reading, const struct node *root,
+				    const struct expectation *expect)
+{
+	struct period period;
+
+	if (!period_parse(expect->period, &period))
+		refuse(reading, place_in(root, "expect", NULL),
+		       "period: \"%s\" is invalid; accepted: " PERIODS_ACCEPTED, expect->period);
+	if (!expect->metric || !*expect->metric)
+		return;
+	const struct latency_metric metric = latency_metric_named(expect->metric);
+
+	if (metric.kind == LATENCY_NONE || metric.row >= BREAKDOWN_MESSAGES)
+		refuse(reading, place_in(root, "expect", NULL),
+		       "metric: \"%s\" is not a latency; accepted: a percentile such as "
+		       "latency_p90, latency_mean, or a time of the breakdown such as path_fsync",
+		       expect->metric);
+	if (expect->p50 || expect->p95 || expect->p99)
+		refuse(reading, place_in(root, "expect", NULL),
+		       "latency: p50, p95 and p99 need their own expectation; accepted with "
+		       "metric: max");
+}
+
 static void check_figures(struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
@@ -274,6 +298,7 @@ static void check_figures(struct reading *reading, const struct node *root)
 		const struct expectation *expect = &scenario->expect[i];
 		bool figure = expect->kind == EXPECT_VIOLATION && expect->of >= JUDGES;
 
+		check_period_and_metric(reading, root, expect);
 		if (expect->kind == EXPECT_LATENCY && !expect->p50 && !expect->p95 &&
 		    !expect->p99 && !expect->slowest)
 			refuse(reading, place_in(root, "expect", NULL),

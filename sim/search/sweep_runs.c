@@ -63,7 +63,7 @@ static bool send_series(const struct sweeping *sweeping, struct theatre *theatre
 {
 	char *text = metrics_series_json(theatre, theatre_scenario(theatre),
 					 &sweeping->record.result, sweeping->job->longest,
-					 sweeping->job->series);
+					 sweeping->job->series, sweeping->job->periods);
 	size_t size = strlen(text);
 	bool sent = child_tell(to, &size, sizeof(size)) && child_tell(to, text, size);
 

@@ -17,6 +17,7 @@ struct sweep_job {
 	bool series;         /* The runs record their series, because a plot needs them. */
 	nanoseconds longest; /* The longest measured interval of any point. */
 	nanoseconds window;  /* Divides the `window` of each plot; or 0. */
+	const struct period_list *periods; /* The explicit periods of the plots. */
 };
 
 /* Returns the first line of sweep.csv. `scenario` is any point's. The caller frees the string. */

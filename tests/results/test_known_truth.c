@@ -117,10 +117,10 @@ static double check_plot(const char *text, double truth, double tolerance)
 	char error[SWEEP_PLOT_ERROR_MAX], path[2000];
 
 	snprintf(path, sizeof(path), "%s/trials.csv", getenv("T"));
-	CU_ASSERT_FATAL(sweep_data_read(path, none, DIMENSIONS, &shape, error) &&
+	CU_ASSERT_FATAL(sweep_data_read(path, none, NULL, &shape, error) &&
 			plot_spec_parse(text, shape.parameters, shape.parameter_count,
 					&shape.protocol_metrics, &spec, error) &&
-			sweep_data_read(path, spec.metrics, spec.dimension, &data, error));
+			sweep_data_read(path, spec.metrics, &spec.splits, &data, error));
 	const size_t paired = spec.form == PLOT_FORM_DIFFERENCE;
 
 	for (size_t i = 0; i + paired < data.point_count; i += 1 + paired)

@@ -29,6 +29,52 @@ static void metrics_match_a_naive_program(void)
 	shell_end();
 }
 
+static void subsets_match_a_naive_program(void)
+{
+	shell_begin();
+	EQUAL(shell("python3 -B $HERE/tests/results/naive_subsets.py $ORDEAL"), 0);
+	shell_end();
+}
+
+/* The table has the totals that release 1.7.0 stored: 30 successes of 10.01 ms. */
+static void subsets_of_older_sweeps_are_estimated_or_refused(void)
+{
+	static const char *const refusals[][2] = {
+		{"latency_p90 vs period", "repeat `ordeal sweep`"},
+		{"latency_p90 vs case where period=0s..1s", "repeat `ordeal sweep`"},
+		{"stack path_latency vs operation", "repeat `ordeal sweep`"},
+		{"latency_p90 vs case and tail_fsync vs operation", "repeat `ordeal sweep`"},
+		{"latency_p90 vs case where period=2s..1s", "invalid period"},
+		{"latency_p90 vs period periods=after,after", "given twice"},
+		{"latency_p90 vs case periods=after", "needs `vs period`"},
+		{"latency_p100 vs case", "unknown metric"},
+		{"operation.put.latency_p90 vs case", "an operation of this sweep"},
+		{"operation.get.latency_p90 vs operation", "already selects"},
+		{"period.during.elections vs case", "not measured by period"},
+		{"latency_p90 vs time by period", "use xrange"},
+		{"stack tail_latency vs time", "use `vs period`"},
+		{"stack path_latency vs time by case", "where case=x"}};
+	char line[200];
+
+	shell_begin();
+	shell_file(
+		"row",
+		"case,seed,operation.get.invoked,series\nx,1,30,\"{'from':0,'until':2000000000,"
+		"'deadline':1000000000,'slices':{'width':2000000000,'classes':[{'operation':'get',"
+		"'counts':[[30,0,30,0,0,0,-814,30]]}]}}\"\n");
+	EQUAL(shell("sed \"s/'/\\\"\\\"/g\" row >sweep.csv && " REPORT
+		    ". --plot 'latency_p90 vs operation name=p table=true'"),
+	      0);
+	CONTAINS(shell_text("p.runs.csv"), "x,get,1,within_1_percent,1001");
+	CONTAINS(shell_text("p.txt"), "accurate to 1%");
+	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+		snprintf(line, sizeof(line), REPORT ". --plot '%s'", refusals[i][0]);
+		EQUAL(shell(line), 2);
+		CONTAINS(shell_err(), refusals[i][1]);
+	}
+	shell_end();
+}
+
 static double seconds_in(const char *column)
 {
 	return strtod(fixture_field("out/s/runs.csv", 1, column), NULL) / 1e9;
@@ -249,10 +295,15 @@ static void stacked_bars_state_their_limits(void)
 			       "-0.2 3 -0.38 -0.02 2 5 1\n0.2 9 0.02 0.38 0 9 2\n");
 	CONTAINS(block("text-center"), "\"B\"");
 	CONTAINS(block("text-left"), "\"approximate:\"");
-	CONTAINS(shell_text("p.txt"), "left out: up to 50%");
+	CONTAINS(shell_text("p.txt"), "left out: 50% (B, x).");
+	CONTAINS(block("text-center"), "\"50%\"");
+	CU_ASSERT_STRING_EQUAL(block("bounds-01"), "");
+	CONTAINS(block("bounds-02"), "0.2 9 ");
 	CONTAINS(shell_text("p.txt"), "only about 90 operations");
 	CU_ASSERT_PTR_NULL(strstr(shell_text("p.dat"), "\"no value\""));
 	EQUAL(shell("echo C,x,1,1,0,0,,,,,,,,, >>sweep.csv && " REPORT "."), 0);
+	CONTAINS(block("text-left"), "\"all timed out or failed\"");
+	EQUAL(shell("echo D,x,1,0,,0,,,,,,,,, >>sweep.csv && " REPORT "."), 0);
 	CONTAINS(block("text-left"), "\"no value\"");
 	CONTAINS(shell_text("p.txt"), "only about 90 operations");
 	EQUAL(shell("sed -i s/2e6/x/ sweep.csv && " REPORT "."), 2);
@@ -262,6 +313,9 @@ static void stacked_bars_state_their_limits(void)
 
 CU_TestInfo sweep_series_tests[] = {
 	{"a naive program recomputes the clients' metrics", metrics_match_a_naive_program},
+	{"a naive program recomputes the metrics of subsets", subsets_match_a_naive_program},
+	{"subsets of older sweeps are estimated or refused",
+	 subsets_of_older_sweeps_are_estimated_or_refused},
 	{"a gap in service outlasts a lease read, and excludes idle time", lease_read_hides_no_gap},
 	{"a pause after the last failure is no outage",
 	 a_pause_after_the_last_failure_is_no_outage},

@@ -371,7 +371,7 @@ static void sweeps_plot_regions_as_a_parameter(void)
 	CONTAINS(shell_text("d/bars.txt"), "pooled over n = 10 seeds");
 	EQUAL(shell("$ORDEAL report d --plot 'elections vs region'"), 2);
 	CONTAINS(shell_err(), "elections is not measured by region");
-	EQUAL(shell("$ORDEAL report d --plot 'invoked vs region by operation'"), 2);
+	EQUAL(shell("$ORDEAL report d --plot 'invoked vs region by operation'"), 0);
 	EQUAL(shell("$ORDEAL report d --plot 'bars invoked vs region log=y'"), 2);
 	shell_end();
 }

@@ -434,6 +434,7 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 {
 	const unsigned parts = total + 1, counts = parts + PATH_PARTS;
 	const double latency = mean_over_runs(tally, first, total);
+	const double unsuccessful = 1 - mean_over_runs(tally, first, FIGURE_AVAILABILITY);
 	char text[DURATION_TEXT_MAX], sign = '=';
 	struct text_stream draft;
 
@@ -454,6 +455,9 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 		mean_over_runs(tally, first, counts + 1),
 		mean_over_runs(tally, first, FIGURE_PATH_APPROXIMATE) > 0 ? " (approximate)" : "",
 		tally ? "" : scope);
+	if (unsuccessful > 0)
+		fprintf(row, "; omits the %.3g%% of operations that timed out or failed",
+			100 * unsuccessful);
 	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown:" : "slowest 1%:");
 }
 

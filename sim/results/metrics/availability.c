@@ -44,7 +44,7 @@ void faulty_time(struct measured *measured)
 	measured->faulty_count = count ? last + 1 : 0;
 }
 
-static nanoseconds faulty_within(const struct measured *measured, nanoseconds from, nanoseconds to)
+nanoseconds faulty_within(const struct measured *measured, nanoseconds from, nanoseconds to)
 {
 	nanoseconds sum = 0;
 

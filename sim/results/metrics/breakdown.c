@@ -85,14 +85,23 @@ bool class_list_add_scenario(struct class_list *list, const struct scenario *sce
 	return add_scenario(list, scenario, NULL);
 }
 
+void class_list_of_scenario(struct class_list *list, const struct scenario *scenario,
+			    struct selection selections[CLASSES_MAX])
+{
+	list->count = 0;
+	bool fits = add_scenario(list, scenario, selections);
+
+	assert(fits);
+	(void)fits;
+}
+
 void class_list_of_call(struct class_list *list, const struct scenario *scenario,
 			const struct timed_call *call)
 {
 	struct selection selections[CLASSES_MAX];
 	unsigned kept = 0;
 
-	list->count = 0;
-	add_scenario(list, scenario, selections);
+	class_list_of_scenario(list, scenario, selections);
 	for (unsigned i = 0; i < list->count; i++)
 		if (selection_has(scenario, selections[i], call))
 			list->list[kept++] = list->list[i];
@@ -155,8 +164,8 @@ bool selection_has(const struct scenario *scenario, struct selection selection,
 		scenario->regions.of[CLIENT_FIRST + call->client] == selection.region + 1);
 }
 
-struct class_values selection_values(const struct breakdown_input *input,
-				     struct selection selection)
+static struct class_values selection_values(const struct breakdown_input *input,
+					    struct selection selection)
 {
 	static const unsigned percents[] = {50, 95, 99, 100};
 	nanoseconds *latency = array_new(input->end - input->first + 1, sizeof(*latency));
@@ -194,11 +203,7 @@ void breakdown_compute(const struct breakdown_input *input, struct breakdown *br
 {
 	struct selection selections[CLASSES_MAX];
 
-	breakdown->classes.count = 0;
-	bool fits = add_scenario(&breakdown->classes, input->scenario, selections);
-
-	assert(fits);
-	(void)fits;
+	class_list_of_scenario(&breakdown->classes, input->scenario, selections);
 	for (unsigned i = 0; i < breakdown->classes.count; i++)
 		breakdown->values[i] = selection_values(input, selections[i]);
 }

@@ -16,6 +16,9 @@
 enum { INTERVAL_TAIL_MIN = 10 };
 
 /* A percentile with fewer than three slower operations is much too low on average. */
+#define TAIL_LEAST  3
+#define TAIL_WANTED 20
+
 static const struct estimator estimators[] = {
 	[METRIC_SUM] = {"sum", ESTIMATE_RATIO, SLICE_VALUE, SLICE_SECONDS, SLICE_WEIGHT, 20, 0, 0},
 	[METRIC_MEAN] = {"mean", ESTIMATE_RATIO, OF_GAUGE, 50, 1, 0},
@@ -40,6 +43,28 @@ const struct estimator *estimator_find(const char *name)
 		if (!strcmp(estimators[i].name, name))
 			return &estimators[i];
 	return NULL;
+}
+
+const struct estimator *estimator_named(const char *name, struct estimator *storage)
+{
+	const struct latency_metric metric = latency_metric_named(name);
+	const double quantile = metric.millionths / (double)PERCENTILE_MAX;
+
+	if (metric.kind == LATENCY_PATH) {
+		*storage = (struct estimator){"path", ESTIMATE_RATIO,
+					      .part = SLICE_PATH + metric.row, .whole = SLICE_OK};
+		return storage;
+	}
+	if (metric.kind != LATENCY_PERCENTILE || estimator_find(name))
+		return estimator_find(name);
+	const double tail = fmin(quantile, 1 - quantile);
+
+	*storage = *estimator_find("latency_p50");
+	storage->name = "percentile";
+	storage->quantile = quantile;
+	storage->wanted = fmax(storage->wanted, round(TAIL_WANTED / tail));
+	storage->least = fmax(storage->least, round(TAIL_LEAST / tail));
+	return storage;
 }
 
 const struct estimator *estimator_of_statistic(enum metric_statistic statistic)

@@ -28,6 +28,8 @@ struct estimator {
 /* Returns the estimator of a built-in metric, or that of a protocol's metric by the name of its
  * statistic. Returns NULL if there is none. */
 const struct estimator *estimator_find(const char *name);
+/* Also accepts any percentile and the path_ metrics, for which it fills and returns `storage`. */
+const struct estimator *estimator_named(const char *name, struct estimator *storage);
 const struct estimator *estimator_of_statistic(enum metric_statistic statistic);
 
 /* Pools the slices from `first` to `end` of runs whose slices have the same times. The value is NAN

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "sim/run/after_heal/liveness.h"
+#include "sim/scenario/workload/measures.h"
 
 const char *const fulfilment_names[] = {"met", "not judged", "unknown", "unmet"};
 
@@ -346,6 +347,27 @@ static void discount_partial_metric(const struct expectation *expect,
 	}
 }
 
+/* Checks `max` against the expectation's `metric`. A lower bound is within no limit. */
+static void by_named_metric(const struct expectation *expect, const double *values,
+			    nanoseconds deadline, struct found *finding)
+{
+	const struct latency_metric metric = latency_metric_named(expect->metric);
+	const double value = values[CLASS_MAX], unsuccessful = 1 - values[CLASS_AVAILABILITY];
+	const bool is_bound = metric.kind == LATENCY_PERCENTILE ? value >= (double)deadline
+								: unsuccessful > 0;
+	char text[DURATION_TEXT_MAX];
+
+	finding->badness = fmax(finding->badness, value / (double)expect->slowest);
+	if (is_bound)
+		find(finding, UNMET, "%s is censored: %s timed out or failed", expect->metric,
+		     percent_text(unsuccessful, text));
+	else if (isnan(value))
+		find(finding, UNSETTLED, "the run did not record %s", expect->metric);
+	else
+		find(finding, value <= (double)expect->slowest ? MET : UNMET, "%s %s",
+		     expect->metric, duration_text((nanoseconds)value, text));
+}
+
 /* Checks an expectation of availability or latency against the operations that it selects. */
 static void by_selection(const struct expectation *expect, const struct metrics *all,
 			 const struct selected_metrics *selected, struct found *finding)
@@ -363,15 +385,18 @@ static void by_selection(const struct expectation *expect, const struct metrics 
 	metrics.p50 = (nanoseconds)values[CLASS_P50];
 	metrics.p95 = (nanoseconds)values[CLASS_P95];
 	metrics.p99 = (nanoseconds)values[CLASS_P99];
-	metrics.max = (nanoseconds)values[CLASS_MAX];
-	if (expect->kind == EXPECT_LATENCY)
-		by_latency(expect, &metrics, finding);
-	else
+	if (expect->kind == EXPECT_AVAILABILITY) {
 		by_availability(expect, &metrics, true, finding);
+	} else if (*expect->metric) {
+		by_named_metric(expect, values, all->deadline, finding);
+	} else {
+		metrics.max = (nanoseconds)values[CLASS_MAX];
+		by_latency(expect, &metrics, finding);
+	}
 	snprintf(reason, sizeof(reason), "%s", finding->why);
-	find(finding, finding->outcome, "%s%s%s: %s",
+	find(finding, finding->outcome, "%s%s%s%s%s: %s",
 	     *expect->operation ? expect->operation : "operations", *expect->region ? " in " : "",
-	     expect->region, reason);
+	     expect->region, *expect->period ? ", period " : "", expect->period, reason);
 }
 
 /* `index` is the expectation's place in the scenario. */

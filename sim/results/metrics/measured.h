@@ -53,6 +53,8 @@ size_t successes(const struct timed_call *calls, size_t count);
 /* availability.c */
 nanoseconds fault_end(const struct measured *measured, const struct fault_state *state);
 void faulty_time(struct measured *measured);
+/* Returns the time between `from` and `to` in which a fault is active. */
+nanoseconds faulty_within(const struct measured *measured, nanoseconds from, nanoseconds to);
 bool under_fault(const struct measured *measured, nanoseconds time);
 void fill_buckets(const struct measured *measured, struct metrics *metrics);
 bool bucket_good(const struct bucket *bucket);
@@ -63,14 +65,17 @@ void windowed(const struct measured *measured, struct metrics *metrics);
 /* outages.c */
 void list_outages(const struct measured *measured, struct metrics *metrics);
 
-/* path_metrics.c. `sorted` has the latencies of the `count` measured successes. */
-void path_metrics_compute(const struct measured *run, const nanoseconds *sorted, size_t count,
-			  struct metrics *metrics);
+/* path_metrics.c. `sorted` has the latencies of the `count` measured successes. Unless it is
+ * NULL, `chosen` says for each path whether it belongs to them. */
+void path_metrics_compute(const struct measured *run, const bool *chosen, const nanoseconds *sorted,
+			  size_t count, struct metrics *metrics);
 
 /* run_slices.c. Returns a new object. The run needs `load_width` of struct run_options. */
 json_t *run_slices_json(const struct measured *run);
 /* Returns a new series that has only one slice, for a sweep without plots against time. */
 json_t *run_totals_json(const struct measured *run);
+/* Adds the keys `subsets` and `periods` to the object `slices` of a series. */
+void run_subsets_add(const struct measured *run, const struct period_list *periods, json_t *slices);
 
 /* retries.c. The start-up does not count. Returns NAN for fewer than 20 operations. */
 double metrics_retried_fraction(const struct measured *run);

@@ -13,6 +13,7 @@
 #include "sim/base/memory.h"
 #include "sim/results/metrics/measured.h"
 #include "sim/results/metrics/storage_metrics.h"
+#include "sim/results/metrics/subset.h"
 #include "sim/run/series.h"
 #include "sim/world/world.h"
 
@@ -73,20 +74,47 @@ void measured_init(struct measured *measured, struct world *world, const struct 
 }
 
 static double availability_outside_faults(const struct measured *measured,
-					  struct selection selection)
+					  const struct timed_call *calls, size_t count)
 {
 	size_t invoked = 0, ok = 0;
 
-	for (size_t i = measured->first; i < measured->end; i++) {
-		const struct timed_call *call = &measured->calls[i];
-
-		if (under_fault(measured, call->invoked) ||
-		    !selection_has(measured->scenario, selection, call))
+	for (const struct timed_call *call = calls; call < calls + count; call++) {
+		if (under_fault(measured, call->invoked))
 			continue;
 		invoked++;
 		ok += call->success;
 	}
 	return ratio(ok, invoked);
+}
+
+/* Does nothing unless the expectation selects operations or a metric. */
+static void measure_expectation(const struct measured *measured, const struct expectation *expect,
+				struct selected_metrics *selected)
+{
+	const struct selection selection = selection_of(measured->scenario, expect);
+	const bool has_metric = expect->metric && *expect->metric;
+	struct period period;
+
+	period_parse(expect->period, &period);
+	if (selection.region < 0 && selection.operation < 0 && period.kind == PERIOD_WHOLE &&
+	    !has_metric)
+		return;
+	struct subset *subset = subset_new(measured);
+	double *values = selected->values.of;
+
+	subset_set_period(subset, period);
+	subset_select(subset, selection);
+	values[CLASS_INVOKED] = (double)subset->invoked;
+	values[CLASS_AVAILABILITY] = subset->metrics.availability;
+	values[CLASS_P50] = (double)subset->metrics.p50;
+	values[CLASS_P95] = (double)subset->metrics.p95;
+	values[CLASS_P99] = (double)subset->metrics.p99;
+	values[CLASS_MAX] = subset_latency(
+		subset, latency_metric_named(has_metric ? expect->metric : "latency_max"));
+	selected->selects = true;
+	selected->availability_outside = availability_outside_faults(measured, subset->calls,
+								     subset->invoked);
+	subset_free(subset);
 }
 
 static void measure_classes(const struct measured *measured, struct metrics *metrics)
@@ -96,14 +124,8 @@ static void measure_classes(const struct measured *measured, struct metrics *met
 					      measured->end, measured->from,  measured->until};
 
 	breakdown_compute(&input, &metrics->breakdown);
-	for (unsigned i = 0; i < scenario->expectation_count; i++) {
-		struct selection selection = selection_of(scenario, &scenario->expect[i]);
-
-		if (selection.region >= 0 || selection.operation >= 0)
-			metrics->selected[i] = (struct selected_metrics){
-				true, selection_values(&input, selection),
-				availability_outside_faults(measured, selection)};
-	}
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		measure_expectation(measured, &scenario->expect[i], &metrics->selected[i]);
 }
 
 static void figures_of_calls(const struct measured *measured, struct metrics *metrics)
@@ -120,11 +142,11 @@ static void figures_of_calls(const struct measured *measured, struct metrics *me
 	for (size_t i = measured->first; i < measured->end; i++)
 		if (!calls[i].success || calls[i].ended - calls[i].invoked == metrics->max)
 			metrics->slowest_ended = calls[i].ended;
-	metrics->availability_outside = availability_outside_faults(measured,
-								    (struct selection){-1, -1});
+	metrics->availability_outside = availability_outside_faults(
+		measured, calls + measured->first, count);
 	metrics->throughput = (double)second *
 			      ratio(ok, (uint64_t)(measured->until - measured->from));
-	path_metrics_compute(measured, latency, ok, metrics);
+	path_metrics_compute(measured, NULL, latency, ok, metrics);
 	free(latency);
 }
 

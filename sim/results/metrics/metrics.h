@@ -83,7 +83,8 @@ struct metrics {
 	nanoseconds success_latency[4];
 	struct protocol_metrics protocol;
 	struct breakdown breakdown; /* By client region and by operation type. */
-	/* For each expectation with a `region` or an `operation`: the metrics of its operations. */
+	/* For each expectation with a `region`, `operation`, `period` or `metric`: the metrics of
+	 * its operations. CLASS_MAX holds the `metric`. */
 	struct selected_metrics {
 		bool selects;
 		struct class_values values;
@@ -139,11 +140,13 @@ void metrics_of(struct theatre *, const struct scenario *, const struct run_resu
 void metrics_of_world(struct world *, const struct scenario *, const struct run_result *,
 		      struct metrics *);
 void metrics_free(struct metrics *);
+struct period_list;
 /* Returns the last run's cell of the column `series` of sweep.csv. The caller frees it. The windows
  * fit the sweep's `longest` measured interval. The run needs `load_width` of struct run_options.
- * Unless `over_time`, the cell has only totals. */
+ * Unless `over_time`, the cell has only totals. It also has those of the named periods and of
+ * `periods`. */
 char *metrics_series_json(struct theatre *, const struct scenario *, const struct run_result *,
-			  nanoseconds longest, bool over_time);
+			  nanoseconds longest, bool over_time, const struct period_list *periods);
 
 /* The operations of the history, malloced. What has no outcome is unknown, as of `ended`. */
 struct timed_call *calls_of(struct world *, nanoseconds timeout, nanoseconds ended, size_t *count);

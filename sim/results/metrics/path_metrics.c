@@ -41,8 +41,8 @@ static void store_means(const struct path_sums *sums, const struct run_figure *r
 	*(double *)(members + rows[ROW_FSYNCS].at) = ratio(sums->fsyncs, sums->operations);
 }
 
-void path_metrics_compute(const struct measured *run, const nanoseconds *sorted, size_t count,
-			  struct metrics *metrics)
+void path_metrics_compute(const struct measured *run, const bool *chosen, const nanoseconds *sorted,
+			  size_t count, struct metrics *metrics)
 {
 	const size_t tail_first = count - (count + 99) / 100,
 		     paths = count ? path_count(run->world) : 0;
@@ -53,6 +53,8 @@ void path_metrics_compute(const struct measured *run, const nanoseconds *sorted,
 	while (tail_first + ties < count && sorted[tail_first + ties] == sorted[tail_first])
 		ties++;
 	for (size_t i = 0; i < paths; i++) {
+		if (chosen && !chosen[i])
+			continue;
 		const struct operation_path *path = path_at(run->world, i);
 		const nanoseconds latency = path_latency(path);
 

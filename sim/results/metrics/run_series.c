@@ -159,7 +159,8 @@ static json_t *series_of(const struct measured *run, nanoseconds longest)
 }
 
 char *metrics_series_json(struct theatre *theatre, const struct scenario *scenario,
-			  const struct run_result *result, nanoseconds longest, bool over_time)
+			  const struct run_result *result, nanoseconds longest, bool over_time,
+			  const struct period_list *periods)
 {
 	struct measured run;
 
@@ -167,6 +168,7 @@ char *metrics_series_json(struct theatre *theatre, const struct scenario *scenar
 	json_t *root = over_time ? series_of(&run, longest) : run_totals_json(&run);
 	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);
 
+	run_subsets_add(&run, periods, json_object_get(root, "slices"));
 	if (retried > 0)
 		json_object_set_new(root, "retried_without_fault", json_real(retried));
 	if (first > 0)

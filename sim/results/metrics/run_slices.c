@@ -3,7 +3,10 @@
 
 #include "sim/base/compare.h"
 #include "sim/results/metrics/estimate.h"
+#include "sim/results/metrics/subset.h"
 #include "sim/world/load.h"
+
+static const struct period whole_interval = {.kind = PERIOD_WHOLE};
 
 /* The stored sums, and then the counts of the bins. The number -N skips N empty bins. */
 static json_t *slice_json(const struct slices *slices, size_t index)
@@ -33,8 +36,59 @@ static json_t *slice_json(const struct slices *slices, size_t index)
 	return list;
 }
 
-/* Returns one entry for each combination of region and operation type that occurred. */
-static json_t *classes_json(const struct measured *run, const struct slices *grid)
+static bool is_same_class(const struct measured *run, const struct timed_call *a,
+			  const struct timed_call *b)
+{
+	const uint8_t *regions = run->scenario->regions.of + CLIENT_FIRST;
+
+	return a->operation == b->operation && regions[a->client] == regions[b->client];
+}
+
+/* Returns the total breakdown in each slice, for the successes in the class of `call`. */
+static json_t *paths_json(const struct subset *subset, const struct timed_call *call,
+			  struct slices *slices)
+{
+	const struct measured *run = subset->run;
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < path_count(run->world); i++)
+		if (is_same_class(run, call, &subset->path_calls[i]) &&
+		    path_latency(path_at(run->world, i)) <= run->scenario->workload.timeout)
+			slices_add_path(slices, path_at(run->world, i));
+	for (size_t i = 0; i < slices->count; i++) {
+		const double *sum = slices->list[i].sum;
+		json_t *rows = json_array();
+
+		for (unsigned row = 0; sum[SLICE_OK] > 0 && row < BREAKDOWN_ROWS; row++)
+			json_array_append_new(rows, json_integer(llround(sum[SLICE_PATH + row])));
+		json_array_append_new(list, rows);
+	}
+	return list;
+}
+
+/* A period other than the whole interval is a single slice, although it may have gaps. */
+static void add_call(const struct measured *run, struct period period,
+		     const struct timed_call *call, struct slices *slices)
+{
+	struct slice *slice = slices->list;
+
+	if (period.kind == PERIOD_WHOLE) {
+		slices_add_call(slices, call);
+		return;
+	}
+	slice->sum[SLICE_COMPLETED] += call->success && period_has(run, period, call->ended);
+	if (!period_has(run, period, call->invoked))
+		return;
+	slice->sum[SLICE_INVOKED]++;
+	slice->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
+	if (call->success)
+		slice_add_successes(slice, slice_bin_of((double)(call->ended - call->invoked)), 1);
+}
+
+/* Returns one entry for each combination of region and operation type that occurred. Unless `paths`
+ * is NULL, the entries include the breakdown. */
+static json_t *classes_json(const struct measured *run, const struct slices *grid,
+			    struct period period, const struct subset *paths)
 {
 	bool seen[UINT8_MAX + 1][OPERATION_READS + 1] = {{false}};
 	const struct timed_call *end = run->calls + run->end;
@@ -55,12 +109,13 @@ static json_t *classes_json(const struct measured *run, const struct slices *gri
 			json_object_set_new(entry, dimension_names[names.list[i].dimension],
 					    json_string(names.list[i].name));
 		for (const struct timed_call *other = call; other < end; other++)
-			if (other->operation == call->operation &&
-			    regions[other->client] == regions[call->client])
-				slices_add_call(&slices, other);
+			if (is_same_class(run, call, other))
+				add_call(run, period, other, &slices);
 		for (size_t i = 0; i < slices.count; i++)
 			json_array_append_new(list, slice_json(&slices, i));
 		json_object_set_new(entry, "counts", list);
+		if (paths)
+			json_object_set_new(entry, "paths", paths_json(paths, call, &slices));
 		json_array_append_new(classes, entry);
 		slices_free(&slices);
 	}
@@ -132,6 +187,7 @@ json_t *run_slices_json(const struct measured *run)
 	const struct load_series *load = run->world->setup->load;
 	const struct workload_setup *workload = &run->scenario->workload;
 	struct slices grid = slices_new(run->from, run->until, load->width, 0);
+	struct subset *paths = subset_new(run);
 
 	assert(grid.count <= LOAD_BUCKETS);
 	json_t *gauges = json_pack("{s:o, s:o}", "utilization",
@@ -140,12 +196,13 @@ json_t *run_slices_json(const struct measured *run)
 
 	for (size_t i = 0; i < grid.count; i++)
 		add_protocol_slice(run->world, i, gauges);
-	json_t *root = json_pack("{s:I, s:b, s:o, s:o}", "width", (json_int_t)grid.width,
-				 "may_block",
-				 !workload->script_count && (workload->arrival == ARRIVAL_CLOSED ||
-							     workload->serial_clients),
-				 "classes", classes_json(run, &grid), "gauges", gauges);
+	json_t *root = json_pack(
+		"{s:I, s:b, s:o, s:o}", "width", (json_int_t)grid.width, "may_block",
+		!workload->script_count &&
+			(workload->arrival == ARRIVAL_CLOSED || workload->serial_clients),
+		"classes", classes_json(run, &grid, whole_interval, paths), "gauges", gauges);
 
+	subset_free(paths);
 	slices_free(&grid);
 	return root;
 }
@@ -159,5 +216,62 @@ json_t *run_totals_json(const struct measured *run)
 	return json_pack("{s:I, s:I, s:I, s:{s:I, s:o}}", "from", (json_int_t)run->from, "until",
 			 (json_int_t)run->until, "deadline",
 			 (json_int_t)run->scenario->workload.timeout, "slices", "width",
-			 (json_int_t)whole.width, "classes", classes_json(run, &whole));
+			 (json_int_t)whole.width, "classes",
+			 classes_json(run, &whole, whole_interval, NULL));
+}
+
+/* Returns the exact values of a period by region, and then by type. The key "*" means any. */
+static json_t *subsets_json(struct subset *subset, struct period period)
+{
+	struct selection selections[CLASSES_MAX];
+	struct class_list classes;
+	json_t *regions = json_object();
+
+	subset_set_period(subset, period);
+	class_list_of_scenario(&classes, subset->run->scenario, selections);
+	assert(classes.count < CLASSES_MAX);
+	selections[classes.count] = (struct selection){-1, -1};
+	classes.list[classes.count++] = (struct operation_class){.name = "*"};
+	for (unsigned r = 0; r < classes.count; r++) {
+		if (selections[r].operation >= 0)
+			continue;
+		json_t *types = json_object();
+
+		for (unsigned t = 0; t < classes.count; t++) {
+			if (selections[t].region >= 0)
+				continue;
+			subset_select(subset, (struct selection){selections[r].region,
+								 selections[t].operation});
+			json_object_set_new(types, classes.list[t].name, subset_json(subset));
+		}
+		json_object_set_new(regions, classes.list[r].name, types);
+	}
+	return regions;
+}
+
+static void add_period(struct subset *subset, struct period period, json_t *periods)
+{
+	const nanoseconds duration = period_duration(subset->run, period);
+	const struct slices grid = {.until = duration, .width = duration};
+	char key[PERIOD_KEY_SIZE];
+
+	json_object_set_new(
+		periods, period_key(period, key),
+		json_pack("{s:I, s:o, s:o}", "width", (json_int_t)duration, "classes",
+			  duration ? classes_json(subset->run, &grid, period, NULL) : json_array(),
+			  "subsets", duration ? subsets_json(subset, period) : json_object()));
+}
+
+void run_subsets_add(const struct measured *run, const struct period_list *periods, json_t *slices)
+{
+	struct subset *subset = subset_new(run);
+	json_t *stored = json_object();
+
+	for (enum period_kind kind = PERIOD_BEFORE; kind < PERIOD_TIMES; kind++)
+		add_period(subset, (struct period){.kind = kind}, stored);
+	for (unsigned i = 0; i < periods->count; i++)
+		add_period(subset, periods->list[i], stored);
+	json_object_set_new(slices, "subsets", subsets_json(subset, whole_interval));
+	json_object_set_new(slices, "periods", stored);
+	subset_free(subset);
 }

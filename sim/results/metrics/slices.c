@@ -103,6 +103,21 @@ void slices_add_call(struct slices *slices, const struct timed_call *call)
 	}
 }
 
+void slices_add_path(struct slices *slices, const struct operation_path *path)
+{
+	struct slice *slice = slice_at(slices, path->invoked);
+
+	if (!slice)
+		return;
+	double *rows = slice->sum + SLICE_PATH;
+
+	rows[0] += (double)path_latency(path);
+	for (unsigned part = 0; part < PATH_PARTS; part++)
+		rows[1 + part] += (double)path->parts[part];
+	rows[BREAKDOWN_MESSAGES] += path->messages;
+	rows[BREAKDOWN_FSYNCS] += path->fsyncs;
+}
+
 struct slices slices_pool(const struct slices *grid, const struct slices *runs, size_t count)
 {
 	struct slices pooled = slices_new(grid->from, grid->until, grid->width, grid->deadline);

@@ -6,6 +6,7 @@
 #define SIM_RESULTS_SLICES_H
 
 #include "sim/results/metrics/metrics.h"
+#include "sim/scenario/workload/measures.h"
 
 /* The sums before SLICE_STORED are in sweep.csv in this order, which is released. */
 enum slice_sum {
@@ -21,7 +22,8 @@ enum slice_sum {
 	SLICE_SECONDS,           /* The measured time. */
 	SLICE_VALUE,             /* Of a gauge, which is a utilization or a protocol's metric. */
 	SLICE_WEIGHT,            /* The number of the gauge's samples. */
-	SLICE_SUMS
+	SLICE_PATH,              /* The first row of the successes' total breakdown. */
+	SLICE_SUMS = SLICE_PATH + BREAKDOWN_ROWS
 };
 
 /* Bin N holds the latencies within 1% of 1.02^N nanoseconds, and bin 0 the latency 0. */
@@ -54,6 +56,8 @@ double slices_total(const struct slices *slices, enum slice_sum sum, size_t firs
 
 /* Counts an operation, which may lie partly or wholly outside the slices. */
 void slices_add_call(struct slices *slices, const struct timed_call *call);
+/* Adds the breakdown of a success to the slice of its invocation, if there is one. */
+void slices_add_path(struct slices *slices, const struct operation_path *path);
 /* Returns the sum of several runs, in new slices with the times of `grid`. A slice with other times
  * counts at its middle. */
 struct slices slices_pool(const struct slices *grid, const struct slices *runs, size_t count);

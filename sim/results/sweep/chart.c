@@ -20,6 +20,7 @@
 #define UPRIGHT_PITCH_CM  0.25 /* The least distance between upright names. */
 #define GROUP_WIDTH       0.8  /* Of a group of bars, in categories. */
 #define BAND_REACH        2    /* A band extends the y axis to at most N times its line's peak. */
+#define PERCENT_CM        0.7  /* The room for the percentage above a stacked bar. */
 #define TITLE_OVERHANG_CM 1.2  /* The y title may be longer than the panel. */
 
 /* The legend's entries after those of the curves. */
@@ -163,6 +164,8 @@ static const char *key_text(const struct chart *chart, unsigned key)
 		return chart->legend_title;
 	if (key >= KEY_PART)
 		return has_part(chart, key - KEY_PART) ? path_part_titles[key - KEY_PART] : "";
+	if (key == KEY_BOUND && chart->stacked)
+		return chart_has_bounds(chart) ? "timed out or failed" : "";
 	if (key == KEY_BOUND)
 		return chart_has_bounds(chart) ? "censored" : "";
 	if (key == KEY_OUTAGE)
@@ -248,11 +251,12 @@ double chart_y_title_cm(bool column)
 static double share_scale(const struct chart *chart, struct chart_axis *axis, bool bounds)
 {
 	static const char *const families[] = {"latency", "outage", "availability", "throughput"};
-	struct chart_scale *scale = chart->scales, own = {.bounds = bounds};
+	const double bound_cm = ARROW_CM + 0.1 + (chart->stacked ? PERCENT_CM : 0);
+	struct chart_scale *scale = chart->scales, own = {.reserved_cm = bounds ? bound_cm : 0};
 	const char *family = axis->title;
 
 	if (!scale || axis->parameter || axis->options.has_range)
-		return bounds ? ARROW_CM + 0.1 : 0;
+		return own.reserved_cm;
 	for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
 		family = strstr(axis->title, families[i]) ? families[i] : family;
 	snprintf(own.key, sizeof(own.key), "%d %d %d %d %.140s", axis == &chart->x,
@@ -263,16 +267,20 @@ static double share_scale(const struct chart *chart, struct chart_axis *axis, bo
 		chart_axis_include(axis, scale->extent[i]);
 	memcpy(own.extent, (double[]){axis->least, axis->least_positive, axis->most},
 	       sizeof(own.extent));
-	own.bounds |= scale->bounds;
+	own.reserved_cm = fmax(own.reserved_cm, scale->reserved_cm);
 	*scale = own;
-	return own.bounds ? ARROW_CM + 0.1 : 0;
+	return own.reserved_cm;
+}
+
+static double bar_pitch_cm(const struct chart *chart)
+{
+	return chart_axis_cm(&chart->x, chart->x.min + GROUP_WIDTH / (double)chart->curve_count);
 }
 
 /* If the bars are too narrow even for upright names, only the caption gives their order. */
 static void fit_bar_names(const struct chart *chart, struct layout *layout)
 {
-	double pitch = chart_axis_cm(&chart->x,
-				     chart->x.min + GROUP_WIDTH / (double)chart->curve_count);
+	const double pitch = bar_pitch_cm(chart);
 	double longest = 0;
 
 	for (size_t i = 0; i < chart->curve_count; i++)
@@ -311,7 +319,7 @@ static struct layout lay_out(struct chart *chart, bool column)
 	place_legend(chart, &layout);
 	layout.rows += chart->title[0] != '\0'; /* The last row. */
 	layout.bottom = 1.08 + LEGEND_ROW_CM * layout.rows + chart_axis_extra_height(&chart->x);
-	if (chart->stacked)
+	if (chart->stacked && !chart->bands)
 		fit_bar_names(chart, &layout);
 	layout.top = chart_has_outages(chart) ? OUTAGE_ROW_CM * (double)chart->curve_count + 0.05
 					      : 0;
@@ -399,6 +407,24 @@ static double shifted_x(const struct chart *chart, size_t curve, const struct ch
 	return point->x.value + step * ((double)curve - (count - 1) / 2);
 }
 
+/* Writes the percentage of unsuccessful operations above a bar's arrow and whisker, at `x` cm. */
+static void label_unsuccessful(const struct chart *chart, const struct layout *layout, double x,
+			       struct statistic top, double fraction, struct chart_labels *labels)
+{
+	const double tip = fmax(chart_axis_cm(&chart->y, top.value) + ARROW_CM,
+				chart_axis_cm(&chart->y, fmax(top.value, top.high)));
+	const double y = fmin(fmax(tip, 0), layout->panel - PERCENT_CM);
+	struct chart_label label = {.x = x, .y = layout->bottom + y + 0.2, .align = CHART_CENTER};
+	char text[16] = "<0.1%";
+
+	if (fraction >= 0.001)
+		snprintf(text, sizeof(text), "%.*f%%", fraction < 0.1, 100 * fmin(fraction, 0.99));
+	if (chart_text_cm(text) > bar_pitch_cm(chart))
+		label = (struct chart_label){
+			.x = x, .y = layout->bottom + y + 0.05, .align = CHART_LEFT, .angle = 90};
+	chart_labels_add(labels, label, text, INFINITY);
+}
+
 /* Names the stacked bars. Marks each missing bar, which would otherwise look like 0. */
 static void label_bars(const struct chart *chart, const struct layout *layout,
 		       struct chart_labels *labels)
@@ -409,13 +435,23 @@ static void label_bars(const struct chart *chart, const struct layout *layout,
 	if (layout->upright_names)
 		label = (struct chart_label){
 			.y = layout->bottom - 0.17, .align = CHART_RIGHT, .angle = 90};
-	for (size_t i = 0; chart->boxes && i < chart->curve_count; i++)
+	for (size_t i = 0; chart->boxes && !chart->bands && i < chart->curve_count; i++)
 		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
 			double x = shifted_x(chart, i, &chart->curves[i].markers.list[p]);
+			struct statistic top = chart->curves[i].markers.list[p].y;
+			double unsuccessful = chart->stacked
+						      ? chart->curves[i].stacks[p].unsuccessful
+						      : 0;
 
 			label.x = missing.x = layout->left + chart_axis_cm(&chart->x, x);
-			if (isnan(chart->curves[i].markers.list[p].y.value))
-				chart_labels_add(labels, missing, "no value", INFINITY);
+			if (isnan(top.value))
+				chart_labels_add(labels, missing,
+						 unsuccessful > 0 ? "all timed out or failed"
+								  : "no value",
+						 INFINITY);
+			else if (unsuccessful > 0)
+				label_unsuccessful(chart, layout, label.x, top, unsuccessful,
+						   labels);
 			if (layout->bar_names > 0)
 				chart_labels_add(labels, label, chart->curves[i].label,
 						 BAR_NAME_CM);
@@ -545,7 +581,7 @@ static void write_boxes(const struct chart *chart, size_t curve, FILE *out)
 static void write_part(const struct chart *chart, const struct layout *layout, unsigned part,
 		       FILE *out)
 {
-	const double half = half_bar_width(chart), unit = chart->y.unit.size;
+	const double unit = chart->y.unit.size;
 	char text[80];
 
 	snprintf(text, sizeof(text), "x, %s, left, right, bottom, top, curve",
@@ -553,9 +589,13 @@ static void write_part(const struct chart *chart, const struct layout *layout, u
 	begin_curve_block(chart, out, "part", part, text);
 	for (size_t i = 0; i < chart->curve_count; i++)
 		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
-			const double *parts = chart->curves[i].stacks[p].parts;
-			double x = shifted_x(chart, i, &chart->curves[i].markers.list[p]),
-			       below = 0;
+			const struct chart_stack *stack = &chart->curves[i].stacks[p];
+			const double *parts = stack->parts;
+			const double x = shifted_x(chart, i, &chart->curves[i].markers.list[p]) /
+					 chart->x.unit.size;
+			const double half = chart->bands ? stack->width / 2 / chart->x.unit.size
+							 : half_bar_width(chart);
+			double below = 0;
 
 			for (unsigned lower = 0; lower < part; lower++)
 				below += parts[lower];

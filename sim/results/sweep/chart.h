@@ -17,6 +17,9 @@ struct chart_points {
 
 struct chart_stack {
 	double parts[PATH_PARTS];
+	double unsuccessful; /* The fraction of the operations that the bar leaves out. */
+	double width;        /* On an axis of time; otherwise 0. */
+	uint32_t category;   /* The index of its value of the x parameter, if there is one. */
 };
 
 struct chart_curve {
@@ -41,7 +44,7 @@ struct chart_fault {
 struct chart_scale {
 	char key[SWEEP_LABEL_MAX]; /* Empty if the entry is unused. */
 	double extent[3];          /* The least, the least positive and the greatest value. */
-	bool bounds;
+	double reserved_cm;        /* For the arrows of bounds. */
 };
 
 struct chart {
@@ -53,7 +56,7 @@ struct chart {
 	bool bands;                  /* The limits of each line's y values are drawn as a band. */
 	struct chart_axis x, y;
 	bool connect; /* Lines connect the markers. */
-	bool boxes;   /* Each marker is a bar from the x axis. The x axis has categories. */
+	bool boxes;   /* Each marker is a bar from the x axis. */
 	bool stacked; /* The bars have parts, and the names of the curves are below them. */
 	char title[SWEEP_LABEL_MAX]; /* Below the legend, or empty. */
 	char legend_title[SWEEP_LABEL_MAX];

@@ -11,6 +11,7 @@
 #include "sim/base/memory.h"
 #include "sim/results/metrics/metrics.h"
 #include "sim/results/sweep/sweep_parameter.h"
+#include "sim/results/sweep/sweep_subset.h"
 
 enum { WORDS_MAX = 128, LIST_MAX = 1700 };
 
@@ -29,7 +30,7 @@ struct parser {
 	size_t next;
 	bool used[SWEEP_DATA_PARAMETERS_MAX];
 	char *name, *log, *statistic, *base, *ranges[2], *titles[2], *reference, *credit, *window;
-	char *layout, *columns;
+	char *layout, *columns, *periods, *table;
 };
 
 /* ---- Words ----------------------------------------------------------------------------------- */
@@ -137,25 +138,35 @@ bool plot_spec_reads_series(const struct plot_spec *spec)
 static bool use_time(struct parser *parser)
 {
 	struct sweep_metric metric = *parser->spec->metrics[0];
-	const char *name = metric.only.name[0] ? strrchr(metric.name, '.') + 1 : metric.name;
+	struct estimator storage;
 
-	if (metric.column && !metric.only.name[0])
-		metric.series_key = metric.column;
-	else if (estimator_find(name))
-		metric.series_key = name;
+	if (metric.column || estimator_named(sweep_metric_base(&metric), &storage))
+		metric.series_key = sweep_metric_base(&metric);
+	if (latency_metric_named(sweep_metric_base(&metric)).kind == LATENCY_TAIL)
+		return sweep_plot_error(parser->error,
+					"%s is not measured over time; use `vs period`, with or "
+					"without periods=1s..2s,2s..3s",
+					metric.name);
 	parser->spec->form = PLOT_FORM_TIME;
 	use_series(parser->spec, metric);
 	return metric.series_key ||
-	       sweep_plot_error(parser->error,
-				"%s is not measured over time; accepted: throughput, availability, "
-				"aborts, latency_mean, latency_p50, latency_p95, latency_p99, "
-				"latency_p999, latency_max, utilization, disk_utilization, or a "
-				"protocol's own metric",
-				metric.name);
+	       sweep_plot_error(
+		       parser->error,
+		       "%s is not measured over time; accepted: throughput, availability, "
+		       "aborts, latency_mean, latency_max, a percentile such as latency_p90, a "
+		       "path_ metric, utilization, disk_utilization, or a protocol's own metric",
+		       metric.name);
 }
 
 static bool reject_name(struct parser *parser, const char *word, bool parameters, bool metrics)
 {
+	if (metrics && !fnmatch("@(region|operation|period).*", word, FNM_EXTMATCH))
+		return sweep_plot_error(
+			parser->error,
+			"unknown metric \"%.120s\"; accepted: a name such as "
+			"region.east.operation.put.period.during.latency_p90, with a region and an "
+			"operation of this sweep; a period is " PERIODS_ACCEPTED,
+			word);
 	const char **names = memory_checked(calloc(parser->parameter_count + sweep_metric_count +
 							   SWEEP_DERIVED_METRICS +
 							   METRIC_COLUMNS_MAX,
@@ -199,64 +210,135 @@ static size_t match_parameters(const struct parser *parser, const char *word, un
 	return matches;
 }
 
-/* Appends the parameter `region` or `operation` if `word` names it, unless the sweep varies a key
- * of that name. */
-static bool add_dimension(struct parser *parser, const char *word)
+const struct sweep_split *plot_spec_split(const struct plot_spec *spec, unsigned kind)
+{
+	for (unsigned i = 0; i < spec->splits.count; i++)
+		if (spec->splits.list[i].kind == kind)
+			return &spec->splits.list[i];
+	return NULL;
+}
+
+static bool list_classes(struct parser *parser, struct sweep_split *split)
 {
 	const struct class_list *classes = &parser->protocol_metrics->classes;
-	struct plot_spec *spec = parser->spec;
-	unsigned dimension = 0, found;
-	size_t count = 0;
 
-	while (dimension < DIMENSIONS && strcmp(word, dimension_names[dimension]) != 0)
-		dimension++;
-	if (dimension == DIMENSIONS || match_parameters(parser, word, &found))
-		return true;
-	if (spec->dimension != DIMENSIONS)
-		return sweep_plot_error(parser->error,
-					"a plot can use either region or operation, but not both");
 	for (unsigned i = 0; i < classes->count; i++)
-		if (classes->list[i].dimension == dimension)
-			spec->classes[count++] = classes->list[i].name;
-	if (!count)
-		return sweep_plot_error(parser->error,
-					"the sweep has no metrics by %s; they need %s, and a sweep "
-					"that was run by a release after 1.2.0",
-					word,
-					dimension == DIMENSION_REGION ? "clients in network.regions"
-								      : "clients");
-	spec->dimension = (enum dimension)dimension;
-	spec->parameters[parser->parameter_count++] = (struct sweep_plot_parameter){
-		dimension_names[dimension], spec->classes, count};
-	return true;
+		if (classes->list[i].dimension == split->kind)
+			split->values[split->value_count++] = classes->list[i].name;
+	return split->value_count ||
+	       sweep_plot_error(parser->error,
+				"the sweep has no metrics by %s; they need %s, and a sweep "
+				"that was run by a release after 1.2.0",
+				split_names[split->kind],
+				split->kind == DIMENSION_REGION ? "clients in network.regions"
+								: "clients");
 }
 
-static bool is_measured_by_class(const struct sweep_metric *metric)
+/* Sets the values of the parameter `period` from a list with commas. */
+static bool list_periods(struct parser *parser, const char *text, struct sweep_split *split)
 {
-	if (!metric->series_key)
-		return sweep_metric_of_class(metric) < CLASS_METRICS;
-	return !metric->only.name[0] &&
-	       (estimator_find(metric->series_key) || !strcmp(metric->series_key, "latency"));
-}
+	char *rest = parser->spec->periods;
+	struct period period;
 
-static bool check_dimension(const struct parser *parser)
-{
-	const struct plot_spec *spec = parser->spec;
-
-	for (unsigned i = 0; spec->dimension != DIMENSIONS && i < 2 && spec->metrics[i]; i++)
-		if (!is_measured_by_class(spec->metrics[i]))
+	snprintf(rest, sizeof(parser->spec->periods), "%s", text);
+	split->value_count = 0;
+	for (const char *value; (value = strsep(&rest, ","));) {
+		if (!*value || !period_parse(value, &period))
 			return sweep_plot_error(
 				parser->error,
-				"%s is not measured by %s; accepted: latency_p50, latency_p95, "
-				"latency_p99, latency_max, availability, throughput, invoked, "
-				"aborts",
-				spec->metrics[i]->name, dimension_names[spec->dimension]);
+				"invalid period \"%.80s\"; accepted: " PERIODS_ACCEPTED, value);
+		for (unsigned i = 0; i < split->value_count; i++)
+			if (quantity_same(split->values[i], value))
+				return sweep_plot_error(parser->error,
+							"the period %s is given twice", value);
+		if (split->value_count == PERIODS_MAX)
+			return sweep_plot_error(parser->error, "it has more than %d periods",
+						PERIODS_MAX);
+		split->values[split->value_count++] = value;
+	}
 	return true;
+}
+
+/* Appends the parameter `region`, `operation` or `period` if `word` names it, unless the sweep
+ * varies a key of that name. `value` is that of a `where` clause, or NULL. */
+static bool add_split(struct parser *parser, const char *word, const char *value)
+{
+	struct plot_spec *spec = parser->spec;
+	unsigned kind = 0, found;
+
+	while (kind < SPLITS && strcmp(word, split_names[kind]) != 0)
+		kind++;
+	if (kind == SPLITS || match_parameters(parser, word, &found))
+		return true;
+	struct sweep_split *split = &spec->splits.list[spec->splits.count++];
+
+	split->kind = kind;
+	if (kind == SPLIT_PERIOD
+		    ? !list_periods(parser, value ? value : "before,during,after", split)
+		    : !list_classes(parser, split))
+		return false;
+	spec->parameters[parser->parameter_count++] = (struct sweep_plot_parameter){
+		split_names[kind], split->values, split->value_count};
+	return true;
+}
+
+static bool can_split(const struct sweep_metric *metric)
+{
+	const char *name = sweep_metric_base(metric);
+
+	return sweep_subset_has_metric(name) || !strcmp(name, "aborts") || !strcmp(name, "latency");
+}
+
+static bool check_split(const struct parser *parser, const struct sweep_metric *metric,
+			unsigned kind)
+{
+	const bool is_parameter = plot_spec_split(parser->spec, kind) != NULL;
+
+	if (!is_parameter && !metric->only.of[kind])
+		return true;
+	if (is_parameter && metric->only.of[kind])
+		return sweep_plot_error(parser->error, "%s already selects the %s", metric->name,
+					split_names[kind]);
+	if (kind == SPLIT_PERIOD && parser->spec->form == PLOT_FORM_TIME)
+		return sweep_plot_error(parser->error,
+					"period does not apply to `vs time`; use xrange");
+	return can_split(metric) ||
+	       sweep_plot_error(parser->error,
+				"%s is not measured by %s; accepted: a percentile such as "
+				"latency_p90, latency_mean, latency_max, the path_ and tail_ "
+				"metrics, availability, throughput, invoked, aborts",
+				sweep_metric_base(metric), split_names[kind]);
+}
+
+/* Applies `where` and the option `periods` to the splits, and checks them against the metrics. */
+static bool finish_splits(struct parser *parser)
+{
+	struct plot_spec *spec = parser->spec;
+	const size_t first = parser->parameter_count - spec->splits.count;
+	const char *periods = parser->periods;
+
+	for (unsigned i = 0; i < spec->splits.count; i++) {
+		struct sweep_split *split = &spec->splits.list[i];
+
+		split->fixed = spec->fixed[first + i];
+		if (!periods || split->kind != SPLIT_PERIOD || split->fixed >= 0)
+			continue;
+		if (!list_periods(parser, periods, split))
+			return false;
+		spec->parameters[first + i].value_count = split->value_count;
+		periods = NULL;
+	}
+	for (unsigned i = 0; i < 2 && spec->metrics[i]; i++)
+		for (unsigned kind = 0; kind < SPLITS; kind++)
+			if (!check_split(parser, spec->metrics[i], kind))
+				return false;
+	return !periods ||
+	       sweep_plot_error(parser->error, "periods needs `vs period` or `by period`");
 }
 
 static bool use_parameter(struct parser *parser, const char *word, unsigned *found)
 {
-	if (!add_dimension(parser, word))
+	if (!add_split(parser, word, NULL))
 		return false;
 	size_t matches = match_parameters(parser, word, found);
 
@@ -296,10 +378,17 @@ static bool parse_x(struct parser *parser, const char *word)
 
 	if (spec->x >= 0 || spec->series || spec->metrics[1] || spec->form == PLOT_FORM_CDF)
 		return sweep_plot_error(parser->error, "unexpected `vs`; accepted: %s", forms);
-	if (!add_dimension(parser, word))
+	const bool is_lines = spec->form == PLOT_FORM_LINES && !spec->bars;
+	/* A protocol's metric may have the name `period`. */
+	const bool is_metric = is_lines && !strcmp(word, split_names[SPLIT_PERIOD]) &&
+			       sweep_metric_find_in(parser->protocol_metrics, word,
+						    &spec->protocol_metrics[1]);
+
+	if (!is_metric && !add_split(parser, word, NULL))
 		return false;
-	if (spec->form == PLOT_FORM_LINES && !spec->bars &&
-	    !match_parameters(parser, word, &found)) {
+	if (spec->stacked && !strcmp(word, "time") && !match_parameters(parser, word, &found))
+		return use_time(parser);
+	if (is_lines && !match_parameters(parser, word, &found)) {
 		spec->form = PLOT_FORM_TRADEOFF;
 		return set_metric(parser, 1, word) ||
 		       (!strcmp(word, "time") ? use_time(parser)
@@ -336,7 +425,7 @@ static bool parse_where(struct parser *parser, char *condition)
 
 	if (!condition)
 		return sweep_plot_error(parser->error, "expected PARAMETER=VALUE after `where`");
-	if (!use_parameter(parser, key, &parameter) ||
+	if (!add_split(parser, key, condition) || !use_parameter(parser, key, &parameter) ||
 	    !find_value(parser, parameter, condition, &value))
 		return false;
 	parser->spec->fixed[parameter] = (int)value;
@@ -345,14 +434,14 @@ static bool parse_where(struct parser *parser, char *condition)
 
 static bool parse_option(struct parser *parser, char *word)
 {
-	static const char *const names[] = {"name",   "log",    "stat",   "base",      "xrange",
-					    "yrange", "xlabel", "ylabel", "reference", "credit",
-					    "window", "layout", "columns"};
+	static const char *const names[] = {"name",   "log",    "stat",    "base",      "xrange",
+					    "yrange", "xlabel", "ylabel",  "reference", "credit",
+					    "window", "layout", "columns", "periods",   "table"};
 	char **const targets[] = {&parser->name,      &parser->log,       &parser->statistic,
 				  &parser->base,      &parser->ranges[0], &parser->ranges[1],
 				  &parser->titles[0], &parser->titles[1], &parser->reference,
 				  &parser->credit,    &parser->window,    &parser->layout,
-				  &parser->columns};
+				  &parser->columns,   &parser->periods,   &parser->table};
 	const size_t count = sizeof(names) / sizeof(names[0]);
 	const char *key = strsep(&word, "=");
 
@@ -558,6 +647,12 @@ static bool assign_roles(struct parser *parser)
 	for (unsigned i = 0; i < spec->by_count; i++)
 		curves *= (double)(parser->parameters[spec->by[i]].value_count -
 				   (difference && spec->by[i] == spec->compared));
+	if (spec->stacked && spec->form == PLOT_FORM_TIME && spec->by_count)
+		return sweep_plot_error(parser->error,
+					"a stack against time shows one point; select it as in "
+					"`where %s=%s`, and add other panels with `and`",
+					parser->parameters[spec->by[0]].key,
+					parser->parameters[spec->by[0]].values[0]);
 	return curves <= (double)PLOT_CURVES_MAX || spec->form == PLOT_FORM_HEATMAP ||
 	       sweep_plot_error(parser->error,
 				"it would have %.0f curves; accepted: at most %d; select values "
@@ -686,6 +781,20 @@ static bool set_layout(struct parser *parser)
 	       sweep_plot_error(parser->error, "invalid layout; accepted: long, wide");
 }
 
+static bool set_table(struct parser *parser)
+{
+	struct plot_spec *spec = parser->spec;
+
+	if (!parser->table || !strcmp(parser->table, "false"))
+		return true;
+	spec->table = true;
+	if (strcmp(parser->table, "true") != 0)
+		return sweep_plot_error(parser->error, "invalid table; accepted: true, false");
+	return (!spec->series && !spec->metrics[1]) ||
+	       sweep_plot_error(parser->error,
+				"table needs one value for each run, as in METRIC vs PARAMETER");
+}
+
 static bool set_options(struct parser *parser)
 {
 	struct plot_spec *spec = parser->spec;
@@ -697,6 +806,10 @@ static bool set_options(struct parser *parser)
 	if (parser->statistic && spec->stacked && strcmp(parser->statistic, "mean") != 0)
 		return sweep_plot_error(parser->error,
 					"only means add up, so stack needs stat=mean");
+	if (parser->statistic && spec->series && strcmp(parser->statistic, "mean") != 0 &&
+	    latency_metric_named(spec->metrics[0]->series_key).kind == LATENCY_PATH)
+		return sweep_plot_error(parser->error,
+					"a breakdown against time pools the seeds; remove stat");
 	if (parser->reference &&
 	    (spec->form == PLOT_FORM_HEATMAP || spec->form == PLOT_FORM_DIFFERENCE))
 		return sweep_plot_error(parser->error,
@@ -711,7 +824,7 @@ static bool set_options(struct parser *parser)
 	spec->credit = parser->credit;
 	spec->columns = parser->columns;
 	if (!set_statistic(parser) || !set_scales(parser) || !set_layout(parser) ||
-	    (parser->window && !set_window(parser)))
+	    !set_table(parser) || (parser->window && !set_window(parser)))
 		return false;
 	for (unsigned axis = 0; axis < 2; axis++) {
 		spec->axes[axis].title = parser->titles[axis];
@@ -723,12 +836,12 @@ static bool set_options(struct parser *parser)
 
 static bool parse_panel(const char *text, struct parser parser)
 {
-	*parser.spec = (struct plot_spec){.x = -1, .dimension = DIMENSIONS};
+	*parser.spec = (struct plot_spec){.x = -1};
 	for (size_t i = 0; i < parser.parameter_count; i++)
 		parser.spec->parameters[i] = parser.parameters[i];
 	parser.parameters = parser.spec->parameters;
 	memset(parser.spec->fixed, -1, sizeof(parser.spec->fixed));
-	return split_words(&parser, text) && parse_words(&parser) && check_dimension(&parser) &&
+	return split_words(&parser, text) && parse_words(&parser) && finish_splits(&parser) &&
 	       set_name(&parser) && assign_roles(&parser) && set_options(&parser);
 }
 
@@ -746,6 +859,9 @@ static bool check_panels(struct plot_spec *first, struct parser parser)
 			return false;
 		if (first->form == PLOT_FORM_HEATMAP || panel.form == PLOT_FORM_HEATMAP)
 			return sweep_plot_error(parser.error, "a heat map cannot be a panel");
+		if (panel.table)
+			return sweep_plot_error(parser.error,
+						"only the first panel can have a table");
 		if (panel.named || panel.reference)
 			return sweep_plot_error(
 				parser.error,

@@ -6,13 +6,13 @@
  *     METRIC vs time [by PARAMETER,...]
  *     bars METRIC vs PARAMETER [by PARAMETER,...]
  *     stack path_latency|tail_latency vs PARAMETER [by PARAMETER,...]
+ *     stack path_latency vs time
  *     cdf METRIC|latency [by PARAMETER,...]
  *     heatmap METRIC vs PARAMETER by PARAMETER
  *     diff METRIC [vs PARAMETER] by PARAMETER,...
  *
  * `where PARAMETER=VALUE` and OPTION=VALUE may follow. `and` starts another panel of the same plot.
- * One of `region` and `operation` can be used as a parameter: its values are the classes of
- * breakdown.h.
+ * The splits `region`, `operation` and `period` can be used as parameters.
  * Invariant: every varied parameter has one role, so runs of different points are never pooled.
  */
 #ifndef SIM_RESULTS_PLOT_SPEC_H
@@ -51,10 +51,10 @@ struct plot_spec {
 	bool stacked;       /* The bars are divided into their metric's parts. */
 	bool series;        /* It is `METRIC vs time` or `cdf latency`. */
 	nanoseconds window; /* The width of windows of time, or 0 to choose it. */
-	/* Those that plot_spec_parse() was given, followed by the dimension if the plot has one. */
+	/* Those that plot_spec_parse() was given, followed by the splits. */
 	struct sweep_plot_parameter parameters[SWEEP_DATA_PARAMETERS_MAX];
-	enum dimension dimension; /* Or DIMENSIONS. */
-	const char *classes[CLASSES_MAX];
+	struct sweep_splits splits;
+	bool table;                            /* The values of each run are also written as CSV. */
 	const struct sweep_metric *metrics[2]; /* y, and the x of a trade-off. */
 	int x;                                 /* The parameter that varies along a curve, or -1. */
 	unsigned by[SWEEP_DATA_PARAMETERS_MAX], by_count; /* These distinguish curves or rows. */
@@ -69,7 +69,7 @@ struct plot_spec {
 	char name[PLOT_NAME_MAX + 1]; /* The stem of the plot's files. */
 	bool named;                   /* The user chose it. */
 	const char *next;             /* The rest of the parsed text after `and`, or NULL. */
-	char words[PLOT_SPEC_MAX];
+	char words[PLOT_SPEC_MAX], periods[PLOT_SPEC_MAX];
 	struct sweep_protocol_metric protocol_metrics[2]; /* Storage for `metrics`. */
 };
 
@@ -81,6 +81,9 @@ bool plot_spec_parse(const char *text, const struct sweep_plot_parameter *parame
 
 /* Returns true if the panel needs SWEEP_SERIES_COLUMN. */
 bool plot_spec_reads_series(const struct plot_spec *spec);
+
+/* Returns the split of this kind, or NULL unless the panel uses it as a parameter. */
+const struct sweep_split *plot_spec_split(const struct plot_spec *spec, unsigned kind);
 
 /* Returns the kind of quantity on an axis: 0 for x, 1 for y. Categories are QUANTITY_TEXT. */
 enum quantity_kind plot_spec_axis_kind(const struct plot_spec *spec,

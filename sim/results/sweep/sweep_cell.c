@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/base/json_read.h"
 #include "sim/world/load.h"
 
@@ -39,19 +40,90 @@ static bool read_slice(const json_t *list, struct slice *slice)
 	return json_is_array(list) && slice->sum[SLICE_OK] <= slice->sum[SLICE_INVOKED];
 }
 
-static bool read_classes(const json_t *classes, const struct operation_class *which,
-			 struct slices *slices)
+static bool read_paths(const json_t *rows, struct slice *slice)
 {
+	for (unsigned row = 0; row < BREAKDOWN_ROWS; row++) {
+		if (element(rows, row) < 0 || element(rows, row) > 0x1p65)
+			return false;
+		slice->sum[SLICE_PATH + row] += element(rows, row);
+	}
+	return true;
+}
+
+static bool is_selected(const json_t *entry, struct sweep_filter filter)
+{
+	for (unsigned i = 0; i < DIMENSIONS; i++) {
+		const char *name = json_get_text(entry, dimension_names[i]);
+
+		if (filter.of[i] && (!name || strcmp(name, filter.of[i]) != 0))
+			return false;
+	}
+	return true;
+}
+
+/* The stored slices that cover a period. */
+struct span {
+	const json_t *stored; /* The object with their `classes`; NULL for release 1.5.0. */
+	nanoseconds from, until, width;
+	size_t first; /* The index of the slice that starts at `from`. */
+};
+
+const json_t *sweep_cell_period(const json_t *root, struct sweep_filter filter)
+{
+	const json_t *slices = json_object_get(root, "slices");
+	char key[PERIOD_KEY_SIZE];
+	struct period period;
+
+	period_parse(filter.of[SPLIT_PERIOD], &period);
+	if (period.kind == PERIOD_WHOLE)
+		return slices;
+	return json_object_get(json_object_get(slices, "periods"), period_key(period, key));
+}
+
+/* Narrows the span of a whole run to the filter's period. Returns false unless the period was
+ * recorded or consists of whole slices. */
+static bool narrow(const json_t *root, struct sweep_filter filter, struct span *span)
+{
+	const json_t *recorded = sweep_cell_period(root, filter);
+	const nanoseconds start = span->from, end = span->until;
+	struct period period;
+
+	if (recorded) {
+		const nanoseconds width = greater(member(recorded, "width"), 0);
+
+		*span = (struct span){recorded, .until = width, .width = width};
+		return true;
+	}
+	period_parse(filter.of[SPLIT_PERIOD], &period);
+	span->from = lesser(greater(period.from, start), end);
+	span->until = lesser(greater(period.to, start), end);
+	span->first = (size_t)((span->from - start) / span->width);
+	return period.kind == PERIOD_TIMES &&
+	       (span->from == end || (span->from - start) % span->width == 0) &&
+	       (span->until == end || (span->until - start) % span->width == 0);
+}
+
+static bool lacks_paths(struct span span)
+{
+	const json_t *entry = json_array_get(json_object_get(span.stored, "classes"), 0);
+
+	return entry && !json_object_get(entry, "paths");
+}
+
+static bool read_classes(struct span span, struct sweep_filter filter, struct slices *slices)
+{
+	const json_t *classes = json_object_get(span.stored, "classes");
+
 	for (size_t c = 0; c < json_array_size(classes); c++) {
 		const json_t *entry = json_array_get(classes, c);
-		const char *name = which ? json_get_text(entry, dimension_names[which->dimension])
-					 : "";
+		const json_t *counts = json_object_get(entry, "counts");
+		const json_t *paths = json_object_get(entry, "paths");
 
-		if (which && (!name || strcmp(name, which->name) != 0))
+		if (!is_selected(entry, filter))
 			continue;
 		for (size_t i = 0; i < slices->count; i++)
-			if (!read_slice(json_array_get(json_object_get(entry, "counts"), i),
-					&slices->list[i]))
+			if (!read_slice(json_array_get(counts, span.first + i), &slices->list[i]) ||
+			    !read_paths(json_array_get(paths, span.first + i), &slices->list[i]))
 				return false;
 	}
 	return json_is_array(classes);
@@ -115,33 +187,37 @@ static void read_distribution(const json_t *root, bool of_class, struct sweep_ce
 }
 
 enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
-				       const struct operation_class *which,
-				       struct sweep_cell **cell)
+				       struct sweep_filter filter, struct sweep_cell **cell)
 {
 	const json_t *stored = json_object_get(root, "slices");
 	const json_t *gauge = json_object_get(json_object_get(stored, "gauges"), key);
 	nanoseconds from = member(root, "from"), until = member(root, "until");
 	nanoseconds width = member(stored ? stored : root, "width");
 	bool distribution = !strcmp(key, "latency"), valid = true;
+	struct span span = {stored, from, until, width, 0};
+	struct estimator storage;
 
 	*cell = NULL;
 	if (width <= 0 || from < 0 || until < from || (until - from) / width > LOAD_BUCKETS)
 		return SWEEP_CELL_INVALID;
-	if (!stored && from < until && (which || !json_object_get(root, key)))
+	if (!stored && from < until && (sweep_filter_count(filter) || !json_object_get(root, key)))
 		return SWEEP_CELL_TOO_OLD;
-	if (from == until || (!gauge && !distribution && !estimator_find(key)))
+	if ((filter.of[SPLIT_PERIOD] && !narrow(root, filter, &span)) ||
+	    (latency_metric_named(key).kind == LATENCY_PATH && lacks_paths(span)))
+		return SWEEP_CELL_UNRECORDED;
+	if (span.from == span.until || (!gauge && !distribution && !estimator_named(key, &storage)))
 		return SWEEP_CELL_VALID;
 	struct sweep_cell *read = array_new(1, sizeof(*read));
 
 	*read = (struct sweep_cell){
-		.slices = slices_new(from, until, width, member(root, "deadline")),
-		.estimator = estimator_find(key),
+		.slices = slices_new(span.from, span.until, span.width, member(root, "deadline")),
 		.faults = json_incref(json_object_get(root, "faults")),
 		.fault_labels = json_incref(json_object_get(root, "fault_labels")),
 		.fault_entries = json_incref(json_object_get(root, "fault_entries")),
 		.may_block = json_is_true(json_object_get(stored, "may_block"))};
+	read->estimator = estimator_named(key, &read->storage);
 	if (stored)
-		valid = read_classes(json_object_get(stored, "classes"), which, &read->slices) &&
+		valid = read_classes(span, filter, &read->slices) &&
 			(!gauge || read_gauge(gauge, read));
 	else if (read->estimator)
 		read_reduced(json_object_get(root, key), read);
@@ -150,7 +226,7 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 		return SWEEP_CELL_INVALID;
 	}
 	if (distribution)
-		read_distribution(root, which != NULL, read);
+		read_distribution(root, sweep_filter_count(filter) > 0, read);
 	*cell = read;
 	return SWEEP_CELL_VALID;
 }

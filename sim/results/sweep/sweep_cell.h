@@ -1,14 +1,16 @@
-/* Reads a cell of the column `series` of sweep.csv, for one metric and one class of operations. */
+/* Reads a cell of the column `series` of sweep.csv, for one metric and a subset of operations. */
 #ifndef SIM_RESULTS_SWEEP_CELL_H
 #define SIM_RESULTS_SWEEP_CELL_H
 
 #include <jansson.h>
 
 #include "sim/results/metrics/estimate.h"
+#include "sim/results/sweep/sweep_metric.h"
 
 struct sweep_cell {
 	struct slices slices;
 	const struct estimator *estimator;             /* NULL for a distribution. */
+	struct estimator storage;                      /* For `estimator`. */
 	json_t *faults, *fault_labels, *fault_entries; /* The last two may be NULL. */
 	/* Of a distribution: bins of [latency, successes], and the number of all operations. */
 	json_t *latency;
@@ -18,14 +20,21 @@ struct sweep_cell {
 	bool reduced;
 };
 
-enum sweep_cell_result { SWEEP_CELL_VALID, SWEEP_CELL_INVALID, SWEEP_CELL_TOO_OLD };
+enum sweep_cell_result {
+	SWEEP_CELL_VALID,
+	SWEEP_CELL_INVALID,
+	SWEEP_CELL_TOO_OLD,
+	SWEEP_CELL_UNRECORDED /* The run did not record this period or breakdown. */
+};
+
+/* Returns the object with the `classes` and `subsets` of the filter's period, or NULL. */
+const json_t *sweep_cell_period(const json_t *root, struct sweep_filter filter);
 
 /* `key` is a built-in metric, a protocol metric's column, or "latency" for the distribution.
- * `which` is NULL for all operations. `*cell` becomes NULL unless the run has this metric. The
+ * `*cell` becomes NULL unless the run has this metric. The
  * caller calls sweep_cell_free(), which accepts NULL. */
 enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
-				       const struct operation_class *which,
-				       struct sweep_cell **cell);
+				       struct sweep_filter filter, struct sweep_cell **cell);
 void sweep_cell_free(struct sweep_cell *cell);
 
 #endif

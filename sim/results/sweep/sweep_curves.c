@@ -101,6 +101,7 @@ static void list_curves(struct builder *builder)
 static void title_panel(struct builder *builder)
 {
 	char name[SWEEP_LABEL_MAX], label[SWEEP_LABEL_MAX];
+	const size_t columns = builder->figure->data->parameter_count - builder->spec->splits.count;
 	struct text title = {0};
 	bool any = false;
 
@@ -108,7 +109,7 @@ static void title_panel(struct builder *builder)
 	for (size_t i = 0; i < builder->figure->data->parameter_count; i++) {
 		const struct sweep_plot_parameter *parameter = &builder->parameters[i];
 
-		if (builder->spec->fixed[i] < 0 || parameter->value_count < 2)
+		if (builder->spec->fixed[i] < 0 || (parameter->value_count < 2 && i < columns))
 			continue;
 		sweep_parameter_title(parameter, name);
 		sweep_parameter_label(parameter, (size_t)builder->spec->fixed[i], true, label);
@@ -169,7 +170,7 @@ static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 		list_point(builder, curve, values[spec->x],
 			   isnan(y.value) ? &builder->unbounded : &builder->bounds);
 	if (spec->stacked)
-		sweep_stack_add(figure, point, &builder->chart.curves[curve]);
+		sweep_stack_add(point, values[spec->x], &builder->chart.curves[curve]);
 	chart_points_add(&builder->chart.curves[curve].markers, x, y);
 }
 
@@ -449,6 +450,9 @@ static void set_axes(struct builder *builder)
 		chart->x.from_zero = false;
 		chart->x.log_ratio = 0;
 		chart->bands = chart->x.tight = chart->y.from_zero = true;
+		chart->stacked = chart->boxes = spec->stacked;
+		if (spec->stacked)
+			chart->y.log_ratio = 0;
 		return;
 	}
 	chart->x = spec->form == PLOT_FORM_TRADEOFF
@@ -696,7 +700,7 @@ static void describe_statistics(const struct builder *builder)
 			metric + 1);
 	}
 	fprintf(out, " against %s", builder->chart.x.title);
-	if (spec->dimension == DIMENSION_REGION)
+	if (plot_spec_split(spec, DIMENSION_REGION))
 		fputs(" (a region's value covers the operations of its clients)", out);
 	if (spec->form == PLOT_FORM_TRADEOFF && spec->x >= 0) {
 		sweep_parameter_title(&builder->parameters[spec->x], title);

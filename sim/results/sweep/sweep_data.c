@@ -1,6 +1,7 @@
 /* See sweep_data.h. */
 #include "sim/results/sweep/sweep_data.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <math.h>
 #include <stdarg.h>
@@ -13,20 +14,27 @@
 #include "sim/base/text_buffer.h"
 #include "sim/results/io/csv.h"
 #include "sim/results/sweep/sweep_pooled.h"
+#include "sim/results/sweep/sweep_subset.h"
+
+/* One sample of each row. */
+struct source {
+	uint32_t values[SPLITS];        /* Of the plot's splits. */
+	struct sweep_filter filters[2]; /* For each metric. */
+	int columns[2];                 /* Or -1 if the value comes from the series. */
+};
 
 /* Positions of columns, or -1. */
 struct layout {
 	unsigned count;
 	int seed, verdict, invoked, censor[2];
 	int parts[PATH_PARTS], approximate, availability; /* If the first metric has parts. */
-	enum dimension dimension;
-	unsigned samples;           /* Of a row: one for each class of the dimension, or 1. */
-	int metric[CLASSES_MAX][2]; /* For each sample. */
-	bool deadline[2];           /* The censoring column is a limit, not a flag. */
-	int series;                 /* SWEEP_SERIES_COLUMN */
+	const struct sweep_splits *splits;
+	struct source *sources;
+	unsigned samples; /* The number of sources. */
+	bool deadline[2]; /* The censoring column is a limit, not a flag. */
+	int series;       /* SWEEP_SERIES_COLUMN */
 	int series_parts; /* The first of the columns that continue it, up to the end of the row. */
 	const struct sweep_metric *const *metrics;
-	const struct operation_class *classes[CLASSES_MAX]; /* For each sample; or NULL. */
 };
 
 static const char repeat[] = "repeat `ordeal sweep` with this plot, and without --resume";
@@ -72,26 +80,36 @@ static uint32_t value_index(struct sweep_plot_parameter *parameter, const char *
 	return (uint32_t)parameter->value_count++;
 }
 
-/* Adds the columns of one sample of each row. `which` is NULL for the metrics of the whole run. */
-static bool add_sample_columns(const struct csv_reader *csv,
-			       const struct sweep_metric *const metrics[2],
-			       const struct operation_class *which, struct layout *layout,
-			       char cause[SWEEP_PLOT_ERROR_MAX])
+/* Adds the sample for one combination of the splits' values, unless the plot excludes it. */
+static bool add_source(const struct csv_reader *csv, unsigned combination, struct layout *layout,
+		       char cause[SWEEP_PLOT_ERROR_MAX])
 {
-	layout->classes[layout->samples] = which;
-	int *columns = layout->metric[layout->samples++];
+	const struct sweep_metric *const *metrics = layout->metrics;
+	struct source *source = &layout->sources[layout->samples];
+	int *columns = source->columns;
 	char column[SWEEP_METRIC_COLUMN_MAX];
 
+	for (unsigned i = 0; i < 2 && metrics[i]; i++)
+		source->filters[i] = metrics[i]->only;
+	for (unsigned s = layout->splits->count; s--;) {
+		const struct sweep_split *split = &layout->splits->list[s];
+		const unsigned value = combination % split->value_count;
+
+		if (split->fixed >= 0 && split->fixed != (int)value)
+			return true;
+		source->values[s] = value;
+		source->filters[0].of[split->kind] = split->values[value];
+		source->filters[1].of[split->kind] = split->values[value];
+		combination /= split->value_count;
+	}
+	layout->samples++;
 	columns[0] = columns[1] = -1;
 	for (unsigned i = 0; i < 2 && metrics[i]; i++) {
 		const char *censor = metrics[i]->censored_by;
 
-		if (metrics[i]->series_key)
+		if (metrics[i]->series_key ||
+		    !sweep_metric_column_of(metrics[i], source->filters[i], column))
 			continue;
-		if (which)
-			class_column(which, sweep_metric_of_class(metrics[i]), column);
-		else
-			sweep_metric_column(metrics[i], column);
 		columns[i] = find_result(csv, layout->seed, column);
 		layout->censor[i] = find_result(csv, layout->seed, censor);
 		layout->deadline[i] = censor && !strcmp(censor, "deadline_ns");
@@ -118,7 +136,7 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 			struct sweep_data *data, struct layout *layout,
 			char cause[SWEEP_PLOT_ERROR_MAX])
 {
-	const struct class_list *classes = &data->protocol_metrics.classes;
+	unsigned combinations = 1;
 	int seed = csv_find_field(csv, "seed");
 
 	if (seed < 0 || seed > SWEEP_DATA_COLUMNS_MAX)
@@ -135,22 +153,25 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 		.series = find_result(csv, seed, SWEEP_SERIES_COLUMN),
 		.series_parts = find_result(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
 		.metrics = metrics,
-		.dimension = layout->dimension};
+		.splits = layout->splits};
 	find_breakdown(csv, layout);
 	for (int i = 0; i < seed; i++)
 		data->parameters[data->parameter_count++].key = memory_checked(
 			strdup(cell_text(csv->field[i])));
-	if (layout->dimension == DIMENSIONS)
-		return add_sample_columns(csv, metrics, NULL, layout, cause);
-	data->parameters[data->parameter_count++].key = memory_checked(
-		strdup(dimension_names[layout->dimension]));
-	for (unsigned i = 0; i < classes->count; i++) {
-		if (classes->list[i].dimension != layout->dimension)
-			continue;
-		value_index(&data->parameters[seed], classes->list[i].name);
-		if (!add_sample_columns(csv, metrics, &classes->list[i], layout, cause))
-			return false;
+	for (unsigned s = 0; s < layout->splits->count; s++) {
+		const struct sweep_split *split = &layout->splits->list[s];
+		struct sweep_plot_parameter *parameter = &data->parameters[data->parameter_count++];
+
+		parameter->key = memory_checked(strdup(split_names[split->kind]));
+		for (unsigned i = 0; i < split->value_count; i++)
+			value_index(parameter, split->values[i]);
+		assert(parameter->value_count == split->value_count);
+		combinations *= split->value_count;
 	}
+	layout->sources = array_new(combinations, sizeof(*layout->sources));
+	for (unsigned i = 0; i < combinations; i++)
+		if (!add_source(csv, i, layout, cause))
+			return false;
 	return true;
 }
 
@@ -163,7 +184,8 @@ static uint32_t point_index(struct sweep_data *data, const struct csv_reader *cs
 
 	for (int p = 0; p < layout->seed; p++)
 		point.value[p] = value_index(&data->parameters[p], cell_text(csv->field[p]));
-	point.value[layout->seed] = nth;
+	memcpy(point.value + layout->seed, layout->sources[nth].values,
+	       sizeof(layout->sources->values));
 	while (i && memcmp(data->points[i - 1].value, point.value, sizeof(point.value)) != 0)
 		i--;
 	if (i)
@@ -185,6 +207,33 @@ static bool read_number(const struct csv_reader *csv, int column, double *value)
 	return !*end && *value >= 0 && *value <= (double)INT64_MAX;
 }
 
+static bool check_cell(enum sweep_cell_result result, char cause[SWEEP_PLOT_ERROR_MAX])
+{
+	if (result == SWEEP_CELL_TOO_OLD)
+		return sweep_plot_error(cause, "series of release 1.5.0 lack this plot's data; %s",
+					repeat);
+	if (result == SWEEP_CELL_INVALID)
+		return sweep_plot_error(cause, "invalid series; accepted: the JSON object that "
+					       "`ordeal sweep` wrote, or an empty field");
+	return result == SWEEP_CELL_VALID ||
+	       sweep_plot_error(cause,
+				"the run did not record this metric for the selected operations or "
+				"period; %s",
+				repeat);
+}
+
+/* Reads a metric that has no column. A run that died has an empty series, and no value. */
+static bool read_subset(const struct csv_reader *csv, const struct layout *layout,
+			const json_t *series, const char *name, struct sweep_filter filter,
+			struct subset_value *result, char cause[SWEEP_PLOT_ERROR_MAX])
+{
+	*result = (struct subset_value){.value = {NAN, NAN}};
+	if (layout->series < 0)
+		return check_cell(SWEEP_CELL_UNRECORDED, cause);
+	return !csv->field[layout->series][0] ||
+	       check_cell(sweep_subset_read(series, name, filter, result), cause);
+}
+
 /* Sets metric `index` of a sample from the parsed cell, which is NULL if it is not JSON. */
 static bool read_series(const json_t *root, const struct layout *layout, unsigned nth,
 			unsigned index, struct sweep_sample *sample,
@@ -192,17 +241,12 @@ static bool read_series(const json_t *root, const struct layout *layout, unsigne
 {
 	const struct sweep_metric *metric = layout->metrics[index];
 	struct sweep_cell *cell;
-	enum sweep_cell_result result = sweep_cell_read(
-		root, metric->series_key,
-		metric->only.name[0] ? &metric->only : layout->classes[nth], &cell);
+	enum sweep_cell_result result = sweep_cell_read(root, metric->series_key,
+							layout->sources[nth].filters[index], &cell);
 	double value = cell ? 0 : NAN;
 
-	if (result == SWEEP_CELL_TOO_OLD)
-		return sweep_plot_error(cause, "series of release 1.5.0 lack this plot's data; %s",
-					repeat);
-	if (result == SWEEP_CELL_INVALID)
-		return sweep_plot_error(cause, "invalid series; accepted: the JSON object that "
-					       "`ordeal sweep` wrote, or an empty field");
+	if (!check_cell(result, cause))
+		return false;
 	if (metric->whole_series) {
 		sample->series = cell;
 	} else if (cell) {
@@ -233,20 +277,35 @@ static json_t *parse_series(const struct csv_reader *csv, const struct layout *l
 
 /* Reads the parts of the first metric, if it has any. */
 static bool read_breakdown(const struct csv_reader *csv, const struct layout *layout,
-			   const json_t *series, struct sweep_sample *sample,
-			   char cause[SWEEP_PLOT_ERROR_MAX])
+			   const json_t *series, struct sweep_filter filter,
+			   struct sweep_sample *sample, char cause[SWEEP_PLOT_ERROR_MAX])
 {
 	const struct sweep_metric *parts = sweep_metric_parts(layout->metrics[0]);
 	char name[SWEEP_METRIC_COLUMN_MAX];
 
 	if (!parts)
 		return true;
-	struct slices totals = sweep_pooled_read(series, sweep_metric_find("availability"), NULL);
+	read_number(csv, layout->approximate, &sample->approximate);
+	if (layout->metrics[0]->whole_series)
+		return true;
+	struct slices totals = sweep_pooled_read(series, sweep_metric_find("availability"), filter);
 
 	if (totals.count) /* The column `invoked` also counts operations that are not measured. */
 		sample->operations = totals.list->sum[SLICE_OK];
 	slices_free(&totals);
-	read_number(csv, layout->approximate, &sample->approximate);
+	if (sweep_filter_count(filter)) {
+		struct subset_value read;
+
+		for (unsigned i = 0; i < PATH_PARTS; i++) {
+			if (!read_subset(csv, layout, series, parts[i].name, filter, &read, cause))
+				return false;
+			sample->parts[i] = read.value.least;
+		}
+		if (!read_subset(csv, layout, series, "availability", filter, &read, cause))
+			return false;
+		sample->availability = read.value.least;
+		return true;
+	}
 	read_number(csv, layout->availability, &sample->availability);
 	for (unsigned i = 0; i < PATH_PARTS && !isnan(sample->metric[0].least); i++) {
 		if (!read_number(csv, layout->parts[i], &sample->parts[i]) ||
@@ -264,6 +323,7 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 			const json_t *series, struct sweep_data *data,
 			char cause[SWEEP_PLOT_ERROR_MAX])
 {
+	const struct source *source = &layout->sources[nth];
 	const bool only_totals = json_object_get(series, "slices") &&
 				 !json_object_get(json_object_get(series, "slices"), "gauges");
 	const bool has_series = layout->series >= 0 && csv->field[layout->series][0] &&
@@ -281,7 +341,7 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 	for (unsigned i = 0; i < 2; i++) {
 		double value, censor;
 
-		if (!read_number(csv, layout->metric[nth][i], &value) ||
+		if (!read_number(csv, source->columns[i], &value) ||
 		    !read_number(csv, layout->censor[i], &censor))
 			return sweep_plot_error(cause, "invalid metric; accepted: a number that is "
 						       "not negative, or an empty field");
@@ -291,17 +351,27 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 		if (layout->metrics[i] && layout->metrics[i]->series_key && has_series &&
 		    !read_series(series, layout, nth, i, &sample, cause))
 			return false;
+		if (!layout->metrics[i] || layout->metrics[i]->series_key ||
+		    source->columns[i] >= 0)
+			continue;
+		struct subset_value read;
+
+		if (!read_subset(csv, layout, series, sweep_metric_base(layout->metrics[i]),
+				 source->filters[i], &read, cause))
+			return false;
+		sample.metric[i] = read.value;
+		sample.binned |= read.binned;
 	}
 	data->has_series |= has_series;
 	read_number(csv, layout->invoked, &sample.operations);
 	for (unsigned i = 0; i < 2 && layout->metrics[i]; i++) {
 		sample.totals[i] = sweep_pooled_read(series, layout->metrics[i],
-						     layout->classes[nth]);
+						     source->filters[i]);
 		data->lacks_totals |= !sample.totals[i].count && !isnan(sample.metric[i].least);
 	}
 	if (sample.totals->count)
 		sample.operations = sample.totals->list->sum[SLICE_INVOKED];
-	if (!read_breakdown(csv, layout, series, &sample, cause))
+	if (!read_breakdown(csv, layout, series, source->filters[0], &sample, cause))
 		return false;
 	sample.passed = layout->verdict < 0 || !strcmp(csv->field[layout->verdict], "holds");
 	sample.point = point_index(data, csv, layout, nth);
@@ -364,12 +434,13 @@ static void group_samples(struct sweep_data *data)
 }
 
 bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
-		     enum dimension dimension, struct sweep_data *data,
+		     const struct sweep_splits *splits, struct sweep_data *data,
 		     char error[SWEEP_PLOT_ERROR_MAX])
 {
 	static const char byte_order_mark[] = "\xEF\xBB\xBF";
 	struct csv_reader csv = {.next = NULL};
-	struct layout layout = {.dimension = dimension};
+	static const struct sweep_splits no_splits;
+	struct layout layout = {.splits = splits ? splits : &no_splits};
 	char cause[SWEEP_PLOT_ERROR_MAX], *line = NULL;
 	size_t capacity = 0, number = 0;
 	bool valid = true;
@@ -389,6 +460,7 @@ bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[
 	}
 	if (valid && ferror(file))
 		valid = sweep_plot_error(cause, "%s", strerror(errno));
+	free(layout.sources);
 	free(line);
 	fclose(file);
 	if (!valid)

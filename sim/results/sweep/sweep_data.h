@@ -11,8 +11,8 @@
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/world/path/path.h"
 
-/* The parameter columns of a table, and with them a dimension. */
-enum { SWEEP_DATA_COLUMNS_MAX = 32, SWEEP_DATA_PARAMETERS_MAX = SWEEP_DATA_COLUMNS_MAX + 1 };
+/* The parameter columns of a table, and with them the splits. */
+enum { SWEEP_DATA_COLUMNS_MAX = 32, SWEEP_DATA_PARAMETERS_MAX = SWEEP_DATA_COLUMNS_MAX + SPLITS };
 
 struct sweep_sample {
 	uint64_t seed;
@@ -24,6 +24,7 @@ struct sweep_sample {
 	double parts[PATH_PARTS], approximate, availability;
 	uint32_t point;
 	bool passed; /* The verdict is `holds`. */
+	bool binned; /* A metric comes from a histogram, so it is only within 1%. */
 };
 
 /* One combination of parameter values. */
@@ -48,12 +49,22 @@ struct sweep_data {
 	double most_first_operations;           /* Of all runs. See struct metrics. */
 };
 
-/* Reads the table at `path` with up to two metrics; the others are NULL. Unless `dimension` is
- * DIMENSIONS, it becomes the last parameter, and each row gives a sample for each of its classes.
- * Returns false with a message if it is invalid or has no rows. Call sweep_data_free() in either
- * case. */
+/* The splits that a plot uses as parameters. They follow the parameters of the table. */
+struct sweep_splits {
+	unsigned count;
+	struct sweep_split {
+		unsigned kind; /* An index into split_names. */
+		const char *values[CLASSES_MAX];
+		unsigned value_count;
+		int fixed; /* The only value that is read, or -1. */
+	} list[SPLITS];
+};
+
+/* Reads the table at `path` with up to two metrics; the others are NULL. Unless `splits` is NULL,
+ * each row gives a sample for each combination of their values. Returns false with a message if it
+ * is invalid or has no rows. Call sweep_data_free() in either case. */
 bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
-		     enum dimension dimension, struct sweep_data *data,
+		     const struct sweep_splits *splits, struct sweep_data *data,
 		     char error[SWEEP_PLOT_ERROR_MAX]);
 void sweep_data_free(struct sweep_data *data);
 

@@ -56,6 +56,8 @@ struct bounded *sweep_figure_values(struct sweep_figure *figure,
 		    (figure->spec->metrics[1] && isnan(sample->metric[1].least)))
 			continue;
 		values[(*count)++] = value;
+		figure->binned |= sample->binned;
+		figure->approximate |= sample->approximate > 0;
 		censored += value.least != value.most ||
 			    (figure->spec->metrics[1] && isinf(sample->metric[1].most));
 		failed += !sample->passed || (paired && !paired->passed);
@@ -73,6 +75,18 @@ struct bounded *sweep_figure_values(struct sweep_figure *figure,
 	return values;
 }
 
+/* Returns true if the plot would hide the point's unsuccessful operations. The title of an
+ * unstacked path_latency already says that it covers only successes. */
+static bool omits_operations(const struct plot_spec *spec, const struct sweep_data_point *point)
+{
+	if (!spec->stacked && strcmp(sweep_metric_base(spec->metrics[0]), "tail_latency") != 0)
+		return false;
+	for (size_t i = 0; point && i < point->sample_count; i++)
+		if (point->samples[i].availability < 1)
+			return true;
+	return false;
+}
+
 struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 					const struct sweep_data_point *point,
 					const struct sweep_data_point *base, unsigned metric)
@@ -83,6 +97,8 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 					     ? sweep_pooled_estimate(figure, point, base, metric)
 					     : statistic_of(values, count, figure->spec->statistic);
 
+	if (count && !metric && !base && omits_operations(figure->spec, point))
+		statistic.censoring = CENSORED_AT_LEAST;
 	figure->has_estimate |= !metric && (!isnan(statistic.value) || statistic.censoring);
 	figure->too_few = figure->operations_needed > 0 && !figure->has_estimate;
 	figure->has_interval |= !isnan(statistic.low);
@@ -147,13 +163,19 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 {
 	const struct plot_spec *spec = figure->spec;
 	const char *runs = spec->form == PLOT_FORM_DIFFERENCE ? "pairs of runs"
-			   : spec->dimension != DIMENSIONS    ? "parts of runs"
+			   : spec->splits.count               ? "parts of runs"
 							      : "runs";
 	FILE *out = figure->caption;
 	char title[SWEEP_LABEL_MAX], label[SWEEP_LABEL_MAX];
 	bool any = false;
 
 	sweep_pooled_warn(figure);
+	if (figure->binned)
+		fputs("The latencies come from histograms, and are accurate to 1%.\n", out);
+	if (plot_spec_split(spec, SPLIT_PERIOD) || spec->metrics[0]->only.of[SPLIT_PERIOD])
+		fputs("An operation counts in the period of its invocation, or for throughput in "
+		      "that of its response.\n",
+		      out);
 	if (!strcmp(spec->metrics[0]->name, "outage"))
 		fputs("Warning: one success just after a fault's start ends `outage`; "
 		      "`service_gap` measures the whole outage.\n",

@@ -3,6 +3,7 @@
 #define SIM_RESULTS_SWEEP_FIGURE_H
 
 #include "sim/base/text_buffer.h"
+#include "sim/results/metrics/time_series.h"
 #include "sim/results/plots/survival.h"
 #include "sim/results/sweep/reference.h"
 
@@ -29,9 +30,9 @@ struct sweep_figure {
 	bool has_interval, lacks_interval;
 	bool has_estimate;        /* Some point has a value or a bound. */
 	double operations_needed; /* The minimum that some point has missed, or 0. */
+	bool binned;              /* Some value comes from a histogram, so it is only within 1%. */
 	/* Of stacked bars. */
 	bool approximate;
-	double most_unsuccessful; /* The largest fraction of operations that a bar leaves out. */
 };
 
 /* Each returns the script that draws the plot, or NULL if no run has a value to plot. */
@@ -78,9 +79,16 @@ struct survivors *sweep_series_latencies(struct sweep_figure *figure,
 /* Writes the caption of either plot. */
 void sweep_series_describe(const struct sweep_figure *figure, const struct chart *chart);
 
+/* Writes the plot's first metric for each sample to NAME.runs.csv. Returns false with the folder's
+ * error. */
+bool sweep_table_write(const struct sweep_figure *figure, struct folder *folder);
+
 /* Stores the parts of the curve's next marker. `point` may be NULL. */
-void sweep_stack_add(struct sweep_figure *figure, const struct sweep_data_point *point,
+void sweep_stack_add(const struct sweep_data_point *point, uint32_t category,
 		     struct chart_curve *curve);
+/* Adds the bar of a window of time to the chart's only curve. */
+void sweep_stack_add_window(const struct slices *pooled, const struct time_window *window,
+			    struct chart *chart);
 /* The legend lists the parts, so its title moves to the x axis. Call it after the last marker. */
 void sweep_stack_set_titles(const struct sweep_figure *figure, struct chart *chart);
 /* Adds to the caption of the bars. */

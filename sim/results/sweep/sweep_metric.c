@@ -1,10 +1,14 @@
 /* See sweep_metric.h. */
 #include "sim/results/sweep/sweep_metric.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/results/metrics/metrics.h"
+#include "sim/scenario/workload/measures.h"
+
+const char *const split_names[SPLITS] = {"region", "operation", "period"};
 
 const struct sweep_metric sweep_metrics[] = {
 #define METRIC(id, name, member, type, quantity, title, censored_by, ...)                          \
@@ -48,10 +52,11 @@ const struct sweep_metric *sweep_metric_find(const char *name)
 
 const struct sweep_metric *sweep_metric_parts(const struct sweep_metric *metric)
 {
-	if (metric == &sweep_metrics[FIGURE_PATH_LATENCY])
+	const char *name = metric ? sweep_metric_base(metric) : "";
+
+	if (!strcmp(name, "path_latency"))
 		return &sweep_metrics[FIGURE_PATH_NETWORK];
-	return metric == &sweep_metrics[FIGURE_TAIL_LATENCY] ? &sweep_metrics[FIGURE_TAIL_NETWORK]
-							     : NULL;
+	return !strcmp(name, "tail_latency") ? &sweep_metrics[FIGURE_TAIL_NETWORK] : NULL;
 }
 
 const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS] = {
@@ -61,39 +66,102 @@ const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS] = {
 	 .series_key = "disk_utilization"},
 };
 
-unsigned sweep_metric_of_class(const struct sweep_metric *metric)
+bool sweep_metric_column_of(const struct sweep_metric *metric, struct sweep_filter filter,
+			    char column[SWEEP_METRIC_COLUMN_MAX])
 {
-	unsigned i = 0;
+	struct operation_class which = {
+		.dimension = filter.of[DIMENSION_REGION] ? DIMENSION_REGION : DIMENSION_OPERATION};
 
-	while (i < CLASS_METRICS && metric != sweep_metric_find(class_metric_names[i]))
-		i++;
-	return i;
+	if (!sweep_filter_count(filter)) {
+		sweep_metric_column(metric, column);
+		return metric->column || sweep_metric_find(metric->name);
+	}
+	if (sweep_filter_count(filter) > 1 || !filter.of[which.dimension])
+		return false;
+	snprintf(which.name, sizeof(which.name), "%s", filter.of[which.dimension]);
+	for (unsigned i = 0; i < CLASS_METRICS; i++)
+		if (!strcmp(sweep_metric_base(metric), class_metric_names[i])) {
+			class_column(&which, i, column);
+			return true;
+		}
+	return false;
 }
 
-static const struct sweep_metric *find_class_metric(const struct class_list *classes,
-						    const char *name,
-						    struct sweep_protocol_metric *storage)
+/* Reads a prefix such as "region.east." into `value`. Returns its length, or 0 if it is not one. */
+static size_t read_prefix(const struct class_list *classes, const char *name, unsigned split,
+			  char value[CLASS_NAME_MAX + 1])
 {
-	for (unsigned i = 0; i < classes->count * CLASS_METRICS; i++) {
-		const struct operation_class *which = &classes->list[i / CLASS_METRICS];
-		unsigned metric = i % CLASS_METRICS;
+	const size_t start = strlen(split_names[split]) + 1;
+	struct operation_class which = {.dimension = (uint8_t)split};
+	struct period period;
+	size_t end = start;
 
-		class_column(which, metric, storage->column);
-		snprintf(storage->name, sizeof(storage->name), "%s.%s.%s",
-			 dimension_names[which->dimension], which->name,
-			 class_metric_names[metric]);
-		if (strcmp(name, storage->column) != 0 && strcmp(name, storage->name) != 0)
-			continue;
-		storage->metric = *sweep_metric_find(class_metric_names[metric]);
-		snprintf(storage->title, sizeof(storage->title), "%s, %s", storage->metric.title,
-			 which->name);
-		storage->metric.name = storage->name;
-		storage->metric.title = storage->title;
-		storage->metric.only = *which;
-		storage->metric.column = storage->column;
-		return &storage->metric;
+	if (strncmp(name, split_names[split], start - 1) != 0 || name[start - 1] != '.')
+		return 0;
+	while (name[end] && (name[end] != '.' || !isalpha((unsigned char)name[end + 1])))
+		end++;
+	if (!name[end] || end == start || end - start > CLASS_NAME_MAX)
+		return 0;
+	memcpy(which.name, name + start, end - start);
+	memcpy(value, which.name, sizeof(which.name));
+	if (split == SPLIT_PERIOD)
+		return period_parse(value, &period) ? end + 1 : 0;
+	return class_list_find(classes, &which) < classes->count ? end + 1 : 0;
+}
+
+/* Sets the metric and the title of `storage` for a name without prefixes, and removes its "_ns". */
+static bool find_base(char *name, struct sweep_protocol_metric *storage)
+{
+	const struct sweep_metric *known = sweep_metric_find(name);
+	char *suffix = strrchr(name, '_');
+
+	if (suffix && !strcmp(suffix, "_ns"))
+		*suffix = '\0';
+	const struct latency_metric latency = latency_metric_named(name);
+
+	storage->metric = known ? *known : sweep_metrics[FIGURE_P50];
+	if (known)
+		snprintf(storage->title, sizeof(storage->title), "%s", known->title);
+	else
+		snprintf(storage->title, sizeof(storage->title), "p%g latency",
+			 100.0 * latency.millionths / (double)PERCENTILE_MAX);
+	return known || latency.kind == LATENCY_PERCENTILE;
+}
+
+static const struct sweep_metric *find_prefixed(const struct class_list *classes, const char *name,
+						struct sweep_protocol_metric *storage)
+{
+	struct sweep_filter only = {{NULL}};
+	size_t at = 0;
+
+	if (snprintf(storage->name, sizeof(storage->name), "%s", name) >= SWEEP_METRIC_COLUMN_MAX)
+		return NULL;
+	for (unsigned i = 0; i < SPLITS * SPLITS; i++) { /* The prefixes may have any order. */
+		const unsigned split = i % SPLITS;
+		size_t length = only.of[split] ? 0
+					       : read_prefix(classes, name + at, split,
+							     storage->values[split]);
+
+		if (length)
+			only.of[split] = storage->values[split];
+		at += length;
 	}
-	return NULL;
+	if (!find_base(storage->name + at, storage))
+		return NULL;
+	for (unsigned split = 0; split < SPLITS; split++) {
+		const size_t length = strlen(storage->title);
+
+		if (only.of[split])
+			snprintf(storage->title + length, sizeof(storage->title) - length, ", %s%s",
+				 only.of[split],
+				 split == SPLIT_PERIOD && !strchr(only.of[split], '.') ? " faults"
+										       : "");
+	}
+	storage->metric.name = storage->name;
+	storage->metric.title = storage->title;
+	storage->metric.only = only;
+	storage->metric.prefix_length = at;
+	return &storage->metric;
 }
 
 const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *columns,
@@ -120,5 +188,5 @@ const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *col
 							.column = storage->column};
 		return &storage->metric;
 	}
-	return find_class_metric(&columns->classes, name, storage);
+	return find_prefixed(&columns->classes, name, storage);
 }

@@ -7,6 +7,24 @@
 #include "sim/results/metrics/protocol_metrics.h"
 #include "sim/results/sweep/quantity.h"
 
+/* Operations can be split by each enum dimension, and by period. */
+enum { SPLIT_PERIOD = DIMENSIONS, SPLITS };
+extern const char *const split_names[SPLITS];
+
+/* A subset of the operations: a region, a type and a valid period, each NULL for any. */
+struct sweep_filter {
+	const char *of[SPLITS];
+};
+
+static inline unsigned sweep_filter_count(struct sweep_filter filter)
+{
+	unsigned count = 0;
+
+	for (unsigned split = 0; split < SPLITS; split++)
+		count += filter.of[split] != NULL;
+	return count;
+}
+
 struct sweep_metric {
 	const char *name;  /* The column, without the suffix _ns of a duration. */
 	const char *title; /* For an axis, without a unit. */
@@ -14,12 +32,19 @@ struct sweep_metric {
 	/* The column that marks a value as a lower bound, or NULL. It is a flag, or it is
 	 * deadline_ns, which censors the values that reach it. */
 	const char *censored_by;
-	const char *column; /* NULL if it follows from the name. */
+	const char *column; /* Of a protocol's metric; otherwise NULL. */
 	/* If not NULL, the metric comes from SWEEP_SERIES_COLUMN: the key for sweep_cell_read(). */
 	const char *series_key;
 	bool whole_series; /* The plot needs the series itself, not one value for each run. */
-	struct operation_class only; /* If it has a name, the metric covers only this class. */
+	struct sweep_filter only; /* The subset that the prefixes of its name select. */
+	size_t prefix_length;     /* The length of these prefixes. */
 };
+
+/* Returns the name without its prefixes, or the column of a protocol's metric. */
+static inline const char *sweep_metric_base(const struct sweep_metric *metric)
+{
+	return metric->column ? metric->column : metric->name + metric->prefix_length;
+}
 
 extern const struct sweep_metric sweep_metrics[];
 extern const size_t sweep_metric_count;
@@ -27,7 +52,7 @@ extern const size_t sweep_metric_count;
 /* The column of the metrics that come from metrics_series_json(). */
 #define SWEEP_SERIES_COLUMN "series"
 
-enum { SWEEP_METRIC_COLUMN_MAX = CLASS_COLUMN_SIZE };
+enum { SWEEP_METRIC_COLUMN_MAX = 256 };
 /* Stores the metric's column name in `column`, and returns it. */
 const char *sweep_metric_column(const struct sweep_metric *metric,
 				char column[SWEEP_METRIC_COLUMN_MAX]);
@@ -42,17 +67,20 @@ const struct sweep_metric *sweep_metric_parts(const struct sweep_metric *metric)
 enum { SWEEP_DERIVED_METRICS = 3 };
 extern const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS];
 
-/* Returns the enum class_metric that measures the same for a class, or CLASS_METRICS. */
-unsigned sweep_metric_of_class(const struct sweep_metric *metric);
+/* Stores the column that has the metric for this subset. Returns false if tables have none. */
+bool sweep_metric_column_of(const struct sweep_metric *metric, struct sweep_filter filter,
+			    char column[SWEEP_METRIC_COLUMN_MAX]);
 
-/* A protocol's or a class's metric with the storage for its texts. It must not be copied. */
+/* A metric that is not in sweep_metrics, with the storage for its texts. It must not be copied. */
 struct sweep_protocol_metric {
 	struct sweep_metric metric;
-	char name[CLASS_COLUMN_SIZE], title[CLASS_COLUMN_SIZE], column[CLASS_COLUMN_SIZE];
+	char name[SWEEP_METRIC_COLUMN_MAX], title[SWEEP_METRIC_COLUMN_MAX],
+		column[CLASS_COLUMN_SIZE];
+	char values[SPLITS][CLASS_NAME_MAX + 1];
 };
 
-/* Finds a protocol's or a class's metric among `columns` by its name or its column. Returns a
- * pointer into `storage`, or NULL if there is none. */
+/* Finds a protocol's metric among `columns`, any percentile, or a metric with prefixes such as
+ * region.east.period.during.latency_mean. Returns a pointer into `storage`, or NULL. */
 const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *columns,
 						const char *name,
 						struct sweep_protocol_metric *storage);

@@ -90,8 +90,12 @@ void sweep_parameter_label(const struct sweep_plot_parameter *parameter, size_t 
 	struct unit unit = sweep_parameter_unit(parameter);
 	const char *space = with_unit && is_time(quantity.kind) ? " " : "";
 	const char *name = !with_unit ? "" : quantity.kind == QUANTITY_RATE ? "/s" : unit.name;
+	struct period period;
 
-	if (!unit.name[0])
+	if (!strcmp(parameter->key, "period") && period_parse(parameter->values[value], &period) &&
+	    period.kind < PERIOD_TIMES)
+		snprintf(label, SWEEP_LABEL_MAX, "%s faults", parameter->values[value]);
+	else if (!unit.name[0])
 		snprintf(label, SWEEP_LABEL_MAX, "%s",
 			 parameter->values[value][0] ? parameter->values[value] : "default");
 	else if (quantity.kind == QUANTITY_RANGE)

@@ -68,11 +68,29 @@ static bool load_reference(const struct plot_spec *spec, const char *directory, 
 	return valid;
 }
 
-/* `text` is a valid specification. */
-static void add_needs(const char *text, struct sweep_shape shape)
+static bool add_period(const char *text, struct period_list *periods)
 {
-	char error[SWEEP_PLOT_ERROR_MAX];
+	struct period period;
 
+	return period_parse(text, &period) && period_list_add(periods, period);
+}
+
+/* Returns false if the panel's periods do not fit. */
+static bool add_periods(const struct plot_spec *panel, struct period_list *periods)
+{
+	const struct sweep_split *split = plot_spec_split(panel, SPLIT_PERIOD);
+	bool fits = true;
+
+	for (unsigned i = 0; split && i < split->value_count; i++)
+		fits &= add_period(split->values[i], periods);
+	for (unsigned i = 0; i < 2 && panel->metrics[i]; i++)
+		fits &= add_period(panel->metrics[i]->only.of[SPLIT_PERIOD], periods);
+	return fits;
+}
+
+/* `text` is a valid specification. */
+static bool add_needs(const char *text, struct sweep_shape shape, char error[SWEEP_PLOT_ERROR_MAX])
+{
 	for (struct plot_spec panel; text && plot_spec_parse(text, shape.parameters, shape.count,
 							     shape.metrics, &panel, error);
 	     text = panel.next) {
@@ -81,7 +99,11 @@ static void add_needs(const char *text, struct sweep_shape shape)
 			rest = shape.series->window % next;
 			shape.series->window = next;
 		}
+		if (!add_periods(&panel, &shape.series->periods))
+			return sweep_plot_error(error, "the plots have more than %d periods",
+						PERIODS_MAX);
 	}
+	return true;
 }
 
 /* Appends a request to `entries`. A default name that is taken gets a number. */
@@ -94,8 +116,8 @@ static bool add_request(const struct sweep_plot_request *request, struct sweep_s
 	if (!plot_spec_parse(request->spec, shape.parameters, shape.count, shape.metrics, &spec,
 			     error))
 		return false;
-	if (shape.series)
-		add_needs(request->spec, shape);
+	if (shape.series && !add_needs(request->spec, shape, error))
+		return false;
 	memcpy(name, spec.name, sizeof(name));
 	for (unsigned number = 2; find_entry(entries, name) < json_array_size(entries); number++) {
 		if (spec.named)
@@ -184,7 +206,7 @@ static bool has_metric(const char *table, const char *name)
 	const struct sweep_metric *metrics[2] = {sweep_metric_find(name), NULL};
 	char error[SWEEP_PLOT_ERROR_MAX];
 	struct sweep_data data;
-	bool readable = sweep_data_read(table, metrics, DIMENSIONS, &data, error), found = false;
+	bool readable = sweep_data_read(table, metrics, NULL, &data, error), found = false;
 
 	for (size_t i = 0; readable && !found && i < data.sample_count; i++)
 		found = data.samples[i].metric[0].least > 0;
@@ -250,6 +272,9 @@ void sweep_plots_delete(const struct folder *folder)
 			snprintf(path, sizeof(path), "%s/%s.%s", folder->now, name, extensions[e]);
 			unlink(path);
 		}
+		snprintf(path, sizeof(path), "%s/%s.runs.csv", folder->now, name);
+		if (strstr(json_get_text(json_array_get(entries, i), "spec"), "table=true"))
+			unlink(path);
 	}
 	json_decref(entries);
 	snprintf(path, sizeof(path), "%s/plots.json", folder->now);
@@ -399,12 +424,11 @@ static bool write_panel(const struct sweep_figure *whole, const char **text, uns
 				     .values = whole->values,
 				     .script = whole->script,
 				     .caption = whole->caption};
-	size_t columns = shape->parameter_count - (whole->spec->dimension != DIMENSIONS);
+	size_t columns = shape->parameter_count - whole->spec->splits.count;
 	bool parsed = plot_spec_parse(*text, shape->parameters, columns, &shape->protocol_metrics,
 				      &spec, error);
 	bool has_values = parsed &&
-			  sweep_data_read(whole->table, spec.metrics, spec.dimension, &data,
-					  error) &&
+			  sweep_data_read(whole->table, spec.metrics, &spec.splits, &data, error) &&
 			  sweep_curves_write(&panel);
 
 	if (parsed && !has_values && !panel.too_few)
@@ -478,7 +502,16 @@ static bool write_files(struct folder *folder, struct sweep_figure *figure)
 	figure->script = files.script;
 	figure->caption = files.caption;
 	write_figure(folder, figure);
-	return plot_files_commit(&files, folder, figure->spec->name);
+	return plot_files_commit(&files, folder, figure->spec->name) &&
+	       (!figure->spec->table || sweep_table_write(figure, folder));
+}
+
+static bool may_read_series(const struct plot_spec *panel)
+{
+	for (unsigned i = 0; i < 2 && panel->metrics[i]; i++)
+		if (!panel->metrics[i]->column && !sweep_metric_find(panel->metrics[i]->name))
+			return true;
+	return panel->splits.count || plot_spec_reads_series(panel);
 }
 
 /* A later panel's missing or invalid series are an error, like those of the first. */
@@ -493,8 +526,8 @@ static bool check_series(const char *table, const char *text, struct sweep_shape
 		if (!plot_spec_parse(text, shape.parameters, shape.count, shape.metrics, &panel,
 				     error))
 			return false;
-		valid = !plot_spec_reads_series(&panel) ||
-			sweep_data_read(table, panel.metrics, panel.dimension, &data, error);
+		valid = !may_read_series(&panel) ||
+			sweep_data_read(table, panel.metrics, &panel.splits, &data, error);
 		sweep_data_free(&data);
 	}
 	return valid;
@@ -531,7 +564,7 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 				      .table = table};
 	bool valid = plot_spec_parse(json_get_text(entry, "spec"), shape.parameters, shape.count,
 				     shape.metrics, &spec, folder->error) &&
-		     sweep_data_read(table, spec.metrics, spec.dimension, &data, folder->error) &&
+		     sweep_data_read(table, spec.metrics, &spec.splits, &data, folder->error) &&
 		     check_series(table, spec.next, shape, folder->error);
 
 	if (valid && spec.reference)
@@ -576,7 +609,7 @@ void sweep_plots_warn(const struct folder *folder, FILE *log)
 	struct sweep_data data;
 
 	snprintf(table, sizeof(table), "%s/sweep.csv", folder->now);
-	if (sweep_data_read(table, no_metrics, DIMENSIONS, &data, error))
+	if (sweep_data_read(table, no_metrics, NULL, &data, error))
 		metrics_warn_of_first_operations("part of this sweep", data.most_first_operations,
 						 log);
 	sweep_data_free(&data);
@@ -592,7 +625,7 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 	struct sweep_data data;
 
 	snprintf(table, sizeof(table), "%s/sweep.csv", folder->now);
-	bool valid = sweep_data_read(table, no_metrics, DIMENSIONS, &data, folder->error);
+	bool valid = sweep_data_read(table, no_metrics, NULL, &data, folder->error);
 	struct sweep_shape shape = {data.parameters, data.parameter_count, &data.protocol_metrics,
 				    NULL};
 	json_t *saved = valid ? sweep_plots_saved(folder->now, folder->error) : NULL;

@@ -9,6 +9,7 @@
 
 #include "sim/results/metrics/protocol_metrics.h"
 #include "sim/results/plots/plots.h"
+#include "sim/scenario/workload/measures.h"
 
 enum { SWEEP_PLOT_ERROR_MAX = 2000 };
 
@@ -32,6 +33,7 @@ struct sweep_plot_request {
 struct sweep_series_needs {
 	bool needed;        /* A plot reads the column `series`. */
 	nanoseconds window; /* The greatest common divisor of the plots' windows, or 0. */
+	struct period_list periods;
 };
 
 /* Checks the specifications against the parameters, and reads their reference files. Call it before

@@ -1,6 +1,7 @@
 /* See sweep_pooled.h. */
 #include "sim/results/sweep/sweep_pooled.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,32 +11,41 @@
 /* The metrics p50, p95 and p99. */
 static bool is_of_successes(const struct sweep_metric *metric)
 {
-	return !metric->column && metric->name[0] == 'p';
+	return !metric->column && metric->name[0] == 'p' && isdigit((unsigned char)metric->name[1]);
 }
 
-/* Returns NULL unless the metric can be pooled. A maximum would grow with the number of seeds. */
-static const struct estimator *estimator_of(const struct sweep_metric *metric)
+static const char *estimator_name(const struct sweep_metric *metric,
+				  char name[SWEEP_METRIC_COLUMN_MAX])
+{
+	snprintf(name, SWEEP_METRIC_COLUMN_MAX, "%s%s", is_of_successes(metric) ? "latency_" : "",
+		 sweep_metric_base(metric));
+	return name;
+}
+
+/* Returns NULL unless the metric is pooled. A maximum would grow with the number of seeds, and the
+ * totals of a run have no breakdown. */
+static const struct estimator *estimator_of(const struct sweep_metric *metric,
+					    struct estimator *storage)
 {
 	char name[SWEEP_METRIC_COLUMN_MAX];
 
-	if (metric->series_key || (metric->column && !metric->only.name[0]))
+	if (metric->series_key || metric->column)
 		return NULL;
-	snprintf(name, sizeof(name), "%s%s", is_of_successes(metric) ? "latency_" : "",
-		 metric->only.name[0] ? strrchr(metric->name, '.') + 1 : metric->name);
-	const struct estimator *estimator = estimator_find(name);
+	const struct estimator *estimator = estimator_named(estimator_name(metric, name), storage);
 
-	return estimator && estimator->quantile < 1 ? estimator : NULL;
+	return estimator && estimator->quantile < 1 && estimator->part < SLICE_PATH ? estimator
+										    : NULL;
 }
 
 struct slices sweep_pooled_read(const json_t *series, const struct sweep_metric *metric,
-				const struct operation_class *which)
+				struct sweep_filter filter)
 {
-	const struct estimator *estimator = estimator_of(metric);
+	char name[SWEEP_METRIC_COLUMN_MAX];
+	struct estimator storage;
 	struct sweep_cell *cell = NULL;
 
-	if (estimator && json_object_get(series, "slices"))
-		sweep_cell_read(series, estimator->name,
-				metric->only.name[0] ? &metric->only : which, &cell);
+	if (estimator_of(metric, &storage) && json_object_get(series, "slices"))
+		sweep_cell_read(series, estimator_name(metric, name), filter, &cell);
 	if (!cell)
 		return (struct slices){.count = 0};
 	struct slices whole = cell->slices;
@@ -52,7 +62,8 @@ struct slices sweep_pooled_read(const json_t *series, const struct sweep_metric 
 static bool has_short_runs(const struct sweep_figure *figure)
 {
 	const struct sweep_metric *metric = figure->spec->metrics[0];
-	const struct estimator *estimator = estimator_of(metric);
+	struct estimator storage;
+	const struct estimator *estimator = estimator_of(metric, &storage);
 
 	return estimator && metric->kind == QUANTITY_DURATION &&
 	       figure->data->fewest_operations < estimator->wanted;
@@ -70,7 +81,8 @@ bool sweep_pooled_applies(const struct sweep_figure *figure)
 static struct statistic estimate_point(struct sweep_figure *figure,
 				       const struct sweep_data_point *point, unsigned metric)
 {
-	const struct estimator *estimator = estimator_of(figure->spec->metrics[metric]);
+	struct estimator storage;
+	const struct estimator *estimator = estimator_of(figure->spec->metrics[metric], &storage);
 	struct slices *runs = array_new(point->sample_count, sizeof(*runs));
 	double operations = 0, least = INFINITY, most = 0;
 	size_t count = 0;
@@ -99,6 +111,7 @@ static struct statistic estimate_point(struct sweep_figure *figure,
 	/* The exact values of the seeds bound the pooled one, and so reduce the error of its bin.
 	 */
 	result.value = fmin(fmax(result.value, least), most);
+	figure->binned |= least < most;
 	if (result.high >= (result.censoring ? 0 : timeout))
 		result.high = INFINITY;
 	return result;

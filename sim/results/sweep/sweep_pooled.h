@@ -8,9 +8,9 @@
 #include "sim/results/sweep/sweep_figure.h"
 
 /* Returns the operations behind a run's metric as one slice, or no slice if they are unknown.
- * `series` and `which` may be NULL. The caller calls slices_free(). */
+ * `series` may be NULL. The caller calls slices_free(). */
 struct slices sweep_pooled_read(const json_t *series, const struct sweep_metric *metric,
-				const struct operation_class *which);
+				struct sweep_filter filter);
 
 /* Returns true if the figure's points are pooled. */
 bool sweep_pooled_applies(const struct sweep_figure *figure);

@@ -34,7 +34,8 @@ static struct cells list_cells(struct sweep_figure *figure, const struct sweep_d
 	for (size_t i = 0; point && i < point->sample_count; i++) {
 		const struct sweep_cell *cell = point->samples[i].series;
 
-		if (cell && (!cells.count || cell->estimator == cells.list[0]->estimator))
+		if (cell && (!cells.count || !cell->estimator ||
+			     !strcmp(cell->estimator->name, cells.list[0]->estimator->name)))
 			cells.list[cells.count++] = cell;
 	}
 	figure->missing += count - cells.count;
@@ -80,7 +81,6 @@ static void add_line(struct chart *chart, size_t index, const struct time_series
 	double phase = ((double)index + 0.5) / (double)chart->curve_count;
 	double marker = (double)series->pooled.from + phase * period;
 	const struct time_window *highest = NULL;
-	bool down = false;
 
 	for (const struct time_window *window = windows; window < windows + count; window++)
 		if (window->y.censoring && (!highest || window->y.value > highest->y.value))
@@ -101,6 +101,12 @@ static void add_line(struct chart *chart, size_t index, const struct time_series
 			marker += period;
 		}
 	}
+}
+
+static void add_outages(struct chart_curve *curve, const struct time_series *series)
+{
+	bool down = false;
+
 	for (size_t i = 0; i <= series->pooled.count; i++)
 		if (down != (series->service[i] >= SERVICE_MOSTLY_DOWN)) {
 			chart_points_add(&curve->outages, time_of(series, i), chart_exact(0));
@@ -143,6 +149,27 @@ static void note_curve(struct sweep_figure *figure, struct chart_curve *curve,
 	free(note.text);
 }
 
+static bool is_breakdown(const struct estimator *estimator)
+{
+	return estimator->part >= SLICE_PATH;
+}
+
+/* Replaces the values of the mean latency's windows. They stay censored if operations failed. */
+static void estimate_breakdown(const struct time_series *series, const struct estimator *estimator,
+			       struct time_window *windows, size_t count)
+{
+	for (struct time_window *window = windows; window < windows + count; window++) {
+		const enum censoring censoring = window->y.censoring;
+
+		if (isnan(window->y.value))
+			continue;
+		window->y = slices_estimate(series->runs, series->run_count, estimator,
+					    window->first, window->end);
+		if (!isnan(window->y.value))
+			window->y.censoring = censoring;
+	}
+}
+
 static void add_cells(struct sweep_figure *figure, struct cells cells, struct chart *chart,
 		      size_t index)
 {
@@ -156,12 +183,13 @@ static void add_cells(struct sweep_figure *figure, struct cells cells, struct ch
 	struct time_series series = time_series_new(runs, cells.count);
 
 	add_faults(chart, index, cells, &series);
-	figure->estimator = cell->estimator;
+	figure->estimator = is_breakdown(cell->estimator) ? estimator_find("latency_mean")
+							  : cell->estimator;
 	figure->reduced = cell->reduced;
 	figure->timeout = greater(figure->timeout, series.pooled.deadline);
 	figure->filled |= time_series_analyze(&series, cell->may_block && cell->estimator->whole ==
 										  SLICE_INVOKED);
-	struct time_window *windows = time_series_windows(&series, cell->estimator, spec->window,
+	struct time_window *windows = time_series_windows(&series, figure->estimator, spec->window,
 							  spec->statistic, &count);
 
 	for (size_t i = 0; cell->reduced && i < count; i++)
@@ -169,9 +197,15 @@ static void add_cells(struct sweep_figure *figure, struct cells cells, struct ch
 	if (cell->estimator == estimator_of_statistic(METRIC_SUM))
 		snprintf(chart->y.title, sizeof(chart->y.title), "%s per second",
 			 spec->metrics[0]->title);
-	if (cell->estimator->whole == SLICE_INVOKED)
+	if (figure->estimator->whole == SLICE_INVOKED)
 		snprintf(chart->x.title, sizeof(chart->x.title), "invocation time");
-	add_line(chart, index, &series, windows, count);
+	if (is_breakdown(cell->estimator))
+		estimate_breakdown(&series, cell->estimator, windows, count);
+	for (size_t i = 0; spec->stacked && i < count; i++)
+		sweep_stack_add_window(&series.pooled, &windows[i], chart);
+	if (!spec->stacked)
+		add_line(chart, index, &series, windows, count);
+	add_outages(&chart->curves[index], &series);
 	note_curve(figure, &chart->curves[index], &series, windows, count);
 	time_series_free(&series);
 	free(windows);
@@ -242,8 +276,9 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		      out);
 		return;
 	}
-	fprintf(out, "%c%s against time. Each line ",
-		isdigit(title[1]) ? title[0] : toupper(title[0]), title + 1);
+	fprintf(out, "%c%s against time. Each %s ",
+		isdigit(title[1]) ? title[0] : toupper(title[0]), title + 1,
+		chart->stacked ? "bar" : "line");
 	if (figure->spec->statistic == STATISTIC_MEAN && !figure->reduced) {
 		fputs("pools ", out);
 	} else {
@@ -252,17 +287,23 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		fputs(" over ", out);
 	}
 	sweep_figure_describe_count(figure);
-	fputs(figure->has_interval ? ", and its band is a 95% confidence interval for each window "
-				     "with enough samples."
-				   : ".",
-	      out);
+	if (figure->has_interval)
+		fprintf(out,
+			", and its %s is a 95%% confidence interval for each window with enough "
+			"samples",
+			chart->stacked ? "whisker" : "band");
+	fputc('.', out);
 	if (figure->most_count < ESTIMATE_INTERVAL_RUNS)
 		fprintf(out, " A confidence band needs %d seeds.", ESTIMATE_INTERVAL_RUNS);
 	if (estimator->part == SLICE_COMPLETED)
 		fputs(" Operations count at their response.", out);
 	if (estimator == estimator_find("busy"))
 		fputs(" It shows the busiest node of each period with or without faults.", out);
-	if (estimator->whole == SLICE_INVOKED)
+	if (latency_metric_named(figure->spec->metrics[0]->series_key).kind == LATENCY_PATH)
+		fputs(" Successes count at their invocation. An open marker shows that other "
+		      "operations timed out or failed.",
+		      out);
+	else if (estimator->whole == SLICE_INVOKED)
 		fprintf(out,
 			" Operations count at their invocation, and must succeed within the client "
 			"timeout (up to %g ms)%s.",
@@ -283,5 +324,7 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		      "clients did not invoke.",
 		      out);
 	fprintf(out, "\n%s", figure->curve_notes.bytes);
+	if (chart->stacked)
+		sweep_stack_describe(figure, chart);
 	chart_faults_describe(chart, out);
 }

@@ -2,38 +2,63 @@
 #include "sim/results/sweep/sweep_figure.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 
-void sweep_stack_add(struct sweep_figure *figure, const struct sweep_data_point *point,
+static void store(struct chart_curve *curve, struct chart_stack stack)
+{
+	curve->stacks = array_reserve(curve->stacks, curve->markers.count, 1, sizeof(stack));
+	curve->stacks[curve->markers.count] = stack;
+}
+
+void sweep_stack_add(const struct sweep_data_point *point, uint32_t category,
 		     struct chart_curve *curve)
 {
-	struct chart_stack stack = {{0}};
-	double runs = 0, unsuccessful = 0;
+	struct chart_stack stack = {.category = category};
+	double runs = 0, runs_with_operations = 0;
 
 	for (size_t i = 0; point && i < point->sample_count; i++) {
 		const struct sweep_sample *sample = &point->samples[i];
 
-		unsuccessful += fmax(1 - sample->availability, 0) / (double)point->sample_count;
+		stack.unsuccessful += fmax(1 - sample->availability, 0);
+		runs_with_operations += !isnan(sample->availability);
 		if (isnan(sample->metric[0].least))
 			continue;
 		runs++;
-		figure->approximate |= sample->approximate > 0;
 		for (unsigned part = 0; part < PATH_PARTS; part++)
 			stack.parts[part] += sample->parts[part];
 	}
 	for (unsigned part = 0; part < PATH_PARTS; part++)
 		stack.parts[part] /= fmax(runs, 1);
-	figure->most_unsuccessful = fmax(figure->most_unsuccessful, unsuccessful);
-	curve->stacks = array_reserve(curve->stacks, curve->markers.count, 1, sizeof(stack));
-	curve->stacks[curve->markers.count] = stack;
+	stack.unsuccessful /= fmax(runs_with_operations, 1);
+	store(curve, stack);
+}
+
+void sweep_stack_add_window(const struct slices *pooled, const struct time_window *window,
+			    struct chart *chart)
+{
+	const size_t first = window->first, end = window->end;
+	const double from = (double)slices_time(pooled, first),
+		     to = (double)slices_time(pooled, end);
+	const double ok = slices_total(pooled, SLICE_OK, first, end);
+	const double invoked = slices_total(pooled, SLICE_INVOKED, first, end);
+	struct chart_stack stack = {.width = to - from,
+				    .unsuccessful = (invoked - ok) / fmax(invoked, 1)};
+
+	for (unsigned part = 0; !isnan(window->y.value) && part < PATH_PARTS; part++)
+		stack.parts[part] = slices_total(pooled, SLICE_PATH + 1 + part, first, end) / ok;
+	chart_axis_include(&chart->x, from);
+	chart_axis_include(&chart->x, to);
+	store(chart->curves, stack);
+	chart_points_add(&chart->curves->markers, chart_exact((from + to) / 2), window->y);
 }
 
 void sweep_stack_set_titles(const struct sweep_figure *figure, struct chart *chart)
 {
 	char bars[SWEEP_LABEL_MAX], groups[SWEEP_LABEL_MAX];
 
-	if (chart->legend_title[0]) {
+	if (chart->legend_title[0] && chart->x.parameter) {
 		sweep_parameter_title(&figure->data->parameters[figure->spec->by[0]], bars);
 		sweep_parameter_title(chart->x.parameter, groups);
 		snprintf(chart->x.title, SWEEP_LABEL_MAX, "%.90s and %.90s", bars, groups);
@@ -42,9 +67,39 @@ void sweep_stack_set_titles(const struct sweep_figure *figure, struct chart *cha
 		 figure->approximate ? "approximate:" : "");
 }
 
+/* Names each bar that leaves out operations. */
+static void describe_unsuccessful(const struct chart *chart, FILE *out)
+{
+	char place[SWEEP_LABEL_MAX];
+	bool any = false;
+
+	for (const struct chart_curve *curve = chart->curves;
+	     curve < chart->curves + chart->curve_count; curve++)
+		for (size_t i = 0; i < curve->markers.count; i++) {
+			const struct chart_stack *stack = &curve->stacks[i];
+			const double x = curve->markers.list[i].x.value;
+
+			if (stack->unsuccessful <= 0)
+				continue;
+			if (chart->x.parameter)
+				sweep_parameter_label(chart->x.parameter, stack->category, true,
+						      place);
+			else
+				snprintf(place, sizeof(place), "%g to %g s",
+					 (x - stack->width / 2) / 1e9,
+					 (x + stack->width / 2) / 1e9);
+			fprintf(out, "%s%.3g%% (%s%s%s)",
+				any ? "; " : "Operations that timed out or failed are left out: ",
+				100 * stack->unsuccessful, curve->label,
+				curve->label[0] ? ", " : "", place);
+			any = true;
+		}
+	fputs(any ? ".\n" : "", out);
+}
+
 void sweep_stack_describe(const struct sweep_figure *figure, const struct chart *chart)
 {
-	const bool is_tail = figure->spec->metrics[0] == &sweep_metrics[FIGURE_TAIL_LATENCY];
+	const bool is_tail = !strcmp(sweep_metric_base(figure->spec->metrics[0]), "tail_latency");
 	FILE *out = figure->caption;
 
 	fputs("A bar's parts are the mean times on the critical path from invocation to response, "
@@ -59,9 +114,7 @@ void sweep_stack_describe(const struct sweep_figure *figure, const struct chart 
 		      "inside "
 		      "a process are not visible.\n",
 		      out);
-	if (figure->most_unsuccessful > 0)
-		fprintf(out, "Unsuccessful operations are left out: up to %.3g%% for one bar.\n",
-			100 * figure->most_unsuccessful);
+	describe_unsuccessful(chart, out);
 	if (is_tail && figure->data->fewest_operations < estimator_find("latency_p99")->least)
 		fprintf(out,
 			"Warning: some seeds have only about %.0f operations, so their slowest 1%% "

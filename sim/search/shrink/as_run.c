@@ -79,7 +79,9 @@ static struct expectation *add_expectation(struct scenario *scenario, enum expec
 	*expect = (struct expectation){.kind = kind,
 				       .file = expect->file,
 				       .region = expect->region,
-				       .operation = expect->operation};
+				       .operation = expect->operation,
+				       .period = expect->period,
+				       .metric = expect->metric};
 	return expect;
 }
 

@@ -143,6 +143,7 @@ expect:
   - recovers: {within: 2s, after: fault}
   - recovers: {within: 3s}
   - latency: {p50: 20ms, p95: 100ms, p99: 250ms, max: 1s, region: east, operation: put}
+  - latency: {max: 50ms, metric: latency_p90, period: during}
   - messages_per_operation: {max: 20}
   - elections: {max: 0}
   - baseline: {file: "kept, here.json", within: 2.5%}

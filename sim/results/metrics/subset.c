@@ -1,0 +1,196 @@
+/* See subset.h. */
+#include "sim/results/metrics/subset.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/array.h"
+#include "sim/base/compare.h"
+
+const unsigned stored_percentiles[] = {0, 500000, 900000, 950000, 990000, 999000, PERCENTILE_MAX};
+
+bool period_has(const struct measured *run, struct period period, nanoseconds time)
+{
+	if (time < run->from || time > run->until)
+		return false;
+	if (period.kind == PERIOD_WHOLE)
+		return true;
+	time = lesser(time, run->until - 1); /* The last period includes the interval's end. */
+	if (period.kind == PERIOD_TIMES)
+		return time >= period.from && time < period.to;
+	if (!run->faulty_count)
+		return false;
+	if (time < run->faulty[0].from)
+		return period.kind == PERIOD_BEFORE;
+	return period.kind == (under_fault(run, time) ? PERIOD_DURING : PERIOD_AFTER);
+}
+
+nanoseconds period_duration(const struct measured *run, struct period period)
+{
+	if (period.kind == PERIOD_WHOLE)
+		return run->until - run->from;
+	if (period.kind == PERIOD_TIMES)
+		return overlap(period.from, period.to, run->from, run->until);
+	if (!run->faulty_count)
+		return 0;
+	const nanoseconds before = overlap(0, run->faulty[0].from, run->from, run->until);
+	const nanoseconds during = faulty_within(run, run->from, run->until);
+
+	if (period.kind == PERIOD_AFTER)
+		return run->until - run->from - before - during;
+	return period.kind == PERIOD_BEFORE ? before : during;
+}
+
+/* The paths are in the order of the history's responses, some of which have no path. */
+static void find_path_calls(struct world *world, struct timed_call *calls)
+{
+	const struct history_record *history = history_at(world, 0);
+	const size_t records = history_count(world), paths = path_count(world);
+	size_t found = 0;
+
+	for (size_t i = 0; i < records && found < paths; i++) {
+		if (history[i].type != HISTORY_OK || history[i].id != path_at(world, found)->id)
+			continue;
+		const struct history_record *start = &history[history[i].invocation];
+
+		calls[found++] = (struct timed_call){.invoked = start->time,
+						     .client = request_client(start->id),
+						     .operation = start->operation};
+	}
+	assert(found == paths);
+}
+
+struct subset *subset_new(const struct measured *run)
+{
+	struct subset *subset = array_new(1, sizeof(*subset));
+
+	subset->run = run;
+	subset->path_calls = array_new(path_count(run->world) + 1, sizeof(*subset->path_calls));
+	subset->period_calls = array_new(run->end + 1, sizeof(struct subset_member));
+	subset->period_paths = array_new(path_count(run->world) + 1, sizeof(struct subset_member));
+	subset->chosen = array_new(path_count(run->world) + 1, sizeof(*subset->chosen));
+	subset->calls = array_new(run->end + 1, sizeof(*subset->calls));
+	subset->latency = array_new(run->end + 1, sizeof(*subset->latency));
+	subset->metrics.deadline = run->scenario->workload.timeout;
+	find_path_calls(run->world, subset->path_calls);
+	return subset;
+}
+
+void subset_free(struct subset *subset)
+{
+	free(subset->path_calls);
+	free(subset->period_calls);
+	free(subset->period_paths);
+	free(subset->chosen);
+	free(subset->calls);
+	free(subset->latency);
+	free(subset);
+}
+
+/* Returns the number of members. */
+static size_t list_members(const struct measured *run, struct period period,
+			   const struct timed_call *calls, size_t count,
+			   struct subset_member *members)
+{
+	const uint8_t *regions = run->scenario->regions.of + CLIENT_FIRST;
+	size_t found = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		members[found] = (struct subset_member){
+			.index = i,
+			.own = {regions[calls[i].client] - 1, calls[i].operation},
+			.invoked = period_has(run, period, calls[i].invoked),
+			.completed = calls[i].success && period_has(run, period, calls[i].ended)};
+		found += members[found].invoked || members[found].completed;
+	}
+	return found;
+}
+
+void subset_set_period(struct subset *subset, struct period period)
+{
+	const struct measured *run = subset->run;
+	const size_t paths = path_count(run->world);
+
+	subset->duration = period_duration(run, period);
+	subset->period_call_count = list_members(run, period, run->calls, run->end,
+						 subset->period_calls);
+	subset->period_path_count = list_members(run, period, subset->path_calls, paths,
+						 subset->period_paths);
+	memset(subset->chosen, 0, paths * sizeof(*subset->chosen));
+}
+
+static inline bool includes(struct selection selection, const struct subset_member *member)
+{
+	return (selection.region < 0 || selection.region == member->own.region) &&
+	       (selection.operation < 0 || selection.operation == member->own.operation);
+}
+
+void subset_select(struct subset *subset, struct selection selection)
+{
+	const struct measured *run = subset->run;
+	uint64_t completed = 0;
+
+	subset->invoked = 0;
+	for (size_t i = 0; i < subset->period_call_count; i++) {
+		const struct subset_member *member = &subset->period_calls[i];
+
+		if (!includes(selection, member))
+			continue;
+		completed += member->completed;
+		if (member->invoked)
+			subset->calls[subset->invoked++] = run->calls[member->index];
+	}
+	for (size_t i = 0; i < subset->period_path_count; i++)
+		subset->chosen[subset->period_paths[i].index] = includes(selection,
+									 &subset->period_paths[i]);
+	subset->ok = calls_summarize(subset->calls, 0, subset->invoked, subset->latency,
+				     &subset->metrics);
+	path_metrics_compute(run, subset->chosen, subset->latency, subset->ok, &subset->metrics);
+	subset->metrics.completion_rate = (double)second *
+					  ratio(completed, (uint64_t)subset->duration);
+}
+
+double subset_latency(const struct subset *subset, struct latency_metric metric)
+{
+	static const unsigned first_rows[] = {[LATENCY_MEAN] = FIGURE_MEAN,
+					      [LATENCY_PATH] = FIGURE_PATH_LATENCY,
+					      [LATENCY_TAIL] = FIGURE_TAIL_LATENCY};
+
+	assert(metric.kind != LATENCY_NONE);
+	if (!subset->invoked)
+		return NAN;
+	if (metric.kind != LATENCY_PERCENTILE)
+		return figure_value(&subset->metrics,
+				    &run_figures[first_rows[metric.kind] + metric.row]);
+	const size_t index = metric.millionths
+				     ? (subset->invoked * metric.millionths - 1) / PERCENTILE_MAX
+				     : 0;
+
+	return (double)(index < subset->ok ? subset->latency[index] : subset->metrics.deadline);
+}
+
+json_t *subset_json(const struct subset *subset)
+{
+	double values[STORED_VALUES] = {
+		[STORED_INVOKED] = (double)subset->invoked,
+		[STORED_THROUGHPUT] = subset->metrics.completion_rate,
+		[STORED_OK] = (double)subset->ok,
+		[STORED_MEAN] = figure_value(&subset->metrics, &run_figures[FIGURE_MEAN])};
+	json_t *list = json_array();
+
+	for (unsigned i = 0; i < STORED_PATH - STORED_PERCENTILE; i++)
+		values[STORED_PERCENTILE + i] = subset_latency(
+			subset, (struct latency_metric){LATENCY_PERCENTILE,
+							.millionths = stored_percentiles[i]});
+	for (unsigned row = 0; row < BREAKDOWN_ROWS; row++) {
+		values[STORED_PATH + row] = subset_latency(
+			subset, (struct latency_metric){LATENCY_PATH, .row = row});
+		values[STORED_TAIL + row] = subset_latency(
+			subset, (struct latency_metric){LATENCY_TAIL, .row = row});
+	}
+	for (unsigned i = 0; i < STORED_VALUES && !isnan(values[i]); i++)
+		json_array_append_new(list, values[i] == floor(values[i])
+						    ? json_integer(llround(values[i]))
+						    : json_real(values[i]));
+	return list;
+}
