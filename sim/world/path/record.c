@@ -333,7 +333,8 @@ never_inline void path_write_issued(struct world *world, const struct process *n
 	struct path_graph *graph = world->outside->paths;
 	struct path_disk *disk = &graph->disks[node->id];
 	path_step_id id = *current_step(world, node->id);
-	const bool is_covered = ticket <= node->disk.durable || ticket <= node->disk.syncing;
+	const bool is_covered = ticket <= node->disk.durable ||
+				ticket <= disk_last_syncing(&node->disk);
 	const bool is_recorded = disk->last_write > id;
 
 	if (ticket > node->disk.forced || is_covered || is_recorded)
@@ -349,6 +350,16 @@ never_inline void path_write_issued(struct world *world, const struct process *n
 		disk->first_write = id;
 }
 
+/* Returns the record of the node's nth newest concurrent sync, counted from 1. */
+static struct path_disk *concurrent_sync(struct world *world, const struct process *node,
+					 uint32_t nth)
+{
+	size_t slot = (node->disk.syncs - nth) % node->disk_setup->concurrent_syncs;
+
+	return path_element(world->outside->paths, PATH_SYNCS, slot * PROCESSES_MAX + node->id,
+			    sizeof(struct path_disk));
+}
+
 never_inline void path_sync_started(struct world *world, const struct process *node)
 {
 	struct path_graph *graph = world->outside->paths;
@@ -360,6 +371,8 @@ never_inline void path_sync_started(struct world *world, const struct process *n
 	step->link = LINK_SYNC;
 	step->other = disk->first_write;
 	*disk = (struct path_disk){.sync = id, .start = world->now, .end = world->now};
+	if (unlikely(node->disk_setup->concurrent_syncs > 1))
+		*concurrent_sync(world, node, 1) = *disk;
 }
 
 never_inline void path_sync_blocks(struct world *world, const struct process *node)
@@ -380,6 +393,13 @@ never_inline void path_sync_ended(struct world *world, const struct process *nod
 	struct path_graph *graph = world->outside->paths;
 	struct path_disk *disk = &graph->disks[node->id];
 
+	if (unlikely(node->disk.running_count)) {
+		const struct path_disk *oldest = concurrent_sync(world, node,
+								 node->disk.running_count);
+
+		disk->sync = oldest->sync;
+		disk->start = oldest->start;
+	}
 	disk->end = world->now;
 	begin_event(world, disk->sync);
 	struct path_step *step = extend(graph, &graph->current, PATH_FSYNC, node->id, world->now);
