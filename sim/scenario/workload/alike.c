@@ -44,7 +44,7 @@ bool scenario_clients_are_alike(const struct scenario *scenario)
 	uint64_t digests[ENDPOINTS] = {0}; /* Sums, so that the order of entries does not matter. */
 
 	for (unsigned i = 0; i < scenario->nemesis_count; i++)
-		if (scenario->nemeses[i].split_clients)
+		if (scenario->nemeses[i].split_clients && scenario->workload.clients > 1)
 			return false;
 	for (size_t i = 0; i < scenario->link_count; i++) {
 		const struct link_override *link = &scenario->links[i];
