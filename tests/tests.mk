@@ -247,6 +247,7 @@ all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
 ifneq ($(filter sanitized-steps all-steps,$(MAKECMDGOALS)),)
 # The further builds run every test, but with the cases of the full level.
 $(SUITES:%=san/%) $(SUITES:%=gcc/%): private override LEVEL := full
+$(SUITES:%=san/%) $(SUITES:%=gcc/%): private STEP_TIMEOUT := 14400
 $(SUITES:%=san/%) $(SUITES:%=gcc/%): private SAMPLING += EVERY_TEST=1
 # The tested command is already optimized by gcc, but the code of the other suites is only there.
 all-steps: $(addprefix gcc/,$(filter-out $(call suites_in,$(STARTERS)),$(SUITES)))

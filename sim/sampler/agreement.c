@@ -149,12 +149,18 @@ static void scale_free_durations(struct sample *sample, unsigned index, int64_t 
 		const struct option *option = &options[i];
 		const size_t count = option->kind == OPT_RANGE ? 2 : option->kind == OPT_DURATION;
 		nanoseconds *value = (void *)((char *)group->options + option->offset);
+		nanoseconds wanted[2] = {0};
 
-		for (size_t end = 0; end < count && sample_option_is_free(sample, index, i); end++)
+		if (!sample_option_is_free(sample, index, i))
+			continue;
+		for (size_t end = 0; end < count; end++)
+			wanted[end] = sample_round(scaled(value[end], scale, UNSCALED));
+		if (option->kind == OPT_RANGE)
+			sample_fit_range(option, wanted);
+		for (size_t end = 0; end < count; end++)
 			if (value[end])
-				value[end] = sample_clamp(
-					sample_round(scaled(value[end], scale, UNSCALED)),
-					greater(option->min, 1), option->max);
+				value[end] = sample_clamp(wanted[end], greater(option->min, 1),
+							  option->max);
 	}
 	group_recheck(&sample->scenario, group);
 }

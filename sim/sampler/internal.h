@@ -331,6 +331,9 @@ void losses_sample_faults(struct sample *sample);
 void sample_options(struct sample *sample, unsigned group);
 /* Returns whether the protocol calls its options unsound only as another node's clock sees them. */
 bool sample_drift_is_unsound(const struct sample *sample, unsigned group);
+/* options.c: scales a range down to the option's maximum. Clamping its ends could make them equal,
+ * and nodes with equal election timeouts may split every vote. */
+void sample_fit_range(const struct option *option, int64_t range[2]);
 /* options.c: returns the default of a count or a duration, or the lower end of a range's. */
 int64_t sample_option_default(const struct option *option);
 /* options.c: updates `counts->smallest` with a positive value. */

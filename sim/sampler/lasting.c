@@ -88,7 +88,8 @@ bool lasting_sample_fault(struct sample *sample)
 	if (!fault || !sample->fault_weights[fault->kind])
 		return false;
 	struct nemesis *nemesis = sample_add_nemesis(sample);
-	const nanoseconds start = lasting_start(sample);
+	/* A fixed key can make the run shorter than lasting_length(). */
+	const nanoseconds start = sample_clamp(lasting_start(sample), 0, sample->scenario.heal / 2);
 
 	nemesis->target = (struct target){1, {{(uint16_t)fault->target, 0, 0}}};
 	nemesis->direction = fault->direction;

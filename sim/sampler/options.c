@@ -110,6 +110,15 @@ static void note_count(struct option_counts *counts, int64_t value, int64_t usua
 	sample_note_smallest(counts, value);
 }
 
+void sample_fit_range(const struct option *option, int64_t range[2])
+{
+	assert(option->kind == OPT_RANGE);
+	if (range[1] <= option->max)
+		return;
+	range[0] = (int64_t)((uint128_t)range[0] * (uint64_t)option->max / (uint64_t)range[1]);
+	range[1] = option->max;
+}
+
 static void sample_option(struct sample *sample, const struct option *option, char *place,
 			  nanoseconds patience)
 {
@@ -136,6 +145,7 @@ static void sample_option(struct sample *sample, const struct option *option, ch
 		value[0] = sample_duration(sample, option, usual, patience);
 	} else {
 		sample_range(sample, option, value, patience);
+		sample_fit_range(option, value);
 	}
 	for (unsigned i = 0; i < 2 && option->kind != OPT_CHOICE; i++)
 		value[i] = sample_clamp(value[i], option->min, option->max);

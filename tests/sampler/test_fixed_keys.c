@@ -287,8 +287,9 @@ static bool run_has_no_finding(const struct fixed_case *test, struct theatre *th
 	    strstr(result.reason_id, "fault-never-fired"))
 		return true; /* The fixed heal precedes a fixed fault. */
 	/* The fixed faults may be too many for a run, or take each other's targets. */
-	if (frame->nemesis_count && (strcmp(result.reason_id, "limit-faults") == 0 ||
-				     strstr(result.reason_id, "fault-never-fired")))
+	if ((frame->nemesis_count || failures_enabled(&frame->failures)) &&
+	    (strcmp(result.reason_id, "limit-faults") == 0 ||
+	     strstr(result.reason_id, "fault-never-fired")))
 		return true;
 	if (result.verdict == VIOLATED && is_unsafe(theatre_scenario(theatre)) &&
 	    judges[result.check.first.judge].part_of != PART_OF_LIVE)
@@ -522,6 +523,31 @@ static void sampled_keys_add_no_needless_stall(void)
 	EQUAL(count_stalling_samples(unrelaxed), 0);
 }
 
+static void extreme_durations_leave_valid_samples(void)
+{
+	struct fixed_case test = {.protocol = "raft"};
+	char error[SETTING_ERROR_MAX];
+	int count = frames_add(test.protocol, test.frames, 0);
+
+	setting_list_add(&test.settings, "cluster.options.heartbeat=25m", error);
+	setting_list_add(&test.settings, "workload.voters_change=50us", error);
+	struct scenario *frame = fix(&test, test.frames[0], &test.settings,
+				     &(struct complaints){0});
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	for (uint64_t seed = 1; seed <= 40; seed++) {
+		char *text = world_text(frame, seed);
+
+		CU_ASSERT(sample_is_valid(&test, frame, seed));
+		CU_ASSERT_PTR_NULL(strstr(text, "election_timeout: 1h"));
+		free(text);
+	}
+	scenario_free(frame);
+	while (count > 0)
+		scenario_free(test.frames[--count]);
+	setting_list_free(&test.settings);
+}
+
 static void planted_bugs_are_detected_with_a_fixed_key(void)
 {
 	static const char *const settings[] = {
@@ -551,5 +577,7 @@ CU_TestInfo fixed_keys_tests[] = {
 	{"a lack of room hides no bug", a_lack_of_room_hides_no_bug},
 	{"sampled keys add no needless stall", sampled_keys_add_no_needless_stall},
 	{"planted bugs are detected with a fixed key", planted_bugs_are_detected_with_a_fixed_key},
+	{"extreme durations leave valid samples, with random election timeouts",
+	 extreme_durations_leave_valid_samples},
 	CU_TEST_INFO_NULL,
 };
