@@ -17,13 +17,24 @@ static bool is_formula(const char *text)
 	return false;
 }
 
+/* Returns the number of leading ASCII characters that need no escape. */
+static size_t plain_length(const char *text)
+{
+	size_t length = 0;
+
+	while (text[length] >= ' ' && text[length] <= '~' && text[length] != '"')
+		length++;
+	return length;
+}
+
 void csv_write_text(FILE *out, const char *text, bool quote)
 {
 	const char *delimiter = (quote && *text) || strpbrk(text, ",\"") ? "\"" : "";
 
 	fprintf(out, "%s%s", delimiter, is_formula(text) ? "'" : "");
 	for (const char *end = text + strlen(text); text < end;) {
-		const size_t length = text_character(text, (size_t)(end - text));
+		const size_t plain = plain_length(text);
+		const size_t length = plain ? plain : text_character(text, (size_t)(end - text));
 
 		if (*text == '"')
 			fputc('"', out);

@@ -22,9 +22,12 @@ static json_t *slice_json(const struct slices *slices, size_t index)
 	if (!slice->bin_count)
 		return list;
 	double counts[SLICE_BINS] = {0}, left = slice->sum[SLICE_OK];
+	int lowest = SLICE_BINS;
 
+	for (size_t i = 0; i < slice->bin_count; i++)
+		lowest = (int)lesser(lowest, slice->bins[i].index);
 	slices_histogram(slices, index, index + 1, counts);
-	for (int bin = 0, next = 0; left > 0 && bin < SLICE_BINS; bin++) {
+	for (int bin = lowest, next = 0; left > 0 && bin < SLICE_BINS; bin++) {
 		if (counts[bin] <= 0)
 			continue;
 		if (bin > next)

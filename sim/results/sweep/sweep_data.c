@@ -37,6 +37,8 @@ struct layout {
 	const struct sweep_metric *const *metrics;
 };
 
+static const char retried_key[] = "retried_without_fault";
+static const char first_operations_key[] = "first_operations";
 static const char repeat[] = "repeat `ordeal sweep` with this plot, and without --resume";
 
 bool sweep_plot_error(char error[SWEEP_PLOT_ERROR_MAX], const char *format, ...)
@@ -329,12 +331,12 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 	const bool has_series = layout->series >= 0 && csv->field[layout->series][0] &&
 				!only_totals;
 	struct sweep_sample sample = {
-		.retried = json_number_value(json_object_get(series, "retried_without_fault"))};
+		.retried = json_number_value(json_object_get(series, retried_key))};
 	char *end;
 
 	data->most_first_operations = fmax(
 		data->most_first_operations,
-		json_number_value(json_object_get(series, "first_operations")));
+		json_number_value(json_object_get(series, first_operations_key)));
 	sample.seed = strtoull(csv->field[layout->seed], &end, 10);
 	if (*end || end == csv->field[layout->seed])
 		return sweep_plot_error(cause, "the seed is not a whole number");
@@ -380,13 +382,24 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 	return true;
 }
 
+/* Parsing the series is most of a row's cost. Without metrics, only their warnings matter. */
+static bool needs_series(const struct csv_reader *csv, const struct layout *layout)
+{
+	if (layout->series < 0)
+		return false;
+	const char *text = csv->field[layout->series];
+
+	return layout->metrics[0] || layout->series_parts >= 0 || strstr(text, retried_key) ||
+	       strstr(text, first_operations_key);
+}
+
 static bool read_row(const struct csv_reader *csv, const struct layout *layout,
 		     struct sweep_data *data, char cause[SWEEP_PLOT_ERROR_MAX])
 {
 	if (csv->count != layout->count)
 		return sweep_plot_error(cause, "the row has %u field%s, but the header has %u",
 					csv->count, plural(csv->count), layout->count);
-	json_t *series = layout->series < 0 ? NULL : parse_series(csv, layout);
+	json_t *series = needs_series(csv, layout) ? parse_series(csv, layout) : NULL;
 	bool valid = true;
 
 	for (unsigned nth = 0; valid && nth < layout->samples; nth++)
