@@ -28,12 +28,23 @@ static double number_at(const struct table *table, unsigned column)
 	return strtod(table_text(&table->row, column).text, NULL);
 }
 
+/* Whether a cell of the current row has a letter, but is neither a delay nor a missing one. */
+static bool is_label(const struct table *table, unsigned column)
+{
+	const struct table_text cell = table_text(&table->row, column);
+
+	for (const char *at = cell.text; *at; at++)
+		if (isalpha((unsigned char)*at))
+			return !table_is_missing(cell.text) && !table_is_value(&table->row, column);
+	return false;
+}
+
 struct table_grid table_grid_survey(struct table *table)
 {
 	const struct table_cursor start = table->next;
 	struct table_grid grid = {.has_index = true};
 	double first = 0;
-	bool ends_in_largest = false;
+	bool ends_in_largest = false, has_later_labels = false;
 
 	while (table_next_row(table)) {
 		const struct table_text cell = table_text(&table->row, 0);
@@ -44,8 +55,9 @@ struct table_grid table_grid_survey(struct table *table)
 			grid.has_labels = *cell.text &&
 					  !strcmp(cell.text, table_text(&table->header, 1).text);
 		}
-		grid.has_labels |= isalpha((unsigned char)cell.text[strspn(cell.text, "*`")]) &&
-				   !table_is_missing(cell.text);
+		grid.has_labels |= is_label(table, 0);
+		for (unsigned i = 1; i < table->row.count && !has_later_labels; i++)
+			has_later_labels = is_label(table, i);
 		grid.has_index &= fabs(number_at(table, 0) - first - (double)(table->rows - 1)) <
 				  1e-9;
 		for (unsigned i = grid.columns; i < table->row.count; i++)
@@ -57,7 +69,8 @@ struct table_grid table_grid_survey(struct table *table)
 	grid.rows = table->rows;
 	/* A diagonal is never the largest value of its row, so three such rows are numbered pairs.
 	 */
-	grid.is_square = !grid.has_labels && !(grid.columns == 3 && ends_in_largest) &&
+	grid.is_square = !grid.has_labels && !has_later_labels &&
+			 !(grid.columns == 3 && ends_in_largest) &&
 			 (!table->header.count || table->header.list[0].size) &&
 			 (grid.rows == grid.columns ||
 			  grid.rows == grid.columns + grid.has_numbering);

@@ -296,14 +296,15 @@ bool table_read_duration(struct table *table, unsigned index, const char *cell, 
 }
 
 /* A table of only statistics, such as min, mean and max, has no other samples. */
-static bool has_only_summaries(struct table *table)
+static bool has_only_summaries(struct table *table, unsigned index)
 {
 	const struct table_cursor start = table->next;
 	const size_t messages = table->messages.size;
 	bool only = true;
 
 	while (only && table_next_row(table))
-		only = table_skips_summary(table);
+		only = table_skips_summary(table) ||
+		       table_is_missing(table_text(&table->row, index).text);
 	table->next = start;
 	table->rows = table->summaries = 0;
 	table->messages.size = messages;
@@ -327,7 +328,7 @@ static bool read_values(struct table_latencies *latencies, unsigned index, int64
 			bool *has_bare)
 {
 	struct table *table = &latencies->table;
-	const bool keeps_summaries = has_only_summaries(table);
+	const bool keeps_summaries = has_only_summaries(table, index);
 	bool has_error = false;
 
 	while (table_next_row(table)) {

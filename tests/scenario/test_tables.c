@@ -734,6 +734,7 @@ static void summary_rows_are_not_data(void)
 	expect_samples("host,rtt_ms\nGrand Total,3\nmax-1,3\nEast Total,3\n", 3e6, "summary");
 	expect_samples(",host,rtt_ms\n0,a,1\n1,Mean,1\n", 1e6, "\"Mean\"");
 	expect_samples("phase,rtt_ms\ntotal,1\ntotal,2\n", 3e6, "");
+	expect_samples("host,rtt_ms\nmax,3\nbob,\n", 3e6, "");
 	expect_samples("rtt_ms\n1\n2\n4\n7\n", 14e6, "sum of the others");
 	expect_rates("time,rate,ramp\nTotal,6,", 1e9, 1e9, "\"Total\"");
 }
@@ -788,6 +789,10 @@ static void delays_may_be_one_way_unnamed_or_numbered(void)
 		{"1 2 5\n1 3 66\n2 3 9\n", "names: {a: 1, b: 3}"},
 		{"node1,node2,rtt\n0,1,66\n", "names: {a: 0, b: 1}"},
 		{",a,Ohio\na,0,66\nOhio,66,0\n", "names: {b: Ohio}"},
+		{"x,a,b\n(a),0,66\n(b),66,0\n(c),3,3\n", ""},
+		{"id,x,b,a\n1,a,66,0\n2,b,0,66\n3,c,4,4\n4,d,5,5\n", ""},
+		{"66,a,b\n1,a,a\n1,b,b\n", ""},
+		{"0ms,66ms\n66ms,NA\n", "names: {a: 1, b: 2}"},
 		{"0,66,\n66,0,\n", "names: [a, b]"},
 		{"0,66,7\n66,0,8\n", "names: [a, b]", "3 columns"},
 		{square, "", "has no names"},
