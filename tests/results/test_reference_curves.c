@@ -115,6 +115,8 @@ static void columns_are_chosen_by_name(void)
 	expect_point("throughput vs nodes reference=r layout=wide columns=n,a",
 		     "note,n,b,a\nold,3,1,2\n", 2, "");
 	expect_series(p99, "nodes,p50_ms,p99_ms\n3,1,2\n", "", 2e6, "");
+	expect_series("latency_p99 vs throughput by nodes",
+		      "n,throughput,p99_ms,source\n5,3,2,paper\n", "5", 2e6, "");
 	expect_series(p99, "series,nodes,ms\nmean,3,2\n", "mean", 2e6, "");
 }
 
@@ -123,6 +125,8 @@ static void a_doubtful_column_is_read_with_a_warning(void)
 	static const char p99[] = "latency_p99 vs nodes";
 
 	expect_point(p99, "series,nodes,p50_ms\na,3,1\n", 1e6, "\"p50_ms\"");
+	expect_point("throughput vs nodes", "series,nodes,y,offered/s\na,3,1,2\n", 2,
+		     "\"offered/s\"");
 	expect_point(p99, "series,nodes,old_ms,new_ms\na,3,1,2\n", 1e6, "\"old_ms\"");
 	expect_point(p99, "series,nodes,p90_ms,p99_ms\na,3,1,slow\n", 1e6, "\"slow\"");
 }

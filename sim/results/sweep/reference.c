@@ -320,7 +320,9 @@ static unsigned find_series(struct table *table, const struct curve_reader *read
 		unsigned rank = !i && table->header.list[0].size && x != NO_COLUMN;
 
 		if (isalpha((unsigned char)*cell.text) && !table_is_missing(cell.text))
-			rank = names_curve(spec, cell.text) ? 3 : 2;
+			rank = 2;
+		if (rank && names_curve(spec, cell.text))
+			rank = 3;
 		for (unsigned by = 0; by < spec->by_count; by++)
 			rank = heading_names(table, i, spec->parameters[spec->by[by]].key) ? 4
 											   : rank;
@@ -506,18 +508,23 @@ static bool choose_by_name(struct table *table, struct curve_reader *reading, un
 static void warn_of_choice(struct table *table, const struct curve_reader *reading,
 			   const unsigned axes[2])
 {
-	unsigned headings = 0;
+	unsigned headings = 0, by_position[2];
 
+	choose_by_position(table, reading, by_position);
 	for (unsigned i = 0; i < table->header.count; i++)
 		headings += i != reading->series && table->header.list[i].size;
 	for (unsigned axis = 0; axis + reading->selected_count < 2; axis++) {
 		const char *name = axis_name(reading, axis);
 		const unsigned named = find_axis(table, reading, axis, axes[!axis]);
+		/* The kind of quantity alone does not tell a throughput from an offered rate. */
+		const bool is_guess = named != axes[axis] ||
+				      (named != by_position[axis] &&
+				       clarity(table, reading, axis, named) == 1);
 
 		if (named != axes[axis] && named != NO_COLUMN && reading->names_error)
 			table_warn(table, table->header.line, "cannot use column %s: %s",
 				   table_column_name(table, named).text, reading->names_error);
-		if ((named != axes[axis] && headings > 2) ||
+		if ((is_guess && headings > 2) ||
 		    has_other_statistic(table_text(&table->header, axes[axis]).text, name))
 			table_warn(table, table->header.line,
 				   "reading %s from column %s; to select the columns, add "
