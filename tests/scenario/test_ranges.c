@@ -1,4 +1,6 @@
 /* A range such as c1..c100 means the same as the list of its members. */
+#include <stdlib.h>
+
 #include "sim/scenario/scenario.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
@@ -87,6 +89,44 @@ static void long_ranges_survive_saving(void)
 	shell_end();
 }
 
+#define LINK                                                                                       \
+	"latency: 'uniform(11ms, 15ms)', loss: 1%, duplicate: 1%, reorder: 1%, bandwidth: 100MB/s"
+
+static void thousands_of_links_fit_in_a_saved_file(void)
+{
+	static const char text[] = HEAD "workload: {clients: 2700}\nnetwork:\n  links:\n"
+					"  - {from: n1..n3, to: n1..n3, loss: 2%}\n"
+					"  - {from: c1..c2699, to: n1..n3, " LINK "}\n"
+					"  - {from: c2700, to: n1, " LINK "}\n"
+					"  - {from: c2700, to: n2, loss: 3%}\n";
+	struct complaints complaints = {0};
+	struct scenario *original = scenario_parse("s", text, strlen(text), &complaints);
+	char *saved = scenario_emit(original);
+	struct scenario *copy = scenario_parse("s", saved, strlen(saved), &complaints);
+
+	EQUAL(copy ? copy->link_count : 0, original->link_count);
+	for (size_t i = 0; copy && i < copy->link_count; i++) {
+		EQUAL(copy->links[i].from, original->links[i].from);
+		EQUAL(copy->links[i].to, original->links[i].to);
+		EQUAL(copy->links[i].link.loss, original->links[i].link.loss);
+	}
+	free(saved);
+	scenario_free(copy);
+	scenario_free(original);
+}
+
+static void a_reproducer_drops_the_shuffle(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: multipaxos, nodes: 3, app: kv}\n"
+		   "workload: {server: {n1: [c1..c2]}}\nrun: {duration: 1s}\n"
+		   "bugs: [multipaxos.votes-before-durable]\n");
+	EQUAL(shell("$ORDEAL shrink s.yaml > r.yaml; grep finding r.yaml && ! grep shuffle r.yaml"),
+	      0);
+	shell_end();
+}
+
 /* The minimizer replaces each fault by one that names the endpoints that it hit. */
 static void a_listed_fault_keeps_only_long_ranges(void)
 {
@@ -111,6 +151,8 @@ CU_TestInfo ranges_tests[] = {
 	{"a range equals its list", a_range_equals_its_list},
 	{"a bad range gets one error", a_bad_range_gets_one_error},
 	{"long ranges survive saving", long_ranges_survive_saving},
+	{"thousands of links fit in a saved file", thousands_of_links_fit_in_a_saved_file},
+	{"a reproducer drops the shuffle", a_reproducer_drops_the_shuffle},
 	{"a listed fault keeps only long ranges", a_listed_fault_keeps_only_long_ranges},
 	CU_TEST_INFO_NULL,
 };

@@ -177,8 +177,69 @@ bool read_links(struct reading *reading, const struct key *key, const struct nod
 	return true;
 }
 
+/* Returns the lines of a link's entry after `from` and `to`. The caller frees them. */
+static char *settings_text(const struct writing *to, size_t index)
+{
+	struct text entry = {0};
+
+	emit_item(to, &to->scenario->links[index], &entry);
+	char *settings = copy_text(strchrnul(strstr(entry.bytes, " to: "), '\n'));
+
+	free(entry.bytes);
+	return settings;
+}
+
+/* Returns how many links from `first` on have these settings, and are listed as a range with
+ * `width` receivers would list them. */
+static size_t count_in_range(const struct writing *to, size_t first, size_t width,
+			     const char *settings)
+{
+	const struct link_override *links = &to->scenario->links[first];
+	size_t count = 1;
+
+	for (; first + count < to->scenario->link_count; count++) {
+		const struct link_override *link = &links[count];
+		char *own = settings_text(to, first + count);
+		const bool is_equal = !strcmp(own, settings);
+
+		free(own);
+		if (!is_equal || link->from != links->from + count / width ||
+		    link->to != links->to + count % width ||
+		    (link->from < CLIENT_FIRST) != (links->from < CLIENT_FIRST) ||
+		    (link->to < CLIENT_FIRST) != (links->to < CLIENT_FIRST))
+			break;
+	}
+	return count;
+}
+
+/* Writes one entry for as many links from `first` on as possible, and returns their number. */
+static size_t emit_range(const struct writing *to, size_t first, struct text *out)
+{
+	const struct link_override *links = &to->scenario->links[first];
+	char *settings = settings_text(to, first), names[4][8];
+	const size_t width = count_in_range(to, first, LINKS_MAX, settings);
+	const size_t count = count_in_range(to, first, width, settings) / width * width;
+
+	text_add(out, "%s- from: %s..%s%s  to: %s..%s%s", to->lead,
+		 endpoint_name(links->from, names[0]),
+		 endpoint_name(links[count - 1].from, names[1]),
+		 to->lead, endpoint_name(links->to, names[2]),
+		 endpoint_name(links[count - 1].to, names[3]), settings);
+	free(settings);
+	return count;
+}
+
+/* Ranges change a scenario's hash, so they replace only a list that may not fit in a file. */
 void emit_links(const struct writing *to, struct text *out)
 {
+	enum { LIST_BYTES_MAX = FILE_MAX / 4 * 3 };
+	const size_t start = out->size;
+
 	for (size_t i = 0; i < to->scenario->link_count; i++)
 		emit_item(to, &to->scenario->links[i], out);
+	if (out->size - start <= LIST_BYTES_MAX)
+		return;
+	out->size = start;
+	for (size_t i = 0; i < to->scenario->link_count;)
+		i += emit_range(to, i, out);
 }

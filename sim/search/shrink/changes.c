@@ -324,6 +324,8 @@ static void to_default(const struct key *key, void *base)
 		scenario->workload.patience.a = -1;
 	else if (key->offset == offsetof(struct scenario, known_crashes))
 		scenario->known_crashes[0] = '\0';
+	else if (key->offset == offsetof(struct scenario, workload.shuffle))
+		scenario->workload.shuffle = false;
 	else if (key->type == TYPE_RATE_CURVE)
 		scenario->workload.rate_point_count = 0; /* The highest rate remains. */
 	else if (key->type == TYPE_MESSAGE_COSTS)
