@@ -76,8 +76,11 @@ static void an_ambiguous_layout_is_long_with_a_warning(void)
 
 	expect_point(plot, "nodes,x,y\na,3,12\n", 12, "r.csv:1: warning: assuming the columns");
 	expect_series(plot, "\nyear,load,rate\n2014,3,12\n2019,5,7\n", "2014", 12, "layout=wide");
-	expect_point(plot, "servers,a,b\n3,12,9s\n", 0, "r.csv:1: the first column may hold x");
 	expect_point(plot, "servers,a,b\n3,12,9s\n", 0, "with layout=long, r.csv:2: \"9s\"");
+	expect_point("failover vs nodes", "nodes,a (ops/s),b (ops/s)\n3,12,9\n", 0,
+		     "no unit of time, nor has its column \"a (ops/s)\"");
+	expect_point(plot, "servers,a\n3,12\n", 0, "r.csv:1: the first column may hold x");
+	expect_point(plot, "servers,a\n3,12\n", 0, "with layout=long, r.csv:");
 	expect_point(plot, "servers,a\n3,12\n", 0, "layout=wide");
 	expect_point(plot, ",nodes,rate\na,3,12\n", 12, "");
 	expect_point("throughput vs nodes reference=r layout=long", "nodes,x,y\na,3,12\n", 12, "");

@@ -256,7 +256,8 @@ static void references_find_their_curves(void)
 	CONTAINS(shell_out(), "r.csv:1: warning: assuming the columns series,x,y");
 	CU_ASSERT_STRING_EQUAL(block("reference-01"), "2 60\n8 230\n");
 	EQUAL(shell("sed -i s/,230/,x/ plots.json && " REPORT "."), 0);
-	CONTAINS(shell_out(), "warning: omitting the reference curves: r.csv:1:");
+	CONTAINS(shell_out(), "warning: omitting the reference curves: r.csv:2:");
+	CONTAINS(shell_out(), "\"x\" is not a number");
 	shell_end();
 }
 

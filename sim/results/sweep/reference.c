@@ -30,9 +30,10 @@ struct curve_reader {
 	unsigned series; /* The index of that column, or NO_COLUMN. */
 	struct column columns[2];
 	struct chart_axis categories;
-	const char *x_name;      /* The key or metric of the x axis. */
-	bool is_ambiguous;       /* No layout could be inferred. */
-	bool assumes_long;       /* The inferred layout has failed. */
+	const char *x_name; /* The key or metric of the x axis. */
+	bool is_ambiguous;  /* No layout could be inferred. */
+	/* The layout to try after the inferred one has failed. */
+	enum reference_layout assumed;
 	const char *names_error; /* Why the columns with the axes' names are unreadable, or NULL. */
 	unsigned selected[SERIES_MAX], selected_count; /* By the option `columns`. */
 };
@@ -154,11 +155,14 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 		const double unit = *number.suffix ? unit_named_for(column->kind, number.suffix)
 						   : column->unit;
 
+		if (unit == 0 && *number.suffix)
+			return fail_cell(table, column, "has a unit that does not fit its axis");
 		if (unit == 0)
-			return fail_cell(table, column,
-					 *number.suffix ? "has a unit that does not fit its axis"
-							: "has no unit; accepted: a heading such "
-							  "as latency_ms, or a cell such as 2.5ms");
+			return table_fail(
+				table, table->row.line,
+				"\"%.40s\" has no unit of time, nor has its column %s; accepted: a "
+				"heading such as latency_ms, or a cell such as 2.5ms",
+				cell.text, table_column_name(table, column->index).text);
 		/* Release 1.5.0 accepted a decimal comma only with semicolons. */
 		if (!table_value(table, column->index, &number,
 				 number.ambiguous != MARK_COMMA || table->next.delimiter == ';',
@@ -622,8 +626,9 @@ static bool read_rows(struct table *table, void *context)
 		layout = layout ? layout : REFERENCE_LONG;
 		x = reading->selected[0];
 	}
-	if (reading->assumes_long) {
-		layout = REFERENCE_LONG;
+	if (reading->assumed)
+		layout = reading->assumed;
+	if (reading->assumed == REFERENCE_LONG) {
 		table_warn(
 			table, table->header.line,
 			"assuming the columns series,x,y; add layout=long to the plot to confirm "
@@ -659,7 +664,7 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 		     char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct table table = {.path = file, .text = text, .guesses_thousands = true};
-	struct table by_position = table, as_long = table;
+	struct table by_position = table, as_long = table, as_wide = table;
 	struct curve_reader reading = {.reference = reference, .spec = spec};
 
 	reading.x_name = spec->form == PLOT_FORM_LINES ? parameters[spec->x].key
@@ -680,13 +685,18 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 	if (table_read(&by_position, read_rows, &reading))
 		return true;
 	/* Release 1.6.0 read every file in the long layout, and its files must remain valid. */
-	reading.assumes_long = true;
+	reading.assumed = REFERENCE_LONG;
 	if (spec->layout == REFERENCE_AUTO && table_read(&as_long, read_rows, &reading))
 		return true;
-	if (reading.is_ambiguous)
+	if (!reading.is_ambiguous)
+		return sweep_plot_error(error, "%s", table.error);
+	/* Ask for a layout only if that would make the file valid. */
+	reading.assumed = REFERENCE_WIDE;
+	if (table_read(&as_wide, read_rows, &reading))
 		return sweep_plot_error(error, "%s; with layout=long, %s", table.error,
 					as_long.error);
-	return sweep_plot_error(error, "%s", table.error);
+	return sweep_plot_error(error, "%s (if the layout is wide); with layout=long, %s",
+				as_wide.error, as_long.error);
 }
 
 void reference_free(struct reference *reference)
