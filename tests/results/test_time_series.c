@@ -197,6 +197,26 @@ static void a_burst_stays_short(void)
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 0, 10), 2, 0.1);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 10, 10.2), 180, 10);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 10.2, 20), 2, 0.1);
+	CONTAINS(shell_text("p.dat"), "\"lower bound\"");
+	CONTAINS(shell_text("p.txt"), "a slow window with fewer than 300 operations");
+	shell_end();
+}
+
+static void period_labels_say_which_operations_count(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   SINGLE "run: {duration: 1s}\nfaults: [{at: 500ms, pause: n1, for: 200ms}]\n"
+			  "workload: {arrival: poisson, rate: 100/s}\n");
+	EQUAL(shell(SWEEP "--seeds 1..6 --plot 'bars latency_p50 vs period name=p' "
+			  "--plot 'bars throughput vs period name=t' --plot "
+			  "'period.before.latency_p50 vs sync name=m'"),
+	      0);
+	CONTAINS(shell_text("p.dat"), "\"invoked before faults\"");
+	CONTAINS(shell_text("m.txt"), "invoked before faults");
+	CONTAINS(shell_text("t.dat"), "\"before faults\"");
+	CONTAINS(shell_text("p.txt"), "nearby ranks");
+	CU_ASSERT_PTR_NULL(strstr(shell_text("t.txt"), "nearby ranks"));
 	shell_end();
 }
 
@@ -394,6 +414,8 @@ CU_TestInfo time_series_tests[] = {
 	{"runs with blocked clients keep their weight", blocked_runs_keep_their_weight},
 	{"a long tail of a healthy run is no outage", a_long_tail_is_no_outage},
 	{"a burst of slow operations stays short", a_burst_stays_short},
+	{"the labels of periods say which operations count",
+	 period_labels_say_which_operations_count},
 	{"a fault with few operations keeps its length", a_sparse_fault_keeps_its_length},
 	{"a harmless fault does not split a queue's tail", a_harmless_fault_keeps_the_tail},
 	{"a light load has its own window in sweeps and runs", a_light_load_has_its_own_window},

@@ -294,8 +294,10 @@ static size_t first_invalid_plot(struct sweep_plan *plan, char error[SWEEP_PLOT_
 		labels[i] = memory_checked(calloc(parameter->value_count, sizeof(char *)));
 		for (unsigned v = 0; v < parameter->value_count; v++)
 			labels[i][v] = parameter->values[v].label;
-		parameters[i] = (struct sweep_plot_parameter){parameter->name, labels[i],
-							      parameter->value_count};
+		parameters[i] = (struct sweep_plot_parameter){
+			.key = parameter->name,
+			.values = labels[i],
+			.value_count = parameter->value_count};
 	}
 	size_t invalid = sweep_plots_check(plan->plots, plan->plot_count, parameters,
 					   sweep->parameter_count, &plan->metrics, &plan->series,

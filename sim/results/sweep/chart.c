@@ -166,6 +166,8 @@ static const char *key_text(const struct chart *chart, unsigned key)
 		return has_part(chart, key - KEY_PART) ? path_part_titles[key - KEY_PART] : "";
 	if (key == KEY_BOUND && chart->stacked)
 		return chart_has_bounds(chart) ? "timed out or failed" : "";
+	if (key == KEY_BOUND && chart->bands) /* A window may also have too few samples. */
+		return chart_has_bounds(chart) ? "lower bound" : "";
 	if (key == KEY_BOUND)
 		return chart_has_bounds(chart) ? "censored" : "";
 	if (key == KEY_OUTAGE)

@@ -278,7 +278,9 @@ static bool add_split(struct parser *parser, const char *word, const char *value
 		    : !list_classes(parser, split))
 		return false;
 	spec->parameters[parser->parameter_count++] = (struct sweep_plot_parameter){
-		split_names[kind], split->values, split->value_count};
+		.key = split_names[kind],
+		.values = split->values,
+		.value_count = split->value_count};
 	return true;
 }
 

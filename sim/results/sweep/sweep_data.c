@@ -165,6 +165,9 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 		struct sweep_plot_parameter *parameter = &data->parameters[data->parameter_count++];
 
 		parameter->key = memory_checked(strdup(split_names[split->kind]));
+		parameter->by_invocation = true;
+		for (unsigned i = 0; i < 2 && metrics[i]; i++)
+			parameter->by_invocation &= sweep_metric_counts_invocations(metrics[i]);
 		for (unsigned i = 0; i < split->value_count; i++)
 			value_index(parameter, split->values[i]);
 		assert(parameter->value_count == split->value_count);

@@ -136,6 +136,7 @@ void sweep_figure_describe_interval(const struct sweep_figure *figure, const cha
 {
 	unsigned statistic = figure->spec->statistic;
 	size_t needed = statistic_values_needed(statistic);
+	const struct sweep_metric *metric = figure->spec->metrics[0];
 	const char *also = sweep_pooled_applies(figure)
 				   ? " A percentile also needs ten slower operations."
 				   : "";
@@ -150,10 +151,17 @@ void sweep_figure_describe_interval(const struct sweep_figure *figure, const cha
 	fprintf(figure->caption,
 		"%s 95%% confidence intervals (%s), not corrected for multiple comparisons.",
 		subject,
-		sweep_pooled_applies(figure) ? "from the variation between seeds"
+		sweep_pooled_applies(figure)
+			? "of the pooled value, allowing for dependence within a seed"
 		: statistic == STATISTIC_MEAN
 			? "Student's t, widened for skewness"
 			: "distribution-free, from binomial order statistics");
+	if (sweep_pooled_applies(figure) &&
+	    latency_metric_named(sweep_metric_base(metric)).kind == LATENCY_PERCENTILE)
+		fputs(" A percentile's limits are the latencies at nearby ranks, so they can lie "
+		      "far "
+		      "outside the seeds' own values.",
+		      figure->caption);
 	if (figure->lacks_interval)
 		fprintf(figure->caption, " A value from fewer than %zu seeds has no interval.%s",
 			needed, also);

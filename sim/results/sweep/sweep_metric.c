@@ -39,6 +39,11 @@ const char *sweep_metric_column(const struct sweep_metric *metric,
 	return column;
 }
 
+bool sweep_metric_counts_invocations(const struct sweep_metric *metric)
+{
+	return metric->kind != QUANTITY_RATE;
+}
+
 const struct sweep_metric *sweep_metric_find(const char *name)
 {
 	char column[SWEEP_METRIC_COLUMN_MAX];
@@ -151,11 +156,13 @@ static const struct sweep_metric *find_prefixed(const struct class_list *classes
 	for (unsigned split = 0; split < SPLITS; split++) {
 		const size_t length = strlen(storage->title);
 
-		if (only.of[split])
-			snprintf(storage->title + length, sizeof(storage->title) - length, ", %s%s",
-				 only.of[split],
-				 split == SPLIT_PERIOD && !strchr(only.of[split], '.') ? " faults"
-										       : "");
+		if (!only.of[split])
+			continue;
+		const bool of_faults = split == SPLIT_PERIOD && !strchr(only.of[split], '.');
+		const bool invoked = of_faults && sweep_metric_counts_invocations(&storage->metric);
+
+		snprintf(storage->title + length, sizeof(storage->title) - length, ", %s%s%s",
+			 invoked ? "invoked " : "", only.of[split], of_faults ? " faults" : "");
 	}
 	storage->metric.name = storage->name;
 	storage->metric.title = storage->title;

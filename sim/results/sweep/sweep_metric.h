@@ -46,6 +46,9 @@ static inline const char *sweep_metric_base(const struct sweep_metric *metric)
 	return metric->column ? metric->column : metric->name + metric->prefix_length;
 }
 
+/* Returns true if an operation counts in the period of its invocation, and not of its response. */
+bool sweep_metric_counts_invocations(const struct sweep_metric *metric);
+
 extern const struct sweep_metric sweep_metrics[];
 extern const size_t sweep_metric_count;
 

@@ -311,6 +311,11 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 			chart->y.kind == QUANTITY_DURATION
 				? ", or else count as that timeout. An open marker is a lower bound"
 				: "");
+	if (estimator->quantile > 0.5 && estimator->least > 1 && chart_has_bounds(chart))
+		fprintf(out,
+			" It also marks a slow window with fewer than %g operations, which tends "
+			"to understate this percentile.",
+			estimator->least);
 	if (chart->fault_count)
 		fputs(" The background is shaded during faults, and lighter if only some runs have "
 		      "one.",
