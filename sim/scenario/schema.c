@@ -436,8 +436,8 @@ const struct key schema[] = {
 		"none", "Capacity that a node's links share, in each direction."},
 	{IN_PROCESS, "messages", TYPE_MESSAGE_COSTS, OF(transport.cost_count), ANY, "(none)",
 		"CPU costs by kind of message: `clients` (from or to a client), `nodes` (all "
-		"others), or a message type, such as `request`, `answer` or `AppendEntries`. A "
-		"type overrides `clients` and `nodes`, and `per_node` overrides all three.",
+		"others), a message type, such as `request`, `answer` or `AppendEntries`, or "
+		"`write_request`. The most specific kind applies, and `per_node` overrides all.",
 		.inner = IN_MESSAGE_COST},
 	{IN_MESSAGE_COST, "service", TYPE_DISTRIBUTION, AT(struct message_cost, receive.service),
 		TO_AN_HOUR, "(inherited)", "CPU time per received message of this kind."},
@@ -602,8 +602,10 @@ const struct key schema[] = {
 		"a client keeps using the server that last responded to it.",
 		.needs = REQUEST_NEEDS},
 	{IN_WORKLOAD, "server", TYPE_PLACEMENT, OF(workload.placement), ANY, "(any)",
-		"The server at which a client starts each operation. `any`: see `random_server`. "
-		"`nearest`: the server with the shortest round trip. A client that a mapping omits "
+		"The server at which a client starts each operation. `any`: a random server at "
+		"first, and then the last one that responded, unless `random_server` is set. "
+		"`nearest`: the server with the shortest round trip; clients are spread over tied "
+		"servers by their numbers. A client that a mapping omits "
 		"uses its nearest server, and so does a client whose own server does not respond.",
 		.needs = TIMING_NEEDS | NEED(FREE_CLIENTS)},
 	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR, "0s",

@@ -18,7 +18,7 @@ enum { NORMAL_SPEED = 1000 };
 
 /* The entries of `process.messages` for one node's protocol. NULL means no entry. */
 struct cost_index {
-	const struct message_cost *of_scope[SCOPE_TYPE], *of_sort[MESSAGE_SORTS];
+	const struct message_cost *of_scope[SCOPE_TYPE], *of_sort[MESSAGE_SORTS], *of_writes;
 };
 
 static bool has_costs(const struct cpu *cpu)
@@ -44,6 +44,8 @@ static void index_costs(struct world *world, struct process *process)
 			index->of_scope[cost->scope] = cost;
 		else if (sort < MESSAGE_SORTS)
 			index->of_sort[sort] = cost;
+		else if (strcmp(cost->name, COST_WRITE_REQUEST) == 0)
+			index->of_writes = cost;
 		else
 			continue; /* Only another group has this type. */
 		cpu->charges_receives |= takes_time(&cost->receive.service,
@@ -51,6 +53,12 @@ static void index_costs(struct world *world, struct process *process)
 		cpu->charges_sends |= takes_time(&cost->send.service, cost->send.bandwidth);
 	}
 	cpu->by_kind = index;
+}
+
+static bool is_write_request(const struct env_message *message)
+{
+	return message->kind == MESSAGE_REQUEST &&
+	       ((const struct request_body *)message->body)->kind == REQUEST_WRITE;
 }
 
 /* Returns the most specific setting of that cost for the message, or NULL for the node's own. */
@@ -61,8 +69,10 @@ cost_by_kind(const struct cpu *cpu, const struct env_message *message, enum cpu_
 		return NULL;
 	const unsigned sort = message_sort(message);
 	const bool has_client = message->from >= CLIENT_FIRST || message->to >= CLIENT_FIRST;
-	const struct message_cost *cost = sort < MESSAGE_SORTS ? cpu->by_kind->of_sort[sort] : NULL;
+	const struct message_cost *cost = cpu->by_kind->of_writes;
 
+	if (!cost || !(cost->given & which) || !is_write_request(message))
+		cost = sort < MESSAGE_SORTS ? cpu->by_kind->of_sort[sort] : NULL;
 	if (!cost || !(cost->given & which))
 		cost = cpu->by_kind->of_scope[has_client ? SCOPE_CLIENTS : SCOPE_NODES];
 	if (!cost || !(cost->given & which))

@@ -139,6 +139,22 @@ static void two_writes_share_the_cpu_and_the_interface(void)
 	close_theatres();
 }
 
+/* The write's own cost replaces that of `request`, and its other costs are inherited. */
+static void only_writes_pay_for_a_write_request(void)
+{
+	open_theatres();
+	parse("protocol: single, nodes: 1, app: register",
+	      "network: {default: {latency: 1ms}}\ndisk: {sync: 0s}\nrun: {duration: 1s}\n"
+	      "process: {messages: {write_request: {service: 7ms},\n"
+	      "  request: {service: 3ms, bandwidth: 1MB/s}}}\nworkload:\n  script:\n"
+	      "  - {at: 100ms, client: c1, asks: n1, to: write k0}\n"
+	      "  - {at: 200ms, client: c1, asks: n1, to: read k0}\n");
+	run_seed(1);
+	EQUAL(success_time(1), 109 * MS + 72 * US);
+	EQUAL(success_time(2), 205 * MS + 72 * US);
+	close_theatres();
+}
+
 /* For each write, the leader receives a request, exchanges two messages with each follower, and
  * responds. */
 static void costs_by_kind_give_the_peak_throughput(void)
@@ -219,6 +235,7 @@ CU_TestInfo capacity_tests[] = {
 	{"throughput stays within every limit", throughput_stays_within_every_limit},
 	{"two writes share the CPU and the interface", two_writes_share_the_cpu_and_the_interface},
 	{"costs by kind give the peak throughput", costs_by_kind_give_the_peak_throughput},
+	{"only writes pay for a write_request", only_writes_pay_for_a_write_request},
 	{"a crash loses the messages that wait for the CPU", a_crash_loses_unsent_messages},
 	{"queues survive faults", queues_survive_faults},
 	{"utilization includes sending", utilization_includes_sending},

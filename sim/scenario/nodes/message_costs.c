@@ -3,6 +3,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/exec.h"
+#include "sim/world/network/cost.h"
 
 #include <string.h>
 
@@ -15,12 +16,13 @@ unsigned message_cost_bit(const char *name)
 
 static void read_kind(struct reading *reading, const struct node *entry, struct message_cost *cost)
 {
-	const char *names[SCOPE_TYPE + MESSAGE_NAMES_MAX] = {
+	const char *names[SCOPE_TYPE + MESSAGE_NAMES_MAX + 1] = {
 		[SCOPE_CLIENTS] = "clients", [SCOPE_NODES] = "nodes"};
 
 	exec_assume_name(reading->scenario, entry->text);
 	unsigned count = SCOPE_TYPE + cluster_message_names(reading->scenario, names + SCOPE_TYPE);
 
+	names[count++] = COST_WRITE_REQUEST;
 	for (unsigned i = 0; i < count; i++)
 		if (strcmp(names[i], entry->text) == 0) {
 			cost->name = names[i];

@@ -52,4 +52,7 @@ typedef size_t cost_command_generator(struct world *, group_id, const struct dra
 size_t cost_generate_command(struct world *world, group_id group, const struct drawn *drawn,
 			     void *command, cost_command_generator *generate);
 
+/* The name in `process.messages` of the requests whose kind is REQUEST_WRITE. */
+#define COST_WRITE_REQUEST "write_request"
+
 #endif
