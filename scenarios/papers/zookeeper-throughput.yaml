@@ -23,7 +23,8 @@ sweep:
   vary:
     cluster.nodes: [3, 5, 7, 9, 13]
     requests:
-      reads: {workload.mix: {get: 100%}, run.duration: 300ms, run.warmup: 250ms}
+      reads: {workload.mix: {get: 100%}, workload.value_size: 8B, run.duration: 300ms,
+        run.warmup: 250ms}
       writes: {workload.mix: {put: 100%}}
   plots:
     - throughput vs nodes by requests log=y name=zookeeper-throughput

@@ -74,6 +74,19 @@ static bool limits_bandwidth(const struct scenario *scenario)
 	return limits;
 }
 
+/* Returns whether the clients follow a mix that has reads and no writes. */
+static bool only_reads(const struct workload_setup *workload, const struct app *app)
+{
+	bool reads = false;
+
+	for (unsigned i = 0; i < OPERATIONS_MAX; i++) {
+		if (workload->weight[i] && !app->operations[i].reads)
+			return false;
+		reads |= workload->weight[i] != 0;
+	}
+	return reads && !workload->script_count;
+}
+
 static void odd_value_size(const struct reading *reading, const struct node *root)
 {
 	const struct node *place = place_in(root, "workload", "value_size");
@@ -85,6 +98,11 @@ static void odd_value_size(const struct reading *reading, const struct node *roo
 	if (app && app->operations[0].parts)
 		warn_of(reading, place, "value_size: the operations of %s carry no values",
 			app->name);
+	else if (app && only_reads(&reading->scenario->workload, app))
+		warn_of(reading, place,
+			"value_size: the workload never writes, so reads return empty values; add "
+			"1%% of writes to workload.mix, and use few keys, so that the warm-up "
+			"writes them all");
 	else if (!limits_bandwidth(reading->scenario))
 		warn_of(reading, place,
 			"value_size: no bandwidth is limited, so values take no time; set "

@@ -63,6 +63,8 @@ const char *read_bandwidth(const char *text, uint64_t *bytes)
 		return NULL;
 	const char *wrong = read_up_to(text, "/s", bytes);
 
+	if (wrong && (strstr(text, "bit") || strstr(text, "bps") || strstr(text, "b/s")))
+		return "is in bits, but must be in bytes (1Gbit/s is 125MB/s)";
 	return wrong || *bytes ? wrong : "is zero";
 }
 

@@ -185,10 +185,12 @@ static void merge_directions(struct table_matrix *matrix, unsigned a, unsigned b
 	if (*there < 0 || *back < 0)
 		*there = *back = *there < 0 ? *back : *there;
 	else if (*there > 2 * *back || *back > 2 * *there)
-		table_warn(&matrix->table, line,
-			   "using the mean of %g ms from %s to %s and %g ms back",
-			   (double)*there / scale, matrix->names[a], matrix->names[b],
-			   (double)*back / scale);
+		table_warn(
+			&matrix->table, line,
+			"using the mean of %g ms from %s to %s and %g ms back; to keep both, set "
+			"each direction's latency in network.links",
+			(double)*there / scale, matrix->names[a], matrix->names[b],
+			(double)*back / scale);
 	*there = *back = (*there + *back) / 2;
 }
 

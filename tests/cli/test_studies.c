@@ -116,6 +116,7 @@ static void shipped_sweeps_are_valid(void)
 	EQUAL(shell("$ORDEAL lint $HERE/scenarios/papers/*.yaml $HERE/scenarios/studies/*.yaml"),
 	      0);
 	CONTAINS(shell_out(), "latency-throughput.yaml: valid, a sweep of 27 points");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "value_size"));
 	shell_end();
 }
 

@@ -202,17 +202,20 @@ static void values_are_found_at_any_offset(void)
 
 static void a_value_size_without_effect_is_reported(void)
 {
-	static const char *const cases[][2] = {{"kv", "no bandwidth is limited"},
-					       {"bank", "carry no values"}};
+	static const char *const cases[][3] = {
+		{"kv", "no bandwidth is limited", ""},
+		{"kv", "no bandwidth is limited", ", mix: {get: 99%, put: 1%}"},
+		{"kv", "reads return empty values", ", mix: {get: 100%}"},
+		{"bank", "carry no values", ""}};
 
-	for (size_t i = 0; i < 2; i++) {
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct complaints complaints = {0};
 		char text[200];
 
 		snprintf(text, sizeof(text),
 			 "scenario: 1\nname: t\ncluster: {protocol: raft, nodes: 3, app: %s}\n"
-			 "run: {duration: 1s}\nworkload: {value_size: 1KB}\n",
-			 cases[i][0]);
+			 "run: {duration: 1s}\nworkload: {value_size: 1KB%s}\n",
+			 cases[i][0], cases[i][2]);
 		scenario_free(scenario_parse("t", text, strlen(text), &complaints));
 		EQUAL(complaints.odd_count, 1);
 		CONTAINS(complaints.odd[0].text, cases[i][1]);

@@ -648,7 +648,7 @@ static void a_matrix_needs_a_clear_unit(void)
 		{"rtt_ms,a,b-1\na,1,66\nb-1,67,1\n", 66500, ""},
 		{"May\nFrom/To (µs);c;Ohio (US) b-1;A\nA;9;66,0;-\nOhio (US) b-1;9;;0\n", 66, ""},
 		{",a (s),B 1 (s)\na\nB 1,0.5\n", 500000, ""},
-		{",a,b1\na,0,2 ms\nb1,8ms,0\n", 5000, "the mean"},
+		{",a,b1\na,0,2 ms\nb1,8ms,0\n", 5000, "latency in network.links"},
 		{"one-way ms,a,b1\na,,2\n", 2000, "one-way"},
 		{",a,b1\na,1,66\n", 0, "no known unit"},
 		{"RTT (US),a,b1\na,1,66\n", 0, "no known unit"},
