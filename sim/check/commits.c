@@ -498,8 +498,8 @@ void commits_check_awaited(struct world *world, struct judged *judged, uint64_t 
 	record_commit(world, judged, up_to, entry_at(world, last)->term);
 }
 
-void judged_advanced(struct world *world, struct judged *judged, uint64_t up_to, uint64_t term,
-		     bool leads)
+link_inline void judged_advanced(struct world *world, struct judged *judged, uint64_t up_to,
+				 uint64_t term, bool leads)
 {
 	struct ledger *ledger = judged->ledger;
 

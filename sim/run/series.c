@@ -72,6 +72,24 @@ static bool same_links(const struct series_record *a, const struct series_record
 	return a->cut == b->cut && a->clients == b->clients && a->unlinked == b->unlinked;
 }
 
+static uint64_t inspect_nothing(const struct env *env, const void *state)
+{
+	(void)env, (void)state;
+	return 0;
+}
+
+static void set_probe(struct series *series, const struct process *process)
+{
+	const struct inspector *term = series->term[process->group];
+	const struct inspector *role = series->role[process->group];
+
+	series->probes[process->id] = (struct series_probe){
+		.term = term ? term->get : inspect_nothing,
+		.role = role ? role->get : inspect_nothing,
+		.last_term = series->last[process->id].term,
+		.last_role = series->last[process->id].role};
+}
+
 static void sample_process(struct series *series, struct world *world, process_id id,
 			   bool links_changed)
 {
@@ -102,12 +120,20 @@ static void sample_process(struct series *series, struct world *world, process_i
 	if (same && same_links(last, &record))
 		return;
 	*last = record;
+	set_probe(series, process);
 	series->changed = true;
 	series->recorded |= (uint64_t)1 << id;
 	series->steady &= ~((uint64_t)1 << id);
 	if (record.status == UP && !world->setup->foreign && !world->setup->closely)
 		series->steady |= (uint64_t)1 << id;
 	memcpy(records_append(world, RECORDS_SERIES, sizeof(record)), &record, sizeof(record));
+}
+
+static always_inline void end_sample(struct series *series, struct world *world)
+{
+	world->touched = series->status_changed = 0;
+	series->sampled_event = world->events;
+	series->sampled_at = world->now;
 }
 
 static never_inline void record_changes(struct series *series, struct world *world)
@@ -121,36 +147,34 @@ static never_inline void record_changes(struct series *series, struct world *wor
 		sample_process(series, world, (process_id)lowest_bit(left), links_changed);
 	if (series->changed)
 		failover_update(&series->failover, series->sampled_at, series->sampled_event);
+	end_sample(series, world);
 }
 
-static inline uint64_t inspect(const struct inspector *inspector, struct process *process)
+/* The usual event has run one node, and has left its role and term unchanged. */
+static never_inline void sample_one(struct series *series, struct world *world, size_t id)
 {
-	return inspector ? inspector->get(&process->env, process->state) : 0;
-}
+	const struct process *process = &world->processes[id];
+	const struct series_probe *probe = &series->probes[id];
 
-/* Recognizes the usual event, which has run one node and left its role and term unchanged. */
-static inline bool is_unchanged(const struct series *series, struct world *world, uint64_t touched)
-{
-	if (!touched)
-		return true;
-	if (touched & (touched - 1) || !(touched & series->steady))
-		return false;
-	struct process *process = world_process(world, (process_id)lowest_bit(touched));
-	const struct series_record *last = &series->last[process->id];
-
-	return process->status == UP &&
-	       inspect(series->term[process->group], process) == last->term &&
-	       (uint8_t)inspect(series->role[process->group], process) == last->role;
+	if (likely(process->status == UP &&
+		   probe->term(&process->env, process->state) == probe->last_term &&
+		   (uint8_t)probe->role(&process->env, process->state) == probe->last_role))
+		end_sample(series, world);
+	else
+		record_changes(series, world);
 }
 
 link_inline void series_sample(struct series *series, struct world *world)
 {
+	const uint64_t touched = world->touched;
+
 	if (unlikely(series->cuts_seen != world->cut_changes ||
-		     !is_unchanged(series, world, world->touched)))
+		     touched & ((touched - 1) | ~series->steady)))
 		record_changes(series, world);
-	world->touched = series->status_changed = 0;
-	series->sampled_event = world->events;
-	series->sampled_at = world->now;
+	else if (touched)
+		sample_one(series, world, lowest_bit(touched));
+	else
+		end_sample(series, world);
 }
 
 void series_begin(struct series *series, struct world *world, nanoseconds warmup,

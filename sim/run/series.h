@@ -4,7 +4,16 @@
 
 #include "sim/run/failover.h"
 
+/* The inspectors of one process. A function that returns 0 replaces a missing one. */
+struct series_probe {
+	uint64_t (*term)(const struct env *, const void *state);
+	uint64_t (*role)(const struct env *, const void *state);
+	uint64_t last_term; /* As in the process's latest record. */
+	uint8_t last_role;
+};
+
 struct series {
+	struct series_probe probes[PROCESSES_MAX];
 	struct series_record last[PROCESSES_MAX]; /* The latest record of each process. */
 	uint64_t recorded;                        /* Processes that have a record. */
 	uint64_t steady; /* Processes that were last up, and whose inspectors need no guard. */

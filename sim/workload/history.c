@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/decimal.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 
@@ -232,16 +233,44 @@ static always_inline void put(const struct writer *writer, const char *string)
 	writer->out->size += size;
 }
 
-static void put_number(const struct writer *writer, uint64_t number)
+/* Starts a piece of at most four numbers and their labels, plus `more` bytes. Returns its cursor.
+ */
+static always_inline char *begin_piece(const struct writer *writer, size_t more)
 {
-	enum { DIGITS_MAX = 20 };
-	char digits[2 * DIGITS_MAX] = {0}, *first = digits + DIGITS_MAX;
+	enum { LABEL_MAX = 32 };
 
-	do
-		*--first = (char)('0' + number % 10);
-	while (number /= 10);
-	memcpy(room_for(writer->out, DIGITS_MAX), first, DIGITS_MAX); /* A fixed size is faster. */
-	writer->out->size += (size_t)(digits + DIGITS_MAX - first);
+	return room_for(writer->out, (size_t)4 * (LABEL_MAX + DECIMAL_ROOM) + more);
+}
+
+static always_inline void end_piece(const struct writer *writer, const char *end)
+{
+	writer->out->size = (size_t)(end - writer->out->bytes);
+}
+
+static always_inline char *add_label(char *at, const char *label)
+{
+	const size_t size = strlen(label);
+
+	return (char *)memcpy(at, label, size) + size;
+}
+
+static always_inline char *add_number(char *at, const char *label, uint64_t number)
+{
+	return decimal_write(add_label(at, label), number);
+}
+
+static always_inline void put_number(const struct writer *writer, const char *label,
+				     uint64_t number)
+{
+	end_piece(writer, add_number(begin_piece(writer, 0), label, number));
+}
+
+static void put_signed(const struct writer *writer, uint64_t number)
+{
+	if (number > INT64_MAX)
+		put_number(writer, "-", 0 - number);
+	else
+		put_number(writer, "", number);
 }
 
 static void flush_text(struct text *text, FILE *out)
@@ -251,22 +280,25 @@ static void flush_text(struct text *text, FILE *out)
 	text->size = 0;
 }
 
-/* 0 is nothing; a long value is its list of numbers; one that nobody ever read, its digest. */
-static void write_value(const struct writer *writer, uint64_t value)
+static never_inline void write_long_value(const struct writer *writer, uint64_t value)
 {
 	size_t count = 0;
 	const uint64_t *numbers = kept_value(writer->kept, value, &count);
 
-	for (size_t i = 0; i < count; i++) {
-		put(writer, i ? "," : "[");
-		put_number(writer, numbers[i]);
-	}
-	if (numbers)
-		put(writer, "]");
+	for (size_t i = 0; i < count; i++)
+		put_number(writer, i ? "," : "[", numbers[i]);
+	put(writer, "]");
+}
+
+/* 0 is nothing; a long value is its list of numbers; one that nobody ever read, its digest. */
+static inline void write_value(const struct writer *writer, uint64_t value)
+{
+	if (*find_value(writer->kept, value))
+		write_long_value(writer, value);
 	else if (!value)
 		put(writer, "null");
 	else if (value_to_number(value) <= UINT32_MAX)
-		put_number(writer, value_to_number(value));
+		put_number(writer, "", value_to_number(value));
 	else
 		text_add(writer->out, "\"#%016" PRIx64 "\"", value);
 }
@@ -336,14 +368,18 @@ static void write_accounts(const struct writer *writer, const struct history_rec
 	if (!reads) {
 		const struct told *second = history_part(writer->world, record, 1);
 
-		text_add(writer->out,
-			 "{\"from\":%" PRIu64 ",\"to\":%" PRIu64 ",\"amount\":%" PRId64 "}",
-			 first->key, second->key, (int64_t)second->value);
+		put_number(writer, "{\"from\":", first->key);
+		put_number(writer, ",\"to\":", second->key);
+		put(writer, ",\"amount\":");
+		put_signed(writer, second->value);
+		put(writer, "}");
 		return;
 	}
-	for (uint64_t i = 0; i < record->value; i++)
-		text_add(writer->out, "%s\"%" PRIu64 "\":%" PRId64, i ? "," : "{", first[i].key,
-			 (int64_t)first[i].result);
+	for (uint64_t i = 0; i < record->value; i++) {
+		put_number(writer, i ? ",\"" : "{\"", first[i].key);
+		put(writer, "\":");
+		put_signed(writer, first[i].result);
+	}
 	put(writer, "}");
 }
 
@@ -390,58 +426,63 @@ static void write_transaction(const struct writer *writer, const struct history_
 		put(writer, ",\"result\":false");
 }
 
+static always_inline char *add_type(char *at, unsigned type)
+{
+	if (type == HISTORY_INVOKE)
+		return add_label(at, ",\"type\":\"invoke\",\"f\":\"");
+	if (type == HISTORY_OK)
+		return add_label(at, ",\"type\":\"ok\",\"f\":\"");
+	if (type == HISTORY_FAIL)
+		return add_label(at, ",\"type\":\"fail\",\"f\":\"");
+	return add_label(at, ",\"type\":\"info\",\"f\":\"");
+}
+
 static void write_operation(const struct writer *writer, const struct history_record *record)
 {
-	static const char *const types[] = {"invoke", "ok", "fail", "info"};
 	const struct app_operation *operation = history_operation(writer->app, record->operation);
 	bool transaction = writer->world->setup->parts;
-	struct told told = history_told(record);
+	const bool answered = record->type == HISTORY_OK;
+	const size_t name_size = strlen(operation->name);
+	char *at = add_number(begin_piece(writer, name_size), ",\"process\":", record->process);
 
-	put(writer, "\"process\":");
-	put_number(writer, record->process);
-	put(writer, ",\"type\":\"");
 	/* A transaction that is rejected as a whole did not happen. */
-	put(writer, types[transaction && told.refused ? HISTORY_FAIL : record->type]);
-	put(writer, "\",\"f\":\"");
-	put(writer, operation->name);
-	if (!transaction) {
-		put(writer, "\",\"key\":\"k");
-		put_number(writer, told.key);
-	}
-	put(writer, "\",\"value\":");
+	at = add_type(at, transaction && record->refused ? HISTORY_FAIL : record->type);
+	at = mempcpy(at, operation->name, name_size);
+	if (!transaction)
+		at = add_number(at, "\",\"key\":\"k", record->key);
+	end_piece(writer, add_label(at, "\",\"value\":"));
 	if (transaction) {
 		write_transaction(writer, record);
 		return;
 	}
-	if (operation->reads || (operation->tells && told.answered)) {
-		write_value(writer, told.result); /* 0 while there is no answer */
+	if (operation->reads || (operation->tells && answered)) {
+		write_value(writer, record->result); /* 0 while there is no answer */
 		return;
 	}
 	if (operation->compares) {
 		put(writer, "[");
-		write_value(writer, told.expected);
+		write_value(writer, record->expected);
 		put(writer, ",");
 	}
-	write_value(writer, told.value);
+	write_value(writer, record->value);
 	if (operation->compares)
 		put(writer, "]");
-	if (told.answered && (told.refused || (!operation->blind && !told.matched)))
+	if (answered && (record->refused || (!operation->blind && !record->matched)))
 		put(writer, ",\"result\":false");
 }
 
 /* The names are those of endpoint_name(), so that they can be found in a trace. */
 static void write_names(const struct writer *writer, const struct history_record *record)
 {
-	put(writer, ",\"operation\":");
-	put_number(writer, request_number(record->id));
-	put(writer, ",\"client\":\"c");
-	put_number(writer, request_client(record->id) + 1);
+	char *at = add_number(begin_piece(writer, 0),
+			      ",\"operation\":", request_number(record->id));
+
+	at = add_number(at, ",\"client\":\"c", request_client(record->id) + 1);
 	if (record->type == HISTORY_OK || record->type == HISTORY_FAIL) {
 		assert(record->server < CLIENT_FIRST);
-		put(writer, "\",\"server\":\"n");
-		put_number(writer, record->server + 1U);
+		at = add_number(at, "\",\"server\":\"n", record->server + 1U);
 	}
-	put(writer, "\"");
+	end_piece(writer, add_label(at, "\""));
 }
 
 static void write_fault(const struct writer *writer, const struct history_record *record)
@@ -473,9 +514,9 @@ void history_write_fault(struct world *world, const struct fault_words *fault,
 }
 
 /* The first event also carries the format version and the initial state. */
-static void write_optional_fields(const struct writer *writer, size_t index)
+static void write_optional_fields(const struct writer *writer, const struct history_record *record,
+				  size_t index)
 {
-	const struct history_record *record = history_at(writer->world, index);
 	const struct bank_rules *bank = conditions_bank_rules(writer->world);
 
 	if (record->probe)
@@ -508,18 +549,16 @@ void history_write(struct world *world, const struct app *app, const struct faul
 	for (size_t i = 0; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
-		put(&writer, "{\"index\":");
-		put_number(&writer, i);
-		put(&writer, ",");
+		put_number(&writer, "{\"index\":", i);
 		if (record->type <= HISTORY_INFO) {
 			write_operation(&writer, record);
 			write_names(&writer, record);
 		} else {
+			put(&writer, ",");
 			write_fault(&writer, record);
 		}
-		put(&writer, ",\"time\":");
-		put_number(&writer, (uint64_t)record->time);
-		write_optional_fields(&writer, i);
+		put_number(&writer, ",\"time\":", (uint64_t)record->time);
+		write_optional_fields(&writer, record, i);
 		if (i == 0 && safety_only)
 			put(&writer, ",\"safety_only\":true");
 		put(&writer, "}\n");

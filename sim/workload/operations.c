@@ -308,7 +308,7 @@ static size_t write_parts(struct world *world, const struct slot *slot,
 	return (size_t)(end - command);
 }
 
-size_t write_command(struct world *world, uint32_t index, struct command *command)
+link_inline size_t write_command(struct world *world, uint32_t index, struct command *command)
 {
 	struct workload *w = workload(world);
 	const struct slot *slot = slot_at(world, index);
@@ -347,8 +347,8 @@ static inline void tell(struct world *world, unsigned operation, const void *com
 
 /* ---- Written down ---------------------------------------------------------------------------- */
 
-static void write_record(struct world *world, const struct slot *slot, enum history_type type,
-			 const struct told *told)
+static always_inline void write_record(struct world *world, const struct slot *slot,
+				       enum history_type type, const struct told *told)
 {
 	*history_append(world) = (struct history_record){.time = world->now,
 							 .process = slot->process,

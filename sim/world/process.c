@@ -165,7 +165,8 @@ static void disarm(const struct world *world, struct timer *timer)
 }
 
 /* Sees to it that the timer has an item in the queue no later than its deadline. */
-static void timer_queue(struct world *world, struct process *process, struct timer *timer)
+static always_inline void timer_queue(struct world *world, struct process *process,
+				      struct timer *timer)
 {
 	nanoseconds due = clock_true(&process->clock, timer->deadline);
 
@@ -212,7 +213,8 @@ static void favor_leader(const struct world *world, const struct process *proces
 }
 
 /* Most timers are armed anew before they fire: their duration is drawn when it begins to matter. */
-void process_arm(struct world *world, struct process *process, const struct effect *effect)
+link_inline void process_arm(struct world *world, struct process *process,
+			     const struct effect *effect)
 {
 	struct timer *timer = find_timer(world, process, effect->what, effect->a, true);
 
@@ -498,7 +500,7 @@ static void take_durable(struct process *process, const void *unused)
 	process->protocol->durable(&process->env, process->state, process->disk.durable);
 }
 
-void process_tell_durable(struct world *world, struct process *process)
+link_inline void process_tell_durable(struct world *world, struct process *process)
 {
 	handle(world, process, take_durable, NULL);
 }

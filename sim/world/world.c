@@ -295,7 +295,7 @@ static bool floor_due(struct world *world, uint32_t ref)
 	return true;
 }
 
-static bool sync_due(struct world *world, uint32_t ref)
+static always_inline bool sync_due(struct world *world, uint32_t ref)
 {
 	struct process *process = world_process(world, ref >> ITEM_BITS & (PROCESSES_MAX - 1));
 	uint32_t generation = ref >> (ITEM_BITS + 6);

@@ -1,6 +1,7 @@
 /* Wrapped paragraphs and reference tables. */
 #include "tests/tests.h"
 
+#include "sim/base/decimal.h"
 #include "sim/base/text.h"
 
 static char printed[1000];
@@ -49,8 +50,27 @@ static void tables_have_two_formats(void)
 						      "                          unit: ms\n");
 }
 
+static void assert_decimal(uint64_t number)
+{
+	char actual[DECIMAL_ROOM], expected[DECIMAL_ROOM];
+
+	*decimal_write(actual, number) = '\0';
+	(void)snprintf(expected, sizeof(expected), "%llu", (unsigned long long)number);
+	CU_ASSERT_STRING_EQUAL(actual, expected);
+}
+
+static void decimals_match_printf(void)
+{
+	for (uint64_t digits = 1, power = 1; digits <= 20; digits++, power *= 10) {
+		for (uint64_t offset = 0; offset <= 1000; offset++)
+			assert_decimal(power - 1 + offset);
+		assert_decimal(UINT64_MAX / power);
+	}
+}
+
 CU_TestInfo text_layout_tests[] = {
 	{"lines break at spaces before column 100", lines_break_at_spaces},
 	{"a table is printed as plain text or as Markdown", tables_have_two_formats},
+	{"decimal numbers of every length match printf", decimals_match_printf},
 	CU_TEST_INFO_NULL,
 };

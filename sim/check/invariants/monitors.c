@@ -18,6 +18,7 @@ struct custom_monitors {
 	uint64_t running;     /* The nodes that have booted and not crashed since. */
 	uint64_t checked_at;  /* The event after which `check` was last called. */
 	process_id restarted; /* The node that booted or crashed last since then, or NO_PROCESS. */
+	bool polls;           /* Some monitor is checked after every event. */
 	bool subscribed[MONITOR_EVENT_KINDS];
 };
 
@@ -150,16 +151,11 @@ static process_id last_actor(const struct world *world, uint64_t members)
 	return node < PROCESSES_MAX && members >> node & 1 ? (process_id)node : NO_PROCESS;
 }
 
-static void between_events(struct world *world)
+static never_inline void poll_monitors(struct world *world)
 {
 	struct custom_monitors *all = monitors_of(world);
-	uint64_t moment = world->events + world->counters.boots + world->counters.crashes;
 	struct custom_call call;
 
-	deliver_queue(world);
-	if (moment == all->checked_at)
-		return;
-	all->checked_at = moment;
 	for (struct custom_monitor *each = all->first; each; each = each->next) {
 		if (each->finished || !each->invariant->check ||
 		    each->invariant->kind == INVARIANT_EVENTUALLY)
@@ -167,6 +163,21 @@ static void between_events(struct world *world)
 		custom_call_run(&call, world, each, NULL, all->running);
 		conclude(world, &call, last_actor(world, each->members));
 	}
+}
+
+static void between_events(struct world *world)
+{
+	struct custom_monitors *all = monitors_of(world);
+
+	if (all->queue)
+		deliver_queue(world);
+	uint64_t moment = world->events + world->counters.boots + world->counters.crashes;
+
+	if (moment == all->checked_at)
+		return;
+	all->checked_at = moment;
+	if (all->polls)
+		poll_monitors(world);
 	all->restarted = NO_PROCESS;
 }
 
@@ -292,6 +303,7 @@ void custom_monitors_add(struct world *world, group_id group, const struct invar
 		if (each->kind != INVARIANT_EVENTUALLY || each->on_event ||
 		    world->groups[group].protocol->events)
 			world->checks_between_events = true;
+		monitors_of(world)->polls |= each->check && each->kind != INVARIANT_EVENTUALLY;
 		monitor->members |= world_members(world, group) & ~world->faulty;
 		for (unsigned type = 0; type < INVARIANT_TYPE_LIMIT; type++) {
 			monitor->receives[type] = invariants_receives(

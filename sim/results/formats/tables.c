@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/decimal.h"
 #include "sim/base/memory.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
@@ -108,14 +109,35 @@ static int by_vote(const void *a, const void *b)
 	return (x->txn > y->txn) - (x->txn < y->txn);
 }
 
-void transactions_write(FILE *out, const struct finished *run)
+static void write_doubt(FILE *out, const struct told_doubt *doubt)
 {
+	enum { COLUMNS = 7 };
 	static const char *const outcomes[] = {[DOUBTED_AND_COMMITTED] = "committed",
 					       [DOUBTED_AND_ABORTED] = "aborted",
 					       [DOUBTS] = ""};
+	const nanoseconds times[] = {doubt->voted.time, doubt->made, doubt->until};
+	char row[COLUMNS * DECIMAL_ROOM], name[8], *at = decimal_write(row, doubt->txn);
+
+	*at++ = ',';
+	if (doubt->coordinator >= 0)
+		at = stpcpy(at, endpoint_name((process_id)doubt->coordinator, name));
+	*at++ = ',';
+	at = stpcpy(at, endpoint_name(doubt->voted.process, name));
+	*at++ = ',';
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
+		if (times[i] >= 0)
+			at = decimal_write(at, (uint64_t)times[i]);
+		*at++ = ',';
+	}
+	at = stpcpy(at, outcomes[doubt->doubt]);
+	*at++ = '\n';
+	fwrite(row, 1, (size_t)(at - row), out);
+}
+
+void transactions_write(FILE *out, const struct finished *run)
+{
 	struct doubts doubts = {NULL, 0};
 	const struct run_result *result = &run->record->result;
-	char name[8];
 
 	check_doubts(run->world, take_doubt, &doubts);
 	if (doubts.count)
@@ -133,17 +155,7 @@ void transactions_write(FILE *out, const struct finished *run)
 			doubt->until = -1;
 			doubt->doubt = DOUBTS;
 		}
-
-		fprintf(out, "%" PRIu64 ",%s,", doubt->txn,
-			doubt->coordinator < 0
-				? ""
-				: endpoint_name((process_id)doubt->coordinator, name));
-		fprintf(out, "%s,%" PRId64 ",", endpoint_name(doubt->voted.process, name),
-			doubt->voted.time);
-		time_field(out, doubt->made);
-		fputc(',', out);
-		time_field(out, doubt->until);
-		fprintf(out, ",%s\n", outcomes[doubt->doubt]);
+		write_doubt(out, doubt);
 	}
 	free(doubts.list);
 }

@@ -50,14 +50,17 @@ static void sort_by_byte(const nanoseconds *from, nanoseconds *to, size_t count,
 	enum { DIGITS = 256 };
 	size_t next[DIGITS] = {0}, before = 0;
 
+#pragma GCC unroll 8
 	for (size_t i = 0; i < count; i++)
 		next[(uint8_t)(from[i] >> shift)]++;
+#pragma GCC unroll 8
 	for (unsigned digit = 0; digit < DIGITS; digit++) {
 		size_t these = next[digit];
 
 		next[digit] = before;
 		before += these;
 	}
+#pragma GCC unroll 8
 	for (size_t i = 0; i < count; i++)
 		to[next[(uint8_t)(from[i] >> shift)]++] = from[i];
 }

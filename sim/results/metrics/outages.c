@@ -129,7 +129,7 @@ struct gap {
 	int64_t censored; /* 1 if no success ended the longest gap. */
 };
 
-static void end_gap(struct gap *gap, const struct idle_periods *idle, bool censored)
+static always_inline void end_gap(struct gap *gap, const struct idle_periods *idle, bool censored)
 {
 	if (gap->from < 0 || gap->to - gap->from <= gap->longest)
 		return;
@@ -142,8 +142,8 @@ static void end_gap(struct gap *gap, const struct idle_periods *idle, bool censo
 	}
 }
 
-static void advance_gap(struct gap *gap, const struct idle_periods *idle,
-			const struct history_record *record, nanoseconds warmup)
+static always_inline void advance_gap(struct gap *gap, const struct idle_periods *idle,
+				      const struct history_record *record, nanoseconds warmup)
 {
 	const nanoseconds now = greater(record->time, warmup);
 

@@ -37,11 +37,12 @@ void storage_metrics_of_reads(struct world *world, const struct scenario *scenar
 	if (!app || world->setup->parts)
 		return;
 	struct write_index *index = linearizable ? NULL : write_index_open(world, app);
+	const struct history_record *history = history_at(world, 0);
 
-	for (size_t i = 0; i < history_count(world); i++) {
-		const struct history_record *record = history_at(world, i);
+	for (size_t i = 0, count = history_count(world); i < count; i++) {
+		const struct history_record *record = &history[i];
 
-		if (!write_index_is_read(app, record))
+		if (record->type != HISTORY_OK || !write_index_is_read(app, record))
 			continue;
 		nanoseconds invoked = history_at(world, record->invocation)->time;
 		nanoseconds age = age_of(world, index, i);

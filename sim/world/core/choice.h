@@ -131,7 +131,7 @@ static inline bool choice_is_asked(const struct choices *choices, address_t addr
 	       !(choices->source->ignored_kinds >> (address >> 58) & 1);
 }
 
-static inline struct pcg32 choice_pcg(const struct choices *choices, address_t address)
+static always_inline struct pcg32 choice_pcg(const struct choices *choices, address_t address)
 {
 	if (unlikely(choices->numbering != NULL))
 		address = choice_renumber(choices->numbering, address);

@@ -62,7 +62,8 @@ static inline bool quantiles_equal(const struct quantiles *a, const struct quant
  */
 #define DURATION_MAX (INT64_MAX / 4)
 
-static inline nanoseconds uniform_draw(nanoseconds least, nanoseconds most, struct pcg32 *pcg)
+static always_inline nanoseconds uniform_draw(nanoseconds least, nanoseconds most,
+					      struct pcg32 *pcg)
 {
 	uint64_t width = (uint64_t)(most - least);
 
@@ -74,8 +75,8 @@ static inline nanoseconds uniform_draw(nanoseconds least, nanoseconds most, stru
 nanoseconds distribution_draw_shaped(const struct distribution *, struct pcg32 *);
 
 /* Never negative, where a and b are not. Draws from `pcg` as often as it likes. */
-static inline nanoseconds distribution_draw(const struct distribution *distribution,
-					    struct pcg32 *pcg)
+static always_inline nanoseconds distribution_draw(const struct distribution *distribution,
+						   struct pcg32 *pcg)
 {
 	if (likely(distribution->kind == UNIFORM))
 		return uniform_draw(distribution->a, distribution->b, pcg);

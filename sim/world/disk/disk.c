@@ -96,7 +96,7 @@ static nanoseconds slowed(const struct disk *disk, nanoseconds took)
 	return slow < DURATION_MAX ? (nanoseconds)slow : DURATION_MAX;
 }
 
-void disk_issue(struct world *world, struct process *process, ticket_t ticket)
+link_inline void disk_issue(struct world *world, struct process *process, ticket_t ticket)
 {
 	struct disk *disk = &process->disk;
 	const struct disk_setup *setup = process->disk_setup;
@@ -236,7 +236,7 @@ static void advance_log(struct disk *disk, const struct disk_write *write, uint3
 }
 
 /* Writes up to `ticket` have reached the platter. */
-static void settle_up_to(struct world *world, struct disk *disk, ticket_t ticket)
+static always_inline void settle_up_to(struct world *world, struct disk *disk, ticket_t ticket)
 {
 	while (disk->really < ticket) {
 		struct disk_write *write = waiting_at(disk, 0);
@@ -562,7 +562,7 @@ static never_inline void disk_fails(struct world *world, struct process *process
 		disk_tell_failed(world, process);
 }
 
-static always_inline void complete_sync(struct world *world, struct process *process)
+static always_inline always_inline void complete_sync(struct world *world, struct process *process)
 {
 	struct disk *disk = &process->disk;
 	const struct observer *observer = world->above->observer;
@@ -611,7 +611,7 @@ ticket_t disk_sync_blocking(struct world *world, struct process *process, enum d
 	return 0;
 }
 
-void disk_synced(struct world *world, struct process *process)
+link_inline void disk_synced(struct world *world, struct process *process)
 {
 	const struct disk *disk = &process->disk;
 

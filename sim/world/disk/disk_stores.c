@@ -82,7 +82,8 @@ static uint64_t key_at(struct world *world, const struct disk *disk, uint32_t pl
 /* A binary search that starts at the last cell. Keys are distinct, so the distance between two keys
  * bounds the distance between their cells. Every other step tries that bound, which is exact if the
  * keys are consecutive, as in the slots of a log. */
-uint32_t cell_position(struct world *world, const struct disk *disk, uint64_t key)
+static never_inline uint32_t search_cells(struct world *world, const struct disk *disk,
+					  uint64_t key)
 {
 	uint32_t low = 0, high = disk->cell_count, probe = high - 1;
 	bool tried_bound = false;
@@ -106,6 +107,21 @@ uint32_t cell_position(struct world *world, const struct disk *disk, uint64_t ke
 		probe = !tried_bound ? (low + high) / 2 : below ? high - 1 : low;
 	}
 	return low;
+}
+
+/* The usual key follows the last one, or is among consecutive keys at the end. */
+uint32_t cell_position(struct world *world, const struct disk *disk, uint64_t key)
+{
+	const uint32_t count = disk->cell_count;
+
+	if (!count || key > key_at(world, disk, count - 1))
+		return count;
+	const uint64_t distance = key_at(world, disk, count - 1) - key;
+	const uint32_t guess = count - 1 - (uint32_t)distance;
+
+	if (distance < count && key_at(world, disk, guess) == key)
+		return guess;
+	return search_cells(world, disk, key);
 }
 
 struct cell *cell_at(struct world *world, const struct disk *disk, uint64_t key)

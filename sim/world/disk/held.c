@@ -49,7 +49,8 @@ static void check_promise_now(struct world *world, struct process *process,
 	message->needed = 0;
 }
 
-void held_send(struct world *world, struct process *process, struct env_message *message)
+link_inline void held_send(struct world *world, struct process *process,
+			   struct env_message *message)
 {
 	if (process->status != PAUSED && process->blocked != BLOCKED_IN_SYNC) {
 		network_send(world, message);
@@ -80,7 +81,7 @@ static void release_observation(struct world *world, struct process *process,
 	world->observed_in = 0;
 }
 
-void held_release(struct world *world, struct process *process, ticket_t durable)
+link_inline void held_release(struct world *world, struct process *process, ticket_t durable)
 {
 	while (process->held_first) {
 		struct held *held = arena_at(&world->arena, process->held_first);

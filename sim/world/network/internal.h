@@ -82,8 +82,8 @@ static inline address_t of_kind(address_t address, enum choice_kind kind)
 }
 
 /* An accident of chance 0 is asked about too: an override may bring it; not once all is healed. */
-static inline bool accident(const struct world *world, address_t address, enum choice_kind kind,
-			    probability_t chance)
+static always_inline bool accident(const struct world *world, address_t address,
+				   enum choice_kind kind, probability_t chance)
 {
 	if (likely(!chance &&
 		   (!choice_is_asked(&world->choices, of_kind(0, kind)) || world->healed)))

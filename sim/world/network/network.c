@@ -6,6 +6,7 @@
  * messages by type once, and loss, latency and the rest share that ordinal: taking one fault away
  * never shifts another's draws. Cuts act when a message is sent and when it arrives.
  */
+#include "sim/base/decimal.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/groups/internal.h"
 #include "sim/world/guard/backtrace.h"
@@ -20,11 +21,11 @@ enum { RETRANSMITS_MAX = 16, BODY_ROOM_MIN = 80 };
 
 const char *endpoint_name(endpoint_t endpoint, char *text)
 {
-	if (endpoint < CLIENT_FIRST)
-		snprintf(text, 8, "n%u", endpoint + 1u);
-	else
-		snprintf(text, 8, "c%u", endpoint - CLIENT_FIRST + 1u);
-	return text;
+	const bool is_node = endpoint < CLIENT_FIRST;
+	char name[1 + DECIMAL_ROOM] = {is_node ? 'n' : 'c'};
+
+	*decimal_write(name + 1, endpoint + 1u - (is_node ? 0 : CLIENT_FIRST)) = '\0';
+	return memcpy(text, name, strlen(name) + 1);
 }
 
 /* ---- Messages -------------------------------------------------------------------------------- */

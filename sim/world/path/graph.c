@@ -41,6 +41,7 @@ void path_enable(struct world *world)
 	graph->oldest = graph->operation_end = graph->result_count = 0;
 	graph->base = graph->next = graph->limit = 1;
 	graph->current_event = graph->detail_event = graph->unlock_event = UINT64_MAX;
+	path_make_room(graph);
 	world->outside->paths = graph;
 }
 
@@ -57,6 +58,7 @@ never_inline void path_make_room(struct path_graph *graph)
 			      PATH_STEPS_MAX / 2);
 	path_step_id needed = graph->next;
 
+	assert(graph->next < graph->limit + PATH_STEPS_PER_HOOK);
 	while (graph->oldest < graph->operation_end && !graph->operations[graph->oldest].first)
 		graph->oldest++;
 	if (graph->oldest < graph->operation_end)
@@ -65,12 +67,17 @@ never_inline void path_make_room(struct path_graph *graph)
 		needed = graph->base;
 	size_t kept = (size_t)lesser((int64_t)(graph->next - needed), most);
 
-	memmove(graph->steps, path_step_at(graph, graph->next - kept),
+	memmove(graph->steps, &graph->steps[graph->next - kept - graph->base],
 		kept * sizeof(*graph->steps));
 	graph->base = graph->next - kept;
-	graph->limit = graph->next + kept + SPARE;
-	region_reserve(&graph->regions[PATH_STEPS],
-		       (graph->limit - graph->base) * sizeof(*graph->steps));
+	/* A small graph gets more room, so that it is moved less often. */
+	graph->limit = graph->next + (kept < SPARE ? 16 * kept : kept) + SPARE;
+	graph->origin = (uintptr_t)graph->steps - graph->base * sizeof(*graph->steps);
+	const size_t room = graph->limit + PATH_STEPS_PER_HOOK - graph->base;
+
+	region_reserve(&graph->regions[PATH_STEPS], room * sizeof(*graph->steps));
+	/* The IDs of a chain decrease, so it is no longer than the graph. */
+	region_reserve(&graph->regions[PATH_CHAIN], room * sizeof(path_step_id));
 }
 
 void path_open_operation(struct world *world, request_id id)

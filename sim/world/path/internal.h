@@ -10,9 +10,11 @@ typedef uint64_t path_step_id;
 
 enum path_link {
 	LINK_PLAIN,
-	LINK_COUNTED,  /* A whole message delay or fsync. */
+	LINK_COUNTED, /* A whole message delay or fsync. */
+	LINK_WRITE,   /* `other` is the previous write of the same sync. */
+	/* From here on, a walk does not simply follow `cause`. */
+	LINK_REQUEST,  /* A client's attempt. */
 	LINK_HANDOVER, /* A handler releases a lock, and grants one to the transaction `other`. */
-	LINK_WRITE,    /* `other` is the previous write of the same sync. */
 	LINK_SYNC      /* The start of a sync. `cause` is its last write, and `other` its first. */
 };
 
@@ -26,13 +28,14 @@ enum path_stage {
 };
 
 /* The interval from the end of `cause` to `end`. Work that a handler has charged ends in the
- * future, so a step can end later than one that it causes. */
+ * future, so a step can end later than one that it causes. Members that do not apply to a step are
+ * not initialized. */
 struct path_step {
 	nanoseconds end;
 	path_step_id cause, other;
 	path_step_id earlier_anchor; /* Of an anchor: the owner's previous one. */
 	uint32_t owner;    /* The operation whose request leads here without a timer, or 0. */
-	uint32_t searched; /* The last operation that walk.c has looked for behind this step. */
+	uint32_t searched; /* Of a write: the last operation that walk.c has looked for here. */
 	endpoint_t endpoint;
 	uint8_t part;       /* enum path_part */
 	uint8_t link;       /* enum path_link */
@@ -63,6 +66,8 @@ struct path_disk {
 };
 
 enum { PATH_STEPS_MAX = 1 << 23 };
+/* The most steps that a hook adds before it checks for room. */
+enum { PATH_STEPS_PER_HOOK = 4 };
 enum {
 	PATH_STEPS,
 	PATH_MARKS,
@@ -77,6 +82,7 @@ enum {
 
 struct path_graph {
 	struct path_step *steps;
+	uintptr_t origin;               /* The address that step 0 would have. */
 	path_step_id base, next, limit; /* The IDs of steps[0], of the next step, and of no room. */
 	path_step_id current;           /* The cause of the effects of event `current_event`. */
 	uint64_t current_event;
@@ -93,22 +99,29 @@ struct path_graph {
 	struct region regions[PATH_REGIONS];
 };
 
-static inline struct path_step *path_step_at(const struct path_graph *graph, path_step_id id)
+/* As path_step_at(), if the caller has just checked that the step is stored. */
+static always_inline struct path_step *path_stored_step(const struct path_graph *graph,
+							path_step_id id)
+{
+	return (struct path_step *)(graph->origin + id * sizeof(struct path_step));
+}
+
+static always_inline struct path_step *path_step_at(const struct path_graph *graph, path_step_id id)
 {
 	assert(id >= graph->base);
-	return &graph->steps[id - graph->base];
+	return path_stored_step(graph, id);
 }
 
 /* Returns an element of one of the graph's arrays, which grow in place. */
-static inline void *path_element(struct path_graph *graph, unsigned region, size_t index,
-				 size_t size)
+static always_inline void *path_element(struct path_graph *graph, unsigned region, size_t index,
+					size_t size)
 {
 	return region_reserve(&graph->regions[region], (index + 1) * size) + index * size;
 }
 
 /* Returns the open operation with that number, or NULL. */
-static inline struct path_operation *path_operation_of(const struct path_graph *graph,
-						       uint64_t number)
+static always_inline struct path_operation *path_operation_of(const struct path_graph *graph,
+							      uint64_t number)
 {
 	bool is_open = number < graph->operation_end && graph->operations[number].first;
 
@@ -145,7 +158,8 @@ void path_skip_earlier_rounds(const struct path_graph *graph, struct path_chain 
 void path_skip_rounds_after_sync(const struct path_graph *graph, struct path_chain *chain,
 				 const struct path_reference *reference);
 
-/* Fills in `detail` for the open operation whose response arrives in step `current`. */
-void path_follow(struct path_graph *graph, request_id id, endpoint_t responder);
+/* Fills in `detail` for the open operation whose response arrives in step `current`. Only a trace
+ * needs its segments. */
+void path_follow(struct path_graph *graph, request_id id, endpoint_t responder, bool with_segments);
 
 #endif

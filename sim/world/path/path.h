@@ -60,7 +60,7 @@ size_t path_count(const struct world *world);
 const struct operation_path *path_at(const struct world *world, size_t index);
 
 /* Returns NULL unless the current event delivers a response to an open operation. The result is
- * valid during this event. */
+ * valid during this event. It has segments only if the run is traced. */
 const struct path_detail *path_of_event(const struct world *world);
 
 static inline nanoseconds path_latency(const struct operation_path *path)

@@ -1,11 +1,17 @@
-/* Adds a step to the graph whenever a message, a timer, a sync or CPU work makes progress. */
+/*
+ * Adds a step to the graph whenever a message, a timer, a sync or CPU work makes progress.
+ *
+ * A hook that may add steps ends with keep_room(). The frequent hooks are inlined into the
+ * simulator, and leave unusual cases to other functions.
+ */
 #include "sim/base/compare.h"
 #include "sim/world/path/hooks.h"
 #include "sim/world/path/internal.h"
 
 /* The progress of a message or a timer. A table by arena offset keeps it out of the arena. */
 struct path_mark {
-	path_step_id step; /* Its latest step. */
+	_Alignas(32)
+		path_step_id step; /* Its latest step. The alignment simplifies mark_offset(). */
 	union {
 		nanoseconds held_since;
 		nanoseconds service; /* In a CPU queue: its own CPU time. */
@@ -16,40 +22,63 @@ enum { BYTES_PER_MARK = 64 };
 _Static_assert(sizeof(struct timer) >= BYTES_PER_MARK, "each timer has its own mark");
 _Static_assert(sizeof(struct env_message) >= BYTES_PER_MARK, "each message has its own mark");
 
-static inline struct path_mark *mark_of(struct world *world, const void *object)
+static always_inline size_t mark_offset(const struct world *world, const void *object)
 {
-	return path_element(world->outside->paths, PATH_MARKS,
-			    arena_ref(&world->arena, object) / BYTES_PER_MARK,
-			    sizeof(struct path_mark));
+	return arena_ref(&world->arena, object) / BYTES_PER_MARK * sizeof(struct path_mark);
 }
 
-/* Appends a step to the chain that ends in `*last`. The result is valid until the next step. */
-static inline struct path_step *extend(struct path_graph *graph, path_step_id *last,
-				       enum path_part part, endpoint_t endpoint, nanoseconds end)
+/* Returns true if mark_of() need not grow its table, whose size is a multiple of a mark's. */
+static always_inline bool has_mark(const struct world *world, const void *object)
 {
-	if (unlikely(graph->next == graph->limit))
-		path_make_room(graph);
-	struct path_step *step = &graph->steps[graph->next - graph->base];
+	return mark_offset(world, object) < world->outside->paths->regions[PATH_MARKS].mapped;
+}
 
-	*step = (struct path_step){.end = end,
-				   .cause = *last,
-				   .owner = *last >= graph->base ? path_step_at(graph, *last)->owner
-								 : 0,
-				   .endpoint = endpoint,
-				   .part = (uint8_t)part};
-	*last = graph->next++;
+static always_inline struct path_mark *mark_of(struct world *world, const void *object)
+{
+	struct region *marks = &world->outside->paths->regions[PATH_MARKS];
+
+	if (unlikely(!has_mark(world, object)))
+		region_grow(marks, mark_offset(world, object) + sizeof(struct path_mark));
+	return (struct path_mark *)(marks->base + mark_offset(world, object));
+}
+
+static always_inline void keep_room(struct path_graph *graph)
+{
+	if (unlikely(graph->next >= graph->limit))
+		path_make_room(graph);
+}
+
+/* Appends a step to the chain that ends in `*last`. The result is valid until keep_room(). */
+static always_inline struct path_step *extend(struct path_graph *graph, path_step_id *last,
+					      enum path_part part, endpoint_t endpoint,
+					      nanoseconds end)
+{
+	const path_step_id id = graph->next, cause = *last;
+	const uint32_t owner = likely(cause >= graph->base) ? path_stored_step(graph, cause)->owner
+							    : 0;
+	struct path_step *step = path_stored_step(graph, id);
+
+	graph->next = id + 1;
+	*last = id;
+	step->end = end;
+	step->cause = cause;
+	step->owner = owner;
+	step->endpoint = endpoint;
+	step->part = (uint8_t)part;
+	step->link = LINK_PLAIN;
+	step->stage = STAGE_NONE;
 	return step;
 }
 
 /* A discarded step precedes all open operations, so its time does not matter. */
-static nanoseconds step_end(const struct path_graph *graph, path_step_id id)
+static always_inline nanoseconds step_end(const struct path_graph *graph, path_step_id id)
 {
 	return id >= graph->base ? path_step_at(graph, id)->end : 0;
 }
 
 /* As extend(), but only if time passes. */
-static inline void spend(struct path_graph *graph, path_step_id *last, enum path_part part,
-			 endpoint_t endpoint, nanoseconds end)
+static always_inline void spend(struct path_graph *graph, path_step_id *last, enum path_part part,
+				endpoint_t endpoint, nanoseconds end)
 {
 	if (end > step_end(graph, *last))
 		extend(graph, last, part, endpoint, end);
@@ -62,62 +91,72 @@ static void spend_cpu(struct path_graph *graph, path_step_id *last, endpoint_t n
 	spend(graph, last, PATH_CPU, node, end);
 }
 
-static inline void set_stage(const struct path_graph *graph, struct path_step *step, unsigned stage)
+static always_inline void set_stage(const struct path_graph *graph, struct path_step *step,
+				    unsigned stage)
 {
 	step->stage = (uint8_t)stage;
 	step->responses = graph->responses;
 }
 
 /* Marks a step as a whole fsync. */
-static inline void count_fsync(const struct path_graph *graph, struct path_step *step)
+static always_inline void count_fsync(const struct path_graph *graph, struct path_step *step)
 {
 	step->link = LINK_COUNTED;
 	set_stage(graph, step, STAGE_FSYNC);
 }
 
-static void begin_event(struct world *world, path_step_id cause)
+static always_inline void begin_event(struct world *world, path_step_id cause)
 {
 	world->outside->paths->current = cause;
 	world->outside->paths->current_event = world->events;
 	world->outside->paths->current_time = world->now;
 }
 
+static always_inline bool has_current_step(const struct world *world)
+{
+	const struct path_graph *graph = world->outside->paths;
+
+	return graph->current_event == world->events && graph->current_time == world->now;
+}
+
 /* Returns the end of the current event's chain. A boot or a fault starts a new chain. */
-static inline path_step_id *current_step(struct world *world, endpoint_t node)
+static always_inline path_step_id *current_step(struct world *world, endpoint_t node)
 {
 	struct path_graph *graph = world->outside->paths;
 
-	if (unlikely(graph->current_event != world->events || graph->current_time != world->now)) {
+	if (unlikely(!has_current_step(world))) {
 		begin_event(world, 0);
 		extend(graph, &graph->current, PATH_NODE_WAIT, node, world->now);
 	}
 	return &graph->current;
 }
 
-/* Makes the latest step an anchor of its owner. */
-static void add_anchor(struct path_graph *graph)
+/* Makes the step with this ID an anchor of its owner. */
+static always_inline void add_anchor(struct path_graph *graph, struct path_step *step,
+				     path_step_id id)
 {
-	struct path_step *step = path_step_at(graph, graph->next - 1);
 	struct path_operation *owner = path_operation_of(graph, step->owner);
 
 	if (!owner)
 		return;
 	step->earlier_anchor = owner->anchor;
-	owner->anchor = graph->next - 1;
+	owner->anchor = id;
 }
 
 /* ---- Messages -------------------------------------------------------------------------------- */
 
-never_inline void path_message_held(struct world *world, const struct env_message *message)
+link_inline void path_message_held(struct world *world, const struct env_message *message)
 {
 	if (message->sent == (uint32_t)world->events)
 		*mark_of(world, message) = (struct path_mark){
 			.step = *current_step(world, message->from), .held_since = world->now};
+	keep_room(world->outside->paths);
 }
 
 /* A message has waited for a sync that was already running. If that sync has a write of the same
  * operation, then the write was critical, and not the message's handler. Returns true if so. */
-static bool follow_own_write(struct path_graph *graph, path_step_id sync, struct path_mark *mark)
+static never_inline bool follow_own_write(struct path_graph *graph, path_step_id sync,
+					  struct path_mark *mark)
 {
 	if (sync < graph->base || mark->step < graph->base)
 		return false;
@@ -130,8 +169,8 @@ static bool follow_own_write(struct path_graph *graph, path_step_id sync, struct
 	return write != 0;
 }
 
-never_inline void path_message_released(struct world *world, const struct process *node,
-					const struct env_message *message)
+link_inline void path_message_released(struct world *world, const struct process *node,
+				       const struct env_message *message)
 {
 	struct path_graph *graph = world->outside->paths;
 	const struct path_disk *disk = &graph->disks[node->id];
@@ -141,10 +180,11 @@ never_inline void path_message_released(struct world *world, const struct proces
 		return; /* The handler's CPU work takes longer. */
 	if (disk->start < mark->held_since && !follow_own_write(graph, disk->sync, mark)) {
 		spend(graph, &mark->step, PATH_DISK_WAIT, node->id, disk->end);
-		return;
+	} else {
+		spend(graph, &mark->step, PATH_DISK_WAIT, node->id, disk->start);
+		count_fsync(graph, extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end));
 	}
-	spend(graph, &mark->step, PATH_DISK_WAIT, node->id, disk->start);
-	count_fsync(graph, extend(graph, &mark->step, PATH_FSYNC, node->id, disk->end));
+	keep_room(graph);
 }
 
 /* Each attempt of a client starts a new chain. A request for a session has no owner. */
@@ -159,8 +199,10 @@ static void begin_attempt(struct world *world, const struct env_message *message
 	if (operation)
 		operation->is_read = request->kind == REQUEST_READ;
 	mark->step = 0;
-	extend(graph, &mark->step, PATH_CLIENT, message->from, world->now)->owner =
-		operation ? (uint32_t)number : 0;
+	struct path_step *step = extend(graph, &mark->step, PATH_CLIENT, message->from, world->now);
+
+	step->link = LINK_REQUEST;
+	step->owner = operation ? (uint32_t)number : 0;
 }
 
 /* An operation does not wait in a node that has redirected it. */
@@ -173,7 +215,7 @@ static void drop_anchor(struct path_graph *graph, const struct env_message *redi
 		operation->anchor = path_step_at(graph, graph->current)->earlier_anchor;
 }
 
-never_inline void path_message_sent(struct world *world, const struct env_message *message)
+static never_inline void note_any_send(struct world *world, const struct env_message *message)
 {
 	struct path_graph *graph = world->outside->paths;
 	struct path_mark *mark = mark_of(world, message);
@@ -194,6 +236,30 @@ never_inline void path_message_sent(struct world *world, const struct env_messag
 	if (message->kind == MESSAGE_ANSWER || message->kind == MESSAGE_APPLIED)
 		graph->responses++;
 	mark->part = is_local ? PATH_NODE_WAIT : PATH_NETWORK;
+	keep_room(graph);
+}
+
+/* Most messages go to another node at once, or at the end of a sync. They need no new step. */
+link_inline void path_message_sent(struct world *world, const struct env_message *message)
+{
+	const struct path_graph *graph = world->outside->paths;
+
+	if (message->kind != MESSAGE_PROTOCOL || message->from == message->to ||
+	    !has_mark(world, message)) {
+		note_any_send(world, message);
+		return;
+	}
+	struct path_mark *mark = mark_of(world, message);
+	const bool is_new = message->sent == (uint32_t)world->events;
+
+	if (unlikely(is_new ? !has_current_step(world)
+			    : step_end(graph, mark->step) < world->now)) {
+		note_any_send(world, message);
+		return;
+	}
+	if (is_new)
+		mark->step = graph->current;
+	mark->part = PATH_NETWORK;
 }
 
 never_inline void path_message_charged(struct world *world, const struct env_message *message,
@@ -204,6 +270,7 @@ never_inline void path_message_charged(struct world *world, const struct env_mes
 	if (cpu->sending_until > world->now)
 		spend_cpu(world->outside->paths, &mark_of(world, message)->step, message->from,
 			  duration, cpu->sending_until);
+	keep_room(world->outside->paths);
 }
 
 never_inline void path_message_copied(struct world *world, const struct env_message *message,
@@ -236,6 +303,7 @@ never_inline void path_message_queued(struct world *world, const struct env_mess
 		mark->part = world->processes[message->to].status == PAUSED ? PATH_NODE_WAIT
 									    : PATH_DISK_WAIT;
 	mark->service = 0;
+	keep_room(world->outside->paths);
 }
 
 never_inline void path_message_scheduled(struct world *world, const struct env_message *message,
@@ -245,35 +313,70 @@ never_inline void path_message_scheduled(struct world *world, const struct env_m
 }
 
 /* A message between the layers of a machine names its receiver as its sender. */
-static bool changes_node(const struct env_message *message)
+static always_inline bool changes_node(const struct env_message *message)
 {
 	return message->from != message->to || message->kind == MESSAGE_PROPOSAL ||
 	       message->kind == MESSAGE_APPLIED;
 }
 
-never_inline void path_message_delivered(struct world *world, const struct env_message *message)
+static never_inline void reach_client(struct world *world, const struct env_message *message)
 {
 	struct path_graph *graph = world->outside->paths;
 	const struct answer_body *answer = (const struct answer_body *)message->body;
 
-	begin_event(world, reach_receiver(world, message)->step);
-	if (message->to < CLIENT_FIRST) {
-		set_stage(graph, path_step_at(graph, graph->current),
-			  STAGE_MESSAGE + message_sort(message));
-		if (changes_node(message))
-			add_anchor(graph);
-	} else if (message->kind == MESSAGE_ANSWER &&
-		   path_operation_of(graph, request_number(answer->id))) {
-		path_follow(graph, answer->id, message->from);
+	if (message->kind == MESSAGE_ANSWER &&
+	    path_operation_of(graph, request_number(answer->id))) {
+		path_follow(graph, answer->id, message->from, world_tracing(world));
 		graph->detail_event = world->events;
 	}
+	keep_room(graph);
+}
+
+/* Starts the event of a message whose last step is `step`, with this ID. */
+static always_inline void begin_delivery(struct world *world, const struct env_message *message,
+					 struct path_step *step, path_step_id id)
+{
+	struct path_graph *graph = world->outside->paths;
+
+	begin_event(world, id);
+	if (message->to >= CLIENT_FIRST) {
+		reach_client(world, message);
+		return;
+	}
+	if (changes_node(message))
+		add_anchor(graph, step, id);
+	set_stage(graph, step, STAGE_MESSAGE + message_sort(message));
+	keep_room(graph);
+}
+
+static never_inline void note_any_delivery(struct world *world, const struct env_message *message)
+{
+	const path_step_id id = reach_receiver(world, message)->step;
+
+	begin_delivery(world, message, path_step_at(world->outside->paths, id), id);
+}
+
+/* Most messages come straight from a link. */
+link_inline void path_message_delivered(struct world *world, const struct env_message *message)
+{
+	if (unlikely(!has_mark(world, message) || mark_of(world, message)->part != PATH_NETWORK)) {
+		note_any_delivery(world, message);
+		return;
+	}
+	path_step_id id = mark_of(world, message)->step;
+	struct path_step *step = extend(world->outside->paths, &id, PATH_NETWORK, message->to,
+					world->now);
+
+	step->link = LINK_COUNTED;
+	begin_delivery(world, message, step, id);
 }
 
 /* ---- Timers and the CPU ---------------------------------------------------------------------- */
 
-never_inline void path_timer_armed(struct world *world, const struct timer *timer)
+link_inline void path_timer_armed(struct world *world, const struct timer *timer)
 {
 	mark_of(world, timer)->step = *current_step(world, timer->process);
+	keep_room(world->outside->paths);
 }
 
 never_inline void path_timer_fired(struct world *world, const struct timer *timer)
@@ -292,6 +395,7 @@ never_inline void path_timer_fired(struct world *world, const struct timer *time
 	spend(graph, &graph->current,
 	      node->blocked_until == world->now ? PATH_DISK_WAIT : PATH_NODE_WAIT, node->id,
 	      world->now);
+	keep_room(graph);
 }
 
 never_inline void path_cpu_charged(struct world *world, const struct process *node,
@@ -299,6 +403,7 @@ never_inline void path_cpu_charged(struct world *world, const struct process *no
 {
 	spend_cpu(world->outside->paths, current_step(world, node->id), node->id, duration,
 		  node->cpu.sending_until);
+	keep_room(world->outside->paths);
 }
 
 /* ---- Locks ----------------------------------------------------------------------------------- */
@@ -323,12 +428,12 @@ never_inline void path_txn_observed(struct world *world, const struct process *n
 		step->link = LINK_HANDOVER;
 		step->other = saw->b;
 	}
+	keep_room(graph);
 }
 
 /* ---- The disk -------------------------------------------------------------------------------- */
 
-never_inline void path_write_issued(struct world *world, const struct process *node,
-				    ticket_t ticket)
+link_inline void path_write_issued(struct world *world, const struct process *node, ticket_t ticket)
 {
 	struct path_graph *graph = world->outside->paths;
 	struct path_disk *disk = &graph->disks[node->id];
@@ -337,17 +442,21 @@ never_inline void path_write_issued(struct world *world, const struct process *n
 				ticket <= disk_last_syncing(&node->disk);
 	const bool is_recorded = disk->last_write > id;
 
-	if (ticket > node->disk.forced || is_covered || is_recorded)
+	if (ticket > node->disk.forced || is_covered || is_recorded) {
+		keep_room(graph);
 		return;
+	}
 	struct path_step *step = extend(graph, &id, PATH_DISK_WAIT, node->id,
 					greater(world->now, step_end(graph, id)));
 
 	step->link = LINK_WRITE;
 	step->other = disk->last_write;
-	add_anchor(graph);
+	step->searched = 0;
+	add_anchor(graph, step, id);
 	disk->last_write = id;
 	if (!disk->first_write)
 		disk->first_write = id;
+	keep_room(graph);
 }
 
 /* Returns the record of the node's nth newest concurrent sync, counted from 1. */
@@ -360,7 +469,7 @@ static struct path_disk *concurrent_sync(struct world *world, const struct proce
 			    sizeof(struct path_disk));
 }
 
-never_inline void path_sync_started(struct world *world, const struct process *node)
+link_inline void path_sync_started(struct world *world, const struct process *node)
 {
 	struct path_graph *graph = world->outside->paths;
 	struct path_disk *disk = &graph->disks[node->id];
@@ -373,6 +482,7 @@ never_inline void path_sync_started(struct world *world, const struct process *n
 	*disk = (struct path_disk){.sync = id, .start = world->now, .end = world->now};
 	if (unlikely(node->disk_setup->concurrent_syncs > 1))
 		*concurrent_sync(world, node, 1) = *disk;
+	keep_room(graph);
 }
 
 never_inline void path_sync_blocks(struct world *world, const struct process *node)
@@ -384,11 +494,12 @@ never_inline void path_sync_blocks(struct world *world, const struct process *no
 	count_fsync(graph,
 		    extend(graph, current_step(world, node->id), PATH_FSYNC, node->id, disk->end));
 	disk->sync = graph->current;
+	keep_room(graph);
 	for (ref_t ref = node->released_first; ref; ref = message_at(world, ref)->next)
 		path_message_released(world, node, message_at(world, ref));
 }
 
-never_inline void path_sync_ended(struct world *world, const struct process *node)
+link_inline void path_sync_ended(struct world *world, const struct process *node)
 {
 	struct path_graph *graph = world->outside->paths;
 	struct path_disk *disk = &graph->disks[node->id];
@@ -406,4 +517,5 @@ never_inline void path_sync_ended(struct world *world, const struct process *nod
 
 	if (node->disk.syncing) /* A blocking fsync was counted when it started. */
 		count_fsync(graph, step);
+	keep_room(graph);
 }

@@ -15,14 +15,7 @@ struct walk {
 	path_step_id first; /* The operation's first step that is still stored. */
 	unsigned budget;    /* The rest of SEARCH_STEPS_MAX. */
 	struct path_chain chain;
-	nanoseconds time; /* All later time has been attributed. */
 };
-
-static void chain_append(struct walk *walk, path_step_id id)
-{
-	*(path_step_id *)path_element(walk->graph, PATH_CHAIN, walk->chain.length++,
-				      sizeof(id)) = id;
-}
 
 path_step_id path_own_write(const struct path_graph *graph, const struct path_operation *operation,
 			    const struct path_step *sync)
@@ -59,22 +52,29 @@ static inline bool waited_for_lock(const struct walk *walk, const struct path_st
 /* Extends the chain from `id`. Returns true if it reaches a request of the operation. */
 static bool follow_causes(struct walk *walk, path_step_id id)
 {
-	while (id >= walk->first) {
-		const struct path_step *step = path_step_at(walk->graph, id);
+	path_step_id *end = walk->chain.steps + walk->chain.length;
+	bool is_complete = false;
 
-		chain_append(walk, id);
-		if (step->part == PATH_CLIENT)
-			return step->owner == walk->number;
-		if (waited_for_lock(walk, step))
-			return false;
-		id = cause_of(walk, step);
+	while (id >= walk->first) {
+		const struct path_step *step = path_stored_step(walk->graph, id);
+
+		*end++ = id;
+		if (likely(step->link < LINK_REQUEST)) {
+			id = step->cause;
+		} else if (step->link == LINK_REQUEST || waited_for_lock(walk, step)) {
+			is_complete = step->owner == walk->number;
+			break;
+		} else {
+			id = cause_of(walk, step);
+		}
 	}
-	return false;
+	walk->chain.length = (size_t)(end - walk->chain.steps);
+	return is_complete;
 }
 
 /* Searches depth first through the other writes of the syncs on the chain. Returns true if the
  * chain then reaches a request of the operation. Otherwise the chain is invalid. */
-static bool try_other_writes(struct walk *walk)
+static never_inline bool try_other_writes(struct walk *walk)
 {
 	for (; walk->chain.length && walk->budget; walk->budget--) {
 		struct path_step *step = path_step_at(walk->graph,
@@ -139,48 +139,53 @@ static enum path_part wait_for_step(const struct path_step *step)
 	return step->part == PATH_TIMER ? PATH_TIMER : PATH_NODE_WAIT;
 }
 
-/* Attributes the time from `start` to the earliest segment so far. */
-static inline void attribute(struct walk *walk, enum path_part part, endpoint_t endpoint,
-			     nanoseconds start)
+/* Attributes the time before the earliest segment so far. */
+static always_inline void attribute(struct path_graph *graph, struct path_segment segment,
+				    bool with_segments)
 {
-	struct path_detail *detail = &walk->graph->detail;
-
-	start = lesser(greater(start, walk->operation->invoked), walk->time);
-	if (start == walk->time && part != PATH_NETWORK)
-		return;
-	struct path_segment *segment = path_element(walk->graph, PATH_SEGMENTS, detail->count++,
-						    sizeof(*segment));
-
-	*segment = (struct path_segment){walk->time - start, endpoint, (uint8_t)part};
-	detail->totals.parts[part] += walk->time - start;
-	walk->time = start;
+	graph->detail.totals.parts[segment.part] += segment.duration;
+	if (with_segments && (segment.duration || segment.part == PATH_NETWORK))
+		*(struct path_segment *)path_element(graph, PATH_SEGMENTS, graph->detail.count++,
+						     sizeof(segment)) = segment;
 }
 
-static void attribute_chain(struct walk *walk)
+static always_inline void attribute_chain(const struct walk *walk, bool with_segments)
 {
-	const size_t join = walk->chain.join;
-	struct operation_path *totals = &walk->graph->detail.totals;
-	const struct path_step *step = path_step_at(walk->graph, walk->chain.steps[0]);
+	struct path_graph *graph = walk->graph;
+	struct operation_path *totals = &graph->detail.totals;
+	const struct path_chain chain = walk->chain;
+	const struct path_step *step = path_step_at(graph, chain.steps[0]);
+	const struct path_step *join = chain.join ? path_step_at(graph, chain.steps[chain.join])
+						  : NULL;
+	const nanoseconds invoked = totals->invoked;
+	nanoseconds time = step->end; /* All later time has been attributed. */
+	uint32_t counts[PATH_PARTS] = {0};
 
-	walk->time = step->end;
-	for (size_t i = 0; i + 1 < walk->chain.length; i++) {
-		const struct path_step *cause = path_step_at(walk->graph, walk->chain.steps[i + 1]);
-		enum path_part part = join && i == join ? walk->chain.wait
-							: (enum path_part)step->part;
+	for (size_t i = 1; i < chain.length; i++) {
+		const struct path_step *cause = path_stored_step(graph, chain.steps[i]);
+		const uint8_t part = step == join ? (uint8_t)chain.wait : step->part;
+		const nanoseconds start = lesser(greater(cause->end, invoked), time);
 
-		totals->messages += step->link == LINK_COUNTED && part == PATH_NETWORK;
-		totals->fsyncs += step->link == LINK_COUNTED && part == PATH_FSYNC;
-		attribute(walk, part, step->endpoint, cause->end);
+		if (step->link == LINK_COUNTED)
+			counts[part]++;
+		attribute(graph, (struct path_segment){time - start, step->endpoint, part},
+			  with_segments);
+		time = start;
 		step = cause;
 	}
-	const bool complete = step->part == PATH_CLIENT && step->owner == walk->number;
+	const bool complete = step->link == LINK_REQUEST && step->owner == walk->number;
 
+	totals->messages = counts[PATH_NETWORK];
+	totals->fsyncs = counts[PATH_FSYNC];
 	totals->truncated = !complete && walk->first > walk->operation->first;
-	attribute(walk, complete ? PATH_CLIENT : PATH_NODE_WAIT, step->endpoint, totals->invoked);
+	attribute(graph,
+		  (struct path_segment){time - invoked, step->endpoint,
+					complete ? PATH_CLIENT : PATH_NODE_WAIT},
+		  with_segments);
 }
 
 /* Builds the chain of a response that another request or a heartbeat has caused. */
-static void join_other_chain(struct walk *walk, const struct path_reference *reference)
+static never_inline void join_other_chain(struct walk *walk, const struct path_reference *reference)
 {
 	struct path_chain *chain = &walk->chain;
 
@@ -196,7 +201,8 @@ static void join_other_chain(struct walk *walk, const struct path_reference *ref
 		path_skip_earlier_rounds(walk->graph, chain, reference);
 }
 
-never_inline void path_follow(struct path_graph *graph, request_id id, endpoint_t responder)
+never_inline void path_follow(struct path_graph *graph, request_id id, endpoint_t responder,
+			      bool with_segments)
 {
 	const struct path_operation *operation = path_operation_of(graph, request_number(id));
 
@@ -224,5 +230,8 @@ never_inline void path_follow(struct path_graph *graph, request_id id, endpoint_
 	}
 	graph->detail.totals = (struct operation_path){.id = id, .invoked = operation->invoked};
 	graph->detail.count = 0;
-	attribute_chain(&walk);
+	if (with_segments) /* Each call is compiled for its constant. */
+		attribute_chain(&walk, true);
+	else
+		attribute_chain(&walk, false);
 }
