@@ -128,6 +128,7 @@ static void group_commit_agrees_with_one_waiting_place(void)
 		const struct queue_means means = run_queue();
 
 		expect_close(means.utilization, 1 - full);
+		expect_close(means.wait, 2 * full / slots);
 	}
 	close_theatres();
 }
