@@ -14,6 +14,7 @@ struct path_sums {
 
 static void add_path(struct path_sums *sums, const struct operation_path *path)
 {
+#pragma GCC unroll 8
 	for (unsigned part = 0; part < PATH_PARTS; part++)
 		sums->parts[part] += path->parts[part];
 	sums->operations++;

@@ -67,6 +67,7 @@ static inline nanoseconds path_latency(const struct operation_path *path)
 {
 	nanoseconds sum = 0;
 
+#pragma GCC unroll 8
 	for (unsigned part = 0; part < PATH_PARTS; part++)
 		sum += path->parts[part];
 	return sum;
