@@ -562,7 +562,7 @@ static never_inline void disk_fails(struct world *world, struct process *process
 		disk_tell_failed(world, process);
 }
 
-static always_inline always_inline void complete_sync(struct world *world, struct process *process)
+static always_inline void complete_sync(struct world *world, struct process *process)
 {
 	struct disk *disk = &process->disk;
 	const struct observer *observer = world->above->observer;
