@@ -56,6 +56,7 @@ struct calibration {
 	struct trial_result seen, baseline; /* `baseline` is a light load without faults. */
 	bool serves;
 	bool awaits_effect; /* A run ends once its fault has had an effect, or is over. */
+	bool only_checks;   /* A run measures nothing, and heals at its `run.duration`. */
 	const char *out;
 	nanoseconds bound;                    /* The longest wait for a recovery. */
 	nanoseconds interval, client_timeout; /* Of the light load. */

@@ -166,6 +166,27 @@ static bool run_fault(struct calibration *state, enum fault_number kind, const c
 	return calibrate_run(state);
 }
 
+/* The writes that measure a recovery can overwrite every lost value before a client reads it. This
+ * repeats the latest run_fault() with a load that ends before the fault, so that the final reads
+ * see the old data. Returns false after a violation; otherwise `seen` is unchanged. */
+static bool keeps_data(struct calibration *state)
+{
+	const struct trial_result measured = state->seen;
+
+	assert(measured.outcome == RUN_PASSED);
+	if (!state->scenario->workload.clients)
+		return true;
+	calibrate_set(state->last, "workload.operations: %d, run.duration: " NS,
+		      OPERATIONS_BEFORE_FAULT - 1, measured.healed);
+	state->only_checks = true;
+	calibrate_run(state);
+	state->only_checks = false;
+	if (state->seen.outcome == RUN_VIOLATED)
+		return false;
+	state->seen = measured;
+	return true;
+}
+
 /* Returns the time in which the latest run has replaced a leader, or 0 if it shows no such change.
  */
 static nanoseconds time_to_replace(const struct calibration *state, bool has_leader)
@@ -198,7 +219,7 @@ static bool fail_over_group(struct calibration *state, const struct cluster_grou
 		state->failover = greater(state->failover, measure_recovery(state));
 		if (passed && kind == FAULT_ISOLATE)
 			detection = greater(detection, time_to_replace(state, has_leader));
-		if (passed)
+		if (passed && keeps_data(state))
 			continue;
 		if (state->seen.outcome == RUN_STUCK && !must_recover) {
 			put_text(state->row, "hint",
@@ -278,7 +299,8 @@ static void try_recovery(struct calibration *state, enum fault_number kind, cons
 	const bool passed = run_fault(state, kind, target, lasts);
 	const nanoseconds time = state->seen.fault_missed ? 0 : measure_recovery(state);
 
-	if (!passed)
+	/* A full disk has no effect without writes. */
+	if (!passed || (kind != FAULT_FULL_DISK && !keeps_data(state)))
 		fail_and_offer(state, key, json_boolean(value));
 	else if (state->seen.fault_missed)
 		calibrate_report(state, SKIPPED, "the fault had no effect");

@@ -145,6 +145,20 @@ static void limits_are_found_and_failures_replay(void)
 	end();
 }
 
+/* The server forgets its only key, and nearly every operation overwrites that key. */
+static void new_writes_do_not_hide_lost_data(void)
+{
+	begin(LIMITED);
+	EQUAL(calibrate("--set 'workload={keys: 1, mix: {read: 1%, write: 99%}, value_size_max: "
+			"20B}' "
+			"--set 'server.survives={disk_errors: false, clock_skew: 1s}'"),
+	      1);
+	CONTAINS(text_of(member("restart-one", "finding")), "linearizability");
+	CONTAINS(text_of(member("power-cut", "finding")), "linearizability");
+	EQUAL(shell("$ORDEAL run --no-plots out/s+calibrate/restart-one-*"), 1);
+	end();
+}
+
 static void wrong_patterns_and_clients_are_named(void)
 {
 	begin(LIMITED);
@@ -284,6 +298,7 @@ CU_TestInfo calibrate_tests[] = {
 	{"a plug-in's boot, failover and capacity are measured", a_plugin_is_measured},
 	{"external nodes, Maelstrom programs and servers are measured", programs_are_measured},
 	{"limits are found, and failed trials replay", limits_are_found_and_failures_replay},
+	{"new writes do not hide lost data", new_writes_do_not_hide_lost_data},
 	{"wrong patterns and clients are named", wrong_patterns_and_clients_are_named},
 	{"only a stated value size causes a warning", only_a_stated_value_size_causes_a_warning},
 	{"the printed advice can be merged", printed_advice_can_be_merged},
