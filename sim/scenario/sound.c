@@ -164,13 +164,31 @@ static bool lacks_accounts(const struct scenario *scenario, unsigned operation)
 	return app->model->operations[operation].act == ACT_ADD;
 }
 
+/* Returns the name of a declaration that forbids transactions, or NULL. */
+static const char *declaration_against_transactions(const struct protocol *protocol)
+{
+	if (protocol->single_key_only)
+		return "single_key_only";
+	if (protocol->blind_writes_only)
+		return "blind_writes_only";
+	return protocol->moves_keys ? "moves_keys" : NULL;
+}
+
 static void check_parts(struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
 	const struct workload_setup *workload = &scenario->workload;
 	const struct protocol *protocol = scenario->groups[workload->group].protocol;
 	const struct app *app = scenario->groups[workload->group].app;
+	const char *restriction = declaration_against_transactions(protocol);
 
+	if (app && restriction && protocol_observes(protocol, SAW_TXN_BEGUN)) {
+		refuse(reading, place_in(root, "cluster", "protocol"),
+		       "protocol: %s observes txn_begun, which requires transactions, but declares "
+		       "%s, which forbids them; remove one of the two declarations",
+		       protocol->name, restriction);
+		return;
+	}
 	if (app && !scenario_parts(scenario) && protocol_observes(protocol, SAW_TXN_BEGUN))
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: %s supports only transactions; accepted: 1 to %d", protocol->name,
@@ -181,7 +199,7 @@ static void check_parts(struct reading *reading, const struct node *root)
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: the operations of %s are already transactions; accepted: 0",
 		       app->name);
-	if (protocol->blind_writes_only || protocol->moves_keys || protocol->single_key_only)
+	if (restriction)
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: %s does not support transactions; accepted: 0", protocol->name);
 	if (transactions_of(app, workload->weight, script_operations(workload)) == TRANSACTION_MODELS)

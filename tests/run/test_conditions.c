@@ -299,6 +299,20 @@ static void begin_lazy(void)
 		   "run: {duration: 1s}\nfaults: [{at: 500ms, crash: n1, for: 10ms}]\n");
 }
 
+static void conflicting_declarations_get_one_error(void)
+{
+	begin_lazy();
+	EQUAL(shell("sed '/single_key_only/a .observes = (const unsigned[]){SAW_TXN_BEGUN, "
+		    "OBSERVATION_COUNT},' \"$HERE\"/tests/data/conditions/lazy.c >both.c && "
+		    "cc -shared -fPIC -I\"$HERE\" both.c -o lazy.so"),
+	      0);
+	EQUAL(shell("for n in 0 2; do $ORDEAL run " LAZY "--set workload.parts=$n; done"), 2);
+	CONTAINS(shell_err(), "txn_begun");
+	CONTAINS(shell_err(), "single_key_only");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "parts:"));
+	shell_end();
+}
+
 static void periodic_writes_do_not_excuse_an_outage(void)
 {
 	begin_lazy();
@@ -379,4 +393,5 @@ CU_TestInfo conditions_tests[] = {
 	{"a search names its slow runs", a_search_names_its_slow_runs},
 	{"a point with known violations owes evidence",
 	 a_point_with_known_violations_owes_evidence},
+	{"conflicting declarations get one error", conflicting_declarations_get_one_error},
 	CU_TEST_INFO_NULL};
