@@ -302,7 +302,7 @@ static void a_quorum_has_the_replies_that_counted(void)
 {
 	shell_begin();
 	EQUAL(run_cause("Matcher", NO_CLIENTS, ""), 1);
-	CONTAINS(shell_out(), "> marks facts");
+	CONTAINS(shell_out(), "> marks the violation)");
 	CU_ASSERT(has_line("^> .*n1 received Ack round=8 from n3"));
 	CU_ASSERT(has_line("n1 received Ack round=1 from n2 .* => matched follower n2"));
 	CU_ASSERT(!has_line("Ack round=[2-8] from n2"));
@@ -321,7 +321,7 @@ static void a_repeated_rejection_has_its_request(void)
 	CU_ASSERT(has_line("n1 received Nack from n2 .*repeated [0-9]+ times]"));
 	CU_ASSERT(has_line("n2 received Copy count=[0-9]+ from n1 .* => sent Nack"));
 	CU_ASSERT(has_line("n3 BOOTED.* sent Beat to n2 .lost."));
-	CU_ASSERT(!has_line("were lost|marks facts"));
+	CU_ASSERT(!has_line("were lost|marks the violation[)]"));
 	EQUAL(report("$ORDEAL run zoo/53-candidate-rejects-snapshot --no-plots --jobs 1"), 0);
 	CU_ASSERT(has_line("n3 ignored InstallSnapshot .*repeated"));
 	shell_end();

@@ -90,7 +90,8 @@ static void explain_checks(struct query *query)
 				"If the system need not survive it, correct the fault model "
 				"(`survives`). For a setting in a `needs:` line, fuzz with --set "
 				"KEY=DEFAULT; `ordeal explain KEY` prints the default. "
-				"Excluding crashes, loss or delay only hides a bug.");
+				"Excluding a fault that the system should survive only hides a "
+				"bug.");
 			rule_advice_print(stdout, i, query->protocol);
 		}
 	for (unsigned i = 0; i < OBLIGATION_KINDS; i++) {

@@ -84,7 +84,7 @@ void calibrated_print(const json_t *document)
 	const char *finding = NULL;
 
 	if (json_array_size(rows))
-		puts("trial        outcome       scenario       observed");
+		puts("trial        outcome       your setting   observed");
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		print_row(json_array_get(rows, i));
 		finding = finding ? finding : json_get_text(json_array_get(rows, i), "finding");

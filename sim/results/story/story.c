@@ -307,7 +307,7 @@ static const char *steps_heading(const json_t *steps, enum story_length length)
 	for (size_t i = 0; i < json_array_size(steps); i++)
 		has_mark |= json_is_true(json_object_get(json_array_get(steps, i), "cited"));
 	if (length == STORY_BRIEF)
-		return has_mark ? "decisive steps (> marks facts)"
+		return has_mark ? "decisive steps (> marks the violation)"
 				: "decisive steps (input => effects)";
 	return has_mark ? "steps that led to it (#event, input => effects; > marks the violation's "
 			  "facts)"
