@@ -810,7 +810,7 @@ void handler_may_end(struct process *process, handler_call *call, const void *wi
 	outside->way_out = SHUT;
 }
 
-void handler_end(struct world *world, struct process *process)
+link_inline void handler_end(struct world *world, struct process *process)
 {
 	struct outside *outside = world->outside;
 
