@@ -6,20 +6,26 @@
 #include "tests/samples.h"
 
 enum { MS = 1000000, LINK_MS = 2, FSYNC_MS = 1, TIMER_MS = 3, QUEUE_MAX = 1024 };
+enum { FIRST_POLL_MS = 20, POLL = 1 /* The type of its timer and of its messages. */ };
 
 /*
  * A server whose first node queues requests. At most `depth` batches are on their route, which has
  * one action for each character:
  *   0 to 2  Go to that node.        f  Write, so that the next message waits for an fsync.
  *   t       Wait for a timer.       r  Respond to the batch's requests.
- * All messages have the same type, and contain no request.
+ *   c       Commit the batch, so that a poll of the last node can trigger its responses.
+ * All messages of a route have the same type, and contain no request.
  */
 static struct server {
 	const char *route;
 	unsigned batch, depth;
-	unsigned arrived, started; /* Numbers of requests. */
-	unsigned open;             /* The number of batches on their route. */
+	unsigned arrived, started;           /* Numbers of requests. */
+	unsigned open;                       /* The number of batches on their route. */
+	unsigned durable, committed, polled; /* Numbers of requests. */
+	/* Whether the first node writes each request, and whether a batch waits for that write. */
+	enum { JOURNAL_NONE, JOURNAL_PARALLEL, JOURNAL_FIRST } journal;
 	request_id queue[QUEUE_MAX];
+	ticket_t writes[QUEUE_MAX];
 } server;
 
 union batch {
@@ -46,6 +52,8 @@ static void advance(struct env *env, union batch batch)
 			for (unsigned i = batch.first; i < batch.first + batch.count; i++)
 				env_reply_after(env, write, server.queue[i % QUEUE_MAX], &value,
 						sizeof(value));
+		} else if (action == 'c') {
+			server.committed = batch.first + batch.count;
 		} else if (action == 't') {
 			env_arm(env, 0, batch.timer_key, (nanoseconds)TIMER_MS * MS,
 				(nanoseconds)TIMER_MS * MS);
@@ -61,7 +69,8 @@ static void advance(struct env *env, union batch batch)
 
 static void start_batch(struct env *env)
 {
-	const unsigned waiting = server.arrived - server.started;
+	const unsigned ready = server.journal == JOURNAL_FIRST ? server.durable : server.arrived;
+	const unsigned waiting = ready - server.started;
 	const union batch batch = {
 		.first = server.started,
 		.count = (uint16_t)(waiting < server.batch ? waiting : server.batch)};
@@ -73,9 +82,44 @@ static void start_batch(struct env *env)
 	advance(env, batch);
 }
 
+static void on_durable(struct env *env, void *state, ticket_t ticket)
+{
+	(void)state;
+	if (env_self(env) != 0)
+		return;
+	while (server.durable < server.arrived &&
+	       server.writes[server.durable % QUEUE_MAX] <= ticket)
+		server.durable++;
+	start_batch(env);
+}
+
+static void on_poll_timer(struct env *env, void *state, uint64_t key)
+{
+	(void)state;
+	*(union batch *)env_send_after(env, 0, 2, POLL, 0) = (union batch){0};
+	if (server.open)
+		env_arm(env, POLL, key, MS, MS);
+}
+
+static void on_poll(struct env *env, void *state, process_id from, const void *body, size_t count)
+{
+	const uint64_t value = 0;
+
+	(void)state, (void)count;
+	if (from == 0)
+		*(union batch *)env_send_after(env, 0, 0, POLL,
+					       0) = (union batch){.first = server.committed};
+	while (server.polled < ((const union batch *)body)->first)
+		env_reply_after(env, 0, server.queue[server.polled++ % QUEUE_MAX], &value,
+				sizeof(value));
+}
+
 static void on_boot(struct env *env, void *state, enum boot boot)
 {
-	(void)env, (void)state, (void)boot;
+	(void)state, (void)boot;
+	if (env_self(env) == 0 && strchr(server.route, 'c'))
+		env_arm(env, POLL, 0, (nanoseconds)FIRST_POLL_MS * MS,
+			(nanoseconds)FIRST_POLL_MS * MS);
 }
 
 static void on_request(struct env *env, void *state, const struct request *request)
@@ -85,6 +129,8 @@ static void on_request(struct env *env, void *state, const struct request *reque
 		env_redirect(env, request->id, 0);
 		return;
 	}
+	if (server.journal != JOURNAL_NONE)
+		server.writes[server.arrived % QUEUE_MAX] = env_cell_put(env, 1, "", 0);
 	server.queue[server.arrived++ % QUEUE_MAX] = request->id;
 	start_batch(env);
 }
@@ -116,12 +162,15 @@ static void measure(unsigned seed)
 static void run_server(const char *load, unsigned warmup_ms, unsigned measured_ms)
 {
 	static const struct field fields[] = {{0}};
-	static const struct message_type messages[] = {{.name = "Batch",
-							.size = sizeof(union batch),
-							.fields = fields,
-							.handle = on_message},
-						       {0}};
-	static const struct timer_type timers[] = {{.name = "work", .fire = on_timer}, {0}};
+	static const struct message_type messages[] = {
+		{.name = "Batch",
+		 .size = sizeof(union batch),
+		 .fields = fields,
+		 .handle = on_message},
+		{.name = "Poll", .size = sizeof(union batch), .fields = fields, .handle = on_poll},
+		{0}};
+	static const struct timer_type timers[] = {
+		{.name = "work", .fire = on_timer}, {.name = "poll", .fire = on_poll_timer}, {0}};
 
 	storage_parse("cluster: {protocol: abd, nodes: 3, app: register}\ndisk: {sync: %dms}\n"
 		      "network: {default: {latency: %dms}}\nrun: {warmup: %ums, duration: %ums}\n"
@@ -130,7 +179,7 @@ static void run_server(const char *load, unsigned warmup_ms, unsigned measured_m
 	replace();
 	changed.boot = on_boot;
 	changed.request = on_request;
-	changed.durable = NULL;
+	changed.durable = server.journal == JOURNAL_NONE ? NULL : on_durable;
 	changed.messages = messages;
 	changed.timers = timers;
 	measure(samples_seed(1));
@@ -228,6 +277,37 @@ static void poisson_arrivals_follow_closed_forms(void)
 	close_theatres();
 }
 
+static void fsync_before_queue_counts_if_needed(void)
+{
+	open_theatres();
+	for (unsigned is_needed = 0; is_needed <= 1; is_needed++) {
+		server = (struct server){.route = "1f0r",
+					 .batch = 2,
+					 .depth = 1,
+					 .journal = is_needed ? JOURNAL_FIRST : JOURNAL_PARALLEL};
+		run_server("rate: 350/s, arrival: poisson", 0, 3000);
+		CU_ASSERT_DOUBLE_EQUAL(means.path_messages, 4, 0.02);
+		CU_ASSERT_DOUBLE_EQUAL(means.path_fsyncs, 1 + is_needed, 0.02);
+		CU_ASSERT(mean_wait_ms() > 5);
+	}
+	close_theatres();
+}
+
+/* A poll's reply skips the middle node, so an operation has 5 delays. The poll itself has only 2.
+ */
+static void shared_sync_keeps_its_route(void)
+{
+	open_theatres();
+	server = (struct server){.route = "12c10r",
+				 .batch = QUEUE_MAX,
+				 .depth = QUEUE_MAX,
+				 .journal = JOURNAL_FIRST};
+	run_server("clients: 100, rate: 3000/s, arrival: poisson", 0, 1000);
+	CU_ASSERT_DOUBLE_EQUAL(means.path_messages, 5, 0.03);
+	CU_ASSERT_DOUBLE_EQUAL(means.path_fsyncs, 1, 0);
+	close_theatres();
+}
+
 static void run_protocol(const char *cluster, unsigned clients)
 {
 	storage_parse(
@@ -287,6 +367,9 @@ CU_TestInfo path_queues_tests[] = {
 	{"a saturated server's wait follows Little's law", saturated_server_follows_little},
 	{"the wait of Poisson arrivals follows its closed form",
 	 poisson_arrivals_follow_closed_forms},
+	{"an fsync before a queue counts only if the batch needs it",
+	 fsync_before_queue_counts_if_needed},
+	{"all writes of a shared sync keep its route", shared_sync_keeps_its_route},
 	{"the counts of built-in protocols do not grow with the backlog",
 	 protocols_keep_their_counts},
 	{"an external chain with one open batch keeps its counts", external_chain_keeps_its_counts},

@@ -38,7 +38,7 @@ void path_enable(struct world *world)
 	for (unsigned node = 0; node < PROCESSES_MAX; node++)
 		graph->references[node][false].latency = graph->references[node][true].latency =
 			INT64_MAX;
-	graph->oldest = graph->operation_end = graph->result_count = 0;
+	graph->oldest = graph->operation_end = graph->result_count = graph->index_base = 0;
 	graph->base = graph->next = graph->limit = 1;
 	graph->current_event = graph->detail_event = graph->unlock_event = UINT64_MAX;
 	path_make_room(graph);
@@ -78,6 +78,30 @@ never_inline void path_make_room(struct path_graph *graph)
 	region_reserve(&graph->regions[PATH_STEPS], room * sizeof(*graph->steps));
 	/* The IDs of a chain decrease, so it is no longer than the graph. */
 	region_reserve(&graph->regions[PATH_CHAIN], room * sizeof(path_step_id));
+}
+
+/* The index is built on demand. It reads each step once, and again after the steps have moved. */
+path_step_id path_sync_end(struct path_graph *graph, path_step_id write)
+{
+	const path_step_id base = graph->base;
+	path_step_id *ends = (path_step_id *)region_reserve(&graph->regions[PATH_SYNC_ENDS],
+							    (graph->next - base) * sizeof(*ends));
+
+	assert(path_step_at(graph, write)->link == LINK_WRITE);
+	if (graph->index_base != base)
+		graph->index_base = graph->index_end = base;
+	for (; graph->index_end < graph->next; graph->index_end++) {
+		const struct path_step *step = path_step_at(graph, graph->index_end);
+
+		ends[graph->index_end - base] = 0;
+		if (step->stage != STAGE_FSYNC || step->cause < base ||
+		    path_step_at(graph, step->cause)->link != LINK_SYNC)
+			continue;
+		for (path_step_id id = path_step_at(graph, step->cause)->cause; id >= base;
+		     id = path_step_at(graph, id)->other)
+			ends[id - base] = graph->index_end;
+	}
+	return ends[write - base];
 }
 
 void path_open_operation(struct world *world, request_id id)

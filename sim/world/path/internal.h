@@ -76,6 +76,7 @@ enum {
 	PATH_CHAIN,
 	PATH_SEGMENTS,
 	PATH_SYNCS,
+	PATH_SYNC_ENDS,
 	PATH_SELF,
 	PATH_REGIONS
 };
@@ -97,6 +98,7 @@ struct path_graph {
 	struct path_reference references[PROCESSES_MAX][2]; /* By responding node and `is_read`. */
 	struct path_disk disks[PROCESSES_MAX];
 	struct region regions[PATH_REGIONS];
+	path_step_id index_base, index_end; /* The steps that PATH_SYNC_ENDS covers. */
 };
 
 /* As path_step_at(), if the caller has just checked that the step is stored. */
@@ -130,6 +132,9 @@ static always_inline struct path_operation *path_operation_of(const struct path_
 
 /* Raises `limit`, and discards the steps that no open operation needs. */
 void path_make_room(struct path_graph *graph);
+
+/* Returns the step that ends the sync of a write, or 0 if that sync blocks or has not ended. */
+path_step_id path_sync_end(struct path_graph *graph, path_step_id write);
 
 /* Returns the operation's last write among those of a sync, or 0 if it has none. */
 path_step_id path_own_write(const struct path_graph *graph, const struct path_operation *operation,

@@ -184,6 +184,79 @@ static always_inline void attribute_chain(const struct walk *walk, bool with_seg
 		  with_segments);
 }
 
+/* Returns the end of the sync of the operation's first write in the node at which it waits, or 0.
+ */
+static path_step_id own_sync_end(const struct walk *walk)
+{
+	const path_step_id arrival = walk->chain.steps[walk->chain.join + 1];
+	const endpoint_t node = path_step_at(walk->graph, arrival)->endpoint;
+	path_step_id write = 0;
+
+	for (path_step_id id = walk->operation->anchor; id > arrival;) {
+		const struct path_step *anchor = path_step_at(walk->graph, id);
+
+		if (anchor->link == LINK_WRITE && anchor->endpoint == node)
+			write = id;
+		id = anchor->earlier_anchor;
+	}
+	return write ? path_sync_end(walk->graph, write) : 0;
+}
+
+/* Returns true if step `from` leads to step `id`, and the chain does not return to its node. */
+static bool leads_away(struct walk *walk, path_step_id from, path_step_id id)
+{
+	const endpoint_t node = path_step_at(walk->graph, from)->endpoint;
+
+	while (id > from && walk->budget) {
+		const struct path_step *step = path_step_at(walk->graph, id);
+
+		walk->budget--;
+		if (step->part == PATH_NETWORK && step->endpoint == node)
+			return false;
+		id = cause_of(walk, step);
+	}
+	return id == from;
+}
+
+/* Extends the operation's own path through the sync that ends in step `end`. The deliveries that a
+ * shared sync causes serve all its writes, but are anchors only of the last write's owner. */
+static void join_after_sync(struct walk *walk, path_step_id end)
+{
+	struct path_chain *chain = &walk->chain;
+	const uint32_t owner = path_step_at(walk->graph, end)->owner;
+	path_step_id id = owner ? walk->graph->operations[owner].anchor : 0;
+
+	for (walk->budget = SEARCH_STEPS_MAX; id > end && walk->budget;) {
+		const struct path_step *anchor = path_step_at(walk->graph, id);
+		const bool is_shared = leads_away(walk, end, id) && anchor->link != LINK_WRITE;
+		const size_t length = is_shared ? find_join(walk, id, JOIN_BEFORE_LAST_MESSAGE) : 0;
+
+		if (length) {
+			chain->join = length - 1;
+			chain->wait = wait_for_step(
+				path_step_at(walk->graph, chain->steps[chain->join]));
+			end = id;
+			break;
+		}
+		id = anchor->earlier_anchor;
+	}
+	if (end < chain->steps[chain->join]) {
+		chain->length = chain->join + 1;
+		follow_causes(walk, end);
+	}
+}
+
+/* Returns true if a chain with a join has fewer whole fsyncs than its reference. */
+static bool lacks_fsync(const struct walk *walk, const struct path_reference *reference)
+{
+	int64_t missing = reference->latency == INT64_MAX ? 0 : reference->work[STAGE_FSYNC];
+
+	for (size_t i = 1; i < walk->chain.length && missing; i++)
+		missing -= i != walk->chain.join &&
+			   path_step_at(walk->graph, walk->chain.steps[i])->stage == STAGE_FSYNC;
+	return missing > 0;
+}
+
 /* Builds the chain of a response that another request or a heartbeat has caused. */
 static never_inline void join_other_chain(struct walk *walk, const struct path_reference *reference)
 {
@@ -197,8 +270,13 @@ static never_inline void join_other_chain(struct walk *walk, const struct path_r
 	for (unsigned rule = 0; rule < JOIN_RULES && !chain->join; rule++)
 		chain->join = join_own_path(walk, (enum join_rule)rule);
 	chain->wait = wait_for_step(path_step_at(walk->graph, chain->steps[chain->join]));
-	if (chain->join && !follows_lock)
-		path_skip_earlier_rounds(walk->graph, chain, reference);
+	if (!chain->join || follows_lock)
+		return;
+	path_skip_earlier_rounds(walk->graph, chain, reference);
+	const path_step_id sync_end = lacks_fsync(walk, reference) ? own_sync_end(walk) : 0;
+
+	if (sync_end)
+		join_after_sync(walk, sync_end);
 }
 
 never_inline void path_follow(struct path_graph *graph, request_id id, endpoint_t responder,
