@@ -8,7 +8,8 @@
 # shellcheck source=tests/bench/common.sh
 . tests/bench/common.sh
 
-reference_rate=3700000
+# This rate defines the reference machine. If that command gets faster, raise it in proportion.
+reference_rate=3950000
 
 for seed in $(seq 11); do
 	seconds=$(cpu_seconds "$ordeal" run "$root/tests/bench/scenarios/raft_n3_100wps.yaml" \
