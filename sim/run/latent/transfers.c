@@ -36,15 +36,20 @@ bool latent_transfer_completed(const struct theatre *theatre, unsigned fault)
 				  TRANSFER_PATIENCES * scenario_patience(theatre->scenario);
 }
 
-/* Returns whether only the transfer can have caused the election of its target. */
-static bool was_undisturbed(const struct theatre *theatre, unsigned fault)
+/* Returns whether only the transfer can have caused the election of its target. `known` keeps a
+ * disturbance between calls, so that a burst of transfers does not scan all faults for each one. */
+static bool was_undisturbed(const struct theatre *theatre, unsigned fault,
+			    struct health_period *known)
 {
 	const nanoseconds began = faults_state(theatre->world, fault)->began;
 	const nanoseconds elected = faults_successor_elected(theatre->world, fault);
+	const nanoseconds calm_from = began - scenario_patience(theatre->scenario);
 
-	return elected && health_last_disturbance(theatre, elected - 1, false).until <= began &&
-	       health_last_disturbance(theatre, began - 1, false).until <=
-		       began - scenario_patience(theatre->scenario);
+	if (!elected || (known->from < began && known->until > calm_from))
+		return false;
+	*known = health_last_disturbance(theatre, began - 1, false);
+	return known->until <= calm_from &&
+	       health_last_disturbance(theatre, elected - 1, false).until <= began;
 }
 
 /* Waits for one poll. Returns whether the probe may continue. */
@@ -196,6 +201,7 @@ static void probe_transfers(struct theatre *theatre, bool may_work)
 void latent_check_transfers(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
+	struct health_period disturbance = {0};
 	bool requested = false, may_work = false;
 
 	if (!run_continues(theatre) || theatre->scenario->safety_only)
@@ -206,7 +212,7 @@ void latent_check_transfers(struct theatre *theatre)
 			continue;
 		requested = true;
 		const bool completed = latent_transfer_completed(theatre, i);
-		const bool undisturbed = was_undisturbed(theatre, i);
+		const bool undisturbed = was_undisturbed(theatre, i, &disturbance);
 
 		if (completed && undisturbed) {
 			note_success(theatre);
