@@ -154,6 +154,18 @@ static void sample_clocks(struct sample *sample)
 					     : sample_log(sample, drift / 1000, drift)));
 }
 
+/* Returns whether two clocks can drift apart, in one timeout, by a quarter of a range that was
+ * narrowed. The faster node then nearly always times out first. If it can send but not receive, it
+ * takes the votes of every election, although the protocol is live with its default range. */
+static bool drift_outweighs_jitter(const struct sample *sample)
+{
+	enum { MILLION = 1000000 };
+	const nanoseconds lead = 2 * lesser(sample->timeout, HOUR) * sample->scenario.drift_ppm /
+				 MILLION;
+
+	return sample->jitter && lead > sample->jitter / 4;
+}
+
 nanoseconds sample_slowest_sync(const struct scenario *scenario)
 {
 	nanoseconds slowest = distribution_p99(&scenario->disk.sync);
@@ -177,6 +189,7 @@ void sample_latencies(struct sample *sample)
 		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);
+	sample->stalls |= drift_outweighs_jitter(sample);
 	for (unsigned group = 0; group < scenario->group_count; group++)
 		sample->mistuned |= sample_drift_is_unsound(sample, group);
 	sample->round = 2 * distribution_p99(&scenario->link.latency) +

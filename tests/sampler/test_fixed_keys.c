@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "protocols/raft/raft.h"
 #include "protocols/registry.h"
 #include "sim/external/external.h"
 #include "sim/run/run.h"
@@ -548,6 +549,40 @@ static void extreme_durations_leave_valid_samples(void)
 	setting_list_free(&test.settings);
 }
 
+/* With a narrow range, a deaf candidate with a fast clock would block every election. */
+static void a_lasting_cut_meets_random_timeouts(void)
+{
+	struct fixed_case test = {.protocol = "raft"};
+	char error[SETTING_ERROR_MAX];
+	int count = frames_add(test.protocol, test.frames, 0);
+	unsigned cuts = 0;
+
+	setting_list_add(&test.settings, "clocks.drift=100000ppm", error);
+	struct scenario *frame = fix(&test, test.frames[0], &test.settings,
+				     &(struct complaints){0});
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+	for (uint64_t seed = 1; seed <= 2000; seed++) {
+		struct sample *sample = sample_new(frame, frame, seed);
+		const struct scenario *sampled = sample_scenario(sample);
+		const struct raft_options *options = sampled->groups[0].options;
+		const nanoseconds *range = options->election_timeout;
+		const struct nemesis *nemesis = &sampled->nemeses[0];
+
+		if (sampled->nemesis_count && nemesis->direction == DIRECTION_INBOUND &&
+		    !sampled->safety_only && !sampled->delay_after_heal) {
+			CU_ASSERT(range[1] - range[0] > range[0] / 4);
+			cuts++;
+		}
+		sample_free(sample);
+	}
+	CU_ASSERT(cuts >= 20);
+	scenario_free(frame);
+	while (count > 0)
+		scenario_free(test.frames[--count]);
+	setting_list_free(&test.settings);
+}
+
 static void planted_bugs_are_detected_with_a_fixed_key(void)
 {
 	static const char *const settings[] = {
@@ -579,5 +614,7 @@ CU_TestInfo fixed_keys_tests[] = {
 	{"planted bugs are detected with a fixed key", planted_bugs_are_detected_with_a_fixed_key},
 	{"extreme durations leave valid samples, with random election timeouts",
 	 extreme_durations_leave_valid_samples},
+	{"a lasting cut meets timeouts that are random despite the drift",
+	 a_lasting_cut_meets_random_timeouts},
 	CU_TEST_INFO_NULL,
 };
