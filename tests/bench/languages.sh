@@ -15,7 +15,7 @@ runs=500 # The JVM needs many runs to compile its code.
 enter_project() {
 	"$ordeal" init project --language "$@" >log.txt
 	cd project
-	if [ "$1" = c ]; then make -s protocol.so; else make -s fuzz ORDEAL=true; fi
+	if [ "$1" = c ]; then make -s protocol.so ORDEAL="$ordeal"; else make -s fuzz ORDEAL=true; fi
 }
 
 # rate on|off RUNS OPTION...: prints the events per CPU second, with or without in-process mode.

@@ -1,7 +1,8 @@
 /*
- * The times and rates at which `make bench` fails on the machine of sim/docs/benchmarks.md. They
+ * The times and rates at which `make bench` fails on the reference machine. They
  * vary by about 30% between runs, so each limit is at least 1.5 times slower than its value there.
- * The suite `manual_facts` checks that margin. On a slower machine, reference.sh scales the limits.
+ * The suite `manual_facts` checks that margin for the values in sim/docs/benchmarks.md. On a slower
+ * machine, reference.sh scales the limits.
  */
 #ifndef TESTS_BENCH_SPEED_LIMITS_H
 #define TESTS_BENCH_SPEED_LIMITS_H

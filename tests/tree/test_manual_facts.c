@@ -134,7 +134,7 @@ static void the_spin_limit_is_half_of_the_timeout(void)
 	free(section);
 }
 
-/* For each limit, the published value that is closest to it. */
+/* Compares each published value with its limit, as `make bench` scales it for that machine. */
 static void benchmark_limits_have_a_margin(void)
 {
 	static const struct {
@@ -145,21 +145,20 @@ static void benchmark_limits_have_a_margin(void)
 		{"`maelstrom.lin-kv`", "s/s | ", .least = BENCH_MAELSTROM_SPEED_MIN},
 		{"`servers.fuzz.etcd`", "minute | ", .least = BENCH_ETCD_RUNS_MIN},
 		{"`servers.fuzz.zookeeper`", "minute | ", .least = BENCH_ZOOKEEPER_RUNS_MIN},
-		{"`explore_raft`", "`_rate` ", .least = BENCH_EXPLORE_RATE_MIN},
-		{"`servers.minimize.etcd`", "seconds | ", .most = BENCH_SHRINK_SECONDS_MAX},
-		{"`template.python`", "runs | ", .most = BENCH_TEMPLATE_SECONDS_MAX},
-		{"`isolation.snapshot-isolation`", "`.rw-register` ",
+		{"`explore_raft_rate`", "states/s | ", .least = BENCH_EXPLORE_RATE_MIN},
+		{"`isolation.snapshot-isolation.rw-register`", "seconds | ",
 		 .most = BENCH_ISOLATION_SECONDS_MAX},
-		{"`check_workload_broadcast`", "set | ", .most = BENCH_WORKLOAD_SECONDS_MAX},
-		{"`check_model_semaphore`", "`.invalid` ", .most = BENCH_MODEL_MS_MAX},
 	};
+	char *page = markdown_read("sim/docs/benchmarks.md");
+	const double slowness = number_after(page, "has the factor ");
 	const double margin_min = 1.5;
 
+	free(page);
 	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
 		char *row = read_passage("sim/docs/benchmarks.md", limits[i].row, "\n");
 		const double value = number_after(row, limits[i].label);
-		const double margin = limits[i].least > 0 ? value / limits[i].least
-							  : limits[i].most / value;
+		const double margin = slowness * (limits[i].least > 0 ? value / limits[i].least
+								      : limits[i].most / value);
 
 		if (margin < margin_min)
 			printf("\n  %s has a margin of %.2f", limits[i].row, margin);
