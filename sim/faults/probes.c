@@ -25,7 +25,7 @@ static bool inject(struct world *world, enum fault_number kind, process_id node)
 		.kind = kind,
 		.at = world->now,
 		.part_count = kind == FAULT_PARTITION ? 2 : 1,
-		.part = {{1, {{TARGET_ENDPOINT, node}}}, {1, {{TARGET_REST, 0}}}}};
+		.part = {{1, {{TARGET_ENDPOINT, node, 0}}}, {1, {{TARGET_REST, 0, 0}}}}};
 
 	assert(faults->healed);
 	if (!faults_fire_now(world, 0, 0, 0, &fault))

@@ -52,7 +52,7 @@ static bool inject_split(struct attempt *attempt, unsigned size)
 	struct fault fault = {.kind = FAULT_PARTITION,
 			      .at = attempt->world->now,
 			      .part_count = 2,
-			      .part[1] = {1, {{TARGET_REST, 0}}}};
+			      .part[1] = {1, {{TARGET_REST, 0, 0}}}};
 
 	assert(size > 0 && size < count_bits(attempt->nodes));
 	for (uint64_t left = attempt->nodes; size--;)
@@ -117,7 +117,7 @@ struct fault shapes_cut(const struct world *world, uint64_t senders, process_id 
 	struct fault fault = {.kind = FAULT_CUT,
 			      .at = world->now,
 			      .part_count = 2,
-			      .part[1] = {1, {{TARGET_ENDPOINT, receiver}}}};
+			      .part[1] = {1, {{TARGET_ENDPOINT, receiver, 0}}}};
 
 	assert(senders && !(senders >> receiver & 1));
 	for (; senders; senders &= senders - 1)

@@ -58,7 +58,7 @@ static void sample_nemesis(struct sample *sample, uint64_t kinds)
 			  .b = sample_round(
 				  sample_clamp(2 * scenario->heal / count, MILLISECOND, HOUR))},
 		.lasts = {.kind = UNIFORM, .a = length / 2, .b = length},
-		.target = {1, {{minority ? TARGET_RANDOM_MINORITY : TARGET_RANDOM, 0}}},
+		.target = {1, {{minority ? TARGET_RANDOM_MINORITY : TARGET_RANDOM, 0, 0}}},
 		.weather = WEATHER_STEADY,
 		.nth = 1,
 		.until_count = 1,

@@ -136,8 +136,8 @@ static bool check_unit(struct reading *reading, enum role role)
 static bool fail_cell(const struct reading *reading, enum role role, const char *cause)
 {
 	static const char *const accepted[ROLES] = {
-		"a number or a duration from 0 to 1000h, or under a header a Unix time or a date "
-		"such as 2024-05-21 12:00:00",
+		("a number or a duration from 0 to 1000h, or under a header a Unix time or a date "
+		 "such as 2024-05-21 12:00:00"),
 		"a number, or a rate such as 200/s, which is 0 or from 1/h to 1M/s",
 		"true, false or nothing"};
 	struct table *table = reading->table;

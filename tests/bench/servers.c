@@ -39,7 +39,7 @@ static uint64_t run_etcd(void)
 						.between = {0, scenario->heal},
 						.lasts = {.a = INT64_C(1000000000)},
 						.weight = {[FAULT_POWER_CUT] = 1},
-						.target = {1, {{TARGET_RANDOM, 0}}},
+						.target = {1, {{TARGET_RANDOM, 0, 0}}},
 						.weather = WEATHER_STEADY};
 	external_worker_begin();
 	run_scenario(theatre_open(ARENA_BASE), scenario, &(struct run_options){.seed = 1}, &result);

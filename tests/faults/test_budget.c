@@ -88,7 +88,7 @@ static void of_whom_all_are_needed_a_minority_may_lose_its_disks(void)
 					       .at = S,
 					       .lasts = 100 * MS,
 					       .part_count = 1,
-					       .part = {{1, {{TARGET_RANDOM_MINORITY, 0}}}}};
+					       .part = {{1, {{TARGET_RANDOM_MINORITY, 0, 0}}}}};
 		trial_begin(&trial);
 		trial_play(&trial, 2 * S);
 		EQUAL(count_bits(faults_state(trial.world, 0)->hit.processes), 2);

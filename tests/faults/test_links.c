@@ -45,7 +45,7 @@ static struct fault *on_link(enum fault_number kind, int64_t amount)
 				.at = 100 * MS,
 				.lasts = 100 * MS,
 				.part_count = 2,
-				.part = {{1, {{TARGET_ENDPOINT, 0}}}, {1, {{TARGET_ENDPOINT, 1}}}},
+				.part = {{1, {{TARGET_ENDPOINT, 0, 0}}}, {1, {{TARGET_ENDPOINT, 1, 0}}}},
 				.amount = amount,
 				.type = "Plain"};
 	return fault;

@@ -15,10 +15,10 @@ static uint64_t hash_of(const char *keys, struct complaints *complaints)
 	char text[600];
 
 	snprintf(text, sizeof(text), HEAD "%s\n", keys);
-	struct scenario *scenario = scenario_parse("s", text, strlen(text), complaints);
-	const uint64_t hash = scenario ? scenario_hash(scenario) : 0;
+	struct scenario *parsed = scenario_parse("s", text, strlen(text), complaints);
+	const uint64_t hash = parsed ? scenario_hash(parsed) : 0;
 
-	scenario_free(scenario);
+	scenario_free(parsed);
 	return hash;
 }
 
@@ -100,19 +100,19 @@ static void thousands_of_links_fit_in_a_saved_file(void)
 					"  - {from: c2700, to: n1, " LINK "}\n"
 					"  - {from: c2700, to: n2, loss: 3%}\n";
 	struct complaints complaints = {0};
-	struct scenario *original = scenario_parse("s", text, strlen(text), &complaints);
-	char *saved = scenario_emit(original);
+	struct scenario *first = scenario_parse("s", text, strlen(text), &complaints);
+	char *saved = scenario_emit(first);
 	struct scenario *copy = scenario_parse("s", saved, strlen(saved), &complaints);
 
-	EQUAL(copy ? copy->link_count : 0, original->link_count);
+	EQUAL(copy ? copy->link_count : 0, first->link_count);
 	for (size_t i = 0; copy && i < copy->link_count; i++) {
-		EQUAL(copy->links[i].from, original->links[i].from);
-		EQUAL(copy->links[i].to, original->links[i].to);
-		EQUAL(copy->links[i].link.loss, original->links[i].link.loss);
+		EQUAL(copy->links[i].from, first->links[i].from);
+		EQUAL(copy->links[i].to, first->links[i].to);
+		EQUAL(copy->links[i].link.loss, first->links[i].link.loss);
 	}
 	free(saved);
 	scenario_free(copy);
-	scenario_free(original);
+	scenario_free(first);
 }
 
 static void a_reproducer_drops_the_shuffle(void)

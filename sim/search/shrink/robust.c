@@ -170,7 +170,7 @@ static void back_up_known_crashes(struct shrinking *at)
 	     i++) {
 		const struct fault crash = {
 			FAULT_CRASH, crashes->list[i].time + 1, DOWNTIME - 1, 1,
-			.part = {{1, {{TARGET_ENDPOINT, crashes->list[i].node}}}}};
+			.part = {{1, {{TARGET_ENDPOINT, crashes->list[i].node, 0}}}}};
 
 		scenario->faults = memory_checked(
 			reallocarray(scenario->faults, scenario->fault_count + 1, sizeof(crash)));
@@ -257,7 +257,7 @@ static bool try_trigger(struct shrinking *at, unsigned index, struct moment *mom
 	const bool frequent = anchor.count > ANCHOR_COUNT_MAX;
 	struct cue cue = {.nth = frequent ? 1 : anchor.count,
 			  .wait = fault->at - anchor.last,
-			  .where = {1, {{TARGET_ALL, 0}}}};
+			  .where = {1, {{TARGET_ALL, 0, 0}}}};
 
 	if (cue.wait > 0 && trigger_parse(scenario, anchor.text, &cue.trigger)) {
 		fault->cue = cue;
