@@ -156,8 +156,8 @@ struct selection selection_of(const struct scenario *scenario, const struct expe
 		expect->operation ? scenario_operation_named(scenario, expect->operation) : -1};
 }
 
-bool selection_has(const struct scenario *scenario, struct selection selection,
-		   const struct timed_call *call)
+static bool selection_has(const struct scenario *scenario, struct selection selection,
+			  const struct timed_call *call)
 {
 	return (selection.operation < 0 || call->operation == selection.operation) &&
 	       (selection.region < 0 ||

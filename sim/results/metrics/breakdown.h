@@ -91,8 +91,6 @@ struct selection {
 };
 
 struct selection selection_of(const struct scenario *scenario, const struct expectation *expect);
-bool selection_has(const struct scenario *scenario, struct selection selection,
-		   const struct timed_call *call);
 /* Sets `list` to the scenario's classes, and stores the selection of each. */
 void class_list_of_scenario(struct class_list *list, const struct scenario *scenario,
 			    struct selection selections[CLASSES_MAX]);
