@@ -95,6 +95,14 @@ void class_list_of_scenario(struct class_list *list, const struct scenario *scen
 	(void)fits;
 }
 
+static bool selection_has(const struct scenario *scenario, struct selection selection,
+			  const struct timed_call *call)
+{
+	return (selection.operation < 0 || call->operation == selection.operation) &&
+	       (selection.region < 0 ||
+		scenario->regions.of[CLIENT_FIRST + call->client] == selection.region + 1);
+}
+
 void class_list_of_call(struct class_list *list, const struct scenario *scenario,
 			const struct timed_call *call)
 {
@@ -154,14 +162,6 @@ struct selection selection_of(const struct scenario *scenario, const struct expe
 	return (struct selection){
 		expect->region ? scenario_region_named(scenario, expect->region) : -1,
 		expect->operation ? scenario_operation_named(scenario, expect->operation) : -1};
-}
-
-static bool selection_has(const struct scenario *scenario, struct selection selection,
-			  const struct timed_call *call)
-{
-	return (selection.operation < 0 || call->operation == selection.operation) &&
-	       (selection.region < 0 ||
-		scenario->regions.of[CLIENT_FIRST + call->client] == selection.region + 1);
 }
 
 static struct class_values selection_values(const struct breakdown_input *input,
