@@ -200,6 +200,13 @@ static void print_step(FILE *out, const struct recording *recording,
 		print_call(out, call);
 	fputs(call ? "        " : "    not in the history    ", out);
 	print_dependency(out, history, step, in_session);
+	if (step->by_read && step->reader < history->transactions.count) {
+		const uint32_t source = history->transactions.list[step->reader].source;
+		char lines[RECORDED_LINES_MAX];
+
+		fprintf(out, ", as the later read in line %s shows",
+			recorded_call_lines(&recording->calls[source], lines));
+	}
 	fputc('\n', out);
 }
 

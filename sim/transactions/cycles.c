@@ -168,9 +168,11 @@ uint32_t graph_steps(const struct graph *graph, const struct edge *const cycle[]
 				.transaction = edge->from,
 				.dependency = (enum dependency)edge->dependency,
 				.by_time = edge->by_time,
+				.by_read = edge->by_read,
+				.reader = edge->by_read ? edge->read->transaction : 0,
 				.key = edge->key,
 				.value = edge->value,
-				.next = edge->next};
+				.next = edge->by_read ? edge->read->value : edge->next};
 		else
 			steps[count - 1].next = edge->next;
 	}

@@ -295,7 +295,7 @@ static void edges_to_later(struct graph *graph, const struct seen *seen,
 	}
 }
 
-/* Who had written before it was read, and does not show, was overwritten by it. */
+/* The version that a read returns has overwritten each write that completed before the read. */
 static void edges_from_earlier(struct graph *graph, const struct seen *seen, uint32_t writer,
 			       const struct rival *rivals, uint32_t count)
 {
@@ -315,9 +315,10 @@ static void edges_from_earlier(struct graph *graph, const struct seen *seen, uin
 					       .to = writer,
 					       .dependency = DEPENDS_WW,
 					       .by_time = true,
+					       .by_read = true,
 					       .key = seen->key,
 					       .value = rivals[low].value,
-					       .next = seen->value});
+					       .read = seen});
 		if (rivals[low].invoked > latest)
 			latest = rivals[low].invoked;
 	}

@@ -15,8 +15,13 @@ struct edge {
 	uint8_t dependency; /* that it is */
 	bool continues;     /* out of a helper */
 	bool by_time;       /* a dependency that only real time makes certain */
+	bool by_read;       /* An order of two writes that a later read proves. */
 	uint32_t key;
-	uint64_t value, next;
+	uint64_t value;
+	union {
+		uint64_t next;
+		const struct seen *read; /* If `by_read`: that read of the next version. */
+	};
 };
 
 /* Nodes are transactions, then helpers (see dependencies.c). */

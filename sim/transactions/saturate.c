@@ -181,7 +181,8 @@ static bool decide(struct window *window, const struct seen *seen, const struct 
 		edge.to = read->transaction;
 		edge.dependency = DEPENDS_WW;
 		edge.value = rival->value;
-		edge.next = read->value;
+		edge.by_read = true;
+		edge.read = seen;
 	} else if (comes_before(window, writer, other) && !comes_before(window, reader, other)) {
 		edge.from = seen->transaction;
 		edge.to = rival->transaction;

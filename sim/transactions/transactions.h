@@ -135,6 +135,9 @@ struct step {
 	uint32_t transaction; /* of a long fork, beyond the last: one that the history lacks */
 	enum dependency dependency;
 	bool by_time; /* it is certain only by real time */
+	/* Whether `reader` proves this order of writes: it follows this step, and reads `next`. */
+	bool by_read;
+	uint32_t reader;
 	uint32_t key;
 	uint64_t value; /* the version that this one wrote or read; 0: nothing */
 	uint64_t next;  /* the one that the next wrote or read */

@@ -163,6 +163,21 @@ static void an_inferred_cycle_does_not_refute_a_level_that_holds(void)
 	shell_end();
 }
 
+static void a_cycle_cites_the_read_that_orders_its_writes(void)
+{
+	shell_begin();
+	shell_file("h.edn", BOTH("[:w :x 1]", "[:r :x 1] [:w :x 2]") TXN(2, "[:r :x 1]"));
+	EQUAL(check_at("strict-serializable", ""), 1);
+	CONTAINS(shell_out(), "writes 1, as the later read in line 5-6 shows\n");
+	EQUAL(check_at("strong-snapshot-isolation", ""), 1);
+	CONTAINS(shell_out(), "writes 1, as the later read in line 5-6 shows\n");
+	shell_file("h.edn", BOTH("[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]")
+				    TXN(2, "[:r :x 1] [:r :y 2]"));
+	EQUAL(check_at("serializable", ""), 1);
+	CONTAINS(shell_out(), ", as the later read in line 5-6 shows\n");
+	shell_end();
+}
+
 static void a_bank_is_decided_only_as_far_as_its_balances_allow(void)
 {
 	shell_begin();
@@ -285,6 +300,8 @@ CU_TestInfo check_levels_tests[] = {
 	 a_violation_lists_the_weaker_levels_that_hold},
 	{"an inferred cycle does not refute a level that holds",
 	 an_inferred_cycle_does_not_refute_a_level_that_holds},
+	{"a cycle cites the read that orders its writes",
+	 a_cycle_cites_the_read_that_orders_its_writes},
 	{"a bank is decided only as far as its balances allow",
 	 a_bank_is_decided_only_as_far_as_its_balances_allow},
 	{"a simulated history keeps its level and its sessions",

@@ -272,6 +272,25 @@ static void its_history_is_read_back(void)
 	theatre = NULL;
 }
 
+/* The cycle consists of the two writers. Only the deposed leader's read makes it one. */
+static void a_cycle_of_writers_cites_the_stale_read(void)
+{
+	for (seed = 1; seed == 1 || (seed < 30 && !result.check.violated); seed++)
+		play_text("scenario: 1\nname: stale\n"
+			  "cluster: {protocol: raft, nodes: 3, app: register}\n"
+			  "workload:\n  clients: 2\n  keys: 2\n  parts: 2\n  script:\n"
+			  "    - {at: 500ms, client: c1, asks: n1, to: cas k0}\n"
+			  "    - {at: 1500ms, client: c1, asks: n2, to: read k1 + cas k0}\n"
+			  "    - {at: 1700ms, client: c2, asks: n1, to: read k0}\n"
+			  "run: {duration: 3s, heal: 2s, safety_only: true, probe_keys: 0}\n"
+			  "faults: [{at: 1s, partition: [[n1, c2], [n2, n3, c1]]}]\n",
+			  "raft.serves-stale-reads");
+	seed = 1;
+	EQUAL(result.serializability.anomaly, ANOMALY_G0);
+	CONTAINS(result.check.first.sentence,
+		 "n1 committed c2's operation 3, invoked at 1.700 s: read k0: ");
+}
+
 CU_TestInfo parts_tests[] = {
 	{"transactions have distinct keys and unique values",
 	 transactions_have_distinct_keys_and_unique_values},
@@ -280,6 +299,7 @@ CU_TestInfo parts_tests[] = {
 	{"the sum of a bank stays and nobody owes", the_sum_of_a_bank_stays_and_nobody_owes},
 	{"a mix of reads keeps the model of the data", a_mix_of_reads_keeps_the_model_of_the_data},
 	{"a stale read names whom it contradicts", a_stale_read_names_whom_it_contradicts},
+	{"a cycle of writers cites the stale read", a_cycle_of_writers_cites_the_stale_read},
 	{"each anomaly has a signature, however long its transactions are",
 	 each_anomaly_has_a_signature_however_long_its_transactions_are},
 	{"its history is read back", its_history_is_read_back},

@@ -282,6 +282,20 @@ static bool place_undecided(struct gathered *gathered, struct world *world)
 	return any;
 }
 
+/* Cites a transaction in the violation, if it is new and there is room. */
+static void add_involved(const struct gathered *gathered, uint32_t transaction,
+			 struct serializability *result)
+{
+	assert(transaction < gathered->all.count);
+	const uint32_t source = gathered->list[transaction].source;
+
+	for (unsigned i = 0; i < result->involved_count; i++)
+		if (result->involved[i] == source)
+			return;
+	if (result->involved_count < INVOLVED_MAX)
+		result->involved[result->involved_count++] = source;
+}
+
 static void take_anomaly(const struct gathered *gathered,
 			 const struct transactions_finding *finding, struct serializability *result)
 {
@@ -289,21 +303,17 @@ static void take_anomaly(const struct gathered *gathered,
 	if (!finding->found_count)
 		return;
 	const struct anomaly_found *found = &finding->found[0];
+	const struct step *steps = &finding->steps[found->first_step];
 
 	result->anomaly = found->kind;
 	result->realtime = found->realtime;
 	result->in_session = found->in_session;
 	result->refutes = found->refutes;
-	for (uint32_t i = 0; i < found->step_count && result->involved_count < INVOLVED_MAX; i++) {
-		uint32_t source =
-			gathered->list[finding->steps[found->first_step + i].transaction].source;
-		bool known = false;
-
-		for (unsigned j = 0; j < result->involved_count; j++)
-			known |= result->involved[j] == source;
-		if (!known)
-			result->involved[result->involved_count++] = source;
-	}
+	for (uint32_t i = 0; i < found->step_count; i++)
+		add_involved(gathered, steps[i].transaction, result);
+	for (uint32_t i = 0; i < found->step_count; i++)
+		if (steps[i].by_read)
+			add_involved(gathered, steps[i].reader, result);
 }
 
 static void search(const struct gathered *gathered, uint64_t budget, struct serializability *result)

@@ -19,8 +19,8 @@ struct serializability {
 	const char *engine; /* that decided, where it was not the witness */
 	uint64_t transactions;
 	uint64_t unchecked; /* Those of them rejected for a condition that only the app knows. */
-	/* Of a violation: the plainest anomaly, and the records that asked for the first of the
-	 * transactions in it. */
+	/* The simplest anomaly of a violation. `involved` has the invocation records of its first
+	 * transactions, and then those of the reads that order its writes. */
 	enum anomaly
 		anomaly; /* ANOMALIES: no order explains the reads, and no anomaly has a name */
 	bool realtime;   /* it is one in real time alone */
