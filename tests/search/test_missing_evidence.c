@@ -97,6 +97,10 @@ static void calls_need_a_known_language_and_known_names(void)
 		 "no pre-vote.\nenv_observe(env, SAW_VOTED, term, candidate, 0, NULL, 0);");
 	EQUAL(shell("$ORDEAL explain --calls go term_entered"), 0);
 	CONTAINS(shell_out(), "env.Observe(\"term_entered\", term)");
+	EQUAL(shell("$ORDEAL explain --calls go "
+		    "$(sed '1,/^## Raft/d' \"$HERE\"/sim/docs/observations.md | "
+		    "grep -o '`[a-z_]*(' | tr -d '`(')"),
+	      0);
 	EQUAL(shell("$ORDEAL explain --calls pyton voted"), 2);
 	CONTAINS(shell_err(), "python");
 	EQUAL(shell("$ORDEAL explain --calls go voted vote_stord"), 2);

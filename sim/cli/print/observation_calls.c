@@ -7,7 +7,8 @@
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
 
-/* Every observation that missing_evidence.c suggests needs a row. */
+/* Every observation that missing_evidence.c suggests, or that observations.md lists, needs a row.
+ */
 static const struct observation_call {
 	enum observation observation;
 	const char *name, *arguments, *when;
@@ -27,6 +28,8 @@ static const struct observation_call {
 	 "When the node writes its term and vote, or reads them at a boot. Pass 255 for no vote.",
 	 false},
 	{SAW_LEADER_ELECTED, "leader_elected", "term", "When the node becomes leader.", false},
+	{SAW_LEADER_STEPPED_DOWN, "leader_stepped_down", "term",
+	 "When the node stops being leader. Pass the term in which it led.", false},
 	{SAW_FOLLOWER_MATCHED, "follower_matched", "follower, index, term",
 	 "When the leader believes that a follower has durably stored its log up to this index.",
 	 false},
@@ -54,9 +57,14 @@ static const struct observation_call {
 	{SAW_PROPOSED, "proposed", "slot, ballot", "When a proposer proposes a command.", true},
 	{SAW_ACCEPTED, "accepted", "slot, ballot",
 	 "With the write of an acceptor's vote, before the sync.", true},
+	{SAW_CHOSEN, "chosen", "slot, ballot", "When the node learns that a command is chosen.",
+	 true},
 	{SAW_COMPACTED, "compacted", "index",
 	 "When the node drops the votes up to this slot, because its stored snapshot replaces "
 	 "them.",
+	 false},
+	{SAW_LOCKED, "locked", "key, transaction, exclusive",
+	 "When a participant takes a lock, also after a restart. Pass 1 for a write lock, or 0.",
 	 false},
 	{SAW_TXN_BEGUN, "txn_begun", "transaction, participants, request",
 	 "Before the vote, when all hold their locks. Pass a bit set of nodes, and a request ID or "
@@ -64,6 +72,11 @@ static const struct observation_call {
 	 false},
 	{SAW_TXN_VOTED, "txn_voted", "transaction, vote",
 	 "When a participant votes, before the sync: 0 is no, 1 is yes, and 2 is read-only.",
+	 false},
+	{SAW_TXN_DECIDED, "txn_decided", "transaction, commit",
+	 "When the node writes a decision, or recovers it at a boot: 0 is abort, and 1 is commit.",
+	 false},
+	{SAW_UNLOCKED, "unlocked", "key, transaction", "When a participant releases a lock.",
 	 false},
 };
 
