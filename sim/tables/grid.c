@@ -86,12 +86,17 @@ static bool find_position(struct table_matrix *matrix, unsigned region, unsigned
 	struct table *table = &matrix->table;
 	char *end = NULL;
 
-	if (table->header.count && !matrix->size)
+	if (matrix->size) {
+		*position = matrix->positions[region];
+		return true;
+	}
+	if (table->header.count)
 		return table_matrix_column(table, matrix->names[region], position);
 	const unsigned long number = strtoul(matrix->names[region], &end, 10);
+	const bool is_row_number = !*end && number >= 1 && number <= size;
 
-	*position = matrix->size ? matrix->positions[region] : (unsigned)number - 1;
-	return matrix->size || (!*end && number >= 1 && number <= size) ||
+	*position = (unsigned)number - 1;
+	return is_row_number ||
 	       table_fail(table, table->next.line,
 			  "the matrix has no names, and \"%s\" is not a row from 1 to %u; name all "
 			  "rows, as in {file: FILE, names: [east, west]}, or some, as in names: "
