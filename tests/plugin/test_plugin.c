@@ -394,7 +394,7 @@ static void what_is_no_plug_in_is_refused(void)
 		{"$ORDEAL list apps --plugin ./tally.c", "is not an ELF shared object"},
 		{": > empty.so; $ORDEAL list apps --plugin ./empty.so",
 		 "is not an ELF shared object"},
-		{"$ORDEAL list apps --plugin \"$ORDEAL\"", "is an executable"},
+		{"$ORDEAL list apps --plugin /bin/ls", "is an executable"},
 		{"cc -c -fPIC -I\"$ORDEAL_TREE\" tally.c && $ORDEAL list apps --plugin ./tally.o",
 		 "build it with -shared -fPIC"},
 		{"make -s tally.so && head -c 9000 tally.so > cut.so; "
