@@ -27,9 +27,10 @@ static inline uint64_t instance_of(uint64_t txn, process_id manager)
 {
 	return txn * 100 + manager + 1; /* easy to read in a trace */
 }
+/* The result is below PROCESSES_MAX even if a corrupted message has supplied the instance. */
 static inline process_id manager_of(uint64_t instance)
 {
-	return (process_id)(instance % 100 - 1);
+	return (process_id)((instance % 100 - 1) % PROCESSES_MAX);
 }
 /* Its place among those who take part. */
 static inline unsigned rank_in(uint64_t who, process_id manager)

@@ -195,6 +195,8 @@ void synod_on_promise(struct env *env, void *state, process_id from, const void 
 	(void)count;
 	if (!proposal || proposal->phase != PREPARING)
 		return;
+	if (promise->accepted && !synod_value_of(body).command)
+		return; /* The message is corrupted: every vote has a value. */
 	proposal->promised |= (uint64_t)1 << from;
 	if (promise->accepted > proposal->highest ||
 	    (BUG(env, TAKES_ANY_VALUE) && promise->accepted))

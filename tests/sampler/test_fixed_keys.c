@@ -583,6 +583,23 @@ static void a_lasting_cut_meets_random_timeouts(void)
 	setting_list_free(&test.settings);
 }
 
+/* These protocols derive indexes and sizes from fields. A sanitizer's report gives status 70. */
+static void corrupted_fields_are_only_inconclusive(void)
+{
+	static const char *const names[] = {"twopc", "paxoscommit", "synod"};
+	char line[200];
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		snprintf(line, sizeof(line),
+			 FUZZ "--runs 20 --shrink-budget 1 --found f%zu --protocol %s "
+			      "--set network.default.corrupt_undetected=3%%",
+			 i, names[i]);
+		assert_equal(shell(line), 3, line, __FILE__, __LINE__);
+	}
+	shell_end();
+}
+
 static void planted_bugs_are_detected_with_a_fixed_key(void)
 {
 	static const char *const settings[] = {
@@ -616,5 +633,6 @@ CU_TestInfo fixed_keys_tests[] = {
 	 extreme_durations_leave_valid_samples},
 	{"a lasting cut meets timeouts that are random despite the drift",
 	 a_lasting_cut_meets_random_timeouts},
+	{"corrupted fields are only inconclusive", corrupted_fields_are_only_inconclusive},
 	CU_TEST_INFO_NULL,
 };
