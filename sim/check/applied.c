@@ -708,7 +708,8 @@ uint64_t applied_shadow_digest(struct world *world, const struct ledger *ledger)
 {
 	uint64_t digest = 0;
 
-	for (uint64_t index = shadow_used_length(world, &ledger->positions); index-- > 0;) {
+	for (uint64_t index = shadow_used_length(world, &ledger->positions);
+	     shadow_previous_index(&ledger->positions, &index);) {
 		const struct position *at = pages_find(&world->arena, &ledger->positions, index);
 
 		if (at && at->committed)
@@ -717,7 +718,8 @@ uint64_t applied_shadow_digest(struct world *world, const struct ledger *ledger)
 			digest += DIGEST_OF(index, at->digest,
 					    reads_invoked_after(world, ledger, at->applied.event));
 	}
-	for (uint64_t i = shadow_used_length(world, &ledger->executed); i-- > 0;) {
+	for (uint64_t i = shadow_used_length(world, &ledger->executed);
+	     shadow_previous_index(&ledger->executed, &i);) {
 		const uint64_t *index = pages_find(&world->arena, &ledger->executed, i);
 
 		if (index && *index)

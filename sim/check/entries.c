@@ -86,7 +86,8 @@ ref_t entry_place(struct world *world, struct entries *entries, ref_t parent,
 
 void entries_forget_term(struct world *world, struct entries *entries, uint64_t term)
 {
-	for (uint64_t index = shadow_used_length(world, &entries->first); index-- > 0;) {
+	for (uint64_t index = shadow_used_length(world, &entries->first);
+	     shadow_previous_index(&entries->first, &index);) {
 		ref_t *at = pages_find(&world->arena, &entries->first, index);
 
 		while (at && *at) {

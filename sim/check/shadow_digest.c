@@ -70,11 +70,25 @@ uint64_t shadow_used_length(const struct world *world, const struct pages *pages
 	return ((uint64_t)(page - 1) << pages->shift) + (used >> pages->width);
 }
 
+bool shadow_previous_index(const struct pages *pages, uint64_t *index)
+{
+	assert(*index <= (uint64_t)pages->capacity << pages->shift);
+	while (*index > 0) {
+		const uint64_t page = --*index >> pages->shift;
+
+		if (pages->page[page])
+			return true;
+		*index = page << pages->shift;
+	}
+	return false;
+}
+
 static uint64_t entries_digest(const struct world *world, const struct ledger *ledger)
 {
 	uint64_t digest = 0;
 
-	for (uint64_t index = shadow_used_length(world, &ledger->entries.first); index-- > 0;) {
+	for (uint64_t index = shadow_used_length(world, &ledger->entries.first);
+	     shadow_previous_index(&ledger->entries.first, &index);) {
 		const ref_t *first = pages_find(&world->arena, &ledger->entries.first, index);
 
 		for (ref_t at = first ? *first : 0; at; at = entry_at(world, at)->next)

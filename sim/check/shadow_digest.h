@@ -21,6 +21,9 @@ uint64_t shadow_digest(struct world *world);
 uint64_t shadow_entry_digest(const struct world *world, ref_t ref);
 /* Returns an index from which on all elements of the list are zero or absent. */
 uint64_t shadow_used_length(const struct world *world, const struct pages *pages);
+/* Lowers `*index`, which is at most that length, to the previous element that is present. Returns
+ * false if there is none. A node's wrong index can leave a gap of billions of elements. */
+bool shadow_previous_index(const struct pages *pages, uint64_t *index);
 
 /* The parts of the digest. Each is defined in the file that owns the state. */
 uint64_t applied_shadow_digest(struct world *world, const struct ledger *ledger);
