@@ -316,8 +316,24 @@ static struct world *campaigns(uint64_t from, uint64_t commit, uint64_t commit_t
 	return world;
 }
 
+/* Entry 3 changes the voters again, and n2 has applied neither change. */
+static struct world *campaigns_after_two_changes(uint64_t voters)
+{
+	struct world *world = commits_change(3, false);
+
+	court_log(world, N1, "c", "1");
+	court_log(world, N2, "c", "1");
+	court_commits(world, N1, 3, 1, true);
+	court_says(world, N1, SAW_VOTERS_CHANGED, 4, voters, 0);
+	court_commits(world, N2, 3, 1, false);
+	court_says(world, N2, SAW_VOTED, 2, N2, 0);
+	return world;
+}
+
 static void a_campaign_waits_for_committed_changes(void)
 {
+	expect(campaigns_after_two_changes(1), RULE_CAMPAIGNED_BEFORE_CHANGE_APPLIED, N2);
+	expect(campaigns_after_two_changes(7), RULE_NONE, N2); /* It uses the committed voters. */
 	expect(campaigns(3, 2, 1, false), RULE_CAMPAIGNED_BEFORE_CHANGE_APPLIED, N2);
 	expect(campaigns(3, 2, 1, true), RULE_NONE, N2);
 	expect(campaigns(3, 1, 1, false), RULE_NONE, N2); /* It does not know of the commit. */

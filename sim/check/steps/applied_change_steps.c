@@ -156,10 +156,13 @@ static void on_voted(struct world *world, void *state, const struct monitor_even
 	    node->advanced.event == world->events)
 		return;
 	const struct voters committed = change_before(world, node->ledger, node->commit + 1);
+	const uint64_t reported = steps->nodes[node->id].reported;
+	const struct voters used = ledger_voters(
+		world, node->ledger, reported > node->applied ? reported : node->applied + 1);
 
 	guard_v2_count(world, JUDGE_RECONFIGURATION_GUARDS, node->id);
-	if (committed.from <= steps->nodes[node->id].reported ||
-	    committed.from <= node->applied + 1)
+	/* Unapplied changes may end with the voters that the node uses, as in a bootstrap. */
+	if (committed.from <= used.from || voters_equal(&committed, &used))
 		return;
 	const uint64_t index = committed.from - 1;
 
