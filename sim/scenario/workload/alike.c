@@ -2,6 +2,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "sim/scenario/ignored/needs.h"
 #include "sim/scenario/workload/clients.h"
 
 static uint64_t digest_of_link(const struct link_override *entry)
@@ -44,7 +45,8 @@ bool scenario_clients_are_alike(const struct scenario *scenario)
 	uint64_t digests[ENDPOINTS] = {0}; /* Sums, so that the order of entries does not matter. */
 
 	for (unsigned i = 0; i < scenario->nemesis_count; i++)
-		if (scenario->nemeses[i].split_clients && scenario->workload.clients > 1)
+		if (scenario->nemeses[i].split_clients && scenario->workload.clients > 1 &&
+		    !key_needs[KEY_NEED_PARTS].is_unmet_for(scenario, i))
 			return false;
 	for (size_t i = 0; i < scenario->link_count; i++) {
 		const struct link_override *link = &scenario->links[i];
