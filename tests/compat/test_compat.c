@@ -741,7 +741,8 @@ static void saved_findings_are_replayed(void)
 {
 	static const char *const with_folder[] = {"7c0186e5", "737a3950", "72b5c77c"};
 
-	for (unsigned i = 0; i < by_level(1, 2, 3); i++)
+	for (unsigned i = 0;
+	     i < sizeof(with_folder) / sizeof(with_folder[0]) && i < by_level(1, 2, 3); i++)
 		check_saved_findings(with_folder[i]);
 }
 

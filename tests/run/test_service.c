@@ -306,7 +306,7 @@ static void the_report_quotes_a_persistent_error(void)
 	char env[40];
 
 	shell_begin();
-	for (unsigned i = 0; i < by_level(1, 1, 3); i++) {
+	for (unsigned i = 0; i < sizeof(codes) / sizeof(codes[0]) && i < by_level(1, 1, 3); i++) {
 		snprintf(env, sizeof(env), "SYNC: sync, %s", codes[i]);
 		EQUAL(run_store(
 			      env,
