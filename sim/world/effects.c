@@ -677,7 +677,7 @@ static always_inline void carry_message(struct world *world, struct process *pro
 		tells = process->tells[message->type];
 	world->counters.promises += tells.promises;
 	if (unlikely(world->calm.multiplication != NULL))
-		multiplication_note_send(world->calm.multiplication, message);
+		multiplication_note_send(world, world->calm.multiplication, message);
 	if (tells.term_at)
 		look_at_term(world, process, message);
 	bool all = message->after == AFTER_ALL;

@@ -188,7 +188,7 @@ static void a_loop_ends_early_and_is_named(void)
 static void a_finite_burst_passes(void)
 {
 	open_theatres();
-	for (unsigned seed = 0; seed < samples_count(2, 12, 200); seed++) {
+	for (unsigned seed = 0; seed < samples_count(2, 16, 200); seed++) {
 		design = sample_design(seed);
 		design.sources = seed % 5 < 3 ? design.nodes : 1;
 		design.items = 16 * BUDGET / design.nodes / design.sources;

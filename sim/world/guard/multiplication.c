@@ -29,6 +29,7 @@ struct multiplication {
 	nanoseconds instant;        /* The time of the previous event. */
 	uint64_t
 		queued_until; /* The events up to this one may have been queued before `instant`. */
+	bool is_request;      /* A client has caused `sends`. */
 	bool exceeded;
 	struct batch batches[PROCESSES_MAX];
 };
@@ -42,8 +43,12 @@ struct multiplication *multiplication_new(struct world *world, uint64_t budget)
 	return state;
 }
 
-void multiplication_note_send(struct multiplication *state, const struct env_message *message)
+void multiplication_note_send(const struct world *world, struct multiplication *state,
+			      const struct env_message *message)
 {
+	const struct trace_record *record = &world->ring[world->events % TRACE_RING];
+
+	state->is_request |= record->kind == TRACE_DELIVER && record->from >= CLIENT_FIRST;
 	state->sends += message->to < CLIENT_FIRST;
 }
 
@@ -102,7 +107,8 @@ void multiplication_check(struct world *world, struct multiplication *state)
 
 	if (world->events == state->events)
 		return;
-	if (record->kind != TRACE_FLOOR && record->from < CLIENT_FIRST && node < CLIENT_FIRST)
+	if (!state->is_request && record->kind != TRACE_FLOOR && record->from < CLIENT_FIRST &&
+	    node < CLIENT_FIRST)
 		caused = count_event(state, &world->processes[node],
 				     world->counters.delivered != state->delivered);
 	state->inputs += difference(state->sends, caused);
@@ -110,6 +116,7 @@ void multiplication_check(struct world *world, struct multiplication *state)
 		state->queued_until = world->events + world->queue.count;
 	state->instant = world->now;
 	state->sends = 0;
+	state->is_request = false;
 	state->events = world->events;
 	state->delivered = world->counters.delivered;
 	const uint64_t allowed = state->budget +

@@ -15,7 +15,8 @@
  * may have beyond its allowance. */
 struct multiplication *multiplication_new(struct world *world, uint64_t budget);
 /* Call it for each message of a handler, also if that message waits for the disk. */
-void multiplication_note_send(struct multiplication *state, const struct env_message *message);
+void multiplication_note_send(const struct world *world, struct multiplication *state,
+			      const struct env_message *message);
 /* Call it after each event. It calls world_limit() if the run has exceeded its budget. */
 void multiplication_check(struct world *world, struct multiplication *state);
 /* Returns a lower bound of the events that have been both caused and executed at the current time.
