@@ -206,6 +206,14 @@ bool sample_speeds_up_network(const struct sample *sample)
 	       2 * distribution_typical(&scenario->link.latency) > sample_longest_round(sample);
 }
 
+bool sample_shortens_fixed_delay(const struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+
+	return scenario->delay_after_heal && sample_is_free(sample, &scenario->delay_after_heal) &&
+	       2 * sample->fixed.delay > sample_longest_round(sample);
+}
+
 /* ---- Regions and unusual links --------------------------------------------------------------- */
 
 static void sample_regions(struct sample *sample)

@@ -53,6 +53,9 @@ static void a_pass_agrees_with_the_round_trip_and_the_faults(void)
 		for (unsigned fuzzes = 0; fuzzes < 2; fuzzes++)
 			wrong += !run_case(1 + 2 * (i * 17 % 53), 2 + 2 * (i * 29 % 47), i % 2,
 					   fuzzes);
+	/* Only the listed link is slow. */
+	wrong += !run_case(23, 84, true, true);
+	wrong += !run_case(11, 84, true, true);
 	EQUAL(wrong, 0);
 	shell_end();
 }

@@ -318,6 +318,17 @@ static void add_known_crashes(struct fuzz_worker *worker)
 	}
 }
 
+/* An *eventually* invariant that fails with the stated delays must hold with them in another run.
+ */
+static void note_failed_invariants(struct fuzz_report *report, const struct check_result *check)
+{
+	for (unsigned i = JUDGES_BUILTIN; i < judge_count; i++)
+		if (judges[i].part_of == PART_OF_LIVE &&
+		    (check->verdict[i] == VIOLATED || check->verdict[i] == UNKNOWN))
+			obligations_note(&report->obligations, OBLIGATION_STATED_NETWORK,
+					 judges[i].name, 0, 1);
+}
+
 /* Repeats a relaxed run with the usual liveness checks. A pass supplies the run's evidence. A
  * failure may be due to a bug or to the fixed keys, so it makes the search inconclusive. Overload
  * is only a condition, because the relaxed run has checked the recovery. */
@@ -339,6 +350,8 @@ static void try_unrelaxed(struct fuzz_worker *worker)
 	frame.sampling = sampler_unrelaxed(frame.sampling);
 	run_scenario(worker->theatre, &frame, &options, result);
 	free(frame.sampling);
+	if (is_overloaded)
+		note_failed_invariants(report, &result->check);
 	if (result->verdict == HOLDS &&
 	    !obligations_total(&result->obligations, OBLIGATION_BOUNDS_MET).missed) {
 		report->obligations = result->obligations;
