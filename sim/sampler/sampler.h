@@ -43,7 +43,8 @@ const struct scenario *sample_scenario(const struct sample *sample);
 /* Returns whether the frame states a latency that is too long for the protocol's timeouts, and the
  * sampler has therefore set `run.delay_after_heal`. */
 bool sample_speeds_up_network(const struct sample *sample);
-/* Returns whether it has set that key, and any fixed delay may be too long, such as one link's. */
+/* Returns whether the sampler has set `run.delay_after_heal`, and the slowest fixed link or disk
+ * may be too slow for the protocol's timeouts. */
 bool sample_shortens_fixed_delay(const struct sample *sample);
 /* Returns whether the load, the delays or the timeouts may be too much for a correct system. */
 bool sample_may_stall(const struct sample *sample);
