@@ -23,6 +23,12 @@ void print_failures(FILE *out, const struct scenario *scenario,
 void print_inspection(FILE *out, const struct campaign_options *options,
 		      const struct campaign *campaign);
 
+/* summary_metrics.c */
+void print_metrics(FILE *out, const struct scenario *scenario,
+		   const struct campaign_options *options, const struct campaign *campaign,
+		   bool verbose);
+void print_operations(FILE *out, const struct campaign *campaign);
+
 /* summary_totals.c */
 void print_runs(FILE *out, const struct campaign_options *options,
 		const struct campaign *campaign);

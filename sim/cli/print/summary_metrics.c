@@ -1,0 +1,272 @@
+/* The metrics in the text summary, and the warnings about them. */
+#include "sim/cli/print/summary_parts.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#include "sim/base/text.h"
+#include "sim/scenario/workload/clients.h"
+#include "sim/world/path/path.h"
+
+/* Returns the lowest value of a metric in any run, or NAN. */
+static double tally_lowest(const struct tally *tally, unsigned metric)
+{
+	double lowest = NAN;
+
+	for (size_t i = 0; i < tally->count; i++)
+		lowest = fmin(lowest, tally->run[i][metric]);
+	return lowest;
+}
+
+/* Truncates instead of rounding, so that only a complete success reads as 100%. */
+static double percent(double fraction)
+{
+	return floor(fraction * 10000 + 1e-6) / 100;
+}
+
+static void print_protocol_metric(FILE *row, const struct metric_column *column, double value)
+{
+	char text[DURATION_TEXT_MAX];
+
+	fprintf(row, "%s ", column->name);
+	if (column->unit == METRIC_DURATION)
+		fputs(duration_text((nanoseconds)value, text), row);
+	else if (column->unit == METRIC_FRACTION)
+		fprintf(row, "%.4g%%", 100 * value);
+	else
+		fprintf(row, "%.*f%s", value == floor(value) ? 0 : 2, value,
+			column->unit == METRIC_BYTES ? "B" : "");
+}
+
+/* Prints the metrics that the protocols define: medians over `tally`, or `first` if it is NULL. */
+static void print_protocol_metrics(FILE *out, const struct tally *tally,
+				   const struct protocol_metrics *first, const char *scope)
+{
+	const struct metric_columns *columns = tally ? &tally->protocol : &first->columns;
+	const char *separator = "";
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
+
+	for (unsigned i = 0; i < columns->count; i++) {
+		double value = tally ? tally_median(tally, RUN_FIGURES + i).value
+				     : first->values[i];
+
+		if (isnan(value))
+			continue;
+		fputs(separator, row);
+		print_protocol_metric(row, &columns->list[i], value);
+		separator = ", ";
+	}
+	fputs(separator[0] ? scope : "", row);
+	draft_print_row(&draft, out, "metrics:");
+}
+
+/* Prints a row for each class of a dimension that has several: medians over `tally`, or `first` if
+ * it is NULL. */
+static void print_classes(FILE *out, const struct tally *tally, const struct metrics *first,
+			  enum dimension dimension)
+{
+	const struct class_list *classes = tally ? &tally->classes : &first->breakdown.classes;
+	const char *label = dimension == DIMENSION_REGION ? "by region:" : "by operation:";
+	char p50[DURATION_TEXT_MAX], p99[DURATION_TEXT_MAX];
+
+	for (unsigned i = 0; i < classes->count && class_list_count(classes, dimension) > 1; i++) {
+		struct class_values values = first->breakdown.values[i];
+
+		for (unsigned metric = 0; tally && metric < CLASS_METRICS; metric++)
+			values.of[metric] = tally_class_median(tally, i, metric).value;
+		if (classes->list[i].dimension != dimension || isnan(values.of[CLASS_P50]))
+			continue;
+		print_row(out, label, "%s: p50 %s, p99 %s, availability %.2f%%",
+			  classes->list[i].name,
+			  latency_text((nanoseconds)values.of[CLASS_P50], first->deadline, p50),
+			  latency_text((nanoseconds)values.of[CLASS_P99], first->deadline, p99),
+			  percent(values.of[CLASS_AVAILABILITY]));
+		label = "";
+	}
+}
+
+/* Prints nothing if no read was stale and no write was lost. */
+static void print_staleness(FILE *out, const struct tally *tally, const struct metrics *first,
+			    const char *scope)
+{
+	double stale = tally ? tally_median(tally, FIGURE_STALE_READS).value : first->stale_reads;
+	double age = tally ? tally_median(tally, FIGURE_STALE_AGE).value : (double)first->stale_age;
+	double lost = tally ? tally_median(tally, FIGURE_LOST_KEYS).value
+			    : (double)first->lost_keys;
+	char text[DURATION_TEXT_MAX];
+
+	if (stale > 0)
+		print_row(out, "stale reads:", "%.2f%%, mean age %s%s", percent(stale),
+			  latency_text((nanoseconds)age, INT64_MAX, text), scope);
+	if (lost > 0)
+		print_row(out, "lost writes:", "in %g key(s)%s", lost, scope);
+}
+
+/* Prints nothing unless the nodes are programs for Maelstrom. */
+static void print_messages(FILE *out, const struct tally *tally, const struct metrics *first,
+			   const char *scope)
+{
+	double all = tally ? tally_median(tally, FIGURE_MESSAGES_PER_INVOCATION).value
+			   : first->messages_per_invocation;
+	double servers = tally ? tally_median(tally, FIGURE_SERVER_MESSAGES).value
+			       : first->server_messages_per_invocation;
+
+	if (isfinite(all))
+		print_row(out, "msgs-per-op:", "%.2f between servers, %.2f in all%s", servers, all,
+			  scope);
+}
+
+/* Prints nothing unless the workload is one of Maelstrom's sets. */
+static void print_stable_latencies(FILE *out, const struct tally *tally,
+				   const struct metrics *first, const char *scope)
+{
+	const double ms = 1e6;
+	double p50 = tally ? tally_median(tally, FIGURE_STABLE_P50).value
+			   : (double)first->stable_p50;
+	double p95 = tally ? tally_median(tally, FIGURE_STABLE_P95).value
+			   : (double)first->stable_p95;
+	double p99 = tally ? tally_median(tally, FIGURE_STABLE_P99).value
+			   : (double)first->stable_p99;
+	double max = tally ? tally_median(tally, FIGURE_STABLE_MAX).value
+			   : (double)first->stable_max;
+
+	if (p50 >= 0)
+		print_row(out, "stable after:", "p50 %.0fms, p95 %.0fms, p99 %.0fms, max %.0fms%s",
+			  p50 / ms, p95 / ms, p99 / ms, max / ms, scope);
+}
+
+/* Unlike medians, the means of a breakdown's parts add up. Returns NAN if no run has a value. */
+static double mean_over_runs(const struct tally *tally, const struct metrics *first,
+			     unsigned metric)
+{
+	double sum = 0, count = 0;
+
+	if (!tally)
+		return figure_value(first, &run_figures[metric]);
+	for (size_t i = 0; i < tally->count; i++)
+		if (isfinite(tally->run[i][metric])) {
+			sum += tally->run[i][metric];
+			count++;
+		}
+	return count > 0 ? sum / count : NAN;
+}
+
+/* `total` is FIGURE_PATH_LATENCY or FIGURE_TAIL_LATENCY, which the parts and counts follow. */
+static void print_path(FILE *out, const struct tally *tally, const struct metrics *first,
+		       unsigned total, const char *scope)
+{
+	const unsigned parts = total + 1, counts = parts + PATH_PARTS;
+	const double latency = mean_over_runs(tally, first, total);
+	const double unsuccessful = 1 - mean_over_runs(tally, first, FIGURE_AVAILABILITY);
+	char text[DURATION_TEXT_MAX], sign = '=';
+	struct text_stream draft;
+
+	if (!isfinite(latency))
+		return;
+	FILE *row = text_stream_open(&draft);
+
+	fprintf(row, "mean of successes %s", duration_text((nanoseconds)latency, text));
+	for (unsigned part = 0; part < PATH_PARTS; part++) {
+		nanoseconds time = (nanoseconds)mean_over_runs(tally, first, parts + part);
+
+		if (!time)
+			continue;
+		fprintf(row, " %c %s %s", sign, path_part_titles[part], duration_text(time, text));
+		sign = '+';
+	}
+	fprintf(row, "; %.1f message delays, %.1f fsyncs%s%s", mean_over_runs(tally, first, counts),
+		mean_over_runs(tally, first, counts + 1),
+		mean_over_runs(tally, first, FIGURE_PATH_APPROXIMATE) > 0 ? " (approximate)" : "",
+		tally ? "" : scope);
+	if (unsuccessful > 0)
+		fprintf(row, "; omits the %.3g%% of operations that timed out or failed",
+			100 * unsuccessful);
+	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown:" : "slowest 1%:");
+}
+
+static void warn_of_first_operations(FILE *out, const struct scenario *scenario, double percentage)
+{
+	const struct expectation *cause = scenario_prevents_connecting(scenario);
+	char text[EXPECTATION_TEXT_MAX];
+
+	if (cause && !scenario->workload.connect)
+		print_row(out, "warning:",
+			  "clients' first operations (%.0f%% of all) raise the latency. With the "
+			  "expectation `%s`, clients connect during the warm-up only if you set "
+			  "workload.connect: true.",
+			  percentage, expectation_text(cause, text));
+	else
+		print_row(out, "warning:", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
+}
+
+/* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
+void print_metrics(FILE *out, const struct scenario *scenario,
+		   const struct campaign_options *options, const struct campaign *campaign,
+		   bool verbose)
+{
+	const struct metrics *first = &campaign->sample.metrics;
+	const struct tally *tally = options->tally;
+	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX], scope[48] = "";
+	double availability = first->availability, lowest = 0;
+	double p50 = figure_value(first, &run_figures[FIGURE_P50]);
+	double p99 = figure_value(first, &run_figures[FIGURE_P99]);
+	bool medians = tally && campaign->runs > 1;
+
+	if (medians) {
+		availability = tally_median(tally, FIGURE_AVAILABILITY).value;
+		lowest = tally_lowest(tally, FIGURE_AVAILABILITY);
+		p50 = tally_median(tally, FIGURE_P50).value;
+		p99 = tally_median(tally, FIGURE_P99).value;
+		snprintf(scope, sizeof(scope), " (median over runs)");
+	} else if (campaign->sample.died) {
+		return;
+	} else if (campaign->runs > 1) {
+		snprintf(scope, sizeof(scope), " (seed %" PRIu64 " only)", campaign->first);
+	}
+	if (isfinite(availability) && medians)
+		print_row(out, "availability:", "%.2f%%%s, lowest %.2f%%", percent(availability),
+			  scope, percent(lowest));
+	else if (isfinite(availability))
+		print_row(out, "availability:", "%.2f%%%s", percent(availability), scope);
+	if (isfinite(p50) && isfinite(p99))
+		print_row(out, "latency:", "p50 %s, p99 %s%s",
+			  latency_text((nanoseconds)p50, first->deadline, p50_text),
+			  latency_text((nanoseconds)p99, first->deadline, p99_text), scope);
+	print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
+	if (verbose)
+		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
+	if (first->retried >= METRICS_RETRIES_FREQUENT)
+		print_row(out, "warning:", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
+	if (first->first_operations > 0)
+		warn_of_first_operations(out, scenario, ceil(100 * first->first_operations));
+	print_messages(out, medians ? tally : NULL, first, scope);
+	print_stable_latencies(out, medians ? tally : NULL, first, scope);
+	print_classes(out, medians ? tally : NULL, first, DIMENSION_REGION);
+	if (verbose)
+		print_classes(out, medians ? tally : NULL, first, DIMENSION_OPERATION);
+	print_staleness(out, medians ? tally : NULL, first, scope);
+	print_protocol_metrics(out, medians ? tally : NULL, &first->protocol, scope);
+}
+
+void print_operations(FILE *out, const struct campaign *campaign)
+{
+	const struct workload_counts *operations = &campaign->operations;
+	const struct metrics *sample = &campaign->sample.metrics;
+	char slowest[DURATION_TEXT_MAX];
+
+	if (!operations->invoked)
+		return;
+	print_row(out, "operations:",
+		  "%" PRIu64 " invoked: %" PRIu64 " ok (%.2f%%), %" PRIu64 " failed, %" PRIu64
+		  " unknown%s",
+		  operations->invoked, operations->ok,
+		  percent((double)operations->ok / (double)operations->invoked), operations->failed,
+		  operations->unknown, campaign->cut_short ? " or still in progress" : "");
+	if (campaign->runs == 1 && sample->max >= 0)
+		print_row(out, "max latency:", "%s",
+			  latency_text(sample->max, sample->deadline, slowest));
+	if (campaign->runs == 1 && isfinite(sample->measured_messages))
+		print_row(out, "cost:", "%.1f messages and %.1f forced writes per operation",
+			  sample->measured_messages, sample->measured_forced_writes);
+}
