@@ -1,0 +1,206 @@
+/* See scenario_text.h. Values are written in the syntax of a scenario file. */
+#include "sim/cli/print/scenario_text.h"
+
+#include "sim/scenario/types.h"
+
+enum { DESCRIBED_FAULTS_MAX = 12 };
+
+static void add_duration(struct text *out, const char *prefix, nanoseconds duration)
+{
+	text_add(out, "%s", prefix);
+	write_duration(duration, out);
+}
+
+static void add_distribution(struct text *out, const char *prefix, const struct distribution *value)
+{
+	text_add(out, "%s", prefix);
+	write_distribution(value, false, out);
+}
+
+/* Adds ", KEY: VALUE" for each named key that does not have its default. `names` ends with NULL. */
+static void add_changed_keys(struct text *out, const struct scenario *scenario,
+			     enum section section, const void *base, const char *const *names)
+{
+	for (; *names; names++)
+		emit_key(scenario, key_named(section, *names), base, ", ", out);
+}
+
+char *scenario_text_cluster(const struct scenario *scenario)
+{
+	static const char *const details[] = {"voters", "quorums", NULL};
+	struct text out = {0};
+
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		const struct cluster_group *group = &scenario->groups[i];
+
+		if (scenario->group_count > 1)
+			text_add(&out, "%s%s: ", i ? "; " : "", group->name);
+		text_add(&out, "%s, %u node%s", group->protocol->name, group->nodes,
+			 plural(group->nodes));
+		if (group == asked_group(scenario))
+			text_add(&out, ", app %s", group->app->name);
+		add_changed_keys(&out, scenario, IN_CLUSTER, group, details);
+	}
+	return out.bytes;
+}
+
+/* Adds the operations of the mix, with their percentages unless those are equal. */
+static void add_operations(struct text *out, const struct scenario *scenario)
+{
+	const struct app *app = asked_group(scenario)->app;
+	const uint32_t *weight = scenario->workload.weight;
+	uint32_t total = 0, least = UINT32_MAX, most = 0;
+
+	for (unsigned i = 0; i < operation_count(app); i++) {
+		total += weight[i];
+		least = weight[i] && weight[i] < least ? weight[i] : least;
+		most = weight[i] > most ? weight[i] : most;
+	}
+	/* Equal percentages can differ by the remainder of their division. */
+	const bool equal = most - least <= most / 100;
+
+	for (unsigned i = 0, listed = 0; i < operation_count(app); i++) {
+		if (!weight[i])
+			continue;
+		text_add(out, "%s%s", listed++ ? ", " : "", app->operations[i].name);
+		if (!equal)
+			text_add(out, " %.4g%%", 100.0 * weight[i] / total);
+	}
+}
+
+char *scenario_text_load(const struct scenario *scenario)
+{
+	static const char *const details[] = {
+		"skew",       "conflicts",         "locality",
+		"inserts",    "read_modify_write", "local_transactions",
+		"value_size", "operations",        NULL};
+	const struct workload_setup *load = &scenario->workload;
+	struct text out = {0};
+
+	if (scenario->step_count)
+		return text_printf("%u listed step%s", scenario->step_count,
+				   plural(scenario->step_count));
+	if (load->script_count)
+		return text_printf("%u scripted operation%s", load->script_count,
+				   plural(load->script_count));
+	if (!load->clients)
+		return copy_text("no clients");
+	text_add(&out, "%u client%s, ", load->clients, plural(load->clients));
+	if (load->arrival == ARRIVAL_CLOSED) {
+		text_add(&out, "closed loop");
+	} else {
+		text_add(&out, "%s", load->rate_point_count ? "up to " : "");
+		write_rate(key_named(IN_WORKLOAD, "rate"), scenario, &out);
+		text_add(&out, " (%s)", arrival_names[load->arrival]);
+	}
+	text_add(&out, ", %u key%s", load->keys, plural(load->keys));
+	add_duration(&out, ", timeout ", load->timeout);
+	add_changed_keys(&out, scenario, IN_WORKLOAD, scenario, details);
+	text_add(&out, "; ");
+	if (load->parts)
+		text_add(&out, "transactions of %s%u operation%s: ",
+			 load->exact_parts || load->parts == 1 ? "" : "up to ", load->parts,
+			 plural(load->parts));
+	add_operations(&out, scenario);
+	return out.bytes;
+}
+
+char *scenario_text_network(const struct scenario *scenario)
+{
+	static const char *const details[] = {"duplicate", "reorder", "corrupt", "bandwidth", NULL};
+	struct text out = {0};
+
+	if (scenario->regions.count)
+		text_add(&out, "latencies of %u region%s", scenario->regions.count,
+			 plural(scenario->regions.count));
+	else
+		add_distribution(&out, "latency ", &scenario->link.latency);
+	text_add(&out, ", loss ");
+	write_probability(scenario->link.loss, &out);
+	add_changed_keys(&out, scenario, IN_DEFAULT_LINK, scenario, details);
+	if (scenario->connections)
+		text_add(&out, ", over connections");
+	if (scenario->link_count)
+		text_add(&out, ", except on %zu link%s", scenario->link_count,
+			 plural(scenario->link_count));
+	return out.bytes;
+}
+
+static void add_fault_times(struct text *out, const struct scenario *scenario,
+			    const struct fault *fault)
+{
+	static const char *const cue_keys[] = {"after", "before", "nth", "where", "wait", NULL};
+	const bool lasts = fault_kinds[fault->kind].lasts;
+
+	if (fault->at_distribution.kind != CONSTANT)
+		add_distribution(out, " at ", &fault->at_distribution);
+	else if (fault->at || !fault->cue.nth)
+		add_duration(out, lasts ? " from " : " at ", fault->at);
+	if (fault->cue.nth)
+		add_changed_keys(out, scenario, IN_FAULT, fault, cue_keys);
+	if (!lasts)
+		return;
+	if (fault->lasts_distribution.kind != CONSTANT)
+		add_distribution(out, " for ", &fault->lasts_distribution);
+	else if (!fault->lasts || fault->at + fault->lasts > scenario->heal)
+		add_duration(out, " until the heal at ", scenario->heal);
+	else if (fault->cue.nth || fault_has_random_timing(fault))
+		add_duration(out, " for ", fault->lasts);
+	else
+		add_duration(out, " to ", fault->at + fault->lasts);
+}
+
+static void add_fault(struct text *out, const struct scenario *scenario, const struct fault *fault)
+{
+	const struct fault_kind *kind = &fault_kinds[fault->kind];
+	const struct key amount = key_of_amount(kind);
+
+	text_add(out, "%s%s ", out->size ? "; " : "", kind->name);
+	if (fault->type || fault->command)
+		text_add(out, "%s ", fault->type ? fault->type : fault->command->label);
+	if (kind->shape == FAULT_ON_LINKS)
+		write_sides(scenario, fault, out);
+	for (unsigned i = 0; i < fault->part_count && kind->shape != FAULT_ON_LINKS; i++) {
+		text_add(out, "%s", i ? " | " : "");
+		write_target(scenario, &fault->part[i], out);
+	}
+	if (kind->amount != AMOUNT_NONE) {
+		text_add(out, " (%s: ", amount.name);
+		value_write(&amount, fault, out);
+		text_add(out, ")");
+	}
+	add_fault_times(out, scenario, fault);
+}
+
+static void add_nemesis(struct text *out, const struct nemesis *nemesis)
+{
+	unsigned kinds = 0;
+
+	text_add(out, "%srandom", out->size ? "; " : "");
+	for (unsigned i = 0; i < FAULT_KINDS; i++)
+		if (nemesis->weight[i])
+			text_add(out, "%s %s", kinds++ ? "," : "", fault_kinds[i].name);
+	add_distribution(out, kinds ? " every " : " faults every ", &nemesis->every);
+}
+
+char *scenario_text_faults(const struct scenario *scenario)
+{
+	const struct failures *failures = &scenario->failures;
+	struct text out = {0};
+
+	if (scenario->step_count)
+		return copy_text("those of the listed steps");
+	for (unsigned i = 0; i < scenario->fault_count && i < DESCRIBED_FAULTS_MAX; i++)
+		add_fault(&out, scenario, &scenario->faults[i]);
+	if (scenario->fault_count > DESCRIBED_FAULTS_MAX)
+		text_add(&out, "; %u more", scenario->fault_count - DESCRIBED_FAULTS_MAX);
+	for (unsigned i = 0; i < scenario->nemesis_count; i++)
+		add_nemesis(&out, &scenario->nemeses[i]);
+	if (failures_enabled(failures)) {
+		text_add(&out, "%srandom %s", out.size ? "; " : "",
+			 failure_kind_names[failures->kind]);
+		add_distribution(&out, " with mtbf ", &failures->up);
+		add_distribution(&out, " and mttr ", &failures->down);
+	}
+	return out.size ? out.bytes : copy_text("none");
+}
