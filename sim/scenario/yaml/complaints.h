@@ -1,4 +1,4 @@
-/* Errors and warnings about a YAML file, with their positions, and suggestions of names. */
+/* Errors and warnings about a YAML file, with their positions. */
 #ifndef SIM_SCENARIO_YAML_COMPLAINTS_H
 #define SIM_SCENARIO_YAML_COMPLAINTS_H
 
@@ -10,12 +10,26 @@
 
 enum { COMPLAINT_KEY_MAX = 100 };
 
+/* An edit of the YAML tree that would correct an error. */
+struct complaint_fix {
+	enum fix_kind {
+		FIX_NONE,
+		FIX_RENAME, /* `text` replaces the text of the key or scalar. */
+		FIX_MOVE,   /* The key's value belongs at the path `text`. */
+		FIX_NEST    /* The value belongs in a mapping, under the key `text`. */
+	} kind;
+	const struct node *node; /* It may have been freed, so only its address is used. */
+	char text[COMPLAINT_KEY_MAX];
+	char alternative[COMPLAINT_KEY_MAX]; /* A second reading of an ambiguous value, or empty. */
+};
+
 /* What is wrong with a file; several per pass. */
 struct complaint {
 	unsigned line, column; /* from 1; 0: the file as a whole */
 	char text[800];        /* what is wrong; what is accepted; did you mean */
 	/* In a warning that a key does not apply: its path, or "PATH: VALUE". Otherwise empty. */
 	char ignored_key[COMPLAINT_KEY_MAX];
+	struct complaint_fix fix;
 };
 enum { COMPLAINTS_MAX = 20 };
 struct complaints {
@@ -45,7 +59,7 @@ void shorten(char *list);
 /* "; did you mean \"x\"?", or "". At most MEAN_MAX bytes, into `mean`; returns it. */
 enum { MEAN_MAX = 80 };
 const char *meant(const char *word, const char *const *names, size_t count, char *mean);
-/* The nearest of the names (a few letters wrong, or a part of it), or NULL. */
+/* Returns the name that `word` probably means, or NULL. See suggest.h. */
 const char *did_you_mean(const char *word, const char *const *names, size_t count);
 
 #endif
