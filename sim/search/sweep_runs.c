@@ -63,7 +63,7 @@ static bool send_series(const struct sweeping *sweeping, struct theatre *theatre
 {
 	char *text = metrics_series_json(theatre, theatre_scenario(theatre),
 					 &sweeping->record.result, sweeping->job->longest,
-					 sweeping->job->series, sweeping->job->periods);
+					 sweeping->job->series);
 	size_t size = strlen(text);
 	bool sent = child_tell(to, &size, sizeof(size)) && child_tell(to, text, size);
 
@@ -75,13 +75,14 @@ static bool send_series(const struct sweeping *sweeping, struct theatre *theatre
 static nanoseconds slice_width(const struct sweep_job *job)
 {
 	nanoseconds width = series_bucket_width(2 * job->longest);
+	const nanoseconds window = job->series->window;
 
-	if (job->window % width == 0 || job->window >= job->longest)
+	if (window % width == 0 || window >= job->longest)
 		return width;
-	for (nanoseconds parts = 2 * job->window / width; parts > 1; parts--)
-		if (job->window % parts == 0)
-			return job->window / parts;
-	return job->window;
+	for (nanoseconds parts = 2 * window / width; parts > 1; parts--)
+		if (window % parts == 0)
+			return window / parts;
+	return window;
 }
 
 static void work(void *context, int to, uint64_t first, unsigned worker)
@@ -95,7 +96,7 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 	     run += (uint64_t)options->limits.jobs * options->shards) {
 		struct run_options how = {.seed = seed_of(sweeping, run),
 					  .series = true,
-					  .load = sweeping->job->series,
+					  .load = sweeping->job->series->over_time,
 					  .load_width = slice_width(sweeping->job),
 					  .limits = options->limits};
 

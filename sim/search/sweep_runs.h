@@ -3,6 +3,7 @@
 #define SIM_SEARCH_SWEEP_RUNS_H
 
 #include "sim/results/metrics/protocol_metrics.h"
+#include "sim/results/metrics/run_series.h"
 #include "sim/scenario/sweep.h"
 #include "sim/search/database/database_sweep.h"
 
@@ -14,10 +15,8 @@ struct sweep_job {
 	void (*print_command)(const void *context, FILE *out, uint64_t point, uint64_t seed);
 	const void *context;
 	const struct metric_columns *metrics; /* The protocol metrics of all points. */
-	bool series;         /* The runs record their series, because a plot needs them. */
+	const struct series_request *series;
 	nanoseconds longest; /* The longest measured interval of any point. */
-	nanoseconds window;  /* Divides the `window` of each plot; or 0. */
-	const struct period_list *periods; /* The explicit periods of the plots. */
 };
 
 /* Returns the first line of sweep.csv. `scenario` is any point's. The caller frees the string. */

@@ -182,15 +182,10 @@ static int perform(struct settings *settings, const char *directory, const char 
 	uint64_t planned = fuzz_shard_runs(search);
 	bool killed = false;
 	struct advice_topic topic = {0};
-	const struct sweep_job job = {&settings->plan.sweep,
-				      search,
-				      print_command,
-				      settings,
-				      &settings->plan.metrics,
-				      settings->plan.series.needed,
-				      settings->plan.longest,
-				      settings->plan.series.window,
-				      &settings->plan.series.periods};
+	const struct sweep_job job = {&settings->plan.sweep,   search,
+				      print_command,           settings,
+				      &settings->plan.metrics, &settings->plan.series,
+				      settings->plan.longest};
 	int status = sweep_run(&job);
 
 	if (status == STATUS_UNUSABLE)

@@ -24,7 +24,7 @@ struct sweep_plan {
 	unsigned plot_count;
 	char *directory;               /* Of the file. */
 	struct metric_columns metrics; /* The protocol metrics of all points. */
-	struct sweep_series_needs series;
+	struct series_request series;
 	nanoseconds longest; /* The longest measured interval of any point. */
 };
 

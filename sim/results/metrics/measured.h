@@ -71,9 +71,10 @@ void path_metrics_compute(const struct measured *run, const bool *chosen, const 
 			  size_t count, struct metrics *metrics);
 
 /* run_slices.c. Returns a new object. The run needs `load_width` of struct run_options. */
-json_t *run_slices_json(const struct measured *run);
+json_t *run_slices_json(const struct measured *run, bool with_paths);
 /* Returns a new series that has only one slice, for a sweep without plots against time. */
 json_t *run_totals_json(const struct measured *run);
+struct period_list;
 /* Adds the keys `subsets` and `periods` to the object `slices` of a series. */
 void run_subsets_add(const struct measured *run, const struct period_list *periods, json_t *slices);
 

@@ -74,8 +74,8 @@ struct metrics {
 	nanoseconds slowest_ended; /* when the last of the slowest was answered, or given up */
 	nanoseconds silence[2];    /* the longest time without a success: from, to */
 	double throughput;         /* successes a second */
-	double retried;            /* The fraction of operations retried before any fault, or NAN. */
-	double first_operations;   /* See metrics_first_operations() in measured.h. */
+	double retried;          /* The fraction of operations retried before any fault, or NAN. */
+	double first_operations; /* See metrics_first_operations() in measured.h. */
 	unsigned outage_count;
 	struct outage *outages; /* malloced, one for each fault that fired */
 	/* Latency of the successful operations alone: p50, p95, p99, maximum. -1 if there is none.
@@ -97,7 +97,7 @@ struct run_figure {
 	const char *name; /* as in the verdict */
 	size_t at;        /* in struct metrics */
 	enum run_figure_type { FIGURE_TIME, FIGURE_RATIO, FIGURE_COUNT } type;
-	bool held; /* by a baseline: the less, the better */
+	bool held;         /* by a baseline: the less, the better */
 	const char *alias; /* A second key in verdict.json, its name in release 08a0b99; or NULL. */
 	bool needs_fault;  /* It is 0 or absent if a correct protocol runs without faults. */
 	bool over_time;    /* A sweep's series has its value in each window. */
@@ -140,13 +140,6 @@ void metrics_of(struct theatre *, const struct scenario *, const struct run_resu
 void metrics_of_world(struct world *, const struct scenario *, const struct run_result *,
 		      struct metrics *);
 void metrics_free(struct metrics *);
-struct period_list;
-/* Returns the last run's cell of the column `series` of sweep.csv. The caller frees it. The windows
- * fit the sweep's `longest` measured interval. The run needs `load_width` of struct run_options.
- * Unless `over_time`, the cell has only totals. It also has those of the named periods and of
- * `periods`. */
-char *metrics_series_json(struct theatre *, const struct scenario *, const struct run_result *,
-			  nanoseconds longest, bool over_time, const struct period_list *periods);
 
 /* The operations of the history, malloced. What has no outcome is unknown, as of `ended`. */
 struct timed_call *calls_of(struct world *, nanoseconds timeout, nanoseconds ended, size_t *count);

@@ -1,7 +1,6 @@
 /* The time series and the latency histogram of a run, for sweep.csv. The values of each
  * window are a released format. Plots use the counts of run_slices.c, which can be pooled. */
-#include "sim/faults/probes.h"
-#include "sim/results/metrics/measured.h"
+#include "sim/results/metrics/run_series.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -10,7 +9,9 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/faults/commands.h"
+#include "sim/faults/probes.h"
 #include "sim/results/io/json.h"
+#include "sim/results/metrics/measured.h"
 #include "sim/run/series.h"
 #include "sim/scenario/reader.h"
 
@@ -131,7 +132,7 @@ static json_t *fault_label(const struct measured *run, unsigned number)
 	return result;
 }
 
-static json_t *series_of(const struct measured *run, nanoseconds longest)
+static json_t *series_of(const struct measured *run, nanoseconds longest, bool with_paths)
 {
 	nanoseconds width = series_bucket_width(2 * greater(run->until - run->from, longest));
 	nanoseconds *latency = array_new(run->count + 1, sizeof(*latency));
@@ -153,22 +154,24 @@ static json_t *series_of(const struct measured *run, nanoseconds longest)
 	}
 	json_object_set_new(root, "fault_labels", labels);
 	json_object_set_new(root, "fault_entries", entries);
-	json_object_set_new(root, "slices", run_slices_json(run));
+	json_object_set_new(root, "slices", run_slices_json(run, with_paths));
 	free(latency);
 	return root;
 }
 
 char *metrics_series_json(struct theatre *theatre, const struct scenario *scenario,
-			  const struct run_result *result, nanoseconds longest, bool over_time,
-			  const struct period_list *periods)
+			  const struct run_result *result, nanoseconds longest,
+			  const struct series_request *request)
 {
 	struct measured run;
 
 	measured_init(&run, theatre_world(theatre), scenario, result);
-	json_t *root = over_time ? series_of(&run, longest) : run_totals_json(&run);
+	json_t *root = request->over_time ? series_of(&run, longest, request->subsets)
+					  : run_totals_json(&run);
 	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);
 
-	run_subsets_add(&run, periods, json_object_get(root, "slices"));
+	if (request->subsets)
+		run_subsets_add(&run, &request->periods, json_object_get(root, "slices"));
 	if (retried > 0)
 		json_object_set_new(root, "retried_without_fault", json_real(retried));
 	if (first > 0)

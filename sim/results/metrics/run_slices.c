@@ -185,12 +185,12 @@ static void add_protocol_slice(const struct world *world, size_t slice, json_t *
 	}
 }
 
-json_t *run_slices_json(const struct measured *run)
+json_t *run_slices_json(const struct measured *run, bool with_paths)
 {
 	const struct load_series *load = run->world->setup->load;
 	const struct workload_setup *workload = &run->scenario->workload;
 	struct slices grid = slices_new(run->from, run->until, load->width, 0);
-	struct subset *paths = subset_new(run);
+	struct subset *paths = with_paths ? subset_new(run) : NULL;
 
 	assert(grid.count <= LOAD_BUCKETS);
 	json_t *gauges = json_pack("{s:o, s:o}", "utilization",
@@ -205,7 +205,8 @@ json_t *run_slices_json(const struct measured *run)
 			(workload->arrival == ARRIVAL_CLOSED || workload->serial_clients),
 		"classes", classes_json(run, &grid, whole_interval, paths), "gauges", gauges);
 
-	subset_free(paths);
+	if (paths)
+		subset_free(paths);
 	slices_free(&grid);
 	return root;
 }

@@ -27,7 +27,7 @@ struct sweep_shape {
 	const struct sweep_plot_parameter *parameters;
 	size_t count;
 	const struct metric_columns *metrics;
-	struct sweep_series_needs *series; /* If not NULL, add_request() adds to it. */
+	struct series_request *series; /* If not NULL, add_request() adds to it. */
 };
 
 /* Returns the index of the entry with that name, or the size of the list. */
@@ -88,13 +88,29 @@ static bool add_periods(const struct plot_spec *panel, struct period_list *perio
 	return fits;
 }
 
+/* Returns true if neither a column nor the counts of the classes have the panel's metric. */
+static bool needs_subsets(const struct plot_spec *panel, const struct sweep_metric *metric)
+{
+	struct sweep_filter filter = metric->only;
+	char column[SWEEP_METRIC_COLUMN_MAX];
+
+	for (unsigned i = 0; i < panel->splits.count; i++)
+		filter.of[panel->splits.list[i].kind] = panel->splits.list[i].values[0];
+	if (!metric->series_key)
+		return !sweep_metric_column_of(metric, filter, column);
+	return filter.of[SPLIT_PERIOD] ||
+	       latency_metric_named(metric->series_key).kind == LATENCY_PATH;
+}
+
 /* `text` is a valid specification. */
 static bool add_needs(const char *text, struct sweep_shape shape, char error[SWEEP_PLOT_ERROR_MAX])
 {
 	for (struct plot_spec panel; text && plot_spec_parse(text, shape.parameters, shape.count,
 							     shape.metrics, &panel, error);
 	     text = panel.next) {
-		shape.series->needed |= plot_spec_reads_series(&panel);
+		shape.series->over_time |= plot_spec_reads_series(&panel);
+		for (unsigned i = 0; i < 2 && panel.metrics[i]; i++)
+			shape.series->subsets |= needs_subsets(&panel, panel.metrics[i]);
 		for (nanoseconds next = panel.window, rest; next; next = rest) {
 			rest = shape.series->window % next;
 			shape.series->window = next;
@@ -134,7 +150,7 @@ static bool add_request(const struct sweep_plot_request *request, struct sweep_s
 
 size_t sweep_plots_check(const struct sweep_plot_request *requests, size_t count,
 			 const struct sweep_plot_parameter *parameters, size_t parameter_count,
-			 const struct metric_columns *metrics, struct sweep_series_needs *series,
+			 const struct metric_columns *metrics, struct series_request *series,
 			 char error[SWEEP_PLOT_ERROR_MAX])
 {
 	json_t *entries = memory_checked(json_array());

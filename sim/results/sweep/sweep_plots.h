@@ -8,8 +8,8 @@
 #include <jansson.h>
 
 #include "sim/results/metrics/protocol_metrics.h"
+#include "sim/results/metrics/run_series.h"
 #include "sim/results/plots/plots.h"
-#include "sim/scenario/workload/measures.h"
 
 enum { SWEEP_PLOT_ERROR_MAX = 2000 };
 
@@ -31,19 +31,12 @@ struct sweep_plot_request {
 	const char *directory;
 };
 
-/* It starts zeroed. */
-struct sweep_series_needs {
-	bool needed;        /* A plot reads the column `series`. */
-	nanoseconds window; /* The greatest common divisor of the plots' windows, or 0. */
-	struct period_list periods;
-};
-
 /* Checks the specifications against the parameters, and reads their reference files. Call it before
  * the sweep runs. Returns the index of the first invalid request, with a message in `error`, or
  * `count` if all are valid. Adds the needs of the plots to `*series`. */
 size_t sweep_plots_check(const struct sweep_plot_request *requests, size_t count,
 			 const struct sweep_plot_parameter *parameters, size_t parameter_count,
-			 const struct metric_columns *metrics, struct sweep_series_needs *series,
+			 const struct metric_columns *metrics, struct series_request *series,
 			 char error[SWEEP_PLOT_ERROR_MAX]);
 
 /* Renders the plots into `folder`, which folder_open() has opened and which contains sweep.csv.
