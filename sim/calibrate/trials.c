@@ -6,6 +6,7 @@
 #include "sim/external/external.h"
 #include "sim/run/failover.h"
 #include "sim/scenario/maelstrom.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 #include "sim/server_config/defaults.h"
@@ -77,7 +78,7 @@ static void set_client_timeout(struct calibration *state, nanoseconds timeout)
 	state->client_timeout = timeout = lesser(timeout, 3600 * SECOND);
 	calibrate_set(state->base, "workload.timeout: " NS ", workload.backoff: " NS, timeout,
 		      timeout / 4 / asked_group(state->scenario)->nodes);
-	if (state->scenario->workload.patience.a)
+	if (scenario_retry_timeout(state->scenario).a)
 		calibrate_set(state->base, "workload.patience: " NS, timeout / 2);
 }
 
@@ -420,7 +421,7 @@ static void try_load(struct calibration *state)
 		      ", workload.operations: %" PRId64 ", workload.backoff: " NS
 		      ", workload.timeout: " NS,
 		      clients, clients * OPERATIONS_EACH, state->latency + MILLISECOND, timeout);
-	if (state->scenario->workload.patience.a)
+	if (scenario_retry_timeout(state->scenario).a)
 		calibrate_set(state->last, "workload.patience: " NS, timeout / 2);
 	if (!calibrate_run(state) && (seen->outcome != RUN_DEGRADED || !seen->ok)) {
 		calibrate_fail(state);

@@ -90,6 +90,8 @@ json_t *schema_of_distribution(const struct key *key)
 {
 	struct text pattern = {0};
 
+	if (key->accepts_auto)
+		text_add(&pattern, "auto|");
 	distribution_pattern(key->type == TYPE_OFFSET, &pattern);
 	json_t *made = json_matching(pattern.bytes);
 

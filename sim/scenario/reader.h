@@ -157,6 +157,8 @@ uint32_t script_operations(const struct workload_setup *workload);
 void derive(struct scenario *);
 uint64_t derived_seeds(const struct scenario *);
 struct distribution derived_patience(const struct scenario *);
+/* Warns if the timeout or the number of clients would prolong a measured outage. */
+void client_timing_warn(const struct reading *, const struct node *root);
 
 /* traits.c: computes every byte of `traits`. The scenario's cluster may be invalid. */
 void scenario_derive_traits(const struct scenario *, struct system_traits *traits);

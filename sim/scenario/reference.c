@@ -37,7 +37,7 @@ static void print_key(const struct text_table *table, const struct key *key)
 	struct text type = {0}, fallback = {0};
 
 	if (key->type == TYPE_DISTRIBUTION)
-		text_add(&type, "a distribution");
+		text_add(&type, "a distribution%s", key->accepts_auto ? ", or auto" : "");
 	else
 		value_accepts(key, &type);
 	write_default(key, code_mark(table), &fallback);

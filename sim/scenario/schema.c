@@ -514,8 +514,9 @@ const struct key schema[] = {
 		"round trip plus the slowest node round trip)",
 		"Client retry timeout. A client without a response retries on another server: "
 		"reads always, writes only if the protocol deduplicates them. The wait doubles "
-		"with each retry, up to `patience_max`. `0s` disables these retries.",
-		.needs = REQUEST_NEEDS, .is_default = has_usual_patience},
+		"with each retry, up to `patience_max`. `0s` disables these retries. `auto` "
+		"follows the network and the disk, and does not depend on `timeout`.",
+		.needs = REQUEST_NEEDS, .is_default = has_usual_patience, .accepts_auto = true},
 	{IN_WORKLOAD, "patience_max", TYPE_FACTOR, OF(workload.patience_max), 1000, 1024000, "4x",
 		"Limit of the exponential back-off, as a multiple of the sampled `patience`. With "
 		"`1x`, a client retries at a constant interval.",
@@ -608,6 +609,10 @@ const struct key schema[] = {
 		"servers by their numbers. A client that a mapping omits "
 		"uses its nearest server, and so does a client whose own server does not respond.",
 		.needs = TIMING_NEEDS | NEED(FREE_CLIENTS)},
+	{IN_WORKLOAD, "shared_routing", TYPE_FLAG, OF(workload.shared_routing), ANY, "false",
+		"Clients that are alike share their knowledge of the leader and of failed servers. "
+		"Otherwise each client discovers a failure itself, so idle clients prolong it.",
+		.needs = TIMING_NEEDS | NEED(FREE_CLIENTS) | NEED(SHARED_ROUTES)},
 	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR, "0s",
 		"Earliest start time of an operation.", .needs = TIMING_NEEDS},
 	{IN_WORKLOAD, "connect", TYPE_FLAG, OF(workload.connect), ANY,

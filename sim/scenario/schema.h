@@ -202,7 +202,10 @@ struct key {
 	 * default is a literal, the function returns false for the scenarios in which it does not
 	 * hold. */
 	bool (*is_default)(const struct writing *);
+	bool accepts_auto; /* A distribution may be `auto`: see DISTRIBUTION_AUTO. */
 };
+/* `auto` is stored as a constant distribution of this value. Resolve it before sampling. */
+enum { DISTRIBUTION_AUTO = -2 };
 extern const struct key schema[]; /* in canonical order; ended by name == NULL */
 
 /* Begin at NULL; the next key of that section, NULL at its end. */

@@ -32,47 +32,6 @@ static uint64_t weight_sum(const struct scenario *scenario)
 	return sum;
 }
 
-static nanoseconds way(const struct scenario *scenario, unsigned from, unsigned to)
-{
-	const struct regions *regions = &scenario->regions;
-	unsigned a = regions->of[from], b = regions->of[to];
-
-	if (!a || !b)
-		return distribution_p99(&scenario->link.latency);
-	const struct link_setup *link = &regions->between[(a - 1) * regions->count + b - 1];
-
-	return link->distance + distribution_p99(&link->latency);
-}
-
-/* From any process to `count` endpoints; those in `links` are exceptions. */
-static nanoseconds slowest_way(const struct scenario *scenario, unsigned first, unsigned count)
-{
-	nanoseconds slowest = 0;
-
-	for (unsigned from = 0; from < scenario_nodes(scenario); from++)
-		for (unsigned to = first; to < first + count; to++)
-			if (from != to && way(scenario, from, to) > slowest)
-				slowest = way(scenario, from, to);
-	return slowest;
-}
-
-/* A leader hears its quorum before it answers: who asks again sooner does so in vain. */
-struct distribution derived_patience(const struct scenario *scenario)
-{
-	/* Release 08a0b99 never sent a request twice, and its plug-ins may rely on that. */
-	if (asked_group(scenario)->protocol->size == LEGACY_PROTOCOL_SIZE)
-		return (struct distribution){.kind = CONSTANT};
-	if (scenario->traits.never_retries)
-		return (struct distribution){.kind = CONSTANT};
-	nanoseconds answer = 2 * slowest_way(scenario, CLIENT_FIRST, scenario->workload.clients) +
-			     2 * slowest_way(scenario, 0, scenario_nodes(scenario));
-	nanoseconds least = scenario->workload.timeout / 20;
-
-	if (least < answer)
-		least = answer;
-	return (struct distribution){.kind = UNIFORM, .a = least, .b = 2 * least};
-}
-
 void derive(struct scenario *scenario)
 {
 	struct system_traits current;
@@ -80,7 +39,7 @@ void derive(struct scenario *scenario)
 	scenario_derive_traits(scenario, &current);
 	assert(memcmp(&current, &scenario->traits, sizeof(current)) == 0);
 	derive_regions(scenario);
-	if (scenario->workload.patience.a < 0)
+	if (scenario->workload.patience.a == -1)
 		scenario->workload.patience = derived_patience(scenario);
 	if (!scenario->heal)
 		scenario->heal = scenario->duration;

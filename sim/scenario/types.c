@@ -306,7 +306,7 @@ void value_accepts(const struct key *key, struct text *out)
 	if (key->type == TYPE_COUNT && key->max < 10000)
 		text_add(out, "a whole number"); /* K and M are of no use */
 	else
-		text_add(out, "%s", type->accepts);
+		text_add(out, "%s%s", key->accepts_auto ? "auto, " : "", type->accepts);
 	switch (type->limits) {
 	case NO_LIMITS: break;
 	case BOUNDS:

@@ -321,8 +321,12 @@ const char *read_endpoint(const struct key *key, const char *text, void *base)
 /* A distribution, whose sign a coin gives where it is an offset. */
 const char *read_spread(const struct key *key, const char *text, void *base)
 {
-	return read_distribution(text, key->max, key->type == TYPE_OFFSET,
-				 (struct distribution *)(void *)((char *)base + key->offset));
+	struct distribution *value = (void *)((char *)base + key->offset);
+
+	if (!key->accepts_auto || strcmp(text, "auto") != 0)
+		return read_distribution(text, key->max, key->type == TYPE_OFFSET, value);
+	*value = (struct distribution){.kind = CONSTANT, .a = DISTRIBUTION_AUTO};
+	return NULL;
 }
 
 /* ---- Writing --------------------------------------------------------------------------------- */
@@ -363,9 +367,12 @@ void write_pair(const struct key *key, const void *base, struct text *out)
 
 void write_spread(const struct key *key, const void *base, struct text *out)
 {
-	const void *at = (const char *)base + key->offset;
+	const struct distribution *value = (const void *)((const char *)base + key->offset);
 
-	write_distribution(at, key->type == TYPE_OFFSET, out);
+	if (key->accepts_auto && value->a == DISTRIBUTION_AUTO)
+		text_add(out, "auto");
+	else
+		write_distribution(value, key->type == TYPE_OFFSET, out);
 }
 
 void write_chance(const struct key *key, const void *base, struct text *out)

@@ -199,7 +199,6 @@ process_id any_server(struct world *world, const struct slot *slot, process_id e
 never_inline bool ask_again(struct world *world, uint32_t index)
 {
 	struct slot *slot = slot_at(world, index);
-	struct client *client = &workload(world)->clients[slot->client];
 
 	if (slot->wakes != world->now)
 		return false;
@@ -215,11 +214,9 @@ never_inline bool ask_again(struct world *world, uint32_t index)
 	if (!slot->not_now) {
 		workload(world)->counts.silences++;
 		history_at(world, slot->record)->retried = true;
-		placement_note_silence(world, slot->client, slot->server);
+		placement_note_silence(world, slot);
 		if (slot->silences < DOUBLED_AT_MOST)
 			slot->silences++;
-		if (client->server == slot->server)
-			client->server = NO_PROCESS;
 	}
 	if (world->setup->load)
 		load_count_retry(world);
@@ -244,12 +241,12 @@ never_inline void redirected(struct world *world, uint32_t index, process_id fro
 	    slot->asked % REQUESTS_PER_PAUSE != REQUESTS_PER_PAUSE - 1) {
 		w->counts.redirects++;
 		client->first_redirected |= slot->ordinal == 1;
-		client->server = (process_id)whom;
-		ask(world, index, client->server);
+		*placement_remembered(w, slot) = (process_id)whom;
+		ask(world, index, (process_id)whom);
 		return;
 	}
 	w->counts.not_now++;
-	client->server = NO_PROCESS;
+	*placement_remembered(w, slot) = NO_PROCESS;
 	slot->not_now = true;
 	slot->asked_now = false;
 	ask_at(world, index,
@@ -271,7 +268,7 @@ static void session_opened(struct world *world, unsigned client, process_id by, 
 	if (!w->clients[client].first_session)
 		w->clients[client].first_session = world->now;
 	w->clients[client].session = session;
-	w->clients[client].server = by;
+	w->routes[placement_route(w, client, request_number(w->clients[client].opener))] = by;
 	world_count_scan(world, w->open);
 	for (uint32_t at = w->oldest; at != NOBODY; at = slot_at(world, at)->newer)
 		if (slot_at(world, at)->client == client && in_session(w, slot_at(world, at)))
@@ -290,7 +287,7 @@ never_inline void session_over(struct world *world, uint32_t told)
 			    "it reported an unknown outcome");
 	w->clients[client].session = 0;
 	if (w->asked_again != ONCE_IN_SESSION) /* As after a timeout, it tries any server next. */
-		w->clients[client].server = NO_PROCESS;
+		*placement_remembered(w, slot_at(world, told)) = NO_PROCESS;
 	world_count_scan(world, w->open);
 	for (uint32_t at = w->oldest; at != NOBODY; at = next) {
 		const struct slot *slot = slot_at(world, at);
@@ -332,19 +329,16 @@ never_inline void answered_about_session(struct world *world, unsigned client,
 static void hear_no_more(struct world *world, uint32_t index, process_id server, bool had_it)
 {
 	struct slot *slot = slot_at(world, index);
-	struct client *client = &workload(world)->clients[slot->client];
 
 	if (slot->server != server || slot->not_now)
 		return;
-	placement_note_silence(world, slot->client, server);
+	placement_note_silence(world, slot);
 	if (had_it && !slot->silences)
 		slot->silences = 1;
 	if (!had_it || slot->asks_at != NEVER) {
 		redirected(world, index, server, server);
 		return;
 	}
-	if (client->server == server)
-		client->server = NO_PROCESS;
 	workload(world)->counts.unknown++;
 	end_operation(world, index, HISTORY_INFO, NULL, 0);
 }

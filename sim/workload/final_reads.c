@@ -189,7 +189,7 @@ void final_reads_end_round(struct world *world)
 /* In the first round a client keeps its server. Later rounds try one server after another. */
 static process_id choose_server(const struct workload *w, unsigned client)
 {
-	process_id known = w->clients[client].server;
+	process_id known = w->routes[placement_route(w, client, w->counts.invoked + 1)];
 	uint64_t servers = w->final.servers;
 
 	if (w->final.rounds == 1 && known != NO_PROCESS && servers >> known & 1)

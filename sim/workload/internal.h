@@ -61,8 +61,8 @@ struct sent_request {
 struct client {
 	uint32_t begun, open;
 	uint32_t extras; /* Operations that the warm-up added minus those it skipped, modulo 2^32. */
-	uint32_t next_process; /* With `serial_clients`: its idle process plus 1, or 0 if it has none. */
-	process_id server; /* that it would ask; NO_PROCESS: it has no idea */
+	uint32_t next_process;     /* With `serial_clients`: its idle process plus 1, or 0 if it has
+				      none. */
 	bool first_redirected;     /* Its first operation was redirected. */
 	nanoseconds first_session; /* The time at which it first got a session, or 0. */
 	uint64_t session;  /* 0: it has none */
@@ -161,7 +161,9 @@ struct workload {
 	uint32_t weights; /* all together */
 	struct zipf zipf;
 	struct client *clients;
-	struct client_placement *placements; /* By client. NULL unless a placement is set. */
+	uint32_t route_count;               /* See placement.c. */
+	process_id *routes;                 /* By route: its server, or NO_PROCESS for any. */
+	struct route_placement *placements; /* By route. NULL unless a placement is set. */
 	/* By key, the last value that anybody was told: a cas that expects it is worth trying. */
 	uint64_t *seen;
 	/* The same for the last key beyond `setup.keys` whose value was seen. Only probes use it. */
@@ -312,13 +314,26 @@ void requests_note_response(struct world *, request_id, process_id from);
 /* ---- placement.c ----------------------------------------------------------------------------- */
 
 void placement_begin(struct world *);
-/* Records that a server has not responded to a client in time, or that their connection broke. */
-void placement_note_silence(struct world *, unsigned client, process_id server);
-/* Call these two only if `placements` is not NULL. The first returns a client's current server. */
-process_id placement_server(struct world *, unsigned client);
-/* Makes the client select its server again. */
-void placement_forget(struct world *, unsigned client);
-void placement_note_response(struct world *, unsigned client, process_id server);
+/* Returns the index of the route that a client's operation with this number uses. */
+static inline uint32_t placement_route(const struct workload *w, unsigned client, uint64_t number)
+{
+	if (likely(!w->setup.client_classes))
+		return client;
+	return w->setup.client_classes[client] * (uint32_t)w->server_count +
+	       (uint32_t)(number % w->server_count);
+}
+/* Returns the remembered server of an open operation's route. */
+static inline process_id *placement_remembered(const struct workload *w, const struct slot *slot)
+{
+	return &w->routes[placement_route(w, slot->client, request_number(slot->id))];
+}
+/* Records that an operation's server has not responded in time, or that its connection broke. */
+void placement_note_silence(struct world *, const struct slot *);
+/* Makes every placed client select its server again. */
+void placement_forget(struct world *);
+/* Call these two only if `placements` is not NULL. The first returns the route's current server. */
+process_id placement_server(struct world *, unsigned client, uint32_t route);
+void placement_note_response(struct world *, unsigned client, request_id, process_id server);
 
 /* ---- key_rotation.c -------------------------------------------------------------------------- */
 

@@ -201,10 +201,11 @@ static void begin_operation(struct world *world, uint32_t index,
 static process_id first_server(struct world *world, unsigned client)
 {
 	const struct workload *w = workload(world);
-	process_id server = w->setup.random_server ? NO_PROCESS : w->clients[client].server;
+	const uint32_t route = placement_route(w, client, w->counts.invoked + 1);
+	process_id server = w->setup.random_server ? NO_PROCESS : w->routes[route];
 
 	if (unlikely(w->placements != NULL) && !w->stopped)
-		return placement_server(world, client);
+		return placement_server(world, client, route);
 	return unlikely(w->avoided) && server != NO_PROCESS && w->avoided >> server & 1 ? NO_PROCESS
 											: server;
 }
@@ -436,12 +437,7 @@ static never_inline bool expire(struct world *world)
 	bool any = false;
 
 	while (w->oldest != NOBODY && deadline(world, slot_at(world, w->oldest)) <= world->now) {
-		const struct slot *slot = slot_at(world, w->oldest);
-		struct client *client = &w->clients[slot->client];
-
-		if (client->server == slot->server)
-			client->server = NO_PROCESS;
-		placement_note_silence(world, slot->client, slot->server);
+		placement_note_silence(world, slot_at(world, w->oldest));
 		w->counts.unknown++;
 		end_operation(world, w->oldest, HISTORY_INFO, NULL, 0);
 		any = true;
@@ -535,7 +531,7 @@ static void answered_operation(struct world *world, unsigned client,
 		if (world->above->observer && world->above->observer->answered)
 			world->above->observer->answered(world, (process_id)message->from,
 							 answer->id, answer->whom, message->sent);
-		w->clients[client].server = (process_id)message->from;
+		*placement_remembered(w, slot_at(world, index)) = (process_id)message->from;
 		if (answer->whom > w->clients[client].seen_index)
 			w->clients[client].seen_index = answer->whom;
 		end_operation(world, index, HISTORY_OK, answer + 1, answer->size);
@@ -574,7 +570,7 @@ void workload_answered(struct world *world, unsigned client, const struct env_me
 	if (unlikely(tracks))
 		tracking_note_response(world, client, message);
 	if (unlikely(workload(world)->placements != NULL) && message->kind == MESSAGE_ANSWER)
-		placement_note_response(world, client, (process_id)message->from);
+		placement_note_response(world, client, answer->id, (process_id)message->from);
 	if (message->kind == MESSAGE_BROKEN)
 		disconnected(world, client, message);
 	else if (request_number(answer->id) == SESSION_NUMBER)
@@ -636,8 +632,6 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
 		w->weights += setup->weight[i];
 	w->clients = world_take(world, setup->clients * sizeof(struct client));
-	for (unsigned i = 0; i < setup->clients; i++)
-		w->clients[i].server = NO_PROCESS;
 	w->seen = world_take(world, setup->keys * sizeof(*w->seen));
 	w->skewed = setup->zipf_thousandths || workload_has_pattern(setup);
 	if (workload_has_pattern(setup))
@@ -674,8 +668,7 @@ void workload_avoid(struct world *world, uint64_t nodes)
 	struct workload *w = workload(world);
 
 	w->avoided = world->groups[w->setup.group].servers & ~nodes ? nodes : 0;
-	for (unsigned i = 0; w->placements && i < w->setup.clients; i++)
-		placement_forget(world, i);
+	placement_forget(world);
 }
 
 void workload_stop(struct world *world)

@@ -132,6 +132,10 @@ struct workload_setup {
 	optional_probability local_transactions;
 	unsigned partitions;
 	unsigned warmup_clients; /* Only in a run: the first N clients connect in the warm-up. */
+	bool shared_routing;     /* The scenario key of this name: see placement.c. */
+	/* Only in a run, and NULL unless routes are shared: each client's class, counted from 0. */
+	const uint16_t *client_classes;
+	nanoseconds avoidance; /* Only in a run: how long a placed client avoids a silent server. */
 };
 
 /* Returns true if the workload needs patterns.c, which constrains its keys, clients and parts. */

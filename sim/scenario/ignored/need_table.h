@@ -62,6 +62,8 @@ KEY_NEED(GENERATED_KEYS, UNLESS(has_script),
 KEY_NEED(PAUSES, UNLESS(never_pauses), "workload.pause is 0s", .resettable = true)
 KEY_NEED(LIVENESS, UNLESS(skips_liveness), "run.safety_only is set", .resettable = true)
 KEY_NEED(RETRIES, UNLESS(never_retries), "workload.patience is 0s", .resettable = true)
+KEY_NEED(SHARED_ROUTES, UNLESS(scenario_cannot_share_routes),
+	"workload.random_server is set, or a nemesis has split_clients", .resettable = true)
 KEY_NEED(TRANSACTIONS, UNLESS(has_no_transactions), "the workload has no transactions")
 KEY_NEED(LOCAL_TRANSACTIONS, UNLESS(ignores_partitions), "workload.local_transactions is not set")
 KEY_NEED(WARMUP, UNLESS(has_no_warmup), "no operation may start during run.warmup")

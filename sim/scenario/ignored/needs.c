@@ -6,6 +6,7 @@
 
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/server.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/world/groups/declarations.h"
 
 /* Returns whether the path of a key below `node` has the components `wanted`. A path has a dot

@@ -38,16 +38,20 @@ static void digest_targets(const struct fault *fault, unsigned number, uint64_t 
 		}
 }
 
-bool scenario_clients_are_alike(const struct scenario *scenario)
+static bool splits_clients(const struct scenario *scenario)
 {
-	const uint8_t *servers = scenario->workload.placement.of_client;
-	const uint8_t *regions = &scenario->regions.of[CLIENT_FIRST];
-	uint64_t digests[ENDPOINTS] = {0}; /* Sums, so that the order of entries does not matter. */
-
 	for (unsigned i = 0; i < scenario->nemesis_count; i++)
 		if (scenario->nemeses[i].split_clients && scenario->workload.clients > 1 &&
 		    !key_needs[KEY_NEED_PARTS].is_unmet_for(scenario, i))
-			return false;
+			return true;
+	return false;
+}
+
+/* Adds to zeroed `digests`. They are sums, so that the order of entries does not matter. */
+static void digest_clients(const struct scenario *scenario, uint64_t digests[ENDPOINTS])
+{
+	const uint8_t *servers = scenario->workload.placement.of_client;
+
 	for (size_t i = 0; i < scenario->link_count; i++) {
 		const struct link_override *link = &scenario->links[i];
 
@@ -55,9 +59,40 @@ bool scenario_clients_are_alike(const struct scenario *scenario)
 	}
 	for (unsigned i = 0; i < scenario->fault_count; i++)
 		digest_targets(&scenario->faults[i], i, digests);
+	for (unsigned i = 0; i < scenario->workload.clients; i++)
+		digests[CLIENT_FIRST + i] += (uint64_t)scenario->regions.of[CLIENT_FIRST + i] << 8 |
+					     (servers ? servers[i] : 0U);
+}
+
+bool scenario_clients_are_alike(const struct scenario *scenario)
+{
+	uint64_t digests[ENDPOINTS] = {0};
+
+	digest_clients(scenario, digests);
 	for (unsigned i = 1; i < scenario->workload.clients; i++)
-		if (digests[CLIENT_FIRST + i] != digests[CLIENT_FIRST] ||
-		    regions[i] != regions[0] || (servers && servers[i] != servers[0]))
+		if (digests[CLIENT_FIRST + i] != digests[CLIENT_FIRST])
 			return false;
-	return true;
+	return !splits_clients(scenario);
+}
+
+bool scenario_cannot_share_routes(const struct scenario *scenario)
+{
+	return scenario->workload.random_server || scenario->traits.bound_clients ||
+	       splits_clients(scenario);
+}
+
+void scenario_client_classes(const struct scenario *scenario, uint16_t *classes)
+{
+	uint64_t digests[ENDPOINTS] = {0};
+	uint16_t count = 0;
+
+	digest_clients(scenario, digests);
+	/* The distinct digests replace those that have been read. */
+	for (unsigned i = 0; i < scenario->workload.clients; i++) {
+		digests[count] = digests[CLIENT_FIRST + i];
+		for (classes[i] = 0; digests[classes[i]] != digests[count];)
+			classes[i]++;
+		if (classes[i] == count)
+			count++;
+	}
 }

@@ -12,6 +12,14 @@ const struct expectation *scenario_prevents_connecting(const struct scenario *);
 bool scenario_shuffles_by_default(const struct scenario *);
 /* Returns whether all clients have the same region, server, links and faults. */
 bool scenario_clients_are_alike(const struct scenario *);
+/* Stores a number for each client, counted from 0. Clients that are alike get the same one. */
+void scenario_client_classes(const struct scenario *, uint16_t *classes);
+/* Returns whether `workload.shared_routing` would have no effect. */
+bool scenario_cannot_share_routes(const struct scenario *);
+/* Returns the clients' retry timeout: `workload.patience`, with `auto` resolved. */
+struct distribution scenario_retry_timeout(const struct scenario *);
+/* Returns how long a client with a `workload.server` avoids a server that has not responded. */
+nanoseconds scenario_avoidance(const struct scenario *);
 /* Returns the largest number of clients that may connect during the warm-up. */
 unsigned scenario_warmup_clients(const struct scenario *);
 /* Returns `workload.partitions`, or else the number of participants or shards; 0 if unknown. */
