@@ -88,6 +88,10 @@ bool compound_start(struct world *world, unsigned nemesis, uint32_t draw, uint64
 		watches_arm(world, nemesis, draw);
 		return false;
 	}
+	if (!nodes && coordinators_named_by(world, &setup->target) && !coordinators_find(world)) {
+		faults->nemeses[nemesis].postponed = draw + 1;
+		return false;
+	}
 	if (!nemesis_inject(world, nemesis, draw, faults->nemeses[nemesis].kinds, nodes))
 		return false;
 	if (setup->burst > 1)

@@ -27,7 +27,8 @@ enum action {
 	ACTION_STEP,
 	ACTION_COMMANDS,
 	ACTION_OPERATOR,
-	ACTION_RELEASE
+	ACTION_RELEASE,
+	ACTION_WAKE
 };
 
 _Static_assert(FAULTS_MAX + NEMESES_MAX + OPERATORS_MAX <= 1 << 10, "both are places of choices");
@@ -96,6 +97,7 @@ void faults_begin(struct world *world, const struct faults_setup *setup)
 	failures_begin(world);
 	nemeses_begin(world);
 	points_begin(world);
+	coordinators_begin(world);
 	triggers_begin(world);
 	watches_begin(world);
 	if (setup->heal)
@@ -334,11 +336,40 @@ static bool begin_fault(struct world *world, unsigned number)
 		return false;
 	if (fire(world, number))
 		return true;
+	entry->is_overdue = true;
 	if (world->now - entry->due >= PATIENCES_WAITED * faults->setup.patience)
 		entry->state.state = FAULT_NEVER_FIRED;
 	else
 		schedule(world, world->now + pause, ACTION_BEGIN, number);
 	return false;
+}
+
+/* Retries the faults that wait for a coordinator. Returns whether any has started. */
+static bool wake_faults(struct world *world)
+{
+	struct faults *faults = world->faults;
+	bool fired = false;
+
+	for (unsigned i = 0; i < faults->setup.count && i < faults->count; i++) {
+		const struct fault_entry *entry = fault_entry(world, i);
+
+		if (entry->state.state == FAULT_WAITING && entry->is_overdue &&
+		    faults_need_coordinator(world, entry->fault))
+			fired |= fire(world, i);
+	}
+	for (unsigned i = 0; i < faults->setup.nemesis_count; i++) {
+		uint32_t postponed = faults->nemeses[i].postponed;
+
+		faults->nemeses[i].postponed = 0;
+		if (postponed && world->now <= faults->setup.nemeses[i].between[1])
+			fired |= compound_start(world, i, postponed - 1, 0);
+	}
+	return fired;
+}
+
+void faults_schedule_wake(struct world *world, nanoseconds time)
+{
+	schedule(world, time, ACTION_WAKE, 0);
 }
 
 void faults_schedule_release(struct world *world, process_id node)
@@ -519,6 +550,7 @@ bool faults_due(struct world *world, uint32_t argument)
 	case ACTION_COMMANDS: commands_deliver(world); return true;
 	case ACTION_OPERATOR: return commands_poll(world);
 	case ACTION_RELEASE: watches_release(world, (process_id)number); return false;
+	case ACTION_WAKE: return !faults->healed && wake_faults(world);
 	case ACTION_HEAL: break;
 	}
 	if (faults->healed)

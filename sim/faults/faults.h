@@ -18,6 +18,7 @@ struct endpoint_set {
 enum target_kind {
 	TARGET_ENDPOINT,        /* n3, c1 */
 	TARGET_LEADER,          /* "leader": live, believes so, highest term */
+	TARGET_COORDINATOR,     /* "coordinator": see coordinators.c */
 	TARGET_FOLLOWER,        /* "follower": a random live process that is not the leader */
 	TARGET_RANDOM,          /* "random": any live process */
 	TARGET_RANDOM_MINORITY, /* "random_minority" */
@@ -494,6 +495,11 @@ bool faults_admit_crash(struct world *, process_id);
 void faults_elected(struct world *, process_id);
 /* For `activity` of struct above: a nemesis may be waiting for this event. */
 void faults_activity(struct world *, process_id, enum activity, unsigned type);
+/* For `transaction` of struct above: a fault may be waiting for a coordinator. */
+void faults_transaction(struct world *, process_id, enum observation what, uint64_t id,
+			uint64_t argument);
+/* Returns whether a target of the fault is the coordinator of a transaction. */
+bool faults_need_coordinator(const struct world *, const struct fault *);
 /* For `approaching` of struct above: a nemesis may be waiting to precede this message. */
 void faults_approaching(struct world *, process_id, unsigned sort, nanoseconds arrival);
 /* Ends every fault, restarts and resumes who is down, mends every cut; with HEAL_CORE only a random

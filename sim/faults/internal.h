@@ -46,6 +46,7 @@ struct fault_entry {
 	unsigned elected; /* 1 + the latest node that became leader during a stall, or 0. */
 	uint32_t matches_left; /* Until the trigger of a listed fault fires. */
 	nanoseconds due;       /* The time of a listed fault's first attempt to start. */
+	bool is_overdue;       /* That attempt has failed. */
 	struct fired_point point;
 	struct endpoint_set hit[]; /* by part, once it has fired */
 };
@@ -106,6 +107,7 @@ struct nemesis_state {
 	unsigned rate;      /* in this one; 0: calm */
 	uint32_t draws;
 	uint32_t injected;
+	uint32_t postponed; /* 1 + the attempt that waits for a coordinator, or 0. */
 	struct watch after, until;
 	struct episode episode;
 };
@@ -162,6 +164,7 @@ struct faults {
 	struct membership *membership;    /* NULL unless commands change the members. */
 	uint64_t been_ready;              /* The servers that have been ready in this run. */
 	struct skew *skew;                /* NULL unless a fault model bounds the clock skew. */
+	struct coordinators *coordinators; /* NULL unless a target names a coordinator. */
 };
 
 static inline struct fault_entry *fault_entry(const struct world *world, unsigned number)
@@ -219,6 +222,8 @@ void faults_schedule_step(struct world *, nanoseconds time, unsigned nemesis);
 void faults_schedule_failure(struct world *, nanoseconds time, unsigned number);
 void faults_schedule_draw(struct world *, nanoseconds time, unsigned nemesis);
 void faults_schedule_glance(struct world *, nanoseconds time);
+/* Schedules another attempt of the faults that wait for a coordinator. */
+void faults_schedule_wake(struct world *, nanoseconds time);
 void faults_schedule_commands(struct world *);
 void faults_schedule_operator(struct world *, nanoseconds time);
 /* The nemesis that drew it; NULL: it was scheduled. */
@@ -229,6 +234,16 @@ static inline const struct nemesis *drawn_by(const struct world *world,
 
 	return entry->place < FAULTS_MAX ? NULL : &faults->setup.nemeses[entry->place - FAULTS_MAX];
 }
+
+/* coordinators.c */
+/* Must precede triggers_begin(). */
+void coordinators_begin(struct world *);
+/* Returns true for `coordinator`, and for `leader` in a commit protocol without elections. */
+bool coordinators_fill_role(const struct world *, enum target_kind role, group_id);
+/* Returns whether the target has such a role. */
+bool coordinators_named_by(const struct world *, const struct target *);
+/* Returns the set of running coordinators, and requests a wake-up for the next one. */
+uint64_t coordinators_find(struct world *);
 
 /* effect.c: called right before the `begin` and the `end` of a fault. */
 void faults_watch_effect(struct world *, struct fault_entry *);

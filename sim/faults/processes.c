@@ -75,8 +75,14 @@ static void crash_process(struct world *world, process_id id)
 
 bool begin_crash(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
-	(void)fault;
-	return somebody_lives(world, hit) && on_processes(world, hit, crash_process);
+	/* A crash may wait for a later handler, by which time a coordinator could have decided. A
+	 * nemesis keeps that delay, because its faults are replayed with the names of their nodes.
+	 */
+	bool immediate = !drawn_by(world, fault_entry_of(world, hit)) &&
+			 faults_need_coordinator(world, fault);
+
+	return somebody_lives(world, hit) &&
+	       on_processes(world, hit, immediate ? world_crash_now : crash_process);
 }
 
 void end_crash(struct world *world, const struct fault *fault, const struct endpoint_set *hit)

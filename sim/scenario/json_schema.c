@@ -252,7 +252,8 @@ json_t *schema_of_round_trips(const struct key *key)
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
 /* Such as shards.leader. */
-#define A_GROUP_TARGET "[A-Za-z0-9_.-]+[.](all|leader|follower|random|random_m(in|aj)ority)"
+#define A_GROUP_TARGET                                                                             \
+	"[A-Za-z0-9_.-]+[.](all|leader|coordinator|follower|random|random_m(in|aj)ority)"
 
 /* May that role stand where processes are meant? */
 static bool is_process(unsigned role)

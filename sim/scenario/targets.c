@@ -24,26 +24,35 @@ bool names_target(const char *text)
 	return !range_parse(text, &range);
 }
 
-static bool any_has_leader(const struct scenario *scenario)
+/* In a commit protocol without elections, `leader` means `coordinator`. */
+static bool group_has_role(const struct cluster_group *group, unsigned kind)
 {
-	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (!scenario->groups[i].protocol ||
-		    protocol_has_leader(scenario->groups[i].protocol))
-			return true;
-	return false;
+	if (!group->protocol || (kind != TARGET_LEADER && kind != TARGET_COORDINATOR))
+		return true;
+	const bool commits = protocol_observes(group->protocol, SAW_TXN_BEGUN);
+
+	if (kind == TARGET_COORDINATOR)
+		return commits;
+	return protocol_has_leader(group->protocol) || (commits && !group->on);
 }
 
-/* A leader that no group has, neither the one that clients talk to nor what it stands on, would be
- * waited for in vain. */
+static bool any_group_has_role(const struct scenario *scenario, unsigned kind)
+{
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		if (group_has_role(&scenario->groups[i], kind))
+			return true;
+	return !scenario->group_count; /* A missing cluster has been reported. */
+}
+
+/* Returns whether a node can ever have the role. `leader` refers to the group that the clients
+ * use, or to a group that it depends on. */
 static bool has_role(const struct scenario *scenario, unsigned kind)
 {
 	const struct cluster_group *group = asked_group(scenario);
 
-	if (kind != TARGET_LEADER)
-		return true;
-	if (scenario->traits.peer_groups)
-		return any_has_leader(scenario);
-	while (group->protocol && !protocol_has_leader(group->protocol)) {
+	if (kind != TARGET_LEADER || scenario->traits.peer_groups)
+		return any_group_has_role(scenario, kind);
+	while (!group_has_role(group, kind)) {
 		if (group->on)
 			group = &scenario->groups[group->on - 1];
 		else if (group->asks && group->protocol->asked_protocols)
@@ -54,12 +63,29 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 	return true; /* or not known, which has been complained about */
 }
 
+/* Returns the reason why the cluster lacks the role `text`, or "" if that is not a role. */
+static const char *missing_role_reason(const struct scenario *scenario, const char *text)
+{
+	const bool is_server = scenario->traits.black_box;
+
+	if (!strcasecmp(text, target_names[TARGET_LEADER]))
+		return is_server ? ", because server.roles has no pattern for the leader"
+				 : ", because its protocol has no leader";
+	if (strcasecmp(text, target_names[TARGET_COORDINATOR]) != 0)
+		return "";
+	return is_server ? ", because a server does not report its transactions"
+			 : ", because its protocol reports no distributed transactions "
+			   "(SAW_TXN_BEGUN)";
+}
+
 static void refuse_target(struct reading *reading, const struct node *node, const char *text)
 {
 	char shown[QUOTE_MAX], mean[MEAN_MAX];
 	const struct scenario *scenario = reading->scenario;
 	const char *const *roles = target_names + TARGET_ENDPOINT + 1;
-	bool lacks_leader = !strcmp(text, target_names[TARGET_LEADER]);
+	const char *reason = missing_role_reason(scenario, text);
+	const char *remedy = has_role(scenario, TARGET_LEADER) ? ", so use leader"
+							       : ", so use random";
 	struct text accepted = {0};
 
 	text_add(&accepted, "n1 to n%u", scenario_nodes(scenario));
@@ -72,13 +98,9 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 			     i < scenario->group_count && scenario->groups[i].name;
 	     i++)
 		text_add(&accepted, ", %s.ROLE", scenario->groups[i].name);
-	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s; accepted: %s%s",
-	       quote(text, shown),
-	       !lacks_leader                ? ""
-	       : scenario->traits.black_box ? ", because server.roles has no pattern for the leader"
-					    : ", because its protocol has no leader",
-	       accepted.bytes,
-	       lacks_leader ? "" : meant(text, roles, TARGET_KINDS - TARGET_ENDPOINT - 1, mean));
+	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s%s; accepted: %s%s",
+	       quote(text, shown), reason, *reason ? remedy : "", accepted.bytes,
+	       *reason ? "" : meant(text, roles, TARGET_KINDS - TARGET_ENDPOINT - 1, mean));
 	free(accepted.bytes);
 }
 
@@ -119,17 +141,18 @@ static bool add_role_of_group(struct reading *reading, const struct node *node, 
 			      const struct cluster_group *group, struct target *target)
 {
 	const unsigned index = (unsigned)(group - reading->scenario->groups);
-	const bool led = !group->protocol || protocol_has_leader(group->protocol);
-	unsigned kind = led ? TARGET_LEADER : TARGET_FOLLOWER;
+	unsigned kind = TARGET_LEADER;
 	char shown[QUOTE_MAX];
 
 	while (kind <= TARGET_ALL && strcasecmp(target_names[kind], role) != 0)
 		kind++;
-	if (kind > TARGET_ALL) {
+	if (kind > TARGET_ALL || !group_has_role(group, kind)) {
 		refuse(reading, node,
-		       "the group %s has no role \"%s\"; accepted: %sfollower, random, "
+		       "the group %s has no role \"%s\"; accepted: %s%sfollower, random, "
 		       "random_minority, random_majority, all",
-		       group->name, quote(role, shown), led ? "leader, " : "");
+		       group->name, quote(role, shown),
+		       group_has_role(group, TARGET_LEADER) ? "leader, " : "",
+		       group_has_role(group, TARGET_COORDINATOR) ? "coordinator, " : "");
 		return false;
 	}
 	if (!has_room(reading, node, target, kind == TARGET_ALL ? group->nodes : 1))
@@ -281,8 +304,8 @@ static bool same(const struct target_item *a, const struct target_item *b)
 static bool clash(const struct target_item *a, const struct target_item *b, bool apart)
 {
 	if (same(a, b))
-		return !apart || a->kind == TARGET_LEADER || a->kind == TARGET_REST ||
-		       a->kind == TARGET_RANDOM_MAJORITY;
+		return !apart || a->kind == TARGET_LEADER || a->kind == TARGET_COORDINATOR ||
+		       a->kind == TARGET_REST || a->kind == TARGET_RANDOM_MAJORITY;
 	return !apart && ((a->kind == TARGET_ALL && !is_client(b)) ||
 			  (b->kind == TARGET_ALL && !is_client(a)));
 }

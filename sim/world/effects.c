@@ -469,6 +469,9 @@ static inline void see(struct world *world, struct process *process, uint32_t wh
 {
 	world->observed[what]++;
 	report_activity(world, process->id, ACTIVITY_OBSERVED, what);
+	if (unlikely(world->reports_activity) && what >= SAW_TXN_BEGUN && what <= SAW_TXN_DECIDED &&
+	    world->above->transaction)
+		world->above->transaction(world, process->id, (enum observation)what, a, b);
 	if (what == SAW_VOTERS_CHANGED)
 		voters_change(world, process, (struct voters){a, b, c});
 	if (unlikely(what >= SAW_BLOCK_WRITTEN && what <= SAW_BLOCK_READ))

@@ -130,6 +130,9 @@ struct above {
 	/* Under the same condition: a message is on its way to the node, and is due at `arrival`.
 	 */
 	void (*approaching)(struct world *, process_id, unsigned sort, nanoseconds arrival);
+	/* Under the same condition: SAW_TXN_BEGUN, SAW_TXN_VOTED or SAW_TXN_DECIDED, with its first
+	 * two arguments. May be NULL. */
+	void (*transaction)(struct world *, process_id, enum observation, uint64_t, uint64_t);
 };
 
 #endif

@@ -179,6 +179,8 @@ static void note_unfired_fault(struct theatre *theatre, unsigned index)
 		theatre->result->faults_never_fired, text, time_text(fault->at, time),
 		fault->kind == FAULT_ROT && theatre->setup.traits.out_of_process
 			? ", or no file has the selected byte"
+		: faults_need_coordinator(theatre->world, fault)
+			? "; a coordinator needs a transaction that writes on another node"
 			: "");
 }
 

@@ -70,6 +70,12 @@ static void check_keys(struct reading *reading, const struct node *map, bool is_
 			       "app: only the last group has clients; remove this key");
 }
 
+/* A group may be named coordinator, because servers never have that role. */
+static bool is_reserved_target(const char *name)
+{
+	return names_target(name) && strcasecmp(name, target_names[TARGET_COORDINATOR]) != 0;
+}
+
 /* Stores the group's name and nodes in its settings. read_section() reports an invalid size. */
 static void locate(struct reading *reading, const struct node *map, json_t *settings,
 		   unsigned *first)
@@ -81,7 +87,7 @@ static void locate(struct reading *reading, const struct node *map, json_t *sett
 	if (!name || name->kind != NODE_TEXT)
 		refuse(reading, name ? name : map,
 		       "group: each group of servers needs a name, such as group: store");
-	else if (!placeholders_group_name_is_free(name->text) || names_target(name->text))
+	else if (!placeholders_group_name_is_free(name->text) || is_reserved_target(name->text))
 		refuse(reading, name,
 		       "group: \"%s\" cannot be used in placeholders and fault targets; accepted: "
 		       "a letter and then letters, digits and _, other than the name of a node, a "
