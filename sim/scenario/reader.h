@@ -94,6 +94,8 @@ void rate_curve_warn(const struct reading *, const struct node *root);
 bool csv_file_is_named(const struct node *);
 /* Returns the name in `rtt: {file: NAME}`, or NULL if `rtt` has another form. */
 struct node *rtt_file_name(const struct node *rtt);
+/* Returns the table that follows the first line of such a name, as in a saved sweep; or NULL. */
+const char *rtt_file_contents(const struct node *name);
 /* Returns that file's path, as rate_file_expand() resolves it. The caller frees it. */
 char *csv_file_path(const struct node *name, const char *scenario_path);
 /* Replaces the name by the file's list of points. Returns false after an error. A name in a file

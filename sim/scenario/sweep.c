@@ -6,6 +6,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/sweep_tables.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 const struct sweep_value *sweep_value_at(const struct sweep *sweep, uint64_t point,
@@ -46,6 +47,7 @@ struct scenario *sweep_scenario(const struct sweep *sweep, uint64_t point,
 
 	complaints->count = complaints->odd_count = 0;
 	settings_apply(root, settings, count, complaints);
+	sweep_tables_embed(sweep, root);
 	if (!complaints->count)
 		scenario = scenario_from_tree(sweep->path, root, complaints);
 	setting_name_origins(sweep->options, complaints);
@@ -65,17 +67,22 @@ char *sweep_point_text(const struct sweep *sweep, uint64_t point)
 	return text.bytes;
 }
 
-static void emit_entry(const char *indent, const char *name, const struct node *value,
-		       struct text *out)
+static void emit_entry(const struct sweep *sweep, const char *indent, const char *name,
+		       const struct node *value, struct text *out)
 {
+	struct node *copy = tree_copy(value, NULL);
+
+	sweep_tables_embed(sweep, copy);
 	text_add(out, "%s", indent);
 	tree_write_text(name, out);
 	text_add(out, ": ");
-	tree_write(value, out);
+	tree_write(copy, out);
+	tree_free(copy);
 	text_add(out, "\n");
 }
 
-static void emit_parameter(const struct sweep_parameter *parameter, struct text *out)
+static void emit_parameter(const struct sweep *sweep, const struct sweep_parameter *parameter,
+			   struct text *out)
 {
 	bool labelled = false;
 
@@ -88,7 +95,7 @@ static void emit_parameter(const struct sweep_parameter *parameter, struct text 
 							    : value->settings;
 
 		if (labelled) {
-			emit_entry("      ", value->label, node, out);
+			emit_entry(sweep, "      ", value->label, node, out);
 			continue;
 		}
 		tree_write(node, out);
@@ -101,15 +108,16 @@ char *sweep_emit(const struct sweep *sweep)
 	struct text out = {0};
 
 	for (const struct node *key = sweep->base->first; key; key = key->next)
-		emit_entry("", key->text, key->value, &out);
+		emit_entry(sweep, "", key->text, key->value, &out);
+	sweep_tables_emit_digests(sweep, &out);
 	text_add(&out, "sweep:\n");
 	if (sweep->has_seeds)
 		text_add(&out, "  seeds: %" PRIu64 "..%" PRIu64 "\n", sweep->seeds[0],
 			 sweep->seeds[1]);
 	if (sweep->fixed->count)
-		emit_entry("  ", "set", sweep->fixed, &out);
+		emit_entry(sweep, "  ", "set", sweep->fixed, &out);
 	text_add(&out, "  vary:\n");
 	for (unsigned i = 0; i < sweep->parameter_count; i++)
-		emit_parameter(&sweep->parameters[i], &out);
+		emit_parameter(sweep, &sweep->parameters[i], &out);
 	return out.bytes;
 }

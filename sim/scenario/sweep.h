@@ -32,8 +32,10 @@ struct sweep_plot {
 struct sweep {
 	char *path;
 	const struct setting_list *options;
-	struct node *base;  /* The file without its `sweep` section. */
-	struct node *fixed; /* A mapping of the settings that apply to every point. */
+	struct node *base;   /* The file without its `sweep` section. */
+	struct node *fixed;  /* A mapping of the settings that apply to every point. */
+	struct node *tables; /* Maps a path to a text, or else to a digest. See sweep_tables.h. */
+	size_t table_bytes;  /* Their total size. */
 	unsigned parameter_count;
 	struct sweep_parameter parameters[SWEEP_PARAMETERS_MAX];
 	uint64_t point_count;

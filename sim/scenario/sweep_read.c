@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/scenario/sweep_tables.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
@@ -30,6 +31,7 @@ void sweep_free(struct sweep *sweep)
 		free(sweep->plots[i].spec);
 	tree_free(sweep->base);
 	tree_free(sweep->fixed);
+	tree_free(sweep->tables);
 	free(sweep->path);
 	*sweep = (struct sweep){0};
 }
@@ -469,38 +471,32 @@ static void extract_section(struct reading *reading, struct sweep *sweep)
 	tree_remove(sweep->base, section);
 }
 
-/* The regions may vary, so a matrix stays in its file, which gets an absolute path. */
-static bool pin_matrix(const struct sweep *sweep, struct node *name)
-{
-	char *path = csv_file_path(name, sweep->path), *absolute = realpath(path, NULL);
-	struct node *pinned = tree_new(NODE_TEXT, absolute ? absolute : name->text, name);
-
-	tree_assign(name, pinned);
-	tree_free(pinned);
-	free(absolute);
-	free(path);
-	return true;
-}
-
-/* Expands the rate files at or below `node`, which is the value of the key `name`. Returns true if
- * it found any. */
-static bool expand_rate_files(const struct sweep *sweep, const char *name, struct node *node,
-			      struct complaints *complaints)
+/* Reads the tables at or below `node`, which is the value of the key `name`. Returns true if it
+ * found any. */
+static bool read_tables(struct sweep *sweep, const char *name, struct node *node,
+			struct complaints *complaints)
 {
 	bool is_rate = !strcmp(name, "rate") || !strcmp(name, "workload.rate"), found = false;
 	const bool is_rtt = !strcmp(name, "rtt") || !strcmp(name, "network.rtt");
 
-	if (is_rtt && rtt_file_name(node))
-		return pin_matrix(sweep, rtt_file_name(node));
-	if ((is_rtt && csv_file_is_named(node)) ||
-	    (!strcmp(name, "network.rtt.file") && node->kind == NODE_TEXT))
-		return pin_matrix(sweep, node);
+	if (is_rtt && csv_file_is_named(node)) { /* Only the option `file` can hold a table. */
+		struct node *options = tree_new(NODE_MAP, NULL, node);
+
+		tree_put(options, "file", node);
+		tree_assign(node, options);
+		tree_free(options);
+	}
+	if ((is_rtt && rtt_file_name(node)) ||
+	    (!strcmp(name, "network.rtt.file") && node->kind == NODE_TEXT)) {
+		sweep_tables_add(sweep, is_rtt ? rtt_file_name(node) : node);
+		return true;
+	}
 	if (is_rate && csv_file_is_named(node))
 		return rate_file_expand(node, sweep->path, complaints);
 	for (struct node *child = node->first; child; child = child->next)
 		found |= node->kind == NODE_MAP
-				 ? expand_rate_files(sweep, child->text, child->value, complaints)
-				 : expand_rate_files(sweep, name, child, complaints);
+				 ? read_tables(sweep, child->text, child->value, complaints)
+				 : read_tables(sweep, name, child, complaints);
 	return found;
 }
 
@@ -509,17 +505,16 @@ static void inline_files(struct sweep *sweep, struct complaints *complaints)
 {
 	static const char *const sections[] = {"workload", "network", "draw"};
 
+	sweep->tables = tree_new(NODE_MAP, NULL, sweep->base);
 	for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
 		if (tree_find(sweep->base, sections[i]))
-			expand_rate_files(sweep, "", tree_find(sweep->base, sections[i]),
-					  complaints);
-	expand_rate_files(sweep, "", sweep->fixed, complaints);
+			read_tables(sweep, "", tree_find(sweep->base, sections[i]), complaints);
+	read_tables(sweep, "", sweep->fixed, complaints);
 	for (unsigned i = 0; i < sweep->parameter_count; i++)
 		for (unsigned j = 0; j < sweep->parameters[i].value_count; j++) {
 			struct sweep_value *value = &sweep->parameters[i].values[j];
 
-			value->labelled |= expand_rate_files(sweep, "", value->settings,
-							     complaints);
+			value->labelled |= read_tables(sweep, "", value->settings, complaints);
 		}
 }
 

@@ -10,8 +10,6 @@
 #include "sim/base/cut.h"
 #include "sim/tables/latencies.h"
 
-enum { FILE_MAX = 64 << 20 };
-
 /* Removes a final unit from a heading such as "east (ms)", and returns it; or returns 0. */
 static int64_t take_unit(char *label)
 {
@@ -277,7 +275,7 @@ bool table_read_matrix(const char *path, struct table_matrix *matrix)
 {
 	assert(matrix->count <= TABLE_MATRIX_MAX);
 	matrix->table.path = path;
-	matrix->table.size_max = FILE_MAX;
+	matrix->table.size_max = TABLE_MATRIX_FILE_MAX;
 	matrix->table.unit_advice = "in the header, as in rtt_ms, or in the scenario, as in rtt: "
 				    "{file: FILE, unit: ms}";
 	return table_read(&matrix->table, read_rows, matrix);

@@ -5,7 +5,7 @@
 
 #include "sim/tables/table.h"
 
-enum { TABLE_MATRIX_MAX = 16 };
+enum { TABLE_MATRIX_MAX = 16, TABLE_MATRIX_FILE_MAX = 64 << 20 };
 
 /* The caller zeroes it, and sets the first group of members. */
 struct table_matrix {

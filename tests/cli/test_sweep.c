@@ -308,7 +308,63 @@ static void manual_page(void)
 	shell_end();
 }
 
+/* Runs a shard in each of the folders a and b, and returns the status of their merge. */
+static int merge_folders(const char *options)
+{
+	setenv("OPTIONS", options, 1);
+	EQUAL(shell("n=0; for d in a b; do n=$((n + 1)); (cd $d && $ORDEAL sweep s.yaml $OPTIONS "
+		    "--shard $n/2 --dir out --jobs 1 --no-plots) || exit; done"),
+	      0);
+	unsetenv("OPTIONS");
+	return shell(
+		"$ORDEAL merge a/out/*.db b/out/*.db --dir m; s=$?; rm -r a/out b/out; exit $s");
+}
+
+static void shards_are_compared_by_the_contents_of_tables(void)
+{
+	static const char *const options[] = {
+		"--vary disk.sync=1ms",
+		"--vary network.rtt=rtt.csv",
+		"--vary network.rtt.file=rtt.csv",
+		"--vary network.rtt.one_way=true,false",
+		"--vary disk.sync=1ms --set network.rtt=rtt.csv",
+		"--vary network=null --set disk.sync=samples(sync.csv)",
+		"--vary disk.sync=samples(sync.csv) --set network=null",
+		"--vary workload.rate=rate.csv --set network=null"};
+
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: single, nodes: 1, app: kv}\n"
+		   "network: {regions: {east: [n1], west: [c1]}, rtt: rtt.csv}\n"
+		   "workload: {clients: 1, rate: 20/s, arrival: poisson}\n"
+		   "run: {duration: 1s, seeds: 1..2}\n");
+	shell_file("rtt.csv",
+		   "\xEF\xBB\xBF# "
+		   "Z\xFCrich\r\nrtt_ms\t\"east\"\twest\r\neast\t1\t20\r\nwest\t20\t1\r\n");
+	shell_file("sync.csv", "sync_us\n10\n20\n");
+	shell_file("rate.csv", "time_s,rate\n0,20\n0.5,30\n");
+	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+		EQUAL(shell("mkdir -p a b && cp s.yaml *.csv a && cp s.yaml *.csv b"), 0);
+		EQUAL(merge_folders(options[i]), 0);
+		EQUAL(shell("sed -i s/20/80/ b/*.csv"), 0);
+		EQUAL(merge_folders(options[i]), 2);
+		EQUAL(shell("rm -r a b && cd m && $ORDEAL sweep scenario.yaml --dir again "
+			    "--no-plots && "
+			    "cmp sweep.csv again/sweep.csv"),
+		      0);
+	}
+	/* A table that is too large for a scenario file is compared by its digest. */
+	EQUAL(shell("seq -f '# %090g' 12000 >> rtt.csv && "
+		    "$ORDEAL sweep s.yaml --vary disk.sync=1ms --dir big --no-plots && "
+		    "$ORDEAL lint big/scenario.yaml && sed -i 3,4s/20/80/ rtt.csv"),
+	      0);
+	EQUAL(shell("$ORDEAL sweep s.yaml --vary disk.sync=1ms --dir big --no-plots --resume"), 2);
+	shell_end();
+}
+
 CU_TestInfo sweep_tests[] = {
+	{"shards are compared by the contents of tables",
+	 shards_are_compared_by_the_contents_of_tables},
 	{"a row equals that of ordeal run, for any number of jobs", rows_equal_those_of_run},
 	{"values may have labels, commas and brackets", values_have_labels_and_brackets},
 	{"an invalid sweep is refused before any run", invalid_sweeps_run_nothing},

@@ -248,6 +248,13 @@ struct node *rtt_file_name(const struct node *rtt)
 	return NULL;
 }
 
+const char *rtt_file_contents(const struct node *name)
+{
+	const char *newline = strchr(name->text, '\n');
+
+	return newline ? newline + 1 : NULL;
+}
+
 /* `names` lists the rows of a matrix, or maps regions to their labels in the file. */
 static bool read_names(struct reading *reading, const struct node *names, const char **labels,
 		       struct table_matrix *matrix)
@@ -304,7 +311,7 @@ static bool read_file(struct reading *reading, const struct key *key, const stru
 	struct regions *regions = &reading->scenario->regions;
 	const char *labels[REGIONS_MAX];
 	struct table_matrix matrix = {.names = labels, .count = regions->count};
-	const struct node *name = rtt_file_name(node);
+	const struct node *name = node->kind == NODE_TEXT ? node : rtt_file_name(node);
 	int64_t within = NOT_SAID;
 	char shown[QUOTE_MAX];
 
@@ -318,7 +325,10 @@ static bool read_file(struct reading *reading, const struct key *key, const stru
 		}
 	if (!read_names(reading, tree_find(node, "names"), labels, &matrix))
 		return false;
-	char *path = csv_file_path(name ? name : node, reading->scenario->path);
+	matrix.table.text = rtt_file_contents(name);
+	char *path = matrix.table.text
+			     ? text_printf("%.*s", (int)strcspn(name->text, "\n"), name->text)
+			     : csv_file_path(name, reading->scenario->path);
 	const bool read = table_read_matrix(path, &matrix);
 
 	_Static_assert(sizeof(regions->rtt) == sizeof(matrix.values), "the matrices are alike");
@@ -387,7 +397,8 @@ static void check_distances(struct reading *reading, const struct node *network)
 				       "rtt: no round-trip time from %s to %s; accepted: a value "
 				       "for each pair of regions and within each region%s",
 				       regions->name[a], regions->name[b],
-				       has_file && a == b ? ", as in {file: FILE, within: 1ms}" : "");
+				       has_file && a == b ? ", as in {file: FILE, within: 1ms}"
+							  : "");
 }
 
 void check_regions(struct reading *reading, const struct node *network)
