@@ -38,6 +38,11 @@ const struct protocol *protocol_named(const char *name)
 	return NULL;
 }
 
+const struct protocol *registry_alias(const char *name)
+{
+	return strcasecmp(name, "paxos") == 0 ? &multipaxos_protocol : NULL;
+}
+
 const struct app *app_named(const char *name)
 {
 	for (const struct app *const *at = apps; *at; at++)

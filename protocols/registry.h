@@ -12,6 +12,8 @@ extern const struct app *apps[REGISTRY_MAX + 1];           /* ended by NULL */
 extern const struct app_extension *registry_extensions[REGISTRY_MAX + 1];
 
 const struct protocol *protocol_named(const char *name); /* NULL: none */
+/* Returns the built-in protocol for which `name` is another word, such as "paxos", or NULL. */
+const struct protocol *registry_alias(const char *name);
 const struct app *app_named(const char *name);
 /* Returns the extension of a built-in app or a plug-in's, or NULL. It may be shorter than the
  * struct, so read it through app_extension_copy(). */

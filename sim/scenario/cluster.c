@@ -69,9 +69,11 @@ bool read_protocol(struct reading *reading, const struct key *key, const struct 
 		return read_plugin(reading, node, group);
 	for (; protocols[count]; count++)
 		names[count] = protocols[count]->name;
-	const struct protocol *protocol = protocols[spelling_find_name(node->text, names, count)];
+	const struct protocol *protocol = spelling_find_protocol(node->text);
 
-	if (!protocol && regression_has_recorded(reading, node))
+	/* A finding states exact names, so its `paxos` is the user's protocol and no alias. */
+	if ((!protocol || protocol == registry_alias(node->text)) &&
+	    regression_has_recorded(reading, node))
 		protocol = reading->scenario->regression.renamed;
 	if (protocol && contract_kept(protocol, why) &&
 	    invariants_validate(protocol->invariants, protocol, why)) {
@@ -400,13 +402,19 @@ void emit_mix(const struct writing *to, struct text *out)
 
 /* ---- Bugs ------------------------------------------------------------------------------------ */
 
-/* Which bug of the group's protocol "raft.votes-twice" is; -1: none. */
+/* Returns the index of a bug such as "raft.votes-twice" in the protocol's table, or -1. */
 static int bug_named(const struct protocol *protocol, const char *name)
 {
 	size_t size = strlen(protocol->name);
 
-	if (strncmp(name, protocol->name, size) != 0 || name[size] != '.')
-		return -1;
+	if (strncmp(name, protocol->name, size) != 0 || name[size] != '.') {
+		char prefix[SCENARIO_NAME_MAX + 1];
+
+		size = strcspn(name, ".");
+		snprintf(prefix, sizeof(prefix), "%.*s", (int)size, name);
+		if (!name[size] || spelling_find_protocol(prefix) != protocol)
+			return -1;
+	}
 	for (int i = 0; protocol->bugs && protocol->bugs[i].name && i < BUG_WORDS * 64; i++)
 		if (!strcmp(protocol->bugs[i].name, name + size + 1))
 			return i;

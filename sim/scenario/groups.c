@@ -7,6 +7,7 @@
 #include "sim/scenario/types.h"
 
 #include "protocols/registry.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/nodes/members.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/server.h"
@@ -572,12 +573,27 @@ static void limit_recorded_learners(struct reading *reading, const struct node *
 		group->protocol->name, fewest, fewest);
 }
 
+/* Returns whether a later group is layered on the group that `map` describes. */
+static bool is_base(const struct node *map, const struct cluster_group *group)
+{
+	for (map = map->next; map; map = map->next) {
+		const struct node *on = tree_find(map, "on");
+
+		if (on && on->text && is_called(group, on->text))
+			return true;
+	}
+	return false;
+}
+
 static void read_group(struct reading *reading, const struct node *map, struct cluster_group *group)
 {
 	unsigned complaints = reading->complaints->count;
-	if (!tree_find(map, "nodes") && !tree_find(map, "on"))
-		refuse_missing(reading, key_named(IN_CLUSTER, "nodes"), map);
+
 	read_section(reading, IN_CLUSTER, map, map, group);
+	if (!tree_find(map, "nodes") && !tree_find(map, "on"))
+		group->nodes = defaults_nodes(group->protocol);
+	if (!tree_find(map, "app") && !group->is_server && !is_base(map, group))
+		group->app = defaults_app(group->protocol);
 	if (group->on && !group->nodes)
 		group->nodes = reading->scenario->groups[group->on - 1].nodes;
 	if (group->protocol && group->nodes && group->nodes < group->protocol->members_min &&

@@ -520,8 +520,7 @@ static json_t *of_section_keys(enum section section)
 			continue;
 		cut |= key->type == TYPE_DISTRIBUTION || key->type == TYPE_OFFSET;
 		put(properties, key->name, of_key(key));
-		if (key_required(key) && section != IN_RUN && key->type != TYPE_PROTOCOL &&
-		    key->type != TYPE_APP) /* See require_protocol(). */
+		if (key_required(key) && key->type != TYPE_PROTOCOL) /* See require_protocol(). */
 			json_array_append_new(required, json_string(key->name));
 	}
 	json_t *made = closed_object(properties, required);
@@ -532,16 +531,14 @@ static json_t *of_section_keys(enum section section)
 	return made;
 }
 
-/* A scenario without a server needs a duration, and an app and a protocol or command in each group. */
+/* A scenario without a server needs a protocol or a command in each group. */
 static json_t *require_protocol(void)
 {
-	json_t *group = json_any_of(
-		json_pack("{s:s, s:[s], s:[{s:[s]}, {s:[s]}]}", "type", "object", "required", "app",
-			  "anyOf", "required", "protocol", "required", "exec"),
-		json_pack("{s:s, s:[s]}", "type", "object", "required", "server"));
+	json_t *group = json_pack("{s:s, s:[{s:[s]}, {s:[s]}, {s:[s]}]}", "type", "object", "anyOf",
+				  "required", "protocol", "required", "exec", "required", "server");
 
-	return json_pack("[{s:[s]}, {s:[s]}, {s:{s:{s:[s]}, s:o}}]", "required", "server", "required",
-			 "maelstrom", "properties", "run", "required", "duration", "cluster",
+	return json_pack("[{s:[s]}, {s:[s]}, {s:{s:o}}]", "required", "server", "required",
+			 "maelstrom", "properties", "cluster",
 			 json_any_of(list_of(group), json_incref(group)));
 }
 

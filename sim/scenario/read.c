@@ -6,6 +6,7 @@
  * leaves its default behind, so that one mistake is one complaint.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/maelstrom.h"
@@ -331,12 +332,10 @@ void read_section(struct reading *reading, enum section section, const struct no
 			read_inner(reading, key, node, at, base);
 		else if (!node && key->type == TYPE_PROTOCOL && tree_find(map, "exec"))
 			continue;
-		else if (!node && (key->type == TYPE_PROTOCOL || key->type == TYPE_APP) &&
-			 reading->scenario->server)
+		else if (!node && key->type == TYPE_PROTOCOL && reading->scenario->server)
 			continue;
-		else if (!node && section == IN_RUN && !key->fallback &&
-			 reading->scenario->traits.costly_runs)
-			value_read(key, "10s", base); /* Fuzzing samples an omitted duration. */
+		else if (!node && section == IN_RUN && key->offset == offsetof(struct scenario, duration))
+			value_read(key, DEFAULT_DURATION, base);
 		else if (!node && !key->fallback)
 			refuse_missing(reading, key, at);
 		else if (key->type != TYPE_NOT_YET)
@@ -439,7 +438,9 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 		read_inner(&reading, key_named(IN_SCENARIO, "regression"), tree_find(root, "regression"), root, scenario);
 		directory_resolve(&reading, root);
 		read_section(&reading, IN_SCENARIO, root, root, scenario);
-		if (scenario->name && !strcmp(scenario->name, "latest"))
+		if (!scenario->name)
+			scenario->name = defaults_name(path);
+		if (!strcmp(scenario->name, "latest"))
 			refuse(&reading, tree_find(root, "name"),
 			       "name: \"latest\" is reserved for the link to the newest result; "
 			       "accepted: any other name");

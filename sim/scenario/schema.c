@@ -8,6 +8,7 @@
  */
 #include "sim/check/obligations.h"
 #include "sim/faults/commands.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/maelstrom.h"
 
@@ -128,6 +129,8 @@ static const char *const crash_names[] = {[CRASH_LOSE_UNSYNCED] = "lose_unsynced
 					  [CRASH_KEEP + 1] = NULL};
 static const char *const figure_names[EXPECT_FIGURES + 1] = {"availability", "recovers", "latency",
 							     "messages_per_operation", "elections"};
+const char *const limit_names[] = {"availability", "recovers", "latency", "messages_per_operation",
+				   "elections",    "baseline", NULL};
 static const char *const after_names[] = {
 	[AFTER_HEAL] = "heal", [AFTER_FAULT] = "fault", [AFTER_FAULT + 1] = NULL};
 
@@ -274,7 +277,7 @@ static bool lasts_until_heal(const struct writing *to)
 const struct key schema[] = {
 	{IN_SCENARIO, "scenario", TYPE_COUNT, 0, 0, SCENARIO_VERSION, SCENARIO_VERSION, NULL,
 		"Version of the scenario format."},
-	{IN_SCENARIO, "name", TYPE_NAME, OF(name), 1, SCENARIO_NAME_MAX, NULL,
+	{IN_SCENARIO, "name", TYPE_NAME, OF(name), 1, SCENARIO_NAME_MAX, "(the file's name)",
 		"Name of the scenario and of its results directory. `latest` is reserved."},
 	{IN_SCENARIO, "shows", TYPE_TEXT, OF(shows), 0, 1000, "",
 		"Short description of the scenario, shown in reports."},
@@ -312,7 +315,7 @@ const struct key schema[] = {
 		"to `env`, `files`, `vars`, `ports`, `commands`, `survives` and `cost`, and "
 		"replaces all other keys.", .inner = IN_SERVER},
 	{IN_CLUSTER, "nodes", TYPE_COUNT, AT(struct cluster_group, nodes), 1, PROCESSES_MAX,
-		"(the size of the `on` group; required without `on`)",
+		"(the size of the `on` group, or else 3 if the protocol supports that)",
 		"Number of nodes.", .is_default = has_size_of_base},
 	{IN_CLUSTER, "voters", TYPE_COUNT, AT(struct cluster_group, voters), 1, PROCESSES_MAX,
 		"(all nodes)",
@@ -333,7 +336,8 @@ const struct key schema[] = {
 		"The preferred first leader: a node, or the first voter in a region. The timers "
 		"that it starts at time 0 take the shortest time of their range, and those of the "
 		"other nodes the longest. Later elections are not affected."},
-	{IN_CLUSTER, "app", TYPE_APP, AT(struct cluster_group, app), ANY, NULL,
+	{IN_CLUSTER, "app", TYPE_APP, AT(struct cluster_group, app), ANY,
+		"(`kv`, or else an app that the protocol supports)",
 		"The replicated state machine (`ordeal list apps`). Use `none` for a group that "
 		"another group is layered on."},
 	{IN_CLUSTER, "options", TYPE_OPTIONS, AT(struct cluster_group, options), ANY,
@@ -654,10 +658,9 @@ const struct key schema[] = {
 
 	{IN_SCENARIO, "run", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The length and number of runs.", .inner = IN_RUN},
-	{IN_RUN, "duration", TYPE_DURATION, OF(duration), MS, 1000 * HOUR, NULL,
+	{IN_RUN, "duration", TYPE_DURATION, OF(duration), MS, 1000 * HOUR, "(" DEFAULT_DURATION ")",
 		"Simulated length of the run. Faults end at `heal`. The liveness check may "
-		"continue after the duration has passed. With `server` or `maelstrom`, the default "
-		"is 10s."},
+		"continue after the duration has passed."},
 	{IN_RUN, "warmup", TYPE_DURATION, OF(warmup), 0, 1000 * HOUR, "0s",
 		"Initial period that is excluded from the metrics, for example to skip the "
 		"first election."},
@@ -737,6 +740,9 @@ const struct key schema[] = {
 	{IN_RUN, "waive", TYPE_OBLIGATIONS, OF(waived), ANY, "[]",
 		"Obligations that may stay unmet, such as `node-serves`. Only `--verbose` and the "
 		"JSON list them. See `ordeal list obligations`.", obligation_names},
+	{IN_RUN, "skip_limits", TYPE_LIMITS, OF(skipped_limits), ANY, "[]",
+		"Expectations on performance that are reported as not checked. An option that "
+		"changes a shipped scenario sets this key.", limit_names},
 
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
 		"Scheduled faults (`ordeal list faults`).", .inner = IN_FAULT},

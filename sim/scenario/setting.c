@@ -1,6 +1,8 @@
 /* See setting.h. */
 #include "sim/scenario/setting.h"
 
+#include <assert.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -180,23 +182,53 @@ struct node *setting_parse_value(const char *text, const struct node *place,
 static bool has_room_for(const struct setting_list *list, const char *path,
 			 char error[SETTING_ERROR_MAX])
 {
-	for (unsigned i = 0; i < list->count; i++)
-		if (!strcmp(list->settings[i]->text, path)) {
-			snprintf(error, SETTING_ERROR_MAX,
-				 "%s is set twice; accepted: each key once", path);
-			return false;
-		}
+	if (setting_list_find(list, path)) {
+		snprintf(error, SETTING_ERROR_MAX, "%s is set twice; accepted: each key once",
+			 path);
+		return false;
+	}
 	if (list->count == SETTINGS_MAX)
 		snprintf(error, SETTING_ERROR_MAX, "too many settings; accepted: at most %d",
 			 SETTINGS_MAX);
 	return list->count < SETTINGS_MAX;
 }
 
+const struct node *setting_list_find(const struct setting_list *list, const char *path)
+{
+	for (unsigned i = 0; i < list->count; i++)
+		if (!strcmp(list->settings[i]->text, path))
+			return list->settings[i]->value;
+	return NULL;
+}
+
+bool setting_list_put(struct setting_list *list, const char *option, const char *argument,
+		      const char *path, const char *value, char error[SETTING_ERROR_MAX])
+{
+	struct node place, *parsed = NULL;
+
+	if (setting_check_path(path, error) && has_room_for(list, path, error) &&
+	    setting_add_origin(list, option, argument, &place, error))
+		parsed = setting_parse_value(value, &place, error);
+	if (parsed) {
+		list->settings[list->count] = tree_new(NODE_TEXT, path, &place);
+		list->settings[list->count++]->value = parsed;
+	}
+	return parsed != NULL;
+}
+
+void setting_list_copy(struct setting_list *copy, const struct setting_list *list)
+{
+	assert(!copy->count && !copy->origin_count);
+	for (; copy->count < list->count; copy->count++)
+		copy->settings[copy->count] = tree_copy(list->settings[copy->count], NULL);
+	for (; copy->origin_count < list->origin_count; copy->origin_count++)
+		copy->origins[copy->origin_count] = copy_text(list->origins[copy->origin_count]);
+}
+
 bool setting_list_add(struct setting_list *list, const char *argument,
 		      char error[SETTING_ERROR_MAX])
 {
 	const char *equals = strchr(argument, '=');
-	struct node place, *value = NULL;
 
 	if (!equals) {
 		snprintf(error, SETTING_ERROR_MAX,
@@ -206,15 +238,10 @@ bool setting_list_add(struct setting_list *list, const char *argument,
 	char *path = copy_text(argument);
 
 	path[equals - argument] = '\0';
-	if (setting_check_path(path, error) && has_room_for(list, path, error) &&
-	    setting_add_origin(list, "--set", argument, &place, error))
-		value = setting_parse_value(equals + 1, &place, error);
-	if (value) {
-		list->settings[list->count] = tree_new(NODE_TEXT, path, &place);
-		list->settings[list->count++]->value = value;
-	}
+	const bool added = setting_list_put(list, "--set", argument, path, equals + 1, error);
+
 	free(path);
-	return value != NULL;
+	return added;
 }
 
 void setting_list_free(struct setting_list *list)
@@ -416,11 +443,33 @@ void settings_apply(struct node *root, struct node *const *settings, size_t coun
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
+static json_t *definitions; /* Maps names to texts. */
+
+void scenario_define(const char *name, const char *text)
+{
+	if (!definitions)
+		definitions = json_object();
+	json_object_set_new_nocheck(definitions, name, json_string_nocheck(text));
+}
+
+const char *scenario_definition(const char *name)
+{
+	return json_string_value(json_object_get(definitions, name));
+}
+
 struct node *scenario_read_tree(const char *path, struct complaints *complaints)
 {
+	const char *defined = scenario_definition(path);
 	struct input input;
 
 	complaints->count = complaints->odd_count = 0;
+	if (defined) {
+		struct node *tree = tree_read(defined, strlen(defined), complaints);
+
+		tree_move_to_line(tree, 0);
+		exec_apply_selection(tree);
+		return tree;
+	}
 	if (!input_read(path, FILE_MAX, &input)) {
 		complain(complaints, 0, 0, "cannot read the scenario: %s", input.error);
 		return NULL;

@@ -27,6 +27,14 @@ struct setting_list {
 /* Adds the argument of --set, "KEY=VALUE". Returns false with a message in `error`. */
 bool setting_list_add(struct setting_list *list, const char *argument,
 		      char error[SETTING_ERROR_MAX]);
+/* Adds a setting of `path` to the YAML text `value`. Its errors will name `option` and `argument`.
+ * Returns false with a message in `error`. */
+bool setting_list_put(struct setting_list *list, const char *option, const char *argument,
+		      const char *path, const char *value, char error[SETTING_ERROR_MAX]);
+/* Returns the value that the list gives to exactly this path, or NULL. */
+const struct node *setting_list_find(const struct setting_list *list, const char *path);
+/* Fills the zeroed `copy` with a deep copy of `list`. */
+void setting_list_copy(struct setting_list *copy, const struct setting_list *list);
 void setting_list_free(struct setting_list *list);
 
 /* Registers an option, such as "--vary" with "cluster.nodes", as a source of nodes. Sets the line
@@ -55,6 +63,12 @@ char *setting_text(const struct node *setting);
  * set is removed from `draw`. Adds errors to `complaints`; `root` is then unusable. */
 void settings_apply(struct node *root, struct node *const *settings, size_t count,
 		    struct complaints *complaints);
+
+/* Makes `name` stand for the scenario `text` in place of a file, until the process ends. Both are
+ * copied. Errors in the text have no line, because the user cannot see it. */
+void scenario_define(const char *name, const char *text);
+/* Returns the text that scenario_define() has given to `name`, or NULL. */
+const char *scenario_definition(const char *name);
 
 /* Reads a file's tree. Resets `complaints`, and returns NULL if the file is not valid YAML. */
 struct node *scenario_read_tree(const char *path, struct complaints *complaints);

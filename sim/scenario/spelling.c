@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocols/registry.h"
+
 #include "sim/tables/units.h"
 
 struct synonym {
@@ -188,4 +190,16 @@ char *spelling_canonical(enum type type, const char *text)
 		}
 	}
 	return out.bytes;
+}
+
+const struct protocol *spelling_find_protocol(const char *text)
+{
+	const char *names[REGISTRY_MAX] = {NULL};
+	size_t count = 0;
+
+	for (; protocols[count]; count++)
+		names[count] = protocols[count]->name;
+	const struct protocol *found = protocols[spelling_find_name(text, names, count)];
+
+	return found ? found : registry_alias(text);
 }

@@ -13,4 +13,8 @@
  * free text are copied unchanged. */
 char *spelling_canonical(enum type type, const char *text);
 
+/* Returns the protocol that `text` spells, such as "2PC" or "paxos", or NULL. A loaded protocol of
+ * that name wins over an alias. */
+const struct protocol *spelling_find_protocol(const char *text);
+
 #endif

@@ -51,6 +51,8 @@ struct sweep {
 bool sweep_read(struct sweep *sweep, const char *path, struct setting_list *options,
 		const char *const *varied, unsigned varied_count, struct complaints *complaints);
 void sweep_free(struct sweep *sweep);
+/* Returns the first `wanted` outside brackets and quotes, or else the end of `text`. */
+char *sweep_find_separator(char *text, char wanted);
 
 /* Returns the value that a parameter has at a point. */
 const struct sweep_value *sweep_value_at(const struct sweep *sweep, uint64_t point,

@@ -301,8 +301,7 @@ json_t *schema_of_sweep(const struct key *key)
 
 /* ---- The option --vary ----------------------------------------------------------------------- */
 
-/* Returns the first `wanted` outside brackets and quotes, or else the end of `text`. */
-static char *find_separator(char *text, char wanted)
+char *sweep_find_separator(char *text, char wanted)
 {
 	char open_quote = 0, previous = ',';
 	int depth = 0;
@@ -352,7 +351,7 @@ static void refuse_label(struct reading *reading, const struct sweep_parameter *
 static void read_item(struct reading *reading, const struct node *key, char *item,
 		      const struct sweep_parameter *in_file, struct sweep_parameter *parameter)
 {
-	char *equals = find_separator(item, '=');
+	char *equals = sweep_find_separator(item, '=');
 	const char *value_text = *equals ? equals + 1 : NULL;
 
 	*equals = '\0';
@@ -386,7 +385,7 @@ static void read_items(struct reading *reading, struct sweep *sweep, const struc
 	if (!begin_parameter(reading, key, &parameter))
 		return;
 	for (bool more = true; more && reading->complaints->count == errors;) {
-		char *end = find_separator(items, ',');
+		char *end = sweep_find_separator(items, ',');
 
 		more = *end != '\0';
 		*end = '\0';

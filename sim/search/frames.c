@@ -44,8 +44,7 @@ struct scenario *frame_from_tree(const char *path, const struct node *tree,
 {
 	struct node *root = tree_copy(tree, NULL), *fixed = tree_copy(tree, NULL);
 
-	/* The sampler replaces the values of these two required keys. */
-	tree_path_default(root, "run.duration", "10s");
+	/* The sampler replaces this value. */
 	if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
 		tree_path_default(root, "cluster.nodes", "5");
 	/* Only fuzzing refuses a port in TIME-WAIT by default. Findings save the key. */
@@ -77,16 +76,17 @@ struct scenario *frame_read(const char *path, const struct setting_list *list,
 	return frame;
 }
 
-/* Returns true if a setting gives the only group another value for `key`. */
-static bool sets_other(const struct setting_list *list, const char *key, const char *value)
+/* Returns true if the settings give the only group another protocol or app. */
+static bool selects_other(const struct setting_list *list, const struct cluster_group *group)
 {
-	for (unsigned i = 0; i < list->count; i++) {
-		const struct node *setting = list->settings[i];
+	const struct node *protocol = setting_list_find(list, "cluster.protocol");
+	const struct node *app = setting_list_find(list, "cluster.app");
 
-		if (!strcmp(setting->text, key) && setting->value->kind == NODE_TEXT)
-			return spelling_find_name(setting->value->text, &value, 1) != 0;
-	}
-	return false;
+	if (protocol && protocol->text &&
+	    spelling_find_protocol(protocol->text) != group->protocol &&
+	    strcmp(protocol->text, group->protocol->name) != 0)
+		return true;
+	return app && app->text && spelling_find_name(app->text, &group->app->name, 1) != 0;
 }
 
 /* Returns a tree with the keys that the settings name. Its groups have only their names. */
@@ -117,8 +117,7 @@ struct scenario *frame_with_settings(const struct scenario *frame, const struct 
 	const struct cluster_group *group = &frame->groups[frame->workload.group];
 	struct scenario *result = NULL;
 
-	if (sets_other(list, "cluster.protocol", group->protocol->name) ||
-	    sets_other(list, "cluster.app", group->app->name))
+	if (selects_other(list, group))
 		return NULL;
 	char *text = scenario_emit(frame);
 	struct node *root = tree_read(text, strlen(text), complaints);

@@ -12,7 +12,9 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/sampler/sampler.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/frames.h"
 #include "sim/world/guard/contract.h"
@@ -72,43 +74,12 @@ struct filling {
 	bool impossible;   /* A placeholder has no candidate. */
 };
 
-/* Returns whether the app is a part of one protocol's cluster, and not meant for clients. */
-static bool is_private(const struct app *app)
-{
-	bool found = false;
-
-	for (const struct protocol *const *other = protocols; *other; other++) {
-		found |= (*other)->asked_app == app && (*other)->sends_own_commands;
-		for (const struct app *const *own = (*other)->apps; own && *own; own++)
-			found |= *own == app && (*other)->fuzz_scenarios;
-	}
-	return found;
-}
-
-/* A protocol that brings apps supports only those. A transaction cannot span asked groups. */
-static bool fits(const struct protocol *protocol, const struct app *app)
-{
-	bool transactions = false, brings = false, brought = false;
-
-	for (const struct app *const *own = protocol->apps; own && *own; own++) {
-		if (*own == protocol->asked_app)
-			continue; /* Another group runs it. */
-		brings = true;
-		brought |= *own == app;
-	}
-	if (!brings)
-		brought = !is_private(app);
-	for (unsigned i = 0; i < operation_count(app); i++)
-		transactions |= app->operations[i].parts != 0;
-	return brought && serves(protocol, app) &&
-	       !(protocol->replied && !protocol->fuzz_scenarios && transactions);
-}
-
 static bool is_candidate(const struct protocol *protocol, const char *placeholder,
 			 const struct app *app)
 {
 	bool plain = !protocol->replied && !protocol->shards && !protocol->fuzz_scenarios &&
-		     !protocol_observes(protocol, SAW_TXN_BEGUN) && fits(protocol, app);
+		     !protocol_observes(protocol, SAW_TXN_BEGUN) &&
+		     defaults_app_fits(protocol, app);
 
 	if (registry_brought(protocol))
 		return false;
@@ -167,7 +138,7 @@ static void set_default(struct node *map, const char *path, const char *text)
 	free(key.text);
 }
 
-/* Adds the keys that the reader requires. The sampler replaces the sizes and the duration. */
+/* Adds the version, the name and the sizes. The sampler replaces the sizes. */
 static void complete(struct node *root, const char *name)
 {
 	struct node *cluster = tree_find(root, "cluster");
@@ -191,7 +162,6 @@ static void complete(struct node *root, const char *name)
 	}
 	set_default(root, "scenario", "1");
 	set_default(root, "name", name);
-	set_default(root, "run.duration", "10s");
 }
 
 /* Returns NULL without an error if a placeholder has no candidate. */
@@ -259,7 +229,8 @@ static bool add_template(struct frame_list *list, const struct protocol *self, c
 
 	for (unsigned a = 0; apps[a] && (uses_app || a == 0); a++) {
 		for (unsigned variant = 0, variants = 1;
-		     variant < variants && (!uses_app || fits(self, apps[a])); variant++) {
+		     variant < variants && (!uses_app || defaults_app_fits(self, apps[a]));
+		     variant++) {
 			struct filling filling = {.self = self, .app = apps[a], .variant = variant};
 			struct complaints complaints = {0};
 			struct scenario *frame = make_frame(template, &filling, &complaints);
@@ -282,7 +253,7 @@ static bool add_template(struct frame_list *list, const struct protocol *self, c
 static bool is_selected(const struct protocol *protocol, const char *name)
 {
 	if (name)
-		return strcmp(protocol->name, name) == 0;
+		return protocol == spelling_find_protocol(name);
 	return !external_user_code_loaded() || registry_brought(protocol) ||
 	       plugin_attaches_to(protocol);
 }
