@@ -43,7 +43,7 @@ static int obey(int argc, char **argv)
 
 	if (command == &run_command || command == &fuzz_command || command == &shrink_command ||
 	    command == &sweep_command || command == &zoo_command || command == &maelstrom_command ||
-	    command == &calibrate_command)
+	    command == &calibrate_command || command == &compare_command || command == &show_command)
 		external_allow_commands();
 	return command ? command->run(argc - 1, argv + 1) : STATUS_UNUSABLE;
 }

@@ -20,7 +20,7 @@
 enum { OUTPUT_PATH_MAX = FOLDER_PATH_MAX + 16 };
 
 char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned count, bool column,
-			       bool off)
+			       bool off, const char *notes)
 {
 	json_t *list = json_array();
 
@@ -29,7 +29,8 @@ char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned 
 			list,
 			json_pack("[o, o]", result_json_text(plots[i].spec),
 				  result_json_text(plots[i].directory ? plots[i].directory : ".")));
-	json_t *root = json_pack("{s:o, s:b, s:b}", "plots", list, "column", column, "off", off);
+	json_t *root = json_pack("{s:o, s:b, s:b, s:o*}", "plots", list, "column", column, "off",
+				 off, "notes", notes ? result_json_text(notes) : NULL);
 	char *text = memory_checked(json_dumps(root, JSON_COMPACT));
 
 	json_decref(root);
@@ -94,17 +95,10 @@ int sweep_files_prepare(const char *directory, bool clears)
 	return STATUS_GO_ON;
 }
 
-static bool write_scenario(struct folder *folder, const struct database *database,
-			   const struct sweep_plot_request *plots, unsigned plot_count)
+void sweep_files_print_scenario(FILE *out, const char *text, const char *from,
+				const struct sweep_plot_request *plots, unsigned plot_count)
 {
-	const char *build = database_sweep_build(database);
-	FILE *out = folder_file(folder, SCENARIO_FILE);
-
-	if (!out)
-		return false;
-	fprintf(out, FILE_SWEEP_SCENARIO_MARKER "\n" SWEEP_BUILD_COMMENT "%.*s\n",
-		(int)strcspn(build, "\r\n"), build);
-	scenario_text_save(out, database_sweep_text(database), database_sweep_path(database));
+	scenario_text_save(out, text, from);
 	fputs(plot_count ? "  plots:\n" : "", out);
 	for (unsigned i = 0; i < plot_count; i++) {
 		struct text spec = {0};
@@ -113,6 +107,25 @@ static bool write_scenario(struct folder *folder, const struct database *databas
 		fprintf(out, "    - %s\n", spec.bytes);
 		free(spec.bytes);
 	}
+}
+
+static bool write_scenario(struct folder *folder, const struct database *database,
+			   const char *notes, const struct sweep_plot_request *plots,
+			   unsigned plot_count)
+{
+	const char *build = database_sweep_build(database);
+	FILE *out = folder_file(folder, SCENARIO_FILE);
+
+	if (!out)
+		return false;
+	fprintf(out, FILE_SWEEP_SCENARIO_MARKER "\n" SWEEP_BUILD_COMMENT "%.*s\n",
+		(int)strcspn(build, "\r\n"), build);
+	for (size_t length; notes && *notes; notes += length + (notes[length] != '\0')) {
+		length = strcspn(notes, "\r\n");
+		fprintf(out, SWEEP_NOTE_COMMENT "%.*s\n", (int)length, notes);
+	}
+	sweep_files_print_scenario(out, database_sweep_text(database),
+				   database_sweep_path(database), plots, plot_count);
 	return folder_close(folder, out, SCENARIO_FILE);
 }
 
@@ -176,7 +189,9 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 	bool complete = database_sweep_run_count(database) == header->points * header->seeds;
 	struct folder folder;
 	bool written = open_directory(&folder, directory) && write_table(&folder, database) &&
-		       write_scenario(&folder, database, plots, plot_count);
+		       write_scenario(&folder, database,
+				      json_string_value(json_object_get(stored, "notes")), plots,
+				      plot_count);
 
 	if (written && log)
 		fprintf(log, "results: %s/" TABLE_FILE "%s\n", directory,

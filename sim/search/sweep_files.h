@@ -6,9 +6,15 @@
 #include "sim/search/database/database_sweep.h"
 
 /* Returns the value for sweep_header.plots. `column` selects the plot width, and `off` disables
- * plotting. The caller frees the string. */
+ * plotting. `notes` are lines for the summary and the captions, or NULL. The caller frees the
+ * string. */
 char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned count, bool column,
-			       bool off);
+			       bool off, const char *notes);
+
+/* Prints a sweep as a file: the `text` of sweep_emit(), and its plots. `from` is as for
+ * scenario_text_save(). */
+void sweep_files_print_scenario(FILE *out, const char *text, const char *from,
+				const struct sweep_plot_request *plots, unsigned plot_count);
 
 /* Creates `directory`, and checks that the results would replace no file of the user's. If
  * `clears` is set, deletes the table and the plots of an earlier sweep. Returns STATUS_GO_ON or

@@ -22,6 +22,7 @@ struct flag {
 	/* The offset of `target` in the command's settings. A parser that sets several members
 	 * leaves it 0, and receives the whole structure. */
 	size_t at;
+	bool in_full; /* It cannot be abbreviated, so it takes no abbreviation from another. */
 };
 
 /* Initializes `parse` and `at` for a member of the file's `struct settings`. It does not compile

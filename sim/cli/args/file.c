@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
@@ -101,7 +102,8 @@ void shell_as_called(FILE *out, const char *command)
 static void shell_command(FILE *out, const char *command, const char *path)
 {
 	fprintf(out, "ordeal %s", command);
-	shell_word(out, path);
+	if (!protocol_argument_is_implied(path))
+		shell_word(out, path);
 	for (unsigned i = 0; plugin_path(i); i++) {
 		if (plugin_is_named(i))
 			continue;

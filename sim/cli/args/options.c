@@ -91,18 +91,30 @@ static int refused(const struct command *command, int what, char **argv)
 	return complain_option(command, argv[optind - 1]);
 }
 
+static bool is_written_in_full(const char *name, int argc, char **argv)
+{
+	const size_t length = strlen(name);
+
+	for (int i = 1; i < argc; i++)
+		if (!strncmp(argv[i], "--", 2) && !strncmp(argv[i] + 2, name, length) &&
+		    strchr("=", argv[i][2 + length]))
+			return true;
+	return false;
+}
+
 int options_read(const struct command *command, int argc, char **argv, void *settings,
 		 int *operands)
 {
 	struct option table[FLAGS_MAX + 2] = {{0}};
 	size_t count = 0;
 
-	for (; command->flags[count].name && count < FLAGS_MAX; count++)
-		table[count] = (struct option){command->flags[count].name,
-					       command->flags[count].argument ? required_argument
-									      : no_argument,
-					       NULL, FLAG_BASE + (int)count};
-	assert(!command->flags[count].name);
+	for (const struct flag *flag = command->flags; flag->name; flag++) {
+		assert(count < FLAGS_MAX);
+		if (!flag->in_full || is_written_in_full(flag->name, argc, argv))
+			table[count++] = (struct option){
+				flag->name, flag->argument ? required_argument : no_argument, NULL,
+				FLAG_BASE + (int)(flag - command->flags)};
+	}
 	table[count] = (struct option){"help", no_argument, NULL, 'h'};
 	opterr = 0;
 	optind = 1;

@@ -12,7 +12,9 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
-#include "sim/scenario/scenario.h"
+#include "sim/cli/args/protocol_argument.h"
+#include "sim/scenario/setting.h"
+#include "sim/scenario/spelling.h"
 
 #define SCENARIOS "scenarios/"
 #define EXTENSION ".yaml"
@@ -164,10 +166,52 @@ static bool report_misspelling(const char *argument)
 	return misspelled;
 }
 
+/* Returns the rest of `name` after a protocol's name and `separator`, or NULL. */
+static const char *after_protocol(const char *name, char separator,
+				  const struct protocol **protocol)
+{
+	const char *end = strchr(name, separator);
+	char *word = end ? text_printf("%.*s", (int)(end - name), name) : NULL;
+
+	*protocol = word ? spelling_find_protocol(word) : NULL;
+	free(word);
+	return *protocol ? end + 1 : NULL;
+}
+
+/* Finds PROTOCOL/NAME in any spelling of the protocol, also as FOLDER/PROTOCOL-NAME. */
+static char *path_by_protocol(const char *argument)
+{
+	const struct protocol *wanted, *found;
+	const char *name = after_protocol(argument, '/', &wanted);
+	struct shipped_scenarios list = {0};
+	char *path = NULL;
+
+	if (name)
+		shipped_scenarios_find(&list);
+	for (size_t i = 0; !path && i < list.count; i++) {
+		const char *own = after_protocol(list.names[i], '/', &found);
+
+		if (found != wanted)
+			own = after_protocol(strchr(list.names[i], '/') + 1, '-', &found);
+		if (found == wanted && !strcmp(own, name))
+			path = shipped_scenario_path(list.names[i]);
+	}
+	shipped_scenarios_free(&list);
+	return path;
+}
+
 char *shipped_resolve_scenario(const char *argument)
 {
-	char *path = is_file(argument) ? NULL : shipped_scenario_path(argument);
+	if (scenario_definition(argument) || is_file(argument))
+		return copy_text(argument);
+	const struct protocol *protocol = protocol_argument_find(argument);
 
+	if (protocol)
+		return protocol_argument_define(argument, protocol) ? copy_text(argument) : NULL;
+	char *path = shipped_scenario_path(argument);
+
+	if (!path)
+		path = path_by_protocol(argument);
 	if (path)
 		return path;
 	if (argument[0] != '/' && access(argument, F_OK) != 0 && errno == ENOENT &&

@@ -26,7 +26,8 @@ void shipped_scenarios_free(struct shipped_scenarios *list);
 char *shipped_scenario_path(const char *name);
 
 /* Returns the file that a scenario argument stands for; the caller frees it. An existing file wins
- * over a shipped scenario of the same name. Returns NULL after an error message if the argument
+ * over a shipped scenario or a protocol of the same name. A protocol's name is returned as it is,
+ * and then stands for its plain scenario. Returns NULL after an error message if the argument
  * looks like a misspelled name. Any other argument is returned as it is, even if no file exists. */
 char *shipped_resolve_scenario(const char *argument);
 

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 
 #include "sim/base/json_read.h"
+#include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -12,6 +14,7 @@
 
 struct settings {
 	struct setting_list set;
+	struct short_options shorts;
 	const char *out;
 	bool json;
 };
@@ -42,13 +45,18 @@ static int run_calibrate(int argc, char **argv)
 	struct settings settings = {.out = "out"};
 	int at = 0, status = command_read_options(&calibrate_command, argc, argv, &settings, &at);
 
-	if (status == STATUS_GO_ON && at + 1 != argc)
-		status = complain_of(
-			"calibrate takes one scenario file; see: ordeal help calibrate");
+	const char *argument = status == STATUS_GO_ON ? protocol_argument_or_operand(
+								"calibrate", argc - at, argv + at)
+						      : NULL;
+
+	if (status == STATUS_GO_ON)
+		status = argument ? experiment_add_settings(argument, &settings.shorts,
+							    &settings.set)
+				  : STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)
-		status = calibrate(argv[at], &settings);
+		status = calibrate(argument, &settings);
 	setting_list_free(&settings.set);
 	return status;
 }
@@ -58,6 +66,7 @@ static const char *const examples[] = {"ordeal calibrate raft/calm",
 				       NULL};
 
 static const struct flag flags[] = {
+	SHORT_OPTION_NODES(SHORT_FLAG),
 	SET_FLAG(set),
 	{"out", "DIR", "save failed trials below this folder (default: out)",
 	 FLAG_PARSER(NULL, const char *, out)},
@@ -78,7 +87,7 @@ static const struct command_status statuses[] = {
 
 const struct command calibrate_command = {
 	.name = "calibrate",
-	.usage = "calibrate FILE [OPTION...]",
+	.usage = "calibrate PROTOCOL|FILE [OPTION...]",
 	.summary = "measure a system, and propose settings for fuzzing",
 	.what = "Runs fixed trials of the scenario's system: boot, failover, restarts, a full "
 		"disk, "

@@ -15,6 +15,7 @@
 #include "sim/cli/print/observation_calls.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/external/external.h"
+#include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/names.h"
 #include "sim/search/database/known.h"
 #include "sim/search/database/legacy_signature.h"
@@ -187,7 +188,8 @@ static void explain_rows(struct query *query, void (*print)(FILE *, enum text_fo
 static void explain_systems(struct query *query)
 {
 	for (size_t i = 0; protocols[i]; i++)
-		if (begin_entry(query, "protocol", protocols[i]->name, false)) {
+		if (begin_entry(query, "protocol", protocols[i]->name,
+				protocols[i] == spelling_find_protocol(query->name))) {
 			print_field("Meaning", protocols[i]->summary);
 			print_field("Reference", protocols[i]->paper);
 			end_entry(query, NULL, "protocols.md");

@@ -8,6 +8,8 @@
 #include "sim/base/clock.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
+#include "sim/cli/args/experiment.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/explore_target.h"
@@ -25,6 +27,7 @@ struct settings {
 	const char *protocol, *found;
 	struct bug_list bugs;
 	struct setting_list set;
+	struct short_options shorts;
 	/* The arguments of --timeouts NAME=N. They are resolved after the protocol is known. */
 	const char *timers[NAMED_TIMERS_MAX];
 	unsigned timer_count;
@@ -335,6 +338,10 @@ static int run_explore(int argc, char **argv)
 		status = complain_of(
 			"explore takes one scenario or one --protocol; see: ordeal help "
 			"explore");
+	if (status == STATUS_GO_ON && at < argc && protocol_argument_find(argv[at]))
+		settings.protocol = argv[at++];
+	if (status == STATUS_GO_ON)
+		status = experiment_add_settings(NULL, &settings.shorts, &settings.set);
 	if (status == STATUS_GO_ON && strlen(settings.found) > FOLDER_PATH_MAX - 2 * FILE_NAME_ROOM)
 		status = complain_of("--found: the name is too long; accepted: at most %d bytes",
 				     FOLDER_PATH_MAX - 2 * FILE_NAME_ROOM);
@@ -356,13 +363,13 @@ static int run_explore(int argc, char **argv)
 }
 
 static const char *const examples[] = {
-	"ordeal explore --protocol synod --for 10s",
+	"ordeal explore synod --for 10s",
 	"Raise the bounds for ten seconds, and print the largest that were completed.",
-	"ordeal explore --protocol raft --requests 1 --timeouts election=2",
+	"ordeal explore raft --requests 1 --timeouts election=2",
 	"Check every execution with one request and two elections.",
-	"ordeal explore --protocol raft --bug raft.step-down-clears-vote",
+	"ordeal explore raft --bug raft.step-down-clears-vote",
 	"Find a shortest counterexample, and save it as a scenario.",
-	"ordeal explore --plugin ./protocol.so --set cluster.nodes=2",
+	"ordeal explore --plugin ./protocol.so --nodes 2",
 	"Explore two nodes of a plug-in's protocol.",
 	NULL};
 
@@ -400,6 +407,7 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, explore.any_drift)},
 	{"bug", "NAME", "enable this planted bug, such as synod.reuses-ballot; may be repeated",
 	 PARSE_BUG(bugs)},
+	SHORT_OPTION_NODES(SHORT_FLAG),
 	SET_FLAG(set),
 	{"found", "DIR", "save a counterexample in this directory (default: found)",
 	 .at = offsetof(struct settings, found)},
@@ -424,7 +432,7 @@ static const struct command_status statuses[] = {
 
 const struct command explore_command = {
 	.name = "explore",
-	.usage = "explore [FILE] [OPTION...]",
+	.usage = "explore [PROTOCOL|FILE] [OPTION...]",
 	.summary = "check every execution of a small cluster",
 	.what = "Runs a protocol's handlers in every order, with every loss and duplication of "
 		"messages, and checks the safety invariants in each state. Bounds limit the number "

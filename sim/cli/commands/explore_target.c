@@ -13,8 +13,7 @@
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/frames.h"
-
-enum { DEFAULT_NODES = 3 };
+#include "sim/search/plain.h"
 
 /* Prefers one group, and then the app `register`. */
 static unsigned rank_of(const struct scenario *frame)
@@ -55,42 +54,23 @@ static bool changes(const struct setting_list *settings, const char *section)
 }
 
 /* Each kind of operation multiplies the states, so the default is one read and one blind write. */
-static void add_default_mix(const struct app *app, struct text *text)
-{
-	const char *read = NULL, *write = NULL;
-
-	for (unsigned i = operation_count(app); i-- > 0;) {
-		read = app->operations[i].reads ? app->operations[i].name : read;
-		write = app->operations[i].blind ? app->operations[i].name : write;
-	}
-	if (!read || !write)
-		return;
-	text_add(text, "workload: {mix: {");
-	tree_write_text(read, text);
-	text_add(text, ": 50%%, ");
-	tree_write_text(write, text);
-	text_add(text, ": 50%%}}\n");
-}
-
 static void write_cluster(const struct cluster_group *group, const struct setting_list *settings,
 			  struct text *text)
 {
 	const struct protocol *protocol = group->protocol;
-	unsigned nodes = protocol->members_min > DEFAULT_NODES ? protocol->members_min
-							       : DEFAULT_NODES;
+	char *mix = plain_mix(group->app);
 
-	if (protocol->members_max && protocol->members_max < nodes)
-		nodes = protocol->members_max;
 	text_add(text, "scenario: 1\nname: explore\ncluster: {protocol: ");
 	tree_write_text(protocol->name, text);
-	text_add(text, ", nodes: %u, app: ", nodes);
+	text_add(text, ", app: ");
 	tree_write_text(group->app->name, text);
 	text_add(text, "}\n");
-	if (!changes(settings, "cluster.app") && !changes(settings, "workload.mix"))
-		add_default_mix(group->app, text);
+	if (mix && !changes(settings, "cluster.app") && !changes(settings, "workload.mix"))
+		text_add(text, "workload: {mix: %s}\n", mix);
+	free(mix);
 }
 
-/* Reads a scenario from a tree and the settings. Exploration needs no `run.duration`. */
+/* Reads a scenario from a tree and the settings. Exploration ignores `run.duration`. */
 static struct scenario *read_target_tree(const char *path, struct node *root,
 					 const struct setting_list *settings,
 					 struct complaints *complaints, struct text *ignored)
@@ -105,7 +85,6 @@ static struct scenario *read_target_tree(const char *path, struct node *root,
 			text_add(ignored, "sweep");
 		if (tree_path_find(root, "run.duration"))
 			text_add(ignored, "%srun.duration", ignored->size ? ", " : "");
-		tree_path_default(root, "run.duration", "10s");
 	}
 	if (complaints->count == syntax_errors)
 		scenario = scenario_from_tree(path, root, complaints);

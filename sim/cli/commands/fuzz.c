@@ -8,7 +8,9 @@
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -18,6 +20,7 @@
 #include "sim/external/transport/hosting.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/cost.h"
+#include "sim/scenario/spelling.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/unmet.h"
@@ -31,6 +34,7 @@ struct settings {
 	const char *protocol[NAMED_MAX], *bug[NAMED_MAX];
 	unsigned protocols, bugs;
 	struct setting_list set;
+	struct short_options shorts;
 	struct strategy strategy; /* in all worlds */
 	int64_t budget_ms;
 	const char *known, *database;
@@ -125,9 +129,9 @@ static int add_protocol(struct settings *settings, const char *name)
 		return STATUS_UNUSABLE;
 	settings->fuzz.frame_count = (unsigned)after;
 	/* An earlier protocol may have added the same frames. */
-	if (settings->fuzz.frame_count > before || (before && name && protocol_named(name)))
+	if (settings->fuzz.frame_count > before || (before && name && spelling_find_protocol(name)))
 		return STATUS_GO_ON;
-	if (!name || protocol_named(name))
+	if (!name || spelling_find_protocol(name))
 		return complain_of(
 			"none of the fuzzer's clusters fits the protocol's declarations; "
 			"pass a scenario file, or declare `fuzz_scenarios`");
@@ -204,9 +208,31 @@ static int fix_settings(struct settings *settings, unsigned first)
 	return STATUS_GO_ON;
 }
 
+/* Treats the operands that name protocols like --protocol, and expands the short options. Only the
+ * files remain in `operands` and `*count`. */
+static int sort_operands(struct settings *settings, int *count, char **operands)
+{
+	char complaint[COMPLAINT_MAX];
+	int files = 0;
+
+	for (int i = 0; i < *count; i++) {
+		if (!protocol_argument_find(operands[i]))
+			operands[files++] = operands[i];
+		else if (!take_protocol(settings, operands[i], complaint))
+			return complain_of("too many protocols; accepted: at most %d", NAMED_MAX);
+	}
+	*count = files;
+	if (!short_options_any(&settings->shorts))
+		return STATUS_GO_ON;
+	if (files > (settings->protocols ? 0 : 1))
+		return complain_of("options such as --nodes apply to one file, or to protocols; for "
+				   "several files, use --set");
+	return experiment_add_settings(files ? operands[0] : NULL, &settings->shorts, &settings->set);
+}
+
 static int add_frames(struct settings *settings, int argc, char **argv)
 {
-	int status = STATUS_GO_ON;
+	int status = sort_operands(settings, &argc, argv);
 
 	if (argc > FILES_MAX)
 		return complain_of("too many files; accepted: at most %d", FILES_MAX);
@@ -214,7 +240,7 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 		status = add_file(settings, argv[i]);
 	for (unsigned i = 0; i < settings->protocols && status == STATUS_GO_ON; i++)
 		status = add_protocol(settings, settings->protocol[i]);
-	if (!argc && !settings->protocols)
+	if (status == STATUS_GO_ON && !argc && !settings->protocols)
 		status = add_protocol(settings, NULL);
 	if (status == STATUS_GO_ON && settings->set.count)
 		status = fix_settings(settings, (unsigned)argc);
@@ -400,7 +426,7 @@ static int run_fuzz(int argc, char **argv)
 }
 
 static const char *const examples[] = {
-	"ordeal fuzz --protocol raft --for 10m --junit found.xml",
+	"ordeal fuzz raft --for 10m --junit found.xml",
 	"Fuzz Raft for ten minutes and write a JUnit report.",
 	"ordeal fuzz --plugin ./mine.so --runs 10000 --seed 70001",
 	"Fuzz your own protocol, starting at another seed.",
@@ -441,6 +467,7 @@ static const struct flag flags[] = {
 	 PARSE_EXIT_STATUS(findings_exit)},
 	{"bug", "NAME", "enable this planted bug, such as raft.ignores-log; may be repeated",
 	 .parse = take_bug},
+	SHORT_FLAGS,
 	SET_FLAG(set),
 	{"db", "FILE",
 	 "record every run in this SQLite database, which is committed about once a second",
@@ -485,14 +512,14 @@ static const struct command_status statuses[] = {
 
 const struct command fuzz_command = {
 	.name = "fuzz",
-	.usage = "fuzz [FILE...] [OPTION...]",
+	.usage = "fuzz [PROTOCOL|FILE...] [OPTION...]",
 	.summary = "test random configurations and minimize each failure",
 	.what = "Each run samples a random configuration within the protocol's declared fault "
 		"model: cluster size, network, disks, clocks, workload, protocol options and "
 		"faults. Failures are deduplicated by finding ID, and each finding is saved as a "
 		"minimized scenario.\n\n"
 		"If a scenario FILE is given, its settings stay fixed and only the others are "
-		"sampled. Keys given with --set also stay fixed. Only the checkers decide "
+		"sampled. Keys that options set also stay fixed. Only the checkers decide "
 		"whether a run fails. The file's expectations select whether the search must "
 		"exercise consistency, liveness or both.\n\n" RUNS_CODE_HELP,
 	.examples = examples,

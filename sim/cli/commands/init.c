@@ -17,6 +17,7 @@
 #include "sim/cli/commands/init_lab.h"
 #include "sim/cli/commands/init_workflow.h"
 #include "sim/results/io/new_files.h"
+#include "sim/scenario/spelling.h"
 
 enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 128, INCLUDE_DEPTH_MAX = 4 };
 
@@ -302,7 +303,9 @@ static bool read_template(const char *data_dir, const char *language, bool block
 static bool generate_copy(const char *data_dir, const char *protocol, struct project *project)
 {
 	char *script = join_path(data_dir, TEMPLATES "/from/project.sh");
-	char *text = tool_output((const char *[]){"/bin/sh", script, data_dir, protocol, NULL});
+	const struct protocol *known = spelling_find_protocol(protocol);
+	char *text = tool_output((const char *[]){"/bin/sh", script, data_dir,
+						  known ? known->name : protocol, NULL});
 	char *error = strsep(&text, "\f");
 
 	project->manifest.text = error;

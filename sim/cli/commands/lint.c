@@ -3,8 +3,9 @@
 #include <stddef.h>
 #include <stdlib.h>
 
+#include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
-#include "sim/cli/args/shipped.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/sweep_points.h"
@@ -13,12 +14,13 @@
 
 struct settings {
 	struct sweep_arguments arguments;
+	struct short_options shorts;
 	bool verbose;
 };
 
-static int lint_scenario(const char *path, const struct settings *settings)
+static int lint_scenario(const char *path, const struct setting_list *set, const struct settings *settings)
 {
-	struct scenario *scenario = scenario_of_file(path, &settings->arguments.set, stdout);
+	struct scenario *scenario = scenario_of_file(path, set, stdout);
 
 	table_log_print(stdout, settings->verbose);
 	if (!scenario)
@@ -31,31 +33,29 @@ static int lint_scenario(const char *path, const struct settings *settings)
 	return STATUS_HELD;
 }
 
-static int lint_sweep(const char *path, struct settings *settings)
+static int lint_sweep(const char *path, struct sweep_plan *plan, const struct settings *settings)
 {
-	struct sweep_arguments *arguments = &settings->arguments;
-	struct sweep_plan plan = {0};
-	bool valid = sweep_plan_read(&plan, path, arguments) &&
-		     sweep_plan_validate(&plan, arguments, stdout);
+	bool valid = sweep_plan_read(plan) && sweep_plan_validate(plan, &settings->arguments, stdout);
 
 	table_log_print(stdout, settings->verbose);
 	if (valid)
-		printf("%s: valid, a sweep of %" PRIu64 " point%s\n", path, plan.sweep.point_count,
-		       plural(plan.sweep.point_count));
-	sweep_plan_free(&plan);
+		printf("%s: valid, a sweep of %" PRIu64 " point%s\n", path, plan->sweep.point_count,
+		       plural(plan->sweep.point_count));
 	return valid ? STATUS_HELD : STATUS_UNUSABLE;
 }
 
-static int lint(const char *argument, struct settings *settings)
+static int lint(const char *argument, const struct settings *settings)
 {
-	char *path = shipped_resolve_scenario(argument);
+	struct sweep_plan plan = {0};
+	const struct experiment *expanded = &plan.experiment;
+	int status = STATUS_UNUSABLE;
 
-	if (!path)
-		return STATUS_UNUSABLE;
-	bool is_sweep = scenario_file_has_sweep(path, &settings->arguments.set);
-
-	free(path);
-	return is_sweep ? lint_sweep(argument, settings) : lint_scenario(argument, settings);
+	if (argument && sweep_plan_expand(&plan, argument, &settings->arguments, &settings->shorts))
+		status = expanded->varied_count || scenario_file_has_sweep(expanded->path, &expanded->set)
+				 ? lint_sweep(argument, &plan, settings)
+				 : lint_scenario(argument, &expanded->set, settings);
+	sweep_plan_free(&plan);
+	return status;
 }
 
 static int run_lint(int argc, char **argv)
@@ -66,7 +66,7 @@ static int run_lint(int argc, char **argv)
 	int at = 0, status = command_read_options(&lint_command, argc, argv, &settings, &at);
 
 	if (status == STATUS_GO_ON && at == argc)
-		status = complain_of("lint requires a scenario file; see: ordeal help lint");
+		status = lint(protocol_argument_or_operand("lint", 0, NULL), &settings);
 	if (status == STATUS_GO_ON)
 		for (status = STATUS_HELD; at < argc; at++)
 			status = gravest(status, lint(argv[at], &settings));
@@ -88,6 +88,7 @@ static const struct command_status statuses[] = {
 	{0, NULL},
 };
 static const struct flag flags[] = {
+	SHORT_FLAGS,
 	SET_FLAG(arguments.set),
 	PLUGIN_FLAG,
 	NO_PLUGINS_FLAG,

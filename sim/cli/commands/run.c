@@ -15,7 +15,9 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
+#include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/run_gdb.h"
@@ -51,6 +53,8 @@ struct settings {
 	struct reports reports;
 	struct bug_list bugs;
 	struct setting_list set;
+	struct short_options shorts;
+	struct experiment current; /* The expansion of both for the scenario that is running. */
 	const char *known_path;
 	struct known_findings *known;
 	struct campaign_options campaign;
@@ -193,6 +197,7 @@ static const struct flag flags[] = {
 	{"gdb", "EVENT",
 	 "run the first seed, and stop in gdb in the handler of this event; writes no results",
 	 .parse = take_gdb},
+	SHORT_FLAGS,
 	SET_FLAG(set),
 	{"known", "FILE",
 	 "count the runs that fail with a finding listed in FILE, but do not fail on them. A "
@@ -254,6 +259,7 @@ static char *replay_command(const char *argument, const struct settings *setting
 	FILE *out = text_stream_open(&stream);
 
 	shell_run(out, argument);
+	short_options_print(out, &settings->shorts);
 	shell_settings(out, settings->set.settings, settings->set.count);
 	if (settings->bugs_off)
 		fputs(" --no-bugs", out);
@@ -278,13 +284,13 @@ static void append_to_place(FILE *out, const char *name)
 }
 
 /* Appends "+KEY=VALUE". A value that a shell would need quoted is replaced by its hash. */
-static void append_setting_to_place(FILE *out, const struct node *setting)
+static void append_setting_to_place(FILE *out, const char *key, const char *value)
 {
-	char *text = setting_text(setting);
+	char *text = text_printf("%s=%s", key, value);
 
 	if (text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 			      "_-.=%/")])
-		fprintf(out, "+%s=%08" PRIx32, setting->text, finding_hash(text));
+		fprintf(out, "+%s=%08" PRIx32, key, finding_hash(text));
 	else
 		append_to_place(out, text);
 	free(text);
@@ -299,8 +305,16 @@ static void name_place(const struct scenario *scenario, const struct settings *s
 	FILE *out = text_stream_open(&stream);
 
 	fputs(scenario->name, out);
-	for (unsigned i = 0; i < settings->set.count; i++)
-		append_setting_to_place(out, settings->set.settings[i]);
+	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
+		for (unsigned i = 0; i < settings->shorts.of[option].count; i++)
+			append_setting_to_place(out, short_option_rows[option].name,
+						settings->shorts.of[option].list[i]);
+	for (unsigned i = 0; i < settings->set.count; i++) {
+		char *value = setting_value_text(settings->set.settings[i]->value);
+
+		append_setting_to_place(out, settings->set.settings[i]->text, value);
+		free(value);
+	}
 	if (settings->bugs_off)
 		fputs("+no-bugs", out);
 	for (unsigned i = 0; i < settings->bugs.count; i++)
@@ -345,8 +359,10 @@ static int find_baseline(const struct scenario *scenario, const struct settings 
 		options->unheld = "the baseline applies only to the scenario's own seeds";
 	if (settings->campaign.until_text)
 		options->unheld = "the baseline does not apply with --until";
-	if (sets_configuration(&settings->set))
-		options->unheld = "the baseline does not apply with --set";
+	if (sets_configuration(&settings->current.set))
+		options->unheld = "the baseline does not apply with --set, --nodes or the like";
+	if (scenario_skip_reason(scenario, EXPECT_BASELINE))
+		options->unheld = scenario_skip_reason(scenario, EXPECT_BASELINE);
 	if (!expected || options->unheld || scenario_hunts(scenario))
 		return STATUS_GO_ON;
 	if (baseline_read(scenario, baseline, why)) {
@@ -435,7 +451,7 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	if (settings->seeds_given)
 		campaign_run(scenario, &options, campaign);
 	else
-		wider = regression_test_run(scenario, &options, &settings->set, settings->known,
+		wider = regression_test_run(scenario, &options, &settings->current.set, settings->known,
 					    campaign);
 	if (wider)
 		scenario = wider;
@@ -481,10 +497,11 @@ static int refuse_together(const struct settings *settings)
 		return complain_of("--quiet cannot be combined with --verbose");
 	if (settings->save &&
 	    (settings->seeds_given || settings->budget_ms || settings->bugs.count ||
-	     settings->bugs_off || settings->campaign.until_text || settings->set.count))
+	     settings->bugs_off || settings->campaign.until_text || settings->set.count ||
+	     short_options_any(&settings->shorts)))
 		return complain_of(
 			"--save-baseline cannot be combined with --seed, --seeds, --for, "
-			"--until, --bug, --no-bugs or --set");
+			"--until, --bug, --no-bugs or --set, or with an option such as --nodes");
 	return STATUS_GO_ON;
 }
 
@@ -510,6 +527,8 @@ static int check_inspected(const struct scenario *scenario, const struct setting
 static int check_baseline_target(const struct scenario *scenario, const char *argument,
 				 const struct settings *settings)
 {
+	if (settings->save && scenario_definition(argument))
+		return complain_of("--save-baseline needs a file; to create one: ordeal show %s > FILE", argument);
 	if (!settings->save || strcmp(argument, scenario->path) == 0)
 		return STATUS_GO_ON;
 	return complain_of(
@@ -527,13 +546,13 @@ static bool is_taken(const char *name, const char **names, unsigned count)
 static int run_file(const char *path, struct settings *settings, const char **names,
 		    unsigned *name_count)
 {
-	struct scenario *scenario = scenario_of_file(path, &settings->set,
+	struct scenario *scenario = scenario_of_file(path, &settings->current.set,
 						     settings->quiet ? NULL : stderr);
 
 	if (!scenario)
 		return STATUS_UNUSABLE;
-	if (!settings->quiet && !settings->set.count &&
-	    scenario_file_has_sweep(scenario->path, &settings->set))
+	if (!settings->quiet && !settings->current.set.count &&
+	    scenario_file_has_sweep(scenario->path, &settings->current.set))
 		complain_of("note: `run` ignores the `sweep` section; to run it: ordeal sweep %s",
 			    path);
 	if (is_taken(scenario->name, names, *name_count) && saved_is_finding(path)) {
@@ -555,10 +574,10 @@ static int run_file(const char *path, struct settings *settings, const char **na
 	settings->campaign.known = is_test || scenario_hunts(scenario) ? NULL : settings->known;
 	settings->campaign.excluded = NULL;
 	if (status == STATUS_GO_ON)
-		adapt_finding(&scenario, &settings->set, &settings->campaign);
+		adapt_finding(&scenario, &settings->current.set, &settings->campaign);
 	struct scenario *wider = settings->seeds_given
 					 ? wider_scenario(scenario, settings->campaign.first,
-							  &settings->set)
+							  &settings->current.set)
 					 : NULL;
 
 	if (wider) {
@@ -582,7 +601,22 @@ static int run_file(const char *path, struct settings *settings, const char **na
 	return status;
 }
 
-static int run_files(int count, char **paths, struct settings *settings)
+static int run_argument(const char *argument, struct settings *settings, const char **names,
+			unsigned *name_count)
+{
+	const struct experiment_request request = {.argument = argument,
+						   .set = &settings->set,
+						   .shorts = &settings->shorts,
+						   .checks_limits = true};
+	const int status = experiment_expand(&settings->current, &request)
+				   ? run_file(argument, settings, names, name_count)
+				   : STATUS_UNUSABLE;
+
+	experiment_free(&settings->current);
+	return status;
+}
+
+static int run_files(int count, const char *const *paths, struct settings *settings)
 {
 	const char **names = array_new((size_t)count, sizeof(*names));
 	int64_t ends = wall_ms() + settings->budget_ms;
@@ -602,7 +636,7 @@ static int run_files(int count, char **paths, struct settings *settings)
 		if (settings->budget_ms)
 			settings->campaign.ends = ends - (ends - wall_ms()) / (count - i) *
 								 (count - i - 1);
-		int of_file = run_file(paths[i], settings, names, &name_count);
+		int of_file = run_argument(paths[i], settings, names, &name_count);
 
 		if (json_array_size(settings->files) == (size_t)i)
 			json_array_append_new(settings->files,
@@ -629,7 +663,7 @@ static void print_files(json_t *files, int status)
 	json_decref(document);
 }
 
-static int run_and_report(int count, char **paths, struct settings *settings)
+static int run_and_report(int count, const char *const *paths, struct settings *settings)
 {
 	settings->document = settings->json || reports_printed(&settings->reports);
 	int status = run_files(count, paths, settings);
@@ -645,9 +679,10 @@ static int run_run(int argc, char **argv)
 {
 	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()}};
 	int at = 0, status = command_read_options(&run_command, argc, argv, &settings, &at);
+	const char *own = NULL;
 
-	if (status == STATUS_GO_ON && at == argc)
-		status = complain_of("run needs a scenario file or name; see: ordeal help run");
+	if (status == STATUS_GO_ON && at == argc && !(own = protocol_argument_or_operand("run", 0, NULL)))
+		status = STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON)
 		status = refuse_together(&settings);
 	if (status == STATUS_GO_ON && settings.known_path &&
@@ -659,7 +694,8 @@ static int run_run(int argc, char **argv)
 		status = reports_begin(&settings.reports, settings.json);
 	listings_omit(settings.campaign.out);
 	if (status == STATUS_GO_ON)
-		status = run_and_report(argc - at, argv + at, &settings);
+		status = own ? run_and_report(1, &own, &settings)
+: run_and_report(argc - at, (const char *const *)argv + at, &settings);
 	known_free(settings.known);
 	setting_list_free(&settings.set);
 	return status;
@@ -672,13 +708,17 @@ static void explain_trace(FILE *out)
 }
 
 static const char *const examples[] = {
+	"ordeal run paxos --nodes 5 --loss 10%",
+	"run a protocol's plain scenario with five nodes and message loss",
+	"ordeal run 2pc --crash coordinator",
+	"crash a coordinator in the middle of a commit",
 	"ordeal run raft/majority-partition",
 	"run a shipped scenario with its own seeds",
 	"ordeal run *.yaml --seeds 1..50 --jobs 4",
 	"run every scenario in this directory with up to 50 seeds",
 	"ordeal run raft/calm --seed 7 --bug raft.ignores-log --trace",
 	"run one seed with a planted bug, and write its trace",
-	"ordeal run raft/calm --set cluster.nodes=7 --set disk.sync=5ms",
+	"ordeal run raft/calm --nodes 7 --set disk.sync=5ms",
 	"run a scenario with two settings changed",
 	"ordeal run raft/leader-crash-loop --seed 7 --until 12345 --inspect n2",
 	"stop after event 12345 and print the state of node n2",
@@ -701,16 +741,18 @@ static const struct command_status statuses[] = {
 };
 const struct command run_command = {
 	.name = "run",
-	.usage = "run FILE... [OPTION...]",
+	.usage = "run PROTOCOL|FILE... [OPTION...]",
 	.summary = "run scenarios and check their expectations",
 	.what = "Runs each scenario once per seed, checks its expectations, and writes results "
 		"and plots. FILE is a scenario file, or a name from `ordeal list scenarios`. A "
+		"PROTOCOL stands for a plain scenario, which `ordeal show` prints; so does --plugin "
+		"or --exec alone. A "
 		"scenario that expects a violation stops at the first run that has this "
 		"violation.\n\n"
 		"The first seed gets a result directory, `DIR/<scenario>/seed-<n>/`. The first "
 		"ten other runs that fail or are inconclusive also get one, as does the first run "
 		"that violates each checker. `DIR/latest` links to the most relevant of these "
-		"directories. With --set, --bug, --no-bugs, --until or --inspect, results go to "
+		"directories. With --inspect or an option that changes the run, results go to "
 		"`DIR/<scenario>+<options>/`, so the normal results are kept.\n\n"
 		"`DIR/<scenario>/runs.csv` has one row per run. Running several seeds replaces "
 		"this file. Running one seed updates its row; if the scenario has changed, the "

@@ -6,7 +6,9 @@
 #include "sim/base/clock.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
+#include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/external/external.h"
@@ -27,6 +29,7 @@ struct settings {
 	int64_t budget_ms; /* --for; 0 if it is not given. */
 	struct bug_list bugs;
 	struct setting_list set;
+	struct short_options shorts;
 	struct shrink_options shrink;
 };
 
@@ -61,7 +64,8 @@ static void print_shrunk(const struct scenario *scenario, struct shrunk shrunk,
 
 	shrunk.path = origin;
 	shrunk.text = origin_record(shrunk.text, shrunk.finding.id,
-				    &(struct origin){scenario, true, set, NULL, 0});
+				    &(struct origin){scenario, !scenario_definition(scenario->path),
+						     set, NULL, 0});
 	shrunk_write(stdout, &shrunk);
 	printf("# Explain: ordeal explain %s\n", shrunk.finding.id); /* An ID needs no quotes. */
 	free(shrunk.text);
@@ -176,12 +180,17 @@ static int run_shrink(int argc, char **argv)
 		settings.shrink.ends = wall_ms() + settings.budget_ms;
 	else
 		settings.shrink.ends = settings.shrink.budget ? INT64_MAX : wall_ms() + MINUTE_MS;
-	if (status == STATUS_GO_ON && at + 1 != argc)
-		status = complain_of("shrink takes one scenario file; see: ordeal help shrink");
+	const char *argument = status == STATUS_GO_ON
+				       ? protocol_argument_or_operand("shrink", argc - at, argv + at)
+				       : NULL;
+
+	if (status == STATUS_GO_ON)
+		status = argument ? experiment_add_settings(argument, &settings.shorts, &settings.set)
+				  : STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)
-		status = shrink_file(argv[at], &settings);
+		status = shrink_file(argument, &settings);
 	setting_list_free(&settings.set);
 	return status;
 }
@@ -210,6 +219,7 @@ static const struct flag flags[] = {
 		  "number of candidates to test in parallel (default: one per available CPU)"),
 	{"bug", "NAME", "enable this planted bug, such as raft.ignores-log; may be repeated",
 	 PARSE_BUG(bugs)},
+	SHORT_FLAGS,
 	SET_FLAG(set),
 	LIMIT_FLAGS(shrink.limits, ""),
 	PLUGIN_FLAG,
@@ -227,7 +237,7 @@ static const struct command_status statuses[] = {
 
 const struct command shrink_command = {
 	.name = "shrink",
-	.usage = "shrink FILE [OPTION...]",
+	.usage = "shrink PROTOCOL|FILE [OPTION...]",
 	.summary = "minimize a failing run to a small scenario",
 	.what = "Prints a minimized scenario that fails with the same finding ID. Ordeal first "
 		"lists the run's faults and client operations explicitly. It then removes faults, "

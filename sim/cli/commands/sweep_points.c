@@ -12,26 +12,73 @@
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
 #include "sim/cli/args/file.h"
-#include "sim/cli/args/shipped.h"
+#include "sim/cli/args/values.h"
+#include "sim/cli/print/sweep_notes.h"
 #include "sim/results/sweep/quantity.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/schema.h"
+#include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/campaign.h"
 #include "sim/search/sweep_runs.h"
 
-bool sweep_plan_read(struct sweep_plan *plan, const char *argument,
-		     struct sweep_arguments *arguments)
+bool sweep_parse_vary(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {
-	char *path = shipped_resolve_scenario(argument);
-	struct complaints complaints = {0};
+	struct sweep_arguments *arguments = target;
 
-	if (!path)
+	return flag_append(arguments->varied, &arguments->varied_count, SWEEP_PARAMETERS_MAX, value,
+			   complaint);
+}
+
+bool sweep_parse_plot(void *target, const char *value, char complaint[COMPLAINT_MAX])
+{
+	struct sweep_arguments *arguments = target;
+
+	return flag_append(arguments->plots, &arguments->plot_count, SWEEP_PLOTS_MAX, value,
+			   complaint);
+}
+
+bool sweep_parse_seeds(void *target, const char *value, char complaint[COMPLAINT_MAX])
+{
+	struct sweep_arguments *arguments = target;
+
+	if (arguments->has_seeds) {
+		snprintf(complaint, COMPLAINT_MAX,
+			 "the seeds are given more than once; accepted: one --seeds A..B");
 		return false;
-	bool read = sweep_read(&plan->sweep, path, &arguments->set, arguments->varied,
-			       arguments->varied_count, &complaints);
+	}
+	arguments->has_seeds = true;
+	return parse_seeds(value, &arguments->seeds[0], &arguments->seeds[1], complaint);
+}
 
-	if (!read)
+bool sweep_plan_expand(struct sweep_plan *plan, const char *argument,
+		       const struct sweep_arguments *arguments, const struct short_options *shorts)
+{
+	const struct experiment_request request = {.argument = argument,
+						   .set = &arguments->set,
+						   .shorts = shorts,
+						   .varied = arguments->varied,
+						   .varied_count = arguments->varied_count,
+						   .has_axes = true,
+						   .checks_limits = true};
+
+	return experiment_expand(&plan->experiment, &request);
+}
+
+bool sweep_plan_read(struct sweep_plan *plan)
+{
+	struct experiment *expanded = &plan->experiment;
+	char *path = copy_text(expanded->path), *name = defaults_name(path);
+	struct complaints complaints = {0};
+	bool read = sweep_read(&plan->sweep, path, &expanded->set,
+			       (const char *const *)expanded->varied, expanded->varied_count,
+			       &complaints);
+
+	if (read) /* The saved copy has another file name. */
+		tree_path_default(plan->sweep.base, "name", name);
+	else
 		scenario_print_errors(path, &complaints, NULL);
 	plan->directory = copy_text(dirname(path));
+	free(name);
 	free(path);
 	return read;
 }
@@ -39,6 +86,8 @@ bool sweep_plan_read(struct sweep_plan *plan, const char *argument,
 void sweep_plan_free(struct sweep_plan *plan)
 {
 	sweep_free(&plan->sweep);
+	experiment_free(&plan->experiment);
+	free(plan->notes.bytes);
 	free(plan->name);
 	free(plan->columns);
 	free(plan->directory);
@@ -195,6 +244,7 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 	const struct sweep *sweep = &plan->sweep;
 	json_t *errors = json_object(), *notes = json_object();
 	struct complaints complaints;
+	struct sweep_loads loads = {0};
 	uint64_t invalid = 0;
 
 	for (uint64_t point = 0; point < sweep->point_count; point++) {
@@ -202,6 +252,7 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 
 		if (scenario) {
 			compare_with_first(plan, scenario, &complaints);
+			sweep_loads_add(&loads, sweep, point, scenario);
 			plan->longest = greater(plan->longest, scenario->heal - scenario->warmup);
 		}
 		invalid += complaints.count > 0;
@@ -210,6 +261,7 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 			collect(notes, complaints.odd, complaints.odd_count, point);
 		scenario_free(scenario);
 	}
+	sweep_loads_end(&loads, &plan->notes);
 	fflush(stdout);
 	print_messages(stderr, sweep, errors, true);
 	if (invalid)
@@ -341,7 +393,8 @@ bool sweep_plan_validate(struct sweep_plan *plan, const struct sweep_arguments *
 	struct sweep *sweep = &plan->sweep;
 
 	if (!sweep->parameter_count) {
-		complain_of("%s: nothing is varied; accepted: --vary KEY=V1,V2, or `vary` in the "
+		complain_of("%s: nothing is varied; accepted: a list such as --nodes 3,5, --vary "
+			    "KEY=V1,V2, or `vary` in the "
 			    "file's `sweep` section. To plot one configuration, give one value",
 			    sweep->path);
 		return false;

@@ -1,7 +1,9 @@
-/* Reads and validates a sweep for `ordeal sweep` and `ordeal lint`. */
+/* Reads and validates a sweep for the commands that take one. */
 #ifndef SIM_CLI_SWEEP_POINTS_H
 #define SIM_CLI_SWEEP_POINTS_H
 
+#include "sim/base/text_buffer.h"
+#include "sim/cli/args/experiment.h"
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/scenario/sweep.h"
 
@@ -15,8 +17,17 @@ struct sweep_arguments {
 	uint64_t seeds[2];
 };
 
+/* The parsers of --vary, --plot and --seeds. See values.h. */
+bool sweep_parse_vary(void *target, const char *value, char complaint[COMPLAINT_MAX]);
+bool sweep_parse_plot(void *target, const char *value, char complaint[COMPLAINT_MAX]);
+bool sweep_parse_seeds(void *target, const char *value, char complaint[COMPLAINT_MAX]);
+#define PARSE_SWEEP(option, member)                                                                \
+	FLAG_PARSER(sweep_parse_##option, struct sweep_arguments, member)
+
 /* It starts zeroed, and sweep_plan_free() releases it. */
 struct sweep_plan {
+	struct experiment experiment;
+	struct text notes;  /* Lines that a reader needs to interpret the results. */
 	struct sweep sweep; /* After validation it has seeds. */
 	char *name;         /* The scenario's name at the first point. */
 	char *columns;      /* The first line of sweep.csv. */
@@ -28,10 +39,12 @@ struct sweep_plan {
 	nanoseconds longest; /* The longest measured interval of any point. */
 };
 
-/* Reads the file or shipped scenario `argument`. `arguments` must outlive the plan. Returns false
- * after printing the errors. */
-bool sweep_plan_read(struct sweep_plan *plan, const char *argument,
-		     struct sweep_arguments *arguments);
+/* Expands the scenario `argument` and its options into `plan->experiment`. Returns false after
+ * printing an error. */
+bool sweep_plan_expand(struct sweep_plan *plan, const char *argument,
+		       const struct sweep_arguments *arguments, const struct short_options *shorts);
+/* Reads the sweep of `plan->experiment`. Returns false after printing the errors. */
+bool sweep_plan_read(struct sweep_plan *plan);
 /* Validates every point and plot, and completes the plan. Prints each distinct error or warning
  * once, with the points that have it. Warnings go to `warnings`. Returns false after an error. */
 bool sweep_plan_validate(struct sweep_plan *plan, const struct sweep_arguments *arguments,

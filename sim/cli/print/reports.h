@@ -21,7 +21,8 @@ struct reports {
 	struct folder folder[REPORTS];
 };
 
-#define REPORT_FLAGS                                                                               \
+#define REPORT_FLAGS REPORT_FLAGS_IN(reports)
+#define REPORT_FLAGS_IN(reports)                                                                   \
 	{"junit", "FILE",                                                                          \
 	 "write a JUnit XML report, in which violated, unmet and inconclusive cases fail; "        \
 	 "`-` prints it instead of the normal output",                                             \

@@ -15,6 +15,8 @@ enum { SWEEP_PLOT_ERROR_MAX = 2000 };
 
 /* In a sweep's scenario.yaml, this comment precedes the ID of the build that made the runs. */
 #define SWEEP_BUILD_COMMENT "# Build: "
+/* This one precedes each note that a reader needs to interpret the results. */
+#define SWEEP_NOTE_COMMENT "# Note: "
 
 /* A varied scenario key, named as its column in sweep.csv, with its values as text. */
 struct sweep_plot_parameter {

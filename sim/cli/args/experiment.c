@@ -1,0 +1,460 @@
+/*
+ * See experiment.h. An option also sets the keys without which its own would be invalid: --rate
+ * opens a closed loop, for example. Such an implied setting never replaces one of the user's.
+ */
+#include "sim/cli/args/experiment.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/compare.h"
+#include "sim/cli/args/shipped.h"
+#include "sim/cli/args/short_fault.h"
+#include "sim/results/io/file_kind.h"
+#include "sim/scenario/defaults.h"
+#include "sim/scenario/reader.h"
+#include "sim/scenario/yaml/tree_edit.h"
+
+struct expansion {
+	struct experiment *result;
+	const struct experiment_request *request;
+	struct node *file;    /* The scenario without any setting. It is empty if it is unknown. */
+	struct node *current; /* The same with the settings so far. */
+	bool is_plain, failed;
+	nanoseconds shortest; /* The least value of --duration, or 0. */
+};
+
+/* ---- Settings -------------------------------------------------------------------------------- */
+
+static void refuse_option(struct expansion *at, const char *name, const char *value,
+			  const char *cause)
+{
+	if (!at->failed)
+		complain_of("--%s %.200s: %s", name, value, cause);
+	at->failed = true;
+}
+
+/* The command reports invalid settings when it reads the scenario itself. */
+static void refresh(struct expansion *at)
+{
+	const struct setting_list *set = &at->result->set;
+
+	tree_free(at->current);
+	at->current = tree_copy(at->file, NULL);
+	settings_apply(at->current, set->settings, set->count, &(struct complaints){0});
+}
+
+/* Sets `path` to `value` on behalf of the option `name` with its `argument`. */
+static void put_setting(struct expansion *at, const char *name, const char *argument,
+			const char *path, const char *value)
+{
+	char error[SETTING_ERROR_MAX], *option = text_printf("--%s", name);
+
+	if (!setting_list_put(&at->result->set, option, argument, path, value, error))
+		refuse_option(at, name, argument, error);
+	free(option);
+	refresh(at);
+}
+
+/* Returns whether one path is within the other. The first ends at any "=". */
+static bool paths_overlap(const char *assignment, const char *path)
+{
+	char *own = text_printf("%.*s", (int)strcspn(assignment, "="), assignment);
+	const bool overlap = setting_is_within(own, path) || setting_is_within(path, own);
+
+	free(own);
+	return overlap;
+}
+
+static bool is_given(const struct expansion *at, const char *path)
+{
+	const struct experiment *result = at->result;
+	bool given = false;
+
+	for (unsigned i = 0; i < result->set.count; i++)
+		given |= paths_overlap(result->set.settings[i]->text, path);
+	for (unsigned i = 0; i < result->varied_count; i++)
+		given |= paths_overlap(result->varied[i], path);
+	return given;
+}
+
+static void imply(struct expansion *at, const char *path, const char *value)
+{
+	if (!is_given(at, path) &&
+	    (strcmp(value, "null") != 0 || tree_path_find(at->current, path)))
+		put_setting(at, "set", path, path, value);
+}
+
+static void imply_duration(struct expansion *at, const char *path, nanoseconds duration)
+{
+	struct text value = {0};
+
+	write_duration(duration, &value);
+	imply(at, path, value.bytes);
+	free(value.bytes);
+}
+
+static const char *text_at(const struct expansion *at, const char *path, const char *otherwise)
+{
+	const struct node *node = tree_path_find(at->current, path);
+
+	return node && node->text ? node->text : otherwise;
+}
+
+/* Returns 0 for an invalid text. */
+static nanoseconds duration_of(const char *text)
+{
+	nanoseconds duration = 0;
+
+	return parse_duration(text, &duration) ? duration : 0;
+}
+
+static nanoseconds run_length(const struct expansion *at)
+{
+	return at->shortest ? at->shortest
+			    : duration_of(text_at(at, "run.duration", DEFAULT_DURATION));
+}
+
+/* ---- Options that set a key ------------------------------------------------------------------ */
+
+/* Appends one value in the syntax of its key. */
+static void write_short_value(enum short_option option, const char *value, struct text *out)
+{
+	const char *dots = strstr(value, "..");
+
+	if (option == SHORT_LATENCY && dots && !strchr(value, '('))
+		text_add(out, "uniform(%.*s, %s)", (int)(dots - value), value, dots + 2);
+	else if (option == SHORT_RATE && value[0] && !value[strspn(value, "0123456789.kKM")])
+		text_add(out, "%s/s", value);
+	else if ((option == SHORT_LOSS || option == SHORT_DROP) && !strcmp(value, "0"))
+		text_add(out, "0%%");
+	else
+		text_add(out, "%s", value);
+}
+
+static void expand_key(struct expansion *at, enum short_option option, const char *argument)
+{
+	const struct short_option_row *row = &short_option_rows[option];
+	char *list = copy_text(argument), *item = list;
+	struct text values = {0};
+	unsigned count = 0;
+
+	for (bool more = true; more; count++) {
+		char *end = sweep_find_separator(item, ',');
+
+		more = *end != '\0';
+		*end = '\0';
+		write_short_value(option, item, &values);
+		text_add(&values, "%s", more ? "," : "");
+		if (option == SHORT_DURATION)
+			at->shortest = count ? lesser(at->shortest, duration_of(item))
+					     : duration_of(item);
+		item = end + 1;
+	}
+	if (at->request->has_axes &&
+	    (count > 1 || tree_find(tree_path_find(at->current, "sweep.vary"), row->path)))
+		at->result->varied[at->result->varied_count++] = text_printf("%s=%s", row->path,
+									     values.bytes);
+	else if (count > 1)
+		refuse_option(at, row->name, argument,
+			      "this command takes one value; `ordeal compare` and `ordeal sweep` "
+			      "take a list");
+	else
+		put_setting(at, row->name, argument, row->path, values.bytes);
+	free(values.bytes);
+	free(list);
+}
+
+static void imply_for_keys(struct expansion *at)
+{
+	static const char *const of_app[] = {"workload.mix", "workload.keys", "workload.parts",
+					     "workload.exact_parts", NULL};
+	const struct short_values *shorts = at->request->shorts->of;
+	const bool is_closed = !strcmp(text_at(at, "workload.arrival", "closed"), "closed");
+
+	if (shorts[SHORT_RATE].count && is_closed) {
+		imply(at, "workload.arrival", "poisson");
+		imply(at, "workload.think", "null");
+	}
+	if (shorts[SHORT_DURATION].count)
+		imply(at, "run.heal", "null");
+	if ((shorts[SHORT_DURATION].count || at->is_plain) &&
+	    duration_of(text_at(at, "run.warmup", "0s")) >= run_length(at))
+		imply_duration(at, "run.warmup", greater(run_length(at), 0) / 2);
+	if (!at->is_plain)
+		return;
+	if (is_closed)
+		imply(at, "workload.rate", "null");
+	const struct node *app = setting_list_find(&at->result->set, "cluster.app");
+
+	if (app && !tree_equal(app, tree_path_find(at->file, "cluster.app")))
+		for (const char *const *path = of_app; *path; path++)
+			imply(at, *path, "null");
+}
+
+/* ---- Options that schedule a fault ----------------------------------------------------------- */
+
+struct schedule_so_far {
+	struct fault_timing usual;
+	unsigned count;  /* The items of `faults`. */
+	nanoseconds end; /* The latest start or end of an added fault. */
+};
+
+/* Takes the next fault from `*list`, which becomes NULL after the last one. Returns its YAML or
+ * NULL, and its own words in `*label`. The caller frees both. */
+static char *next_fault(struct expansion *at, enum short_option option, const char **list,
+			char **label, struct schedule_so_far *schedule)
+{
+	const size_t length = short_fault_length(*list, at->request->has_axes);
+	struct fault_timing timing = schedule->usual;
+	char cause[COMPLAINT_MAX] = "";
+
+	*label = text_printf("%.*s", (int)length, *list);
+	*list = (*list)[length] ? *list + length + 1 : NULL;
+	char *text = short_fault_text(option == SHORT_PARTITION, *label, &timing, cause);
+
+	if (cause[0])
+		refuse_option(at, short_option_rows[option].name, *label, cause);
+	schedule->end = greater(schedule->end, timing.at + timing.lasts);
+	return text;
+}
+
+static void add_faults(struct expansion *at, enum short_option option, const char *list,
+		       struct schedule_so_far *schedule)
+{
+	while (list && !at->failed) {
+		char *label, *fault = next_fault(at, option, &list, &label, schedule), path[32];
+
+		snprintf(path, sizeof(path), "faults.%u", schedule->count + 1);
+		if (fault)
+			put_setting(at, short_option_rows[option].name, label, path, fault);
+		schedule->count += fault != NULL;
+		free(fault);
+		free(label);
+	}
+}
+
+static void add_fault_axis(struct expansion *at, enum short_option option, const char *list,
+			   struct schedule_so_far *schedule)
+{
+	struct text axis = {0};
+
+	text_add(&axis, "%s=", short_option_rows[option].name);
+	while (list) {
+		char *label, *fault = next_fault(at, option, &list, &label, schedule);
+
+		tree_write_text(label, &axis);
+		if (fault)
+			text_add(&axis, "={faults.%u: %s}", schedule->count + 1, fault);
+		text_add(&axis, "%s%s", fault ? "" : "={}", list ? "," : "");
+		free(fault);
+		free(label);
+	}
+	at->result->varied[at->result->varied_count++] = axis.bytes;
+}
+
+/* A fault without a time takes the middle third of the measured interval. */
+static struct schedule_so_far begin_schedule(const struct expansion *at)
+{
+	const struct node *faults = tree_find(at->current, "faults");
+	const nanoseconds warmup = duration_of(text_at(at, "run.warmup", "0s"));
+	const nanoseconds heal = duration_of(text_at(at, "run.heal", "0s"));
+	nanoseconds third = greater(((heal ? heal : run_length(at)) - warmup) / 3, 1), unit = 1;
+
+	while (third / unit >= 100) /* Two digits are enough. */
+		unit *= 10;
+	third -= third % unit;
+	return (struct schedule_so_far){.usual = {warmup + third, third},
+					.count = !faults                    ? 0
+						 : faults->kind == NODE_MAP ? 1
+									    : faults->count};
+}
+
+/* The axis comes last, because some of its points may have no fault. */
+static void expand_faults(struct expansion *at)
+{
+	struct schedule_so_far schedule = begin_schedule(at);
+	const char *axis = NULL;
+	enum short_option axis_option = SHORT_CRASH;
+
+	for (enum short_option option = SHORT_CRASH; option <= SHORT_PARTITION; option++)
+		for (unsigned i = 0; i < at->request->shorts->of[option].count; i++) {
+			const char *value = at->request->shorts->of[option].list[i];
+			const char *name = short_option_rows[option].name;
+
+			if (at->result->path && file_is_stream(at->result->path)) {
+				refuse_option(at, name, value,
+					      "the scenario must be a regular file");
+			} else if (!at->request->has_axes ||
+				   !value[short_fault_length(value, true)]) {
+				add_faults(at, option, value, &schedule);
+			} else if (axis) {
+				refuse_option(at, name, value,
+					      "only one fault can be an axis; for one fault of "
+					      "several nodes, write n1+n2");
+			} else {
+				axis = value;
+				axis_option = option;
+			}
+		}
+	if (axis)
+		add_fault_axis(at, axis_option, axis, &schedule);
+	if ((at->is_plain || !at->result->path) && schedule.end >= run_length(at))
+		imply_duration(at, "run.duration", schedule.end + schedule.usual.lasts);
+}
+
+/* ---- The limits of a shipped scenario -------------------------------------------------------- */
+
+/* Returns whether a key can change the performance of a correct system. */
+static bool affects_performance(const char *assignment)
+{
+	static const char *const others[] = {"name",       "shows",     "expect",
+					     "plots",      "bugs",      "run.seeds",
+					     "run.strict", "run.waive", NULL};
+
+	for (const char *const *other = others; *other; other++)
+		if (paths_overlap(assignment, *other) && strcspn(assignment, "=") >= strlen(*other))
+			return false;
+	return true;
+}
+
+static bool is_changed(const struct expansion *at)
+{
+	const struct experiment *result = at->result;
+	bool changed = false;
+
+	for (unsigned i = 0; i < result->set.count; i++) {
+		const struct node *setting = result->set.settings[i];
+
+		changed |= affects_performance(setting->text) &&
+			   !tree_equal(setting->value, tree_path_find(at->file, setting->text));
+	}
+	for (unsigned i = 0; i < result->varied_count; i++)
+		changed |= affects_performance(result->varied[i]);
+	return changed;
+}
+
+static bool is_from_options(const struct node *node)
+{
+	bool found = node->line >= FIRST_ORIGIN_LINE ||
+		     (node->value && is_from_options(node->value));
+
+	for (const struct node *child = node->first; child; child = child->next)
+		found |= is_from_options(child);
+	return found;
+}
+
+/* Returns whether the file has expectations of this name, and the user has set none of them. */
+static bool is_shipped_limit(const struct expansion *at, const char *name)
+{
+	const struct node *list = tree_find(at->current, "expect");
+	bool shipped = false;
+
+	for (unsigned i = 0; i < at->result->varied_count; i++)
+		if (strstr(at->result->varied[i], "expect"))
+			return false;
+	for (const struct node *item = list ? list->first : NULL; item; item = item->next) {
+		if (item->text ? strcmp(item->text, name) != 0 : !tree_key(item, name))
+			continue;
+		if (is_from_options(item))
+			return false;
+		shipped = true;
+	}
+	return shipped;
+}
+
+static void skip_shipped_limits(struct expansion *at)
+{
+	const bool changed = is_changed(at);
+	struct text names = {0};
+
+	for (const char *const *name = limit_names; *name; name++)
+		if ((!strcmp(*name, "baseline") ? at->request->is_copied : changed) &&
+		    is_shipped_limit(at, *name))
+			text_add(&names, "%s%s", names.size ? ", " : "[", *name);
+	if (names.size && !setting_list_find(&at->result->set, "run.skip_limits")) {
+		text_add(&names, "]");
+		put_setting(at, "set", "run.skip_limits", "run.skip_limits", names.bytes);
+	}
+	free(names.bytes);
+}
+
+/* ---- The whole command line ------------------------------------------------------------------ */
+
+/* A stream can be read only once, and that is left to the command. */
+static struct node *preview(const char *path)
+{
+	struct complaints ignored = {0};
+	struct node *root = path && !file_is_stream(path) ? scenario_read_tree(path, &ignored)
+							  : NULL;
+
+	if (root && root->kind == NODE_MAP)
+		return root;
+	tree_free(root);
+	return tree_new(NODE_MAP, NULL, &(struct node){0});
+}
+
+static void expand_keys(struct expansion *at)
+{
+	for (enum short_option option = 0; option < SHORT_CRASH; option++) {
+		const struct short_values *values = &at->request->shorts->of[option];
+
+		if (values->count > 1)
+			refuse_option(at, short_option_rows[option].name, values->list[1],
+				      "the option is given twice; accepted: once");
+		else if (values->count)
+			expand_key(at, option, values->list[0]);
+	}
+	imply_for_keys(at);
+}
+
+bool experiment_expand(struct experiment *experiment, const struct experiment_request *request)
+{
+	struct expansion at = {.result = experiment, .request = request};
+
+	assert(request->varied_count <= SWEEP_PARAMETERS_MAX);
+	*experiment = (struct experiment){0};
+	if (request->argument && !(experiment->path = shipped_resolve_scenario(request->argument)))
+		return false;
+	setting_list_copy(&experiment->set, request->set);
+	for (unsigned i = 0; i < request->varied_count; i++)
+		experiment->varied[experiment->varied_count++] = copy_text(request->varied[i]);
+	const bool is_shipped = request->argument &&
+				strcmp(request->argument, experiment->path) != 0;
+
+	at.is_plain = experiment->path && scenario_definition(experiment->path);
+	if (!is_shipped && !at.is_plain && !short_options_any(request->shorts))
+		return true;
+	at.file = preview(experiment->path);
+	refresh(&at);
+	expand_keys(&at);
+	expand_faults(&at);
+	if (is_shipped && request->checks_limits)
+		skip_shipped_limits(&at);
+	tree_free(at.current);
+	tree_free(at.file);
+	return !at.failed;
+}
+
+void experiment_free(struct experiment *experiment)
+{
+	setting_list_free(&experiment->set);
+	while (experiment->varied_count)
+		free(experiment->varied[--experiment->varied_count]);
+	free(experiment->path);
+	experiment->path = NULL;
+}
+
+int experiment_add_settings(const char *argument, const struct short_options *shorts,
+			    struct setting_list *set)
+{
+	const struct experiment_request request = {
+		.argument = argument, .set = set, .shorts = shorts};
+	struct experiment experiment;
+	const bool valid = experiment_expand(&experiment, &request);
+
+	setting_list_free(set);
+	setting_list_copy(set, &experiment.set);
+	experiment_free(&experiment);
+	return valid ? STATUS_GO_ON : STATUS_UNUSABLE;
+}

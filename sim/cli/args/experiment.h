@@ -1,0 +1,40 @@
+/*
+ * Expands a scenario argument and its short options to a scenario, settings and axes, such as --set
+ * and --vary give. Nothing below the command line knows the short forms.
+ */
+#ifndef SIM_CLI_EXPERIMENT_H
+#define SIM_CLI_EXPERIMENT_H
+
+#include "sim/cli/args/short_options.h"
+#include "sim/scenario/sweep.h"
+
+/* The user's words. */
+struct experiment_request {
+	const char *argument; /* NULL for the sampled scenarios of a search. */
+	const struct setting_list *set;
+	const struct short_options *shorts;
+	const char *const *varied; /* The arguments of --vary. */
+	unsigned varied_count;
+	bool has_axes;      /* The command accepts a list of values. */
+	bool checks_limits; /* The command checks limits on performance. */
+	bool is_copied;     /* The scenario will be stored without its baseline. */
+};
+
+/* It owns its members. */
+struct experiment {
+	char *path; /* For scenario_read_tree(). NULL if the argument is. */
+	struct setting_list set;
+	char *varied[SWEEP_PARAMETERS_MAX + SHORT_OPTIONS];
+	unsigned varied_count;
+};
+
+/* Fills `experiment`. Returns false after printing an error. Call experiment_free() either way. */
+bool experiment_expand(struct experiment *experiment, const struct experiment_request *request);
+void experiment_free(struct experiment *experiment);
+
+/* For a command with one scenario and without limits: adds the expansion of `shorts` to `set`.
+ * Returns STATUS_GO_ON, or STATUS_UNUSABLE after printing an error. */
+int experiment_add_settings(const char *argument, const struct short_options *shorts,
+			    struct setting_list *set);
+
+#endif

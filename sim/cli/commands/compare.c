@@ -1,0 +1,300 @@
+/* `ordeal compare`: a sweep over protocols, with one workload and plots that suit its axes. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocols/registry.h"
+#include "sim/cli/args/protocol_argument.h"
+#include "sim/cli/args/shipped.h"
+#include "sim/cli/args/values.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/sweep_perform.h"
+#include "sim/cli/print/comparison.h"
+#include "sim/results/sweep/plot_spec.h"
+#include "sim/scenario/spelling.h"
+#include "sim/scenario/yaml/tree_edit.h"
+#include "sim/search/plain.h"
+
+struct settings {
+	struct sweep_task task;
+	struct short_options shorts;
+};
+
+struct contenders {
+	const struct protocol *list[PLAIN_PROTOCOLS_MAX];
+	const char *labels[PLAIN_PROTOCOLS_MAX]; /* As the user wrote them. */
+	unsigned count;
+	const char *file; /* The scenario in place of the plain one, or NULL. */
+};
+
+/* ---- The protocols --------------------------------------------------------------------------- */
+
+static bool add_contender(struct contenders *all, const struct protocol *protocol,
+			  const char *label)
+{
+	for (unsigned i = 0; i < all->count; i++)
+		if (all->list[i] == protocol)
+			return true;
+	if (all->count == PLAIN_PROTOCOLS_MAX) {
+		complain_of("too many protocols; accepted: at most %d", PLAIN_PROTOCOLS_MAX);
+		return false;
+	}
+	all->list[all->count] = protocol;
+	all->labels[all->count++] = label;
+	return true;
+}
+
+static bool add_base(struct contenders *all, const char *argument)
+{
+	char *path = shipped_resolve_scenario(argument);
+	const bool valid = path && !all->file;
+
+	if (path && all->file)
+		complain_of(
+			"compare takes protocols and at most one scenario, but %s and %s are no "
+			"protocols; to compare scenarios, run them, and then: ordeal report "
+			"--compare RESULT...",
+			all->file, argument);
+	all->file = argument;
+	free(path);
+	return valid;
+}
+
+/* The protocols of --plugin and --exec take part even if no operand names them. */
+static bool find_contenders(struct contenders *all, int count, char **operands)
+{
+	bool valid = true;
+
+	for (int i = 0; valid && i < count; i++) {
+		const struct protocol *protocol = protocol_argument_find(operands[i]);
+
+		valid = protocol ? add_contender(all, protocol, operands[i])
+				 : add_base(all, operands[i]);
+	}
+	for (unsigned i = 0; valid && protocols[i]; i++)
+		if (registry_brought(protocols[i]))
+			valid = add_contender(all, protocols[i], protocols[i]->name);
+	if (valid && !all->count)
+		complain_of("compare needs protocols, as in `%s`; see: ordeal list protocols",
+			    compare_command.examples[0]);
+	return valid && all->count;
+}
+
+/* A scenario of one group keeps its cluster, except for the program and the options of another
+ * protocol. */
+static void write_cluster_for_file(const struct node *base, const struct protocol *protocol,
+				   const char *plain, struct text *out)
+{
+	struct node *own = tree_read(plain, strlen(plain), &(struct complaints){0});
+	const struct node *named = tree_find(base, "protocol");
+	const bool is_same = named && named->text &&
+			     spelling_find_protocol(named->text) == protocol;
+
+	for (const struct node *key = base && base->kind == NODE_MAP ? base->first : NULL; key;
+	     key = key->next)
+		if (strcmp(key->text, "protocol") != 0 && strcmp(key->text, "exec") != 0 &&
+		    (is_same || strcmp(key->text, "options") != 0))
+			tree_put(own, key->text, key->value);
+	tree_write(own, out);
+	tree_free(own);
+}
+
+/* Returns the argument of --vary for the protocols. The caller frees it. */
+static char *protocol_axis(const struct contenders *all, const struct plain *plain,
+			   const struct setting_list *set)
+{
+	char *path = all->file ? shipped_resolve_scenario(all->file) : NULL;
+	struct node *file = path ? scenario_read_tree(path, &(struct complaints){0}) : NULL;
+	struct text axis = {0};
+
+	if (file)
+		settings_apply(file, set->settings, set->count, &(struct complaints){0});
+	const struct node *named = tree_find(tree_find(file, "cluster"), "app");
+	const struct app *app = named && named->text ? app_named(named->text) : NULL;
+	const bool lacks_parts = file && plain->parts && !(app && app->operations[0].parts) &&
+				 !tree_find(tree_find(file, "workload"), "parts");
+
+	for (unsigned i = 0; i < all->count; i++) {
+		text_add(&axis, "%s", i ? "," : "protocol=");
+		tree_write_text(all->labels[i], &axis);
+		text_add(&axis, "={cluster: ");
+		write_cluster_for_file(tree_find(file, "cluster"), all->list[i], plain->clusters[i],
+				       &axis);
+		if (lacks_parts)
+			text_add(&axis, ", workload.parts: %u", plain->parts);
+		text_add(&axis, "}");
+	}
+	tree_free(file);
+	free(path);
+	return axis.bytes;
+}
+
+/* ---- The plots ------------------------------------------------------------------------------- */
+
+enum { COMPARE_PLOTS = 3 };
+
+/* Plots against the longest axis, or against time if only the protocol varies. With too many
+ * curves, the defaults of a sweep apply. */
+static void choose_plots(const struct sweep *sweep, struct sweep_arguments *arguments,
+			 char *specs[COMPARE_PLOTS])
+{
+	const struct sweep_parameter *x = NULL;
+
+	for (const struct sweep_parameter *at = sweep->parameters;
+	     at < sweep->parameters + sweep->parameter_count; at++)
+		if (strcmp(at->name, "protocol") != 0 && at->value_count > (x ? x->value_count : 1))
+			x = at;
+	if (!x) {
+		specs[0] = copy_text("availability vs time by protocol name=availability");
+		specs[1] = copy_text("unrefused_p50 vs time by protocol name=latency and "
+				     "cdf latency by protocol where outcome=unrefused log=xy");
+	} else if (sweep->point_count / x->value_count <= PLOT_CURVES_MAX) {
+		const bool is_text = quantity_parse(x->values[0].label).kind == QUANTITY_TEXT;
+		const char *form = is_text || !x->is_key ? "bars " : "";
+
+		specs[0] = text_printf("%savailability vs %s by protocol name=availability and "
+				       "%sservice_gap vs %s by protocol",
+				       form, x->name, form, x->name);
+		specs[1] = text_printf("%sunrefused_p50 vs %s by protocol name=latency and "
+				       "%sunrefused_p99 vs %s by protocol",
+				       form, x->name, form, x->name);
+		if (setting_is_within(x->name, "workload"))
+			specs[2] = text_printf("%sthroughput vs %s by protocol name=throughput",
+					       form, x->name);
+	}
+	for (unsigned i = 0; i < COMPARE_PLOTS && specs[i]; i++)
+		arguments->plots[arguments->plot_count++] = specs[i];
+}
+
+/* ---- The command ----------------------------------------------------------------------------- */
+
+/* Expands the command line, with the protocols as the last axis. */
+static bool plan_comparison(struct settings *settings, const struct contenders *all)
+{
+	struct sweep_arguments *arguments = &settings->task.arguments;
+	struct sweep_plan *plan = &settings->task.plan;
+	struct text name = {0};
+	struct plain plain;
+	char cause[COMPLAINT_MAX];
+
+	for (unsigned i = 0; i < all->count; i++)
+		text_add(&name, "%s%s", i ? "-" : "", all->labels[i]);
+	bool valid = plain_make(&plain, name.bytes, all->list, all->count);
+
+	if (valid) {
+		char *axis = protocol_axis(all, &plain, &arguments->set);
+		struct sweep_arguments with_axis = *arguments;
+
+		scenario_define(name.bytes, plain.scenario);
+		valid = sweep_parse_vary(&with_axis, axis, cause);
+		if (!valid)
+			complain_of("--vary: %s", cause);
+		valid = valid && sweep_plan_expand(plan, all->file ? all->file : name.bytes,
+						   &with_axis, &settings->shorts);
+		free(axis);
+	}
+	plain_free(&plain);
+	free(name.bytes);
+	return valid && sweep_plan_read(plan);
+}
+
+static int compare(struct settings *settings, int count, char **operands)
+{
+	struct sweep_task *task = &settings->task;
+	struct contenders all = {0};
+	char *specs[COMPARE_PLOTS] = {NULL};
+	int status = STATUS_UNUSABLE;
+
+	if (!find_contenders(&all, count, operands) || !plan_comparison(settings, &all))
+		return status;
+	if (!task->arguments.plot_count)
+		choose_plots(&task->plan.sweep, &task->arguments, specs);
+	if (sweep_plan_validate(&task->plan, &task->arguments, stderr)) {
+		comparison_describe(&task->plan.sweep,
+				    reports_printed(&task->reports) ? NULL : stdout,
+				    &task->plan.notes);
+		status = sweep_task_perform(task, "compare", &settings->shorts);
+	}
+	for (unsigned i = 0; i < COMPARE_PLOTS; i++)
+		free(specs[i]);
+	return status;
+}
+
+static int run_compare(int argc, char **argv)
+{
+	struct settings settings = {
+		.task = {.search = {.limits.jobs = jobs_here(), .shards = 1}, .findings_exit = -1}};
+	struct sweep_task *task = &settings.task;
+	int at = 0, status = command_read_options(&compare_command, argc, argv, &settings, &at);
+
+	if (status == STATUS_GO_ON)
+		status = reports_begin(&task->reports, false);
+	if (status == STATUS_GO_ON)
+		status = sweep_task_end_reports(task, "compare",
+						compare(&settings, argc - at, argv + at));
+	sweep_plan_free(&task->plan);
+	setting_list_free(&task->arguments.set);
+	return status;
+}
+
+static const char *const examples[] = {
+	"ordeal compare raft paxos 2pc --crash leader",
+	"Plot availability and latency over time while the leader or coordinator is down.",
+	"ordeal compare raft paxos 2pc --loss 0%,5%,10%",
+	"Plot them against the message loss.",
+	"ordeal compare raft --plugin ./mine.so --nodes 3,5",
+	"Compare your own protocol with Raft.",
+	NULL};
+
+static const struct flag flags[] = {
+	SHORT_FLAGS,
+	{"seeds", "A..B", "run seeds A to B for every protocol (default: 1..10, or those of FILE)",
+	 PARSE_SWEEP(seeds, task.arguments)},
+	{"vary", "KEY=V1,V2", "add any scenario key as an axis; may be repeated",
+	 PARSE_SWEEP(vary, task.arguments)},
+	SET_FLAG(task.arguments.set),
+	PLUGIN_FLAG,
+	EXEC_FLAG,
+	{"plot", "SPEC",
+	 "create this plot instead of the default ones, such as `throughput vs time by protocol`; "
+	 "may be repeated",
+	 PARSE_SWEEP(plot, task.arguments)},
+	WIDTH_FLAG(task.column),
+	PLOT_FORMATS_FLAG,
+	{"no-plots", NULL, "skip the plots", FLAG_PARSER(NULL, bool, task.plots_off)},
+	{"out", "DIR", "write the results into a new folder in DIR (default: out)",
+	 FLAG_PARSER(NULL, const char *, task.out)},
+	{"dir", "DIR", "write the results directly into DIR",
+	 FLAG_PARSER(NULL, const char *, task.directory)},
+	JOBS_FLAG(task.search.limits.jobs, JOBS_HELP),
+	{"resume", NULL, "continue an interrupted comparison",
+	 FLAG_PARSER(NULL, bool, task.resumes)},
+	LIMIT_FLAGS(task.search.limits, ""),
+	REPORT_FLAGS_IN(task.reports),
+	{.name = NULL}};
+
+static const struct command_status statuses[] = {
+	{STATUS_HELD, "all runs finished, and none failed"},
+	{STATUS_VIOLATED, "a run had a violation or missed an expectation"},
+	{STATUS_UNUSABLE,
+	 "invalid arguments, no workload suits all the protocols, or a file could not be written"},
+	{STATUS_INCONCLUSIVE, "a run was inconclusive"},
+	COMMAND_STATUS_DEFECT,
+	{STATUS_INTERRUPTED, "interrupted; --resume continues after the last finished run"},
+	{0, NULL}};
+
+const struct command compare_command = {
+	.name = "compare",
+	.usage = "compare PROTOCOL... [FILE] [OPTION...]",
+	.summary = "compare protocols under the same load and faults",
+	.what = "Runs the protocols with one workload and the same seeds, and prints a table of "
+		"their "
+		"verdicts, availability, latency and longest outage. If one of them needs "
+		"transactions, all "
+		"get them. A list of values, as in `--loss 0%,5%`, is an axis.\n\n"
+		"A scenario FILE replaces the plain scenario. The results are those of `ordeal "
+		"sweep`: plots, their page `index.html`, and `sweep.csv`.\n\n" RUNS_CODE_HELP,
+	.examples = examples,
+	.flags = flags,
+	.statuses = statuses,
+	.run = run_compare,
+};

@@ -1,0 +1,220 @@
+/* See sweep_perform.h. */
+#include "sim/cli/commands/sweep_perform.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cli/args/file.h"
+#include "sim/cli/commands/sweep_viewer.h"
+#include "sim/cli/print/found.h"
+#include "sim/cli/print/sweep_output.h"
+#include "sim/results/io/file_claim.h"
+#include "sim/search/sweep_files.h"
+#include "sim/search/sweep_runs.h"
+#include "sim/search/workers/child.h"
+
+/* ---- Output paths ---------------------------------------------------------------------------- */
+
+/* Each combination of settings and axes has its own directory. The caller frees the path. */
+static char *directory_of(const struct sweep_task *task, const char *command,
+			  const struct short_options *shorts)
+{
+	const struct sweep_arguments *arguments = &task->arguments;
+	struct text path = {0}, options = {0};
+
+	if (task->directory)
+		return copy_text(task->directory);
+	for (unsigned i = 0; i < arguments->varied_count; i++)
+		text_add(&options, "--vary %s\n", arguments->varied[i]);
+	for (unsigned i = 0; i < arguments->set.count; i++) {
+		char *setting = setting_text(arguments->set.settings[i]);
+
+		text_add(&options, "--set %s\n", setting);
+		free(setting);
+	}
+	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
+		for (unsigned i = 0; i < shorts->of[option].count; i++)
+			text_add(&options, "--%s %s\n", short_option_rows[option].name,
+				 shorts->of[option].list[i]);
+	text_add(&path, "%s/%s+%s", task->out ? task->out : "out", task->plan.name, command);
+	if (options.size)
+		text_add(&path, "-%08" PRIx32, finding_hash(options.bytes));
+	free(options.bytes);
+	return path.bytes;
+}
+
+/* The caller frees the path. */
+static char *database_path_of(const struct sweep_task *task, const char *directory)
+{
+	const struct fuzz_options *search = &task->search;
+	struct text path = {0};
+
+	if (task->database)
+		text_add(&path, "%s", task->database);
+	else if (search->shards > 1)
+		text_add(&path, "%s/shard-%u-of-%u.db", directory, search->shard + 1,
+			 search->shards);
+	else
+		text_add(&path, "%s/sweep.db", directory);
+	return path.bytes;
+}
+
+struct replacement {
+	const char *path, *text;
+	const struct fuzz_options *search;
+	const struct sweep_header *header;
+};
+
+static bool may_replace_database(const void *context)
+{
+	const struct replacement *next = context;
+
+	return database_sweep_may_replace(next->path) &&
+	       !database_sweep_refuse_unfinished(next->path, next->search, next->text,
+						 next->header);
+}
+
+/* Without --resume, the default database is replaced, unless another sweep is using it or that
+ * would lose resumable work. */
+static bool remove_earlier_database(const struct sweep_task *task, const char *path,
+				    const char *text, const struct sweep_header *header)
+{
+	return task->database || task->resumes ||
+	       file_remove_unclaimed(path, may_replace_database,
+				     &(struct replacement){path, text, &task->search, header});
+}
+
+static struct database *open_database(const struct sweep_task *task, const char *path)
+{
+	const struct sweep_plan *plan = &task->plan;
+	struct sweep_header header = {
+		.name = plan->name,
+		.columns = plan->columns,
+		.plots = sweep_files_encode_plots(plan->plots, plan->plot_count, task->column,
+						  task->plots_off, plan->notes.bytes),
+		.points = plan->sweep.point_count,
+		.seeds = task->search.runs / plan->sweep.point_count};
+	char *text = sweep_emit(&plan->sweep);
+	struct database *database = NULL;
+
+	if (remove_earlier_database(task, path, text, &header))
+		database = database_sweep_begin(path, &task->search, text, &header, task->resumes);
+	free(text);
+	free(header.plots);
+	return database;
+}
+
+/* ---- The command ----------------------------------------------------------------------------- */
+
+static void print_command(const void *context, FILE *out, uint64_t point, uint64_t seed)
+{
+	const struct sweep_task *task = context;
+	size_t count;
+	struct node **values = sweep_settings(&task->plan.sweep, point, &count);
+
+	found_print_command(out, task->file, &task->search.limits);
+	shell_settings(out, values, count);
+	fprintf(out, " --seed %" PRIu64, seed);
+	free(values);
+}
+
+static void print_merge_command(const struct sweep_task *task, const char *directory,
+				const char *path)
+{
+	printf("database: %s\nafter all shards have finished: ordeal merge", path);
+	if (task->database) {
+		puts(" FILE.db...");
+		return;
+	}
+	shell_word(stdout, directory);
+	printf("/shard-*-of-%u.db\n", task->search.shards);
+}
+
+/* Does the runs, and writes and reports their results. */
+static int perform(struct sweep_task *task, const char *directory, const char *path)
+{
+	const struct fuzz_options *search = &task->search;
+	struct reports *reports = &task->reports;
+	FILE *out = reports_printed(reports) ? NULL : stdout;
+	uint64_t planned = fuzz_shard_runs(search);
+	bool killed = false;
+	struct advice_topic topic = {0};
+	const struct sweep_job job = {&task->plan.sweep,   search,
+				      print_command,       task,
+				      &task->plan.metrics, &task->plan.series,
+				      task->plan.longest};
+	int status = sweep_run(&job);
+
+	if (status == STATUS_UNUSABLE)
+		return status;
+	int found = sweep_output_report(search->database, planned, search->known, reports, out,
+					&killed, &topic);
+	bool unfinished = database_sweep_run_count(search->database) < planned;
+
+	if (search->shards == 1 && status == STATUS_HELD)
+		status = sweep_viewer_write(&job, directory, task->viewer);
+	if (search->shards == 1)
+		status = gravest(status, sweep_files_write(search->database, directory, out));
+	else if (out)
+		print_merge_command(task, directory, path);
+	if (out && (unfinished || killed))
+		puts("to continue, repeat the command with --resume");
+	if (out)
+		rule_advice_print_command(out, "explain: ", topic.name, NULL);
+	known_report_unused(search->known);
+	if ((unfinished || killed) && !reports->allow_unknown)
+		status = gravest(status, STATUS_INCONCLUSIVE);
+	if (task->findings_exit < 0 || (found != STATUS_VIOLATED && found != STATUS_INCONCLUSIVE))
+		return gravest(status, found);
+	return status == STATUS_HELD ? task->findings_exit : status;
+}
+
+static int sweep_into(struct sweep_task *task, const char *directory)
+{
+	const struct sweep *sweep = &task->plan.sweep;
+	struct fuzz_options *search = &task->search;
+	char *path = database_path_of(task, directory);
+	bool uses_directory = search->shards == 1 || !task->database;
+	int status = uses_directory ? sweep_files_prepare(directory, false) : STATUS_GO_ON;
+
+	search->seed = sweep->seeds[0];
+	search->runs = sweep->point_count * (sweep->seeds[1] - sweep->seeds[0] + 1);
+	if (status == STATUS_GO_ON)
+		search->database = open_database(task, path);
+	if (!search->database)
+		status = was_interrupted() ? STATUS_INTERRUPTED : STATUS_UNUSABLE;
+	else if (search->shards == 1 && !task->resumes)
+		status = sweep_files_prepare(directory, true);
+	if (status == STATUS_GO_ON)
+		status = perform(task, directory, path);
+	database_end(search->database);
+	free(path);
+	return status;
+}
+
+int sweep_task_perform(struct sweep_task *task, const char *command,
+		       const struct short_options *shorts)
+{
+	if (task->out && task->directory)
+		return complain_of("--out cannot be combined with --dir");
+	char *directory = directory_of(task, command, shorts);
+	char *saved = text_printf("%s/scenario.yaml", directory);
+	const char *named = task->file;
+	int status = watch_interrupts();
+
+	task->file = named ? named : saved;
+	if (status == STATUS_GO_ON)
+		status = sweep_into(task, directory);
+	task->file = named;
+	free(saved);
+	free(directory);
+	return status;
+}
+
+int sweep_task_end_reports(struct sweep_task *task, const char *name, int status)
+{
+	if (!task->reports.cases.count)
+		reports_add_trouble(&task->reports, name, status, 0);
+	return gravest(status, reports_end(&task->reports));
+}
