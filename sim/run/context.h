@@ -72,6 +72,7 @@ struct theatre {
 		nanoseconds pause;   /* The idle time before that request. */
 	} shedding;                  /* The result of run_test_shedding(). */
 	bool skips_liveness; /* The scenario's author, not the sampler, turned its checks off. */
+	bool heal_is_due;    /* The run has reached the time of its heal. */
 	bool measured;       /* The result has the counters that metrics use. */
 	bool has_read_back;  /* The final reads are over, and complete. */
 	bool probe_failed;   /* A request of the probes has kept failing. */
@@ -114,6 +115,9 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
 		return theatre->setup.parts ? JUDGE_SERIALIZABILITY : JUDGE_LINEARIZABILITY;
 	return declared == CONSISTENCY_SEQUENTIAL ? JUDGE_SEQUENTIAL : JUDGE_CONVERGENCE;
 }
+
+/* run.c: turns off the checkers, the trace and the callbacks for the rest of the run. */
+void run_stop_observing(struct theatre *);
 
 /* fault_phase.c: runs until `until`, or heals early because a budget is spent or a guided run has
  * stopped reaching new coverage points. Returns whether it healed early. Call it inside

@@ -185,6 +185,7 @@ struct setup {
 	/* By process. If it is NULL, all nodes use the disk, CPU and transport settings above. */
 	const struct node_setup *nodes;
 	struct load_series *load;    /* Receives the nodes' load (load.h), or is NULL. */
+	struct continuation *continuation; /* sim/run sets it at the heal, for metrics; or NULL. */
 	struct system_traits traits; /* Those of the whole system. Each group has its own too. */
 };
 

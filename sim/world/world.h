@@ -263,6 +263,8 @@ probability_t *world_wire_drops(struct world *, struct wire *);
 /* The liveness phase begins: loss, duplication, reordering and corruption stop, latencies are
  * capped at their 99th percentile. Cuts and crashes are for the caller to mend. */
 void world_heal(struct world *);
+/* Returns whether some link can lose, duplicate, reorder or change a message. */
+bool world_has_unreliable_link(struct world *);
 /* From now on, no message, fsync or wait for a node's processor takes longer than `most`, which is
  * positive. This includes those in progress, and they keep their order. Links lose their bandwidth
  * limits. Timers are not affected. */

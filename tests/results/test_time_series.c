@@ -212,8 +212,8 @@ static void period_labels_say_which_operations_count(void)
 			  "--plot 'bars throughput vs period name=t' --plot "
 			  "'period.before.latency_p50 vs sync name=m'"),
 	      0);
-	CONTAINS(shell_text("p.dat"), "\"invoked before faults\"");
-	CONTAINS(shell_text("m.txt"), "invoked before faults");
+	CONTAINS(shell_text("p.dat"), "\"before faults\"");
+	CONTAINS(shell_text("m.txt"), "before faults");
 	CONTAINS(shell_text("t.dat"), "\"before faults\"");
 	CONTAINS(shell_text("p.txt"), "nearby ranks");
 	CU_ASSERT_PTR_NULL(strstr(shell_text("t.txt"), "nearby ranks"));

@@ -73,15 +73,20 @@ static void print_classes(FILE *out, const struct tally *tally, const struct met
 	for (unsigned i = 0; i < classes->count && class_list_count(classes, dimension) > 1; i++) {
 		struct class_values values = first->breakdown.values[i];
 
-		for (unsigned metric = 0; tally && metric < CLASS_METRICS; metric++)
+		for (unsigned metric = 0; tally && metric < CLASS_VALUES; metric++)
 			values.of[metric] = tally_class_median(tally, i, metric).value;
 		if (classes->list[i].dimension != dimension || isnan(values.of[CLASS_P50]))
 			continue;
-		print_row(out, label, "%s: p50 %s, p99 %s, availability %.2f%%",
-			  classes->list[i].name,
-			  latency_text((nanoseconds)values.of[CLASS_P50], first->deadline, p50),
-			  latency_text((nanoseconds)values.of[CLASS_P99], first->deadline, p99),
-			  percent(values.of[CLASS_AVAILABILITY]));
+		if (isnan(values.of[CLASS_UNREFUSED_P50]))
+			print_row(out, label, "%s: all refused", classes->list[i].name);
+		else
+			print_row(out, label, "%s: p50 %s, p99 %s, availability %.2f%%",
+				  classes->list[i].name,
+				  latency_text((nanoseconds)values.of[CLASS_UNREFUSED_P50],
+					       first->deadline, p50),
+				  latency_text((nanoseconds)values.of[CLASS_UNREFUSED_P99],
+					       first->deadline, p99),
+				  percent(values.of[CLASS_AVAILABILITY]));
 		label = "";
 	}
 }
@@ -200,6 +205,70 @@ static void warn_of_first_operations(FILE *out, const struct scenario *scenario,
 		print_row(out, "warning:", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
 }
 
+/* Returns the median over `tally`, or the value of `first` if it is NULL. */
+static double typical_value(const struct tally *tally, const struct metrics *first, unsigned metric)
+{
+	return tally ? tally_median(tally, metric).value
+		     : figure_value(first, &run_figures[metric]);
+}
+
+static void print_availability(FILE *out, const struct tally *tally, const struct metrics *first,
+			       const char *scope)
+{
+	const double availability = typical_value(tally, first, FIGURE_AVAILABILITY);
+	const double gap = typical_value(tally, first, FIGURE_SERVICE_GAP);
+	char text[DURATION_TEXT_MAX];
+	struct text_stream draft;
+
+	if (!isfinite(availability))
+		return;
+	FILE *row = text_stream_open(&draft);
+
+	fprintf(row, "%.2f%% within %s", percent(availability),
+		duration_text(first->deadline, text));
+	if (isfinite(gap))
+		fprintf(row, ", longest outage %s%s",
+			typical_value(tally, first, FIGURE_SERVICE_GAP_CENSORED) > 0 ? "over " : "",
+			duration_text((nanoseconds)gap, text));
+	fputs(scope, row);
+	if (tally)
+		fprintf(row, ", lowest %.2f%%", percent(tally_lowest(tally, FIGURE_AVAILABILITY)));
+	draft_print_row(&draft, out, "availability:");
+}
+
+static void print_latency(FILE *out, const struct tally *tally, const struct metrics *first,
+			  const char *scope)
+{
+	const double p50 = typical_value(tally, first, FIGURE_UNREFUSED_P50);
+	const double p99 = typical_value(tally, first, FIGURE_UNREFUSED_P99);
+	const double refusals = mean_over_runs(tally, first, FIGURE_REFUSALS);
+	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX];
+
+	if (isfinite(p50))
+		print_row(out, "latency:", "p50 %s, p99 %s%s",
+			  latency_text((nanoseconds)p50, first->deadline, p50_text),
+			  latency_text((nanoseconds)p99, first->deadline, p99_text), scope);
+	if (refusals > 0)
+		print_row(
+			out, "refusals:",
+			"%.3g%% of the operations were refused or aborted; the latency omits them",
+			100 * refusals);
+}
+
+static void print_missing_recovery(FILE *out, const struct tally *tally,
+				   const struct metrics *first, const char *scope)
+{
+	static const char text[] = "the service did not return to its level before the first fault";
+	size_t runs = 0;
+
+	for (size_t i = 0; tally && i < tally->count; i++)
+		runs += tally->run[i][FIGURE_RECOVERED] == 0;
+	if (runs)
+		print_row(out, "no recovery:", "%s (%zu of %zu runs)", text, runs, tally->count);
+	else if (first->recovered == 0)
+		print_row(out, "no recovery:", "%s%s", text, scope);
+}
+
 /* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
 void print_metrics(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
@@ -207,32 +276,19 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 {
 	const struct metrics *first = &campaign->sample.metrics;
 	const struct tally *tally = options->tally;
-	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX], scope[48] = "";
-	double availability = first->availability, lowest = 0;
-	double p50 = figure_value(first, &run_figures[FIGURE_P50]);
-	double p99 = figure_value(first, &run_figures[FIGURE_P99]);
+	char scope[48] = "";
 	bool medians = tally && campaign->runs > 1;
 
 	if (medians) {
-		availability = tally_median(tally, FIGURE_AVAILABILITY).value;
-		lowest = tally_lowest(tally, FIGURE_AVAILABILITY);
-		p50 = tally_median(tally, FIGURE_P50).value;
-		p99 = tally_median(tally, FIGURE_P99).value;
 		snprintf(scope, sizeof(scope), " (median over runs)");
 	} else if (campaign->sample.died) {
 		return;
 	} else if (campaign->runs > 1) {
 		snprintf(scope, sizeof(scope), " (seed %" PRIu64 " only)", campaign->first);
 	}
-	if (isfinite(availability) && medians)
-		print_row(out, "availability:", "%.2f%%%s, lowest %.2f%%", percent(availability),
-			  scope, percent(lowest));
-	else if (isfinite(availability))
-		print_row(out, "availability:", "%.2f%%%s", percent(availability), scope);
-	if (isfinite(p50) && isfinite(p99))
-		print_row(out, "latency:", "p50 %s, p99 %s%s",
-			  latency_text((nanoseconds)p50, first->deadline, p50_text),
-			  latency_text((nanoseconds)p99, first->deadline, p99_text), scope);
+	print_availability(out, medians ? tally : NULL, first, scope);
+	print_missing_recovery(out, medians ? tally : NULL, first, scope);
+	print_latency(out, medians ? tally : NULL, first, scope);
 	print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
 	if (verbose)
 		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
@@ -263,9 +319,9 @@ void print_operations(FILE *out, const struct campaign *campaign)
 		  operations->invoked, operations->ok,
 		  percent((double)operations->ok / (double)operations->invoked), operations->failed,
 		  operations->unknown, campaign->cut_short ? " or still in progress" : "");
-	if (campaign->runs == 1 && sample->max >= 0)
+	if (campaign->runs == 1 && sample->unrefused_max >= 0)
 		print_row(out, "max latency:", "%s",
-			  latency_text(sample->max, sample->deadline, slowest));
+			  latency_text(sample->unrefused_max, sample->deadline, slowest));
 	if (campaign->runs == 1 && isfinite(sample->measured_messages))
 		print_row(out, "cost:", "%.1f messages and %.1f forced writes per operation",
 			  sample->measured_messages, sample->measured_forced_writes);

@@ -46,8 +46,10 @@ void pooled_of_recorded(const struct recorded *run, struct pooled *pooled)
 			continue;
 		if (call->success)
 			pooled->successes[latency_bin((double)(call->ended - call->invoked))]++;
+		else if (call_is_refusal(call, run->deadline))
+			pooled->refusals++;
 		else
-			pooled->unsuccessful++;
+			pooled->timeouts++;
 	}
 	pooled_add_crashes(pooled, run);
 }
@@ -108,6 +110,7 @@ void pooled_of_run(struct theatre *theatre, const struct run_result *result, str
 			       .deadline = scenario->workload.timeout};
 
 	run.calls = calls_of(theatre_world(theatre), run.deadline, run.ended, &run.count);
+	calls_undo_heal(theatre_world(theatre), run.calls, run.count);
 	run.count = calls_drop_censored(run.calls, run.count, run.deadline, run.ended);
 	take_transactions(theatre_world(theatre), &run);
 	pooled_of_recorded(&run, pooled);
@@ -121,7 +124,8 @@ void pooled_add(struct pooled *sum, const struct pooled *more)
 	sum->fingerprints += more->fingerprints;
 	for (unsigned i = 0; i < POOLED_LATENCY_BINS; i++)
 		sum->successes[i] += more->successes[i];
-	sum->unsuccessful += more->unsuccessful;
+	sum->refusals += more->refusals;
+	sum->timeouts += more->timeouts;
 	sum->deadline = more->deadline > sum->deadline ? more->deadline : sum->deadline;
 	for (unsigned i = 0; i < POOLED_DOWNTIME_BINS; i++) {
 		sum->crashes[i].count += more->crashes[i].count;
@@ -161,11 +165,12 @@ static json_t *to_json(const struct pooled_source *source, const struct pooled *
 	put_count(root, "runs", pooled->runs);
 	put_text(root, "fingerprints", fingerprints);
 	put_count(root, "deadline", (uint64_t)pooled->deadline);
-	put_count(root, "unsuccessful", pooled->unsuccessful);
+	put_count(root, "unsuccessful", pooled->refusals + pooled->timeouts);
 	put(root, "latencies", latencies);
 	put(root, "crashes", crashes);
 	put(root, "coordinator_up", json_real(pooled->coordinator_up));
 	put(root, "waited", json_real(pooled->waited));
+	put_count(root, "refusals", pooled->refusals);
 	return root;
 }
 
@@ -227,14 +232,15 @@ bool pooled_read(const char *folder, struct pooled_source *source, struct pooled
 	*pooled = (struct pooled){.runs = 0};
 	if (!root)
 		return false;
+	const json_int_t refusals = json_integer_value(json_object_get(root, "refusals"));
 	bool valid = !json_unpack(root, "{s:I, s:I, s:I, s:s, s:I, s:I, s:o, s:o, s:F, s:F}",
 				  "first_seed", &first, "seeds", &seeds, "runs", &runs,
 				  "fingerprints", &fingerprints, "deadline", &deadline,
 				  "unsuccessful", &unsuccessful, "latencies", &latencies, "crashes",
 				  &crashes, "coordinator_up", &pooled->coordinator_up, "waited",
 				  &pooled->waited) &&
-		     (first | seeds | runs | deadline | unsuccessful) >= 0 &&
-		     read_lists(latencies, crashes, pooled);
+		     (first | seeds | runs | deadline | refusals) >= 0 &&
+		     refusals <= unsuccessful && read_lists(latencies, crashes, pooled);
 
 	if (valid) {
 		*source = (struct pooled_source){.first_seed = (uint64_t)first,
@@ -242,7 +248,8 @@ bool pooled_read(const char *folder, struct pooled_source *source, struct pooled
 		pooled->runs = (uint64_t)runs;
 		pooled->fingerprints = strtoull(fingerprints, NULL, 16);
 		pooled->deadline = deadline;
-		pooled->unsuccessful = (uint64_t)unsuccessful;
+		pooled->refusals = (uint64_t)refusals;
+		pooled->timeouts = (uint64_t)(unsuccessful - refusals);
 	} else {
 		snprintf(error, RECORDED_WHY_MAX,
 			 "%.300s is not a file that `ordeal run` wrote; run the scenario again",

@@ -26,7 +26,8 @@ struct pooled {
 	uint64_t runs;
 	uint64_t fingerprints; /* Their sum, which identifies the runs. */
 	/* The operations that were invoked in the measured interval. */
-	uint64_t successes[POOLED_LATENCY_BINS], unsuccessful;
+	uint64_t successes[POOLED_LATENCY_BINS], refusals;
+	uint64_t timeouts;    /* Before release 1.9.0, they include the refusals. */
 	nanoseconds deadline; /* The longest client timeout. */
 	struct pooled_crashes crashes[POOLED_DOWNTIME_BINS];
 	/* Seconds that the coordinators were running, and that participants waited meanwhile. */

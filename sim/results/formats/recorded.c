@@ -31,6 +31,7 @@ struct reader {
 	const char *folder;
 	struct recorded *to;
 	char *why;
+	json_t *without_heal; /* That key of verdict.json, or NULL. */
 };
 
 static bool reject(struct reader *reader, const char *format, ...) printf_like(2, 3);
@@ -214,6 +215,7 @@ static bool read_verdict(struct reader *reader)
 		to->figure[i] = read_metric(metrics, i);
 	to->retried = json_number_value(json_object_get(metrics, "retried_without_fault"));
 	to->first_operations = json_number_value(json_object_get(metrics, "first_operations"));
+	reader->without_heal = json_incref(json_object_get(root, "without_heal"));
 	json_decref(root);
 	if (to->deadline < 0 && !read_legacy_deadline(reader))
 		return false;
@@ -579,15 +581,44 @@ static bool read_calls(struct reader *reader, struct world *world)
 	return true;
 }
 
+/* Like calls_undo_heal(). An excerpt of a history may lack the operations. */
+static bool undo_heal(struct reader *reader)
+{
+	for (size_t i = 0; i < json_array_size(reader->without_heal); i++) {
+		json_int_t index, ended;
+		const char *type;
+
+		if (json_unpack(json_array_get(reader->without_heal, i), "[I, s, I]", &index, &type,
+				&ended) ||
+		    index < 0 || ended > STORED_TIME_MAX)
+			return reject(reader,
+				      "%.250s/verdict.json: invalid \"without_heal\"; accepted: a "
+				      "list of [operation, type, time]",
+				      reader->folder);
+		if ((size_t)index >= reader->to->count || ended < reader->to->calls[index].invoked)
+			continue;
+		struct timed_call *call = &reader->to->calls[index];
+
+		call->ended = ended;
+		call->outcome = type_of(type);
+		call->success = call->outcome == HISTORY_OK;
+		call->corrected = true;
+	}
+	return true;
+}
+
 bool recorded_read(const char *folder, struct world *world, struct recorded *to,
 		   char why[RECORDED_WHY_MAX])
 {
-	struct reader reader = {folder, to, why};
+	struct reader reader = {folder, to, why, NULL};
 
 	*to = (struct recorded){.ended = 0};
 	why[0] = '\0';
-	if (read_verdict(&reader) && read_calls(&reader, world) &&
-	    read_table(&reader, "metrics.csv", "nnnnnnn", take_bucket) &&
+	const bool has_calls = read_verdict(&reader) && read_calls(&reader, world) &&
+			       undo_heal(&reader);
+
+	json_decref(reader.without_heal);
+	if (has_calls && read_table(&reader, "metrics.csv", "nnnnnnn", take_bucket) &&
 	    read_table(&reader, "series.csv", "nttttt", take_state) && read_load(&reader) &&
 	    (!is_there(&reader, "transactions.csv") ||
 	     read_table(&reader, "transactions.csv", "tttnnnt", take_vote)) &&

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/check/rules.h"
@@ -357,6 +358,25 @@ static json_t *metrics_json(const struct world *world, const struct metrics *met
 	return object;
 }
 
+/* Lists the operations whose measured end differs from the history. */
+static json_t *without_heal_json(struct world *world, nanoseconds deadline, nanoseconds ended)
+{
+	static const char *const types[] = {
+		[HISTORY_OK] = "ok", [HISTORY_FAIL] = "fail", [HISTORY_INFO] = "info"};
+	size_t count;
+	struct timed_call *calls = calls_of(world, deadline, ended, &count);
+	json_t *list = json_array();
+
+	calls_undo_heal(world, calls, count);
+	for (size_t i = 0; i < count; i++)
+		if (calls[i].corrected)
+			json_array_append_new(list, json_pack("[I, s, I]", (json_int_t)i,
+							      types[calls[i].outcome],
+							      (json_int_t)calls[i].ended));
+	free(calls);
+	return list;
+}
+
 static json_t *final_reads_json(const struct final_reads *reads)
 {
 	json_t *object = json_object();
@@ -529,6 +549,9 @@ void verdict_write(FILE *out, const struct finished *run)
 	if (scenario->traits.numbered_from_zero)
 		put_count(root, "first_node", 0);
 	put(root, "obligations", obligations_json(&result->obligations, EXTENT_RUN));
+	if (run->metrics->heal_corrected)
+		put(root, "without_heal",
+		    without_heal_json(run->world, run->metrics->deadline, metrics_end(result)));
 	/* Doubles to six digits: what differs beyond that is arithmetic, not the run. */
 	json_dumpf(root, out, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
 	fputc('\n', out);

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
@@ -65,6 +66,28 @@ bool under_fault(const struct measured *measured, nanoseconds time)
 {
 	return bsearch(&time, measured->faulty, measured->faulty_count, sizeof(*measured->faulty),
 		       locate_time);
+}
+
+enum period_kind fault_period(const struct measured *measured, nanoseconds from, nanoseconds to)
+{
+	const struct interval *faulty = measured->faulty;
+	unsigned started = 0;
+
+	/* The faults end at the heal, but the operations are measured as if they did not. */
+	from = lesser(from, measured->until - 1);
+	to = lesser(to, measured->until - 1);
+	for (unsigned high = measured->faulty_count; started < high;) {
+		const unsigned middle = (started + high) / 2;
+
+		if (faulty[middle].from <= to)
+			started = middle + 1;
+		else
+			high = middle;
+	}
+	for (unsigned i = started; i-- && faulty[i].to > from;)
+		if (faulty[i].from < faulty[i].to)
+			return PERIOD_DURING;
+	return started ? PERIOD_AFTER : PERIOD_BEFORE;
 }
 
 /* ---- Buckets --------------------------------------------------------------------------------- */

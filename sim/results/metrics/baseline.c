@@ -32,7 +32,7 @@ static void tally_add_classes(struct tally *tally, const struct breakdown *break
 		size_t at = tally->count * tally->classes.count + i;
 
 		tally->by_class = array_reserve(tally->by_class, at, 1, sizeof(*tally->by_class));
-		for (unsigned metric = 0; metric < CLASS_METRICS; metric++)
+		for (unsigned metric = 0; metric < CLASS_VALUES; metric++)
 			tally->by_class[at].of[metric] = breakdown_get(
 				breakdown, &tally->classes.list[i], metric);
 	}

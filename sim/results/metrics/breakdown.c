@@ -164,12 +164,19 @@ struct selection selection_of(const struct scenario *scenario, const struct expe
 		expect->operation ? scenario_operation_named(scenario, expect->operation) : -1};
 }
 
+static double percentile_or_nan(const nanoseconds *sorted, size_t ok, size_t count,
+				nanoseconds deadline, size_t percent)
+{
+	return count ? (double)percentile(sorted, ok, count, deadline, percent) : NAN;
+}
+
 static struct class_values selection_values(const struct breakdown_input *input,
 					    struct selection selection)
 {
 	static const unsigned percents[] = {50, 95, 99, 100};
 	nanoseconds *latency = array_new(input->end - input->first + 1, sizeof(*latency));
-	size_t invoked = 0, ok = 0, completed = 0;
+	const nanoseconds deadline = input->scenario->workload.timeout;
+	size_t invoked = 0, unrefused = 0, ok = 0, completed = 0;
 	struct class_values values;
 
 	for (size_t i = 0; i < input->end; i++) {
@@ -180,6 +187,7 @@ static struct class_values selection_values(const struct breakdown_input *input,
 		completed += call->success && call->ended >= input->from &&
 			     call->ended <= input->until;
 		invoked += i >= input->first;
+		unrefused += i >= input->first && !call_is_refusal(call, deadline);
 		if (call->success && i >= input->first)
 			latency[ok++] = call->ended - call->invoked;
 	}
@@ -187,10 +195,10 @@ static struct class_values selection_values(const struct breakdown_input *input,
 	values.of[CLASS_INVOKED] = (double)invoked;
 	values.of[CLASS_AVAILABILITY] = invoked ? (double)ok / (double)invoked : NAN;
 	for (unsigned i = 0; i < sizeof(percents) / sizeof(percents[0]); i++)
-		values.of[CLASS_P50 + i] =
-			invoked ? (double)percentile(latency, ok, invoked,
-						     input->scenario->workload.timeout, percents[i])
-				: NAN;
+		values.of[CLASS_P50 + i] = percentile_or_nan(latency, ok, invoked, deadline,
+							     percents[i]);
+	values.of[CLASS_UNREFUSED_P50] = percentile_or_nan(latency, ok, unrefused, deadline, 50);
+	values.of[CLASS_UNREFUSED_P99] = percentile_or_nan(latency, ok, unrefused, deadline, 99);
 	values.of[CLASS_THROUGHPUT] = input->until > input->from
 					      ? 1e9 * (double)completed /
 							(double)(input->until - input->from)

@@ -5,6 +5,7 @@
 
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
+#include "sim/run/experiments/continuation.h"
 #include "sim/world/world.h"
 
 struct timed_call *calls_of(struct world *world, nanoseconds timeout, nanoseconds ended,
@@ -29,7 +30,8 @@ struct timed_call *calls_of(struct world *world, nanoseconds timeout, nanosecond
 				.outcome = HISTORY_INFO,
 				.retried = record->retried,
 				.client = request_client(record->id),
-				.operation = record->operation};
+				.operation = record->operation,
+				.id = record->id};
 		} else if (record->type < HISTORY_FAULT_BEGINS &&
 			   !history[record->invocation].final) {
 			struct timed_call *call = &calls[call_of[record->invocation]];
@@ -42,6 +44,25 @@ struct timed_call *calls_of(struct world *world, nanoseconds timeout, nanosecond
 	}
 	free(call_of);
 	return calls;
+}
+
+size_t calls_undo_heal(const struct world *world, struct timed_call *calls, size_t count)
+{
+	const struct continuation *continuation = world->setup->continuation;
+	size_t corrected = 0;
+
+	for (struct timed_call *call = calls; continuation && call < calls + count; call++) {
+		const struct continued_operation *other = continuation_find(continuation, call->id);
+
+		if (!other || (other->ended == call->ended && other->outcome == call->outcome))
+			continue;
+		call->ended = other->ended;
+		call->outcome = other->outcome;
+		call->success = other->outcome == HISTORY_OK;
+		call->corrected = true;
+		corrected++;
+	}
+	return corrected;
 }
 
 /* Sorts by the byte at `shift`, and keeps the order of values in which it is equal. */
@@ -124,13 +145,19 @@ size_t calls_summarize(const struct timed_call *calls, size_t from, size_t to, n
 		       struct metrics *metrics)
 {
 	size_t count = to - from, ok = latencies(calls, from, to, latency);
-	size_t rank = count - count / 1000;
+	size_t rank = count - count / 1000, unrefused = count;
 	nanoseconds deadline = metrics->deadline;
 	double total = (double)(count - ok) * (double)deadline;
 
 	for (size_t i = 0; i < ok; i++)
 		total += (double)latency[i];
+	for (size_t i = from; ok < count && i < to; i++)
+		unrefused -= call_is_refusal(&calls[i], deadline);
 	metrics->availability = ratio(ok, count);
+	metrics->refusals = ratio(count - unrefused, count);
+	metrics->unrefused_p50 = percentile(latency, ok, unrefused, deadline, 50);
+	metrics->unrefused_p99 = percentile(latency, ok, unrefused, deadline, 99);
+	metrics->unrefused_max = percentile(latency, ok, unrefused, deadline, 100);
 	metrics->p50 = percentile(latency, ok, count, deadline, 50);
 	metrics->p95 = percentile(latency, ok, count, deadline, 95);
 	metrics->p99 = percentile(latency, ok, count, deadline, 99);

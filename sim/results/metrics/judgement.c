@@ -296,10 +296,19 @@ static void by_latency(const struct expectation *expect, const struct metrics *m
 		if (!of[i].most)
 			continue;
 		finding->badness = fmax(finding->badness, (double)of[i].was / (double)of[i].most);
-		/* Nobody knows how long one took that was given up: it is within no bound. */
-		find(finding,
-		     of[i].was <= of[i].most && of[i].was < metrics->deadline ? MET : UNMET,
-		     "%s latency %s", of[i].name, latency_text(of[i].was, metrics->deadline, text));
+		/* An unsuccessful operation is within no bound. */
+		if (of[i].was >= metrics->deadline && metrics->refusals > 0)
+			find(finding, UNMET,
+			     "%s latency is that of an unsuccessful operation: %.3g%% were "
+			     "refused, "
+			     "%.3g%% timed out",
+			     of[i].name, 100 * metrics->refusals,
+			     100 * fdim(1, metrics->availability + metrics->refusals));
+		else
+			find(finding,
+			     of[i].was <= of[i].most && of[i].was < metrics->deadline ? MET : UNMET,
+			     "%s latency %s", of[i].name,
+			     latency_text(of[i].was, metrics->deadline, text));
 	}
 	finding->when = metrics->slowest_ended;
 }
@@ -382,6 +391,7 @@ static void by_selection(const struct expectation *expect, const struct metrics 
 	}
 	metrics.availability = values[CLASS_AVAILABILITY];
 	metrics.availability_outside = selected->availability_outside;
+	metrics.refusals = selected->refusals;
 	metrics.p50 = (nanoseconds)values[CLASS_P50];
 	metrics.p95 = (nanoseconds)values[CLASS_P95];
 	metrics.p99 = (nanoseconds)values[CLASS_P99];

@@ -6,6 +6,7 @@
 #include <math.h>
 
 #include "sim/results/metrics/metrics.h"
+#include "sim/scenario/workload/measures.h"
 #include "sim/world/world.h"
 
 enum { THRESHOLD_PERCENT = 95, RECOVERED_BUCKETS = 3 };
@@ -26,6 +27,8 @@ struct measured {
 	size_t first, end;       /* of them: invoked after the warm-up, and up to the heal */
 	struct interval *faulty; /* disjoint, in order */
 	unsigned faulty_count;
+	bool stores_refusals; /* In its series: see `outcomes` of struct series_request. */
+	size_t corrected;     /* The result of calls_undo_heal(). */
 };
 
 static inline nanoseconds overlap(nanoseconds a, nanoseconds b, nanoseconds from, nanoseconds to)
@@ -56,6 +59,9 @@ void faulty_time(struct measured *measured);
 /* Returns the time between `from` and `to` in which a fault is active. */
 nanoseconds faulty_within(const struct measured *measured, nanoseconds from, nanoseconds to);
 bool under_fault(const struct measured *measured, nanoseconds time);
+/* Returns PERIOD_DURING if a fault is active at any time from `from` to `to`, inclusive. Otherwise
+ * it returns PERIOD_AFTER if a fault has started by then, and PERIOD_BEFORE if none has. */
+enum period_kind fault_period(const struct measured *measured, nanoseconds from, nanoseconds to);
 void fill_buckets(const struct measured *measured, struct metrics *metrics);
 bool bucket_good(const struct bucket *bucket);
 double good_slices(const struct measured *measured, const struct metrics *metrics);
@@ -64,8 +70,16 @@ void windowed(const struct measured *measured, struct metrics *metrics);
 
 /* outages.c */
 void list_outages(const struct measured *measured, struct metrics *metrics);
+/* Marks `outage` as censored if only the heal has ended an outage. */
+void censor_outage_at_heal(const struct measured *measured, struct metrics *metrics);
 
-/* path_metrics.c. `sorted` has the latencies of the `count` measured successes. Unless it is
+/* recovery.c. Returns the metric `recovered`: 1, 0, or -1 if the run cannot show it. */
+int64_t metrics_recovered(const struct measured *run);
+
+/* path_metrics.c. Like path_count() and path_at(), with the paths of the run's continuation. */
+size_t measured_path_count(const struct measured *run);
+const struct operation_path *measured_path(const struct measured *run, size_t index);
+/* `sorted` has the latencies of the `count` measured successes. Unless it is
  * NULL, `chosen` says for each path whether it belongs to them. */
 void path_metrics_compute(const struct measured *run, const bool *chosen, const nanoseconds *sorted,
 			  size_t count, struct metrics *metrics);

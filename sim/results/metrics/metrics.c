@@ -51,13 +51,14 @@ size_t calls_drop_censored(struct timed_call *calls, size_t count, nanoseconds d
 
 	for (size_t i = 0; i < count; i++)
 		if (calls[i].outcome != HISTORY_INFO || calls[i].ended < ended ||
-		    calls[i].invoked + deadline <= ended)
+		    calls[i].corrected || calls[i].invoked + deadline <= ended)
 			calls[kept++] = calls[i];
 	return kept;
 }
 
-void measured_init(struct measured *measured, struct world *world, const struct scenario *scenario,
-		   const struct run_result *result)
+static void read_history(struct measured *measured, struct world *world,
+			 const struct scenario *scenario, const struct run_result *result,
+			 bool undoes_heal)
 {
 	nanoseconds until = result->healed ? result->healed : metrics_end(result);
 
@@ -66,11 +67,19 @@ void measured_init(struct measured *measured, struct world *world, const struct 
 	measured->from = scenario->warmup < until ? scenario->warmup : until;
 	measured->calls = calls_of(world, scenario->workload.timeout, metrics_end(result),
 				   &measured->count);
+	if (undoes_heal)
+		measured->corrected = calls_undo_heal(world, measured->calls, measured->count);
 	measured->count = calls_drop_censored(measured->calls, measured->count,
 					      scenario->workload.timeout, metrics_end(result));
 	measured->first = invoked_before(measured, measured->from);
 	measured->end = invoked_before(measured, until + 1);
 	faulty_time(measured);
+}
+
+void measured_init(struct measured *measured, struct world *world, const struct scenario *scenario,
+		   const struct run_result *result)
+{
+	read_history(measured, world, scenario, result, true);
 }
 
 static double availability_outside_faults(const struct measured *measured,
@@ -79,7 +88,7 @@ static double availability_outside_faults(const struct measured *measured,
 	size_t invoked = 0, ok = 0;
 
 	for (const struct timed_call *call = calls; call < calls + count; call++) {
-		if (under_fault(measured, call->invoked))
+		if (fault_period(measured, call->invoked, call->ended) == PERIOD_DURING)
 			continue;
 		invoked++;
 		ok += call->success;
@@ -112,6 +121,7 @@ static void measure_expectation(const struct measured *measured, const struct ex
 	values[CLASS_MAX] = subset_latency(
 		subset, latency_metric_named(has_metric ? expect->metric : "latency_max"));
 	selected->selects = true;
+	selected->refusals = subset->metrics.refusals;
 	selected->availability_outside = availability_outside_faults(measured, subset->calls,
 								     subset->invoked);
 	subset_free(subset);
@@ -141,7 +151,8 @@ static void figures_of_calls(const struct measured *measured, struct metrics *me
 		metrics->success_latency[i] = percentile(latency, ok, ok, deadline, percents[i]);
 	for (size_t i = measured->first; i < measured->end; i++)
 		if (!calls[i].success || calls[i].ended - calls[i].invoked == metrics->max)
-			metrics->slowest_ended = calls[i].ended;
+			metrics->slowest_ended = calls[i].corrected ? measured->until
+								    : calls[i].ended;
 	metrics->availability_outside = availability_outside_faults(
 		measured, calls + measured->first, count);
 	metrics->throughput = (double)second *
@@ -259,6 +270,25 @@ static void measure_maelstrom(const struct world *world, const struct run_result
 	metrics->server_messages_per_invocation = ratio(world_node_messages(world) - result->probes.node_messages, invoked);
 }
 
+/* The costs of the whole run and the recovery from each fault include the time after the heal, so
+ * they use the history as it happened. */
+static void measure_whole_run(const struct measured *measured, struct metrics *metrics)
+{
+	struct measured actual = *measured;
+
+	if (measured->corrected)
+		read_history(&actual, measured->world, measured->scenario, measured->result, false);
+	fill_buckets(&actual, metrics);
+	list_outages(&actual, metrics);
+	measure_costs(&actual, count_completions(&actual, metrics), metrics);
+	if (!measured->corrected)
+		return;
+	free(actual.calls);
+	free(actual.faulty);
+	fill_buckets(measured, metrics);
+	censor_outage_at_heal(measured, metrics);
+}
+
 void metrics_of_world(struct world *world, const struct scenario *scenario,
 		      const struct run_result *result, struct metrics *metrics)
 {
@@ -274,10 +304,9 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 		metrics->bucket_count = 1;
 	assert(metrics->bucket_count <= BUCKETS_MAX);
 	metrics->buckets = memory_checked(calloc(metrics->bucket_count, sizeof(*metrics->buckets)));
-	fill_buckets(&measured, metrics);
+	measure_whole_run(&measured, metrics);
 	figures_of_calls(&measured, metrics);
 	measure_classes(&measured, metrics);
-	measure_costs(&measured, count_completions(&measured, metrics), metrics);
 	measure_failover(&measured, metrics);
 	protocol_metrics_collect(world, &metrics->protocol);
 	longest_silence(&measured, metrics);
@@ -285,7 +314,8 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 	metrics->slices = good_slices(&measured, metrics);
 	metrics->retried = metrics_retried_fraction(&measured);
 	metrics->first_operations = metrics_first_operations(&measured);
-	list_outages(&measured, metrics);
+	metrics->recovered = metrics_recovered(&measured);
+	metrics->heal_corrected = measured.corrected;
 	sweep_series(&measured, metrics);
 	storage_metrics_of_reads(world, scenario, result, metrics);
 	storage_metrics_of_partitions(world, scenario, measured.calls + measured.first,

@@ -5,10 +5,11 @@
  * the end of the warm-up to the end of arrivals (the heal). Figures that do not exist are NAN, or
  * -1 where they are times.
  *
- * A success took as long as its answer. What was refused or not answered in time took longer than
- * its deadline, and nobody knows how much: it counts as the deadline, so that a latency of that
- * length is a lower bound, and says so in words ("over 1s"). Percentiles are nearest ranks among
- * all operations: whoever answers half of them has no p99.
+ * An operation that is open at the heal has the outcome and the latency that it would have had
+ * without the heal: see sim/run/experiments/continuation.h.
+ *
+ * A timeout counts with the deadline as its latency, which is a lower bound. The released latency_
+ * metrics count a refusal in the same way. The unrefused_ metrics, which summaries show, omit it.
  */
 #ifndef SIM_RESULTS_METRICS_H
 #define SIM_RESULTS_METRICS_H
@@ -24,7 +25,16 @@ struct timed_call {
 	bool retried;    /* As in struct history_record. It is false if read from a folder. */
 	unsigned client; /* from 0; a folder's history does not tell */
 	int operation;   /* As in struct history_record. It is 0 if read from a folder. */
+	request_id id;   /* Likewise. */
+	bool corrected;  /* Its end is that of the continuation, and differs from the history's. */
 };
+
+/* A refusal is any unsuccessful end before the deadline, such as an abort or a broken connection.
+ * Every other unsuccessful operation is a timeout. */
+static inline bool call_is_refusal(const struct timed_call *call, nanoseconds deadline)
+{
+	return !call->success && call->ended - call->invoked < deadline;
+}
 
 /*
  * The time up to the end of arrivals in equal parts: the duration / 200, rounded up to 1, 2 or 5
@@ -67,7 +77,7 @@ struct metrics {
 	nanoseconds width; /* of a bucket */
 	unsigned bucket_count;
 	struct bucket *buckets;      /* malloced */
-	double availability_outside; /* of operations invoked while no fault was active */
+	double availability_outside; /* Of the operations that overlap no fault. */
 	double slices;      /* share of the buckets that saw operations: those with at least 95% */
 	double windowed[5]; /* the worst window of 1, 2, 5, 10, 30 s (Hauer et al., NSDI '20) */
 	nanoseconds deadline;      /* how long a client waits */
@@ -76,6 +86,8 @@ struct metrics {
 	double throughput;         /* successes a second */
 	double retried;          /* The fraction of operations retried before any fault, or NAN. */
 	double first_operations; /* See metrics_first_operations() in measured.h. */
+	nanoseconds unrefused_max; /* Like unrefused_p99. */
+	size_t heal_corrected;     /* The result of calls_undo_heal(). */
 	unsigned outage_count;
 	struct outage *outages; /* malloced, one for each fault that fired */
 	/* Latency of the successful operations alone: p50, p95, p99, maximum. -1 if there is none.
@@ -88,7 +100,7 @@ struct metrics {
 	struct selected_metrics {
 		bool selects;
 		struct class_values values;
-		double availability_outside;
+		double availability_outside, refusals;
 	} selected[EXPECTATIONS_MAX];
 };
 
@@ -143,6 +155,9 @@ void metrics_free(struct metrics *);
 
 /* The operations of the history, malloced. What has no outcome is unknown, as of `ended`. */
 struct timed_call *calls_of(struct world *, nanoseconds timeout, nanoseconds ended, size_t *count);
+/* Gives the operations that were open at the heal their ends in the run's continuation, if it has
+ * one. Returns the number that this has changed. */
+size_t calls_undo_heal(const struct world *world, struct timed_call *calls, size_t count);
 /* Removes the operations that were open and within their deadline when the run ended: they have
  * neither an outcome nor a latency. Returns the number that remain. */
 size_t calls_drop_censored(struct timed_call *calls, size_t count, nanoseconds deadline,

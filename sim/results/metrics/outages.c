@@ -226,3 +226,18 @@ void list_outages(const struct measured *measured, struct metrics *metrics)
 	measure_gaps(measured, &idle, metrics);
 	free(idle.list);
 }
+
+void censor_outage_at_heal(const struct measured *measured, struct metrics *metrics)
+{
+	size_t end = measured->end;
+
+	while (end && !measured->calls[end - 1].success)
+		end--;
+	for (unsigned i = 0; end < measured->end && i < metrics->outage_count; i++) {
+		const struct outage *outage = &metrics->outages[i];
+		const nanoseconds began = faults_state(measured->world, outage->fault)->began;
+
+		if (outage->observed && invoked_before(measured, began) >= end)
+			metrics->outage_censored = 1;
+	}
+}

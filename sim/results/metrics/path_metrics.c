@@ -1,5 +1,6 @@
 /* The latency breakdown: means over the critical paths of the measured, successful operations. */
 #include "sim/results/metrics/measured.h"
+#include "sim/run/experiments/continuation.h"
 #include "sim/world/path/path.h"
 
 /* The rows of one breakdown in table.h, relative to its first part. */
@@ -11,6 +12,23 @@ struct path_sums {
 	int128_t parts[PATH_PARTS];
 	uint64_t operations, messages, fsyncs;
 };
+
+size_t measured_path_count(const struct measured *run)
+{
+	const struct continuation *continuation = run->world->setup->continuation;
+
+	return continuation ? continuation->first_path + continuation->path_count
+			    : path_count(run->world);
+}
+
+const struct operation_path *measured_path(const struct measured *run, size_t index)
+{
+	const struct continuation *continuation = run->world->setup->continuation;
+
+	if (continuation && index >= continuation->first_path)
+		return &continuation->paths[index - continuation->first_path];
+	return path_at(run->world, index);
+}
 
 static void add_path(struct path_sums *sums, const struct operation_path *path)
 {
@@ -46,7 +64,7 @@ void path_metrics_compute(const struct measured *run, const bool *chosen, const 
 			  size_t count, struct metrics *metrics)
 {
 	const size_t tail_first = count - (count + 99) / 100,
-		     paths = count ? path_count(run->world) : 0;
+		     paths = count ? measured_path_count(run) : 0;
 	struct path_sums all = {0}, tail = {0};
 	bool approximate = run->scenario->traits.threads;
 	size_t ties = 0; /* The slowest 1% have room for this many with their lowest latency. */
@@ -56,7 +74,7 @@ void path_metrics_compute(const struct measured *run, const bool *chosen, const 
 	for (size_t i = 0; i < paths; i++) {
 		if (chosen && !chosen[i])
 			continue;
-		const struct operation_path *path = path_at(run->world, i);
+		const struct operation_path *path = measured_path(run, i);
 		const nanoseconds latency = path_latency(path);
 
 		if (path->invoked < run->from || path->invoked > run->until ||

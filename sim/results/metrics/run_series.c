@@ -166,6 +166,7 @@ char *metrics_series_json(struct theatre *theatre, const struct scenario *scenar
 	struct measured run;
 
 	measured_init(&run, theatre_world(theatre), scenario, result);
+	run.stores_refusals = request->outcomes;
 	json_t *root = request->over_time ? series_of(&run, longest, request->subsets)
 					  : run_totals_json(&run);
 	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);

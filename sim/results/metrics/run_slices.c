@@ -54,10 +54,10 @@ static json_t *paths_json(const struct subset *subset, const struct timed_call *
 	const struct measured *run = subset->run;
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < path_count(run->world); i++)
+	for (size_t i = 0; i < measured_path_count(run); i++)
 		if (is_same_class(run, call, &subset->path_calls[i]) &&
-		    path_latency(path_at(run->world, i)) <= run->scenario->workload.timeout)
-			slices_add_path(slices, path_at(run->world, i));
+		    path_latency(measured_path(run, i)) <= run->scenario->workload.timeout)
+			slices_add_path(slices, measured_path(run, i));
 	for (size_t i = 0; i < slices->count; i++) {
 		const double *sum = slices->list[i].sum;
 		json_t *rows = json_array();
@@ -80,12 +80,33 @@ static void add_call(const struct measured *run, struct period period,
 		return;
 	}
 	slice->sum[SLICE_COMPLETED] += call->success && period_has(run, period, call->ended);
-	if (!period_has(run, period, call->invoked))
+	if (!period_has_call(run, period, call))
 		return;
 	slice->sum[SLICE_INVOKED]++;
 	slice->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	if (call->success)
 		slice_add_successes(slice, slice_bin_of((double)(call->ended - call->invoked)), 1);
+}
+
+/* Returns the slices of the refusals in the class of `first`, counted as if they were successes. */
+static json_t *refusals_json(const struct measured *run, const struct slices *grid,
+			     struct period period, const struct timed_call *first)
+{
+	struct slices slices = slices_new(grid->from, grid->until, grid->width, 0);
+	json_t *list = json_array();
+
+	for (const struct timed_call *call = first; call < run->calls + run->end; call++) {
+		struct timed_call counted = *call;
+
+		counted.success = true;
+		if (call_is_refusal(call, run->scenario->workload.timeout) &&
+		    is_same_class(run, first, call))
+			add_call(run, period, &counted, &slices);
+	}
+	for (size_t i = 0; i < slices.count; i++)
+		json_array_append_new(list, slice_json(&slices, i));
+	slices_free(&slices);
+	return list;
 }
 
 /* Returns one entry for each combination of region and operation type that occurred. Unless `paths`
@@ -117,6 +138,9 @@ static json_t *classes_json(const struct measured *run, const struct slices *gri
 		for (size_t i = 0; i < slices.count; i++)
 			json_array_append_new(list, slice_json(&slices, i));
 		json_object_set_new(entry, "counts", list);
+		if (run->stores_refusals)
+			json_object_set_new(entry, "refusals",
+					    refusals_json(run, grid, period, call));
 		if (paths)
 			json_object_set_new(entry, "paths", paths_json(paths, call, &slices));
 		json_array_append_new(classes, entry);

@@ -19,6 +19,7 @@ enum slice_sum {
 	SLICE_STORED,
 	SLICE_OK = SLICE_STORED, /* Invoked in the slice, and successful: the total of its bins. */
 	SLICE_LATENCY,           /* Their total latency in nanoseconds. */
+	SLICE_REFUSED,           /* Invoked in the slice, and refused. Only sweep_cell.c sets it. */
 	SLICE_SECONDS,           /* The measured time. */
 	SLICE_VALUE,             /* Of a gauge, which is a utilization or a protocol's metric. */
 	SLICE_WEIGHT,            /* The number of the gauge's samples. */

@@ -9,20 +9,28 @@
 
 const unsigned stored_percentiles[] = {0, 500000, 900000, 950000, 990000, 999000, PERCENTILE_MAX};
 
-bool period_has(const struct measured *run, struct period period, nanoseconds time)
+static bool period_has_span(const struct measured *run, struct period period, nanoseconds from,
+			    nanoseconds to)
 {
-	if (time < run->from || time > run->until)
+	if (from < run->from || from > run->until)
 		return false;
 	if (period.kind == PERIOD_WHOLE)
 		return true;
-	time = lesser(time, run->until - 1); /* The last period includes the interval's end. */
+	from = lesser(from, run->until - 1); /* The last period includes the interval's end. */
 	if (period.kind == PERIOD_TIMES)
-		return time >= period.from && time < period.to;
-	if (!run->faulty_count)
-		return false;
-	if (time < run->faulty[0].from)
-		return period.kind == PERIOD_BEFORE;
-	return period.kind == (under_fault(run, time) ? PERIOD_DURING : PERIOD_AFTER);
+		return from >= period.from && from < period.to;
+	return run->faulty_count && period.kind == fault_period(run, from, to);
+}
+
+bool period_has(const struct measured *run, struct period period, nanoseconds time)
+{
+	return period_has_span(run, period, time, time);
+}
+
+bool period_has_call(const struct measured *run, struct period period,
+		     const struct timed_call *call)
+{
+	return period_has_span(run, period, call->invoked, call->ended);
 }
 
 nanoseconds period_duration(const struct measured *run, struct period period)
@@ -41,23 +49,17 @@ nanoseconds period_duration(const struct measured *run, struct period period)
 	return period.kind == PERIOD_BEFORE ? before : during;
 }
 
-/* The paths are in the order of the history's responses, some of which have no path. */
-static void find_path_calls(struct world *world, struct timed_call *calls)
+static void find_path_calls(const struct measured *run, struct timed_call *calls)
 {
-	const struct history_record *history = history_at(world, 0);
-	const size_t records = history_count(world), paths = path_count(world);
-	size_t found = 0;
+	for (size_t i = 0; i < measured_path_count(run); i++) {
+		const struct operation_path *path = measured_path(run, i);
+		size_t at = invoked_before(run, path->invoked);
 
-	for (size_t i = 0; i < records && found < paths; i++) {
-		if (history[i].type != HISTORY_OK || history[i].id != path_at(world, found)->id)
-			continue;
-		const struct history_record *start = &history[history[i].invocation];
-
-		calls[found++] = (struct timed_call){.invoked = start->time,
-						     .client = request_client(start->id),
-						     .operation = start->operation};
+		while (at < run->count && run->calls[at].id != path->id)
+			at++;
+		assert(at < run->count);
+		calls[i] = run->calls[at];
 	}
-	assert(found == paths);
 }
 
 struct subset *subset_new(const struct measured *run)
@@ -65,14 +67,15 @@ struct subset *subset_new(const struct measured *run)
 	struct subset *subset = array_new(1, sizeof(*subset));
 
 	subset->run = run;
-	subset->path_calls = array_new(path_count(run->world) + 1, sizeof(*subset->path_calls));
+	subset->path_calls = array_new(measured_path_count(run) + 1, sizeof(*subset->path_calls));
 	subset->period_calls = array_new(run->end + 1, sizeof(struct subset_member));
-	subset->period_paths = array_new(path_count(run->world) + 1, sizeof(struct subset_member));
-	subset->chosen = array_new(path_count(run->world) + 1, sizeof(*subset->chosen));
+	subset->period_paths = array_new(measured_path_count(run) + 1,
+					 sizeof(struct subset_member));
+	subset->chosen = array_new(measured_path_count(run) + 1, sizeof(*subset->chosen));
 	subset->calls = array_new(run->end + 1, sizeof(*subset->calls));
 	subset->latency = array_new(run->end + 1, sizeof(*subset->latency));
 	subset->metrics.deadline = run->scenario->workload.timeout;
-	find_path_calls(run->world, subset->path_calls);
+	find_path_calls(run, subset->path_calls);
 	return subset;
 }
 
@@ -99,7 +102,7 @@ static size_t list_members(const struct measured *run, struct period period,
 		members[found] = (struct subset_member){
 			.index = i,
 			.own = {regions[calls[i].client] - 1, calls[i].operation},
-			.invoked = period_has(run, period, calls[i].invoked),
+			.invoked = period_has_call(run, period, &calls[i]),
 			.completed = calls[i].success && period_has(run, period, calls[i].ended)};
 		found += members[found].invoked || members[found].completed;
 	}
@@ -109,7 +112,7 @@ static size_t list_members(const struct measured *run, struct period period,
 void subset_set_period(struct subset *subset, struct period period)
 {
 	const struct measured *run = subset->run;
-	const size_t paths = path_count(run->world);
+	const size_t paths = measured_path_count(run);
 
 	subset->duration = period_duration(run, period);
 	subset->period_call_count = list_members(run, period, run->calls, run->end,
@@ -141,7 +144,8 @@ void subset_select(struct subset *subset, struct selection selection)
 			subset->calls[subset->invoked++] = run->calls[member->index];
 	}
 	for (size_t i = 0; i < subset->period_path_count; i++)
-		subset->chosen[subset->period_paths[i].index] = includes(selection,
+		subset->chosen[subset->period_paths[i].index] = subset->period_paths[i].invoked &&
+								includes(selection,
 									 &subset->period_paths[i]);
 	subset->ok = calls_summarize(subset->calls, 0, subset->invoked, subset->latency,
 				     &subset->metrics);

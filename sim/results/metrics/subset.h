@@ -7,7 +7,11 @@
 
 /* Returns true if `time` is in both the period and the measured interval. */
 bool period_has(const struct measured *run, struct period period, nanoseconds time);
-/* Returns the length of their intersection. */
+/* Returns true if the operation is measured and belongs to the period. Explicit times select it by
+ * its invocation, and a named period by its whole span: see fault_period(). */
+bool period_has_call(const struct measured *run, struct period period,
+		     const struct timed_call *call);
+/* Returns the time that the period shares with the measured interval. */
 nanoseconds period_duration(const struct measured *run, struct period period);
 
 /* A call or a path of the current period. A sweep selects many subsets from these. */
@@ -19,7 +23,7 @@ struct subset_member {
 
 struct subset {
 	const struct measured *run;
-	struct timed_call *path_calls; /* The client, type and invocation time of each path. */
+	struct timed_call *path_calls; /* The operation of each path. */
 	struct subset_member *period_calls, *period_paths;
 	size_t period_call_count, period_path_count;
 	nanoseconds duration;     /* Of the period. */

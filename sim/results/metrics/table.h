@@ -208,6 +208,17 @@ METRIC(MEASURED_FORCED, "measured_forced_writes_per_operation", measured_forced_
        NUMBER, "forced writes per operation", NULL, .held = false)
 METRIC(MEASURED_FSYNCS, "measured_fsyncs_per_operation", measured_fsyncs, RATIO,
        NUMBER, "fsyncs per operation", NULL, .held = false)
+/* Refusals (see call_is_refusal()) divided by invoked operations. */
+METRIC(REFUSALS, "refusals", refusals, RATIO,
+       FRACTION, "refused operations", NULL, .held = false)
+/* The latency of the successes and timeouts; absent if there is none. */
+METRIC(UNREFUSED_P50, "unrefused_p50", unrefused_p50, TIME,
+       DURATION, "p50 latency without refusals", "deadline_ns", .held = false)
+METRIC(UNREFUSED_P99, "unrefused_p99", unrefused_p99, TIME,
+       DURATION, "p99 latency without refusals", "deadline_ns", .held = false)
+/* 1 if the final service is as good as that before the faults, and 0 if not: see recovery.c. */
+METRIC(RECOVERED, "recovered", recovered, COUNT,
+       FRACTION, "recovered runs", NULL, .held = false, .needs_fault = true)
 /* clang-format on */
 
 #undef METRIC

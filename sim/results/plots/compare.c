@@ -38,6 +38,8 @@ static int by_seed(const void *a, const void *b)
 
 static void add(struct compared *to, struct seed_figures figures)
 {
+	if (isnan(figures.value[FIGURE_REFUSALS])) /* A release before 1.9.0. */
+		figures.value[FIGURE_UNREFUSED_P99] = figures.value[FIGURE_P99];
 	to->seed = array_reserve(to->seed, to->seeds, 1, sizeof(*to->seed));
 	to->seed[to->seeds++] = figures;
 }
@@ -178,7 +180,7 @@ static const struct {
 	double scale;
 	const char *name, *unit, *difference;
 } spoken[FIGURES] = {
-	[P99] = {FIGURE_P99, 1e-6, "p99 latency", " ms", " ms"},
+	[P99] = {FIGURE_UNREFUSED_P99, 1e-6, "p99 latency", " ms", " ms"},
 	[AVAILABILITY] = {FIGURE_AVAILABILITY, 100, "availability", "%", " percentage points"},
 	[OUTAGE] = {FIGURE_SERVICE_GAP, 1e-6, "longest outage", " ms", " ms"},
 	[ONSET] = {FIGURE_OUTAGE, 1e-6, "outage at fault onset", " ms", " ms"},
@@ -197,7 +199,7 @@ static bool is_over(const struct compared *of, enum figure figure, const struct 
 {
 	double deadline = isfinite(seed->deadline) ? seed->deadline : (double)of->run.deadline;
 
-	return figure == P99 && seed->value[FIGURE_P99] >= deadline;
+	return figure == P99 && seed->value[FIGURE_UNREFUSED_P99] >= deadline;
 }
 
 /* Returns the smallest value that is only a lower bound, or INFINITY. Each seed may have its own
@@ -381,7 +383,7 @@ static void write_sizes(const struct compared *list, unsigned count, bool column
 
 	for (unsigned i = 0; i < count; i++) {
 		tail_widen(&range, &list[i].pooled);
-		timeouts |= list[i].pooled.unsuccessful > 0;
+		timeouts |= list[i].pooled.timeouts > 0;
 	}
 	fprintf(out, "panel = %g\nwide = %g\nhas_timeouts = %d\n", high, wide, timeouts);
 	tail_write_axes(range, wide, high, out);
@@ -540,9 +542,9 @@ struct compare_tag compare_tag(const struct compared *list, unsigned count, unsi
 static void write_warnings(const struct compared *of, const char *tag, FILE *out)
 {
 	const struct pooled *pooled = &of->pooled;
-	const uint64_t all = pooled_successes(pooled) + pooled->unsuccessful;
+	const uint64_t all = pooled_successes(pooled) + pooled->timeouts;
 	const size_t needed = statistic_values_needed(990);
-	uint64_t slower = pooled->unsuccessful;
+	uint64_t slower = pooled->timeouts;
 	unsigned bin = POOLED_LATENCY_BINS;
 
 	while (bin && slower <= all / 100)
@@ -608,7 +610,8 @@ static void write_caption(const struct compared *list, unsigned count, FILE *out
 
 	fputs("Comparison of latency and availability. The first panel shows the fraction of all "
 	      "seeds' operations that took at least a given latency (CCDF), on logarithmic axes. "
-	      "Unsuccessful operations stay in the tail until the client timeout, where an open "
+	      "Latencies omit refusals. Timeouts stay in the tail until the deadline, where an "
+	      "open "
 	      "circle shows their fraction. ",
 	      out);
 	fputs(has_p99 ? "The other panels show the p99 latency and the availability of each seed."

@@ -365,7 +365,8 @@ void show_set_series(struct show *show, enum plot plot)
 	struct slices slices = slices_new(0, until, width, run->deadline);
 
 	for (size_t i = 0; i < run->count; i++)
-		slices_add_call(&slices, &run->calls[i]);
+		if (plot != PLOT_RIBBON || !call_is_refusal(&run->calls[i], run->deadline))
+			slices_add_call(&slices, &run->calls[i]);
 	show->series = time_series_new(&slices, 1);
 	slices_free(&slices);
 	time_series_add_fault(&show->series, 0, -1, run->warmup);

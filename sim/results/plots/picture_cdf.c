@@ -1,8 +1,8 @@
 /*
  * How latency is distributed: the cumulative share, and the tail on two logarithmic axes.
  *
- * Unsuccessful operations are censored at the client timeout. They count in the total, so the CDF
- * ends below 100%, and the tail ends flat.
+ * Refusals are omitted. Timeouts are censored: they count in the total, so the CDF ends below 100%,
+ * and the tail ends flat.
  */
 #include "sim/base/text.h"
 #include "sim/results/plots/picture.h"
@@ -21,19 +21,25 @@ static bool measured(const struct recorded *run, const struct timed_call *call)
 	return call->invoked >= run->warmup && (run->healed < 0 || call->invoked <= run->healed);
 }
 
-static bool under_any_fault(const struct recorded *run, nanoseconds time)
+/* As in fault_period(), a fault that the heal has ended counts as lasting. */
+static bool overlaps_fault(const struct recorded *run, const struct timed_call *call)
 {
-	for (unsigned i = 0; i < run->fault_count; i++)
-		if (time >= run->faults[i].began &&
-		    (run->faults[i].ended < 0 || time < run->faults[i].ended))
+	for (unsigned i = 0; i < run->fault_count; i++) {
+		const struct recorded_fault *fault = &run->faults[i];
+
+		if (call->ended >= fault->began && fault->began != fault->ended &&
+		    (run->healed < 0 || fault->began < run->healed) &&
+		    (fault->ended < 0 || fault->ended == run->healed ||
+		     call->invoked < fault->ended))
 			return true;
+	}
 	return false;
 }
 
 static bool in_curve(const struct recorded *run, const struct timed_call *call, int under_fault)
 {
-	return measured(run, call) &&
-	       (under_fault < 0 || under_any_fault(run, call->invoked) == (under_fault == 1));
+	return measured(run, call) && !call_is_refusal(call, run->deadline) &&
+	       (under_fault < 0 || overlaps_fault(run, call) == (under_fault == 1));
 }
 
 nanoseconds *sorted_latencies(const struct recorded *run, int under_fault, size_t *count)
@@ -154,8 +160,9 @@ void cdf_sizes(const struct show *show, FILE *out)
 			fprintf(out, "has_timeouts = %d\n", ok < all);
 		}
 		if (drawn(i, count, all)) {
-			fprintf(out, "title_%s = '%s: %zu of %zu succeeded'\n", curves[i].name,
-				curves[i].words, ok, count);
+			fprintf(out, "title_%s = '%s: %zu of %zu%s succeeded'\n", curves[i].name,
+				curves[i].words, ok, count,
+				show->run->figure[FIGURE_REFUSALS] > 0 ? " unrefused" : "");
 			rarest = fmin(rarest,
 				      (double)(ok < count ? count - ok : 1) / (double)count);
 			shown++;
@@ -200,16 +207,21 @@ static void tell_percentiles(const struct recorded *run, unsigned curve, const n
 void cdf_caption(const struct show *show, FILE *out)
 {
 	const struct recorded *run = show->run;
-	size_t count;
+	size_t count, refusals = 0;
 
-	fprintf(out,
-		"Latency distribution of the operations that one run invoked between the "
-		"warm-up and the heal. The CDF is the percentage with at most a given "
-		"latency. The CCDF is the fraction with at least that latency, on logarithmic "
-		"axes. Operations are grouped by whether a fault was active at their "
-		"invocation. Unsuccessful operations are censored at the client timeout, where "
-		"an open circle ends the curve. The percentiles below are nearest ranks and "
-		"include them.\n");
+	fprintf(out, "Latency distribution of the operations that one run invoked between the "
+		     "warm-up and the heal. The CDF is the percentage with at most a given "
+		     "latency. The CCDF is the fraction with at least that latency, on logarithmic "
+		     "axes. Operations are grouped by whether they overlap a fault. "
+		     "Timeouts are censored at the client timeout, where "
+		     "an open circle ends the curve. The percentiles below are nearest ranks and "
+		     "include them.\n");
+	for (size_t i = 0; i < run->count; i++)
+		refusals += measured(run, &run->calls[i]) &&
+			    call_is_refusal(&run->calls[i], run->deadline);
+	if (refusals)
+		fprintf(out, "The plot omits %zu refused or aborted operation%s.\n", refusals,
+			plural(refusals));
 	for (unsigned i = 0; i < CURVES; i++) {
 		nanoseconds *sorted = sorted_latencies(run, curves[i].under_fault, &count);
 

@@ -82,6 +82,8 @@ struct extent {
 
 static struct extent extent_of(const struct show *show)
 {
+	const struct slices *slices = &show->series.pooled;
+	const double all = slices_total(slices, SLICE_INVOKED, 0, slices->count);
 	struct extent extent = {.least = NAN, .most = NAN};
 	size_t count;
 	struct ribbon_step *steps = list_steps(show, &count);
@@ -91,7 +93,7 @@ static struct extent extent_of(const struct show *show)
 			extent.least = fmin(extent.least, steps[i].ms[p]);
 			extent.most = fmax(extent.most, steps[i].ms[p]);
 			if (!isnan(steps[i].ms[p]))
-				extent.covered[p] += steps[i].operations / (double)show->run->count;
+				extent.covered[p] += steps[i].operations / all;
 		}
 	free(steps);
 	return extent;
@@ -122,7 +124,8 @@ void ribbon_caption(const struct show *show, FILE *out)
 {
 	fprintf(out,
 		"Latency percentiles by invocation time, to within 1%%. The band spans p50 to p99, "
-		"and the lines show p50 and p95. An unsuccessful operation is censored: it counts "
+		"and the lines show p50 and p95. Refusals are omitted. A timeout is censored: it "
+		"counts "
 		"as slower than the client timeout, %g ms. A percentile beyond the timeout is "
 		"marked by a bar above the timeout line. During an outage, the waiting operations "
 		"replace those that blocked clients did not invoke, and p95 and p99 may be lower "

@@ -24,16 +24,16 @@ static void include_latency(struct tail_range *range, double latency)
 
 void tail_widen(struct tail_range *range, const struct pooled *pooled)
 {
-	uint64_t all = pooled_successes(pooled) + pooled->unsuccessful, rarest = 0;
+	uint64_t all = pooled_successes(pooled) + pooled->timeouts, rarest = 0;
 
 	for (unsigned i = 0; i < POOLED_LATENCY_BINS; i++)
 		if (pooled->successes[i]) {
 			include_latency(range, bin_milliseconds(pooled, i));
 			rarest = pooled->successes[i];
 		}
-	if (pooled->unsuccessful) {
+	if (pooled->timeouts) {
 		include_latency(range, milliseconds(pooled->deadline));
-		rarest = pooled->unsuccessful;
+		rarest = pooled->timeouts;
 	}
 	if (all)
 		range->rarest = fmin(range->rarest > 0 ? range->rarest : 1,
@@ -55,7 +55,7 @@ void tail_write_axes(struct tail_range range, double width, double height, FILE 
 
 void tail_write_data(const struct pooled *pooled, char letter, FILE *out)
 {
-	uint64_t all = pooled_successes(pooled) + pooled->unsuccessful, left = all;
+	uint64_t all = pooled_successes(pooled) + pooled->timeouts, left = all;
 	char name[16];
 
 	snprintf(name, sizeof(name), "tail-%c", letter);
@@ -91,9 +91,11 @@ void tail_describe(const struct pooled *pooled, FILE *out)
 	fprintf(out,
 		"n = %" PRIu64 " operation%s of %" PRIu64 " seed%s, %" PRIu64
 		" of them unsuccessful",
-		pooled_successes(pooled) + pooled->unsuccessful,
-		plural(pooled_successes(pooled) + pooled->unsuccessful), pooled->runs,
-		pooled->runs == 1 ? "" : "s", pooled->unsuccessful);
+		pooled_successes(pooled) + pooled->timeouts,
+		plural(pooled_successes(pooled) + pooled->timeouts), pooled->runs,
+		pooled->runs == 1 ? "" : "s", pooled->timeouts);
+	if (pooled->refusals)
+		fprintf(out, ", without %" PRIu64 " refused or aborted", pooled->refusals);
 }
 
 enum plots_outcome tail_draw(struct folder *folder, const struct pooled *pooled, const char *build,
@@ -110,7 +112,7 @@ enum plots_outcome tail_draw(struct folder *folder, const struct pooled *pooled,
 	tail_write_data(pooled, 'A', files.data);
 	script_begin(files.script, "tail", column);
 	fprintf(files.script, "x_max = 1\nlanes = 0\npanel = %g\nhas_timeouts = %d\n", panel,
-		pooled->unsuccessful > 0);
+		pooled->timeouts > 0);
 	tail_write_axes(range, inner_cm(column), panel, files.script);
 	fputs("sentence = 'no operation was invoked'\n", files.script);
 	script_end(files.script, range.slowest > 0 ? script_tail : script_nothing);
@@ -118,7 +120,7 @@ enum plots_outcome tail_draw(struct folder *folder, const struct pooled *pooled,
 		"Latency tail of all seeds: the fraction of the operations in the measured "
 		"interval "
 		"that took at least a given latency (CCDF), on logarithmic axes. Latencies are "
-		"rounded up by at most 3%%. Unsuccessful operations are censored: they stay in the "
+		"rounded up by at most 3%%. Timeouts are censored: they stay in the "
 		"tail until the client timeout, where an open circle shows their fraction. No "
 		"confidence interval is shown, because the operations of a run are not "
 		"independent.\nScenario %s, ",

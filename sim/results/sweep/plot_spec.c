@@ -106,15 +106,19 @@ static bool reject_word(struct parser *parser, const char *what, const char *wor
 /* ---- Metrics and parameters ------------------------------------------------------------------ */
 
 /* Sets metric 0 or 1 of the plot. A built-in column hides a protocol's metric of the same name,
- * which hides a derived metric. */
+ * which hides a derived metric. The columns from FIGURE_REFUSALS on hide none, because a plot of an
+ * earlier release may use their names. */
 static bool set_metric(struct parser *parser, unsigned which, const char *word)
 {
 	struct plot_spec *spec = parser->spec;
+	const struct sweep_metric *known = sweep_metric_find(word);
+	const struct sweep_metric *other = sweep_metric_find_in(parser->protocol_metrics, word,
+								&spec->protocol_metrics[which]);
+	const bool yields = known && other && other->column &&
+			    known >= &sweep_metrics[FIGURE_REFUSALS] &&
+			    known < &sweep_metrics[RUN_FIGURES];
 
-	spec->metrics[which] = sweep_metric_find(word);
-	if (!spec->metrics[which])
-		spec->metrics[which] = sweep_metric_find_in(parser->protocol_metrics, word,
-							    &spec->protocol_metrics[which]);
+	spec->metrics[which] = known && !yields ? known : other;
 	for (size_t i = 0; !spec->metrics[which] && i < SWEEP_DERIVED_METRICS; i++)
 		if (!strcmp(word, sweep_derived_metrics[i].name))
 			spec->metrics[which] = &sweep_derived_metrics[i];
@@ -138,9 +142,11 @@ bool plot_spec_reads_series(const struct plot_spec *spec)
 static bool use_time(struct parser *parser)
 {
 	struct sweep_metric metric = *parser->spec->metrics[0];
+	const char *name = sweep_metric_expand(sweep_metric_base(&metric),
+					       &(struct sweep_filter){{NULL}});
 	struct estimator storage;
 
-	if (metric.column || estimator_named(sweep_metric_base(&metric), &storage))
+	if (metric.column || estimator_named(name, &storage))
 		metric.series_key = sweep_metric_base(&metric);
 	if (latency_metric_named(sweep_metric_base(&metric)).kind == LATENCY_TAIL)
 		return sweep_plot_error(parser->error,
@@ -160,12 +166,13 @@ static bool use_time(struct parser *parser)
 
 static bool reject_name(struct parser *parser, const char *word, bool parameters, bool metrics)
 {
-	if (metrics && !fnmatch("@(region|operation|period).*", word, FNM_EXTMATCH))
+	if (metrics && !fnmatch("@(region|operation|period|outcome).*", word, FNM_EXTMATCH))
 		return sweep_plot_error(
 			parser->error,
 			"unknown metric \"%.120s\"; accepted: a name such as "
 			"region.east.operation.put.period.during.latency_p90, with a region and an "
-			"operation of this sweep; a period is " PERIODS_ACCEPTED,
+			"operation of this sweep; an outcome is success, refusal, timeout or "
+			"unrefused; a period is " PERIODS_ACCEPTED,
 			word);
 	const char **names = memory_checked(calloc(parser->parameter_count + sweep_metric_count +
 							   SWEEP_DERIVED_METRICS +
@@ -218,6 +225,20 @@ const struct sweep_split *plot_spec_split(const struct plot_spec *spec, unsigned
 	return NULL;
 }
 
+struct sweep_filter plot_spec_filter(const struct plot_spec *spec,
+				     const struct sweep_metric *metric)
+{
+	struct sweep_filter filter = metric->only;
+
+	for (unsigned i = 0; i < spec->splits.count; i++) {
+		const struct sweep_split *split = &spec->splits.list[i];
+
+		filter.of[split->kind] = split->values[split->fixed < 0 ? split->value_count - 1
+									: (unsigned)split->fixed];
+	}
+	return filter;
+}
+
 static bool list_classes(struct parser *parser, struct sweep_split *split)
 {
 	const struct class_list *classes = &parser->protocol_metrics->classes;
@@ -259,8 +280,8 @@ static bool list_periods(struct parser *parser, const char *text, struct sweep_s
 	return true;
 }
 
-/* Appends the parameter `region`, `operation` or `period` if `word` names it, unless the sweep
- * varies a key of that name. `value` is that of a `where` clause, or NULL. */
+/* Appends the parameter `region`, `operation`, `period` or `outcome` if `word` names it, unless the
+ * sweep varies a key of that name. `value` is that of a `where` clause, or NULL. */
 static bool add_split(struct parser *parser, const char *word, const char *value)
 {
 	struct plot_spec *spec = parser->spec;
@@ -273,10 +294,14 @@ static bool add_split(struct parser *parser, const char *word, const char *value
 	struct sweep_split *split = &spec->splits.list[spec->splits.count++];
 
 	split->kind = kind;
-	if (kind == SPLIT_PERIOD
-		    ? !list_periods(parser, value ? value : "before,during,after", split)
-		    : !list_classes(parser, split))
+	if (kind == SPLIT_OUTCOME) {
+		memcpy(split->values, sweep_outcome_names, sizeof(sweep_outcome_names));
+		split->value_count = value ? SWEEP_ANY_OUTCOME : SWEEP_UNREFUSED;
+	} else if (kind == SPLIT_PERIOD
+			   ? !list_periods(parser, value ? value : "before,during,after", split)
+			   : !list_classes(parser, split)) {
 		return false;
+	}
 	spec->parameters[parser->parameter_count++] = (struct sweep_plot_parameter){
 		.key = split_names[kind],
 		.values = split->values,
@@ -289,6 +314,14 @@ static bool can_split(const struct sweep_metric *metric)
 	const char *name = sweep_metric_base(metric);
 
 	return sweep_subset_has_metric(name) || !strcmp(name, "aborts") || !strcmp(name, "latency");
+}
+
+static bool can_split_by_outcome(const char *name)
+{
+	const struct latency_metric latency = latency_metric_named(name);
+
+	return latency.kind == LATENCY_PERCENTILE || latency.kind == LATENCY_MEAN ||
+	       !strcmp(name, "latency") || !strcmp(name, "invoked");
 }
 
 static bool check_split(const struct parser *parser, const struct sweep_metric *metric,
@@ -304,6 +337,12 @@ static bool check_split(const struct parser *parser, const struct sweep_metric *
 	if (kind == SPLIT_PERIOD && parser->spec->form == PLOT_FORM_TIME)
 		return sweep_plot_error(parser->error,
 					"period does not apply to `vs time`; use xrange");
+	if (kind == SPLIT_OUTCOME && !can_split_by_outcome(sweep_metric_base(metric)))
+		return sweep_plot_error(
+			parser->error,
+			"%s is not measured by outcome; accepted: a percentile such "
+			"as latency_p99, latency_mean, latency_max, invoked",
+			sweep_metric_base(metric));
 	return can_split(metric) ||
 	       sweep_plot_error(parser->error,
 				"%s is not measured by %s; accepted: a percentile such as "
@@ -381,8 +420,10 @@ static bool parse_x(struct parser *parser, const char *word)
 	if (spec->x >= 0 || spec->series || spec->metrics[1] || spec->form == PLOT_FORM_CDF)
 		return sweep_plot_error(parser->error, "unexpected `vs`; accepted: %s", forms);
 	const bool is_lines = spec->form == PLOT_FORM_LINES && !spec->bars;
-	/* A protocol's metric may have the name `period`. */
-	const bool is_metric = is_lines && !strcmp(word, split_names[SPLIT_PERIOD]) &&
+	/* A protocol's metric may have the name `period` or `outcome`. */
+	const bool is_metric = is_lines &&
+			       (!strcmp(word, split_names[SPLIT_PERIOD]) ||
+				!strcmp(word, split_names[SPLIT_OUTCOME])) &&
 			       sweep_metric_find_in(parser->protocol_metrics, word,
 						    &spec->protocol_metrics[1]);
 

@@ -84,6 +84,9 @@ bool plot_spec_reads_series(const struct plot_spec *spec);
 
 /* Returns the split of this kind, or NULL unless the panel uses it as a parameter. */
 const struct sweep_split *plot_spec_split(const struct plot_spec *spec, unsigned kind);
+/* Returns the last subset of the operations for which the plot shows the metric. */
+struct sweep_filter plot_spec_filter(const struct plot_spec *spec,
+				     const struct sweep_metric *metric);
 
 /* Returns the kind of quantity on an axis: 0 for x, 1 for y. Categories are QUANTITY_TEXT. */
 enum quantity_kind plot_spec_axis_kind(const struct plot_spec *spec,

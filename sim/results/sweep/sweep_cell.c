@@ -103,20 +103,21 @@ static bool narrow(const json_t *root, struct sweep_filter filter, struct span *
 	       (span->until == end || (span->until - start) % span->width == 0);
 }
 
-static bool lacks_paths(struct span span)
+static bool lacks_key(struct span span, const char *key)
 {
 	const json_t *entry = json_array_get(json_object_get(span.stored, "classes"), 0);
 
-	return entry && !json_object_get(entry, "paths");
+	return entry && !json_object_get(entry, key);
 }
 
-static bool read_classes(struct span span, struct sweep_filter filter, struct slices *slices)
+static bool read_classes(struct span span, const char *key, struct sweep_filter filter,
+			 struct slices *slices)
 {
 	const json_t *classes = json_object_get(span.stored, "classes");
 
 	for (size_t c = 0; c < json_array_size(classes); c++) {
 		const json_t *entry = json_array_get(classes, c);
-		const json_t *counts = json_object_get(entry, "counts");
+		const json_t *counts = json_object_get(entry, key);
 		const json_t *paths = json_object_get(entry, "paths");
 
 		if (!is_selected(entry, filter))
@@ -127,6 +128,49 @@ static bool read_classes(struct span span, struct sweep_filter filter, struct sl
 				return false;
 	}
 	return json_is_array(classes);
+}
+
+/* Keeps the operations with one outcome. The responses and the waiting operations remain those of
+ * all outcomes, because they define the outages. */
+static void keep_outcome(struct slice *slice, const struct slice *refusals,
+			 enum sweep_outcome outcome)
+{
+	double *sum = slice->sum;
+	const double refused = refusals->sum[SLICE_OK];
+	const double timeouts = fdim(sum[SLICE_INVOKED], sum[SLICE_OK] + refused);
+
+	sum[SLICE_REFUSED] = refused;
+	if (outcome == SWEEP_ANY_OUTCOME)
+		return;
+	if (outcome == SWEEP_REFUSAL || outcome == SWEEP_TIMEOUT) {
+		slice->bin_count = 0;
+		sum[SLICE_OK] = sum[SLICE_LATENCY] = 0;
+	}
+	for (size_t i = 0; outcome == SWEEP_REFUSAL && i < refusals->bin_count; i++)
+		slice_add_successes(slice, refusals->bins[i].index, refusals->bins[i].count);
+	sum[SLICE_INVOKED] = sum[SLICE_OK];
+	if (outcome == SWEEP_TIMEOUT || outcome == SWEEP_UNREFUSED)
+		sum[SLICE_INVOKED] += timeouts;
+	if (outcome ==
+	    SWEEP_UNREFUSED) /* Otherwise a waiting refusal would be filled in as a timeout. */
+		sum[SLICE_WAITING] = fdim(sum[SLICE_WAITING], refusals->sum[SLICE_WAITING]);
+}
+
+static bool select_outcome(struct span span, struct sweep_filter filter, bool needs_refusals,
+			   struct sweep_cell *cell)
+{
+	const enum sweep_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
+
+	if (outcome == SWEEP_ANY_OUTCOME && !needs_refusals)
+		return true;
+	struct slices refusals = slices_new(span.from, span.until, span.width, 0);
+	const bool valid = !needs_refusals || read_classes(span, "refusals", filter, &refusals);
+
+	for (size_t i = 0; i < refusals.count; i++)
+		keep_outcome(&cell->slices.list[i], &refusals.list[i], outcome);
+	cell->may_block &= outcome == SWEEP_UNREFUSED;
+	slices_free(&refusals);
+	return valid;
 }
 
 static bool read_gauge(const json_t *gauge, struct sweep_cell *cell)
@@ -189,6 +233,8 @@ static void read_distribution(const json_t *root, bool of_class, struct sweep_ce
 enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 				       struct sweep_filter filter, struct sweep_cell **cell)
 {
+	key = sweep_metric_expand(key, &filter);
+	const bool needs_refusals = sweep_metric_needs_refusals(key, filter);
 	const json_t *stored = json_object_get(root, "slices");
 	const json_t *gauge = json_object_get(json_object_get(stored, "gauges"), key);
 	nanoseconds from = member(root, "from"), until = member(root, "until");
@@ -203,7 +249,8 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 	if (!stored && from < until && (sweep_filter_count(filter) || !json_object_get(root, key)))
 		return SWEEP_CELL_TOO_OLD;
 	if ((filter.of[SPLIT_PERIOD] && !narrow(root, filter, &span)) ||
-	    (latency_metric_named(key).kind == LATENCY_PATH && lacks_paths(span)))
+	    (latency_metric_named(key).kind == LATENCY_PATH && lacks_key(span, "paths")) ||
+	    (needs_refusals && lacks_key(span, "refusals")))
 		return SWEEP_CELL_UNRECORDED;
 	if (span.from == span.until || (!gauge && !distribution && !estimator_named(key, &storage)))
 		return SWEEP_CELL_VALID;
@@ -217,7 +264,8 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 		.may_block = json_is_true(json_object_get(stored, "may_block"))};
 	read->estimator = estimator_named(key, &read->storage);
 	if (stored)
-		valid = read_classes(span, filter, &read->slices) &&
+		valid = read_classes(span, "counts", filter, &read->slices) &&
+			select_outcome(span, filter, needs_refusals, read) &&
 			(!gauge || read_gauge(gauge, read));
 	else if (read->estimator)
 		read_reduced(json_object_get(root, key), read);

@@ -26,7 +26,7 @@ struct source {
 /* Positions of columns, or -1. */
 struct layout {
 	unsigned count;
-	int seed, verdict, invoked, censor[2];
+	int seed, verdict, invoked, refusals, censor[2];
 	int parts[PATH_PARTS], approximate, availability; /* If the first metric has parts. */
 	const struct sweep_splits *splits;
 	struct source *sources;
@@ -152,6 +152,7 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 		.verdict = find_result(csv, seed, "verdict"),
 		.censor = {-1, -1},
 		.invoked = find_result(csv, seed, "invoked"),
+		.refusals = find_result(csv, seed, "refusals"),
 		.series = find_result(csv, seed, SWEEP_SERIES_COLUMN),
 		.series_parts = find_result(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
 		.metrics = metrics,
@@ -165,9 +166,6 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 		struct sweep_plot_parameter *parameter = &data->parameters[data->parameter_count++];
 
 		parameter->key = memory_checked(strdup(split_names[split->kind]));
-		parameter->by_invocation = true;
-		for (unsigned i = 0; i < 2 && metrics[i]; i++)
-			parameter->by_invocation &= sweep_metric_counts_invocations(metrics[i]);
 		for (unsigned i = 0; i < split->value_count; i++)
 			value_index(parameter, split->values[i]);
 		assert(parameter->value_count == split->value_count);
@@ -404,7 +402,10 @@ static bool read_row(const struct csv_reader *csv, const struct layout *layout,
 					csv->count, plural(csv->count), layout->count);
 	json_t *series = needs_series(csv, layout) ? parse_series(csv, layout) : NULL;
 	bool valid = true;
+	double refusals;
 
+	if (read_number(csv, layout->refusals, &refusals))
+		data->most_refusals = fmax(data->most_refusals, refusals);
 	for (unsigned nth = 0; valid && nth < layout->samples; nth++)
 		valid = read_sample(csv, layout, nth, series, data, cause);
 	json_decref(series);

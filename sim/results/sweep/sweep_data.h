@@ -46,6 +46,7 @@ struct sweep_data {
 	bool lacks_totals;                      /* Some value of a metric has no `totals`. */
 	bool has_series;                        /* Some run has recorded more than its totals. */
 	double fewest_operations, most_retried; /* Of the means of the points. */
+	double most_refusals;                   /* Of all runs; 0 if the table lacks that column. */
 	double most_first_operations;           /* Of all runs. See struct metrics. */
 };
 

@@ -167,6 +167,36 @@ void sweep_figure_describe_interval(const struct sweep_figure *figure, const cha
 			needed, also);
 }
 
+bool sweep_figure_censors_refusals(const struct plot_spec *spec)
+{
+	return !strncmp(sweep_metric_base(spec->metrics[0]), "latency", strlen("latency")) &&
+	       !plot_spec_filter(spec, spec->metrics[0]).of[SPLIT_OUTCOME];
+}
+
+/* Returns true if it has warned that refusals censor the plot's metric. */
+static bool describe_refusals(const struct sweep_figure *figure)
+{
+	FILE *const streams[] = {figure->caption, figure->log};
+	const struct sweep_metric *metric = figure->spec->metrics[0];
+	const double percentage = 100 * figure->data->most_refusals;
+	const bool warns = percentage > 0 && sweep_figure_censors_refusals(figure->spec);
+	struct sweep_filter filter = plot_spec_filter(figure->spec, metric);
+
+	sweep_metric_expand(sweep_metric_base(metric), &filter);
+	if (percentage > 0 && filter.of[SPLIT_OUTCOME])
+		fprintf(figure->caption,
+			"Up to %.3g%% of a run's operations were refused or aborted.\n",
+			percentage);
+	for (size_t i = 0; warns && i < 2 && streams[i]; i++)
+		fprintf(streams[i],
+			"%s: up to %.3g%% of a run's operations were refused or aborted. They did "
+			"not "
+			"time out, but %s counts them as if they had; add `where "
+			"outcome=unrefused` to omit them.\n",
+			i ? "warning" : "Warning", percentage, metric->name);
+	return warns;
+}
+
 void sweep_figure_describe_runs(const struct sweep_figure *figure)
 {
 	const struct plot_spec *spec = figure->spec;
@@ -175,14 +205,15 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 							      : "runs";
 	FILE *out = figure->caption;
 	char title[SWEEP_LABEL_MAX], label[SWEEP_LABEL_MAX];
+	const bool has_refusals = describe_refusals(figure);
 	bool any = false;
 
 	sweep_pooled_warn(figure);
 	if (figure->binned)
 		fputs("The latencies come from histograms, and are accurate to 1%.\n", out);
 	if (plot_spec_split(spec, SPLIT_PERIOD) || spec->metrics[0]->only.of[SPLIT_PERIOD])
-		fputs("An operation counts in the period of its invocation, or for throughput in "
-		      "that of its response.\n",
+		fputs("An operation that overlaps a fault counts as during it. Otherwise it counts "
+		      "in the period of its invocation. Throughput counts responses.\n",
 		      out);
 	if (!strcmp(spec->metrics[0]->name, "outage"))
 		fputs("Warning: one success just after a fault's start ends `outage`; "
@@ -190,9 +221,10 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 		      out);
 	if (figure->censored)
 		fprintf(out,
-			"%zu of %zu %s %s censored: the client timeout or the end of the "
+			"%zu of %zu %s %s censored: %sthe client timeout or the end of the "
 			"measurement came first. %s.\n",
 			figure->censored, figure->runs, runs, figure->censored == 1 ? "is" : "are",
+			has_refusals ? "a refusal, " : "",
 			figure->censored == 1 ? "It is included as a bound"
 					      : "They are included as bounds");
 	if (figure->missing)

@@ -54,6 +54,9 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 					const struct sweep_data_point *point,
 					const struct sweep_data_point *base, unsigned metric);
 
+/* Returns true if the plot's first metric is a latency in which a refusal counts as the timeout. */
+bool sweep_figure_censors_refusals(const struct plot_spec *spec);
+
 /* Parts of a caption: the statistic ("median"), the sample size ("n = 50 seeds"), and sentences on
  * the confidence interval and on the runs that are censored, missing or failed. */
 void sweep_figure_describe_statistic(const struct sweep_figure *figure);

@@ -8,7 +8,8 @@
 #include "sim/results/metrics/metrics.h"
 #include "sim/scenario/workload/measures.h"
 
-const char *const split_names[SPLITS] = {"region", "operation", "period"};
+const char *const split_names[SPLITS] = {"region", "operation", "period", "outcome"};
+const char *const sweep_outcome_names[] = {"success", "refusal", "timeout", "unrefused"};
 
 const struct sweep_metric sweep_metrics[] = {
 #define METRIC(id, name, member, type, quantity, title, censored_by, ...)                          \
@@ -39,9 +40,43 @@ const char *sweep_metric_column(const struct sweep_metric *metric,
 	return column;
 }
 
-bool sweep_metric_counts_invocations(const struct sweep_metric *metric)
+enum sweep_outcome sweep_outcome_named(const char *name)
 {
-	return metric->kind != QUANTITY_RATE;
+	for (enum sweep_outcome i = SWEEP_SUCCESS; name && i < SWEEP_ANY_OUTCOME; i++)
+		if (!strcmp(name, sweep_outcome_names[i]))
+			return i;
+	return SWEEP_ANY_OUTCOME;
+}
+
+const char *sweep_metric_expand(const char *name, struct sweep_filter *filter)
+{
+	static const struct {
+		const char *name, *base;
+		enum sweep_outcome outcome;
+	} implied[] = {
+		{"p50", "latency_p50", SWEEP_SUCCESS},
+		{"p95", "latency_p95", SWEEP_SUCCESS},
+		{"p99", "latency_p99", SWEEP_SUCCESS},
+		{"max", "latency_max", SWEEP_SUCCESS},
+		{"unrefused_p50", "latency_p50", SWEEP_UNREFUSED},
+		{"unrefused_p99", "latency_p99", SWEEP_UNREFUSED},
+	};
+
+	for (size_t i = 0; i < sizeof(implied) / sizeof(implied[0]); i++)
+		if (!strcmp(name, implied[i].name)) {
+			filter->of[SPLIT_OUTCOME] = sweep_outcome_names[implied[i].outcome];
+			return implied[i].base;
+		}
+	return name;
+}
+
+bool sweep_metric_needs_refusals(const char *name, struct sweep_filter filter)
+{
+	name = sweep_metric_expand(name, &filter);
+	const enum sweep_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
+
+	return !strcmp(name, "refusals") ||
+	       (outcome != SWEEP_ANY_OUTCOME && outcome != SWEEP_SUCCESS);
 }
 
 const struct sweep_metric *sweep_metric_find(const char *name)
@@ -111,6 +146,8 @@ static size_t read_prefix(const struct class_list *classes, const char *name, un
 	memcpy(value, which.name, sizeof(which.name));
 	if (split == SPLIT_PERIOD)
 		return period_parse(value, &period) ? end + 1 : 0;
+	if (split == SPLIT_OUTCOME)
+		return sweep_outcome_named(value) != SWEEP_ANY_OUTCOME ? end + 1 : 0;
 	return class_list_find(classes, &which) < classes->count ? end + 1 : 0;
 }
 
@@ -159,10 +196,9 @@ static const struct sweep_metric *find_prefixed(const struct class_list *classes
 		if (!only.of[split])
 			continue;
 		const bool of_faults = split == SPLIT_PERIOD && !strchr(only.of[split], '.');
-		const bool invoked = of_faults && sweep_metric_counts_invocations(&storage->metric);
 
-		snprintf(storage->title + length, sizeof(storage->title) - length, ", %s%s%s",
-			 invoked ? "invoked " : "", only.of[split], of_faults ? " faults" : "");
+		snprintf(storage->title + length, sizeof(storage->title) - length, ", %s%s",
+			 only.of[split], of_faults ? " faults" : "");
 	}
 	storage->metric.name = storage->name;
 	storage->metric.title = storage->title;

@@ -7,11 +7,24 @@
 #include "sim/results/metrics/protocol_metrics.h"
 #include "sim/results/sweep/quantity.h"
 
-/* Operations can be split by each enum dimension, and by period. */
-enum { SPLIT_PERIOD = DIMENSIONS, SPLITS };
+/* Operations can be split by each enum dimension, by period and by outcome. */
+enum { SPLIT_PERIOD = DIMENSIONS, SPLIT_OUTCOME, SPLITS };
 extern const char *const split_names[SPLITS];
 
-/* A subset of the operations: a region, a type and a valid period, each NULL for any. */
+/* Each operation has one of the first three outcomes. SWEEP_UNREFUSED is a success or a timeout. */
+enum sweep_outcome {
+	SWEEP_SUCCESS,
+	SWEEP_REFUSAL,
+	SWEEP_TIMEOUT,
+	SWEEP_UNREFUSED,
+	SWEEP_ANY_OUTCOME
+};
+extern const char *const sweep_outcome_names[SWEEP_ANY_OUTCOME];
+/* Returns SWEEP_ANY_OUTCOME for NULL and for an unknown name. */
+enum sweep_outcome sweep_outcome_named(const char *name);
+
+/* A subset of the operations: a region, a type, a valid period and an outcome, each NULL for any.
+ */
 struct sweep_filter {
 	const char *of[SPLITS];
 };
@@ -46,8 +59,11 @@ static inline const char *sweep_metric_base(const struct sweep_metric *metric)
 	return metric->column ? metric->column : metric->name + metric->prefix_length;
 }
 
-/* Returns true if an operation counts in the period of its invocation, and not of its response. */
-bool sweep_metric_counts_invocations(const struct sweep_metric *metric);
+/* Expands a name that implies an outcome: for p99, it returns latency_p99 and selects the successes
+ * in `filter`. It returns any other name unchanged. */
+const char *sweep_metric_expand(const char *name, struct sweep_filter *filter);
+/* Returns true if this metric of the subset needs the key `refusals` of a series. */
+bool sweep_metric_needs_refusals(const char *name, struct sweep_filter filter);
 
 extern const struct sweep_metric sweep_metrics[];
 extern const size_t sweep_metric_count;

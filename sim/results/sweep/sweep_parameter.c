@@ -94,8 +94,7 @@ void sweep_parameter_label(const struct sweep_plot_parameter *parameter, size_t 
 
 	if (!strcmp(parameter->key, "period") && period_parse(parameter->values[value], &period) &&
 	    period.kind < PERIOD_TIMES)
-		snprintf(label, SWEEP_LABEL_MAX, "%s%s faults",
-			 parameter->by_invocation ? "invoked " : "", parameter->values[value]);
+		snprintf(label, SWEEP_LABEL_MAX, "%s faults", parameter->values[value]);
 	else if (!unit.name[0])
 		snprintf(label, SWEEP_LABEL_MAX, "%s",
 			 parameter->values[value][0] ? parameter->values[value] : "default");

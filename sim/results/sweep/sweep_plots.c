@@ -91,11 +91,9 @@ static bool add_periods(const struct plot_spec *panel, struct period_list *perio
 /* Returns true if neither a column nor the counts of the classes have the panel's metric. */
 static bool needs_subsets(const struct plot_spec *panel, const struct sweep_metric *metric)
 {
-	struct sweep_filter filter = metric->only;
+	const struct sweep_filter filter = plot_spec_filter(panel, metric);
 	char column[SWEEP_METRIC_COLUMN_MAX];
 
-	for (unsigned i = 0; i < panel->splits.count; i++)
-		filter.of[panel->splits.list[i].kind] = panel->splits.list[i].values[0];
 	if (!metric->series_key)
 		return !sweep_metric_column_of(metric, filter, column);
 	return filter.of[SPLIT_PERIOD] ||
@@ -109,8 +107,12 @@ static bool add_needs(const char *text, struct sweep_shape shape, char error[SWE
 							     shape.metrics, &panel, error);
 	     text = panel.next) {
 		shape.series->over_time |= plot_spec_reads_series(&panel);
-		for (unsigned i = 0; i < 2 && panel.metrics[i]; i++)
+		for (unsigned i = 0; i < 2 && panel.metrics[i]; i++) {
 			shape.series->subsets |= needs_subsets(&panel, panel.metrics[i]);
+			shape.series->outcomes |= sweep_metric_needs_refusals(
+				sweep_metric_base(panel.metrics[i]),
+				plot_spec_filter(&panel, panel.metrics[i]));
+		}
 		for (nanoseconds next = panel.window, rest; next; next = rest) {
 			rest = shape.series->window % next;
 			shape.series->window = next;
@@ -191,7 +193,8 @@ static void write_word(FILE *out, const char *word)
 }
 
 /* Parameters that would add too many curves are fixed at their first value. */
-static void add_default(const char *metric, struct sweep_shape shape, json_t *entries)
+static void add_default(const char *name, const char *metric, struct sweep_shape shape,
+			json_t *entries)
 {
 	char text[PLOT_SPEC_MAX] = "", error[SWEEP_PLOT_ERROR_MAX];
 	FILE *out = memory_checked(fmemopen(text, sizeof(text) - 1, "w"));
@@ -212,7 +215,7 @@ static void add_default(const char *metric, struct sweep_shape shape, json_t *en
 		fputc('=', out);
 		write_word(out, shape.parameters[i].values[0]);
 	}
-	fprintf(out, " name=%s", metric);
+	fprintf(out, " name=%s", name);
 	fclose(out);
 	add_request(&(struct sweep_plot_request){text, NULL}, shape, entries, error);
 }
@@ -235,11 +238,16 @@ static void add_defaults(const char *table, struct sweep_shape shape, json_t *en
 	static const char *const metrics[] = {"availability", "latency_p99", "throughput",
 					      "failover"};
 
-	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
-		if (has_metric(table, metrics[i]))
-			add_default(metrics[i], shape, entries);
+	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
+		const bool omits_refusals = !strcmp(metrics[i], "latency_p99") &&
+					    has_metric(table, "refusals");
+		const char *metric = omits_refusals ? "unrefused_p99" : metrics[i];
+
+		if (has_metric(table, metric))
+			add_default(metrics[i], metric, shape, entries);
+	}
 	if (has_metric(table, "outage") && has_metric(table, "service_gap"))
-		add_default("service_gap", shape, entries);
+		add_default("service_gap", "service_gap", shape, entries);
 }
 
 /* ---- plots.json ------------------------------------------------------------------------------ */

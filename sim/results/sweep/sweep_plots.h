@@ -23,8 +23,6 @@ struct sweep_plot_parameter {
 	const char *key;
 	const char *const *values;
 	size_t value_count;
-	bool by_invocation; /* If it is the period: all plotted metrics count operations when
-			       invoked. */
 };
 
 struct sweep_plot_request {

@@ -1,37 +1,23 @@
 /* See sweep_pooled.h. */
 #include "sim/results/sweep/sweep_pooled.h"
 
-#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
 
-/* The metrics p50, p95 and p99. */
-static bool is_of_successes(const struct sweep_metric *metric)
-{
-	return !metric->column && metric->name[0] == 'p' && isdigit((unsigned char)metric->name[1]);
-}
-
-static const char *estimator_name(const struct sweep_metric *metric,
-				  char name[SWEEP_METRIC_COLUMN_MAX])
-{
-	snprintf(name, SWEEP_METRIC_COLUMN_MAX, "%s%s", is_of_successes(metric) ? "latency_" : "",
-		 sweep_metric_base(metric));
-	return name;
-}
-
 /* Returns NULL unless the metric is pooled. A maximum would grow with the number of seeds, and the
  * totals of a run have no breakdown. */
 static const struct estimator *estimator_of(const struct sweep_metric *metric,
 					    struct estimator *storage)
 {
-	char name[SWEEP_METRIC_COLUMN_MAX];
+	const char *name = sweep_metric_expand(sweep_metric_base(metric),
+					       &(struct sweep_filter){{NULL}});
 
 	if (metric->series_key || metric->column)
 		return NULL;
-	const struct estimator *estimator = estimator_named(estimator_name(metric, name), storage);
+	const struct estimator *estimator = estimator_named(name, storage);
 
 	return estimator && estimator->quantile < 1 && estimator->part < SLICE_PATH ? estimator
 										    : NULL;
@@ -40,20 +26,17 @@ static const struct estimator *estimator_of(const struct sweep_metric *metric,
 struct slices sweep_pooled_read(const json_t *series, const struct sweep_metric *metric,
 				struct sweep_filter filter)
 {
-	char name[SWEEP_METRIC_COLUMN_MAX];
 	struct estimator storage;
 	struct sweep_cell *cell = NULL;
 
 	if (estimator_of(metric, &storage) && json_object_get(series, "slices"))
-		sweep_cell_read(series, estimator_name(metric, name), filter, &cell);
+		sweep_cell_read(series, sweep_metric_base(metric), filter, &cell);
 	if (!cell)
 		return (struct slices){.count = 0};
 	struct slices whole = cell->slices;
 
 	whole.width = whole.until - whole.from;
 	whole = slices_pool(&whole, &cell->slices, 1);
-	if (is_of_successes(metric))
-		whole.list->sum[SLICE_INVOKED] = whole.list->sum[SLICE_OK];
 	sweep_cell_free(cell);
 	return whole;
 }

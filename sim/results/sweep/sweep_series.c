@@ -272,8 +272,9 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		fputs("Distribution of the latency, to within 1%, of the measured operations of ",
 		      out);
 		sweep_figure_describe_count(figure);
-		fputs(" per curve. Unsuccessful operations are censored at the client timeout.\n",
-		      out);
+		fprintf(out, " per curve. %s are censored at the client timeout.\n",
+			sweep_figure_censors_refusals(figure->spec) ? "Unsuccessful operations"
+								    : "Timeouts");
 		return;
 	}
 	fprintf(out, "%c%s against time. Each %s ",
@@ -303,6 +304,13 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		fputs(" Successes count at their invocation. An open marker shows that other "
 		      "operations timed out or failed.",
 		      out);
+	else if (estimator->whole == SLICE_INVOKED && chart->y.kind == QUANTITY_DURATION &&
+		 !sweep_figure_censors_refusals(figure->spec))
+		fprintf(out,
+			" Operations count at their invocation. An open marker is a lower bound, "
+			"such "
+			"as the client timeout (up to %g ms).",
+			(double)figure->timeout / 1e6);
 	else if (estimator->whole == SLICE_INVOKED)
 		fprintf(out,
 			" Operations count at their invocation, and must succeed within the client "

@@ -7,8 +7,10 @@
 
 bool sweep_subset_has_metric(const char *name)
 {
+	name = sweep_metric_expand(name, &(struct sweep_filter){{NULL}});
 	return latency_metric_named(name).kind != LATENCY_NONE || !strcmp(name, "invoked") ||
-	       !strcmp(name, "availability") || !strcmp(name, "throughput");
+	       !strcmp(name, "availability") || !strcmp(name, "throughput") ||
+	       !strcmp(name, "refusals");
 }
 
 static double element(const json_t *list, size_t index)
@@ -90,6 +92,9 @@ enum sweep_cell_result sweep_subset_read(const json_t *root, const char *name,
 
 	assert(sweep_subset_has_metric(name));
 	*result = (struct subset_value){.value = {NAN, NAN}};
+	name = sweep_metric_expand(name, &filter);
+	if (filter.of[SPLIT_OUTCOME] || !strcmp(name, "refusals")) /* No exact value is stored. */
+		return estimate(root, name, filter, (struct bounded){0, INFINITY}, result);
 	for (size_t i = 0; i < json_array_size(list); i++)
 		if (!json_is_number(json_array_get(list, i)) || element(list, i) < 0 ||
 		    element(list, i) > (double)INT64_MAX)

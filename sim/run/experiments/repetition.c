@@ -3,6 +3,7 @@
 
 #include <limits.h>
 #include <string.h>
+#include <sys/time.h>
 
 #include "sim/run/context.h"
 #include "sim/run/phase.h"
@@ -39,6 +40,7 @@ static void repeat_in_child(int parent, void *context)
 				      .on_suspicion = original->on_suspicion,
 				      .limits = original->limits,
 				      .unjudged = !repetition->checks_safety,
+				      .series = repetition->is_continuation,
 				      .goes_on = continue_after_violation,
 				      .repetition = repetition};
 	static struct run_result result;
@@ -88,6 +90,44 @@ bool repetition_perform(const struct theatre *theatre, const struct repetition *
 		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
 				 "a response was overdue, and the process that waited for it died");
 	return has_replied;
+}
+
+struct repetition_copy {
+	struct theatre *theatre;
+	struct run_options options;
+	struct itimerval watchdog; /* It ends an endless handler. A child inherits no timer. */
+};
+
+static void resume_copy(int parent, void *context)
+{
+	const struct repetition_copy *copy = context;
+	const char *limit;
+
+	setitimer(ITIMER_PROF, &copy->watchdog, NULL);
+	copy->theatre->options = &copy->options;
+	run_stop_observing(copy->theatre);
+	world_enter(copy->theatre->world, repetition_resume, copy->theatre, &limit);
+	child_tell(parent, &(bool){true}, sizeof(bool));
+}
+
+bool repetition_branch(struct theatre *theatre, const struct repetition *repetition)
+{
+	assert(repetition->stop == theatre->world->now);
+	assert(!repetition->size);
+	if (theatre->scenario->traits.out_of_process)
+		return repetition_perform(theatre, repetition);
+	struct repetition_copy copy = {theatre, .options = {.unjudged = true,
+							    .goes_on = continue_after_violation,
+							    .repetition = repetition}};
+	struct whereabouts *shared = theatre->options->whereabouts;
+	const struct whereabouts before = shared ? *shared : (struct whereabouts){0};
+	bool finished = false;
+
+	getitimer(ITIMER_PROF, &copy.watchdog);
+	child_call(resume_copy, &copy, &finished, sizeof(finished));
+	if (shared)
+		*shared = before;
+	return finished;
 }
 
 void repetition_resume(struct world *world, void *context)

@@ -22,6 +22,7 @@ struct repetition {
 	bool checks_safety;      /* The checkers of safety run, and no violation ends it. */
 	bool closely;            /* See struct run_options. */
 	bool awaits_response;    /* If the child dies, `request-answered` is unmet. */
+	bool is_continuation;    /* Faults keep their schedule after `stop`. Paths are recorded. */
 	/* Each function may be NULL. They run in the child, and receive its copy of `state`. */
 	void (*prepare)(void *state);                           /* Before the run. */
 	void (*resume)(struct theatre *theatre, void *state);   /* Inside world_enter(). */
@@ -34,6 +35,11 @@ struct repetition {
  * false, and leaves `state` unchanged, if the child has died. Ends the process with
  * STATUS_INCONCLUSIVE if no child can be started. */
 bool repetition_perform(const struct theatre *theatre, const struct repetition *repetition);
+
+/* Like repetition_perform(), if `stop` is the present and `resume` is the only function. Unless the
+ * nodes are other processes, the child copies the run instead of repeating it. `state` is not
+ * copied back. Call it outside world_enter(). */
+bool repetition_branch(struct theatre *theatre, const struct repetition *repetition);
 
 /* Calls `resume`. It is a body for world_enter(), with the theatre as its context. */
 void repetition_resume(struct world *world, void *context);

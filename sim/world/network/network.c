@@ -878,6 +878,21 @@ void world_mend(struct world *world, endpoint_t from, endpoint_t to)
 	}
 }
 
+bool world_has_unreliable_link(struct world *world)
+{
+	size_t n = world->process_count, clients = world->client_count;
+
+	for (size_t i = 0; i < n * n + 2 * clients * n; i++) {
+		const struct link *link = &world->links[i];
+		const struct wire *wire = link->wire ? arena_at(&world->arena, link->wire) : NULL;
+
+		if (link->loss || link->duplicate || link->reorder ||
+		    (wire && (wire->corrupt || wire->alter)))
+			return true;
+	}
+	return false;
+}
+
 void world_heal(struct world *world)
 {
 	size_t n = world->process_count, clients = world->client_count;
