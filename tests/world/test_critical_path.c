@@ -366,6 +366,7 @@ static void assert_means_match_history(struct world *world)
 	struct timed_call *calls = calls_of(world, means.deadline, result.ended, &count);
 	nanoseconds *sorted = calloc(count, sizeof(*sorted)), all = 0, slowest = 0;
 
+	calls_undo_heal(world, calls, count);
 	while (count && calls[count - 1].invoked > result.healed)
 		count--;
 	const size_t ok = latencies(calls, 0, count, sorted), tail = (size_t)ceil((double)ok / 100);

@@ -12,7 +12,7 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 
-enum { EARLIER_SUCCESSES_MIN = 20, TIMELY_P99_MULTIPLE = 4, SHORTFALL_STANDARD_ERRORS = 3 };
+enum { EARLIER_SUCCESSES_MIN = 20, TIMELY_P90_MULTIPLE = 4, SHORTFALL_STANDARD_ERRORS = 3 };
 #define REGAINED_FRACTION 0.9
 
 struct service_level {
@@ -50,10 +50,10 @@ static nanoseconds timely_bound(const struct measured *run, nanoseconds fault)
 		if (run->calls[i].success && run->calls[i].ended < fault)
 			latency[ok++] = run->calls[i].ended - run->calls[i].invoked;
 	latencies_sort(latency, ok);
-	const nanoseconds p99 = percentile(latency, ok, ok, 0, 99);
+	const nanoseconds p90 = percentile(latency, ok, ok, 0, 90);
 
 	free(latency);
-	return ok < EARLIER_SUCCESSES_MIN ? -1 : TIMELY_P99_MULTIPLE * p99;
+	return ok < EARLIER_SUCCESSES_MIN ? -1 : TIMELY_P90_MULTIPLE * p90;
 }
 
 /* The shortfall must be both large and significant in a two-proportion z-test. */

@@ -1,0 +1,297 @@
+/* The classification of operations, compared with closed forms and with runs that heal later. */
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/results/metrics/metrics.h"
+#include "tests/cli/shell.h"
+#include "tests/run/stage.h"
+#include "tests/samples.h"
+
+#define MS           INT64_C(1000000)
+#define LENGTH(list) (sizeof(list) / sizeof((list)[0]))
+
+enum { RAFT, PAXOS, TWOPC, PROTOCOLS };
+static const char *const clusters[PROTOCOLS] = {"protocol: raft, nodes: 3, app: kv",
+						"protocol: multipaxos, nodes: 3, app: kv",
+						"protocol: twopc, nodes: 3, app: kv"};
+static struct metrics measured;
+
+static void measure(uint64_t seed)
+{
+	run_scenario(here, scenario, &(struct run_options){.seed = seed, .series = true}, &result);
+	metrics_of(here, scenario, &result, &measured);
+	metrics_free(&measured);
+}
+
+/* ---- Closed forms ---------------------------------------------------------------------------- */
+
+enum { RATE = 100, WARMUP_S = 1, FAULT_AT_S = 2, FAULT_S = 3 };
+/* Upper bounds on an election with the client's next retry, and on 2PC's wait before an abort. */
+#define RECOVERY_S 0.7
+#define ABORT_S    0.5
+
+/* 2PC serves a transaction if both of its keys are on reachable nodes. */
+static const struct fault_case {
+	const char *of_consensus, *of_twopc;
+	bool keeps_quorum;
+	double reachable;
+} fault_cases[] = {
+	{"crash: leader", "crash: n1", true, 2.0 / 3},
+	{"partition: [leader, rest]", "partition: [[n1], [n2, n3, clients]]", true, 2.0 / 3},
+	{"crash: [n1, n2]", "crash: [n1, n2]", false, 1.0 / 3},
+	{"partition: [[n1], [n2], [n3]]", "partition: [[n1], [n2], [n3, clients]]", false, 1.0 / 3},
+	{"crash: all", "crash: all", false, 0},
+};
+
+static void parse_fault(unsigned protocol, const char *fault, bool lasts, double timeout,
+			unsigned heal)
+{
+	char text[700], end[20] = "";
+
+	if (!lasts)
+		snprintf(end, sizeof(end), ", for: %ds", FAULT_S);
+	snprintf(text, sizeof(text),
+		 "network: {default: {latency: 1ms}}\nrun: {duration: %us, warmup: %ds}\n"
+		 "workload: {rate: %d/s, arrival: constant, keys: 9999, timeout: %gs,\n"
+		 "  patience: 10ms, mix: {get: 100%%}%s}\nfaults: [{at: %ds, %s%s}]\n"
+		 "expect: [availability: {min: 1%%, period: before},\n"
+		 "  availability: {min: 1%%, period: during}]\n",
+		 heal, WARMUP_S, RATE, timeout,
+		 protocol == TWOPC ? ", parts: 2, exact_parts: true" : "", FAULT_AT_S, fault, end);
+	parse(clusters[protocol], text);
+}
+
+/* An outage of D seconds fails the arrivals of D - W seconds, if an operation can wait for W. A
+ * permanent one fails all arrivals. Both apply only to the affected fraction of the operations. */
+static void check_closed_form(unsigned protocol, const struct fault_case *of, bool lasts,
+			      double timeout, uint64_t seed)
+{
+	const unsigned heal = FAULT_AT_S + FAULT_S + (lasts ? 0 : 3);
+	const char *fault = protocol == TWOPC ? of->of_twopc : of->of_consensus;
+	const bool survives = protocol != TWOPC && of->keeps_quorum;
+	const double affected = protocol == TWOPC ? 1 - of->reachable * of->reachable : 1;
+	const double noise = 3.5 * sqrt(affected * (1 - affected) * FAULT_S / RATE) + 1.5 / RATE;
+	double least = FAULT_S, most = FAULT_S;
+
+	if (survives) {
+		least = 0;
+		most = fdim(RECOVERY_S, timeout);
+	} else if (!lasts && affected < 1) {
+		least = FAULT_S - ABORT_S;
+	} else if (!lasts) {
+		least = fdim(FAULT_S, timeout);
+		most = fdim(FAULT_S + RECOVERY_S, timeout);
+	}
+	parse_fault(protocol, fault, lasts, timeout, heal);
+	measure(seed);
+	const double lost = (1 - measured.availability) * (heal - WARMUP_S);
+	const bool agrees = lost >= affected * least - noise && lost <= affected * most + noise;
+
+	if (!agrees || getenv("SHOW"))
+		printf("\n%s, %s%s, timeout %g s: lost %.2f s, not %.2f to %.2f", clusters[protocol],
+		       fault, lasts ? " for good" : "", timeout, lost, affected * least,
+		       affected * most);
+	CU_ASSERT(agrees);
+	CU_ASSERT(measured.selected[0].values.of[CLASS_AVAILABILITY] >= 1);
+	EQUAL(measured.recovered, survives || !lasts);
+	EQUAL(result.verdict, HOLDS);
+}
+
+static void availability_has_closed_forms(void)
+{
+	static const double timeouts[] = {0.5, 2, 6};
+
+	open_theatres();
+	for (unsigned n = 0; n < PROTOCOLS * samples_count(1, 2, 10); n++)
+		for (size_t f = 0; f < LENGTH(fault_cases); f++)
+			for (size_t t = 0; t < 2 * LENGTH(timeouts); t++)
+				check_closed_form(n % PROTOCOLS, &fault_cases[f], t % 2,
+						  timeouts[t / 2], samples_seed(n));
+	close_theatres();
+}
+
+static void lost_quorum_ignores_run_length(void)
+{
+	open_theatres();
+	for (unsigned protocol = 0; protocol < PROTOCOLS; protocol++)
+		for (unsigned heal = 3; heal <= 12; heal *= 2) {
+			parse_fault(protocol, protocol == TWOPC ? "crash: all" : "crash: [n1, n2]",
+				    true, 5, heal);
+			measure(heal);
+			CU_ASSERT(measured.selected[1].values.of[CLASS_AVAILABILITY] <= 0);
+			CU_ASSERT(measured.availability_outside >= 1);
+			EQUAL(measured.outage_censored, 1);
+			EQUAL(measured.unrefused_p99, 5000 * MS);
+		}
+	close_theatres();
+}
+
+/* ---- The continuation ------------------------------------------------------------------------ */
+
+static const struct heal_case {
+	const char *link, *run, *faults;
+} heal_cases[] = {
+	{"loss: 20%", "", ""},
+	{"", "heal_mode: core", ""},
+	{"", "delay_after_heal: 1ms", ""},
+	{"", "", "{at: 1s, crash: n1}"},
+	{"", "", "{at: 1900ms, pause: [n1, n2]}"},
+	{"", "", "{at: 1900ms, crash: [n1, n2], for: 300ms}"},
+};
+
+/* All operations arrive before 2 s, and time out before 4 s. */
+static void parse_heal(unsigned protocol, const struct heal_case *of, unsigned heal)
+{
+	char text[500];
+
+	snprintf(text, sizeof(text),
+		 "network: {default: {latency: 20ms, %s}}\nrun: {duration: %us, %s}\nfaults: [%s]\n"
+		 "workload: {rate: 50/s, arrival: constant, operations: 99, keys: 99, timeout: 2s}\n",
+		 of->link, heal, of->run, of->faults);
+	parse(clusters[protocol], text);
+}
+
+static void metrics_equal_those_of_later_heal(void)
+{
+	open_theatres();
+	for (size_t i = 0; i < LENGTH(heal_cases); i++) {
+		size_t corrected = 0;
+
+		for (unsigned n = 0; n < PROTOCOLS * samples_count(4, 10, 100); n++) {
+			parse_heal(n % PROTOCOLS, &heal_cases[i], 4);
+			measure(samples_seed(n));
+			const struct metrics later = measured;
+
+			parse_heal(n % PROTOCOLS, &heal_cases[i], 2);
+			run_seed(samples_seed(n));
+			const struct run_result plain = result;
+
+			measure(samples_seed(n));
+			corrected += measured.heal_corrected;
+			EQUAL(later.heal_corrected, 0);
+			EQUAL(result.fingerprint, plain.fingerprint);
+			EQUAL(result.verdict, plain.verdict);
+			CU_ASSERT_DOUBLE_EQUAL(measured.availability, later.availability, 0);
+			CU_ASSERT_DOUBLE_EQUAL(measured.refusals, later.refusals, 0);
+			EQUAL(measured.mean, later.mean);
+			EQUAL(measured.path_network, later.path_network);
+		}
+		CU_ASSERT(corrected > 0);
+	}
+	close_theatres();
+}
+
+static void request_fails_without_heal(struct env *env, void *state, const struct request *request)
+{
+	if (env_now(env) > 3000 * MS && env_workload_active(env))
+		request_asserts(env, state, request);
+	else
+		original->request(env, state, request);
+}
+
+static void crash_in_continuation_changes_no_verdict(void)
+{
+	open_theatres();
+	parse_fault(RAFT, "crash: [n1, n2]", true, 5, 3);
+	replace();
+	changed.request = request_fails_without_heal;
+	measure(1);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT_DOUBLE_EQUAL(measured.availability, 0.5, 0.01);
+	close_theatres();
+}
+
+static void delayed_operations_belong_to_fault(void)
+{
+	open_theatres();
+	parse(single, "network: {default: {latency: 50ms}}\nrun: {duration: 4s, warmup: 1s}\n"
+		      "workload: {rate: 100/s, arrival: constant, timeout: 5s, patience: 0s}\n"
+		      "disk: {sync: 1ms}\nfaults: [{at: 2005ms, pause: n1, for: 1s}]\n"
+		      "expect: [latency: {max: 1s, period: before},\n"
+		      "  latency: {max: 1s, period: during}]\n");
+	measure(1);
+	CU_ASSERT_DOUBLE_EQUAL(measured.selected[0].values.of[CLASS_MAX], 101e6, 1e6);
+	/* The fault's second, and the round trip before it. */
+	EQUAL(measured.selected[1].values.of[CLASS_INVOKED], 110);
+	close_theatres();
+}
+
+/* ---- Reports --------------------------------------------------------------------------------- */
+
+static void external_nodes_are_not_rescued(void)
+{
+	shell_begin();
+	shell_file("down.yaml",
+		   "scenario: 1\nname: down\ncluster: {exec: python3 node.py, nodes: 3, app: kv}\n"
+		   "workload: {rate: 20/s, arrival: constant, timeout: 5s}\n"
+		   "run: {duration: 2990ms, warmup: 1s, seeds: 1}\n"
+		   "faults: [{at: 1990ms, crash: all}]\nplots: []\n");
+	EQUAL(shell("$ORDEAL init node --language python && cp -r node/* . && "
+		    "$ORDEAL run down.yaml --exec 'python3 node.py'"),
+	      0);
+	CONTAINS(shell_out(), "50.00% within 5s, longest outage over 990ms");
+	CONTAINS(shell_out(), "no recovery:");
+	EQUAL(shell("$ORDEAL report out/latest --plots cdf && cat out/latest/cdf.txt"), 0);
+	CONTAINS(shell_out(), "all: 20 of 40 operations succeeded");
+	shell_end();
+}
+
+/* Returns the value of the nth point of a plot. */
+static double plotted(const char *name, unsigned nth)
+{
+	char line[200];
+
+	snprintf(line, sizeof(line), "awk '/^[-0-9]/ && n++ == %u {print $2}' out/*sweep/%s.dat", nth, name);
+	EQUAL(shell(line), 0);
+	return strtod(shell_out(), NULL);
+}
+
+static void refusals_are_no_long_waits(void)
+{
+	static const char cluster[] = "protocol: twopc, nodes: 3, app: kv, "
+				      "options: {restarts: 0, deadlocks: wound-wait}";
+	static const char load[] = "workload: {clients: 8, keys: 12, parts: 3, timeout: 10s}\n"
+				   "run: {duration: 3s, seeds: 1}\n";
+	char text[500];
+
+	open_theatres();
+	parse(cluster, load);
+	measure(1);
+	close_theatres();
+	CU_ASSERT_DOUBLE_EQUAL(measured.refusals, 1 - measured.availability, 1e-9);
+	EQUAL(measured.p99, 10000 * MS);
+	EQUAL(measured.unrefused_p99, measured.success_latency[2]);
+	const double p99 = (double)measured.unrefused_p99 / 1e6;
+
+	shell_begin();
+	snprintf(text, sizeof(text), "scenario: 1\nname: a\ncluster: {%s}\n%s", cluster, load);
+	shell_file("a.yaml", text);
+	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"), 0);
+	CONTAINS(shell_out(), "refusals:");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "over 10"));
+	EQUAL(shell("$ORDEAL sweep a.yaml --vary cluster.nodes=3,4"), 0);
+	CU_ASSERT_DOUBLE_EQUAL(plotted("latency_p99", 0), p99, 0.01 * p99);
+	EQUAL(shell("rm -r out && $ORDEAL sweep a.yaml --vary cluster.nodes=3 "
+		    "--plot 'bars invoked vs outcome name=n' --plot 'bars latency_p99 vs nodes name=l' "
+		    "--plot 'bars unrefused_p99 vs period periods=0s..3s name=u' "
+		    "--plot 'p99 vs time and bars p99 vs operation' && cat out/*sweep/l.txt"),
+	      0);
+	CONTAINS(shell_out(), "refused or aborted");
+	CU_ASSERT_DOUBLE_EQUAL(plotted("u", 0), p99, 0.011 * p99);
+	CU_ASSERT_DOUBLE_EQUAL(plotted("n", 1) / plotted("n", 0),
+			       measured.refusals / measured.availability, 1e-9);
+	EQUAL(plotted("n", 2), 0);
+	EQUAL(shell("$ORDEAL report out/*sweep --plot 'bars availability vs outcome'"), 2);
+	shell_end();
+}
+
+CU_TestInfo availability_tests[] = {
+	{"Raft, Multi-Paxos and 2PC agree with closed forms", availability_has_closed_forms},
+	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
+	{"the metrics equal those of a run that heals later", metrics_equal_those_of_later_heal},
+	{"a crash in the continuation changes no verdict", crash_in_continuation_changes_no_verdict},
+	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
+	{"the heal does not rescue external nodes", external_nodes_are_not_rescued},
+	{"a refusal is not shown as a long wait", refusals_are_no_long_waits},
+	CU_TEST_INFO_NULL,
+};
