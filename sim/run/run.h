@@ -187,6 +187,7 @@ struct run_result {
 	/* The in-process supervisor failed, and this is the result of a second execution under
 	 * ptrace. The callbacks of struct run_options have seen both executions. */
 	bool fell_back;
+	bool continuation_failed; /* Metrics include the heal's effects: see continuation.h. */
 };
 
 /* Runs it. The world stays as the run left it until the next one: results are read from there. */

@@ -21,6 +21,7 @@ static void measure(uint64_t seed)
 	run_scenario(here, scenario, &(struct run_options){.seed = seed, .series = true}, &result);
 	metrics_of(here, scenario, &result, &measured);
 	metrics_free(&measured);
+	CU_ASSERT_FALSE(result.continuation_failed);
 }
 
 /* ---- Closed forms ---------------------------------------------------------------------------- */
@@ -87,7 +88,7 @@ static void check_closed_form(unsigned protocol, const struct fault_case *of, bo
 	const double lost = (1 - measured.availability) * (heal - WARMUP_S);
 	const bool agrees = lost >= affected * least - noise && lost <= affected * most + noise;
 
-	if (!agrees || getenv("SHOW"))
+	if (!agrees)
 		printf("\n%s, %s%s, timeout %g s: lost %.2f s, not %.2f to %.2f", clusters[protocol],
 		       fault, lasts ? " for good" : "", timeout, lost, affected * least,
 		       affected * most);

@@ -405,6 +405,7 @@ static void parts_add_up_under_faults(void)
 		struct world *world = run_with_paths(samples_seed(number));
 
 		EQUAL(result.fingerprint, fingerprint);
+		CU_ASSERT_FALSE(result.continuation_failed);
 		for (size_t i = 0; i < path_count(world); i++) {
 			const struct operation_path *path = path_at(world, i);
 

@@ -292,6 +292,10 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 	print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
 	if (verbose)
 		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
+	if (campaign->sample.result.continuation_failed)
+		print_row(out, "warning:",
+			  "the run could not be continued without the heal, so the heal may have "
+			  "raised the availability");
 	if (first->retried >= METRICS_RETRIES_FREQUENT)
 		print_row(out, "warning:", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
 	if (first->first_operations > 0)

@@ -121,6 +121,7 @@ struct continuation *continuation_perform(struct theatre *theatre)
 
 	if (repetition_branch(theatre, &repetition) && continuation->reached)
 		return continuation;
+	theatre->result->continuation_failed = true;
 	continuation_free(continuation);
 	return NULL;
 }
