@@ -164,11 +164,28 @@ static void send_execute(struct env *env, const struct work *work, const struct 
 	uint64_t parts = 0;
 
 	*execute = (struct execute){
-		.txn = job->txn, .age = job->request, .who = job->who, .writers = keepers->writers};
+		.txn = job->txn, .age = job->age, .who = job->who, .writers = keepers->writers};
 	for (unsigned i = 0; i < keepers->count; i++)
 		parts |= (uint64_t)(keepers->of[i] == to) << i;
 	env_attach(env, execute, 0, 0, part,
 		   env_part(env, job->command, job->command_size, parts, part));
+}
+
+static void note_age(struct work *work, uint64_t age)
+{
+	if (age > work->youngest)
+		work->youngest = age;
+}
+
+/* Wound-wait keeps the age of a restarted transaction, so that it cannot starve. With timeouts, it
+ * joins the end of the lock queues instead. At their front, it would overtake transactions that
+ * already hold its locks on other nodes, so each restart would cause further deadlocks. */
+static uint64_t restart_age(const struct env *env, struct work *work, const struct job *job)
+{
+	if (options_of(env)->deadlocks == WOUND_WAIT)
+		return job->request;
+	work->youngest += 1U + env_self(env); /* The node's ID makes a tie less likely. */
+	return work->youngest;
 }
 
 static void execute_all(struct env *env, struct work *work, struct job *job)
@@ -190,6 +207,22 @@ static uint64_t next_txn_id(struct env *env, struct work *work)
 	return txn;
 }
 
+/* With a backlog of restarts, the coordinator refuses old requests sooner. Their clients have
+ * probably given up, and they would keep the locks from new requests. */
+static bool may_restart(const struct env *env, const struct work *work, const struct job *job)
+{
+	enum { RESTART_BACKLOG = 8 };
+	const struct work_options *options = options_of(env);
+	unsigned restarted = 0;
+
+	if (!job->request || job->restarts >= options->restarts ||
+	    manager_is_stale(env, options->timeout, job->asked))
+		return false;
+	for (unsigned i = 0; i < CLIENT_JOBS; i++)
+		restarted += work->jobs[i] && work->jobs[i]->request && work->jobs[i]->restarts;
+	return restarted <= RESTART_BACKLOG || env_now(env) - job->asked <= work_patience(options);
+}
+
 static bool begin_anew(struct env *env, struct work *work, struct job *job)
 {
 	uint64_t txn = next_txn_id(env, work);
@@ -197,8 +230,7 @@ static bool begin_anew(struct env *env, struct work *work, struct job *job)
 
 	if (work->begun % TXNS_PER_BOOT == 0) /* This handler has now forced a write. */
 		job->depends_on = ALL_WRITES;
-	if (job->request && job->restarts < options_of(env)->restarts &&
-	    !manager_is_stale(env, options_of(env)->timeout, job->asked))
+	if (may_restart(env, work, job))
 		next = job_start(env, work, txn,
 				 keepers_of(env, work, job->command, job->command_size).who);
 	if (!next)
@@ -242,6 +274,7 @@ void work_request(struct env *env, void *state, const struct request *request)
 	struct work *work = state;
 	uint64_t who;
 
+	note_age(work, request->id);
 	if (request->kind > REQUEST_READ ||
 	    (who = keepers_of(env, work, request->command, request->size).who) & work->dead) {
 		env_refuse(env, request->id);
@@ -254,6 +287,7 @@ void work_request(struct env *env, void *state, const struct request *request)
 		return;
 	}
 	job->request = request->id;
+	job->age = request->id;
 	job->asked = env_now(env);
 	job->command = memcpy(env_alloc(env, request->size), request->command, request->size);
 	job->command_size = request->size;
@@ -322,6 +356,8 @@ void on_coordinate(struct env *env, void *state, uint64_t place)
 
 	if (!job)
 		return;
+	if (job->restarts && !job->age)
+		job->age = restart_age(env, work, job);
 	job->tries++;
 	if (job->phase != WORK_EXECUTING) {
 		work->calls->again(env, work, job);
@@ -421,6 +457,7 @@ void on_execute(struct env *env, void *state, process_id from, const void *body,
 	struct record_view view = {0};
 
 	(void)from, (void)count;
+	note_age(work, asked->age);
 	if (branch) {
 		if (branch->state == BRANCH_EXECUTED) /* the answer was lost */
 			tell_executed(env, work, branch);

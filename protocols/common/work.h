@@ -6,8 +6,8 @@
  * their locks the transaction has its place in the serial order, and the commit protocol begins
  * (`begun`). Whose app does not allow his part votes no, and the client is told that it was
  * refused. Until a member has voted it may give up whenever it likes: for a lock that it waits for
- * too long, an older transaction, or a coordinator that says nothing. Then it is all begun anew, as
- * a transaction of the same age, so that its turn will come.
+ * too long, an older transaction, or a coordinator that says nothing. The coordinator then restarts
+ * the transaction.
  *
  * Two-phase commit, three-phase commit and Paxos Commit differ in what comes then. Their state
  * begins with a struct work, their options with a struct work_options, and their tables of
@@ -37,6 +37,8 @@ struct job {
 	/* The write that job_send() and job_answer() wait for, or 0. It starts as ALL_WRITES. A
 	 * protocol that lowers it must raise it with each forced write for the transaction. */
 	ticket_t depends_on;
+	uint64_t age; /* Its place in lock queues, lowest first. 0 during the backoff of a restart.
+		       */
 };
 #define ALL_WRITES UINT64_MAX /* In place of a ticket: wait as env_send() does. */
 enum { WORK_EXECUTING };
@@ -53,6 +55,7 @@ struct work {
 	struct job *jobs[JOBS]; /* NULL: the place is free */
 	uint64_t coordinates;
 	uint64_t dead; /* for good: what needs them is refused */
+	uint64_t youngest; /* The highest age of any transaction that this node has seen. */
 };
 
 /* What the commit protocol does. */
@@ -135,8 +138,8 @@ extern const char *const deadlock_names[];
 	 .choices = deadlock_names},                                                               \
 		{.name = "restarts",                                                               \
 		 .help = "maximum restarts of a transaction after a conflict, before the client "  \
-			 "gets an abort; a transaction is also not restarted once 64 times "       \
-			 "`timeout` has passed since the request",                                 \
+			 "gets an abort; restarts also end 64 times `timeout` after the request, " \
+			 "or 4 times if the coordinator is restarting more than 8 transactions",   \
 		 .fallback = "100",                                                                \
 		 .kind = OPT_COUNT,                                                                \
 		 .offset = offsetof(struct work_options, restarts),                                \
@@ -198,8 +201,8 @@ unsigned job_rank(const struct job *, process_id);
 /* A phase begins: nobody has answered yet; `again` is called when the wait is in vain. */
 void job_enter(struct env *, struct work *, struct job *, unsigned phase);
 void job_wait(struct env *, struct work *, const struct job *);
-/* Tells the client of its decision. But what is aborted, though all apps allow it, is tried again a
- * little later, as a transaction of the same age, until it has been tried often or long enough. */
+/* Reports the decision to the client. If the transaction aborted although all state machines allow
+ * it, restarts it after a backoff instead, within the limits of the option `restarts`. */
 void job_answer(struct env *, struct work *, struct job *);
 
 /* How a member votes when it is asked to, with what it had executed in that many boots: yes is
