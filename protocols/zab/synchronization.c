@@ -24,7 +24,7 @@ static void hold_snapshot(struct zab *zab, const struct zab_peer *follower)
 
 void zab_send_snap(struct env *env, struct zab *zab, process_id to)
 {
-	const struct zab_peer *follower = zab_peer(zab, to);
+	struct zab_peer *follower = zab_peer(zab, to);
 	struct snapshot_view stored;
 	enum record found = env_snapshot_get(env, &stored);
 
@@ -36,6 +36,7 @@ void zab_send_snap(struct env *env, struct zab *zab, process_id to)
 				     epoch_log_snapshot_id(&stored), stored.image_size};
 	snapshot_attach_chunk(env, message, &stored, continues ? follower->position.offset : 0,
 			      (size_t)zab->options->snapshot_chunk);
+	follower->data_round = zab->ping_round + 1;
 	hold_snapshot(zab, follower);
 }
 
@@ -52,6 +53,7 @@ static void send_diff(struct env *env, struct zab *zab, process_id to, uint64_t 
 		first = zab->hole_last + 1;
 	}
 	env_attach_log(env, message, first, last);
+	zab_peer(zab, to)->data_round = zab->ping_round + 1;
 	hold_snapshot(zab, zab_peer(zab, to));
 }
 

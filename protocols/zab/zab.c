@@ -144,6 +144,14 @@ static bool commits_have_stalled(const struct env *env, struct zab *zab)
 	return env_now(env) - zab->watched_since > 2 * patience(zab->options);
 }
 
+/* A DIFF or SNAP may wait at the leader's interface until a quorum has responded to a later ping.
+ * A copy would only lengthen that queue. */
+static bool data_is_queued(const struct zab *zab, const struct zab_peer *follower)
+{
+	return zab->role == ZAB_LEADER && follower->phase >= ZAB_SYNCHRONIZING &&
+	       follower->data_round > zab->confirmed_round;
+}
+
 /* A follower that is silent for twice its own timeout is dropped, and must connect again. */
 static void leader_tick(struct env *env, struct zab *zab)
 {
@@ -156,7 +164,8 @@ static void leader_tick(struct env *env, struct zab *zab)
 			responsive |= zab_bit(zab_first(left));
 		else if (zab->role == ZAB_LEADER && follower->phase != ZAB_DISCOVERY)
 			follower->phase = ZAB_CONNECTING;
-		repeat_step(env, zab, zab_first(left));
+		if (!data_is_queued(zab, follower))
+			repeat_step(env, zab, zab_first(left));
 		env_observe(env, SAW_FOLLOWER_MATCHED, zab_first(left), follower->window.match,
 			    zab->epochs.accepted, NULL, 0);
 	}
