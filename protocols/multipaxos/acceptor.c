@@ -87,6 +87,10 @@ void paxos_on_prepare(struct env *env, void *state, process_id from, const void 
 		paxos_send_snapshot(env, paxos, from, &(struct catch_up){0});
 		return;
 	}
+	if (prepare->first > paxos->dropped && prepare->first + PAXOS_LAG_MAX <= paxos->executed) {
+		paxos_on_catch_up(env, paxos, from, &(struct catch_up){.first = prepare->first}, 0);
+		return;
+	}
 	if (paxos_is_bound(env, paxos, from))
 		return; /* it will be asked again */
 	if (prepare->ballot > paxos->promised) {

@@ -141,12 +141,11 @@ struct accept *paxos_begin_accept(struct env *env, const struct multipaxos *paxo
 	return accept;
 }
 
-/* To who has not accepted yet: the slots of its window, or those alone that wait for long. */
+/* Sends the open slots in [from, end) that the acceptor has not accepted. */
 static void ask(struct env *env, const struct multipaxos *paxos, process_id to, uint64_t from,
-		bool old)
+		uint64_t end)
 {
 	const struct multipaxos_options *options = paxos->pipelines ? env_options(env) : NULL;
-	uint64_t end = options ? paxos_batching_unsent(paxos, to) : paxos->next;
 	size_t batch = options ? (size_t)options->batch : BACKLOG_BATCH;
 	struct accept *accept = NULL;
 
@@ -155,7 +154,7 @@ static void ask(struct env *env, const struct multipaxos *paxos, process_id to, 
 		struct value value;
 
 		if (attempt->slot != slot || attempt->acceptors >> to & 1 ||
-		    (old && !attempt->old) || !(paxos_acceptors_of(paxos, slot) >> to & 1))
+		    !(paxos_acceptors_of(paxos, slot) >> to & 1))
 			continue;
 		if (!accept || env_record_count(accept) == batch || env_buggify(env, TINY_BATCH))
 			accept = paxos_begin_accept(env, paxos, to);
@@ -163,6 +162,27 @@ static void ask(struct env *env, const struct multipaxos *paxos, process_id to, 
 		env_attach(env, accept, slot, paxos->ballot, value.command, value.size);
 	}
 	ORDEAL_ASSERT(env, !accept || env_record_count(accept) <= batch);
+}
+
+static struct resend_marker *marker_of(const struct multipaxos *paxos, process_id acceptor)
+{
+	return &paxos->markers[acceptor - paxos->members[0]];
+}
+
+/* Resends a proposal only after the acceptor has responded to a later message, as Raft does. A
+ * timeout cannot tell a lost Accept from one that waits for a saturated link or disk, and copies
+ * would lengthen that queue. The caller then sends the heartbeat that is the next marker. */
+static void resend_lost(struct env *env, const struct multipaxos *paxos, process_id to)
+{
+	struct resend_marker *marker = marker_of(paxos, to);
+
+	if (marker->in_flight && marker->end > paxos->executed + 1)
+		return;
+	ask(env, paxos, to, paxos->executed + 1, marker->end);
+	*marker = (struct resend_marker){.sent = paxos_lease_clock(env),
+					 .end = paxos->pipelines ? paxos_batching_unsent(paxos, to)
+								 : paxos->next,
+					 .in_flight = true};
 }
 
 /* The leader is the first to accept; the others are asked by whoever called this. */
@@ -188,7 +208,7 @@ static void ask_all(struct env *env, const struct multipaxos *paxos, uint64_t fr
 		return;
 	}
 	for (uint64_t left = paxos->asked; left; left &= left - 1)
-		ask(env, paxos, lowest(left), from, false);
+		ask(env, paxos, lowest(left), from, paxos->next);
 }
 
 static bool can_accept(struct env *env, const struct multipaxos *paxos, uint64_t set)
@@ -411,6 +431,7 @@ static void lead(struct env *env, struct multipaxos *paxos)
 	paxos->next = paxos->executed + 1;
 	if (paxos->pipelines)
 		paxos_batching_reset(paxos);
+	memset(paxos->markers, 0, paxos->member_count * sizeof(*paxos->markers));
 	memset(paxos->answered, 0, sizeof(paxos->answered));
 	choose_asked(env, paxos);
 	paxos_assert_thrifty(env, paxos);
@@ -543,6 +564,11 @@ void paxos_on_accepted(struct env *env, void *state, process_id from, const void
 
 	if (paxos->role != LEADER || accepted->ballot != paxos->ballot)
 		return;
+	struct resend_marker *marker = marker_of(paxos, from);
+
+	/* A response to a heartbeat has no time if it grants no lease. */
+	if (count ? slot[0].slot >= marker->end : !accepted->sent || accepted->sent >= marker->sent)
+		marker->in_flight = false;
 	paxos->heard |= (uint64_t)1 << from;
 	if (accepted->sent > paxos->answered[from])
 		paxos->answered[from] = BUG(env, COUNTS_FROM_ANSWER) ? env_now(env)
@@ -627,7 +653,7 @@ void paxos_on_election(struct env *env, void *state, uint64_t key)
 	}
 }
 
-/* What was not accepted since the last heartbeat is asked for again. */
+/* Sends each member its lost proposals and a heartbeat. */
 void paxos_on_beat(struct env *env, void *state, uint64_t key)
 {
 	const struct multipaxos_options *options = env_options(env);
@@ -645,13 +671,13 @@ void paxos_on_beat(struct env *env, void *state, uint64_t key)
 	for (unsigned i = 0; i < paxos->member_count; i++) {
 		if (paxos->members[i] == paxos->self)
 			continue;
+		resend_lost(env, paxos, paxos->members[i]);
 		struct heartbeat *heartbeat = env_send_after(env, 0, paxos->members[i], HEARTBEAT,
 							     0);
 
 		heartbeat->ballot = paxos->ballot;
 		heartbeat->executed = paxos->executed;
 		heartbeat->sent = paxos_lease_clock(env);
-		ask(env, paxos, paxos->members[i], paxos->executed + 1, true);
 		/* Executed slots are not resent, so a lost Accept for them is never acknowledged.
 		 */
 		if (paxos->pipelines)
@@ -659,7 +685,5 @@ void paxos_on_beat(struct env *env, void *state, uint64_t key)
 	}
 	if (paxos->pipelines)
 		paxos_batching_send(env, paxos);
-	for (uint64_t slot = paxos->executed + 1; slot < paxos->next; slot++)
-		attempt_in(paxos, slot)->old = true;
 	env_arm(env, BEAT, 0, options->heartbeat, options->heartbeat);
 }

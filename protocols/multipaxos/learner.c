@@ -75,7 +75,8 @@ void paxos_learn(struct env *env, struct multipaxos *paxos, ballot_t ballot, uin
 	}
 }
 
-void paxos_ask_for_more(struct env *env, const struct multipaxos *paxos, process_id whom)
+struct catch_up *paxos_ask_for_more(struct env *env, const struct multipaxos *paxos,
+				    process_id whom)
 {
 	/* It promises nothing. */
 	struct catch_up *ask = env_send_after(env, 0, whom, CATCH_UP, 0);
@@ -85,6 +86,7 @@ void paxos_ask_for_more(struct env *env, const struct multipaxos *paxos, process
 		ask->snapshot = paxos->incoming.index;
 		ask->offset = env_snapshot_staged(env);
 	}
+	return ask;
 }
 
 /* A leader that is no acceptor any more has no successor as long as it is followed. */
@@ -107,7 +109,7 @@ void paxos_on_heartbeat(struct env *env, void *state, process_id from, const voi
 		return;
 	paxos_learn(env, paxos, heartbeat->ballot, heartbeat->executed);
 	if (paxos->executed < heartbeat->executed)
-		paxos_ask_for_more(env, paxos, from);
+		paxos_ask_for_more(env, paxos, from)->heartbeat = heartbeat->sent;
 	if (paxos->only_learns)
 		return;
 	struct accepted *alive = env_send(env, from, ACCEPTED, 0);
@@ -124,11 +126,17 @@ void paxos_on_catch_up(struct env *env, void *state, process_id from, const void
 {
 	struct multipaxos *paxos = state;
 	const struct catch_up *ask = body;
+	nanoseconds *served = &paxos->served[from - paxos->members[0]];
 	uint64_t last = env_buggify(env, TINY_CATCH_UP) ? ask->first : ask->first + BATCH - 1;
 
 	(void)count;
 	if (ask->first > paxos->executed)
 		return;
+	if (ask->first <= paxos->snapshot && ask->snapshot == paxos->snapshot)
+		paxos_hold_snapshot(env, paxos);
+	if (ask->heartbeat && ask->heartbeat < *served)
+		return; /* A response is queued behind that heartbeat. */
+	*served = paxos_lease_clock(env);
 	if (ask->first <= paxos->snapshot && !BUG(env, SENDS_COMPACTED_SLOTS)) {
 		paxos_send_snapshot(env, paxos, from, ask);
 		return;
@@ -157,6 +165,9 @@ void paxos_on_chosen(struct env *env, void *state, process_id from, const void *
 	struct value own;
 
 	(void)count;
+	if (paxos->role == LEADER && chosen->executed > paxos->executed + PAXOS_LAG_MAX &&
+	    !paxos_has_promises(env, paxos, paxos->next))
+		paxos_follow(env, paxos, NO_PROCESS); /* New acceptors have continued without it. */
 	if (paxos->role == LEADER && !BUG(env, LEARNS_AS_LEADER))
 		return;
 	while (env_next_record(body, &record)) {

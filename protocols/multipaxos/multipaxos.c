@@ -15,6 +15,8 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	while (paxos->window_mask + 1 < paxos->window_size)
 		paxos->window_mask = 2 * paxos->window_mask + 1;
 	paxos->window = env_alloc(env, (paxos->window_mask + 1) * sizeof(*paxos->window));
+	paxos->markers = env_alloc(env, paxos->member_count * sizeof(*paxos->markers));
+	paxos->served = env_alloc(env, paxos->member_count * sizeof(*paxos->served));
 	paxos_batching_boots(env, paxos);
 	paxos_voters_boot(env, paxos);
 	paxos_acceptor_boots(env, paxos, boot);
@@ -120,6 +122,7 @@ static const struct message_type messages[] = {
 		      .fields = (const struct field[]){NUMBER(catch_up, first),
 						       NUMBER(catch_up, snapshot),
 						       NUMBER(catch_up, offset),
+						       NUMBER(catch_up, heartbeat),
 						       {0}},
 		      .handle = paxos_on_catch_up},
 	[CHOSEN] = {.name = "Chosen",

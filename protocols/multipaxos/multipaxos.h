@@ -52,7 +52,13 @@ struct attempt {
 	request_id request; /* the client's who waits for it; 0: of nobody */
 	uint64_t acceptors; /* a set */
 	ticket_t vote;      /* the leader is an acceptor, too, once this is durable */
-	bool old;           /* since before the last heartbeat: worth asking again */
+};
+
+/* A heartbeat that follows the Accepts to one acceptor, and so reveals whether they were lost. */
+struct resend_marker {
+	nanoseconds sent; /* The heartbeat's time. */
+	uint64_t end;     /* The first slot that had not been sent by then. */
+	bool in_flight;   /* The acceptor has responded neither to it nor to a later message. */
 };
 
 struct multipaxos {
@@ -83,6 +89,7 @@ struct multipaxos {
 	uint64_t asked;                      /* a set: who is asked to accept, at first */
 	nanoseconds elected;                 /* when */
 	struct pipeline *pipelines;          /* One for each member. NULL if batching is off. */
+	struct resend_marker *markers;       /* One for each member. */
 	uint64_t ballot_voters; /* Only for a planted bug: the acceptors of any slot so far. */
 
 	/* The learner's. */
@@ -91,6 +98,7 @@ struct multipaxos {
 	/* The arguments of an unfinished paxos_learn(). The ballot is 0 if there is none. */
 	ballot_t backlog_ballot;
 	uint64_t backlog_end;
+	nanoseconds *served; /* For each member: the time of the last response to its CatchUp. */
 
 	/* Snapshots. */
 	uint64_t snapshot;        /* its own stands for all slots up to this one ... */
@@ -114,6 +122,9 @@ struct multipaxos_options {
 	int64_t batch, pipeline;
 };
 enum { PAXOS_PIPELINE_MAX = 64 };
+/* A candidate that lacks more chosen slots must catch up before it gets a promise. The promise
+ * would carry all of them, and could occupy the link for longer than an election timeout. */
+enum { PAXOS_LAG_MAX = 128 };
 
 /* ---- Messages and timers --------------------------------------------------------------------- */
 
@@ -149,6 +160,7 @@ struct heartbeat {
 struct catch_up { /* what is chosen in this slot, and behind it? */
 	uint64_t first;
 	uint64_t snapshot, offset; /* of this snapshot of yours I have so many bytes */
+	nanoseconds heartbeat;     /* The time of the heartbeat that caused this request, or 0. */
 };
 struct chosen { /* the commands, in order */
 	uint64_t executed;
@@ -286,7 +298,8 @@ void paxos_on_chosen(struct env *, void *, process_id, const void *, size_t);
 /* All up to that slot is chosen, where it was accepted in this ballot with the value that it has.
  */
 void paxos_learn(struct env *, struct multipaxos *, ballot_t, uint64_t up_to);
-void paxos_ask_for_more(struct env *, const struct multipaxos *, process_id whom);
+/* Sends a CatchUp, and returns its body. */
+struct catch_up *paxos_ask_for_more(struct env *, const struct multipaxos *, process_id whom);
 
 /* ---- snapshot.c ------------------------------------------------------------------------------ */
 
@@ -295,6 +308,8 @@ void paxos_snapshot_boots(struct env *, struct multipaxos *);
 void paxos_snapshot_due(struct env *, struct multipaxos *);
 /* Its disk has come so far: what a snapshot stands for is dropped. */
 void paxos_snapshot_durable(struct env *, struct multipaxos *, ticket_t);
+/* Postpones the next snapshot, which would restart the transfer of the current one. */
+void paxos_hold_snapshot(const struct env *, struct multipaxos *);
 /* The next piece for who asks about slots that are dropped. */
 void paxos_send_snapshot(struct env *, struct multipaxos *, process_id to, const struct catch_up *);
 void paxos_on_snapshot(struct env *, void *, process_id, const void *, size_t);

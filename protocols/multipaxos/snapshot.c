@@ -90,10 +90,16 @@ void paxos_snapshot_durable(struct env *env, struct multipaxos *paxos, ticket_t 
 
 /* ---- Another's ------------------------------------------------------------------------------- */
 
+void paxos_hold_snapshot(const struct env *env, struct multipaxos *paxos)
+{
+	const struct multipaxos_options *options = env_options(env);
+
+	paxos->lent = env_now(env) + options->election_timeout[0];
+}
+
 void paxos_send_snapshot(struct env *env, struct multipaxos *paxos, process_id to,
 			 const struct catch_up *ask)
 {
-	const struct multipaxos_options *options = env_options(env);
 	struct snapshot_view own;
 
 	/* A crash could take it, and the next one of that slot may have other bytes; so may this
@@ -104,7 +110,7 @@ void paxos_send_snapshot(struct env *env, struct multipaxos *paxos, process_id t
 	struct snapshot *snapshot = env_send_after(env, 0, to, SNAPSHOT, 0);
 	bool tiny = own.image_size / 4 < CHUNK_SIZE && env_buggify(env, TINY_CHUNK);
 
-	paxos->lent = env_now(env) + options->election_timeout[0];
+	paxos_hold_snapshot(env, paxos);
 	*snapshot = (struct snapshot){own.index, own.image_size};
 	snapshot_attach_chunk(env, snapshot, &own, ask->snapshot == own.index ? ask->offset : 0,
 			      tiny ? own.image_size / 4 : CHUNK_SIZE);

@@ -164,7 +164,8 @@ static void a_leader_that_hears_nobody_gives_way(void)
 	EQUAL(cluster_saw(at, leader, SAW_LEADER_STEPPED_DOWN), 1);
 }
 
-/* Its disk takes 200 ms, the leader asks every 50 ms, and the third is dead. */
+/* The acceptor's disk takes 200 ms, the network duplicates the Accept, and the third node is down.
+ */
 static void who_is_asked_again_writes_nothing_more(void)
 {
 	struct cluster *at = open_paxos(3);
@@ -173,6 +174,7 @@ static void who_is_asked_again_writes_nothing_more(void)
 	cluster_run(at, 100 * MS);
 	world_crash_now(at->world, (process_id)((leader + 2) % 3));
 	world_disk_slower(at->world, slow, 200000);
+	world_link(at->world, leader, slow)->duplicate = PROBABILITY_ONE;
 	ticket_t before = world_process(at->world, slow)->disk.ticket;
 
 	cluster_ask(at, leader, WRITE, 1, 5);
@@ -180,8 +182,26 @@ static void who_is_asked_again_writes_nothing_more(void)
 	EQUAL(cluster_saw(at, slow, SAW_ACCEPTED), 0); /* not durable yet */
 	EQUAL(world_process(at->world, slow)->disk.ticket, before + 1);
 	cluster_run(at, 200 * MS);
-	CU_ASSERT(cluster_saw(at, slow, SAW_ACCEPTED) > 1); /* it was asked again, and said so */
+	EQUAL(cluster_saw(at, slow, SAW_ACCEPTED), 2); /* The leader has not resent it. */
 	EQUAL(world_process(at->world, slow)->disk.ticket, before + 1);
+}
+
+static void a_lagging_candidate_catches_up_before_a_promise(void)
+{
+	struct cluster *at = open_paxos(3);
+	process_id leader = cluster_elect(at), other = (process_id)((leader + 1) % 3);
+
+	options.snapshot = 0;
+	for (unsigned i = 0; i <= PAXOS_LAG_MAX; i++) {
+		cluster_ask(at, leader, WRITE, 1, i);
+		cluster_run(at, 10 * MS);
+	}
+	for (uint64_t first = 1; first <= 2; first++) {
+		*(struct prepare *)cluster_forge(at, other, leader,
+						 PREPARE) = (struct prepare){100, first};
+		cluster_run(at, 5 * MS);
+		EQUAL(cluster_see(at, leader, "role"), first == 1 ? LEADER : FOLLOWER);
+	}
 }
 
 /* Somebody has promised ballot 100, in which nobody leads, or somebody does. */
@@ -288,5 +308,7 @@ CU_TestInfo multipaxos_tests[] = {
 	 where_the_quorum_is_dead_the_others_are_asked},
 	{"who only learns neither promises nor accepts nor campaigns",
 	 who_only_learns_neither_promises_nor_accepts_nor_campaigns},
+	{"a lagging candidate catches up before a promise",
+	 a_lagging_candidate_catches_up_before_a_promise},
 	CU_TEST_INFO_NULL,
 };
