@@ -1,7 +1,12 @@
 /* The text that `ordeal run` prints: short for a pass, and with the cause first for a failure. */
 #include "tests/tests.h"
 
+#include <glob.h>
+#include <limits.h>
+
+#include "sim/cli/print/applicable.h"
 #include "tests/cli/shell.h"
+#include "tests/samples.h"
 
 static const char scenario[] =
 	"scenario: 1\n"
@@ -36,15 +41,72 @@ static void pass_is_short(void)
 	begin();
 	EQUAL(shell("$ORDEAL run cut.yaml >text && cut -s -d: -f1 text | xargs"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(),
-			       "cut runs met checkers availability latency breakdown results\n");
+			       "cut cluster load network faults in seed 1 runs met held not "
+			       "exercised availability latency breakdown results\n");
 	CONTAINS(shell_text("text"), "  met:           safe, linearizable, live\n");
 	EQUAL(shell("$ORDEAL run cut.yaml --verbose >text"), 0);
 	CONTAINS(shell_text("text"), "A partition isolates the leader.");
 	CONTAINS(shell_text("text"), " election-safety        holds ");
-	CONTAINS(shell_text("text"), "  not exercised: ballot-promise: ");
+	CONTAINS(shell_text("text"), "  inapplicable:  ballot-promise: ");
 	CONTAINS(shell_text("text"), "  operations:    ");
-	CONTAINS(shell_text("text"), "  faults:        3 fired\n");
+	CONTAINS(shell_text("text"), "  injected:      3 fired\n");
 	expect_narrow("text");
+	shell_end();
+}
+
+static void pass_describes_the_experiment(void)
+{
+	begin();
+	EQUAL(shell("$ORDEAL run cut.yaml --seed 1 --nodes 5 --loss 1% --crash n2@2s..end"), 0);
+	CONTAINS(shell_out(), "raft, 5 nodes, app kv\n");
+	CONTAINS(shell_out(), "4 clients, 100/s (poisson), 5 keys, timeout 1s; get, put,");
+	CONTAINS(shell_out(), "latency uniform(1ms, 5ms), loss 1%\n");
+	CONTAINS(shell_out(),
+		 "partition leader | rest from 1s to 2s; crash n2 from 2s until the heal at 3s\n");
+	CONTAINS(shell_out(), "in seed 1: partition n");
+	CONTAINS(strstr(shell_out(), "held:"), "linearizability");
+	CONTAINS(strstr(shell_out(), "not exercised:"), "snapshot-contents");
+	CU_ASSERT(!strstr(shell_out(), "ballot") && !strstr(shell_out(), "watch-order"));
+	EQUAL(shell("$ORDEAL run 2pc --seed 1 --duration 2s --no-plots"), 0);
+	CONTAINS(shell_out(), "transactions of 2 operations");
+	CONTAINS(shell_out(), "  faults:        none\n");
+	CU_ASSERT(!strstr(shell_out(), "linearizability") && !strstr(shell_out(), "election"));
+	shell_end();
+}
+
+/* A run is the oracle: a checker that has made a check must count as applicable. */
+static void exercised_checkers_are_applicable(void)
+{
+	glob_t files = {0};
+	char line[PATH_MAX];
+
+	shell_begin();
+	EQUAL(glob("scenarios/"
+		   "{abd,commit,coordination,counter,epaxos,isolation,paxos,raft,router,single,"
+		   "storage,zab}/*.yaml",
+		   GLOB_BRACE, NULL, &files),
+	      0);
+	for (size_t i = 0; i < files.gl_pathc;
+	     i += 1 + files.gl_pathc / samples_count(6, 40, 1000)) {
+		struct scenario *read = scenario_read(files.gl_pathv[i], &(struct complaints){0});
+
+		snprintf(line, sizeof(line),
+			 "$ORDEAL run \"$HERE/%s\" --seed 1 --no-plots --verbose --set draw=null | "
+			 "awk '$2 == \"holds\" { print \"<\" $1 \">\" }'",
+			 files.gl_pathv[i]);
+		EQUAL(shell(line), 0);
+		CONTAINS(shell_out(), "<no-storm>");
+		for (unsigned checker = 0; read && checker < JUDGES_BUILTIN; checker++) {
+			snprintf(line, sizeof(line), "<%s>", judges[checker].name);
+			if (checker == JUDGE_NOT_DETERMINISTIC || !strstr(shell_out(), line) ||
+			    applicable_checker(read, checker))
+				continue;
+			fprintf(stderr, "%s exercises %s\n", files.gl_pathv[i], line);
+			CU_FAIL("an exercised checker counts as inapplicable");
+		}
+		scenario_free(read);
+	}
+	globfree(&files);
 	shell_end();
 }
 
@@ -124,6 +186,8 @@ static void unknown_checker_is_always_named(void)
 
 CU_TestInfo summary_tests[] = {
 	{"a pass takes a few lines, and --verbose adds the tables", pass_is_short},
+	{"a pass states the experiment and the applicable checkers", pass_describes_the_experiment},
+	{"each exercised checker counts as applicable", exercised_checkers_are_applicable},
 	{"latency and availability are medians of the runs", metrics_are_medians_of_the_runs},
 	{"a failure comes first, with the command that reproduces it", failure_comes_first},
 	{"a checker with an unknown verdict is always named", unknown_checker_is_always_named},

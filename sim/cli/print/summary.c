@@ -153,8 +153,9 @@ void summary_print(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
 		   enum summary_detail detail)
 {
-	if (campaign->runs == 0 || (detail == SUMMARY_FAILURES && campaign->status == STATUS_HELD &&
-				    !campaign->nearby.is_doubtful && !campaign->tolerated.excluded[0]))
+	if (campaign->runs == 0 ||
+	    (detail == SUMMARY_FAILURES && campaign->status == STATUS_HELD &&
+	     !campaign->nearby.is_doubtful && !campaign->tolerated.excluded[0]))
 		return;
 	text_wrap(out, (unsigned)fprintf(out, "%s: ", scenario->name), 2,
 		  headline(scenario, campaign));
@@ -167,6 +168,8 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	if (detail == SUMMARY_VERBOSE && scenario->shows && scenario->shows[0])
 		print_row(out, "scenario:", "%s", scenario->shows);
 	print_tolerated(out, options, &campaign->tolerated);
+	if (detail == SUMMARY_VERBOSE || (detail == SUMMARY_CONCISE && !campaign->violated))
+		print_setup(out, scenario, options, campaign);
 	print_runs(out, options, campaign);
 	if (campaign->died < campaign->runs) {
 		struct text_stream totals;

@@ -29,9 +29,12 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 		   bool verbose);
 void print_operations(FILE *out, const struct campaign *campaign);
 
+/* summary_setup.c */
+void print_setup(FILE *out, const struct scenario *scenario, const struct campaign_options *options,
+		 const struct campaign *campaign);
+
 /* summary_totals.c */
-void print_runs(FILE *out, const struct campaign_options *options,
-		const struct campaign *campaign);
+void print_runs(FILE *out, const struct campaign_options *options, const struct campaign *campaign);
 void print_files(FILE *out, const struct campaign_options *options,
 		 const struct campaign *campaign);
 void print_totals(FILE *out, const struct scenario *scenario,

@@ -9,6 +9,7 @@
 
 #include "sim/base/status.h"
 #include "sim/base/text.h"
+#include "sim/cli/print/applicable.h"
 #include "sim/results/io/digest.h"
 #include "sim/results/plots/plots.h"
 
@@ -43,8 +44,8 @@ static void print_nearby(FILE *out, const struct campaign *campaign)
 	if (campaign->sample.result.check.violated || campaign->died)
 		fprintf(row, "%u tried, because the recorded run had no violation", nearby->runs);
 	else
-		fprintf(row, "%u without the finding; %u had all its faults and checks", nearby->runs,
-			nearby->reached);
+		fprintf(row, "%u without the finding; %u had all its faults and checks",
+			nearby->runs, nearby->reached);
 	if (nearby->other_violations && nearby->other_seed != campaign->first)
 		fprintf(row, "; --seed %" PRIu64 " has another violation", nearby->other_seed);
 	draft_print_row(&draft, out, "nearby runs:");
@@ -54,8 +55,7 @@ static void print_nearby(FILE *out, const struct campaign *campaign)
 			  nearby->original_runs, nearby->fresh_runs);
 }
 
-void print_runs(FILE *out, const struct campaign_options *options,
-		const struct campaign *campaign)
+void print_runs(FILE *out, const struct campaign_options *options, const struct campaign *campaign)
 {
 	char time[DURATION_TEXT_MAX];
 	struct text_stream draft;
@@ -200,19 +200,10 @@ static void print_reason(FILE *out, const struct system_traits *traits, const ch
 	fputs(reason, out);
 }
 
-/* Prints why checkers are UNKNOWN or NOT_EXERCISED: one row per reason, with its checkers. */
-static void print_checker_reasons(FILE *out, const struct system_traits *traits,
-				  const struct campaign *campaign, enum verdict verdict)
+/* Prints one row per reason, with those checkers of `left` that have it. */
+static void print_checker_reasons(FILE *out, const struct system_traits *traits, const char *label,
+				  struct checker_set left, const char (*reasons)[REASON_MAX])
 {
-	const char(*reasons)[REASON_MAX] = verdict == UNKNOWN ? campaign->unknown_reason
-							      : campaign->skip_reason;
-	const char *label = verdict == UNKNOWN ? "unknown:" : "not exercised:";
-	struct checker_set left = checker_set_empty();
-
-	for (unsigned i = 0; i < judge_count; i++)
-		if (verdict == UNKNOWN ? campaign->verdicts[i][UNKNOWN] > 0
-				       : judge_over_all(campaign, i) == verdict)
-			checker_set_add(&left, i);
 	for (unsigned first = 0; first < judge_count; first++) {
 		struct text_stream draft;
 
@@ -253,36 +244,104 @@ static void print_checker(FILE *out, const struct campaign *campaign, unsigned c
 	draft_print_row(&draft, out, "");
 }
 
-/* Violated and unknown checkers are named at every level of detail. */
-static void print_checkers(FILE *out, const struct system_traits *traits,
-			   const struct campaign *campaign, bool verbose)
+/* The checkers by their verdict over all runs. */
+struct checker_groups {
+	struct checker_set with[VIOLATED + 1];
+	unsigned count[VIOLATED + 1];
+	struct checker_set inapplicable; /* These do not count as NOT_EXERCISED. */
+};
+
+static struct checker_groups group_checkers(const struct scenario *scenario,
+					    const struct campaign *campaign)
+{
+	struct checker_groups groups = {.inapplicable = checker_set_empty()};
+
+	for (unsigned i = 0; i < judge_count; i++) {
+		const enum verdict verdict = judge_over_all(campaign, i);
+
+		if (verdict == NOT_EXERCISED && !applicable_checker(scenario, i)) {
+			checker_set_add(&groups.inapplicable, i);
+			continue;
+		}
+		checker_set_add(&groups.with[verdict], i);
+		groups.count[verdict]++;
+		if (campaign->verdicts[i][UNKNOWN]) /* Even if another run violated it. */
+			checker_set_add(&groups.with[UNKNOWN], i);
+	}
+	return groups;
+}
+
+/* Excludes the steps of a proof, and the checks that any program must pass. */
+static bool is_main_property(unsigned checker)
+{
+	return checker >= JUDGES_BUILTIN ||
+	       (judges[checker].checks == PROPERTY && !judges[checker].checks_guards &&
+		checker != JUDGE_PROTOCOL_CRASHED && checker != JUDGE_NO_HIDDEN_STATE &&
+		checker != JUDGE_NO_STORM && checker != JUDGE_NOT_DETERMINISTIC);
+}
+
+static void print_checker_names(FILE *out, const struct checker_groups *groups,
+				enum verdict verdict)
+{
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
+	unsigned named = 0;
+
+	for (unsigned i = 0; i < judge_count; i++)
+		if (checker_set_has(groups->with[verdict], i) &&
+		    (verdict != HOLDS || is_main_property(i)))
+			fprintf(row, "%s%s", named++ ? ", " : "", judges[i].name);
+	if (named < groups->count[verdict])
+		fprintf(row, named ? " and %u more (--verbose)" : "%u basic checks (--verbose)",
+			groups->count[verdict] - named);
+	draft_print_row(&draft, out, verdict == HOLDS ? "held:" : "not exercised:");
+}
+
+static void print_checker_counts(FILE *out, const struct checker_groups *groups, bool verbose)
 {
 	static const enum verdict order[] = {VIOLATED, UNKNOWN, HOLDS, NOT_EXERCISED};
-	unsigned count[VIOLATED + 1] = {0};
 	const char *separator = "";
 	struct text_stream draft;
 	FILE *row = text_stream_open(&draft);
 
-	for (unsigned i = 0; i < judge_count; i++)
-		count[judge_over_all(campaign, i)]++;
 	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
-		if (!count[order[i]])
+		if (!groups->count[order[i]])
 			continue;
-		fprintf(row, "%s%u %s", separator, count[order[i]],
+		fprintf(row, "%s%u %s", separator, groups->count[order[i]],
 			order[i] == HOLDS ? "passed" : verdict_names[order[i]]);
 		separator = ", ";
 	}
 	fputs(verbose ? "" : " (--verbose lists them)", row);
 	draft_print_row(&draft, out, "checkers:");
+}
+
+/* Violated and unknown checkers are named at every level of detail. */
+static void print_checkers(FILE *out, const struct scenario *scenario,
+			   const struct campaign *campaign, bool verbose)
+{
+	const struct checker_groups groups = group_checkers(scenario, campaign);
+	const struct system_traits *traits = &scenario->traits;
+
+	if (!verbose && !groups.count[VIOLATED] && !groups.count[UNKNOWN]) {
+		print_checker_names(out, &groups, HOLDS);
+		print_checker_names(out, &groups, NOT_EXERCISED);
+		return;
+	}
+	print_checker_counts(out, &groups, verbose);
 	for (unsigned i = 0; i < judge_count; i++) {
 		enum verdict verdict = judge_over_all(campaign, i);
 
 		if (verdict == VIOLATED || (verbose && verdict != NOT_EXERCISED))
 			print_checker(out, campaign, i);
 	}
-	print_checker_reasons(out, traits, campaign, UNKNOWN);
-	if (verbose)
-		print_checker_reasons(out, traits, campaign, NOT_EXERCISED);
+	print_checker_reasons(out, traits, "unknown:", groups.with[UNKNOWN],
+			      campaign->unknown_reason);
+	if (!verbose)
+		return;
+	print_checker_reasons(out, traits, "not exercised:", groups.with[NOT_EXERCISED],
+			      campaign->skip_reason);
+	print_checker_reasons(out, traits, "inapplicable:", groups.inapplicable,
+			      campaign->skip_reason);
 }
 
 /* Prints the facts that only some protocols and runs have. */
@@ -348,7 +407,7 @@ static void print_faults(FILE *out, const struct scenario *scenario,
 		fprintf(row, " (%" PRIu64 " from a nemesis)", campaign->faults_drawn);
 	if (campaign->faults_never_fired)
 		fprintf(row, ", %" PRIu64 " never fired", campaign->faults_never_fired);
-	draft_print_row(&draft, out, "faults:");
+	draft_print_row(&draft, out, "injected:");
 }
 
 /* Prints which nodes a partial heal restored, for a single run. */
@@ -416,8 +475,7 @@ static void print_plots(FILE *out, const struct campaign *campaign, const char *
 	draft_print_row(&draft, out, "plots:");
 }
 
-void print_files(FILE *out, const struct campaign_options *options,
-		 const struct campaign *campaign)
+void print_files(FILE *out, const struct campaign_options *options, const struct campaign *campaign)
 {
 	char folder[FOLDER_PATH_MAX];
 
@@ -440,7 +498,7 @@ void print_totals(FILE *out, const struct scenario *scenario,
 		print_expectation_table(out, scenario, campaign);
 	else
 		print_expectations(out, scenario, campaign);
-	print_checkers(out, &scenario->traits, campaign, verbose);
+	print_checkers(out, scenario, campaign, verbose);
 	if (verbose)
 		obligations_print(out, &campaign->obligations, campaign_extent(campaign));
 	if (verbose || !campaign->violated)
