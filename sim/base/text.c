@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "sim/base/text_filter.h"
+
 enum { IDENTIFIER_COLUMNS = 26 };
 
 unsigned text_width(const char *text, size_t size)
@@ -90,6 +92,8 @@ static void print_plain_row(const struct text_table *table, const char *const *c
 
 void text_table_row(const struct text_table *table, const char *const *cells)
 {
+	if (!text_filter_admits(table->out, cells[0], cells[1]))
+		return;
 	if (table->format == TEXT_PLAIN) {
 		print_plain_row(table, cells);
 		return;

@@ -1,4 +1,5 @@
 /* The references of scenario keys and faults, printed from the tables that the reader uses. */
+#include "sim/base/text_filter.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/types.h"
 
@@ -17,8 +18,9 @@ static const char *code_mark(const struct text_table *table)
 
 static void begin_section(const struct text_table *table, const char *title, bool first)
 {
-	fprintf(table->out, table->format == TEXT_MARKDOWN ? "%s### %s\n\n" : "%s== %s ==\n",
-		first ? "" : "\n", title);
+	text_filter_heading(table->out, title,
+			    table->format == TEXT_MARKDOWN ? "%s### %s\n" : "%s== %s ==",
+			    first ? "" : "\n", title);
 	text_table_begin(table);
 }
 
@@ -88,6 +90,8 @@ void scenario_reference(FILE *out, enum text_format format)
 	}
 	for (unsigned i = 0; protocols[i]; i++)
 		print_options(&table, protocols[i]);
+	if (text_filter_is_set())
+		return;
 	text_add(&distribution, "A distribution is one of: ");
 	value_accepts(&(struct key){.type = TYPE_DISTRIBUTION}, &distribution);
 	text_add(&distribution, ".");
@@ -153,6 +157,8 @@ void scenario_faults(FILE *out, enum text_format format)
 		free(description.bytes);
 		free(parameters.bytes);
 	}
+	if (text_filter_is_set())
+		return;
 	text_add(&roles, "A target can name nodes (n1), clients (c1) and these roles:");
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		text_add(&roles, " %s%s%s%s", code_mark(&table), target_names[i], code_mark(&table),

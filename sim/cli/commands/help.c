@@ -124,21 +124,61 @@ void help_overview(FILE *out)
 	fputs("\n`ordeal help COMMAND` lists the options and exit statuses of one command.\n", out);
 }
 
+/* A command with many options lists them in this order. */
+enum flag_rank { RANK_SHORT, RANK_COMMON, RANK_OTHER };
+
+static enum flag_rank rank_of_flag(const struct flag *flag)
+{
+	static const char *const common[] = {
+		"seed",    "seeds", "runs",     "for",        "vary",       "set",      "bug",
+		"plugin",  "exec",  "out",      "json",       "verbose",    "requests", "timeouts",
+		"crashes", "model", "format",   "level",      "plot",       "compare",  "viewer",
+		"canary",  "bin",   "workload", "node-count", "time-limit", "nemesis",  NULL};
+
+	if (flag->in_full)
+		return RANK_SHORT;
+	return text_is_among(flag->name, common) ? RANK_COMMON : RANK_OTHER;
+}
+
+static void print_flags(FILE *out, const struct flag *list)
+{
+	enum { UNDIVIDED_MAX = 12 };
+	char term[HELP_FLAG_TEXT_MAX];
+	unsigned count = 0;
+
+	while (list[count].name)
+		count++;
+	const bool divided = count > UNDIVIDED_MAX;
+
+	fputs(divided ? "\nCommon options:\n" : "\nOptions:\n", out);
+	for (enum flag_rank rank = RANK_SHORT; rank <= RANK_OTHER; rank++) {
+		fputs(divided && rank == RANK_OTHER ? "\nOther options:\n" : "", out);
+		for (const struct flag *flag = list; flag->name; flag++)
+			if (rank == (divided ? rank_of_flag(flag) : RANK_OTHER))
+				print_entry(out, help_flag_text(flag, term), FLAG_COLUMN,
+					    flag->help);
+	}
+	print_entry(out, "--help", FLAG_COLUMN, "print this page");
+}
+
+/* Only the first paragraph of the description precedes the options. */
 void help_command_page(FILE *out, const struct command *command)
 {
-	char term[HELP_FLAG_TEXT_MAX];
+	char *description = help_reflow(command->what), *details = strstr(description, "\n\n");
 
+	if (details)
+		*details = '\0';
 	fprintf(out, "Usage: ordeal %s\n\n", command->usage);
-	print_reflowed(out, 0, command->what);
+	text_wrap(out, 0, 0, description);
+	print_flags(out, command->flags);
 	fputs("\nExamples:\n", out);
 	for (size_t i = 0; command->examples[i]; i += 2) {
 		fprintf(out, "  %s\n%*s", command->examples[i], EXAMPLE_INDENT, "");
 		print_reflowed(out, EXAMPLE_INDENT, command->examples[i + 1]);
 	}
-	fputs("\nOptions:\n", out);
-	for (const struct flag *flag = command->flags; flag->name; flag++)
-		print_entry(out, help_flag_text(flag, term), FLAG_COLUMN, flag->help);
-	print_entry(out, "--help", FLAG_COLUMN, "print this page");
+	if (details)
+		text_wrap(out, 0, 0, details + 1);
+	free(description);
 	if (command->more)
 		command->more(out);
 	print_statuses(out, command->statuses);

@@ -11,11 +11,13 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
+#include "sim/base/text_filter.h"
 #include "sim/check/obligations.h"
 #include "sim/check/rules.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/print/list_tables.h"
 #include "sim/histories/subject.h"
 #include "sim/run/run.h"
 #include "sim/scenario/yaml/tree.h"
@@ -42,7 +44,7 @@ static void append(char **text, const char *separator, const char *word)
 
 static void list_options(const struct protocol *protocol, enum text_format format)
 {
-	printf("\nOptions of %s:\n\n", protocol->name);
+	text_filter_heading(stdout, protocol->name, "\nOptions of %s:\n", protocol->name);
 	struct text_table table = begin_table(format, CELLS("option", "description", "default"));
 
 	for (const struct option *option = protocol->options; option->name; option++)
@@ -201,13 +203,15 @@ const char *list_obligation_required(unsigned kind)
 
 	if (row->advisory || row->scope == SCOPE_NONE)
 		return "never";
-	return row->required ? "always" : row->search_runs ? "in fuzzing, or if strict" : "if strict";
+	return row->required      ? "always"
+	       : row->search_runs ? "in fuzzing, or if strict"
+				  : "if strict";
 }
 
 static void list_obligations(enum text_format format)
 {
-	struct text_table table = begin_table(format, CELLS("obligation", "condition if unmet",
-							    "must be met by", "required"));
+	struct text_table table = begin_table(
+		format, CELLS("obligation", "condition if unmet", "must be met by", "required"));
 
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
 		const struct obligation_row *row = &obligation_rows[kind];
@@ -239,9 +243,7 @@ static void list_bugs_of(const struct protocol *protocol, enum text_format forma
 		       cites_bare_section(protocol) ? ". Section numbers refer to "
 						    : ". The protocol is based on ",
 		       protocol->paper);
-	append(&heading, "", ":");
-	text_wrap(stdout, 0, 0, heading);
-	putchar('\n');
+	text_filter_heading(stdout, protocol->name, "%s:\n", heading);
 	free(heading);
 	struct text_table table = begin_table(format, CELLS("bug", "broken rule", "reference"));
 
@@ -257,7 +259,8 @@ static void list_bugs_of(const struct protocol *protocol, enum text_format forma
 		free(description);
 		free(name);
 	}
-	putchar('\n');
+	if (!text_filter_is_set())
+		putchar('\n');
 }
 
 static void list_bugs(enum text_format format)
@@ -265,6 +268,8 @@ static void list_bugs(enum text_format format)
 	for (size_t i = 0; protocols[i]; i++)
 		if (protocols[i]->bugs && protocols[i]->bugs->name)
 			list_bugs_of(protocols[i], format);
+	if (text_filter_is_set())
+		return;
 	text_wrap(stdout, 0, 0,
 		  "A reference such as `owner/project#12` is a GitHub issue or pull request that "
 		  "reports the same bug.");
@@ -277,7 +282,8 @@ static void list_buggify(enum text_format format)
 
 		if (!point || !point->name)
 			continue;
-		printf("Buggify points of %s:\n\n", protocols[i]->name);
+		text_filter_heading(stdout, protocols[i]->name, "Buggify points of %s:\n",
+				    protocols[i]->name);
 		struct text_table table = begin_table(format, CELLS("point", "description"));
 
 		for (; point->name; point++) {
@@ -289,8 +295,11 @@ static void list_buggify(enum text_format format)
 			text_table_row(&table, CELLS(point->name, description));
 			free(description);
 		}
-		putchar('\n');
+		if (!text_filter_is_set())
+			putchar('\n');
 	}
+	if (text_filter_is_set())
+		return;
 	text_wrap(stdout, 0, 0,
 		  "The scenario key `buggify` enables a random subset of the points in each run.");
 }
@@ -389,8 +398,7 @@ static const struct {
 	{"formats", "the history formats that `ordeal check` reads", list_formats},
 	{"models", "the data models that `ordeal check` supports", list_models},
 	{"limits", "the limits on runs, protocols and input files", list_limits},
-	{"obligations", "the requirements of a pass, as named in `run.waive`",
-	 list_obligations},
+	{"obligations", "the requirements of a pass, as named in `run.waive`", list_obligations},
 };
 enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };
 
@@ -399,8 +407,22 @@ const char *list_kind_name(size_t index)
 	return index < KINDS ? kinds[index].name : NULL;
 }
 
-static int list_kind(const char *name, enum text_format format)
+/* Returns the index of the kind, or KINDS. */
+static size_t find_list_kind(const char *name)
 {
+	size_t kind = 0;
+
+	if (strcmp(name, "judges") == 0)
+		name = "checkers";
+	while (kind < KINDS && strcmp(kinds[kind].name, name) != 0)
+		kind++;
+	return kind;
+}
+
+static int list_kind(const char *name, enum text_format format, char *const *words,
+		     size_t word_count)
+{
+	const size_t kind = find_list_kind(name);
 	const char *names[KINDS];
 
 	if (strcmp(name, "checker-reference") == 0) { /* Only `make docs` needs this kind. */
@@ -408,18 +430,41 @@ static int list_kind(const char *name, enum text_format format)
 			list_checker(i, TEXT_MARKDOWN);
 		return STATUS_HELD;
 	}
-	if (strcmp(name, "judges") == 0)
-		name = "checkers";
-	for (size_t i = 0; i < KINDS; i++) {
+	for (size_t i = 0; i < KINDS; i++)
 		names[i] = kinds[i].name;
-		if (strcmp(kinds[i].name, name) != 0)
-			continue;
-		if (kinds[i].list == list_scenarios && !shipped_require_data_dir())
-			return STATUS_UNUSABLE;
-		kinds[i].list(format);
-		return STATUS_HELD;
-	}
-	return complain_unknown("kind of list", name, names, KINDS);
+	if (kind == KINDS)
+		return complain_unknown("kind of list", name, names, KINDS);
+	if (kinds[kind].list == list_scenarios && !shipped_require_data_dir())
+		return STATUS_UNUSABLE;
+	if (!word_count)
+		kinds[kind].list(format);
+	else if (format == TEXT_MARKDOWN)
+		return complain_of("--markdown cannot be combined with the filter \"%s\"",
+				   words[0]);
+	else if (!list_filtered(kinds[kind].list, words, word_count))
+		return complain_of("none of the %s matches \"%s\"%s; see: ordeal list %s", name,
+				   words[0], word_count > 1 ? " and the other words" : "", name);
+	return STATUS_HELD;
+}
+
+static void explain_kinds(FILE *out)
+{
+	fputs("\nKinds:\n", out);
+	for (size_t i = 0; i < KINDS; i++)
+		fprintf(out, "  %-12s %s\n", kinds[i].name, kinds[i].description);
+}
+
+static void list_overview(void)
+{
+	char *names = NULL;
+
+	for (size_t i = 0; protocols[i]; i++)
+		append(&names, ", ", protocols[i]->name);
+	text_wrap(stdout, (unsigned)printf("Protocols: "), 2, names);
+	free(names);
+	explain_kinds(stdout);
+	puts("\n`ordeal list KIND` prints a table. Further words filter it: ordeal list scenarios "
+	     "partition");
 }
 
 struct settings {
@@ -430,31 +475,31 @@ static int run_list(int argc, char **argv)
 {
 	struct settings settings = {false};
 	int first = 0, status = command_read_options(&list_command, argc, argv, &settings, &first);
+	int words = first + 1;
 
 	if (status != STATUS_GO_ON)
 		return status;
-	if (first == argc)
-		return complain_of("list needs a kind; see: ordeal help list");
+	if (first == argc) {
+		list_overview();
+		return STATUS_HELD;
+	}
+	while (words < argc && find_list_kind(argv[words]) < KINDS &&
+	       find_list_kind(argv[first]) < KINDS)
+		words++;
 	status = STATUS_HELD;
-	for (int i = first; i < argc; i++) {
+	for (int i = first; i < words; i++) {
 		if (i > first)
 			putchar('\n');
-		status = gravest(
-			status, list_kind(argv[i], settings.markdown ? TEXT_MARKDOWN : TEXT_PLAIN));
+		status = gravest(status,
+				 list_kind(argv[i], settings.markdown ? TEXT_MARKDOWN : TEXT_PLAIN,
+					   argv + words, (size_t)(argc - words)));
 	}
 	return status;
 }
 
-static void explain_kinds(FILE *out)
-{
-	fputs("\nKinds:\n", out);
-	for (size_t i = 0; i < KINDS; i++)
-		fprintf(out, "  %-12s %s\n", kinds[i].name, kinds[i].description);
-}
-
 static const char *const examples[] = {
-	"ordeal list scenarios",
-	"list the shipped scenarios with their descriptions",
+	"ordeal list scenarios paxos",
+	"list the shipped scenarios of one protocol",
 	"ordeal list bugs --plugin ./protocol.so",
 	"list the planted bugs, including those of a plug-in",
 	NULL,
@@ -467,15 +512,17 @@ static const struct flag flags[] = {
 };
 static const struct command_status statuses[] = {
 	{STATUS_HELD, "the lists were printed"},
-	{STATUS_UNUSABLE, "the arguments are invalid, a plug-in or the data directory cannot be "
-			  "read, or the output cannot be written"},
+	{STATUS_UNUSABLE,
+	 "the arguments are invalid, no row matches, a plug-in or the data directory cannot be "
+	 "read, or the output cannot be written"},
 	{0, NULL},
 };
 const struct command list_command = {
 	.name = "list",
-	.usage = "list KIND...",
+	.usage = "list [KIND...] [WORD...]",
 	.summary = "list scenarios, protocols, faults, checkers and more",
-	.what = "Prints a reference table for each KIND. The kinds are listed below.",
+	.what = "Prints a reference table for each KIND. Each WORD filters the rows by name, or by "
+		"description if no name matches.",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

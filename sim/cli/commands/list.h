@@ -1,4 +1,4 @@
-/* The parts of `ordeal list` that other files provide or use. */
+/* The parts of `ordeal list` that other files use. */
 #ifndef SIM_CLI_LIST_H
 #define SIM_CLI_LIST_H
 
@@ -15,11 +15,5 @@ const char *list_obligation_required(unsigned kind);
 
 /* Returns the names that `ordeal explain` knows, each before a newline. The caller frees them. */
 char *explain_list_names(void);
-
-/* Prints the limits of a run, of a scenario and of input files to stdout. */
-void list_limits(enum text_format format);
-
-/* Prints the fault model in each protocol's table to stdout, before any option adjusts it. */
-void list_fault_models(enum text_format format);
 
 #endif

@@ -1,7 +1,8 @@
 /* `ordeal list limits`: the bounds on a run, on a protocol, on a scenario and on input files. */
 #include <inttypes.h>
 
-#include "sim/cli/commands/list.h"
+#include "sim/base/text_filter.h"
+#include "sim/cli/print/list_tables.h"
 #include "sim/consistency/budget.h"
 #include "sim/explore/explore.h"
 #include "sim/external/external.h"
@@ -142,15 +143,15 @@ static void print_limits(enum text_format format, const char *consequence,
 					 (const char *const[]){"limit", "maximum", NULL}};
 	char maximum[32], description[256];
 
-	text_wrap(stdout, 0, 0, consequence);
-	putchar('\n');
+	text_filter_heading(stdout, "", "%s\n", consequence);
 	text_table_begin(&table);
 	for (; limits->name; limits++) {
 		format_maximum(limits, maximum, sizeof(maximum));
 		snprintf(description, sizeof(description), "%s: %s", maximum, limits->description);
 		text_table_row(&table, (const char *const[]){limits->name, description});
 	}
-	putchar('\n');
+	if (!text_filter_is_set())
+		putchar('\n');
 }
 
 void list_limits(enum text_format format)
@@ -162,6 +163,8 @@ void list_limits(enum text_format format)
 		     "parentheses:",
 		     protocol_limits);
 	print_limits(format, "Input that exceeds one of these limits is rejected:", input_limits);
+	if (text_filter_is_set())
+		return;
 	printf("A trace that `--trace` did not request has at most %d events, and %d MiB per "
 	       "file.\n"
 	       "A longer run keeps the events around its violation, also in `run.html`.\n",

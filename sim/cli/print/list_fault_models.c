@@ -4,7 +4,8 @@
 
 #include "protocols/registry.h"
 #include "sim/base/text_buffer.h"
-#include "sim/cli/commands/list.h"
+#include "sim/base/text_filter.h"
+#include "sim/cli/print/list_tables.h"
 #include "sim/faults/faults.h"
 
 static const char *describe_crashes(const struct fault_model *model)
@@ -89,6 +90,8 @@ void list_fault_models(enum text_format format)
 	text_table_begin(&table);
 	for (size_t i = 0; protocols[i]; i++)
 		print_fault_model(&table, protocols[i]);
+	if (text_filter_is_set())
+		return;
 	putchar('\n');
 	text_wrap(stdout, 0, 0,
 		  "A protocol's options, such as a lease, may change its fault model.");
