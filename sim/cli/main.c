@@ -6,10 +6,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
+#include "sim/cli/retry/retry.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/digest.h"
@@ -43,7 +45,8 @@ static int obey(int argc, char **argv)
 
 	if (command == &run_command || command == &fuzz_command || command == &shrink_command ||
 	    command == &sweep_command || command == &zoo_command || command == &maelstrom_command ||
-	    command == &calibrate_command || command == &compare_command || command == &show_command)
+	    command == &calibrate_command || command == &compare_command ||
+	    command == &show_command)
 		external_allow_commands();
 	return command ? command->run(argc - 1, argv + 1) : STATUS_UNUSABLE;
 }
@@ -87,8 +90,20 @@ int main(int argc, char **argv)
 	json_set_alloc_funcs(allocate_json, free);
 	/* A write beyond `ulimit -f` then fails with EFBIG, and is reported like a full disk. */
 	signal(SIGXFSZ, SIG_IGN);
+	/* The parser of options reorders `argv`. */
+	const char **words = array_new((size_t)argc + 1, sizeof(*words));
+
+	for (int i = 1; i < argc; i++)
+		words[i - 1] = argv[i];
 	int status = obey(argc, argv);
 
+	if (status == STATUS_UNUSABLE) {
+		char *program = shell_program();
+
+		retry_print(stderr, program, words);
+		free(program);
+	}
+	free(words);
 	if (!file_flush(stdout))
 		status = gravest(status, complain_of("cannot print: %s", strerror(errno)));
 	external_finish();

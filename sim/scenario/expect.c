@@ -1,6 +1,7 @@
 /* What must come out: `expect:`, and the sets of judges and of plots. */
 #include "sim/scenario/types.h"
 
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/promises.h"
 
 #include <stdlib.h>
@@ -62,6 +63,8 @@ static void refuse_expectation(struct reading *reading, const struct node *node)
 	refuse(reading, node, "\"%s\" is not a known expectation; accepted: %s%s",
 	       quote(node->text, shown), accepted.bytes,
 	       meant(node->text, names, EXPECTATION_KINDS, mean));
+	correct_attach(reading, FIX_RENAME, node,
+		       did_you_mean(node->text, names, EXPECTATION_KINDS), NULL);
 	free(accepted.bytes);
 }
 

@@ -6,6 +6,7 @@
  * leaves its default behind, so that one mistake is one complaint.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
@@ -16,6 +17,7 @@
 #include "sim/scenario/setting.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/workload/clients.h"
+#include "sim/scenario/yaml/suggest.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdarg.h>
@@ -47,6 +49,12 @@ void refuse_value(struct reading *reading, const struct key *key, const struct n
 	shorten(accepted.bytes);
 	refuse(reading, node, "%s: \"%s\" %s; accepted: %s%s", key->name, quote(node->text, shown),
 	       wrong, accepted.bytes, meant(node->text, names, count, mean));
+	char *fraction = correct_value(key, node->text, AS_FRACTION);
+	char *percentage = correct_value(key, node->text, AS_PERCENTAGE);
+
+	correct_attach(reading, FIX_RENAME, node, fraction, percentage);
+	free(percentage);
+	free(fraction);
 	free(accepted.bytes);
 }
 
@@ -108,6 +116,10 @@ bool expect_section(struct reading *reading, const char *what, const struct node
 	text_add(&accepted, "a mapping with the keys ");
 	list_keys(section, &accepted);
 	expect_like(reading, what, node, NODE_MAP, accepted.bytes);
+	/* `availability: 99%` probably means its required key. */
+	for (const struct key *key = NULL; (key = key_next(section, key));)
+		if (node->kind == NODE_TEXT && !key->fallback && correct_suits(key, node))
+			correct_attach(reading, FIX_NEST, node, key->name, NULL);
 	free(accepted.bytes);
 	return false;
 }
@@ -148,12 +160,46 @@ static const char *list_once(const struct reading *reading, const struct node *n
 	return accepted;
 }
 
+/* Reports an unknown key with the key that it probably means, among `names` or in another section.
+ * Returns false if there is none. */
+static bool refuse_with_key(struct reading *reading, const struct node *node, enum section section,
+			    const char *const *names, size_t count)
+{
+	struct suggestion here = {.written = node->text};
+	struct key_match elsewhere = {0};
+	char shown[QUOTE_MAX];
+
+	for (size_t i = 0; i < count; i++) {
+		const struct key *key = key_named(section, names[i]);
+
+		if (!key || key->type != TYPE_SECTION || !node->value ||
+		    correct_suits(key, node->value))
+			suggest_offer(&here, names[i], names[i], NULL, NULL);
+	}
+	if (correct_knows_section(section)) {
+		char *path = section == IN_SCENARIO
+				     ? copy_text(node->text)
+				     : text_printf("%s.%s", section_names[section], node->text);
+
+		elsewhere = correct_key(path, node->value, NULL);
+		free(path);
+	}
+	const bool moves = elsewhere.score > here.score;
+	const char *name = moves ? elsewhere.path : suggest_result(&here);
+
+	if (name)
+		refuse(reading, node, "unknown key \"%s\" in %s; did you mean \"%s\"?",
+		       quote(node->text, shown), section_names[section], name);
+	correct_attach(reading, moves ? FIX_MOVE : FIX_RENAME, node, name, NULL);
+	return name != NULL;
+}
+
 void refuse_key(struct reading *reading, const struct node *node, enum section section,
 		const char *const *more, size_t more_count)
 {
 	const char *names[128];
 	size_t count = 0;
-	char shown[QUOTE_MAX], mean[MEAN_MAX];
+	char shown[QUOTE_MAX];
 	struct text accepted = {0};
 
 	for (const struct key *key = NULL; (key = key_next(section, key));)
@@ -161,17 +207,13 @@ void refuse_key(struct reading *reading, const struct node *node, enum section s
 			names[count++] = key->name;
 	for (size_t i = 0; i < more_count; i++)
 		names[count++] = more[i];
+	if (refuse_with_key(reading, node, section, names, count))
+		return;
 	for (size_t i = 0; i < count; i++)
 		text_add(&accepted, "%s%s", i ? ", " : "", names[i]);
 	shorten(accepted.bytes);
-	const char *below = setting_subsection_with_key(section_names[section], node->text);
-
-	if (below)
-		snprintf(mean, sizeof(mean), "; did you mean \"%.15s.%.35s\"?", below, node->text);
-	else
-		meant(node->text, names, count, mean);
-	refuse(reading, node, "unknown key \"%s\" in %s; accepted: %s%s", quote(node->text, shown),
-	       section_names[section], list_once(reading, node, accepted.bytes), mean);
+	refuse(reading, node, "unknown key \"%s\" in %s; accepted: %s", quote(node->text, shown),
+	       section_names[section], list_once(reading, node, accepted.bytes));
 	free(accepted.bytes);
 }
 
@@ -188,6 +230,7 @@ void refuse_name(struct reading *reading, const char *what, const struct node *n
 	refuse(reading, node, "\"%s\" is not a known %s; accepted: %s%s", quote(node->text, shown),
 	       what, count ? list_once(reading, node, accepted.bytes) : "none",
 	       meant(node->text, names, count, mean));
+	correct_attach(reading, FIX_RENAME, node, did_you_mean(node->text, names, count), NULL);
 	free(accepted.bytes);
 }
 
@@ -195,6 +238,12 @@ void refuse_missing(struct reading *reading, const struct key *key, const struct
 {
 	struct text accepted = {0};
 
+	for (unsigned i = 0; key->section == IN_SCENARIO && i < reading->complaints->count; i++) {
+		const struct complaint_fix *fix = &reading->complaints->list[i].fix;
+
+		if (fix->kind == FIX_MOVE && setting_is_within(fix->text, key->name))
+			return; /* That error names the section already. */
+	}
 	value_accepts(key, &accepted);
 	refuse(reading, at, "%s is missing the required key \"%s\"; accepted: %s",
 	       section_names[key->section], key->name, accepted.bytes);
@@ -327,14 +376,16 @@ void read_section(struct reading *reading, enum section section, const struct no
 		const struct node *node = tree_find(map, key->name);
 
 		if (key->type == TYPE_SECTION && key->inner == IN_REGRESSION)
-			continue; /* It is read first, because faults and overrides need its names. */
+			continue; /* It is read first, because faults and overrides need its names.
+				   */
 		if (key->type == TYPE_SECTION)
 			read_inner(reading, key, node, at, base);
 		else if (!node && key->type == TYPE_PROTOCOL && tree_find(map, "exec"))
 			continue;
 		else if (!node && key->type == TYPE_PROTOCOL && reading->scenario->server)
 			continue;
-		else if (!node && section == IN_RUN && key->offset == offsetof(struct scenario, duration))
+		else if (!node && section == IN_RUN &&
+			 key->offset == offsetof(struct scenario, duration))
 			value_read(key, DEFAULT_DURATION, base);
 		else if (!node && !key->fallback)
 			refuse_missing(reading, key, at);
@@ -435,7 +486,8 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 	scenario->workload.patience.a = -1;
 	if (root && expect_kind(&reading, "scenario", root, NODE_MAP)) {
 		scenario->group_count = 1;
-		read_inner(&reading, key_named(IN_SCENARIO, "regression"), tree_find(root, "regression"), root, scenario);
+		read_inner(&reading, key_named(IN_SCENARIO, "regression"),
+			   tree_find(root, "regression"), root, scenario);
 		directory_resolve(&reading, root);
 		read_section(&reading, IN_SCENARIO, root, root, scenario);
 		if (!scenario->name)

@@ -9,6 +9,7 @@
 #include "protocols/registry.h"
 #include "sim/base/array.h"
 #include "sim/base/input.h"
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/network/samples.h"
@@ -56,7 +57,7 @@ static bool is_protocol_option(const char *name)
 }
 
 /* Returns the path of the table's first section that has a key `name`, or NULL. Only sections that
- * `path` is within count, unless it is NULL. */
+ * `path` is within count. */
 static const char *section_in_table(const struct key *table, const char *name, const char *path)
 {
 	for (const struct key *key = table; key->name; key++) {
@@ -64,7 +65,7 @@ static const char *section_in_table(const struct key *table, const char *name, c
 
 		if (key->section != IN_SCENARIO && !strstr(section, ".NODE") &&
 		    !section_is_of_client(key->section) && strcmp(key->name, name) == 0 &&
-		    (!path || setting_is_within(path, section)))
+		    setting_is_within(path, section))
 			return section;
 	}
 	return NULL;
@@ -77,25 +78,15 @@ static const char *section_with_key(const char *name, const char *path)
 
 	if (section || (section = section_in_table(server_schema, name, path)))
 		return section;
-	return is_protocol_option(name) && (!path || strstr(path, ".options.")) ? "cluster.options"
-										: NULL;
-}
-
-const char *setting_subsection_with_key(const char *section, const char *name)
-{
-	if (!strcmp(section, section_names[IN_NETWORK]) && key_named(IN_DEFAULT_LINK, name))
-		return section_names[IN_DEFAULT_LINK];
-	if (!strcmp(section, section_names[IN_CLUSTER]) && is_protocol_option(name))
-		return "cluster.options";
-	return NULL;
+	return is_protocol_option(name) && strstr(path, ".options.") ? "cluster.options" : NULL;
 }
 
 static void describe_unknown_section(const char *path, const char *first,
 				     char error[SETTING_ERROR_MAX])
 {
-	const char *names[NAMES_MAX], *name = last_component(path);
-	const char *section = section_with_key(name, NULL);
-	char shown[QUOTE_MAX], hint[MEAN_MAX];
+	const struct key_match match = correct_key(path, NULL, NULL);
+	const char *names[NAMES_MAX];
+	char shown[QUOTE_MAX];
 	struct text accepted = {0};
 	size_t count = 0;
 
@@ -104,12 +95,12 @@ static void describe_unknown_section(const char *path, const char *first,
 		text_add(&accepted, "%s%s", count ? ", " : "", key->name);
 		names[count++] = key->name;
 	}
-	meant(first, names, count, hint);
-	if (section && (name == path || !hint[0]))
-		snprintf(hint, sizeof(hint), "; did you mean \"%.30s.%.30s\"?", section, name);
+	const char *near = match.score ? match.path : did_you_mean(first, names, count);
+
 	snprintf(error, SETTING_ERROR_MAX,
-		 "unknown key \"%s\"; accepted: a path that starts with %s%s", quote(first, shown),
-		 accepted.bytes, hint);
+		 near ? "unknown key \"%s\"; did you mean \"%s\"?"
+		      : "unknown key \"%s\"; accepted: a path that starts with %s",
+		 quote(first, shown), near ? near : accepted.bytes);
 	free(accepted.bytes);
 }
 

@@ -51,9 +51,6 @@ void setting_name_origins(const struct setting_list *list, struct complaints *co
 bool setting_check_path(const char *path, char error[SETTING_ERROR_MAX]);
 /* Returns true if `path` is `section` or starts with "`section`.". */
 bool setting_is_within(const char *path, const char *section);
-/* Returns the mapping directly below `section` that has the key `name`, such as "network.default"
- * for "network" and "loss", or NULL. */
-const char *setting_subsection_with_key(const char *section, const char *name);
 /* Returns a value as the user would type it after "KEY=". The caller frees the string. */
 char *setting_value_text(const struct node *value);
 /* Returns "KEY=VALUE", which setting_list_add() reads back. The caller frees the string. */

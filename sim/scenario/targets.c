@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/world/guard/contract.h"
 
@@ -82,7 +83,8 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 {
 	char shown[QUOTE_MAX], mean[MEAN_MAX];
 	const struct scenario *scenario = reading->scenario;
-	const char *const *roles = target_names + TARGET_ENDPOINT + 1;
+	const char *roles[TARGET_KINDS];
+	size_t role_count = 0;
 	const char *reason = missing_role_reason(scenario, text);
 	const char *remedy = has_role(scenario, TARGET_LEADER) ? ", so use leader"
 							       : ", so use random";
@@ -93,14 +95,18 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 		text_add(&accepted, ", c1 to c%u", scenario->workload.clients);
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (has_role(scenario, i))
-			text_add(&accepted, ", %s", target_names[i]);
+			text_add(&accepted, ", %s", roles[role_count++] = target_names[i]);
 	for (unsigned i = 0; scenario->traits.peer_groups && scenario->group_count > 1 &&
 			     i < scenario->group_count && scenario->groups[i].name;
 	     i++)
 		text_add(&accepted, ", %s.ROLE", scenario->groups[i].name);
 	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s%s; accepted: %s%s",
 	       quote(text, shown), reason, *reason ? remedy : "", accepted.bytes,
-	       *reason ? "" : meant(text, roles, TARGET_KINDS - TARGET_ENDPOINT - 1, mean));
+	       *reason ? "" : meant(text, roles, role_count, mean));
+	char *corrected = node->text && !strcmp(text, node->text) ? correct_target(text) : NULL;
+
+	correct_attach(reading, FIX_RENAME, node, corrected, NULL);
+	free(corrected);
 	free(accepted.bytes);
 }
 

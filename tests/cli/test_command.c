@@ -57,7 +57,7 @@ static void help_teaches(void)
 	EQUAL(shell("$ORDEAL --help"), 0);
 	CONTAINS(shell_out(), "ordeal run FILE...");
 	CONTAINS(shell_out(), "ordeal lint FILE...");
-	CONTAINS(shell_out(), "ordeal list KIND...");
+	CONTAINS(shell_out(), "ordeal list [KIND...]");
 	CONTAINS(shell_out(), "ordeal schema");
 	CONTAINS(shell_out(), "ordeal report PATH...");
 	CONTAINS(shell_out(), "interrupted");
@@ -65,7 +65,7 @@ static void help_teaches(void)
 	for (size_t i = 0; i < sizeof(of_run) / sizeof(of_run[0]); i++)
 		CONTAINS(shell_out(), of_run[i]);
 	EQUAL(shell("$ORDEAL help list"), 0);
-	CONTAINS(shell_out(), "Usage: ordeal list KIND...");
+	CONTAINS(shell_out(), "Usage: ordeal list [KIND...]");
 	EQUAL(shell("$ORDEAL"), 2);
 	CONTAINS(shell_err(), "Usage:");
 	EQUAL(shell("$ORDEAL --version"), 0);
@@ -78,11 +78,11 @@ static void a_wrong_word_is_told_its_neighbour(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL rnu good.yaml"), 2);
-	CONTAINS(shell_err(), "there is no command \"rnu\"; did you mean run?");
+	CONTAINS(shell_err(), "ordeal run good.yaml\n");
 	EQUAL(shell("$ORDEAL good.yaml"), 2);
-	CONTAINS(shell_err(), "to run a scenario: ordeal run good.yaml");
+	CONTAINS(shell_err(), "ordeal run good.yaml\n");
 	EQUAL(shell("$ORDEAL run good.yaml --sedes 1..2"), 2);
-	CONTAINS(shell_err(), "there is no option \"sedes\"; did you mean seeds?");
+	CONTAINS(shell_err(), "ordeal run good.yaml --seeds 1..2\n");
 	EQUAL(shell("$ORDEAL list chekcers"), 2);
 	CONTAINS(shell_err(), "did you mean checkers?");
 	shell_file("raft.yaml",
@@ -110,8 +110,10 @@ static void a_wrong_value_is_told_what_is_accepted(void)
 		{"$ORDEAL run good.yaml --jobs 1000", "from 1 to"},
 		{"$ORDEAL run good.yaml --until 10x", "a time above zero with its unit"},
 		{"$ORDEAL run good.yaml --until 0", "or an event number"},
-		{"$ORDEAL run good.yaml --inspect m2", "a node from n1 to n64, a range such as n1..n3, or all"},
-		{"$ORDEAL run good.yaml --inspect n0", "a node from n1 to n64, a range such as n1..n3, or all"},
+		{"$ORDEAL run good.yaml --inspect m2",
+		 "a node from n1 to n64, a range such as n1..n3, or all"},
+		{"$ORDEAL run good.yaml --inspect n0",
+		 "a node from n1 to n64, a range such as n1..n3, or all"},
 		{"$ORDEAL run good.yaml --inspect n2", "no such node; accepted: n1 to n1"},
 		{"$ORDEAL run good.yaml --seed 1 --seeds 1..2", "seeds are given more than once"},
 		{"$ORDEAL run good.yaml --seed 1 --seed 2", "seeds are given more than once"},
@@ -126,7 +128,7 @@ static void a_wrong_value_is_told_what_is_accepted(void)
 		{"$ORDEAL run good.yaml --quiet=1", "takes no value"},
 		{"$ORDEAL run", "needs a scenario file"},
 		{"$ORDEAL lint", "requires a scenario file"},
-		{"$ORDEAL list", "needs a kind"},
+		{"$ORDEAL list bugs xyzzy", "none of the bugs matches"},
 		{"$ORDEAL list keys > /dev/full", "cannot print: No space left"},
 		{"$ORDEAL schema > /dev/full", "cannot print: No space left"},
 	};

@@ -170,7 +170,7 @@ static void unknown_names_get_suggestions(void)
 	EQUAL(shell("$ORDEAL explain run.strikt"), 2);
 	CONTAINS(shell_err(), " run.strict");
 	EQUAL(shell("$ORDEAL explain 'abstract states'"), 2);
-	CONTAINS(shell_err(), " abstract state,");
+	CONTAINS(shell_err(), " abstract state");
 	EQUAL(shell("$ORDEAL explain raft/liveness/no-laeder"), 2);
 	CONTAINS(shell_err(), " no-leader");
 	CONTAINS(shell_err(), "\"raft/liveness/no-laeder\"");

@@ -63,15 +63,15 @@ static void wrong_names_get_suggestions(void)
 	static const struct {
 		const char *line, *message;
 	} cases[] = {
-		{"$ORDEAL run raft/clam", "did you mean raft/calm?"},
-		{"$ORDEAL fuzz raft/clam", "did you mean raft/calm?"},
-		{"$ORDEAL run raft/calm.yaml", "did you mean raft/calm?"},
-		{"$ORDEAL run scenarios/raft/calm.yaml", "did you mean raft/calm?"},
+		{"$ORDEAL run raft/clam", " raft/calm\n"},
+		{"$ORDEAL fuzz raft/clam", " raft/calm\n"},
+		{"$ORDEAL run raft/calm.yaml", " raft/calm\n"},
+		{"$ORDEAL run scenarios/raft/calm.yaml", " raft/calm\n"},
 		{"$ORDEAL run zzzzzz", "see: ordeal list scenarios"},
 		{"$ORDEAL run calm.yaml", "No such file"},
 		{"$ORDEAL run ./raft/calm", "No such file"},
 		{"$ORDEAL run raft/../raft/calm", "No such file"},
-		{"$ORDEAL raft/calm", "to run a scenario: ordeal run raft/calm"},
+		{"$ORDEAL raft/calm", "ordeal run raft/calm"},
 	};
 
 	shell_begin();

@@ -79,7 +79,7 @@ char *shell_program(void);
 /* Prints a command with that name in place of its first word, "ordeal". */
 void shell_as_called(FILE *out, const char *command);
 
-/* "no command "rnu"; did you mean run?", and what there is. */
+/* Reports an unknown name, with the one that it probably means or else with all accepted ones. */
 int complain_unknown(const char *kind, const char *word, const char *const *names, size_t count);
 
 #endif

@@ -11,16 +11,16 @@ int complain_unknown(const char *kind, const char *word, const char *const *name
 {
 	const char *near = did_you_mean(word, names, count);
 	struct text_stream stream;
+
+	if (near)
+		return complain_of("there is no %s \"%s\"; did you mean %s?", kind, word, near);
 	FILE *out = text_stream_open(&stream);
 
 	for (size_t i = 0; i < count; i++)
 		fprintf(out, "%s%s", i ? ", " : "", names[i]);
 	char *accepted = text_stream_close(&stream);
 
-	if (near)
-		complain_of("there is no %s \"%s\"; did you mean %s?", kind, word, near);
-	else
-		complain_of("there is no %s \"%s\"", kind, word);
+	complain_of("there is no %s \"%s\"", kind, word);
 	text_wrap(stderr, (unsigned)fprintf(stderr, "  accepted: "), 4, count ? accepted : "none");
 	free(accepted);
 	return STATUS_UNUSABLE;

@@ -13,6 +13,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/file_kind.h"
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/scenario.h"
 
 void shell_settings(FILE *out, struct node *const *settings, size_t count)
@@ -36,6 +37,8 @@ void scenario_print_errors(const char *path, const struct complaints *complaints
 	complaints_print(out, path, NULL, complaints);
 	for (unsigned i = 0; i < complaints->count; i++)
 		in_file |= complaints->list[i].line != 0;
+	if (in_file)
+		correct_print_file(out, path);
 	if (in_file && settings && settings->count) {
 		fputs("  note: the scenario was read with", out);
 		shell_settings(out, settings->settings, settings->count);

@@ -4,38 +4,13 @@
  * This file sees nothing of the simulator: getopt.h and the contract both have a `struct option`.
  */
 #include <assert.h>
+#include <ctype.h>
 #include <getopt.h>
 #include <string.h>
 
 #include "sim/cli/args/cli.h"
 
 enum { FLAGS_MAX = 64, FLAG_BASE = 256 };
-
-static size_t flag_names(const struct command *command, const char *names[FLAGS_MAX + 1])
-{
-	size_t count = 0;
-
-	for (; command->flags[count].name && count < FLAGS_MAX; count++)
-		names[count] = command->flags[count].name;
-	names[count++] = "help";
-	return count;
-}
-
-/* The word that getopt stumbled over, without dashes and value. */
-static int complain_option(const struct command *command, const char *word)
-{
-	const char *names[FLAGS_MAX + 1];
-	size_t count = flag_names(command, names);
-	char name[64];
-
-	while (*word == '-')
-		word++;
-	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word, "="), word);
-	int status = complain_unknown("option", name, names, count);
-
-	fprintf(stderr, "  see: ordeal help %s\n", command->name);
-	return status;
-}
 
 /* Stores the value of a flag that has no parser. */
 static bool keep(const struct flag *flag, void *target, const char *value,
@@ -88,7 +63,13 @@ static int refused(const struct command *command, int what, char **argv)
 				   command->name);
 	if (optopt >= FLAG_BASE)
 		return complain_of("--%s takes no value", command->flags[optopt - FLAG_BASE].name);
-	return complain_option(command, argv[optind - 1]);
+	if (optopt)
+		return complain_of(
+			"%s has no option -%c; options start with two dashes; see: ordeal help %s",
+			command->name, isgraph((unsigned char)optopt) ? optopt : '?',
+			command->name);
+	return complain_of("%s has no option %.*s; see: ordeal help %s", command->name,
+			   (int)strcspn(argv[optind - 1], "="), argv[optind - 1], command->name);
 }
 
 static bool is_written_in_full(const char *name, int argc, char **argv)

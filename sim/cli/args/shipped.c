@@ -128,44 +128,6 @@ char *shipped_scenario_path(const char *name)
 	return NULL;
 }
 
-/* Returns the name that `argument` probably means, or NULL. A file name such as
- * "scenarios/raft/calm.yaml" must spell it exactly; otherwise it is more likely the user's file. */
-static const char *suggestion(const struct shipped_scenarios *list, const char *argument)
-{
-	if (!strchr(argument, '.'))
-		return did_you_mean(argument, (const char *const *)list->names, list->count);
-	if (strncmp(argument, SCENARIOS, strlen(SCENARIOS)) == 0)
-		argument += strlen(SCENARIOS);
-	for (size_t i = 0; i < list->count; i++) {
-		size_t size = strlen(list->names[i]);
-
-		if (strncmp(argument, list->names[i], size) == 0 &&
-		    strcmp(argument + size, EXTENSION) == 0)
-			return list->names[i];
-	}
-	return NULL;
-}
-
-/* Prints an error and returns true if `argument` looks like a misspelled name. */
-static bool report_misspelling(const char *argument)
-{
-	struct shipped_scenarios list;
-
-	shipped_scenarios_find(&list);
-	const char *near = suggestion(&list, argument);
-	bool misspelled = near || !strchr(argument, '.');
-
-	if (near)
-		complain_of("there is no file or shipped scenario \"%s\"; did you mean %s?",
-			    argument, near);
-	else if (misspelled)
-		complain_of(
-			"there is no file or shipped scenario \"%s\"; see: ordeal list scenarios",
-			argument);
-	shipped_scenarios_free(&list);
-	return misspelled;
-}
-
 /* Returns the rest of `name` after a protocol's name and `separator`, or NULL. */
 static const char *after_protocol(const char *name, char separator,
 				  const struct protocol **protocol)
@@ -200,6 +162,13 @@ static char *path_by_protocol(const char *argument)
 	return path;
 }
 
+char *shipped_scenario_find(const char *name)
+{
+	char *path = shipped_scenario_path(name);
+
+	return path ? path : path_by_protocol(name);
+}
+
 char *shipped_resolve_scenario(const char *argument)
 {
 	if (scenario_definition(argument) || is_file(argument))
@@ -208,14 +177,14 @@ char *shipped_resolve_scenario(const char *argument)
 
 	if (protocol)
 		return protocol_argument_define(argument, protocol) ? copy_text(argument) : NULL;
-	char *path = shipped_scenario_path(argument);
+	char *path = shipped_scenario_find(argument);
 
-	if (!path)
-		path = path_by_protocol(argument);
 	if (path)
 		return path;
 	if (argument[0] != '/' && access(argument, F_OK) != 0 && errno == ENOENT &&
-	    report_misspelling(argument))
+	    !strchr(argument, '.')) {
+		complain_of("there is no file, protocol or shipped scenario \"%s\"", argument);
 		return NULL;
+	}
 	return memory_checked(strdup(argument));
 }

@@ -20,28 +20,12 @@ const char *command_heading(const struct command *command)
 					   : NULL;
 }
 
-static size_t command_names(const char **names)
-{
-	size_t count = 0;
-
-	for (; commands[count]; count++)
-		names[count] = commands[count]->name;
-	return count;
-}
-
 const struct command *command_named(const char *name)
 {
-	const char *names[sizeof(commands) / sizeof(commands[0])];
-
 	for (size_t i = 0; commands[i]; i++)
 		if (!strcmp(commands[i]->name, name))
 			return commands[i];
-	complain_unknown("command", name, names, command_names(names));
-	if (strstr(name, ".yaml") || strchr(name, '/')) {
-		fputs("  to run a scenario: ordeal run", stderr);
-		shell_word(stderr, name);
-		fputc('\n', stderr);
-	}
+	complain_of("there is no command \"%s\"; see: ordeal help", name);
 	return NULL;
 }
 

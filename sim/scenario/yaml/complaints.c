@@ -11,7 +11,6 @@
 #include "sim/base/encoding.h"
 #include "sim/base/input.h"
 #include "sim/base/text.h"
-#include "sim/scenario/yaml/names.h"
 #include "sim/scenario/yaml/tree.h"
 
 void complain(struct complaints *complaints, unsigned line, unsigned column, const char *format,
@@ -89,123 +88,6 @@ void shorten(char *list)
 	while (cut && list[cut] != ',')
 		cut--;
 	memcpy(list + cut, ", ...", 6);
-}
-
-/* ---- Did you mean ---------------------------------------------------------------------------- */
-
-enum { WORD_MAX = 63 };
-
-/* Insertions, deletions, replacements and swaps of neighbours that turn one into the other
- * (Damerau, CACM 7(3) 1964, no part edited twice). */
-static unsigned distance(const char *a, const char *b)
-{
-	unsigned row[3][WORD_MAX + 1] = {{0}};
-	unsigned *before = row[0], *above = row[1], *here = row[2];
-
-	for (unsigned j = 0; b[j]; j++)
-		above[j + 1] = j + 1;
-	for (unsigned i = 0; a[i]; i++) {
-		here[0] = i + 1;
-		for (unsigned j = 0; b[j]; j++) {
-			unsigned best = above[j] + (a[i] != b[j]);
-
-			if (above[j + 1] + 1 < best)
-				best = above[j + 1] + 1;
-			if (here[j] + 1 < best)
-				best = here[j] + 1;
-			if (i && j && a[i] == b[j - 1] && a[i - 1] == b[j] &&
-			    before[j - 1] + 1 < best)
-				best = before[j - 1] + 1;
-			here[j + 1] = best;
-		}
-		unsigned *oldest = before;
-		before = above;
-		above = here;
-		here = oldest;
-	}
-	return above[strlen(b)];
-}
-
-/* Words that a user may guess for each other. The best suggestion of a row comes first, and NULL last. */
-static const char *const synonyms[][8] = {
-	{"crash", "kill", "stop", "restart", "reboot", "down", "shutdown"},
-	{"pause", "suspend", "sleep", "hang"},
-	{"partition", "split", "netsplit", "split_brain", "network_partition"},
-	{"isolate", "disconnect"},
-	{"loss", "drop", "packet_loss", "drop_rate"},
-	{"delay", "latency", "lag", "slow_network"},
-	{"clock_jump", "clock", "clock_skew", "skew"},
-	{"full_disk", "disk_full"},
-	{"rot", "bit_flip", "corrupt_disk"},
-	{"admit", "add", "add_node"},
-	{"dismiss", "remove", "remove_node"},
-	{"for", "duration", "length", "time_limit"},
-	{"at", "time", "when", "start"},
-	{"every", "interval", "period"},
-	{"nodes", "replicas", "members", "size", "node_count"},
-	{"clients", "concurrency"},
-	{"app", "state_machine"},
-	{"shows", "description"},
-};
-
-static const char *find_synonym(const char *word, const char *const *names, size_t count)
-{
-	for (size_t row = 0; row < sizeof(synonyms) / sizeof(synonyms[0]); row++) {
-		size_t length = 0;
-
-		while (synonyms[row][length])
-			length++;
-		if (spelling_find_name(word, synonyms[row], length) == length)
-			continue;
-		for (size_t i = 0; i < length; i++) {
-			size_t found = spelling_find_name(synonyms[row][i], names, count);
-
-			if (found < count)
-				return names[found];
-		}
-	}
-	return NULL;
-}
-
-const char *did_you_mean(const char *word, const char *const *names, size_t count)
-{
-	const char *nearest = NULL, *synonym = find_synonym(word, names, count);
-	unsigned least = 0;
-	size_t spelled = spelling_find_name(word, names, count);
-
-	if (spelled < count)
-		return names[spelled];
-	if (synonym)
-		return synonym;
-	if (strlen(word) > WORD_MAX)
-		return NULL;
-	for (size_t i = 0; i < count; i++) {
-		size_t a = strlen(word), b = strlen(names[i]), longer = a > b ? a : b;
-
-		if (b > WORD_MAX)
-			continue;
-		unsigned far = distance(word, names[i]);
-		/* A third of the letters wrong is still worth asking about; so is part of a name.
-		 */
-		bool near = far <= (longer + 2) / 3 && far < longer;
-		bool part = a >= 4 && strstr(names[i], word);
-
-		if ((near || part) && (!nearest || far < least)) {
-			nearest = names[i];
-			least = far;
-		}
-	}
-	return nearest;
-}
-
-const char *meant(const char *word, const char *const *names, size_t count, char *mean)
-{
-	const char *name = did_you_mean(word, names, count);
-
-	mean[0] = 0;
-	if (name)
-		snprintf(mean, MEAN_MAX, "; did you mean \"%.50s\"?", name);
-	return mean;
 }
 
 /* ---- Printing -------------------------------------------------------------------------------- */

@@ -1,4 +1,4 @@
-# expect: 7:3: unknown key "corrupt" in network; accepted: mode, ...; did you mean "network.default.corrupt"?
+# expect: 7:3: unknown key "corrupt" in network; did you mean "network.default.corrupt"?
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

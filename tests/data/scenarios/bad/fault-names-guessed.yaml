@@ -1,6 +1,6 @@
-# expect: 11:14: unknown key "kill" in faults; accepted: at, for, ...; did you mean "crash"?
-# expect: 11:24: unknown key "duration" in faults; accepted: as above; did you mean "for"?
-# expect: 12:14: unknown key "disk-full" in faults; accepted: as above; did you mean "full_disk"?
+# expect: 11:14: unknown key "kill" in faults; did you mean "crash"?
+# expect: 11:24: unknown key "duration" in faults; did you mean "for"?
+# expect: 12:14: unknown key "disk-full" in faults; did you mean "full_disk"?
 # expect: 14:26: "split" is not a known fault kind; accepted: crash, ...; did you mean "partition"?
 # expect: 14:36: "suspend" is not a known fault kind; accepted: as above; did you mean "pause"?
 scenario: 1

@@ -1,4 +1,4 @@
-# expect: 7:14: unknown key "crush" in faults; accepted: at, for, after, before, nth, where, wait, label, crash, pause, wipe, partition, cut, loss, delay, slow_disk, ...; did you mean "crash"?
+# expect: 7:14: unknown key "crush" in faults; did you mean "crash"?
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

@@ -1,4 +1,4 @@
-# expect: 11:32: unknown key "refuse" in server.client.write for http; accepted: method, ...; did you mean "refused"?
+# expect: 11:32: unknown key "refuse" in server.client.write for http; did you mean "refused"?
 scenario: 1
 name: bad
 cluster: {nodes: 3}

@@ -1,4 +1,4 @@
-# expect: 6:12: unknown key "client" in workload; accepted: clients, ...; did you mean "clients"?
+# expect: 6:12: unknown key "client" in workload; did you mean "clients"?
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

@@ -1,4 +1,4 @@
-# expect: 6:1: unknown key "worklaod" in the scenario; accepted: scenario, ...; did you mean "workload"?
+# expect: 6:1: unknown key "worklaod" in the scenario; did you mean "workload"?
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

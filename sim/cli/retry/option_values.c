@@ -1,0 +1,456 @@
+/* Corrects the values of options. A value without a correction stays as it is. */
+#include "sim/cli/retry/line.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocols/registry.h"
+#include "sim/cli/args/short_fault.h"
+#include "sim/cli/args/short_options.h"
+#include "sim/cli/args/values.h"
+#include "sim/scenario/spelling.h"
+#include "sim/scenario/sweep.h"
+#include "sim/scenario/yaml/suggest.h"
+
+static void add_option(struct retry_line *line, const char *name, const char *value)
+{
+	text_add(&line->options, " --%s", name);
+	if (value)
+		retry_quote(&line->options, value);
+}
+
+/* Appends `corrected` and frees it, or appends `original` if it is NULL. */
+static void add_either(struct text *out, char *corrected, const char *original)
+{
+	text_add(out, "%s", corrected ? corrected : original);
+	free(corrected);
+}
+
+/* ---- Scenario keys --------------------------------------------------------------------------- */
+
+/* Returns a copy of the first value of a list with commas. */
+static char *first_value(const char *list)
+{
+	char *copy = copy_text(list);
+
+	*sweep_find_separator(copy, ',') = '\0';
+	return copy;
+}
+
+/* Corrects each value of a list, and sets `count`. The caller frees the result. */
+static char *correct_list(const struct retry_line *line, const struct key *key, const char *list,
+			  unsigned *count)
+{
+	enum number_reading reading = line->reading;
+	struct text out = {0};
+
+	for (const char *item = list; item; item = strchr(item + (*item != '\0'), ','))
+		if (strtod(item + (*item == ','), NULL) > 1 || strchr(item, '%'))
+			reading = AS_PERCENTAGE; /* The 1 in 1,5,10 is no fraction. */
+	for (*count = 1;; ++*count, list++) {
+		char *item = first_value(list);
+
+		add_either(&out, correct_value(key, item, reading), item);
+		list += strlen(item);
+		free(item);
+		if (!*list)
+			return out.bytes;
+		text_add(&out, ",");
+	}
+}
+
+struct key_match retry_find_key(const struct retry_line *line, const char *name, const char *value)
+{
+	const struct node first = {.kind = strspn(value, "[{") ? NODE_MAP : NODE_TEXT,
+				   .text = first_value(value)};
+	const struct key_match match = correct_key(name, &first, line->protocol);
+
+	free(first.text);
+	return match;
+}
+
+/* A list of values needs a command with axes. */
+static void require_axes(struct retry_line *line)
+{
+	if (line->command == &run_command)
+		line->better = &sweep_command;
+	line->failed |= !retry_find_flag(line->command, "vary");
+}
+
+static void add_assignment(struct retry_line *line, const char *option,
+			   const struct key_match *match, const char *value)
+{
+	unsigned count;
+	char *values = correct_list(line, &match->key, value, &count);
+	const bool is_set = match->key.type == TYPE_PLOTS && count > 1 &&
+			    strcmp(option, "vary") != 0;
+	const bool is_axis = count > 1 && !is_set && match->key.type != TYPE_TEXT;
+	char *assignment = text_printf(is_set ? "%s=[%s]" : "%s=%s", match->path, values);
+
+	if (is_axis)
+		require_axes(line);
+	line->changed |= strcmp(values, value) != 0 || is_set ||
+			 (is_axis && strcmp(option, "vary") != 0);
+	add_option(line, is_axis ? "vary" : option, assignment);
+	free(assignment);
+	free(values);
+}
+
+void retry_add_key(struct retry_line *line, const struct key_match *match, const char *value)
+{
+	for (unsigned i = 0; i < SHORT_CRASH; i++) {
+		const struct flag *flag = retry_find_flag(line->command, short_option_rows[i].name);
+
+		if (flag && flag->in_full && !strcmp(short_option_rows[i].path, match->path)) {
+			retry_add_flag(line, flag, value);
+			return;
+		}
+	}
+	add_assignment(line, "set", match, value);
+}
+
+/* Returns whether the path is certainly invalid. Paths into lists depend on the scenario. */
+static bool is_unknown_path(const struct retry_line *line, const char *path)
+{
+	enum section section = IN_SCENARIO;
+	char *copy = copy_text(path), *rest = copy;
+	const struct key *key;
+
+	while ((key = key_named(section, strsep(&rest, "."))) && rest && key->type == TYPE_SECTION)
+		section = key->inner;
+	bool unknown = !key && !(rest && section == IN_CLUSTER);
+
+	if (key && rest && key->type == TYPE_OPTIONS && line->protocol && !line->loads_code)
+		unknown = strcmp(correct_key(path, NULL, line->protocol).path, path) != 0;
+	free(copy);
+	return unknown;
+}
+
+/* Adds --set or --vary. An axis with labels has several equals signs. */
+static void add_setting(struct retry_line *line, const char *option, const char *argument)
+{
+	char *value = copy_text(argument), *path = strsep(&value, "=");
+	const bool is_plain = value && !strstr(value, "={");
+	const struct key_match match = is_plain ? retry_find_key(line, path, value)
+						: (struct key_match){0};
+	const bool unknown = is_plain && is_unknown_path(line, path);
+
+	line->changed |= unknown;
+	line->failed |= !value || (unknown && !match.score);
+	if (is_plain && match.score && (unknown || !strcmp(match.path, path)))
+		add_assignment(line, option, &match, value);
+	else
+		add_option(line, option, argument);
+	free(path);
+}
+
+bool retry_add_workload(struct retry_line *line, const char *name, const char *value)
+{
+	const struct key percentage = *key_named(IN_DEFAULT_LINK, "loss");
+	struct text setting = {0};
+
+	if (!strcmp(name, "workload") && app_named(value)) {
+		text_add(&setting, "cluster.app=%s", value);
+	} else if (!fnmatch("@(read|write)?(s|-ratio|-fraction|-percent*)", name, FNM_EXTMATCH)) {
+		char *corrected = correct_value(&percentage, value, line->reading), *unit;
+		const double given = strtod(corrected ? corrected : value, &unit);
+		const double reads = name[0] == 'r' ? given : 100 - given;
+
+		if (*unit == '%' && given >= 0 && given <= 100)
+			text_add(&setting, "workload.mix={get: %g%%, put: %g%%}", reads,
+				 100 - reads);
+		free(corrected);
+	}
+	if (setting.size)
+		add_option(line, "set", setting.bytes);
+	free(setting.bytes);
+	return setting.size != 0;
+}
+
+/* ---- Faults ---------------------------------------------------------------------------------- */
+
+static bool is_fault_flag(const struct flag *flag)
+{
+	return flag->in_full && strchr(flag->argument, '@');
+}
+
+/* Appends @START or @START..END for a time such as 2, 2s-5s or 2s+1s. */
+static void add_fault_time(struct text *out, const char *time)
+{
+	const struct key key = {
+		.type = TYPE_DURATION, .width = sizeof(nanoseconds), .max = INT64_MAX};
+	const size_t length = strstr(time, "..") ? (size_t)(strstr(time, "..") - time)
+						 : strcspn(time, "-:+");
+	const char *end = time + length + strspn(time + length, ".-:+");
+	char *start = text_printf("%.*s", (int)length, time);
+	nanoseconds at, lasts;
+
+	text_add(out, "@");
+	add_either(out, correct_value(&key, start, AS_FRACTION), start);
+	text_add(out, "%s", time[length] ? ".." : "");
+	if (time[length] == '+' && parse_duration(start, &at) && parse_duration(end, &lasts) &&
+	    !__builtin_add_overflow(at, lasts, &at))
+		write_duration(at, out);
+	else
+		add_either(out, correct_value(&key, end, AS_FRACTION), end);
+	free(start);
+}
+
+/* Consumes the next option and returns its value, if its name matches the pattern. */
+static const char *take_following(struct retry_line *line, const char *pattern)
+{
+	const char *const *next = line->unread;
+
+	if (!next[0] || !next[1] || !strspn(next[1], "0123456789") ||
+	    fnmatch(pattern, next[0], FNM_EXTMATCH) != 0)
+		return NULL;
+	line->unread += 2;
+	return next[1];
+}
+
+/* Joins `start`, which may be NULL, with following options such as `--at 2s --heal-after 1s`.
+ * Returns an allocated text, or NULL if there is no time. */
+static char *take_fault_time(struct retry_line *line, const char *start)
+{
+	start = start ? start : take_following(line, "--?(crash-|partition-)at");
+	if (start && strstr(start, ".."))
+		return copy_text(start);
+	const char *end = take_following(line, start ? "--@(heal|restart|recover)?(-at)" : "");
+	const char *length = end ? NULL
+				 : take_following(line,
+						  "--@(downtime|@(heal|restart|recover)?(-after)|@("
+						  "crash|partition|down)-@(for|duration))");
+
+	if (end || length)
+		return text_printf("%s%s%s", start ? start : "2s", end ? ".." : "+",
+				   end ? end : length);
+	return start ? copy_text(start) : NULL;
+}
+
+/* Returns NODES[@TIME], which the caller frees. */
+static char *correct_fault(struct retry_line *line, const char *value)
+{
+	char *time = copy_text(value),
+	     *nodes = strsep(&time, strchr(value, '@') || !strchr(value, ':') ||
+						    value[strlen(value) - 1] != 's'
+					    ? "@"
+					    : ":");
+	char *start = take_fault_time(line, time);
+	struct text out = {0};
+
+	text_append(&out, "", 0);
+	for (const char *at = nodes; *at;) {
+		char *name = text_printf("%.*s", (int)strcspn(at, "+,/|:"), at);
+		char *target = strspn(name, "0123456789") ? NULL : correct_target(name);
+
+		/* The short options accept `minority` for `random_minority`. */
+		text_add(&out, "%s", target && !strstr(target + 1, name) ? target : name);
+		at += strlen(name);
+		text_add(&out, "%.1s", *at == ':' ? "/" : at);
+		at += *at != '\0';
+		free(target);
+		free(name);
+	}
+	if (start && strchr(start, ','))
+		text_add(&out, "@%s", start);
+	else if (start)
+		add_fault_time(&out, start);
+	free(start);
+	free(nodes);
+	return out.bytes;
+}
+
+static bool starts_with_target(const char *value)
+{
+	char *name = text_printf("%.*s", (int)strcspn(value, "@+,/|:"), value),
+	     *target = correct_target(name);
+	const bool found = target || names_target(name);
+
+	free(target);
+	free(name);
+	return found;
+}
+
+/* Adds a fault that has no short option. It is written as a crash, and then renamed. */
+static void add_listed_fault(struct retry_line *line, const struct fault_kind *kind,
+			     const char *value)
+{
+	enum { SECOND = 1000000000 };
+	struct fault_timing timing = {.at = 2 * SECOND, .lasts = kind->lasts ? SECOND : 0};
+	char cause[COMPLAINT_MAX], *corrected = correct_fault(line, value);
+	char *crash = short_fault_text(false, corrected, &timing, cause);
+	const char *name = crash ? strstr(crash, "crash") : NULL;
+	const struct key amount = key_of_amount(kind);
+	struct text setting = {0};
+
+	line->failed |= !name;
+	if (name) {
+		text_add(&setting, "faults.%u=%.*s", ++line->faults, (int)(name - crash), crash);
+		if (kind->amount != AMOUNT_NONE && !amount.fallback) {
+			text_add(&setting, "%s: ", amount.name);
+			value_write(&amount, &(struct fault){.amount = kind->drawn_most}, &setting);
+			text_add(&setting, ", ");
+		}
+		text_add(&setting, "%s%s", kind->name, name + strlen("crash"));
+		add_option(line, "set", setting.bytes);
+	}
+	free(setting.bytes);
+	free(crash);
+	free(corrected);
+}
+
+/* Adds a nemesis for a list of fault kinds, or for all kinds if `kinds` is NULL. */
+static void add_random_faults(struct retry_line *line, const char *kinds)
+{
+	char *copy = kinds ? copy_text(kinds) : NULL, *rest = copy;
+	struct text setting = {0};
+
+	text_add(&setting, "nemesis.1={every: 1s%s", kinds ? ", choose: {" : "");
+	while (rest) {
+		const struct fault_kind *kind = correct_fault_kind(strsep(&rest, ","));
+
+		line->failed |= !kind;
+		text_add(&setting, "%s: 1%s", kind ? kind->name : "", rest ? ", " : "}");
+	}
+	text_add(&setting, "}");
+	add_option(line, "set", setting.bytes);
+	free(setting.bytes);
+	free(copy);
+}
+
+bool retry_add_fault(struct retry_line *line, const char *name, const char *value)
+{
+	static const char *const random[] = {"nemesis", "fault", "faults", "chaos", NULL};
+	const char *dash = value || correct_fault_kind(name) ? NULL : strrchr(name, '-');
+	char *word = text_printf("%.*s", (int)(dash ? (size_t)(dash - name) : strlen(name)), name);
+	const struct fault_kind *kind = correct_fault_kind(word);
+	const struct flag *flag = kind ? retry_find_flag(line->command, kind->name) : NULL;
+
+	free(word);
+	value = dash ? dash + 1 : value; /* --crash-leader */
+	if (text_is_among(name, random))
+		add_random_faults(line, value);
+	else if (!kind || !value || !starts_with_target(value))
+		return false;
+	else if (flag && is_fault_flag(flag))
+		retry_add_flag(line, flag, value);
+	else if (kind->shape == FAULT_ON_PROCESSES && !strspn(value, "0123456789") &&
+		 line->command != &explore_command)
+		add_listed_fault(line, kind, value);
+	else
+		return false;
+	return true;
+}
+
+/* ---- Flags ----------------------------------------------------------------------------------- */
+
+/* Returns a key with the type of the flag's value. Its type is TYPE_TEXT if that is unknown. */
+static struct key key_of_flag(const struct flag *flag)
+{
+	for (unsigned i = 0; i < SHORT_CRASH && flag->in_full; i++)
+		if (!strcmp(flag->name, short_option_rows[i].name))
+			return correct_key(short_option_rows[i].path, NULL, NULL).key;
+	if (!strcmp(flag->argument, "TIME"))
+		return *key_named(IN_RUN, "duration");
+	if (!strcmp(flag->argument, "N") || !strcmp(flag->argument, "A..B"))
+		return *key_named(IN_RUN, "seeds");
+	return (struct key){.type = TYPE_TEXT};
+}
+
+bool retry_flag_suits(const struct flag *flag, const char *value)
+{
+	if (!flag->argument || !value)
+		return !flag->argument && !value;
+	if (is_fault_flag(flag))
+		return starts_with_target(value);
+	if (flag->parse == flag_parse_plot_formats)
+		return flag->parse(NULL, value, (char[COMPLAINT_MAX]){0});
+	if (strchr(flag->argument, '='))
+		return strchr(value, '=') || flag->argument[0] == '[';
+	const struct key key = key_of_flag(flag);
+	const struct node first = {.kind = NODE_TEXT, .text = first_value(value)};
+	const bool suits = correct_suits(&key, &first);
+
+	free(first.text);
+	return suits;
+}
+
+/* Returns the full name of the bug or protocol that `value` means, or NULL. */
+static char *correct_registered_name(const struct retry_line *line, bool is_bug, const char *value)
+{
+	char *rest = copy_text(value), *prefix = strsep(&rest, "."), *found = NULL;
+	const struct protocol *wanted = rest ? spelling_find_protocol(prefix) : line->protocol;
+	struct suggestion search = {.written = is_bug && rest ? rest : value};
+
+	for (unsigned i = 0; !is_bug && protocols[i]; i++)
+		suggest_offer(&search, protocols[i]->name, protocols[i]->name, NULL, NULL);
+	for (const struct bug *bug = is_bug && wanted ? wanted->bugs : NULL; bug && bug->name;
+	     bug++)
+		suggest_offer(&search, bug->name, bug->name, NULL, NULL);
+	const char *name = suggest_result(&search);
+
+	if (name)
+		found = is_bug && wanted ? text_printf("%s.%s", wanted->name, name)
+					 : copy_text(name);
+	free(prefix);
+	return found;
+}
+
+/* Returns the corrected value, which the caller frees, or NULL if it is invalid. */
+static char *correct_flag_value(struct retry_line *line, const struct flag *flag, const char *value)
+{
+	const bool is_bug = !strcmp(flag->name, "bug");
+	const bool is_protocol = !strcmp(flag->name, "protocol") ||
+				 !strcmp(flag->argument, "PROTOCOL");
+	const struct key key = key_of_flag(flag);
+	unsigned count;
+
+	if (is_fault_flag(flag))
+		return correct_fault(line, value ? value : "leader");
+	if (!value || (flag->in_full && !retry_flag_suits(flag, value)))
+		return NULL;
+	if (!line->loads_code && (is_bug || (is_protocol && !spelling_find_protocol(value))))
+		return correct_registered_name(line, is_bug, value);
+	const char *jitter = key.type == TYPE_DISTRIBUTION ? take_following(line, "--jitter")
+							   : NULL;
+
+	if (jitter)
+		return text_printf("normal(mean=%s, sd=%s)", value, jitter);
+	/* A short option accepts a range of latencies, and a rate without a unit. */
+	if (key.type == TYPE_DISTRIBUTION && strstr(value, "s..") && !strchr(value, ','))
+		return copy_text(value);
+	char *list = correct_list(
+		line, key.type == TYPE_RATE_CURVE ? &(struct key){.type = TYPE_TEXT} : &key, value,
+		&count);
+
+	if (count > 1 && flag->in_full)
+		require_axes(line);
+	return list;
+}
+
+void retry_add_flag(struct retry_line *line, const struct flag *flag, const char *value)
+{
+	unsigned long long first, last;
+
+	if (!flag->argument) {
+		line->failed |= value != NULL;
+		add_option(line, flag->name, NULL);
+		return;
+	}
+	if (value && (!strcmp(flag->name, "set") || !strcmp(flag->name, "vary"))) {
+		add_setting(line, flag->name, value);
+		return;
+	}
+	char *corrected = correct_flag_value(line, flag, value);
+	const bool has_seed_range = corrected && !strcmp(flag->name, "seed") &&
+				    parse_range(corrected, &first, &last);
+
+	line->failed |= !corrected;
+	line->changed |= has_seed_range || !value || (corrected && strcmp(corrected, value) != 0);
+	if (has_seed_range && retry_find_flag(line->command, "runs"))
+		text_add(&line->options, " --seed %llu --runs %llu", first, last - first + 1);
+	else
+		add_option(line, has_seed_range ? "seeds" : flag->name, corrected);
+	free(corrected);
+}

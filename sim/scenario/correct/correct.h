@@ -1,0 +1,50 @@
+/* Corrections of an invalid scenario. They are only suggested to the user, and never run. */
+#ifndef SIM_SCENARIO_CORRECT_H
+#define SIM_SCENARIO_CORRECT_H
+
+#include "sim/scenario/reader.h"
+
+/* ---- keys.c ---------------------------------------------------------------------------------- */
+
+struct key_match {
+	unsigned score;               /* See enum suggest_grade. 0 if no key matches. */
+	char path[COMPLAINT_KEY_MAX]; /* Such as "network.default.loss". */
+	struct key key;
+};
+
+/* Finds the key that `written` means, such as "nodes", "network.drop" or "disk-sync". Keys inside
+ * lists do not count. The key must suit `value`, and an option must be one of `protocol`, unless
+ * these are NULL. */
+struct key_match correct_key(const char *written, const struct node *value,
+			     const struct protocol *protocol);
+/* Returns whether correct_key() considers the keys of this section. */
+bool correct_knows_section(enum section section);
+
+/* ---- units.c --------------------------------------------------------------------------------- */
+
+/* A probability without a percent sign has two readings: 0.1 is 10% or 0.1%. */
+enum number_reading { AS_FRACTION, AS_PERCENTAGE, NUMBER_READINGS };
+
+/* Returns a valid value of the key that `text` probably means, which the caller frees. Returns NULL
+ * if `text` is valid already, or if there is no such value. */
+char *correct_value(const struct key *key, const char *text, enum number_reading reading);
+/* Returns whether the value has the key's type, or can be corrected to it. */
+bool correct_suits(const struct key *key, const struct node *value);
+/* Like correct_value(), for the target of a fault: "node2" is "n2". */
+char *correct_target(const char *text);
+/* Returns the kind of fault that `word` names as a whole, or NULL. */
+const struct fault_kind *correct_fault_kind(const char *word);
+
+/* ---- file.c ---------------------------------------------------------------------------------- */
+
+/* Attaches a fix to the latest error, unless `text` is NULL. `alternative` may be NULL. */
+void correct_attach(struct reading *reading, enum fix_kind kind, const struct node *node,
+		    const char *text, const char *alternative);
+/* Returns a valid scenario's tree with all errors of `root` corrected, which the caller frees.
+ * Returns NULL if some error has no correction, or if reading the scenario could run its code. */
+struct node *correct_scenario(const char *path, const struct node *root,
+			      enum number_reading reading);
+/* Prints the corrected YAML for a file with errors, or nothing. */
+void correct_print_file(FILE *out, const char *path);
+
+#endif

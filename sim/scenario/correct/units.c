@@ -1,0 +1,132 @@
+/* Corrects single values: adds a missing unit, and rewrites ranges, choices and targets. */
+#include "sim/scenario/correct/correct.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/yaml/suggest.h"
+
+#define DIGITS "0123456789"
+
+/* Returns whether value_read() takes this type, and allocates nothing for it. */
+static bool is_plain_type(enum type type)
+{
+	return type < TYPE_NAME || type == TYPE_RATE_CURVE;
+}
+
+static bool is_valid_value(const struct key *key, const char *text)
+{
+	struct distribution largest_value = {0};
+	struct key alone = *key;
+
+	alone.offset = 0;
+	alone.type = key->type == TYPE_RATE_CURVE ? TYPE_RATE : key->type;
+	return !value_read(&alone, text, &largest_value);
+}
+
+static char *add_unit(const struct key *key, const char *text, enum number_reading reading)
+{
+	enum { SECONDS_MAX = 120 }; /* A larger number is probably in milliseconds. */
+	const double number = strtod(text, NULL);
+
+	switch (key->type) {
+	case TYPE_PROBABILITY:
+	case TYPE_OPTIONAL_PROBABILITY:
+	case TYPE_PERCENT:
+		return text_printf("%.10g%%",
+				   reading == AS_FRACTION && number <= 1 && strchr(text, '.')
+					   ? number * 100
+					   : number);
+	case TYPE_DURATION:
+	case TYPE_RANGE:
+	case TYPE_DISTRIBUTION:
+	case TYPE_OFFSET: {
+		const bool is_short = key->fallback &&
+				      (strstr(key->fallback, "ms") || strstr(key->fallback, "us"));
+
+		return text_printf(
+			"%s%s", text,
+			is_short || (number > SECONDS_MAX && key->section != IN_RUN) ? "ms" : "s");
+	}
+	case TYPE_RATE:
+	case TYPE_POINT_RATE:
+	case TYPE_RATE_CURVE: return text_printf("%s/s", text);
+	case TYPE_PPM: return text_printf("%sppm", text);
+	case TYPE_BYTES: return text_printf("%sB", text);
+	case TYPE_SKEW: return text_printf("zipf(%s)", text);
+	default: return NULL;
+	}
+}
+
+/* Rewrites 10-50ms or 10ms..50ms in the syntax of the key's type. */
+static char *rewrite_range(const struct key *key, const char *text)
+{
+	const char *middle = strstr(text, "..") ? strstr(text, "..") : strchr(text, '-');
+
+	if (!middle || middle == text)
+		return NULL;
+	const char *last = middle + (*middle == '-' ? 1 : 2);
+	const char *unit = strchr(DIGITS, middle[-1]) ? last + strspn(last, DIGITS ".") : "";
+
+	return text_printf(key->type == TYPE_DISTRIBUTION ? "uniform(%.*s%s, %s)" : "%.*s%s..%s",
+			   (int)(middle - text), text, unit, last);
+}
+
+char *correct_value(const struct key *key, const char *text, enum number_reading reading)
+{
+	const char *names[CHOICES_MAX];
+	char *corrected;
+
+	if (!*text || !is_plain_type(key->type) || is_valid_value(key, text))
+		return NULL;
+	const char *choice = did_you_mean(text, names, value_choices(key, names, CHOICES_MAX));
+
+	if (choice)
+		corrected = copy_text(choice);
+	else if (!text[strspn(text, DIGITS ".")] && strchr(text, '.') == strrchr(text, '.') &&
+		 strpbrk(text, DIGITS))
+		corrected = add_unit(key, text, reading);
+	else
+		corrected = rewrite_range(key, text);
+	if (corrected && is_valid_value(key, corrected))
+		return corrected;
+	free(corrected);
+	return NULL;
+}
+
+bool correct_suits(const struct key *key, const struct node *value)
+{
+	if (value->kind != NODE_TEXT)
+		return key->type >= TYPE_SECTION && key->type != TYPE_RATE_CURVE;
+	if (!is_plain_type(key->type))
+		return key->type != TYPE_SECTION &&
+		       (key->type == TYPE_PROTOCOL || !strchr(DIGITS, value->text[0]));
+	char *corrected = correct_value(key, value->text, AS_FRACTION);
+	const bool suits = corrected || is_valid_value(key, value->text);
+
+	free(corrected);
+	return suits;
+}
+
+char *correct_target(const char *text)
+{
+	const char *number = text + (strncmp(text, "node", 4) == 0 ? 4 : 0);
+
+	if (names_target(text))
+		return NULL;
+	if (*number > '0' && !number[strspn(number, DIGITS)])
+		return text_printf("n%s", number);
+	const char *role = did_you_mean(text, target_names + TARGET_ENDPOINT + 1,
+					TARGET_KINDS - TARGET_ENDPOINT - 1);
+
+	return role ? copy_text(role) : NULL;
+}
+
+const struct fault_kind *correct_fault_kind(const char *word)
+{
+	struct suggestion search = {.written = word};
+
+	for (unsigned i = 0; i < FAULT_KINDS; i++)
+		suggest_offer(&search, &fault_kinds[i], fault_kinds[i].name, NULL, NULL);
+	return search.score >= SUGGEST_SYNONYM ? search.best : NULL;
+}

@@ -1,0 +1,222 @@
+/* The corrections that follow an error in a command or a scenario, and the filter of `list`. */
+#include "tests/tests.h"
+
+#include "sim/cli/commands/commands.h"
+#include "sim/cli/retry/retry.h"
+#include "sim/scenario/correct/correct.h"
+#include "sim/scenario/yaml/tree_edit.h"
+#include "tests/cli/shell.h"
+
+/* Returns the suggestions for words that are separated by spaces. The caller frees them. */
+static char *suggestions_for(const char *command)
+{
+	const char *words[32] = {NULL};
+	char *copy = copy_text(command), *rest = copy;
+	struct text_stream stream;
+
+	for (unsigned i = 0; rest && i < 31; i++)
+		words[i] = strsep(&rest, " ");
+	retry_print(text_stream_open(&stream), "ordeal", words);
+	free(copy);
+	return text_stream_close(&stream);
+}
+
+static void expect_suggestion(const char *command, const char *corrected)
+{
+	char *text = suggestions_for(command),
+	     *line = text_printf("try: ordeal %s\n", corrected ? corrected : "");
+
+	if (corrected) {
+		CONTAINS(text, line);
+	} else {
+		fputs(strstr(text, "try:") ? text : "", stderr);
+		CU_ASSERT(!strstr(text, "try:"));
+	}
+	free(line);
+	free(text);
+}
+
+static const char *const corrected_commands[][2] = {
+	{"raft -n 5", "run raft --nodes 5"},
+	{"simulate --protocol rafft --num-nodes 5 --packet-loss 5 --runs 3",
+	 "run raft --nodes 5 --loss 5% --seeds 1..3"},
+	{"run raft --delay 10-50ms", "run raft --latency 'uniform(10ms, 50ms)'"},
+	{"run raft --heartbeat-interval 20", "run raft --set cluster.options.heartbeat=20ms"},
+	{"run raft --latency 9ms --jitter 2ms", "run raft --latency 'normal(mean=9ms, sd=2ms)'"},
+	{"run raft --no-prevote", "run raft --set cluster.options.pre_vote=false"},
+	{"run raft --disk-latency 5ms", "run raft --set disk.sync=5ms"},
+	{"run raft --clock-drift 100", "run raft --set clocks.drift=100ppm"},
+	{"run raft --set nodes=5", "run raft --set cluster.nodes=5"},
+	{"run raft --reads 90%", "run raft --set 'workload.mix={get: 90%, put: 10%}'"},
+	{"run 2pc --workload bank", "run 2pc --set cluster.app=bank"},
+	{"run raft --kill primary --at 2s", "run raft --crash leader@2s"},
+	{"run raft --partition n1@3s --heal-after 2s", "run raft --partition n1@3s..5s"},
+	{"run raft --crash n1@2-4 --duration 20", "run raft --crash n1@2s..4s --duration 20s"},
+	{"run raft --pause leader", "run raft --set 'faults.1={at: 2s, pause: [leader], for: 1s}'"},
+	{"run raft --nemesis crash", "run raft --set 'nemesis.1={every: 1s, choose: {crash: 1}}'"},
+	{"run raft --plot", "run raft"},
+	{"run 2pc/coordinator-crash", "run commit/twopc-coordinator-dies"},
+	{"run multipaxos/clam", "run paxos/calm"},
+	{"plot raft/calm", "run raft/calm"},
+	{"run raft --loss 0,1,5", "sweep raft --loss 0,1%,5%"},
+	{"sweep raft --batch 1,8", "sweep raft --vary cluster.options.batch=1,8"},
+	{"sweep raft,zab --workers 2", "compare raft zab --jobs 2"},
+	{"fuzz raft --seeds 11..20 --format json", "fuzz raft --seed 11 --runs 10 --json"},
+	{"fuzz raft --time 60 --bug stale-read",
+	 "fuzz raft --for 60s --bug raft.serves-stale-reads"},
+	{"bugs raft", "list bugs raft"},
+	{"new mine --python", "init mine --language python"},
+	{"trace raft --time 5s", "run raft --trace --duration 5s"},
+	{"sweep raft --param nodes=3,5", "sweep raft --vary cluster.nodes=3,5"},
+};
+
+static void commands_are_corrected_in_one_step(void)
+{
+	shell_begin();
+	for (size_t i = 0; i < sizeof(corrected_commands) / sizeof(corrected_commands[0]); i++) {
+		const char *corrected = corrected_commands[i][1];
+		char line[200];
+
+		expect_suggestion(corrected_commands[i][0], corrected);
+		if (strncmp(corrected, "run ", 4) != 0 || strstr(corrected, "--trace"))
+			continue;
+		snprintf(line, sizeof(line), "$ORDEAL show %s", corrected + 4);
+		EQUAL(shell(line), 0);
+	}
+	shell_end();
+}
+
+static void doubtful_commands_get_no_suggestion(void)
+{
+	static const char *const doubtful[] = {"",
+					       "xyzzy",
+					       "run pbft",
+					       "run raft --slow n2",
+					       "run raft --quorum 2",
+					       "run craft",
+					       "run raft --xyzzy 1",
+					       "rnu raft --nodes five",
+					       "run raft --states 5",
+					       "run 2pc --pre-vote",
+					       "run raft/coordinator-dies",
+					       "run missing.yaml",
+					       "run raft --set =",
+					       "run raft --",
+					       "run raft --=",
+					       "run raft --set faults.9.for=1s",
+					       "run raft --partition minority",
+					       "run rafty --plugin ./rafty.so",
+					       "explore raft --crash 1",
+					       "explore raft --crash leader",
+					       NULL};
+
+	for (const char *const *command = doubtful; *command; command++)
+		expect_suggestion(*command, NULL);
+	for (size_t i = 0; commands[i]; i++)
+		for (const char *const *example = commands[i]->examples; *example; example += 2)
+			if (!strpbrk(*example, "'\"<>|&"))
+				expect_suggestion(*example + strlen("ordeal "), NULL);
+}
+
+static void each_mistyped_option_is_corrected(void)
+{
+	for (const struct flag *flag = run_command.flags; flag->name; flag++) {
+		if (flag->argument)
+			continue;
+		char *right = text_printf("run raft --%s", flag->name), *wrong = copy_text(right);
+		const size_t last = strlen(right) - 1;
+
+		wrong[last] = right[last - 1];
+		wrong[last - 1] = right[last];
+		expect_suggestion(wrong, right);
+		free(wrong);
+		free(right);
+	}
+}
+
+static void a_fraction_has_two_readings(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL run paxos --drop 0.1"), 2);
+	CONTAINS(shell_err(), "ordeal run paxos --drop 10%\n");
+	CONTAINS(shell_err(), "ordeal run paxos --drop 0.1%\n");
+	shell_file("flat.yaml", "protocol: paxos\nnodes: 5\nduration: 10s\nnetwork: {drop: 0.1}\n");
+	EQUAL(shell("$ORDEAL lint flat.yaml 2>errors"), 2);
+	CONTAINS(shell_text("errors"), "\"cluster.protocol\"");
+	CONTAINS(shell_text("errors"), "\"cluster.nodes\"");
+	CONTAINS(shell_text("errors"), "\"run.duration\"");
+	CONTAINS(shell_text("errors"), "\"network.default.loss\"");
+	CONTAINS(shell_text("errors"), "{loss: 10%}}  # or: {default: {loss: 0.1%}}\n");
+	EQUAL(shell("sed '1,/^try/d' errors >new.yaml && $ORDEAL lint new.yaml"), 0);
+	shell_end();
+}
+
+#define RAFT "scenario: 1\ncluster: {protocol: raft}\n"
+
+static void files_are_corrected_in_one_step(void)
+{
+	static const char *const cases[][2] = {
+		{"version: 1\ncluster: rafft", RAFT},
+		{RAFT "clients: 8\nwarmup: 2", RAFT "workload: {clients: 8}\nrun: {warmup: 2s}"},
+		{RAFT "load: {rate: 9}", RAFT "workload: {rate: 9/s, arrival: poisson}"},
+		{RAFT "disk: {latency: 5}", RAFT "disk: {sync: 5ms}"},
+		{RAFT "faults: [{type: kill, node: 1, time: 2s, until: 5s}]",
+		 RAFT "faults: [{at: 2s, crash: n1, for: 3s}]"},
+		{RAFT "faults: {at: 1s, partition: leader, duration: 1s}",
+		 RAFT "faults: [{at: 1s, partition: [leader, rest], for: 1s}]"},
+		{RAFT "faults: [{at: 1s, loss: 5%}]",
+		 RAFT "faults: [{at: 1s, loss: all <-> all, share: 5%}]"},
+		{RAFT "expect: [linearizability, availability: 90%]",
+		 RAFT "expect: [linearizable, availability: {min: 90%}]"},
+		{RAFT "protocol: zab", NULL},
+		{RAFT "nodes: 5\nxyzzy: 1", NULL},
+		{"scenario: 1\nprotocol: ./mine.so", NULL},
+		{"scenario: 1\nexec: mine", NULL},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct complaints ignored = {0};
+		struct node *wrong = tree_read(cases[i][0], strlen(cases[i][0]), &ignored);
+		struct node *right = cases[i][1]
+					     ? tree_read(cases[i][1], strlen(cases[i][1]), &ignored)
+					     : NULL;
+		struct node *found = correct_scenario("a.yaml", wrong, AS_FRACTION);
+		const bool as_expected = right && found ? tree_equal(right, found) : right == found;
+
+		if (!as_expected)
+			fprintf(stderr, "wrong correction of:\n%s\n", cases[i][0]);
+		CU_ASSERT(as_expected);
+		tree_free(found);
+		tree_free(right);
+		tree_free(wrong);
+	}
+}
+
+static void lists_take_a_filter(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL list"), 0);
+	CONTAINS(shell_out(), "multipaxos");
+	CONTAINS(shell_out(), "scenarios");
+	EQUAL(shell("$ORDEAL list bugs | grep '^multipaxos\\.' >all && $ORDEAL list bugs paxos | "
+		    "grep '^[a-z]*\\.[a-z]' | cmp - all"),
+	      0);
+	EQUAL(shell("$ORDEAL list scenarios 2pc coordinator | grep -o '^[^ ]*'"), 0);
+	CONTAINS(shell_out(), "commit/twopc-coordinator-dies\n");
+	CU_ASSERT(!strstr(shell_out(), "paxos") && !strstr(shell_out(), "calm"));
+	EQUAL(shell("$ORDEAL list keys retransmitted"), 0);
+	CONTAINS(shell_out(), "== network.default ==\nloss ");
+	EQUAL(shell("$ORDEAL help run | grep -A1 -m1 'ptions:$'"), 0);
+	CONTAINS(shell_out(), "Common options:\n  --nodes N");
+	shell_end();
+}
+
+CU_TestInfo suggestions_tests[] = {
+	{"one suggestion corrects all mistakes of a command", commands_are_corrected_in_one_step},
+	{"valid and doubtful commands get no suggestion", doubtful_commands_get_no_suggestion},
+	{"each switch of run is found despite a typo", each_mistyped_option_is_corrected},
+	{"0.1 is offered as 10% and as 0.1%", a_fraction_has_two_readings},
+	{"one suggestion corrects all mistakes of a file", files_are_corrected_in_one_step},
+	{"list takes a filter, and help starts with the common options", lists_take_a_filter},
+	CU_TEST_INFO_NULL,
+};
