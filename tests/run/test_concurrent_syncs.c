@@ -1,4 +1,7 @@
 /* `disk.concurrent_syncs`, compared with queueing theory and with calculated schedules. */
+#include <math.h>
+#include <stdlib.h>
+
 #include "sim/world/load.h"
 #include "sim/world/path/path.h"
 #include "tests/run/stage.h"
@@ -12,18 +15,19 @@ struct queue_means {
 	double utilization;
 };
 
-/* Sets up Poisson writes against exponential fsyncs. `load` is the arrivals per mean fsync. */
+/* Sets up Poisson writes against exponential fsyncs. `load` is the arrivals per mean fsync. With
+ * many clients, their probes after the heal would raise the mean. */
 static void parse_queue(unsigned slots, double load)
 {
-	enum { WRITES = 20000 };
+	const unsigned writes = by_level(20000, 100000, 400000);
 	char text[500];
 
 	snprintf(text, sizeof(text),
 		 "network: {default: {latency: 0s}}\nrun: {duration: %.0fms}\n"
 		 "disk: {sync: exponential(mean=1ms), concurrent_syncs: %u}\n"
-		 "workload: {clients: 100, arrival: poisson, rate: %.0f/s, mix: {write: 100%%},\n"
+		 "workload: {clients: 2, arrival: poisson, rate: %.0f/s, mix: {write: 100%%},\n"
 		 "  patience: 0s, starts: 10ms}\n",
-		 WRITES / load, slots, 1000 * load);
+		 writes / load, slots, 1000 * load);
 	parse(single, text);
 }
 
@@ -52,14 +56,56 @@ static void expect_close(double measured, double calculated)
 	CU_ASSERT_DOUBLE_EQUAL(measured, calculated, 0.05 * calculated);
 }
 
-/* The probability that all servers of M/M/c/c are busy. */
-static double erlang_b(unsigned servers, double load)
+static double exponential(unsigned short state[3])
 {
-	double blocked = 1;
+	return -log(1 - erand48(state));
+}
 
-	for (unsigned k = 1; k <= servers; k++)
-		blocked = load * blocked / (k + load * blocked);
-	return blocked;
+/* The queue as a recurrence. Fsync n starts after fsync n - slots has ended, and ends after both
+ * its own latency and fsync n - 1. With group commit, a write joins an fsync that has not started.
+ */
+static struct queue_means solve_recurrence(unsigned slots, double load, bool group_commit)
+{
+	enum { WRITES = 1000000, SLOTS_MAX = 32 };
+	unsigned short state[3] = {1, 2, 3};
+	double ends[SLOTS_MAX] = {0}, now = 0, start = 0, end = 0, busy = 0;
+	struct queue_means means = {0};
+
+	assert(slots <= SLOTS_MAX);
+	for (unsigned i = 0, syncs = 0; i < WRITES; i++) {
+		now += exponential(state) / load;
+		if (!group_commit || now > start) {
+			start = fmax(now, ends[syncs % slots]);
+			end = ends[syncs++ % slots] = fmax(end, start + exponential(state));
+			busy += end - start;
+		}
+		means.latency += (end - now) / WRITES;
+		means.wait += (start - now) / WRITES;
+	}
+	means.utilization = busy / slots / end;
+	return means;
+}
+
+/* With free slots, a write ends within x if its own fsync does, and no earlier one remains. The
+ * number of those is Poisson with the mean load * e^-x, as in M/M/infinity. */
+static void latencies_have_their_closed_form(void)
+{
+	open_theatres();
+	for (unsigned load = 16; load >= by_level(16, 1, 1); load /= 4) {
+		parse_queue(CONCURRENT_SYNCS_MAX, load);
+		run_queue();
+		const struct world *world = theatre_world(here);
+
+		for (int x = 1; x <= 8; x++) {
+			double within = 0;
+
+			for (size_t i = 0; i < path_count(world); i++)
+				within += path_latency(path_at(world, i)) <= x * MS;
+			CU_ASSERT_DOUBLE_EQUAL(within / (double)path_count(world),
+					       (1 - exp(-x)) * exp(-exp(-x) * load), 0.04);
+		}
+	}
+	close_theatres();
 }
 
 /* A server without group commit: it holds each request until the disk has a free slot. */
@@ -94,14 +140,12 @@ static void start_after_sync(struct env *env, void *state, ticket_t ticket)
 	start_next(env, state);
 }
 
-static void single_writes_agree_with_erlang_c(void)
+static void single_writes_agree_with_the_recurrence(void)
 {
-	const double utilization = 0.6;
-
 	open_theatres();
 	for (unsigned slots = 2; slots <= by_level(2, 8, 32); slots *= 2) {
-		const double load = utilization * slots, blocked = erlang_b(slots, load);
-		const double waits = blocked / (1 - utilization * (1 - blocked));
+		const double load = sqrt(slots) / 2;
+		const struct queue_means model = solve_recurrence(slots, load, false);
 
 		parse_queue(slots, load);
 		replace();
@@ -110,25 +154,24 @@ static void single_writes_agree_with_erlang_c(void)
 		held.arrived = held.started = 0;
 		const struct queue_means means = run_queue();
 
-		expect_close(means.latency, 1 + waits / (slots - load));
-		expect_close(means.utilization, utilization);
+		expect_close(means.latency, model.latency);
+		expect_close(means.utilization, model.utilization);
 	}
 	close_theatres();
 }
 
-/* All waiting writes share the next fsync, so the fsyncs form an M/M/c/c+1 queue. A write that
- * finds every slot busy waits for the next of c ends. */
-static void group_commit_agrees_with_one_waiting_place(void)
+static void group_commit_agrees_with_the_recurrence(void)
 {
 	open_theatres();
 	for (unsigned slots = 2; slots <= by_level(2, 8, 32); slots *= 2) {
-		const double blocked = erlang_b(slots, slots), full = blocked / (1 + blocked);
+		const struct queue_means model = solve_recurrence(slots, slots, true);
 
 		parse_queue(slots, slots);
 		const struct queue_means means = run_queue();
 
-		expect_close(means.utilization, 1 - full);
-		expect_close(means.wait, 2 * full / slots);
+		expect_close(means.utilization, model.utilization);
+		expect_close(means.wait, model.wait);
+		expect_close(means.latency, model.latency);
 	}
 	close_theatres();
 }
@@ -201,9 +244,10 @@ static void correct_protocols_survive_disk_faults(void)
 }
 
 CU_TestInfo concurrent_syncs_tests[] = {
-	{"without group commit, fsyncs agree with M/M/c", single_writes_agree_with_erlang_c},
-	{"with group commit, they agree with M/M/c/c+1",
-	 group_commit_agrees_with_one_waiting_place},
+	{"without group commit, fsyncs agree with a recurrence",
+	 single_writes_agree_with_the_recurrence},
+	{"with group commit, they also do", group_commit_agrees_with_the_recurrence},
+	{"no fsync ends early: latencies have their closed form", latencies_have_their_closed_form},
 	{"four writes end as calculated, also under faults", four_writes_end_as_calculated},
 	{"correct protocols survive disk faults", correct_protocols_survive_disk_faults},
 	CU_TEST_INFO_NULL,

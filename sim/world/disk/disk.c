@@ -12,6 +12,7 @@
  *
  * Main invariant: waiting holds the writes with tickets really + 1 .. ticket, in that order.
  */
+#include "sim/base/compare.h"
 #include "sim/world/disk/blocks.h"
 #include "sim/world/disk/disk_writes.h"
 #include "sim/world/disk/internal.h"
@@ -157,20 +158,21 @@ static void summarize_running(struct disk *disk)
 	disk->sync_due = disk->running[disk->running_count - 1].due;
 }
 
-/* Appends the sync that has just started, and keeps the end times sorted. */
-static never_inline void add_running(struct world *world, struct disk *disk, uint32_t slots)
+/* Appends the sync that has just started, and returns its end. A sync covers all earlier writes, so
+ * it ends at its `sampled` time or with the previous sync, whichever is later. */
+static never_inline nanoseconds add_running(struct world *world, struct disk *disk, uint32_t slots,
+					    nanoseconds sampled)
 {
-	uint32_t at = disk->running_count++;
+	const uint32_t at = disk->running_count++;
 
 	assert(at < slots);
 	if (!disk->running)
 		disk->running = arena_take(&world->arena, slots * sizeof(*disk->running));
 	disk->running[at].covers = disk->issued;
 	disk->running[at].issued_by = disk->issued_by;
-	for (; at > 0 && disk->running[at - 1].due > disk->sync_due; at--)
-		disk->running[at].due = disk->running[at - 1].due;
-	disk->running[at].due = disk->sync_due;
+	disk->running[at].due = at ? greater(sampled, disk->running[at - 1].due) : sampled;
 	summarize_running(disk);
+	return disk->sync_due;
 }
 
 static never_inline void remove_oldest_running(struct disk *disk)
@@ -183,9 +185,12 @@ static never_inline void remove_oldest_running(struct disk *disk)
 
 void disk_begin_sync(struct world *world, struct process *process)
 {
-	sync_at(world, process, start_sync(world, process));
+	nanoseconds due = start_sync(world, process);
+
 	if (unlikely(process->disk_setup->concurrent_syncs > 1) && !world->outside->stepped)
-		add_running(world, &process->disk, process->disk_setup->concurrent_syncs);
+		due = add_running(world, &process->disk, process->disk_setup->concurrent_syncs,
+				  due);
+	sync_at(world, process, due);
 }
 
 never_inline void disk_overlap_sync(struct world *world, struct process *process)
