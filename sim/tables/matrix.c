@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <ctype.h>
+#include <fnmatch.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,6 +49,10 @@ static bool names_region(const struct table_cells *cells, unsigned column, const
 	struct table_text label = table_text(cells, column);
 
 	take_unit(label.text);
+	/* A data frame writes the region 1 as "1.0", which must not match the region 10. */
+	if (!fnmatch("+([0-9]).+(0)", label.text, FNM_EXTMATCH) &&
+	    !name[strspn(name, "0123456789")])
+		*strchr(label.text, '.') = '\0';
 	const char *code = strrchr(label.text, ' ');
 	char *remark = strstr(label.text, " (");
 

@@ -12,7 +12,7 @@ static bool heading_matches(const struct table *table, unsigned column, const ch
 			FNM_EXTMATCH | FNM_CASEFOLD);
 }
 
-/* A number names a region only under a heading such as "source", or in a row such as "1,2,66". */
+/* A number names a region under a heading such as "source", or in a row such as "1,2,66". */
 static bool may_number_regions(const struct table *table, unsigned column)
 {
 	return (table->width == 3 && !table->header.count && column < 2 &&
@@ -22,7 +22,29 @@ static bool may_number_regions(const struct table *table, unsigned column)
 			       "region|site|node|i|j)?(?(?)@(id|region|site|node|[12ab]))");
 }
 
-bool table_pairs_find(struct table_matrix *matrix, unsigned ends[2])
+static bool has_times(const struct table *table, unsigned column)
+{
+	const struct table_heading heading = table_heading(table, column);
+
+	return heading.kinds & WORD_LATENCY || heading.duration.length;
+}
+
+/* A wider rule: a word of the heading names a place or a direction, or only two columns remain
+ * beside the times. */
+static bool could_number_regions(const struct table *table, unsigned column)
+{
+	if (column >= table->header.count || has_times(table, column))
+		return false;
+	return (table->width == 3 && table->header.list[column].size &&
+		(has_times(table, (column + 1) % 3) || has_times(table, (column + 2) % 3))) ||
+	       heading_matches(table, column,
+			       "*@(region|zone|site|node|host|source|origin|dest)*") ||
+	       heading_matches(table, column,
+			       "?(*[!a-z])@(from|to|src|dst|target|dc|az|client|server)?([!a-z]*)");
+}
+
+static bool find_ends(struct table_matrix *matrix, unsigned ends[2],
+		      bool (*accepts_numbers)(const struct table *, unsigned column))
 {
 	struct table *table = &matrix->table;
 	const struct table_cursor start = table->next;
@@ -32,12 +54,18 @@ bool table_pairs_find(struct table_matrix *matrix, unsigned ends[2])
 		found = 0;
 		for (unsigned i = 0; i < table->row.count; i++)
 			if (table_matrix_region(matrix, &table->row, i) < matrix->count &&
-			    (!table_is_value(&table->row, i) || may_number_regions(table, i)))
+			    (!table_is_value(&table->row, i) || accepts_numbers(table, i)))
 				ends[found++ > 0] = i;
 	}
 	table->next = start;
 	table->rows = 0;
 	return found == 2 && table->row.count <= table->width + 1;
+}
+
+bool table_pairs_find(struct table_matrix *matrix, unsigned ends[2])
+{
+	return find_ends(matrix, ends, may_number_regions) ||
+	       find_ends(matrix, ends, could_number_regions);
 }
 
 /* Rates a column of the first row. A duration beats other numbers, and then a mean or median wins.
