@@ -134,6 +134,52 @@ static void a_doubtful_column_is_read_with_a_warning(void)
 	expect_point(p99, "series,nodes,p90_ms,p99_ms\na,3,1,slow\n", 1e6, "\"slow\"");
 }
 
+/* Expects the sum of all y of a plot with `where nodes=3`, and the warning `message`. */
+static void expect_rows(const char *text, double sum_ms, const char *message)
+{
+	static const char *const values[][2] = {{"raft", "zab"}, {"3", "5"}, {"1", "8"}};
+	static const struct sweep_plot_parameter parameters[] = {
+		{.key = "cluster.protocol", .values = values[0], .value_count = 2},
+		{.key = "cluster.nodes", .values = values[1], .value_count = 2},
+		{.key = "workload.clients", .values = values[2], .value_count = 2}};
+	static const struct metric_columns none;
+	static struct plot_spec spec;
+	char error[SWEEP_PLOT_ERROR_MAX] = "";
+	struct reference reference;
+	FILE *log = fmemopen(error, sizeof(error), "w");
+	double sum = 0;
+
+	table_log_defer();
+	CU_ASSERT(plot_spec_parse("latency_p50 vs clients by protocol where nodes=3", parameters, 3,
+				  &none, &spec, error));
+	CU_ASSERT(reference_parse(text, "r.csv", &spec, parameters, &reference, error));
+	for (size_t i = 0; i < reference.count; i++)
+		for (size_t j = 0; j < reference.series[i].points.count; j++)
+			sum += reference.series[i].points.list[j].y.value;
+	EQUAL((int64_t)sum, (int64_t)(sum_ms * 1e6));
+	table_log_print(log, false);
+	fclose(log);
+	CONTAINS(error, message);
+	EQUAL(!*error, !*message);
+	reference_free(&reference);
+}
+
+static void where_selects_rows(void)
+{
+	expect_rows(
+		"protocol,nodes,clients,p50_ms\nraft,3,1,1\nraft,5,1,2\nraft,7,1,4\nzab,3.0,1,8\n",
+		9, "");
+	expect_rows("nodes,clients,p50_ms\n3,1,1\n3,8,2\n5,1,4\n", 3, "");
+	expect_rows("protocol,nodes,clients,p50_ms\nraft,3,1,1\nraft,three,8,2\n", 1, "\"three\"");
+	expect_rows("Nodes,clients,Raft (ms),Zab (ms)\n5,1,1,2\n3,1,4,8\n", 12, "");
+	expect_rows("cluster.nodes,cluster.protocol,workload.clients,seed,accuracy,latency_p50_ns\n"
+		    "3,raft,1,1,exact,1000000\n5,raft,1,1,exact,2000000\n",
+		    1, "");
+	expect_rows("protocol,nodes,clients,p50_ms\nraft,7,1,1\n", 1, "cluster.nodes=3");
+	expect_rows("protocol,size,clients,p50_ms\nraft,3,1,1\nraft,3,8,2\nraft,5,1,4\n", 7,
+		    "repeats");
+}
+
 CU_TestInfo reference_curves_tests[] = {
 	{"rates have the unit of their heading", rates_have_the_unit_of_their_heading},
 	{"durations need a unit", durations_need_a_unit},
@@ -141,5 +187,6 @@ CU_TestInfo reference_curves_tests[] = {
 	{"wide headings have names and units", wide_headings_have_names_and_units},
 	{"columns are chosen by name", columns_are_chosen_by_name},
 	{"a doubtful column is read with a warning", a_doubtful_column_is_read_with_a_warning},
+	{"`where` selects rows, and a repeated x gives a warning", where_selects_rows},
 	CU_TEST_INFO_NULL,
 };

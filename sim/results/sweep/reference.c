@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
 #include "sim/scenario/spelling.h"
 #include "sim/tables/latencies.h"
 #include "sim/tables/matrix.h"
@@ -36,6 +37,8 @@ struct curve_reader {
 	enum reference_layout assumed;
 	const char *names_error; /* Why the columns with the axes' names are unreadable, or NULL. */
 	unsigned selected[SERIES_MAX], selected_count; /* By the option `columns`. */
+	/* For each parameter that the plot fixes: the column that selects rows, or NO_COLUMN. */
+	unsigned filters[SWEEP_DATA_PARAMETERS_MAX];
 };
 
 /* Returns the size of a unit such as "ms", "K req/s", "%" or "KiB", or 0 if `kind` has no such
@@ -216,12 +219,14 @@ static bool read_point(struct table *table, struct curve_reader *reading, const 
 
 /* ---- Columns --------------------------------------------------------------------------------- */
 
-/* Whether a heading is the last part of a key, with or without a unit. */
+/* Whether a heading is a key, or its last part with or without a unit. */
 static bool heading_names(const struct table *table, unsigned column, const char *key)
 {
 	const char *dot = strrchr(key, '.'), *name = dot ? dot + 1 : key;
 	const struct table_text heading = table_text(&table->header, column);
 
+	if (!strcasecmp(heading.text, key))
+		return true;
 	return !strncasecmp(heading.text, name, strlen(name)) &&
 	       strchr(" ([", heading.text[strlen(name)]);
 }
@@ -378,9 +383,121 @@ static bool is_selected(const struct curve_reader *reading, unsigned column)
 	return !reading->selected_count;
 }
 
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+/* Whether the current row has the values at which the plot fixes its parameters. An empty cell
+ * matches any value. */
+static bool passes_filters(struct table *table, const struct curve_reader *reading)
+{
+	for (unsigned i = 0; i < SWEEP_DATA_PARAMETERS_MAX; i++) {
+		const struct sweep_plot_parameter *parameter = &reading->spec->parameters[i];
+		const unsigned column = reading->filters[i];
+
+		if (column == NO_COLUMN)
+			continue;
+		const struct table_text cell = table_text(&table->row, column);
+
+		if (!*cell.text || value_named(parameter, cell.text) == reading->spec->fixed[i])
+			continue;
+		if (sweep_parameter_is_numeric(parameter) && !isdigit((unsigned char)*cell.text))
+			table_warn(table, table->header.line, "\"%.40s\" is not a value of %s",
+				   cell.text, parameter->key);
+		return false;
+	}
+	return true;
+}
+
+static bool any_row_passes(struct table *table, const struct curve_reader *reading)
+{
+	const struct table_cursor start = table->next;
+	bool passes = false;
+
+	while (!passes && table_next_row(table))
+		passes = passes_filters(table, reading);
+	table->next = start;
+	table->rows = 0;
+	return passes;
+}
+
+/* Finds the columns of the fixed parameters, after those of the axes have been chosen. */
+static void find_filters(struct table *table, struct curve_reader *reading)
+{
+	const struct plot_spec *spec = reading->spec;
+
+	for (unsigned i = 0; i < SWEEP_DATA_PARAMETERS_MAX; i++)
+		reading->filters[i] = NO_COLUMN;
+	for (unsigned i = 0; i < SWEEP_DATA_PARAMETERS_MAX; i++) {
+		const struct sweep_plot_parameter *parameter = &spec->parameters[i];
+		unsigned column = 0;
+
+		if (!parameter->key || spec->fixed[i] < 0)
+			continue;
+		while (column < table->header.count &&
+		       !heading_names(table, column, parameter->key))
+			column++;
+		if (column == table->header.count || column == reading->columns[0].index ||
+		    column == reading->columns[1].index)
+			continue;
+		reading->filters[i] = column;
+		if (any_row_passes(table, reading))
+			continue;
+		reading->filters[i] = NO_COLUMN;
+		if (column != reading->series) /* Otherwise the legend shows the other values. */
+			table_warn(table, table->header.line,
+				   "no row has the plot's %s=%s; ignoring that column",
+				   parameter->key, parameter->values[spec->fixed[i]]);
+	}
+}
+
+static bool is_filter(const struct curve_reader *reading, unsigned column)
+{
+	for (unsigned i = 0; i < SWEEP_DATA_PARAMETERS_MAX; i++)
+		if (reading->filters[i] == column)
+			return true;
+	return false;
+}
+
+/* With `has_steps`, consecutive points may have the same x. */
+static bool repeats_x(const struct chart_points *points, bool has_steps)
+{
+	double *xs = array_new(points->count + 1, sizeof(*xs));
+	size_t count = 0;
+	bool repeats = false;
+
+	for (size_t i = 0; i < points->count; i++)
+		if (!has_steps || !count || xs[count - 1] != points->list[i].x.value)
+			xs[count++] = points->list[i].x.value;
+	qsort(xs, count, sizeof(*xs), compare_double);
+	for (size_t i = 1; i < count; i++)
+		repeats |= xs[i - 1] == xs[i];
+	free(xs);
+	return repeats;
+}
+
+/* Only a curve of one metric against another can turn back. */
+static void warn_of_repeated_x(struct table *table, const struct curve_reader *reading)
+{
+	const enum plot_form form = reading->spec->form;
+
+	for (size_t i = 0; i < reading->reference->count; i++) {
+		const struct reference_series *series = &reading->reference->series[i];
+
+		if (form != PLOT_FORM_TRADEOFF &&
+		    repeats_x(&series->points, form != PLOT_FORM_LINES)) {
+			table_warn(
+				table, table->header.line,
+				"the series \"%.40s\" repeats a value of x, so its line may join "
+				"different experiments; keep one row for each series and x",
+				series->name);
+			return;
+		}
+	}
+}
+
 /* ---- Layouts --------------------------------------------------------------------------------- */
 
-/* Skips summary rows. These have no x, whereas a series that is named "mean" has one. */
+/* Skips the rows of other experiments, and summary rows. The latter have no x, whereas a series
+ * that is named "mean" has one. */
 static bool next_row(struct table *table, const struct curve_reader *reading)
 {
 	const struct column *x = &reading->columns[0];
@@ -393,7 +510,7 @@ static bool next_row(struct table *table, const struct curve_reader *reading)
 							 cell.text) >= 0
 					   : table_number_parse(cell.text, &number);
 
-		if (has_x || !table_skips_summary(table))
+		if ((has_x || !table_skips_summary(table)) && passes_filters(table, reading))
 			return true;
 	}
 	return false;
@@ -449,12 +566,15 @@ static bool read_wide(struct table *table, struct curve_reader *reading, unsigne
 	struct table_text name;
 
 	reading->columns[0] = (struct column){reading->columns[0].kind, .index = x};
+	reading->series = reading->columns[1].index = NO_COLUMN;
+	find_filters(table, reading);
 	for (unsigned i = 0; i < table->header.count; i++)
 		table_survey(table, i);
 	while (next_row(table, reading))
 		for (unsigned i = 0, count = 0; i < table->header.count; i++) {
 			reading->columns[1] = series_column(table, reading, i, &name);
-			if (i == x || !*name.text || !is_selected(reading, i))
+			if (i == x || !*name.text || !is_selected(reading, i) ||
+			    is_filter(reading, i))
 				continue;
 			if (!read_point(table, reading, name.text))
 				return false;
@@ -546,6 +666,7 @@ static bool read_long(struct table *table, struct curve_reader *reading, const u
 		table_survey(table, axes[i]);
 	}
 	warn_of_choice(table, reading, axes);
+	find_filters(table, reading);
 	while (last < table->header.count && !table_is_value(&table->header, last) &&
 	       next_row(table, reading)) {
 		if (table->row.count <= axes[1])
@@ -653,6 +774,7 @@ static bool read_rows(struct table *table, void *context)
 	if (!(layout == REFERENCE_WIDE ? read_wide(table, reading, x)
 				       : read_long(table, reading, axes)))
 		return false;
+	warn_of_repeated_x(table, reading);
 	return reading->reference->count ||
 	       table_fail(table, table->header.count ? table->header.line : 1,
 			  "expected a header such as series,downtime_ms,cdf, and then one row per "
