@@ -155,6 +155,22 @@ static struct statistic proportion_up_to(const struct window *window, unsigned b
 	return ratio_of(window, below, SLICE_INVOKED);
 }
 
+/* Returns the highest value that a quantile has in a single run. */
+static double highest_quantile(const struct window *window, double quantile)
+{
+	double highest = 0;
+
+	for (size_t run = 0; run < window->count; run++) {
+		double counts[SLICE_BINS] = {0}, samples = total(window, run, SLICE_INVOKED);
+
+		slices_histogram(&window->runs[run], window->first, window->end, counts);
+		if (samples > 0)
+			highest = fmax(highest, latency_at(counts, quantile * samples,
+							   (double)window->runs->deadline));
+	}
+	return highest;
+}
+
 /* Woodruff's method: the interval of the proportion below the quantile gives the limits' ranks. */
 static struct statistic quantile_of(const struct window *window, double quantile, double *below)
 {
@@ -186,7 +202,10 @@ static struct statistic quantile_of(const struct window *window, double quantile
 
 	if (!isnan(high)) {
 		result.low = latency_at(counts, ranks.low * samples, deadline);
-		result.high = latency_at(counts, fmin(high, samples), deadline);
+		/* If a few runs differ widely, `high` reaches their outliers. A latency is too high
+		 * if every run has less than half of the quantile's tail above it. */
+		result.high = fmin(latency_at(counts, fmin(high, samples), deadline),
+				   highest_quantile(window, (1 + quantile) / 2));
 	}
 	return result;
 }
