@@ -8,7 +8,8 @@ network:
   default: {latency: "lognormal(p50=2ms, p99=8ms)"}
 disk: {sync: exponential(mean=1ms)}
 workload:
-  {clients: 100, arrival: poisson, rate: 100/s, keys: 64, timeout: 500ms, mix: {transfer: 100%}}
+  {clients: 100, arrival: poisson, rate: 100/s, keys: 64, timeout: 500ms, mix: {transfer: 100%},
+  shared_routing: false}  # Each client discovers the crash itself.
 run: {duration: 12s, warmup: 1s}
 faults:
   - {at: 4700ms, drop: n1 -> all, type: Decision, for: 310ms, label: decisions lost}

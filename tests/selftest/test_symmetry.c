@@ -1,17 +1,18 @@
 /*
- * Metrics do not depend on names, or on the time outside the measured interval. Two variants of a
- * scenario run with several seeds, and every column of runs.csv that is a metric must agree within
- * its noise. A new metric is therefore covered without an edit.
+ * Metrics do not depend on names, on the time outside the measured interval, on idle clients or on
+ * an unreached timeout. Two variants of a scenario run with several seeds. Every metric of runs.csv
+ * and of each period must agree within its noise. A new metric is therefore covered without an
+ * edit.
  */
 #include <math.h>
 #include <stdlib.h>
 
 #include "sim/base/text_buffer.h"
-#include "sim/results/metrics/metrics.h"
+#include "sim/results/metrics/subset.h"
 #include "tests/run/stage.h"
 #include "tests/samples.h"
 
-enum { NODES = 3, CLIENTS = 90, SEEDS = 8, COLUMNS_MAX = 400 };
+enum { NODES = 3, CLIENTS = 90, SEEDS = 8, COLUMNS_MAX = 600 };
 
 /* Each member changes the text of the scenario, but not its meaning. */
 struct variant {
@@ -19,15 +20,18 @@ struct variant {
 	unsigned rotation; /* Added to the number of each site's node. */
 	bool reverses;     /* The sites are listed from the last to the first. */
 	unsigned warmup_s, tail_s; /* Further time before and after the measured interval. */
+	bool few_clients;          /* Each site has two clients, at the same total rate. */
+	bool long_timeout;         /* The timeout is ten times as long. */
 };
 
 /* The setting that tells the clients of three sites apart. */
-enum difference { BY_REGION, BY_SERVER, BY_LINK, BY_PARTITION, DIFFERENCES };
+enum difference { BY_REGION, BY_SERVER, BY_LINK, BY_PARTITION, BY_NOTHING };
 
 struct subject {
 	const char *protocol;
 	enum difference difference;
 	const char *load;
+	const char *fault; /* A further fault, without its start; or NULL. */
 };
 
 struct columns {
@@ -45,14 +49,19 @@ static unsigned node_of(struct variant variant, unsigned site)
 	return (site + variant.rotation) % NODES + 1;
 }
 
+static unsigned clients_of(struct variant variant)
+{
+	return variant.few_clients ? 2 * NODES : CLIENTS;
+}
+
 static unsigned site_of(struct variant variant, unsigned client)
 {
-	return variant.alternates ? client % NODES : client / (CLIENTS / NODES);
+	return variant.alternates ? client % NODES : client / (clients_of(variant) / NODES);
 }
 
 static void add_clients(struct text *text, struct variant variant, unsigned site)
 {
-	for (unsigned i = 0; i < CLIENTS; i++)
+	for (unsigned i = 0; i < clients_of(variant); i++)
 		if (site_of(variant, i) == site)
 			text_add(text, "c%u, ", i + 1);
 }
@@ -66,7 +75,7 @@ static void add_site(struct text *text, struct variant variant, unsigned site)
 static void add_servers(struct text *text, struct variant variant, enum difference difference)
 {
 	if (difference != BY_SERVER) {
-		text_add(text, "%s", difference == BY_PARTITION ? "any" : "nearest");
+		text_add(text, "%s", difference >= BY_PARTITION ? "any" : "nearest");
 		return;
 	}
 	for (unsigned site = 0; site < NODES; site++) {
@@ -91,7 +100,7 @@ static void add_network(struct text *text, struct variant variant, enum differen
 		}
 	} else if (difference == BY_LINK) {
 		text_add(text, "  links:\n");
-		for (unsigned i = 0; i < CLIENTS; i++)
+		for (unsigned i = 0; i < clients_of(variant); i++)
 			text_add(text, "  - {from: c%u, to: n%u, latency: 1ms}\n", i + 1,
 				 node_of(variant, site_of(variant, i)));
 	}
@@ -100,6 +109,10 @@ static void add_network(struct text *text, struct variant variant, enum differen
 static void parse_variant(struct subject subject, struct variant variant)
 {
 	const unsigned warmup = 3 + variant.warmup_s, heal = warmup + 4;
+	/* Transactions cannot sustain a hot key. With a further fault, few operations time out. */
+	const unsigned conflicts = strcmp(subject.protocol, "twopc") ? 40 : 2;
+	const unsigned timeout_ms = (subject.fault ? 3000U : 600U) *
+				    (variant.long_timeout ? 10 : 1);
 	struct text text = {0};
 	char cluster[100];
 
@@ -114,11 +127,13 @@ static void parse_variant(struct subject subject, struct variant variant)
 		text_add(&text, ", ");
 		add_site(&text, variant, 2);
 		text_add(&text, "]]}]\n");
+	} else if (subject.fault) {
+		text_add(&text, "faults: [{at: %us, %s}]\n", warmup + 1, subject.fault);
 	}
 	text_add(&text,
-		 "workload: {clients: %u, %s, keys: 1000, conflicts: 40%%, timeout: 600ms,"
+		 "workload: {clients: %u, %s, keys: 1000, conflicts: %u%%, timeout: %ums,"
 		 " mix: {get: 30%%, put: 70%%}, server: ",
-		 CLIENTS, subject.load);
+		 clients_of(variant), subject.load, conflicts, timeout_ms);
 	add_servers(&text, variant, subject.difference);
 	text_add(&text, "}\n");
 	snprintf(cluster, sizeof(cluster), "protocol: %s, nodes: %u, app: kv", subject.protocol,
@@ -144,6 +159,33 @@ static void add_value(struct columns *columns, unsigned side, const char *name, 
 	column->of[side].squares += value * value;
 }
 
+/* Adds the values that a sweep stores for the periods before, during and after the faults. */
+static void add_periods(struct columns *columns, unsigned side)
+{
+	struct measured run;
+	char name[CLASS_COLUMN_SIZE];
+
+	measured_init(&run, theatre_world(here), scenario, &result);
+	struct subset *subset = subset_new(&run);
+
+	for (unsigned kind = 0; kind < NAMED_PERIODS && run.faulty_count; kind++) {
+		subset_set_period(subset, (struct period){.kind = kind});
+		subset_select(subset, (struct selection){.region = -1, .operation = -1});
+		json_t *values = subset_json(subset);
+
+		CU_ASSERT(kind == PERIOD_AFTER || subset->invoked > 0);
+		for (size_t i = 0; i < json_array_size(values); i++) {
+			snprintf(name, sizeof(name), "%s[%zu]", period_names[kind], i);
+			add_value(columns, side, name,
+				  json_number_value(json_array_get(values, i)));
+		}
+		json_decref(values);
+	}
+	subset_free(subset);
+	free(run.calls);
+	free(run.faulty);
+}
+
 static void add_run(struct columns *columns, unsigned side, uint64_t seed)
 {
 	static struct metrics metrics;
@@ -156,7 +198,10 @@ static void add_run(struct columns *columns, unsigned side, uint64_t seed)
 	for (unsigned i = 0; i < RUN_FIGURES; i++)
 		add_value(columns, side, run_figures[i].name,
 			  figure_value(&metrics, &run_figures[i]));
-	for (unsigned i = 0; i < metrics.protocol.columns.count; i++)
+	/* A protocol's own metrics include the probes after the heal. The number of those depends
+	 * on the clients and the timeout, which the subjects with shared routing vary. */
+	for (unsigned i = 0;
+	     i < metrics.protocol.columns.count && !scenario->workload.shared_routing; i++)
 		add_value(columns, side, metrics.protocol.columns.list[i].name,
 			  metrics.protocol.values[i]);
 	for (unsigned i = 0; i < breakdown->classes.count; i++)
@@ -165,6 +210,7 @@ static void add_run(struct columns *columns, unsigned side, uint64_t seed)
 				  class_column(&breakdown->classes.list[i], metric, name),
 				  breakdown->values[i].of[metric]);
 	metrics_free(&metrics);
+	add_periods(columns, side);
 }
 
 /* The manual defines these metrics over the whole run. */
@@ -210,8 +256,11 @@ static unsigned count_changes(struct subject subject, struct variant variant, bo
 	}
 	for (unsigned i = 0; i < columns.count; i++) {
 		const struct column *column = &columns.list[i];
+		/* Both timeouts give the same execution, so there is no noise. */
+		const bool is_equal = variant.long_timeout ? column->of[0].sum == column->of[1].sum
+							   : agrees(column->of);
 
-		if (agrees(column->of) || (only_measured && covers_whole_run(column->name)))
+		if (is_equal || (only_measured && covers_whole_run(column->name)))
 			continue;
 		printf("\n  %s, difference %u, %s: %s is %g and %g", subject.protocol,
 		       subject.difference, subject.load, column->name,
@@ -224,18 +273,19 @@ static unsigned count_changes(struct subject subject, struct variant variant, bo
 
 static void expect_no_change(struct variant variant)
 {
-	static const char *const protocols[] = {"epaxos", "raft", "multipaxos", "zab"};
+	static const char *const protocols[] = {"epaxos", "raft", "multipaxos", "zab", "twopc"};
 	static const char *const loads[] = {"arrival: poisson, rate: 80/s",
 					    "arrival: constant, rate: 80/s",
 					    "think: exponential(mean=1s)"};
-	const unsigned step = samples_one_in(47, 7);
+	const unsigned step = samples_one_in(57, 7);
 	unsigned number = 0;
 
 	open_theatres();
 	for (size_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++)
-		for (enum difference difference = 0; difference < DIFFERENCES; difference++)
+		for (enum difference difference = 0; difference < BY_NOTHING; difference++)
 			for (size_t j = 0; j < sizeof(loads) / sizeof(loads[0]); j++) {
-				const struct subject subject = {protocols[i], difference, loads[j]};
+				const struct subject subject = {protocols[i], difference, loads[j],
+								NULL};
 
 				if (number++ % step == 0)
 					EQUAL(count_changes(subject, variant,
@@ -265,12 +315,66 @@ static void a_longer_tail_changes_nothing(void)
 	expect_no_change((struct variant){.tail_s = 20});
 }
 
-static void the_oracle_detects_a_bias(void)
+#define OPEN_LOOP "arrival: poisson, rate: 60/s"
+#define REMEDIES  OPEN_LOOP ", patience: auto, shared_routing: true"
+
+/* Clients of 2PC and EPaxos do not retry writes, so a crash would make them reach any timeout. */
+static const struct subject failures[] = {
+	{"raft", BY_NOTHING, REMEDIES, "crash: leader, for: 1500ms"},
+	{"twopc", BY_NOTHING, REMEDIES, "pause: n1, for: 300ms"},
+	{"multipaxos", BY_NOTHING, REMEDIES, "isolate: leader, for: 1500ms"},
+	{"raft", BY_REGION, REMEDIES, "crash: leader, for: 1s"},
+	{"multipaxos", BY_SERVER, REMEDIES, "crash: n1, for: 1s"},
+	{"epaxos", BY_NOTHING, REMEDIES, "pause: n1, for: 500ms"},
+};
+
+static void expect_same_failures(struct variant variant)
 {
-	struct subject subject = {"epaxos", 0, "arrival: poisson, rate: 80/s, shuffle: false"};
+	const unsigned all = sizeof(failures) / sizeof(failures[0]);
 
 	open_theatres();
-	for (; subject.difference < DIFFERENCES; subject.difference++)
+	for (size_t i = 0; i < by_level(2, all, all); i++)
+		EQUAL(count_changes(failures[i], variant, true), 0);
+	close_theatres();
+}
+
+static void idle_clients_change_nothing(void)
+{
+	const struct variant few = {.few_clients = true};
+
+	expect_same_failures(few);
+	open_theatres();
+	EQUAL(count_changes((struct subject){"twopc", BY_NOTHING, REMEDIES, "crash: n1, for: 1s"},
+			    few, true),
+	      0);
+	EQUAL(count_changes((struct subject){"raft", BY_PARTITION, REMEDIES, NULL}, few, true), 0);
+	close_theatres();
+}
+
+static void an_unreached_timeout_changes_nothing(void)
+{
+	expect_same_failures((struct variant){.long_timeout = true});
+}
+
+static void the_oracle_detects_the_defaults_of_clients(void)
+{
+	struct subject subject = failures[0];
+
+	open_theatres();
+	subject.load = OPEN_LOOP ", patience: auto";
+	CU_ASSERT(count_changes(subject, (struct variant){.few_clients = true}, true) > 0);
+	subject.load = OPEN_LOOP ", shared_routing: true";
+	CU_ASSERT(count_changes(subject, (struct variant){.long_timeout = true}, true) > 0);
+	close_theatres();
+}
+
+static void the_oracle_detects_a_bias(void)
+{
+	struct subject subject = {"epaxos", 0, "arrival: poisson, rate: 80/s, shuffle: false",
+				  NULL};
+
+	open_theatres();
+	for (; subject.difference < BY_NOTHING; subject.difference++)
 		CU_ASSERT(count_changes(subject, (struct variant){.alternates = true}, false) > 0);
 	subject.difference = BY_REGION;
 	CU_ASSERT(count_changes(subject, (struct variant){.tail_s = 20}, false) > 0);
@@ -286,5 +390,10 @@ CU_TestInfo symmetry_tests[] = {
 	{"a longer idle tail changes no metric of the measured interval",
 	 a_longer_tail_changes_nothing},
 	{"the oracle detects turns by name, and costs of the whole run", the_oracle_detects_a_bias},
+	{"with shared routing, idle clients change no metric", idle_clients_change_nothing},
+	{"with patience: auto, an unreached timeout changes no metric",
+	 an_unreached_timeout_changes_nothing},
+	{"the oracle detects the absence of either remedy",
+	 the_oracle_detects_the_defaults_of_clients},
 	CU_TEST_INFO_NULL,
 };
