@@ -9,8 +9,8 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79",  "11997ba5",
-				       "90c6f51d", "737a3950", "72b5c77c", "7c0186e5"};
+static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79",  "11997ba5", "90c6f51d",
+				       "737a3950", "72b5c77c", "7c0186e5", "b0888bfd"};
 enum { RELEASES = sizeof(releases) / sizeof(releases[0]), LINE_SIZE = 1000 };
 enum {
 	FIRST_NUMBERED = 2
@@ -254,6 +254,34 @@ static void rust_project_runs(void)
 {
 	REQUIRE("lint");
 	check_project("rust", "sdk");
+}
+
+/* Runs a project of b0888bfd with its own copy of the SDK, and then with the current one. */
+static void check_blocking_project(const char *project, const char *init, const char *sdk)
+{
+	static const char run[] = "PATH=/usr/bin:$PATH MAKEFLAGS= GOPROXY=off make -s -C %s run "
+				  "ORDEAL=$ORDEAL RUN_FLAGS='--seed 1 --no-plots'";
+
+	begin();
+	expect(0, "tar -xzf b0888bfd/projects.tar.gz && $ORDEAL init now %s", init);
+	expect(0, run, project);
+	expect(0, "for part in %s; do rm -r %s/$part && cp -R now/$part %s || exit; done", sdk,
+	       project, project);
+	expect(0, run, project);
+	shell_end();
+}
+
+static void asyncio_project_runs(void)
+{
+	check_blocking_project("python-blocking", "--language python --blocking",
+			       "ordeal.py ordeal_asyncio");
+}
+
+static void goroutine_projects_run(void)
+{
+	REQUIRE("go");
+	check_blocking_project("go-blocking", "--language go --blocking", "sdk blocking");
+	check_blocking_project("lab", "--mit-lab labs", "sdk blocking mitlab");
 }
 
 /* `{{cwd}}` is the working directory, also if the scenario is in another one. */
@@ -530,11 +558,13 @@ static void fuzzing_keys_remain(void)
 	check_json("737a3950", "fuzz.json", "now.json");
 	check_json("72b5c77c", "fuzz.json", "now.json");
 	check_json("7c0186e5", "fuzz.json", "now.json");
+	check_json("b0888bfd", "fuzz.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	expect(1, "$ORDEAL merge now.db --json > now.json");
 	check_json("737a3950", "merge.json", "now.json");
 	check_json("72b5c77c", "merge.json", "now.json");
 	check_json("7c0186e5", "merge.json", "now.json");
+	check_json("b0888bfd", "merge.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
@@ -545,6 +575,7 @@ static void calibration_keys_remain(void)
 	expect(0, "$ORDEAL calibrate small.yaml --json > now.json");
 	check_json("72b5c77c", "calibrate.json", "now.json");
 	check_json("7c0186e5", "calibrate.json", "now.json");
+	check_json("b0888bfd", "calibrate.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
@@ -683,6 +714,33 @@ static void wide_references_keep_their_points(void)
 	shell_end();
 }
 
+/* The series is long enough to have parts. The plots are rendered from the database, and then from
+ * its sweep.csv. */
+static void subsets_keep_their_values(void)
+{
+	static const char *const commands[] = {"merge sweep.db --dir now", "report now"};
+
+	begin();
+	expect(0, "gzip -dc b0888bfd/subsets/sweep.db.gz > sweep.db");
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		expect(0, "PATH= $ORDEAL %s", commands[i]);
+		expect(0, "diff b0888bfd/subsets/periods.runs.csv now && "
+			  "diff b0888bfd/subsets/tails.runs.csv now");
+		expect(0, "grep -q '^# part-01' now/paths.dat && rm now/*.dat now/*.runs.csv");
+	}
+	shell_end();
+}
+
+/* The search was interrupted, so its database also has candidates for further examples. */
+static void examples_of_a_finding_open(void)
+{
+	begin();
+	expect(0, "gzip -dc b0888bfd/examples.db.gz > examples.db");
+	expect(1, "$ORDEAL merge examples.db --json > now.json");
+	check_json("b0888bfd", "examples.json", "now.json");
+	shell_end();
+}
+
 /* Each path below the folder `old` must also exist below `now`. */
 static void check_paths(const char *old, const char *now)
 {
@@ -739,10 +797,10 @@ static void check_saved_findings(const char *release)
 
 static void saved_findings_are_replayed(void)
 {
-	static const char *const with_folder[] = {"7c0186e5", "737a3950", "72b5c77c"};
+	static const char *const with_folder[] = {"b0888bfd", "7c0186e5", "737a3950", "72b5c77c"};
 
 	for (unsigned i = 0;
-	     i < sizeof(with_folder) / sizeof(with_folder[0]) && i < by_level(1, 2, 3); i++)
+	     i < sizeof(with_folder) / sizeof(with_folder[0]) && i < by_level(1, 3, 4); i++)
 		check_saved_findings(with_folder[i]);
 }
 
@@ -828,6 +886,10 @@ CU_TestInfo compat_tests[] = {
 	{"a Go project of 7c0186e5 runs as a library", go_project_runs},
 	{"a Rust project of 7c0186e5 runs as a library", rust_project_runs},
 	{"wide reference files keep their points", wide_references_keep_their_points},
+	{"an asyncio project of b0888bfd runs", asyncio_project_runs},
+	{"goroutine and lab projects of b0888bfd run", goroutine_projects_run},
+	{"subsets of b0888bfd keep their values", subsets_keep_their_values},
+	{"the examples of a finding of b0888bfd open", examples_of_a_finding_open},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };
