@@ -157,3 +157,13 @@ bool registry_brought(const struct protocol *protocol)
 			return true;
 	return false;
 }
+
+enum registry_revision registry_revision_of(const struct protocol *protocol)
+{
+	if (protocol == &twopc_protocol || protocol == &threepc_protocol ||
+	    protocol == &e3pc_protocol || protocol == &paxoscommit_protocol)
+		return REVISION_RESTARTS;
+	if (protocol == &zab_protocol)
+		return REVISION_SYNCHRONIZATION;
+	return protocol == &multipaxos_protocol ? REVISION_RESENDS : REVISION_NONE;
+}

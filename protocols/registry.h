@@ -30,4 +30,14 @@ bool registry_app_name_is_taken(const char *name);
 void registry_add(const struct protocol *);
 bool registry_brought(const struct protocol *); /* was it added so? */
 
+/* The changes of built-in protocols that affect baselines of earlier releases. */
+enum registry_revision {
+	REVISION_NONE,
+	REVISION_RESTARTS,       /* The order and the limit of restarted transactions. */
+	REVISION_RESENDS,        /* A proposal is resent only after evidence of its loss. */
+	REVISION_SYNCHRONIZATION /* The way in which a follower rejoins its leader. */
+};
+/* Returns REVISION_NONE for a plug-in, and for NULL. */
+enum registry_revision registry_revision_of(const struct protocol *protocol);
+
 #endif

@@ -232,6 +232,12 @@ struct scenario {
 	uint64_t plots; /* set of enum plot */
 	bool records_load; /* The file lists the plot `load`, even if --no-plots skips it. */
 
+	/* Measurements of earlier releases, for their baselines. No key sets them. */
+	struct legacy_measures {
+		bool heal_rescues;       /* An operation counts with its outcome after the heal. */
+		bool paths_count_queues; /* See path_count_queues(). */
+	} legacy;
+
 	struct regression regression;
 	struct server *server; /* See server.h. NULL if the scenario has no such section. */
 	/* The digests of an earlier run's inputs by path, or NULL. `hash` does not cover them. */

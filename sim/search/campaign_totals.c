@@ -2,11 +2,15 @@
 #include "sim/search/campaign_internal.h"
 
 #include <assert.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/cut.h"
 #include "sim/base/status.h"
 #include "sim/results/formats/writers.h"
+#include "sim/results/metrics/baseline_corrections.h"
 #include "sim/search/database/unmet.h"
 
 /* ---- Counts ---------------------------------------------------------------------------------- */
@@ -224,15 +228,63 @@ bool campaign_has_found_enough(const struct crew *crew)
 	return crew->options->stop_on_violation && crew->campaign->violated + crew->campaign->unmet;
 }
 
+/* Returns true if every planned run has ended by itself, with a verdict and without a violation. */
+static bool has_all_metrics(const struct campaign *campaign)
+{
+	return campaign->runs == campaign->planned && !campaign->violated && !campaign->unknown &&
+	       !campaign->cut_short && !campaign->died && !campaign->tolerated.runs;
+}
+
+/* Repeats the seeds as each release that may have saved the baseline measured them, until the
+ * baseline is met. The repetitions write nothing. */
+static void compare_as_earlier_releases(struct crew *crew, probability_t slack,
+					struct campaign_expectation *found)
+{
+	const struct campaign_options *options = crew->options;
+	struct scenario earlier = *crew->scenario;
+	struct campaign *repeated = array_new(1, sizeof(*repeated));
+	unsigned release = UINT_MAX;
+	char why[BASELINE_WHY_MAX];
+
+	while (found->worst != MET && crew->campaign->status == STATUS_HELD &&
+	       baseline_corrections_undo(options->baseline, options->tally, &earlier, &release)) {
+		struct tally tally = {0};
+		const struct campaign_options how = {.first = options->first,
+						     .last = options->last,
+						     .limits = options->limits,
+						     .replay = "",
+						     .tally = &tally,
+						     .unheld = ""};
+
+		campaign_run(&earlier, &how, repeated);
+		const enum fulfilment outcome = has_all_metrics(repeated)
+							? baseline_judge(options->baseline, &tally,
+									 slack, why)
+							: UNMET;
+
+		if (repeated->status == STATUS_INTERRUPTED)
+			crew->campaign->status = STATUS_INTERRUPTED;
+		if (outcome < found->worst) {
+			found->worst = outcome;
+			snprintf(found->why, sizeof(found->why), "%s",
+				 outcome != MET ? why
+						: "it predates a change of Ordeal's measurements, "
+						  "so the seeds were repeated "
+						  "with the earlier ones; save it again with "
+						  "--save-baseline");
+		}
+		tally_free(&tally);
+	}
+	free(repeated);
+}
+
 /* Compares the metrics of all runs with the baseline, unless a run has failed or ended early.
  * Returns false if that expectation is unmet. */
 static bool held_to_baseline(struct crew *crew)
 {
 	const struct scenario *scenario = crew->scenario;
 	struct campaign *campaign = crew->campaign;
-	bool whole = campaign->runs == campaign->planned && !campaign->violated &&
-		     !campaign->unknown && !campaign->cut_short && !campaign->died &&
-		     !campaign->tolerated.runs;
+	const bool compares = crew->options->baseline && has_all_metrics(campaign);
 	unsigned i = 0;
 
 	while (i < scenario->expectation_count && scenario->expect[i].kind != EXPECT_BASELINE)
@@ -242,13 +294,15 @@ static bool held_to_baseline(struct crew *crew)
 	struct campaign_expectation *found = &campaign->expectation[i];
 
 	*found = (struct campaign_expectation){.judged = true, .worst = NOT_JUDGED};
-	if (whole && crew->options->baseline)
+	if (compares)
 		found->worst = baseline_judge(crew->options->baseline, crew->options->tally,
 					      scenario->expect[i].slack, found->why);
 	else
 		snprintf(found->why, sizeof(found->why), "%s",
 			 crew->options->baseline ? "some runs failed or did not finish"
 						 : crew->options->unheld);
+	if (compares && found->worst != MET)
+		compare_as_earlier_releases(crew, scenario->expect[i].slack, found);
 	return found->worst != UNMET;
 }
 

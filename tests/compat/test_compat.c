@@ -648,6 +648,61 @@ static void baseline_is_compared(void)
 	shell_end();
 }
 
+/* Each scenario meets a correction that Ordeal can undo, so every metric is still compared. */
+static void corrected_baselines_are_compared(void)
+{
+	static const char *const cases[][2] = {{"7c0186e5/baselines/regions", "latency_p50_ns"},
+					       {"7c0186e5/baselines/queues", "path_fsyncs"},
+					       {"b0888bfd/baselines/regions", "latency_p50_ns"},
+					       {"b0888bfd/baselines/heal", "latency_p99_ns"}};
+
+	begin();
+	expect(0, "cp -R 7c0186e5/baselines c && sed -i 's/clients:/shuffle: false, &/' "
+		  "c/regions.yaml && $ORDEAL run c/regions.yaml");
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		expect(0, "cp %s.yaml s.yaml && cp %s.baseline.json s.baseline.json", cases[i][0],
+		       cases[i][0]);
+		expect(0, "$ORDEAL run s.yaml");
+		expect(1,
+		       "sed 's/app: kv/&, options: {%s: 2ms}/' s.yaml > slow.yaml && "
+		       "cp s.baseline.json slow.baseline.json && $ORDEAL run slow.yaml",
+		       strstr(cases[i][0], "queues") ? "tick" : "heartbeat");
+		expect(1, "sed -i '/\"%s\"/s/,/e-1,/' s.baseline.json && $ORDEAL run s.yaml",
+		       cases[i][1]);
+	}
+	shell_end();
+}
+
+static void only_affected_baselines_are_excused(void)
+{
+	begin();
+	expect(0, "cp b0888bfd/baselines/* . && $ORDEAL run commits.yaml fsyncs.yaml");
+	expect(0, "sed -i '/\"latency_p99_ns\"/s/,/e-1,/' commits.*.json fsyncs.*.json");
+	expect(1, "$ORDEAL run commits.yaml");
+	expect(0, "$ORDEAL run fsyncs.yaml --json > now.json && grep -q 'not judged' now.json");
+	expect(0, "sed -i 's/\"version\"/\"release\": \"1.9.0\", &/' *.baseline.json");
+	expect(1, "$ORDEAL run fsyncs.yaml");
+	expect(1, "$ORDEAL run heal.yaml");
+	expect(2, "sed -i 's/\"1.9.0\"/9/' heal.baseline.json && $ORDEAL run heal.yaml");
+	shell_end();
+}
+
+/* Release 1.7.0 wrote both tables. New data must be recorded only on request. */
+static void sweeps_keep_their_size(void)
+{
+	static const char *const folders[] = {"7c0186e5/results/sweep", "7c0186e5/wide"};
+
+	begin();
+	for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
+		expect(0, "$ORDEAL sweep %s/scenario.yaml --dir now --no-plots --jobs 1",
+		       folders[i]);
+		expect(0,
+		       "test $(wc -c < now/sweep.csv) -le $(($(wc -c < %s/sweep.csv) * 12 / 10))",
+		       folders[i]);
+	}
+	shell_end();
+}
+
 static void database_and_known_file_open(void)
 {
 	begin();
@@ -890,6 +945,9 @@ CU_TestInfo compat_tests[] = {
 	{"goroutine and lab projects of b0888bfd run", goroutine_projects_run},
 	{"subsets of b0888bfd keep their values", subsets_keep_their_values},
 	{"the examples of a finding of b0888bfd open", examples_of_a_finding_open},
+	{"baselines are compared despite later corrections", corrected_baselines_are_compared},
+	{"only a correction that applies excuses a baseline", only_affected_baselines_are_excused},
+	{"a sweep without newer features keeps its size", sweeps_keep_their_size},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };

@@ -18,8 +18,11 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
+#include "sim/base/version.h"
 #include "sim/results/io/folder.h"
 #include "sim/results/io/json.h"
+#include "sim/results/metrics/baseline_corrections.h"
+#include "sim/scenario/workload/clients.h"
 
 enum { BASELINE_VERSION = 1 };
 #define ROUNDED 1e-6 /* of a figure in the file, at most */
@@ -51,6 +54,7 @@ void tally_add(struct tally *tally, const struct metrics *metrics)
 			i < tally->protocol.count
 				? protocol_metrics_get(&metrics->protocol, &tally->protocol.list[i])
 				: NAN;
+	tally->has_faults |= metrics->outage_count > 0;
 	tally->count++;
 }
 
@@ -186,6 +190,7 @@ bool baseline_write(const struct scenario *scenario, const struct tally *tally,
 	}
 	put_classes(root, tally);
 	put_count(root, "version", BASELINE_VERSION);
+	put_text(root, "release", ORDEAL_RELEASE);
 	if (file) {
 		json_dumpf(root, file, JSON_INDENT(2) | JSON_REAL_PRECISION(9));
 		fputc('\n', file);
@@ -243,12 +248,40 @@ static bool read_classes(const json_t *root, const char *path, struct baseline *
 	return true;
 }
 
+static bool read_release(const json_t *root, const char *path, struct baseline *baseline,
+			 char why[BASELINE_WHY_MAX])
+{
+	const json_t *release = json_object_get(root, "release");
+	char *rest;
+
+	if (!release)
+		return true;
+	const unsigned long major = strtoul(
+		json_is_string(release) ? json_string_value(release) : "", &rest, 10);
+
+	if (!major || *rest != '.')
+		return refuse(why, "%.200s: \"release\" must be a version such as \"1.9.0\"", path);
+	baseline->release = (unsigned)BASELINE_RELEASE(major, strtoul(rest + 1, NULL, 10));
+	return true;
+}
+
+/* Before release 1.8.0, a scenario without the key `shuffle` had the order of `shuffle: false`. */
+static bool matches_before_shuffling(const json_t *root, const struct scenario *scenario)
+{
+	struct scenario without_key = *scenario;
+
+	without_key.workload.shuffle = scenario_shuffles_by_default(scenario);
+	return !json_object_get(root, "release") && !scenario->workload.shuffle &&
+	       same_text(root, "world", world_json(&without_key));
+}
+
 static bool matches_scenario(const json_t *root, const char *path, const struct scenario *scenario,
 			     char why[BASELINE_WHY_MAX])
 {
 	if (!json_is_string(json_object_get(root, "world")))
 		return refuse(why, "%.200s is not a baseline: it has no \"world\" key", path);
-	if (!same_text(root, "world", world_json(scenario)))
+	if (!same_text(root, "world", world_json(scenario)) &&
+	    !matches_before_shuffling(root, scenario))
 		return refuse(why, "%.200s was measured with a different scenario", path);
 	if (!same_text(root, "seeds", seeds_json(scenario)))
 		return refuse(why, "%.200s was measured with different seeds", path);
@@ -261,9 +294,10 @@ bool baseline_read(const struct scenario *scenario, struct baseline *baseline,
 	char *path = baseline_path(scenario);
 	json_t *root = result_json_read(path, BASELINE_VERSION, why, BASELINE_WHY_MAX);
 
-	*baseline = (struct baseline){.deadline = scenario->workload.timeout};
+	*baseline = (struct baseline){.scenario = scenario, .deadline = scenario->workload.timeout};
 	class_list_add_scenario(&baseline->classes, scenario);
 	bool well = root && matches_scenario(root, path, scenario, why) &&
+		    read_release(root, path, baseline, why) &&
 		    read_metrics(root, path, baseline, why) &&
 		    read_classes(root, path, baseline, why);
 
@@ -316,11 +350,29 @@ static void tell(const struct baseline *baseline, const char *name, unsigned fig
 			 100 * (now - was) / was);
 }
 
-/* Appends the changes to `worse` and `better`. Returns false if the baseline lacks a metric. */
+/* The metrics that have moved, as text. */
+struct changes {
+	char worse[BASELINE_WHY_MAX], better[BASELINE_WHY_MAX], corrected[BASELINE_WHY_MAX];
+	const char *correction; /* The reason for `corrected`. */
+};
+
+/* Returns the list for a metric that has moved. `correction` is NULL unless one affects it. */
+static char *list_of_change(struct changes *changes, bool improved, const char *correction)
+{
+	if (improved)
+		return changes->better;
+	if (!correction)
+		return changes->worse;
+	changes->correction = correction;
+	return changes->corrected;
+}
+
+/* Appends to `changes`. Returns false if the baseline lacks a metric. */
 static bool compare_classes(const struct baseline *baseline, const struct tally *tally,
-			    double slack, char *worse, char *better)
+			    double slack, struct changes *changes)
 {
 	char name[CLASS_COLUMN_SIZE];
+	const char *correction = baseline_correction_of(baseline, tally, FIGURE_P50, true);
 	bool complete = true;
 
 	for (unsigned i = 0; i < tally->classes.count; i++) {
@@ -340,7 +392,7 @@ static bool compare_classes(const struct baseline *baseline, const struct tally 
 				complete = false;
 			else if (moved(was, &now, slack))
 				tell(baseline, name, FIGURE_P50, was, now.value,
-				     now.value < was ? better : worse);
+				     list_of_change(changes, now.value < was, correction));
 		}
 	}
 	return complete;
@@ -371,23 +423,29 @@ enum fulfilment baseline_judge(const struct baseline *baseline, const struct tal
 			       probability_t slack, char why[BASELINE_WHY_MAX])
 {
 	double share = (double)slack / (double)PROBABILITY_ONE;
-	char better[BASELINE_WHY_MAX] = "";
+	struct changes changes = {.correction = NULL};
 
-	why[0] = '\0';
 	for (unsigned i = 0; i < RUN_FIGURES; i++) {
 		struct statistic now = tally_median(tally, i);
 		double was = baseline->median[i];
 
 		if (run_figures[i].held && !baseline->absent[i] && moved(was, &now, share))
 			tell(baseline, run_figures[i].name, i, was, now.value,
-			     now.value < was ? better : why);
+			     list_of_change(&changes, now.value < was,
+					    baseline_correction_of(baseline, tally, i, false)));
 	}
-	bool complete = compare_classes(baseline, tally, share, why, better);
-	enum fulfilment outcome = why[0] ? UNMET : MET;
+	bool complete = compare_classes(baseline, tally, share, &changes);
+	enum fulfilment outcome = changes.worse[0] ? UNMET : changes.correction ? NOT_JUDGED : MET;
 
-	if (outcome == MET && better[0])
+	memcpy(why, changes.worse, BASELINE_WHY_MAX);
+	if (outcome == NOT_JUDGED)
+		snprintf(why, BASELINE_WHY_MAX,
+			 "%.90s, so save the baseline again with --save-baseline; not compared: "
+			 "%.430s",
+			 changes.correction, changes.corrected);
+	if (outcome == MET && changes.better[0])
 		snprintf(why, BASELINE_WHY_MAX, "improved (record it with --save-baseline): %.540s",
-			 better);
+			 changes.better);
 	name_absent_metrics(baseline, complete, why);
 	return outcome;
 }

@@ -13,6 +13,7 @@
 struct tally {
 	double (*run)[RUN_FIGURES + METRIC_COLUMNS_MAX]; /* malloced */
 	size_t count;
+	bool has_faults;                /* A fault fired in some run. */
 	struct metric_columns protocol; /* The metrics from index RUN_FIGURES on. */
 	struct class_list classes;      /* Those of the first run. */
 	struct class_values *by_class;  /* malloced; for each run, one for each class. */
@@ -25,6 +26,8 @@ struct statistic tally_class_median(const struct tally *, unsigned which, unsign
 void tally_free(struct tally *);
 
 struct baseline {
+	const struct scenario *scenario; /* Borrowed. If it is NULL, no correction applies. */
+	unsigned release; /* BASELINE_RELEASE() of its writer, or 0 for any release before 1.9.0. */
 	double median[RUN_FIGURES]; /* over the seeds; NAN: there was none */
 	nanoseconds deadline;       /* of each operation */
 	bool absent[RUN_FIGURES];   /* The file lacks this metric, so it is not compared. */
@@ -43,8 +46,8 @@ bool baseline_read(const struct scenario *, struct baseline *, char why[BASELINE
 bool baseline_may_write(const struct scenario *, char why[BASELINE_WHY_MAX]);
 /* Replaces the file atomically. Returns false with a message on failure. */
 bool baseline_write(const struct scenario *, const struct tally *, char why[BASELINE_WHY_MAX]);
-/* Is any figure worse, by more than `slack` and by more than chance? Which moved is told, and so
- * are those that are better. */
+/* Returns UNMET if a metric is worse by more than `slack` and by more than chance, but NOT_JUDGED
+ * if later corrections affect all such metrics. `why` names the metrics that have moved. */
 enum fulfilment baseline_judge(const struct baseline *, const struct tally *, probability_t slack,
 			       char why[BASELINE_WHY_MAX]);
 
