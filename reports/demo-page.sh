@@ -27,11 +27,13 @@ fuzzed() {
 	sed -n "s/.*$1.*/\\1/p" "$out/fuzz.txt" | grep -m 1 . || echo MISSING
 }
 
-# section TITLE WORDS...: prints a title and its conclusion, on one line each.
+# section TITLE WORDS...: prints a title, its conclusion, and the command that wrote $table, on one
+# line each. The command is empty for a single run, whose section already has one.
 section() {
 	echo "$1"
 	shift
 	echo "$*"
+	sed -n "s|^${table%%/*} ||p" "$out/commands.txt" | grep . || echo
 }
 
 partition_sections() {
@@ -40,7 +42,6 @@ partition_sections() {
 		"The majority elected a new leader, and the longest outage lasted $(ms service_gap_ns 1)." \
 		"Availability was $(percent availability 1), because the old leader's clients got no" \
 		"service. No checker found a violation in $(count invoked 1) operations."
-	raft="Raft had an availability of $(percent availability) and a longest outage of $(ms service_gap_ns)"
 
 	table='raft-majority-partition+raft.serves-stale-reads/runs.csv'
 	section "A planted bug causes a stale read" \
@@ -48,10 +49,12 @@ partition_sections() {
 		"$(percent availability 1), but a read returns an overwritten value. The" \
 		"linearizability checker found it among $(count invoked 1) operations."
 
-	table=multipaxos-majority-partition/runs.csv
-	section "Raft and Multi-Paxos recover about equally well" \
-		"Under the same partition, $raft. Multi-Paxos had $(percent availability) and" \
-		"$(ms service_gap_ns). These are medians over the same seeds."
+	table=leader-crash/sweep.csv
+	section "Consensus hides a crash, and two-phase commit does not" \
+		"Raft served $(percent availability raft) of the transactions, with a longest outage of" \
+		"$(ms service_gap_ns raft). Multi-Paxos had $(percent availability paxos) and" \
+		"$(ms service_gap_ns paxos). Two-phase commit does not replicate, and served" \
+		"$(percent availability 2pc). These are medians over the same seeds."
 
 	table=cap/sweep.csv
 	section "Serving both sides of a partition costs consistency" \
@@ -102,6 +105,7 @@ sections() {
 		"$(tenths path_fsync_ns EPaxos) in $(count path_fsyncs EPaxos) successive fsyncs." \
 		"These are medians over loads and seeds."
 
+	table=found/
 	section "Fuzzing finds a bug and minimizes it" \
 		"With this planted bug, voters ignore the candidate's log. Fuzzing needed no scenario," \
 		"and detected it in $(fuzzed 'seen in \([0-9]* of [0-9]*\) runs') runs, first in run" \
@@ -157,11 +161,13 @@ awk 'BEGIN { split(ENVIRON["SECTIONS"], text, "\n") }
 	/^<h1>/ { print ENVIRON["OPENING"]; next }
 	/^<li><a href="#section-/ {
 		listed++
-		$0 = "<li><a href=\"#section-" listed "\">" text[2 * listed - 1] "</a></li>"
+		$0 = "<li><a href=\"#section-" listed "\">" text[3 * listed - 2] "</a></li>"
 	}
 	/^<h2>/ {
 		shown++
-		print "<h2>" shown ". " text[2 * shown - 1] "</h2>"
-		$0 = "<p><strong>Conclusion.</strong> " text[2 * shown] "</p>"
+		print "<h2>" shown ". " text[3 * shown - 2] "</h2>"
+		$0 = "<p><strong>Conclusion.</strong> " text[3 * shown - 1] "</p>"
+		if (text[3 * shown])
+			$0 = $0 "\n<p>Command: <code>" text[3 * shown] "</code></p>"
 	}
 	{ print }'

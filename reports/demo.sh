@@ -11,6 +11,7 @@ ordeal=$1
 out=$2
 log=$out/step.log
 mkdir -p "$out"
+: >"$out/commands.txt"
 
 # step STATUS ARGUMENT...: runs Ordeal with its output in $log, and requires this exit status.
 step() {
@@ -23,6 +24,16 @@ step() {
 		echo "demo: exit status $status instead of $expected from: $ordeal $*" >&2
 		exit 1
 	fi
+}
+
+# experiment STATUS OPTION FOLDER ARGUMENT...: a step whose results go to "OPTION $out/FOLDER". It
+# prints the command without that option, and records it for the page.
+experiment() {
+	wanted=$1 option=$2 folder=$3
+	shift 3
+	echo "  \$ ordeal $*"
+	echo "$folder ordeal $*" >>"$out/commands.txt"
+	step "$wanted" "$@" "$option" "$out${folder:+/$folder}"
 }
 
 # field RESULT COLUMN: prints a field of seed 1 from runs.csv. Only `because` is ever quoted.
@@ -73,10 +84,9 @@ indent() {
 
 raft='raft-majority-partition'
 stale=$raft+raft.serves-stale-reads
-paxos=multipaxos-majority-partition
 
 echo "1. Raft, with the leader cut off from the majority by a network partition"
-step 0 run raft/majority-partition --no-plots --out "$out"
+experiment 0 --out '' run raft/majority-partition --seed 1 --no-plots
 summary $raft latency_p50_ns "median latency"
 
 echo
@@ -95,26 +105,24 @@ if [ -f "$out/$stale/seed-1/run.html" ]; then
 fi
 
 echo
-echo "3. Raft against Multi-Paxos under the same partition (medians, with 95% confidence intervals)"
-step 0 run paxos/majority-partition --no-plots --out "$out"
-step 0 report "$out/$raft" "$out/$paxos" --compare --out "$out/raft-vs-multipaxos"
-grep -E '^(raft|multipaxos)(:| minus)|^  (availability|longest outage)' "$log" | sed 's/^/  /'
-step 0 sweep storage/cap --seeds 1..6 --dir "$out/cap"
+echo "3. Raft, Multi-Paxos and two-phase commit when the leader crashes (95% confidence intervals)"
+experiment 0 --dir leader-crash compare raft paxos 2pc --crash leader
+grep -E '^(protocol|raft|paxos|2pc) ' "$log" | sed 's/^/  /'
+experiment 0 --dir cap sweep storage/cap --seeds 1..6 >/dev/null
 
 echo
 echo "4. Two-phase commit against Paxos Commit when the coordinator crashes, at 100 transfers/s"
-step 0 sweep studies/coordinator-crash --seeds 1..10 --dir "$out/coordinator-crash"
+experiment 0 --dir coordinator-crash sweep studies/coordinator-crash --seeds 1..10
 # An open loop offers both protocols the same operations during the crash.
 for protocol in twopc paxoscommit; do
 	step 0 run commit/$protocol-coordinator-dies --seed 1 --no-plots --out "$out/$protocol" \
-		--set workload.arrival=poisson --set workload.rate=100/s --set workload.think=null \
-		--set workload.clients=250
+		--rate 100/s --clients 250
 	summary $protocol/latest/.. in_doubt_longest_ns "longest time in doubt"
 done
 
 echo
 echo "5. Median write latency in five AWS regions, from the fastest region to the slowest"
-step 0 sweep studies/latency-by-region --seeds 1..6 --dir "$out/latency-by-region"
+experiment 0 --dir latency-by-region sweep studies/latency-by-region --seeds 1..6
 awk -F, '
 	NR == 1 { for (i = 1; i <= NF; i++) if ($i ~ /^region\..*\.latency_p50_ns$/) p50[i]; next }
 	$2 == 1 {
@@ -126,12 +134,12 @@ awk -F, '
 		printf "%s%s %.0f to %.0f ms", count++ ? "; " : "  ", $1, least / 1e6, most / 1e6
 	}
 	END { print "" }' "$out/latency-by-region/sweep.csv"
-step 0 sweep studies/latency-breakdown --seeds 1..2 --dir "$out/latency-breakdown"
+experiment 0 --dir latency-breakdown sweep studies/latency-breakdown --seeds 1..2 >/dev/null
 
 echo
 echo "6. Fuzzing finds and minimizes another planted bug: voters ignore the candidate's log"
-step 1 fuzz --protocol raft --bug raft.ignores-log --set cluster.options.membership=fixed \
-	--runs 100 --found "$out/found"
+experiment 1 --found found fuzz raft --bug raft.ignores-log --runs 100 \
+	--set cluster.options.membership=fixed
 cp "$log" "$out/fuzz.txt"
 awk '/^found in run /, !NF { next }
 	/^  decisive steps /, /^  reproduce: / { if (!/^  reproduce: /) next }
@@ -145,7 +153,7 @@ if [ "${examples-}" ]; then
 	tours="annotated runs in the trace viewer: $out/examples/index.html"
 fi
 # demo-page.sh has the titles of these sections, in the same order.
-step 0 report "$out/$raft/seed-1" "$out/$stale/seed-1" "$out/raft-vs-multipaxos" "$out/cap" \
+step 0 report "$out/$raft/seed-1" "$out/$stale/seed-1" "$out/leader-crash" "$out/cap" \
 	"$out/coordinator-crash" "$out/twopc/latest" "$out/paxoscommit/latest" \
 	"$out/latency-by-region" "$out/latency-breakdown" "$out/found/latest" \
 	--plots latency,availability,leaders,transactions,messages --html "$out/index.html"

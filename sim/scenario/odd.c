@@ -2,6 +2,7 @@
  * What is legal in a scenario and probably not meant: said by `ordeal lint`, and before a run.
  */
 #include "sim/scenario/reader.h"
+#include "sim/scenario/setting.h"
 
 #include "sim/scenario/exec.h"
 #include "sim/scenario/ignored/ignored.h"
@@ -176,6 +177,33 @@ static const struct node *options_place(const struct node *root, unsigned group)
 	for (map = map->first; group > 0 && map->next; group--)
 		map = map->next;
 	return place_in(map, "options", NULL);
+}
+
+/* The protocol's timeouts do not follow an option such as --latency. */
+static void odd_latency(const struct reading *reading, const struct node *root)
+{
+	const struct scenario *scenario = reading->scenario;
+	const struct node *node = tree_find(tree_find(tree_find(root, "network"), "default"), "latency");
+	const struct cluster_group *group = root_group(scenario);
+	const nanoseconds round_trip = 2 * distribution_p99(&scenario->link.latency);
+	struct text text = {0};
+
+	if (reading->complaints->count || !node || node->line < FIRST_ORIGIN_LINE ||
+	    group->nodes < 2 || 2 * round_trip < group->patience)
+		return;
+	write_duration(group->patience, &text);
+	text_add(&text, ", so it may make little or no progress");
+	const char *between = "; raise its times in cluster.options: ";
+
+	for (const struct option *option = group->protocol->options; option && option->name; option++)
+		if ((option->kind == OPT_DURATION || option->kind == OPT_RANGE) &&
+		    strcmp(option->fallback, "0s") != 0) {
+			text_add(&text, "%s%s", between, option->name);
+			between = ", ";
+		}
+	warn_of(reading, node, "a round trip is too long for the timeouts of %s, which are at most %s",
+		group->protocol->name, text.bytes);
+	free(text.bytes);
 }
 
 static void odd_options(const struct reading *reading, const struct node *root)
@@ -401,6 +429,7 @@ void look_for_odd(struct reading *reading, const struct node *root)
 	odd_voters(reading, root);
 	placement_warn(reading, root);
 	odd_times(reading, root);
+	odd_latency(reading, root);
 	odd_options(reading, root);
 	odd_losses(reading, root);
 	odd_transport(reading, root);

@@ -4,9 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/results/io/file_kind.h"
 #include "sim/run/written.h"
 #include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
+#include "sim/scenario/defaults.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/regression/source.h"
 #include "sim/scenario/spelling.h"
@@ -74,6 +76,48 @@ struct scenario *frame_read(const char *path, const struct setting_list *list,
 	setting_name_origins(list, complaints);
 	tree_free(root);
 	return frame;
+}
+
+/* Returns the tree of the frame's file if that leaves the app open, and otherwise NULL. */
+static struct node *tree_without_app(const struct scenario *frame, const struct setting_list *list)
+{
+	struct complaints ignored = {0};
+
+	if (frame->group_count > 1 || frame->server || file_is_stream(frame->path))
+		return NULL;
+	struct node *root = scenario_read_tree(frame->path, &ignored);
+
+	if (root)
+		settings_apply(root, list->settings, list->count, &ignored);
+	if (root && !tree_path_find(root, "cluster.app") &&
+	    !tree_path_find(root, "draw.cluster.app"))
+		return root;
+	tree_free(root);
+	return NULL;
+}
+
+unsigned frames_add_other_apps(const struct scenario *frame, const struct setting_list *list,
+			       struct scenario *frames[FRAMES_MAX], unsigned count)
+{
+	const struct cluster_group *group = asked_group(frame);
+	struct node *root = tree_without_app(frame, list);
+	const struct app *app;
+
+	for (unsigned i = 0; root && count < FRAMES_MAX && (app = defaults_preferred_app(i)); i++) {
+		if (app == group->app || !defaults_app_fits(group->protocol, app))
+			continue;
+		struct node *copy = tree_copy(root, NULL);
+		char *name = text_printf("%.40s-%.20s", frame->name, app->name);
+
+		tree_put(copy, "name", &(struct node){NODE_TEXT, .text = name});
+		tree_path_default(copy, "cluster.app", app->name);
+		frames[count] = frame_from_tree(frame->path, copy, &(struct complaints){0});
+		count += frames[count] != NULL;
+		tree_free(copy);
+		free(name);
+	}
+	tree_free(root);
+	return count;
 }
 
 /* Returns true if the settings give the only group another protocol or app. */

@@ -24,6 +24,10 @@ struct scenario *frame_read(const char *path, const struct setting_list *list,
 /* Likewise for the tree of such a file. */
 struct scenario *frame_from_tree(const char *path, const struct node *tree,
 				 struct complaints *complaints);
+/* `frame` comes from frame_read() with `list`. If neither names an app, appends a frame for each
+ * further app that suits the file to the `count` existing ones. Returns the new count. */
+unsigned frames_add_other_apps(const struct scenario *frame, const struct setting_list *list,
+			       struct scenario *frames[FRAMES_MAX], unsigned count);
 /* Returns a copy of a frame from frames_add() in which the settings are fixed. Returns NULL with an
  * error in the zeroed `complaints`, or without one if they select another protocol or app. */
 struct scenario *frame_with_settings(const struct scenario *frame, const struct setting_list *list,

@@ -49,7 +49,8 @@ static char *cluster_with_app(const struct protocol *protocol, const struct app 
 	const char *command = external_command(protocol);
 	struct text cluster = {0};
 
-	if (protocol->applied || protocol->replied)
+	if (protocol->applied || protocol->replied ||
+	    (protocol->fuzz_scenarios && !defaults_app_fits(protocol, defaults_app(protocol))))
 		return stacked_cluster(protocol, app);
 	if (!defaults_app_fits(protocol, app))
 		return NULL;

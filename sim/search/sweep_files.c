@@ -10,6 +10,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/json.h"
+#include "sim/results/sweep/sweep_summary.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/sweep.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -165,7 +166,7 @@ static bool write_table(struct folder *folder, struct database *database)
 	return false;
 }
 
-/* The index is worth a line of output only if it links to runs. */
+/* The index is worth a line of output only if it has plots or links to runs. */
 static bool write_index(struct folder *folder, FILE *log)
 {
 	char path[OUTPUT_PATH_MAX];
@@ -175,7 +176,8 @@ static bool write_index(struct folder *folder, FILE *log)
 		memcpy(folder->error, index.error, sizeof(folder->error));
 		return false;
 	}
-	if (log && access(path_in(folder, "runs", path), F_OK) == 0)
+	if (log && (access(path_in(folder, "runs", path), F_OK) == 0 ||
+		    access(path_in(folder, "plots.json", path), F_OK) == 0))
 		fprintf(log, "index: %s\n", path_in(folder, HTML_INDEX_FILE, path));
 	return true;
 }
@@ -193,6 +195,10 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 				      json_string_value(json_object_get(stored, "notes")), plots,
 				      plot_count);
 
+	if (written && log && complete) {
+		fputc('\n', log);
+		sweep_summary_print(log, directory);
+	}
 	if (written && log)
 		fprintf(log, "results: %s/" TABLE_FILE "%s\n", directory,
 			complete ? "" : " (incomplete, so without plots)");

@@ -23,7 +23,8 @@ int sweep_files_prepare(const char *directory, bool clears);
 
 /* Writes sweep.csv and scenario.yaml into `directory`, and the plots if all runs are recorded.
  * Earlier plots are deleted if the table changes.
- * Prints the paths to `log` unless it is NULL. Returns STATUS_HELD or STATUS_UNUSABLE. */
+ * Prints a summary and the paths to `log` unless it is NULL. Returns STATUS_HELD or
+ * STATUS_UNUSABLE. */
 int sweep_files_write(struct database *database, const char *directory, FILE *log);
 
 #endif

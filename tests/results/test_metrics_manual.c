@@ -66,10 +66,12 @@ static void demo_fits_one_screen(void)
 	CONTAINS(shell_text("screen"), "linearizability violated: ");
 	CONTAINS(shell_text("demo/index.html"), "src=\"cap/cap.svg\"");
 	CONTAINS(shell_text("screen"),
-		 "multipaxos minus raft, paired over 20 common seeds\n    availability ");
+		 "$ ordeal compare raft paxos 2pc --crash leader\n  protocol ");
+	EQUAL(shell("awk '/^<section/ { has = 0 } /^<p>(Command|Reproduce): <code>/ { has = 1 } "
+		    "/^<.section/ && !has { exit 1 }' demo/index.html"),
+	      0);
 	CONTAINS(shell_text("screen"), "Raft 71 to 224 ms; Flexible Paxos ");
 	EQUAL(shell("cd demo && grep -q 'src=\"twopc/.*/seed-1/transactions.svg' index.html && "
-		    "grep -qx 'has_p99 = 0' raft-vs-multipaxos/compare.gp && "
 		    "grep -q 'arrival: poisson' twopc/latest/scenario.yaml && "
 		    "{ test ! -d examples || grep -q 'href=\"examples/index.html' index.html; }"),
 	      0);
@@ -79,8 +81,8 @@ static void demo_fits_one_screen(void)
 	      0);
 	EQUAL(shell("grep -A 1 '^<h2>[1-9]' demo/index.html | grep -c 'Conclusion.*[0-9]'"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "10\n");
-	/* The page computes its medians independently of `ordeal report --compare`. */
-	EQUAL(shell("ms=$(awk '/longest outage/ { printf \"%.0f\", $3; exit }' screen) && "
+	/* The page computes its medians independently of `ordeal compare`. */
+	EQUAL(shell("ms=$(awk '$1 == \"raft\" { print $9; exit }' screen) && "
 		    "grep \"a longest outage of $ms&nbsp;ms\" demo/index.html"),
 	      0);
 	CONTAINS(shell_text("demo/index.html"), "raft-majority-partition/seed-1/latency.svg");

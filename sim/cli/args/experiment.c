@@ -7,12 +7,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocols/registry.h"
 #include "sim/base/compare.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/short_fault.h"
+#include "sim/external/external.h"
 #include "sim/results/io/file_kind.h"
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 struct expansion {
@@ -200,6 +203,17 @@ struct schedule_so_far {
 	nanoseconds end; /* The latest start or end of an added fault. */
 };
 
+/* Returns whether a crash lasts by default, because a restart is outside some fault model. */
+static bool never_restarts(const struct expansion *at)
+{
+	const struct protocol *protocol = spelling_find_protocol(
+		text_at(at, "cluster.protocol", ""));
+
+	for (unsigned i = 0; external_selected() && protocols[i]; i++)
+		protocol = external_command(protocols[i]) ? protocols[i] : protocol;
+	return at->request->never_restarts || (protocol && !protocol->survives.survives_restart);
+}
+
 /* Takes the next fault from `*list`, which becomes NULL after the last one. Returns its YAML or
  * NULL, and its own words in `*label`. The caller frees both. */
 static char *next_fault(struct expansion *at, enum short_option option, const char **list,
@@ -209,6 +223,8 @@ static char *next_fault(struct expansion *at, enum short_option option, const ch
 	struct fault_timing timing = schedule->usual;
 	char cause[COMPLAINT_MAX] = "";
 
+	if (option == SHORT_CRASH && never_restarts(at))
+		timing.lasts = 0;
 	*label = text_printf("%.*s", (int)length, *list);
 	*list = (*list)[length] ? *list + length + 1 : NULL;
 	char *text = short_fault_text(option == SHORT_PARTITION, *label, &timing, cause);
@@ -402,6 +418,12 @@ static void expand_keys(struct expansion *at)
 		if (values->count > 1)
 			refuse_option(at, short_option_rows[option].name, values->list[1],
 				      "the option is given twice; accepted: once");
+		else if (values->count && option == SHORT_NODES &&
+			 tree_path_find(at->current, "cluster.2"))
+			refuse_option(at, "nodes", values->list[0],
+				      "the cluster has several groups, so write --set "
+				      "cluster.GROUP.nodes=N; "
+				      "`ordeal show` prints them");
 		else if (values->count)
 			expand_key(at, option, values->list[0]);
 	}

@@ -15,9 +15,10 @@ struct experiment_request {
 	const struct short_options *shorts;
 	const char *const *varied; /* The arguments of --vary. */
 	unsigned varied_count;
-	bool has_axes;      /* The command accepts a list of values. */
-	bool checks_limits; /* The command checks limits on performance. */
-	bool is_copied;     /* The scenario will be stored without its baseline. */
+	bool never_restarts; /* A protocol on some axis does not survive a restart. */
+	bool has_axes;       /* The command accepts a list of values. */
+	bool checks_limits;  /* The command checks limits on performance. */
+	bool is_copied;      /* The scenario will be stored without its baseline. */
 };
 
 /* It owns its members. */

@@ -176,8 +176,10 @@ static bool plan_comparison(struct settings *settings, const struct contenders *
 	struct plain plain;
 	char cause[COMPLAINT_MAX];
 
-	for (unsigned i = 0; i < all->count; i++)
+	for (unsigned i = 0; i < all->count; i++) {
 		text_add(&name, "%s%s", i ? "-" : "", all->labels[i]);
+		arguments->never_restarts |= !all->list[i]->survives.survives_restart;
+	}
 	bool valid = plain_make(&plain, name.bytes, all->list, all->count);
 
 	if (valid) {

@@ -238,12 +238,16 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 		return complain_of("too many files; accepted: at most %d", FILES_MAX);
 	for (int i = 0; i < argc && status == STATUS_GO_ON; i++)
 		status = add_file(settings, argv[i]);
+	for (int i = 0; i < argc && status == STATUS_GO_ON; i++)
+		settings->fuzz.frame_count = frames_add_other_apps(frames[i], &settings->set, frames,
+								   settings->fuzz.frame_count);
+	settings->fuzz.file_count = settings->fuzz.frame_count;
 	for (unsigned i = 0; i < settings->protocols && status == STATUS_GO_ON; i++)
 		status = add_protocol(settings, settings->protocol[i]);
 	if (status == STATUS_GO_ON && !argc && !settings->protocols)
 		status = add_protocol(settings, NULL);
 	if (status == STATUS_GO_ON && settings->set.count)
-		status = fix_settings(settings, (unsigned)argc);
+		status = fix_settings(settings, settings->fuzz.file_count);
 	for (unsigned i = 0; i < settings->bugs && status == STATUS_GO_ON; i++) {
 		bool known = false;
 
@@ -257,7 +261,6 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 	for (unsigned f = 0; f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
 		follow_strategy(frames[f], &settings->strategy);
 	settings->fuzz.frames = frames;
-	settings->fuzz.file_count = (unsigned)argc;
 	return status;
 }
 

@@ -469,7 +469,7 @@ static const char *const examples[] = {
 	"compare two results, seed by seed",
 	"ordeal report out/latest --plots leaders --width column",
 	"leaders.pdf, sized for one column of a paper",
-	"ordeal report out/raft-calm+sweep --plot 'cdf latency_p99 by nodes'",
+	"ordeal report out/study+sweep --plot 'cdf latency_p99 by nodes'",
 	"a new plot of a finished sweep",
 	"ordeal report out --html out/index.html",
 	"one page with the plots of all runs and comparisons in out",

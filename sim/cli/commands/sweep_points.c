@@ -58,6 +58,7 @@ bool sweep_plan_expand(struct sweep_plan *plan, const char *argument,
 						   .shorts = shorts,
 						   .varied = arguments->varied,
 						   .varied_count = arguments->varied_count,
+						   .never_restarts = arguments->never_restarts,
 						   .has_axes = true,
 						   .checks_limits = true};
 
@@ -246,12 +247,15 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 	struct complaints complaints;
 	struct sweep_loads loads = {0};
 	uint64_t invalid = 0;
+	bool skips_limits = false;
 
 	for (uint64_t point = 0; point < sweep->point_count; point++) {
 		struct scenario *scenario = sweep_scenario(sweep, point, &complaints);
 
 		if (scenario) {
 			compare_with_first(plan, scenario, &complaints);
+			skips_limits |= (scenario->skipped_limits & first_bits(EXPECT_FIGURES)) !=
+					0;
 			sweep_loads_add(&loads, sweep, point, scenario);
 			plan->longest = greater(plan->longest, scenario->heal - scenario->warmup);
 		}
@@ -262,6 +266,9 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 		scenario_free(scenario);
 	}
 	sweep_loads_end(&loads, &plan->notes);
+	if (skips_limits)
+		text_add(&plan->notes, "The limits on performance are for the unchanged scenario, "
+				       "so they were not checked (run.skip_limits).\n");
 	fflush(stdout);
 	print_messages(stderr, sweep, errors, true);
 	if (invalid)

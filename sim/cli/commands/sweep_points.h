@@ -13,6 +13,7 @@ struct sweep_arguments {
 	unsigned varied_count;
 	const char *plots[SWEEP_PLOTS_MAX]; /* The arguments of --plot, which replace the file's. */
 	unsigned plot_count;
+	bool never_restarts; /* See struct experiment_request. */
 	bool has_seeds;
 	uint64_t seeds[2];
 };

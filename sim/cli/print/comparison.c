@@ -28,9 +28,10 @@ static bool needs_every_node(const struct scenario *scenario)
 	return root_group(scenario)->protocol->needs_all_members && !stores_one_copy(scenario);
 }
 
-static bool has_no_leader(const struct scenario *scenario)
+static bool has_fault_but_no_leader(const struct scenario *scenario)
 {
-	return commits_atomically(scenario) && !protocol_has_leader(root_group(scenario)->protocol);
+	return scenario->fault_count && commits_atomically(scenario) &&
+	       !protocol_has_leader(root_group(scenario)->protocol);
 }
 
 static bool is_weakly_consistent(const struct scenario *scenario)
@@ -48,6 +49,11 @@ static bool never_retries_writes(const struct scenario *scenario)
 	return asked_group(scenario)->protocol->asked_again == HAPPENS_TWICE;
 }
 
+static bool never_restarts(const struct scenario *scenario)
+{
+	return scenario->fault_count && !root_group(scenario)->protocol->survives.survives_restart;
+}
+
 static bool has_several_groups(const struct scenario *scenario)
 {
 	return scenario->group_count > 1;
@@ -57,13 +63,14 @@ static const struct design_trait {
 	bool (*applies)(const struct scenario *scenario);
 	const char *sentence; /* It follows the protocol's name. */
 } design_traits[] = {
-	{stores_one_copy, "does not replicate: each key is on one node, and a transaction needs "
-			  "the nodes of all its keys."},
-	{has_no_leader, "has no leader: each node coordinates the transactions that it receives, "
-			"and the target `leader` means a coordinator in the middle of a commit."},
+	{stores_one_copy,
+	 "does not replicate: a transaction needs the only node of each of its keys."},
+	{has_fault_but_no_leader,
+	 "has no leader: every node coordinates, and `leader` means one that is committing."},
 	{needs_every_node, "needs all of its nodes, and not only a quorum."},
-	{never_retries_writes, "does not detect duplicate requests, so clients cannot retry a "
-			       "write. One lost request or response is a timeout."},
+	{never_retries_writes,
+	 "does not detect duplicates, so a write whose request or response is lost times out."},
+	{never_restarts, "does not support restarts, so by default a crash lasts in all rows."},
 	{is_weakly_consistent, "promises less than linearizability."},
 	{uses_connections, "runs over connections, which retransmit lost messages."},
 	{has_several_groups, "runs in a cluster of several groups."},
@@ -185,8 +192,7 @@ void comparison_describe(const struct sweep *sweep, FILE *out, struct text *note
 	for (size_t i = 0; i < sizeof(design_traits) / sizeof(design_traits[0]); i++)
 		note_trait(&all, &design_traits[i], notes);
 	note_values(&all, "The numbers of nodes differ", size_text, notes);
-	note_values(&all, "The longest timeouts differ, and they set the speed of recovery",
-		    timeout_text, notes);
+	note_values(&all, "The longest protocol timeouts differ", timeout_text, notes);
 	struct scenario *first = sweep_scenario(sweep, 0, &ignored);
 
 	if (out)

@@ -13,9 +13,11 @@
 #include "sim/base/encoding.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/sweep_plots.h"
+#include "sim/results/sweep/sweep_summary.h"
 
 enum { CAPTION_SIZE_MAX = 16 << 20 };
 
@@ -260,11 +262,29 @@ static void write_contents(const struct page *page, const struct html_section *s
 	fputs("</ol>\n", out);
 }
 
+static void write_sweep_summary(FILE *out, const char *folder)
+{
+	struct text_stream stream;
+
+	sweep_summary_print(text_stream_open(&stream), folder);
+	char *text = text_stream_close(&stream);
+
+	fputs("<pre style=\"overflow-x: auto\">", out);
+	for (char *rest = text, *line; (line = strsep(&rest, "\n")) && rest;) {
+		escape_write_xml(out, line);
+		fputc('\n', out);
+	}
+	fputs("</pre>\n", out);
+	free(text);
+}
+
 static void write_sweep(const struct page *page, const char *folder)
 {
 	char error[SWEEP_PLOT_ERROR_MAX];
 	json_t *plots = sweep_plots_saved(folder, error);
 
+	if (json_array_size(plots))
+		write_sweep_summary(page->out, folder);
 	fputs("<p>Files:", page->out);
 	write_link(page, folder, "sweep", "csv");
 	write_link(page, folder, "scenario", "yaml");

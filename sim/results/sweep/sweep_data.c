@@ -34,7 +34,7 @@ struct layout {
 	bool deadline[2]; /* The censoring column is a limit, not a flag. */
 	int series;       /* SWEEP_SERIES_COLUMN */
 	int series_parts; /* The first of the columns that continue it, up to the end of the row. */
-	const struct sweep_metric *const *metrics;
+	const struct sweep_metric *metrics[2];
 };
 
 static const char retried_key[] = "retried_without_fault";
@@ -134,9 +134,8 @@ static void find_breakdown(const struct csv_reader *csv, struct layout *layout)
 					       sweep_metric_column(&parts[i], name));
 }
 
-static bool read_header(const struct csv_reader *csv, const struct sweep_metric *const metrics[2],
-			struct sweep_data *data, struct layout *layout,
-			char cause[SWEEP_PLOT_ERROR_MAX])
+static bool read_header(const struct csv_reader *csv, struct sweep_data *data,
+			struct layout *layout, char cause[SWEEP_PLOT_ERROR_MAX])
 {
 	unsigned combinations = 1;
 	int seed = csv_find_field(csv, "seed");
@@ -155,7 +154,7 @@ static bool read_header(const struct csv_reader *csv, const struct sweep_metric 
 		.refusals = find_result(csv, seed, "refusals"),
 		.series = find_result(csv, seed, SWEEP_SERIES_COLUMN),
 		.series_parts = find_result(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
-		.metrics = metrics,
+		.metrics = {layout->metrics[0], layout->metrics[1]},
 		.splits = layout->splits};
 	find_breakdown(csv, layout);
 	for (int i = 0; i < seed; i++)
@@ -208,6 +207,14 @@ static bool read_number(const struct csv_reader *csv, int column, double *value)
 		return true;
 	*value = strtod(csv->field[column], &end);
 	return !*end && *value >= 0 && *value <= (double)INT64_MAX;
+}
+
+static enum sample_verdict verdict_named(const char *name)
+{
+	return !strcmp(name, "holds")      ? SAMPLE_HOLDS
+	       : !strcmp(name, "violated") ? SAMPLE_VIOLATED
+	       : !strcmp(name, "unmet")    ? SAMPLE_UNMET
+					   : SAMPLE_INCONCLUSIVE;
 }
 
 static bool check_cell(enum sweep_cell_result result, char cause[SWEEP_PLOT_ERROR_MAX])
@@ -376,7 +383,8 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 		sample.operations = sample.totals->list->sum[SLICE_INVOKED];
 	if (!read_breakdown(csv, layout, series, source->filters[0], &sample, cause))
 		return false;
-	sample.passed = layout->verdict < 0 || !strcmp(csv->field[layout->verdict], "holds");
+	sample.verdict = layout->verdict < 0 ? SAMPLE_HOLDS
+					     : verdict_named(csv->field[layout->verdict]);
 	sample.point = point_index(data, csv, layout, nth);
 	data->samples = array_reserve(data->samples, data->sample_count, 1, sizeof(sample));
 	data->samples[data->sample_count++] = sample;
@@ -394,7 +402,8 @@ static bool needs_series(const struct csv_reader *csv, const struct layout *layo
 	       strstr(text, first_operations_key);
 }
 
-static bool read_row(const struct csv_reader *csv, const struct layout *layout,
+/* Adds a row to `count` tables, each with its own layout. */
+static bool read_row(const struct csv_reader *csv, const struct layout *layout, size_t count,
 		     struct sweep_data *data, char cause[SWEEP_PLOT_ERROR_MAX])
 {
 	if (csv->count != layout->count)
@@ -404,12 +413,14 @@ static bool read_row(const struct csv_reader *csv, const struct layout *layout,
 	bool valid = true;
 	double refusals;
 
-	if (read_number(csv, layout->refusals, &refusals))
-		data->most_refusals = fmax(data->most_refusals, refusals);
-	for (unsigned nth = 0; valid && nth < layout->samples; nth++)
-		valid = read_sample(csv, layout, nth, series, data, cause);
+	for (; count; count--, layout++, data++) {
+		if (read_number(csv, layout->refusals, &refusals))
+			data->most_refusals = fmax(data->most_refusals, refusals);
+		for (unsigned nth = 0; valid && nth < layout->samples; nth++)
+			valid = read_sample(csv, layout, nth, series, data, cause);
+		data->run_count++;
+	}
 	json_decref(series);
-	data->run_count++;
 	return valid;
 }
 
@@ -450,46 +461,83 @@ static void group_samples(struct sweep_data *data)
 	}
 }
 
-bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
-		     const struct sweep_splits *splits, struct sweep_data *data,
-		     char error[SWEEP_PLOT_ERROR_MAX])
+static const struct sweep_splits no_splits;
+
+static bool read_lines(const char *path, struct layout *layouts, size_t count,
+		       struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX])
 {
 	static const char byte_order_mark[] = "\xEF\xBB\xBF";
 	struct csv_reader csv = {.next = NULL};
-	static const struct sweep_splits no_splits;
-	struct layout layout = {.splits = splits ? splits : &no_splits};
 	char cause[SWEEP_PLOT_ERROR_MAX], *line = NULL;
 	size_t capacity = 0, number = 0;
 	bool valid = true;
-
-	*data = (struct sweep_data){.points = NULL};
 	FILE *file = fopen(path, "re");
 
 	if (!file)
 		return sweep_plot_error(error, "cannot read %s: %s", path, strerror(errno));
 	while (valid && getline(&line, &capacity, file) > 0) {
+		const bool is_header = !layouts->count;
+
 		csv.next = line + (!number++ && !strncmp(line, byte_order_mark, 3) ? 3 : 0);
-		if (!layout.count)
-			metric_columns_add_header(&data->protocol_metrics, csv.next);
-		if (csv_next_row(&csv))
-			valid = layout.count ? read_row(&csv, &layout, data, cause)
-					     : read_header(&csv, metrics, data, &layout, cause);
+		for (size_t i = 0; is_header && i < count; i++)
+			metric_columns_add_header(&data[i].protocol_metrics, csv.next);
+		if (!csv_next_row(&csv))
+			continue;
+		for (size_t i = 0; valid && is_header && i < count; i++)
+			valid = read_header(&csv, &data[i], &layouts[i], cause);
+		if (!is_header)
+			valid = read_row(&csv, layouts, count, data, cause);
 	}
 	if (valid && ferror(file))
 		valid = sweep_plot_error(cause, "%s", strerror(errno));
-	free(layout.sources);
+	for (size_t i = 0; i < count; i++)
+		free(layouts[i].sources);
 	free(line);
 	fclose(file);
-	if (!valid)
-		return sweep_plot_error(error, "%s:%zu: %s", path, number, cause);
-	if (!data->sample_count)
-		return sweep_plot_error(error, "%s has no rows to plot", path);
-	for (unsigned i = 0; i < 2 && metrics[i]; i++)
-		if (metrics[i]->series_key && !data->has_series)
-			return sweep_plot_error(error, "%s:1: the runs recorded no series; %s",
-						path, repeat);
-	group_samples(data);
+	return valid || sweep_plot_error(error, "%s:%zu: %s", path, number, cause);
+}
+
+/* Each layout has only its metrics and splits so far. */
+static bool read_tables(const char *path, struct layout *layouts, size_t count,
+			struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX])
+{
+	memset(data, 0, count * sizeof(*data));
+	if (!read_lines(path, layouts, count, data, error))
+		return false;
+	for (; count; count--, layouts++, data++) {
+		if (!data->sample_count)
+			return sweep_plot_error(error, "%s has no rows to plot", path);
+		for (unsigned i = 0; i < 2 && layouts->metrics[i]; i++)
+			if (layouts->metrics[i]->series_key && !data->has_series)
+				return sweep_plot_error(error,
+							"%s:1: the runs recorded no series; %s",
+							path, repeat);
+		group_samples(data);
+	}
 	return true;
+}
+
+bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
+		     const struct sweep_splits *splits, struct sweep_data *data,
+		     char error[SWEEP_PLOT_ERROR_MAX])
+{
+	struct layout layout = {.splits = splits ? splits : &no_splits,
+				.metrics = {metrics[0], metrics[1]}};
+
+	return read_tables(path, &layout, 1, data, error);
+}
+
+bool sweep_data_read_each(const char *path, const struct sweep_metric *const *metrics, size_t count,
+			  struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX])
+{
+	struct layout *layouts = array_new(count, sizeof(*layouts));
+
+	for (size_t i = 0; i < count; i++)
+		layouts[i] = (struct layout){.splits = &no_splits, .metrics = {metrics[i]}};
+	const bool valid = read_tables(path, layouts, count, data, error);
+
+	free(layouts);
+	return valid;
 }
 
 void sweep_data_free(struct sweep_data *data)

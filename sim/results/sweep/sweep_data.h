@@ -14,6 +14,15 @@
 /* The parameter columns of a table, and with them the splits. */
 enum { SWEEP_DATA_COLUMNS_MAX = 32, SWEEP_DATA_PARAMETERS_MAX = SWEEP_DATA_COLUMNS_MAX + SPLITS };
 
+/* From the best to the worst. A run whose worker died is inconclusive. */
+enum sample_verdict {
+	SAMPLE_HOLDS,
+	SAMPLE_INCONCLUSIVE,
+	SAMPLE_UNMET,
+	SAMPLE_VIOLATED,
+	SAMPLE_VERDICTS
+};
+
 struct sweep_sample {
 	uint64_t seed;
 	struct bounded metric[2];  /* NAN if the run has no value. */
@@ -23,7 +32,7 @@ struct sweep_sample {
 	/* Only if the first metric has parts. Each is NAN if the run has no value. */
 	double parts[PATH_PARTS], approximate, availability;
 	uint32_t point;
-	bool passed; /* The verdict is `holds`. */
+	enum sample_verdict verdict;
 	bool binned; /* A metric comes from a histogram, so it is only within 1%. */
 };
 
@@ -67,6 +76,10 @@ struct sweep_splits {
 bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
 		     const struct sweep_splits *splits, struct sweep_data *data,
 		     char error[SWEEP_PLOT_ERROR_MAX]);
+/* Likewise for each of `count` metrics alone, into the element of `data` with its index. It parses
+ * the table only once. */
+bool sweep_data_read_each(const char *path, const struct sweep_metric *const *metrics, size_t count,
+			  struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX]);
 void sweep_data_free(struct sweep_data *data);
 
 /* Formats a message into `error`, and returns false. */

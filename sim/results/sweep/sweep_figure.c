@@ -60,7 +60,8 @@ struct bounded *sweep_figure_values(struct sweep_figure *figure,
 		figure->approximate |= sample->approximate > 0;
 		censored += value.least != value.most ||
 			    (figure->spec->metrics[1] && isinf(sample->metric[1].most));
-		failed += !sample->passed || (paired && !paired->passed);
+		failed += sample->verdict != SAMPLE_HOLDS ||
+			  (paired && paired->verdict != SAMPLE_HOLDS);
 	}
 	if (metric) /* These runs were counted with the first metric. */
 		return values;

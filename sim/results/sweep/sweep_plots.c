@@ -18,6 +18,7 @@
 #include "sim/results/plots/picture.h"
 #include "sim/results/plots/scripts.h"
 #include "sim/results/sweep/sweep_figure.h"
+#include "sim/results/sweep/sweep_summary.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/tables/table.h"
 
@@ -415,7 +416,10 @@ static void write_source(const struct folder *folder, size_t runs, FILE *out)
 	struct node *root = read_scenario(folder);
 	uint64_t planned = planned_runs(root);
 	const struct node *name = root ? tree_find(root, "name") : NULL;
+	char *notes = sweep_summary_notes(folder->now);
 
+	fputs(notes, out);
+	free(notes);
 	if (runs < planned)
 		fprintf(out,
 			"The sweep is incomplete: sweep.csv has %zu of its %" PRIu64

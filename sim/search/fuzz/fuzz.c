@@ -117,10 +117,26 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 
 /* ---- All of them ----------------------------------------------------------------------------- */
 
+/* Returns the number of a frame's file, from 1. A file without an app has several frames. Returns 0
+ * if the frame has no file, or if the search has nothing but that file. */
+static unsigned file_among_others(const struct fuzz_options *options, unsigned frame)
+{
+	unsigned first = 0, own = 0;
+
+	if (frame >= options->file_count)
+		return 0;
+	for (unsigned i = options->file_count; i > 0; i--)
+		if (!strcmp(options->frames[i - 1]->path, options->frames[frame]->path)) {
+			first = i;
+			own++;
+		}
+	return own < options->frame_count ? first : 0;
+}
+
 /* The evidence of one scenario file must not meet what another file requires. */
 static void add_obligations(struct fuzzing *at, unsigned frame, const struct obligations *run)
 {
-	bool among_others = at->options->frame_count > 1 && frame < at->options->file_count;
+	const unsigned file = file_among_others(at->options, frame);
 	struct obligations own;
 
 	own.count = run->count;
@@ -128,9 +144,9 @@ static void add_obligations(struct fuzzing *at, unsigned frame, const struct obl
 		struct obligation *entry = &own.list[i];
 
 		*entry = run->list[i];
-		if (among_others && obligation_rows[entry->kind].scope == SCOPE_SOME_RUN &&
+		if (file && obligation_rows[entry->kind].scope == SCOPE_SOME_RUN &&
 		    (run->strict || obligation_rows[entry->kind].of_each_file))
-			cut_format(entry->subject, sizeof(entry->subject), "file %u%s%s", frame + 1,
+			cut_format(entry->subject, sizeof(entry->subject), "file %u%s%s", file,
 				   run->list[i].subject[0] ? ", " : "", run->list[i].subject);
 	}
 	obligations_add(&at->fuzz->obligations, &own);

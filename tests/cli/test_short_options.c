@@ -1,0 +1,265 @@
+/* Plain scenarios, the short options, `ordeal show`, and the limits of shipped scenarios. */
+#include "protocols/registry.h"
+#include "sim/base/text_buffer.h"
+#include "sim/cli/args/short_options.h"
+#include "sim/scenario/reader.h"
+#include "tests/cli/shell.h"
+#include "tests/samples.h"
+#include "tests/tests.h"
+
+#define ONE " --seed 1 --no-plots"
+
+static const char *const usual_values[SHORT_OPTIONS] = {
+	[SHORT_NODES] = "5",           [SHORT_CLIENTS] = "20",  [SHORT_RATE] = "200",
+	[SHORT_KEYS] = "10",           [SHORT_TIMEOUT] = "2s",  [SHORT_DURATION] = "3s",
+	[SHORT_LATENCY] = "5ms..10ms", [SHORT_LOSS] = "5%",     [SHORT_DROP] = "1%",
+	[SHORT_CRASH] = "leader",      [SHORT_PARTITION] = "n1"};
+
+/* Runs a line, and frees it. */
+static int shell_taking(char *line)
+{
+	const int status = shell(line);
+
+	free(line);
+	return status;
+}
+
+/* Returns whether the command passed, or has given a reason that is true of some systems. */
+static bool passes_or_explains(int status)
+{
+	static const char *const reasons[] = {"several groups", "does not support 5 nodes",
+					      "no leader", "only one node", NULL};
+	bool explained = false;
+
+	for (const char *const *reason = reasons; *reason; reason++)
+		explained |= strstr(shell_err(), *reason) != NULL;
+	return status == 0 || (status == 2 && explained) ||
+	       (status == 3 && strstr(shell_err(), "the fault model of"));
+}
+
+static void try_option(const char *system, const char *name, const char *value, bool must_pass)
+{
+	const int status = shell_taking(text_printf("$ORDEAL run %s --%s %s --no-plots --seed %u",
+						    system, name, value, samples_seed(1)));
+	const bool acceptable = must_pass ? status == 0 && !shell_err()[0]
+					  : passes_or_explains(status);
+
+	if (!acceptable)
+		printf("%s --%s %s: status %d\n%s%.600s\n", system, name, value, status,
+		       shell_err(), shell_out());
+	CU_ASSERT(acceptable);
+}
+
+static void try_every_option(const char *system, bool must_pass)
+{
+	static unsigned turn;
+
+	for (unsigned i = 0; i < SHORT_OPTIONS; i++)
+		if (turn++ % by_level(must_pass ? 2 : 13, 1, 1) == 0)
+			try_option(system, short_option_rows[i].name, usual_values[i], must_pass);
+	if (test_level() != LEVEL_QUICK)
+		try_option(system, "crash", "n1", must_pass);
+}
+
+static void built_in_protocols_take_every_option(void)
+{
+	static const char *const basic[] = {"raft", "multipaxos", "twopc", NULL};
+
+	shell_begin();
+	for (unsigned i = 0; protocols[i]; i++)
+		try_every_option(protocols[i]->name, text_is_among(protocols[i]->name, basic));
+	shell_end();
+}
+
+static void try_template(const char *options, const char *system)
+{
+	shell_begin();
+	EQUAL(shell_taking(
+		      text_printf("$ORDEAL init . %s && make -s run RUN_FLAGS='" ONE "'", options)),
+	      0);
+	try_every_option(system, false);
+	shell_end();
+}
+
+static void the_plugin_template_takes_every_option(void)
+{
+	try_template("", "--plugin ./protocol.so");
+}
+
+static void the_python_template_takes_every_option(void)
+{
+	try_template("--language python", "--exec 'python3 node.py'");
+}
+
+static void the_other_templates_take_every_option(void)
+{
+	REQUIRE("go runtimes");
+	try_template("--language python --blocking", "--exec 'python3 node.py'");
+	try_template("--language go", "--exec build/node");
+	try_template("--language go --blocking", "--exec build/node");
+	try_template("--language rust", "--exec target/debug/node");
+	try_template("--language java", "--exec build/node");
+	try_template("--server", "scenario.yaml");
+}
+
+static void a_shown_file_gives_the_runs_of_its_command(void)
+{
+	static const char *const commands[] = {"raft --crash n1@2s --duration 6s",
+					       "2pc --crash coordinator --loss 2% --duration 3s",
+					       "shards --partition n1 --duration 2s",
+					       "raft/calm --nodes 7 --duration 3s",
+					       "paxos --bug paxos.skips-holes --duration 1s"};
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+		EQUAL(shell_taking(text_printf(
+			      "rm -rf a b && $ORDEAL show %s --seeds 1..2 > mine.yaml && "
+			      "$ORDEAL run %s --seeds 1..2 --no-plots --out a && "
+			      "$ORDEAL run mine.yaml --no-plots --out b && "
+			      "grep -q fingerprint a/*/runs.csv && cmp a/*/runs.csv b/*/runs.csv",
+			      commands[i], commands[i])),
+		      0);
+	EQUAL(shell("$ORDEAL show studies/coordinator-crash --rate 50 > s.yaml && $ORDEAL lint "
+		    "s.yaml"),
+	      0);
+	CONTAINS(shell_out(), "a sweep of 2 points");
+	shell_end();
+}
+
+static void options_expand_to_these_keys(void)
+{
+	static const char *const cases[][2] = {
+		{"raft --crash leader", "{at: 4s, crash: leader, for: 3s}"},
+		{"raft --crash leader --duration 31s", "{at: 11s, crash: leader, for: 10s}"},
+		{"raft --crash n1,n2@2s..end", "{at: 2s, crash: [n1, n2]}"},
+		{"raft --crash n1@2s,n2@3s..4s", "{at: 3s, crash: n2, for: 1s}"},
+		{"raft --crash 2", "crash: [random, random]"},
+		{"raft --crash n1@20s", "duration: 26s"},
+		{"3pc --crash n1", "{at: 4s, crash: n1}"},
+		{"raft --partition minority", "partition: [random_minority, rest]"},
+		{"raft --partition n1+n2/n3", "partition: [[n1, n2], n3]"},
+		{"raft --duration 500ms", "warmup: 250ms"},
+		{"raft --latency 2ms..9ms", "uniform(2ms, 9ms)"},
+		{"2pc --set cluster.app=bank", "app: bank"},
+		{"raft --set workload.arrival=closed --clients 9", "clients: 9"},
+		{"own.yaml --rate 20", "arrival: poisson"},
+		{"own.yaml --crash n2", "pause: n1}\n  - {at: 3300ms, crash: n2, for: 3300ms}"},
+		{"multipaxos/calm", "name: multipaxos-calm"},
+		{"2pc/calm", "name: twopc-calm"},
+		{"Multi-Paxos", "protocol: multipaxos"},
+		{"zab", "protocol: single"}, /* The user's file wins. */
+	};
+
+	shell_begin();
+	shell_file("own.yaml", "scenario: 1\ncluster: {protocol: paxos}\nworkload: {think: "
+			       "1ms}\nfaults: [{at: 1s, pause: n1}]\n");
+	shell_file("zab", "scenario: 1\ncluster: {protocol: single}\n");
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(shell_taking(text_printf("$ORDEAL show %s", cases[i][0])), 0);
+		CONTAINS(shell_out(), cases[i][1]);
+	}
+	shell_end();
+}
+
+static void invalid_values_name_their_option(void)
+{
+	static const char *const cases[] = {
+		"--loss 0.1",   "--nodes 3,5", "--nodes 0",    "--crash n9",  "--crash n1@5s..2s",
+		"--crash n1@2", "--crash n1}", "--duration 5", "--rate fast", "--partition n1/n1"};
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(shell_taking(text_printf("$ORDEAL run raft %s", cases[i])), 2);
+		CONTAINS(shell_err(), cases[i]);
+	}
+	EQUAL(shell("$ORDEAL run raft --loss 1% --drop 2%"), 2);
+	EQUAL(shell("$ORDEAL run raft --save-baseline"), 2);
+	EQUAL(shell("ls"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "raft"));
+	EQUAL(shell("$ORDEAL show raft --latency 200ms"), 0);
+	CONTAINS(shell_err(), "election_timeout");
+	shell_end();
+}
+
+static void released_abbreviations_keep_their_meaning(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL explore 2pc --nodes 2 --crash 1 --timeout 1 --r 0"), 0);
+	CONTAINS(shell_out(), "twopc, 2 nodes");
+	CONTAINS(shell_out(), "timeouts 1, crashes 1");
+	EQUAL(shell("$ORDEAL fuzz paxos --ru 1 --d f.db && test -s f.db"), 0);
+	EQUAL(shell(": > k && $ORDEAL sweep raft --duration 1s,2s --seeds 1 --k k --r --n"), 0);
+	shell_end();
+}
+
+static void a_loaded_protocol_wins_over_an_alias(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL init . && sed -i 's/\"primary-backup\"/\"paxos\"/' protocol.c && make "
+		    "-s CFLAGS= && "
+		    "$ORDEAL show paxos --plugin ./protocol.so > mine.yaml && $ORDEAL show "
+		    "mine.yaml"),
+	      0);
+	CONTAINS(shell_out(), "protocol: paxos\n");
+	/* A file of the protocol's name, such as its executable, is not the scenario. */
+	EQUAL(shell("touch paxos && $ORDEAL run --plugin ./protocol.so --keys 2 --partition n3 "
+		    "--no-plots "
+		    "--bug paxos.reads-from-backup --fail-fast > said"),
+	      1);
+	EQUAL(shell("eval \"$(sed -n 's/ *reproduce: //p' said) --no-plots\""), 1);
+	shell_end();
+}
+
+static void a_file_needs_only_its_version_and_protocol(void)
+{
+	static const char text[] = "scenario: 1\ncluster: [{group: a, protocol: 'paxos'}, "
+				   "{protocol: counter, on: a}]\n";
+	struct scenario *scenario = scenario_parse("dir/My file.yaml", text, strlen(text),
+						   &(struct complaints){0});
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+	CU_ASSERT_STRING_EQUAL(scenario->name, "My-file");
+	EQUAL(scenario_nodes(scenario), 6);
+	EQUAL(scenario->workload.arrival, ARRIVAL_CLOSED);
+	CU_ASSERT_PTR_NULL(scenario->groups[0].app);
+	scenario_free(scenario);
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\ncluster: {protocol: raft}\n");
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots && $ORDEAL fuzz s.yaml --runs 12 --worlds > "
+		    "worlds && "
+		    "for key in nodes app duration; do [ $(grep \"^  $key:\" worlds | sort -u | wc "
+		    "-l) -gt 1 ] || exit 1; done"),
+	      0);
+	shell_end();
+}
+
+static void only_shipped_limits_are_skipped(void)
+{
+#define LARGER " --nodes 9 --duration 3s" ONE
+	shell_begin();
+	EQUAL(shell("$ORDEAL run raft/calm" LARGER), 0);
+	CONTAINS(shell_out(), "not checked");
+	CONTAINS(shell_out(), "messages_per_operation");
+	EQUAL(shell("$ORDEAL run out/latest/scenario.yaml" ONE), 0);
+	EQUAL(shell("$ORDEAL sweep raft/calm --vary cluster.nodes=3,9 --duration 3s" ONE), 0);
+	CONTAINS(shell_out(), "not checked");
+	EQUAL(shell("$ORDEAL run raft/calm --set expect.latency.p99=1ms" LARGER), 1);
+	EQUAL(shell("cp $HERE/scenarios/raft/calm.yaml . && $ORDEAL run calm.yaml" LARGER), 1);
+	EQUAL(shell("$ORDEAL show raft/calm --nodes 5"), 0);
+	CONTAINS(shell_out(), "skip_limits: [baseline]");
+	shell_end();
+}
+
+CU_TestInfo short_options_tests[] = {
+	{"built-in protocols take every option", built_in_protocols_take_every_option},
+	{"the plug-in template takes every option", the_plugin_template_takes_every_option},
+	{"the Python template takes every option", the_python_template_takes_every_option},
+	{"the other templates take every option", the_other_templates_take_every_option},
+	{"a shown file gives the runs of its command", a_shown_file_gives_the_runs_of_its_command},
+	{"options expand to these keys", options_expand_to_these_keys},
+	{"invalid values name their option", invalid_values_name_their_option},
+	{"released abbreviations keep their meaning", released_abbreviations_keep_their_meaning},
+	{"a loaded protocol wins over an alias", a_loaded_protocol_wins_over_an_alias},
+	{"a file needs only its version and protocol", a_file_needs_only_its_version_and_protocol},
+	{"only shipped limits are skipped", only_shipped_limits_are_skipped},
+	CU_TEST_INFO_NULL};
