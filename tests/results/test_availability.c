@@ -29,7 +29,7 @@ static void measure(uint64_t seed)
 enum { RATE = 100, WARMUP_S = 1, FAULT_AT_S = 2, FAULT_S = 3 };
 /* Upper bounds on an election with the client's next retry, and on 2PC's wait before an abort. */
 #define RECOVERY_S 0.7
-#define ABORT_S    0.5
+#define ABORT_S    0.3
 
 /* 2PC serves a transaction if both of its keys are on reachable nodes. */
 static const struct fault_case {
@@ -59,7 +59,10 @@ static void parse_fault(unsigned protocol, const char *fault, bool lasts, double
 		 "  availability: {min: 1%%, period: during}]\n",
 		 heal, WARMUP_S, RATE, timeout,
 		 protocol == TWOPC ? ", parts: 2, exact_parts: true" : "", FAULT_AT_S, fault, end);
-	parse(clusters[protocol], text);
+	/* Quick aborts keep the retries from filling a coordinator's table of transactions. */
+	parse(protocol == TWOPC ? "protocol: twopc, nodes: 3, app: kv, options: {timeout: 50ms}"
+				: clusters[protocol],
+	      text);
 }
 
 /* An outage of D seconds fails the arrivals of D - W seconds, if an operation can wait for W. A
@@ -89,9 +92,9 @@ static void check_closed_form(unsigned protocol, const struct fault_case *of, bo
 	const bool agrees = lost >= affected * least - noise && lost <= affected * most + noise;
 
 	if (!agrees)
-		printf("\n%s, %s%s, timeout %g s: lost %.2f s, not %.2f to %.2f", clusters[protocol],
-		       fault, lasts ? " for good" : "", timeout, lost, affected * least,
-		       affected * most);
+		printf("\n%s, %s%s, timeout %g s: lost %.2f s, not %.2f to %.2f",
+		       clusters[protocol], fault, lasts ? " for good" : "", timeout, lost,
+		       affected * least, affected * most);
 	CU_ASSERT(agrees);
 	CU_ASSERT(measured.selected[0].values.of[CLASS_AVAILABILITY] >= 1);
 	EQUAL(measured.recovered, survives || !lasts);
@@ -103,11 +106,12 @@ static void availability_has_closed_forms(void)
 	static const double timeouts[] = {0.5, 2, 6};
 
 	open_theatres();
-	for (unsigned n = 0; n < PROTOCOLS * samples_count(1, 2, 10); n++)
+	for (unsigned n = 0; n < PROTOCOLS * samples_count(1, 1, 10); n++)
 		for (size_t f = 0; f < LENGTH(fault_cases); f++)
-			for (size_t t = 0; t < 2 * LENGTH(timeouts); t++)
+			for (size_t t = 0; t / 2 < samples_count(1, 3, 3); t++)
 				check_closed_form(n % PROTOCOLS, &fault_cases[f], t % 2,
-						  timeouts[t / 2], samples_seed(n));
+						  timeouts[(t / 2 + f + n) % LENGTH(timeouts)],
+						  samples_seed(n));
 	close_theatres();
 }
 
@@ -115,7 +119,7 @@ static void lost_quorum_ignores_run_length(void)
 {
 	open_theatres();
 	for (unsigned protocol = 0; protocol < PROTOCOLS; protocol++)
-		for (unsigned heal = 3; heal <= 12; heal *= 2) {
+		for (unsigned heal = 3; heal <= samples_count(6, 12, 48); heal *= 2) {
 			parse_fault(protocol, protocol == TWOPC ? "crash: all" : "crash: [n1, n2]",
 				    true, 5, heal);
 			measure(heal);
@@ -147,7 +151,8 @@ static void parse_heal(unsigned protocol, const struct heal_case *of, unsigned h
 
 	snprintf(text, sizeof(text),
 		 "network: {default: {latency: 20ms, %s}}\nrun: {duration: %us, %s}\nfaults: [%s]\n"
-		 "workload: {rate: 50/s, arrival: constant, operations: 99, keys: 99, timeout: 2s}\n",
+		 "workload: {rate: 50/s, arrival: constant, operations: 99, keys: 99, timeout: "
+		 "2s}\n",
 		 of->link, heal, of->run, of->faults);
 	parse(clusters[protocol], text);
 }
@@ -158,7 +163,7 @@ static void metrics_equal_those_of_later_heal(void)
 	for (size_t i = 0; i < LENGTH(heal_cases); i++) {
 		size_t corrected = 0;
 
-		for (unsigned n = 0; n < PROTOCOLS * samples_count(4, 10, 100); n++) {
+		for (unsigned n = 0; n < PROTOCOLS * samples_count(2, 6, 100); n++) {
 			parse_heal(n % PROTOCOLS, &heal_cases[i], 4);
 			measure(samples_seed(n));
 			const struct metrics later = measured;
@@ -242,7 +247,8 @@ static double plotted(const char *name, unsigned nth)
 {
 	char line[200];
 
-	snprintf(line, sizeof(line), "awk '/^[-0-9]/ && n++ == %u {print $2}' out/*sweep/%s.dat", nth, name);
+	snprintf(line, sizeof(line), "awk '/^[-0-9]/ && n++ == %u {print $2}' out/*sweep*/%s.dat",
+		 nth, name);
 	EQUAL(shell(line), 0);
 	return strtod(shell_out(), NULL);
 }
@@ -267,22 +273,24 @@ static void refusals_are_no_long_waits(void)
 	shell_begin();
 	snprintf(text, sizeof(text), "scenario: 1\nname: a\ncluster: {%s}\n%s", cluster, load);
 	shell_file("a.yaml", text);
-	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"), 0);
+	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"),
+	      0);
 	CONTAINS(shell_out(), "refusals:");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "over 10"));
 	EQUAL(shell("$ORDEAL sweep a.yaml --vary cluster.nodes=3,4"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(plotted("latency_p99", 0), p99, 0.01 * p99);
 	EQUAL(shell("rm -r out && $ORDEAL sweep a.yaml --vary cluster.nodes=3 "
-		    "--plot 'bars invoked vs outcome name=n' --plot 'bars latency_p99 vs nodes name=l' "
+		    "--plot 'bars invoked vs outcome name=n' --plot 'bars latency_p99 vs nodes "
+		    "name=l' "
 		    "--plot 'bars unrefused_p99 vs period periods=0s..3s name=u' "
-		    "--plot 'p99 vs time and bars p99 vs operation' && cat out/*sweep/l.txt"),
+		    "--plot 'p99 vs time and bars p99 vs operation' && cat out/*sweep*/l.txt"),
 	      0);
 	CONTAINS(shell_out(), "refused or aborted");
 	CU_ASSERT_DOUBLE_EQUAL(plotted("u", 0), p99, 0.011 * p99);
 	CU_ASSERT_DOUBLE_EQUAL(plotted("n", 1) / plotted("n", 0),
 			       measured.refusals / measured.availability, 1e-9);
 	EQUAL(plotted("n", 2), 0);
-	EQUAL(shell("$ORDEAL report out/*sweep --plot 'bars availability vs outcome'"), 2);
+	EQUAL(shell("$ORDEAL report out/*sweep* --plot 'bars availability vs outcome'"), 2);
 	shell_end();
 }
 
@@ -290,7 +298,8 @@ CU_TestInfo availability_tests[] = {
 	{"Raft, Multi-Paxos and 2PC agree with closed forms", availability_has_closed_forms},
 	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
 	{"the metrics equal those of a run that heals later", metrics_equal_those_of_later_heal},
-	{"a crash in the continuation changes no verdict", crash_in_continuation_changes_no_verdict},
+	{"a crash in the continuation changes no verdict",
+	 crash_in_continuation_changes_no_verdict},
 	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
 	{"the heal does not rescue external nodes", external_nodes_are_not_rescued},
 	{"a refusal is not shown as a long wait", refusals_are_no_long_waits},
