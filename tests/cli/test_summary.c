@@ -141,8 +141,10 @@ static void metrics_are_medians_of_the_runs(void)
 	read_sorted_column("availability", availability);
 	read_sorted_column("latency_p50_ns", p50);
 	CU_ASSERT(availability[0] < availability[1]);
-	snprintf(expected, sizeof(expected), "%.2f%% (median over runs), lowest %.2f%%\n",
-		 (double)(int)(availability[1] * 10000) / 100,
+	snprintf(expected, sizeof(expected), "%.2f%% within 1s, longest outage ",
+		 (double)(int)(availability[1] * 10000) / 100);
+	CONTAINS(shell_text("text"), expected);
+	snprintf(expected, sizeof(expected), "(median over runs), lowest %.2f%%\n",
 		 (double)(int)(availability[0] * 10000) / 100);
 	CONTAINS(shell_text("text"), expected);
 	snprintf(expected, sizeof(expected), "  latency:       p50 %.4gms, p99 ", p50[1] / 1e6);

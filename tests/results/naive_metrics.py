@@ -83,6 +83,17 @@ def within(calls, start, end):
     return [call for call in calls if start <= call.time < end]
 
 
+def overlaps(call, faults):
+    return any(start <= call.end and call.time < end for start, end in faults.values())
+
+
+def without_heal(calls, verdict):
+    measured = [SimpleNamespace(**vars(call)) for call in calls]
+    for index, kind, time in verdict.get("without_heal", []):
+        vars(measured[index]).update(ok=kind == "ok", end=time)
+    return measured
+
+
 def summary(calls, start, end, run, waiting=()):
     limit = end + (end == run.until)
     invoked = within(calls, start, limit) or waiting
@@ -111,7 +122,7 @@ def longest_gap(calls, run):
     return max(gaps, default=(None, None))
 
 
-def outages(calls, faults, run):
+def outages(calls, measured, faults, run):
     reads = [c for c in calls if c.f in ("get", "read")]
     writes = [c for c in calls if c.f in ("put", "transfer")]
     found = {"read_gap": longest_gap(reads, run), "write_gap": longest_gap(writes, run)}
@@ -120,8 +131,9 @@ def outages(calls, faults, run):
     for start, _ in faults.values():
         before = max((c.end for c in calls if c.ok and c.end <= start), default=start)
         after = [c.end for c in calls if c.ok and c.time >= start]
-        onsets.append((min(after, default=run.ended) - before, not after))
-    found["outage"] = max(onsets, default=(None, None))
+        rescued = measured != calls and not any(c.ok for c in within(measured, start, run.until))
+        onsets.append((min(after, default=run.ended) - before, not after or rescued))
+    found["outage"] = [max(values) for values in zip(*onsets)] or (None, None)
     return {n + end: two[i] for n, two in found.items() for i, end in enumerate(["", "_censored"])}
 
 
@@ -164,7 +176,7 @@ def worst_window(calls, width, run):
 def availabilities(calls, faults, run):
     starts = range(0, run.until, 20 * MS)
     slices = [within(calls, s, s + 20 * MS) for s in starts if s >= run.warmup]
-    calm = [c for c in calls if not any(start <= c.time < end for start, end in faults.values())]
+    calm = [c for c in calls if not overlaps(c, faults)]
     result = {
         "available_slices": mean([availability(part) >= 0.95 for part in slices if part]),
         "availability_outside_faults": availability(calm),
@@ -172,6 +184,10 @@ def availabilities(calls, faults, run):
         "throughput_per_second": sum(c.ok for c in calls) * SECOND / (run.until - run.warmup),
         "latency_mean_censored": availability(calls) < 1,
     }
+    unrefused = [c for c in calls if c.ok or c.end - c.time >= run.timeout]
+    latencies = summary(unrefused, run.warmup, run.until, run)
+    result.update({"unrefused_" + p: latencies["latency_" + p] for p in ("p50", "p99")})
+    result["refusals"] = 1 - len(unrefused) / len(calls)
     start, end = faults.get("partition", (0, 0))
     for side, members in SIDES.items():
         part = [c for c in within(calls, start, end - run.timeout) if c.client in members]
@@ -220,12 +236,13 @@ def check(ordeal, scenario):
     run.ended = verdict["ended"] - verdict["final_reads"]["duration"]
     calls, faults = read_history(Path("out/latest/history.jsonl"), run.ended)
     compare(name, staleness(calls, run), actual)
-    calls = [call for call in calls if not hasattr(call, "final")]
+    real = [call for call in calls if not hasattr(call, "final")]
+    calls = without_heal(real, verdict)
     compare(name, summary(calls, run.warmup, run.until, run), actual)
-    compare(name, outages(calls, faults, run), actual)
+    compare(name, outages(real, calls, faults, run), actual)
     compare(name, availabilities(within(calls, run.warmup, run.until + 1), faults, run), actual)
     for outage in actual["outages"]:
-        compare(name, {"recovered_after": recovery(calls, faults[outage["fault"]][1], run)}, outage)
+        compare(name, {"recovered_after": recovery(real, faults[outage["fault"]][1], run)}, outage)
     for key in [*SIDES, *actual["by_operation"]]:
         part = [c for c in calls if c.f == key or c.client in SIDES.get(key, [])]
         expected = summary(part, run.warmup, run.until, run)

@@ -12,7 +12,7 @@ import sys
 from fractions import Fraction
 from pathlib import Path
 
-from naive_metrics import MS, SECOND, mean, read_history
+from naive_metrics import MS, SECOND, mean, overlaps, read_history
 
 WARMUP, UNTIL, TIMEOUT = 200 * MS, 3 * SECOND, 150 * MS
 REGIONS = {"near": ["n1", "c1", "c2", "c3"], "far": ["c4", "c5", "c6"]}
@@ -70,6 +70,10 @@ def truth(metric: str, subset: dict[str, str]) -> tuple[float, bool]:
     chosen = [c for c in calls if subset.get("operation", c.f) == c.f]
     chosen = [c for c in chosen if subset.get("region", c.region) == c.region]
     invoked = [c for c in chosen for start, end in spans if start <= c.time < end]
+    if subset.get("period") == "during":
+        invoked = [c for c in chosen if overlaps(c, faults)]
+    elif subset.get("period") in ("before", "after"):
+        invoked = [c for c in invoked if not overlaps(c, faults)]
     good = sorted(c.end - c.time for c in invoked if c.ok)
     times = good + [TIMEOUT] * (len(invoked) - len(good))
     if metric.startswith("latency_p") or metric == "latency_max":

@@ -27,7 +27,7 @@ static const char history[] = INVOKE(1, 100000000) END(1, ok, 110000000) INVOKE(
 	INVOKE(1, 210000000) END(2, ok, 220000000)
 		END(1, ok, 250000000) "{\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"loss\","
 				      "\"value\":[],\"time\":2000000000}\n" INVOKE(1, 2100000000)
-					      INVOKE(2, 2200000000) END(2, fail, 2210000000)
+					      INVOKE(2, 2200000000) END(2, info, 2700000000)
 						      END(1, ok, 2130000000);
 static const char metrics[] = "from_ns,invoked,ok,p50_ns,p99_ns,under_fault_ns,avoidable_ns\n"
 			      "0,3,3,20000000,40000000,0,0\n"
@@ -67,7 +67,7 @@ static void figures_by_hand(void)
 {
 	by_hand();
 	EQUAL(shell("$ORDEAL report hand"), 0);
-	/* The failed operation stays in the tail until the timeout. */
+	/* The timeout stays in the tail until its deadline. */
 	CU_ASSERT_STRING_EQUAL(block("cdf.dat", "all"), "10.000000 20.000000 1\n"
 							"20.000000 40.000000 0.8\n"
 							"30.000000 60.000000 0.6\n"
@@ -83,9 +83,16 @@ static void figures_by_hand(void)
 		 "all: 4 of 5 operations succeeded; median 30.000 ms, p95 over 500.000 ms");
 	CONTAINS(shell_text("hand/ribbon.gp"), "sentence = 'too few operations");
 	CONTAINS(shell_text("hand/ribbon.txt"), "up to 5 in a window, and a value needs 20");
-	CU_ASSERT_STRING_EQUAL(block("latency.dat", "fail"), "2.200000 10.000000\n");
+	CU_ASSERT_STRING_EQUAL(block("latency.dat", "unknown"), "2.200000 500.000000\n");
 	CU_ASSERT_STRING_EQUAL(block("leaders.dat", "cut"), "0 2.000000 4.160000\n");
 	CU_ASSERT_STRING_EQUAL(block("leaders.dat", "odd"), "0 0.000000 4.160000\n");
+	/* A refusal is in no distribution. */
+	EQUAL(shell("sed -i '/2700000000/{s/info/fail/; s/:270/:221/}' hand/history.jsonl && "
+		    "$ORDEAL report hand --plots latency,cdf"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(block("latency.dat", "fail"), "2.200000 10.000000\n");
+	CU_ASSERT_STRING_EQUAL(block("cdf.dat", "faulty"), "30.000000 100.000000 1\n");
+	CONTAINS(shell_text("hand/cdf.txt"), "omits 1 refused");
 	shell_end();
 }
 

@@ -21,8 +21,8 @@ static struct {
 	unsigned count, totals[FINAL_READ]; /* Without the final reads. */
 	struct expected {
 		nanoseconds invoked, ended;
-		enum outcome_code outcome;
-		bool final;
+		enum outcome_code outcome, actual; /* Without the heal, and in the history. */
+		bool final, corrected;
 	} list[OPERATIONS_MOST]; /* By operation number. */
 } run;
 
@@ -70,15 +70,39 @@ static void read_history(void)
 			operation->outcome = is_text(line, "type", "ok") || rejected ? SUCCEEDED
 					     : is_text(line, "type", "fail")         ? FAILED
 										     : UNANSWERED;
+			operation->actual = operation->outcome;
 			run.totals[operation->outcome] += !operation->final;
 		}
+	}
+}
+
+static void read_corrections(void)
+{
+	const json_t *list = json_object_get(run.verdict, "without_heal");
+	json_int_t position = 0, index, time;
+	const char *type;
+	size_t next = 0;
+
+	for (struct expected *one = run.list + 1; one <= run.list + run.count; one++) {
+		if (one->final ||
+		    json_unpack(json_array_get(list, next), "[I, s, I]", &index, &type, &time) ||
+		    index != position++)
+			continue;
+		CU_ASSERT(one->invoked <= run.until && one->ended >= run.until);
+		one->ended = time;
+		one->outcome = !strcmp(type, "ok")     ? SUCCEEDED
+			       : !strcmp(type, "fail") ? FAILED
+						       : UNANSWERED;
+		one->corrected = true;
+		next++;
 	}
 }
 
 /* Returns true if the operation was invoked in the period and counts in metrics. */
 static bool counts(const struct expected *operation, nanoseconds from, nanoseconds to)
 {
-	bool censored = operation->outcome == UNANSWERED && operation->ended >= run.ended &&
+	bool censored = !operation->corrected && operation->outcome == UNANSWERED &&
+			operation->ended >= run.ended &&
 			operation->invoked + run.deadline > run.ended;
 
 	return !operation->final && !censored && operation->invoked >= from &&
@@ -243,15 +267,22 @@ static bool availability_plot_agrees(void)
 	return agree;
 }
 
-/* The last row of the curve has the fraction of the operations that succeeded. */
+/* The last row of the curve has the fraction of the unrefused operations that succeeded. */
 static bool cdf_plot_agrees(void)
 {
 	double percent = 0;
+	unsigned unrefused = 0;
 
+	for (const struct expected *one = run.list + 1; one <= run.list + run.count; one++)
+		unrefused += counts(one, run.warmup, INT64_MAX) &&
+			     (one->outcome == SUCCEEDED ||
+			      one->ended - one->invoked >= run.deadline);
 	for (const char *at = plot_block("out/latest/cdf.dat", "# all\n"); *at && *at != 'N';
 	     at = after_line(at))
 		percent = strtod(at + strcspn(at, " "), NULL);
-	return is_close(percent, isnan(availability()) ? 0 : 100 * availability());
+	return is_close(percent,
+			unrefused ? 100.0 * count_of(SUCCEEDED, run.warmup, INT64_MAX) / unrefused
+				  : 0);
 }
 
 /* Returns the records of run.html, which the caller frees. */
@@ -275,7 +306,7 @@ static bool viewer_code_agrees(json_int_t number, json_int_t code)
 {
 	const struct expected *operation = &run.list[number % OPERATIONS_MOST];
 
-	return code == operation->outcome || code == (operation->final ? FINAL_READ : INVOKED);
+	return code == operation->actual || code == (operation->final ? FINAL_READ : INVOKED);
 }
 
 static bool viewer_agrees(void)
@@ -326,6 +357,7 @@ const char *outcomes_disagreement(void)
 	run.until = integer(run.verdict, "healed") ? integer(run.verdict, "healed") : run.ended;
 	run.deadline = integer(json_object_get(run.verdict, "metrics"), "deadline");
 	read_history();
+	read_corrections();
 	for (size_t i = 0; i < sizeof(outputs) / sizeof(outputs[0]) && !file[0]; i++)
 		file = outputs[i].agrees() ? "" : outputs[i].file;
 	json_decref(run.verdict);

@@ -112,6 +112,16 @@ static size_t asked(const struct recorded *run, int under_fault)
 	return count;
 }
 
+static size_t count_refusals(const struct recorded *run)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < run->count; i++)
+		count += measured(run, &run->calls[i]) &&
+			 call_is_refusal(&run->calls[i], run->deadline);
+	return count;
+}
+
 /* Two of the curves say nothing where there was no fault, or never a calm. */
 static bool drawn(unsigned curve, size_t count, size_t all)
 {
@@ -162,7 +172,7 @@ void cdf_sizes(const struct show *show, FILE *out)
 		if (drawn(i, count, all)) {
 			fprintf(out, "title_%s = '%s: %zu of %zu%s succeeded'\n", curves[i].name,
 				curves[i].words, ok, count,
-				show->run->figure[FIGURE_REFUSALS] > 0 ? " unrefused" : "");
+				count_refusals(show->run) ? " unrefused" : "");
 			rarest = fmin(rarest,
 				      (double)(ok < count ? count - ok : 1) / (double)count);
 			shown++;
@@ -193,8 +203,8 @@ static void tell_percentiles(const struct recorded *run, unsigned curve, const n
 	} of[] = {{"median", 50}, {"p95", 95}, {"p99", 99}, {"max", 100}};
 	size_t count = asked(run, curves[curve].under_fault);
 
-	fprintf(out, "%s: %zu of %zu operation%s succeeded;", curves[curve].words, ok, count,
-		plural(count));
+	fprintf(out, "%s: %zu of %zu%s operation%s succeeded;", curves[curve].words, ok, count,
+		count_refusals(run) ? " unrefused" : "", plural(count));
 	for (unsigned i = 0; i < sizeof(of) / sizeof(of[0]); i++) {
 		nanoseconds at = percentile(sorted, ok, count, run->deadline, of[i].percent);
 
@@ -207,7 +217,8 @@ static void tell_percentiles(const struct recorded *run, unsigned curve, const n
 void cdf_caption(const struct show *show, FILE *out)
 {
 	const struct recorded *run = show->run;
-	size_t count, refusals = 0;
+	const size_t refusals = count_refusals(run);
+	size_t count;
 
 	fprintf(out, "Latency distribution of the operations that one run invoked between the "
 		     "warm-up and the heal. The CDF is the percentage with at most a given "
@@ -216,9 +227,6 @@ void cdf_caption(const struct show *show, FILE *out)
 		     "Timeouts are censored at the client timeout, where "
 		     "an open circle ends the curve. The percentiles below are nearest ranks and "
 		     "include them.\n");
-	for (size_t i = 0; i < run->count; i++)
-		refusals += measured(run, &run->calls[i]) &&
-			    call_is_refusal(&run->calls[i], run->deadline);
 	if (refusals)
 		fprintf(out, "The plot omits %zu refused or aborted operation%s.\n", refusals,
 			plural(refusals));
