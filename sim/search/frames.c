@@ -83,7 +83,8 @@ static struct node *tree_without_app(const struct scenario *frame, const struct 
 {
 	struct complaints ignored = {0};
 
-	if (frame->group_count > 1 || frame->server || file_is_stream(frame->path))
+	if (frame->group_count > 1 || frame->traits.native_clients || frame->traits.implies_app ||
+	    file_is_stream(frame->path))
 		return NULL;
 	struct node *root = scenario_read_tree(frame->path, &ignored);
 

@@ -44,7 +44,7 @@ static void the_order_of_protocols_changes_no_run(void)
 		    "$ORDEAL compare 2pc raft --crash none,n1 --loss 0,5%" BRIEF " --dir b"),
 	      0);
 	CONTAINS(shell_out(), "16 runs");
-	EQUAL(shell("for d in a b; do cut -d, -f1-20 $d/sweep.csv | sort > $d.rows; done; "
+	EQUAL(shell("for d in a b; do cut -d, -f1-34 $d/sweep.csv | sort > $d.rows; done; "
 		    "grep -q fingerprint a.rows && cmp a.rows b.rows"),
 	      0);
 	shell_end();
@@ -72,7 +72,7 @@ static void the_users_protocols_take_part(void)
 		    "node.py' --rate 20" BRIEF),
 	      0);
 	CU_ASSERT(availability_in_row("\nraft ") == 100);
-	CU_ASSERT(availability_in_row("\nprimary-backup ") == 100);
+	CU_ASSERT(availability_in_row("\nreplicated-log ") == 100);
 	EQUAL(shell("$ORDEAL compare abd 2pc"), 2);
 	CONTAINS(shell_err(), "no workload");
 	shell_end();

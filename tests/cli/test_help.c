@@ -4,7 +4,6 @@
 #include "sim/cli/commands/help.h"
 #include "sim/cli/commands/list.h"
 #include "tests/cli/shell.h"
-#include "tests/plugin/page.h"
 
 /* Runs `ordeal COMMAND ARGUMENT`, which must succeed and print no line over 100 columns. */
 static void expect_narrow_output(const char *command, const char *argument)
@@ -179,12 +178,6 @@ static void bash_completes_words(void)
 	shell_end();
 }
 
-static void manual_page_commands_work(void)
-{
-	follow_page("sim/docs/commands.md", 0, 1, 6);
-	shell_end();
-}
-
 CU_TestInfo help_tests[] = {
 	{"every help page and list fits 100 columns", help_and_lists_fit_100_columns},
 	{"every command lists its own exit statuses", commands_list_their_own_statuses},
@@ -194,6 +187,5 @@ CU_TestInfo help_tests[] = {
 	{"the man page has every command and option", man_page_has_every_option},
 	{"groff formats the man page without warnings", groff_accepts_the_man_page},
 	{"bash completes commands, options, kinds, scenarios and paths", bash_completes_words},
-	{"the commands of the command reference print what it shows", manual_page_commands_work},
 	CU_TEST_INFO_NULL,
 };

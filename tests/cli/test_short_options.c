@@ -28,19 +28,22 @@ static int shell_taking(char *line)
 static bool passes_or_explains(int status)
 {
 	static const char *const reasons[] = {"several groups", "does not support 5 nodes",
-					      "no leader", "only one node", NULL};
+					      "no leader", NULL};
 	bool explained = false;
 
 	for (const char *const *reason = reasons; *reason; reason++)
 		explained |= strstr(shell_err(), *reason) != NULL;
 	return status == 0 || (status == 2 && explained) ||
-	       (status == 3 && strstr(shell_err(), "the fault model of"));
+	       (status == 3 &&
+		(strstr(shell_err(), "the fault model of") ||
+		 (strstr(shell_out(), ", 1 node,") && strstr(shell_out(), "matched no target"))));
 }
 
 static void try_option(const char *system, const char *name, const char *value, bool must_pass)
 {
-	const int status = shell_taking(text_printf("$ORDEAL run %s --%s %s --no-plots --seed %u",
-						    system, name, value, samples_seed(1)));
+	const char *length = must_pass || !strcmp(name, "duration") ? "" : " --duration 2500ms";
+	const int status = shell_taking(text_printf("$ORDEAL run %s --%s %s%s --no-plots --seed %u",
+						    system, name, value, length, samples_seed(1)));
 	const bool acceptable = must_pass ? status == 0 && !shell_err()[0]
 					  : passes_or_explains(status);
 

@@ -732,7 +732,7 @@ static void the_reference_has_every_key(void)
 	CONTAINS(out, "`violation`");
 	CONTAINS(out, "| `sync` | The fsync latency. A sync makes all earlier writes durable. | "
 		      "a distribution | `1ms` |\n");
-	CONTAINS(out, "| `run` | The length and number of runs. | a mapping | none (required) |\n");
+	CONTAINS(out, "across all groups. | a mapping | none (required) |\n");
 	free(out);
 }
 

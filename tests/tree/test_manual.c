@@ -12,7 +12,8 @@
 
 static void readme_commands_work(void)
 {
-	follow_page("README.md", 0, 1, 2);
+	follow_page("README.md", 1, 2, 3);
+	EQUAL(shell("$ORDEAL run mine.yaml --no-plots"), 0);
 	EQUAL(shell("test $(wc -w <$HERE/README.md) -le 1000"), 0);
 	shell_end();
 }

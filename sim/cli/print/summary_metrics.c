@@ -289,9 +289,10 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 	print_availability(out, medians ? tally : NULL, first, scope);
 	print_missing_recovery(out, medians ? tally : NULL, first, scope);
 	print_latency(out, medians ? tally : NULL, first, scope);
-	print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
-	if (verbose)
+	if (verbose) {
+		print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
 		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
+	}
 	if (campaign->sample.result.continuation_failed)
 		print_row(out, "warning:",
 			  "the run could not be continued without the heal, so the heal may have "

@@ -39,7 +39,9 @@ static struct scenario *with_system(const struct scenario *finding, struct node 
 	/* A setting may refer to a part that only the minimized scenario has. */
 	settings_apply(root, set->settings, set->count, &(struct complaints){0});
 	source_copy_system(root, system, SOURCE_REPLACE);
-	if (finding->group_count == 1 && !finding->server) /* The search may have chosen the app. */
+	/* The search may have chosen the app. */
+	if (finding->group_count == 1 && !finding->traits.native_clients &&
+	    !finding->traits.implies_app)
 		tree_path_default(root, "cluster.app", asked_group(finding)->app->name);
 	tree_put(root, "bugs", NULL);
 	tree_put(root, "regression", NULL);
