@@ -34,7 +34,7 @@ static bool depends_on_seed(const struct fault *fault)
 static void print_hits(FILE *out, const struct scenario *scenario,
 		       const struct campaign_options *options, const struct campaign *campaign)
 {
-	char folder[FOLDER_PATH_MAX], time[TIME_TEXT_MAX];
+	char folder[FOLDER_PATH_MAX], time[DURATION_TEXT_MAX];
 	struct text hits = {0};
 
 	if (!campaign->kept || !scenario->fault_count || scenario->fault_count > HITS_LISTED_MAX)
@@ -49,7 +49,7 @@ static void print_hits(FILE *out, const struct scenario *scenario,
 
 		if (what && json_is_integer(began) && depends_on_seed(&scenario->faults[i]))
 			text_add(&hits, "%s%s at %s", hits.size ? "; " : "", what,
-				 time_text(json_integer_value(began), time));
+				 duration_text(json_integer_value(began), time));
 	}
 	if (hits.size)
 		print_row(out, "", "in seed %" PRIu64 ": %s", campaign->latest, hits.bytes);

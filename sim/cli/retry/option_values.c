@@ -178,8 +178,7 @@ static bool is_fault_flag(const struct flag *flag)
 /* Appends @START or @START..END for a time such as 2, 2s-5s or 2s+1s. */
 static void add_fault_time(struct text *out, const char *time)
 {
-	const struct key key = {
-		.type = TYPE_DURATION, .width = sizeof(nanoseconds), .max = INT64_MAX};
+	const struct key key = *key_named(IN_RUN, "warmup");
 	const size_t length = strstr(time, "..") ? (size_t)(strstr(time, "..") - time)
 						 : strcspn(time, "-:+");
 	const char *end = time + length + strspn(time + length, ".-:+");

@@ -188,9 +188,9 @@ void retry_operand(struct retry_line *line, const char *word)
 		    command == &explain_command)) {
 		line->better = &list_command;
 	} else if (command == &help_command) {
-		replace_operand(line, word,
-				suggest_result(&named) ? ((const struct command *)named.best)->name
-						       : NULL);
+		const struct command *topic = suggest_result(&named);
+
+		replace_operand(line, word, topic ? topic->name : NULL);
 	} else if ((command == &report_command || command == &check_command) &&
 		   (is_file ? strstr(word, ".yaml") != NULL : is_builtin_scenario(word))) {
 		line->better = command == &check_command && is_file ? &lint_command : &run_command;

@@ -40,9 +40,9 @@ const struct fault_kind *correct_fault_kind(const char *word);
 /* Attaches a fix to the latest error, unless `text` is NULL. `alternative` may be NULL. */
 void correct_attach(struct reading *reading, enum fix_kind kind, const struct node *node,
 		    const char *text, const char *alternative);
-/* Returns a valid scenario's tree with all errors of `root` corrected, which the caller frees.
+/* Returns a valid scenario's tree with all errors of `original` corrected. The caller frees it.
  * Returns NULL if some error has no correction, or if reading the scenario could run its code. */
-struct node *correct_scenario(const char *path, const struct node *root,
+struct node *correct_scenario(const char *path, const struct node *original,
 			      enum number_reading reading);
 /* Prints the corrected YAML for a file with errors, or nothing. */
 void correct_print_file(FILE *out, const char *path);

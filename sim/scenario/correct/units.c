@@ -24,9 +24,22 @@ static bool is_valid_value(const struct key *key, const char *text)
 	return !value_read(&alone, text, &largest_value);
 }
 
+/* Delays and large numbers are in milliseconds. The schedule of a run is in seconds. */
+static const char *likely_time_unit(const struct key *key, double number)
+{
+	enum { SECONDS_MAX = 99 };
+
+	if (key->section == IN_RUN)
+		return "s";
+	if ((key->section >= IN_NETWORK && key->section <= IN_NODE_PROCESS) ||
+	    key->section == IN_LATENCY || !strcmp(key->name, "by") ||
+	    (key->fallback && (strstr(key->fallback, "ms") || strstr(key->fallback, "us"))))
+		return "ms";
+	return number > SECONDS_MAX ? "ms" : "s";
+}
+
 static char *add_unit(const struct key *key, const char *text, enum number_reading reading)
 {
-	enum { SECONDS_MAX = 120 }; /* A larger number is probably in milliseconds. */
 	const double number = strtod(text, NULL);
 
 	switch (key->type) {
@@ -40,14 +53,7 @@ static char *add_unit(const struct key *key, const char *text, enum number_readi
 	case TYPE_DURATION:
 	case TYPE_RANGE:
 	case TYPE_DISTRIBUTION:
-	case TYPE_OFFSET: {
-		const bool is_short = key->fallback &&
-				      (strstr(key->fallback, "ms") || strstr(key->fallback, "us"));
-
-		return text_printf(
-			"%s%s", text,
-			is_short || (number > SECONDS_MAX && key->section != IN_RUN) ? "ms" : "s");
-	}
+	case TYPE_OFFSET: return text_printf("%s%s", text, likely_time_unit(key, number));
 	case TYPE_RATE:
 	case TYPE_POINT_RATE:
 	case TYPE_RATE_CURVE: return text_printf("%s/s", text);
