@@ -592,7 +592,7 @@ static void read_group(struct reading *reading, const struct node *map, struct c
 	read_section(reading, IN_CLUSTER, map, map, group);
 	if (!tree_find(map, "nodes") && !tree_find(map, "on"))
 		group->nodes = defaults_nodes(group->protocol);
-	if (!tree_find(map, "app") && !group->is_server && !is_base(map, group))
+	if (!tree_find(map, "app") && !group->app && !is_base(map, group))
 		group->app = defaults_app(group->protocol);
 	if (group->on && !group->nodes)
 		group->nodes = reading->scenario->groups[group->on - 1].nodes;

@@ -67,14 +67,14 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 /* Returns the reason why the cluster lacks the role `text`, or "" if that is not a role. */
 static const char *missing_role_reason(const struct scenario *scenario, const char *text)
 {
-	const bool is_server = scenario->traits.black_box;
+	const bool is_black_box = scenario->traits.black_box;
 
 	if (!strcasecmp(text, target_names[TARGET_LEADER]))
-		return is_server ? ", because server.roles has no pattern for the leader"
+		return is_black_box ? ", because server.roles has no pattern for the leader"
 				 : ", because its protocol has no leader";
 	if (strcasecmp(text, target_names[TARGET_COORDINATOR]) != 0)
 		return "";
-	return is_server ? ", because a server does not report its transactions"
+	return is_black_box ? ", because a server does not report its transactions"
 			 : ", because its protocol reports no distributed transactions "
 			   "(SAW_TXN_BEGUN)";
 }

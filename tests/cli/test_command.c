@@ -55,7 +55,7 @@ static void help_teaches(void)
 
 	begin();
 	EQUAL(shell("$ORDEAL --help"), 0);
-	CONTAINS(shell_out(), "ordeal run FILE...");
+	CONTAINS(shell_out(), "ordeal run PROTOCOL|FILE...");
 	CONTAINS(shell_out(), "ordeal lint FILE...");
 	CONTAINS(shell_out(), "ordeal list [KIND...]");
 	CONTAINS(shell_out(), "ordeal schema");
@@ -126,8 +126,8 @@ static void a_wrong_value_is_told_what_is_accepted(void)
 		{"$ORDEAL run good.yaml --out ''", "path must not be empty"},
 		{"$ORDEAL run good.yaml --seed", "needs a value"},
 		{"$ORDEAL run good.yaml --quiet=1", "takes no value"},
-		{"$ORDEAL run", "needs a scenario file"},
-		{"$ORDEAL lint", "requires a scenario file"},
+		{"$ORDEAL run", "needs a scenario or protocol"},
+		{"$ORDEAL lint", "needs a scenario or protocol"},
 		{"$ORDEAL list bugs xyzzy", "none of the bugs matches"},
 		{"$ORDEAL list keys > /dev/full", "cannot print: No space left"},
 		{"$ORDEAL schema > /dev/full", "cannot print: No space left"},

@@ -81,7 +81,7 @@ static void help_groups_the_commands(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL help"), 0);
-	CONTAINS(shell_out(), "\nTest:\n  ordeal init ");
+	CONTAINS(shell_out(), "\nTest:\n  ordeal run ");
 	CONTAINS(shell_out(), "\nSearch:\n  ordeal fuzz ");
 	CONTAINS(shell_out(), "\nResults:\n  ordeal sweep ");
 	CONTAINS(shell_out(), "\nReference:\n  ordeal list ");

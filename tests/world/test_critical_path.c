@@ -332,7 +332,8 @@ static void external_nodes_have_paths(void)
 				"network: {default: {latency: 5ms}}\ndisk: {sync: 2ms}\n"
 				"workload: {clients: 1, think: 50ms, mix: {put: 100%}}\n"
 				"run: {duration: 1s, warmup: 500ms}\n");
-	EQUAL(shell("$ORDEAL run calm.yaml --seed 1 --no-plots --verbose --exec 'python3 node.py'"), 0);
+	EQUAL(shell("$ORDEAL run calm.yaml --seed 1 --no-plots --verbose --exec 'python3 node.py'"),
+	      0);
 	CONTAINS(shell_out(), "mean of successes 24ms = network 20ms + fsync 4ms; "
 			      "4.0 message delays, 2.0 fsyncs\n");
 	shell_end();

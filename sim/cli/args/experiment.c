@@ -210,7 +210,7 @@ static bool never_restarts(const struct expansion *at)
 		text_at(at, "cluster.protocol", ""));
 
 	for (unsigned i = 0; external_selected() && protocols[i]; i++)
-		protocol = external_command(protocols[i]) ? protocols[i] : protocol;
+		protocol = external_traits(protocols[i])->out_of_process ? protocols[i] : protocol;
 	return at->request->never_restarts || (protocol && !protocol->survives.survives_restart);
 }
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/scenario/sweep_tables.h"
+#include "sim/scenario/sweep/sweep_tables.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
 

@@ -6,7 +6,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/reader.h"
-#include "sim/scenario/sweep_tables.h"
+#include "sim/scenario/sweep/sweep_tables.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 const struct sweep_value *sweep_value_at(const struct sweep *sweep, uint64_t point,

@@ -1,5 +1,5 @@
 /* See sweep_tables.h. */
-#include "sim/scenario/sweep_tables.h"
+#include "sim/scenario/sweep/sweep_tables.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
