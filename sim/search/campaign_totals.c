@@ -264,7 +264,9 @@ static void compare_as_earlier_releases(struct crew *crew, probability_t slack,
 
 		if (repeated->status == STATUS_INTERRUPTED)
 			crew->campaign->status = STATUS_INTERRUPTED;
-		if (outcome < found->worst) {
+		/* The closest measurement leaves the fewest metrics not compared. */
+		if (outcome < found->worst ||
+		    (outcome == NOT_JUDGED && strlen(why) < strlen(found->why))) {
 			found->worst = outcome;
 			snprintf(found->why, sizeof(found->why), "%s",
 				 outcome != MET ? why

@@ -2,6 +2,7 @@
 #include "sim/results/metrics/baseline_corrections.h"
 
 #include <assert.h>
+#include <math.h>
 
 #include "protocols/registry.h"
 #include "sim/scenario/nodes/per_node.h"
@@ -80,6 +81,14 @@ static bool loses_proposals(const struct baseline *baseline, const struct tally 
 	       loses_messages(baseline, tally);
 }
 
+/* Earlier releases resent a proposal after one heartbeat interval, which is 50 ms by default. */
+static bool resent_slow_proposals(const struct baseline *baseline, const struct tally *tally)
+{
+	(void)tally;
+	return has_revision(baseline->scenario, REVISION_RESENDS) &&
+	       baseline->median[FIGURE_P50] > 50e6;
+}
+
 static bool loses_followers(const struct baseline *baseline, const struct tally *tally)
 {
 	return has_revision(baseline->scenario, REVISION_SYNCHRONIZATION) &&
@@ -108,18 +117,21 @@ static const struct correction {
 	unsigned release; /* The first that has it. */
 	bool (*applies)(const struct baseline *baseline, const struct tally *tally);
 	void (*undo)(struct scenario *scenario);
-	/* The metrics that are not compared. The noisy ones depend on few operations. */
-	enum { AFFECTS_NONE, AFFECTS_NOISY, AFFECTS_ALL } affects;
+	/* The change may multiply a steady metric by at most this factor, and any other by more. In
+	 * generated scenarios, the changes of protocols stayed below 1.7. */
+	double growth;
 	const char *description;
 } corrections[] = {
 	{BASELINE_RELEASE(1, 9), has_clients, .undo = undo_heal},
-	{BASELINE_RELEASE(1, 9), syncs_can_overtake, NULL, AFFECTS_ALL,
+	{BASELINE_RELEASE(1, 9), syncs_can_overtake, NULL, INFINITY,
 	 "release 1.9.0 corrected concurrent fsyncs"},
-	{BASELINE_RELEASE(1, 9), restarts_transactions, NULL, AFFECTS_ALL,
+	{BASELINE_RELEASE(1, 9), restarts_transactions, NULL, 2,
 	 "release 1.9.0 changed how this protocol restarts transactions"},
-	{BASELINE_RELEASE(1, 9), loses_proposals, NULL, AFFECTS_ALL,
+	{BASELINE_RELEASE(1, 9), loses_proposals, NULL, 2,
 	 "release 1.9.0 changed how this protocol resends proposals"},
-	{BASELINE_RELEASE(1, 9), loses_followers, NULL, AFFECTS_ALL,
+	{BASELINE_RELEASE(1, 9), resent_slow_proposals, NULL, 1,
+	 "release 1.9.0 changed how this protocol resends proposals"},
+	{BASELINE_RELEASE(1, 9), loses_followers, NULL, 2,
 	 "release 1.9.0 changed how this protocol synchronizes followers"},
 	{BASELINE_RELEASE(1, 8), has_path_counts, .undo = undo_paths},
 	{BASELINE_RELEASE(1, 8), shuffles_by_default, .undo = undo_shuffle},
@@ -151,14 +163,23 @@ bool baseline_corrections_undo(const struct baseline *baseline, const struct tal
 	return undone != 0;
 }
 
+/* Returns true for the costs per operation and the median latency, which depend little on chance.
+ * Under heavy loss, though, the median jumps between operations with and without a retry. */
+static bool is_steady_metric(const struct scenario *scenario, unsigned figure)
+{
+	if (figure == FIGURE_P50)
+		return scenario && scenario->link.loss <= PROBABILITY_ONE / 10;
+	return run_figures[figure].type == FIGURE_RATIO;
+}
+
 const char *baseline_correction_of(const struct baseline *baseline, const struct tally *tally,
 				   unsigned figure, bool of_class)
 {
-	const bool is_noisy = of_class ||
-			      (figure != FIGURE_P50 && run_figures[figure].type != FIGURE_RATIO);
+	const bool is_steady = !of_class && is_steady_metric(baseline->scenario, figure);
+	const double now = tally_median(tally, figure).value;
 
 	for (const struct correction *row = corrections; row < corrections + CORRECTIONS; row++)
-		if ((row->affects == AFFECTS_ALL || (row->affects == AFFECTS_NOISY && is_noisy)) &&
+		if (!row->undo && !(is_steady && now > row->growth * baseline->median[figure]) &&
 		    correction_applies(row, baseline, tally))
 			return row->description;
 	return NULL;

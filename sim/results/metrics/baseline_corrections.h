@@ -16,8 +16,8 @@
 bool baseline_corrections_undo(const struct baseline *baseline, const struct tally *tally,
 			       struct scenario *scenario, unsigned *release);
 
-/* Returns a static description of a later change that affects this metric and cannot be undone, or
- * NULL. `of_class` is true for a latency of one region or operation type. */
+/* Returns a static description of a later change that can explain a rise of this metric and cannot
+ * be undone, or NULL. `of_class` is true for a latency of one region or operation type. */
 const char *baseline_correction_of(const struct baseline *baseline, const struct tally *tally,
 				   unsigned figure, bool of_class);
 
