@@ -131,7 +131,7 @@ def outages(calls, measured, faults, run):
     for start, _ in faults.values():
         before = max((c.end for c in calls if c.ok and c.end <= start), default=start)
         after = [c.end for c in calls if c.ok and c.time >= start]
-        rescued = measured != calls and not any(c.ok for c in within(measured, start, run.until))
+        rescued = not any(c.ok for c in within(measured, start, run.until))
         onsets.append((min(after, default=run.ended) - before, not after or rescued))
     found["outage"] = [max(values) for values in zip(*onsets)] or (None, None)
     return {n + end: two[i] for n, two in found.items() for i, end in enumerate(["", "_censored"])}

@@ -129,7 +129,7 @@ static void legends_name_what_occurs(void)
 {
 	by_hand();
 	EQUAL(shell("$ORDEAL report hand"), 0);
-	CONTAINS(shell_text("hand/latency.gp"), "has_fail = 1\nhas_unknown = 0\n");
+	CONTAINS(shell_text("hand/latency.gp"), "has_fail = 0\nhas_unknown = 1\n");
 	CONTAINS(shell_text("hand/leaders.gp"), "has_candidate = 0\nhas_even = 0\nhas_odd = 1\n");
 	CONTAINS(shell_text("hand/leaders.gp"), "has_down = 0\nhas_paused = 0\nhas_cut = 1\n");
 	CONTAINS(shell_text("hand/availability.gp"), "has_avoidable = 0\nhas_failures = 1\n");
@@ -169,14 +169,16 @@ static void names_of_faults_stay_in_the_picture(void)
 	shell_end();
 }
 
-/* From 10 to 40 ms, with room for 1, 2 and 5; over seven powers of ten there is none. */
+/* From 10 to 500 ms, with room for 1, 2 and 5; over seven powers of ten there is none. */
 static void logarithmic_axes_can_be_read(void)
 {
 	by_hand();
 	EQUAL(shell("$ORDEAL report hand --plots latency,cdf"), 0);
-	CONTAINS(shell_text("hand/latency.gp"), "y_ticks = '\"\" 6 1, \"\" 7 1, \"\" 8 1, \"\" 9 "
-						"1, 10, 20, \"\" 30 1, \"\" 40 1, 50, "
-						"\"\" 60 1'\n");
+	CONTAINS(shell_text("hand/latency.gp"),
+		 "y_ticks = '\"\" 6 1, \"\" 7 1, \"\" 8 1, \"\" 9 "
+		 "1, 10, 20, \"\" 30 1, \"\" 40 1, 50, "
+		 "\"\" 60 1, \"\" 70 1, \"\" 80 1, \"\" 90 1, 100, 200, \"\" 300 1, \"\" 400 1, "
+		 "500, \"\" 600 1, \"\" 700 1, \"\" 800 1'\n");
 	CONTAINS(shell_text("hand/cdf.gp"), "y_ticks = '0.1, 0.2, \"\" 0.3 1, \"\" 0.4 1, 0.5, ");
 	EQUAL(shell("sed -i 's/110000000/100000010/' hand/history.jsonl && "
 		    "$ORDEAL report hand --plots latency"),

@@ -281,12 +281,13 @@ static void measure_whole_run(const struct measured *measured, struct metrics *m
 	fill_buckets(&actual, metrics);
 	list_outages(&actual, metrics);
 	measure_costs(&actual, count_completions(&actual, metrics), metrics);
+	if (measured->world->setup->continuation)
+		censor_outage_at_heal(measured, metrics);
 	if (!measured->corrected)
 		return;
 	free(actual.calls);
 	free(actual.faulty);
 	fill_buckets(measured, metrics);
-	censor_outage_at_heal(measured, metrics);
 }
 
 void metrics_of_world(struct world *world, const struct scenario *scenario,
