@@ -616,7 +616,7 @@ const struct key schema[] = {
 	{IN_WORKLOAD, "shared_routing", TYPE_FLAG, OF(workload.shared_routing), ANY, "false",
 		"Clients that are alike share their knowledge of the leader and of failed servers. "
 		"Otherwise each client discovers a failure itself, so idle clients prolong it.",
-		.needs = TIMING_NEEDS | NEED(FREE_CLIENTS) | NEED(SHARED_ROUTES)},
+		.needs = REQUEST_NEEDS | NEED(FREE_CLIENTS) | NEED(SHARED_ROUTES)},
 	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR, "0s",
 		"Earliest start time of an operation.", .needs = TIMING_NEEDS},
 	{IN_WORKLOAD, "connect", TYPE_FLAG, OF(workload.connect), ANY,

@@ -5,6 +5,7 @@
  * if the protocol says so (enum asked_again). All open writes of a client have been asked for in
  * its one session: when that is over, nobody can tell what became of them.
  */
+#include "sim/workload/balancer.h"
 #include "sim/workload/errors.h"
 #include "sim/workload/internal.h"
 #include "sim/world/load.h"
@@ -149,6 +150,8 @@ void ask(struct world *world, uint32_t index, process_id server)
 		command.head.settled = request_name(oldest, 0);
 	}
 	slot->asked++;
+	if (unlikely(w->balancers != NULL))
+		balancer_note_request(world, slot);
 	if (unlikely(w->tracking.operations != NULL))
 		tracking_note_request(world, slot, request.kind == REQUEST_SESSION);
 	if (unlikely(w->pauses.next_operation ||
@@ -159,14 +162,9 @@ void ask(struct world *world, uint32_t index, process_id server)
 	world_request(world, slot->client, server, &request);
 }
 
-static never_inline process_id any_member(struct world *world, const struct slot *slot,
-					  process_id except)
+process_id random_server_of(struct world *world, const struct slot *slot, uint64_t members)
 {
-	const struct workload *w = workload(world);
-	uint64_t members = world->groups[w->setup.group].servers & ~w->avoided;
-	uint64_t others = except == NO_PROCESS ? members : members & ~((uint64_t)1 << except);
-
-	members = others ? others : members;
+	assert(members);
 	for (unsigned skipped = choose_below(
 		     &world->choices,
 		     address(CHOICE_SERVER, slot->client, slot->asked, slot->ordinal),
@@ -174,6 +172,16 @@ static never_inline process_id any_member(struct world *world, const struct slot
 	     skipped; skipped--)
 		members &= members - 1;
 	return (process_id)lowest_bit(members);
+}
+
+static never_inline process_id any_member(struct world *world, const struct slot *slot,
+					  process_id except)
+{
+	const struct workload *w = workload(world);
+	uint64_t members = world->groups[w->setup.group].servers & ~w->avoided;
+	uint64_t others = except == NO_PROCESS ? members : members & ~((uint64_t)1 << except);
+
+	return random_server_of(world, slot, others ? others : members);
 }
 
 process_id any_server(struct world *world, const struct slot *slot, process_id except)
@@ -220,7 +228,9 @@ never_inline bool ask_again(struct world *world, uint32_t index)
 	}
 	if (world->setup->load)
 		load_count_retry(world);
-	ask(world, index, any_server(world, slot, slot->server));
+	ask(world, index,
+	    balancer_is_active(workload(world)) ? balancer_retry_server(world, slot)
+						: any_server(world, slot, slot->server));
 	return true;
 }
 

@@ -164,6 +164,7 @@ struct workload {
 	uint32_t route_count;               /* See placement.c. */
 	process_id *routes;                 /* By route: its server, or NO_PROCESS for any. */
 	struct route_placement *placements; /* By route. NULL unless a placement is set. */
+	struct balancer *balancers;         /* By class. NULL unless routes are shared. */
 	/* By key, the last value that anybody was told: a cas that expects it is worth trying. */
 	uint64_t *seen;
 	/* The same for the last key beyond `setup.keys` whose value was seen. Only probes use it. */
@@ -329,6 +330,8 @@ static inline process_id *placement_remembered(const struct workload *w, const s
 }
 /* Records that an operation's server has not responded in time, or that its connection broke. */
 void placement_note_silence(struct world *, const struct slot *);
+/* Returns the member of a non-empty set with the shortest round trip from the client. */
+process_id placement_nearest(struct world *, unsigned client, uint32_t route, uint64_t candidates);
 /* Makes every placed client select its server again. */
 void placement_forget(struct world *);
 /* Call these two only if `placements` is not NULL. The first returns the route's current server. */
@@ -394,6 +397,8 @@ nanoseconds least_patience(const struct distribution *patience);
 /* Schedules the operation's next request. */
 void ask_at(struct world *, uint32_t index, nanoseconds at);
 void ask(struct world *, uint32_t index, process_id server);
+/* Returns a random member of a non-empty set. */
+process_id random_server_of(struct world *, const struct slot *, uint64_t members);
 /* Any member but `except`, if there is another. */
 process_id any_server(struct world *, const struct slot *, process_id except);
 bool look_who_waits(struct world *);

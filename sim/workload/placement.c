@@ -4,7 +4,7 @@
  * A route remembers a server. By default, each client has its own route, so each client has to
  * discover a failure itself. With `workload.shared_routing`, a class of clients that are alike has
  * one route for each server, and its operations use them in turn. The routes converge on a leader
- * that redirects name, and otherwise spread the load. The number of clients then has no effect.
+ * that redirects name, and balancer.c skips failed servers. The number of clients has no effect.
  *
  * With `workload.server`, a client ranks the servers: its named one first, and then the others by
  * round-trip time. It uses the first one that it is not avoiding. It avoids a server for a while
@@ -42,8 +42,8 @@ void placement_begin(struct world *world)
 }
 
 /* Routes are spread evenly over servers that are equally near. */
-static process_id nearest_server(struct world *world, unsigned client, uint32_t route,
-				 uint64_t candidates)
+process_id placement_nearest(struct world *world, unsigned client, uint32_t route,
+			     uint64_t candidates)
 {
 	nanoseconds least = INT64_MAX;
 	uint64_t nearest = 0;
@@ -78,8 +78,8 @@ process_id placement_server(struct world *world, unsigned client, uint32_t route
 	if (state->home == NO_PROCESS)
 		state->home = named && !((state->avoided | w->avoided) >> (named - 1) & 1)
 				      ? (process_id)(named - 1)
-				      : nearest_server(world, client, route,
-						       servers & ~state->avoided);
+				      : placement_nearest(world, client, route,
+							  servers & ~state->avoided);
 	return state->home;
 }
 

@@ -11,6 +11,7 @@
  * What a client draws has the address (kind, client, its own count of operations): neither a slow
  * answer nor another client shifts it.
  */
+#include "sim/workload/balancer.h"
 #include "sim/workload/internal.h"
 #include "sim/workload/operator.h"
 #include "sim/world/measure.h"
@@ -183,6 +184,9 @@ static void begin_operation(struct world *world, uint32_t index,
 	draw_keys(world, index, invocation);
 	if (unlikely(w->setup.serial_clients))
 		server = bind_operation(w, slot, invocation);
+	if (balancer_is_active(w) && !invocation_is_extra(invocation) && !invocation->servers &&
+	    !w->setup.script_count)
+		server = balancer_first_server(world, slot, server);
 	slot->server = server != NO_PROCESS ? server : any_server(world, slot, NO_PROCESS);
 	if (unlikely(invocation->servers) && server == NO_PROCESS)
 		slot->server = next_member(invocation->servers, slot->server);
@@ -571,6 +575,8 @@ void workload_answered(struct world *world, unsigned client, const struct env_me
 		tracking_note_response(world, client, message);
 	if (unlikely(workload(world)->placements != NULL) && message->kind == MESSAGE_ANSWER)
 		placement_note_response(world, client, answer->id, (process_id)message->from);
+	if (unlikely(workload(world)->balancers != NULL))
+		balancer_note_response(world, client, message);
 	if (message->kind == MESSAGE_BROKEN)
 		disconnected(world, client, message);
 	else if (request_number(answer->id) == SESSION_NUMBER)
@@ -645,6 +651,7 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 	pages_init(&w->final.unread, sizeof(bool));
 	begin_parts(w);
 	placement_begin(world);
+	balancer_begin(world);
 	values_begin(w);
 	statement_pauses_begin(w);
 	key_rotation_begin(world);

@@ -381,6 +381,102 @@ static void the_oracle_detects_a_bias(void)
 	close_theatres();
 }
 
+/* Runs five nodes with shared routing. The targets are down from 1 s to 4 s. */
+static struct world *run_crash(const char *protocol, const char *mix, const char *targets,
+			       unsigned seed)
+{
+	char cluster[100], text[400];
+
+	snprintf(cluster, sizeof(cluster), "protocol: %s, nodes: 5, app: kv", protocol);
+	snprintf(text, sizeof(text),
+		 "workload: {" REMEDIES ", keys: 1000, timeout: 5s, mix: {%s}}\n"
+		 "faults: [{at: 1s, crash: [%s], for: 3s}]\nrun: {duration: 7s, heal: 7s}\n",
+		 mix, targets);
+	parse(cluster, text);
+	run_scenario(here, scenario, &(struct run_options){.seed = seed}, &result);
+	EQUAL(result.verdict, HOLDS);
+	return theatre_world(here);
+}
+
+/* Returns the fraction of a period's operations that start at n1 or n2. */
+static double load_of_first_two(struct world *world, double from_s, double until_s)
+{
+	unsigned all = 0, theirs = 0;
+
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+		const double time = (double)record->time / 1e9;
+
+		if (record->type == HISTORY_INVOKE && time >= from_s && time < until_s) {
+			all++;
+			theirs += record->server < 2;
+		}
+	}
+	return (double)theirs / all;
+}
+
+static void writes_leave_failed_servers_and_return(void)
+{
+	open_theatres();
+	for (unsigned seed = 1; seed <= 3; seed++) {
+		struct world *world = run_crash("twopc", "put: 100%", "n1, n2", seed);
+
+		/* Two probes a second are 3% of the load. */
+		CU_ASSERT(load_of_first_two(world, 1.5, 4) < 0.05);
+		CU_ASSERT(fabs(load_of_first_two(world, 5.2, 7) - 0.4) < 0.02);
+	}
+	close_theatres();
+}
+
+/* After the first result of the new leader, an operation waits for at most one more retry. */
+static void retries_go_to_the_new_leader(void)
+{
+	const nanoseconds ms = 1000000, longest_wait = 400 * ms, latency = 50 * ms;
+
+	open_theatres();
+	for (unsigned seed = 1; seed <= SEEDS; seed++) {
+		struct world *world = run_crash("raft", "put: 100%", "leader, follower", seed);
+		nanoseconds resumed = 0, drained = 0;
+
+		for (size_t i = 0; i < history_count(world); i++) {
+			const struct history_record *record = history_at(world, i);
+
+			if (record->type != HISTORY_OK || record->time < 1000 * ms + latency)
+				continue;
+			resumed = resumed ? resumed : record->time;
+			if (history_at(world, record->invocation)->time < resumed)
+				drained = record->time;
+		}
+		CU_ASSERT(resumed && drained - resumed < longest_wait + latency);
+	}
+	close_theatres();
+}
+
+/* From shrinking.h, whose parse() conflicts with that of stage.h. */
+void write_script(struct world *world, struct scenario *scenario);
+
+/* The shrinker relies on this. */
+static void a_script_repeats_shared_retries(void)
+{
+	nanoseconds sums[2] = {0};
+
+	open_theatres();
+	run_crash("raft", "put: 100%", "leader, follower", 1);
+	for (unsigned side = 0; side < 2; side++) {
+		if (side) {
+			write_script(theatre_world(here), scenario);
+			run_scenario(here, scenario, &(struct run_options){.seed = 1}, &result);
+		}
+		for (size_t i = 0; i < history_count(theatre_world(here)); i++) {
+			const nanoseconds time = history_at(theatre_world(here), i)->time;
+
+			sums[side] += time < scenario->heal ? time : 0;
+		}
+	}
+	EQUAL(sums[0], sums[1]);
+	close_theatres();
+}
+
 CU_TestInfo symmetry_tests[] = {
 	{"renaming the clients changes no metric", names_of_clients_change_nothing},
 	{"renaming the nodes and reordering the regions changes no metric",
@@ -395,5 +491,10 @@ CU_TestInfo symmetry_tests[] = {
 	 an_unreached_timeout_changes_nothing},
 	{"the oracle detects the absence of either remedy",
 	 the_oracle_detects_the_defaults_of_clients},
+	{"shared routing moves writes off failed servers, and back",
+	 writes_leave_failed_servers_and_return},
+	{"shared routing sends retries to the new leader", retries_go_to_the_new_leader},
+	{"shared routing retries alike after a run is converted to a script",
+	 a_script_repeats_shared_retries},
 	CU_TEST_INFO_NULL,
 };

@@ -29,7 +29,7 @@ void write_script(struct world *world, struct scenario *scenario)
 	workload->quiet_after_stall = false;
 	if (workload->connect) /* The script has the extra operations, which the limit excludes. */
 		workload->operations = 0;
-	workload->connect = workload->exact_parts = workload->shared_routing = false;
+	workload->connect = workload->exact_parts = false;
 	workload->local_transactions = workload->partitions = 0;
 	value_read(think, think->fallback, scenario);
 	free(workload->placement.of_client);
