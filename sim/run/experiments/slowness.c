@@ -61,7 +61,8 @@ static bool plan_drain(const struct theatre *theatre, const struct violation *vi
 	if (violation->request)
 		drain->id = violation->request;
 	else if (violation->judge == JUDGE_USEFULNESS ||
-		 violation->rule_id == RULE_NO_RESPONSE_AFTER_HEAL)
+		 violation->rule_id == RULE_NO_RESPONSE_AFTER_HEAL ||
+		 (violation->rule_id == RULE_OPERATIONS_PENDING && workload_open(world)))
 		drain->id = last_failure(world);
 	const struct history_record *invocation = history_invocation(world, drain->id);
 
