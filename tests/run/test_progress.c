@@ -77,6 +77,12 @@ static void check_stalled_quorum(const char *cluster, const char *faults)
 		parse(cluster, more);
 		run_seed(seed);
 		EQUAL(result.verdict, HOLDS);
+		/* After the heal, n1 may win another election. */
+		run_scenario(
+			here, scenario,
+			&(struct run_options){.seed = seed, .duration_max = scenario->heal - 1},
+			&result);
+		CU_ASSERT(world_leader(theatre_world(here), 0) != NO_PROCESS);
 		CU_ASSERT(world_leader(theatre_world(here), 0) != 0);
 	}
 	CU_ASSERT(led_by_n1 > 0);

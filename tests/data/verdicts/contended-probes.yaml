@@ -8,6 +8,7 @@ cluster:
   options:
     presumes: nothing
     guesses_after: 7
+    timeout: 400ms..600ms
 workload:
   clients: 152
   keys: 16
@@ -18,7 +19,7 @@ workload:
 run:
   duration: 1ms
   delay_after_heal: 140us
-  seeds: 3986
+  seeds: 3988
 expect:
   - safe
   - live

@@ -18,9 +18,7 @@ cluster:
     snapshot_layers: true
 network:
   default:
-    latency: uniform(6200us, 23ms)
-    loss: 8.6%
-    duplicate: 1.5%
+    latency: 10ms
 disk:
   sync: 5700us
   crash: keep
@@ -38,8 +36,8 @@ run:
   delay_after_heal: 800us
   seeds: 880138
 faults:
-  - {at: 240ms, full_disk: n1, for: 0.064087822s}
-  - {at: 0.244623015s, admit: n3}
-  - {at: 360ms, full_disk: n3, for: 0.14037188s}
-  - {at: 0.410730996s, partition: [n2, [n1, n3, clients]], for: 1.360648092s}
-  - {at: 660ms, rot: n2}
+  - {at: 300ms, admit: n3}
+  - {at: 315ms, cut: n2 -> n1, for: 200ms}
+  - {at: 350ms, full_disk: n3, for: 150ms}
+  - {at: 410ms, partition: [n2, [n1, n3, clients]], for: 1360ms}
+  - {at: 680ms, rot: n2}
