@@ -19,7 +19,7 @@ faults:
 bugs: [raft.ignores-log]
 expect:
   - violation: {of: leader-completeness, within: 1}
-plots: [messages]
+plots: []
 regression:
   finding: raft/leader-completeness/leader-missing-entry
   reproduces: 40%
