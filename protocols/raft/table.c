@@ -36,7 +36,7 @@ static const char *unsound(const void *chosen)
 	if ((with->election_timeout[1] - with->election_timeout[0]) * 30 <
 	    with->election_timeout[0])
 		return "the election_timeout range is too narrow: followers start elections at the "
-		       "same time and split the vote";
+		       "same time and split the vote; use a range such as 150ms..300ms";
 	return NULL;
 }
 

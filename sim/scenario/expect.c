@@ -157,9 +157,11 @@ static void write_expectation(const struct expectation *expect, struct text *out
 
 const char *expectation_text(const struct expectation *expect, char text[EXPECTATION_TEXT_MAX])
 {
+	struct expectation named = *expect;
 	struct text out = {0};
 
-	write_expectation(expect, &out);
+	named.skipped = false; /* The text identifies the expectation in JSON and JUnit. */
+	write_expectation(&named, &out);
 	snprintf(text, EXPECTATION_TEXT_MAX, "%s", out.bytes);
 	free(out.bytes);
 	return text;

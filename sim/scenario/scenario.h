@@ -63,12 +63,11 @@ enum expectation_kind {
 };
 /* Figures of a run that an expectation bounds: from EXPECT_AVAILABILITY to EXPECT_ELECTIONS. */
 enum { EXPECT_FIGURE = EXPECT_AVAILABILITY, EXPECT_FIGURES = EXPECT_ELECTIONS - EXPECT_FIGURE + 1 };
-/* The names of the limits on performance: those kinds and EXPECT_BASELINE. It ends with NULL. */
-extern const char *const limit_names[];
 struct expectation {
 	enum expectation_kind kind;
 	probability_t min;
 	bool outside_faults;
+	bool skipped; /* A limit on performance that is reported as not checked. */
 	nanoseconds within;
 	enum { AFTER_HEAL, AFTER_FAULT } after;
 	nanoseconds p50, p95, p99, slowest;
@@ -81,6 +80,7 @@ struct expectation {
 	char *region, *operation, *period; /* These select operations, unless NULL or empty. */
 	char *metric; /* The metric that `slowest` limits. NULL or empty means the maximum. */
 };
+#define EXPECTATION_SKIPPED "it is for the unchanged scenario (skip: true)"
 /* "availability: {min: 99%}", as a scenario says it, cut off where it is too long. */
 enum { EXPECTATION_TEXT_MAX = 160 };
 const char *expectation_text(const struct expectation *, char text[EXPECTATION_TEXT_MAX]);
@@ -202,7 +202,6 @@ struct scenario {
 	bool every_node_serves; /* After the heal, operations must succeed through each server. */
 	bool strict;            /* Every obligation is required. */
 	uint64_t waived;        /* The set of enum obligation_kind that are never required. */
-	uint64_t skipped_limits; /* A set of indexes into limit_names. */
 	/* If not 0, bounds every delay after the heal, and the cluster may be overloaded before. */
 	nanoseconds delay_after_heal;
 	uint64_t first_seed, last_seed;
@@ -296,14 +295,6 @@ static inline const char *scenario_overload_reason(const struct scenario *scenar
 	return scenario->safety_only        ? "run.safety_only is set"
 	       : scenario->delay_after_heal ? "run.delay_after_heal is set"
 					    : NULL;
-}
-/* Returns why the expectations of this kind are not checked, or NULL if they are. */
-static inline const char *scenario_skip_reason(const struct scenario *scenario,
-					       enum expectation_kind kind)
-{
-	return scenario->skipped_limits << EXPECT_FIGURE >> kind & 1
-		       ? "the limit is for the unchanged scenario (run.skip_limits)"
-		       : NULL;
 }
 /* As fault_beyond(), with the group's options. NULL if the group has no protocol. */
 const char *group_excludes(const struct scenario *, const struct cluster_group *,

@@ -129,8 +129,6 @@ static const char *const crash_names[] = {[CRASH_LOSE_UNSYNCED] = "lose_unsynced
 					  [CRASH_KEEP + 1] = NULL};
 static const char *const figure_names[EXPECT_FIGURES + 1] = {"availability", "recovers", "latency",
 							     "messages_per_operation", "elections"};
-const char *const limit_names[] = {"availability", "recovers", "latency", "messages_per_operation",
-				   "elections",    "baseline", NULL};
 static const char *const after_names[] = {
 	[AFTER_HEAL] = "heal", [AFTER_FAULT] = "fault", [AFTER_FAULT + 1] = NULL};
 
@@ -265,6 +263,10 @@ static bool lasts_until_heal(const struct writing *to)
 		"dropped.", .needs = NEED(BANDWIDTH), .is_default = usual}
 
 /* The keys with which an expectation selects operations. */
+#define SKIP_KEY(in) \
+	{in, "skip", TYPE_FLAG, AT(struct expectation, skipped), ANY, "false", \
+		"Report this limit as not checked. An option that changes a shipped scenario " \
+		"sets this key."}
 #define SELECTION_KEYS(in) \
 	{in, "region", TYPE_TEXT, AT(struct expectation, region), 0, 64, "", \
 		"Count only the operations of the clients in this region."}, \
@@ -740,9 +742,6 @@ const struct key schema[] = {
 	{IN_RUN, "waive", TYPE_OBLIGATIONS, OF(waived), ANY, "[]",
 		"Obligations that may stay unmet, such as `node-serves`. Only `--verbose` and the "
 		"JSON list them. See `ordeal list obligations`.", obligation_names},
-	{IN_RUN, "skip_limits", TYPE_LIMITS, OF(skipped_limits), ANY, "[]",
-		"Expectations on performance that are reported as not checked. An option that "
-		"changes a shipped scenario sets this key.", limit_names},
 
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
 		"Scheduled faults (`ordeal list faults`).", .inner = IN_FAULT},
@@ -923,11 +922,13 @@ const struct key schema[] = {
 	{IN_AVAILABILITY, "outside_faults", TYPE_FLAG, AT(struct expectation, outside_faults), ANY,
 		"false", "Count only operations that started while no fault was active."},
 	SELECTION_KEYS(IN_AVAILABILITY),
+	SKIP_KEY(IN_AVAILABILITY),
 	{IN_RECOVERS, "within", TYPE_DURATION, AT(struct expectation, within), MS, HOUR, NULL,
 		"Maximum recovery time.", .needs = NEED(RECOVERY)},
 	{IN_RECOVERS, "after", TYPE_CHOICE, AT(struct expectation, after), ANY, "heal",
 		"`heal`: measure from the heal until the cluster has settled. `fault`: measure "
 		"from the end of each fault until an operation succeeds.", after_names},
+	SKIP_KEY(IN_RECOVERS),
 	{IN_LATENCY, "p50", TYPE_DURATION, AT(struct expectation, p50), TO_AN_HOUR, "0s",
 		"Maximum median latency. `0s` sets no limit."},
 	{IN_LATENCY, "p95", TYPE_DURATION, AT(struct expectation, p95), TO_AN_HOUR, "0s",
@@ -941,10 +942,13 @@ const struct key schema[] = {
 		"`latency_mean`, or a time of the breakdown such as `path_fsync`. A mean or a "
 		"breakdown misses its limit if an operation timed out or failed."},
 	SELECTION_KEYS(IN_LATENCY),
+	SKIP_KEY(IN_LATENCY),
 	{IN_MESSAGES, "max", TYPE_COUNT, AT(struct expectation, most), 1, 1000000, NULL,
 		"Maximum number of messages per successful operation."},
+	SKIP_KEY(IN_MESSAGES),
 	{IN_ELECTIONS, "max", TYPE_COUNT, AT(struct expectation, most), 0, 1000000, NULL,
 		"Maximum number of elections won, including the first.", .needs = NEED(ELECTIONS)},
+	SKIP_KEY(IN_ELECTIONS),
 	{IN_BASELINE, "file", TYPE_TEXT, AT(struct expectation, file), 0, 200, "",
 		"Baseline file, relative to the scenario's directory. By default, the scenario "
 		"NAME.yaml uses NAME.baseline.json."},
@@ -952,6 +956,7 @@ const struct key schema[] = {
 		"Allowed regression of each metric's median, beyond its variation between "
 		"seeds. The metrics include latency percentiles, outage, elections, time in "
 		"doubt, and messages, bytes, events and forced writes per operation."},
+	SKIP_KEY(IN_BASELINE),
 	{IN_VIOLATION, "of", TYPE_JUDGE, AT(struct expectation, of), ANY, NULL,
 		"The checker that must report a violation, or the metric expectation that must "
 		"be missed.",

@@ -32,7 +32,7 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	CONTAINS(shell_out(), "2pc does not replicate");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "different workloads"));
 	CONTAINS(shell_text("c/availability.txt"), "2pc does not replicate");
-	CONTAINS(shell_text("c/index.html"), "longest outage");
+	CONTAINS(shell_text("c/index.html"), "outage, ms");
 	CONTAINS(shell_text("c/index.html"), "latency.svg");
 	shell_end();
 }

@@ -147,6 +147,8 @@ static void options_expand_to_these_keys(void)
 		{"raft --set workload.arrival=closed --clients 9", "clients: 9"},
 		{"own.yaml --rate 20", "arrival: poisson"},
 		{"own.yaml --crash n2", "pause: n1}\n  - {at: 3300ms, crash: n2, for: 3300ms}"},
+		{"raft/calm --duration 60s", "heal: 58s"},
+		{"2pc --keys 1", "keys: 1\n"},
 		{"multipaxos/calm", "name: multipaxos-calm"},
 		{"2pc/calm", "name: twopc-calm"},
 		{"Multi-Paxos", "protocol: multipaxos"},
@@ -176,6 +178,8 @@ static void invalid_values_name_their_option(void)
 		CONTAINS(shell_err(), cases[i]);
 	}
 	EQUAL(shell("$ORDEAL run raft --loss 1% --drop 2%"), 2);
+	EQUAL(shell("$ORDEAL run raft/wan-regions --latency 9ms"), 2);
+	EQUAL(shell("$ORDEAL compare raft --set cluster.protocol=zab"), 2);
 	EQUAL(shell("$ORDEAL run raft --save-baseline"), 2);
 	EQUAL(shell("ls"), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "raft"));
@@ -195,6 +199,17 @@ static void released_abbreviations_keep_their_meaning(void)
 	shell_end();
 }
 
+static void a_fixed_fault_leaves_a_search_its_random_ones(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL fuzz 2pc --crash coordinator --runs 12"), 0);
+	CONTAINS(shell_err(), "narrows the search");
+	EQUAL(shell("$ORDEAL fuzz raft --crash n1 --bug raft.serves-stale-reads --runs 500 "
+		    "--fail-fast --shrink-budget 1"),
+	      1);
+	shell_end();
+}
+
 static void a_loaded_protocol_wins_over_an_alias(void)
 {
 	shell_begin();
@@ -204,6 +219,8 @@ static void a_loaded_protocol_wins_over_an_alias(void)
 		    "mine.yaml"),
 	      0);
 	CONTAINS(shell_out(), "protocol: paxos\n");
+	EQUAL(shell("$ORDEAL fuzz raft --plugin ./protocol.so --runs 1"), 0);
+	CONTAINS(shell_err(), "tests the built-in protocol");
 	/* A file of the protocol's name, such as its executable, is not the scenario. */
 	EQUAL(shell("touch paxos && $ORDEAL run --plugin ./protocol.so --keys 2 --partition n3 "
 		    "--no-plots "
@@ -249,7 +266,14 @@ static void only_shipped_limits_are_skipped(void)
 	EQUAL(shell("$ORDEAL run raft/calm --set expect.latency.p99=1ms" LARGER), 1);
 	EQUAL(shell("cp $HERE/scenarios/raft/calm.yaml . && $ORDEAL run calm.yaml" LARGER), 1);
 	EQUAL(shell("$ORDEAL show raft/calm --nodes 5"), 0);
-	CONTAINS(shell_out(), "skip_limits: [baseline]");
+	CONTAINS(shell_out(), "baseline: {skip: true}");
+	CONTAINS(shell_out(), "latency: {p99: 40ms}");
+	EQUAL(shell("$ORDEAL run raft/calm --latency 30ms --set 'expect.9={latency: {p50: "
+		    "1s}}'" LARGER),
+	      0);
+	EQUAL(shell("$ORDEAL run out/latest/scenario.yaml --set 'expect=[latency: {p50: "
+		    "1ms}]'" ONE),
+	      1);
 	shell_end();
 }
 
@@ -262,6 +286,8 @@ CU_TestInfo short_options_tests[] = {
 	{"options expand to these keys", options_expand_to_these_keys},
 	{"invalid values name their option", invalid_values_name_their_option},
 	{"released abbreviations keep their meaning", released_abbreviations_keep_their_meaning},
+	{"a fixed fault leaves a search its random ones",
+	 a_fixed_fault_leaves_a_search_its_random_ones},
 	{"a loaded protocol wins over an alias", a_loaded_protocol_wins_over_an_alias},
 	{"a file needs only its version and protocol", a_file_needs_only_its_version_and_protocol},
 	{"only shipped limits are skipped", only_shipped_limits_are_skipped},

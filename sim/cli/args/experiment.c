@@ -1,6 +1,6 @@
 /*
  * See experiment.h. An option also sets the keys without which its own would be invalid: --rate
- * opens a closed loop, for example. Such an implied setting never replaces one of the user's.
+ * opens a closed loop, for example. Such an implied setting never replaces another option.
  */
 #include "sim/cli/args/experiment.h"
 
@@ -168,6 +168,21 @@ static void expand_key(struct expansion *at, enum short_option option, const cha
 	free(list);
 }
 
+/* The heal keeps its distance from the end, unless the run is too short or its length varies. */
+static void move_heal(struct expansion *at)
+{
+	const struct node *stated = tree_path_find(at->file, "run.duration");
+	const nanoseconds heal = run_length(at) + duration_of(text_at(at, "run.heal", "0s")) -
+				 duration_of(stated && stated->text ? stated->text
+								    : DEFAULT_DURATION);
+
+	if (setting_list_find(&at->result->set, "run.duration") &&
+	    heal > duration_of(text_at(at, "run.warmup", "0s")))
+		imply_duration(at, "run.heal", heal);
+	else
+		imply(at, "run.heal", "null");
+}
+
 static void imply_for_keys(struct expansion *at)
 {
 	static const char *const of_app[] = {"workload.mix", "workload.keys", "workload.parts",
@@ -179,13 +194,15 @@ static void imply_for_keys(struct expansion *at)
 		imply(at, "workload.arrival", "poisson");
 		imply(at, "workload.think", "null");
 	}
-	if (shorts[SHORT_DURATION].count)
-		imply(at, "run.heal", "null");
+	if (shorts[SHORT_DURATION].count && tree_path_find(at->file, "run.heal"))
+		move_heal(at);
 	if ((shorts[SHORT_DURATION].count || at->is_plain) &&
 	    duration_of(text_at(at, "run.warmup", "0s")) >= run_length(at))
 		imply_duration(at, "run.warmup", greater(run_length(at), 0) / 2);
 	if (!at->is_plain)
 		return;
+	if (!strcmp(text_at(at, "workload.keys", ""), "1"))
+		imply(at, "workload.exact_parts", "null");
 	if (is_closed)
 		imply(at, "workload.rate", "null");
 	const struct node *app = setting_list_find(&at->result->set, "cluster.app");
@@ -229,6 +246,9 @@ static char *next_fault(struct expansion *at, enum short_option option, const ch
 	*list = (*list)[length] ? *list + length + 1 : NULL;
 	char *text = short_fault_text(option == SHORT_PARTITION, *label, &timing, cause);
 
+	if (!text && !cause[0] && at->request->is_search)
+		snprintf(cause, sizeof(cause),
+			 "a search samples its faults; to select their kinds, set `nemesis`");
 	if (cause[0])
 		refuse_option(at, short_option_rows[option].name, *label, cause);
 	schedule->end = greater(schedule->end, timing.at + timing.lasts);
@@ -286,6 +306,18 @@ static struct schedule_so_far begin_schedule(const struct expansion *at)
 									    : faults->count};
 }
 
+/* A scheduled fault would otherwise replace the random ones, and would have to find its target in
+ * every sampled cluster. */
+static void keep_searching(struct expansion *at)
+{
+	if (!tree_find(at->file, "faults") && !tree_find(at->file, "nemesis"))
+		imply(at, "nemesis", "[{every: exponential(mean=1s)}]");
+	if (!tree_path_find(at->file, "run.waive"))
+		imply(at, "run.waive", "[fault-fires]");
+	complain_of("note: a fixed fault narrows the search, and may not fire in every run; "
+		    "without it, Ordeal chooses all crashes and partitions");
+}
+
 /* The axis comes last, because some of its points may have no fault. */
 static void expand_faults(struct expansion *at)
 {
@@ -313,6 +345,8 @@ static void expand_faults(struct expansion *at)
 				axis_option = option;
 			}
 		}
+	if (at->request->is_search && schedule.end && !at->failed)
+		keep_searching(at);
 	if (axis)
 		add_fault_axis(at, axis_option, axis, &schedule);
 	if ((at->is_plain || !at->result->path) && schedule.end >= run_length(at))
@@ -360,39 +394,49 @@ static bool is_from_options(const struct node *node)
 	return found;
 }
 
-/* Returns whether the file has expectations of this name, and the user has set none of them. */
-static bool is_shipped_limit(const struct expansion *at, const char *name)
+/* Returns whether an item of the file's `expect` is still there, and no option has changed it. */
+static bool is_untouched(const struct expansion *at, const struct node *item, const char *name,
+			 unsigned number)
 {
 	const struct node *list = tree_find(at->current, "expect");
-	bool shipped = false;
+	char *by_name = text_printf("expect.%s", name),
+	     *by_number = text_printf("expect.%u", number);
+	bool untouched = false;
 
-	for (unsigned i = 0; i < at->result->varied_count; i++)
-		if (strstr(at->result->varied[i], "expect"))
-			return false;
-	for (const struct node *item = list ? list->first : NULL; item; item = item->next) {
-		if (item->text ? strcmp(item->text, name) != 0 : !tree_key(item, name))
-			continue;
-		if (is_from_options(item))
-			return false;
-		shipped = true;
+	for (const struct node *now = list ? list->first : NULL; now; now = now->next)
+		untouched |= now->line == item->line && now->column == item->column &&
+			     !is_from_options(now);
+	for (unsigned i = 0; i < at->result->varied_count; i++) {
+		const char *axis = at->result->varied[i];
+
+		untouched &= !paths_overlap(axis, by_name) && !paths_overlap(axis, by_number) &&
+			     !strstr(axis + strcspn(axis, "="), "expect");
 	}
-	return shipped;
+	free(by_number);
+	free(by_name);
+	return untouched;
 }
 
 static void skip_shipped_limits(struct expansion *at)
 {
+	const struct node *list = tree_find(at->file, "expect");
 	const bool changed = is_changed(at);
-	struct text names = {0};
+	unsigned number = 1;
 
-	for (const char *const *name = limit_names; *name; name++)
-		if ((!strcmp(*name, "baseline") ? at->request->is_copied : changed) &&
-		    is_shipped_limit(at, *name))
-			text_add(&names, "%s%s", names.size ? ", " : "[", *name);
-	if (names.size && !setting_list_find(&at->result->set, "run.skip_limits")) {
-		text_add(&names, "]");
-		put_setting(at, "set", "run.skip_limits", "run.skip_limits", names.bytes);
-	}
-	free(names.bytes);
+	for (const struct node *item = list ? list->first : NULL; item; item = item->next, number++)
+		for (unsigned kind = EXPECT_FIGURE; kind <= EXPECT_BASELINE; kind++) {
+			const char *name = expectation_forms[kind].name;
+
+			if ((item->text ? strcmp(item->text, name) != 0 : !tree_key(item, name)) ||
+			    !(kind == EXPECT_BASELINE ? at->request->is_copied : changed) ||
+			    !is_untouched(at, item, name, number))
+				continue;
+			char *path = item->text ? text_printf("expect.%s.skip", name)
+						: text_printf("expect.%u.%s.skip", number, name);
+
+			put_setting(at, "set", path, path, "true");
+			free(path);
+		}
 }
 
 /* ---- The whole command line ------------------------------------------------------------------ */
@@ -424,6 +468,10 @@ static void expand_keys(struct expansion *at)
 				      "the cluster has several groups, so write --set "
 				      "cluster.GROUP.nodes=N; "
 				      "`ordeal show` prints them");
+		else if (values->count && option == SHORT_LATENCY &&
+			 tree_path_find(at->current, "network.rtt"))
+			refuse_option(at, "latency", values->list[0],
+				      "the scenario has regions, so set network.rtt instead");
 		else if (values->count)
 			expand_key(at, option, values->list[0]);
 	}
@@ -467,12 +515,11 @@ void experiment_free(struct experiment *experiment)
 	experiment->path = NULL;
 }
 
-int experiment_add_settings(const char *argument, const struct short_options *shorts,
-			    struct setting_list *set)
+int experiment_add_settings(struct experiment_request request, struct setting_list *set)
 {
-	const struct experiment_request request = {
-		.argument = argument, .set = set, .shorts = shorts};
 	struct experiment experiment;
+
+	request.set = set;
 	const bool valid = experiment_expand(&experiment, &request);
 
 	setting_list_free(set);

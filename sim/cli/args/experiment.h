@@ -16,6 +16,7 @@ struct experiment_request {
 	const char *const *varied; /* The arguments of --vary. */
 	unsigned varied_count;
 	bool never_restarts; /* A protocol on some axis does not survive a restart. */
+	bool is_search;      /* The command samples the keys that the scenario omits. */
 	bool has_axes;       /* The command accepts a list of values. */
 	bool checks_limits;  /* The command checks limits on performance. */
 	bool is_copied;      /* The scenario will be stored without its baseline. */
@@ -33,9 +34,8 @@ struct experiment {
 bool experiment_expand(struct experiment *experiment, const struct experiment_request *request);
 void experiment_free(struct experiment *experiment);
 
-/* For a command with one scenario and without limits: adds the expansion of `shorts` to `set`.
+/* For a command with one scenario and no axes: expands `set`, in place of `request.set`.
  * Returns STATUS_GO_ON, or STATUS_UNUSABLE after printing an error. */
-int experiment_add_settings(const char *argument, const struct short_options *shorts,
-			    struct setting_list *set);
+int experiment_add_settings(struct experiment_request request, struct setting_list *set);
 
 #endif

@@ -11,6 +11,9 @@ const struct protocol *protocol_argument_find(const char *argument);
  */
 bool protocol_argument_define(const char *argument, const struct protocol *protocol);
 
+/* Warns if --plugin or --exec has loaded protocols, and `names` selects none of them. */
+void protocol_argument_warn_unused(const char *const *names, unsigned count);
+
 /* Returns the scenario argument of a command that takes one: the only operand, or else a name for
  * the protocol of --plugin or --exec. Returns NULL after printing an error. */
 const char *protocol_argument_or_operand(const char *command, int count, char **operands);

@@ -79,8 +79,24 @@ static bool find_contenders(struct contenders *all, int count, char **operands)
 	return valid && all->count;
 }
 
-/* A scenario of one group keeps its cluster, except for the program and the options of another
- * protocol. */
+static void remove_foreign_options(struct node *options, const struct protocol *protocol)
+{
+	for (struct node *key = options && options->kind == NODE_MAP ? options->first : NULL, *next;
+	     key; key = next) {
+		const struct option *option = protocol->options;
+
+		while (option && option->name && strcmp(option->name, key->text) != 0)
+			option++;
+		next = key->next;
+		if (option && option->name)
+			continue;
+		complain_of("warning: %s runs without the option %s, which it does not have",
+			    protocol->name, key->text);
+		tree_remove(options, key);
+	}
+}
+
+/* A scenario of one group keeps its cluster, except for the program. */
 static void write_cluster_for_file(const struct node *base, const struct protocol *protocol,
 				   const char *plain, struct text *out)
 {
@@ -91,9 +107,10 @@ static void write_cluster_for_file(const struct node *base, const struct protoco
 
 	for (const struct node *key = base && base->kind == NODE_MAP ? base->first : NULL; key;
 	     key = key->next)
-		if (strcmp(key->text, "protocol") != 0 && strcmp(key->text, "exec") != 0 &&
-		    (is_same || strcmp(key->text, "options") != 0))
+		if (strcmp(key->text, "protocol") != 0 && strcmp(key->text, "exec") != 0)
 			tree_put(own, key->text, key->value);
+	if (!is_same)
+		remove_foreign_options(tree_find(own, "options"), protocol);
 	tree_write(own, out);
 	tree_free(own);
 }
@@ -199,6 +216,28 @@ static bool plan_comparison(struct settings *settings, const struct contenders *
 	return valid && sweep_plan_read(plan);
 }
 
+/* Returns false after an error if an option would make the labels of the protocols false. */
+static bool keeps_protocols(const struct sweep *sweep)
+{
+	static const char *const keys[] = {"cluster.protocol", "cluster.exec", NULL};
+
+	for (const char *const *key = keys; *key; key++) {
+		bool is_set = tree_find(sweep->fixed, *key) != NULL;
+
+		for (unsigned i = 0; i < sweep->parameter_count; i++)
+			for (unsigned v = 0; v < sweep->parameters[i].value_count; v++)
+				is_set |= tree_find(sweep->parameters[i].values[v].settings,
+						    *key) != NULL;
+		if (is_set) {
+			complain_of("compare selects the protocols itself, so no option or `sweep` "
+				    "section may set %s",
+				    *key);
+			return false;
+		}
+	}
+	return true;
+}
+
 static int compare(struct settings *settings, int count, char **operands)
 {
 	struct sweep_task *task = &settings->task;
@@ -206,7 +245,8 @@ static int compare(struct settings *settings, int count, char **operands)
 	char *specs[COMPARE_PLOTS] = {NULL};
 	int status = STATUS_UNUSABLE;
 
-	if (!find_contenders(&all, count, operands) || !plan_comparison(settings, &all))
+	if (!find_contenders(&all, count, operands) || !plan_comparison(settings, &all) ||
+	    !keeps_protocols(&task->plan.sweep))
 		return status;
 	if (!task->arguments.plot_count)
 		choose_plots(&task->plan.sweep, &task->arguments, specs);

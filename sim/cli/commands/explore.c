@@ -341,7 +341,9 @@ static int run_explore(int argc, char **argv)
 	if (status == STATUS_GO_ON && at < argc && protocol_argument_find(argv[at]))
 		settings.protocol = argv[at++];
 	if (status == STATUS_GO_ON)
-		status = experiment_add_settings(NULL, &settings.shorts, &settings.set);
+		status = experiment_add_settings(
+			(struct experiment_request){NULL, .shorts = &settings.shorts},
+			&settings.set);
 	if (status == STATUS_GO_ON && strlen(settings.found) > FOLDER_PATH_MAX - 2 * FILE_NAME_ROOM)
 		status = complain_of("--found: the name is too long; accepted: at most %d bytes",
 				     FOLDER_PATH_MAX - 2 * FILE_NAME_ROOM);

@@ -221,13 +221,18 @@ static int sort_operands(struct settings *settings, int *count, char **operands)
 		else if (!take_protocol(settings, operands[i], complaint))
 			return complain_of("too many protocols; accepted: at most %d", NAMED_MAX);
 	}
+	if (!files && *count)
+		protocol_argument_warn_unused(settings->protocol, settings->protocols);
 	*count = files;
 	if (!short_options_any(&settings->shorts))
 		return STATUS_GO_ON;
 	if (files > (settings->protocols ? 0 : 1))
 		return complain_of("options such as --nodes apply to one file, or to protocols; for "
 				   "several files, use --set");
-	return experiment_add_settings(files ? operands[0] : NULL, &settings->shorts, &settings->set);
+	return experiment_add_settings(
+			(struct experiment_request){files ? operands[0] : NULL, .shorts = &settings->shorts,
+						    .is_search = true},
+			&settings->set);
 }
 
 static int add_frames(struct settings *settings, int argc, char **argv)

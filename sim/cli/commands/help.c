@@ -116,7 +116,9 @@ void help_overview(FILE *out)
 		print_entry(out, term, SUMMARY_COLUMN, flag->help);
 	}
 	fputs("\nExamples:\n"
-	      "  ordeal run raft/majority-partition\n"
+	      "  ordeal run paxos --nodes 5 --loss 10%\n"
+	      "  ordeal compare raft paxos 2pc --crash leader\n"
+	      "  ordeal fuzz raft --for 1m\n"
 	      "  ordeal list scenarios\n"
 	      "  ordeal init my-protocol && make -C my-protocol test\n",
 	      out);

@@ -361,8 +361,9 @@ static int find_baseline(const struct scenario *scenario, const struct settings 
 		options->unheld = "the baseline does not apply with --until";
 	if (sets_configuration(&settings->current.set))
 		options->unheld = "the baseline does not apply with --set, --nodes or the like";
-	if (scenario_skip_reason(scenario, EXPECT_BASELINE))
-		options->unheld = scenario_skip_reason(scenario, EXPECT_BASELINE);
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		if (scenario->expect[i].kind == EXPECT_BASELINE && scenario->expect[i].skipped)
+			options->unheld = EXPECTATION_SKIPPED;
 	if (!expected || options->unheld || scenario_hunts(scenario))
 		return STATUS_GO_ON;
 	if (baseline_read(scenario, baseline, why)) {

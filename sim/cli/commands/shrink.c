@@ -185,7 +185,9 @@ static int run_shrink(int argc, char **argv)
 				       : NULL;
 
 	if (status == STATUS_GO_ON)
-		status = argument ? experiment_add_settings(argument, &settings.shorts, &settings.set)
+		status = argument ? experiment_add_settings(
+			(struct experiment_request){argument, .shorts = &settings.shorts},
+			&settings.set)
 				  : STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON)
 		status = watch_interrupts();

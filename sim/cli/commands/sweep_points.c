@@ -254,8 +254,8 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 
 		if (scenario) {
 			compare_with_first(plan, scenario, &complaints);
-			skips_limits |= (scenario->skipped_limits & first_bits(EXPECT_FIGURES)) !=
-					0;
+			for (unsigned i = 0; i < scenario->expectation_count; i++)
+				skips_limits |= scenario->expect[i].skipped;
 			sweep_loads_add(&loads, sweep, point, scenario);
 			plan->longest = greater(plan->longest, scenario->heal - scenario->warmup);
 		}
@@ -267,8 +267,8 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 	}
 	sweep_loads_end(&loads, &plan->notes);
 	if (skips_limits)
-		text_add(&plan->notes, "The limits on performance are for the unchanged scenario, "
-				       "so they were not checked (run.skip_limits).\n");
+		text_add(&plan->notes, "The shipped limits on performance are for the unchanged "
+				       "scenario, so they were not checked.\n");
 	fflush(stdout);
 	print_messages(stderr, sweep, errors, true);
 	if (invalid)

@@ -1,12 +1,14 @@
 /* See comparison.h. */
 #include "sim/cli/print/comparison.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/cli/print/scenario_text.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
 #include "sim/world/guard/contract.h"
 
@@ -28,10 +30,30 @@ static bool needs_every_node(const struct scenario *scenario)
 	return root_group(scenario)->protocol->needs_all_members && !stores_one_copy(scenario);
 }
 
-static bool has_fault_but_no_leader(const struct scenario *scenario)
+static bool targets_absent_leader(const struct scenario *scenario)
 {
-	return scenario->fault_count && commits_atomically(scenario) &&
+	bool named = false;
+
+	for (const struct fault *fault = scenario->faults;
+	     fault && fault < scenario->faults + scenario->fault_count; fault++)
+		for (unsigned i = 0; i < fault->part[0].count; i++)
+			named |= fault->part[0].item[i].kind == TARGET_LEADER;
+	return named && commits_atomically(scenario) &&
 	       !protocol_has_leader(root_group(scenario)->protocol);
+}
+
+static bool rejoins_without_pre_vote(const struct scenario *scenario)
+{
+	const struct cluster_group *group = root_group(scenario);
+	bool is_cut_off = scenario->link.loss != 0;
+
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		is_cut_off |= fault_kinds[scenario->faults[i].kind].needs == NEEDS_CUT;
+	for (const struct option *option = group->protocol->options; option && option->name;
+	     option++)
+		if (option->kind == OPT_FLAG && !strcmp(option->name, "pre_vote"))
+			return is_cut_off && !((const char *)group->options)[option->offset];
+	return false;
 }
 
 static bool is_weakly_consistent(const struct scenario *scenario)
@@ -61,19 +83,21 @@ static bool has_several_groups(const struct scenario *scenario)
 
 static const struct design_trait {
 	bool (*applies)(const struct scenario *scenario);
-	const char *sentence; /* It follows the protocol's name. */
+	const char *phrase; /* It follows "does not" or "do not". */
 } design_traits[] = {
-	{stores_one_copy,
-	 "does not replicate: a transaction needs the only node of each of its keys."},
-	{has_fault_but_no_leader,
-	 "has no leader: every node coordinates, and `leader` means one that is committing."},
-	{needs_every_node, "needs all of its nodes, and not only a quorum."},
+	{commits_atomically, "serve single operations, so all protocols get transactions."},
+	{stores_one_copy, "replicate: each key is on one node, and fails with that node."},
+	{targets_absent_leader,
+	 "elect a leader, so `leader` means a coordinator in the middle of a commit."},
+	{needs_every_node, "continue with a mere quorum of the nodes."},
 	{never_retries_writes,
-	 "does not detect duplicates, so a write whose request or response is lost times out."},
-	{never_restarts, "does not support restarts, so by default a crash lasts in all rows."},
-	{is_weakly_consistent, "promises less than linearizability."},
-	{uses_connections, "runs over connections, which retransmit lost messages."},
-	{has_several_groups, "runs in a cluster of several groups."},
+	 "detect duplicates, so a write whose request or response is lost times out."},
+	{rejoins_without_pre_vote,
+	 "use pre_vote here, so a node that was cut off can force an election."},
+	{never_restarts, "support restarts, so by default a crash lasts in all rows."},
+	{is_weakly_consistent, "promise linearizability."},
+	{uses_connections, "use datagrams, but connections, which retransmit lost messages."},
+	{has_several_groups, "run alone, but in a cluster of several groups."},
 };
 
 /* One scenario for each protocol, at the last value of all other parameters. */
@@ -90,10 +114,11 @@ static void note_trait(const struct compared *all, const struct design_trait *tr
 
 	for (unsigned i = 0; i < all->axis->value_count; i++)
 		if (trait->applies(all->of[i]))
-			text_add(&names, "%s%s", count++ ? ", " : "", all->axis->values[i].label);
+			text_add(&names, "%s%s", count++ ? " and " : "",
+				 all->axis->values[i].label);
 	if (count && count < all->axis->value_count)
-		text_add(notes, "%s%s %s\n", count > 1 ? "Each of " : "", names.bytes,
-			 trait->sentence);
+		text_add(notes, "%s %s not %s\n", names.bytes, count > 1 ? "do" : "does",
+			 trait->phrase);
 	free(names.bytes);
 }
 
@@ -153,27 +178,34 @@ static const struct {
 		  {"faults:", scenario_text_faults},
 		  {"measured:", interval_text}};
 
-static void print_setup(const struct scenario *first, const struct scenario *last, FILE *out)
+/* Prints the setup unless `out` is NULL, and adds its constant parts to `constant`. */
+static void describe_setup(const struct scenario *first, const struct scenario *last, FILE *out,
+			   struct text *constant)
 {
 	enum { INDENT = 10 };
 
 	for (size_t i = 0; i < sizeof(setup_rows) / sizeof(setup_rows[0]); i++) {
 		char *other = setup_rows[i].describe(first), *text = setup_rows[i].describe(last);
-		char *line = text_printf("%s%s", text,
-					 strcmp(text, other) != 0 ? " (in the last row; it varies)"
-								  : "");
+		const bool varies = strcmp(text, other) != 0;
+		char *line = text_printf("%s%s", varies ? "varied; in the last row: " : "", text);
 
-		text_wrap(out, (unsigned)fprintf(out, "%-*s", INDENT, setup_rows[i].label), INDENT,
-			  line);
+		if (out)
+			text_wrap(out, (unsigned)fprintf(out, "%-*s", INDENT, setup_rows[i].label),
+				  INDENT, line);
+		if (!varies)
+			text_add(constant, "%s%c%s %.250s.", constant->size ? " " : "",
+				 toupper(setup_rows[i].label[0]), setup_rows[i].label + 1, text);
 		free(line);
 		free(text);
 		free(other);
 	}
-	fputc('\n', out);
-	fflush(out);
+	if (out) {
+		fputc('\n', out);
+		fflush(out);
+	}
 }
 
-void comparison_describe(const struct sweep *sweep, FILE *out, struct text *notes)
+void comparison_describe(struct sweep *sweep, FILE *out, struct text *notes)
 {
 	struct compared all = {.axis = &sweep->parameters[sweep->parameter_count - 1]};
 	struct complaints ignored;
@@ -194,9 +226,12 @@ void comparison_describe(const struct sweep *sweep, FILE *out, struct text *note
 	note_values(&all, "The numbers of nodes differ", size_text, notes);
 	note_values(&all, "The longest protocol timeouts differ", timeout_text, notes);
 	struct scenario *first = sweep_scenario(sweep, 0, &ignored);
+	struct text setup = {0};
 
-	if (out)
-		print_setup(first, all.of[count - 1], out);
+	text_append(&setup, "", 0);
+	describe_setup(first, all.of[count - 1], out, &setup);
+	tree_put(sweep->base, "shows", &(struct node){NODE_TEXT, .text = setup.bytes});
+	free(setup.bytes);
 	scenario_free(first);
 	for (unsigned i = 0; i < count; i++)
 		scenario_free(all.of[i]);

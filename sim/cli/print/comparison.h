@@ -5,9 +5,9 @@
 #include "sim/base/text_buffer.h"
 #include "sim/scenario/sweep.h"
 
-/* `sweep` is valid, and has the parameter `protocol`. Prints the parts of the setup that all points
- * share to `out`, unless it is NULL. Appends a line to `notes` for each difference that can decide
- * the result. Differences come from the protocols' declarations. */
-void comparison_describe(const struct sweep *sweep, FILE *out, struct text *notes);
+/* `sweep` is valid, and has the parameter `protocol`. Prints the setup to `out` unless it is NULL,
+ * and stores it as the sweep's `shows`, for captions. Appends a line to `notes` for each difference
+ * in the protocols' declarations that can decide the result. */
+void comparison_describe(struct sweep *sweep, FILE *out, struct text *notes);
 
 #endif

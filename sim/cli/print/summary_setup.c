@@ -8,7 +8,7 @@
 #include "sim/cli/print/scenario_text.h"
 #include "sim/scenario/yaml/tree.h"
 
-enum { HITS_LISTED_MAX = 6 };
+enum { HITS_LISTED_MAX = 6, POSTPONED_NS = 20000000 };
 
 static void print_and_free(FILE *out, const char *label, char *text)
 {
@@ -30,7 +30,8 @@ static bool depends_on_seed(const struct fault *fault)
 	return fault->cue.nth || fault_has_random_timing(fault);
 }
 
-/* Prints the nodes that such faults hit in the run that has a result directory. */
+/* Prints the nodes that such faults, and postponed ones, hit in the run that has a result
+ * directory. */
 static void print_hits(FILE *out, const struct scenario *scenario,
 		       const struct campaign_options *options, const struct campaign *campaign)
 {
@@ -47,7 +48,9 @@ static void print_hits(FILE *out, const struct scenario *scenario,
 		const char *what = json_string_value(json_object_get(fault, "what"));
 		const json_t *began = json_object_get(fault, "began");
 
-		if (what && json_is_integer(began) && depends_on_seed(&scenario->faults[i]))
+		if (what && json_is_integer(began) &&
+		    (depends_on_seed(&scenario->faults[i]) ||
+		     json_integer_value(began) > scenario->faults[i].at + POSTPONED_NS))
 			text_add(&hits, "%s%s at %s", hits.size ? "; " : "", what,
 				 duration_text(json_integer_value(began), time));
 	}

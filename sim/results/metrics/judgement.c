@@ -512,8 +512,8 @@ void judge_run(const struct scenario *scenario, const struct run_result *result,
 			     objector_name(expect.of));
 		if (hunts && expect.kind != EXPECT_VIOLATION)
 			find(&finding, NOT_JUDGED, "a planted bug is enabled");
-		else if (scenario_skip_reason(scenario, expect.kind))
-			find(&finding, NOT_JUDGED, "%s", scenario_skip_reason(scenario, expect.kind));
+		else if (expect.skipped)
+			find(&finding, NOT_JUDGED, EXPECTATION_SKIPPED);
 		else if (result->cut_short && needs_the_end(&expect))
 			find(&finding, NOT_JUDGED, cut_short);
 		else if (expect.kind == EXPECT_VIOLATION)

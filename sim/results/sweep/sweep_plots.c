@@ -417,7 +417,10 @@ static void write_source(const struct folder *folder, size_t runs, FILE *out)
 	uint64_t planned = planned_runs(root);
 	const struct node *name = root ? tree_find(root, "name") : NULL;
 	char *notes = sweep_summary_notes(folder->now);
+	const struct node *shows = tree_find(root, "shows");
 
+	if (shows && shows->text && shows->text[0])
+		fprintf(out, "%s\n", shows->text);
 	fputs(notes, out);
 	free(notes);
 	if (runs < planned)

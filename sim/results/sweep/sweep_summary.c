@@ -209,10 +209,8 @@ static void print_legend(FILE *out, const struct summary_table *table)
 	if (has_column(table, SUMMARY_REFUSALS))
 		text_add(&text, "Latencies omit refused operations%s. ",
 			 table->is_unpooled ? ", and are medians over the seeds" : "");
-	text_add(&text,
-		 "The longest outage%s is a median over the seeds; without faults, it is about one "
-		 "latency. ",
-		 has_column(table, SUMMARY_DOUBT) ? " or time in doubt" : "");
+	text_add(&text, "The outage is the longest wait in which no read, or no write, succeeded "
+			"(median over seeds). ");
 	text_add(&text, "%s",
 		 table->has_interval ? "Parentheses give 95% confidence intervals."
 				     : "Confidence intervals need six seeds.");
@@ -242,6 +240,18 @@ char *sweep_summary_notes(const char *folder)
 	return notes.bytes;
 }
 
+static bool has_refusals(const char *path)
+{
+	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
+	char error[SWEEP_PLOT_ERROR_MAX];
+	struct sweep_data data;
+	const bool found = sweep_data_read(path, no_metrics, NULL, &data, error) &&
+			   data.most_refusals > 0;
+
+	sweep_data_free(&data);
+	return found;
+}
+
 void sweep_summary_print(FILE *out, const char *folder)
 {
 	struct summary_table *table = array_new(1, sizeof(*table));
@@ -251,6 +261,10 @@ void sweep_summary_print(FILE *out, const char *folder)
 	for (unsigned i = 0; i < SUMMARY_METRICS; i++) {
 		table->metrics[i] = sweep_metric_find(summary_columns[i].metric);
 		assert(table->metrics[i]);
+	}
+	if (!has_refusals(path)) { /* These are then equal, and every sweep can pool them. */
+		table->metrics[SUMMARY_P50] = sweep_metric_find("latency_p50");
+		table->metrics[SUMMARY_P99] = sweep_metric_find("latency_p99");
 	}
 	if (sweep_data_read_each(path, table->metrics, SUMMARY_METRICS, table->data, error)) {
 		fill_cells(table);

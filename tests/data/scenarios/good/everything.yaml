@@ -78,7 +78,6 @@ run: {duration: 1.5h, warmup: 61s, heal: 80m, heal_mode: core, heal_events: 9000
   heal_cost: 14000, delay_after_heal: 1ms, safety_only: true, probe_leaders: true,
       quiet_after_heal: true, every_node_serves: true, end_on_recovery: true, probe_keys: 5,
       leader_rotations: 2, probe_membership: true,
-      skip_limits: [elections],
       strict: true, waive: [node-serves, trigger-fires], known_crashes: raft/protocol-crashed,
       guided: true, max_events: 12345, seeds: 7}
 faults:
@@ -146,7 +145,7 @@ expect:
   - latency: {p50: 20ms, p95: 100ms, p99: 250ms, max: 1s, region: east, operation: put}
   - latency: {max: 50ms, metric: latency_p90, period: during}
   - messages_per_operation: {max: 20}
-  - elections: {max: 0}
+  - elections: {max: 0, skip: true}
   - baseline: {file: "kept, here.json", within: 2.5%}
 stop_on: [vote-once, linearizability]
 plots: [leaders]
