@@ -3,6 +3,7 @@
  * of faults (sim/faults), so that a new kind needs no word here.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/server/commands.h"
@@ -94,6 +95,15 @@ static bool known_keys(struct reading *reading, const struct node *map,
 			 is_file_key(kind, entry->text) ||
 			 (name_key(kind) && !strcmp(entry->text, name_key(kind))))
 			continue;
+		else if (text_is_among(entry->text, correct_end_words))
+			refuse(reading, entry,
+			       "unknown key \"%s\" in faults; to end a fault, give it a duration, "
+			       "such as for: 1s",
+			       entry->text);
+		else if (!strcmp(entry->text, "every"))
+			refuse(reading, entry,
+			       "unknown key \"%s\" in faults; a repeated fault belongs in nemesis",
+			       entry->text);
 		else if (kind && names_target(entry->text))
 			refuse(reading, entry,
 			       "\"%s\" was read as a key, because a comma ends the target; "

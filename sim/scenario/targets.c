@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocols/registry.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/world/guard/contract.h"
@@ -74,6 +75,8 @@ static const char *missing_role_reason(const struct scenario *scenario, const ch
 				 : ", because its protocol has no leader";
 	if (strcasecmp(text, target_names[TARGET_COORDINATOR]) != 0)
 		return "";
+	if (!is_black_box && !registry_brought(asked_group(scenario)->protocol))
+		return ", because its protocol has no distributed transactions";
 	return is_black_box ? ", because a server does not report its transactions"
 			 : ", because its protocol reports no distributed transactions "
 			   "(SAW_TXN_BEGUN)";
@@ -105,6 +108,8 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 	       *reason ? "" : meant(text, roles, role_count, mean));
 	char *corrected = node->text && !strcmp(text, node->text) ? correct_target(text) : NULL;
 
+	if (*reason && node->text && !strcmp(text, node->text) && !corrected)
+		corrected = copy_text(has_role(scenario, TARGET_LEADER) ? "leader" : "random");
 	correct_attach(reading, FIX_RENAME, node, corrected, NULL);
 	free(corrected);
 	free(accepted.bytes);

@@ -64,6 +64,16 @@ static const char *const corrected_commands[][2] = {
 	{"fuzz raft --seeds 11..20 --format json", "fuzz raft --seed 11 --runs 10 --json"},
 	{"fuzz raft --time 60 --bug stale-read",
 	 "fuzz raft --for 60s --bug raft.serves-stale-reads"},
+	{"run raft --election-timeout 150",
+	 "run raft --set cluster.options.election_timeout=150ms..300ms"},
+	{"compare raft zab --plot latency.svg", "compare raft zab"},
+	{"run raft --trace trace.jsonl", "run raft --trace"},
+	{"compare raft pxos", "compare raft paxos"},
+	{"run raft --nodes 3..5", "sweep raft --nodes 3,4,5"},
+	{"compare raft --clients 1..20", "compare raft --clients 1,2,4,8,16,20"},
+	{"compare 2pc raft --crash coordinator", "compare 2pc raft --crash leader"},
+	{"list protocols --json", "list protocols"},
+	{"explore raft --loss 10%", "explore raft"},
 	{"bugs raft", "list bugs raft"},
 	{"new mine --python", "init mine --language python"},
 	{"trace raft --time 5s", "run raft --trace --duration 5s"},
@@ -94,6 +104,10 @@ static void doubtful_commands_get_no_suggestion(void)
 					       "run raft --slow n2",
 					       "run raft --quorum 2",
 					       "run craft",
+					       "fuzz raft --restart-after 1s",
+					       "run 2pc --crash coordinator",
+					       "run raft --set cluster.options.election_timeout=1s",
+					       "compare raft paxos --bug raft.ignores-log",
 					       "run raft --xyzzy 1",
 					       "rnu raft --nodes five",
 					       "run raft --states 5",
@@ -146,8 +160,10 @@ static void a_fraction_has_two_readings(void)
 	CONTAINS(shell_text("errors"), "\"cluster.nodes\"");
 	CONTAINS(shell_text("errors"), "\"run.duration\"");
 	CONTAINS(shell_text("errors"), "\"network.default.loss\"");
-	CONTAINS(shell_text("errors"), "{loss: 10%}}  # or: {default: {loss: 0.1%}}\n");
-	EQUAL(shell("sed '1,/^try/d' errors >new.yaml && $ORDEAL lint new.yaml"), 0);
+	CONTAINS(shell_text("errors"), "if you mean a fraction of 1, try this file:\n");
+	CONTAINS(shell_text("errors"), "{loss: 10%}}\n");
+	CONTAINS(shell_text("errors"), "{loss: 0.1%}}\n");
+	EQUAL(shell("sed '1,/percentage, try/d' errors >new.yaml && $ORDEAL lint new.yaml"), 0);
 	shell_end();
 }
 
@@ -169,6 +185,27 @@ static void files_are_corrected_in_one_step(void)
 		 RAFT "faults: [{at: 1s, loss: all <-> all, share: 5%}]"},
 		{RAFT "expect: [linearizability, availability: 90%]",
 		 RAFT "expect: [linearizable, availability: {min: 90%}]"},
+		{RAFT "faults: [{every: 2s, kill: leader}]", RAFT
+		 "nemesis: [{every: 2s, choose: {crash: 1}, target: leader, weather: steady}]"},
+		{RAFT "faults: [{at: 1s, crash: n1}, {at: 2s, isolate: n2}, {at: 3s, heal: all}, "
+		      "{at: 5s, restart: n1}]",
+		 RAFT "faults: [{at: 1s, crash: n1, for: 4s}, {at: 2s, isolate: n2, for: 1s}]"},
+		{RAFT "faults: [{at: 1s, slow: leader, latency: 9ms}]",
+		 RAFT "faults: [{at: 1s, delay: leader <-> rest, by: 9ms}]"},
+		{RAFT "faults: [{at: 1s, drop: 5%, node: n2}]",
+		 RAFT "faults: [{at: 1s, loss: n2 <-> rest, share: 5%}]"},
+		{RAFT "expect: {safe: true, availability: '>= 99%', p99: 5ms}",
+		 RAFT "expect: [safe, availability: {min: 99%}, latency: {p99: 5ms}]"},
+		{RAFT "expect: [latency_p50 < 5ms]", RAFT "expect: [latency: {p50: 5ms}]"},
+		{RAFT "workload: {reads: 80%, writes: 20%}",
+		 RAFT "workload: {mix: {get: 80%, put: 20%}}"},
+		{RAFT "params: {election_timeout: 1s}",
+		 "scenario: 1\ncluster: {protocol: raft, options: {election_timeout: 1s..2s}}"},
+		{RAFT "faults: [{at: 1s, crash: n1}, {at: 2s, restart: n2}]", NULL},
+		{RAFT "faults: [{at: 1s, type: loss, rate: 5%, from: n1, to: n2}]",
+		 RAFT "faults: [{at: 1s, loss: n1 -> n2, share: 5%}]"},
+		{RAFT "expect: [p99 > 5ms]", NULL},
+		{RAFT "workload: {reads: 80%, writes: 80%}", NULL},
 		{RAFT "protocol: zab", NULL},
 		{RAFT "nodes: 5\nxyzzy: 1", NULL},
 		{"scenario: 1\nprotocol: ./mine.so", NULL},
@@ -191,6 +228,17 @@ static void files_are_corrected_in_one_step(void)
 		tree_free(right);
 		tree_free(wrong);
 	}
+}
+
+static void examples_are_valid(void)
+{
+	shell_begin();
+	shell_file("bad.yaml", RAFT "faults: [[]]\nnemesis: [xyzzy]\nexpect: [xyzzy]\n");
+	shell_file("new.yaml", RAFT);
+	EQUAL(shell("$ORDEAL lint bad.yaml 2>&1 | sed -n '/^example:/{n;s/^  //p}' >>new.yaml && "
+		    "test $(wc -l <new.yaml) = 5 && $ORDEAL lint new.yaml"),
+	      0);
+	shell_end();
 }
 
 static void lists_take_a_filter(void)
@@ -218,6 +266,7 @@ CU_TestInfo suggestions_tests[] = {
 	{"each switch of run is found despite a typo", each_mistyped_option_is_corrected},
 	{"0.1 is offered as 10% and as 0.1%", a_fraction_has_two_readings},
 	{"one suggestion corrects all mistakes of a file", files_are_corrected_in_one_step},
+	{"an error without a correction shows a valid example", examples_are_valid},
 	{"list takes a filter, and help starts with the common options", lists_take_a_filter},
 	CU_TEST_INFO_NULL,
 };

@@ -38,7 +38,7 @@ void scenario_print_errors(const char *path, const struct complaints *complaints
 	for (unsigned i = 0; i < complaints->count; i++)
 		in_file |= complaints->list[i].line != 0;
 	if (in_file)
-		correct_print_file(out, path);
+		correct_print_file(out, path, complaints);
 	if (in_file && settings && settings->count) {
 		fputs("  note: the scenario was read with", out);
 		shell_settings(out, settings->settings, settings->count);

@@ -12,6 +12,8 @@ struct retry_line {
 	const struct flag *implied;      /* A switch that was written as the command, or NULL. */
 	enum number_reading reading;     /* It also selects one of two equally good names. */
 	const struct protocol *protocol; /* The first that a word names, or NULL. */
+	unsigned protocols;              /* The number of words that are protocols. */
+	bool lacks_coordinator;          /* One of those has no such role. */
 	bool loads_code;                 /* The user's code may declare further names. */
 	unsigned faults;                 /* The number of items in the scenario's `faults`. */
 	struct text operands, options;   /* The result, quoted for a shell. */

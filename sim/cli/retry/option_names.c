@@ -1,6 +1,7 @@
 /* Finds the flag, scenario key or fault that an unknown option means. */
 #include "sim/cli/retry/line.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -173,7 +174,8 @@ static void add_unknown_option(struct retry_line *line, const char *name, const 
 	line->changed = true;
 	if (line->command == &run_command && !strcmp(name, "vary"))
 		line->better = &sweep_command;
-	else if (line->command == &list_command && !value && !flag)
+	else if (line->command == &list_command && !value && !flag &&
+		 !retry_find_flag(&run_command, name))
 		retry_operand(line, name);
 	else if (flags.score < SUGGEST_PLURAL && (add_as_operand(line, name, value) ||
 						  (has_keys && retry_add_fault(line, name, value))))
@@ -193,6 +195,12 @@ static void add_unknown_option(struct retry_line *line, const char *name, const 
 		omit_foreign_option(line, name);
 }
 
+static bool is_output_name(const char *word)
+{
+	return word &&
+	       !fnmatch("[!-]*.@(svg|png|pdf|html|csv|json|jsonl|txt|log)", word, FNM_EXTMATCH);
+}
+
 /* Returns whether the next word is the option's value. `flag` is NULL for an unknown option. */
 static bool takes_next_word(const struct retry_line *line, const struct flag *flag,
 			    const char *name)
@@ -202,7 +210,9 @@ static bool takes_next_word(const struct retry_line *line, const struct flag *fl
 	if (!next || !strncmp(next, "--", 2))
 		return false;
 	if (flag)
-		return flag->argument != NULL;
+		return flag->argument || (is_output_name(next) && line->operands.size &&
+					  retry_find_flag(line->command, "set") &&
+					  (strstr(flag->help, "write") || strstr(next, name)));
 	return next[0] != '-' && (line->operands.size ||
 				  search_flags(line->command, name, NULL).score < SUGGEST_TYPO);
 }
@@ -221,6 +231,14 @@ void retry_option(struct retry_line *line, const char *word)
 		retry_quote(&line->options, word);
 		if (value && !rest)
 			retry_quote(&line->options, value);
+	} else if (is_output_name(value) && (!strcmp(name, "plot") || (flag && !flag->argument))) {
+		text_add(&line->notes, "  --%s takes no file name; %s\n", name,
+			 flag && !strncmp(flag->help, "print", 5)
+				 ? "redirect the output with >"
+				 : "the files go into the result directory");
+		line->changed = true;
+		if (flag && !flag->argument)
+			retry_add_flag(line, flag, NULL);
 	} else if (is_exact || (flag && retry_flag_suits(flag, value))) {
 		retry_add_flag(line, flag, value);
 	} else {

@@ -9,6 +9,7 @@
 #include "sim/cli/args/short_fault.h"
 #include "sim/cli/args/short_options.h"
 #include "sim/cli/args/values.h"
+#include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/sweep.h"
 #include "sim/scenario/yaml/suggest.h"
@@ -38,9 +39,10 @@ static char *first_value(const char *list)
 	return copy;
 }
 
-/* Corrects each value of a list, and sets `count`. The caller frees the result. */
+/* Corrects each value of a list, and sets `count`. The caller frees the result. If the key is
+ * `guessed`, a single value of a range is widened. */
 static char *correct_list(const struct retry_line *line, const struct key *key, const char *list,
-			  unsigned *count)
+			  bool guessed, unsigned *count)
 {
 	enum number_reading reading = line->reading;
 	struct text out = {0};
@@ -49,9 +51,11 @@ static char *correct_list(const struct retry_line *line, const struct key *key, 
 		if (strtod(item + (*item == ','), NULL) > 1 || strchr(item, '%'))
 			reading = AS_PERCENTAGE; /* The 1 in 1,5,10 is no fraction. */
 	for (*count = 1;; ++*count, list++) {
-		char *item = first_value(list);
+		char *item = first_value(list), *corrected = correct_value(key, item, reading);
+		const char *value = corrected ? corrected : item;
 
-		add_either(&out, correct_value(key, item, reading), item);
+		add_either(&out, guessed ? correct_fixed_range(key, value) : NULL, value);
+		free(corrected);
 		list += strlen(item);
 		free(item);
 		if (!*list)
@@ -79,10 +83,10 @@ static void require_axes(struct retry_line *line)
 }
 
 static void add_assignment(struct retry_line *line, const char *option,
-			   const struct key_match *match, const char *value)
+			   const struct key_match *match, const char *value, bool guessed)
 {
 	unsigned count;
-	char *values = correct_list(line, &match->key, value, &count);
+	char *values = correct_list(line, &match->key, value, guessed, &count);
 	const bool is_set = match->key.type == TYPE_PLOTS && count > 1 &&
 			    strcmp(option, "vary") != 0;
 	const bool is_axis = count > 1 && !is_set && match->key.type != TYPE_TEXT;
@@ -107,7 +111,18 @@ void retry_add_key(struct retry_line *line, const struct key_match *match, const
 			return;
 		}
 	}
-	add_assignment(line, "set", match, value);
+	if (line->command == &explore_command && !ignored_exploration_uses(match->path)) {
+		text_add(&line->notes,
+			 "  explore ignores %s: it tries every order, loss and duplication\n",
+			 match->path);
+	} else if (line->command == &compare_command && !strcmp(match->path, "bugs") &&
+		   line->protocols > 1) {
+		text_add(&line->notes,
+			 "  a bug belongs to one protocol; use --bug with run or fuzz\n");
+		line->failed = true;
+	} else {
+		add_assignment(line, "set", match, value, true);
+	}
 }
 
 /* Returns whether the path is certainly invalid. Paths into lists depend on the scenario. */
@@ -139,7 +154,7 @@ static void add_setting(struct retry_line *line, const char *option, const char 
 	line->changed |= unknown;
 	line->failed |= !value || (unknown && !match.score);
 	if (is_plain && match.score && (unknown || !strcmp(match.path, path)))
-		add_assignment(line, option, &match, value);
+		add_assignment(line, option, &match, value, unknown);
 	else
 		add_option(line, option, argument);
 	free(path);
@@ -147,21 +162,14 @@ static void add_setting(struct retry_line *line, const char *option, const char 
 
 bool retry_add_workload(struct retry_line *line, const char *name, const char *value)
 {
-	const struct key percentage = *key_named(IN_DEFAULT_LINK, "loss");
+	char *mix = correct_mix(name, value, line->reading);
 	struct text setting = {0};
 
-	if (!strcmp(name, "workload") && app_named(value)) {
+	if (!strcmp(name, "workload") && app_named(value))
 		text_add(&setting, "cluster.app=%s", value);
-	} else if (!fnmatch("@(read|write)?(s|-ratio|-fraction|-percent*)", name, FNM_EXTMATCH)) {
-		char *corrected = correct_value(&percentage, value, line->reading), *unit;
-		const double given = strtod(corrected ? corrected : value, &unit);
-		const double reads = name[0] == 'r' ? given : 100 - given;
-
-		if (*unit == '%' && given >= 0 && given <= 100)
-			text_add(&setting, "workload.mix={get: %g%%, put: %g%%}", reads,
-				 100 - reads);
-		free(corrected);
-	}
+	else if (mix)
+		text_add(&setting, "workload.mix=%s", mix);
+	free(mix);
 	if (setting.size)
 		add_option(line, "set", setting.bytes);
 	free(setting.bytes);
@@ -243,6 +251,8 @@ static char *correct_fault(struct retry_line *line, const char *value)
 		char *name = text_printf("%.*s", (int)strcspn(at, "+,/|:"), at);
 		char *target = strspn(name, "0123456789") ? NULL : correct_target(name);
 
+		if (line->lacks_coordinator && !strcmp(name, "coordinator") && !target)
+			target = copy_text("leader");
 		/* The short options accept `minority` for `random_minority`. */
 		text_add(&out, "%s", target && !strstr(target + 1, name) ? target : name);
 		at += strlen(name);
@@ -382,6 +392,8 @@ static char *correct_registered_name(const struct retry_line *line, bool is_bug,
 	const struct protocol *wanted = rest ? spelling_find_protocol(prefix) : line->protocol;
 	struct suggestion search = {.written = is_bug && rest ? rest : value};
 
+	for (unsigned i = 0; !wanted && !rest && protocols[i]; i++)
+		wanted = registry_brought(protocols[i]) ? protocols[i] : NULL;
 	for (unsigned i = 0; !is_bug && protocols[i]; i++)
 		suggest_offer(&search, protocols[i]->name, protocols[i]->name, NULL, NULL);
 	for (const struct bug *bug = is_bug && wanted ? wanted->bugs : NULL; bug && bug->name;
@@ -396,6 +408,19 @@ static char *correct_registered_name(const struct retry_line *line, bool is_bug,
 	return found;
 }
 
+/* Lists each number of a short range, and doubles the numbers of a long one. */
+static char *list_range(unsigned long long first, unsigned long long last)
+{
+	enum { SHORT_RANGE = 10 };
+	struct text list = {0};
+
+	for (unsigned long long n = first; n < last && n <= UINT32_MAX;
+	     n += last - first < SHORT_RANGE || !n ? 1 : n)
+		text_add(&list, "%llu,", n);
+	text_add(&list, "%llu", last);
+	return list.bytes;
+}
+
 /* Returns the corrected value, which the caller frees, or NULL if it is invalid. */
 static char *correct_flag_value(struct retry_line *line, const struct flag *flag, const char *value)
 {
@@ -403,14 +428,24 @@ static char *correct_flag_value(struct retry_line *line, const struct flag *flag
 	const bool is_protocol = !strcmp(flag->name, "protocol") ||
 				 !strcmp(flag->argument, "PROTOCOL");
 	const struct key key = key_of_flag(flag);
+	unsigned long long first, last;
 	unsigned count;
 
 	if (is_fault_flag(flag))
 		return correct_fault(line, value ? value : "leader");
+	if (value && flag->in_full && key.type == TYPE_COUNT && parse_range(value, &first, &last) &&
+	    first < last) {
+		require_axes(line);
+		return list_range(first, last);
+	}
 	if (!value || (flag->in_full && !retry_flag_suits(flag, value)))
 		return NULL;
 	if (!line->loads_code && (is_bug || (is_protocol && !spelling_find_protocol(value))))
 		return correct_registered_name(line, is_bug, value);
+	char *own_bug = is_bug ? correct_registered_name(line, true, value) : NULL;
+
+	if (own_bug)
+		return own_bug;
 	const char *jitter = key.type == TYPE_DISTRIBUTION ? take_following(line, "--jitter")
 							   : NULL;
 
@@ -421,7 +456,7 @@ static char *correct_flag_value(struct retry_line *line, const struct flag *flag
 		return copy_text(value);
 	char *list = correct_list(
 		line, key.type == TYPE_RATE_CURVE ? &(struct key){.type = TYPE_TEXT} : &key, value,
-		&count);
+		false, &count);
 
 	if (count > 1 && flag->in_full)
 		require_axes(line);

@@ -1,6 +1,7 @@
 /* Corrects the command's name and its operands, and prints the result. */
 #include "sim/cli/retry/retry.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@
 #include "sim/scenario/setting.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/suggest.h"
+#include "sim/world/guard/contract.h"
 
 void retry_quote(struct text *out, const char *word)
 {
@@ -66,6 +68,8 @@ static void correct_scenario_name(struct retry_line *line, const char *word)
 
 	for (unsigned i = 0; protocols[i] && !wanted; i++)
 		suggest_offer(&search, protocols[i]->name, protocols[i]->name, NULL, NULL);
+	if (!wanted) /* See registry_alias(). */
+		suggest_offer(&search, "paxos", "paxos", NULL, NULL);
 	shipped_scenarios_find(&list);
 	for (size_t i = 0; i < list.count; i++) {
 		const char *name = list.names[i], *rest = name, *file = strchr(name, '/') + 1;
@@ -122,8 +126,12 @@ static void add_scenario_operand(struct retry_line *line, const char *word)
 	const char *rest = word;
 	const struct protocol *first = take_protocol(&rest, ",");
 
-	if (access(word, F_OK) == 0 || is_builtin_scenario(word) ||
-	    (line->loads_code && !strpbrk(word, "/.="))) {
+	if (!fnmatch("*.so", word, 0) && access(word, F_OK) == 0 &&
+	    retry_find_flag(line->command, "plugin")) {
+		line->changed = true;
+		retry_add_flag(line, retry_find_flag(line->command, "plugin"), word);
+	} else if (access(word, F_OK) == 0 || is_builtin_scenario(word) ||
+		   (line->loads_code && !strpbrk(word, "/.="))) {
 		if (line->command == &sweep_command && line->operands.size &&
 		    spelling_find_protocol(word))
 			line->better = &compare_command;
@@ -261,11 +269,14 @@ static struct retry_line correct_line(const char *const *words, enum number_read
 
 	for (; *words; words++) {
 		const char *word = *words;
+		const struct protocol *named = spelling_find_protocol(word);
 
+		start.protocols += named != NULL;
+		start.lacks_coordinator |= named && !protocol_observes(named, SAW_TXN_BEGUN);
 		if (!start.protocol)
-			start.protocol = strchr(word, '/') ? take_protocol(&word, "/")
-							   : spelling_find_protocol(word);
-		start.loads_code |= !strncmp(word, "--plu", 5) || !strncmp(word, "--ex", 4);
+			start.protocol = strchr(word, '/') ? take_protocol(&word, "/") : named;
+		start.loads_code |= !strncmp(word, "--plu", 5) || !strncmp(word, "--ex", 4) ||
+				    !fnmatch("*.so", word, 0);
 	}
 	choose_command(&start);
 	struct retry_line line = read_words(start);

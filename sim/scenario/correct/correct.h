@@ -34,6 +34,23 @@ bool correct_suits(const struct key *key, const struct node *value);
 char *correct_target(const char *text);
 /* Returns the kind of fault that `word` names as a whole, or NULL. */
 const struct fault_kind *correct_fault_kind(const char *word);
+/* Returns T..2T for a single duration T, if the key's default is a range: with a fixed election
+ * timeout, every vote may be split. Otherwise returns NULL. The caller frees the result. */
+char *correct_fixed_range(const struct key *key, const char *text);
+/* Returns the `workload.mix` for a setting such as `reads: 80%`, which the caller frees, or NULL.
+ */
+char *correct_mix(const char *name, const char *value, enum number_reading reading);
+
+/* ---- shapes.c -------------------------------------------------------------------------------- */
+
+/* The words with which other tools end a fault, such as "heal". NULL is last. */
+extern const char *const correct_end_words[];
+/* Replaces the text of a key or scalar by a copy of `text`. */
+void correct_set_text(struct node *node, const char *text);
+/* Replaces `node` by {KEY: node}, or by [node] if `key` is NULL. */
+void correct_nest(struct node *node, const char *key);
+/* Rewrites a scenario's faults, nemeses, expectations and mix in place. Errors may remain. */
+void correct_shapes(struct node *root, enum number_reading reading);
 
 /* ---- file.c ---------------------------------------------------------------------------------- */
 
@@ -44,7 +61,8 @@ void correct_attach(struct reading *reading, enum fix_kind kind, const struct no
  * Returns NULL if some error has no correction, or if reading the scenario could run its code. */
 struct node *correct_scenario(const char *path, const struct node *original,
 			      enum number_reading reading);
-/* Prints the corrected YAML for a file with errors, or nothing. */
-void correct_print_file(FILE *out, const char *path);
+/* Prints the corrected YAML for a file with the `reported` errors, or else examples of valid lines.
+ */
+void correct_print_file(FILE *out, const char *path, const struct complaints *reported);
 
 #endif

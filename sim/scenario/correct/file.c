@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "sim/base/input.h"
+#include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 enum { CORRECTION_ROUNDS_MAX = 40 };
@@ -25,108 +26,6 @@ void correct_attach(struct reading *reading, enum fix_kind kind, const struct no
 	*fix = (struct complaint_fix){.kind = kind, .node = node};
 	snprintf(fix->text, sizeof(fix->text), "%s", text);
 	snprintf(fix->alternative, sizeof(fix->alternative), "%s", alternative ? alternative : "");
-}
-
-static void set_text(struct node *node, const char *text)
-{
-	free(node->text);
-	node->text = copy_text(text);
-}
-
-/* Replaces `node` by {KEY: node}, or by [node] if `key` is NULL. */
-static void nest(struct node *node, const char *key)
-{
-	struct node *outer = tree_new(key ? NODE_MAP : NODE_LIST, NULL, node);
-
-	if (key)
-		tree_put(outer, key, node);
-	else
-		tree_append(outer, tree_copy(node, NULL));
-	tree_assign(node, outer);
-	tree_free(outer);
-}
-
-/* ---- Faults in the shapes of other tools ----------------------------------------------------- */
-
-/* {type: crash, node: n1} becomes {crash: n1}. Returns the key of the fault's kind, or NULL. */
-static struct node *name_fault_kind(struct node *fault)
-{
-	static const char *const kind_keys[] = {"type", "kind", "fault", "action", NULL};
-	static const char *const target_keys[] = {"target", "targets", "node",
-						  "nodes",  "groups",  NULL};
-	struct node *kind = NULL, *target = NULL;
-
-	for (struct node *key = fault->first; key; key = key->next) {
-		if (correct_fault_kind(key->text))
-			return key;
-		kind = text_is_among(key->text, kind_keys) ? key : kind;
-		target = text_is_among(key->text, target_keys) ? key : target;
-	}
-	if (!kind || !target || kind->value->kind != NODE_TEXT ||
-	    !correct_fault_kind(kind->value->text))
-		return NULL;
-	set_text(target, correct_fault_kind(kind->value->text)->name);
-	tree_remove(fault, kind);
-	return target;
-}
-
-/* {at: 2s, until: 5s} becomes {at: 2s, for: 3s}. */
-static void replace_end_time(struct node *fault)
-{
-	static const char *const end_keys[] = {"until", "end", "to", "heal", NULL};
-	const struct node *at = tree_find(fault, "at");
-	nanoseconds start, end;
-
-	if (!at || !at->text || !parse_duration(at->text, &start))
-		return;
-	for (struct node *key = fault->first; key && !tree_key(fault, "for"); key = key->next) {
-		struct text length = {0};
-
-		if (!text_is_among(key->text, end_keys) || !key->value->text ||
-		    !parse_duration(key->value->text, &end) || end <= start)
-			continue;
-		write_duration(end - start, &length);
-		set_text(key, "for");
-		set_text(key->value, length.bytes);
-		free(length.bytes);
-	}
-}
-
-static void reshape_fault(struct node *fault)
-{
-	const struct node *key = fault->kind == NODE_MAP ? name_fault_kind(fault) : NULL;
-
-	if (!key)
-		return;
-	const struct fault_kind *kind = correct_fault_kind(key->text);
-	struct node *target = key->value;
-
-	replace_end_time(fault);
-	if (fault->count == 1 + (unsigned)(tree_key(fault, "for") != NULL))
-		tree_path_default(fault, "at", "1s");
-	if (kind == &fault_kinds[FAULT_PARTITION] && target->kind == NODE_TEXT)
-		nest(target, NULL);
-	if (kind == &fault_kinds[FAULT_PARTITION] && target->kind == NODE_LIST &&
-	    target->count == 1)
-		tree_append(target, tree_new(NODE_TEXT, "rest", target));
-	/* {loss: 10%} has an amount in place of its links. */
-	if (kind->shape == FAULT_ON_LINKS && kind->amount != AMOUNT_NONE &&
-	    !tree_key(fault, kind->amount_key)) {
-		const struct key amount = key_of_amount(kind);
-
-		if (correct_suits(&amount, target)) {
-			tree_put(fault, kind->amount_key, target);
-			set_text(target, "all <-> all");
-		}
-	}
-}
-
-static void reshape_faults(struct node *faults)
-{
-	if (faults && faults->kind == NODE_MAP)
-		nest(faults, NULL);
-	for (struct node *fault = faults ? faults->first : NULL; fault; fault = fault->next)
-		reshape_fault(fault);
 }
 
 /* ---- The reader's fixes ---------------------------------------------------------------------- */
@@ -153,13 +52,13 @@ static bool apply_fix(struct node *root, struct node *parent, const struct compl
 		struct node *value = child->value ? child->value : child;
 
 		if (fix->node == value && fix->kind == FIX_NEST)
-			nest(value, text);
+			correct_nest(value, text);
 		else if (fix->node == value)
-			set_text(value, text);
+			correct_set_text(value, text);
 		else if (fix->node == child && fix->kind == FIX_MOVE)
 			move_key(root, parent, child, text);
 		else if (fix->node == child && !tree_key(parent, text))
-			set_text(child, text);
+			correct_set_text(child, text);
 		else if (!apply_fix(root, value, fix, text))
 			continue;
 		return true;
@@ -191,6 +90,29 @@ static void add_missing_keys(struct node *root)
 		tree_path_default(root, "workload.arrival", "poisson");
 }
 
+/* Applies correct_fixed_range() to the protocol options that the correction has moved or renamed.
+ */
+static void widen_new_ranges(struct node *root, const struct node *original)
+{
+	const struct node *options = tree_find(tree_find(root, "cluster"), "options");
+	const struct node *given = tree_find(tree_find(original, "cluster"), "options");
+
+	for (struct node *key = options ? options->first : NULL; key && key->value;
+	     key = key->next) {
+		if (tree_key(given, key->text) || !key->value->text)
+			continue;
+		const struct node *name = tree_path_find(root, "cluster.protocol");
+		const struct key_match match = correct_key(
+			key->text, NULL,
+			name && name->text ? spelling_find_protocol(name->text) : NULL);
+		char *range = correct_fixed_range(&match.key, key->value->text);
+
+		if (range)
+			correct_set_text(key->value, range);
+		free(range);
+	}
+}
+
 struct node *correct_scenario(const char *path, const struct node *original,
 			      enum number_reading reading)
 {
@@ -200,7 +122,8 @@ struct node *correct_scenario(const char *path, const struct node *original,
 		struct complaints errors = {0};
 		struct node *before = tree_copy(root, NULL);
 
-		reshape_faults(tree_find(root, "faults"));
+		correct_shapes(root, reading);
+		widen_new_ranges(root, original);
 		scenario_free(scenario_from_tree(path, root, &errors));
 		/* A fix may free the nodes of the others, so each round applies only one. */
 		for (unsigned i = 0; i < errors.count && tree_equal(root, before); i++) {
@@ -228,36 +151,24 @@ struct node *correct_scenario(const char *path, const struct node *original,
 
 /* ---- Printing -------------------------------------------------------------------------------- */
 
-/* Adds one line. If the other reading differs, it follows as a comment. */
-static void add_line(struct text *out, const char *lead, const struct node *value,
-		     const struct node *other)
+static void add_top_key(struct text *out, const char *name, const struct node *value)
 {
-	text_add(out, "%s", lead);
-	tree_write(value, out);
-	if (other && !tree_equal(value, other)) {
-		text_add(out, "  # or: ");
-		tree_write(other, out);
-	}
-	text_add(out, "\n");
-}
+	const bool has_lines = value->kind == NODE_LIST && value->first &&
+			       value->first->kind == NODE_MAP;
 
-static void add_top_key(struct text *out, const char *name, const struct node *value,
-			const struct node *other)
-{
-	text_add(out, "  %s:", name);
-	if (value->kind != NODE_LIST || !value->first || value->first->kind != NODE_MAP) {
-		add_line(out, " ", value, other);
-		return;
+	text_add(out, "  %s:%s", name, has_lines ? "" : " ");
+	if (!has_lines)
+		tree_write(value, out);
+	for (const struct node *item = value->first; has_lines && item; item = item->next) {
+		text_add(out, "\n    - ");
+		tree_write(item, out);
 	}
 	text_add(out, "\n");
-	other = other ? other->first : NULL;
-	for (value = value->first; value; value = value->next, other = other ? other->next : NULL)
-		add_line(out, "    - ", value, other);
 }
 
 /* Prints the keys that have changed, or all keys if one has been removed. */
 static void print_corrected(FILE *out, const struct node *original, const struct node *corrected,
-			    const struct node *other)
+			    const char *condition)
 {
 	struct text text = {0};
 	bool whole = false;
@@ -269,14 +180,37 @@ static void print_corrected(FILE *out, const struct node *original, const struct
 				  *before = tree_find(original, key->name);
 
 		if (value && (whole || !before || !tree_equal(before, value)))
-			add_top_key(&text, key->name, value, tree_find(other, key->name));
+			add_top_key(&text, key->name, value);
 	}
 	if (text.size)
-		fprintf(out, "try %s:\n%s", whole ? "this file" : "these keys", text.bytes);
+		fprintf(out, "%stry %s:\n%s", condition, whole ? "this file" : "these keys",
+			text.bytes);
 	free(text.bytes);
 }
 
-void correct_print_file(FILE *out, const char *path)
+/* Prints a valid line for each list that contains an error. */
+static void print_examples(FILE *out, const struct node *root, const struct complaints *errors)
+{
+	static const char *const examples[][2] = {
+		{"faults", "{at: 1s, crash: n1, for: 1s}, {at: 3s, delay: n2 <-> rest, by: 50ms}"},
+		{"nemesis", "{every: 2s, choose: {crash: 1, partition: 1}, for: 500ms}"},
+		{"expect",
+		 "safe, linearizable, live, availability: {min: 99%}, latency: {p99: 500ms}"},
+	};
+
+	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
+		const struct node *key = tree_key(root, examples[i][0]);
+		bool has_error = false;
+
+		for (unsigned j = 0; key && j < errors->count; j++)
+			has_error |= errors->list[j].line >= key->line &&
+				     (!key->next || errors->list[j].line < key->next->line);
+		if (has_error)
+			fprintf(out, "example:\n  %s: [%s]\n", examples[i][0], examples[i][1]);
+	}
+}
+
+void correct_print_file(FILE *out, const char *path, const struct complaints *reported)
 {
 	struct complaints errors = {0};
 	struct stat status;
@@ -291,8 +225,14 @@ void correct_print_file(FILE *out, const char *path)
 					 : NULL;
 	struct node *other = corrected ? correct_scenario(path, root, AS_PERCENTAGE) : NULL;
 
-	if (corrected)
-		print_corrected(out, root, corrected, other);
+	if (other && !tree_equal(corrected, other)) {
+		print_corrected(out, root, corrected, "if you mean a fraction of 1, ");
+		print_corrected(out, root, other, "if you mean a percentage, ");
+	} else if (corrected) {
+		print_corrected(out, root, corrected, "");
+	} else if (root && root->kind == NODE_MAP) {
+		print_examples(out, root, reported);
+	}
 	tree_free(other);
 	tree_free(corrected);
 	tree_free(root);

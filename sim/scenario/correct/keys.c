@@ -61,6 +61,26 @@ static struct key_search search_keys(const char *written, const struct node *val
 	return search;
 }
 
+/* Finds the section that has all keys of `map`, which may be NULL. The match has no `key`. */
+static struct key_match match_by_contents(const struct node *map, const struct protocol *protocol)
+{
+	struct key_match section = {0};
+
+	for (const struct node *key = map ? map->first : NULL; key && key->value; key = key->next) {
+		struct key_match match = search_keys(key->text, key->value, protocol).match;
+		char *dot = strrchr(match.path, '.');
+
+		if (!dot || match.score < SUGGEST_WORDS)
+			return (struct key_match){0};
+		*dot = '\0';
+		if (section.score && strcmp(section.path, match.path) != 0)
+			return (struct key_match){0};
+		section.score = SUGGEST_WORDS;
+		memcpy(section.path, match.path, sizeof(section.path));
+	}
+	return section;
+}
+
 struct key_match correct_key(const char *written, const struct node *value,
 			     const struct protocol *protocol)
 {
@@ -76,7 +96,11 @@ struct key_match correct_key(const char *written, const struct node *value,
 	}
 	if (search.match.key.type == TYPE_TEXT) /* Any value suits it, which confirms nothing. */
 		needed = SUGGEST_TYPO;
-	return search.match.score >= needed && suggest_result(&search.names)
-		       ? search.match
-		       : (struct key_match){0};
+	if (search.match.score >= needed && suggest_result(&search.names))
+		return search.match;
+	const struct key_match section = match_by_contents(value, protocol);
+
+	/* A mapping cannot move to the section that contains it. */
+	return dot && !strncmp(written, section.path, strlen(section.path)) ? (struct key_match){0}
+									    : section;
 }

@@ -1,6 +1,7 @@
 /* Corrects single values: adds a missing unit, and rewrites ranges, choices and targets. */
 #include "sim/scenario/correct/correct.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -87,6 +88,12 @@ char *correct_value(const struct key *key, const char *text, enum number_reading
 		return NULL;
 	const char *choice = did_you_mean(text, names, value_choices(key, names, CHOICES_MAX));
 
+	/* A limit needs no comparison. The opposite comparison stays an error. */
+	const char *limit = text + strspn(text, strcmp(key->name, "min") ? "<= " : ">= ");
+
+	if (limit != text)
+		return is_valid_value(key, limit) ? copy_text(limit)
+						  : correct_value(key, limit, reading);
 	if (choice)
 		corrected = copy_text(choice);
 	else if (!text[strspn(text, DIGITS ".")] && strchr(text, '.') == strrchr(text, '.') &&
@@ -98,6 +105,32 @@ char *correct_value(const struct key *key, const char *text, enum number_reading
 		return corrected;
 	free(corrected);
 	return NULL;
+}
+
+char *correct_fixed_range(const struct key *key, const char *text)
+{
+	struct text range = {0};
+	nanoseconds time;
+
+	if (key->type != TYPE_RANGE || !key->fallback || !strstr(key->fallback, "..") ||
+	    !parse_duration(text, &time) || !time || __builtin_add_overflow(time, time, &time))
+		return NULL;
+	text_add(&range, "%s..", text);
+	write_duration(time, &range);
+	return range.bytes;
+}
+
+char *correct_mix(const char *name, const char *value, enum number_reading reading)
+{
+	if (fnmatch("@(read|write)?(s|[-_]@(ratio|fraction|percent*))", name, FNM_EXTMATCH) != 0)
+		return NULL;
+	char *corrected = correct_value(key_named(IN_DEFAULT_LINK, "loss"), value, reading), *unit;
+	const double given = strtod(corrected ? corrected : value, &unit);
+	const double reads = name[0] == 'r' ? given : 100 - given;
+	const bool is_valid = *unit == '%' && given >= 0 && given <= 100;
+
+	free(corrected);
+	return is_valid ? text_printf("{get: %g%%, put: %g%%}", reads, 100 - reads) : NULL;
 }
 
 bool correct_suits(const struct key *key, const struct node *value)

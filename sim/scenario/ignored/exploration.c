@@ -28,6 +28,14 @@ static const char *const used[] = {"scenario",
 				   "expect",
 				   NULL};
 
+bool ignored_exploration_uses(const char *path)
+{
+	for (const char *const *name = used; *name; name++)
+		if (!strncmp(path, *name, strlen(*name)) && strchr(".", path[strlen(*name)]))
+			return true;
+	return false;
+}
+
 static void add_name(struct text *keys, const char *name)
 {
 	text_add(keys, "%s%s", keys->size ? ", " : "", name);
@@ -37,13 +45,10 @@ static void add_unused(const struct node *map, const char *prefix, struct text *
 {
 	for (const struct node *key = map->first; key; key = key->next) {
 		const struct key *top = *prefix ? NULL : key_named(IN_SCENARIO, key->text);
-		const char *const *name = used;
 		char path[64];
 
 		snprintf(path, sizeof(path), "%s%s%s", prefix, *prefix ? "." : "", key->text);
-		while (*name && strcmp(*name, path) != 0)
-			name++;
-		if (*name)
+		if (ignored_exploration_uses(path))
 			continue;
 		if (top && top->type == TYPE_SECTION)
 			add_unused(key->value, path, keys);

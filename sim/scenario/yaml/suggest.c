@@ -49,7 +49,7 @@ static const char *const synonyms[][10] = {
 	{"partition", "split", "netsplit", "split_brain", "network_partition"},
 	{"isolate", "disconnect"},
 	{"loss", "drop"},
-	{"delay", "latency", "lag", "slow_network"},
+	{"delay", "latency", "lag", "slow_network", "slow"},
 	{"clock_jump", "clock", "clock_skew", "skew"},
 	{"full_disk", "disk_full"},
 	{"rot", "bit_flip", "corrupt_disk"},
@@ -85,10 +85,10 @@ static const char *const synonyms[][10] = {
 };
 
 /* Words that only qualify another one, as in num_nodes and packet-loss-rate. */
-static const char *const qualifiers[] = {"num",     "number",   "count",       "n",       "of",
-					 "max",     "rate",     "probability", "percent", "packet",
-					 "message", "interval", "time",        "dir",     "file",
-					 "node",    "sim",      "size",        NULL};
+static const char *const qualifiers[] = {"num",    "number",  "count",    "n",           "of",
+					 "max",    "min",     "rate",     "probability", "percent",
+					 "packet", "message", "interval", "time",        "dir",
+					 "file",   "node",    "sim",      "size",        NULL};
 
 static bool is_same_name(const char *a, const char *b)
 {
