@@ -25,6 +25,7 @@ struct server_health {
 	nanoseconds first, last;    /* The times of the first and the last of those. */
 	nanoseconds declines_until; /* It has rejected a request, and gets no turn before this. */
 	bool has_served;
+	uint32_t named; /* 1 + the target of its last redirect, or 0. */
 };
 
 struct balancer {
@@ -169,6 +170,7 @@ void balancer_note_response(struct world *world, unsigned client, const struct e
 		health->has_served = true;
 		health->declines_until = 0;
 	} else if (message->kind == MESSAGE_REDIRECT) {
+		health->named = answer->whom + 1;
 		balancer->has_leader |= answer->whom != message->from &&
 					answer->whom < group_end(w);
 		if (balancer->last_serving == message->from)
@@ -181,4 +183,19 @@ void balancer_note_response(struct world *world, unsigned client, const struct e
 								      DURATION_MAX / LONG_INTERVAL)
 				: NEVER;
 	}
+}
+
+process_id balancer_note_result(struct world *world, const struct slot *slot, process_id sender)
+{
+	const struct workload *w = workload(world);
+	struct balancer *balancer = balancer_of(w, slot->client);
+
+	/* After a silence, the result may belong to an earlier attempt. */
+	if (sender == slot->server || slot->silences || sender >= group_end(w) ||
+	    slot->server >= group_end(w))
+		return sender;
+	balancer->health[slot->server].unanswered = 0;
+	if (balancer->health[sender].named == slot->server + 1U)
+		balancer->last_serving = slot->server;
+	return balancer->last_serving;
 }

@@ -21,4 +21,9 @@ process_id balancer_retry_server(struct world *, const struct slot *);
 void balancer_note_request(struct world *, const struct slot *);
 void balancer_note_response(struct world *, unsigned client, const struct env_message *);
 
+/* Call it after balancer_note_response(), if the message completes an operation. Returns the server
+ * for the next one: the sender, unless that responds but redirects requests, like a chain's tail.
+ */
+process_id balancer_note_result(struct world *world, const struct slot *slot, process_id sender);
+
 #endif

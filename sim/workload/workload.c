@@ -522,6 +522,12 @@ static void answered_operation(struct world *world, unsigned client,
 		w->freshest = request_number(answer->id);
 	if (final || index == NOBODY)
 		workload_note_response(w, answer->id);
+	if (message->kind == MESSAGE_ANSWER && index != NOBODY)
+		*placement_remembered(w, slot_at(world, index)) =
+			unlikely(w->balancers != NULL)
+				? balancer_note_result(world, slot_at(world, index),
+						       (process_id)message->from)
+				: (process_id)message->from;
 	if (final && index != NOBODY)
 		slot_at(world, index)->server = (process_id)message->from;
 	if (index == NOBODY) {
@@ -535,7 +541,6 @@ static void answered_operation(struct world *world, unsigned client,
 		if (world->above->observer && world->above->observer->answered)
 			world->above->observer->answered(world, (process_id)message->from,
 							 answer->id, answer->whom, message->sent);
-		*placement_remembered(w, slot_at(world, index)) = (process_id)message->from;
 		if (answer->whom > w->clients[client].seen_index)
 			w->clients[client].seen_index = answer->whom;
 		end_operation(world, index, HISTORY_OK, answer + 1, answer->size);
