@@ -1,11 +1,12 @@
 /* See sweep_tables.h. */
+#define XXH_INLINE_ALL
+#include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
+
 #include "sim/scenario/sweep/sweep_tables.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #include "sim/base/input.h"
 #include "sim/scenario/types.h"
