@@ -211,7 +211,7 @@ static uint64_t next_txn_id(struct env *env, struct work *work)
  * probably given up, and they would keep the locks from new requests. */
 static bool may_restart(const struct env *env, const struct work *work, const struct job *job)
 {
-	enum { RESTART_BACKLOG = 8 };
+	enum { RESTART_BACKLOG = 8, OLD_AFTER_TIMEOUTS = 16 };
 	const struct work_options *options = options_of(env);
 	unsigned restarted = 0;
 
@@ -220,7 +220,8 @@ static bool may_restart(const struct env *env, const struct work *work, const st
 		return false;
 	for (unsigned i = 0; i < CLIENT_JOBS; i++)
 		restarted += work->jobs[i] && work->jobs[i]->request && work->jobs[i]->restarts;
-	return restarted <= RESTART_BACKLOG || env_now(env) - job->asked <= work_patience(options);
+	return restarted <= RESTART_BACKLOG ||
+	       env_now(env) - job->asked <= OLD_AFTER_TIMEOUTS * options->timeout[1];
 }
 
 static bool begin_anew(struct env *env, struct work *work, struct job *job)

@@ -139,7 +139,7 @@ extern const char *const deadlock_names[];
 		{.name = "restarts",                                                               \
 		 .help = "maximum restarts of a transaction after a conflict, before the client "  \
 			 "gets an abort; restarts also end 64 times `timeout` after the request, " \
-			 "or 4 times if the coordinator is restarting more than 8 transactions",   \
+			 "or 16 times if the coordinator is restarting more than 8 transactions",  \
 		 .fallback = "100",                                                                \
 		 .kind = OPT_COUNT,                                                                \
 		 .offset = offsetof(struct work_options, restarts),                                \
