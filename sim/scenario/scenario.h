@@ -234,6 +234,7 @@ struct scenario {
 	/* Measurements of earlier releases, for their baselines. No key sets them. */
 	struct legacy_measures {
 		bool heal_rescues;       /* An operation counts with its outcome after the heal. */
+		bool syncs_swap_ends;    /* See struct setup. */
 		bool paths_count_queues; /* See path_count_queues(). */
 	} legacy;
 

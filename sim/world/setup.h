@@ -184,7 +184,8 @@ struct setup {
 	struct transport_setup transport;
 	/* By process. If it is NULL, all nodes use the disk, CPU and transport settings above. */
 	const struct node_setup *nodes;
-	struct load_series *load;    /* Receives the nodes' load (load.h), or is NULL. */
+	struct load_series *load; /* Receives the nodes' load (load.h), or is NULL. */
+	bool syncs_swap_ends;     /* As in release 1.8.0, for its baselines: see add_running(). */
 	struct continuation *continuation; /* sim/run sets it at the heal, for metrics; or NULL. */
 	struct system_traits traits; /* Those of the whole system. Each group has its own too. */
 };

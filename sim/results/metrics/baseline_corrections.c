@@ -2,7 +2,6 @@
 #include "sim/results/metrics/baseline_corrections.h"
 
 #include <assert.h>
-#include <math.h>
 
 #include "protocols/registry.h"
 #include "sim/scenario/nodes/per_node.h"
@@ -86,7 +85,7 @@ static bool resent_slow_proposals(const struct baseline *baseline, const struct 
 {
 	(void)tally;
 	return has_revision(baseline->scenario, REVISION_RESENDS) &&
-	       baseline->median[FIGURE_P50] > 50e6;
+	       baseline->median[FIGURE_P99] > 50e6;
 }
 
 static bool loses_followers(const struct baseline *baseline, const struct tally *tally)
@@ -100,6 +99,11 @@ static bool loses_followers(const struct baseline *baseline, const struct tally 
 static void undo_heal(struct scenario *scenario)
 {
 	scenario->legacy.heal_rescues = true;
+}
+
+static void undo_syncs(struct scenario *scenario)
+{
+	scenario->legacy.syncs_swap_ends = true;
 }
 
 static void undo_paths(struct scenario *scenario)
@@ -123,8 +127,7 @@ static const struct correction {
 	const char *description;
 } corrections[] = {
 	{BASELINE_RELEASE(1, 9), has_clients, .undo = undo_heal},
-	{BASELINE_RELEASE(1, 9), syncs_can_overtake, NULL, INFINITY,
-	 "release 1.9.0 corrected concurrent fsyncs"},
+	{BASELINE_RELEASE(1, 9), syncs_can_overtake, .undo = undo_syncs},
 	{BASELINE_RELEASE(1, 9), restarts_transactions, NULL, 2,
 	 "release 1.9.0 changed how this protocol restarts transactions"},
 	{BASELINE_RELEASE(1, 9), loses_proposals, NULL, 2,
