@@ -3,6 +3,7 @@
  *
  * It compares the fractions of timely successes, so that a collapse shows with any client timeout.
  * The final service is that of the last quarter of the time since a fault last began or ended.
+ * If a run is too short for this comparison, a long outage at its end still counts as no recovery.
  */
 #include "sim/faults/probes.h"
 #include "sim/results/metrics/measured.h"
@@ -13,17 +14,72 @@
 #include "sim/base/compare.h"
 
 enum { EARLIER_SUCCESSES_MIN = 20, TIMELY_P90_MULTIPLE = 4, SHORTFALL_STANDARD_ERRORS = 3 };
+enum { BATCHES = 4, LONG_OUTAGE_TIMEOUTS = 4 };
 #define REGAINED_FRACTION 0.9
+
+/* The service before the first fault, with which operations are compared. */
+struct normal_service {
+	nanoseconds bound; /* The greatest timely latency. */
+	double cycle;      /* The mean ns between a closed-loop client's operations; otherwise 0. */
+};
 
 struct service_level {
 	double operations, timely;
 };
 
-static void count_operation(struct service_level *level, const struct timed_call *call,
-			    nanoseconds bound)
+/* A period's service in all, and in equal parts of its time. */
+struct period_service {
+	struct service_level all, batches[BATCHES];
+};
+
+static double timely_fraction(struct service_level level)
 {
-	level->operations++;
-	level->timely += call->success && call->ended - call->invoked <= bound;
+	return level.operations > 0 ? level.timely / level.operations : NAN;
+}
+
+/* Counts the operations that ended before `cutoff`. A blocked closed-loop client invokes nothing,
+ * so the operations that it would have invoked count as late. */
+static struct service_level measure_batch(const struct measured *run, struct normal_service normal,
+					  struct interval batch, nanoseconds cutoff)
+{
+	const size_t end = invoked_before(run, batch.to);
+	struct service_level level = {0};
+
+	for (size_t i = invoked_before(run, batch.from - run->scenario->workload.timeout); i < end;
+	     i++) {
+		const struct timed_call *call = &run->calls[i];
+		const nanoseconds due = call->invoked + normal.bound;
+
+		if (call->ended >= cutoff)
+			continue;
+		if (call->invoked >= batch.from) {
+			level.operations++;
+			level.timely += call->success && call->ended <= due;
+		}
+		if (normal.cycle > 0)
+			level.operations += (double)overlap(due, call->ended, batch.from,
+							    batch.to) /
+					    normal.cycle;
+	}
+	return level;
+}
+
+static struct period_service measure_period(const struct measured *run,
+					    struct normal_service normal, struct interval period,
+					    nanoseconds cutoff)
+{
+	const nanoseconds width = (period.to - period.from) / BATCHES;
+	struct period_service service = {0};
+
+	for (unsigned i = 0; i < BATCHES; i++) {
+		const struct interval batch = {period.from + i * width,
+					       period.from + (i + 1) * width};
+
+		service.batches[i] = measure_batch(run, normal, batch, cutoff);
+		service.all.operations += service.batches[i].operations;
+		service.all.timely += service.batches[i].timely;
+	}
+	return service;
 }
 
 static nanoseconds last_fault_change(const struct measured *run)
@@ -56,38 +112,101 @@ static nanoseconds timely_bound(const struct measured *run, nanoseconds fault)
 	return ok < EARLIER_SUCCESSES_MIN ? -1 : TIMELY_P90_MULTIPLE * p90;
 }
 
-/* The shortfall must be both large and significant in a two-proportion z-test. */
-static bool falls_short(struct service_level final, struct service_level earlier)
+/* Returns the end of the warm-up or of the start-up, whichever is later. It requires a success. */
+static nanoseconds service_start(const struct measured *run)
 {
-	const double was = earlier.timely / earlier.operations,
-		     is = final.timely / final.operations;
-	const double both = (earlier.timely + final.timely) /
-			    (earlier.operations + final.operations);
-	const double error = sqrt(both * (1 - both) *
-				  (1 / earlier.operations + 1 / final.operations));
+	size_t first = 0;
+
+	while (!run->calls[first].success)
+		first++;
+	assert(first < run->end);
+	return greater(run->from, run->calls[first].ended);
+}
+
+static double client_cycle(const struct measured *run, nanoseconds fault)
+{
+	const size_t operations = invoked_before(run, fault) - run->first;
+
+	assert(operations > 0);
+	if (run->scenario->workload.arrival != ARRIVAL_CLOSED &&
+	    !run->scenario->workload.serial_clients)
+		return 0;
+	return (double)(fault - run->calls[run->first].invoked) * run->scenario->workload.clients /
+	       (double)operations;
+}
+
+/* Returns the variance of the period's timely fraction by the method of batch means. It exceeds the
+ * binomial variance if operations are late together, as in a queue for a lock. */
+static double batch_variance(const struct period_service *service)
+{
+	double squares = 0;
+
+	for (const struct service_level *batch = service->batches;
+	     batch < service->batches + BATCHES; batch++) {
+		const double residual = batch->timely -
+					timely_fraction(service->all) * batch->operations;
+
+		squares += pow(residual / service->all.operations, 2);
+	}
+	return squares * BATCHES / (BATCHES - 1);
+}
+
+/* The shortfall must be both large and significant. */
+static bool falls_short(const struct period_service *final, const struct period_service *earlier)
+{
+	const double was = timely_fraction(earlier->all), is = timely_fraction(final->all);
+	const double both = (earlier->all.timely + final->all.timely) /
+			    (earlier->all.operations + final->all.operations);
+	const double binomial = both * (1 - both) *
+				(1 / earlier->all.operations + 1 / final->all.operations);
+	const double error = sqrt(fmax(binomial, batch_variance(earlier) + batch_variance(final)));
 
 	return is < REGAINED_FRACTION * was && was - is > SHORTFALL_STANDARD_ERRORS * error;
 }
 
-int64_t metrics_recovered(const struct measured *run)
+/* Returns 1 or 0, or -1 if either period is too short for a comparison. */
+static int64_t compare_service(const struct measured *run)
 {
 	const nanoseconds window = (run->until - last_fault_change(run)) / 4;
+	const nanoseconds fault = run->faulty[0].from;
 
-	if (!run->faulty_count || window < scenario_patience(run->scenario))
+	if (window < scenario_patience(run->scenario))
 		return -1;
-	const nanoseconds fault = run->faulty[0].from, bound = timely_bound(run, fault);
-	/* Blocked clients invoke nothing, so their open operations count instead. */
-	const bool is_blocked = invoked_before(run, run->until - window) == run->end;
-	struct service_level earlier = {0}, final = {0};
+	struct normal_service normal = {.bound = timely_bound(run, fault)};
 
-	for (size_t i = run->first; i < run->end; i++) {
-		const struct timed_call *call = &run->calls[i];
+	if (normal.bound < 0)
+		return -1;
+	normal.cycle = client_cycle(run, fault);
+	const struct period_service earlier = measure_period(
+		run, normal, (struct interval){service_start(run), fault}, fault);
+	const struct period_service final = measure_period(
+		run, normal, (struct interval){run->until - window, run->until}, INT64_MAX);
 
-		if (call->ended < fault)
-			count_operation(&earlier, call, bound);
-		else if (is_blocked ? call->ended > run->until
-				    : call->invoked >= run->until - window)
-			count_operation(&final, call, bound);
+	if (earlier.all.operations <= 0 || final.all.operations <= 0)
+		return -1;
+	return !falls_short(&final, &earlier);
+}
+
+/* Returns how long the workload's last operations were all unsuccessful, after the first fault. */
+static nanoseconds final_outage(const struct measured *run)
+{
+	struct interval outage = {run->until, 0};
+
+	for (size_t i = run->end; i && !run->calls[i - 1].success; i--) {
+		outage.from = run->calls[i - 1].invoked;
+		outage.to = greater(outage.to, run->calls[i - 1].ended);
 	}
-	return bound < 0 || final.operations <= 0 ? -1 : !falls_short(final, earlier);
+	return overlap(outage.from, outage.to, run->faulty[0].from, run->until);
+}
+
+int64_t metrics_recovered(const struct measured *run)
+{
+	if (!run->faulty_count)
+		return -1;
+	const int64_t compared = compare_service(run);
+
+	if (compared < 0 &&
+	    final_outage(run) > LONG_OUTAGE_TIMEOUTS * scenario_patience(run->scenario))
+		return 0;
+	return compared;
 }
