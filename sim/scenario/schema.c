@@ -273,8 +273,8 @@ static bool lasts_until_heal(const struct writing *to)
 	{in, "operation", TYPE_TEXT, AT(struct expectation, operation), 0, 64, "", \
 		"Count only the operations of this type, such as `put`."}, \
 	{in, "period", TYPE_TEXT, AT(struct expectation, period), 0, 64, "", \
-		"Count only the operations invoked `before`, `during` or `after` faults, or " \
-		"between two times, such as `2s..3s`."}
+		"Count only the operations `before`, `during` (overlapping) or `after` faults, " \
+		"or those invoked between two times, such as `2s..3s`."}
 
 const struct key schema[] = {
 	{IN_SCENARIO, "scenario", TYPE_COUNT, 0, 0, SCENARIO_VERSION, SCENARIO_VERSION, NULL,
@@ -920,7 +920,7 @@ const struct key schema[] = {
 	{IN_AVAILABILITY, "min", TYPE_PROBABILITY, AT(struct expectation, min), CHANCE, NULL,
 		"Minimum ratio of successful operations to invoked operations."},
 	{IN_AVAILABILITY, "outside_faults", TYPE_FLAG, AT(struct expectation, outside_faults), ANY,
-		"false", "Count only operations that started while no fault was active."},
+		"false", "Count only operations that overlap no fault."},
 	SELECTION_KEYS(IN_AVAILABILITY),
 	SKIP_KEY(IN_AVAILABILITY),
 	{IN_RECOVERS, "within", TYPE_DURATION, AT(struct expectation, within), MS, HOUR, NULL,

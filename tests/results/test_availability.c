@@ -131,6 +131,59 @@ static void lost_quorum_ignores_run_length(void)
 	close_theatres();
 }
 
+/* ---- Recovery -------------------------------------------------------------------------------- */
+
+static void long_final_outage_is_no_recovery(void)
+{
+	static const struct {
+		const char *faults;
+		int64_t recovered;
+	} cases[] = {
+		{"{at: 2s, crash: [n1, n2]}, {at: 4800ms, crash: n3, for: 10ms}", 0},
+		{"{at: 1100ms, crash: [n1, n2]}", 0},
+		{"{at: 1100ms, crash: [n1, n2], for: 2s}", -1},
+		{"{at: 4900ms, crash: [n1, n2]}", -1},
+	};
+	char text[300];
+
+	open_theatres();
+	for (size_t i = 0; i < LENGTH(cases); i++) {
+		snprintf(text, sizeof(text),
+			 "workload: {arrival: poisson, rate: 50/s}\n"
+			 "run: {duration: 5s, warmup: 1s}\nfaults: [%s]\n",
+			 cases[i].faults);
+		parse(clusters[RAFT], text);
+		measure(1);
+		EQUAL(measured.recovered, cases[i].recovered);
+	}
+	close_theatres();
+}
+
+static void blocked_clients_are_no_recovery(void)
+{
+	open_theatres();
+	parse(clusters[RAFT],
+	      "workload: {clients: 4, timeout: 30s}\nrun: {duration: 4s, warmup: 1s}\n"
+	      "faults: [{at: 2s, partition: [[c1, c2], [n1, n2, n3, c3, c4]]}]\n");
+	measure(1);
+	CU_ASSERT(measured.availability > 0.95);
+	EQUAL(measured.recovered, 0);
+	close_theatres();
+}
+
+static void lock_waits_are_no_collapse(void)
+{
+	open_theatres();
+	parse(clusters[TWOPC],
+	      "workload: {arrival: poisson, rate: 100/s}\nnetwork: {default: {loss: 1%}}\n"
+	      "run: {duration: 10s, warmup: 1s}\nfaults: [{at: 3s, pause: n1, for: 1ms}]\n");
+	for (uint64_t seed = 1; seed <= samples_count(10, 30, 30); seed++) {
+		measure(seed);
+		EQUAL(measured.recovered, 1);
+	}
+	close_theatres();
+}
+
 /* ---- The continuation ------------------------------------------------------------------------ */
 
 static const struct heal_case {
@@ -294,6 +347,42 @@ static void refusals_are_no_long_waits(void)
 	shell_end();
 }
 
+static void summary_explains_hidden_outages(void)
+{
+	shell_begin();
+	shell_file("a.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+			     "workload: {timeout: 10s}\nrun: {duration: 4s, warmup: 1s, seeds: 1}\n"
+			     "faults: [{at: 2s, crash: [n1, n2]}]\nplots: []\n"
+			     "expect: [recovers: {within: 3s, after: fault}]\n");
+	EQUAL(shell("$ORDEAL run a.yaml"), 0);
+	CONTAINS(shell_out(), "only the heal ends fault 1");
+	CONTAINS(shell_out(), "--rate");
+	EQUAL(shell("$ORDEAL run a.yaml --rate 100 --set faults.1.for=1s"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "only the heal"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "an outage covers"));
+	EQUAL(shell("$ORDEAL run a.yaml --set 'faults=[{at: 2s, pause: all, for: 50ms}]'"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "an outage covers"));
+	EQUAL(shell("$ORDEAL run 2pc --crash coordinator --seeds 1..2 --no-plots | "
+		    "grep 'in doubt:.*median'"),
+	      0);
+	shell_end();
+}
+
+static void captions_explain_refusals(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare raft 2pc --nodes 5 --partition n1+n2/n3+n4/n5 --seeds 1 "
+		    "--dir c && cat c/availability.txt c/latency.txt"),
+	      0);
+	CONTAINS(shell_out(), "the outage can be longer than its bar");
+	CONTAINS(shell_out(), "up to one timeout before an outage ends");
+	CONTAINS(shell_out(), "succeed late instead of being refused");
+	CONTAINS(shell_out(), "Latencies omit refused operations.");
+	EQUAL(shell("grep -E '2pc: .*; [5-9][0-9][.%].* worst window' c/latency.txt"), 0);
+	EQUAL(shell("grep 'outcome = ' c/latency.*"), 1);
+	shell_end();
+}
+
 CU_TestInfo availability_tests[] = {
 	{"Raft, Multi-Paxos and 2PC agree with closed forms", availability_has_closed_forms},
 	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
@@ -303,5 +392,10 @@ CU_TestInfo availability_tests[] = {
 	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
 	{"the heal does not rescue external nodes", external_nodes_are_not_rescued},
 	{"a refusal is not shown as a long wait", refusals_are_no_long_waits},
+	{"a long final outage is no recovery", long_final_outage_is_no_recovery},
+	{"clients that stay blocked are no recovery", blocked_clients_are_no_recovery},
+	{"correlated lock waits are no collapse", lock_waits_are_no_collapse},
+	{"the summary explains hidden outages", summary_explains_hidden_outages},
+	{"captions explain refusals and outage bars", captions_explain_refusals},
 	CU_TEST_INFO_NULL,
 };

@@ -269,6 +269,64 @@ static void print_missing_recovery(FILE *out, const struct tally *tally,
 		print_row(out, "no recovery:", "%s%s", text, scope);
 }
 
+static bool lasts_until_heal(const struct scenario *scenario, const struct fault *fault)
+{
+	return fault_kinds[fault->kind].lasts &&
+	       (!fault->lasts || fault->at + fault->lasts > scenario->heal);
+}
+
+/* A permanent fault meets `recovers` even if the system serves nothing until the heal. */
+static void warn_of_recovery_by_heal(FILE *out, const struct scenario *scenario)
+{
+	bool is_expected = false;
+
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		is_expected |= scenario->expect[i].kind == EXPECT_RECOVERS &&
+			       scenario->expect[i].after == AFTER_FAULT;
+	for (unsigned i = 0; is_expected && i < scenario->fault_count; i++)
+		if (lasts_until_heal(scenario, &scenario->faults[i])) {
+			print_row(out, "warning:",
+				  "only the heal ends fault %u, so `recovers` measures from the "
+				  "heal. To require service during the fault, expect "
+				  "`availability: {min: 90%%, period: during}`.",
+				  i + 1);
+			return;
+		}
+}
+
+/* Warns if an outage covers far more of the time than the availability suggests. */
+static void warn_of_coordinated_omission(FILE *out, const struct scenario *scenario,
+					 const struct tally *tally, const struct metrics *first)
+{
+	const double least_excess = 0.1, least_ratio = 3, least_latencies = 10;
+
+	if (scenario->workload.arrival != ARRIVAL_CLOSED || scenario->heal <= scenario->warmup ||
+	    isnan(typical_value(tally, first, FIGURE_OUTAGE)))
+		return;
+	const double gap = typical_value(tally, first, FIGURE_SERVICE_GAP);
+	const double down = gap / (double)(scenario->heal - scenario->warmup);
+	const double unsuccessful = 1 - typical_value(tally, first, FIGURE_AVAILABILITY);
+
+	if (down > least_ratio * unsuccessful + least_excess &&
+	    gap > least_latencies * typical_value(tally, first, FIGURE_UNREFUSED_P50))
+		print_row(out, "warning:",
+			  "an outage covers %.0f%% of the measured time, but availability and "
+			  "latency hide it, because waiting clients invoke nothing (coordinated "
+			  "omission). Use an open loop, such as --rate 100.",
+			  100 * down);
+}
+
+static void print_in_doubt(FILE *out, const struct tally *tally, const struct metrics *first,
+			   const char *scope)
+{
+	const double longest = typical_value(tally, first, FIGURE_BLOCKED_LONGEST);
+	char text[DURATION_TEXT_MAX];
+
+	if (isfinite(longest))
+		print_row(out, "in doubt:", "the longest wait for a commit decision was %s%s",
+			  duration_text((nanoseconds)longest, text), scope);
+}
+
 /* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
 void print_metrics(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
@@ -293,6 +351,9 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 		print_path(out, medians ? tally : NULL, first, FIGURE_PATH_LATENCY, scope);
 		print_path(out, medians ? tally : NULL, first, FIGURE_TAIL_LATENCY, scope);
 	}
+	print_in_doubt(out, medians ? tally : NULL, first, scope);
+	warn_of_recovery_by_heal(out, scenario);
+	warn_of_coordinated_omission(out, scenario, medians ? tally : NULL, first);
 	if (campaign->sample.result.continuation_failed)
 		print_row(out, "warning:",
 			  "the run could not be continued without the heal, so the heal may have "

@@ -348,15 +348,11 @@ static void print_checkers(FILE *out, const struct scenario *scenario,
 static void print_incidents(FILE *out, const struct campaign *campaign)
 {
 	const struct metrics *sample = &campaign->sample.metrics;
-	char longest[DURATION_TEXT_MAX];
 
 	if (campaign->final_keys_unread)
 		print_row(out, "final reads:",
 			  "%" PRIu64 " of %" PRIu64 " written keys could not be read",
 			  campaign->final_keys_unread, campaign->final_keys);
-	if (campaign->runs == 1 && sample->blocked_longest >= 0)
-		print_row(out, "in doubt:", "the longest wait for a commit decision was %s",
-			  duration_text(sample->blocked_longest, longest));
 	if (campaign->runs == 1 && sample->wrong_guesses)
 		print_row(out, "heuristics:",
 			  "%" PRId64 " heuristic decision%s contradicted the final decision",

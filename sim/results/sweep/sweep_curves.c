@@ -108,12 +108,16 @@ static void title_panel(struct builder *builder)
 	text_add(&title, "(%c)", 'a' + (int)builder->figure->panel - 1);
 	for (size_t i = 0; i < builder->figure->data->parameter_count; i++) {
 		const struct sweep_plot_parameter *parameter = &builder->parameters[i];
+		const char *omission = sweep_figure_omission(builder->figure, i);
 
 		if (builder->spec->fixed[i] < 0 || (parameter->value_count < 2 && i < columns))
 			continue;
 		sweep_parameter_title(parameter, name);
 		sweep_parameter_label(parameter, (size_t)builder->spec->fixed[i], true, label);
-		text_add(&title, "%s %s = %s", any ? "," : "", name, label);
+		if (omission)
+			text_add(&title, "%s %s", any ? "." : "", omission);
+		else
+			text_add(&title, "%s %s = %s", any ? "," : "", name, label);
 		any = true;
 	}
 	snprintf(builder->chart.title, SWEEP_LABEL_MAX, "%s", title.bytes);

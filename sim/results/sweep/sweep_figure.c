@@ -198,6 +198,20 @@ static bool describe_refusals(const struct sweep_figure *figure)
 	return warns;
 }
 
+const char *sweep_figure_omission(const struct sweep_figure *figure, size_t parameter)
+{
+	const struct plot_spec *spec = figure->spec;
+	const struct sweep_split *split = plot_spec_split(spec, SPLIT_OUTCOME);
+	const size_t columns = figure->data->parameter_count - spec->splits.count;
+
+	if (!split || split->fixed < 0 ||
+	    parameter != columns + (size_t)(split - spec->splits.list) ||
+	    sweep_outcome_named(split->values[split->fixed]) != SWEEP_UNREFUSED)
+		return NULL;
+	return spec->metrics[0]->kind == QUANTITY_DURATION ? "Latencies omit refused operations"
+							   : "Counts omit refused operations";
+}
+
 void sweep_figure_describe_runs(const struct sweep_figure *figure)
 {
 	const struct plot_spec *spec = figure->spec;
@@ -236,8 +250,11 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 			"%zu of the included %s failed a check or were inconclusive; see the "
 			"column verdict of sweep.csv.\n",
 			figure->failed, runs);
+	for (size_t i = 0; i < figure->data->parameter_count; i++)
+		if (sweep_figure_omission(figure, i))
+			fprintf(out, "%s.\n", sweep_figure_omission(figure, i));
 	for (size_t i = 0; i < figure->data->parameter_count; i++) {
-		if (spec->fixed[i] < 0)
+		if (spec->fixed[i] < 0 || sweep_figure_omission(figure, i))
 			continue;
 		sweep_parameter_title(&figure->data->parameters[i], title);
 		sweep_parameter_label(&figure->data->parameters[i], (size_t)spec->fixed[i], true,

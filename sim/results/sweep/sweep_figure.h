@@ -56,6 +56,9 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 
 /* Returns true if the plot's first metric is a latency in which a refusal counts as the timeout. */
 bool sweep_figure_censors_refusals(const struct plot_spec *spec);
+/* Returns a static sentence, without its period, if the parameter with this index is fixed as
+ * `outcome=unrefused`. Otherwise it returns NULL. */
+const char *sweep_figure_omission(const struct sweep_figure *figure, size_t parameter);
 
 /* Parts of a caption: the statistic ("median"), the sample size ("n = 50 seeds"), and sentences on
  * the confidence interval and on the runs that are censored, missing or failed. */

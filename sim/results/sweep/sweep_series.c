@@ -114,6 +114,31 @@ static void add_outages(struct chart_curve *curve, const struct time_series *ser
 		}
 }
 
+static bool omits_only_refusals(const struct plot_spec *spec)
+{
+	struct sweep_filter filter = plot_spec_filter(spec, spec->metrics[0]);
+
+	sweep_metric_expand(sweep_metric_base(spec->metrics[0]), &filter);
+	return sweep_outcome_named(filter.of[SPLIT_OUTCOME]) == SWEEP_UNREFUSED;
+}
+
+/* The invoked operations of `pooled` must be the unrefused ones. */
+static void note_refusals(const struct slices *pooled, const struct time_window *windows,
+			  size_t count, FILE *out)
+{
+	double worst = 0;
+
+	for (const struct time_window *at = windows; at < windows + count; at++) {
+		const double refused = slices_total(pooled, SLICE_REFUSED, at->first, at->end);
+		const double others = slices_total(pooled, SLICE_INVOKED, at->first, at->end);
+
+		worst = fmax(worst, refused / fmax(refused + others, 1));
+	}
+	if (worst > 0)
+		fprintf(out, "; %.3g%% of the operations in the worst window were refused",
+			100 * worst);
+}
+
 /* Adds the curve's line of the caption. If the user should act on it, it is also a warning. */
 static void note_curve(struct sweep_figure *figure, struct chart_curve *curve,
 		       const struct time_series *series, const struct time_window *windows,
@@ -135,6 +160,8 @@ static void note_curve(struct sweep_figure *figure, struct chart_curve *curve,
 			figure->spec->statistic == STATISTIC_MEAN
 				? "add seeds, load or time"
 				: "remove stat, with which each seed needs that many");
+	if (omits_only_refusals(figure->spec))
+		note_refusals(&series->pooled, windows, count, out);
 	if (rounded)
 		fprintf(out, "; the window was rounded to the recorded slices of %g ms",
 			(double)series->pooled.width / 1e6);
@@ -330,7 +357,17 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		      out);
 	if (chart_has_outages(chart))
 		fputs(" A bar above the plot marks an outage: no operation succeeded in at least "
-		      "half of the seeds.",
+		      "half of the seeds. Both ends are rounded inward to the recorded time "
+		      "slices, so the outage can be longer than its bar.",
+		      out);
+	if (chart->fault_count && estimator == estimator_find("availability"))
+		fputs(" Availability can rise up to one timeout before an outage ends, because "
+		      "waiting operations then succeed.",
+		      out);
+	if (chart->fault_count && figure->data->most_refusals > 0 &&
+	    omits_only_refusals(figure->spec))
+		fputs(" Operations that wait until a fault's end succeed late instead of being "
+		      "refused, so the latency can rise just before that end.",
 		      out);
 	if (figure->filled)
 		fputs(" During an outage, the waiting operations replace those that blocked "
