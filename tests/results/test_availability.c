@@ -171,6 +171,18 @@ static void blocked_clients_are_no_recovery(void)
 	close_theatres();
 }
 
+static void late_collapse_is_no_recovery(void)
+{
+	open_theatres();
+	parse(clusters[RAFT],
+	      "workload: {arrival: poisson, rate: [{at: 0s, rate: 50/s}, {at: 5s, rate: 500/s}]}\n"
+	      "run: {duration: 6s, warmup: 1s}\n"
+	      "faults: [{at: 2s, bandwidth: all -> all, to: 10KB/s}]\n");
+	measure(1);
+	EQUAL(measured.recovered, 0);
+	close_theatres();
+}
+
 static void lock_waits_are_no_collapse(void)
 {
 	open_theatres();
@@ -394,6 +406,7 @@ CU_TestInfo availability_tests[] = {
 	{"a refusal is not shown as a long wait", refusals_are_no_long_waits},
 	{"a long final outage is no recovery", long_final_outage_is_no_recovery},
 	{"clients that stay blocked are no recovery", blocked_clients_are_no_recovery},
+	{"a late collapse is no recovery", late_collapse_is_no_recovery},
 	{"correlated lock waits are no collapse", lock_waits_are_no_collapse},
 	{"the summary explains hidden outages", summary_explains_hidden_outages},
 	{"captions explain refusals and outage bars", captions_explain_refusals},

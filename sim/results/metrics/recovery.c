@@ -15,7 +15,8 @@
 
 enum { EARLIER_SUCCESSES_MIN = 20, TIMELY_P90_MULTIPLE = 4, SHORTFALL_STANDARD_ERRORS = 3 };
 enum { BATCHES = 4, LONG_OUTAGE_TIMEOUTS = 4 };
-#define REGAINED_FRACTION 0.9
+#define COLLAPSED_FRACTION 0.25
+#define REGAINED_FRACTION  0.9
 
 /* The service before the first fault, with which operations are compared. */
 struct normal_service {
@@ -184,7 +185,16 @@ static int64_t compare_service(const struct measured *run)
 
 	if (earlier.all.operations <= 0 || final.all.operations <= 0)
 		return -1;
-	return !falls_short(&final, &earlier);
+	if (!falls_short(&final, &earlier))
+		return 1;
+	/* One queue for a lock can fill a window, so a partial shortfall must also be a lasting
+	 * one. */
+	const double was = timely_fraction(earlier.all);
+	const struct interval previous = {run->until - 2 * window, run->until - window};
+
+	return timely_fraction(final.all) >= COLLAPSED_FRACTION * was &&
+	       timely_fraction(measure_batch(run, normal, previous, INT64_MAX)) >=
+		       REGAINED_FRACTION * was;
 }
 
 /* Returns how long the workload's last operations were all unsuccessful, after the first fault. */
