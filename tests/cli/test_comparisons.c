@@ -78,6 +78,19 @@ static void the_users_protocols_take_part(void)
 	shell_end();
 }
 
+/* The path from the client over the head and the tail back to it has three links. */
+static void clients_learn_the_head_of_a_chain(void)
+{
+	shell_begin();
+	EQUAL(shell("cc -shared -fPIC -I$HERE $HERE/tests/data/chain_reads.c -o chain.so && "
+		    "$ORDEAL run --plugin ./chain.so --latency 10ms --set 'workload.mix={get: "
+		    "100%}' "
+		    "--until 3s --seed 1 --no-plots"),
+	      0);
+	CONTAINS(shell_out(), "p50 30ms, p99 30ms");
+	shell_end();
+}
+
 static void only_a_sweep_has_different_workloads(void)
 {
 	shell_begin();
@@ -99,5 +112,6 @@ CU_TestInfo comparisons_tests[] = {
 	{"the order of protocols changes no run", the_order_of_protocols_changes_no_run},
 	{"a failure shows in its row, and reproduces", a_failure_shows_in_its_row_and_reproduces},
 	{"the user's protocols take part", the_users_protocols_take_part},
+	{"clients learn the head of a chain", clients_learn_the_head_of_a_chain},
 	{"only a sweep has different workloads", only_a_sweep_has_different_workloads},
 	CU_TEST_INFO_NULL};

@@ -679,12 +679,12 @@ static void only_affected_baselines_are_excused(void)
 	expect(0, "cp b0888bfd/baselines/* . && $ORDEAL run commits.yaml fsyncs.yaml");
 	expect(0, "sed -i '/\"latency_p99_ns\"/s/,/e-1,/' commits.*.json fsyncs.*.json");
 	expect(1, "$ORDEAL run commits.yaml");
-	expect(0, "$ORDEAL run restarts.yaml");
+	expect(1, "$ORDEAL run fsyncs.yaml");
+	expect(0, "sed -i '/\"latency_p99_ns\"/s/,/e-1,/' restarts.*.json && $ORDEAL run "
+		  "restarts.yaml --json > now.json && grep -q 'not judged' now.json");
 	expect(1, "sed -i '/\"latency_p50_ns\"/s/,/e-2,/' restarts.*.json && $ORDEAL run "
 		  "restarts.yaml");
-	expect(0, "$ORDEAL run fsyncs.yaml --json > now.json && grep -q 'not judged' now.json");
 	expect(0, "sed -i 's/\"version\"/\"release\": \"1.9.0\", &/' *.baseline.json");
-	expect(1, "$ORDEAL run fsyncs.yaml");
 	expect(1, "$ORDEAL run heal.yaml");
 	expect(2, "sed -i 's/\"1.9.0\"/9/' heal.baseline.json && $ORDEAL run heal.yaml");
 	shell_end();
