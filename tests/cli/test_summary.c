@@ -42,7 +42,7 @@ static void pass_is_short(void)
 	EQUAL(shell("$ORDEAL run cut.yaml >text && cut -s -d: -f1 text | xargs"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(),
 			       "cut cluster load network faults in seed 1 runs met held not "
-			       "exercised availability latency breakdown results\n");
+			       "exercised availability latency results\n");
 	CONTAINS(shell_text("text"), "  met:           safe, linearizable, live\n");
 	EQUAL(shell("$ORDEAL run cut.yaml --verbose >text"), 0);
 	CONTAINS(shell_text("text"), "A partition isolates the leader.");

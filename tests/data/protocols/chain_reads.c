@@ -60,7 +60,7 @@ const struct protocol ordeal_protocol = {
 	.messages = (const struct message_type[]){{.name = "Forward",
 						   .size = sizeof(struct forward),
 						   .fields = forward_fields,
-						   .element_size = sizeof(struct word),
+						   .element = sizeof(struct word),
 						   .element_fields = word_fields,
 						   .handle = on_forward},
 						  {0}},
