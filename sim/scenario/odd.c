@@ -179,7 +179,8 @@ static const struct node *options_place(const struct node *root, unsigned group)
 	return place_in(map, "options", NULL);
 }
 
-/* The protocol's timeouts do not follow an option such as --latency. */
+/* The protocol's timeouts do not follow an option such as --latency. odd_transport() covers the
+ * protocols that declare their shortest timeout. */
 static void odd_latency(const struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
@@ -189,7 +190,8 @@ static void odd_latency(const struct reading *reading, const struct node *root)
 	struct text text = {0};
 
 	if (reading->complaints->count || !node || node->line < FIRST_ORIGIN_LINE ||
-	    group->nodes < 2 || 2 * round_trip < group->patience)
+	    group->nodes < 2 || 2 * round_trip < group->patience ||
+	    declarations_resolve(group->protocol, group_options(group)).shortest_timeout > 0)
 		return;
 	write_duration(group->patience, &text);
 	text_add(&text, ", so it may make little or no progress");

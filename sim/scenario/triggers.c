@@ -1,6 +1,8 @@
 /* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/code/code.h"
+#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/yaml/names.h"
 #include "sim/server_config/file_pattern.h"
 #include "sim/server_config/names.h"
 #include "sim/world/guard/contract.h"
@@ -228,6 +230,30 @@ static void refuse_point(struct reading *reading, const struct key *key, struct 
 	}
 }
 
+/* Suggests "sent TYPE" if the text spells a message type. Returns whether it does. */
+static bool refuse_bare_message(struct reading *reading, const struct key *key,
+				const struct node *node)
+{
+	const struct protocol *protocol = asked_group(reading->scenario)->protocol;
+	const char *names[TRIGGER_TYPES];
+	unsigned count = 0;
+
+	for (unsigned type = 0; protocol && type < TRIGGER_TYPES; type++)
+		if (event_name(protocol, TRIGGER_SENT, type))
+			names[count++] = event_name(protocol, TRIGGER_SENT, type);
+	const size_t found = spelling_find_name(node->text, names, count);
+
+	if (found >= count)
+		return false;
+	char *event = text_printf("sent %s", names[found]);
+
+	refuse(reading, node, "%s: a message is no event; accepted: %s, received %s", key->name,
+	       event, names[found]);
+	correct_attach(reading, FIX_RENAME, node, event, NULL);
+	free(event);
+	return true;
+}
+
 /* Explains why trigger_parse() has failed. */
 static void refuse_trigger(struct reading *reading, const struct key *key, const struct node *node)
 {
@@ -235,6 +261,8 @@ static void refuse_trigger(struct reading *reading, const struct key *key, const
 	enum trigger_kind kind = split_kind(node->text, &rest);
 	struct node word = *node;
 
+	if (kind == TRIGGER_KINDS && refuse_bare_message(reading, key, node))
+		return;
 	word.text = copy_text(kind == TRIGGER_KINDS ? node->text : rest);
 	if (kind == TRIGGER_KINDS) {
 		word.text[strcspn(word.text, " ")] = '\0';

@@ -82,7 +82,8 @@ static void the_users_protocols_take_part(void)
 static void clients_learn_the_head_of_a_chain(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -shared -fPIC -I$HERE $HERE/tests/data/protocols/chain_reads.c -o chain.so && "
+	EQUAL(shell("cc -shared -fPIC -I$HERE $HERE/tests/data/protocols/chain_reads.c -o chain.so "
+		    "&& "
 		    "$ORDEAL run --plugin ./chain.so --latency 10ms --set 'workload.mix={get: "
 		    "100%}' "
 		    "--until 3s --seed 1 --no-plots"),

@@ -31,7 +31,7 @@ struct settings {
 	/* The arguments of --timeouts NAME=N. They are resolved after the protocol is known. */
 	const char *timers[NAMED_TIMERS_MAX];
 	unsigned timer_count;
-	bool total_timeouts, json, verbose;
+	bool total_timeouts, has_requests, json, verbose;
 	int64_t budget_ms;
 	struct reports reports;
 };
@@ -61,6 +61,7 @@ static uint8_t *given_bound(struct settings *settings, enum explore_bound bound)
 
 static bool take_requests(void *settings, const char *value, char complaint[COMPLAINT_MAX])
 {
+	((struct settings *)settings)->has_requests = true;
 	return parse_bound(value, EXPLORE_REQUESTS_MAX, false,
 			   given_bound(settings, BOUND_REQUESTS), complaint);
 }
@@ -300,6 +301,9 @@ static int explore_scenario(struct settings *settings, struct scenario *scenario
 
 	if (ignored->size)
 		complain_of("warning: exploration ignores %s", ignored->bytes);
+	if (settings->explore.has_bounds && !settings->has_requests)
+		complain_of("warning: an omitted bound is 0, so no client sends a request; add "
+			    "--requests 1");
 	explore_with_progress(scenario, settings, result);
 	struct explored explored = {.scenario = scenario,
 				    .result = result,

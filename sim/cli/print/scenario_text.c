@@ -41,6 +41,9 @@ char *scenario_text_cluster(const struct scenario *scenario)
 			text_add(&out, ", app %s", group->app->name);
 		add_changed_keys(&out, scenario, IN_CLUSTER, group, details);
 	}
+	emit_key(scenario, key_named(IN_DISK, "sync"), scenario, "; disk.", &out);
+	for (const struct key *key = NULL; (key = key_next(IN_CLOCKS, key));)
+		emit_key(scenario, key, scenario, "; clocks.", &out);
 	return out.bytes;
 }
 

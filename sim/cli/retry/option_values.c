@@ -120,6 +120,10 @@ void retry_add_key(struct retry_line *line, const struct key_match *match, const
 		text_add(&line->notes,
 			 "  a bug belongs to one protocol; use --bug with run or fuzz\n");
 		line->failed = true;
+	} else if (!strcmp(match->path, "expect") && *value != '[') {
+		text_add(&line->notes, "  to add a limit, write --set expect.latency.p99=500ms or "
+				       "--set expect.availability.min=99%%\n");
+		line->failed = true;
 	} else {
 		add_assignment(line, "set", match, value, true);
 	}

@@ -209,8 +209,8 @@ static void print_legend(FILE *out, const struct summary_table *table)
 	if (has_column(table, SUMMARY_REFUSALS))
 		text_add(&text, "Latencies omit refused operations%s. ",
 			 table->is_unpooled ? ", and are medians over the seeds" : "");
-	text_add(&text, "The outage is the longest wait in which no read, or no write, succeeded "
-			"(median over seeds). ");
+	text_add(&text, "The outage is the longest time in which reads or writes got no success, "
+			"as a median over the seeds. ");
 	text_add(&text, "%s",
 		 table->has_interval ? "Parentheses give 95% confidence intervals."
 				     : "Confidence intervals need six seeds.");

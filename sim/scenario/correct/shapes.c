@@ -230,6 +230,8 @@ static void reshape_faults(struct node *root)
 /* Appends `name: value`, such as `safe: true`, `availability: ">= 99%"` or `p99: 5ms`. */
 static void add_expectation(struct node *list, const char *name, const struct node *value)
 {
+	if (key_named(IN_LATENCY, name) && value->count == 1 && tree_find(value, "max"))
+		value = tree_find(value, "max");
 	struct node *item = tree_append(list, tree_copy(value, NULL));
 	struct suggestion limit = {.written = name};
 

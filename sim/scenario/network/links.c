@@ -113,6 +113,14 @@ void check_links(struct reading *reading, const struct node *list)
 		checked += check_entry(reading, item, checked);
 }
 
+static bool is_region_name(const struct scenario *scenario, const char *name)
+{
+	for (unsigned i = 0; i < scenario->regions.count; i++)
+		if (scenario->regions.name[i] && !strcmp(scenario->regions.name[i], name))
+			return !names_target(name);
+	return false;
+}
+
 /* The section's keys take single names, so a copy of the entry has n1 in place of each range. */
 static struct link_setup read_settings(struct reading *reading, const struct node *item)
 {
@@ -122,7 +130,12 @@ static struct link_setup read_settings(struct reading *reading, const struct nod
 	for (unsigned i = 0; i < 2; i++) {
 		struct node *name = tree_find(copy, i ? "to" : "from");
 
-		if (name && name->kind == NODE_TEXT && strstr(name->text, "..")) {
+		if (name && name->kind == NODE_TEXT && is_region_name(reading->scenario, name->text)) {
+			refuse(reading, name,
+			       "a link joins nodes; between regions, write a round-trip time, as "
+			       "in network: {rtt: {a: {a: 1ms, b: 80ms}, b: {b: 1ms}}}");
+			name->kind = NODE_BROKEN;
+		} else if (name && name->kind == NODE_TEXT && strstr(name->text, "..")) {
 			range_refuse_malformed(reading, name, name->text);
 			free(name->text);
 			name->text = copy_text("n1");

@@ -82,6 +82,7 @@ static const char *const synonyms[][10] = {
 	{"follower", "participant", "replica", "backup", "acceptor"},
 	{"operations", "ops", "requests"},
 	{"duplicate", "dup"},
+	{"safe", "atomic", "atomicity", "agreement"},
 };
 
 /* Words that only qualify another one, as in num_nodes and packet-loss-rate. */
