@@ -42,6 +42,7 @@ struct campaign_options {
 	 * Without `trace`, a bound adds these events to a partial trace (trace_plan.h). */
 	uint64_t trace_first, trace_end;
 	bool few_processes; /* See struct external_run. */
+	bool unmeasured;    /* See struct run_options. */
 	/* If `events` is not 0, another process has performed the only run, which passed or reached
 	 * its event limit. One checked execution with the same result shows it to be deterministic. */
 	struct {

@@ -116,12 +116,14 @@ static void a_shown_file_gives_the_runs_of_its_command(void)
 	shell_begin();
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
 		EQUAL(shell_taking(text_printf(
-			      "rm -rf a b && $ORDEAL show %s --seeds 1..2 > mine.yaml && "
+			      "rm -rf a b && $ORDEAL show %s > mine.yaml && "
 			      "$ORDEAL run %s --seeds 1..2 --no-plots --out a && "
-			      "$ORDEAL run mine.yaml --no-plots --out b && "
+			      "$ORDEAL run mine.yaml --seeds 1..2 --no-plots --out b && "
 			      "grep -q fingerprint a/*/runs.csv && cmp a/*/runs.csv b/*/runs.csv",
 			      commands[i], commands[i])),
 		      0);
+	EQUAL(shell("$ORDEAL show raft --seeds 3..4"), 0);
+	CONTAINS(shell_out(), "  seeds: 3..4\n");
 	EQUAL(shell("$ORDEAL show studies/coordinator-crash --rate 50 > s.yaml && $ORDEAL lint "
 		    "s.yaml"),
 	      0);
@@ -222,7 +224,7 @@ static void a_loaded_protocol_wins_over_an_alias(void)
 	EQUAL(shell("$ORDEAL fuzz raft --plugin ./protocol.so --runs 1"), 0);
 	CONTAINS(shell_err(), "tests the built-in protocol");
 	/* A file of the protocol's name, such as its executable, is not the scenario. */
-	EQUAL(shell("touch paxos && $ORDEAL run --plugin ./protocol.so --keys 2 --partition n3 "
+	EQUAL(shell("touch paxos && $ORDEAL run --plugin ./protocol.so --keys 1 --loss 5% "
 		    "--no-plots "
 		    "--bug paxos.reads-from-backup --fail-fast > said"),
 	      1);

@@ -109,14 +109,13 @@ static void a_file_name_stays_inside_its_comment(void)
 	shell_end();
 }
 
-/* Twelve clients may take fewer events than two. */
+/* Many clients may take fewer events than two. The violation of this seed needs only two. */
 static void what_is_named_counts_for_more_than_what_happens(void)
 {
 	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
-	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 \"$HERE\"/scenarios/zoo/69-skips-holes.yaml "
-		    "> "
-		    "one.yaml"),
+	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 --seed 6 "
+		    "\"$HERE\"/scenarios/zoo/69-skips-holes.yaml > one.yaml"),
 	      0);
 	EQUAL(shell("grep -q '^  clients: 2$' one.yaml"), 0);
 	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 one.yaml | sed -n '/^cluster/,$p' > "
@@ -197,7 +196,7 @@ static void who_convicts_nobody_cannot_be_shrunk(void)
 	EQUAL(shell("$ORDEAL shrink \"$HERE\"/scenarios/zoo/107-follower-names-itself.yaml"), 2);
 	CONTAINS(shell_err(), "a missed limit on a metric, such as latency, cannot be minimized");
 	EQUAL(shell("$ORDEAL shrink"), 2);
-	CONTAINS(shell_err(), "shrink takes one scenario file");
+	CONTAINS(shell_err(), "shrink needs a scenario or protocol");
 	shell_end();
 }
 

@@ -11,8 +11,8 @@
 struct series_request {
 	bool over_time;     /* Windows, slices and gauges. */
 	nanoseconds window; /* The greatest common divisor of the plots' windows, or 0. */
-	bool subsets; /* The keys `subsets` and `periods`, and with `over_time` also `paths`. */
-	bool outcomes;              /* The key `refusals` of each class. */
+	bool subsets;  /* The keys `subsets` and `periods`, and with `over_time` also `paths`. */
+	bool outcomes; /* The key `refusals` of each class. */
 	struct period_list periods; /* Recorded in addition to the named periods. */
 };
 

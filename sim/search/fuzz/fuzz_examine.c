@@ -38,6 +38,7 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	const bool at_limit = fuzz_report_is_at_limit(report) && !system->shares_memory;
 	const struct campaign_options how = {
 		.few_processes = !report->failure_count,
+		.unmeasured = true,
 		.show_progress = show_progress,
 		.progress_context = progress_context,
 		.prior = {once || at_limit ? report->events : 0, report->fingerprint, at_limit},
