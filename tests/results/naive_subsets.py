@@ -142,7 +142,7 @@ def check_expectations() -> None:
 
 
 Path("s.yaml").write_text(json.dumps(SCENARIO))
-summary = " ".join(ordeal("run", "s.yaml", "--no-plots", "--jobs=1").split())
+summary = " ".join(ordeal("run", "s.yaml", "--no-plots", "--jobs=1", "--verbose").split())
 calls, faults = read_history(Path("out/latest/history.jsonl"), UNTIL)
 for call in calls:
     call.region = "near" if call.client in REGIONS["near"] else "far"

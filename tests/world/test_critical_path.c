@@ -343,7 +343,7 @@ static void supervised_paths_are_approximate(void)
 {
 	store_begin();
 	EQUAL(shell("$ORDEAL maelstrom test -w lin-kv --bin store --node-count 3 --latency 10 "
-		    "--time-limit 3 --no-plots"),
+		    "--time-limit 3 --no-plots --verbose"),
 	      0);
 	CONTAINS(shell_out(), "ms = network ");
 	CONTAINS(shell_out(), "(approximate)");

@@ -33,7 +33,7 @@ struct settings {
 	struct reports reports;
 	uint64_t seed;
 	unsigned test_count;
-	bool has_seed, log_stderr, trace, no_plots, json;
+	bool has_seed, log_stderr, trace, no_plots, json, verbose;
 };
 
 /* ---- Options --------------------------------------------------------------------------------- */
@@ -293,6 +293,8 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, options.no_stalls)},
 	{"no-plots", NULL, "skip the plots of a test", .at = offsetof(struct settings, no_plots)},
 	PLOT_FORMATS_FLAG,
+	{"verbose", NULL, "print the details of the result, as `run` or `fuzz` does",
+	 .at = offsetof(struct settings, verbose)},
 	{"json", NULL, "print the result as one JSON document, as `run` or `fuzz` does",
 	 .at = offsetof(struct settings, json)},
 	{"found", "DIR", "save the finding of `fuzz` in DIR (default: the folder of --out)",
@@ -511,6 +513,8 @@ static int delegate(const struct settings *settings, const char *path)
 		pass(&arguments, "--trace");
 	if (settings->no_plots && !fuzzing)
 		pass(&arguments, "--no-plots");
+	if (settings->verbose)
+		pass(&arguments, "--verbose");
 	if (settings->json)
 		pass(&arguments, "--json");
 	pass_option(&arguments, "--", path);
