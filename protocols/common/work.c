@@ -208,11 +208,15 @@ static uint64_t next_txn_id(struct env *env, struct work *work)
 }
 
 /* With a backlog of restarts, the coordinator refuses old requests sooner. Their clients have
- * probably given up, and they would keep the locks from new requests. */
+ * probably given up, and they would keep the locks from new requests. Wound-wait needs a lower
+ * limit, because it lets them abort the new ones. */
 static bool may_restart(const struct env *env, const struct work *work, const struct job *job)
 {
 	enum { RESTART_BACKLOG = 8, OLD_AFTER_TIMEOUTS = 16 };
 	const struct work_options *options = options_of(env);
+	const nanoseconds old = options->deadlocks == WOUND_WAIT
+					? work_patience(options)
+					: OLD_AFTER_TIMEOUTS * options->timeout[1];
 	unsigned restarted = 0;
 
 	if (!job->request || job->restarts >= options->restarts ||
@@ -220,8 +224,7 @@ static bool may_restart(const struct env *env, const struct work *work, const st
 		return false;
 	for (unsigned i = 0; i < CLIENT_JOBS; i++)
 		restarted += work->jobs[i] && work->jobs[i]->request && work->jobs[i]->restarts;
-	return restarted <= RESTART_BACKLOG ||
-	       env_now(env) - job->asked <= OLD_AFTER_TIMEOUTS * options->timeout[1];
+	return restarted <= RESTART_BACKLOG || env_now(env) - job->asked <= old;
 }
 
 static bool begin_anew(struct env *env, struct work *work, struct job *job)

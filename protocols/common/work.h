@@ -37,8 +37,7 @@ struct job {
 	/* The write that job_send() and job_answer() wait for, or 0. It starts as ALL_WRITES. A
 	 * protocol that lowers it must raise it with each forced write for the transaction. */
 	ticket_t depends_on;
-	uint64_t age; /* Its place in lock queues, lowest first. 0 during the backoff of a restart.
-		       */
+	uint64_t age; /* Its place in lock queues, lowest first. 0 while a restart backs off. */
 };
 #define ALL_WRITES UINT64_MAX /* In place of a ticket: wait as env_send() does. */
 enum { WORK_EXECUTING };
@@ -139,7 +138,7 @@ extern const char *const deadlock_names[];
 		{.name = "restarts",                                                               \
 		 .help = "maximum restarts of a transaction after a conflict, before the client "  \
 			 "gets an abort; restarts also end 64 times `timeout` after the request, " \
-			 "or 16 times if the coordinator is restarting more than 8 transactions",  \
+			 "or sooner if the coordinator is restarting more than 8 transactions",    \
 		 .fallback = "100",                                                                \
 		 .kind = OPT_COUNT,                                                                \
 		 .offset = offsetof(struct work_options, restarts),                                \

@@ -60,10 +60,13 @@ static void a_backlog_of_restarts_is_shed(void)
 static void patient_clients_get_few_aborts(void)
 {
 	open_theatres();
-	whole_run("cluster: {protocol: twopc}\nworkload: {clients: 100, timeout: 10s}\n"
-		  "run: {duration: 5s}\n");
-	EQUAL(result.verdict, HOLDS);
-	CU_ASSERT(result.operations.failed < result.operations.invoked / 100);
+	for (unsigned wounds = 0; wounds < 2; wounds++) {
+		whole_run("cluster: {protocol: twopc, options: {deadlocks: %s}}\n"
+			  "workload: {clients: 100, timeout: 10s}\nrun: {duration: 5s}\n",
+			  wounds ? "wound-wait" : "time-out");
+		EQUAL(result.verdict, HOLDS);
+		CU_ASSERT(result.operations.failed < result.operations.invoked / 100);
+	}
 	close_theatres();
 }
 
