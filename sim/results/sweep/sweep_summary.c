@@ -120,7 +120,18 @@ static const char *parameter_heading(const struct sweep_data *data, size_t index
 	return dot ? dot + 1 : key;
 }
 
-/* Refusals are shown if any occur, and the time in doubt if every run has one. */
+static bool has_operations(const struct summary_table *table)
+{
+	const struct sweep_data *data = &table->data[SUMMARY_AVAILABILITY];
+
+	for (size_t i = 0; i < data->sample_count; i++)
+		if (!isnan(data->samples[i].metric[0].least))
+			return true;
+	return false;
+}
+
+/* Refusals are shown if any occur, and the time in doubt if every run has one. A sweep without
+ * operations has only its verdicts. */
 static bool has_column(const struct summary_table *table, enum summary_metric which)
 {
 	const struct sweep_data *data = &table->data[which];
@@ -128,7 +139,7 @@ static bool has_column(const struct summary_table *table, enum summary_metric wh
 	for (size_t i = 0; which == SUMMARY_DOUBT && i < data->sample_count; i++)
 		if (!(data->samples[i].metric[0].least > 0))
 			return false;
-	return which != SUMMARY_REFUSALS || data->most_refusals > 0;
+	return which == SUMMARY_REFUSALS ? data->most_refusals > 0 : has_operations(table);
 }
 
 static void fill_cells(struct summary_table *table)
@@ -204,6 +215,8 @@ static void print_legend(FILE *out, const struct summary_table *table)
 
 	if (data->point_count > SUMMARY_ROWS_MAX)
 		fprintf(out, "and %zu more in sweep.csv\n", data->point_count - SUMMARY_ROWS_MAX);
+	if (!has_operations(table))
+		return;
 	text_add(&text, "\nAvailability counts the successes within %s. ",
 		 deadline ? duration_text(deadline, time) : "the client timeout");
 	if (has_column(table, SUMMARY_REFUSALS))
