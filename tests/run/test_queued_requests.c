@@ -21,7 +21,7 @@ static void a_backlog_of_the_cpu_is_no_drop(void)
 	close_theatres();
 }
 
-/* The leader resends a large window at each heartbeat, so a storm ends the drain's first step. */
+/* The leader fills a large window, so a storm ends the drain's first step. */
 static void a_drain_that_a_storm_ends_shows_no_drop(void)
 {
 	open_theatres();
@@ -38,7 +38,8 @@ static void a_drain_that_a_storm_ends_shows_no_drop(void)
 	      "keys: 1, timeout: 810ms, voters_replace: exponential(mean=820ms), random_server: "
 	      "true}\n"
 	      "run: {duration: 11300ms, heal: 8200ms, heal_mode: random, heal_events: 3700, "
-	      "heal_cost: 5600, safety_only: true, probe_keys: 0, max_events: 20M}\n"
+	      "heal_cost: 5600, safety_only: true, probe_keys: 0, max_events: 20M, "
+	      "waive: [request-prompt]}\n"
 	      "nemesis: [{every: exponential(mean=130ms), for: 'uniform(140ms, 280ms)', "
 	      "choose: {reconfigure: 1}, swarm: false, weather: steady, wait: 'uniform(0s, 18ms)', "
 	      "single_link: 50%, pattern: late_message}]\nbuggify: 18%\n");

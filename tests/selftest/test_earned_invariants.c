@@ -27,8 +27,9 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 		 there_ms, back_ms, crashes ? "{at: 10ms, crash: n2, for: 10ms}" : "");
 	shell_file("ping.yaml", text);
 	int status = shell(fuzzes ? FUZZ : RUN);
-	bool names_idle = strstr(shell_out(), "on-vote") &&
-			  (fuzzes || !strstr(shell_out(), "on-crash") == crashes);
+	const char *idle = fuzzes ? shell_out() : strstr(shell_out(), "never asserted");
+	bool names_idle = idle && strstr(idle, "on-vote") &&
+			  (fuzzes || !strstr(idle, "on-crash") == crashes);
 	/* A search that always shortened the latency cannot tell whether it had to. */
 	bool undecided = fuzzes && status == 3 &&
 			 strstr(shell_out(), "holds-on-stated-network is unmet");

@@ -354,10 +354,12 @@ static void external_chain_keeps_its_counts(void)
 		   "workload: {clients: 40, think: exponential(mean=10ms), keys: 50,\n"
 		   "  server: n1, patience: 0s, mix: {put: 100%}}\n"
 		   "run: {duration: 3s, warmup: 1s}\n");
-	EQUAL(shell("$ORDEAL run queue.yaml --seed 1 --no-plots --exec 'python3 node.py'"), 0);
+	EQUAL(shell("$ORDEAL run queue.yaml --seed 1 --no-plots --verbose --exec 'python3 "
+		    "node.py'"),
+	      0);
 	CONTAINS(shell_out(), "= network 8ms + fsync 12ms + node wait ");
 	EQUAL(shell("sed -i 's/node.py/& --journal/' queue.yaml && $ORDEAL run queue.yaml "
-		    "--seed 1 --no-plots --exec 'python3 node.py --journal'"),
+		    "--seed 1 --no-plots --verbose --exec 'python3 node.py --journal'"),
 	      0);
 	CONTAINS(shell_out(), "= network 8ms + fsync 12ms + disk wait ");
 	shell_end();
