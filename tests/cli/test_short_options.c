@@ -28,7 +28,7 @@ static int shell_taking(char *line)
 static bool passes_or_explains(int status)
 {
 	static const char *const reasons[] = {"several groups", "does not support 5 nodes",
-					      "no leader", NULL};
+					      "no leader", "no pattern for the leader", NULL};
 	bool explained = false;
 
 	for (const char *const *reason = reasons; *reason; reason++)
