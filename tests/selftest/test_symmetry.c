@@ -464,6 +464,7 @@ static void a_script_repeats_shared_retries(void)
 	run_crash("raft", "put: 100%", "leader, follower", 1);
 	for (unsigned side = 0; side < 2; side++) {
 		if (side) {
+			free(scenario->workload.script); /* write_script() replaces it. */
 			write_script(theatre_world(here), scenario);
 			run_scenario(here, scenario, &(struct run_options){.seed = 1}, &result);
 		}
