@@ -760,6 +760,9 @@ struct protocol {
 	bool enforces_guards;
 	/* The same for those guards and for the ones that release 1.8.0 added. */
 	bool enforces_guards_v2;
+	/* Part of the fault model: no other member can replace the group's first one, such as a
+	 * fixed primary. Progress is required only of quorums that include it. */
+	bool needs_first_member;
 };
 
 /* ---- Inputs ---------------------------------------------------------------------------------- */
