@@ -10,6 +10,7 @@
 #include "sim/run/series.h"
 #include "sim/run/stall.h"
 #include "sim/run/verdict/model.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/promises.h"
@@ -38,6 +39,7 @@ struct theatre {
 	struct scenario *nearby;            /* That of a nearby run, or NULL. */
 	struct choice_numbering *numbering; /* NULL unless the recorded one differs. */
 	struct sample *sample; /* The configuration that the fuzzer sampled, or NULL. */
+	struct run_policy policy;
 	const struct run_options *options;
 	struct overrides overrides;
 	struct scheduler scheduler;
@@ -71,7 +73,6 @@ struct theatre {
 		request_id error;    /* The lone request whose status 503 is an error, or 0. */
 		nanoseconds pause;   /* The idle time before that request. */
 	} shedding;                  /* The result of run_test_shedding(). */
-	bool skips_liveness; /* The scenario's author, not the sampler, turned its checks off. */
 	bool heal_is_due;    /* The run has reached the time of its heal. */
 	bool measured;       /* The result has the counters that metrics use. */
 	bool has_read_back;  /* The final reads are over, and complete. */
@@ -182,10 +183,7 @@ void run_check_history(struct world *, void *context);
  * run, or is NULL. */
 void run_conclude(struct theatre *, const char *limit);
 
-/* verdict/evidence.c: applies the policy of the scenario as its author wrote it, before any
- * sampling. */
-void run_begin_evidence(struct theatre *, const struct scenario *);
-/* Notes the obligations of the finished run. It needs the checkers' verdicts. */
+/* verdict/evidence.c: notes the obligations of the finished run. It needs the checkers' verdicts. */
 void run_note_evidence(struct theatre *);
 /* Counts a change of leader. Call it at each election, before run_note_election(). */
 void run_count_failover(struct theatre *, process_id leader);

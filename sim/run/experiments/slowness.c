@@ -145,8 +145,7 @@ bool slowness_excuses(struct world *world, struct violation *violation)
 	struct theatre *theatre = theatre_of(world);
 	struct drain drain = {0};
 	const bool is_bound = violation->judge != JUDGE_RESPONSIVENESS;
-	const bool stands = is_bound && !theatre->sample &&
-			    !(theatre->scenario->waived >> OBLIGATION_REQUEST_PROMPT & 1);
+	const bool stands = is_bound && !theatre->policy.excuses_slowness;
 
 	if (theatre->slow || (stands && theatre->options->verdict_only) ||
 	    !plan_drain(theatre, violation, &drain) || !is_slow(theatre, &drain, violation))
@@ -164,7 +163,7 @@ bool slowness_excuses_operation(struct world *world, request_id id, bool skips_c
 	const struct violation miss = {.judge = JUDGE_USEFULNESS, .request = id};
 	struct drain drain = {0};
 
-	if (!theatre->sample || theatre->options->unjudged || theatre->options->repetition ||
+	if (!theatre->policy.excuses_overload || theatre->options->unjudged || theatre->options->repetition ||
 	    !plan_drain(theatre, &miss, &drain))
 		return false;
 	drain.needs_proof = skips_checks;

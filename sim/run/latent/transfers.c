@@ -122,7 +122,7 @@ static void note_failed_run(const struct transfer_probe *probe, unsigned attempt
 static void note_evidence(struct theatre *theatre, unsigned met, unsigned missed)
 {
 	obligations_note(&theatre->result->obligations, OBLIGATION_MEMBERSHIP_CHANGES,
-			 theatre->sample ? "undisturbed transfer in a search"
+			 theatre->policy.in_search ? "undisturbed transfer in a search"
 					 : "undisturbed transfer",
 			 met, missed);
 }
@@ -137,7 +137,7 @@ static void note_success(struct theatre *theatre)
  * always follows a transfer by chance. */
 static void note_possible_success(struct theatre *theatre)
 {
-	if (!theatre->sample)
+	if (!theatre->policy.in_search)
 		note_evidence(theatre, 1, 0);
 }
 

@@ -204,7 +204,8 @@ static bool is_dropped(struct review *review, const struct slow_request *request
 static void check_request_wait(struct review *review, const struct slow_request *request)
 {
 	struct obligations *obligations = &review->theatre->result->obligations;
-	const bool lenient = review->theatre->sample || wait_of(review, request) < review->bound;
+	const struct run_policy *policy = &review->theatre->policy;
+	const bool lenient = policy->excuses_overload || wait_of(review, request) < review->bound;
 	char sent[TIME_TEXT_MAX];
 	bool recent = false;
 
@@ -217,7 +218,7 @@ static void check_request_wait(struct review *review, const struct slow_request 
 				       : request->heard || (lenient && request->recoverable);
 	const bool dropped = !recent && !responded && is_dropped(review, request);
 
-	if (!dropped && (recent || lenient || obligations->waived >> OBLIGATION_REQUEST_PROMPT & 1))
+	if (!dropped && (recent || lenient || policy->excuses_slowness))
 		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
 	else
 		obligations_miss(

@@ -27,7 +27,7 @@ enum { NAMED_FAULTS_MAX = 64 }; /* Later scheduled faults have one obligation fo
  * still owes that evidence, because it can pass if the violation is known. */
 static bool owes_evidence(const struct theatre *theatre)
 {
-	return theatre->sample || theatre->options->may_be_known ||
+	return theatre->policy.in_search || theatre->options->may_be_known ||
 	       !theatre->result->check.violated;
 }
 
@@ -231,7 +231,8 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 		return;
 	/* A protocol may refuse any request, so one of each kind is enough. A search samples the
 	 * kinds of membership change, so it needs only one of them. */
-	if (!is_listed && theatre->sample && faults_fault(world, index)->kind != FAULT_TRANSFER)
+	if (!is_listed && theatre->policy.in_search &&
+	    faults_fault(world, index)->kind != FAULT_TRANSFER)
 		name = "change";
 	if (!is_listed)
 		snprintf(subject, sizeof(subject), "random %s", name);
@@ -299,7 +300,7 @@ void run_note_election(struct theatre *theatre, process_id leader)
 	bool first = !(theatre->elected_groups >> group & 1);
 
 	theatre->elected_groups |= (uint64_t)1 << group;
-	if (!first || !preferred || theatre->sample || theatre->stepped)
+	if (!first || !preferred || theatre->policy.in_search || theatre->stepped)
 		return;
 	for (unsigned i = 0; i < faults_count(theatre->world); i++)
 		if (fault_has_fired(faults_state(theatre->world, i)))
@@ -333,7 +334,7 @@ static void count_idle_failovers(struct theatre *theatre)
 
 void run_count_failover(struct theatre *theatre, process_id leader)
 {
-	if (!theatre->sample || theatre->result->healed)
+	if (!theatre->policy.in_search || theatre->result->healed)
 		return;
 	struct failover_count *count = &theatre->failovers;
 	const struct workload_counts *load = workload_counts(theatre->world);
@@ -436,7 +437,7 @@ static void note_properties(struct theatre *theatre)
 	if (scenario->workload.clients &&
 	    (expects(scenario, EXPECT_LINEARIZABLE) || expects(scenario, EXPECT_CONSISTENT)))
 		note(theatre, OBLIGATION_CONSISTENCY_CHECKED, "", compared);
-	if (!theatre->skips_liveness)
+	if (theatre->policy.owes_liveness)
 		note(theatre, OBLIGATION_LIVENESS_CHECKED, "",
 		     checks[theatre->setup.traits.no_deadlines ? JUDGE_USEFULNESS
 							       : JUDGE_LIVENESS] != 0);
@@ -556,38 +557,9 @@ static void note_races_and_assertions(struct theatre *theatre, const json_t *lis
 	note_reached(theatre, required, json_object_get(lists, "reached_assertions"));
 }
 
-/* One saved inconclusive run need not supply the evidence that its strict search needed. */
-static uint64_t obligations_of_whole_search(void)
-{
-	uint64_t kinds = 0;
-
-	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
-		if (obligation_rows[kind].scope == SCOPE_SOME_RUN &&
-		    !obligation_rows[kind].required)
-			kinds |= UINT64_C(1) << kind;
-	return kinds;
-}
-
-void run_begin_evidence(struct theatre *theatre, const struct scenario *scenario)
-{
-	struct obligations *obligations = &theatre->result->obligations;
-
-	assert(!obligations->count);
-	theatre->skips_liveness = scenario->safety_only || scenario->end_on_recovery ||
-				  !expects(scenario, EXPECT_LIVE);
-	obligations->strict = scenario->strict;
-	obligations->waived = scenario->waived;
-	if (scenario->delay_after_heal)
-		obligations->waived |= UINT64_C(1) << OBLIGATION_DELAYS_KEPT;
-	if (regression_checker(&scenario->regression) < JUDGES)
-		obligations->waived |= REGRESSION_WAIVED;
-	else if (regression_is_finding(&scenario->regression))
-		obligations->waived |= obligations_of_whole_search();
-}
-
 void run_note_evidence(struct theatre *theatre)
 {
-	if (theatre->sample) {
+	if (theatre->policy.in_search) {
 		note_properties(theatre);
 		note_failovers(theatre);
 		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);

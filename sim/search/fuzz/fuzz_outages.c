@@ -7,6 +7,7 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/status.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/search/database/database.h"
 #include "sim/search/fuzz/filing.h"
 
@@ -86,7 +87,7 @@ void fuzz_outages_announce(struct fuzzing *at, const struct fuzz_report *report)
 
 	without_database.database = NULL;
 	if (report->verdict == VIOLATED)
-		frame.waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+		policy_excuse_slowness(&frame);
 	progress_end(&at->progress);
 	filing_save(&without_database, at->fuzz, &frame, at->preliminary);
 }

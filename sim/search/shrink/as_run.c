@@ -9,6 +9,7 @@
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/external/transport/memo.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/run/written.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/promises.h"
@@ -158,7 +159,7 @@ static bool is_stuck(struct theatre *theatre, const struct scenario *scenario,
 
 	if (scenario->sampling)
 		return true;
-	lenient.waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	policy_excuse_slowness(&lenient);
 	run_candidate(theatre, &lenient, &how, finding_id, &result, &finding);
 	return strcmp(finding.id, finding_id) == 0;
 }
@@ -166,12 +167,12 @@ static bool is_stuck(struct theatre *theatre, const struct scenario *scenario,
 /* With this waiver, a candidate that is only slow does not have the finding. */
 static void waive_slowness(struct shrinking *at, struct scenario *written)
 {
-	written->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	policy_excuse_slowness(written);
 	if (!at->sampled)
 		return;
 	struct scenario *sampled = parse(at->sampled);
 
-	sampled->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	policy_excuse_slowness(sampled);
 	free(at->sampled);
 	at->sampled = scenario_emit(sampled);
 	scenario_free(sampled);
