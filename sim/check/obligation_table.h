@@ -78,6 +78,8 @@
 	X(VOTER_SETTLES, "voter-settles", .scope = SCOPE_EACH_RUN, .condition = "not-settled", \
 	  .noun = "voter", .rest = "did not settle") \
 	X(MEMBERSHIP_CHANGES, "membership-changes", .scope = SCOPE_SOME_RUN, \
+	  /* A sampled option may turn transfers off. */ \
+	  .runs_least = 12, .sampled_subject = "undisturbed transfer in a search", \
 	  .condition = "membership-unchanged", .noun = "membership change", \
 	  .rest = "did not happen", .advice = "Check its target, or use more runs") \
 	X(OPERATION_SUCCEEDS, "operation-succeeds", .scope = SCOPE_SOME_RUN, .required = true, \
@@ -137,6 +139,7 @@
 	  .noun = "request", .rest = "got an error or a hang-up in an undisturbed cluster", \
 	  .advice = "Look up the operations of unknown outcome in the history") \
 	X(BOUNDS_MET, "bounds-met", .scope = SCOPE_NONE, .condition = "too-slow", .warns = true, \
+	  .met_per_miss = 50, /* Rare samples overload any system. */ \
 	  .noun = "run", .rest = "ended early, because the system was slow, but not stuck", \
 	  .advice = "Run the scenario in out/too-slow/ to see the missed bound. If the system " \
 		    "is overloaded, set a lower workload.rate or disk.sync") \
@@ -166,6 +169,7 @@
 	  .noun = "run", .rest = "stalled, but the fixed keys may leave no room for progress", \
 	  .advice = "Fix fewer keys, or set run.safety_only=false to get such runs as findings") \
 	X(TRANSFER_WORKS, "transfer-works", .scope = SCOPE_EACH_RUN, .condition = "transfers-fail", \
+	  .waived_with = UINT64_C(1) << OBLIGATION_MEMBERSHIP_CHANGES, \
 	  .noun = "run", .rest = "failed every transfer in an undisturbed cluster", \
 	  .advice = "With enforces_guards_v2, a strict search saves such a run") \
 	X(EACH_TRANSFER, "each-transfer-completes", .scope = SCOPE_NONE, \

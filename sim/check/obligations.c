@@ -15,15 +15,12 @@ const char *const obligation_names[OBLIGATION_KINDS + 1] = {OBLIGATION_TABLE(NAM
 
 /* ---- Decisions ------------------------------------------------------------------------------- */
 
-/* A sampled option may turn transfers off, so a few runs do not show that they never work.
- * sim/run/latent/transfers.c notes this subject. */
 static bool has_too_few_runs(const struct obligation *obligation)
 {
-	enum { FAILED_RUNS_LEAST = 12 };
+	const struct obligation_row *row = &obligation_rows[obligation->kind];
 
-	return obligation->kind == OBLIGATION_MEMBERSHIP_CHANGES &&
-	       obligation->runs < FAILED_RUNS_LEAST &&
-	       strcmp(obligation->subject, "undisturbed transfer in a search") == 0;
+	return obligation->runs < row->runs_least &&
+	       (!row->sampled_subject || strcmp(obligation->subject, row->sampled_subject) == 0);
 }
 
 enum obligation_status obligation_status(const struct obligation *obligation,
@@ -78,12 +75,11 @@ bool obligation_is_condition(const struct obligation *obligation)
 
 bool obligation_needs_action(const struct obligation *obligation)
 {
-	enum { TIMELY_RUNS_PER_SLOW = 50 }; /* Rare samples overload any system. */
+	const struct obligation_row *row = &obligation_rows[obligation->kind];
 
-	if (obligation->kind == OBLIGATION_BOUNDS_MET &&
-	    obligation->missed <= 1 + obligation->met / TIMELY_RUNS_PER_SLOW)
+	if (row->met_per_miss && obligation->missed <= 1 + obligation->met / row->met_per_miss)
 		return false;
-	if (obligation_rows[obligation->kind].warns)
+	if (row->warns)
 		return obligation->missed && obligation->waived < obligation->runs;
 	return obligation_status(obligation, EXTENT_RUN) >= OBLIGATION_UNMET;
 }
@@ -129,9 +125,11 @@ struct obligation *obligations_entry(struct obligations *obligations, enum oblig
 	return entry;
 }
 
-void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,
-		      uint64_t met, uint64_t missed)
+void obligations_note_as(struct obligations *run, enum obligation_demand demand,
+			 enum obligation_kind kind, const char *subject, uint64_t met,
+			 uint64_t missed)
 {
+	const uint64_t waivers = UINT64_C(1) << kind | obligation_rows[kind].waived_with;
 	bool counts_run = missed || !obligation_counts_misses(kind);
 
 	if (!met && !counts_run)
@@ -143,8 +141,14 @@ void obligations_note(struct obligations *run, enum obligation_kind kind, const 
 	if (!counts_run)
 		return;
 	entry->runs = 1;
-	entry->waived = run->waived >> kind & 1;
-	entry->strict = run->strict && !entry->waived;
+	entry->waived = demand == DEMAND_WAIVED || (run->waived & waivers);
+	entry->strict = demand == DEMAND_STATED && run->strict && !entry->waived;
+}
+
+void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,
+		      uint64_t met, uint64_t missed)
+{
+	obligations_note_as(run, DEMAND_STATED, kind, subject, met, missed);
 }
 
 void obligations_miss(struct obligations *run, enum obligation_kind kind, const char *subject,

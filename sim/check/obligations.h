@@ -51,6 +51,10 @@ struct obligation_row {
 	const char *noun, *rest; /* Its text: "2 NOUNs REST". */
 	const char *reason;      /* The reason ID, with * for the subject. NULL: `condition`. */
 	const char *advice;      /* The action other than a waiver, without a full stop, or NULL. */
+	uint64_t waived_with;    /* The other kinds whose waiver covers this one. */
+	unsigned met_per_miss;   /* If not 0, a summary omits 1 + met / met_per_miss misses. */
+	unsigned runs_least;     /* It is never required before this many runs have tried. */
+	const char *sampled_subject; /* If not NULL, `runs_least` applies only to this subject. */
 };
 
 extern const struct obligation_row obligation_rows[OBLIGATION_KINDS];
@@ -92,10 +96,20 @@ enum obligation_status {
 	OBLIGATION_INCONCLUSIVE, /* It is unmet and required, so there is no pass. */
 };
 
+enum obligation_demand {
+	DEMAND_STATED,     /* `run.strict` and `run.waive` apply. */
+	DEMAND_NOT_STRICT, /* Only `run.waive` applies. */
+	DEMAND_WAIVED,     /* The entry is waived in any case. */
+};
+
 /* Adds evidence to the list of one run. `subject` may be "". For an obligation of SCOPE_SOME_RUN,
  * zero counts record that it exists. */
 void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,
 		      uint64_t met, uint64_t missed);
+/* The same, for evidence that the scenario demands less strongly. */
+void obligations_note_as(struct obligations *run, enum obligation_demand demand,
+			 enum obligation_kind kind, const char *subject, uint64_t met,
+			 uint64_t missed);
 /* Notes one miss, with a sentence that becomes the reason if this makes the run inconclusive. */
 void obligations_miss(struct obligations *run, enum obligation_kind kind, const char *subject,
 		      const char *format, ...) printf_like(4, 5);

@@ -106,23 +106,22 @@ static enum attempt_result attempt_transfer(const struct transfer_probe *probe, 
 static void note_failed_run(const struct transfer_probe *probe, unsigned attempts)
 {
 	struct obligations *obligations = &probe->theatre->result->obligations;
-	const bool strict = obligations->strict;
 
-	if (obligations->waived >> OBLIGATION_MEMBERSHIP_CHANGES & 1)
-		obligations->waived |= UINT64_C(1) << OBLIGATION_TRANSFER_WORKS;
-	obligations->strict &= probe->group->protocol->enforces_guards_v2;
+	if (!probe->group->protocol->enforces_guards_v2) {
+		obligations_note_as(obligations, DEMAND_NOT_STRICT, OBLIGATION_TRANSFER_WORKS, "", 0, 1);
+		return;
+	}
 	obligations_miss(obligations, OBLIGATION_TRANSFER_WORKS, "",
 			 "none of %u transfers to caught-up voters of an undisturbed cluster made "
 			 "its target the next leader within %d protocol timeouts",
 			 attempts, TRANSFER_PATIENCES);
-	obligations->strict = strict;
 }
 
 /* obligation_status() tolerates a few failed runs under the subject of a search. */
 static void note_evidence(struct theatre *theatre, unsigned met, unsigned missed)
 {
 	obligations_note(&theatre->result->obligations, OBLIGATION_MEMBERSHIP_CHANGES,
-			 theatre->policy.in_search ? "undisturbed transfer in a search"
+			 theatre->policy.in_search ? obligation_rows[OBLIGATION_MEMBERSHIP_CHANGES].sampled_subject
 					 : "undisturbed transfer",
 			 met, missed);
 }

@@ -387,14 +387,12 @@ static void note_failovers(struct theatre *theatre)
 static void note_asserted(struct theatre *theatre, unsigned checker)
 {
 	const struct protocol *owner = protocol_named(judges[checker].source);
-	struct run_result *result = theatre->result;
-	const uint64_t waived = result->obligations.waived;
+	const uint64_t checks = theatre->result->check.checks[checker];
 
-	if (owner && !registry_brought(owner))
-		result->obligations.waived |= UINT64_C(1) << OBLIGATION_INVARIANT_ASSERTED;
-	note(theatre, OBLIGATION_INVARIANT_ASSERTED, judges[checker].name,
-	     result->check.checks[checker]);
-	result->obligations.waived = waived;
+	if (checks || owes_evidence(theatre))
+		obligations_note_as(&theatre->result->obligations,
+				    owner && !registry_brought(owner) ? DEMAND_WAIVED : DEMAND_STATED,
+				    OBLIGATION_INVARIANT_ASSERTED, judges[checker].name, checks, !checks);
 }
 
 /* If it is unclear whether a shortened delay was too long, the run counts as a try without a
