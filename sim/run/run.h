@@ -87,6 +87,8 @@ struct run_options {
 	bool verdict_only;  /* The text of a violation need not say whether the system is slow. */
 	bool unmeasured;    /* The caller reads no metric, so the heal needs no continuation. */
 	bool may_be_known;  /* The command can pass despite a violation, so it needs evidence. */
+	/* If not NULL, the run repeats one that had this policy, from a copy of its scenario. */
+	const struct run_policy *policy;
 	const struct repetition *repetition; /* If not NULL, the run is part of an experiment. */
 };
 
@@ -188,6 +190,7 @@ struct run_result {
 	/* The in-process supervisor failed, and this is the result of a second execution under
 	 * ptrace. The callbacks of struct run_options have seen both executions. */
 	bool fell_back;
+	bool failed_experiment;   /* `check.first` occurred in an experiment, not in this run. */
 	bool continuation_failed; /* Metrics include the heal's effects: see continuation.h. */
 };
 

@@ -49,6 +49,7 @@ struct campaign_options {
 		uint64_t events, fingerprint;
 		bool at_limit;
 	} prior;
+	const struct run_policy *policy; /* See struct run_options. */
 	bool may_be_known; /* See struct run_options. */
 	bool logs_progress; /* Progress lines are printed without a terminal too. */
 	/* If not NULL, it replaces the progress line of a long run. */

@@ -261,7 +261,7 @@ static void note_skipped_rotation(struct theatre *theatre)
 static void note_faults(struct theatre *theatre)
 {
 	note_skipped_rotation(theatre);
-	if (!theatre->sample || sample_keeps_nemeses(theatre->sample))
+	if (theatre->sample ? sample_keeps_nemeses(theatre->sample) : !theatre->policy.in_search)
 		for (unsigned number = 1; number <= theatre->scenario->nemesis_count; number++)
 			note_nemesis(theatre, number);
 	note_unfired_faults(theatre);

@@ -13,6 +13,7 @@
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/sampler/aim.h"
 #include "sim/search/campaign.h"
 #include "sim/search/confirm/confirm.h"
@@ -36,7 +37,9 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 			  (system->costly_runs ||
 			   (system->shares_memory && run >= options->shards));
 	const bool at_limit = fuzz_report_is_at_limit(report) && !system->shares_memory;
+	const struct run_policy policy = policy_of(frame);
 	const struct campaign_options how = {
+		.policy = &policy,
 		.few_processes = !report->failure_count,
 		.unmeasured = true,
 		.show_progress = show_progress,
@@ -50,7 +53,6 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	free(text);
 	if (!world)
 		return true;
-	world->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT; /* Its load was sampled. */
 	const struct campaign *campaign = campaign_examine(world, seed, how);
 	const struct run_result *result = &campaign->sample.result;
 	const bool is_complete = campaign->runs && !campaign->died && !confirm_diverged(result);
