@@ -34,8 +34,6 @@ enum obligation_status obligation_status(const struct obligation *obligation,
 
 	if (row->scope == SCOPE_NONE || (some_run ? obligation->met != 0 : !obligation->missed))
 		return OBLIGATION_MET;
-	if (obligation->kind == OBLIGATION_STATED_NETWORK && !obligation->missed)
-		return OBLIGATION_MET; /* No run has decided it: see note_stated_network(). */
 	if (obligation->waived && obligation->waived == obligation->runs)
 		return OBLIGATION_WAIVED;
 	if (row->advisory || (some_run && extent == EXTENT_RUN) || has_too_few_runs(obligation))

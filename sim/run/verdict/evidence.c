@@ -395,19 +395,6 @@ static void note_asserted(struct theatre *theatre, unsigned checker)
 				    OBLIGATION_INVARIANT_ASSERTED, judges[checker].name, checks, !checks);
 }
 
-/* If it is unclear whether a shortened delay was too long, the run counts as a try without a
- * result. The search decides by repeating such runs with the stated delays. */
-static void note_stated_network(struct theatre *theatre, const char *invariant)
-{
-	const struct sample *sample = theatre->sample;
-
-	if (sample && sample_speeds_up_network(sample))
-		note(theatre, OBLIGATION_STATED_NETWORK, invariant, 0);
-	else
-		obligations_note(&theatre->result->obligations, OBLIGATION_STATED_NETWORK,
-				 invariant, !sample || !sample_shortens_fixed_delay(sample), 0);
-}
-
 static void note_invariants(struct theatre *theatre)
 {
 	const struct check_result *check = &theatre->result->check;
@@ -417,7 +404,7 @@ static void note_invariants(struct theatre *theatre)
 		if (checker_set_has(invariants, i) && !judges[i].sometimes)
 			note_asserted(theatre, i);
 		if (judges[i].part_of == PART_OF_LIVE && check->verdict[i] == HOLDS)
-			note_stated_network(theatre, judges[i].name);
+			note(theatre, OBLIGATION_STATED_NETWORK, judges[i].name, 1);
 	}
 }
 
