@@ -176,6 +176,16 @@
 	  .condition = "transfer-incomplete", .noun = "transfer", .rest = "did not complete") \
 	X(EACH_CHANGE, "each-change-completes", .scope = SCOPE_NONE, \
 	  .condition = "change-incomplete", .noun = "requested change", .rest = "did not complete") \
+	X(FAULT_FIRES_ONCE, "fault-fires-in-search", .scope = SCOPE_SOME_RUN, .search_runs = 1, \
+	  .needs_all_shards = true, .of_each_file = true, \
+	  .waived_with = UINT64_C(1) << OBLIGATION_FAULT_FIRES, \
+	  .condition = "fault-never-fired-in-search", .noun = "scheduled fault", \
+	  .rest = "fired in no run", .advice = "Check its time and its target, or use more runs") \
+	X(SERVES_LOAD, "serves-under-load", .scope = SCOPE_SOME_RUN, .of_each_file = true, \
+	  .runs_least = 2, /* One sample may overload a correct system. */ \
+	  .condition = "never-served-under-load", .noun = "scenario", \
+	  .rest = "had no successful operation before the heal, even while no fault was active", \
+	  .advice = "Look for a livelock, or lower workload.rate, or raise workload.timeout") \
 	/* End of the table. */
 /* clang-format on */
 

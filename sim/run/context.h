@@ -73,14 +73,14 @@ struct theatre {
 		request_id error;    /* The lone request whose status 503 is an error, or 0. */
 		nanoseconds pause;   /* The idle time before that request. */
 	} shedding;                  /* The result of run_test_shedding(). */
-	bool heal_is_due;    /* The run has reached the time of its heal. */
-	bool measured;       /* The result has the counters that metrics use. */
-	bool has_read_back;  /* The final reads are over, and complete. */
-	bool probe_failed;   /* A request of the probes has kept failing. */
-	bool slow;           /* The sampled run has ended, because it was too slow for a bound. */
-	bool looked;         /* run_options.look has been called. */
-	bool parted;         /* The run has diverged from run_options.held_to. */
-	bool failed;         /* The protocol crashed, or a handler did not return. */
+	bool heal_is_due;            /* The run has reached the time of its heal. */
+	bool measured;               /* The result has the counters that metrics use. */
+	bool has_read_back;          /* The final reads are over, and complete. */
+	bool probe_failed;           /* A request of the probes has kept failing. */
+	bool slow;        /* The sampled run has ended, because it was too slow for a bound. */
+	bool looked;      /* run_options.look has been called. */
+	bool parted;      /* The run has diverged from run_options.held_to. */
+	bool failed;      /* The protocol crashed, or a handler did not return. */
 	bool inexcusable; /* The violation being reported is independent of all excusing faults. */
 };
 
@@ -183,7 +183,8 @@ void run_check_history(struct world *, void *context);
  * run, or is NULL. */
 void run_conclude(struct theatre *, const char *limit);
 
-/* verdict/evidence.c: notes the obligations of the finished run. It needs the checkers' verdicts. */
+/* verdict/evidence.c: notes the obligations of the finished run. It needs the checkers' verdicts.
+ */
 void run_note_evidence(struct theatre *);
 /* Counts a change of leader. Call it at each election, before run_note_election(). */
 void run_count_failover(struct theatre *, process_id leader);

@@ -317,3 +317,15 @@ void livelock_check_heal(struct theatre *theatre)
 		"for %d protocol timeouts, %s",
 		since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES, control);
 }
+
+void livelock_note_service(struct theatre *theatre)
+{
+	struct run_result *result = theatre->result;
+	nanoseconds since;
+
+	if (!result->unserved && result->operations.ok)
+		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 1, 0);
+	else if (result->unserved && theatre->policy.owes_liveness &&
+		 stall_at_heal(theatre, &since))
+		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 0, 1);
+}

@@ -18,4 +18,8 @@ const char *livelock_explains(struct theatre *theatre, const struct drain *drain
  * last phase. */
 void livelock_check_heal(struct theatre *theatre);
 
+/* Notes whether the finished run served an operation before the heal, or failed to although it was
+ * undisturbed. This covers the livelocks that no experiment can distinguish from overload. */
+void livelock_note_service(struct theatre *theatre);
+
 #endif

@@ -163,8 +163,8 @@ bool slowness_excuses_operation(struct world *world, request_id id, bool skips_c
 	const struct violation miss = {.judge = JUDGE_USEFULNESS, .request = id};
 	struct drain drain = {0};
 
-	if (!theatre->policy.excuses_overload || theatre->options->unjudged || theatre->options->repetition ||
-	    !plan_drain(theatre, &miss, &drain))
+	if (!theatre->policy.excuses_overload || theatre->options->unjudged ||
+	    theatre->options->repetition || !plan_drain(theatre, &miss, &drain))
 		return false;
 	drain.needs_proof = skips_checks;
 	return drain_completes(theatre, &drain);

@@ -108,7 +108,8 @@ static void note_failed_run(const struct transfer_probe *probe, unsigned attempt
 	struct obligations *obligations = &probe->theatre->result->obligations;
 
 	if (!probe->group->protocol->enforces_guards_v2) {
-		obligations_note_as(obligations, DEMAND_NOT_STRICT, OBLIGATION_TRANSFER_WORKS, "", 0, 1);
+		obligations_note_as(obligations, DEMAND_NOT_STRICT, OBLIGATION_TRANSFER_WORKS, "",
+				    0, 1);
 		return;
 	}
 	obligations_miss(obligations, OBLIGATION_TRANSFER_WORKS, "",
@@ -121,8 +122,9 @@ static void note_failed_run(const struct transfer_probe *probe, unsigned attempt
 static void note_evidence(struct theatre *theatre, unsigned met, unsigned missed)
 {
 	obligations_note(&theatre->result->obligations, OBLIGATION_MEMBERSHIP_CHANGES,
-			 theatre->policy.in_search ? obligation_rows[OBLIGATION_MEMBERSHIP_CHANGES].sampled_subject
-					 : "undisturbed transfer",
+			 theatre->policy.in_search
+				 ? obligation_rows[OBLIGATION_MEMBERSHIP_CHANGES].sampled_subject
+				 : "undisturbed transfer",
 			 met, missed);
 }
 

@@ -41,7 +41,8 @@ static bool is_explained(const struct theatre *theatre, struct node_record *node
 	if (is_declared(theatre, invocation->operation))
 		return true;
 	/* A node may time out or shed requests under a load or delay that the sampler chose. */
-	if (theatre->policy.excuses_overload && (failed_at - invocation->time >= slow || node->latency >= slow))
+	if (theatre->policy.excuses_overload &&
+	    (failed_at - invocation->time >= slow || node->latency >= slow))
 		return true;
 	const nanoseconds disturbed = health_last_disturbance(theatre, failed_at, false).until;
 

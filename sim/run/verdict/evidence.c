@@ -13,6 +13,7 @@
 #include "sim/faults/probes.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/livelock.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/requests/unlogged_reads.h"
 #include "sim/run/verdict/finding.h"
@@ -199,6 +200,31 @@ static void note_unfired_faults(struct theatre *theatre)
 			note_unfired_fault(theatre, (first + i) % count);
 }
 
+static void name_listed_fault(const struct world *world, unsigned index,
+			      char subject[OBLIGATION_SUBJECT_MAX])
+{
+	const char *name = fault_name(faults_fault(world, index)->kind);
+
+	if (index < NAMED_FAULTS_MAX)
+		snprintf(subject, OBLIGATION_SUBJECT_MAX, "fault %u: %s", index + 1, name);
+	else
+		snprintf(subject, OBLIGATION_SUBJECT_MAX, "later faults: %s", name);
+}
+
+/* A sample may lack the target of a scheduled fault, so the fault must fire only in some run. */
+static void note_faults_of_search(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	char subject[OBLIGATION_SUBJECT_MAX];
+
+	for (unsigned i = 0; i < theatre->scenario->fault_count && i < faults_count(world); i++) {
+		name_listed_fault(world, i, subject);
+		if (faults_state(world, i)->state != FAULT_WAITING)
+			note(theatre, OBLIGATION_FAULT_FIRES_ONCE, subject,
+			     fault_has_fired(faults_state(world, i)));
+	}
+}
+
 static void count_request(struct theatre *theatre, unsigned index)
 {
 	const bool is_transfer = faults_fault(theatre->world, index)->kind == FAULT_TRANSFER;
@@ -234,12 +260,10 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 	if (!is_listed && theatre->policy.in_search &&
 	    faults_fault(world, index)->kind != FAULT_TRANSFER)
 		name = "change";
-	if (!is_listed)
-		snprintf(subject, sizeof(subject), "random %s", name);
-	else if (index < NAMED_FAULTS_MAX)
-		snprintf(subject, sizeof(subject), "fault %u: %s", index + 1, name);
+	if (is_listed)
+		name_listed_fault(world, index, subject);
 	else
-		snprintf(subject, sizeof(subject), "later faults: %s", name);
+		snprintf(subject, sizeof(subject), "random %s", name);
 	if (is_request)
 		note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
 		     faults_request_granted(world, index));
@@ -264,7 +288,10 @@ static void note_faults(struct theatre *theatre)
 	if (theatre->sample ? sample_keeps_nemeses(theatre->sample) : !theatre->policy.in_search)
 		for (unsigned number = 1; number <= theatre->scenario->nemesis_count; number++)
 			note_nemesis(theatre, number);
-	note_unfired_faults(theatre);
+	if (theatre->policy.in_search)
+		note_faults_of_search(theatre);
+	else
+		note_unfired_faults(theatre);
 	for (unsigned i = 0; i < faults_count_measured(theatre->world); i++)
 		if (fault_has_fired(faults_state(theatre->world, i)))
 			note_fired_fault(theatre, i);
@@ -390,9 +417,10 @@ static void note_asserted(struct theatre *theatre, unsigned checker)
 	const uint64_t checks = theatre->result->check.checks[checker];
 
 	if (checks || owes_evidence(theatre))
-		obligations_note_as(&theatre->result->obligations,
-				    owner && !registry_brought(owner) ? DEMAND_WAIVED : DEMAND_STATED,
-				    OBLIGATION_INVARIANT_ASSERTED, judges[checker].name, checks, !checks);
+		obligations_note_as(
+			&theatre->result->obligations,
+			owner && !registry_brought(owner) ? DEMAND_WAIVED : DEMAND_STATED,
+			OBLIGATION_INVARIANT_ASSERTED, judges[checker].name, checks, !checks);
 }
 
 static void note_invariants(struct theatre *theatre)
@@ -547,6 +575,7 @@ void run_note_evidence(struct theatre *theatre)
 	if (theatre->policy.in_search) {
 		note_properties(theatre);
 		note_failovers(theatre);
+		livelock_note_service(theatre);
 		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);
 		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",
 				 !theatre->slow, theatre->slow);
