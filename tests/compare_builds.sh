@@ -1,7 +1,7 @@
 #!/bin/sh
 # Shows that a change of structure leaves behaviour unchanged; see tests/README.md.
 #
-#     tests/compare_builds.sh BEFORE AFTER [runs] [searches] [servers] [wire] [histories] [speed]
+#     tests/compare_builds.sh BEFORE AFTER [runs] [samples] [searches] [servers] [wire] [histories] [speed]
 #
 # BEFORE and AFTER are two `ordeal` commands. The default is every part. Run this in the top folder
 # of the tree. The outputs of each command stay in build/compare, and are reused while the command
@@ -12,7 +12,7 @@ export LC_ALL=C
 [ $# -ge 2 ] || { echo "usage: $0 BEFORE AFTER [PART...]" >&2 && exit 2; }
 before=$(realpath "$1") after=$(realpath "$2")
 shift 2
-parts='runs searches servers wire histories speed'
+parts='runs samples searches servers wire histories speed'
 # shellcheck disable=SC2086 # The variable holds several words.
 [ $# != 0 ] || set -- $parts
 work=build/compare
@@ -47,6 +47,17 @@ runs() {
 	# shellcheck disable=SC2046 # The names have no spaces.
 	scenarios 1..3 $(find scenarios -name '*.yaml' |
 		grep -vE '^scenarios/(bugs|servers|external|foreign)/')
+}
+
+# The sampled configurations, with and without a fixed key. The event limit keeps the runs cheap.
+samples() {
+	for protocol in raft multipaxos twopc; do
+		for key in name=free workload.rate=20/s run.duration=15s network.default.latency=20ms; do
+			rm -rf "$scratch"
+			search fuzz --protocol $protocol --set $key --set run.max_events=1 --runs 2000 --worlds \
+				--found "$scratch" | sed "s|$ordeal|ordeal|" >"$record/$protocol-${key%=*}.txt"
+		done
+	done
 }
 
 # search ARGUMENT...: prints the command's report and exit status.
@@ -129,7 +140,7 @@ speed() {
 # Prints the files and folders that the part $1 reads.
 inputs() {
 	case $1 in
-	runs | servers) echo scenarios ;;
+	runs | samples | servers) echo scenarios ;;
 	searches) echo tests/search/programs tests/external/server.sh tests/selftest/programs/flaw.h \
 		tests/selftest/programs/stalling_server.c tests/supervisor/servers/intrusive.c ;;
 	wire) echo tests/maelstrom/programs ;;
@@ -151,6 +162,7 @@ outputs() {
 		mkdir -p "$record"
 		case $2 in
 		runs) runs ;;
+		samples) samples ;;
 		searches) searches ;;
 		servers) servers ;;
 		wire) wire ;;

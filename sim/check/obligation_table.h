@@ -186,6 +186,8 @@
 	  .condition = "never-served-under-load", .noun = "scenario", \
 	  .rest = "had no successful operation before the heal, even while no fault was active", \
 	  .advice = "Look for a livelock, or lower workload.rate, or raise workload.timeout") \
+	X(KIND_SEARCHED, "kind-searched", .scope = SCOPE_NONE, .shares_misses = true, \
+	  .condition = "not-searched", .noun = "kind", .rest = "of run left out") \
 	/* End of the table. */
 /* clang-format on */
 

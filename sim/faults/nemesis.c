@@ -506,7 +506,7 @@ bool nemesis_after_election(struct world *world, unsigned number)
 	struct faults *faults = world->faults;
 	struct nemesis_state *state = &faults->nemeses[number];
 	address_t address = draw_address(number, DRAW_AFTER_ELECTION, 0,
-					 world->observed[SAW_LEADER_ELECTED]);
+					 (uint32_t)world->elections);
 
 	/* A transfer causes the next election, so on a fast network this could repeat without end.
 	 */

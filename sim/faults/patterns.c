@@ -206,8 +206,7 @@ static uint32_t below(const struct turn *turn, unsigned choice, uint32_t bound)
 
 static bool has_elections(const struct turn *turn)
 {
-	return protocol_observes(turn->world->groups[turn->episode->group].protocol,
-				 SAW_LEADER_ELECTED);
+	return protocol_has_leader(turn->world->groups[turn->episode->group].protocol);
 }
 
 static uint64_t leader_set(const struct turn *turn)

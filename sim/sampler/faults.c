@@ -12,9 +12,8 @@
 
 bool sample_has_leader(const struct scenario *scenario)
 {
-	return scenario->traits.peer_groups
-		       ? sample_has_elections(scenario)
-		       : protocol_observes(root_group(scenario)->protocol, SAW_LEADER_ELECTED);
+	return scenario->traits.peer_groups ? sample_has_elections(scenario)
+					    : protocol_has_leader(root_group(scenario)->protocol);
 }
 
 static bool is_survived(const struct scenario *scenario, const struct fault *fault)
@@ -130,7 +129,7 @@ static struct trigger leader_elected(const struct scenario *scenario)
 	struct trigger trigger = {.kind = TRIGGER_OBSERVED, .name = "LEADER_ELECTED"};
 
 	for (unsigned i = 0; i < scenario->group_count; i++)
-		if (protocol_observes(scenario->groups[i].protocol, SAW_LEADER_ELECTED))
+		if (protocol_has_leader(scenario->groups[i].protocol))
 			trigger.types[i] = (uint64_t)1 << SAW_LEADER_ELECTED;
 	return trigger;
 }

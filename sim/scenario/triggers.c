@@ -16,9 +16,11 @@ static const char *event_name(const struct protocol *protocol, enum trigger_kind
 {
 	if (kind != TRIGGER_OBSERVED)
 		return trigger_type_name(protocol, kind, type);
-	return observation_exists(type) && protocol_observes(protocol, type)
-		       ? observation_names[type] + strlen("SAW_")
-		       : NULL;
+	const bool occurs = type == SAW_LEADER_ELECTED
+				    ? protocol_has_leader(protocol)
+				    : observation_exists(type) && protocol_observes(protocol, type);
+
+	return occurs ? observation_names[type] + strlen("SAW_") : NULL;
 }
 
 /* Returns the index of the first word in `names`, or `count`. Sets `rest` to the other words. */

@@ -476,10 +476,10 @@ static inline void see(struct world *world, struct process *process, uint32_t wh
 		voters_change(world, process, (struct voters){a, b, c});
 	if (unlikely(what >= SAW_BLOCK_WRITTEN && what <= SAW_BLOCK_READ))
 		blocks_observe(world, process->id, what, a, b, c, digest);
-	if (unlikely(what == SAW_LEADER_ELECTED || what == SAW_LEADER_STEPPED_DOWN))
-		process->leads = what == SAW_LEADER_ELECTED;
-	if (unlikely(what == SAW_LEADER_ELECTED) && world->above->elected)
-		world->above->elected(world, process->id);
+	if (unlikely(what == SAW_LEADER_STEPPED_DOWN))
+		process->leads = false;
+	if (unlikely(what == SAW_LEADER_ELECTED))
+		leaders_note_election(world, process, a);
 	if (unlikely(world->outside->trace != NULL))
 		trace_saw(world, process, what, a, b, c, digest);
 	if (world->above->observer)
@@ -842,4 +842,6 @@ link_inline void handler_end(struct world *world, struct process *process)
 		if (process->falls_silent)
 			process_stop(world, process, SILENT);
 	}
+	if (unlikely(process->polls_role))
+		leaders_poll_role(world, process);
 }

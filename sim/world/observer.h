@@ -123,7 +123,7 @@ struct above {
 			 const struct protocol_crash *);
 	/* A process has crashed, booted, paused or resumed, or a link was cut or mended. */
 	void (*changed)(struct world *, process_id);
-	/* A node has reported SAW_LEADER_ELECTED. May be NULL. */
+	/* A node has become leader: see groups/leaders.c. May be NULL. */
 	void (*elected)(struct world *, process_id);
 	/* Called only if world->reports_activity is set, possibly within a handler. */
 	void (*activity)(struct world *, process_id, enum activity, unsigned type);

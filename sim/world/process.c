@@ -9,6 +9,7 @@
 #include "sim/world/disk/internal.h"
 #include "sim/world/groups/internal.h"
 #include "sim/world/groups/layers.h"
+#include "sim/world/guard/contract.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/guard/zones.h"
 #include "sim/world/measure.h"
@@ -473,6 +474,8 @@ void process_init(struct world *world, struct process *process, group_id group, 
 	process->timers = arena_bump(&world->arena,
 				     (timer_types(in->protocol) + 1) * sizeof(ref_t));
 	process->may_end = in->protocol->library || setup->has_known_crashes;
+	process->polls_role = !protocol_observes(in->protocol, SAW_LEADER_ELECTED) &&
+			      protocol_leader_inspector(in->protocol);
 	library_begin(world, process);
 	disk_init(world, &process->disk);
 	process->disk_setup = setup->nodes ? &setup->nodes[id].disk : &setup->disk;

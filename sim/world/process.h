@@ -101,7 +101,8 @@ struct process {
 	uint8_t failed_how; /* ... nor what failed: enum disk_error */
 	uint8_t blocked;    /* enum sync_state */
 	bool legacy;        /* Its plug-in was compiled for release 08a0b99. */
-	bool leads;         /* See env_base_leads(). */
+	bool leads;         /* It was elected in this boot, and has not stepped down. */
+	bool polls_role;    /* Only its inspector "role" shows its elections. */
 	ticket_t failed_write;
 	uint32_t boots, incarnation;
 	struct clock clock;
@@ -127,6 +128,7 @@ struct process {
 	bool taught;                 /* its app was given something at no index, some time */
 	ref_t *timers;               /* struct timer, by type; keys other than 0 chained behind */
 	const struct telling *tells; /* of its messages, by type */
+	uint64_t elected_term;       /* The term of its latest election. */
 	uint64_t monitored_messages; /* The set of types whose deliveries an invariant receives. */
 	/* The highest that it has said to be in, also where a crash took that back: its disk may
 	 * have kept it. */

@@ -565,44 +565,6 @@ const char *value_name(const struct inspector *inspector, uint64_t value)
 	return NULL;
 }
 
-group_id world_led_group(struct world *world, group_id id)
-{
-	const struct group *group = &world->groups[id];
-
-	if (protocol_has_leader(group->protocol))
-		return id;
-	if (group->base == id && group->asks && group->protocol->asked_protocols)
-		return world_led_group(world, (group_id)lowest_bit(group->asks));
-	return group->base == id ? id : world_led_group(world, group->base);
-}
-
-process_id world_leader(struct world *world, group_id group)
-{
-	const struct group *in = &world->groups[group];
-	const struct inspector *role = find_inspector(in->protocol, "role");
-	process_id leader = NO_PROCESS;
-	uint64_t highest = 0;
-
-	for (unsigned m = 0; role && role->values && m < in->count; m++) {
-		process_id id = in->members[m];
-		struct process *process = world_process(world, id);
-
-		if (process->status != UP)
-			continue;
-		const char *name = value_name(role, inspector_value(process, role));
-
-		if (!name || name[0] != 'l' || strcmp(name, "leader") != 0)
-			continue;
-		uint64_t term = world_inspect(world, id, "term", process->term);
-
-		if (leader == NO_PROCESS || term > highest) {
-			leader = id;
-			highest = term;
-		}
-	}
-	return leader;
-}
-
 /* ---- Inputs of a handler --------------------------------------------------------------------- */
 
 process_id env_self(const struct env *env)

@@ -126,6 +126,7 @@ struct world { /* stands at the arena's start */
 	struct trace_record ring[TRACE_RING];
 	uint64_t *changed_links; /* A set of indexes into `links`: see world_link_note_change(). */
 	uint64_t scanned;        /* See world_count_scan(). */
+	uint64_t elections;      /* Including those that only the inspector "role" shows. */
 	nanoseconds delay_max;   /* See world_bound_delays(). 0: no bound. */
 	struct long_delays {     /* See world_note_delay(). */
 		nanoseconds above, until;

@@ -320,8 +320,7 @@ static bool reports_elections(const struct cluster_group *group)
 
 static bool has_leader(const struct cluster_group *group)
 {
-	return reports_elections(group) ||
-	       (group->protocol && protocol_has_leader(group->protocol));
+	return group->protocol && protocol_has_leader(group->protocol);
 }
 
 static bool has_arbitrary_servers(const struct scenario *scenario)

@@ -47,4 +47,9 @@ bool applied_overtakes(const struct env_message *, const struct env_message *oth
 /* An answer, a redirect or a refusal has reached a process that had asked. */
 void handle_reply(struct process *, const struct env_message *);
 
+/* leaders.c: records that the node has become leader, and notifies the other modules. */
+void leaders_note_election(struct world *, struct process *, uint64_t term);
+/* leaders.c: detects an election after a handler of a node with `polls_role`. */
+void leaders_poll_role(struct world *, struct process *);
+
 #endif

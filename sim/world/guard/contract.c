@@ -51,13 +51,19 @@ bool protocol_observes(const struct protocol *protocol, enum observation observa
 	return false;
 }
 
-bool protocol_has_leader(const struct protocol *protocol)
+const struct inspector *protocol_leader_inspector(const struct protocol *protocol)
 {
 	for (const struct inspector *at = protocol->inspectors; at && at->name; at++)
 		for (unsigned i = 0; !strcmp(at->name, "role") && at->values && at->values[i]; i++)
 			if (!strcmp(at->values[i], "leader"))
-				return true;
-	return false;
+				return at;
+	return NULL;
+}
+
+bool protocol_has_leader(const struct protocol *protocol)
+{
+	return protocol_observes(protocol, SAW_LEADER_ELECTED) ||
+	       protocol_leader_inspector(protocol);
 }
 
 static bool is_durable(const struct field *field)

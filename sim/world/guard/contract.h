@@ -23,7 +23,9 @@ enum {
 bool contract_kept(const struct protocol *, char *why);
 /* Does it say that it makes this observation? */
 bool protocol_observes(const struct protocol *, enum observation);
-/* Returns whether its inspector "role" has the value "leader". */
+/* Returns its inspector "role" if that has the value "leader", and otherwise NULL. */
+const struct inspector *protocol_leader_inspector(const struct protocol *protocol);
+/* Returns whether it reports SAW_LEADER_ELECTED, or has that inspector. */
 bool protocol_has_leader(const struct protocol *protocol);
 /* Do its messages promise anything that can be looked for on a disk? */
 bool protocol_tells_promises(const struct protocol *);

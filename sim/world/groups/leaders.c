@@ -1,0 +1,77 @@
+/*
+ * Leaders and elections. Either of two sources is enough for both: the observation
+ * SAW_LEADER_ELECTED, or the inspector "role". With both, the observation marks an election, and
+ * the inspector shows whether the node still leads.
+ */
+#include <string.h>
+
+#include "sim/world/groups/internal.h"
+#include "sim/world/guard/contract.h"
+#include "sim/world/guard/internal.h"
+
+group_id world_led_group(struct world *world, group_id id)
+{
+	const struct group *group = &world->groups[id];
+
+	if (protocol_has_leader(group->protocol))
+		return id;
+	if (group->base == id && group->asks && group->protocol->asked_protocols)
+		return world_led_group(world, (group_id)lowest_bit(group->asks));
+	return group->base == id ? id : world_led_group(world, group->base);
+}
+
+static bool leads(struct process *process, const struct inspector *role)
+{
+	if (process->status != UP)
+		return false;
+	if (!role) /* A protocol need not report that a leader steps down. */
+		return process->leads && process->term <= process->elected_term;
+	const char *name = value_name(role, inspector_value(process, role));
+
+	return name && name[0] == 'l' && strcmp(name, "leader") == 0;
+}
+
+process_id world_leader(struct world *world, group_id group)
+{
+	const struct group *in = &world->groups[group];
+	const struct inspector *role = protocol_leader_inspector(in->protocol);
+	process_id leader = NO_PROCESS;
+	uint64_t highest = 0;
+
+	for (unsigned m = 0; m < in->count; m++) {
+		const process_id id = in->members[m];
+		struct process *process = world_process(world, id);
+
+		if (!leads(process, role))
+			continue;
+		const uint64_t term = role ? world_inspect(world, id, "term", process->term)
+					   : process->elected_term;
+
+		if (leader == NO_PROCESS || term > highest) {
+			leader = id;
+			highest = term;
+		}
+	}
+	return leader;
+}
+
+void leaders_note_election(struct world *world, struct process *process, uint64_t term)
+{
+	process->leads = true;
+	process->elected_term = term;
+	world->elections++;
+	if (world->above->elected)
+		world->above->elected(world, process->id);
+}
+
+void leaders_poll_role(struct world *world, struct process *process)
+{
+	const bool led = process->leads;
+
+	assert(process->polls_role);
+	process->leads = leads(process, find_inspector(process->protocol, "role"));
+	if (!process->leads || led)
+		return;
+	report_activity(world, process->id, ACTIVITY_OBSERVED, SAW_LEADER_ELECTED);
+	leaders_note_election(world, process, process->term);
+}
