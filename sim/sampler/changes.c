@@ -34,7 +34,7 @@ void changes_add_spares(struct sample *sample)
 	const struct cluster_group before = *group;
 	const unsigned nodes = sample_chance(sample, 70) ? 5 : 4;
 
-	assert(sample->reconfigures);
+	assert(sample_follows(sample, PLAN_RECONFIGURATION));
 	if (!declarations_resolve(group->protocol, group_options(group)).changes_voters ||
 	    sample_names_endpoints(sample) || group->nodes >= nodes || sample_chance(sample, 20))
 		return;
@@ -46,9 +46,24 @@ void changes_add_spares(struct sample *sample)
 	sample_summarize_cluster(sample);
 }
 
-void changes_sample_faults(struct sample *sample)
+/* A change may have to replicate a few hundred entries, in batches that the options limit. */
+bool changes_are_slow(const struct sample *sample)
 {
-	assert(sample->reconfigures);
+	const struct option_counts *counts = &sample->counts;
+	int64_t entries = 256 * sample_clamp(counts->growth, 1, 1000);
+	int64_t rounds = entries / (counts->smallest[0] * counts->smallest[1]);
+
+	return rounds > 16 * scenario_patience(&sample->scenario) / sample->round;
+}
+
+nanoseconds changes_length(struct sample *sample)
+{
+	return sample_log(sample, sample->recovery * 10, sample->recovery * 30);
+}
+
+bool changes_sample_faults(struct sample *sample)
+{
+	assert(sample_follows(sample, PLAN_RECONFIGURATION));
 	const nanoseconds pause = sample_clamp(sample->recovery, 2 * MILLISECOND, HOUR);
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
@@ -61,4 +76,6 @@ void changes_sample_faults(struct sample *sample)
 		UNIFORM, 0, sample_clamp(sample_round(sample->round), 1, pause), 0};
 	nemesis->weight[FAULT_WIPE] = sample->fault_weights[FAULT_WIPE] != 0;
 	nemesis->weight[sample_weighted(sample, sample->fault_weights, FAULT_KINDS)]++;
+	sample->overloaded |= changes_are_slow(sample);
+	return true;
 }

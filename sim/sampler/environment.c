@@ -33,7 +33,7 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
 	/* An election and several operations or changes must fit into one timeout. */
-	if (sample->handovers || sample->reconfigures)
+	if (sample->plan->fast_network)
 		return sample_log(sample, timeout / 1000, timeout / 100);
 	if (sample->synchronous || sample->healthy)
 		return sample_log(sample, timeout / 500, timeout / 16);
@@ -182,10 +182,10 @@ void sample_latencies(struct sample *sample)
 	nanoseconds latency = sample_delay(sample, 55);
 
 	if (!needs_datagrams(scenario) && !scenario->traits.own_transport &&
-	    sample_chance(sample, 20) && !sample->replays)
+	    sample_chance(sample, 20) && !sample->plan->needs_datagrams)
 		SAMPLE_SET(sample, connections, true);
 	SAMPLE_SET(sample, link.latency, sample_distribution(sample, latency, sample->synchronous));
-	if (!sample->contended && !sample->healthy && !sample->handovers && !sample->reconfigures)
+	if (!sample->contended && !sample->healthy && !sample->plan->fast_network)
 		sample_anomalies(sample);
 	sample_disk(sample);
 	sample_clocks(sample);

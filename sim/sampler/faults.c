@@ -2,7 +2,7 @@
  * Samples the sources of faults: nemeses, independent failures and membership requests.
  *
  * Most nemeses use only a few fault kinds, so that faults of those kinds are frequent enough to
- * coincide. Failovers, quick restarts, outages and the patterns of sim/faults/patterns.c have
+ * coincide. Failovers, quick restarts and the patterns of sim/faults/patterns.c have
  * nemeses of their own.
  */
 #include "sim/sampler/internal.h"
@@ -300,16 +300,6 @@ static void sample_restarts(struct sample *sample, const unsigned *weights)
 	}
 }
 
-/* A change may have to replicate a few hundred entries, in batches that the options limit. */
-static bool changes_slowly(const struct sample *sample)
-{
-	const struct option_counts *counts = &sample->counts;
-	int64_t entries = 256 * sample_clamp(counts->growth, 1, 1000);
-	int64_t rounds = entries / (counts->smallest[0] * counts->smallest[1]);
-
-	return rounds > 16 * scenario_patience(&sample->scenario) / sample->round;
-}
-
 /* The other kinds that a pattern injects are mostly those that change a node's state or role. */
 static void sample_pattern_kinds(struct sample *sample, struct nemesis *nemesis,
 				 const unsigned *weights)
@@ -327,7 +317,7 @@ static void sample_pattern_kinds(struct sample *sample, struct nemesis *nemesis,
 	/* Like the requests of sample_membership(), these must not overload a run unnoticed. */
 	if (declared.changes_voters && majorities && !layered &&
 	    sample_is_free(sample, &sample->scenario.voters_change) &&
-	    (sample->overloaded || !changes_slowly(sample))) {
+	    (sample->overloaded || !changes_are_slow(sample))) {
 		changes[FAULT_ADMIT] = changes[FAULT_REPLACE] = 10;
 		changes[FAULT_DISMISS] = changes[FAULT_RECONFIGURE] = 30;
 	}
@@ -379,39 +369,6 @@ static void sample_final_crashes(struct sample *sample)
 	nemesis->weight[FAULT_CRASH] = 1;
 }
 
-/* One fault that begins early and lasts until the heal. Up to two others precede or accompany it.
- */
-static void sample_outage(struct sample *sample, const unsigned *weights)
-{
-	const struct scenario *scenario = &sample->scenario;
-	nanoseconds start = sample_clamp(sample_round(sample->recovery * 3), 2 * MILLISECOND, HOUR);
-	unsigned count = 1 + SAMPLE_PICK(sample, 5, 3, 2), lasting[FAULT_KINDS];
-
-	/* Partial failures are the ones that a failure detector may miss. */
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
-		lasting[kind] = fault_kinds[kind].lasts && kind != FAULT_POWER_CUT ? weights[kind]
-										   : 0;
-	bool partial = sample->light && sample_chance(sample, 70);
-
-	lasting[FAULT_CUT] *= partial ? 20 : 3;
-	lasting[FAULT_SLOW_DISK] *= partial ? 30 : 3;
-	lasting[FAULT_CLOCK_JUMP] = weights[FAULT_CLOCK_JUMP];
-	for (unsigned i = 0; i < count; i++) {
-		struct nemesis *nemesis = sample_add_nemesis(sample);
-		bool precedes = i > 0 && sample_chance(sample, 50);
-
-		if (i == 0 && sample_has_leader(scenario) &&
-		    sample_chance(sample, partial ? 70 : 50))
-			nemesis->target = (struct target){1, {{TARGET_LEADER, 0, 0}}};
-		nemesis->every = (struct distribution){.a = precedes ? start / 2 : start};
-		nemesis->between[1] = sample_clamp(2 * start, 0, scenario->heal);
-		nemesis->lasts.a = sample_clamp(precedes ? start * 2 / 3 : scenario->heal, 1, HOUR);
-		nemesis->limit = 1;
-		nemesis->amounts = AMOUNTS_WIDE;
-		nemesis->weight[sample_weighted(sample, lasting, FAULT_KINDS)] = 1;
-	}
-}
-
 /* Independent failures ignore the fault budget, so every node may be down at once. */
 static void sample_failures(struct sample *sample)
 {
@@ -449,7 +406,7 @@ static void sample_membership(struct sample *sample)
 			   every(scenario->heal / sample_log(sample, 2, 200)));
 		return;
 	}
-	if (group->quorums.kind != MAJORITIES || sample->shape == LOAD_OUTAGE)
+	if (group->quorums.kind != MAJORITIES || sample->plan->checks_progress)
 		return;
 	if ((declared.changes_voters || declared.transfers_leadership) &&
 	    sample_chance(sample, 55)) {
@@ -462,7 +419,7 @@ static void sample_membership(struct sample *sample)
 		SAMPLE_SET(sample, voters_replace,
 			   every(scenario->heal / sample_log(sample, 1, most)));
 	if (declared.changes_voters && (scenario->voters_change.a || scenario->voters_replace.a))
-		sample->overloaded |= changes_slowly(sample);
+		sample->overloaded |= changes_are_slow(sample);
 }
 
 static void sample_usual_faults(struct sample *sample)
@@ -477,10 +434,10 @@ static void sample_usual_faults(struct sample *sample)
 	/* Many sources of faults together can keep the cluster from doing anything. */
 	bool focused = sample_chance(sample, 45);
 
-	if (!sample->handovers && !sample->reconfigures &&
+	if (!sample->plan->fast_network &&
 	    (!focused || sample_chance(sample, sample->light ? 60 : 30)))
 		sample_membership(sample);
-	if (sample->shape != LOAD_OUTAGE && sample_chance(sample, focused ? 30 : 60))
+	if (!sample->plan->checks_progress && sample_chance(sample, focused ? 30 : 60))
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));
 	if (!sample_is_free(sample, scenario->nemeses) || !list_kinds(scenario, weights))
 		return;
@@ -490,20 +447,8 @@ static void sample_usual_faults(struct sample *sample)
 	if (sample->stalls && sample_checks_progress(sample))
 		weights[FAULT_CUT] = weights[FAULT_BRIDGE] = weights[FAULT_RING] =
 			weights[FAULT_CHAIN] = 0;
-	if (sample->shape == LOAD_OUTAGE) {
-		if (!lasting_sample_fault(sample))
-			sample_outage(sample, weights);
+	if (sample->plan->faults && sample->plan->faults(sample))
 		return;
-	}
-	if (sample->reconfigures) {
-		sample->overloaded |= changes_slowly(sample);
-		changes_sample_faults(sample);
-		return;
-	}
-	if (sample->handovers && weights[FAULT_CUT]) {
-		handovers_sample_faults(sample);
-		return;
-	}
 	if (weights[FAULT_CRASH] && !weights[FAULT_POWER_CUT] && sample_chance(sample, 70)) {
 		sample_final_crashes(sample);
 		return;
@@ -536,48 +481,11 @@ static void sample_usual_faults(struct sample *sample)
 		server_delay_faults(sample);
 }
 
-/* Replaces the faults by one crash, at which the clients send a few requests and then pause. Those
- * requests must complete without help from later ones: see sim/run/requests/held.c. */
-static void sample_quiet_outage(struct sample *sample)
-{
-	enum { PAUSE_PATIENCES = 13, EVENTS_PER_NODE = 2500 };
-	struct scenario *scenario = &sample->scenario;
-	nanoseconds step = sample_round(sample->recovery / 2 + sample->round + MILLISECOND);
-	nanoseconds crash = 6 * step, resume = crash + step + scenario->workload.timeout +
-					       PAUSE_PATIENCES * scenario_patience(scenario);
-
-	if (resume > HOUR)
-		return;
-	sample->shape = LOAD_OUTAGE;
-	sample->rate_points[0] = (struct rate_point){.interval = step};
-	sample->rate_points[1] = (struct rate_point){.at = crash, .interval = step / 10};
-	sample->rate_points[2] = (struct rate_point){.at = crash + step / 5};
-	sample->rate_points[3] = (struct rate_point){.at = resume, .interval = step};
-	scenario->workload.rate_points = sample->rate_points;
-	scenario->workload.rate_point_count = 4;
-	scenario->workload.interval = step / 10;
-	scenario->duration = scenario->heal = resume + 4 * step;
-	SAMPLE_SET(sample, workload.operations, 0);
-	SAMPLE_SET(sample, heal_events, EVENTS_PER_NODE * (uint64_t)scenario_nodes(scenario));
-	SAMPLE_SET(sample, heal_cost, 0);
-	SAMPLE_SET(sample, link.loss, 0);
-	SAMPLE_SET(sample, link.corrupt, 0);
-	SAMPLE_SET(sample, buggify, 0);
-	scenario->nemesis_count = 0;
-	struct nemesis *nemesis = sample_add_nemesis(sample);
-
-	nemesis->target = (struct target){
-		1, {{sample_chance(sample, 70) ? TARGET_FOLLOWER : TARGET_LEADER, 0, 0}}};
-	nemesis->every = (struct distribution){.a = crash};
-	nemesis->between[1] = nemesis->lasts.a = scenario->heal;
-	nemesis->limit = 1;
-	nemesis->weight[FAULT_CRASH] = 1;
-}
-
 void sample_faults(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
-	bool may_pause = sample->shape == LOAD_STEADY && sample_length_is_free(sample) &&
+	bool may_pause = sample->shape == LOAD_STEADY && !sample->plan->checks_progress &&
+			 sample_length_is_free(sample) &&
 			 sample_is_free(sample, &scenario->workload.arrival) &&
 			 scenario->workload.clients && sample_has_leader(scenario) &&
 			 !scenario->traits.costly_runs && !sample_may_stall(sample);
@@ -589,9 +497,9 @@ void sample_faults(struct sample *sample)
 	server_sample_connections(sample);
 	/* The survivor of a pair gets no message that could release a request, so pairs matter
 	 * most. */
-	if (may_pause && !sample->reconfigures && sample->fault_weights[FAULT_POWER_CUT] &&
-	    !failures_enabled(&scenario->failures) && !scenario->voters_change.a &&
-	    !scenario->voters_replace.a &&
+	if (may_pause && !sample_follows(sample, PLAN_RECONFIGURATION) &&
+	    sample->fault_weights[FAULT_POWER_CUT] && !failures_enabled(&scenario->failures) &&
+	    !scenario->voters_change.a && !scenario->voters_replace.a &&
 	    sample_chance(sample, root_group(scenario)->nodes == 2 ? 40 : 3))
-		sample_quiet_outage(sample);
+		outage_sample_quiet(sample);
 }

@@ -60,39 +60,52 @@ void handovers_sample_plan(struct sample *sample)
 		declarations_resolve(group->protocol, group_options(group)).transfers_leadership &&
 		sample_chance(sample, confirms ? 6 : 30);
 
-	sample->replays = !transfers && allows_replays(sample) && sample_chance(sample, 6);
-	sample->handovers = transfers || sample->replays;
+	if (transfers)
+		sample->plan = &plans[PLAN_HANDOVER];
+	else if (allows_replays(sample) && sample_chance(sample, 6))
+		sample->plan = &plans[PLAN_REPLAY];
 }
 
-nanoseconds handovers_length(const struct sample *sample)
+nanoseconds handovers_length(struct sample *sample)
 {
 	return 2 * sample->recovery + TIMEOUTS_PER_RUN * sample->timeout;
 }
 
 /* A leader may refuse a transfer until the heir has its whole log, so writes must leave gaps. */
-nanoseconds handovers_interval(const struct sample *sample)
+nanoseconds handovers_interval(struct sample *sample)
 {
+	const struct scenario *scenario = &sample->scenario;
+
+	if (!scenario->heal_events) /* That limits the cost. */
+		return 0;
+	/* Retries before the first election would use up the events. */
+	if (sample_length_is_free(sample))
+		SAMPLE_SET(sample, workload.starts,
+			   sample_clamp(sample->recovery, 0, scenario->heal / 2));
 	return sample->timeout / OPERATIONS_PER_TIMEOUT + sample->round / 2;
 }
 
-void handovers_sample_faults(struct sample *sample)
+bool handovers_sample_faults(struct sample *sample)
 {
-	assert(sample->handovers);
+	if (!sample->fault_weights[FAULT_CUT])
+		return false;
+	const bool replays = sample_follows(sample, PLAN_REPLAY);
 	const nanoseconds pause = sample_clamp(
 		sample_log(sample, sample->timeout / 2, sample->timeout), 2 * MILLISECOND, HOUR);
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
-	nemesis->pattern = sample->replays ? PATTERN_REPLAYED_ROUND : PATTERN_HANDOVER;
+	nemesis->pattern = replays ? PATTERN_REPLAYED_ROUND : PATTERN_HANDOVER;
 	nemesis->target.count = 0;
 	nemesis->every = (struct distribution){.kind = EXPONENTIAL,
 					       .a = sample_clamp(pause / 8, 2 * MILLISECOND, HOUR)};
 	nemesis->lasts = (struct distribution){UNIFORM, pause / 2, pause, 0};
 	nemesis->wait = (struct distribution){
 		UNIFORM, 0, sample_clamp(sample_round(sample->round / 8), 1, pause), 0};
-	nemesis->weight[sample->replays ? FAULT_CUT : FAULT_TRANSFER] = 1;
+	nemesis->weight[replays ? FAULT_CUT : FAULT_TRANSFER] = 1;
 	/* After a request, the leader may be confirming a read. */
 	nemesis->after = (struct trigger){
 		.kind = TRIGGER_RECEIVED,
 		.name = "request",
 		.types = {UINT64_C(1) << (MESSAGE_TYPES_MAX + MESSAGE_REQUEST)}};
+	return true;
 }

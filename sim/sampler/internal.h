@@ -3,7 +3,7 @@
 #define SIM_SAMPLER_INTERNAL_H
 
 #include "sim/sampler/aim.h"
-#include "sim/sampler/sampler.h"
+#include "sim/sampler/plan.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/reader.h"
 
@@ -24,7 +24,6 @@ enum load_shape {
 	LOAD_CLOSED, /* A closed loop. */
 	LOAD_BURST,  /* A limited number of operations at a high rate, between idle periods. */
 	LOAD_SPARSE, /* Few operations in a long run. */
-	LOAD_OUTAGE, /* A light load, and faults that outlast the window of the progress checker. */
 };
 
 /* The events that a run provides while threads are stalled. */
@@ -68,6 +67,7 @@ struct sample {
 
 	const struct sampling *sampling;
 	struct pcg32 pcg;
+	const struct plan *plan;
 	/* The run may get extreme delays, costs and timeouts. Confining them to a quarter of the
 	 * runs leaves the others for the liveness checkers. */
 	bool harsh;
@@ -81,7 +81,6 @@ struct sample {
 	/* Neither faults nor extreme delays keep a server from starting. Set in all healthy runs.
 	 */
 	bool clean_start;
-	bool reconfigures; /* The run is one of changes.c. */
 	enum race_plan race;
 	uint64_t large_value; /* The sampled `value_size` of a server, or 0. */
 
@@ -97,8 +96,6 @@ struct sample {
 	bool synchronous;         /* Some group relies on timely, reliable delivery. */
 	bool stalls;              /* Some group stalls in a partial partition. */
 	bool no_duplicates;       /* Some group's transport never duplicates messages. */
-	bool handovers;           /* The run is one of handovers.c. */
-	bool replays;             /* Such a run replays messages to the old leader. */
 	nanoseconds timeout;      /* An estimate of the shortest failure-detection timeout. */
 	nanoseconds recovery;     /* An estimate of the time that one failover takes. */
 	struct option_counts counts;
@@ -134,6 +131,11 @@ struct sample {
 	/* The timeouts may not fit each other, so it may miss their bounds even without delays. */
 	bool mistuned;
 };
+
+static inline bool sample_follows(const struct sample *sample, enum plan_kind kind)
+{
+	return sample->plan == &plans[kind];
+}
 
 /* ---- fixed.c ---- */
 
@@ -364,30 +366,40 @@ bool sample_names_endpoints(const struct sample *sample);
 void lasting_sample_plan(struct sample *sample, uint64_t seed);
 /* Clears `lasting` if the sampled cluster owes no progress under that fault. */
 void lasting_check_cluster(struct sample *sample);
-/* For such a run: the time until the heal, which depends on the clients' timeout. */
-nanoseconds lasting_length(const struct sample *sample);
-/* Adds the nemesis. Returns false if the run has no such fault, or may not use its kind. */
-bool lasting_sample_fault(struct sample *sample);
 /* Returns whether a finished sample should have checked progress under such a fault, but cannot. */
 bool lasting_is_missed(const struct sample *sample);
 
 /* ---- changes.c ------------------------------------------------------------------------------- */
 
-/* Returns whether to replace this finished sample by one with `reconfigures`. */
+/* Returns whether to replace this finished sample by one of PLAN_RECONFIGURATION. */
 bool changes_sample_plan(struct sample *sample);
 /* May enlarge a small cluster, so that old and new quorums can be disjoint. */
 void changes_add_spares(struct sample *sample);
-/* Adds the only nemesis of such a run. */
-void changes_sample_faults(struct sample *sample);
+/* Returns whether a change of membership may take too long for the liveness checkers. */
+bool changes_are_slow(const struct sample *sample);
 
 /* ---- handovers.c ----------------------------------------------------------------------------- */
 
-/* Sets `handovers` and `replays`. Call it after the cluster has been sampled. */
+/* May select PLAN_HANDOVER or PLAN_REPLAY. Call it after the cluster has been sampled. */
 void handovers_sample_plan(struct sample *sample);
-/* For such a run: the time until the heal, and the mean time between two operations. */
-nanoseconds handovers_length(const struct sample *sample);
-nanoseconds handovers_interval(const struct sample *sample);
-/* Adds the only nemesis of such a run. */
-void handovers_sample_faults(struct sample *sample);
+
+/* ---- outage.c -------------------------------------------------------------------------------- */
+
+/* Turns a finished run into one of PLAN_QUIET. */
+void outage_sample_quiet(struct sample *sample);
+
+/* ---- The functions of struct plan ------------------------------------------------------------ */
+
+nanoseconds outage_length(struct sample *sample);
+nanoseconds outage_interval(struct sample *sample);
+bool outage_sample_faults(struct sample *sample);
+nanoseconds lasting_length(struct sample *sample);
+nanoseconds lasting_interval(struct sample *sample);
+bool lasting_sample_fault(struct sample *sample);
+nanoseconds handovers_length(struct sample *sample);
+nanoseconds handovers_interval(struct sample *sample);
+bool handovers_sample_faults(struct sample *sample);
+nanoseconds changes_length(struct sample *sample);
+bool changes_sample_faults(struct sample *sample);
 
 #endif

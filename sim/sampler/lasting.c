@@ -74,19 +74,24 @@ static nanoseconds lasting_start(const struct sample *sample)
 	return sample_clamp(sample_round(sample->recovery), 2 * MILLISECOND, HOUR / 4);
 }
 
-nanoseconds lasting_length(const struct sample *sample)
+nanoseconds lasting_length(struct sample *sample)
 {
 	assert(sample->lasting);
 	/* The margin covers the rounding of the length, and the interval of the checker. */
 	return (3 * lasting_start(sample) + progress_window(&sample->scenario)) / 8 * 9;
 }
 
+nanoseconds lasting_interval(struct sample *sample)
+{
+	return sample->scenario.heal / 40;
+}
+
 bool lasting_sample_fault(struct sample *sample)
 {
 	const struct lasting_fault *fault = sample->lasting;
 
-	if (!fault || !sample->fault_weights[fault->kind])
-		return false;
+	if (!sample->fault_weights[fault->kind])
+		return outage_sample_faults(sample);
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 	/* A fixed key can make the run shorter than lasting_length(). */
 	const nanoseconds start = sample_clamp(lasting_start(sample), 0, sample->scenario.heal / 2);

@@ -138,7 +138,7 @@ static void sample_option(struct sample *sample, const struct option *option, ch
 		value[0] = sample_uniform(sample, 0, choices - 1);
 	} else if (option->kind == OPT_COUNT) {
 		value[0] = sample_count(sample, option, usual);
-		if (sample->reconfigures)
+		if (sample->plan->small_counts)
 			value[0] = reduce_count(sample, option, value[0]);
 		note_count(&sample->counts, value[0], usual);
 	} else if (option->kind == OPT_DURATION) {

@@ -144,7 +144,7 @@ void slow_limit_faults(struct sample *sample)
 	struct scenario *scenario = &sample->scenario;
 	bool certain = false;
 
-	if (!scenario->nemesis_count || sample->shape == LOAD_OUTAGE)
+	if (!scenario->nemesis_count || sample->plan->checks_progress)
 		return;
 	for (unsigned i = 0; i < scenario->nemesis_count; i++)
 		certain |= scenario->nemeses[i].after.kind == TRIGGER_NONE;
