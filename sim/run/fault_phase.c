@@ -132,7 +132,7 @@ bool run_fault_phase(struct theatre *theatre, nanoseconds until)
 			covered = count_coverage(world);
 			covered_at = world->events;
 		}
-		bool stale = scenario->strategy.guided &&
+		bool stale = scenario->strategy.guided && world->now > scenario->warmup &&
 			     world->events - covered_at >= EVENTS_WITHOUT_NEW_COVERAGE;
 		bool spent = is_over_budget(world, scenario);
 

@@ -57,8 +57,12 @@ void agreement_measure(struct sample *sample)
 
 		note_link(sample, &link, true);
 	}
-	if (sample_user_fixes(sample, &scenario->disk.sync) || scenario->per_node_count)
-		fixed->delay = greater(fixed->delay, sample_slowest_sync(scenario));
+	const bool has_sync = sample_user_fixes(sample, &scenario->disk.sync) ||
+			      scenario->per_node_count;
+	const nanoseconds sync = has_sync ? sample_slowest_sync(scenario) : 0;
+
+	fixed->round = 2 * (fixed->delay + sync);
+	fixed->delay = greater(fixed->delay, sync);
 	fixed->cost = greater(fixed->link_cost, sample_slowest_node(scenario));
 }
 
@@ -108,6 +112,7 @@ static int64_t scaled(int64_t value, int64_t numerator, int64_t denominator)
 /* The least and the greatest ratio of a duration to its default. Both are 0 if there is none. */
 struct ratios {
 	int64_t least, most;
+	unsigned count;
 };
 
 /* Covers the options that the user has fixed. A value or a default of 0 disables a feature, and so
@@ -134,6 +139,7 @@ static struct ratios duration_ratios(const struct sample *sample, bool with_free
 			const int64_t ratio = greater(scaled(value, UNSCALED, usual), 1);
 
 			ratios.least = ratios.least ? lesser(ratios.least, ratio) : ratio;
+			ratios.count++;
 			ratios.most = greater(ratios.most, ratio);
 		}
 	}
@@ -172,13 +178,15 @@ static nanoseconds timeout_for_delays(const struct sample *sample)
 }
 
 /* Returns the scale that suits the fixed delays and the clients' timeout. A harsh run keeps
- * timeouts that are too short, unless safety depends on them. So does a run of a fixed length. */
+ * timeouts that are too short, unless safety depends on them. So does the first attempt for a run
+ * of a fixed length. */
 static int64_t scale_for_environment(const struct sample *sample)
 {
 	const nanoseconds client = agreement_longest_round(sample) * ROUNDS_PER_OPERATION;
+	const bool has_time = sample_length_is_free(sample) || sample->is_retry;
 	const bool may_grow = sample->synchronous ||
 			      (timeout_for_delays(sample) <= TIMEOUT_LONGEST && !sample->harsh &&
-			       sample_length_is_free(sample));
+			       has_time);
 	nanoseconds wanted = sample->harsh ? sample->timeout : lesser(sample->timeout, 2 * client);
 
 	wanted = greater(wanted, may_grow ? timeout_for_delays(sample)
@@ -220,6 +228,8 @@ void agreement_scale_options(struct sample *sample)
 	const struct ratios fixed = duration_ratios(sample, false);
 	const int64_t scale = scale_for_environment(sample);
 
+	sample->fixed.outgrows_defaults = timeout_for_delays(sample) > sample->timeout &&
+					  duration_ratios(sample, true).count > fixed.count;
 	if (fixed.most && !sample->harsh) {
 		const bool suits_defaults = !has_unsound_options(sample);
 		const nanoseconds least = lesser(
@@ -298,8 +308,32 @@ static bool is_overloaded(const struct sample *sample)
 	    distribution_p99(retransmit) > 4 * sample->timeout)
 		return true;
 	return round > agreement_longest_round(sample) ||
-	       2 * sample->fixed.delay > sample_longest_round(sample) ||
+	       sample->fixed.round > sample_longest_round(sample) ||
+	       sample->fixed.cost > sample_saturating_cost(sample) / 5 ||
 	       sample->fixed.link_cost > sample_saturating_cost(sample) / SPARE_CAPACITY;
+}
+
+nanoseconds agreement_delay_bound(const struct sample *sample)
+{
+	enum { DELAYS_PER_ROUND = 16 };
+	/* These waivers have always accepted a pass that needs shorter delays. */
+	const uint64_t waivers = UINT64_C(1) << OBLIGATION_STATED_NETWORK |
+				 UINT64_C(1) << OBLIGATION_ROOM_FOR_PROGRESS;
+	const struct scenario *scenario = &sample->scenario;
+	const nanoseconds wanted = sample_recovery_delay(sample);
+
+	if (!sample_is_free(sample, &scenario->delay_after_heal))
+		return scenario->delay_after_heal > SPREAD_MOST * wanted
+			       ? 0
+			       : scenario->delay_after_heal;
+	if (scenario->waived & waivers)
+		return wanted;
+	/* Any bound would also lift a stated bandwidth, and shorten the queue of a stated cost. */
+	if (sample->fixed.cost ||
+	    DELAYS_PER_ROUND * sample->fixed.delay >
+		    lesser(sample_longest_round(sample), scenario->workload.timeout))
+		return 0;
+	return greater(wanted, sample->fixed.delay);
 }
 
 enum misfit agreement_misfit(const struct sample *sample)
@@ -314,10 +348,7 @@ enum misfit agreement_misfit(const struct sample *sample)
 			       : MISFIT_NONE;
 	if (lacks_room(sample))
 		return MISFIT_NO_ROOM;
-	/* The remedy for overload may be fixed too. */
-	if ((overloaded || sample->overloaded) &&
-	    sample_user_fixes(sample, &scenario->delay_after_heal) &&
-	    scenario->delay_after_heal > SPREAD_MOST * sample_recovery_delay(sample))
-		return MISFIT_NO_ROOM;
+	if (sample->overloaded && !agreement_delay_bound(sample))
+		return MISFIT_OVERLOAD;
 	return overloaded ? MISFIT_OVERLOAD : MISFIT_NONE;
 }

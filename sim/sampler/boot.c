@@ -30,7 +30,7 @@ void boot_shorten(struct sample *sample, const struct scenario *base, const stru
 	enum { OPERATIONS_MOST = 100 };
 	struct scenario *scenario = &sample->scenario;
 
-	scenario->duration = scenario->heal = lesser(scenario->heal, boot_deadline(sample, aim));
+	sample_set_length(sample, lesser(scenario->heal, boot_deadline(sample, aim)));
 	scenario->workload.starts = 0;
 	if (scenario->workload.operations > OPERATIONS_MOST) /* They may all come at once. */
 		SAMPLE_SET(sample, workload.operations, OPERATIONS_MOST);

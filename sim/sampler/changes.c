@@ -13,12 +13,8 @@ bool changes_sample_plan(struct sample *sample)
 
 	if (!scenario->voters_change.a && !scenario->voters_replace.a)
 		return false;
-	if (!sample_is_free(sample, &scenario->voters_change) ||
-	    !sample_is_free(sample, &scenario->voters_replace) || !sample->fault_weights[FAULT_CUT])
-		return false;
-	/* A server does not report the steps of a change. */
-	if (scenario->traits.black_box || scenario->group_count > 1 || sample->harsh ||
-	    sample->lasting || !sample_has_elections(scenario))
+	if (!sample_allows(sample, PLAN_RECONFIGURATION) || !sample->fault_weights[FAULT_CUT] ||
+	    sample->harsh || sample->lasting)
 		return false;
 	if (!sample->light &&
 	    !slow_has_fixed_costs(sample)) /* Heavy runs are too rare to replace. */

@@ -32,6 +32,9 @@ static unsigned sample_size(struct sample *sample, const struct protocol *protoc
 		most = protocol->members_max;
 	if (size > slow_largest_group(protocol))
 		size = 3;
+	/* The roles of a scheduled fault may need all nodes of the frame. */
+	if (sample->scenario.fault_count && size < root_group(sample->base)->nodes)
+		size = root_group(sample->base)->nodes;
 	if (size < protocol->members_min)
 		size = protocol->members_min;
 	return size < most ? size : most;

@@ -28,8 +28,10 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 	enum { NEGLIGIBLE, SHORT, LONG, EXCESSIVE };
 	nanoseconds timeout = sample->harsh ? sample->timeout : sample_longest_round(sample);
 
-	if (sample->is_retry)
+	if (sample->is_retry) { /* Use only the room that the fixed keys leave. */
 		timeout = lesser(timeout, agreement_longest_round(sample));
+		timeout = greater(timeout - sample->fixed.round, timeout / 32);
+	}
 	if (sample->contended) /* Otherwise the clients would mostly wait outside transactions. */
 		return sample_log(sample, timeout / 10000, timeout / 300);
 	/* An election and several operations or changes must fit into one timeout. */
@@ -194,24 +196,8 @@ void sample_latencies(struct sample *sample)
 		sample->mistuned |= sample_drift_is_unsound(sample, group);
 	sample->round = 2 * distribution_p99(&scenario->link.latency) +
 			2 * sample_slowest_sync(scenario) + 1;
-	sample->overloaded |= sample->round > sample_longest_round(sample);
-}
-
-bool sample_speeds_up_network(const struct sample *sample)
-{
-	const struct scenario *scenario = &sample->scenario;
-
-	return scenario->delay_after_heal && sample_is_free(sample, &scenario->delay_after_heal) &&
-	       !sample_is_free(sample, &scenario->link.latency) &&
-	       2 * distribution_typical(&scenario->link.latency) > sample_longest_round(sample);
-}
-
-bool sample_shortens_fixed_delay(const struct sample *sample)
-{
-	const struct scenario *scenario = &sample->scenario;
-
-	return scenario->delay_after_heal && sample_is_free(sample, &scenario->delay_after_heal) &&
-	       2 * sample->fixed.delay > sample_longest_round(sample);
+	sample->overloaded |= sample->round >
+			      greater(sample_longest_round(sample), sample->fixed.round / 8 * 9);
 }
 
 /* ---- Regions and unusual links --------------------------------------------------------------- */
@@ -418,8 +404,8 @@ void sample_costs(struct sample *sample)
 	nanoseconds capacity = sample_saturating_cost(sample);
 	int64_t slowdown = largest_cpu_slowdown(scenario);
 
-	/* The load or the timeouts may be fixed too. */
-	sample->overloaded |= sample_slowest_node(scenario) > capacity / 5;
+	/* These costs are from `fuzz_scenarios`. agreement.c handles those of the user. */
+	sample->overloaded |= !sample->fixed.cost && sample_slowest_node(scenario) > capacity / 5;
 	if (!sample->synchronous) /* Any queue is an unbounded delay. */
 		sample_free_costs(sample);
 	/* A CPU with costs needs time for the backlog that remains after the fault. */

@@ -427,8 +427,7 @@ static void sample_usual_faults(struct sample *sample)
 	struct scenario *scenario = &sample->scenario;
 	unsigned *weights = sample->fault_weights;
 
-	/* Scheduled faults could find their targets down, or exceed the fault model with others. */
-	if (scenario->fault_count || failures_enabled(&scenario->failures))
+	if (!sample_may_add_to_faults(sample) || failures_enabled(&scenario->failures))
 		return;
 	SAMPLE_SET(sample, heal_mode, sample->model.needs_everyone_back ? HEAL_ALL : HEAL_RANDOM);
 	/* Many sources of faults together can keep the cluster from doing anything. */
@@ -444,7 +443,8 @@ static void sample_usual_faults(struct sample *sample)
 	if (!scenario->traits
 		     .visible_files) /* One corruption rarely hits a record that is read again. */
 		weights[FAULT_ROT] *= 3;
-	if (sample->stalls && sample_checks_progress(sample))
+	/* The last attempt for a seed gets all checks, even if it is overloaded. */
+	if (sample->stalls && (sample->is_retry || sample_checks_progress(sample)))
 		weights[FAULT_CUT] = weights[FAULT_BRIDGE] = weights[FAULT_RING] =
 			weights[FAULT_CHAIN] = 0;
 	if (sample->plan->faults && sample->plan->faults(sample))
@@ -484,22 +484,21 @@ static void sample_usual_faults(struct sample *sample)
 void sample_faults(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
-	bool may_pause = sample->shape == LOAD_STEADY && !sample->plan->checks_progress &&
-			 sample_length_is_free(sample) &&
-			 sample_is_free(sample, &scenario->workload.arrival) &&
-			 scenario->workload.clients && sample_has_leader(scenario) &&
-			 !scenario->traits.costly_runs && !sample_may_stall(sample);
+	const bool may_pause = sample_allows(sample, PLAN_QUIET) &&
+			       sample_follows(sample, PLAN_RANDOM) &&
+			       sample->shape == LOAD_STEADY && !sample_may_stall(sample);
 
 	sample_usual_faults(sample);
 	latent_sample_lag(sample);
 	losses_sample_faults(sample);
 	races_sample_faults(sample);
 	server_sample_connections(sample);
+	const bool has_others = failures_enabled(&scenario->failures) ||
+				scenario->voters_change.a || scenario->voters_replace.a;
+
 	/* The survivor of a pair gets no message that could release a request, so pairs matter
 	 * most. */
-	if (may_pause && !sample_follows(sample, PLAN_RECONFIGURATION) &&
-	    sample->fault_weights[FAULT_POWER_CUT] && !failures_enabled(&scenario->failures) &&
-	    !scenario->voters_change.a && !scenario->voters_replace.a &&
+	if (may_pause && !has_others && sample->fault_weights[FAULT_POWER_CUT] &&
 	    sample_chance(sample, root_group(scenario)->nodes == 2 ? 40 : 3))
 		outage_sample_quiet(sample);
 }

@@ -10,7 +10,6 @@
 
 /* A place is the offset of a member of struct scenario, or a number that option_place() gives. */
 struct sampling {
-	bool is_unrelaxed;
 	size_t count;
 	/* The first places come from the protocol's `fuzz_scenarios`, and the others from the user.
 	 * A place may be in both parts. */
@@ -78,6 +77,27 @@ bool aim_adds_faults(const struct scenario *frame)
 {
 	return !frame->fault_count && !failures_enabled(&frame->failures) &&
 	       !is_fixed(frame->sampling, offsetof(struct scenario, nemeses));
+}
+
+/* Together with others, a fault that leaves a node absent or damaged could exceed the fault model.
+ */
+static bool is_temporary(const struct fault *fault)
+{
+	const struct fault_kind *kind = &fault_kinds[fault->kind];
+
+	if (kind->needs == NEEDS_WIPE || kind->needs == NEEDS_DETECTED_ROT)
+		return false;
+	return fault->lasts || (!kind->lasts && kind->needs != NEEDS_VOTERS);
+}
+
+bool sample_may_add_to_faults(const struct sample *sample)
+{
+	const struct scenario *base = sample->base;
+
+	for (unsigned i = 0; i < base->fault_count; i++)
+		if (!base->nemesis_count || !is_temporary(&base->faults[i]))
+			return false;
+	return true;
 }
 
 bool sample_keeps_nemeses(const struct sample *sample)
@@ -192,19 +212,6 @@ void sampler_attach(struct scenario *scenario, struct node *fixed, const struct 
 void sampler_mark_declared(struct scenario *frame)
 {
 	frame->sampling->declared = frame->sampling->count;
-}
-
-struct sampling *sampler_unrelaxed(const struct sampling *sampling)
-{
-	struct sampling *copy = copy_of(sampling);
-
-	copy->is_unrelaxed = true;
-	return copy;
-}
-
-bool sample_is_unrelaxed(const struct sample *sample)
-{
-	return sample->sampling->is_unrelaxed;
 }
 
 uint64_t sampler_digest(const struct sampling *sampling)

@@ -9,44 +9,9 @@
  * follower's request, copies of that request and of the replies confirm the reads that wait.
  */
 #include "sim/sampler/internal.h"
-#include "sim/world/groups/declarations.h"
 #include "sim/world/guard/contract.h"
 
 enum { OPERATIONS_PER_TIMEOUT = 20, TIMEOUTS_PER_RUN = 10 };
-
-static bool has_reads(const struct scenario *scenario)
-{
-	const struct app *app = asked_group(scenario)->app;
-
-	for (unsigned i = 0; i < operation_count(app); i++)
-		if (app->operations[i].reads && scenario->workload.weight[i])
-			return true;
-	return false;
-}
-
-static bool suits_handovers(const struct sample *sample)
-{
-	const struct scenario *scenario = &sample->scenario;
-	const struct cluster_group *group = root_group(scenario);
-
-	if (!sample_has_elections(scenario) || scenario->group_count > 1 || group->nodes < 3)
-		return false;
-	if (scenario->traits.black_box) /* No trigger sees the requests to a server. */
-		return false;
-	if (sample->harsh || !has_reads(scenario))
-		return false;
-	return !scenario->fault_count && sample_is_free(sample, scenario->nemeses) &&
-	       sample_is_free(sample, &scenario->voters_change);
-}
-
-static bool allows_replays(const struct sample *sample)
-{
-	const struct scenario *scenario = &sample->scenario;
-	const struct fault replay = {.kind = FAULT_REPLAY, .amount = PROBABILITY_ONE};
-
-	return !scenario->connections && !sample->no_duplicates &&
-	       !group_excludes(scenario, root_group(scenario), &replay);
-}
 
 void handovers_sample_plan(struct sample *sample)
 {
@@ -54,15 +19,11 @@ void handovers_sample_plan(struct sample *sample)
 	/* With this evidence, a checker detects an unconfirmed read even under a single leader. */
 	const bool confirms = protocol_observes(group->protocol, SAW_READ_CONFIRMED);
 
-	if (!suits_handovers(sample))
+	if (sample->harsh)
 		return;
-	const bool transfers =
-		declarations_resolve(group->protocol, group_options(group)).transfers_leadership &&
-		sample_chance(sample, confirms ? 6 : 30);
-
-	if (transfers)
+	if (sample_allows(sample, PLAN_HANDOVER) && sample_chance(sample, confirms ? 6 : 30))
 		sample->plan = &plans[PLAN_HANDOVER];
-	else if (allows_replays(sample) && sample_chance(sample, 6))
+	else if (sample_allows(sample, PLAN_REPLAY) && sample_chance(sample, 6))
 		sample->plan = &plans[PLAN_REPLAY];
 }
 
@@ -76,10 +37,12 @@ nanoseconds handovers_interval(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
 
-	if (!scenario->heal_events) /* That limits the cost. */
-		return 0;
+	/* A run of a fixed length has no budget of events. */
+	if (!scenario->heal_events && sample_is_free(sample, &scenario->workload.interval))
+		SAMPLE_SET(sample, workload.operations,
+			   2 * TIMEOUTS_PER_RUN * OPERATIONS_PER_TIMEOUT);
 	/* Retries before the first election would use up the events. */
-	if (sample_length_is_free(sample))
+	if (!scenario->workload.rate_point_count && !scenario->workload.script_count)
 		SAMPLE_SET(sample, workload.starts,
 			   sample_clamp(sample->recovery, 0, scenario->heal / 2));
 	return sample->timeout / OPERATIONS_PER_TIMEOUT + sample->round / 2;

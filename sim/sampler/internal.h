@@ -16,6 +16,8 @@
 #define TIMEOUT_LONGEST (HOUR / 100)
 
 enum { SAMPLED_LINKS_MAX = 4, SAMPLED_RATE_POINTS_MAX = 33 };
+/* The operations of a run. Even three times as many may all be open at once. */
+enum { SAMPLED_OPERATIONS_MOST = 16000 };
 enum { HEADER_BYTES = 200 }; /* An estimate of the size of a message without its value. */
 
 /* The overall form of a run's load. */
@@ -46,10 +48,12 @@ struct option_counts {
 
 /* A summary of the times and speeds that a frame fixes. Each is 0 if the frame fixes none. */
 struct fixed_times {
-	nanoseconds delay;     /* A high percentile of the longest latency or sync. */
-	nanoseconds link_cost; /* The longest time for which a message occupies a link. */
-	nanoseconds cost;      /* The same for a link, a CPU or a disk. */
-	bool misfits;          /* Some fixed options are far from the scale of the others. */
+	nanoseconds delay;      /* A high percentile of the longest latency or sync. */
+	nanoseconds round;      /* The fixed part of `round` in struct sample. */
+	nanoseconds link_cost;  /* The longest time for which a message occupies a link. */
+	nanoseconds cost;       /* The same for a link, a CPU or a disk. */
+	bool misfits;           /* Some fixed options are far from the scale of the others. */
+	bool outgrows_defaults; /* The delays or costs need longer timeouts, and some are free. */
 };
 
 /* The result of making a sample agree with the fixed keys. */
@@ -67,7 +71,10 @@ struct sample {
 
 	const struct sampling *sampling;
 	struct pcg32 pcg;
+	const struct scenario *base; /* The scenario before sampling. */
 	const struct plan *plan;
+	/* Sets of enum obstacle_kind. The sampler's own choices cause none of the stated ones. */
+	uint32_t obstacles, stated_obstacles;
 	/* The run may get extreme delays, costs and timeouts. Confining them to a quarter of the
 	 * runs leaves the others for the liveness checkers. */
 	bool harsh;
@@ -86,8 +93,7 @@ struct sample {
 
 	struct fixed_times fixed;
 	enum misfit misfit;
-	bool is_retry;   /* An earlier sample of this seed did not agree with the fixed keys. */
-	bool is_relaxed; /* Only `misfit` has caused `overloaded` or `mistuned`. */
+	bool is_retry; /* An earlier sample of this seed did not agree with the fixed keys. */
 
 	/* Set by sample_cluster(). */
 	struct cluster_cost cost;
@@ -126,7 +132,8 @@ struct sample {
 	unsigned usual_nemeses;                  /* The number of nemeses before those of `race`. */
 	unsigned aimed_nemeses[AIM_TARGETS_MAX]; /* See sample_aimed_nemesis(). */
 
-	/* A correct protocol may be too slow for the liveness checkers, unless delays get short. */
+	/* Sampled values may make a correct protocol miss a liveness bound, unless delays get
+	 * short. */
 	bool overloaded;
 	/* The timeouts may not fit each other, so it may miss their bounds even without delays. */
 	bool mistuned;
@@ -137,7 +144,18 @@ static inline bool sample_follows(const struct sample *sample, enum plan_kind ki
 	return sample->plan == &plans[kind];
 }
 
+static inline bool sample_allows(const struct sample *sample, enum plan_kind kind)
+{
+	return !(plans[kind].obstacles & sample->obstacles);
+}
+
+/* obstacles.c: sets both sets of obstacles for the present cluster. Call it before later stages. */
+void obstacles_find(struct sample *sample);
+
 /* ---- fixed.c ---- */
+
+/* Returns false if the scheduled faults rule out any others but those of the stated nemeses. */
+bool sample_may_add_to_faults(const struct sample *sample);
 
 /* Returns whether the sampler may change a member of sample->scenario. */
 bool sample_is_free(const struct sample *sample, const void *member);
@@ -147,9 +165,6 @@ bool sample_option_is_free(const struct sample *sample, unsigned group, unsigned
 bool sample_has_user_keys(const struct sample *sample);
 bool sample_user_fixes(const struct sample *sample, const void *member);
 bool sample_user_fixes_option(const struct sample *sample, unsigned group, unsigned option);
-
-/* Returns whether the frame comes from sampler_unrelaxed(). */
-bool sample_is_unrelaxed(const struct sample *sample);
 
 /* Assigns to a member of sample->scenario, unless its key is fixed. */
 #define SAMPLE_SET(sample, member, value)                                                          \
@@ -177,7 +192,9 @@ nanoseconds agreement_longest_round(const struct sample *sample);
 /* Each returns its last argument, or a longer time if the fixed costs or backoff need one. */
 nanoseconds agreement_interval(const struct sample *sample, nanoseconds interval);
 nanoseconds agreement_timeout(const struct sample *sample, nanoseconds timeout);
-/* Call it after the stages. */
+/* Call these after the stages. The first returns a value for `run.delay_after_heal` that ends an
+ * overload and shortens no stated delay, or 0 if there is none. */
+nanoseconds agreement_delay_bound(const struct sample *sample);
 enum misfit agreement_misfit(const struct sample *sample);
 
 /* ---- random.c. C does not order the evaluation of operands, so use one call per expression. ----
@@ -217,6 +234,8 @@ void sample_faults(struct sample *sample);    /* faults.c */
 
 /* workload.c: returns false if the scenario's own times would not fit another length. */
 bool sample_length_is_free(const struct sample *sample);
+/* workload.c: sets the duration and the heal of such a scenario. Both come after its warm-up. */
+void sample_set_length(struct sample *sample, nanoseconds length);
 
 /* workload.c: returns whether the run is long enough for the progress checker to report. */
 bool sample_checks_progress(const struct sample *sample);

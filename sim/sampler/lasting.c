@@ -41,17 +41,14 @@ static const struct lasting_fault *fault_of_seed(uint64_t seed)
 	return NULL;
 }
 
-/* The window takes a server many seconds, so it gets only the rare outages of faults.c. */
 void lasting_sample_plan(struct sample *sample, uint64_t seed)
 {
-	const struct scenario *scenario = &sample->scenario;
-
-	if (scenario->traits.costly_runs || scenario->safety_only || !sample_has_leader(scenario) ||
-	    !sample_length_is_free(sample))
+	if (!fault_of_seed(seed))
+		return;
+	obstacles_find(sample);
+	if (plans[PLAN_LASTING].obstacles & sample->stated_obstacles)
 		return;
 	sample->lasting = fault_of_seed(seed);
-	if (!sample->lasting)
-		return;
 	sample->wants_lasting = true;
 	sample->harsh = false;
 	sample->light = !slow_has_fixed_costs(sample);
@@ -59,11 +56,9 @@ void lasting_sample_plan(struct sample *sample, uint64_t seed)
 
 void lasting_check_cluster(struct sample *sample)
 {
-	const struct cluster_group *group = root_group(&sample->scenario);
-
 	if (!sample->lasting)
 		return;
-	if ((group->voters ? group->voters : group->nodes) < 3 ||
+	if (!sample_allows(sample, PLAN_LASTING) ||
 	    (sample->stalls && sample->lasting->kind == FAULT_CUT))
 		sample->lasting = NULL;
 }
@@ -110,5 +105,10 @@ bool lasting_sample_fault(struct sample *sample)
 
 bool lasting_is_missed(const struct sample *sample)
 {
-	return sample->wants_lasting && !(sample->lasting && sample_checks_progress(sample));
+	const struct scenario *scenario = &sample->scenario;
+
+	if (!sample_follows(sample, PLAN_LASTING))
+		return sample->wants_lasting;
+	return sample_may_stall(sample) ||
+	       scenario->heal < 2 * lasting_start(sample) + progress_window(scenario);
 }

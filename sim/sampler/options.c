@@ -79,7 +79,9 @@ static void sample_range(struct sample *sample, const struct option *option, int
 	int64_t least = sample_duration(sample, option, range[0], patience / 2);
 	int64_t usual_width = width;
 
-	if (sample_chance(sample, sample->harsh ? 50 : 18))
+	/* With a narrow range, a fixed delay could split every vote. */
+	if (sample_chance(sample, sample->harsh ? 50 : 18) &&
+	    !(sample->is_retry && sample->fixed.delay))
 		width = sample_log(sample, 30, 2000);
 	else if (least == range[0])
 		return;

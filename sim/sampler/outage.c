@@ -67,7 +67,7 @@ void outage_sample_quiet(struct sample *sample)
 	scenario->workload.rate_points = sample->rate_points;
 	scenario->workload.rate_point_count = 4;
 	scenario->workload.interval = step / 10;
-	scenario->duration = scenario->heal = resume + 4 * step;
+	sample_set_length(sample, resume + 4 * step);
 	SAMPLE_SET(sample, workload.operations, 0);
 	SAMPLE_SET(sample, heal_events, EVENTS_PER_NODE * (uint64_t)scenario_nodes(scenario));
 	SAMPLE_SET(sample, heal_cost, 0);

@@ -22,10 +22,6 @@ void sampler_mark_declared(struct scenario *frame);
 /* Returns whether the key of `member`, which points into `frame`, stays fixed. */
 bool sampler_keeps(const struct scenario *frame, const void *member);
 
-/* Returns a copy for which the samples are the same, except that sample_is_relaxed() is false. The
- * caller frees it. */
-struct sampling *sampler_unrelaxed(const struct sampling *sampling);
-
 /* Returns a hash of the set of fixed keys. Frames with equal text and hash give equal runs. */
 uint64_t sampler_digest(const struct sampling *sampling);
 
@@ -40,18 +36,10 @@ struct sample;
 struct sample *sample_new(const struct scenario *frame, const struct scenario *base, uint64_t seed);
 /* The sample owns the scenario. Its `hash` is that of `base`. */
 const struct scenario *sample_scenario(const struct sample *sample);
-/* Returns whether the frame states a latency that is too long for the protocol's timeouts, and the
- * sampler has therefore set `run.delay_after_heal`. */
-bool sample_speeds_up_network(const struct sample *sample);
-/* Returns whether the sampler has set `run.delay_after_heal`, and the slowest fixed link or disk
- * may be too slow for the protocol's timeouts. */
-bool sample_shortens_fixed_delay(const struct sample *sample);
 /* Returns whether the load, the delays or the timeouts may be too much for a correct system. */
 bool sample_may_stall(const struct sample *sample);
-/* Returns whether the sampler has relaxed the liveness checks only because the sample may not agree
- * with the fixed keys. That is an estimate, so the sample may pass the usual checks too. */
-bool sample_is_relaxed(const struct sample *sample);
-/* Returns whether the sampler has found no values that leave room for progress. */
+/* Returns whether the sampler has found no values that leave room for progress with the fixed keys.
+ * That is an estimate, so the run still gets all checks. */
 bool sample_lacks_room(const struct sample *sample);
 /* Returns whether the nemeses are those of the frame, and not sampled. */
 bool sample_keeps_nemeses(const struct sample *sample);

@@ -306,16 +306,11 @@ static struct schedule_so_far begin_schedule(const struct expansion *at)
 									    : faults->count};
 }
 
-/* A scheduled fault would otherwise replace the random ones, and would have to find its target in
- * every sampled cluster. */
+/* A scheduled fault would otherwise replace the random ones. */
 static void keep_searching(struct expansion *at)
 {
 	if (!tree_find(at->file, "faults") && !tree_find(at->file, "nemesis"))
 		imply(at, "nemesis", "[{every: exponential(mean=1s)}]");
-	if (!tree_path_find(at->file, "run.waive"))
-		imply(at, "run.waive", "[fault-fires]");
-	complain_of("note: a fixed fault narrows the search, and may not fire in every run; "
-		    "without it, Ordeal chooses all crashes and partitions");
 }
 
 /* The axis comes last, because some of its points may have no fault. */

@@ -28,6 +28,7 @@
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/search/database/situations.h"
+#include "sim/search/fuzz/omissions.h"
 #include "sim/search/shrink/shrink.h"
 
 enum { READABLE = 20 /* steps */ };
@@ -587,6 +588,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (verbose)
 		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
 	print_conditions(fuzz, verbose);
+	omissions_print(stdout, &fuzz->obligations);
 	missing_evidence_print(stdout, options, fuzz);
 	if (fuzz->too_slow[0])
 		printf("  slow run      %s\n", fuzz->too_slow);

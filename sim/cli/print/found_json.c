@@ -6,6 +6,7 @@
 #include "sim/cli/print/missing_evidence.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
+#include "sim/search/fuzz/omissions.h"
 #include "sim/search/shrink/shrink.h"
 
 enum { DOCUMENT_VERSION = 1 };
@@ -131,6 +132,7 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put(document, "transfers", completions_json(&fuzz->obligations, OBLIGATION_EACH_TRANSFER));
 	put(document, "membership_changes",
 	    completions_json(&fuzz->obligations, OBLIGATION_EACH_CHANGE));
+	put(document, "not_searched", omissions_json(&fuzz->obligations));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

@@ -17,7 +17,7 @@
 #include "sim/run/latent/latent.h"
 #include "sim/run/requests/unlogged_reads.h"
 #include "sim/run/verdict/finding.h"
-#include "sim/sampler/sampler.h"
+#include "sim/sampler/plan.h"
 #include "sim/scenario/server.h"
 #include "sim/workload/history.h"
 #include "sim/world/guard/contract.h"
@@ -570,8 +570,20 @@ static void note_races_and_assertions(struct theatre *theatre, const json_t *lis
 	note_reached(theatre, required, json_object_get(lists, "reached_assertions"));
 }
 
+/* The user can add declarations only to a plug-in or to a program that uses an SDK. */
+static void note_omissions(struct theatre *theatre)
+{
+	const struct protocol *protocol = root_group(theatre->scenario)->protocol;
+	const bool is_own_code = !theatre->scenario->traits.black_box &&
+				 (registry_brought(protocol) || external_command(protocol));
+
+	plan_note_omissions(theatre->sample, is_own_code, &theatre->result->obligations);
+}
+
 void run_note_evidence(struct theatre *theatre)
 {
+	if (theatre->sample)
+		note_omissions(theatre);
 	if (theatre->policy.in_search) {
 		note_properties(theatre);
 		note_failovers(theatre);

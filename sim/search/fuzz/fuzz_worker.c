@@ -10,7 +10,6 @@
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
 #include "sim/run/known_crashes.h"
-#include "sim/sampler/sampler.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/reader.h"
 #include "sim/search/confirm/confirm.h"
@@ -318,52 +317,6 @@ static void add_known_crashes(struct fuzz_worker *worker)
 	}
 }
 
-/* An *eventually* invariant that fails with the stated delays must hold with them in another run.
- */
-static void note_failed_invariants(struct fuzz_report *report, const struct check_result *check)
-{
-	for (unsigned i = JUDGES_BUILTIN; i < judge_count; i++)
-		if (judges[i].part_of == PART_OF_LIVE &&
-		    (check->verdict[i] == VIOLATED || check->verdict[i] == UNKNOWN))
-			obligations_note(&report->obligations, OBLIGATION_STATED_NETWORK,
-					 judges[i].name, 0, 1);
-}
-
-/* Repeats a relaxed run with the usual liveness checks. A pass supplies the run's evidence. A
- * failure may be due to a bug or to the fixed keys, so it makes the search inconclusive. Overload
- * is only a condition, because the relaxed run has checked the recovery. */
-static void try_unrelaxed(struct fuzz_worker *worker)
-{
-	const bool lacks_room = sample_lacks_room(theatre_sample(worker->theatre));
-	const bool is_overloaded = !theatre_scenario(worker->theatre)->safety_only;
-	const struct run_options options = {.seed = worker->options.seed,
-					    .limits = worker->options.limits,
-					    .reduced_budget = CHECK_BUDGET_REDUCED,
-					    .on_suspicion = true,
-					    .verdict_only = true,
-					    .whereabouts = worker->options.whereabouts};
-	struct fuzz_report *report = &worker->report;
-	struct run_result *result = &worker->result;
-	struct scenario frame = *worker->frame;
-
-	assert(report->verdict == HOLDS);
-	frame.sampling = sampler_unrelaxed(frame.sampling);
-	run_scenario(worker->theatre, &frame, &options, result);
-	free(frame.sampling);
-	if (is_overloaded)
-		note_failed_invariants(report, &result->check);
-	if (result->verdict == HOLDS &&
-	    !obligations_total(&result->obligations, OBLIGATION_BOUNDS_MET).missed) {
-		report->obligations = result->obligations;
-		memcpy(report->checks, result->check.checks, sizeof(report->checks));
-	} else if (lacks_room && result->verdict != HOLDS && !result->out_of_check_budget) {
-		obligations_note(&report->obligations, OBLIGATION_ROOM_FOR_PROGRESS, "", 0, 1);
-	} else if (lacks_room || (is_overloaded && result->verdict == VIOLATED)) {
-		obligations_note(&report->obligations, OBLIGATION_ROOM_FOR_PROGRESS, "overload", 1,
-				 1);
-	}
-}
-
 static void simulate(struct fuzz_worker *worker)
 {
 	const struct fuzz_options *options = worker->assignment->options;
@@ -413,8 +366,6 @@ static void simulate(struct fuzz_worker *worker)
 	       sizeof(report->sometimes));
 	report->aiming = aiming_result_of(worker->theatre, &worker->options, &worker->result,
 					  worker->points);
-	if (report->verdict == HOLDS && sample_is_relaxed(theatre_sample(worker->theatre)))
-		try_unrelaxed(worker);
 }
 
 void fuzz_worker_main(int to, void *assignment)
