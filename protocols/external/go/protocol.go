@@ -23,7 +23,7 @@ type Protocol struct {
 	Coverage    []string       `json:"coverage,omitempty"`
 	Buggify     []BuggifyPoint `json:"buggify,omitempty"`
 	Features    []string       `json:"features,omitempty"`
-	// Survives overrides members of the default fault model, such as "needs_everyone_back".
+	// Survives overrides members of the default fault model, such as "needs_first_member".
 	Survives             map[string]any `json:"survives,omitempty"`
 	InapplicableCheckers []string       `json:"inapplicable_checkers,omitempty"`
 	NodesMax             int            `json:"nodes_max,omitempty"`

@@ -18,6 +18,7 @@ from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
+from enum import IntEnum
 from functools import lru_cache, partial
 from random import Random
 from typing import IO, Any, ClassVar, Literal, NoReturn, Optional, Union
@@ -782,6 +783,89 @@ class Node:
                                   a2b_base64(event["data"])))
         elif kind in ("join", "leave"):
             self.on_group_change(kind == "join")
+
+
+# ---- Transactions --------------------------------------------------------------------------------
+
+
+class TxnVote(IntEnum):
+    """A participant's vote. After YES, it must be able to commit after any crash."""
+
+    NO = 0
+    YES = 1
+    READ_ONLY = 2  # Votes to commit, and needs no record and no decision.
+
+
+@dataclass(frozen=True)
+class KeyAccess:
+    """A key that a command reads or writes."""
+
+    key: int
+    writes: bool
+
+
+class Transactions:
+    """A node's methods for atomic commit. The manual page observations.md gives their order.
+
+    A `command` is a request's data, or a result of split(). `txn` identifies one attempt to commit
+    it, and must be unique across nodes and restarts.
+    """
+
+    def __init__(self, node: Node) -> None:
+        self._node = node
+
+    def keys(self, command: bytes) -> list[KeyAccess]:
+        """Returns the keys that the command uses."""
+        writes, *keys = Node.get(self._node, "keys", data=command)[0]
+        return [KeyAccess(key, bool(writes >> i & 1)) for i, key in enumerate(keys)]
+
+    def split(self, command: bytes, owner: Callable[[int], int]) -> dict[int, bytes]:
+        """Returns a command for each owner(key), in ascending order, with only its keys."""
+        parts: dict[int, int] = {}
+        for i, shard in enumerate(owner(access.key) for access in self.keys(command)):
+            parts[shard] = parts.get(shard, 0) | 1 << i
+        return {shard: Node.get(self._node, "part", parts[shard], data=command)[1]
+                for shard in sorted(parts)}
+
+    def allowed(self, command: bytes) -> bool:
+        """Returns False if the state machine would now reject the command, as for an overdraft."""
+        return Node.get(self._node, "allowed", data=command)[0][0] != 0
+
+    def read(self, command: bytes) -> bytes:
+        """Returns a transaction's result for respond(), without applying its writes."""
+        return Node.get(self._node, "query", data=command)[1]
+
+    def apply(self, command: bytes) -> bytes:
+        """Applies a committed command without a log index, and returns its result."""
+        return Node.get(self._node, "apply", 0, data=command)[1]
+
+    def respond(self, request: int, results: Iterable[bytes]) -> None:
+        """Responds with one result per shard, in any order, or with none if allowed() failed."""
+        Node.call(self._node, "reply", request, data=b"".join(results))
+
+    def begun(self, txn: int, participants: Iterable[int], request: int) -> None:
+        """Reports "txn_begun": this node requests votes for a request's ID, or for 0 if none."""
+        self._node.observe("txn_begun", txn, participants, request)
+
+    def voted(self, txn: int, vote: TxnVote) -> None:
+        """Reports "txn_voted", in the handler that writes or recovers the vote."""
+        self._node.observe("txn_voted", txn, vote)
+
+    def decided(self, txn: int, commit: bool) -> None:
+        """Reports "txn_decided", in the handler that makes, learns or recovers the decision."""
+        self._node.observe("txn_decided", txn, commit)
+
+    def decided_heuristically(self, txn: int, commit: bool) -> None:
+        """Reports "txn_decided" for a participant in doubt that stops waiting."""
+        self._node.observe("txn_decided", txn, commit, True)
+
+    def locked(self, key: int, txn: int, exclusive: bool) -> None:
+        """Reports "locked": this node takes a lock, or takes it again after a restart."""
+        self._node.observe("locked", key, txn, exclusive)
+
+    def unlocked(self, key: int, txn: int) -> None:
+        """Reports "unlocked": this node releases a lock."""
+        self._node.observe("unlocked", key, txn)
 
 
 # ---- Custom invariants ---------------------------------------------------------------------------

@@ -3,6 +3,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofNanos;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,9 @@ import ordeal.Protocol;
 import ordeal.Request;
 import ordeal.Response;
 import ordeal.Snapshot;
+import ordeal.Transactions;
+import ordeal.Transactions.KeyAccess;
+import ordeal.Transactions.TxnVote;
 
 /** The conformance protocol in Java. README.md describes it. */
 public final class Tour implements Node {
@@ -183,6 +187,37 @@ public final class Tour implements Node {
         }
     }
 
+    private record Store(Transactions txns) implements Node {
+        @Override
+        public void onRequest(Request r) {
+            long txn = r.id();
+            List<KeyAccess> keys = txns.keys(r.data());
+            boolean allowed = txns.allowed(r.data());
+            keys.forEach(access -> txns.locked(access.key(), txn, access.writes()));
+            txns.begun(txn, txns.env().members(), r.id());
+            List<byte[]> results = new ArrayList<>();
+            if (allowed) {
+                txns.voted(txn, keys.get(0).writes() ? TxnVote.YES : TxnVote.READ_ONLY);
+                txns.decided(txn, true);
+                for (byte[] part : txns.split(r.data(), key -> (int) (key % 2)).values()) {
+                    results.add(keys.get(0).writes() ? txns.apply(part) : txns.read(part));
+                }
+            } else {
+                txns.voted(txn, TxnVote.NO);
+                txns.decidedHeuristically(txn, false);
+            }
+            txns.respond(r.id(), results);
+            keys.forEach(access -> txns.unlocked(access.key(), txn));
+            txns.env().note(keys.size() + " keys, " + results.size() + " results");
+        }
+
+        @Override
+        public void onMessage(Message message) {}
+
+        @Override
+        public void onTimer(String name, long key) {}
+    }
+
     private static final class Rings implements Invariant {
         private boolean rang;
 
@@ -233,6 +268,12 @@ public final class Tour implements Node {
 
     /** Serves the mode that the first argument names. */
     public static void main(String[] args) {
+        if (args[0].equals("transactions")) {
+            Ordeal.serve(args, new Protocol("tour", ofMillis(1000)).features("own_logs")
+                .observes("txn_begun", "txn_voted", "txn_decided", "locked", "unlocked"),
+                (env, disk) -> new Store(new Transactions(env)));
+            return;
+        }
         Protocol protocol = new Protocol("tour", ofMillis(1000))
             .nodesMax(2).witnesses(-3).faulty(2).learnersMax(1)
             .message("Large", "a", "b").promise("Ack", "last:durable_index")

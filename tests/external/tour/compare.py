@@ -26,6 +26,7 @@ CASES = [
     ("register", "register", "tour.yaml", CLIENTS, 0),
     ("kv", "kv", "tour.yaml", CLIENTS + " --set cluster.app=kv", 0),
     ("layers", "layers", "layers.yaml", "", 0),
+    ("transactions", "transactions", "transactions.yaml", "", 0),
 ]
 DEFAULTS = {"kind": "number", "unit": "number", "statistic": "sum", "state_machine": "ordeal",
             "consistency": "linearizable"}

@@ -156,6 +156,44 @@ func (t *tour) OnRequest(r ordeal.Request) {
 	}
 }
 
+type txnStore struct {
+	ordeal.Node
+	txns ordeal.Transactions
+}
+
+func bootStore(env *ordeal.Env, _ ordeal.Boot) ordeal.Node {
+	return txnStore{txns: ordeal.Transactions{Env: env}}
+}
+
+func (s txnStore) OnRequest(r ordeal.Request) {
+	txns, txn := s.txns, r.ID
+	keys, allowed := txns.Keys(r.Data), txns.Allowed(r.Data)
+	for _, access := range keys {
+		txns.Locked(access.Key, txn, access.Writes)
+	}
+	txns.Begun(txn, txns.Env.Members, r.ID)
+	var results [][]byte
+	if allowed {
+		vote, execute := ordeal.TxnVoteReadOnly, txns.Read
+		if keys[0].Writes {
+			vote, execute = ordeal.TxnVoteYes, txns.Apply
+		}
+		txns.Voted(txn, vote)
+		txns.Decided(txn, true)
+		for _, part := range txns.Split(r.Data, func(key uint64) int { return int(key % 2) }) {
+			results = append(results, execute(part.Command))
+		}
+	} else {
+		txns.Voted(txn, ordeal.TxnVoteNo)
+		txns.DecidedHeuristically(txn, false)
+	}
+	txns.Respond(r.ID, results...)
+	for _, access := range keys {
+		txns.Unlocked(access.Key, txn)
+	}
+	txns.Env.Notef("%d keys, %d results", len(keys), len(results))
+}
+
 var rings = ordeal.Invariant{
 	Name: "rings", Summary: "The leader's alarm rings.",
 	Kind: "eventually", Events: []string{"rang"}, AcrossGroups: true,
@@ -188,6 +226,13 @@ func declareTheRest(p *ordeal.Protocol) {
 }
 
 func main() {
+	if os.Args[1] == "transactions" {
+		ordeal.Serve(ordeal.Protocol{
+			Name: "tour", Timeout: time.Second, Features: []string{"own_logs"},
+			Observes: []string{"txn_begun", "txn_voted", "txn_decided", "locked", "unlocked"},
+		}, bootStore)
+		return
+	}
 	p := ordeal.Protocol{
 		Name: "tour", Timeout: time.Second, NodesMax: 2,
 		Witnesses: []int{-3}, Faulty: []int{2},

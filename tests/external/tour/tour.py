@@ -5,7 +5,8 @@ from dataclasses import replace
 
 from ordeal import (
     MILLISECOND as MS, Boot, Bug, BuggifyPoint, Event, EventType, Field, Inspector, Invariant,
-    Message, MessageType, Metric, Node, Option, Protocol, Reply, Request, Rule, request_id, serve)
+    Message, MessageType, Metric, Node, Option, Protocol, Reply, Request, Rule, Transactions,
+    TxnVote, request_id, serve)
 
 LARGE = 2**64 - 2
 STORE = 0  # The node that layers.yaml asks.
@@ -125,6 +126,28 @@ class Tour(Node):
             self.refuse(request.id)
 
 
+class Store(Node):
+    def on_request(self, request: Request) -> None:
+        txns, txn = Transactions(self), request.id
+        keys, allowed = txns.keys(request.data), txns.allowed(request.data)
+        for access in keys:
+            txns.locked(access.key, txn, access.writes)
+        txns.begun(txn, self.members, request.id)
+        results = []
+        if allowed:
+            txns.voted(txn, TxnVote.YES if keys[0].writes else TxnVote.READ_ONLY)
+            txns.decided(txn, True)
+            for part in txns.split(request.data, lambda key: key % 2).values():
+                results.append(txns.apply(part) if keys[0].writes else txns.read(part))
+        else:
+            txns.voted(txn, TxnVote.NO)
+            txns.decided_heuristically(txn, False)
+        txns.respond(request.id, results)
+        for access in keys:
+            txns.unlocked(access.key, txn)
+        self.note(f"{len(keys)} keys, {len(results)} results")
+
+
 class Rings(Invariant):
     name, summary = "rings", "The leader's alarm rings."
     kind, events, across_groups = "eventually", ["rang"], True
@@ -155,6 +178,9 @@ def declare_the_rest(protocol: Protocol) -> Protocol:
 
 
 def main(mode: str) -> None:
+    if mode == "transactions":
+        observes = ["txn_begun", "txn_voted", "txn_decided", "locked", "unlocked"]
+        return serve(Protocol("tour", 1000 * MS, observes=observes, features=["own_logs"]), Store)
     protocol = Protocol(
         name="tour", timeout=1000 * MS, nodes_max=2, witnesses=[-3], faulty=[2],
         election_quorums=[1, 2], commit_quorums=[1, 1], learners_max=1,

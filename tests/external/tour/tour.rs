@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
+use ordeal::transactions::{Transactions, TxnVote};
 use ordeal::*;
 
 const LARGE: u64 = u64::MAX - 1;
@@ -345,8 +346,62 @@ fn declare() -> Protocol {
     }
 }
 
+struct Store;
+
+impl Node for Store {
+    fn boot(_: &mut Env, _: Boot) -> Self {
+        Store
+    }
+
+    fn on_request(&mut self, env: &mut Env, request: Request) {
+        let (mut txns, txn) = (Transactions(env), request.id);
+        let (keys, allowed) = (txns.keys(&request.data), txns.allowed(&request.data));
+        for access in &keys {
+            txns.locked(access.key, txn, access.writes);
+        }
+        txns.begun(txn, &[0], request.id);
+        let mut results = Vec::new();
+        if allowed {
+            match keys[0].writes {
+                true => txns.voted(txn, TxnVote::Yes),
+                false => txns.voted(txn, TxnVote::ReadOnly),
+            }
+            txns.decided(txn, true);
+            for part in txns.split(&request.data, |key| key as usize % 2).values() {
+                results.push(match keys[0].writes {
+                    true => txns.apply(part),
+                    false => txns.read(part),
+                });
+            }
+        } else {
+            txns.voted(txn, TxnVote::No);
+            txns.decided_heuristically(txn, false);
+        }
+        txns.respond(request.id, &results);
+        for access in &keys {
+            txns.unlocked(access.key, txn);
+        }
+        env.note(&format!("{} keys, {} results", keys.len(), results.len()));
+    }
+}
+
 fn main() {
     let mode = std::env::args().nth(1).unwrap();
+    if mode == "transactions" {
+        return serve::<Store>(&Protocol {
+            name: "tour",
+            timeout: 1000 * MS,
+            features: &["own_logs"],
+            observes: &[
+                "txn_begun",
+                "txn_voted",
+                "txn_decided",
+                "locked",
+                "unlocked",
+            ],
+            ..Protocol::default()
+        });
+    }
     let mut protocol = declare();
     protocol.state_machine = ["register", "kv"].into_iter().find(|name| *name == mode);
     if protocol.state_machine.is_some() {

@@ -16,6 +16,7 @@ mod invariant;
 pub mod library;
 mod panics;
 mod protocol;
+pub mod transactions;
 mod wire;
 
 use std::collections::BTreeMap;

@@ -44,7 +44,7 @@ pub struct Protocol {
     pub buggify: Vec<BuggifyPoint>,
     /// For example `voters` or `deduplicates`.
     pub features: Names,
-    /// Overrides members of the default fault model, such as `needs_everyone_back`.
+    /// Overrides members of the default fault model, such as `needs_first_member`.
     pub survives: Vec<(&'static str, Tolerance)>,
     /// Safety checkers whose invariant the protocol does not keep by design.
     pub inapplicable_checkers: Names,

@@ -264,7 +264,7 @@ public final class Protocol {
 
     // ---- Guarantees ----
 
-    /** Overrides a member of the default fault model, such as "needs_everyone_back". */
+    /** Overrides a member of the default fault model, such as "needs_first_member". */
     public Protocol survives(String member, Object value) {
         faultModel.put(member, value);
         return set("survives", faultModel);
