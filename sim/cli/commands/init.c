@@ -299,13 +299,14 @@ static bool read_template(const char *data_dir, const char *language, bool block
 	return valid;
 }
 
-/* Generates a project with a copy of a built-in protocol. project.sh describes its output. */
-static bool generate_copy(const char *data_dir, const char *protocol, struct project *project)
+/* Generates the project of --from. project.sh describes its output. */
+static bool generate_copy(const char *data_dir, const char *protocol, const char *language,
+			  struct project *project)
 {
 	char *script = join_path(data_dir, TEMPLATES "/from/project.sh");
 	const struct protocol *known = spelling_find_protocol(protocol);
 	char *text = tool_output((const char *[]){"/bin/sh", script, data_dir,
-						  known ? known->name : protocol, NULL});
+						  known ? known->name : protocol, language, NULL});
 	char *error = strsep(&text, "\f");
 
 	project->manifest.text = error;
@@ -360,7 +361,8 @@ static bool create_project(const char *data_dir, const struct settings *settings
 			   const char *directory)
 {
 	struct project project = {.count = 0};
-	bool created = settings->from ? generate_copy(data_dir, settings->from, &project)
+	bool created = settings->from ? generate_copy(data_dir, settings->from, settings->language,
+						      &project)
 		       : settings->mit_lab
 			       ? read_lab_template(data_dir, settings->mit_lab, &project)
 			       : read_template(data_dir, settings->language, settings->blocking,
@@ -404,8 +406,8 @@ static int run_init(int argc, char **argv)
 	    (settings.server || settings.from || strcasecmp(settings.language, "go") != 0))
 		return complain_of("--mit-lab creates a project in Go; omit --server, --from and "
 				   "--language");
-	if (settings.from && (settings.server || strcasecmp(settings.language, "c") != 0))
-		return complain_of("--from creates a plug-in in C; omit --server and --language");
+	if (settings.from && settings.server)
+		return complain_of("--from and --server exclude each other");
 	const char *directory = argv[at], *data_dir = shipped_require_data_dir();
 
 	if (!data_dir || !create_project(data_dir, &settings, directory))
@@ -418,6 +420,8 @@ static const char *const examples[] = {
 	"create a project, then build, run and fuzz its protocol",
 	"ordeal init my-protocol --language python",
 	"create a project whose nodes are written in Python",
+	"ordeal init my-2pc --from 2pc --language python",
+	"start from a textbook two-phase commit",
 	"ordeal init my-server --server",
 	"create a project that tests an unmodified server",
 	NULL,
@@ -430,8 +434,9 @@ static const struct flag flags[] = {
 	{"server", NULL, "create a scenario for an unmodified server, with a small example server",
 	 .at = offsetof(struct settings, server)},
 	{"from", "PROTOCOL",
-	 "copy a built-in protocol, such as raft, without its planted bugs; `make compare` plots "
-	 "the copy against it",
+	 "copy a built-in protocol, such as raft, without its planted bugs; with `--language "
+	 "python`, "
+	 "create a textbook raft, paxos or 2pc",
 	 PARSE_TEXT(from)},
 	{"mit-lab", "SRC",
 	 "test the solution of MIT's Raft and key-value labs in the folder SRC, without changing "
@@ -451,7 +456,7 @@ static const struct command_status statuses[] = {
 };
 const struct command init_command = {
 	.name = "init",
-	.usage = "init DIR [--language NAME [--blocking] | --server | --from PROTOCOL | --mit-lab "
+	.usage = "init DIR [--language NAME] [--blocking | --from PROTOCOL | --server | --mit-lab "
 		 "SRC]",
 	.summary = "create a project with an example protocol",
 	.what = "Creates a working project in DIR: a small primary-backup protocol with a custom "

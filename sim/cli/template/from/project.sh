@@ -1,5 +1,5 @@
 #!/bin/sh
-# Usage: project.sh DATA_DIR PROTOCOL
+# Usage: project.sh DATA_DIR PROTOCOL LANGUAGE
 #
 # Prints the project of `ordeal init --from PROTOCOL`. Each file follows a line with a form feed and
 # its path. Output that does not start with a form feed is an error message.
@@ -48,9 +48,33 @@ fill() {
 		s/}, {group/},\n          {group/g" "$template/from/$1"
 }
 
+scenario() {
+	begin scenario.yaml
+	echo '# This file has only the listed faults. `make fuzz` does not use it, and samples everything.'
+	fill compare.yaml | sed '/^sweep:/,$d'
+}
+
+python_project() {
+	[ -f "$template/from/python/$protocol.py" ] ||
+		fail "--from has no \"$name\" in Python; accepted: raft, paxos, 2pc"
+	cluster='{exec: python3 node.py, nodes: 3, app: kv}' rate=50/s timeout=1s
+	[ "$victim" = leader ] || victim=coordinator
+	begin node.py && cat "$template/from/python/$protocol.py"
+	begin ordeal.py && cat protocols/external/python/ordeal.py
+	begin README.md && fill python/README.md
+	scenario
+	begin Makefile && sed 's/ $(BUG:.*//; /BUG/d' $template/python/Makefile
+	begin .gitignore && cat $template/python/gitignore
+}
+
 while read -r protocol folder victim down rate timeout cluster && [ "$protocol" != "$name" ]; do :; done <<END
 $(grep -v '^#' $table)
 END
+case $(printf %s "$3" | tr '[:upper:]' '[:lower:]') in
+c) ;;
+python) python_project; exit ;;
+*) fail "--from does not support the language \"$3\"; accepted: c, python" ;;
+esac
 [ "$protocol" ] || fail "--from cannot copy \"$name\"; accepted: the built-in protocols" \
 	"$(grep -v '^#' $table | cut -f1 | paste -s | sed 's/\t/, /g')"
 sources=$(awk -f $template/from/plain.awk protocols/"$folder"/*.[ch] 2>&1) || fail "$sources"
@@ -64,7 +88,7 @@ sources=$(printf '%s\n' "$sources" | sed "
 printf '%s\n' "$sources"
 begin README.md && fill README.md && guide
 begin compare.yaml && fill compare.yaml
-begin scenario.yaml && fill compare.yaml | sed '/^sweep:/,$d'
+scenario
 begin Makefile
 sed "s/:= primary-backup/:= my-$name/"'
 	s/^# make test BUG.*/# make compare    plots the protocol against the original/

@@ -1,0 +1,256 @@
+"""Two-phase commit with presumed abort and strict two-phase locking, for a sharded store.
+
+Of N nodes, the one at position k mod N stores key k. The node that receives a request coordinates
+it, and sends each participant its part in a Prepare. The participant locks its keys and votes. It
+votes no instead of waiting for a lock, so there are no deadlocks.
+
+A transaction is committed once the coordinator's commit record is durable. A participant that has
+voted yes keeps its locks until it learns the decision, even across crashes, so it blocks while the
+coordinator is down. There are no checkpoints: a boot replays the whole log.
+
+The calls begun(), voted(), decided(), locked() and unlocked() only inform Ordeal's checkers; see
+the manual page observations.md.
+"""
+
+import marshal
+from dataclasses import dataclass, field
+from functools import partial
+from itertools import count
+
+from ordeal import MILLISECOND, Boot, Field, KeyAccess, Message, MessageType, Node, Protocol
+from ordeal import Request, Transactions, TxnVote, serve
+
+TIMEOUT = 200 * MILLISECOND  # The wait for votes, and the interval between retries.
+MARSHAL_VERSION = 2  # The output of later versions depends on reference counts.
+BOOTS_CELL = 0  # A cell is a small durable record that is replaced atomically.
+
+PROTOCOL = Protocol(
+    name="my-twopc",
+    summary="textbook two-phase commit",
+    timeout=TIMEOUT,
+    messages=[
+        MessageType("Prepare", ["txn"]),
+        MessageType("Yes", ["txn"], promises=True),
+        MessageType("No", ["txn", Field("rejected", "flag")], promises=True),
+        MessageType("Commit", ["txn"], promises=True),
+        MessageType("Abort", ["txn"]),
+        MessageType("Ack", ["txn"], promises=True),
+        MessageType("Inquiry", ["txn"]),
+    ],
+    timers=["votes", "resend", "inquire"],
+    observes=["txn_begun", "txn_voted", "txn_decided", "locked", "unlocked"],
+    features=["own_logs", "needs_all_members", "enforces_guards_v2"],
+)
+
+
+@dataclass
+class Voting:
+    """A transaction whose coordinator waits for votes."""
+
+    request: int
+    participants: list[int]
+    results: dict[int, bytes] = field(default_factory=dict)  # One for each yes vote.
+
+
+@dataclass
+class Prepared:
+    """A participant's part of a transaction that is in doubt."""
+
+    coordinator: int
+    command: bytes
+    accesses: list[KeyAccess]
+
+
+class TwoPhaseCommit(Node):
+    """A coordinator and a participant. Ordeal creates a new object at every boot."""
+
+    def on_boot(self, boot: Boot) -> None:
+        self.txns = Transactions(self)
+        self.log_size = len(boot.log)
+        # The coordinator. A transaction's ID consists of the boot count, a counter and the node.
+        boots = int(boot.cells.get(BOOTS_CELL, b"0")) + 1
+        self.txn_ids = count(boots * 10**9 + self.id, 100)
+        self.voting: dict[int, Voting] = {}
+        self.committing: dict[int, set[int]] = {}  # The participants that have not sent an Ack.
+        # The participant.
+        self.prepared: dict[int, Prepared] = {}
+        self.finished: set[int] = set()
+        self.locks: dict[int, dict[int, bool]] = {}  # locks[key][txn] is True for a write lock.
+        self.recover(boot)
+        self.put(BOOTS_CELL, b"%d" % boots)
+        self.barrier()
+
+    def on_timer(self, name: str, key: int) -> None:
+        if name == "votes":
+            self.abort(key, rejected=False)
+        elif name == "resend":
+            self.send_commit(key)
+        else:
+            self.inquire(key)
+
+    def on_message(self, message: Message) -> None:
+        sender, txn = message.sender, message.fields[0]
+        if message.type == "Prepare":
+            self.on_prepare(sender, txn, message.data)
+        elif message.type == "Yes" and txn in self.voting:
+            self.on_yes(sender, txn, message.data)
+        elif message.type == "No" and txn in self.voting:
+            self.abort(txn, rejected=bool(message.fields[1]))
+        elif message.type == "Commit":
+            self.finish(txn, commit=True)
+            self.send_after_sync(sender, "Ack", [txn])
+        elif message.type == "Abort":
+            self.finish(txn, commit=False)
+        elif message.type == "Ack" and txn in self.committing:
+            self.on_ack(sender, txn)
+        elif message.type == "Inquiry":
+            self.on_inquiry(sender, txn)
+
+    # ---- The log ----
+
+    def write(self, kind: str, txn: int, details: object = None) -> None:
+        """Appends a record. A crash can lose it until a later sync has finished."""
+        self.log_size += 1
+        self.append(self.log_size, 0, marshal.dumps((kind, txn, details), MARSHAL_VERSION))
+
+    def send_after_sync(self, to: int, type: str, fields: list[int], data: bytes = b"") -> None:
+        """Sends a message after all writes so far are durable."""
+        self.sync(partial(self.send, to, type, fields, data))
+
+    def recover(self, boot: Boot) -> None:
+        """Rebuilds the data, which a crash erases, and resumes the unfinished transactions."""
+        in_doubt: dict[int, tuple[int, bytes]] = {}
+        for entry in boot.log:
+            kind, txn, details = marshal.loads(entry.data)
+            if kind == "prepared":
+                in_doubt[txn] = details
+            elif kind in ("committed", "aborted"):
+                _, command = in_doubt.pop(txn, (0, b""))
+                self.finished.add(txn)
+                self.txns.decided(txn, kind == "committed")
+                if kind == "committed":
+                    self.apply(0, command)
+            elif kind == "commit":
+                self.committing[txn] = set(details)
+            elif kind == "end":
+                del self.committing[txn]
+        for txn, (coordinator, command) in in_doubt.items():
+            self.lock_and_vote(txn, Prepared(coordinator, command, self.txns.keys(command)))
+        for txn in self.committing:
+            self.txns.decided(txn, True)
+            self.set_timer("resend", 0, key=txn)
+
+    # ---- The coordinator ----
+
+    def owner(self, key: int) -> int:
+        return self.members[key % len(self.members)]
+
+    def on_request(self, request: Request) -> None:
+        txn = next(self.txn_ids)
+        parts = self.txns.split(request.data, self.owner)
+        self.voting[txn] = Voting(request.id, list(parts))
+        self.txns.begun(txn, list(parts), request.id)
+        for participant, command in parts.items():
+            self.send(participant, "Prepare", [txn], command)
+        self.set_timer("votes", TIMEOUT, key=txn)
+
+    def on_yes(self, participant: int, txn: int, result: bytes) -> None:
+        voting = self.voting[txn]
+        voting.results[participant] = result
+        if len(voting.results) == len(voting.participants):
+            self.decide(txn, commit=True)
+            self.committing[txn] = set(voting.participants)
+            self.write("commit", txn, voting.participants)
+            self.sync(partial(self.on_commit_durable, txn, voting))
+
+    def decide(self, txn: int, commit: bool) -> Voting:
+        self.cancel_timer("votes", txn)
+        self.txns.decided(txn, commit)
+        return self.voting.pop(txn)
+
+    def on_commit_durable(self, txn: int, voting: Voting) -> None:
+        self.txns.respond(voting.request, voting.results.values())
+        self.send_commit(txn)
+
+    def send_commit(self, txn: int) -> None:
+        for participant in sorted(self.committing[txn]):
+            self.send(participant, "Commit", [txn])
+        self.set_timer("resend", TIMEOUT, key=txn)
+
+    def on_ack(self, participant: int, txn: int) -> None:
+        self.committing[txn].discard(participant)
+        if not self.committing[txn]:  # No participant is in doubt, so the node can forget it.
+            del self.committing[txn]
+            self.write("end", txn)
+            self.cancel_timer("resend", txn)
+
+    def abort(self, txn: int, rejected: bool) -> None:
+        """An abort needs no record and no Ack, because it is the presumed outcome."""
+        voting = self.decide(txn, commit=False)
+        for participant in voting.participants:
+            self.send(participant, "Abort", [txn])
+        if rejected:
+            self.txns.respond(voting.request, [])
+        else:
+            self.refuse(voting.request)
+
+    def on_inquiry(self, participant: int, txn: int) -> None:
+        if txn not in self.voting and txn not in self.committing:
+            self.send(participant, "Abort", [txn])
+
+    # ---- The participant ----
+
+    def conflicts(self, access: KeyAccess) -> bool:
+        holders = self.locks.get(access.key, {})
+        return any(access.writes or exclusive for exclusive in holders.values())
+
+    def on_prepare(self, coordinator: int, txn: int, command: bytes) -> None:
+        if txn in self.prepared or txn in self.finished:  # The message is a duplicate.
+            return
+        accesses = self.txns.keys(command)
+        if any(self.conflicts(access) for access in accesses):
+            self.vote_no(coordinator, txn, rejected=False)
+        elif not self.txns.allowed(command):  # For example, it would overdraw an account.
+            self.vote_no(coordinator, txn, rejected=True)
+        else:
+            # Read locks are durable too, because another participant may still be locking.
+            self.write("prepared", txn, (coordinator, command))
+            self.lock_and_vote(txn, Prepared(coordinator, command, accesses))
+            self.send_after_sync(coordinator, "Yes", [txn], self.txns.read(command))
+
+    def vote_no(self, coordinator: int, txn: int, rejected: bool) -> None:
+        self.write("aborted", txn)
+        self.finished.add(txn)
+        self.txns.voted(txn, TxnVote.NO)
+        self.send_after_sync(coordinator, "No", [txn, rejected])
+
+    def lock_and_vote(self, txn: int, part: Prepared) -> None:
+        self.prepared[txn] = part
+        for access in part.accesses:
+            self.locks.setdefault(access.key, {})[txn] = access.writes
+            self.txns.locked(access.key, txn, access.writes)
+        self.txns.voted(txn, TxnVote.YES)
+        self.set_timer("inquire", TIMEOUT, key=txn)
+
+    def inquire(self, txn: int) -> None:
+        """After a yes vote, the participant must not decide on its own."""
+        self.send(self.prepared[txn].coordinator, "Inquiry", [txn])
+        self.set_timer("inquire", TIMEOUT, key=txn)
+
+    def finish(self, txn: int, commit: bool) -> None:
+        if txn not in self.prepared:
+            return
+        part = self.prepared.pop(txn)
+        self.finished.add(txn)
+        self.cancel_timer("inquire", txn)
+        self.write("committed" if commit else "aborted", txn)
+        self.txns.decided(txn, commit)
+        if commit:
+            self.txns.apply(part.command)
+        for access in part.accesses:
+            del self.locks[access.key][txn]
+            self.txns.unlocked(access.key, txn)
+
+
+if __name__ == "__main__":
+    serve(PROTOCOL, TwoPhaseCommit)
