@@ -4,7 +4,7 @@
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
 ORDEAL    ?= $(if $(realpath ordeal),./ordeal,ordeal)
-FUZZ_RUNS ?= 20
+FUZZ_RUNS ?= 200
 FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
