@@ -211,7 +211,7 @@ static bool fail_over_group(struct calibration *state, const struct cluster_grou
 	const int64_t tries = has_leader ? 1 : may_recover ? lesser(group->nodes, NODES_TRIED) : 0;
 	nanoseconds detection = 0;
 
-	for (unsigned i = 0; i < tries; i++) {
+	for (unsigned i = group->protocol->needs_first_member ? 1 : 0; i < tries; i++) {
 		char *target = has_leader ? text_printf("%s.leader", group->name)
 					  : text_printf("n%u", first + i + 1);
 		const bool passed = run_fault(state, kind, target, 0);

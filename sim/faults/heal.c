@@ -22,6 +22,12 @@ static void add_to_core(struct world *world, group_id group, uint64_t *core, uin
 		*core |= set_choose(world, address++, among & ~*core, 1);
 }
 
+/* Returns the member that every working quorum of the group includes, or the empty set. */
+static uint64_t needed_member(const struct group *group)
+{
+	return (uint64_t)group->protocol->needs_first_member << group->first;
+}
+
 /*
  * Returns a random quorum of the group, its non-voters and all other groups. Healthy `preferred`
  * voters come first. Voters that are silent or damaged are included only if the quorum needs them.
@@ -35,7 +41,7 @@ static uint64_t choose_core(struct world *world, group_id group, uint64_t prefer
 	for (uint64_t left = fit; left; left &= left - 1)
 		if (!process_votes(world_process(world, (process_id)lowest_bit(left))))
 			fit &= ~(left & -left);
-	uint64_t core = fit & ~voters;
+	uint64_t core = (fit & ~voters) | needed_member(&world->groups[group]);
 
 	add_to_core(world, group, &core, fit & voters & preferred,
 		    choice_address(CHOICE_CORE, 0, 0, 7, 0));
@@ -137,7 +143,7 @@ static uint64_t choose_core_during_change(struct world *world)
 	for (uint64_t left = members; left; left &= left - 1)
 		if (!process_votes(world_process(world, (process_id)lowest_bit(left))))
 			unfit |= left & -left;
-	uint64_t voters = (group->voters.set | group->voters.also) & ~unfit;
+	uint64_t voters = (group->voters.set | group->voters.also) & ~unfit & ~needed_member(group);
 	uint64_t out = set_choose(world, choice_address(CHOICE_CORE, 0, 0, 4, 0), voters,
 				  spare > count_bits(unfit) ? spare - count_bits(unfit) : 0);
 
@@ -152,6 +158,8 @@ bool heal_group_can_work(const struct world *world, group_id id, uint64_t core)
 {
 	const struct group *group = &world->groups[id];
 
+	if (needed_member(group) & ~core)
+		return false;
 	if (group->base != id && !group->protocol->tolerates && !group->protocol->needs_all_members)
 		return core & group->servers;
 	return world_can_serve(world, id, core);

@@ -196,7 +196,11 @@ static uint64_t may_stop(struct world *world, group_id group)
 
 static bool can_spare(struct world *world, group_id group, uint64_t nodes)
 {
-	return !world->groups[group].declared->survives.needs_everyone_back &&
+	const struct protocol *declared = world->groups[group].declared;
+
+	if (declared->needs_first_member && nodes >> world->groups[group].first & 1)
+		return false;
+	return !declared->survives.needs_everyone_back &&
 	       count_bits(nodes & ~replacement_retired(world)) <= voters_spare(world, group);
 }
 

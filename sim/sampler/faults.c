@@ -33,7 +33,8 @@ static bool is_crash_fatal(const struct scenario *scenario)
 	const struct fault_model model =
 		declarations_resolve(group->protocol, group_options(group)).survives;
 
-	return model.needs_everyone_back && !model.survives_restart;
+	return (model.needs_everyone_back || group->protocol->needs_first_member) &&
+	       !model.survives_restart;
 }
 
 /* Fills in the weight of each kind that a nemesis may choose, and returns their number. */

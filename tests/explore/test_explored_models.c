@@ -51,6 +51,7 @@ static const struct declaration {
 	OF_TABLE(succumbs_to_reordering, true),
 	OF_TABLE(clock_skew, true),
 	OF_TABLE(needs_all_members, true),
+	OF_TABLE(needs_first_member, true),
 	OF_TABLE(library, true),
 };
 enum { DECLARATIONS = sizeof(declarations) / sizeof(declarations[0]) };

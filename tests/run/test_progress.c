@@ -14,7 +14,7 @@ static struct habits { /* true times; the clocks do not drift */
 	nanoseconds deaf_from, deaf_until;
 	int refuses; /* enum request_kind; -1: nothing */
 	nanoseconds refuses_from;
-	bool needs_everyone;
+	bool needs_first, needs_everyone;
 } habits;
 
 static void request_by_habit(struct env *env, void *state, const struct request *request)
@@ -35,6 +35,7 @@ static void play(const char *more, struct habits of)
 	replace();
 	changed.request = request_by_habit;
 	changed.survives.needs_everyone_back = of.needs_everyone;
+	changed.needs_first_member = of.needs_first;
 	habits = of;
 	run_seed(1);
 }
@@ -111,6 +112,12 @@ static void an_indispensable_node_is_needed_for_progress(void)
 	play("run: {duration: 20s}\nfaults: [{at: 1500ms, crash: n2, for: 16s}]\n", fixed_leader);
 	EQUAL(result.verdict, HOLDS);
 	play("run: {duration: 20s}\n", fixed_leader);
+	EQUAL(result.check.first.judge, JUDGE_PROGRESS);
+	fixed_leader = deaf;
+	fixed_leader.needs_first = true;
+	play("run: {duration: 20s}\nfaults: [{at: 1500ms, crash: n1, for: 16s}]\n", fixed_leader);
+	EQUAL(result.verdict, HOLDS);
+	play("run: {duration: 20s}\nfaults: [{at: 1500ms, crash: n2, for: 16s}]\n", fixed_leader);
 	EQUAL(result.check.first.judge, JUDGE_PROGRESS);
 	close_theatres();
 }

@@ -166,11 +166,11 @@ static void a_protocol_needs_all_nodes_back(void)
 	begin("{protocol: ./p.so, nodes: 3, app: register}",
 	      "workload: {clients: 1, think: 50ms}\nrun: {duration: 300ms}\n");
 	EQUAL(shell("build() { cc -shared -fPIC -I\"$HERE\" -o p.so \"$1\"; }; "
-		    "sed 's/needs_everyone_back = true/needs_everyone_back = false/' "
+		    "sed 's/needs_first_member = true/survives.needs_everyone_back = 0/' "
 		    "\"$HERE/sim/cli/template/protocol.c\" > p.c && build p.c && " FUZZ
 		    "--runs 50; "
 		    "grep heal_mode found/*.yaml && " SHORTEN " && "
-		    "build \"$HERE/sim/cli/template/protocol.c\""),
+		    "sed -i 's/everyone_back = 0/everyone_back = 1/' p.c && build p.c"),
 	      0);
 	expect_exclusion();
 	shell_end();

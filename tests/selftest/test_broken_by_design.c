@@ -341,7 +341,7 @@ static const struct {
 	{" blind_writes_only moves_keys single_key_only flexible_quorums library asked_again "
 	 "orders_per_key ",
 	 "describes the requests and calls that the protocol supports"},
-	{" survives survives_silent_rot needs_all_members unused_messages "
+	{" survives survives_silent_rot needs_all_members needs_first_member unused_messages "
 	 "stalls_in_partial_partitions clock_skew replaces_slow_leader ",
 	 "matters only under faults, and the matrix has none"},
 	{" changes_voters transfers_leadership changes_groups compacts_under_layers ",

@@ -319,8 +319,8 @@ const struct protocol ordeal_protocol = {
 	/* The fault model. `ordeal fuzz` injects only faults that the protocol should survive. */
 	.survives = {.survives_restart = true,
 		     .survives_lost_unsynced = true,
-		     .clock_drift_ppm = -1, /* Any drift. */
-		     .needs_everyone_back = true},
+		     .clock_drift_ppm = -1}, /* Any drift. */
+	.needs_first_member = true,          /* No backup can replace the primary. */
 	.boot = on_boot,
 	.request = on_request,
 	.durable = on_durable,

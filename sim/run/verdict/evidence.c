@@ -395,7 +395,8 @@ static void note_failovers(struct theatre *theatre)
 		if (group->nodes < 2 || !(reports || scenario->traits.may_hide_leader))
 			continue;
 		elects |= reports;
-		is_fixed &= theatre->world->groups[i].declared->survives.needs_everyone_back;
+		is_fixed &= theatre->world->groups[i].declared->survives.needs_everyone_back ||
+			    group->protocol->needs_first_member;
 		timeout = own > timeout ? own : timeout;
 	}
 	count_idle_failovers(theatre);

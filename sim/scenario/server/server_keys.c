@@ -308,6 +308,8 @@ const struct key server_schema[] = {
 		"(none; the heal resets them)",
 		"The server detects a silently dead connection within this time, so the heal leaves "
 		"it dead."},
+	{IN_SERVER_SURVIVES, "needs_first_member", TYPE_FLAG, IN_JSON, ANY, "(false)",
+		"Progress needs a majority with the group's first node, such as a fixed primary."},
 	{IN_SERVER, "cost", TYPE_SERVER_SECTION, NOWHERE, "(the defaults of its keys)",
 		"Estimates of real CPU time. They set the sizes of fuzzed runs and the budget of "
 		"minimization.", .inner = IN_SERVER_COST},

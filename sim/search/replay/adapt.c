@@ -69,11 +69,13 @@ static const char *remove_excluded(struct scenario *finding, const struct scenar
 		const struct cluster_group *group = &finding->groups[i];
 		const struct declarations declared = declarations_resolve(group->protocol,
 									  group_options(group));
+		const bool needs_member = declared.survives.needs_everyone_back ||
+					  group->protocol->needs_first_member;
 
 		needs_all |= declared.survives.needs_everyone_back && frame->heal_mode == HEAL_ALL;
 		stalls |= declared.stalls_in_partial_partitions && !frame->nemesis_count;
-		if (checker == JUDGE_LIVENESS && !frame->nemesis_count &&
-		    declared.survives.needs_everyone_back && !declared.survives.survives_restart)
+		if (checker == JUDGE_LIVENESS && !frame->nemesis_count && needs_member &&
+		    !declared.survives.survives_restart)
 			avoided |= KIND(CRASH);
 	}
 	if (stalls && is_stall)

@@ -35,6 +35,8 @@ bool world_can_serve(const struct world *world, group_id id, uint64_t set)
 	const struct group *group = &world->groups[id];
 	uint64_t missing = world_replicas(world, (group->voters.set | group->voters.also) & ~set);
 
+	if (group->protocol->needs_first_member && !(set >> group->first & 1))
+		return false;
 	return set & group->servers &&
 	       world_can_decide(world, id, missing ? world_replicas(world, set) : set);
 }

@@ -52,7 +52,7 @@ var protocol = ordeal.Protocol{
 		{Name: "sends-unsynced", Breaks: "primary-syncs-first"},
 	},
 	Features: []string{"enforces_guards_v2"}, // See `ordeal explain guard-broken`.
-	Survives: map[string]any{"needs_everyone_back": true},
+	Survives: map[string]any{"needs_first_member": true},
 }
 
 // primarySyncsFirst receives the events of all nodes. Its state survives their crashes.

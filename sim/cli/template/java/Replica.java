@@ -50,7 +50,7 @@ final class Replica implements Node {
         .bug("reads-from-backup", "linearizability")
         .bug("no-fsync", "persist-before-send")
         .bug("sends-unsynced", "primary-syncs-first")
-        .survives("needs_everyone_back", true);
+        .survives("needs_first_member", true);
 
     /** Receives the events of all nodes. Its state survives their crashes. */
     private static final class PrimarySyncsFirst implements Invariant {

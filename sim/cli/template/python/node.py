@@ -60,7 +60,7 @@ PROTOCOL = Protocol(
         Bug("sends-unsynced", breaks="primary-syncs-first"),
     ],
     features=["enforces_guards_v2"],  # See `ordeal explain guard-broken`.
-    survives={"needs_everyone_back": True},
+    survives={"needs_first_member": True},
 )
 
 

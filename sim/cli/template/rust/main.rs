@@ -293,7 +293,7 @@ fn main() {
             },
         ],
         features: &["enforces_guards_v2"], // See `ordeal explain guard-broken`.
-        survives: vec![("needs_everyone_back", Tolerance::Flag(true))],
+        survives: vec![("needs_first_member", Tolerance::Flag(true))],
         ..Protocol::default()
     });
 }

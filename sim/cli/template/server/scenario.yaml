@@ -18,7 +18,7 @@ server:
     read: {method: GET, path: "/{{key}}"}
     write: {method: PUT, path: "/{{key}}", body: "{{value}}"}
   timeout: 1s
-  survives: {needs_everyone_back: true}  # There is no progress without n1.
+  survives: {needs_first_member: true}  # There is no progress without n1.
   cost: {boot: 100ms, idle: 1ms}
 
 cluster: {nodes: 3}

@@ -39,7 +39,7 @@ var protocol = ordeal.Protocol{
 		{Name: "forgets-unlock", Breaks: "liveness"},
 	},
 	Features: []string{"enforces_guards_v2"}, // See `ordeal explain guard-broken`.
-	Survives: map[string]any{"needs_everyone_back": true},
+	Survives: map[string]any{"needs_first_member": true},
 }
 
 // batch is the primary's message. The backup replies with its last durable index.
