@@ -4,6 +4,7 @@
 
 #include "sim/ordeal.h"
 #include "sim/world/core/arena.h"
+#include "sim/world/core/ref_map.h"
 #include "sim/world/disk/disk.h"
 
 /* SILENT: it cannot prove what it promised, and its table claims that it then says nothing false.
@@ -58,6 +59,7 @@ struct held {
 	uint64_t a, b, c, digest;
 	uint32_t what;
 	uint32_t event; /* in which it was observed */
+	ref_t related;  /* The next promise in the ring of its subject, or 0 if it is in no ring. */
 };
 
 /* A node's processor, which serves received messages in order of arrival: see cpu.c. */
@@ -151,7 +153,8 @@ struct process {
 	bool sync_lied; /* A sync has lied since the last power cut. */
 	struct cpu cpu;
 	const struct disk_setup *disk_setup;
-	const void *options; /* Of its protocol. */
+	const void *options;            /* Of its protocol. */
+	struct ref_map held_by_subject; /* The newest held promise of each subject: see held.c. */
 };
 
 #endif

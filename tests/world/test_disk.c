@@ -1,6 +1,9 @@
 /* The disk: what a process sees, what a sync makes of it, and what a crash leaves. */
 #include "tests/world/disk_words.h"
 
+#include "sim/world/core/pcg.h"
+#include "sim/world/disk/internal.h"
+
 /* ---- Syncs ----------------------------------------------------------------------------------- */
 
 static void a_sync_covers_what_was_queued_before_it_began(void)
@@ -309,6 +312,61 @@ static void without_overrides_every_number_of_survivors_occurs(void)
 		CU_ASSERT(seen[survivors] > 20 && seen[survivors] < 60);
 }
 
+enum { SUBJECTS = 5 };
+
+/* Compares the indexes with a scan of the list. Each item carries the number of its step. */
+static void expect_held_in_order(void)
+{
+	struct world *world = play.world;
+	const struct process *node = world_process(world, 0);
+	const struct held *held, *indexed[SUBJECTS] = {0};
+	uint64_t previous = 0;
+
+	for (ref_t at = node->held_first; at; at = held->next) {
+		held = arena_at(&world->arena, at);
+		uint64_t step = held->b;
+
+		if (held->message) {
+			memcpy(&step, message_at(world, held->message)->body, sizeof(step));
+		} else {
+			indexed[held->a] = held_next_about(world, node, held->a, indexed[held->a]);
+			CU_ASSERT_PTR_EQUAL(indexed[held->a], held);
+		}
+		CU_ASSERT((held->after << 32 | step) > previous);
+		previous = held->after << 32 | step;
+	}
+	for (uint64_t subject = 0; subject < SUBJECTS; subject++)
+		CU_ASSERT_PTR_NULL(held_next_about(world, node, subject, indexed[subject]));
+}
+
+static void held_messages_and_promises_stay_ordered_and_indexed(void)
+{
+	struct pcg32 random = pcg32_seeded(1, 1);
+
+	begin();
+	play.quiet = true;
+	for (unsigned step = 1; step <= 5000; step++) {
+		struct env *env = play_enter(0);
+		const ticket_t durable = play_disk(0)->durable;
+
+		switch (pcg32_below(&random, 4)) {
+		case 0: put(env, 1, "x"); break;
+		case 1:
+			env_observe(env, SAW_ACCEPTED, pcg32_below(&random, SUBJECTS), step, 0,
+				    NULL, 0);
+			break;
+		default: play_send_after(env, durable + pcg32_below(&random, 20), 1, PLAIN, step);
+		}
+		play_leave();
+		play_disk(0)->lying = step / 300 % 4 == 1;
+		play_disk(0)->full = step / 100 % 7 == 6;
+		play_run(step * (20 * US));
+		expect_held_in_order();
+	}
+	EQUAL(play.failures, 0);
+	CU_ASSERT(play.world->counters.failed_syncs > 0);
+}
+
 CU_TestInfo disk_tests[] = {
 	{"a sync covers what was queued before it began",
 	 a_sync_covers_what_was_queued_before_it_began},
@@ -329,5 +387,7 @@ CU_TestInfo disk_tests[] = {
 	{"each mode of crash loses in its own ways", each_mode_of_crash_loses_in_its_own_ways},
 	{"without overrides every number of survivors occurs",
 	 without_overrides_every_number_of_survivors_occurs},
+	{"held messages and promises stay ordered and indexed",
+	 held_messages_and_promises_stay_ordered_and_indexed},
 	CU_TEST_INFO_NULL,
 };

@@ -3,13 +3,19 @@
 
 enum { INITIAL_CAPACITY = 64 };
 
-/* Returns the entry of `key`, or the free entry that it would take. */
-static struct ref_map_entry *probe(const struct ref_map *map, uint64_t key)
+/* Returns the position at which the search for `key` starts. */
+static inline uint32_t home_of(const struct ref_map *map, uint64_t key)
 {
 	const uint64_t multiplier = 0x9E3779B97F4A7C15u;
 	uint64_t hash = key * multiplier;
-	uint32_t mask = map->capacity - 1;
-	uint32_t at = (uint32_t)((hash ^ hash >> 32) * multiplier >> 32) & mask;
+
+	return (uint32_t)((hash ^ hash >> 32) * multiplier >> 32) & (map->capacity - 1);
+}
+
+/* Returns the entry of `key`, or the free entry that it would take. */
+static struct ref_map_entry *probe(const struct ref_map *map, uint64_t key)
+{
+	uint32_t mask = map->capacity - 1, at = home_of(map, key);
 
 	while (map->entries[at].value && map->entries[at].key != key)
 		at = (at + 1) & mask;
@@ -45,6 +51,21 @@ void ref_map_put(struct arena *arena, struct ref_map *map, uint64_t key, ref_t v
 	map->count += !entry->value;
 	entry->key = key;
 	entry->value = value;
+}
+
+void ref_map_remove(struct ref_map *map, uint64_t key)
+{
+	uint32_t mask = map->capacity - 1, gap = (uint32_t)(probe(map, key) - map->entries);
+
+	assert(map->entries[gap].value);
+	/* A later entry moves into the gap if its search would otherwise end there. */
+	for (uint32_t at = (gap + 1) & mask; map->entries[at].value; at = (at + 1) & mask)
+		if (((at - home_of(map, map->entries[at].key)) & mask) >= ((at - gap) & mask)) {
+			map->entries[gap] = map->entries[at];
+			gap = at;
+		}
+	map->entries[gap].value = 0;
+	map->count--;
 }
 
 void ref_map_clear(struct ref_map *map)

@@ -19,6 +19,8 @@ struct ref_map {
 ref_t ref_map_get(const struct ref_map *map, uint64_t key);
 /* Inserts or replaces. `value` must not be 0. Does not return if the arena is full. */
 void ref_map_put(struct arena *arena, struct ref_map *map, uint64_t key, ref_t value);
+/* Removes `key`, which must be present. */
+void ref_map_remove(struct ref_map *map, uint64_t key);
 /* Removes all keys and keeps the memory. */
 void ref_map_clear(struct ref_map *map);
 

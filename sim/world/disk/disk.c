@@ -63,7 +63,7 @@ link_inline struct disk_write *write_begin(struct process *process, enum write_k
 		waiting_grow(world, disk);
 	struct disk_write *write = waiting_at(disk, disk->waiting_count++);
 
-	*write = (struct disk_write){.kind = kind, .key = key};
+	*write = (struct disk_write){.kind = (uint16_t)kind, .key = key};
 	outside->effects[outside->effect_count++] = (struct effect){
 		.kind = EFFECT_WRITE, .what = kind, .a = ++disk->ticket};
 	disk->forced = disk->ticket;
@@ -258,10 +258,11 @@ static always_inline void settle_up_to(struct world *world, struct disk *disk, t
 	}
 }
 
-/* While syncs lie, what they covered counts as durable and waits on, for a crash to take. */
-static void lie_up_to(struct disk *disk, ticket_t ticket)
+/* A lying sync reports the writes after `previous` as durable, but a crash can still lose them. */
+static void lie_after(struct disk *disk, ticket_t previous)
 {
-	for (uint32_t i = 0; i < ticket - disk->really; i++)
+	for (uint32_t i = (uint32_t)(previous - disk->really); i < disk->durable - disk->really;
+	     i++)
 		advance_log(disk, waiting_at(disk, i), i + 1);
 }
 
@@ -575,13 +576,14 @@ static always_inline void complete_sync(struct world *world, struct process *pro
 	struct disk *disk = &process->disk;
 	const struct observer *observer = world->above->observer;
 	uint64_t log_durable = disk->log_durable;
+	ticket_t previous = disk->durable;
 
 	disk->durable = disk->syncing;
 	disk->syncing = 0;
 	if (unlikely(disk->running_count))
 		remove_oldest_running(disk);
 	if (unlikely(disk->lying))
-		lie_up_to(disk, disk->durable);
+		lie_after(disk, previous);
 	else
 		settle_up_to(world, disk, disk->durable);
 	if (observer && disk->log_durable > log_durable)

@@ -52,13 +52,14 @@ enum write_kind {
 };
 /* A write not yet durable, with what undoes it. The i-th waiting one's ticket is really + 1 + i. */
 struct disk_write {
-	uint32_t kind;   /* enum write_kind */
+	uint16_t kind; /* enum write_kind */
+	bool joined;   /* A crash loses both this write and the previous one, or neither. */
+	bool lazy;
 	uint32_t count;  /* log slots removed */
 	uint64_t key;    /* log index or cell key; of a stage: where it begins to write over */
 	ref_t before;    /* the log slots removed, or the cell or snapshot that stood there */
-	uint16_t joined; /* with the write before it: a crash takes both, or none */
-	uint16_t lazy;
-	uint64_t first; /* of a discard: the log's first index before */
+	ref_t last_held; /* The last struct held that waits for it, or 0. Invalid after its sync. */
+	uint64_t first;  /* of a discard: the log's first index before */
 };
 
 enum crash_mode { CRASH_LOSE_UNSYNCED, CRASH_REORDER, CRASH_KEEP };
@@ -69,8 +70,8 @@ enum { CONCURRENT_SYNCS_MAX = 1024 };
 struct disk_setup {
 	struct distribution write, sync;
 	enum crash_mode crash;
-	probability_t torn; /* of the first lost append */
-	uint64_t bandwidth; /* Bytes written per second. 0: no limit. */
+	probability_t torn;        /* of the first lost append */
+	uint64_t bandwidth;        /* Bytes written per second. 0: no limit. */
 	uint32_t concurrent_syncs; /* The most syncs in progress. 0 means 1. */
 };
 
@@ -87,8 +88,8 @@ struct disk {
 	ref_t *cells; /* struct cell, sorted by key */
 	uint32_t cell_count, cell_capacity;
 	uint32_t cell_slack; /* The unused elements of the allocation before `cells`. */
-	ref_t snapshot; /* struct snapshot_block */
-	ref_t staged;   /* bytes of the next one */
+	ref_t snapshot;      /* struct snapshot_block */
+	ref_t staged;        /* bytes of the next one */
 	uint32_t staged_size, staged_capacity;
 
 	struct disk_write *waiting; /* a ring, in order of ticket */

@@ -3,39 +3,108 @@
  * write is durable.
  *
  * Main invariant: a process's list is in order of ticket.
+ *
+ * A slow disk makes the list long, so it has two indexes. Each pending write points to its last
+ * item. The promises about one subject (a term, slot or transaction) form a ring.
  */
+#include "sim/world/disk/disk_writes.h"
 #include "sim/world/disk/internal.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/path/hooks.h"
 #include "sim/world/reports.h"
 #include "sim/world/trace/internal.h"
 
+static struct held *held_at(const struct world *world, ref_t ref)
+{
+	return arena_at(&world->arena, ref);
+}
+
+static void index_promise(struct world *world, struct process *process, ref_t ref)
+{
+	struct held *held = held_at(world, ref);
+	ref_t newest = ref_map_get(&process->held_by_subject, held->a);
+
+	ref_map_put(&world->arena, &process->held_by_subject, held->a, ref);
+	held->related = newest ? held_at(world, newest)->related : ref;
+	if (newest)
+		held_at(world, newest)->related = ref;
+}
+
+/* Takes constant time for the oldest promise of a subject. */
+static void unindex_promise(struct world *world, struct process *process, const struct held *held)
+{
+	const ref_t ref = arena_ref(&world->arena, held);
+
+	if (held->related == ref) {
+		ref_map_remove(&process->held_by_subject, held->a);
+		return;
+	}
+	ref_t newest = ref_map_get(&process->held_by_subject, held->a), previous = newest;
+
+	while (held_at(world, previous)->related != ref)
+		previous = held_at(world, previous)->related;
+	held_at(world, previous)->related = held->related;
+	if (ref == newest)
+		ref_map_put(&world->arena, &process->held_by_subject, held->a, previous);
+}
+
+const struct held *held_next_about(const struct world *world, const struct process *process,
+				   uint64_t subject, const struct held *previous)
+{
+	ref_t newest = process->held_first ? ref_map_get(&process->held_by_subject, subject) : 0;
+
+	if (!newest || previous == held_at(world, newest))
+		return NULL;
+	return held_at(world, (previous ? previous : held_at(world, newest))->related);
+}
+
+static ref_t *last_held_of(struct disk *disk, ticket_t ticket)
+{
+	return &waiting_at(disk, (uint32_t)(ticket - disk->really - 1))->last_held;
+}
+
+/* Returns the link to the first item that waits for a later write than `after`. One must exist. */
+static ref_t *link_after(const struct world *world, struct process *process, ticket_t after)
+{
+	struct disk *disk = &process->disk;
+	ticket_t ticket = after < disk->ticket ? after : disk->ticket;
+	ref_t start = 0;
+
+	for (; !start && ticket > disk->durable; ticket--)
+		start = *last_held_of(disk, ticket);
+	ref_t *link = start ? &held_at(world, start)->next : &process->held_first;
+
+	while (held_at(world, *link)->after <= after) /* Items that were held before their write. */
+		link = &held_at(world, *link)->next;
+	return link;
+}
+
 link_inline void held_add(struct world *world, struct process *process, const struct held *what)
 {
 	struct held *held = arena_take_part(&world->arena, sizeof(*held), 0);
+	struct held *last = held_at(world, process->held_last);
 	ref_t ref = arena_ref(&world->arena, held);
 
+	assert(what->after > process->disk.durable);
 	*held = *what;
 	held->next = 0;
 	if (held->message)
 		PATH_NOTE(path_message_held, world, message_at(world, held->message));
-	/* In order of ticket; nearly always the last. */
-	struct held *last = arena_at(&world->arena, process->held_last);
-
+	else if (held->what != SAW_APPENDED && held->what != HELD_REPORT)
+		index_promise(world, process, ref);
 	if (!process->held_first) {
 		process->held_first = process->held_last = ref;
 	} else if (last->after <= held->after) {
 		last->next = ref;
 		process->held_last = ref;
 	} else {
-		ref_t *at = &process->held_first;
-		struct held *next;
+		ref_t *link = link_after(world, process, held->after);
 
-		while (next = arena_at(&world->arena, *at), next->after <= held->after)
-			at = &next->next;
-		held->next = *at;
-		*at = ref;
+		held->next = *link;
+		*link = ref;
 	}
+	if (held->after <= process->disk.ticket)
+		*last_held_of(&process->disk, held->after) = ref;
 }
 
 /* The node may sync again before the message leaves, which would hide a premature promise. */
@@ -72,6 +141,8 @@ link_inline void held_send(struct world *world, struct process *process,
 static void release_observation(struct world *world, struct process *process,
 				const struct held *held)
 {
+	if (held->related)
+		unindex_promise(world, process, held);
 	caused_by(world, held->event);
 	world->observed_in = held->event;
 	if (unlikely(held->what == HELD_REPORT))
@@ -119,6 +190,8 @@ void held_drop(struct world *world, struct process *process, ticket_t from)
 			continue;
 		}
 		*at = held->next;
+		if (held->related)
+			unindex_promise(world, process, held);
 		if (held->message)
 			message_free(world, message_at(world, held->message));
 		else if (held->what == HELD_REPORT)

@@ -96,6 +96,10 @@ static inline uint64_t message_term(const struct process *sender, const struct e
 /* ---- held.c ---------------------------------------------------------------------------------- */
 
 void held_add(struct world *, struct process *, const struct held *);
+/* Iterates over the held promises whose first argument is `subject`, oldest first. Pass NULL as
+ * `previous` to start. Returns NULL at the end. Omits SAW_APPENDED. */
+const struct held *held_next_about(const struct world *, const struct process *, uint64_t subject,
+				   const struct held *previous);
 /* What waits for no more than `durable` leaves. */
 void held_release(struct world *, struct process *, ticket_t durable);
 /* Sends the message, or keeps it while its sender is paused or in a blocking fsync. */

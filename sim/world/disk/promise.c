@@ -152,19 +152,14 @@ ticket_t first_write(struct outside *outside)
 static const struct held *held_like(const struct world *world, const struct process *process,
 				    uint32_t what, uint64_t a, uint64_t b, uint64_t c)
 {
-	const struct held *held;
-
-	for (ref_t at = process->held_first; at; at = held->next) {
-		held = arena_at(&world->arena, at);
-		if (!held->message && held->what == what && held->a == a && held->b == b &&
-		    held->c == c)
+	for (const struct held *held = NULL; (held = held_next_about(world, process, a, held));)
+		if (held->what == what && held->b == b && held->c == c)
 			return held;
-	}
 	return NULL;
 }
 
-static bool is_settled(struct world *world, const struct process *process, uint32_t what, uint64_t a,
-		       uint64_t b, uint64_t c)
+static bool is_settled(struct world *world, const struct process *process, uint32_t what,
+		       uint64_t a, uint64_t b, uint64_t c)
 {
 	const struct observer *observer = world->above->observer;
 

@@ -6,13 +6,10 @@
 const struct held *txn_promise_next(const struct world *world, const struct process *process,
 				    uint64_t txn, const struct held *previous)
 {
-	for (ref_t at = previous ? previous->next : process->held_first; at;) {
-		const struct held *held = arena_at(&world->arena, at);
-
-		if (!held->message && txn_promise_is(held->what) && held->a == txn)
+	for (const struct held *held = previous;
+	     (held = held_next_about(world, process, txn, held));)
+		if (txn_promise_is(held->what))
 			return held;
-		at = held->next;
-	}
 	return NULL;
 }
 
