@@ -19,15 +19,19 @@ static void *send_unlogged(struct env *env, const struct work *work, process_id 
 
 /* ---- Jobs ------------------------------------------------------------------------------------ */
 
+static uint8_t job_hash(uint64_t txn)
+{
+	return txn ? (uint8_t)(1 + txn % 251) : 0;
+}
+
+/* With a `txn` of 0, returns the first free place. Returns NULL if there is none. */
 static struct job **place_of(struct work *work, uint64_t txn)
 {
-	uint64_t left = txn ? work->coordinates : JOBS; /* The search ends at the last job. */
+	const uint8_t *hashes = work->job_hashes, *end = hashes + JOBS, hash = job_hash(txn);
 
-	for (unsigned i = 0; i < JOBS && left; i++) {
-		if (txn ? work->jobs[i] && work->jobs[i]->txn == txn : !work->jobs[i])
-			return &work->jobs[i];
-		left -= work->jobs[i] != NULL;
-	}
+	for (const uint8_t *at = hashes; (at = memchr(at, hash, (size_t)(end - at))); at++)
+		if (!txn || work->jobs[at - hashes]->txn == txn)
+			return &work->jobs[at - hashes];
 	return NULL;
 }
 
@@ -43,6 +47,7 @@ static struct job *job_create(struct env *env, struct work *work, struct job **p
 {
 	*place = env_alloc(env, sizeof(**place));
 	**place = (struct job){.txn = txn, .who = who, .depends_on = ALL_WRITES};
+	work->job_hashes[place - work->jobs] = job_hash(txn);
 	work->coordinates++;
 	return *place;
 }
@@ -77,7 +82,10 @@ static struct job *job_start(struct env *env, struct work *work, uint64_t txn, u
 
 void job_end(struct env *env, struct work *work, struct job *job)
 {
-	*place_of(work, job->txn) = NULL;
+	struct job **place = place_of(work, job->txn);
+
+	*place = NULL;
+	work->job_hashes[place - work->jobs] = 0;
 	work->coordinates--;
 	env_free(env, job->answer);
 	env_free(env, job->command);
@@ -222,9 +230,11 @@ static bool may_restart(const struct env *env, const struct work *work, const st
 	if (!job->request || job->restarts >= options->restarts ||
 	    manager_is_stale(env, options->timeout, job->asked))
 		return false;
+	if (env_now(env) - job->asked <= old)
+		return true;
 	for (unsigned i = 0; i < CLIENT_JOBS; i++)
 		restarted += work->jobs[i] && work->jobs[i]->request && work->jobs[i]->restarts;
-	return restarted <= RESTART_BACKLOG || env_now(env) - job->asked <= old;
+	return restarted <= RESTART_BACKLOG;
 }
 
 static bool begin_anew(struct env *env, struct work *work, struct job *job)

@@ -53,8 +53,9 @@ struct work {
 	uint64_t begun;         /* since it booted */
 	struct job *jobs[JOBS]; /* NULL: the place is free */
 	uint64_t coordinates;
-	uint64_t dead; /* for good: what needs them is refused */
-	uint64_t youngest; /* The highest age of any transaction that this node has seen. */
+	uint64_t dead;            /* for good: what needs them is refused */
+	uint64_t youngest;        /* The highest age of any transaction that this node has seen. */
+	uint8_t job_hashes[JOBS]; /* A nonzero hash of each transaction; 0 if free. */
 };
 
 /* What the commit protocol does. */
