@@ -191,10 +191,23 @@ const void *sessions_apply(struct env *env, struct sessions *sessions, uint64_t 
 	return answer;
 }
 
+bool sessions_lookup(const struct sessions *sessions, uint64_t index, uint64_t name,
+		     request_id operation, const void **answer, size_t *answer_size)
+{
+	struct session *session = find(sessions, name);
+	const struct answer *known = session ? answer_to(session, operation) : NULL;
+
+	*answer = known ? bytes_of(known) : NULL;
+	*answer_size = known ? known->size : 0;
+	if (!session) /* It has expired, or a later entry opens it. */
+		return name >> PLACE_BITS <= index;
+	return known || operation < session->settled;
+}
+
 /* ---- Images ---------------------------------------------------------------------------------- */
 
 /* Appends at `size`, and moves it; `bytes` may be NULL. */
-static void put(void *bytes, size_t *size, const void *what, size_t count)
+static inline void put(void *bytes, size_t *size, const void *what, size_t count)
 {
 	if (bytes && count)
 		memcpy((char *)bytes + *size, what, count);

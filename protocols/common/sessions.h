@@ -32,6 +32,12 @@ bool sessions_opens(const void *command, size_t size);
 const void *sessions_apply(struct env *, struct sessions *, uint64_t most, uint64_t index,
 			   const void *command, size_t size, size_t *answer_size);
 
+/* Looks up a write after a snapshot of `index` was restored. Returns false if the write can still
+ * be applied. Otherwise, `*answer` is its cached response, which the sessions own, or NULL if the
+ * outcome is no longer known. `name` is its session. */
+bool sessions_lookup(const struct sessions *sessions, uint64_t index, uint64_t name,
+		     request_id operation, const void **answer, size_t *answer_size);
+
 /* Returns the size; `bytes` may be NULL. Equal sessions have equal images. */
 size_t sessions_image(const struct sessions *, void *bytes);
 void sessions_restore(struct env *, struct sessions *, const void *bytes);

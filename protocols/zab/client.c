@@ -185,12 +185,13 @@ static struct zab_forwarded *forwarded_slot(struct zab *zab, request_id command)
  * a new role frees the slot of an undelivered request, because its write may just be slow. */
 static bool await_forwarded(struct zab *zab, const struct request *request)
 {
-	request_id command = head_of(request->command, request->size).id;
-	struct zab_forwarded *slot = forwarded_slot(zab, command);
+	struct command_head head = head_of(request->command, request->size);
+	struct zab_forwarded *slot = forwarded_slot(zab, head.id);
 
 	if (slot->request && slot->request != request->id && !slot->is_stale)
 		return false;
-	*slot = (struct zab_forwarded){.command = command, .request = request->id};
+	*slot = (struct zab_forwarded){
+		.command = head.id, .request = request->id, .session = head.session};
 	return true;
 }
 
@@ -234,6 +235,16 @@ static request_id take_waiting(struct zab *zab, const struct record_view *entry)
 	return request;
 }
 
+static void respond(struct env *env, request_id request, const void *answer, size_t size)
+{
+	if (answer) {
+		env_reply_after(env, 0, request, answer, size);
+	} else {
+		env_session_over(env, request);
+		env_sometimes(env, ZAB_SESSION_EXPIRED);
+	}
+}
+
 static void deliver_next(struct env *env, struct zab *zab)
 {
 	struct record_view entry;
@@ -245,11 +256,27 @@ static void deliver_next(struct env *env, struct zab *zab)
 	env_observe(env, SAW_DELIVERED, entry.term, entry.tag, false, NULL, 0);
 	if (zab->log.sessions.repeated)
 		env_sometimes(env, ZAB_WRITE_REPEATED);
-	if (request && answer) {
-		env_reply_after(env, 0, request, answer, size);
-	} else if (request) {
-		env_session_over(env, request);
-		env_sometimes(env, ZAB_SESSION_EXPIRED);
+	if (request)
+		respond(env, request, answer, size);
+}
+
+void zab_respond_from_snapshot(struct env *env, struct zab *zab)
+{
+	for (unsigned i = 0; i < ZAB_FORWARDED_SLOTS; i++) {
+		struct zab_forwarded *slot = &zab->forwarded[i];
+		const void *answer;
+		size_t size;
+
+		if (!slot->request)
+			continue;
+		if (slot->session == OPENS_SESSION) /* Opening a second session does no harm. */
+			env_redirect(env, slot->request, zab->self);
+		else if (sessions_lookup(&zab->log.sessions, zab->log.applied, slot->session,
+					 slot->command, &answer, &size))
+			respond(env, slot->request, answer, size);
+		else
+			continue;
+		slot->request = 0;
 	}
 }
 

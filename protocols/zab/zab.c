@@ -13,6 +13,7 @@ static void note_restored(struct env *env, struct zab *zab)
 		    0);
 	if (zab->commit < zab->log.applied)
 		zab->commit = zab->log.applied;
+	zab_respond_from_snapshot(env, zab);
 }
 
 /* The commit index is not stored. The next leader tells the node how much of its log to deliver. */

@@ -207,6 +207,24 @@ static void snapshots_must_be_postponed_only_while_a_follower_catches_up(void)
 	close_theatres();
 }
 
+static void a_follower_that_catches_up_by_snapshot_loses_no_request(void)
+{
+	open_theatres();
+	/* Clients do not retry. The fault at 0 s also affects their requests for sessions. */
+	for (unsigned start = 0; start <= 1; start++) {
+		whole_run("cluster: {protocol: zab, nodes: 3, app: kv,\n"
+			  "  options: {snapshot: 5, committed_log: 0}}\n"
+			  "workload: {clients: 12, rate: 200/s, arrival: poisson, timeout: 2s,\n"
+			  "  patience: 0s, random_server: true}\nrun: {duration: 4s}\n"
+			  "faults: [{at: %us, drop: n3 -> n1, type: PROPOSAL, for: 700ms}]\n",
+			  start);
+		EQUAL(result.verdict, HOLDS);
+		CU_ASSERT(whole_run_reached("by SNAP") && whole_run_reached("forwarded a write"));
+		EQUAL(result.operations.ok, result.operations.invoked);
+	}
+	close_theatres();
+}
+
 CU_TestInfo zab_tests[] = {
 	{"every app runs with both kinds of reads", every_app_runs_with_both_kinds_of_reads},
 	{"a lagging follower gets DIFF if the log reaches back, and SNAP otherwise",
@@ -230,5 +248,7 @@ CU_TestInfo zab_tests[] = {
 	{"snapshots must be postponed only while a follower catches up",
 	 snapshots_must_be_postponed_only_while_a_follower_catches_up},
 	{"a leader that drops a sync is a violation", a_leader_that_drops_a_sync_is_a_violation},
+	{"a follower that catches up by snapshot loses no request",
+	 a_follower_that_catches_up_by_snapshot_loses_no_request},
 	CU_TEST_INFO_NULL,
 };
