@@ -7,7 +7,7 @@
  */
 #include "protocols/dht/dht.h"
 
-/* After this many attempts without a response, the gateway drops a job. The client may retry. */
+/* After this many attempts without a response, the gateway reports an unknown outcome. */
 enum { ATTEMPTS = 16 };
 
 void dht_gateway_boot(struct env *env, struct dht *dht)
@@ -213,8 +213,10 @@ void dht_on_retry_timer(struct env *env, void *state, uint64_t key)
 	try_next_member(env, dht, job);
 	if (!job->redirected)
 		pace_waited_in_vain(&dht->peers[job->group].pace, &job->asking);
-	if (job->attempts < ATTEMPTS)
+	if (job->attempts < ATTEMPTS) {
 		forward(env, dht, job);
-	else
-		end_job(env, dht, job);
+		return;
+	}
+	env_session_over(env, job->request); /* Any of the attempts may still take effect. */
+	end_job(env, dht, job);
 }

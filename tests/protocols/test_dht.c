@@ -237,6 +237,19 @@ static void each_group_needs_a_log_of_its_own(void)
 		 "dynamo has no log");
 }
 
+static void a_gateway_that_gives_up_reports_an_unknown_outcome(void)
+{
+	open_theatres();
+	storage_parse("%sworkload: {clients: 1, think: 50ms, keys: 8, timeout: 30s, patience: 0s,\n"
+		      "  mix: {put: 100%%}}\nrun: {duration: 16s, heal: 15s}\n"
+		      "faults: [{at: 500ms, drop: n4 -> n6, type: Result}]\n",
+		      cluster_of(2, one_node, ""));
+	storage_run(1, HOLDS);
+	EQUAL(result.operations.sessions_over, 1);
+	EQUAL(result.operations.failed, 0);
+	close_theatres();
+}
+
 CU_TestInfo dht_tests[] = {
 	{"a join moves 1/(n+1) of the keys", a_join_moves_its_share_of_the_keys},
 	{"virtual nodes even out the slots", virtual_nodes_even_out_the_slots},
@@ -255,5 +268,7 @@ CU_TestInfo dht_tests[] = {
 	{"fuzzing counts its coverage points apart from the logs",
 	 fuzzing_counts_its_coverage_points_apart_from_the_logs},
 	{"transactions are refused", transactions_are_refused},
+	{"a gateway that gives up reports an unknown outcome",
+	 a_gateway_that_gives_up_reports_an_unknown_outcome},
 	CU_TEST_INFO_NULL,
 };
