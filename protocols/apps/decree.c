@@ -31,6 +31,17 @@ static size_t apply(struct env *env, void *state, const void *command, size_t si
 	return sizeof(*chosen);
 }
 
+/* No operation only reads, but a protocol may query a proposal. Returns the chosen value, or 0. */
+static size_t query(struct env *env, const void *state, const void *command, size_t size,
+		    void *answer)
+{
+	const struct decrees *decrees = state;
+	uint64_t chosen = table_get(&decrees->chosen, keyed_read(env, command, size).key);
+
+	memcpy(answer, &chosen, sizeof(chosen));
+	return sizeof(chosen);
+}
+
 static size_t image(struct env *env, const void *state, void *bytes)
 {
 	(void)env;
@@ -69,6 +80,7 @@ const struct app app_decree = {
 	.draw = keyed_draw,
 	.keys = keyed_keys,
 	.apply = apply,
+	.query = query,
 	.image = image,
 	.restore = restore,
 	.digest = digest,

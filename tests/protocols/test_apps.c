@@ -6,6 +6,7 @@
 #include "protocols/common/pending.h"
 #include "protocols/common/table.h"
 #include "protocols/shards/txn_list.h"
+#include "sim/workload/catalog/catalog.h"
 #include "sim/world/core/pcg.h"
 #include "sim/world/guard/internal.h"
 
@@ -438,6 +439,11 @@ static void tables_of_protocols_and_apps_are_sound(void)
 	for (unsigned i = 0; apps[i]; i++) {
 		CU_ASSERT_PTR_EQUAL(app_named(apps[i]->name), apps[i]);
 		CU_ASSERT(apps[i]->model->state_size <= 32);
+		/* The simulator calls these without a check, and requires them of a plug-in's app.
+		 */
+		CU_ASSERT(apps[i]->draw && apps[i]->keys && apps[i]->tell);
+		CU_ASSERT(apps[i]->apply && apps[i]->query);
+		CU_ASSERT(apps[i]->image && apps[i]->restore && apps[i]->digest);
 	}
 	for (unsigned i = 0; protocols[i]; i++) {
 		const struct protocol *protocol = protocols[i];
@@ -465,6 +471,19 @@ static void tables_of_protocols_and_apps_are_sound(void)
 	stage_close();
 }
 
+/* Such an app only describes operations, so it lacks the callbacks that use a state. */
+static void the_app_of_a_recorded_workload_can_be_inspected(void)
+{
+	for (unsigned i = 0; catalog_workloads[i]; i++) {
+		if (!catalog_workloads[i]->operations)
+			continue;
+		stage_open(catalog_recorded_app(catalog_workloads[i]));
+		EQUAL(world_app_digest(stage.world, 0), 0);
+		CU_ASSERT_FALSE(world_app_read(stage.world, 0, 0, &(struct told){0}));
+	}
+	stage_close();
+}
+
 CU_TestInfo apps_tests[] = {
 	{"register and its model agree", register_and_its_model_agree},
 	{"kv and its model agree", kv_and_its_model_agree},
@@ -487,5 +506,7 @@ CU_TestInfo apps_tests[] = {
 	{"a list of transactions agrees with a plain array",
 	 a_list_of_transactions_agrees_with_a_plain_array},
 	{"tables of protocols and apps are sound", tables_of_protocols_and_apps_are_sound},
+	{"the app of a recorded workload can be inspected",
+	 the_app_of_a_recorded_workload_can_be_inspected},
 	CU_TEST_INFO_NULL,
 };

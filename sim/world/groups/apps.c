@@ -21,7 +21,7 @@ void app_begin(struct world *world, const struct app *app, struct process *proce
 	       const char *function, bool takes_memory)
 {
 	if (process && process->id == NO_PROCESS)
-		process = NULL; /* an audit's */
+		process = NULL;      /* an audit's */
 	if (process && takes_memory) /* The other functions only read the state. */
 		process->cached_app_digest = 0;
 	question_begin(world, (struct question){.function = function,
@@ -294,6 +294,8 @@ uint64_t world_app_digest(struct world *world, process_id id)
 	struct process *process = world_process(world, id);
 	const struct app *app = world->groups[process->group].app;
 
+	if (!app->digest) /* The app of a recorded workload has no state. */
+		return 0;
 	app_begin(world, app, process, "digest", false);
 	uint64_t digest = app->digest(process->app);
 
@@ -384,7 +386,7 @@ static bool read_key(struct process *process, uint64_t key, struct told *told, v
 	struct drawn drawn = {.key = key};
 	uint8_t command[COMMAND_MAX];
 
-	if (!app->operations)
+	if (!app->operations || !app->query)
 		return false;
 	while (app->operations[drawn.operation].name && !app->operations[drawn.operation].reads)
 		drawn.operation++;
