@@ -1,6 +1,6 @@
 #!/bin/sh
-# Fuzzes a leaderless protocol or a copy of Raft, and the built-in Raft for comparison. Fails on a
-# finding or an inconclusive run, or below half of Raft's speed.
+# Compares the speed of a search or a run with that of fuzzing the built-in Raft. Fails on a finding
+# or an inconclusive run, or if a search has less than half of Raft's speed.
 # Usage: against_raft.sh ORDEAL FILE.tsv NAME. It appends to the file.
 # shellcheck source=tests/bench/common.sh
 . tests/bench/common.sh
@@ -25,6 +25,13 @@ leaderless)
 	compare runs 1000 --plugin ./caspaxos.so
 	;;
 fuzz_epaxos) compare events 1000 --protocol epaxos ;;
+fuzz_twopc) compare events 600 --protocol twopc ;;
+backlog) # A scan of the messages that wait for a sync makes this run tens of times slower.
+	seconds=$(cpu_seconds "$ordeal" run "$root/tests/bench/backlog.yaml" --until 20s --no-plots)
+	events=$(sed -n 's/.*: \([0-9]*\) events in .*/\1/p' log.txt)
+	raft=$(fuzz_rate events 300 --protocol raft)
+	report_at_least "$name.ratio" "$(calculate "${events:?} / $seconds / $raft")" "of Raft's rate" 0.03
+	;;
 fuzz_copy)
 	"$ordeal" init --from raft copy >log.txt
 	make -s -C copy ORDEAL="$ordeal"

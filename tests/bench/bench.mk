@@ -46,7 +46,8 @@ bench_script = tests/bench/$(1).sh $(BUILD)/ordeal $(RESULTS) $*
 BENCHMARK    = $(BENCH_MAIN) $(RESULTS) $*
 bench/costs: private BENCHMARK = tests/bench/costs.sh check $(BENCH_COSTS) $$($(BENCH_MAIN) --list)
 bench/instructions: private BENCHMARK = $(INSTRUCTIONS) check $(BUILD)/ordeal $(RESULTS)
-bench/leaderless bench/fuzz_epaxos bench/fuzz_copy: private BENCHMARK = $(call bench_script,against_raft)
+bench/leaderless bench/fuzz_epaxos bench/fuzz_copy bench/fuzz_twopc bench/backlog: \
+	private BENCHMARK = $(call bench_script,against_raft)
 bench/hard_bugs: private BENCHMARK = $(call bench_script,hard_bugs)
 bench/hard_bugs.early: private BENCHMARK = $(call bench_script,early_bugs)
 bench/languages.%: private BENCHMARK = $(call bench_script,languages)
