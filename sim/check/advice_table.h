@@ -111,6 +111,9 @@ static const struct advice advice_rows[] = {
 	{.names = "one-decision|unanimity|non-blocking",
 	 "A restart loses a vote or a decision, or a failed coordinator is replaced wrongly.",
 	 "Follow the transaction from its votes through the coordinator's failure."},
+	{.names = "participant-state",
+	 "A participant applies the wrong command, or its recovery skips or repeats one.",
+	 "Follow the transaction from its decision to that node's apply and its next restart."},
 	{.names = "leader-lease|lease-promise|lease-expiry|mutual-exclusion|token-order|"
 	 "lease-cut-short|session-cleanup|ephemeral-keys|lookup-contents|lease-outlived",
 	 "A lease, session or token does not allow for a pause, drift, a restart or a failover.",

@@ -14,6 +14,7 @@
 
 #include "sim/check/crashed_states.h"
 #include "sim/check/executions.h"
+#include "sim/check/participants/txn_executions.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/workload/history.h"
 #include "sim/world/guard/contract.h"
@@ -419,6 +420,8 @@ void judged_applied(struct world *world, process_id id, uint64_t index, uint64_t
 	judge_faithful(world, judged, index, digest, operation);
 	if (unlikely(judged->commit_awaits_sync))
 		commits_check_awaited(world, judged, index);
+	if (unlikely(judged->ledger->executes_transactions))
+		txn_executions_note(world, id, operation, false);
 	judged->applied = index;
 	if (!position->is_applied) {
 		first_applied(world, judged, position, index, digest, operation);
@@ -565,6 +568,8 @@ void judged_queried(struct world *world, process_id id, request_id operation)
 	bool elsewhere = is_told_its_place(world, judged_of(world, id)->ledger);
 	uint64_t *place = operation && !elsewhere ? witness_make(world, operation) : NULL;
 
+	if (unlikely(judged_of(world, id)->ledger->executes_transactions))
+		txn_executions_note(world, id, operation, true);
 	if (place && *place)
 		*place |= SEVERAL;
 	else if (place)
@@ -586,8 +591,10 @@ static void place_answered(struct world *world, process_id id, request_id operat
 	const struct app *app = world->groups[judged_of(world, id)->ledger->group].app;
 
 	if (is_told_its_place(world, judged_of(world, id)->ledger)) {
-		*witness_make(world, operation) = commitment_place(world, id, operation, sent)
-						  << READS_BITS;
+		const uint64_t answered = commitment_place(world, id, operation, sent);
+
+		if (answered)
+			*witness_make(world, operation) = answered << READS_BITS;
 		return;
 	}
 

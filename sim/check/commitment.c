@@ -16,6 +16,7 @@
 #include "sim/check/commitment.h"
 #include "sim/check/promises/surviving_promises.h"
 #include "sim/check/shadow_digest.h"
+#include "sim/workload/history.h"
 #include "sim/world/guard/contract.h"
 
 #include <inttypes.h>
@@ -77,6 +78,47 @@ struct part_in *commitment_part(struct world *world, struct commitment *commitme
 	return part;
 }
 
+const struct commitment *commitment_next(const struct world *world, request_id request,
+					 const struct commitment *previous)
+{
+	const struct commitments *all = check_of(world)->commitments;
+
+	if (!all)
+		return NULL;
+	const ref_t at = previous ? previous->next_asked : ref_map_get(&all->by_request, request);
+
+	return at ? arena_at(&world->arena, at) : NULL;
+}
+
+bool commitment_is_committed(const struct world *world, const struct commitment *commitment)
+{
+	const struct part_in *first = arena_at(&world->arena, commitment->first_decision);
+
+	return commitment->first_decision && first->commit;
+}
+
+bool commitment_is_coordinator(const struct world *world, const struct commitment *commitment,
+			       process_id id)
+{
+	const struct part_in *first = arena_at(&world->arena, commitment->first_decision);
+
+	if (commitment->place)
+		return commitment->begun_by == id;
+	return !commitment->first_decision || first->process == id;
+}
+
+bool commitment_reports(const struct world *world, process_id id, enum observation observation)
+{
+	return world->observed[observation] ||
+	       protocol_observes(world_protocol(world, id), observation);
+}
+
+/* Returns the event of the handler that made the current observation. */
+static uint32_t reporting_event(const struct world *world)
+{
+	return world->observed_in ? world->observed_in : (uint32_t)world->events;
+}
+
 /* A shard is down only with all its members: that is not counted. */
 static nanoseconds uptime(const struct world *world, const struct commitments *all, process_id id)
 {
@@ -93,6 +135,11 @@ static void judge_unanimity(struct world *world, process_id id, struct commitmen
 	uint64_t missing = commitment->who & ~commitment->voted;
 	char names[SET_TEXT_MAX];
 
+	if (!commitment_reports(world, id, SAW_TXN_VOTED)) {
+		check_skipped(world, JUDGE_UNANIMITY,
+			      "the votes were not reported (SAW_TXN_VOTED)");
+		return;
+	}
 	if (unlikely(missing))
 		missing &= ~surviving_nodes(world, SAW_TXN_VOTED, commitment->txn, VOTES_YES, 0);
 	if (commitment->who)
@@ -156,8 +203,12 @@ void judged_txn_voted(struct world *world, process_id id, uint64_t txn, enum txn
 	struct commitment *commitment = commitment_of(world, txn);
 	process_id voice = voice_of(world, id);
 	struct part_in *part = commitment_part(world, commitment, id);
+	/* Without decisions, a no that follows a yes may also follow an abort. */
+	const bool may_have_aborted = vote == VOTES_NO &&
+				      !commitment_reports(world, id, SAW_TXN_DECIDED);
 
-	if (takes_back(part, vote)) {
+	part->last_vote_incarnation = all->of[voice].incarnation;
+	if (takes_back(part, vote) && !may_have_aborted) {
 		check_fact(world, &part->voted, "voted %s transaction %" PRIu64,
 			   vote == VOTES_NO ? "for" : "against", txn);
 		check_fact_now(world, id, "voted %s it", vote == VOTES_NO ? "against" : "for");
@@ -173,6 +224,8 @@ void judged_txn_voted(struct world *world, process_id id, uint64_t txn, enum txn
 	}
 	part->vote = (uint8_t)(1 + vote);
 	part->voted = fact_now(world, id);
+	if (!commitment->first_decision && reporting_event(world) > commitment->prepared)
+		commitment->prepared = reporting_event(world);
 	part->vote_incarnation = all->of[id].incarnation;
 	if (vote != VOTES_NO)
 		commitment->voted |= (uint64_t)1 << voice;
@@ -287,11 +340,23 @@ static void check_heuristics(struct world *world, process_id id,
 	}
 }
 
+bool commitment_only_reads(struct world *world, const struct commitment *commitment)
+{
+	const struct history_record *request = history_invocation(world, commitment->request);
+	const struct app *app = world->groups[world->group_count - 1].app;
+
+	return request && history_operation(app, request->operation)->reads;
+}
+
 static void check_one_decision(struct world *world, process_id id,
 			       const struct commitment *commitment, const struct part_in *part,
 			       bool commit, bool heuristic)
 {
-	if (commitment->voted && !commitment->changes) {
+	const bool is_read_only = commitment_reports(world, id, SAW_TXN_VOTED)
+					  ? commitment->voted && !commitment->changes
+					  : commitment_only_reads(world, commitment);
+
+	if (is_read_only) {
 		check_skipped(
 			world, JUDGE_ONE_DECISION,
 			"all decided transactions were read-only, so either outcome is correct");
@@ -318,12 +383,17 @@ void judged_decided(struct world *world, process_id id, uint64_t txn, bool commi
 	if (!by_itself && part->by_itself && part->commit != commit)
 		guessed_wrong(world, txn, part);
 	if (id == commitment->begun_by && (!commitment->told || part->by_itself))
-		commitment->told = world->observed_in ? world->observed_in
-						      : (uint32_t)world->events;
+		commitment->told = reporting_event(world);
 	if (part->decided && !part->by_itself)
 		return;
-	if (!part->decided)
+	if (!part->decided) {
+		commitments_of(world)->learned[commit] |=
+			part->doubt == DOUBTS && !commitment_is_coordinator(world, commitment, id);
+		part->decided_in = reporting_event(world);
 		out_of_doubt(world, part, commit);
+	}
+	if (!commitment->prepared)
+		commitment->prepared = reporting_event(world);
 	part->decided = true;
 	part->commit = commit;
 	part->by_itself = by_itself;
@@ -345,19 +415,17 @@ void judged_decided(struct world *world, process_id id, uint64_t txn, bool commi
 uint64_t commitment_place(const struct world *world, process_id id, request_id request,
 			  uint32_t event)
 {
-	const struct commitments *all = check_of(world)->commitments;
-	uint32_t first = UINT32_MAX;
+	uint32_t nearest = UINT32_MAX;
 	uint64_t place = 0;
 
-	for (ref_t at = all ? ref_map_get(&all->by_request, request) : 0; at;) {
-		const struct commitment *commitment = arena_at(&world->arena, at);
+	for (const struct commitment *txn = NULL; (txn = commitment_next(world, request, txn));) {
+		const uint32_t distance = txn->told > event ? txn->told - event : event - txn->told;
 
-		at = commitment->next_asked;
-		if (commitment->begun_by != id)
+		if (txn->begun_by != id || !txn->told || !commitment_is_committed(world, txn))
 			continue;
-		if (commitment->told >= event && commitment->told < first) {
-			first = commitment->told;
-			place = commitment->place;
+		if (distance < nearest) {
+			nearest = distance;
+			place = txn->place;
 		}
 	}
 	return place;
@@ -365,15 +433,9 @@ uint64_t commitment_place(const struct world *world, process_id id, request_id r
 
 uint64_t commitment_undecided_place(const struct world *world, request_id request)
 {
-	const struct commitments *all = check_of(world)->commitments;
-
-	for (ref_t at = all ? ref_map_get(&all->by_request, request) : 0; at;) {
-		const struct commitment *commitment = arena_at(&world->arena, at);
-
-		if (!commitment->first_decision && !(commitment->who & ~commitment->voted))
-			return commitment->place;
-		at = commitment->next_asked;
-	}
+	for (const struct commitment *txn = NULL; (txn = commitment_next(world, request, txn));)
+		if (!txn->first_decision && !(txn->who & ~txn->voted))
+			return txn->place;
 	return 0;
 }
 

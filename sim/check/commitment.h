@@ -19,7 +19,8 @@ struct part_in {
 	bool by_itself; /* the decision is heuristic */
 	process_id process;
 	uint8_t doubt; /* enum txn_doubt */
-	uint32_t vote_incarnation;
+	uint32_t vote_incarnation, last_vote_incarnation; /* of its first and its last report */
+	uint32_t decided_in;       /* the event of the handler that first reported a decision */
 	nanoseconds doubted_from;  /* in the participant's uptime */
 	nanoseconds doubted_until; /* in simulated time */
 	struct fact voted, when_decided;
@@ -37,6 +38,7 @@ struct commitment {
 	uint64_t voted;       /* the participants that voted yes or read-only */
 	uint32_t told;        /* the event in which `begun_by` decided, or 0 */
 	ref_t first_decision; /* struct part_in; heuristic decisions do not count */
+	uint32_t prepared;    /* the event of the last new vote, or else of the first decision */
 	uint32_t lock_steps;
 	process_id begun_by;
 	bool changes; /* at least one participant voted yes, so the outcome matters */
@@ -58,6 +60,7 @@ struct commitments {
 	} of[PROCESSES_MAX];
 	struct blocked blocked;
 	bool damage_reported;
+	bool learned[2]; /* a participant in doubt has reported another node's abort, or commit */
 	struct part_in guess; /* the first wrong heuristic decision */
 	uint64_t guessed_on;  /* its transaction */
 };
@@ -66,6 +69,19 @@ struct commitments {
 struct commitments *commitments_of(struct world *world);
 struct commitment *commitment_of(struct world *world, uint64_t txn);
 struct part_in *commitment_part(struct world *world, struct commitment *commitment, process_id id);
+
+/* Iterates over a request's transactions, the latest first. NULL starts and ends the iteration. */
+const struct commitment *commitment_next(const struct world *world, request_id request,
+					 const struct commitment *previous);
+bool commitment_is_committed(const struct world *world, const struct commitment *commitment);
+/* Returns false if the transaction's request is unknown. */
+bool commitment_only_reads(struct world *world, const struct commitment *commitment);
+/* Without SAW_TXN_BEGUN, the first node to decide counts as the coordinator. */
+bool commitment_is_coordinator(const struct world *world, const struct commitment *commitment,
+			       process_id id);
+
+/* Returns whether the node's protocol makes this observation, so that its absence has a meaning. */
+bool commitment_reports(const struct world *world, process_id id, enum observation observation);
 
 /* Returns false for the commit protocols in which a participant can replace the coordinator. */
 bool commitment_is_two_phase(const struct protocol *protocol);

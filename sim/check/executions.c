@@ -9,6 +9,7 @@
 #include "sim/check/executions.h"
 
 #include "sim/check/key_orders.h"
+#include "sim/check/participants/txn_executions.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/workload/history.h"
 #include "sim/world/groups/parts.h"
@@ -369,6 +370,8 @@ void executions_note(struct world *world, process_id id, request_id operation, c
 	struct ledger *ledger = judged_of(world, id)->ledger;
 	bool tentative = group->protocol->ballots == BALLOTS_REWRITABLE;
 
+	if (ledger->executes_transactions && !is_query)
+		txn_executions_note(world, id, operation, false);
 	/* A query before the first write already has its place, before all writes. */
 	if ((is_query && !tentative && !ledger->executions) || !is_tracked(group, ledger))
 		return;

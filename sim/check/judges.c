@@ -102,6 +102,8 @@ static void ledger_begin(struct world *world, struct ledger *ledger, group_id id
 	ledger->members = group->count;
 	ledger->own_logs = group->protocol->own_logs;
 	ledger->has_a_share = group->protocol->own_logs || group->protocol->shards;
+	ledger->executes_transactions = (ledger->has_a_share && world->setup->parts) ||
+					protocol_observes(group->protocol, SAW_TXN_DECIDED);
 	ledger->tells_commits = protocol_observes(group->protocol, SAW_COMMIT_ADVANCED);
 	ledger->tells_ballots = protocol_observes(group->protocol, SAW_PROMISED) &&
 				protocol_observes(group->protocol, SAW_PROPOSED) &&
@@ -320,9 +322,10 @@ static void speak(struct world *world, struct violation *violation, const char *
 	/* The run continues after heuristic damage, so that its effects on the data are checked. */
 	bool stops = checker_set_has(setup->stop_on, judge) &&
 		     violation->rule_id != RULE_HEURISTIC_DAMAGE;
-	/* After a liveness violation has ended the run, a safety violation is reported first. */
-	bool outranks = stops && world->stop && judges[judge].part_of != PART_OF_LIVE &&
-			check_only_liveness_violated(world);
+	/* After a liveness violation has ended the run, its likely cause is reported first. */
+	bool is_cause = judges[judge].part_of != PART_OF_LIVE ||
+			violation->rule_id == RULE_TRANSACTION_IN_DOUBT;
+	bool outranks = stops && world->stop && is_cause && check_only_liveness_violated(world);
 	bool keep = check->violations == 0 || (stops && !check->first_stops) || outranks;
 
 	write_sentence(violation, rule, arguments);

@@ -82,6 +82,7 @@ struct ledger {
 		tells_terms;
 	bool tells_own_votes; /* a candidate has said that it voted for itself */
 	bool own_logs;        /* it is of one member alone, who has a log of its own */
+	bool executes_transactions; /* See txn_executions.h. */
 	bool has_a_share;     /* it knows of some keys only, and others of others */
 	/* Bytes that its protocol puts before and behind a command, in its log. */
 	uint16_t before, behind;
@@ -168,6 +169,7 @@ struct check {
 	struct ref_map accesses;  /* The same, by the digest of the request's ID. */
 	ref_t heard;            /* the last answer to such a request: see applied.c */
 	struct commitments *commitments; /* see commitment.c; NULL: no transaction yet */
+	struct txn_executions *txn_executions; /* NULL before the first one. */
 	struct crashed_state *crashed_states; /* The latest first. */
 	struct ref_map unindexed;             /* By operation: see executions.c. */
 	const struct surviving *surviving_promises, *surviving_votes; /* The latest first. */
@@ -316,8 +318,8 @@ void judged_locked(struct world *, process_id, uint64_t key, uint64_t txn, bool 
 void judged_unlocked(struct world *, process_id, uint64_t key, uint64_t txn);
 void commitment_crashed(struct world *, process_id); /* and its locks are gone */
 void commitment_booted(struct world *, process_id);
-/* Of the transaction that it committed for that operation first, from that event on: it may have
- * been asked for more than once. */
+/* Returns the place of the transaction on which the node's response in `event` is based: its commit
+ * of that request that is nearest to the event. Returns 0 if there is none. */
 uint64_t commitment_place(const struct world *, process_id, request_id, uint32_t event);
 /* Returns the place of the request's latest transaction that has all votes and no known decision,
  * or 0. */

@@ -32,14 +32,16 @@ static struct part_in *part_of(struct world *world, process_id id, uint64_t txn)
 struct volatile_part {
 	uint8_t vote; /* 1 + enum txn_vote; 0 before the vote */
 	uint32_t vote_incarnation;
-	bool decided;
+	bool decided; /* Also true if the protocol reports no decisions. */
 };
 
 static struct volatile_part volatile_part_of(struct world *world, process_id id, uint64_t txn)
 {
 	const struct process *process = world_process(world, id);
 	const struct part_in *durable = part_of(world, id, txn);
-	struct volatile_part part = {durable->vote, durable->vote_incarnation, durable->decided};
+	struct volatile_part part = {durable->vote, durable->vote_incarnation,
+				     durable->decided ||
+					     !commitment_reports(world, id, SAW_TXN_DECIDED)};
 
 	for (const struct held *pending = txn_promise_next(world, process, txn, NULL); pending;
 	     pending = txn_promise_next(world, process, txn, pending)) {
@@ -87,7 +89,7 @@ static bool repeats_lock(struct world *world, process_id id, const struct part_i
 	bool recovers = part->last_lock.order ? part->last_lock.incarnation != incarnation
 					      : world_process(world, id)->crashes != 0;
 
-	if (now.vote == 1 + VOTES_YES)
+	if (now.vote == 1 + VOTES_YES || !commitment_reports(world, id, SAW_TXN_VOTED))
 		return replays || recovers || now.decided;
 	return now.vote == 1 + ONLY_HAS_READ && !writes && replays;
 }
@@ -133,6 +135,10 @@ void judged_locked(struct world *world, process_id id, uint64_t key, uint64_t tx
 	struct lock *lock, *held = NULL;
 	const ticket_t after = world_process(world, id)->disk.forced;
 
+	if (!commitment_reports(world, id, SAW_UNLOCKED)) {
+		check_skipped(world, JUDGE_LOCKS, "no release was reported (SAW_UNLOCKED)");
+		return;
+	}
 	check_of(world)->checks[JUDGE_LOCKS]++;
 	for (ref_t at = all->of[id].locks; at; at = lock->next) {
 		lock = arena_at(&world->arena, at);

@@ -78,7 +78,8 @@ void monitor_publish(struct world *world, const struct monitor_event *event)
 void monitor_publish_run(struct world *world, enum monitor_event_kind kind,
 			 const struct monitor_run *run)
 {
-	assert(kind == ON_SETTLED || kind == ON_FINAL_STATE || kind == ON_ENDED);
+	assert(kind == ON_SETTLED || kind == ON_FINAL_STATE || kind == ON_ENDED ||
+	       kind == ON_AWAITING);
 	monitor_publish(world,
 			&(struct monitor_event){.kind = kind, .node = NO_PROCESS, .run = run});
 }

@@ -13,6 +13,7 @@
 #include "sim/world/core/ref_map.h"
 #include "sim/world/world.h"
 
+struct obligations;
 struct stored_block;
 
 /* The kinds of events are the values of enum observation, and these. Each comment ends with the
@@ -38,6 +39,7 @@ enum monitor_event_kind {
 	ON_PROBING, /* The final reads are over, and the probes are about to write to keys. */
 	ON_HANDLED, /* All observations of its handler have arrived. Only after DOUBT_STEP. */
 	ON_LOG_DISCARDED, /* It discards the start of its log on the simulated disk: `write`. */
+	ON_AWAITING,      /* ON_FINAL_STATE is next, unless a monitor asks for more time: `run`. */
 	MONITOR_EVENT_KINDS
 };
 
@@ -52,6 +54,8 @@ struct monitor_run {
 	/* Not for ON_ENDED: the healed replicas agree now, and no operation or transaction is open.
 	 * A cluster has settled only if it also responds and stays in that state. */
 	bool quiescent;
+	struct obligations *obligations; /* Of the run. Not for ON_ENDED. */
+	bool *unfinished; /* Only for ON_AWAITING: a monitor sets it instead of reporting. */
 };
 
 /* An event and its pointers are valid only during the handler. Unused members are zero. */
@@ -102,7 +106,7 @@ bool monitor_checks_guards(const struct world *world, bool (*fits)(const struct 
 /* Passes an event to its subscribers. Does nothing if the checkers are disabled. */
 void monitor_publish(struct world *world, const struct monitor_event *event);
 
-/* Publishes ON_SETTLED, ON_FINAL_STATE or ON_ENDED. */
+/* Publishes an event that has `run`. */
 void monitor_publish_run(struct world *world, enum monitor_event_kind kind,
 			 const struct monitor_run *run);
 

@@ -188,6 +188,16 @@
 	  .advice = "Look for a livelock, or lower workload.rate, or raise workload.timeout") \
 	X(KIND_SEARCHED, "kind-searched", .scope = SCOPE_NONE, .shares_misses = true, \
 	  .condition = "not-searched", .noun = "kind", .rest = "of run left out") \
+	X(DECISIONS_REPORTED, "decisions-reported", .scope = SCOPE_NONE, .warns = true, \
+	  .condition = "decision-unreported", .noun = "run", \
+	  .rest = "had a participant that voted yes and reported no decision", \
+	  .advice = "Report txn_decided on each participant, and recovered votes and decisions " \
+		    "after a restart. Or add the inspector in_doubt") \
+	X(PARTICIPANTS_MATCH, "participants-match", .scope = SCOPE_NONE, .warns = true, \
+	  .condition = "participant-state-unclear", .noun = "run", \
+	  .rest = "had a participant whose app did not match the committed transactions", \
+	  .advice = "If replicas must agree, declare them with placement (in C: replicas_of). " \
+		    "Otherwise add participants-match to run.waive") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -1345,6 +1345,30 @@ RULE(CAMPAIGNED_BEFORE_CHANGE_APPLIED, RECONFIGURATION_GUARDS, "campaigned-befor
 	"A candidate had not switched to voters that it knew to be committed.")
 MONITOR(applied_change_steps_monitor)
 
+CHECKER(PARTICIPANT_STATE, "participant-state", .checks = PROPERTY,
+	.rule = "A settled participant has each committed write once, and no aborted one.",
+	.source = "Bernstein, Hadzilacos and Goodman, 1987, 1.1",
+	.part_of = PART_OF_SAFE,
+	.hears = HEARS(TXN_BEGUN) | HEARS(TXN_DECIDED),
+	.needs_whole_run = true,
+	.checks_evidence = true,
+	.unexercised = "no participant's app could be compared with its transactions",
+	.limits = "Without `replicas_of`, a key's holders are the nodes with a value for it, or all "
+		  "participants if none splits a command. A mismatch is only the condition "
+		  "`participant-state-unclear` if the node may apply lazily, may use its app as a "
+		  "scratch copy, or never applies under `own_logs`. Shard groups are exempt.")
+RULE(COMMITTED_WRITE_MISSING, PARTICIPANT_STATE, "committed-write-missing",
+	"A participant lacked a committed write.")
+RULE(WRITE_APPLIED_TWICE, PARTICIPANT_STATE, "write-applied-twice",
+	"A participant had a write twice.")
+RULE(ABORTED_WRITE_APPLIED, PARTICIPANT_STATE, "aborted-write-applied",
+	"A participant kept an aborted write.")
+RULE(BALANCE_DIFFERS, PARTICIPANT_STATE, "balance-differs",
+	"A balance did not match the committed transfers.")
+RULE(PARTICIPANTS_DIFFER, PARTICIPANT_STATE, "participants-differ",
+	"Two replicas differed after the same commits.")
+MONITOR(participant_state_monitor)
+
 /* clang-format on */
 
 #undef CHECKER

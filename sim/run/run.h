@@ -168,6 +168,7 @@ struct run_result {
 	struct workload_counts operations;
 	struct counters counters;
 	struct cost_counts costs_at_warmup, costs_at_heal; /* Zero until the run gets there. */
+	nanoseconds awaited[2]; /* The ends of the two waits of transactions_await(), or 0. */
 	struct blocked blocked;
 	struct final_reads final_reads;
 	struct probe_counts probes;

@@ -169,3 +169,68 @@ const struct history_record *conditions_find_false_full(struct world *world, uin
 	world_audit_end(&audit);
 	return found;
 }
+
+/* ---- Refusals -------------------------------------------------------------------------------- */
+
+/* Returns a key's balance or value, as the successful operations show it. */
+static uint64_t value_in_history(struct world *world, uint64_t key)
+{
+	uint64_t value = 0;
+
+	for (size_t i = history_count(world); i-- > 0;) {
+		const struct history_record *end = history_at(world, i);
+		const bool succeeded = end->type == HISTORY_OK && !end->refused;
+
+		for (uint64_t n = succeeded ? end->value : 0; n-- > 0;) {
+			const struct told *part = history_part(world, end, n);
+			const enum model_act act = act_of(world, part->operation);
+
+			if (part->key != key)
+				continue;
+			value += act == ACT_READ ? part->result : part->value;
+			if (act != ACT_ADD)
+				return value;
+		}
+	}
+	return value + (uint64_t)workload(world)->bank.initial_balance;
+}
+
+/* A node with the initial value may not hold the key, so its app is no evidence. */
+static bool part_fails_now(struct world *world, const struct history_record *request, unsigned i)
+{
+	const struct workload *w = workload(world);
+	const struct drawn drawn = workload_recorded_part(world, request, i);
+	const struct told *part = history_part(world, request, i);
+	_Alignas(uint64_t) uint8_t command[COMMAND_MAX];
+	const size_t size = world_app_draw(world, w->setup.group, &drawn, command);
+	struct told read;
+
+	for (process_id id = 0; id < world->process_count; id++) {
+		struct process *node = world_process(world, id);
+
+		if (node->status != UP || world->groups[node->group].app != w->app)
+			continue;
+		if (world_app_read(world, id, part->key, &read) &&
+		    (int64_t)read.result != w->bank.initial_balance &&
+		    !part_allowed(node, command, size))
+			return true;
+	}
+	if (!conditions_include(world, part))
+		return false;
+	const uint64_t value = value_in_history(world, part->key);
+
+	return act_of(world, part->operation) == ACT_CAS ? value != part->expected
+							 : (int64_t)(value + part->value) < 0;
+}
+
+bool conditions_fail_now(struct world *world, request_id id)
+{
+	const struct history_record *request = history_invocation(world, id);
+	const struct workload *w = workload(world);
+
+	assert(request);
+	for (unsigned i = 0; w->setup.parts && w->app->allowed && i < request->value; i++)
+		if (part_fails_now(world, request, i))
+			return true;
+	return false;
+}

@@ -28,4 +28,8 @@ bool conditions_include(const struct world *, const struct told *part);
  * had room, or NULL. Call it inside world_enter(). */
 const struct history_record *conditions_find_false_full(struct world *, uint32_t records);
 
+/* Returns whether the app would now reject the transaction with this ID. The evidence is the state
+ * of the running nodes, and the history for a system that keeps its own state. */
+bool conditions_fail_now(struct world *world, request_id id);
+
 #endif

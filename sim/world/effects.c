@@ -711,8 +711,10 @@ static inline void carry_observation(struct world *world, struct process *proces
 
 	if (effect->what >= SAW_TXN_BEGUN && effect->what <= SAW_UNLOCKED) {
 		PATH_NOTE(path_txn_observed, world, process, effect);
-		if (txn_promise_is(effect->what) && after > process->disk.durable)
+		if (txn_promise_is(effect->what) && after > process->disk.durable) {
 			after = txn_promise_ticket(world, process, effect);
+			txn_promise_note_abort(world, process, effect);
+		}
 	}
 	bool writing = after > process->disk.durable;
 

@@ -123,6 +123,8 @@ struct process {
 	bool dead_disk;   /* it crashed of a disk error, and boots when that is over */
 	/* Since the boot: the app was restored, or a key was imported or dropped. */
 	bool app_overwritten;
+	/* At any time: it has called env_part(); it has taken only some parts of a command. */
+	bool selects_parts, splits_commands;
 	uint32_t app_epoch; /* It increases at each boot, and whenever the app is overwritten. */
 	/* Until then: the sum of the digests of the commands applied outside a shared log. */
 	uint64_t applied_set;

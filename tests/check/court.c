@@ -128,6 +128,9 @@ static const unsigned observes[] = {
 	SAW_COMMIT_ADVANCED, SAW_PROMISED,    SAW_PROPOSED,       SAW_ACCEPTED,
 	SAW_CHOSEN,          SAW_READ_SERVED, OBSERVATION_COUNT};
 static const struct timer_type timers[] = {{0}};
+static const unsigned transaction_observes[] = {SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED,
+						SAW_LOCKED,    SAW_UNLOCKED,  OBSERVATION_COUNT};
+
 bool court_own_logs, court_is_a_shard;
 enum ballot_rules court_ballots;
 unsigned court_fast_quorum;
@@ -170,7 +173,9 @@ struct world *court_watched(unsigned members, const struct observer *observer, u
 	if (!theatre || !world)
 		abort();
 	court.own_logs = court_own_logs;
-	court.observes = court_observes ? court_observes : observes;
+	court.observes = court_own_logs || court_is_a_shard ? transaction_observes : observes;
+	if (court_observes)
+		court.observes = court_observes;
 	court.survives.clock_drift_ppm = court_drift_ppm;
 	court.shards = court_is_a_shard;
 	court.ballots = (uint8_t)court_ballots;

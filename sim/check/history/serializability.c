@@ -4,6 +4,7 @@
  */
 #include "sim/check/history/serializability.h"
 
+#include "sim/check/participants/txn_executions.h"
 #include "sim/workload/conditions.h"
 
 #include <stdlib.h>
@@ -282,6 +283,22 @@ static bool place_undecided(struct gathered *gathered, struct world *world)
 	return any;
 }
 
+/* Replaces all places with those of another order. Returns whether any transaction has one. */
+static bool place_by(struct gathered *gathered, struct world *world, enum txn_order order)
+{
+	bool any = false;
+
+	for (uint32_t i = 0; i < gathered->all.count; i++) {
+		const struct transaction *transaction = &gathered->list[i];
+		const request_id request = history_at(world, transaction->source)->id;
+
+		gathered->witness[i] = transaction->aborted ? 0
+							    : txn_order_hint(world, order, request);
+		any |= gathered->witness[i] != 0;
+	}
+	return any;
+}
+
 /* Cites a transaction in the violation, if it is new and there is room. */
 static void add_involved(const struct gathered *gathered, uint32_t transaction,
 			 struct serializability *result)
@@ -372,6 +389,9 @@ void serializable(struct world *world, const struct app *app, enum transaction_m
 	result->by_witness = answered && witnessed(&gathered);
 	if (answered && !result->by_witness && place_undecided(&gathered, world))
 		result->by_witness = witnessed(&gathered);
+	for (enum txn_order order = 0; answered && !result->by_witness && order < TXN_ORDERS;
+	     order++)
+		result->by_witness = place_by(&gathered, world, order) && witnessed(&gathered);
 	if (result->by_witness)
 		result->verdict = HOLDS;
 	else if (answered)

@@ -1,6 +1,6 @@
 /* The conservation checker: if operations only transfer amounts between keys, the sum is constant.
  */
-#include "sim/check/ledger.h"
+#include "sim/check/participants/doubts.h"
 
 #include <inttypes.h>
 
@@ -61,7 +61,7 @@ static uint64_t partition_holders(struct world *world, group_id group, uint64_t 
 	const struct protocol *protocol = world->groups[group].protocol;
 	uint64_t holders = 0;
 
-	if (protocol->own_logs)
+	if (protocol->own_logs || !protocol->shards)
 		return world_replicas(world, world_members(world, group));
 	for (unsigned shard = 0; shard < world->group_count; shard++) {
 		if (world->groups[shard].protocol != protocol)
@@ -75,29 +75,45 @@ static uint64_t partition_holders(struct world *world, group_id group, uint64_t 
 	return holders;
 }
 
-/* Is a node in doubt? Its part of a committed transfer may then be missing from the sum. */
-static bool any_in_doubt(struct world *world, uint64_t nodes)
+/* May a node be in doubt? Its part of a committed transfer may then be missing from the sum. */
+static bool any_in_doubt(struct world *world, uint64_t nodes, uint64_t core)
 {
+	const bool may_block = first_bits(world->process_count) & ~core;
+
 	for (uint64_t left = nodes; left; left &= left - 1)
-		if (world_inspect(world, (process_id)lowest_bit(left), "in_doubt", 0))
+		if (world_inspect(world, (process_id)lowest_bit(left), "in_doubt", may_block))
 			return true;
-	return false;
+	return doubts_remain(world) && check_of(world)->commitments->learned[true];
+}
+
+/* Does each member hold only some of the accounts? */
+static bool is_partitioned(const struct world *world, const struct group *group)
+{
+	for (unsigned i = 0; i < group->count; i++) {
+		const struct process *member = &world->processes[group->members[i]];
+
+		if (member->splits_commands && member->taught)
+			return true;
+	}
+	return group->protocol->own_logs || group->protocol->shards;
 }
 
 static void check_group(struct world *world, group_id group, const struct monitor_run *run)
 {
-	const struct protocol *protocol = world->groups[group].protocol;
-	bool partitioned = protocol->own_logs || protocol->shards;
+	bool partitioned = is_partitioned(world, &world->groups[group]);
 	uint64_t holders = partitioned ? partition_holders(world, group, run->core)
 				       : world_replicas(world, world_members(world, group));
 	uint64_t running = running_nodes(world, holders), total = 0;
 	struct audit fresh;
 
+	if (run->unfinished && !partitioned)
+		return;
 	if (partitioned && !run->quiescent) { /* A participant may not have applied a decision. */
 		check_skipped(world, JUDGE_CONSERVATION, "the cluster did not settle");
 		return;
 	}
-	if (!running || (partitioned && (running != holders || any_in_doubt(world, running)))) {
+	if (!running ||
+	    (partitioned && (running != holders || any_in_doubt(world, running, run->core)))) {
 		check_skipped(world, JUDGE_CONSERVATION,
 			      "a node that holds part of the sum is down or in doubt");
 		return;
@@ -111,7 +127,9 @@ static void check_group(struct world *world, group_id group, const struct monito
 			check_total(world, (process_id)lowest_bit(left), gained);
 	}
 	world_audit_end(&fresh);
-	if (partitioned)
+	if (run->unfinished)
+		*run->unfinished |= total != 0;
+	else if (partitioned)
 		check_total(world, NO_PROCESS, total);
 }
 
@@ -152,6 +170,7 @@ static void on_final_state(struct world *world, void *state, const struct monito
 }
 
 static const struct monitor_handler handlers[] = {
+	{ON_AWAITING, on_final_state},
 	{ON_FINAL_STATE, on_final_state},
 	{0},
 };

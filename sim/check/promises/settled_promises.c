@@ -17,7 +17,8 @@ static bool has_accepted(const struct world *world, const struct judged *node, u
 	return false;
 }
 
-/* A coordinator of two-phase commit that recovers without a decision aborts too. */
+/* A coordinator of two-phase commit may rely on its recovery to abort. `one-decision` checks that.
+ */
 static bool is_decided(struct world *world, process_id id, uint64_t txn, bool commit)
 {
 	struct commitment *commitment = commitment_of(world, txn);

@@ -8,6 +8,7 @@
 #include "sim/base/compare.h"
 #include "sim/check/ledger.h"
 #include "sim/faults/servers.h"
+#include "sim/run/after_heal/transactions.h"
 #include "sim/run/context.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/maelstrom.h"
@@ -121,6 +122,7 @@ void run_heal(struct theatre *theatre)
 								theatre->result, &theatre->stall)) {
 		if (theatre->scenario->safety_only || theatre->crashes)
 			begin_probes(theatre, false);
+		transactions_conclude(theatre);
 		return;
 	}
 	run_end_measurement(theatre);
@@ -131,4 +133,5 @@ void run_heal(struct theatre *theatre)
 	run_await_repairs(theatre);
 	run_await_invariants(theatre);
 	begin_probes(theatre, true);
+	transactions_conclude(theatre);
 }

@@ -17,6 +17,7 @@
 #include "sim/run/after_heal/final_checks.h"
 #include "sim/run/after_heal/recovery.h"
 #include "sim/run/after_heal/service.h"
+#include "sim/run/after_heal/transactions.h"
 #include "sim/run/context.h"
 #include "sim/run/experiments/slowness.h"
 #include "sim/run/known_crashes.h"
@@ -303,6 +304,8 @@ static bool check_commands(struct watch *watch)
 	const nanoseconds before = world->now;
 
 	watch->commands_checked = true;
+	if (!transactions_await(theatre_of(world), NULL))
+		return false;
 	if (!final_checks_run(world, watch->scenario, watch->responses.until, watch->result)) {
 		watch->violated = check_convicted(world);
 		return false;
@@ -390,8 +393,11 @@ static void check_final_state(const struct watch *watch)
 				  .consistency = watch->result->consistency,
 				  .core = faults_core(world),
 				  .damaged = damaged_nodes(world),
-				  .quiescent = watch->state.settled};
+				  .quiescent = watch->state.settled,
+				  .obligations = &watch->result->obligations};
 
+	if (!stopped && run.quiescent && !transactions_await(theatre_of(world), &run))
+		return;
 	if ((run.quiescent || !watch->scenario->safety_only) && (!stopped || replicas_differ))
 		check_convergence(world, run.group, run.core);
 	if (!stopped)
@@ -549,7 +555,7 @@ bool liveness_await_settling(struct world *world, const struct scenario *scenari
 	/* A node that keeps crashing must not prevent the final reads. */
 	watch.violated &= !theatre_of(world)->crashes ||
 			  result->consistency != CONSISTENCY_LINEARIZABLE;
-	return !world->stop && !watch.violated && !workload_open(world);
+	return run_continues(theatre_of(world)) && !watch.violated && !workload_open(world);
 }
 
 bool liveness_phase(struct world *world, const struct scenario *scenario, nanoseconds until,

@@ -5,6 +5,7 @@
 
 #include "sim/run/context.h"
 #include "sim/scenario/reader.h"
+#include "sim/workload/conditions.h"
 
 #define MS INT64_C(1000000)
 
@@ -153,6 +154,9 @@ const struct tracked_operation *retry_send(struct theatre *theatre, struct invoc
 bool retry_is_served(struct theatre *theatre, const struct tracked_operation *request,
 		     unsigned type)
 {
+	if (!request->succeeded && request->rejection == REJECTION_REFUSAL)
+		return !theatre->scenario->traits.error_responses &&
+		       conditions_fail_now(theatre->world, request->id);
 	if (!request->succeeded || !asked_group(theatre->scenario)->app->operations[type].blind)
 		return request->succeeded;
 	return !history_latest(theatre->world, request->id)->refused;

@@ -63,7 +63,7 @@ bool retry_again(struct retry *retry, unsigned reasons);
 const struct tracked_operation *retry_send(struct theatre *theatre, struct invocation invocation,
 					   bool quiet);
 /* Returns whether a finished operation of this type got a result. The app's rejection is one,
- * except for a blind write, which no state justifies. */
+ * except for a blind write, which no state justifies. So is a refusal that the state justifies. */
 bool retry_is_served(struct theatre *theatre, const struct tracked_operation *request,
 		     unsigned type);
 /* Runs for `*interval`, which starts at 0, and doubles it. A prompt response thus costs little idle

@@ -31,7 +31,8 @@ static bool continue_after_violation(void *context, const struct violation *viol
 static void repeat_in_child(int parent, void *context)
 {
 	const struct repetition_call *call = context;
-	const struct repetition *repetition = call->repetition;
+	struct repetition own = *call->repetition;
+	const struct repetition *repetition = &own;
 	const struct run_options *original = call->original->options;
 	struct run_options options = {.seed = call->original->setup.seed,
 				      .closely = repetition->closely,
@@ -51,6 +52,7 @@ static void repeat_in_child(int parent, void *context)
 	if (repetition->survives_crashes) /* Only a run with a list is prepared for crashes. */
 		scenario.known_crashes = any_crash;
 	if (!repetition->control) {
+		memcpy(own.awaited, call->original->result->awaited, sizeof(own.awaited));
 		options.seed = original->seed;
 		options.source = original->source;
 		options.heal_after = original->heal_after;

@@ -23,6 +23,7 @@ struct repetition {
 	bool closely;            /* See struct run_options. */
 	bool awaits_response;    /* If the child dies, `request-answered` is unmet. */
 	bool is_continuation;    /* Faults keep their schedule after `stop`. Paths are recorded. */
+	nanoseconds awaited[2];  /* The child copies it from the original's struct run_result. */
 	/* Each function may be NULL. They run in the child, and receive its copy of `state`. */
 	void (*prepare)(void *state);                           /* Before the run. */
 	void (*resume)(struct theatre *theatre, void *state);   /* Inside world_enter(). */

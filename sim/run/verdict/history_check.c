@@ -28,6 +28,12 @@ static uint64_t budget_of(const struct theatre *theatre)
 	return options->reduced_budget ? options->reduced_budget : CHECK_BUDGET_RUN;
 }
 
+static bool lacks_transaction_order(const struct theatre *theatre)
+{
+	return theatre->world->setup->parts && asked_group(theatre->scenario)->protocol->own_logs &&
+	       !check_knows_an_order(theatre->world);
+}
+
 /* Finds the part of the history that no excusing fault affects. False if there is no such fault. */
 static bool find_unaffected(const struct theatre *theatre, struct history_scope *scope)
 {
@@ -65,8 +71,10 @@ static void record_verdict(struct theatre *theatre, enum verdict verdict, uint64
 	}
 	if (!out_of_space)
 		snprintf(reason, sizeof(reason),
-			 "the work budget of %" PRIu64 " ran out; raise it with --check-budget",
-			 budget_of(theatre));
+			 "the work budget of %" PRIu64 " ran out; raise it with --check-budget%s",
+			 budget_of(theatre),
+			 lacks_transaction_order(theatre) ? ", or report txn_begun and txn_decided"
+							  : "");
 	check_unknown(theatre->world, checker, reason);
 	if (!theatre->history_reason_id)
 		theatre->history_reason_id = out_of_space ? "memory-limit" : "check-budget";

@@ -270,7 +270,26 @@ static bool any_tells_of(struct elements *elements, const struct effect *saw)
 	return false;
 }
 
+/* An abort may leave before its record because recovery would abort too. So it binds at once, and
+ * the checkers see a conflict if recovery commits instead. */
+static void bind_early_abort(struct world *world, const struct process *process,
+			     const struct env_message *message, const struct effect *saw)
+{
+	const bool leaves_now = message->after <= process->disk.durable &&
+				message->to != message->from;
+
+	if (saw->what != SAW_TXN_DECIDED || saw->b || !leaves_now)
+		return;
+	const bool has_record = first_write(world->outside) &&
+				process->disk.forced > process->disk.durable;
+
+	if (has_record && is_settled(world, process, saw->what, saw->a, saw->b, saw->c))
+		world->above->observer->observed(world, process->id, SAW_TXN_DECIDED, saw->a,
+						 saw->b, saw->c, 0);
+}
+
 static ticket_t write_of_observations(struct world *world, const struct process *process,
+				      const struct env_message *message,
 				      const struct promising *fixed, struct elements *elements)
 {
 	const struct outside *outside = world->outside;
@@ -280,9 +299,11 @@ static ticket_t write_of_observations(struct world *world, const struct process 
 		const struct effect *saw = &outside->effects[i];
 
 		if (saw->kind == EFFECT_OBSERVE && is_promise(saw) &&
-		    (tells_of(fixed, saw) || any_tells_of(elements, saw)))
+		    (tells_of(fixed, saw) || any_tells_of(elements, saw))) {
 			write = later(write, write_of_promise(world, process, saw->what, saw->a,
 							      saw->b, saw->c));
+			bind_early_abort(world, process, message, saw);
+		}
 	}
 	return write;
 }
@@ -323,7 +344,7 @@ ticket_t promised_write(struct world *world, struct process *process,
 	    is_settled(world, process, SAW_TERM_ENTERED, part.term + 1, 0, 0))
 		return 0;
 	ticket_t write = later(write_of_fields(world, process, &part),
-			       write_of_observations(world, process, &part, &elements));
+			       write_of_observations(world, process, message, &part, &elements));
 
 	if (has_term && !is_settled(world, process, SAW_TERM_ENTERED, part.term, 0, 0))
 		write = later(write, write_of_term(world, process, part.term));

@@ -2,6 +2,7 @@
 #include "sim/world/disk/txn_promise.h"
 
 #include "sim/world/disk/internal.h"
+#include "sim/world/trace/trace.h"
 
 const struct held *txn_promise_next(const struct world *world, const struct process *process,
 				    uint64_t txn, const struct held *previous)
@@ -51,4 +52,23 @@ ticket_t txn_promise_ticket(const struct world *world, const struct process *pro
 		if (earlier->after > ticket)
 			ticket = earlier->after;
 	return ticket;
+}
+
+void txn_promise_note_abort(struct world *world, const struct process *process,
+			    const struct effect *saw)
+{
+	_Static_assert(WROTE_UNSYNCED_ABORT == TRACE_SNAPSHOT_COMMIT + 1, "it follows the writes");
+	struct outside *outside = world->outside;
+
+	if (!world->reports_activity || saw->what != SAW_TXN_DECIDED || saw->b)
+		return;
+	for (uint32_t i = 0; i < outside->effect_count; i++) {
+		const struct effect *effect = &outside->effects[i];
+
+		if (effect->kind == EFFECT_MESSAGE && effect->what == MESSAGE_PROTOCOL &&
+		    effect->a < first_write(outside)) {
+			report_activity(world, process->id, ACTIVITY_WROTE, WROTE_UNSYNCED_ABORT);
+			return;
+		}
+	}
 }

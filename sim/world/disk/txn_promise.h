@@ -21,6 +21,14 @@ static inline bool txn_promise_is(uint32_t observation)
 ticket_t txn_promise_ticket(const struct world *world, const struct process *process,
 			    const struct effect *saw);
 
+/* A type of ACTIVITY_WROTE after those of enum trace_write_kind. */
+enum { WROTE_UNSYNCED_ABORT = 6 };
+
+/* Reports WROTE_UNSYNCED_ABORT if `saw` is an abort, and a message of its handler does not wait for
+ * that handler's writes. Only a crash before the sync shows whether recovery aborts too. */
+void txn_promise_note_abort(struct world *world, const struct process *process,
+			    const struct effect *saw);
+
 /* Iterates over the node's votes and decisions of `txn` that still wait for the disk, oldest first.
  * Pass NULL as `previous` to start. Returns NULL at the end. */
 const struct held *txn_promise_next(const struct world *world, const struct process *process,

@@ -31,7 +31,7 @@ void *part_close(void *end, uint32_t place, size_t size)
 
 /* ---- For the app ----------------------------------------------------------------------------- */
 
-static bool part_allowed(struct process *process, const void *command, size_t size)
+bool part_allowed(struct process *process, const void *command, size_t size)
 {
 	struct world *world = process->world;
 	const struct app *app = world->groups[process->group].app;
@@ -74,6 +74,7 @@ size_t app_does_parts(struct process *process, const void *command, size_t size,
 		      app_function *function)
 {
 	char *end = answer, *most = end + ANSWER_MAX;
+	uint32_t place = 0;
 
 	for (const struct part *part = NULL; (part = part_next(command, size, part));) {
 		struct part *answered = (void *)end;
@@ -82,6 +83,7 @@ size_t app_does_parts(struct process *process, const void *command, size_t size,
 		if (part_room(answer_size) > (size_t)(most - end))
 			world_limit(process->world, "answer of several parts");
 		end = part_close(end, part->place, answer_size);
+		process->splits_commands |= part->place != place++;
 	}
 	return (size_t)(end - (char *)answer);
 }
@@ -149,6 +151,7 @@ size_t env_part(const struct env *env, const void *command, size_t size, uint64_
 	const void *from = app_command(env, "called env_part", command, &size);
 	char *to = (char *)part + sizeof(struct command_head);
 
+	process_of(env)->selects_parts = true;
 	memcpy(part, command, sizeof(struct command_head));
 	if (!parts_in_group(process_of(env)->world, env_group(env))) {
 		memcpy(to, from, size);
@@ -157,6 +160,7 @@ size_t env_part(const struct env *env, const void *command, size_t size, uint64_
 	unsigned place = 0; /* among those of this command, which may itself be of some */
 
 	for (const struct part *at = NULL; (at = part_next(from, size, at)); place++) {
+		process_of(env)->splits_commands |= !(parts >> place & 1);
 		if (!(parts >> place & 1))
 			continue;
 		memcpy(to, at, part_room(at->size));

@@ -35,6 +35,9 @@ const struct part *part_next(const void *parts, size_t size, const struct part *
 /* Puts one at `end`, whose bytes stand there already; returns its end. */
 void *part_close(void *end, uint32_t place, size_t size);
 
+/* Returns whether the node's app would accept one part, given without any head. */
+bool part_allowed(struct process *process, const void *command, size_t size);
+
 /* As env_keys(), for a command without its head. */
 unsigned app_accesses(struct process *process, const void *command, size_t size, uint64_t *keys,
 		      uint64_t *writes);

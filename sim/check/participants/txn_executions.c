@@ -1,0 +1,97 @@
+/* See txn_executions.h. No checker of an exploration reads this state. */
+#include "sim/check/participants/txn_executions.h"
+
+#include "sim/check/commitment.h"
+#include "sim/check/shadow_digest.h"
+#include "sim/workload/history.h"
+
+struct txn_executions {
+	struct pages requests; /* struct txn_execution, by the request's number. */
+	struct pages events;   /* A bit for each event, in words of 64. */
+	uint32_t count;
+};
+
+void txn_executions_note(struct world *world, process_id node, request_id request, bool is_query)
+{
+	struct txn_executions *all = check_of(world)->txn_executions;
+
+	assert(judged_of(world, node)->ledger->executes_transactions);
+	if (!history_invocation(world, request))
+		return;
+	if (!all) {
+		all = check_of(world)->txn_executions = arena_bump(&world->arena, sizeof(*all));
+		pages_init(&all->requests, sizeof(struct txn_execution));
+		pages_init(&all->events, sizeof(uint64_t));
+	}
+	struct txn_execution *execution = pages_make(&world->arena, &all->requests,
+						     request_number(request));
+
+	if (!execution->applied)
+		*(is_query ? &execution->queried : &execution->applied) = world->events << 32 |
+									  ++all->count;
+	if (is_query)
+		return;
+	uint64_t *events = pages_make(&world->arena, &all->events, world->events / 64);
+
+	*events |= UINT64_C(1) << world->events % 64;
+	execution->nodes |= UINT64_C(1) << node;
+}
+
+struct txn_execution txn_execution_of(struct world *world, request_id request)
+{
+	const struct txn_executions *all = check_of(world)->txn_executions;
+	const struct txn_execution *execution = all ? pages_find(&world->arena, &all->requests,
+								 request_number(request))
+						    : NULL;
+
+	return execution ? *execution : (struct txn_execution){0};
+}
+
+static bool applied_in(const struct world *world, uint32_t event)
+{
+	const struct txn_executions *all = check_of(world)->txn_executions;
+	const uint64_t *events = all ? pages_find(&world->arena, &all->events, event / 64) : NULL;
+
+	return events && *events >> event % 64 & 1;
+}
+
+void txn_executions_summarize(struct world *world, struct txn_commits nodes[PROCESSES_MAX])
+{
+	const struct ref_map *by_txn = &commitments_of(world)->by_txn;
+	const struct part_in *part;
+
+	for (uint32_t i = 0; i < by_txn->capacity; i++) {
+		const struct commitment *txn = arena_at(&world->arena, by_txn->entries[i].value);
+
+		if (!by_txn->entries[i].value || commitment_only_reads(world, txn))
+			continue;
+		for (ref_t at = txn->parts; at; at = part->next) {
+			part = arena_at(&world->arena, at);
+			struct txn_commits *node = &nodes[part->process];
+
+			node->digest += part->commit ? digest_mix(txn->txn, 1) : 0;
+			if (!part->commit || commitment_is_coordinator(world, txn, part->process))
+				continue;
+			node->learned++;
+			node->prompt += applied_in(world, part->decided_in) ||
+					applied_in(world, part->when_decided.event);
+		}
+	}
+}
+
+uint64_t txn_order_hint(struct world *world, enum txn_order order, request_id request)
+{
+	if (!world->check)
+		return 0;
+	const struct txn_execution execution = txn_execution_of(world, request);
+
+	if (order == TXN_BY_LAST_QUERY && execution.applied && execution.queried)
+		return execution.queried;
+	if (order != TXN_BY_LAST_VOTE)
+		return execution.applied;
+	for (const struct commitment *txn = NULL; (txn = commitment_next(world, request, txn));)
+		if (commitment_is_committed(world, txn))
+			return (uint64_t)txn->prepared << 32;
+	/* A request for one node may need no transaction. */
+	return commitment_next(world, request, NULL) ? 0 : execution.applied;
+}
