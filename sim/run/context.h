@@ -49,6 +49,7 @@ struct theatre {
 	struct health health;
 	struct held_pause pause;
 	const struct missed_bound *miss; /* Private to experiments/slowness.c. */
+	struct violation in_experiment;  /* Private to experiments/safety.c. */
 	struct series series;
 	struct known_crashes *crashes;   /* In the arena. NULL until the first one. */
 	struct progress_watch *progress; /* In the arena. */
@@ -117,7 +118,8 @@ static inline enum judge run_history_checker(const struct theatre *theatre)
 	return declared == CONSISTENCY_SEQUENTIAL ? JUDGE_SEQUENTIAL : JUDGE_CONVERGENCE;
 }
 
-/* run.c: turns off the checkers, the trace and the callbacks for the rest of the run. */
+/* run.c: turns off the trace, the callbacks and the checks of liveness for the rest of the run.
+ * No violation ends it. */
 void run_stop_observing(struct theatre *);
 
 /* fault_phase.c: runs until `until`, or heals early because a budget is spent or a guided run has

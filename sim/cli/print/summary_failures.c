@@ -114,6 +114,8 @@ static void print_evidence(FILE *out, const struct campaign_options *options,
 	char folder[FOLDER_PATH_MAX], path[FOLDER_PATH_MAX + 32];
 
 	folder_of(folder, options, noted->seed);
+	if (noted->record.result.failed_experiment) /* The files describe only the run itself. */
+		return;
 	print_events(out, folder, check, scenario, length);
 	if (!options->inspect && (!check->violated || rule_table[check->first.rule_id].is_liveness))
 		blocked_tasks_print(out, "    ", folder);

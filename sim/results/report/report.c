@@ -197,7 +197,7 @@ bool report_write(struct folder *folder, const struct finished *run)
 	remove(path);
 	if (json_object_size(report_disks(&report, RECORDER_BOOT)) && check->violated &&
 	    run->scenario->traits.bug_reports && check->first.judge != JUDGE_NOT_DETERMINISTIC &&
-	    check->first.time == recording.time) {
+	    check->first.time == recording.time && !run->record->result.failed_experiment) {
 		choose_disks(&report);
 		report.causes = causes_of_run(run->world, run->scenario, &run->record->result);
 		written = write_files(folder, &report);

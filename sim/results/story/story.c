@@ -191,7 +191,7 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 			      .violation = violation,
 			      .stuck = !violated || rule_table[violation->rule_id].is_liveness};
 
-	if (!violated && strcmp(result->reason_id, "limit-events") != 0)
+	if (violated ? result->failed_experiment : strcmp(result->reason_id, "limit-events") != 0)
 		return NULL;
 	if (violation->judge != JUDGE_LINEARIZABILITY || !history->stuck_count)
 		history = NULL;

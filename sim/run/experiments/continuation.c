@@ -91,6 +91,7 @@ static void await_outcomes(struct theatre *theatre, void *state)
 	size_t open = continuation->count, record = history_count(world), path = path_count(world);
 	const char *limit;
 
+	continuation->path_count = 0; /* An earlier attempt may have died. */
 	continuation->reached = world->digest == continuation->fingerprint;
 	workload_stop(world);
 	repetition_extend_limit(theatre);
@@ -115,6 +116,7 @@ struct continuation *continuation_perform(struct theatre *theatre)
 	struct continuation *continuation = continuation_new(world,
 							     theatre->scenario->workload.timeout);
 	const struct repetition repetition = {.stop = world->now,
+					      .change = "without the heal and without load",
 					      .is_continuation = true,
 					      .resume = await_outcomes,
 					      .state = continuation};

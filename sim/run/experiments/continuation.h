@@ -1,7 +1,7 @@
 /*
  * Finds what would have become of the operations that are open at the heal. A child process
  * continues the run without the heal and without new operations, until each has a response or times
- * out. Metrics use these outcomes. The run itself, its history and its checks are not affected.
+ * out. Metrics use these outcomes. The run itself and its history are not affected.
  */
 #ifndef SIM_RUN_EXPERIMENTS_CONTINUATION_H
 #define SIM_RUN_EXPERIMENTS_CONTINUATION_H

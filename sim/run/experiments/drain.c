@@ -294,14 +294,6 @@ static void resume_drain(struct theatre *theatre, void *state)
 		proof_check_service(theatre, drain->id, &drain->proof);
 }
 
-static void conclude_drain(struct theatre *theatre, void *state)
-{
-	struct drain *drain = state;
-
-	if (drain->completed && drain->needs_proof)
-		proof_check_safety(theatre, &drain->proof);
-}
-
 bool drain_completes(const struct theatre *theatre, struct drain *drain)
 {
 	struct world *world = theatre->world;
@@ -311,11 +303,9 @@ bool drain_completes(const struct theatre *theatre, struct drain *drain)
 		.stop = drain->stop,
 		.patient_from = drain->id ? drain->id : next,
 		.heals_all = drain->before_heal || !world->healed,
-		/* The repetition of a run that has already failed would only fail again. */
-		.checks_safety = drain->needs_proof && !check_convicted(world),
+		.change = drain->goal == DRAIN_FAST_DISKS ? "with fast disks" : "without load",
 		.awaits_response = true,
 		.resume = resume_drain,
-		.conclude = conclude_drain,
 		.state = drain,
 		.size = sizeof(*drain)};
 

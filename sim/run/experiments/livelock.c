@@ -64,8 +64,10 @@ static void begin_load(struct theatre *theatre)
 	delays_shorten_syncs(theatre);
 	if (!workload_continues(theatre))
 		workload_stop(world);
-	if (theatre->measured) /* The final reads or the probes have begun. */
+	if (theatre->measured) { /* The final reads or the probes have begun. */
 		requests_await_result(world, 0);
+		repetition_ignore_final_reads(theatre);
+	}
 	if (world->healed)
 		theatre->entry_servers = liveness_servers(world, theatre->scenario);
 	tracking_follow_elections(world, 0);
@@ -182,6 +184,7 @@ static bool serves_load_without_faults(const struct theatre *theatre)
 	repetition_perform(
 		theatre,
 		&(struct repetition){.phase = REPETITION_DRAIN,
+				     .change = "without faults",
 				     .control = repetition_control(theatre, true),
 				     .stop = lesser(theatre->world->now, theatre->scenario->heal),
 				     .awaits_response = true,
@@ -201,6 +204,7 @@ static const char *confirm_livelock(const struct theatre *theatre, struct load_t
 		return NULL;
 	test.is_fast = !control_serves;
 	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
+							 .change = "with continued load",
 							 .stop = test.stop,
 							 .patient_from = test.request,
 							 .heals_all = test.heals,
@@ -318,12 +322,34 @@ void livelock_check_heal(struct theatre *theatre)
 		since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES, control);
 }
 
+/* Returns whether an operation succeeded before the heal, away from any fault that may have paused
+ * the load. To bound its cost, this looks only at the 1st, 2nd, 4th... success. */
+static bool served_undisturbed(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+	const nanoseconds healed = theatre->result->healed;
+
+	for (size_t i = 0, successes = 0; i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+
+		if (healed && record->time > healed)
+			break;
+		if (record->type == HISTORY_OK && count_bits(++successes) == 1 &&
+		    health_last_disturbance(theatre, record->time, false).until <=
+			    history_at(world, record->invocation)->time)
+			return true;
+	}
+	return false;
+}
+
 void livelock_note_service(struct theatre *theatre)
 {
 	struct run_result *result = theatre->result;
 	nanoseconds since;
 
-	if (!result->unserved && result->operations.ok)
+	if (theatre->failed) /* A crash may have damaged the history. */
+		return;
+	if (served_undisturbed(theatre))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 1, 0);
 	else if (result->unserved && theatre->policy.owes_liveness &&
 		 stall_at_heal(theatre, &since))

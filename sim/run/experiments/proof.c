@@ -254,13 +254,3 @@ void proof_check_service(struct theatre *theatre, request_id failed, struct proo
 		require_result(theatre, proof, step_like(world, history_invocation(world, failed)),
 			       INVOKE_PROBE);
 }
-
-void proof_check_safety(const struct theatre *theatre, struct proof *proof)
-{
-	const struct check_result *check = &theatre->result->check;
-
-	proof->is_unsafe = check->violated;
-	if (check->violated)
-		cut_format(proof->refutation, sizeof(proof->refutation), "%s was violated: %s",
-			   judges[check->first.judge].name, check->first.sentence);
-}

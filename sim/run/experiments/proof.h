@@ -10,15 +10,11 @@
 /* It starts zeroed. A limit may end the checks early, and refutes nothing. */
 struct proof {
 	char refutation[SENTENCE_MAX / 2]; /* A clause on the check that failed, or "". */
-	bool is_unsafe; /* That is a check of safety, which no other repetition can undo. */
 };
 
 /* Heals the faults if necessary, and shortens all delays. The cluster must then settle, and serve
  * each operation type, the final reads, and an operation like `failed` on the same keys. `failed`
  * may be 0. Call it from `resume` of a repetition. */
 void proof_check_service(struct theatre *theatre, request_id failed, struct proof *proof);
-
-/* Refutes the proof if the finished repetition has violated a rule of safety. */
-void proof_check_safety(const struct theatre *theatre, struct proof *proof);
 
 #endif

@@ -5,7 +5,9 @@
 #include <string.h>
 #include <sys/time.h>
 
+#include "sim/base/memory.h"
 #include "sim/run/context.h"
+#include "sim/run/experiments/safety.h"
 #include "sim/run/phase.h"
 #include "sim/run/written.h"
 #include "sim/search/workers/child.h"
@@ -15,18 +17,14 @@ enum { FURTHER_EVENTS = 4000000, FURTHER_PROGRAM_EVENTS = 200000 };
 struct repetition_call {
 	const struct theatre *original;
 	const struct repetition *repetition;
+	struct safety_record *record;
+	const struct death *death; /* The end of earlier attempts, or NULL. */
 };
 
 struct repetition_reply {
 	uint64_t events;
 	char state[PIPE_BUF - sizeof(uint64_t)];
 };
-
-static bool continue_after_violation(void *context, const struct violation *violation)
-{
-	(void)context, (void)violation;
-	return true;
-}
 
 static void repeat_in_child(int parent, void *context)
 {
@@ -40,9 +38,14 @@ static void repeat_in_child(int parent, void *context)
 				      .reduced_budget = original->reduced_budget,
 				      .on_suspicion = original->on_suspicion,
 				      .limits = original->limits,
-				      .unjudged = !repetition->checks_safety,
+				      .unjudged = !repetition->checks_safety &&
+						  !safety_is_checked(call->original, repetition),
 				      .series = repetition->is_continuation,
-				      .goes_on = continue_after_violation,
+				      .goes_on = safety_note_violation,
+				      .goes_on_context = call->record,
+				      .whereabouts = &call->record->whereabouts,
+				      .death = call->death,
+				      .policy = &call->original->policy,
 				      .repetition = repetition};
 	static struct run_result result;
 	static struct scenario scenario;
@@ -62,12 +65,34 @@ static void repeat_in_child(int parent, void *context)
 	struct theatre *theatre = theatre_open(ARENA_BASE);
 
 	run_scenario(theatre, &scenario, &options, &result);
+	safety_note_guard(call->record, theatre->world);
 	if (repetition->conclude)
 		repetition->conclude(theatre, repetition->state);
 	struct repetition_reply reply = {.events = result.events};
 
 	memcpy(reply.state, repetition->state, repetition->size);
 	child_tell(parent, &reply, sizeof(reply));
+}
+
+/* Returns whether the child has replied. If it dies twice in the same call of a plug-in, a third
+ * attempt reports that call as a crash. */
+static bool call_child(const struct theatre *theatre, const struct repetition *repetition,
+		       struct repetition_reply *reply)
+{
+	struct safety_record *record = memory_checked(shared_memory(sizeof(*record)));
+	struct repetition_call call = {theatre, repetition, record, NULL};
+	bool has_replied = child_call(repeat_in_child, &call, reply, sizeof(*reply));
+	const struct death death = {record->whereabouts, "terminated its process"};
+
+	if (!has_replied && (death.at.in_handler || death.at.function)) {
+		has_replied = child_call(repeat_in_child, &call, reply, sizeof(*reply));
+		call.death = &death;
+		if (!has_replied && record->whereabouts.handlers == death.at.handlers)
+			child_call(repeat_in_child, &call, reply, sizeof(*reply));
+	}
+	safety_keep(theatre, repetition, record);
+	shared_memory_free(record, sizeof(*record));
+	return has_replied;
 }
 
 bool repetition_perform(const struct theatre *theatre, const struct repetition *repetition)
@@ -78,9 +103,7 @@ bool repetition_perform(const struct theatre *theatre, const struct repetition *
 	assert(repetition->size <= sizeof(reply.state));
 	if (repetition->phase)
 		phase_enter(theatre, repetition->phase, true);
-	const bool has_replied = child_call(repeat_in_child,
-					    &(struct repetition_call){theatre, repetition}, &reply,
-					    sizeof(reply));
+	const bool has_replied = call_child(theatre, repetition, &reply);
 
 	if (repetition->phase)
 		phase_update(theatre);
@@ -103,12 +126,17 @@ struct repetition_copy {
 static void resume_copy(int parent, void *context)
 {
 	const struct repetition_copy *copy = context;
+	struct world *world = copy->theatre->world;
+	const uint64_t successes = workload_counts(world)->ok;
 	const char *limit;
 
 	setitimer(ITIMER_PROF, &copy->watchdog, NULL);
 	copy->theatre->options = &copy->options;
 	run_stop_observing(copy->theatre);
-	world_enter(copy->theatre->world, repetition_resume, copy->theatre, &limit);
+	if (world_enter(world, repetition_resume, copy->theatre, &limit) == RAN_UNTIL &&
+	    world->check && workload_counts(world)->ok > successes)
+		world_enter(world, run_check_history, copy->theatre, &limit);
+	safety_note_guard(copy->options.goes_on_context, world);
 	child_tell(parent, &(bool){true}, sizeof(bool));
 }
 
@@ -118,8 +146,10 @@ bool repetition_branch(struct theatre *theatre, const struct repetition *repetit
 	assert(!repetition->size);
 	if (theatre->scenario->traits.out_of_process)
 		return repetition_perform(theatre, repetition);
-	struct repetition_copy copy = {theatre, .options = {.unjudged = true,
-							    .goes_on = continue_after_violation,
+	struct safety_record *record = memory_checked(shared_memory(sizeof(*record)));
+	struct repetition_copy copy = {theatre, .options = {.reduced_budget = CHECK_BUDGET_REDUCED,
+							    .goes_on = safety_note_violation,
+							    .goes_on_context = record,
 							    .repetition = repetition}};
 	struct whereabouts *shared = theatre->options->whereabouts;
 	const struct whereabouts before = shared ? *shared : (struct whereabouts){0};
@@ -129,7 +159,9 @@ bool repetition_branch(struct theatre *theatre, const struct repetition *repetit
 	child_call(resume_copy, &copy, &finished, sizeof(finished));
 	if (shared)
 		*shared = before;
-	return finished;
+	safety_keep(theatre, repetition, record);
+	shared_memory_free(record, sizeof(*record));
+	return finished || repetition_perform(theatre, repetition);
 }
 
 void repetition_resume(struct world *world, void *context)
@@ -155,6 +187,12 @@ void repetition_extend_limit(struct theatre *theatre)
 	assert(theatre->options->repetition);
 	run_bound_events(theatre, theatre->world->events +
 					  (is_program ? FURTHER_PROGRAM_EVENTS : FURTHER_EVENTS));
+}
+
+void repetition_ignore_final_reads(struct theatre *theatre)
+{
+	assert(theatre->options->repetition);
+	((struct safety_record *)theatre->options->goes_on_context)->ignores_final_reads = true;
 }
 
 struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links)

@@ -12,6 +12,9 @@
 
 struct repetition {
 	const char *phase; /* A string literal that names it in progress lines, or NULL. */
+	/* Its difference from the run, such as "without load". If it is not NULL, a violation of
+	 * safety in the repetition fails the run: see safety.h. */
+	const char *change;
 	const struct scenario *control; /* If not NULL, it runs in place of the run's scenario. */
 	/* The time at which `resume` takes over. No scheduled fault begins or ends from then until
 	 * the heal. With 0, the run continues to its end. */
@@ -19,7 +22,7 @@ struct repetition {
 	request_id patient_from; /* If not 0, a server's clients never hang up from this ID on. */
 	bool heals_all;          /* The heal restores all nodes, whatever the scenario says. */
 	bool survives_crashes;   /* No crash of a node ends the repetition. */
-	bool checks_safety;      /* The checkers of safety run, and no violation ends it. */
+	bool checks_safety;      /* The checkers of safety run even without a `change`. */
 	bool closely;            /* See struct run_options. */
 	bool awaits_response;    /* If the child dies, `request-answered` is unmet. */
 	bool is_continuation;    /* Faults keep their schedule after `stop`. Paths are recorded. */
@@ -47,6 +50,9 @@ void repetition_resume(struct world *world, void *context);
 
 /* In a repetition: allows 4 million further events, or 200,000 of a program. */
 void repetition_extend_limit(struct theatre *theatre);
+
+/* In a repetition: ignores the checkers that allow no write during the final reads. */
+void repetition_ignore_final_reads(struct theatre *theatre);
 
 /* Returns a copy of the run's scenario without faults, which is valid until the next call. With
  * `reliable_links`, all links are alike, and neither lose, change nor reorder messages. */

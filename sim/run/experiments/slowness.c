@@ -121,8 +121,7 @@ static bool is_slow(struct theatre *theatre, struct drain *drain, struct violati
 				   "; slowness does not explain this: in a repetition without load "
 				   "or delays, %s",
 				   drain->proof.refutation);
-		if (drain->goal == DRAIN_FAST_DISKS || drain->proof.is_unsafe ||
-		    !plan_fast_disks(theatre, drain))
+		if (drain->goal == DRAIN_FAST_DISKS || !plan_fast_disks(theatre, drain))
 			return false;
 	}
 	/* A slow leader must not count as a livelock either. */
@@ -163,7 +162,7 @@ bool slowness_excuses_operation(struct world *world, request_id id, bool skips_c
 	const struct violation miss = {.judge = JUDGE_USEFULNESS, .request = id};
 	struct drain drain = {0};
 
-	if (!theatre->policy.excuses_overload || theatre->options->unjudged ||
+	if (!theatre->policy.excuses_slowness || theatre->options->unjudged ||
 	    theatre->options->repetition || !plan_drain(theatre, &miss, &drain))
 		return false;
 	drain.needs_proof = skips_checks;

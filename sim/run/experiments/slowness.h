@@ -24,8 +24,8 @@ seldom_called void slowness_report(struct world *world, struct missed_bound miss
 
 /* For `is_slow` of struct check_setup. */
 bool slowness_excuses(struct world *world, struct violation *violation);
-/* Returns whether the run was sampled, and this operation without a result was only slow. If the
- * excuse `skips_checks` of the run, the system must pass them in the repetition. */
+/* Returns whether the run excuses slowness, and this operation without a result was only slow. If
+ * the excuse `skips_checks` of the run, the system must pass them in the repetition. */
 bool slowness_excuses_operation(struct world *world, request_id id, bool skips_checks);
 
 #endif

@@ -62,6 +62,7 @@ static bool changes_without_faults(struct theatre *theatre)
 	group->voters = voters;
 	control->leader_rotations = group->leader = 0;
 	repetition_perform(theatre, &(struct repetition){.control = control,
+							 .change = "without faults",
 							 .heals_all = true,
 							 .conclude = count_voters,
 							 .state = &voters,

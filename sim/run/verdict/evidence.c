@@ -591,7 +591,7 @@ void run_note_evidence(struct theatre *theatre)
 		livelock_note_service(theatre);
 		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);
 		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",
-				 !theatre->slow, theatre->slow);
+				 !theatre->slow, theatre->slow && !theatre->result->check.violated);
 	}
 	note_excuses(theatre);
 	run_note_final_reads(theatre);

@@ -22,6 +22,7 @@
 #include "sim/scenario/cost.h"
 #include "sim/scenario/directory.h"
 #include "sim/search/campaign.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/search/database/database.h"
 #include "sim/search/fuzz/circumstances.h"
 #include "sim/search/fuzz/examples.h"
@@ -272,8 +273,10 @@ void filing_save(const struct fuzz_options *options, struct fuzz *fuzz,
 	struct scenario frame = frame_for(aimed, finding);
 
 	assert(!finding->path[0]);
-	if (!finding->inconclusive)
+	if (!finding->inconclusive) {
 		expect_finding(&frame, judge_of(finding));
+		policy_excuse_slowness(&frame);
+	}
 	char *text = world_text(&frame, finding->seed);
 
 	if (!finding->inconclusive && judge_of(finding) < JUDGES) {

@@ -7,7 +7,6 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/status.h"
-#include "sim/run/verdict/policy.h"
 #include "sim/search/database/database.h"
 #include "sim/search/fuzz/filing.h"
 
@@ -81,15 +80,13 @@ void fuzz_outages_announce(struct fuzzing *at, const struct fuzz_report *report)
 		return;
 	if (known_match(at->options->known, key) || !(at->preliminary = add_uncounted(at, report)))
 		return;
-	/* If the search is killed now, only the file remains. A slow system must pass it. */
+	/* If the search is killed now, only the file remains. */
 	struct fuzz_options without_database = *at->options;
-	struct scenario frame = *aiming_frame(at->aiming, report->run);
 
 	without_database.database = NULL;
-	if (report->verdict == VIOLATED)
-		policy_excuse_slowness(&frame);
 	progress_end(&at->progress);
-	filing_save(&without_database, at->fuzz, &frame, at->preliminary);
+	filing_save(&without_database, at->fuzz, aiming_frame(at->aiming, report->run),
+		    at->preliminary);
 }
 
 void fuzz_outages_conclude(struct fuzzing *at, const struct fuzz_report *report)

@@ -214,7 +214,10 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 		at->sampled = sampled_text(theatre_scenario(theatre), seed,
 					   result.check.first.judge);
 	}
-	if (written && rule_table[result.check.first.rule_id].is_liveness &&
+	/* An excused bound would otherwise become the finding. */
+	const bool was_slow = result.repetitions && !result.check.first.restart;
+
+	if (written && (was_slow || rule_table[result.check.first.rule_id].is_liveness) &&
 	    is_stuck(theatre, scenario, how, shrunk->finding.id))
 		waive_slowness(at, written);
 	theatre_close(theatre);
