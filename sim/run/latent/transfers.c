@@ -148,7 +148,7 @@ static bool keeps_leader(const struct transfer_probe *probe, uint64_t elections)
 {
 	const struct world *world = probe->theatre->world;
 
-	for (unsigned polls = 0; world->observed[SAW_LEADER_ELECTED] == elections; polls++) {
+	for (unsigned polls = 0; world->elections == elections; polls++) {
 		if (polls == LIVENESS_SETTLE_PATIENCES * POLLS_PER_PATIENCE)
 			return true;
 		if (!advance(probe))
@@ -162,7 +162,7 @@ static void repeat_transfers(const struct transfer_probe *probe)
 {
 	const struct world *world = probe->theatre->world;
 	const unsigned attempts = (unsigned)greater(ATTEMPTS_LEAST, probe->group->count - 1);
-	const uint64_t elections = world->observed[SAW_LEADER_ELECTED];
+	const uint64_t elections = world->elections;
 	enum attempt_result result = ATTEMPT_FAILED;
 
 	for (unsigned i = 0; result == ATTEMPT_FAILED && i < attempts; i++)
@@ -176,7 +176,7 @@ static void repeat_transfers(const struct transfer_probe *probe)
 		return;
 	if (keeps_leader(probe, elections))
 		note_evidence(probe->theatre, 0, attempts);
-	else if (world->observed[SAW_LEADER_ELECTED] != elections)
+	else if (world->elections != elections)
 		note_possible_success(probe->theatre);
 }
 
@@ -187,7 +187,7 @@ static void probe_transfers(struct theatre *theatre, bool may_work)
 	const group_id group = world_led_group(world, scenario->workload.group);
 	const nanoseconds long_delay = world->long_delays.above;
 
-	if (!(theatre->elected_groups >> group & 1) || theatre->probe_failed ||
+	if (world_leader(world, group) == NO_PROCESS || theatre->probe_failed ||
 	    !liveness_all_available(world) || liveness_exemption(world, scenario) ||
 	    faults_damaged(world) || world->witnesses || world->faulty)
 		return;
