@@ -267,14 +267,14 @@ static void request_fails_without_heal(struct env *env, void *state, const struc
 		original->request(env, state, request);
 }
 
-static void crash_in_continuation_changes_no_verdict(void)
+static void crash_in_continuation_is_violation(void)
 {
 	open_theatres();
 	parse_fault(RAFT, "crash: [n1, n2]", true, 5, 3);
 	replace();
 	changed.request = request_fails_without_heal;
 	measure(1);
-	EQUAL(result.verdict, HOLDS);
+	EQUAL(result.check.verdict[JUDGE_PROTOCOL_CRASHED], VIOLATED);
 	CU_ASSERT_DOUBLE_EQUAL(measured.availability, 0.5, 0.01);
 	close_theatres();
 }
@@ -406,8 +406,7 @@ CU_TestInfo availability_tests[] = {
 	{"Raft, Multi-Paxos and 2PC agree with closed forms", availability_has_closed_forms},
 	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
 	{"the metrics equal those of a run that heals later", metrics_equal_those_of_later_heal},
-	{"a crash in the continuation changes no verdict",
-	 crash_in_continuation_changes_no_verdict},
+	{"a crash in the continuation is a violation", crash_in_continuation_is_violation},
 	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
 	{"the heal does not rescue external nodes", external_nodes_are_not_rescued},
 	{"a refusal is not shown as a long wait", refusals_are_no_long_waits},

@@ -7,7 +7,7 @@
 
 /* ---- Changed protocols ----------------------------------------------------------------------- */
 
-/* A request that the only server has put aside. Each run is played once, so it may be static. */
+/* A request that the only server has put aside. */
 static struct {
 	struct request request;
 	uint8_t command[COMMAND_MAX];
@@ -104,6 +104,13 @@ static void holds_one_for_long(struct env *env, void *state, const struct reques
 	original->request(env, state, request);
 }
 
+/* An experiment repeats the run in a child process, which inherits `aside`. */
+static void boot_afresh(struct env *env, void *state, enum boot kind)
+{
+	memset(&aside, 0, sizeof(aside));
+	original->boot(env, state, kind);
+}
+
 static void play(const char *cluster, const char *workload,
 		 void (*handler)(struct env *, void *, const struct request *))
 {
@@ -113,9 +120,9 @@ static void play(const char *cluster, const char *workload,
 		 "network: {default: {latency: 1ms}}\nworkload: {%s}\nrun: {duration: 1s}\n",
 		 workload);
 	parse(cluster, text);
-	memset(&aside, 0, sizeof(aside));
 	if (handler) {
 		replace();
+		changed.boot = boot_afresh;
 		changed.request = handler;
 	}
 	run_seed(1);

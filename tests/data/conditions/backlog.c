@@ -7,6 +7,10 @@
 enum { CORRECT, ASSERTS, CRASHES, EXITS, REJECTS_WRITES, HANGS, IGNORES_WRITES, REFUSES_LOAD };
 enum { TICK = 25000000, SECOND = 1000000000, QUEUE_MAX = 256 };
 
+#ifndef FLAW
+#define FLAW CORRECT
+#endif
+
 struct node {
 	uint64_t served, received, applied;
 	struct job {
