@@ -193,6 +193,22 @@ static void a_saved_finding_repeats_its_experiment(void)
 	shell_end();
 }
 
+static void a_slow_run_reports_its_broken_guard(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\n"
+		   "cluster: {protocol: multipaxos, nodes: 2, app: register,\n"
+		   "  options: {window: 2048, batch: 1, pipeline: 1, snapshot: 5}}\n"
+		   "network: {default: {latency: 10ms}}\nworkload: {clients: 1, operations: 1}\n"
+		   "run: {duration: 2s, waive: [request-prompt]}\nplots: []\n"
+		   "faults: [{at: 2s, dismiss: leader}]\n");
+	EQUAL(shell("$ORDEAL run s.yaml --bug multipaxos.drops-before-durable"), 1);
+	CONTAINS(shell_out(), "finding: multipaxos/log-guards/");
+	CONTAINS(shell_text("out/latest/verdict.json"), "too slow for this check");
+	shell_end();
+}
+
 /* The backlog ends just before the deadline. The open operation was dropped, and is not yet due. */
 static void a_late_response_excuses_only_a_working_system(void)
 {
@@ -249,6 +265,7 @@ CU_TestInfo experiments_tests[] = {
 	{"each experiment checks safety", each_experiment_checks_safety},
 	{"a spot check has the verdict of its run", a_spot_check_has_the_verdict_of_its_run},
 	{"a saved finding repeats its experiment", a_saved_finding_repeats_its_experiment},
+	{"a slow run reports its broken guard", a_slow_run_reports_its_broken_guard},
 	{"a late response excuses only a working system",
 	 a_late_response_excuses_only_a_working_system},
 	{"a strict search needs service under load", a_strict_search_needs_service_under_load},
