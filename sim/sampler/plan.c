@@ -45,11 +45,6 @@ const struct plan plans[PLAN_KINDS] = {
 };
 /* clang-format on */
 
-enum plan_kind plan_of(const struct sample *sample)
-{
-	return (enum plan_kind)(sample->plan - plans);
-}
-
 static void name_subject(char subject[OBLIGATION_SUBJECT_MAX], const struct plan *plan,
 			 const struct obstacle *obstacle)
 {

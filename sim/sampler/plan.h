@@ -86,9 +86,6 @@ struct plan {
 
 extern const struct plan plans[PLAN_KINDS];
 
-/* Returns the plan that the sample follows. */
-enum plan_kind plan_of(const struct sample *sample);
-
 /* Adds the plans that the user's keys have ruled out for this sample to the evidence of its run.
  * With `is_own_code`, it also adds those that need another declaration. */
 void plan_note_omissions(const struct sample *sample, bool is_own_code, struct obligations *run);

@@ -209,7 +209,7 @@ static void a_fixed_fault_leaves_a_search_its_random_ones(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL fuzz 2pc --crash coordinator --runs 12"), 0);
-	CONTAINS(shell_err(), "narrows the search");
+	CONTAINS(shell_out(), "not searched");
 	EQUAL(shell("$ORDEAL fuzz raft --crash n1 --bug raft.serves-stale-reads --runs 500 "
 		    "--fail-fast --shrink-budget 1"),
 	      1);

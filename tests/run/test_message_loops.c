@@ -173,7 +173,9 @@ static struct design sample_design(unsigned seed)
 static void a_loop_ends_early_and_is_named(void)
 {
 	open_theatres();
-	for (unsigned seed = 0; seed < samples_count(3, 24, 500); seed++) {
+	for (unsigned number = 0; number < samples_count(3, 500, 500); number++) {
+		const unsigned seed = samples_seed(number);
+
 		design = sample_design(seed);
 		design.forwards_duplicates = true;
 		run_design(seed, "");
@@ -188,7 +190,9 @@ static void a_loop_ends_early_and_is_named(void)
 static void a_finite_burst_passes(void)
 {
 	open_theatres();
-	for (unsigned seed = 0; seed < samples_count(2, 16, 200); seed++) {
+	for (unsigned number = 0; number < samples_count(2, 200, 200); number++) {
+		const unsigned seed = samples_seed(number);
+
 		design = sample_design(seed);
 		design.sources = seed % 5 < 3 ? design.nodes : 1;
 		design.items = 16 * BUDGET / design.nodes / design.sources;

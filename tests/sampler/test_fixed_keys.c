@@ -3,8 +3,9 @@
  *
  * The settings may be refused only if they also make each of many sampled configurations invalid.
  * If they are accepted, the reader must accept every sample, each sample must have the fixed
- * values, and no run may give a finding. Each case has its own process, so that a crash names its
- * case.
+ * values, and no run may give a finding, except a stall if the keys leave no room.
+ * test_stated_environment.c checks those stalls. Each case has its own process, so that a crash
+ * names its case.
  *
  * ONLY_CASE=N runs one case, and ONLY_SETTING=TEXT the keys whose path contains the text.
  */
@@ -284,16 +285,15 @@ static bool run_has_no_finding(const struct fixed_case *test, struct theatre *th
 		return true;
 	if (result.verdict == UNKNOWN && exceeds_fault_model(frame))
 		return true;
-	if ((frame->heal_events || frame->heal_cost) &&
-	    strstr(result.reason_id, "fault-never-fired"))
-		return true; /* The fixed heal precedes a fixed fault. */
-	/* The fixed faults may be too many for a run, or take each other's targets. */
+	/* The fixed faults may be too many for a run. */
 	if ((frame->nemesis_count || failures_enabled(&frame->failures)) &&
-	    (strcmp(result.reason_id, "limit-faults") == 0 ||
-	     strstr(result.reason_id, "fault-never-fired")))
+	    strcmp(result.reason_id, "limit-faults") == 0)
 		return true;
 	if (result.verdict == VIOLATED && is_unsafe(theatre_scenario(theatre)) &&
 	    judges[result.check.first.judge].part_of != PART_OF_LIVE)
+		return true;
+	if (sample_lacks_room(theatre_sample(theatre)) &&
+	    (result.verdict == UNKNOWN || judges[result.check.first.judge].part_of == PART_OF_LIVE))
 		return true;
 	finding_of_run(theatre_scenario(theatre), &result, &key);
 	return report(test, frame->name, seed, key.id,
@@ -452,10 +452,10 @@ static void a_search_without_room_says_so(void)
 	shell_begin();
 	EQUAL(shell(FUZZ "--runs 20 --protocol raft --set cluster.app=register "
 			 "--set cluster.nodes=3 --set cluster.options.heartbeat=2s "
-			 "--set cluster.options.election_timeout=20ms..20ms"),
-	      3);
-	CONTAINS(shell_out(), "no-room-for-progress");
-	CONTAINS(shell_out(), "liveness-checked is unmet");
+			 "--set cluster.options.election_timeout=20ms..20ms --fail-fast "
+			 "--shrink-budget 1"),
+	      1);
+	CONTAINS(shell_out(), "may leave no room");
 	/* The estimate is the same here, but the runs pass all checks. */
 	EQUAL(shell(FUZZ "--runs 20 --protocol single --set workload.timeout=1s "
 			 "--set workload.backoff=200ms"),
@@ -478,11 +478,7 @@ static void a_lack_of_room_hides_no_bug(void)
 		    "cc -shared -fPIC -I$HERE -o stuck.so c/protocol.c"),
 	      0);
 	EQUAL(shell(HASTY "--plugin ./correct.so"), 0);
-	EQUAL(shell(HASTY "--plugin ./stuck.so"), 3);
-	CONTAINS(shell_out(), "room-for-progress is unmet");
-	EQUAL(shell(HASTY "--plugin ./stuck.so --set run.safety_only=false --fail-fast "
-			  "--shrink-budget 1"),
-	      1);
+	EQUAL(shell(HASTY "--plugin ./stuck.so --fail-fast --shrink-budget 1"), 1);
 	shell_end();
 }
 

@@ -203,6 +203,12 @@ static void fuzz_reports_the_runs_that_checked_liveness(void)
 	shell_end();
 }
 
+/* The delays are stated, so only the waiver lets the sampler shorten them. */
+#define ALL_RELAXED                                                                                \
+	"$ORDEAL fuzz a.yaml --runs 12 --jobs 1 --worlds --set run.waive=room-for-progress > all " \
+	"&& "                                                                                      \
+	"grep -Ec 'safety_only: true|delay_after_heal' all | grep -x 12"
+
 /* This log commits one entry per round trip, and the data nodes retry faster than that. */
 static void the_sampler_recognizes_a_slow_log_below_busy_nodes(void)
 {
@@ -218,9 +224,7 @@ static void the_sampler_recognizes_a_slow_log_below_busy_nodes(void)
 		   "network: {default: {latency: 6300us, loss: 20%}}\ndisk: {sync: 1ms}\n"
 		   "workload: {clients: 1, rate: 24/s, arrival: poisson, patience: 23ms}\n"
 		   "run: {duration: 1923ms}\n");
-	EQUAL(shell("$ORDEAL fuzz a.yaml --runs 12 --jobs 1 --worlds > all && "
-		    "grep -Ec 'safety_only: true|delay_after_heal' all | grep -x 12"),
-	      0);
+	EQUAL(shell(ALL_RELAXED), 0);
 	shell_end();
 }
 
@@ -236,9 +240,7 @@ static void the_sampler_recognizes_a_slow_log_below_transactions(void)
 		   "network: {default: {latency: 10ms}}\ndisk: {sync: 1ms}\n"
 		   "workload: {clients: 1, rate: 1/s, arrival: poisson, timeout: 2s}\n"
 		   "run: {duration: 1s}\n");
-	EQUAL(shell("$ORDEAL fuzz a.yaml --runs 12 --jobs 1 --worlds > all && "
-		    "grep -Ec 'safety_only: true|delay_after_heal' all | grep -x 12"),
-	      0);
+	EQUAL(shell(ALL_RELAXED), 0);
 	shell_end();
 }
 

@@ -59,7 +59,7 @@ static void the_suggestions_follow_the_behaviour(void)
 	shell_end();
 }
 
-#define RAFT "votes_requested candidate_endorsed voted vote_stored follower_matched commit_advanced"
+#define RAFT "commit_advanced vote_stored votes_requested candidate_endorsed voted follower_matched"
 
 static void one_search_names_the_later_suggestions_too(void)
 {
@@ -67,7 +67,7 @@ static void one_search_names_the_later_suggestions_too(void)
 	CONTAINS(fuzz("logs-reads term_entered leader_elected", "--jobs 1"),
 		 "--calls python " RAFT);
 	CONTAINS(fuzz("logs-reads term_entered", "--jobs 1"),
-		 "vote_stored leader_elected follower_matched");
+		 "commit_advanced leader_elected vote_stored");
 	CU_ASSERT(!strstr(fuzz("logs-reads term_entered leader_elected " RAFT, "--jobs 1"),
 			  "--calls"));
 	shell_end();

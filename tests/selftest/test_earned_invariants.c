@@ -5,6 +5,7 @@
  * and `on-vote` never does.
  */
 #include "tests/cli/shell.h"
+#include "tests/samples.h"
 #include "tests/tests.h"
 
 #define RUN  "$ORDEAL run ping.yaml --plugin ./ping.so --jobs 1 --no-plots"
@@ -30,10 +31,7 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 	const char *idle = fuzzes ? shell_out() : strstr(shell_out(), "never asserted");
 	bool names_idle = idle && strstr(idle, "on-vote") &&
 			  (fuzzes || !strstr(idle, "on-crash") == crashes);
-	/* A search that always shortened the latency cannot tell whether it had to. */
-	bool undecided = fuzzes && status == 3 &&
-			 strstr(shell_out(), "holds-on-stated-network is unmet");
-	bool right = there_ms + back_ms < INTERVAL_MS ? (status == 0 || undecided) && names_idle
+	bool right = there_ms + back_ms < INTERVAL_MS ? status == 0 && names_idle
 						      : status == 1 || status == 3;
 
 	if (!right)
@@ -43,14 +41,14 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 
 static void a_pass_agrees_with_the_round_trip_and_the_faults(void)
 {
-	unsigned cases = by_level(SAMPLED, SAMPLED, ALL), wrong = 0;
+	unsigned cases = by_level(SAMPLED, ALL, ALL), wrong = 0;
 
 	shell_begin();
 	EQUAL(shell("cc -shared -fPIC -I\"$HERE\" -DLATEST \"$HERE\"/tests/data/conditions/ping.c "
 		    "-o ping.so"),
 	      0);
 	/* The sum is odd, so that no round trip ties with the interval. */
-	for (unsigned i = 0; i < cases; i++)
+	for (unsigned i = samples_seed(0); i < samples_seed(cases); i++)
 		for (unsigned fuzzes = 0; fuzzes < 2; fuzzes++)
 			wrong += !run_case(1 + 2 * (i * 17 % 53), 2 + 2 * (i * 29 % 47), i % 2,
 					   fuzzes);

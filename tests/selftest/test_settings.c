@@ -15,9 +15,10 @@
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/search/frames.h"
 #include "tests/cli/shell.h"
+#include "tests/samples.h"
 #include "tests/tests.h"
 
-enum { SYSTEMS = 5, CASES_MAX = 2000, SAMPLE_SEED = 1, SAMPLED_SEEDS = 60 };
+enum { SYSTEMS = 5, CASES_MAX = 2000, SAMPLED_SEEDS = 60 };
 #define SAMPLE_ONE_IN by_level(200, 40, 1)
 
 /* ---- The cases ------------------------------------------------------------------------------- */
@@ -462,7 +463,7 @@ static bool is_selected(unsigned number)
 	const char *only = getenv("ONLY_SETTING");
 	char *copy = copy_text(only ? only : ""), *rest = copy, *part;
 	bool selected = !only &&
-			mix_after(SAMPLE_SEED + systems_tried, number) % SAMPLE_ONE_IN == 0;
+			mix_after(samples_seed(1) + systems_tried, number) % SAMPLE_ONE_IN == 0;
 
 	while (only && (part = strsep(&rest, ",")))
 		selected |= strstr(cases[number].key, part) ||

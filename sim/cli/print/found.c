@@ -384,15 +384,19 @@ static void print_checkers(const struct fuzz *fuzz, bool verbose)
 		printf("  checkers      %u exercised (--verbose lists them)\n", exercised);
 }
 
-/* Violations end runs early, so missing evidence needs no action until they are fixed or known. */
+/* Violations end runs early, so missing evidence needs no action until they are fixed or known.
+ * A lack of room may explain them. */
 static void print_conditions(const struct fuzz *fuzz, bool verbose)
 {
 	struct text text = {0};
+	bool is_violated = false;
 
 	for (unsigned i = 0; !verbose && i < fuzz->finding_count; i++)
-		if (!fuzz->findings[i].known && !fuzz->findings[i].inconclusive)
-			return;
-	obligations_describe_conditions(&fuzz->obligations, verbose, &text);
+		is_violated |= !fuzz->findings[i].known && !fuzz->findings[i].inconclusive;
+	if (is_violated)
+		obligations_describe_kind(&fuzz->obligations, OBLIGATION_ROOM_FOR_PROGRESS, false, &text);
+	else
+		obligations_describe_conditions(&fuzz->obligations, verbose, &text);
 	if (text.size) {
 		unsigned column = (unsigned)printf("  conditions    ");
 
@@ -401,7 +405,7 @@ static void print_conditions(const struct fuzz *fuzz, bool verbose)
 	free(text.bytes);
 	struct obligation guards = obligations_total(&fuzz->obligations, OBLIGATION_GUARDS_HOLD);
 
-	if (obligation_needs_action(&guards))
+	if (!is_violated && obligation_needs_action(&guards))
 		puts("  broken guard  to see the step, add enforces_guards_v2 to the features\n"
 		     "                  (in C: .enforces_guards_v2 = true), and repeat the search");
 }

@@ -17,51 +17,55 @@
 #define SAW(name) (UINT64_C(1) << SAW_##name)
 #define BALLOTS   (SAW(PROMISED) | SAW(PROPOSED) | SAW(ACCEPTED) | SAW(CHOSEN))
 
-/* The most useful rows come first. The sets are of enum observation. */
+/* The most useful rows come first. For Raft, that is the measured effect on the events that a
+ * search needs for its planted bugs. The sets are of enum observation. */
 static const struct suggestion {
 	const char *behaviour; /* It follows the protocol's name in a sentence. */
-	enum judge shown_by;   /* The behaviour exercises this checker. */
-	enum judge checker;    /* It needs `observations`. */
+	enum judge
+		shown_by; /* The behaviour exercises this checker. JUDGES: the inspector `role`. */
+	enum judge checker; /* It needs `observations`. */
 	uint64_t observations;
 	uint64_t given;  /* The protocol must declare all of these, */
 	uint64_t unless; /* and none of these, which belong to another design. */
 } suggestions[] = {
-	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_READ_CONFIRMATION,
-	 SAW(LEADER_ACKNOWLEDGED) | SAW(READ_CONFIRMED), .given = SAW(LEADER_ELECTED),
-	 .unless = SAW(LEASE_HELD) | SAW(LEASE_USED)},
-	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_FRESH_READ, SAW(READ_SERVED),
-	 .given = SAW(LEADER_ELECTED)},
-	{"holds leases", JUDGE_LEADER_LEASE, JUDGE_LEASE_PROMISE, SAW(LEASE_PROMISED),
-	 .given = SAW(LEASE_HELD)},
 	{"replicates a log", JUDGE_LOG_MATCHING, JUDGE_COMMIT_DURABLE, SAW(COMMIT_ADVANCED),
 	 .unless = BALLOTS},
+	{"has a leader", JUDGES, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
+	 .unless = SAW(VOTED) | SAW(TERM_ENTERED)},
 	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
 	 .given = SAW(VOTED)},
 	{"enters terms", JUDGE_TERM_MONOTONE, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
 	 .given = SAW(TERM_ENTERED), .unless = SAW(VOTED) | BALLOTS},
-	{"elects leaders", JUDGE_ELECTION_SAFETY, JUDGE_VOTE_ONCE, SAW(VOTED),
-	 .given = SAW(LEADER_ELECTED) | SAW(TERM_ENTERED), .unless = BALLOTS},
 	{"chooses values", JUDGE_AGREEMENT, JUDGE_SHOWS_SAFE,
 	 SAW(PROMISED) | SAW(PROPOSED) | SAW(ACCEPTED), .given = SAW(CHOSEN)},
 	{"decides transactions", JUDGE_ONE_DECISION, JUDGE_UNANIMITY,
 	 SAW(TXN_BEGUN) | SAW(TXN_VOTED), .given = SAW(TXN_DECIDED)},
+	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_GUARDS, SAW(VOTE_STORED),
+	 .given = SAW(VOTED)},
+	{"holds leases", JUDGE_LEADER_LEASE, JUDGE_LEASE_PROMISE, SAW(LEASE_PROMISED),
+	 .given = SAW(LEASE_HELD)},
 	{"elects leaders for a log", JUDGE_LEADER_COMPLETENESS, JUDGE_ELECTION_RESTRICTION,
 	 SAW(VOTES_REQUESTED) | SAW(CANDIDATE_ENDORSED), .given = SAW(VOTED), .unless = BALLOTS},
+	{"runs ballots", JUDGE_SHOWS_SAFE, JUDGE_BALLOT_GUARDS, SAW(LAST_VOTE_SENT),
+	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
+	{"takes snapshots", JUDGE_SNAPSHOT_CONTENTS, JUDGE_LOG_GUARDS, SAW(COMPACTED),
+	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
+	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_READ_CONFIRMATION,
+	 SAW(LEADER_ACKNOWLEDGED) | SAW(READ_CONFIRMED), .given = SAW(LEADER_ELECTED),
+	 .unless = SAW(LEASE_HELD) | SAW(LEASE_USED)},
+	{"elects leaders", JUDGE_ELECTION_SAFETY, JUDGE_VOTE_ONCE, SAW(VOTED),
+	 .given = SAW(LEADER_ELECTED) | SAW(TERM_ENTERED), .unless = BALLOTS},
+	{"serves unlogged reads", JUDGE_FRESH_READ, JUDGE_FRESH_READ, SAW(READ_SERVED),
+	 .given = SAW(LEADER_ELECTED)},
 	{"commits replicated entries", JUDGE_COMMIT_DURABLE, JUDGE_FOLLOWER_MATCH,
 	 SAW(FOLLOWER_MATCHED), .given = SAW(COMMIT_ADVANCED) | SAW(VOTED),
 	 .unless = SAW(FOLLOWER_CAUGHT_UP)},
-	{"runs ballots", JUDGE_SHOWS_SAFE, JUDGE_BALLOT_GUARDS, SAW(LAST_VOTE_SENT),
-	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
-	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_GUARDS, SAW(VOTE_STORED),
-	 .given = SAW(VOTED)},
-	{"takes snapshots", JUDGE_SNAPSHOT_CONTENTS, JUDGE_LOG_GUARDS, SAW(COMPACTED),
-	 .given = BALLOTS, .unless = SAW(FAST_ACCEPTED)},
 };
 enum { SUGGESTIONS = sizeof(suggestions) / sizeof(suggestions[0]) };
 
 /* The state of a protocol after its author has followed `rows`. */
 struct evidence_plan {
-	const struct suggestion *rows[SUGGESTIONS];
+	const struct suggestion *rows[SUGGESTIONS]; /* In the order of the table. */
 	unsigned count;
 	uint64_t declared;
 	struct checker_set exercised;
@@ -114,6 +118,8 @@ static bool applies(const struct suggestion *row, const struct protocol *protoco
 
 	if (row->given & ~declared || row->unless & declared || !(row->observations & ~declared))
 		return false;
+	if (row->shown_by == JUDGES)
+		return protocol_has_leader(protocol) && !is_inapplicable(protocol, row->checker);
 	if (is_inapplicable(protocol, row->checker) || is_inapplicable(protocol, row->shown_by))
 		return false;
 	return checker_set_has(plan->exercised, row->shown_by);
@@ -135,7 +141,11 @@ static struct evidence_plan plan_evidence(const struct protocol *protocol, const
 		     row++) {
 			if (!applies(row, protocol, &before))
 				continue;
-			plan.rows[plan.count++] = row;
+			unsigned place = plan.count++;
+
+			for (; place && plan.rows[place - 1] > row; place--)
+				plan.rows[place] = plan.rows[place - 1];
+			plan.rows[place] = row;
 			plan.declared |= row->observations;
 			checker_set_add(&plan.exercised, row->checker);
 		}
@@ -199,11 +209,15 @@ void missing_evidence_print(FILE *out, const struct fuzz_options *options, const
 	if (!missing)
 		return;
 	const unsigned column = (unsigned)fprintf(out, "  observations  ");
-	char *text = text_printf("%s lacks %u observation%s that would detect more bugs; see:",
-				 protocol->name, count_bits(missing), plural(count_bits(missing)));
+	char *text = text_printf(
+		"%s lacks %u observation%s that would detect more bugs; best first:",
+		protocol->name, count_bits(missing), plural(count_bits(missing)));
 
 	text_wrap(out, column, column + 2, text);
 	free(text);
 	fprintf(out, "%*s", (int)column + 2, "");
-	observation_calls_print_command(out, protocol, missing);
+	observation_calls_print_command(out, protocol);
+	for (unsigned i = 0; i < plan.count; i++)
+		observation_calls_print_names(out, plan.rows[i]->observations & missing);
+	fputc('\n', out);
 }

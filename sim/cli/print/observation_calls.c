@@ -163,8 +163,7 @@ int observation_calls_print(FILE *out, const char *language, char *const *names,
 	return STATUS_HELD;
 }
 
-void observation_calls_print_command(FILE *out, const struct protocol *protocol,
-				     uint64_t observations)
+void observation_calls_print_command(FILE *out, const struct protocol *protocol)
 {
 	size_t syntax = external_command(protocol) ? 1 : 0;
 
@@ -173,6 +172,10 @@ void observation_calls_print_command(FILE *out, const struct protocol *protocol,
 		syntax++;
 	shell_as_called(out, "ordeal explain --calls ");
 	fputs(call_syntaxes[syntax].language, out);
+}
+
+void observation_calls_print_names(FILE *out, uint64_t observations)
+{
 	for (size_t i = 0; i < OBSERVATION_CALLS; i++) {
 		const uint64_t bit = UINT64_C(1) << observation_calls[i].observation;
 
@@ -181,5 +184,4 @@ void observation_calls_print_command(FILE *out, const struct protocol *protocol,
 		observations &= ~bit;
 	}
 	assert(!observations);
-	fputc('\n', out);
 }

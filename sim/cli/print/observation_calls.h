@@ -11,9 +11,9 @@
  */
 int observation_calls_print(FILE *out, const char *language, char *const *names, unsigned count);
 
-/* Prints the command that prints the calls of `observations`, a set of enum observation, in the
- * protocol's language. */
-void observation_calls_print_command(FILE *out, const struct protocol *protocol,
-				     uint64_t observations);
+/* Prints the command that shows calls in the protocol's language, without names or a newline. */
+void observation_calls_print_command(FILE *out, const struct protocol *protocol);
+/* Prints a set of enum observation as arguments of that command. Each must have a call. */
+void observation_calls_print_names(FILE *out, uint64_t observations);
 
 #endif

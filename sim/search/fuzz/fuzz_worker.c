@@ -10,6 +10,7 @@
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
 #include "sim/run/known_crashes.h"
+#include "sim/sampler/sampler.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/reader.h"
 #include "sim/search/confirm/confirm.h"
@@ -361,6 +362,8 @@ static void simulate(struct fuzz_worker *worker)
 				    2 * (uint64_t)scenario_nodes(worker->frame);
 	if (report->verdict != VIOLATED && pending->run == worker->run + 1)
 		pending->run = 0;
+	if (fuzz_report_is_outage(report) && sample_lacks_room(theatre_sample(worker->theatre)))
+		obligations_note(&report->obligations, OBLIGATION_ROOM_FOR_PROGRESS, "", 1, 1);
 	add_known_crashes(worker);
 	memcpy(report->sometimes, theatre_world(worker->theatre)->sometimes,
 	       sizeof(report->sometimes));
