@@ -297,7 +297,7 @@ static bool lacks_room(const struct sample *sample)
 }
 
 /* Catching up after a fault may move many values at once, so a link needs much spare capacity. */
-static bool is_overloaded(const struct sample *sample)
+bool agreement_is_overloaded(const struct sample *sample)
 {
 	enum { SPARE_CAPACITY = 50 };
 	const struct distribution *retransmit = &sample->scenario.retransmit;
@@ -339,7 +339,7 @@ nanoseconds agreement_delay_bound(const struct sample *sample)
 enum misfit agreement_misfit(const struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
-	const bool overloaded = is_overloaded(sample);
+	const bool overloaded = agreement_is_overloaded(sample);
 
 	if (sample_user_fixes(sample, &scenario->safety_only))
 		return !scenario->safety_only && (overloaded || sample_may_stall(sample) ||

@@ -195,6 +195,7 @@ nanoseconds agreement_timeout(const struct sample *sample, nanoseconds timeout);
 /* Call these after the stages. The first returns a value for `run.delay_after_heal` that ends an
  * overload and shortens no stated delay, or 0 if there is none. */
 nanoseconds agreement_delay_bound(const struct sample *sample);
+bool agreement_is_overloaded(const struct sample *sample);
 enum misfit agreement_misfit(const struct sample *sample);
 
 /* ---- random.c. C does not order the evaluation of operands, so use one call per expression. ----

@@ -229,16 +229,14 @@ static void an_overloaded_sample_owes_no_success(void)
 
 #define UNPROBED                                                                                   \
 	"$ORDEAL run raft/calm --seed 1 --no-plots --set run.strict=true --set run.probe_keys=0"
-#define MISTUNED                                                                                   \
-	"$ORDEAL fuzz --protocol raft --runs 25 --jobs 1 --set network.default.latency=2s "        \
-	"--set cluster.options.election_timeout=150ms..300ms --set run.delay_after_heal=0s"
+#define UNHEALED "$ORDEAL fuzz raft --runs 25 --jobs 1 --set run.max_events=20"
 
 static void skipped_checks_are_no_evidence(void)
 {
 	shell_begin();
 	expect(3, UNPROBED, "probes-run is unmet");
 	expect(0, UNPROBED " --set run.waive=probes-run --verbose", "had no run with probes");
-	expect(3, MISTUNED, "liveness-checked is unmet");
+	expect(3, UNHEALED, "liveness-checked is unmet");
 	shell_end();
 }
 
