@@ -22,7 +22,7 @@ enum { GRACE = 10 }; /* Requests in this many protocol timeouts of a window do n
 /* So many that links which lose one message in a hundred cannot have lost them all. */
 enum { ANY = OPERATIONS_MAX, ANY_IN_VAIN = 5, ONE_KIND_IN_VAIN = 10 };
 enum { FAULTS_NAMED = 2, FAULTS_TEXT_MAX = 160 };
-static const probability_t lossy = PROBABILITY_ONE / 100;
+static const probability_t lossy = (PROBABILITY_ONE + 50) / 100; /* Rounded like `loss: 1%`. */
 
 /* One look back at a time without success. */
 struct silence {
@@ -241,7 +241,8 @@ static struct missed_bound describe_miss(const struct silence *silence, unsigned
 {
 	const struct scenario *scenario = silence->scenario;
 	const struct cluster_group *group = root_group(scenario);
-	struct missed_bound miss = {.request = silence->last[operation], .quorum = silence->majority};
+	struct missed_bound miss = {.request = silence->last[operation],
+				    .quorum = silence->majority};
 	const bool is_hidden = scenario->traits.may_hide_leader &&
 			       !silence->world->observed[SAW_LEADER_ELECTED];
 	struct silence healthy = *silence;

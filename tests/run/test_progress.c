@@ -55,6 +55,8 @@ static void a_majority_that_is_well_serves(void)
 	play("run: {duration: 20s}\nfaults: [{at: 1500ms, crash: n2, for: 16s}]\n", deaf);
 	EQUAL(result.check.first.judge, JUDGE_PROGRESS);
 	CONTAINS(result.check.first.sentence, "under crash n2, although a majority (n1, n3)");
+	play("run: {duration: 20s}\nnetwork: {default: {loss: 1%}}\n", deaf);
+	EQUAL(result.check.first.judge, JUDGE_PROGRESS);
 	play("run: {duration: 20s}\n", none);
 	EQUAL(result.verdict, HOLDS);
 	EQUAL(result.check.verdict[JUDGE_PROGRESS], HOLDS);
