@@ -318,8 +318,8 @@ def _data(data: bytes) -> bytes:
 
 
 # Each of these encodes the member of its name. _fields(count) returns such an encoder.
-_do, _type, _name = (lru_cache(None)(partial(_text_member, name))
-                     for name in (b"do", b"type", b"name"))
+_do, _type, _name, _function = (lru_cache(None)(partial(_text_member, name))
+                                for name in (b"do", b"type", b"name", b"function"))
 _to, _key, _after, _latest, _index, _term, _tag, _id, _value = (
     _number_encoder(_INTEGER, name)
     for name in b"to key after latest index term tag id value".split())
@@ -380,6 +380,10 @@ class _Channel:
     def query(self, effect: _Json) -> _Json:
         """Ends the reply with a query, and returns the event that responds to it."""
         self.add(effect)
+        return self.await_response()
+
+    def await_response(self) -> _Json:
+        """Sends a reply whose last effect is a query, and returns the response."""
         self.flush_effects()
         return self.parse(self.receive() or sys.exit(0))
 
@@ -546,7 +550,10 @@ class Node:
 
     def cancel_timer(self, name: str, key: int = 0) -> None:
         """Cancels a timer if it is set."""
-        self._do(do="cancel", name=name, key=key)
+        try:
+            self._channel.add_binary(_do("cancel") + _name(name) + _key(key))
+        except _NOT_BINARY:
+            self._do(do="cancel", name=name, key=key)
 
     # ---- Disk. A crash can lose any write that has not been synced. ----
 
@@ -683,8 +690,12 @@ class Node:
 
         It does not return if the node has crashed in an earlier barrier().
         """
-        result = self._channel.query(
-            {"do": "get", "function": function, "fields": _integers(fields), "data": _base64(data)})
+        try:
+            self._channel.add_binary(
+                _do("get") + _function(function) + _fields(len(fields))(*fields) + _data(data))
+        except _NOT_BINARY:
+            self._do(do="get", function=function, fields=_integers(fields), data=_base64(data))
+        result = self._channel.await_response()
         if "fields" not in result:
             raise _Exit
         return [int(value) for value in result["fields"]], a2b_base64(result["data"])
