@@ -67,7 +67,7 @@ static const struct observation_call {
 	 "When a participant takes a lock, also after a restart. Pass 1 for a write lock, or 0.",
 	 false},
 	{SAW_TXN_BEGUN, "txn_begun", "transaction, participants, request",
-	 "Before the vote, when all hold their locks. Pass a bit set of nodes, and a request ID or "
+	 "When the coordinator first requests votes. Pass a bit set of nodes, and a request ID or "
 	 "0.",
 	 false},
 	{SAW_TXN_VOTED, "txn_voted", "transaction, vote",
