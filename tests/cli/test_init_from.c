@@ -4,7 +4,8 @@
 #include "tests/cli/shell.h"
 #include "tests/plugin/page.h"
 
-#define FROM "$HERE/sim/cli/template/from/"
+#define FROM     "$HERE/sim/cli/template/from/"
+#define TEXTBOOK "/usr/bin/python3 $HERE/tests/external/textbook.py $ORDEAL "
 
 static void copies_match_the_originals(void)
 {
@@ -67,6 +68,10 @@ static void invalid_requests_write_nothing(void)
 	EQUAL(shell("$ORDEAL init x --from \"$(printf 'a\\fb')\""), 2);
 	EQUAL(shell("$ORDEAL init x --from raft --server"), 2);
 	EQUAL(shell("$ORDEAL init x --from raft --language go"), 2);
+	CONTAINS(shell_err(), "accepted: c, python");
+	EQUAL(shell("$ORDEAL init x --from zab --language python"), 2);
+	CONTAINS(shell_err(), "accepted: raft, paxos, 2pc");
+	EQUAL(shell("$ORDEAL init x --from ../../python/node --language python"), 2);
 	EQUAL(shell("test -e x"), 1);
 	shell_end();
 }
@@ -103,6 +108,18 @@ static void tutorial_works(void)
 	shell_end();
 }
 
+static void textbook_protocols_pass_and_their_mistakes_fail(void)
+{
+	const bool is_all = test_level() > LEVEL_FULL;
+
+	shell_begin();
+	EQUAL(shell(is_all ? TEXTBOOK "correct 100 && " TEXTBOOK "designs 30"
+			   : TEXTBOOK "correct 0"),
+	      0);
+	EQUAL(shell(is_all ? TEXTBOOK "mistakes" : TEXTBOOK "mistakes 2pc-no-sync"), 0);
+	shell_end();
+}
+
 CU_TestInfo init_from_tests[] = {
 	{"copies from an installation match the originals", copies_match_the_originals},
 	{"every listed protocol is generated", every_listed_protocol_is_generated},
@@ -110,5 +127,7 @@ CU_TestInfo init_from_tests[] = {
 	{"invalid requests write nothing", invalid_requests_write_nothing},
 	{"unknown forms of a planted bug are errors", unknown_forms_are_errors},
 	{"the tutorial works", tutorial_works},
+	{"textbook protocols pass, and their mistakes fail",
+	 textbook_protocols_pass_and_their_mistakes_fail},
 	CU_TEST_INFO_NULL,
 };

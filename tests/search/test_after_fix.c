@@ -176,6 +176,21 @@ static void a_protocol_needs_all_nodes_back(void)
 	shell_end();
 }
 
+static void a_fixed_primary_may_not_need_every_backup(void)
+{
+	begin("{protocol: ./p.so, nodes: 3, app: register}",
+	      "workload: {clients: 1, think: 50ms}\n"
+	      "run: {duration: 300ms, heal_mode: core, seeds: 1..8}\n");
+	EQUAL(shell("cp \"$HERE/sim/cli/template/protocol.c\" p.c && "
+		    "cc -shared -fPIC -I\"$HERE\" -o p.so p.c && " RUN "s.yaml"),
+	      0);
+	EQUAL(shell("sed -i 's/env_is_quorum(.*)/holders == env_voters(env)/' p.c && "
+		    "cc -shared -fPIC -I\"$HERE\" -o p.so p.c && " RUN "s.yaml --seed 1"),
+	      1);
+	CONTAINS(shell_out(), "violated liveness");
+	shell_end();
+}
+
 /* This test has no violation, so only the note shows that its cut was removed. */
 static void a_protocol_stalls_in_partial_partitions(void)
 {
@@ -364,5 +379,6 @@ CU_TestInfo after_fix_tests[] = {
 	{"a scenario tolerates known findings", a_scenario_tolerates_known_findings},
 	{"known findings leave other failures", known_findings_leave_other_failures},
 	{"every template tolerates its planted bug", every_template_tolerates_its_planted_bug},
+	{"a fixed primary may not need every backup", a_fixed_primary_may_not_need_every_backup},
 	CU_TEST_INFO_NULL,
 };

@@ -212,10 +212,10 @@ public final class Tour implements Node {
         }
 
         @Override
-        public void onMessage(Message message) {}
+        public void onMessage(Message message) { }
 
         @Override
-        public void onTimer(String name, long key) {}
+        public void onTimer(String name, long key) { }
     }
 
     private static final class Rings implements Invariant {

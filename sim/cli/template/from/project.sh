@@ -62,7 +62,7 @@ python_project() {
 	begin node.py && cat "$template/from/python/$protocol.py"
 	begin ordeal.py && cat protocols/external/python/ordeal.py
 	begin README.md && fill python/README.md
-	scenario
+	scenario | sed 's/clients: 100/clients: 4/'
 	begin Makefile && sed 's/ $(BUG:.*//; /BUG/d' $template/python/Makefile
 	begin .gitignore && cat $template/python/gitignore
 }

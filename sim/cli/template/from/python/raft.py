@@ -12,8 +12,8 @@ from collections import deque
 from dataclasses import dataclass
 from functools import partial
 
-from ordeal import MILLISECOND, Boot, Field, Inspector, Message, MessageType, Node, Protocol
-from ordeal import Request, request_id, serve
+from ordeal import MILLISECOND, Boot, BuggifyPoint, Field, Inspector, Message, MessageType, Node
+from ordeal import Protocol, Request, request_id, serve
 
 HEARTBEAT_INTERVAL = 50 * MILLISECOND
 ELECTION_TIMEOUT = 150 * MILLISECOND  # Each wait is random, from once to twice this time.
@@ -41,6 +41,7 @@ PROTOCOL = Protocol(
     observes=["term_entered", "voted", "leader_elected", "leader_stepped_down", "commit_advanced",
               "read_served", "vote_stored", "votes_requested", "candidate_endorsed",
               "follower_matched", "leader_acknowledged", "read_confirmed"],
+    buggify=[BuggifyPoint("small-batch", "The leader sends one entry.", hinders_progress=True)],
     # Without pre-votes, a node that cannot hear the leader keeps deposing it.
     features=["stalls_in_partial_partitions", "enforces_guards_v2"],
 )
@@ -213,6 +214,8 @@ class Raft(Node):
         """Assumes that the entries arrive. After a loss, the follower rejects the next message."""
         first = self.progress[peer].next_index
         entries = self.log[first:first + BATCH_ENTRIES]
+        if len(entries) > 1 and self.buggify("small-batch"):  # A test rarely fills a whole batch.
+            del entries[1:]
         fields = [self.term, self.round, first - 1, self.term_at(first - 1), self.commit_index]
         self.send(peer, "AppendEntries", fields, marshal.dumps(entries, MARSHAL_VERSION))
         self.progress[peer].next_index += len(entries)

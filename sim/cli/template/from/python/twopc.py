@@ -16,6 +16,7 @@ import marshal
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
+from typing import Any
 
 from ordeal import MILLISECOND, Boot, Field, KeyAccess, Message, MessageType, Node, Protocol
 from ordeal import Request, Transactions, TxnVote, serve
@@ -108,7 +109,7 @@ class TwoPhaseCommit(Node):
 
     # ---- The log ----
 
-    def write(self, kind: str, txn: int, details: object = None) -> None:
+    def write(self, kind: str, txn: int, details: Any = None) -> None:
         """Appends a record. A crash can lose it until a later sync has finished."""
         self.log_size += 1
         self.append(self.log_size, 0, marshal.dumps((kind, txn, details), MARSHAL_VERSION))
@@ -246,7 +247,7 @@ class TwoPhaseCommit(Node):
         self.write("committed" if commit else "aborted", txn)
         self.txns.decided(txn, commit)
         if commit:
-            self.txns.apply(part.command)
+            self.apply(0, part.command)
         for access in part.accesses:
             del self.locks[access.key][txn]
             self.txns.unlocked(access.key, txn)

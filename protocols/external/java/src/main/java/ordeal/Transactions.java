@@ -22,7 +22,7 @@ public record Transactions(Env env) {
     public enum TxnVote { NO, YES, READ_ONLY }
 
     /** A key that a command reads or writes. */
-    public record KeyAccess(long key, boolean writes) {}
+    public record KeyAccess(long key, boolean writes) { }
 
     /** Returns the keys that the command uses. */
     public List<KeyAccess> keys(byte[] command) {
