@@ -172,6 +172,28 @@ static void interrupt_syncs(struct sample *sample, struct nemesis *nemesis)
 	nemesis->limit = ATTEMPTS;
 }
 
+/* Cuts the power before an abort record is durable. Recovery can commit only if all participants
+ * are still prepared, so a second nemesis isolates a voter until the coordinator gives up. */
+static void interrupt_abort(struct sample *sample, struct nemesis *nemesis)
+{
+	struct trigger vote;
+
+	interrupt_syncs(sample, nemesis);
+	nemesis->wait = (struct distribution){0};
+	if (!sample->fault_weights[FAULT_ISOLATE] ||
+	    sample->scenario.nemesis_count == NEMESES_MAX ||
+	    !trigger_parse(&sample->scenario, "observed TXN_VOTED", &vote))
+		return;
+	struct nemesis *isolation = sample_add_nemesis(sample);
+
+	*isolation = *nemesis;
+	isolation->after = vote;
+	isolation->until = nemesis->after;
+	isolation->lasts.a = sample_clamp(8 * sample->timeout, MILLISECOND, HOUR);
+	memset(isolation->weight, 0, sizeof(isolation->weight));
+	isolation->weight[FAULT_ISOLATE] = 1;
+}
+
 static void inject_any_fault(struct sample *sample, struct nemesis *nemesis, bool storage)
 {
 	nemesis->after.before = trigger_allows_before(&nemesis->after) && sample_chance(sample, 40);
@@ -218,6 +240,9 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 	nemesis->lasts = sample_length(sample);
 	if (is_socket_point(target->point) && server_may_break_connections(sample))
 		break_after_call(sample, nemesis);
+	else if (!strcmp(target->point, "wrote unsynced_abort") &&
+		 sample->fault_weights[FAULT_POWER_CUT])
+		interrupt_abort(sample, nemesis);
 	else if (error != FAULT_KINDS && sample_chance(sample, 50))
 		fail_call(sample, nemesis, error);
 	else if ((storage || sample->scenario.traits.visible_files) &&

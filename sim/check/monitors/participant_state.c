@@ -60,6 +60,7 @@ struct state_review {
 	const struct monitor_run *run;
 	const struct group *group;
 	uint64_t nodes;  /* The members that can be compared. */
+	bool may_block;  /* The heal has left out a node, so a participant may stay in doubt. */
 	bool may_shard;  /* A node has called env_part(). */
 	bool is_sharded; /* A node has split a command. */
 	bool differs, reported;
@@ -108,7 +109,6 @@ static void index_request(const struct state_review *review, uint32_t completion
 static uint64_t deciders_of(const struct state_review *review, const struct commitment *txn,
 			    struct written_key *key)
 {
-	const bool may_block = first_bits(review->world->process_count) & ~review->run->core;
 	uint64_t nodes = txn->who, decided = 0;
 	const struct part_in *part;
 
@@ -120,7 +120,7 @@ static uint64_t deciders_of(const struct state_review *review, const struct comm
 		nodes &= part->vote == 1 + ONLY_HAS_READ ? ~node : UINT64_MAX;
 		key->undecided |= doubts_is_current(review->world, part) ? node : 0;
 	}
-	key->undecided |= may_block ? nodes & ~decided : 0;
+	key->undecided |= review->may_block ? nodes & ~decided : 0;
 	key->coordinators |= UINT64_C(1) << txn->begun_by;
 	return nodes;
 }
@@ -422,6 +422,9 @@ static void review_participants(struct world *world, void *state, const struct m
 		return;
 	if (!run->unfinished &&
 	    !monitor_has_evidence(world, JUDGE_PARTICIPANT_STATE, UINT64_C(1) << SAW_TXN_DECIDED))
+		return;
+	review.may_block = first_bits(world->process_count) & ~run->core;
+	if (review.may_block && !all->begun) /* The keys of the blocked transactions are unknown. */
 		return;
 	review.nodes = members_that_count(world, run->group, run->core) & ~run->damaged;
 	for (unsigned i = 0; i < review.group->count; i++) {
