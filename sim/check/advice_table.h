@@ -212,6 +212,11 @@ static const struct advice advice_rows[] = {
 	{.names = "assertion-malformed|assertion-cut-off",
 	 "The program wrote an invalid record, or stopped in the middle of one.",
 	 "Write each line of JSON in one call.", .page = "reference/server-assertions.md"},
+	{.names = "decision-unreported",
+	 "The participant is stuck in doubt, or it decides without a report, as in recovery."},
+	{.names = "participant-state-unclear",
+	 "A replica has diverged. Or the node applies lazily, holds no data, or keeps its real "
+	 "state outside the app."},
 	{.names = "*-guards|guard-broken",
 	 "A node omits a test that the specification makes before this step, or the design "
 	 "differs from the specification.",

@@ -353,6 +353,7 @@ static void review_key(struct state_review *review, const struct written_key *ke
 	uint64_t values[PROCESSES_MAX] = {0}, with_value = 0;
 	struct told read;
 
+	assert(key->writes);
 	for (uint64_t left = review->nodes; left; left &= left - 1) {
 		world_app_read(review->world, (process_id)lowest_bit(left), key->key, &read);
 		values[lowest_bit(left)] = read.result;
