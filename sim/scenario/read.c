@@ -448,12 +448,13 @@ void scenario_free(struct scenario *scenario)
 static void default_to_transactions(struct scenario *scenario, const struct node *root)
 {
 	const struct cluster_group *group = asked_group(scenario);
+	const bool commits_parts = protocol_observes(group->protocol, SAW_TXN_BEGUN) &&
+				   !group->protocol->single_key_only;
+	const bool implied = commits_parts || group->protocol->isolation || scenario->isolation;
 
 	/* A server has transactions only if its workload has them. */
 	if (!scenario->traits.black_box && group->app && !group->app->operations[0].parts &&
-	    (protocol_observes(group->protocol, SAW_TXN_BEGUN) || group->protocol->isolation ||
-	     scenario->isolation) &&
-	    !tree_find(tree_find(root, "workload"), "parts"))
+	    implied && !tree_find(tree_find(root, "workload"), "parts"))
 		scenario->workload.parts = 2;
 }
 

@@ -140,15 +140,17 @@ static void check_parts(struct reading *reading, const struct node *root)
 	const struct protocol *protocol = scenario->groups[workload->group].protocol;
 	const struct app *app = scenario->groups[workload->group].app;
 	const char *restriction = declaration_against_transactions(protocol);
+	const bool needs_parts = protocol_observes(protocol, SAW_TXN_BEGUN) &&
+				 !protocol->single_key_only;
 
-	if (app && restriction && protocol_observes(protocol, SAW_TXN_BEGUN)) {
+	if (app && restriction && needs_parts) {
 		refuse(reading, place_in(root, "cluster", "protocol"),
 		       "protocol: %s observes txn_begun, which requires transactions, but declares "
 		       "%s, which forbids them; remove one of the two declarations",
 		       protocol->name, restriction);
 		return;
 	}
-	if (app && !scenario_parts(scenario) && protocol_observes(protocol, SAW_TXN_BEGUN))
+	if (app && !scenario_parts(scenario) && needs_parts)
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: %s supports only transactions; accepted: 1 to %d", protocol->name,
 		       PARTS_MAX);
@@ -161,7 +163,8 @@ static void check_parts(struct reading *reading, const struct node *root)
 	if (restriction)
 		refuse(reading, place_in(root, "workload", "parts"),
 		       "parts: %s does not support transactions; accepted: 0", protocol->name);
-	if (transactions_of(app, workload->weight, script_operations(workload)) == TRANSACTION_MODELS)
+	if (transactions_of(app, workload->weight, script_operations(workload)) ==
+	    TRANSACTION_MODELS)
 		refuse(reading, place_in(root, "workload", "mix"),
 		       "mix: no checker supports transactions that combine these operations of %s; "
 		       "accepted: reads and appends, or reads, writes and cas",

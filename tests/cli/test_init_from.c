@@ -114,7 +114,7 @@ static void textbook_protocols_pass_and_their_mistakes_fail(void)
 
 	shell_begin();
 	EQUAL(shell(is_all ? TEXTBOOK "correct 100 && " TEXTBOOK "designs 30"
-			   : TEXTBOOK "correct 0"),
+			   : TEXTBOOK "correct 0 && " TEXTBOOK "designs 0 own-state"),
 	      0);
 	EQUAL(shell(is_all ? TEXTBOOK "mistakes" : TEXTBOOK "mistakes 2pc-no-sync"), 0);
 	shell_end();

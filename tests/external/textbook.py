@@ -1,7 +1,7 @@
 """Tests the projects of `ordeal init --from NAME --language python`, in the working directory.
 
     textbook.py ORDEAL correct RUNS         each one passes `make test` with this many fuzz runs
-    textbook.py ORDEAL designs RUNS         so do other designs of 2PC from observations.md
+    textbook.py ORDEAL designs RUNS [TEXT]  so do other designs of 2PC from observations.md
     textbook.py ORDEAL mistakes [TEXT...]   `make fuzz` finds each mistake with a TEXT in its name
 """
 
@@ -61,6 +61,28 @@ REPLICATED = {
         "self.replicas = self.members; self.placement(self.replicas); self.recover(boot)",
 }
 DESIGNS = {
+    "2pc-own-state": {
+        "timeout=TIMEOUT,": 'timeout=TIMEOUT, state_machine="kv",',
+        "self.txns.split(request.data, self.owner)":
+            "dict.fromkeys(self.members, marshal.dumps(vars(request), 2))",
+        "self.apply(0, command)": "self.execute(command)",
+        "self.apply(0, part.command)": "self.execute(part.command)",
+        "self.txns.respond(voting.request, voting.results.values())":
+            "self.reply(voting.request, marshal.loads(voting.results[0]))",
+        "self.recover(boot)": """self.store = {}
+        self.txns.keys = lambda command: [KeyAccess(marshal.loads(command)["key"], True)]
+        self.txns.allowed = bool
+        self.txns.read = partial(self.execute, commit=False)
+        self.recover(boot)""",
+        "def owner(": """def execute(self, command, commit=True):
+        r = Request(**marshal.loads(command))
+        old = self.store.get(r.key, [])
+        result = old if r.op == "get" else r.op != "cas" or old == r.expected_list
+        if commit and result is True:
+            self.store[r.key] = {"append": old + [r.value], "delete": []}.get(r.op, [r.value])
+        return marshal.dumps(result, 2)
+
+    def owner("""},
     "2pc-local-reads": {**REPLICATED, "txn = next(": """if request.read and not self.prepared:
             return self.query(request)
         txn = next("""},
@@ -111,7 +133,8 @@ if __name__ == "__main__":
     if sys.argv[2] == "correct":
         results = [passes(protocol, int(sys.argv[3])) for protocol in ("raft", "paxos", "2pc")]
     elif sys.argv[2] == "designs":
-        results = [passes(design, int(sys.argv[3])) for design in DESIGNS]
+        results = [passes(design, int(sys.argv[3])) for design in DESIGNS
+                   if "".join(sys.argv[4:]) in design]
     else:
         results = [is_found(mistake) for mistake in MISTAKES
                    if any(text in mistake.name for text in sys.argv[3:] or [""])]

@@ -300,13 +300,14 @@ static void begin_lazy(void)
 static void conflicting_declarations_get_one_error(void)
 {
 	begin_lazy();
-	EQUAL(shell("sed '/single_key_only/a .observes = (const unsigned[]){SAW_TXN_BEGUN, "
+	EQUAL(shell("sed 's/single_key_only/moves_keys/; /moves_keys/a .observes = (const "
+		    "unsigned[]){SAW_TXN_BEGUN, "
 		    "OBSERVATION_COUNT},' \"$HERE\"/tests/data/conditions/lazy.c >both.c && "
 		    "cc -shared -fPIC -I\"$HERE\" both.c -o lazy.so"),
 	      0);
 	EQUAL(shell("for n in 0 2; do $ORDEAL run " LAZY "--set workload.parts=$n; done"), 2);
 	CONTAINS(shell_err(), "txn_begun");
-	CONTAINS(shell_err(), "single_key_only");
+	CONTAINS(shell_err(), "moves_keys");
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "parts:"));
 	shell_end();
 }

@@ -511,7 +511,8 @@ static void the_template_works(void)
 	EQUAL(shell("$ORDEAL init . --server && $ORDEAL run scenario.yaml --no-plots"), 0);
 	CONTAINS(shell_out(), "safe, linearizable, live");
 	EQUAL(shell("$ORDEAL calibrate scenario.yaml --set server.vars.flags=--no-fsync "
-		    "--set workload.value_size_max=10B"),
+		    "--set workload.value_size_max=10B --set "
+		    "server.survives.needs_everyone_back=true"),
 	      1);
 	CONTAINS(shell_out(), "duration     passed        sampled");
 	CONTAINS(shell_out(), "my-server/linearizability/");

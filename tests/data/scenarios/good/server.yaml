@@ -65,6 +65,7 @@ server:
     dead_connections: 35s
     client_crashes: false
     needs_everyone_back: true
+    needs_first_member: true
   cost: {event: 1ms, boot: 1s, idle: 100ms}
 cluster: {nodes: 3}
 workload: {timeout: 10s}
