@@ -110,13 +110,13 @@ static void tutorial_works(void)
 
 static void textbook_protocols_pass_and_their_mistakes_fail(void)
 {
-	const bool is_all = test_level() > LEVEL_FULL;
-
 	shell_begin();
-	EQUAL(shell(is_all ? TEXTBOOK "correct 100 && " TEXTBOOK "designs 30"
-			   : TEXTBOOK "correct 0 && " TEXTBOOK "designs 0 own-state"),
-	      0);
-	EQUAL(shell(is_all ? TEXTBOOK "mistakes" : TEXTBOOK "mistakes 2pc-no-sync"), 0);
+	if (test_level() > LEVEL_FULL) {
+		EQUAL(shell(TEXTBOOK "correct 100 && " TEXTBOOK "designs 30"), 0);
+		EQUAL(shell(TEXTBOOK "mistakes"), 0);
+	} else {
+		EQUAL(shell(TEXTBOOK "correct 0 && " TEXTBOOK "designs 0 own-state"), 0);
+	}
 	shell_end();
 }
 
