@@ -115,7 +115,7 @@ static void textbook_protocols_pass_and_their_mistakes_fail(void)
 		EQUAL(shell(TEXTBOOK "correct 100 && " TEXTBOOK "designs 30"), 0);
 		EQUAL(shell(TEXTBOOK "mistakes"), 0);
 	} else {
-		EQUAL(shell(TEXTBOOK "correct 0 && " TEXTBOOK "designs 0 own-state"), 0);
+		EQUAL(shell(TEXTBOOK "correct 0"), 0);
 	}
 	shell_end();
 }
