@@ -97,9 +97,10 @@ struct tracking {
 	uint64_t first;
 	unsigned count, waiting;
 	uint64_t available;
-	uint64_t losses;    /* The world's count when tracking began. */
-	uint32_t elections; /* Likewise. */
-	uint64_t electable; /* The set of nodes whose election triggers a probe. */
+	uint64_t losses;              /* The world's count when tracking began. */
+	uint32_t elections;           /* Likewise. */
+	uint32_t elections_on_demand; /* In the whole run. */
+	uint64_t electable;           /* The set of nodes whose election triggers a probe. */
 	unsigned election_probes;
 	uint32_t key; /* Of all tracking_invoke() calls. */
 	bool key_chosen, quiet;

@@ -77,6 +77,11 @@ bool tracking_same_leader(const struct world *world)
 	return world->observed[SAW_LEADER_ELECTED] == workload(world)->tracking.elections;
 }
 
+uint32_t tracking_elections_on_demand(const struct world *world)
+{
+	return workload(world)->tracking.elections_on_demand;
+}
+
 /* ---- Requests and responses ------------------------------------------------------------------ */
 
 static struct tracked_operation *find(struct tracking *tracking, request_id id)
@@ -260,9 +265,17 @@ void tracking_follow_elections(struct world *world, uint64_t available)
 
 void tracking_elected(struct world *world, process_id leader)
 {
-	if (!world->workload || !(workload(world)->tracking.electable >> leader & 1))
+	if (!world->workload)
 		return;
-	schedule(world, world->now + 1, DUE_ELECTION_PROBE, leader);
+	struct tracking *tracking = &workload(world)->tracking;
+	uint64_t holders = 0;
+
+	for (unsigned i = 0; i < tracking->count; i++)
+		if (tracking->operations[i].waiting)
+			holders |= tracking->operations[i].servers;
+	tracking->elections_on_demand += holders >> leader & 1;
+	if (tracking->electable >> leader & 1)
+		schedule(world, world->now + 1, DUE_ELECTION_PROBE, leader);
 }
 
 bool tracking_election_probe_due(struct world *world, process_id leader)

@@ -59,6 +59,8 @@ uint64_t tracking_losses(const struct world *);
 bool tracking_lossless(const struct world *);
 /* Whether no node has been elected since tracking_begin(). */
 bool tracking_same_leader(const struct world *);
+/* Returns the number of elections in the run whose winner held a tracked, waiting request. */
+uint32_t tracking_elections_on_demand(const struct world *);
 
 /* Describes a single operation of the first client, on the key that all such operations use. */
 struct invocation tracking_invocation(struct world *, unsigned operation, process_id server);

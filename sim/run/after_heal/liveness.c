@@ -3,8 +3,8 @@
  * has, the healed cluster settles: an operation begun after the heal was answered, none is open,
  * members agree, and no leader was elected for one and a half patiences. Then every client asks
  * once more, and where all was healed every one is answered. And until the scenario ends it stays
- * so: an election makes it settle anew. Along the way, responses.c checks single requests, and
- * service.c sends each operation type through each server.
+ * so: an election makes it settle anew, unless a probe caused it. Along the way, responses.c checks
+ * single requests, and service.c sends each operation type through each server.
  */
 #include "sim/run/after_heal/liveness.h"
 
@@ -16,6 +16,7 @@
 #include "sim/faults/servers.h"
 #include "sim/run/after_heal/final_checks.h"
 #include "sim/run/after_heal/recovery.h"
+#include "sim/run/after_heal/retry.h"
 #include "sim/run/after_heal/service.h"
 #include "sim/run/after_heal/transactions.h"
 #include "sim/run/context.h"
@@ -29,7 +30,9 @@ enum {
 	SEARCH_PATIENCES = 10,            /* After this long, probes go only to restored servers. */
 	SETTLING_EVENTS = 5000,           /* The least that `run.safety_only` waits for. */
 	STARTUP_SYNCS = 5000,             /* The most for which a starting server gets more time. */
-	FEW_CLIENTS = 16,                 /* This many clients always probe at once. */
+	LEADER_ROUNDS = 3,                /* The most rounds of requests to the leader alone. */
+	DEMANDS_MAX = 4,  /* The most requests that only serve to cause an election. */
+	FEW_CLIENTS = 16, /* This many clients always probe at once. */
 };
 
 struct watch {
@@ -39,8 +42,13 @@ struct watch {
 	struct stall *stall;
 	nanoseconds patience, deadline;
 	uint64_t asked_before_heal; /* operations */
-	uint32_t elections;
-	unsigned calm; /* probes since the last of them */
+	uint32_t elections;         /* All that the last poll has seen. */
+	uint32_t demanded;          /* Those of them that a probe may have caused. */
+	uint64_t late;              /* workload_counts.late at the last election. */
+	unsigned calm;              /* The number of settled polls since the last election. */
+	bool on_demand; /* A probe has caused an election, and the leader has not been tested since.
+			 */
+	unsigned demands; /* The number of requests by demand_election(). */
 	struct unsettled state;
 	bool answered; /* an operation that was begun after the heal */
 	/* The last round, in which every client asks once more. */
@@ -67,6 +75,36 @@ static bool is_leader_busy(const struct watch *watch)
 	       world_process(world, leader)->busy_until > world->now + watch->patience;
 }
 
+static void settle_again(struct watch *watch)
+{
+	watch->calm = 0;
+	watch->asking = watch->everyone_answered = watch->on_demand = false;
+	watch->result->settled = 0;
+}
+
+/* An election unsettles the cluster, unless the probes have caused it. Proposers may then compete
+ * until they have served all probes. Returns whether there was one since the last call. */
+static bool note_elections(struct watch *watch)
+{
+	struct world *world = watch->world;
+
+	if (world->observed[SAW_LEADER_ELECTED] == watch->elections)
+		return false;
+	watch->on_demand |= watch->asking && tracking_elections_on_demand(world) != watch->demanded;
+	watch->elections = world->observed[SAW_LEADER_ELECTED];
+	watch->demanded = tracking_elections_on_demand(world);
+	watch->calm = 0;
+	/* The first probes can leave a backlog, which causes elections while it is served. */
+	if (watch->answered && !watch->batch && workload_counts(world)->late != watch->late)
+		watch->deadline = greater(watch->deadline,
+					  world->now + liveness_response_time(watch->scenario));
+	watch->late = workload_counts(world)->late;
+	if (!watch->on_demand ||
+	    world->now >= watch->asking_until + LIVENESS_SETTLE_PATIENCES * watch->patience)
+		settle_again(watch);
+	return true;
+}
+
 static void look(struct watch *watch)
 {
 	struct world *world = watch->world;
@@ -84,13 +122,10 @@ static void look(struct watch *watch)
 	if (watch->state.settled && commands_busy(world))
 		watch->state = (struct unsettled){.rule_id = RULE_OPERATIONS_PENDING,
 						  .why = "an operator's command is still running"};
-	if (world->observed[SAW_LEADER_ELECTED] != watch->elections) {
-		watch->elections = world->observed[SAW_LEADER_ELECTED];
-		watch->calm = 0;
-		watch->asking = watch->everyone_answered = false;
-		watch->result->settled = 0;
-	} else if (watch->answered && watch->state.settled && ++watch->calm > CALM &&
-		   !watch->result->settled) {
+	if (note_elections(watch))
+		return;
+	if (watch->answered && watch->state.settled && ++watch->calm > CALM &&
+	    !watch->result->settled) {
 		watch->result->settled = world->now;
 		monitor_publish(world,
 				&(struct monitor_event){.kind = ON_IDLE, .node = NO_PROCESS});
@@ -190,8 +225,9 @@ static bool round_overloaded(const struct watch *watch)
 }
 
 /* Returns false if a probe is overdue. A cluster may shed part of the burst with "not now", be
- * overloaded by it, or open a session so late that the client no longer sends its probe. If it
- * served other probes, the missing ones are then repeated in a smaller round. */
+ * overloaded by it, change its leader for it, or open a session so late that the client no longer
+ * sends its probe. If it served other probes, the missing ones are then repeated in a smaller
+ * round. */
 static bool heard_everyone(struct watch *watch)
 {
 	struct world *world = watch->world;
@@ -214,10 +250,14 @@ static bool heard_everyone(struct watch *watch)
 	watch->everyone_answered = !missing || !liveness_all_available(world);
 	if (watch->everyone_answered)
 		return true;
-	bool shed = workload_counts(world)->not_now != watch->not_now_before ||
+	bool shed = watch->on_demand || workload_counts(world)->not_now != watch->not_now_before ||
 		    workload_probe_missed_session(world) ||
 		    (!watch->scenario->safety_only && round_overloaded(watch));
 
+	if (missing == watch->probes && watch->on_demand) {
+		settle_again(watch); /* The elections served no probe. */
+		return true;
+	}
 	if (missing == watch->probes || !shed)
 		return false;
 	start_probes(watch, missing);
@@ -314,6 +354,67 @@ static bool check_commands(struct watch *watch)
 	return true;
 }
 
+/* Only a request to another node may cause an election, so this sends each operation type to the
+ * leader. Returns whether the run continues. */
+static bool test_leader(struct watch *watch)
+{
+	struct world *world = watch->world;
+	const struct workload_setup *workload = &watch->scenario->workload;
+	const process_id leader = world_leader(world, workload->group);
+
+	watch->on_demand = false;
+	if (leader == NO_PROCESS || !(liveness_servers(world, watch->scenario) >> leader & 1))
+		return true;
+	/* A failed candidate's ballot may cause one more election. */
+	for (unsigned round = 0; round < LEADER_ROUNDS; round++) {
+		watch->elections = world->observed[SAW_LEADER_ELECTED];
+		watch->demanded = tracking_elections_on_demand(world);
+		for (unsigned type = 0; type < OPERATIONS_MAX; type++)
+			if (workload->weight[type] &&
+			    !responses_check_request(&watch->responses, type, leader))
+				return false;
+		if (world->observed[SAW_LEADER_ELECTED] == watch->elections)
+			return true;
+	}
+	settle_again(watch);
+	return true;
+}
+
+/* Sends the first operation type of the mix, without retries. Returns NULL if the run has ended. */
+static const struct tracked_operation *send_one(const struct watch *watch, process_id server)
+{
+	const struct tracked_operation any = {.operation = OPERATIONS_MAX};
+	const unsigned type = responses_operation_like(&watch->responses, &any);
+
+	tracking_follow_elections(watch->world, 0);
+	return retry_send(theatre_of(watch->world), tracking_invocation(watch->world, type, server),
+			  true);
+}
+
+/* Without an election timer, an idle cluster may lack a leader, or have an outdated one. Returns
+ * whether a request has caused an election. */
+static bool demand_election(struct watch *watch)
+{
+	struct world *world = watch->world;
+	const bool lacks_leader = watch->state.rule_id == RULE_NO_LEADER ||
+				  watch->state.rule_id == RULE_TERMS_DIFFER;
+	const uint64_t servers = liveness_servers(world, watch->scenario);
+	const uint64_t stragglers = watch->state.stragglers & servers;
+	const uint32_t before = tracking_elections_on_demand(world);
+
+	if (!lacks_leader || responses_exemption(world, watch->scenario) ||
+	    watch->demands++ == DEMANDS_MAX)
+		return false;
+	const process_id server = (process_id)lowest_bit(stragglers ? stragglers : servers);
+	const struct tracked_operation *request = send_one(watch, server);
+
+	if (!request || !request->succeeded || tracking_elections_on_demand(world) == before)
+		return false;
+	watch->asking_until = world->now;
+	watch->deadline = world->now + LIVENESS_SETTLE_PATIENCES * watch->patience;
+	return true;
+}
+
 /* Returns whether there is nothing more to wait for. */
 static bool over(struct watch *watch)
 {
@@ -343,6 +444,8 @@ static bool over(struct watch *watch)
 		watch->deadline += watch->world->now - now;
 		return false; /* The cluster must be settled after those requests too. */
 	}
+	if (watch->everyone_answered && watch->state.settled && watch->on_demand)
+		return watch->calm > CALM && !test_leader(watch);
 	if (watch->everyone_answered && watch->state.settled && now >= watch->scenario->duration)
 		return true;
 	if (now < (result->settled
@@ -354,6 +457,10 @@ static bool over(struct watch *watch)
 	/* The cluster settled in time. Only an election would make its leader unstable. */
 	if (watch->calm && watch->state.settled)
 		return false;
+	if (watch->answered && !workload_open(watch->world) && demand_election(watch))
+		return false;
+	if (!run_continues(theatre_of(watch->world)))
+		return true;
 	if (!watch->answered)
 		convict(watch, RULE_NO_RESPONSE_AFTER_HEAL,
 			"no operation invoked after the heal succeeded");
@@ -516,6 +623,7 @@ bool liveness_await_settling(struct world *world, const struct scenario *scenari
 			    scenario->workload.timeout,
 		.asked_before_heal = workload_counts(world)->invoked,
 		.elections = world->observed[SAW_LEADER_ELECTED],
+		.demanded = tracking_elections_on_demand(world),
 		.responses = {.world = world,
 			      .scenario = scenario,
 			      .until = until,
