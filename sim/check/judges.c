@@ -266,6 +266,39 @@ static void write_sentence(struct violation *violation, const char *rule, va_lis
 }
 
 /* Where the accused's own paper has that rule: " (Raft, 5.2)". */
+/* Some safe designs look like a bug if the protocol omits an observation. Returns a sentence that
+ * names it, or "". */
+static const char *missing_call(const struct world *world, const struct violation *violation)
+{
+	const process_id id = violation->process == NO_PROCESS ? 0 : violation->process;
+	const struct ledger *ledger = judged_of(world, id)->ledger;
+	const struct protocol *protocol = world_declared(world, id);
+	const bool lacks_begin = !protocol_observes(protocol, SAW_TXN_BEGUN) &&
+				 (protocol_observes(protocol, SAW_TXN_VOTED) ||
+				  protocol_observes(protocol, SAW_TXN_DECIDED));
+
+	switch (violation->rule_id) {
+	case RULE_NOT_LINEARIZABLE:
+		return lacks_begin ? ". To get only transactions, add the observation txn_begun"
+				   : "";
+	case RULE_SENT_BEFORE_DURABLE:
+		if (lacks_begin)
+			return ". If this is a coordinator's abort, add the observation txn_begun";
+		if (ledger->tells_terms || !ledger->tells_votes)
+			return "";
+		return ". If this message is of an earlier term, add the observation term_entered "
+		       "and a field of the kind `term`";
+	case RULE_ELECTED_WITHOUT_QUORUM:
+	case RULE_ELECTED_WITHOUT_JOINT_QUORUM:
+	case RULE_COMMIT_WITHOUT_QUORUM:
+	case RULE_READ_UNCONFIRMED:
+		if (!protocol->changes_voters || protocol_observes(protocol, SAW_CONFIG_ACTIVATED))
+			return "";
+		return ". If a node uses uncommitted voters, add the observation config_activated";
+	default: return "";
+	}
+}
+
 static void add_citation(const struct world *world, struct violation *violation)
 {
 	const struct rule *rule = violation->process == NO_PROCESS
@@ -277,6 +310,9 @@ static void add_citation(const struct world *world, struct violation *violation)
 		if (!strcmp(rule->judge, judges[violation->judge].name))
 			snprintf(violation->sentence + length, SENTENCE_MAX - length, " (%s)",
 				 rule->cite);
+	length = strlen(violation->sentence);
+	snprintf(violation->sentence + length, SENTENCE_MAX - length, "%s",
+		 missing_call(world, violation));
 }
 
 static void trace_violation(struct world *world, const struct violation *violation, bool is_excused)

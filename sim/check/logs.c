@@ -216,6 +216,15 @@ void judged_appended(struct world *world, process_id id, struct log_record *reco
 						   judged->ledger->tells_step_downs;
 }
 
+/* Returns the node's term, durable or not. Without SAW_TERM_ENTERED, only its log may show it. */
+static uint64_t latest_term(const struct world *world, const struct judged *judged)
+{
+	const uint64_t reported = world->processes[judged->id].term;
+	const uint64_t logged = entry_at(world, judged->tip)->term;
+
+	return judged->ledger->tells_terms || reported > logged ? reported : logged;
+}
+
 /*
  * LogTerms has a second half: no entry's term exceeds its process's own. The process enters a term
  * by a promise, which binds only when it is durable, while the append binds at once: so this is
@@ -228,8 +237,9 @@ void log_within(struct world *world, struct judged *judged, uint64_t term)
 	check_of(world)->checks[JUDGE_LOG_TERMS] += tip->index != 0;
 	if (likely(tip->term <= term))
 		return;
-	/* The rest of the handler may have written the next batch, with its term and its entries. */
-	if (term >= judged->term && tip->term <= world->processes[judged->id].term &&
+	/* The rest of the handler may have written the next batch, with its term and its entries.
+	 */
+	if (term >= judged->term && tip->term <= latest_term(world, judged) &&
 	    !(tip->ever_held >> judged->id & 1))
 		return;
 	check_fact(world, &tip->appended, "appended entry %" PRIu64 " of term %" PRIu64, tip->index,
@@ -454,7 +464,7 @@ void judged_handled(struct world *world, process_id id)
 	if (doubts & DOUBT_STEP)
 		monitor_publish(world, &(struct monitor_event){.kind = ON_HANDLED, .node = id});
 	/* A leader that has entered a later term may report after its sync that it stepped down. */
-	if (doubts & DOUBT_TRUNCATED && world->processes[id].term <= judged->leads) {
+	if (doubts & DOUBT_TRUNCATED && latest_term(world, judged) <= judged->leads) {
 		check_fact_now(world, id,
 			       "truncated its log from index %" PRIu64
 			       " as leader of term %" PRIu64,

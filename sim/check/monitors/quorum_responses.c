@@ -6,6 +6,7 @@
  * coordinator cannot count a node twice, a response to another round, or one that was never sent.
  */
 #include "sim/check/ledger.h"
+#include "sim/world/guard/contract.h"
 #include "sim/world/state_digest.h"
 
 #include <inttypes.h>
@@ -43,6 +44,11 @@ static void on_counted(struct world *world, void *state, const struct monitor_ev
 	uint64_t needed = event->c;
 	char set[SET_TEXT_MAX], counted[80];
 
+	if (!protocol_observes(world_protocol(world, event->node), SAW_ROUND_ANSWERED)) {
+		check_skipped(world, JUDGE_QUORUM_RESPONSES,
+			      "the protocol does not report SAW_ROUND_ANSWERED");
+		return;
+	}
 	responders |= world->faulty & world_members(world, world->processes[event->node].group);
 	check_count(world, JUDGE_QUORUM_RESPONSES, 1);
 	if (needed ? count_bits(responders) >= needed

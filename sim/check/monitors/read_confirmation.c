@@ -8,6 +8,7 @@
  */
 #include "sim/check/ledger.h"
 #include "sim/workload/history.h"
+#include "sim/world/guard/contract.h"
 
 #include <inttypes.h>
 
@@ -69,6 +70,11 @@ static void on_confirmed(struct world *world, void *state, const struct monitor_
 	const struct judged *leader = judged_of(world, event->node);
 	char time[TIME_TEXT_MAX], set[SET_TEXT_MAX];
 
+	if (!protocol_observes(world_protocol(world, event->node), SAW_LEADER_ACKNOWLEDGED)) {
+		check_skipped(world, JUDGE_READ_CONFIRMATION,
+			      "the protocol does not report SAW_LEADER_ACKNOWLEDGED");
+		return;
+	}
 	if (!invocation || confirmation->reconfigured[leader->id] >= invocation->event)
 		return;
 	uint64_t others = acknowledged_since(world, confirmation->latest[leader->id], event->b,

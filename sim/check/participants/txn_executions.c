@@ -35,6 +35,7 @@ void txn_executions_note(struct world *world, process_id node, request_id reques
 
 	*events |= UINT64_C(1) << world->events % 64;
 	execution->nodes |= UINT64_C(1) << node;
+	execution->crashes = world_process(world, node)->crashes;
 }
 
 struct txn_execution txn_execution_of(struct world *world, request_id request)
@@ -79,6 +80,14 @@ void txn_executions_summarize(struct world *world, struct txn_commits nodes[PROC
 	}
 }
 
+/* Has a crash undone an unacknowledged request that only one node has applied? */
+static bool seems_lost(struct world *world, request_id request, struct txn_execution execution)
+{
+	return count_bits(execution.nodes) == 1 &&
+	       world->processes[lowest_bit(execution.nodes)].crashes != execution.crashes &&
+	       history_latest(world, request)->type != HISTORY_OK;
+}
+
 uint64_t txn_order_hint(struct world *world, enum txn_order order, request_id request)
 {
 	if (!world->check)
@@ -93,5 +102,7 @@ uint64_t txn_order_hint(struct world *world, enum txn_order order, request_id re
 		if (commitment_is_committed(world, txn))
 			return (uint64_t)txn->prepared << 32;
 	/* A request for one node may need no transaction. */
-	return commitment_next(world, request, NULL) ? 0 : execution.applied;
+	if (commitment_next(world, request, NULL) || seems_lost(world, request, execution))
+		return 0;
+	return execution.applied;
 }

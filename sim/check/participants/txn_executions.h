@@ -8,7 +8,7 @@ struct txn_execution {
 	uint64_t nodes; /* They have applied a part of the request, at any time. */
 	/* The first apply, and the last query before it, as event << 32 | a counter; or 0. */
 	uint64_t applied, queried;
-	uint64_t padding; /* struct pages needs a size that is a power of two. */
+	uint64_t crashes; /* Of the node of the last apply, at that time. */
 };
 
 /* Records an apply or a query, if `executes_transactions` is set in the node's ledger. */

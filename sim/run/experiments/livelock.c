@@ -8,6 +8,7 @@
 #include "sim/run/experiments/delays.h"
 #include "sim/run/experiments/repetition.h"
 #include "sim/run/experiments/slowness.h"
+#include "sim/workload/conditions.h"
 #include "sim/workload/requests.h"
 
 enum { POLLS_PER_PATIENCE = 4 };
@@ -86,6 +87,25 @@ static bool continue_load(struct theatre *theatre)
 	return liveness_advance(theatre->world, poll, 0, theatre->result);
 }
 
+/* Returns whether each operation after the first `invoked` was refused, and the app would reject
+ * it. */
+static bool refuses_rightly(struct world *world, uint64_t invoked)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *end = history_at(world, i);
+
+		if (end->type == HISTORY_INVOKE || end->type > HISTORY_INFO ||
+		    request_number(end->id) <= invoked)
+			continue;
+		if (end->type != HISTORY_FAIL || !conditions_fail_now(world, end->id))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
 /* Returns whether the system does no work for a whole bound. That period may start a little late,
  * because replicas catch up, and earlier operations may still get their results. */
 static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
@@ -113,7 +133,8 @@ static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
 			return false;
 		done = commands_done(world);
 	}
-	return workload_counts(world)->invoked >= invoked + SUSPECT_REQUESTS;
+	return workload_counts(world)->invoked >= invoked + SUSPECT_REQUESTS &&
+	       !refuses_rightly(world, invoked);
 }
 
 /* Returns whether `part` is over half of the requests that one node gets of `others`. */

@@ -236,6 +236,16 @@ static void count_request(struct theatre *theatre, unsigned index)
 			 completed, !completed);
 }
 
+static bool lacks_voters_report(const struct theatre *theatre, unsigned index)
+{
+	const struct world *world = theatre->world;
+	bool is_reported = theatre->scenario->traits.black_box;
+
+	for (unsigned i = 0; i < world->group_count; i++)
+		is_reported |= protocol_observes(world->groups[i].protocol, SAW_VOTERS_CHANGED);
+	return !is_reported && faults_fault(world, index)->kind != FAULT_TRANSFER;
+}
+
 static void note_fired_fault(struct theatre *theatre, unsigned index)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -264,6 +274,8 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 		name_listed_fault(world, index, subject);
 	else
 		snprintf(subject, sizeof(subject), "random %s", name);
+	if (is_request && lacks_voters_report(theatre, index))
+		snprintf(subject, sizeof(subject), "it needs the observation voters_changed");
 	if (is_request)
 		note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
 		     faults_request_granted(world, index));

@@ -193,6 +193,22 @@ static void add_drift(struct query *query, group_id id)
 		add(query, "the scenario's clocks.drift", 0, INT64_MAX);
 }
 
+/* Without the observation, the checkers still count the first voters after a change. */
+static void add_unreported_changes(struct query *query, const struct group *group)
+{
+	const struct world *world = query->world;
+	const bool is_reported = protocol_observes(group->protocol, SAW_VOTERS_CHANGED) ||
+				 world->observed[SAW_VOTERS_CHANGED];
+
+	if (is_reported || !group->declared->changes_voters || query->scenario->traits.black_box)
+		return;
+	for (unsigned i = 0; i < faults_count(world); i++)
+		if (fault_kinds[faults_fault(world, i)->kind].needs == NEEDS_VOTERS &&
+		    fault_has_fired(faults_state(world, i)))
+			add(query, "a membership change without the observation voters_changed",
+			    faults_state(world, i)->began, INT64_MAX);
+}
+
 static void add_group(struct query *query, group_id id)
 {
 	const struct group *group = &query->world->groups[id];
@@ -210,6 +226,8 @@ static void add_group(struct query *query, group_id id)
 	    scenario_duplicates(query->scenario) && counters->duplicated)
 		add(query, "duplicated messages", 0, INT64_MAX);
 	add_drift(query, id);
+	if (query->effects & FALSE_INPUT)
+		add_unreported_changes(query, group);
 	if (query->effects & FALSE_INPUT && skewed != INT64_MAX && query->world->wall_errors.read)
 		add(query, "clock skew above the declared bound", skewed, INT64_MAX);
 	if (query->effects & ASYNCHRONY && query->world->setup->groups[id].traits.vital_clients &&
