@@ -1,50 +1,139 @@
 /* Self-test: the checkers accept the designs in README.md, and detect their broken neighbours. */
+#include "sim/check/shadow_digest.h"
 #include "tests/cli/shell.h"
+#include "tests/designs/declare.h"
 #include "tests/samples.h"
 #include "tests/tests.h"
+
+#include <inttypes.h>
+
+enum { RAFT, TWOPC, STORE, PAXOS, SYNOD, ONDEMAND, PLUGINS };
+
+static const struct plugin {
+	const char *name, *source;
+	unsigned runs; /* Of one case. They take about the same time for each plug-in. */
+} plugins[PLUGINS] = {
+	[RAFT] = {"raft", "raft/table.c", 30},
+	[TWOPC] = {"twopc", "twopc/twopc.c", 10},
+	[STORE] = {"store", "store/store.c", 12},
+	[PAXOS] = {"paxos", "paxos/paxos.c", 15},
+	[SYNOD] = {"synod", "synod/synod.c", 10},
+	[ONDEMAND] = {"ondemand", "synod/synod.c -DON_DEMAND", 15},
+};
+
+#define FUZZ                                                                                       \
+	"rm -rf found out; $ORDEAL fuzz --jobs 1 --set run.strict=true --fail-fast "               \
+	"--shrink-budget 1 "
 
 /* Runs a strict search of a plug-in, and returns the exit status. */
 static int fuzz(const char *plugin, const char *flags)
 {
 	char text[600];
 
-	snprintf(text, sizeof(text),
-		 "rm -rf found out; $ORDEAL fuzz --plugin $BUILT/designs/%s.so --jobs 1 "
-		 "--set run.strict=true --fail-fast --shrink-budget 1 %s",
-		 plugin, flags);
+	snprintf(text, sizeof(text), FUZZ "--plugin $BUILT/designs/%s.so %s", plugin, flags);
 	return shell(text);
 }
 
-static void passes(const char *plugin, unsigned runs)
+/* The same without some observations and inspectors: see declare.h. It joins the output's lines. */
+static int fuzz_subset(unsigned plugin, uint64_t omitted, unsigned hidden, const char *flags)
 {
-	char flags[60];
+	char text[900];
 
-	snprintf(flags, sizeof(flags), "--runs %u --seed %u", runs, samples_seed(1));
-	shell_begin();
-	int status = fuzz(plugin, flags);
+	snprintf(text, sizeof(text),
+		 "(set -ex; cc -I$HERE -shared -fPIC -Denv_observe=design_observe "
+		 "-DOMITTED=%#" PRIx64
+		 " -DHIDDEN=%u $HERE/tests/designs/%s $BUILT/designs/parts.a -o subset.so; " FUZZ
+		 "--plugin ./subset.so %s > log); status=$?; tr -s ' \\n' ' ' < log; exit $status",
+		 omitted, hidden, plugins[plugin].source, flags);
+	return shell(text);
+}
 
+static void expect_pass(int status)
+{
 	if (status)
 		printf("\n%s%s", shell_out(), shell_err());
 	EQUAL(status, 0);
+}
+
+static void designs_pass(void)
+{
+	char flags[60];
+
+	shell_begin();
+	for (unsigned i = 0; i < PLUGINS; i++) {
+		snprintf(flags, sizeof(flags), "--runs %u --seed %u",
+			 plugins[i].runs * samples_count(1, 1, 150), samples_seed(1));
+		expect_pass(fuzz(plugins[i].name, flags));
+	}
 	shell_end();
 }
 
-static void raft_designs_pass(void)
+/* Returns a set that has each member with a probability of 1/4, 1/2 or 3/4. */
+static uint64_t random_set(uint64_t seed)
 {
-	passes("raft", samples_count(80, 500, 60000));
+	const uint64_t one = digest_mix(seed, 1), other = digest_mix(seed, 2);
+
+	return (const uint64_t[]){one & other, one, one | other}[digest_mix(seed, 3) % 3];
 }
 
-static void two_phase_commit_designs_pass(void)
+static bool names_omitted_call(int status, uint64_t omitted)
 {
-	passes("twopc", samples_count(20, 60, 8000));
+	static const struct {
+		enum observation call;
+		int status;
+		const char *text;
+	} reports[] = {{SAW_VOTERS_CHANGED, 3, "the observation voters_changed"},
+		       {SAW_TXN_BEGUN, 1, "add the observation txn_begun"},
+		       {SAW_TERM_ENTERED, 1, "add the observation term_entered"},
+		       {SAW_CONFIG_ACTIVATED, 1, "add the observation config_activated"}};
+
+	for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++)
+		if (omitted & BIT(reports[i].call) && status == reports[i].status &&
+		    strstr(shell_out(), reports[i].text))
+			return true;
+	return false;
 }
 
-static void paxos_designs_pass(void)
+static void subsets_pass(void)
 {
-	passes("paxos", samples_count(30, 100, 12000));
+	const unsigned cases = samples_count(1, 6, 480);
+	char flags[100];
+
+	shell_begin();
+	for (unsigned i = 0; i < cases; i++) {
+		const unsigned plugin = i % PLUGINS, seed = samples_seed(1000 * (i + 1));
+		const unsigned hidden = random_set(seed + 1) % 8;
+		uint64_t omitted = random_set(seed);
+
+		/* Without it, a search of Raft ends at the first membership change. */
+		if (i / PLUGINS % 4 != 3)
+			omitted &= ~BIT(SAW_VOTERS_CHANGED);
+		snprintf(flags, sizeof(flags), "--runs %u --seed %u",
+			 plugins[plugin].runs * (i < PLUGINS ? 1 : 4), seed);
+		const int status = fuzz_subset(plugin, omitted, hidden, flags);
+
+		if (!names_omitted_call(status, omitted))
+			expect_pass(status);
+	}
+	shell_end();
+}
+
+static void dependent_calls_may_be_missing(void)
+{
+	shell_begin();
+	expect_pass(fuzz_subset(RAFT, BIT(SAW_LEADER_ACKNOWLEDGED), 1, "--runs 20"));
+	EQUAL(fuzz_subset(RAFT, BIT(SAW_VOTERS_CHANGED), 0, "--runs 100"), 3);
+	CONTAINS(shell_out(), "the observation voters_changed");
+	EQUAL(fuzz_subset(TWOPC, BIT(SAW_TXN_BEGUN), BIT(3),
+			  "--runs 9 --set cluster.app=decree "
+			  "--set cluster.options.early_abort=false"),
+	      1);
+	CONTAINS(shell_out(), "To get only transactions, add the observation txn_begun");
+	shell_end();
 }
 
 #define SET(option) " --set cluster.options." option
+#define SMALL       " --set cluster.app=kv --nodes 3 --keys 3 --rate 20/s" SET("refuses=true")
 #define SENT_EARLY  "persist-before-send/sent-before-durable"
 
 static const struct neighbour {
@@ -72,7 +161,30 @@ static const struct neighbour {
 	{"twopc", "aborts-in-doubt", "transaction-guards/decided-before-coordinator",
 	 SET("early_abort=true")},
 	{"twopc", "commits-unsynced", SENT_EARLY, SET("presumes=abort")},
+	{"store", "ignores-locks", "two-phase-locking/lock-conflict",
+	 SMALL SET("concurrency=serial")},
+	{"store", "skips-validation", "strict-serializability/",
+	 SMALL SET("concurrency=optimistic")},
+	{"store", "skips-apply", "participant-state/",
+	 SMALL SET("replicated=true") SET("one_phase=false")},
+	{"store", "applies-aborted", "participant-state/",
+	 SMALL SET("replicated=true") SET("one_phase=false")},
+	{"store", "forgets-commit", "one-decision/conflicting-decisions",
+	 SMALL SET("coordinator=dedicated")},
+	{"store", "responds-unsynced", "strict-serializability/", SMALL SET("responds=sync")},
+	{"store", "bypasses-locks", "strict-serializability/",
+	 SMALL SET("one_phase=true") SET("replicated=true") SET("coordinator=any")},
+	{"store", "never-polls", "liveness/", SMALL SET("polls=true")},
+	{"store", "refuses-writes", "usefulness/never-succeeds", SMALL},
 	{"paxos", "acks-lazy-vote", SENT_EARLY, SET("keeps_repeated=true")},
+	{"paxos", "resigns", "liveness/", ""},
+	{"synod", "ignores-votes", "shows-safe/unsafe-proposal", SET("repeats_ballot=true")},
+	{"synod", "mixes-ballots", "agreement/chosen-without-quorum",
+	 SET("all_count=true") SET("hides_ballot=true")},
+	{"synod", "never-polls", "liveness/replica-lags", ""},
+	{"ondemand", "forgets-promise", "ballot-promise/promise-broken", ""},
+	{"ondemand", "resigns", "liveness/no-leader", ""},
+	{"ondemand", "always-prepares", "liveness/leader-unstable", ""},
 };
 
 /* A bug may do damage before it breaks its own rule. The search then continues. */
@@ -90,10 +202,13 @@ static void ignore_other_checkers(const char *finding)
 
 static void broken_neighbours_fail(void)
 {
+	const unsigned step = samples_count(0, 0, 100) ? 1
+						       : 3; /* Only the level `all` tries each. */
 	char flags[400];
 
 	shell_begin();
-	for (size_t i = 0; i < sizeof(neighbours) / sizeof(neighbours[0]); i++) {
+	for (size_t i = samples_seed(0) % step; i < sizeof(neighbours) / sizeof(neighbours[0]);
+	     i += step) {
 		const struct neighbour *it = &neighbours[i];
 
 		snprintf(flags, sizeof(flags), "--bug %s-designs.%s --runs 3000 --known known %s",
@@ -118,9 +233,9 @@ static void default_searches_detect_bugs_of_changes(void)
 }
 
 CU_TestInfo designs_tests[] = {
-	{"the designs of Raft libraries pass", raft_designs_pass},
-	{"the designs of two-phase commit pass", two_phase_commit_designs_pass},
-	{"the designs of Multi-Paxos pass", paxos_designs_pass},
+	{"the designs of Raft, Paxos and two-phase commit pass", designs_pass},
+	{"a subset of the calls passes, or the report names the missing one", subsets_pass},
+	{"a protocol may omit calls that others depend on", dependent_calls_may_be_missing},
 	{"fuzzing detects each broken neighbour", broken_neighbours_fail},
 	{"default searches detect bugs of changes", default_searches_detect_bugs_of_changes},
 	CU_TEST_INFO_NULL,

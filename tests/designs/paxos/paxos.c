@@ -11,7 +11,7 @@ struct design {
 	uint8_t stores_chosen, omits_chosen, keeps_repeated, successor;
 };
 
-enum { ACKS_LAZY_VOTE };
+enum { ACKS_LAZY_VOTE, RESIGNS };
 enum kind { PREPARE, PROMISE, ACCEPT, ACCEPTED, HEARTBEAT, FETCH, CHOSEN, NACK };
 enum { TIMER_ELECTION, TIMER_HEARTBEAT };
 enum role { FOLLOWER, CANDIDATE, LEADER };
@@ -180,6 +180,8 @@ static void step_down(struct env *env, struct node *node)
 			env_session_over(env, node->slots[i].request);
 		node->slots[i].request = 0;
 	}
+	if (node->role == LEADER)
+		env_observe(env, SAW_LEADER_STEPPED_DOWN, node->ballot, 0, 0, NULL, 0);
 	node->role = FOLLOWER;
 }
 
@@ -327,6 +329,7 @@ static void on_heartbeat_timer(struct env *env, void *state, uint64_t key)
 
 static void lead(struct env *env, struct node *node)
 {
+	env_observe(env, SAW_LEADER_ELECTED, node->ballot, 0, 0, NULL, 0);
 	node->role = LEADER;
 	node->leader = node->self;
 	node->proposed = node->applied;
@@ -393,6 +396,8 @@ static void on_accepted(struct env *env, void *state, process_id from, const voi
 	if (!slot->chosen && env_is_quorum(env, PHASE_2, env_voters(env), slot->acceptors))
 		learn(env, node, body->slot, node->ballot, slot->proposal->command,
 		      slot->proposal->size);
+	if (BUG(env, RESIGNS) && node->applied == node->proposed)
+		step_down(env, node);
 }
 
 static void on_nack(struct env *env, void *state, process_id from, const void *message,
@@ -483,18 +488,15 @@ static void declare(const void *options, struct declarations *declared)
 static const struct field fields[] = {
 	FIELD(struct body, ballot, FIELD_BALLOT), NUMBER(slot), NUMBER(chosen), {0}};
 
-#define MESSAGE(title, handler)                                                                    \
-	.name = (title), .size = sizeof(struct body), .fields = fields, .handle = (handler)
-
 static const struct message_type messages[] = {
-	[PREPARE] = {MESSAGE("Prepare", on_prepare)},
-	[PROMISE] = {MESSAGE("Promise", on_promise), .promises = true},
-	[ACCEPT] = {MESSAGE("Accept", on_accept)},
-	[ACCEPTED] = {MESSAGE("Accepted", on_accepted), .promises = true},
-	[HEARTBEAT] = {MESSAGE("Heartbeat", on_heartbeat)},
-	[FETCH] = {MESSAGE("Fetch", on_fetch)},
-	[CHOSEN] = {MESSAGE("Chosen", on_chosen)},
-	[NACK] = {MESSAGE("Nack", on_nack)},
+	[PREPARE] = {DESIGN_MESSAGE("Prepare", on_prepare)},
+	[PROMISE] = {DESIGN_MESSAGE("Promise", on_promise), .promises = true},
+	[ACCEPT] = {DESIGN_MESSAGE("Accept", on_accept)},
+	[ACCEPTED] = {DESIGN_MESSAGE("Accepted", on_accepted), .promises = true},
+	[HEARTBEAT] = {DESIGN_MESSAGE("Heartbeat", on_heartbeat)},
+	[FETCH] = {DESIGN_MESSAGE("Fetch", on_fetch)},
+	[CHOSEN] = {DESIGN_MESSAGE("Chosen", on_chosen)},
+	[NACK] = {DESIGN_MESSAGE("Nack", on_nack)},
 	{0},
 };
 
@@ -510,6 +512,9 @@ static const struct option options[] = {
 	{DESIGN_FLAG(successor, "the node after the leader has the shortest timeout")},
 	{0},
 };
+
+#define REPORTS (BALLOT_REPORTS | LEADER_REPORTS)
+DESIGN_OBSERVATIONS;
 
 const struct protocol ordeal_protocol = {
 	.version = ORDEAL_VERSION,
@@ -528,15 +533,16 @@ const struct protocol ordeal_protocol = {
 	.declare = declare,
 	.messages = messages,
 	.options = options,
-	.bugs = (const struct bug[]){{"acks-lazy-vote", "a new vote is synced first", "2.5"}, {0}},
+	.bugs = (const struct bug[]){{"acks-lazy-vote", "a new vote is synced first", "2.5"},
+				     {"resigns", "a leader remains after a request", "3"},
+				     {0}},
 	.timers = (const struct timer_type[]){[TIMER_ELECTION] = {"election", on_election_timer},
 					      [TIMER_HEARTBEAT] = {"heartbeat", on_heartbeat_timer},
 					      {0}},
-	.inspectors = (const struct inspector[]){{"role", inspect_role,
+	.inspectors = (const struct inspector[]){{INSPECTOR(0, "role"), inspect_role,
 						  (const char *const[]){"follower", "candidate",
 									"leader", NULL}},
-						 {"term", inspect_ballot},
+						 {INSPECTOR(1, "term"), inspect_ballot},
 						 {0}},
-	.observes = (const unsigned[]){SAW_PROMISED, SAW_PROPOSED, SAW_ACCEPTED, SAW_CHOSEN,
-				       SAW_LAST_VOTE_SENT, OBSERVATION_COUNT},
+	.observes = observations,
 };

@@ -114,6 +114,7 @@ static void declare(const void *options, struct declarations *declared)
 	declared->stalls_in_partial_partitions = true;
 }
 
+#define OWN_TERM (BIT(SAW_TERM_ENTERED) & (OMITTED) ? FIELD_BALLOT : FIELD_TERM)
 #define MESSAGE(title, term_kind, index_kind)                                                      \
 	.name = (title), .size = sizeof(struct body), .handle = on_message,                        \
 	.fields = (const struct field[])                                                           \
@@ -127,15 +128,15 @@ static void declare(const void *options, struct declarations *declared)
 static const struct message_type messages[] = {
 	[PRE_VOTE] = {MESSAGE("PreVote", FIELD_BALLOT, FIELD_NUMBER)},
 	[PRE_GRANT] = {MESSAGE("PreGrant", FIELD_BALLOT, FIELD_NUMBER)},
-	[REQUEST_VOTE] = {MESSAGE("RequestVote", FIELD_TERM, FIELD_NUMBER)},
-	[GRANT] = {MESSAGE("Grant", FIELD_TERM, FIELD_NUMBER), .promises = true},
-	[DENY] = {MESSAGE("Deny", FIELD_TERM, FIELD_NUMBER)},
-	[APPEND] = {MESSAGE("Append", FIELD_TERM, FIELD_NUMBER)},
-	[SNAPSHOT] = {MESSAGE("Snapshot", FIELD_TERM, FIELD_NUMBER), .element = 1,
+	[REQUEST_VOTE] = {MESSAGE("RequestVote", OWN_TERM, FIELD_NUMBER)},
+	[GRANT] = {MESSAGE("Grant", OWN_TERM, FIELD_NUMBER), .promises = true},
+	[DENY] = {MESSAGE("Deny", OWN_TERM, FIELD_NUMBER)},
+	[APPEND] = {MESSAGE("Append", OWN_TERM, FIELD_NUMBER)},
+	[SNAPSHOT] = {MESSAGE("Snapshot", OWN_TERM, FIELD_NUMBER), .element = 1,
 		      .element_fields = (const struct field[]){{"image", 0, 1, FIELD_BYTES}, {0}}},
-	[ACK] = {MESSAGE("Ack", FIELD_TERM, FIELD_DURABLE_INDEX), .promises = true},
-	[REJECT] = {MESSAGE("Reject", FIELD_TERM, FIELD_NUMBER)},
-	[TIMEOUT_NOW] = {MESSAGE("TimeoutNow", FIELD_TERM, FIELD_NUMBER)},
+	[ACK] = {MESSAGE("Ack", OWN_TERM, FIELD_DURABLE_INDEX), .promises = true},
+	[REJECT] = {MESSAGE("Reject", OWN_TERM, FIELD_NUMBER)},
+	[TIMEOUT_NOW] = {MESSAGE("TimeoutNow", OWN_TERM, FIELD_NUMBER)},
 	{0},
 };
 
@@ -197,6 +198,15 @@ static const struct bug bugs[] = {
 	{0},
 };
 
+#define REPORTS                                                                                    \
+	(BIT(SAW_TERM_ENTERED) | BIT(SAW_VOTED) | BIT(SAW_LEADER_ELECTED) |                        \
+	 BIT(SAW_LEADER_STEPPED_DOWN) | BIT(SAW_COMMIT_ADVANCED) | BIT(SAW_VOTERS_CHANGED) |       \
+	 BIT(SAW_CONFIG_ACTIVATED) | BIT(SAW_READ_SERVED) | BIT(SAW_SNAPSHOT_TAKEN) |              \
+	 BIT(SAW_SNAPSHOT_RESTORED) | BIT(SAW_FOLLOWER_MATCHED) | BIT(SAW_LEADER_ACKNOWLEDGED) |   \
+	 BIT(SAW_READ_CONFIRMED) | BIT(SAW_VOTES_REQUESTED) | BIT(SAW_CANDIDATE_ENDORSED) |        \
+	 BIT(SAW_VOTE_STORED) | BIT(SAW_COMPACTED))
+DESIGN_OBSERVATIONS;
+
 const struct protocol ordeal_protocol = {
 	.version = ORDEAL_VERSION,
 	.size = sizeof(struct protocol),
@@ -226,19 +236,12 @@ const struct protocol ordeal_protocol = {
 					      [TIMER_BATCH] = {"batch", on_batch_timer},
 					      [TIMER_APPLY] = {"apply", on_apply_timer},
 					      {0}},
-	.inspectors = (const struct inspector[]){{"role", inspect_role,
+	.inspectors = (const struct inspector[]){{INSPECTOR(0, "role"), inspect_role,
 						  (const char *const[]){"follower", "pre-candidate",
 									"candidate", "leader",
 									NULL}},
-						 {"term", inspect_term},
-						 {"commit", inspect_commit},
+						 {INSPECTOR(1, "term"), inspect_term},
+						 {INSPECTOR(2, "commit"), inspect_commit},
 						 {0}},
-	.observes = (const unsigned[]){SAW_TERM_ENTERED, SAW_VOTED, SAW_LEADER_ELECTED,
-				       SAW_LEADER_STEPPED_DOWN, SAW_COMMIT_ADVANCED,
-				       SAW_VOTERS_CHANGED, SAW_CONFIG_ACTIVATED, SAW_READ_SERVED,
-				       SAW_SNAPSHOT_TAKEN, SAW_SNAPSHOT_RESTORED,
-				       SAW_FOLLOWER_MATCHED, SAW_LEADER_ACKNOWLEDGED,
-				       SAW_READ_CONFIRMED, SAW_VOTES_REQUESTED,
-				       SAW_CANDIDATE_ENDORSED, SAW_VOTE_STORED, SAW_COMPACTED,
-				       OBSERVATION_COUNT},
+	.observes = observations,
 };

@@ -307,17 +307,14 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 
 static const struct field fields[] = {NUMBER(txn), NUMBER(value), {0}};
 
-#define MESSAGE(title, handler)                                                                    \
-	.name = (title), .size = sizeof(struct body), .fields = fields, .handle = (handler)
-
 static const struct message_type messages[] = {
 	WORK_MESSAGES_TABLE,
-	[PREPARE] = {MESSAGE("Prepare", on_prepare)},
-	[VOTE] = {MESSAGE("Vote", on_vote), .promises = true},
-	[DECISION] = {MESSAGE("Decision", on_decision), .promises = true},
-	[EARLY_DECISION] = {MESSAGE("EarlyDecision", on_decision)},
-	[ACK] = {MESSAGE("Ack", on_ack), .promises = true},
-	[INQUIRY] = {MESSAGE("Inquiry", on_inquiry)},
+	[PREPARE] = {DESIGN_MESSAGE("Prepare", on_prepare)},
+	[VOTE] = {DESIGN_MESSAGE("Vote", on_vote), .promises = true},
+	[DECISION] = {DESIGN_MESSAGE("Decision", on_decision), .promises = true},
+	[EARLY_DECISION] = {DESIGN_MESSAGE("EarlyDecision", on_decision)},
+	[ACK] = {DESIGN_MESSAGE("Ack", on_ack), .promises = true},
+	[INQUIRY] = {DESIGN_MESSAGE("Inquiry", on_inquiry)},
 	{0},
 };
 
@@ -339,6 +336,9 @@ static const struct bug bugs[] = {
 	{0},
 };
 
+#define REPORTS TRANSACTION_REPORTS
+DESIGN_OBSERVATIONS;
+
 const struct protocol ordeal_protocol = {
 	.version = ORDEAL_VERSION,
 	.size = sizeof(struct protocol),
@@ -351,6 +351,8 @@ const struct protocol ordeal_protocol = {
 	.own_logs = true,
 	.needs_all_members = true,
 	.enforces_guards_v2 = true,
+	/* Without it and SAW_TXN_BEGUN, the workload also has plain operations. */
+	.isolation = BIT(3) & (HIDDEN) ? NULL : "strict-serializable",
 	.boot = on_boot,
 	.request = work_request,
 	.patience = work_patience,
@@ -360,7 +362,9 @@ const struct protocol ordeal_protocol = {
 	.buggify = work_buggify_points,
 	.sometimes = (const struct sometimes[]){WORK_SITUATIONS_TABLE, {0}},
 	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE, {"flush", on_flush}, {0}},
-	.inspectors = (const struct inspector[]){WORK_INSPECTORS_TABLE, {0}},
-	.observes = (const unsigned[]){SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED,
-				       SAW_UNLOCKED, OBSERVATION_COUNT},
+	.inspectors = (const struct inspector[]){{INSPECTOR(0, "coordinates"), see_coordinates},
+						 {INSPECTOR(1, "in_doubt"), see_in_doubt},
+						 {INSPECTOR(2, "waiting"), see_waiting},
+						 {0}},
+	.observes = observations,
 };
