@@ -127,8 +127,9 @@ static char *protocol_axis(const struct contenders *all, const struct plain *pla
 		settings_apply(file, set->settings, set->count, &(struct complaints){0});
 	const struct node *named = tree_find(tree_find(file, "cluster"), "app");
 	const struct app *app = named && named->text ? app_named(named->text) : NULL;
-	const bool lacks_parts = file && plain->parts && !(app && app->operations[0].parts) &&
-				 !tree_find(tree_find(file, "workload"), "parts");
+	const bool has_parts = (app && app->operations[0].parts) ||
+			       tree_find(tree_find(file, "workload"), "parts");
+	const bool lacks_parts = file && plain->parts && !has_parts;
 
 	for (unsigned i = 0; i < all->count; i++) {
 		text_add(&axis, "%s", i ? "," : "protocol=");

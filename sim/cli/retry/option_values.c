@@ -139,8 +139,9 @@ static bool is_unknown_path(const struct retry_line *line, const char *path)
 	while ((key = key_named(section, strsep(&rest, "."))) && rest && key->type == TYPE_SECTION)
 		section = key->inner;
 	bool unknown = !key && !(rest && section == IN_CLUSTER);
+	const bool is_option = key && rest && key->type == TYPE_OPTIONS;
 
-	if (key && rest && key->type == TYPE_OPTIONS && line->protocol && !line->loads_code)
+	if (is_option && line->protocol && !line->loads_code)
 		unknown = strcmp(correct_key(path, NULL, line->protocol).path, path) != 0;
 	free(copy);
 	return unknown;
@@ -432,13 +433,13 @@ static char *correct_flag_value(struct retry_line *line, const struct flag *flag
 	const bool is_protocol = !strcmp(flag->name, "protocol") ||
 				 !strcmp(flag->argument, "PROTOCOL");
 	const struct key key = key_of_flag(flag);
+	const bool takes_count = flag->in_full && key.type == TYPE_COUNT;
 	unsigned long long first, last;
 	unsigned count;
 
 	if (is_fault_flag(flag))
 		return correct_fault(line, value ? value : "leader");
-	if (value && flag->in_full && key.type == TYPE_COUNT && parse_range(value, &first, &last) &&
-	    first < last) {
+	if (value && takes_count && parse_range(value, &first, &last) && first < last) {
 		require_axes(line);
 		return list_range(first, last);
 	}
