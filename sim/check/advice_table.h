@@ -208,6 +208,11 @@ static const struct advice advice_rows[] = {
 	{.names = "no-room-for-progress",
 	 "Fixed timeouts are too short for the delays or the clients' retries, or contradict each "
 	 "other. Or the system has a liveness bug.", .page = "reference/searches.md"},
+	{.names = "never-served-under-load",
+	 "Each request restarts a timer or a batch, so the system serves only after the load stops. "
+	 "Or the runs are too short."},
+	{.names = "not-searched", "A fixed key or a missing declaration rules out a kind of run.",
+	 "`ordeal fuzz --verbose` lists each kind with its remedy.", .page = "reference/searches.md"},
 	{.names = "digests-never-compared", "The pattern is wrong, or the nodes log too rarely."},
 	{.names = "assertion-malformed|assertion-cut-off",
 	 "The program wrote an invalid record, or stopped in the middle of one.",

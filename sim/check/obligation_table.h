@@ -22,9 +22,7 @@
 	  .search_runs = 20, .needs_all_shards = true, .reason = "*-delays-shortened", \
 	  .condition = "needs-faster-network", .noun = "invariant", \
 	  .rest = "held only on a faster network", \
-	  .advice = "Fuzzing shortened the scenario's latency, which is long for the protocol's " \
-		    "timeouts. Set run.delay_after_heal to accept that, or run.safety_only=false " \
-		    "to keep the latency") \
+	  .advice = "An earlier release shortened the scenario's latency. Repeat the search") \
 	X(NODE_SERVES, "node-serves", .scope = SCOPE_EACH_RUN, .condition = "not-served", \
 	  .noun = "run", .rest = "had nodes that did not serve an operation type", \
 	  .advice = "Look up those nodes' responses in the history") \
@@ -167,7 +165,7 @@
 	X(ROOM_FOR_PROGRESS, "room-for-progress", .scope = SCOPE_SOME_RUN, .required = true, \
 	  .reports_each_miss = true, .condition = "no-room-for-progress", .warns = true, \
 	  .noun = "run", .rest = "stalled, but the fixed keys may leave no room for progress", \
-	  .advice = "Fix fewer keys, or set run.safety_only=false to get such runs as findings") \
+	  .advice = "Compare the timeouts with the stated delays and costs") \
 	X(TRANSFER_WORKS, "transfer-works", .scope = SCOPE_EACH_RUN, .condition = "transfers-fail", \
 	  .waived_with = UINT64_C(1) << OBLIGATION_MEMBERSHIP_CHANGES, \
 	  .noun = "run", .rest = "failed every transfer in an undisturbed cluster", \
@@ -185,7 +183,8 @@
 	  .runs_least = 2, /* One sample may overload a correct system. */ \
 	  .condition = "never-served-under-load", .noun = "scenario", \
 	  .rest = "had no successful operation before the heal, even while no fault was active", \
-	  .advice = "Look for a livelock, or lower workload.rate, or raise workload.timeout") \
+	  .advice = "Look for a livelock, or lower workload.rate, or raise workload.timeout " \
+		    "and run.duration") \
 	X(KIND_SEARCHED, "kind-searched", .scope = SCOPE_NONE, .shares_misses = true, \
 	  .condition = "not-searched", .noun = "kind", .rest = "of run left out") \
 	X(DECISIONS_REPORTED, "decisions-reported", .scope = SCOPE_NONE, .warns = true, \

@@ -22,7 +22,6 @@ enum { GRACE = 10 }; /* Requests in this many protocol timeouts of a window do n
 /* So many that links which lose one message in a hundred cannot have lost them all. */
 enum { ANY = OPERATIONS_MAX, ANY_IN_VAIN = 5, ONE_KIND_IN_VAIN = 10 };
 enum { FAULTS_NAMED = 2, FAULTS_TEXT_MAX = 160 };
-static const probability_t lossy = (PROBABILITY_ONE + 50) / 100; /* Rounded like `loss: 1%`. */
 
 /* One look back at a time without success. */
 struct silence {
@@ -65,7 +64,7 @@ static bool link_well(struct world *world, endpoint_t from, endpoint_t to)
 {
 	const struct link *link = world_link(world, from, to);
 
-	return !link->cuts && link->loss <= lossy;
+	return !link->cuts && link->loss <= PROGRESS_LOSS_MOST;
 }
 
 static bool connected(struct world *world, endpoint_t a, endpoint_t b)

@@ -227,8 +227,11 @@ void agreement_scale_options(struct sample *sample)
 	enum { DELAY_MARGIN = 2 }; /* The stages add sampled delays to the fixed ones. */
 	const struct ratios fixed = duration_ratios(sample, false);
 	const int64_t scale = scale_for_environment(sample);
+	const bool is_far = fixed.most &&
+			    (fixed.most / 2 > UNSCALED || fixed.least * 3 / 2 < UNSCALED - 1);
 
-	sample->fixed.outgrows_defaults = timeout_for_delays(sample) > sample->timeout &&
+	sample->fixed.replaces_defaults = (is_far ||
+					   timeout_for_delays(sample) > sample->timeout) &&
 					  duration_ratios(sample, true).count > fixed.count;
 	if (fixed.most && !sample->harsh) {
 		const bool suits_defaults = !has_unsound_options(sample);

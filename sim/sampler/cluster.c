@@ -299,6 +299,7 @@ void sample_cluster(struct sample *sample)
 	if (agreement_has_fixed_times(sample)) {
 		sample_summarize_cluster(sample);
 		agreement_scale_options(sample);
+		sample->usual_patience = scenario_patience(scenario);
 	}
 	for (unsigned i = 0; i < scenario->group_count; i++)
 		sample_group_options(sample, i);

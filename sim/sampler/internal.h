@@ -53,7 +53,7 @@ struct fixed_times {
 	nanoseconds link_cost;  /* The longest time for which a message occupies a link. */
 	nanoseconds cost;       /* The same for a link, a CPU or a disk. */
 	bool misfits;           /* Some fixed options are far from the scale of the others. */
-	bool outgrows_defaults; /* The delays or costs need longer timeouts, and some are free. */
+	bool replaces_defaults; /* The defaults of the free durations do not suit the fixed keys. */
 };
 
 /* The result of making a sample agree with the fixed keys. */
@@ -75,6 +75,8 @@ struct sample {
 	const struct plan *plan;
 	/* Sets of enum obstacle_kind. The sampler's own choices cause none of the stated ones. */
 	uint32_t obstacles, stated_obstacles;
+	nanoseconds usual_patience;  /* That of the default options, scaled for the fixed keys. */
+	nanoseconds progress_length; /* The length of a run that checks progress with those. */
 	/* The run may get extreme delays, costs and timeouts. Confining them to a quarter of the
 	 * runs leaves the others for the liveness checkers. */
 	bool harsh;
@@ -237,6 +239,9 @@ void sample_faults(struct sample *sample);    /* faults.c */
 bool sample_length_is_free(const struct sample *sample);
 /* workload.c: sets the duration and the heal of such a scenario. Both come after its warm-up. */
 void sample_set_length(struct sample *sample, nanoseconds length);
+
+/* workload.c: returns whether corruption or reordering is too frequent for the progress checker. */
+bool sample_has_erratic_links(const struct sample *sample);
 
 /* workload.c: returns whether the run is long enough for the progress checker to report. */
 bool sample_checks_progress(const struct sample *sample);

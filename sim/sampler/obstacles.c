@@ -7,11 +7,11 @@
 
 /* clang-format off */
 const struct obstacle obstacles[OBSTACLE_KINDS] = {
-	[OBSTACLE_NO_LEADER] = {"leader_elected", "report `leader_elected`, if it has a leader", true},
+	[OBSTACLE_NO_LEADER] = {"leader_elected", "report `leader_elected`, or a `role` named `leader`", true},
 	[OBSTACLE_NO_RESTARTS] = {"survives_restart", "declare `survives_restart`", true},
 	[OBSTACLE_NO_CUTS] = {"survives", "allow cut links in `survives`", true},
-	[OBSTACLE_NO_TRANSFERS] = {"transfers_leadership", "implement `transfers_leadership`", true},
-	[OBSTACLE_NO_CHANGES] = {"changes_voters", "implement `changes_voters`", true},
+	[OBSTACLE_NO_TRANSFERS] = {"transfers_leadership", "implement `transfers_leadership` (SDKs: `transfer`)", true},
+	[OBSTACLE_NO_CHANGES] = {"changes_voters", "implement `changes_voters` (SDKs: `voters`)", true},
 	[OBSTACLE_FAULTS] = {"faults", "remove `faults`", false},
 	[OBSTACLE_FAILURES] = {"failures", "remove `failures`", false},
 	[OBSTACLE_SCHEDULE] = {"nemesis, faults", "remove `nemesis` and `faults`", false},
@@ -19,15 +19,18 @@ const struct obstacle obstacles[OBSTACLE_KINDS] = {
 	[OBSTACLE_FEW_NODES] = {"cluster.nodes", "raise `cluster.nodes` to 3 voters", false},
 	[OBSTACLE_SAFETY_ONLY] = {"run.safety_only", "remove `run.safety_only`", false},
 	[OBSTACLE_DELAY_BOUND] = {"run.delay_after_heal", "remove `run.delay_after_heal`", false},
-	[OBSTACLE_SHORT_RUN] = {"run.duration", "raise or remove `run.duration` and `run.heal`", false},
-	[OBSTACLE_LOAD] = {"workload", "leave the load of `workload` to the search", false},
+	[OBSTACLE_SHORT_RUN] = {"run.duration", "raise `run.duration` and any `run.heal` to", false},
+	[OBSTACLE_LOAD] = {"workload", "remove `rate`, `think` or `operations` from `workload`", false},
+	[OBSTACLE_LOSSY] = {"network.default", "remove `loss`, `corrupt` and `reorder`", false},
+	[OBSTACLE_EVENT_LIMIT] = {"run", "remove `max_events`, `heal_events` and `heal_cost`", false},
+	[OBSTACLE_VOTERS_OFF] = {"workload.voters_change", "remove `voters_change` and `voters_replace`", false},
 	[OBSTACLE_VOTERS] = {"workload.voters_change", "remove `voters_change` and `voters_replace`", false},
 	[OBSTACLE_NO_READS] = {"workload.mix", "add reads to `workload.mix`", false},
 	[OBSTACLE_CONNECTIONS] = {"network.mode", "remove `network.mode`", false},
 	[OBSTACLE_TRANSFERS_OFF] = {"cluster.options", "enable them in `cluster.options`", false},
 	[OBSTACLE_CHANGES_OFF] = {"cluster.options", "enable them in `cluster.options`", false},
 	[OBSTACLE_QUORUMS] = {"cluster.quorums", "remove `cluster.quorums`", false},
-	[OBSTACLE_LONG_DELAYS] = {"cluster.options", "short for these delays; set them in `cluster.options`", false},
+	[OBSTACLE_SCALED] = {"cluster.options", "scaled to suit your keys; state them in `cluster.options`", false},
 	[OBSTACLE_FIXED_TIMING] = {"workload, run", "leave the load and the duration to the search", false},
 };
 /* clang-format on */
@@ -67,13 +70,18 @@ static bool fixes_switch(const struct sample *sample, const struct cluster_group
 	return false;
 }
 
+static bool excludes_cuts(const struct fault_model *model)
+{
+	return model->succumbs_to_cuts || model->succumbs_to_loss || model->succumbs_to_delays;
+}
+
 static void note_system(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
 	const struct cluster_group *group = root_group(scenario);
 	const struct protocol *protocol = group->protocol;
 	const struct declarations declared = declarations_resolve(protocol, group_options(group));
-	const bool has_leader = sample_has_leader(scenario), is_set = fixes_switch(sample, group);
+	const bool has_leader = sample_has_leader(scenario);
 
 	note(sample, OBSTACLE_COSTLY, scenario->traits.costly_runs);
 	note(sample, OBSTACLE_OPAQUE, scenario->traits.black_box || scenario->group_count > 1);
@@ -83,15 +91,20 @@ static void note_system(struct sample *sample)
 	note(sample, OBSTACLE_NO_REQUESTS,
 	     !protocol->changes_voters && !protocol->transfers_leadership);
 	note(sample, OBSTACLE_NO_LEADER, !has_leader);
-	note(sample, OBSTACLE_NO_RESTARTS, !declared.survives.survives_restart);
-	note(sample, OBSTACLE_NO_CUTS,
-	     declared.survives.succumbs_to_cuts || declared.survives.succumbs_to_loss ||
-		     declared.survives.succumbs_to_delays);
+	note_if(sample, OBSTACLE_NO_RESTARTS, !declared.survives.survives_restart,
+		!protocol->survives.survives_restart);
+	note_if(sample, OBSTACLE_NO_CUTS, excludes_cuts(&declared.survives),
+		excludes_cuts(&protocol->survives));
 	note(sample, OBSTACLE_NO_TRANSFERS,
 	     !declared.transfers_leadership && !protocol->transfers_leadership);
 	note(sample, OBSTACLE_NO_CHANGES, !declared.changes_voters && !protocol->changes_voters);
-	note_if(sample, OBSTACLE_TRANSFERS_OFF, !declared.transfers_leadership, is_set);
-	note_if(sample, OBSTACLE_CHANGES_OFF, !declared.changes_voters, is_set);
+	note_if(sample, OBSTACLE_TRANSFERS_OFF, !declared.transfers_leadership, false);
+	note_if(sample, OBSTACLE_CHANGES_OFF, !declared.changes_voters, false);
+	/* A sampled switch may be the cause instead. Then a run that has the feature refutes these.
+	 */
+	if (fixes_switch(sample, group))
+		sample->stated_obstacles |= 1U << OBSTACLE_TRANSFERS_OFF |
+					    1U << OBSTACLE_CHANGES_OFF;
 	note_if(sample, OBSTACLE_QUORUMS, group->quorums.kind != MAJORITIES,
 		sample_user_fixes(sample, &group->quorums));
 	note_if(sample, OBSTACLE_FEW_NODES, group->nodes < 3,
@@ -107,38 +120,64 @@ static nanoseconds time_for_progress(const struct sample *sample, nanoseconds pa
 	const nanoseconds *timeout = &sample->scenario.workload.timeout;
 
 	return (START_PATIENCES + PROGRESS_PATIENCES) * patience +
-	       PROGRESS_TIMEOUTS * (sample_is_free(sample, timeout) ? patience : *timeout);
+	       PROGRESS_TIMEOUTS * (sample_is_free(sample, timeout)
+					    ? patience + greater(patience, 4 * sample->fixed.round)
+					    : *timeout);
 }
 
-/* Returns whether the stated load ends too early for that window, is too low, or too expensive. */
-static bool load_prevents_progress(const struct sample *sample, nanoseconds time)
+/* Estimates the operations of the stated load in this time. Returns `usual` if the load is free. */
+static int64_t stated_operations(const struct sample *sample, nanoseconds time, int64_t usual)
 {
-	enum { OPERATIONS_LEAST = 5, LIMIT_LEAST = 40 };
-	const struct workload_setup *workload = &sample->base->workload;
-	const bool has_rate = !sample_is_free(sample, &sample->scenario.workload.interval) &&
-			      workload->interval;
-	const int64_t operations = has_rate ? time / workload->interval : LIMIT_LEAST;
+	const struct workload_setup *workload = &sample->scenario.workload;
+	const nanoseconds cycle = distribution_typical(&workload->think) +
+				  greater(sample->fixed.round, sample->usual_patience / 8) + 1;
 
-	if (!workload->clients || workload->script_count)
-		return true;
-	if (workload->operations && workload->operations < (uint64_t)operations)
-		return true;
-	return operations < OPERATIONS_LEAST || operations > SAMPLED_OPERATIONS_MOST;
+	if (workload->interval && !sample_is_free(sample, &workload->interval))
+		return time / workload->interval;
+	return sample_is_free(sample, &workload->think) ? usual : time / cycle * workload->clients;
+}
+
+/* The stated load may end before that window, or be too low or too expensive for it. */
+static void note_load(struct sample *sample, nanoseconds window)
+{
+	enum { USUAL = 40, LEAST = 20, STRETCH_MOST = 4, EVENTS_PER_OPERATION = 100 };
+	const struct scenario *scenario = &sample->scenario;
+	const struct workload_setup *workload = &scenario->workload;
+	const nanoseconds longest = sample_length_is_free(sample) ? STRETCH_MOST * window
+								  : greater(window, scenario->heal);
+	const uint64_t operations = (uint64_t)stated_operations(sample, window, USUAL);
+
+	note(sample, OBSTACLE_NO_LOAD, !workload->clients || workload->script_count);
+	note(sample, OBSTACLE_LOAD, workload->operations && workload->operations < operations);
+	note(sample, OBSTACLE_LOAD,
+	     stated_operations(sample, longest, USUAL) < LEAST ||
+		     operations > SAMPLED_OPERATIONS_MOST);
+	const uint64_t limits[] = {
+		scenario->heal_events, scenario->heal_cost,
+		sample_is_free(sample, &scenario->max_events) ? 0 : scenario->max_events / 3};
+
+	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++)
+		note(sample, OBSTACLE_EVENT_LIMIT,
+		     limits[i] && limits[i] / EVENTS_PER_OPERATION < operations);
 }
 
 static void note_timing(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
-	const nanoseconds usual = time_for_progress(sample, scenario_patience(sample->base));
+	const nanoseconds usual = time_for_progress(sample, sample->usual_patience);
 	const nanoseconds sampled = time_for_progress(sample, scenario_patience(scenario));
 	const bool has_length = !sample_length_is_free(sample);
 
 	note(sample, OBSTACLE_SAFETY_ONLY, scenario->safety_only);
 	note(sample, OBSTACLE_DELAY_BOUND, scenario->delay_after_heal);
-	note(sample, OBSTACLE_SHORT_RUN,
-	     has_length && scenario->heal - scenario->workload.starts < greater(usual, sampled));
-	note(sample, OBSTACLE_LOAD, load_prevents_progress(sample, usual));
-	note(sample, OBSTACLE_LONG_DELAYS, sample->fixed.outgrows_defaults);
+	sample->progress_length = scenario->workload.starts + usual;
+	note(sample, OBSTACLE_SHORT_RUN, has_length && scenario->heal < sample->progress_length);
+	note_if(sample, OBSTACLE_SHORT_RUN, has_length && scenario->heal < sampled, false);
+	note(sample, OBSTACLE_LOSSY,
+	     scenario->link.loss > PROGRESS_LOSS_MOST ||
+		     (sample->timeout && sample_has_erratic_links(sample)));
+	note_load(sample, usual);
+	note(sample, OBSTACLE_SCALED, sample->fixed.replaces_defaults);
 	note(sample, OBSTACLE_FIXED_TIMING,
 	     has_length || !sample_is_free(sample, &scenario->workload.arrival));
 }
@@ -146,6 +185,10 @@ static void note_timing(struct sample *sample)
 void obstacles_find(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
+	const bool fixes_changes = !sample_is_free(sample, &scenario->voters_change);
+	const bool fixes_replacements = !sample_is_free(sample, &scenario->voters_replace);
+	const bool has_requests = !distribution_is_zero(&scenario->voters_change) ||
+				  !distribution_is_zero(&scenario->voters_replace);
 
 	sample->obstacles = sample->stated_obstacles = 0;
 	note_system(sample);
@@ -154,9 +197,8 @@ void obstacles_find(struct sample *sample)
 	note(sample, OBSTACLE_FAILURES, failures_enabled(&scenario->failures));
 	note(sample, scenario->fault_count ? OBSTACLE_SCHEDULE : OBSTACLE_NEMESIS,
 	     sample_keeps_nemeses(sample));
-	note(sample, OBSTACLE_VOTERS,
-	     !sample_is_free(sample, &scenario->voters_change) ||
-		     !sample_is_free(sample, &scenario->voters_replace));
+	note(sample, OBSTACLE_VOTERS, fixes_changes || fixes_replacements);
+	note(sample, OBSTACLE_VOTERS_OFF, fixes_changes && fixes_replacements && !has_requests);
 	note(sample, OBSTACLE_NO_READS, !has_reads(scenario, true));
 	note(sample, OBSTACLE_CONNECTIONS, scenario->connections);
 }

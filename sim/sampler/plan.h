@@ -31,6 +31,7 @@ enum obstacle_kind {
 	OBSTACLE_COSTLY,  /* The window of `progress` takes a server many CPU seconds. */
 	OBSTACLE_OPAQUE,  /* No trigger sees the steps of a server, or of several groups. */
 	OBSTACLE_COMMITS, /* A commit protocol without a leader. */
+	OBSTACLE_NO_LOAD, /* No clients, or a script. */
 	OBSTACLE_WRITE_ONLY,
 	OBSTACLE_NO_DUPLICATES,
 	OBSTACLE_NO_REQUESTS, /* Neither membership changes nor transfers. */
@@ -48,15 +49,18 @@ enum obstacle_kind {
 	OBSTACLE_FEW_NODES,
 	OBSTACLE_SAFETY_ONLY,
 	OBSTACLE_DELAY_BOUND,
+	OBSTACLE_LOSSY,
 	OBSTACLE_LOAD,
+	OBSTACLE_EVENT_LIMIT,
 	OBSTACLE_SHORT_RUN,
 	OBSTACLE_VOTERS,
+	OBSTACLE_VOTERS_OFF,
 	OBSTACLE_NO_READS,
 	OBSTACLE_CONNECTIONS,
 	OBSTACLE_QUORUMS,
 	OBSTACLE_TRANSFERS_OFF,
 	OBSTACLE_CHANGES_OFF,
-	OBSTACLE_LONG_DELAYS,
+	OBSTACLE_SCALED,
 	OBSTACLE_FIXED_TIMING,
 	OBSTACLE_KINDS
 };
@@ -90,7 +94,12 @@ extern const struct plan plans[PLAN_KINDS];
  * With `is_own_code`, it also adds those that need another declaration. */
 void plan_note_omissions(const struct sample *sample, bool is_own_code, struct obligations *run);
 
-/* Returns the most frequent cause if every run of a search has ruled the plan out, or NULL. */
-const struct obstacle *plan_omission(const struct obligations *search, enum plan_kind kind);
+struct plan_omission {
+	const char *cause; /* As in struct obstacle. NULL if the plan was not ruled out. */
+	char remedy[80];
+};
+
+/* Returns the first cause that has ruled the plan out for some scenario of a search. */
+struct plan_omission plan_omission(const struct obligations *search, enum plan_kind kind);
 
 #endif

@@ -31,7 +31,7 @@ void tracking_begin(struct world *world, uint64_t available, bool quiet)
 	tracking->available = available;
 	tracking->quiet = quiet;
 	tracking->losses = tracking_losses(world);
-	tracking->elections = world->observed[SAW_LEADER_ELECTED];
+	tracking->elections = (uint32_t)world->elections;
 }
 
 void tracking_end_quiet(struct world *world)
@@ -74,7 +74,7 @@ bool tracking_lossless(const struct world *world)
 
 bool tracking_same_leader(const struct world *world)
 {
-	return world->observed[SAW_LEADER_ELECTED] == workload(world)->tracking.elections;
+	return (uint32_t)world->elections == workload(world)->tracking.elections;
 }
 
 uint32_t tracking_elections_on_demand(const struct world *world)

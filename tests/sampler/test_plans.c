@@ -40,6 +40,11 @@ static const struct plan_case {
 	{{"run.safety_only=true"}, PROGRESS, "run.safety_only"},
 	{{"run.delay_after_heal=1ms"}, PROGRESS, "run.delay_after_heal"},
 	{{"workload.operations=10"}, PROGRESS, "workload"},
+	{{"workload.think=60s", "run.duration=40s"}, PROGRESS, "workload"},
+	{{"network.default.loss=2%"}, PROGRESS, "network"},
+	{{"network.default.corrupt=1%"}, PROGRESS, "network"},
+	{{"run.heal_events=1000"}, PROGRESS, "run"},
+	{{"run.max_events=50000", "workload.rate=300/s"}, PROGRESS, "run"},
 	{{"cluster.nodes=2"}, PLAN(LASTING) | HANDOVERS, "cluster.nodes"},
 	{{"network.mode=connections"}, PLAN(REPLAY), "network.mode"},
 };
@@ -110,11 +115,10 @@ static void check_protocol(const char *name, unsigned usual)
 		assert_equal(sample_kinds(frames[0], at->settings) & usual, usual & ~at->lost,
 			     at->settings[0], __FILE__, __LINE__);
 		for (unsigned left = usual; left; left &= left - 1) {
-			const struct obstacle *obstacle = plan_omission(&search, lowest_bit(left));
+			const char *cause = plan_omission(&search, lowest_bit(left)).cause;
 			const bool is_right = at->lost & left & -left
-						      ? obstacle &&
-								strstr(obstacle->cause, at->cause)
-						      : !obstacle;
+						      ? cause && strstr(cause, at->cause)
+						      : !cause;
 
 			assert_equal(is_right, true, at->settings[0], __FILE__, __LINE__);
 		}
@@ -141,9 +145,20 @@ static void a_summary_and_a_merge_name_the_omissions(void)
 	EQUAL(shell(FUZZ "raft --runs 4 --duration 2s --nodes 2 --latency 60ms --set "
 			 "workload.voters_change=0s --db a.db | grep -A 9 'not searched' >lines"),
 	      0);
-	CONTAINS(shell_text("lines"), "lasting faults: raise or remove `run.duration`");
+	CONTAINS(shell_text("lines"), "lasting faults: raise `run.duration` and any `run.heal` to");
 	EQUAL(shell("test $(grep -c ': ' lines) = 3 && $ORDEAL merge a.db --json"), 0);
 	CONTAINS(shell_out(), "\"cause\": \"workload, run\"");
+	/* Other clusters and files hide nothing. */
+	shell_file("free.yaml", "cluster: {protocol: raft, app: kv}\n");
+	shell_file(
+		"hasty.yaml",
+		"cluster: {protocol: raft, app: kv, options: {heartbeat: 1s, transfer: false}}\n");
+	EQUAL(shell(FUZZ "free.yaml hasty.yaml --runs 12"), 0);
+	CONTAINS(shell_out(), "default timeouts: scaled");
+	CONTAINS(shell_out(), " handovers: enable them");
+	/* An election and one operation take this whole run. */
+	EQUAL(shell(FUZZ "multipaxos --nodes 3 --runs 80 --latency 100ms --duration 1s"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "serves-under-load"));
 	EQUAL(shell("$ORDEAL init c >log && cc -shared -fPIC -I$HERE -o p.so c/protocol.c && " FUZZ
 		    "--plugin ./p.so --runs 4"),
 	      0);

@@ -592,7 +592,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 	if (verbose)
 		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
 	print_conditions(fuzz, verbose);
-	omissions_print(stdout, &fuzz->obligations);
+	omissions_print(stdout, &fuzz->obligations, verbose);
 	missing_evidence_print(stdout, options, fuzz);
 	if (fuzz->too_slow[0])
 		printf("  slow run      %s\n", fuzz->too_slow);

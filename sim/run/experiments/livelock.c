@@ -365,14 +365,18 @@ static bool served_undisturbed(struct theatre *theatre)
 
 void livelock_note_service(struct theatre *theatre)
 {
+	enum { STARTUP_PATIENCES = 3 }; /* For an election and the first operation. */
 	struct run_result *result = theatre->result;
+	const bool had_time = !theatre->scenario->safety_only &&
+			      result->healed >
+				      STARTUP_PATIENCES * scenario_patience(theatre->scenario);
 	nanoseconds since;
 
 	if (theatre->failed) /* A crash may have damaged the history. */
 		return;
 	if (served_undisturbed(theatre))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 1, 0);
-	else if (result->unserved && theatre->policy.owes_liveness &&
+	else if (result->unserved && had_time && theatre->policy.owes_liveness &&
 		 stall_at_heal(theatre, &since))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 0, 1);
 }

@@ -339,6 +339,8 @@ void run_note_election(struct theatre *theatre, process_id leader)
 	bool first = !(theatre->elected_groups >> group & 1);
 
 	theatre->elected_groups |= (uint64_t)1 << group;
+	if (world_process(theatre->world, leader)->polls_role) /* It may not be an election. */
+		return;
 	if (!first || !preferred || theatre->policy.in_search || theatre->stepped)
 		return;
 	for (unsigned i = 0; i < faults_count(theatre->world); i++)

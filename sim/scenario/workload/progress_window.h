@@ -6,6 +6,9 @@
 
 enum { PROGRESS_PATIENCES = 20, PROGRESS_TIMEOUTS = 5 };
 
+/* A link that loses more messages is not healthy. It is rounded like `loss: 1%`. */
+#define PROGRESS_LOSS_MOST ((PROBABILITY_ONE + 50) / 100)
+
 /* Returns the time within which a healthy majority must serve a request. */
 static inline nanoseconds progress_window(const struct scenario *scenario)
 {

@@ -7,8 +7,8 @@
 
 #include "sim/check/obligations.h"
 
-/* Prints at most three lines of a summary, one for each cause. The important ones come first. */
-void omissions_print(FILE *out, const struct obligations *search);
+/* Prints one line of a summary for each remedy: the three most important, or all with `verbose`. */
+void omissions_print(FILE *out, const struct obligations *search, bool verbose);
 
 /* Returns a new array with all of them. */
 json_t *omissions_json(const struct obligations *search);
