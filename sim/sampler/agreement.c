@@ -177,6 +177,14 @@ static nanoseconds timeout_for_delays(const struct sample *sample)
 	return (sample->synchronous ? 16 : 4) * (sample->fixed.delay + operation_cost(sample));
 }
 
+bool agreement_lacks_time(const struct sample *sample)
+{
+	enum { TIMEOUTS_LEAST = 8 };
+
+	return sample->fixed.replaces_defaults && !sample_length_is_free(sample) &&
+	       sample->scenario.heal / TIMEOUTS_LEAST < timeout_for_delays(sample);
+}
+
 /* Returns the scale that suits the fixed delays and the clients' timeout. A harsh run keeps
  * timeouts that are too short, unless safety depends on them. So does the first attempt for a run
  * of a fixed length. */

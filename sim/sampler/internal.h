@@ -189,6 +189,8 @@ bool agreement_has_fixed_times(const struct sample *sample);
 /* Multiplies all free duration options by one factor that suits the fixed keys. It needs `timeout`
  * and `synchronous` for the present options. */
 void agreement_scale_options(struct sample *sample);
+/* Returns whether the fixed length is only a few of the timeouts that the fixed delays need. */
+bool agreement_lacks_time(const struct sample *sample);
 /* Returns the longest round trip that a fixed `workload.timeout` allows, or an hour. */
 nanoseconds agreement_longest_round(const struct sample *sample);
 /* Each returns its last argument, or a longer time if the fixed costs or backoff need one. */

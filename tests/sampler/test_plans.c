@@ -149,10 +149,9 @@ static void a_summary_and_a_merge_name_the_omissions(void)
 	EQUAL(shell("test $(grep -c ': ' lines) = 3 && $ORDEAL merge a.db --json"), 0);
 	CONTAINS(shell_out(), "\"cause\": \"workload, run\"");
 	/* Other clusters and files hide nothing. */
-	shell_file("free.yaml", "cluster: {protocol: raft, app: kv}\n");
-	shell_file(
-		"hasty.yaml",
-		"cluster: {protocol: raft, app: kv, options: {heartbeat: 1s, transfer: false}}\n");
+	shell_file("free.yaml", "scenario: 1\ncluster: {protocol: raft, app: kv}\n");
+	shell_file("hasty.yaml", "scenario: 1\ncluster: {protocol: raft, app: kv, options: "
+				 "{heartbeat: 1s, transfer: false}}\n");
 	EQUAL(shell(FUZZ "free.yaml hasty.yaml --runs 12"), 0);
 	CONTAINS(shell_out(), "default timeouts: scaled");
 	CONTAINS(shell_out(), " handovers: enable them");

@@ -349,11 +349,16 @@ static bool served_undisturbed(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
 	const nanoseconds healed = theatre->result->healed;
+	/* The sampler may have ended the stated load after this many operations. */
+	const uint64_t limit = theatre->given->workload.operations
+				       ? 0
+				       : theatre->scenario->workload.operations;
 
-	for (size_t i = 0, successes = 0; i < history_count(world); i++) {
+	for (size_t i = 0, successes = 0, invoked = 0; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);
 
-		if (healed && record->time > healed)
+		invoked += record->type == HISTORY_INVOKE;
+		if ((healed && record->time > healed) || (limit && invoked == limit))
 			break;
 		if (record->type == HISTORY_OK && count_bits(++successes) == 1 &&
 		    health_last_disturbance(theatre, record->time, false).until <=
@@ -367,16 +372,16 @@ void livelock_note_service(struct theatre *theatre)
 {
 	enum { STARTUP_PATIENCES = 3 }; /* For an election and the first operation. */
 	struct run_result *result = theatre->result;
-	const bool had_time = !theatre->scenario->safety_only &&
-			      result->healed >
-				      STARTUP_PATIENCES * scenario_patience(theatre->scenario);
+	/* A sample that checks only safety may have timeouts that allow no service. */
+	const bool owes_service = result->healed > STARTUP_PATIENCES *
+							   scenario_patience(theatre->scenario) &&
+				  theatre->policy.owes_liveness && !theatre->scenario->safety_only;
 	nanoseconds since;
 
 	if (theatre->failed) /* A crash may have damaged the history. */
 		return;
 	if (served_undisturbed(theatre))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 1, 0);
-	else if (result->unserved && had_time && theatre->policy.owes_liveness &&
-		 stall_at_heal(theatre, &since))
+	else if (result->unserved && owes_service && stall_at_heal(theatre, &since))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 0, 1);
 }

@@ -16,8 +16,13 @@ static void print_remedy(FILE *out, const char *label, struct plan_omission all[
 	const unsigned indent = (unsigned)fprintf(out, "  %-14s", label);
 	const size_t reserved = indent + strlen(",  and 9 more: ") + strlen(remedy);
 	struct text text = {0};
+	size_t whole = indent + strlen(remedy);
 	unsigned more = 0;
 
+	for (unsigned kind = first; kind < PLAN_KINDS; kind++)
+		if (strcmp(all[kind].remedy, remedy) == 0)
+			whole += strlen(plans[kind].name) + strlen(", ");
+	verbose |= whole <= TEXT_COLUMNS;
 	text_add(&text, "%s", plans[first].name);
 	for (unsigned kind = first + 1; kind < PLAN_KINDS; kind++) {
 		if (strcmp(all[kind].remedy, remedy) != 0)
