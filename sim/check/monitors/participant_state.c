@@ -141,7 +141,9 @@ static void derive_outcome(const struct state_review *review, struct written_key
 	     txn = commitment_next(world, end->id, txn)) {
 		const uint64_t deciders = deciders_of(review, txn, key);
 
-		aborted &= txn->first_decision || end->type != HISTORY_INFO;
+		/* A sole participant may have served a retry in one phase, without a report. */
+		aborted &= (txn->first_decision && count_bits(txn->who) != 1) ||
+			   end->type != HISTORY_INFO;
 		if (committed)
 			continue;
 		committed = commitment_is_committed(world, txn);
