@@ -202,13 +202,11 @@ static void ignore_other_checkers(const char *finding)
 
 static void broken_neighbours_fail(void)
 {
-	const unsigned step = samples_count(0, 0, 100) ? 1
-						       : 3; /* Only the level `all` tries each. */
+	const unsigned step = by_level(3, 3, 1);
 	char flags[400];
 
 	shell_begin();
-	for (size_t i = samples_seed(0) % step; i < sizeof(neighbours) / sizeof(neighbours[0]);
-	     i += step) {
+	for (size_t i = step - 1; i < sizeof(neighbours) / sizeof(neighbours[0]); i += step) {
 		const struct neighbour *it = &neighbours[i];
 
 		snprintf(flags, sizeof(flags), "--bug %s-designs.%s --runs 3000 --known known %s",
