@@ -29,7 +29,7 @@
 #ifndef HIDDEN
 #define HIDDEN 0
 #endif
-#define INSPECTOR(position, name) (BIT(position) & (HIDDEN) ? "my_" name : (name))
+#define INSPECTOR(position, name) ((HIDDEN) >> (position)&1 ? "my_" name : (name))
 
 #define LEADER_REPORTS (BIT(SAW_LEADER_ELECTED) | BIT(SAW_LEADER_STEPPED_DOWN))
 #define BALLOT_REPORTS                                                                             \

@@ -299,7 +299,9 @@ static uint64_t parts_on(const struct env *env, const struct node *node, const s
 	struct keys keys = keys_of(env, txn->command->bytes, txn->command->size);
 	uint64_t parts = 0;
 
-	for (unsigned i = 0; member >= first && i < keys.count; i++)
+	if (member < first || member >= node->members)
+		return 0;
+	for (unsigned i = 0; i < keys.count; i++)
 		if (design_of(env)->replicated ||
 		    first + keys.at[i] % (node->members - first) == member)
 			parts |= BIT(i);

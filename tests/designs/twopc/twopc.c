@@ -352,7 +352,7 @@ const struct protocol ordeal_protocol = {
 	.needs_all_members = true,
 	.enforces_guards_v2 = true,
 	/* Without it and SAW_TXN_BEGUN, the workload also has plain operations. */
-	.isolation = BIT(3) & (HIDDEN) ? NULL : "strict-serializable",
+	.isolation = (HIDDEN) >> 3 & 1 ? NULL : "strict-serializable",
 	.boot = on_boot,
 	.request = work_request,
 	.patience = work_patience,
