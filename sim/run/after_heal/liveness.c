@@ -48,7 +48,8 @@ struct watch {
 	unsigned calm;              /* The number of settled polls since the last election. */
 	bool on_demand; /* A probe has caused an election, and the leader has not been tested since.
 			 */
-	unsigned demands; /* The number of requests by demand_election(). */
+	bool elects_by_timeout; /* That test has shown that a single request causes none. */
+	unsigned demands;       /* The number of requests by demand_election(). */
 	struct unsettled state;
 	bool answered; /* an operation that was begun after the heal */
 	/* The last round, in which every client asks once more. */
@@ -90,7 +91,8 @@ static bool note_elections(struct watch *watch)
 
 	if (world->observed[SAW_LEADER_ELECTED] == watch->elections)
 		return false;
-	watch->on_demand |= watch->asking && tracking_elections_on_demand(world) != watch->demanded;
+	watch->on_demand |= watch->asking && !watch->elects_by_timeout &&
+			    tracking_elections_on_demand(world) != watch->demanded;
 	watch->elections = world->observed[SAW_LEADER_ELECTED];
 	watch->demanded = tracking_elections_on_demand(world);
 	watch->calm = 0;
@@ -354,15 +356,45 @@ static bool check_commands(struct watch *watch)
 	return true;
 }
 
-/* Only a request to another node may cause an election, so this sends each operation type to the
- * leader. Returns whether the run continues. */
+/* Sends a single request to one server after another, without retries. Returns whether one was
+ * served after it had caused an election. */
+static bool request_elects(const struct watch *watch, uint64_t servers)
+{
+	struct world *world = watch->world;
+	const struct tracked_operation any = {.operation = OPERATIONS_MAX};
+	const unsigned type = responses_operation_like(&watch->responses, &any);
+
+	tracking_follow_elections(world, 0);
+	for (; servers; servers &= servers - 1) {
+		const uint32_t before = tracking_elections_on_demand(world);
+		const struct tracked_operation *request = retry_send(
+			theatre_of(world),
+			tracking_invocation(world, type, (process_id)lowest_bit(servers)), true);
+
+		if (!request)
+			return false;
+		if (request->succeeded && tracking_elections_on_demand(world) != before)
+			return true;
+	}
+	return false;
+}
+
+/* Confirms that the elections were on demand: a single request can cause one, but not if it goes
+ * to the leader. Returns whether the run continues. */
 static bool test_leader(struct watch *watch)
 {
 	struct world *world = watch->world;
 	const struct workload_setup *workload = &watch->scenario->workload;
-	const process_id leader = world_leader(world, workload->group);
 
 	watch->on_demand = false;
+	if (!request_elects(watch, liveness_servers(world, watch->scenario))) {
+		watch->elects_by_timeout = true;
+		watch->deadline += world->now - watch->result->settled;
+		settle_again(watch);
+		return run_continues(theatre_of(world));
+	}
+	const process_id leader = world_leader(world, workload->group);
+
 	if (leader == NO_PROCESS || !(liveness_servers(world, watch->scenario) >> leader & 1))
 		return true;
 	/* A failed candidate's ballot may cause one more election. */
@@ -380,17 +412,6 @@ static bool test_leader(struct watch *watch)
 	return true;
 }
 
-/* Sends the first operation type of the mix, without retries. Returns NULL if the run has ended. */
-static const struct tracked_operation *send_one(const struct watch *watch, process_id server)
-{
-	const struct tracked_operation any = {.operation = OPERATIONS_MAX};
-	const unsigned type = responses_operation_like(&watch->responses, &any);
-
-	tracking_follow_elections(watch->world, 0);
-	return retry_send(theatre_of(watch->world), tracking_invocation(watch->world, type, server),
-			  true);
-}
-
 /* Without an election timer, an idle cluster may lack a leader, or have an outdated one. Returns
  * whether a request has caused an election. */
 static bool demand_election(struct watch *watch)
@@ -400,15 +421,11 @@ static bool demand_election(struct watch *watch)
 				  watch->state.rule_id == RULE_TERMS_DIFFER;
 	const uint64_t servers = liveness_servers(world, watch->scenario);
 	const uint64_t stragglers = watch->state.stragglers & servers;
-	const uint32_t before = tracking_elections_on_demand(world);
 
 	if (!lacks_leader || responses_exemption(world, watch->scenario) ||
 	    watch->demands++ == DEMANDS_MAX)
 		return false;
-	const process_id server = (process_id)lowest_bit(stragglers ? stragglers : servers);
-	const struct tracked_operation *request = send_one(watch, server);
-
-	if (!request || !request->succeeded || tracking_elections_on_demand(world) == before)
+	if (!request_elects(watch, stragglers ? stragglers : servers))
 		return false;
 	watch->asking_until = world->now;
 	watch->deadline = world->now + LIVENESS_SETTLE_PATIENCES * watch->patience;
