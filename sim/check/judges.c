@@ -265,7 +265,6 @@ static void write_sentence(struct violation *violation, const char *rule, va_lis
 		cut_mark(text, SENTENCE_MAX);
 }
 
-/* Where the accused's own paper has that rule: " (Raft, 5.2)". */
 /* Some safe designs look like a bug if the protocol omits an observation. Returns a sentence that
  * names it, or "". */
 static const char *missing_call(const struct world *world, const struct violation *violation)
@@ -299,6 +298,7 @@ static const char *missing_call(const struct world *world, const struct violatio
 	}
 }
 
+/* Appends the protocol's source for the rule, such as " (Raft, 5.2)", and any missing call. */
 static void add_citation(const struct world *world, struct violation *violation)
 {
 	const struct rule *rule = violation->process == NO_PROCESS

@@ -1,7 +1,11 @@
 /* Whole runs of a replicated store with two-phase commit, in correct and broken variants. */
 #include "tests/run/stage.h"
 
+#include "sim/check/history/serializability.h"
+#include "sim/check/participants/txn_executions.h"
 #include "sim/check/rules.h"
+#include "sim/run/context.h"
+#include "sim/workload/history.h"
 
 #include <string.h>
 
@@ -14,6 +18,7 @@ static enum variant {
 	SILENT_ABORTS,
 	NEVER_APPLIES,
 	SKIPS_SOME,
+	STOPS_APPLYING,
 	APPLIES_PREVIOUS,
 	APPLIES_TWICE,
 	KEEPS_ABORTED,
@@ -23,6 +28,12 @@ static enum variant {
 	RECOVERY_ABORTS,
 	RECOVERY_COMMITS,
 } variant;
+
+/* Safe differences that combine with any variant. use_store() resets them. */
+static struct store_options {
+	bool hides_aborts, responds_late;
+	bool reorders; /* Reads are transactions too, and the latest waiting request runs next. */
+} design;
 
 enum { PREPARE, YES, DECISION, DONE };
 enum { TXNS = 512, BACKUPS = 6, ODD_NODE = 2, ABORT_EVERY = 5, TIMEOUT = 100000000 };
@@ -35,12 +46,13 @@ struct mirror_node {
 	struct {
 		void *command;
 		size_t size;
+		request_id waiting;
 		bool due;
 	} txns[TXNS];
-	uint64_t txn, missing, previous;
+	uint64_t txn, missing, previous, begun;
 	request_id request;
-	void *undo;
-	size_t undo_size;
+	void *undo, *response;
+	size_t undo_size, response_size;
 };
 
 static unsigned reported[4];
@@ -62,13 +74,12 @@ static void *send(struct env *env, process_id to, unsigned type, struct body bod
 	return memcpy(env_send_after(env, 0, to, type, 0), &body, sizeof(body));
 }
 
-static void prepare(struct env *env, struct mirror_node *store, uint64_t txn, const void *bytes,
-		    size_t size)
+static void save(struct env *env, struct mirror_node *store, uint64_t txn, const void *bytes,
+		 size_t size)
 {
 	ORDEAL_ASSERT(env, txn < TXNS);
 	store->txns[txn].command = memcpy(env_alloc(env, size), bytes, size);
 	store->txns[txn].size = size;
-	report(env, SAW_TXN_VOTED, txn, VOTES_YES, 0);
 }
 
 static void apply(struct env *env, struct mirror_node *store, uint64_t txn)
@@ -77,8 +88,14 @@ static void apply(struct env *env, struct mirror_node *store, uint64_t txn)
 	const void *response = env_apply(env, 0, store->txns[txn].command, store->txns[txn].size,
 					 &size);
 
-	if (store->request)
+	if (!store->request)
+		return;
+	if (design.responds_late) {
+		store->response = memcpy(env_alloc(env, size + 1), response, size);
+		store->response_size = size;
+	} else {
 		env_reply(env, store->request, response, size);
+	}
 }
 
 static void flush(struct env *env, void *state, uint64_t last)
@@ -97,28 +114,43 @@ static bool refuses(struct env *env, const struct request *request)
 	return variant >= REFUSES && !env_allowed(env, request->command, request->size);
 }
 
+static void start_next(struct env *env, struct mirror_node *store)
+{
+	uint64_t txn = store->begun;
+
+	while (txn && !store->txns[txn].waiting)
+		txn--;
+	if (!txn || store->missing)
+		return;
+	store->txn = txn;
+	store->request = store->txns[txn].waiting;
+	store->txns[txn].waiting = 0;
+	store->missing = BACKUPS;
+	report(env, SAW_TXN_VOTED, txn, VOTES_YES, 0);
+	env_arm(env, 0, 0, 0, 0); /* A timer justifies an abort. */
+	for (process_id to = 1; to < 3; to++)
+		env_attach(env, send(env, to, PREPARE, (struct body){txn, 0}), 0, 0,
+			   store->txns[txn].command, store->txns[txn].size);
+}
+
 static void on_request(struct env *env, void *state, const struct request *request)
 {
 	struct mirror_node *store = state;
 	size_t size;
 
-	if (env_self(env) || store->missing) {
+	if (env_self(env) || (store->missing && !design.reorders)) {
 		env_redirect(env, request->id, 0);
-	} else if (request->kind == REQUEST_READ) {
+	} else if (request->kind == REQUEST_READ && !design.reorders) {
 		const void *response = env_query(env, request->command, request->size, &size);
 
 		env_reply(env, request->id, response, size);
 	} else if (refuses(env, request)) {
 		env_refuse(env, request->id);
 	} else {
-		store->request = request->id;
-		store->missing = BACKUPS;
-		report(env, SAW_TXN_BEGUN, ++store->txn, BACKUPS | 1, request->id);
-		prepare(env, store, store->txn, request->command, request->size);
-		env_arm(env, 0, 0, 0, 0); /* A timer justifies an abort. */
-		for (process_id to = 1; to < 3; to++)
-			env_attach(env, send(env, to, PREPARE, (struct body){store->txn, 0}), 0, 0,
-				   request->command, request->size);
+		report(env, SAW_TXN_BEGUN, ++store->begun, BACKUPS | 1, request->id);
+		save(env, store, store->begun, request->command, request->size);
+		store->txns[store->begun].waiting = request->id;
+		start_next(env, store);
 	}
 }
 
@@ -131,7 +163,8 @@ static void on_prepare(struct env *env, void *state, process_id from, const void
 
 	(void)count;
 	env_next_record(message, &view);
-	prepare(env, store, body->txn, view.command, view.size);
+	save(env, store, body->txn, view.command, view.size);
+	report(env, SAW_TXN_VOTED, body->txn, VOTES_YES, 0);
 	if (does(env, LAZY))
 		flush(env, store, body->txn);
 	if (does(env, UNDOES)) {
@@ -148,8 +181,17 @@ static void on_prepare(struct env *env, void *state, process_id from, const void
 static void on_done(struct env *env, void *state, process_id from, const void *message,
 		    size_t count)
 {
-	(void)env, (void)message, (void)count;
-	((struct mirror_node *)state)->missing &= ~(UINT64_C(1) << from);
+	struct mirror_node *store = state;
+
+	(void)message, (void)count;
+	store->missing &= ~(UINT64_C(1) << from);
+	if (store->missing)
+		return;
+	if (store->response)
+		env_reply(env, store->request, store->response, store->response_size);
+	env_free(env, store->response);
+	store->response = NULL;
+	start_next(env, store);
 }
 
 static void on_yes(struct env *env, void *state, process_id from, const void *message, size_t count)
@@ -157,7 +199,8 @@ static void on_yes(struct env *env, void *state, process_id from, const void *me
 	struct mirror_node *store = state;
 	const bool commit = store->txn % ABORT_EVERY != 1;
 
-	on_done(env, state, from, message, count);
+	(void)message, (void)count;
+	store->missing &= ~(UINT64_C(1) << from);
 	if (store->missing)
 		return;
 	if (!commit && variant >= RECOVERY_ABORTS)
@@ -177,7 +220,8 @@ static void on_decision(struct env *env, void *state, process_id from, const voi
 {
 	const struct body *body = message;
 	struct mirror_node *store = state;
-	const bool hides_aborts = variant == SILENT_ABORTS || variant >= RECOVERY_ABORTS;
+	const bool hides_aborts = design.hides_aborts || variant == SILENT_ABORTS ||
+				  variant >= RECOVERY_ABORTS;
 
 	(void)count;
 	send(env, from, DONE, *body);
@@ -193,6 +237,8 @@ static void on_decision(struct env *env, void *state, process_id from, const voi
 		env_arm(env, 0, body->txn, INT64_C(10) * TIMEOUT, INT64_C(10) * TIMEOUT);
 	if (store->txns[body->txn].due || does(env, UNDOES) || does(env, NEVER_APPLIES))
 		return;
+	if (does(env, STOPS_APPLYING) && body->txn > 8)
+		return;
 	if (does(env, APPLIES_TWICE))
 		apply(env, store, body->txn);
 	if (!does(env, SKIPS_SOME) || body->txn % 7)
@@ -205,7 +251,7 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 {
 	if (boot == BOOT_FIRST)
 		return;
-	((struct mirror_node *)state)->txn = 1;
+	((struct mirror_node *)state)->begun = 1;
 	report(env, SAW_TXN_DECIDED, 1, variant == RECOVERY_COMMITS, 0);
 }
 
@@ -248,6 +294,7 @@ static void use_store(const char *cluster, const char *more, unsigned reports)
 	for (; reports; reports &= reports - 1)
 		reported[count++] = SAW_TXN_BEGUN + lowest_bit(reports);
 	reported[count] = OBSERVATION_COUNT;
+	design = (struct store_options){0};
 	parse(cluster, more);
 	replace();
 	changed = (struct protocol){.version = ORDEAL_VERSION,
@@ -304,6 +351,7 @@ static void a_replica_that_no_client_reads_is_checked(void)
 		EQUAL(violation_of(DEFERRED, seed), RULE_NONE);
 		EQUAL(result.check.verdict[JUDGE_PARTICIPANT_STATE], HOLDS);
 		EQUAL(violation_of(SKIPS_SOME, seed), RULE_COMMITTED_WRITE_MISSING);
+		EQUAL(violation_of(STOPS_APPLYING, seed), RULE_COMMITTED_WRITE_MISSING);
 		EQUAL(violation_of(APPLIES_PREVIOUS, seed), RULE_COMMITTED_WRITE_MISSING);
 		EQUAL(violation_of(APPLIES_TWICE, seed), RULE_WRITE_APPLIED_TWICE);
 		EQUAL(violation_of(KEEPS_ABORTED, seed), RULE_ABORTED_WRITE_APPLIED);
@@ -364,6 +412,72 @@ static void recovery_must_repeat_an_unsynced_abort(void)
 	close_theatres();
 }
 
+static void unreported_aborts_disable_no_checker(void)
+{
+	open_theatres();
+	use_store(BANK, LOAD, ALL_REPORTS);
+	design.hides_aborts = true;
+	EQUAL(violation_of(PROMPT, 1), RULE_NONE);
+	EQUAL(result.check.verdict[JUDGE_CONSERVATION], HOLDS);
+	EQUAL(violation_of(SKIPS_SOME, 1), RULE_COMMITTED_WRITE_MISSING);
+	close_theatres();
+}
+
+static void a_late_response_keeps_its_place(void)
+{
+	uint64_t last = 0;
+
+	open_theatres();
+	use_store(LISTS, LOAD, ALL_REPORTS);
+	design.responds_late = true;
+	EQUAL(violation_of(PROMPT, 1), RULE_NONE);
+	for (size_t i = 0; i < history_count(here->world); i++) {
+		const struct history_record *end = history_at(here->world, i);
+
+		if (end->type != HISTORY_OK || !txn_execution_of(here->world, end->id).nodes)
+			continue;
+		CU_ASSERT(check_witness(here->world, end->id) > last);
+		last = check_witness(here->world, end->id);
+	}
+	CU_ASSERT(last > 0);
+	close_theatres();
+}
+
+static void other_orders_replace_that_of_txn_begun(void)
+{
+	uint64_t last[TXN_ORDERS] = {0}, begun = 0;
+	unsigned overtaken = 0;
+	struct serializability found;
+
+	open_theatres();
+	use_store(BANK,
+		  "workload: {clients: 8, rate: 100/s, arrival: poisson, keys: 4, timeout: 1s}\n"
+		  "network: {default: {latency: 2ms}}\nrun: {duration: 2s, heal: 1s}\n",
+		  ALL_REPORTS);
+	design.reorders = true;
+	EQUAL(violation_of(PROMPT, 1), RULE_NONE);
+	struct world *world = here->world;
+	const struct app *app = world->groups[0].app;
+
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *end = history_at(world, i);
+
+		if (end->type != HISTORY_OK || end->refused)
+			continue;
+		overtaken += check_witness(world, end->id) < begun;
+		begun = check_witness(world, end->id);
+		for (enum txn_order order = 0; order < TXN_ORDERS; order++) {
+			CU_ASSERT(txn_order_hint(world, order, end->id) > last[order]);
+			last[order] = txn_order_hint(world, order, end->id);
+		}
+	}
+	CU_ASSERT(overtaken > 5);
+	serializable(world, app, transactions_of(app, scenario->workload.weight, 0), 0,
+		     history_whole(world), 1, &found);
+	CU_ASSERT(found.by_witness);
+	close_theatres();
+}
+
 CU_TestInfo participants_tests[] = {
 	{"correct stores pass with any reports", correct_stores_pass_with_any_reports},
 	{"a replica that no client reads is checked", a_replica_that_no_client_reads_is_checked},
@@ -371,5 +485,8 @@ CU_TestInfo participants_tests[] = {
 	{"doubt follows from votes and decisions", doubt_follows_from_votes_and_decisions},
 	{"only the state justifies a refusal", only_the_state_justifies_a_refusal},
 	{"recovery must repeat an unsynced abort", recovery_must_repeat_an_unsynced_abort},
+	{"unreported aborts disable no checker", unreported_aborts_disable_no_checker},
+	{"a late response keeps its place", a_late_response_keeps_its_place},
+	{"other orders replace that of txn_begun", other_orders_replace_that_of_txn_begun},
 	CU_TEST_INFO_NULL,
 };

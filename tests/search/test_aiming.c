@@ -11,10 +11,8 @@
 
 enum { SEED = 1000, RARE_RUN = 37 };
 
-static struct scenario *raft_frame(void)
+static struct scenario *frame_of(const char *text)
 {
-	static const char text[] = "scenario: 1\nname: aimed\nrun: {duration: 2s}\n"
-				   "cluster: {protocol: raft, nodes: 3, app: kv}\n";
 	struct complaints complaints;
 	struct scenario *frame = scenario_parse("aimed", text, strlen(text), &complaints);
 	struct node *fixed = tree_read(text, strlen(text), &complaints);
@@ -23,6 +21,12 @@ static struct scenario *raft_frame(void)
 	sampler_attach(frame, fixed, NULL, false);
 	tree_free(fixed);
 	return frame;
+}
+
+static struct scenario *raft_frame(void)
+{
+	return frame_of("scenario: 1\nname: aimed\nrun: {duration: 2s}\n"
+			"cluster: {protocol: raft, nodes: 3, app: kv}\n");
 }
 
 /* Every run reaches one point, and RARE_RUN reaches another one too. */
@@ -259,9 +263,47 @@ static void the_random_strategy_does_not_aim(void)
 	shell_end();
 }
 
+static void an_unsynced_abort_gets_an_isolated_voter_and_a_power_cut(void)
+{
+	struct scenario *frame = frame_of("scenario: 1\nname: aimed\nrun: {duration: 2s}\n"
+					  "cluster: {protocol: twopc, nodes: 3, app: kv}\n");
+	unsigned pairs = 0;
+
+	for (uint64_t seed = 1; seed <= 40; seed++) {
+		struct aim aim = {.calm = true,
+				  .target_count = 1,
+				  .targets = {{"wrote unsynced_abort", seed, 20, 0, UINT16_MAX}}};
+		struct complaints complaints = {0};
+
+		for (unsigned stage = 0; stage < SAMPLE_STAGES; stage++)
+			aim.seeds[stage] = seed;
+		frame->aim = &aim;
+		char *text = world_text(frame, seed);
+		struct scenario *run = scenario_parse("aimed", text, strlen(text), &complaints);
+
+		frame->aim = NULL;
+		CU_ASSERT_PTR_NOT_NULL_FATAL(run);
+		const struct nemesis *cut = &run->nemeses[0], *isolation = &run->nemeses[1];
+
+		if (run->nemesis_count == 2 && cut->after.kind == TRIGGER_WROTE) {
+			pairs++;
+			CU_ASSERT(cut->weight[FAULT_POWER_CUT] && !cut->wait.a && !cut->wait.b);
+			CU_ASSERT(isolation->weight[FAULT_ISOLATE] > 0);
+			EQUAL(isolation->after.kind, TRIGGER_OBSERVED);
+			EQUAL(isolation->until.kind, TRIGGER_WROTE);
+		}
+		scenario_free(run);
+		free(text);
+	}
+	CU_ASSERT(pairs >= 4);
+	scenario_free(frame);
+}
+
 CU_TestInfo aiming_tests[] = {
 	{"aims prefer the rare point and the run that reached it",
 	 aims_prefer_the_rare_point_and_the_run_that_reached_it},
+	{"an unsynced abort gets an isolated voter and a power cut",
+	 an_unsynced_abort_gets_an_isolated_voter_and_a_power_cut},
 	{"a banner counts as one moment", a_banner_counts_as_one_moment},
 	{"replays reach their point, and are saved with their seed",
 	 replays_reach_their_point_and_are_saved_with_their_seed},

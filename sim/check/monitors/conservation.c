@@ -83,7 +83,7 @@ static bool any_in_doubt(struct world *world, uint64_t nodes, uint64_t core)
 	for (uint64_t left = nodes; left; left &= left - 1)
 		if (world_inspect(world, (process_id)lowest_bit(left), "in_doubt", may_block))
 			return true;
-	return doubts_remain(world) && check_of(world)->commitments->learned[true];
+	return doubts_affect_any_app(world) && check_of(world)->commitments->learned[true];
 }
 
 /* Does each member hold only some of the accounts? */

@@ -118,7 +118,9 @@ static uint64_t deciders_of(const struct state_review *review, const struct comm
 
 		decided |= part->decided ? node : 0;
 		nodes &= part->vote == 1 + ONLY_HAS_READ ? ~node : UINT64_MAX;
-		key->undecided |= doubts_is_current(review->world, part) ? node : 0;
+		if (doubts_is_current(review->world, part) &&
+		    doubts_affects_app(review->world, txn, part))
+			key->undecided |= node;
 	}
 	key->undecided |= review->may_block ? nodes & ~decided : 0;
 	key->coordinators |= UINT64_C(1) << txn->begun_by;
@@ -263,8 +265,12 @@ static bool is_conclusive(const struct state_review *review, const struct writte
 		return false;
 	if (!process->taught && !process->applied)
 		return !process->protocol->own_logs;
-	return mismatch.is_final ||
-	       (commits->prompt >= EVIDENCE_MIN && commits->prompt > commits->learned / 2);
+	/* A node is not lazy if it applies most commits at once, or did so with all until it
+	 * stopped. */
+	const bool is_prompt = commits->prompt > commits->learned / 2 ||
+			       commits->last_prompt < commits->first_omitted;
+
+	return mismatch.is_final || (commits->prompt >= EVIDENCE_MIN && is_prompt);
 }
 
 static void add_value(const struct state_review *review, process_id node, uint64_t key)

@@ -1,6 +1,7 @@
 /* See doubts.h. A protocol that has the inspector `in_doubt` is checked by settled.c instead. */
 #include "sim/check/participants/doubts.h"
 
+#include "sim/check/participants/txn_executions.h"
 #include "sim/workload/history.h"
 #include "sim/world/guard/contract.h"
 
@@ -26,6 +27,36 @@ bool doubts_remain(const struct world *world)
 	for (process_id node = 0; all && node < world->process_count; node++)
 		if (all->of[node].doubts && derives_doubt(world, node))
 			return true;
+	return false;
+}
+
+bool doubts_affects_app(struct world *world, const struct commitment *txn,
+			const struct part_in *part)
+{
+	if (part->doubt != DOUBTS || !derives_doubt(world, part->process))
+		return false;
+	if (!txn->first_decision || commitment_is_committed(world, txn))
+		return true;
+	/* An abort changes the app only by an undo. */
+	return !txn->request || txn_execution_of(world, txn->request).nodes >> part->process & 1;
+}
+
+bool doubts_affect_any_app(struct world *world)
+{
+	if (!doubts_remain(world))
+		return false;
+	const struct ref_map *by_txn = &check_of(world)->commitments->by_txn;
+	const struct part_in *part;
+
+	for (uint32_t i = 0; i < by_txn->capacity; i++) {
+		const struct commitment *txn = arena_at(&world->arena, by_txn->entries[i].value);
+
+		for (ref_t at = by_txn->entries[i].value ? txn->parts : 0; at; at = part->next) {
+			part = arena_at(&world->arena, at);
+			if (doubts_affects_app(world, txn, part))
+				return true;
+		}
+	}
 	return false;
 }
 

@@ -56,6 +56,21 @@ static bool applied_in(const struct world *world, uint32_t event)
 	return events && *events >> event % 64 & 1;
 }
 
+static void count_learned(struct world *world, const struct commitment *txn,
+			  const struct part_in *part, struct txn_commits *node)
+{
+	const uint32_t event = part->decided_in;
+	const bool seems_rejected = txn->request && !txn_execution_of(world, txn->request).nodes;
+
+	node->learned++;
+	if (applied_in(world, event) || applied_in(world, part->when_decided.event)) {
+		node->prompt++;
+		node->last_prompt = event > node->last_prompt ? event : node->last_prompt;
+	} else if (!seems_rejected && (!node->first_omitted || event < node->first_omitted)) {
+		node->first_omitted = event;
+	}
+}
+
 void txn_executions_summarize(struct world *world, struct txn_commits nodes[PROCESSES_MAX])
 {
 	const struct ref_map *by_txn = &commitments_of(world)->by_txn;
@@ -73,9 +88,7 @@ void txn_executions_summarize(struct world *world, struct txn_commits nodes[PROC
 			node->digest += part->commit ? digest_mix(txn->txn, 1) : 0;
 			if (!part->commit || commitment_is_coordinator(world, txn, part->process))
 				continue;
-			node->learned++;
-			node->prompt += applied_in(world, part->decided_in) ||
-					applied_in(world, part->when_decided.event);
+			count_learned(world, txn, part, node);
 		}
 	}
 }
