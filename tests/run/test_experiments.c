@@ -238,6 +238,18 @@ static void a_strict_search_needs_service_under_load(void)
 	shell_end();
 }
 
+#define BATCH "$ORDEAL fuzz batch.yaml --runs 5 --jobs 1"
+
+/* It does serve after the sampler has ended the load. */
+static void a_server_that_starves_its_batch_does_not_pass(void)
+{
+	shell_begin();
+	EQUAL(shell("cp \"$HERE\"/tests/data/conditions/batch.* . && " BATCH), 3);
+	CONTAINS(shell_out(), "never-served-under-load");
+	EQUAL(shell(BATCH " --set server.vars.variant=correct"), 0);
+	shell_end();
+}
+
 #define SEARCH   "$ORDEAL fuzz s.yaml --jobs 1 --runs 12 "
 #define EVIDENCE " --verbose | grep 'fault-fires-in-search, fault 2'"
 
@@ -269,6 +281,8 @@ CU_TestInfo experiments_tests[] = {
 	{"a late response excuses only a working system",
 	 a_late_response_excuses_only_a_working_system},
 	{"a strict search needs service under load", a_strict_search_needs_service_under_load},
+	{"a server that starves its batch does not pass",
+	 a_server_that_starves_its_batch_does_not_pass},
 	{"a fault must fire in some run of a search", a_fault_must_fire_in_some_run},
 	CU_TEST_INFO_NULL,
 };
