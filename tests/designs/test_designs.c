@@ -218,6 +218,20 @@ static void broken_neighbours_fail(void)
 	shell_end();
 }
 
+/* The only client soon sends a read, which causes no election. */
+static void a_quiet_probe_does_not_clear_an_unstable_leader(void)
+{
+	shell_begin();
+	shell_file("one.yaml",
+		   "scenario: 1\nname: one\nrun: {duration: 1s}\n"
+		   "cluster: {protocol: ondemand-designs, nodes: 3, app: register}\n"
+		   "workload: {clients: 1, rate: 20/s, arrival: constant, keys: 4, timeout: 1s}\n");
+	EQUAL(fuzz("ondemand", "one.yaml --runs 3"), 0);
+	EQUAL(fuzz("ondemand", "one.yaml --runs 1 --bug ondemand-designs.always-prepares"), 1);
+	CONTAINS(shell_out(), "liveness/leader-unstable");
+	shell_end();
+}
+
 /* No option is fixed, and the guards do not count. */
 static void default_searches_detect_bugs_of_changes(void)
 {
@@ -236,5 +250,7 @@ CU_TestInfo designs_tests[] = {
 	{"a protocol may omit calls that others depend on", dependent_calls_may_be_missing},
 	{"fuzzing detects each broken neighbour", broken_neighbours_fail},
 	{"default searches detect bugs of changes", default_searches_detect_bugs_of_changes},
+	{"a quiet probe does not clear an unstable leader",
+	 a_quiet_probe_does_not_clear_an_unstable_leader},
 	CU_TEST_INFO_NULL,
 };

@@ -174,6 +174,25 @@ static void a_lying_sync_that_loses_nothing_excuses_no_vote(void)
 	close_theatres();
 }
 
+static void unreported_voters_do_not_excuse_the_history(void)
+{
+	static const unsigned nothing[] = {OBSERVATION_COUNT};
+
+	open_theatres();
+	run_with("protocol: raft, nodes: 3, app: kv, options: {membership: single}",
+		 "{at: 1s, dismiss: n3}");
+	CU_ASSERT(!is_excused(JUDGE_COMMIT_DURABLE, 0, 2 * second));
+	struct world *world = theatre_world(here);
+
+	changed = *world->groups[0].protocol;
+	changed.observes = nothing;
+	world->groups[0].protocol = &changed;
+	world->observed[SAW_VOTERS_CHANGED] = 0;
+	CU_ASSERT(is_excused(JUDGE_COMMIT_DURABLE, 0, 2 * second));
+	CU_ASSERT(!is_excused(JUDGE_LINEARIZABILITY, NO_PROCESS, 2 * second));
+	close_theatres();
+}
+
 CU_TestInfo excuses_tests[] = {
 	{"a fault without an effect excuses nothing", a_fault_without_an_effect_excuses_nothing},
 	{"a fault that slows current work has an effect",
@@ -187,5 +206,7 @@ CU_TestInfo excuses_tests[] = {
 	 lost_state_does_not_excuse_the_votes_of_other_nodes},
 	{"drift excuses only the reads that overlap it",
 	 drift_excuses_only_the_reads_that_overlap_it},
+	{"unreported voters do not excuse the history",
+	 unreported_voters_do_not_excuse_the_history},
 	CU_TEST_INFO_NULL,
 };

@@ -49,6 +49,7 @@ struct watch {
 	bool on_demand; /* A probe has caused an election, and the leader has not been tested since.
 			 */
 	bool elects_by_timeout; /* That test has shown that a single request causes none. */
+	bool leader_failed;     /* That test has failed, so it must be repeated. */
 	unsigned demands;       /* The number of requests by demand_election(). */
 	struct unsettled state;
 	bool answered; /* an operation that was begun after the heal */
@@ -385,9 +386,10 @@ static bool test_leader(struct watch *watch)
 {
 	struct world *world = watch->world;
 	const struct workload_setup *workload = &watch->scenario->workload;
+	const bool is_repeated = watch->leader_failed;
 
-	watch->on_demand = false;
-	if (!request_elects(watch, liveness_servers(world, watch->scenario))) {
+	watch->on_demand = watch->leader_failed = false;
+	if (!is_repeated && !request_elects(watch, liveness_servers(world, watch->scenario))) {
 		watch->elects_by_timeout = true;
 		watch->deadline += world->now - watch->result->settled;
 		settle_again(watch);
@@ -408,6 +410,7 @@ static bool test_leader(struct watch *watch)
 		if (world->observed[SAW_LEADER_ELECTED] == watch->elections)
 			return true;
 	}
+	watch->leader_failed = true;
 	settle_again(watch);
 	return true;
 }
@@ -461,7 +464,8 @@ static bool over(struct watch *watch)
 		watch->deadline += watch->world->now - now;
 		return false; /* The cluster must be settled after those requests too. */
 	}
-	if (watch->everyone_answered && watch->state.settled && watch->on_demand)
+	if (watch->everyone_answered && watch->state.settled &&
+	    (watch->on_demand || watch->leader_failed))
 		return watch->calm > CALM && !test_leader(watch);
 	if (watch->everyone_answered && watch->state.settled && now >= watch->scenario->duration)
 		return true;

@@ -15,10 +15,11 @@
 
 /* The ways in which a fault breaks a protocol's assumptions. */
 enum fault_effect {
-	CLOCK_RATE = 1,  /* A lease or timeout has the wrong length. */
-	ASYNCHRONY = 2,  /* Messages are lost or late, so a live node seems dead. */
-	STATE_LOSS = 4,  /* A node forgets state. */
-	FALSE_INPUT = 8, /* A node gets a corrupt message, a wrong time or an unsupported request. */
+	CLOCK_RATE = 1, /* A lease or timeout has the wrong length. */
+	ASYNCHRONY = 2, /* Messages are lost or late, so a live node seems dead. */
+	STATE_LOSS = 4, /* A node forgets state. */
+	FALSE_INPUT =
+		8, /* A node gets a corrupt message, a wrong time or an unsupported request. */
 	ANY_EFFECT = 15,
 };
 
@@ -135,6 +136,7 @@ struct query {
 	const struct scenario *scenario;
 	enum claim claim;
 	unsigned effects;
+	bool checks_history;
 	struct excuse excuse;
 };
 
@@ -226,7 +228,7 @@ static void add_group(struct query *query, group_id id)
 	    scenario_duplicates(query->scenario) && counters->duplicated)
 		add(query, "duplicated messages", 0, INT64_MAX);
 	add_drift(query, id);
-	if (query->effects & FALSE_INPUT)
+	if (query->effects & FALSE_INPUT && !query->checks_history)
 		add_unreported_changes(query, group);
 	if (query->effects & FALSE_INPUT && skewed != INT64_MAX && query->world->wall_errors.read)
 		add(query, "clock skew above the declared bound", skewed, INT64_MAX);
@@ -249,6 +251,7 @@ struct excuse model_excuse(const struct world *world, const struct scenario *sce
 	struct query query = {.world = world,
 			      .scenario = scenario,
 			      .claim = claim_of(checker),
+			      .checks_history = checks_history(checker),
 			      .effects = relevant_effects(world, checker, process)};
 	group_id group = process == NO_PROCESS ? scenario->workload.group
 					       : world->processes[process].group;
@@ -257,7 +260,7 @@ struct excuse model_excuse(const struct world *world, const struct scenario *sce
 
 	for (uint64_t left = world_needed(world, group); left; left &= left - 1)
 		add_group(&query, (group_id)lowest_bit(left));
-	if (!checks_history(checker) && began > query.excuse.until)
+	if (!query.checks_history && began > query.excuse.until)
 		query.excuse.why = NULL;
 	return query.excuse;
 }

@@ -271,7 +271,7 @@ static void on_request(struct env *env, void *state, const struct request *reque
 		return;
 	}
 	set_value(&node->queue[node->tail++ % QUEUE_MAX], 0, request->command, request->size);
-	if (BUG(env, ALWAYS_PREPARES))
+	if (BUG(env, ALWAYS_PREPARES) && request->kind != REQUEST_READ)
 		set_role(env, node, FOLLOWER);
 	if (node->tail - node->head == 1)
 		drive(env, node, 0);
@@ -343,7 +343,7 @@ static const struct bug bugs[] = {
 	[FORGETS_PROMISE] = {"forgets-promise", "a promise for later slots survives", "2.5"},
 	[NEVER_POLLS] = {"never-polls", "a node fetches the values that it has missed", "2.3"},
 	[RESIGNS] = {"resigns", "a leader remains after a request", "3"},
-	[ALWAYS_PREPARES] = {"always-prepares", "a leader needs no election for a request", "3"},
+	[ALWAYS_PREPARES] = {"always-prepares", "a leader needs no election for a write", "3"},
 	{0},
 };
 
