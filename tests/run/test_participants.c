@@ -16,6 +16,7 @@ static enum variant {
 	LAZY,
 	UNDOES,
 	SILENT_ABORTS,
+	SOMETIMES_LAZY,
 	NEVER_APPLIES,
 	SKIPS_SOME,
 	STOPS_APPLYING,
@@ -165,7 +166,7 @@ static void on_prepare(struct env *env, void *state, process_id from, const void
 	env_next_record(message, &view);
 	save(env, store, body->txn, view.command, view.size);
 	report(env, SAW_TXN_VOTED, body->txn, VOTES_YES, 0);
-	if (does(env, LAZY))
+	if (does(env, LAZY) || does(env, SOMETIMES_LAZY))
 		flush(env, store, body->txn);
 	if (does(env, UNDOES)) {
 		const void *image = env_app_image(env, &store->undo_size);
@@ -232,7 +233,8 @@ static void on_decision(struct env *env, void *state, process_id from, const voi
 		env_app_restore(env, 0, store->undo, store->undo_size);
 	if (!body->commit && !does(env, KEEPS_ABORTED))
 		return;
-	store->txns[body->txn].due = does(env, DEFERRED) || does(env, LAZY);
+	store->txns[body->txn].due = does(env, DEFERRED) || does(env, LAZY) ||
+				     (does(env, SOMETIMES_LAZY) && body->txn % 3 == 0);
 	if (does(env, DEFERRED))
 		env_arm(env, 0, body->txn, INT64_C(10) * TIMEOUT, INT64_C(10) * TIMEOUT);
 	if (store->txns[body->txn].due || does(env, UNDOES) || does(env, NEVER_APPLIES))
@@ -365,6 +367,20 @@ static void a_replica_that_no_client_reads_is_checked(void)
 	close_theatres();
 }
 
+static void a_replica_may_defer_some_commits(void)
+{
+	uint64_t unclear = 0;
+
+	open_theatres();
+	use_store(LISTS, LOAD, ALL_REPORTS);
+	for (uint64_t seed = 1; seed <= 12; seed++) {
+		EQUAL(violation_of(SOMETIMES_LAZY, seed), RULE_NONE);
+		unclear += conditions(OBLIGATION_PARTICIPANTS_MATCH);
+	}
+	CU_ASSERT(unclear > 0);
+	close_theatres();
+}
+
 static void an_empty_participant_needs_a_declaration(void)
 {
 	open_theatres();
@@ -481,6 +497,7 @@ static void other_orders_replace_that_of_txn_begun(void)
 CU_TestInfo participants_tests[] = {
 	{"correct stores pass with any reports", correct_stores_pass_with_any_reports},
 	{"a replica that no client reads is checked", a_replica_that_no_client_reads_is_checked},
+	{"a replica may defer some commits", a_replica_may_defer_some_commits},
 	{"an empty participant needs a declaration", an_empty_participant_needs_a_declaration},
 	{"doubt follows from votes and decisions", doubt_follows_from_votes_and_decisions},
 	{"only the state justifies a refusal", only_the_state_justifies_a_refusal},

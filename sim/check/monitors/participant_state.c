@@ -265,6 +265,8 @@ static bool is_conclusive(const struct state_review *review, const struct writte
 		return false;
 	if (!process->taught && !process->applied)
 		return !process->protocol->own_logs;
+	if (commits->defers && commits->last_omitted > commits->last_prompt)
+		return mismatch.is_final; /* It has caught up before, and may do so again. */
 	/* A node is not lazy if it applies most commits at once, or did so with all until it
 	 * stopped. */
 	const bool is_prompt = commits->prompt > commits->learned / 2 ||

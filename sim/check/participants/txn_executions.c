@@ -60,14 +60,18 @@ static void count_learned(struct world *world, const struct commitment *txn,
 			  const struct part_in *part, struct txn_commits *node)
 {
 	const uint32_t event = part->decided_in;
-	const bool seems_rejected = txn->request && !txn_execution_of(world, txn->request).nodes;
+	const uint64_t appliers = txn_execution_of(world, txn->request).nodes;
+	const bool seems_rejected = txn->request && !appliers;
 
 	node->learned++;
 	if (applied_in(world, event) || applied_in(world, part->when_decided.event)) {
 		node->prompt++;
 		node->last_prompt = event > node->last_prompt ? event : node->last_prompt;
-	} else if (!seems_rejected && (!node->first_omitted || event < node->first_omitted)) {
-		node->first_omitted = event;
+	} else if (!seems_rejected) {
+		if (!node->first_omitted || event < node->first_omitted)
+			node->first_omitted = event;
+		node->last_omitted = event > node->last_omitted ? event : node->last_omitted;
+		node->defers |= appliers >> part->process & 1;
 	}
 }
 

@@ -22,8 +22,9 @@ struct txn_commits {
 	/* Those that another node has coordinated, and those of them at which it applied a command.
 	 */
 	uint32_t learned, prompt;
-	/* The events of the last prompt one, and of the first that it did not apply; or 0. */
-	uint32_t last_prompt, first_omitted;
+	/* The events of the last prompt one, and of the first and last other one; or 0. */
+	uint32_t last_prompt, first_omitted, last_omitted;
+	bool defers; /* It has applied such another one in a different event. */
 };
 
 /* Fills a zeroed array, which is indexed by node. It scans all transactions. */
