@@ -8,7 +8,7 @@
 /* clang-format off */
 const struct obstacle obstacles[OBSTACLE_KINDS] = {
 	[OBSTACLE_NO_LEADER] = {"leader_elected", "report `leader_elected`, or a `role` named `leader`", true},
-	[OBSTACLE_NO_RESTARTS] = {"survives_restart", "declare `survives_restart`", true},
+	[OBSTACLE_NO_RESTARTS] = {"survives_restart", "declare `survives_restart` (SDKs: `restart` in `survives`)", true},
 	[OBSTACLE_NO_CUTS] = {"survives", "allow cut links in `survives`", true},
 	[OBSTACLE_NO_TRANSFERS] = {"transfers_leadership", "implement `transfers_leadership` (SDKs: `transfer`)", true},
 	[OBSTACLE_NO_CHANGES] = {"changes_voters", "implement `changes_voters` (SDKs: `voters`)", true},

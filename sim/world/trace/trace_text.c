@@ -445,7 +445,7 @@ static void print_observation(FILE *out, const struct trace_entry *entry)
 		[SAW_COMMIT_ADVANCED] = {"committed up to", ", term"},
 		[SAW_VOTERS_CHANGED] = {"changed voters from index", ", set", ", joint set"},
 		[SAW_READ_SERVED] = {"served read", ", index"},
-		[SAW_TXN_BEGUN] = {"all participants hold locks for transaction"},
+		[SAW_TXN_BEGUN] = {"began the vote on transaction"},
 		[SAW_TXN_VOTED] = {"voted on transaction", ", yes"},
 		[SAW_TXN_DECIDED] = {"decided transaction", ", commit"},
 		[SAW_LOCKED] = {"locked k", " for transaction", ", exclusive"},
