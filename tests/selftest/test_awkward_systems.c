@@ -315,7 +315,7 @@ static void blocking_syncs_are_slow_unless_they_trigger_a_bug(void)
 		"workload: {clients: 30, keys: 4, rate: 2/s, arrival: poisson}\n"
 		"network: {default: {latency: 1ms}}\ndisk: {sync: 'uniform(55ms, 190ms)'}\n"
 		"run: {duration: 4s}\nfaults: [{at: 2s, slow_disk: follower, for: 100ms}]\n";
-	static const char options[] = "--runs 5 --shrink-budget 1";
+	static const char options[] = "--runs 15 --shrink-budget 1";
 	struct design design = {5000, FAIR, 100, 1000, DROPS_NOTHING};
 
 	shell_begin();

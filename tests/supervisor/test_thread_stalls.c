@@ -392,7 +392,7 @@ static void test_quiet_after_stall(void)
 	check_race("quiet.yaml", "server.env.FIXED=set", "only after the next request");
 	if (test_level() >= LEVEL_FULL) {
 		EQUAL(shell("sed '/^nemesis/d; s/^server:/&\\n  survives: {restart: false}/' "
-			    "server.yaml > frame.yaml && " FUZZ "--runs 200"),
+			    "server.yaml > frame.yaml && " FUZZ "--runs 400 --seed 1000"),
 		      VIOLATED);
 		CONTAINS(shell_out(), "request-held");
 	}

@@ -11,7 +11,7 @@
 
 #include "tests/selftest/programs/flaw.h"
 
-enum { PORT = 8000, KEYS = 1024, SOCKETS = 256, PATH_SIZE = 100 };
+enum { PORT = 8000, KEYS = 1024, SOCKETS = 1000, PATH_SIZE = 100 };
 
 /* The path is /OPERATION/KEY/VALUE/EXPECTED. */
 struct request {
