@@ -18,7 +18,7 @@ struct part_in {
 	bool decided, commit;
 	bool by_itself; /* the decision is heuristic */
 	process_id process;
-	uint8_t doubt; /* enum txn_doubt */
+	uint8_t doubt;                                    /* enum txn_doubt */
 	uint32_t vote_incarnation, last_vote_incarnation; /* of its first and its last report */
 	uint32_t decided_in;       /* the event of the handler that first reported a decision */
 	nanoseconds doubted_from;  /* in the participant's uptime */
@@ -45,6 +45,7 @@ struct commitment {
 };
 
 struct commitments {
+	struct ref_map locks_by_key;       /* See locks.c. */
 	struct ref_map by_txn, by_request; /* struct commitment */
 	uint64_t begun;
 	struct {

@@ -15,13 +15,56 @@
 
 /* A node has at most one of these for each key and transaction. */
 struct lock {
-	ref_t next;
+	ref_t next, previous; /* Among the locks of its node. */
+	ref_t same_slot;      /* The next older one with the same slot_of(). */
 	uint64_t key, txn;
 	ticket_t after; /* The node's latest forced write when it acquired or upgraded the lock. */
 	bool writes;
 	bool lost; /* in a crash while in doubt, and not yet reacquired */
 	struct fact fact;
 };
+
+/* The key in `locks_by_key`. Two nodes never share one. */
+static uint64_t slot_of(process_id id, uint64_t key)
+{
+	return key << 8 | id;
+}
+
+static struct lock *lock_at(const struct world *world, ref_t ref)
+{
+	return arena_at(&world->arena, ref);
+}
+
+static void add_lock(struct world *world, process_id id, struct lock *lock)
+{
+	struct commitments *all = commitments_of(world);
+	const ref_t ref = arena_ref(&world->arena, lock);
+
+	lock->next = all->of[id].locks;
+	if (lock->next)
+		lock_at(world, lock->next)->previous = ref;
+	all->of[id].locks = ref;
+	ref_map_put(&world->arena, &all->locks_by_key, slot_of(id, lock->key), ref);
+}
+
+static void remove_lock(struct world *world, process_id id, struct lock *lock)
+{
+	struct commitments *all = commitments_of(world);
+	const uint64_t slot = slot_of(id, lock->key);
+	ref_t newest = ref_map_get(&all->locks_by_key, slot), *link = &newest;
+
+	for (; lock_at(world, *link) != lock; link = &lock_at(world, *link)->same_slot)
+		assert(*link);
+	*link = lock->same_slot;
+	if (newest)
+		ref_map_put(&world->arena, &all->locks_by_key, slot, newest);
+	else
+		ref_map_remove(&all->locks_by_key, slot);
+	*(lock->previous ? &lock_at(world, lock->previous)->next : &all->of[id].locks) = lock->next;
+	if (lock->next)
+		lock_at(world, lock->next)->previous = lock->previous;
+	arena_give(&world->arena, lock, sizeof(*lock));
+}
 
 static struct part_in *part_of(struct world *world, process_id id, uint64_t txn)
 {
@@ -140,7 +183,9 @@ void judged_locked(struct world *world, process_id id, uint64_t key, uint64_t tx
 		return;
 	}
 	check_of(world)->checks[JUDGE_LOCKS]++;
-	for (ref_t at = all->of[id].locks; at; at = lock->next) {
+	const ref_t newest = ref_map_get(&all->locks_by_key, slot_of(id, key));
+
+	for (ref_t at = newest; at; at = lock->same_slot) {
 		lock = arena_at(&world->arena, at);
 		if (lock->key != key)
 			continue;
@@ -159,13 +204,13 @@ void judged_locked(struct world *world, process_id id, uint64_t key, uint64_t tx
 		return;
 	}
 	lock = arena_take(&world->arena, sizeof(*lock));
-	*lock = (struct lock){.next = all->of[id].locks,
+	*lock = (struct lock){.same_slot = newest,
 			      .key = key,
 			      .txn = txn,
 			      .after = after,
 			      .writes = writes,
 			      .fact = fact_now(world, id)};
-	all->of[id].locks = arena_ref(&world->arena, lock);
+	add_lock(world, id, lock);
 }
 
 void judged_unlocked(struct world *world, process_id id, uint64_t key, uint64_t txn)
@@ -174,10 +219,10 @@ void judged_unlocked(struct world *world, process_id id, uint64_t key, uint64_t 
 	struct commitment *commitment = commitment_of(world, txn);
 	struct part_in *part = commitment_part(world, commitment, id);
 	const struct volatile_part now = volatile_part_of(world, id, txn);
-	ref_t *at = &all->of[id].locks;
+	ref_t at = ref_map_get(&all->locks_by_key, slot_of(id, key));
 
-	for (struct lock *lock; *at; at = &lock->next) {
-		lock = arena_at(&world->arena, *at);
+	for (struct lock *lock; at; at = lock->same_slot) {
+		lock = lock_at(world, at);
 		if (lock->key != key || lock->txn != txn)
 			continue;
 		if (lock->writes && now.vote == 1 + VOTES_YES && !now.decided) {
@@ -191,8 +236,7 @@ void judged_unlocked(struct world *world, process_id id, uint64_t key, uint64_t 
 		}
 		if (!part->first_unlock.order)
 			part->first_unlock = next_step(world, commitment, id);
-		*at = lock->next;
-		arena_give(&world->arena, lock, sizeof(*lock));
+		remove_lock(world, id, lock);
 		return;
 	}
 }
@@ -213,8 +257,7 @@ void locks_crashed(struct world *world, process_id id)
 			lock->after = 0;
 			at = &lock->next;
 		} else {
-			*at = lock->next;
-			arena_give(&world->arena, lock, sizeof(*lock));
+			remove_lock(world, id, lock);
 		}
 	}
 }
@@ -232,8 +275,7 @@ void locks_write_failed(struct world *world, process_id id, ticket_t failed)
 		if (lock->after < failed) {
 			at = &lock->next;
 		} else {
-			*at = lock->next;
-			arena_give(&world->arena, lock, sizeof(*lock));
+			remove_lock(world, id, lock);
 		}
 	}
 }
