@@ -19,10 +19,11 @@ ci-steps: $(call selected,$(ROTATED_STEPS))
 all-steps: $(ROTATED_STEPS)
 
 # A suite that starts commands is dear if its full level adds this many CPU seconds in costs.tsv.
-# Outside its part, it runs at the quick level. The tests of compatibility always run in full.
+# Outside its part, it runs at the quick level. The tests of compatibility always run in full,
+# and so does the oracle earned_invariants.
 DEAR_SECONDS := 10
 ifneq ($(ROTATION),)
-DEAR_SUITES := $(filter $(call suites_in,$(filter-out tests/compat/%,$(STARTERS))), \
+DEAR_SUITES := $(filter $(call suites_in,$(filter-out tests/compat/% %earned_invariants.c,$(STARTERS))), \
 	       $(shell sort -rn -k 3 tests/costs.tsv | awk '$$3 - $$2 >= $(DEAR_SECONDS) { print $$1 }'))
 $(addprefix nolto/,$(filter-out $(call selected,$(DEAR_SUITES)),$(DEAR_SUITES))): \
 	private override LEVEL := quick

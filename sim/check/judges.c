@@ -271,7 +271,7 @@ static const char *missing_call(const struct world *world, const struct violatio
 {
 	const process_id id = violation->process == NO_PROCESS ? 0 : violation->process;
 	const struct ledger *ledger = judged_of(world, id)->ledger;
-	const struct protocol *protocol = world_declared(world, id);
+	const struct protocol *protocol = world->processes[id].protocol;
 	const bool lacks_begin = !protocol_observes(protocol, SAW_TXN_BEGUN) &&
 				 (protocol_observes(protocol, SAW_TXN_VOTED) ||
 				  protocol_observes(protocol, SAW_TXN_DECIDED));

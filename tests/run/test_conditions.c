@@ -52,7 +52,7 @@ static void shorter_delays_do_not_earn_a_pass(void)
 	expect(3, RUN "--set network.default.latency=10s", "true only after Ordeal cut them");
 	expect(3, RUN "--set process.service=60ms", "true only after Ordeal cut them");
 	expect(3, FUZZ "--runs 30 --jobs 1 --set network.default.latency=60ms",
-	       "held only on a faster network (gets-reply)");
+	       "gets-reply-delays-shortened");
 	expect(0, FUZZ "--runs 30 --jobs 1 --set network.default.latency=5ms", "no findings");
 	expect(0, RUN "--verbose --set network.default.latency=60ms --set run.delay_after_heal=1ms",
 	       "delays shortened");

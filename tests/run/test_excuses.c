@@ -1,6 +1,7 @@
 /* A fault outside the fault model excuses only the checkers, nodes and times that it can affect. */
 #include "sim/run/progress.h"
 #include "sim/run/verdict/model.h"
+#include "sim/world/world.h"
 #include "tests/run/stage.h"
 
 static const nanoseconds second = 1000000000;

@@ -65,7 +65,7 @@ static void on_start(struct env *env, void *state, uint64_t key)
 	(void)key;
 	if (design.trigger == BY_TIMER)
 		release(env, state, design.items);
-	else
+	for (unsigned copy = 0; design.trigger != BY_TIMER && copy < 4; copy++) /* Some are lost. */
 		env_send(env, (process_id)((env_self(env) + 1U) % design.nodes), RELEASE, 0);
 }
 
@@ -179,6 +179,8 @@ static void a_loop_ends_early_and_is_named(void)
 		design = sample_design(seed);
 		design.forwards_duplicates = true;
 		run_design(seed, "");
+		if (result.verdict != UNKNOWN)
+			printf("\n  seed %u: %s", seed, result.check.first.sentence);
 		CONTAINS(result.reason_id, "limit-events");
 		CONTAINS(result.reason, "a loop of ");
 		CU_ASSERT(strstr(result.reason, "Item") || strstr(result.reason, "Ack"));

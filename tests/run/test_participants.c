@@ -1,11 +1,10 @@
 /* Whole runs of a replicated store with two-phase commit, in correct and broken variants. */
-#include "tests/run/stage.h"
-
 #include "sim/check/history/serializability.h"
 #include "sim/check/participants/txn_executions.h"
 #include "sim/check/rules.h"
 #include "sim/run/context.h"
 #include "sim/workload/history.h"
+#include "tests/run/stage.h"
 
 #include <string.h>
 

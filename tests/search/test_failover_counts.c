@@ -3,7 +3,7 @@
 #include "tests/tests.h"
 
 #define FUZZ  "$ORDEAL fuzz s.yaml --jobs 1 --runs 4 "
-#define CALM  FUZZ "--set 'faults=[]' "
+#define CALM  FUZZ "--set 'faults=[]' --set cluster.options.transfer=false "
 #define EIGHT "failovers     8 under load, in 4 of 4 runs\n"
 
 /* Two crashes of the leader fall into the load, and one precedes it. */

@@ -2,6 +2,7 @@
 #include "sim/run/verdict/policy.h"
 
 #include "sim/check/obligations.h"
+#include "sim/scenario/reader.h"
 
 /* One saved inconclusive run need not supply the evidence that its strict search needed. */
 static uint64_t obligations_of_whole_search(void)
