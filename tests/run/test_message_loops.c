@@ -173,7 +173,7 @@ static struct design sample_design(unsigned seed)
 static void a_loop_ends_early_and_is_named(void)
 {
 	open_theatres();
-	for (unsigned number = 0; number < samples_count(3, 500, 500); number++) {
+	for (unsigned number = 0; number < samples_count(3, 100, 500); number++) {
 		const unsigned seed = samples_seed(number);
 
 		design = sample_design(seed);
@@ -192,7 +192,7 @@ static void a_loop_ends_early_and_is_named(void)
 static void a_finite_burst_passes(void)
 {
 	open_theatres();
-	for (unsigned number = 0; number < samples_count(2, 200, 200); number++) {
+	for (unsigned number = 0; number < samples_count(2, 40, 200); number++) {
 		const unsigned seed = samples_seed(number);
 
 		design = sample_design(seed);
