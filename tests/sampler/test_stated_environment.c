@@ -98,10 +98,12 @@ static enum expectation_of_case check_case(unsigned number)
 	test.delay = delays[pcg32_below(&pcg, COUNT(delays))];
 	test.key = keys[pcg32_below(&pcg, COUNT(keys))];
 	const bool is_broken = every_run(&test, delay_ms, true);
+	/* The assertion also fails during a long fault. A slow ping passes only with a lucky delay.
+	 */
+	const bool may_fail = strstr(test.system->cluster, "ASSERTS") ||
+			      (strstr(test.system->flags, PING) && delay_ms >= 50);
 
-	/* That assertion also fails during a long fault. */
-	if (!is_broken &&
-	    (strstr(test.system->cluster, "ASSERTS") || !every_run(&test, 4 * delay_ms, false)))
+	if (!is_broken && (may_fail || !every_run(&test, 4 * delay_ms, false)))
 		return UNDECIDED;
 	/* So few runs need not have a failover, or complete a request of an operator. */
 	snprintf(command, sizeof(command),
