@@ -362,6 +362,11 @@ static void a_replica_that_no_client_reads_is_checked(void)
 		use_store(BANK, LOAD, ALL_REPORTS);
 		EQUAL(rule_table[violation_of(APPLIES_TWICE, seed)].checker,
 		      JUDGE_PARTICIPANT_STATE);
+		/* In a short run, the replica rejects no later transfer. */
+		use_store(BANK,
+			  "workload: {clients: 1, keys: 16, think: 50ms}\nrun: {duration: 500ms}\n",
+			  ALL_REPORTS);
+		EQUAL(violation_of(APPLIES_TWICE, seed), RULE_BALANCE_DIFFERS);
 	}
 	close_theatres();
 }
