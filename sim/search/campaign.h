@@ -49,6 +49,9 @@ struct campaign_options {
 		uint64_t events, fingerprint;
 		bool at_limit;
 	} prior;
+	/* If not NULL, the only run is known to have this violation. One traced execution suffices.
+	 */
+	const struct violation *confirmed;
 	const struct run_policy *policy; /* See struct run_options. */
 	bool may_be_known; /* See struct run_options. */
 	bool logs_progress; /* Progress lines are printed without a terminal too. */

@@ -11,6 +11,7 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/cut.h"
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/base/status.h"
@@ -18,11 +19,11 @@
 #include "sim/regression/nearby.h"
 #include "sim/results/io/folder.h"
 #include "sim/results/trace/causes.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/sampler/aim.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/directory.h"
 #include "sim/search/campaign.h"
-#include "sim/run/verdict/policy.h"
 #include "sim/search/database/database.h"
 #include "sim/search/fuzz/circumstances.h"
 #include "sim/search/fuzz/examples.h"
@@ -135,6 +136,7 @@ static void adopt(struct found *finding, const struct saved_replay *earlier)
 	finding->events = earlier->events;
 	finding->steps = earlier->steps;
 	finding->filed = FILED_MOST; /* A smaller run must not replace this file. */
+	finding->needs[0] = '\0';    /* They belong to the discarded scenario. */
 	if (!finding->inconclusive && earlier->saved.message[0])
 		memcpy(finding->sentence, earlier->saved.message, SENTENCE_MAX);
 }
@@ -170,7 +172,10 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 			break;
 		if (!exists || !saved_is_alike(finding->path, text, shrunk != NULL))
 			continue;
-		saved_replay(options, finding->path, false, &earlier);
+		saved_replay(options, finding->path,
+			     fuzz_count_saved(fuzz, finding, SAVED_NOT_REPLAYED) ? REPLAY_TRACED
+										 : REPLAY_PLAIN,
+			     &earlier);
 		if (earlier.saved.state != SAVED_STILL_FAILING ||
 		    strcmp(earlier.saved.id, finding->key.id) != 0 ||
 		    finding->key.restart != earlier.restart ||
@@ -189,64 +194,104 @@ static bool save(const struct fuzz_options *options, struct fuzz *fuzz, struct f
 	return write_finding(finding, shrunk, text);
 }
 
-/* A single run lists all its circumstances in verdict.json. This keeps only the needed ones. */
-static void record_needs(const struct found *finding, uint64_t seed)
+/* Replaces `needs` in a verdict.json, where a single run lists all its circumstances. `keys` are
+ * those that minimization has just tested. Without them, it copies those of the verdict `earlier`.
+ */
+static void record_needs(const char *path, const char *keys, const json_t *earlier)
 {
-	char folder[FINDING_PATH_MAX];
 	struct folder place;
-
-	folder_of(finding, folder);
-	char *path = text_printf("%s/seed-%" PRIu64 "/verdict.json", folder, seed);
 	json_t *verdict = json_load_file(path, JSON_ALLOW_NUL, NULL);
 	FILE *file = verdict ? file_begin(&place, path) : NULL;
 
 	if (file) {
-		causes_keep_needed(json_object_get(verdict, "needs"), finding->needs);
+		if (keys)
+			causes_keep_needed(json_object_get(verdict, "needs"), keys);
+		else
+			json_object_set(verdict, "needs", json_object_get(earlier, "needs"));
 		json_dumpf(verdict, file, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
 		fputc('\n', file);
 	}
 	if (verdict && !(file && file_commit(&place, file)))
 		complain_of("%s", place.error);
 	json_decref(verdict);
-	free(path);
 }
 
-/* Writes the results of found/x.yaml into found/x/. Returns false if they cannot be written. */
-static bool illustrate(const struct fuzz_options *options, const struct found *finding)
+/* The caller frees the path. */
+static char *verdict_path(const char *folder, uint64_t seed)
 {
-	struct complaints complaints;
-	struct scenario *scenario = scenario_read(finding->path, &complaints);
+	return text_printf("%s/seed-%" PRIu64 "/verdict.json", folder, seed);
+}
 
-	if (!scenario) /* Another process has moved the file. */
-		return true;
-	char *place = copy_text(strrchr(finding->path, '/') + 1);
+/* Traces one run of found/x.yaml into found/x/. Returns false if the results cannot be written. */
+static bool trace_run(const struct fuzz_options *options, const struct found *finding,
+		      struct scenario *scenario, uint64_t seed, const struct violation *violation)
+{
+	const uint64_t fingerprint = finding->limit_fingerprint;
+	char folder[FINDING_PATH_MAX];
 	struct text_stream stream;
-	FILE *out = text_stream_open(&stream);
 	static struct campaign campaign;
 
-	options->replay(out, finding->path, &options->limits);
-	char *replay = text_stream_close(&stream);
-
-	*strrchr(place, '.') = '\0';
-	scenario->plots = 1u << PLOT_MESSAGES;
-	const uint64_t fingerprint = finding->limit_fingerprint;
+	folder_of(finding, folder);
+	options->replay(text_stream_open(&stream), finding->path, &options->limits);
+	char *replay = text_stream_close(&stream), *slash = strrchr(folder, '/');
 	const struct campaign_options how = {
-		.first = scenario->first_seed,
-		.last = scenario->first_seed,
+		.first = seed,
+		.last = seed,
 		.limits = options->limits,
 		.prior = {fingerprint ? finding->events : 0, fingerprint, true},
-		.out = options->found,
-		.place = place,
+		.confirmed = violation,
+		.out = folder,
+		.place = slash + 1,
 		.replay = replay,
 		.logs_progress = true,
 		.program = "ordeal"};
 
+	*slash = '\0';
+	scenario->plots = 1u << PLOT_MESSAGES;
 	campaign_run(scenario, &how, &campaign);
-	record_needs(finding, scenario->first_seed);
-	free(place);
 	free(replay);
-	scenario_free(scenario);
 	return campaign.status != STATUS_UNUSABLE;
+}
+
+/* Writes the results of the finding's file. `violation` is that of its run, or NULL if unknown. */
+static bool illustrate(const struct fuzz_options *options, const struct found *finding,
+		       const struct violation *violation)
+{
+	struct scenario *scenario = scenario_read(finding->path, &(struct complaints){0});
+	char folder[FINDING_PATH_MAX];
+
+	if (!scenario) /* Another process has moved the file. */
+		return true;
+	folder_of(finding, folder);
+	const bool written = trace_run(options, finding, scenario, scenario->first_seed, violation);
+	char *path = verdict_path(folder, scenario->first_seed);
+
+	record_needs(path, finding->needs, NULL);
+	free(path);
+	scenario_free(scenario);
+	return written;
+}
+
+void filing_renew_results(const struct fuzz_options *options, const char *file,
+			  struct scenario *scenario, uint64_t seed, const struct run_result *result)
+{
+	struct found finding = {0};
+	char folder[FINDING_PATH_MAX];
+
+	cut_format(finding.path, FINDING_PATH_MAX, "%s", file);
+	folder_of(&finding, folder);
+	char *path = verdict_path(folder, seed);
+	json_t *earlier = json_load_file(path, JSON_ALLOW_NUL, NULL);
+	const bool is_same_run = strtoull(json_get_text_or(earlier, "fingerprint", ""), NULL, 16) ==
+				 result->fingerprint;
+
+	if (!is_same_run)
+		folder_clear(folder);
+	if (result->check.violated &&
+	    trace_run(options, &finding, scenario, seed, &result->check.first) && is_same_run)
+		record_needs(path, NULL, earlier);
+	json_decref(earlier);
+	free(path);
 }
 
 static enum judge judge_of(const struct found *finding)
@@ -323,8 +368,8 @@ static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
 	take_size(finding, shrunk);
 	bool written = save(options, fuzz, finding, shrunk, shrunk->text);
 
-	if (written && (!options->ends || wall_ms() < options->ends))
-		illustrate(options, finding);
+	if (written && !child_work_cancelled())
+		illustrate(options, finding, &shrunk->is.violation);
 	return written;
 }
 
@@ -425,7 +470,7 @@ static void save_example(const struct fuzz_options *options, struct fuzz *fuzz, 
 	if (options->database)
 		database_keep(options->database);
 	take_size(run, shrunk);
-	illustrate(options, run);
+	illustrate(options, run, &shrunk->is.violation);
 }
 
 void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
@@ -548,6 +593,6 @@ bool filing_add_results(const struct fuzz_options *options, const struct found *
 	if (finding->path[0] && !finding->known && !finding->died && !finding->repeats_once &&
 	    finding->events <= TRACED_EVENTS_MAX && !child_work_cancelled() &&
 	    !has_results(finding))
-		return illustrate(options, finding);
+		return illustrate(options, finding, NULL);
 	return true;
 }

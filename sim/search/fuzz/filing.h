@@ -9,6 +9,7 @@
 #ifndef SIM_SEARCH_FUZZ_FILING_H
 #define SIM_SEARCH_FUZZ_FILING_H
 
+#include "sim/run/run.h"
 #include "sim/search/fuzz/fuzz.h"
 
 enum { FILED_MOST = 3 }; /* times, for smaller runs of the same */
@@ -41,6 +42,13 @@ void filing_save_replayed(const struct fuzz_options *options, const struct scena
 /* Replaces that file with a minimized one, until `ends` at the latest, and writes its results. */
 void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
 			      const struct scenario *scenario, struct found *finding, int64_t ends);
+
+/* Replaces the results of an earlier search's `file` with those of its replay: the run `seed` of
+ * `scenario`, which has failed with `result`. The tested needs stay only if that is the same run.
+ */
+void filing_renew_results(const struct fuzz_options *options, const char *file,
+			  struct scenario *scenario, uint64_t seed,
+			  const struct run_result *result);
 
 /* Deletes a saved finding and its results. Returns false, after printing an error, if it cannot. */
 bool filing_delete(const char *path);

@@ -197,7 +197,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 
 struct replay_request {
 	const struct fuzz_options *options;
-	bool widely;
+	enum replay_depth depth;
 	struct saved_replay result;
 };
 
@@ -226,10 +226,10 @@ static void replay_in_child(int to, void *context)
 	out->is_server = scenario && scenario->server;
 	if (scenario && !out->other_system) {
 		adapt_finding(&scenario, &(struct setting_list){0}, &how);
-		if (!request->widely)
+		if (request->depth != REPLAY_WIDE)
 			scenario->regression.origin.wider_budget = 0;
 		/* A search reports any safety violation that it meets. */
-		scenario->regression.origin.strict |= request->widely;
+		scenario->regression.origin.strict |= request->depth == REPLAY_WIDE;
 		how.first = how.last = scenario->first_seed;
 		wider = regression_test_run(scenario, &how, &(struct setting_list){0},
 					    options->known, &campaign);
@@ -238,16 +238,19 @@ static void replay_in_child(int to, void *context)
 	if (campaign.runs && !child_work_cancelled()) {
 		classify(wider ? wider : scenario, &campaign, options->known, out);
 		out->steps = steps_of(scenario);
+		if (request->depth != REPLAY_PLAIN && out->saved.state == SAVED_STILL_FAILING)
+			filing_renew_results(options, out->saved.path, wider ? wider : scenario,
+					     campaign.first, &campaign.sample.result);
 	}
 	scenario_free(wider);
 	scenario_free(scenario);
 	child_tell(to, out, sizeof(*out));
 }
 
-void saved_replay(const struct fuzz_options *options, const char *path, bool widely,
+void saved_replay(const struct fuzz_options *options, const char *path, enum replay_depth depth,
 		  struct saved_replay *out)
 {
-	struct replay_request request = {options, widely, {.saved.state = SAVED_NOT_REPLAYED}};
+	struct replay_request request = {options, depth, {.saved.state = SAVED_NOT_REPLAYED}};
 	struct child child = {0};
 	struct finding_key key;
 
@@ -362,7 +365,7 @@ static bool replay_file(const struct fuzz_options *options, const char *path,
 		cut_format(replay.saved.message, SENTENCE_MAX,
 			   "its scenario is gone; correct regression.source, or delete the file");
 	} else if (relation != UNRELATED) {
-		saved_replay(options, path, true, &replay);
+		saved_replay(options, path, REPLAY_WIDE, &replay);
 	}
 	if (counts && !named && relation == SAME_FILES && replay.is_server)
 		replay.other_system = false; /* The search's scenario has replaced its system. */
@@ -406,7 +409,7 @@ static void save_other_in_child(int to, void *context)
 static void save_other(const struct fuzz_options *options, struct fuzz *fuzz,
 		       const struct saved_replay *replay)
 {
-	struct replay_request request = {options, true, *replay};
+	struct replay_request request = {options, REPLAY_WIDE, *replay};
 	struct found other = replay->other, minimized;
 	struct child child = {0};
 
@@ -441,21 +444,38 @@ static void save_other(const struct fuzz_options *options, struct fuzz *fuzz,
 	fuzz_add_saved(options, fuzz, &saved);
 }
 
+/* Appends the paths of the folder's entries, each with its null byte. A shard saves its findings in
+ * a folder with a number as its name, so the entries of such folders count too. */
+static void list_files(const char *folder, bool with_shards, struct text *paths)
+{
+	struct dirent **entries = NULL;
+	const int count = scandir(folder, &entries, NULL, versionsort);
+	char path[FINDING_PATH_MAX];
+
+	for (int i = 0; i < count; free(entries[i++])) {
+		cut_format(path, sizeof(path), "%s%s/%s", folder[0] == '-' ? "./" : "", folder,
+			   entries[i]->d_name);
+		if (with_shards && !fnmatch("+([0-9])", entries[i]->d_name, FNM_EXTMATCH))
+			list_files(path, false, paths);
+		else
+			text_append(paths, path, strlen(path) + 1);
+	}
+	free(entries);
+}
+
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 {
 	enum { NOTICEABLE_MS = 10000 };
 	int64_t settled_ms = 0;
-	struct dirent **entries = NULL;
-	int count = scandir(options->found, &entries, NULL, versionsort);
-	char path[FINDING_PATH_MAX];
+	struct text paths = {0};
 	struct saved_replay *replays = NULL, replay;
 	size_t replay_count = 0;
 
-	for (int i = 0; i < count; free(entries[i++])) {
+	list_files(options->found, true, &paths);
+	for (size_t at = 0; at < paths.size; at += strlen(paths.bytes + at) + 1) {
+		const char *path = paths.bytes + at;
 		const int64_t began = wall_ms();
 
-		cut_format(path, sizeof(path), "%s%s/%s", options->found[0] == '-' ? "./" : "",
-			   options->found, entries[i]->d_name);
 		if (file_is_stream(path) || !replay_file(options, path, &replay))
 			continue;
 		fuzz_add_saved(options, fuzz, &replay.saved);
@@ -475,7 +495,7 @@ void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 	for (size_t i = 0; i < replay_count; i++)
 		save_other(options, fuzz, &replays[i]);
 	free(replays);
-	free(entries);
+	free(paths.bytes);
 }
 
 /* Hashes the values of the keys that match the pattern `keys`, at any depth and in any order. */

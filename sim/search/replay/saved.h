@@ -17,14 +17,21 @@ struct saved_replay {
 	enum restart_outcome restart; /* Of its violation. */
 };
 
-/* Runs the file as `ordeal run` does, but writes no results. A child process reads the file, so
- * its programs and errors cannot affect the search. Wider runs need `widely`. */
-void saved_replay(const struct fuzz_options *options, const char *path, bool widely,
+enum replay_depth {
+	REPLAY_PLAIN,  /* It tries the recorded and nearby runs. */
+	REPLAY_TRACED, /* A run that still fails also replaces the file's results. */
+	REPLAY_WIDE    /* It also tries the wider runs. */
+};
+
+/* Runs the file as `ordeal run` does. A child process reads the file, so its programs and errors
+ * cannot affect the search. */
+void saved_replay(const struct fuzz_options *options, const char *path, enum replay_depth depth,
 		  struct saved_replay *out);
 
-/* Replays the files in options->found that belong to the fuzzed protocols, and records the results
- * in `fuzz`. Saves the new findings that they meet, and applies options->prune_saved. After the
- * deadline of child_set_deadline(), the rest are SAVED_NOT_REPLAYED. */
+/* Replays the files in options->found and its shards' folders that belong to the fuzzed protocols,
+ * and records the results in `fuzz`. Saves the new findings that they meet, and applies
+ * options->prune_saved. After the deadline of child_set_deadline(), the rest are
+ * SAVED_NOT_REPLAYED. */
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz);
 
 /* Returns true if the file and the scenario `text` have the same programs and planted bugs. If
