@@ -94,7 +94,7 @@ func (l *listener) Close() error {
 		return opError("close", l.address, net.ErrClosed)
 	}
 	for _, s := range l.backlog {
-		s.reset()
+		s.reset(nil)
 	}
 	l.closed, l.backlog = true, nil
 	delete(l.node.listeners, l.address.Port)
@@ -104,23 +104,33 @@ func (l *listener) Close() error {
 
 func (n *Node) receiveOpen(message ordeal.Message) {
 	key, port := keyOf(message), int(message.Fields[3])
-	if n.streams[key] != nil {
-		return // A fault has replayed the message.
+	if s := n.streams[key]; s != nil {
+		s.send(streamWindow, nil)
+	} else if n.listeners[port] == nil {
+		n.reject(key)
+	} else {
+		n.newStream(key, port, dialerPort(key.id))
 	}
-	s, l := n.newStream(key, port, dialerPort(key.id)), n.listeners[port]
-	if l == nil {
-		s.reset()
-		return
+}
+
+// establish ends the three-way handshake, so a repeated StreamOpen never reaches Accept.
+func (s *stream) establish() {
+	s.established = true
+	if s.key.side == dialerSide {
+		s.ackAt = s.node.Now
+		s.changed.broadcast()
+	} else if l := s.node.listeners[s.local.Port]; l != nil {
+		l.backlog = append(l.backlog, s)
+		l.changed.broadcast()
+	} else {
+		s.reset(nil)
 	}
-	s.deliver(message)
-	l.backlog = append(l.backlog, s)
-	l.changed.broadcast()
 }
 
 // Dial opens a stream to a port of a member. A timeout of 0 means none.
 //
-// The stream behaves like a TCP connection: its bytes arrive in order, or it breaks. It also has
-// the method CloseWrite.
+// The stream behaves like a TCP connection from net.Dial: a partition stalls it, and a read can be
+// short. It also has the methods CloseWrite, SetKeepAlive, SetKeepAlivePeriod and SetLinger.
 func (n *Node) Dial(to, port int, timeout time.Duration) (net.Conn, error) {
 	if timeout == 0 {
 		return n.dial(context.Background(), Addr{to, port})
@@ -154,16 +164,14 @@ func (n *Node) dial(ctx context.Context, remote Addr) (net.Conn, error) {
 	}
 	id := n.newID()
 	s := n.newStream(streamKey{remote.Node, id, dialerSide}, dialerPort(id), remote.Port)
-	s.readLimit = windowSize
-	s.send(streamOpen, nil, uint64(remote.Port))
-	for s.writeLimit == 0 {
+	for !s.established {
 		if s.broken {
-			return nil, opError("dial", remote, syscall.ECONNREFUSED)
+			return nil, opError("dial", remote, s.pendingError)
 		}
 		select {
 		case <-s.changed.next():
 		case <-ctx.Done():
-			s.reset()
+			s.reset(nil)
 			return nil, opError("dial", remote, ctx.Err())
 		}
 	}

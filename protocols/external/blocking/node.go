@@ -48,6 +48,7 @@ type Node struct {
 	calls     map[uint64]*call
 	streams   map[streamKey]*stream
 	listeners map[int]*listener // By port.
+	tcp       tcpTimes
 	files     files
 
 	atomicDepth int // The number of unfinished calls of Atomic.
@@ -55,9 +56,6 @@ type Node struct {
 	orderedLinks bool                  // The protocol does not survive reordering.
 	lastOrdered  map[int]chan struct{} // By source. It is closed after the handler has returned.
 	eventHandled condition
-
-	keepAliveInterval time.Duration
-	keepAliveDue      bool // Its timer is set.
 }
 
 func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, protocol *ordeal.Protocol) *Node {
@@ -66,15 +64,12 @@ func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, protocol *ordea
 		calls:     map[uint64]*call{},
 		streams:   map[streamKey]*stream{},
 		listeners: map[int]*listener{},
+		tcp:       newTCPTimes(env, protocol),
 
 		orderedLinks: protocol.Survives["reordering"] == false,
 		lastOrdered:  map[int]chan struct{}{},
 	}
 	n.lastID = n.scheduler.random() >> 24 // A message for an earlier boot must not match.
-	n.keepAliveInterval = protocol.Timeout
-	if protocol.Timeout == 0 { // The options determine the protocol's timeout.
-		n.keepAliveInterval = time.Second
-	}
 	return n
 }
 
@@ -218,7 +213,6 @@ func (d dispatcher) OnApplied(group int, index uint64, command []byte) {
 
 func (d dispatcher) OnDisconnected(peer int) {
 	d.n.step(func() {
-		d.n.resetStreams(peer)
 		d.n.inOrder(peer, func() {
 			if d.n.OnDisconnected != nil {
 				d.n.OnDisconnected(peer)

@@ -1,196 +1,54 @@
 package blocking
 
-// This file implements net.Conn. Ordeal's connections order and retransmit the messages of a link,
-// and report when they break. Streams add multiplexing, flow control and deadlines.
-//
-// A full buffer or a targeted drop loses a message without a report. So each end numbers its
-// messages, and a gap breaks the stream. A keep-alive reveals the loss of the last message.
+// This file implements net.Conn and the options of a socket. tcp.go has the protocol.
 
 import (
 	"bytes"
 	"io"
 	"net"
 	"os"
-	"sort"
+	"reflect"
+	"runtime"
 	"syscall"
 	"time"
-
-	"ordeal.invalid/ordeal"
 )
 
-const (
-	streamOpen      = "StreamOpen"
-	streamWindow    = "StreamWindow" // The first one accepts the stream.
-	streamData      = "StreamData"
-	streamClose     = "StreamClose" // The sender writes nothing more.
-	streamReset     = "StreamReset"
-	streamKeepAlive = "StreamKeepAlive"
+const shortReadOdds = 16 // One in this many reads returns only a part of the available bytes.
 
-	windowSize = 256 << 10 // Write blocks while the peer has this many unread bytes.
-	dialerSide = 0         // The listener's side is 1.
-)
-
-// streamKey identifies one end of a stream. A node that dials itself has both sides.
-type streamKey struct {
-	peer     int
-	id, side uint64
-}
-
-func keyOf(message ordeal.Message) streamKey {
-	return streamKey{message.From, message.Fields[0], message.Fields[1] ^ 1}
-}
-
+// stream is one end of a connection. After Close, it remains until its bytes are acknowledged.
 type stream struct {
 	node          *Node
 	key           streamKey
 	local, remote Addr
+	options       socketOptions
 	changed       condition
+	established   bool
 	closed        bool // By Close.
 	broken        bool
-
-	nextSent, nextReceived uint64 // Sequence numbers.
-	active                 bool   // It has sent a message since the last round of keep-alives.
+	pendingError  error
 
 	unread       bytes.Buffer
 	received     uint64 // The offset after the last byte that has arrived.
-	readLimit    uint64 // The offset up to which the peer may write.
+	readLimit    uint64 // The offset up to which the peer may send.
 	peerFinished bool
 	readDeadline time.Time
 
-	written       uint64
-	writeLimit    uint64
-	writing       bool // A call of Write has sent only a part of its data.
-	finished      bool // By CloseWrite.
-	writeDeadline time.Time
+	unacked              bytes.Buffer // It starts at the offset acked.
+	acked, sent, written uint64       // Offsets, in ascending order.
+	writeLimit           uint64
+	writing              bool // A call of Write has queued only a part of its data.
+	finished             bool // By CloseWrite.
+	writeDeadline        time.Time
+
+	timer               runtime.SimTimer
+	ackAt, retransmitAt time.Duration // Or never.
+	waitingSince        time.Duration // For an acknowledgement.
+	roundTrip           time.Duration
+	heardAt, probedAt   time.Duration
+	activeAt            time.Duration // The last segment in either direction.
+	timeouts            uint64        // Retransmissions since the last progress.
+	probes              int           // Keep-alives since heardAt.
 }
-
-func declareStreams(protocol *ordeal.Protocol, messages routes) {
-	survives := map[string]any{}
-	for fault, value := range protocol.Survives {
-		survives[fault] = value
-	}
-	survives["reordering"] = false // This selects Ordeal's connections.
-	protocol.Survives = survives
-	addFeature(protocol, "disconnected")
-	declare := func(name string, handle func(*Node, ordeal.Message), more ...string) {
-		fields := append([]string{"stream", "side", "sequence"}, more...)
-		messages.declare(protocol, name, handle, fields...)
-	}
-	declare(streamOpen, (*Node).receiveOpen, "port")
-	declare(streamWindow, (*Node).receiveOnStream, "limit")
-	for _, name := range []string{streamData, streamClose, streamReset, streamKeepAlive} {
-		declare(name, (*Node).receiveOnStream)
-	}
-}
-
-func (n *Node) newStream(key streamKey, port, peerPort int) *stream {
-	s := &stream{node: n, key: key, local: Addr{n.ID, port}, remote: Addr{key.peer, peerPort}}
-	n.streams[key] = s
-	n.scheduleKeepAlives()
-	return s
-}
-
-// sortedStreams makes the order of messages independent of Go's implementation of maps.
-func (n *Node) sortedStreams() (list []*stream) {
-	for _, s := range n.streams {
-		list = append(list, s)
-	}
-	rank := func(i int) uint64 { return 2*list[i].key.id + list[i].key.side }
-	sort.Slice(list, func(i, j int) bool { return rank(i) < rank(j) })
-	return list
-}
-
-// ---- Messages ----
-
-func (s *stream) send(messageType string, data []byte, more ...uint64) {
-	fields := append([]uint64{s.key.id, s.key.side, s.nextSent}, more...)
-	s.node.Send(s.key.peer, messageType, data, fields...)
-	s.nextSent++
-	s.active = true
-}
-
-func (n *Node) receiveOnStream(message ordeal.Message) {
-	key, sequence := keyOf(message), message.Fields[2]
-	switch s := n.streams[key]; {
-	case s == nil:
-		if message.Type != streamReset && message.Type != streamClose {
-			n.Send(key.peer, streamReset, nil, key.id, key.side, 0)
-		}
-	case message.Type == streamReset:
-		s.markBroken()
-	case sequence > s.nextReceived:
-		s.reset()
-	case sequence == s.nextReceived:
-		s.deliver(message)
-	}
-}
-
-func (s *stream) deliver(message ordeal.Message) {
-	s.nextReceived++
-	switch message.Type {
-	case streamOpen:
-		s.writeLimit = windowSize
-		s.grantWindow()
-	case streamWindow:
-		s.writeLimit = message.Fields[3]
-	case streamData:
-		s.unread.Write(message.Data)
-		s.received += uint64(len(message.Data))
-	case streamClose:
-		s.peerFinished = true
-	}
-	s.changed.broadcast()
-}
-
-func (n *Node) scheduleKeepAlives() {
-	if n.keepAliveDue || len(n.streams) == 0 {
-		return
-	}
-	n.keepAliveDue = true
-	n.scheduler.after(n.keepAliveInterval, func() {
-		for _, s := range n.sortedStreams() {
-			if !s.active {
-				s.send(streamKeepAlive, nil)
-			}
-			s.active = false
-		}
-		n.keepAliveDue = false
-		n.scheduleKeepAlives()
-	})
-}
-
-// grantWindow lets the peer write more, after the reader has consumed half of the window.
-func (s *stream) grantWindow() {
-	limit := s.received - uint64(s.unread.Len()) + windowSize
-	if limit-s.readLimit >= windowSize/2 && !s.broken && !s.peerFinished {
-		s.readLimit = limit
-		s.send(streamWindow, nil, limit)
-	}
-}
-
-func (s *stream) markBroken() {
-	s.broken = true
-	delete(s.node.streams, s.key)
-	s.changed.broadcast()
-}
-
-func (s *stream) reset() {
-	if !s.broken {
-		s.send(streamReset, nil)
-		s.markBroken()
-	}
-}
-
-// resetStreams breaks every stream to a peer, because messages may have been lost.
-func (n *Node) resetStreams(peer int) {
-	for _, s := range n.sortedStreams() {
-		if s.key.peer == peer {
-			s.reset()
-		}
-	}
-}
-
-// ---- net.Conn ----
 
 // await blocks until ready returns true. Other goroutines may move the deadline meanwhile.
 func (s *stream) await(deadline *time.Time, ready func() bool) error {
@@ -200,10 +58,8 @@ func (s *stream) await(deadline *time.Time, ready func() bool) error {
 			return net.ErrClosed
 		case !deadline.IsZero() && time.Until(*deadline) <= 0:
 			return os.ErrDeadlineExceeded
-		case ready():
+		case ready() || s.broken:
 			return nil
-		case s.broken:
-			return syscall.ECONNRESET
 		case deadline.IsZero():
 			<-s.changed.next()
 		default:
@@ -214,17 +70,35 @@ func (s *stream) await(deadline *time.Time, ready func() bool) error {
 	}
 }
 
+// takeError reports the cause of a broken stream only once, as Linux does.
+func (s *stream) takeError(operation string, otherwise error) error {
+	if cause := s.pendingError; cause != nil {
+		s.pendingError = nil
+		return opError(operation, s.remote, cause)
+	}
+	return otherwise
+}
+
 func (s *stream) Read(data []byte) (int, error) {
 	readable := func() bool { return s.unread.Len() > 0 || s.peerFinished || len(data) == 0 }
 	if err := s.await(&s.readDeadline, readable); err != nil {
 		return 0, opError("read", s.remote, err)
 	}
-	if s.unread.Len() == 0 && len(data) > 0 {
+	size := least(uint64(len(data)), uint64(s.unread.Len()))
+	switch {
+	case !readable():
+		return 0, s.takeError("read", io.EOF)
+	case size == 0 && len(data) > 0:
 		return 0, io.EOF
+	case size > 1 && s.node.scheduler.random()%shortReadOdds == 0:
+		size = 1 + s.node.scheduler.random()%(size-1)
 	}
-	count := copy(data, s.unread.Next(len(data)))
-	s.grantWindow()
-	return count, nil
+	copy(data, s.unread.Next(int(size)))
+	if s.windowEnd()-s.readLimit >= bufferSize/2 && !s.peerFinished {
+		s.ackAt = s.node.Now
+		s.output()
+	}
+	return int(size), nil
 }
 
 func (s *stream) Write(data []byte) (count int, err error) {
@@ -237,18 +111,19 @@ func (s *stream) Write(data []byte) (count int, err error) {
 		s.changed.broadcast()
 	}()
 	s.node.Pace(len(data))
-	writable := func() bool { return s.finished || !s.broken && s.written < s.writeLimit }
+	writable := func() bool { return s.finished || s.unacked.Len() < bufferSize }
 	for rest := bytes.NewBuffer(data); rest.Len() > 0; {
 		if err := s.await(&s.writeDeadline, writable); err != nil {
 			return count, opError("write", s.remote, err)
 		}
-		if s.finished {
-			return count, opError("write", s.remote, syscall.EPIPE)
+		if s.finished || s.broken {
+			return count, s.takeError("write", opError("write", s.remote, syscall.EPIPE))
 		}
-		part := rest.Next(int(s.writeLimit - s.written))
-		s.send(streamData, part)
+		part := rest.Next(bufferSize - s.unacked.Len())
+		s.unacked.Write(part)
 		s.written += uint64(len(part))
 		count += len(part)
+		s.output()
 	}
 	return count, nil
 }
@@ -258,22 +133,22 @@ func (s *stream) CloseWrite() error {
 	if s.closed {
 		return opError("close", s.remote, net.ErrClosed)
 	}
-	if !s.finished && !s.broken {
-		s.send(streamClose, nil)
+	if !s.finished {
+		s.finished, s.written = true, s.written+1
 	}
-	s.finished = true
+	s.output()
 	s.changed.broadcast()
 	return nil
 }
 
 // Close resets a stream that has unread bytes, as TCP does: the peer may be waiting for a window.
 func (s *stream) Close() error {
-	if s.unread.Len() > 0 {
-		s.reset()
+	if s.unread.Len() > 0 || s.options.closeResets {
+		s.reset(nil)
 	}
 	err := s.CloseWrite()
 	s.closed = true
-	s.markBroken()
+	s.output()
 	return err
 }
 
@@ -291,4 +166,65 @@ func (s *stream) setDeadlines(read, write time.Time) error {
 	s.readDeadline, s.writeDeadline = read, write
 	s.changed.broadcast()
 	return nil
+}
+
+// ---- Options ----
+
+type socketOptions struct {
+	keepAlive, closeResets      bool
+	idle, interval, userTimeout time.Duration
+	count                       int
+}
+
+// defaultOptions are those of net.Dial and net.Listen.
+var defaultOptions = socketOptions{
+	keepAlive: true, idle: 15 * time.Second, interval: 15 * time.Second, count: 9,
+}
+
+// SetOption implements setsockopt for keep-alives, TCP_USER_TIMEOUT and SO_LINGER, whose value is
+// as for SetLinger. Other options have no effect.
+func (s *stream) SetOption(level, name, value int) error {
+	const tcpUserTimeout = 18
+	isSocket, isTCP := level == syscall.SOL_SOCKET, level == syscall.IPPROTO_TCP
+	switch {
+	case s.closed:
+		return opError("set", s.remote, net.ErrClosed)
+	case isSocket && name == syscall.SO_KEEPALIVE:
+		s.options.keepAlive = value != 0
+	case isSocket && name == syscall.SO_LINGER:
+		s.options.closeResets = value == 0
+	case isTCP && name == tcpUserTimeout:
+		s.options.userTimeout = time.Duration(value) * time.Millisecond
+	case !isTCP || name < syscall.TCP_KEEPIDLE || name > syscall.TCP_KEEPCNT:
+	case value < 1 || value >= 1<<15:
+		return opError("set", s.remote, syscall.EINVAL)
+	case name == syscall.TCP_KEEPIDLE:
+		s.options.idle = time.Duration(value) * time.Second
+	case name == syscall.TCP_KEEPINTVL:
+		s.options.interval = time.Duration(value) * time.Second
+	default:
+		s.options.count = value
+	}
+	s.output()
+	return nil
+}
+
+func (s *stream) SetLinger(seconds int) error {
+	return s.SetOption(syscall.SOL_SOCKET, syscall.SO_LINGER, seconds)
+}
+
+func (s *stream) SetKeepAlive(on bool) error {
+	if on {
+		return s.SetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, 1)
+	}
+	return s.SetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, 0)
+}
+
+// SetKeepAlivePeriod sets the idle time. Before Go had KeepAliveConfig, it also set the interval.
+func (s *stream) SetKeepAlivePeriod(period time.Duration) error {
+	seconds := int((period + time.Second - 1) / time.Second)
+	if _, isNew := reflect.TypeOf(net.Dialer{}).FieldByName("KeepAliveConfig"); !isNew {
+		s.SetOption(syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, seconds)
+	}
+	return s.SetOption(syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, seconds)
 }

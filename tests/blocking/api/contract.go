@@ -105,5 +105,5 @@ func checkClose(a, b net.Conn) {
 	time.AfterFunc(time.Millisecond, func() { a.Close() })
 	fails(errorOf(a.Read(make([]byte, 1))), net.ErrClosed)
 	fails(a.Close(), net.ErrClosed)
-	fails(errorOf(b.Write(padding(300<<10))), syscall.ECONNRESET)
+	fails(errorOf(b.Write(padding(300<<10))), syscall.EPIPE)
 }

@@ -24,13 +24,14 @@ import (
 const (
 	port         = 7000
 	heartbeat    = 100 * time.Millisecond
+	timeout      = 2 * heartbeat
 	batchEntries = 256
 )
 
 var protocol = ordeal.Protocol{
 	Name:       "replicated-log",
 	Summary:    "a replicated log with a fixed primary",
-	Timeout:    2 * heartbeat,
+	Timeout:    timeout,
 	Inspectors: []ordeal.Inspector{{Name: "role", Values: []string{"follower", "leader"}}},
 	Observes:   []string{"leader_elected", "commit_advanced"},
 	Bugs: []ordeal.Bug{
@@ -131,7 +132,7 @@ func (r *replica) connect(b *backup) {
 	}
 }
 
-// replicate sends batches until the connection breaks.
+// replicate sends batches until the connection breaks or the backup is silent.
 func (r *replica) replicate(b *backup, conn net.Conn) {
 	encoder, decoder := gob.NewEncoder(conn), gob.NewDecoder(conn)
 	ticker := time.NewTicker(heartbeat)
@@ -156,6 +157,7 @@ func (r *replica) replicate(b *backup, conn net.Conn) {
 			case <-ticker.C:
 			}
 		}
+		conn.SetDeadline(time.Now().Add(timeout)) // A backup that loses power closes nothing.
 		if encoder.Encode(r.batchAfter(stored)) != nil {
 			return
 		}
