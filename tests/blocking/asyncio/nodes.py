@@ -14,6 +14,7 @@ from contextlib import closing, suppress
 from datetime import datetime
 from time import CLOCK_REALTIME, asctime, clock_gettime, ctime, monotonic, sleep, strftime, time
 
+import file_access
 import programs
 from ordeal import MILLISECOND, SECOND, Boot, Message, Protocol
 from ordeal_asyncio import Node, host, serve
@@ -144,6 +145,9 @@ class Faulty(Node):
         with suppress(Exception):
             open("forbidden", "w")
 
+    async def classifies_files(self) -> None:
+        file_access.check()
+
     async def thread(self) -> None:
         threading.Thread().start()
 
@@ -208,4 +212,5 @@ if sys.argv[1] == "Oracle":
     with open(sys.argv[2]) as results:
         EXPECTED = json.load(results)
 serve(Protocol("probe", SECOND // 2, messages=["Own"], timers=["own"]), globals()[sys.argv[1]],
-      methods=["Reverse"], streams=True, datagrams=True, private_modules=["counter"])
+      methods=["Reverse"], promises=["Reverse"], streams=True, datagrams=True,
+      private_modules=["counter"])

@@ -78,6 +78,9 @@ repeats() {
 	echo '{"event":"timer","node":0,"now":1,"wall":1,"name":"own","key":0}' >>events.jsonl
 	"$python" nodes.py Busy 3<events.jsonl 4>replies.jsonl
 	grep -q 'got a timer' replies.jsonl
+
+	echo '{"event":"hello"}' | "$python" nodes.py Busy 3<&0 4>replies.jsonl
+	grep -q '"Reverse",[^}]*"promises":false.*"ReverseReply",[^}]*"promises":true' replies.jsonl
 }
 
 fails() {
@@ -88,6 +91,7 @@ fails() {
 failures() {
 	scenario 1 2 >probe.yaml
 	fails file 'in file (nodes.py:[0-9]*): open is not simulated; use Node.save'
+	expect 0 run probe.yaml --no-plots --exec "$python nodes.py Faulty classifies_files"
 	[ ! -e forbidden ]
 	fails thread 'Thread.start is not simulated; use a task'
 	fails process 'subprocess.Popen is not simulated'

@@ -290,12 +290,13 @@ def _fix_hash_seed() -> None:
 
 def serve(protocol: Protocol, node_class: type[Node], *, methods: Sequence[str] = (),
           streams: bool = False, datagrams: bool = False,
-          private_modules: Sequence[str] = ()) -> None:
+          private_modules: Sequence[str] = (), promises: Sequence[str] = ()) -> None:
     """Hosts nodes of `node_class` until the events end.
 
     `methods` are the names that Node.call_node() accepts. `streams` and `datagrams` enable TCP and
     UDP. Each boot gets its own copy of the top-level modules or packages in `private_modules`, and
-    thus of their variables. Import those inside Node.main().
+    thus of their variables. Import those inside Node.main(). `promises` are the methods whose
+    response is a vote or acknowledges durable data; see MessageType.
     """
     _fix_hash_seed()
     for name in private_modules:
@@ -305,7 +306,10 @@ def serve(protocol: Protocol, node_class: type[Node], *, methods: Sequence[str] 
         if name.startswith("on_") and name != "on_idle" and getattr(node_class, name) != function:
             handler = "main" if name == "on_boot" else "handle_" + name.removeprefix("on_")
             sys.exit(f"{node_class.__name__} overrides {name}; define `async def {handler}`")
-    messages = [MessageType(method + end, ["call"]) for method in methods for end in ("", "Reply")]
+    if unknown := [name for name in promises if name not in methods]:
+        sys.exit(f"{unknown[0]!r} is in the `promises` of serve(), but not in its `methods`")
+    messages = [MessageType(method + end, ["call"], promises=bool(end) and method in promises)
+                for method in methods for end in ("", "Reply")]
     messages += [network.CONNECT, network.SEGMENT, network.RESET] if streams else []
     messages += [network.DATAGRAM] if datagrams else []
     Node._served_methods, Loop.private_modules = methods, frozenset(private_modules)

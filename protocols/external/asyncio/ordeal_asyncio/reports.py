@@ -14,7 +14,8 @@ if TYPE_CHECKING:
 _STANDARD_LIBRARY = os.path.dirname(traceback.__file__) + os.sep
 
 
-def _is_own(frame: FrameType) -> bool:
+def is_own(frame: FrameType) -> bool:
+    """Returns False for a frame of the standard library or of the SDK."""
     path, module = frame.f_code.co_filename, frame.f_globals.get("__name__", "")
     is_standard = path.startswith((_STANDARD_LIBRARY, "<frozen")) and "-packages" not in path
     return not is_standard and module.partition(".")[0] not in ("ordeal", __package__)
@@ -34,7 +35,7 @@ def ungrouped(error: BaseException) -> list[BaseException]:
 def describe_error(error: BaseException) -> tuple[str, str]:
     """Returns a name for the finding's ID, and the name followed by the exception's message."""
     error = ungrouped(error)[0]
-    places = [_place(*each) for each in traceback.walk_tb(error.__traceback__) if _is_own(each[0])]
+    places = [_place(*each) for each in traceback.walk_tb(error.__traceback__) if is_own(each[0])]
     name = " in ".join([type(error).__name__, *places[-1:]])
     return name, f"{name}: {error}" if str(error) else name
 
@@ -43,7 +44,7 @@ def _stack(coroutine: Any) -> str:
     """Returns the awaited library function, and then the frames from the innermost one."""
     awaited, lines = "", ""
     while frame := getattr(coroutine, "cr_frame", None):
-        if _is_own(frame):
+        if is_own(frame):
             awaited, lines = "", f"  {_place(frame, frame.f_lineno)}\n{lines}"
         else:
             awaited = awaited or coroutine.__qualname__

@@ -12,16 +12,19 @@ import socket
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable
 from functools import partial, update_wrapper
 from importlib.machinery import SourceFileLoader
-from types import CodeType, ModuleType
+from itertools import takewhile
+from types import CodeType, FrameType, ModuleType
 from typing import Any, Optional
 
 from ordeal import SECOND
 
 from .loop import Future, Loop, Task, seeded_hash
 from .network import address_info, resolve
+from .reports import is_own
 
 _USE_STORAGE = "use Node.save and Node.load"
 _USE_TASKS = "use a task or asyncio.to_thread"
@@ -30,7 +33,7 @@ _REFUSED_AUDIT_EVENTS = {
     **dict.fromkeys("open os.chmod os.link os.listdir os.mkdir os.remove os.rename os.rmdir "
                     "os.scandir os.symlink os.truncate".split(), _USE_STORAGE),
     **dict.fromkeys("_thread.start_new_thread os.exec os.fork os.forkpty os.posix_spawn os.system "
-                    "subprocess.Popen".split(), _USE_TASKS),
+                    "subprocess.Popen _thread.start_joinable_thread".split(), _USE_TASKS),
     **dict.fromkeys("socket.gethostbyaddr socket.gethostbyname socket.getnameinfo".split(),
                     _USE_HOST),
     **dict.fromkeys("socket.bind socket.connect socket.sendmsg socket.sendto".split(),
@@ -38,8 +41,9 @@ _REFUSED_AUDIT_EVENTS = {
     "os.kill": "use Node.exit",
     "sqlite3.connect": _USE_STORAGE,
 }
-# These modules read source code, for imports, tracebacks and debugging.
-_SOURCE_READERS = ("importlib._bootstrap_external", "zipimport", "tokenize", "linecache", "pdb")
+# These packages of the standard library read only source code and the system's constant data.
+_SYSTEM_READERS = frozenset("gettext importlib linecache mimetypes pdb pkgutil platform sysconfig "
+                            "tokenize zipimport zoneinfo".split())
 
 _replacements: dict[int, tuple[object, object]] = {}  # By ID: the original and its replacement.
 _compiled: dict[str, CodeType] = {}
@@ -78,24 +82,41 @@ def _refusal(call: str, alternative: str) -> Callable[..., Any]:
     return lambda loop, *arguments, **options: loop.refuse(call, alternative)
 
 
+def _is_harmless(event: str, arguments: tuple[object, ...], caller: FrameType) -> bool:
+    """Returns True unless the operation could keep or change state outside the simulation."""
+    if event == "sqlite3.connect":
+        return arguments[0] in (":memory:", b":memory:")
+    # C code has no frame. The parser opens a SyntaxError's file without flags, unlike open().
+    if event == "open" and arguments[1] in ("r", "rb"):
+        if arguments[2] == 0 or "/zoneinfo/" in str(arguments[0]):
+            return True
+    library = takewhile(lambda each: not is_own(each[0]), traceback.walk_stack(caller))
+    return any(frame.f_globals.get("__name__", "").partition(".")[0] in _SYSTEM_READERS
+               for frame, _ in library)
+
+
 def _audit(event: str, arguments: tuple[object, ...]) -> None:
     if event in _REFUSED_AUDIT_EVENTS and Loop.current:
-        caller = sys._getframe(1).f_globals.get("__name__")
-        if caller not in _SOURCE_READERS and arguments[:1] != (":memory:",):
+        if not _is_harmless(event, arguments, sys._getframe(1)):
             Loop.current.refuse(event, _REFUSED_AUDIT_EVENTS[event])
+
+
+def _outside_node(function: Callable[..., Any], loop: Loop, *arguments: Any) -> Any:
+    Loop.current = None
+    try:
+        return function(*arguments)
+    finally:
+        Loop.current = loop
 
 
 def _import_in_node(loop: Loop, loader: SourceFileLoader, module: ModuleType) -> None:
     """A shared module is initialized outside the node, because later boots skip that step."""
     name = module.__name__
-    Loop.current = None
-    try:
-        if name.partition(".")[0] not in loop.private_modules:
-            return _exec_module(loader, module)
-        if name not in _compiled and (code := loader.get_code(name)):
-            _compiled[name] = code
-    finally:
-        Loop.current = loop
+    if name.partition(".")[0] not in loop.private_modules:
+        _outside_node(_exec_module, loop, loader, module)
+        return
+    if name not in _compiled:
+        _compiled[name] = _outside_node(loader.get_code, loop, name)
     exec(_compiled[name], vars(module))
 
 
@@ -182,6 +203,8 @@ def _install_system() -> None:
     _replace_function(socket.gethostname, lambda loop: f"n{loop.node.id + 1}")
     _replace_function(os.getpid, lambda loop: loop.process_id)
     _replace_function(gc.collect, lambda loop, generation=2: 0)  # It would affect other nodes.
+    for hook in sys.__excepthook__, sys.__unraisablehook__:  # They read source code, in C.
+        _replace_function(hook, partial(_outside_node, hook))
     _replace_method(SourceFileLoader, "exec_module", _import_in_node)
     _replace_method(threading.Thread, "start", _refusal("Thread.start", _USE_TASKS))
     _replace_method(threading.Condition, "wait", _refusal("a wait for a thread", "use await"))
