@@ -255,6 +255,7 @@ endif
 all-steps:
 	@echo 'not run, for lack of their server or version:' \
 		$(notdir $(filter-out $^ $(CI_SERVERS),$(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=) crash-ids))
+	@$(if $(filter newest-go,$^),,echo 'not run, for lack of micromamba: newest-go newest-python')
 
 all-steps: $(if $(call reports_version,etcd,3.4.23),crash-ids)
 crash-ids: $(COMMAND)

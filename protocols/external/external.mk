@@ -139,6 +139,16 @@ blocking-oracle: $(COMMAND)
 ci-steps all-steps: blocking-template blocking-oracle
 .PHONY: blocking-template blocking-api blocking-oracle
 
+# The same tests pass with the newest runtimes. No target installs micromamba.
+newest-go newest-python: newest-%: $(COMMAND)
+	@$(STEP) tests/blocking/newest.sh $< $* $(BUILD)/$@
+
+updated-projects: $(COMMAND)
+	@$(STEP) $(DEBIAN_RUST) tests/compat/updated_projects.sh $< $(BUILD)/$@
+
+all-steps: updated-projects $(if $(shell command -v micromamba),newest-go newest-python)
+.PHONY: newest-go newest-python updated-projects
+
 # ---- Linters -------------------------------------------------------------------------------------
 
 FLAKE8 = flake8 --max-line-length 100
