@@ -11,10 +11,12 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/tool.h"
+#include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/init_lab.h"
+#include "sim/cli/commands/init_update.h"
 #include "sim/cli/commands/init_workflow.h"
 #include "sim/results/io/new_files.h"
 #include "sim/scenario/spelling.h"
@@ -339,7 +341,7 @@ static bool read_lab_template(const char *data_dir, const char *solution, struct
 
 struct settings {
 	const char *language, *from, *source, *mit_lab;
-	bool server, blocking;
+	bool server, blocking, update;
 };
 
 static void print_next_steps(const struct settings *settings, const char *folder,
@@ -386,6 +388,45 @@ static bool create_project(const char *data_dir, const struct settings *settings
 	return created;
 }
 
+static bool update_sdk(const char *data_dir, const char *manifest, const char *folder)
+{
+	char *path = text_printf("%s/" TEMPLATES "/%s", data_dir, manifest);
+	char *released = read_source(data_dir, TEMPLATES "/released-sdks.txt");
+	struct text files = {0};
+
+	text_add(&files, "\n");
+	const bool updated = released && expand_manifest(data_dir, path, 0, &files) &&
+			     init_update(data_dir, folder, files.bytes, released);
+
+	free(files.bytes);
+	free(released);
+	free(path);
+	return updated;
+}
+
+/* Also redirects an existing LINK, because an older executable may reject the new SDK. */
+static int update_project(const char *data_dir, const char *directory)
+{
+	const char *manifest = init_update_manifest(directory);
+
+	if (!manifest && !new_files_taken(directory, "scenario.yaml"))
+		return complain_of("%s is not a project; name the folder that has scenario.yaml",
+				   directory);
+	if (!manifest)
+		printf("%s has no copy of an SDK.\n", directory);
+	else if (!update_sdk(data_dir, manifest, directory))
+		return STATUS_UNUSABLE;
+	char *link = join_path(directory, LINK), first;
+	struct new_files created = {NULL, 0};
+
+	if (readlink(link, &first, 1) > 0 && unlink(link) == 0)
+		link_executable(link, &created);
+	new_files_end(&created, true);
+	free(link);
+	puts("For GitHub Actions, set ORDEAL_VERSION to " ORDEAL_RELEASE " in the workflow.");
+	return STATUS_HELD;
+}
+
 static int run_init(int argc, char **argv)
 {
 	struct settings settings = {.source = ""};
@@ -395,6 +436,11 @@ static int run_init(int argc, char **argv)
 		return status;
 	if (argc - at != 1 || !argv[at][0])
 		return complain_of("init needs one directory; see: ordeal help init");
+	const bool selects_template = settings.language || settings.from || settings.mit_lab ||
+				      settings.server || settings.blocking;
+
+	if (settings.update && (selects_template || settings.source[0]))
+		return complain_of("--update detects the kind of project; omit the other options");
 	if (settings.server && settings.language)
 		return complain_of("--server and --language exclude each other: a server can be in "
 				   "any language");
@@ -410,6 +456,8 @@ static int run_init(int argc, char **argv)
 		return complain_of("--from and --server exclude each other");
 	const char *directory = argv[at], *data_dir = shipped_require_data_dir();
 
+	if (data_dir && settings.update)
+		return update_project(data_dir, directory);
 	if (!data_dir || !create_project(data_dir, &settings, directory))
 		return STATUS_UNUSABLE;
 	return STATUS_HELD;
@@ -446,10 +494,14 @@ static const struct flag flags[] = {
 	 "where the workflow gets Ordeal: a Git URL, or an archive from `make dist`, as a URL or a "
 	 "path from the repository's root",
 	 PARSE_TEXT(source)},
+	{"update", NULL,
+	 "replace an existing project's SDK and its link `ordeal`; edited SDK files are saved in "
+	 "`DIR/sdk-edits-N`",
+	 .at = offsetof(struct settings, update)},
 	{.name = NULL},
 };
 static const struct command_status statuses[] = {
-	{STATUS_HELD, "the project was created"},
+	{STATUS_HELD, "the project was created or updated"},
 	{STATUS_UNUSABLE, "the arguments are invalid, one of the files exists, or a file cannot be "
 			  "read or written"},
 	{0, NULL},

@@ -118,7 +118,8 @@ template() {
 	set -- --exec "$python node.py"
 	expect 0 run scenario.yaml --no-plots --seed 1 "$@"
 	expect 0 fuzz --runs 3 --set run.strict=true "$@"
-	if printed 'through pipes'; then exit 1; fi
+	# Another interpreter than Debian's may have no shared library.
+	if [ -z "${PYTHON-}" ] && printed 'through pipes'; then exit 1; fi
 	for bug in no-fsync:commit-durable never-reconnects:liveness reads-from-backup:linearizability; do
 		expect 1 run scenario.yaml --no-plots --seed 1 --bug "replicated-log.${bug%:*}" "$@"
 		printed "${bug#*:}"
