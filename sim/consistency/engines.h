@@ -233,6 +233,7 @@ void engine_container(struct room *, const struct object *, struct opinion *);
 void engine_semaphore(struct room *, const struct object *, struct opinion *);
 void engine_owners(struct room *, const struct object *, struct opinion *);
 void engine_versioned(struct room *, const struct object *, struct opinion *);
+void engine_overwritten(struct room *, const struct object *, struct opinion *);
 void engine_search(struct room *, const struct object *, struct opinion *);
 
 /* By the fastest engine that can tell (judge.c). */

@@ -448,6 +448,7 @@ const struct model *const models[] = {
 };
 
 static const struct model_traits traits[] = {
+	{&model_kv, .engine = engine_overwritten},
 	{&model_consensus, .engine = engine_decision},
 	{&model_versioned_kv, .engine = engine_versioned, .lower = lower_versioned},
 	{&model_revisioned_kv, .engine = engine_versioned, .lower = lower_versioned},

@@ -266,6 +266,8 @@ static bool take_asked(struct conversion *conversion, const struct recorded_call
 		told->value = hash_of_string(asked, &told->expected);
 	else if (!number_of_value(object, model, asked, &told->value))
 		return nonsense(conversion, call, false, "the argument must be a number");
+	else if (model == &model_kv) /* Its length limits the appends that can make the value. */
+		hash_of_string(asked, &told->expected);
 	return true;
 }
 

@@ -300,6 +300,19 @@ const char *crash_log_cause(const struct crash_log *log, int status, int64_t now
 	return origin ? origin->text : log->lines[cause].text;
 }
 
+/* Returns the line right before the exit, if the program may have survived its cause; or NULL. */
+static const struct crash_log_line *find_rival(const struct crash_log *log, enum severity cause,
+					       int64_t now)
+{
+	if (cause != SEVERITY_ERROR || log->lines[cause].announced ||
+	    now - log->lines[cause].time <= AT_ONCE_NS)
+		return NULL;
+	while (--cause >= SEVERITY_ROUTINE)
+		if (log->lines[cause].number == log->count && is_immediate(log, cause, now))
+			return &log->lines[cause];
+	return NULL;
+}
+
 /* Without a cause, this quotes the last line that is stored. */
 static void quote(const struct crash_log *log, enum severity cause, struct text *sentence)
 {
@@ -349,6 +362,7 @@ void crash_log_describe(const struct crash_log *log, int status, int64_t now, st
 	for (const char *at = crash_log_cause(log, status, now); *at; at++)
 		if ((unsigned char)*at >= CJK_LEAD_FIRST && (unsigned char)*at <= CJK_LEAD_LAST)
 			text_add(finding, "%.3s", at);
+	origin = origin ? origin : find_rival(log, cause, now);
 	if (origin)
 		text_add(finding, "\t%" PRIx32,
 			 (uint32_t)(hash_words(origin->text) ^ origin->site));

@@ -34,7 +34,7 @@ static void expect_power_cut(const char *violation)
 	shell_begin();
 	snprintf(verdict, sizeof(verdict), "{\"inputs\": {}, \"violation\": {%s}}", violation);
 	shell_file("verdict.json", verdict);
-	program_errors_print_brief(out, getenv("T"), true);
+	program_errors_print(out, getenv("T"), true, false);
 	fclose(out);
 	CU_ASSERT_STRING_EQUAL(printed, "  power cut at 1.001 s: lost a write\n"
 					"  fault: power_cut n0 at 1.001 s\n");
@@ -68,7 +68,7 @@ static void losses_hide_no_fault(void)
 	shell_file("verdict.json",
 		   "{\"inputs\": {}, \"violation\": {\"faults\": [" LOSS LOSS LOSS LOSS
 		   "{\"what\": \"power_cut n1\"}]}}");
-	program_errors_print_brief(out, getenv("T"), false);
+	program_errors_print(out, getenv("T"), false, false);
 	fclose(out);
 	CONTAINS(printed, "fault: power_cut n1");
 	shell_end();

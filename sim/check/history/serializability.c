@@ -299,8 +299,8 @@ static bool place_by(struct gathered *gathered, struct world *world, enum txn_or
 	return any;
 }
 
-/* Cites a transaction in the violation, if it is new and there is room. */
-static void add_involved(const struct gathered *gathered, uint32_t transaction,
+/* Cites a transaction in the violation, if it is new. In a full list, it may replace the last. */
+static void add_involved(const struct gathered *gathered, uint32_t transaction, bool replaces,
 			 struct serializability *result)
 {
 	assert(transaction < gathered->all.count);
@@ -311,6 +311,8 @@ static void add_involved(const struct gathered *gathered, uint32_t transaction,
 			return;
 	if (result->involved_count < INVOLVED_MAX)
 		result->involved[result->involved_count++] = source;
+	else if (replaces)
+		result->involved[INVOLVED_MAX - 1] = source;
 }
 
 static void take_anomaly(const struct gathered *gathered,
@@ -327,10 +329,19 @@ static void take_anomaly(const struct gathered *gathered,
 	result->in_session = found->in_session;
 	result->refutes = found->refutes;
 	for (uint32_t i = 0; i < found->step_count; i++)
-		add_involved(gathered, steps[i].transaction, result);
-	for (uint32_t i = 0; i < found->step_count; i++)
-		if (steps[i].by_read)
-			add_involved(gathered, steps[i].reader, result);
+		add_involved(gathered, steps[i].transaction, false, result);
+	/* A read is cited if only it orders two writes. The latest one gets the last place. */
+	for (uint32_t i = 0, latest = 0; i < found->step_count; i++) {
+		if (!steps[i].by_read)
+			continue;
+		const uint32_t next = steps[(i + 1) % found->step_count].transaction;
+
+		if (found->realtime &&
+		    gathered->list[steps[i].transaction].returned < gathered->list[next].invoked)
+			continue;
+		add_involved(gathered, steps[i].reader, steps[i].reader >= latest, result);
+		latest = steps[i].reader > latest ? steps[i].reader : latest;
+	}
 }
 
 static void search(const struct gathered *gathered, uint64_t budget, struct serializability *result)

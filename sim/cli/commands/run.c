@@ -201,7 +201,7 @@ static const struct flag flags[] = {
 	SET_FLAG(set),
 	{"known", "FILE",
 	 "count the runs that fail with a finding listed in FILE, but do not fail on them. A "
-	 "regression test still fails with its own finding",
+	 "regression test still fails with its own finding, except in a wider run",
 	 .at = offsetof(struct settings, known_path)},
 	{"bug", "NAME", "enable a planted bug, such as raft.ignores-log; may be repeated",
 	 PARSE_BUG(bugs)},
@@ -229,7 +229,8 @@ static const struct flag flags[] = {
 	{"no-plots", NULL, "skip the plots; `ordeal report` can create them later",
 	 .at = offsetof(struct settings, plots_off)},
 	{"verbose", NULL,
-	 "also print the full story of a violation, every expectation, every checker, and counts of "
+	 "also print the full story of a violation, every expectation, every checker, and counts "
+	 "of "
 	 "operations and faults",
 	 .at = offsetof(struct settings, verbose)},
 	{"quiet", NULL, "print only the scenarios that did not pass",

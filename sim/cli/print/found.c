@@ -1,7 +1,6 @@
 /* What fuzzing has found: see found.h. */
 #include "sim/cli/print/found.h"
 
-#include <dirent.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,21 +8,19 @@
 
 #include "protocols/registry.h"
 #include "sim/base/input.h"
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/path.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
-#include "sim/check/rules.h"
 #include "sim/cli/args/values.h"
-#include "sim/cli/print/blocked_tasks.h"
 #include "sim/cli/print/missing_evidence.h"
 #include "sim/cli/print/rule_advice.h"
-#include "sim/cli/print/summary.h"
-#include "sim/results/formats/program_errors.h"
+#include "sim/cli/print/run_report.h"
+#include "sim/cli/print/summary_parts.h"
 #include "sim/results/html/html_report.h"
-#include "sim/results/report/report.h"
-#include "sim/results/story/story.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/results/trace/causes.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
@@ -117,83 +114,105 @@ static void write_size(FILE *out, const struct fuzz_options *options, const stru
 	}
 }
 
-/* The results of found/x.yaml are in found/x/seed-N, if there was time to write them. Returns the
- * path of `file` in that folder, or NULL. The caller frees it. */
-static char *result_path(const struct found *finding, const char *file)
+/* The results of found/x.yaml are in found/x/seed-N, if there was time to write them. Sets `folder`
+ * to that path, and returns a new reference to its verdict. Returns NULL if there is none, or if
+ * that run has another finding than `id`. */
+static json_t *read_results(const char *path, const char *id, char folder[FOLDER_PATH_MAX])
 {
-	char *folder = text_printf("%.*s", (int)(strlen(finding->path) - strlen(".yaml")),
-				   finding->path);
-	DIR *directory = opendir(folder);
-	char *path = NULL;
+	struct result_folders runs;
+	json_t *verdict = NULL;
 
-	for (const struct dirent *entry; directory && !path && (entry = readdir(directory));)
-		if (strncmp(entry->d_name, "seed-", strlen("seed-")) == 0 &&
-		    !strstr(entry->d_name, "-before"))
-			path = text_printf("%s/%s/%s", folder, entry->d_name, file);
-	if (directory)
-		closedir(directory);
-	free(folder);
-	return path;
-}
-
-/* Returns a new reference to a member of the finding's verdict.json, or to null. */
-static json_t *verdict_member(const struct found *finding, const char *key)
-{
-	char *path = result_path(finding, "verdict.json");
-	json_t *verdict = path ? json_load_file(path, 0, NULL) : NULL;
-	json_t *member = json_incref(json_object_get(verdict, key));
-
-	json_decref(verdict);
-	free(path);
-	return member ? member : json_null();
+	snprintf(folder, FOLDER_PATH_MAX, "%.*s", (int)(strlen(path) - strlen(".yaml")), path);
+	result_folders_find(folder, NULL, &runs);
+	for (size_t i = 0; i < runs.count && !verdict; i++) {
+		snprintf(folder, FOLDER_PATH_MAX, "%s", runs.path[i]);
+		verdict = verdict_of(folder);
+		if (strncmp(json_get_text_or(verdict, "finding", id), id, strlen(id)) != 0) {
+			json_decref(verdict);
+			verdict = NULL;
+		}
+	}
+	result_folders_free(&runs);
+	return verdict;
 }
 
 json_t *found_needs(const struct found *finding)
 {
-	return verdict_member(finding, "needs");
+	char folder[FOLDER_PATH_MAX];
+	json_t *verdict = read_results(finding->path, finding->key.id, folder);
+	json_t *needs = json_incref(json_object_get(verdict, "needs"));
+
+	json_decref(verdict);
+	return needs ? needs : json_null();
 }
 
-static void write_story(FILE *out, const struct found *finding, bool from_zero)
+/* The needs of an earlier search's file were tested on the code of that time. */
+static const char *needs_label(const struct fuzz *fuzz, const char *path, const json_t *needs)
 {
-	json_t *story = verdict_member(finding, "story");
-
-	story_print(out, story, STORY_BRIEF, "  ", from_zero);
-	json_decref(story);
+	if (!causes_are_tested(needs))
+		return "  may need: ";
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		if (fuzz->saved[i].state != SAVED_NEW && !strcmp(fuzz->saved[i].path, path))
+			return "  needed when saved: ";
+	return "  " CAUSES_LABEL;
 }
 
-static void write_blocked_tasks(FILE *out, const struct found *finding)
+/* Prints the report of a finding's file. `message` is used only if that file has no results. */
+static void write_report(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz,
+			 const struct found *finding, const char *message)
 {
-	const enum rule_id rule = rule_find(finding->key.rule, strlen(finding->key.rule));
-	char *folder = rule_table[rule].is_liveness ? result_path(finding, "") : NULL;
+	char folder[FOLDER_PATH_MAX];
+	struct run_report report = {folder, .margin = "  "};
+	const bool is_shown = finding->path[0] && !finding->known;
+	json_t *verdict = is_shown ? read_results(finding->path, finding->key.id, folder) : NULL;
+	const json_t *needs = json_object_get(verdict, "needs");
+	struct text_stream draft;
 
-	if (!folder)
-		return;
-	folder[strlen(folder) - strlen("/")] = '\0';
-	blocked_tasks_print(out, "  ", folder);
-	free(folder);
+	if (finding->frame < options->frame_count) {
+		report.from_zero = summary_counts_from_zero(options->frames[finding->frame]);
+		report.is_program = options->frames[finding->frame]->traits.out_of_process;
+	}
+	char *sentence = node_names_translate(
+		json_get_text_or(json_object_get(verdict, "violation"), "sentence", message),
+		report.from_zero);
+
+	text_wrap(out, (unsigned)fprintf(out, "  "), 2, sentence);
+	if (verdict)
+		run_report_print(out, &report);
+	else if (is_shown && !finding->died)
+		fputs("  no trace was saved; the next command writes it, and prints the steps\n",
+		      out);
+	causes_print(text_stream_open(&draft), needs_label(fuzz, finding->path, needs), needs,
+		     report.from_zero);
+	draft_print(&draft, out, DETAIL_INDENT);
+	if (finding->path[0]) {
+		fputs("  reproduce: ", out);
+		write_command(out, shell_run, finding->path, &options->limits);
+		fputc('\n', out);
+	}
+	json_decref(verdict);
+	free(sentence);
 }
 
-static void write_circumstances(FILE *out, const struct found *finding, bool from_zero)
+/* Describes a saved file as a finding, and returns true, if it fails the command and is not the
+ * main file of its ID. It is a further example, or an earlier search has saved it. */
+static bool is_further(const struct fuzz_options *options, const struct fuzz *fuzz,
+		       const struct saved_finding *saved, struct found *further)
 {
-	char *folder = result_path(finding, "."), *report = result_path(finding, REPORT_PAGE);
-	json_t *needs = found_needs(finding);
-	struct text_stream stream;
-	FILE *lines = text_stream_open(&stream);
+	bool fails = fuzz_saved_status(options, saved) == STATUS_VIOLATED;
 
-	if (folder)
-		program_errors_print_brief(lines, folder, from_zero);
-	causes_print(lines, causes_are_tested(needs) ? "  " CAUSES_LABEL : "  may need: ", needs,
-		     from_zero);
-	char *text = text_stream_close(&stream);
-
-	for (char *rest = text; rest && *rest;)
-		text_wrap(out, 0, 4, strsep(&rest, "\n"));
-	if (report && access(report, F_OK) == 0)
-		fprintf(out, "  bug report: %s\n", report);
-	json_decref(needs);
-	free(text);
-	free(report);
-	free(folder);
+	*further = (struct found){0};
+	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count;
+	     at++) {
+		if (!strcmp(at->path, saved->path))
+			return false;
+		if (strcmp(at->key.id, saved->id) != 0 || at->known || at->inconclusive)
+			continue;
+		fails |= saved->state == SAVED_NEW || saved->state == SAVED_STILL_FAILING;
+		further->frame = at->frame;
+	}
+	memcpy(further->path, saved->path, FINDING_PATH_MAX);
+	return fails && finding_key_parse(&further->key, saved->id);
 }
 
 void found_announce(FILE *out, const struct fuzz_options *options, const struct found *finding)
@@ -218,25 +237,10 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
 	const char *rule = strstr(finding->title, ": ");
-	bool from_zero = options->frame_count == 1 && summary_counts_from_zero(options->frames[0]);
 	/* A title has "?" for characters outside ASCII. */
 	bool is_brief = finding->known && rule && !(strchr(rule, '?') && finding->sentence[0]);
-	char *sentence = node_names_translate(is_brief ? rule + 2 : finding->sentence,
-					      from_zero);
 
-	fputs("  ", out);
-	text_wrap(out, 2, 2, sentence);
-	free(sentence);
-	if (finding->path[0]) {
-		if (!finding->known) {
-			write_story(out, finding, from_zero);
-			write_blocked_tasks(out, finding);
-		}
-		write_circumstances(out, finding, from_zero);
-		fputs("  reproduce: ", out);
-		write_command(out, shell_run, finding->path, &options->limits);
-		fputc('\n', out);
-	}
+	write_report(out, options, fuzz, finding, is_brief ? rule + 2 : finding->sentence);
 	write_frequency(out, fuzz, finding);
 	if (finding->path[0] && !finding->lacks_size)
 		write_size(out, options, finding);
@@ -247,11 +251,9 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 	return text_stream_close(&stream);
 }
 
-/* Whoever reads a report has no folder beside it: the scenario stands there too. Malloced. */
-static char *with_scenario(const struct fuzz_options *options, const struct fuzz *fuzz,
-			   const struct found *finding)
+/* A CI report has no folder beside it, so this appends the scenario to the allocated `text`. */
+static char *with_scenario(char *text, const struct found *finding)
 {
-	char *text = finding_text(options, fuzz, finding);
 	struct input scenario;
 
 	if (!finding->path[0] || !input_read(finding->path, FILE_MAX, &scenario))
@@ -310,6 +312,18 @@ static void print_findings(const struct fuzz_options *options, const struct fuzz
 		print_heading(order[i]);
 		printf("%s%s", text, known ? "" : "\n");
 		free(text);
+	}
+	for (unsigned i = 0; !known && i < fuzz->saved_count; i++) {
+		const struct saved_finding *saved = &fuzz->saved[i];
+		struct found further;
+
+		if (!is_further(options, fuzz, saved, &further))
+			continue;
+		print_heading(&further);
+		write_report(stdout, options, fuzz, &further, saved->message);
+		printf("  state: %s\n\n", saved->state == SAVED_NEW
+						  ? "a further example, which may be another bug"
+						  : saved_state_names[saved->state]);
 	}
 }
 
@@ -615,12 +629,23 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 
 /* Adds the case of a saved file, and returns its status. */
 static int report_saved(struct reports *reports, const struct fuzz_options *options,
-			const struct saved_finding *saved)
+			const struct fuzz *fuzz, const struct saved_finding *saved)
 {
 	char *text = text_printf("%s: %s\n%s", saved_state_names[saved->state], saved->id, saved->message);
 	enum case_outcome outcome = saved_state_passes(saved->state) ? CASE_HELD : CASE_SKIPPED;
 	int status = fuzz_saved_status(options, saved);
+	struct text_stream stream;
+	struct found further;
 
+	if (is_further(options, fuzz, saved, &further)) {
+		FILE *out = text_stream_open(&stream);
+
+		fprintf(out, "%s: %s\n", saved_state_names[saved->state], saved->id);
+		write_report(out, options, fuzz, &further, saved->message);
+		free(text);
+		text = with_scenario(text_stream_close(&stream), &further);
+		status = gravest(status, STATUS_VIOLATED);
+	}
 	if (status == STATUS_INCONCLUSIVE && reports->allow_unknown)
 		status = STATUS_HELD;
 	if (status != STATUS_HELD)
@@ -640,7 +665,7 @@ int report_found(struct reports *reports, const struct fuzz_options *options,
 		bool defect = is_defect(finding);
 		bool passes = finding->known || (finding->inconclusive && reports->allow_unknown);
 		char *text = passes ? finding_text(options, fuzz, finding)
-				    : with_scenario(options, fuzz, finding);
+				    : with_scenario(finding_text(options, fuzz, finding), finding);
 
 		reports_add(reports, &(struct one_case){.group = "fuzz",
 							.name = finding->key.id,
@@ -665,6 +690,6 @@ int report_found(struct reports *reports, const struct fuzz_options *options,
 							.outcome = CASE_HELD,
 							.simulated = fuzz->simulated});
 	for (unsigned i = 0; i < fuzz->saved_count; i++)
-		status = gravest(status, report_saved(reports, options, &fuzz->saved[i]));
+		status = gravest(status, report_saved(reports, options, fuzz, &fuzz->saved[i]));
 	return status;
 }

@@ -145,6 +145,14 @@ static void describe_expectation(const struct expectation *expect, char text[EXP
 	snprintf(text, EXPECTATION_TEXT_MAX, "%.*s", (int)length, start);
 }
 
+static bool violates_safety(const struct campaign *campaign)
+{
+	for (unsigned i = 0; i < judge_count; i++)
+		if (campaign->verdicts[i][VIOLATED] && judges[i].part_of != PART_OF_LIVE)
+			return true;
+	return false;
+}
+
 /* Names the expectations that were met in one row, and gives the reason for each other one. A
  * scenario that expects a violation never checks its other expectations, so they are left out. */
 static void print_expectations(FILE *out, const struct scenario *scenario,
@@ -163,6 +171,9 @@ static void print_expectations(FILE *out, const struct scenario *scenario,
 
 		describe_expectation(&expect, text);
 		expectation_because(scenario, campaign, i, because);
+		/* `safe` omits the checkers of histories, but users read it as all of safety. */
+		if (outcome == MET && expect.kind == EXPECT_SAFE && violates_safety(campaign))
+			continue;
 		if (outcome == MET) {
 			fprintf(met, "%s%s", separator, text);
 			separator = ", ";

@@ -21,6 +21,7 @@
 
 enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
 enum { BRIEF_FAULTS_SHOWN = 4, BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
+enum { BRIEF_TAIL_SHOWN = 5 };
 enum { FATAL_LINES_SHOWN = 16, FATAL_WITHIN_US = 1000000, FRAMES_SHOWN = 10 };
 
 struct log_error {
@@ -203,33 +204,18 @@ void program_errors_print_stacks(FILE *out, const char *indent, const json_t *ve
 	}
 }
 
-void program_errors_print(FILE *out, const char *folder, bool from_zero)
+/* Prints the errors and warnings, and then the last `count` lines of a crashed node. */
+static void print_log(FILE *out, const struct run_files *run, size_t count)
 {
-	struct run_files run = {.error_limit = LOG_ERRORS_SHOWN};
-	const char *heading = "    last errors and warnings in " EXTERNAL_LOG_FILE ":\n";
+	const size_t first = run->tail_count > count ? run->tail_count - count : 0;
 
-	if (!read_files(&run, folder, from_zero))
-		return;
-	const json_t *errors = json_object_get(run.verdict, "client_errors");
-	size_t first = run.tail_count > TAIL_SHOWN ? run.tail_count - TAIL_SHOWN : 0;
-
-	for (unsigned i = 0; i < run.error_count; i++) {
-		if (run.errors[i].node_line != SIZE_MAX && run.errors[i].node_line >= first)
-			continue;
-		fputs(heading, out);
-		heading = "";
-		print_log_error(out, "    | ", &run.errors[i]);
-	}
-	if (run.tail_count)
-		fprintf(out, "    last lines of %s in " EXTERNAL_LOG_FILE ":\n", run.crashed);
-	for (size_t i = first; i < run.tail_count; i++)
-		fprintf(out, "    |%s\n", run.tail[i % TAIL_SHOWN]);
-	program_errors_print_stacks(out, "    ", run.verdict, FRAMES_SHOWN, from_zero);
-	if (errors)
-		fputs("    most frequent errors that clients got:\n", out);
-	print_client_errors(out, "    | ", errors, CLIENT_ERRORS_SHOWN);
-	print_caveats(out, "    ", run.verdict);
-	free_files(&run);
+	for (unsigned i = 0; i < run->error_count; i++)
+		if (run->errors[i].node_line == SIZE_MAX || run->errors[i].node_line < first)
+			print_log_error(out, "  log of ", &run->errors[i]);
+	if (run->tail_count)
+		fprintf(out, "  last lines of %s in " EXTERNAL_LOG_FILE ":\n", run->crashed);
+	for (size_t i = first; i < run->tail_count; i++)
+		fprintf(out, "  |%s\n", run->tail[i % TAIL_SHOWN]);
 }
 
 void program_errors_print_excerpt(FILE *out, const char *folder)
@@ -321,18 +307,17 @@ static void print_faults(FILE *out, json_t *violation, bool from_zero)
 		fputs("  fault: the replay shows more\n", out);
 }
 
-void program_errors_print_brief(FILE *out, const char *folder, bool from_zero)
+void program_errors_print(FILE *out, const char *folder, bool from_zero, bool verbose)
 {
-	struct run_files run = {.error_limit = BRIEF_LOG_ERRORS_SHOWN};
+	struct run_files run = {.error_limit = verbose ? LOG_ERRORS_SHOWN : BRIEF_LOG_ERRORS_SHOWN};
 
 	if (!read_files(&run, folder, from_zero))
 		return;
 	print_faults(out, run.violation, from_zero);
 	program_errors_print_stacks(out, "  ", run.verdict, FRAMES_SHOWN, from_zero);
 	print_caveats(out, "  ", run.verdict);
-	for (unsigned i = 0; i < run.error_count; i++)
-		print_log_error(out, "  log of ", &run.errors[i]);
+	print_log(out, &run, verbose ? TAIL_SHOWN : BRIEF_TAIL_SHOWN);
 	print_client_errors(out, "  client error: ", json_object_get(run.verdict, "client_errors"),
-			    BRIEF_CLIENT_ERRORS_SHOWN);
+			    verbose ? CLIENT_ERRORS_SHOWN : BRIEF_CLIENT_ERRORS_SHOWN);
 	free_files(&run);
 }

@@ -8,8 +8,8 @@
 
 /* Prints the last errors and warnings up to the violation, the last lines of a crashed node, and
  * the clients' most frequent errors. `folder` has the results of one run. The output is empty if
- * the run had no external program. The caller wraps the lines. */
-void program_errors_print(FILE *out, const char *folder, bool from_zero);
+ * the run had no external program. `verbose` adds more of each. The caller wraps the lines. */
+void program_errors_print(FILE *out, const char *folder, bool from_zero, bool verbose);
 
 /* Prints the last errors and warnings for a bug report, without indentation. For a crashed node, it
  * adds the start of its fatal error, or else its last lines. */
@@ -18,8 +18,6 @@ void program_errors_print_excerpt(FILE *out, const char *folder);
 /* Prints the clients' most frequent errors for a bug report, one per line. */
 void program_errors_print_client_errors(FILE *out, const char *folder);
 
-/* Prints a few of these lines for a list of findings, after the faults and lost writes. */
-void program_errors_print_brief(FILE *out, const char *folder, bool from_zero);
 /* Prints the member `stacks` of a verdict, each with at most `limit` frames. */
 void program_errors_print_stacks(FILE *out, const char *indent, const json_t *verdict, size_t limit,
 				 bool from_zero);

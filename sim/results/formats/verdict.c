@@ -79,9 +79,10 @@ static json_t *expectations_json(const struct scenario *scenario, const struct r
 	return list;
 }
 
-static json_t *violation_json(struct world *world, const struct check_result *check,
+static json_t *violation_json(struct world *world, const struct run_result *result,
 			      const char *trace)
 {
+	const struct check_result *check = &result->check;
 	const struct violation *first = &check->first;
 
 	if (!check->violated)
@@ -100,6 +101,10 @@ static json_t *violation_json(struct world *world, const struct check_result *ch
 	if (first->fact_count)
 		put(object, "facts", facts_json(first));
 	evidence_add_to_json(world, first, trace, object);
+	if (result->failed_experiment) { /* The trace has the events of another execution. */
+		put(object, "in_repetition", json_true());
+		json_array_clear(json_object_get(object, "led_to"));
+	}
 	return object;
 }
 
@@ -503,7 +508,7 @@ void verdict_write(FILE *out, const struct finished *run)
 	if (result->isolation)
 		put_text(root, "isolation", isolation_format(result->isolation, levels));
 	put(root, "expectations", expectations_json(scenario, run->record));
-	put(root, "violation", violation_json(run->world, &result->check, run->trace));
+	put(root, "violation", violation_json(run->world, result, run->trace));
 	if (result->check.violated)
 		put(root, "needs", causes_of_run(run->world, scenario, result));
 	json_object_update(root, run->recorded);

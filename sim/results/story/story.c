@@ -221,14 +221,10 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	return object;
 }
 
-bool story_replaces_excerpt(const json_t *story, const struct scenario *scenario,
-			    const struct check_result *check)
+bool story_replaces_excerpt(const json_t *story, unsigned checker, bool is_program)
 {
-	const enum judge checker = check->first.judge;
-
-	if (check->violated &&
-	    ((checker == JUDGE_PROTOCOL_CRASHED && !scenario->traits.out_of_process) ||
-	     checker == JUDGE_NOT_DETERMINISTIC))
+	if ((checker == JUDGE_PROTOCOL_CRASHED && !is_program) ||
+	    checker == JUDGE_NOT_DETERMINISTIC)
 		return false;
 	return json_array_size(json_object_get(story, "steps")) > 0;
 }

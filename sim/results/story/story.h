@@ -20,8 +20,7 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 
 /* Returns true if the story, which may be NULL, makes an excerpt of the trace redundant.
  * The steps of a black box are unknown, and a crash of C code is better explained by its stack. */
-bool story_replaces_excerpt(const json_t *story, const struct scenario *scenario,
-			    const struct check_result *check);
+bool story_replaces_excerpt(const json_t *story, unsigned checker, bool is_program);
 
 /* Prints the story, which may be NULL, in lines of at most TEXT_COLUMNS. Each starts with `margin`.
  * For `from_zero`, see sim/base/node_names.h. */

@@ -204,9 +204,10 @@ static void print_account(struct theatre *theatre, const struct run_result *resu
 	struct world *world = theatre_world(theatre);
 	json_t *story = story_of_run(world, theatre_scenario(theatre), result, spool);
 
-	if (story_replaces_excerpt(story, theatre_scenario(theatre), &result->check))
+	if (story_replaces_excerpt(story, result->check.first.judge,
+				   theatre_scenario(theatre)->traits.out_of_process))
 		story_print(out, story, STORY_FULL, STORY_COMMENT, false);
-	else
+	else if (!result->failed_experiment) /* The spool has another execution. */
 		print_timeline(world, &result->check.first, spool, out, sentence);
 	json_decref(story);
 }

@@ -11,6 +11,7 @@
 #include "sim/run/phase.h"
 #include "sim/run/written.h"
 #include "sim/search/workers/child.h"
+#include "sim/world/trace/printed.h"
 
 enum { FURTHER_EVENTS = 4000000, FURTHER_PROGRAM_EVENTS = 200000 };
 
@@ -51,6 +52,8 @@ static void repeat_in_child(int parent, void *context)
 	static struct scenario scenario;
 	static char any_crash[] = "*";
 
+	/* The output of this run's programs must not reach the inherited trace. */
+	printed_trace(call->original->world, false);
 	scenario = *(repetition->control ? repetition->control : call->original->given);
 	if (repetition->survives_crashes) /* Only a run with a list is prepared for crashes. */
 		scenario.known_crashes = any_crash;

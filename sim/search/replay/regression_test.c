@@ -24,7 +24,8 @@ struct test {
 	uint32_t reworded, unsafe;           /* The numbers of such results. */
 	uint64_t reworded_seed, unsafe_seed; /* The first of each. */
 	uint32_t clean_run; /* The first nearby run that passed in the finding's situation, or 0. */
-	uint64_t wider_work; /* Spent so far; see trial_work(). */
+	struct known_runs known_run; /* The wider run that has met a known finding, if any. */
+	uint64_t wider_work;         /* Spent so far; see trial_work(). */
 };
 
 /* It ends after `total` runs, or when the test's `wider_work` reaches `work_max`. */
@@ -200,7 +201,7 @@ static bool is_undecided(const struct test *test)
 	const struct campaign *campaign = test->campaign;
 	struct finding_key other;
 
-	if (is_open(campaign))
+	if (is_open(campaign) || (test->known_run.runs && campaign->first == test->known_run.seed))
 		return true;
 	if (campaign->runs != 1 || campaign->died || scenario_hunts(test->scenario))
 		return false;
@@ -248,6 +249,24 @@ static uint32_t run_wider(struct test *test, enum wider_stage kind, unsigned per
 
 	scenario_free(frame);
 	return runs;
+}
+
+/* If a nearby run has passed in the finding's situation, the failure of a wider run may be another
+ * bug with the same ID. It is then tolerated if it is known, as in a search. */
+static void tolerate_known(struct test *test)
+{
+	const struct campaign *campaign = test->campaign;
+	struct finding_key key;
+
+	if (!test->wider || !test->clean_run || !campaign->violated)
+		return;
+	finding_of_run(test->wider, &campaign->sample.result, &key);
+	if (!known_match(test->known, &key))
+		return;
+	test->known_run = (struct known_runs){.runs = 1, .seed = campaign->first};
+	memcpy(test->known_run.id, key.id, FINDING_ID_MAX);
+	if (test->counts.other_violations++ == 0)
+		test->counts.other_seed = campaign->first;
 }
 
 /* Adds the evidence of a test that has not failed. `reached` is that of the recorded run. */
@@ -303,12 +322,15 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 		repeat(&test, test.reworded_seed);
 	test.counts.original_runs = run_wider(&test, WIDER_ORIGINAL, 40);
 	test.counts.fresh_runs = run_wider(&test, WIDER_FRESH, 100);
+	tolerate_known(&test);
 	if (test.unsafe && (scenario->strict || regression->origin.strict))
 		repeat(&test, test.unsafe_seed);
 	if (test.clean_run && !is_open(campaign)) /* It replaces a masked run. */
 		repeat(&test, wider_seed(scenario, WIDER_NONE, test.clean_run));
 	progress_task_end();
 	campaign->nearby = test.counts;
+	if (test.known_run.runs)
+		campaign->tolerated.known[campaign->tolerated.known_count++] = test.known_run;
 	if (is_open(campaign))
 		conclude(scenario, campaign, reached);
 	return test.wider;

@@ -179,7 +179,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 	saved->state = state_of(campaign, fails);
 	out->events = result->events;
 	out->restart = now.restart;
-	out->is_settled = saved_state_passes(saved->state) &&
+	out->is_settled = saved_state_passes(saved->state) && !campaign->tolerated.known_count &&
 			  campaign->nearby.other_violations <= campaign->nearby.reached;
 	if (saved->state == SAVED_EXCLUDED) {
 		cut_format(saved->message, SENTENCE_MAX,
@@ -187,6 +187,9 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 			   campaign->tolerated.excluded);
 		return;
 	}
+	if (!fails && campaign->tolerated.known_count)
+		cut_format(saved->message, SENTENCE_MAX, "a wider run has the known finding %s",
+			   campaign->tolerated.known[0].id);
 	if (secondary || !now.id[0])
 		return;
 	cut_format(saved->message, SENTENCE_MAX, "%s",
