@@ -1,7 +1,8 @@
 """The event loop of one boot of one node.
 
-It is CPython's selector loop with a simulated clock and selector. Callbacks therefore run in
-asyncio's own order, and the transports and servers are asyncio's own.
+It is CPython's selector loop with a simulated clock and selector, so the transports and servers are
+asyncio's own. A search spends most of its time here. The loop therefore has shorter versions of
+the methods that schedule and run callbacks, with the same order and without the debug mode.
 """
 
 from __future__ import annotations
@@ -12,7 +13,10 @@ import sys
 import threading
 import weakref
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Sequence
+from contextvars import Context, copy_context
+from functools import partial
+from heapq import heappop, heappush
 from random import Random
 from types import ModuleType
 from typing import Any, ClassVar, NoReturn, Optional
@@ -26,9 +30,9 @@ from .reports import describe_error, ungrouped
 WAKE_TIMER = "wake"
 TIMER_SLACK = MILLISECOND  # epoll rounds a timeout up to this unit.
 CLOCK_READ_TIME = 100  # Each reading advances the clock, so equal delays expire in their order.
-ITERATIONS_MAX = 200  # In one event. A task that polls with sleep(0) must let time pass.
+_ITERATIONS = range(200)  # In one event. A task that polls with sleep(0) must let time pass.
 EXECUTOR_SECONDS_MAX = 0.002
-WAIT_SECONDS_MAX = 3600  # A sleep may be infinite.
+WAIT_MAX = 3600 * SECOND  # A sleep may be infinite.
 WALL_EPOCH = 10**9 * SECOND  # September 2001. Ordeal's own wall clock can be negative.
 WALL_NODE_OFFSET = 250  # Nodes that seed a generator from the clock must get different seeds.
 UNAWAITED_TIMEOUTS = 2  # The time to await a failed task, in protocol timeouts.
@@ -65,6 +69,7 @@ class Task(asyncio.Task[Any], Future):
     """Replaces asyncio.Task. Each boot numbers and lists its own tasks."""
 
     __hash__ = seeded_hash
+    _is_handler = False  # No code awaits it, so its exception ends the node.
 
     def __init__(self, coro: Any, *, name: Optional[str] = None, **options: Any) -> None:
         loop = Loop.current
@@ -75,6 +80,24 @@ class Task(asyncio.Task[Any], Future):
         if loop:
             loop.tasks[id(self)] = self
             self.add_done_callback(loop.on_task_done)
+
+
+class _Handle(asyncio.Handle):
+    """Creating one runs no Python code. The loop sets the other attributes."""
+
+    __init__: Any = object.__init__
+    _cancelled, _repr, _source_traceback = False, None, None
+    _callback: Any
+    _args: Any
+    _context: Context
+    _loop: Loop
+
+    def cancel(self) -> None:
+        self._cancelled, self._callback, self._args = True, None, None
+
+
+class _TimerHandle(_Handle, asyncio.TimerHandle):
+    _when: float
 
 
 def _is_network_error(error: BaseException) -> bool:
@@ -97,24 +120,42 @@ class _Selector(selectors.SelectSelector):
 
     def __init__(self, network: Network) -> None:
         super().__init__()
-        self.network = network
+        self.sockets = network.descriptors
+        # The keys that may be ready. Only a network event or a registration adds to them.
+        self.candidates: Collection[selectors.SelectorKey] = ()
 
-    def select(self, timeout: Optional[float] = None) -> list[tuple[selectors.SelectorKey, int]]:
-        sockets = self.network.descriptors
-        return [(key, events) for descriptor, key in self._fd_to_key.items()
-                if descriptor in sockets and (events := key.events & sockets[descriptor].poll())]
+    def poll_all(self) -> None:
+        self.candidates = self._fd_to_key.values()
+
+    def register(self, fileobj: Any, events: int, data: Any = None) -> selectors.SelectorKey:
+        self.poll_all()
+        return super().register(fileobj, events, data)
+
+    def ready_handles(self) -> list[_Handle]:
+        """Returns the callbacks of the ready sockets, in the order of their registration."""
+        keys, handles = [], []
+        for candidate in self.candidates:
+            socket = self.sockets.get(candidate.fd)
+            events = candidate.events & socket.poll() if socket else 0
+            if events and (key := self._fd_to_key.get(candidate.fd)):
+                keys.append(key)
+                reader, writer = key.data
+                if events & selectors.EVENT_READ and not reader._cancelled:
+                    handles.append(reader)
+                if events & selectors.EVENT_WRITE and not writer._cancelled:
+                    handles.append(writer)
+        self.candidates = keys
+        return handles
 
 
 class Loop(asyncio.selector_events.BaseSelectorEventLoop):
-    """Runs only inside `with loop:`, where the standard library also serves this node."""
+    """Runs only inside run(), once for each of the node's events."""
 
     current: ClassVar[Optional[Loop]] = None
     private_modules: ClassVar[frozenset[str]] = frozenset()
 
-    _ready: deque[asyncio.Handle]
-    _scheduled: list[asyncio.TimerHandle]
+    _ready: deque[Optional[_Handle]]  # None ends the current iteration.
     _selector: _Selector
-    _run_once: Callable[[], None]
     _asyncgen_finalizer_hook: Callable[[Any], None]
 
     def __init__(self, node: ordeal.Node, protocol: ordeal.Protocol) -> None:
@@ -129,55 +170,103 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         self._failed: list[weakref.ref[Future]] = []  # Those that their event did not await.
         self._await_seconds = UNAWAITED_TIMEOUTS * longest_timeout(protocol, node.options) / SECOND
         self._clock = 0
+        self._timers: list[tuple[float, _TimerHandle]] = []  # A heap.
         self._wake_at: Optional[float] = None
         self._jobs_end: dict[object, float] = {}  # For each executor with one thread.
         self._modules: dict[str, ModuleType] = {}
         super().__init__(_Selector(self.network))
         self._thread_id = threading.get_ident()  # This marks the loop as running.
         self._debug = False  # The debug mode reads the clock more often.
+        setattr(self, "create_future", partial(Future, loop=self))
 
-    def __enter__(self) -> None:
+    def run(self, first: Callable[..., object], arguments: Sequence[object],
+            last: Optional[Callable[[], None]]) -> None:
+        """Calls `first`, then callbacks until all tasks wait, and then `last`.
+
+        Without `last`, it calls only `first`. Meanwhile, the standard library serves this node.
+        """
         assert Loop.current is None
         Loop.current = self
         asyncio._set_running_loop(self)
         sys.set_asyncgen_hooks(finalizer=self._asyncgen_finalizer_hook)
-        sys.modules.update(self._modules)
-        self._module_count = len(sys.modules)
+        if self.private_modules:
+            sys.modules.update(self._modules)
+            self._module_count = len(sys.modules)
+        try:
+            first(*arguments)
+            if last:
+                self._run_callbacks()
+                self._end_event()
+                last()
+        finally:
+            if self.private_modules:
+                self._hide_private_modules()
+            asyncio._set_running_loop(None)
+            Loop.current = None
 
-    def __exit__(self, *error: object) -> None:
+    def _hide_private_modules(self) -> None:
         if len(sys.modules) != self._module_count:
             self._modules = {name: module for name, module in sys.modules.items()
                              if name.partition(".")[0] in self.private_modules}
         for name in self._modules:
             del sys.modules[name]
-        asyncio._set_running_loop(None)
-        Loop.current = None
 
-    def run_until_blocked(self) -> None:
-        """Runs callbacks until all tasks wait, and sets Ordeal's timer for the next one."""
-        assert Loop.current is self
-        for _ in range(ITERATIONS_MAX):
-            self._run_once()
-            if self.failure or self._is_blocked():
-                break
-        else:
-            self.call_later(TIMER_SLACK / SECOND, lambda: None)
+    def _run_callbacks(self) -> None:
+        """As in asyncio, an iteration runs earlier callbacks, then sockets, and then timers."""
+        ready, timers, selector = self._ready, self._timers, self._selector
+        if self._clock < self.node.now:
+            self._clock = self.node.now
+        for iteration in _ITERATIONS:
+            if selector.candidates:
+                ready += selector.ready_handles()
+            if iteration and (not ready or self.failure):
+                return
+            self._clock += CLOCK_READ_TIME
+            while timers and timers[0][0] * SECOND <= self._clock:
+                ready.append(heappop(timers)[1])
+            ready.append(None)
+            while handle := ready.popleft():
+                try:
+                    if not handle._cancelled:
+                        handle._context.run(handle._callback, *handle._args)
+                except (SystemExit, KeyboardInterrupt):
+                    raise
+                except BaseException as error:
+                    self.call_exception_handler({"message": "Exception in callback",
+                                                 "exception": error, "handle": handle})
+        self.call_later(TIMER_SLACK / SECOND, lambda: None)
+
+    def _end_event(self) -> None:
+        """Raises the node's failure, or sets Ordeal's timer for the next callback."""
         if self._just_failed:
             self._watch_failed_futures()
         if self.node._atomic_writes is not None:
             self.fail(RuntimeError("a task waits inside atomic()"))
         if self.failure:
             raise self.failure
-        if self._scheduled and (when := self._scheduled[0].when()) != self._wake_at:
+        timers = self._timers
+        while timers and timers[0][1]._cancelled:
+            heappop(timers)
+        if timers and (when := timers[0][0]) != self._wake_at:
             self._wake_at = when
-            seconds = min(max(when - self.node.now / SECOND, 0), WAIT_SECONDS_MAX)
-            delay = round(seconds * SECOND)
+            delay = round(min(max(when * SECOND - self.node.now, 0), WAIT_MAX))
             self.node.set_timer(WAKE_TIMER, delay, delay + TIMER_SLACK)
 
-    def _is_blocked(self) -> bool:
-        # The next iteration removes a cancelled timer, which saves an event.
-        is_cancelled = self._scheduled and self._scheduled[0].cancelled()
-        return not (self._ready or is_cancelled or self._selector.select())
+    def call_soon(self, callback: Callable[..., object], *args: Any,
+                  context: Optional[Context] = None) -> asyncio.Handle:
+        handle = _Handle()
+        handle._callback, handle._args, handle._loop = callback, args, self
+        handle._context = copy_context() if context is None else context
+        self._ready.append(handle)
+        return handle
+
+    def call_at(self, when: float, callback: Callable[..., object], *args: Any,
+                context: Optional[Context] = None) -> asyncio.TimerHandle:
+        timer = _TimerHandle()
+        timer._callback, timer._args, timer._loop = callback, args, self
+        timer._when, timer._context = when, copy_context() if context is None else context
+        heappush(self._timers, (float(when), timer))
+        return timer
 
     def on_wake(self) -> None:
         self._wake_at = None
@@ -217,6 +306,8 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         del self.tasks[id(task)]
         if task._exception:
             self.on_exception(task)
+            if task._is_handler and (error := task.exception()):
+                self.fail(error)
 
     def on_exception(self, future: Future) -> None:
         if isinstance(future._exception, ordeal._Exit):

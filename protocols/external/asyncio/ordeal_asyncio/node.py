@@ -13,6 +13,7 @@ import traceback
 from collections.abc import Callable, Coroutine, Sequence
 from contextlib import redirect_stderr, redirect_stdout
 from dataclasses import replace
+from functools import partial
 from io import StringIO
 from typing import Any, ClassVar, NoReturn, Optional
 
@@ -113,7 +114,7 @@ class Node(ordeal.Node):
     async def flush(self) -> None:
         """Waits until all writes so far are durable. Other tasks keep running."""
         durable = self.__loop.create_future()
-        self.sync(lambda: _resolve(durable, None))
+        self.sync(partial(_resolve, durable, None))
         await durable
 
     async def save(self, *files: bytes) -> None:
@@ -146,7 +147,7 @@ class Node(ordeal.Node):
         return bytes(data)
 
     def sync(self, then: Optional[Callable[[], None]] = None) -> None:
-        super().sync(lambda: self.__run(then or self.on_durable))
+        super().sync(partial(self.__run, then or self.on_durable))
 
     def exit(self, reason: str) -> NoReturn:
         self.__loop.fail(ordeal._Exit())
@@ -176,6 +177,7 @@ class Node(ordeal.Node):
         if name == WAKE_TIMER:
             self.__run(self.__loop.on_wake)
         elif name == network.TICK_TIMER:
+            self.__loop._selector.poll_all()
             self.__run(self.__loop.network.on_tick)
         else:
             self.__run(self.__start, self.handle_timer(name, key))
@@ -208,10 +210,7 @@ class Node(ordeal.Node):
 
     def __run(self, first: Callable[..., None], *arguments: object) -> None:
         try:
-            with self.__loop:
-                first(*arguments)
-                self.__loop.run_until_blocked()
-                self.on_idle()
+            self.__loop.run(first, arguments, self.on_idle)
         except (Exception, SystemExit) as error:
             if not self._channel.framed:  # This is a replay, so a debugger should stop here.
                 raise
@@ -221,11 +220,7 @@ class Node(ordeal.Node):
             self._do(do="panic", name=name, text=text)
 
     def __start(self, handler: Coroutine[Any, Any, None]) -> None:
-        Task(handler, loop=self.__loop).add_done_callback(self.__check_handler)
-
-    def __check_handler(self, task: Task) -> None:
-        if not task.cancelled() and (error := task.exception()):
-            self.__loop.fail(error)
+        Task(handler, loop=self.__loop)._is_handler = True
 
     def __deliver(self, message: Message) -> None:
         if message.type in self._served_methods:
@@ -233,7 +228,9 @@ class Node(ordeal.Node):
         elif message.type.removesuffix("Reply") in self._served_methods:
             if response := self.__calls.get(message.fields[0]):
                 _resolve(response, message.data)
-        elif not self.__loop.network.deliver(message):
+        elif self.__loop.network.deliver(message):
+            self.__loop._selector.poll_all()
+        else:
             self.__start(self.handle_message(message))
 
     async def __respond(self, call: Message) -> None:
@@ -260,9 +257,9 @@ class Node(ordeal.Node):
         logging.disable()
         sys.unraisablehook = lambda error: None
         with redirect_stdout(StringIO()), redirect_stderr(StringIO()):
-            with Loop(stand_in, self._served_protocol):
-                self.__boots.clear()
-                inspect.unwrap(gc.collect)()
+            loop = Loop(stand_in, self._served_protocol)
+            for step in self.__boots.clear, inspect.unwrap(gc.collect):
+                loop.run(step, (), None)
         sys.unraisablehook = hook
         logging.disable(level)
 
