@@ -328,6 +328,14 @@ _data_head = lru_cache(1024)(partial(_member_head, _BYTES, b"data"))
 _PASSED = _do("assert") + _number_encoder(_FLAG, b"ok")(True)
 
 
+@lru_cache(1024, typed=True)
+def _typed_effect(do: str, type: str, count: int, *to: int) -> Callable[..., bytes]:
+    """Returns a function that encodes an effect up to its `count` fields, which it takes."""
+    head = b"".join([_do(do), *map(_to, to), _type(type),
+                     _member_head(_INTEGERS, b"fields", 8 * count)])
+    return partial(struct.Struct(f"<{len(head)}s{count}Qx").pack, head)
+
+
 @lru_cache(1024)
 def _nodes_in(bits: int) -> tuple[int, ...]:
     return tuple(node for node in range(bits.bit_length()) if bits >> node & 1)
@@ -535,7 +543,7 @@ class Node:
         fields = tuple(fields)
         try:
             self._channel.add_binary(
-                _do("send") + _to(to) + _type(type) + _fields(len(fields))(*fields) + _data(data))
+                _typed_effect("send", type, len(fields), to)(*fields) + _data(data))
         except _NOT_BINARY:
             self._do(do="send", to=to, type=type, fields=_integers(fields), data=_base64(data))
 
@@ -710,7 +718,7 @@ class Node:
         """Reports an observation to the checkers."""
         try:
             self._channel.add_binary(
-                _do("observe") + _type(type) + _fields(len(fields))(*fields) + _data(data))
+                _typed_effect("observe", type, len(fields))(*fields) + _data(data))
         except _NOT_BINARY:
             self._do(do="observe", type=type, fields=_integers(fields), data=_base64(data))
 
@@ -718,7 +726,7 @@ class Node:
         """Reports an event of a type in Protocol.events to the custom invariants."""
         try:
             self._channel.add_binary(
-                _do("report") + _type(type) + _fields(len(fields))(*fields) + _data(data))
+                _typed_effect("report", type, len(fields))(*fields) + _data(data))
         except _NOT_BINARY:
             self._do(do="report", type=type, fields=_integers(fields), data=_base64(data))
 

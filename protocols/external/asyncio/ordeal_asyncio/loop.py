@@ -45,10 +45,21 @@ class NotSimulatedError(RuntimeError):
     """A node has used a real socket, file, thread or process."""
 
 
+class _Running:
+    """These are not class variables, because each assignment would flush CPython's caches."""
+
+    def __init__(self) -> None:
+        self.loop: Optional[Loop] = None  # None outside a node.
+        self.latest: Optional[Loop] = None  # asyncio keeps this one between events.
+
+
+running = _Running()
+
+
 def seeded_hash(instance: Any) -> int:
     """A `__hash__` method. The seed then decides the order of a set, instead of addresses."""
     if not hasattr(instance, "_seeded_hash"):
-        loop = Loop.current
+        loop = running.loop
         instance._seeded_hash = loop.random.getrandbits(60) if loop else object.__hash__(instance)
     return int(instance._seeded_hash)
 
@@ -61,8 +72,8 @@ class Future(asyncio.Future[Any]):
     def set_exception(self, exception: Any) -> None:
         """gather() and executors pass exceptions on with this method."""
         super().set_exception(exception)
-        if Loop.current:
-            Loop.current.on_exception(self)
+        if running.loop:
+            running.loop.on_exception(self)
 
 
 class Task(asyncio.Task[Any], Future):
@@ -72,13 +83,14 @@ class Task(asyncio.Task[Any], Future):
     _is_handler = False  # No code awaits it, so its exception ends the node.
 
     def __init__(self, coro: Any, *, name: Optional[str] = None, **options: Any) -> None:
-        loop = Loop.current
+        loop = running.loop
         if loop and name is None:
             loop.unnamed_tasks += 1
             name = f"Task-{loop.unnamed_tasks}"
+        self._seeded_hash = loop.random.getrandbits(60) if loop else id(self)
         super().__init__(coro, name=name, **options)
         if loop:
-            loop.tasks[id(self)] = self
+            loop.tasks[self._seeded_hash] = self
             self.add_done_callback(loop.on_task_done)
 
 
@@ -151,7 +163,6 @@ class _Selector(selectors.SelectSelector):
 class Loop(asyncio.selector_events.BaseSelectorEventLoop):
     """Runs only inside run(), once for each of the node's events."""
 
-    current: ClassVar[Optional[Loop]] = None
     private_modules: ClassVar[frozenset[str]] = frozenset()
 
     _ready: deque[Optional[_Handle]]  # None ends the current iteration.
@@ -185,13 +196,17 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
 
         Without `last`, it calls only `first`. Meanwhile, the standard library serves this node.
         """
-        assert Loop.current is None
-        Loop.current = self
-        asyncio._set_running_loop(self)
-        sys.set_asyncgen_hooks(finalizer=self._asyncgen_finalizer_hook)
+        assert running.loop is None
+        running.loop = self
+        if running.latest is not self:
+            running.latest = self
+            asyncio._set_running_loop(self)
+            sys.set_asyncgen_hooks(None, self._asyncgen_finalizer_hook)
         if self.private_modules:
             sys.modules.update(self._modules)
             self._module_count = len(sys.modules)
+        if self._clock < self.node.now:
+            self._clock = self.node.now
         try:
             first(*arguments)
             if last:
@@ -201,8 +216,7 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         finally:
             if self.private_modules:
                 self._hide_private_modules()
-            asyncio._set_running_loop(None)
-            Loop.current = None
+            running.loop = None
 
     def _hide_private_modules(self) -> None:
         if len(sys.modules) != self._module_count:
@@ -214,8 +228,6 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
     def _run_callbacks(self) -> None:
         """As in asyncio, an iteration runs earlier callbacks, then sockets, and then timers."""
         ready, timers, selector = self._ready, self._timers, self._selector
-        if self._clock < self.node.now:
-            self._clock = self.node.now
         for iteration in _ITERATIONS:
             if selector.candidates:
                 ready += selector.ready_handles()
@@ -274,7 +286,7 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
     # ---- Time ----
 
     def monotonic_ns(self) -> int:
-        self._clock = max(self._clock, self.node.now) + CLOCK_READ_TIME
+        self._clock += CLOCK_READ_TIME
         return self._clock
 
     def wall_ns(self) -> int:
@@ -303,7 +315,7 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         raise error
 
     def on_task_done(self, task: Task) -> None:
-        del self.tasks[id(task)]
+        del self.tasks[task._seeded_hash]
         if task._exception:
             self.on_exception(task)
             if task._is_handler and (error := task.exception()):

@@ -321,4 +321,5 @@ def serve(protocol: Protocol, node_class: type[Node], *, methods: Sequence[str] 
     try:
         ordeal.serve(Node._served_protocol, node_class)
     finally:
+        asyncio._set_running_loop(None)
         gc.freeze()  # The interpreter's exit must not run the nodes' `finally` blocks.

@@ -22,7 +22,7 @@ from typing import Any, Optional
 
 from ordeal import SECOND
 
-from .loop import Future, Loop, Task, seeded_hash
+from .loop import Future, Loop, Task, running, seeded_hash
 from .network import address_info, resolve
 from .reports import is_own
 
@@ -53,8 +53,8 @@ _exec_module = SourceFileLoader.exec_module
 def _in_nodes(real: Callable[..., Any], simulated: Callable[..., Any]) -> Callable[..., Any]:
     """Returns a function that calls simulated(loop, ...) in a node, and otherwise real(...)."""
     def dispatch(*arguments: Any, **options: Any) -> Any:
-        if Loop.current:
-            return simulated(Loop.current, *arguments, **options)
+        if running.loop:
+            return simulated(running.loop, *arguments, **options)
         return real(*arguments, **options)
     return dispatch
 
@@ -96,17 +96,17 @@ def _is_harmless(event: str, arguments: tuple[object, ...], caller: FrameType) -
 
 
 def _audit(event: str, arguments: tuple[object, ...]) -> None:
-    if event in _REFUSED_AUDIT_EVENTS and Loop.current:
+    if event in _REFUSED_AUDIT_EVENTS and running.loop:
         if not _is_harmless(event, arguments, sys._getframe(1)):
-            Loop.current.refuse(event, _REFUSED_AUDIT_EVENTS[event])
+            running.loop.refuse(event, _REFUSED_AUDIT_EVENTS[event])
 
 
 def _outside_node(function: Callable[..., Any], loop: Loop, *arguments: Any) -> Any:
-    Loop.current = None
+    running.loop = None
     try:
         return function(*arguments)
     finally:
-        Loop.current = loop
+        running.loop = loop
 
 
 def _import_in_node(loop: Loop, loader: SourceFileLoader, module: ModuleType) -> None:
