@@ -1,9 +1,8 @@
 """Non-blocking TCP and UDP sockets that are layered on Ordeal's messages.
 
-Messages can be lost, duplicated and reordered, so streams use a small TCP: a three-way handshake,
-cumulative acknowledgements, retransmission and keepalive. A stream delivers a prefix of the written
-bytes, and reports their end only after all of them. Each end has a random ID, so that no message
-reaches a later connection.
+Messages can be lost, duplicated and reordered, so streams use a small TCP with the timeouts of
+Linux. The manual page server-network.md has its contract, which Go's package blocking implements in
+the same way. Each end has a random ID, so that no message reaches a later connection.
 """
 
 from __future__ import annotations
@@ -13,13 +12,14 @@ import itertools
 import os
 import re
 import socket
+import struct
 from collections import deque
 from collections.abc import Iterable
 from selectors import EVENT_READ, EVENT_WRITE
 from typing import TYPE_CHECKING, Any, NoReturn, Optional
 
 import ordeal
-from ordeal import MILLISECOND, Field, Message, MessageType
+from ordeal import MICROSECOND, MILLISECOND, SECOND, Field, Message, MessageType
 
 if TYPE_CHECKING:
     from .loop import Loop
@@ -27,18 +27,28 @@ if TYPE_CHECKING:
 DATAGRAM = MessageType("UdpDatagram", ["port", "from_port"])
 CONNECT = MessageType("TcpConnect", ["port", "from_port", "from_socket"])
 SEGMENT = MessageType("TcpSegment", ["socket", "from_socket", "offset", "ack", Field("fin", "flag"),
-                                     Field("probe", "flag")])
+                                     Field("probe", "flag"), "limit"])
 RESET = MessageType("TcpReset", ["socket"])
-TICK_TIMER = "tcp"
+TCP_TIMER = "tcp"  # Its key is the ID of a connection.
 
 DATAGRAM_BYTES_MAX = 65507
 SEGMENT_BYTES_MAX = 64 << 10
-BUFFER_BYTES = 256 << 10
+BUFFER_BYTES = 208 << 10  # For sending, and for receiving.
 EPHEMERAL_PORTS = range(32768, 61000)
-TICK_MAX = 100 * MILLISECOND
-EARLY_RETRIES = (3, 5)  # In ticks. An acknowledgement may itself wait for one tick.
-RETRY_TICKS = 8  # The longest interval between retransmissions or probes.
-SILENT_TICKS_MAX = 200
+SHORT_READ_PROBABILITY = 1 / 16
+CONNECT_TIMEOUT = 127 * SECOND
+TRANSMISSION_TIMEOUT = 924 * SECOND
+RESTART_CHECK_IDLE_MAX = 60  # In seconds. See restart_check_at().
+NEVER = 1 << 63
+
+KEEPALIVE = socket.SOL_SOCKET, socket.SO_KEEPALIVE
+LINGER = socket.SOL_SOCKET, socket.SO_LINGER
+KEEPIDLE = socket.IPPROTO_TCP, socket.TCP_KEEPIDLE
+KEEPINTVL = socket.IPPROTO_TCP, socket.TCP_KEEPINTVL
+KEEPCNT = socket.IPPROTO_TCP, socket.TCP_KEEPCNT
+USER_TIMEOUT = socket.IPPROTO_TCP, getattr(socket, "TCP_USER_TIMEOUT")  # mypy lacks the name.
+# These are the defaults of Linux, which asyncio keeps.
+DEFAULT_OPTIONS = {KEEPALIVE: 0, KEEPIDLE: 7200, KEEPINTVL: 75, KEEPCNT: 9, USER_TIMEOUT: 0}
 
 Address = tuple[str, int]
 _LOCAL = ("0.0.0.0", "127.0.0.1")
@@ -93,8 +103,11 @@ class Network:
         self.ids = itertools.count(1 + loop.random.getrandbits(40))
         self.descriptor_numbers = itertools.count(1 << 20)  # No real descriptor is this high.
         self.ephemeral_ports = itertools.cycle(EPHEMERAL_PORTS)
-        # A retransmission must be quick in relation to the protocol's timeouts.
-        self.tick = max(MILLISECOND, min(TICK_MAX, longest_timeout(protocol, node.options) // 4))
+        # A stall that is long in relation to the protocol's timeout would look like a liveness bug.
+        self.restart_check = timeout = max(MILLISECOND, longest_timeout(protocol, node.options))
+        self.retransmit_min = min(200 * MILLISECOND, timeout // 2)
+        self.retransmit_max = min(SECOND, timeout)
+        self.ack_delay = min(40 * MILLISECOND, timeout // 4)
 
     def open(self, family: int = -1, type: int = -1, proto: int = -1,
              fileno: Optional[int] = None) -> _Socket:
@@ -110,16 +123,9 @@ class Network:
         address = resolve(name)
         return self.node.id if address in _LOCAL else int(address.rpartition(".")[2]) - 1
 
-    def add_connection(self, connection: _TcpSocket) -> None:
-        if not self.connections:
-            self.node.set_timer(TICK_TIMER, self.tick)
-        self.connections[connection.id] = connection
-
-    def on_tick(self) -> None:
-        for connection in list(self.connections.values()):
-            connection.on_tick()
-        if self.connections:
-            self.node.set_timer(TICK_TIMER, self.tick)
+    def on_timer(self, key: int) -> None:
+        if connection := self.connections.get(key):
+            connection.on_timer()
 
     def deliver(self, message: Message) -> bool:
         """Returns False if the message is not for a socket."""
@@ -141,7 +147,7 @@ class Network:
                 self.node.send(sender, RESET.name, [fields[1]])
         elif message.type == RESET.name:
             if connection := self.connections.get(fields[0]):
-                connection.end(errno.ECONNRESET if connection.established else errno.ECONNREFUSED)
+                connection.on_reset()
         else:
             return False
         return True
@@ -158,6 +164,7 @@ class _Socket:
         self.port = self.error = 0
         self.peer: Optional[Address] = None
         self.timeout: Optional[float] = None
+        self.options = dict(DEFAULT_OPTIONS)
         network.descriptors[self.descriptor] = self
 
     def poll(self) -> int:
@@ -201,10 +208,21 @@ class _Socket:
         return self.peer
 
     def getsockopt(self, level: int, option: int) -> int:
-        return self.error if (level, option) == (socket.SOL_SOCKET, socket.SO_ERROR) else 0
+        if (level, option) == (socket.SOL_SOCKET, socket.SO_ERROR):
+            return self.error
+        return self.options.get((level, option), 0)
 
-    def setsockopt(self, *option: object) -> None:
-        """Options have no effect."""
+    def setsockopt(self, level: int, option: int, value: Any, length: int = 0) -> None:
+        """Only LINGER and the keys of DEFAULT_OPTIONS have an effect."""
+        key = level, option
+        if key == LINGER:
+            enabled, seconds = struct.unpack("ii", value)
+            value = seconds if enabled else -1
+        elif not isinstance(value, int):
+            value = int.from_bytes((value or b"")[:4], "little")
+        if key in (KEEPIDLE, KEEPINTVL, KEEPCNT) and not 0 < value < 1 << 15:
+            raise _error(errno.EINVAL)
+        self.options[key] = value
 
     def gettimeout(self) -> Optional[float]:
         return self.timeout
@@ -270,22 +288,31 @@ class _TcpSocket(_Socket):
         self.peer_node = 0
         self.listening: bool = False
         self.established: bool = False
-        self.sent_fin = self.received_fin = False
+        self.finished = self.received_fin = self.broken = False
         self.listener: Optional[_TcpSocket] = None
         self.backlog: deque[_TcpSocket] = deque()
         self.unacked, self.unread = bytearray(), bytearray()
         self.early: dict[int, tuple[bytes, int]] = {}  # Segments after a gap, by offset.
-        self.sent = self.acked = self.received = 0  # Offsets in the two directions.
-        self.owes_ack = False
-        self.stalled_ticks = 0  # Since the peer last acknowledged new data.
-        self.silent_ticks = 0  # Since the peer's last segment.
+        self.acked = self.sent = self.written = 0  # Offsets, in ascending order.
+        self.received = 0
+        self.read_limit = self.write_limit = 0  # The offsets at which the two windows end.
+        self.ack_at = self.retransmit_at = self.timer_at = NEVER
+        self.waiting_since = self.heard_at = self.probed_at = 0
+        self.active_at = 0  # The last segment in either direction.
+        self.round_trip = network.retransmit_max
+        self.timeouts = 0  # Retransmissions since the last progress.
+        self.probes = 0  # Keep-alives since heard_at.
 
     # ---- The calls of the program ----
 
     def poll(self) -> int:
-        readable = self.unread or self.backlog or self.received_fin or self.error
-        writable = self.established and len(self.unacked) < BUFFER_BYTES or self.error
+        readable = self.unread or self.backlog or self.received_fin or self.broken
+        writable = self.established and len(self.unacked) < BUFFER_BYTES or self.broken
         return (EVENT_READ if readable else 0) | (EVENT_WRITE if writable else 0)
+
+    def setsockopt(self, level: int, option: int, value: Any, length: int = 0) -> None:
+        super().setsockopt(level, option, value)
+        self.output()
 
     def listen(self, backlog: int = 0) -> None:
         self.listening = True
@@ -299,17 +326,22 @@ class _TcpSocket(_Socket):
     def connect(self, address: Address) -> None:
         super().connect(address)
         self.peer_node = self.network.node_at(address[0])
-        self.network.add_connection(self)
-        self.retransmit()
+        self.start_handshake()
         self.would_block("connect")
 
     def recv(self, size: int) -> bytes:
         if not self.unread and not self.received_fin:
-            if self.error:
-                raise _error(self.error)
-            self.would_block("recv")
+            if not self.broken:
+                self.would_block("recv")
+            self.raise_error_once()
+        size, random = min(size, len(self.unread)), self.network.loop.random
+        if size > 1 and random.random() < SHORT_READ_PROBABILITY:
+            size = random.randrange(1, size)
         data = bytes(self.unread[:size])
         del self.unread[:size]
+        if self.window_end() - self.read_limit >= BUFFER_BYTES // 2 and not self.received_fin:
+            self.ack_at = self.node.now
+            self.output()
         return data
 
     def recv_into(self, buffer: memoryview) -> int:
@@ -318,105 +350,222 @@ class _TcpSocket(_Socket):
         return len(data)
 
     def send(self, data: bytes) -> int:
-        if self.error or self.sent_fin:
-            raise _error(errno.EPIPE if self.sent_fin or self.received_fin else self.error)
+        if self.broken or self.finished:
+            self.raise_error_once()
+            raise _error(errno.EPIPE)
         if not self.poll() & EVENT_WRITE:
             self.would_block("send")
         data = bytes(data[:BUFFER_BYTES - len(self.unacked)])
-        self.transmit(self.sent, data)
         self.unacked += data
-        self.sent += len(data)
+        self.written += len(data)
+        self.output()
         return len(data)
 
     def sendmsg(self, buffers: Iterable[bytes]) -> int:
         return self.send(b"".join(buffers))
 
     def shutdown(self, how: int) -> None:
-        if how != socket.SHUT_RD and not self.sent_fin and not self.error:
-            self.transmit(self.sent, fin=True)
-            self.sent, self.sent_fin = self.sent + 1, True
+        if how != socket.SHUT_RD and not self.finished:
+            self.finished, self.written = True, self.written + 1
+        self.output()
 
     def close(self) -> None:
         super().close()
         self.listening = False
         while self.backlog:
             self.backlog.popleft().reset()
-        if self.established and not self.unread:
+        if self.established and not self.unread and self.options.get(LINGER) != 0:
             self.shutdown(socket.SHUT_WR)
         else:
             self.reset()
 
-    # ---- The protocol ----
+    def raise_error_once(self) -> None:
+        code, self.error = self.error, 0
+        if code:
+            raise _error(code)
 
-    def transmit(self, offset: int, data: bytes = b"", fin: bool = False,
-                 probe: bool = False) -> None:
-        self.owes_ack = False
-        for start in range(0, len(data) or 1, SEGMENT_BYTES_MAX):
-            end = start + SEGMENT_BYTES_MAX
-            fields = (self.peer_id, self.id, offset + start, self.received,
-                      fin and end >= len(data), probe)
-            self.node.send(self.peer_node, SEGMENT.name, fields, data[start:end])
+    # ---- Sending ----
+
+    def start_handshake(self) -> None:
+        self.network.connections[self.id] = self
+        self.retransmit()
+        self.output()
+
+    def window_end(self) -> int:
+        return self.received - len(self.unread) + BUFFER_BYTES
+
+    def transmit(self, data: bytes = b"", fin: bool = False, probe: bool = False) -> None:
+        self.ack_at, self.read_limit, self.active_at = NEVER, self.window_end(), self.node.now
+        fields = self.peer_id, self.id, self.sent, self.received, fin, probe, self.read_limit
+        self.node.send(self.peer_node, SEGMENT.name, fields, data)
+
+    def send_segment(self) -> bool:
+        """Returns False if everything has been sent, or if the peer's window is closed."""
+        end = min(self.write_limit, self.sent + SEGMENT_BYTES_MAX)
+        data = bytes(self.unacked[self.sent - self.acked:end - self.acked])
+        fin = self.finished and self.sent + len(data) + 1 == self.written
+        if not data and not fin:
+            return False
+        self.transmit(data, fin)
+        self.sent += len(data) + fin
+        return True
 
     def retransmit(self) -> None:
-        if self.peer_id:
-            fin = self.sent_fin and self.acked < self.sent
-            self.transmit(self.acked, bytes(self.unacked), fin, probe=True)
-        else:
+        self.sent = self.acked
+        if not self.peer_id:
             fields = self.getpeername()[1], self.port, self.id
             self.node.send(self.peer_node, CONNECT.name, fields)
+        elif not self.send_segment():
+            self.transmit(probe=True)
 
-    def reset(self) -> None:
-        if self.peer_id and not self.error:
+    def output(self) -> None:
+        """Sends the segments that are due, and sets the timer. Call it after each change."""
+        if self.id not in self.network.connections:
+            return
+        now = self.node.now
+        # After a timeout, the peer must respond first.
+        while self.sent < self.written and not self.timeouts and self.send_segment():
+            pass
+        if self.ack_at <= now:
+            self.transmit()
+        due = self.ack_at
+        if self.acked < self.written or not self.established:
+            if self.retransmit_at == NEVER:
+                self.waiting_since, self.retransmit_at = now, now + self.retransmit_interval()
+            due = min(due, self.retransmit_at, self.give_up_at())
+        elif self.descriptor < 0:
+            return self.end(0)
+        elif self.options[KEEPALIVE]:
+            due = min(due, self.keepalive_at(), self.restart_check_at())
+        self.set_timer(due)
+
+    def reset(self, error: int = 0) -> None:
+        if self.peer_id and not self.broken:
             self.node.send(self.peer_node, RESET.name, [self.peer_id])
-        self.end(errno.ECONNRESET)
+        self.end(error)
 
     def end(self, error: int) -> None:
-        self.error = error
+        self.broken, self.error = True, error
         self.network.connections.pop(self.id, None)
+        self.set_timer(NEVER)
+
+    # ---- Timers ----
+
+    def set_timer(self, due: int) -> None:
+        if due == self.timer_at:
+            return
+        self.timer_at = due
+        if due == NEVER:
+            self.node.cancel_timer(TCP_TIMER, self.id)
+        else:  # A drifting clock is rounded, so an exact timer could be early.
+            self.node.set_timer(TCP_TIMER, max(due - self.node.now, 0) + MICROSECOND, key=self.id)
+
+    def retransmit_interval(self) -> int:
+        first = self.network.retransmit_min + 2 * self.round_trip
+        return min(first << self.timeouts, self.network.retransmit_max)
+
+    def give_up_at(self) -> int:
+        if self.retransmit_at == NEVER:
+            return NEVER
+        if limit := self.options[USER_TIMEOUT] * MILLISECOND:
+            # Linux starts it after a loss probe and a retransmission.
+            return self.waiting_since + 2 * self.network.retransmit_min + limit
+        if not self.established:
+            return self.waiting_since + CONNECT_TIMEOUT
+        if self.write_limit <= self.acked:  # The reader may only be slow.
+            return max(self.waiting_since, self.heard_at) + TRANSMISSION_TIMEOUT
+        return self.waiting_since + TRANSMISSION_TIMEOUT
+
+    def keepalive_at(self) -> int:
+        is_local = self.peer_node == self.node.id
+        if not self.options[KEEPALIVE] or self.retransmit_at != NEVER or is_local:
+            return NEVER
+        if self.probes:
+            return self.probed_at + self.options[KEEPINTVL] * SECOND
+        return self.heard_at + self.options[KEEPIDLE] * SECOND
+
+    def restart_check_at(self) -> int:
+        """Returns the time for an extra acknowledgement, which a restarted peer resets.
+
+        A keep-alive would soon get that reset too, but possibly after the liveness checks.
+        """
+        is_rare = self.options[KEEPIDLE] > RESTART_CHECK_IDLE_MAX
+        if is_rare or self.received_fin or self.keepalive_at() == NEVER:
+            return NEVER
+        return self.active_at + self.network.restart_check
+
+    def keepalive_has_failed(self, now: int) -> bool:
+        if limit := self.options[USER_TIMEOUT] * MILLISECOND:
+            return self.probes > 0 and now - self.heard_at >= limit
+        return self.probes >= self.options[KEEPCNT]
+
+    def on_timer(self) -> None:
+        now, self.timer_at = self.node.now, NEVER
+        if now >= self.give_up_at():
+            self.end(errno.ETIMEDOUT)
+        elif now >= self.retransmit_at:
+            self.timeouts += 1
+            self.retransmit_at = now + self.retransmit_interval()
+            self.retransmit()
+        elif now >= self.keepalive_at():
+            if self.keepalive_has_failed(now):
+                return self.reset(errno.ETIMEDOUT)
+            self.probes, self.probed_at = self.probes + 1, now
+            self.transmit(probe=True)
+        elif now >= self.restart_check_at():
+            self.ack_at = now
+        self.output()
+
+    # ---- Receiving ----
 
     def on_connect(self, listener: _TcpSocket, node: int, port: int, peer_id: int) -> None:
-        self.listener, self.port = listener, listener.port
+        self.listener, self.port, self.options = listener, listener.port, dict(listener.options)
         self.peer, self.peer_node, self.peer_id = (host(node), port), node, peer_id
-        self.network.add_connection(self)
-        self.retransmit()
+        self.start_handshake()
+
+    def on_reset(self) -> None:
+        if self.established:
+            self.end(errno.EPIPE if self.received_fin else errno.ECONNRESET)
+        else:
+            self.end(errno.ECONNREFUSED)
 
     def on_segment(self, data: bytes, peer_id: int, offset: int, ack: int, fin: int,
-                   probe: int) -> None:
-        self.silent_ticks = 0
+                   probe: int, limit: int) -> None:
+        now = self.heard_at = self.active_at = self.node.now
+        self.probes = 0
         if not self.established:
-            self.established, self.peer_id, self.stalled_ticks = True, peer_id, 0
+            self.established, self.peer_id = True, peer_id
             if self.listener and not self.listener.listening:
                 return self.reset()
             if self.listener:
                 self.listener.backlog.append(self)
-        if ack > self.acked:
-            del self.unacked[:ack - self.acked]
-            self.acked, self.stalled_ticks = ack, 0
-        if (data or fin) and len(self.unread) < BUFFER_BYTES:
+        self.on_ack(ack, limit)
+        if data or fin:
+            is_urgent = offset < self.received or len(data) == SEGMENT_BYTES_MAX
+            self.ack_at = now if is_urgent else min(self.ack_at, now + self.network.ack_delay)
             self.reassemble(offset, data, fin)
+        elif probe:
+            self.ack_at = now
         if self.descriptor < 0 and self.unread:
             self.reset()
-        elif probe or len(data) == SEGMENT_BYTES_MAX:
-            self.transmit(self.sent)
+        self.output()
+
+    def on_ack(self, ack: int, limit: int) -> None:
+        advances = self.acked < ack <= self.written
+        opens_window = self.write_limit <= self.acked and limit > self.write_limit
+        if advances or opens_window:
+            if not self.timeouts and self.retransmit_at != NEVER:
+                self.round_trip = self.node.now - self.waiting_since
+            self.timeouts, self.retransmit_at = 0, NEVER
+        if advances:
+            del self.unacked[:ack - self.acked]
+            self.acked, self.sent = ack, max(self.sent, ack)
+        self.write_limit = max(self.write_limit, limit)
 
     def reassemble(self, offset: int, data: bytes, fin: int) -> None:
-        self.early[offset], self.owes_ack = (data, fin), True
+        self.early[offset] = data, fin
         while self.early and (offset := min(self.early)) <= self.received:
             data, fin = self.early.pop(offset)
             self.unread += data[self.received - offset:]
             self.received = max(self.received, offset + len(data) + fin)
             self.received_fin |= bool(fin)
-
-    def on_tick(self) -> None:
-        waits = self.acked < self.sent or not self.established
-        self.stalled_ticks += waits
-        self.silent_ticks += waits or not self.received_fin
-        ticks = self.stalled_ticks if waits else self.silent_ticks
-        if self.silent_ticks > SILENT_TICKS_MAX:
-            self.end(errno.ETIMEDOUT)
-        elif (waits and ticks in EARLY_RETRIES) or (ticks and ticks % RETRY_TICKS == 0):
-            self.retransmit()
-        elif self.owes_ack:
-            self.transmit(self.sent)
-        elif self.descriptor < 0 and not waits:
-            self.end(errno.EBADF)

@@ -176,9 +176,9 @@ class Node(ordeal.Node):
     def on_timer(self, name: str, key: int) -> None:
         if name == WAKE_TIMER:
             self.__run(self.__loop.on_wake)
-        elif name == network.TICK_TIMER:
+        elif name == network.TCP_TIMER:
             self.__loop._selector.poll_all()
-            self.__run(self.__loop.network.on_tick)
+            self.__run(self.__loop.network.on_timer, key)
         else:
             self.__run(self.__start, self.handle_timer(name, key))
 
@@ -313,7 +313,7 @@ def serve(protocol: Protocol, node_class: type[Node], *, methods: Sequence[str] 
     Node._served_protocol = replace(
         protocol,
         messages=[*protocol.messages, *messages],
-        timers=[*protocol.timers, WAKE_TIMER, *([network.TICK_TIMER] if streams else [])],
+        timers=[*protocol.timers, WAKE_TIMER, *([network.TCP_TIMER] if streams else [])],
         features=[*protocol.features, "tasks"],
         event_cost=protocol.event_cost or EVENT_COST)
     gc.disable()
